@@ -52,6 +52,10 @@ func specOf(l Launch) runner.Spec {
 			s.Limits[name] = runner.Limit{Soft: uint64(limit.Soft), Hard: uint64(limit.Hard)} // -1: unlimited, for both
 		}
 	}
+	s.Log.Epoch = uint64(l.Epoch)
+	if p.Log != nil {
+		s.Log.Settings = runner.LogSettings(*p.Log)
+	}
 	if q := p.Probe; q != nil {
 		s.Probe = &runner.Probe{
 			TCP: q.TCP, HTTP: q.HTTP, GRPC: q.GRPC, Exec: q.Exec, Notify: q.Notify,

@@ -153,6 +153,7 @@ func TestSpecOf(t *testing.T) {
 			Severity: health.Fatal,
 		},
 	}
+	p.Log, want.Log.Epoch, want.Log.To = &tree.Log{To: "none"}, 5, "none"
 	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)

@@ -133,6 +133,9 @@ func beyond(p *tree.Program) (keys []string) {
 	if rest.Capabilities != nil && len(rest.Capabilities.List) == 0 {
 		rest.Capabilities = nil
 	}
+	if l := rest.Log; l != nil && (*l == tree.Log{Merge: l.Merge} || *l == tree.Log{Merge: l.Merge, To: "none"}) {
+		rest.Log = nil // all else has the node write somewhere, or keep more on its disk
+	}
 	v := reflect.ValueOf(rest)
 	for i := range v.NumField() {
 		if !v.Field(i).IsZero() {

@@ -7,6 +7,9 @@ import "github.com/selfware/selfware/runner/logs"
 // LogOptions is logs.Options.
 type LogOptions = logs.Options
 
+// LogSettings is logs.Settings.
+type LogSettings = logs.Settings
+
 // LogLine is logs.Line.
 type LogLine = logs.Line
 

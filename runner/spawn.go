@@ -302,7 +302,7 @@ func (f *childFiles) open(p *proc, helper bool) error {
 	f.places, f.status, f.notify = []int{-1, -1, -1}, -1, -1
 	var kept []int // of these the keeper stores copies, for the next runner
 	var err error
-	if p.onEnd == nil {
+	if p.onEnd == nil || p.spec.Log.Source != "" {
 		if kept, err = f.openOutputs(p); err != nil {
 			return err
 		}
@@ -337,7 +337,7 @@ func (f *childFiles) openOutputs(p *proc) (ours []int, err error) {
 		if err != nil {
 			return nil, err
 		}
-		s := f.r.logs.NewStream(p.name, kind, out)
+		s := f.r.logs.NewStream(p.name, cmp.Or(p.spec.Log.Source, kind), out)
 		if p.spec.Tail {
 			s.KeepTail()
 		}
@@ -348,6 +348,9 @@ func (f *childFiles) openOutputs(p *proc) (ours []int, err error) {
 				return nil, fmt.Errorf("cannot give it its output: %v", err)
 			}
 		}
+	}
+	if p.spec.Log.Merge || p.spec.Log.Source != "" {
+		f.places[2] = f.places[1] // the second pipe stays unused: the next runner knows descriptors by their place
 	}
 	return ours, nil
 }

@@ -38,6 +38,9 @@ type Spec struct {
 	Sandbox
 	Secrets Secrets `json:"-"`
 
+	// Log says what becomes of its output. A hook has the Name and the Log of its child, with Log.Source set.
+	Log logs.Config `json:",omitzero"`
+
 	StopSignal string        // "SIGTERM" if ""
 	Grace      time.Duration // from StopSignal to SIGKILL; 0 = DefaultGrace
 

@@ -136,6 +136,7 @@ func environmentEntries() []entry[draft] {
 		bind(entry[draft]{name: "umask", worker: true, restarts: true, field: "Program.Umask", examples: []any{"022"},
 			doc: "Permission bits that new files do not get, as octal digits, quoted or not. The default is the umask of the node."},
 			optional(umaskKind()), nil, func(d *draft) **int { return &d.program.Umask }),
+		logEntry(),
 		bind(entry[draft]{name: "ulimits", worker: true, restarts: true, field: "Program.Limits",
 			doc:      "Resource limits in the units of setrlimit(2): one number for the soft and the hard limit, `unlimited`, or a map of both. The names are " + andList(inQuotes(limitNames)) + ".",
 			examples: []any{map[string]any{"nofile": 1024, "core": "unlimited"}, map[string]any{"nofile": map[string]any{"soft": 1024, "hard": 4096}}}},

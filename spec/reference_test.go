@@ -61,6 +61,8 @@ func TestReference(t *testing.T) {
 	inner(p, supervisorTable)
 	inner(p, poolTable)
 	inner(p, updateTable)
+	inner(p, logTable)
+	inner(p, logFileTable)
 	inner(p, probeTable)
 	inner(p, readinessTable)
 	inner(p, livenessTable)

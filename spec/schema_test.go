@@ -28,6 +28,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, exponentialTable)
 	collect(byKeys, retryTable)
 	collect(byKeys, supervisorTable)
+	collect(byKeys, logTable)
 	collect(byKeys, probeTable)
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)

@@ -65,6 +65,8 @@ func (p *Program) ofProcess() string {
 		return "umask"
 	case len(p.Limits) > 0:
 		return "ulimits"
+	case p.Log != nil:
+		return "log"
 	case p.NoNewPrivs:
 		return "no_new_privs"
 	case p.Capabilities != nil:
