@@ -130,6 +130,7 @@ func beyond(p *tree.Program) (keys []string) {
 	rest.Secrets, rest.SecretEnv, rest.OnSecret = nil, nil, "" // they are those of its tree
 	rest.NoNewPrivs, rest.Writes, rest.Notify, rest.Limits = false, nil, false, nil
 	rest.StopSignal, rest.Grace, rest.MinUptime, rest.Probe, rest.Readiness, rest.Liveness = "", 0, 0, nil, nil, nil
+	rest.BeforeStart, rest.AfterStart, rest.BeforeStop, rest.AfterStop, rest.Reload = nil, nil, nil, nil, nil // not WatchFiles: the node reads those
 	if rest.Capabilities != nil && len(rest.Capabilities.List) == 0 {
 		rest.Capabilities = nil
 	}

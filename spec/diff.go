@@ -190,7 +190,7 @@ func (d *differ) child(path string, old, new *draft, by above) {
 
 // rolls is true if d or something below it is updated a few at a time.
 func (d *draft) rolls() bool {
-	return d.spec.Update != nil || d.sup != nil && d.sup.Update != nil || d.pool != nil && d.pool.update != nil
+	return d.spec.Update != nil && d.many() || d.sup != nil && d.sup.Update != nil || d.pool != nil && d.pool.update != nil
 }
 
 // changed compares all keys, and returns those of the changes that restart a worker.

@@ -13,7 +13,7 @@ var childTable = table[draft]{name: "child", doc: "A worker (run, or func), a su
 
 func childEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{typeEntries(), {poolEntry()}, manyEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{typeEntries(), {poolEntry()}, manyEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), hookEntries(), placementEntries()} {
 		all = append(all, group...)
 	}
 	return append(all, bind(entry[draft]{name: "children", field: "ChildSpec.Children",

@@ -48,7 +48,7 @@ func (c *checker) many(d *draft) {
 	if at := d.place("spread"); at != d.node && !d.many() && !d.spec.EachNode {
 		c.fail(at, "add replicas, or leave it out", "spread keeps the instances of one child apart, and this one has none")
 	}
-	if at := d.place("update"); at != d.node && !d.many() {
+	if at := d.place("update"); at != d.node && !d.many() && !onlyHow(at) {
 		c.fail(at, "add replicas, or give it to the tree or a supervisor above", "update is for the instances of one child, and this one has none")
 	}
 	c.eachNode(d)

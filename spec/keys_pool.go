@@ -19,7 +19,7 @@ var templateTable = table[draft]{name: "template", doc: "The worker of which a p
 // templateEntries are the keys of a worker, except those for the number of instances.
 func templateEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{typeEntries(), manyEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{typeEntries(), manyEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), hookEntries(), placementEntries()} {
 		for _, e := range group {
 			switch e.name {
 			case "id", "supervisor", "replicas", "each_node", "update":

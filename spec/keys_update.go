@@ -23,6 +23,9 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 			doc: "If an updated worker fails, the whole tree goes back to its former file, again a few workers at a time. Otherwise the update halts " +
 				"until someone applies a file, or uses `selfware-node rollout resume TREE` or `selfware-node rollout revert TREE`."},
 			boolKind(), false, func(p *tree.UpdatePolicy) *bool { return &p.AutoRevert }),
+		bind(entry[tree.UpdatePolicy]{name: "how", field: "UpdatePolicy.How", examples: []any{"reload"},
+			doc: "What a worker does when one of its `watch_files` changes. The nearest `how` above it counts; without any, it restarts. A worker without instances may have this key alone."},
+			enumKind(tree.UpdateByRestart, tree.UpdateByReload), "", func(p *tree.UpdatePolicy) *tree.UpdateHow { return &p.How }),
 	}}
 
 func updateExamples() []any {

@@ -45,6 +45,7 @@ func TestReference(t *testing.T) {
 		{"Exits", "What certain exits of a worker mean." + exitsDoc, exitEntries()},
 		{"Checks", "How to tell how a worker is. It is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", checkEntries()},
 		{"Process", "How the program of a worker runs.", processEntries()},
+		{"Hooks", "Commands that run beside the program, with its user, folder, environment and limits. Each is written like `run`, as a [map](#hook), or as a list of maps.", hookEntries()},
 		{"Placement", "On which node a worker runs.", placementEntries()},
 	} {
 		section(p, "### "+g.title, g.text, g.entries)
@@ -63,6 +64,7 @@ func TestReference(t *testing.T) {
 	inner(p, updateTable)
 	inner(p, logTable)
 	inner(p, logFileTable)
+	inner(p, hookTable)
 	inner(p, probeTable)
 	inner(p, readinessTable)
 	inner(p, livenessTable)

@@ -34,6 +34,8 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, livenessTable)
 	collect(byKeys, limitTable)
 	collect(byKeys, updateTable)
+	collect(byKeys, hookTable)
+	byKeys["Reload.Signal"], byKeys["Reload.Run"] = true, true // the two forms of one key
 	collect(byKeys, poolTable)
 	delete(byKeys, "Pool.Template") // it is the child itself
 	// Fields that hold others rather than a value of their own.

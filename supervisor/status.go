@@ -23,7 +23,7 @@ func (t *Tree) Spec() tree.Spec { return t.spec }
 
 // order returns the node that has n's life, and what the node must do for it. Attempt is that of
 // the life's beginning; the node itself adds the restarts that it makes.
-func (n *node) order() (string, tree.Order, bool) {
+func (t *Tree) order(n *node) (string, tree.Order, bool) {
 	l := &n.life
 	action := l.action()
 	if action == "" {
@@ -32,7 +32,7 @@ func (n *node) order() (string, tree.Order, bool) {
 	o := tree.Order{
 		Action: action,
 		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.spec.Program, StartReason: l.Start, Attempt: l.Restarts - l.Alone,
-		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instance(),
+		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instance(), Reloads: t.reloads(n),
 	}
 	if l.Phase == tree.PhaseStarting {
 		o.NotBefore = l.NotBefore
@@ -59,7 +59,7 @@ func (l *life) action() tree.Action {
 // Order returns the node that must act for a child, and what it must do; false if there is none.
 func (t *Tree) Order(path string) (string, tree.Order, bool) {
 	if n := t.holder(path); n != nil && n.worker() {
-		return n.order()
+		return t.order(n)
 	}
 	return "", tree.Order{}, false
 }
@@ -68,7 +68,7 @@ func (t *Tree) Order(path string) (string, tree.Order, bool) {
 func (t *Tree) Orders(host string) []tree.Order {
 	var orders []tree.Order
 	for _, n := range t.livesOn(host) {
-		if _, o, ok := n.order(); ok {
+		if _, o, ok := t.order(n); ok {
 			orders = append(orders, o)
 		}
 	}

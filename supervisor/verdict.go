@@ -36,6 +36,9 @@ import "github.com/selfware/selfware/tree"
 
 // onAsked handles the request of a running child to be moved.
 func (t *Tree) onAsked(n *node, ev tree.ChildEvent, fit bool) error {
+	if ev.Word == tree.VerdictRestart && len(n.spec.Program.WatchFiles) > 0 {
+		return t.onFilesChanged(n, ev, fit)
+	}
 	l := n.life
 	if l.Phase == tree.PhaseStopping || l.Asked || !fit {
 		return tree.ErrStale

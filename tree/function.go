@@ -28,6 +28,9 @@ func ValidFunc(name string) error { return validID(name) }
 
 // validProgram refuses a worker that has nothing to run, or both a command and a function.
 func validProgram(path string, p *Program) error {
+	if err := validHooks(path, p); err != nil {
+		return err
+	}
 	if err := validSecrets(path, p); err != nil {
 		return err
 	}

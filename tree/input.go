@@ -73,7 +73,8 @@ const (
 	// EventRestarted: the node restarted the life while it was disconnected from the leader.
 	// Restarts is how often in all; Ages says how long ago the newest ones were.
 	EventRestarted EventType = "restarted"
-	// EventAsked: a running child asks for what Word says. That can only be VerdictMove.
+	// EventAsked: a running child asks for what Word says. That is VerdictMove, or VerdictRestart
+	// if a file that it watches has changed.
 	EventAsked EventType = "asked"
 )
 

@@ -160,7 +160,7 @@ func validMany(path string, c *ChildSpec) error {
 		return unfit("spec.spread", text(path), outside(a))
 	case a == ApartStrictly && !c.Many():
 		return unfit("spec.spread.one", text(path))
-	case c.Update != nil && !c.Many():
+	case c.Update != nil && !c.Many() && (c.Update.How == "" || c.Program == nil):
 		return unfit("spec.update.one", text(path))
 	case c.Pool == nil:
 		return validUpdate(path, c.Update)

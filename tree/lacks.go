@@ -19,6 +19,8 @@ type Prerequisites struct {
 	Writes string `json:"writes,omitempty"`
 	// Capabilities: they are limited, which only root can do.
 	Capabilities bool `json:"capabilities,omitempty"`
+	// Hook is the first program of before_start.
+	Hook string `json:"hook,omitempty"`
 }
 
 // Prerequisites returns what a node must have to start the program.
@@ -28,6 +30,9 @@ func (p *Program) Prerequisites() Prerequisites {
 	}
 	of := Prerequisites{
 		Program: p.Argv[0], Path: p.Env["PATH"], Dir: p.Dir, EnvFile: p.EnvFile, User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil,
+	}
+	if len(p.BeforeStart) > 0 {
+		of.Hook = p.BeforeStart[0].Argv[0]
 	}
 	if p.Writes != nil {
 		of.Writes = "\n" + strings.Join(p.Writes.List, "\n") // an empty list asks something of the kernel, too

@@ -54,6 +54,7 @@ const (
 	CauseUpdate     CauseKind = "update"
 	CauseRevert     CauseKind = "revert" // back to the former spec
 	CauseNodes      CauseKind = "nodes"  // the cluster has other nodes
+	CauseFiles      CauseKind = "files"  // a watched file has changed
 	CauseRetry      CauseKind = "retry"
 	CauseConfirmed  CauseKind = "confirmed"
 	CauseOrdered    CauseKind = "ordered"
@@ -128,6 +129,8 @@ type Order struct {
 	// that are decided by Exits, the exit rules, or by an exit request of the child.
 	Local *LocalBudget `json:"local,omitempty"`
 	Exits *ExitRules   `json:"exits,omitempty"`
+	// Reloads: when its watched files change, the node reloads the program, and asks for no restart.
+	Reloads bool `json:"reloads,omitempty"`
 }
 
 // Request is a life that needs a node.

@@ -57,6 +57,15 @@ type Program struct {
 	Readiness *Readiness `json:"readiness,omitempty"`
 	// Liveness checks the process once its start is confirmed, whether it is ready or not.
 	Liveness *Liveness `json:"liveness,omitempty"`
+	// These hooks run at four points of each run, the commands of each in order.
+	BeforeStart []Hook `json:"before_start,omitempty" level:"1"`
+	AfterStart  []Hook `json:"after_start,omitempty" level:"1"`
+	BeforeStop  []Hook `json:"before_stop,omitempty" level:"1"`
+	AfterStop   []Hook `json:"after_stop,omitempty" level:"1"`
+	// Reload is nil if the program cannot reload.
+	Reload *Reload `json:"reload,omitempty" level:"1"`
+	// WatchFiles are files, folders and patterns. UpdatePolicy.How says what follows when they change.
+	WatchFiles []string `json:"watch_files,omitempty" level:"1"`
 }
 
 // Limit is one ulimit; Unlimited is -1.

@@ -26,12 +26,17 @@ type UpdatePolicy struct {
 	// AutoRevert gives the tree its former spec back if an updated child fails. Otherwise the
 	// rollout halts.
 	AutoRevert bool `json:"auto_revert,omitempty"`
+	// How is for a change of Program.WatchFiles. If it is empty, the next policy above counts; if none
+	// says, the worker restarts. It is all that counts in the policy of a single worker.
+	How UpdateHow `json:"how,omitempty" level:"1"`
 }
 
 // validUpdate checks the limits of an update policy.
 func validUpdate(path string, p *UpdatePolicy) error {
 	switch {
 	case p == nil:
+	case p.How != "" && p.How != UpdateByRestart && p.How != UpdateByReload:
+		return unfit("spec.update.how", text(path), outside(p.How))
 	case p.Parallel < 1 || p.Parallel > MaxChildren:
 		return unfit("spec.update.parallel", text(path), num(MaxChildren))
 	case p.MinReady < 0 || p.MinReady > MaxUpdateWait:

@@ -42,6 +42,13 @@ var Today = Catalog{
 	"exhausted.budget":  "its budget is spent ({before})",
 	"exhausted.retries": "on_exhausted: retry_after",
 
+	// Of hooks and watched files.
+	"changed.files":    "{path} restarts, uncharged: {why}",
+	"spec.hook":        "cannot use {0}: a hook has at most {1} commands, none of them empty or with a negative timeout",
+	"spec.reload":      "cannot use {0}: reload needs either a signal or a command",
+	"spec.watch_files": "cannot use {0}: watch_files has at most {1} entries",
+	"spec.update.how":  "cannot use {0}: update.how is restart or reload, not {1q}",
+
 	// Of children that get another form.
 	"turns":           "{path} restarts as {0} ({because})",
 	"form.instances":  "{0} instances",
