@@ -42,6 +42,7 @@ func specOf(l Launch) runner.Spec {
 	s := runner.Spec{
 		Key: Key(l.Ref), Name: l.Path,
 		Argv: p.Argv, Env: l.Env, EnvFile: p.EnvFile, Dir: p.Dir,
+		MoreEnvFiles: p.MoreEnvFiles, EnvInherit: p.EnvInherit, Resources: (*runner.Resources)(p.Resources),
 		User: p.User, Group: p.Group, Umask: p.Umask, Secrets: l.Secrets,
 		Sandbox:    runner.Sandbox{NoNewPrivs: p.NoNewPrivs, Capabilities: (*runner.Only)(p.Capabilities), Writes: (*runner.Only)(p.Writes)},
 		StopSignal: p.StopSignal, Grace: p.Grace, MinUptime: p.MinUptime, Exclusive: l.Exclusive, Notify: p.Notify, Tail: l.Tail,

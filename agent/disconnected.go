@@ -64,7 +64,7 @@ func planDisconnected(c *child, now time.Time) (acts []action, wake time.Time) {
 	if said, _ := o.exits.Ruling(&l.exit); said != "" {
 		return nil, wake // its exit rules demand something else than a restart
 	}
-	if l.exitSent && (l.exit.Unfit || !o.local.Sure(l.local.count)) {
+	if l.exitSent && (l.exit.Unfit || l.exit.OOM == tree.OOMMachine || !o.local.Sure(l.local.count)) {
 		return nil, wake // the leader may have moved the child
 	}
 	backoff, _, wait := o.local.Next(l.local.ages(now), l.local.row, now.Sub(o.since))

@@ -17,7 +17,8 @@ const (
 	EnvInstance = "SELFWARE_INSTANCE" // number of the instance, or the name of its node with each_node; only if the child has instances
 	EnvNode     = "SELFWARE_NODE"     // name of the node that the child runs on
 	EnvAttempt  = "SELFWARE_ATTEMPT"  // how often the child has been restarted before
-	// Why the child was started: `initial`, `crash`, `group` (with a sibling), `escalation` (with
+	// Why the child was started: `initial`, `crash`, `oom` (out of memory, if it has `limits` or a rule
+	// for `oom`), `group` (with a sibling), `escalation` (with
 	// its supervisor, which had failed), `shutdown` (a significant child had ended), `dependency`
 	// (a tree in `after` had restarted), `move`, `failover:NODE` (that node was lost or stopped),
 	// `drain`, `nodes` (the cluster has other nodes, or its node other labels), `operator`, `update`,

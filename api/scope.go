@@ -137,6 +137,12 @@ func beyond(p *tree.Program) (keys []string) {
 	if l := rest.Log; l != nil && (*l == tree.Log{Merge: l.Merge} || *l == tree.Log{Merge: l.Merge, To: "none"}) {
 		rest.Log = nil // all else has the node write somewhere, or keep more on its disk
 	}
+	if l := p.Resources; l != nil && max(l.CPUWeight, l.IOWeight) > tree.DefaultWeight { // at the cost of other trees
+		keys = append(keys, fmt.Sprintf("a weight above %d in limits", tree.DefaultWeight))
+	}
+	if rest.Resources = nil; rest.EnvFile != "" {
+		rest.MoreEnvFiles = nil // it is the same key
+	}
 	v := reflect.ValueOf(rest)
 	for i := range v.NumField() {
 		if !v.Field(i).IsZero() {

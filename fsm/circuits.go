@@ -19,7 +19,8 @@ import (
 //  1. A failure is a crash, a signal, an exit code that is not 0, or a start that failed:
 //     everything that is charged to the child. What was ordered, or was caused by a node, a lease
 //     or a sibling, is none. Neither are crashes that a disconnected node answered itself, since
-//     they are reported late.
+//     they are reported late. A kill for lack of memory is one if the machine was full, and none at
+//     the child's own limit.
 //  2. A failure counts against its node for 60 s, once per child.
 //  3. If a child fails on another node within 60 s of its last failure, the child is to blame:
 //     none of its failures counts against any node until it has not failed for 60 s.
@@ -119,7 +120,7 @@ func (c circuit) repaired() circuit {
 // ordered, was normal, or was caused by a node or a lease is none.
 func crashed(ds []tree.Decision, path string) bool {
 	return slices.ContainsFunc(ds, func(d tree.Decision) bool {
-		return d.Path == path && d.Cause.Kind == tree.CauseCrash && d.Cause.Path == path
+		return d.Path == path && (d.Cause.Kind == tree.CauseCrash || d.Cause.Kind == tree.CauseOOM) && d.Cause.Path == path
 	})
 }
 

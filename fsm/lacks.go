@@ -70,6 +70,9 @@ func (s *state) unfit(t *supervisor.Tree, ev tree.ChildEvent) tree.Input {
 	if !s.noteLack(n, Lack{Of: req.Starts, Path: ev.Path, Why: message.Clip(ev.Detail, maxLackWhy), At: s.clock}) {
 		return tree.Nowhere{ChildEvent: ev}
 	}
+	if ev.Unenforced {
+		return ev // no name is wrong: it waits for a node that enforces its limits
+	}
 	var others []string // that lack something else
 	alone := true
 	for _, id := range s.nodeIDs() {

@@ -322,7 +322,7 @@ func (s *state) events(events []tree.ChildEvent) Result {
 			in = s.unfit(t, ev)
 		}
 		ds, err := s.step(t, in)
-		if crashed(ds, ev.Path) {
+		if crashed(ds, ev.Path) && ev.OOM != tree.OOMLimit {
 			s.blame(host, ev)
 		}
 		if err != nil && !errors.Is(err, tree.ErrStale) && !errors.Is(err, tree.ErrUnknown) {

@@ -1,10 +1,13 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strconv"
 	"strings"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // This file finds out which level a command needs. A field that is newer than level 0 has its
@@ -14,10 +17,7 @@ import (
 // itself or its children, it is left out (Lower), since the cluster cannot store it yet.
 
 // Need is a part of a command that older nodes may not understand.
-type Need struct {
-	What  string // as users know it: a key of a tree file, a value, or a request
-	Level int
-}
+type Need = tree.Need
 
 // Leveled is for types in a command that have values which need a level.
 type Leveled interface {
@@ -101,13 +101,10 @@ func levelOf(f reflect.StructField) int {
 	return level
 }
 
-// keyOf returns the name of a field in a tree file and in JSON.
+// keyOf returns the name of a field in a tree file: that in JSON, unless it has a tag `key`.
 func keyOf(f reflect.StructField) string {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-	if name == "" {
-		return f.Name
-	}
-	return name
+	return cmp.Or(f.Tag.Get("key"), name, f.Name)
 }
 
 // levelsOf finds the types at and below t that need a level. Types can contain themselves, as

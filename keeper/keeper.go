@@ -338,7 +338,7 @@ func (k *Keeper) restartAgent(status unix.WaitStatus) {
 
 func howOf(s unix.WaitStatus) string {
 	if s.Signaled() {
-		return "killed by " + unix.SignalName(s.Signal())
+		return "killed by " + wire.SignalName(s.Signal())
 	}
 	return fmt.Sprintf("exit code %d", s.ExitStatus())
 }

@@ -27,7 +27,19 @@ func (p *planner) choose(req tree.Request, fit []int) (best int, why string) {
 			}
 		}
 	}
+	if req.OutOfMemory && len(fit) > 1 {
+		return p.byMemory(req, fit), fmt.Sprintf("most free memory of %d nodes that fit", len(fit))
+	}
 	return p.byRoom(req, fit)
+}
+
+// byMemory chooses the node with the most memory that is not reserved, then with the fewest children.
+func (p *planner) byMemory(req tree.Request, fit []int) int {
+	return slices.MinFunc(fit, func(i, j int) int {
+		a, b := &p.nodes[i], &p.nodes[j]
+		return cmp.Or(cmp.Compare(free(b.Memory, b.Used.Memory), free(a.Memory, a.Used.Memory)),
+			cmp.Compare(a.Used.Children, b.Used.Children), compareTie(req.Path, a, b))
+	})
 }
 
 // preferred returns the first of the wanted nodes (ids or names) that fits, and its index among

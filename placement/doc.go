@@ -29,7 +29,7 @@
 //  7. The node where the child ran last.
 //  8. spread: the fewest children, then the most free room. pack: the most children, then the
 //     least free room. Room is the share of cpu or memory that would stay free, whichever is
-//     smaller, in thousandths.
+//     smaller, in thousandths. A child that moves for lack of memory: the most free memory.
 //  9. A hash of the child's path and the node's id (rendezvous hashing). It is stable for one
 //     child but differs between children. So ties do not all go to the same node, and few
 //     children move when a node joins or leaves.

@@ -12,10 +12,10 @@ import (
 // maxEnvFile bounds an env_file, in bytes.
 const maxEnvFile = 1 << 20
 
-// readEnvFile reads lines of KEY=VALUE. Empty lines and lines that start with #
-// are skipped, "export " before a key is allowed, and one pair of quotes around
-// the value is taken off. Nothing is expanded. Errors name the line and quote nothing: everybody may
-// read them, and the file may hold secrets, or be another one by mistake.
+const byteOrderMark = "\ufeff"
+
+// readEnvFile reads a file as docs/environment.md describes it. Errors name the line and quote
+// nothing: everybody may read them, and the file may hold secrets, or be another one by mistake.
 func readEnvFile(path string) ([]string, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -29,13 +29,43 @@ func readEnvFile(path string) ([]string, error) {
 	if len(data) > maxEnvFile {
 		return nil, fmt.Errorf("cannot read env_file %s: it is larger than %d bytes", path, maxEnvFile)
 	}
-	var env []string
-	number := 0
-	for line := range bytes.Lines(data) {
-		number++
-		entry, err := parseEnvLine(strings.TrimSpace(string(line)))
+	env, err := parseEnv(data)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read env_file %s, %v", path, err)
+	}
+	return env, nil
+}
+
+// isUTF16 recognises such a text by its byte-order mark, or by two characters of ASCII.
+func isUTF16(b []byte) bool {
+	return bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) ||
+		len(b) >= 4 && (b[0]|b[2] == 0 && min(b[1], b[3]) > 0 || b[1]|b[3] == 0 && min(b[0], b[2]) > 0)
+}
+
+// parseEnv returns the KEY=VALUE of a file. A line such as DIR="C:\" may be a whole value, or the
+// beginning of a longer one. It is whole in a file that can be read line by line.
+func parseEnv(data []byte) ([]string, error) {
+	if isUTF16(data) {
+		return nil, errors.New("line 1: the file is in UTF-16; save it as UTF-8")
+	}
+	text := strings.ReplaceAll(strings.TrimPrefix(string(data), byteOrderMark), "\r\n", "\n")
+	if env, err := (&envParser{rest: text}).all(); err == nil {
+		return env, nil
+	}
+	return (&envParser{rest: text, multiline: true}).all()
+}
+
+type envParser struct {
+	rest      string // what is not read yet
+	multiline bool   // quotes may hold several lines
+}
+
+func (p *envParser) all() (env []string, err error) {
+	for text := p.rest; p.rest != ""; {
+		before := text[:len(text)-len(p.rest)]
+		entry, err := p.entry()
 		if err != nil {
-			return nil, fmt.Errorf("cannot read env_file %s, line %d: %v", path, number, err)
+			return nil, fmt.Errorf("line %d: %v", strings.Count(before, "\n")+1, err)
 		}
 		if entry != "" {
 			env = append(env, entry)
@@ -44,30 +74,92 @@ func readEnvFile(path string) ([]string, error) {
 	return env, nil
 }
 
-func parseEnvLine(line string) (string, error) {
-	if line == "" || line[0] == '#' {
+// entry reads one variable, or a line that has none.
+func (p *envParser) entry() (string, error) {
+	line, next, _ := strings.Cut(p.rest, "\n")
+	key, err := envKey(strings.TrimSpace(line))
+	if isComment(line) || err != nil && strings.TrimSpace(line)[0] == ';' {
+		p.rest = next
 		return "", nil
 	}
-	line = strings.TrimPrefix(line, "export ")
-	key, value, ok := strings.Cut(line, "=")
+	if err != nil {
+		return "", err
+	}
+	_, p.rest, _ = strings.Cut(p.rest, "=")
+	value, err := p.value()
+	if strings.ContainsRune(value, 0) {
+		return "", errors.New("the value holds a zero byte")
+	}
+	return key + "=" + value, err
+}
+
+// isComment tells whether the rest of a line is empty or a comment.
+func isComment(s string) bool {
+	s = strings.TrimSpace(s)
+	return s == "" || s[0] == '#'
+}
+
+func envKey(line string) (string, error) {
+	key, _, ok := strings.Cut(line, "=")
 	if !ok {
 		return "", errors.New("there is no = between key and value")
 	}
 	key = strings.TrimSpace(key)
+	if i := strings.IndexAny(key, " \t"); i >= 0 && key[:i] == "export" {
+		key = strings.TrimSpace(key[i:])
+	}
 	if key == "" || strings.ContainsAny(key, " \t\x00\"'") {
 		return "", errors.New("what stands before = is not a variable name")
 	}
-	value = strings.TrimSpace(value)
-	if value != "" && (value[0] == '"' || value[0] == '\'') {
-		if len(value) < 2 || value[len(value)-1] != value[0] {
-			return "", errors.New("the quote of the value is never closed")
+	return key, nil
+}
+
+// value reads what follows the =, to the end of its last line.
+func (p *envParser) value() (string, error) {
+	line, next, _ := strings.Cut(p.rest, "\n")
+	if line = strings.TrimSpace(line); line == "" || line[0] != '"' && line[0] != '\'' {
+		p.rest = next
+		return line, nil
+	}
+	text := p.rest[strings.IndexByte(p.rest, line[0]):]
+	end := closingQuote(text)
+	after, beyond, _ := strings.Cut(text[end+1:], "\n")
+	spans := p.multiline && end >= len(line) && isComment(after)
+	switch {
+	case !spans && len(line) > 1 && line[len(line)-1] == line[0]: // whatever quotes are between these two
+		p.rest = next
+		return unquote(line), nil
+	case !spans && (end < 0 || end >= len(line)):
+		return "", errors.New("the quote of the value is never closed")
+	case !isComment(after):
+		return "", errors.New("there is text after the closing quote; put the quotes around the whole value")
+	}
+	p.rest = beyond
+	return unquote(text[:end+1]), nil
+}
+
+// closingQuote returns where the quote that text begins with is closed; -1 if it is not.
+func closingQuote(text string) int {
+	for i := 1; i < len(text); i++ {
+		if text[i] == text[0] {
+			return i
 		}
-		value = value[1 : len(value)-1]
+		if text[i] == '\\' && text[0] == '"' {
+			i++
+		}
 	}
-	if strings.ContainsRune(value, 0) {
-		return "", errors.New("the value holds a zero byte")
+	return -1
+}
+
+// envEscapes are those of a shell between double quotes.
+var envEscapes = strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\$`, `$`, "\\`", "`", "\\\n", "")
+
+func unquote(quoted string) string {
+	inner := quoted[1 : len(quoted)-1]
+	if quoted[0] == '\'' {
+		return inner
 	}
-	return key + "=" + value, nil
+	return envEscapes.Replace(inner)
 }
 
 // clip shortens s for a message.
@@ -76,46 +168,4 @@ func clip(s string, most int) string {
 		return s
 	}
 	return s[:most] + "..."
-}
-
-// mergeEnv joins lists of KEY=VALUE; a later entry replaces an earlier one.
-func mergeEnv(lists ...[]string) []string {
-	var env []string
-	at := make(map[string]int)
-	for _, list := range lists {
-		for _, entry := range list {
-			key, _, _ := strings.Cut(entry, "=")
-			if i, ok := at[key]; ok {
-				env[i] = entry
-				continue
-			}
-			at[key] = len(env)
-			env = append(env, entry)
-		}
-	}
-	return env
-}
-
-// getEnv returns the value of key in a merged list.
-func getEnv(env []string, key string) string {
-	for _, entry := range env {
-		if k, v, _ := strings.Cut(entry, "="); k == key {
-			return v
-		}
-	}
-	return ""
-}
-
-// baseEnv is all that children see of the node's own environment.
-func baseEnv() []string {
-	var env []string
-	for _, key := range []string{"PATH", "HOME", "LANG", "TZ", "USER"} {
-		if value, ok := os.LookupEnv(key); ok {
-			env = append(env, key+"="+value)
-		}
-	}
-	if getEnv(env, "PATH") == "" {
-		env = mergeEnv(env, []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"})
-	}
-	return env
 }

@@ -1,29 +1,110 @@
 package runner
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// FuzzEnvLine: what is read can be passed to a program, and an error quotes nothing of a file that may
-// hold secrets.
-func FuzzEnvLine(f *testing.F) {
-	for _, line := range []string{"A=1", "export B='two words'", "# comment", "root:$y$j9T$secret:19000:0:99999:7:::", `C="open`, "D E=f", "=x"} {
-		f.Add(line)
+// envFiles are files and their variables, with | between them, or the beginning of the error.
+var envFiles = []struct{ name, file, want string }{
+	{"plain", "A=1\n\n # note\n; a note\n export\tB = two words \nC=", "A=1|B=two words|C="},
+	{"escapes", "A=\"\\\"x\\\" \\\\ \\$y \\` \\n \\t\"", "A=\"x\" \\ $y ` \\n \\t"},
+	{"no escapes outside double quotes", `A='\" \\ \'` + "\n" + `B=\$x\` + "\nC=$A", `A=\" \\ \|B=\$x\|C=$A`},
+	{"comment after quotes", "A=\"x\" # it's so\nB='y'\t# too", "A=x|B=y"},
+	{"unquoted hash", "A=red #ff0000\nB=#", "A=red #ff0000|B=#"},
+	{"quotes in quotes", `A="{"k": "v"}"` + "\nB='it's'", `A={"k": "v"}|B=it's`},
+	{"backslash before the last quote", `A="C:\"` + "\n" + `B=5"`, `A=C:\|B=5"`},
+	{"several lines", "A=\"one \n\n# two\n B=3\" # end\nC='\nx\n'", "A=one \n\n# two\n B=3|C=\nx\n"},
+	{"first line ends with an escaped quote", "A=\"[\\\"x\\\"\n]\"", "A=[\"x\"\n]"},
+	{"continued line", "A=\"-a \\\n-b\"", "A=-a -b"},
+	{"from Windows", "\ufeffA=1\r\nB=\"x\r\ny\"\r\n", "A=1|B=x\ny"},
+	{"Latin-1", "A=\"\xe4\"", "A=\xe4"},
+	{"UTF-16", "\xff\xfeA\x00=\x00", "line 1: the file is in UTF-16"},
+	{"UTF-16 without a mark", "\x00A\x00=", "line 1: the file is in UTF-16"},
+	{"open quote", "A='x\ny'\nB=\"hunter2\nC=\"z\"", "line 3: the quote of the value is never closed"},
+	{"text after quotes", `A="x"hunter2`, "line 1: there is text after"},
+	{"no value", "A=1\nhunter2", "line 2: there is no ="},
+	{"no name", "hunter2 x=1", "line 1: what stands before"},
+	{"zero byte", "A=hunter2\x00", "line 1: the value holds"},
+}
+
+func TestEnvFileSyntax(t *testing.T) {
+	for _, c := range envFiles {
+		env, err := parseEnv([]byte(c.file))
+		if err == nil && strings.Join(env, "|") != c.want || err != nil && !strings.HasPrefix(err.Error(), c.want) {
+			t.Errorf("%s: %q, %v; want %q", c.name, env, err, c.want)
+		}
 	}
-	f.Fuzz(func(t *testing.T, line string) {
-		entry, err := parseEnvLine(strings.TrimSpace(line))
-		if err != nil {
-			if says := err.Error(); len(line) > 8 && strings.Contains(says, line) {
-				t.Fatalf("%q: the error quotes it: %s", line, says)
-			}
-			return
+}
+
+// firstReleaseEnv reads a file as 042555e did, and then corrects the escapes.
+func firstReleaseEnv(file string) (env []string, ok bool) {
+	escape := regexp.MustCompile("\\\\([\"\\\\$`])")
+	for line := range strings.Lines(file) {
+		if isComment(line) {
+			continue
 		}
-		if entry == "" {
-			return
+		key, value, found := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "=")
+		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
+		quoted := strings.IndexAny(value, `"'`) == 0
+		switch last := len(value) - 1; {
+		case !found || key == "" || strings.ContainsAny(key, " \t\"'") || strings.Contains(line, "\x00"), quoted && (last == 0 || value[last] != value[0]):
+			return nil, false
+		case quoted && value[0] == '"':
+			value = escape.ReplaceAllString(value[1:last], "$1")
+		case quoted:
+			value = value[1:last]
 		}
-		if key, _, ok := strings.Cut(entry, "="); !ok || key == "" || strings.Contains(entry, "\x00") {
-			t.Fatalf("%q becomes %q", line, entry)
+		env = append(env, key+"="+value)
+	}
+	return env, true
+}
+
+// FuzzEnvFile: what was read keeps its value, what is read can be passed to a program, and an error
+// quotes nothing of a file that may hold secrets.
+func FuzzEnvFile(f *testing.F) {
+	for _, c := range envFiles {
+		f.Add(c.file)
+	}
+	f.Fuzz(func(t *testing.T, file string) {
+		env, err := parseEnv([]byte(file))
+		if err != nil && strings.Contains(err.Error(), "hunter2") {
+			t.Fatalf("the error quotes the file: %v", err)
+		}
+		if err := checkEnv(env); err != nil {
+			t.Fatal(err)
+		}
+		if was, ok := firstReleaseEnv(strings.TrimPrefix(file, byteOrderMark)); ok && !isUTF16([]byte(file)) && !slices.Equal(env, was) {
+			t.Fatalf("%q was %q, and is %q, %v", file, was, env, err)
 		}
 	})
+}
+
+func TestSourcesOfVariablesOverrideEachOther(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range map[string]string{"a": "B=a\nC=a", "b": "C=b\nD=b", "-c": "E=dash", "bad": "?"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{"A", "B", "UNNAMED", "SELFWARE_TOKEN"} {
+		t.Setenv(name, "node")
+	}
+	l := launch{dir: dir}
+	err := l.addEnv(&Spec{
+		EnvInherit: []string{"A", "B", "NOT_SET", "SELFWARE_TOKEN"}, Env: []string{"D=env"},
+		EnvFile: "a", MoreEnvFiles: []string{"-" + dir + "/b", "-missing", "-c"},
+	}, "M=1")
+	if got := strings.Join(l.env, " "); err != nil || got != "A=node B=a C=b D=env E=dash M=1" {
+		t.Errorf("%s, %v", got, err)
+	}
+	for _, name := range []string{"missing", "-bad"} {
+		if l.addEnv(&Spec{EnvFile: "a", MoreEnvFiles: []string{name}}, "M=1") == nil {
+			t.Errorf("%s is no error", name)
+		}
+	}
 }

@@ -144,7 +144,7 @@ func becomeChild(packed string, argv []string) error {
 	if err := a.restrict(); err != nil {
 		return lack{fmt.Errorf("cannot start %q: cannot restrict what it may do: %v", argv[0], err)}
 	}
-	return explainExec(&launch{path: a.Path, argv: argv}, syscall.Exec(a.Path, argv, os.Environ()))
+	return explainExec(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, os.Environ()))
 }
 
 func setCred(c *syscall.Credential) error {

@@ -89,22 +89,6 @@ func (l *launch) setDir(dir string) error {
 	return nil
 }
 
-func (l *launch) addEnv(s *Spec, marker string) error {
-	var fromFile []string
-	if s.EnvFile != "" {
-		path := s.EnvFile
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(l.dir, path)
-		}
-		var err error
-		if fromFile, err = readEnvFile(path); err != nil {
-			return err
-		}
-	}
-	l.env = mergeEnv(l.env, fromFile, s.Env, s.Secrets.Env, []string{marker})
-	return nil
-}
-
 // setUser sets the credential and the base environment. A child of another user gets the HOME and
 // USER of that user.
 func (l *launch) setUser(name, group string, base []string) error {
@@ -206,11 +190,7 @@ func lookPath(name, path, dir string) (string, error) {
 }
 
 func absProgram(name, dir string) (string, error) {
-	full := name
-	if !filepath.IsAbs(full) {
-		full = filepath.Join(dir, full)
-	}
-	full, err := filepath.Abs(full)
+	full, err := filepath.Abs(inDir(dir, name))
 	if err != nil {
 		return "", err
 	}
@@ -223,7 +203,7 @@ func absProgram(name, dir string) (string, error) {
 	case info.IsDir():
 		return "", fmt.Errorf("%s is a directory", full)
 	case info.Mode()&0o111 == 0:
-		return "", fmt.Errorf("%s is not executable (mode %s)", full, info.Mode().Perm())
+		return "", fmt.Errorf("%s is not executable (mode %s): set its execute bit with chmod +x", full, info.Mode().Perm())
 	}
 	return full, nil
 }
@@ -233,30 +213,3 @@ type missingFile string
 
 func (m missingFile) Error() string   { return "there is no file " + string(m) }
 func (m missingFile) Is(e error) bool { return e == fs.ErrNotExist }
-
-// explainExec turns an error number of fork or exec into a sentence about l.
-func explainExec(l *launch, err error) error {
-	why := err.Error()
-	switch {
-	case errors.Is(err, syscall.ENOENT):
-		why = l.path + " exists, but the interpreter in its first line or its loader does not"
-	case errors.Is(err, syscall.ENOEXEC):
-		why = l.path + " is not a program for this machine, and has no #! line"
-	case errors.Is(err, syscall.EACCES):
-		why = "the child's user may not run " + l.path + " or enter its working dir"
-	case errors.Is(err, syscall.EPERM):
-		why = "this needs rights that the node does not have: " + why
-	case errors.Is(err, syscall.E2BIG):
-		why = "arguments and environment together are too long"
-	case errors.Is(err, syscall.EAGAIN):
-		why = "the limit of processes is reached"
-	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
-		why = "the node has run out of file descriptors (some for each child)"
-	}
-	said := fmt.Errorf("cannot start %q: %s", l.argv[0], why)
-	switch err { // a wrapped one is of the connection to the keeper
-	case syscall.ENOENT, syscall.ENOEXEC, syscall.EACCES, syscall.EPERM:
-		return lack{said}
-	}
-	return said
-}

@@ -181,6 +181,7 @@ func (r *Runner) probeExec(ctx context.Context, s *Spec, argv []string) error {
 		key: probeMark + s.Key, name: s.Name, onEnd: func(e Event) { ended <- e },
 		spec: &Spec{
 			Name: s.Name, Argv: argv, Env: s.Env, EnvFile: s.EnvFile, Dir: s.Dir, User: s.User, Group: s.Group, Sandbox: s.Sandbox, Secrets: s.Secrets,
+			MoreEnvFiles: s.MoreEnvFiles, EnvInherit: s.EnvInherit,
 			Exclusive: s.Exclusive, // it may act for the child, so it must end with it
 		},
 	}

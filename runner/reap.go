@@ -73,6 +73,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 		end.Signal = signalName(ws.Signal())
 	} else {
 		end.Code = ws.ExitStatus()
+		end.Err = p.program.explainExit(end.Code, time.Since(p.since))
 		p.lacks = p.unexeced && end.Code == exitLack
 		if end.Code == 0 {
 			end.Background = p.leftForeground(string(m.Note))
@@ -82,7 +83,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 }
 
 func signalName(sig syscall.Signal) string {
-	if name := unix.SignalName(sig); name != "" {
+	if name := wire.SignalName(sig); name != "" {
 		return name
 	}
 	return fmt.Sprintf("signal %d", int(sig))

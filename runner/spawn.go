@@ -26,6 +26,7 @@ type proc struct {
 	// ---
 	spec      *Spec   // nil once nothing needs it any more
 	launch    *launch // until it is forked, to explain errors
+	program   program // set before it is forked; empty if it was adopted
 	forked    bool    // taken from the queue
 	exclusive bool    // must end at the moment that Hold names
 	pid       int     // 0 until the keeper has forked it
@@ -120,6 +121,7 @@ func (r *Runner) spawn(p *proc) error {
 	if err != nil {
 		return err
 	}
+	p.program = program{l.path, l.dir, getEnv(l.env, "PATH")}
 	files := childFiles{r: r, user: l.cred}
 	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero(), -1
 	switch {

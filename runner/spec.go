@@ -6,8 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
-
+	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
 )
@@ -30,6 +29,10 @@ type Spec struct {
 	Env     []string // KEY=VALUE; overrides EnvFile and the base environment
 	EnvFile string   // file of KEY=VALUE lines, relative to Dir; "" = none
 	Dir     string   // working directory; "" = the node's own
+
+	MoreEnvFiles []string   `json:",omitempty"` // read after EnvFile; with "-" before its path, any of them may be missing
+	EnvInherit   []string   `json:",omitempty"` // names of further variables of the node that it gets
+	Resources    *Resources `json:",omitempty"` // limits of all its processes together; nil = none
 
 	User   string           // name or number; "" = the node's own
 	Group  string           // name or number; "" = the primary group of User
@@ -146,7 +149,7 @@ type Event struct {
 	Code      int    // Exited: exit code, or -1 if a signal ended it
 	Signal    string // Exited: such as "SIGKILL", "" if it exited by itself
 	Requested bool   // Stop or Kill was called
-	Err       string // Failed: why, in words
+	Err       string // Failed: why, in words. Exited: the same, if more is known than Code and Signal
 	// Background, of Exited with code 0: it went into the background, and how it stays in the foreground.
 	Background string
 	BeforeUp   bool // Exited, Failed: Up was never reported
@@ -240,7 +243,7 @@ func parseSignal(name string) (syscall.Signal, error) {
 		return syscall.SIGTERM, nil
 	}
 	for _, try := range []string{name, "SIG" + name} {
-		if sig := unix.SignalNum(try); sig != 0 {
+		if sig := wire.SignalNumber(try); sig != 0 {
 			return sig, nil
 		}
 	}

@@ -21,6 +21,7 @@ type draft struct {
 	spec     tree.ChildSpec
 	program  tree.Program // without its variables
 	env      map[string]variable
+	envFiles []string
 	exits    tree.ExitRules
 	sup      *tree.SupervisorSpec
 	pool     *poolDraft
@@ -52,6 +53,7 @@ func (d *draft) build() tree.ChildSpec {
 	}
 	program := d.program
 	setEnv(&program, d.env)
+	setEnvFiles(&program, d.envFiles)
 	c.Program, c.Exits = &program, d.exitRules()
 	if d.pool != nil {
 		c.Pool = &tree.Pool{Size: d.pool.size, Max: d.pool.max, RestartPolicy: d.pool.policy}
@@ -98,7 +100,7 @@ func draftChild(c tree.ChildSpec) *draft {
 		d.exits = *c.Exits
 	}
 	if c.Program != nil {
-		d.program, d.env = *c.Program, envOf(c.Program)
+		d.program, d.env, d.envFiles = *c.Program, envOf(c.Program), c.Program.EnvFiles()
 		d.program.StopSignal = cmp.Or(d.program.StopSignal, defaultSignal)
 		d.program.Grace = cmp.Or(d.program.Grace, tree.DefaultGrace)
 	}

@@ -89,7 +89,7 @@ func checkEntries() []entry[draft] {
 func processEntries() []entry[draft] {
 	return append([]entry[draft]{
 		bind(entry[draft]{name: "stop_signal", worker: true, restarts: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
-			doc: "Signal that asks the program to stop, with or without SIG."},
+			doc: "Signal that asks the program to stop, with or without SIG. Real-time signals are named as by `kill -l`: `SIGRTMIN+3`."},
 			signalKind("such as SIGTERM, INT or QUIT"), defaultSignal, func(d *draft) *string { return &d.program.StopSignal }),
 		bind(entry[draft]{name: "grace", worker: true, restarts: true, field: "Program.Grace", examples: []any{"30s"},
 			doc: "Time between the stop signal and SIGKILL to the whole process group. When the node itself is stopped, systemd waits for that; elsewhere " +
@@ -121,11 +121,12 @@ func environmentEntries() []entry[draft] {
 	}
 	return []entry[draft]{
 		bind(entry[draft]{name: "env", worker: true, restarts: true, field: "Program.Env", examples: []any{map[string]any{"PORT": "8080"}},
-			doc: "Environment variables. They override those of the node and of env_file. Numbers and booleans are passed as written. " +
+			doc: "Environment variables, over those of `env_file` and the five that the node passes on: PATH, HOME, LANG, TZ and USER (more with `env_inherit`). " +
+				"Numbers and booleans are passed as written. " +
 				"`{secret: shop/db}` stands for the value of a secret."},
 			envKind(), nil, func(d *draft) *map[string]variable { return &d.env }),
-		text("env_file", "Program.EnvFile", "File with a line NAME=value for each environment variable, read on the node at each start. A relative path starts at `dir`.", "api.env",
-			func(d *draft) *string { return &d.program.EnvFile }),
+		envFileEntry(),
+		envInheritEntry(),
 		text("dir", "Program.Dir", "Working directory. A relative path starts at the working directory of the node, "+
 			"which is also the default. Use an absolute path where nodes run from different folders.", "/srv/api",
 			func(d *draft) *string { return &d.program.Dir }),
@@ -141,6 +142,7 @@ func environmentEntries() []entry[draft] {
 			doc:      "Resource limits in the units of setrlimit(2): one number for the soft and the hard limit, `unlimited`, or a map of both. The names are " + andList(inQuotes(limitNames)) + ".",
 			examples: []any{map[string]any{"nofile": 1024, "core": "unlimited"}, map[string]any{"nofile": map[string]any{"soft": 1024, "hard": 4096}}}},
 			limitsKind(), nil, func(d *draft) *map[string]tree.Limit { return &d.program.Limits }),
+		resourcesEntry(),
 	}
 }
 
@@ -151,10 +153,10 @@ func placementEntries() []entry[draft] {
 			doc: "Labels that a node must have to run the child, with exactly these values. If its node loses one, the child moves as soon as another node fits."},
 			needsKind(), nil, func(d *draft) *map[string]string { return &d.spec.Placement.Needs }),
 		bind(entry[draft]{name: "cpu", worker: true, restarts: true, field: "Placement.CPU", examples: []any{0.5, "500m", 2},
-			doc: "CPU cores to reserve on the node: a number, or thousandths with `m`. Placement counts them; nothing limits the program to them."},
+			doc: "CPU cores to reserve on the node: a number, or thousandths with `m`. Placement counts them; only `limits` holds the program to them."},
 			cpuKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.CPU }),
 		bind(entry[draft]{name: "memory", worker: true, restarts: true, field: "Placement.Memory", examples: []any{"64MiB", "1GiB", "512MB", 1048576},
-			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB (1024) and kB, MB, GB, TB (1000). Placement counts it; nothing limits the program to it."},
+			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB (1024) and kB, MB, GB, TB (1000). Placement counts it; only `limits` holds the program to it."},
 			memoryKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.Memory }),
 		bind(entry[draft]{name: "apart_from", worker: true, restarts: true, field: "Placement.ApartFrom", examples: []any{"store", []any{"shop/web/api", "worker"}},
 			doc: "Children that must run on other nodes, one or a list: the id of a sibling, a path that begins at a sibling or at the root, or a full path " +

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,7 +28,8 @@ func exitEntries() []entry[draft] {
 }
 
 // exitsDoc is the part of the text that all four have in common.
-const exitsDoc = " Give one or a list of exit codes (0 to 255) and names of signals, with or without SIG. The rule does not apply to a child that was stopped, " +
+const exitsDoc = " Give one or a list of exit codes (0 to 255) and names of signals, with or without SIG; `oom` is a kill for lack of memory. " +
+	"The rule does not apply to a child that was stopped, " +
 	"or killed because of a probe, a liveness check or a lease. What the child itself asked for (X_SELFWARE=) comes first."
 
 // exitsKind is one exit or a list of them.
@@ -56,12 +58,12 @@ func exitsKind() kind[[]tree.Exit] {
 }
 
 func exitSchema() map[string]any {
-	var names []any
+	names := []any{string(tree.ExitOOM)}
 	for _, full := range tree.ExitSignals() {
 		names = append(names, full, strings.TrimPrefix(full, "SIG"))
 	}
 	return map[string]any{"anyOf": []any{
-		map[string]any{"type": "integer", "minimum": 0, "maximum": 255}, map[string]any{"enum": names},
+		map[string]any{"type": "integer", "minimum": 0, "maximum": 255}, map[string]any{"enum": names}, realTimeSchema(),
 	}}
 }
 
@@ -91,7 +93,7 @@ func exitHint(n *node) string {
 	if strings.HasPrefix(strings.ToUpper(n.text), "SIG") {
 		names = full
 	}
-	if hint := didYouMean(n.text, names); n.is == textValue && hint != "" {
+	if hint := cmp.Or(realTimeHint(n), didYouMean(n.text, append(names, string(tree.ExitOOM)))); n.is == textValue && hint != "" {
 		return hint
 	}
 	return "such as 3 or SIGTERM"

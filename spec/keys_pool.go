@@ -102,6 +102,7 @@ func (d *draft) adopt() {
 	}
 	id := d.spec.ID
 	d.program, d.env, d.exits, d.spec = d.pool.template.program, d.pool.template.env, d.pool.template.exits, d.pool.template.spec
+	d.envFiles = d.pool.template.envFiles
 	d.spec.ID, d.spec.Update = id, d.pool.update
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/rtsignal"
 )
 
 // signals lists the values of stop_signal: all signals that can end a program.
@@ -62,25 +63,40 @@ func signalKind(such string) kind[string] {
 		words = append(words, s)
 	}
 	return kind[string]{
-		schema: map[string]any{"enum": words},
+		schema: map[string]any{"anyOf": []any{map[string]any{"enum": words}, realTimeSchema()}},
 		read: func(r *reader, n *node) (string, bool) {
 			name := strings.TrimPrefix(n.text, "SIG")
 			if n.is == textValue && slices.Contains(signals, name) {
 				return "SIG" + name, true
 			}
+			if name := rtsignal.Canonical(n.text); name != "" {
+				return name, true
+			}
 			candidates := signals
 			if strings.HasPrefix(strings.ToUpper(n.text), "SIG") {
 				candidates = long
 			}
-			hint := didYouMean(n.text, candidates)
-			if hint == "" {
-				hint = such
-			}
+			hint := cmp.Or(realTimeHint(n), didYouMean(n.text, candidates), such)
 			r.want(n, "the name of a signal that ends a program", hint)
 			return "", false
 		},
 		write: quote,
 	}
+}
+
+func realTimeSchema() map[string]any {
+	return map[string]any{"type": "string", "pattern": rtsignal.Pattern}
+}
+
+// realTimeHint helps with what is meant to be a real-time signal; it is empty for anything else.
+func realTimeHint(n *node) string {
+	if number, _ := strconv.Atoi(n.text); rtsignal.Name(number) != "" {
+		return "write " + rtsignal.Name(number)
+	}
+	if strings.Contains(strings.ToUpper(n.text), "RTM") {
+		return "real-time signals are SIGRTMIN to SIGRTMIN+30, or SIGRTMAX-30 to SIGRTMAX"
+	}
+	return ""
 }
 
 func needsKind() kind[map[string]string] {

@@ -15,7 +15,9 @@ var synonyms = map[string]string{
 	"labels": "needs", "constraints": "needs", "signal": "stop_signal", "stop_timeout": "grace", "stop_grace_period": "grace",
 	"healthcheck": "liveness", "health": "liveness", "livenessProbe": "liveness", "liveness_probe": "liveness", "check_restart": "liveness",
 	"ready": "readiness", "readinessProbe": "readiness", "readiness_probe": "readiness", "startupProbe": "probe", "startup_probe": "probe",
-	"retries": "failure_threshold", "httpGet": "http", "tcpSocket": "tcp", "periodSeconds": "interval", "timeoutSeconds": "timeout", "mem": "memory", "cpus": "cpu", "limits": "ulimits", "workers": "children", "services": "children",
+	"retries": "failure_threshold", "httpGet": "http", "tcpSocket": "tcp", "periodSeconds": "interval", "timeoutSeconds": "timeout", "mem": "memory", "cpus": "cpu", "workers": "children", "services": "children",
+	"resources": "limits", "mem_limit": "limits", "pids": "processes", "pids_limit": "processes", "tasks": "processes", "TasksMax": "processes",
+	"MemoryMax": "memory", "memory_max": "memory", "CPUQuota": "cpu", "cpu_shares": "cpu_weight", "PassEnvironment": "env_inherit", "EnvironmentFile": "env_file",
 	"stop": "give_up", "give_up": "stop", "always": "permanent", "on-failure": "transient", "on_failure": "transient", "never": "temporary",
 }
 

@@ -69,6 +69,7 @@ func TestReference(t *testing.T) {
 	inner(p, readinessTable)
 	inner(p, livenessTable)
 	inner(p, limitTable)
+	inner(p, resourcesTable)
 	section(p, "## Plan of faults", "The file for `selfware-node simulate --faults` is a list of maps with these keys. "+
 		"Each has `at`, and exactly one of `node`, `crash`, `partition`, `leader`, `drain` and `apply`.", faultTable.entries)
 	p.Check(t, "../docs/reference/tree-file.md")

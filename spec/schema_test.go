@@ -33,6 +33,8 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)
 	collect(byKeys, limitTable)
+	collect(byKeys, resourcesTable)
+	byKeys["Program.MoreEnvFiles"] = true // env_file sets it too
 	collect(byKeys, updateTable)
 	collect(byKeys, hookTable)
 	byKeys["Reload.Signal"], byKeys["Reload.Run"] = true, true // the two forms of one key

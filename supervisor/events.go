@@ -80,6 +80,9 @@ func (n *node) endingOf(ev *tree.ChildEvent) ending {
 	if normal {
 		e.cause.Kind = tree.CauseExit
 	}
+	if ev.OOM != "" {
+		e.cause.Kind = tree.CauseOOM
+	}
 	said, why := n.spec.Exits.Rule(ev)
 	if e.said = said; said != "" {
 		e.cause.Detail = string(say("ruled", text(e.cause.Detail), why))
@@ -96,6 +99,7 @@ func (n *node) endingOf(ev *tree.ChildEvent) ending {
 //   - It is fatal, or the child asked to escalate: the supervisor gives up, whatever is left of
 //     the budget.
 //   - The child, its exit rules or its restart type say that it is not restarted (conclude).
+//   - Its machine was out of memory: it restarts, whatever its window says (restartUncharged).
 //   - Otherwise the restart window decides (fail).
 func (t *Tree) onEnd(n *node, ev tree.ChildEvent, fit bool) {
 	l := n.life
@@ -136,6 +140,9 @@ func (t *Tree) onEnd(n *node, ev tree.ChildEvent, fit bool) {
 		t.giveUp(n, e.cause, t.prune(n))
 	case e.last:
 		t.concludeEnd(n, e)
+	case ev.OOM == tree.OOMMachine:
+		t.become(n, l)
+		t.restartUncharged(n, e.cause, e.said == tree.VerdictMove)
 	default:
 		t.become(n, l)
 		t.fail(n, e.cause, e.said == tree.VerdictMove)

@@ -27,7 +27,7 @@ func (t *Tree) exhausted(n *node, cause tree.Cause, before tree.Budget, elsewher
 		t.giveUp(n, cause, before)
 		return
 	case x.RetryAfter > 0:
-		t.restart(n, cause, before, x.RetryAfter, elsewhere)
+		t.restart(n, cause, before, x.RetryAfter, elsewhere, say("exhausted.retries"))
 		return
 	}
 	budget := say("exhausted.budget")

@@ -20,12 +20,12 @@ func (t *Tree) fail(n *node, cause tree.Cause, elsewhere bool) {
 	charges := n.charges()
 	*charges = append(*charges, t.at.Time)
 	n.answered()
-	t.restart(n, cause, before, n.parent.policy.Backoff.Duration(before.Used), elsewhere)
+	t.restart(n, cause, before, n.parent.policy.Backoff.Duration(before.Used), elsewhere, "")
 }
 
 // restart restarts n and its group after a delay, or moves n. before is its budget before the
-// failure.
-func (t *Tree) restart(n *node, cause tree.Cause, before tree.Budget, delay time.Duration, elsewhere bool) {
+// failure; free says why nothing was charged, if so.
+func (t *Tree) restart(n *node, cause tree.Cause, before tree.Budget, delay time.Duration, elsewhere bool, free text) {
 	d := tree.Decision{
 		Stamp: t.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: t.epoch, Node: n.life.Node,
 		Cause: cause, Before: before, After: n.budget(),
@@ -33,8 +33,8 @@ func (t *Tree) restart(n *node, cause tree.Cause, before tree.Budget, delay time
 	why := text("")
 	elsewhere = elsewhere && n.home == "" // the instance of a node goes nowhere
 	d.Delay, why = t.paced(n, delay)
-	if d.After == before {
-		why = say("exhausted.retries")
+	if free != "" {
+		why = free
 	}
 	r := renewal{stay: true, start: string(tree.CauseCrash)}
 	if cause.Kind == tree.CauseShutdown {
@@ -46,6 +46,9 @@ func (t *Tree) restart(n *node, cause tree.Cause, before tree.Budget, delay time
 	if n.worker() && n.life.Node != "" && (t.tooOftenHere(n, before) || elsewhere) && t.nowhere == nil {
 		d.Verdict = tree.VerdictMove
 		r.stay, r.avoid, r.start = false, []string{n.life.Node}, "move"
+	}
+	if cause.Kind == tree.CauseOOM && n.spec.KnowsOOM() { // other programs may count on "crash"
+		r.start = string(tree.CauseOOM)
 	}
 	d.Sentence = string(sentence(n, &d, elsewhere, why))
 	t.record(n, d)

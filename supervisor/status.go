@@ -92,6 +92,7 @@ func (n *node) placement() tree.Request {
 	if n.home != "" {
 		r.Avoid = nil // it may have asked to be moved, but can run nowhere else
 	}
+	r.OutOfMemory = l.Start == string(tree.CauseOOM) && len(r.Avoid) > 0
 	return r
 }
 

@@ -56,8 +56,12 @@ func validProgram(path string, p *Program) error {
 func (p *Program) ofProcess() string {
 	probe, live := p.Probe, p.Liveness
 	switch {
-	case p.EnvFile != "":
+	case len(p.EnvFiles()) > 0:
 		return "env_file"
+	case len(p.EnvInherit) > 0:
+		return "env_inherit"
+	case p.Resources != nil:
+		return "limits"
 	case p.Dir != "":
 		return "dir"
 	case p.User != "":

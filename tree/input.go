@@ -104,6 +104,10 @@ type ChildEvent struct {
 	// Unfit, for EventCrashed: the node could not start the program, since it lacks something that
 	// another node may have (Prerequisites).
 	Unfit bool `json:"unfit,omitempty" level:"1"`
+	// Unenforced, with Unfit: what it lacks is a way to enforce limits that are required.
+	Unenforced bool `json:"unenforced,omitempty" level:"1"`
+	// OOM, for EventExited: the kernel has killed it for lack of memory.
+	OOM OOM `json:"oom,omitempty" level:"1"`
 	// Fatal, for an end: a restart would not help, so the supervisor gives up at once.
 	Fatal bool `json:"fatal,omitempty"`
 	// Word is the exit request of the child: what it asked for, before its end, to follow from

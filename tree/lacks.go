@@ -11,7 +11,7 @@ type Prerequisites struct {
 	Program string `json:"program,omitempty"`
 	Path    string `json:"path,omitempty"` // PATH, if the child has one of its own
 	Dir     string `json:"dir,omitempty"`
-	EnvFile string `json:"env_file,omitempty"`
+	EnvFile string `json:"env_file,omitempty"` // one a line
 	User    string `json:"user,omitempty"`
 	Group   string `json:"group,omitempty"`
 	// Writes are the folders that it may change, one a line. They must exist, and the kernel must be
@@ -21,6 +21,8 @@ type Prerequisites struct {
 	Capabilities bool `json:"capabilities,omitempty"`
 	// Hook is the first program of before_start.
 	Hook string `json:"hook,omitempty"`
+	// Limits are those that the node must be able to enforce.
+	Limits Resources `json:"limits,omitzero"`
 }
 
 // Prerequisites returns what a node must have to start the program.
@@ -29,13 +31,17 @@ func (p *Program) Prerequisites() Prerequisites {
 		return Prerequisites{}
 	}
 	of := Prerequisites{
-		Program: p.Argv[0], Path: p.Env["PATH"], Dir: p.Dir, EnvFile: p.EnvFile, User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil,
+		Program: p.Argv[0], Path: p.Env["PATH"], Dir: p.Dir, EnvFile: strings.Join(p.EnvFiles(), "\n"),
+		User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil,
 	}
 	if len(p.BeforeStart) > 0 {
 		of.Hook = p.BeforeStart[0].Argv[0]
 	}
 	if p.Writes != nil {
 		of.Writes = "\n" + strings.Join(p.Writes.List, "\n") // an empty list asks something of the kernel, too
+	}
+	if p.Resources != nil && p.Resources.Required {
+		of.Limits = *p.Resources
 	}
 	return of
 }

@@ -45,6 +45,7 @@ type CauseKind string
 const (
 	CauseInitial    CauseKind = "initial"
 	CauseCrash      CauseKind = "crash"
+	CauseOOM        CauseKind = "oom" // killed for lack of memory
 	CauseExit       CauseKind = "exit"
 	CauseGroup      CauseKind = "group"
 	CauseEscalation CauseKind = "escalation"
@@ -145,6 +146,8 @@ type Request struct {
 	// that the child should not get: it crashed there, or must leave.
 	Last  string   `json:"last,omitempty"`
 	Avoid []string `json:"avoid,omitempty"`
+	// OutOfMemory: that is why it moves, so it is to get the node with the most free memory.
+	OutOfMemory bool `json:"out_of_memory,omitempty"`
 	// Only, if set, is the one node that an operator named.
 	Only string `json:"only,omitempty"`
 	// Kin is the path of the child that this is an instance of. The other replicas are below the

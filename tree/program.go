@@ -21,6 +21,12 @@ type Program struct {
 	Dir     string            `json:"dir,omitempty"`
 	User    string            `json:"user,omitempty"`
 	Group   string            `json:"group,omitempty"`
+	// MoreEnvFiles are read after EnvFile. With "-" before its path, any of them may be missing.
+	MoreEnvFiles []string `json:"more_env_files,omitempty" level:"1" key:"env_file: [a, b]"`
+	// EnvInherit names variables of the node that the process gets, beside those that all get.
+	EnvInherit []string `json:"env_inherit,omitempty" level:"1"`
+	// Resources limit all its processes together; nil: nothing does.
+	Resources *Resources `json:"resources,omitempty" level:"1" key:"limits"`
 	// Umask is the octal permission bits; nil keeps that of the node.
 	Umask *int `json:"umask,omitempty"`
 	// NoNewPrivs keeps setuid bits from giving the process more rights than its user has.
@@ -66,6 +72,14 @@ type Program struct {
 	Reload *Reload `json:"reload,omitempty" level:"1"`
 	// WatchFiles are files, folders and patterns. UpdatePolicy.How says what follows when they change.
 	WatchFiles []string `json:"watch_files,omitempty" level:"1"`
+}
+
+// EnvFiles returns all its files with variables, in the order in which they are read.
+func (p *Program) EnvFiles() []string {
+	if p.EnvFile == "" {
+		return p.MoreEnvFiles
+	}
+	return append([]string{p.EnvFile}, p.MoreEnvFiles...)
 }
 
 // Limit is one ulimit; Unlimited is -1.

@@ -7,20 +7,21 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/tree/message"
+	"github.com/selfware/selfware/tree/rtsignal"
 )
 
 // MaxBecause is the longest reason that a child can give with its exit request, in bytes.
 const MaxBecause = 256
 
-// Exit is a way for a process to end: an exit code in decimal, "0" to "255", or the full name of
-// a signal, "SIGTERM".
+// Exit is a way for a process to end: an exit code in decimal, "0" to "255", the full name of
+// a signal, "SIGTERM", or ExitOOM.
 type Exit string
 
 // exitSignals are the signals that can end a process, without the prefix SIG.
 var exitSignals = []string{"HUP", "INT", "QUIT", "ILL", "TRAP", "ABRT", "BUS", "FPE", "KILL", "USR1", "SEGV", "USR2", "PIPE",
 	"ALRM", "TERM", "STKFLT", "XCPU", "XFSZ", "VTALRM", "PROF", "IO", "PWR", "SYS"}
 
-// ExitSignals returns the full names of the signals that an Exit can be.
+// ExitSignals returns the full names of the signals that an Exit can be, but for the real-time ones.
 func ExitSignals() []string {
 	names := make([]string, len(exitSignals))
 	for i, s := range exitSignals {
@@ -29,11 +30,17 @@ func ExitSignals() []string {
 	return names
 }
 
-// ParseExit reads an exit code from 0 to 255, or the name of a signal that can end a process,
+// ParseExit reads an exit code from 0 to 255, "oom", or the name of a signal that can end a process,
 // with or without the prefix SIG.
 func ParseExit(text string) (Exit, error) {
 	if name := strings.TrimPrefix(text, "SIG"); slices.Contains(exitSignals, name) {
 		return Exit("SIG" + name), nil
+	}
+	if name := rtsignal.Canonical(text); name != "" {
+		return Exit(name), nil
+	}
+	if Exit(text) == ExitOOM {
+		return ExitOOM, nil
 	}
 	if code, err := strconv.Atoi(text); err == nil && code >= 0 && code <= 255 {
 		return Exit(strconv.Itoa(code)), nil
@@ -125,7 +132,15 @@ func (r *ExitRules) Rule(ev *ChildEvent) (v Verdict, why message.Text) {
 	if r == nil {
 		return "", ""
 	}
-	exit := ev.exit()
+	if ev.OOM != "" { // without a rule for that, the one for SIGKILL counts
+		if v, why = r.ruleFor(ExitOOM); v != "" {
+			return v, why
+		}
+	}
+	return r.ruleFor(ev.exit())
+}
+
+func (r *ExitRules) ruleFor(exit Exit) (Verdict, message.Text) {
 	for _, l := range r.Lists() {
 		if exit != "" && slices.Contains(l.Exits, exit) {
 			return l.Verdict, say("listed", outside(exit), text(l.Name))

@@ -23,6 +23,7 @@ var pure = []pureRule{
 	{folder: "placement"},
 	{folder: "cluster/decide"},
 	{folder: "tree/message"},
+	{folder: "tree/rtsignal"},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
 

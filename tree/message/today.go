@@ -37,6 +37,9 @@ var Today = Catalog{
 	"unfit.nowhere": "{0}; {1}",
 	"lacks.others":  "no other node can start it[ ({0})]",
 
+	// Of children on a machine that is out of memory.
+	"oom.uncharged": "this one is not charged",
+
 	// Of children that cannot be kept running, and have a rule for that.
 	"exhausted":         "{path} {ended}[ on {node}] ({why})[ and {0}]: it stays down (on_exhausted: give_up)",
 	"exhausted.budget":  "its budget is spent ({before})",

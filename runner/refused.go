@@ -1,0 +1,207 @@
+package runner
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// This file finds out why exec has refused a program: the kernel gives only a number, and that is
+// often about another file than the one that was named.
+
+const (
+	// maxInterpreters is how deep Linux follows scripts whose interpreter is a script.
+	maxInterpreters = 4
+	// earlyExit is the time after its start in which an exit may be due to the first line of a script.
+	earlyExit = 10 * time.Second
+
+	carriageReturn = `its first line ends with a carriage return (\r), as on Windows: convert the line ends, for example with dos2unix`
+)
+
+// refusals are the errors of exec that are about the files of this node, with what is said if the
+// files show nothing.
+var refusals = map[syscall.Errno]string{
+	syscall.ENOENT:  "%s exists, but the interpreter in its first line or its loader does not",
+	syscall.ENOTDIR: "the path of the interpreter of %s leads through a file",
+	syscall.ENOEXEC: "%s is not a program for this machine",
+	syscall.EACCES:  "the child's user may not run %s or enter its working dir",
+	syscall.ELOOP:   "the interpreter of %s leads into a loop, of links or of #! lines",
+	syscall.EIO:     "%s or its loader cannot be read to the end: the file or the disk is damaged",
+	syscall.ELIBBAD: "the loader of %s is damaged, or is for another architecture",
+}
+
+// explainExec turns an error number of fork or exec into a sentence about l.
+func explainExec(l *launch, err error) error {
+	say := func(why string) error { return fmt.Errorf("cannot start %q: %s", l.argv[0], why) }
+	number, _ := err.(syscall.Errno) // a wrapped one is of the connection to the keeper
+	switch {
+	case refusals[number] != "":
+		return lack{say(cmp.Or(l.whyRefused(l.path, number, 0), fmt.Sprintf(refusals[number], l.path)))}
+	case number == syscall.EPERM:
+		return lack{say("this needs rights that the node does not have: " + err.Error())}
+	case number == syscall.ETXTBSY:
+		return say(l.path + " is open for writing: copy a new program beside the old one, then rename it")
+	case errors.Is(err, syscall.E2BIG):
+		return say("arguments and environment together are too long, or one of them has more than 128 KiB")
+	case errors.Is(err, syscall.EAGAIN):
+		return say("the limit of processes is reached")
+	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
+		return say("the node has run out of file descriptors (some for each child)")
+	}
+	return say(err.Error())
+}
+
+// whyRefused looks at a program and at its interpreters; "" if it finds nothing. It reads no file
+// that the child's user could not run.
+func (l *launch) whyRefused(path string, number syscall.Errno, depth int) string {
+	if number == syscall.EACCES {
+		if why := l.whyDenied(path); why != "" {
+			return why
+		}
+	}
+	head, ok := readHead(path)
+	if !ok || depth > maxInterpreters {
+		return ""
+	}
+	words, script := shebang(head)
+	switch {
+	case !script && number == syscall.ENOEXEC:
+		return whyNoProgram(head)
+	case !script:
+		return whyNoLoader(head)
+	case len(words) == 0:
+		return "its #! line names no interpreter"
+	case strings.Contains(words[0], "\r"):
+		return carriageReturn
+	case len(words[0]) >= maxShebang-len("#!"):
+		return fmt.Sprintf("its #! line is longer than the %d bytes that Linux reads", maxShebang-1)
+	}
+	interpreter := inDir(l.dir, words[0])
+	if isMissing(interpreter) {
+		return fmt.Sprintf("the interpreter in its first line, %q, does not exist: install it, or correct that line", words[0])
+	}
+	if why := l.whyRefused(interpreter, number, depth+1); why != "" {
+		return fmt.Sprintf("its interpreter %q cannot run: %s", words[0], why)
+	}
+	return ""
+}
+
+// whyNoProgram says what a file is that is neither a script nor a program for this machine.
+func whyNoProgram(head []byte) string {
+	begins := func(marks ...string) bool {
+		return slices.ContainsFunc(marks, func(m string) bool { return bytes.HasPrefix(head, []byte(m)) })
+	}
+	switch {
+	case len(head) == 0:
+		return "the file is empty"
+	case begins(byteOrderMark):
+		return "it begins with a byte-order mark (BOM), where #! must be: save it as UTF-8 without one"
+	case isUTF16(head):
+		return "it is in UTF-16: save it as UTF-8 without a byte-order mark (BOM)"
+	case begins(elfMagic):
+		return cmp.Or(wrongArchitecture(head), "it is an ELF file that is damaged, or is no program")
+	case begins("MZ"):
+		return "it is a program for Windows: build it for Linux"
+	case begins("\xcf\xfa\xed\xfe", "\xca\xfe\xba\xbe\x00\x00\x00\x02"):
+		return "it is a program for macOS: build it for Linux"
+	case begins("PK\x03\x04"):
+		return "it is a zip or jar file: name the program that runs it, such as java -jar"
+	case bytes.HasPrefix(bytes.TrimSpace(head), []byte("#!")):
+		return "there are spaces or empty lines before its #! line: remove them"
+	}
+	return "it is not a program for this machine, and has no #! line: begin a script with one, such as #!/bin/sh"
+}
+
+func whyNoLoader(head []byte) string {
+	loader := loaderOf(head)
+	if loader == "" || !isMissing(loader) {
+		return ""
+	}
+	return cmp.Or(wrongArchitecture(head),
+		fmt.Sprintf("its loader (ELF interpreter) %q does not exist: it was built for another C library or distribution", clip(loader, maxShebang)))
+}
+
+// whyDenied says what keeps the child's user from executing a file.
+func (l *launch) whyDenied(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	if closed := l.firstClosed(l.dir); closed != "" {
+		return fmt.Sprintf("the child's user may not enter its working dir: it has no execute permission for %s", closed)
+	}
+	if closed := l.firstClosed(path); closed != "" {
+		return fmt.Sprintf("the child's user may not run it: it has no execute permission for %s", closed)
+	}
+	var mount unix.Statfs_t
+	if unix.Statfs(path, &mount) == nil && mount.Flags&unix.ST_NOEXEC != 0 {
+		return fmt.Sprintf("its file system is mounted noexec: move %q elsewhere, or mount that with exec", path)
+	}
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return "it is not a regular file"
+	}
+	return ""
+}
+
+// firstClosed describes the first part of a path whose mode has no x for the child's user.
+func (l *launch) firstClosed(path string) string {
+	if parent := filepath.Dir(path); filepath.IsAbs(path) && parent != path {
+		if closed := l.firstClosed(parent); closed != "" {
+			return closed
+		}
+	}
+	var st unix.Stat_t
+	if unix.Stat(path, &st) != nil {
+		return ""
+	}
+	var may bool
+	switch c := l.cred; {
+	case c == nil || c.Uid == 0: // as this process
+		may = st.Mode&0o001 != 0 || unix.Access(path, unix.X_OK) == nil || os.Getuid() == 0 && st.Mode&0o111 != 0
+	case c.Uid == st.Uid:
+		may = st.Mode&0o100 != 0
+	case c.Gid == st.Gid || slices.Contains(c.Groups, st.Gid):
+		may = st.Mode&0o010 != 0
+	default:
+		may = st.Mode&0o001 != 0
+	}
+	if may {
+		return ""
+	}
+	return fmt.Sprintf("%q (mode %04o, owner %d:%d)", path, st.Mode&0o7777, st.Uid, st.Gid)
+}
+
+// program is what explainExit needs of a launch.
+type program struct{ path, dir, searchPath string }
+
+// explainExit finds the mistakes in a #! line that exec lets pass, because they are in the argument
+// of the interpreter: env ends with 127 then, a shell with 2. It returns "" if there is none.
+func (p program) explainExit(code int, ran time.Duration) string {
+	if code != 2 && code != 127 || ran > earlyExit {
+		return ""
+	}
+	head, _ := readHead(p.path)
+	words, _ := shebang(head)
+	switch {
+	case len(words) < 2:
+		return ""
+	case strings.HasSuffix(words[len(words)-1], "\r"):
+		return fmt.Sprintf("exit code %d: %s", code, carriageReturn)
+	case code != 127 || filepath.Base(words[0]) != "env" || words[1][0] == '-':
+		return ""
+	case len(words) > 2:
+		return "exit code 127: env takes the rest of its first line for one name: write env -S there"
+	}
+	if _, err := lookPath(words[1], p.searchPath, p.dir); err != nil {
+		return fmt.Sprintf("exit code 127: the interpreter in its first line, %q: %v", words[1], err)
+	}
+	return ""
+}

@@ -1,0 +1,72 @@
+package spec
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// Limits of the lists of one child.
+const (
+	maxEnvFiles  = 32
+	maxInherited = 256
+)
+
+// envFileEntry is one key for two fields: a program with a single file is stored as level 0 has it.
+func envFileEntry() entry[draft] {
+	files := checkedListKind("a file or a list of files", maxEnvFiles, func(string) string { return "" })
+	schema := map[string]any{"type": []any{"string", "number", "boolean", "array"}, "items": textKind().schema}
+	return bind(entry[draft]{name: "env_file", worker: true, restarts: true, field: "Program.EnvFile", examples: []any{"api.env", []any{"api.env", "-local.env"}},
+		doc: "File with a line NAME=value for each environment variable, or a list of files, of which later ones override earlier ones (docs/environment.md). " +
+			"They are read on the node at each start. A relative path starts at `dir`. With `-` before its path, a file may be missing."},
+		kind[[]string]{schema: schema, read: files.read, write: func(list []string) string {
+			if len(list) == 1 {
+				return quote(list[0])
+			}
+			return writeList(list)
+		}}, nil, func(d *draft) *[]string { return &d.envFiles })
+}
+
+// setEnvFiles is the reverse of tree.Program.EnvFiles.
+func setEnvFiles(p *tree.Program, files []string) {
+	p.EnvFile, p.MoreEnvFiles = "", nil
+	if len(files) > 0 {
+		p.EnvFile, p.MoreEnvFiles = files[0], slices.Concat(files[1:])
+	}
+}
+
+func envInheritEntry() entry[draft] {
+	return bind(entry[draft]{name: "env_inherit", worker: true, restarts: true, field: "Program.EnvInherit", examples: []any{[]any{"LC_ALL", "HTTPS_PROXY"}},
+		doc: "Names of further variables that the program gets from the environment of its node, if they are set there. `env_file` and `env` override them."},
+		checkedListKind("a name of a variable or a list of names", maxInherited, func(name string) string {
+			switch {
+			case strings.HasPrefix(name, "SELFWARE_"):
+				return "variables that begin with SELFWARE_ are settings of the node, and are not passed on"
+			case strings.ContainsAny(name, "=*?$, \t\r\n"):
+				return "list whole names, such as [LC_ALL, HTTPS_PROXY]; a value belongs into env"
+			}
+			return ""
+		}), nil, func(d *draft) *[]string { return &d.program.EnvInherit })
+}
+
+// checkedListKind is a listKind of limited length. fault says what is wrong with an item, if anything.
+func checkedListKind(what string, most int, fault func(string) string) kind[[]string] {
+	k := listKind(what)
+	read := k.read
+	k.read = func(r *reader, n *node) ([]string, bool) {
+		list, ok := read(r, n)
+		if len(list) > most {
+			r.fail(n, "", "%s has %d entries, and may have %d", r.key, len(list), most)
+			return nil, false
+		}
+		for _, item := range list {
+			if hint := fault(item); hint != "" {
+				r.fail(n, hint, "%s cannot have %q", r.key, short(item))
+				ok = false
+			}
+		}
+		return list, ok
+	}
+	return k
+}

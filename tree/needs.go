@@ -1,0 +1,24 @@
+package tree
+
+import (
+	"strconv"
+
+	"github.com/selfware/selfware/tree/rtsignal"
+)
+
+// Need is a part of a command that older nodes may not understand.
+type Need struct {
+	What  string // as users know it: a key of a tree file, a value, or a request
+	Level int
+}
+
+// NeedsLevel names an exit that level 0 does not know.
+func (x Exit) NeedsLevel() Need {
+	if x == ExitOOM || rtsignal.Number(string(x)) != 0 {
+		return Need{What: strconv.Quote(string(x)), Level: 1}
+	}
+	return Need{}
+}
+
+// NeedsLevel names a stop signal that level 0 does not know.
+func (p Program) NeedsLevel() Need { return Exit(p.StopSignal).NeedsLevel() }
