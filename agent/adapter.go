@@ -20,6 +20,8 @@ func (a adapter) Renew(l Launch) { a.r.Renew(Key(l.Ref), l.Secrets.Files, l.Prog
 
 func (a adapter) Stop(ref tree.Ref, reason string) { a.r.Stop(Key(ref), reason) }
 
+func (a adapter) SetStop(ref tree.Ref, p *tree.Program) { a.r.SetStop(Key(ref), p.StopSignal, p.Grace) }
+
 func (a adapter) Hold(until time.Duration) { a.r.Hold(until) }
 
 func (a adapter) Settle(ref tree.Ref) { a.r.Settle(Key(ref)) }
@@ -47,6 +49,7 @@ func specOf(l Launch) runner.Spec {
 		Sandbox:    runner.Sandbox{NoNewPrivs: p.NoNewPrivs, Capabilities: (*runner.Only)(p.Capabilities), Writes: (*runner.Only)(p.Writes)},
 		StopSignal: p.StopSignal, Grace: p.Grace, MinUptime: p.MinUptime, Exclusive: l.Exclusive, Notify: p.Notify, Tail: l.Tail,
 	}
+	s.PIDFile, s.NotifySocket = p.PIDFile, p.NotifySocket
 	if len(p.Limits) > 0 {
 		s.Limits = make(map[string]runner.Limit, len(p.Limits))
 		for name, limit := range p.Limits {

@@ -139,6 +139,7 @@ func TestSpecOf(t *testing.T) {
 			TCP: "t", HTTP: "h", GRPC: "g", Exec: []string{"e"}, Heartbeat: 9, Interval: 1, Timeout: 2, FailureThreshold: 3, SuccessThreshold: 4,
 			Severity: tree.SeverityFatal,
 		},
+		PIDFile: "pid", NotifySocket: "path",
 	}
 	secrets := runner.Secrets{Env: []string{"C=d"}}
 	want := runner.Spec{
@@ -152,6 +153,7 @@ func TestSpecOf(t *testing.T) {
 			TCP: "t", HTTP: "h", GRPC: "g", Exec: []string{"e"}, Heartbeat: 9, Interval: 1, Timeout: 2, FailureThreshold: 3, SuccessThreshold: 4,
 			Severity: health.Fatal,
 		},
+		PIDFile: "pid", NotifySocket: "path",
 	}
 	p.Log, want.Log.Epoch, want.Log.To = &tree.Log{To: "none"}, 5, "none"
 	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true})

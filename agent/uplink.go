@@ -113,6 +113,7 @@ func (a *Agent) applyOrders(d *link.Down, at position) {
 	}
 	now := time.Now()
 	a.seen = at
+	a.setStops(d.Orders)
 	exclusive := slices.ContainsFunc(d.Orders, func(o link.Order) bool { return o.Exclusive })
 	a.lease.wanted = exclusive || !d.Full && a.lease.wanted
 	if d.Full {

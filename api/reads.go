@@ -113,7 +113,9 @@ func (s *Server) planOf(ctx context.Context, in Asked, next *tree.Spec, others m
 	if err != nil {
 		return Plan{}, 0, err
 	}
-	changes := spec.Diff(old, next)
+	var level int
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
+	changes := spec.DiffAt(old, next, level)
 	if changes == nil {
 		changes = []spec.Change{}
 	}

@@ -147,6 +147,7 @@ type note struct {
 	Says    string        `json:",omitempty"` // STATUS=
 	By      time.Duration `json:",omitempty"` // EXTEND_TIMEOUT_USEC=: until when it may take to start or to end
 	Every   time.Duration `json:",omitempty"` // WATCHDOG_USEC=
+	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
 	// Unwell is why it is stopped, if nobody asked for that.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
@@ -162,6 +163,7 @@ func (p *proc) note() []byte {
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
 		By: p.extended, Every: p.beatEvery, Secret: p.secret,
 	}
+	n.Reload = p.reloadNotice
 	if !p.stopping {
 		n.Probe = p.checks
 	}
@@ -175,6 +177,9 @@ func (p *proc) note() []byte {
 	}
 	return text
 }
+
+// saveNote has the keeper store the note of p. Under mu.
+func (r *Runner) saveNote(p *proc) { r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()}) }
 
 // BootTime is the clock that Hold goes by: CLOCK_BOOTTIME.
 func BootTime() time.Duration { return wire.BootTime() }
@@ -264,6 +269,7 @@ func (p *proc) restore(n note) {
 		p.unready = notAsked
 	}
 	p.secret = n.Secret
+	p.reloadNotice = n.Reload
 	p.exitRequest, p.moveAsked, p.statusText, p.extended, p.beatEvery = n.Word, n.Asked, n.Says, n.By, n.Every
 	if n.Unwell != nil {
 		p.unhealthy = *n.Unwell

@@ -158,6 +158,7 @@ func (p *proc) hasMember(pid int) bool {
 // mu.
 func (r *Runner) onNotify(p *proc, text string) {
 	request, requested := "", false
+	r.notifyReload(p, strings.Split(text, "\n"))
 	for line := range strings.SplitSeq(text, "\n") {
 		name, value, _ := strings.Cut(line, "=")
 		switch name {
@@ -281,7 +282,7 @@ func (r *Runner) extend(p *proc, by time.Duration) {
 		if now >= p.stopAt+p.grace || now+by <= p.stopAt+p.grace {
 			return
 		}
-		p.grace = now + by - p.stopAt
+		p.grace, p.extended = now+by-p.stopAt, now+by
 	case p.started && !p.leaving || now+by <= p.extended:
 		return
 	default:

@@ -53,6 +53,7 @@ type proc struct {
 	statusText     string // STATUS=
 	statusUnsaved  bool   // the keeper does not have statusText yet
 	exitRequest    exitRequest
+	reloadNotice   reloadNotice
 	moveAsked      bool
 	extended       time.Duration     // until when it may take to start or to end; a BootTime
 	beat           *health.Heartbeat // WATCHDOG=1; nil if none is expected
@@ -160,10 +161,10 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.exclusive = p.spec.Exclusive
-	p.grace, p.minUp, p.checks = cmp.Or(p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
+	p.grace, p.minUp, p.checks = cmp.Or(p.grace, p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
 	p.launch, p.status, p.streams, p.notify = l, files.status, files.streams, files.notify
 	p.changed = make(chan struct{}, 1)
-	if p.stopSig == 0 { // else Kill was called meanwhile
+	if p.stopSig == 0 { // else Kill or SetStop was called meanwhile
 		p.stopSig, _ = parseSignal(p.spec.StopSignal) // prepare has checked it
 	}
 	r.settle(p.key) // the keeper must forget the last process of this key first

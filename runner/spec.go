@@ -47,6 +47,9 @@ type Spec struct {
 	StopSignal string        // "SIGTERM" if ""
 	Grace      time.Duration // from StopSignal to SIGKILL; 0 = DefaultGrace
 
+	PIDFile      string // names the main process of a program that goes into the background; relative to Dir
+	NotifySocket string // "path" or "abstract", which implies Notify; "" = as the command seems to need
+
 	Exclusive bool // runs only until the moment that Hold names
 	Notify    bool // gets a NOTIFY_SOCKET, also if neither Probe nor Liveness needs one
 	Tail      bool // its last event has the end of its output, unless Stop or Kill was called

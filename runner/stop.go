@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,6 +32,34 @@ func (r *Runner) Stop(key, reason string) {
 	case p.pid != 0: // else it is being forked, and onSpawned does it
 		r.beginStop(p)
 	}
+}
+
+// SetStop changes the stop signal and the grace of key, which mean the same as in a Spec. A stop that
+// is under way gets the new grace. Nothing happens if key or signal is unknown.
+func (r *Runner) SetStop(key, signal string, grace time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.byKey[key]
+	sig, err := parseSignal(signal)
+	if p == nil || p.reaped || p.late || p.failure != "" || err != nil {
+		return
+	}
+	grace = cmp.Or(grace, DefaultGrace)
+	if p.stopping {
+		sig = p.stopSig
+	}
+	if p.stopAt != 0 {
+		grace = max(grace, p.extended-p.stopAt)
+	}
+	if sig == p.stopSig && grace == p.grace {
+		return
+	}
+	p.stopSig, p.grace = sig, grace
+	if p.stopAt != 0 {
+		r.stopTimer(p)
+		r.afterGrace(p, p.stopAt+grace-BootTime())
+	}
+	r.saveNote(p)
 }
 
 // Kill sends SIGKILL to the process group of key, also after a Stop. Nothing happens if key is
@@ -93,7 +122,7 @@ func (r *Runner) beginStop(p *proc) {
 	if p.stopChecks != nil {
 		p.stopChecks()
 	}
-	p.stopAt = BootTime()
+	p.stopAt, p.extended = BootTime(), 0
 	r.signalGroup(p, p.stopSig)
 	r.afterGrace(p, p.grace)
 }

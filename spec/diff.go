@@ -2,6 +2,7 @@ package spec
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -90,8 +91,11 @@ func (c Change) String() string {
 // the order of the new tree, with removed children before their siblings. A nil tree means no
 // tree, so everything is added or removed. Trees with different names are two trees. Without a
 // difference the result is nil.
-func Diff(old, new *tree.Spec) []Change {
-	var d differ
+func Diff(old, new *tree.Spec) []Change { return DiffAt(old, new, math.MaxInt) }
+
+// DiffAt is Diff with the effects that the changes have in a cluster at a level.
+func DiffAt(old, new *tree.Spec, level int) []Change {
+	d := differ{level: level}
 	switch {
 	case old == nil && new == nil:
 	case old == nil:
@@ -111,7 +115,10 @@ func Diff(old, new *tree.Spec) []Change {
 	return d.changes
 }
 
-type differ struct{ changes []Change }
+type differ struct {
+	level   int
+	changes []Change
+}
 
 func (d *differ) add(path, kind, effect string, fields []FieldChange) {
 	d.changes = append(d.changes, Change{Path: path, Kind: kind, Effect: effect, Fields: fields})
@@ -165,6 +172,11 @@ func (d *differ) child(path string, old, new *draft, by above) {
 	fields, restarts := changed(childTable.entries, old, new)
 	if old.many() && new.many() {
 		fields, restarts = changedMany(old, new)
+	}
+	for _, f := range fields {
+		if key := strings.TrimPrefix(f.Name, "pool.template."); d.level == 0 && (key == "stop_signal" || key == "grace") {
+			restarts = append(restarts, key)
+		}
 	}
 	by = above{by.was || old.worker().spec.Exclusive, by.is || new.worker().spec.Exclusive, by.rolls || new.rolls()}
 	if by.was != by.is && new.sup == nil {

@@ -79,6 +79,10 @@ func checkEntries() []entry[draft] {
 			doc: "Give the program a socket in NOTIFY_SOCKET (sd_notify(3)), to which it may send STATUS=, and what should follow from its exit: " +
 				"`X_SELFWARE=finish`, `fail`, `move` or `escalate`, with a reason after a colon if it likes. A probe with `notify` and a liveness check with `heartbeat` give it one anyway."},
 			boolKind(), false, func(d *draft) *bool { return &d.program.Notify }),
+		bind(entry[draft]{name: "notify_socket", worker: true, restarts: true, field: "Program.NotifySocket", examples: []any{"path"},
+			doc: "The kind of socket in NOTIFY_SOCKET; implies `notify`. A `path` can be reached from another network namespace, an `abstract` one from a chroot. " +
+				"Without this key it is a path if the command or its script enters a network namespace, as `unshare --net` does."},
+			enumKind("path", "abstract"), "", func(d *draft) *string { return &d.program.NotifySocket }),
 		bind(entry[draft]{name: "min_uptime", worker: true, restarts: true, field: "Program.MinUptime", examples: []any{"2s"},
 			doc: "The program has started once it has run this long. With 0s it has started as soon as it is executed."},
 			durationKind(0, maxDuration), 0, func(d *draft) *time.Duration { return &d.program.MinUptime }),
@@ -88,13 +92,17 @@ func checkEntries() []entry[draft] {
 // processEntries determine how the process runs.
 func processEntries() []entry[draft] {
 	return append([]entry[draft]{
-		bind(entry[draft]{name: "stop_signal", worker: true, restarts: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
+		bind(entry[draft]{name: "stop_signal", worker: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
 			doc: "Signal that asks the program to stop, with or without SIG. Real-time signals are named as by `kill -l`: `SIGRTMIN+3`."},
 			signalKind("such as SIGTERM, INT or QUIT"), defaultSignal, func(d *draft) *string { return &d.program.StopSignal }),
-		bind(entry[draft]{name: "grace", worker: true, restarts: true, field: "Program.Grace", examples: []any{"30s"},
-			doc: "Time between the stop signal and SIGKILL to the whole process group. When the node itself is stopped, systemd waits for that; elsewhere " +
+		bind(entry[draft]{name: "grace", worker: true, field: "Program.Grace", examples: []any{"30s"},
+			doc: "How long all processes of the child have to end after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd waits for that; elsewhere " +
 				"it is 8 s at most, unless the node has `--stop-timeout`."},
 			durationKind(time.Millisecond, maxDuration), tree.DefaultGrace, func(d *draft) *time.Duration { return &d.program.Grace }),
+		bind(entry[draft]{name: "pid_file", worker: true, restarts: true, field: "Program.PIDFile", examples: []any{"/run/nginx.pid"},
+			doc: "For a program that goes into the background: the file to which it writes the pid of its main process; a relative path starts at `dir`. " +
+				"The child has started when the file names one of its processes, and ends with that one."},
+			textKind(), "", func(d *draft) *string { return &d.program.PIDFile }),
 	}, slices.Concat(environmentEntries(), secretEntries(), sandboxEntries())...)
 }
 

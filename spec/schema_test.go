@@ -80,7 +80,8 @@ func fieldsOf(into map[string]bool, typ reflect.Type) {
 func TestRestartKeys(t *testing.T) {
 	for _, e := range childTable.entries {
 		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.")
-		if e.restarts != part || part && !e.worker {
+		ofStop := e.name == "stop_signal" || e.name == "grace" // they count for the process that runs
+		if e.restarts != (part && !ofStop) || part && !e.worker {
 			t.Errorf("%s sets %s: restarts %v, worker %v", e.name, e.field, e.restarts, e.worker)
 		}
 	}

@@ -162,6 +162,10 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Program.Secrets = map[string]string{"file": value}
 	case "secret_env":
 		c.Program.SecretEnv = map[string]string{"KEY": value}
+	case "grace":
+		c.Program.Grace, err = time.ParseDuration(value)
+	case "stop_signal":
+		c.Program.StopSignal = value
 	case "on_secret":
 		c.Program.OnSecret = value
 	case "needs":

@@ -227,9 +227,20 @@ func (e *edit) update(n *node, c *tree.ChildSpec, exclusive bool, home string) {
 		(n.spec.RestartType != tree.Permanent || !same(n.spec.Exits, c.Exits) || !same(n.spec.OnExhausted, c.OnExhausted)) // otherwise it ended for good because of one of these rules, or its exit request
 	now := leaving || revive || moves || n == e.failed || slices.Contains(e.reforms, n.parent)
 	n.home = home
-	if now || !fits || n.exclusive != exclusive || !same(n.spec.Program, c.Program) {
+	if now || !fits || n.exclusive != exclusive || !e.t.sameProgram(n.spec.Program, c.Program) {
 		e.changed = append(e.changed, change{n, fits, now, waited, former{n.spec.Program, n.spec.Placement, n.exclusive}})
 	}
+}
+
+// sameProgram reports whether a process that was started for was can go on as one of is. From level 1
+// on, its node takes the stop signal and the grace from the latest order.
+func (t *Tree) sameProgram(was, is *tree.Program) bool {
+	if t.level == 0 {
+		return same(was, is)
+	}
+	rest := *is
+	rest.StopSignal, rest.Grace = was.StopSignal, was.Grace
+	return same(was, &rest)
 }
 
 // same compares the JSON encodings of two values. So nil and empty are equal, and a restored tree

@@ -57,6 +57,11 @@ func (t *Tree) onSpawned(n *node, ev tree.ChildEvent) error {
 
 func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	l := n.life
+	if ev.NewPID && t.level > 0 && l.Phase == tree.PhaseRunning && l.PID != ev.PID {
+		l.PID = ev.PID
+		t.become(n, l)
+		return nil
+	}
 	if l.Phase != tree.PhaseStarting {
 		return tree.ErrStale
 	}

@@ -68,6 +68,10 @@ func (p *Program) ofProcess() string {
 		return "user"
 	case p.Group != "":
 		return "group"
+	case p.PIDFile != "":
+		return "pid_file"
+	case p.NotifySocket != "":
+		return "notify_socket"
 	case p.Umask != nil:
 		return "umask"
 	case len(p.Limits) > 0:

@@ -108,6 +108,8 @@ type ChildEvent struct {
 	Unenforced bool `json:"unenforced,omitempty" level:"1"`
 	// OOM, for EventExited: the kernel has killed it for lack of memory.
 	OOM OOM `json:"oom,omitempty" level:"1"`
+	// NewPID, for EventStarted: the child is up already, and PID is its main process from now on.
+	NewPID bool `json:"new_pid,omitempty" level:"1"`
 	// Fatal, for an end: a restart would not help, so the supervisor gives up at once.
 	Fatal bool `json:"fatal,omitempty"`
 	// Word is the exit request of the child: what it asked for, before its end, to follow from

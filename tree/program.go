@@ -53,6 +53,10 @@ type Program struct {
 	// StopSignal is SIGTERM if empty; Grace is 10 s if 0.
 	StopSignal string        `json:"stop_signal,omitempty"`
 	Grace      time.Duration `json:"grace,omitempty"`
+	// PIDFile is where a program that goes into the background writes the pid of its main process.
+	PIDFile string `json:"pid_file,omitempty" level:"1"`
+	// NotifySocket is the kind of NOTIFY_SOCKET: "path" or "abstract". If it is empty, the node chooses.
+	NotifySocket string `json:"notify_socket,omitempty" level:"1"`
 	// MinUptime confirms the start once the process has run for this long; 0 confirms it as soon
 	// as the process runs. If there is a Probe, that confirms the start instead.
 	MinUptime time.Duration `json:"min_uptime,omitempty"`

@@ -188,6 +188,15 @@ func (t *Table) Stop(ref tree.Ref, reason string) {
 	}
 }
 
+// SetStop implements agent.StopSetter.
+func (t *Table) SetStop(ref tree.Ref, p *tree.Program) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if f := t.lives[agent.Key(ref)]; f != nil {
+		f.grace = cmp.Or(p.Grace, tree.DefaultGrace)
+	}
+}
+
 // Settle implements agent.Processes. There is nothing to do: table and agent end together, so
 // no exit is reported twice.
 func (t *Table) Settle(tree.Ref) {}

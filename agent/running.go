@@ -1,0 +1,28 @@
+package agent
+
+import (
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file passes on what orders mean for processes besides a start or a stop.
+
+// StopSetter is a table of processes in which the way to stop a process can change while it runs.
+type StopSetter interface {
+	// SetStop gives a process the StopSignal and the Grace of p. It ignores unknown ones.
+	SetStop(ref tree.Ref, p *tree.Program)
+}
+
+// setStops gives running lives the stop signal and the grace of their latest orders.
+func (a *Agent) setStops(orders []link.Order) {
+	table, can := a.cfg.Runner.(StopSetter)
+	if !can {
+		return
+	}
+	for i := range orders {
+		o := &orders[i]
+		if e := a.table.children[o.Path]; e != nil && e.life(o.Epoch) != nil && o.Program != nil {
+			table.SetStop(o.Ref, o.Program)
+		}
+	}
+}
