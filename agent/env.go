@@ -22,8 +22,8 @@ const (
 	// its supervisor, which had failed), `shutdown` (a significant child had ended), `dependency`
 	// (a tree in `after` had restarted), `move`, `failover:NODE` (that node was lost or stopped),
 	// `drain`, `nodes` (the cluster has other nodes, or its node other labels), `operator`, `update`,
-	// `revert`, `retry` (the tree had failed), `resume`, or `autonomy` (by its node, without a
-	// leader).
+	// `revert`, `retry` (the tree had failed), `resume`, `schedule` (a job is due), or `autonomy` (by
+	// its node, without a leader).
 	EnvStartReason = "SELFWARE_START_REASON"
 )
 

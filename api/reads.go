@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"runtime"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/spec"
@@ -120,6 +121,7 @@ func (s *Server) planOf(ctx context.Context, in Asked, next *tree.Spec, others m
 		changes = []spec.Change{}
 	}
 	notes := slices.Concat(s.refusal(next, others), spec.Reasons(changes), s.scaleNotes(next), s.unfitNotes(next.Name), s.notes(next, others))
+	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
 	tag := fsm.TagNone
 	if old != nil {
 		tag = fsm.Tag(*old)

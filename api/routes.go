@@ -86,6 +86,7 @@ func (s *Server) routes() {
 	s.verbRoutes()
 	s.rolloutRoutes()
 	s.poolRoutes()
+	s.runRoutes()
 	s.nodeRoutes()
 	s.eventRoutes()
 	s.logRoutes()

@@ -84,6 +84,10 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *scaleInput:
 		paths = []string{in.Body.Path}
+	case *runJobInput:
+		paths = []string{in.Body.Path}
+	case *runInput:
+		paths = []string{in.Path}
 	case *applyInput:
 		paths = []string{in.Name}
 		files, err = parseAll([]string{string(in.RawBody)})

@@ -123,7 +123,7 @@ type ChildStatus struct {
 	Supervisor bool      `json:"supervisor,omitempty"`
 	Exclusive  bool      `json:"exclusive,omitempty"`
 	Strategy   string    `json:"strategy,omitempty"` // of a supervisor
-	Status     string    `json:"status" enum:"pending,away,starting,running,stopping,backoff,finished,failed,stopped,paused"`
+	Status     string    `json:"status" enum:"pending,away,starting,running,stopping,backoff,finished,failed,stopped,paused,scheduled"`
 	Node       string    `json:"node"` // its name
 	Epoch      uint64    `json:"epoch"`
 	PID        int       `json:"pid"`
@@ -131,6 +131,8 @@ type ChildStatus struct {
 	Moves      int       `json:"moves"`
 	Since      time.Time `json:"since,omitzero"` // about, by the leader's wall clock; absent for a supervisor
 	Reason     string    `json:"reason"`
+	// Job is set if the child has a schedule.
+	Job *JobStatus `json:"job,omitempty"`
 	// Nowhere: it waits for a node, and none fits at the moment.
 	Nowhere bool `json:"nowhere,omitempty"`
 	// Turn, during an update: the child waits to be updated and has its old program, or is
@@ -166,7 +168,7 @@ type Epoch struct {
 	// Fence is SELFWARE_FENCE: both as hexadecimal text of fixed width.
 	Fence     string `json:"fence" example:"00000001-00000000002a0003"`
 	Node      string `json:"node"` // its name
-	Status    string `json:"status" enum:"pending,away,starting,running,stopping,backoff,finished,failed,stopped,paused"`
+	Status    string `json:"status" enum:"pending,away,starting,running,stopping,backoff,finished,failed,stopped,paused,scheduled"`
 	Exclusive bool   `json:"exclusive"`
 }
 

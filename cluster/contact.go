@@ -392,7 +392,9 @@ func (l *leader) due() []fsm.Command {
 		return sums
 	}
 	var cmds []fsm.Command
-	l.n.rep.m.View(func(v fsm.View) { cmds = l.decider.Next(v, l.now(), l.seen(v)) })
+	l.n.rep.m.View(func(v fsm.View) {
+		cmds = append(l.jobs.Due(v, l.now(), time.Now()), l.decider.Next(v, l.now(), l.seen(v))...)
+	})
 	if cmd, ok := l.raiseDue(time.Now()); ok {
 		cmds = append(cmds, cmd)
 	}

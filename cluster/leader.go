@@ -52,6 +52,7 @@ type leader struct {
 	commits  chan []byte // to the committer, capacity 1
 
 	decider  decide.Decider
+	jobs     decide.Scheduler
 	contacts map[string]*contact // by node id
 	// sessionInfos is the part of contacts that maintainVoters, another goroutine, may read.
 	sessionInfos sync.Map        // node id -> sessionInfo

@@ -23,6 +23,8 @@ func (t Type) NeedsLevel() Need {
 		return Need{What: "forgetting a node", Level: 1}
 	case TypeNodeStops:
 		return Need{What: "children that leave a node while it stops", Level: 1}
+	case TypeJobTick, TypeRunJob:
+		return Need{What: "a job", Level: 1}
 	case TypeAccess:
 		return Need{What: "access for people and programs", Level: 1}
 	case TypeKeys, TypeSecret:

@@ -44,6 +44,8 @@ const (
 	TypeAccess
 	TypeKeys
 	TypeSecret
+	TypeJobTick
+	TypeRunJob
 	typeEnd
 )
 
@@ -65,7 +67,7 @@ type Command struct {
 	// Sum, for a checksum, is the hash that a majority of the voters has for an earlier checksum
 	// entry; nil if none is known.
 	Sum *link.Sum `cbor:"19,keyasint,omitempty"`
-	// If, for apply and delete, is the Tag that the tree must have, or TagNone if there must be
+	// If, for apply, delete and a run, is the Tag that the tree must have, or TagNone if there must be
 	// none. Empty: no condition.
 	If string `cbor:"20,keyasint,omitempty"`
 
@@ -81,6 +83,9 @@ type Command struct {
 	Access *AccessChange `cbor:"29,keyasint,omitempty"`
 	Keys   *KeysChange   `cbor:"30,keyasint,omitempty"`
 	Secret *SecretChange `cbor:"31,keyasint,omitempty"`
+
+	Tick *tree.JobTick `cbor:"40,keyasint,omitempty"`
+	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
 }
 
 // Init is the first command of a cluster.
@@ -271,6 +276,10 @@ func (c *Command) known() error {
 		ok = c.Keys != nil
 	case TypeSecret:
 		ok = c.Secret != nil && c.Secret.Name != ""
+	case TypeJobTick:
+		ok = c.Tick != nil
+	case TypeRunJob:
+		ok = c.Run != nil
 	case TypeEvents, TypeAssign, TypeDeleteTree, TypeChecksum:
 	default:
 		return fmt.Errorf("cannot apply a command of unknown type %d; run a newer selfware-node", c.Type)

@@ -209,6 +209,10 @@ func (s *state) do(c *Command) Result {
 		return s.changeKeys(c.Keys, c.By)
 	case TypeSecret:
 		return s.changeSecret(c.Secret, c.By)
+	case TypeJobTick:
+		return s.jobTick(c.Tick)
+	case TypeRunJob:
+		return s.runJob(c)
 	case TypeChecksum:
 		return Result{} // it changes nothing; see checksum.go
 	}
@@ -236,6 +240,7 @@ func (s *state) step(t *supervisor.Tree, in tree.Input) ([]tree.Decision, error)
 func (s *state) stepHere(t *supervisor.Tree, in tree.Input) ([]tree.Decision, error) {
 	t.SetPace(s.pace)
 	t.SetLevel(s.level)
+	t.SetWall(tree.WallTime(s.wall))
 	ds, err := t.Step(in, tree.Stamp{Index: s.index, Pos: s.pos, Time: s.clock, Generation: s.generation})
 	for i := range ds {
 		s.recordDecision(&ds[i])

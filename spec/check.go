@@ -91,7 +91,7 @@ func (c *checker) siblings(parent string, policy tree.RestartPolicy, children []
 		case budget.Scope == tree.ScopeSupervisor:
 			c.fail(d.place("max_restarts"), "leave it out, or set scope: child in the restart_policy of "+whose,
 				"max_restarts of a single child has no effect: all children of %s share one budget (scope: supervisor)", whose)
-		default:
+		case !d.isJob(): // its repeats are counted by run
 			c.checkWindow(d.place("max_restarts"), budget, *d.spec.MaxRestarts)
 		}
 		c.exhausted(d)

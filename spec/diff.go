@@ -30,6 +30,10 @@ const (
 	Shrinks = "stops instances"
 	// Reshapes: the instances are replaced by others, with other names.
 	Reshapes = "stops and starts instances"
+	// Scheduled: it becomes a job, and waits for its time. NextRun: a job changes, and a run in
+	// progress goes on.
+	Scheduled = "is scheduled"
+	NextRun   = "from its next run"
 	// Refused was the effect when a child changes between worker, supervisor and instances. It
 	// restarts now.
 	Refused = "refused"
@@ -139,6 +143,9 @@ func (d *differ) tree(t *treeDraft, kind, effect string) {
 // whole adds or removes a child and all below it.
 func (d *differ) whole(parent string, c *draft, kind, effect string) {
 	path := parent + "/" + c.spec.ID
+	if c.isJob() && kind == Add {
+		effect = Scheduled
+	}
 	d.add(path, kind, effect, nil)
 	for _, child := range c.children {
 		d.whole(path, child, kind, effect)
@@ -186,6 +193,10 @@ func (d *differ) child(path string, old, new *draft, by above) {
 		}
 	}
 	switch {
+	case new.isJob() && !old.isJob():
+		d.add(path, Changed, Stops+" and "+Scheduled, fields)
+	case new.isJob() && len(restarts) > 0:
+		d.add(path, Changed, NextRun, fields)
 	case old.form() != new.form():
 		d.restart(path, Restarts, old.form()+" cannot become "+new.form()+" while it runs", fields)
 	case len(fields) > 0 && len(restarts) > 0 && by.rolls:

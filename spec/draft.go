@@ -23,6 +23,7 @@ type draft struct {
 	env      map[string]variable
 	envFiles []string
 	exits    tree.ExitRules
+	job      tree.Job
 	sup      *tree.SupervisorSpec
 	pool     *poolDraft
 	children []*draft
@@ -55,6 +56,9 @@ func (d *draft) build() tree.ChildSpec {
 	setEnv(&program, d.env)
 	setEnvFiles(&program, d.envFiles)
 	c.Program, c.Exits = &program, d.exitRules()
+	if d.isJob() {
+		c.Job = new(d.job)
+	}
 	if d.pool != nil {
 		c.Pool = &tree.Pool{Size: d.pool.size, Max: d.pool.max, RestartPolicy: d.pool.policy}
 	}
@@ -98,6 +102,9 @@ func draftChild(c tree.ChildSpec) *draft {
 	d.spec.Placement.Mode = cmp.Or(c.Placement.Mode, tree.SpreadOut)
 	if d.spec.Exits = nil; c.Exits != nil {
 		d.exits = *c.Exits
+	}
+	if c.Job != nil {
+		d.job = *c.Job
 	}
 	if c.Program != nil {
 		d.program, d.env, d.envFiles = *c.Program, envOf(c.Program), c.Program.EnvFiles()

@@ -51,7 +51,7 @@ func (worst *fall) below(f fall, p tree.RestartPolicy, children []*draft, decide
 	for _, d := range children {
 		_, said := d.worker().node.get("on_exhausted")
 		one, wait := fall{child: f.of + "/" + d.spec.ID, workers: 1}, time.Duration(0)
-		escalates := !said && d.spec.RestartType != tree.Temporary
+		escalates := !said && d.spec.RestartType != tree.Temporary && !d.isJob()
 		if d.many() {
 			one.workers, wait = cmp.Or(d.most(), 2), d.spends(d.instancePolicy(p), 0)
 		}

@@ -13,7 +13,7 @@ var childTable = table[draft]{name: "child", doc: "A worker (run, or func), a su
 
 func childEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{typeEntries(), {poolEntry()}, manyEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{typeEntries(), {poolEntry()}, manyEntries(), jobEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), hookEntries(), placementEntries()} {
 		all = append(all, group...)
 	}
 	return append(all, bind(entry[draft]{name: "children", field: "ChildSpec.Children",
@@ -42,10 +42,7 @@ func typeEntries() []entry[draft] {
 // restartEntries determine when it is restarted or moved.
 func restartEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "restart_type", field: "ChildSpec.RestartType", examples: []any{"transient"},
-			doc: "When a child that has ended is restarted: `permanent` always, `transient` only after a failure, `temporary` never."},
-			enumKind(tree.Permanent, tree.Transient, tree.Temporary), tree.Permanent,
-			func(d *draft) *tree.RestartType { return &d.spec.RestartType }),
+		restartTypeEntry(),
 		significantEntry(),
 		bind(entry[draft]{name: "max_restarts", field: "ChildSpec.MaxRestarts", examples: []any{10},
 			doc: "Restarts allowed to this child within the max_seconds of its supervisor, in place of the supervisor's max_restarts."},

@@ -79,7 +79,7 @@ func childExhaustedEntry() entry[draft] {
 
 // exhausted refuses on_exhausted where it has no effect.
 func (c *checker) exhausted(d *draft) {
-	if at := d.place("on_exhausted"); at != d.node && d.spec.RestartType == tree.Temporary {
+	if at := d.place("on_exhausted"); at != d.node && d.spec.RestartType == tree.Temporary && !d.isJob() {
 		c.fail(at, "leave it out, or make the child transient", "on_exhausted has no effect on a temporary child: it is never restarted")
 	}
 }

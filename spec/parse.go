@@ -143,6 +143,7 @@ func checkChildType(r *reader, n *node, d *draft) {
 		}
 	default:
 		checkFunc(r, n, d)
+		checkJob(r, n, d)
 	}
 }
 
@@ -158,8 +159,8 @@ func checkPool(r *reader, n *node) {
 			r.fail(p.key, "write it in pool", "%q does not belong next to the pool of %s", name, r.in)
 		case name == "replicas":
 			r.fail(p.key, "write size in pool", "%s has both pool and replicas", r.in)
-		case name == "each_node":
-			r.fail(p.key, "leave one of them out", "%s has both pool and each_node", r.in)
+		case name == "each_node" || name == "schedule":
+			r.fail(p.key, "leave one of them out", "%s has both pool and %s", r.in, name)
 		default:
 			r.fail(p.key, "write it in pool.template", "%q does not belong next to the pool of %s", name, r.in)
 		}

@@ -11,6 +11,8 @@ func (d *draft) form() string {
 	switch {
 	case d.many():
 		return "instances"
+	case d.isJob():
+		return "a job"
 	case d.sup != nil:
 		return "a supervisor"
 	}

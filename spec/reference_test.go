@@ -41,6 +41,7 @@ func TestReference(t *testing.T) {
 	}{
 		{"Kind", "What the child is.", slices.Concat(typeEntries(), []entry[draft]{poolEntry()}, childTable.entries[before-1:])},
 		{"Instances", "How many of one worker run.", manyEntries()},
+		{"Jobs", "A worker that runs at certain times: see [jobs.md](../jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
 		{"Exits", "What certain exits of a worker mean." + exitsDoc, exitEntries()},
 		{"Checks", "How to tell how a worker is. It is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", checkEntries()},

@@ -46,7 +46,7 @@ func (t *Tree) Dependency(path string) tree.Dependency {
 // began returns the batch in which n last started, or is about to.
 func (n *node) began() tree.Epoch {
 	switch {
-	case !n.worker():
+	case !n.worker(), n.job != nil:
 		return n.born
 	case n.life.returning():
 		return n.life.Next
@@ -212,7 +212,7 @@ func (t *Tree) NotUp(path string) (why string, missing bool) {
 	first := true
 	why = path + " was not up when it was last asked for"
 	n.walk(func(x *node) {
-		if x.worker() && (!x.life.settled() || x.notUp(&x.life)) && first {
+		if x.worker() && (x.holdsUp(&x.life) || x.notUp(&x.life)) && first {
 			first = false
 			why = x.path + " is " + string(t.status(x).Phase)
 		}

@@ -102,7 +102,7 @@ type tally struct {
 // a restart needs the siblings, an exclusive child needs the lease, and a shared budget would
 // have to be delegated to every node.
 func (n *node) mayDelegate() bool {
-	return n.worker() && n.parent != nil && n.parent.strategy == tree.OneForOne && !n.parent.policy.Shared() && n.spec.RestartType != tree.Temporary &&
+	return n.worker() && n.job == nil && n.parent != nil && n.parent.strategy == tree.OneForOne && !n.parent.policy.Shared() && n.spec.RestartType != tree.Temporary &&
 		!n.exclusive && !n.life.Exclusive
 }
 

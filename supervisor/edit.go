@@ -96,7 +96,7 @@ func (t *Tree) sameKinds(parent string, children []tree.ChildSpec, level int) er
 		c := &children[i]
 		path := parent + "/" + c.ID
 		switch n := t.byPath[path]; {
-		case n == nil || n.worker() == (c.Program != nil) && n.spec.Many() == c.Many():
+		case n == nil || n.worker() == (c.Program != nil) && n.spec.Many() == c.Many() && (n.job != nil) == (c.Job != nil):
 		case level > 0:
 			if err := n.refuseForm(); err != nil {
 				return err
@@ -126,6 +126,7 @@ type edit struct {
 	mended  []*node // supervisors that had given up (exhausted.go)
 	turned  []*node // children that have another form (forms.go)
 	rests   []*node // children with a new form that an operator had stopped
+	jobs    []*node // jobs with another program or placement
 	reforms []*node // supervisors whose children become instances, or are none any more
 }
 
@@ -214,6 +215,10 @@ func (e *edit) update(n *node, c *tree.ChildSpec, exclusive bool, home string) {
 		}
 		return
 	}
+	if n.job != nil || c.Job != nil {
+		e.updateJob(n, c, home)
+		return
+	}
 	waited := n.next != nil
 	n.next = nil
 	leaving := n.parent == nil // it had left the spec and is in it again
@@ -295,6 +300,7 @@ func (e *edit) begin(wasFailed bool) {
 		t.restartSupervisor(t.root, renewal{stay: true, start: string(e.cause.Kind)}, e.cause)
 	}
 	e.startMended()
+	e.reviseRuns()
 	for _, c := range e.changed {
 		e.beginChanged(c, wasFailed || t.renewed(c.n))
 	}
@@ -319,6 +325,11 @@ func (e *edit) beginChanged(c change, wasFailed bool) {
 		return
 	case e.staysStopped(c.n):
 		t.end(c.n, tree.PhaseStopped, renewal{})
+		return
+	case c.n.job != nil:
+		if !t.renewed(c.n) {
+			t.schedule(c.n, e.cause)
+		}
 		return
 	case !c.now && !wasFailed && e.waits(c.n):
 		c.n.hold(c.was)
@@ -350,7 +361,7 @@ func (e *edit) beginAdded(n *node, wasFailed bool) {
 		if !e.turn(n) {
 			t.startWorker(n, e.cause)
 		}
-		if e.cause.Kind == tree.CauseUpdate && !wasFailed && t.rollout.governor(n) != nil {
+		if e.cause.Kind == tree.CauseUpdate && !wasFailed && n.job == nil && t.rollout.governor(n) != nil {
 			n.watch = &watch{Since: t.at.Time, New: true}
 		}
 	}
@@ -428,7 +439,7 @@ func (t *Tree) recount() {
 	sum = func(n *node) {
 		n.unsettled, n.ending, n.amiss = 0, 0, 0
 		if n.worker() {
-			n.unsettled, n.ending, n.amiss = bool2int(!n.life.settled()), bool2int(n.life.Phase == tree.PhaseStopping), bool2int(n.notUp(&n.life))
+			n.unsettled, n.ending, n.amiss = bool2int(n.holdsUp(&n.life)), bool2int(n.life.Phase == tree.PhaseStopping), bool2int(n.notUp(&n.life))
 		}
 		for _, c := range n.children {
 			sum(c)

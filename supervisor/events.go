@@ -34,7 +34,9 @@ func (t *Tree) onEventOf(n *node, ev tree.ChildEvent, fit bool) error {
 	case tree.EventStarted:
 		return t.onStarted(n, ev)
 	case tree.EventExited, tree.EventCrashed:
-		t.onEnd(n, ev, fit)
+		if !n.job.inProgress() || !t.onRunEnd(n, ev) {
+			t.onEnd(n, ev, fit)
+		}
 		return nil
 	case tree.EventFenced:
 		t.onFenced(n, ev)

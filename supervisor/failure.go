@@ -199,6 +199,8 @@ func (t *Tree) restartInGroup(y *node, fresh bool, r renewal, cause tree.Cause) 
 	case y.life.stopped():
 		t.rejoin(y)
 	case y.life.Epoch == t.epoch, y.life.returning() && y.life.Next == t.epoch: // it already starts in this batch
+	case y.job != nil:
+		t.restartJob(y, r, cause)
 	case y.spec.RestartType == tree.Temporary && !fresh:
 		t.endTemporary(y, cause)
 	case y.life.Phase == tree.PhaseFailed && !fresh: // it stays failed
@@ -316,6 +318,8 @@ func (t *Tree) endAll(s *node, then tree.Phase) {
 		switch l := n.life; {
 		case l.Phase == tree.PhasePaused:
 			t.rest(n, then)
+		case n.job != nil && l.onSchedule():
+			t.end(n, then, renewal{})
 		case l.settled() && !l.held() && !l.Away:
 		case l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending && l.Then != tree.PhasePaused: // like one that has ended
 			t.rejoin(n)

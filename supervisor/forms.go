@@ -91,7 +91,7 @@ func (e *edit) dismissFormer() {
 // turn restarts a child in its new form. It reports false if n has none, if a pause keeps it from
 // starting, or if the whole tree restarts.
 func (e *edit) turn(n *node) bool {
-	if !slices.Contains(e.turned, n) || n.paused() != nil || e.t.renewed(n) {
+	if !slices.Contains(e.turned, n) || n.paused() != nil || e.t.renewed(n) || n.job != nil {
 		return false
 	}
 	as := say("form.supervisor")

@@ -34,7 +34,7 @@ func (t *Tree) become(n *node, l life) {
 	if !l.lasts() { // a pause kept its former spec only for as long as the life lasted
 		t.catchUp(n)
 	}
-	t.count(n, bool2int(!l.settled())-bool2int(!old.settled()),
+	t.count(n, bool2int(n.holdsUp(&l))-bool2int(n.holdsUp(&old)),
 		bool2int(l.Phase == tree.PhaseStopping)-bool2int(old.Phase == tree.PhaseStopping), bool2int(n.notUp(&l))-bool2int(n.notUp(&old)))
 	t.countBatch(n, old, -1)
 	t.countBatch(n, l, +1)
@@ -42,6 +42,9 @@ func (t *Tree) become(n *node, l life) {
 	t.countLeased(l, +1)
 	if old.Node != l.Node && t.host == "" {
 		t.index(n, old.Node, l.Node)
+	}
+	if n.job != nil {
+		t.followLife(n)
 	}
 	t.wait(n)
 	t.touch(n)

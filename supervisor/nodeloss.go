@@ -140,13 +140,14 @@ func (t *Tree) onEvict(in tree.Evict) error {
 
 // evictable reports whether n has a life that another node may take over, unless it is paused.
 func (n *node) evictable() bool {
-	return n.worker() && n.home == "" && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning)
+	return n.worker() && n.home == "" && n.job == nil && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning)
 }
 
 // restartDisplaced restarts the children in gone, which lost their place or must leave it, by the
 // strategy of each supervisor and once per supervisor. Supervisors act in start order. So if an
 // outer group has already restarted the children of a supervisor, nothing is left to do for it.
 func (t *Tree) restartDisplaced(gone []*node, r renewal, cause tree.Cause) {
+	gone = t.displaceJobs(gone, cause)
 	among := make(map[*node]bool, len(gone))
 	of := make(map[*node][]*node) // supervisor -> those of its children that are in gone, in start order
 	for _, n := range gone {

@@ -108,6 +108,9 @@ func startCause(by string) tree.Cause {
 
 func (t *Tree) startWorker(n *node, cause tree.Cause) {
 	switch l := n.life; {
+	case n.job != nil:
+		t.startJob(n, cause)
+		return
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting, l.Phase == tree.PhaseRunning, l.returning():
 		return // it runs, or is about to
 	}
@@ -170,6 +173,10 @@ func (t *Tree) onRestart(in tree.Restart) error {
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(outside(in.By))}
 	switch {
+	case n.job != nil && n.life.onSchedule() && !n.life.held():
+		return refuse("job.idle", text(n.path))
+	case n.job != nil:
+		t.restartJob(n, renewal{stay: true, start: string(tree.CauseOperator)}, cause)
 	case n.down != "" || n.worker() && !n.life.held() && n.life.settled():
 		err = t.onStart(tree.Start{Path: in.Path, By: in.By})
 	case n.worker():
@@ -195,7 +202,7 @@ func (t *Tree) restartSiblings(n *node) {
 
 // siblings returns those that restart with n, by the strategy of its supervisor.
 func (n *node) siblings() []*node {
-	if n.parent == nil {
+	if n.parent == nil || n.job != nil {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(group(n.parent, n.pos)), func(y *node) bool { return y == n })
@@ -227,6 +234,9 @@ func (t *Tree) onMove(in tree.Move) error {
 	if n.home != "" || n.spec != nil && n.spec.EachNode {
 		return refuse("move.each", text(in.Path))
 	}
+	if n.job != nil {
+		return refuse("job.move", text(in.Path))
+	}
 	all := n.workers()
 	if !slices.ContainsFunc(all, func(x *node) bool { return x.movable(in.To) }) {
 		return refuse("move.none", text(in.Path))
@@ -244,7 +254,7 @@ func (t *Tree) onMove(in tree.Move) error {
 
 // movable reports whether a worker can be moved to a node; "" is any node but its own.
 func (n *node) movable(to string) bool {
-	return n.home == "" && !n.life.atRest() && n.pausedPath() == nil && !(to != "" && n.life.Node == to)
+	return n.home == "" && n.job == nil && !n.life.atRest() && n.pausedPath() == nil && !(to != "" && n.life.Node == to)
 }
 
 // move moves a worker to a node; "" is any node but its own.

@@ -158,6 +158,10 @@ func (t *Tree) resumeLater(n *node, host string, owed bool, cause tree.Cause, wh
 
 // lostPaused handles the loss of a paused life, with its node or its lease.
 func (t *Tree) lostPaused(n *node, cause tree.Cause) {
+	if n.job != nil {
+		t.runLost(n, cause)
+		return
+	}
 	host, owed := n.life.Node, n.spec.RestartType != tree.Temporary
 	if owed || t.revised(n) {
 		t.resumeLater(n, host, owed, cause, say("lost"))
@@ -171,6 +175,9 @@ func (t *Tree) lostPaused(n *node, cause tree.Cause) {
 // starts.
 func (t *Tree) postpone(n *node, cause tree.Cause) {
 	switch l := n.life; {
+	case n.job != nil:
+		t.startJob(n, cause)
+		return
 	case l.Phase == tree.PhasePaused, l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused:
 		return
 	case l.Phase == tree.PhaseStopping:

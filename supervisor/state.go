@@ -61,6 +61,7 @@ type NodeState struct {
 	Spec    *tree.ChildSpec   `json:"spec,omitempty"` // of leaving children
 	Held    *former           `json:"held,omitempty"`
 	Watch   *watch            `json:"watch,omitempty"`
+	Job     *job              `json:"job,omitempty"`
 }
 
 // State returns the state of the tree. The result shares memory with the tree: encode it before
@@ -88,7 +89,7 @@ func (t *Tree) State() State {
 func (n *node) state() NodeState {
 	return NodeState{
 		Path: n.path, Down: n.down, Begun: n.begun, Born: n.born, Window: n.window, Shared: n.shared, Loans: n.loans, Tallies: n.tallies,
-		Asked: n.askedUntil, Life: n.life, History: n.history.list(), Held: n.kept(), Watch: n.watch, Pause: n.pause,
+		Asked: n.askedUntil, Life: n.life, History: n.history.list(), Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
 	}
 }
 
@@ -190,6 +191,9 @@ func (t *Tree) adopt(n *node, ns NodeState) {
 	n.down, n.begun, n.born, n.window, n.shared, n.life, n.history = ns.Down, ns.Begun, ns.Born, ns.Window, ns.Shared, ns.Life, recall(ns.History)
 	n.askedUntil = ns.Asked
 	n.pause = ns.Pause
+	if n.worker() && n.spec.Job != nil {
+		n.job = cmp.Or(ns.Job, n.job)
+	}
 	if n.loans, n.tallies = ns.Loans, ns.Tallies; len(n.loans) > 0 {
 		t.reserving[n] = true
 	}

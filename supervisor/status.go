@@ -31,7 +31,7 @@ func (t *Tree) order(n *node) (string, tree.Order, bool) {
 	}
 	o := tree.Order{
 		Action: action,
-		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.spec.Program, StartReason: l.Start, Attempt: l.Restarts - l.Alone,
+		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.program(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
 		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instance(), Reloads: t.reloads(n),
 	}
 	if l.Phase == tree.PhaseStarting {
@@ -97,11 +97,11 @@ func (n *node) placement() tree.Request {
 }
 
 // Displaced returns what the children on a node would ask for if they had to leave it, in start
-// order. Those that belong to the node, or are paused, would not leave it.
+// order. Jobs, and those that belong to the node or are paused, would not leave it.
 func (t *Tree) Displaced(host string) []tree.Request {
 	var reqs []tree.Request
 	for _, n := range t.livesOn(host) {
-		if n.home == "" && n.paused() == nil {
+		if n.home == "" && n.job == nil && n.paused() == nil {
 			r := n.placement()
 			r.Only = ""
 			reqs = append(reqs, r)

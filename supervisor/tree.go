@@ -50,6 +50,9 @@ type Tree struct {
 	shut    bool
 	unbegun bool
 
+	jobs []*node       // in start order; derived
+	wall tree.WallTime // see SetWall
+
 	pace tree.Pace
 	// level is the level of the cluster's rules; see SetLevel.
 	level int
@@ -125,6 +128,7 @@ type node struct {
 
 	life    life
 	history history
+	job     *job // nil unless it is one; see job.go
 	// exclusive: by its own spec, or by that of a supervisor above.
 	exclusive bool
 	dirty     bool // in Tree.changed
@@ -217,7 +221,7 @@ func (l *life) lasts() bool { return l.held() && l.Phase != tree.PhaseStopping }
 // settled reports whether the child stays as it is until something happens.
 func (l *life) settled() bool {
 	switch l.Phase {
-	case tree.PhaseRunning, tree.PhaseFinished, tree.PhaseFailed, tree.PhaseStopped, tree.PhasePaused, phaseRemoved:
+	case tree.PhaseRunning, tree.PhaseFinished, tree.PhaseFailed, tree.PhaseStopped, tree.PhasePaused, tree.PhaseScheduled, phaseRemoved:
 		return true
 	case tree.PhasePending:
 		return l.Away
@@ -307,6 +311,9 @@ func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children [
 	}
 	if n.worker() {
 		n.amiss = 1
+		if spec.Job != nil {
+			n.job = t.newJob()
+		}
 	}
 	return n
 }
@@ -322,9 +329,13 @@ func (n *node) inherit(above bool) {
 // number sets every node's index among its siblings and in start order.
 func (t *Tree) number() {
 	ord := 0
+	t.jobs = nil
 	t.root.walk(func(n *node) {
 		n.ord = ord
 		ord++
+		if n.job != nil {
+			t.jobs = append(t.jobs, n)
+		}
 		for i, c := range n.children {
 			c.pos = i
 		}
@@ -403,6 +414,10 @@ func (t *Tree) dispatch(in tree.Input) error {
 		return t.onDelete(in)
 	case tree.Secrets:
 		return t.onSecrets(in)
+	case tree.JobTick:
+		return t.onJobTick(in)
+	case tree.RunJob:
+		return t.onRunJob(in)
 	case tree.Advance:
 		return t.onAdvance()
 	case tree.Rollout:

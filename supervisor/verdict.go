@@ -40,7 +40,7 @@ func (t *Tree) onAsked(n *node, ev tree.ChildEvent, fit bool) error {
 		return t.onFilesChanged(n, ev, fit)
 	}
 	l := n.life
-	if l.Phase == tree.PhaseStopping || l.Asked || !fit {
+	if l.Phase == tree.PhaseStopping || l.Asked || !fit || n.job != nil {
 		return tree.ErrStale
 	}
 	if ev.Word != tree.VerdictMove {

@@ -67,6 +67,8 @@ const (
 	CauseWord       CauseKind = "word"     // the child's exit request, or its exit rules
 	// CauseDependency: a path of another tree, which this tree comes after, restarted or failed.
 	CauseDependency CauseKind = "dependency"
+	// CauseSchedule: a job is due, or one of its own rules ends a run.
+	CauseSchedule CauseKind = "schedule"
 )
 
 // Budget is the state of a restart window: Used of Max restarts in Period. Held more are
@@ -171,6 +173,8 @@ const (
 	PhaseFailed   Phase = "failed"   // ended for good although it should run
 	PhaseStopped  Phase = "stopped"  // an operator stopped it
 	PhasePaused   Phase = "paused"   // it should run, and waits for a resume
+	// PhaseScheduled: a job waits for its next run.
+	PhaseScheduled Phase = "scheduled"
 )
 
 // Status is the state of a child as users see it.

@@ -180,6 +180,8 @@ type ChildSpec struct {
 	EachNode bool `json:"each_node,omitempty"`
 	// Pool is like Replicas, but the number of instances can be changed while they run.
 	Pool *Pool `json:"pool,omitempty"`
+	// Job makes a worker run by a schedule.
+	Job *Job `json:"schedule,omitempty" level:"1"`
 
 	// Exits are exit rules: what follows from certain exits of a worker. If nil, the restart type
 	// decides on all of them.
@@ -307,6 +309,9 @@ func validChild(path string, c ChildSpec) error {
 	}
 	if err := c.Exits.valid(); err != nil {
 		return unfit("spec.exits", text(path), message.Of(err))
+	}
+	if err := validJob(path, &c); err != nil {
+		return err
 	}
 	if err := validExhausted(path, &c); err != nil {
 		return err

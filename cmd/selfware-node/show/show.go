@@ -125,17 +125,7 @@ func labels(m map[string]string) string {
 
 // treeTable prints a tree with its workers, and why they do not run.
 func treeTable(w io.Writer, tr api.TreeStatus, s Style) {
-	running, workers := 0, 0
-	for _, ch := range tr.Children {
-		if !ch.Supervisor {
-			workers++
-			if ch.Status == "running" {
-				running++
-			}
-		}
-	}
-	fmt.Fprintf(w, "%s %s  %s  %d of %s running\n", s.paint(bold, "tree"), Clean(tr.Name),
-		s.paint(colorOf(tr.Status), tr.Status), running, plural(workers, "child", "children"))
+	fmt.Fprintf(w, "%s %s  %s  %s\n", s.paint(bold, "tree"), Clean(tr.Name), s.paint(colorOf(tr.Status), tr.Status), headcount(tr.Children))
 	if tr.Rollout != nil {
 		fmt.Fprintln(w, "  "+rolloutLine(tr.Rollout, s))
 	}
@@ -165,6 +155,8 @@ func awaited(w io.Writer, indent string, all []api.Awaited) {
 // note explains a state that is not simply healthy.
 func note(ch api.ChildStatus) string {
 	switch {
+	case ch.Job != nil:
+		return jobNote(ch)
 	case ch.Paused != nil && ch.Status == "running" && ch.Turn == "waits":
 		return joined(pausedLine(ch.Paused)+"; keeps its former spec until the resume", said(ch.Says))
 	case ch.Paused != nil && ch.Status == "running":

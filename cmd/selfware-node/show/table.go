@@ -73,11 +73,11 @@ func (s Style) paint(color, text string) string {
 // colorOf returns the color of a status or a decision.
 func colorOf(word string) string {
 	switch word {
-	case "running", "alive", "up", "finished", "finish", "shutdown":
+	case "running", "alive", "up", "finished", "finish", "shutdown", "scheduled", "succeeded":
 		return green
 	case "unknown", "updating", "reverting", "update", "starting", "pending", "backoff", "stopping", "suspect", "draining", "degraded", "restart", "move", "stop", "wait", "scale", "paused", "pause":
 		return yellow
-	case "halted", "reverted", "failed", "lost", "fail", "escalate":
+	case "halted", "reverted", "failed", "lost", "fail", "escalate", "timed_out":
 		return red
 	case "stopped", "left", "away":
 		return dim

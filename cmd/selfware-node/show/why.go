@@ -21,7 +21,9 @@ func Event(w io.Writer, e api.Event, s Style) {
 // Why prints the decisions that led to a child's state, oldest first.
 func Why(w io.Writer, y api.Why, s Style) {
 	childState(w, y.Child, s)
-	if y.Budget.Max > 0 || y.Budget.Period > 0 {
+	if y.Child.Job != nil {
+		jobRuns(w, y.Child.Job, s)
+	} else if y.Budget.Max > 0 || y.Budget.Period > 0 {
 		fmt.Fprintf(w, "budget: %d of %d restarts used in %s\n", y.Budget.Used, y.Budget.Max, span(y.Budget.Period))
 		if y.Budget.Held > 0 {
 			fmt.Fprintf(w, "reserved: %d, for disconnected nodes that may have restarted it\n", y.Budget.Held)

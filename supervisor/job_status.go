@@ -1,0 +1,63 @@
+package supervisor
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
+)
+
+// Job reads the state of a job. It is valid until the next Step, and so is all that it returns.
+type Job struct{ n *node }
+
+// Job returns the job at a path; false if there is none.
+func (t *Tree) Job(path string) (Job, bool) {
+	n := t.byPath[path]
+	return Job{n}, n != nil && n.job != nil
+}
+
+// Jobs lists the jobs in start order.
+func (t *Tree) Jobs() iter.Seq[Job] {
+	return func(yield func(Job) bool) {
+		for _, n := range t.jobs {
+			if !yield(Job{n}) {
+				return
+			}
+		}
+	}
+}
+
+// Path returns the path of the job.
+func (j Job) Path() string { return j.n.path }
+
+// Spec returns its spec. Do not change it.
+func (j Job) Spec() *tree.ChildSpec { return j.n.spec }
+
+// Timer returns its times. Do not change them.
+func (j Job) Timer() *tree.Timer { return &j.n.job.Timer }
+
+// Skipped counts the due times that started no run because of another one.
+func (j Job) Skipped() int { return j.n.job.Skipped }
+
+// Active reports whether runs may start: the job is not stopped, paused or down with its supervisor.
+func (j Job) Active() bool { return j.n.life.onSchedule() && j.n.pausedPath() == nil }
+
+// NeedsTick reports whether, at a cluster time, a run has timed out or one from the queue can start.
+func (j Job) NeedsTick(now time.Duration) bool { return j.n.timedOut(now) || j.n.mayDequeue() }
+
+// Runs returns the runs that wait or are in progress and at most this many results, newest first.
+func (j Job) Runs(results int) []tree.JobRun {
+	state := j.n.job
+	runs := slices.Concat(newest(state.Done, results), state.Queue)
+	if state.Run != nil {
+		runs = append(runs, *state.Run)
+	}
+	for i := range runs {
+		runs[i].Reason = message.Today.Words(text(runs[i].Reason))
+	}
+	slices.SortFunc(runs, func(a, b tree.JobRun) int { return cmp.Compare(b.Number, a.Number) })
+	return runs
+}
