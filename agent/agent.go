@@ -221,9 +221,9 @@ func (a *Agent) onEvent(e Event) {
 		if l.confirm {
 			a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, PID: e.PID, Restarts: l.local.count})
 		}
-	case runner.Up:
+	case runner.Up, runner.NewMain:
 		l.pid, l.phase = e.PID, up
-		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, Restarts: l.local.count})
+		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
 	case runner.Asked:
 		a.reportMoveRequest(ref, l, e)
 	case runner.Exited, runner.Failed:

@@ -68,6 +68,9 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 	case e.BeforeUp:
 		out.Detail += ", before it was up"
 	}
+	if e.Remark != "" {
+		out.Detail += ": " + e.Remark
+	}
 	out.Detail = clip(out.Detail)
 	out.Word, out.Because = tree.Verdict(clip(e.Word)), clip(e.Because)
 	out.Wrote = lastLines(e.Tail)

@@ -2,7 +2,6 @@ package keeper
 
 import (
 	"bufio"
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -142,19 +141,6 @@ func (g *cgroups) remove() {
 	for _, path := range append(each, g.base) {
 		unix.Rmdir(path)
 	}
-}
-
-// leftIn returns the name of one of the processes in a cgroup, "" if there is none. Zombies do not count.
-func leftIn(path string) string {
-	if path == "" {
-		return ""
-	}
-	var buf [256]byte
-	pid, _, _ := strings.Cut(readSome(path+"/cgroup.procs", buf[:]), "\n")
-	if pid == "" {
-		return ""
-	}
-	return cmp.Or(strings.TrimSpace(readSome("/proc/"+pid+"/comm", buf[:])), "?")
 }
 
 // readSome reads the beginning of a file of the kernel, which waits for no disk.

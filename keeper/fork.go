@@ -68,11 +68,11 @@ func (k *Keeper) spawn(m *wire.Message) syscall.Errno {
 	}
 	group, dir := k.groups.take()
 	attr := syscall.ProcAttr{Dir: s.Dir, Env: s.Env, Files: files, Sys: &syscall.SysProcAttr{
-		Setpgid: true, Pdeathsig: syscall.SIGKILL, Credential: s.Cred, UseCgroupFD: dir >= 0, CgroupFD: dir,
+		Setsid: k.terminal, Setpgid: !k.terminal, Pdeathsig: syscall.SIGKILL, Credential: s.Cred, UseCgroupFD: dir >= 0, CgroupFD: dir,
 	}}
 	k.forking.Lock()
 	defer k.forking.Unlock()
-	pid, err := forkExec(s, &attr)
+	pid, err := k.forkExec(m.Key, s, &attr)
 	if dir >= 0 {
 		unix.Close(dir)
 	}
@@ -82,7 +82,7 @@ func (k *Keeper) spawn(m *wire.Message) syscall.Errno {
 			return unix.EKEYEXPIRED
 		}
 		attr.Sys.UseCgroupFD, group = false, ""
-		pid, err = forkExec(s, &attr)
+		pid, err = k.forkExec(m.Key, s, &attr)
 	}
 	poke(k.forked)
 	if err != nil {
@@ -94,7 +94,10 @@ func (k *Keeper) spawn(m *wire.Message) syscall.Errno {
 	return 0
 }
 
-func forkExec(s *wire.Spec, attr *syscall.ProcAttr) (pid int, err error) {
+func (k *Keeper) forkExec(key string, s *wire.Spec, attr *syscall.ProcAttr) (pid int, err error) {
+	if !attr.Sys.UseCgroupFD {
+		defer leftover.MarkForks(leftover.MarkOf(k.procs.marker, key))()
+	}
 	if s.Umask >= 0 {
 		defer unix.Umask(unix.Umask(s.Umask)) // no other thread creates files meanwhile
 	}
@@ -106,17 +109,17 @@ func (k *Keeper) register(m *wire.Message, pid int, group string) {
 	stat, _ := leftover.ReadStat(pid) // without /proc, start is 0, and the record of no use
 	c := &proc{
 		key: m.Key, pid: pid, start: stat.Start, forked: wire.BootTime(), exclusive: m.Exclusive,
-		note: m.Note, kept: m.FDs[m.Spec.Keep:], group: group,
+		note: m.Note, kept: m.FDs[m.Spec.Keep:], group: group, family: family{First: pid, Follows: m.Follows},
 	}
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()
 	k.procs.add(c)
 	if c.exclusive && (k.procs.inFork.late || !k.procs.mayRun()) { // its deadline came during the fork
 		c.fenced = true
-		c.kill()
+		k.procs.kill(c)
 	}
 	k.procs.setInFork(false)
-	k.procs.send(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start})
+	k.procs.send(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start, Cgroup: group})
 	k.procs.mu.Unlock()
 	k.record.Born(pid, stat.Start)
 }
@@ -142,7 +145,9 @@ func (k *Keeper) forkAgent() error {
 	}
 	k.forking.Lock()
 	defer k.forking.Unlock()
+	keepOpen(k.hidden, true)
 	pid, err := syscall.ForkExec("/proc/self/exe", argv, &attr)
+	keepOpen(k.hidden, false)
 	if err != nil {
 		unix.Close(ours)
 		return err

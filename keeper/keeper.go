@@ -92,6 +92,9 @@ type Keeper struct {
 	groups *cgroups
 	null   *os.File
 
+	hidden   []int // see hideFiles
+	terminal bool  // see HasTerminal
+
 	watching  time.Time // when a watcher was started last, or should have been
 	unwatched bool      // that has failed, and the log says so
 
@@ -117,6 +120,7 @@ func Run(ctx context.Context, c Config) (code int, err error) {
 		return 1, errors.New("cannot run a keeper: this is not the main thread")
 	}
 	watcher.HideMemory()
+	resetSignals()
 	k, err := open(c)
 	if err != nil {
 		return 1, err
@@ -141,7 +145,7 @@ func Connection() (fd int, ok bool) {
 func open(c Config) (*Keeper, error) {
 	k := &Keeper{
 		cfg: c, log: c.Logger, wake: make(chan struct{}, 1), forked: make(chan struct{}, 1),
-		requests: make(chan *request), due: time.NewTimer(0),
+		requests: make(chan *request), due: time.NewTimer(0), hidden: hideFiles(), terminal: HasTerminal(),
 	}
 	if k.log == nil {
 		k.log = slog.New(slog.DiscardHandler)
@@ -155,6 +159,9 @@ func open(c Config) (*Keeper, error) {
 	}
 	if err := os.MkdirAll(c.run(""), 0o750); err != nil {
 		return nil, fmt.Errorf("cannot create the run folder: %v", err)
+	}
+	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
+		k.log.Warn("cannot adopt orphans: children end with their first process", "err", err)
 	}
 	k.manager = openManager(k.log)
 	if inherited != nil {
@@ -171,6 +178,7 @@ func open(c Config) (*Keeper, error) {
 	}
 	k.record.Use(k.groups.base)
 	k.record.Mark()
+	k.procs.marker = k.record.Head().Marker()
 	return k, nil
 }
 
@@ -221,7 +229,11 @@ func (k *Keeper) run(ctx context.Context) int {
 
 // doWork records the processes that have ended, then forks those that the agent wants.
 func (k *Keeper) doWork() {
-	ended := k.procs.takeEnded()
+	ended, handovers := k.procs.takeEnded()
+	for _, h := range handovers {
+		k.record.Died(h.from)
+		k.record.Born(h.to, h.start)
+	}
 	for _, c := range ended {
 		k.record.Died(c.pid)
 		if k.ending && c.fenced {

@@ -208,9 +208,8 @@ func costOf(t *testing.T, pid int) (c cost) {
 	return c
 }
 
-// TestCgroup: a process that has left the group, session and environment of its child ends with the
-// child where there is a cgroup v2 tree. With GroupsOnly it goes on, which proves that the cgroup
-// did it.
+// TestCgroup: a process that has left the group and the session of its child ends with it, with a cgroup
+// and without.
 func TestCgroup(t *testing.T) {
 	for _, groupsOnly := range []bool{false, true} {
 		if groupsOnly {
@@ -239,14 +238,8 @@ func TestCgroup(t *testing.T) {
 		}
 		kill(t, leader, unix.SIGTERM)
 		k.word("exited")
-		if inside {
-			eventually(t, "the helper is gone", func() bool { return !running(helper) })
-		} else {
-			t.Logf("no cgroup (groups only: %v)", groupsOnly)
-			if !running(helper) {
-				t.Error("the helper is gone by itself, so nothing is shown")
-			}
-			kill(t, helper, unix.SIGKILL)
+		if running(helper) {
+			t.Errorf("the helper outlives its child (groups only: %v)", groupsOnly)
 		}
 	}
 }

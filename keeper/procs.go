@@ -22,18 +22,20 @@ const (
 // proc is a process that was forked for an agent, until an agent says Forget.
 type proc struct {
 	key       string
-	pid       int
+	pid       int           // the process that the keeper waits for: see family.go
 	start     uint64        // in clock ticks, as in /proc
 	forked    time.Duration // of wire.BootTime
 	exclusive bool
 	note      []byte
 	kept      []int  // descriptors that are stored with it
 	group     string // its cgroup, "" = none
+	family
 
 	ended  bool
 	fenced bool // it was killed because its time was over
 	status unix.WaitStatus
-	left   string // the name of a process of the child that was still there; "" = none is known
+	left   string      // see wire.Exited
+	linger *time.Timer // see endSoon
 
 	// When the keeper stops it:
 	asked time.Duration // when the stop signal was sent, of wire.BootTime
@@ -44,7 +46,8 @@ type proc struct {
 // deadline, which must not be late. So nothing under mu waits for a disk or for another process,
 // and nothing makes Go's runtime stop this thread for a fork or an exec: see heap.
 type procs struct {
-	timer int // timerfd, of CLOCK_BOOTTIME
+	timer  int    // timerfd, of CLOCK_BOOTTIME
+	marker string // of the keeper, see leftover.Head
 
 	mu         sync.Mutex
 	byKey      map[string]*proc
@@ -54,6 +57,7 @@ type procs struct {
 	until      time.Duration // the deadline of exclusive processes; 0 = no agent has named one
 	inFork     inFork
 	unrecorded []*proc // ended, which leftover.Record does not know yet
+	handovers  []handover
 
 	conn        *wire.Conn       // to the agent; nil if there is none
 	watcher     int              // its pid; 0 = none
@@ -81,20 +85,16 @@ func (l *procs) lock() {
 	}
 }
 
-// fence kills all exclusive processes: first all their groups, because that is faster, then their
-// cgroups. Under mu.
+// fence kills all exclusive processes. Under mu.
 func (l *procs) fence() {
 	var now []*proc
 	for _, c := range l.byPID {
 		if c.exclusive && !c.fenced {
 			c.fenced = true
-			unix.Kill(-c.pid, unix.SIGKILL)
 			now = append(now, c)
 		}
 	}
-	for _, c := range now {
-		killCgroup(c.group)
-	}
+	l.kill(now...)
 	if l.inFork.expected && !l.killInFork() {
 		l.alarm(wire.BootTime() + inForkStep)
 	}
@@ -132,13 +132,6 @@ func (l *procs) watch() {
 		l.lock() // which kills
 		l.mu.Unlock()
 	}
-}
-
-// kill sends SIGKILL to the process group and the cgroup of c. Under mu, and before c is reaped:
-// until then no other process can have its pid.
-func (c *proc) kill() {
-	unix.Kill(-c.pid, unix.SIGKILL)
-	killCgroup(c.group)
 }
 
 // add adds a new process. Under mu.
@@ -195,10 +188,12 @@ func (l *procs) sendAll(marker string, stopTime time.Duration) {
 	for _, c := range l.byKey {
 		l.send(&wire.Message{
 			Op: wire.Life, Key: c.key, PID: c.pid, Start: c.start, Number: int64(c.forked),
-			Exclusive: c.exclusive, Note: c.note, FDs: c.kept, Lent: true,
+			Exclusive: c.exclusive, Note: c.note, FDs: c.kept, Lent: true, Cgroup: c.group,
 		})
 		if c.ended {
 			l.send(c.exit())
+		} else if c.MainEnded {
+			l.send(c.waits())
 		}
 	}
 	for name, fd := range l.stored {
@@ -211,13 +206,13 @@ func (c *proc) exit() *wire.Message {
 	return &wire.Message{Op: wire.Exited, Key: c.key, PID: c.pid, Number: int64(c.status), Fenced: c.fenced, Note: []byte(c.left)}
 }
 
-// takeEnded returns the processes that have ended since the last call.
-func (l *procs) takeEnded() []*proc {
+// takeEnded returns the processes that have ended since the last call, and the handovers before that.
+func (l *procs) takeEnded() ([]*proc, []handover) {
 	l.lock()
 	defer l.mu.Unlock()
-	ended := l.unrecorded
-	l.unrecorded = nil
-	return ended
+	ended, handovers := l.unrecorded, l.handovers
+	l.unrecorded, l.handovers = nil, nil
+	return ended, handovers
 }
 
 // signalAll signals all process groups that are left, and returns how many there are.
@@ -226,7 +221,7 @@ func (l *procs) signalAll(sig unix.Signal) int {
 	defer l.mu.Unlock()
 	for _, c := range l.byPID {
 		if sig == unix.SIGKILL {
-			c.kill()
+			l.kill(c)
 		} else {
 			unix.Kill(-c.pid, sig)
 		}

@@ -92,11 +92,14 @@ func (k *Keeper) handle(m *wire.Message) {
 		return // the message is not about a process
 	}
 	switch m.Op {
-	case wire.Signal:
+	case wire.Signal, wire.Stop:
 		if m.Note != nil {
 			l.annotate(c, m.Note)
 		}
-		k.signal(c, unix.Signal(m.Number))
+		k.signal(c, m.Op, unix.Signal(m.Number))
+	case wire.Follow:
+		l.follow(c, m.PID, m.Start)
+		poke(k.wake)
 	case wire.Note:
 		l.annotate(c, m.Note)
 	case wire.Forget:
@@ -104,17 +107,26 @@ func (k *Keeper) handle(m *wire.Message) {
 	}
 }
 
-// signal signals the process group of c. Under mu.
-func (k *Keeper) signal(c *proc, sig unix.Signal) {
-	if c.ended || c.asked != 0 && sig != unix.SIGKILL { // to some programs a second signal means "at once"
-		return
+// signal does what a Signal or a Stop asks for. Under mu.
+func (k *Keeper) signal(c *proc, op wire.Op, sig unix.Signal) {
+	l := k.procs
+	var err error
+	switch {
+	case c.ended:
+	case sig == unix.SIGKILL:
+		if c.StopSig != 0 && !c.Killed {
+			c.left = namesOf(l.members(c))
+		}
+		l.kill(c)
+		k.endSoon(c)
+	case c.asked != 0: // to some programs a second signal means "at once"
+	case op == wire.Stop:
+		c.left, err = "", l.stop(c, sig)
+	default:
+		err = unix.Kill(-l.familyOf(c).Group(), sig)
 	}
-	if sig == unix.SIGKILL {
-		c.kill()
-		return
-	}
-	if err := unix.Kill(-c.pid, sig); err != nil && err != unix.ESRCH {
+	if err != nil && err != unix.ESRCH {
 		no, _ := err.(unix.Errno)
-		k.procs.send(&wire.Message{Op: wire.Unsent, Key: c.key, Number: int64(no)})
+		l.send(&wire.Message{Op: wire.Unsent, Key: c.key, Number: int64(no)})
 	}
 }

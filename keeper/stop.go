@@ -121,7 +121,7 @@ func (k *Keeper) ask(c *proc, e wire.Ending) time.Duration {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
 	if c.asked == 0 {
-		k.signal(c, e.StopSig)
+		k.signal(c, wire.Stop, e.StopSig)
 		c.asked = wire.BootTime()
 	}
 	return c.asked
@@ -135,7 +135,7 @@ func (k *Keeper) giveUp(c *proc, e wire.Ending) {
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
-	k.signal(c, unix.SIGKILL)
+	k.signal(c, wire.Signal, unix.SIGKILL)
 }
 
 func (k *Keeper) warnOfKill(why string, e wire.Ending) {

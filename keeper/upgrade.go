@@ -252,6 +252,18 @@ type lifeState struct {
 	Ended, Fenced bool
 	Status        uint32
 	Left          string `json:",omitempty"`
+	Family        family
+}
+
+// family returns Family, also for the state of a keeper that knew of one process only.
+func (c *lifeState) family() family {
+	if c.Family.First != 0 {
+		return c.Family
+	}
+	if e := endingOf(c.Key, c.Note); e.StopAt != 0 {
+		return family{First: c.PID, StopSig: e.StopSig, Signalled: []int{c.PID}}
+	}
+	return family{First: c.PID}
 }
 
 // execute executes the new binary in this process, which keeps its children. It returns only if
@@ -310,7 +322,7 @@ func (k *Keeper) become(path string, s *state) error {
 	if err := json.NewEncoder(out).Encode(s); err != nil {
 		return err
 	}
-	fds := s.fds(memory)
+	fds := append(s.fds(memory), k.hidden...)
 	keepOpen(fds, true)
 	defer keepOpen(fds, false)
 	select {
@@ -358,7 +370,7 @@ func (k *Keeper) fill(s *state) {
 	for _, c := range l.byKey {
 		s.Lives = append(s.Lives, lifeState{
 			Key: c.key, PID: c.pid, Start: c.start, Born: c.forked, Exclusive: c.exclusive, Note: c.note, Kept: c.kept,
-			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left,
+			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left, Family: c.family,
 		})
 	}
 }
@@ -394,7 +406,7 @@ func Inherited() (words []string, ok bool, err error) {
 
 // inherit takes over the state of the former binary.
 func (k *Keeper) inherit(s *state) {
-	k.swept = true
+	k.swept, k.procs.marker = true, s.Head.Marker()
 	live := make(map[int]uint64)
 	k.groups = &cgroups{made: s.Groups}
 	if s.Head.Cgroup != "" {
@@ -410,7 +422,7 @@ func (k *Keeper) inherit(s *state) {
 	for _, c := range s.Lives {
 		now := &proc{
 			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: c.Kept,
-			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left,
+			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, family: c.family(),
 		}
 		k.procs.add(now)
 		if now.ended {

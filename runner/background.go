@@ -26,25 +26,32 @@ var foreground = []struct{ name, how string }{
 	{"squid", "squid --foreground"},
 	{"postgres", "postgres in place of pg_ctl"},
 	{"memcached", "memcached without -d"},
+	{"gunicorn", "gunicorn without --daemon"},
+	{"uwsgi", "uwsgi without --daemonize"},
+	{"lighttpd", "lighttpd -D"},
+	{"varnishd", "varnishd -F"},
+	{"unbound", "unbound -d"},
+	{"rsyslogd", "rsyslogd -n"},
+	{"chronyd", "chronyd -n"},
+	{"dovecot", "dovecot -F"},
+	{"smbd", "smbd --foreground"},
+	{"mosquitto", "mosquitto without -d"},
+	{"supervisord", "supervisord --nodaemon"},
+	{"PM2", "pm2-runtime in place of pm2"},
 	{"mongod", "mongod without --fork"},
 }
 
 // leftForeground returns what to tell about a child whose first process has ended with code 0 soon after
-// its start, while another one was left, which goes by a name. The keeper kills that with the child, or
-// two of them would run after the next start.
-//
-// The keeper knows of other processes by the cgroup of the child. Without cgroup v2, as in most
-// containers, it knows of none, and this is not told: a program that goes into the background leaves
-// its process group and its session.
-func (p *proc) leftForeground(name string) string {
-	if name == "" || p.stopping || time.Since(p.since) > leaveTime {
+// its start, while others were left, which left names. The keeper kills those with the child, or they
+// would run twice after the next start.
+func (p *proc) leftForeground(left string) string {
+	if left == "" || p.stopping || p.main.PID != 0 || time.Since(p.since) > leaveTime {
 		return ""
 	}
-	how := name + " was left"
 	for _, known := range foreground {
-		if strings.HasPrefix(name, known.name) {
-			how = known.how
+		if strings.Contains(", "+left, ", "+known.name) {
+			return "it went into the background; run it in the foreground (" + known.how + "), or set pid_file"
 		}
 	}
-	return "it went into the background; run it in the foreground (" + how + ")"
+	return "it went into the background; run it in the foreground, or set pid_file: " + left + " got SIGKILL"
 }

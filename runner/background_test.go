@@ -10,9 +10,9 @@ import (
 )
 
 // TestBackground: it is told if a program goes into the background, and how it stays in the foreground.
-// Where there are no cgroups, the keeper cannot know.
-func TestBackground(t *testing.T) {
-	g := newRig(t, Config{})
+func TestBackground(t *testing.T) { withAndWithoutCgroups(t, testBackground) }
+
+func testBackground(t *testing.T, g *rig) {
 	dir := t.TempDir()
 	sleep, err := exec.LookPath("sleep")
 	if err != nil {
@@ -24,13 +24,9 @@ func TestBackground(t *testing.T) {
 	}
 	const awaitIt = `; until [ "$(cat /proc/$!/comm)" = NAME ]; do sleep 0.01; done; `
 	leaves := "setsid " + redis + " 100 &" + strings.Replace(awaitIt, "NAME", "redis-server", 1)[1:]
-	g.sh("c", "cat /proc/self/cgroup > "+dir+"/cgroup; "+leaves+"exit 0")
+	g.sh("c", leaves+"exit 0")
 	e := g.wait("c", Exited)
-	cgroup, _ := os.ReadFile(filepath.Join(dir, "cgroup"))
-	want := "it went into the background; run it in the foreground (redis-server --daemonize no)"
-	if !strings.Contains(string(cgroup), "/selfware-") {
-		want = ""
-	}
+	want := "it went into the background; run it in the foreground (redis-server --daemonize no), or set pid_file"
 	if e.Code != 0 || e.Background != want {
 		t.Errorf("%+v, want %q", e, want)
 	}

@@ -9,7 +9,7 @@
 //
 //   - Each Start that is accepted ends with exactly one Exited or Failed. Spawned and Up come
 //     before it, if at all. No event is lost while Run runs.
-//   - A child has a process group of its own, which ends with it: see finishGroup.
+//   - A child is all processes that descend from its first one. Its end is reported when they are gone.
 //   - Children outlive the runner, unless ctx of Run ends: see New.
 //   - Exclusive children never outlive the moment that Hold names, whatever becomes of this
 //     process.

@@ -22,7 +22,7 @@ type Keeper struct {
 	pid    int             // of the keeper
 	marker string          // environment entry by which children are recognized
 	procs  []*wire.Message // wire.Life
-	exits  []*wire.Message // wire.Exited
+	exits  []*wire.Message // wire.Exited and wire.Waits
 	stored map[string]int  // descriptors by name
 	stop   time.Duration   // see StopTime
 }
@@ -55,7 +55,7 @@ func (k *Keeper) until(op wire.Op) (*wire.Message, error) {
 			k.exits = nil // those that came earlier come again now
 		case wire.Life:
 			k.procs = append(k.procs, m)
-		case wire.Exited:
+		case wire.Exited, wire.Waits:
 			k.exits = append(k.exits, m)
 		case wire.Stored:
 			k.keep(m)
@@ -148,6 +148,7 @@ type note struct {
 	By      time.Duration `json:",omitempty"` // EXTEND_TIMEOUT_USEC=: until when it may take to start or to end
 	Every   time.Duration `json:",omitempty"` // WATCHDOG_USEC=
 	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
+	Main    mainNote      `json:",omitzero"`
 	// Unwell is why it is stopped, if nobody asked for that.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
@@ -163,7 +164,7 @@ func (p *proc) note() []byte {
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
 		By: p.extended, Every: p.beatEvery, Secret: p.secret,
 	}
-	n.Reload = p.reloadNotice
+	n.Reload, n.Main = p.reloadNotice, p.main.mainNote
 	if !p.stopping {
 		n.Probe = p.checks
 	}
@@ -228,6 +229,8 @@ func (r *Runner) onMessage(m *wire.Message) {
 		r.onRefused(p, m)
 	case wire.Exited:
 		r.onExited(p, m)
+	case wire.Waits:
+		r.onWaits(p, m)
 	case wire.Unsent:
 		r.log.Warn("cannot signal process group", "key", p.key, "pid", p.pid, "err", syscall.Errno(m.Number))
 	}
@@ -242,6 +245,7 @@ func (r *Runner) adopt() {
 		if err := json.Unmarshal(m.Note, &n); err != nil && !isProbe(m.Key) {
 			r.log.Warn("cannot read the note about a child", "key", m.Key, "err", err)
 		}
+		p.family = r.familyOf(m)
 		p.restore(n)
 		if n.Blind {
 			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
@@ -269,7 +273,10 @@ func (p *proc) restore(n note) {
 		p.unready = notAsked
 	}
 	p.secret = n.Secret
-	p.reloadNotice = n.Reload
+	p.reloadNotice, p.main.mainNote = n.Reload, n.Main
+	if n.Main.PID != 0 {
+		p.pid, p.start = n.Main.PID, n.Main.Start
+	}
 	p.exitRequest, p.moveAsked, p.statusText, p.extended, p.beatEvery = n.Word, n.Asked, n.Says, n.By, n.Every
 	if n.Unwell != nil {
 		p.unhealthy = *n.Unwell
@@ -309,6 +316,9 @@ func (r *Runner) resume() {
 // resumeProc starts again what was under way for p: a timer or checks. Under mu.
 func (r *Runner) resumeProc(p *proc) {
 	r.watch(p)
+	if p.pid != p.family.PID {
+		r.lookAtMain(p, mainStep)
+	}
 	if p.moveAsked && !p.stopping && p.onEnd == nil {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
 	}

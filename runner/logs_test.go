@@ -50,10 +50,10 @@ func TestLogs(t *testing.T) {
 
 func TestPipeHeldOpenDoesNotDelayTheEnd(t *testing.T) {
 	needProgram(t, "setsid")
-	t.Setenv("RUNNER_TEST_GROUPS", "1") // in a cgroup the helper would end too
+	t.Setenv("RUNNER_TEST_GROUPS", "1") // in a cgroup, or with its limit of locks, the helper would end too
 	g := newRig(t, Config{})
 	before := pipes(t)
-	g.sh("c", "setsid sh -c 'echo $$; exec sleep 1000' & while ! read x < /proc/$!/comm || [ \"$x\" != sleep ]; do :; done; echo end")
+	g.sh("c", "setsid prlimit --locks=1 sh -c 'echo $$; exec sleep 1000' & while ! read x < /proc/$!/comm || [ \"$x\" != sleep ]; do :; done; echo end")
 	g.wait("c", Exited)
 	text := g.output("c", "stdout", func(s string) bool { return strings.HasSuffix(s, "end\n") })
 	holder := pids(t, strings.TrimSuffix(text, "end\n"))[0]

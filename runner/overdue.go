@@ -1,7 +1,10 @@
 package runner
 
 import (
+	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/keeper/leftover"
 )
@@ -32,7 +35,7 @@ func (r *Runner) ended() bool {
 	}
 }
 
-// killOverdue kills the groups of exclusive children that the keeper should have killed by now.
+// killOverdue kills the exclusive children that the keeper should have killed by now.
 // That is safe, since nobody else can get their pids until the keeper has reaped them. Their ends
 // are reported when the keeper goes on.
 func (r *Runner) killOverdue() {
@@ -45,11 +48,21 @@ func (r *Runner) killOverdue() {
 		r.overdue.Reset(left) // Hold was called again
 		return
 	}
+	orphans := sync.OnceValue(func() []int { return leftover.Children(r.keeper.pid) })
+	var late []*proc
 	for _, p := range r.byKey {
 		if !p.exclusive || p.pid == 0 || p.reaped || p.overdue {
 			continue
 		}
 		p.overdue = leftover.KillGroup(p.pid, p.start)
+		late = append(late, p)
+	}
+	for _, p := range late { // after all groups, because this is slower
+		for _, pid := range p.family.Members(orphans) {
+			if stat, err := leftover.ReadStat(pid); err == nil && leftover.Runs(pid, stat.Start) {
+				p.overdue = p.family.Signal(pid, unix.SIGKILL) || p.overdue
+			}
+		}
 		if p.overdue {
 			r.log.Warn("the keeper is late: the agent has killed an exclusive child", "key", p.key, "pid", p.pid)
 		}

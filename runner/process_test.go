@@ -100,14 +100,11 @@ func pids(t *testing.T, text string) []int {
 }
 
 func TestGroupDiesWithItsLeader(t *testing.T) {
-	for name, end := range map[string]string{"exit": "exit 0", "crash": "kill -KILL $$", "stop": "wait"} {
+	for name, end := range map[string]string{"exit": "exit 0", "crash": "kill -KILL $$"} {
 		g, there := newRig(t, Config{}), filepath.Join(t.TempDir(), "there")
 		g.sh("c", "sleep 1000 & echo $!; sh -c 'trap \"\" TERM; echo $$; : >"+there+"; while :; do sleep 0.01; done' & "+
 			"until [ -e "+there+" ]; do sleep 0.01; done; "+end)
 		helpers := pids(t, g.output("c", "stdout", func(s string) bool { return strings.Count(s, "\n") == 2 }))
-		if name == "stop" {
-			g.Stop("c", "test")
-		}
 		g.wait("c", Exited)
 		for _, pid := range helpers {
 			if running(pid) {

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"syscall"
@@ -12,12 +11,8 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// When a child has ended, the rest of its process group has been sent SIGKILL. The runner waits at
-// most lingerMax for the group to be empty, and looks every lingerStep.
-const (
-	lingerStep = time.Millisecond
-	lingerMax  = 250 * time.Millisecond
-)
+// lingerStep is how often the runner looks whether a process that was killed has ended.
+const lingerStep = time.Millisecond
 
 // onHelper reads the pipe of a helper, which is ready.
 func (r *Runner) onHelper(id uint64) {
@@ -58,8 +53,7 @@ func (r *Runner) closeStatus(p *proc) {
 	}
 }
 
-// onExited takes the exit status of p. The keeper has reaped p, and killed the rest of its group.
-// Under mu.
+// onExited takes the exit status of p. All of its processes have ended. Under mu.
 func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.readStatus(p)
 	r.closeStatus(p) // still open if the helper was killed
@@ -68,7 +62,8 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.closeNotify(p)
 	p.fenced = m.Fenced || p.overdue
 	delete(r.byID, p.id)
-	end := Event{Code: -1}
+	left := sanitize(string(m.Note), maxStatus)
+	end := Event{Code: -1, Remark: p.graceRemark(left)}
 	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
 		end.Signal = signalName(ws.Signal())
 	} else {
@@ -76,10 +71,13 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 		end.Err = p.program.explainExit(end.Code, time.Since(p.since))
 		p.lacks = p.unexeced && end.Code == exitLack
 		if end.Code == 0 {
-			end.Background = p.leftForeground(string(m.Note))
+			end.Background = p.leftForeground(left)
 		}
 	}
-	r.finishGroup(p, end, time.Now().Add(lingerMax))
+	if end.Code == 0 && p.main.awaited() && !p.stopping && p.failure == "" {
+		p.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
+	}
+	r.finish(p, end)
 }
 
 func signalName(sig syscall.Signal) string {
@@ -87,25 +85,6 @@ func signalName(sig syscall.Signal) string {
 		return name
 	}
 	return fmt.Sprintf("signal %d", int(sig))
-}
-
-// finishGroup reports the end of p when its process group is empty: while one of its processes is
-// still ending, it may hold the port that the next run of the child needs. Under mu.
-func (r *Runner) finishGroup(p *proc, end Event, deadline time.Time) {
-	gone := errors.Is(unix.Kill(-p.pid, 0), unix.ESRCH)
-	if !gone && time.Now().Before(deadline) {
-		r.stopTimer(p)
-		p.timer = time.AfterFunc(lingerStep, func() {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.finishGroup(p, end, deadline)
-		})
-		return
-	}
-	if !gone {
-		r.log.Warn("processes in the group of an ended child are still there", "key", p.key, "group", p.pid)
-	}
-	r.finish(p, end)
 }
 
 // finish reports the end of p, and removes p. Under mu.

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
@@ -29,9 +30,11 @@ type proc struct {
 	program   program // set before it is forked; empty if it was adopted
 	forked    bool    // taken from the queue
 	exclusive bool    // must end at the moment that Hold names
-	pid       int     // 0 until the keeper has forked it
+	pid       int     // its main process; 0 until the keeper has forked it
 	start     uint64  // in clock ticks, as Process.StartTime
 	since     time.Time
+	family    leftover.Family
+	main      mainProcess
 	streams   []*logs.Stream
 	secret    bool        // it has a folder with secrets
 	renewal   *renewal    // the last one; nil if there was none
@@ -66,6 +69,7 @@ type proc struct {
 	stopping  bool
 	stopAt    time.Duration       // when the stop signal was sent; a BootTime
 	late      bool                // it had no time left to end, and the log says so
+	ignored   syscall.Signal      // the stop signal, if its grace ran out
 	unhealthy health.HealthStatus // why it is stopped, if nobody asked for that
 	failure   string              // why its last event is Failed
 	lacks     bool                // it could not be started, for want of something that another node may have
@@ -143,6 +147,7 @@ func (r *Runner) spawn(p *proc) error {
 	m := &wire.Message{Op: wire.Spawn, Key: p.key, Exclusive: p.spec.Exclusive, FDs: files.theirs, Spec: &wire.Spec{
 		Path: l.path, Dir: l.dir, Argv: l.argv, Env: l.env, Umask: umask, Cred: l.cred, Files: files.places, Keep: files.keep,
 	}}
+	m.Follows = files.notify >= 0 || p.spec.PIDFile != ""
 	files.theirs = nil // Send closes them
 	m.Note = r.launched(p, l, &files)
 	if err := r.keeper.conn.Send(m); err != nil {
@@ -160,7 +165,7 @@ func (r *Runner) spawn(p *proc) error {
 func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	p.exclusive = p.spec.Exclusive
+	p.exclusive, p.main.File = p.spec.Exclusive, p.spec.inDir(p.spec.PIDFile)
 	p.grace, p.minUp, p.checks = cmp.Or(p.grace, p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
 	p.launch, p.status, p.streams, p.notify = l, files.status, files.streams, files.notify
 	p.changed = make(chan struct{}, 1)
@@ -178,7 +183,7 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 // was being forked, that is done now. Under mu.
 func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 	p.pid, p.start, p.since, p.launch, p.spec = m.PID, m.Start, time.Now(), nil, nil
-	r.byID[p.id] = p
+	r.byID[p.id], p.family = p, r.familyOf(m)
 	r.watch(p)
 	r.renew(p)
 	if p.status < 0 {
@@ -237,6 +242,8 @@ func (r *Runner) confirmExec(p *proc) {
 // awaitUp starts what tells when p is up: its probe, or a timer for min_uptime. Under mu.
 func (r *Runner) awaitUp(p *proc) {
 	switch {
+	case p.main.awaited(): // setMain comes back here
+		r.lookAtMain(p, pidFileStep)
 	case p.checks != nil && p.checks.Probe != nil && !r.closed:
 		ctx, cancel := context.WithCancel(context.Background())
 		spec := p.checks
@@ -256,7 +263,7 @@ func (r *Runner) awaitUp(p *proc) {
 // confirmUp is called when probe and min_uptime are over. It reports that p is up, unless readiness
 // is still missing. Under mu.
 func (r *Runner) confirmUp(p *proc) {
-	if p.reaped || p.stopping || p.started || p.failure != "" {
+	if p.reaped || p.stopping || p.started || p.failure != "" || p.main.awaited() {
 		return
 	}
 	p.started, p.checks = true, withoutProbe(p.checks)

@@ -122,6 +122,7 @@ const (
 	Exited                       // the process ended, and the rest of its group is killed
 	Failed                       // it could not be started, or was killed because it was not ready in time
 	Found                        // something is there now for want of which an earlier process, that of Key, was Unfit
+	NewMain                      // it is up, and PID is its main process from now on
 )
 
 // String returns the kind in lower case.
@@ -139,6 +140,8 @@ func (k EventKind) String() string {
 		return "failed"
 	case Found:
 		return "found"
+	case NewMain:
+		return "new main"
 	}
 	return fmt.Sprintf("kind(%d)", int(k))
 }
@@ -155,9 +158,11 @@ type Event struct {
 	Err       string // Failed: why, in words. Exited: the same, if more is known than Code and Signal
 	// Background, of Exited with code 0: it went into the background, and how it stays in the foreground.
 	Background string
-	BeforeUp   bool // Exited, Failed: Up was never reported
-	Fenced     bool // Exited, Failed: it is exclusive, and the moment that Hold named was over
-	Unfit      bool // Failed: it was not started, because this node lacks what it needs; it is not to blame
+	// Remark, of Exited, is what else people should know about its end, such as who outlasted the grace.
+	Remark   string
+	BeforeUp bool // Exited, Failed: Up was never reported
+	Fenced   bool // Exited, Failed: it is exclusive, and the moment that Hold named was over
+	Unfit    bool // Failed: it was not started, because this node lacks what it needs; it is not to blame
 	// Unwell, of Exited: it was stopped because Liveness found this. Otherwise it is Healthy.
 	Unwell health.HealthStatus
 	// Word, of Exited and Asked, is the last exit request of the child (X_SELFWARE=): finish, fail,

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -14,9 +15,9 @@ import (
 // stuckInterval is how often the log warns of a process that does not end after SIGKILL.
 const stuckInterval = 10 * time.Second
 
-// Stop sends the stop signal to the process group of key, and SIGKILL after its grace. A process
-// that is not forked yet is cancelled, with a Failed event. Nothing happens if key is unknown or
-// was stopped before. The reason is for the log.
+// Stop sends the stop signal to the process group of key, and SIGKILL to what is left after its
+// grace. A process that is not forked yet is cancelled, with a Failed event. Nothing happens if key is
+// unknown or was stopped before. The reason is for the log.
 func (r *Runner) Stop(key, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -94,11 +95,11 @@ func (r *Runner) Hold(until time.Duration) {
 
 // signalGroup signals the process group of p, and stores the note from which the next runner goes
 // on. Under mu.
-func (r *Runner) signalGroup(p *proc, sig unix.Signal) {
+func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 	if p.pid == 0 || p.reaped {
 		return
 	}
-	m := &wire.Message{Op: wire.Signal, Key: p.key, Number: int64(sig)}
+	m := &wire.Message{Op: op, Key: p.key, Number: int64(sig)}
 	if p.onEnd == nil {
 		m.Note = p.note()
 	}
@@ -123,7 +124,7 @@ func (r *Runner) beginStop(p *proc) {
 		p.stopChecks()
 	}
 	p.stopAt, p.extended = BootTime(), 0
-	r.signalGroup(p, p.stopSig)
+	r.signalGroup(p, wire.Stop, p.stopSig)
 	r.afterGrace(p, p.grace)
 }
 
@@ -132,8 +133,21 @@ func (r *Runner) afterGrace(p *proc, left time.Duration) {
 	p.timer = time.AfterFunc(left, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
+		p.ignored = p.stopSig
 		r.killNow(p)
 	})
+}
+
+// graceRemark says who was killed when the grace of p ran out; "" if it did not. left names them.
+func (p *proc) graceRemark(left string) string {
+	switch grace := p.grace.Round(time.Millisecond); {
+	case p.ignored == 0:
+	case p.stopAt == 0:
+		return fmt.Sprintf("it said STOPPING=1 and did not end within its grace of %s", grace)
+	case left != "":
+		return fmt.Sprintf("%s did not end within the grace of %s after %s, and got SIGKILL", left, grace, signalName(p.ignored))
+	}
+	return ""
 }
 
 // killNow sends SIGKILL to the group of p. A process in uninterruptible sleep ends only when the
@@ -151,7 +165,7 @@ func (r *Runner) killNow(p *proc) {
 		p.late = true
 		r.log.Warn("killing a child that has not ended in time", "path", p.name, "grace", p.grace, "after", (BootTime() - p.stopAt).Round(time.Millisecond))
 	}
-	r.signalGroup(p, unix.SIGKILL)
+	r.signalGroup(p, wire.Signal, unix.SIGKILL)
 	killed := time.Now()
 	p.timer = time.AfterFunc(stuckInterval, func() { r.reportStuck(p, killed) })
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/selfware/selfware/keeper"
 )
 
 // signals ends the program's context at the first SIGINT, SIGTERM or SIGHUP, and the program
@@ -76,7 +78,7 @@ func (s *signals) serve(agent bool) {
 	switch {
 	case agent:
 		role = isAgent
-	case !s.nohup && hasTerminal():
+	case !s.nohup && keeper.HasTerminal():
 		role = atTerminal
 	}
 	if s.nohup {
@@ -97,17 +99,6 @@ func (s *signals) drops(sig os.Signal, first bool) bool {
 	default:
 		return !first && (role == isAgent || sig != syscall.SIGINT)
 	}
-}
-
-// hasTerminal tells whether the process has a controlling terminal. If so, a hangup reaches it when
-// that is closed.
-func hasTerminal() bool {
-	tty, err := syscall.Open("/dev/tty", syscall.O_RDONLY|syscall.O_NOCTTY|syscall.O_NONBLOCK|syscall.O_CLOEXEC, 0)
-	if err != nil {
-		return false
-	}
-	syscall.Close(tty)
-	return true
 }
 
 // second returns a channel that is closed at the second signal, which then does not end the

@@ -23,20 +23,26 @@ func (h Head) limit() uint64 {
 
 // mark marks a process and all that it starts from now on, if that is allowed.
 func (h Head) mark(pid int) {
-	if n := h.limit(); n != 0 {
+	if n := h.limit(); n != 0 && !h.isMarked(pid) { // its soft limit may tell its Family
 		_ = unix.Prlimit(pid, unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: n, Max: n}, nil)
 	}
 }
 
 // isMarked tells whether a process was marked, or started by one that was.
 func (h Head) isMarked(pid int) bool {
-	n := h.limit()
-	limits, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/limits")
-	_, locks, found := bytes.Cut(limits, []byte("Max file locks"))
-	if f := bytes.Fields(locks); err == nil && found && n != 0 && len(f) > 1 {
-		return string(f[1]) == strconv.FormatUint(n, 10)
+	_, hard := lockLimits(pid)
+	return hard != 0 && hard == h.limit()
+}
+
+// lockLimits returns the limits of file locks of a process; 0 = none, or not known.
+func lockLimits(pid int) (soft, hard uint64) {
+	limits, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/limits")
+	_, locks, _ := bytes.Cut(limits, []byte("Max file locks"))
+	if f := bytes.Fields(locks); len(f) > 1 {
+		soft, _ = strconv.ParseUint(string(f[0]), 10, 64)
+		hard, _ = strconv.ParseUint(string(f[1]), 10, 64)
 	}
-	return false
+	return soft, hard
 }
 
 // Mark marks this process and its descendants, by which Sweep and KillRest find them.

@@ -49,6 +49,11 @@ const (
 	Status
 	// StopTime: the service manager gives the children Number nanoseconds to end when the node stops.
 	StopTime
+	// Stop is Signal for the stop signal. From then on the other processes of the child may outlast its
+	// main one: it has ended with the last of them.
+	Stop
+	// Follow makes the process of PID and Start the main one of the child.
+	Follow
 )
 
 // Messages of a keeper to its agent.
@@ -71,13 +76,16 @@ const (
 	// not run now.
 	Failed
 	// Exited: Number is the wait status. Each agent gets it again, until one sends Forget. Fenced:
-	// the keeper has killed the process because its time was over. Note names another process of its
-	// cgroup that was killed with it, and is empty if there was none, or no cgroup.
+	// the keeper has killed the process because its time was over. Note names the processes that
+	// were killed after a Stop, or else those that the main process left behind.
 	Exited
 	// Unsent: the signal could not be sent; Number is the error.
 	Unsent
 	// Yield asks the agent to end without its children.
 	Yield
+	// Waits: a process of the child has ended, and the keeper waits for PID now. Number is the wait
+	// status of the main process, or -1 if that runs.
+	Waits
 )
 
 // Message is a message in either direction. Its Op tells which fields are used.
@@ -91,6 +99,11 @@ type Message struct {
 	Number    int64
 	Note      []byte
 	Spec      *Spec
+	// Cgroup, of Spawned and Life, is the folder of the child's cgroup; "" = none.
+	Cgroup string
+	// Follows, of Spawn: when the main process ends, the others are not killed. The agent answers Waits
+	// with Follow or with SIGKILL.
+	Follows bool
 	// FDs are descriptors that go with it. The receiver must close its copies. Send closes those of
 	// the sender, unless Lent is set.
 	FDs  []int
@@ -136,13 +149,13 @@ func (m *Message) encode() ([]byte, error) {
 	}
 	b := make([]byte, header, 256)
 	flags := byte(0)
-	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil} {
+	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil, m.Follows} {
 		if set {
 			flags |= 1 << i
 		}
 	}
 	b = append(b, byte(m.Op), flags)
-	b = appendText(b, m.Key)
+	b = appendText(appendText(b, m.Key), m.Cgroup)
 	b = binary.AppendVarint(b, int64(m.PID))
 	b = binary.AppendUvarint(b, m.Start)
 	b = binary.AppendVarint(b, m.Number)
@@ -250,7 +263,7 @@ func decode(body []byte) (*Message, error) {
 	m := &Message{Op: Op(r.byte())}
 	flags := r.byte()
 	m.Exclusive, m.Fenced = flags&1 != 0, flags&2 != 0
-	m.Key = r.text()
+	m.Key, m.Cgroup, m.Follows = r.text(), r.text(), flags&8 != 0
 	m.PID = int(r.number())
 	m.Start, m.Number = r.unsigned(), r.number()
 	if note := r.text(); note != "" {

@@ -1,0 +1,201 @@
+package leftover
+
+import (
+	"bytes"
+	"hash/fnv"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// maxDepth bounds the walk from a process to its ancestors.
+const maxDepth = 1024
+
+// Family is all processes of one run of a child. Where there is a cgroup, they are those in it.
+// Elsewhere they descend from PID, or from an orphan that is in its group or has its Mark: the keeper
+// is a subreaper (prctl(2)), so every orphan is its child.
+type Family struct {
+	Keeper int    // the pid of the keeper
+	First  int    // the process that it has forked
+	PID    int    // the one that it waits for: First, or an orphan when that has ended
+	Cgroup string // a folder; "" = none
+	Mark   uint64 // of MarkOf; 0 = none
+}
+
+// MarkOf returns the number that the processes of a key have as their soft limit of file locks. It is
+// below the hard limit, which tells the keeper (mark.go).
+func MarkOf(marker, key string) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(marker + key))
+	return h.Sum64()>>8 | 1<<55
+}
+
+// MarkForks gives a mark to what this process forks, until undo is called.
+func MarkForks(mark uint64) (undo func()) {
+	var was unix.Rlimit
+	if unix.Getrlimit(unix.RLIMIT_LOCKS, &was) != nil {
+		return func() {}
+	}
+	_ = unix.Setrlimit(unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: mark, Max: was.Max}) // else the group has to do
+	return func() { _ = unix.Setrlimit(unix.RLIMIT_LOCKS, &was) }
+}
+
+// Group returns the process group of PID. Within the keeper's session a process can join any group,
+// so there only its own and that of First count.
+func (f Family) Group() int {
+	group, err := unix.Getpgid(f.PID)
+	if err != nil || group <= 1 {
+		return f.PID
+	}
+	if group == f.PID || group == f.First {
+		return group
+	}
+	ours, _ := unix.Getsid(f.Keeper)
+	if session, err := unix.Getsid(f.PID); err != nil || session == ours {
+		return f.PID
+	}
+	return group
+}
+
+// Root returns the child of the keeper from which a process descends, or which it is; 0 = none.
+func (f Family) Root(pid int) int {
+	at := pid
+	for range maxDepth {
+		switch stat, err := ReadStat(at); {
+		case err != nil && at != pid: // an ancestor has just ended
+			at = pid
+		case err != nil || stat.Parent == 0:
+			return 0
+		case stat.Parent == f.Keeper:
+			return at
+		default:
+			at = stat.Parent
+		}
+	}
+	return 0
+}
+
+// Has tells whether a process belongs to f. It may be a zombie.
+func (f Family) Has(pid int) bool {
+	if f.inGroup(pid) {
+		return true
+	}
+	if f.Cgroup != "" {
+		own, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cgroup")
+		name := filepath.Join(filepath.Base(filepath.Dir(f.Cgroup)), filepath.Base(f.Cgroup))
+		if bytes.Contains(own, []byte(name+"\n")) || bytes.Contains(own, []byte(name+"/")) {
+			return true
+		}
+		f.Mark = 0
+	}
+	root := f.Root(pid)
+	return root != 0 && (f.hasRoot(root) || f.hasRoot(pid)) // the root may have ended by now
+}
+
+func (f Family) inGroup(pid int) bool {
+	group, err := unix.Getpgid(pid)
+	return pid > 0 && err == nil && group == f.Group()
+}
+
+func (f Family) hasRoot(pid int) bool {
+	if pid == f.PID || f.inGroup(pid) {
+		return true
+	}
+	soft, _ := lockLimits(pid)
+	return f.Mark != 0 && soft == f.Mark
+}
+
+// Members lists the processes of f; zombies may be among them. orphans is called only if there is no
+// cgroup. It returns children of the keeper, and may leave out those that are known to be others'.
+func (f Family) Members(orphans func() []int) (all []int) {
+	if f.Cgroup != "" {
+		return inFolder(f.Cgroup)
+	}
+	all = []int{f.PID}
+	for _, pid := range orphans() {
+		if pid != f.PID && f.hasRoot(pid) {
+			all = append(all, pid)
+		}
+	}
+	for i := 0; i < len(all); i++ {
+		all = append(all, childrenOfThreads(all[i])...)
+	}
+	return all
+}
+
+// Signal signals a process if it belongs to f, and never another one that has got its pid.
+func (f Family) Signal(pid int, sig unix.Signal) bool {
+	stat, err := ReadStat(pid)
+	return err == nil && f.Has(pid) && Signal(pid, stat.Start, sig) == nil
+}
+
+// inFolder lists the processes in a cgroup and in those below it.
+func inFolder(cgroup string) (all []int) {
+	var info unix.Stat_t
+	if unix.Stat(cgroup, &info) != nil || info.Nlink <= 2 { // there is none below it
+		all, _ = readPIDs(cgroup + "/cgroup.procs")
+		return all
+	}
+	_ = filepath.WalkDir(cgroup, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() {
+			some, _ := readPIDs(path + "/cgroup.procs")
+			all = append(all, some...)
+		}
+		return nil
+	})
+	return all
+}
+
+// Children lists the children of the main thread of a process, which also gets its orphans.
+func Children(of int) []int {
+	id := strconv.Itoa(of)
+	pids, err := readPIDs("/proc/" + id + "/task/" + id + "/children")
+	if err == nil || unix.Kill(of, 0) == unix.ESRCH {
+		return pids
+	}
+	pids, _ = AllPIDs() // a kernel without CONFIG_PROC_CHILDREN
+	return slices.DeleteFunc(pids, func(pid int) bool {
+		stat, err := ReadStat(pid)
+		return err != nil || stat.Parent != of
+	})
+}
+
+func childrenOfThreads(of int) []int {
+	all, id := Children(of), strconv.Itoa(of)
+	threads, _ := os.ReadDir("/proc/" + id + "/task")
+	for _, thread := range threads {
+		if thread.Name() != id {
+			some, _ := readPIDs("/proc/" + id + "/task/" + thread.Name() + "/children")
+			all = append(all, some...)
+		}
+	}
+	return all
+}
+
+func readPIDs(path string) (pids []int, err error) {
+	text, err := os.ReadFile(path)
+	for word := range strings.FieldsSeq(string(text)) {
+		if pid, _ := strconv.Atoi(word); pid > 0 {
+			pids = append(pids, pid)
+		}
+	}
+	return pids, err
+}
+
+// Runs tells whether the process with this pid and start time is there, and no zombie.
+func Runs(pid int, start uint64) bool {
+	stat, err := ReadStat(pid)
+	if err != nil || stat.Start != start {
+		return false
+	}
+	if stat.State != 'Z' {
+		return true
+	}
+	threads, _ := os.ReadDir("/proc/" + strconv.Itoa(pid) + "/task") // the state is that of the first one
+	return len(threads) > 1
+}
