@@ -35,6 +35,10 @@ type Config struct {
 	For     time.Duration
 	// Labels of the nodes, by name. All nodes have enough CPU and memory.
 	Labels map[string]map[string]string
+	// Start is the date and time at the start, and JobTime how long the program of a job takes. Zero
+	// stands for DefaultStart and DefaultJobTime.
+	Start   time.Time
+	JobTime time.Duration
 }
 
 // Validate reports the first wrong setting.
@@ -47,6 +51,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("cannot simulate %d nodes: 1 to %d", c.Nodes, MaxNodes)
 	case c.For <= 0 || c.For > MaxFor:
 		return fmt.Errorf("cannot simulate %v: more than 0 and at most %v", c.For, MaxFor)
+	case c.JobTime < 0 || c.JobTime > MaxFor:
+		return fmt.Errorf("cannot simulate jobs that take %v: more than 0 and at most %v", c.JobTime, MaxFor)
 	case len(c.Workers()) == 0:
 		return errors.New("cannot simulate a tree without a worker")
 	}

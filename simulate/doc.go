@@ -26,6 +26,7 @@
 //     replaced.
 //   - Trees that are only named in an after list, and not part of the simulation, count as up
 //     all the time.
+//   - The program of every job takes the same time, and succeeds unless a fault hits it.
 //   - Every node has enough CPU and memory.
 //   - [Explain] uses the exact back-offs of the policy. Run shortens each by up to a tenth, as
 //     a cluster does.

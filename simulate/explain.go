@@ -32,6 +32,8 @@ type Schedule struct {
 	Shared    bool         `json:"shared,omitempty"`
 	Backoff   tree.Backoff `json:"backoff"`
 	MoveAfter int          `json:"move_after,omitempty"`
+	// Job: it has a schedule. The steps are those of one run, and Budget.Max limits its repeats.
+	Job bool `json:"job,omitempty"`
 	// Exits are its exit rules. The simulated crashes match none of them.
 	Exits *tree.ExitRules `json:"exits,omitempty"`
 	Steps []Step          `json:"steps"`
@@ -184,7 +186,7 @@ func explain(spec tree.Spec, on []tree.Member, m member) (Schedule, error) {
 	s := Schedule{
 		Path: m.path, RestartType: m.child.RestartType, Supervisor: m.parent, Strategy: m.supervisor.Strategy,
 		Shared: policy.Scope == tree.ScopeSupervisor, Backoff: policy.Backoff, MoveAfter: m.child.MoveAfter, Exits: m.child.Exits,
-		Significant: significance(&spec, m),
+		Significant: significance(&spec, m), Job: m.child.Job != nil,
 	}
 	status, _ := t.Child(m.path)
 	s.Budget = status.Budget
@@ -193,6 +195,9 @@ func explain(spec tree.Spec, on []tree.Member, m member) (Schedule, error) {
 		l.workers = append(l.workers, w.path)
 	}
 	l.step(tree.Start{Path: spec.Name})
+	if s.Job {
+		l.step(tree.RunJob{Path: m.path})
+	}
 	for s.End == "" {
 		if !l.pass() && s.End == "" {
 			l.wait()
@@ -292,6 +297,8 @@ func (l *loop) wait() {
 		l.s.End = "the tree has failed and stays stopped (on_exhausted: stop) until it is started by hand"
 	case l.tree.Status() == tree.TreeFinished:
 		l.s.End = "the tree has finished and stays stopped until it is started by hand"
+	case l.s.Job:
+		l.s.End = "the run has failed; the job waits for its next one, and the rest of the tree keeps running"
 	case st.Phase == tree.PhaseFailed:
 		l.s.End = "it stays down; the rest of the tree keeps running"
 	default:
@@ -306,11 +313,14 @@ func (l *loop) onCrash(o tree.Order) {
 	ds := l.event(o, plainExit(l.target.child.Exits))
 	for _, d := range ds {
 		if d.Path == l.target.path && !withOthers(d) || slices.Contains(l.target.above, d.Path) {
+			if l.s.Job {
+				d.Before, d.After = tree.Budget{}, tree.Budget{} // it has no window
+			}
 			l.note(d, ds)
 		}
 	}
 	key := l.windows()
-	if at, again := l.seen[key]; again {
+	if at, again := l.seen[key]; again && !l.s.Job {
 		l.endless(l.now - at)
 	} else if l.crash >= maxCrashes {
 		l.s.End = fmt.Sprintf("the simulation stopped after %d crashes, %v: until then it neither gave up nor repeated itself", l.crash, l.now)
@@ -361,6 +371,8 @@ func (l *loop) failure(d tree.Decision) string {
 	switch {
 	case d.Path == l.spec.Name:
 		return "everything stops"
+	case l.s.Job:
+		return "no repeat follows"
 	case d.Path == l.target.path && l.s.RestartType == tree.Temporary:
 		return "temporary children are never restarted"
 	case d.Path == l.target.path:

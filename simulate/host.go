@@ -37,6 +37,7 @@ type process struct {
 	path      string
 	epoch     tree.Epoch
 	exclusive bool
+	job       bool
 }
 
 func newHost(w *world, id string) *host {
@@ -178,6 +179,7 @@ func (h *host) run(o tree.Order) {
 	p := &process{path: o.Path, epoch: o.Epoch, exclusive: o.Exclusive}
 	h.procs[o.Path] = p
 	h.w.ledger.begin(h.w.now, h, p)
+	h.finishJob(p)
 	h.report(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventSpawned})
 	h.w.after(o.Program.MinUptime, func() {
 		if h.procs[p.path] == p {

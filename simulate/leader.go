@@ -17,6 +17,7 @@ type leadership struct {
 	began    time.Duration
 	base     time.Duration // cluster time at its start
 	decider  *decide.Decider
+	jobs     decide.Scheduler
 	contacts map[*host]*contact
 	ordered  map[string]sent
 	waiting  []proposal
@@ -106,7 +107,9 @@ func (l *leadership) proposeNext() {
 	if !l.idle {
 		l.idle = true
 		var due []fsm.Command
-		l.w.machine.View(func(v fsm.View) { due = l.decider.Next(v, l.clock(), l.seen(v)) })
+		l.w.machine.View(func(v fsm.View) {
+			due = append(l.jobs.Due(v, l.clock(), l.w.wall()), l.decider.Next(v, l.clock(), l.seen(v))...)
+		})
 		for _, cmd := range due {
 			l.waiting = append(l.waiting, l.proposeLoss(cmd))
 		}

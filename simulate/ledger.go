@@ -69,6 +69,9 @@ func (b *ledger) end(now time.Duration, p *process, fault int) {
 	delete(b.life, p)
 	switch b.running[p.path]--; b.running[p.path] {
 	case 0:
+		if p.job {
+			return // it is not meant to run all the time
+		}
 		b.open[p.path] = len(b.gaps)
 		b.gaps = append(b.gaps, Gap{Path: p.path, Fault: fault + 1, From: now})
 	case 1:

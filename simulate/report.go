@@ -63,6 +63,8 @@ type Summary struct {
 	Why string `json:"why,omitempty"`
 	// Twice is how long more than one process of it ran.
 	Twice time.Duration `json:"twice,omitempty"`
+	// Job is set for a job, which has no gaps.
+	Job *JobSummary `json:"job,omitempty"`
 	// For a fault: its number, from 1, and how many children had a gap because of it. Number 0
 	// has the gaps without a fault.
 	Fault    int `json:"fault,omitempty"`
@@ -95,6 +97,7 @@ func (w *world) tell() {
 		e := Event{Kind: EventKind(r.Kind), Node: r.Node, Text: r.Sentence}
 		if d := r.Decision; d != nil {
 			e.Verdict, e.Path, e.Node = d.Verdict, d.Path, d.Node
+			w.countRun(d)
 			if fault, ok := w.blame[d.Cause.Path]; ok {
 				w.blame[d.Path] = fault
 			} else if fault, ok := w.changed[tree.TreeName(d.Path)]; ok && (d.Cause.Kind == tree.CauseUpdate || d.Cause.Kind == tree.CauseRevert) {
@@ -113,7 +116,7 @@ func (w *world) finish() Report {
 	w.machine.View(func(v fsm.View) {
 		for _, path := range w.lived(v) {
 			s := summarise(r.Gaps, func(g Gap) bool { return g.Path == path })
-			s.Path, s.Twice = path, w.ledger.twice[path]
+			s.Path, s.Twice, s.Job = path, w.ledger.twice[path], w.jobSummary(v, path)
 			if t := v.Tree(tree.TreeName(path)); t != nil {
 				st, _ := t.Child(path)
 				s.Phase, s.Node, s.Restarts, s.Moves = st.Phase, st.Node, st.Restarts, st.Moves

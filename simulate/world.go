@@ -45,6 +45,7 @@ type world struct {
 	changed map[string]int
 	// crashes has the remaining crashes of children, by path.
 	crashes map[string]*crashes
+	runs    map[string]JobSummary // by path
 }
 
 // place is a position in the stream of records.
@@ -79,6 +80,7 @@ func newWorld(cfg Config) *world {
 	w := &world{
 		cfg: cfg, times: decide.TimesOf(p), delays: decide.DelaysOf(p, cfg.Typical),
 		machine: fsm.NewAt(fsm.MaxLevel), severed: make(map[[2]*host]time.Duration), ledger: newLedger(), blame: make(map[string]int), changed: make(map[string]int), crashes: make(map[string]*crashes),
+		runs:   make(map[string]JobSummary),
 		report: &Report{Nodes: cfg.Nodes, For: cfg.For, Assumed: cfg.assumed(), Faults: cfg.Faults},
 	}
 	for _, name := range NodeNames(cfg.Nodes) {
@@ -160,7 +162,7 @@ func (w *world) update(i int, file string) {
 
 // apply commits and applies an entry.
 func (w *world) apply(cmds []fsm.Command) ([]fsm.Result, error) {
-	data, err := fsm.Entry{Time: w.lead.clock(), Wall: int64(w.now / time.Millisecond), Commands: cmds}.Encode()
+	data, err := fsm.Entry{Time: w.lead.clock(), Wall: w.wall().UnixMilli(), Commands: cmds}.Encode()
 	if err != nil {
 		return nil, err
 	}

@@ -35,6 +35,8 @@ func (a *app) simulateCommands() []*cli.Command {
 			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "`PROFILE` of timeouts: lan, fast or wan"},
 			&cli.StringFlag{Name: "delays", Value: "worst", Usage: "assume the worst or the typical `DELAYS` of the profile"},
 			&cli.DurationFlag{Name: "for", Value: 10 * time.Minute, Usage: "`DURATION` to simulate"},
+			&cli.StringFlag{Name: "start", Value: simulate.DefaultStart, Usage: "date and `TIME` at the start, for the schedules of jobs"},
+			&cli.DurationFlag{Name: "job-time", Value: simulate.DefaultJobTime, Usage: "`DURATION` that the program of a job takes"},
 			&cli.StringSliceFlag{Name: "label", Usage: "label of a node, as `NODE:KEY=VALUE`; may be repeated"},
 			jsonFlag(),
 		},
@@ -66,7 +68,10 @@ func runSimulation(c *cli.Context) error {
 }
 
 func simulationOf(c *cli.Context) (simulate.Config, error) {
-	cfg := simulate.Config{Nodes: c.Int("nodes"), Profile: c.String("profile"), For: c.Duration("for")}
+	cfg := simulate.Config{Nodes: c.Int("nodes"), Profile: c.String("profile"), For: c.Duration("for"), JobTime: c.Duration("job-time")}
+	if cfg.Start.UnmarshalText([]byte(c.String("start"))) != nil {
+		return cfg, usagef("cannot use --start %q: write a time such as 2029-03-25T01:55:00+01:00", c.String("start"))
+	}
 	switch c.String("delays") {
 	case "worst":
 	case "typical":

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/simulate"
 )
 
 // runTime is how the times of runs are printed, in the zone of the reader.
@@ -94,4 +95,13 @@ func headcount(children []api.ChildStatus) string {
 		return plural(jobs, "job", "jobs")
 	}
 	return text + ", " + plural(jobs, "job", "jobs")
+}
+
+// simulatedRuns sums up what a job did in a simulation.
+func simulatedRuns(j *simulate.JobSummary) string {
+	text := fmt.Sprintf("%s: %d succeeded, %d failed; %d skipped", plural(j.Started, "run", "runs"), j.Succeeded, j.Failed, j.Skipped)
+	if j.Started == 0 && !j.Next.IsZero() {
+		return "not due before " + j.Next.Format(runTime) + "; see --start and --for"
+	}
+	return text
 }

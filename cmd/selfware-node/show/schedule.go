@@ -84,6 +84,12 @@ func allowance(one simulate.Schedule) string {
 	case b.Base > 0:
 		wait = fmt.Sprintf("wait %v", b.Base)
 	}
+	switch {
+	case one.Job && one.RestartType == tree.Temporary:
+		return "a job whose runs are not repeated"
+	case one.Job:
+		return fmt.Sprintf("a job with %d repeats for each run, %s", one.Budget.Max, wait)
+	}
 	text := fmt.Sprintf("%d restarts in %s %s, %s", one.Budget.Max, span(one.Budget.Period), whose, wait)
 	if one.MoveAfter > 0 {
 		text += fmt.Sprintf(", move after %d crashes in a row", one.MoveAfter)

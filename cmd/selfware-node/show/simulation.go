@@ -84,6 +84,9 @@ func childGaps(w io.Writer, r simulate.Report, s Style) {
 
 func asides(one simulate.Summary) string {
 	var notes []string
+	if one.Job != nil {
+		notes = append(notes, simulatedRuns(one.Job))
+	}
 	if one.Open > 0 {
 		notes = append(notes, "did not run at the end")
 	}
