@@ -109,6 +109,8 @@ func (e *explainer) children(parent, by string, strategy tree.Strategy, children
 		}
 		x := Explained{Path: path, Exclusive: own != "", By: own, Gaps: e.gaps[bit(own != "")]}
 		switch {
+		case c.Job != nil:
+			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"
 		case c.RestartType == tree.Temporary:
 			x.Note = "temporary: it is not started again"
 		case own == "" && held:

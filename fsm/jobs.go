@@ -49,3 +49,12 @@ func (v View) Job(path string) (supervisor.Job, bool) {
 	}
 	return supervisor.Job{}, false
 }
+
+// keepHandled keeps a restore from making a time due again that has had its run here.
+func (s *state) keepHandled(here *state) {
+	for name, t := range s.trees { // order-free: each is changed alone
+		if present := here.trees[name]; present != nil {
+			t.KeepHandled(present)
+		}
+	}
+}

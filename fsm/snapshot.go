@@ -188,6 +188,7 @@ func (m *Machine) Successor(data []byte, now, wait time.Duration) ([]byte, error
 	}
 	s.level, s.clock = m.s.level, clock
 	s.keepOut(&m.s)
+	s.keepHandled(&m.s)
 	s.quarantine = max(s.quarantine, m.s.quarantine)
 	s.begin(max(s.generation, m.s.generation)+1, wait)
 	if from != m.s.clusterID {

@@ -1,6 +1,8 @@
 package spec
 
 import (
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/schedule"
@@ -90,5 +92,14 @@ func checkJob(r *reader, n *node, d *draft) {
 		r.fail(d.place("schedule"), "", "schedule is longer than %d bytes", tree.MaxSchedule)
 	} else if _, err := schedule.Parse(d.job.Schedule, d.job.TimeZone); err != nil {
 		r.fail(d.place("schedule"), "", "cannot use schedule %q: %v", short(d.job.Schedule), err)
+	}
+}
+
+var unquotedSchedule = regexp.MustCompile(`\bschedule:\s+[*@]`)
+
+// adviseQuotes gives a YAML error the right hint if its line has a schedule that needs quotes.
+func adviseQuotes(text string, fault *Error) {
+	if lines := strings.Split(text, "\n"); fault.Line >= 1 && fault.Line <= len(lines) && unquotedSchedule.MatchString(lines[fault.Line-1]) {
+		fault.Hint = `a schedule that begins with * or @ needs quotes: schedule: "*/5 * * * *"`
 	}
 }

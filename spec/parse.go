@@ -23,6 +23,7 @@ func Examine(name string, data []byte) (s tree.Spec, warning string, err error) 
 		if root, fault = readYAML(text); fault == nil {
 			return parseTree(name, root)
 		}
+		adviseQuotes(text, fault)
 	}
 	fault.File = name
 	return tree.Spec{}, "", Errors{*fault}

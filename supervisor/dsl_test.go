@@ -158,6 +158,8 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Placement.Instances = tree.Apartness(value)
 	case "run":
 		c.Program.Argv = []string{value}
+	case "schedule", "overlap", "missed", "timeout", "keep":
+		err = setJob(c, key, value)
 	case "secret":
 		c.Program.Secrets = map[string]string{"file": value}
 	case "secret_env":

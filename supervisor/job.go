@@ -17,8 +17,8 @@ import (
 //   - Each attempt of a run is a life. Once the order to start is given, the program may have run, so
 //     another attempt follows only if the restart type allows it (job_end.go).
 
-// job is the replicated state of a job, beside its life.
-type job struct {
+// jobState is the replicated state of a job, beside its life.
+type jobState struct {
 	Timer tree.Timer `json:"timer"`
 	// Runs counts the runs so far, Skipped the due times that started none because of another run.
 	Runs    int `json:"runs,omitempty"`
@@ -55,7 +55,7 @@ const (
 func (t *Tree) SetWall(now tree.WallTime) { t.wall = now }
 
 // inProgress reports whether j is a job, and has a run.
-func (j *job) inProgress() bool { return j != nil && j.Run != nil }
+func (j *jobState) inProgress() bool { return j != nil && j.Run != nil }
 
 // holdsUp reports whether what starts after n must wait for this life of it.
 func (n *node) holdsUp(l *life) bool { return n.job == nil && !l.settled() }

@@ -81,7 +81,7 @@ func (e *edit) updateJob(n *node, c *tree.ChildSpec, home string) {
 	}
 }
 
-func (t *Tree) newJob() *job { return &job{Timer: tree.Timer{Version: t.epoch}} }
+func (t *Tree) newJob() *jobState { return &jobState{Timer: tree.Timer{Version: t.epoch}} }
 
 // reviseRuns handles the runs that have not started, of jobs with another program or placement.
 // Arguments were allowed for the former program, so runs with arguments are cancelled.

@@ -68,7 +68,9 @@ func (t *Tree) setTimer(n *node, in tree.JobTick) error {
 }
 
 // clearTimer makes the leader count from now.
-func (t *Tree) clearTimer(j *job) { j.Timer = tree.Timer{Version: t.epoch, Handled: j.Timer.Handled} }
+func (t *Tree) clearTimer(j *jobState) {
+	j.Timer = tree.Timer{Version: t.epoch, Handled: j.Timer.Handled}
+}
 
 // withSpan adds a span to others. If they are too many, the closest two become one: that may cost a
 // run if a clock goes back to the time between them, but never doubles one.
@@ -175,4 +177,17 @@ func causeOf(run tree.JobRun) tree.Cause {
 		return askedBy(run.By)
 	}
 	return tree.Cause{Kind: tree.CauseSchedule, Detail: string(say("job.due", text(run.Due.Time().Format(time.DateTime))))}
+}
+
+// KeepHandled tells a tree from a snapshot which due times and numbers of runs were used up in the tree
+// that it replaces.
+func (t *Tree) KeepHandled(present *Tree) {
+	for _, p := range present.jobs {
+		if n := t.byPath[p.path]; n != nil && n.job != nil {
+			n.job.Runs = max(n.job.Runs, p.job.Runs)
+			for _, s := range p.job.Timer.Handled {
+				n.job.Timer.Handled = withSpan(n.job.Timer.Handled, s)
+			}
+		}
+	}
 }

@@ -74,7 +74,7 @@ func newRig(f failer, spec tree.Spec) (*rig, error) {
 // raiseFor brings the cluster to the level that a file needs. Without it, nobody applies that.
 func (r *rig) raiseFor(spec tree.Spec) {
 	eachChild(&spec, func(_ string, c *tree.ChildSpec) {
-		if c.OnExhausted != nil {
+		if c.OnExhausted != nil || c.Job != nil {
 			r.level = max(r.level, 1)
 		}
 	})
@@ -519,7 +519,7 @@ func recounted(t *Tree) map[*node][3]int {
 		for x := n; x != nil; x = x.parent {
 			c, p := counts[x], n.life.Phase
 			amiss := p == tree.PhaseStopped || p == tree.PhasePaused || p == tree.PhaseFailed && n.spec.RestartType != tree.Temporary
-			counts[x] = [3]int{c[0] + bool2int(!n.life.settled()), c[1] + bool2int(p == tree.PhaseStopping), c[2] + bool2int(amiss)}
+			counts[x] = [3]int{c[0] + bool2int(!n.life.settled() && n.spec.Job == nil), c[1] + bool2int(p == tree.PhaseStopping), c[2] + bool2int(amiss)}
 		}
 	})
 	return counts

@@ -37,6 +37,8 @@ import (
 //	ended PATH TIMES              the end of the process after this number of such restarts
 //	nodes are=(n1,!n2)            the nodes of the cluster; n2 is not here
 //	advance                       the leader: the next step of a rollout is due
+//	due PATH [late]               the leader: a job is due, at the next full hour
+//	tick PATH                     the leader: its run has timed out, or the next one can start
 //	secrets NAME=VERSION..        all secrets of the tree
 //
 // Commands of an operator:
@@ -45,6 +47,7 @@ import (
 //	drain NODE [why=()]           reset PATH [why=()]
 //	rest PATH [why=()]            pauses the path
 //	wake PATH [why=() draining=(NODE,..)]   resumes it
+//	run-job PATH [args=(..)]
 //	pause, resume, revert         a rollout
 //
 // Other trees, and questions:
@@ -53,7 +56,7 @@ import (
 //	                              others are as told before
 //	followed PATH.. [clear]       all paths that others come after
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
-//	gone   restore   siblings PATH
+//	gone   restore   siblings PATH   runs PATH
 //	stale                         the last input again
 //	late PATH                     a crash of the life before
 func TestScripts(t *testing.T) {
@@ -151,6 +154,8 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.status()
 	case "orders":
 		return s.orders(a.first(), a.has("lent"), a.has("program"))
+	case "runs":
+		return s.runs(a.first())
 	case "gone":
 		return fmt.Sprintf("%v\n", s.tree.Gone())
 	case "why":
@@ -239,6 +244,8 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return tree.Nodes{Members: cluster(a.all("are")...)}
 	case "secrets":
 		return s.secrets(a)
+	case "due", "tick", "run-job":
+		return s.jobInput(cmd, path, a)
 	case "scale":
 		size, err := strconv.Atoi(a[1].Key)
 		if err != nil {

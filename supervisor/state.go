@@ -61,7 +61,7 @@ type NodeState struct {
 	Spec    *tree.ChildSpec   `json:"spec,omitempty"` // of leaving children
 	Held    *former           `json:"held,omitempty"`
 	Watch   *watch            `json:"watch,omitempty"`
-	Job     *job              `json:"job,omitempty"`
+	Job     *jobState         `json:"job,omitempty"`
 }
 
 // State returns the state of the tree. The result shares memory with the tree: encode it before

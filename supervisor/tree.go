@@ -128,7 +128,7 @@ type node struct {
 
 	life    life
 	history history
-	job     *job // nil unless it is one; see job.go
+	job     *jobState // nil unless it is one; see job.go
 	// exclusive: by its own spec, or by that of a supervisor above.
 	exclusive bool
 	dirty     bool // in Tree.changed

@@ -29,7 +29,7 @@ func moversOf(trees []api.TreeStatus, chosen func(api.ChildStatus) bool) movers 
 	m := movers{was: make(map[string]api.ChildStatus)}
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if !ch.Supervisor && ch.PID != 0 && chosen(ch) {
+			if !ch.Supervisor && ch.Job == nil && ch.PID != 0 && chosen(ch) {
 				m.was[ch.Path] = ch
 			}
 		}

@@ -132,7 +132,7 @@ func (r *renewal) next(trees []api.TreeStatus) (old api.ChildStatus, file string
 	files := filesOf(r.keeper)
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if ch.Node != r.node || ch.PID == 0 || r.done[ch.Path] || r.below != "" && !strings.HasPrefix(ch.Path+"/", r.below+"/") {
+			if ch.Node != r.node || ch.PID == 0 || ch.Job != nil || r.done[ch.Path] || r.below != "" && !strings.HasPrefix(ch.Path+"/", r.below+"/") {
 				continue
 			}
 			switch f := files[groupOf(ch.PID, r.keeper)]; {
