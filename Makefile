@@ -58,7 +58,7 @@ COMPAT = $(GO) test -v -timeout 30m -count=1 ./internal/compat
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
 FUZZTIME ?= 60s
 
-.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd bugs-systemd lint race bench bench-library bugs jepsen soak clean
+.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-cgroup bugs-systemd lint race bench bench-library bugs jepsen soak clean
 
 build:
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION))' -o $(BIN) ./cmd/selfware-node
@@ -82,6 +82,11 @@ test-short: lint
 # Machines with systemd, as containers; as root. ONLY is a pattern for names of tests.
 test-systemd: test-deps
 	SELFWARE_SYSTEMD=1 $(GO) test -trimpath -count=1 -parallel 3 -timeout 20m ./internal/systemdtest $(if $(ONLY),-v -run '$(ONLY)')
+
+# Nodes in user-mode-linux, whose kernel enforces limits; as any user. ONLY is a pattern for names of tests.
+test-cgroup:
+	@command -v linux.uml >/dev/null || scripts/test-deps.sh
+	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
 lint:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi

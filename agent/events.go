@@ -39,7 +39,7 @@ func ParseKey(key string) (ref tree.Ref, ok bool) {
 
 // exitOf turns the end of a process into an event for the leader.
 func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
-	out := tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventExited, PID: e.PID}
+	out := tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventExited, PID: e.PID, OOM: oomOf(e)}
 	switch {
 	case !e.Unwell.IsHealthy():
 		// It was stopped because it was unhealthy. So it has failed, whatever its exit code is.
@@ -49,9 +49,9 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 		// It was stopped before it was up, so it has not failed.
 		out.Reason, out.Detail = tree.ExitKilled, e.Err
 	case e.Kind == runner.Failed:
-		out.Type, out.Detail, out.Unfit = tree.EventCrashed, e.Err, e.Unfit
+		out.Type, out.Detail, out.Unfit, out.Unenforced = tree.EventCrashed, e.Err, e.Unfit, e.Unenforced
 	case e.Signal != "":
-		out.Reason, out.Signal, out.Detail = tree.ExitKilled, e.Signal, "killed by "+e.Signal
+		out.Reason, out.Signal, out.Detail = tree.ExitKilled, e.Signal, cmp.Or(e.Err, "killed by "+e.Signal)
 	case e.Code == 0:
 		out.Reason, out.Detail = tree.ExitNormal, cmp.Or(e.Err, "exit code 0")
 	case e.Err != "":
@@ -75,6 +75,16 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 	out.Word, out.Because = tree.Verdict(clip(e.Word)), clip(e.Because)
 	out.Wrote = lastLines(e.Tail)
 	return out
+}
+
+func oomOf(e Event) tree.OOM {
+	switch {
+	case !e.OutOfMemory || e.Kind != runner.Exited:
+		return ""
+	case e.AtLimit:
+		return tree.OOMLimit
+	}
+	return tree.OOMMachine
 }
 
 // lastLines returns the last lines of a program's output as one. What is cut off is at the front:

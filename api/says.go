@@ -23,6 +23,8 @@ type Says struct {
 	Status string `json:"status,omitempty" example:"412 requests, 3 waiting" doc:"Its last STATUS= (sd_notify(3))"`
 	// NotReady is why its readiness check fails.
 	NotReady string `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
+	// NotEnforced says which of its limits its node does not enforce, and why.
+	NotEnforced string `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
 	// Health is the last result of its liveness check, or Unhealthy for a function that should
 	// have returned; absent if there is neither.
 	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was told to end and does not return is Unhealthy too"`
@@ -61,7 +63,7 @@ func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], erro
 	list := []Says{}
 	if s.cfg.Live != nil {
 		for _, p := range s.cfg.Live() {
-			if one := s.saying(p); (in.Path == "" || p.Name == in.Path) && in.shows(p.Name) && one.Status+one.Health+one.NotReady != "" {
+			if one := s.saying(p); (in.Path == "" || p.Name == in.Path) && in.shows(p.Name) && one.Status+one.Health+one.NotReady+one.NotEnforced != "" {
 				list = append(list, one)
 			}
 		}
@@ -71,7 +73,7 @@ func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], erro
 
 func (s *Server) saying(p runner.Process) Says {
 	return Says{
-		Path: p.Name, Node: s.cfg.Self.Name, PID: p.PID, Status: p.Status, NotReady: p.Unready,
+		Path: p.Name, Node: s.cfg.Self.Name, PID: p.PID, Status: p.Status, NotReady: p.Unready, NotEnforced: p.Unenforced,
 		Health: p.Health, Severity: p.Severity, Reason: p.Reason,
 	}
 }

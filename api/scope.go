@@ -135,7 +135,7 @@ func beyond(p *tree.Program) (keys []string) {
 	rest.NoNewPrivs, rest.Writes, rest.Notify, rest.Limits = false, nil, false, nil
 	rest.StopSignal, rest.Grace, rest.MinUptime, rest.Probe, rest.Readiness, rest.Liveness = "", 0, 0, nil, nil, nil
 	rest.BeforeStart, rest.AfterStart, rest.BeforeStop, rest.AfterStop, rest.Reload = nil, nil, nil, nil, nil // not WatchFiles: the node reads those
-	rest.PIDFile, rest.NotifySocket = "", "" // a pid file is never shown, and can only name a process of the child
+	rest.PIDFile, rest.NotifySocket = "", ""                                                                  // a pid file is never shown, and can only name a process of the child
 	if rest.Capabilities != nil && len(rest.Capabilities.List) == 0 {
 		rest.Capabilities = nil
 	}

@@ -35,7 +35,7 @@ func openCgroups(token string) *cgroups {
 	}
 	for line := range strings.Lines(string(own)) {
 		path, ok := strings.CutPrefix(strings.TrimSpace(line), "0::")
-		base := filepath.Join(mount, path, name)
+		base := filepath.Join(homeOf(filepath.Join(mount, path)), name)
 		removeForgotten(filepath.Dir(base))
 		if !ok || os.Mkdir(base, 0o755) != nil {
 			continue
@@ -143,6 +143,13 @@ func (g *cgroups) remove() {
 	}
 }
 
+// close leaves the cgroup of the node as the keeper has found it.
+func (g *cgroups) close() {
+	if g.remove(); g.base != "" {
+		restoreHome(filepath.Dir(g.base))
+	}
+}
+
 // readSome reads the beginning of a file of the kernel, which waits for no disk.
 func readSome(path string, buf []byte) string {
 	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
@@ -156,13 +163,7 @@ func readSome(path string, buf []byte) string {
 
 // killCgroup kills all processes in a cgroup. The kernel does that without waiting for a disk.
 func killCgroup(path string) {
-	if path == "" {
-		return
+	if path != "" {
+		_ = writeSetting(path, "cgroup.kill", "1")
 	}
-	fd, err := unix.Open(path+"/cgroup.kill", unix.O_WRONLY|unix.O_CLOEXEC, 0)
-	if err != nil {
-		return
-	}
-	unix.Write(fd, []byte("1"))
-	unix.Close(fd)
 }

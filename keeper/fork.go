@@ -17,16 +17,16 @@ import (
 // fork does what a Spawn asks for, or answers Failed. Only the main thread forks, because the death
 // signal of a child belongs to the thread that forked it.
 func (k *Keeper) fork(m *wire.Message) {
-	refused := k.refuse(m)
+	refused, why := k.refuse(m), ""
 	if refused == 0 {
-		refused = k.spawn(m)
+		refused, why = k.spawn(m)
 	}
 	if refused != 0 {
 		closeAll(m.FDs)
 		k.procs.lock()
 		defer k.procs.mu.Unlock()
 		k.procs.setInFork(false)
-		k.procs.send(&wire.Message{Op: wire.Failed, Key: m.Key, Number: int64(refused), Fenced: refused == unix.EKEYEXPIRED})
+		k.procs.send(&wire.Message{Op: wire.Failed, Key: m.Key, Number: int64(refused), Fenced: refused == unix.EKEYEXPIRED, Note: []byte(why)})
 	}
 }
 
@@ -57,7 +57,29 @@ func (k *Keeper) late() bool {
 	return k.procs.inFork.late
 }
 
-func (k *Keeper) spawn(m *wire.Message) syscall.Errno {
+// spawn starts a process in a cgroup with its limits. If it fails because of these, it says why.
+func (k *Keeper) spawn(m *wire.Message) (_ syscall.Errno, why string) {
+	group, dir := k.groups.take()
+	if dir >= 0 {
+		defer unix.Close(dir)
+	}
+	limits := m.Spec.Limits
+	unenforced := k.groups.limit(group, limits)
+	if unenforced != "" && limits.Required {
+		k.groups.give(group)
+		return unix.EOPNOTSUPP, unenforced
+	}
+	if limits != nil && limits.Helper {
+		m.Spec.Env = slices.Insert(m.Spec.Env, 0, wire.CgroupKey+"="+group)
+	}
+	if limits != nil && limits.Join {
+		dir = -1
+	}
+	return k.spawnIn(m, group, dir, unenforced), ""
+}
+
+// spawnIn forks into the cgroup that dir is a descriptor of, unless that is -1.
+func (k *Keeper) spawnIn(m *wire.Message, group string, dir int, unenforced string) syscall.Errno {
 	s := m.Spec
 	files := make([]uintptr, len(s.Files))
 	for i, at := range s.Files {
@@ -66,17 +88,13 @@ func (k *Keeper) spawn(m *wire.Message) syscall.Errno {
 			files[i] = uintptr(m.FDs[at])
 		}
 	}
-	group, dir := k.groups.take()
 	attr := syscall.ProcAttr{Dir: s.Dir, Env: s.Env, Files: files, Sys: &syscall.SysProcAttr{
 		Setsid: k.terminal, Setpgid: !k.terminal, Pdeathsig: syscall.SIGKILL, Credential: s.Cred, UseCgroupFD: dir >= 0, CgroupFD: dir,
 	}}
 	k.forking.Lock()
 	defer k.forking.Unlock()
 	pid, err := k.forkExec(m.Key, s, &attr)
-	if dir >= 0 {
-		unix.Close(dir)
-	}
-	if err != nil && dir >= 0 { // perhaps a sandbox has no clone3
+	if err != nil && dir >= 0 && s.Limits == nil { // perhaps a sandbox has no clone3
 		k.groups.give(group)
 		if k.late() {
 			return unix.EKEYEXPIRED
@@ -86,11 +104,12 @@ func (k *Keeper) spawn(m *wire.Message) syscall.Errno {
 	}
 	poke(k.forked)
 	if err != nil {
+		k.groups.give(group)
 		var no syscall.Errno
 		errors.As(err, &no)
 		return max(no, 1)
 	}
-	k.register(m, pid, group)
+	k.register(m, pid, group, unenforced)
 	return 0
 }
 
@@ -101,11 +120,13 @@ func (k *Keeper) forkExec(key string, s *wire.Spec, attr *syscall.ProcAttr) (pid
 	if s.Umask >= 0 {
 		defer unix.Umask(unix.Umask(s.Umask)) // no other thread creates files meanwhile
 	}
+	k.score.suspend()
+	defer k.score.resume()
 	return syscall.ForkExec(s.Path, s.Argv, attr)
 }
 
 // register adds a new process to procs and to the record, and reports it to the agent.
-func (k *Keeper) register(m *wire.Message, pid int, group string) {
+func (k *Keeper) register(m *wire.Message, pid int, group, unenforced string) {
 	stat, _ := leftover.ReadStat(pid) // without /proc, start is 0, and the record of no use
 	c := &proc{
 		key: m.Key, pid: pid, start: stat.Start, forked: wire.BootTime(), exclusive: m.Exclusive,
@@ -119,7 +140,7 @@ func (k *Keeper) register(m *wire.Message, pid int, group string) {
 		k.procs.kill(c)
 	}
 	k.procs.setInFork(false)
-	k.procs.send(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start, Cgroup: group})
+	k.procs.send(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start, Cgroup: group, Note: []byte(unenforced)})
 	k.procs.mu.Unlock()
 	k.record.Born(pid, stat.Start)
 }

@@ -90,6 +90,7 @@ type Keeper struct {
 	swept  bool // what an earlier keeper left behind is killed
 	record *leftover.Record
 	groups *cgroups
+	score  oomScore
 	null   *os.File
 
 	hidden   []int // see hideFiles
@@ -119,12 +120,14 @@ func Run(ctx context.Context, c Config) (code int, err error) {
 	if unix.Gettid() != unix.Getpid() {
 		return 1, errors.New("cannot run a keeper: this is not the main thread")
 	}
+	score := protectFromOOM()
 	watcher.HideMemory()
 	resetSignals()
 	k, err := open(c)
 	if err != nil {
 		return 1, err
 	}
+	k.score = score
 	return k.run(ctx), nil
 }
 
@@ -188,6 +191,7 @@ func (k *Keeper) run(ctx context.Context) int {
 	k.threads.Go(k.reapAll)
 	k.threads.Go(k.procs.watch)
 	k.threads.Go(k.manager.run)
+	k.groups.countMemory()
 	k.note("keeper.pid", os.Getpid())
 	k.startWatcher()
 	if !k.swept { // there are no children yet, whose deadline would wait for a disk
@@ -407,6 +411,6 @@ func (k *Keeper) finish() {
 	k.endWatcher()
 	k.record.KillRest()
 	k.finishUpgrade(errors.New("the node has ended"))
-	k.groups.remove()
+	k.groups.close()
 	k.record.Close()
 }

@@ -34,6 +34,7 @@ type proc struct {
 	ended  bool
 	fenced bool // it was killed because its time was over
 	status unix.WaitStatus
+	oom    *wire.OOM   // nil unless it was killed for lack of memory
 	left   string      // see wire.Exited
 	linger *time.Timer // see endSoon
 
@@ -203,7 +204,7 @@ func (l *procs) sendAll(marker string, stopTime time.Duration) {
 }
 
 func (c *proc) exit() *wire.Message {
-	return &wire.Message{Op: wire.Exited, Key: c.key, PID: c.pid, Number: int64(c.status), Fenced: c.fenced, Note: []byte(c.left)}
+	return &wire.Message{Op: wire.Exited, Key: c.key, PID: c.pid, Number: int64(c.status), Fenced: c.fenced, OOM: c.oom, Note: []byte(c.left)}
 }
 
 // takeEnded returns the processes that have ended since the last call, and the handovers before that.

@@ -156,6 +156,7 @@ func (k *Keeper) endSoon(c *proc) {
 // end reports the end of c. Under mu.
 func (l *procs) end(c *proc) {
 	c.ended = true
+	c.oom = oomOf(c.group, c.status)
 	delete(l.byPID, c.pid)
 	l.unrecorded = append(l.unrecorded, c)
 	l.send(c.exit())

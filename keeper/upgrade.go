@@ -251,7 +251,8 @@ type lifeState struct {
 	Group         string
 	Ended, Fenced bool
 	Status        uint32
-	Left          string `json:",omitempty"`
+	OOM           *wire.OOM `json:",omitempty"`
+	Left          string    `json:",omitempty"`
 	Family        family
 }
 
@@ -330,6 +331,10 @@ func (k *Keeper) become(path string, s *state) error {
 		return errors.New("the node ends")
 	default:
 	}
+	if k.score.value == nodeScore { // an earlier version would pass it on to children; others set it again
+		k.score.suspend()
+		defer k.score.resume()
+	}
 	return syscall.Exec(path, os.Args, append(os.Environ(), watcher.StateKey+"="+strconv.Itoa(memory)))
 }
 
@@ -370,7 +375,7 @@ func (k *Keeper) fill(s *state) {
 	for _, c := range l.byKey {
 		s.Lives = append(s.Lives, lifeState{
 			Key: c.key, PID: c.pid, Start: c.start, Born: c.forked, Exclusive: c.exclusive, Note: c.note, Kept: c.kept,
-			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left, Family: c.family,
+			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left, OOM: c.oom, Family: c.family,
 		})
 	}
 }
@@ -422,7 +427,7 @@ func (k *Keeper) inherit(s *state) {
 	for _, c := range s.Lives {
 		now := &proc{
 			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: c.Kept,
-			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, family: c.family(),
+			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.family(),
 		}
 		k.procs.add(now)
 		if now.ended {

@@ -149,6 +149,8 @@ type note struct {
 	Every   time.Duration `json:",omitempty"` // WATCHDOG_USEC=
 	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
 	Main    mainNote      `json:",omitzero"`
+	// Unenforced says which of its limits are not enforced.
+	Unenforced string `json:",omitempty"`
 	// Unwell is why it is stopped, if nobody asked for that.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
@@ -162,7 +164,7 @@ func (p *proc) note() []byte {
 		Ending: wire.Ending{Name: p.name, StopSig: p.stopSig, Grace: p.grace, StopAt: p.stopAt},
 		MinUp:  p.minUp, Started: p.started, Up: p.up, Failure: p.failure,
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
-		By: p.extended, Every: p.beatEvery, Secret: p.secret,
+		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced,
 	}
 	n.Reload, n.Main = p.reloadNotice, p.main.mainNote
 	if !p.stopping {
@@ -272,7 +274,7 @@ func (p *proc) restore(n note) {
 	if p.started = n.Started || n.Up; p.started && !p.up { // runners of earlier versions noted Up alone
 		p.unready = notAsked
 	}
-	p.secret = n.Secret
+	p.secret, p.unenforced = n.Secret, n.Unenforced
 	p.reloadNotice, p.main.mainNote = n.Reload, n.Main
 	if n.Main.PID != 0 {
 		p.pid, p.start = n.Main.PID, n.Main.Start

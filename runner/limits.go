@@ -82,6 +82,7 @@ type execArgs struct {
 	Limits [][3]uint64         `json:",omitempty"` // resource, soft, hard
 	Cred   *syscall.Credential `json:",omitempty"`
 	Sandbox
+	Resources *Resources `json:",omitempty"`
 }
 
 // mayExec is set when main has called MaybeExec. Without that call, a helper would be a second
@@ -110,6 +111,10 @@ func becomeChild(packed string, argv []string) error {
 	var a execArgs
 	if err := json.Unmarshal([]byte(packed), &a); err != nil {
 		return fmt.Errorf("cannot start %q: cannot read the arguments of the helper: %v", argv[0], err)
+	}
+	limitProcesses, err := a.Resources.enterCgroup()
+	if err != nil {
+		return lack{fmt.Errorf("cannot start %q: cannot enter its cgroup: %v", argv[0], err)}
 	}
 	for _, l := range a.Limits {
 		// Not unix.Setrlimit: only this one stops Go from restoring the limit of open files.
@@ -143,6 +148,9 @@ func becomeChild(packed string, argv []string) error {
 	}
 	if err := a.restrict(); err != nil {
 		return lack{fmt.Errorf("cannot start %q: cannot restrict what it may do: %v", argv[0], err)}
+	}
+	if err := limitProcesses(); err != nil {
+		return fmt.Errorf("cannot start %q: cannot limit its processes: %v", argv[0], err)
 	}
 	return explainExec(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, os.Environ()))
 }
@@ -178,7 +186,7 @@ func (r *Runner) viaHelper(l *launch, s *Spec) (*launch, error) {
 	if !mayExec.Load() {
 		return nil, fmt.Errorf("cannot start %q: main did not call runner.MaybeExec, so limits cannot be set", l.argv[0])
 	}
-	a := execArgs{Parent: r.keeper.pid, Dir: l.dir, Path: l.path, Umask: s.Umask, Cred: l.cred, Sandbox: s.Sandbox}
+	a := execArgs{Parent: r.keeper.pid, Dir: l.dir, Path: l.path, Umask: s.Umask, Cred: l.cred, Sandbox: s.Sandbox, Resources: s.Resources}
 	if s.Capabilities != nil {
 		if _, err := capabilitySet(s.Capabilities.List); err != nil {
 			return nil, fmt.Errorf("cannot start %q: %v", l.argv[0], err)

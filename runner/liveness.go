@@ -112,7 +112,7 @@ const maxReason = 512
 
 // fillHealth adds the results of the checks of p. Under mu.
 func (p *proc) fillHealth(to *Process) {
-	to.Unready = sanitize(p.unready, maxReason)
+	to.Unready, to.Unenforced = sanitize(p.unready, maxReason), p.unenforced
 	if !p.started || p.checks == nil || p.checks.Liveness == nil {
 		return
 	}

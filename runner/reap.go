@@ -74,6 +74,9 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 			end.Background = p.leftForeground(left)
 		}
 	}
+	if m.OOM != nil && !p.fenced && (m.OOM.Limit > 0 || !p.stopping) { // else the SIGKILL may be ours
+		end.setOOM(m.OOM)
+	}
 	if end.Code == 0 && p.main.awaited() && !p.stopping && p.failure == "" {
 		p.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
 	}

@@ -41,6 +41,8 @@ type proc struct {
 	status    int         // read end of the pipe on which a helper reports that exec failed, or -1
 	timer     *time.Timer // for min_uptime, then for the grace, then for reportStuck
 
+	unenforced string // which of its Resources are not enforced, and why
+
 	// Is it up and healthy?
 	minUp      time.Duration
 	started    bool // probe and min_uptime are over; readiness may be missing
@@ -128,7 +130,7 @@ func (r *Runner) spawn(p *proc) error {
 	}
 	p.program = program{l.path, l.dir, getEnv(l.env, "PATH")}
 	files := childFiles{r: r, user: l.cred}
-	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero(), -1
+	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero() || p.spec.Resources.needHelper(), -1
 	switch {
 	case helper: // it sets the umask as well
 		if l, err = r.viaHelper(l, p.spec); err != nil {
@@ -146,6 +148,7 @@ func (r *Runner) spawn(p *proc) error {
 	}
 	m := &wire.Message{Op: wire.Spawn, Key: p.key, Exclusive: p.spec.Exclusive, FDs: files.theirs, Spec: &wire.Spec{
 		Path: l.path, Dir: l.dir, Argv: l.argv, Env: l.env, Umask: umask, Cred: l.cred, Files: files.places, Keep: files.keep,
+		Limits: p.spec.Resources.forKeeper(helper),
 	}}
 	m.Follows = files.notify >= 0 || p.spec.PIDFile != ""
 	files.theirs = nil // Send closes them
@@ -184,6 +187,7 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 	p.pid, p.start, p.since, p.launch, p.spec = m.PID, m.Start, time.Now(), nil, nil
 	r.byID[p.id], p.family = p, r.familyOf(m)
+	r.noteUnenforced(p, string(m.Note))
 	r.watch(p)
 	r.renew(p)
 	if p.status < 0 {
@@ -197,6 +201,9 @@ func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 // onRefused ends p: the keeper could not fork it, or refused to. Under mu.
 func (r *Runner) onRefused(p *proc, m *wire.Message) {
 	err := explainExec(p.launch, syscall.Errno(m.Number))
+	if len(m.Note) > 0 {
+		err = lack{fmt.Errorf("required limits cannot be enforced: %s", m.Note)}
+	}
 	p.failure, p.lacks = err.Error(), isLack(err)
 	if p.fenced = m.Fenced; p.fenced {
 		p.failure, p.lacks = fmt.Sprintf("cannot start %q: it is exclusive, and this node has no lease, or none any more", p.launch.argv[0]), false
@@ -206,7 +213,7 @@ func (r *Runner) onRefused(p *proc, m *wire.Message) {
 		s.Close()
 	}
 	p.streams = nil
-	r.finish(p, Event{})
+	r.finish(p, Event{Unenforced: len(m.Note) > 0})
 }
 
 // watch registers the descriptors of p with the goroutines that read them. Under mu.

@@ -163,6 +163,10 @@ type Event struct {
 	BeforeUp bool // Exited, Failed: Up was never reported
 	Fenced   bool // Exited, Failed: it is exclusive, and the moment that Hold named was over
 	Unfit    bool // Failed: it was not started, because this node lacks what it needs; it is not to blame
+	// Unenforced, with Unfit: what it lacks is a way to enforce Resources that are required.
+	Unenforced bool
+	// OutOfMemory, of Exited: that is why the kernel killed it. AtLimit: the limit was its own.
+	OutOfMemory, AtLimit bool
 	// Unwell, of Exited: it was stopped because Liveness found this. Otherwise it is Healthy.
 	Unwell health.HealthStatus
 	// Word, of Exited and Asked, is the last exit request of the child (X_SELFWARE=): finish, fail,
@@ -200,6 +204,8 @@ type Process struct {
 	Stopping  bool      // by Stop or Kill, or because it is unhealthy
 	KillAt    time.Time // Stopping: when its grace is over
 	Status    string    // its last STATUS=, "" if there was none
+	// Unenforced says which of its Resources are not enforced, and why; "" = all are.
+	Unenforced string
 	// Unready is why it is not ready; "" = it is, or has no readiness check.
 	Unready string
 	// Health is the last result of its liveness check, as package health names it; "" = it has

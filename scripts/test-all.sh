@@ -65,6 +65,7 @@ image() { timeout 10m scripts/build-base-images.sh && timeout 10m docker build -
 waiting() {
 	group 'processes' with_processes
 	group 'three nodes, docker-compose' $run -count=1 -parallel 3 ./internal/e2e
+	group 'cgroup limits' make --no-print-directory test-cgroup ONLY=
 	group 'two versions in one cluster' $run -count=1 -v ./internal/compat
 	group 'five nodes under faults' $run -count=1 ./jepsen-lite
 }

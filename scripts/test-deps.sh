@@ -25,6 +25,8 @@ missing() {
 	compgen -G '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl' >/dev/null || printf 'erlang-src '
 	# Its program has its version in its name.
 	compgen -G '/usr/sbin/php-fpm*' >/dev/null || printf 'php-fpm '
+	# Debian has it for x86 only.
+	[ "$(uname -m)" != x86_64 ] || command -v linux.uml >/dev/null || printf 'user-mode-linux '
 	# A docker client without its daemon is half of it.
 	command -v dockerd >/dev/null || docker info >/dev/null 2>&1 || printf 'docker.io '
 }

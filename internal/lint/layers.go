@@ -81,6 +81,7 @@ var layers = map[string][]string{
 	"internal/patch":             {},
 	"internal/reference":         {},
 	"internal/statetest":         {"fsm", "link", "tree"},
+	"internal/cgrouptest":        {"api", "internal/nodetest"},
 	"internal/systemdtest":       {"api", "internal/bug", "internal/nodetest"},
 	"internal/simtest":           append([]string{"node", "internal/simtest/simnet"}, below...),
 	"internal/simtest/*":         append([]string{"internal/simtest/simnet"}, below...),

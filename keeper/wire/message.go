@@ -70,10 +70,10 @@ const (
 	Attached
 	// Swept: Number processes were killed.
 	Swept
-	// Spawned: PID and Start are those of the new process.
+	// Spawned: PID and Start are those of the new process. Note says which limits are not enforced.
 	Spawned
 	// Failed: Number is the error of fork or exec. Fenced: it is exclusive, and such processes may
-	// not run now.
+	// not run now. Note says which required limits cannot be enforced, if that is the reason.
 	Failed
 	// Exited: Number is the wait status. Each agent gets it again, until one sends Forget. Fenced:
 	// the keeper has killed the process because its time was over. Note names the processes that
@@ -99,6 +99,7 @@ type Message struct {
 	Number    int64
 	Note      []byte
 	Spec      *Spec
+	OOM       *OOM // of Exited, if that is why
 	// Cgroup, of Spawned and Life, is the folder of the child's cgroup; "" = none.
 	Cgroup string
 	// Follows, of Spawn: when the main process ends, the others are not killed. The agent answers Waits
@@ -118,6 +119,7 @@ type Spec struct {
 	Argv, Env []string
 	Umask     int // -1 = as it is
 	Cred      *syscall.Credential
+	Limits    *Limits // nil = none
 	// Files has, for each descriptor of the child, its index in Message.FDs, or -1 for /dev/null.
 	// The keeper stores those from index Keep on for as long as it has the process.
 	Files []int
@@ -160,6 +162,7 @@ func (m *Message) encode() ([]byte, error) {
 	b = binary.AppendUvarint(b, m.Start)
 	b = binary.AppendVarint(b, m.Number)
 	b = appendText(b, string(m.Note))
+	b = appendFixed(b, m.OOM)
 	if m.Spec != nil {
 		b = m.Spec.append(b)
 	}
@@ -179,6 +182,7 @@ func (s *Spec) append(b []byte) []byte {
 			b = appendText(b, word)
 		}
 	}
+	b = appendFixed(b, s.Limits)
 	numbers := []int{s.Umask, s.Keep, len(s.Files)}
 	numbers = append(numbers, s.Files...)
 	if c := s.Cred; c != nil {
@@ -269,6 +273,7 @@ func decode(body []byte) (*Message, error) {
 	if note := r.text(); note != "" {
 		m.Note = []byte(note)
 	}
+	m.OOM = readFixed[OOM](&r)
 	if flags&4 != 0 {
 		m.Spec = r.spec()
 	}
@@ -280,6 +285,7 @@ func decode(body []byte) (*Message, error) {
 
 func (r *reader) spec() *Spec {
 	s := &Spec{Path: r.text(), Dir: r.text(), Argv: r.words(), Env: r.words()}
+	s.Limits = readFixed[Limits](r)
 	s.Umask, s.Keep = int(r.number()), int(r.number())
 	n := r.number()
 	if n < 0 || n > MaxFDs {

@@ -26,9 +26,11 @@ func pair(t *testing.T) (a, b *Conn) {
 func spawn() *Message {
 	return &Message{
 		Op: Spawn, Exclusive: true, Fenced: true, Key: "shop/api@5", PID: -7, Start: 1 << 63, Number: -1 << 62, Note: []byte("\x00\xff{}"),
+		OOM: &OOM{Limit: 1, Peak: 1 << 40},
 		Spec: &Spec{
 			Path: "/bin/\xfe", Dir: "/tmp", Argv: []string{"a", "", "\xff"}, Env: []string{"A=b"}, Umask: -1,
 			Cred: &syscall.Credential{Uid: 1, Gid: 2, Groups: []uint32{3, 1<<32 - 1}}, Files: []int{-1, 0, 1}, Keep: 2,
+			Limits: &Limits{Memory: 1 << 40, IOWeight: 3, Join: true},
 		},
 	}
 }

@@ -37,6 +37,9 @@ func Status(w io.Writer, st api.Status, s Style) {
 	if alone := onlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
 		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(alone)))
 	}
+	for _, line := range unenforced(st.Trees) {
+		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(line)))
+	}
 	fmt.Fprint(w, "\n\n")
 	Nodes(w, st.Nodes, s)
 	if len(st.Trees) == 0 {
@@ -178,6 +181,9 @@ func said(s *api.Says) string {
 	}
 	if s.NotReady != "" {
 		text = joined(text, "not ready: "+s.NotReady)
+	}
+	if s.NotEnforced != "" {
+		text = joined(text, "limits not enforced: "+s.NotEnforced)
 	}
 	if s.Status != "" {
 		text = joined(text, "says: "+s.Status)

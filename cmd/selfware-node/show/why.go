@@ -76,6 +76,9 @@ func childState(w io.Writer, ch api.ChildStatus, s Style) {
 		if says.NotReady != "" {
 			fmt.Fprintf(w, "it is not ready: %s\n", Clean(says.NotReady))
 		}
+		if says.NotEnforced != "" {
+			fmt.Fprintf(w, "limits not enforced: %s\n", Clean(says.NotEnforced))
+		}
 		if says.Health != "" {
 			fmt.Fprintf(w, "its node finds it %s\n", Clean(health(says)))
 		}
