@@ -73,6 +73,7 @@ func specOf(l Launch) runner.Spec {
 		}
 	}
 	s.Liveness = livenessOf(p.Liveness)
+	s.Hooks = hooksOf(p)
 	return s
 }
 

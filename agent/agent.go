@@ -146,6 +146,9 @@ func (a *Agent) adopt() {
 		e := a.table.get(l.Path)
 		own := a.table.begin(e, l.Epoch)
 		own.pid = l.PID
+		if l.PID == 0 && !l.Up {
+			continue // before_start runs
+		}
 		ev := tree.ChildEvent{Path: l.Path, Epoch: l.Epoch, Type: tree.EventSpawned, PID: l.PID}
 		if l.Up {
 			own.phase, ev.Type = up, tree.EventStarted
@@ -224,6 +227,8 @@ func (a *Agent) onEvent(e Event) {
 	case runner.Up, runner.NewMain:
 		l.pid, l.phase = e.PID, up
 		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
+	case runner.Changed:
+		a.onFilesChanged(entry, l, e.Because)
 	case runner.Asked:
 		a.reportMoveRequest(ref, l, e)
 	case runner.Exited, runner.Failed:
@@ -326,6 +331,9 @@ func (a *Agent) do(e *entry, act action) {
 		e.life(ref.Epoch).stopping = true
 		e.life(ref.Epoch).fenced = act.verb == doFence
 		a.cfg.Runner.Stop(ref, act.why)
+		if act.verb == doFence {
+			a.hurry(ref)
+		}
 	case doReport:
 		a.report(e, e.life(ref.Epoch))
 	case doReportUnknown:
@@ -352,7 +360,7 @@ func (a *Agent) launch(e *entry, l *life, ref tree.Ref, o *order) {
 		return
 	}
 	l.exclusive, l.function = o.exclusive, p.Func != ""
-	l.confirm = p.MinUptime > 0 || p.Probe != nil || p.Readiness != nil
+	l.confirm = p.MinUptime > 0 || p.Probe != nil || p.Readiness != nil || len(p.AfterStart) > 0
 	how := Launch{
 		Ref: ref, Program: p, Env: environment(a.cfg.Env, a.cfg.Node.Name, ref, o), Secrets: o.secretsFor(p),
 		Exclusive: o.exclusive, Tail: o.reason == string(tree.CauseUpdate), Restarts: l.local.count,

@@ -22,6 +22,7 @@ const (
 	// its supervisor, which had failed), `shutdown` (a significant child had ended), `dependency`
 	// (a tree in `after` had restarted), `move`, `failover:NODE` (that node was lost or stopped),
 	// `drain`, `nodes` (the cluster has other nodes, or its node other labels), `operator`, `update`,
+	// `files` (one of `watch_files` changed),
 	// `revert`, `retry` (the tree had failed), `resume`, `schedule` (a job is due), or `autonomy` (by
 	// its node, without a leader).
 	EnvStartReason = "SELFWARE_START_REASON"

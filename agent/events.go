@@ -71,6 +71,9 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 	if e.Remark != "" {
 		out.Detail += ": " + e.Remark
 	}
+	if e.Hooks != "" {
+		out.Detail += "; " + e.Hooks
+	}
 	out.Detail = clip(out.Detail)
 	out.Word, out.Because = tree.Verdict(clip(e.Word)), clip(e.Because)
 	out.Wrote = lastLines(e.Tail)

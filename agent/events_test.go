@@ -156,6 +156,7 @@ func TestSpecOf(t *testing.T) {
 		PIDFile: "pid", NotifySocket: "path",
 	}
 	p.Log, want.Log.Epoch, want.Log.To = &tree.Log{To: "none"}, 5, "none"
+	want.Hooks = giveHooks(p)
 	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)

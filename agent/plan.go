@@ -77,6 +77,8 @@ type order struct {
 	awaits, renews bool
 	// exits are the exit rules of the child. The leader applies them, never the node.
 	exits *tree.ExitRules
+	// reloads: a change of watched files is a reason to reload, and not to restart.
+	reloads bool
 }
 
 // child is what the agent knows about one path. Lives and orders are sorted by epoch. Mostly there

@@ -59,6 +59,8 @@ type Config struct {
 	Logs    LogReader
 	// Live lists the processes that this node runs; nil: there are none.
 	Live func() []runner.Process
+	// Reload reloads a worker of this node, and says what was done; nil: there is none that can.
+	Reload func(ctx context.Context, path string) (string, error)
 	// Self is this node.
 	Self link.Node
 	// Peers lists raft's configuration as this node knows it. Required.

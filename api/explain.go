@@ -116,6 +116,7 @@ func (e *explainer) children(parent, by string, strategy tree.Strategy, children
 		case own == "" && held:
 			x.Note = fmt.Sprintf("%s: where exclusive siblings must end with it, it waits for them", strategy)
 		}
+		x.addHooks(c.Program)
 		e.found = append(e.found, x)
 	}
 }

@@ -97,6 +97,9 @@ func (s *Server) bounds(w http.ResponseWriter, r *http.Request, k kind) (context
 	rc := http.NewResponseController(w)
 	if k.long() {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout)) // extended with each write
+		if k == await {
+			_ = rc.SetWriteDeadline(time.Time{}) // the answer is short, and comes at the end
+		}
 		ctx, cancel := context.WithCancel(r.Context())
 		stop := context.AfterFunc(s.ending, cancel)
 		return ctx, func() { stop(); cancel() }

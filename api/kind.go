@@ -31,13 +31,15 @@ const (
 	follow
 	// readLogs requests go to the node that has the log.
 	readLogs
+	// await is like once, for work at the node of a child that has time limits of its own.
+	await
 )
 
 // long: the request lasts as long as its client wants.
-func (k kind) long() bool { return k == follow || k == readLogs }
+func (k kind) long() bool { return k == follow || k == readLogs || k == await }
 
 // retry is true if a request may be repeated although it may have been carried out.
-func (k kind) retry() bool { return k != once && k != restore }
+func (k kind) retry() bool { return k != once && k != restore && k != await }
 
 func (k kind) maxBody() int64 {
 	if k == restore {

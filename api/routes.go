@@ -91,6 +91,7 @@ func (s *Server) routes() {
 	s.eventRoutes()
 	s.logRoutes()
 	s.saysRoutes()
+	s.reloadRoutes()
 	s.raftRoutes()
 	s.upgradeRoutes()
 	s.keyRoutes()

@@ -30,6 +30,8 @@ type Says struct {
 	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was told to end and does not return is Unhealthy too"`
 	Severity string `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Of Unhealthy"`
 	Reason   string `json:"reason,omitempty" doc:"Why it is not Healthy"`
+	// Hooks says which hook runs, and why the last reload has failed.
+	Hooks string `json:"hooks,omitempty" doc:"Which hook runs, and why the last reload has failed"`
 }
 
 func (s *Server) saysRoutes() {
@@ -63,7 +65,7 @@ func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], erro
 	list := []Says{}
 	if s.cfg.Live != nil {
 		for _, p := range s.cfg.Live() {
-			if one := s.saying(p); (in.Path == "" || p.Name == in.Path) && in.shows(p.Name) && one.Status+one.Health+one.NotReady+one.NotEnforced != "" {
+			if one := s.saying(p); (in.Path == "" || p.Name == in.Path) && in.shows(p.Name) && one.Status+one.Health+one.NotReady+one.NotEnforced+one.Hooks != "" {
 				list = append(list, one)
 			}
 		}
@@ -74,7 +76,7 @@ func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], erro
 func (s *Server) saying(p runner.Process) Says {
 	return Says{
 		Path: p.Name, Node: s.cfg.Self.Name, PID: p.PID, Status: p.Status, NotReady: p.Unready, NotEnforced: p.Unenforced,
-		Health: p.Health, Severity: p.Severity, Reason: p.Reason,
+		Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks,
 	}
 }
 

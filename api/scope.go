@@ -82,6 +82,8 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case *verbInput:
 		paths = []string{in.Body.Path}
+	case *reloadInput:
+		paths = []string{in.Body.Path}
 	case *scaleInput:
 		paths = []string{in.Body.Path}
 	case *runJobInput:

@@ -75,7 +75,7 @@ func (k *Keeper) watchStop() {
 		if k.stop.alone && e.StopAt == 0 {
 			e.StopAt = k.ask(c, e)
 		}
-		end := min(cmp.Or(e.StopAt, k.stop.began+heedTime)+e.Grace, k.stop.began+all)
+		end := min(cmp.Or(e.StopAt, e.HookUntil, k.stop.began+heedTime)+e.Grace, k.stop.began+all)
 		last = max(last, end)
 		switch {
 		case !k.stop.alone: // the agent kills those that are late
@@ -111,7 +111,7 @@ func (s *stop) isIgnored(children map[*proc]wire.Ending) bool {
 		if e.StopAt >= s.began {
 			return false
 		}
-		left = left || e.StopAt == 0
+		left = left || e.StopAt == 0 && e.HookUntil == 0
 	}
 	return left
 }

@@ -286,6 +286,14 @@ func (n *Node) live() func() []runner.Process {
 	return n.runner.Live
 }
 
+// reload is nil for an embedded node: functions do not reload.
+func (n *Node) reload() func(context.Context, string) (string, error) {
+	if n.host != nil {
+		return nil
+	}
+	return n.runner.Reload
+}
+
 // noLogs is for an embedded node, whose functions have no logs of their own.
 type noLogs struct{}
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/agent"
 )
 
 // part is one of the things that run for as long as the node does.
@@ -89,6 +91,9 @@ func (n *Node) endChildren() {
 	began := time.Now()
 	for _, l := range n.table.Live() {
 		n.table.Stop(l.Ref, "the node stops")
+		if n.runner != nil {
+			n.runner.Hurry(agent.Key(l.Ref), n.timeToStop())
+		}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var asking sync.WaitGroup

@@ -156,6 +156,9 @@ type note struct {
 	Probe  *Spec                `json:",omitempty"` // what its checks need
 	Secret bool                 `json:",omitempty"` // it has a folder with secrets
 	Blind  bool                 `json:",omitempty"` // Probe is missing, because the environment in it is too large
+
+	Hooks *hookState      `json:",omitempty"`
+	Child json.RawMessage `json:",omitempty"` // of a command that stands in: the note of its child
 }
 
 // note describes p as it is now. Under mu.
@@ -173,6 +176,7 @@ func (p *proc) note() []byte {
 	if !p.unhealthy.IsHealthy() {
 		n.Unwell = &p.unhealthy
 	}
+	p.noteHooks(&n)
 	text, err := json.Marshal(n)
 	if len(text) > wire.MaxNote || err != nil {
 		n.Probe, n.Blind = nil, true
@@ -240,6 +244,7 @@ func (r *Runner) onMessage(m *wire.Message) {
 
 // adopt takes over the processes that an earlier runner started.
 func (r *Runner) adopt() {
+	var unforked []json.RawMessage
 	for _, m := range r.keeper.procs {
 		p := &proc{key: m.Key, status: -1, notify: -1, forked: true, pid: m.PID, start: m.Start, adopted: true, exclusive: m.Exclusive}
 		p.since = time.Now().Add(time.Duration(m.Number) - BootTime())
@@ -249,6 +254,9 @@ func (r *Runner) adopt() {
 		}
 		p.family = r.familyOf(m)
 		p.restore(n)
+		if n.Child != nil {
+			unforked = append(unforked, n.Child)
+		}
 		if n.Blind {
 			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
 		}
@@ -263,6 +271,7 @@ func (r *Runner) adopt() {
 		p.id = r.nextID
 		r.byKey[p.key], r.byID[p.id] = p, p
 	}
+	r.adoptHooks(unforked)
 	r.keeper.procs = nil
 }
 
@@ -274,7 +283,7 @@ func (p *proc) restore(n note) {
 	if p.started = n.Started || n.Up; p.started && !p.up { // runners of earlier versions noted Up alone
 		p.unready = notAsked
 	}
-	p.secret, p.unenforced = n.Secret, n.Unenforced
+	p.secret, p.unenforced, p.hooks = n.Secret, n.Unenforced, n.Hooks
 	p.reloadNotice, p.main.mainNote = n.Reload, n.Main
 	if n.Main.PID != 0 {
 		p.pid, p.start = n.Main.PID, n.Main.Start
@@ -325,6 +334,7 @@ func (r *Runner) resumeProc(p *proc) {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
 	}
 	switch {
+	case r.resumeHooks(p):
 	case p.onEnd != nil || p.stopping && p.stopSig == unix.SIGKILL || p.failure != "":
 		p.stopSig = unix.SIGKILL
 		r.killNow(p)

@@ -97,6 +97,9 @@ func (r *Runner) finish(p *proc, end Event) {
 	}
 	r.stopTimer(p)
 	r.closeNotify(p)
+	if r.holdsEnd(p, end) {
+		return
+	}
 	delete(r.byKey, p.key)
 	end.Kind, end.Requested, end.BeforeUp, end.Fenced = Exited, p.stopping, !p.up, p.fenced
 	end.Word, end.Because = p.exitRequest.Verdict, p.exitRequest.Because
@@ -106,15 +109,16 @@ func (r *Runner) finish(p *proc, end Event) {
 	if p.failure != "" {
 		end.Kind, end.Err, end.Unfit = Failed, p.failure, p.lacks
 	}
+	p.addHooks(&end)
 	for _, s := range slices.Backward(p.streams) { // stderr first
-		if end.Tail == "" && !end.Requested {
+		if end.Tail == "" && (!end.Requested || p.owner != nil) {
 			end.Tail = s.Tail()
 		}
 	}
 	if p.pid != 0 {
 		r.unsettled[p.key] = true
 	}
-	if p.onEnd != nil {
+	if p.onEnd != nil && p.owner == nil {
 		r.settle(p.key)
 	}
 	r.takeSecrets(p)
@@ -129,6 +133,9 @@ func (r *Runner) finish(p *proc, end Event) {
 	if r.closed && !r.detached && len(r.byKey) == 0 {
 		close(r.idle)
 	}
+	if p.owner != nil && p.owner.hooks.command == p {
+		r.onCommandEnd(p, end)
+	}
 }
 
 // Settle makes the keeper forget the process of key, which has ended. Until then, each new runner
@@ -137,6 +144,9 @@ func (r *Runner) Settle(key string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.settle(key)
+	if r.byKey[key] == nil {
+		r.settleStandIn(key)
+	}
 }
 
 func (r *Runner) settle(key string) {

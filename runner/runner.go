@@ -267,12 +267,17 @@ func (r *Runner) enqueue(p *proc) error {
 	if r.byKey[p.key] != nil {
 		return fmt.Errorf("cannot start %s: %w", p.key, ErrKeyInUse)
 	}
+	r.admit(p)
+	return nil
+}
+
+// admit queues p, whose key is free. Under mu.
+func (r *Runner) admit(p *proc) {
 	r.nextID++
 	p.id, p.status, p.notify = r.nextID, -1, -1
 	r.byKey[p.key] = p
 	r.queue = append(r.queue, p)
 	poke(r.wakeSpawner)
-	return nil
 }
 
 // Logs calls emit for each line that the child called name wrote, whether it runs or not: see
@@ -299,6 +304,7 @@ func (r *Runner) Live() []Process {
 			one.KillAt = time.Now().Add(p.stopAt + p.grace - BootTime())
 		}
 		p.fillHealth(&one)
+		p.fillHooks(&one)
 		list = append(list, one)
 	}
 	return list

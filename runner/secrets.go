@@ -62,7 +62,7 @@ func (r *Runner) secretsOf(key string) (string, error) {
 // giveSecrets writes the secrets of p, which is about to start, and tells it where.
 func (r *Runner) giveSecrets(p *proc, l *launch) error {
 	s := p.spec
-	if s.Secrets.isZero() || p.onEnd != nil {
+	if s.Secrets.isZero() || p.onEnd != nil || p.secret {
 		return nil
 	}
 	r.mu.Lock()

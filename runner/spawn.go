@@ -23,6 +23,7 @@ type proc struct {
 	name    string
 	onEnd   func(Event) // of an exec probe: gets the last event; there are no others
 	adopted bool        // an earlier runner started it
+	owner   *proc       // of the command of a hook: its child
 
 	// ---
 	spec      *Spec   // nil once nothing needs it any more
@@ -40,6 +41,7 @@ type proc struct {
 	renewal   *renewal    // the last one; nil if there was none
 	status    int         // read end of the pipe on which a helper reports that exec failed, or -1
 	timer     *time.Timer // for min_uptime, then for the grace, then for reportStuck
+	hooks     *hookState  // nil if Spec.Hooks is
 
 	unenforced string // which of its Resources are not enforced, and why
 
@@ -121,6 +123,9 @@ func (r *Runner) dequeue() *proc {
 
 // spawn asks the keeper to fork p. An error says why that is impossible.
 func (r *Runner) spawn(p *proc) error {
+	if held, err := r.holdsStart(p); held || err != nil {
+		return err
+	}
 	l, err := r.prepare(p.spec)
 	if err == nil {
 		err = r.giveSecrets(p, l)
@@ -176,7 +181,7 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 		p.stopSig, _ = parseSignal(p.spec.StopSignal) // prepare has checked it
 	}
 	r.settle(p.key) // the keeper must forget the last process of this key first
-	if p.onEnd != nil {
+	if p.onEnd != nil && p.owner == nil {
 		return nil
 	}
 	return p.note()
@@ -189,6 +194,9 @@ func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 	r.byID[p.id], p.family = p, r.familyOf(m)
 	r.noteUnenforced(p, string(m.Note))
 	r.watch(p)
+	if p.hooks != nil {
+		r.settleStandIn(p.key)
+	}
 	r.renew(p)
 	if p.status < 0 {
 		r.confirmExec(p)
@@ -270,7 +278,7 @@ func (r *Runner) awaitUp(p *proc) {
 // confirmUp is called when probe and min_uptime are over. It reports that p is up, unless readiness
 // is still missing. Under mu.
 func (r *Runner) confirmUp(p *proc) {
-	if p.reaped || p.stopping || p.started || p.failure != "" || p.main.awaited() {
+	if p.reaped || p.stopping || p.started || p.failure != "" || p.main.awaited() || r.holdsUp(p) {
 		return
 	}
 	p.started, p.checks = true, withoutProbe(p.checks)

@@ -58,6 +58,8 @@ type Spec struct {
 	Probe     *Probe        // if set, it must pass too before the child is up
 	Readiness *Readiness    // if set, it is checked after those, and must pass as well before the child is up
 	Liveness  *Liveness     // if set, the child is stopped when its start is over and it is unhealthy
+
+	Hooks *Hooks `json:",omitempty"` // nil = none
 }
 
 // Probe asks a starting child whether it is ready. Exactly one of TCP, HTTP, GRPC, Exec
@@ -123,6 +125,7 @@ const (
 	Failed                       // it could not be started, or was killed because it was not ready in time
 	Found                        // something is there now for want of which an earlier process, that of Key, was Unfit
 	NewMain                      // it is up, and PID is its main process from now on
+	Changed                      // some of its WatchFiles have; Because names them. It is repeated until ReloadFiles or Stop is called
 )
 
 // String returns the kind in lower case.
@@ -142,6 +145,8 @@ func (k EventKind) String() string {
 		return "found"
 	case NewMain:
 		return "new main"
+	case Changed:
+		return "changed"
 	}
 	return fmt.Sprintf("kind(%d)", int(k))
 }
@@ -174,6 +179,8 @@ type Event struct {
 	Word, Because string
 	// Tail is the end of what it wrote to stderr or, if that is nothing, to stdout; see Spec.Tail.
 	Tail string
+	// Hooks says how before_stop and after_stop have failed; "" if they have not.
+	Hooks string
 }
 
 // String prints the event in one line.
@@ -212,6 +219,8 @@ type Process struct {
 	// none, or its start is not over. Severity belongs to Unhealthy, Reason to all that is not
 	// Healthy.
 	Health, Severity, Reason string
+	// Hooks says which hook runs, and why the last reload has failed.
+	Hooks string
 }
 
 // check returns the first fault of s that shows without looking at the system.

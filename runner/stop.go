@@ -22,6 +22,7 @@ func (r *Runner) Stop(key, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
+	defer r.interruptHook(p)
 	if p == nil || p.stopping || p.reaped {
 		return
 	}
@@ -69,6 +70,10 @@ func (r *Runner) Kill(key string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
+	if p != nil && p.hooks != nil {
+		p.hooks.Killed = true
+		defer r.interruptHook(p)
+	}
 	if p == nil || p.reaped {
 		return
 	}
@@ -100,7 +105,7 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 		return
 	}
 	m := &wire.Message{Op: op, Key: p.key, Number: int64(sig)}
-	if p.onEnd == nil {
+	if p.onEnd == nil || p.owner != nil {
 		m.Note = p.note()
 	}
 	r.send(m)
@@ -109,12 +114,15 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 // cancel ends p, which was never forked. Under mu.
 func (r *Runner) cancel(p *proc) {
 	r.queue = slices.DeleteFunc(r.queue, func(q *proc) bool { return q == p })
-	p.failure = "stopped before it was started"
+	p.failure = errCancelled.Error()
 	r.finish(p, Event{})
 }
 
 // beginStop sends the stop signal and starts the timer for the grace. Under mu.
 func (r *Runner) beginStop(p *proc) {
+	if r.holdsStop(p) {
+		return
+	}
 	if p.stopSig == unix.SIGKILL {
 		r.killNow(p)
 		return

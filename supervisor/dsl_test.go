@@ -168,6 +168,8 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Program.Grace, err = time.ParseDuration(value)
 	case "stop_signal":
 		c.Program.StopSignal = value
+	case "watch":
+		c.Program.WatchFiles = []string{value}
 	case "on_secret":
 		c.Program.OnSecret = value
 	case "needs":

@@ -36,6 +36,7 @@ type request struct {
 	by           string
 	read         bool // may be answered by any replica, if the client is Stale
 	slow         bool // may take longer than others
+	patient      bool // has no timeout: the node limits it
 	expects      bool // uses the condition of If
 	keyless      bool // has no key, so it must not be sent twice
 }
@@ -51,6 +52,9 @@ func (r *request) json(v any) {
 // send sends a request and returns the answer, unless it is an error. The timeout covers the
 // reading of the body, and ends when the body is closed.
 func (c *Client) send(ctx context.Context, r request) (*http.Response, error) {
+	if r.patient {
+		return c.open(ctx, r)
+	}
 	limit := c.cfg.Timeout
 	if r.slow {
 		limit = max(limit, slowTimeout)

@@ -37,6 +37,7 @@ func (a *app) changeCommands() []*cli.Command {
 		verb("start", "start a child, a supervisor or a tree that was stopped, or has failed or finished"),
 		verb("stop", "stop a child, a supervisor or a tree until it is started again"),
 		restart,
+		reloadCommand(),
 		{
 			Name: "move", Usage: "move a child, or all children below a supervisor, to another node, and wait until they run there", Category: catTree, ArgsUsage: "PATH",
 			Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, group, deadlineFlag()},

@@ -155,7 +155,7 @@ func TestSettingsReference(t *testing.T) {
 	variables(t, p, "target.go")
 	p.Add("## Variables of children\n\nA child has the environment of its node, with its own `env_file` and `env` ([tree file](tree-file.md#process)), " +
 		"and these variables, which neither can override.")
-	variables(t, p, "../../agent/env.go", "../../fence/token.go", "../../runner/notify.go")
+	variables(t, p, "../../agent/env.go", "../../fence/token.go", "../../runner/notify.go", "../../runner/hook_command.go")
 	p.Check(t, "../../docs/reference/settings.md")
 }
 

@@ -20,4 +20,6 @@ type Ending struct {
 	StopSig syscall.Signal
 	Grace   time.Duration
 	StopAt  time.Duration `json:",omitempty"` // when the stop signal was sent, a BootTime; 0 = it was not
+	// HookUntil: the agent has begun the stop with a hook, which may run until this BootTime.
+	HookUntil time.Duration `json:",omitempty"`
 }

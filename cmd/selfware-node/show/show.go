@@ -179,6 +179,7 @@ func said(s *api.Says) string {
 	if s.Health != "" && s.Health != "Healthy" {
 		text = health(s)
 	}
+	text = joined(text, s.Hooks)
 	if s.NotReady != "" {
 		text = joined(text, "not ready: "+s.NotReady)
 	}

@@ -73,6 +73,9 @@ func childState(w io.Writer, ch api.ChildStatus, s Style) {
 		if says.Status != "" {
 			fmt.Fprintf(w, "it says: %s\n", Clean(says.Status))
 		}
+		if says.Hooks != "" {
+			fmt.Fprintln(w, Clean(says.Hooks))
+		}
 		if says.NotReady != "" {
 			fmt.Fprintf(w, "it is not ready: %s\n", Clean(says.NotReady))
 		}

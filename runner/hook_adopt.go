@@ -1,0 +1,140 @@
+package runner
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/selfware/selfware/keeper/wire"
+)
+
+// This file lets the next runner go on with the hooks of a child, so that no command is lost or runs twice.
+//
+// The note of the child names the command that is due. It is stored before that command is forked, and before
+// the keeper forgets the one before. So the next runner finds the command, running or ended, or else starts it.
+// Until the program is forked the keeper has no place for that note: the first command stands in, and carries it
+// inside its own.
+
+// hookKey is the key of a command of a child. One that nobody waits for is killed like an exec probe.
+func hookKey(child string, number int) string {
+	return probeMark + "hook " + strconv.Itoa(number) + " of " + child
+}
+
+// standsIn tells whether c carries the note of its child.
+func (c *proc) standsIn() bool { return c.owner.pid == 0 && c.key == hookKey(c.owner.key, 0) }
+
+// settleStandIn makes the keeper forget the first command of a child, if it has ended. Under mu.
+func (r *Runner) settleStandIn(child string) { r.settle(hookKey(child, 0)) }
+
+// fitsInNote refuses a Spec that the next runner would not get. A note may have the environment twice.
+func fitsInNote(s *Spec) error {
+	const most = wire.MaxNote * 3 / 8
+	text, err := json.Marshal(s)
+	if len(text) > most {
+		return fmt.Errorf("cannot start: with hooks, reload or watch_files, commands and env may have %d KiB, and these have %d; use env_file", most>>10, len(text)>>10)
+	}
+	return err
+}
+
+// saveHooks stores how far the hooks of p have got. Under mu.
+func (r *Runner) saveHooks(p *proc) {
+	switch c := p.hooks.command; {
+	case p.pid != 0:
+		r.saveNote(p)
+	case c != nil && c.standsIn():
+		r.saveNote(c)
+	default:
+		r.saveNote(&proc{key: hookKey(p.key, 0), name: p.name, owner: p})
+	}
+}
+
+// noteHooks adds the hooks to the note of a child, or the child to that of a command. Under mu.
+func (p *proc) noteHooks(n *note) {
+	if h := p.hooks; h != nil {
+		h.Stopping, n.Hooks = p.stopping, h
+		if h.hasBegun(beforeStop) && p.stopAt == 0 {
+			n.HookUntil = h.Deadline
+		}
+	}
+	if p.owner == nil {
+		return
+	}
+	if p.standsIn() {
+		n.Child = p.owner.note()
+	}
+	if h := p.owner.hooks; h.Name.ofStop() {
+		n.HookUntil = h.Deadline
+	}
+}
+
+// adoptHooks takes over the children that only a stand-in knows of, by its note, and gives each child its command.
+func (r *Runner) adoptHooks(unforked []json.RawMessage) {
+	for _, text := range unforked {
+		var n note
+		if json.Unmarshal(text, &n) != nil || n.Hooks == nil || r.byKey[n.Hooks.Spec.Key] != nil {
+			continue
+		}
+		r.nextID++
+		p := &proc{id: r.nextID, key: n.Hooks.Spec.Key, status: -1, notify: -1, forked: true, adopted: true, since: time.Now()}
+		p.restore(n)
+		r.byKey[p.key] = p
+	}
+	for _, p := range r.byKey {
+		if p.hooks != nil {
+			r.adoptCommand(p)
+		}
+	}
+}
+
+func (r *Runner) adoptCommand(p *proc) {
+	h := p.hooks
+	p.stopping = h.Stopping
+	if p.secret {
+		h.Spec.Secrets.Env = r.recallSecrets(p)
+	}
+	if p.pid == 0 {
+		spec := *h.Spec
+		p.spec, r.byKey[hookKey(p.key, 0)].owner = &spec, p
+	}
+	if c := r.byKey[hookKey(p.key, h.Number)]; c != nil && h.Name != "" {
+		c.owner, h.command = p, c
+		for _, s := range c.streams {
+			s.KeepTail()
+		}
+	}
+}
+
+// resumeHooks goes on with an adopted command, or with the hooks of an adopted child. It returns false if the
+// timers and checks of p are still to be resumed. Under mu.
+func (r *Runner) resumeHooks(p *proc) (done bool) {
+	if p.owner != nil {
+		if p.stopAt != 0 {
+			r.afterGrace(p, p.stopAt+p.grace-BootTime())
+		}
+		return true
+	}
+	h := p.hooks
+	if h == nil {
+		return false
+	}
+	held := p.pid == 0 || h.ExitEnv != nil || p.stopAt == 0 && (p.stopping || !p.started && h.hasBegun(afterStart))
+	switch {
+	case h.command != nil:
+		r.limitCommand(p)
+		if why := h.Abort; why != "" && !h.command.stopping {
+			h.Abort = ""
+			r.abortHook(p, why)
+		}
+	case h.Name != "" && h.Abort == "":
+		r.runCommand(p, h.Name, h.Index)
+	default:
+		if h.Name = ""; held {
+			r.goOn(p)
+		}
+	}
+	if p.started && !held {
+		r.watchFiles(p)
+	}
+	return held
+}
