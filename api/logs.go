@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -31,7 +32,8 @@ const (
 func (s *Server) logRoutes() {
 	route := get("logs", "/v1/logs", "children", "Output of a worker, from the node where it runs or last ran")
 	route.Description = "One LogLine in JSON per line; empty lines keep the connection alive. The last line may be {\"problem\": Problem}. " +
-		"With follow the answer goes on until the child moves to another node; ask again then."
+		"With follow the answer goes on until the child moves to another node; ask again then. " +
+		"A very long line comes in parts, all but the last with `more`. With details, a text that is not UTF-8 is also in `raw`, in base64."
 	route.Responses = raw("application/x-ndjson", "Log lines")
 	add(s, readLogs, access.Operate, route, s.logs)
 }
@@ -42,9 +44,37 @@ type logsInput struct {
 	Tail   int    `query:"tail" default:"100" minimum:"0" maximum:"100000" doc:"How many lines of each stream to begin with"`
 	Stream string `query:"stream" default:"both" enum:"stdout,stderr,both" doc:"Which output"`
 	Node   string `query:"node" maxLength:"256" doc:"Node whose log to read, by name or id; where the child runs or last ran if absent"`
+
+	Last    int       `query:"last" minimum:"0" maximum:"100000" doc:"Instead of tail: how many lines of all streams together"`
+	All     bool      `query:"all" doc:"Instead of tail: all lines"`
+	Since   time.Time `query:"since" doc:"Only lines from this time on"`
+	Run     int       `query:"run" doc:"Only the run with this number on the node; -1 is the last one"`
+	Epoch   uint64    `query:"epoch" doc:"Only the run with this epoch"`
+	Grep    string    `query:"grep" maxLength:"1024" doc:"Only lines that match this regular expression (RE2)"`
+	Details bool      `query:"details" doc:"With time, source and run, with the starts and ends of runs, and with lines that have not ended yet"`
+}
+
+func (in *logsInput) options() (opt logs.Options, err error) {
+	opt = logs.Options{
+		Follow: in.Follow, Tail: in.Tail, Stream: in.Stream,
+		Last: in.Last, All: in.All, Since: in.Since, Run: in.Run, Epoch: in.Epoch, Details: in.Details,
+	}
+	if in.Tail == 0 {
+		opt.Tail = -1
+	}
+	if in.Grep != "" {
+		if opt.Grep, err = regexp.Compile(in.Grep); err != nil {
+			return opt, badRequest("cannot use grep: %v", err)
+		}
+	}
+	return opt, nil
 }
 
 func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse, error) {
+	opt, err := in.options()
+	if err != nil {
+		return nil, err
+	}
 	if !visitOf(ctx).here {
 		if err := s.fresh(ctx, in.Asked); err != nil {
 			return nil, err
@@ -56,10 +86,6 @@ func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse,
 		case n.ID != s.cfg.Self.ID:
 			return nil, elsewhereOn(ctx, "the log", n)
 		}
-	}
-	opt := logs.Options{Follow: in.Follow, Tail: in.Tail, Stream: in.Stream}
-	if in.Tail == 0 {
-		opt.Tail = -1
 	}
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		r, w := humago.Unwrap(hc)
@@ -252,12 +278,12 @@ func (l *lines) locked() (unlock func()) {
 
 // add adds a line.
 func (l *lines) add(line logs.Line) error {
-	data, err := json.Marshal(LogLine{Stream: line.Stream, Text: line.Text})
+	data, err := encodeLine(line)
 	if err != nil {
 		return err
 	}
 	defer l.locked()()
-	l.buf.Write(append(data, '\n'))
+	l.buf.Write(data)
 	if l.buf.Len() >= lineBatch {
 		return l.flush()
 	}

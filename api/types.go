@@ -246,12 +246,6 @@ type Peer struct {
 	Behind uint64 `json:"behind,omitempty"`
 }
 
-// LogLine is one line of a child's output.
-type LogLine struct {
-	Stream string `json:"stream" enum:"stdout,stderr"`
-	Text   string `json:"text"`
-}
-
 // Ask is a request to start, stop, restart, move, pause, resume or reset something.
 type Ask struct {
 	// Path is a worker, a supervisor or a tree.

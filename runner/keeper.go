@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -154,6 +155,7 @@ type note struct {
 	// Unwell is why it is stopped, if nobody asked for that.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
+	Log    *logs.Config         `json:",omitempty"`
 	Secret bool                 `json:",omitempty"` // it has a folder with secrets
 	Blind  bool                 `json:",omitempty"` // Probe is missing, because the environment in it is too large
 
@@ -167,7 +169,7 @@ func (p *proc) note() []byte {
 		Ending: wire.Ending{Name: p.name, StopSig: p.stopSig, Grace: p.grace, StopAt: p.stopAt},
 		MinUp:  p.minUp, Started: p.started, Up: p.up, Failure: p.failure,
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
-		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced,
+		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output,
 	}
 	n.Reload, n.Main = p.reloadNotice, p.main.mainNote
 	if !p.stopping {
@@ -284,6 +286,7 @@ func (p *proc) restore(n note) {
 		p.unready = notAsked
 	}
 	p.secret, p.unenforced, p.hooks = n.Secret, n.Unenforced, n.Hooks
+	p.output = cmp.Or(n.Log, &logs.Config{Since: p.since})
 	p.reloadNotice, p.main.mainNote = n.Reload, n.Main
 	if n.Main.PID != 0 {
 		p.pid, p.start = n.Main.PID, n.Main.Start
@@ -304,7 +307,7 @@ func (r *Runner) adoptFiles(p *proc, fds []int) {
 		case i == len(logs.Streams):
 			p.notify = fd
 		default:
-			p.streams = append(p.streams, r.logs.NewStream(p.name, logs.Streams[i], fd))
+			p.streams = append(p.streams, r.readOutput(p, logs.Streams[i], fd, false))
 		}
 	}
 }

@@ -115,6 +115,7 @@ func (r *Runner) finish(p *proc, end Event) {
 			end.Tail = s.Tail()
 		}
 	}
+	r.logEnd(p, end)
 	if p.pid != 0 {
 		r.unsettled[p.key] = true
 	}

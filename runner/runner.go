@@ -275,6 +275,7 @@ func (r *Runner) enqueue(p *proc) error {
 func (r *Runner) admit(p *proc) {
 	r.nextID++
 	p.id, p.status, p.notify = r.nextID, -1, -1
+	p.output = logConfig(p.spec)
 	r.byKey[p.key] = p
 	r.queue = append(r.queue, p)
 	poke(r.wakeSpawner)

@@ -24,6 +24,7 @@ type proc struct {
 	onEnd   func(Event) // of an exec probe: gets the last event; there are no others
 	adopted bool        // an earlier runner started it
 	owner   *proc       // of the command of a hook: its child
+	output  *logs.Config
 
 	// ---
 	spec      *Spec   // nil once nothing needs it any more
@@ -237,9 +238,7 @@ func (r *Runner) watch(p *proc) {
 		}
 	}
 	for _, s := range p.streams {
-		if err := r.logs.Watch(s); err != nil {
-			r.log.Warn("cannot read output of child", "key", p.key, "err", err)
-		}
+		s.SetPID(p.pid)
 	}
 }
 
@@ -362,11 +361,7 @@ func (f *childFiles) openOutputs(p *proc) (ours []int, err error) {
 		if err != nil {
 			return nil, err
 		}
-		s := f.r.logs.NewStream(p.name, cmp.Or(p.spec.Log.Source, kind), out)
-		if p.spec.Tail {
-			s.KeepTail()
-		}
-		f.streams = append(f.streams, s)
+		f.streams = append(f.streams, f.r.readOutput(p, kind, out, p.spec.Tail))
 		ours = append(ours, out)
 		if f.user != nil { // a program may open /dev/stdout, which only the owner of the pipe can
 			if err := unix.Fchown(out, int(f.user.Uid), int(f.user.Gid)); err != nil {

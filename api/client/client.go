@@ -372,32 +372,6 @@ func (c *Client) Hash(ctx context.Context) (api.Hash, error) {
 	return call[api.Hash](ctx, c, request{method: http.MethodGet, path: "/v1/hash"})
 }
 
-// LogOptions selects the lines of a child's output.
-type LogOptions struct {
-	Follow bool   // continue with new lines as they are written
-	Tail   int    // lines of each stream to begin with; 0 = 100, negative = none
-	Stream string // "stdout", "stderr" or "both"; "" = both
-	// Node is the node whose log to read, by name or id, for the output of an earlier run
-	// there; "" is the node where the child runs or last ran.
-	Node string
-}
-
-func (o LogOptions) query(path string) url.Values {
-	q := url.Values{"path": {path}, "tail": {strconv.Itoa(max(o.Tail, 0))}}
-	if o.Tail == 0 {
-		q.Del("tail")
-	}
-	for key, value := range map[string]string{"stream": o.Stream, "node": o.Node} {
-		if value != "" {
-			q.Set(key, value)
-		}
-	}
-	if o.Follow {
-		q.Set("follow", "true")
-	}
-	return q
-}
-
 func read[T any](ctx context.Context, c *Client, path string, q url.Values) (T, error) {
 	return call[T](ctx, c, request{method: http.MethodGet, path: path, query: q, read: true})
 }

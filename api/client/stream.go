@@ -40,18 +40,6 @@ func (c *Client) Follow(ctx context.Context, since string, fn func(api.Event) er
 	return c.retry(ctx, f.once)
 }
 
-// Logs calls fn for each line of a child's output. With Follow it continues until ctx ends
-// (with its error) or fn fails (with that error). If the child moves to another node, Logs
-// continues there, beginning with the tail. After a lost connection lines may be missing.
-func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(api.LogLine) error) error {
-	l := logFollower{c: c, path: path, opt: opt, fn: fn}
-	if !opt.Follow {
-		_, err := l.once(ctx)
-		return clean(err)
-	}
-	return c.retry(ctx, l.once)
-}
-
 // retry runs a stream again and again until it ends for good. once returns whether the stream
 // had begun; if the first attempt does not begin, there is no second.
 func (c *Client) retry(ctx context.Context, once func(context.Context) (began bool, err error)) error {
@@ -222,74 +210,4 @@ func (m *message) field(text string) {
 		}
 		m.data += value
 	}
-}
-
-// logFollower is the state of one Logs.
-type logFollower struct {
-	c    *Client
-	path string
-	opt  LogOptions
-	fn   func(api.LogLine) error
-	node string // the node whose log was read last
-}
-
-// logMessage is one line of the answer: a line of the log, or an error.
-type logMessage struct {
-	api.LogLine
-	Problem *api.Problem `json:"problem"`
-}
-
-func (l *logFollower) once(ctx context.Context) (began bool, err error) {
-	opt := l.opt
-	if l.node != "" {
-		opt.Tail = -1
-	}
-	res, r, err := l.open(ctx, opt)
-	if err != nil {
-		return false, err
-	}
-	if node := res.Header.Get(api.HeaderNode); l.node != "" && node != l.node {
-		res.Body.Close() // the child has moved: begin with the tail again
-		if res, r, err = l.open(ctx, l.opt); err != nil {
-			return false, err
-		}
-	}
-	defer res.Body.Close()
-	l.node = res.Header.Get(api.HeaderNode)
-	return true, l.read(r)
-}
-
-func (l *logFollower) open(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
-	return l.c.stream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.query(l.path), read: true})
-}
-
-func (l *logFollower) read(r *bufio.Reader) error {
-	for {
-		text, err := line(r)
-		switch {
-		case errors.Is(err, io.EOF) && !l.opt.Follow:
-			return nil
-		case err != nil:
-			return l.c.broken(err)
-		case text == "":
-			continue // keeps the connection alive
-		}
-		if err := l.take(text); err != nil {
-			return err
-		}
-	}
-}
-
-func (l *logFollower) take(text string) error {
-	var m logMessage
-	if err := json.Unmarshal([]byte(text), &m); err != nil {
-		return endError{fmt.Errorf("cannot decode a log line: %w", err)}
-	}
-	if m.Problem != nil {
-		return m.Problem
-	}
-	if err := l.fn(m.LogLine); err != nil {
-		return endError{err}
-	}
-	return nil
 }

@@ -146,21 +146,21 @@ children:
 	})
 	l.run(t, "apply -f mill.yaml -f bake.yaml --wait")
 	for line, want := range map[string]string{
-		"logs wheel":          "turns\n",
-		"logs shed/cat":       "purrs\n",
-		"logs mill/shed/cat":  "purrs\n",
-		"logs bake":           "bake/cat | sleeps\n", // a full path, though another one ends in it
-		"logs shed":           "mill/shed/cat  | purrs\nmill/shed/bake | mill bread\n",
-		"logs wheel --json":   `{"stream":"stdout","text":"turns"}` + "\n",
-		"logs shed --tail 0":  "",
-		"logs bake --json":    `{"path":"bake/cat","stream":"stdout","text":"sleeps"}` + "\n",
-		"events --since 0 up": "",
+		"logs wheel":           "turns\n",
+		"logs shed/cat":        "purrs\n",
+		"logs mill/shed/cat":   "purrs\n",
+		"logs bake":            "bake/cat | sleeps\n", // a full path, though another one ends in it
+		"logs shed --grep urr": "mill/shed/cat  | purrs\n",
+		"logs shed --tail 0":   "",
+		"events --since 0 up":  "",
 	} {
 		if out := l.run(t, line); out != want {
 			t.Errorf("%s prints\n%s, want\n%s", line, out, want)
 		}
 	}
 	for line, want := range map[string]string{
+		"logs wheel --json": `{"stream":"stdout","text":"turns",`, "logs bake --json": `{"path":"bake/cat","stream":"stdout","text":"sleeps",`,
+		"logs shed": "mill/shed/bake | mill bread\n",
 		"why wheel": "mill/wheel", "why shed --json": `"path": "mill/shed"`, "explain shed/bake": "mill/shed/bake", "events bake": "tree bake is new",
 	} {
 		if out := l.run(t, line); !strings.Contains(out, want) || strings.Contains(out, "mill is new") {

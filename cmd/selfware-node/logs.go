@@ -1,9 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -16,155 +20,165 @@ import (
 const (
 	// maxFollowed is how many logs one command follows; a node serves 256 in all.
 	maxFollowed = 100
+	// readAtOnce is how many logs are asked for at a time if they are not followed.
+	readAtOnce = 8
 	// lookAgain is how often a followed tree is searched for children that have started since.
 	lookAgain = 2 * time.Second
+	// mergeTime is how long the first lines of followed logs wait to be merged.
+	mergeTime = 400 * time.Millisecond
 )
 
-// showLogs prints the log of a worker, or those of all workers below a supervisor or a tree.
+// logReader is one call of the command logs.
+type logReader struct {
+	c   *cli.Context
+	cl  *client.Client
+	opt client.LogOptions
+	out *logPrinter
+}
+
+// showLogs prints the logs of workers, and of all workers below supervisors and trees.
 func showLogs(c *cli.Context, cl *client.Client) error {
-	opt := client.LogOptions{Follow: c.Bool("follow"), Tail: c.Int("tail"), Stream: c.String("stream"), Node: c.String("node")}
-	switch {
-	case opt.Stream != "stdout" && opt.Stream != "stderr" && opt.Stream != "both":
-		return usagef("cannot use --stream %q: stdout, stderr or both", opt.Stream)
-	case opt.Tail < 0:
-		return usagef("cannot use --tail %d: a number of lines, at least 0", opt.Tail)
-	case opt.Tail == 0:
-		opt.Tail = -1 // none, where 0 would mean the default
+	opt, err := logOptions(c)
+	if err != nil {
+		return err
 	}
-	name := c.Args().First()
-	err := logsOf(c, cl, name, opt)
+	r, names := logReader{c, cl, opt, newLogPrinter(c)}, c.Args().Slice()
+	if len(names) > 1 {
+		return r.several(names)
+	}
+	err = r.one(names[0])
 	var p *api.Problem
 	if !errors.As(err, &p) || p.Code != api.CodeNotFound && p.Code != api.CodeBadRequest {
 		return err
 	}
 	// It is no worker by this name: a supervisor, a tree or a short name.
-	f, unclear := find(c.Context, cl, name)
+	f, unclear := find(c.Context, cl, names[0])
 	switch {
 	case unclear != nil:
 		return unclear
-	case len(f.workers) == 0 || f.workers[0] == name:
+	case len(f.workers) == 0 || f.workers[0] == names[0]:
 		return err
 	case f.workers[0] == f.path:
-		return logsOf(c, cl, f.path, opt)
-	case opt.Follow && len(f.workers) > maxFollowed:
-		return fmt.Errorf("cannot follow the logs of %d children at once, but of %d at most: name a part of %s", len(f.workers), maxFollowed, f.path)
+		return r.one(f.path)
 	}
-	g := groupLogs{c: c, cl: cl, opt: opt}
-	for _, path := range f.workers {
-		g.width = max(g.width, len(path))
-	}
-	if opt.Follow {
-		return ended(c, g.follow(f))
-	}
-	return g.print(f.workers)
+	return r.several([]string{f.path})
 }
 
-// logsOf prints the log of one worker.
-func logsOf(c *cli.Context, cl *client.Client, path string, opt client.LogOptions) error {
-	err := cl.Logs(c.Context, path, opt, func(l api.LogLine) error {
-		if c.Bool("json") {
-			return printLine(c, l)
-		}
-		_, err := fmt.Fprintln(c.App.Writer, l.Text)
-		return err
-	})
-	if opt.Follow {
-		return ended(c, err)
+// one prints the log of one worker.
+func (r logReader) one(path string) error {
+	err := r.cl.Logs(r.c.Context, path, r.opt, func(l api.LogLine) error { return r.out.add(pathLine{path, l}) })
+	if r.opt.Follow {
+		return ended(r.c, err)
 	}
 	if err == nil {
-		noteFailedUpdate(c, cl, path)
+		noteFailedUpdate(r.c, r.cl, path)
 	}
 	return err
 }
 
-// groupLogs prints the logs of several workers, each line with the path that it is from.
-type groupLogs struct {
-	c     *cli.Context
-	cl    *client.Client
-	opt   client.LogOptions
-	width int // of the longest path
-
-	mu      sync.Mutex // held while a line is printed
-	reading map[string]bool
-	broken  func(error) // ends it all when nothing can be printed any more; may be nil
+// several prints the logs of all workers that some names stand for, each line with its path.
+func (r logReader) several(names []string) error {
+	workers, err := r.workers(r.c.Context, names)
+	if err != nil {
+		return err
+	}
+	for _, path := range workers {
+		r.out.text.PathWidth = max(r.out.text.PathWidth, len(path))
+	}
+	r.out.holding = true
+	switch {
+	case !r.opt.Follow:
+		return r.merge(workers)
+	case len(workers) > maxFollowed:
+		return fmt.Errorf("cannot follow the logs of %d children at once, but of %d at most: name a part of %s", len(workers), maxFollowed, strings.Join(names, ", "))
+	}
+	return ended(r.c, r.follow(names, workers))
 }
 
-// pathLine is a line in JSON.
-type pathLine struct {
-	Path string `json:"path"`
-	api.LogLine
-}
-
-func (g *groupLogs) read(ctx context.Context, path string) error {
-	return g.cl.Logs(ctx, path, g.opt, func(l api.LogLine) error {
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		var err error
-		if g.c.Bool("json") {
-			err = printLine(g.c, pathLine{path, l})
-		} else {
-			_, err = fmt.Fprintf(g.c.App.Writer, "%-*s | %s\n", g.width, path, l.Text)
+// workers returns each worker once, also if there is an error for some of the names.
+func (r logReader) workers(ctx context.Context, names []string) (workers []string, err error) {
+	for _, name := range names {
+		f, failed := find(ctx, r.cl, name)
+		if failed == nil && len(f.workers) == 0 {
+			failed = fmt.Errorf("cannot read logs of %q: there is no such child; `selfware-node tree` lists all", name)
 		}
-		if err != nil && g.broken != nil {
-			g.broken(err)
+		workers, err = append(workers, f.workers...), cmp.Or(err, failed)
+	}
+	slices.Sort(workers)
+	return slices.Compact(workers), err
+}
+
+// read passes on the lines of one of several workers. If they cannot be printed, it ends all.
+func (r logReader) read(ctx context.Context, endAll func(error), path string) error {
+	return r.cl.Logs(ctx, path, r.opt, func(l api.LogLine) error {
+		err := r.out.add(pathLine{path, l})
+		if err != nil {
+			endAll(err)
 		}
 		return err
 	})
 }
 
-// print prints what there is, one worker after the other. A log that cannot be read, such as that
-// of a node that is away, keeps none of the others back.
-func (g *groupLogs) print(workers []string) error {
-	var errs []error
-	for _, path := range workers {
-		if err := g.read(g.c.Context, path); err != nil && !notFound(err) { // it may not have run yet
-			errs = append(errs, err)
-		}
+// merge prints what there is. A log that cannot be read, such as that of a node that is away, keeps
+// none of the others back.
+func (r logReader) merge(workers []string) error {
+	ctx, cancel := context.WithCancelCause(r.c.Context)
+	defer cancel(nil)
+	errs, slots := make([]error, len(workers)), make(chan struct{}, readAtOnce)
+	var all sync.WaitGroup
+	for i, path := range workers {
+		slots <- struct{}{}
+		all.Go(func() {
+			errs[i] = r.read(ctx, cancel, path)
+			<-slots
+		})
 	}
-	return errors.Join(errs...)
+	if all.Wait(); ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	first := errs[0]
+	errs = slices.DeleteFunc(errs, notFound) // they may not have run yet
+	if len(errs) == 0 && (r.opt.Run != 0 || r.opt.Node != "") {
+		return first
+	}
+	return errors.Join(r.out.release(), errors.Join(errs...))
 }
 
 // follow reads all logs at once, also those of workers that start later.
-func (g *groupLogs) follow(f found) error {
-	ctx, cancel := context.WithCancelCause(g.c.Context)
-	g.reading, g.broken = make(map[string]bool), cancel
+func (r logReader) follow(names, workers []string) error {
+	ctx, cancel := context.WithCancelCause(r.c.Context)
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer cancel(nil)
+	all.Go(func() {
+		pause(ctx, mergeTime)
+		if err := r.out.release(); err != nil {
+			cancel(err)
+		}
+	})
+	reading, done := make(map[string]bool), make(chan string, maxFollowed)
 	for {
-		for _, path := range f.workers {
-			if !g.begin(path) {
+		for len(done) > 0 {
+			delete(reading, <-done)
+		}
+		for _, path := range workers {
+			if reading[path] || len(reading) >= maxFollowed {
 				continue
 			}
+			reading[path] = true
 			all.Go(func() {
-				defer g.end(path)
-				_ = g.read(ctx, path) // the next look tries again
+				var p *api.Problem
+				if err := r.read(ctx, cancel, path); errors.As(err, &p) && p.Status < http.StatusNotFound {
+					cancel(err) // the request is wrong or not allowed; after all else the next look tries again
+				}
+				done <- path
 			})
 		}
 		if !pause(ctx, lookAgain) {
 			return context.Cause(ctx)
 		}
-		if again, err := find(ctx, g.cl, f.path); err == nil {
-			f = again
-		}
+		workers, _ = r.workers(ctx, names)
 	}
-}
-
-// begin returns false if the log is being read already, or if there are too many.
-func (g *groupLogs) begin(path string) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.reading[path] || len(g.reading) >= maxFollowed {
-		return false
-	}
-	g.reading[path] = true
-	return true
-}
-
-func (g *groupLogs) end(path string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	delete(g.reading, path)
 }
 
 func notFound(err error) bool {

@@ -67,18 +67,7 @@ func (a *app) lookCommands() []*cli.Command {
 			},
 			Action: showExplanation,
 		},
-		{
-			Name: "logs", Usage: "print the output of a child, whichever node it runs on", Category: catLook, ArgsUsage: "PATH",
-			Description: "   Of a supervisor or a tree it prints the output of all children, each line with the path of its child.",
-			Flags: []cli.Flag{
-				follow("print new lines as they are written"),
-				&cli.IntFlag{Name: "tail", Value: 100, Usage: "begin with this many `LINES` of each stream"},
-				&cli.StringFlag{Name: "stream", Value: "both", Usage: "`STREAM` to print: stdout, stderr or both"},
-				&cli.StringFlag{Name: "node", Usage: "print what earlier runs of the child wrote on this `NODE`"},
-				jsonFlag(),
-			},
-			Action: speak(showLogs),
-		},
+		logsCommand(follow("print new lines as they are written")),
 	}
 }
 

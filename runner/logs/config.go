@@ -11,6 +11,8 @@ type Config struct {
 	// Source is the name of a hook, in lower case and '_'. Both of its streams go into the log under
 	// that name. It is empty for the program itself.
 	Source string `json:",omitempty"`
+	// Since is when the process was started.
+	Since time.Time `json:",omitzero"`
 	Settings
 }
 

@@ -52,6 +52,11 @@ func newRig(t testing.TB, dir string, most int64, keep int) *rig {
 // program gives the end of a pipe that a program would write to.
 func (g *rig) program(name, kind string) *os.File {
 	g.Helper()
+	return g.programOf(name, kind, Config{Since: time.Now()})
+}
+
+func (g *rig) programOf(name, kind string, cfg Config) *os.File {
+	g.Helper()
 	var p [2]int
 	if err := unix.Pipe2(p[:], unix.O_CLOEXEC); err != nil {
 		g.Fatal(err)
@@ -59,7 +64,7 @@ func (g *rig) program(name, kind string) *os.File {
 	if err := unix.SetNonblock(p[0], true); err != nil {
 		g.Fatal(err)
 	}
-	if err := g.Watch(g.NewStream(name, kind, p[0])); err != nil {
+	if err := g.Watch(g.NewStream(name, kind, &cfg, p[0])); err != nil {
 		g.Fatal(err)
 	}
 	w := os.NewFile(uintptr(p[1]), "pipe of "+name)
@@ -89,20 +94,19 @@ func (g *rig) ended(name, kind string) {
 	g.eventually("the stream has ended", func() bool {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		return g.files[name+"/"+kind+".log"] == nil
+		return g.logs[name] == nil || !slices.ContainsFunc(g.logs[name].streams, func(s *Stream) bool { return s.source == kind })
 	})
 }
 
 // lost waits until n bytes of a log are counted as lost.
-func (g *rig) lost(path string, n int64) {
+func (g *rig) lost(name, kind string, n int64) {
 	g.Helper()
 	g.eventually("the loss is counted", func() bool {
-		g.mu.Lock()
-		f := g.files[path]
-		g.mu.Unlock()
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		return f.lost == n
+		l := g.acquire(name)
+		defer l.release()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return l.file(kind).lost == n
 	})
 }
 
@@ -119,10 +123,22 @@ func (g *rig) eventually(what string, ok func() bool) {
 func (g *rig) text(path string) string {
 	g.Helper()
 	b, err := os.ReadFile(filepath.Join(g.dir, path))
+	if strings.HasSuffix(path, gzipExt) {
+		b, err = exec.Command("gzip", "-dc", filepath.Join(g.dir, path)).Output()
+	}
 	if err != nil {
 		g.Fatal(err)
 	}
 	return string(b)
+}
+
+// compressed waits until all rotated files of a log are.
+func (g *rig) compressed(name string) {
+	g.Helper()
+	g.eventually("all is compressed", func() bool {
+		plain, _ := filepath.Glob(filepath.Join(g.dir, name, "*[0-9]"))
+		return len(plain) == 0
+	})
 }
 
 // read returns "stream:text" of all lines.
@@ -147,8 +163,9 @@ func TestTail(t *testing.T) {
 		opt  Options
 		want string
 	}{
-		{Options{}, "stderr:e1 stderr:e2 stderr:e3 stdout:o1 stdout:o2 stdout:o3 stdout:end"},
-		{Options{Tail: 2}, "stderr:e2 stderr:e3 stdout:o3 stdout:end"},
+		{Options{}, "stdout:o1 stdout:o2 stdout:o3 stdout:end stderr:e1 stderr:e2 stderr:e3"},
+		{Options{Tail: 2}, "stdout:o3 stdout:end stderr:e2 stderr:e3"},
+		{Options{Last: 4}, "stdout:end stderr:e1 stderr:e2 stderr:e3"},
 		{Options{Tail: 1, Stream: "stderr"}, "stderr:e3"},
 		{Options{Tail: 9, Stream: "stdout"}, "stdout:o1 stdout:o2 stdout:o3 stdout:end"},
 		{Options{Tail: -1, Stream: "both"}, ""},
@@ -209,12 +226,13 @@ func count(a, b int) string {
 func TestRotation(t *testing.T) {
 	g := newRig(t, t.TempDir(), 1000, 2)
 	g.write("c", "stdout", count(1, 45))
-	for name, lines := range map[string]int{"stdout.log": 5, "stdout.log.1": 10, "stdout.log.2": 10} {
+	g.compressed("c")
+	for name, lines := range map[string]int{"stdout.log": 5, "stdout.log.1.gz": 10, "stdout.log.2.gz": 10} {
 		if n := len(g.text("c/" + name)); n != lines*100 {
 			t.Errorf("%s has %d bytes, want %d", name, n, lines*100)
 		}
 	}
-	if _, err := os.Stat(filepath.Join(g.dir, "c/stdout.log.3")); err == nil {
+	if _, err := os.Stat(filepath.Join(g.dir, "c/stdout.log.3.gz")); err == nil {
 		t.Error("more files are kept than asked for")
 	}
 	got := g.read("c", Options{Tail: 17, Stream: "stdout"})
@@ -232,8 +250,10 @@ func TestLineWithoutEndIsRotated(t *testing.T) {
 	long := strings.Repeat("x", 200000)
 	g.write("c", "stdout", long+"\nshort\n")
 	total := 0
-	for _, name := range []string{"stdout.log", "stdout.log.1", "stdout.log.2", "stdout.log.3"} {
-		b, _ := os.ReadFile(filepath.Join(g.dir, "c", name)) // the last may not be needed
+	g.compressed("c")
+	names, _ := filepath.Glob(filepath.Join(g.dir, "c/stdout.log*"))
+	for _, name := range names {
+		b := g.text("c/" + filepath.Base(name))
 		if total += len(b); len(b) > 1000+2*overshoot {
 			t.Errorf("%s has %d bytes", name, len(b))
 		}
@@ -241,8 +261,8 @@ func TestLineWithoutEndIsRotated(t *testing.T) {
 	if total != 200007 {
 		t.Errorf("%d bytes are kept, want 200007", total)
 	}
-	got := strings.ReplaceAll(strings.Join(g.read("c", Options{Stream: "stdout"}), ""), "stdout:", "")
-	if got != long+"short" {
+	got := strings.ReplaceAll(strings.Join(g.read("c", Options{Stream: "stdout"}), " "), "stdout:", "")
+	if got != long+" short" {
 		t.Errorf("read back %d bytes", len(got))
 	}
 }
@@ -416,7 +436,7 @@ func TestLogThatCannotBeOpened(t *testing.T) {
 	}
 	w := g.program("c", "stdout")
 	g.say(w, "lost\n")
-	g.lost("c/stdout.log", 5)
+	g.lost("c", "stdout", 5)
 	if err := os.Remove(obstacle); err != nil {
 		t.Fatal(err)
 	}
@@ -456,14 +476,14 @@ func TestTailOfAProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := os.NewFile(uintptr(p[1]), "pipe")
-	s := g.NewStream("c", "stderr", p[0])
+	s := g.NewStream("c", "stderr", &Config{}, p[0])
 	if s.Tail() != "" {
 		t.Error("nobody wants its tail")
 	}
 	s.KeepTail()
 	long := strings.Repeat("x", 3*maxKept) + "\n"
 	g.say(w, long)
-	s.copyOnce(make([]byte, 64<<10))
+	s.copyOnce()
 	g.say(w, "cannot read config\n") // nobody reads this yet
 	w.Close()
 	if got, want := s.Tail(), (long + "cannot read config\n")[len(long)+19-maxKept:]; got != want {

@@ -11,7 +11,6 @@ import (
 // Poller waits for many file descriptors with one goroutine and no thread: its epoll is itself
 // watched by Go's network poller. Package runner uses it for other pipes and sockets too.
 type Poller struct {
-	fd     int
 	file   *os.File
 	conn   syscall.RawConn
 	events [128]unix.EpollEvent
@@ -28,7 +27,7 @@ func NewPoller(name string) (*Poller, error) {
 		unix.Close(fd)
 		return nil, fmt.Errorf("cannot make epoll non-blocking: %v", err)
 	}
-	p := &Poller{fd: fd, file: os.NewFile(uintptr(fd), name)}
+	p := &Poller{file: os.NewFile(uintptr(fd), name)}
 	if p.conn, err = p.file.SyscallConn(); err != nil {
 		p.file.Close()
 		return nil, fmt.Errorf("cannot watch epoll: %v", err)
@@ -39,13 +38,21 @@ func NewPoller(name string) (*Poller, error) {
 // Add watches fd for input until Delete; its events carry id.
 func (p *Poller) Add(fd int, id uint64) error {
 	ev := unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(uint32(id)), Pad: int32(uint32(id >> 32))}
-	return unix.EpollCtl(p.fd, unix.EPOLL_CTL_ADD, fd, &ev)
+	return p.control(unix.EPOLL_CTL_ADD, fd, &ev)
+}
+
+// control fails after Close, when the number of the epoll may be that of another.
+func (p *Poller) control(op, fd int, ev *unix.EpollEvent) (err error) {
+	if closed := p.conn.Control(func(epoll uintptr) { err = unix.EpollCtl(int(epoll), op, fd, ev) }); closed != nil {
+		return closed
+	}
+	return err
 }
 
 // Delete must be called before fd is closed: a child that is being forked holds a
 // copy of fd, and while it does the kernel would go on reporting it.
 func (p *Poller) Delete(fd int) {
-	unix.EpollCtl(p.fd, unix.EPOLL_CTL_DEL, fd, nil)
+	p.control(unix.EPOLL_CTL_DEL, fd, nil)
 }
 
 // Wait calls on with the id of each ready descriptor until Close.

@@ -1,22 +1,24 @@
 package logs
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
-	"os"
-	"syscall"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
 )
 
 const (
 	defaultTail  = 100
 	maxTail      = 100_000
-	maxLine      = 64 << 10 // a longer line is told in pieces
+	maxLine      = 4 << 20 // a longer line is told in pieces
 	maxFollowers = 256
-	readBlock    = 32 << 10
+	// halfLineDelay is how long a follower waits for the end of a line.
+	halfLineDelay = 250 * time.Millisecond
 )
 
 var (
@@ -26,28 +28,53 @@ var (
 	ErrTooManyFollowers = errors.New("too many log followers")
 )
 
-// Options says which lines to read.
+// Options says which lines to read. The filters come first, then the tail is taken.
 type Options struct {
 	Follow bool   // go on with what is written from now on, until ctx ends
-	Tail   int    // lines of each stream to begin with; 0 = 100, negative = none, at most 100,000
-	Stream string // "stdout", "stderr" or "both"; "" = both
+	Tail   int    // lines of each source to begin with; 0 = 100, negative = none, at most 100,000
+	Stream string // "stdout", "stderr" or "both", which includes hooks; "" = both
+
+	Last int  // instead of Tail: lines of all sources together
+	All  bool // instead of both: all lines
+
+	Since time.Time      // only lines from then on
+	Run   int            // only the run with this number; -1 is the last one, -2 the one before
+	Epoch uint64         // only the run with this epoch
+	Grep  *regexp.Regexp // only lines that match
+
+	// Details fills in all fields of Line. Without Grep it adds, for a follower, lines whose end takes
+	// a while; and marks, unless Stream selects one stream.
+	Details bool
 }
 
 // Line is one line of a log, without its newline.
 type Line struct {
-	Stream string
+	Stream string // "stdout", also for a hook; "stderr"; or Marks
 	Text   string
+
+	Source  string    // Stream, or the name of a hook
+	Time    time.Time // when it began to arrive; zero if that is unknown, as are Run and Epoch then
+	Run     int
+	Epoch   uint64
+	Event   string // of a mark
+	Partial bool   // the next Line of this source continues it
 }
 
-// Read calls emit for each line of the log called name. Of both streams it gives the tail of
-// stderr first, then that of stdout: lines carry no time, so their true order is unknown. With
-// Follow it then gives new lines as they arrive, over rotations and new streams, until ctx ends
-// (its error is returned), the store is stopped (nil), or emit fails (that error). A follower
-// that is slower than the rotation misses the files that are gone.
+// Read calls emit for each line of the log called name, in the order of writing. Of files without
+// an index it gives stderr first, then stdout. With Follow it then gives new lines as they arrive,
+// over rotations and new streams, until ctx ends (its error is returned), the store is stopped
+// (nil), or emit fails (that error). A follower that is slower than the rotation misses the files
+// that are gone.
 // If there was no stream of that name since Open, and there is no file, it returns ErrNone.
 func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(Line) error) error {
 	if err := CheckName(name); err != nil {
 		return fmt.Errorf("cannot read logs: %v", err)
+	}
+	if opt.Stream == "both" {
+		opt.Stream = ""
+	}
+	if opt.Stream != "" && !slices.Contains(Streams[:], opt.Stream) {
+		return fmt.Errorf("cannot read logs of %s: stream %q is not stdout, stderr or both", name, opt.Stream)
 	}
 	var fresh chan struct{}
 	if opt.Follow { // before the tail is read, or a line could fall between
@@ -57,33 +84,16 @@ func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(L
 		}
 		defer ls.unfollow(fresh)
 	}
-	readers, err := ls.readers(name, opt)
-	if err != nil {
+	r := &reader{log: ls.acquire(name), opt: opt, emit: emit}
+	defer r.close()
+	if err := r.open(); err != nil {
+		return fmt.Errorf("cannot read logs of %s: %w", name, err)
+	}
+	r.seekTail(ctx)
+	if err := r.merge(ctx); err != nil || !opt.Follow {
 		return err
 	}
-	for _, lr := range readers {
-		defer lr.close()
-	}
-	for {
-		for _, lr := range readers {
-			if err := lr.lines(opt.Follow, emit); err != nil {
-				if opt.Follow && errors.Is(err, os.ErrClosed) {
-					return nil // the store was closed in the midst of it
-				}
-				return err
-			}
-		}
-		if !opt.Follow {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-ls.done:
-			return nil
-		case <-fresh:
-		}
-	}
+	return r.follow(ctx, fresh)
 }
 
 // CheckName refuses names that could lead out of the folder of the store.
@@ -113,233 +123,158 @@ func (ls *Store) unfollow(c chan struct{}) {
 	ls.following.Add(-1)
 }
 
-// readers returns one reader for each stream asked for, set to its tail.
-func (ls *Store) readers(name string, opt Options) ([]*reader, error) {
-	kinds, ok := map[string][]string{
-		"": {"stderr", "stdout"}, "both": {"stderr", "stdout"}, "stdout": {"stdout"}, "stderr": {"stderr"},
-	}[opt.Stream]
-	if !ok {
-		return nil, fmt.Errorf("cannot read logs of %s: stream %q is not stdout, stderr or both", name, opt.Stream)
-	}
-	tail := min(opt.Tail, maxTail)
-	if tail == 0 {
-		tail = defaultTail
-	}
-	ls.mu.Lock()
-	known := ls.known[name] // it may have said nothing yet
-	ls.mu.Unlock()
-	var list []*reader
-	for _, kind := range kinds {
-		lr := &reader{store: ls, kind: kind, path: name + "/" + kind + ".log"}
-		found, err := lr.seekTail(max(tail, 0))
-		if err != nil {
-			return nil, fmt.Errorf("cannot read logs of %s: %v", name, err)
-		}
-		known = known || found
-		list = append(list, lr)
-	}
-	if !known {
-		return nil, fmt.Errorf("cannot read logs of %s: %w", name, ErrNone)
-	}
-	return list, nil
-}
-
-// reader reads one stream forwards, from file to newer file.
+// reader merges the sources of one log. It looks at all of their files at one moment, under the
+// lock of the log, so no line that it gets later is older than one it has.
 type reader struct {
-	store *Store
-	kind  string
-	path  string
-	file  *os.File // nil = none yet
-	part  []byte   // a line whose end has not come
+	log       *childLog
+	opt       Options
+	emit      func(Line) error
+	cursors   []*cursor
+	marksFrom int64 // older marks are before the tail
 }
 
-func (lr *reader) close() {
-	if lr.file != nil {
-		lr.file.Close()
+func (r *reader) open() error {
+	l := r.log
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.catchUp()
+	found, err := r.openFiles()
+	if err != nil {
+		return err
 	}
-}
-
-// open returns the i-th older file, or nil if there is none.
-func (lr *reader) open(i int) (*os.File, error) {
-	f, err := lr.store.root.Open(rotated(lr.path, i))
-	if missing(err) {
-		return nil, nil
+	l.store.mu.Lock()
+	known := l.store.known[l.name]
+	l.store.mu.Unlock()
+	if !found && !known {
+		return ErrNone
 	}
-	return f, err
+	return r.findRun()
 }
 
-// missing also holds for a name that leads through another child's log file.
-func missing(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
-}
-
-// seekTail sets the reader n lines before the end, in whatever file that is.
-func (lr *reader) seekTail(n int) (found bool, err error) {
-	lr.store.rotating.RLock()
-	defer lr.store.rotating.RUnlock()
-	for i := 0; i <= lr.store.keep; i++ {
-		f, err := lr.open(i)
-		if err != nil {
-			return false, err
-		}
-		if f == nil {
-			if i == 0 {
-				continue // rotated, and nothing written since
-			}
-			break
-		}
-		lr.close()
-		lr.file = f
-		seen, err := backLines(f, n)
-		if err != nil {
-			return false, err
-		}
-		if n -= seen; n <= 0 {
-			break
-		}
+func (r *reader) close() {
+	for _, c := range r.cursors {
+		c.close()
 	}
-	return lr.file != nil, nil
+	r.log.release()
 }
 
-// backLines sets f to the start of its n-th last line and returns how many
-// lines lie ahead: n, or fewer if f has no more. A last line without newline
-// counts.
-func backLines(f *os.File, n int) (int, error) {
-	end, err := f.Seek(0, io.SeekEnd)
-	if err != nil || n == 0 || end == 0 {
-		return 0, err
+func (r *reader) reads(source string) bool {
+	if r.opt.Stream != "" {
+		return source == r.opt.Stream
 	}
-	buf := make([]byte, readBlock)
-	ends := 0 // newlines seen, but for one at the very end
-	for pos := end; pos > 0; {
-		size := min(pos, int64(len(buf)))
-		pos -= size
-		if _, err := f.ReadAt(buf[:size], pos); err != nil && err != io.EOF {
-			return 0, err
-		}
-		for i := size - 1; i >= 0; i-- {
-			if buf[i] != '\n' || pos+i == end-1 {
-				continue
-			}
-			if ends++; ends == n {
-				_, err := f.Seek(pos+i+1, io.SeekStart)
-				return n, err
-			}
+	return source != Marks || r.opt.Details && r.opt.Grep == nil
+}
+
+func (r *reader) cursorOf(f *file) *cursor {
+	i := slices.IndexFunc(r.cursors, func(c *cursor) bool { return c.file == f })
+	if i < 0 {
+		i, r.cursors = len(r.cursors), append(r.cursors, &cursor{file: f})
+	}
+	return r.cursors[i]
+}
+
+// openFiles opens the files that are new to r, and returns whether the log has any. Under its lock.
+func (r *reader) openFiles() (bool, error) {
+	found, err := r.log.onDisk()
+	for _, source := range slices.Sorted(maps.Keys(found)) {
+		if err == nil && r.reads(source) {
+			err = r.cursorOf(r.log.file(source)).open(found[source])
 		}
 	}
-	_, err = f.Seek(0, io.SeekStart)
-	return ends + 1, err
+	return len(found) > 0, err
 }
 
-// lines emits everything up to the present end. A last line without newline
-// is held back if more may follow.
-func (lr *reader) lines(hold bool, emit func(Line) error) error {
-	buf := make([]byte, readBlock)
+// refresh takes in what was written since the last look.
+func (r *reader) refresh() (err error) {
+	r.log.mu.Lock()
+	defer r.log.mu.Unlock()
+	r.log.catchUp()
+	current := true
+	for source, f := range r.log.files {
+		if r.reads(source) && !r.cursorOf(f).extend() {
+			current = false
+		}
+	}
+	if !current {
+		_, err = r.openFiles()
+	}
+	return err
+}
+
+func (r *reader) follow(ctx context.Context, fresh <-chan struct{}) error {
 	for {
-		n, err := lr.read(buf)
-		if err != nil {
-			return fmt.Errorf("cannot read log %s: %w", lr.path, err)
+		var due <-chan time.Time
+		if slices.ContainsFunc(r.cursors, func(c *cursor) bool { return !c.since.IsZero() }) {
+			due = time.After(halfLineDelay)
 		}
-		if n == 0 {
-			break
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-r.log.store.done:
+		case <-fresh:
+		case <-due:
 		}
-		if err := lr.split(buf[:n], emit); err != nil {
+		if err := r.refresh(); r.log.store.isStopped() {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("cannot read logs of %s: %w", r.log.name, err)
+		}
+		if err := r.merge(ctx); err != nil {
 			return err
 		}
 	}
-	if len(lr.part) == 0 || hold {
-		return nil
-	}
-	return lr.flush(emit)
 }
 
-func (lr *reader) split(data []byte, emit func(Line) error) error {
-	for len(data) > 0 {
-		i := bytes.IndexByte(data, '\n')
-		if i < 0 {
-			lr.part = append(lr.part, data...)
-			if len(lr.part) >= maxLine {
-				return lr.flush(emit)
+// merge emits everything up to the present end, the oldest line first.
+func (r *reader) merge(ctx context.Context) error {
+	for ctx.Err() == nil {
+		var next *cursor
+		for _, c := range r.cursors {
+			if r.hasLine(c) && (next == nil || c.order < next.order) {
+				next = c
 			}
+		}
+		if next == nil {
 			return nil
 		}
-		lr.part = append(lr.part, data[:i]...)
-		if err := lr.flush(emit); err != nil {
-			return err
-		}
-		data = data[i+1:]
-	}
-	return nil
-}
-
-func (lr *reader) flush(emit func(Line) error) error {
-	text := string(lr.part)
-	lr.part = lr.part[:0]
-	return emit(Line{Stream: lr.kind, Text: text})
-}
-
-// read returns the next bytes, going on to newer files; 0 at the present end.
-func (lr *reader) read(buf []byte) (int, error) {
-	for {
-		if lr.file != nil {
-			if n, err := lr.file.Read(buf); n > 0 || (err != nil && err != io.EOF) {
-				return n, err
+		switch {
+		case !r.wanted(next):
+		case next.skip == 0:
+			if err := r.emit(r.line(next)); err != nil {
+				return err
 			}
+		case next.whole:
+			next.skip--
 		}
-		moved, n, err := lr.next(buf)
-		if err != nil || n > 0 || !moved {
-			return n, err
-		}
+		next.advance()
 	}
+	return ctx.Err()
 }
 
-// next goes on to the file that followed the present one, if there is one. As
-// nothing is written to a file once it is renamed, one more read under the lock
-// tells that the old one is used up.
-func (lr *reader) next(buf []byte) (moved bool, n int, err error) {
-	lr.store.rotating.RLock()
-	defer lr.store.rotating.RUnlock()
-	at, err := lr.place()
-	if err != nil || at == 0 {
-		return false, 0, err
+// hasLine is true if c has something to pass on now.
+func (r *reader) hasLine(c *cursor) bool {
+	switch {
+	case c.fill():
+		return true
+	case !r.opt.Follow:
+		return c.finish()
+	case !r.opt.Details || r.opt.Grep != nil || len(c.ready()) == 0:
+		return false
+	case c.since.IsZero():
+		c.since = time.Now()
 	}
-	if lr.file != nil {
-		if n, err = lr.file.Read(buf); n > 0 {
-			return false, n, nil
-		}
-	}
-	f, err := lr.open(at - 1)
-	if f == nil || err != nil {
-		return false, 0, err
-	}
-	lr.close()
-	lr.file = f
-	return true, 0, nil
+	return time.Since(c.since) >= halfLineDelay
 }
 
-// place returns how many times the present file was rotated. One that is gone,
-// or none, stands behind the oldest file there is.
-func (lr *reader) place() (int, error) {
-	var mine os.FileInfo
-	if lr.file != nil {
-		var err error
-		if mine, err = lr.file.Stat(); err != nil {
-			return 0, err
-		}
+func (r *reader) line(c *cursor) Line {
+	l := Line{Stream: c.file.source, Text: string(c.ready())}
+	if l.Stream == Marks {
+		l.Event, l.Text, _ = strings.Cut(l.Text, " ")
+	} else if !slices.Contains(Streams[:], l.Stream) {
+		l.Stream = Streams[0]
 	}
-	oldest := 0
-	for i := 0; i <= lr.store.keep; i++ {
-		info, err := lr.store.root.Stat(rotated(lr.path, i))
-		if missing(err) {
-			continue
-		}
-		if err != nil {
-			return 0, err
-		}
-		if mine != nil && os.SameFile(mine, info) {
-			return i, nil
-		}
-		oldest = i
+	if r.opt.Details {
+		l.Source, l.Time, l.Run, l.Epoch, l.Partial = c.file.source, c.record.time(), int(c.record.number), c.record.epoch, !c.whole
 	}
-	return oldest + 1, nil
+	return l
 }

@@ -1,53 +1,45 @@
 package logs
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"os"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
-const (
-	// drainTime is how long a stream is still read after Drain, if somebody holds the
-	// pipe open.
-	drainTime = 100 * time.Millisecond
-	// maxDrain bounds what is read in the very end, in bytes.
-	maxDrain = 1 << 20
-	// maxOpenLogs bounds the log files that are open at once.
-	maxOpenLogs = 512
-)
+// maxOpenLogs bounds the log files that are open at once.
+const maxOpenLogs = 512
 
 // Streams are the names of the two streams of each log.
 var Streams = [2]string{"stdout", "stderr"}
 
-// Store writes what comes out of many pipes into files, all with one goroutine and
-// one buffer. See the package comment.
+// Store writes what comes out of many pipes into files, all with one goroutine.
+// See the package comment.
 type Store struct {
 	root *os.Root
 	max  int64
 	keep int
 	log  *slog.Logger
 	pipe *Poller
-	buf  [64 << 10]byte // of Run
-	done chan struct{}  // closed by Stop
+	done chan struct{} // closed by Stop
 
-	// rotating is held for writing while files are renamed, and for reading
-	// by those who look for the next file.
-	rotating sync.RWMutex
-
+	wakeTidy  chan struct{}
+	senders   sync.WaitGroup // to log systems
+	ending    sync.Mutex     // held while ends are written
 	following atomic.Int32
 
 	mu        sync.Mutex
-	stopped   bool
+	stopped   time.Time // zero until Stop
 	nextID    uint64
 	streams   map[uint64]*Stream
-	files     map[string]*file // by path, those that have a stream
-	open      map[*file]bool   // those that hold a descriptor
-	known     map[string]bool  // names that had a stream; files are made at the first byte only
+	logs      map[string]*childLog // by name, those that are acquired
+	ended     []*childLog          // acquired for an end that waits
+	untidy    map[string]bool      // names with files to compress
+	open      map[*file]bool       // those that hold a descriptor
+	known     map[string]bool      // names that had a stream; files are made at the first byte only
 	followers map[chan struct{}]string
 }
 
@@ -68,19 +60,23 @@ func Open(dir string, most int64, keep int, log *slog.Logger) (*Store, error) {
 	}
 	return &Store{
 		root: root, max: most, keep: keep, log: log, pipe: pipe, done: make(chan struct{}),
-		streams: make(map[uint64]*Stream), files: make(map[string]*file), open: make(map[*file]bool),
+		streams: make(map[uint64]*Stream), logs: make(map[string]*childLog), open: make(map[*file]bool),
 		known: make(map[string]bool), followers: make(map[chan struct{}]string),
+		untidy: make(map[string]bool), wakeTidy: make(chan struct{}, 1),
 	}, nil
 }
 
 // Run copies from pipes to files until Stop.
 func (ls *Store) Run() {
+	var tidy sync.WaitGroup
+	defer tidy.Wait()
+	tidy.Go(ls.tidyLoop)
 	ls.pipe.Wait(func(id uint64) {
 		ls.mu.Lock()
 		s := ls.streams[id]
 		ls.mu.Unlock()
 		if s != nil {
-			s.copyOnce(ls.buf[:])
+			s.copyOnce()
 		}
 	})
 }
@@ -89,8 +85,8 @@ func (ls *Store) Run() {
 func (ls *Store) Stop() {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	if !ls.stopped {
-		ls.stopped = true
+	if ls.stopped.IsZero() {
+		ls.stopped = time.Now()
 		close(ls.done)
 		ls.pipe.Close()
 	}
@@ -109,57 +105,22 @@ func (ls *Store) Close() {
 	for _, s := range left {
 		s.cut()
 	}
+	ls.writeEnds()
+	ls.senders.Wait()
 	ls.root.Close()
 }
 
-// NewStream returns a stream that owns fd, the read end of a pipe, which does not block. Its
-// log is that of name, and kind is one of Streams.
-func (ls *Store) NewStream(name, kind string, fd int) *Stream {
-	file := ls.acquire(name, kind)
+func (ls *Store) isStopped() bool {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	ls.nextID++
-	s := &Stream{store: ls, id: ls.nextID, fd: fd, file: file}
-	ls.streams[s.id] = s
-	return s
+	return !ls.stopped.IsZero()
 }
 
-// Watch has Run read s from now on.
-func (ls *Store) Watch(s *Stream) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return ls.pipe.Add(s.fd, s.id)
-}
-
-// acquire returns the file of one stream of a log. Where two streams overlap, as when a
-// program is started again, they share it.
-func (ls *Store) acquire(name, kind string) *file {
-	path := name + "/" + kind + ".log"
+// nowOrStop returns the time of Stop once that was called: deadlines do not move on from there.
+func (ls *Store) nowOrStop() time.Time {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	f := ls.files[path]
-	if f == nil {
-		f = &file{store: ls, name: name, path: path}
-		ls.files[path] = f
-	}
-	f.refs++
-	ls.known[name] = true
-	return f
-}
-
-func (ls *Store) release(f *file) {
-	ls.mu.Lock()
-	f.refs--
-	last := f.refs == 0
-	if last {
-		delete(ls.files, f.path)
-	}
-	ls.mu.Unlock()
-	if last {
-		f.mu.Lock()
-		f.shut()
-		f.mu.Unlock()
-	}
+	return cmp.Or(ls.stopped, time.Now())
 }
 
 // opened notes that f holds a descriptor, and makes room by closing another,
@@ -172,13 +133,10 @@ func (ls *Store) opened(f *file) {
 		return
 	}
 	for other := range ls.open {
-		if other != f && other.mu.TryLock() { // never wait: others lock in the other order
-			if other.file != nil {
-				other.file.Close()
-				other.file = nil
-			}
+		if other.log.mu.TryLock() { // never wait: others lock in the other order
+			other.closeDescriptors()
 			delete(ls.open, other)
-			other.mu.Unlock()
+			other.log.mu.Unlock()
 			return
 		}
 	}
@@ -199,89 +157,14 @@ func (ls *Store) wrote(name string) {
 	defer ls.mu.Unlock()
 	for c, of := range ls.followers {
 		if of == name {
-			select {
-			case c <- struct{}{}:
-			default: // it has been woken already, and will look again
-			}
+			poke(c)
 		}
 	}
 }
 
-// Stream is the read end of one pipe.
-type Stream struct {
-	store *Store
-	id    uint64
-	file  *file
-	tail  *tail // nil: it is not wanted
-
-	mu sync.Mutex
-	fd int // -1 when closed
-}
-
-// copyOnce moves one read's worth, so that a loud child leaves room for others.
-func (s *Stream) copyOnce(buf []byte) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.fd >= 0 {
-		s.read(buf)
+func poke(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default: // it has been woken already, and will look again
 	}
-}
-
-// read returns how much it has moved: 0 if there is nothing now or, with the
-// stream closed, nothing ever.
-func (s *Stream) read(buf []byte) int {
-	n, err := s.readPipe(buf)
-	switch {
-	case err == unix.EAGAIN || err == unix.EINTR:
-		return 0
-	case err != nil || n == 0:
-		s.closeLocked()
-		return 0
-	}
-	s.file.write(buf[:n])
-	return n
-}
-
-// Drain gives the output of a program that has ended a short time to come to its end. It
-// takes no lock: whoever holds it may be waiting for a slow disk.
-func (s *Stream) Drain() { time.AfterFunc(drainTime, s.cut) }
-
-// cut takes what is in the pipe now, and closes it.
-func (s *Stream) cut() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.fd < 0 {
-		return
-	}
-	buf := make([]byte, 32<<10)
-	for moved := 0; s.fd >= 0 && moved < maxDrain; {
-		n := s.read(buf)
-		if n == 0 {
-			break
-		}
-		moved += n
-	}
-	s.closeLocked()
-}
-
-// Close closes the stream as it is.
-func (s *Stream) Close() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.closeLocked()
-}
-
-func (s *Stream) closeLocked() {
-	if s.fd < 0 {
-		return
-	}
-	s.store.pipe.Delete(s.fd)
-	s.tail.close()
-	unix.Close(s.fd)
-	s.fd = -1
-	s.store.mu.Lock()
-	delete(s.store.streams, s.id)
-	s.store.mu.Unlock()
-	s.file.endLine()
-	s.store.release(s.file)
 }

@@ -20,7 +20,7 @@ type tail struct {
 // KeepTail has s remember the end of what it reads. Call it before Watch.
 func (s *Stream) KeepTail() { s.tail = &tail{fd: s.fd} }
 
-// readPipe reads from the pipe, for which s.mu is held.
+// readPipe reads from the pipe, under the lock of the log.
 func (s *Stream) readPipe(buf []byte) (n int, err error) {
 	if s.tail == nil {
 		return unix.Read(s.fd, buf)

@@ -1,0 +1,170 @@
+package client
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/selfware/selfware/api"
+)
+
+// maxLogLine bounds a line that comes in parts. Nodes send half as much at most.
+const maxLogLine = 8 << 20
+
+// LogOptions selects the lines of a child's output.
+type LogOptions struct {
+	Follow bool   // continue with new lines as they are written
+	Tail   int    // lines of each stream to begin with; 0 = 100, negative = none
+	Stream string // "stdout", "stderr" or "both"; "" = both
+	// Node is the node whose log to read, by name or id, for the output of an earlier run
+	// there; "" is the node where the child runs or last ran.
+	Node string
+
+	Last int  // instead of Tail: lines of all streams together
+	All  bool // instead of Tail: all lines
+	// These select lines before the tail is taken. Nodes of 042555e refuse them, and All.
+	Since time.Time
+	Run   int    // by its number on the node; -1 is the last one
+	Epoch uint64 // of a run
+	Grep  string // a regular expression
+	// Details asks for all fields of api.LogLine, and for the lines with an Event or with Partial.
+	Details bool
+}
+
+func (o LogOptions) query(path string) url.Values {
+	q := url.Values{"path": {path}, "tail": {strconv.Itoa(max(o.Tail, 0))}}
+	if o.Tail == 0 {
+		q.Del("tail")
+	}
+	set := func(key string, value any, given bool) {
+		if given {
+			q.Set(key, fmt.Sprint(value))
+		}
+	}
+	set("stream", o.Stream, o.Stream != "")
+	set("node", o.Node, o.Node != "")
+	set("follow", true, o.Follow)
+	set("last", o.Last, o.Last != 0)
+	set("all", true, o.All)
+	set("since", o.Since.UTC().Format(time.RFC3339Nano), !o.Since.IsZero())
+	set("run", o.Run, o.Run != 0)
+	set("epoch", o.Epoch, o.Epoch != 0)
+	set("grep", o.Grep, o.Grep != "")
+	set("details", true, o.Details)
+	return q
+}
+
+// Logs calls fn for each line of a child's output. With Follow it continues until ctx ends
+// (with its error) or fn fails (with that error). If the child moves to another node, Logs
+// continues there, beginning with the tail. After a lost connection lines may be missing.
+func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(api.LogLine) error) error {
+	l := logFollower{c: c, path: path, opt: opt, fn: fn}
+	if !opt.Follow {
+		_, err := l.once(ctx)
+		return clean(err)
+	}
+	return c.retry(ctx, l.once)
+}
+
+// logFollower is the state of one Logs.
+type logFollower struct {
+	c    *Client
+	path string
+	opt  LogOptions
+	fn   func(api.LogLine) error
+	node string // the node whose log was read last
+	text []byte // the parts of a line that have come
+}
+
+// logMessage is one line of the answer: a line of the log, or an error.
+type logMessage struct {
+	api.LogLine
+	Problem *api.Problem `json:"problem"`
+	Raw     []byte       `json:"raw"`
+	More    bool         `json:"more"`
+}
+
+func (l *logFollower) once(ctx context.Context) (began bool, err error) {
+	opt := l.opt
+	if l.node != "" {
+		opt.Tail, opt.Last, opt.All, l.text = -1, 0, false, nil
+	}
+	res, r, err := l.open(ctx, opt)
+	if err != nil {
+		return false, err
+	}
+	if node := res.Header.Get(api.HeaderNode); l.node != "" && node != l.node {
+		res.Body.Close() // the child has moved: begin with the tail again
+		if res, r, err = l.open(ctx, l.opt); err != nil {
+			return false, err
+		}
+	}
+	defer res.Body.Close()
+	l.node = res.Header.Get(api.HeaderNode)
+	return true, l.read(r)
+}
+
+// open asks a second time, for less, if a node on the way does not know all options.
+func (l *logFollower) open(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
+	res, r, err := l.c.stream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.query(l.path), read: true})
+	plain := LogOptions{Follow: opt.Follow, Tail: cmp.Or(opt.Last, opt.Tail), Stream: opt.Stream, Node: opt.Node}
+	var p *api.Problem
+	switch {
+	case opt == plain || !errors.As(err, &p) || !slices.ContainsFunc(p.Errors, unknownParameter):
+		return res, r, err
+	case opt.All || !opt.Since.IsZero() || opt.Run != 0 || opt.Epoch != 0 || opt.Grep != "":
+		p.Detail = "cannot select lines of " + l.path + " by time, run or text: its node, the leader or the node that was asked " +
+			"has a version that cannot; upgrade it, or read the log without these"
+		return nil, nil, p
+	}
+	return l.open(ctx, plain)
+}
+
+func unknownParameter(m api.Mistake) bool { return m.Message == "unknown query parameter" }
+
+func (l *logFollower) read(r *bufio.Reader) error {
+	for {
+		text, err := line(r)
+		switch {
+		case errors.Is(err, io.EOF) && !l.opt.Follow:
+			return nil
+		case err != nil:
+			return l.c.broken(err)
+		case text == "":
+			continue // keeps the connection alive
+		}
+		if err := l.take(text); err != nil {
+			return err
+		}
+	}
+}
+
+func (l *logFollower) take(text string) error {
+	var m logMessage
+	if err := json.Unmarshal([]byte(text), &m); err != nil {
+		return endError{fmt.Errorf("cannot decode a log line: %w", err)}
+	}
+	if m.Problem != nil {
+		return m.Problem
+	}
+	if m.Raw != nil {
+		m.Text = string(m.Raw)
+	}
+	if l.text = append(l.text, m.Text...); m.More && len(l.text) < maxLogLine {
+		return nil
+	}
+	m.Text, m.Partial, l.text = string(l.text), m.Partial || m.More, l.text[:0]
+	if err := l.fn(m.LogLine); err != nil {
+		return endError{err}
+	}
+	return nil
+}
