@@ -123,7 +123,7 @@ func (l *procs) follow(c *proc, pid int, start uint64) {
 	if c.ended || c.Killed || !l.familyOf(c).Has(pid) {
 		return
 	}
-	c.Main, c.MainStart = pid, start
+	c.Main, c.MainStart, c.Follows = pid, start, true
 	if root := l.rootOfMain(c); c.MainEnded && root != 0 {
 		c.MainEnded, c.left = false, ""
 		l.waitFor(c, root)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/keeper/wire"
 )
 
 // This file says when the hooks of a child run, and what follows from their ends. At each of four points the
@@ -174,6 +176,8 @@ func (r *Runner) holdsStop(p *proc) bool {
 	if p.stopChecks != nil {
 		p.stopChecks()
 	}
+	// If the hook ends the main process, the keeper must leave the others to the stop signal.
+	r.send(&wire.Message{Op: wire.Follow, Key: p.key, PID: p.pid, Start: p.start})
 	r.interruptHook(p)
 	return true
 }

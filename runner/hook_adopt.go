@@ -21,8 +21,10 @@ func hookKey(child string, number int) string {
 	return probeMark + "hook " + strconv.Itoa(number) + " of " + child
 }
 
-// standsIn tells whether c carries the note of its child.
-func (c *proc) standsIn() bool { return c.owner.pid == 0 && c.key == hookKey(c.owner.key, 0) }
+// standsIn tells whether p is a command that carries the note of its child.
+func (p *proc) standsIn() bool {
+	return p.owner != nil && p.owner.pid == 0 && p.key == hookKey(p.owner.key, 0)
+}
 
 // settleStandIn makes the keeper forget the first command of a child, if it has ended. Under mu.
 func (r *Runner) settleStandIn(child string) { r.settle(hookKey(child, 0)) }

@@ -154,7 +154,6 @@ func (r *Runner) judgeCommand(p *proc, end Event) (failed bool) {
 	}
 	if end.Unfit && h.Name == beforeStart && h.Index == 0 { // nothing has run, so another node may try
 		p.lacks = true
-		r.lookFor(p.commandSpec(hook))
 	}
 	return true
 }
@@ -172,6 +171,8 @@ func (h *hookState) describe(hook Hook, end Event) string {
 		how += fmt.Sprintf(" did not end within its timeout of %s", hook.limit())
 	case end.Kind == Failed:
 		how = end.Err
+	case end.Err != "":
+		how += ": " + end.Err
 	case end.Signal != "":
 		how += " was killed by " + end.Signal
 	default:

@@ -285,3 +285,29 @@ func TestHookHasTheRightsOfItsChild(t *testing.T) {
 		t.Errorf("got %+v", e)
 	}
 }
+
+// TestGraceAfterHookEndedMain: if before_stop ends the main process, the others still get their signal and grace.
+func TestGraceAfterHookEndedMain(t *testing.T) {
+	s, g := newStage(t), newRig(t, Config{})
+	spec := s.child(Hooks{BeforeStop: shellHooks("kill $MAINPID; while kill -0 $MAINPID; do sleep 0.01; done")})
+	spec.Argv = append([]string{"sh", "-c", `"$@" & wait`, "wrapper"}, spec.Argv...)
+	g.start(spec)
+	g.wait("c", Up)
+	g.Stop("c", "test")
+	g.wait("c", Exited)
+	s.expect("run term")
+}
+
+func TestHooksOfDaemonWithPIDFile(t *testing.T) {
+	s, g := newStage(t), newRig(t, Config{})
+	isMain := shellHooks("[ $MAINPID = $(cat pid) ] && " + mark("main"))
+	spec := s.child(Hooks{AfterStart: isMain, BeforeStop: isMain, ReloadSignal: "SIGHUP"})
+	spec.PIDFile, spec.Argv = "pid", append([]string{"sh", "-c", `setsid "$@" & echo $! >pid`, "starter"}, spec.Argv...)
+	g.start(spec)
+	g.wait("c", Up)
+	g.reloadSays("SIGHUP<nil>")
+	s.reach("hup")
+	g.Stop("c", "test")
+	g.wait("c", Exited)
+	s.expect("run main hup main term")
+}

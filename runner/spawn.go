@@ -96,7 +96,7 @@ func (r *Runner) spawnLoop() {
 			if err := r.spawn(p); err != nil {
 				r.mu.Lock()
 				p.failure, p.lacks = err.Error(), isLack(err)
-				if p.lacks && p.onEnd == nil {
+				if p.lacks && (p.onEnd == nil || p.standsIn()) {
 					r.lookFor(p.spec)
 				}
 				r.finish(p, Event{})

@@ -52,7 +52,7 @@ const (
 	// Stop is Signal for the stop signal. From then on the other processes of the child may outlast its
 	// main one: it has ended with the last of them.
 	Stop
-	// Follow makes the process of PID and Start the main one of the child.
+	// Follow makes the process of PID and Start the main one of the child, and implies Follows.
 	Follow
 )
 
