@@ -22,6 +22,8 @@ func (a adapter) Stop(ref tree.Ref, reason string) { a.r.Stop(Key(ref), reason) 
 
 func (a adapter) SetStop(ref tree.Ref, p *tree.Program) { a.r.SetStop(Key(ref), p.StopSignal, p.Grace) }
 
+func (a adapter) Retain(wanted func(path string) bool) { a.r.Retain(wanted) }
+
 func (a adapter) Hold(until time.Duration) { a.r.Hold(until) }
 
 func (a adapter) Settle(ref tree.Ref) { a.r.Settle(Key(ref)) }

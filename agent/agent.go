@@ -100,6 +100,7 @@ func (a *Agent) work(ctx context.Context) error {
 		a.flush() // first send what happened, then do what follows from it
 		a.reconcile()
 		a.flush()
+		a.retain()
 	}
 }
 

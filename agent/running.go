@@ -26,3 +26,25 @@ func (a *Agent) setStops(orders []link.Order) {
 		}
 	}
 }
+
+// Retainer is a table of processes that keeps something of a child from one process to the next.
+type Retainer interface {
+	// Retain frees that for all children but the wanted ones.
+	Retain(wanted func(path string) bool)
+}
+
+// retain frees what is kept for children that will not start here again, as far as the orders and the
+// lease tell. Else a port or a lock of theirs would stay taken.
+func (a *Agent) retain() {
+	table, can := a.cfg.Runner.(Retainer)
+	if !can {
+		return
+	}
+	table.Retain(func(path string) bool {
+		e := a.table.children[path]
+		if e == nil || len(e.child.orders) == 0 {
+			return !a.settled()
+		}
+		return !e.order(e.newest()).exclusive || a.lease.state != leaseExpired
+	})
+}

@@ -15,7 +15,7 @@ import (
 const (
 	maxProcs    = 32_768
 	maxNotes    = 64 << 20 // bytes of all notes together
-	maxStored   = 64
+	maxStored   = 64 + wire.MaxChildFiles
 	maxLastWord = 4 << 10
 )
 

@@ -25,6 +25,9 @@ func (a *agent) slow() {
 			does = "sleep 0.3; echo > " + filepath.Join(a.dir, "saved") + "; exit"
 		}
 		script := "trap '" + does + "' USR1; echo > " + filepath.Join(a.dir, "ready-"+e.Name) + "; while :; do sleep 0.02; done"
+		if e.Name == "saves" {
+			script = "(" + script + "); :" // behind a wrapper that ends at once
+		}
 		note, _ := json.Marshal(e)
 		a.send(&wire.Message{Op: wire.Spawn, Key: e.Name, Exclusive: e.Name == "leased", Note: note, Spec: &wire.Spec{
 			Path: "/bin/sh", Argv: []string{"sh", "-c", script}, Umask: -1, Files: []int{-1, -1, -1},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"os"
 	"os/exec"
@@ -42,7 +43,7 @@ import (
 const (
 	// stateVersions are the versions of state that this binary reads and writes. It prints them
 	// when it is started with versionWord.
-	stateVersions = "1,2"
+	stateVersions = "1,2,3"
 	versionWord   = "__selfware_keeper_versions"
 	// askTime bounds the wait for another binary to print its versions, and for a keeper to answer.
 	// yieldTime is how long an agent may take to end without its children. upgradeTime bounds a
@@ -371,6 +372,10 @@ func (s *state) fds(also int) []int {
 func (k *Keeper) fill(s *state) {
 	l := k.procs
 	s.Words, s.Head, s.Until, s.Stored = k.cfg.Words, k.record.Head(), l.until, l.stored
+	if s.Version < 3 { // its agents would never close what children have stored
+		s.Stored = maps.Clone(s.Stored)
+		maps.DeleteFunc(s.Stored, func(name string, _ int) bool { return strings.HasPrefix(name, wire.ChildFile) })
+	}
 	s.Groups, s.Lock, s.Watcher = k.groups.made, k.record.Lock(), l.watcher
 	for _, c := range l.byKey {
 		s.Lives = append(s.Lives, lifeState{

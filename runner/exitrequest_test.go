@@ -159,7 +159,7 @@ func TestExitRequestOfStrangers(t *testing.T) {
 	dir := t.TempDir()
 	g.start(Spec{Argv: []string{"sh", "-c", "echo $NOTIFY_SOCKET; while [ ! -e " + dir + "/go ]; do sleep 0.01; done; exit 7"}, Notify: true})
 	name := strings.TrimSpace(g.output("c", "stdout", nil))
-	stranger := speaker(t, "X_SELFWARE=escalate", "X_SELFWARE=move", "+"+dir+"/go", "EXIT:0")
+	stranger := speaker(t, "X_SELFWARE=escalate", "X_SELFWARE=move", "+"+dir+"/go")
 	stranger.Key, stranger.Probe, stranger.Env = "stranger", nil, append(stranger.Env, "NOTIFY_SOCKET="+name)
 	g.start(stranger)
 	if e := g.wait("c", Asked, Exited); e.Kind != Exited || e.Word != "" || e.Code != 7 {

@@ -151,7 +151,10 @@ type note struct {
 	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
 	Main    mainNote      `json:",omitzero"`
 	// Unenforced says which of its limits are not enforced.
-	Unenforced string `json:",omitempty"`
+	Unenforced string        `json:",omitempty"`
+	Errno      syscall.Errno `json:",omitempty"` // ERRNO=
+	UID        uint32        `json:",omitempty"`
+	Store      string        `json:",omitempty"` // see storeName
 	// Unwell is why it is stopped, if nobody asked for that.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
@@ -171,7 +174,7 @@ func (p *proc) note() []byte {
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
 		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output,
 	}
-	n.Reload, n.Main = p.reloadNotice, p.main.mainNote
+	n.Reload, n.Main, n.Errno, n.UID, n.Store = p.reloadNotice, p.main.mainNote, p.errno, p.uid, p.store
 	if !p.stopping {
 		n.Probe = p.checks
 	}
@@ -287,7 +290,7 @@ func (p *proc) restore(n note) {
 	}
 	p.secret, p.unenforced, p.hooks = n.Secret, n.Unenforced, n.Hooks
 	p.output = cmp.Or(n.Log, &logs.Config{Since: p.since})
-	p.reloadNotice, p.main.mainNote = n.Reload, n.Main
+	p.reloadNotice, p.main.mainNote, p.errno, p.uid, p.store = n.Reload, n.Main, n.Errno, n.UID, n.Store
 	if n.Main.PID != 0 {
 		p.pid, p.start = n.Main.PID, n.Main.Start
 	}

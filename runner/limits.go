@@ -81,6 +81,8 @@ type execArgs struct {
 	Umask  *int                `json:",omitempty"`
 	Limits [][3]uint64         `json:",omitempty"` // resource, soft, hard
 	Cred   *syscall.Credential `json:",omitempty"`
+	Stored int                 `json:",omitempty"` // so many descriptors come before execStatusFD, and move it up
+	OwnPID []string            `json:",omitempty"` // variables that get the pid
 	Sandbox
 	Resources *Resources `json:",omitempty"`
 }
@@ -97,20 +99,26 @@ func MaybeExec() {
 		mayExec.Store(true)
 		return
 	}
-	unix.CloseOnExec(execStatusFD)
-	err := becomeChild(os.Args[2], os.Args[3:])
-	unix.Write(execStatusFD, []byte(err.Error()))
+	var a execArgs
+	err := json.Unmarshal([]byte(os.Args[2]), &a)
+	status := execStatusFD + a.Stored
+	unix.CloseOnExec(status)
+	if err != nil {
+		err = fmt.Errorf("cannot start %q: cannot read the arguments of the helper: %v", os.Args[3], err)
+	} else {
+		err = becomeChild(&a, os.Args[3:])
+	}
+	unix.Write(status, []byte(err.Error()))
 	if isLack(err) {
 		os.Exit(exitLack)
 	}
 	os.Exit(exitFailed)
 }
 
-func becomeChild(packed string, argv []string) error {
+func becomeChild(a *execArgs, argv []string) error {
 	runtime.LockOSThread() // the death signal below is for the thread that asks for it
-	var a execArgs
-	if err := json.Unmarshal([]byte(packed), &a); err != nil {
-		return fmt.Errorf("cannot start %q: cannot read the arguments of the helper: %v", argv[0], err)
+	for _, name := range a.OwnPID {
+		os.Setenv(name, strconv.Itoa(os.Getpid()))
 	}
 	limitProcesses, err := a.Resources.enterCgroup()
 	if err != nil {
@@ -182,11 +190,12 @@ func limitName(resource int) string {
 }
 
 // viaHelper returns a launch of the helper, which sets the limits of s and then executes l.
-func (r *Runner) viaHelper(l *launch, s *Spec) (*launch, error) {
+func (r *Runner) viaHelper(l *launch, s *Spec, plan notifyPlan) (*launch, error) {
 	if !mayExec.Load() {
 		return nil, fmt.Errorf("cannot start %q: main did not call runner.MaybeExec, so limits cannot be set", l.argv[0])
 	}
 	a := execArgs{Parent: r.keeper.pid, Dir: l.dir, Path: l.path, Umask: s.Umask, Cred: l.cred, Sandbox: s.Sandbox, Resources: s.Resources}
+	a.Stored, a.OwnPID = len(plan.stored), plan.ownPID
 	if s.Capabilities != nil {
 		if _, err := capabilitySet(s.Capabilities.List); err != nil {
 			return nil, fmt.Errorf("cannot start %q: %v", l.argv[0], err)

@@ -1,35 +1,25 @@
 package runner
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
 // Children report their state as they would to systemd, with sd_notify(3): they find the name of a
 // datagram socket in NOTIFY_SOCKET. The keeper has a copy of the socket, so what a child writes
 // while there is no runner waits for the next one.
-//
-// The socket has an abstract name (it begins with @) instead of a file. So children of other users
-// need no access to the data folder, the length of its path does not matter, and nothing is left
-// behind. Anybody on the machine can write to it. A message counts only if its sender, as the
-// kernel names it, is in the process group of the child. If a short-lived program sends it, like
-// systemd-notify, that program must wait until it is read (BARRIER=1): later nobody can tell its
-// group.
 
 const (
 	// maxNotify bounds a message, in bytes; systemd's bound. Longer ones are dropped.
 	maxNotify = 4096
-	// maxPassed is how many descriptors a message may bring. All are closed.
-	maxPassed = 16
 	// notifyBatch is how many messages of a child are read before those of others.
 	notifyBatch = 16
 	// maxStatus bounds the text of a STATUS, in bytes.
@@ -43,51 +33,28 @@ const (
 
 // needsNotify tells whether a process of s gets a NOTIFY_SOCKET.
 func (s *Spec) needsNotify() bool {
-	return s.Notify || s.Probe != nil && s.Probe.Notify || s.Liveness != nil && s.Liveness.Heartbeat > 0
+	return s.Notify || s.NotifySocket != "" || s.Probe != nil && s.Probe.Notify || s.Liveness != nil && s.Liveness.Heartbeat > 0
 }
 
 // Variables in the environment of a child that has a NOTIFY_SOCKET. docs/reference/settings.md has
 // them with these comments.
 const (
-	envNotify   = "NOTIFY_SOCKET" // socket for sd_notify(3); only with `notify`, or a check that needs it
-	envWatchdog = "WATCHDOG_USEC" // microseconds within which the child must send WATCHDOG=1; only with `heartbeat`
+	envNotify      = "NOTIFY_SOCKET"  // socket for sd_notify(3); only with `notify`, or a check that needs it
+	envWatchdog    = "WATCHDOG_USEC"  // microseconds within which the child must send WATCHDOG=1; only with `heartbeat`
+	envWatchdogPID = "WATCHDOG_PID"   // the process that must send it; not behind a wrapper, nor with `pid_file`
+	envStore       = "FDSTORE"        // how many descriptors the child may store with FDSTORE=1; only with a socket
+	envListenFDs   = "LISTEN_FDS"     // how many it has stored before this start, if any; it has them from descriptor 3 on
+	envListenNames = "LISTEN_FDNAMES" // their names, with colons between them
+	envListenPID   = "LISTEN_PID"     // the process that they are for
 )
 
 // notifyEnv tells a child its NOTIFY_SOCKET, and how often it must send a heartbeat.
 func notifyEnv(s *Spec, name string) []string {
-	env := []string{envNotify + "=" + name}
+	env := []string{envNotify + "=" + name, envStore + "=" + strconv.Itoa(maxStoredFiles)}
 	if s.Liveness != nil && s.Liveness.Heartbeat > 0 {
-		// There is no WATCHDOG_PID, because the pid is not known yet. Then it holds for any
-		// process.
 		env = append(env, envWatchdog+"="+strconv.FormatInt(s.Liveness.Heartbeat.Microseconds(), 10))
 	}
 	return env
-}
-
-// listenNotify makes a socket with a name that nobody can guess.
-func listenNotify() (fd int, name string, err error) {
-	fd, err = unix.Socket(unix.AF_UNIX, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
-	if err == nil {
-		name = "@selfware/notify/" + strings.ToLower(rand.Text())
-		if err = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PASSCRED, 1); err == nil {
-			err = unix.Bind(fd, &unix.SockaddrUnix{Name: name})
-		}
-		if err != nil {
-			unix.Close(fd)
-		}
-	}
-	if err != nil {
-		return -1, "", fmt.Errorf("cannot make its NOTIFY_SOCKET: %v", err)
-	}
-	return fd, name, nil
-}
-
-func (r *Runner) closeNotify(p *proc) {
-	if p.notify >= 0 {
-		r.notices.Delete(p.notify)
-		unix.Close(p.notify)
-		p.notify = -1
-	}
 }
 
 // onNotifySocket reads messages of a child, whose socket is ready.
@@ -107,65 +74,73 @@ func (r *Runner) onNotifySocket(id uint64) {
 
 // readNotify handles one message. It returns false if there is none. Under mu.
 func (r *Runner) readNotify(p *proc) bool {
-	text, sender, err := receiveNotify(p.notify)
+	n, err := receiveNotify(p.notify)
 	switch {
 	case errors.Is(err, unix.EAGAIN):
 		return false
-	case err != nil || !p.hasMember(sender):
-		r.log.Debug("message to a child's NOTIFY_SOCKET does not count", "key", p.key, "sender", sender, "err", err)
+	case err != nil || !p.sent(&n):
+		r.log.Debug("message to a child's NOTIFY_SOCKET does not count", "key", p.key, "sender", n.pid, "err", err)
 	default:
-		r.onNotify(p, text)
+		lines := strings.Split(n.text, "\n")
+		n.fds = r.notifyStore(p, lines, n.fds)
+		r.notifyMain(p, valueOf(lines, "MAINPID")) // first: a child that is up is reported with its pid
+		r.notifyReload(p, lines)
+		r.onNotify(p, lines)
 	}
+	closeAll(n.fds)
 	return true
 }
 
-// receiveNotify reads one message, and gets the pid of its sender from the kernel. Descriptors that
-// come with it are closed, which is also the answer that a sender of BARRIER=1 waits for.
-func receiveNotify(fd int) (text string, sender int, err error) {
-	var buf [maxNotify]byte
-	oob := make([]byte, unix.CmsgSpace(unix.SizeofUcred)+unix.CmsgSpace(4*maxPassed))
-	n, oobn, flags, _, err := unix.Recvmsg(fd, buf[:], oob, unix.MSG_CMSG_CLOEXEC|unix.MSG_DONTWAIT)
-	if err != nil {
-		return "", 0, err
+// notifyMain handles MAINPID=…. Under mu.
+func (r *Runner) notifyMain(p *proc, value string) {
+	if pid, _ := strconv.Atoi(value); value != "" && !r.setMain(p, pid) && !p.reaped {
+		r.log.Warn("MAINPID of a child names none of its processes", "key", p.key, "value", sanitize(value, 20))
 	}
-	messages, err := unix.ParseSocketControlMessage(oob[:oobn])
-	if err != nil {
-		return "", 0, err
-	}
-	for i := range messages {
-		if cred, err := unix.ParseUnixCredentials(&messages[i]); err == nil {
-			sender = int(cred.Pid)
-		} else if fds, err := unix.ParseUnixRights(&messages[i]); err == nil {
-			closeAll(fds)
-		}
-	}
-	if flags&unix.MSG_TRUNC != 0 {
-		return "", sender, fmt.Errorf("it has more than %d bytes", maxNotify)
-	}
-	return string(buf[:n]), sender, nil
 }
 
-// hasMember tells whether a process is in the group of p. It may be a zombie.
-func (p *proc) hasMember(pid int) bool {
-	if pid <= 0 {
-		return false // of another pid namespace
+// notifyErrno handles ERRNO=…; 0 takes it back. Under mu.
+func (r *Runner) notifyErrno(p *proc, value string) {
+	if no, err := strconv.ParseUint(value, 10, 12); err == nil && p.errno != unix.Errno(no) {
+		p.errno = unix.Errno(no)
+		r.saveNote(p)
 	}
-	group, err := unix.Getpgid(pid)
-	return pid == p.pid || err == nil && group == p.pid
+}
+
+// errnoRemark tells the last ERRNO= of p; "" if there is none.
+func (p *proc) errnoRemark() string {
+	if p.errno == 0 {
+		return ""
+	}
+	return fmt.Sprintf("ERRNO=%d (%s)", int(p.errno), strings.TrimPrefix(unix.ErrnoName(p.errno)+", "+p.errno.Error(), ", "))
+}
+
+// says is what p has said of its state, for people. Under mu.
+func (p *proc) says() string {
+	reloading := ""
+	if p.reloadNotice.underWay() {
+		reloading = "reloading"
+	}
+	return joinRemarks(reloading, p.statusText, p.errnoRemark())
+}
+
+// joinRemarks joins those that are not empty.
+func joinRemarks(remarks ...string) string {
+	return strings.Join(slices.DeleteFunc(remarks, func(s string) bool { return s == "" }), "; ")
 }
 
 // onNotify handles a message: lines of NAME=value. Names that it does not know are ignored. Under
 // mu.
-func (r *Runner) onNotify(p *proc, text string) {
+func (r *Runner) onNotify(p *proc, lines []string) {
 	request, requested := "", false
-	r.notifyReload(p, strings.Split(text, "\n"))
-	for line := range strings.SplitSeq(text, "\n") {
+	for _, line := range lines {
 		name, value, _ := strings.Cut(line, "=")
 		switch name {
 		case "READY":
 			r.notifyReady(p, value)
 		case "STATUS":
 			r.notifyStatus(p, value)
+		case "ERRNO":
+			r.notifyErrno(p, value)
 		case "STOPPING":
 			r.notifyStopping(p, value)
 		case "WATCHDOG":
@@ -198,11 +173,11 @@ func (r *Runner) notifyReady(p *proc, value string) {
 		return
 	}
 	p.ready = true
-	if p.checks != nil && p.checks.Probe != nil && p.checks.Probe.Notify && time.Since(p.since) >= p.minUp {
+	if p.checks != nil && p.checks.Probe != nil && p.checks.Probe.Notify && time.Since(p.since) >= p.minUp && !p.main.awaited() {
 		r.confirmUp(p) // at once, since the next line may only count for a child that is up
 		return
 	}
-	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()}) // the child will not repeat it
+	r.saveNote(p) // the child will not repeat it
 	poke(p.changed)
 }
 
@@ -224,7 +199,7 @@ func (r *Runner) notifyStatus(p *proc, value string) {
 // saveStatus stores the status text of p in the keeper, if it is new. Under mu.
 func (r *Runner) saveStatus(p *proc) {
 	if p.statusUnsaved && !p.reaped && r.byKey[p.key] == p {
-		r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
+		r.saveNote(p)
 	}
 	p.statusUnsaved = false
 }
@@ -240,7 +215,7 @@ func (r *Runner) notifyStopping(p *proc, value string) {
 	if p.started && p.stopChecks != nil {
 		p.stopChecks()
 	}
-	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
+	r.saveNote(p)
 	r.stopTimer(p)
 	r.afterGrace(p, p.grace)
 }
@@ -267,7 +242,7 @@ func (r *Runner) notifyInterval(p *proc, every time.Duration) {
 	}
 	if p.beatEvery != every {
 		p.beatEvery = every
-		r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
+		r.saveNote(p)
 	}
 }
 
@@ -292,6 +267,6 @@ func (r *Runner) extend(p *proc, by time.Duration) {
 		r.stopTimer(p)
 		r.afterGrace(p, by)
 	}
-	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()}) // the next runner must wait as long
+	r.saveNote(p) // the next runner must wait as long
 	poke(p.changed)
 }

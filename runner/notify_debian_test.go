@@ -100,7 +100,7 @@ func phpSpeaks(t *testing.T) {
 		"[global]\nerror_log = /dev/stderr\n[www]\nlisten = %s/sock\npm = static\npm.max_children = 1\nuser = nobody\n", dir), 0o600)
 	const every = 4 * time.Second // it speaks in whole seconds, and of less it does not
 	g.start(Spec{
-		Argv: []string{found[0], "-n", "-F", "-y", filepath.Join(dir, "fpm.conf")}, Grace: 100 * time.Millisecond,
+		Argv:  []string{found[0], "-n", "-F", "-y", filepath.Join(dir, "fpm.conf")},
 		Probe: &Probe{Notify: true}, Liveness: &Liveness{Heartbeat: every},
 	})
 	up := g.wait("c", Up)
@@ -111,7 +111,7 @@ func phpSpeaks(t *testing.T) {
 	if err := unix.Kill(up.PID, unix.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	if e := g.wait("c", Exited); !strings.Contains(e.Unwell.Reason, "heartbeat") || e.Signal != "SIGKILL" {
+	if e := g.wait("c", Exited); !strings.Contains(e.Unwell.Reason, "heartbeat") || e.Code != 0 { // it was continued, to act on its stop signal
 		t.Errorf("got %s", e)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // speakerMain is a program that says what its arguments are, one after the other, with
 // the client of go-systemd. Others are commands: @FILE waits for a file, +FILE makes one,
 // TERM waits for that signal, EXIT:N exits, BEATS:N sends so many heartbeats at half of
-// the time it is given.
+// the time it is given, FILE:TEXT sends a new file with the text.
 func speakerMain(words []string) {
 	terminated := make(chan os.Signal, 1)
 	for _, word := range words {
@@ -38,6 +38,8 @@ func speakerMain(words []string) {
 			signal.Notify(terminated, unix.SIGTERM)
 		case word == "TERM":
 			<-terminated
+		case verb == "FILE":
+			sayWithFile(n)
 		case verb == "EXIT":
 			os.Exit(count)
 		case verb == "BEATS":

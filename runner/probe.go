@@ -91,6 +91,9 @@ func (r *Runner) notReady(p *proc, why string) {
 		return
 	}
 	p.failure = why
+	if p.notify >= 0 {
+		p.failure += p.unreachable()
+	}
 	r.killNow(p)
 }
 

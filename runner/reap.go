@@ -63,7 +63,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	p.fenced = m.Fenced || p.overdue
 	delete(r.byID, p.id)
 	left := sanitize(string(m.Note), maxStatus)
-	end := Event{Code: -1, Remark: p.graceRemark(left)}
+	end := Event{Code: -1, Remark: joinRemarks(p.graceRemark(left), p.errnoRemark())}
 	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
 		end.Signal = signalName(ws.Signal())
 	} else {

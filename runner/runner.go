@@ -81,11 +81,12 @@ type Runner struct {
 	owners      sync.WaitGroup
 
 	mu                sync.Mutex
-	queue             []*proc          // accepted, not forked; in order
-	byKey             map[string]*proc // all that have not ended, exec probes too
-	byID              map[uint64]*proc // those that were forked, by their id in the pollers
-	unsettled         map[string]bool  // ended, and Settle was not called yet
-	lacking           []lacking        // could not be started, the oldest first
+	queue             []*proc                 // accepted, not forked; in order
+	byKey             map[string]*proc        // all that have not ended, exec probes too
+	byID              map[uint64]*proc        // those that were forked, by their id in the pollers
+	unsettled         map[string]bool         // ended, and Settle was not called yet
+	lacking           []lacking               // could not be started, the oldest first
+	stored            map[string][]storedFile // by the names of children
 	nextID            uint64
 	until             time.Duration // of Hold
 	overdue           *time.Timer   // calls killOverdue; nil before the first Hold
@@ -130,6 +131,7 @@ func (r *Runner) open() error {
 		return err
 	}
 	r.adopt()
+	r.adoptStored()
 	r.send(&wire.Message{Op: wire.Sweep})
 	swept, err := r.keeper.until(wire.Swept)
 	if err == nil {
@@ -149,6 +151,7 @@ func (r *Runner) close() {
 	if r.logs != nil {
 		r.logs.Close()
 	}
+	r.closeStored()
 	r.keeper.Close()
 }
 
@@ -299,7 +302,7 @@ func (r *Runner) Live() []Process {
 		}
 		one := Process{
 			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.start, Since: p.since, Up: p.up, Stopping: p.stopping,
-			Status: p.statusText,
+			Status: p.says(),
 		}
 		if p.stopAt != 0 {
 			one.KillAt = time.Now().Add(p.stopAt + p.grace - BootTime())

@@ -56,10 +56,13 @@ type proc struct {
 	health     health.HealthStatus // what its liveness check found last
 
 	// What it said through its NOTIFY_SOCKET.
-	notify         int    // the socket, or -1
-	ready, leaving bool   // READY=1, STOPPING=1
-	statusText     string // STATUS=
-	statusUnsaved  bool   // the keeper does not have statusText yet
+	notify         int           // the socket, or -1
+	ready, leaving bool          // READY=1, STOPPING=1
+	statusText     string        // STATUS=
+	statusUnsaved  bool          // the keeper does not have statusText yet
+	errno          syscall.Errno // ERRNO=
+	uid            uint32        // the user that it was started as
+	store          string        // see storeName
 	exitRequest    exitRequest
 	reloadNotice   reloadNotice
 	moveAsked      bool
@@ -135,17 +138,18 @@ func (r *Runner) spawn(p *proc) error {
 		return err
 	}
 	p.program = program{l.path, l.dir, getEnv(l.env, "PATH")}
-	files := childFiles{r: r, user: l.cred}
-	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero() || p.spec.Resources.needHelper(), -1
+	plan := r.planNotify(p, l)
+	files := childFiles{r: r, user: l.cred, plan: plan, theirs: plan.stored, status: -1, notify: -1}
+	defer files.close()
+	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero() || p.spec.Resources.needHelper() || len(plan.ownPID) > 0, -1
 	switch {
 	case helper: // it sets the umask as well
-		if l, err = r.viaHelper(l, p.spec); err != nil {
+		if l, err = r.viaHelper(l, p.spec, plan); err != nil {
 			return err
 		}
 	case p.spec.Umask != nil:
 		umask = *p.spec.Umask
 	}
-	defer files.close()
 	if err := files.open(p, helper); err != nil {
 		return fmt.Errorf("cannot start %q: %v", p.spec.Argv[0], err)
 	}
@@ -178,6 +182,7 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	p.grace, p.minUp, p.checks = cmp.Or(p.grace, p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
 	p.launch, p.status, p.streams, p.notify = l, files.status, files.streams, files.notify
 	p.changed = make(chan struct{}, 1)
+	p.uid, p.store = files.plan.uid, files.plan.store
 	if p.stopSig == 0 { // else Kill or SetStop was called meanwhile
 		p.stopSig, _ = parseSignal(p.spec.StopSignal) // prepare has checked it
 	}
@@ -319,11 +324,15 @@ type childFiles struct {
 	notify int                 // NOTIFY_SOCKET, likewise
 	// notifyName is the name that the child gets for it.
 	notifyName string
+	plan       notifyPlan
 	streams    []*logs.Stream
 }
 
 func (f *childFiles) open(p *proc, helper bool) error {
-	f.places, f.status, f.notify = []int{-1, -1, -1}, -1, -1
+	f.places = []int{-1, -1, -1}
+	for i := range f.plan.stored {
+		f.places = append(f.places, i)
+	}
 	var kept []int // of these the keeper stores copies, for the next runner
 	var err error
 	if p.onEnd == nil || p.spec.Log.Source != "" {
@@ -332,14 +341,14 @@ func (f *childFiles) open(p *proc, helper bool) error {
 		}
 	}
 	if p.spec.needsNotify() {
-		if f.notify, f.notifyName, err = listenNotify(); err != nil {
+		if f.notify, f.notifyName, err = f.r.listenNotify(f.plan.path); err != nil {
 			return err
 		}
 		kept = append(kept, f.notify)
 	}
 	if helper {
 		f.places = append(f.places, -1)
-		if f.status, err = f.pipe(execStatusFD); err != nil {
+		if f.status, err = f.pipe(len(f.places) - 1); err != nil {
 			return err
 		}
 	}
@@ -395,6 +404,7 @@ func (f *childFiles) close() {
 	closeAll(f.theirs)
 	for _, fd := range []int{f.status, f.notify} {
 		if fd >= 0 {
+			unlinkSocket(fd)
 			unix.Close(fd)
 		}
 	}

@@ -210,7 +210,7 @@ type Process struct {
 	Up        bool      // Up was reported
 	Stopping  bool      // by Stop or Kill, or because it is unhealthy
 	KillAt    time.Time // Stopping: when its grace is over
-	Status    string    // its last STATUS=, "" if there was none
+	Status    string    // its last STATUS= and ERRNO=, and whether it is reloading; "" = none of these
 	// Unenforced says which of its Resources are not enforced, and why; "" = all are.
 	Unenforced string
 	// Unready is why it is not ready; "" = it is, or has no readiness check.

@@ -82,7 +82,7 @@ func inner[T any](p *reference.Page, t table[T]) { section(p, "### "+t.name, t.d
 func section[T any](p *reference.Page, title, text string, entries []entry[T]) {
 	p.Add(title + "\n\n" + reference.Prose(text))
 	var rows [][]string
-	var restart []string
+	var restart, others []string
 	for _, e := range entries {
 		doc := strings.TrimSuffix(e.doc, exitsDoc)
 		if e.doc == updateDoc || e.doc == policyDoc {
@@ -91,6 +91,8 @@ func section[T any](p *reference.Page, title, text string, entries []entry[T]) {
 		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usualOf(e), reference.Prose(doc)})
 		if e.restarts {
 			restart = append(restart, "`"+e.name+"`")
+		} else {
+			others = append(others, "`"+e.name+"`")
 		}
 	}
 	p.Table([]string{"Key", "Value", "Default", "Meaning"}, rows)
@@ -98,6 +100,8 @@ func section[T any](p *reference.Page, title, text string, entries []entry[T]) {
 		which := strings.Join(restart, " or ")
 		if len(restart) == len(entries) {
 			which = "any of these keys"
+		} else if len(restart) > 2*len(others) {
+			which = "any of these keys but " + strings.Join(others, " and ")
 		}
 		p.Add("A change of " + which + " restarts the worker.")
 	}

@@ -13,8 +13,14 @@ const (
 	MaxFrame = 8 << 20
 	MaxKey   = 4 << 10
 	MaxNote  = 256 << 10
-	MaxFDs   = 8
+	MaxFDs   = 80
 	maxWords = 1 << 16
+)
+
+// ChildFile begins the Key of a Store for a descriptor of a child. There may be MaxChildFiles of them.
+const (
+	ChildFile     = "child "
+	MaxChildFiles = 4096
 )
 
 // Op is the kind of a message.

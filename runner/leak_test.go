@@ -1,0 +1,87 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+
+	"github.com/selfware/selfware/keeper/leftover"
+)
+
+// holdings counts what a node has. cgroups is the folder of the keeper's, or "".
+func (g *rig) holdings(cgroups string) map[string]int {
+	count := func(pattern string) int { found, _ := filepath.Glob(pattern); return len(found) }
+	memory, _ := leftover.SecretsDir(g.keeper.marker)
+	return map[string]int{
+		"descriptors of the runner": count("/proc/self/fd/*"),
+		"descriptors of the keeper": count(fmt.Sprintf("/proc/%d/fd/*", g.keeper.pid)),
+		"processes":                 len(leftover.Children(g.keeper.pid)),
+		"cgroups":                   max(1, count(cgroups+"/*/cgroup.procs")), // one is made in advance
+		"sockets":                   count(memory + "/notify-*"),
+	}
+}
+
+// TestStartsLeaveNothingBehind, however they end. SELFWARE_STARTS says how many there are.
+func TestStartsLeaveNothingBehind(t *testing.T) {
+	starts, err := strconv.Atoi(cmp.Or(os.Getenv("SELFWARE_STARTS"), "200"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	withAndWithoutCgroups(t, func(t *testing.T, g *rig) {
+		specs := waysToEnd(t)
+		g.sh("c", "exec sleep 1000")
+		g.wait("c", Up)
+		g.mu.Lock()
+		cgroups := filepath.Dir(g.byKey["c"].family.Cgroup)
+		g.mu.Unlock()
+		before := g.holdings(cgroups)
+		before["cgroups"] = 2 // that of c, and the next
+		for n := 0; n < starts; n += len(specs) {
+			g.runAll(specs)
+		}
+		g.Retain(func(string) bool { return false })
+		defer func() { t.Logf("before %v, after %v", before, g.holdings(cgroups)) }()
+		for what, was := range before {
+			eventually(t, "no more "+what, func() bool { return g.holdings(cgroups)[what] <= was })
+		}
+	})
+}
+
+// waysToEnd has a spec for each. Those with a stop signal run until they are stopped.
+func waysToEnd(t *testing.T) []Spec {
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "junk"), "\x00", 0o755)
+	sh := func(script string) []string { return []string{"sh", "-c", script} }
+	stores := speaker(t, "FDSTOREREMOVE=1\nFDNAME=stored", "FILE:FDSTORE=1", "FILE:BARRIER=1", "EXIT:0")
+	stores.Key = "stores"
+	return []Spec{
+		stores,
+		{Key: "exits", Argv: []string{"true"}},
+		{Key: "writes", Argv: sh("echo out; echo err >&2; exit 1")},
+		{Key: "missing", Argv: []string{"./missing"}},
+		{Key: "refused", Argv: []string{"./junk"}, Dir: dir, NotifySocket: "path"},
+		{Key: "leaves", Argv: sh("sleep 1000 & setsid sleep 1000 &")},
+		{Key: "crashes", Argv: sh("sleep 1000 & kill -KILL $$"), NotifySocket: "path"},
+		{Key: "wrapper", Argv: sh("setsid sleep 1000 & wait"), StopSignal: "TERM"},
+		{Key: "late", Argv: sh("sleep 1000; :"), StopSignal: "WINCH", Grace: 1},
+		{Key: "daemon", Argv: sh("setsid sleep 1000 & echo $! > pid"), Dir: dir, PIDFile: "pid", StopSignal: "TERM"},
+	}
+}
+
+func (g *rig) runAll(specs []Spec) {
+	for _, s := range specs {
+		g.start(s)
+	}
+	for _, s := range specs {
+		if s.StopSignal != "" {
+			g.wait(s.Key, Up)
+			g.Stop(s.Key, "test")
+		}
+		g.wait(s.Key, Exited, Failed)
+		g.Settle(s.Key)
+	}
+	g.seen = nil
+}

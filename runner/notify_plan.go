@@ -1,0 +1,102 @@
+package runner
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+)
+
+// Two things in the environment of a child depend on what its command will do, and must be chosen before it
+// runs: the kind of its NOTIFY_SOCKET, and whether there is a WATCHDOG_PID. Unless the spec says, the runner
+// goes by the words of the command and of its script.
+
+// maxScript is how many bytes of a script are looked at.
+const maxScript = 64 << 10
+
+var (
+	// entersNetwork matches the usual ways into another network namespace.
+	entersNetwork = lazyRegexp(`\b(unshare|nsenter|firejail)\b[^\n;|&]*\s(-[a-zA-Z]*n|--net)|\bnetns\s+exec\b|--unshare-(net|all)|--private-network|CLONE_NEWNET`)
+	// keepsPID matches a shell script that becomes its program, or sends heartbeats itself.
+	keepsPID = lazyRegexp(`\bexec\s+[^\s\d<>]|WATCHDOG`)
+
+	shells = []string{"sh", "ash", "bash", "dash", "ksh", "zsh"}
+	// launchers run a program as another process.
+	launchers = []string{"bwrap", "cargo", "dumb-init", "firejail", "flock", "go", "make", "npm", "npx", "pnpm", "runuser", "su", "sudo", "timeout", "tini", "uv", "yarn"}
+)
+
+// lazyRegexp compiles at the first use: keepers and helpers are this binary too, and need none.
+func lazyRegexp(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
+// notifyPlan is what a launch needs for sd_notify(3).
+type notifyPlan struct {
+	path   bool     // the socket is a file
+	uid    uint32   // the child's
+	store  string   // see storeName
+	stored []int    // copies of the descriptors in it; the child gets them from 3 on
+	ownPID []string // variables that get the pid of the process, which only a helper can set
+}
+
+// planNotify returns the plan for a launch of p, and adds to its environment.
+func (r *Runner) planNotify(p *proc, l *launch) (plan notifyPlan) {
+	s := p.spec
+	if p.onEnd != nil {
+		return plan
+	}
+	if !s.needsNotify() {
+		r.Retain(func(name string) bool { return name != s.Name }) // an earlier spec may have had a socket
+		return plan
+	}
+	plan.uid, plan.store = uint32(os.Getuid()), storeName(s)
+	if l.cred != nil {
+		plan.uid = l.cred.Uid
+	}
+	script := scriptOf(s, l.path, plan.uid)
+	plan.path = s.NotifySocket == "path" || s.NotifySocket == "" && entersNetwork().MatchString(strings.Join(s.Argv, " ")+"\n"+script)
+	if !mayExec.Load() {
+		return plan
+	}
+	if i := slices.Index(l.env, envWatchdogPID+"="); i >= 0 {
+		l.env = slices.Delete(l.env, i, i+1)
+	} else if s.Liveness != nil && s.Liveness.Heartbeat > 0 && s.PIDFile == "" && !isWrapper(s.Argv, script) {
+		plan.ownPID = append(plan.ownPID, envWatchdogPID)
+	}
+	if plan.stored = r.lendStored(s.Name, plan.store, l); len(plan.stored) > 0 {
+		plan.ownPID = append(plan.ownPID, envListenPID)
+	}
+	return plan
+}
+
+// scriptOf returns the beginning of the program if that is a script, or else of a file among its first
+// arguments; "" if there is none that is the user's or for all to read.
+func scriptOf(s *Spec, program string, uid uint32) string {
+	for i, name := range append([]string{program}, s.Argv[1:min(len(s.Argv), 4)]...) {
+		text, info, _ := readBeginning(s.inDir(name), maxScript)
+		if text == "" || i == 0 && !strings.HasPrefix(text, "#!") || strings.ContainsRune(text, 0) {
+			continue
+		}
+		if uid == 0 || info.Mode()&0o004 != 0 || info.Sys().(*syscall.Stat_t).Uid == uid {
+			return text
+		}
+	}
+	return ""
+}
+
+// isWrapper tells whether a command seems to run its program as another process. That one would take a
+// WATCHDOG_PID for a sign that it need not send heartbeats.
+func isWrapper(argv []string, script string) bool {
+	words := slices.Clone(argv)
+	if line, ok := strings.CutPrefix(script, "#!"); ok {
+		line, _, _ = strings.Cut(line, "\n")
+		words = append(words, strings.Fields(line)...)
+	}
+	names := func(programs []string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(programs, filepath.Base(word)) })
+	}
+	return names(launchers) || names(shells) && !keepsPID().MatchString(strings.Join(argv, " ")+"\n"+script)
+}
