@@ -147,9 +147,6 @@ func (a *Agent) adopt() {
 		e := a.table.get(l.Path)
 		own := a.table.begin(e, l.Epoch)
 		own.pid = l.PID
-		if l.PID == 0 && !l.Up {
-			continue // before_start runs
-		}
 		ev := tree.ChildEvent{Path: l.Path, Epoch: l.Epoch, Type: tree.EventSpawned, PID: l.PID}
 		if l.Up {
 			own.phase, ev.Type = up, tree.EventStarted
@@ -219,6 +216,8 @@ func (a *Agent) onEvent(e Event) {
 	}
 	a.table.touch(entry)
 	switch e.Kind {
+	case runner.Preparing: // its back-off is over, and the timeout of a job counts
+		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, Restarts: l.local.count})
 	case runner.Spawned:
 		l.pid = e.PID
 		a.logStart(entry, l)

@@ -8,7 +8,7 @@ import (
 // flushTime is how long the reader has to take the last events after Run has ended.
 const flushTime = time.Second
 
-// eventQueue passes events to one reader, in order. The writer never waits. There are at most five
+// eventQueue passes events to one reader, in order. The writer never waits. There are few
 // events for each process, and the system limits processes.
 type eventQueue struct {
 	out  chan Event

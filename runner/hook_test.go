@@ -76,6 +76,9 @@ func TestHooksRunInOrder(t *testing.T) {
 		BeforeStop:  shellHooks(mark("$MAINPID")),
 		AfterStop:   shellHooks(mark("$EXIT_CODE $EXIT_STATUS $MAINPID")),
 	}))
+	if e := g.wait("c", Preparing, Spawned); e.Kind != Preparing || e.PID != 0 {
+		t.Errorf("the first event is %v", e)
+	}
 	pid := g.wait("c", Up).PID
 	s.expect(fmt.Sprint("one run ", pid))
 	g.Stop("c", "test")

@@ -51,5 +51,5 @@ func (r *Runner) logEnd(p *proc, end Event) {
 	case end.Requested:
 		how = "stopped (" + how + ")"
 	}
-	r.logs.Ended(p.name, *p.output, how)
+	r.logs.Ended(p.name, *p.output, joinSome(how, end.Hooks))
 }

@@ -249,6 +249,9 @@ func (r *Runner) watch(p *proc) {
 
 // confirmExec reports that exec has succeeded, and begins to wait until the child is up. Under mu.
 func (r *Runner) confirmExec(p *proc) {
+	if p.standsIn() {
+		r.emit(p.owner, Event{Kind: Preparing})
+	}
 	if p.onEnd != nil {
 		return
 	}

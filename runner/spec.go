@@ -118,14 +118,15 @@ type EventKind int
 // it ends earlier. After Exited or Failed its key is free. Asked may come once at any time before
 // that, and again from each runner that takes the process over.
 const (
-	Spawned EventKind = iota + 1 // exec succeeded
-	Up                           // MinUptime passed, and so did the probe and then Readiness, if there are any
-	Asked                        // the child asks to be moved; Word says so
-	Exited                       // the process ended, and the rest of its group is killed
-	Failed                       // it could not be started, or was killed because it was not ready in time
-	Found                        // something is there now for want of which an earlier process, that of Key, was Unfit
-	NewMain                      // it is up, and PID is its main process from now on
-	Changed                      // some of its WatchFiles have; Because names them. It is repeated until ReloadFiles or Stop is called
+	Spawned   EventKind = iota + 1 // exec succeeded
+	Up                             // MinUptime passed, and so did the probe and then Readiness, if there are any
+	Asked                          // the child asks to be moved; Word says so
+	Exited                         // the process ended, and the rest of its group is killed
+	Failed                         // it could not be started, or was killed because it was not ready in time
+	Found                          // something is there now for want of which an earlier process, that of Key, was Unfit
+	NewMain                        // it is up, and PID is its main process from now on
+	Changed                        // some of its WatchFiles have; Because names them. It is repeated until ReloadFiles or Stop is called
+	Preparing                      // its before_start has begun to run
 )
 
 // String returns the kind in lower case.
@@ -147,6 +148,8 @@ func (k EventKind) String() string {
 		return "new main"
 	case Changed:
 		return "changed"
+	case Preparing:
+		return "preparing"
 	}
 	return fmt.Sprintf("kind(%d)", int(k))
 }

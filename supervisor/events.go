@@ -49,7 +49,8 @@ func (t *Tree) onEventOf(n *node, ev tree.ChildEvent, fit bool) error {
 
 func (t *Tree) onSpawned(n *node, ev tree.ChildEvent) error {
 	l := n.life
-	if l.Phase != tree.PhaseStarting || l.Spawned {
+	prepared := len(n.spec.Program.BeforeStart) > 0 && l.PID == 0 && ev.PID != 0 // the first event was of that hook
+	if l.Phase != tree.PhaseStarting || l.Spawned && !prepared {
 		return tree.ErrStale
 	}
 	l.Spawned, l.PID = true, ev.PID
