@@ -108,7 +108,7 @@ func next(t Times, v fsm.View, in inputs) []fsm.Command {
 	if len(cmds) > 0 {
 		return cmds // placement needs the state after these
 	}
-	if assigns := assign(v, in.moveLimit, in.now, in.turn); len(assigns) > 0 {
+	if assigns := withoutRisky(assign(v, in.moveLimit, in.now, in.turn), t, v, in.seen); len(assigns) > 0 {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeAssign, Assign: assigns})
 	}
 	return cmds

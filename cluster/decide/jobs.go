@@ -120,3 +120,16 @@ func (p parsed) unhandled(timer *tree.Timer, after tree.WallTime) tree.WallTime 
 	}
 	return next
 }
+
+// withoutRisky drops the placements of jobs on nodes that count as alive, but are not known to be: after
+// a restart of the cluster, or just before they are declared lost. An order that is given may have been
+// obeyed, so it would cost the run.
+func withoutRisky(assigns []tree.Assign, t Times, v fsm.View, seen map[string]Seen) []tree.Assign {
+	return slices.DeleteFunc(assigns, func(a tree.Assign) bool {
+		if s := seen[a.Node]; s.Session && !s.Bye && s.Silent <= 3*t.Ping {
+			return false
+		}
+		_, job := v.Job(a.Path)
+		return job
+	})
+}

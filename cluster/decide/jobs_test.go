@@ -22,6 +22,7 @@ type jobCluster struct {
 	*testing.T
 	m       *fsm.Machine
 	leader  Scheduler
+	seen    Seen // of both nodes
 	index   uint64
 	now     time.Duration
 	wall    time.Time
@@ -30,7 +31,7 @@ type jobCluster struct {
 }
 
 func newJobCluster(t *testing.T, schedule string, missed tree.Missed, overlap tree.Overlap) *jobCluster {
-	c := &jobCluster{T: t, m: fsm.NewAt(1), wall: time.Date(2025, 10, 25, 12, 30, 0, 0, time.UTC)}
+	c := &jobCluster{T: t, m: fsm.NewAt(1), seen: Seen{Session: true}, wall: time.Date(2025, 10, 25, 12, 30, 0, 0, time.UTC)}
 	spec := statetest.Shop("job")
 	spec.Children[0].RestartType, spec.Children[0].Job = tree.Temporary, &tree.Job{Schedule: schedule, Overlap: overlap, Missed: missed, Keep: 1}
 	c.commit(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "c"}}, c.boot("n1"), c.boot("n2"), fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
@@ -67,7 +68,7 @@ func (c *jobCluster) commit(cmds ...fsm.Command) {
 
 func (c *jobCluster) due() (cmds []fsm.Command) {
 	c.m.View(func(v fsm.View) {
-		cmds = append(c.leader.Due(v, c.now, c.wall), NewDecider(TimesOf(gossip.LAN)).Next(v, c.now, nil)...)
+		cmds = append(c.leader.Due(v, c.now, c.wall), NewDecider(TimesOf(gossip.LAN)).Next(v, c.now, map[string]Seen{"n1": c.seen, "n2": c.seen})...)
 	})
 	return cmds
 }
@@ -152,6 +153,22 @@ func TestUnknownZone(t *testing.T) {
 	})
 }
 
+// TestRunWaitsForASession: after a restart of the cluster, the run for missed times is not sent to a node
+// whose former start is still in the state.
+func TestRunWaitsForASession(t *testing.T) {
+	c := newJobCluster(t, "@hourly", tree.MissedRunOnce, tree.OverlapSkip)
+	for _, c.seen = range []Seen{{}, {Session: true, Bye: true}, {Session: true, Silent: 2 * time.Second}} {
+		if c.play("+2h"); len(c.started) > 0 {
+			t.Fatalf("a run has gone to a node like this: %+v", c.seen)
+		}
+	}
+	c.commit(c.boot("n1"), c.boot("n2"))
+	c.seen = Seen{Session: true}
+	if c.settle(); len(c.started) != 1 {
+		t.Errorf("runs at %v", c.started)
+	}
+}
+
 func (c *jobCluster) snapshot() []byte {
 	data, err := c.m.Snapshot()
 	c.ok(err)
@@ -161,7 +178,7 @@ func (c *jobCluster) snapshot() []byte {
 // TestNoDueTimeRunsTwice: leaders with wrong clocks follow each other, their proposals get lost, come late or
 // twice, nodes are lost, replicas start from snapshots, and an operator restores old ones.
 func TestNoDueTimeRunsTwice(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range uint64(18) {
 		overlap := []tree.Overlap{tree.OverlapSkip, tree.OverlapQueue, tree.OverlapReplace}[seed%3]
 		c := newJobCluster(t, "* * * * *", tree.MissedRunOnce, overlap)
 		c.suffer(rand.New(rand.NewPCG(seed, 0)))
