@@ -131,7 +131,10 @@ func (p *picture) findRun(path string, meant func(tree.JobRun) bool) (JobRun, er
 		return JobRun{}, notFound("%s has no such run, or does not keep it any more", path)
 	}
 	run := p.run(runs[i])
-	if run.Args = runs[i].Args; runs[i].Status == tree.RunStarting {
+	switch run.Args = runs[i].Args; runs[i].Status {
+	case tree.RunQueued:
+		run.Reason = "the runs before it have not ended"
+	case tree.RunStarting:
 		run.Reason = p.child(st).Reason
 	}
 	return run, nil

@@ -37,6 +37,7 @@ type contact struct {
 	obeyed     bool
 	lastObeyed time.Time
 	bye        bool // it said that it stops
+	stopping   bool // it is ending its children, before bye
 	holds      bool // with bye: it may leave children behind
 	returns    bool // with bye: it comes back at once, and its children run on
 	probing    bool
@@ -132,6 +133,7 @@ func (l *leader) onUp(c *contact, m sessionNews) {
 		self := m.s.hello.Node
 		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeNodeStops, Node: &fsm.NodeRef{ID: self.ID, Boot: self.Boot}}})
 	}
+	c.stopping = c.stopping || m.up.Stops
 	if m.up.Bye {
 		c.bye, c.holds, c.returns = true, m.up.Holds, m.up.Returns
 	}
@@ -409,6 +411,7 @@ func (l *leader) seen(v fsm.View) map[string]decide.Seen {
 		s := seen[id]
 		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.heard), c.refused, c.stayed
 		s.Bye, s.Empty, s.Returns = c.bye, c.bye && !c.holds, c.returns
+		s.Stopping = c.stopping
 		if !c.gone.IsZero() {
 			s.Gone = max(1, now.Sub(c.gone))
 		}

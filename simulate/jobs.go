@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -25,6 +26,13 @@ type JobSummary struct {
 	Skipped int `json:"skipped"`
 	// Next is its next due time at the end.
 	Next time.Time `json:"next,omitzero"`
+}
+
+// HasJobs reports whether one of the trees at the start has a job.
+func (c Config) HasJobs() bool {
+	return slices.ContainsFunc(c.Trees, func(t tree.Spec) bool {
+		return slices.ContainsFunc(members(&t, nil), func(m member) bool { return m.child.Job != nil })
+	})
 }
 
 // wall returns what all wall clocks show.

@@ -81,6 +81,7 @@
 //   - after.go: trees that come after other trees
 //   - instances.go, nodes.go, scale.go: replicas, each_node and pools
 //   - lacks.go: children that a node cannot start
+//   - job*.go: workers that run by a schedule
 //   - exhausted.go: children that cannot be kept running
 //   - significant.go: supervisors that end when their work is done
 //   - verdict.go: exit requests and exit rules

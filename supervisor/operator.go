@@ -173,8 +173,10 @@ func (t *Tree) onRestart(in tree.Restart) error {
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(outside(in.By))}
 	switch {
-	case n.job != nil && n.life.onSchedule() && !n.life.held():
+	case n.life.Phase == tree.PhaseScheduled:
 		return refuse("job.idle", text(n.path))
+	case n.job.inProgress() && !n.life.held():
+		t.stopRun(n, tree.RunCancelled, cause)
 	case n.job != nil:
 		t.restartJob(n, renewal{stay: true, start: string(tree.CauseOperator)}, cause)
 	case n.down != "" || n.worker() && !n.life.held() && n.life.settled():

@@ -2,8 +2,11 @@ package client
 
 import (
 	"context"
+	"errors"
+	"maps"
 	"net/url"
 	"strconv"
+	"time"
 
 	"github.com/selfware/selfware/api"
 )
@@ -16,4 +19,58 @@ func (c *Client) RunJob(ctx context.Context, path string, args ...string) (api.J
 // JobRun returns a run of a job by its number.
 func (c *Client) JobRun(ctx context.Context, path string, number int) (api.JobRun, error) {
 	return read[api.JobRun](ctx, c, "/v1/runs/"+strconv.Itoa(number), url.Values{"path": {path}})
+}
+
+// AttemptLog calls fn for each line of an attempt, with details, and returns at its end. After a lost
+// connection it goes on where it was. If the node of the attempt is lost, it waits until ctx ends.
+func (c *Client) AttemptLog(ctx context.Context, path string, a api.JobAttempt, fn func(api.LogLine) error) error {
+	opt := LogOptions{Follow: true, All: true, Details: true, Node: a.Node, Epoch: a.Epoch}
+	given := make(logPositions)
+	err := c.retry(ctx, func(ctx context.Context) (bool, error) {
+		before, at := maps.Clone(given), make(logPositions)
+		l := logFollower{c: c, path: path, opt: opt, fn: func(line api.LogLine) error {
+			switch {
+			case line.Event == "end":
+				return errAttemptOver
+			case !at.advance(&line, before):
+				return nil
+			}
+			given[line.Source] = at[line.Source]
+			return fn(line)
+		}}
+		return l.once(ctx)
+	})
+	if errors.Is(err, errAttemptOver) {
+		return nil
+	}
+	return err
+}
+
+var errAttemptOver = errors.New("the attempt has ended")
+
+// logPositions say how far each source of a log was read: so many bytes of the lines that began at a time.
+// Unlike an offset, that holds when older files have been removed.
+type logPositions map[string]struct {
+	time    time.Time
+	bytes   int
+	partial bool
+}
+
+// advance moves over a line, and cuts off the part of it that was read before. It reports whether anything
+// is new.
+func (at logPositions) advance(line *api.LogLine, before logPositions) bool {
+	p, old := at[line.Source], before[line.Source]
+	if !p.partial && !p.time.Equal(line.Time) {
+		p.time, p.bytes = line.Time, 0
+	}
+	known := old.bytes - p.bytes
+	if p.bytes, p.partial = p.bytes+len(line.Text), line.Partial; !line.Partial {
+		p.bytes++
+	}
+	at[line.Source] = p
+	if !p.time.Equal(old.time) {
+		return p.time.After(old.time)
+	}
+	line.Text = line.Text[min(max(known, 0), len(line.Text)):]
+	return p.bytes > old.bytes
 }

@@ -45,6 +45,8 @@ type Seen struct {
 	// Bye: its agent said that it stops. Empty: and that it leaves no child behind. Returns:
 	// and that it comes back at once, while its children run on.
 	Bye, Empty, Returns bool
+	// Stopping: it is ending its children, and Bye will follow.
+	Stopping bool
 	// Leased: its lease may still be valid. Overdue: the node is alive, but has held exclusive
 	// children for at least Times.W without renewing its lease.
 	Leased, Overdue bool

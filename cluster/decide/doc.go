@@ -5,6 +5,7 @@
 //
 //   - decide.go: when a node is lost (judge), and what the leader proposes next.
 //   - assign.go: a node for each child that waits for one.
+//   - jobs.go: which jobs are due, by the wall clock that the caller passes in.
 //   - ratelimit.go: a rate limit on moves when many nodes are lost at once.
 //   - voters.go: which nodes vote in raft.
 //   - times.go: the timeouts of each profile. They belong together. gap.go computes from them

@@ -126,7 +126,7 @@ func (p parsed) unhandled(timer *tree.Timer, after tree.WallTime) tree.WallTime 
 // obeyed, so it would cost the run.
 func withoutRisky(assigns []tree.Assign, t Times, v fsm.View, seen map[string]Seen) []tree.Assign {
 	return slices.DeleteFunc(assigns, func(a tree.Assign) bool {
-		if s := seen[a.Node]; s.Session && !s.Bye && s.Silent <= 3*t.Ping {
+		if s := seen[a.Node]; s.Session && !s.Stopping && !s.Bye && s.Silent <= 3*t.Ping {
 			return false
 		}
 		_, job := v.Job(a.Path)

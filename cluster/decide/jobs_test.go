@@ -157,7 +157,7 @@ func TestUnknownZone(t *testing.T) {
 // whose former start is still in the state.
 func TestRunWaitsForASession(t *testing.T) {
 	c := newJobCluster(t, "@hourly", tree.MissedRunOnce, tree.OverlapSkip)
-	for _, c.seen = range []Seen{{}, {Session: true, Bye: true}, {Session: true, Silent: 2 * time.Second}} {
+	for _, c.seen = range []Seen{{}, {Session: true, Bye: true}, {Session: true, Stopping: true}, {Session: true, Silent: 2 * time.Second}} {
 		if c.play("+2h"); len(c.started) > 0 {
 			t.Fatalf("a run has gone to a node like this: %+v", c.seen)
 		}

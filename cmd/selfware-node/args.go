@@ -187,7 +187,7 @@ func (a *arranger) complete() error {
 		if strings.HasSuffix(strings.TrimSuffix(w, "]"), "...") {
 			most = 1 << 20
 		}
-		if most++; !strings.HasPrefix(w, "[") {
+		if most++; !strings.HasPrefix(w, "[") && !strings.HasSuffix(w, "]") {
 			if least++; least == len(a.words)+1 {
 				missing = w
 			}

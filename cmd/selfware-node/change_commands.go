@@ -46,6 +46,7 @@ func (a *app) changeCommands() []*cli.Command {
 		pauseCommand(),
 		resumeCommand(),
 		resetCommand(),
+		runJobCommand(),
 		{
 			Name: "scale", Usage: "change the number of instances of a pool", Category: catTree, ArgsUsage: "PATH SIZE",
 			Description: "   The last instances stop, or new ones start; the others keep running. The number holds until\n" +

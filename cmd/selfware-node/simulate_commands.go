@@ -127,6 +127,8 @@ func faultsOf(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, error) {
 		return nil, usagef("cannot draw %d faults: 1 to %d", n, spec.MaxFaults)
 	case c.IsSet("random"):
 		return simulate.Draw(*cfg, c.Uint64("seed"), n), nil
+	case file == "" && cfg.HasJobs(): // there is something to see without faults
+		return nil, nil
 	case file == "":
 		return nil, usagef("no faults: give --faults FILE, or --random N to draw some")
 	}

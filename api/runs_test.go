@@ -1,0 +1,66 @@
+package api_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
+)
+
+const jobFile = "name: shop\nchildren: [{id: job, run: ./job, user: shop, schedule: '0 3 * * *', time_zone: Asia/Tokyo, overlap: queue, keep: 6}]"
+
+func TestRunRoutes(t *testing.T) {
+	w := newWorld(t, 2)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
+	c, base := w.nodes[1].client(t), "http://"+w.nodes[1].addr
+	if plan := read(t, get(t, "POST", base+"/v1/plan", jobFile)); !strings.Contains(plan, "03:00:00 JST, then") {
+		t.Errorf("plan: %s", plan)
+	}
+	must(c.Apply(t.Context(), "shop", jobFile, "ann"))(t)
+	sameKey := func(r *http.Request) { r.Header.Set(api.HeaderKey, "same") }
+	for range 2 {
+		if run := read(t, get(t, "POST", base+"/v1/runs", `{"path":"shop/job"}`, sameKey)); !strings.Contains(run, `"number":1,`) {
+			t.Errorf("a request that is sent again: %s", run)
+		}
+	}
+	for range 7 {
+		must(c.RunJob(t.Context(), "shop/job", "-v"))(t)
+	}
+	if run := must(c.JobRun(t.Context(), "shop/job", 8))(t); run.Status != "queued" || len(run.Args) != 1 {
+		t.Errorf("%+v", run)
+	}
+	_, err := c.JobRun(t.Context(), "shop/job", 9)
+	wantCode(t, err, api.CodeNotFound, "no such run")
+	must(c.Verb(t.Context(), "stop", "shop", ""))(t)
+	kept, listed := must(c.Why(t.Context(), "shop/job"))(t).Child.Job.Runs, must(c.Trees(t.Context()))(t)[0].Children[0].Job.Runs
+	if len(kept) != 6 || len(listed) != 5 || kept[0].Number != 8 || kept[0].Status != "cancelled" || kept[0].Args != nil {
+		t.Errorf("why has %+v, the list %d", kept, len(listed))
+	}
+}
+
+// TestWhoMayRunAJob: arguments take the right to apply the tree.
+func TestWhoMayRunAJob(t *testing.T) {
+	for _, c := range []struct {
+		grant       access.Grant
+		plain, args int
+	}{
+		{access.Grant{Role: access.View}, 403, 403},
+		{access.Grant{Role: access.Operate}, 200, 403},
+		{access.Grant{Role: access.Admin, As: "other"}, 200, 403},
+		{access.Grant{Role: access.Admin, As: "shop"}, 200, 200},
+	} {
+		w, ask := twoTrees(t, c.grant)
+		w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, jobFile), By: "root"})
+		for body, want := range map[string]int{`{"path":"shop/job"}`: c.plain, `{"path":"shop/job","args":["-v"]}`: c.args, `{"path":"secret/store"}`: 403} {
+			if code, answer := ask("POST", "/v1/runs", body); code != want {
+				t.Errorf("%+v, %s: %d %s", c.grant, body, code, answer)
+			}
+		}
+		if code, answer := ask("GET", "/v1/runs/1?path=secret/store", ""); code != 403 {
+			t.Errorf("%+v, another tree: %d %s", c.grant, code, answer)
+		}
+	}
+}

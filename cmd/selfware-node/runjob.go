@@ -1,0 +1,135 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+	"unicode/utf8"
+
+	"github.com/urfave/cli/v2"
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/tree"
+)
+
+const (
+	runPoll     = 50 * time.Millisecond // between two looks at a run without a process
+	runPatience = time.Minute           // for a cluster that does not answer
+	timedOut    = 124                   // the exit code of timeout(1)
+)
+
+func runJobCommand() *cli.Command {
+	return &cli.Command{
+		Name: "run-job", Usage: "start a run of a job now, print its output, and end with its exit code", Category: catTree, ArgsUsage: "PATH [-- ARGS...]",
+		Description: "   ARGS follow the arguments in the tree file, and take the role admin. The exit code is 128 plus the\n" +
+			"   number of a signal that killed the program, 124 after its timeout, and 1 if the run failed in\n" +
+			"   another way. If this command is interrupted, the run goes on.",
+		Flags:  []cli.Flag{&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true}},
+		Action: speak(runJob),
+	}
+}
+
+func runJob(c *cli.Context, cl *client.Client) (err error) {
+	w, args := runWatch{c: c, cl: cl, path: c.Args().First()}, c.Args().Tail()
+	if i := slices.IndexFunc(args, func(arg string) bool { return !utf8.ValidString(arg) }); i >= 0 {
+		return usagef("cannot pass the argument %q: it is not UTF-8", args[i])
+	}
+	if w.run, err = cl.RunJob(c.Context, w.path, args...); err != nil {
+		return err
+	}
+	if c.Bool("detach") {
+		fmt.Fprintln(c.App.Writer, w.run.Number)
+		return nil
+	}
+	if err := w.follow(); err != nil {
+		return fmt.Errorf("%w\n%s may go on: `selfware-node why %s` shows how it ends", interrupted{explain(c, err)}, w.name(), w.path)
+	}
+	if code := exitCodeOf(w.run); code != exitDone {
+		w.say(show.RunEnd(w.run))
+		return exitCode(code)
+	}
+	return nil
+}
+
+// exitCodeOf returns what a shell would give for a run that has ended.
+func exitCodeOf(run api.JobRun) int {
+	switch status := tree.RunStatus(run.Status); {
+	case status == tree.RunSucceeded:
+		return exitDone
+	case status == tree.RunTimedOut:
+		return timedOut
+	case run.ExitCode != nil && *run.ExitCode > 0:
+		return *run.ExitCode
+	case unix.SignalNum(run.Signal) != 0:
+		return 128 + int(unix.SignalNum(run.Signal))
+	}
+	return exitFailed
+}
+
+// runWatch follows one run of a job to its end.
+type runWatch struct {
+	c    *cli.Context
+	cl   *client.Client
+	path string
+	run  api.JobRun // as it was last seen
+}
+
+func (w *runWatch) name() string { return fmt.Sprintf("run %d of %s", w.run.Number, w.path) }
+
+// say tells something about the run, apart from its standard output.
+func (w *runWatch) say(what string) {
+	fmt.Fprintf(w.c.App.ErrWriter, "selfware-node: %s %s\n", w.name(), show.Clean(what))
+}
+
+// follow prints the output of each attempt, and what the run waits for if that takes a while.
+func (w *runWatch) follow() error {
+	var printed uint64 // epoch of the last attempt
+	told, since := "", time.Now()
+	for {
+		if i := slices.IndexFunc(w.run.Attempts, func(a api.JobAttempt) bool { return a.Epoch > printed }); i >= 0 {
+			printed = w.run.Attempts[i].Epoch
+			if err := w.printAttempt(w.run.Attempts[i]); err != nil {
+				return err
+			}
+			since = time.Now()
+			continue
+		}
+		if !w.run.Ended.IsZero() {
+			return nil
+		}
+		wait := runPoll
+		if time.Since(since) > 2*time.Second {
+			if wait = lookEvery; w.run.Reason != told && w.run.Reason != "" {
+				told = w.run.Reason
+				w.say("waits: " + told)
+			}
+		}
+		pause(w.c.Context, wait)
+		if err := w.look(w.c.Context); err != nil {
+			return err
+		}
+	}
+}
+
+// look asks how far the run is. It outlasts an election, and an upgrade of the node that it asks.
+func (w *runWatch) look(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, runPatience)
+	defer cancel()
+	for {
+		run, err := w.cl.JobRun(ctx, w.path, w.run.Number)
+		var p *api.Problem
+		switch {
+		case err == nil:
+			w.run = run
+			return nil
+		case errors.As(err, &p) && p.Status < http.StatusInternalServerError, !pause(ctx, lookEvery):
+			return err
+		}
+	}
+}
