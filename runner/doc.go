@@ -14,7 +14,7 @@
 //   - Exclusive children never outlive the moment that Hold names, whatever becomes of this
 //     process.
 //   - An idle child costs no goroutine and no thread: two file descriptors here, and two in the
-//     keeper. A liveness check costs a goroutine, a NOTIFY_SOCKET one more descriptor on each side.
+//     keeper. A liveness check or WatchFiles cost a goroutine, a NOTIFY_SOCKET one more descriptor on each side.
 //
 // # Faults and their outcome
 //

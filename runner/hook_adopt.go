@@ -101,9 +101,6 @@ func (r *Runner) adoptCommand(p *proc) {
 	}
 	if c := r.byKey[hookKey(p.key, h.Number)]; c != nil && h.Name != "" {
 		c.owner, h.command = p, c
-		for _, s := range c.streams {
-			s.KeepTail()
-		}
 	}
 }
 

@@ -310,7 +310,7 @@ func (r *Runner) adoptFiles(p *proc, fds []int) {
 		case i == len(logs.Streams):
 			p.notify = fd
 		default:
-			p.streams = append(p.streams, r.readOutput(p, logs.Streams[i], fd, false))
+			p.streams = append(p.streams, r.readOutput(p, logs.Streams[i], fd, p.output.Source != ""))
 		}
 	}
 }

@@ -23,36 +23,34 @@ const (
 // returns when the signal is sent or the commands have ended and, if the child says RELOADING=1, when
 // READY=1 has followed. did says that in words. If ctx ends, a reload that has begun goes on.
 func (r *Runner) Reload(ctx context.Context, name string) (did string, err error) {
-	p := r.childCalled(name)
-	if p == nil {
-		return "", errors.New("it does not run")
-	}
-	type result struct {
-		did string
-		err error
-	}
-	over := make(chan result, 1)
-	go func() {
-		did, err := r.reload(ctx, p)
-		over <- result{did, err}
-	}()
 	select {
-	case is := <-over:
+	case is := <-r.beginReload(ctx, name):
 		return is.did, is.err
 	case <-ctx.Done():
 		return "", ctx.Err()
 	}
 }
 
-func (r *Runner) childCalled(name string) *proc {
+type reloadResult struct {
+	did string
+	err error
+}
+
+func (r *Runner) beginReload(ctx context.Context, name string) <-chan reloadResult {
+	over := make(chan reloadResult, 1)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.byKey {
-		if p.name == name && p.onEnd == nil {
-			return p
+		if p.name == name && p.onEnd == nil && !r.closed {
+			r.owners.Go(func() {
+				did, err := r.reload(ctx, p)
+				over <- reloadResult{did, err}
+			})
+			return over
 		}
 	}
-	return nil
+	over <- reloadResult{err: errors.New("it does not run")}
+	return over
 }
 
 // reload reloads p and notes the outcome. ctx only bounds the wait for an earlier reload.
@@ -153,10 +151,10 @@ var errHandedOver = errors.New("the agent of its node restarts; a reload that ha
 func (r *Runner) waitWhile(p *proc, is func() bool) error {
 	for {
 		switch end := p.hooks.end; {
-		case r.ended():
-			return errHandedOver
 		case p.stopping || p.leaving:
 			return errors.New("it is being stopped")
+		case r.ended():
+			return errHandedOver
 		case end != nil && end.Signal != "":
 			return errors.New("the program was killed by " + end.Signal)
 		case end != nil:

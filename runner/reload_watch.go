@@ -18,12 +18,11 @@ const (
 	remindStep = 3 * time.Second
 )
 
-// watchFiles begins to watch the files of p, whose start is over. Run does not wait for that goroutine, since a
-// file system may hang. Under mu.
+// watchFiles begins to watch the files of p, whose start is over. Under mu.
 func (r *Runner) watchFiles(p *proc) {
-	if h := p.hooks; len(h.Files) > 0 && h.mayReload == nil {
+	if h := p.hooks; len(h.Files) > 0 && h.mayReload == nil && !r.closed {
 		h.mayReload = make(chan struct{}, 1)
-		go r.watchLoop(p)
+		r.owners.Go(func() { r.watchLoop(p) })
 	}
 }
 

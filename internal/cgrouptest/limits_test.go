@@ -23,7 +23,7 @@ func TestAsRoot(t *testing.T) {
 		run  func(*node)
 	}{
 		{"nothing unasked", nothingUnasked}, {"full machine", fullMachine}, {"all limits", allLimits},
-		{"own limit", ownLimit}, {"upgrade", upgrade},
+		{"own limit", ownLimit}, {"hook", limitOfHook}, {"upgrade", upgrade},
 	} {
 		t.Run(step.name, func(t *testing.T) { step.run(&node{t, n.home, n.data, n.keeper}) })
 	}
@@ -80,6 +80,11 @@ func allLimits(n *node) {
 	for _, file := range []string{"run/keeper.pid", "run/agent.pid"} {
 		n.has(procOf(read(n.data, file)), "oom_score_adj=-500", "cgroup=0::"+strings.TrimPrefix(n.home, cgroups)+"/node")
 	}
+}
+
+func limitOfHook(n *node) {
+	n.apply("{id: hooked, run: sleep 1000, restart_type: temporary, limits: {memory: 8MiB}, before_start: " + eatOnce("16") + "}")
+	n.contains(n.await("hooked", "failed", 0).Reason, "before_start failed: sh: out of memory: killed at its limit of 8MiB")
 }
 
 func ownLimit(n *node) {
