@@ -19,7 +19,7 @@
 //   - No process is signalled after it was reaped, so nobody else with its pid can be hit.
 //   - Only one keeper uses a data dir. It kills what an earlier one left behind (package leftover),
 //     but only once an agent has the ports of the node.
-//   - As process 1 it reaps orphans.
+//   - It adopts and reaps orphans. A child has ended when all of its processes have: see family.go.
 //   - It tells systemd when the node runs and when it stops (sd_notify(3)). systemd listens only to
 //     the main process.
 //
@@ -36,8 +36,8 @@
 //     children in its place (Hold of package runner). If the agent is stopped as well, they run on
 //     until one of both goes on. That is the assumption under "at most one run": one of them is
 //     scheduled within decide.Times.Kill.
-//   - A child starts processes that leave its process group: they end with the child where there is
-//     a writable cgroup v2 tree, elsewhere with the keeper.
+//   - A child starts processes that leave its process group: they end with the child. Without a
+//     writable cgroup v2 tree, orphans that also drop their mark (leftover.Family) end with the keeper.
 //   - SIGTERM or SIGINT: the agent stops its children as their specs say. If there is no agent, or
 //     it stops none within 5 s, the keeper does it. See stop.go.
 //   - The disk hangs: forks wait for it, since they are recorded. Signals, reaping and deadlines do

@@ -48,7 +48,7 @@ func (l *procs) killInFork() (found bool) {
 			continue
 		}
 		if exe, err := os.Readlink("/proc/" + strconv.Itoa(pid) + "/exe"); err == nil && exe != self {
-			continue // an orphan that process 1 got
+			continue // an orphan
 		}
 		unix.Kill(pid, unix.SIGKILL) // the pid is still its own: during a fork no unknown child is reaped
 		found = true

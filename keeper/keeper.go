@@ -257,6 +257,7 @@ func (k *Keeper) doWork() {
 	}
 	for _, c := range ended { // after the forks, which are more urgent
 		k.groups.give(c.group)
+		k.groups.tidy() // it removes only some at a time
 	}
 	k.groups.tidy()
 	k.groups.prepare()

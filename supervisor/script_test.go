@@ -188,6 +188,8 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return tree.Assign{Path: path, Epoch: s.epoch(path), Node: a[1].Key, Why: a.one("why")}
 	case "up":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 7, Restarts: s.alone(path)}
+	case "new-pid":
+		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 8, NewPID: true}
 	case "spawned":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventSpawned, PID: 7, Restarts: s.alone(path)}
 	case "crash":
