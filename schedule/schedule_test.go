@@ -2,6 +2,8 @@ package schedule
 
 import (
 	"math/rand/v2"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -45,6 +47,17 @@ func TestDueTimes(t *testing.T) {
 	}
 	if next := mustParse(t, Manual, "").Next(time.Unix(1, 0)); !next.IsZero() {
 		t.Errorf("manual is due at %v", next)
+	}
+}
+
+// TestWithoutZoneFiles runs TestDueTimes where neither the machine nor Go has any.
+func TestWithoutZoneFiles(t *testing.T) {
+	if err := exec.Command("unshare", "-rm", "true").Run(); err != nil {
+		t.Skipf("cannot have a mount namespace: %v", err)
+	}
+	const hidden = `test ! -d /usr/share/zoneinfo || mount -t tmpfs none /usr/share/zoneinfo; GOROOT=/none ZONEINFO= "$0" -test.run '^TestDueTimes$'`
+	if out, err := exec.Command("unshare", "-rm", "sh", "-ec", hidden, os.Args[0]).CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
 	}
 }
 

@@ -65,6 +65,7 @@ var notForJobs = [][2]string{
 	{"on_exhausted", "after a failed run it waits for its next time"},
 	{"escalate_on", "its failure never stops its siblings"},
 	{"move_after", "only move_on repeats a run on another node"},
+	{"watch_files", "each run reads its files anew"},
 }
 
 // checkJob checks the keys of a worker that concern jobs, and completes their defaults.

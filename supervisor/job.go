@@ -72,6 +72,7 @@ func (n *node) program() *tree.Program {
 		return n.spec.Program
 	}
 	p := *cmp.Or(n.job.Attempt.Program, n.spec.Program)
+	p.StopSignal, p.Grace = n.spec.Program.StopSignal, n.spec.Program.Grace // they count at once, as for all workers
 	p.Argv = slices.Concat(p.Argv, n.job.Run.Args)
 	return &p
 }

@@ -73,7 +73,7 @@ func (e *edit) updateJob(n *node, c *tree.ChildSpec, home string) {
 	if n.job != j || n.parent == nil {
 		e.changed = append(e.changed, change{n: n, now: true})
 	}
-	if n.job == j && !(same(was.Program, c.Program) && samePlace(was, c)) {
+	if n.job == j && !(e.t.sameProgram(was.Program, c.Program) && samePlace(was, c)) {
 		if j.inProgress() && n.life.held() && j.Attempt.Program == nil {
 			j.Attempt.Program = was.Program
 		}

@@ -157,6 +157,21 @@ func (w jobWalk) check(n *node) {
 	w.ordered[j.Run] = l.Epoch
 }
 
+// TestGraceOfARun: a run keeps its program, but gets a new grace.
+func TestGraceOfARun(t *testing.T) {
+	s := &script{level: 1}
+	s.newTree(t, "shop\n  job schedule=manual")
+	s.must(tree.Start{Path: "shop"})
+	s.must(tree.RunJob{Path: "shop/job"})
+	s.obey(allNodes)
+	next, _ := parseSpec("shop\n  job schedule=manual run=v2")
+	next.Children[0].Program.Grace = time.Hour
+	s.must(tree.Edit{Spec: next})
+	if _, o, _ := s.tree.Order("shop/job"); o.Action != tree.Run || o.Program.Argv[0] != "v1" || o.Program.Grace != time.Hour {
+		t.Errorf("%s %+v", o.Action, o.Program)
+	}
+}
+
 // TestJobLimits: arguments, the queue, results, attempts and handled periods are bounded.
 func TestJobLimits(t *testing.T) {
 	s := &script{level: 1}
