@@ -27,7 +27,7 @@ children:
 // TestJobs: run-job gives the output and the exit code of a run on another node. When the leader dies, its
 // run has failed, the schedule goes on with one process for each due time, and no sibling notices.
 func TestJobs(t *testing.T) {
-	c := startCluster(t, 87, 3, "fast")
+	c := startCluster(t, 87, 3, "lan")
 	s, _ := c.Status()
 	leader, other, ticks := c.Leader(s), c.follower(), filepath.Join(t.TempDir(), "ticks")
 	c.Put(fmt.Sprintf(jobTree, ticks, leader.Name, other.Name), "--wait")
