@@ -11,6 +11,13 @@ needed=(
 	systemd-notify:systemd knotd:knot
 	erlc:erlang-base strace:strace curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
 )
+# With the argument "daemons": also those of make test-daemons, which needs no running docker.
+daemons=false
+if [ "${1-}" = daemons ]; then
+	daemons=true
+	needed+=(pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
+		/usr/libexec/tomcat10/tomcat-start.sh:tomcat10 node:nodejs npm:npm)
+fi
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 
 say() { printf 'test-deps: %s\n' "$*" >&2; }
@@ -79,7 +86,7 @@ if [ "${#packages[@]}" -gt 0 ]; then
 	say "installing ${packages[*]}"
 	install "${packages[@]}"
 fi
-if ! docker_answers; then
+if ! $daemons && ! docker_answers; then
 	root || fail "docker does not answer. Start it as root (service docker start), and be in the group docker"
 	start_docker
 fi

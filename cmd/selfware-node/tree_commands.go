@@ -45,6 +45,7 @@ func (a *app) treeCommands() []*cli.Command {
 			Action:      speak(deleteTrees),
 		},
 		a.rolloutCommands(),
+		importCommand(),
 		{
 			Name: "schema", Usage: "print the JSON Schema of tree files, for editors", Category: catTree,
 			Action: func(c *cli.Context) error {

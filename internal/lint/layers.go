@@ -57,9 +57,10 @@ var layers = map[string][]string{
 	"bench":             append([]string{"node", "api/client"}, below...),
 	"cmd/selfware-node": {
 		"access", "keys", "journal", "node", "api", "api/client", "spec", "tree", "runner", "keeper", "keeper/watcher", "bench", "simulate",
-		"cmd/selfware-node/dev", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
+		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
 	"cmd/selfware-node/dev":      {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
+	"cmd/selfware-node/importer": {"spec", "tree"},
 	"cmd/selfware-node/knock":    {"cluster/mux", "link"},
 	"cmd/selfware-node/recovery": {"cluster", "cluster/mux", "cluster/raftstore", "fsm", "node"},
 	"cmd/selfware-node/replay":   {"cluster", "cluster/raftstore", "fsm", "node", "tree"},
@@ -67,6 +68,7 @@ var layers = map[string][]string{
 	"internal/compat":            {},
 	"internal/compat/frozen":     {},
 	"internal/compat/frozen/*":   {},
+	"internal/daemontest":        {},
 	"internal/e2e":               append([]string{"node"}, below...),
 	"tree/message":               {},
 	"internal/bug":               {"internal/patch"},
@@ -125,7 +127,8 @@ var strangers = map[string][]string{
 	"github.com/landlock-lsm/go-landlock": {"runner"},
 	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
-	"golang.org/x/sys":                    {"api/peer", "keeper", "keeper/*", "runner", "runner/*", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
+	"golang.org/x/sys":                    {"api/peer", "keeper", "keeper/*", "runner", "runner/*", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
 // apart are pairs of which neither may reach the other by any way.

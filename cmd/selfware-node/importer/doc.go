@@ -1,0 +1,18 @@
+// Package importer turns the files of other process managers into tree files: systemd, supervisord,
+// Procfile, compose, pm2 and cron.
+//
+// It guarantees two things, whatever the format:
+//
+//   - Nothing is lost silently. A file is read into sections of settings, from which a converter
+//     takes what it understands. All that is left becomes a comment (section.go).
+//   - The result is valid. Each child goes through [spec.Parse], and a value that is refused there
+//     becomes a comment with the reason (validate.go).
+//
+// It reads what the other tool would read with the file: drop-ins, includes, .env, the environment
+// and the accounts of this machine. It writes and runs nothing.
+//
+// # Faults
+//
+// A file with a syntax error, or without a program that can run, is an error. A program whose
+// command, user or schedule cannot be carried over is left out, since it would do harm without.
+package importer

@@ -1,0 +1,67 @@
+package importer
+
+import (
+	"fmt"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	unlimited = ^uint64(0)
+	// maxOpenFiles is the kernel's default of fs.nr_open, beyond which not even root can go.
+	maxOpenFiles = 1 << 20
+)
+
+// parseLimit reads a number, an amount of bytes, or what stands for no limit.
+func parseLimit(s string) (uint64, bool) {
+	if s == "infinity" || s == "-1" {
+		return unlimited, true
+	}
+	n, ok := parseBytes(s)
+	return uint64(n), ok
+}
+
+// setUlimit carries over a soft and a hard limit. One that is out of reach is lowered, as systemd
+// does it; a node would refuse to start the program.
+func (c *child) setUlimit(name, soft, hard string, from *setting, read func(string) (uint64, bool)) {
+	low, okLow := read(soft)
+	high, okHigh := read(hard)
+	if !okLow || !okHigh {
+		c.skip(from, badValue)
+		return
+	}
+	if most := highestUlimit(name); high > most {
+		c.remark("%v: this machine does not allow %s: %s, so it is lowered.", from, name, formatLimit(high))
+		low, high = min(low, most), most
+	}
+	value := formatLimit(low)
+	if low != high {
+		value = fmt.Sprintf("{soft: %s, hard: %s}", value, formatLimit(high))
+	}
+	c.set("ulimits."+name, value, from)
+}
+
+func formatLimit(n uint64) string {
+	if n == unlimited {
+		return "unlimited"
+	}
+	return fmt.Sprint(n)
+}
+
+// highestUlimit is what root can set on this machine. In most containers it cannot raise a hard limit.
+func highestUlimit(name string) uint64 {
+	most := unlimited
+	if name == "nofile" {
+		most = maxOpenFiles
+	}
+	resource, bounded := map[string]int{
+		"nofile": unix.RLIMIT_NOFILE, "nproc": unix.RLIMIT_NPROC, "memlock": unix.RLIMIT_MEMLOCK, "core": unix.RLIMIT_CORE,
+		"msgqueue": unix.RLIMIT_MSGQUEUE, "sigpending": unix.RLIMIT_SIGPENDING, "nice": unix.RLIMIT_NICE, "rtprio": unix.RLIMIT_RTPRIO,
+	}[name]
+	mayRaise, err := unix.PrctlRetInt(unix.PR_CAPBSET_READ, unix.CAP_SYS_RESOURCE, 0, 0, 0)
+	var own unix.Rlimit
+	if bounded && err == nil && mayRaise == 0 && unix.Getrlimit(resource, &own) == nil {
+		return min(most, own.Max)
+	}
+	return most
+}

@@ -1,0 +1,49 @@
+package importer
+
+import (
+	"os/exec"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/spec"
+)
+
+// TestCommandsGetTheirArguments runs what was imported: a shell that the importer puts in between
+// must add no meaning of its own.
+func TestCommandsGetTheirArguments(t *testing.T) {
+	const unit = "[Service]\nEnvironment=\"TWO=a *\" NONE=\nExecStart=printf [%%s] $TWO x${TWO} $NONE ${NONE} $$TWO x$TWO \"it's\" '`id`\\\"${TWO}' \\; > a\\tb\n"
+	const ofUnit = "[a][*][xa *][][$TWO][x$TWO][it's][`id`\"a *][;][>][a\tb]"
+	for _, c := range []struct{ path, text, want string }{
+		{"a.service", unit, ofUnit},
+		{"a.service", unit + "EnvironmentFile=-/none", ofUnit},
+		{"a.service", "[Service]\nExecStart=:printf $A", "$A"},
+		{"a.conf", "[program:a]\ncommand=printf [%%s] a;b '$A \\' \"\\\"\"\n  &&", `[a;b][$A \]["][&&]`},
+		{"crontab", `@daily echo 5\%; cat # all%it's%me`, "5%\nit's\nme\n"},
+		{"Procfile", "web: A=b printenv A && echo $PORT", "b\n5000\n"},
+		{"a.json", `{"script": "printenv", "args": "NODE_APP_INSTANCE P", "instances": 3, "increment_var": "P", "env": {"P": 80}}`, "2\n82\n"},
+	} {
+		text, s := imported(t, c.path, c.text, Options{})
+		p := s.Children[0].Program
+		cmd := exec.Command(p.Argv[0], p.Argv[1:]...)
+		cmd.Env = []string{"PATH=/usr/bin:/bin", "SELFWARE_INSTANCE=3"}
+		for name, value := range p.Env {
+			cmd.Env = append(cmd.Env, name+"="+value)
+		}
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != c.want {
+			t.Errorf("%s prints %q, %v; want %q", text, out, err, c.want)
+		}
+	}
+}
+
+func TestQuotedTextsAreReadBack(t *testing.T) {
+	text := rapid.OneOf(rapid.StringMatching(`[^\x00]*`), rapid.StringMatching(`[-\\"' #:,.a0_\n\x1b]*`))
+	rapid.Check(t, func(t *rapid.T) {
+		want := rapid.SliceOf(text).Draw(t, "texts")
+		v, err := spec.ReadDocument("", []byte(list(want)))
+		if err != nil || !slices.Equal((&setting{Value: *v}).texts(), want) {
+			t.Fatalf("%s is not read back: %v", list(want), err)
+		}
+	})
+}

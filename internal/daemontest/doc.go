@@ -1,0 +1,8 @@
+// Package daemontest runs Debian's daemons on a real node, from tree files that "selfware-node
+// import" has made and nobody has edited. Each must come up, answer, reload if it can, and stop
+// within its grace with nothing left.
+//
+// "make test-daemons" installs them and runs the tests, as root. They have namespaces of their own
+// for network, mounts, processes and IPC, so the daemons use their usual ports and paths, and those
+// of the machine stay untouched.
+package daemontest
