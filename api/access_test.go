@@ -147,6 +147,7 @@ func TestOneTreeAsOneUser(t *testing.T) {
 	for _, more := range []string{
 		"dir: /", "user: root", "user: shop\n        group: root", "user: shop\n        env_file: /etc/shadow", "user: shop\n        capabilities: [sys_admin]",
 		"user: shop\n        env_inherit: [KEY]", "user: shop\n        limits: {cpu_weight: 101}",
+		"user: shop\n        before_start: {run: id, privileged: true}", "user: shop\n        reload: {run: id, privileged: true}",
 	} {
 		for path, body := range map[string]string{"PUT /v1/trees/shop": file(more), "POST /v1/trees": several(file(more))} {
 			method, path, _ := strings.Cut(path, " ")

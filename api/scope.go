@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/access"
@@ -150,6 +151,9 @@ func beyond(p *tree.Program) (keys []string) {
 	if rest.Resources = nil; rest.EnvFile != "" {
 		rest.MoreEnvFiles = nil // it is the same key
 	}
+	if hasPrivilegedHook(p) {
+		keys = append(keys, "a privileged hook")
+	}
 	v := reflect.ValueOf(rest)
 	for i := range v.NumField() {
 		if !v.Field(i).IsZero() {
@@ -158,6 +162,14 @@ func beyond(p *tree.Program) (keys []string) {
 		}
 	}
 	return keys
+}
+
+func hasPrivilegedHook(p *tree.Program) bool {
+	hooks := slices.Concat(p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop)
+	if p.Reload != nil {
+		hooks = append(hooks, p.Reload.Run...)
+	}
+	return slices.ContainsFunc(hooks, func(h tree.Hook) bool { return h.Privileged })
 }
 
 // mayRollout refuses to continue with, or to go back to, a file that the caller may not apply.

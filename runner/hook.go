@@ -24,6 +24,7 @@ type Hook struct {
 	Argv          []string
 	Timeout       time.Duration // then it is killed, and has failed; 0 = DefaultHookTimeout
 	IgnoreFailure bool
+	Privileged    bool // as the user of the node, without Sandbox
 }
 
 // Hooks is what happens beside the program of a child. The commands of a list run in order, until one fails.

@@ -41,6 +41,9 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 	s.Notify, s.NotifySocket, s.PIDFile, s.StopSignal = false, "", "", ""
 	s.Argv, s.Log.Source, s.Tail = slices.Clone(hook.Argv), string(h.Name), true
 	s.Env = slices.Concat(s.Env, h.ExitEnv)
+	if hook.Privileged {
+		s.User, s.Group, s.Sandbox = "", "", Sandbox{}
+	}
 	if p.pid == 0 || p.reaped || h.ExitEnv != nil {
 		return &s
 	}

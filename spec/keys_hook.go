@@ -19,6 +19,9 @@ var hookTable = table[tree.Hook]{name: "hook", doc: "A command of a hook, or of 
 			durationKind(time.Millisecond, maxDuration), tree.DefaultHookTimeout, func(h *tree.Hook) *time.Duration { return &h.Timeout }),
 		bind(entry[tree.Hook]{name: "ignore_failure", field: "Hook.IgnoreFailure", examples: []any{true}, doc: "If it fails, go on as if it had not."},
 			boolKind(), false, func(h *tree.Hook) *bool { return &h.IgnoreFailure }),
+		bind(entry[tree.Hook]{name: "privileged", field: "Hook.Privileged", examples: []any{true},
+			doc: "Run it as the user of the node, without the `user`, `group`, `capabilities`, `writes` and `no_new_privs` of the child, as `+` does in a systemd unit."},
+			boolKind(), false, func(h *tree.Hook) *bool { return &h.Privileged }),
 	}}
 
 // hookEntries are the commands that run beside the program, and the files that it depends on.
@@ -59,7 +62,7 @@ func hookKind() kind[tree.Hook] {
 			return tree.Hook{Argv: argv, Timeout: tree.DefaultHookTimeout}, ok
 		},
 		write: func(h tree.Hook) string {
-			if h.Timeout = cmp.Or(h.Timeout, tree.DefaultHookTimeout); h.Timeout == tree.DefaultHookTimeout && !h.IgnoreFailure {
+			if h.Timeout = cmp.Or(h.Timeout, tree.DefaultHookTimeout); h.Timeout == tree.DefaultHookTimeout && !h.IgnoreFailure && !h.Privileged {
 				return run.write(h.Argv)
 			}
 			return full.write(h)

@@ -22,6 +22,8 @@ type Hook struct {
 	Timeout time.Duration `json:"timeout,omitempty"`
 	// IgnoreFailure goes on as if it had succeeded.
 	IgnoreFailure bool `json:"ignore_failure,omitempty"`
+	// Privileged runs it as the user of the node, without the restrictions of the program.
+	Privileged bool `json:"privileged,omitempty"`
 }
 
 // Reload makes a running program read its configuration again. It has one of its fields.
