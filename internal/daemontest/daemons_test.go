@@ -20,6 +20,10 @@ func TestNginx(t *testing.T) {
 	m.write(site, "server { listen 80; return 200 second; }")
 	m.reload()
 	m.expect("get 127.0.0.1", "second")
+	m.Stop(m.Nodes[0]) // the unit has no Restart=, and comes back after a reboot all the same
+	m.Start(m.Nodes[0])
+	m.expect("get 127.0.0.1", "second")
+	m.expect("sw why "+m.path, ": running")
 	m.stop()
 	m.sh("test ! -e /run/nginx.pid")
 }
@@ -72,7 +76,7 @@ func TestHAProxy(t *testing.T) {
 // Arguments from an EnvironmentFile, and a reload by signal.
 func TestPrometheus(t *testing.T) {
 	m := newMachine(t)
-	m.empty("/var/lib/prometheus /etc/prometheus")
+	m.empty("/var/lib/prometheus/metrics2 /etc/prometheus")
 	m.private("/etc/default")
 	m.write("/etc/default/prometheus", `ARGS="--web.listen-address=127.0.0.1:9099 --log.level=info"`)
 	const config = "/etc/prometheus/prometheus.yml"
@@ -143,4 +147,22 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => setTimeout(
 			m.expectLog("saved")
 		})
 	}
+}
+
+// A service without a command stays in its container. The test has a Docker daemon of its own.
+func TestContainer(t *testing.T) {
+	t.Setenv("DOCKER_HOST", "unix:///run/docker.sock")
+	m := newMachine(t)
+	m.write("/srv/docker.json", `{"data-root": "/srv/docker", "storage-driver": "vfs", "bridge": "none", "iptables": false}`)
+	m.sh("dockerd --config-file docker.json > docker.log 2>&1 &")
+	t.Cleanup(func() { m.sh("kill $(cat /run/docker.pid)") })
+	m.expect("docker info", "/srv/docker")
+	m.write("/srv/main", "trap 'echo saved; exit' TERM; echo hello $WHO; while sleep 0.1; do :; done")
+	m.sh(`tar -ch main /bin/sh /bin/sleep $(ldd /bin/sleep | grep -o '/[^ ]*') | docker import -c 'CMD ["/bin/sh", "/main"]' - app`)
+	m.write("/srv/compose.yaml", "services: {app: {image: app, network_mode: none, environment: [WHO=all], healthcheck: {test: test -e /main}}}")
+	m.start("compose.yaml", "app")
+	m.expectLog("hello all")
+	m.stop()
+	m.expectLog("saved")
+	m.sh(`test -z "$(docker ps -aq)"`)
 }

@@ -51,7 +51,8 @@ func runInNamespaces() error {
 // machine is a node with one imported tree.
 type machine struct {
 	*nodetest.Cluster
-	path string // of the daemon
+	path   string // of the daemon
+	before string // the processes before its start
 }
 
 func newMachine(t *testing.T) *machine {
@@ -105,35 +106,40 @@ func (m *machine) write(path, text string) {
 // start imports a file, and waits until its child is up.
 func (m *machine) start(file, child string) {
 	m.T.Helper()
-	m.path = "daemon/" + child
+	m.path, m.before = "daemon/"+child, m.processes()
 	m.T.Cleanup(func() {
 		if m.T.Failed() {
 			out, _ := m.try("cat tree.yaml; sw why " + m.path + "; sw logs " + m.path)
 			m.T.Log(out)
 		}
 	})
-	m.sh("sw import --name daemon " + file + " > tree.yaml; sw apply --wait --timeout 3m tree.yaml")
+	m.sh("sw import --name daemon " + file + " > tree.yaml; sw apply --wait --timeout 2m tree.yaml")
 }
 
 // stop checks that the daemon has neither crashed nor been killed, and that no process of it is left.
 func (m *machine) stop() {
 	m.T.Helper()
-	m.sh("sw stop --wait " + m.path)
+	m.sh("sw stop " + m.path)
+	m.expect("sw why "+m.path, m.path+": stopped")
 	story := m.sh("sw why " + m.path + "; sw events")
-	m.T.Log(story)
 	for _, bad := range []string{"SIGKILL", "failed"} {
 		if strings.Contains(story, bad) {
-			m.T.Errorf("it has not run and stopped cleanly: %s", bad)
+			m.T.Errorf("it has not run and stopped cleanly:\n%s", story)
 		}
 	}
-	for line := range strings.Lines(m.sh("exec ps -N -p 1,$$ -o args=")) {
-		if !strings.Contains(line, "selfware") {
+	for line := range strings.Lines(m.processes()) {
+		if !strings.Contains(line, "selfware") && !strings.Contains(m.before, line) {
 			m.T.Errorf("a process is left: %s", line)
 		}
 	}
 }
 
-func (m *machine) startAgain() { m.sh("sw start --wait " + m.path) }
+// processes lists those that live, but for the one that asks.
+func (m *machine) processes() string {
+	return m.sh(`ps -N -p $$ --ppid $$ -o pid=,args= | sed '/<defunct>/d; s/^ *//'`) + "\n"
+}
+
+func (m *machine) startAgain() { m.sh("sw start " + m.path) }
 func (m *machine) reload()     { m.sh("sw reload " + m.path) }
 
 func (m *machine) expectLog(text string) {

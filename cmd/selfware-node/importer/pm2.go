@@ -131,7 +131,7 @@ func (a *pm2App) command(script string) []string {
 		".sh": "bash", ".py": "python3", ".rb": "ruby", ".php": "php", ".pl": "perl",
 	}[filepath.Ext(script)], "none")
 	info, err := os.Stat(a.path(a.dir, script))
-	local := err == nil
+	local := err == nil && (!info.IsDir() || strings.ContainsAny(script, "./"))
 	if local && interpreter == "none" && (info.IsDir() || info.Mode()&0o111 == 0) { // such as bin/www
 		interpreter = "node"
 	}
