@@ -197,3 +197,15 @@ func TestLimitOfChildren(t *testing.T) {
 		t.Errorf("the refusal is %s", why)
 	}
 }
+
+func TestOutOfMemoryGoesWhereMostIsFree(t *testing.T) {
+	in, r := Input{Nodes: freshNodes(4)}, worker("shop/a")
+	for i, gib := range []int64{64, 2, 16, 32} {
+		in.Nodes[i].Memory = gib << 30
+	}
+	in.Nodes[2].Used.Children, in.Nodes[3].Used.Memory = 9, 20<<30
+	r.OutOfMemory, r.Avoid = true, []string{in.Nodes[0].ID}
+	if got := Place(r, in); got.Node != in.Nodes[2].ID {
+		t.Errorf("%+v", got)
+	}
+}

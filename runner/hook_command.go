@@ -156,7 +156,7 @@ func (r *Runner) judgeCommand(p *proc, end Event) (failed bool) {
 		p.fenced = p.fenced || end.Fenced
 	}
 	if end.Unfit && h.Name == beforeStart && h.Index == 0 { // nothing has run, so another node may try
-		p.lacks = true
+		p.lacks, p.lacksLimits = true, end.Unenforced
 	}
 	return true
 }

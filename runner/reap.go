@@ -65,7 +65,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	left := sanitize(string(m.Note), maxStatus)
 	end := Event{Code: -1, Remark: joinRemarks(p.graceRemark(left), p.errnoRemark())}
 	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
-		end.Signal = signalName(ws.Signal())
+		end.Signal = wire.SignalName(ws.Signal())
 	} else {
 		end.Code = ws.ExitStatus()
 		end.Err = p.program.explainExit(end.Code, time.Since(p.since))
@@ -81,13 +81,6 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 		p.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
 	}
 	r.finish(p, end)
-}
-
-func signalName(sig syscall.Signal) string {
-	if name := wire.SignalName(sig); name != "" {
-		return name
-	}
-	return fmt.Sprintf("signal %d", int(sig))
 }
 
 // finish reports the end of p, and removes p. Under mu.
@@ -107,7 +100,7 @@ func (r *Runner) finish(p *proc, end Event) {
 		end.Requested, end.Unwell = false, p.unhealthy
 	}
 	if p.failure != "" {
-		end.Kind, end.Err, end.Unfit = Failed, p.failure, p.lacks
+		end.Kind, end.Err, end.Unfit, end.Unenforced = Failed, p.failure, p.lacks, p.lacksLimits
 	}
 	p.addHooks(&end)
 	for _, s := range slices.Backward(p.streams) { // stderr first

@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/keeper/leftover"
+	"github.com/selfware/selfware/keeper/wire"
 )
 
 // This file gives children their secrets: as files in memory (package keeper/leftover) that only the user
@@ -192,7 +193,7 @@ func (r *Runner) tryRenew(p *proc) error {
 	if err := leftover.Signal(p.pid, p.start, p.renewal.signal); err != nil {
 		return fmt.Errorf("cannot signal it: %w", err)
 	}
-	r.log.Info("told a child that it has new secrets", "key", p.key, "pid", p.pid, "signal", signalName(p.renewal.signal))
+	r.log.Info("told a child that it has new secrets", "key", p.key, "pid", p.pid, "signal", wire.SignalName(p.renewal.signal))
 	return os.Remove(filepath.Join(dir, untold))
 }
 

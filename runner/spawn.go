@@ -72,19 +72,20 @@ type proc struct {
 	changed        chan struct{}     // capacity 1: some of this is new
 
 	// How does it end?
-	stopSig   syscall.Signal
-	grace     time.Duration
-	stopping  bool
-	stopAt    time.Duration       // when the stop signal was sent; a BootTime
-	late      bool                // it had no time left to end, and the log says so
-	ignored   syscall.Signal      // the stop signal, if its grace ran out
-	unhealthy health.HealthStatus // why it is stopped, if nobody asked for that
-	failure   string              // why its last event is Failed
-	lacks     bool                // it could not be started, for want of something that another node may have
-	unexeced  bool                // the helper has said why it could not execute the program
-	fenced    bool                // the keeper killed it, because the time that Hold named was over
-	overdue   bool                // the runner did, because the keeper was late
-	reaped    bool
+	stopSig     syscall.Signal
+	grace       time.Duration
+	stopping    bool
+	stopAt      time.Duration       // when the stop signal was sent; a BootTime
+	late        bool                // it had no time left to end, and the log says so
+	ignored     syscall.Signal      // the stop signal, if its grace ran out
+	unhealthy   health.HealthStatus // why it is stopped, if nobody asked for that
+	failure     string              // why its last event is Failed
+	lacks       bool                // it could not be started, for want of something that another node may have
+	lacksLimits bool                // that is a way to enforce its required limits
+	unexeced    bool                // the helper has said why it could not execute the program
+	fenced      bool                // the keeper killed it, because the time that Hold named was over
+	overdue     bool                // the runner did, because the keeper was late
+	reaped      bool
 }
 
 // spawnLoop prepares all starts, in order, and passes them to the keeper.
@@ -215,7 +216,7 @@ func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 // onRefused ends p: the keeper could not fork it, or refused to. Under mu.
 func (r *Runner) onRefused(p *proc, m *wire.Message) {
 	err := explainExec(p.launch, syscall.Errno(m.Number))
-	if len(m.Note) > 0 {
+	if p.lacksLimits = len(m.Note) > 0; p.lacksLimits {
 		err = lack{fmt.Errorf("required limits cannot be enforced: %s", m.Note)}
 	}
 	p.failure, p.lacks = err.Error(), isLack(err)
@@ -227,7 +228,7 @@ func (r *Runner) onRefused(p *proc, m *wire.Message) {
 		s.Close()
 	}
 	p.streams = nil
-	r.finish(p, Event{Unenforced: len(m.Note) > 0})
+	r.finish(p, Event{})
 }
 
 // watch registers the descriptors of p with the goroutines that read them. Under mu.

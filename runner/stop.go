@@ -153,7 +153,7 @@ func (p *proc) graceRemark(left string) string {
 	case p.stopAt == 0:
 		return fmt.Sprintf("it said STOPPING=1 and did not end within its grace of %s", grace)
 	case left != "":
-		return fmt.Sprintf("%s did not end within the grace of %s after %s, and got SIGKILL", left, grace, signalName(p.ignored))
+		return fmt.Sprintf("%s did not end within the grace of %s after %s, and got SIGKILL", left, grace, wire.SignalName(p.ignored))
 	}
 	return ""
 }

@@ -15,7 +15,7 @@ const (
 
 // envFileEntry is one key for two fields: a program with a single file is stored as level 0 has it.
 func envFileEntry() entry[draft] {
-	files := checkedListKind("a file or a list of files", maxEnvFiles, func(string) string { return "" })
+	files := checkedListKind("a file or a list of files", maxEnvFiles, nil)
 	schema := map[string]any{"type": []any{"string", "number", "boolean", "array"}, "items": textKind().schema}
 	return bind(entry[draft]{name: "env_file", worker: true, restarts: true, field: "Program.EnvFile", examples: []any{"api.env", []any{"api.env", "-local.env"}},
 		doc: "File with a line NAME=value for each environment variable, or a list of files, of which later ones override earlier ones (docs/environment.md). " +
@@ -50,7 +50,7 @@ func envInheritEntry() entry[draft] {
 		}), nil, func(d *draft) *[]string { return &d.program.EnvInherit })
 }
 
-// checkedListKind is a listKind of limited length. fault says what is wrong with an item, if anything.
+// checkedListKind is a listKind of limited length. fault, if there is one, says what is wrong with an item.
 func checkedListKind(what string, most int, fault func(string) string) kind[[]string] {
 	k := listKind(what)
 	read := k.read
@@ -59,6 +59,9 @@ func checkedListKind(what string, most int, fault func(string) string) kind[[]st
 		if len(list) > most {
 			r.fail(n, "", "%s has %d entries, and may have %d", r.key, len(list), most)
 			return nil, false
+		}
+		if fault == nil {
+			return list, ok
 		}
 		for _, item := range list {
 			if hint := fault(item); hint != "" {

@@ -47,9 +47,7 @@ func (t *Tree) restart(n *node, cause tree.Cause, before tree.Budget, delay time
 		d.Verdict = tree.VerdictMove
 		r.stay, r.avoid, r.start = false, []string{n.life.Node}, "move"
 	}
-	if cause.Kind == tree.CauseOOM && n.spec.KnowsOOM() { // other programs may count on "crash"
-		r.start = string(tree.CauseOOM)
-	}
+	r.start = n.startReason(cause, r.start)
 	d.Sentence = string(sentence(n, &d, elsewhere, why))
 	t.record(n, d)
 	t.restartGroup(n, r)

@@ -22,7 +22,9 @@ func (t *Tree) onRunEnd(n *node, ev tree.ChildEvent) bool {
 	}
 	// A program that is asked to stop may well exit with 0, but has not done its work.
 	succeeded := !ev.Ordered && (e.said == tree.VerdictFinish || e.said == "" && e.cause.Kind == tree.CauseExit && !ev.Fatal)
-	e.cause.Kind = tree.CauseExit // a crash would count against the node
+	if ev.OOM == "" {
+		e.cause.Kind = tree.CauseExit // a crash would count against the node
+	}
 	switch {
 	case succeeded:
 		t.endRun(n, tree.RunSucceeded, e.cause)
@@ -69,7 +71,7 @@ func (t *Tree) attemptFailed(n *node, result tree.RunStatus, cause tree.Cause, a
 		return
 	}
 	delay, _ := t.paced(n, n.parent.policy.Backoff.Duration(n.life.Restarts-1))
-	next := t.due(n.life, renewal{avoid: avoid, notBefore: t.at.Time + delay, start: string(tree.CauseCrash)})
+	next := t.due(n.life, renewal{avoid: avoid, notBefore: t.at.Time + delay, start: n.startReason(cause, string(tree.CauseCrash))})
 	next.Exclusive = n.exclusive
 	t.become(n, next)
 	t.record(n, tree.Decision{

@@ -29,3 +29,12 @@ func (t *Tree) restartUncharged(n *node, cause tree.Cause, elsewhere bool) {
 	elsewhere = elsewhere || n.spec.MoveAfter > 0 && here+1 >= n.spec.MoveAfter
 	t.restart(n, cause, t.prune(n), max(policy.Backoff.Duration(earlier), leastOOMWait), elsewhere, say("oom.uncharged"))
 }
+
+// startReason is why the next life of n starts. Only a child whose spec speaks of lack of memory
+// hears of it: other programs may count on the usual reason.
+func (n *node) startReason(cause tree.Cause, usual string) string {
+	if cause.Kind == tree.CauseOOM && n.spec.KnowsOOM() {
+		return string(tree.CauseOOM)
+	}
+	return usual
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/rtsignal"
 )
 
 const (
@@ -66,6 +67,8 @@ func exitCodeOf(run api.JobRun) int {
 		return timedOut
 	case run.ExitCode != nil && *run.ExitCode > 0:
 		return *run.ExitCode
+	case rtsignal.Number(run.Signal) != 0:
+		return 128 + rtsignal.Number(run.Signal)
 	case unix.SignalNum(run.Signal) != 0:
 		return 128 + int(unix.SignalNum(run.Signal))
 	}

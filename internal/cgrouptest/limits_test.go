@@ -2,19 +2,19 @@ package cgrouptest
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 )
 
-// eat is a shell command that needs so many MiB. It fills them by itself: user-mode-linux panics if
-// memory runs out within a read(2).
-func eat(mib string) string { return `perl -e "vec(\$x, ` + mib + ` << 20, 8) = 1"` }
-
-// eatOnce is a program that does so in its first run.
-func eatOnce(mib string) string {
-	return `[sh, -c, '[ $SELFWARE_ATTEMPT = 0 ] && exec ` + eat(mib) + `; exec sleep 1000']`
-}
+const (
+	// eat is a shell command that needs 16 MiB. It fills them by itself: user-mode-linux panics if memory
+	// runs out within a read(2).
+	eat = `perl -e "vec(\$x, 16 << 20, 8) = 1"`
+	// eatOnce is a program that does so in its first run.
+	eatOnce = `[sh, -c, '[ $SELFWARE_ATTEMPT = 0 ] && exec ` + eat + `; exec sleep 1000']`
+)
 
 func TestAsRoot(t *testing.T) {
 	n := startNode(t, "node", 0) // the name of the leaf, which this is not
@@ -62,8 +62,13 @@ func nothingUnasked(n *node) {
 	n.contains(n.cli("why", "t/plain"), "cause crash", "killed by SIGKILL")
 }
 
+// fullMachine fills a cgroup above the child. The kernel counts that like the whole machine, which takes
+// much longer to fill.
 func fullMachine(n *node) {
-	n.apply("{id: large, max_restarts: 0, run: " + eatOnce("280") + "}")
+	above, _ := filepath.Glob(n.home + "/selfware-*/memory.max")
+	n.must(os.WriteFile(above[0], []byte("8M"), 0))
+	defer os.WriteFile(above[0], []byte("max"), 0)
+	n.apply("{id: large, max_restarts: 0, run: " + eatOnce + "}")
 	n.await("large", "running", 1)
 	n.contains(n.cli("why", "t/large"), "cause oom", "out of memory: killed because the machine", "its own peak was", "not charged")
 }
@@ -83,13 +88,13 @@ func allLimits(n *node) {
 }
 
 func limitOfHook(n *node) {
-	n.apply("{id: hooked, run: sleep 1000, restart_type: temporary, limits: {memory: 8MiB}, before_start: " + eatOnce("16") + "}")
+	n.apply("{id: hooked, run: sleep 1000, restart_type: temporary, limits: {memory: 8MiB}, before_start: " + eatOnce + "}")
 	n.contains(n.await("hooked", "failed", 0).Reason, "before_start failed: sh: out of memory: killed at its limit of 8MiB")
 }
 
 func ownLimit(n *node) {
-	n.apply("{id: once, limits: {memory: 8MiB}, move_on: [oom], run: "+eatOnce("16")+"}",
-		"{id: wrapped, limits: {memory: 8MiB}, never_restart_on: oom, run: [sh, -c, '"+eat("16")+"; sleep 1000']}")
+	n.apply("{id: once, limits: {memory: 8MiB}, move_on: [oom], run: "+eatOnce+"}",
+		"{id: wrapped, limits: {memory: 8MiB}, never_restart_on: oom, run: [sh, -c, '"+eat+"; sleep 1000']}")
 	n.contains(read(procOf(n.await("once", "running", 1).PID), "environ"), "SELFWARE_START_REASON=oom")
 	n.contains(n.cli("why", "t/once"), "cause oom", "out of memory: killed at its limit of 8MiB", "move it", "budget 1 of")
 	n.contains(n.await("wrapped", "failed", 0).Reason, "out of memory")

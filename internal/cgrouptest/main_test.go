@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/selfware/selfware/internal/nodetest"
 )
 
@@ -61,15 +63,32 @@ func runGuest() error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "linux.uml", "mem=320M", "rootfstype=hostfs", "rootflags=/", "ro", "init="+dir+"/init", "uml_dir="+dir,
 		"con=null", "con0=null,fd:1", "quiet", "loglevel=1")
-	cmd.Env = append(os.Environ(), "TMPDIR="+dir) // for its memory: /dev/shm may be too small
+	var shm unix.Statfs_t
+	if unix.Statfs("/dev/shm", &shm) != nil || shm.Bavail*uint64(shm.Bsize) < 512<<20 || shm.Flags&unix.ST_NOEXEC != 0 {
+		cmd.Env = append(os.Environ(), "TMPDIR="+dir) // for its memory
+	}
 	// At its end it signals its whole process group.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGTERM}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	var console bytes.Buffer
 	cmd.Stdout = io.MultiWriter(os.Stdout, &console)
 	cmd.Stderr = cmd.Stdout
+	stayOnOneCPU()
 	if err := cmd.Run(); !bytes.Contains(console.Bytes(), []byte("the guest has passed")) {
 		return errors.Join(errors.New("the tests in user-mode-linux have failed"), err)
 	}
 	return nil
+}
+
+// stayOnOneCPU is inherited by the guest, whose kernel and processes take turns at each system call.
+func stayOnOneCPU() {
+	runtime.LockOSThread()
+	var cpus unix.CPUSet
+	if unix.SchedGetaffinity(0, &cpus) != nil {
+		return
+	}
+	for cpu := 0; cpus.Count() > 1; cpu++ {
+		cpus.Clear(cpu)
+	}
+	_ = unix.SchedSetaffinity(0, &cpus) // without, it is only slower
 }

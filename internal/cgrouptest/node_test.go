@@ -3,6 +3,8 @@ package cgrouptest
 import (
 	"bytes"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +23,7 @@ import (
 
 const (
 	cgroups  = "/sys/fs/cgroup"
+	apiURL   = "http://127.0.0.1:7402/v1"
 	nobody   = 65534
 	patience = 90 * time.Second
 )
@@ -73,20 +76,26 @@ func (n *node) cli(args ...string) string {
 // apply applies the tree t with these children.
 func (n *node) apply(children ...string) {
 	n.Helper()
-	file := n.data + ".yaml"
-	n.must(os.WriteFile(file, []byte("name: t\nchildren:\n- "+strings.Join(children, "\n- ")), 0o644))
-	n.cli("apply", file)
+	request, err := http.NewRequest(http.MethodPut, apiURL+"/trees/t", strings.NewReader("name: t\nchildren:\n- "+strings.Join(children, "\n- ")))
+	n.must(err)
+	request.Header.Set("Content-Type", "application/yaml")
+	answer, err := http.DefaultClient.Do(request) // to start a command takes long here
+	n.must(err)
+	defer answer.Body.Close()
+	if text, _ := io.ReadAll(answer.Body); answer.StatusCode >= 300 {
+		n.Fatalf("%s", text)
+	}
 }
 
 // status is empty while the node does not answer.
 func status() (s api.Status) {
-	_ = nodetest.Get("http://127.0.0.1:7402/v1/status", &s)
+	_ = nodetest.Get(apiURL+"/status", &s)
 	return s
 }
 
 func (n *node) until(what string, ok func() bool) {
 	n.Helper()
-	for deadline := time.Now().Add(patience); !ok(); <-time.After(100 * time.Millisecond) {
+	for deadline := time.Now().Add(patience); !ok(); <-time.After(250 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			n.Fatalf("still not true: %s\n%s", what, n.cli("status"))
 		}

@@ -56,7 +56,7 @@ var layers = map[string][]string{
 	"node":              below,
 	"bench":             append([]string{"node", "api/client"}, below...),
 	"cmd/selfware-node": {
-		"access", "keys", "journal", "node", "api", "api/client", "spec", "tree", "runner", "keeper", "keeper/watcher", "bench", "simulate",
+		"access", "keys", "journal", "node", "api", "api/client", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "bench", "simulate",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
 	"cmd/selfware-node/dev":      {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
