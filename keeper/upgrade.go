@@ -372,9 +372,8 @@ func (s *state) fds(also int) []int {
 func (k *Keeper) fill(s *state) {
 	l := k.procs
 	s.Words, s.Head, s.Until, s.Stored = k.cfg.Words, k.record.Head(), l.until, l.stored
-	if s.Version < 3 { // its agents would never close what children have stored
-		s.Stored = maps.Clone(s.Stored)
-		maps.DeleteFunc(s.Stored, func(name string, _ int) bool { return strings.HasPrefix(name, wire.ChildFile) })
+	if s.Version < 3 {
+		l.fitVersion2(s)
 	}
 	s.Groups, s.Lock, s.Watcher = k.groups.made, k.record.Lock(), l.watcher
 	for _, c := range l.byKey {
@@ -382,6 +381,18 @@ func (k *Keeper) fill(s *state) {
 			Key: c.key, PID: c.pid, Start: c.start, Born: c.forked, Exclusive: c.exclusive, Note: c.note, Kept: c.kept,
 			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left, OOM: c.oom, Family: c.family,
 		})
+	}
+}
+
+// fitVersion2 gives up what a binary before state version 3 could never end: descriptors that children
+// have stored, and children without a cgroup whose group has lost its leader. Under mu.
+func (l *procs) fitVersion2(s *state) {
+	s.Stored = maps.Clone(s.Stored)
+	maps.DeleteFunc(s.Stored, func(name string, _ int) bool { return strings.HasPrefix(name, wire.ChildFile) })
+	for _, c := range l.byPID {
+		if c.group == "" && l.familyOf(c).Group() != c.pid {
+			l.kill(c)
+		}
 	}
 }
 

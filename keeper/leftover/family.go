@@ -177,8 +177,19 @@ func childrenOfThreads(of int) []int {
 	return all
 }
 
+// readPIDs reads a list of pids. Since it runs at each end of a child, it uses plain system calls.
 func readPIDs(path string) (pids []int, err error) {
-	text, err := os.ReadFile(path)
+	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer unix.Close(fd)
+	var text []byte
+	var buf [4096]byte
+	for n := 1; n > 0; {
+		n, err = unix.Read(fd, buf[:])
+		text = append(text, buf[:max(n, 0)]...)
+	}
 	for word := range strings.FieldsSeq(string(text)) {
 		if pid, _ := strconv.Atoi(word); pid > 0 {
 			pids = append(pids, pid)
