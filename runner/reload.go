@@ -67,14 +67,14 @@ func (r *Runner) reload(ctx context.Context, p *proc) (did string, err error) {
 	if err := cmp.Or(r.waitWhile(p, func() bool { return ctx.Err() == nil && (h.reloading || h.Name != "") }), ctx.Err()); err != nil {
 		return "", err
 	}
-	h.reloading = true
+	h.reloading, p.errno = true, 0
 	delete(h.Failures, reloadHook)
 	asked := monotonic()
 	if did, err = r.askToReload(p); err == nil {
 		err = r.awaitReloaded(p, asked)
 	}
 	if _, done := p.reloadNotice.since(asked); done {
-		did += ", and it has said READY=1"
+		did = joinSome(did+", and it has said READY=1", p.statusText)
 	}
 	h.reloading = false
 	return did, r.noteReload(p, did, err)
@@ -129,15 +129,20 @@ func (r *Runner) awaitReloaded(p *proc, asked time.Duration) error {
 	if p.notify >= 0 {
 		quiet = announceTime
 	}
-	from, begun, done := time.Now(), false, false
+	from := time.Now()
 	err := r.waitWhile(p, func() bool {
 		r.readLastNotifies(p)
-		if begun, done = p.reloadNotice.since(asked); p.reloadNotice.underWay() {
-			return time.Since(from) < limit
+		if p.reloadNotice.underWay() {
+			return p.errno == 0 && time.Since(from) < limit
 		}
+		begun, _ := p.reloadNotice.since(asked)
 		return !begun && time.Since(from) < quiet
 	})
-	if err == nil && !done && p.reloadNotice.underWay() {
+	switch {
+	case err != nil:
+	case p.errno != 0:
+		return errors.New(joinSome("it has said "+p.errnoRemark(), p.statusText))
+	case p.reloadNotice.underWay():
 		return fmt.Errorf("it has said RELOADING=1, and no READY=1 within %s", limit)
 	}
 	return err

@@ -74,6 +74,9 @@ func TestReloadWaitsForReady(t *testing.T) {
 	g.reloadSays("it has said READY=1<nil>")
 	s.expect("run loaded")
 
+	s.write("load", "systemd-notify READY=1 ERRNO=22 STATUS=typo")
+	g.reloadSays("reload failed: it has said ERRNO=22 (EINVAL, invalid argument); typo")
+
 	s.write("load", "")
 	g.mu.Lock()
 	spec.Probe.StartTimeout = 50 * time.Millisecond
