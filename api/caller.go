@@ -70,7 +70,7 @@ func identify(r *http.Request) access.Caller {
 		switch {
 		case !here:
 		case uid == 0, uid == os.Getuid():
-			c.Root = true
+			c.Account, c.Root = loggedIn(r, uid), true
 		default:
 			c.Account, c.Root = account(uid), overSocket(r)
 		}
@@ -83,6 +83,16 @@ func identify(r *http.Request) access.Caller {
 	}
 	c.Clear = r.TLS == nil && !here
 	return c
+}
+
+// loggedIn names the person behind a user id, as after sudo; empty if there is no other one.
+func loggedIn(r *http.Request, uid int) string {
+	if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
+		if login, ok := peer.LoginUID(conn); ok && login != uid {
+			return account(login)
+		}
+	}
+	return ""
 }
 
 // overSocket: the mode of the node's sockets says who may use them.

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -58,10 +59,10 @@ func add[I, O any](s *Server, k kind, role access.Role, route huma.Operation, ha
 		if err := within(rights, in); err != nil {
 			return nil, s.problem(err)
 		}
-		if role == access.Admin && rights.Name != "" && k != read { // not all of these have a name in the state
+		if role == access.Admin && rights.Name != "" && k != read {
 			s.log.Info("a request that takes the role admin", "operation", route.OperationID, "by", rights.Name, "from", callerOf(ctx).Address)
 		}
-		out, err := handle(ctx, in)
+		out, err := handle(cluster.WithCaller(ctx, rights.Name), in)
 		var e *elsewhere
 		switch {
 		case errors.As(err, &e):

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 
@@ -60,7 +59,7 @@ func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done],
 	if s.cfg.SetSecret == nil {
 		return nil, badRequest("this node cannot encrypt secrets")
 	}
-	r, err := s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: cmp.Or(in.By, "api")}, in.Name, in.RawBody)
+	r, err := s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.author(ctx)}, in.Name, in.RawBody)
 	if err != nil {
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[Do
 	if s.cfg.Keys == nil {
 		return nil, notFound("this node has no keys")
 	}
-	if err := s.cfg.Keys.SetRecovery(ctx, in.Body.Public, in.By); err != nil {
+	if err := s.cfg.Keys.SetRecovery(ctx, in.Body.Public, in.author(ctx)); err != nil {
 		return nil, err
 	}
 	index := s.index()
@@ -72,7 +72,7 @@ func (s *Server) rotate(ctx context.Context, in *Written) (*answer[Done], error)
 	if s.cfg.Keys == nil {
 		return nil, notFound("this node has no keys")
 	}
-	if err := s.cfg.Keys.Rotate(ctx, in.By); err != nil {
+	if err := s.cfg.Keys.Rotate(ctx, in.author(ctx)); err != nil {
 		return nil, err
 	}
 	index := s.index()

@@ -24,13 +24,18 @@ func (s *Server) submit(ctx context.Context, in Written, cmd fsm.Command, what s
 	return s.submitted(ctx, in, cmd, func(r fsm.Result) string { return s.message(r, what) })
 }
 
-// submitted is like submit, but word makes the answer's text from the result.
-func (s *Server) submitted(ctx context.Context, in Written, cmd fsm.Command, word func(fsm.Result) string) (*answer[Done], error) {
+// author is the name under which a write is recorded. The node decides it; By is only what the caller says.
+func (in Written) author(ctx context.Context) string {
 	rights, says := visitOf(ctx).rights, cmp.Or(in.By, nobody)
 	if rights.Name != "" && says == nobody {
 		says = ""
 	}
-	cmd.Request, cmd.By = in.Key, rights.Record(says)
+	return rights.Record(says)
+}
+
+// submitted is like submit, but word makes the answer's text from the result.
+func (s *Server) submitted(ctx context.Context, in Written, cmd fsm.Command, word func(fsm.Result) string) (*answer[Done], error) {
+	cmd.Request, cmd.By = in.Key, in.author(ctx)
 	r, err := s.cfg.Cluster.Submit(ctx, cmd)
 	if err != nil {
 		return nil, err

@@ -19,3 +19,16 @@ func (n *Node) SaveSnapshot(ctx context.Context) ([]byte, error) {
 	}
 	return n.rep.m.Snapshot()
 }
+
+type callerKey struct{}
+
+// WithCaller names who asks for Leave, RestoreSnapshot or FinishUpgrade, for the record.
+func WithCaller(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, callerKey{}, name)
+}
+
+// callerOf is empty if nobody was named.
+func callerOf(ctx context.Context) string {
+	name, _ := ctx.Value(callerKey{}).(string)
+	return name
+}

@@ -34,8 +34,12 @@ func (n *Node) Leave(ctx context.Context, key, request string) error {
 		if err := l.releaseVote(ctx, node); err != nil {
 			return err
 		}
+		reason := "asked to leave"
+		if by := callerOf(ctx); by != "" {
+			reason += " by " + by
+		}
 		if _, err := n.Submit(ctx, fsm.Command{
-			Type: fsm.TypeNodeLeft, Request: request, Node: &fsm.NodeRef{ID: node.ID, Reason: "asked to leave", Leased: true, Apart: true},
+			Type: fsm.TypeNodeLeft, Request: request, Node: &fsm.NodeRef{ID: node.ID, Reason: reason, Leased: true, Apart: true},
 		}); err != nil {
 			return err
 		}

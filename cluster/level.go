@@ -62,7 +62,9 @@ func (n *Node) FinishUpgrade(ctx context.Context, request string) (level int, er
 	case len(u.Blocked) > 0:
 		return u.Level, fmt.Errorf("%w: the cluster stays at level %d: %s", tree.ErrRefused, u.Level, listed(u.Blocked))
 	}
-	_, err = n.Submit(ctx, raise(u.Next, request))
+	cmd := raise(u.Next, request)
+	cmd.By = callerOf(ctx)
+	_, err = n.Submit(ctx, cmd)
 	return u.Next, err
 }
 

@@ -46,7 +46,7 @@ func (n *Node) RestoreSnapshot(ctx context.Context, data []byte) error {
 		return fmt.Errorf("cannot restore the snapshot: another restore is under way (%w)", ErrBusy)
 	}
 	before := n.generation()
-	err := n.restore(l, data)
+	err := n.restore(l, data, callerOf(ctx))
 	after := n.generation()
 	if after != before {
 		l.advance(n.clock())
@@ -86,10 +86,10 @@ func (n *Node) initialized(ctx context.Context, l *leader) error {
 	}
 }
 
-func (n *Node) restore(l *leader, data []byte) error {
+func (n *Node) restore(l *leader, data []byte, by string) error {
 	var wait time.Duration
 	n.rep.m.View(func(v fsm.View) { wait = longestLease(v) })
-	encodedState, err := n.rep.m.Successor(data, l.now(), wait)
+	encodedState, err := n.rep.m.SuccessorBy(by, data, l.now(), wait)
 	if err != nil {
 		return err
 	}

@@ -28,12 +28,12 @@ func (v View) Level() int { return v.s.level }
 
 // raise brings the cluster to a higher level. A build that does not know this level never gets
 // here, since it refuses the entry (known).
-func (s *state) raise(level int) Result {
+func (s *state) raise(level int, by string) Result {
 	if level <= s.level {
 		return Result{Err: tree.ErrStale}
 	}
 	s.level = level
 	s.closeNew()
-	s.record(Record{Kind: KindNode, Sentence: s.keep(say("level", num(level)))})
+	s.record(Record{Kind: KindNode, Sentence: s.keep(say("level", num(level), outside(by)))})
 	return Result{}
 }

@@ -202,7 +202,7 @@ func (s *state) do(c *Command) Result {
 	case TypePauseNode:
 		return s.pauseNode(c.Pause, c.By)
 	case TypeLevel:
-		return s.raise(c.Scale.Size)
+		return s.raise(c.Scale.Size, c.By)
 	case TypeAccess:
 		return s.changeAccess(c.Access, c.By)
 	case TypeKeys:

@@ -166,6 +166,11 @@ func (snap *snapshot) state() (state, error) {
 //
 // A snapshot of another cluster gives its trees to this one; see moveIn.
 func (m *Machine) Successor(data []byte, now, wait time.Duration) ([]byte, error) {
+	return m.SuccessorBy("", data, now, wait)
+}
+
+// SuccessorBy is Successor with a record of who asked for it, if by is not empty.
+func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) ([]byte, error) {
 	snap, err := unpack(data)
 	if err != nil {
 		return nil, err
@@ -195,6 +200,10 @@ func (m *Machine) Successor(data []byte, now, wait time.Duration) ([]byte, error
 		s.moveIn(&m.s)
 	} else {
 		s.askNodes()
+	}
+	if by != "" && s.level > 0 {
+		s.index, s.pos, s.wall = max(s.index, m.s.index)+1, 0, max(s.wall, m.s.wall)
+		s.record(Record{Kind: KindNode, Sentence: s.keep(say("state.restored", outside(by)))})
 	}
 	return s.encode()
 }

@@ -3,8 +3,12 @@ package peer
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
+	"math"
 	"net"
 	"net/netip"
+	"os"
+	"strconv"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -14,27 +18,16 @@ var errElsewhere = errors.New("the other end is not on this machine")
 
 // UID returns the user id of the process that opened the other end of a connection.
 func UID(conn net.Conn) (int, error) {
-	if over, ok := conn.(interface{ NetConn() net.Conn }); ok { // TLS
-		return UID(over.NetConn())
-	}
-	own, ok := conn.(syscall.Conn)
-	if !ok {
-		return 0, errElsewhere
-	}
-	raw, err := own.SyscallConn()
+	raw, err := socketOf(conn)
 	if err != nil {
 		return 0, err
 	}
 	if conn.LocalAddr().Network() == "unix" {
-		uid := 0
-		err := control(raw, func(fd int) error {
-			cred, err := unix.GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
-			if err == nil {
-				uid = int(cred.Uid)
-			}
-			return err
-		})
-		return uid, err
+		cred, err := credentials(raw)
+		if err != nil {
+			return 0, err
+		}
+		return int(cred.Uid), nil
 	}
 	uid, err := ofTCP(conn)
 	if err != nil {
@@ -48,6 +41,40 @@ func UID(conn net.Conn) (int, error) {
 		}
 		return err
 	})
+}
+
+// LoginUID returns the user id with which somebody logged in to run the process at the other end of a unix
+// socket; sudo and su do not change it. ok is false for services, and over TCP, where the kernel names no process.
+func LoginUID(conn net.Conn) (uid int, ok bool) {
+	raw, err := socketOf(conn)
+	if err != nil || conn.LocalAddr().Network() != "unix" {
+		return 0, false
+	}
+	cred, err := credentials(raw)
+	if err != nil {
+		return 0, false
+	}
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/loginuid", cred.Pid))
+	id, err := strconv.ParseUint(string(text), 10, 32)
+	return int(id), err == nil && id != math.MaxUint32
+}
+
+func socketOf(conn net.Conn) (syscall.RawConn, error) {
+	switch c := conn.(type) {
+	case interface{ NetConn() net.Conn }: // TLS
+		return socketOf(c.NetConn())
+	case syscall.Conn:
+		return c.SyscallConn()
+	}
+	return nil, errElsewhere
+}
+
+func credentials(raw syscall.RawConn) (cred *unix.Ucred, err error) {
+	err = control(raw, func(fd int) (err error) {
+		cred, err = unix.GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
+		return err
+	})
+	return cred, err
 }
 
 func ofTCP(conn net.Conn) (int, error) {

@@ -3,9 +3,10 @@ package message
 // Today has the current words of the messages that First words differently, and the words of
 // those that are new.
 var Today = Catalog{
-	"level": "the cluster is at level {0} now: builds that know only a lower one cannot join it any more",
+	"level": "the cluster is at level {0} now[ (by {1})]: builds that know only a lower one cannot join it any more",
 
 	"cluster.restored": "the state of cluster {0} was restored here",
+	"state.restored":   "a saved state was restored (by {0})",
 
 	// Of decisions about children.
 	"alone":           "{path} was restarted {0} by {node}, which was disconnected from the leader[ (last because of {why})][; {1}]; budget {after} used",
