@@ -64,18 +64,28 @@ const whoAreYou = "this cluster wants to know who asks: on a node, as root, run 
 // rights asks the state for the rights of a request's caller.
 func (s *Server) rights(r *http.Request, k kind) (rights access.Rights, err error) {
 	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
-		if json.Unmarshal([]byte(given), &rights) != nil {
-			rights.Role = access.Admin // the API is open
-		}
-		return rights, nil
+		return decidedRights(given), nil
 	}
 	switch {
+	case k == local && s.cfg.HasKeys != nil && s.cfg.HasKeys() && !s.hasCopy():
+		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
+			return access.Of(nil, c, 0)
+		}
+		return s.rightsNow(r.Context()) // an empty or old copy would let anybody in
 	case k == local || stale(r, k):
 		return s.judge(r.Context(), s.machine(s.known(Asked{Stale: true})))
 	case s.cfg.Cluster.Leads():
 		return s.judge(r.Context(), s.cfg.Cluster.Machine())
 	}
 	return rights, cluster.ErrNotLeader
+}
+
+// decidedRights reads what the leader has decided for a request that it refers to another node.
+func decidedRights(header string) (rights access.Rights) {
+	if json.Unmarshal([]byte(header), &rights) != nil {
+		rights.Role = access.Admin // the API is open
+	}
+	return rights
 }
 
 // judge returns the rights that a state gives to a caller. Who it is matters only if the API is closed.
@@ -175,6 +185,9 @@ func (s *Server) rightsNow(ctx context.Context) (rights access.Rights, err error
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
 	defer cancel()
 	id, addr := s.cfg.Cluster.Leader()
+	if id == "" {
+		return rights, cluster.ErrNotLeader
+	}
 	s.addrs.Store(id, addr)
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "/v1/login", nil)
 	if err != nil {

@@ -94,6 +94,8 @@ type Config struct {
 	// they know the cluster. Nil, or one that returns nil: such clients are refused. Those that do not
 	// encrypt use the same port.
 	Certificate func() *tls.Certificate
+	// HasKeys tells whether this node has keys of its cluster, so that the API may be closed. Nil: no.
+	HasKeys func() bool
 	// HoldFor is how long a request waits for a leader; 0 is 10 s.
 	HoldFor time.Duration
 	// MaxStreams limits the number of open streams of events and logs; 0 is 256.

@@ -102,6 +102,8 @@ func noLeader(why string) *Problem {
 // checkAnswer decides by the headers of an answer whether it may be passed on (nil) or not.
 func (s *Server) checkAnswer(j *job, h http.Header) *result {
 	switch code := h.Get(headerCode); {
+	case j.goTo.id != "" && (h.Get(headerGoID) != "" || h.Get("Location") != ""):
+		return &result{why: s.unreachable(j.goTo.id, errors.New("it refers to another place, which only the leader may do"))}
 	case h.Get(headerGoID) != "":
 		j.goTo = place{h.Get(headerGoID), h.Get(headerGoAddr), cmp.Or(h.Get(headerGoRights), "true")}
 		return &result{retry: true, why: s.unreachable(j.goTo.id, errors.New("there was no time left to ask it"))}
@@ -216,6 +218,9 @@ func pass(w http.ResponseWriter, status int, from http.Header) {
 	h.Del(headerGoID)
 	h.Del(headerGoAddr)
 	h.Del(headerGoRights)
+	// Whatever another node has made of the answer, no browser runs it as a page of this one.
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Content-Security-Policy", "sandbox")
 	w.WriteHeader(status)
 }
 
@@ -228,6 +233,11 @@ func (s *Server) forward(w http.ResponseWriter, j *job, to place) result {
 	defer watch.Wait()
 	ctx, cancel := context.WithCancelCause(j.r.Context())
 	defer cancel(nil)
+	if rights := decidedRights(j.goTo.rights); rights.Granted {
+		var end context.CancelFunc
+		ctx, end = s.whileAllowed(ctx, rights)
+		defer end()
+	}
 	var sent atomic.Int32 // net/http itself repeats requests that have a key
 	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Add(1) }})
 	r, err := j.remote(traced, s.cfg.Self.ID, to.id)

@@ -237,7 +237,8 @@ func (s *Server) serveHere(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	ctx := context.WithValue(r.Context(), visitKey{}, visit{here: r.Header.Get(headerHere) != "", rights: rights})
-	if need.kind.long() && rights.Granted {
+	watched := visitOf(ctx).here && r.Header.Get(headerForwarded) != "" // by the node that forwards it
+	if need.kind.long() && rights.Granted && !watched {
 		var end context.CancelFunc
 		ctx, end = s.whileAllowed(ctx, rights)
 		defer end()

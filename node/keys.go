@@ -109,6 +109,13 @@ func (r *keyring) Version() uint64 {
 	return r.part.Version
 }
 
+// inForce tells whether the node has keys of its cluster.
+func (r *keyring) inForce() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.part.Version > 0
+}
+
 // Token is the present join token.
 func (r *keyring) Token() string {
 	r.mu.Lock()

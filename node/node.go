@@ -317,7 +317,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 	n.api, err = api.New(api.Config{
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
 		LastKnown: n.lastKnown, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(),
-		Certificate: n.keys.API, Hosts: []string{host, n.settings.Advertise},
+		Certificate: n.keys.API, HasKeys: n.keys.inForce, Hosts: []string{host, n.settings.Advertise},
 		Version: c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now,
 	})
 	return err
