@@ -96,6 +96,7 @@ func (s *Server) routes() {
 	s.raftRoutes()
 	s.upgradeRoutes()
 	s.keyRoutes()
+	s.lockRoutes()
 	s.secretRoutes()
 	s.selfRoutes()
 	s.accessRoutes()

@@ -17,6 +17,20 @@ type Keys interface {
 	// SetRecovery lets the holder of a recovery code, whose public half this is, open the secrets in saved
 	// states.
 	SetRecovery(ctx context.Context, public []byte, by string) error
+	// SetLock keeps the key to the secrets off all disks, or ends that. Unlock opens it with the recovery code.
+	SetLock(ctx context.Context, on bool, by string) error
+	Unlock(ctx context.Context, code string) error
+}
+
+// withKeys changes the keys, and answers with a message.
+func (s *Server) withKeys(message string, change func(Keys) error) (*answer[Done], error) {
+	if s.cfg.Keys == nil {
+		return nil, notFound("this node has no keys")
+	}
+	if err := change(s.cfg.Keys); err != nil {
+		return nil, err
+	}
+	return s.done(message), nil
 }
 
 // secureInput is the input of secure.
@@ -43,38 +57,19 @@ type recoveryInput struct {
 }
 
 func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[Done], error) {
-	if s.cfg.Keys == nil {
-		return nil, notFound("this node has no keys")
-	}
-	if err := s.cfg.Keys.SetRecovery(ctx, in.Body.Public, in.author(ctx)); err != nil {
-		return nil, err
-	}
-	index := s.index()
-	return &answer[Done]{index, Done{Index: index, Message: "this recovery code opens the secrets in all states that are saved from now on; an earlier one does not"}}, nil
+	return s.withKeys("this recovery code opens the secrets in all states that are saved from now on; an earlier one does not",
+		func(k Keys) error { return k.SetRecovery(ctx, in.Body.Public, in.author(ctx)) })
 }
 
 func (s *Server) secure(ctx context.Context, in *secureInput) (*answer[Done], error) {
-	if s.cfg.Keys == nil {
-		return nil, notFound("this node has no keys")
-	}
-	if err := s.cfg.Keys.Secure(ctx); err != nil {
-		return nil, err
-	}
-	if in.KeepOpen {
-		index := s.index()
-		return &answer[Done]{index, Done{Index: index, Message: "the nodes have keys now; whoever reaches the API may still do everything"}}, nil
+	done, err := s.withKeys("the nodes have keys now; whoever reaches the API may still do everything", func(k Keys) error { return k.Secure(ctx) })
+	if err != nil || in.KeepOpen {
+		return done, err
 	}
 	return s.submit(ctx, in.Written, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}},
 		"the cluster is closed: requests from other machines need a credential, which `selfware-node access add NAME` gives")
 }
 
 func (s *Server) rotate(ctx context.Context, in *Written) (*answer[Done], error) {
-	if s.cfg.Keys == nil {
-		return nil, notFound("this node has no keys")
-	}
-	if err := s.cfg.Keys.Rotate(ctx, in.author(ctx)); err != nil {
-		return nil, err
-	}
-	index := s.index()
-	return &answer[Done]{index, Done{Index: index, Message: "all keys are new; `selfware-node token` prints the new join token"}}, nil
+	return s.withKeys("all keys are new; `selfware-node token` prints the new join token", func(k Keys) error { return k.Rotate(ctx, in.author(ctx)) })
 }

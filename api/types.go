@@ -39,6 +39,8 @@ type ClusterStatus struct {
 	AsOf time.Time `json:"as_of,omitzero"`
 	// Open: whoever reaches the API may do everything; see `selfware-node secure`.
 	Open bool `json:"open,omitempty"`
+	// Lock is empty unless `selfware-node lock` was said. While it is Locked, no secret can be opened.
+	Lock string `json:"lock,omitempty" enum:"locked,unlocked"`
 }
 
 // Checksum is the result of the comparison between replicas.

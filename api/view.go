@@ -94,6 +94,7 @@ func (p *picture) status() Status {
 		Cluster: ClusterStatus{
 			ID: p.v.ClusterID(), Leader: p.names.of(p.leader), Term: p.term, Index: p.v.Index(), Generation: p.v.Generation(),
 			Checksum: p.checksum, Paced: decide.Paced(p.v), Level: p.v.Level(), Upgrade: p.upgrade, Undecided: p.halted, Open: !p.v.Access().Closed,
+			Lock: p.lock(),
 		},
 		Nodes: p.nodes(), Trees: p.trees(),
 	}
@@ -282,6 +283,7 @@ func (p *picture) child(c tree.Status) ChildStatus {
 	if wait := p.waitingFor(c); wait != "" {
 		st.Reason = joined(st.Reason, wait)
 	}
+	st.Reason = joined(st.Reason, p.waitsForUnlock(c))
 	p.known.correct(&st, c)
 	if c.Phase != tree.PhasePending || p.explained >= maxExplained {
 		return st

@@ -43,6 +43,8 @@ type Config struct {
 	// Keys are those of this node. Nil: the cluster gives it none, so it cannot lead one that has
 	// keys.
 	Keys Keyring
+	// RecoveryCode, if set, opens the keys of the cluster when they are locked.
+	RecoveryCode string
 
 	// Known returns the cluster addresses of nodes that this one knew in earlier starts. May be nil.
 	Known func() []string

@@ -51,6 +51,7 @@ type contact struct {
 	// some.
 	keys   uint64
 	keysAt time.Time
+	opens  bool // it needs no envelope
 }
 
 func (c *contact) sessionInfo(up link.Up) sessionInfo {
@@ -145,6 +146,9 @@ func (l *leader) onUp(c *contact, m sessionNews) {
 	}
 	l.noteReplica(id, c, m.up)
 	l.noteProgress(id, m.up.Applied)
+	if m.up.Envelope != nil {
+		l.onEnvelope(m.up.Envelope)
+	}
 	if c.keys = m.up.Keys; c.admitted {
 		l.provide(c)
 		l.stepKeys()
@@ -194,7 +198,7 @@ func (l *leader) onHello(id string, m sessionNews) {
 	l.contacts[id] = c
 	l.noteReplica(id, c, m.up)
 	l.leases.hello(id)
-	up := &fsm.NodeUp{Node: m.s.hello.Node, Apart: now.Sub(c.lastObeyed) >= l.n.times.Alone/2, Key: m.s.hello.Key}
+	up := &fsm.NodeUp{Node: m.s.hello.Node, Apart: now.Sub(c.lastObeyed) >= l.n.times.Alone/2, Key: m.s.hello.Key, Ephemeral: m.s.hello.Ephemeral}
 	up.Envelope, up.StateKey = l.envelope(m.s.hello)
 	if known, ok := enteredIn(l.n.rep.m, id); ok {
 		up.Follows = known.Boot

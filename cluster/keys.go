@@ -6,8 +6,6 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"strconv"
-	"sync"
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
@@ -39,58 +37,6 @@ type Keyring interface {
 	Token() string
 	// Take puts new keys to use.
 	Take(link.Keys) error
-}
-
-// stateKeys are the state keys that this node has opened, by version.
-type stateKeys struct {
-	mu   sync.Mutex
-	open map[uint64]keys.StateKey
-}
-
-// stateKey opens a version of the state key: the present one with the node's key, earlier ones with
-// the present one.
-func (n *Node) stateKey(version uint64) (keys.StateKey, error) {
-	if n.cfg.Keys == nil {
-		return nil, errors.New("this node has no key of its own")
-	}
-	var present uint64
-	var envelope []byte
-	var sealed []fsm.Sealed
-	n.rep.m.View(func(v fsm.View) {
-		present, sealed = v.Keys().State, v.Keys().Sealed
-		if self, err := v.Node(n.cfg.Self.ID); err == nil {
-			envelope = self.Envelope
-		}
-	})
-	n.stateKeys.mu.Lock()
-	defer n.stateKeys.mu.Unlock()
-	if key := n.stateKeys.open[version]; key != nil {
-		return key, nil
-	}
-	if envelope == nil {
-		return nil, errors.New("the cluster has not given its keys to this node yet")
-	}
-	key, err := n.cfg.Keys.Own().Open(envelope)
-	if err != nil {
-		return nil, fmt.Errorf("cannot open the keys of the cluster: %w", err)
-	}
-	n.stateKeys.keep(present, key)
-	if version == present {
-		return key, nil
-	}
-	raw, err := unseal(key, sealed, sealedStateKey+strconv.FormatUint(version, 10))
-	if err != nil {
-		return nil, err
-	}
-	n.stateKeys.keep(version, raw)
-	return raw, nil
-}
-
-func (s *stateKeys) keep(version uint64, key keys.StateKey) {
-	if s.open == nil {
-		s.open = make(map[uint64]keys.StateKey)
-	}
-	s.open[version] = key
 }
 
 // take puts keys to use that the leader has sent.
@@ -139,18 +85,24 @@ func openTokens(state keys.StateKey, k *fsm.Keys) (tokens []string, err error) {
 
 // envelope returns the state key for a node that opens a session, with its version.
 func (l *leader) envelope(h link.Hello) (data []byte, version uint64) {
-	l.n.rep.m.View(func(v fsm.View) { version = v.Keys().State })
-	if len(h.Key) == 0 || version == 0 {
-		return nil, version
+	k := l.n.presentKeys()
+	if len(h.Key) == 0 || k.State == 0 {
+		return nil, k.State
 	}
-	state, err := l.n.stateKey(version)
-	if err == nil {
-		data, err = state.EnvelopeFor(h.Key)
+	if made := l.envelopeFor(&k, h); len(made) > 0 {
+		data = made[0].Data
 	}
+	return data, k.State
+}
+
+// envelopeFor makes the envelope for the node of a session, if it can.
+func (l *leader) envelopeFor(k *fsm.Keys, h link.Hello) []fsm.Envelope {
+	state, err := l.n.stateKey(k.State)
 	if err != nil {
-		l.n.log.Error("a node gets no keys of the cluster", "node", h.Node.Name, "why", err)
+		l.logKeyError("a node gets no keys of the cluster", h.Node.Name, err)
+		return nil
 	}
-	return data, version
+	return envelopes(k, []*fsm.Node{{Node: h.Node, Key: h.Key, Ephemeral: h.Ephemeral}}, state, l.n.log)
 }
 
 // keysTime is how long a node has to put new keys to use, before it gets them again.
@@ -160,28 +112,30 @@ const keysTime = 10 * time.Second
 // makes them first.
 func (l *leader) provide(c *contact) {
 	switch {
-	case l.n.cfg.Keys == nil, len(c.session.hello.Key) == 0, time.Since(c.keysAt) < keysTime, l.keys > 0 && c.keys == l.keys:
+	case l.n.cfg.Keys == nil, len(c.session.hello.Key) == 0, time.Since(c.keysAt) < keysTime, c.opens && l.keys > 0 && c.keys == l.keys:
 		return
 	}
 	c.keysAt = time.Now()
 	var k fsm.Keys
-	var closed, opens bool
+	var closed bool
 	hello := c.session.hello
 	l.n.rep.m.View(func(v fsm.View) {
 		k, closed = *v.Keys(), v.Access().Closed
 		n, err := v.Node(hello.Node.ID)
-		opens = err == nil && len(n.Envelope) > 0
+		c.opens = err == nil && len(n.Envelope) > 0
 	})
 	l.keys, l.changesToken = k.Version, k.Has(sealedNext) || k.Has(sealedLast)
 	switch {
 	case k.Version == 0 && (closed || l.wantsKeys.Load()):
 		l.makeKeys()
-	case k.Version > 0 && !opens: // it joined while the keys were being made
-		l.addEnvelope(&k, hello)
+	case k.Version > 0 && !c.opens: // it came while the keys were being made, or locked
+		if made := l.envelopeFor(&k, hello); len(made) > 0 {
+			l.proposeKeys(&fsm.KeysChange{From: k.Version, Envelopes: made})
+		}
 	case k.Version > 0 && c.keys != k.Version:
 		part, err := l.n.partOf(&k, hello)
 		if err != nil {
-			l.n.log.Error("a node gets no keys of the cluster", "node", hello.Node.Name, "why", err)
+			l.logKeyError("a node gets no keys of the cluster", hello.Node.Name, err)
 			return
 		}
 		c.session.put(func(o *outbox) { o.keys = part })
@@ -226,17 +180,7 @@ func (l *leader) makeKeys() {
 			nodes[i] = &known
 		}
 	}
-	l.proposeKeys(&fsm.KeysChange{Next: next, Envelopes: envelopes(nodes, state, l.n.log)})
-}
-
-// addEnvelope lets one more node open the keys.
-func (l *leader) addEnvelope(k *fsm.Keys, h link.Hello) {
-	state, err := l.n.stateKey(k.State)
-	if err != nil {
-		l.n.log.Error("a node gets no keys of the cluster", "node", h.Node.Name, "why", err)
-		return
-	}
-	l.proposeKeys(&fsm.KeysChange{From: k.Version, Envelopes: envelopes([]*fsm.Node{{Node: h.Node, Key: h.Key}}, state, l.n.log)})
+	l.proposeKeys(&fsm.KeysChange{Next: next, Envelopes: envelopes(next, nodes, state, l.n.log)})
 }
 
 func (l *leader) proposeKeys(change *fsm.KeysChange) {
@@ -251,17 +195,18 @@ func (l *leader) proposeKeys(change *fsm.KeysChange) {
 }
 
 // envelopes makes one for each node whose key is known.
-func envelopes(nodes []*fsm.Node, state keys.StateKey, log *slog.Logger) (all []fsm.Envelope) {
+func envelopes(k *fsm.Keys, nodes []*fsm.Node, state keys.StateKey, log *slog.Logger) (all []fsm.Envelope) {
 	for _, n := range nodes {
-		if len(n.Key) == 0 || n.State == fsm.NodeGone {
+		to := k.Recipient(n)
+		if len(to) == 0 || n.State == fsm.NodeGone {
 			continue
 		}
-		data, err := state.EnvelopeFor(n.Key)
+		data, err := state.EnvelopeFor(to)
 		if err != nil {
 			log.Error("a node gets no keys of the cluster", "node", n.Name, "why", err)
 			continue
 		}
-		all = append(all, fsm.Envelope{Node: n.ID, Key: n.Key, Data: data})
+		all = append(all, fsm.Envelope{Node: n.ID, Key: to, Data: data})
 	}
 	return all
 }

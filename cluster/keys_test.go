@@ -142,7 +142,7 @@ func TestMissingEnvelope(t *testing.T) {
 			t.Fatal(err)
 		}
 		self := &fsm.Node{Node: nodes[0].cfg.Self, Key: nodes[0].cfg.Keys.Own().Public()}
-		change := &fsm.KeysChange{From: old.Version, Next: next, Envelopes: envelopes([]*fsm.Node{self}, state, nodes[0].log)}
+		change := &fsm.KeysChange{From: old.Version, Next: next, Envelopes: envelopes(next, []*fsm.Node{self}, state, nodes[0].log)}
 		if _, err := nodes[0].Submit(l.t.Context(), fsm.Command{Type: fsm.TypeKeys, Keys: change}); err != nil {
 			t.Fatal(err)
 		}

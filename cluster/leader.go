@@ -77,7 +77,7 @@ type leader struct {
 	// token. makingKeys: new keys are being committed. wantsKeys: see Secure; any goroutine may set it.
 	keys                     uint64
 	changesToken, makingKeys bool
-	wantsKeys                atomic.Bool
+	wantsKeys, saidLocked    atomic.Bool
 	// idle is set while nothing has changed that the leader could act on.
 	idle bool
 	// over is closed once all proposals are answered and no more will be accepted.

@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/keys"
 )
 
 // Node is this machine's part of the cluster: its replica of the state, its vote, and the
@@ -71,7 +72,9 @@ type Node struct {
 	acceptedOnce sync.Once
 	wg           sync.WaitGroup
 	asking       asking
-	stateKeys    stateKeys
+	// stateKeys are the keys.StateKey that this node has opened, by version. ephemeral: see lock.go.
+	stateKeys sync.Map
+	ephemeral *keys.NodeKey
 	// expelled has the ids of nodes that have left, as the leader says.
 	expelled sync.Map
 }
@@ -98,6 +101,11 @@ func New(cfg Config) (*Node, error) {
 	start, err := startOf(cfg.Self, cfg.Store)
 	if err != nil {
 		return nil, err
+	}
+	if cfg.Keys != nil {
+		if n.ephemeral, err = keys.NewNodeKey(); err != nil {
+			return nil, err
+		}
 	}
 	n.starts = newStarts(n.rep.m, cfg.Gossip)
 	self := mux.Identity{ClusterID: cfg.ClusterID, NodeID: cfg.Self.ID, Key: cfg.Key, Start: start}

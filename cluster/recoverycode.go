@@ -17,10 +17,9 @@ import (
 
 // SetRecovery makes the code whose public half this is the recovery code. Leader only.
 func (n *Node) SetRecovery(ctx context.Context, public []byte, by string) error {
-	var next fsm.Keys
-	n.rep.m.View(func(v fsm.View) { next = *v.Keys() })
+	next := n.presentKeys()
 	if next.Version == 0 {
-		return fmt.Errorf("%w: the cluster has no keys of its own yet; make them with `selfware-node secure`", tree.ErrRefused)
+		return errNoKeys
 	}
 	state, err := n.stateKey(next.State)
 	if err != nil {

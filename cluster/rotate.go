@@ -2,8 +2,6 @@ package cluster
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -54,29 +52,45 @@ func (n *Node) Secure(ctx context.Context) error {
 // Rotate makes all keys of the cluster new, and returns once all nodes that are here use them. Leader
 // only.
 func (n *Node) Rotate(ctx context.Context, by string) error {
-	l := n.leading.Load()
-	if l == nil {
-		return n.notLeader()
-	}
-	var old fsm.Keys
-	n.rep.m.View(func(v fsm.View) { old = *v.Keys() })
-	switch {
-	case old.Version == 0:
-		return fmt.Errorf("%w: the cluster has no keys of its own yet; make them with `selfware-node secure`", tree.ErrRefused)
-	case old.Has(sealedNext) || old.Has(sealedLast):
-		return fmt.Errorf("%w: the keys are being changed already; wait until all nodes have them", tree.ErrRefused)
+	l, old, err := n.changeableKeys()
+	if err != nil {
+		return err
 	}
 	next, state, err := n.nextKeys(&old)
 	if err != nil {
 		return err
 	}
-	res, err := n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, By: by, Keys: &fsm.KeysChange{
-		From: old.Version, Next: next, Envelopes: envelopes(l.nodes(), state, n.log),
-	}})
-	if err = errors.Join(err, res.Err); err != nil {
+	token := mux.Token{ClusterID: n.cfg.ClusterID, Key: mux.NewKey()}
+	if err := seal(next, state, sealedNext, []byte(token.Encode())); err != nil {
+		return err
+	}
+	if err := l.replaceKeys(ctx, next, state, by); err != nil {
 		return err
 	}
 	return n.awaitKeys(ctx, l, next.Version+2)
+}
+
+var errNoKeys = fmt.Errorf("%w: the cluster has no keys of its own yet; make them with `selfware-node secure`", tree.ErrRefused)
+
+// changeableKeys returns the keys, or why this node cannot replace them now.
+func (n *Node) changeableKeys() (l *leader, k fsm.Keys, err error) {
+	switch l, k = n.leading.Load(), n.presentKeys(); {
+	case l == nil:
+		err = n.notLeader()
+	case k.Version == 0:
+		err = errNoKeys
+	case k.Has(sealedNext) || k.Has(sealedLast):
+		err = fmt.Errorf("%w: the keys are being changed already; wait until all nodes have them", tree.ErrRefused)
+	}
+	return l, k, err
+}
+
+// replaceKeys commits what nextKeys has made, with an envelope for each node.
+func (l *leader) replaceKeys(ctx context.Context, next *fsm.Keys, state keys.StateKey, by string) error {
+	_, err := l.n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, By: by, Keys: &fsm.KeysChange{
+		From: next.Version - 1, Next: next, Envelopes: envelopes(next, l.nodes(), state, l.n.log),
+	}})
+	return err
 }
 
 // awaitKeys waits until all nodes that are here use a version of the keys.
@@ -108,7 +122,7 @@ func (l *leader) without(version uint64) string {
 	return ""
 }
 
-// nextKeys makes all keys anew. Earlier state keys stay, encrypted with the new one, for the secrets that
+// nextKeys makes a new CA and a new state key. Earlier state keys stay, encrypted with the new one, for the secrets that
 // are encrypted with them.
 func (n *Node) nextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 	before, err := n.stateKey(old.State)
@@ -127,7 +141,7 @@ func (n *Node) nextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	next.Version, next.State = old.Version+1, old.State+1
+	next.Version, next.State, next.Locked = old.Version+1, old.State+1, old.Locked
 	if len(old.Recovery) > 0 {
 		next.Recovery = old.Recovery
 		if next.Envelope, err = state.EnvelopeFor(old.Recovery); err != nil {
@@ -144,13 +158,7 @@ func (n *Node) nextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 	}
 	next.CA = append(next.CA, follow)
 	next.CA = append(next.CA, old.CA[1:min(len(old.CA), maxCA-1)]...)
-	token := mux.Token{ClusterID: n.cfg.ClusterID, Key: make([]byte, 32)}
-	rand.Read(token.Key) // never fails: crypto/rand ends the process instead
-	err = errors.Join(
-		seal(next, state, sealedNext, []byte(token.Encode())),
-		seal(next, state, sealedStateKey+strconv.FormatUint(old.State, 10), before),
-	)
-	for version := uint64(1); version < old.State && err == nil; version++ {
+	for version := uint64(1); version <= old.State && err == nil; version++ {
 		var key keys.StateKey
 		if key, err = n.stateKey(version); err == nil {
 			err = seal(next, state, sealedStateKey+strconv.FormatUint(version, 10), key)
@@ -169,8 +177,7 @@ func (l *leader) stepKeys() {
 			return
 		}
 	}
-	var old fsm.Keys
-	l.n.rep.m.View(func(v fsm.View) { old = *v.Keys() })
+	old := l.n.presentKeys()
 	state, err := l.n.stateKey(old.State)
 	if err == nil {
 		var next *fsm.Keys
@@ -179,7 +186,7 @@ func (l *leader) stepKeys() {
 			return
 		}
 	}
-	l.n.log.Error("cannot go on with the change of the keys", "why", err)
+	l.logKeyError("cannot go on with the change of the keys", l.n.cfg.Self.Name, err)
 	l.changesToken = false // the next leader tries again
 }
 

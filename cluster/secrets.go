@@ -21,8 +21,7 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 	if !n.Leads() {
 		return fsm.Result{}, n.notLeader()
 	}
-	var version uint64
-	n.rep.m.View(func(v fsm.View) { version = v.Keys().State })
+	version := n.presentKeys().State
 	switch {
 	case version == 0:
 		return fsm.Result{}, fmt.Errorf("%w: the cluster has no keys yet to encrypt secrets with; it gets them with: selfware-node secure", tree.ErrRefused)
@@ -61,7 +60,7 @@ func (l *leader) addSecrets(s *session, d *link.Down) {
 	if d.Secrets, err = l.openSecrets(s, slices.Compact(names)); err == nil {
 		return
 	}
-	l.n.log.Error("a node does not get all secrets of its children yet", "node", s.hello.Node.Name, "why", err)
+	l.logKeyError("a node does not get all secrets of its children yet", s.hello.Node.Name, err)
 	time.AfterFunc(secretsRetry, func() { l.tell(sessionNews{s: s, again: paths}) })
 }
 

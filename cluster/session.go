@@ -187,7 +187,7 @@ func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 	if c, ok := conn.(*mux.Conn); ok {
 		s.start = c.Start()
 		if !bytes.Equal(c.Key(), s.hello.Key) {
-			s.hello.Key = nil // it may be that of somebody else
+			s.hello.Key, s.hello.Ephemeral = nil, nil // they may be those of somebody else
 		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -295,11 +295,13 @@ func (u *uplink) Send(up link.Up) error {
 	if up.Hello != nil {
 		up.Hello.Level, up.Hello.Hold, up.Hello.Lineage = u.n.cfg.knows(), u.n.cfg.Hold, u.n.cfg.Lineage
 		if ring := u.n.cfg.Keys; ring != nil && u.secret {
-			up.Hello.Key = ring.Own().Public()
+			up.Hello.Key, up.Hello.Ephemeral = ring.Own().Public(), u.n.ephemeral.Public()
 		}
 	}
 	if u.secret && u.n.cfg.Keys != nil {
-		up.Keys = u.n.cfg.Keys.Version()
+		if up.Keys = u.n.cfg.Keys.Version(); up.Pong != 0 {
+			up.Envelope = u.n.envelopeForLeader(u.to.id)
+		}
 	}
 	u.addReplicaReport(&up)
 	return u.Write(up)

@@ -105,10 +105,11 @@ type NodeUp struct {
 	// Follows is the start (its Boot) that the node's data dir has had before this one. If another
 	// start was accepted meanwhile, one of the two is of a copy, and this one is refused.
 	Follows string `cbor:"4,keyasint,omitempty" level:"1"`
-	// Key is the node's public key, and Envelope the state key of a version, encrypted to it.
-	Key      []byte `cbor:"5,keyasint,omitempty" level:"1"`
-	Envelope []byte `cbor:"6,keyasint,omitempty" level:"1"`
-	StateKey uint64 `cbor:"7,keyasint,omitempty" level:"1"`
+	// Key, Ephemeral and Envelope are those of Node. StateKey is the version of what the envelope has.
+	Key       []byte `cbor:"5,keyasint,omitempty" level:"1"`
+	Envelope  []byte `cbor:"6,keyasint,omitempty" level:"1"`
+	StateKey  uint64 `cbor:"7,keyasint,omitempty" level:"1"`
+	Ephemeral []byte `cbor:"8,keyasint,omitempty" level:"1"`
 }
 
 // NodeRef names a node since one of its starts. It is for lost, fenced, left, drain and returned

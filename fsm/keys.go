@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/selfware/selfware/tree"
@@ -31,6 +32,16 @@ type Keys struct {
 	// Recovery is the public half of the recovery code, and Envelope the state key for it.
 	Recovery []byte `cbor:"4,keyasint,omitempty"`
 	Envelope []byte `cbor:"5,keyasint,omitempty"`
+	// Locked: the envelopes of nodes are for keys that are on no disk.
+	Locked bool `cbor:"7,keyasint,omitempty"`
+}
+
+// Recipient returns the public key of a node that its envelope must be for.
+func (k *Keys) Recipient(n *Node) []byte {
+	if k.Locked {
+		return n.Ephemeral
+	}
+	return n.Key
 }
 
 // Has tells whether something of this name is among what is encrypted.
@@ -41,7 +52,7 @@ func (k *Keys) Has(name string) bool {
 // Envelope is the state key, encrypted for a node.
 type Envelope struct {
 	Node string `cbor:"1,keyasint"` // id
-	Key  []byte `cbor:"2,keyasint"` // the node's public key that it is for
+	Key  []byte `cbor:"2,keyasint"` // that it is for; see Keys.Recipient
 	Data []byte `cbor:"3,keyasint"`
 }
 
@@ -66,19 +77,40 @@ func (s *state) changeKeys(c *KeysChange, by string) Result {
 			what = "keys.new"
 			s.dropEnvelopes()
 		}
+		switch {
+		case c.Next.Locked && !s.keys.Locked:
+			what = "keys.lock"
+		case s.keys.Locked && !c.Next.Locked:
+			what = "keys.lock.off"
+		}
 		s.keys = *c.Next
 		if by != "" {
 			s.record(Record{Kind: KindNode, Sentence: s.keep(say(what, outside(by)))})
 		}
 	}
 	for _, e := range c.Envelopes {
-		if n := s.nodes[e.Node]; n != nil && n.State != NodeGone {
-			next := *n
-			next.Key, next.Envelope = e.Key, e.Data
-			s.nodes[e.Node] = &next
-		}
+		s.addEnvelope(e)
 	}
 	return Result{}
+}
+
+// addEnvelope gives a node its envelope, unless the node has lost the key for it by a restart meanwhile.
+func (s *state) addEnvelope(e Envelope) {
+	n := s.nodes[e.Node]
+	if n == nil || n.State == NodeGone || s.keys.Locked && !bytes.Equal(e.Key, n.Ephemeral) {
+		return
+	}
+	next := *n
+	if next.Envelope = e.Data; !s.keys.Locked {
+		next.Key = e.Key // its record may be from a level that had no place for it
+	}
+	s.nodes[e.Node] = &next
+}
+
+// LockedOut tells whether a node cannot open the keys because they are locked.
+func (v View) LockedOut(id string) bool {
+	n := v.s.nodes[id]
+	return v.s.keys.Locked && n != nil && len(n.Envelope) == 0
 }
 
 // dropEnvelopes removes those of a former state key.

@@ -46,9 +46,11 @@ type Node struct {
 	Lacks []Lack `cbor:"lacks,omitempty" level:"1"`
 	// Paused is set while an operator has paused the node, whatever its state.
 	Paused *NodePause `cbor:"paused,omitempty"`
-	// Key is the node's public key, and Envelope the state key, encrypted to it.
-	Key      []byte `cbor:"key,omitempty" level:"1"`
-	Envelope []byte `cbor:"envelope,omitempty" level:"1"`
+	// Key is the node's public key, and Ephemeral one that ends with this start. Envelope is the state key,
+	// encrypted to one of them.
+	Ephemeral []byte `cbor:"ephemeral,omitempty" level:"1"`
+	Key       []byte `cbor:"key,omitempty" level:"1"`
+	Envelope  []byte `cbor:"envelope,omitempty" level:"1"`
 }
 
 // Eligible reports whether children can be placed there.
@@ -87,7 +89,7 @@ func (s *state) nodeUp(in *NodeUp) Result {
 	if other := s.named(in.Node.Name); other != nil && other.ID != in.Node.ID {
 		res.Decisions = s.succeed(other)
 	}
-	n := &Node{Node: in.Node, State: NodeAlive, Since: s.clock, Key: in.Key}
+	n := &Node{Node: in.Node, State: NodeAlive, Since: s.clock, Key: in.Key, Ephemeral: in.Ephemeral}
 	if old != nil {
 		n.Draining, n.Health, n.Paused = old.Draining, old.Health, old.Paused
 		if old.State == NodeAlive {
@@ -95,7 +97,7 @@ func (s *state) nodeUp(in *NodeUp) Result {
 			n.Stopping = old.Stopping && old.Boot == n.Boot
 		}
 	}
-	n.takeKeys(old, in, s.keys.State)
+	n.takeKeys(old, in, &s.keys)
 	s.nodes[n.ID] = n
 	s.nodesChanged = true
 	switch {
@@ -121,12 +123,14 @@ func (s *state) nodeUp(in *NodeUp) Result {
 
 // takeKeys gives the record of a node that is back its key, and an envelope for the present state key. That
 // in the command may be for an earlier one, or the command may be older than the keys.
-func (n *Node) takeKeys(old *Node, in *NodeUp, state uint64) {
+func (n *Node) takeKeys(old *Node, in *NodeUp, k *Keys) {
 	switch {
-	case in.StateKey == state && len(in.Envelope) > 0:
+	case in.StateKey == k.State && len(in.Envelope) > 0:
 		n.Envelope = in.Envelope
 	case old != nil && (len(in.Key) == 0 || bytes.Equal(in.Key, old.Key)):
-		n.Key, n.Envelope = old.Key, old.Envelope
+		if n.Key = old.Key; bytes.Equal(k.Recipient(n), k.Recipient(old)) {
+			n.Envelope = old.Envelope
+		}
 	}
 }
 

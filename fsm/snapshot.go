@@ -217,7 +217,7 @@ func (s *state) keepOut(here *state) {
 			continue
 		}
 		next := *s.nodes[id]
-		next.Key, next.Envelope = n.Key, n.Envelope
+		next.Key, next.Ephemeral, next.Envelope = n.Key, n.Ephemeral, n.Envelope
 		if n.State == NodeGone {
 			next = *n
 		}

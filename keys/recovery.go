@@ -47,7 +47,7 @@ func NewRecovery() (code string, public []byte) {
 // OpenRecovery returns the state key from the envelope for a recovery code. Case, dashes and space in
 // the code do not matter.
 func OpenRecovery(code string, envelope []byte) (StateKey, error) {
-	word := strings.ToLower(strings.Join(strings.Fields(code), ""))
+	word := strings.ToLower(strings.Join(strings.Fields(strings.TrimPrefix(code, "\ufeff")), ""))
 	letters, ok := strings.CutPrefix(word, recoveryPrefix)
 	if !ok {
 		return nil, fmt.Errorf("not a recovery code: it must begin with %q", recoveryPrefix)
@@ -61,7 +61,11 @@ func OpenRecovery(code string, envelope []byte) (StateKey, error) {
 	if err != nil {
 		return nil, errors.New("not a recovery code, although its checksum is right")
 	}
-	return open(private, envelope)
+	key, err := open(private, envelope)
+	if err != nil {
+		return nil, errors.New("this recovery code is for another key: that of another cluster, or of another time")
+	}
+	return key, nil
 }
 
 func checksum(raw []byte) []byte {

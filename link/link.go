@@ -50,8 +50,9 @@ type Hello struct {
 	Hold int `cbor:"hold,omitempty"`
 	// Lineage tells a copy of the node's data dir from the original.
 	Lineage lineage.Lineage `cbor:"lineage,omitzero"`
-	// Key is the node's public key.
-	Key []byte `cbor:"key,omitempty"`
+	// Key is the node's public key. Ephemeral is one whose private half is only in the memory of this start.
+	Key       []byte `cbor:"key,omitempty"`
+	Ephemeral []byte `cbor:"ephemeral,omitempty"`
 }
 
 // Keys is what a node gets of the cluster's keys (package keys). It has all that the node needs to
@@ -104,6 +105,8 @@ type Up struct {
 	Replica *Replica `cbor:"replica,omitempty"`
 	// Keys is the version of the cluster's keys that the node uses; 0: it wants them.
 	Keys uint64 `cbor:"keys,omitempty"`
+	// Envelope is the state key, for a leader that has started since the keys were locked.
+	Envelope []byte `cbor:"envelope,omitempty"`
 }
 
 // Order is a tree.Order for an agent. An agent does not know cluster time, so Delay is the rest of

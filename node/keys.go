@@ -194,3 +194,13 @@ func (r *keyring) useGossip() error {
 	}
 	return r.gossip.UseKeys(use[0], use[1])
 }
+
+// recoveryCode returns the code that systemd has given to the node as a credential; empty if there is none.
+func recoveryCode() string {
+	dir := os.Getenv("CREDENTIALS_DIRECTORY")
+	if dir == "" {
+		return ""
+	}
+	code, _ := os.ReadFile(filepath.Join(dir, "recovery-code"))
+	return string(code)
+}

@@ -277,7 +277,7 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 		Self: n.self, ClusterID: t.ClusterID, Key: t.Key, Profile: n.settings.Profile,
 		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.port(n.clusterPort), Dial: n.dial, TLS: &n.tls, Gossip: n.gossip,
 		State: n.stateOf, Functions: n.functions(), Hold: hold, Fatal: fatal, Logger: n.log,
-		Keys: n.keys, Lineage: n.lineage, Known: func() []string { return n.others.addresses(func(p peer) string { return p.Cluster }) },
+		Keys: n.keys, RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: func() []string { return n.others.addresses(func(p peer) string { return p.Cluster }) },
 		Accepted: func() { n.onAccepted(dir, fatal) },
 	})
 	return err

@@ -24,3 +24,17 @@ func (c *Client) SetSecret(ctx context.Context, name string, value []byte) (api.
 func (c *Client) RemoveSecret(ctx context.Context, name string) (api.Done, error) {
 	return call[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})
 }
+
+// SetLock keeps the key to the secrets off all disks, or ends that.
+func (c *Client) SetLock(ctx context.Context, on bool) (api.Done, error) {
+	r := request{method: http.MethodDelete, path: "/v1/lock", keyless: true}
+	if on {
+		r.method = http.MethodPut
+	}
+	return call[api.Done](ctx, c, r)
+}
+
+// Unlock opens the locked keys with the recovery code.
+func (c *Client) Unlock(ctx context.Context, code string) (api.Done, error) {
+	return post[api.Done](ctx, c, "/v1/unlock", map[string]string{"code": code})
+}

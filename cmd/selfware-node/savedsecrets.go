@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -32,15 +31,14 @@ func warnOfLostSecrets(c *cli.Context, sealed []byte) {
 
 // savedSecrets opens the secrets of a saved state, before anything is restored.
 func savedSecrets(c *cli.Context, state []byte) (map[string][]byte, error) {
-	file := c.String("recovery-code-file")
-	if file == "" {
+	if c.String("recovery-code-file") == "" {
 		return nil, nil
 	}
-	code, err := readFile(c, file, 1<<10)
+	code, err := readRecoveryCode(c)
 	if err != nil {
 		return nil, err
 	}
-	return api.SavedSecrets(state, strings.TrimSpace(string(code)))
+	return api.SavedSecrets(state, code)
 }
 
 // restoreSecrets sets the secrets of another cluster, or says which are missing now.

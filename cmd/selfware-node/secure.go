@@ -89,6 +89,11 @@ func lockOut(c *cli.Context, cl *client.Client) error {
 		return fmt.Errorf("the node has left, but the keys that it had still hold: %w; then: selfware-node rotate", err)
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
+	return nameSecrets(c, cl, "It may have had these secrets; make them worthless where they are used, and set new ones")
+}
+
+// nameSecrets advises to set all secrets again, if there are any.
+func nameSecrets(c *cli.Context, cl *client.Client, advice string) error {
 	secrets, err := cl.Secrets(c.Context)
 	if err != nil || len(secrets) == 0 {
 		return err
@@ -97,6 +102,6 @@ func lockOut(c *cli.Context, cl *client.Client) error {
 	for _, s := range secrets {
 		names = append(names, s.Name)
 	}
-	fmt.Fprintf(c.App.Writer, "It has had these secrets; make them worthless where they are used, and set new ones with `selfware-node secret set SECRET`: %s\n", brief(names))
+	fmt.Fprintf(c.App.Writer, "%s with `selfware-node secret set SECRET`: %s\n", advice, brief(names))
 	return nil
 }

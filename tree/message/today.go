@@ -110,6 +110,8 @@ var Today = Catalog{
 	"access.many":       "refused: {0} people and programs have access, the limit; remove some: selfware-node access remove NAME",
 	"access.invitation": "refused: this invitation does not hold any more: it lasts an hour, and can be used once",
 	"keys.new":          "all keys of the cluster are new (by {0})",
+	"keys.lock":         "the keys of the cluster are locked: no disk opens them (by {0})",
+	"keys.lock.off":     "the lock is off: each node opens the keys of the cluster with its data dir (by {0})",
 	"keys.recovery":     "the cluster has a new recovery code (by {0})",
 	"secret.set":        "secret {0} has a new value (by {1})",
 	"secret.removed":    "secret {0} is removed (by {1})",

@@ -34,6 +34,9 @@ func Status(w io.Writer, st api.Status, s Style) {
 	if k.Open && s.Person {
 		fmt.Fprintf(w, "\n%s", s.paint(yellow, "OPEN: whoever reaches the API may run programs on every node; `selfware-node secure` closes it"))
 	}
+	if k.Lock == api.Locked {
+		fmt.Fprintf(w, "\n%s", s.paint(yellow, "LOCKED: children that need secrets wait; `selfware-node unlock` asks for the recovery code"))
+	}
 	if alone := onlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
 		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(alone)))
 	}

@@ -1,0 +1,58 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/keys"
+)
+
+// presentKeys returns the keys of the cluster, as this node's replica has them.
+func (n *Node) presentKeys() (k fsm.Keys) {
+	n.rep.m.View(func(v fsm.View) { k = *v.Keys() })
+	return k
+}
+
+// stateKey opens a version of the state key: the present one with a key of this node, earlier ones with
+// the present one.
+func (n *Node) stateKey(version uint64) (key keys.StateKey, err error) {
+	if known, ok := n.stateKeys.Load(version); ok {
+		return known.(keys.StateKey), nil
+	}
+	var k fsm.Keys
+	var envelope []byte
+	n.rep.m.View(func(v fsm.View) {
+		k = *v.Keys()
+		if self, err := v.Node(n.cfg.Self.ID); err == nil {
+			envelope = self.Envelope
+		}
+	})
+	if version == k.State {
+		key, err = n.openEnvelope(&k, envelope)
+	} else if key, err = n.stateKey(k.State); err == nil {
+		key, err = unseal(key, k.Sealed, sealedStateKey+strconv.FormatUint(version, 10))
+	}
+	if err == nil {
+		n.stateKeys.Store(version, key)
+	}
+	return key, err
+}
+
+// openEnvelope returns the present state key.
+func (n *Node) openEnvelope(k *fsm.Keys, envelope []byte) (keys.StateKey, error) {
+	switch {
+	case n.cfg.Keys == nil:
+		return nil, errors.New("this node has no key of its own")
+	case k.Locked:
+		return n.openLocked(k, envelope)
+	case envelope == nil:
+		return nil, errors.New("the cluster has not given its keys to this node yet")
+	}
+	key, err := n.cfg.Keys.Own().Open(envelope)
+	if err != nil {
+		return nil, fmt.Errorf("cannot open the keys of the cluster: %w", err)
+	}
+	return key, nil
+}
