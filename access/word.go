@@ -56,9 +56,25 @@ func NewLogin(addresses []string, ca, invitation string) (l Login, err error) {
 
 // Encode writes the login as one word, "swl1-" and base32 with a checksum.
 func (l Login) Encode() string {
-	body := slices.Concat(l.CA[:], l.Invitation[:], []byte(strings.Join(l.Addresses, " ")))
+	return encodeWord(loginPrefix, slices.Concat(l.CA[:], l.Invitation[:], []byte(strings.Join(l.Addresses, " "))))
+}
+
+func encodeWord(prefix string, body []byte) string {
 	sum := sha256.Sum256(body)
-	return loginPrefix + wordCoding.EncodeToString(append(body, sum[:wordSum]...))
+	return prefix + wordCoding.EncodeToString(append(body, sum[:wordSum]...))
+}
+
+// decodeWord returns the body of a word without its prefix; nil if it is damaged.
+func decodeWord(word string) []byte {
+	raw, err := wordCoding.DecodeString(word)
+	if err != nil || len(raw) < wordSum {
+		return nil
+	}
+	body, got := raw[:len(raw)-wordSum], raw[len(raw)-wordSum:]
+	if sum := sha256.Sum256(body); !bytes.Equal(sum[:wordSum], got) {
+		return nil
+	}
+	return body
 }
 
 // ParseLogin reads what Encode wrote. Space around it is ignored. Errors never contain the word.
@@ -66,19 +82,15 @@ func ParseLogin(text string) (l Login, err error) {
 	text = strings.TrimSpace(text)
 	word, ok := strings.CutPrefix(text, loginPrefix)
 	switch {
-	case strings.HasPrefix(text, "sw1-"):
+	case strings.HasPrefix(text, "sw1-"), IsWorkerToken(text):
 		return l, errors.New("this is a join token, for nodes: `selfware-node access add NAME` prints a login word, which begins with swl1-")
 	case !ok:
 		return l, fmt.Errorf("not a login word: it must begin with %s; `selfware-node access add NAME` prints one", loginPrefix)
 	case len(text) > maxWord:
 		return l, fmt.Errorf("the login word is too long: %d characters", len(text))
 	}
-	raw, err := wordCoding.DecodeString(word)
-	if err != nil || len(raw) < len(l.CA)+secretSize+wordSum {
-		return l, errLoginDamaged
-	}
-	body, got := raw[:len(raw)-wordSum], raw[len(raw)-wordSum:]
-	if sum := sha256.Sum256(body); !bytes.Equal(sum[:wordSum], got) {
+	body := decodeWord(word)
+	if len(body) < len(l.CA)+secretSize {
 		return l, errLoginDamaged
 	}
 	rest := body[copy(l.CA[:], body):]

@@ -47,7 +47,7 @@ func (p *picture) addresses() []string {
 	all := []string{}
 	for _, n := range p.v.Nodes() {
 		switch {
-		case n.State == fsm.NodeGone || n.API == "":
+		case n.State == fsm.NodeGone || n.API == "" || n.Worker:
 		case n.ID == p.leader:
 			all = slices.Insert(all, 0, n.API)
 		default:
@@ -90,6 +90,18 @@ func (s *Server) now() (now time.Duration) {
 	return now
 }
 
+// endAfter returns the cluster time after a duration; 0 if it is empty.
+func (s *Server) endAfter(duration string) (time.Duration, error) {
+	if duration == "" {
+		return 0, nil
+	}
+	long, err := time.ParseDuration(duration)
+	if err != nil || long <= 0 {
+		return 0, badRequest("%q is not a valid time: write 8h or 2160h", duration)
+	}
+	return s.now() + long, nil
+}
+
 func (s *Server) grant(ctx context.Context, in *grantInput) (*answer[Granted], error) {
 	role, err := access.ParseRole(in.Body.Role)
 	if err != nil {
@@ -97,12 +109,8 @@ func (s *Server) grant(ctx context.Context, in *grantInput) (*answer[Granted], e
 	}
 	ask, now := in.Body, s.now()
 	g := access.Grant{Name: in.Name, Role: role, Tree: ask.Tree, As: ask.As, Local: ask.Local, From: ask.From}
-	if ask.For != "" {
-		long, err := time.ParseDuration(ask.For)
-		if err != nil || long <= 0 {
-			return nil, badRequest("%q is not a valid time: write 8h or 2160h", ask.For)
-		}
-		g.Until = now + long
+	if g.Until, err = s.endAfter(ask.For); err != nil {
+		return nil, err
 	}
 	random := make([]byte, 32)
 	rand.Read(random)

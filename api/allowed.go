@@ -47,6 +47,9 @@ func (s *Server) allowed(r *http.Request, need rule) (access.Rights, *Problem) {
 		return rights, s.problem(err)
 	case rights.Role >= need.role:
 		return rights, nil
+	case rights.Role == access.None && r.Header.Get("Via") == viaWorker:
+		return rights, newProblem(http.StatusUnauthorized, CodeUnauthorized,
+			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
 	case rights.Role == access.None:
 		return rights, newProblem(http.StatusUnauthorized, CodeUnauthorized, whoAreYou)
 	}

@@ -79,6 +79,9 @@ type Config struct {
 	Levels Levels
 	// Keys changes the keys of the cluster. Nil: it has none.
 	Keys Keys
+	// Workers lets worker nodes in. Nil: none. Worker: this node is one.
+	Workers Workers
+	Worker  bool
 	// Differed describes, by node id, the last difference of a replica from the majority's.
 	// Nil: there never was one.
 	Differed func() map[string]string

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -150,6 +151,11 @@ func (s *Server) explain(ctx context.Context, in *explainInput) (*answer[Explana
 				return all, err
 			}
 			all.Children = append(all.Children, e.Children...)
+		}
+		if slices.ContainsFunc(p.v.Nodes(), func(n *fsm.Node) bool { return n.Worker && n.State != fsm.NodeGone }) {
+			for i := range all.Children {
+				all.Children[i].Note = joined(all.Children[i].Note, decide.WorkerNote(all.Profile))
+			}
 		}
 		return all, nil
 	})

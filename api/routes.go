@@ -97,6 +97,7 @@ func (s *Server) routes() {
 	s.upgradeRoutes()
 	s.keyRoutes()
 	s.lockRoutes()
+	s.workerRoutes()
 	s.secretRoutes()
 	s.selfRoutes()
 	s.accessRoutes()

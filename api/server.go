@@ -93,7 +93,7 @@ func (s *Server) Handler() http.Handler { return http.HandlerFunc(s.serveClient)
 // listener fails. It closes the listeners. Streams end at once; other requests have a few
 // seconds to finish.
 func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
-	failed := make(chan error, len(listeners)+1)
+	failed := make(chan error, len(listeners)+2)
 	var servers []*http.Server // each counts its own connections
 	serve := func(h http.HandlerFunc, lis net.Listener) {
 		srv := s.server(h)
@@ -105,6 +105,9 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	}
 	if lis := s.cfg.Cluster.HTTP(); lis != nil {
 		serve(s.serveNode, lis)
+	}
+	if s.cfg.Workers != nil {
+		serve(tellTLS(s.servePassedOn), s.encrypts(s.cfg.Workers.PassedOn()))
 	}
 	s.wg.Go(s.noteUses)
 	var err error

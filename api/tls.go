@@ -18,14 +18,19 @@ const tlsRecord = 0x16
 type tlsListener struct {
 	net.Listener
 	cfg *tls.Config
+	// passOn, if set, gets the clients that encrypt.
+	passOn func(net.Conn)
 }
 
 // encrypts lets clients of a listener choose whether they encrypt, if this node has a certificate.
 func (s *Server) encrypts(lis net.Listener) net.Listener {
-	if s.cfg.Certificate == nil {
+	switch {
+	case s.cfg.Worker:
+		return tlsListener{Listener: lis, passOn: s.passOn}
+	case s.cfg.Certificate == nil:
 		return lis
 	}
-	return tlsListener{lis, &tls.Config{
+	return tlsListener{Listener: lis, cfg: &tls.Config{
 		NextProtos: []string{"http/1.1"},
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 			if c := s.cfg.Certificate(); c != nil {
@@ -42,16 +47,17 @@ func (l tlsListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &clientConn{Conn: c, cfg: l.cfg}, nil
+	return &clientConn{Conn: c, cfg: l.cfg, passOn: l.passOn}, nil
 }
 
 // clientConn encrypts if its client does. The first read tells, and does the handshake. So the time and
 // the number of clients that say nothing, or half of something, have the same limits with TLS as without.
 type clientConn struct {
 	net.Conn
-	cfg   *tls.Config
-	begun bool                     // something was read
-	tls   atomic.Pointer[tls.Conn] // nil: in clear
+	cfg    *tls.Config
+	passOn func(net.Conn)
+	begun  bool                     // something was read
+	tls    atomic.Pointer[tls.Conn] // nil: in clear
 }
 
 // NetConn returns the connection below, as that of a tls.Conn does.
@@ -74,7 +80,12 @@ func (c *clientConn) Read(p []byte) (int, error) {
 	if p[0] != tlsRecord {
 		return n, err
 	}
-	c.tls.Store(tls.Server(replayed{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(p[:n])), c.Conn)}, c.cfg))
+	whole := replayed{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(p[:n])), c.Conn)}
+	if c.passOn != nil {
+		c.passOn(whole)
+		return 0, io.EOF
+	}
+	c.tls.Store(tls.Server(whole, c.cfg))
 	return c.present().Read(p)
 }
 

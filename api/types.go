@@ -63,6 +63,8 @@ type NodeStatus struct {
 	Status  string `json:"status" enum:"alive,suspect,lost,draining,paused,left"`
 	Voter   bool   `json:"voter"`
 	Leader  bool   `json:"leader"`
+	// Worker: it runs children, and is trusted with nothing else.
+	Worker bool `json:"worker,omitempty"`
 	// Health is the node's own judgement (memory, disk, clock); empty if it is not alive.
 	Health string `json:"health,omitempty" enum:"healthy,degraded,unhealthy"`
 	// Circuit tells whether children are placed there; empty if the node is not alive. Reason

@@ -119,7 +119,7 @@ func (p *picture) node(n *fsm.Node) NodeStatus {
 		ID: n.ID, Name: n.Name, Address: n.Address, Status: string(n.State), Voter: p.peers[n.ID].Voter,
 		Leader: n.ID == p.leader, Children: p.v.Used(n.ID).Children, Labels: n.Labels, Reason: n.Reason,
 		Version: n.Version, API: n.API, Paused: p.pausedNode(n), Upgrade: p.upgrade.keptBy(n.Name),
-		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copies(),
+		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copies(), Worker: n.Worker,
 	}
 	if n.Unfenced() {
 		st.Reason += "; exclusive children may run there until its lease has run out"
@@ -144,7 +144,7 @@ func (p *picture) node(n *fsm.Node) NodeStatus {
 		st.Behind, st.Reason = lacks, joined(st.Reason, fmt.Sprintf("its log lacks %d entries", lacks))
 	}
 	word := p.suspects[n.ID]
-	if word == "" && p.known != nil && !p.known.Alive[n.ID] {
+	if word == "" && p.known != nil && !p.known.Alive[n.ID] && !n.Worker {
 		word = "silent" // since this node started
 	}
 	// A leader that answers is alive, whatever gossip believes.

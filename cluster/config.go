@@ -48,6 +48,8 @@ type Config struct {
 
 	// Known returns the cluster addresses of nodes that this one knew in earlier starts. May be nil.
 	Known func() []string
+	// NoteServers gets the addresses that Known must return on a worker node, by id. May be nil.
+	NoteServers func(map[string]string)
 
 	Store *raftstore.Store
 	// Listener is the cluster port. The node closes it.

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 )
 
@@ -49,9 +50,10 @@ type contact struct {
 	ableSince   time.Time
 	// keys is the version of the cluster's keys that the node uses. keysAt is when it was last given
 	// some.
-	keys   uint64
-	keysAt time.Time
-	opens  bool // it needs no envelope
+	keys    uint64
+	keysAt  time.Time
+	opens   bool              // it needs no envelope
+	servers map[string]string // that a worker node has got in this session
 }
 
 func (c *contact) sessionInfo(up link.Up) sessionInfo {
@@ -199,6 +201,7 @@ func (l *leader) onHello(id string, m sessionNews) {
 	l.noteReplica(id, c, m.up)
 	l.leases.hello(id)
 	up := &fsm.NodeUp{Node: m.s.hello.Node, Apart: now.Sub(c.lastObeyed) >= l.n.times.Alone/2, Key: m.s.hello.Key, Ephemeral: m.s.hello.Ephemeral}
+	up.Worker = keys.IsWorker(id)
 	up.Envelope, up.StateKey = l.envelope(m.s.hello)
 	if known, ok := enteredIn(l.n.rep.m, id); ok {
 		up.Follows = known.Boot
@@ -280,7 +283,7 @@ func (l *leader) admit(id string, c *contact) {
 func (l *leader) proposeEvents(m sessionNews) {
 	s, seq := m.s, m.up.Seq
 	l.propose(&proposal{
-		cmd: fsm.Command{Type: fsm.TypeEvents, Events: m.up.Events},
+		cmd: fsm.Command{Type: fsm.TypeEvents, Events: m.up.Events, Worker: s.worker()},
 		then: func(_ fsm.Result, err error) {
 			if err == nil {
 				s.put(func(o *outbox) { o.ack = max(o.ack, seq) })
@@ -416,6 +419,7 @@ func (l *leader) seen(v fsm.View) map[string]decide.Seen {
 		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.heard), c.refused, c.stayed
 		s.Bye, s.Empty, s.Returns = c.bye, c.bye && !c.holds, c.returns
 		s.Stopping = c.stopping
+		s.Worker = keys.IsWorker(id)
 		if !c.gone.IsZero() {
 			s.Gone = max(1, now.Sub(c.gone))
 		}

@@ -122,7 +122,7 @@ func (l *leader) provide(c *contact) {
 	l.n.rep.m.View(func(v fsm.View) {
 		k, closed = *v.Keys(), v.Access().Closed
 		n, err := v.Node(hello.Node.ID)
-		c.opens = err == nil && len(n.Envelope) > 0
+		c.opens = err == nil && (len(n.Envelope) > 0 || n.Worker)
 	})
 	l.keys, l.changesToken = k.Version, k.Has(sealedNext) || k.Has(sealedLast)
 	switch {
@@ -198,7 +198,7 @@ func (l *leader) proposeKeys(change *fsm.KeysChange) {
 func envelopes(k *fsm.Keys, nodes []*fsm.Node, state keys.StateKey, log *slog.Logger) (all []fsm.Envelope) {
 	for _, n := range nodes {
 		to := k.Recipient(n)
-		if len(to) == 0 || n.State == fsm.NodeGone {
+		if len(to) == 0 || n.State == fsm.NodeGone || keys.IsWorker(n.ID) {
 			continue
 		}
 		data, err := state.EnvelopeFor(to)
@@ -222,6 +222,9 @@ func (n *Node) partOf(k *fsm.Keys, h link.Hello) (*link.Keys, error) {
 		return nil, err
 	}
 	part := &link.Keys{Version: k.Version, CA: k.CA}
+	if part.Cert, err = ca.ForNode(h.Key, h.Node.ID); err != nil || keys.IsWorker(h.Node.ID) {
+		return part, err
+	}
 	if part.Tokens, err = openTokens(state, k); err != nil {
 		return nil, err
 	}
@@ -232,9 +235,6 @@ func (n *Node) partOf(k *fsm.Keys, h link.Hello) (*link.Keys, error) {
 		}
 		token.ClusterID = n.cfg.ClusterID // since a forced recovery it may be another
 		part.Tokens[i] = token.Encode()
-	}
-	if part.Cert, err = ca.ForNode(h.Key, h.Node.ID); err != nil {
-		return nil, err
 	}
 	names, ips := []string{"localhost", h.Node.Name}, []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.IPv6Loopback()}
 	if host, _, err := net.SplitHostPort(h.Node.API); err == nil {

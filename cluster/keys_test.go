@@ -40,11 +40,14 @@ func (r *ring) Take(part link.Keys) error {
 func (r *ring) use() error {
 	k := mux.Keys{Node: r.own}
 	if p := r.part.Load(); p != nil {
-		token, err := mux.ParseToken(p.Tokens[0])
-		if err != nil {
-			return err
+		k.Certificate, k.CA = p.Cert, p.CA
+		if len(p.Tokens) > 0 {
+			token, err := mux.ParseToken(p.Tokens[0])
+			if err != nil {
+				return err
+			}
+			k.Token = token.Key
 		}
-		k.Certificate, k.CA, k.Token = p.Cert, p.CA, token.Key
 	}
 	return r.tls.SetKeys(k)
 }
@@ -380,5 +383,38 @@ func TestRecoveryCode(t *testing.T) {
 		if _, err := OpenSaved(early, code); err == nil {
 			t.Error("it opens a state that is older than the code")
 		}
+	})
+}
+
+// TestKeysKnowNoClock: a cluster that was off for ten years comes up by itself, and so does one whose keys
+// were made by a clock 30 years ahead. Each bubble begins in the same year.
+func TestKeysKnowNoClock(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	var first *lab
+	comesUp := func(l *lab, newcomer string) {
+		l.vote(l.again(threeIDs...))
+		n := l.node(newcomer)
+		l.join(n)
+		l.until("a new node has keys", func() bool { return n.cfg.Keys.Version() > 0 })
+		conn, err := n.DialHTTP(l.t.Context(), "n2", l.addr("n2")) // it knows n2 by the certificate alone
+		if err != nil {
+			l.t.Fatal(err)
+		}
+		conn.Close()
+	}
+	inLab(t, func(l *lab) {
+		l.later(30 * year)
+		l.withKeys()
+		l.three()
+		for _, id := range threeIDs {
+			l.ends[id]()
+		}
+		l.later(10 * year)
+		comesUp(l, "n4")
+		first = l
+	})
+	inLab(t, func(l *lab) {
+		l.config, l.disks, l.seq, l.lineages = first.config, first.disks, first.seq, first.lineages
+		comesUp(l, "n5")
 	})
 }

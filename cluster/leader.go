@@ -281,6 +281,7 @@ func (l *leader) onTick() {
 	}
 	l.pinged = time.Now()
 	l.renewKeys()
+	l.announceServers()
 	for _, c := range l.contacts {
 		if c.session != nil {
 			c.session.put(func(o *outbox) { o.ping = 1 })

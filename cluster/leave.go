@@ -98,7 +98,7 @@ func (l *leader) canSucceed(node *fsm.Node) error {
 	}
 	var down []string
 	for _, other := range l.nodes() {
-		if other.ID == node.ID || other.State == fsm.NodeGone || other.Succeeded {
+		if other.ID == node.ID || other.State == fsm.NodeGone || other.Succeeded || other.Worker {
 			continue
 		}
 		if _, ok := l.sessionInfos.Load(other.ID); ok {

@@ -222,6 +222,10 @@ func (n *Node) answerProbes(ctx context.Context) {
 		if err != nil {
 			return
 		}
+		if keys.IsWorker(conn.(*mux.Conn).Peer()) {
+			conn.Close() // it may test the handshake, and ask nothing
+			continue
+		}
 		n.wg.Go(func() { n.dialer.DialBack(ctx, conn, string(n.cfg.Profile), n.nodeList) })
 	}
 }
@@ -404,8 +408,12 @@ func (n *Node) Stats() map[string]string { return n.raft.Stats() }
 // HTTP is the listener for API requests that other nodes forward.
 func (n *Node) HTTP() net.Listener { return n.mux.Listener(mux.HTTP) }
 
-// DialHTTP connects to another node to forward an API request.
+// DialHTTP connects to another node to forward an API request. What a worker node sends there counts as
+// that of a stranger.
 func (n *Node) DialHTTP(ctx context.Context, node, addr string) (net.Conn, error) {
+	if keys.IsWorker(n.cfg.Self.ID) {
+		return n.dial(ctx, node, addr, mux.API)
+	}
 	return n.dial(ctx, node, addr, mux.HTTP)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/keys"
 )
 
 // How nodes learn that their cluster was recovered without them (Recover). The recovered cluster
@@ -46,6 +47,9 @@ func (n *Node) onRecovered(ctx context.Context, addr, clusterID string) {
 		return
 	}
 	conn.Close()
+	if c := conn.(*mux.Conn); keys.IsWorker(c.Peer()) {
+		return // it has no state that could have been recovered
+	}
 	n.leave(Departure{Why: fmt.Sprintf("the cluster was recovered without this node, and goes on at %s", addr), Through: addr})
 }
 

@@ -112,10 +112,11 @@ func (n *Node) awaitKeys(ctx context.Context, l *leader, version uint64) error {
 	}
 }
 
-// without names a node that is here and does not use this version of the keys, or a later one.
+// without names a node that is here and does not use this version of the keys, or a later one. No worker
+// node can hold that up.
 func (l *leader) without(version uint64) string {
 	for _, n := range l.nodes() {
-		if info, here := l.sessionInfo(n.ID); here && n.State == fsm.NodeAlive && info.secret && info.keys < version {
+		if info, here := l.sessionInfo(n.ID); here && n.State == fsm.NodeAlive && !n.Worker && info.secret && info.keys < version {
 			return n.Name
 		}
 	}
@@ -173,7 +174,7 @@ func (l *leader) stepKeys() {
 		return
 	}
 	for _, c := range l.contacts { // order-free: any of them
-		if c.session != nil && c.admitted && len(c.session.hello.Key) > 0 && c.keys != l.keys {
+		if c.session != nil && c.admitted && len(c.session.hello.Key) > 0 && c.session.worker() == "" && c.keys != l.keys {
 			return
 		}
 	}

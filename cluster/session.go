@@ -53,6 +53,7 @@ type outbox struct {
 	index   uint64
 	keys    *link.Keys
 	gone    []string
+	servers map[string]string
 	any     bool
 }
 
@@ -126,6 +127,7 @@ func (o *outbox) down(l *leader) link.Down {
 	d := link.Down{
 		Term: l.term, Index: o.index, Full: o.full, Drop: o.drops,
 		Ack: o.ack, Ping: o.ping, Grant: o.grant, Refused: o.refused, Left: o.left, Copy: o.copied, Keys: o.keys, Gone: o.gone,
+		Servers: o.servers,
 	}
 	now := l.now()
 	for _, path := range o.sorted {
@@ -195,7 +197,7 @@ func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 	stop := context.AfterFunc(l.ctx, func() { conn.Close() })
 	defer stop()
 	n.wg.Go(func() { s.write(ctx, l) })
-	l.tell(sessionNews{s: s, opened: true, up: up})
+	l.tell(sessionNews{s: s, opened: true, up: s.believable(up)})
 	for {
 		_ = conn.SetReadDeadline(time.Now().Add(n.times.Unreachable))
 		var up link.Up
@@ -207,7 +209,7 @@ func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 			l.tell(sessionNews{s: s, closed: true, gone: closedByPeer(err)})
 			return
 		}
-		l.tell(sessionNews{s: s, up: up})
+		l.tell(sessionNews{s: s, up: s.believable(up)})
 	}
 }
 
@@ -316,6 +318,9 @@ func (u *uplink) Recv() (link.Down, error) {
 		u.n.session.CompareAndSwap(u, nil)
 	case d.Keys != nil:
 		u.n.take(*d.Keys)
+	}
+	if len(d.Servers) > 0 && u.n.cfg.NoteServers != nil {
+		u.n.cfg.NoteServers(d.Servers)
 	}
 	if !u.n.Leads() { // the leader has it from its replica, and waits; see farewell
 		u.n.expel(d.Gone)

@@ -115,8 +115,8 @@ func (l *leader) candidates(tried map[string]time.Time) []decide.Candidate {
 	locked := make(map[string]bool)
 	for _, n := range l.nodes() {
 		locked[n.ID] = keys && len(n.Envelope) == 0
-		if n.Succeeded {
-			continue // only kept until its exclusive children may start elsewhere
+		if n.Worker || n.Succeeded {
+			continue // the latter is only kept until its exclusive children may start elsewhere
 		}
 		all[n.ID] = &decide.Candidate{ID: n.ID, Addr: n.Address, Known: true, Left: n.State == fsm.NodeGone}
 	}

@@ -16,7 +16,8 @@ type Access struct {
 	// Closed: requests from other machines need a credential.
 	Closed bool `cbor:"1,keyasint,omitempty"`
 	// Grants are sorted by name.
-	Grants []access.Grant `cbor:"2,keyasint,omitempty"`
+	Grants       []access.Grant `cbor:"2,keyasint,omitempty"`
+	WorkerTokens []WorkerToken  `cbor:"3,keyasint,omitempty"`
 }
 
 // AccessChange changes who may use the API. One of its fields is set.
@@ -31,6 +32,9 @@ type AccessChange struct {
 	Hash   []byte `cbor:"5,keyasint,omitempty"`
 	// Used are the names of grants that were used since this was last noted.
 	Used []string `cbor:"6,keyasint,omitempty"`
+	// WorkerToken adds one, and Enroll uses one.
+	WorkerToken *WorkerToken `cbor:"7,keyasint,omitempty"`
+	Enroll      *Enrollment  `cbor:"8,keyasint,omitempty"`
 }
 
 // Access returns who may use the API. Do not change it.
@@ -46,6 +50,10 @@ func (s *state) changeAccess(c *AccessChange, by string) Result {
 		return s.accept(c.Accept, c.Hash)
 	case len(c.Used) > 0:
 		return s.noteUse(c.Used)
+	case c.WorkerToken != nil:
+		return s.addWorkerToken(*c.WorkerToken, by)
+	case c.Enroll != nil:
+		return s.enroll(c.Enroll)
 	}
 	i, found := s.grantOf(c.Remove)
 	if !found {
@@ -122,7 +130,7 @@ func (s *state) closeNew() {
 
 func (c *AccessChange) wellFormed() bool {
 	set := 0
-	for _, is := range []bool{c.Close, c.Put != nil, c.Remove != "", c.Accept != nil, len(c.Used) > 0} {
+	for _, is := range []bool{c.Close, c.Put != nil, c.Remove != "", c.Accept != nil, len(c.Used) > 0, c.WorkerToken != nil, c.Enroll != nil} {
 		if is {
 			set++
 		}

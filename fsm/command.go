@@ -71,6 +71,9 @@ type Command struct {
 	// none. Empty: no condition.
 	If string `cbor:"20,keyasint,omitempty"`
 
+	// Worker, for events, is the id of their node if that is a worker node.
+	Worker string `cbor:"40,keyasint,omitempty" level:"1"`
+
 	Scale *Scale `cbor:"21,keyasint,omitempty"`
 
 	Health *link.Health `cbor:"25,keyasint,omitempty"` // together with Node
@@ -110,6 +113,8 @@ type NodeUp struct {
 	Envelope  []byte `cbor:"6,keyasint,omitempty" level:"1"`
 	StateKey  uint64 `cbor:"7,keyasint,omitempty" level:"1"`
 	Ephemeral []byte `cbor:"8,keyasint,omitempty" level:"1"`
+	// Worker: it is a worker node.
+	Worker bool `cbor:"9,keyasint,omitempty" level:"1"`
 }
 
 // NodeRef names a node since one of its starts. It is for lost, fenced, left, drain and returned

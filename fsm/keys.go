@@ -76,6 +76,7 @@ func (s *state) changeKeys(c *KeysChange, by string) Result {
 		if c.Next.State != s.keys.State {
 			what = "keys.new"
 			s.dropEnvelopes()
+			s.access.WorkerTokens = nil
 		}
 		switch {
 		case c.Next.Locked && !s.keys.Locked:

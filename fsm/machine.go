@@ -166,7 +166,7 @@ func (s *state) do(c *Command) Result {
 	case TypeInit:
 		return s.init(c.Init)
 	case TypeEvents:
-		return s.events(c.Events)
+		return s.events(s.eventsOf(c))
 	case TypeAssign:
 		return s.assign(c.Assign)
 	case TypeNodeUp:

@@ -46,6 +46,8 @@ type Node struct {
 	Lacks []Lack `cbor:"lacks,omitempty" level:"1"`
 	// Paused is set while an operator has paused the node, whatever its state.
 	Paused *NodePause `cbor:"paused,omitempty"`
+	// Worker: it is a worker node; see workers.go.
+	Worker bool `cbor:"worker,omitempty" level:"1"`
 	// Key is the node's public key, and Ephemeral one that ends with this start. Envelope is the state key,
 	// encrypted to one of them.
 	Ephemeral []byte `cbor:"ephemeral,omitempty" level:"1"`
@@ -79,6 +81,11 @@ type place struct {
 // has are over, and nothing is charged.
 func (s *state) nodeUp(in *NodeUp) Result {
 	old := s.nodes[in.Node.ID]
+	if in.Worker {
+		if in = asEnrolled(*in, old); in == nil {
+			return Result{Err: message.Refuse(ErrLeft, "worker.replaced")}
+		}
+	}
 	if err := s.admissible(old, in.Node); err != nil {
 		return Result{Err: err}
 	}
@@ -89,7 +96,7 @@ func (s *state) nodeUp(in *NodeUp) Result {
 	if other := s.named(in.Node.Name); other != nil && other.ID != in.Node.ID {
 		res.Decisions = s.succeed(other)
 	}
-	n := &Node{Node: in.Node, State: NodeAlive, Since: s.clock, Key: in.Key, Ephemeral: in.Ephemeral}
+	n := &Node{Node: in.Node, State: NodeAlive, Since: s.clock, Key: in.Key, Ephemeral: in.Ephemeral, Worker: in.Worker}
 	if old != nil {
 		n.Draining, n.Health, n.Paused = old.Draining, old.Health, old.Paused
 		if old.State == NodeAlive {
@@ -101,7 +108,7 @@ func (s *state) nodeUp(in *NodeUp) Result {
 	s.nodes[n.ID] = n
 	s.nodesChanged = true
 	switch {
-	case old == nil:
+	case old == nil, old.NeverStarted():
 		s.recordNode(n, "node.joined")
 	case old.State != NodeAlive:
 		s.recordNode(n, "node.back")

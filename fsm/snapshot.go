@@ -212,17 +212,38 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 // does not come back: people, keys, and nodes that have left.
 func (s *state) keepOut(here *state) {
 	s.access, s.keys = here.access, here.keys
-	for id, n := range here.nodes { // order-free: each is changed alone
-		if s.nodes[id] == nil {
-			continue
-		}
-		next := *s.nodes[id]
-		next.Key, next.Ephemeral, next.Envelope = n.Key, n.Ephemeral, n.Envelope
-		if n.State == NodeGone {
-			next = *n
+	for id, n := range s.nodes { // order-free: each is changed alone
+		next := *n
+		switch now := here.nodes[id]; {
+		case now == nil: // it was replaced
+			next.Key, next.Envelope, next.Succeeded = nil, nil, n.Succeeded || n.Worker
+		case now.State == NodeGone:
+			next = *now
+		default:
+			next.Key, next.Ephemeral, next.Envelope = now.Key, now.Ephemeral, now.Envelope
 		}
 		s.nodes[id] = &next
 	}
+	for _, id := range here.nodeIDs() {
+		if n := here.nodes[id]; s.nodes[id] == nil && len(n.Key) > 0 {
+			s.keepNewcomer(*n)
+		}
+	}
+}
+
+// keepNewcomer keeps the record of a node that has joined since the snapshot, as one without children. It
+// has what the node cannot say itself: its key, its envelope, that it has left, the labels of a worker node.
+func (s *state) keepNewcomer(n Node) {
+	if other := s.named(n.Name); other != nil && !n.Succeeded {
+		replaced := *other
+		replaced.Succeeded = true
+		s.nodes[other.ID] = &replaced
+	}
+	if n.State == NodeAlive {
+		n.State, n.Reason = NodeDown, "it has joined since the restored state was saved"
+	}
+	n.Fenced, n.Paused, n.Lacks, n.Stopping = true, nil, nil, false
+	s.nodes[n.ID] = &n
 }
 
 // Raise begins a new generation, for a forced recovery (P1). Like Successor for a restore, it

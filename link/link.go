@@ -56,7 +56,7 @@ type Hello struct {
 }
 
 // Keys is what a node gets of the cluster's keys (package keys). It has all that the node needs to
-// speak with others, and nothing that opens a secret.
+// speak with others, and nothing that opens a secret. A worker node gets neither Tokens nor API.
 type Keys struct {
 	Version uint64 `cbor:"version" json:"version"`
 	// Tokens are join tokens. The first is the present one. Gossip may still use the others.
@@ -150,6 +150,8 @@ type Down struct {
 	// without a replica.
 	Keys *Keys    `cbor:"keys,omitempty"`
 	Gone []string `cbor:"gone,omitempty"`
+	// Servers are the cluster addresses of the nodes that may lead, by id, for a worker node.
+	Servers map[string]string `cbor:"servers,omitempty"`
 }
 
 // Link is a session with the leader, for the agent. Recv blocks. After an error the agent dials

@@ -146,20 +146,22 @@ func (r *keyring) Take(part link.Keys) error {
 	if err == nil {
 		err = writeFile(filepath.Join(r.dir, keysFile), append(data, '\n'), 0o600)
 	}
-	if err == nil && part.Tokens[0] != before {
-		err = writeFile(filepath.Join(r.dir, "token"), []byte(part.Tokens[0]+"\n"), 0o600)
+	if now := r.Token(); err == nil && now != before {
+		err = writeFile(filepath.Join(r.dir, "token"), []byte(now+"\n"), 0o600)
 	}
 	return err
 }
 
 // use has all that speaks with others use these keys from now on.
-func (r *keyring) use(part link.Keys) error {
-	if len(part.Tokens) == 0 || len(part.CA) == 0 {
+func (r *keyring) use(part link.Keys) (err error) {
+	if len(part.Cert) == 0 || len(part.CA) == 0 {
 		return errors.New("some of the keys are missing")
 	}
-	token, err := mux.ParseToken(part.Tokens[0])
-	if err != nil {
-		return err
+	token := r.first
+	if len(part.Tokens) > 0 { // a worker node gets none
+		if token, err = mux.ParseToken(part.Tokens[0]); err != nil {
+			return err
+		}
 	}
 	if err := r.port.SetKeys(mux.Keys{Node: r.own, Certificate: part.Cert, CA: part.CA, Token: token.Key}); err != nil {
 		return err

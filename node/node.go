@@ -57,7 +57,7 @@ type Node struct {
 	tls     mux.TLS
 	keys    *keyring
 	store   *raftstore.Store
-	gossip  *gossip.Gossip
+	gossip  membership
 	cluster *cluster.Node
 	keeper  *runner.Keeper // nil if it is embedded, and then there is no runner
 	runner  *runner.Runner
@@ -130,9 +130,6 @@ func (n *Node) open(dir string, c Config) error {
 	}
 	n.others = openPeers(dir, n.log)
 	if err := n.openGossip(token); err != nil {
-		return err
-	}
-	if err := n.keys.join(n.gossip); err != nil {
 		return err
 	}
 	if err := n.openCluster(dir, token, c.Fatal); err != nil {
@@ -228,9 +225,12 @@ func (n *Node) checkCopy(last, now boot, t mux.Token) error {
 }
 
 func (n *Node) openGossip(t mux.Token) error {
+	if n.settings.Worker() {
+		n.gossip = noGossip{}
+		return nil
+	}
 	host, _, _ := net.SplitHostPort(n.self.Gossip)
-	var err error
-	n.gossip, err = gossip.New(gossip.Config{
+	g, err := gossip.New(gossip.Config{
 		NodeID: n.self.ID, BootID: n.self.Boot, BootSeq: n.self.BootSeq,
 		ClusterID: t.ClusterID, Key: gossipKey(t),
 		BindAddr: n.settings.Bind, BindPort: n.settings.Port, AdvertiseAddr: host, AdvertisePort: n.settings.Port,
@@ -240,8 +240,8 @@ func (n *Node) openGossip(t mux.Token) error {
 	if err != nil {
 		return err
 	}
-	n.closers = append(n.closers, func() error { n.gossip.Shutdown(); return nil })
-	return nil
+	n.gossip, n.closers = g, append(n.closers, func() error { g.Shutdown(); return nil })
+	return n.keys.join(g)
 }
 
 // gossipKey derives the key of gossip from that in a join token, since the cluster port uses the latter
@@ -277,7 +277,7 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 		Self: n.self, ClusterID: t.ClusterID, Key: t.Key, Profile: n.settings.Profile,
 		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.port(n.clusterPort), Dial: n.dial, TLS: &n.tls, Gossip: n.gossip,
 		State: n.stateOf, Functions: n.functions(), Hold: hold, Fatal: fatal, Logger: n.log,
-		Keys: n.keys, RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: func() []string { return n.others.addresses(func(p peer) string { return p.Cluster }) },
+		Keys: n.keys, RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: n.known, NoteServers: n.others.replace,
 		Accepted: func() { n.onAccepted(dir, fatal) },
 	})
 	return err
@@ -317,7 +317,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 	n.api, err = api.New(api.Config{
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
 		LastKnown: n.lastKnown, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(),
-		Certificate: n.keys.API, HasKeys: n.keys.inForce, Hosts: []string{host, n.settings.Advertise},
+		Certificate: n.keys.API, HasKeys: n.keys.inForce, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
 		Version: c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now,
 	})
 	return err

@@ -92,6 +92,23 @@ func (p *peers) update(self string, members []gossip.Member) {
 			p.all[m.NodeID] = now
 		}
 	}
+	p.save(before)
+}
+
+// replace makes the list that of the leader: cluster addresses by id.
+func (p *peers) replace(servers map[string]string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	before := p.all
+	p.all = make(map[string]peer)
+	for id, addr := range servers {
+		p.all[id] = peer{ID: id, Cluster: addr}
+	}
+	p.save(before)
+}
+
+// save writes the list down if it has changed.
+func (p *peers) save(before map[string]peer) {
 	if maps.Equal(before, p.all) {
 		return
 	}

@@ -140,6 +140,7 @@ func Plan(dir, addr, token string, o Options) (s Settings, fresh bool, err error
 // cannot, and must not be changed either.
 func (s Settings) settled(dir, addr string, t mux.Token, o Options) (bool, error) {
 	ran, err := accepted(dir)
+	ran = ran || s.Worker() // the cluster has its key already
 	switch {
 	case err != nil:
 		return false, err
@@ -273,7 +274,7 @@ func empty(dir string) error {
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if name == "raft" && unused(filepath.Join(dir, name)) || name == "lost+found" || name == "token" || strings.HasSuffix(name, ".new") {
+		if name == "raft" && unused(filepath.Join(dir, name)) || slices.Contains([]string{"lost+found", "token", nodeKeyFile, keysFile}, name) || strings.HasSuffix(name, ".new") {
 			continue
 		}
 		return fmt.Errorf("cannot use %s as a data dir: it holds %q but no node.json; give an empty one", dir, name)
@@ -289,9 +290,15 @@ func unused(dir string) bool {
 	})
 }
 
+// keyFile is a file of the data dir that only its owner may read.
+type keyFile struct {
+	name string
+	data []byte
+}
+
 // prepare writes the data dir, in place of what a node has left there that was never accepted.
 // node.json comes last, so that an incomplete data dir does not count as prepared.
-func prepare(dir string, s Settings, t mux.Token) error {
+func prepare(dir string, s Settings, t mux.Token, more ...keyFile) error {
 	free, err := lock(dir)
 	if err != nil {
 		return err
@@ -304,8 +311,10 @@ func prepare(dir string, s Settings, t mux.Token) error {
 	if err := os.MkdirAll(filepath.Join(dir, "raft"), 0o700); err != nil {
 		return fmt.Errorf("cannot make the data dir: %w", err)
 	}
-	if err := writeFile(filepath.Join(dir, "token"), []byte(t.Encode()+"\n"), 0o600); err != nil {
-		return err
+	for _, f := range append(more, keyFile{"token", []byte(t.Encode() + "\n")}) {
+		if err := writeFile(filepath.Join(dir, f.name), f.data, 0o600); err != nil {
+			return err
+		}
 	}
 	if err := writeFile(filepath.Join(dir, "raft", "node-id"), []byte(s.ID+"\n"), 0o600); err != nil {
 		return err

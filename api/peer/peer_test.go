@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"syscall"
@@ -150,5 +151,25 @@ func BenchmarkUID(b *testing.B) {
 		if _, err := UID(server); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+// TestLoginUID is that of the process at the other end, here one that logs in as pam_loginuid does.
+func TestLoginUID(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s")
+	lis, err := net.Listen("unix", path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lis.Close()
+	client := exec.CommandContext(t.Context(), "sh", "-c", `printf 4711 >/proc/self/loginuid && exec curl -s --unix-socket "$0" http://localhost/`, path)
+	go func() { client.Run(); lis.Close() }()
+	conn, err := lis.Accept()
+	if err != nil {
+		t.Skip("nobody can log in here")
+	}
+	defer conn.Close()
+	if uid, ok := LoginUID(conn); !ok || uid != 4711 {
+		t.Errorf("%d, %v", uid, ok)
 	}
 }

@@ -50,6 +50,8 @@ type Seen struct {
 	// Leased: its lease may still be valid. Overdue: the node is alive, but has held exclusive
 	// children for at least Times.W without renewing its lease.
 	Leased, Overdue bool
+	// Worker: it is a worker node, of which gossip knows nothing.
+	Worker bool
 }
 
 // mayAct is true if the agent of a lost node may still run and restart children without a
@@ -143,7 +145,8 @@ func nodeCommand(t Times, n *fsm.Node, s Seen) (fsm.Command, bool) {
 //     nobody answers on its port. It has a short grace period to come back (Times.Grace), and
 //     is lost only if a probe of its port after that finds it still gone.
 //   - It is silent for at least Times.Silence and gossip considers it dead. Both are needed, so
-//     that neither a pause of 2 s nor lost packets look like a dead node (P16).
+//     that neither a pause of 2 s nor lost packets look like a dead node (P16). For a worker
+//     node a longer silence stands in for gossip.
 //   - It had no session for Times.Unreachable, so it can get no orders.
 //
 // As long as messages arrive through its session, a node is not lost, whatever gossip says.
@@ -164,6 +167,8 @@ func judge(t Times, s Seen) (reason string, lost bool) {
 			how = gossip.Left
 		}
 		return fmt.Sprintf("silent for %v, and %s by gossip", s.Silent.Round(time.Millisecond), how), true
+	case s.Worker && s.Silent >= t.WorkerSilence():
+		return fmt.Sprintf("silent for %v", s.Silent.Round(time.Millisecond)), true
 	case max(s.Silent, s.Apart) >= t.Unreachable:
 		return fmt.Sprintf("no session for %v", max(s.Silent, s.Apart).Round(time.Millisecond)), true
 	}

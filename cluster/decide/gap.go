@@ -59,6 +59,11 @@ func GapsOf(profile string, exclusive bool) ([]Gap, error) {
 	return w.shared(), nil
 }
 
+// WorkerNote says how the gaps differ on a worker node.
+func WorkerNote(profile string) string {
+	return fmt.Sprintf("a worker node is lost only after %v of silence", TimesOf(gossip.Profile(profile)).WorkerSilence())
+}
+
 // roundTrip is the longest time for a round trip and a write to disk that a profile is meant
 // for.
 func roundTrip(p gossip.Profile) time.Duration {

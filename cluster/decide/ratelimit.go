@@ -38,7 +38,7 @@ func lostLately(v fsm.View, now time.Duration) massLoss {
 		switch {
 		case n.State == fsm.NodeAlive:
 			m.of++
-		case n.State == fsm.NodeDown && now-n.Since < lossWindow:
+		case n.State == fsm.NodeDown && now-n.Since < lossWindow && !n.NeverStarted():
 			m.of++
 			m.lost[n.ID] = true
 		}

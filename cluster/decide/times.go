@@ -53,6 +53,10 @@ type Times struct {
 // the leader pauses, the new election and all that follows must be over before leases expire.
 func (t Times) Hush() time.Duration { return 5 * t.Ping }
 
+// WorkerSilence is Silence for a worker node. No gossip gives a second opinion on it, so this leaves room
+// for more connections that fail.
+func (t Times) WorkerSilence() time.Duration { return 3 * t.Silence }
+
 // drift is the largest difference between the clock rates of two machines that we assume.
 const drift = 0.05
 

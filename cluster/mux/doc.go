@@ -24,6 +24,8 @@
 //
 // So a new token locks nobody out, and a node is removed by one entry in the log. Nobody looks at a clock.
 //
+// A worker node (keys.IsWorker) is at neither end of raft, forwards no request, and answers no session.
+//
 // # Clusters without keys
 //
 // As long as a node has no certificate of a CA, the MACs alone decide, for all purposes. Both are

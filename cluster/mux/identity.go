@@ -16,9 +16,14 @@ const (
 	Session                    // the stream between a node and the leader
 	HTTP                       // requests forwarded between nodes
 	Join                       // a new node that wants to join, or a probe of the port
+	API                        // a client of the API, whom a worker node passes on without vouching for it
 )
 
-var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join"}
+var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api"}
+
+// workerDials and workerServes tell whether a worker node may be at the one or the other end.
+func (p Purpose) workerDials() bool  { return p == Session || p == Join || p == API }
+func (p Purpose) workerServes() bool { return p == HTTP || p == Join }
 
 func (p Purpose) String() string {
 	if p.validate() != nil {
@@ -28,7 +33,7 @@ func (p Purpose) String() string {
 }
 
 func (p Purpose) validate() error {
-	if p < Raft || p > Join {
+	if p < Raft || p > API {
 		return fmt.Errorf("unknown purpose %d", byte(p))
 	}
 	return nil

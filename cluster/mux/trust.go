@@ -124,6 +124,9 @@ func (t *TLS) admit(h hello, shown []*x509.Certificate) (byKey bool, err error) 
 	if err == nil && !byKey && t.inForce() && h.purpose != Session && h.purpose != Join {
 		err = fmt.Errorf("%s is %w to %s: %w", h.purpose, ErrNoService, h.node, errMember)
 	}
+	if err == nil && keys.IsWorker(h.node) && !(byKey && h.purpose.workerDials()) {
+		err = fmt.Errorf("%s is %w to the worker node %s", h.purpose, ErrNoService, h.node)
+	}
 	return byKey, err
 }
 
@@ -132,6 +135,9 @@ func (t *TLS) accept(id string, p Purpose, shown []*x509.Certificate) (byKey boo
 	byKey, err = t.judge(id, shown)
 	if err == nil && !byKey && t.inForce() && p != Join {
 		err = fmt.Errorf("%w: %s is there, and %w", ErrWrongNode, id, errMember)
+	}
+	if err == nil && keys.IsWorker(id) && !p.workerServes() {
+		err = fmt.Errorf("%w: %s is there, a worker node", ErrWrongNode, id)
 	}
 	return byKey, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/knock"
 	"github.com/selfware/selfware/node"
@@ -52,10 +53,7 @@ func (a *app) nodeCommands() []*cli.Command {
 		},
 		a.agentCommand(),
 		upgradeCommand(),
-		{
-			Name: "token", Usage: "print the token that other nodes need to join", Category: catNode,
-			Flags: []cli.Flag{jsonFlag()}, Action: printToken,
-		},
+		tokenCommand(),
 		{
 			Name: "leave", Usage: "remove a node from the cluster for good; without NODE, that of --data", Category: catNode,
 			ArgsUsage: "[NODE]",
@@ -88,25 +86,33 @@ func settings(c *cli.Context) (node.Options, error) {
 		Name: c.String("name"), Bind: c.String("bind"), Advertise: c.String("advertise"),
 		Profile: c.String("profile"), Port: c.Int("port"),
 	}
-	for _, l := range c.StringSlice("label") {
-		key, value, ok := strings.Cut(l, "=")
-		if !ok || key == "" {
-			return o, usagef("cannot use --label %q: write KEY=VALUE", l)
-		}
-		if o.Labels == nil {
-			o.Labels = make(map[string]string)
-		}
-		if _, twice := o.Labels[key]; twice {
-			return o, usagef("cannot use --label %q: %s has a value already", l, key)
-		}
-		o.Labels[key] = value
-	}
 	var err error
+	if o.Labels, err = labelsOf(c); err != nil {
+		return o, err
+	}
 	if o.CPU, err = parseCPU(c.String("cpu")); err != nil {
 		return o, err
 	}
 	o.Memory, err = parseMemory(c.String("memory"))
 	return o, err
+}
+
+// labelsOf returns those of --label; nil if there are none.
+func labelsOf(c *cli.Context) (labels map[string]string, err error) {
+	for _, l := range c.StringSlice("label") {
+		key, value, ok := strings.Cut(l, "=")
+		if !ok || key == "" {
+			return nil, usagef("cannot use --label %q: write KEY=VALUE", l)
+		}
+		if labels == nil {
+			labels = make(map[string]string)
+		}
+		if _, twice := labels[key]; twice {
+			return nil, usagef("cannot use --label %q: %s has a value already", l, key)
+		}
+		labels[key] = value
+	}
+	return labels, nil
 }
 
 func (a *app) initNode(c *cli.Context) error {
@@ -148,25 +154,31 @@ func (a *app) joinNode(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	_, fresh, err := node.Plan(dir, c.Args().First(), token, o)
+	join := joinAsMember
+	if access.IsWorkerToken(token) {
+		join = joinAsWorker
+	}
+	s, err := join(c, dir, token, o)
 	if err != nil {
 		return err
 	}
-	if fresh {
-		if token, err = meet(c, dir, token, &o); err != nil {
-			return err
-		}
-	}
-	s, err := node.Join(dir, c.Args().First(), token, o)
-	if err != nil {
-		return err
-	}
-	if fresh {
+	if s.ID != was.ID {
 		fmt.Fprintf(c.App.Writer, "Node %s of cluster %s is prepared in %s.\n", s.Name, s.ClusterID, dir)
 	} else {
 		resume(c, dir, was, s)
 	}
 	return a.runUnless(c, dir)
+}
+
+func joinAsMember(c *cli.Context, dir, token string, o node.Options) (node.Settings, error) {
+	s, fresh, err := node.Plan(dir, c.Args().First(), token, o)
+	if err == nil && fresh {
+		token, err = meet(c, dir, token, &o)
+	}
+	if err != nil {
+		return s, err
+	}
+	return node.Join(dir, c.Args().First(), token, o)
 }
 
 // meet checks that the cluster accepts the token, and that the new node and it reach each other.
@@ -254,25 +266,6 @@ func joinToken(c *cli.Context, dir string, fresh bool) (string, error) {
 		return "", usagef("no token: give --token TOKEN (or SELFWARE_TOKEN), or --token-file FILE; `selfware-node token` prints it on a node of the cluster")
 	}
 	return node.Token(dir)
-}
-
-func printToken(c *cli.Context) error {
-	dir, err := dataDir(c)
-	if err != nil {
-		return err
-	}
-	if _, err := node.Load(dir); err != nil {
-		return explainDir(dir, err)
-	}
-	token, err := node.Token(dir)
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return printJSON(c, map[string]string{"token": token})
-	}
-	fmt.Fprintln(c.App.Writer, token)
-	return nil
 }
 
 func leave(c *cli.Context, cl *client.Client) error {

@@ -42,7 +42,7 @@ var layers = map[string][]string{
 	"function":           {"tree", "supervisor", "fence"},
 	"function/table":     {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
 	"cluster": {
-		"keys", "tree", "supervisor/breaker", "placement", "fsm", "gossip", "link", "link/lineage", "function",
+		"access", "keys", "tree", "supervisor/breaker", "placement", "fsm", "gossip", "link", "link/lineage", "function",
 		"cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	},
 	"cluster/decide":    {"tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},

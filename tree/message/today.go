@@ -120,6 +120,15 @@ var Today = Catalog{
 	"secret.used":       "refused: the secret {0} is used by {1}[ and {2} more]; change the tree file first",
 	"secret.many":       "refused: at most {0} secrets are possible, of 64 KiB each and {1} MiB together",
 
+	// Of worker nodes.
+	"worker.token":    "there is a new token for worker nodes (by {0})",
+	"worker.enrolled": "node {0} is enrolled as a worker node",
+	"worker.open":     "refused: the API is open, so a worker node could do everything; close it first: selfware-node secure",
+	"worker.tokens":   "refused: {0} tokens for worker nodes are valid, the limit; end them all: selfware-node rotate",
+	"worker.ended":    "refused: this token for worker nodes has ended, or was used",
+	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0}",
+	"worker.replaced": "another node has taken the place of this worker node",
+
 	// Refusals.
 	"update.none.revert": "refused: no update of {0} is under way; to go back to an older file: selfware-node rollout revert {0} --to VERSION",
 	"update.secrets":     "refused: only secrets of {0} have changed, and former values are not kept; set another one: selfware-node secret set NAME",

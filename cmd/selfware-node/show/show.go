@@ -64,6 +64,8 @@ func Nodes(w io.Writer, nodes []api.NodeStatus, s Style) {
 			role = "leader"
 		case n.Voter:
 			role = "voter"
+		case n.Worker:
+			role = "worker"
 		case n.Copy != nil:
 			role = "copy"
 		}

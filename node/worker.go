@@ -1,0 +1,100 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/keys"
+)
+
+// Worker tells whether these are the settings of a worker node.
+func (s Settings) Worker() bool { return keys.IsWorker(s.ID) }
+
+// Enroll asks the API at addr to take a worker node with this name and public key.
+type Enroll func(addr, name string, public []byte) (api.Enrolled, error)
+
+// JoinAsWorker is Join for a worker node of a cluster. It calls enroll unless the data dir is prepared already.
+func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings, error) {
+	if o.Labels != nil {
+		return Settings{}, errors.New("cannot use --label: the labels of a worker node are those of its token; give them to `selfware-node token --worker`")
+	}
+	// A worker node has no join token. In its place is one that nobody accepts.
+	none := mux.Token{ClusterID: cluster, Key: mux.NewKey()}
+	s, fresh, err := Plan(dir, addr, none.Encode(), o)
+	switch {
+	case err != nil:
+		return s, err
+	case !fresh && s.Worker():
+		return Join(dir, addr, none.Encode(), o)
+	case !fresh:
+		return s, fmt.Errorf("cannot join as a worker node: %s belongs to node %s, which is none; use another --data", dir, s.Name)
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil { // before a token is spent
+		return s, fmt.Errorf("cannot make the data dir: %w", err)
+	}
+	own, err := keys.NewNodeKey()
+	if err != nil {
+		return s, err
+	}
+	got, err := enroll(portAfter(s.Seeds[0], 2), s.Name, own.Public())
+	if err != nil {
+		return s, err
+	}
+	if s, _, err = Plan(dir, addr, none.Encode(), o); err != nil { // addr may resolve only now
+		return s, err
+	}
+	s.ID, s.Profile = keys.WorkerID(own.Public()), gossip.Profile(got.Profile)
+	s.ClusterID, none.ClusterID = got.Cluster, got.Cluster
+	private, err := own.PEM()
+	if err != nil {
+		return s, err
+	}
+	part, err := json.Marshal(got.Keys)
+	if err != nil {
+		return s, err
+	}
+	return s, prepare(dir, s, none, keyFile{nodeKeyFile, private}, keyFile{keysFile, part})
+}
+
+// portAfter returns the address of another port of the node whose gossip is at seed.
+func portAfter(seed string, steps int) string {
+	host, port, _ := net.SplitHostPort(seed)
+	p, _ := strconv.Atoi(port)
+	return net.JoinHostPort(host, strconv.Itoa(p+steps))
+}
+
+// known returns the cluster addresses at which the node looks for its leader if gossip has none.
+func (n *Node) known() []string {
+	all := n.others.addresses(func(p peer) string { return p.Cluster })
+	if n.settings.Worker() {
+		for _, seed := range n.settings.Seeds {
+			all = append(all, portAfter(seed, 1))
+		}
+	}
+	return all
+}
+
+// membership is what a node uses of gossip.
+type membership interface {
+	Members() []gossip.Member
+	Changed() <-chan struct{}
+	Run(context.Context) error
+	Leave(time.Duration) error
+}
+
+// noGossip is the membership of a worker node.
+type noGossip struct{}
+
+func (noGossip) Members() []gossip.Member      { return nil }
+func (noGossip) Changed() <-chan struct{}      { return nil }
+func (noGossip) Run(ctx context.Context) error { <-ctx.Done(); return nil }
+func (noGossip) Leave(time.Duration) error     { return nil }
