@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/nodetest"
 	"github.com/selfware/selfware/node"
 )
 
@@ -54,6 +55,7 @@ func runBinary(t *testing.T, dir, stdin string, args ...string) result {
 	cmd := exec.CommandContext(t.Context(), binary, args...)
 	cmd.Dir = dir
 	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Env = []string{nodetest.ShortWait}
 	for _, kv := range os.Environ() {
 		if !strings.HasPrefix(kv, "SELFWARE_") {
 			cmd.Env = append(cmd.Env, kv)

@@ -166,7 +166,7 @@ func (g *guide) shell(t *testing.T, node *nodetest.Node, line string) (printed s
 	}
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 	cmd.Dir = g.folder
-	cmd.Env = append(os.Environ(), "PATH="+g.bin+":"+os.Getenv("PATH"), "SELFWARE_DATA="+node.Dir)
+	cmd.Env = append(os.Environ(), "PATH="+g.bin+":"+os.Getenv("PATH"), "SELFWARE_DATA="+node.Dir, nodetest.ShortWait)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		t.Fatal(err)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -51,30 +50,5 @@ func history(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, all)
 	}
 	show.Versions(c.App.Writer, all, style())
-	return nil
-}
-
-// settle waits until trees have settled, one after the other, for the time of --timeout in all.
-// Unless that is given, the time of a rolling update does not count, since its policy limits the
-// time of each child.
-func settle(c *cli.Context, cl *client.Client, index uint64, names ...string) error {
-	after := show.Change{Index: index, At: time.Now()}
-	limit := c.Duration("timeout")
-	ctx, cancel := context.WithCancelCause(c.Context)
-	defer cancel(nil)
-	over := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
-	defer over.Stop()
-	for _, name := range names {
-		err := show.Settle(ctx, c.App.Writer, name, after, style(), func(ctx context.Context) (api.TreeStatus, error) {
-			t, err := cl.Tree(ctx, name)
-			if err == nil && t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
-				over.Reset(limit)
-			}
-			return t, err
-		})
-		if err != nil {
-			return goesOn(c, err, "tree "+name+" goes on changing", "`selfware-node status` shows how far it is")
-		}
-	}
 	return nil
 }

@@ -27,6 +27,7 @@ const (
 	envCA         = "SELFWARE_CA"           // file with the output of `access ca`: with it, that API is asked over TLS
 	envToken      = "SELFWARE_TOKEN"        // join token, if neither --token nor --token-file is given
 	envStop       = "SELFWARE_STOP_TIMEOUT" // how long a node has to stop, if --stop-timeout is not given
+	envStable     = "SELFWARE_STABLE_FOR"   // how long nothing may crash for `apply --wait`, if --stable-for is not given
 	envPlain      = "NO_COLOR"              // if it is set, the output has no colors
 	// Set where a service manager runs the node and starts it again whenever it ends, as with the files in `deploy/`. A node that
 	// can never start ends with 78, and after a failed start the next one waits until the obstacle is gone.

@@ -35,8 +35,11 @@ func (a *app) treeCommands() []*cli.Command {
 		{
 			Name: "apply", Usage: "create the tree of a file, or change it to what the file says", Category: catTree, ArgsUsage: "FILE...",
 			Description: filesHelp + "\n   Several trees are applied together: all of them, or none if one is refused.",
-			Flags:       []cli.Flag{fileFlag("apply"), waitFlag("wait until all children are where they should be and an update is complete; fail if that does not happen"), timeout(), tagFlag()},
-			Action:      speak(apply),
+			Flags: []cli.Flag{
+				fileFlag("apply"), waitFlag("wait until all children are up, an update is complete, and nothing has crashed for 5s; fail as soon as a child gives up"),
+				timeout(), stableFlag(), tagFlag(),
+			},
+			Action: speak(apply),
 		},
 		{
 			Name: "delete", Usage: "stop a tree and remove it", Category: catTree, ArgsUsage: "TREE...",
@@ -162,6 +165,10 @@ func apply(c *cli.Context, cl *client.Client) error {
 	if c.IsSet("timeout") && !c.Bool("wait") {
 		return usagef("flag --timeout has no effect without --wait")
 	}
+	stable, err := stableFor(c)
+	if err != nil {
+		return err
+	}
 	names, texts, err := readTrees(c)
 	if err != nil {
 		return err
@@ -182,7 +189,7 @@ func apply(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("wait") {
 		return nil
 	}
-	return settle(c, cl, done.Index, names...)
+	return settle(c, cl, done.Index, stable, names...)
 }
 
 // together adds to the refusal of one tree that the others have not changed either.

@@ -39,13 +39,16 @@ func Build(source, out string, args ...string) error {
 	return nil
 }
 
+// ShortWait, in the environment of a command, makes `apply --wait` take one second instead of five.
+const ShortWait = "SELFWARE_STABLE_FOR=1s"
+
 // Run runs a command to its end, in the module's folder.
 func Run(t *testing.T, bin string, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute) // clean-ups run it too
 	defer cancel()
 	cmd := exec.CommandContext(ctx, bin, args...)
-	cmd.Dir = Root()
+	cmd.Dir, cmd.Env = Root(), append(os.Environ(), ShortWait)
 	var out, errOut bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errOut
 	err := cmd.Run()

@@ -128,7 +128,7 @@ func (c *cluster) end() {
 func (m *machine) apply(tree string) {
 	m.t.Helper()
 	m.write("/tmp/tree.yaml", strings.ReplaceAll(tree, "HERE", m.name))
-	m.do("selfware-node apply /tmp/tree.yaml --wait --timeout 60s")
+	m.do("env SELFWARE_STABLE_FOR=1s selfware-node apply /tmp/tree.yaml --wait --timeout 60s")
 }
 
 // status is what the first node that answers says.

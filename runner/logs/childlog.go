@@ -22,7 +22,7 @@ const (
 const (
 	// maxMarks is the size at which the file of marks is rotated, in bytes.
 	maxMarks = 256 << 10
-	// maxRecent is how many runs a log remembers, for hooks that write late.
+	// maxRecent is how many runs a log remembers, for output that comes late.
 	maxRecent = 8
 	// maxClockStep is how far the clock may go back while the times in a log stand still. After a
 	// longer step true times matter more than the order across it.
@@ -131,8 +131,8 @@ func (l *childLog) catchUp() {
 func (l *childLog) runOf(cfg Config) *knownRun {
 	next := &knownRun{run: run{cfg.Epoch, 1}}
 	for _, r := range l.recentRuns() {
-		// An epoch can come again, after a restore or from a caller that has none.
-		again := cfg.Source == "" && r.ended != 0 && cfg.Since.UnixNano() > r.ended
+		// An epoch can come again, as when a node without a leader restarts a child.
+		again := r.ended != 0 && cfg.Since.UnixNano() > r.ended
 		if r.epoch == cfg.Epoch && !again {
 			return r
 		}

@@ -5,8 +5,7 @@ import "time"
 // Config says whose output a stream carries, and what becomes of it. The keeper stores it in JSON
 // for runners of other versions, so its names stay.
 type Config struct {
-	// Epoch tells the runs of one log apart. A hook has that of the run that it belongs to, also before
-	// the program has started and after it has ended.
+	// Epoch tells the runs of one log apart. A hook has that of the run that it belongs to.
 	Epoch uint64 `json:",omitempty"`
 	// Source is the name of a hook, in lower case and '_'. Both of its streams go into the log under
 	// that name. It is empty for the program itself.

@@ -9,71 +9,79 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/tree"
 )
 
-const (
-	pollEvery = 150 * time.Millisecond
-	// steady is how long a child that a change has started must run. One that crashes sooner would
-	// otherwise count as running.
-	steady = time.Second
-)
+const pollEvery = 150 * time.Millisecond
 
-// Change is what a tree has to settle after.
-type Change struct {
-	Index uint64    // of its log entry
-	At    time.Time // when it was made
+// Wait waits until trees have settled after a change.
+type Wait struct {
+	W     io.Writer // gets each change of a child's status
+	Style Style
+	Index uint64 // of the log entry of the change
+	// Stable is how long all must be up without a crash. A child that crashes sooner would otherwise
+	// count as running.
+	Stable time.Duration
+
+	Tree func(ctx context.Context, name string) (api.TreeStatus, error)
+	// Events returns those since the last call; the first time, the latest ones.
+	Events func(context.Context) ([]api.Event, error)
+	// LastLines returns the end of what a child wrote on a node; nothing if that cannot be read.
+	LastLines func(path, node string) []string
 }
 
-// Settle waits until a tree has settled and prints each change of a child's status. If the tree
-// has not settled when ctx ends, the error says why. A tree has settled when no child is
-// changing its state, twice in a row with the same runs, and what is new has run for a second.
-func Settle(ctx context.Context, w io.Writer, name string, after Change, s Style, look func(context.Context) (api.TreeStatus, error)) error {
-	began := time.Now()
-	var t, last api.TreeStatus
-	seen := make(map[string]string)
-	for calm := 0; ; {
-		now, err := look(ctx)
-		switch {
-		case err != nil && ctx.Err() == nil:
+// Settle waits until all of the trees is up, and what is new or has crashed has stayed up for
+// w.Stable. It fails as soon as a child gives up. If the deadline of ctx comes first, it is enough
+// that all is up and nothing has crashed in that time; otherwise the error says what is missing.
+func (w *Wait) Settle(ctx context.Context, names ...string) error {
+	var trees []*settling
+	for _, name := range names {
+		trees = append(trees, &settling{Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, seen: make(map[string]string)})
+	}
+	for {
+		if err := w.look(ctx, trees); err != nil && ctx.Err() == nil {
 			return err
-		case err == nil:
-			last, t = t, now
-			progress(w, t, seen, s)
-			if calm++; !settled(t) || !sameRuns(last, t) {
-				calm = 0
+		}
+		late := ctx.Err() != nil
+		if cause := context.Cause(ctx); late && !errors.Is(cause, context.DeadlineExceeded) {
+			return cause
+		}
+		done := true
+		for _, t := range trees {
+			ok, err := t.judge(late)
+			if err != nil {
+				return fmt.Errorf("%w%s", err, t.lastWords())
 			}
+			done = done && ok
 		}
-		if calm > 0 && after.proven(t, time.Duration(calm)*pollEvery) || t.Status == "failed" || stuck(t.Rollout) {
-			return verdict(w, t, time.Since(began), s)
+		if done {
+			for _, t := range trees {
+				t.report()
+			}
+			return nil
 		}
-		wait := time.NewTimer(pollEvery)
 		select {
-		case <-wait.C:
+		case <-time.After(pollEvery):
 		case <-ctx.Done():
-			wait.Stop()
-			if cause := context.Cause(ctx); !errors.Is(cause, context.DeadlineExceeded) {
-				return cause
-			}
-			return fmt.Errorf("tree %s has not settled after %v: %s", name, time.Since(began).Round(time.Second), Unsettled(t))
 		}
 	}
 }
 
-// proven is true if all that has started since the change has run for long enough. calm is how long
-// nothing has changed.
-func (c Change) proven(t api.TreeStatus, calm time.Duration) bool {
-	if calm >= steady {
-		return true
+// look asks for the events after the trees, so that it has the reasons for all that these show.
+func (w *Wait) look(ctx context.Context, trees []*settling) error {
+	for _, t := range trees {
+		now, err := w.Tree(ctx, t.tree.Name)
+		if err != nil {
+			return err
+		}
+		t.update(now)
 	}
-	for _, ch := range t.Children {
-		began := tree.Epoch(ch.Epoch).Index()
-		first := began == c.Index && time.Since(c.At) >= steady // its first run, still
-		if ch.PID != 0 && began >= c.Index && !first {
-			return false
+	events, err := w.Events(ctx)
+	for _, e := range events {
+		for _, t := range trees {
+			t.note(e)
 		}
 	}
-	return true
+	return err
 }
 
 func progress(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
@@ -97,49 +105,6 @@ func progress(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
 		}
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
-}
-
-// settled: no worker is changing its state.
-func settled(t api.TreeStatus) bool {
-	for _, ch := range t.Children {
-		if ch.Supervisor {
-			continue
-		}
-		switch ch.Status {
-		case "running", "finished", "stopped", "failed", "away", "paused":
-		default:
-			return false
-		}
-	}
-	return t.Status != "" && !rolling(t.Rollout)
-}
-
-func sameRuns(a, b api.TreeStatus) bool {
-	if len(a.Children) != len(b.Children) || a.Status != b.Status {
-		return false
-	}
-	for i := range a.Children {
-		if a.Children[i].Epoch != b.Children[i].Epoch || a.Children[i].Status != b.Children[i].Status {
-			return false
-		}
-	}
-	return true
-}
-
-// verdict prints the state of a settled tree, or returns an error if something has failed.
-func verdict(w io.Writer, t api.TreeStatus, took time.Duration, s Style) error {
-	if r := t.Rollout; stuck(r) || r != nil && r.Status == "reverted" {
-		return fmt.Errorf("the update of tree %s is %s: %s", t.Name, r.Status, Clean(r.Why))
-	}
-	failed := t.Status == "failed" || t.Status == "degraded"
-	for _, ch := range t.Children {
-		failed = failed || ch.Status == "failed"
-	}
-	if failed {
-		return fmt.Errorf("tree %s is %s: %s", t.Name, t.Status, Unsettled(t))
-	}
-	fmt.Fprintf(w, "tree %s is %s (after %v)%s\n", Clean(t.Name), s.paint(colorOf(t.Status), t.Status), took.Round(10*time.Millisecond), unchanged(t))
-	return nil
 }
 
 // unchanged mentions children that keep their old specification because they are paused.
@@ -168,7 +133,7 @@ func Unsettled(t api.TreeStatus) string {
 			continue
 		}
 		switch ch.Status {
-		case "running", "finished":
+		case "running", "finished", "scheduled":
 			continue
 		}
 		fmt.Fprintf(&b, "\n%s is %s", Clean(ch.Path), ch.Status)

@@ -257,7 +257,7 @@ func TestSettle(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 				defer cancel()
 				var out bytes.Buffer
-				err := Settle(ctx, &out, "shop", Change{}, Style{}, tt.steps.look)
+				err := waitFor(&out, tt.steps.look).Settle(ctx, "shop")
 				if tt.err == "" && err != nil || tt.err != "" && (err == nil || !strings.Contains(err.Error(), tt.err)) {
 					t.Errorf("got %v, want %q", err, tt.err)
 				}
@@ -272,15 +272,15 @@ func TestSettle(t *testing.T) {
 // TestSettleEnds: an error of the node or an interrupt by the user ends the wait at once.
 func TestSettleEnds(t *testing.T) {
 	broken := errors.New("broken")
-	err := Settle(t.Context(), io.Discard, "shop", Change{}, Style{}, func(context.Context) (api.TreeStatus, error) { return api.TreeStatus{}, broken })
+	err := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) { return api.TreeStatus{}, broken }).Settle(t.Context(), "shop")
 	if !errors.Is(err, broken) {
 		t.Errorf("got %v, want the node's error", err)
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
-	err = Settle(ctx, io.Discard, "shop", Change{}, Style{}, func(context.Context) (api.TreeStatus, error) {
+	err = waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
 		cancel(broken)
 		return statusOf("degraded", "pending", "", 1), nil
-	})
+	}).Settle(ctx, "shop")
 	if !errors.Is(err, broken) {
 		t.Errorf("got %v, want the reason of the end", err)
 	}

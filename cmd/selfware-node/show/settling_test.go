@@ -1,0 +1,97 @@
+package show
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/tree"
+)
+
+// waitFor waits for a tree of which there are neither events nor logs.
+func waitFor(out io.Writer, look func(context.Context) (api.TreeStatus, error)) *Wait {
+	return &Wait{
+		W: out, Stable: 5 * time.Second,
+		Tree:      func(ctx context.Context, _ string) (api.TreeStatus, error) { return look(ctx) },
+		Events:    func(context.Context) ([]api.Event, error) { return nil, nil },
+		LastLines: func(string, string) []string { return nil },
+	}
+}
+
+// stage is what shop/a is from some second after the apply on, and what was decided for that. The
+// apply has index 10.
+type stage struct {
+	second   int
+	index    uint64
+	status   string
+	decision *tree.Decision
+}
+
+func waitThrough(job *api.JobStatus, story []stage) *Wait {
+	began, told := time.Now(), 0
+	at := func(m stage) time.Time { return began.Add(time.Duration(m.second) * time.Second) }
+	w := waitFor(io.Discard, func(context.Context) (t api.TreeStatus, _ error) {
+		for _, m := range story {
+			if !at(m).After(time.Now()) {
+				t = statusOf("running", m.status, "", m.index<<16)
+				t.Children[1].Job = job
+			}
+		}
+		return t, nil
+	})
+	w.Events = func(context.Context) (events []api.Event, _ error) {
+		for ; told < len(story) && !at(story[told]).After(time.Now()); told++ {
+			m := story[told]
+			events = append(events, api.Event{Index: m.index, At: at(m), Path: "shop/a", Node: "n2", Decision: m.decision, Sentence: "shop/a failed"})
+		}
+		return events, nil
+	}
+	w.Index, w.LastLines = 10, func(_, node string) []string { return []string{"no config\x1b on " + node} }
+	return w
+}
+
+func TestHowLongApplyWaits(t *testing.T) {
+	cause := tree.Cause{Kind: tree.CauseCrash}
+	crash, escalate := &tree.Decision{Verdict: tree.VerdictRestart, Cause: cause}, &tree.Decision{Verdict: tree.VerdictEscalate}
+	retry := &tree.Decision{Verdict: tree.VerdictRestart, Cause: cause, Delay: time.Hour, Before: tree.Budget{Used: 2, Max: 2, Period: time.Minute}}
+	asked := &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseOperator}}
+	runs := stage{0, 10, "running", nil}
+	for name, c := range map[string]struct {
+		story            []stage
+		job              *api.JobStatus
+		timeout, seconds int
+		err              string
+	}{
+		"new":                   {story: []stage{runs}, seconds: 5},
+		"slow to start":         {story: []stage{{0, 10, "starting", nil}, {3, 10, "running", nil}}, seconds: 8},
+		"unchanged":             {story: []stage{{-1, 9, "running", asked}}},
+		"unchanged, not yet up": {story: []stage{{-9, 9, "backoff", crash}, {2, 9, "running", nil}}, seconds: 7},
+		"crashed long before":   {story: []stage{{-6, 9, "running", crash}}},
+		"crashed just before":   {story: []stage{{-1, 9, "running", crash}}, seconds: 5},
+		"mended by the change":  {story: []stage{{-1, 9, "failed", escalate}, runs}, timeout: 2, seconds: 2},
+		"crashes once":          {story: []stage{runs, {4, 11, "running", crash}}, seconds: 9},
+		"finishes":              {story: []stage{runs, {1, 10, "finished", nil}}, seconds: 1},
+		"has a schedule":        {story: []stage{{0, 11, "starting", crash}}, job: &api.JobStatus{}},
+		"timeout without crash": {story: []stage{runs}, timeout: 2, seconds: 2},
+		"timeout after a crash": {story: []stage{runs, {1, 11, "running", crash}}, timeout: 3, seconds: 3, err: "crashed within the last 5s\nshop/a failed"},
+		"never up":              {story: []stage{{0, 10, "starting", nil}}, timeout: 7, seconds: 7, err: "shop/a is starting"},
+		"its supervisor gives up and restarts": {story: []stage{runs, {2, 11, "running", escalate}}, seconds: 2,
+			err: "the last lines of shop/a:\n  no config\\x1b on n2"},
+		"gives up for an hour": {story: []stage{runs, {2, 11, "backoff", retry}}, seconds: 2, err: "does not stay up: shop/a failed"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(cmp.Or(c.timeout, 60))*time.Second)
+			defer cancel()
+			began := time.Now()
+			err := waitThrough(c.job, c.story).Settle(ctx, "shop", "shop") // two trees take no longer than one
+			if took := time.Since(began); int(took.Seconds()) != c.seconds || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
+				t.Errorf("%s: %v after %v; want %q after %d s", name, err, took, c.err, c.seconds)
+			}
+		})
+	}
+}
