@@ -58,7 +58,7 @@ func specOf(l Launch) runner.Spec {
 			s.Limits[name] = runner.Limit{Soft: uint64(limit.Soft), Hard: uint64(limit.Hard)} // -1: unlimited, for both
 		}
 	}
-	s.Log.Epoch = uint64(l.Epoch)
+	s.Log.Epoch, s.Log.Number = uint64(l.Epoch), p.JobRun
 	if p.Log != nil {
 		s.Log.Settings = runner.LogSettings(*p.Log)
 	}

@@ -145,6 +145,7 @@ func TestOneTreeAsOneUser(t *testing.T) {
 	}
 	before := w.lastIndex()
 	for _, more := range []string{
+		"user: shop\n        log: {file: a.log}", "user: shop\n        log: {to: syslog}", "user: shop\n        log: {keep: 100}",
 		"dir: /", "user: root", "user: shop\n        group: root", "user: shop\n        env_file: /etc/shadow", "user: shop\n        capabilities: [sys_admin]",
 		"user: shop\n        env_inherit: [KEY]", "user: shop\n        limits: {cpu_weight: 101}",
 		"user: shop\n        before_start: {run: id, privileged: true}", "user: shop\n        reload: {run: id, privileged: true}",
@@ -162,7 +163,7 @@ func TestOneTreeAsOneUser(t *testing.T) {
 	if now := w.lastIndex(); now != before {
 		t.Error("something has changed")
 	}
-	good := file("user: shop\n        env: {A: b}\n        ulimits: {nofile: 4096}")
+	good := file("user: shop\n        env: {A: b}\n        log: {to: none}\n        ulimits: {nofile: 4096}")
 	if code, body := ask("PUT", "/v1/trees/shop", good); code != 200 {
 		t.Fatalf("%d %s", code, body)
 	}

@@ -30,7 +30,7 @@ type LogLine struct {
 	Text   string    `json:"text"`
 	Time   time.Time `json:"time,omitzero"`    // by the clock of its node
 	Source string    `json:"source,omitempty"` // the stream, or the name of a hook
-	Run    int       `json:"run,omitempty"`    // counts the runs of the child on its node, from 1
+	Run    int       `json:"run,omitempty"`    // counts the runs of the child on its node from 1, and those of a job in the cluster
 	Epoch  uint64    `json:"epoch,omitempty"`  // SELFWARE_EPOCH of that run
 	// Event is set if the line is no output: a run starts, sends its output elsewhere, or ends.
 	Event string `json:"event,omitempty" enum:"start,elsewhere,end"`

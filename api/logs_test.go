@@ -217,3 +217,18 @@ func TestLogsAreNDJSON(t *testing.T) {
 		t.Errorf("header %v", res.Header)
 	}
 }
+
+// TestLongLinesArriveWhole: also those whose JSON is longer than a client takes at once.
+func TestLongLinesArriveWhole(t *testing.T) {
+	w := shopWorld(t, 2)
+	var want []string
+	for _, text := range []string{strings.Repeat("€", 500_000), strings.Repeat("\x01", 200_000), ""} {
+		w.nodes[1].logs.write("shop/store", "stdout", text)
+		want = append(want, "stdout "+text)
+	}
+	if lines, err := linesOf(t, w.nodes[0].client(t), "shop/store", client.LogOptions{}); err != nil || !slices.Equal(lines, want) {
+		t.Errorf("%d lines, %v", len(lines), err)
+	}
+	_, err := linesOf(t, w.nodes[0].client(t), "shop/store", client.LogOptions{Grep: "("})
+	wantCode(t, err, api.CodeBadRequest, "grep", "missing closing )")
+}

@@ -41,7 +41,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, poolTable)
 	delete(byKeys, "Pool.Template") // it is the child itself
 	// Fields that hold others rather than a value of their own.
-	for _, parts := range []string{"ChildSpec.Placement", "ChildSpec.Program", "ChildSpec.Exits", "ChildSpec.Job", "Only.List", "Program.SecretEnv", "Program.SecretVersion"} {
+	for _, parts := range []string{"ChildSpec.Placement", "ChildSpec.Program", "ChildSpec.Exits", "ChildSpec.Job", "Only.List", "Program.SecretEnv", "Program.SecretVersion", "Program.JobRun"} {
 		byKeys[parts] = true
 	}
 	byTypes := make(map[string]bool)

@@ -74,6 +74,7 @@ func (n *node) program() *tree.Program {
 	p := *cmp.Or(n.job.Attempt.Program, n.spec.Program)
 	p.StopSignal, p.Grace = n.spec.Program.StopSignal, n.spec.Program.Grace // they count at once, as for all workers
 	p.Argv = slices.Concat(p.Argv, n.job.Run.Args)
+	p.JobRun = n.job.Run.Number
 	return &p
 }
 

@@ -45,6 +45,8 @@ type Program struct {
 	// SecretVersion is the newest of the secrets that a new value restarts it for. Only a Shape sets
 	// it; it is 0 in a Spec.
 	SecretVersion uint64 `json:"secret_version,omitempty" level:"1"`
+	// JobRun is the number of the run of a job. Only an Order has it; it is 0 in a Spec.
+	JobRun int `json:"job_run,omitempty" level:"1"`
 	// Log says where its output goes; nil: into the files of its node.
 	Log *Log `json:"log,omitempty" level:"1"`
 	// Notify gives the process a NOTIFY_SOCKET, even if neither Probe nor Liveness needs one.

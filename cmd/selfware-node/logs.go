@@ -66,7 +66,7 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 
 // one prints the log of one worker.
 func (r logReader) one(path string) error {
-	err := r.cl.Logs(r.c.Context, path, r.opt, func(l api.LogLine) error { return r.out.add(pathLine{path, l}) })
+	err := r.cl.Logs(r.c.Context, path, r.optionsFor(r.c.Context, path), func(l api.LogLine) error { return r.out.add(pathLine{path, l}) })
 	if r.opt.Follow {
 		return ended(r.c, err)
 	}
@@ -74,6 +74,26 @@ func (r logReader) one(path string) error {
 		noteFailedUpdate(r.c, r.cl, path)
 	}
 	return err
+}
+
+// optionsFor finds the node of the run that is asked for, if the child is a job: the cluster counts
+// those runs, and knows where the last ones were.
+func (r logReader) optionsFor(ctx context.Context, path string) client.LogOptions {
+	opt := r.opt
+	if opt.Run == 0 || opt.Node != "" {
+		return opt
+	}
+	y, err := r.cl.Why(ctx, path)
+	if err != nil || y.Child.Job == nil {
+		return opt
+	}
+	started := slices.DeleteFunc(y.Child.Job.Runs, func(run api.JobRun) bool { return len(run.Attempts) == 0 })
+	for i, run := range started {
+		if r.opt.Run == run.Number || r.opt.Run == -1-i {
+			opt.Run, opt.Node = run.Number, run.Attempts[len(run.Attempts)-1].Node
+		}
+	}
+	return opt
 }
 
 // several prints the logs of all workers that some names stand for, each line with its path.
@@ -110,7 +130,7 @@ func (r logReader) workers(ctx context.Context, names []string) (workers []strin
 
 // read passes on the lines of one of several workers. If they cannot be printed, it ends all.
 func (r logReader) read(ctx context.Context, endAll func(error), path string) error {
-	return r.cl.Logs(ctx, path, r.opt, func(l api.LogLine) error {
+	return r.cl.Logs(ctx, path, r.optionsFor(ctx, path), func(l api.LogLine) error {
 		err := r.out.add(pathLine{path, l})
 		if err != nil {
 			endAll(err)

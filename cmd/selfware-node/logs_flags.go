@@ -24,7 +24,7 @@ func logsCommand(follow cli.Flag) *cli.Command {
 			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "begin with the last `N` lines of each child", DefaultText: "as --tail says"},
 			&cli.IntFlag{Name: "tail", Value: 100, Usage: "begin with this many `LINES` of each stream"},
 			&cli.StringFlag{Name: "since", Usage: "print only lines since this `TIME`, such as 10m, 2d, 15:04 or 2026-11-04T03:00:00Z"},
-			&cli.IntFlag{Name: "run", Usage: "print only run `N` of the child on its node: 1 is the first, --run=-1 the last, --run=-2 the one before", DefaultText: "all"},
+			&cli.IntFlag{Name: "run", Usage: "print only run `N` of a job, or of another child on its node: 1 is the first, --run=-1 the last, --run=-2 the one before", DefaultText: "all"},
 			&cli.StringFlag{Name: "grep", Usage: "print only lines that match this regular expression (`REGEXP`)"},
 			&cli.BoolFlag{Name: "timestamps", Aliases: []string{"t"}, Usage: "print the time and source of each line, and where runs start and end; at a terminal this is the default"},
 			&cli.StringFlag{Name: "stream", Value: "both", Usage: "`STREAM` to print: stdout, stderr or both"},

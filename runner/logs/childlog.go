@@ -138,6 +138,7 @@ func (l *childLog) runOf(cfg Config) *knownRun {
 		}
 		next.number = max(next.number, r.number+1)
 	}
+	next.number = cmp.Or(uint32(cfg.Number), next.number)
 	l.runs = append(l.runs[max(0, len(l.runs)-maxRecent):], next)
 	text := markLine(EventStart, "run %d started", next.number)
 	if cfg.To != "" {

@@ -7,6 +7,8 @@ import "time"
 type Config struct {
 	// Epoch tells the runs of one log apart. A hook has that of the run that it belongs to.
 	Epoch uint64 `json:",omitempty"`
+	// Number is that of the run, if it has one already, as that of a job has. Otherwise the log counts.
+	Number int `json:",omitempty"`
 	// Source is the name of a hook, in lower case and '_'. Both of its streams go into the log under
 	// that name. It is empty for the program itself.
 	Source string `json:",omitempty"`

@@ -50,7 +50,9 @@ func (c *cursor) extend() (current bool) {
 		return false
 	}
 	last := c.segments[len(c.segments)-1]
-	last.extend(c.file)
+	if !last.wasTruncated(c.file) {
+		last.extend(c.file)
+	}
 	return last.generation == c.file.generation
 }
 

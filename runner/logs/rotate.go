@@ -95,7 +95,7 @@ func (f *file) remove(i int) {
 
 // compress replaces the i-th older file and its index by compressed ones. It takes the lock of the
 // log, but not for the work, during which the file may be rotated further. A file without an index
-// is of an earlier version and stays as it is, so that this version can still read it.
+// is of an earlier version and stays as it is, so that that version can still read it.
 func (f *file) compress(i int) error {
 	f.log.mu.Lock()
 	seg, err := f.openSegment(i)

@@ -32,7 +32,7 @@ func (r *reader) findRun() error {
 		r.opt.Run += last + 1
 	}
 	if r.opt.Run < 1 || r.opt.Run > last {
-		return fmt.Errorf("%w of run %d: this node has counted %d", ErrNone, asked, last)
+		return fmt.Errorf("%w of run %d: its last run on that node is %d", ErrNone, asked, last)
 	}
 	return nil
 }

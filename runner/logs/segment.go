@@ -75,6 +75,16 @@ func (seg *segment) extend(f *file) {
 	}
 }
 
+// wasTruncated is true if the file of seg has begun anew, as a later generation.
+func (seg *segment) wasTruncated(f *file) bool {
+	if seg.generation == f.generation {
+		return false
+	}
+	mine, _ := seg.data.file.Stat()
+	current, err := f.log.store.root.Stat(f.path(dataExt, 0))
+	return err == nil && os.SameFile(mine, current)
+}
+
 func (seg *segment) close() {
 	seg.data.file.Close()
 	if seg.index.file != nil {
