@@ -33,7 +33,7 @@ var logFileTable = table[logTarget]{name: "to", doc: "A file of your choice.", e
 
 var logTable = table[logDraft]{name: "log", doc: "Where the output of a program goes.", entries: []entry[logDraft]{
 	bind(entry[logDraft]{name: "to", field: "Log.To", examples: []any{"journal", map[string]any{"file": "/var/log/api.log"}},
-		doc: "Sends the output to the `journal`, to `syslog`, to a file or nowhere (`none`), instead of the files that `selfware-node logs` reads."},
+		doc: "Sends the output to the `journal`, to `syslog`, to a file or nowhere (`none`), instead of the files that `selfware-node logs PATH` reads."},
 		logTargetKind(), logTarget{}, func(l *logDraft) *logTarget { return &l.to }),
 	bind(entry[logDraft]{name: "file", field: "Log.File", examples: []any{"/var/log/api.log"}, doc: "Short for `to: {file: PATH}`."},
 		textKind(), "", func(l *logDraft) *string { return &l.File }),

@@ -26,7 +26,7 @@ func TestFailedUpdate(t *testing.T) {
 		{"status", why, "exit code 0"},
 		{"why lab", why, "exit code 0"},
 		{"why lab/lid", why, "see what it has: selfware-node tree lab\nexit code 1"},
-		{"logs lab/lid", "cannot read lid.toml\nat first\n", "exit code 0"},
+		{"logs lab/lid", "at first\ncannot read lid.toml\n", "exit code 0"},
 		{"logs -f lab/lid", "", "see what it has: selfware-node tree lab\nexit code 1"},
 		{"logs lab/pot", "", "see what it has: selfware-node tree lab\nexit code 1"},
 		{"why lab/pot", "", "see what it has: selfware-node tree lab\nexit code 1"},
