@@ -176,7 +176,7 @@ func (l *leader) makeKeys() {
 	for i, n := range nodes {
 		if c := l.contacts[n.ID]; len(n.Key) == 0 && c != nil && c.session != nil {
 			known := *n // its record is from a level that had no place for the key
-			known.Key = c.session.hello.Key
+			known.Key, known.Ephemeral = c.session.hello.Key, c.session.hello.Ephemeral
 			nodes[i] = &known
 		}
 	}
@@ -206,7 +206,7 @@ func envelopes(k *fsm.Keys, nodes []*fsm.Node, state keys.StateKey, log *slog.Lo
 			log.Error("a node gets no keys of the cluster", "node", n.Name, "why", err)
 			continue
 		}
-		all = append(all, fsm.Envelope{Node: n.ID, Key: to, Data: data})
+		all = append(all, fsm.Envelope{Node: n.ID, Key: n.Key, Ephemeral: n.Ephemeral, Data: data})
 	}
 	return all
 }

@@ -52,8 +52,10 @@ func (k *Keys) Has(name string) bool {
 // Envelope is the state key, encrypted for a node.
 type Envelope struct {
 	Node string `cbor:"1,keyasint"` // id
-	Key  []byte `cbor:"2,keyasint"` // that it is for; see Keys.Recipient
-	Data []byte `cbor:"3,keyasint"`
+	// Key and Ephemeral are those of the node. Data is for one of them; see Keys.Recipient.
+	Key       []byte `cbor:"2,keyasint"`
+	Ephemeral []byte `cbor:"4,keyasint,omitempty"`
+	Data      []byte `cbor:"3,keyasint"`
 }
 
 // KeysChange replaces the keys, if they still have the version that it was made from, or adds
@@ -98,12 +100,12 @@ func (s *state) changeKeys(c *KeysChange, by string) Result {
 // addEnvelope gives a node its envelope, unless the node has lost the key for it by a restart meanwhile.
 func (s *state) addEnvelope(e Envelope) {
 	n := s.nodes[e.Node]
-	if n == nil || n.State == NodeGone || s.keys.Locked && !bytes.Equal(e.Key, n.Ephemeral) {
+	if n == nil || n.State == NodeGone || s.keys.Locked && !bytes.Equal(e.Ephemeral, n.Ephemeral) {
 		return
 	}
 	next := *n
-	if next.Envelope = e.Data; !s.keys.Locked {
-		next.Key = e.Key // its record may be from a level that had no place for it
+	if next.Envelope = e.Data; len(n.Key) == 0 { // its record is from a level that had no place for keys
+		next.Key, next.Ephemeral = e.Key, e.Ephemeral
 	}
 	s.nodes[e.Node] = &next
 }
