@@ -98,6 +98,8 @@ func Part(args []string) error {
 		return runPart(args[0], runBareNode)
 	case roleSupervisor:
 		return runPart(args[0], runBareSuper)
+	case rolePort:
+		return runPart(args[0], runPort)
 	}
 	return fmt.Errorf("cannot play %q: no such part", role)
 }

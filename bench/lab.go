@@ -94,8 +94,24 @@ func (l *lab) fresh(ctx context.Context, profile gossip.Profile) error {
 	if l.base, err = startBare(ctx, l.self, dir, block+1, profile); err != nil {
 		return err
 	}
-	l.mine, err = startOurs(ctx, l.self, dir, block, profile)
-	return err
+	l.mine = &ours{self: l.self, dir: dir, block: block, profile: profile}
+	return l.mine.grow(ctx, size)
+}
+
+// withPair has two clusters without nodes measured, and nothing else runs meanwhile.
+func (l *lab) withPair(profile gossip.Profile, measure func(plain, closed *ours) error) error {
+	l.stopClusters()
+	block, err := freeBlock()
+	if err != nil {
+		return err
+	}
+	var pair [2]*ours
+	for i := range pair {
+		l.count++
+		pair[i] = &ours{self: l.self, dir: filepath.Join(l.dir, fmt.Sprint(l.count)), block: block + i, profile: profile, plain: i == 0}
+		defer pair[i].stop()
+	}
+	return measure(pair[0], pair[1])
 }
 
 // addrOf returns the address of a node in a cluster.

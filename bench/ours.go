@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/node"
 )
@@ -59,40 +60,45 @@ func (m *machine) memory(which string) (sum float64, err error) {
 
 // ours is a cluster of real node processes.
 type ours struct {
-	self  string
-	nodes []*machine
+	self, dir string
+	block     int // of its addresses
+	profile   gossip.Profile
+	plain     bool // without TLS
+	nodes     []*machine
 }
 
-// startOurs prepares data dirs in dir and starts a node on each.
-func startOurs(ctx context.Context, self, dir string, block int, profile gossip.Profile) (*ours, error) {
-	c := &ours{self: self}
-	token := ""
-	for i := range size {
-		name := fmt.Sprintf("n%d", i+1)
-		m := &machine{name: name, dir: filepath.Join(dir, name), ip: addrOf(block, i)}
-		opt := node.Options{Name: name, Bind: m.ip, Profile: string(profile)}
-		var err error
-		if i == 0 {
-			_, err = node.Init(m.dir, opt)
-		} else {
-			_, err = node.Join(m.dir, c.nodes[0].ip, token, opt)
-		}
-		if err != nil {
-			return c, err
-		}
-		if token, err = node.Token(m.dir); err != nil {
-			return c, err
-		}
-		if m.client, err = client.New(client.Config{API: fmt.Sprintf("%s:%d", m.ip, node.APIPort), By: "bench"}); err != nil {
-			return c, err
-		}
-		c.nodes = append(c.nodes, m)
-		if err := c.start(m); err != nil {
-			return c, err
+// grow starts nodes until there are n, and waits for them.
+func (c *ours) grow(ctx context.Context, n int) error {
+	for len(c.nodes) < n {
+		if err := c.add(); err != nil {
+			return err
 		}
 	}
 	_, err := c.whole(ctx)
-	return c, err
+	return err
+}
+
+// add prepares a data dir and starts a node on it.
+func (c *ours) add() (err error) {
+	name := fmt.Sprintf("n%d", len(c.nodes)+1)
+	m := &machine{name: name, dir: filepath.Join(c.dir, name), ip: addrOf(c.block, len(c.nodes))}
+	opt, token := node.Options{Name: name, Bind: m.ip, Profile: string(c.profile)}, ""
+	if len(c.nodes) == 0 {
+		_, err = node.Init(m.dir, opt)
+	} else if token, err = node.Token(c.nodes[0].dir); err == nil {
+		_, err = node.Join(m.dir, c.nodes[0].ip, token, opt)
+	}
+	if err == nil && c.plain {
+		err = node.WithoutTLS(m.dir)
+	}
+	if err != nil {
+		return err
+	}
+	if m.client, err = client.New(client.Config{API: fmt.Sprintf("%s:%d", m.ip, node.APIPort), By: "bench"}); err != nil {
+		return err
+	}
+	c.nodes = append(c.nodes, m)
+	return c.start(m)
 }
 
 func (c *ours) start(m *machine) error {
@@ -110,16 +116,19 @@ func (c *ours) stop() {
 	}
 }
 
-// whole waits until all nodes are alive and vote, and some node leads.
+// whole waits until all nodes are alive, enough of them vote, and some node leads.
 func (c *ours) whole(ctx context.Context) (api.Status, error) {
 	return c.until(ctx, "all nodes are alive and vote", func(s api.Status) bool {
-		good := 0
+		alive, voters := 0, 0
 		for _, n := range s.Nodes {
-			if n.Status == "alive" && n.Voter {
-				good++
+			if n.Status == "alive" {
+				alive++
+			}
+			if n.Voter {
+				voters++
 			}
 		}
-		return good == size && s.Cluster.Leader != ""
+		return alive == len(c.nodes) && voters == decide.VotersOf(alive) && s.Cluster.Leader != ""
 	})
 }
 

@@ -21,6 +21,7 @@ const (
 	roleChild      = "child"
 	roleBareNode   = "node"
 	roleSupervisor = "supervisor"
+	rolePort       = "port"
 )
 
 // proc is a process that the benchmark started.

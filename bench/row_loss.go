@@ -155,7 +155,7 @@ func (l *lab) loseOurs(ctx context.Context, k loss) (time.Duration, error) {
 	if k.exclusive {
 		text = "exclusive: true\n" + text
 	}
-	if err := l.settle(ctx, "spread", text); err != nil {
+	if err := l.mine.settle(ctx, "spread", text); err != nil {
 		return 0, err
 	}
 	m, paths, err := l.chooseVictim(ctx, k.leader)

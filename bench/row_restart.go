@@ -50,7 +50,7 @@ func (l *lab) rowRestart(ctx context.Context) error {
 	}
 	far, near := &contender{name: "far/c0"}, &contender{name: "near/c0"}
 	loop, committed := &contender{name: "bare0"}, &contender{name: "durable0"}
-	if err := l.restarts(ctx, loop, committed, far, near); err != nil {
+	if err := l.restarts(ctx, restarts, loop, committed, far, near); err != nil {
 		return err
 	}
 	l.reportRestarts(loop, committed, far, near)
@@ -70,8 +70,8 @@ func (l *lab) beginFarAndNear(ctx context.Context) error {
 	return l.begin(ctx, "near", 1, leader.name)
 }
 
-func (l *lab) restarts(ctx context.Context, all ...*contender) error {
-	for range restarts / burst {
+func (l *lab) restarts(ctx context.Context, n int, all ...*contender) error {
+	for range n / burst {
 		for _, c := range all {
 			if err := l.burst(ctx, c); err != nil {
 				return err
@@ -114,15 +114,15 @@ func (l *lab) reportRestarts(loop, committed, far, near *contender) {
 // begin applies a tree with n children and waits until all run.
 func (l *lab) begin(ctx context.Context, name string, n int, on string) error {
 	text, _ := tree(name, l.argv, n, on)
-	return l.settle(ctx, name, text)
+	return l.mine.settle(ctx, name, text)
 }
 
 // settle applies a tree and waits until it runs.
-func (l *lab) settle(ctx context.Context, name, text string) error {
-	if _, err := l.mine.nodes[0].client.Apply(ctx, name, text, ""); err != nil {
+func (c *ours) settle(ctx context.Context, name, text string) error {
+	if _, err := c.nodes[0].client.Apply(ctx, name, text, ""); err != nil {
 		return err
 	}
-	_, err := l.mine.running(ctx, name)
+	_, err := c.running(ctx, name)
 	return err
 }
 

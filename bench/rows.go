@@ -23,6 +23,9 @@ var rows = []row{
 	{"e", "the leader killed, the next write done", (*lab).rowWrite},
 	{"g", "a node lost, killed or silent, its exclusive children running elsewhere", (*lab).rowExclusive},
 	{"f", "memory of a node, and of each child beyond itself", (*lab).rowMemory},
+	{"h", "what TLS adds to a restart, to init and to join; a first login", (*lab).rowTLS},
+	{"i", "1,000 nodes connect to one cluster port at once", (*lab).rowHandshakes},
+	{"j", "all keys of 100 nodes made new, under children and a writing client", (*lab).rowRotate},
 }
 
 // all selects all rows.

@@ -273,13 +273,17 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 	if err != nil {
 		return err
 	}
-	n.cluster, err = cluster.New(cluster.Config{
+	cfg := cluster.Config{
 		Self: n.self, ClusterID: t.ClusterID, Key: t.Key, Profile: n.settings.Profile,
-		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.port(n.clusterPort), Dial: n.dial, TLS: &n.tls, Gossip: n.gossip,
+		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.port(n.clusterPort), Dial: n.dial, Gossip: n.gossip,
 		State: n.stateOf, Functions: n.functions(), Hold: hold, Fatal: fatal, Logger: n.log,
-		Keys: n.keys, RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: n.known, NoteServers: n.others.replace,
+		RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: n.known, NoteServers: n.others.replace,
 		Accepted: func() { n.onAccepted(dir, fatal) },
-	})
+	}
+	if err := n.encrypt(&cfg); err != nil {
+		return err
+	}
+	n.cluster, err = cluster.New(cfg)
 	return err
 }
 

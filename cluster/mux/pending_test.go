@@ -8,8 +8,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/selfware/selfware/keys"
 )
 
 type dial = func(ctx context.Context, addr string) (net.Conn, error)
@@ -71,26 +69,6 @@ func TestACrowdOfNodes(t *testing.T) {
 			t.Errorf("%d were thrown out, and it took %s", n, took)
 		}
 	})
-}
-
-// BenchmarkCrowd has the nodes and their leader on this machine.
-func BenchmarkCrowd(b *testing.B) {
-	const nodes = 1000
-	k := newKeyed(b, "server")
-	all := make([]*TLS, nodes)
-	for i := range all {
-		id := fmt.Sprint("n", i)
-		k.state[id] = &member{key: made(keys.NewNodeKey())}
-		all[i] = k.tls(k.state[id].key, id)
-	}
-	for b.Loop() {
-		m, _ := k.port("server")
-		took := crowd(b, m, nodes, 500, func(i int) *TLS { return all[i] }, func(i int) dial {
-			d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 7, byte(i>>7), byte(i&127)+1)}}
-			return func(ctx context.Context, addr string) (net.Conn, error) { return d.DialContext(ctx, "tcp", addr) }
-		})
-		b.ReportMetric(took.Seconds(), "s/crowd")
-	}
 }
 
 // TestWorkIsNotThrownAway: a handshake for which this side computes gives way to nobody; of the others,

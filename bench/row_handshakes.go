@@ -1,0 +1,210 @@
+package bench
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"runtime"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/keys"
+)
+
+const (
+	crowdNodes     = 1000
+	crowdStrangers = 500
+	crowds         = 5
+)
+
+// portConfig is for both ends of a cluster port. All nodes have the same key, which saves nobody any work.
+type portConfig struct {
+	Token, Key, Cert, CA []byte // without CA there is no TLS
+}
+
+// portUsage is what the process of the port has used so far.
+type portUsage struct {
+	Addr   string
+	CPU    time.Duration
+	Memory uint64 // heap and stacks, without garbage
+}
+
+// crowdSamples are handshakes in a second of processor time, seconds for all, and KiB for a connection.
+type crowdSamples struct{ rate, time, memory []float64 }
+
+// rowHandshakes is row (i).
+func (l *lab) rowHandshakes(ctx context.Context) error {
+	l.stopClusters()
+	cfg, err := newPortConfig()
+	var with, without crowdSamples
+	for i := 0; i < crowds && err == nil; i++ {
+		err = errors.Join(l.crowd(ctx, portConfig{Token: cfg.Token}, &without), l.crowd(ctx, cfg, &with))
+	}
+	if err != nil {
+		return err
+	}
+	beside := func(what, unit string, floor, ours []float64, g goal) {
+		g.stat = byMedian
+		l.report(Result{Row: "i", What: what, Unit: unit, Floor: "the same port without TLS", Bare: summarize(floor), Ours: summarize(ours), goal: g})
+	}
+	beside("handshakes accepted in a second of one core", "/s", without.rate, with.rate, goal{least: 1500})
+	beside("1,000 nodes connected, beside 500 silent strangers", "s", without.time, with.time, goal{most: 3})
+	beside("memory of an open connection", "KiB", without.memory, with.memory, goal{most: 40})
+	return nil
+}
+
+func newPortConfig() (c portConfig, err error) {
+	ca, err := keys.NewCA("bench")
+	if err != nil {
+		return c, err
+	}
+	key, err := keys.NewNodeKey()
+	if err != nil {
+		return c, err
+	}
+	c.Token, c.CA = mux.NewKey(), ca.Certificate()
+	if c.Key, err = key.PEM(); err == nil {
+		c.Cert, err = ca.ForNode(key.Public(), "leader")
+	}
+	return c, err
+}
+
+func (c portConfig) identity(node string) mux.Identity {
+	return mux.Identity{ClusterID: "bench", NodeID: node, Key: c.Token}
+}
+
+func (c portConfig) tls() (*mux.TLS, error) {
+	if c.CA == nil {
+		return nil, nil
+	}
+	key, err := keys.ParseNodeKey(c.Key)
+	if err != nil {
+		return nil, err
+	}
+	t := new(mux.TLS)
+	t.SetKnown(func(string) (public []byte, left, found bool) { return key.Public(), false, true })
+	return t, t.SetKeys(mux.Keys{Node: key, Certificate: c.Cert, CA: [][]byte{c.CA}})
+}
+
+// crowd starts a port in a process of its own, and has all nodes connect to it.
+func (l *lab) crowd(ctx context.Context, cfg portConfig, s *crowdSamples) error {
+	port, err := startPart(l.self, rolePort, cfg)
+	if err != nil {
+		return err
+	}
+	defer port.kill()
+	answers := json.NewDecoder(port.out)
+	usage := func() (u portUsage, err error) {
+		if _, err = port.in.Write([]byte{0}); err == nil {
+			err = answers.Decode(&u)
+		}
+		return u, err
+	}
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	idle, err := usage()
+	for i := 0; i < crowdStrangers && err == nil; i++ {
+		_, err = dialAs(ctx, crowdNodes+i, idle.Addr)
+	}
+	if err != nil {
+		return err
+	}
+	before, err1 := usage()
+	began := time.Now()
+	err = connectAll(ctx, cfg, idle.Addr)
+	took := time.Since(began)
+	after, err2 := usage()
+	s.rate, s.time = append(s.rate, crowdNodes/(after.CPU-before.CPU).Seconds()), append(s.time, took.Seconds())
+	s.memory = append(s.memory, float64(after.Memory-idle.Memory)/crowdNodes/1024) // with what is left of the strangers
+	return errors.Join(err, err1, err2)
+}
+
+// connectAll returns when each node has had an answer on a connection of its own.
+func connectAll(ctx context.Context, cfg portConfig, addr string) error {
+	crypt, err := cfg.tls()
+	if err != nil {
+		return err
+	}
+	ended, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	var all sync.WaitGroup
+	for i := range crowdNodes {
+		d := mux.Dialer{Self: cfg.identity(fmt.Sprint("n", i)), TLS: crypt, Dial: func(context.Context, string) (net.Conn, error) { return dialAs(ctx, i, addr) }}
+		all.Go(func() {
+			conn, err := d.DialPurpose(ended, addr, mux.Session)
+			if err == nil {
+				_, err = conn.Read(make([]byte, 1))
+			}
+			if err != nil {
+				fail(err)
+			}
+		})
+	}
+	all.Wait()
+	return context.Cause(ended)
+}
+
+// dialAs connects from the loopback address of a numbered machine. The connection ends with ctx.
+func dialAs(ctx context.Context, machine int, addr string) (net.Conn, error) {
+	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 7, byte(machine>>7), byte(machine&127)+1)}}
+	conn, err := d.DialContext(ctx, "tcp", addr)
+	if err == nil {
+		context.AfterFunc(ctx, func() { conn.Close() })
+	}
+	return conn, err
+}
+
+// runPort is the process of the port. It answers each byte on its input with its usage.
+func runPort(cfg portConfig) error {
+	crypt, err := cfg.tls()
+	if err != nil {
+		return err
+	}
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	port, err := mux.New(mux.Config{Listener: lis, Self: cfg.identity("leader"), TLS: crypt})
+	if err != nil {
+		return err
+	}
+	go greetAll(port.Listener(mux.Session))
+	go port.Run(context.Background())
+	for err == nil {
+		if _, err = io.CopyN(io.Discard, os.Stdin, 1); err == nil {
+			err = json.NewEncoder(os.Stdout).Encode(ownUsage(lis.Addr()))
+		}
+	}
+	return err
+}
+
+// greetAll sends a byte on each connection, and then waits on it as a leader does.
+func greetAll(lis net.Listener) {
+	for {
+		conn, err := lis.Accept()
+		if err != nil {
+			return
+		}
+		go func() {
+			defer conn.Close()
+			if _, err := conn.Write([]byte{0}); err == nil {
+				_, _ = conn.Read(make([]byte, 1))
+			}
+		}()
+	}
+}
+
+func ownUsage(addr net.Addr) portUsage {
+	var cpu syscall.Rusage
+	var mem runtime.MemStats
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &cpu) // it fails only for wrong arguments
+	runtime.GC()
+	runtime.ReadMemStats(&mem)
+	return portUsage{addr.String(), time.Duration(cpu.Utime.Nano() + cpu.Stime.Nano()), mem.HeapAlloc + mem.StackInuse}
+}

@@ -1,0 +1,71 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/gossip"
+)
+
+const (
+	rotateNodes = 100
+	rotations   = 5
+)
+
+// rowRotate is row (j). It fails if a request does, or if a child restarts. The children are exclusive, so
+// a lost lease would show as well.
+func (l *lab) rowRotate(ctx context.Context) error {
+	return l.withPair(gossip.LAN, func(_, c *ours) error {
+		for n := 5; n <= rotateNodes; n += 5 { // they share one machine
+			if err := c.grow(ctx, n); err != nil {
+				return err
+			}
+		}
+		text, _ := tree("kept", l.argv, rotateNodes, "")
+		if err := c.settle(ctx, "kept", text+"exclusive: true\n"); err != nil {
+			return err
+		}
+		before, err := c.whole(ctx)
+		if err != nil {
+			return err
+		}
+		samples, err := rotateUnderWrites(ctx, c.nodes[1].client, c.nodes[rotateNodes-1].client)
+		if err != nil {
+			return err
+		}
+		after, err := c.whole(ctx)
+		if err != nil {
+			return err
+		}
+		if !slices.EqualFunc(before.Trees[0].Children, after.Trees[0].Children, func(a, b api.ChildStatus) bool { return a.PID == b.PID }) {
+			return errors.New("rotate has restarted a child")
+		}
+		l.report(Result{Row: "j", What: "rotate, 100 nodes with 100 exclusive children", Unit: "s", Ours: summarize(samples), goal: goal{stat: byMax, most: 30}})
+		return nil
+	})
+}
+
+// rotateUnderWrites returns how long each rotation took, in seconds.
+func rotateUnderWrites(ctx context.Context, admin, writer *client.Client) (samples []float64, err error) {
+	writing, stop := context.WithCancel(ctx)
+	failed := make(chan error, 1)
+	go func() {
+		var err error
+		for i := 0; err == nil && pause(writing, 10*time.Millisecond) == nil; i++ {
+			_, err = writer.SetSecret(ctx, "other/count", fmt.Append(nil, i))
+		}
+		failed <- err
+	}()
+	for len(samples) < rotations && err == nil {
+		began := time.Now()
+		_, err = admin.Rotate(ctx)
+		samples = append(samples, time.Since(began).Seconds())
+	}
+	stop()
+	return samples, errors.Join(err, <-failed)
+}
