@@ -87,7 +87,7 @@ type Command struct {
 	Keys   *KeysChange   `cbor:"30,keyasint,omitempty"`
 	Secret *SecretChange `cbor:"31,keyasint,omitempty"`
 
-	Tick *tree.JobTick `cbor:"40,keyasint,omitempty"`
+	Tick *tree.JobTick `cbor:"42,keyasint,omitempty"`
 	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
 }
 
