@@ -72,7 +72,7 @@ type Command struct {
 	If string `cbor:"20,keyasint,omitempty"`
 
 	// Worker, for events, is the id of their node if that is a worker node.
-	Worker string `cbor:"40,keyasint,omitempty" level:"1"`
+	Worker string `cbor:"22,keyasint,omitempty" level:"1"`
 
 	Scale *Scale `cbor:"21,keyasint,omitempty"`
 
