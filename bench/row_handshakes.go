@@ -174,8 +174,12 @@ func runPort(cfg portConfig) error {
 	if err != nil {
 		return err
 	}
-	go greetAll(port.Listener(mux.Session))
-	go port.Run(context.Background())
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer lis.Close()
+	sessions := port.Listener(mux.Session)
+	serving.Go(func() { greetAll(sessions, &serving) })
+	serving.Go(func() { _ = port.Run(context.Background()) })
 	for err == nil {
 		if _, err = io.CopyN(io.Discard, os.Stdin, 1); err == nil {
 			err = json.NewEncoder(os.Stdout).Encode(ownUsage(lis.Addr()))
@@ -185,18 +189,18 @@ func runPort(cfg portConfig) error {
 }
 
 // greetAll sends a byte on each connection, and then waits on it as a leader does.
-func greetAll(lis net.Listener) {
+func greetAll(lis net.Listener, serving *sync.WaitGroup) {
 	for {
 		conn, err := lis.Accept()
 		if err != nil {
 			return
 		}
-		go func() {
+		serving.Go(func() {
 			defer conn.Close()
 			if _, err := conn.Write([]byte{0}); err == nil {
 				_, _ = conn.Read(make([]byte, 1))
 			}
-		}()
+		})
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/api"
@@ -53,19 +54,19 @@ func (l *lab) rowRotate(ctx context.Context) error {
 // rotateUnderWrites returns how long each rotation took, in seconds.
 func rotateUnderWrites(ctx context.Context, admin, writer *client.Client) (samples []float64, err error) {
 	writing, stop := context.WithCancel(ctx)
-	failed := make(chan error, 1)
-	go func() {
-		var err error
-		for i := 0; err == nil && pause(writing, 10*time.Millisecond) == nil; i++ {
-			_, err = writer.SetSecret(ctx, "other/count", fmt.Append(nil, i))
+	var writes sync.WaitGroup
+	var failed error
+	writes.Go(func() {
+		for i := 0; failed == nil && pause(writing, 10*time.Millisecond) == nil; i++ {
+			_, failed = writer.SetSecret(ctx, "other/count", fmt.Append(nil, i))
 		}
-		failed <- err
-	}()
+	})
 	for len(samples) < rotations && err == nil {
 		began := time.Now()
 		_, err = admin.Rotate(ctx)
 		samples = append(samples, time.Since(began).Seconds())
 	}
 	stop()
-	return samples, errors.Join(err, <-failed)
+	writes.Wait()
+	return samples, errors.Join(err, failed)
 }
