@@ -19,7 +19,7 @@ COPY examples/*.yaml /examples/
 # Commands find the node here: docker exec CONTAINER selfware-node status
 ENV SELFWARE_DATA=/var/lib/selfware
 VOLUME /var/lib/selfware
-EXPOSE 7400/tcp 7400/udp 7401/tcp 7402/tcp
+EXPOSE 7400/tcp 7400/udp 7401/tcp 7402/tcp 7403/tcp
 # Healthy is a node whose cluster has a leader that it can ask.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 \
     CMD ["selfware-node", "status", "--json"]

@@ -74,6 +74,9 @@ func specOf(l Launch) runner.Spec {
 			FailureThreshold: q.FailureThreshold, SuccessThreshold: q.SuccessThreshold,
 		}
 	}
+	if s.Memo = l.Memo; s.Probe == nil && len(l.Listens) > 0 {
+		s.Probe = &runner.Probe{Listens: l.Listens}
+	}
 	s.Liveness = livenessOf(p.Liveness)
 	s.Hooks = hooksOf(p)
 	return s

@@ -50,6 +50,8 @@ type Agent struct {
 	health   *link.Health // of the node; nil if nothing is known of it
 	// introduce asks for a new session, since the node has changed.
 	introduce chan struct{}
+	// portsAwaited: some order waits for Ports.MayStart.
+	portsAwaited bool
 }
 
 // New returns an agent. Run starts it.
@@ -134,6 +136,8 @@ func (a *Agent) wait(ctx context.Context) error {
 		a.health = &h
 	case <-a.introduce:
 		a.reintroduce()
+	case <-a.cfg.Ports.Changed():
+		a.onPortsChanged()
 	case <-a.timer.C:
 	case <-unplanned:
 	}
@@ -226,6 +230,7 @@ func (a *Agent) onEvent(e Event) {
 		}
 	case runner.Up, runner.NewMain:
 		l.pid, l.phase = e.PID, up
+		a.cfg.Ports.Up(ref)
 		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
 	case runner.Changed:
 		a.onFilesChanged(entry, l, e.Because)
@@ -248,6 +253,7 @@ func (a *Agent) onEvent(e Event) {
 func (a *Agent) end(e *entry, l *life, exit tree.ChildEvent) {
 	exit.Restarts, exit.Ordered = l.local.count, l.stopping || l.unknown || a.stops
 	l.phase, l.exit, l.endedAt = ended, exit, time.Now()
+	a.cfg.Ports.Close(tree.Ref{Path: e.path, Epoch: l.epoch})
 	a.logEnd(e, l)
 	a.report(e, l)
 }
@@ -330,7 +336,7 @@ func (a *Agent) do(e *entry, act action) {
 		a.log.Info("stopping", "path", ref.Path, "epoch", ref.Epoch, "why", act.why)
 		e.life(ref.Epoch).stopping = true
 		e.life(ref.Epoch).fenced = act.verb == doFence
-		a.cfg.Runner.Stop(ref, act.why)
+		a.stop(ref, act)
 		if act.verb == doFence {
 			a.hurry(ref)
 		}
@@ -349,6 +355,9 @@ func (a *Agent) do(e *entry, act action) {
 
 // start starts a life for the first time.
 func (a *Agent) start(e *entry, ref tree.Ref) {
+	if a.awaitsPorts(e.order(ref.Epoch)) {
+		return
+	}
 	a.launch(e, a.table.begin(e, ref.Epoch), ref, e.order(ref.Epoch))
 }
 
@@ -365,6 +374,9 @@ func (a *Agent) launch(e *entry, l *life, ref tree.Ref, o *order) {
 		Ref: ref, Program: p, Env: environment(a.cfg.Env, a.cfg.Node.Name, ref, o), Secrets: o.secretsFor(p),
 		Exclusive: o.exclusive, Tail: o.reason == string(tree.CauseUpdate), Restarts: l.local.count,
 	}
+	if !a.openPorts(e, l, o, &how) {
+		return
+	}
 	if err := a.cfg.Runner.Start(how); err != nil {
 		a.end(e, l, refused(ref, err.Error()))
 	}
@@ -376,7 +388,7 @@ func (a *Agent) flush() {
 	if s == nil || !s.open || s.writing || s.closing() {
 		return
 	}
-	var up link.Up
+	up := link.Up{Ports: a.cfg.Ports.Tell(!s.helloSent)}
 	switch {
 	case !s.helloSent:
 		s.helloSent = true
@@ -397,7 +409,7 @@ func (a *Agent) flush() {
 		s.stopsSent = s.stopsSent || up.Stops
 		up.Pong, s.pong = s.pong, 0
 		up.Renew = a.renewal()
-		if up.Events == nil && up.Pong == 0 && up.Renew == 0 && !up.Obeyed && !up.Stops && up.Health == nil {
+		if up.Events == nil && up.Pong == 0 && up.Renew == 0 && !up.Obeyed && !up.Stops && up.Health == nil && up.Ports == nil {
 			return
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
 )
@@ -44,6 +45,10 @@ type Launch struct {
 	Env []string
 	// Secrets are values that only the process may know.
 	Secrets runner.Secrets
+	// Listens are its ports. Without a probe, it has started once it listens on them. Memo is kept with the
+	// process, for the Ports of the next agent.
+	Listens []sockets.Port
+	Memo    string
 }
 
 // Processes is the table of processes of this node. Its methods return at once. Events tell the
@@ -75,6 +80,8 @@ type Config struct {
 	Labels func() map[string]string
 	// Runner is the table of processes. Required.
 	Runner Processes
+	// Ports may be nil if no child has or uses any.
+	Ports Ports
 	// Dial opens a session with the leader, or with a node that redirects. It is called again after
 	// each session. The context lasts as long as the session, and Dial must return when it ends.
 	// Close of the link must end a Send or Recv that blocks. Required.
@@ -138,6 +145,9 @@ func (c *Config) fill() {
 	c.Redial = cmp.Or(c.Redial, DefaultRedial)
 	c.DialTimeout = cmp.Or(c.DialTimeout, DefaultDialTimeout)
 	c.SendTimeout = cmp.Or(c.SendTimeout, DefaultSendTimeout)
+	if c.Ports == nil {
+		c.Ports = noPorts{}
+	}
 	if c.Clock == nil {
 		c.Clock = runner.BootTime
 	}

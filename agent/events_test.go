@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/supervisor/health"
 	"github.com/selfware/selfware/tree"
@@ -157,10 +158,12 @@ func TestSpecOf(t *testing.T) {
 	}
 	p.Log, want.Log.Epoch, want.Log.To = &tree.Log{To: "none"}, 5, "none"
 	want.Hooks = giveHooks(p)
-	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true})
+	want.Memo = "m"
+	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m"})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
+	got.Probe.Listens = specOf(Launch{Program: new(tree.Program), Listens: []sockets.Port{{}}}).Probe.Listens // in place of a probe
 	for _, v := range []any{got, *got.Probe, *got.Readiness, *got.Liveness} {
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(v)) {
 			if reflect.ValueOf(v).FieldByIndex(f.Index).IsZero() {

@@ -69,6 +69,7 @@ func (a *Agent) granted(from time.Duration) {
 	}
 	l.from = from
 	a.cfg.Runner.Hold(from + a.cfg.Lease.Fence)
+	a.cfg.Ports.Hold(from + a.cfg.Lease.Fence)
 	if l.state != leaseHeld && now < from+a.cfg.Lease.Soft {
 		l.state = leaseHeld
 		a.table.touchAll()

@@ -90,6 +90,9 @@ func (a *Agent) onDown(d *link.Down) {
 	if d.Grant != 0 {
 		a.granted(time.Duration(d.Grant))
 	}
+	if d.Term >= a.seen.term {
+		a.cfg.Ports.Learn(d)
+	}
 	at := position{d.Term, d.Index}
 	switch {
 	case !s.settled && d.Full && d.Term < a.seen.term:

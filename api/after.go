@@ -62,12 +62,9 @@ func missing(v fsm.View, after []string, others map[string]*tree.Spec) []string 
 	return notes
 }
 
-// notes describes the effects of the after list in a file that has not been applied yet. others
+// notes describes the effects of the after list and the ports in a file that has not been applied yet. others
 // are the trees that are applied with it; nil: it is applied alone.
 func (s *Server) notes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
-	if len(next.After) == 0 {
-		return nil
-	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { notes = missing(v, next.After, others) })
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { notes = append(missing(v, next.After, others), s.portNotes(v, next, others)...) })
 	return notes
 }

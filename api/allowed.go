@@ -36,6 +36,9 @@ func (s *Server) allowed(r *http.Request, need rule) (access.Rights, *Problem) {
 	if need.role == access.None {
 		return access.Rights{}, nil
 	}
+	if need.kind == tunnel {
+		need.kind = local
+	}
 	rights, err := s.rights(r, need.kind)
 	if rights.Open {
 		s.strangers.note(r, callerOf(r.Context()))

@@ -97,7 +97,7 @@ func TestEveryRouteAsks(t *testing.T) {
 			}
 		}
 	}
-	if open != 2*6 {
+	if open != 2*7 {
 		t.Errorf("%d routes need no role on two nodes", open)
 	}
 }

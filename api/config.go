@@ -61,6 +61,8 @@ type Config struct {
 	Live func() []runner.Process
 	// Reload reloads a worker of this node, and says what was done; nil: there is none that can.
 	Reload func(ctx context.Context, path string) (string, error)
+	// Relay is nil if this node serves no ports.
+	Relay Relay
 	// Self is this node.
 	Self link.Node
 	// Peers lists raft's configuration as this node knows it. Required.

@@ -26,6 +26,8 @@ type Explained struct {
 	By        string `json:"by,omitempty" doc:"The child, supervisor or tree that makes it exclusive"`
 	Note      string `json:"note,omitempty"`
 	Gaps      []Gap  `json:"gaps"`
+	// Clients has an entry for each of its ports.
+	Clients []ClientWaits `json:"clients,omitempty"`
 }
 
 // Gap is the longest time for which no process of a child runs because of a fault, as long as a
@@ -47,7 +49,7 @@ type GapTerm struct {
 // Explain explains the workers of a tree at and below a path, with the times of a profile. It
 // fails if there is no such profile.
 func Explain(profile string, s tree.Spec, under string) (Explanation, error) {
-	e := explainer{under: under}
+	e := explainer{under: under, profile: profile}
 	for _, exclusive := range []bool{false, true} {
 		gaps, err := decide.GapsOf(profile, exclusive)
 		if err != nil {
@@ -87,9 +89,9 @@ func gapOf(g decide.Gap) Gap {
 
 // explainer visits the workers of a tree.
 type explainer struct {
-	under string
-	gaps  [2][]Gap // [0] of ordinary children, [1] of exclusive ones
-	found []Explained
+	under, profile string
+	gaps           [2][]Gap // [0] of ordinary children, [1] of exclusive ones
+	found          []Explained
 }
 
 // children explains the children of a supervisor. by is the ancestor that makes them exclusive,
@@ -114,10 +116,13 @@ func (e *explainer) children(parent, by string, strategy tree.Strategy, children
 			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"
 		case c.RestartType == tree.Temporary:
 			x.Note = "temporary: it is not started again"
+		case c.Stays:
+			x.Note = "move_after: never: it waits for its node, however long that takes"
 		case own == "" && held:
 			x.Note = fmt.Sprintf("%s: where exclusive siblings must end with it, it waits for them", strategy)
 		}
 		x.addHooks(c.Program)
+		x.Clients = clientWaits(e.profile, &c, x.Gaps)
 		e.found = append(e.found, x)
 	}
 }

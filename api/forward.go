@@ -74,7 +74,7 @@ func (s *Server) attempt(w http.ResponseWriter, j *job) result {
 	switch {
 	case to.id != "" && to.id != s.cfg.Self.ID:
 		return s.forward(w, j, to)
-	case to.id != "", j.kind == local, j.stale && s.hasCopy(), s.cfg.Cluster.Leads():
+	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && s.hasCopy(), s.cfg.Cluster.Leads():
 		return s.here(w, j)
 	}
 	to.id, to.addr = s.cfg.Cluster.Leader()
@@ -221,6 +221,10 @@ func pass(w http.ResponseWriter, status int, from http.Header) {
 	// Whatever another node has made of the answer, no browser runs it as a page of this one.
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Content-Security-Policy", "sandbox")
+	if status == http.StatusSwitchingProtocols {
+		h.Set("Connection", "Upgrade")
+		h.Set("Upgrade", TunnelProtocol)
+	}
 	w.WriteHeader(status)
 }
 

@@ -23,7 +23,8 @@ func (s *Server) guard(r *http.Request) *Problem {
 	if addr, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && addr.Network() == "unix" {
 		return nil
 	}
-	if !s.knownHost(r.Host) {
+	// Load balancers send any host, or none.
+	if !s.knownHost(r.Host) && !isPortHealth(r.URL.Path) {
 		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
 			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API",
 			r.Host, s.cfg.Self.Name))

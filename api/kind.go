@@ -33,10 +33,12 @@ const (
 	readLogs
 	// await is like once, for work at the node of a child that has time limits of its own.
 	await
+	// tunnel is like local, and lasts as long as its client wants.
+	tunnel
 )
 
 // long: the request lasts as long as its client wants.
-func (k kind) long() bool { return k == follow || k == readLogs || k == await }
+func (k kind) long() bool { return k == follow || k == readLogs || k == await || k == tunnel }
 
 // retry is true if a request may be repeated although it may have been carried out.
 func (k kind) retry() bool { return k != once && k != restore && k != await }

@@ -57,7 +57,11 @@ func TestOpenAPI(t *testing.T) {
 			if op.Summary == "" || len(op.Tags) != 1 || op.OperationID == "" {
 				t.Errorf("%s is not described: %+v", line, op)
 			}
-			if len(op.Responses["200"].Content) != 1 || op.Responses["200"].Description == "" {
+			status, bodies := "200", 1
+			if bare := map[string]string{"port-health": "200", "connect": "101"}[op.OperationID]; bare != "" {
+				status, bodies = bare, 0
+			}
+			if len(op.Responses[status].Content) != bodies || op.Responses[status].Description == "" {
 				t.Errorf("%s: its answer is not described: %+v", line, op.Responses)
 			}
 			fault := op.Responses["default"].Content["application/problem+json"].Schema["$ref"]

@@ -105,9 +105,9 @@ func TestRolesAreListed(t *testing.T) {
 		access.Role
 		may string
 	}{
-		{access.None, "See whether a node is healthy, its version, and the epoch of a child."},
+		{access.None, "See whether a node and its published ports are healthy, its version, and the epoch of a child."},
 		{access.View, "See nodes, trees, events, and the reason of each decision."},
-		{access.Operate, "Read logs and tree files, which may have passwords in them; start, stop, move and pause what there is."},
+		{access.Operate, "Read logs and tree files, which may have passwords in them; start, stop, move, pause and connect to what there is."},
 		{access.Admin, "Decide which programs run, which nodes there are, and who may use the API."},
 	} {
 		list := slices.Sorted(slices.Values(routes[role.String()]))

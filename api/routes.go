@@ -92,6 +92,7 @@ func (s *Server) routes() {
 	s.eventRoutes()
 	s.logRoutes()
 	s.saysRoutes()
+	s.portRoutes()
 	s.reloadRoutes()
 	s.raftRoutes()
 	s.upgradeRoutes()

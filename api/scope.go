@@ -62,7 +62,7 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		return []string{path}
 	}
 	switch in := in.(type) {
-	case *Asked, *streamInput, *leavingInput:
+	case *Asked, *targetsInput, *streamInput, *leavingInput:
 	case *eventsInput:
 		paths = some(in.Path)
 	case *explainInput:
@@ -71,6 +71,8 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = some(in.Path)
 	case *named:
 		paths = []string{in.Name}
+	case interface{ port() string }:
+		paths = []string{in.port()}
 	case *PathInput:
 		paths = []string{in.Path}
 	case *logsInput:
@@ -154,6 +156,7 @@ func beyond(p *tree.Program) (keys []string) {
 	if hasPrivilegedHook(p) {
 		keys = append(keys, "a privileged hook")
 	}
+	keys, rest.Ports, rest.Uses = append(keys, portsBeyond(p)...), nil, nil
 	v := reflect.ValueOf(rest)
 	for i := range v.NumField() {
 		if !v.Field(i).IsZero() {

@@ -135,6 +135,8 @@ type ChildStatus struct {
 	Moves      int       `json:"moves"`
 	Since      time.Time `json:"since,omitzero"` // about, by the leader's wall clock; absent for a supervisor
 	Reason     string    `json:"reason"`
+	// Ports are the addresses that lead to it; nil if there are none. It is a pointer so that statuses can be compared.
+	Ports *[]PortAddress `json:"ports,omitempty"`
 	// Job is set if the child has a schedule.
 	Job *JobStatus `json:"job,omitempty"`
 	// Nowhere: it waits for a node, and none fits at the moment.
@@ -196,6 +198,8 @@ type Why struct {
 	Decisions []tree.Decision `json:"decisions"`
 	// DecidedAt has the time of each decision, about, by the leader's wall clock.
 	DecidedAt []time.Time `json:"decided_at,omitempty"`
+	// Ports are those that the child has, and those that it uses.
+	Ports []Port `json:"ports,omitempty"`
 	// Waiting tells, for a child without a node, why each node refuses it.
 	Waiting *Waiting `json:"waiting,omitempty"`
 	// WaitsFor lists, for a child that may not start yet, what its tree has to wait for.

@@ -121,6 +121,7 @@ func (p *picture) node(n *fsm.Node) NodeStatus {
 		Version: n.Version, API: n.API, Paused: p.pausedNode(n), Upgrade: p.upgrade.keptBy(n.Name),
 		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copies(), Worker: n.Worker,
 	}
+	p.takenPorts(&st)
 	if n.Unfenced() {
 		st.Reason += "; exclusive children may run there until its lease has run out"
 	}
@@ -275,7 +276,7 @@ func (p *picture) child(c tree.Status) ChildStatus {
 	st := ChildStatus{
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.of(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.text(c.Reason),
-		Turn: string(c.Turn), Paused: p.paused(c.Paused), Job: p.job(c.Path, listedResults),
+		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.paused(c.Paused), Job: p.job(c.Path, listedResults),
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wall(c.Since)
@@ -328,7 +329,7 @@ func (p *picture) why(path string) (Why, error) {
 	if err != nil {
 		return Why{}, err
 	}
-	w := Why{Child: p.child(st), Budget: st.Budget, Decisions: p.names.decisions(t.History(path))}
+	w := Why{Child: p.child(st), Budget: st.Budget, Ports: p.portsOf(t, path), Decisions: p.names.decisions(t.History(path))}
 	w.Child.Job = p.job(path, tree.MaxKeep)
 	for _, d := range w.Decisions {
 		w.DecidedAt = append(w.DecidedAt, p.wall(d.Time))

@@ -45,6 +45,7 @@ type contact struct {
 	since      time.Time // of the session
 	sum        link.Sum  // the last hash that its replica reported; see checksum
 	replica    link.Replica
+	ports      follower
 	// level and hold are from its hello; ableSince is when it first reported that level.
 	level, hold int
 	ableSince   time.Time
@@ -147,6 +148,7 @@ func (l *leader) onUp(c *contact, m sessionNews) {
 		l.onHealth(m.s.hello.Node, *m.up.Health)
 	}
 	l.noteReplica(id, c, m.up)
+	l.onPorts(id, c, m.up.Ports)
 	l.noteProgress(id, m.up.Applied)
 	if m.up.Envelope != nil {
 		l.onEnvelope(m.up.Envelope)
@@ -199,6 +201,7 @@ func (l *leader) onHello(id string, m sessionNews) {
 	l.sessionInfos.Store(id, c.sessionInfo(m.up))
 	l.contacts[id] = c
 	l.noteReplica(id, c, m.up)
+	l.onPorts(id, c, m.up.Ports)
 	l.leases.hello(id)
 	up := &fsm.NodeUp{Node: m.s.hello.Node, Apart: now.Sub(c.lastObeyed) >= l.n.times.Alone/2, Key: m.s.hello.Key, Ephemeral: m.s.hello.Ephemeral}
 	up.Worker = keys.IsWorker(id)
@@ -267,6 +270,7 @@ func (l *leader) admit(id string, c *contact) {
 	c.admitted = true
 	l.provide(c)
 	l.n.rep.m.View(func(v fsm.View) {
+		l.admitPorts(v, c)
 		orders := v.Orders(id)
 		c.session.put(func(o *outbox) {
 			o.full, o.index, o.gone = true, v.Index(), l.gone

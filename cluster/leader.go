@@ -57,6 +57,7 @@ type leader struct {
 	// sessionInfos is the part of contacts that maintainVoters, another goroutine, may read.
 	sessionInfos sync.Map        // node id -> sessionInfo
 	ordered      map[string]sent // by path: the last order sent
+	ports        ports
 	pinged       time.Time
 	first        uint64    // first index that this leader has seen in its term
 	summed       time.Time // when this leader last asked for a checksum, or began
@@ -412,10 +413,11 @@ func (l *leader) distribute() {
 	if nodes {
 		l.dismiss()
 	}
-	if len(paths) == 0 {
+	if len(paths) == 0 && !nodes {
 		return
 	}
 	l.n.rep.m.View(func(v fsm.View) {
+		l.sendPorts(v, paths, nodes) // first: a program may connect as soon as it starts
 		for _, path := range paths {
 			l.sendOrder(v, path)
 		}

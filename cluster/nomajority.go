@@ -135,6 +135,7 @@ func (l *leader) refuse() {
 func (l *leader) restartSessions() {
 	l.n.rep.m.TakeChanged()
 	clear(l.ordered)
+	l.ports = ports{gates: l.ports.gates}
 	for _, c := range l.contacts {
 		if c.session != nil {
 			c.session.conn.Close()

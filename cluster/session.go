@@ -44,6 +44,7 @@ type outbox struct {
 	orders  map[string]tree.Order // by path
 	sorted  []string              // paths in the order they came
 	drops   []tree.Ref
+	ports   *link.PortsDown
 	ack     uint64
 	ping    uint64
 	grant   int64
@@ -125,7 +126,7 @@ func (s *session) write(ctx context.Context, l *leader) {
 
 func (o *outbox) down(l *leader) link.Down {
 	d := link.Down{
-		Term: l.term, Index: o.index, Full: o.full, Drop: o.drops,
+		Term: l.term, Index: o.index, Full: o.full, Drop: o.drops, Ports: o.ports,
 		Ack: o.ack, Ping: o.ping, Grant: o.grant, Refused: o.refused, Left: o.left, Copy: o.copied, Keys: o.keys, Gone: o.gone,
 		Servers: o.servers,
 	}

@@ -129,6 +129,9 @@ func (s *state) refuseAll(batch []Command, next specs) error {
 		if err := s.refuseCycle(spec, next); err != nil {
 			return err
 		}
+		if err := s.refusePorts(spec, next); err != nil {
+			return err
+		}
 		if err := s.refuseSecrets(spec); err != nil {
 			return err
 		}

@@ -73,6 +73,7 @@ type state struct {
 	places  map[string]place
 	where   map[string]string          // path -> node
 	apart   map[string][]string        // path -> paths it is apart from
+	listens map[string][]string        // path -> Program.Listens
 	against map[string]map[string]bool // node id -> paths whose failures count against the node
 	used    map[string]Used
 	pending map[string]bool
@@ -103,7 +104,7 @@ func newState() state {
 	return state{
 		nodes: make(map[string]*Node), trees: make(map[string]*supervisor.Tree),
 		places: make(map[string]place), used: make(map[string]Used),
-		where: make(map[string]string), apart: make(map[string][]string),
+		where: make(map[string]string), apart: make(map[string][]string), listens: make(map[string][]string),
 		pending: make(map[string]bool), changed: make(map[string]bool),
 		faults: make(map[string]fault), circuits: make(map[string]circuit), against: make(map[string]map[string]bool),
 		graph: graphOf(nil), affected: make(map[string]bool),
@@ -285,11 +286,15 @@ func (s *state) place(t *supervisor.Tree, path string) {
 		delete(s.places, path)
 		delete(s.where, path)
 		delete(s.apart, path)
+		delete(s.listens, path)
 	}
 	if host, p, ok := t.Placed(path); ok {
 		taken := place{node: host, cpu: p.CPU, memory: p.Memory}
 		s.use(taken, +1)
 		s.places[path], s.where[path] = taken, host
+		if ports := t.Program(path).Listens(); ports != nil {
+			s.listens[path] = ports
+		}
 		if len(p.ApartFrom) > 0 {
 			s.apart[path] = p.ApartFrom
 		}

@@ -57,6 +57,9 @@ func (s *state) applyTree(c *Command) Result {
 	if err := s.refuseCycle(spec, nil); err != nil {
 		return Result{Err: err}
 	}
+	if err := s.refusePorts(spec, nil); err != nil {
+		return Result{Err: err}
+	}
 	if err := s.refuseSecrets(spec); err != nil {
 		return Result{Err: err}
 	}

@@ -130,12 +130,12 @@ func (v View) TreeNames() []string { return slices.Sorted(maps.Keys(v.s.trees)) 
 func (v View) Tree(name string) *supervisor.Tree { return v.s.trees[name] }
 
 // Pending returns the lives that need a node, the oldest decision first, at most limit. Those that lack
-// a secret are left out.
+// a secret or a port that they use are left out.
 func (v View) Pending(limit int) []tree.Request {
 	var reqs []tree.Request
 	for _, path := range slices.Sorted(maps.Keys(v.s.pending)) {
 		if t := v.s.trees[tree.TreeName(path)]; t != nil {
-			if r, ok := t.Request(path); ok && t.LacksSecret(path) == "" {
+			if r, ok := t.Request(path); ok && t.LacksSecret(path) == "" && v.ResolveUses(&r) == "" {
 				reqs = append(reqs, r)
 			}
 		}

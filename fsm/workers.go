@@ -66,7 +66,7 @@ func (s *state) enroll(e *Enrollment) (res Result) {
 		State: NodeDown, Since: s.clock, Fenced: true, Reason: "it has not started yet",
 	}
 	other := s.named(e.Name)
-	if other != nil && other.State != NodeGone && !(other.Worker && maps.Equal(other.Labels, n.Labels)) {
+	if other != nil && other.State != NodeGone && !(other.Worker && maps.Equal(tree.WithoutPortLabels(other.Labels), n.Labels)) {
 		return Result{Err: refuse("worker.name", outside(e.Name))}
 	}
 	if err := s.admissible(nil, n.Node); err != nil {
@@ -90,7 +90,7 @@ func asEnrolled(in NodeUp, record *Node) *NodeUp {
 	if record == nil || record.Succeeded {
 		return nil
 	}
-	in.Node.Name, in.Node.Labels, in.Node.Gossip, in.Key = record.Name, record.Labels, "", record.Key
+	in.Node.Name, in.Node.Labels, in.Node.Gossip, in.Key = record.Name, withPortLabels(record.Labels, in.Node.Labels), "", record.Key
 	return &in
 }
 

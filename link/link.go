@@ -78,6 +78,8 @@ type Up struct {
 	// Obeyed: the agent has followed a Full Down, and has now sent all events from before it. So
 	// local budgets that it got earlier do not count any more.
 	Obeyed bool `cbor:"obeyed,omitempty"`
+	// Ports is nil if there is nothing new to say about them.
+	Ports *PortsUp `cbor:"ports,omitempty"`
 	// Pong answers Down.Ping.
 	Pong uint64 `cbor:"pong,omitempty"`
 	// Applied is the last log entry that the node's replica has applied, 0 if it has no replica.
@@ -132,6 +134,8 @@ type Down struct {
 	Drop   []tree.Ref `cbor:"drop,omitempty"` // orders that do not hold any more
 	// Secrets are those that Orders name, each once.
 	Secrets []Secret `cbor:"secrets,omitempty"`
+	// Ports is nil if there is nothing new to say about them.
+	Ports *PortsDown `cbor:"ports,omitempty"`
 	// Ack: events up to this Seq are committed.
 	Ack  uint64 `cbor:"ack,omitempty"`
 	Ping uint64 `cbor:"ping,omitempty"`

@@ -243,7 +243,7 @@ func (n *Node) functions() *function.Registry {
 // since its labels do not change.
 func (n *Node) labels() func() map[string]string {
 	if n.host == nil {
-		return nil
+		return func() map[string]string { return n.ports.Labels(n.settings.Labels) }
 	}
 	return func() map[string]string { return n.host.functions.Labels(n.settings.Labels) }
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/relay/control"
 	"github.com/selfware/selfware/runner"
 )
 
@@ -63,6 +64,7 @@ type Node struct {
 	runner  *runner.Runner
 	host    *host // nil if it is not embedded
 	table   agent.Processes
+	ports   *control.Controller // nil if it is embedded
 	agent   *agent.Agent
 	health  *watch
 	stops   atomic.Bool // and its children with it
@@ -300,7 +302,7 @@ func (n *Node) dial(ctx context.Context, addr string) (net.Conn, error) {
 func (n *Node) openAgent() (err error) {
 	times := decide.TimesOf(n.settings.Profile)
 	n.agent, err = agent.New(agent.Config{
-		Node: n.self, Labels: n.labels(), Runner: n.table, Dial: n.cluster.Connect,
+		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Dial: n.cluster.Connect,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
 		Seed: n.self.BootSeq, End: n.endChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})
@@ -320,7 +322,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 	var err error
 	n.api, err = api.New(api.Config{
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
-		LastKnown: n.lastKnown, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(),
+		LastKnown: n.lastKnown, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(), Relay: n.relay(),
 		Certificate: n.keys.API, HasKeys: n.keys.inForce, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
 		Version: c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now,
 	})

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/selfware/selfware/agent"
 )
 
 // part is one of the things that run for as long as the node does.
@@ -33,6 +31,7 @@ func (n *Node) parts() []part {
 		// The agent stops the children through it. What is left when it ends itself, it kills.
 		{name: "status", run: n.showStatus}, // also of children that are ending
 		{name: "runner", run: n.runTable, leave: n.dropPort},
+		n.relayPart(),
 		{name: "agent", run: n.agent.Run},
 		// The agent passes on what it finds.
 		{name: "health", run: n.health.Run},
@@ -90,10 +89,7 @@ func (n *Node) dropPort() {
 func (n *Node) endChildren() {
 	began := time.Now()
 	for _, l := range n.table.Live() {
-		n.table.Stop(l.Ref, "the node stops")
-		if n.runner != nil {
-			n.runner.Hurry(agent.Key(l.Ref), n.timeToStop())
-		}
+		n.endChild(l.Ref)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var asking sync.WaitGroup

@@ -19,6 +19,7 @@ func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
 		needs:   slices.Sorted(maps.Keys(req.Placement.Needs)),
 		rules:   p.apart.rulesFor(req),
 		only:    -1,
+		ports:   p.ports,
 	}
 	if req.Kin != "" && req.Placement.Instances == tree.ApartStrictly {
 		q.others = p.others(req)
@@ -130,6 +131,7 @@ type query struct {
 	tree.Request
 	needs []string // keys of Needs, sorted
 	rules []apartRule
+	ports listeners
 	only  int // index of the Only node; -1 if Only is not set, or there is no such node
 	// others counts the instances on a node that this one must not share it with; nil if it may.
 	others func(node int) int
@@ -138,6 +140,8 @@ type query struct {
 // refuse says why node i does not fit; "" if it does.
 func (q *query) refuse(i int, n *Node) string {
 	switch {
+	case q.Home != "" && i != q.only && q.Stays:
+		return "it has run on another node, and has move_after: never"
 	case q.Home != "" && i != q.only:
 		return "this instance belongs to another node"
 	case q.Only != "" && i != q.only:
@@ -150,7 +154,7 @@ func (q *query) refuse(i int, n *Node) string {
 	if reason := q.refuseLabels(n); reason != "" {
 		return reason
 	}
-	if reason := q.refuseFunc(n); reason != "" {
+	if reason := cmp.Or(q.refuseFunc(n), q.refusePorts(n)); reason != "" {
 		return reason
 	}
 	if why, lacks := n.Lacks[q.Starts]; lacks {

@@ -32,6 +32,8 @@ type Node struct {
 	// Lacks has what the node is known to lack, and the words for it. No child that needs it to
 	// start gets the node.
 	Lacks map[tree.Prerequisites]string
+	// Machine is the same for nodes that share their ports; empty: no other does.
+	Machine string
 	// Degraded, if set, is what the node itself reports to be wrong with it.
 	Degraded string
 }
@@ -67,6 +69,8 @@ type Input struct {
 	// ApartFrom is the apart_from of placed children, by path. It works in both directions:
 	// children that run already also keep new ones away.
 	ApartFrom map[string][]string
+	// Listens is Request.Listens of placed children, by path.
+	Listens map[string][]string
 }
 
 // Refusal says why a node does not fit. Node is its name.
@@ -106,6 +110,7 @@ type planner struct {
 	index    map[string]int // node id -> index in nodes
 	apart    apartness
 	replicas replicaCount
+	ports    listeners
 	where    map[string]string // Input.Where
 	fit      []int             // reused: indexes of the nodes that fit a request
 }
@@ -122,6 +127,7 @@ func newPlanner(reqs []tree.Request, in Input) *planner {
 		p.index[n.ID] = i
 	}
 	p.apart, p.replicas = newApartness(reqs, in, p.index), newReplicaCount(reqs, in, p.index)
+	p.ports = p.newListeners(in)
 	return p
 }
 
@@ -129,6 +135,9 @@ func newPlanner(reqs []tree.Request, in Input) *planner {
 func (p *planner) place(req tree.Request) Result {
 	if len(p.nodes) == 0 {
 		return Result{Why: "there is no node"}
+	}
+	if req.Stays && req.Only == "" {
+		req.Home = cmp.Or(req.Home, req.Last)
 	}
 	if req.Home != "" {
 		req.Only = req.Home
@@ -186,6 +195,7 @@ func (p *planner) record(req tree.Request, node string) {
 	}
 	p.apart.add(req.Path, i, req.Placement.ApartFrom)
 	p.replicas.add(req.Path, i)
+	p.ports.add(req.Path, &p.nodes[i], req.Listens)
 }
 
 // asked treats a negative requirement as none.

@@ -137,6 +137,7 @@ func closeAll(fds []int) {
 // of other versions read it too, so its names stay. All times are those of BootTime.
 type note struct {
 	wire.Ending
+	Memo    string        `json:",omitempty"`
 	MinUp   time.Duration `json:",omitempty"`
 	Started bool          `json:",omitempty"`
 	Up      bool          `json:",omitempty"`
@@ -170,7 +171,7 @@ type note struct {
 func (p *proc) note() []byte {
 	n := note{
 		Ending: wire.Ending{Name: p.name, StopSig: p.stopSig, Grace: p.grace, StopAt: p.stopAt},
-		MinUp:  p.minUp, Started: p.started, Up: p.up, Failure: p.failure,
+		MinUp:  p.minUp, Started: p.started, Up: p.up, Failure: p.failure, Memo: p.memo,
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
 		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output,
 	}
@@ -282,6 +283,7 @@ func (r *Runner) adopt() {
 
 // restore fills in p from its note.
 func (p *proc) restore(n note) {
+	p.memo = n.Memo
 	p.name, p.stopSig, p.grace, p.minUp, p.up = n.Name, n.StopSig, n.Grace, n.MinUp, n.Up
 	p.stopAt, p.stopping, p.failure, p.checks = n.StopAt, n.StopAt != 0, n.Failure, n.Probe
 	p.ready, p.leaving, p.changed = n.Ready, n.Leaving, make(chan struct{}, 1)

@@ -39,7 +39,7 @@ func (r *Runner) prepare(s *Spec) (*launch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
 	}
-	l := &launch{argv: s.Argv}
+	l := &launch{argv: argvOf(s)}
 	err = l.setDir(s.Dir)
 	if err == nil {
 		err = l.setUser(s.User, s.Group, r.baseEnv)

@@ -52,6 +52,9 @@ func (r *Runner) untilUp(ctx context.Context, p *proc, s *Spec, deadline time.Ti
 	}
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
+	if len(s.Probe.Listens) > 0 {
+		return r.untilListens(ctx, p, s.Probe.Listens)
+	}
 	return r.untilPass(ctx, s)
 }
 

@@ -258,7 +258,7 @@ func (r *Runner) Start(s Spec) error {
 	if s.Key == "" || isProbe(s.Key) || len(s.Key) > wire.MaxKey/2 {
 		return errors.New("cannot start: the key is empty or too long")
 	}
-	return r.enqueue(&proc{key: s.Key, name: s.Name, spec: &s})
+	return r.enqueue(&proc{key: s.Key, name: s.Name, memo: s.Memo, spec: &s})
 }
 
 func (r *Runner) enqueue(p *proc) error {
@@ -297,12 +297,12 @@ func (r *Runner) Live() []Process {
 	list := make([]Process, 0, len(r.byKey))
 	for _, key := range slices.Sorted(maps.Keys(r.byKey)) {
 		p := r.byKey[key]
-		if p.onEnd != nil {
-			continue // an exec probe
+		if p.onEnd != nil || isService(key) {
+			continue // no child
 		}
 		one := Process{
 			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.start, Since: p.since, Up: p.up, Stopping: p.stopping,
-			Status: p.says(),
+			Status: p.says(), Memo: p.memo,
 		}
 		if p.stopAt != 0 {
 			one.KillAt = time.Now().Add(p.stopAt + p.grace - BootTime())

@@ -21,6 +21,7 @@ type proc struct {
 	id      uint64
 	key     string
 	name    string
+	memo    string
 	onEnd   func(Event) // of an exec probe: gets the last event; there are no others
 	adopted bool        // an earlier runner started it
 	owner   *proc       // of the command of a hook: its child
@@ -311,6 +312,10 @@ func (r *Runner) emit(p *proc, e Event) {
 	e.Key, e.PID, e.At = p.key, p.pid, time.Now()
 	if p.onEnd != nil {
 		p.onEnd(e)
+		return
+	}
+	if isService(p.key) {
+		r.onServiceEvent(e)
 		return
 	}
 	r.events.put(e)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
 )
@@ -50,6 +51,9 @@ type Spec struct {
 	PIDFile      string // names the main process of a program that goes into the background; relative to Dir
 	NotifySocket string // "path" or "abstract", which implies Notify; "" = as the command seems to need
 
+	// Memo is kept with the process, for the caller of the next runner.
+	Memo string `json:",omitempty"`
+
 	Exclusive bool // runs only until the moment that Hold names
 	Notify    bool // gets a NOTIFY_SOCKET, also if neither Probe nor Liveness needs one
 	Tail      bool // its last event has the end of its output, unless Stop or Kill was called
@@ -69,6 +73,9 @@ type Probe struct {
 	HTTP string   // URL that answers a GET with status 200 to 399; redirects are not followed
 	GRPC string   // host:port or host:port/service, whose gRPC health service says SERVING
 	Exec []string // program that exits with 0, run with the child's environment, folder and user
+
+	// Listens, in place of all of them, waits until there is a listener on each of these ports of localhost.
+	Listens []sockets.Port `json:",omitempty"`
 
 	// Notify waits until the child says READY=1, as to systemd (sd_notify(3)). It may put off its
 	// StartTimeout with EXTEND_TIMEOUT_USEC.
@@ -207,6 +214,7 @@ func (e Event) String() string {
 // Process is a process that has not ended.
 type Process struct {
 	Key, Name string
+	Memo      string    // of its Spec
 	PID       int       // 0 while it waits to be forked
 	StartTime uint64    // kernel clock ticks since boot, field 22 of /proc/PID/stat
 	Since     time.Time // when it was forked
@@ -260,7 +268,7 @@ func (p *Probe) check() error {
 	if p == nil {
 		return nil
 	}
-	return target{p.TCP, p.HTTP, p.GRPC, p.Exec}.check("a probe", "notify", p.Notify)
+	return target{p.TCP, p.HTTP, p.GRPC, p.Exec}.check("a probe", "notify", p.Notify || len(p.Listens) > 0)
 }
 
 // parseSignal reads "SIGTERM", "TERM" or "" (SIGTERM).

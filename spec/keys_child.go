@@ -48,9 +48,7 @@ func restartEntries() []entry[draft] {
 			doc: "Restarts allowed to this child within the max_seconds of its supervisor, in place of the supervisor's max_restarts."},
 			optional(wholeKind(0, tree.MaxRestarts)), nil, func(d *draft) **int { return &d.spec.MaxRestarts }),
 		childExhaustedEntry(),
-		bind(entry[draft]{name: "move_after", worker: true, field: "ChildSpec.MoveAfter", examples: []any{3},
-			doc: "Move the child to another node after this many crashes in a row on one node. With 0 crashes never move it. It always moves when its node is lost."},
-			wholeKind(0, tree.MaxRestarts), 0, func(d *draft) *int { return &d.spec.MoveAfter }),
+		moveEntry(),
 		bind(entry[draft]{name: "exclusive", field: "ChildSpec.Exclusive", examples: []any{true},
 			doc: exclusiveDoc + " On a supervisor it applies to everything below. A change restarts the children concerned."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.Exclusive }),
@@ -100,7 +98,7 @@ func processEntries() []entry[draft] {
 			doc: "For a program that goes into the background: the file to which it writes the pid of its main process; a relative path starts at `dir`. " +
 				"The child has started when the file names one of its processes, and ends with that one."},
 			textKind(), "", func(d *draft) *string { return &d.program.PIDFile }),
-	}, slices.Concat(environmentEntries(), secretEntries(), sandboxEntries())...)
+	}, slices.Concat(portEntries(), environmentEntries(), secretEntries(), sandboxEntries())...)
 }
 
 // sandboxEntries take rights from the process that its user has.

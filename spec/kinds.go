@@ -278,7 +278,7 @@ func livenessKind() kind[*tree.Liveness] {
 // grpcKind is host:port or host:port/service.
 func grpcKind() kind[string] {
 	k := textKind()
-	k.schema = map[string]any{"type": "string", "pattern": "^[^/]+:[0-9]+(/.+)?$"}
+	k.schema = orVariable("^[^/]+:[0-9]+(/.+)?$")
 	k.read = func(r *reader, n *node) (string, bool) {
 		s, ok := readText(r, n)
 		if !ok {
@@ -296,14 +296,14 @@ func grpcKind() kind[string] {
 
 // validHostPort tells whether s names a host and a port.
 func validHostPort(s string) bool {
-	host, port, err := net.SplitHostPort(s)
+	host, port, err := net.SplitHostPort(withAnyPort(s))
 	number, notNumber := strconv.ParseUint(port, 10, 16)
 	return err == nil && notNumber == nil && number != 0 && host != ""
 }
 
 func hostPortKind() kind[string] {
 	k := textKind()
-	k.schema = map[string]any{"type": "string", "pattern": "^.+:[0-9]+$"}
+	k.schema = orVariable("^.+:[0-9]+$")
 	k.read = func(r *reader, n *node) (string, bool) {
 		s, ok := readText(r, n)
 		if !ok {
@@ -326,7 +326,7 @@ func urlKind() kind[string] {
 		if !ok {
 			return "", false
 		}
-		u, err := url.Parse(s)
+		u, err := url.Parse(withAnyPort(s))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
 			r.want(n, "a URL that begins with http:// or https:// and a host", "such as http://127.0.0.1:8080/healthz")
 			return "", false

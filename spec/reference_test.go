@@ -63,6 +63,7 @@ func TestReference(t *testing.T) {
 	inner(p, supervisorTable)
 	inner(p, poolTable)
 	inner(p, updateTable)
+	inner(p, portTable)
 	inner(p, logTable)
 	inner(p, logFileTable)
 	inner(p, hookTable)

@@ -29,6 +29,8 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, retryTable)
 	collect(byKeys, supervisorTable)
 	collect(byKeys, logTable)
+	collect(byKeys, portTable)
+	byKeys["Port.Name"], byKeys["Port.IP"], byKeys["ChildSpec.Stays"] = true, true, true // in ports, at and move_after
 	collect(byKeys, probeTable)
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)

@@ -89,6 +89,10 @@ func (n *node) placement() tree.Request {
 	r := tree.Request{
 		Ref: tree.Ref{Path: n.path, Epoch: l.Epoch}, Placement: n.spec.Placement, Func: funcOf(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.kin(), Home: n.home,
 	}
+	r.Listens, r.Uses = n.spec.Program.Listens(), n.spec.Program.Used()
+	if r.Stays = n.spec.Stays; r.Stays && l.Node != "" {
+		r.Last = l.Node
+	}
 	if n.home != "" {
 		r.Avoid = nil // it may have asked to be moved, but can run nowhere else
 	}

@@ -22,14 +22,17 @@ type Tree struct {
 	byPath map[string]*node
 	// outgoing and former are about children that change their form; see forms.go.
 	outgoing map[string]*node
-	former   map[string]int         // derived
-	most     int                    // the most children that it can have
-	each     int                    // children with each_node
-	size     int                    // nodes in the spec, including the root
-	shape    []tree.ChildSpec       // children of the root, with all instances
-	members  []tree.Member          // of the cluster, by id; none if there is no each_node
-	scaled   map[string]tree.Scaled // pools whose size an operator has set, by path
-	secrets  []tree.Secret          // by name; see secrets.go
+	former   map[string]int // derived
+	most     int            // the most children that it can have
+	each     int            // children with each_node
+
+	addresses []tree.Address // of spec
+
+	size    int                    // nodes in the spec, including the root
+	shape   []tree.ChildSpec       // children of the root, with all instances
+	members []tree.Member          // of the cluster, by id; none if there is no each_node
+	scaled  map[string]tree.Scaled // pools whose size an operator has set, by path
+	secrets []tree.Secret          // by name; see secrets.go
 	// onNode lists the lives by the node that has them. It is not used if host is set.
 	onNode map[string]map[*node]bool
 	// leased counts, per node, the exclusive lives that may have a process there.
@@ -341,6 +344,7 @@ func (t *Tree) number() {
 		}
 	})
 	t.size, t.most, t.each = ord, t.spec.SizeOn(len(t.members)), countEach(t.spec.Children)
+	t.addresses = t.spec.Addresses()
 }
 
 // worker reports whether n has a process of its own.

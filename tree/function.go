@@ -84,6 +84,10 @@ func (p *Program) ofProcess() string {
 		return "capabilities"
 	case p.Writes != nil:
 		return "writes"
+	case len(p.Ports) > 0:
+		return "ports"
+	case len(p.Uses) > 0:
+		return "uses"
 	case len(p.Secrets) > 0:
 		return "secrets"
 	case p.Readiness != nil:

@@ -19,6 +19,8 @@ type Prerequisites struct {
 	Writes string `json:"writes,omitempty"`
 	// Capabilities: they are limited, which only root can do.
 	Capabilities bool `json:"capabilities,omitempty"`
+	// Ports are those that no other program may have, one a line: of Listens, and of Uses.
+	Ports string `json:"ports,omitempty"`
 	// Hook is the first program of before_start.
 	Hook string `json:"hook,omitempty"`
 	// Limits are those that the node must be able to enforce.
@@ -34,6 +36,7 @@ func (p *Program) Prerequisites() Prerequisites {
 		Program: p.Argv[0], Path: p.Env["PATH"], Dir: p.Dir, EnvFile: strings.Join(p.EnvFiles(), "\n"),
 		User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil,
 	}
+	of.Ports = strings.Join(append(p.Listens(), p.Used()...), "\n")
 	if len(p.BeforeStart) > 0 {
 		of.Hook = p.BeforeStart[0].Argv[0]
 	}

@@ -155,6 +155,11 @@ type Request struct {
 	// Kin is the path of the child that this is an instance of. The other replicas are below the
 	// same path. Empty if it is no instance.
 	Kin string `json:"kin,omitempty"`
+	// Listens and Uses are Program.Listens and Program.Used.
+	Listens []string `json:"listens,omitempty"`
+	Uses    []string `json:"uses,omitempty"`
+	// Stays: unless Only is set, the child waits for Last.
+	Stays bool `json:"stays,omitempty"`
 	// Home, if set, is the id of the one node that this instance belongs to.
 	Home string `json:"home,omitempty"`
 }

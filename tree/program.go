@@ -49,6 +49,10 @@ type Program struct {
 	JobRun int `json:"job_run,omitempty" level:"1"`
 	// Log says where its output goes; nil: into the files of its node.
 	Log *Log `json:"log,omitempty" level:"1"`
+	// Ports are where it takes connections. Uses has variables, and for each the address that is its value: the
+	// path of a child, with ":" and the name of a port or without.
+	Ports []Port            `json:"ports,omitempty" level:"1"`
+	Uses  map[string]string `json:"uses,omitempty" level:"1"`
 	// Notify gives the process a NOTIFY_SOCKET, even if neither Probe nor Liveness needs one.
 	Notify bool             `json:"notify,omitempty"`
 	Limits map[string]Limit `json:"limits,omitempty"`

@@ -164,6 +164,8 @@ type ChildSpec struct {
 	// MoveAfter moves the child to another node after this number of crashes in a row on one
 	// node; 0 never moves it because of crashes.
 	MoveAfter int `json:"move_after,omitempty"`
+	// Stays: the child waits for the node where it has run, unless an operator names another.
+	Stays bool `json:"stays,omitempty" level:"1" key:"move_after: never"`
 	// Exclusive: at any time at most one life of the child may run in the whole cluster (P13).
 	// For a supervisor this applies to all children below it.
 	Exclusive bool `json:"exclusive,omitempty"`
@@ -311,6 +313,9 @@ func validChild(path string, c ChildSpec) error {
 		return unfit("spec.exits", text(path), message.Of(err))
 	}
 	if err := validJob(path, &c); err != nil {
+		return err
+	}
+	if err := validPorts(path, &c); err != nil {
 		return err
 	}
 	if err := validExhausted(path, &c); err != nil {

@@ -34,11 +34,12 @@ type request struct {
 	body         []byte
 	contentType  string
 	by           string
-	read         bool // may be answered by any replica, if the client is Stale
-	slow         bool // may take longer than others
-	patient      bool // has no timeout: the node limits it
-	expects      bool // uses the condition of If
-	keyless      bool // has no key, so it must not be sent twice
+	upgrade      string // the protocol to switch to
+	read         bool   // may be answered by any replica, if the client is Stale
+	slow         bool   // may take longer than others
+	patient      bool   // has no timeout: the node limits it
+	expects      bool   // uses the condition of If
+	keyless      bool   // has no key, so it must not be sent twice
 }
 
 // changes: the request may change something, so it matters whether it was carried out.
@@ -139,6 +140,10 @@ func (c *Client) prepare(ctx context.Context, base string, r request) (*http.Req
 // setHeader sets the headers of the API: the condition, who asks, and the key by which a change
 // is carried out only once.
 func (c *Client) setHeader(h http.Header, r request) {
+	if r.upgrade != "" {
+		h.Set("Connection", "Upgrade")
+		h.Set("Upgrade", r.upgrade)
+	}
 	if r.contentType != "" {
 		h.Set("Content-Type", r.contentType)
 	}

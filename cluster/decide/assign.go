@@ -71,13 +71,13 @@ func dropRequestedNode(req *tree.Request, in placement.Input) (why string) {
 
 // room describes the nodes for package placement, as of a cluster time.
 func room(v fsm.View, now time.Duration) placement.Input {
-	in := placement.Input{Where: v.Where(), ApartFrom: v.Apart()}
+	in := placement.Input{Where: v.Where(), ApartFrom: v.Apart(), Listens: v.Listens()}
 	for _, n := range v.Nodes() {
 		used := v.Used(n.ID)
 		p := placement.Node{
 			ID: n.ID, Name: n.Name, Labels: n.Labels, CPU: n.CPU, Memory: n.Memory, Eligible: n.Eligible(),
 			Used:    placement.Used{CPU: used.CPU, Memory: used.Memory, Children: used.Children},
-			Circuit: circuit(v.Circuit(n.ID, now)),
+			Circuit: circuit(v.Circuit(n.ID, now)), Machine: machineOf(n.Address),
 		}
 		for _, l := range n.Lacking(now) {
 			if p.Lacks == nil {
@@ -154,6 +154,9 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	}
 	if secret := t.LacksSecret(path); secret != "" {
 		return placement.Result{Why: fmt.Sprintf("there is no secret %s; set it: selfware-node secret set %s", secret, secret)}, true
+	}
+	if use := v.ResolveUses(&req); use != "" {
+		return placement.Result{Why: fmt.Sprintf("it uses %s, and there is no such port yet; apply the tree %s with it", use, tree.TreeName(use))}, true
 	}
 	in := room(v, v.Clock())
 	denied := dropRequestedNode(&req, in)

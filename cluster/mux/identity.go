@@ -17,13 +17,14 @@ const (
 	HTTP                       // requests forwarded between nodes
 	Join                       // a new node that wants to join, or a probe of the port
 	API                        // a client of the API, whom a worker node passes on without vouching for it
+	Relay                      // between relays, on a port of their own
 )
 
-var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api"}
+var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api", Relay: "relay"}
 
 // workerDials and workerServes tell whether a worker node may be at the one or the other end.
-func (p Purpose) workerDials() bool  { return p == Session || p == Join || p == API }
-func (p Purpose) workerServes() bool { return p == HTTP || p == Join }
+func (p Purpose) workerDials() bool  { return p == Session || p == Join || p == API || p == Relay }
+func (p Purpose) workerServes() bool { return p == HTTP || p == Join || p == Relay }
 
 func (p Purpose) String() string {
 	if p.validate() != nil {
@@ -33,7 +34,7 @@ func (p Purpose) String() string {
 }
 
 func (p Purpose) validate() error {
-	if p < Raft || p > API {
+	if p < Raft || p > Relay {
 		return fmt.Errorf("unknown purpose %d", byte(p))
 	}
 	return nil

@@ -51,6 +51,12 @@ func (t *TLS) SetKnown(f Known) {
 	t.known = f
 }
 
+// Keys returns what SetKeys was given last.
+func (t *TLS) Keys() Keys {
+	k, _ := t.now()
+	return k
+}
+
 // now returns the present keys; none if t is nil.
 func (t *TLS) now() (Keys, Known) {
 	if t == nil {

@@ -39,7 +39,7 @@ func (a *app) changeCommands() []*cli.Command {
 		restart,
 		reloadCommand(),
 		{
-			Name: "move", Usage: "move a child, or all children below a supervisor, to another node, and wait until they run there", Category: catTree, ArgsUsage: "PATH",
+			Name: "move", Usage: "move a child, or all children below a supervisor, to another node, and wait until they run there; files do not move", Category: catTree, ArgsUsage: "PATH",
 			Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, group, deadlineFlag()},
 			Action: speak(move),
 		},

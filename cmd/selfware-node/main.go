@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
+	"github.com/selfware/selfware/relay/system"
 	"github.com/selfware/selfware/runner"
 )
 
@@ -21,6 +22,7 @@ func init() { runtime.LockOSThread() }
 func main() {
 	runner.MaybeExec()
 	keeper.MaybeAnswer()
+	system.MaybeRelay()
 	os.Exit(run(os.Args))
 }
 

@@ -11,6 +11,7 @@ var below = []string{
 	"access", "keys", "journal", "tree", "supervisor", "supervisor/health", "supervisor/breaker", "placement", "spec", "link", "link/lineage", "fence",
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
+	"relay", "relay/control", "relay/sockets", "relay/system",
 }
 
 // layers says which of our packages each may import. Nothing imports upwards,
@@ -32,13 +33,13 @@ var layers = map[string][]string{
 	"keeper/leftover":    {},
 	"keeper/watcher":     {},
 	"keeper":             {"journal", "keeper/wire", "keeper/leftover", "keeper/watcher"},
-	"runner":             {"keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health"},
+	"runner":             {"keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets"},
 	"runner/logs":        {},
 	"gossip":             {"journal", "link/lineage"},
 	"access":             {},
 	"keys":               {},
 	"fsm":                {"access", "tree", "supervisor", "supervisor/breaker", "link", "tree/message"},
-	"agent":              {"tree", "supervisor/health", "link", "runner", "fence"},
+	"agent":              {"tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
 	"function":           {"tree", "supervisor", "fence"},
 	"function/table":     {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
 	"cluster": {
@@ -48,15 +49,20 @@ var layers = map[string][]string{
 	"cluster/decide":    {"tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
 	"cluster/raftstore": {"journal", "cluster/raftnet"},
 	"cluster/raftnet":   {"journal"},
+	"relay":             {"tree", "link", "fence", "keys", "cluster/mux", "relay/route", "relay/sockets"},
+	"relay/route":       {"fence", "link"},
+	"relay/sockets":     {},
+	"relay/control":     {"tree", "link", "fence", "relay", "relay/sockets"},
+	"relay/system":      {"tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":       {"keys"},
-	"api":               {"access", "schedule", "api/peer", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence"},
+	"api":               {"access", "schedule", "api/peer", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/peer":          {},
 	"api/client":        {"access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide"},
 	"node":              below,
 	"bench":             append([]string{"node", "api/client"}, below...),
 	"cmd/selfware-node": {
-		"access", "keys", "journal", "node", "api", "api/client", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "bench", "simulate",
+		"access", "keys", "journal", "node", "api", "api/client", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
 	"cmd/selfware-node/dev":      {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
@@ -128,7 +134,7 @@ var strangers = map[string][]string{
 	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
 	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
-	"golang.org/x/sys":                    {"api/peer", "keeper", "keeper/*", "runner", "runner/*", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+	"golang.org/x/sys":                    {"api/peer", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
 // apart are pairs of which neither may reach the other by any way.

@@ -46,6 +46,13 @@ var Today = Catalog{
 	"exhausted.budget":  "its budget is spent ({before})",
 	"exhausted.retries": "on_exhausted: retry_after",
 
+	// Of ports.
+	"cluster.addresses": "the cluster would have more than {0} ports",
+	"port.owned":        "{0} cannot have the port {1}: it belongs to {2}",
+	"spec.port":         "cannot use {0}: the settings of its port {1q} are out of range, or do not fit together",
+	"spec.ports.many":   "cannot use {0}: a child has at most {1} ports, and uses at most {2}",
+	"spec.ports.names":  "cannot use {0}: ports and uses need names that give different variables, and uses the paths of children",
+
 	// Of hooks and watched files.
 	"changed.files":    "{path} restarts, uncharged: {why}",
 	"spec.hook":        "cannot use {0}: a hook has at most {1} commands, none of them empty or with a negative timeout",

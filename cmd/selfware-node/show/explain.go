@@ -30,6 +30,7 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 		t.add(append(row, c(ch.Note))...)
 	}
 	t.print(w, "")
+	clientWaits(w, e, s)
 	for _, kind := range []struct {
 		exclusive bool
 		head      string

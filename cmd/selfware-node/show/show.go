@@ -170,7 +170,7 @@ func note(ch api.ChildStatus) string {
 	case ch.Paused != nil && ch.Status == "running":
 		return joined(pausedLine(ch.Paused), said(ch.Says))
 	case ch.Status == "running":
-		return joined(turn(ch), said(ch.Says))
+		return joined(joined(turn(ch), said(ch.Says)), reachedAt(ch))
 	}
 	return joined(ch.Reason, said(ch.Says))
 }

@@ -21,6 +21,7 @@ func Event(w io.Writer, e api.Event, s Style) {
 // Why prints the decisions that led to a child's state, oldest first.
 func Why(w io.Writer, y api.Why, s Style) {
 	childState(w, y.Child, s)
+	portLines(w, y)
 	if y.Child.Job != nil {
 		jobRuns(w, y.Child.Job, s)
 	} else if y.Budget.Max > 0 || y.Budget.Period > 0 {

@@ -148,6 +148,11 @@ var bugs = []bug{
 
 	{name: "api-reads-stale", promise: "P6", what: "reads are of whatever this replica holds", pkg: "api", test: "TestReadsAreVerified"},
 	{name: "request-key-ignored", promise: "P7", what: "the client's key does not name its request", pkg: "api", test: "TestOneKeyIsDoneOnce"},
+	{name: "signal-before-shut", promise: "P18", what: "a program gets its stop signal while connections are on their way", pkg: "relay", test: "TestPlannedMovesLoseNothing"},
+	{name: "hold-ends-cleanly", promise: "P18", what: "a connection that has waited in vain looks like an empty answer", pkg: "relay", test: "TestHoldEndsWithReset"},
+	{name: "eof-closes-both", promise: "P18", what: "the end of one direction ends the other", pkg: "relay", test: "TestHalfClose"},
+	{name: "older-run-heard", promise: "P19", what: "a client hears an older run after another has heard a later one", pkg: "relay", test: "TestOlderRunIsNotHeard"},
+	{name: "gate-without-clock", promise: "P19", what: "a machine that thaws passes bytes on until its timer fires", pkg: "relay", test: "TestNoByteAfterTheLease"},
 	{name: "foreign-host-served", promise: "P17", what: "a page of another site may use the API", pkg: "api", test: "TestHostsAndOrigins"},
 
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/simtest", test: "TestWindowSurvivesLeaderChange"},

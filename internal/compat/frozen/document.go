@@ -109,6 +109,11 @@ func (c *comparison) schema(at string, was, is object, request bool) {
 		return
 	}
 	c.seen[pair] = true
+	if forms := list(is["anyOf"]); request && was["anyOf"] == nil && len(forms) > 0 { // the first must take what it did
+		first := maps.Clone(forms[0].(object))
+		maps.Copy(first, is)
+		is = first
+	}
 	if request && takes(is["type"], was["type"]) && !slices.Contains(list(was["type"]), any("object")) {
 		is = maps.Clone(is) // what it says of objects, if it takes them now, is new
 		delete(is, "required")

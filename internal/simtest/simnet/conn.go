@@ -14,6 +14,8 @@ type segment struct {
 	due  time.Time
 	data []byte
 	fin  bool
+	// With fin: the sender still reads; it is a reset.
+	half, abort bool
 }
 
 // conn is one end of a stream. Everything in it is guarded by the network's mutex.
@@ -30,6 +32,7 @@ type conn struct {
 	in       []segment // sent by the peer, not yet read here
 	inBytes  int
 	closed   bool      // by this end
+	aborts   bool      // its close is a reset
 	reset    bool      // by the network
 	vanished time.Time // closed without a word to the peer
 	readBy   time.Time
@@ -84,7 +87,9 @@ func (c *conn) tryRead(b []byte) (got int, done bool, err error) {
 	for got < len(b) && c.arrived() {
 		s := &c.in[0]
 		if s.fin {
-			if got == 0 {
+			if got == 0 && s.abort {
+				err = c.fail("read", os.NewSyscallError("read", syscall.ECONNRESET))
+			} else if got == 0 {
 				err = io.EOF
 			}
 			return got, true, err
@@ -180,7 +185,7 @@ func (c *conn) push(s segment) {
 	if c.n.lost() {
 		s.due = s.due.Add(resendData)
 	}
-	if s.fin {
+	if s.fin && !s.half {
 		c.peer.finishAt = s.due
 	}
 	c.peer.in = append(c.peer.in, s)
@@ -208,7 +213,7 @@ func (c *conn) close() {
 	c.in, c.inBytes = nil, 0
 	delete(c.n.conns, c)
 	if !c.peer.closed {
-		c.push(segment{fin: true})
+		c.push(segment{fin: true, abort: c.aborts})
 	}
 	c.wake()
 }

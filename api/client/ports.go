@@ -1,0 +1,44 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/selfware/selfware/api"
+)
+
+// Ports lists all ports, with what is behind them.
+func (c *Client) Ports(ctx context.Context) ([]api.Port, error) {
+	return read[[]api.Port](ctx, c, "/v1/ports", nil)
+}
+
+// Connections counts the clients on the node that answers, for each port by PATH:NAME.
+func (c *Client) Connections(ctx context.Context) (map[string]api.PortClients, error) {
+	return read[map[string]api.PortClients](ctx, c, "/v1/connections", nil)
+}
+
+// CheckConnect returns the port that Connect would connect to, or why it may not.
+func (c *Client) CheckConnect(ctx context.Context, port string) (api.PortAddress, error) {
+	return call[api.PortAddress](ctx, c, request{method: http.MethodGet, path: "/v1/connect", query: url.Values{"path": {port}}})
+}
+
+// Connect opens a connection to a port: PATH:NAME, or PATH for the first one of a child. ctx is for the opening alone.
+func (c *Client) Connect(ctx context.Context, port string) (*api.Tunnel, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
+	defer cancel()
+	own := *c
+	own.stale = false
+	res, err := own.open(ctx, request{method: http.MethodPost, path: "/v1/connect", query: url.Values{"path": {port}}, read: true, upgrade: api.TunnelProtocol})
+	if err != nil {
+		return nil, err
+	}
+	conn, switched := res.Body.(io.ReadWriteCloser)
+	if !switched {
+		res.Body.Close()
+		return nil, errors.New("cannot connect: something between here and the node does not pass on the header Upgrade")
+	}
+	return api.NewTunnel(conn, conn), nil
+}

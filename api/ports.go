@@ -1,0 +1,240 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// Relay is that of this node; *control.Controller implements it.
+type Relay interface {
+	Addresses() []link.Address
+	Labels(own map[string]string) map[string]string
+	Ask(context.Context, relay.Request) (map[string]relay.Usage, error)
+}
+
+// PortAddress says where a port is reached.
+type PortAddress struct {
+	Name     string `json:"name"`
+	Address  string `json:"address" example:"127.0.0.1:6379" doc:"The same on every node"`
+	Publish  int    `json:"publish,omitempty" doc:"Port at the address of every node"`
+	Protocol string `json:"protocol" enum:"tcp,udp,both"`
+}
+
+// Port is a port with what is behind it.
+type Port struct {
+	Path string `json:"path"`
+	PortAddress
+	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What becomes of a new connection, by the state of the cluster"`
+	Backends []PortBackend `json:"backends"`
+	Faults   []Refusal     `json:"faults,omitempty" doc:"Nodes that cannot listen for it"`
+	Age      time.Duration `json:"age" doc:"How old this is, in nanoseconds: 0 unless the node knows no leader"`
+	Clients  *PortClients  `json:"clients,omitempty" doc:"Left out by the API, see /v1/connections; the command line fills it in"`
+}
+
+// PortBackend is a worker behind a port.
+type PortBackend struct {
+	Path   string `json:"path"`
+	Node   string `json:"node"`
+	Status string `json:"status"`
+}
+
+// PortClients counts the connections of one node to a port.
+type PortClients struct {
+	Open int `json:"open"`
+	Held int `json:"held"`
+}
+
+// Target is an entry for the service discovery of Prometheus (http_sd_configs).
+type Target struct {
+	Targets []string          `json:"targets"`
+	Labels  map[string]string `json:"labels"`
+}
+
+type targetsInput struct {
+	Asked
+	Port string `query:"port" maxLength:"32" doc:"Only ports of this name" example:"metrics"`
+}
+
+func (s *Server) portRoutes() {
+	add(s, read, access.View, get("ports", "/v1/ports", "ports", "All ports, with their addresses and what is behind them"), s.getPorts)
+	add(s, read, access.View, get("targets", "/v1/targets", "ports", "The ports as targets for Prometheus (http_sd_configs)"), s.getTargets)
+	s.relayRoutes()
+}
+
+func portAddress(a *tree.Address) PortAddress {
+	return PortAddress{Name: a.Name, Address: a.HostPort(), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp")}
+}
+
+func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], error) {
+	return look(ctx, s, *in, func(p *picture) ([]Port, error) {
+		all, faults := []Port{}, p.portFaults()
+		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) { all = append(all, p.port(t, a, faults)) })
+		return all, nil
+	})
+}
+
+func (p *picture) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
+	for _, name := range p.treeNames() {
+		t := p.v.Tree(name)
+		for _, a := range t.Addresses() {
+			if _, exists := t.Child(a.Path); exists { // a pool has addresses for more instances than it has now
+				visit(t, &a)
+			}
+		}
+	}
+}
+
+func (p *picture) port(t *supervisor.Tree, a *tree.Address, faults map[string][]Refusal) Port {
+	port := Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []PortBackend{}, Faults: faults[a.ID()]}
+	backends, wanted := t.Backends(a.Path)
+	for _, b := range backends {
+		st, _ := t.Child(b.Path)
+		child := ChildStatus{Status: string(st.Phase), Node: p.names.of(b.Node)}
+		if p.known.correct(&child, st); child.Status == string(tree.PhaseRunning) {
+			port.Status = "serving"
+		}
+		port.Backends = append(port.Backends, PortBackend{Path: b.Path, Node: p.names.of(b.Node), Status: child.Status})
+	}
+	if !wanted {
+		port.Status = "refusing"
+	}
+	if p.known != nil && !p.known.AsOf.IsZero() {
+		port.Age = max(0, time.Since(p.known.AsOf))
+	}
+	return port
+}
+
+// portFaults returns the nodes that cannot listen for an address, by its ID.
+func (p *picture) portFaults() map[string][]Refusal {
+	faults := make(map[string][]Refusal)
+	for _, n := range p.v.Nodes() {
+		for _, label := range slices.Sorted(maps.Keys(n.Labels)) {
+			if id, is := tree.LabelAddress(label); is && n.State == fsm.NodeAlive {
+				faults[id] = append(faults[id], Refusal{Node: n.Name, Reason: n.Labels[label]})
+			}
+		}
+	}
+	return faults
+}
+
+// takenPorts makes a note of the labels with which a node says where it cannot listen.
+func (p *picture) takenPorts(st *NodeStatus) {
+	all, shown := st.Labels, 0
+	st.Labels = tree.WithoutPortLabels(all)
+	for _, label := range slices.Sorted(maps.Keys(all)) {
+		if id, is := tree.LabelAddress(label); is && p.shows(id) {
+			if shown++; shown <= shownLacks {
+				st.Reason = joined(st.Reason, id+": "+all[label])
+			}
+		}
+	}
+	if shown > shownLacks {
+		st.Reason = joined(st.Reason, "`selfware-node ports` names more")
+	}
+}
+
+// addressesOf returns the addresses that lead to a child.
+func (p *picture) addressesOf(path string) *[]PortAddress {
+	var all []PortAddress
+	t := p.v.Tree(tree.TreeName(path))
+	if program := t.Program(path); program == nil || len(program.Ports) == 0 {
+		return nil
+	}
+	for _, a := range t.Addresses() {
+		if a.Serves(path) {
+			all = append(all, portAddress(&a))
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return &all
+}
+
+// portsOf returns the ports that a child has, and those that it uses.
+func (p *picture) portsOf(t *supervisor.Tree, path string) (all []Port) {
+	var faults map[string][]Refusal
+	add := func(a *tree.Address) {
+		if faults == nil {
+			faults = p.portFaults()
+		}
+		all = append(all, p.port(p.v.Tree(tree.TreeName(a.Path)), a, faults))
+	}
+	for _, a := range t.Addresses() {
+		if a.Serves(path) {
+			add(&a)
+		}
+	}
+	if program := t.Program(path); program != nil {
+		for _, use := range program.Used() {
+			if a := p.v.Address(use); a != nil && p.shows(a.Path) && !a.Serves(path) {
+				add(a)
+			}
+		}
+	}
+	return all
+}
+
+func (s *Server) getTargets(ctx context.Context, in *targetsInput) (*answer[[]Target], error) {
+	return look(ctx, s, in.Asked, func(p *picture) ([]Target, error) {
+		all := []Target{}
+		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) {
+			if backends, wanted := t.Backends(a.Path); wanted && a.Protocol != tree.ProtocolUDP && cmp.Or(in.Port, a.Name) == a.Name {
+				all = append(all, p.targets(a, backends)...)
+			}
+		})
+		return all, nil
+	})
+}
+
+// targets returns the address itself or, where each node publishes its own instance, those of the nodes.
+func (p *picture) targets(a *tree.Address, backends []tree.Backend) (all []Target) {
+	target := func(addr, path string) Target {
+		const meta = "__meta_selfware_"
+		return Target{[]string{addr}, map[string]string{"instance": path + ":" + a.Name, meta + "tree": tree.TreeName(path), meta + "path": path, meta + "port": a.Name}}
+	}
+	if !a.EachNode || a.Publish == 0 {
+		return []Target{target(a.HostPort(), a.Path)}
+	}
+	for _, b := range backends {
+		if n, err := p.v.Node(b.Node); err == nil {
+			host, _, _ := net.SplitHostPort(n.Address)
+			all = append(all, target(net.JoinHostPort(host, strconv.Itoa(a.Publish)), b.Path))
+		}
+	}
+	return all
+}
+
+// isPortHealth tells whether a URL has the path that load balancers ask.
+func isPortHealth(path string) bool {
+	return strings.HasPrefix(path, "/v1/ports/") && strings.HasSuffix(path, "/health")
+}
+
+// portsBeyond lists the ports for which every node would use its rights: to open itself to other machines, to take
+// a number that is for root, or to connect to what need not be the program.
+func portsBeyond(p *tree.Program) (keys []string) {
+	for _, port := range p.Ports {
+		switch {
+		case port.Publish != 0:
+			keys = append(keys, "ports."+port.Name+".publish")
+		case port.Listen != 0:
+			keys = append(keys, "ports."+port.Name+".listen")
+		case port.At < 1024:
+			keys = append(keys, "ports."+port.Name+" below 1024")
+		}
+	}
+	return keys
+}

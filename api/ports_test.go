@@ -1,0 +1,108 @@
+package api_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay"
+	"github.com/selfware/selfware/tree"
+)
+
+// fakeRelay listens for shop/web:http alone.
+type fakeRelay struct{ net.Listener }
+
+func (r fakeRelay) Addresses() []link.Address {
+	at := r.Addr().(*net.TCPAddr).Port
+	return []link.Address{
+		{Wanted: true, Address: tree.Address{Path: "shop/web", Port: tree.Port{Name: "admin", At: at}}},
+		{Wanted: true, Address: tree.Address{Path: "shop/web", Port: tree.Port{Name: "http", At: at, Publish: 80}}},
+	}
+}
+
+func (fakeRelay) Labels(own map[string]string) map[string]string { return own }
+
+func (r fakeRelay) Ask(context.Context, relay.Request) (map[string]relay.Usage, error) {
+	return map[string]relay.Usage{"shop/web:http": {Serves: true, Listens: r.Addr().String()}}, nil
+}
+
+func withRelay(t *testing.T) (fakeRelay, option) {
+	r := fakeRelay{must(net.Listen("tcp", "127.0.0.1:0"))(t)}
+	t.Cleanup(func() { r.Close() })
+	return r, func(c *api.Config) { c.Relay = r }
+}
+
+func TestRightsForPorts(t *testing.T) {
+	_, with := withRelay(t)
+	w := closedWorld(t, 2, with)
+	ask := w.nodes[1].tls(t)
+	own := w.grant(access.Grant{Name: "own", Role: access.Admin, Tree: "shop", As: "shop"})
+	other := w.grant(access.Grant{Name: "other", Role: access.Operate, Tree: "other"})
+	balancer := func(r *http.Request) { r.Host = "www.example.org" }
+	for _, tt := range []struct {
+		method, path string
+		who          func(*http.Request)
+		want         int
+	}{
+		{"GET", "ports/shop/web/health", balancer, 200}, {"HEAD", "ports/shop%2Fweb:http/health", balancer, 200},
+		{"GET", "ports/shop/web:admin/health", balancer, 401}, {"GET", "ports/shop/none/health", balancer, 401},
+		{"GET", "ports/shop/web:admin/health", other, 403}, {"GET", "ports/shop/web:admin/health", own, 503}, {"GET", "ports/shop/none/health", own, 404},
+		{"GET", "connect?path=shop/web", own, 200}, {"POST", "connect?path=shop/web:http", other, 403}, {"POST", "connect?path=shop/web:admin", own, 502},
+	} {
+		if code, body := ask(tt.method, "/v1/"+tt.path, "", tt.who, header("Upgrade", api.TunnelProtocol)); code != tt.want {
+			t.Errorf("%s %s: %d %s", tt.method, tt.path, code, body)
+		}
+	}
+	for port, want := range map[string]int{"8080": 200, "80": 403, "{at: 8080, publish: 8000}": 403, "{at: 8080, listen: 3000}": 403} {
+		if code, body := ask("PUT", "/v1/trees/shop", "{name: shop, children: [{id: a, run: ./a, user: shop, ports: {p: "+port+"}}]}", own); code != want {
+			t.Errorf("%s: %d %s", port, code, body)
+		}
+	}
+}
+
+func TestConnectTellsResetFromEnd(t *testing.T) {
+	r, with := withRelay(t)
+	c := newWorld(t, 2, with).nodes[1].client(t)
+	for linger, want := range map[int]error{-1: nil, 0: io.ErrUnexpectedEOF} {
+		tunnel := must(c.Connect(t.Context(), "shop/web:http"))(t)
+		defer tunnel.Close()
+		program := must(r.Accept())(t).(*net.TCPConn)
+		io.WriteString(tunnel, "text")
+		tunnel.CloseWrite()
+		got := must(io.ReadAll(program))(t)
+		program.SetLinger(linger)
+		program.Close()
+		if _, err := io.ReadAll(tunnel); !errors.Is(err, want) || string(got) != "text" {
+			t.Errorf("%q, %v", got, err)
+		}
+	}
+}
+
+func TestWhatIsSaidOfPorts(t *testing.T) {
+	const file = `{name: web, children: [{id: a, run: ./a, replicas: 2, uses: {DB: data/pg}, ports: {http: {at: %d, hold: 1s}, metrics: {at: 9100, each: true}}}]}`
+	w := closedWorld(t, 1)
+	ask, admin := w.nodes[0].tls(t), w.grant(access.Grant{Name: "ann", Role: access.Admin})
+	for _, tt := range [][4]string{
+		{"PUT", "trees/web", fmt.Sprintf(file, 8080), "web/a will wait for data/pg, which it uses"},
+		{"POST", "plan", fmt.Sprintf(file, 40000), `prefer one below 32768","web/a:http moves from 127.0.0.1:8080 to 127.0.0.1:40000`},
+		{"POST", "plan", "{name: x, children: [{id: a, run: ./a, ports: {p: 9101}}]}", "it belongs to web/a/2:metrics"},
+		{"GET", "ports", "", `"address":"127.0.0.1:8080","protocol":"tcp","status":"holding"`},
+		{"GET", "status", "", `{"name":"metrics","address":"127.0.0.1:9101"`},
+		{"GET", "why?path=web/a/1", "", "it uses data/pg, and there is no such port yet"},
+		{"GET", "explain?path=web", "", "node lost may take longer than hold"},
+		{"POST", "stop", `{"path":"web/a/1"}`, "accepted"},
+		{"GET", "targets?port=metrics", "", `[{"targets":["127.0.0.1:9101"]`},
+	} {
+		if _, body := ask(tt[0], "/v1/"+tt[1], tt[2], admin); !strings.Contains(body, tt[3]) {
+			t.Errorf("%s: no %s in %s", tt[1], tt[3], body)
+		}
+	}
+}

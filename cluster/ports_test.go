@@ -1,0 +1,49 @@
+package cluster
+
+import (
+	"testing"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/tree"
+)
+
+// TestWhoHearsOfPorts: all hear of addresses and lost nodes, followers of routes, and nobody of a restart in place.
+func TestWhoHearsOfPorts(t *testing.T) {
+	s := statetest.New(t)
+	l := &leader{contacts: map[string]*contact{
+		"follows": {admitted: true, session: new(session), ports: follower{follow: map[string]bool{"t/a:p": true}}},
+		"other":   {admitted: true, session: new(session)},
+	}}
+	apply := func(cmds ...fsm.Command) (follows, other *link.PortsDown) {
+		s.Apply(cmds...)
+		paths, nodes := s.M.TakeChanged()
+		s.M.View(func(v fsm.View) { l.sendPorts(v, paths, nodes) })
+		return l.contacts["follows"].session.take().ports, l.contacts["other"].session.take().ports
+	}
+	up := fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: link.Node{ID: "n", Name: "n", Boot: "b", BootSeq: 1}}}
+	if d, _ := apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}}, up); d != nil {
+		t.Fatalf("without ports: %+v", d)
+	}
+	spec := tree.Spec{Name: "t", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(), Children: []tree.ChildSpec{
+		{ID: "a", RestartType: tree.Permanent, Program: &tree.Program{Argv: []string{"a"}, Ports: []tree.Port{{Name: "p", At: 80}}}},
+	}}
+	if _, d := apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &spec}); !d.Addresses.List[0].Wanted || d.Routes != nil {
+		t.Fatalf("applied: %+v", d)
+	}
+	var epoch tree.Epoch
+	s.M.View(func(v fsm.View) { epoch = v.Pending(1)[0].Epoch })
+	if d, other := apply(fsm.Command{Type: fsm.TypeAssign, Assign: []tree.Assign{{Path: "t/a", Epoch: epoch, Node: "n"}}}); other != nil || d.Routes["t/a:p"][0].Node != "n" {
+		t.Fatalf("placed: %+v, %+v", d, other)
+	}
+	if d, _ := apply(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: "t/a", Epoch: epoch, Type: tree.EventCrashed}}}); d != nil {
+		t.Fatalf("restarted: %+v", d)
+	}
+	if d, other := apply(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "n", Boot: "b"}}); len(d.Routes) != 1 || d.Routes["t/a:p"] != nil || len(other.Absent.Lost) != 1 {
+		t.Fatalf("lost: %+v, %+v", d, other)
+	}
+	if _, d := apply(fsm.Command{Type: fsm.TypeDeleteTree, Name: "t"}); d.Addresses.Sum != "" {
+		t.Fatalf("deleted: %+v", d)
+	}
+}

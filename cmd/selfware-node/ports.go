@@ -1,0 +1,174 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/urfave/cli/v2"
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/tree"
+)
+
+func init() {
+	const which = "   PATH is that of a child with ports. PATH:NAME names another port than its first. It takes the role operate."
+	moreCommands = append(moreCommands, &cli.Command{
+		Name: "ports", Usage: "list the addresses at which programs reach each other, and what is behind them", Category: catLook, ArgsUsage: "[PATH]",
+		Description: "   OPEN and HELD count the connections of clients on the node that is asked.",
+		Flags:       []cli.Flag{jsonFlag(), staleFlag()}, Action: lookUp(showPorts),
+	}, &cli.Command{
+		Name: "connect", Usage: "connect standard input and output to a port of a child, wherever it runs", Category: catTree, ArgsUsage: "PATH",
+		Description: which + "\n   The command ends when the program closes the connection.", Action: speak(connectPort),
+	}, &cli.Command{
+		Name: "forward", Usage: "make a port of a child a port of this machine, until Ctrl-C", Category: catTree, ArgsUsage: "PATH [LOCAL]",
+		Description: which + "\n   LOCAL is a number, or host:number. The default is 127.0.0.1 with the number of the port or, if that is taken, any other.",
+		Action:      speak(forwardPort),
+	})
+}
+
+func showPorts(c *cli.Context, cl *client.Client) error {
+	all, err := cl.Ports(c.Context)
+	if err != nil {
+		return err
+	}
+	if path := strings.TrimSuffix(c.Args().First(), "/"); path != "" {
+		all = slices.DeleteFunc(all, func(p api.Port) bool {
+			return !strings.HasPrefix(p.Path+"/", path+"/") && !strings.HasPrefix(path, p.Path+"/") && path != p.Path+":"+p.Name
+		})
+		if len(all) == 0 {
+			return fmt.Errorf("there is no port at or below %q; `selfware-node ports` lists all", path)
+		}
+	}
+	ctx, cancel := context.WithTimeout(c.Context, saysTime)
+	defer cancel()
+	clients, _ := cl.Connections(ctx) // the list is of use without them
+	for i := range all {
+		if n, known := clients[all[i].Path+":"+all[i].Name]; known {
+			all[i].Clients = &n
+		}
+	}
+	if c.Bool("json") {
+		return printJSON(c, all)
+	}
+	show.Ports(c.App.Writer, all, style())
+	return nil
+}
+
+func connectPort(c *cli.Context, cl *client.Client) error {
+	t, err := cl.Connect(c.Context, c.Args().First())
+	if err != nil {
+		return err
+	}
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	ctx, cancel := context.WithCancel(c.Context)
+	defer cancel()
+	context.AfterFunc(ctx, func() { t.Close() })
+	sending.Go(func() {
+		if _, _ = io.Copy(t, stdinUntil{ctx}); ctx.Err() == nil {
+			_ = t.CloseWrite()
+		}
+	})
+	_, err = io.Copy(c.App.Writer, t)
+	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
+		err = fmt.Errorf("the connection to %s was reset", c.Args().First())
+	}
+	return ended(c, err)
+}
+
+// stdinUntil is standard input until a context ends. Nothing would interrupt a read that has begun.
+type stdinUntil struct{ context.Context }
+
+func (ctx stdinUntil) Read(p []byte) (int, error) {
+	const step = 50 // milliseconds
+	for ctx.Err() == nil {
+		if ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(unix.Stdin), Events: unix.POLLIN}}, step); ready > 0 {
+			return os.Stdin.Read(p)
+		}
+	}
+	return 0, ctx.Err()
+}
+
+func forwardPort(c *cli.Context, cl *client.Client) error {
+	local, err := localAddress(c.Args().Get(1))
+	if err != nil {
+		return err
+	}
+	port, err := cl.CheckConnect(c.Context, c.Args().First())
+	if err != nil {
+		return err
+	}
+	lis, err := listenLocal(local, port)
+	if err != nil {
+		return fmt.Errorf("cannot forward: %w; give another LOCAL", err)
+	}
+	defer context.AfterFunc(c.Context, func() { lis.Close() })()
+	fmt.Fprintf(c.App.Writer, "forwarding %s to %s; Ctrl-C ends it\n", lis.Addr(), c.Args().First())
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	for c.Context.Err() == nil {
+		conn, err := lis.Accept()
+		if err == nil {
+			clients.Go(func() { forwardOne(c, cl, conn.(*net.TCPConn)) })
+			continue
+		}
+		select { // there may be descriptors again soon
+		case <-time.After(100 * time.Millisecond):
+		case <-c.Context.Done():
+		}
+	}
+	return nil
+}
+
+func forwardOne(c *cli.Context, cl *client.Client, conn *net.TCPConn) {
+	t, err := cl.Connect(c.Context, c.Args().First())
+	if err == nil {
+		_ = t.Join(c.Context, conn) // the client sees how it ends
+		return
+	}
+	_ = conn.SetLinger(0)
+	conn.Close()
+	report(c.App.ErrWriter, explain(c, ended(c, err)))
+}
+
+// localAddress reads LOCAL; it is empty if there is none.
+func localAddress(arg string) (string, error) {
+	if arg == "" {
+		return "", nil
+	}
+	host, port, err := net.SplitHostPort(arg)
+	if err != nil {
+		port = arg
+	}
+	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
+		return "", usagef("cannot use %q as LOCAL: give a port up to 65535, such as 6379 or 127.0.0.2:6379", arg)
+	}
+	if host == "" {
+		host = tree.Localhost
+	}
+	return net.JoinHostPort(host, port), nil
+}
+
+func listenLocal(local string, port api.PortAddress) (net.Listener, error) {
+	if local != "" {
+		return net.Listen("tcp", local)
+	}
+	_, number, _ := net.SplitHostPort(port.Address)
+	if lis, err := net.Listen("tcp", tree.Localhost+":"+number); err == nil {
+		return lis, nil
+	}
+	return net.Listen("tcp", tree.Localhost+":0")
+}

@@ -1,0 +1,126 @@
+package relay
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/link"
+)
+
+// This file is the relay's end of the connections of its agent.
+
+func (r *relay) serveAgent(conn net.Conn) {
+	ctx, cancel := context.WithCancel(r.ctx)
+	defer cancel()
+	context.AfterFunc(ctx, func() { conn.Close() })
+	s := link.NewStream(conn)
+	var q Request
+	switch err := s.Read(&q); {
+	case err != nil:
+	case q.Check != "":
+		_ = s.Write(map[string]Usage{q.Check: {Serves: r.check(q.Check)}})
+	case q.Usage:
+		_ = s.Write(r.usage())
+	default:
+		r.wg.Go(func() { r.sendReports(ctx, s) })
+		for u := new(Update); s.Read(u) == nil; u = new(Update) {
+			if err := r.update(u); err != nil {
+				r.quit(err)
+			}
+		}
+	}
+}
+
+func (r *relay) update(u *Update) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if u.Retire {
+		r.retire()
+	}
+	if u.Node != nil {
+		if err := r.setNode(u.Node); err != nil {
+			return err
+		}
+	}
+	if r.node == nil {
+		return errors.New("cannot relay: the agent has not said which node this is")
+	}
+	r.setLease(u.Lease)
+	r.known.Merge(u.Ports)
+	if u.Ports.Addresses != nil {
+		r.setAddresses(u.Ports.Addresses.List)
+	}
+	if u.Ports.Absent != nil {
+		r.setAbsent(u.Ports.Absent)
+	}
+	for _, id := range slices.Sorted(maps.Keys(u.Ports.Routes)) {
+		r.setRoute(id, u.Ports.Routes[id])
+	}
+	if u.Runs != nil {
+		r.setRuns(u.Runs.List)
+	}
+	return nil
+}
+
+func (r *relay) sendReports(ctx context.Context, s *link.Stream) {
+	known := new(link.PortsDown)
+	r.locked(func() { known.Merge(r.known) })
+	for ; ; known = nil {
+		r.mu.Lock()
+		report, changed := r.report(), r.news.next()
+		r.mu.Unlock()
+		if report.Known = known; s.Write(report) != nil {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// report is sorted, so that the agent can tell what has changed. Under mu.
+func (r *relay) report() Report {
+	out := Report{Gate: r.gate.port, Lease: time.Duration(r.lease.Load()), Retired: r.retired}
+	if r.known.Addresses != nil {
+		out.Sum = r.known.Addresses.Sum
+	}
+	for id, a := range r.addresses {
+		if a.used && !a.EachNode {
+			out.Follow = append(out.Follow, id)
+		}
+	}
+	for _, f := range r.frontends {
+		if f.fault != "" && !f.optional {
+			out.Faults = append(out.Faults, Fault{ID: f.address.id, Published: f.published, Why: f.fault})
+		}
+	}
+	for _, path := range slices.Sorted(maps.Keys(r.runs)) {
+		if x := r.runs[path]; x.drained {
+			out.Drained = append(out.Drained, x.Ref)
+		}
+	}
+	slices.Sort(out.Follow)
+	slices.SortFunc(out.Faults, func(a, b Fault) int { return cmp.Compare(a.Why, b.Why) })
+	return out
+}
+
+func (r *relay) usage() map[string]Usage {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	all := make(map[string]Usage, len(r.addresses))
+	for _, f := range r.frontends {
+		u := all[f.address.id]
+		if u.Open, u.Held = f.address.open, f.address.held; f.listener != nil && !f.published && !f.optional {
+			u.Listens = f.addr.String()
+		}
+		all[f.address.id] = u
+	}
+	return all
+}

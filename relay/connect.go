@@ -1,0 +1,199 @@
+package relay
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay/route"
+)
+
+// This file finds a program for a client. Of those that find none, one keeps asking, and the others wait for it.
+
+const (
+	// The first that waits asks every quickStep, and every slowStep when nothing has changed for quickTime.
+	quickStep = 2 * time.Millisecond
+	slowStep  = 20 * time.Millisecond
+	quickTime = 3 * time.Second
+	// An instance is tried last for so long after its gate has said no, or nothing.
+	avoidRefused = 50 * time.Millisecond
+	avoidSilent  = 5 * time.Second
+	// checkTime bounds Request.Check.
+	checkTime = 3 * time.Second
+)
+
+// arrive serves a new client. tried is called after its first attempt. Under mu.
+func (r *relay) arrive(at *frontend, client end, from, to net.Addr, tried func()) {
+	if !r.begin() {
+		tried()
+		client.cut()
+		return
+	}
+	a := at.address
+	q := question{Port: a.Name, Network: at.network, Published: at.published, From: addrOf(from), To: addrOf(to)}
+	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
+	r.wg.Go(func() {
+		defer cancel()
+		f := r.attempt(ctx, a, q)
+		if tried(); f == nil {
+			f = r.hold(ctx, a, q)
+		}
+		if f == nil {
+			client.cut()
+			r.done()
+			return
+		}
+		r.wg.Go(func() { // the stack of this goroutine has grown, and a connection may be idle for long
+			r.carry(f, client)
+			r.done()
+		})
+	})
+}
+
+func addrOf(addr net.Addr) netip.AddrPort {
+	if tcp, is := addr.(*net.TCPAddr); is {
+		return netip.AddrPortFrom(tcp.AddrPort().Addr().Unmap(), uint16(tcp.Port))
+	}
+	return netip.AddrPort{}
+}
+
+// hold waits for a program; nil if there is none in time, or if too many wait.
+func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if a.held >= MaxHeld || r.held >= MaxHeldInAll {
+		return nil
+	}
+	a.held, r.held = a.held+1, r.held+1
+	for f == nil && ctx.Err() == nil {
+		opened := a.opened.next()
+		r.mu.Unlock()
+		select {
+		case a.first <- struct{}{}:
+			f = r.keepAsking(ctx, a, q)
+			<-a.first
+		case <-opened:
+			a.released <- struct{}{}
+			f = r.attempt(ctx, a, q)
+			<-a.released
+		case <-ctx.Done():
+		}
+		r.mu.Lock()
+	}
+	a.held, r.held = a.held-1, r.held-1
+	return f
+}
+
+func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
+	var last, changed <-chan struct{}
+	for since := time.Now(); ; last = changed {
+		if r.locked(func() { changed = a.changed.next() }); changed != last {
+			since = time.Now()
+		}
+		if f := r.attempt(ctx, a, q); f != nil {
+			r.locked(a.opened.fire)
+			return f
+		}
+		step := quickStep
+		if time.Since(since) > quickTime {
+			step = slowStep
+		}
+		if !sleep(ctx, step, changed) {
+			return nil
+		}
+	}
+}
+
+// attempt asks each instance once, until one lets the connection in; nil if none does.
+func (r *relay) attempt(ctx context.Context, a *address, q question) *flow {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for left, _ := r.backends(a); len(left) > 0 && ctx.Err() == nil; {
+		i := r.table.Next(left, r.cfg.Clock(), r.rng.IntN)
+		b := left[i]
+		left = slices.Delete(left, i, i+1)
+		r.table.Count(b.Path, +1)
+		if f := r.ask(ctx, b, q); f != nil {
+			if q.Check || believable(b, f) && r.admit(ctx, a, f) {
+				return f
+			}
+			f.cut()
+			r.forget(f)
+		}
+		r.table.Count(b.Path, -1)
+	}
+	return nil
+}
+
+// ask asks the gate of an instance. Under mu, which it releases meanwhile.
+func (r *relay) ask(ctx context.Context, b link.Backend, q question) (f *flow) {
+	q.Path, q.Floor = b.Path, r.table.Floor(b.Path)
+	here, p, avoid := b.Node == r.node.ID, r.peers[b.Node], avoidRefused
+	r.mu.Unlock()
+	if began := time.Now(); here {
+		f = r.enter(q)
+	} else if p != nil {
+		if f = p.ask(ctx, q); time.Since(began) >= askTime {
+			avoid = avoidSilent
+		}
+	}
+	if r.mu.Lock(); f == nil {
+		r.table.Avoid(b.Path, r.cfg.Clock()+avoid)
+	}
+	return f
+}
+
+// believable is false if the gate of a worker node names another run than the leader has. With one from the
+// future it could keep this node from all real ones.
+func believable(b link.Backend, f *flow) bool { return !keys.IsWorker(f.node) || f.fence == tokenOf(b) }
+
+// admit tells whether the client may hear the run that has let it in. Under mu, which it releases while
+// connections to an older run end.
+func (r *relay) admit(ctx context.Context, a *address, f *flow) bool {
+	r.flows[f] = true
+	r.raise(f.path, f.fence)
+	for !f.broken {
+		switch r.table.Enter(f.path, f.fence) {
+		case route.Admit:
+			f.hears, f.address = true, a
+			a.open++
+			return true
+		case route.Refuse:
+			return false
+		}
+		left := r.left.next()
+		r.mu.Unlock()
+		inTime := sleep(ctx, StaleTime, left)
+		if r.mu.Lock(); !inTime {
+			break
+		}
+	}
+	return false
+}
+
+// check tells whether a client of an address would find a program that is ready. The program hears nothing of it.
+func (r *relay) check(id string) bool {
+	r.mu.Lock()
+	a := r.addresses[id]
+	if a == nil || r.retired {
+		r.mu.Unlock()
+		return false
+	}
+	ctx, cancel := context.WithTimeout(a.ctx, checkTime)
+	defer cancel()
+	q, changed := question{Port: a.Name, Network: a.Protocol.Networks()[0], Check: true}, a.changed.next()
+	_, complete := r.backends(a)
+	if r.mu.Unlock(); !complete {
+		sleep(ctx, checkTime/3, changed)
+	}
+	f := r.attempt(ctx, a, q)
+	if f != nil {
+		r.locked(func() { r.table.Count(f.path, -1) })
+	}
+	return f != nil
+}

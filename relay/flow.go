@@ -1,0 +1,172 @@
+package relay
+
+import (
+	"errors"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/fence"
+)
+
+// This file passes the bytes of a connection on.
+
+// end is one side of a flow: a socket, a tunnel, or a client of UDP. One goroutine reads, and another writes.
+type end interface {
+	// read waits for the next piece, and has no buffer meanwhile. io.EOF is an end in order.
+	read() (*piece, error)
+	write(*piece) error
+	// closeWrite and abort say that nothing more comes: in order, or not.
+	closeWrite() error
+	abort() error
+	// cut makes all calls fail, and tells the other side so. Anybody may call it, and it does not wait.
+	cut()
+	// release is called instead when both directions have ended.
+	release()
+}
+
+// maxPiece is enough for the largest datagram.
+const maxPiece = 64<<10 - frameHeader
+
+// piece is a part of a stream, or a datagram. It has room in front for the header of a frame.
+type piece struct {
+	buf []byte
+	n   int
+}
+
+var pieces = sync.Pool{New: func() any { return &piece{buf: make([]byte, frameHeader+maxPiece)} }}
+
+func newPiece() *piece        { return pieces.Get().(*piece) }
+func (p *piece) free()        { pieces.Put(p) }
+func (p *piece) room() []byte { return p.buf[frameHeader:] }
+func (p *piece) data() []byte { return p.room()[:p.n] }
+
+// flow is a connection that a gate has let in, as far as it is on this node. It changes under relay.mu.
+type flow struct {
+	client, server end
+	path           string
+	fence          fence.Token
+	packets        bool
+	address        *address // nil if the client is on another node
+	run            *run     // nil if the program is
+	node           string   // the id of that other node
+	hears          bool     // route.Table has admitted it, and it has not left
+	broken         bool
+}
+
+func (f *flow) needsLease() bool { return f.run != nil && f.fence != fence.Token{} }
+
+func (f *flow) cut() {
+	f.broken = true
+	for _, e := range []end{f.client, f.server} {
+		if e != nil {
+			e.cut()
+		}
+	}
+}
+
+// cutAll resets some flows. Under mu.
+func (r *relay) cutAll(which func(*flow) bool) {
+	for f := range r.flows {
+		if which(f) {
+			f.cut()
+		}
+	}
+}
+
+// answered notes that the program will say nothing more. Under mu.
+func (r *relay) answered(f *flow) {
+	if f.run != nil {
+		delete(f.run.entered, f)
+	}
+	if f.hears {
+		f.hears = false
+		r.table.Leave(f.path, f.fence)
+		r.left.fire()
+	}
+}
+
+// forget follows the end of a flow. Under mu.
+func (r *relay) forget(f *flow) {
+	r.answered(f)
+	delete(r.flows, f)
+	if f.address != nil {
+		f.address.open--
+		r.table.Count(f.path, -1)
+	}
+}
+
+// carry passes bytes both ways until both directions have ended.
+func (r *relay) carry(f *flow, client end) {
+	r.locked(func() {
+		if f.client = client; f.broken || r.ctx.Err() != nil {
+			f.cut()
+		}
+	})
+	sent := make(chan bool, 1)
+	r.wg.Go(func() { sent <- r.pump(f, f.server, client) })
+	whole := r.pump(f, client, f.server)
+	r.locked(func() { r.answered(f) })
+	whole = <-sent && whole
+	r.locked(func() { r.forget(f) })
+	if !whole || f.broken {
+		f.cut()
+		return
+	}
+	client.release()
+	f.server.release()
+}
+
+// lastWords is how long one direction may go on after the other has failed. A program may answer and close
+// before it has read the whole request.
+const lastWords = time.Second
+
+var (
+	errUnwritten = errors.New("cannot pass a piece on")
+	errLease     = errors.New("the lease is over")
+)
+
+// pump is one direction. It returns true if its end, of whichever kind, was passed on.
+func (r *relay) pump(f *flow, to, from end) bool {
+	err := r.pass(f, to, from)
+	if err == io.EOF && to.closeWrite() == nil {
+		return true
+	}
+	cut := func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if r.flows[f] {
+			f.cut()
+		}
+	}
+	if err == errLease {
+		cut()
+		return false
+	}
+	time.AfterFunc(lastWords, cut)
+	return err == io.EOF || err != errUnwritten && to.abort() == nil
+}
+
+// pass returns why there are no more pieces.
+func (r *relay) pass(f *flow, to, from end) error {
+	allowed := func() bool { return !f.needsLease() || r.leased() }
+	for {
+		p, err := from.read()
+		switch {
+		case !allowed(): // nor is the end of a program that was killed for it one in order
+			return errLease
+		case err != nil:
+			return err
+		}
+		long := p.n == maxPiece
+		err = to.write(p)
+		if p.free(); err != nil {
+			return errUnwritten
+		}
+		if long {
+			if err := splice(to, from, allowed); err != nil {
+				return err
+			}
+		}
+	}
+}

@@ -1,0 +1,133 @@
+package relay
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+
+	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/keys"
+)
+
+// This file serves the relays of other nodes.
+
+// gate is the port on which they arrive. It changes under relay.mu.
+type gate struct {
+	port int
+	stop func()             // nil if it does not listen
+	idle map[*tunnel]string // those that wait for a question, with the ids of their nodes
+}
+
+func (g *gate) close() {
+	if g.stop != nil {
+		g.stop()
+	}
+	for t := range g.idle {
+		t.cut()
+	}
+}
+
+// identity is that of the node. Under mu.
+func (r *relay) identity() mux.Identity {
+	return mux.Identity{ClusterID: r.node.Cluster, NodeID: r.node.ID, Key: r.node.Token}
+}
+
+// vouch is a mux.Known. For all nodes that have not left, their certificates speak.
+func (r *relay) vouch(id string) (public []byte, left, found bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	left = r.hasLeft(id)
+	return nil, left, left
+}
+
+func (r *relay) hasLeft(id string) bool {
+	return r.known.Absent != nil && slices.Contains(r.known.Absent.Gone, id)
+}
+
+// setNode takes the keys of the node, and opens the gate the first time. Under mu.
+func (r *relay) setNode(n *Node) (err error) {
+	k := mux.Keys{Certificate: n.Certificate, CA: n.CA, Token: n.Token}
+	if len(n.Key) > 0 {
+		if k.Node, err = keys.ParseNodeKey(n.Key); err != nil {
+			return err
+		}
+	}
+	if err := r.tls.SetKeys(k); err != nil {
+		return err
+	}
+	if r.node = n; r.gate.stop != nil || r.retired || r.openGate(n.Gate) == nil {
+		return nil
+	}
+	if err := r.openGate(0); err != nil {
+		return fmt.Errorf("cannot listen for other nodes on %s: %w", n.Bind, err)
+	}
+	return nil
+}
+
+func (r *relay) openGate(port int) error {
+	socket, err := r.cfg.Network.Bind(netip.AddrPortFrom(r.node.Bind, uint16(port)), "")
+	if err != nil {
+		return err
+	}
+	lis, err := socket.Listen()
+	if err != nil {
+		socket.Close()
+		return err
+	}
+	ctx, cancel := context.WithCancel(r.ctx)
+	stop := func() { cancel(); lis.Close(); socket.Close() }
+	m, err := mux.New(mux.Config{
+		Listener: rawListener{lis}, Self: r.identity(), TLS: &r.tls, Backlog: MaxHeld, MaxPerPeer: MaxConnections, MaxConns: 2 * MaxConnections,
+	})
+	if err != nil {
+		stop()
+		return err
+	}
+	r.gate = gate{port: int(addrOf(lis.Addr()).Port()), stop: stop, idle: make(map[*tunnel]string)}
+	tunnels := m.Listener(mux.Relay)
+	r.wg.Go(func() { _ = m.Run(ctx) }) // it fails only when lis is closed
+	r.wg.Go(func() { r.accept(tunnels, func(c net.Conn) { r.wg.Go(func() { r.serveTunnel(c.(*mux.Conn)) }) }) })
+	r.news.fire()
+	return nil
+}
+
+func (r *relay) serveTunnel(conn *mux.Conn) {
+	t := newTunnel(r.ctx, conn, nil)
+	defer t.cut()
+	for {
+		q, ok := r.nextQuestion(t, conn.Peer())
+		if !ok {
+			return
+		}
+		f := r.enter(q)
+		a := answer{Yes: f != nil}
+		if a.Yes {
+			a.Fence = f.fence
+			r.locked(func() { f.node = conn.Peer() })
+		}
+		if t.send(a) != nil {
+			t.cut()
+		}
+		if a.Yes && !q.Check {
+			r.carry(f, t)
+		}
+		r.done()
+	}
+}
+
+// nextQuestion waits for one, and counts it as a connection.
+func (r *relay) nextQuestion(t *tunnel, node string) (q question, ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.retired || t.dead.Load() || r.hasLeft(node) {
+		return q, false
+	}
+	r.gate.idle[t] = node
+	r.mu.Unlock()
+	err := t.receive(&q)
+	r.mu.Lock()
+	delete(r.gate.idle, t)
+	return q, err == nil && !t.dead.Load() && r.begin()
+}

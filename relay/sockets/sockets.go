@@ -1,0 +1,107 @@
+package sockets
+
+import (
+	"bufio"
+	"encoding/binary"
+	"encoding/hex"
+	"io"
+	"iter"
+	"net/netip"
+	"os"
+	"strconv"
+	"strings"
+)
+
+// Port is a number of "tcp" or "udp".
+type Port struct {
+	Network string
+	Number  int
+}
+
+func (p Port) String() string { return strconv.Itoa(p.Number) + "/" + p.Network }
+
+// Socket listens, or is a socket of UDP that is not connected.
+type Socket struct {
+	Addr netip.AddrPort
+	// Queued is what its program has not taken yet: connections, or bytes of UDP.
+	Queued int
+	inode  string
+}
+
+// States in the table.
+const (
+	stateListen      = "0A"
+	stateUnconnected = "07"
+)
+
+// All returns the sockets of a network.
+func All(network string) iter.Seq[Socket] {
+	return func(yield func(Socket) bool) {
+		for _, name := range []string{network, network + "6"} {
+			f, err := os.Open("/proc/net/" + name)
+			if err != nil {
+				continue // a kernel without IPv6
+			}
+			more := scan(f, network, yield)
+			if f.Close(); !more {
+				return
+			}
+		}
+	}
+}
+
+// scan reads one table. That of TCP has the listeners first; the rest may be long, and slow to make even if
+// it is empty. So little is read at a time.
+func scan(r io.Reader, network string, yield func(Socket) bool) bool {
+	lines := bufio.NewScanner(r)
+	lines.Buffer(make([]byte, 256), 4096)
+	for lines.Scan() {
+		s, state, ok := parse(lines.Text())
+		switch {
+		case !ok:
+		case network == "tcp" && state != stateListen:
+			return true
+		case (state == stateListen || state == stateUnconnected) && !yield(s):
+			return false
+		}
+	}
+	return true
+}
+
+func parse(line string) (s Socket, state string, ok bool) {
+	f := strings.Fields(line)
+	if len(f) < 10 {
+		return s, "", false
+	}
+	host, port, _ := strings.Cut(f[1], ":")
+	raw, _ := hex.DecodeString(host)
+	for i := 0; i+4 <= len(raw); i += 4 {
+		binary.NativeEndian.PutUint32(raw[i:], binary.BigEndian.Uint32(raw[i:]))
+	}
+	ip, ok := netip.AddrFromSlice(raw)
+	number, err := strconv.ParseUint(port, 16, 16)
+	_, received, _ := strings.Cut(f[4], ":")
+	queued, _ := strconv.ParseUint(received, 16, 31)
+	return Socket{netip.AddrPortFrom(ip.Unmap(), uint16(number)), int(queued), f[9]}, f[3], ok && err == nil
+}
+
+// Overlaps reports whether the socket gets what is sent to an address, or a part of it.
+func (s Socket) Overlaps(addr netip.AddrPort) bool {
+	has, ip := s.Addr.Addr(), addr.Addr()
+	return s.Addr.Port() == addr.Port() && (has == ip || has.IsUnspecified() || ip.IsUnspecified())
+}
+
+// Local returns the socket that is reached at a port of localhost.
+func Local(p Port) (Socket, bool) {
+	for s := range All(p.Network) {
+		if int(s.Addr.Port()) == p.Number && s.local() {
+			return s, true
+		}
+	}
+	return Socket{}, false
+}
+
+func (s Socket) local() bool {
+	ip := s.Addr.Addr()
+	return ip.IsUnspecified() || ip == netip.AddrFrom4([4]byte{127, 0, 0, 1}) || ip == netip.IPv6Loopback()
+}

@@ -1,0 +1,107 @@
+package system
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/relay/sockets"
+	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/tree"
+)
+
+// Machine implements control.Machine.
+type Machine struct {
+	Runner *runner.Runner
+	// Key is that of a process in Runner.
+	Key func(tree.Ref) string
+	// Dir is the folder for the sockets of relays. It is made with the first one.
+	Dir string
+}
+
+const relayKey = runner.ServiceMark + Word + " "
+
+// binary tells the file of this program from others.
+var binary = sync.OnceValue(func() string {
+	var st unix.Stat_t
+	_ = unix.Stat("/proc/self/exe", &st)
+	return fmt.Sprint(st.Dev, st.Ino)
+})
+
+// Relays implements control.Machine.
+func (m Machine) Relays() map[int]bool {
+	all := make(map[int]bool)
+	for key, memo := range m.Runner.Services() {
+		if number, err := strconv.Atoi(strings.TrimPrefix(key, relayKey)); err == nil {
+			all[number] = memo == binary()
+		}
+	}
+	return all
+}
+
+// StartRelay implements control.Machine.
+func (m Machine) StartRelay(number, after int) error {
+	dir, err := filepath.Abs(m.Dir)
+	if err != nil {
+		return err
+	}
+	return m.Runner.StartService(relayKey+strconv.Itoa(number), binary(), Word, dir, strconv.Itoa(number), strconv.Itoa(after))
+}
+
+// KillRelay implements control.Machine.
+func (m Machine) KillRelay(number int) { m.Runner.Kill(relayKey + strconv.Itoa(number)) }
+
+// DialRelay implements control.Machine.
+func (m Machine) DialRelay(ctx context.Context, number int) (net.Conn, error) {
+	dir, err := os.Open(m.Dir) // its path may be too long for a socket
+	if err != nil {
+		return nil, err
+	}
+	defer dir.Close()
+	return new(net.Dialer).DialContext(ctx, "unix", fmt.Sprintf("/proc/self/fd/%d/%d.control", dir.Fd(), number))
+}
+
+// Serves implements control.Machine.
+func (m Machine) Serves(ref tree.Ref) bool { return m.Runner.Serves(m.Key(ref)) }
+
+// Reserve implements control.Machine.
+func (Machine) Reserve(port int, running bool) (release func(), err error) {
+	if release, err = mark("port/" + strconv.Itoa(port)); err != nil || running {
+		return release, err
+	}
+	for _, network := range tree.ProtocolBoth.Networks() {
+		if err := tryBind(sockets.Port{Network: network, Number: port}); err != nil {
+			release()
+			return nil, err
+		}
+	}
+	return release, nil
+}
+
+// Listener implements control.Machine.
+func (Machine) Listener(port sockets.Port) string {
+	if tryBind(port) == nil { // which is quick
+		return ""
+	}
+	if s, there := sockets.Local(port); there {
+		return s.Owner()
+	}
+	return ""
+}
+
+// tryBind finds out whether a program could have a port, whatever its address and its options.
+func tryBind(port sockets.Port) error {
+	fd, err := bound(port.Network, netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port.Number)))
+	if err != nil {
+		return err
+	}
+	return unix.Close(fd)
+}

@@ -1,0 +1,109 @@
+package system
+
+import (
+	"bytes"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/relay/sockets"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file is about who else has a port. SO_REUSEPORT lets the relays of one machine share an address, but
+// would also let in those of another cluster, and any program of the same user. So each socket of a group has a
+// mark, and none listens beside a socket without one.
+
+// mark takes a name among the abstract unix sockets. Like ports they belong to a network namespace, and end with
+// their process.
+func mark(name string) (release func(), err error) {
+	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	if err := unix.Bind(fd, &unix.SockaddrUnix{Name: "@selfware/" + name}); err != nil {
+		unix.Close(fd)
+		return nil, err
+	}
+	return func() { unix.Close(fd) }, nil
+}
+
+// markOf begins the marks of the group's sockets with an address.
+func (s *socket) markOf(addr netip.AddrPort) string {
+	if addr.Addr().IsUnspecified() {
+		addr = netip.AddrPortFrom(netip.IPv6Unspecified(), addr.Port())
+	}
+	return fmt.Sprintf("relay/%.16x/", sha256.Sum256(fmt.Append(nil, s.group, s.network, addr)))
+}
+
+// stranger returns a socket with the same address that is not of the group.
+func (s *socket) stranger() (sockets.Socket, bool) {
+	if s.network == "tcp" {
+		if fd, err := bound(s.network, s.addr, unix.SO_REUSEADDR); err == nil { // quicker than the table
+			unix.Close(fd)
+			return sockets.Socket{}, false
+		}
+	}
+	var marks []byte
+	for other := range sockets.All(s.network) {
+		if !other.Overlaps(s.addr) {
+			continue
+		}
+		if marks == nil {
+			marks, _ = os.ReadFile("/proc/net/unix")
+		}
+		if !bytes.Contains(marks, []byte(s.markOf(other.Addr))) {
+			return other, true
+		}
+	}
+	return sockets.Socket{}, false
+}
+
+// join is called before a socket takes anything, and leave after that.
+func (s *socket) join() (err error) {
+	if s.group == "" || s.unmark != nil {
+		return nil
+	}
+	if _, there := s.stranger(); there {
+		return unix.EADDRINUSE
+	}
+	s.unmark, err = mark(s.markOf(s.addr) + rand.Text())
+	return err
+}
+
+func (s *socket) leave() {
+	if s.unmark != nil {
+		s.unmark()
+		s.unmark = nil
+	}
+}
+
+// explain says in plain words why the kernel refuses an address.
+func (s *socket) explain(err error) error {
+	switch {
+	case errors.Is(err, unix.EACCES):
+		return errors.New("a port below 1024 needs root, or the capability net_bind_service")
+	case !errors.Is(err, unix.EADDRINUSE):
+		return err
+	}
+	other, found := s.stranger()
+	if other.Queued = 0; !found {
+		return errTaken
+	}
+	s.n.mu.Lock()
+	defer s.n.mu.Unlock()
+	if len(s.n.owners) > tree.MaxAddresses {
+		clear(s.n.owners)
+	}
+	if s.n.owners[other] == "" {
+		s.n.owners[other] = other.Owner()
+	}
+	return errors.New("it is taken by " + s.n.owners[other])
+}
+
+var errTaken = errors.New("it is taken by another program")

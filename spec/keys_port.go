@@ -1,0 +1,163 @@
+package spec
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// portDraft is a port as it is written: its IP address and its number are one value.
+type portDraft struct {
+	tree.Port
+	at portAddress
+}
+
+type portAddress struct {
+	ip     string
+	number int
+}
+
+var portTable = table[portDraft]{name: "port", doc: "A place where a program takes connections.", entries: []entry[portDraft]{
+	bind(entry[portDraft]{name: "at", required: true, field: "Port.At", examples: []any{6379, "127.0.1.2:5432"},
+		doc: "Where all programs reach it, on every node: a number for 127.0.0.1, or another loopback address with a number."},
+		atKind(), portAddress{}, func(p *portDraft) *portAddress { return &p.at }),
+	bind(entry[portDraft]{name: "each", field: "Port.Each", examples: []any{true},
+		doc: "Gives each instance an address of its own: the first has the numbers of `at` and `publish`, the second the next ones, and so on."},
+		boolKind(), false, func(p *portDraft) *bool { return &p.Each }),
+	bind(entry[portDraft]{name: "listen", field: "Port.Listen", examples: []any{3000},
+		doc: "The port on which the program itself listens, if it cannot be told one. Two programs with the same one never share a machine."},
+		unset(wholeKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Listen }),
+	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
+		doc: "Port on which every node takes connections from other machines. The program sees them come from 127.66.0.1."},
+		unset(wholeKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
+	bind(entry[portDraft]{name: "proxy", field: "Port.Proxy", examples: []any{true},
+		doc: "Begins every connection with a header of the PROXY protocol, version 2, which has the address of the client."},
+		boolKind(), false, func(p *portDraft) *bool { return &p.Proxy }),
+	bind(entry[portDraft]{name: "protocol", field: "Port.Protocol", examples: []any{"udp"},
+		doc: "What the port speaks. `both` is TCP and UDP with the same numbers, as DNS has them."},
+		enumKind(protocolTCP, tree.ProtocolUDP, tree.ProtocolBoth), protocolTCP, func(p *portDraft) *tree.Protocol { return &p.Protocol }),
+	bind(entry[portDraft]{name: "hold", field: "Port.Hold", examples: []any{"1m"},
+		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profile `wan` 45s."},
+		unset(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
+}}
+
+// protocolTCP is stored as an empty text.
+const protocolTCP tree.Protocol = "tcp"
+
+// portEntries let programs find each other.
+func portEntries() []entry[draft] {
+	return []entry[draft]{
+		bind(entry[draft]{name: "ports", worker: true, restarts: true, field: "Program.Ports",
+			examples: []any{map[string]any{"redis": 6379}, map[string]any{"http": map[string]any{"at": 8080, "publish": 80}}},
+			doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/network.md). The program itself listens on the port " +
+				"in the variable PORT_NAME; PORT is that of the first. `$(PORT)` stands for it in `run`, `env`, checks and hooks. Without a probe the program has started once it listens."},
+			portsKind(), nil, func(d *draft) *[]tree.Port { return &d.program.Ports }),
+		bind(entry[draft]{name: "uses", worker: true, restarts: true, field: "Program.Uses", examples: []any{map[string]any{"DB": "data/postgres:sql"}},
+			doc: "Variables with the addresses of other children, such as DB=127.0.0.1:5432; `$(DB)` stands for it too. A child is named as in `apart_from`; " +
+				"without `:NAME` its first port is meant. The program waits until there is such a port."},
+			dictKind("a map of variables and children, such as {REDIS: store}", textKind(), func(name string) string {
+				if !tree.ValidVariable(name) {
+					return fmt.Sprintf("%q cannot be the name of the variable: use letters, digits and '_', such as REDIS", short(name))
+				}
+				return ""
+			}), nil, func(d *draft) *map[string]string { return &d.program.Uses }),
+	}
+}
+
+func atKind() kind[portAddress] {
+	return kind[portAddress]{
+		schema: map[string]any{"anyOf": []any{wholeKind(1, tree.MaxPort).schema, map[string]any{"type": "string", "pattern": `^(127(\.[0-9]+){3}:)?[0-9]+$`}}},
+		read: func(r *reader, n *node) (portAddress, bool) {
+			ip, digits, named := strings.Cut(n.text, ":")
+			if !named {
+				ip, digits = tree.Localhost, ip
+			}
+			number, err := strconv.ParseUint(digits, 10, 16)
+			if err != nil || number == 0 || !tree.ValidLoopback(ip) {
+				r.want(n, "a number from 1 to 65535, or a loopback address with one", "such as 6379 or 127.0.1.2:5432; for other machines write {at: 8080, publish: 80}")
+				return portAddress{}, false
+			}
+			if ip == tree.Localhost {
+				ip = ""
+			}
+			return portAddress{ip, int(number)}, true
+		},
+		write: func(a portAddress) string {
+			switch {
+			case a.ip != "":
+				return quote(a.ip + ":" + strconv.Itoa(a.number))
+			case a.number == 0:
+				return ""
+			}
+			return strconv.Itoa(a.number)
+		},
+	}
+}
+
+// portKind is a port without its name: a map, or just the value of at.
+func portKind() kind[tree.Port] {
+	long, at := portTable.kind(), atKind()
+	return kind[tree.Port]{
+		schema: map[string]any{"anyOf": append(at.schema["anyOf"].([]any), long.schema)},
+		read: func(r *reader, n *node) (_ tree.Port, ok bool) {
+			var d portDraft
+			if n.is == mapValue {
+				d, ok = long.read(r, n)
+			} else {
+				d.at, ok = at.read(r, n)
+			}
+			if d.IP, d.At = d.at.ip, d.at.number; d.Protocol == protocolTCP {
+				d.Protocol = ""
+			}
+			return d.Port, ok
+		},
+		write: func(p tree.Port) string {
+			d := portDraft{p, portAddress{p.IP, p.At}}
+			if p == (tree.Port{Name: p.Name, IP: p.IP, At: p.At}) {
+				return at.write(d.at)
+			}
+			d.Protocol = cmp.Or(d.Protocol, protocolTCP)
+			return long.write(d)
+		},
+	}
+}
+
+// portsKind is a map whose order counts.
+func portsKind() kind[[]tree.Port] {
+	one := portKind()
+	dict := dictKind("a map of ports by name, such as {http: 8080}", one, func(name string) string {
+		if !tree.ValidPortName(name) {
+			return fmt.Sprintf("%q cannot be the name of a port: use 1 to 32 letters, digits, '-' and '_'", short(name))
+		}
+		if _, key := portTable.find(name); key && name != "proxy" {
+			return fmt.Sprintf("%q is a key of a port, which needs a name first: write {http: {at: 8080, publish: 80}}", name)
+		}
+		return ""
+	})
+	return kind[[]tree.Port]{
+		schema: dict.schema,
+		read: func(r *reader, n *node) (ports []tree.Port, _ bool) {
+			byName, ok := dict.read(r, n)
+			for _, pair := range n.pairs {
+				p := byName[pair.key.text]
+				p.Name = pair.key.text
+				ports = append(ports, p)
+			}
+			return ports, ok
+		},
+		write: func(ports []tree.Port) string {
+			var parts []string
+			for _, p := range ports {
+				parts = append(parts, quote(p.Name)+": "+one.write(p))
+			}
+			if parts == nil {
+				return ""
+			}
+			return "{" + strings.Join(parts, ", ") + "}"
+		},
+	}
+}

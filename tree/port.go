@@ -1,0 +1,171 @@
+package tree
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Limits of ports.
+const (
+	MaxPorts     = 32   // of one program
+	MaxUses      = 64   // of one program
+	MaxAddresses = 4096 // of a cluster
+	MaxPort      = 65535
+	MaxHold      = 5 * time.Minute
+)
+
+// Localhost is the IP address of a port that names none.
+const Localhost = "127.0.0.1"
+
+// Protocol is what a port speaks; empty is TCP.
+type Protocol string
+
+const (
+	ProtocolUDP  Protocol = "udp"
+	ProtocolBoth Protocol = "both"
+)
+
+// Networks returns "tcp", "udp", or both in this order.
+func (p Protocol) Networks() []string {
+	switch p {
+	case ProtocolUDP:
+		return []string{"udp"}
+	case ProtocolBoth:
+		return []string{"tcp", "udp"}
+	}
+	return []string{"tcp"}
+}
+
+// Port is a place where a program takes connections.
+type Port struct {
+	Name string `json:"name"`
+	// IP and At are where all others reach it, on every node. IP is on loopback; empty is Localhost.
+	IP string `json:"ip,omitempty"`
+	At int    `json:"at"`
+	// Each gives instance i an address of its own: At+i-1, and Publish+i-1.
+	Each bool `json:"each,omitempty"`
+	// Listen is where the program itself listens; 0: its node chooses.
+	Listen int `json:"listen,omitempty"`
+	// Publish, if not 0, is where it is reached at the address of every node.
+	Publish int `json:"publish,omitempty"`
+	// Proxy begins each connection with a header of the PROXY protocol, version 2.
+	Proxy    bool     `json:"proxy,omitempty"`
+	Protocol Protocol `json:"protocol,omitempty"`
+	// Hold is how long a new connection waits for the program; 0: DefaultHold.
+	Hold time.Duration `json:"hold,omitempty"`
+}
+
+// DefaultHold returns Port.Hold for a cluster with this profile.
+func DefaultHold(profile string) time.Duration {
+	if profile == "wan" {
+		return 45 * time.Second
+	}
+	return 15 * time.Second
+}
+
+// HostPort returns where others reach the port.
+func (p *Port) HostPort() string { return cmp.Or(p.IP, Localhost) + ":" + strconv.Itoa(p.At) }
+
+// Variable returns the name of the variable that tells the program where to listen.
+func (p *Port) Variable() string {
+	return "PORT_" + strings.ToUpper(strings.ReplaceAll(p.Name, "-", "_"))
+}
+
+// EnvPort is the variable that has the same value as that of the first port.
+const EnvPort = "PORT"
+
+// Listens returns the ports that the program listens on without being told, such as "3000/tcp".
+func (p *Program) Listens() (all []string) {
+	for _, port := range p.Ports {
+		if port.Listen == 0 {
+			continue
+		}
+		for _, network := range port.Protocol.Networks() {
+			all = append(all, strconv.Itoa(port.Listen)+"/"+network)
+		}
+	}
+	return all
+}
+
+// Used returns the values of Uses, sorted.
+func (p *Program) Used() []string {
+	if len(p.Uses) == 0 {
+		return nil
+	}
+	return slices.Compact(slices.Sorted(maps.Values(p.Uses)))
+}
+
+// Variables returns the names of the variables that Ports and Uses give to the program.
+func (p *Program) Variables() (names []string) {
+	if len(p.Ports) > 0 {
+		names = append(names, EnvPort)
+	}
+	for i := range p.Ports {
+		names = append(names, p.Ports[i].Variable())
+	}
+	return append(names, slices.Sorted(maps.Keys(p.Uses))...)
+}
+
+// ValidPortName accepts 1 to 32 letters, digits, '-' and '_'.
+func ValidPortName(name string) bool {
+	return len(name) <= 32 && validID(name) == nil && !strings.Contains(name, ".")
+}
+
+// ValidVariable accepts the names that a shell accepts, but not those of the node's own variables.
+func ValidVariable(name string) bool {
+	return validID(name) == nil && !strings.ContainsAny(name, ".-") && name[0] > '9' && !strings.HasPrefix(name, "SELFWARE_")
+}
+
+// ValidLoopback accepts an IPv4 address on loopback, in its usual spelling.
+func ValidLoopback(ip string) bool {
+	parts := strings.Split(ip, ".")
+	wrong := slices.ContainsFunc(parts, func(part string) bool {
+		n, err := strconv.ParseUint(part, 10, 8)
+		return err != nil || strconv.FormatUint(n, 10) != part
+	})
+	return !wrong && len(parts) == 4 && parts[0] == "127" && ip != "127.0.0.0" && ip != "127.255.255.255"
+}
+
+// ValidUse accepts the path of a child, with ":" and the name of a port or without.
+func ValidUse(use string) bool {
+	path, name, named := strings.Cut(use, ":")
+	wrong := slices.ContainsFunc(strings.Split(path, "/"), func(id string) bool { return validID(id) != nil })
+	return !wrong && (!named || ValidPortName(name))
+}
+
+// validPorts checks the ports of a worker, and those that it uses.
+func validPorts(path string, c *ChildSpec) error {
+	p := c.Program
+	if p == nil || len(p.Ports)+len(p.Uses) == 0 {
+		return nil
+	}
+	names := p.Variables()
+	slices.Sort(names)
+	switch {
+	case len(p.Ports) > MaxPorts || len(p.Uses) > MaxUses:
+		return unfit("spec.ports.many", text(path), num(MaxPorts), num(MaxUses))
+	case slices.ContainsFunc(names, func(name string) bool { return !ValidVariable(name) }), len(names) != len(slices.Compact(names)),
+		slices.ContainsFunc(p.Used(), func(use string) bool { return !ValidUse(use) }):
+		return unfit("spec.ports.names", text(path))
+	}
+	for i := range p.Ports {
+		if !p.Ports[i].valid(c) {
+			return unfit("spec.port", text(path), outside(p.Ports[i].Name))
+		}
+	}
+	return nil
+}
+
+func (p *Port) valid(c *ChildSpec) bool {
+	last := MaxPort
+	if p.Each {
+		last -= max(0, c.most(0)-1)
+	}
+	return ValidPortName(p.Name) && (p.IP == "" || ValidLoopback(p.IP)) && !(p.Each && c.EachNode) &&
+		p.At > 0 && min(p.Publish, p.Listen) >= 0 && max(p.At, p.Publish) <= last && p.Listen <= MaxPort && p.Hold >= 0 && p.Hold <= MaxHold &&
+		(p.Protocol == "" || !p.Proxy && (p.Protocol == ProtocolUDP || p.Protocol == ProtocolBoth))
+}
