@@ -20,6 +20,7 @@
 //   - Only one keeper uses a data dir. It kills what an earlier one left behind (package leftover),
 //     but only once an agent has the ports of the node.
 //   - It adopts and reaps orphans. A child has ended when all of its processes have: see family.go.
+//   - The limits of a child hold before its program runs, or the agent is told which do not (limits.go).
 //   - It tells systemd when the node runs and when it stops (sd_notify(3)). systemd listens only to
 //     the main process.
 //
@@ -40,6 +41,7 @@
 //     writable cgroup v2 tree, orphans that also drop their mark (leftover.Family) end with the keeper.
 //   - SIGTERM or SIGINT: the agent stops its children as their specs say. If there is no agent, or
 //     it stops none within 5 s, the keeper does it. See stop.go.
+//   - Memory runs out: the kernel prefers children to keeper and agent, and their exits say why (oom.go).
 //   - The disk hangs: forks wait for it, since they are recorded. Signals, reaping and deadlines do
 //     not.
 //   - A file system hangs at exec: all forks and upgrades wait, and so does garbage collection.

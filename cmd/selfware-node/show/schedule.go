@@ -55,10 +55,14 @@ var outcomes = map[tree.Verdict]string{
 
 // exits returns a list of codes and signals: "exit code 0, 3 or SIGTERM".
 func exits(list []tree.Exit) string {
+	isCode := func(x tree.Exit) bool { return x != tree.ExitOOM && !strings.HasPrefix(string(x), "SIG") }
 	var words []string
 	for i, x := range list {
 		word := string(x)
-		if !strings.HasPrefix(word, "SIG") && (i == 0 || strings.HasPrefix(string(list[i-1]), "SIG")) {
+		switch {
+		case x == tree.ExitOOM:
+			word = "out of memory"
+		case isCode(x) && (i == 0 || !isCode(list[i-1])):
 			word = "exit code " + word
 		}
 		words = append(words, word)

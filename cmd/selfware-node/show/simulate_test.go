@@ -138,3 +138,9 @@ func TestScheduleShowsExitRules(t *testing.T) {
 		}
 	}
 }
+
+func TestOutOfMemoryIsNoExitCode(t *testing.T) {
+	if got := exits([]tree.Exit{tree.ExitOOM, "75"}); got != "out of memory or exit code 75" {
+		t.Error(got)
+	}
+}
