@@ -49,7 +49,8 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 		// It was stopped before it was up, so it has not failed.
 		out.Reason, out.Detail = tree.ExitKilled, e.Err
 	case e.Kind == runner.Failed:
-		out.Type, out.Detail, out.Unfit, out.Unenforced = tree.EventCrashed, e.Err, e.Unfit, e.Unenforced
+		out.Type, out.Detail, out.Unfit = tree.EventCrashed, e.Err, e.Unfit
+		out.Unenforced = e.Unenforced
 	case e.Signal != "":
 		out.Reason, out.Signal, out.Detail = tree.ExitKilled, e.Signal, cmp.Or(e.Err, "killed by "+e.Signal)
 	case e.Code == 0:

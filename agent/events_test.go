@@ -157,6 +157,8 @@ func TestSpecOf(t *testing.T) {
 		PIDFile: "pid", NotifySocket: "path",
 	}
 	p.Log, want.Log.Epoch, want.Log.To = &tree.Log{To: "none"}, 5, "none"
+	p.MoreEnvFiles, p.EnvInherit, p.Resources = []string{"-more"}, []string{"LC_ALL"}, &tree.Resources{Memory: 1, Required: true}
+	want.MoreEnvFiles, want.EnvInherit, want.Resources = p.MoreEnvFiles, p.EnvInherit, &runner.Resources{Memory: 1, Required: true}
 	want.Hooks = giveHooks(p)
 	want.Memo = "m"
 	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m"})
