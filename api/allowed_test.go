@@ -3,6 +3,7 @@ package api_test
 import (
 	"bufio"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -302,5 +303,18 @@ func TestUseIsNotedOnceADay(t *testing.T) {
 	until(t, "it is noted", func() bool { return w.lastIndex() == before+1 })
 	if n := w.nodes[0].submits; n != 2 { // the tree, and this
 		t.Errorf("%d writes", n)
+	}
+}
+
+// TestNoStandInIsACredential: neither a mask, nor the hash that the state has.
+func TestNoStandInIsACredential(t *testing.T) {
+	w := closedWorld(t, 1)
+	w.grant(access.Grant{Name: "ann", Role: access.Admin})
+	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &access.Grant{Name: "bob", Role: access.Admin, Local: true}}}) // it has no hash
+	ask, hash := w.nodes[0].tls(t), access.Hash("ann")
+	for word, want := range map[string]int{"ann": 200, "": 401, "<hidden>": 401, "…": 401, fmt.Sprintf("%x", hash): 401, base64.StdEncoding.EncodeToString(hash): 401} {
+		if code, body := ask("GET", "/v1/status", "", bearer(word)); code != want {
+			t.Errorf("%q: %d %s", word, code, body)
+		}
 	}
 }

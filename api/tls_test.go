@@ -1,12 +1,15 @@
 package api_test
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -75,5 +78,29 @@ func TestHalfAHandshake(t *testing.T) {
 				t.Errorf("left after %v when it had said %q", took, said)
 			}
 		}, func(c *api.Config) { c.Certificate = func() *tls.Certificate { return cert } })
+	}
+}
+
+// TestInventedNames in the hellos of clients get the same certificate, and leave nothing behind.
+func TestInventedNames(t *testing.T) {
+	cert, _ := certified(t)
+	m := newWorld(t, 1, func(c *api.Config) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
+	const names, size = 400, 10_000
+	heap := func() int {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int(stats.HeapAlloc)
+	}
+	before := heap()
+	for i := range names {
+		conn := must(tls.Dial("tcp", m.addr, &tls.Config{ServerName: fmt.Sprintf("n%0*d", size, i), InsecureSkipVerify: true}))(t)
+		shown := conn.ConnectionState().PeerCertificates[0].Raw
+		if conn.Close(); !bytes.Equal(shown, cert.Certificate[0]) {
+			t.Fatalf("name %d gets another certificate", i)
+		}
+	}
+	if more := heap() - before; more > names*size/2 {
+		t.Errorf("%d bytes stay", more)
 	}
 }

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"encoding/base64"
 	"fmt"
 	"os"
 	"os/exec"
@@ -137,9 +138,54 @@ func TestNothingReadablePasses(t *testing.T) {
 			t.Errorf("%q can be read", closed[at:min(len(closed), at+80)])
 		}
 	}
+	c.hidesTokens(token, strings.TrimPrefix(ci[1], "SELFWARE_CREDENTIAL="), asRoot("token"))
 	var epoch api.Epoch
 	if err := nodetest.Get(worker.API()+"/v1/epoch/canarytree/edge", &epoch); err != nil || epoch.Node != worker.Name {
 		t.Errorf("a child of the worker node asks for its epoch: %+v, %v", epoch, err)
+	}
+}
+
+// hidesTokens fails if a log at level debug, or any answer to an admin, has one of these or a private key.
+func (c *cluster) hidesTokens(tokens ...string) {
+	all := c.answers(c.Nodes[0].API())
+	for _, p := range c.Nodes {
+		all[c.LogFile(p)], _ = os.ReadFile(c.LogFile(p))
+	}
+	const pkcs8 = "\x30\x81\x87\x02\x01\x00\x30\x13\x06" // begins each private key on P-256
+	for where, text := range all {
+		for _, secret := range append(tokens, pkcs8, base64.StdEncoding.EncodeToString([]byte(pkcs8))) {
+			if bytes.Contains(text, []byte(secret)) {
+				c.T.Errorf("%s has %q", where, secret)
+			}
+		}
+	}
+}
+
+// twoMachines starts a new cluster on all addresses, and asks it from a second network namespace. It runs in
+// namespaces of its own, with which all of it ends.
+const twoMachines = `
+mount -t tmpfs none /run; ip link set lo up; ip netns add other
+ip link add here type veth peer name there netns other
+ip address add 10.9.0.1/24 dev here; ip link set here up
+ip -n other address add 10.9.0.2/24 dev there; ip -n other link set there up
+"$0" init --data "$1" --name n1 --bind 0.0.0.0 --advertise 10.9.0.1 >&2 &
+shop='{name: shop, children: [{id: a, run: sleep 1000}]}'
+curl -sf --noproxy '*' --retry 30 --retry-delay 1 --retry-all-errors http://10.9.0.1:7402/v1/health >&2
+echo "$shop" | "$0" apply - --data "$1" >&2
+ask() { ip netns exec other curl -s --noproxy '*' -o /dev/null -w '%{http_code} ' "$@"; }
+for path in health version epoch/shop/a status trees/shop/spec hash raft/snapshot; do ask http://10.9.0.1:7402/v1/$path; done
+ask -X PUT -H 'Content-Type: application/yaml' -d "$shop" http://10.9.0.1:7402/v1/trees/shop
+kill $!; wait
+`
+
+func TestNewClusterIsClosedToOtherMachines(t *testing.T) {
+	t.Parallel()
+	if os.Getuid() != 0 {
+		t.Skip("only root can make network namespaces")
+	}
+	out, log, _ := nodetest.Run(t, "unshare", "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", twoMachines, needBinary(t), t.TempDir())
+	if out != "200 200 200 401 401 401 401 401 " {
+		t.Errorf("%q\n%s", out, log)
 	}
 }
 
