@@ -142,6 +142,7 @@ func cronScript(command string) string {
 
 // jobName finds the program that does the work in a command, behind tests and wrappers.
 func jobName(command string) string {
+	command = pattern(`\$\([^)]*\)|\S+ -e '[^']*'`).ReplaceAllString(command, "") // substitutions and one-liners
 	for _, part := range pattern(`&&|[|;{}()]`).Split(command, -1) {
 		if matches(`^\s*(if|test|\[|cd|command|sleep|\.|source|export|umask)\s`, part) {
 			continue

@@ -14,5 +14,5 @@
 // # Faults
 //
 // A file with a syntax error, or without a program that can run, is an error. A program whose
-// command, user or schedule cannot be carried over is left out, since it would do harm without.
+// command, user or time zone cannot be carried over is left out, since it would do harm without.
 package importer

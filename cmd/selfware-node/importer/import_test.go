@@ -144,3 +144,13 @@ func TestNoLimitOfOpenFilesBecomesOneThatCanBeSet(t *testing.T) {
 		t.Errorf("nofile is %v", l)
 	}
 }
+
+func TestDaemonThatDropsItsPrivilegesStartsAsRoot(t *testing.T) {
+	const unit = "[Service]\nUser=clock\nExecStart=!/bin/clockd\nCapabilityBoundingSet=CAP_SETUID\n"
+	for more, want := range map[string]string{"": "root", "ExecStop=+/bin/x": "root", "ExecStop=/bin/x": "clock"} {
+		text, s := imported(t, "a.service", unit+more, Options{})
+		if p := s.Children[0].Program; p.User != want || (p.Capabilities != nil) != (want == "root") {
+			t.Errorf("want the user %s:\n%s", want, text)
+		}
+	}
+}

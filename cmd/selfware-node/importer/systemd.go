@@ -158,7 +158,8 @@ func (v *service) schedule(when *setting) {
 	if when.Key == "OnCalendar" {
 		cal, ok := parseCalendar(when.Text)
 		if !ok {
-			c.leaveOut(when, "a cron expression cannot say this")
+			cal.cron = manual
+			c.skip(when, "a cron expression cannot say this"+onlyByHand)
 		}
 		if cal.seconds {
 			c.skip("the seconds of "+when.String(), "a cron expression has whole minutes")

@@ -48,9 +48,21 @@ func (v *service) run(cmd command) {
 	if cmd.ignoreFailure {
 		v.c.skip("the - of "+cmd.from.String(), "name the exit codes that are no failure in finish_on")
 	}
-	if cmd.privileged {
-		v.c.skip("the full privileges of "+cmd.from.String(), "run has the user and the restrictions of the child")
+	if !cmd.privileged {
+		return
 	}
+	// Hooks have the user of the program, and one that was not root must not become so.
+	others := slices.ContainsFunc(v.settings, func(s *setting) bool {
+		return matches(`^Exec(Condition|Start|Stop|Reload)`, s.Key) && !matches(`^([-@:]*(\+|![^!])|$)`, s.Text)
+	})
+	if others {
+		v.c.skip("the full privileges of "+cmd.from.String(), "run has the user and the restrictions of the child")
+		return
+	}
+	v.user = ""
+	v.c.set("user", "root", cmd.from)
+	v.c.set("group", "", nil)
+	v.c.remark("By the prefix of its command it starts as root, whatever User= and Group= say. Other restrictions stay.")
 }
 
 func (v *service) hooks(key string, commands []command, timeout time.Duration) {

@@ -62,6 +62,12 @@ func (d *draft) nameChildren() {
 	}
 }
 
+// manual takes the place of a schedule that cannot be carried over.
+const (
+	manual     = "manual"
+	onlyByHand = "; until it has a schedule, only run-job starts it"
+)
+
 // isEssential tells whether a child must not run without a key: it would do so as root, or at the
 // wrong time.
 func isEssential(key string) bool {
@@ -86,6 +92,11 @@ func (c *child) dropRefused() bool {
 		what := e.key
 		if e.from != nil {
 			what = e.from.String()
+		}
+		if e == c.find("schedule") && e.value != manual {
+			c.skip(what, r.Msg+onlyByHand)
+			e.value = manual
+			return true
 		}
 		if isEssential(e.key) && c.find(e.key) == e {
 			c.leaveOut(what, r.Msg)
