@@ -109,6 +109,7 @@ func TestRefusals(t *testing.T) {
 		{"a.service", "ExecStart=a", "line 1 comes before the first [section]"},
 		{"a.service", "[Service]\nExecStart=a 'b", "(line 2): a quote is never closed"},
 		{"a.service", "[Service]\n" + strings.Repeat("A=b\n", maxSettings+1), "at most 1000 settings"},
+		{"a.service", smallest["systemd"] + "ExecStop=" + strings.Repeat("a ; ", 500), "too many of its values are refused"},
 		{"a.socket", "[Socket]\nListenStream=80", "no ExecStart="},
 		{"a.timer", "[Timer]\nOnCalendar=daily", `starts "a.service"`},
 		{"a.conf", "[program:a]\ncommand=a %(process_num)d\nnumprocs=999999999", "more than 1000 programs"},

@@ -13,6 +13,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
+// maxRounds limits how often a child is parsed. Each round may remove as little as one item of a list.
+const maxRounds = 10
+
 // finish turns all that a tree file cannot hold into comments, and writes the file.
 func (d *draft) finish() (Result, error) {
 	if len(d.children) > maxPrograms {
@@ -23,7 +26,10 @@ func (d *draft) finish() (Result, error) {
 	var fit []*child
 	var causes []string
 	for _, c := range d.children {
-		for c.unfit == "" && c.dropRefused() {
+		for round := 1; c.unfit == "" && c.dropRefused(); round++ {
+			if round == maxRounds {
+				c.leaveOut("too many of its values are refused, such as", c.skipped[len(c.skipped)-1])
+			}
 		}
 		if c.unfit == "" {
 			fit = append(fit, c)
