@@ -151,7 +151,7 @@ func (c call) fails() bool {
 }
 
 // offline are the commands that ask no node, be there one on this machine or not.
-var offline = regexp.MustCompile(`^selfware-node (validate|schema|version|policy explain|simulate|explain --file) ?[^|&;<>]*$`)
+var offline = regexp.MustCompile(`^selfware-node (validate|import|schema|version|policy explain|simulate|explain --file) ?[^|&;<>]*$`)
 
 func (b block) runs(t *testing.T) {
 	for _, c := range b.calls(t) {

@@ -192,17 +192,17 @@ func (c *child) logTo(file string, from *setting) {
 		c.skip(from, nodeKeepsLog)
 	default:
 		c.set("log.to", "{file: "+quote(file)+"}", from)
-		c.remark("The log file is not rotated. Without log.to the node keeps the output, for selfware-node logs.")
+		c.remark("The log file is not rotated. Without log.to the node keeps the output, for selfware-node logs PATH.")
 	}
 }
 
 // Reasons that several formats have.
 const (
-	nodeKeepsLog = "the node keeps the output: see selfware-node logs, and the key log"
+	nodeKeepsLog = "the node keeps the output: see selfware-node logs PATH, and the key log"
 	oneStream    = "standard error goes where standard output goes"
 	wholeGroup   = "a stop signals the whole process group, and kills what is left after grace"
 	noTerminal   = "a program has no terminal and no input"
-	useSecrets   = "use selfware-node secret set, and the key secrets"
+	useSecrets   = "use selfware-node secret set NAME, and the key secrets"
 )
 
 // neverGiveUp has the child start again however often it fails.

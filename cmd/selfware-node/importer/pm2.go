@@ -20,7 +20,7 @@ var pm2Reasons = []reason{
 	{"exec_mode", "processes do not share a port as in pm2's cluster mode"},
 	{"instance_var increment_var", "there is one instance, or the variable has no number"},
 	{"watch watch_* ignore_watch", "name the files in watch_files"},
-	{"cron cron_restart", "add a job that runs selfware-node restart"},
+	{"cron cron_restart", "add a job that runs selfware-node restart PATH"},
 	{"wait_ready listen_timeout shutdown_with_message", "process.send does not exist here; use a probe and stop_signal"},
 	{"error error_file err err_*", oneStream},
 	{"log* out* time *_logs", nodeKeepsLog},
