@@ -9,7 +9,7 @@ func moveEntry() entry[draft] {
 	number.schema = map[string]any{"anyOf": []any{number.schema, enumKind(never).schema}}
 	plain := bind(entry[draft]{name: "move_after", worker: true, field: "ChildSpec.MoveAfter", examples: []any{3, never},
 		doc: "Move the child to another node after this many crashes in a row on one node. With 0 crashes never move it, but it moves when its node is lost or drained. " +
-			"Its files do not move with it. With `never` it waits for the node where it has run, unless `selfware-node move --to` names another."},
+			"Its files do not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another."},
 		number, 0, func(d *draft) *int { return &d.spec.MoveAfter })
 	e := plain
 	e.read = func(r *reader, n *node, d *draft) {
