@@ -120,7 +120,7 @@ func TestWhatNeedsALevel(t *testing.T) {
 			place.SetZero()
 		}
 	})
-	if want := []Need{{`"note"`, 2}, {`order "sideways"`, 3}}; !slices.Equal(needs, want) {
+	if want := []Need{{What: `"note"`, Level: 2}, {What: `order "sideways"`, Level: 3}}; !slices.Equal(needs, want) {
 		t.Errorf("needs %v, not %v", needs, want)
 	}
 	if c.Children[0].Children[0].Note != "" {
@@ -133,7 +133,7 @@ func TestTreeNeedsALevel(t *testing.T) {
 	spec := treeOf("shop", "a")
 	spec.Children[0].OnExhausted = &tree.Exhausted{}
 	c := applyTree(spec)
-	if n := c.Needs(); n != (Need{`"on_exhausted"`, 1}) {
+	if n := c.Needs(); n != (Need{What: `"on_exhausted"`, Level: 1}) {
 		t.Errorf("it needs %v", n)
 	}
 }
