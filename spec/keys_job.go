@@ -14,7 +14,7 @@ func jobEntries() []entry[draft] {
 	return []entry[draft]{
 		bind(entry[draft]{name: "schedule", worker: true, field: "Job.Schedule", examples: []any{"15 3 * * *", "@hourly", "every 10m", "manual"},
 			doc: "Makes the worker a job, which runs once in the whole cluster at each due time: a cron expression of five fields, `@hourly`, `@daily`, `@weekly`, " +
-				"`@monthly`, `@yearly`, `every` and a duration, or `manual` if only `selfware-node run-job` starts it."},
+				"`@monthly`, `@yearly`, `every` and a duration, or `manual` if only `selfware-node run-job PATH` starts it."},
 			unset(textKind()), "", func(d *draft) *string { return &d.job.Schedule }),
 		bind(entry[draft]{name: "time_zone", worker: true, field: "Job.TimeZone", examples: []any{"Europe/Berlin"},
 			doc: "Time zone of the schedule, which may begin with `CRON_TZ=Europe/Berlin` instead. The default is UTC, whatever zone the nodes have."},
