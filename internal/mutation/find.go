@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -152,10 +153,10 @@ func (f *finder) number(e ast.Expr) {
 // replace has a number be another one.
 func (f *finder) replace(e ast.Expr, by string) {
 	t := types.TypeString(f.pkg.info.Types[e].Type, func(p *types.Package) string {
-		if p.Path() == "time" {
-			return "time"
+		if p.Name() == path.Base(f.pkg.folder) {
+			return ""
 		}
-		return ""
+		return p.Name()
 	})
 	id := f.add(offBy1, e, nil)
 	f.wrap(e, fmt.Sprintf("mutantNumber[%s](%d, ", strings.ReplaceAll(t, "time.Duration", "mutantDuration"), id), ", "+by+")")
@@ -191,7 +192,12 @@ func (f *finder) statements(list []ast.Stmt, in ast.Node) {
 				continue
 			}
 		case *ast.ExprStmt, *ast.IncDecStmt:
-		case *ast.ReturnStmt, *ast.BranchStmt:
+		case *ast.BranchStmt:
+			if s.Tok == token.FALLTHROUGH {
+				continue // it cannot stand in an if
+			}
+			around = in
+		case *ast.ReturnStmt:
 			around = in
 		default:
 			continue
