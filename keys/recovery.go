@@ -47,7 +47,7 @@ func NewRecovery() (code string, public []byte) {
 // OpenRecovery returns the state key from the envelope for a recovery code. Case, dashes and space in
 // the code do not matter.
 func OpenRecovery(code string, envelope []byte) (StateKey, error) {
-	word := strings.ToLower(strings.Join(strings.Fields(strings.TrimPrefix(code, "\ufeff")), ""))
+	word := strings.ToLower(strings.Join(strings.Fields(code), ""))
 	letters, ok := strings.CutPrefix(word, recoveryPrefix)
 	if !ok {
 		return nil, fmt.Errorf("not a recovery code: it must begin with %q", recoveryPrefix)

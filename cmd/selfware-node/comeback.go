@@ -20,7 +20,7 @@ func (e overError) Unwrap() error { return e.error }
 func comeBack(dir string, gone *node.RemovedError) string {
 	door := gone.Member
 	s, err := node.Load(dir)
-	if err != nil || door == "" {
+	if err != nil || door == "" || s.Worker() { // a worker node has no token to join with
 		return "\nDelete " + dir + ", and what starts the node."
 	}
 	if gone.Copy {

@@ -64,5 +64,5 @@ func readRecoveryCode(c *cli.Context) (string, error) {
 		return askSecret(c, "Recovery code: ")
 	}
 	code, err := readFile(c, file, 1<<10)
-	return string(code), err
+	return asASCII(string(code)), err
 }

@@ -47,7 +47,7 @@ func login(c *cli.Context) error {
 		if err != nil {
 			return err
 		}
-		text = string(data)
+		text = asASCII(string(data))
 	case text == "":
 		if isTerminal(os.Stdin) {
 			fmt.Fprint(c.App.ErrWriter, "Login word: ")

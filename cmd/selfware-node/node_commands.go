@@ -258,7 +258,7 @@ func joinToken(c *cli.Context, dir string, fresh bool) (string, error) {
 		}
 		text, err := waitForFile(c.Context, file, patience, func(line string) { fmt.Fprintln(c.App.ErrWriter, line) })
 		if err == nil || fresh {
-			return text, err
+			return asASCII(text), err
 		}
 	case token != "":
 		return token, nil

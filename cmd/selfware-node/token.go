@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -87,6 +88,12 @@ func printToken(c *cli.Context, token string) error {
 	}
 	_, err := fmt.Fprintln(c.App.Writer, token)
 	return err
+}
+
+// asASCII returns the token or code in a file that may have a byte-order mark, or be in UTF-16, as
+// PowerShell writes it.
+func asASCII(text string) string {
+	return strings.NewReplacer("\ufeff", "", "\xff\xfe", "", "\xfe\xff", "", "\x00", "").Replace(text)
 }
 
 // joinAsWorker prepares the data dir of a worker node. While nobody answers, it tries for as long as --wait says.
