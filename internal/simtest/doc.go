@@ -9,7 +9,8 @@
 // are lost. TestSim draws a Plan per seed (1 to 7 nodes, profile, trees with exclusive
 // children, faults, requests of a user) and runs it in two phases: safety, while the
 // faults last, and liveness, after all is healed. TestDays does so with quiet hours
-// between the faults.
+// between the faults. TestPorts adds real relays, two children with ports and clients on
+// every machine, and ends with planned changes.
 //
 // # Faults
 //
@@ -26,6 +27,7 @@
 //     children go on; the keeper dies, and all with it; the machine stops, loses its
 //     power, or freezes as a whole; a node is paused between its election and its first
 //     entry (raft#695). Some programs are on one or two nodes only.
+//   - Relays (simrelay): killed; their traffic alone is cut.
 //   - Memory: what a replica holds is changed under it (in scenes only).
 //   - Identity (in scenes only, besides new addresses): machines swap their addresses; a machine is
 //     copied, and both run; a cluster is recovered without the majority, which then comes back.
@@ -55,6 +57,10 @@
 //     is neither failed nor stopped runs, exactly once in the whole cluster, where
 //     the state says; nothing runs that no order names (P5).
 //   - With nothing but short pauses, losses and latency, no node is lost (P16).
+//   - A restart, update, move, drain or stop of a node costs no new connection to a port. Under
+//     any fault, none ends in order without its answer (P18).
+//   - Once a client has heard a run of an exclusive child, no older run gets a new request, nobody
+//     hears what one says from then on, and that client's machine hears none at all (P19).
 //   - No goroutine is left: a bubble ends only when all of its own have.
 //   - Every kind of fault did something, in the dense plans and in those of days (an
 //     entry is written on a bad disk, a cut holds a packet up, a request is done), and

@@ -54,6 +54,9 @@ func (s *sim) inflict(f Fault) (undo func()) {
 	case "freeze":
 		m.freeze()
 		return m.thaw
+	case "relay-kill":
+		m.killRelay()
+		return nil
 	case "mute":
 		m.mute.Store(true)
 		return func() { m.mute.Store(false) }

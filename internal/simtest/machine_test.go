@@ -12,7 +12,9 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/simtest/simnet"
 	"github.com/selfware/selfware/internal/simtest/simproc"
+	"github.com/selfware/selfware/internal/simtest/simrelay"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/link/lineage"
 )
@@ -35,6 +37,7 @@ type machine struct {
 	damaged  atomic.Bool // its replica was made to differ
 	p        *process    // nil while it is down
 	procs    *simproc.Table
+	relays   *simrelay.Machine
 	gate     gate
 	wiped    int
 	rng      *rand.Rand
@@ -63,11 +66,13 @@ func newMachine(s *sim, i int) *machine {
 	}
 	kill := decide.TimesOf(s.opt.profile).Kill
 	m.procs = s.procs.TableOn(m.name, simproc.Machine{
-		Clock: m.clock, Rate: m.rate,
+		Clock: m.clock, Rate: m.rate, Serve: m.serve,
 		Lag: func() time.Duration { return time.Duration(m.chance() * 0.9 * float64(kill)) },
 	})
 	m.format()
 	m.move()
+	m.relays = simrelay.New(s.net, m.ip, m.clock, m.procs.Serves)
+	m.relays.Loopback.ResetByDefault()
 	return m
 }
 
@@ -168,6 +173,7 @@ func (m *machine) crash() { m.end("crash", (*process).crash) }
 
 // power takes the machine's power: nobody hears of its end, and its clock begins anew.
 func (m *machine) power() {
+	m.relays.Halt((*simnet.Host).PowerOff)
 	m.end("power", (*process).powerOff)
 	m.reboot()
 }
@@ -212,6 +218,7 @@ func (m *machine) stop() {
 	p.agent()
 	<-p.over
 	if !p.dead.Load() {
+		p.ports.Leave()
 		p.leaving.Store(true)
 		p.cancel()
 		_ = p.gossip.Leave(time.Second)
@@ -268,10 +275,13 @@ func (m *machine) resume() {
 func (m *machine) freeze() {
 	m.pause()
 	m.procs.Freeze()
+	m.relays.Freeze()
 }
 
 // thaw lets it go on. Its keeper gets to run in an order of its own with the agent.
 func (m *machine) thaw() {
-	m.procs.Thaw(time.Duration(m.chance() * float64(50*time.Millisecond)))
+	const latest = 50 * time.Millisecond
+	m.procs.Thaw(time.Duration(m.chance() * float64(latest)))
+	m.relays.Thaw(latest)
 	m.resume()
 }

@@ -33,6 +33,8 @@ type Plan struct {
 	// Upgrade: the cluster begins with builds that know level 0 only on some machines, and each
 	// gets the present one at its next start.
 	Upgrade bool `json:",omitempty"`
+	// Ports: clients use one more tree through relays, under the faults and then under planned changes.
+	Ports   bool `json:",omitempty"`
 	Safety  time.Duration
 	Trees   []tree.Spec
 	Scripts map[string]simproc.Script
@@ -40,7 +42,7 @@ type Plan struct {
 }
 
 // Fault is one thing that happens at a time, for a time. Who is a machine, or
-// "leader" or "follower", chosen when it happens.
+// "leader", "follower" or "store", chosen when it happens.
 type Fault struct {
 	At    time.Duration
 	What  string

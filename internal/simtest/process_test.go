@@ -35,6 +35,7 @@ type process struct {
 	gossip  *gossip.Gossip
 	node    *cluster.Node
 	procs   *procTable
+	ports   ports
 	cancel  context.CancelFunc
 	agent   context.CancelFunc
 	over    chan struct{} // the agent has ended
@@ -104,7 +105,7 @@ func (p *process) self() link.Node {
 }
 
 // The ports of a machine.
-const gossipAt, clusterAt = 7400, 7401
+const gossipAt, clusterAt, gateAt = 7400, 7401, 7403
 
 // seeds are all machines by their present addresses, as a name service would say.
 func (s *sim) seeds() []string {
@@ -164,8 +165,9 @@ func (p *process) run() {
 	ctx, p.cancel = context.WithCancel(context.Background())
 	agentCtx, p.agent = context.WithCancel(ctx)
 	table, labels := p.table(ctx)
+	p.openPorts(ctx)
 	a, err := agent.New(agent.Config{
-		Node: p.self(), Labels: labels, Runner: table, Dial: p.dial, Silence: times.Hush(), Alone: times.Alone, End: p.endChildren,
+		Node: p.self(), Labels: labels, Runner: table, Ports: p.ports, Dial: p.dial, Silence: times.Hush(), Alone: times.Alone, End: p.endChildren,
 		Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence}, Clock: p.m.clock, Health: p.health,
 		Seed: s.opt.seed + p.m.seq, Logger: s.log.With("node", p.m.name+"."+p.boot, "part", "agent"),
 	})
@@ -186,7 +188,7 @@ const stopTime = 8 * time.Second
 // endChildren is the agent's way out in peace; a dead one has none.
 func (p *process) endChildren() {
 	for _, l := range p.procs.Live() {
-		p.procs.Stop(l.Ref, "the node stops")
+		p.ports.Shut(l.Ref, func() { p.procs.Stop(l.Ref, "the node stops") })
 	}
 	for late := time.Now().Add(stopTime); len(p.procs.Live()) > 0 && !p.dead.Load() && time.Now().Before(late); {
 		time.Sleep(10 * time.Millisecond)
@@ -217,6 +219,7 @@ func (p *process) dial(ctx context.Context) (link.Link, error) {
 func (p *process) crash() {
 	p.dead.Store(true)
 	p.host.Crash()
+	p.m.relays.Halt((*simnet.Host).Crash)
 	p.m.s.net.Release(p.m.ip)
 	p.m.disk.Crash()
 	p.procs.kill((*simproc.Table).KillAll)
@@ -327,6 +330,8 @@ func classes(port uint16, first []byte) string {
 	switch {
 	case port == gossipAt:
 		return "gossip"
+	case port == gateAt:
+		return "relay"
 	case len(first) < 12:
 		return ""
 	case first[11] == 1:

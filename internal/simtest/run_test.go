@@ -35,6 +35,9 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 	bubble(t, opt, func(s *sim) {
 		start := time.Now()
 		s.form()
+		if p.Ports {
+			s.startClients()
+		}
 		for path, script := range p.Scripts {
 			s.procs.Script(path, script)
 		}
@@ -48,6 +51,9 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		s.safety(p)
 		s.heal(p)
 		out.healed = s.rests(p.calm())
+		if p.Ports {
+			s.plannedChanges(p.calm())
+		}
 		s.promised()
 		s.oracle.look()
 		s.judged(&out)
@@ -168,6 +174,8 @@ func (s *sim) who(name string) *machine {
 	switch name {
 	case "leader":
 		return s.leader()
+	case "store":
+		return s.storeMachine()
 	case "follower":
 		if f := s.followers(); len(f) > 0 {
 			return f[0]

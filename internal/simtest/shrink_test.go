@@ -26,7 +26,7 @@ const (
 // report tells of a failed plan: how to run it again, and, if asked to shrink, the
 // smallest one found that still fails.
 func report(t *testing.T, p Plan, shrinking bool) {
-	t.Logf("replay with SELFWARE_SEED=%d (day plans: SELFWARE_PLAN)\n%v", p.Seed, p)
+	t.Logf("replay with SELFWARE_SEED=%d in this test (day plans: SELFWARE_PLAN)\n%v", p.Seed, p)
 	if !shrinking || os.Getenv("SELFWARE_SHRINK") == "0" {
 		return
 	}

@@ -50,7 +50,7 @@ func TestDays(t *testing.T) {
 	}
 }
 
-// TestSoak runs fresh seeds, dense ones and days, for SELFWARE_HOURS.
+// TestSoak runs fresh seeds, dense ones, those with ports, and days, for SELFWARE_HOURS.
 func TestSoak(t *testing.T) {
 	hours, ok := number(t, "SELFWARE_HOURS")
 	if !ok {
@@ -61,6 +61,7 @@ func TestSoak(t *testing.T) {
 	var all outcome
 	for batch := uint64(0); time.Now().Before(end) && !t.Failed(); batch++ {
 		all.add(runSeeds(t, "dense", from+batch*200, 200, draw))
+		all.add(runSeeds(t, "ports", from+batch*50, 50, drawPorts))
 		all.add(runSeeds(t, "days", from+batch*6, 6, drawDay))
 	}
 	t.Logf("in all %.2f days; %v", all.simulated.Hours()/24, all)

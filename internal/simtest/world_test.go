@@ -64,6 +64,7 @@ type sim struct {
 	wg       sync.WaitGroup // all that processes run
 	oracle   *oracle
 	client   *client
+	traffic  *traffic
 
 	mu      sync.Mutex
 	lines   []string
@@ -122,6 +123,7 @@ func newSim(t *testing.T, opt options) *sim {
 	s.procs.Otherwise(simproc.Script{Latency: 3 * time.Millisecond, UpAfter: 10 * time.Millisecond, StopTime: 20 * time.Millisecond})
 	s.oracle = newOracle(s)
 	s.client = newClient(s)
+	s.traffic = &traffic{s: s, first: make(map[hearer]time.Duration)}
 	for i := range opt.nodes {
 		s.machines = append(s.machines, newMachine(s, i))
 	}
@@ -138,6 +140,8 @@ func (s *sim) end() {
 		m.mendDisk()
 		m.crash()
 		m.procs.KillAll()
+		m.relays.Thaw(0)
+		m.relays.Close()
 	}
 	s.wg.Wait()
 	time.Sleep(2 * time.Minute) // memberlist.Shutdown does not wait for its goroutines

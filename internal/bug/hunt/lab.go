@@ -53,8 +53,10 @@ func (l *lab) huntAll(chosen []bug) []result {
 	var results []result
 	for _, b := range chosen {
 		r := l.hunt(b)
-		if l.seeds > 0 && r.err == nil {
+		if l.seeds > 0 && r.err == nil && b.scene == "" {
 			r.simulated = l.simulate(b)
+		}
+		if r.err == nil && (l.seeds > 0 || b.scene != "") {
 			fmt.Printf("%-34s simulated: %s\n", b.name, cmp.Or(r.simulated, "nothing"))
 		}
 		results = append(results, r)
@@ -98,6 +100,13 @@ func (l *lab) hunt(b bug) result {
 	r.caught = err != nil && b.blamed(out)
 	if r.caught && b.explored != "" {
 		l.explore(&r)
+	}
+	if r.caught && b.scene != "" {
+		whole := l.hunt(b.simulation())
+		r.caught, r.err, r.output = whole.caught, whole.err, whole.output
+		if r.caught {
+			r.simulated = fmt.Sprintf("%s in %.0f s", b.promise, whole.took.Seconds())
+		}
 	}
 	return r
 }

@@ -19,6 +19,8 @@ type bug struct {
 	// explored: the exploration of the core must find it, too, in scopes that have this in
 	// their names; empty: it is not asked.
 	explored string
+	// scene is a test of the simulation that must find the promise broken, too; empty: none is asked.
+	scene string
 }
 
 // exploration is that checker.
@@ -27,6 +29,11 @@ func (b bug) exploration() bug {
 		name: b.name, pkg: "internal/explore", test: "TestScopes", says: "VIOLATION", budget: 3 * time.Minute,
 		env: []string{"SELFWARE_EXPLORE=" + b.explored},
 	}
+}
+
+// simulation is the checker of scene.
+func (b bug) simulation() bug {
+	return bug{name: b.name, pkg: "internal/simtest", test: b.scene, says: b.promise + ": "}
 }
 
 func (b bug) limit() time.Duration {
@@ -148,11 +155,11 @@ var bugs = []bug{
 
 	{name: "api-reads-stale", promise: "P6", what: "reads are of whatever this replica holds", pkg: "api", test: "TestReadsAreVerified"},
 	{name: "request-key-ignored", promise: "P7", what: "the client's key does not name its request", pkg: "api", test: "TestOneKeyIsDoneOnce"},
-	{name: "signal-before-shut", promise: "P18", what: "a program gets its stop signal while connections are on their way", pkg: "relay", test: "TestPlannedMovesLoseNothing"},
-	{name: "hold-ends-cleanly", promise: "P18", what: "a connection that has waited in vain looks like an empty answer", pkg: "relay", test: "TestHoldEndsWithReset"},
-	{name: "eof-closes-both", promise: "P18", what: "the end of one direction ends the other", pkg: "relay", test: "TestHalfClose"},
-	{name: "older-run-heard", promise: "P19", what: "a client hears an older run after another has heard a later one", pkg: "relay", test: "TestOlderRunIsNotHeard"},
-	{name: "gate-without-clock", promise: "P19", what: "a machine that thaws passes bytes on until its timer fires", pkg: "relay", test: "TestNoByteAfterTheLease"},
+	{name: "signal-before-shut", promise: "P18", what: "a program gets its stop signal while connections are on their way", pkg: "relay", test: "TestPlannedMovesLoseNothing", scene: "TestPortsUnderOneFault/relay-kill"},
+	{name: "hold-ends-cleanly", promise: "P18", what: "a connection that has waited in vain looks like an empty answer", pkg: "relay", test: "TestHoldEndsWithReset", scene: "TestPortsUnderOneFault/one-way-in"},
+	{name: "eof-closes-both", promise: "P18", what: "the end of one direction ends the other", pkg: "relay", test: "TestHalfClose", scene: "TestPortsUnderOneFault/relay-kill"},
+	{name: "older-run-heard", promise: "P19", what: "a client hears an older run after another has heard a later one", pkg: "relay", test: "TestOlderRunIsNotHeard", scene: "TestPortsUnderOneFault/relay-cut-out"},
+	{name: "gate-without-clock", promise: "P19", what: "a machine that thaws passes bytes on until its timer fires", pkg: "relay", test: "TestNoByteAfterTheLease", scene: "TestPortsUnderOneFault/freeze"},
 	{name: "foreign-host-served", promise: "P17", what: "a page of another site may use the API", pkg: "api", test: "TestHostsAndOrigins"},
 
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/simtest", test: "TestWindowSurvivesLeaderChange"},

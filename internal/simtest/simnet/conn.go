@@ -48,6 +48,7 @@ func (n *Net) pair(a, b *Host, aAddr, bAddr netip.AddrPort) (*conn, *conn) {
 	n.nextID += 2
 	here.peer, there.peer = there, here
 	here.dialled = true
+	here.aborts, there.aborts = n.aborts, n.aborts
 	here.class = n.classify(bAddr.Port(), nil)
 	there.class = here.class
 	n.conns[here], n.conns[there] = true, true

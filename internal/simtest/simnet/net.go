@@ -45,6 +45,7 @@ type Net struct {
 	nextID    uint64
 	stopped   uint64 // packets and segments that met a cut
 	nextPort  uint16
+	aborts    bool // of new streams
 }
 
 // link is one direction between two addresses.

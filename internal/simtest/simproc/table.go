@@ -45,11 +45,15 @@ type Machine struct {
 	Rate  float64
 	// Lag is how late the keeper gets to run, drawn each time.
 	Lag func() time.Duration
+	// Serve, if set, is called when a process with ports is up. It may return nil.
+	Serve func(agent.Launch) Server
 }
 
 // process is a life that has not ended.
 type process struct {
 	log      *Life
+	launch   agent.Launch
+	server   Server // nil unless it listens
 	script   Script
 	pid      int
 	grace    time.Duration
@@ -123,7 +127,7 @@ func (t *Table) Start(l agent.Launch) error {
 		return errors.New("cannot start: no command is given")
 	}
 	t.settle(key)
-	p := &process{grace: cmp.Or(l.Program.Grace, tree.DefaultGrace)}
+	p := &process{launch: l, grace: cmp.Or(l.Program.Grace, tree.DefaultGrace)}
 	p.log, p.script, p.pid = t.world.begin(t.node, l)
 	p.script.UpAfter = max(p.script.UpAfter, l.Program.MinUptime)
 	t.lives[key] = p
@@ -142,6 +146,9 @@ func (t *Table) Stop(ref tree.Ref, reason string) {
 	}
 	p.stopping, p.stopAt = true, time.Now()
 	t.world.asked(p.log, reason)
+	if p.server != nil {
+		p.server.Signal()
+	}
 	switch {
 	case !p.running:
 		t.fail(key, p, agent.Event{Err: "stopped before it was started"})
@@ -241,6 +248,9 @@ func (t *Table) execute(key string, p *process) {
 func (t *Table) confirm(key string, p *process) {
 	if !p.stopping {
 		p.up = true
+		if t.machine.Serve != nil && len(p.launch.Listens) > 0 {
+			p.server = t.machine.Serve(p.launch)
+		}
 		t.world.up(p.log)
 		t.emit(key, p, agent.Event{Kind: runner.Up})
 	}
@@ -293,6 +303,9 @@ func (t *Table) after(key string, p *process, d time.Duration, f func()) *time.T
 
 func (t *Table) remove(key string, p *process, how string) {
 	delete(t.lives, key)
+	if p.server != nil {
+		p.server.End()
+	}
 	for _, timer := range p.timers {
 		timer.Stop()
 	}

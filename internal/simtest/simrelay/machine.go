@@ -24,18 +24,20 @@ type Machine struct {
 	Loopback *simnet.Net
 
 	wide   *simnet.Net
-	ip     string
 	clock  func() time.Duration
 	serves func(tree.Ref) bool
 
-	mu     sync.Mutex
-	relays map[int]func() // each kills one
-	all    sync.WaitGroup
+	mu             sync.Mutex
+	ip             string
+	relays         map[int]*network
+	halted, frozen bool
+	overdue        []net.Conn // closed while it was frozen
+	all            sync.WaitGroup
 }
 
 // New returns the machine at an address of a network. clock is that of its leases, and serves answers Serves.
 func New(wide *simnet.Net, ip string, clock func() time.Duration, serves func(tree.Ref) bool) *Machine {
-	m := &Machine{Loopback: simnet.New(0), wide: wide, ip: ip, clock: clock, serves: serves, relays: make(map[int]func())}
+	m := &Machine{Loopback: simnet.New(0), wide: wide, ip: ip, clock: clock, serves: serves, relays: make(map[int]*network)}
 	m.Loopback.SetLatency(0, 0)
 	return m
 }
@@ -53,15 +55,18 @@ func (m *Machine) Relays() map[int]bool {
 
 // StartRelay implements control.Machine.
 func (m *Machine) StartRelay(number, _ int) error {
-	n := &network{m: m, hosts: make(map[string]*simnet.Host)}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.halted {
+		return errors.New("the machine is down")
+	}
+	n := &network{m: m, wide: m.wide.Host(m.ip), hosts: make(map[string]*simnet.Host)}
 	control, err := n.host(controlIP).Listen(number)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.relays[number] = func() { n.crash(); cancel() }
+	m.relays[number], n.cancel = n, cancel
 	m.all.Go(func() {
 		_ = relay.Serve(ctx, relay.Config{Control: control, Network: n, Clock: m.clock})
 		m.KillRelay(number)
@@ -76,16 +81,14 @@ func (m *Machine) StartRelay(number, _ int) error {
 func (m *Machine) KillRelay(number int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if kill := m.relays[number]; kill != nil {
-		kill()
+	if n := m.relays[number]; n != nil {
+		n.end((*simnet.Host).Crash)
 	}
 }
 
-// Close kills all relays, and waits for them. No controller may run any more.
+// Close kills all relays, and waits for them.
 func (m *Machine) Close() {
-	for number := range m.Relays() {
-		m.KillRelay(number)
-	}
+	m.Halt((*simnet.Host).Crash)
 	m.all.Wait()
 }
 
@@ -117,32 +120,39 @@ func (m *Machine) Serves(ref tree.Ref) bool { return m.serves(ref) }
 
 // network is the relay.Network of one relay.
 type network struct {
-	m     *Machine
+	m      *Machine
+	wide   *simnet.Host
+	cancel context.CancelFunc
+
 	mu    sync.Mutex
-	hosts map[string]*simnet.Host // the relay's process at each address
+	hosts map[string]*simnet.Host // the relay's process at each address of the loopback
 }
 
 func (n *network) host(ip string) *simnet.Host {
+	if ip == n.wide.Addr() {
+		return n.wide
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.hosts[ip] == nil && ip == n.m.ip {
-		n.hosts[ip] = n.m.wide.Host(ip)
-	} else if n.hosts[ip] == nil {
+	if n.hosts[ip] == nil {
 		n.hosts[ip] = n.m.Loopback.Host(ip)
 	}
 	return n.hosts[ip]
 }
 
-func (n *network) crash() {
+// end kills the relay. how is what other machines see of that.
+func (n *network) end(how func(*simnet.Host)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	how(n.wide)
 	for _, h := range n.hosts {
 		h.Crash()
 	}
+	n.cancel()
 }
 
 func (n *network) Bind(addr netip.AddrPort, _ string) (relay.Socket, error) {
-	return socket{n.host(addr.Addr().String()), int(addr.Port())}, nil
+	return socket{n, addr}, nil
 }
 
 func (*network) ListenPacket(netip.AddrPort, string) (net.PacketConn, error) {
@@ -150,7 +160,7 @@ func (*network) ListenPacket(netip.AddrPort, string) (net.PacketConn, error) {
 }
 
 func (n *network) Dial(ctx context.Context, _ netip.Addr, addr string) (net.Conn, error) {
-	return n.host(n.m.ip).Dial(ctx, addr)
+	return n.wide.Dial(ctx, addr)
 }
 
 func (n *network) DialProgram(ctx context.Context, port sockets.Port, published bool) (net.Conn, error) {
@@ -158,17 +168,24 @@ func (n *network) DialProgram(ctx context.Context, port sockets.Port, published 
 	if published {
 		from = "127.66.0.1"
 	}
-	return n.host(from).Dial(ctx, fmt.Sprint(tree.Localhost, ":", port.Number))
+	return n.m.local(n.host(from).Dial(ctx, fmt.Sprint(tree.Localhost, ":", port.Number)))
 }
 
 func (*network) Queued(sockets.Port) bool { return false }
 
 // socket refuses as soon as its listener is closed.
 type socket struct {
-	host *simnet.Host
-	port int
+	n    *network
+	addr netip.AddrPort
 }
 
-func (s socket) Listen() (net.Listener, error) { return s.host.Listen(s.port) }
-func (socket) Refuse()                         {}
-func (socket) Close() error                    { return nil }
+func (s socket) Listen() (net.Listener, error) {
+	lis, err := s.n.host(s.addr.Addr().String()).Listen(int(s.addr.Port()))
+	if err != nil || !s.addr.Addr().IsLoopback() {
+		return lis, err
+	}
+	return localListener{lis, s.n.m}, nil
+}
+
+func (socket) Refuse()      {}
+func (socket) Close() error { return nil }
