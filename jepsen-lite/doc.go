@@ -32,6 +32,10 @@
 // What is excused rests on what was seen, not on names: nemesis.jsonl says which
 // nodes stood still as a whole and which could reach no majority, and when.
 //
+// The workload ports has a register behind an exclusive child, which clients in the network
+// of every node reach through its relay. Only it takes the nemeses move-child and
+// kill-relay, and the target server: freeze-node:server strikes that child's node.
+//
 // A clock can be set wrong only in a build for that purpose: for clock-* nodes are built
 // from the module that jepsen-lite stands in, whatever --binary says; outside of it they
 // are refused, and a matrix says so before its first cell.

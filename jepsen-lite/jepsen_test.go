@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestRuns are the runs that gate: a minute each on five real nodes, two at a
+// TestRuns are the runs that gate: up to a minute each on five real nodes, two at a
 // time. A failure is told with its seed; the folder is kept.
 func TestRuns(t *testing.T) {
 	if testing.Short() {
@@ -35,11 +35,12 @@ func TestRuns(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("cannot build the node: %v\n%s", err, out)
 	}
-	runs := []struct{ name, workload, nemesis, profile string }{
-		{"exclusive", "exclusive", "kill-leader,pause-agent,partition-halves", "lan"},
-		{"register", "register", "partition-majority,pause-leader,partition-raft,pause-strobe", "fast"},
-		{"storm", "storm", "kill-leader,kill-agent,disk-error-fsync,disk-full", "fast"},
-		{"etcd-lock-pause", "fenced", "freeze-node,partition-one,partition-leader,pause-keeper", "fast"},
+	runs := []struct{ name, workload, nemesis, profile, time string }{
+		{"exclusive", "exclusive", "kill-leader,pause-agent,partition-halves", "lan", "60s"},
+		{"register", "register", "partition-majority,pause-leader,partition-raft,pause-strobe", "fast", "60s"},
+		{"storm", "storm", "kill-leader,kill-agent,disk-error-fsync,disk-full", "fast", "60s"},
+		{"etcd-lock-pause", "fenced", "freeze-node,partition-one,partition-leader,pause-keeper", "fast", "60s"},
+		{"ports", "ports", "move-child,freeze-node:server,partition-one-way:server+kill-relay:server", "fast", "24s"},
 	}
 	two := make(chan struct{}, 2)
 	t.Run("all", func(t *testing.T) {
@@ -48,7 +49,7 @@ func TestRuns(t *testing.T) {
 				t.Parallel()
 				two <- struct{}{}
 				defer func() { <-two }()
-				gate(t, bin, r.workload, r.nemesis, r.profile, uint64(i+1))
+				gate(t, bin, r.workload, r.nemesis, r.profile, r.time, uint64(i+1))
 			})
 		}
 	})
@@ -56,12 +57,12 @@ func TestRuns(t *testing.T) {
 
 // gate does one run. Where the machine cannot have namespaces it runs on loopback,
 // with what faults there are, and says so loudly.
-func gate(t *testing.T, bin, work, nemeses, profile string, seed uint64) {
+func gate(t *testing.T, bin, work, nemeses, profile, length string, seed uint64) {
 	dir, err := os.MkdirTemp("", "jepsen-lite-")
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"--workload", work, "--nemesis", nemeses, "--profile", profile, "--seed", fmt.Sprint(seed), "--binary", bin, "--dir", dir}
+	args := []string{"--workload", work, "--nemesis", nemeses, "--profile", profile, "--time", length, "--seed", fmt.Sprint(seed), "--binary", bin, "--dir", dir}
 	args = here(t, args)
 	valid, err := runCommand(context.Background(), args)
 	switch {

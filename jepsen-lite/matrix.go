@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/nemesis"
+	"github.com/selfware/selfware/jepsen-lite/workload"
 )
 
 // What a matrix leaves behind: the same in both, for programs and for people.
@@ -31,6 +32,7 @@ const cellTime = 4 * time.Minute
 // matrix is what was asked for.
 type matrix struct {
 	works, nemeses           []string
+	every                    bool // nemesis that suits a workload
 	length, limit            time.Duration
 	seed                     uint64
 	backend, profile, binary string
@@ -120,7 +122,7 @@ func parseMatrix(args []string) (m matrix, err error) {
 	if m.works = strings.Split(*works, ","); *works == "all" {
 		m.works = workloadNames()
 	}
-	if m.nemeses = strings.Split(*only, ","); *only == "all" {
+	if m.nemeses, m.every = strings.Split(*only, ","), *only == "all"; m.every {
 		if m.nemeses, err = doable(m.backend); err != nil {
 			return m, err
 		}
@@ -137,6 +139,9 @@ func parseMatrix(args []string) (m matrix, err error) {
 func (m matrix) cells() (all []cell) {
 	for _, work := range m.works {
 		for _, name := range m.nemeses {
+			if w, _ := workload.Find(work); m.every && needsPorts(name) && !w.HasPorts() {
+				continue
+			}
 			all = append(all, cell{Workload: work, Nemesis: name, Seed: m.seed + uint64(len(all)), Overlap: -1, Thaw: -1})
 		}
 	}

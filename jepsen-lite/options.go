@@ -56,7 +56,7 @@ func parse(args []string) (options, error) {
 	var work, nemeses string
 	flags := flag.NewFlagSet("jepsen-lite run", flag.ContinueOnError)
 	flags.StringVar(&work, "workload", "", "`NAME` of what the cluster shall do")
-	flags.StringVar(&nemeses, "nemesis", "", "`NAMES` of faults, with commas between; NAME:TARGET strikes one, leader, follower, minority, majority or all;\nthe beginning of names, such as partition, stands for any of them; A+B lets two overlap; none does no faults")
+	flags.StringVar(&nemeses, "nemesis", "", "`NAMES` of faults, with commas between; NAME:TARGET strikes one, leader, follower, minority, majority, all or server;\nthe beginning of names, such as partition, stands for any of them; A+B lets two overlap; none does no faults")
 	flags.IntVar(&o.nodes, "nodes", 0, "number of nodes (default 5; 3 for compose)")
 	flags.DurationVar(&o.length, "time", 60*time.Second, "how long faults may come")
 	flags.Uint64Var(&o.seed, "seed", 0, "seed of faults and operations (default: drawn from the time)")
@@ -109,12 +109,23 @@ func (o *options) resolve(work, nemeses string) error {
 		if err != nil {
 			return err
 		}
+		if needsPorts(name) && !o.work.HasPorts() {
+			return fmt.Errorf("%s needs a child with a port: use --workload ports", name)
+		}
 		o.nemeses = append(o.nemeses, s)
 	}
 	if least := rhythmOf(o.profile).least(len(o.nemeses)); o.length < least {
 		return fmt.Errorf("%v is too short for %d kinds of faults in profile %s: %v is the least", o.length, len(o.nemeses), o.profile, least)
 	}
 	return nil
+}
+
+// needsPorts tells whether a word of --nemesis has a fault or a target that needs a child with a port.
+func needsPorts(word string) bool {
+	return slices.ContainsFunc(strings.Split(strings.TrimSpace(word), "+"), func(part string) bool {
+		name, target, _ := strings.Cut(part, ":")
+		return nemesis.NeedsPorts(name) || nemesis.Target(target) == nemesis.Server
+	})
 }
 
 // strikeOf finds what a word of --nemesis stands for.
@@ -163,7 +174,7 @@ func pairs(asked string, combined [][]nemesis.Nemesis, targets []nemesis.Target)
 // single finds what a word without "+" stands for.
 func single(word string) (strike, error) {
 	name, target, _ := strings.Cut(word, ":")
-	targets := []string{"", "one", "leader", "follower", "minority", "majority", "all"}
+	targets := []string{"", "one", "leader", "follower", "minority", "majority", "all", "server"}
 	if !slices.Contains(targets, target) {
 		return strike{}, fmt.Errorf("there is no target %q%s", target, nearest(target, targets[1:]))
 	}
@@ -173,7 +184,7 @@ func single(word string) (strike, error) {
 			s.choices = []nemesis.Nemesis{n}
 			return s, nil
 		}
-		if strings.HasPrefix(n.Name(), name+"-") {
+		if strings.HasPrefix(n.Name(), name+"-") && !nemesis.NeedsPorts(n.Name()) {
 			s.choices = append(s.choices, n)
 		}
 	}
@@ -223,7 +234,7 @@ func list(w io.Writer) {
 	for _, x := range workload.Workloads() {
 		fmt.Fprintf(w, "  %-22s %s\n", x.Name, x.Line)
 	}
-	fmt.Fprintln(w, "\nNemeses (NAME:TARGET strikes one, leader, follower, minority, majority or all):")
+	fmt.Fprintln(w, "\nNemeses (NAME:TARGET strikes one, leader, follower, minority, majority, all or server):")
 	for _, n := range nemesis.List() {
 		fmt.Fprintf(w, "  %-22s %s\n", n.Name(), n.Line())
 	}
@@ -247,7 +258,7 @@ other's work are refused: of each group below at most one.
   processes stopped      pause-*, freeze-*, disk-* but disk-full (strace stops them), restart-*, upgrade-*
   disks                  disk-*, power-cut*
   clocks                 clock-*
-clone, swap, move and recover come alone.
+clone, swap, move, move-child and recover come alone.
 `
 
 // nearest suggests the name that a word was perhaps meant to be.

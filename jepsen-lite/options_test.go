@@ -81,3 +81,23 @@ func TestList(t *testing.T) {
 		}
 	}
 }
+
+func TestFaultsThatNeedPorts(t *testing.T) {
+	for _, word := range []string{"kill-relay", "move-child", "freeze-node:server", "partition-one+kill-relay"} {
+		for work, fits := range map[string]bool{"ports": true, "exclusive": false} {
+			if _, err := parse([]string{"--workload", work, "--nemesis", word, "--dir", "out"}); (err == nil) != fits {
+				t.Errorf("%s under %s: %v", work, word, err)
+			}
+		}
+	}
+	kills, _ := single("kill")
+	for _, n := range kills.choices {
+		if needsPorts(n.Name()) {
+			t.Errorf("kill stands for %s, which most workloads cannot have", n.Name())
+		}
+	}
+	m := matrix{works: []string{"exclusive", "ports"}, nemeses: []string{"kill-relay"}, every: true}
+	if cells := m.cells(); len(cells) != 1 || cells[0].Workload != "ports" {
+		t.Errorf("a matrix of all faults has %+v", cells)
+	}
+}

@@ -35,6 +35,7 @@ type tester struct {
 	seen    *history.Stream[history.Seen]
 	samples *history.Stream[history.Sample]
 	probes  *history.Stream[history.Probe]
+	ports   *history.Stream[history.Exchange]
 	witness *witness.Collector
 	clients *workload.Clients
 	first   int    // nodes at the beginning
@@ -164,6 +165,9 @@ func (t *tester) record() (err error) {
 	if t.probes, err = history.Create[history.Probe](t.dir, history.FileProbes); err != nil {
 		return err
 	}
+	if t.ports, err = history.Create[history.Exchange](t.dir, history.FileExchanges); err != nil {
+		return err
+	}
 	t.clients = workload.NewClients(t.work, t.lab, t.seed, t.ops)
 	t.witness, err = witness.Collect(t.lab.Witness().Here, socketName, t.dir)
 	return err
@@ -209,6 +213,7 @@ func (t *tester) trial(ctx context.Context) error {
 	var all sync.WaitGroup
 	t.run.Began = history.Now()
 	all.Go(func() { t.clients.Run(asking) })
+	all.Go(func() { t.clients.UsePorts(asking, t.ports) })
 	all.Go(func() { t.probe(asking) })
 	all.Go(func() { workload.Subscribe(asking, t.work.Subscribers, t.lab, t.seen) })
 	all.Go(func() { t.crowd(asking) })

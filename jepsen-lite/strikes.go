@@ -37,7 +37,7 @@ func rhythmOf(profile string) rhythm {
 const healTime = 30 * time.Second
 
 // strikeAll does one fault after the other until the time is over. Each nemesis
-// comes once before any comes again.
+// comes once, even if that takes longer, before any comes again.
 func (t *tester) strikeAll(ctx context.Context) error {
 	if err := pause(ctx, warm); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (t *tester) strikeAll(ctx context.Context) error {
 	t.run.Faults = history.Now()
 	r := rhythmOf(t.profile)
 	var bag []strike
-	for time.Now().Before(end) {
+	for turn := 0; time.Now().Before(end) || turn < len(t.nemeses); turn++ {
 		if len(bag) == 0 {
 			bag = slices.Clone(t.nemeses)
 			rng.Shuffle(len(bag), func(i, j int) { bag[i], bag[j] = bag[j], bag[i] })
@@ -117,7 +117,7 @@ func (t *tester) wrote(f history.Fault) {
 func told(p nemesis.Part, whole string) history.Fault {
 	f := history.Fault{
 		Nemesis: p.Nemesis, What: p.What, Nodes: p.Nodes, Start: history.At(p.Start), End: ended(p.End), Evidence: p.Evidence,
-		Exits: p.Exits, Benign: p.Traits.Benign, Clock: p.Traits.Clock, Quorum: p.Traits.Quorum, Down: p.Traits.Down,
+		Exits: p.Exits, Benign: p.Traits.Benign, Clock: p.Traits.Clock, Quorum: p.Traits.Quorum, Down: p.Traits.Down, Planned: p.Traits.Planned,
 	}
 	if whole != p.Nemesis {
 		f.With = whole

@@ -112,7 +112,7 @@ var layers = map[string][]string{
 	"jepsen-lite/vswitch":  {},
 	"jepsen-lite/clock":    {"internal/patch"},
 	"jepsen-lite/lab":      {"api", "node", "jepsen-lite/vswitch", "jepsen-lite/clock"},
-	"jepsen-lite/nemesis":  {"api", "jepsen-lite/history", "jepsen-lite/lab"},
+	"jepsen-lite/nemesis":  {"api", "api/client", "jepsen-lite/history", "jepsen-lite/lab"},
 }
 
 // strangers says who may import a third-party module. golang.org/x/sys is the

@@ -15,15 +15,16 @@ import (
 
 // Input is a whole run.
 type Input struct {
-	Run      history.Run
-	Ops      []history.Op
-	Faults   []history.Fault
-	Beats    []history.Beat
-	Attempts []history.Attempt
-	Seen     []history.Seen
-	Samples  []history.Sample
-	Probes   []history.Probe
-	Log      history.Log
+	Run       history.Run
+	Ops       []history.Op
+	Faults    []history.Fault
+	Beats     []history.Beat
+	Attempts  []history.Attempt
+	Seen      []history.Seen
+	Samples   []history.Sample
+	Probes    []history.Probe
+	Exchanges []history.Exchange
+	Log       history.Log
 	// Lines are those of the nodes' logs that a healthy node never writes.
 	Lines []Line
 	// Leaders are the terms that nodes said to lead.
@@ -44,7 +45,7 @@ type Leader struct {
 // Load reads a run from its folder.
 func Load(dir string) (*Input, error) {
 	in := &Input{}
-	var errs [10]error
+	var errs [11]error
 	in.Run, errs[0] = history.LoadOne[history.Run](dir, history.FileRun)
 	in.Ops, errs[1] = history.Load[history.Op](dir, history.FileOps)
 	in.Faults, errs[2] = history.Load[history.Fault](dir, history.FileFaults)
@@ -54,7 +55,8 @@ func Load(dir string) (*Input, error) {
 	in.Samples, errs[6] = history.Load[history.Sample](dir, history.FileResources)
 	in.Log, errs[7] = history.LoadOne[history.Log](dir, history.FileLog)
 	in.Probes, errs[8] = history.Load[history.Probe](dir, history.FileProbes)
-	errs[9] = in.readLogs(dir)
+	in.Exchanges, errs[9] = history.Load[history.Exchange](dir, history.FileExchanges)
+	errs[10] = in.readLogs(dir)
 	return in, errors.Join(errs[:]...)
 }
 

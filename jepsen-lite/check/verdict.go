@@ -75,6 +75,8 @@ func Checkers() []Checker {
 		{"durability", "P2", "what was acknowledged is in the log and in every later list", durability},
 		{"overlap", "P13", "no two lives of an exclusive child at once", overlap},
 		{"fence", "P13", "a register that checks epochs takes none that is older than one before", fence},
+		{"connections", "P18", "a planned move costs no new connection to a port, and after the faults every node serves it", connections},
+		{"succession", "P19", "nobody hears an older process after a later one, and the register behind the port answers as one copy would", succession},
 		{"intensity", "P3 P10", "no window holds more restarts than allowed, and each escalation was due", intensity},
 		{"order", "P4", "groups stop in reverse and start in order", order},
 		{"liveness", "P5", "what shall run does so again within the bound, after each fault and at the end", liveness},

@@ -22,6 +22,7 @@ const (
 	FileSeen      = "events.jsonl"
 	FileResources = "resources.jsonl"
 	FileProbes    = "health.jsonl"
+	FileExchanges = "ports.jsonl"
 	FileLog       = "log.json"
 )
 

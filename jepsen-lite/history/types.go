@@ -122,11 +122,12 @@ type Fault struct {
 	Start    Time              `json:"start"`
 	End      Time              `json:"end"`
 	Evidence map[string]uint64 `json:"evidence"`
-	// Benign, Clock, Quorum and Down are traits as in package nemesis.
-	Benign bool `json:"benign,omitempty"`
-	Clock  bool `json:"clock,omitempty"`
-	Quorum bool `json:"quorum,omitempty"`
-	Down   bool `json:"down,omitempty"`
+	// Benign, Clock, Quorum, Down and Planned are traits as in package nemesis.
+	Benign  bool `json:"benign,omitempty"`
+	Clock   bool `json:"clock,omitempty"`
+	Quorum  bool `json:"quorum,omitempty"`
+	Down    bool `json:"down,omitempty"`
+	Planned bool `json:"planned,omitempty"`
 	// Effects are what it surely did to nodes, as it was seen, whatever the nemesis
 	// is called.
 	Effects []Effect `json:"effects,omitempty"`

@@ -154,7 +154,7 @@ func agentOf(keeper Proc) (Proc, error) {
 	agent := Proc{}
 	for _, s := range all {
 		line := commandLine(s.PID)
-		if s.parent != keeper.PID || program(s.PID) != own || line == called || strings.Contains(line, watcherWord) {
+		if s.parent != keeper.PID || program(s.PID) != own || line == called || strings.Contains(line, watcherWord) || isRelay(line) {
 			continue
 		}
 		if agent.PID == 0 || s.Start < agent.Start {

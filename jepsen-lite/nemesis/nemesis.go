@@ -21,6 +21,7 @@ const (
 	Minority Target = "minority" // less than half
 	Majority Target = "majority" // just more than half
 	All      Target = "all"
+	Server   Target = "server" // the node of the child behind the port
 )
 
 // Nemesis is a kind of fault.
@@ -82,6 +83,8 @@ type Traits struct {
 	Quorum bool `json:"quorum,omitempty"`
 	// Down: processes of nodes were ended, so children on them ended as well.
 	Down bool `json:"down,omitempty"`
+	// Planned: an operator asked for it, so it may cost no new connection (P18).
+	Planned bool `json:"planned,omitempty"`
 }
 
 // Evidence counts traces of a fault, by their kind: "packets cut", "processes

@@ -95,6 +95,12 @@ func (s *strike) aim(ctx context.Context) error {
 			return fmt.Errorf("cannot strike the leader: %w", err)
 		}
 		s.nodes = []lab.Node{s.leader}
+	case Server:
+		_, node, err := lab.Server(ctx, s.lab)
+		if err != nil {
+			return fmt.Errorf("cannot strike the server: %w", err)
+		}
+		s.nodes = []lab.Node{node}
 	case Follower:
 		shuffled = slices.DeleteFunc(shuffled, func(n lab.Node) bool { return s.leader != nil && n.Name() == s.leader.Name() })
 		s.nodes = shuffled[:min(1, len(shuffled))]

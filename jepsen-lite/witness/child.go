@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -33,6 +34,8 @@ type Script struct {
 	Linger time.Duration
 	// Count is the time between two attempts at the register; 0 makes none.
 	Count time.Duration
+	// Serve has it serve a register on its port.
+	Serve bool
 }
 
 // Args are the arguments that give a witness this script.
@@ -49,6 +52,9 @@ func (s Script) Args() []string {
 	if s.Deaf {
 		args = append(args, "-deaf")
 	}
+	if s.Serve {
+		args = append(args, "-serve")
+	}
 	return args
 }
 
@@ -62,6 +68,7 @@ func Main(args []string) int {
 	flags.BoolVar(&s.Deaf, "deaf", false, "ignore SIGTERM")
 	flags.DurationVar(&s.Linger, "linger", 0, "time to stop")
 	flags.DurationVar(&s.Count, "count", 0, "time between two attempts at the register")
+	flags.BoolVar(&s.Serve, "serve", false, "serve a register on $PORT")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -100,6 +107,11 @@ func play(s Script) (code int, err error) {
 	}
 	if err := json.NewEncoder(conn).Encode(me); err != nil {
 		return lost, err
+	}
+	if s.Serve {
+		if err := serve(filepath.Join(filepath.Dir(s.Socket), valuesDir), me); err != nil {
+			return 1, fmt.Errorf("cannot serve the register: %w", err)
+		}
 	}
 	go listen(conn, c.heard)
 	return c.run(asked)

@@ -52,7 +52,10 @@ type register struct{ generation, epoch, value uint64 }
 // Collect listens on a socket in folder place, and records into folder dir.
 func Collect(place, name, dir string) (*Collector, error) {
 	c := &Collector{now: make(map[int]*life), registers: make(map[string]*register)}
-	var err error
+	err := makeValuesDir(place)
+	if err != nil {
+		return nil, fmt.Errorf("cannot make a folder for witnesses: %w", err)
+	}
 	path := filepath.Join(place, name)
 	if c.lis, err = net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"}); err != nil {
 		return nil, fmt.Errorf("cannot listen to witnesses: %w", err)

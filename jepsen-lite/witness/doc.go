@@ -22,5 +22,5 @@
 // A witness crashes by itself at times drawn from its epoch, ignores SIGTERM,
 // takes its time to stop, or counts in a register that the collector holds and
 // that refuses epochs older than it has seen: the resource that P13 promises
-// protection to.
+// protection to. Or it serves a register of its own on a port, which checks nothing (P19).
 package witness

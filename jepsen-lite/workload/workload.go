@@ -117,6 +117,11 @@ func Workloads() []Workload {
 			Trees: []Tree{solo, steady},
 		},
 		{
+			Name: "ports", Line: "clients on every node use a register behind an exclusive child, through relays only",
+			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
+			Trees: []Tree{{Name: "served", Policy: generous, Exclusive: true, Children: members(1, witness.Script{Serve: true})}, steady},
+		},
+		{
 			Name: "churn", Line: "nodes join and leave between faults",
 			Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Churn: true, Trees: []Tree{steady},
 		},
@@ -206,6 +211,9 @@ func (t Tree) File(program, socket string) string {
 			text += fmt.Sprintf(", %q", a)
 		}
 		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: 2s\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime)
+		if m.Script.Serve {
+			text += fmt.Sprintf("    ports: {register: {at: %q}}\n", address)
+		}
 	}
 	return text
 }
