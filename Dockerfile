@@ -15,6 +15,8 @@ RUN CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags "-s -w -X main.ver
 
 FROM ${RUN_IMAGE}
 COPY --from=build /out/ /usr/local/bin/
+# examples/shop.yaml runs bin/shopd.
+RUN ln -s /usr/local/bin/shopd /bin/shopd
 COPY examples/*.yaml /examples/
 # Commands find the node here: docker exec CONTAINER selfware-node status
 ENV SELFWARE_DATA=/var/lib/selfware

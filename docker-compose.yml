@@ -3,7 +3,8 @@
 #   scripts/build-base-images.sh        # only where no registry can be reached
 #   docker-compose up --build -d
 #   docker-compose exec node1 selfware-node status
-#   docker-compose exec node1 selfware-node apply /examples/compose.yaml --wait
+#   docker-compose exec node1 selfware-node apply /examples/shop.yaml --wait
+#   docker-compose port node1 7480      # where the host has the page of the shop
 #   scripts/chaos-kill-node.sh
 #
 # Works with docker-compose 1.29 and with docker compose v2. The data of a node
@@ -31,14 +32,14 @@ services:
     hostname: node1
     command: [init, --name, node1, --bind, 0.0.0.0, --token-file, /run/selfware/token]
     volumes: ["data1:/var/lib/selfware", "token:/run/selfware"]
-    ports: ["127.0.0.1:${API_PORT1:-7402}:7402"]
+    ports: ["127.0.0.1:${API_PORT1:-7402}:7402", "127.0.0.1::7480"]
 
   node2:
     <<: *node
     hostname: node2
     command: [join, node1, --name, node2, --bind, 0.0.0.0, --token-file, /run/selfware/token]
     volumes: ["data2:/var/lib/selfware", "token:/run/selfware:ro"]
-    ports: ["127.0.0.1:${API_PORT2:-7412}:7402"]
+    ports: ["127.0.0.1:${API_PORT2:-7412}:7402", "127.0.0.1::7480"]
     depends_on: [node1]
 
   node3:
@@ -46,7 +47,7 @@ services:
     hostname: node3
     command: [join, node1, --name, node3, --bind, 0.0.0.0, --token-file, /run/selfware/token]
     volumes: ["data3:/var/lib/selfware", "token:/run/selfware:ro"]
-    ports: ["127.0.0.1:${API_PORT3:-7422}:7402"]
+    ports: ["127.0.0.1:${API_PORT3:-7422}:7402", "127.0.0.1::7480"]
     depends_on: [node1]
 
 volumes:

@@ -13,8 +13,8 @@ restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}
 children:
   # A server, with a probe that runs on whichever node it is on.
   - id: store
-    run: [shopd, store, --listen, "127.0.0.1:7481"]
-    probe: {tcp: "127.0.0.1:7481", interval: 50ms}
+    run: [shopd, store, --listen, "127.0.0.1:7491"]
+    probe: {tcp: "127.0.0.1:7491", interval: 50ms}
     grace: 2s
     on_exhausted: {retry_after: 1m}
 

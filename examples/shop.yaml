@@ -4,13 +4,12 @@
 #   bin/selfware-node validate examples/shop.yaml        # is it right?
 #   bin/selfware-node schema > tree.schema.json          # for editors
 #
-# The shop is for one machine: its parts find each other at 127.0.0.1, ports
-# 7481 (store) and 7482 (api). Under `dev` they run on different nodes, but all
-# nodes are on this machine. For programs that may run on any of several
-# machines, see examples/compose.yaml.
+# A page asks an api, which asks a store; workers take jobs from the api. Each
+# port has one address on all nodes, wherever its program runs, so this file is
+# the same for `dev`, docker-compose, `simulate` and machines of your own.
 #
-# `run` is relative to the folder in which the nodes were started; on machines
-# of your own, use absolute paths.
+# bin/shopd is relative to the working directory of the nodes: the checkout, or
+# / in the container image and under systemd.
 
 name: shop # the first part of every path: shop/web/api
 
@@ -33,12 +32,21 @@ restart_policy:
 on_exhausted: {retry_after: 30s}
 
 children: # in start order
-  # A worker is a program (run) with rules. This one is up, and the next may
-  # start, when the probe succeeds.
+  # A worker is a program (run) with rules. The page comes first, so it stays up
+  # while all that is behind it restarts: its connections wait meanwhile.
+  - id: page
+    run: bin/shopd page --listen 127.0.0.1:$(PORT) --api $(API) # its node chooses PORT
+    replicas: 2
+    ports:
+      http: {at: 7480, publish: 7480} # at 127.0.0.1, and for other machines at the address of any node
+    uses: {API: shop/web/api} # API=127.0.0.1:7482
+    grace: 2s
+
+  # This one is up, and the next may start, when it listens.
   - id: store
-    run: [bin/shopd, store, --listen, "127.0.0.1:7481"]
+    run: [bin/shopd, store, --listen, "127.0.0.1:$(PORT)"]
+    ports: {http: 7481}
     restart_type: permanent # always restarted; transient: after failures; temporary: never
-    probe: {tcp: "127.0.0.1:7481", interval: 50ms}
     grace: 2s # after stop_signal (SIGTERM), then SIGKILL to its process group
 
   # A supervisor is a child, too. Its children know nothing of its siblings.
@@ -48,8 +56,10 @@ children: # in start order
       restart_policy: {max_restarts: 5, max_seconds: 60, backoff: {fixed: 200ms}}
     children:
       - id: api
-        run: [bin/shopd, api, --listen, "127.0.0.1:7482", --store, "127.0.0.1:7481"]
-        probe: {http: "http://127.0.0.1:7482/healthz", interval: 50ms}
+        run: [bin/shopd, api, --listen, "127.0.0.1:$(PORT)", --store, $(STORE)]
+        ports: {http: 7482}
+        uses: {STORE: shop/store}
+        probe: {http: "http://127.0.0.1:$(PORT)/healthz", interval: 50ms} # up when this succeeds
 
   # Workers do not care about each other. Whoever crashes three times in a row
   # on one node is moved to another; the waits between grow from 200 ms to 5 s.
@@ -59,11 +69,13 @@ children: # in start order
       restart_policy: {max_restarts: 8, max_seconds: 60, backoff: {exponential: {base: 200ms, max: 5s}}}
     children:
       - id: ann
-        run: [bin/shopd, worker, --api, "127.0.0.1:7482"]
+        run: [bin/shopd, worker, --api, $(API)]
+        uses: {API: shop/web/api}
         min_uptime: 300ms # without a probe: up once it has lived this long
         move_after: 3
       - id: bob
-        run: bin/shopd worker --api 127.0.0.1:7482 # one text will do
+        run: bin/shopd worker --api $(API) # one text will do
+        uses: {API: shop/web/api}
         min_uptime: 300ms
         move_after: 3
         apart_from: [ann] # on another node than ann

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -44,7 +45,7 @@ func TestPagesDemo(t *testing.T) {
 
 // anyChild: who runs on the node that is killed differs.
 func anyChild(text string) string {
-	return regexp.MustCompile(`\bshop/[a-z/]+`).ReplaceAllString(text, "CHILD")
+	return regexp.MustCompile(`\bshop/[a-z0-9/]+`).ReplaceAllString(text, "CHILD")
 }
 
 var (
@@ -74,10 +75,14 @@ func demo(t *testing.T) string {
 	var printed strings.Builder
 	told := 0 // how often
 	var looks []string
+	var page string
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		fmt.Fprintln(&printed, lines.Text())
 		if m := looking.FindStringSubmatch(lines.Text()); m != nil {
 			looks = append(looks, m[1])
+		}
+		if url, ok := strings.CutPrefix(lines.Text(), "Watch it at "); ok {
+			page = url
 		}
 		m := advice.FindStringSubmatch(lines.Text())
 		if m == nil {
@@ -92,12 +97,16 @@ func demo(t *testing.T) string {
 			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 				t.Error(err)
 			}
+			if m[2] == "child" { // a node takes the connections of its relay with it
+				loadPage(t, page)
+			}
 			for _, command := range looks {
 				if out, err := exec.CommandContext(ctx, "sh", "-c", command).CombinedOutput(); err != nil {
 					t.Errorf("after kill -9 of the %s, %s: %v\n%s", m[2], command, err, out)
 				}
 			}
-		case told == 3:
+		case told == 3 && m[2] == "child":
+			loadPage(t, page)
 			cancel() // all has settled once more
 		}
 	}
@@ -106,6 +115,22 @@ func demo(t *testing.T) string {
 		t.Errorf("it says %q, not two commands to look with", looks)
 	}
 	return printed.String()
+}
+
+// loadPage loads the shop's page many times, each over a new connection. None may fail.
+func loadPage(t *testing.T, url string) {
+	t.Helper()
+	visitor := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: time.Minute}
+	for range 50 {
+		res, err := visitor.Get(url)
+		if err != nil {
+			t.Errorf("the page does not load: %v", err)
+			return
+		}
+		if res.Body.Close(); res.StatusCode != http.StatusOK {
+			t.Errorf("the page answers %s", res.Status)
+		}
+	}
 }
 
 // shop makes a folder with the demo's programs and tree. The ports are free ones.
@@ -121,16 +146,16 @@ func shop(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := string(tree)
-	for _, port := range []string{"7481", "7482"} {
+	var free []string
+	for _, port := range []string{"7480", "7481", "7482"} {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer l.Close()
-		text = strings.ReplaceAll(text, port, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+		free = append(free, port, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
 	}
-	if err := os.WriteFile(filepath.Join(dir, "shop.yaml"), []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "shop.yaml"), []byte(strings.NewReplacer(free...).Replace(string(tree))), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	return dir

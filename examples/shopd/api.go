@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// client bounds every request between the parts.
-var client = &http.Client{Timeout: time.Second}
+// client bounds every request between the parts. It waits longer than a node holds a connection.
+var client = &http.Client{Timeout: 20 * time.Second}
 
 // ask sends a request to another part and gives its stats.
 func ask(method, url string) (stats, error) {

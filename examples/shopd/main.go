@@ -13,6 +13,7 @@ import (
 )
 
 const (
+	pageAddr  = "127.0.0.1:7480"
 	storeAddr = "127.0.0.1:7481"
 	apiAddr   = "127.0.0.1:7482"
 
@@ -34,7 +35,7 @@ func main() {
 	os.Exit(1)
 }
 
-var errUsage = errors.New("usage: shopd store|api|worker|tick [--flags]")
+var errUsage = errors.New("usage: shopd store|api|page|worker|tick [--flags]")
 
 // run is one part of the shop, for as long as it lives.
 func run(args []string, out io.Writer) error {
@@ -43,7 +44,7 @@ func run(args []string, out io.Writer) error {
 	}
 	flags := flag.NewFlagSet("shopd "+args[0], flag.ContinueOnError)
 	part, ok := map[string]func(*flag.FlagSet, []string, io.Writer) error{
-		"store": runStore, "api": runAPI, "worker": runWorker, "tick": runTick,
+		"store": runStore, "api": runAPI, "page": runPage, "worker": runWorker, "tick": runTick,
 	}[args[0]]
 	if !ok {
 		return fmt.Errorf("%q: %w", args[0], errUsage)

@@ -5,8 +5,10 @@ import (
 	"flag"
 	"io"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -65,5 +67,24 @@ func TestUsage(t *testing.T) {
 	}
 	if err := run([]string{"store", "-h"}, io.Discard); !errors.Is(err, flag.ErrHelp) {
 		t.Errorf("help: %v", err)
+	}
+}
+
+// TestPageAsksAgain: a visitor does not see that the api ended in the middle of a request, unless it always does.
+func TestPageAsksAgain(t *testing.T) {
+	for ends, want := range map[int32]string{attempts - 1: "has done 7 jobs", attempts: "the api is away"} {
+		var asked atomic.Int32
+		below := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if asked.Add(1) <= ends {
+				panic(http.ErrAbortHandler)
+			}
+			reply(w, stats{Done: 7})
+		}))
+		defer below.Close()
+		got := httptest.NewRecorder()
+		page(below.URL).ServeHTTP(got, httptest.NewRequest("GET", "/", nil))
+		if !strings.Contains(got.Body.String(), want) {
+			t.Errorf("after %d ends: %s", ends, got.Body)
+		}
 	}
 }

@@ -61,6 +61,19 @@ func TestCompose(t *testing.T) {
 	d.healthy()
 	checkHistory(t, broken, d.settled())
 	checkPublished(t, d)
+	checkShop(t, d)
+}
+
+// checkShop: the file of the demo runs in containers, and the host has its page from each of them.
+func checkShop(t *testing.T, d *composed) {
+	t.Helper()
+	d.must(2*time.Minute, d.compose("exec", "-T", "node1", "selfware-node", "apply", "/examples/shop.yaml", "--wait")...)
+	for _, node := range []string{"node1", "node2", "node3"} {
+		address := strings.TrimSpace(d.must(time.Minute, d.compose("port", node, "7480")...))
+		if page := d.must(time.Minute, "curl", "-fsS", "--noproxy", "*", address); !strings.Contains(page, "The shop has done") {
+			t.Errorf("the page from %s:\n%s", node, page)
+		}
+	}
 }
 
 // checkTable: the script has measured something, and says that all is well.

@@ -2,6 +2,7 @@ package dev
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,17 +87,53 @@ func (d *dev) targets(st api.Status) string {
 	if len(lines) == 0 {
 		return ""
 	}
-	return "Try to break it:\n" + strings.Join(lines, "\n") + "\n"
+	return published(st) + "Try to break it:\n" + strings.Join(lines, "\n") + "\n"
 }
 
-// victim returns the first running child.
-func victim(st api.Status) (api.ChildStatus, bool) {
+// victim returns the first running child, if possible one that is behind those with published ports.
+func victim(st api.Status) (first api.ChildStatus, found bool) {
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
-			if !ch.Supervisor && ch.Status == "running" && ch.PID > 0 {
+			switch {
+			case ch.Supervisor || ch.Status != "running" || ch.PID <= 0:
+			case len(entrances(ch)) == 0:
 				return ch, true
+			case !found:
+				first, found = ch, true
 			}
 		}
 	}
-	return api.ChildStatus{}, false
+	return first, found
+}
+
+// published says where to watch the trees as a visitor; empty if they publish no port.
+func published(st api.Status) string {
+	var all []string
+	for _, t := range st.Trees {
+		for _, ch := range t.Children {
+			all = append(all, entrances(ch)...)
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	slices.Sort(all)
+	return "Watch it at " + strings.Join(slices.Compact(all), ", ") + "\n"
+}
+
+// entrances returns the addresses of a child's published ports, as URLs if their names are http or https.
+func entrances(ch api.ChildStatus) (all []string) {
+	if ch.Ports == nil {
+		return nil
+	}
+	for _, p := range *ch.Ports {
+		switch {
+		case p.Publish == 0:
+		case p.Name == "http" || p.Name == "https":
+			all = append(all, p.Name+"://"+p.Address)
+		default:
+			all = append(all, p.Address)
+		}
+	}
+	return all
 }
