@@ -5,7 +5,8 @@
 //     when it restarts, when it moves, which supervisor gives up, and what follows up to the
 //     root.
 //   - [Run] carries out a plan of faults on a number of nodes, and reports which children
-//     restart, move or fail, and how long each child did not run. A plan can also apply new
+//     restart, move or fail, how long each child did not run, and how long the clients of
+//     its ports waited. A plan can also apply new
 //     versions of the trees, which are rolled out as their file says. [Draw] makes a random
 //     plan.
 //
@@ -24,9 +25,11 @@
 //     time that a real program needs is added to every gap.
 //   - The voters never change: they are the first 1, 3 or 5 nodes. In a cluster a lost voter is
 //     replaced.
-//   - Trees that are only named in an after list, and not part of the simulation, count as up
+//   - Trees that are only named in after or uses, and not part of the simulation, count as up
 //     all the time.
 //   - The program of every job takes the same time, and succeeds unless a fault hits it.
+//   - Clients only connect: open connections and the limits of a relay are not played. A program
+//     listens as soon as it runs, and every node follows the routes of all ports.
 //   - Every node has enough CPU and memory.
 //   - [Explain] uses the exact back-offs of the policy. Run shortens each by up to a tenth, as
 //     a cluster does.

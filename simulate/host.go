@@ -178,6 +178,7 @@ func (h *host) start(o tree.Order) {
 func (h *host) run(o tree.Order) {
 	p := &process{path: o.Path, epoch: o.Epoch, exclusive: o.Exclusive}
 	h.procs[o.Path] = p
+	h.w.stirred = true
 	h.w.ledger.begin(h.w.now, h, p)
 	h.finishJob(p)
 	h.report(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventSpawned})
@@ -192,6 +193,7 @@ func (h *host) run(o tree.Order) {
 // end ends a process because of a fault.
 func (h *host) end(p *process, fault int) {
 	delete(h.procs, p.path)
+	h.w.stirred = true
 	h.w.ledger.end(h.w.now, p, fault)
 }
 

@@ -26,6 +26,8 @@ type Report struct {
 	// Lives lists the processes by their start, Gaps the times without one.
 	Lives []Life `json:"lives"`
 	Gaps  []Gap  `json:"gaps"`
+	// Ports says what clients have seen.
+	Ports []PortSummary `json:"ports,omitempty"`
 }
 
 // EventKind is the kind of an Event.
@@ -112,7 +114,7 @@ func (w *world) tell() {
 func (w *world) finish() Report {
 	w.ledger.close(w.now)
 	r := w.report
-	r.Lives, r.Gaps = w.ledger.lives, w.ledger.gaps
+	r.Lives, r.Gaps, r.Ports = w.ledger.lives, w.ledger.gaps, w.portSummaries()
 	w.machine.View(func(v fsm.View) {
 		for _, path := range w.lived(v) {
 			s := summarise(r.Gaps, func(g Gap) bool { return g.Path == path })

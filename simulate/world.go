@@ -46,6 +46,9 @@ type world struct {
 	// crashes has the remaining crashes of children, by path.
 	crashes map[string]*crashes
 	runs    map[string]JobSummary // by path
+	ports   map[string]*port      // by PATH:NAME
+	// stirred: something has happened that clients may notice.
+	stirred bool
 }
 
 // place is a position in the stream of records.
@@ -70,6 +73,9 @@ func Run(cfg Config) (Report, error) {
 		next := heap.Pop(&w.agenda).(entry)
 		w.now = next.at
 		next.do()
+		if len(w.agenda) == 0 || w.agenda[0].at > w.now {
+			w.playClients()
+		}
 	}
 	w.now = cfg.For
 	return w.finish(), nil
@@ -81,6 +87,7 @@ func newWorld(cfg Config) *world {
 		cfg: cfg, times: decide.TimesOf(p), delays: decide.DelaysOf(p, cfg.Typical),
 		machine: fsm.NewAt(fsm.MaxLevel), severed: make(map[[2]*host]time.Duration), ledger: newLedger(), blame: make(map[string]int), changed: make(map[string]int), crashes: make(map[string]*crashes),
 		runs:   make(map[string]JobSummary),
+		ports:  make(map[string]*port),
 		report: &Report{Nodes: cfg.Nodes, For: cfg.For, Assumed: cfg.assumed(), Faults: cfg.Faults},
 	}
 	for _, name := range NodeNames(cfg.Nodes) {
@@ -132,7 +139,7 @@ func (w *world) secrets() (names []string) {
 	return slices.Compact(names)
 }
 
-// played removes from the after list of a tree what is not in this simulation, so that it
+// played removes from after and uses of a tree what is not in this simulation, so that it
 // counts as up all the time.
 func (w *world) played(spec tree.Spec) *tree.Spec {
 	here := make(map[string]bool)
@@ -142,7 +149,8 @@ func (w *world) played(spec tree.Spec) *tree.Spec {
 	for _, t := range w.cfg.Files { // order-free: a set is filled
 		here[t.Name] = true
 	}
-	spec.After = slices.DeleteFunc(slices.Clone(spec.After), func(path string) bool { return !here[tree.TreeName(path)] })
+	absent := func(path string) bool { return !here[tree.TreeName(path)] }
+	spec.After, spec.Children = slices.DeleteFunc(slices.Clone(spec.After), absent), withoutUses(spec.Children, absent)
 	return &spec
 }
 
@@ -167,6 +175,7 @@ func (w *world) apply(cmds []fsm.Command) ([]fsm.Result, error) {
 		return nil, err
 	}
 	w.index++
+	w.stirred = true
 	results, err := w.machine.Apply(w.index, data)
 	if err == nil {
 		w.tell()
@@ -352,6 +361,8 @@ func (w *world) drain(i int, node string, long time.Duration) {
 // rewire updates sessions and leadership after fault i has changed which nodes can reach each
 // other.
 func (w *world) rewire(i int) {
+	w.stirred = true
+	w.after(silentTime, func() { w.stirred = true })
 	for k, a := range w.hosts {
 		for _, b := range w.hosts[k+1:] {
 			p := pair(a, b)

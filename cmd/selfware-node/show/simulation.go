@@ -29,6 +29,10 @@ func Simulation(w io.Writer, r simulate.Report, s Style) {
 		fmt.Fprintf(w, "\n%s\n", s.paint(bold, "gaps because of each fault"))
 		faultGaps(w, r, s)
 	}
+	if len(r.Ports) > 0 {
+		fmt.Fprintf(w, "\n%s\n", s.paint(bold, "clients of each port: new connections, on the node where they fare worst"))
+		simulatedClients(w, r.Ports, s)
+	}
 }
 
 func assumed(w io.Writer, r simulate.Report) {
@@ -121,4 +125,22 @@ func gapCells(one simulate.Summary) []cell {
 		}
 	}
 	return cells
+}
+
+func simulatedClients(w io.Writer, ports []simulate.PortSummary, s Style) {
+	t := table{style: s, head: []string{"PORT", "HOLD", "WAITS", "LONGEST", "RESET FOR", "REFUSED FOR", "NOTE"}}
+	for _, p := range ports {
+		row := func(x simulate.Waits, note string) {
+			t.add(c(p.Port), c(p.Hold.String()), num(x.Count), c(moment(x.Longest)), c(moment(x.Reset)), c(moment(x.Refused)), c(note))
+		}
+		if !p.Served {
+			t.add(c(p.Port), c(p.Hold.String()), c("-"), c("-"), c("-"), c("-"), c("no client was ever served"))
+			continue
+		}
+		row(p.Clients, "")
+		if p.CutOff != (simulate.Waits{}) {
+			row(p.CutOff, "on a node that is cut off")
+		}
+	}
+	t.print(w, "  ")
 }
