@@ -58,7 +58,7 @@ COMPAT = $(GO) test -v -timeout 30m -count=1 ./internal/compat
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
 FUZZTIME ?= 60s
 
-.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-cgroup bugs-systemd lint race bench bench-library bugs jepsen soak clean
+.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-cgroup bugs-systemd lint race bench bench-library bugs jepsen soak clean
 
 build:
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION))' -o $(BIN) ./cmd/selfware-node
@@ -91,7 +91,12 @@ test-cgroup:
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh daemons
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/daemontest $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/daemontest -skip '^TestPorts' $(if $(ONLY),-v -run '$(ONLY)')
+
+# The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
+test-ports:
+	@scripts/test-deps.sh ports
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/daemontest -run '^TestPorts.*$(ONLY)'
 
 lint:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi

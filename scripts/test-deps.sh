@@ -11,9 +11,12 @@ needed=(
 	systemd-notify:systemd knotd:knot
 	erlc:erlang-base strace:strace curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
 )
-# With the argument "daemons": also those of make test-daemons, which needs no running docker.
+# With the argument "daemons" or "ports": also those of make test-daemons or test-ports, which need no running docker.
 daemons=false
-if [ "${1-}" = daemons ]; then
+if [ "${1-}" = ports ]; then
+	daemons=true
+	needed+=(pg_ctlcluster:postgresql haproxy:haproxy caddy:caddy keepalived:keepalived etcd:etcd-server etcdctl:etcd-client)
+elif [ "${1-}" = daemons ]; then
 	daemons=true
 	needed+=(pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
 		/usr/libexec/tomcat10/tomcat-start.sh:tomcat10 node:nodejs npm:npm)

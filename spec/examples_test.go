@@ -12,7 +12,8 @@ func TestExamples(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no examples", err)
 	}
-	for _, name := range files {
+	more, _ := filepath.Glob("../examples/[df]*/*.yaml") // data and front
+	for _, name := range append(files, more...) {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

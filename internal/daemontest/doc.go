@@ -5,4 +5,7 @@
 // "make test-daemons" installs them and runs the tests, as root. They have namespaces of their own
 // for network, mounts, processes and IPC, so the daemons use their usual ports and paths, and those
 // of the machine stay untouched.
+//
+// "make test-ports" runs the tests named TestPorts… in the same way. They apply the files of
+// examples/front and examples/data to three nodes, each in a network namespace of its own.
 package daemontest

@@ -19,7 +19,7 @@ const binaryVar = "SELFWARE_DAEMONS_BINARY"
 func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv("SELFWARE_DAEMONS") == "":
-		fmt.Println(`no daemons: "make test-daemons" installs and runs them`)
+		fmt.Println(`no daemons: "make test-daemons" and "make test-ports" install and run them`)
 	case os.Getenv(binaryVar) != "" && os.Getpid() == 1:
 		m.Run()
 	default:
@@ -40,6 +40,9 @@ func runInNamespaces() error {
 	binary := filepath.Join(dir, "selfware-node")
 	if err := nodetest.Build(nodetest.Root(), binary); err != nil {
 		return err
+	}
+	if out, err := exec.Command("go", "build", "-C", nodetest.Root(), "-o", dir, "./examples/shopd").CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot build shopd: %w\n%s", err, out)
 	}
 	const boot = `ip link set lo up; for d in /run /srv; do mount -t tmpfs -o mode=755 tmpfs $d; done; mount -t tmpfs tmpfs /dev/shm
 		systemd-tmpfiles --create --prefix=/run; exec "$@"`

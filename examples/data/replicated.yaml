@@ -1,0 +1,27 @@
+# A database that replicates its data itself: three members of etcd, each with the
+# disk of its own node. While one is away, the other two serve.
+#
+#   etcdctl --endpoints 127.0.0.1:2379 put colour green    # on any node
+name: replicated
+on_exhausted: {retry_after: 1m}
+children:
+  - id: etcd
+    replicas: 3
+    spread: strict
+    move_after: never # a member that came back without its data would be refused
+    ports:
+      client: 2379 # leads to any member
+      peer: {at: 2381, each: true} # 2381, 2382 and 2383 lead to one each
+    env:
+      ETCD_LISTEN_CLIENT_URLS: http://127.0.0.1:$(PORT_CLIENT)
+      ETCD_LISTEN_PEER_URLS: http://127.0.0.1:$(PORT_PEER)
+      ETCD_ADVERTISE_CLIENT_URLS: http://127.0.0.1:2379
+      ETCD_INITIAL_CLUSTER: m1=http://127.0.0.1:2381,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2383
+    # No probe that needs a quorum: members get connections from each other only once they are up.
+    run:
+      - sh
+      - -c
+      - >-
+        n=$SELFWARE_INSTANCE;
+        exec etcd --name m$n --data-dir /var/lib/etcd/m$n --initial-advertise-peer-urls http://127.0.0.1:238$n
+    user: etcd

@@ -1,0 +1,11 @@
+# Caddy in front of the shop (../shop.yaml), at port 80 of every node. Its file
+# never changes when the page moves.
+name: caddy
+on_exhausted: {retry_after: 1m}
+children:
+  - id: proxy
+    run: caddy run --config examples/front/Caddyfile
+    each_node: true
+    ports:
+      http: {at: 7470, publish: 80}
+    uses: {PAGE: shop/page}
