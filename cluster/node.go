@@ -354,8 +354,7 @@ type Departure struct {
 	Why string
 	// Copy: its data dir is a copy, and the original runs.
 	Copy bool
-	// Through is the address of a node through which a new one can join, if another than the leader is
-	// known.
+	// Through is the address of a node through which a new one can join.
 	Through string
 }
 

@@ -329,7 +329,7 @@ func (u *uplink) Recv() (link.Down, error) {
 	switch {
 	case err != nil:
 	case d.Left:
-		u.n.leave(Departure{Why: d.Refused, Copy: d.Copy})
+		u.n.leave(Departure{Why: d.Refused, Copy: d.Copy, Through: u.to.addr})
 	case d.Redirect:
 		u.n.hint.Store(&d.Leader)
 	case d.Full:

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-
-	"github.com/selfware/selfware/gossip"
 )
 
 // RemovedError is why a node ends at each start: the cluster does not let it in any more.
@@ -43,11 +41,6 @@ func (n *Node) removed() error {
 	}
 	d := n.cluster.Departure()
 	e := &RemovedError{Why: d.Why, Copy: d.Copy, Member: d.Through}
-	for _, m := range n.gossip.Members() {
-		if e.Member == "" && m.State == gossip.Alive && m.NodeID != n.self.ID {
-			e.Member = m.ClusterAddr
-		}
-	}
 	data, err := json.Marshal(e)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(n.dir, removedFile), data, 0o600)
