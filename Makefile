@@ -116,6 +116,7 @@ bench-library:
 
 # All rows make the table of docs/benchmarks.md; single rows only print.
 bench: build
+	-scripts/test-deps.sh bench
 	$(BIN) bench $(if $(ROW),$(ROW),all --markdown docs/benchmarks.md)
 
 # Everything under the race detector.

@@ -98,6 +98,10 @@ func Part(args []string) error {
 		return runPart(args[0], runBareNode)
 	case roleSupervisor:
 		return runPart(args[0], runBareSuper)
+	case roleServer:
+		return runPart(args[0], runServer)
+	case roleCopier:
+		return runCopier(args[0], args[1])
 	case rolePort:
 		return runPart(args[0], runPort)
 	}

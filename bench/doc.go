@@ -12,6 +12,8 @@
 //     on the block after that.
 //   - the bare supervisor: a process that forks, waits with wait4(-1) and forks again, with or
 //     without one durable write to the bare cluster before that.
+//   - for the rows about ports: a small server as a child, and HAProxy and systemd-socket-proxyd
+//     in front of it, where they are installed.
 //
 // Our nodes and the bare supervisor run the same child: a program of about 350 bytes that first
 // reads CLOCK_MONOTONIC and sends it to the benchmark as a datagram. So a figure covers

@@ -28,6 +28,10 @@ type goal struct {
 	least  float64 // at least this
 	times  float64 // at most this many times the floor
 	beyond float64 // at most this much more than the floor
+	share  float64 // at least this many times the floor
+	none   bool    // every sample is 0
+
+	timesP99 float64 // beside times, the same for p99
 }
 
 // text describes the goal in the unit of its row.
@@ -37,6 +41,12 @@ func (g goal) text(unit string) string {
 		return fmt.Sprintf("%s ≤ %s %s", g.stat, number(g.most), unit)
 	case g.least > 0:
 		return fmt.Sprintf("%s ≥ %s %s", g.stat, number(g.least), unit)
+	case g.none:
+		return "0"
+	case g.share > 0:
+		return fmt.Sprintf("%s ≥ %s × floor", g.stat, number(g.share))
+	case g.timesP99 > 0:
+		return fmt.Sprintf("%s ≤ %s ×, p99 ≤ %s × floor", g.stat, number(g.times), number(g.timesP99))
 	case g.times > 0:
 		return fmt.Sprintf("%s ≤ %s × floor", g.stat, number(g.times))
 	case g.beyond > 0:
@@ -53,8 +63,12 @@ func (g goal) met(ours, floor *Summary) (met, ok bool) {
 		return g.stat.of(ours) <= g.most, true
 	case g.least > 0:
 		return g.stat.of(ours) >= g.least, true
+	case g.none:
+		return ours.Max == 0, true
+	case g.share > 0 && floor != nil:
+		return g.stat.of(ours) >= g.share*g.stat.of(floor), true
 	case g.times > 0 && floor != nil:
-		return g.stat.of(ours) <= g.times*g.stat.of(floor), true
+		return g.stat.of(ours) <= g.times*g.stat.of(floor) && (g.timesP99 == 0 || ours.P99 <= g.timesP99*floor.P99), true
 	case g.beyond > 0 && floor != nil:
 		return g.stat.of(ours) <= g.stat.of(floor)+g.beyond, true
 	}

@@ -22,6 +22,8 @@ const (
 	roleBareNode   = "node"
 	roleSupervisor = "supervisor"
 	rolePort       = "port"
+	roleServer     = "server"
+	roleCopier     = "copier"
 )
 
 // proc is a process that the benchmark started.

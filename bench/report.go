@@ -58,7 +58,27 @@ func (r *Report) Text(w io.Writer) error {
 	for _, res := range r.Results {
 		fmt.Fprintln(t, strings.ReplaceAll(strings.Join(res.cells(), "\t"), "**", ""))
 	}
+	fmt.Fprint(t, r.others())
 	return t.Flush()
+}
+
+// others lists what has no column in the table.
+func (r *Report) others() string {
+	var b strings.Builder
+	for _, res := range r.Results {
+		if len(res.Others) == 0 {
+			continue
+		}
+		if b.Len() == 0 {
+			b.WriteString("\nIn the same turns, as median (p99):\n\n")
+		}
+		fmt.Fprintf(&b, "- (%s) %s, %s: ours %s (%s)", res.Row, res.What, res.Unit, number(res.Ours.Median), number(res.Ours.P99))
+		for _, o := range res.Others {
+			fmt.Fprintf(&b, "; %s %s (%s)", o.Name, number(o.Median), number(o.P99))
+		}
+		b.WriteString("\n")
+	}
+	return b.String()
 }
 
 // markdown returns the generated part of the document.
@@ -73,6 +93,7 @@ func (r *Report) markdown() string {
 	for _, line := range r.floors() {
 		b.WriteString(line)
 	}
+	b.WriteString(r.others())
 	b.WriteString(r.restartParts())
 	return b.String()
 }

@@ -18,8 +18,16 @@ type Result struct {
 	Goal string   `json:"goal,omitempty"`
 	// Met is nil where there is no goal.
 	Met *bool `json:"met,omitempty"`
+	// Others are measured for comparison, and have no part in the goal.
+	Others []Other `json:"others,omitempty"`
 
 	goal goal
+}
+
+// Other is the same figure of something that is neither ours nor the floor.
+type Other struct {
+	Name string `json:"name"`
+	*Summary
 }
 
 // judge fills in Goal and Met.

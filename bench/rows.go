@@ -26,6 +26,11 @@ var rows = []row{
 	{"h", "what TLS adds to a restart, to init and to join; a first login", (*lab).rowTLS},
 	{"i", "1,000 nodes connect to one cluster port at once", (*lab).rowHandshakes},
 	{"j", "all keys of 100 nodes made new, under children and a writing client", (*lab).rowRotate},
+	{"k", "a request and a new connection through relays, beside other proxies", (*lab).rowLatency},
+	{"l", "bytes and new connections per second through relays, beside other proxies", (*lab).rowLoad},
+	{"m", "memory of a relay, and of each idle connection", (*lab).rowIdle},
+	{"n", "a child moved under 1,000 new connections a second", (*lab).rowMove},
+	{"o", "the node of an exclusive child gone silent, its connections reset", (*lab).rowFreeze},
 }
 
 // all selects all rows.

@@ -21,6 +21,12 @@ elif [ "${1-}" = daemons ]; then
 	needed+=(pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
 		/usr/libexec/tomcat10/tomcat-start.sh:tomcat10 node:nodejs npm:npm)
 fi
+# With "bench": only the proxies that make bench compares with.
+bench=false
+if [ "${1-}" = bench ]; then
+	bench=true
+	needed=(haproxy:haproxy systemd-socket-activate:systemd)
+fi
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 
 say() { printf 'test-deps: %s\n' "$*" >&2; }
@@ -31,6 +37,7 @@ missing() {
 	for entry in "${needed[@]}"; do
 		command -v "${entry%%:*}" >/dev/null || printf '%s ' "${entry#*:}"
 	done
+	if $bench; then return; fi
 	# The comparison with OTP compiles its source.
 	compgen -G '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl' >/dev/null || printf 'erlang-src '
 	# Its program has its version in its name.
@@ -89,7 +96,7 @@ if [ "${#packages[@]}" -gt 0 ]; then
 	say "installing ${packages[*]}"
 	install "${packages[@]}"
 fi
-if ! $daemons && ! docker_answers; then
+if ! $daemons && ! $bench && ! docker_answers; then
 	root || fail "docker does not answer. Start it as root (service docker start), and be in the group docker"
 	start_docker
 fi

@@ -15,7 +15,7 @@ func init() {
 		Name: "bench", Usage: "measure three nodes on this machine, each figure beside what the machine itself can do", Category: catOther,
 		ArgsUsage: "[ROW...]",
 		Description: "   ROW is one of the letters that `selfware-node bench list` explains, or all, which takes some\n" +
-			"   minutes. It starts processes on loopback addresses (127.0.91.1 and on, ports 7400 to 7402) and\n" +
+			"   minutes. It starts processes on loopback addresses (127.0.91.1 and on, ports 7400 to 7416) and\n" +
 			"   ends them all.",
 		Flags: []cli.Flag{
 			jsonFlag(),

@@ -1,0 +1,130 @@
+package bench
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// This file has the program behind the port of the network rows. It greets each client with a stamp, and then
+// does what the client's first byte asks for.
+
+const (
+	askEcho   = 'e' // send back what comes, this byte included
+	askStream = 's' // send streamChunk bytes for each such byte
+	askStamps = 't' // send a stamp every stampStep, and note when each further byte comes
+
+	echoSize    = 64
+	streamChunk = 1 << 20
+	stampStep   = 5 * time.Millisecond
+)
+
+// stamp tells which process speaks, and when.
+type stamp struct {
+	PID, Port      int64
+	Listened, Sent time.Duration
+}
+
+func (s stamp) send(w io.Writer) error {
+	s.Sent = now()
+	return binary.Write(w, binary.NativeEndian, s)
+}
+
+func readStamp(r io.Reader) (s stamp, err error) {
+	err = binary.Read(r, binary.NativeEndian, &s)
+	return s, err
+}
+
+func (s stamp) addr() string { return fmt.Sprint("127.0.0.1:", s.Port) }
+
+type serverConfig struct {
+	Listen string
+	// Heard is a file that gets a stamp for each byte after askStamps.
+	Heard string
+}
+
+// runServer serves until SIGTERM, and then until its clients have left.
+func runServer(cfg serverConfig) error {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	heard, err := os.OpenFile(cfg.Heard, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	defer heard.Close()
+	plain := net.ListenConfig{KeepAlive: -1}
+	plain.SetMultipathTCP(false)
+	lis, err := plain.Listen(ctx, "tcp", cfg.Listen)
+	if err != nil {
+		return err
+	}
+	self := stamp{PID: int64(os.Getpid()), Port: int64(lis.Addr().(*net.TCPAddr).Port), Listened: now()}
+	fmt.Println(int64(self.Listened))
+	context.AfterFunc(ctx, func() { lis.Close() })
+	chunk := make([]byte, streamChunk)
+	if err := acceptAll(lis, func(conn net.Conn) { serveClient(conn, self, chunk, heard) }); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+func acceptAll(lis net.Listener, serve func(net.Conn)) error {
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	for {
+		conn, err := lis.Accept()
+		if err != nil {
+			return err
+		}
+		clients.Go(func() {
+			defer conn.Close()
+			serve(conn)
+		})
+	}
+}
+
+func serveClient(conn net.Conn, self stamp, chunk []byte, heard io.Writer) {
+	buf := make([]byte, echoSize)
+	for err := self.send(conn); err == nil; {
+		var n int
+		if n, err = conn.Read(buf); err != nil {
+			return
+		}
+		switch buf[0] {
+		case askEcho:
+			_, err = conn.Write(buf[:n])
+		case askStream:
+			for ; n > 0 && err == nil; n-- {
+				_, err = conn.Write(chunk)
+			}
+		case askStamps:
+			stop := every(stampStep, func() { _ = self.send(conn) })
+			for err == nil {
+				if _, err = conn.Read(buf[:1]); err == nil {
+					err = self.send(heard)
+				}
+			}
+			stop()
+		}
+	}
+}
+
+// every begins a call of do at each step, whether or not the last has ended, and makes up for those of the
+// last 100 steps that it has missed. stop waits for all calls.
+func every(step time.Duration, do func()) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var calls sync.WaitGroup
+	calls.Go(func() {
+		for next := now(); pause(ctx, next-now()) == nil; next = max(next+step, now()-100*step) {
+			calls.Go(do)
+		}
+	})
+	return func() { cancel(); calls.Wait() }
+}
