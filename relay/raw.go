@@ -48,10 +48,10 @@ func newRawConn(conn net.Conn) *rawConn {
 	return c
 }
 
-// raw returns the faster form of a connection, if there is one.
+// raw returns the faster form of a connection between relays, if there is one.
 func raw(conn net.Conn) net.Conn {
 	if c := newRawConn(conn); c != nil {
-		return c
+		return &batchConn{Conn: c}
 	}
 	return conn
 }

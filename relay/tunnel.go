@@ -29,16 +29,18 @@ var (
 
 // tunnel is a connection to another relay.
 type tunnel struct {
-	conn   net.Conn
-	header [frameHeader]byte
-	peer   *peer // nil if the other relay has dialled
-	dead   atomic.Bool
+	conn    net.Conn
+	batcher *batchConn // below conn, if that is a socket
+	header  [frameHeader]byte
+	peer    *peer // nil if the other relay has dialled
+	dead    atomic.Bool
 	// kill closes conn, as the end of the context does that the tunnel was made with.
 	kill context.CancelFunc
 }
 
 func newTunnel(ctx context.Context, conn net.Conn, p *peer) *tunnel {
 	t := &tunnel{conn: conn, peer: p}
+	t.batcher, _ = below(conn).(*batchConn)
 	ctx, t.kill = context.WithCancel(ctx)
 	context.AfterFunc(ctx, func() {
 		below(conn).Close() // first: TLS would wait until it can say that it closes
@@ -79,9 +81,13 @@ func (t *tunnel) readFrame(kind byte) (*piece, error) {
 }
 
 // writeFrame fills in the header of a frame, and sends it.
-func (t *tunnel) writeFrame(kind byte, frame []byte) error {
+func (t *tunnel) writeFrame(kind byte, frame []byte) (err error) {
 	binary.BigEndian.PutUint32(frame, uint32(kind)<<24|uint32(len(frame)-frameHeader))
-	_, err := t.conn.Write(frame)
+	if t.batcher != nil && len(frame) > maxRecord {
+		err = t.batcher.batch(t.conn, frame)
+	} else {
+		_, err = t.conn.Write(frame)
+	}
 	if err != nil {
 		t.dead.Store(true) // what has arrived can still be read
 	}

@@ -196,6 +196,9 @@ type begunConn struct {
 	answered func() // called once, when the first answer has been computed; nil: nothing
 }
 
+// NetConn returns the connection that the listener has accepted.
+func (c *begunConn) NetConn() net.Conn { return c.Conn }
+
 func (c *begunConn) Read(p []byte) (int, error) {
 	if len(c.first) == 0 || len(p) == 0 {
 		return c.Conn.Read(p)

@@ -1,0 +1,40 @@
+package relay
+
+import (
+	"bytes"
+	"io"
+	"net"
+	"slices"
+	"testing"
+)
+
+// inRecords writes as TLS does.
+type inRecords struct{ net.Conn }
+
+func (c inRecords) NetConn() net.Conn { return c.Conn }
+
+func (c inRecords) Write(b []byte) (int, error) {
+	for record := range slices.Chunk(b, maxRecord) {
+		if _, err := c.Conn.Write(record); err != nil {
+			return 0, err
+		}
+	}
+	return len(b), nil
+}
+
+func TestFrameIsOneWrite(t *testing.T) {
+	near, far := net.Pipe() // a read gets no more than one write
+	tunnel := newTunnel(t.Context(), inRecords{&batchConn{Conn: near}}, nil)
+	p, got, sent := newPiece(), make([]byte, 2*maxPiece), make(chan error, 1)
+	for i, size := range []int{maxPiece, 1, maxRecord} {
+		p.n = copy(p.room(), bytes.Repeat([]byte{byte(i)}, size))
+		go func() { sent <- tunnel.write(p) }()
+		if n, err := far.Read(got); err != nil || !bytes.Equal(got[frameHeader:n], p.data()) || <-sent != nil {
+			t.Fatalf("a piece of %d bytes came as %d: %v", size, n, err)
+		}
+	}
+	far.Close()
+	if err := tunnel.write(p); err != io.ErrClosedPipe || !tunnel.dead.Load() {
+		t.Errorf("a write after the end: %v", err)
+	}
+}
