@@ -30,8 +30,8 @@ func TestFreezeCountsFaults(t *testing.T) {
 		{name: "wrong"}: {{stamps: []stamp{{PID: 1, Sent: 9}, {PID: 1, Sent: 22}}}, next},
 	}}
 	heard, _ := binary.Append(nil, binary.NativeEndian, []stamp{{PID: 1, Sent: 9}, {PID: 1, Sent: 11}, {PID: 2, Sent: 30}})
-	if late, double := f.lateBytes(heard), f.doubleRelays(); late != 33 || double != 1 {
-		t.Errorf("%v late bytes and %v relays with two runs, want 33 and 1", late, double)
+	if late, double := f.lateBytes(heard), f.doubleRelays(); late != 64 || double != 1 {
+		t.Errorf("%v late bytes and %v relays with two runs, want 64 and 1", late, double)
 	}
 	if _, err := f.resets(); err == nil {
 		t.Error("connections that were never reset pass")

@@ -31,18 +31,16 @@ type talk struct {
 }
 
 func talkAt(ctx context.Context, addr string) talk {
-	conn, s, err := greeted(addr)
+	conn, server, err := greeted(addr)
 	if err != nil {
 		return talk{}
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	t := talk{served: now()}
-	stop := gather(stampStep, func() bool {
-		_, err := conn.Write([]byte{askStamps})
-		return errors.Is(err, syscall.ECONNRESET)
-	})
-	for ; err == nil; s, err = readStamp(conn) {
+	_, err = conn.Write([]byte{askStamps})
+	stop := gather(stampStep, func() bool { return errors.Is(server.send(conn), syscall.ECONNRESET) })
+	for s := server; err == nil; s, err = readStamp(conn) {
 		t.stamps = append(t.stamps, s)
 	}
 	if ended := time.Now(); slices.Contains(stop(), true) || errors.Is(err, syscall.ECONNRESET) { // only one of them is told
@@ -152,23 +150,23 @@ func (f freeze) resets() (took []float64, err error) {
 	return took, nil
 }
 
-// lateBytes counts what the server has sent to clients after its lease, and what it has heard then.
+// lateBytes counts what the server or its clients have sent after its lease, and has arrived.
 func (f freeze) lateBytes(heard []byte) (n float64) {
-	count := func(s stamp, size int) {
+	count := func(s stamp) {
 		if s.PID == f.pid && s.Sent > f.leaseEnd {
-			n += float64(size)
+			n += float64(binary.Size(s))
 		}
 	}
 	for _, talks := range f.talks {
 		for _, t := range talks {
 			for _, s := range t.stamps {
-				count(s, binary.Size(s))
+				count(s)
 			}
 		}
 	}
 	for r := bytes.NewReader(heard); r.Len() > 0; {
 		s, _ := readStamp(r)
-		count(s, 1)
+		count(s)
 	}
 	return n
 }

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -19,7 +20,7 @@ import (
 const (
 	askEcho   = 'e' // send back what comes, this byte included
 	askStream = 's' // send streamChunk bytes for each such byte
-	askStamps = 't' // send a stamp every stampStep, and note when each further byte comes
+	askStamps = 't' // send a stamp every stampStep, and note those of the client
 
 	echoSize    = 64
 	streamChunk = 1 << 20
@@ -46,7 +47,7 @@ func (s stamp) addr() string { return fmt.Sprint("127.0.0.1:", s.Port) }
 
 type serverConfig struct {
 	Listen string
-	// Heard is a file that gets a stamp for each byte after askStamps.
+	// Heard is a file that gets the stamps of clients.
 	Heard string
 }
 
@@ -105,13 +106,12 @@ func serveClient(conn net.Conn, self stamp, chunk []byte, heard io.Writer) {
 				_, err = conn.Write(chunk)
 			}
 		case askStamps:
-			stop := every(stampStep, func() { _ = self.send(conn) })
-			for err == nil {
-				if _, err = conn.Read(buf[:1]); err == nil {
-					err = self.send(heard)
-				}
+			defer every(stampStep, func() { _ = self.send(conn) })()
+			in := io.MultiReader(bytes.NewReader(buf[1:n]), conn)
+			for s, err := readStamp(in); err == nil; s, err = readStamp(in) {
+				_ = binary.Write(heard, binary.NativeEndian, s)
 			}
-			stop()
+			return
 		}
 	}
 }
