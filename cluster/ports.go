@@ -25,6 +25,7 @@ type ports struct {
 
 // follower is what a node has said about ports in its session.
 type follower struct {
+	seq    uint64
 	sum    string
 	follow map[string]bool
 }
@@ -160,11 +161,11 @@ func (l *leader) admitPorts(v fsm.View, c *contact) {
 
 // onPorts handles what a node says about ports; up may be nil.
 func (l *leader) onPorts(id string, c *contact, up *link.PortsUp) {
-	if up == nil {
+	if up == nil || up.Seq < c.ports.seq {
 		return
 	}
 	p, was := &l.ports, c.ports.follow
-	c.ports = follower{sum: up.Sum, follow: make(map[string]bool)}
+	c.ports = follower{seq: up.Seq, sum: up.Sum, follow: make(map[string]bool)}
 	news := link.PortsDown{Routes: make(map[string][]link.Backend)}
 	for _, address := range up.Follow[:min(len(up.Follow), tree.MaxAddresses)] {
 		c.ports.follow[address] = true

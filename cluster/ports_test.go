@@ -47,3 +47,15 @@ func TestWhoHearsOfPorts(t *testing.T) {
 		t.Fatalf("deleted: %+v", d)
 	}
 }
+
+// TestRepeatedFollowIsIgnored: else the node keeps a route of which it hears no more changes.
+func TestRepeatedFollowIsIgnored(t *testing.T) {
+	l, c := new(leader), new(contact)
+	older := &link.PortsUp{Seq: 1, Follow: []string{"t/a:p"}}
+	for _, up := range []*link.PortsUp{older, {Seq: 2, Follow: []string{"t/a:p", "t/b:p"}}, older} {
+		l.onPorts("n", c, up)
+	}
+	if !c.ports.follow["t/b:p"] {
+		t.Fatalf("it follows %v", c.ports.follow)
+	}
+}

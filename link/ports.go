@@ -53,6 +53,8 @@ func (d *PortsDown) Merge(later PortsDown) {
 
 // PortsUp is what a node tells the leader about ports: with its Hello, and when it has changed.
 type PortsUp struct {
+	// Seq grows within a session, so that one which is repeated does not undo a later one.
+	Seq uint64 `cbor:"seq,omitempty"`
 	// Sum is that of the addresses which it knows.
 	Sum string `cbor:"sum,omitempty"`
 	// Gate is the host:port of its relay.

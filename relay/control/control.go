@@ -64,7 +64,8 @@ type Controller struct {
 	declared map[int]bool // all numbers in them
 	follow   map[string]bool
 	gate     int
-	untold   bool // the leader does not know follow and gate
+	untold   bool   // the leader does not know follow and gate
+	seq      uint64 // of what it was told last
 	labels   map[string]string
 	lease    time.Duration
 	runs     map[string]*run // by path
@@ -175,7 +176,8 @@ func (c *Controller) Tell(hello bool) *link.PortsUp {
 	if !c.untold && (!hello || c.known.Addresses.Sum == "" && c.gate == 0) {
 		return nil
 	}
-	up := &link.PortsUp{Follow: slices.Sorted(maps.Keys(c.follow))}
+	c.seq++
+	up := &link.PortsUp{Seq: c.seq, Follow: slices.Sorted(maps.Keys(c.follow))}
 	if c.untold = false; c.taught {
 		up.Sum = c.known.Addresses.Sum
 	}
