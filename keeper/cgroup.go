@@ -59,7 +59,7 @@ func removeForgotten(parent string) {
 			continue
 		}
 		if stat, err := leftover.ReadStat(pid); err != nil || stat.Start != start {
-			(&cgroups{base: base}).remove()
+			_ = leftover.RemoveCgroup(base)
 		}
 	}
 }
@@ -116,7 +116,7 @@ func (g *cgroups) tidy() {
 	for range min(len(g.used), 8) {
 		path := g.used[0]
 		g.used = g.used[1:]
-		if err := unix.Rmdir(path); err == unix.EBUSY {
+		if err := leftover.RemoveCgroup(path); err == unix.EBUSY {
 			g.used = append(g.used, path)
 		}
 	}
@@ -132,20 +132,10 @@ func (g *cgroups) recall(busy map[string]bool) {
 	}
 }
 
-// remove removes the folders that are empty. The next keeper removes the rest.
-func (g *cgroups) remove() {
-	if g.base == "" {
-		return
-	}
-	each, _ := filepath.Glob(filepath.Join(g.base, "[0-9]*"))
-	for _, path := range append(each, g.base) {
-		unix.Rmdir(path)
-	}
-}
-
 // close leaves the cgroup of the node as the keeper has found it.
 func (g *cgroups) close() {
-	if g.remove(); g.base != "" {
+	if g.base != "" {
+		_ = leftover.RemoveCgroup(g.base) // the next keeper removes what is not empty
 		restoreHome(filepath.Dir(g.base))
 	}
 }

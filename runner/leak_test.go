@@ -85,3 +85,22 @@ func (g *rig) runAll(specs []Spec) {
 	}
 	g.seen = nil
 }
+
+// TestRegressionCgroupsOfAChildAreRemoved with its own.
+func TestRegressionCgroupsOfAChildAreRemoved(t *testing.T) {
+	g := newRig(t, Config{})
+	g.sh("c", "exec sleep 1000")
+	g.wait("c", Up)
+	g.mu.Lock()
+	own := g.byKey["c"].family.Cgroup
+	g.mu.Unlock()
+	if own == "" {
+		t.Skip("there is no cgroup v2 tree to write to")
+	}
+	if err := os.MkdirAll(filepath.Join(own, "workers", "1"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	g.Kill("c")
+	g.wait("c", Exited)
+	eventually(t, "its cgroup is gone", func() bool { _, err := os.Stat(own); return err != nil })
+}

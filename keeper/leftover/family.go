@@ -134,6 +134,20 @@ func (f Family) Signal(pid int, sig unix.Signal) bool {
 	return err == nil && f.Has(pid) && Signal(pid, stat.Start, sig) == nil
 }
 
+// RemoveCgroup removes a cgroup and those below it, as far as they have no processes.
+func RemoveCgroup(path string) error {
+	if err := unix.Rmdir(path); err != unix.EBUSY {
+		return err
+	}
+	below, _ := os.ReadDir(path)
+	for _, entry := range below {
+		if entry.IsDir() {
+			_ = RemoveCgroup(filepath.Join(path, entry.Name()))
+		}
+	}
+	return unix.Rmdir(path)
+}
+
 // inFolder lists the processes in a cgroup and in those below it.
 func inFolder(cgroup string) (all []int) {
 	var info unix.Stat_t

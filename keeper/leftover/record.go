@@ -275,7 +275,7 @@ func (e *earlier) killAll(log *slog.Logger) int {
 		}
 		pause = min(2*pause, 100*time.Millisecond)
 	}
-	e.removeCgroup()
+	_ = RemoveCgroup(e.Cgroup)
 	if err := e.removeSecrets(); err != nil {
 		log.Error("cannot remove the secrets of an earlier run", "err", err)
 	}
@@ -300,17 +300,6 @@ func (e *earlier) killOnce(seen map[int]bool) (left int, err error) {
 		_ = os.WriteFile(filepath.Join(e.Cgroup, "cgroup.kill"), []byte("1"), 0)
 	}
 	return left, err
-}
-
-// removeCgroup removes the cgroups of the earlier keeper, which are empty by now.
-func (e *earlier) removeCgroup() {
-	if e.Cgroup == "" {
-		return
-	}
-	each, _ := filepath.Glob(filepath.Join(e.Cgroup, "[0-9]*"))
-	for _, path := range append(each, e.Cgroup) {
-		os.Remove(path)
-	}
 }
 
 // owns tells whether the earlier keeper has started a process. A pid alone does not prove it,
