@@ -62,7 +62,7 @@ func hookKind() kind[tree.Hook] {
 			return tree.Hook{Argv: argv, Timeout: tree.DefaultHookTimeout}, ok
 		},
 		write: func(h tree.Hook) string {
-			if h.Timeout = cmp.Or(h.Timeout, tree.DefaultHookTimeout); h.Timeout == tree.DefaultHookTimeout && !h.IgnoreFailure && !h.Privileged {
+			if h.Timeout = cmp.Or(h.Timeout, tree.DefaultHookTimeout); h.Timeout == tree.DefaultHookTimeout && !h.IgnoreFailure && !h.Privileged && !beginsWithCommand(h.Argv) {
 				return run.write(h.Argv)
 			}
 			return full.write(h)
@@ -70,7 +70,22 @@ func hookKind() kind[tree.Hook] {
 	}
 }
 
-// hooksKind is one command or a list of them. A list of nothing but texts is one command, as for run.
+// beginsWithCommand tells whether the first of some words looks like a whole command, not like a program.
+func beginsWithCommand(words []string) bool { return len(words) > 0 && strings.Contains(words[0], " ") }
+
+// isArgv tells a list of words from a list of commands.
+func isArgv(n *node) bool {
+	var words []string
+	for _, item := range n.items {
+		if item.is == mapValue || item.is == listValue {
+			return false
+		}
+		words = append(words, item.text)
+	}
+	return !beginsWithCommand(words)
+}
+
+// hooksKind is one command or a list of them.
 func hooksKind() kind[[]tree.Hook] {
 	one := hookKind()
 	return kind[[]tree.Hook]{
@@ -93,7 +108,7 @@ func readHooks(r *reader, n *node, one kind[tree.Hook]) ([]tree.Hook, bool) {
 	switch {
 	case n.is == nullValue:
 		r.want(n, "a command or a list of commands", "")
-	case !slices.ContainsFunc(n.items, func(item *node) bool { return item.is == mapValue || item.is == listValue }):
+	case isArgv(n):
 		h, ok := one.read(r, n)
 		return []tree.Hook{h}, ok
 	case len(n.items) > tree.MaxHooks:

@@ -25,3 +25,28 @@ func TestHookLimits(t *testing.T) {
 		}
 	}
 }
+
+// TestRegressionHookAsAListOfTexts: the first was taken for the name of a program.
+func TestRegressionHookAsAListOfTexts(t *testing.T) {
+	for value, want := range map[string]string{
+		"[./migrate up, ./seed]": `[["./migrate" "up"] ["./seed"]]`,
+		"[sh, -c, exit 1]":       `[["sh" "-c" "exit 1"]]`,
+		"{run: [/my app, up]}":   `[["/my app" "up"]]`,
+	} {
+		for range 2 { // as a person writes it, and as it is written back
+			s, err := Parse("t.yaml", []byte("name: t\nchildren: [{id: a, run: a, before_start: "+value+"}]"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			hooks := s.Children[0].Program.BeforeStart
+			var commands [][]string
+			for _, h := range hooks {
+				commands = append(commands, h.Argv)
+			}
+			if got := fmt.Sprintf("%q", commands); got != want {
+				t.Errorf("%s: got %s, want %s", value, got, want)
+			}
+			value = hooksKind().write(hooks)
+		}
+	}
+}
