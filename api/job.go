@@ -243,5 +243,8 @@ func (s *Server) serveHere(w http.ResponseWriter, r *http.Request) {
 		ctx, end = s.whileAllowed(ctx, rights)
 		defer end()
 	}
+	if rights.Role == access.View {
+		w = redactor{w}
+	}
 	s.mux.ServeHTTP(w, r.WithContext(ctx))
 }
