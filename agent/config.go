@@ -82,6 +82,8 @@ type Config struct {
 	Runner Processes
 	// Ports may be nil if no child has or uses any.
 	Ports Ports
+	// Placed, if set, tells whether a child is to run on this node. One that waits for siblings has no order.
+	Placed func(path string) bool
 	// Dial opens a session with the leader, or with a node that redirects. It is called again after
 	// each session. The context lasts as long as the session, and Dial must return when it ends.
 	// Close of the link must end a Send or Recv that blocks. Required.

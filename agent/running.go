@@ -43,7 +43,7 @@ func (a *Agent) retain() {
 	table.Retain(func(path string) bool {
 		e := a.table.children[path]
 		if e == nil || len(e.child.orders) == 0 {
-			return !a.settled()
+			return !a.settled() || a.cfg.Placed != nil && a.cfg.Placed(path)
 		}
 		return !e.order(e.newest()).exclusive || a.lease.state != leaseExpired
 	})

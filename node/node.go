@@ -302,7 +302,7 @@ func (n *Node) dial(ctx context.Context, addr string) (net.Conn, error) {
 func (n *Node) openAgent() (err error) {
 	times := decide.TimesOf(n.settings.Profile)
 	n.agent, err = agent.New(agent.Config{
-		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Dial: n.cluster.Connect,
+		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Placed: n.placed, Dial: n.cluster.Connect,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
 		Seed: n.self.BootSeq, End: n.endChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})
