@@ -234,6 +234,8 @@ func (a *Agent) onEvent(e Event) {
 		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
 	case runner.Changed:
 		a.onFilesChanged(entry, l, e.Because)
+	case runner.Silent:
+		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventAsked, Word: tree.VerdictRestart, Silent: true, Restarts: l.local.count})
 	case runner.Asked:
 		a.reportMoveRequest(ref, l, e)
 	case runner.Exited, runner.Failed:

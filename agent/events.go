@@ -65,7 +65,7 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 	case e.Requested:
 		out.Detail += ", on request"
 	case e.Background != "":
-		out.Detail += ": " + e.Background
+		out.Detail, out.Background = out.Detail+": "+e.Background, true
 	case e.BeforeUp:
 		out.Detail += ", before it was up"
 	}

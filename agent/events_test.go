@@ -40,7 +40,7 @@ func TestExitOf(t *testing.T) {
 		{Event{Kind: runner.Exited, PID: 9}, tree.ChildEvent{Type: tree.EventExited, PID: 9, Reason: tree.ExitNormal, Detail: "exit code 0"}},
 		{Event{Kind: runner.Exited, Code: 3}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitError, Code: 3, Detail: "exit code 3"}},
 		{Event{Kind: runner.Exited, Code: 3, BeforeUp: true}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitError, Code: 3, Detail: "exit code 3, before it was up"}},
-		{Event{Kind: runner.Exited, BeforeUp: true, Background: "it went away"}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitNormal, Detail: "exit code 0: it went away"}},
+		{Event{Kind: runner.Exited, BeforeUp: true, Background: "it went away"}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitNormal, Background: true, Detail: "exit code 0: it went away"}},
 		{Event{Kind: runner.Exited, Code: -1, Signal: "SIGSEGV"}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGSEGV", Detail: "killed by SIGSEGV"}},
 		{Event{Kind: runner.Exited, Code: -1, Signal: "SIGKILL", Requested: true}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGKILL", Detail: "killed by SIGKILL, on request"}},
 		{Event{Kind: runner.Exited, Code: -1, Err: "its exit status is lost"}, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitError, Code: -1, Detail: "its exit status is lost"}},

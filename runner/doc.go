@@ -26,7 +26,8 @@
 //   - The probe does not pass in its StartTimeout: the child is killed, and Failed has the last
 //     answer.
 //   - A hook fails, or takes too long: see Hooks. It runs once, also if runners change (hook_adopt.go).
-//   - A liveness check fails: the child is stopped, and its Exited has the reason in Unwell.
+//   - A liveness check fails: the child is stopped, and its Exited has the reason in Unwell. If its
+//     WATCHDOG_PID may be the cause, Silent comes first (watchdog.go).
 //   - The stop signal is ignored: SIGKILL follows after the grace. If that has no effect, because
 //     the process sleeps in the kernel, the runner warns every ten seconds until it ends.
 //   - A file system hangs at exec, or at the look-up of a program: all starts wait, since one

@@ -156,6 +156,7 @@ type note struct {
 	Errno      syscall.Errno `json:",omitempty"` // ERRNO=
 	UID        uint32        `json:",omitempty"`
 	Store      string        `json:",omitempty"` // see storeName
+	Watchdog   watchdogPID   `json:",omitempty"`
 	// Unwell is why it is stopped, if nobody asked for that.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
@@ -173,7 +174,7 @@ func (p *proc) note() []byte {
 		Ending: wire.Ending{Name: p.name, StopSig: p.stopSig, Grace: p.grace, StopAt: p.stopAt},
 		MinUp:  p.minUp, Started: p.started, Up: p.up, Failure: p.failure, Memo: p.memo,
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
-		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output,
+		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output, Watchdog: p.watchdog,
 	}
 	n.Reload, n.Main, n.Errno, n.UID, n.Store = p.reloadNotice, p.main.mainNote, p.errno, p.uid, p.store
 	if !p.stopping {
@@ -259,7 +260,9 @@ func (r *Runner) adopt() {
 			r.log.Warn("cannot read the note about a child", "key", m.Key, "err", err)
 		}
 		p.family = r.familyOf(m)
-		p.restore(n)
+		if p.restore(n); p.watchdog == withoutForGood {
+			r.noteWrapper(p, withoutForGood)
+		}
 		if n.Child != nil {
 			unforked = append(unforked, n.Child)
 		}
@@ -283,7 +286,7 @@ func (r *Runner) adopt() {
 
 // restore fills in p from its note.
 func (p *proc) restore(n note) {
-	p.memo = n.Memo
+	p.memo, p.watchdog = n.Memo, n.Watchdog
 	p.name, p.stopSig, p.grace, p.minUp, p.up = n.Name, n.StopSig, n.Grace, n.MinUp, n.Up
 	p.stopAt, p.stopping, p.failure, p.checks = n.StopAt, n.StopAt != 0, n.Failure, n.Probe
 	p.ready, p.leaving, p.changed = n.Ready, n.Leaving, make(chan struct{}, 1)

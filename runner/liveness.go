@@ -104,7 +104,9 @@ func (r *Runner) watchHealth(p *proc) {
 func (r *Runner) onHealth(p *proc, found health.HealthStatus) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.setHealth(p, found)
+	if !r.excusesSilence(p, found) {
+		r.setHealth(p, found)
+	}
 }
 
 // maxReason bounds the reason why a child is unhealthy or not ready, in bytes.

@@ -227,6 +227,7 @@ func (r *Runner) notifyWatchdog(p *proc, value string) {
 	case p.beat == nil:
 	case value == "1":
 		p.beat.Beat()
+		r.onHeartbeat(p)
 		if p.health.Kind == health.KindUnhealthy { // only with a warning, else it would be stopping
 			r.setHealth(p, health.Healthy())
 		}

@@ -2,9 +2,7 @@ package runner
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -17,16 +15,8 @@ import (
 // maxScript is how many bytes of a script are looked at.
 const maxScript = 64 << 10
 
-var (
-	// entersNetwork matches the usual ways into another network namespace.
-	entersNetwork = lazyRegexp(`\b(unshare|nsenter|firejail)\b[^\n;|&]*\s(-[a-zA-Z]*n|--net)|\bnetns\s+exec\b|--unshare-(net|all)|--private-network|CLONE_NEWNET`)
-	// keepsPID matches a shell script that becomes its program, or sends heartbeats itself.
-	keepsPID = lazyRegexp(`\bexec\s+[^\s\d<>]|WATCHDOG`)
-
-	shells = []string{"sh", "ash", "bash", "dash", "ksh", "zsh"}
-	// launchers run a program as another process.
-	launchers = []string{"bwrap", "cargo", "dumb-init", "firejail", "flock", "go", "make", "npm", "npx", "pnpm", "runuser", "su", "sudo", "timeout", "tini", "uv", "yarn"}
-)
+// entersNetwork matches the usual ways into another network namespace.
+var entersNetwork = lazyRegexp(`\b(unshare|nsenter|firejail)\b[^\n;|&]*\s(-[a-zA-Z]*n|--net)|\bnetns\s+exec\b|--unshare-(net|all)|--private-network|CLONE_NEWNET`)
 
 // lazyRegexp compiles at the first use: keepers and helpers are this binary too, and need none.
 func lazyRegexp(pattern string) func() *regexp.Regexp {
@@ -40,6 +30,8 @@ type notifyPlan struct {
 	store  string   // see storeName
 	stored []int    // copies of the descriptors in it; the child gets them from 3 on
 	ownPID []string // variables that get the pid of the process, which only a helper can set
+
+	watchdog watchdogPID
 }
 
 // planNotify returns the plan for a launch of p, and adds to its environment.
@@ -61,9 +53,7 @@ func (r *Runner) planNotify(p *proc, l *launch) (plan notifyPlan) {
 	if !mayExec.Load() {
 		return plan
 	}
-	if i := slices.Index(l.env, envWatchdogPID+"="); i >= 0 {
-		l.env = slices.Delete(l.env, i, i+1)
-	} else if s.Liveness != nil && s.Liveness.Heartbeat > 0 && s.PIDFile == "" && !isWrapper(s.Argv, script) {
+	if plan.watchdog = r.planWatchdog(s, l, script); plan.watchdog == pidOnTrial {
 		plan.ownPID = append(plan.ownPID, envWatchdogPID)
 	}
 	if plan.stored = r.lendStored(s.Name, plan.store, l); len(plan.stored) > 0 {
@@ -85,18 +75,4 @@ func scriptOf(s *Spec, program string, uid uint32) string {
 		}
 	}
 	return ""
-}
-
-// isWrapper tells whether a command seems to run its program as another process. That one would take a
-// WATCHDOG_PID for a sign that it need not send heartbeats.
-func isWrapper(argv []string, script string) bool {
-	words := slices.Clone(argv)
-	if line, ok := strings.CutPrefix(script, "#!"); ok {
-		line, _, _ = strings.Cut(line, "\n")
-		words = append(words, strings.Fields(line)...)
-	}
-	names := func(programs []string) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(programs, filepath.Base(word)) })
-	}
-	return names(launchers) || names(shells) && !keepsPID().MatchString(strings.Join(argv, " ")+"\n"+script)
 }

@@ -116,6 +116,11 @@ func TestWhatACommandSeemsToDo(t *testing.T) {
 		{"./run", "#!/usr/bin/env bash\nexec 2>&1\nserver\n", true, false},
 		{"./run", "#!/bin/sh\nexec ip netns exec blue server\n", false, true},
 		{"./run", "#!/usr/bin/python3\nos.unshare(os.CLONE_NEWNET)\n", false, true},
+		{"./run", "#!/bin/sh\n# exec later\nfind . -exec rm {} +\nserver\n", true, false},
+		{"./run", "#!/bin/sh\nbeat &\nexec server\n", true, false},
+		{"./run", "#!/bin/sh\ncd app && exec server 2>&1\n", false, false},
+		{"./run", "#!/bin/sh\nexec npm start\n", true, false},
+		{"python3 run.py", "import subprocess\n", true, false},
 		{"unshare -rn server", "", false, true},
 		{"unshare --mount server", "", false, false},
 	} {

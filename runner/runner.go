@@ -87,6 +87,7 @@ type Runner struct {
 	unsettled         map[string]bool         // ended, and Settle was not called yet
 	lacking           []lacking               // could not be started, the oldest first
 	stored            map[string][]storedFile // by the names of children
+	wrappers          map[string]watchdogPID  // see noteWrapper
 	nextID            uint64
 	until             time.Duration // of Hold
 	overdue           *time.Timer   // calls killOverdue; nil before the first Hold

@@ -67,6 +67,7 @@ type proc struct {
 	exitRequest    exitRequest
 	reloadNotice   reloadNotice
 	moveAsked      bool
+	watchdog       watchdogPID
 	extended       time.Duration     // until when it may take to start or to end; a BootTime
 	beat           *health.Heartbeat // WATCHDOG=1; nil if none is expected
 	beatEvery      time.Duration     // WATCHDOG_USEC=; 0 = as Liveness says
@@ -184,7 +185,7 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	p.grace, p.minUp, p.checks = cmp.Or(p.grace, p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
 	p.launch, p.status, p.streams, p.notify = l, files.status, files.streams, files.notify
 	p.changed = make(chan struct{}, 1)
-	p.uid, p.store = files.plan.uid, files.plan.store
+	p.uid, p.store, p.watchdog = files.plan.uid, files.plan.store, files.plan.watchdog
 	if p.stopSig == 0 { // else Kill or SetStop was called meanwhile
 		p.stopSig, _ = parseSignal(p.spec.StopSignal) // prepare has checked it
 	}

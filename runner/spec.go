@@ -134,6 +134,7 @@ const (
 	NewMain                        // it is up, and PID is its main process from now on
 	Changed                        // some of its WatchFiles have; Because names them. It is repeated until ReloadFiles or Stop is called
 	Preparing                      // its before_start has begun to run
+	Silent                         // it should be restarted: its WATCHDOG_PID may be why no heartbeat has come
 )
 
 // String returns the kind in lower case.
@@ -157,6 +158,8 @@ func (k EventKind) String() string {
 		return "changed"
 	case Preparing:
 		return "preparing"
+	case Silent:
+		return "silent"
 	}
 	return fmt.Sprintf("kind(%d)", int(k))
 }

@@ -42,6 +42,9 @@ func (t *Tree) onEventOf(n *node, ev tree.ChildEvent, fit bool) error {
 		t.onFenced(n, ev)
 		return nil
 	case tree.EventAsked:
+		if ev.Silent && t.level > 0 {
+			return t.onSilent(n, fit)
+		}
 		return t.onAsked(n, ev, fit)
 	}
 	return refuse("event", outside(ev.Type))
@@ -74,9 +77,21 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	return nil
 }
 
+// onSilent restarts a worker alone and uncharged, since its node gives it another environment. What may
+// start only once is left to its liveness check.
+func (t *Tree) onSilent(n *node, fit bool) error {
+	if n.life.Phase == tree.PhaseStopping || !fit || n.updateBlocked() || t.shut || n.job != nil || n.spec.RestartType == tree.Temporary {
+		return tree.ErrStale
+	}
+	t.renew(n, renewal{stay: true, start: string(tree.CauseUpdate)})
+	t.decide(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseUpdate, Path: n.path}, say("watchdog.silent"))
+	return nil
+}
+
 // ending is what follows from the end of a child, before its restart window is considered.
 type ending struct {
 	cause    tree.Cause
+	left     bool         // it went into the background
 	said     tree.Verdict // exit request or else exit rule; "" if there is none
 	finished bool         // the child is finished
 	last     bool         // it is not restarted
@@ -84,7 +99,7 @@ type ending struct {
 
 func (n *node) endingOf(ev *tree.ChildEvent) ending {
 	normal := ev.Type == tree.EventExited && ev.Reason == tree.ExitNormal
-	e := ending{cause: tree.Cause{Kind: tree.CauseCrash, Path: n.path, Detail: string(describe(*ev))}}
+	e := ending{left: ev.Background, cause: tree.Cause{Kind: tree.CauseCrash, Path: n.path, Detail: string(describe(*ev))}}
 	if normal {
 		e.cause.Kind = tree.CauseExit
 	}
@@ -167,6 +182,8 @@ func (t *Tree) concludeEnd(n *node, e ending) {
 		t.conclude(n, tree.VerdictFinish, e.cause, say("finished.said"))
 	case e.said == tree.VerdictFail:
 		t.conclude(n, tree.VerdictFail, e.cause, say("failed.said"))
+	case e.finished && e.left && t.level > 0:
+		t.conclude(n, tree.VerdictFinish, e.cause, say("finished.left", text(n.spec.RestartType)))
 	case e.finished:
 		t.conclude(n, tree.VerdictFinish, e.cause, say("finished", text(n.spec.RestartType)))
 	default:

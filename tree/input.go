@@ -74,7 +74,7 @@ const (
 	// Restarts is how often in all; Ages says how long ago the newest ones were.
 	EventRestarted EventType = "restarted"
 	// EventAsked: a running child asks for what Word says. That is VerdictMove, or VerdictRestart
-	// if a file that it watches has changed.
+	// if a file that it watches has changed, or if it is Silent.
 	EventAsked EventType = "asked"
 )
 
@@ -110,6 +110,10 @@ type ChildEvent struct {
 	OOM OOM `json:"oom,omitempty" level:"1"`
 	// NewPID, for EventStarted: the child is up already, and PID is its main process from now on.
 	NewPID bool `json:"new_pid,omitempty" level:"1"`
+	// Silent, for EventAsked: no heartbeat has come, which the node hopes to mend with the next start.
+	Silent bool `json:"silent,omitempty" level:"1"`
+	// Background, for EventExited: it went into the background, and was killed there.
+	Background bool `json:"background,omitempty" level:"1"`
 	// Fatal, for an end: a restart would not help, so the supervisor gives up at once.
 	Fatal bool `json:"fatal,omitempty"`
 	// Word is the exit request of the child: what it asked for, before its end, to follow from

@@ -23,7 +23,7 @@ var Today = Catalog{
 	"spoilt.alone":    "{0} restarted it while disconnected from the leader: {1}",
 	"keeps":           "{path} changed: it keeps its former spec until the update of {0} reaches it ({1} at a time)",
 	"keeps.new":       "{path} is to go back: it keeps its new spec until the update of {0} reaches it ({1} at a time)",
-	"spoilt.secrets":  "{0} failed with the new value of a secret ({1})[, and wrote: {2}]",
+	"spoilt.secrets":  "{0} failed with the new value of a secret ({1})[, and wrote {2q}]",
 	"changed.secrets": "{path} restarts: a secret of it has a new value",
 	"turn.secrets":    "{path} restarts: a secret of it has a new value ({0} of {1})",
 	"updates.secrets": "{path} has secrets with new values: it restarts child by child, {0} of them",
@@ -37,6 +37,10 @@ var Today = Catalog{
 	"unfit.waits":   "{path} cannot start on {node} ({why}): it waits there, uncharged",
 	"unfit.nowhere": "{0}; {1}",
 	"lacks.others":  "no other node can start it[ ({0})]",
+
+	// Of children with several processes.
+	"finished.left":   "{path} ended before its other processes ({why}); {0} children are not restarted after exit code 0",
+	"watchdog.silent": "{path} restarts without WATCHDOG_PID, uncharged: it has sent no heartbeat, and seems to be a wrapper",
 
 	// Of children on a machine that is out of memory.
 	"oom.uncharged": "this one is not charged",
