@@ -370,11 +370,11 @@ func (t *Tree) updatingIn(n *node) *wave {
 // reports whether that was also the answer to n's failure: a revert restarts n, a halt does not.
 func (t *Tree) updateFailed(n *node, w *wave, cause tree.Cause, wrote string) bool {
 	why := say("spoilt", text(n.path), text(cause.Detail))
-	if wrote != "" {
-		why = say("spoilt.wrote", text(n.path), text(cause.Detail), outside(wrote))
-	}
 	if t.rollout.ofSecrets() {
-		why = say("spoilt.secrets", text(n.path), text(cause.Detail), outside(wrote))
+		why = say("spoilt.secrets", text(n.path), text(cause.Detail))
+	}
+	if wrote != "" {
+		why = say("spoilt.wrote", why, outside(wrote))
 	}
 	if w.policy.AutoRevert {
 		return t.revert(n, cause, why)
