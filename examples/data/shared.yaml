@@ -27,6 +27,8 @@ children:
     user: postgres
     ports: {sql: 5432}
     probe: {notify: true, start_timeout: 5m}
+    # New clients already wait for the next process. Those that have just entered finish their login, which INT would break off.
+    before_stop: sleep 1
     stop_signal: INT # after TERM it would wait for all clients to leave
     grace: 1m
     on_exhausted: {retry_after: 1m}
