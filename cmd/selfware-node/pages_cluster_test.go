@@ -188,8 +188,8 @@ var varies = []struct {
 	{regexp.MustCompile(`\b(index|term|epoch|pid|kill -9) +\d+\b`), "$1 N"},
 	{regexp.MustCompile(`(?m)^(\W*)\d+\b`), "${1}N"},
 	{regexp.MustCompile(`\b(asked|scaled) by \w+`), "$1 by USER"},
-	{regexp.MustCompile(`\b\d{4,}\b`), "N"},
 	{regexp.MustCompile(`\bn[1-3](-[0-9a-f]{8})?\b`), "NODE"},
+	{regexp.MustCompile(`\b\d{4,}\b`), "N"},
 	{regexp.MustCompile(`([^\n ]) +`), "$1 "},
 }
 
