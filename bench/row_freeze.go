@@ -95,12 +95,11 @@ func (s *service) freeze(ctx context.Context, whole bool) (f freeze, err error) 
 	}
 	server, err1 := answers(ctx, m.published())
 	agent, err2 := m.agent()
-	watcher, err3 := m.pid("watcher")
-	relay, err4 := m.relay()
-	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+	relay, err3 := m.relay()
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return f, err
 	}
-	v := victim{proc: m.proc, pids: []int{agent, watcher}}
+	v := victim{proc: m.proc, pids: []int{agent}}
 	if whole {
 		v.pids = append(v.pids, relay, int(server.PID))
 	}

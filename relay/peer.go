@@ -21,6 +21,10 @@ const (
 	// short connections that is sooner than a handshake for each.
 	fewDials     = 2
 	dialPatience = 20 * time.Millisecond
+	// It waits dialPace longer for each client before it, and maxPatience at most. Otherwise a relay that has
+	// fallen behind would make a handshake for each, and fall further behind.
+	dialPace    = 4 * time.Millisecond
+	maxPatience = time.Second
 )
 
 // peer is the relay of another node.
@@ -32,6 +36,7 @@ type peer struct {
 	cancel  context.CancelFunc
 	idle    chan *tunnel
 	dialing chan struct{} // a token for each of fewDials
+	waiting atomic.Int64  // clients that have no tunnel yet
 	emptied atomic.Bool   // idle was empty since the last trim
 }
 
@@ -125,12 +130,16 @@ func (p *peer) tunnel(ctx context.Context) *tunnel {
 	default:
 		p.emptied.Store(true)
 	}
+	ctx, cancel := context.WithTimeout(ctx, mux.DefaultHandshakeTimeout) // the wait is part of it
+	defer cancel()
+	before := time.Duration(p.waiting.Add(1) - 1)
+	defer p.waiting.Add(-1)
 	select {
 	case t := <-p.idle:
 		return t
 	case p.dialing <- struct{}{}:
 		defer func() { <-p.dialing }()
-	case <-time.After(dialPatience):
+	case <-time.After(min(dialPatience+before*dialPace, maxPatience)):
 	}
 	return p.dial(ctx)
 }
