@@ -37,9 +37,13 @@ func (r *relay) arrive(at *frontend, client end, from, to net.Addr, tried func()
 	a := at.address
 	q := question{Port: a.Name, Network: at.network, Published: at.published, From: addrOf(from), To: addrOf(to)}
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
+	attempt := r.attempt
+	if a.held > 0 {
+		attempt = r.attemptInTurn // new clients must not overtake those that have waited
+	}
 	r.wg.Go(func() {
 		defer cancel()
-		f := r.attempt(ctx, a, q)
+		f := attempt(ctx, a, q)
 		if tried(); f == nil {
 			f = r.hold(ctx, a, q)
 		}
@@ -78,9 +82,7 @@ func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
 			f = r.keepAsking(ctx, a, q)
 			<-a.first
 		case <-opened:
-			a.released <- struct{}{}
-			f = r.attempt(ctx, a, q)
-			<-a.released
+			f = r.attemptInTurn(ctx, a, q)
 		case <-ctx.Done():
 		}
 		r.mu.Lock()
@@ -107,6 +109,13 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 			return nil
 		}
 	}
+}
+
+// attemptInTurn is attempt for maxReleased at a time, in the order of the calls.
+func (r *relay) attemptInTurn(ctx context.Context, a *address, q question) *flow {
+	a.released <- struct{}{}
+	defer func() { <-a.released }()
+	return r.attempt(ctx, a, q)
 }
 
 // attempt asks each instance once, until one lets the connection in; nil if none does.
