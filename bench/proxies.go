@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -171,10 +172,12 @@ func runCopier(listen, behind string) error {
 		if err != nil {
 			return
 		}
-		go func() {
+		var sending sync.WaitGroup
+		defer sending.Wait()
+		sending.Go(func() {
 			_, _ = io.Copy(server, client)
 			server.Close()
-		}()
+		})
 		_, _ = io.Copy(client, server)
 	})
 }
