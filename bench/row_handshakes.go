@@ -170,7 +170,7 @@ func runPort(cfg portConfig) error {
 	if err != nil {
 		return err
 	}
-	port, err := mux.New(mux.Config{Listener: lis, Self: cfg.identity("leader"), TLS: crypt})
+	port, err := mux.New(mux.Config{Listener: lis, Backlog: mux.NodeBacklog, Self: cfg.identity("leader"), TLS: crypt})
 	if err != nil {
 		return err
 	}

@@ -110,7 +110,7 @@ func New(cfg Config) (*Node, error) {
 	n.starts = newStarts(n.rep.m, cfg.Gossip)
 	self := mux.Identity{ClusterID: cfg.ClusterID, NodeID: cfg.Self.ID, Key: cfg.Key, Start: start}
 	n.dialer = &mux.Dialer{Dial: cfg.Dial, Self: self, Starts: n.starts, TLS: cfg.TLS}
-	if n.mux, err = mux.New(mux.Config{Listener: cfg.Listener, Self: self, Starts: n.starts, TLS: cfg.TLS, Logger: cfg.Logger}); err != nil {
+	if n.mux, err = mux.New(mux.Config{Listener: cfg.Listener, Backlog: mux.NodeBacklog, Self: self, Starts: n.starts, TLS: cfg.TLS, Logger: cfg.Logger}); err != nil {
 		return nil, err
 	}
 	if cfg.TLS != nil {

@@ -18,6 +18,9 @@ import (
 // DefaultHandshakeTimeout is the HandshakeTimeout of Config and Dialer.
 const DefaultHandshakeTimeout = 5 * time.Second
 
+// NodeBacklog is the Backlog of a node: all handshakes that are under way may end before one is accepted.
+const NodeBacklog = 1024
+
 // Config is what a Mux needs. Zero values mean the default.
 type Config struct {
 	// Listener is the shared port; Run closes it. Required.
