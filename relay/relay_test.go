@@ -42,6 +42,25 @@ func TestConnectionWaitsForTheProgram(t *testing.T) {
 	})
 }
 
+func TestNewClientDoesNotOvertakeThoseThatWait(t *testing.T) {
+	inWorld(t, func(w *world) {
+		const waiting = 400
+		held := func() int { return w.a.usage()[child+":"+w.port.Name].Held }
+		for range waiting {
+			w.a.dial()
+			synctest.Wait()
+		}
+		pass(time.Second)
+		p := w.b.start(child, 0).listen()
+		for w.route(p); held() == waiting; {
+			pass(time.Millisecond)
+		}
+		if w.reaches(w.a.dial(), p); held() > waiting/4 {
+			w.Errorf("it is served while %d still wait", held())
+		}
+	})
+}
+
 func TestHoldEndsWithReset(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.isReset(w.a.dial(), hold)
