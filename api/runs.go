@@ -170,17 +170,17 @@ func (p *picture) run(r tree.JobRun) JobRun {
 
 // scheduleNotes says when the jobs are due that a new file adds, or gives another schedule.
 func scheduleNotes(next *tree.Spec, changes []spec.Change, now time.Time) (notes []string) {
-	anew := make(map[string]bool)
+	changed := make(map[string]bool)
 	for _, c := range changes {
 		if c.Kind == spec.Add || slices.ContainsFunc(c.Fields, func(f spec.FieldChange) bool { return f.Name == "schedule" || f.Name == "time_zone" }) {
-			anew[c.Path] = true
+			changed[c.Path] = true
 		}
 	}
 	var walk func(parent string, children []tree.ChildSpec)
 	walk = func(parent string, children []tree.ChildSpec) {
 		for _, c := range children {
 			path := parent + "/" + c.ID
-			if walk(path, c.Children); c.Job != nil && anew[path] {
+			if walk(path, c.Children); c.Job != nil && changed[path] {
 				notes = append(notes, path+" "+firstRuns(c.Job, now))
 			}
 		}

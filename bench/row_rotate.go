@@ -26,6 +26,9 @@ func (l *lab) rowRotate(ctx context.Context) error {
 			if err := c.grow(ctx, n); err != nil {
 				return err
 			}
+			if n%25 == 0 {
+				l.say("%d nodes run", n)
+			}
 		}
 		text, _ := tree("kept", l.argv, rotateNodes, "")
 		if err := c.settle(ctx, "kept", text+"exclusive: true\n"); err != nil {
