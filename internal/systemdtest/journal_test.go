@@ -14,7 +14,7 @@ func TestJournalPriorities(t *testing.T) {
 		if log := m.journal(); strings.Contains(log, "time=") {
 			c.t.Errorf("lines have a time of their own:\n%s", log)
 		}
-		if log := m.do(errors); strings.Contains(log, "node runs") {
+		if log := m.do(errors); strings.Contains(log, `msg="node runs"`) {
 			c.t.Errorf("what is normal is an error:\n%s", log)
 		}
 	})

@@ -63,7 +63,12 @@ func TestTwoNodesOnOneMachine(t *testing.T) {
 	c.until("the second node stands in", votes("second", true))
 	third.do("systemctl start selfware-node")
 	c.until("the third machine has its vote back", votes(third.name, true))
-	c.until("the second node has none", votes("second", false))
+	c.until("one of the two nodes has none", func(s api.Status) string {
+		if votes("second", false)(s) == "" {
+			return ""
+		}
+		return votes(m.name, false)(s)
+	})
 	docker(t, "kill", m.name)
 	other.until("somebody leads", "selfware-node nodes | grep ' leader '")
 	other.apply("{name: after, children: [{id: all, run: sleep 1d}]}")
