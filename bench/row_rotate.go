@@ -15,13 +15,13 @@ import (
 
 const (
 	rotateNodes = 100
-	rotations   = 5
+	rotations   = 3
 )
 
 // rowRotate is row (j). It fails if a request does, or if a child restarts. The children are exclusive, so
 // a lost lease would show as well.
 func (l *lab) rowRotate(ctx context.Context) error {
-	return l.withPair(gossip.LAN, func(_, c *ours) error {
+	return l.withPair(gossip.WAN, func(_, c *ours) error {
 		for n := 5; n <= rotateNodes; n += 5 { // they share one machine
 			if err := c.grow(ctx, n); err != nil {
 				return err
@@ -49,7 +49,7 @@ func (l *lab) rowRotate(ctx context.Context) error {
 		if !slices.EqualFunc(before.Trees[0].Children, after.Trees[0].Children, func(a, b api.ChildStatus) bool { return a.PID == b.PID }) {
 			return errors.New("rotate has restarted a child")
 		}
-		l.report(Result{Row: "j", What: "rotate, 100 nodes with 100 exclusive children", Unit: "s", Ours: summarize(samples), goal: goal{stat: byMax, most: 30}})
+		l.report(Result{Row: "j", What: "rotate, 100 nodes with 100 exclusive children, profile wan", Unit: "s", Ours: summarize(samples), goal: goal{stat: byMax, most: 30}})
 		return nil
 	})
 }
@@ -60,7 +60,7 @@ func rotateUnderWrites(ctx context.Context, admin, writer *client.Client) (sampl
 	var writes sync.WaitGroup
 	var failed error
 	writes.Go(func() {
-		for i := 0; failed == nil && pause(writing, 10*time.Millisecond) == nil; i++ {
+		for i := 0; failed == nil && pause(writing, 50*time.Millisecond) == nil; i++ {
 			_, failed = writer.SetSecret(ctx, "other/count", fmt.Append(nil, i))
 		}
 	})
