@@ -75,6 +75,8 @@ type Node struct {
 	// stateKeys are the keys.StateKey that this node has opened, by version. ephemeral: see lock.go.
 	stateKeys sync.Map
 	ephemeral *keys.NodeKey
+	// sealing is full while a new state key is being committed, or a secret that is encrypted with the present one.
+	sealing chan struct{}
 	// expelled has the ids of nodes that have left, as the leader says.
 	expelled sync.Map
 }
@@ -95,7 +97,7 @@ func New(cfg Config) (*Node, error) {
 		cfg: cfg, times: decide.TimesOf(cfg.Profile), log: cfg.Logger, rep: newReplica(cfg.Fatal),
 		// Raft blocks on a full NotifyCh (nomad#6977); roles always reads it.
 		notify: make(chan bool, 16), inbox: make(chan net.Conn, 4), over: make(chan struct{}), left: make(chan struct{}),
-		entry: make(chan struct{}, 1),
+		entry: make(chan struct{}, 1), sealing: make(chan struct{}, 1),
 	}
 	n.rep.applied, n.rep.store = cfg.Applied, cfg.Store
 	start, err := startOf(cfg.Self, cfg.Store)

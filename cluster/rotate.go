@@ -87,6 +87,8 @@ func (n *Node) changeableKeys() (l *leader, k fsm.Keys, err error) {
 
 // replaceKeys commits what nextKeys has made, with an envelope for each node.
 func (l *leader) replaceKeys(ctx context.Context, next *fsm.Keys, state keys.StateKey, by string) error {
+	l.n.sealing <- struct{}{}
+	defer func() { <-l.n.sealing }()
 	_, err := l.n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, By: by, Keys: &fsm.KeysChange{
 		From: next.Version - 1, Next: next, Envelopes: envelopes(next, l.nodes(), state, l.n.log),
 	}})

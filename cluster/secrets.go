@@ -21,6 +21,8 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 	if !n.Leads() {
 		return fsm.Result{}, n.notLeader()
 	}
+	n.sealing <- struct{}{}
+	defer func() { <-n.sealing }()
 	version := n.presentKeys().State
 	switch {
 	case version == 0:

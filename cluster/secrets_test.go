@@ -88,3 +88,18 @@ func TestOrderWaitsForItsSecrets(t *testing.T) {
 		}
 	})
 }
+
+// TestSecretIsSetWhileTheKeysChange: no value is refused for the key that it was encrypted with.
+func TestSecretIsSetWhileTheKeysChange(t *testing.T) {
+	inLab(t, func(l *lab) {
+		l.withKeys()
+		n, rotated := l.whole(), make(chan error, 1)
+		l.net.SetLatency(20*time.Millisecond, 0)
+		go func() { rotated <- n.Rotate(l.t.Context(), "ann") }()
+		l.later(5 * time.Millisecond) // the new keys are on their way to a majority
+		_, err := n.SetSecret(l.t.Context(), fsm.Command{}, "shop/db", []byte("x"))
+		if err := errors.Join(err, <-rotated); err != nil {
+			t.Error(err)
+		}
+	})
+}
