@@ -39,7 +39,7 @@ func newJobCluster(t *testing.T, schedule string, missed tree.Missed, overlap tr
 	return c
 }
 
-// boot starts a node anew, without processes.
+// boot restarts a node, without processes.
 func (c *jobCluster) boot(id string) fsm.Command {
 	return fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: link.Node{ID: id, Name: id, Boot: fmt.Sprint(c.index), BootSeq: c.index + 1}}}
 }

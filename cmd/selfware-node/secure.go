@@ -35,7 +35,7 @@ func init() {
 		&cli.Command{
 			Name: "recovery-code", Usage: "print a new code that opens the secrets in saved states", Category: catRaft,
 			Description: "   The cluster keeps the secrets of its programs encrypted, also in what `raft snapshot save` writes.\n" +
-				"   If all its machines are lost, only this code opens them. It is shown once, and no node knows it:\n" +
+				"   If all its machines are lost, only this code opens them. It is shown once, and no node stores it:\n" +
 				"   keep it on paper, apart from the saved states. States that were saved before need the code of\n" +
 				"   their time.",
 			Action: speak(recoveryCode),

@@ -2,7 +2,7 @@ package logs
 
 import "time"
 
-// Config says whose output a stream carries, and what becomes of it. The keeper stores it in JSON
+// Config says whose output a stream carries, and where it goes. The keeper stores it in JSON
 // for runners of other versions, so its names stay.
 type Config struct {
 	// Epoch tells the runs of one log apart. A hook has that of the run that it belongs to.
