@@ -57,6 +57,7 @@ var layers = map[string][]string{
 	"cluster/mux":       {"keys"},
 	"api":               {"access", "schedule", "api/peer", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/peer":          {},
+	"view":              {},
 	"api/client":        {"access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide"},
 	"node":              below,

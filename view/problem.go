@@ -1,0 +1,38 @@
+package view
+
+import "time"
+
+// Severity says how soon a problem needs a person.
+type Severity string
+
+// The severities, the worst first.
+const (
+	Act   Severity = "act"   // nothing will mend it
+	Watch Severity = "watch" // it will become one to act on
+	Note  Severity = "note"  // something is under way
+)
+
+// Kind names a sort of problem. Alerts match on it, so a name never changes.
+type Kind string
+
+// Problem is one cause of trouble, however many children it affects.
+type Problem struct {
+	ID       string    `json:"id" doc:"The same for as long as the problem lasts, on every node"`
+	Severity Severity  `json:"severity" enum:"act,watch,note"`
+	Kind     Kind      `json:"kind"`
+	Path     string    `json:"path,omitempty" doc:"The child or tree that it is about"`
+	Node     string    `json:"node,omitempty" doc:"Name of the node that it is about"`
+	Since    time.Time `json:"since,omitzero"`
+	Headline string    `json:"headline" doc:"What is wrong, and its effect in numbers"`
+	Cause    string    `json:"cause,omitempty"`
+	Output   []string  `json:"output,omitempty" doc:"The last lines of the program that has failed; only for those who may read logs"`
+	Remedies []Remedy  `json:"remedies,omitempty"`
+}
+
+// Remedy is something to do about a problem.
+type Remedy struct {
+	Text    string `json:"text" example:"Start pay"`
+	Command string `json:"command,omitempty" example:"selfware-node start pay"`
+	Action  string `json:"action,omitempty" doc:"The operation of the API that does it, if one does" example:"start"`
+	Target  string `json:"target,omitempty" doc:"Path or node of the action"`
+}
