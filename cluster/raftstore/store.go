@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -74,6 +75,7 @@ type Store struct {
 	closer io.Closer
 
 	committed committed
+	observer  atomic.Pointer[func(time.Duration)]
 }
 
 // Open opens or creates the store in cfg.Dir. It first reads and verifies everything in it. It
@@ -131,12 +133,20 @@ func (s *Store) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l})
 
 // StoreLogs implements raft.LogStore.
 func (s *Store) StoreLogs(logs []*raft.Log) error {
-	err := s.LogStore.StoreLogs(logs)
-	if err == nil {
-		s.sizes.add(logs...)
+	began := time.Now()
+	if err := s.LogStore.StoreLogs(logs); err != nil {
+		return err
 	}
-	return err
+	if observe := s.observer.Load(); observe != nil {
+		(*observe)(time.Since(began))
+	}
+	s.sizes.add(logs...)
+	return nil
 }
+
+// ObserveWrites has f called with the duration of each write of entries, including its sync. Raft
+// waits for f. It replaces the function of an earlier call.
+func (s *Store) ObserveWrites(f func(took time.Duration)) { s.observer.Store(&f) }
 
 // DeleteRange implements raft.LogStore.
 func (s *Store) DeleteRange(from, to uint64) error {

@@ -1,0 +1,7 @@
+package cluster
+
+import "time"
+
+// ObserveLogWrites has f called with the duration of each write of this node's raft log, including
+// its sync. Raft waits for f. It replaces the function of an earlier call.
+func (n *Node) ObserveLogWrites(f func(took time.Duration)) { n.cfg.Store.ObserveWrites(f) }
