@@ -61,6 +61,7 @@ type Config struct {
 	Live func() []runner.Process
 	// Reload reloads a worker of this node, and says what was done; nil: there is none that can.
 	Reload func(ctx context.Context, path string) (string, error)
+	Monitoring
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Self is this node.

@@ -93,6 +93,7 @@ func (s *Server) routes() {
 	s.logRoutes()
 	s.saysRoutes()
 	s.portRoutes()
+	s.monitoringRoutes()
 	s.reloadRoutes()
 	s.raftRoutes()
 	s.upgradeRoutes()

@@ -69,6 +69,8 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = some(in.Path)
 	case *saysInput:
 		paths = some(in.Path)
+	case *usageInput:
+		paths = some(in.Path)
 	case *named:
 		paths = []string{in.Name}
 	case interface{ port() string }:

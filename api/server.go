@@ -29,6 +29,7 @@ type Server struct {
 	rules map[string]rule // of routes, by pattern
 	inner http.Handler    // answers at this node, or says that another one should
 
+	monitoring
 	strangers strangers
 	transport *http.Transport
 	addrs     sync.Map // node id -> last known address

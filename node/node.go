@@ -26,6 +26,7 @@ import (
 	"github.com/selfware/selfware/link/lineage"
 	"github.com/selfware/selfware/relay/control"
 	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/usage"
 )
 
 // Config is for Open.
@@ -67,6 +68,7 @@ type Node struct {
 	ports   *control.Controller // nil if it is embedded
 	agent   *agent.Agent
 	health  *watch
+	meter   *usage.Meter
 	stops   atomic.Bool // and its children with it
 	api     *api.Server
 
@@ -98,6 +100,7 @@ func Open(dir string, c Config) (*Node, error) {
 	}
 	removePoison(dir, c.Logger)
 	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name)}
+	n.meter = usage.NewMeter(n.runs)
 	if err := n.open(dir, c); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
@@ -324,7 +327,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
 		LastKnown: n.lastKnown, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(), Relay: n.relay(),
 		Certificate: n.keys.API, HasKeys: n.keys.inForce, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
-		Version: c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now,
+		Version: c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.monitoring(),
 	})
 	return err
 }

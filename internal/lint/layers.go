@@ -11,7 +11,7 @@ var below = []string{
 	"access", "keys", "journal", "tree", "supervisor", "supervisor/health", "supervisor/breaker", "placement", "spec", "link", "link/lineage", "fence",
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
-	"relay", "relay/control", "relay/sockets", "relay/system",
+	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify",
 }
 
 // layers says which of our packages each may import. Nothing imports upwards,
@@ -27,6 +27,9 @@ var layers = map[string][]string{
 	"schedule":           {},
 	"link":               {"tree", "link/lineage"},
 	"link/lineage":       {},
+	"usage":              {"supervisor/health"},
+	"metrics":            {},
+	"notify":             {"view"},
 	"fence":              {},
 	"journal":            {},
 	"keeper/wire":        {"tree/rtsignal"},
@@ -55,7 +58,7 @@ var layers = map[string][]string{
 	"relay/control":     {"tree", "link", "fence", "relay", "relay/sockets"},
 	"relay/system":      {"tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":       {"keys"},
-	"api":               {"access", "schedule", "api/peer", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api":               {"access", "usage", "metrics", "notify", "schedule", "api/peer", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/peer":          {},
 	"view":              {},
 	"api/client":        {"access", "api", "spec", "tree", "supervisor/breaker"},
@@ -135,7 +138,7 @@ var strangers = map[string][]string{
 	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
 	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
-	"golang.org/x/sys":                    {"api/peer", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+	"golang.org/x/sys":                    {"api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
 // apart are pairs of which neither may reach the other by any way.

@@ -41,11 +41,19 @@ func (c Memory) check(root string) HealthStatus {
 func TotalMemory() uint64 { return totalMemory("/") }
 
 func totalMemory(root string) uint64 {
-	_, total, err := machineMemory(root)
-	if _, limit, limited := containerMemory(root); limited && (err != nil || limit < total) {
-		return limit
-	}
+	_, total := usedMemory(root)
 	return total
+}
+
+// UsedMemory returns TotalMemory, and how many of those bytes are in use.
+func UsedMemory() (used, total uint64) { return usedMemory("/") }
+
+func usedMemory(root string) (used, total uint64) {
+	used, total, err := machineMemory(root)
+	if inside, limit, limited := containerMemory(root); limited && (err != nil || limit < total) {
+		return inside, limit
+	}
+	return used, total
 }
 
 func machineMemory(root string) (used, total uint64, err error) {

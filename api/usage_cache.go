@@ -1,0 +1,148 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/usage"
+)
+
+// This file collects the usage of all nodes, when somebody wants it.
+
+const (
+	// An answer is reused for usageAge, and longer for each node that is asked and each child in it.
+	usageAge      = 3 * time.Second
+	usagePerNode  = 100 * time.Millisecond
+	usagePerChild = time.Millisecond
+	// usageGrace is how long it is still shown after that, while the next is on its way.
+	usageGrace   = 30 * time.Second
+	usageTimeout = 2 * time.Second
+	maxUsageBody = 16 << 20
+)
+
+type usageCache struct {
+	mu      sync.Mutex
+	entries map[usageKey]*usageEntry
+}
+
+type usageKey struct {
+	node string
+	all  bool
+}
+
+type usageEntry struct {
+	usage   NodeUsage
+	expires time.Time
+	asking  bool
+	first   chan struct{} // closed when there is an answer, or an error
+}
+
+// Usage returns the figures of the nodes that are alive, by name: with all their children, or only with
+// those that are Notable. It answers from a cache, which it renews in the background; for nodes that are
+// not in it, it waits at most wait. Callers must not change the children, nor be within a View.
+func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []NodeUsage {
+	if s.cfg.Usage == nil {
+		return nil
+	}
+	var nodes []fsm.Node
+	s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
+	return s.usageOf(ctx, nodes, all, wait)
+}
+
+func (s *Server) usageOf(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []NodeUsage {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	list := make([]NodeUsage, len(nodes))
+	for i, e := range s.renewUsage(nodes, all) {
+		select {
+		case <-e.first:
+		case <-ctx.Done():
+		}
+		s.usages.mu.Lock()
+		list[i] = e.usage
+		s.usages.mu.Unlock()
+		list[i].ID, list[i].Node = nodes[i].ID, nodes[i].Name
+	}
+	return list
+}
+
+// renewUsage returns the entries of nodes, and asks for those that have expired.
+func (s *Server) renewUsage(nodes []fsm.Node, all bool) (entries []*usageEntry) {
+	c, now := &s.usages, time.Now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.entries == nil {
+		c.entries = make(map[usageKey]*usageEntry)
+	}
+	maps.DeleteFunc(c.entries, func(_ usageKey, e *usageEntry) bool { return !e.asking && now.Sub(e.expires) > usageGrace })
+	for i := range nodes {
+		key := usageKey{nodes[i].ID, all}
+		if c.entries[key] == nil {
+			c.entries[key] = &usageEntry{usage: NodeUsage{Error: "it has not answered yet"}, first: make(chan struct{})}
+		}
+		e := c.entries[key]
+		if entries = append(entries, e); !e.asking && now.After(e.expires) && s.ending.Err() == nil {
+			e.asking = true
+			s.wg.Go(func() { c.store(e, s.fetchUsage(&nodes[i], all), len(nodes)) })
+		}
+	}
+	return entries
+}
+
+func (c *usageCache) store(e *usageEntry, u NodeUsage, nodes int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e.expires.IsZero() {
+		close(e.first)
+	}
+	e.usage, e.asking = u, false
+	e.expires = time.Now().Add(usageAge + time.Duration(nodes)*(usagePerNode+time.Duration(len(u.Children))*usagePerChild))
+}
+
+func (s *Server) fetchUsage(n *fsm.Node, all bool) NodeUsage {
+	if n.ID == s.cfg.Self.ID {
+		return s.ownUsage(all)
+	}
+	var got [1]NodeUsage
+	if err := s.getFromNode(n, fmt.Sprint("/v1/usage?all=", all), &got); err != nil {
+		return NodeUsage{Error: "cannot ask it: " + err.Error()}
+	}
+	u := got[0]
+	s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) { // a node speaks for its own children only
+		u.Children = childrenWith(u.Children, func(c *usage.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
+	})
+	return u
+}
+
+// getFromNode asks another node for what it has itself.
+func (s *Server) getFromNode(n *fsm.Node, uri string, into any) error {
+	ctx, cancel := context.WithTimeout(s.ending, usageTimeout)
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.ID+uri, nil)
+	if err != nil {
+		return err
+	}
+	r.Header.Set(headerHere, "true")
+	s.addrs.Store(n.ID, n.Address)
+	res, err := s.transport.RoundTrip(r)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return errors.New(http.StatusText(res.StatusCode))
+	}
+	body, err := io.ReadAll(io.LimitReader(res.Body, maxUsageBody))
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(body, into)
+}
