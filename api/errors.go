@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // checkFirst is the advice for requests that must not simply be sent again. For those that may
@@ -35,6 +36,7 @@ var outcomes = []struct {
 	{cluster.ErrNoMajority, http.StatusServiceUnavailable, CodeRefused, ""},
 	{cluster.ErrBusy, http.StatusServiceUnavailable, CodeBusy, "nothing was done; retry in a moment"},
 	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
+	{view.ErrAction, http.StatusBadRequest, CodeBadRequest, ""},
 	{fsm.ErrUnknownNode, http.StatusNotFound, CodeNotFound, ""},
 	{fsm.ErrUnknownTree, http.StatusNotFound, CodeNotFound, ""},
 	{fsm.ErrChanged, http.StatusPreconditionFailed, CodeConflict, "read it again before you retry"},
@@ -110,7 +112,10 @@ func writeProblem(w http.ResponseWriter, p *Problem) {
 
 // newHuma returns huma's API on mux. Huma keeps its way to report errors and to encode empty
 // lists in package variables, which init sets below; no other package of ours uses huma.
-func newHuma(mux *http.ServeMux, c huma.Config) huma.API { return humago.New(mux, c) }
+func newHuma(mux *http.ServeMux, c huma.Config) huma.API {
+	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
+	return humago.New(mux, c)
+}
 
 func init() {
 	huma.DefaultArrayNullable = false

@@ -87,7 +87,12 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request, k kind, g gates, 
 }
 
 // stale: the client accepts the answer of any replica.
-func stale(r *http.Request, k kind) bool { return r.URL.Query().Get("stale") == "true" && k.readable() }
+func stale(r *http.Request, k kind) bool {
+	if r.URL.Path == problemsPath {
+		return r.URL.Query().Get("fresh") != "true"
+	}
+	return r.URL.Query().Get("stale") == "true" && k.readable()
+}
 
 // readable: any replica may answer it, if the client wants that.
 func (k kind) readable() bool { return k == read || k == follow || k == readLogs }

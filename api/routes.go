@@ -84,6 +84,7 @@ func op(method, id, path, tag, summary string) huma.Operation {
 
 func (s *Server) routes() {
 	s.treeRoutes()
+	s.overviewRoutes()
 	s.verbRoutes()
 	s.rolloutRoutes()
 	s.poolRoutes()

@@ -71,6 +71,7 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = some(in.Path)
 	case *usageInput:
 		paths = some(in.Path)
+	case *problemsInput, *dryRunInput: // Overview and DryRun look at the rights
 	case *named:
 		paths = []string{in.Name}
 	case interface{ port() string }:

@@ -31,6 +31,7 @@ type Server struct {
 
 	monitoring
 	strangers strangers
+	overviews overviews
 	transport *http.Transport
 	addrs     sync.Map // node id -> last known address
 	// Requests of clients and of nodes have separate limits: a node that is full of requests

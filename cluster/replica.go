@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -29,6 +30,8 @@ type replica struct {
 	mu    sync.Mutex
 	watch chan struct{} // closed at the next change
 	saved *encodedState // the last one that raft requested
+
+	changed time.Time // when watch was last closed
 }
 
 func newReplica(fatal func(error)) *replica {
@@ -77,7 +80,7 @@ func (r *replica) wake() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	close(r.watch)
-	r.watch = make(chan struct{})
+	r.watch, r.changed = make(chan struct{}), time.Now()
 }
 
 // Snapshot implements raft.FSM. The state is encoded here and now, so what Persist writes later

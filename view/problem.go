@@ -1,6 +1,11 @@
 package view
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
 
 // Severity says how soon a problem needs a person.
 type Severity string
@@ -12,21 +17,26 @@ const (
 	Note  Severity = "note"  // something is under way
 )
 
+func (s Severity) rank() int { return slices.Index([]Severity{Act, Watch, Note}, s) }
+
 // Kind names a sort of problem. Alerts match on it, so a name never changes.
 type Kind string
 
 // Problem is one cause of trouble, however many children it affects.
 type Problem struct {
-	ID       string    `json:"id" doc:"The same for as long as the problem lasts, on every node"`
-	Severity Severity  `json:"severity" enum:"act,watch,note"`
-	Kind     Kind      `json:"kind"`
-	Path     string    `json:"path,omitempty" doc:"The child or tree that it is about"`
-	Node     string    `json:"node,omitempty" doc:"Name of the node that it is about"`
-	Since    time.Time `json:"since,omitzero"`
-	Headline string    `json:"headline" doc:"What is wrong, and its effect in numbers"`
-	Cause    string    `json:"cause,omitempty"`
-	Output   []string  `json:"output,omitempty" doc:"The last lines of the program that has failed; only for those who may read logs"`
-	Remedies []Remedy  `json:"remedies,omitempty"`
+	ID       string       `json:"id" doc:"The same for as long as the problem lasts, on every node"`
+	Severity Severity     `json:"severity" enum:"act,watch,note"`
+	Kind     Kind         `json:"kind"`
+	Path     string       `json:"path,omitempty" doc:"The child or tree that it is about"`
+	Node     string       `json:"node,omitempty" doc:"Name of the node that it is about"`
+	Since    time.Time    `json:"since,omitzero"`
+	Headline string       `json:"headline" doc:"What is wrong, and its effect in numbers"`
+	Cause    string       `json:"cause,omitempty"`
+	Down     int          `json:"down,omitempty" doc:"Children that should run, and do not because of it"`
+	Culprit  string       `json:"culprit,omitempty" doc:"The worker whose failure is the cause; its log is on the node"`
+	Budget   *tree.Budget `json:"budget,omitempty" doc:"Its restart window now"`
+	Output   []string     `json:"output,omitempty" doc:"The last lines of the program that has failed; only for those who may read logs"`
+	Remedies []Remedy     `json:"remedies,omitempty"`
 }
 
 // Remedy is something to do about a problem.

@@ -21,6 +21,7 @@ var pure = []pureRule{
 	{folder: "supervisor", except: "local"},
 	{folder: "supervisor/breaker", except: "breaker"},
 	{folder: "placement"},
+	{folder: "view"},
 	{folder: "relay/route"},
 	{folder: "cluster/decide"},
 	{folder: "tree/message"},

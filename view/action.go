@@ -1,0 +1,101 @@
+package view
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+)
+
+// ErrAction is the error of an Action that makes no sense in any state.
+var ErrAction = errors.New("invalid action")
+
+// Action is something that an operator does to a child, a tree or a node.
+type Action struct {
+	Operation string `json:"operation" enum:"start,stop,restart,move,pause,resume,reset,scale,drain,undrain,pause-node,resume-node,rollout-pause,rollout-resume,rollout-revert"`
+	Target    string `json:"target" minLength:"1" maxLength:"8192" doc:"A path, or a node by name or id" example:"shop/web/api"`
+	To        string `json:"to,omitempty" maxLength:"256" doc:"For move: the node"`
+	Group     bool   `json:"group,omitempty" doc:"For restart and move: with the siblings that a crash would restart"`
+	Size      int    `json:"size,omitempty" minimum:"0" maximum:"100000" doc:"For scale"`
+	Version   int    `json:"version,omitempty" minimum:"1" doc:"For rollout-revert"`
+	For       string `json:"for,omitempty" maxLength:"32" doc:"For pause-node; 1h if empty"`
+}
+
+// OnNode reports whether the target is a node.
+func (a Action) OnNode() bool {
+	return strings.HasSuffix(a.Operation, "drain") || strings.HasSuffix(a.Operation, "-node")
+}
+
+// CommandLine returns what to type for it.
+func (a Action) CommandLine() string {
+	words := []string{a.Operation, a.Target}
+	if verb, ok := strings.CutPrefix(a.Operation, fsm.VerbRollout); ok {
+		words = []string{"rollout", verb, a.Target}
+	}
+	switch {
+	case a.Operation == "scale":
+		words = append(words, strconv.Itoa(a.Size))
+	case a.To != "":
+		words = append(words, "--to", a.To)
+	case a.Version > 0:
+		words = append(words, "--to", strconv.Itoa(a.Version))
+	case a.For != "":
+		words = append(words, "--for", a.For)
+	}
+	if a.Group {
+		words = append(words, "--group")
+	}
+	return command(words...)
+}
+
+// misplaced returns a field that the operation does not take; empty if there is none.
+func (a Action) misplaced() string {
+	switch op := a.Operation; {
+	case a.To != "" && op != "move":
+		return "to"
+	case a.Group && op != "move" && op != "restart":
+		return "group"
+	case a.Size != 0 && op != "scale":
+		return "size"
+	case a.Version != 0 && op != "rollout-revert":
+		return "version"
+	case a.For != "" && op != "pause-node":
+		return "for"
+	}
+	return ""
+}
+
+// Command returns what the action writes to the log.
+func (a Action) Command(v fsm.View) (fsm.Command, error) {
+	if field := a.misplaced(); field != "" {
+		return fsm.Command{}, fmt.Errorf("%w: %s takes no %q", ErrAction, a.Operation, field)
+	}
+	if a.OnNode() {
+		n, err := v.Node(a.Target)
+		if err != nil {
+			return fsm.Command{}, err
+		}
+		a.Target = n.ID
+	}
+	switch a.Operation {
+	case "start", "stop", "restart", "move", "pause", "resume", "reset", "rollout-pause", "rollout-resume", "rollout-revert":
+		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: a.Operation, Path: a.Target, To: a.To, Group: a.Group, Version: a.Version}}, nil
+	case "scale":
+		return fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: a.Target, Size: a.Size}}, nil
+	case "drain", "undrain":
+		return fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: a.Target, On: a.Operation == "drain"}}, nil
+	case "resume-node":
+		return fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: a.Target}}, nil
+	case "pause-node":
+		long, err := time.ParseDuration(cmp.Or(a.For, "1h"))
+		if err != nil || long <= 0 {
+			return fsm.Command{}, fmt.Errorf("%w: %q is not a valid time for a pause; write 30m or 2h", ErrAction, a.For)
+		}
+		return fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: a.Target, For: long}}, nil
+	}
+	return fsm.Command{}, fmt.Errorf("%w: there is no operation %q", ErrAction, a.Operation)
+}

@@ -1,0 +1,117 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+)
+
+// MaxProblems is the length of the list at most. The least severe are left out.
+const MaxProblems = 100
+
+// Overview is the first screen: one sentence, its figures, and the list.
+type Overview struct {
+	Sentence string `json:"sentence" example:"All right. 469 of 469 children run on 3 nodes, and any one node may be lost."`
+	Act      int    `json:"act" doc:"Number of problems to act on, also those beyond the end of the list"`
+	Watch    int    `json:"watch"`
+	Notes    int    `json:"notes"`
+
+	Children int `json:"children" doc:"Workers that should run"`
+	Running  int `json:"running"`
+	Nodes    int `json:"nodes" doc:"Nodes that are alive"`
+
+	Leader       string `json:"leader,omitempty"`
+	Voters       int    `json:"voters"`
+	VotersAlive  int    `json:"voters_alive"`
+	Margin       int    `json:"margin" doc:"Voters that may yet be lost; -1 without a quorum"`
+	FailoverRoom bool   `json:"failover_room" doc:"The other nodes have the cpu and memory for the children of the fullest one"`
+
+	Index      uint64        `json:"index"`
+	Now        time.Time     `json:"now" doc:"By the clock of the last leader, as all times here; compute ages from it"`
+	Age        time.Duration `json:"age" doc:"Nanoseconds since the answering node has last heard from a leader"`
+	LastChange time.Time     `json:"last_change,omitzero"`
+
+	Problems []Problem `json:"problems" doc:"The worst first"`
+}
+
+// Problems lists what is wrong at the cluster time now, the worst first.
+func Problems(v fsm.View, r Reports, now time.Duration) []Problem {
+	return Summarize(v, r, now).Problems
+}
+
+// Summarize is Problems with the sentence and the figures that stand above the list.
+func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
+	s := newSurvey(v, r, now)
+	s.trees()
+	s.cluster()
+	s.finish()
+	return s.Overview
+}
+
+// survey is one look at the state.
+type survey struct {
+	Overview
+	v     fsm.View
+	r     Reports
+	now   time.Duration
+	nodes []*fsm.Node
+	names Names
+}
+
+func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
+	s := &survey{v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v)}
+	s.Overview = Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wall(s.now), Age: r.Age, Problems: []Problem{}}
+	if at := v.LastRecord(); at > 0 {
+		s.LastChange = time.UnixMilli(at).UTC()
+	}
+	return s
+}
+
+// wall returns about what the leader's clock showed at a cluster time.
+func (s *survey) wall(at time.Duration) time.Time { return time.UnixMilli(s.v.WallAt(at)).UTC() }
+
+// add lists a problem. It may have ids of nodes.
+func (s *survey) add(p Problem) {
+	p.Node, p.Cause = s.names.Of(p.Node), s.names.Text(p.Cause)
+	p.ID = cmp.Or(p.ID, string(p.Kind)+":"+cmp.Or(p.Path, p.Node))
+	s.Problems = append(s.Problems, p)
+}
+
+// finish sorts and counts. What concerns the whole cluster comes first, since it may explain the rest.
+func (s *survey) finish() {
+	slices.SortStableFunc(s.Problems, func(a, b Problem) int {
+		return cmp.Or(a.Severity.rank()-b.Severity.rank(), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID))
+	})
+	var counts [3]int
+	for i := range s.Problems {
+		counts[s.Problems[i].Severity.rank()]++
+	}
+	s.Act, s.Watch, s.Notes = counts[0], counts[1], counts[2]
+	s.Problems = slices.Clone(s.Problems[:min(len(s.Problems), MaxProblems)])
+	s.Sentence = s.sentence()
+}
+
+func (s *survey) sentence() string {
+	var todo []string
+	if s.Act > 0 {
+		todo = append(todo, fmt.Sprint(s.Act, " to act on"))
+	}
+	if s.Watch > 0 {
+		todo = append(todo, fmt.Sprint(s.Watch, " to watch"))
+	}
+	verdict := cmp.Or(strings.Join(todo, ", "), "All right")
+	runs := fmt.Sprintf("%s of %s on %s", number(s.Running), count(s.Children, "child runs", "children run"), count(s.Nodes, "node", "nodes"))
+	switch {
+	case s.r.NoLeader:
+		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), number(s.Running), count(s.Children, "child ran", "children ran"))
+	case s.Children == 0:
+		runs = "Nothing has to run now, on " + count(s.Nodes, "node", "nodes")
+	case todo == nil && s.Margin > 0 && s.FailoverRoom:
+		runs += ", and any one node may be lost"
+	}
+	return verdict + ". " + runs + "."
+}
