@@ -23,6 +23,11 @@ type Config struct {
 	// nanoseconds of CLOCK_MONOTONIC and its pid, 8 bytes each in the machine's byte order,
 	// followed by the name. Then it waits for ever.
 	Child string
+	// Percent is the size of the rows q and r, from 1 to 100; 0 means 100.
+	Percent int
+	// Logs is a folder in which these rows keep the logs and exit codes of their nodes. If it is empty,
+	// they are kept only after an error.
+	Logs string
 	// Progress gets a line for each step; nil discards.
 	Progress io.Writer
 }
@@ -33,6 +38,12 @@ func (c Config) Validate() error {
 		if _, err := os.Stat(c.Child); err != nil {
 			return fmt.Errorf("cannot use the child: %w", err)
 		}
+	}
+	if c.Percent < 0 || c.Percent > 100 {
+		return fmt.Errorf("%w at %d percent of the size: give 1 to 100", ErrRow, c.Percent)
+	}
+	if info, err := os.Stat(c.Logs); c.Logs != "" && (err != nil || !info.IsDir()) {
+		return fmt.Errorf("cannot keep logs in %s: it is no folder; make it first", c.Logs)
 	}
 	_, err := choose(c.Rows)
 	return err
@@ -100,6 +111,8 @@ func Part(args []string) error {
 		return runPart(args[0], runBareSuper)
 	case roleServer:
 		return runPart(args[0], runServer)
+	case roleHost:
+		return runPart(args[0], runHost)
 	case roleCopier:
 		return runCopier(args[0], args[1])
 	case rolePort:

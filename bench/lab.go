@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,8 @@ type lab struct {
 	log         io.Writer
 	childStarts *childStarts
 	argv        []string // of a child; its name is appended
+	percent     int
+	keepLogs    string
 
 	profile gossip.Profile
 	count   int // number of clusters started; each has its own folder
@@ -36,7 +39,7 @@ func newLab(cfg Config) (*lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a temporary folder: %w", err)
 	}
-	l := &lab{self: cfg.Self, dir: dir, log: cfg.Progress}
+	l := &lab{self: cfg.Self, dir: dir, log: cfg.Progress, percent: cmp.Or(cfg.Percent, 100), keepLogs: cfg.Logs}
 	socket := filepath.Join(dir, "births")
 	l.argv, err = childArgv(cfg.Child, cfg.Self, dir, socket)
 	if err == nil {

@@ -53,13 +53,18 @@ func start(log string, args ...string) (*proc, error) {
 // startPart starts this binary in one of the roles, with pipes to its stdin and from its
 // stdout.
 func startPart(self, role string, config any) (*proc, error) {
+	return startLoggedPart(os.Stderr, self, role, config)
+}
+
+// startLoggedPart is startPart with a file for its stderr.
+func startLoggedPart(log *os.File, self, role string, config any) (*proc, error) {
 	arg, err := json.Marshal(config)
 	if err != nil {
 		return nil, err
 	}
 	p := &proc{cmd: exec.Command(self, hidden, role, string(arg)), done: make(chan struct{})}
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	p.cmd.Stderr = os.Stderr
+	p.cmd.Stderr = log
 	if p.in, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}

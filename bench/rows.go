@@ -31,6 +31,8 @@ var rows = []row{
 	{"m", "memory of a relay, and of each idle connection", (*lab).rowIdle},
 	{"n", "a child moved under 1,000 new connections a second", (*lab).rowMove},
 	{"o", "the node of an exclusive child gone silent, its connections reset", (*lab).rowFreeze},
+	{"q", "100,000 children on 10 nodes: starts, requests, the leader killed", (*lab).rowChildren},
+	{"r", "1,000 nodes: one of them lost, beside the same with 10", (*lab).rowNodes},
 }
 
 // all selects all rows.

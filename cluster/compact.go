@@ -48,6 +48,9 @@ func (n *Node) compact(ctx context.Context) {
 	}
 }
 
+// Compact takes a snapshot of this replica and shortens its log, without waiting until that is due.
+func (n *Node) Compact() error { return n.raft.Snapshot().Error() }
+
 // compactor is the state of compact.
 type compactor struct {
 	n     *Node

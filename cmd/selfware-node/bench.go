@@ -21,6 +21,8 @@ func init() {
 			jsonFlag(),
 			&cli.StringFlag{Name: "markdown", Usage: "put the table into `FILE`, between its marks"},
 			&cli.StringFlag{Name: "child", Usage: "supervise `PROGRAM` instead of the built-in child (its protocol: package bench)"},
+			&cli.IntFlag{Name: "percent", Value: 100, Usage: "run the rows q and r at `N` percent of their size"},
+			&cli.StringFlag{Name: "logs", Usage: "keep logs and exit codes of the nodes of q and r below `DIR`"},
 		},
 		Action: runBench,
 	}, &cli.Command{
@@ -33,7 +35,9 @@ func runBench(c *cli.Context) error {
 	if c.NArg() == 1 && c.Args().First() == "list" {
 		return bench.List(c.App.Writer)
 	}
-	report, err := bench.Run(c.Context, bench.Config{Rows: c.Args().Slice(), Child: c.String("child"), Progress: os.Stderr})
+	report, err := bench.Run(c.Context, bench.Config{
+		Rows: c.Args().Slice(), Child: c.String("child"), Percent: c.Int("percent"), Logs: c.String("logs"), Progress: os.Stderr,
+	})
 	switch {
 	case errors.Is(err, bench.ErrRow):
 		return usageError{err.Error()}
