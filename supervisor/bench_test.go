@@ -9,7 +9,7 @@ import (
 )
 
 // benchTree is a flat tree of n children that all run, spread over ten nodes.
-func benchTree(b *testing.B, strategy tree.Strategy, n int) *rig {
+func benchTree(b testing.TB, strategy tree.Strategy, n int) *rig {
 	b.Helper()
 	t, err := NewTree(benchSpec(strategy, n))
 	if err != nil {

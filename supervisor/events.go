@@ -1,8 +1,6 @@
 package supervisor
 
 import (
-	"slices"
-
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -263,55 +261,19 @@ func (t *Tree) decideOn(n *node, host string, v tree.Verdict, c tree.Cause, sent
 
 func (t *Tree) record(n *node, d tree.Decision) {
 	n.life.Reason = ""
-	if !t.opens(n, &d) {
-		kept := n.history.add(d)
-		if t.old() {
-			t.room = kept.Word(message.First, t.room)
-			d.Sentence, d.Cause.Detail, n.life.Reason = kept.Sentence, kept.Cause.Detail, kept.Sentence
-		}
+	if t.old() {
+		t.wordFirst(n, &d)
 	}
+	t.addToHistory(n, &d)
 	if !t.terse || n == t.root {
 		t.out = append(t.out, d)
 	}
 	t.touch(n)
 }
 
-// history is the last decisions about a child, at most HistoryLimit, in a ring. Most
-// children have few, so it grows with them.
-type history struct {
-	ring   []*tree.Decision
-	oldest int
-}
-
-// recall gives the history that a State has.
-func recall(ds []*tree.Decision) history {
-	return history{ring: slices.DeleteFunc(ds, func(d *tree.Decision) bool { return d == nil })} // of bad data
-}
-
-func (h *history) add(d tree.Decision) *tree.Decision {
-	if len(h.ring) < HistoryLimit {
-		kept := d // of each that is added, and not of those that take another's place
-		h.ring = append(h.ring, &kept)
-		return &kept
-	}
-	kept := h.ring[h.oldest]
-	*kept = d
-	h.oldest = (h.oldest + 1) % HistoryLimit
-	return kept
-}
-
-// last is the newest one; nil if there is none.
-func (h *history) last() *tree.Decision {
-	if len(h.ring) == 0 {
-		return nil
-	}
-	return h.ring[(h.oldest+len(h.ring)-1)%len(h.ring)]
-}
-
-// list gives them oldest first. It shares memory with the ring.
-func (h *history) list() []*tree.Decision {
-	if h.oldest == 0 {
-		return h.ring
-	}
-	return slices.Concat(h.ring[h.oldest:], h.ring[:h.oldest])
+// wordFirst gives a decision the words of level 0, where the life has a copy of them.
+func (t *Tree) wordFirst(n *node, d *tree.Decision) {
+	worded := *d // Word moves it to the heap, which other levels need not pay for
+	t.room = worded.Word(message.First, t.room)
+	*d, n.life.Reason = worded, worded.Sentence
 }

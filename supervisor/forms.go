@@ -54,7 +54,7 @@ func (e *edit) takeOver(n, old *node) {
 		e.t.changed = slices.DeleteFunc(e.t.changed, func(x *node) bool { return x == old })
 	}
 	n.pause = old.pause
-	n.history = recall(slices.Clone(old.history.list()))
+	n.history = old.history
 	stopped := old.down == tree.PhaseStopped || old.worker() && old.life.stopped()
 	if stopped {
 		e.rests = append(e.rests, n)

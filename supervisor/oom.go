@@ -18,12 +18,12 @@ const leastOOMWait = time.Second
 func (t *Tree) restartUncharged(n *node, cause tree.Cause, elsewhere bool) {
 	policy := n.parent.policy
 	earlier, here := 0, 0
-	for _, d := range n.history.list() {
+	for _, d := range t.decisions(n, nil) {
 		if d.Cause.Kind != tree.CauseOOM || d.Time+d.Delay < t.at.Time-policy.MaxSeconds {
 			continue
 		}
-		if earlier++; d.Node == n.life.Node {
-			here++
+		if earlier += d.Times(); d.Node == n.life.Node {
+			here += d.Times()
 		}
 	}
 	elsewhere = elsewhere || n.spec.MoveAfter > 0 && here+1 >= n.spec.MoveAfter

@@ -9,25 +9,26 @@ import "github.com/selfware/selfware/tree"
 type opening struct {
 	start, up tree.Stamp
 	runs      string // the sentence of the second decision
+	// ring has the later decisions. They are not packed, which keeps a restart cheap.
+	ring   []tree.Decision
+	oldest int
 }
 
-// opens stores d in n's opening, if that can hold all of it.
-func (t *Tree) opens(n *node, d *tree.Decision) bool {
-	if t.openings == nil || len(n.history.ring) > 0 || d.Before.Used > 0 {
-		return false
-	}
-	switch o := &t.openings[n.ord]; {
-	case d.Verdict == tree.VerdictStart && d.Cause.Kind == tree.CauseInitial && o.start == tree.Stamp{}:
+func (o *opening) add(d *tree.Decision) {
+	switch short := len(o.ring) == 0 && d.Before.Used == 0; {
+	case short && d.Verdict == tree.VerdictStart && d.Cause.Kind == tree.CauseInitial && o.start == tree.Stamp{}:
 		o.start = d.Stamp
-	case d.Verdict == tree.VerdictUp && o.start != tree.Stamp{} && o.up == tree.Stamp{}:
+	case short && d.Verdict == tree.VerdictUp && o.start != tree.Stamp{} && o.up == tree.Stamp{}:
 		o.up, o.runs = d.Stamp, d.Sentence
+	case len(o.ring) < HistoryLimit:
+		o.ring = append(o.ring, *d)
 	default:
-		return false
+		o.ring[o.oldest] = *d
+		o.oldest = (o.oldest + 1) % HistoryLimit
 	}
-	return true
 }
 
-// opening returns the decisions that opens stored.
+// opening returns the history of a child in one process.
 func (t *Tree) opening(n *node) (ds []tree.Decision) {
 	if t.openings == nil {
 		return nil
@@ -44,5 +45,5 @@ func (t *Tree) opening(n *node) (ds []tree.Decision) {
 		d.Stamp, d.Verdict, d.Cause, d.Sentence = o.up, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, o.runs
 		ds = append(ds, d)
 	}
-	return ds
+	return newest(append(append(ds, o.ring[o.oldest:]...), o.ring[:o.oldest]...), HistoryLimit)
 }

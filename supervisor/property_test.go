@@ -31,7 +31,7 @@ func overByWord(n *node) bool {
 	if x := n.spec.OnExhausted; x != nil && x.RetryAfter == 0 && n.life.Phase == tree.PhaseFailed {
 		return true
 	}
-	for _, d := range slices.Backward(n.history.list()) {
+	for _, d := range slices.Backward(n.history.list(n.path)) {
 		switch d.Verdict {
 		case tree.VerdictPause, tree.VerdictResume, tree.VerdictReset:
 			continue

@@ -145,7 +145,7 @@ func TestSignificantIsDrawn(t *testing.T) {
 // noteShutdowns counts what was decided on n since an index because significant children
 // had ended, and under which auto_shutdown.
 func (w *walk) noteShutdowns(n *node, since uint64, seen map[string]int) {
-	for _, d := range n.history.list() {
+	for _, d := range n.history.list(n.path) {
 		switch {
 		case d.Index <= since:
 		case d.Cause.Kind == tree.CauseShutdown && n == w.tree.root:

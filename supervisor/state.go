@@ -69,7 +69,7 @@ type NodeState struct {
 func (t *Tree) State() State {
 	s := State{
 		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
-		Down: t.root.down, Pause: t.root.pause, Begun: t.root.begun, Shared: t.root.shared, History: t.root.history.list(), Scaled: t.Scaled(), Members: t.members,
+		Down: t.root.down, Pause: t.root.pause, Begun: t.root.begun, Shared: t.root.shared, History: t.root.history.list(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.born, Deps: t.deps, Follows: t.follows, Unbegun: t.unbegun,
 		Versions: t.versions, Edits: t.edits, Secrets: t.secrets,
 	}
@@ -89,7 +89,7 @@ func (t *Tree) State() State {
 func (n *node) state() NodeState {
 	return NodeState{
 		Path: n.path, Down: n.down, Begun: n.begun, Born: n.born, Window: n.window, Shared: n.shared, Loans: n.loans, Tallies: n.tallies,
-		Asked: n.askedUntil, Life: n.life, History: n.history.list(), Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
+		Asked: n.askedUntil, Life: n.life, History: n.history.list(n.path), Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
 	}
 }
 

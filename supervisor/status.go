@@ -224,17 +224,13 @@ func (t *Tree) Child(path string) (tree.Status, bool) {
 }
 
 // History returns the decisions that led to a child's present state, oldest first, at most
-// HistoryLimit.
+// HistoryLimit. From level 1 on, those that repeat are folded (Decision.Count).
 func (t *Tree) History(path string) []tree.Decision {
 	n := t.byPath[path]
 	if n == nil {
 		return nil
 	}
-	ds := t.opening(n)
-	for _, d := range n.history.list() {
-		ds = append(ds, *d)
-	}
-	ds = ds[max(0, len(ds)-HistoryLimit):]
+	ds := t.decisions(n, nil)
 	for i := range ds {
 		ds[i] = ds[i].InWords()
 	}
@@ -243,13 +239,8 @@ func (t *Tree) History(path string) []tree.Decision {
 
 // reason returns the last decision about n in words. Only at level 0, the life has a copy of it.
 func (t *Tree) reason(n *node) string {
-	last := n.history.last()
-	if last == nil {
-		if ds := t.opening(n); len(ds) > 0 {
-			last = &ds[len(ds)-1]
-		}
-	}
-	if last == nil || !text(last.Sentence).IsMessage() {
+	last := t.lastDecision(n)
+	if !text(last.Sentence).IsMessage() {
 		return n.life.Reason
 	}
 	return last.InWords().Sentence

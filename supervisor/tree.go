@@ -65,8 +65,8 @@ type Tree struct {
 	// unused are nodes that were allocated together, which is cheaper. Each keeps all others in
 	// memory, so this is only for trees that no child ever leaves.
 	unused []node
-	// openings are the first decisions about the children, by their place; nil if their histories
-	// have these.
+	// openings are the decisions about the children, by their place; nil if their histories have
+	// these.
 	openings []opening
 	failedAt time.Duration
 	failed   bool
@@ -89,9 +89,10 @@ type Tree struct {
 	// terse: the caller of Step only needs decisions about the tree itself.
 	terse bool
 	// nowhere, if set, is the event that is being handled: no other node can start the child.
-	nowhere *tree.Nowhere
-	scanned uint64 // number of the current release pass
-	room    []byte // a buffer for words
+	nowhere  *tree.Nowhere
+	scanned  uint64          // number of the current release pass
+	room     []byte          // a buffer for words and histories
+	unpacked []tree.Decision // a buffer for one history
 }
 
 // node is one child, a worker or a supervisor. The root has no spec.

@@ -101,6 +101,22 @@ type Decision struct {
 	// Sentence says all of it in words. From level 1 on (SetLevel) it is stored as a message, and
 	// so may be the Detail of the cause; InWords returns them as text.
 	Sentence string `json:"sentence"`
+	// Count, if set, is the number of equal decisions that this one stands for in the history of a
+	// child, and First the cluster time of the first of them. If they were charged, Before is the
+	// lowest. All else is of the newest.
+	Count int           `json:"count,omitempty"`
+	First time.Duration `json:"first,omitempty"`
+}
+
+// Times returns the number of decisions that d stands for.
+func (d Decision) Times() int { return max(d.Count, 1) }
+
+// FirstTime returns the cluster time of the first decision that d stands for.
+func (d Decision) FirstTime() time.Duration {
+	if d.Count > 0 {
+		return d.First
+	}
+	return d.Time
 }
 
 // Action is what an order asks of a node.
