@@ -24,17 +24,19 @@ func (c inRecords) Write(b []byte) (int, error) {
 
 func TestFrameIsOneWrite(t *testing.T) {
 	near, far := net.Pipe() // a read gets no more than one write
-	tunnel := newTunnel(t.Context(), inRecords{&batchConn{Conn: near}}, nil)
+	tunnel := newTunnel(t.Context(), inRecords{&batchConn{Conn: near}}, nil, nil)
+	c := tunnel.open()
+	c.credit = maxWindow
 	p, got, sent := newPiece(), make([]byte, 2*maxPiece), make(chan error, 1)
-	for i, size := range []int{maxPiece, 1, maxRecord} {
+	for i, size := range []int{maxPiece, smallPiece + 1, maxRecord} {
 		p.n = copy(p.room(), bytes.Repeat([]byte{byte(i)}, size))
-		go func() { sent <- tunnel.write(p) }()
+		go func() { sent <- c.write(p) }()
 		if n, err := far.Read(got); err != nil || !bytes.Equal(got[frameHeader:n], p.data()) || <-sent != nil {
 			t.Fatalf("a piece of %d bytes came as %d: %v", size, n, err)
 		}
 	}
 	far.Close()
-	if err := tunnel.write(p); err != io.ErrClosedPipe || !tunnel.dead.Load() {
+	if err := c.write(p); err != io.ErrClosedPipe {
 		t.Errorf("a write after the end: %v", err)
 	}
 }

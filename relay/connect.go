@@ -17,7 +17,7 @@ import (
 
 const (
 	// The first that waits asks every quickStep, and every slowStep when nothing has changed for quickTime.
-	quickStep = 2 * time.Millisecond
+	quickStep = time.Millisecond
 	slowStep  = 20 * time.Millisecond
 	quickTime = 3 * time.Second
 	// An instance is tried last for so long after its gate has said no, or nothing.
@@ -47,15 +47,20 @@ func (r *relay) arrive(at *frontend, client end, from, to net.Addr, tried func()
 		if tried(); f == nil {
 			f = r.hold(ctx, a, q)
 		}
-		if f == nil {
-			client.cut()
-			r.done()
-			return
-		}
-		r.wg.Go(func() { // the stack of this goroutine has grown, and a connection may be idle for long
-			r.carry(f, client)
-			r.done()
-		})
+		r.finish(f, client)
+	})
+}
+
+// finish carries a connection that has begun, or resets it if no gate has let it in.
+func (r *relay) finish(f *flow, client end) {
+	if f == nil {
+		client.cut()
+		r.done()
+		return
+	}
+	r.wg.Go(func() { // the stack of the caller has grown, and a connection may be idle for long
+		r.carry(f, client)
+		r.done()
 	})
 }
 
@@ -147,7 +152,7 @@ func (r *relay) ask(ctx context.Context, b link.Backend, q question) (f *flow) {
 	if began := time.Now(); here {
 		f = r.enter(q)
 	} else if p != nil {
-		if f = p.ask(ctx, q); time.Since(began) >= askTime {
+		if f = r.askPeer(ctx, p, q); time.Since(began) >= askTime {
 			avoid = avoidSilent
 		}
 	}

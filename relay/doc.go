@@ -4,8 +4,8 @@
 //
 // Each node has one relay, a process of its own. Its agent tells it the addresses, their routes, and which
 // programs run here (Update; package control). The gate is the relay's side in front of these programs. It alone
-// decides whether a connection enters; a route is a hint. A tunnel is a TLS connection between two relays. It carries
-// one client at a time, so the kernel does the flow control, and then the next, so few need a handshake.
+// decides whether a connection enters; a route is a hint. A tunnel is a TLS connection between two relays. Clients
+// share it, so none needs a handshake. Each has a channel with a window of its own, as in SSH or HTTP/2.
 //
 // The relay reaches the world through Config alone. Package system is the real one.
 //

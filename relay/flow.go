@@ -3,7 +3,6 @@ package relay
 import (
 	"errors"
 	"io"
-	"sync"
 	"time"
 
 	"github.com/selfware/selfware/fence"
@@ -11,7 +10,7 @@ import (
 
 // This file passes the bytes of a connection on.
 
-// end is one side of a flow: a socket, a tunnel, or a client of UDP. One goroutine reads, and another writes.
+// end is one side of a flow: a socket, a channel of a tunnel, or a client of UDP. One goroutine reads, and another writes.
 type end interface {
 	// read waits for the next piece, and has no buffer meanwhile. io.EOF is an end in order.
 	read() (*piece, error)
@@ -24,22 +23,6 @@ type end interface {
 	// release is called instead when both directions have ended.
 	release()
 }
-
-// maxPiece is enough for the largest datagram.
-const maxPiece = 64<<10 - frameHeader
-
-// piece is a part of a stream, or a datagram. It has room in front for the header of a frame.
-type piece struct {
-	buf []byte
-	n   int
-}
-
-var pieces = sync.Pool{New: func() any { return &piece{buf: make([]byte, frameHeader+maxPiece)} }}
-
-func newPiece() *piece        { return pieces.Get().(*piece) }
-func (p *piece) free()        { pieces.Put(p) }
-func (p *piece) room() []byte { return p.buf[frameHeader:] }
-func (p *piece) data() []byte { return p.room()[:p.n] }
 
 // flow is a connection that a gate has let in, as far as it is on this node. It changes under relay.mu.
 type flow struct {

@@ -16,16 +16,18 @@ import (
 // gate is the port on which they arrive. It changes under relay.mu.
 type gate struct {
 	port int
-	stop func()             // nil if it does not listen
-	idle map[*tunnel]string // those that wait for a question, with the ids of their nodes
+	stop func() // nil if it does not listen
 }
 
-func (g *gate) close() {
-	if g.stop != nil {
-		g.stop()
+// closeGate sends new clients of other nodes to the next relay. Under mu.
+func (r *relay) closeGate() {
+	if r.gate.stop != nil {
+		r.gate.stop()
 	}
-	for t := range g.idle {
-		t.cut()
+	for t := range r.tunnels {
+		if t.serve != nil {
+			t.drain()
+		}
 	}
 }
 
@@ -85,49 +87,51 @@ func (r *relay) openGate(port int) error {
 		stop()
 		return err
 	}
-	r.gate = gate{port: int(addrOf(lis.Addr()).Port()), stop: stop, idle: make(map[*tunnel]string)}
+	r.gate = gate{port: int(addrOf(lis.Addr()).Port()), stop: stop}
 	tunnels := m.Listener(mux.Relay)
 	r.wg.Go(func() { _ = m.Run(ctx) }) // it fails only when lis is closed
-	r.wg.Go(func() { r.accept(tunnels, func(c net.Conn) { r.wg.Go(func() { r.serveTunnel(c.(*mux.Conn)) }) }) })
+	r.wg.Go(func() { r.accept(tunnels, r.serveTunnel) })
 	r.news.fire()
 	return nil
 }
 
-func (r *relay) serveTunnel(conn *mux.Conn) {
-	t := newTunnel(r.ctx, conn, nil)
-	defer t.cut()
-	for {
-		q, ok := r.nextQuestion(t, conn.Peer())
-		if !ok {
-			return
-		}
-		f := r.enter(q)
-		a := answer{Yes: f != nil}
-		if a.Yes {
-			a.Fence = f.fence
-			r.locked(func() { f.node = conn.Peer() })
-		}
-		if t.send(a) != nil {
-			t.cut()
-		}
-		if a.Yes && !q.Check {
-			r.carry(f, t)
-		}
-		r.done()
+func (r *relay) serveTunnel(conn net.Conn) {
+	node := conn.(*mux.Conn).Peer()
+	t := newTunnel(r.ctx, conn, &r.grown, func(c *channel) { r.serveChannel(c, node) })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.runTunnel(t, node); r.retired || r.hasLeft(node) {
+		t.cut()
 	}
 }
 
-// nextQuestion waits for one, and counts it as a connection.
-func (r *relay) nextQuestion(t *tunnel, node string) (q question, ok bool) {
+// serveChannel serves a client of another node.
+func (r *relay) serveChannel(c *channel, node string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.retired || t.dead.Load() || r.hasLeft(node) {
-		return q, false
+	if r.retired || !r.begin() {
+		c.cut()
+		return
 	}
-	r.gate.idle[t] = node
-	r.mu.Unlock()
-	err := t.receive(&q)
-	r.mu.Lock()
-	delete(r.gate.idle, t)
-	return q, err == nil && !t.dead.Load() && r.begin()
+	r.wg.Go(func() { r.finish(r.answer(c, node), c) })
+}
+
+// answer answers the question that a channel begins with; nil if nothing follows.
+func (r *relay) answer(c *channel, node string) *flow {
+	var q question
+	if c.receive(&q) != nil {
+		return nil
+	}
+	f := r.enter(q)
+	a := answer{Yes: f != nil}
+	if a.Yes {
+		a.Fence = f.fence
+		r.locked(func() { f.node = node })
+	}
+	_ = c.send(frameData, a) // the next read fails as well
+	if !a.Yes || q.Check {
+		c.release()
+		return nil
+	}
+	return f
 }

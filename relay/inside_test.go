@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,22 +19,21 @@ type recorded struct {
 }
 
 func (r recorded) Read(p []byte) (int, error) { return r.in.Read(p) }
+func (recorded) Write(p []byte) (int, error)  { return len(p), nil }
 func (recorded) Close() error                 { return nil }
 
 // FuzzTunnel: only its own frame ends a stream in order.
 func FuzzTunnel(f *testing.F) {
-	for _, rest := range []string{"", "\x03\x00\x00\x00", "\x02\x00\x00\x01", "\x02\xff\xff\xff", "\x02\x00\x00\x01x\x04\x00\x00\x00"} {
-		f.Add([]byte("\x01\x00\x00\x02{}" + rest))
+	for _, next := range []frame{{frameEOF, 0, 1}, {frameEOF, 0, 2}, {frameData, 1, 1}, {frameData, 1<<24 - 1, 1}, {frameQuestion, 0, 1}, {kind: frameGoAway}} {
+		f.Add(next.appendTo(frame{frameQuestion, 0, 1}.appendTo(nil)))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		in := bytes.NewReader(data)
-		tunnel := newTunnel(t.Context(), recorded{in: in}, nil)
-		err := tunnel.receive(new(question))
-		for err == nil {
-			_, err = tunnel.read()
-		}
-		if err == io.EOF && !bytes.HasSuffix(data[:len(data)-in.Len()], []byte{frameEOF, 0, 0, 0}) {
-			t.Error("it has ended in order")
+		var opened []*channel
+		newTunnel(t.Context(), recorded{in: bytes.NewReader(data)}, new(atomic.Int64), func(c *channel) { opened = append(opened, c) }).run()
+		for _, c := range opened {
+			if _, err := readAll(c, func() {}); err == io.EOF && !bytes.Contains(data, frame{frameEOF, 0, c.id}.appendTo(nil)) {
+				t.Error("it has ended in order")
+			}
 		}
 	})
 }

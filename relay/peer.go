@@ -4,7 +4,6 @@ import (
 	"context"
 	"net"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
@@ -14,54 +13,40 @@ import (
 const (
 	// askTime is how long the gate of another node may take to answer.
 	askTime = 2 * time.Second
-	// Of the tunnels to one node that carry nothing, maxIdle are kept while they are needed, and minIdle for good.
-	minIdle = 2
-	maxIdle = 256
-	// Beyond fewDials at a time, a client first waits for a tunnel to become free, for dialPatience. In a crowd of
-	// short connections that is sooner than a handshake for each.
-	fewDials     = 2
-	dialPatience = 20 * time.Millisecond
-	// It waits dialPace longer for each client before it, and maxPatience at most. Otherwise a relay that has
-	// fallen behind would make a handshake for each, and fall further behind.
-	dialPace    = 4 * time.Millisecond
-	maxPatience = time.Second
+	// maxTunnels lead to one node, so that several processors can encrypt, and short requests pass long streams.
+	maxTunnels = 4
+	// crowded is the load of tunnels at which another is opened.
+	crowded = 16
+	// redialTime is how long those that there are must do after that has failed.
+	redialTime = time.Second
 )
 
-// peer is the relay of another node.
+// peer is the relay of another node. It changes under relay.mu.
 type peer struct {
 	id, gate string
-	dialer   mux.Dialer
 	// ctx ends when the node is lost.
 	ctx     context.Context
 	cancel  context.CancelFunc
-	idle    chan *tunnel
-	dialing chan struct{} // a token for each of fewDials
-	waiting atomic.Int64  // clients that have no tunnel yet
-	emptied atomic.Bool   // idle was empty since the last trim
+	tunnels []*tunnel
+	dialing chan struct{} // closed at the end of the dial that is under way; nil if none is
+	failed  time.Time     // of the last dial that did
 }
 
 // meet notes where the gate of a node is. With warm, a tunnel is opened at once. Under mu.
 func (r *relay) meet(id, gate string, warm bool) {
-	old, from := r.peers[id], r.node.Bind
+	old := r.peers[id]
 	if old != nil && old.gate == gate {
 		return
 	}
-	p := &peer{id: id, gate: gate, idle: make(chan *tunnel, maxIdle), dialing: make(chan struct{}, fewDials)}
-	p.dialer = mux.Dialer{Self: r.identity(), TLS: &r.tls, Dial: func(ctx context.Context, addr string) (net.Conn, error) {
-		conn, err := r.cfg.Network.Dial(ctx, from, addr)
-		return raw(conn), err
-	}}
+	p := &peer{id: id, gate: gate}
 	if r.peers[id] = p; old != nil {
-		p.ctx, p.cancel, p.idle = old.ctx, old.cancel, old.idle
+		p.ctx, p.cancel = old.ctx, old.cancel
+		old.drain()
 	} else {
 		p.ctx, p.cancel = context.WithCancel(r.ctx)
 	}
 	if warm && !r.retired {
-		r.wg.Go(func() {
-			if t := p.dial(p.ctx); t != nil {
-				p.keep(t)
-			}
-		})
+		r.dial(p)
 	}
 }
 
@@ -78,105 +63,132 @@ func (r *relay) setAbsent(absent *link.Absent) {
 		left, lost := gone[f.node]
 		return left || lost && f.run == nil
 	})
-	for t, node := range r.gate.idle {
+	for t, node := range r.tunnels {
 		if gone[node] {
 			t.cut()
 		}
 	}
 }
 
-// ask asks the gate; nil unless it says yes.
-func (p *peer) ask(ctx context.Context, q question) *flow {
-	f, stale := p.askOnce(ctx, q)
+// askPeer asks the gate of another node; nil unless it says yes.
+func (r *relay) askPeer(ctx context.Context, p *peer, q question) *flow {
+	f, stale := r.askOnce(ctx, p, q)
 	if stale { // most likely another relay runs there now
-		p.closeIdle(maxIdle)
-		f, _ = p.askOnce(ctx, q)
+		f, _ = r.askOnce(ctx, p, q)
 	}
 	return f
 }
 
-func (p *peer) askOnce(ctx context.Context, q question) (f *flow, stale bool) {
-	t := p.tunnel(ctx)
-	if t == nil {
+func (r *relay) askOnce(ctx context.Context, p *peer, q question) (f *flow, stale bool) {
+	c := r.channelTo(ctx, p)
+	if c == nil {
 		return nil, false
 	}
 	limit := askTime
 	if deadline, has := ctx.Deadline(); has {
 		limit = min(limit, time.Until(deadline))
 	}
-	late := time.AfterFunc(limit, t.cut)
+	late := time.AfterFunc(limit, c.cut)
 	var a answer
-	failed := t.send(q) != nil || t.receive(&a) != nil
+	failed := c.send(frameQuestion, q) != nil || c.receive(&a) != nil
 	if inTime := late.Stop(); failed || !inTime {
-		if t.cut(); limit == askTime {
-			p.closeIdle(maxIdle) // a firewall may have forgotten them all
+		if c.cut(); !inTime && limit == askTime || c.t.ctx.Err() != nil {
+			r.locked(func() { p.distrust(c.t) })
 		}
 		return nil, inTime
 	}
 	if !a.Yes || q.Check {
-		p.keep(t)
+		c.release()
 	}
 	if !a.Yes {
 		return nil, false
 	}
-	return &flow{server: t, path: q.Path, fence: a.Fence, node: p.id}, false
+	return &flow{server: c, path: q.Path, fence: a.Fence, node: p.id}, false
 }
 
-// tunnel returns one that is free; nil if the relay cannot be reached.
-func (p *peer) tunnel(ctx context.Context) *tunnel {
-	select {
-	case t := <-p.idle:
-		return t
-	default:
-		p.emptied.Store(true)
-	}
-	ctx, cancel := context.WithTimeout(ctx, mux.DefaultHandshakeTimeout) // the wait is part of it
-	defer cancel()
-	before := time.Duration(p.waiting.Add(1) - 1)
-	defer p.waiting.Add(-1)
-	select {
-	case t := <-p.idle:
-		return t
-	case p.dialing <- struct{}{}:
-		defer func() { <-p.dialing }()
-	case <-time.After(min(dialPatience+before*dialPace, maxPatience)):
-	}
-	return p.dial(ctx)
-}
-
-func (p *peer) dial(ctx context.Context) *tunnel {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(p.ctx, cancel)()
-	conn, err := p.dialer.DialNode(ctx, p.id, p.gate, mux.Relay)
-	if err != nil {
-		return nil
-	}
-	return newTunnel(p.ctx, conn, p)
-}
-
-func (p *peer) keep(t *tunnel) {
-	select {
-	case p.idle <- t:
-	default:
-		t.cut()
+// distrust follows the failure of a tunnel. A firewall, or a machine that has booted, has forgotten the others too.
+func (p *peer) distrust(t *tunnel) {
+	if slices.Contains(p.tunnels, t) {
+		p.drain()
 	}
 }
 
-// trim closes a few of the tunnels that are not needed.
-func (p *peer) trim() {
-	if spare := len(p.idle) - minIdle; !p.emptied.Swap(false) && spare > 0 {
-		p.closeIdle(1 + spare/16)
+// drain has new clients use new tunnels.
+func (p *peer) drain() {
+	for _, t := range p.tunnels {
+		t.drain()
 	}
+	p.tunnels = nil
 }
 
-func (p *peer) closeIdle(most int) {
-	for range most {
-		select {
-		case t := <-p.idle:
-			t.cut()
-		default:
-			return
+// channelTo opens one; nil if the relay cannot be reached. A client waits for a handshake only if there is no tunnel.
+func (r *relay) channelTo(ctx context.Context, p *peer) *channel {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	t, load := p.leastLoaded()
+	if t == nil || load >= crowded && len(p.tunnels) < maxTunnels && time.Since(p.failed) > redialTime {
+		r.dial(p)
+	}
+	if dialled := p.dialing; t == nil {
+		r.mu.Unlock()
+		sleep(ctx, mux.DefaultHandshakeTimeout, dialled)
+		r.mu.Lock()
+		if t, _ = p.leastLoaded(); t == nil {
+			return nil
 		}
 	}
+	return t.open()
+}
+
+// leastLoaded also forgets the tunnels that take no more channels.
+func (p *peer) leastLoaded() (best *tunnel, least int) {
+	p.tunnels = slices.DeleteFunc(p.tunnels, func(t *tunnel) bool {
+		load, usable := t.load()
+		if usable && (best == nil || load < least) {
+			best, least = t, load
+		}
+		return !usable
+	})
+	return best, least
+}
+
+// dial begins to open a tunnel, unless one is being opened. Under mu.
+func (r *relay) dial(p *peer) {
+	if p.dialing != nil {
+		return
+	}
+	p.dialing = make(chan struct{})
+	from := r.node.Bind
+	dialer := mux.Dialer{Self: r.identity(), TLS: &r.tls, Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+		conn, err := r.cfg.Network.Dial(ctx, from, addr)
+		return raw(conn), err
+	}}
+	r.wg.Go(func() {
+		conn, err := dialer.DialNode(p.ctx, p.id, p.gate, mux.Relay)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		close(p.dialing)
+		if p.dialing = nil; err != nil {
+			p.failed = time.Now()
+			return
+		}
+		t := newTunnel(p.ctx, conn, &r.grown, nil)
+		p.tunnels = append(p.tunnels, t)
+		if r.runTunnel(t, p.id); r.peers[p.id] != p {
+			p.drain()
+		}
+	})
+}
+
+// runTunnel runs one to or from a node. Under mu.
+func (r *relay) runTunnel(t *tunnel, node string) {
+	r.tunnels[t] = node
+	r.quitIfIdle()
+	r.wg.Go(func() {
+		t.run()
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.tunnels, t)
+		r.quitIfIdle()
+	})
 }

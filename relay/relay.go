@@ -25,14 +25,17 @@ type relay struct {
 	lease atomic.Int64
 	// queued is the size of all datagrams that wait.
 	queued atomic.Int64
+	// grown is tunnel.grown.
+	grown atomic.Int64
 
 	mu        sync.Mutex // nobody waits for the network with it
 	node      *Node      // nil before the first Update
 	known     link.PortsDown
 	addresses map[string]*address // by ID
 	frontends map[binding]*frontend
-	runs      map[string]*run  // by path
-	peers     map[string]*peer // by node id
+	runs      map[string]*run    // by path
+	peers     map[string]*peer   // by node id
+	tunnels   map[*tunnel]string // with the id of the other node
 	gate      gate
 	table     route.Table
 	rng       *rand.Rand
@@ -67,7 +70,7 @@ func (s *signal) fire() {
 func Serve(ctx context.Context, cfg Config) error {
 	r := &relay{
 		cfg: cfg, addresses: make(map[string]*address), frontends: make(map[binding]*frontend), peers: make(map[string]*peer),
-		table: make(route.Table), flows: make(map[*flow]bool), rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
+		tunnels: make(map[*tunnel]string), table: make(route.Table), flows: make(map[*flow]bool), rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
 	}
 	r.ctx, r.quit = context.WithCancelCause(ctx)
 	r.tls.SetKnown(r.vouch)
@@ -128,9 +131,6 @@ func (r *relay) chores() {
 		r.adjust(f)
 		f.forgetIdle(r.cfg.Clock())
 	}
-	for _, p := range r.peers {
-		p.trim()
-	}
 }
 
 // begin counts a connection; false if there are too many. Under mu.
@@ -152,7 +152,13 @@ func (r *relay) done() {
 
 // quitIfIdle ends a relay that has retired, once it has nothing to do. Under mu.
 func (r *relay) quitIfIdle() {
-	if r.retired && r.busy+r.accepting == 0 {
+	if !r.retired || r.busy+r.accepting > 0 {
+		return
+	}
+	for t := range r.tunnels { // the last bytes of a client may still be in one
+		t.drain()
+	}
+	if len(r.tunnels) == 0 {
 		r.quit(nil)
 	}
 }
@@ -167,7 +173,7 @@ func (r *relay) retire() {
 		f.close()
 	}
 	clear(r.frontends)
-	r.gate.close()
+	r.closeGate()
 	r.quitIfIdle()
 	r.wg.Go(func() {
 		sleep(r.ctx, RetireTime, nil)

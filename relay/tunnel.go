@@ -2,47 +2,52 @@ package relay
 
 import (
 	"context"
-	"encoding/binary"
-	"encoding/json"
-	"errors"
 	"io"
 	"net"
+	"runtime"
+	"sync"
 	"sync/atomic"
 )
 
-// A tunnel carries frames: a byte for the kind, three for the length, and that many bytes. The relay that has
-// dialled sends a question, and gets an answer. After a yes, each side sends data, and then one frameEOF or
-// frameAbort. Then the next question may come.
 const (
-	frameMessage byte = iota + 1 // in JSON
-	frameData
-	frameEOF
-	frameAbort
-
-	frameHeader = 4
+	// Small data waits in the outbox while that has less than fullOutbox bytes.
+	fullOutbox = 32 << 10
+	// Other frames always do. Beyond maxOutbox the other relay keeps asking, and does not read.
+	maxOutbox = 16 << 20
 )
 
-var (
-	errFrame   = errors.New("cannot read from another relay: the frame is not one that may come now")
-	errAborted = errors.New("the connection was reset on another node")
-)
-
-// tunnel is a connection to another relay.
+// tunnel is a connection to another relay, with a channel for each client.
 type tunnel struct {
 	conn    net.Conn
 	batcher *batchConn // below conn, if that is a socket
-	header  [frameHeader]byte
-	peer    *peer // nil if the other relay has dialled
-	dead    atomic.Bool
-	// kill closes conn, as the end of the context does that the tunnel was made with.
-	kill context.CancelFunc
+	ctx     context.Context
+	// cut closes conn, as the end of the context does that the tunnel was made with.
+	cut context.CancelFunc
+	// serve gets each channel that the other relay opens, and must not wait. Nil if this relay has dialled.
+	serve func(*channel)
+	// grown is how much the windows of all channels of the relay have grown.
+	grown *atomic.Int64
+
+	turn   chan struct{} // has a token while somebody writes
+	spare  []byte        // the next outbox; it belongs to who has the turn
+	posted chan struct{} // the outbox has something
+
+	mu       sync.Mutex // for the channels too; nobody waits for the network with it
+	channels map[uint32]*channel
+	last     uint32
+	outbox   []byte
+	bulk     int  // channels that have used a window up
+	draining bool // no more channels are opened
 }
 
-func newTunnel(ctx context.Context, conn net.Conn, p *peer) *tunnel {
-	t := &tunnel{conn: conn, peer: p}
+func newTunnel(ctx context.Context, conn net.Conn, grown *atomic.Int64, serve func(*channel)) *tunnel {
+	t := &tunnel{
+		conn: conn, serve: serve, grown: grown,
+		turn: make(chan struct{}, 1), posted: make(chan struct{}, 1), channels: make(map[uint32]*channel),
+	}
 	t.batcher, _ = below(conn).(*batchConn)
-	ctx, t.kill = context.WithCancel(ctx)
-	context.AfterFunc(ctx, func() {
+	t.ctx, t.cut = context.WithCancel(ctx)
+	context.AfterFunc(t.ctx, func() {
 		below(conn).Close() // first: TLS would wait until it can say that it closes
 		conn.Close()
 	})
@@ -56,75 +61,155 @@ func below(conn net.Conn) net.Conn {
 	return conn
 }
 
-// readFrame reads a frame of this kind, or the end of a stream.
-func (t *tunnel) readFrame(kind byte) (*piece, error) {
-	_, err := io.ReadFull(t.conn, t.header[:])
-	switch got, n := t.header[0], int(binary.BigEndian.Uint32(t.header[:])&(1<<24-1)); {
-	case err != nil:
-	case kind == frameData && got == frameEOF && n == 0:
-		return nil, io.EOF
-	case kind == frameData && got == frameAbort && n == 0:
-		return nil, errAborted
-	case got != kind || n > maxPiece:
-		err = errFrame
-	default:
-		p := newPiece()
-		if p.n, err = io.ReadFull(t.conn, p.room()[:n]); err == nil {
-			return p, nil
+// run carries frames until the tunnel ends. What has arrived by then can still be read.
+func (t *tunnel) run() {
+	var writer sync.WaitGroup
+	defer writer.Wait()
+	writer.Go(t.writeOutbox)
+	t.readFrames()
+	t.cut()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.draining = true
+	for _, c := range t.channels {
+		c.fail(io.ErrUnexpectedEOF)
+	}
+}
+
+// readFrames never waits for a channel, so a client that does not read holds up no other.
+func (t *tunnel) readFrames() {
+	for header := new([frameHeader]byte); ; {
+		f, p, err := readFrame(t.conn, header)
+		if err != nil {
+			return
 		}
+		switch opened, err := t.deliver(f, p); {
+		case err != nil:
+			return
+		case opened != nil:
+			t.serve(opened)
+		case p != nil && f.n > maxRecord:
+			runtime.Gosched() // it is passed on while the processor's cache has it
+		}
+	}
+}
+
+// deliver acts on a frame. An error ends the tunnel.
+func (t *tunnel) deliver(f frame, p *piece) (opened *channel, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch c, gate := t.channels[f.channel], t.serve != nil; {
+	case f.kind == frameGoAway && gate:
+		return nil, io.EOF
+	case f.kind == frameGoAway:
+		t.goAway()
+	case f.kind == frameQuestion && (!gate || c != nil):
+		return nil, errFrame
+	case f.kind == frameQuestion:
+		c = t.newChannel(f.channel)
+		return c, c.arrive(f, p)
+	case c != nil:
+		return nil, c.arrive(f, p)
+	case p != nil: // it was on its way when the channel was closed
 		p.free()
 	}
-	if t.cut(); err == io.EOF {
-		err = io.ErrUnexpectedEOF
-	}
-	return nil, err
+	return nil, nil
 }
 
-// writeFrame fills in the header of a frame, and sends it.
-func (t *tunnel) writeFrame(kind byte, frame []byte) (err error) {
-	binary.BigEndian.PutUint32(frame, uint32(kind)<<24|uint32(len(frame)-frameHeader))
-	if t.batcher != nil && len(frame) > maxRecord {
-		err = t.batcher.batch(t.conn, frame)
-	} else {
-		_, err = t.conn.Write(frame)
+// open returns a new channel; nil if the tunnel takes no more.
+func (t *tunnel) open() *channel {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.draining {
+		return nil
 	}
-	if err != nil {
-		t.dead.Store(true) // what has arrived can still be read
+	for t.last++; t.channels[t.last] != nil; t.last++ {
+	}
+	return t.newChannel(t.last)
+}
+
+// load is what a new client would share the tunnel with, above all long streams.
+func (t *tunnel) load() (load int, usable bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.channels) + t.bulk*MaxConnections, !t.draining
+}
+
+// drain ends the tunnel after its last channel.
+func (t *tunnel) drain() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.goAway()
+}
+
+// goAway is drain under mu. Both sides read up to the end, since a socket that is closed with something unread
+// drops what it has yet to send.
+func (t *tunnel) goAway() {
+	if !t.draining && (t.serve != nil || len(t.channels) == 0) {
+		t.post(frame{kind: frameGoAway}, nil)
+	}
+	t.draining = true
+}
+
+// remove forgets a channel. Under mu.
+func (t *tunnel) remove(c *channel) {
+	if c.bulk {
+		t.bulk--
+	}
+	if delete(t.channels, c.id); t.draining && t.serve == nil && len(t.channels) == 0 {
+		t.post(frame{kind: frameGoAway}, nil)
+	}
+}
+
+// post sends a frame without waiting, in one write with the others of this moment. Under mu.
+func (t *tunnel) post(f frame, data []byte) {
+	if len(t.outbox) > maxOutbox {
+		t.cut()
+	}
+	t.outbox = append(f.appendTo(t.outbox), data...)
+	select {
+	case t.posted <- struct{}{}:
+	default:
+	}
+}
+
+func (t *tunnel) writeOutbox() {
+	for {
+		select {
+		case <-t.posted:
+			_ = t.flush(nil, nil) // reading fails as well, after what has arrived
+		case <-t.ctx.Done():
+			return
+		}
+	}
+}
+
+// flush writes the outbox, and then a frame of a channel, unless that was cut while it waited for its turn.
+func (t *tunnel) flush(of *channel, frame []byte) (err error) {
+	t.turn <- struct{}{}
+	defer func() { <-t.turn }()
+	t.mu.Lock()
+	if of != nil && of.broken != nil {
+		defer t.mu.Unlock()
+		return of.broken
+	}
+	out := t.outbox
+	t.outbox, t.spare = t.spare, nil
+	t.mu.Unlock()
+	if cap(out) <= 2*fullOutbox {
+		t.spare = out[:0]
+	}
+	if err := t.write(out); err != nil {
+		return err
+	}
+	return t.write(frame)
+}
+
+func (t *tunnel) write(frames []byte) (err error) {
+	if t.batcher != nil && len(frames) > maxRecord {
+		err = t.batcher.batch(t.conn, frames)
+	} else if len(frames) > 0 {
+		_, err = t.conn.Write(frames)
 	}
 	return err
-}
-
-func (t *tunnel) send(message any) error {
-	text, err := json.Marshal(message)
-	if err != nil {
-		return err
-	}
-	return t.writeFrame(frameMessage, append(make([]byte, frameHeader, frameHeader+len(text)), text...))
-}
-
-func (t *tunnel) receive(message any) error {
-	p, err := t.readFrame(frameMessage)
-	if err != nil {
-		return err
-	}
-	defer p.free()
-	return json.Unmarshal(p.data(), message)
-}
-
-func (t *tunnel) read() (*piece, error) { return t.readFrame(frameData) }
-func (t *tunnel) write(p *piece) error  { return t.writeFrame(frameData, p.buf[:frameHeader+p.n]) }
-func (t *tunnel) closeWrite() error     { return t.writeFrame(frameEOF, make([]byte, frameHeader)) }
-func (t *tunnel) abort() error          { return t.writeFrame(frameAbort, make([]byte, frameHeader)) }
-
-func (t *tunnel) cut() {
-	t.dead.Store(true)
-	t.kill()
-}
-
-func (t *tunnel) release() {
-	if t.dead.Load() {
-		t.cut()
-	} else if t.peer != nil {
-		t.peer.keep(t)
-	}
 }
