@@ -59,7 +59,7 @@ func (l *lab) moveAround(ctx context.Context, s *service, what string) error {
 // tally is what clients have seen of moves.
 type tally struct {
 	refused, reset float64
-	// By the time at which each new process listened: the longest wait for it, and when it first served.
+	// By the time at which each new process listened: the longest wait for it, and when it first served one that had waited.
 	wait, lag map[time.Duration]float64
 }
 
@@ -72,8 +72,10 @@ func tallyOf(visits []visit, firstPID int64) tally {
 		case v.err != nil:
 			t.reset++
 		case v.by.PID != firstPID:
-			lag := ms(v.served - at)
-			t.wait[at], t.lag[at] = max(t.wait[at], ms(v.served-v.began)), min(cmp.Or(t.lag[at], lag), lag)
+			t.wait[at] = max(t.wait[at], ms(v.served-v.began))
+			if lag := ms(v.served - at); v.began < at {
+				t.lag[at] = min(cmp.Or(t.lag[at], lag), lag)
+			}
 		}
 	}
 	return t

@@ -60,6 +60,7 @@ func runServer(cfg serverConfig) error {
 		return err
 	}
 	defer heard.Close()
+	chunk := make([]byte, streamChunk)
 	plain := net.ListenConfig{KeepAlive: -1}
 	plain.SetMultipathTCP(false)
 	lis, err := plain.Listen(ctx, "tcp", cfg.Listen)
@@ -69,7 +70,6 @@ func runServer(cfg serverConfig) error {
 	self := stamp{PID: int64(os.Getpid()), Port: int64(lis.Addr().(*net.TCPAddr).Port), Listened: now()}
 	fmt.Println(int64(self.Listened))
 	context.AfterFunc(ctx, func() { lis.Close() })
-	chunk := make([]byte, streamChunk)
 	if err := acceptAll(lis, func(conn net.Conn) { serveClient(conn, self, chunk, heard) }); ctx.Err() == nil {
 		return err
 	}

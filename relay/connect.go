@@ -20,6 +20,8 @@ const (
 	quickStep = time.Millisecond
 	slowStep  = 20 * time.Millisecond
 	quickTime = 3 * time.Second
+	// It has waited longest, and gets a headStart before the others keep relays and program busy.
+	headStart = 2 * time.Millisecond
 	// An instance is tried last for so long after its gate has said no, or nothing.
 	avoidRefused = 50 * time.Millisecond
 	avoidSilent  = 5 * time.Second
@@ -84,8 +86,11 @@ func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
 		r.mu.Unlock()
 		select {
 		case a.first <- struct{}{}:
-			f = r.keepAsking(ctx, a, q)
-			<-a.first
+			if f = r.keepAsking(ctx, a, q); f == nil {
+				<-a.first
+			} else {
+				time.AfterFunc(headStart, func() { r.locked(a.opened.fire); <-a.first })
+			}
 		case <-opened:
 			f = r.attemptInTurn(ctx, a, q)
 		case <-ctx.Done():
@@ -103,7 +108,6 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 			since = time.Now()
 		}
 		if f := r.attempt(ctx, a, q); f != nil {
-			r.locked(a.opened.fire)
 			return f
 		}
 		step := quickStep

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"net/netip"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -28,14 +29,22 @@ type Socket struct {
 	inode  string
 }
 
-// States in the table.
+// States of sockets in the kernel.
 const (
-	stateListen      = "0A"
-	stateUnconnected = "07"
+	stateListen      = 10
+	stateUnconnected = 7
 )
 
 // All returns the sockets of a network.
 func All(network string) iter.Seq[Socket] {
+	if all, err := diagnose(network); err == nil {
+		return slices.Values(all)
+	}
+	return inTables(network)
+}
+
+// inTables reads them from /proc, for a kernel without sock_diag or a process that may not use it.
+func inTables(network string) iter.Seq[Socket] {
 	return func(yield func(Socket) bool) {
 		for _, name := range []string{network, network + "6"} {
 			f, err := os.Open("/proc/net/" + name)
@@ -68,10 +77,10 @@ func scan(r io.Reader, network string, yield func(Socket) bool) bool {
 	return true
 }
 
-func parse(line string) (s Socket, state string, ok bool) {
+func parse(line string) (s Socket, state uint64, ok bool) {
 	f := strings.Fields(line)
 	if len(f) < 10 {
-		return s, "", false
+		return s, 0, false
 	}
 	host, port, _ := strings.Cut(f[1], ":")
 	raw, _ := hex.DecodeString(host)
@@ -80,9 +89,10 @@ func parse(line string) (s Socket, state string, ok bool) {
 	}
 	ip, ok := netip.AddrFromSlice(raw)
 	number, err := strconv.ParseUint(port, 16, 16)
+	state, _ = strconv.ParseUint(f[3], 16, 8)
 	_, received, _ := strings.Cut(f[4], ":")
 	queued, _ := strconv.ParseUint(received, 16, 31)
-	return Socket{netip.AddrPortFrom(ip.Unmap(), uint16(number)), int(queued), f[9]}, f[3], ok && err == nil
+	return Socket{netip.AddrPortFrom(ip.Unmap(), uint16(number)), int(queued), f[9]}, state, ok && err == nil
 }
 
 // Overlaps reports whether the socket gets what is sent to an address, or a part of it.
