@@ -10,7 +10,7 @@ import (
 )
 
 // How often replicas compare themselves (P9): after this many entries, or after this time if
-// there was any entry. Hashing a state of 10,000 children takes about 60 ms.
+// there was any entry.
 const (
 	checksumEvery = 2048
 	checksumAfter = 60 * time.Second

@@ -83,7 +83,7 @@ func (r *replica) wake() {
 	r.watch, r.changed = make(chan struct{}), time.Now()
 }
 
-// Snapshot implements raft.FSM. The state is encoded here and now, so what Persist writes later
+// Snapshot implements raft.FSM. The state is fixed here and now, so what Persist writes later
 // cannot be newer than its index. A state that is wrong, or may be, is never written to disk:
 // the log stays, and after a restart the difference is found again.
 func (r *replica) Snapshot() (raft.FSMSnapshot, error) {
@@ -96,11 +96,7 @@ func (r *replica) Snapshot() (raft.FSMSnapshot, error) {
 }
 
 func (r *replica) encode() (raft.FSMSnapshot, error) {
-	data, err := r.m.Snapshot()
-	if err != nil {
-		return nil, err
-	}
-	i := &encodedState{data: data, over: make(chan struct{})}
+	i := &encodedState{image: r.m.Image(), over: make(chan struct{})}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.saved = i
@@ -117,12 +113,9 @@ func (r *replica) Restore(rc io.ReadCloser) error {
 	if saved != nil {
 		saved.discard()
 	}
-	data, err := io.ReadAll(rc)
 	r.changing.Lock()
 	defer r.changing.Unlock()
-	if err == nil {
-		err = r.m.Restore(data)
-	}
+	err := r.m.RestoreFrom(rc)
 	if err == nil {
 		err = r.noteSnapshot()
 	}

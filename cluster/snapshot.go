@@ -5,6 +5,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/fsm"
 )
 
 // encodedState is a state that raft writes to a snapshot in the background. If raft installs
@@ -12,7 +14,7 @@ import (
 // one. A leader then sends the newer one to a follower again and again, and a follower refuses
 // all later entries (raft#248). So the two must not overlap.
 type encodedState struct {
-	data []byte
+	image *fsm.Image
 
 	mu      sync.Mutex
 	writing bool
@@ -31,7 +33,7 @@ func (i *encodedState) Persist(sink raft.SnapshotSink) error {
 	if stale {
 		return errStale // raft cancels the sink
 	}
-	if _, err := sink.Write(i.data); err != nil {
+	if err := i.image.Encode(sink); err != nil {
 		_ = sink.Cancel()
 		return err
 	}
@@ -39,7 +41,10 @@ func (i *encodedState) Persist(sink raft.SnapshotSink) error {
 }
 
 // Release is the last call that raft makes.
-func (i *encodedState) Release() { close(i.over) }
+func (i *encodedState) Release() {
+	i.image.Release()
+	close(i.over)
+}
 
 // discard returns when raft can no longer record this state as its newest snapshot. If writing
 // has not begun, it must not wait: raft needs its main loop to begin, and that loop is

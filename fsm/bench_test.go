@@ -32,28 +32,6 @@ func large(b *testing.B) *harness {
 	return h
 }
 
-// BenchmarkCrash: one child of 10,000 crashes and is up again: two entries, their
-// encoding and what the leader reads of them included.
-func BenchmarkCrash(b *testing.B) {
-	h := large(b)
-	b.ReportAllocs()
-	for b.Loop() {
-		h.must(event(h.ref("shop/c500"), tree.EventExited))
-		h.must(event(h.ref("shop/c500"), tree.EventStarted))
-		if paths, _ := h.m.TakeChanged(); len(paths) == 0 {
-			b.Fatal("nothing changed")
-		}
-	}
-}
-
-func BenchmarkSnapshot(b *testing.B) {
-	h := large(b)
-	b.ReportAllocs()
-	for b.Loop() {
-		b.SetBytes(int64(len(h.snapshot())))
-	}
-}
-
 func BenchmarkRestore(b *testing.B) {
 	h := large(b)
 	data, m := h.snapshot(), New()
@@ -73,13 +51,5 @@ func BenchmarkPending(b *testing.B) {
 		if n := len(h.pending()); n != 1000 {
 			b.Fatal(n)
 		}
-	}
-}
-
-// BenchmarkChecksum is what one checksum entry costs each replica.
-func BenchmarkChecksum(b *testing.B) {
-	h := large(b)
-	for b.Loop() {
-		h.must(checksum(nil))
 	}
 }

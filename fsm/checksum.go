@@ -107,7 +107,7 @@ func (m *Machine) remember(cmds []Command) error {
 	if !slices.ContainsFunc(cmds, func(c Command) bool { return c.Type == TypeChecksum }) {
 		return nil
 	}
-	hash, err := m.s.hash()
+	hash, err := m.s.checksum()
 	if err != nil {
 		return fmt.Errorf("cannot hash the state after log index %d: %w", m.s.index, err)
 	}

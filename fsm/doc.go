@@ -13,9 +13,10 @@
 //
 //   - after.go: trees that come after other trees
 //   - batch.go: changes of several trees, of which all are made or none
-//   - checksum.go: how a replica finds out that it differs from the others
+//   - checksum.go, digest.go: how a replica finds out that it differs from the others
 //   - circuits.go, health.go: how bad nodes are told from bad children
 //   - foreign.go: the state of another cluster
+//   - image.go, load.go: snapshots, written while Apply goes on and read tree by tree
 //   - level.go, needs.go: how builds of different versions work together
 //   - storm.go: the rate limit for restarts
 //   - words.go: texts in the state

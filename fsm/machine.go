@@ -87,6 +87,9 @@ type state struct {
 	// left is the index at which a node left last, as far as this replica has seen it.
 	left uint64
 
+	digests digests
+	images  []*Image // that may still need trees
+
 	pos uint16 // position in the entry of the present input
 }
 
@@ -134,6 +137,7 @@ func (m *Machine) Apply(index uint64, data []byte) ([]Result, error) {
 		results[i].Index = index
 	}
 	s.propagate(&e)
+	s.hashAhead()
 	if err := m.remember(e.Commands); err != nil {
 		return nil, err
 	}
@@ -239,6 +243,7 @@ func (s *state) step(t *supervisor.Tree, in tree.Input) ([]tree.Decision, error)
 // stepHere is like step but does not move on to the next stamp. Different trees may share a
 // stamp, but the inputs of one tree may not.
 func (s *state) stepHere(t *supervisor.Tree, in tree.Input) ([]tree.Decision, error) {
+	s.preserve(t)
 	t.SetPace(s.pace)
 	t.SetLevel(s.level)
 	t.SetWall(tree.WallTime(s.wall))
@@ -267,6 +272,7 @@ func (s *state) eachTree(in tree.Input) []tree.Decision {
 // that was deleted and has no lives left.
 func (s *state) follow(t *supervisor.Tree) {
 	for _, path := range t.Changed() {
+		s.digests.unhashed++
 		s.place(t, path)
 		s.changed[path] = true
 	}

@@ -35,7 +35,10 @@ func TestReplicasAgree(t *testing.T) {
 			}
 			sameState(rt, "the twin", w.m, twin)
 			sameState(rt, "the restored", w.m, third)
-			sameState(rt, "a copy", w.m, restoredFrom(rt, w.m))
+			copied := restoredFrom(rt, w.m)
+			sameState(rt, "a copy", w.m, copied)
+			checkDigests(rt, w.m, copied)
+			checkDigests(rt, third, copied)
 			checkDerived(rt, w.m)
 			checkDerived(rt, third)
 			checkOrders(rt, w.m)

@@ -40,6 +40,7 @@ func (s *state) record(r Record) {
 		s.records = slices.Delete(s.records, 0, len(s.records)-MaxRecords)
 	}
 	s.records = append(s.records, r)
+	s.digests.newRecords++
 }
 
 // recordDecision adds a decision to the stream. From level 1 on, its sentence is stored only

@@ -1,10 +1,10 @@
 package fsm
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"time"
@@ -41,44 +41,37 @@ type snapshot struct {
 	Secrets []Sealed `cbor:"19,keyasint,omitempty"`
 }
 
-// Snapshot returns the whole encoded state. Apply waits meanwhile.
-func (m *Machine) Snapshot() ([]byte, error) {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.s.encode()
-}
+// Keys of the fields of snapshot that are written or read apart from the others.
+const (
+	keySchema  uint64 = 1
+	keyTrees   uint64 = 8
+	keyRecords uint64 = 9
+)
+
+// Snapshot returns the whole encoded state. Image does the same without holding all bytes at once.
+func (m *Machine) Snapshot() ([]byte, error) { return m.Image().bytes() }
 
 // Hash returns the SHA-256 of the encoded state and its log index. Replicas at the same index
 // have the same hash (P9).
 func (m *Machine) Hash() (uint64, string, error) {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	hash, err := m.s.hash()
-	return m.s.index, hash, err
+	i := m.Image()
+	hash, err := i.hash()
+	return i.index, hash, err
 }
 
-func (s *state) hash() (string, error) {
-	data, err := s.encode()
-	if err != nil {
-		return "", err
-	}
-	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:]), nil
-}
+func (s *state) encode() ([]byte, error) { return s.image().bytes() }
 
-func (s *state) encode() ([]byte, error) {
+// rest returns the snapshot without trees and records.
+func (s *state) rest() *snapshot {
 	lost := s.forgotten()
 	snap := snapshot{
 		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
-		Wall: s.wall, Records: s.kept(), Requests: s.requests, Storm: s.storm,
+		Wall: s.wall, Requests: s.requests, Storm: s.storm,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
 		Access: s.access, Keys: s.keys, Secrets: s.secrets,
 	}
 	for _, id := range s.nodeIDs() {
 		snap.Nodes = append(snap.Nodes, s.nodes[id])
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
-		snap.Trees = append(snap.Trees, s.trees[name].State())
 	}
 	for _, path := range slices.Sorted(maps.Keys(s.faults)) {
 		snap.Faults = append(snap.Faults, s.faults[path])
@@ -86,11 +79,14 @@ func (s *state) encode() ([]byte, error) {
 	for _, id := range slices.Sorted(maps.Keys(s.circuits)) {
 		snap.Circuits = append(snap.Circuits, s.circuits[id])
 	}
-	return encMode.Marshal(snap)
+	return &snap
 }
 
 // Restore replaces the whole state. After an error, the state is unchanged.
-func (m *Machine) Restore(data []byte) error {
+func (m *Machine) Restore(data []byte) error { return m.RestoreFrom(bytes.NewReader(data)) }
+
+// RestoreFrom is Restore for a snapshot that is not in memory.
+func (m *Machine) RestoreFrom(data io.Reader) error {
 	s, err := load(data)
 	if err != nil {
 		return err
@@ -99,14 +95,6 @@ func (m *Machine) Restore(data []byte) error {
 	defer m.mu.Unlock()
 	m.s, m.sums = s, sums{}
 	return nil
-}
-
-func load(data []byte) (state, error) {
-	snap, err := unpack(data)
-	if err != nil {
-		return state{}, err
-	}
-	return snap.state()
 }
 
 func unpack(data []byte) (snap snapshot, err error) {
@@ -123,7 +111,8 @@ func unknownSchema(schema int) error {
 	return fmt.Errorf("cannot restore a snapshot of schema %d: this build knows %d to %d; run a newer selfware-node", schema, Schema, Schema+MaxLevel)
 }
 
-func (snap *snapshot) state() (state, error) {
+// state builds the state. trees are those of the snapshot that are built already.
+func (snap *snapshot) state(trees ...*supervisor.Tree) (state, error) {
 	s := newState()
 	if s.level = int(snap.Schema) - Schema; s.level < 0 || s.level > MaxLevel {
 		return s, unknownSchema(int(snap.Schema))
@@ -143,6 +132,9 @@ func (snap *snapshot) state() (state, error) {
 		if err != nil {
 			return s, err
 		}
+		trees = append(trees, t)
+	}
+	for _, t := range trees {
 		s.trees[t.Name()] = t
 		s.follow(t)
 	}

@@ -175,6 +175,7 @@ func (t *Tree) prolong() {
 		for _, n := range w.watched {
 			if t.barred(n) {
 				n.watch.Since = t.at.Time
+				t.outdate(n)
 				t.touch(t.root)
 			}
 		}

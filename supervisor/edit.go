@@ -448,6 +448,7 @@ func (t *Tree) recount() {
 	}
 	sum(t.root)
 	t.countFormer()
+	t.sumChildren()
 	clear(t.stopping)
 	for _, n := range t.byPath { // order-free: sums
 		t.countBatch(n, n.life, +1)

@@ -184,6 +184,7 @@ func causeOf(run tree.JobRun) tree.Cause {
 func (t *Tree) KeepHandled(present *Tree) {
 	for _, p := range present.jobs {
 		if n := t.byPath[p.path]; n != nil && n.job != nil {
+			t.outdate(n)
 			n.job.Runs = max(n.job.Runs, p.job.Runs)
 			for _, s := range p.job.Timer.Handled {
 				n.job.Timer.Handled = withSpan(n.job.Timer.Handled, s)

@@ -127,6 +127,9 @@ func (t *Tree) touch(n *node) {
 	if n.parent == nil {
 		n = cmp.Or(t.byPath[n.path], n) // its path may belong to a supervisor now
 	}
+	if t.outdate(n); n.parent != nil && n.parent.policy.Shared() {
+		t.outdate(n.parent) // it has the window of n
+	}
 	if !n.dirty {
 		n.dirty = true
 		t.changed = append(t.changed, n)

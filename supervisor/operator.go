@@ -73,6 +73,7 @@ func (t *Tree) startAll(n *node, asNew bool, cause tree.Cause) {
 	if n.worker() {
 		if asNew {
 			n.forget()
+			t.outdate(n)
 		}
 		phase := n.life.Phase
 		if phase == tree.PhaseStopping { // the phase that it will have: what is finished then is not started now

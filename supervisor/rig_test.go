@@ -104,7 +104,11 @@ func encode(f failer, t *Tree) string {
 // brief is encode without the history, which is most of it.
 func brief(f failer, t *Tree) string {
 	f.Helper()
-	s := t.State()
+	return briefState(f, t.State())
+}
+
+func briefState(f failer, s State) string {
+	f.Helper()
 	for i := range s.Nodes {
 		s.Nodes[i].History = nil
 	}
@@ -182,7 +186,7 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	at := tree.Stamp{Index: r.index, Time: r.now, Generation: 1 + r.index/64}
 	r.log = append(r.log, entry{in, at, r.level})
 	before, seen, bound, held := brief(r, r.tree), views(r.tree), leased(r.tree), heldBack(r.tree)
-	stood := standing(r.tree)
+	stood, copied := standing(r.tree), r.tree.Copy()
 	r.forgetCounts(in)
 	lives := r.presentLives()
 	paused, progress, had := calmed(r.tree), updated(r.tree), programs(r.tree)
@@ -225,6 +229,8 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	r.checkDecisions(ds, at)
 	r.checkShutdowns(ds, stood, paused)
 	r.checkTree()
+	r.checkDigest()
+	r.checkCopy(copied, before)
 	return ds, err
 }
 

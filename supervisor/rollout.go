@@ -483,6 +483,7 @@ func (t *Tree) resume(cause tree.Cause) {
 	for _, w := range t.waves {
 		for _, n := range w.watched {
 			n.watch = &watch{Since: t.at.Time, New: n.watch.New}
+			t.outdate(n)
 		}
 	}
 	t.decide(t.root, tree.VerdictUpdate, cause, say("update-resumes"))

@@ -67,29 +67,38 @@ type NodeState struct {
 // State returns the state of the tree. The result shares memory with the tree: encode it before
 // the next Step.
 func (t *Tree) State() State {
+	s := t.stateOfRoot()
+	t.root.walk(func(n *node) {
+		if n.parent != nil {
+			ns := n.state()
+			ns.History = n.history.list(n.path)
+			s.Nodes = append(s.Nodes, ns)
+		}
+	})
+	return s
+}
+
+// stateOfRoot returns the State without its Nodes.
+func (t *Tree) stateOfRoot() State {
 	s := State{
 		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
 		Down: t.root.down, Pause: t.root.pause, Begun: t.root.begun, Shared: t.root.shared, History: t.root.history.list(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.born, Deps: t.deps, Follows: t.follows, Unbegun: t.unbegun,
 		Versions: t.versions, Edits: t.edits, Secrets: t.secrets,
 	}
-	t.root.walk(func(n *node) {
-		if n.parent != nil {
-			s.Nodes = append(s.Nodes, n.state())
-		}
-	})
 	for _, n := range t.leaving() {
 		ns := n.state()
-		ns.Spec = n.spec
+		ns.Spec, ns.History = n.spec, n.history.list(n.path)
 		s.Leaving = append(s.Leaving, ns)
 	}
 	return s
 }
 
+// state returns n without its History.
 func (n *node) state() NodeState {
 	return NodeState{
 		Path: n.path, Down: n.down, Begun: n.begun, Born: n.born, Window: n.window, Shared: n.shared, Loans: n.loans, Tallies: n.tallies,
-		Asked: n.askedUntil, Life: n.life, History: n.history.list(n.path), Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
+		Asked: n.askedUntil, Life: n.life, Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
 	}
 }
 
@@ -99,8 +108,8 @@ func (t *Tree) leaving() []*node {
 		return nil
 	}
 	gone := slices.Collect(maps.Values(t.outgoing)) // order-free: sorted below
-	for _, path := range slices.Sorted(maps.Keys(t.byPath)) {
-		if n := t.byPath[path]; n.parent == nil && n != t.root {
+	for _, n := range t.byPath {                    // order-free: sorted below
+		if n.parent == nil && n != t.root {
 			gone = append(gone, n)
 		}
 	}

@@ -44,6 +44,7 @@ type Tree struct {
 	// waiting are the children whose order must wait until others have started or ended.
 	waiting []*node
 	changed []*node
+	digests digests
 
 	// deps is the state of the paths that the tree comes after, and follows are its own paths
 	// that others come after, both as it was last told. While shut is set, nothing starts.
@@ -132,11 +133,13 @@ type node struct {
 
 	life    life
 	history history
+	digest  Digest
 	job     *jobState // nil unless it is one; see job.go
 	// exclusive: by its own spec, or by that of a supervisor above.
 	exclusive bool
 	dirty     bool // in Tree.changed
 	waits     bool // in Tree.waiting
+	outdated  bool // in Tree.digests
 
 	// next is the spec that n gets when it is updated. Until then, spec has the parts of the
 	// former one that n keeps. watch is set while n is being updated.
@@ -304,6 +307,7 @@ func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children [
 	n.home = t.home(parent, spec)
 	n.life.Phase = tree.PhaseStopped
 	t.byPath[path] = n
+	t.outdate(n)
 	if spec != nil && spec.Supervisor != nil {
 		n.rules = &rules{strategy: spec.Supervisor.Strategy, policy: spec.Supervisor.RestartPolicy, auto: spec.Supervisor.AutoShutdown}
 	}
@@ -374,6 +378,7 @@ func (n *node) workers() []*node {
 // ErrRefused, the tree is unchanged.
 func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	t.at, t.epoch, t.out = at, at.Epoch(), nil
+	t.digests.rest = Digest{}
 	if err := t.dispatch(in); err != nil {
 		return nil, err
 	}
