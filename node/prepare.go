@@ -337,7 +337,7 @@ const maxSeeds = 8
 // that is interrupted, the dir counts as prepared and never used, or as not prepared.
 var ownFiles = []string{
 	"boot", "starts", "peers", "run", "logs", "api.sock", "keeper.sock",
-	holdFile, poisonFile, removedFile, keysFile, nodeKeyFile, "raft/raft.db", "raft/snapshots", "node.json",
+	holdFile, poisonFile, removedFile, keysFile, nodeKeyFile, "raft/wal", "raft/wal.new", "raft/raft.db", "raft/snapshots", "node.json",
 }
 
 // clear removes what a node that was never accepted has left in its data dir.

@@ -7,9 +7,15 @@ import (
 
 // BenchmarkStoreLogs is one append with its fsync, to a log of some length.
 func BenchmarkStoreLogs(b *testing.B) {
+	for name, open := range formats {
+		b.Run(name, func(b *testing.B) { benchmarkStoreLogs(b, open) })
+	}
+}
+
+func benchmarkStoreLogs(b *testing.B, open func(Config) (*Store, error)) {
 	for _, batch := range []uint64{1, 64} {
 		b.Run(fmt.Sprint(batch), func(b *testing.B) {
-			s, err := Open(Config{Dir: b.TempDir()})
+			s, err := open(Config{Dir: b.TempDir()})
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -31,8 +37,14 @@ func BenchmarkStoreLogs(b *testing.B) {
 
 // BenchmarkOpen reads and verifies a log of 10,000 entries of 1 KiB.
 func BenchmarkOpen(b *testing.B) {
+	for name, open := range formats {
+		b.Run(name, func(b *testing.B) { benchmarkOpen(b, open) })
+	}
+}
+
+func benchmarkOpen(b *testing.B, open func(Config) (*Store, error)) {
 	dir := b.TempDir()
-	s, err := Open(Config{Dir: dir})
+	s, err := open(Config{Dir: dir})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -33,7 +33,7 @@ const keyTail = "selfware.Log"
 
 // known are the keys that confBucket may hold. Any other key is a damaged one.
 var known = map[string]bool{
-	"CurrentTerm": true, keyVoteTerm: true, keyVoteCand: true, keyVote: true, keySnapshot: true,
+	"CurrentTerm": true, keyVoteTerm: true, keyVoteCand: true, keyVote: true, keySnapshot: true, keyMoved: true,
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -83,15 +83,24 @@ func openBolt(dir string, log *slog.Logger) (*bolt, contentsOf, error) {
 			return b, has, nil
 		}
 	}
+	return nil, has, cannotOpen(dir, readOnly, err)
+}
+
+// cannotOpen describes to the operator why a store does not open.
+func cannotOpen(dir string, readOnly bool, err error) error {
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
-		return nil, has, fmt.Errorf("data dir %s %w", dir, ErrInUse)
+		return fmt.Errorf("data dir %s %w", dir, ErrInUse)
 	case errors.Is(err, errDamaged):
-		return nil, has, fmt.Errorf("cannot use the raft log in %s: %w; move the directory away and join as a new node", dir, err)
+		return unusable(dir, err)
 	case readOnly:
-		return nil, has, fmt.Errorf("cannot read raft log in %s: %w", dir, err)
+		return fmt.Errorf("cannot read raft log in %s: %w", dir, err)
 	}
-	return nil, has, explain("raft log", dir, err)
+	return explain("raft log", dir, err)
+}
+
+func unusable(dir string, why error) error {
+	return fmt.Errorf("cannot use the raft log in %s: %w; move the directory away and join as a new node", dir, why)
 }
 
 // create makes the file if it is missing or empty. It appears whole or not at all: on a full disk
@@ -166,12 +175,6 @@ func (b *bolt) tail() tail {
 	return b.at
 }
 
-// FirstIndex implements raft.LogStore.
-func (b *bolt) FirstIndex() (uint64, error) { return b.tail().first, nil }
-
-// LastIndex implements raft.LogStore.
-func (b *bolt) LastIndex() (uint64, error) { return b.tail().last, nil }
-
 // GetLog implements raft.LogStore.
 func (b *bolt) GetLog(index uint64, l *raft.Log) error {
 	if index == markIndex {
@@ -199,8 +202,27 @@ func (b *bolt) get(index uint64, l *raft.Log) (sum uint32, err error) {
 	return sum, err
 }
 
-// StoreLog implements raft.LogStore.
-func (b *bolt) StoreLog(l *raft.Log) error { return b.StoreLogs([]*raft.Log{l}) }
+// entriesAfter reads the entries behind an index, until they have a number of bytes. It follows their
+// chain, so that damage cannot pass for a gap.
+func (b *bolt) entriesAfter(index uint64, limit int) (logs []*raft.Log, err error) {
+	err = b.db.View(func(tx *bbolt.Tx) error {
+		c, walk := tx.Bucket(logBucket).Cursor(), chainWalk{has: new(contentsOf)}
+		for k, val := c.Seek(key(index)); k != nil && !bytes.Equal(k, key(markIndex)) && limit > 0; k, val = c.Next() {
+			l := new(raft.Log)
+			if err := decodeEntry(val, l); err != nil {
+				return err
+			}
+			if err := walk.entry(l.Index, l); err != nil {
+				return err
+			}
+			if l.Index > index {
+				logs, limit = append(logs, l), limit-len(val)
+			}
+		}
+		return nil
+	})
+	return logs, err
+}
 
 // StoreLogs implements raft.LogStore. Raft deletes old entries before it writes others with the
 // same index.
@@ -304,7 +326,7 @@ func (b *bolt) without(from, to uint64) (tail, error) {
 
 // Set implements raft.StableStore.
 func (b *bolt) Set(k, val []byte) error {
-	if !known[string(k)] {
+	if !known[string(k)] || string(k) == keyMoved {
 		return fmt.Errorf("cannot store %q: it is no key of raft's", k)
 	}
 	return b.db.Update(func(tx *bbolt.Tx) error { return tx.Bucket(confBucket).Put(k, seal(string(k), val)) })
@@ -322,9 +344,6 @@ func (b *bolt) Get(k []byte) (val []byte, err error) {
 	})
 	return val, err
 }
-
-// SetUint64 implements raft.StableStore.
-func (b *bolt) SetUint64(k []byte, val uint64) error { return b.Set(k, key(val)) }
 
 // GetUint64 implements raft.StableStore.
 func (b *bolt) GetUint64(k []byte) (uint64, error) {

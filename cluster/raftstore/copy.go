@@ -11,11 +11,7 @@ import (
 // changes nothing in dir, and fails if another process has the store open. No node can open the
 // store while it is being copied.
 func Copy(dir, to string) error {
-	file := filepath.Join(dir, fileName)
-	if fi, err := os.Stat(file); err != nil || fi.Size() == 0 {
-		return fmt.Errorf("no raft log in %s (%v)", dir, err)
-	}
-	db, _, err := openBolt(dir, nil) // read-only, it takes a lock and writes nothing
+	db, _, err := openStopped(dir)
 	if err != nil {
 		return err
 	}
@@ -23,9 +19,12 @@ func Copy(dir, to string) error {
 	if err := os.MkdirAll(to, 0o700); err != nil {
 		return fmt.Errorf("cannot copy raft store: %w", err)
 	}
-	data, err := os.ReadFile(file)
+	data, err := os.ReadFile(filepath.Join(dir, fileName))
 	if err == nil {
 		err = os.WriteFile(filepath.Join(to, fileName), data, 0o600)
+	}
+	if err == nil && db.wal != nil {
+		err = copyWAL(db.wal.dir, filepath.Join(to, walDir))
 	}
 	if snaps := filepath.Join(dir, snapDir); err == nil {
 		if _, missing := os.Stat(snaps); !errors.Is(missing, os.ErrNotExist) {
@@ -36,4 +35,12 @@ func Copy(dir, to string) error {
 		return fmt.Errorf("cannot copy raft store: %w", err)
 	}
 	return nil
+}
+
+// copyWAL makes the folder itself, since CopyFS would let everybody read it.
+func copyWAL(dir, to string) error {
+	if err := os.Mkdir(to, 0o700); err != nil {
+		return err
+	}
+	return os.CopyFS(to, os.DirFS(dir))
 }

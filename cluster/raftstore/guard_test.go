@@ -85,15 +85,15 @@ func TestFullDiskMessage(t *testing.T) {
 
 // fullDisk fills a real, small file system: the writes that were
 // acknowledged are all there afterwards.
-func fullDisk(t *testing.T) {
+func fullDisk(t *testing.T, open func(Config) (*Store, error)) {
 	dir := t.TempDir()
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=1m"); err != nil {
+	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=2m"); err != nil {
 		t.Skipf("cannot mount a tmpfs: %v", err)
 	}
 	defer syscall.Unmount(dir, 0)
 	var fatal error
 	cfg := Config{Dir: dir, Fatal: func(err error) { fatal = err }}
-	s, err := Open(cfg)
+	s, err := open(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -286,6 +286,8 @@ func TestMain(m *testing.M) {
 		s, err := Open(Config{Dir: os.Getenv("DIR")})
 		fmt.Println(s != nil, err)
 		os.Exit(0)
+	case "steps":
+		acknowledgeSteps(os.Getenv("DIR"))
 	case "sync":
 		acknowledge(os.Getenv("DIR"))
 	}

@@ -56,11 +56,7 @@ func Inspect(dir string) (Info, error) {
 }
 
 func inspectLog(dir string, info *Info) error {
-	path := filepath.Join(dir, fileName)
-	if fi, err := os.Stat(path); err != nil || fi.Size() == 0 {
-		return fmt.Errorf("no raft log in %s (%v)", dir, err)
-	}
-	db, has, err := openBolt(dir, nil)
+	db, has, err := openStopped(dir)
 	if err != nil {
 		return err
 	}
@@ -74,7 +70,7 @@ func inspectLog(dir string, info *Info) error {
 	return nil
 }
 
-func readLog(db *bolt, info *Info) (err error) {
+func readLog(db *disk, info *Info) (err error) {
 	if info.CurrentTerm, err = db.GetUint64([]byte("CurrentTerm")); err != nil && !notFound(err) {
 		return err
 	}

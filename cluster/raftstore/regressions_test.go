@@ -18,7 +18,7 @@ func TestRegressions(t *testing.T) {
 	t.Run("raft614-bad-disk-reelected", raft614)
 	t.Run("raft661-vote-crash", raft661)
 	t.Run("raft163-enospc", func(t *testing.T) {
-		t.Run("no acknowledged entry is lost", fullDisk)
+		t.Run("no acknowledged entry is lost", func(t *testing.T) { eachFormat(t, fullDisk) })
 		t.Run("no entry is served that was not stored", cacheHoldsOnlyStored)
 	})
 	t.Run("nats-bitflip-minority", bitflips)

@@ -70,6 +70,7 @@ type Store struct {
 	raft.LogStore // a cache over the guard
 	raft.StableStore
 	guard  *guard
+	disk   *disk // nil: in memory
 	sizes  sizes
 	snaps  *snapshots
 	closer io.Closer
@@ -89,7 +90,7 @@ func Open(cfg Config) (*Store, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("cannot open raft store: %w", err)
 	}
-	db, has, err := openBolt(cfg.Dir, cfg.Logger)
+	db, has, err := openDisk(cfg.Dir, cfg.Logger)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-func assemble(cfg Config, db *bolt, has contentsOf) (*Store, error) {
+func assemble(cfg Config, db *disk, has contentsOf) (*Store, error) {
 	files, err := openSnapshots(cfg)
 	if err != nil {
 		return nil, err
@@ -111,7 +112,7 @@ func assemble(cfg Config, db *bolt, has contentsOf) (*Store, error) {
 		return nil, err
 	}
 	s := newStore(cfg, db, files, db)
-	s.sizes.all = has.sizes
+	s.disk, s.sizes.all = db, has.sizes
 	s.snaps.dir = cfg.Dir
 	s.committed.open(cfg.Dir)
 	if err := s.checkSnapshots(has); err != nil {

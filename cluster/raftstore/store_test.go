@@ -14,17 +14,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// kinds opens the two kinds of store; the function given to f opens it again
+// kinds opens each kind of store; the function given to f opens it again
 // after a crash.
 func kinds(t *testing.T, f func(t *testing.T, open func() *Store)) {
-	t.Run("bolt", func(t *testing.T) {
+	eachFormat(t, func(t *testing.T, open func(Config) (*Store, error)) {
 		dir := filepath.Join(t.TempDir(), "node", "raft")
 		var last *Store
 		f(t, func() *Store {
 			if last != nil {
 				last.Close()
 			}
-			s, err := Open(Config{Dir: dir, Fatal: func(err error) { t.Error(err) }})
+			s, err := open(Config{Dir: dir, Fatal: func(err error) { t.Error(err) }})
 			if err != nil {
 				t.Fatal(err)
 			}

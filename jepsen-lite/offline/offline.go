@@ -164,12 +164,11 @@ func finish(log *history.Log, d *history.Disk, dir string, before []part, traceT
 	})
 }
 
-// withStore opens a store that nobody else has.
+// withStore reads a store that nobody else has, and leaves it as it is.
 func withStore(dir string, use func(*raftstore.Store) error) (err error) {
-	var failed error
-	s, err := raftstore.Open(raftstore.Config{Dir: dir, Fatal: func(err error) { failed = err }})
+	s, err := raftstore.Load(dir)
 	if err != nil {
 		return err
 	}
-	return errors.Join(use(s), failed, s.Close())
+	return errors.Join(use(s), s.Err(), s.Close())
 }

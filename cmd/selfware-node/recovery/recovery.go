@@ -156,7 +156,7 @@ func names(voters []Voter) string {
 
 func readState(dir string) (State, error) {
 	st := State{Nodes: []string{}, Trees: []TreeSize{}}
-	store, err := raftstore.Open(raftstore.Config{Dir: filepath.Join(dir, "raft")})
+	store, err := raftstore.Load(filepath.Join(dir, "raft"))
 	if err != nil {
 		return st, fmt.Errorf("cannot read %s: %w", dir, err)
 	}

@@ -1,0 +1,248 @@
+package raftstore
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sort"
+	"sync"
+
+	"github.com/hashicorp/raft"
+	"github.com/hashicorp/raft-wal/segment"
+	"github.com/hashicorp/raft-wal/types"
+)
+
+const (
+	walDir = "wal"
+	// A segment is followed by a new one at segmentSize, or at maxSegment at the latest if the disk
+	// is full.
+	segmentSize = 8 << 20
+	maxSegment  = 1 << 30
+	// The largest write buffers that are kept: of the newest segment, and of each other one.
+	newestBuffer, olderBuffer = 1 << 20, 64 << 10
+)
+
+// wal is the write-ahead log: numbered records in segment files, which are only appended to. A record
+// is an entry, or with the index markIndex the deletion of a range of entries. So each change is one
+// write and one sync, needs no new file, and the log may have gaps. The checksums of the records form
+// a chain, as those of the entries in bolt do.
+//
+// It is no raft.MonotonicLogStore. Raft would delete the whole log of such a store at a restore, and a
+// leader needs it to undo a restore that the others did not get.
+type wal struct {
+	dir      string
+	rotateAt int64
+	counts   counts
+
+	writing sync.Mutex // held for a whole change; guards end
+	end     walEnd
+	endFile *os.File
+
+	mu       sync.RWMutex // with writing, for changes of what follows; never held during a sync
+	segments []*segmentFile
+	entries  []location // ascending in both fields
+}
+
+// location is the record that holds an entry.
+type location struct{ index, record uint64 }
+
+func (w *wal) newest() *segmentFile { return w.segments[len(w.segments)-1] }
+
+func (w *wal) tail() tail {
+	w.mu.RLock()
+	defer w.mu.RUnlock()
+	if len(w.entries) == 0 {
+		return tail{}
+	}
+	return tail{first: w.entries[0].index, last: w.entries[len(w.entries)-1].index}
+}
+
+// span returns the part of entries that is in a range of indexes.
+func (w *wal) span(from, to uint64) (i, j int) {
+	i = sort.Search(len(w.entries), func(k int) bool { return w.entries[k].index >= from })
+	j = sort.Search(len(w.entries), func(k int) bool { return w.entries[k].index > to })
+	return i, max(i, j)
+}
+
+// segmentOf returns the position of the segment that has a record.
+func (w *wal) segmentOf(record uint64) int {
+	return sort.Search(len(w.segments), func(k int) bool { return w.segments[k].base > record }) - 1
+}
+
+// GetLog reads an entry and verifies its checksum.
+func (w *wal) GetLog(index uint64, l *raft.Log) error {
+	w.mu.RLock()
+	defer w.mu.RUnlock()
+	i, j := w.span(index, index)
+	if i == j {
+		return raft.ErrLogNotFound
+	}
+	record := w.entries[i].record
+	buf, err := w.segments[w.segmentOf(record)].records.GetLog(record)
+	if err != nil {
+		return fmt.Errorf("entry %d: %v", index, err) // not wrapped: "not found" would pass for a gap
+	}
+	defer buf.Close()
+	*l = raft.Log{}
+	if err := decodeEntry(buf.Bs, l); err != nil {
+		return err
+	}
+	_, _, err = unchain(index, l)
+	return err
+}
+
+// StoreLogs appends entries.
+func (w *wal) StoreLogs(logs []*raft.Log) error {
+	w.writing.Lock()
+	defer w.writing.Unlock()
+	last := w.tail().last
+	for _, l := range logs {
+		if l.Index <= last || l.Index == markIndex {
+			return fmt.Errorf("cannot write entry %d: the log reaches entry %d", l.Index, last)
+		}
+		last = l.Index
+	}
+	return w.append(logs...)
+}
+
+// DeleteRange deletes entries, and the oldest segments if they have no others.
+func (w *wal) DeleteRange(from, to uint64) error {
+	w.writing.Lock()
+	defer w.writing.Unlock()
+	if err := w.append(&raft.Log{Index: markIndex, Data: append(key(from), key(to)...)}); err != nil {
+		return err
+	}
+	return w.removeUnused()
+}
+
+// append writes records and syncs them. After a crash all of them are there, or none.
+func (w *wal) append(logs ...*raft.Log) error {
+	if err := w.rotateIfLarge(); err != nil {
+		return err
+	}
+	end, batch := w.end, make([]types.LogEntry, len(logs))
+	for i, l := range logs {
+		c := chain(l, end.sum)
+		data, err := encodeEntry(c)
+		if err != nil {
+			return err
+		}
+		if len(data) > segment.MaxEntrySize { // raft-wal would write it, but not read it
+			return segment.ErrTooBig
+		}
+		end.record, end.sum = end.record+1, sumOfChained(c)
+		batch[i] = types.LogEntry{Index: end.record, Data: data}
+	}
+	if err := w.newest().records.Append(batch); err != nil {
+		return err
+	}
+	w.end = end
+	if err := w.writeEnd(); err != nil {
+		return err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for i, l := range logs {
+		w.apply(l, batch[i].Index)
+	}
+	if w.newest().largest > newestBuffer {
+		return w.newest().attach()
+	}
+	return nil
+}
+
+// apply changes entries as a record says.
+func (w *wal) apply(l *raft.Log, record uint64) {
+	if l.Index != markIndex {
+		w.entries = append(w.entries, location{l.Index, record})
+		return
+	}
+	i, j := w.span(binary.BigEndian.Uint64(l.Data), binary.BigEndian.Uint64(l.Data[8:]))
+	w.entries = slices.Delete(w.entries, i, j)
+}
+
+// rotateIfLarge begins a new segment, unless that would give up a reserve that cannot be made again.
+func (w *wal) rotateIfLarge() error {
+	old := w.newest()
+	used := old.used.Load()
+	if used < w.rotateAt || used < old.room.upTo && old.room.free() < reserveFrom {
+		return nil
+	}
+	next, err := w.createSegment()
+	if isFull(err) && used < maxSegment {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	w.mu.Lock()
+	w.segments = append(w.segments, next)
+	if old.largest > olderBuffer {
+		err = old.attach()
+	}
+	w.mu.Unlock()
+	w.end.newest = next.base
+	return errors.Join(err, w.syncEnd(), old.file.Truncate(used)) // which frees its reserve
+}
+
+// createSegment makes an empty file for the next record. It counts once the end mark names it.
+func (w *wal) createSegment() (*segmentFile, error) {
+	f, err := w.openSegment(w.end.record+1, os.O_RDWR|os.O_CREATE|os.O_EXCL)
+	if err != nil {
+		return nil, err
+	}
+	f.room.keep(0)
+	if err := errors.Join(f.attach(), f.Sync(), syncDirs(w.dir)); err != nil {
+		return nil, errors.Join(err, f.Close(), w.remove(f.base))
+	}
+	return f, nil
+}
+
+func (w *wal) openSegment(base uint64, flag int) (*segmentFile, error) {
+	file, err := os.OpenFile(filepath.Join(w.dir, segmentName(base)), flag, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	return &segmentFile{file: file, base: base, room: roomOf(file), counts: &w.counts}, nil
+}
+
+func (w *wal) remove(base uint64) error { return os.Remove(filepath.Join(w.dir, segmentName(base))) }
+
+// removeUnused removes the segments before the first entry, after the end mark has given them up.
+func (w *wal) removeUnused() (err error) {
+	n := len(w.segments) - 1
+	if len(w.entries) > 0 {
+		n = w.segmentOf(w.entries[0].record)
+	}
+	if n == 0 {
+		return nil
+	}
+	w.end.oldest = w.segments[n].base
+	if err := w.syncEnd(); err != nil {
+		return err
+	}
+	unused := w.segments[:n]
+	w.mu.Lock()
+	w.segments = slices.Clone(w.segments[n:])
+	w.mu.Unlock()
+	for _, f := range unused {
+		err = errors.Join(err, f.Close(), w.remove(f.base))
+	}
+	return err
+}
+
+// Close closes the files.
+func (w *wal) Close() (err error) {
+	w.writing.Lock()
+	defer w.writing.Unlock()
+	if w.endFile != nil {
+		err = errors.Join(w.counts.sync(w.endFile), w.endFile.Close())
+	}
+	for _, f := range w.segments {
+		err = errors.Join(err, f.Close())
+	}
+	return err
+}
