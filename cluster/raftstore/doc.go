@@ -1,21 +1,26 @@
 // Package raftstore keeps on disk what raft must not forget: its log, term, vote and snapshots.
 // When the disk can no longer be trusted, it ends the process.
 //
-// The log, term and vote are in DIR/raft.db, a bbolt file in the layout of raft-boltdb.
-// (raft-boltdb itself takes eight times as long to read an entry of 4 MiB.) The last two
-// snapshots are in DIR/snapshots, written by raft's own file store. DIR/committed is a note that
-// nothing depends on. For simulations, Mem is a
-// Store in memory.
+// Term and vote are in DIR/raft.db, a bbolt file in the layout of raft-boltdb. So is the log, as the
+// first release expects, until MoveLog puts it into DIR/wal: a write-ahead log in segment files of
+// raft-wal, where a write costs one sync instead of two (wal.go). The last two snapshots are in
+// DIR/snapshots, written by raft's own file store. DIR/committed is a note that nothing depends on.
+// For simulations, Mem is a Store in memory.
 //
 // # Guarantees
 //
-//   - What was acknowledged is on disk: every write is a bolt transaction with its fsync.
+//   - What was acknowledged is on disk: every write is synced, and a crash leaves all of it or nothing.
 //   - A vote is stored completely or not at all (vote.go, raft#661).
 //   - What is read is what was written, or the node does not run. Entries have a CRC-32C that
 //     also covers the checksum of the entry before; values have one, too; a mark behind the
 //     last entry holds the end of this chain. Open verifies the whole file before bolt opens it
 //     (verify.go), so any flipped bit and any truncation is refused, or changes nothing that is
 //     read.
+//   - The same holds for the write-ahead log, and for a file of it that is missing. Open drops a
+//     write only if it lies beyond the end mark (walend.go) and lacks whole sectors (frames.go).
+//     After a power failure the mark may be behind by what the kernel had not written back; a
+//     disk that then also loses sectors of the last synced writes goes unnoticed.
+//   - The move survives a crash at any moment, and the first release refuses its result (move.go).
 //   - Snapshots end with a SHA-256 of their description and data, which is checked whenever one
 //     is opened. raft.db names the newest snapshot. If that is missing or damaged, Open fails;
 //     raft itself would silently use an older one, or none.
@@ -25,7 +30,8 @@
 //     filled after a successful StoreLogs (nats-streaming#1088 was caused by filling it before)
 //     and emptied before a DeleteRange.
 //   - Open rewrites a file that consists mostly of free pages. The new file is synced, verified
-//     and renamed, so one of the two is always there and complete (shrink.go).
+//     and renamed, so one of the two is always there and complete (shrink.go). A segment is
+//     removed with its last entry; until then deleted entries stay in it, as in free pages of bolt.
 //
 // # Faults
 //
@@ -48,9 +54,9 @@
 //   - Another process has the directory open: Open fails within a second.
 //   - A crash while a snapshot is written: Open removes the unfinished one.
 //
-// The tests flip a bit in every byte of the bolt file and of a snapshot, truncate them at many
-// offsets, compare random use with the verifier, and check with strace that everything is
-// synced before it is acknowledged. They use failing and hanging stores (Mem), crashes at every
-// single write of an election, a full tmpfs, a second process, a real raft whose leader's disk
-// hangs, and the same operations on both kinds of store.
+// The tests flip a bit in every byte of both logs and of a snapshot, truncate them at many offsets,
+// tear a write in every way, and compare random use with the verifier and with Mem. With strace they
+// check that everything is synced before it is acknowledged, and kill a process at each system call of
+// the move. They use failing and hanging stores (Mem), crashes at every single write of an election, a
+// full tmpfs, a second process, and a real raft whose leader's disk hangs.
 package raftstore
