@@ -7,7 +7,8 @@ import (
 )
 
 const (
-	endName = "end"
+	// endName sorts first: who copies a log in use, in the order of names, gets no mark that is ahead.
+	endName = "0-end"
 	endSize = 3*8 + 4
 )
 

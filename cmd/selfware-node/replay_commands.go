@@ -17,7 +17,7 @@ func (a *app) replayCommands() []*cli.Command {
 		Description: "   DIR (or --data) is the data dir of a stopped node; it is not changed. With --policy the same events go through\n" +
 			"   the tree with the policies of another file, and what would have been decided otherwise is marked.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "log", Usage: "read this `FILE` instead: a raft.db with its snapshots beside it"},
+			&cli.StringFlag{Name: "log", Usage: "read this `FILE` instead: a raft.db with its folders wal and snapshots beside it"},
 			&cli.Uint64Flag{Name: "index", Usage: "show only log entry `N`", DefaultText: "all"},
 			&cli.StringFlag{Name: "path", Usage: "show only the child or supervisor at `PATH`, and what is below it"},
 			&cli.StringFlag{Name: "policy", Usage: "compare with the restart policies of the tree in this `FILE`"},

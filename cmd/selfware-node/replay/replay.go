@@ -124,7 +124,7 @@ func folder(cfg Config) (string, error) {
 		return filepath.Join(cfg.Dir, "raft"), err
 	}
 	if filepath.Base(cfg.Log) != "raft.db" {
-		return "", fmt.Errorf("cannot replay %s: a log is a file raft.db, beside its folder snapshots if it has one", cfg.Log)
+		return "", fmt.Errorf("cannot replay %s: a log is a file raft.db, beside its folders wal and snapshots if it has them", cfg.Log)
 	}
 	return filepath.Dir(cfg.Log), nil
 }
