@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,6 +20,10 @@ const (
 	problemsPath = "/v1/problems"
 	// overviewAge is how long a list of problems is used again.
 	overviewAge = 250 * time.Millisecond
+	// nodeWait is how long a list waits for what it asks of other nodes. What is late is in the next one.
+	nodeWait = 200 * time.Millisecond
+	// leastWrites is how many writes it takes to call a disk slow.
+	leastWrites = 10
 )
 
 // overviews are the lists that were computed last, by the tree that their readers are kept to.
@@ -26,6 +31,7 @@ type overviews struct {
 	mu     sync.Mutex
 	at     time.Time
 	byTree map[string]view.Overview
+	output outputCache
 }
 
 type problemsInput struct {
@@ -59,10 +65,19 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 // it: of one tree or all, and with the output of programs from the role operate on. It is computed when it
 // is asked for, at most four times a second. Do not change the result, and do not call it within a View.
 func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overview {
-	return s.overview(rights.Tree)
+	o := s.overview(rights.Tree, s.Usage(ctx, false, nodeWait))
+	o.Problems = slices.Clone(o.Problems)
+	if rights.Role >= access.Operate {
+		s.addOutput(ctx, o.Problems)
+		return o
+	}
+	for i := range o.Problems {
+		o.Problems[i].Cause = withoutOutput(o.Problems[i].Cause)
+	}
+	return o
 }
 
-func (s *Server) overview(only string) view.Overview {
+func (s *Server) overview(only string, figures []NodeUsage) view.Overview {
 	c := &s.overviews
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,7 +88,7 @@ func (s *Server) overview(only string) view.Overview {
 	if !ok {
 		k := s.known(Asked{Stale: true})
 		r, now := s.reports(k), s.ClusterTime()
-		r.Tree = only
+		r.Tree, r.Nodes = only, nodeReports(figures)
 		s.machine(k).View(func(v fsm.View) {
 			if k != nil { // it may be ahead of the replica
 				now = max(now, v.Clock()+r.Age)
@@ -115,6 +130,23 @@ func (s *Server) reports(k *known) view.Reports {
 		r.Age = max(0, time.Since(k.AsOf))
 	}
 	return r
+}
+
+func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
+	all := make(map[string]view.NodeReport, len(figures))
+	for _, u := range figures {
+		var r view.NodeReport
+		if u.Machine.DiskWrites >= leastWrites {
+			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
+		}
+		for _, c := range u.Children {
+			r.Children = append(r.Children, view.ChildReport{
+				Path: c.Path, Memory: c.Memory, MemoryLimit: c.MemoryLimit, Processes: int64(c.Tasks), ProcessLimit: int64(c.TaskLimit), NotEnforced: c.NotEnforced,
+			})
+		}
+		all[u.ID] = r
+	}
+	return all
 }
 
 func (s *Server) dryRun(ctx context.Context, in *dryRunInput) (*answer[view.Preview], error) {

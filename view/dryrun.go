@@ -43,7 +43,12 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 	var cmd fsm.Command
 	var names Names
 	var err error
-	m.View(func(v fsm.View) { cmd, err = a.Command(v); names = NamesOf(v) })
+	m.View(func(v fsm.View) {
+		names = NamesOf(v)
+		if cmd, err = a.Command(v); err == nil && cmd.Needs().Level > v.Level() {
+			err = fmt.Errorf("%w: the cluster can do that after its upgrade; see `selfware-node upgrade`", tree.ErrRefused)
+		}
+	})
 	if err != nil {
 		return Preview{}, err
 	}

@@ -25,11 +25,13 @@ const (
 	SecretMissing  Kind = "secret_missing"
 	WaitsForTree   Kind = "waits_for_tree"
 	ExclusiveWaits Kind = "exclusive_waits"
+	Starting       Kind = "starting"
 	SlowStart      Kind = "slow_start"
 	SlowStop       Kind = "slow_stop"
 	Paused         Kind = "paused"
 	Retry          Kind = "retry"
 
+	Restarted   Kind = "restarted"
 	CrashLoop   Kind = "crash_loop"
 	Flapping    Kind = "flapping"
 	BudgetLow   Kind = "budget_low"

@@ -46,43 +46,23 @@ func Problems(v fsm.View, r Reports, now time.Duration) []Problem {
 // Summarize is Problems with the sentence and the figures that stand above the list.
 func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 	s := newSurvey(v, r, now)
-	s.trees()
+	s.quorum()
+	for _, n := range s.nodes {
+		s.node(n)
+	}
+	for _, name := range v.TreeNames() {
+		s.tree(name)
+	}
 	s.cluster()
 	s.finish()
 	return s.Overview
 }
 
-// survey is one look at the state.
-type survey struct {
-	Overview
-	v     fsm.View
-	r     Reports
-	now   time.Duration
-	nodes []*fsm.Node
-	names Names
-}
-
-func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
-	s := &survey{v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v)}
-	s.Overview = Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wall(s.now), Age: r.Age, Problems: []Problem{}}
-	if at := v.LastRecord(); at > 0 {
-		s.LastChange = time.UnixMilli(at).UTC()
-	}
-	return s
-}
-
-// wall returns about what the leader's clock showed at a cluster time.
-func (s *survey) wall(at time.Duration) time.Time { return time.UnixMilli(s.v.WallAt(at)).UTC() }
-
-// add lists a problem. It may have ids of nodes.
-func (s *survey) add(p Problem) {
-	p.Node, p.Cause = s.names.Of(p.Node), s.names.Text(p.Cause)
-	p.ID = cmp.Or(p.ID, string(p.Kind)+":"+cmp.Or(p.Path, p.Node))
-	s.Problems = append(s.Problems, p)
-}
-
 // finish sorts and counts. What concerns the whole cluster comes first, since it may explain the rest.
 func (s *survey) finish() {
+	for _, f := range s.findings {
+		s.Problems = append(s.Problems, s.problem(f))
+	}
 	slices.SortStableFunc(s.Problems, func(a, b Problem) int {
 		return cmp.Or(a.Severity.rank()-b.Severity.rank(), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID))
 	})
@@ -110,7 +90,7 @@ func (s *survey) sentence() string {
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), number(s.Running), count(s.Children, "child ran", "children ran"))
 	case s.Children == 0:
 		runs = "Nothing has to run now, on " + count(s.Nodes, "node", "nodes")
-	case todo == nil && s.Margin > 0 && s.FailoverRoom:
+	case todo == nil && s.Margin > 0 && s.FailoverRoom && !s.pinned:
 		runs += ", and any one node may be lost"
 	}
 	return verdict + ". " + runs + "."

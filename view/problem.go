@@ -37,6 +37,8 @@ type Problem struct {
 	Budget   *tree.Budget `json:"budget,omitempty" doc:"Its restart window now"`
 	Output   []string     `json:"output,omitempty" doc:"The last lines of the program that has failed; only for those who may read logs"`
 	Remedies []Remedy     `json:"remedies,omitempty"`
+	// Affects are the paths of all workers that it is about, whether they run or not.
+	Affects []string `json:"-"`
 }
 
 // Remedy is something to do about a problem.

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // Span writes a duration in its largest unit, as "18 min".
@@ -73,3 +75,20 @@ func advise(text string, words ...string) Remedy {
 func offer(text, operation, target string) Remedy {
 	return Remedy{Text: text, Command: Action{Operation: operation, Target: target}.CommandLine(), Action: operation, Target: target}
 }
+
+// joined joins two clauses, unless one is empty.
+func joined(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + "; " + b
+}
+
+// Budget writes the state of a restart window.
+func Budget(b tree.Budget) string {
+	return fmt.Sprintf("%d of %d in %s", b.Used, b.Max, Span(b.Period))
+}
+
+func seeWhy(path string) Remedy { return advise("See what led to it", "why", path) }
+
+func seeLogs(path string) Remedy { return advise("Read its output", "logs", path) }

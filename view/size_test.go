@@ -1,0 +1,57 @@
+package view
+
+import (
+	"fmt"
+	"testing"
+)
+
+func crowd(t testing.TB, children int) *world {
+	w := newWorld(t)
+	w.do(fmt.Sprintf("apply {name: big, children: [{id: w, run: x, replicas: %d, memory: 1MiB}]}", children))
+	return w
+}
+
+func TestHealthyChildrenAllocateNothing(t *testing.T) {
+	allocs := func(w *world) float64 { return testing.AllocsPerRun(5, func() { w.overview() }) }
+	if few, many := allocs(crowd(t, 9)), allocs(crowd(t, 900)); many > few+10 {
+		t.Errorf("%v allocations for 9 children, %v for 900", few, many)
+	}
+}
+
+func TestLongListKeepsTheWorst(t *testing.T) {
+	w := newWorld(t)
+	for i := range MaxProblems + 20 {
+		w.do(fmt.Sprintf("apply {name: t%d, children: [{id: w, run: x}]}", i), fmt.Sprintf("pause t%d", i))
+	}
+	w.do("apply {name: z, children: [{id: w, run: x, max_restarts: 0}]}", "crash z/w")
+	if o := w.overview(); len(o.Problems) != MaxProblems || o.Problems[0].Kind != TreeFailed || o.Act != 1 || o.Notes != MaxProblems+20 {
+		t.Errorf("%d problems, %d to act on, %d notes; the first: %+v", len(o.Problems), o.Act, o.Notes, o.Problems[0])
+	}
+}
+
+func TestLongDryRunCountsAll(t *testing.T) {
+	w, children := newWorld(t), ""
+	for i := range maxRounds/2 + 10 {
+		children += fmt.Sprintf("{id: c%d, run: x},", i)
+	}
+	w.do("apply {name: row, strategy: one_for_all, children: [" + children + "]}")
+	p, err := DryRun(w.M, Action{Operation: "restart", Target: "row"}, "", w.Clock)
+	if err != nil || !p.Partial || p.Stops != maxRounds/2+10 || p.Starts != p.Stops || len(p.Steps) != MaxSteps {
+		t.Errorf("%v: %s with %d steps", err, p.Sentence, len(p.Steps))
+	}
+}
+
+func BenchmarkTenThousand(b *testing.B) {
+	w := crowd(b, 10_000)
+	b.Run("list", func(b *testing.B) {
+		for b.Loop() {
+			w.overview()
+		}
+	})
+	b.Run("dry-run", func(b *testing.B) {
+		for b.Loop() {
+			_, err := DryRun(w.M, Action{Operation: "restart", Target: "big/w/1"}, "", w.Clock)
+			w.must(err)
+		}
+	})
+}

@@ -1,0 +1,152 @@
+package view
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// world is a cluster of three voters, n1 to n3, with 4 cores and 8 GiB each.
+type world struct {
+	T     testing.TB
+	M     *fsm.Machine
+	Clock time.Duration
+	r     Reports
+	deaf  bool // nodes do not obey
+}
+
+func newWorld(t testing.TB) *world {
+	w := &world{T: t, M: fsm.New(), Clock: time.Second, r: Reports{Leader: "id-n1", Voters: []string{"id-n1", "id-n2", "id-n3"}}}
+	w.apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: t.Name()}})
+	w.apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	w.do("up n1 {}", "up n2 {}", "up n3 {}")
+	return w
+}
+
+func (w *world) must(err error) {
+	if w.T.Helper(); err != nil {
+		w.T.Fatal(err)
+	}
+}
+
+func (w *world) apply(cmd fsm.Command) {
+	cmd.By = "ann"
+	results, err := (&rehearsal{m: w.M, now: w.Clock}).apply([]fsm.Command{cmd})
+	w.must(err)
+	w.must(results[0].Err)
+	w.settle()
+}
+
+func (w *world) settle() {
+	if !w.deaf {
+		w.must((&rehearsal{m: w.M, now: w.Clock, decider: decide.NewDecider(decide.TimesOf("lan"))}).play())
+	}
+}
+
+func (w *world) overview() (o Overview) {
+	w.M.View(func(v fsm.View) { o = Summarize(v, w.r, w.Clock) })
+	return o
+}
+
+func (w *world) do(lines ...string) (printed []string) {
+	for _, line := range lines {
+		verb, rest, _ := strings.Cut(line, " ")
+		switch verb {
+		case "list", "brief":
+			printed = w.list(verb == "list")
+		case "dry":
+			printed = w.preview(w.action(rest))
+		case "sibling":
+			w.M.View(func(v fsm.View) { printed = []string{strconv.Quote(StoppedBy(v.Tree(tree.TreeName(rest)), rest))} })
+		case "repeat":
+			n, commands, _ := strings.Cut(rest, " ")
+			times, err := strconv.Atoi(n)
+			w.must(err)
+			w.do(slices.Repeat(strings.Split(commands, "; "), times)...)
+		case "wait":
+			d, err := time.ParseDuration(rest)
+			w.must(err)
+			w.Clock += d
+			w.settle()
+		case "deaf", "obey":
+			w.deaf = verb == "deaf"
+			w.settle()
+		case "report":
+			w.must(json.Unmarshal([]byte(rest), &w.r))
+		case "restore-elsewhere":
+			w.restoreElsewhere()
+		default:
+			var cmd fsm.Command
+			w.M.View(func(v fsm.View) { cmd = w.command(v, verb, rest) })
+			w.apply(cmd)
+		}
+	}
+	return printed
+}
+
+func (w *world) restoreElsewhere() {
+	state, err := w.M.Snapshot()
+	w.must(err)
+	w.M = fsm.New()
+	w.apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "other"}})
+	w.apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	state, err = w.M.Successor(state, w.Clock, 0)
+	w.must(err)
+	w.must(w.M.Restore(state))
+}
+
+// action reads "operation target", and further fields in JSON.
+func (w *world) action(text string) Action {
+	words := append(strings.SplitN(text, " ", 3), "{}")
+	a := Action{Operation: words[0], Target: words[1]}
+	w.must(json.Unmarshal([]byte(words[2]), &a))
+	return a
+}
+
+func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
+	name, more, _ := strings.Cut(rest, " ")
+	ref := &fsm.NodeRef{ID: "id-" + name, Boot: "b", Reason: "silent for 3s", Leased: more == "leased"}
+	switch verb {
+	case "apply":
+		s, err := spec.Parse("tree.yaml", []byte(rest))
+		w.must(err)
+		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &s}
+	case "crash", "oom", "exit":
+		_, o, _ := v.Order(name)
+		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 3}
+		if verb == "oom" {
+			ev.OOM, ev.Detail = tree.OOM(more), "out of memory"
+		} else if verb == "exit" {
+			ev.Reason, ev.Code = tree.ExitNormal, 0
+		}
+		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
+	case "up":
+		n := link.Node{ID: ref.ID, Name: name, Boot: "b", BootSeq: 1, CPU: 4000, Memory: 8 << 30, Version: "v1"}
+		w.must(json.Unmarshal([]byte(more), &n))
+		return fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: n}}
+	case "lose":
+		return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}
+	case "health":
+		cmd := fsm.Command{Type: fsm.TypeNodeHealth, Node: ref}
+		w.must(json.Unmarshal([]byte(more), &cmd.Health))
+		return cmd
+	case "run-job":
+		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}
+	case "keys":
+		return fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{From: v.Keys().Version, Next: &fsm.Keys{Version: v.Keys().Version + 1, State: 1, Locked: name == "locked"}}}
+	case "secret":
+		return fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: name, Key: 1, Data: []byte("x")}}
+	}
+	cmd, err := w.action(verb + " " + rest).Command(v)
+	w.must(err)
+	return cmd
+}
