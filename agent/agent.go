@@ -394,7 +394,7 @@ func (a *Agent) flush() {
 	switch {
 	case !s.helloSent:
 		s.helloSent = true
-		up.Hello = &link.Hello{Node: a.node(), Lives: a.table.inventory()}
+		up.Hello = &link.Hello{Node: a.node(), Lives: a.table.inventory(), Held: a.table.held()}
 	default:
 		// Events are sent only when the orders are known. Until then the node may be disconnected,
 		// and restart a child itself.

@@ -79,6 +79,7 @@ type order struct {
 	exits *tree.ExitRules
 	// reloads: a change of watched files is a reason to reload, and not to restart.
 	reloads bool
+	digest  uint64 // see held.go
 }
 
 // child is what the agent knows about one path. Lives and orders are sorted by epoch. Mostly there

@@ -85,7 +85,7 @@ func (t *table) put(in link.Order, now time.Time) {
 	}
 	o.halt, o.program, o.reason, o.attempt = in.Action == tree.Halt, in.Program, in.StartReason, in.Attempt
 	o.exclusive, o.generation, o.instance, o.exits = in.Exclusive, in.Generation, in.Instance, in.Exits
-	o.reloads = in.Reloads
+	o.reloads, o.digest = in.Reloads, in.Digest
 	if !same(o.local, in.Local) {
 		o.local, o.since = in.Local, now
 	}
@@ -115,9 +115,12 @@ func (t *table) drop(ref tree.Ref) {
 	t.touch(e)
 }
 
-// replace replaces all orders.
-func (t *table) replace(orders []link.Order, now time.Time) {
-	named := make(map[tree.Ref]bool, len(orders))
+// replace replaces all orders but the kept ones.
+func (t *table) replace(orders []link.Order, now time.Time, kept ...tree.Ref) {
+	named := make(map[tree.Ref]bool, len(orders)+len(kept))
+	for _, ref := range kept {
+		named[ref] = true
+	}
 	for _, o := range orders {
 		named[o.Ref] = true
 		t.put(o, now)

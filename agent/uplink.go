@@ -106,7 +106,7 @@ func (a *Agent) onDown(d *link.Down) {
 
 // applyOrders updates the table with the orders of d.
 func (a *Agent) applyOrders(d *link.Down, at position) {
-	n := len(d.Orders)
+	n := len(d.Orders) + len(d.Kept)
 	if !d.Full {
 		n += a.table.orders
 	}
@@ -117,11 +117,12 @@ func (a *Agent) applyOrders(d *link.Down, at position) {
 	now := time.Now()
 	a.seen = at
 	a.setStops(d.Orders)
-	exclusive := slices.ContainsFunc(d.Orders, func(o link.Order) bool { return o.Exclusive })
+	kept, exclusive := a.table.kept(d.Kept)
+	exclusive = exclusive || slices.ContainsFunc(d.Orders, func(o link.Order) bool { return o.Exclusive })
 	a.lease.wanted = exclusive || !d.Full && a.lease.wanted
 	if d.Full {
 		a.ses.settled, a.tries, a.disconnected = true, 0, false
-		a.table.replace(d.Orders, now)
+		a.table.replace(d.Orders, now, kept...)
 		a.table.takeSecrets(d)
 		return
 	}

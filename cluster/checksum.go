@@ -31,8 +31,8 @@ func (l *leader) checksum() []fsm.Command {
 	own, _ := m.Sum()
 	doubt := m.Odd() != nil || m.Split() > 0
 	due := l.checksumDue(own, doubt)
-	if !due && (own.Index == 0 || !doubt && m.Agreed() >= own.Index && !l.divergedReport(own)) {
-		return nil
+	if !due && (own.Index == 0 || l.judged != nil && !doubt || !doubt && m.Agreed() >= own.Index && !l.divergedReport(own)) {
+		return nil // the reports of all nodes are counted once a tick, not after each entry
 	}
 	cmd := fsm.Command{Type: fsm.TypeChecksum}
 	if own.Index > 0 {

@@ -1,15 +1,11 @@
 package cluster
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"io"
-	"syscall"
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
-	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
@@ -42,6 +38,7 @@ type contact struct {
 	holds      bool // with bye: it may leave children behind
 	returns    bool // with bye: it comes back at once, and its children run on
 	probing    bool
+	probedAt   time.Time
 	since      time.Time // of the session
 	sum        link.Sum  // the last hash that its replica reported; see checksum
 	replica    link.Replica
@@ -72,25 +69,16 @@ func (l *leader) inheritContacts() {
 	if earliest := l.began.Add(-l.n.times.Silence); at.Before(earliest) {
 		at = earliest
 	}
-	for id := range l.alive() {
+	for _, n := range l.n.rep.m.Roster().All() {
+		if n.State != fsm.NodeAlive {
+			continue
+		}
 		c := &contact{heard: l.began, noSessionSince: l.began}
-		if id == leader && at.Before(l.began) {
+		if n.ID == leader && at.Before(l.began) {
 			c.heard = at
 		}
-		l.contacts[id] = c
+		l.contacts[n.ID] = c
 	}
-}
-
-func (l *leader) alive() map[string]*fsm.Node {
-	nodes := make(map[string]*fsm.Node)
-	l.n.rep.m.View(func(v fsm.View) {
-		for _, n := range v.Nodes() {
-			if n.State == fsm.NodeAlive {
-				nodes[n.ID] = n
-			}
-		}
-	})
-	return nodes
 }
 
 // tell passes news to the leader's loop. If the leadership has ended, the news is dropped; the
@@ -119,7 +107,7 @@ func (l *leader) onNews(m sessionNews) {
 	case m.closed:
 		c.session, c.admitted, c.noSessionSince = nil, false, time.Now()
 		l.sessionInfos.Delete(id)
-		l.onHangUp(c, m.gone)
+		l.onHangUp(id, c, m.gone)
 		return
 	case m.again != nil:
 		l.orderAgain(m.again)
@@ -138,6 +126,9 @@ func (l *leader) onUp(c *contact, m sessionNews) {
 		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeNodeStops, Node: &fsm.NodeRef{ID: self.ID, Boot: self.Boot}}})
 	}
 	c.stopping = c.stopping || m.up.Stops
+	if m.up.Stops || m.up.Bye {
+		l.judged = nil
+	}
 	if m.up.Bye {
 		c.bye, c.holds, c.returns = true, m.up.Holds, m.up.Returns
 	}
@@ -171,14 +162,16 @@ func (l *leader) onUp(c *contact, m sessionNews) {
 
 // onHangUp handles the end of a session. If the node had said that it stops, it is gone.
 // Otherwise, if the node's end closed the connection, the leader probes its port at once.
-func (l *leader) onHangUp(c *contact, byKernel bool) {
-	l.idle = false
+func (l *leader) onHangUp(id string, c *contact, byKernel bool) {
+	l.lookAgain()
 	switch {
 	case byKernel && c.bye:
 		c.gone = time.Now()
 	case byKernel:
 		c.closedAt = time.Now()
-		l.probe()
+		if n := l.n.rep.m.Roster().Node(id); n != nil && l.needsProbe(n) {
+			l.probeNode(n)
+		}
 	}
 }
 
@@ -209,8 +202,12 @@ func (l *leader) onHello(id string, m sessionNews) {
 	if known, ok := enteredIn(l.n.rep.m, id); ok {
 		up.Follows = known.Boot
 	}
-	for _, life := range m.s.hello.Lives {
-		up.Lives = append(up.Lives, life.Ref)
+	// The state looks only at the runs of a new start. If it forgets this one before the command is applied,
+	// in a restore, Follows has the command refused; level 0 has no Follows.
+	if up.Follows != up.Node.Boot || l.n.level() == 0 {
+		for _, life := range m.s.hello.Lives {
+			up.Lives = append(up.Lives, life.Ref)
+		}
 	}
 	l.propose(&proposal{
 		cmd:  fsm.Command{Type: fsm.TypeNodeUp, Up: up},
@@ -296,108 +293,6 @@ func (l *leader) proposeEvents(m sessionNews) {
 	})
 }
 
-// probed is the result of probing the cluster port of a node.
-type probed struct {
-	id      string
-	at      time.Time // when the probe began
-	alive   bool
-	refused bool
-	cut     bool // it accepted the connection and closed it
-}
-
-// probe connects to the cluster ports of nodes without a session. A refused connection proves
-// that the process is gone, and a new leader has no faster way to find out.
-func (l *leader) probe() {
-	for id, n := range l.alive() {
-		l.probeNode(id, n)
-	}
-}
-
-// probeFormer probes the former leader at once: most likely its end was the reason for the
-// election.
-func (l *leader) probeFormer() {
-	for id, n := range l.alive() {
-		if c := l.contacts[id]; c != nil && c.heard.Before(l.began) {
-			l.probeNode(id, n)
-		}
-	}
-}
-
-// probeNode starts a probe of one node, unless it has a session, is being probed, or is known
-// to be gone.
-func (l *leader) probeNode(id string, n *fsm.Node) {
-	c := l.contacts[id]
-	if c == nil {
-		c = &contact{heard: time.Now(), noSessionSince: time.Now()}
-		l.contacts[id] = c
-	}
-	known := !c.gone.IsZero() && (c.bye || c.stayed)
-	if c.session != nil || c.probing || known || id == l.n.cfg.Self.ID {
-		return
-	}
-	c.probing = true
-	addr := l.n.address(id)
-	if addr == "" {
-		addr = n.Address
-	}
-	l.n.wg.Go(func() { l.probePort(id, addr) })
-}
-
-// probePort connects to a node's cluster port and reports the result to the loop. The handshake
-// is enough; nothing else is sent.
-func (l *leader) probePort(id, addr string) {
-	ctx, cancel := context.WithTimeout(l.ctx, l.n.times.Silence)
-	defer cancel()
-	at := time.Now()
-	conn, err := l.n.dialer.DialNode(ctx, id, addr, mux.Join)
-	if err == nil {
-		conn.Close()
-	}
-	p := probed{
-		id: id, at: at, alive: err == nil, refused: errors.Is(err, syscall.ECONNREFUSED),
-		cut: errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF),
-	}
-	select {
-	case l.probes <- p:
-	case <-l.ctx.Done():
-	}
-}
-
-// onProbe handles the result of a probe. A node whose agent is gone is probed again until its
-// grace period is over: the agent may be back and may not have found the leader yet.
-func (l *leader) onProbe(p probed) {
-	c := l.contacts[p.id]
-	if c == nil {
-		return
-	}
-	c.probing, c.refused = false, p.refused
-	if c.session != nil || !c.gone.IsZero() && c.bye {
-		return
-	}
-	switch {
-	case p.alive:
-		// It only closed its session, or has not had the time to open one. An answer is a sign
-		// of life, but the node must open a session to stay in the cluster.
-		c.closedAt, c.gone, c.heard = time.Time{}, time.Time{}, time.Now()
-	case p.cut:
-		// Its agent ended while it was being probed. If the keeper still runs, it holds the
-		// port and the next agent answers; if not, the next probe is refused.
-		return
-	case !c.closedAt.IsZero(): // refused, or its machine is gone as well
-		c.gone = c.closedAt
-	case p.refused:
-		// Its grace period counts from when it was last heard. An election takes longer than
-		// that, so a new leader does not wait once more.
-		c.gone = c.heard
-	}
-	until := p.at // refused when the probe began
-	if !p.refused {
-		until = time.Now() // no answer until now
-	}
-	c.stayed = !c.gone.IsZero() && until.Sub(c.gone) >= l.n.times.Grace
-	l.idle = false
-}
-
 // due returns the commands that the leader itself must propose now.
 func (l *leader) due() []fsm.Command {
 	sums := l.checksum()
@@ -406,7 +301,11 @@ func (l *leader) due() []fsm.Command {
 	}
 	var cmds []fsm.Command
 	l.n.rep.m.View(func(v fsm.View) {
-		cmds = append(l.jobs.Due(v, l.now(), time.Now()), l.decider.Next(v, l.now(), l.seen(v))...)
+		next := l.decider.NextOfTrees
+		if l.judged != v.Roster() {
+			next, l.sights, l.judged = l.decider.Next, l.seen(v), v.Roster()
+		}
+		cmds = append(l.jobs.Due(v, l.now(), time.Now()), next(v, l.now(), l.sights)...)
 	})
 	if cmd, ok := l.raiseDue(time.Now()); ok {
 		cmds = append(cmds, cmd)

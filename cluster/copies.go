@@ -124,11 +124,12 @@ func (n *Node) majorityWithout(id string) bool {
 // it, from the state. Empty if neither knows it. A copy of the node does not count.
 func (n *Node) address(id string) string {
 	known, _ := enteredIn(n.rep.m, id)
-	i := slices.IndexFunc(n.cfg.Gossip.Members(), func(m gossip.Member) bool { return m.NodeID == id && m.ClusterAddr != "" })
+	members := n.cfg.Gossip.Members()
+	i := slices.IndexFunc(members, func(m gossip.Member) bool { return m.NodeID == id && m.ClusterAddr != "" })
 	if i < 0 {
 		return known.Address
 	}
-	m := n.cfg.Gossip.Members()[i]
+	m := members[i]
 	follows := !m.Conflict && m.BootSeq > known.BootSeq && !m.Lineage.Lacks(known.BootSeq, known.Boot)
 	if known.Address == "" || known.Boot == "" || m.BootID == known.Boot || follows {
 		return m.ClusterAddr

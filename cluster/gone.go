@@ -20,11 +20,9 @@ const (
 
 // vouch says for package mux what the state knows of a node.
 func (n *Node) vouch(id string) (public []byte, left, found bool) {
-	n.rep.m.View(func(v fsm.View) {
-		if rec, err := v.Node(id); err == nil && rec.ID == id {
-			public, left, found = rec.Key, rec.State == fsm.NodeGone, true
-		}
-	})
+	if rec := n.rep.m.Roster().Node(id); rec != nil {
+		public, left, found = rec.Key, rec.State == fsm.NodeGone, true
+	}
 	if _, gone := n.expelled.Load(id); gone {
 		return public, true, true
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -81,6 +80,10 @@ type leader struct {
 	wantsKeys, saidLocked    atomic.Bool
 	// idle is set while nothing has changed that the leader could act on.
 	idle bool
+	// sights is what the leader knew about each node when it last judged them, and judged their records then.
+	// That is nil if there is news about a node, or time has passed.
+	sights map[string]decide.Seen
+	judged *fsm.Roster
 	// over is closed once all proposals are answered and no more will be accepted.
 	over chan struct{}
 }
@@ -154,7 +157,7 @@ func (l *leader) catchUp() bool {
 		if err == nil {
 			l.began, l.leases.barrier = time.Now(), l.clock()
 			l.summed, l.first = l.began, l.log.AppliedIndex()
-			l.n.rep.m.TakeChanged() // each node gets all its orders when it connects
+			l.n.rep.m.ForgetChanged() // each node gets all its orders when it connects
 			l.base.Store(int64(l.n.clock()))
 			l.inheritContacts()
 			l.n.log.Info("leading", "term", l.term, "cluster_time", l.now())
@@ -229,7 +232,7 @@ func (l *leader) run() {
 		case o := <-l.committed:
 			l.onCommitted(o)
 		case <-l.n.cfg.Gossip.Changed():
-			l.idle = false
+			l.lookAgain()
 		case <-tick.C:
 			l.onTick()
 		}
@@ -274,8 +277,11 @@ func (l *leader) answerOne(p *proposal, err error) {
 	}
 }
 
+// lookAgain has the nodes judged before the next entry.
+func (l *leader) lookAgain() { l.idle, l.judged = false, nil }
+
 func (l *leader) onTick() {
-	l.idle = false
+	l.lookAgain()
 	l.probe()
 	if time.Since(l.pinged) < l.n.times.Ping {
 		return
@@ -401,81 +407,5 @@ func (l *leader) answerRest() {
 	}
 	for _, p := range l.waiting {
 		l.answerOne(p, ErrNotLeader)
-	}
-}
-
-// distribute sends each node the orders that changed.
-func (l *leader) distribute() {
-	if l.halted.Load() != nil {
-		return // see restartSessions
-	}
-	paths, nodes := l.n.rep.m.TakeChanged()
-	if nodes {
-		l.dismiss()
-	}
-	if len(paths) == 0 && !nodes {
-		return
-	}
-	l.n.rep.m.View(func(v fsm.View) {
-		l.sendPorts(v, paths, nodes) // first: a program may connect as soon as it starts
-		for _, path := range paths {
-			l.sendOrder(v, path)
-		}
-	})
-}
-
-// dismiss tells nodes that have left the cluster that they have, and ends their sessions. The others
-// hear of it, too.
-func (l *leader) dismiss() {
-	if !l.noteGone() {
-		return
-	}
-	for id, c := range l.contacts { // order-free: each by itself
-		switch {
-		case c.session == nil:
-		case slices.Contains(l.gone, id):
-			c.session.put(func(o *outbox) { o.refused, o.left = "it has left the cluster", true })
-		case c.admitted:
-			c.session.put(func(o *outbox) { o.gone = l.gone })
-		}
-	}
-}
-
-// noteGone brings l.gone up to date, and tells whether it was not.
-func (l *leader) noteGone() bool {
-	var at uint64
-	l.n.rep.m.View(func(v fsm.View) { at = v.LastLeft() })
-	if at == l.goneAt {
-		return false
-	}
-	l.gone, l.goneAt = l.n.gone(), at
-	return true
-}
-
-// sendOrder sends the present order for a path to its node, and takes back the previous order
-// if it has changed.
-func (l *leader) sendOrder(v fsm.View, path string) {
-	node, order, ok := v.Order(path)
-	if was, had := l.ordered[path]; had && (!ok || was.node != node || was.ref != order.Ref) {
-		l.toNode(was.node, func(o *outbox) {
-			o.drop(was.ref)
-			o.index = v.Index()
-		})
-		delete(l.ordered, path)
-	}
-	if !ok {
-		return
-	}
-	l.ordered[path] = sent{node, order.Ref}
-	l.toNode(node, func(o *outbox) {
-		o.order(order)
-		o.index = v.Index()
-	})
-}
-
-// toNode changes what is to be sent to a node, if it has a session and gets orders.
-func (l *leader) toNode(id string, change func(*outbox)) {
-	if c := l.contacts[id]; c != nil && c.session != nil && c.admitted {
-		c.session.put(change)
 	}
 }

@@ -179,10 +179,13 @@ func (l *leader) grant(v fsm.View, r renewal) {
 // have not renewed for so long that they must lose them.
 func (l *leader) leased(v fsm.View) map[string]decide.Seen {
 	ls, now, w := &l.leases, l.clock(), l.n.times.W()
-	seen := make(map[string]decide.Seen)
-	for _, n := range v.Nodes() {
+	seen, leased := l.sights, v.AllLeased()
+	if clear(seen); seen == nil {
+		seen = make(map[string]decide.Seen)
+	}
+	for _, n := range v.Roster().All() {
 		s := decide.Seen{Leased: now < ls.until(n.ID, w)}
-		if n.State != fsm.NodeAlive || !v.Leased(n.ID) {
+		if n.State != fsm.NodeAlive || !leased[n.ID] {
 			delete(ls.since, n.ID)
 			seen[n.ID] = s
 			continue

@@ -133,7 +133,7 @@ func (l *leader) refuse() {
 
 // restartSessions ends all sessions. The nodes dial again and get all their orders.
 func (l *leader) restartSessions() {
-	l.n.rep.m.TakeChanged()
+	l.n.rep.m.ForgetChanged()
 	clear(l.ordered)
 	l.ports = ports{gates: l.ports.gates}
 	for _, c := range l.contacts {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -117,6 +118,7 @@ func (s *session) write(ctx context.Context, l *leader) {
 		}
 		_ = s.conn.SetWriteDeadline(time.Now().Add(writeTimeout))
 		d := out.down(l)
+		d.Abridge(s.hello.Held)
 		l.addSecrets(s, &d)
 		if err := s.stream.Write(d); err != nil || out.refused != "" {
 			return
@@ -131,6 +133,7 @@ func (o *outbox) down(l *leader) link.Down {
 		Servers: o.servers,
 	}
 	now := l.now()
+	d.Orders = slices.Grow(d.Orders, len(o.orders))
 	for _, path := range o.sorted {
 		if ord, ok := o.orders[path]; ok {
 			d.Orders = append(d.Orders, link.Order{Order: ord, Delay: max(0, ord.NotBefore-now)})

@@ -122,14 +122,12 @@ func (s *starts) member(node string, boot uint64) (m gossip.Member, ok bool) {
 	return all[i], true
 }
 
-// enteredIn returns a node as it is in the state.
+// enteredIn returns a node as it is in the state. It must not wait: each heartbeat of raft calls it.
 func enteredIn(m *fsm.Machine, id string) (node fsm.Node, ok bool) {
-	m.View(func(v fsm.View) {
-		if found, err := v.Node(id); err == nil && found.ID == id {
-			node, ok = *found, true
-		}
-	})
-	return node, ok
+	if found := m.Roster().Node(id); found != nil {
+		return *found, true
+	}
+	return node, false
 }
 
 // known is the newest known start of a node.

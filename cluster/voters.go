@@ -114,10 +114,10 @@ func (l *leader) candidates(tried map[string]time.Time) []decide.Candidate {
 	l.n.rep.m.View(func(v fsm.View) { keys = v.Keys().State > 0 })
 	locked := make(map[string]bool)
 	for _, n := range l.nodes() {
-		locked[n.ID] = keys && len(n.Envelope) == 0
 		if n.Worker || n.Succeeded {
 			continue // the latter is only kept until its exclusive children may start elsewhere
 		}
+		locked[n.ID] = keys && len(n.Envelope) == 0
 		all[n.ID] = &decide.Candidate{ID: n.ID, Addr: n.Address, Known: true, Left: n.State == fsm.NodeGone}
 	}
 	servers := l.n.Servers()
@@ -150,11 +150,7 @@ func (l *leader) candidates(tried map[string]time.Time) []decide.Candidate {
 	return cands
 }
 
-func (l *leader) nodes() []*fsm.Node {
-	var nodes []*fsm.Node
-	l.n.rep.m.View(func(v fsm.View) { nodes = v.Nodes() })
-	return nodes
-}
+func (l *leader) nodes() []*fsm.Node { return slices.Clone(l.n.rep.m.Roster().All()) }
 
 // sessionInfo is what the loop tells maintainVoters about a node that has a session.
 type sessionInfo struct {

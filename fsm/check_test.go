@@ -16,7 +16,7 @@ type recounted struct {
 	where   map[string]string
 	apart   map[string][]string
 	used    map[string]Used
-	pending map[string]bool
+	pending map[string]tree.Epoch
 	against map[string]map[string]bool
 	graph   graph
 }
@@ -24,7 +24,7 @@ type recounted struct {
 func recount(s *state) recounted {
 	r := recounted{
 		places: make(map[string]place), where: make(map[string]string), apart: make(map[string][]string),
-		used: make(map[string]Used), pending: make(map[string]bool), against: make(map[string]map[string]bool),
+		used: make(map[string]Used), pending: make(map[string]tree.Epoch), against: make(map[string]map[string]bool),
 		graph: graphOf(s.trees),
 	}
 	for path, f := range s.faults {
@@ -37,8 +37,8 @@ func recount(s *state) recounted {
 	}
 	for _, t := range s.trees {
 		for _, c := range t.Children() {
-			if _, ok := t.Request(c.Path); ok {
-				r.pending[c.Path] = true
+			if req, ok := t.Request(c.Path); ok {
+				r.pending[c.Path] = req.Epoch
 			}
 			node, p, ok := t.Placed(c.Path)
 			if !ok {
@@ -59,6 +59,7 @@ func recount(s *state) recounted {
 func checkDerived(f failer, m *Machine) {
 	f.Helper()
 	s := &m.s
+	checkIndexes(f, m)
 	got := recounted{s.places, s.where, s.apart, s.used, s.pending, s.against, s.graph}
 	if want := recount(s); !reflect.DeepEqual(got, want) {
 		f.Fatalf("index %d: the derived state is\n%+v, recounted it is\n%+v", s.index, got, want)

@@ -165,4 +165,5 @@ func (m *Machine) Adopt(from *Machine) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.s, m.sums = from.s, from.sums
+	m.publish()
 }

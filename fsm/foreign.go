@@ -39,7 +39,7 @@ func (s *state) moveIn(here *state) {
 	// No epoch in the trees may be newer than those to come. So the log goes on after both.
 	s.index, s.pos, s.wall = max(s.index, here.index)+1, 0, max(s.wall, here.wall)
 	later := s.clock - here.clock
-	for id, n := range here.nodes { // order-free: each is copied alone
+	for _, n := range here.nodes { // order-free: each is copied alone
 		next := *n
 		next.Since += later
 		if n.Paused != nil {
@@ -47,7 +47,7 @@ func (s *state) moveIn(here *state) {
 			pause.Since, pause.Until = pause.Since+later, pause.Until+later
 			next.Paused = &pause
 		}
-		s.nodes[id] = &next
+		s.putNode(&next)
 	}
 	for _, id := range slices.Sorted(maps.Keys(here.circuits)) { // what was tried there are other children
 		s.open(id, text(here.circuits[id].Why))

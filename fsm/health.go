@@ -14,7 +14,7 @@ func (s *state) nodeHealth(in *NodeRef, h link.Health) Result {
 	}
 	next := *n
 	next.Health = h
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.nodesChanged = true
 	was, is := n.Health.Level, h.Level
 	if was != is {

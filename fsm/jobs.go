@@ -35,8 +35,8 @@ func (s *state) runJob(c *Command) Result {
 
 // EachJob visits the jobs of all trees, in no particular order.
 func (v View) EachJob(visit func(supervisor.Job)) {
-	for _, t := range v.s.trees { // order-free: as documented
-		for j := range t.Jobs() {
+	for _, name := range v.Timed() {
+		for j := range v.s.trees[name].Jobs() {
 			visit(j)
 		}
 	}

@@ -107,7 +107,7 @@ func (s *state) addEnvelope(e Envelope) {
 	if next.Envelope = e.Data; len(n.Key) == 0 { // its record is from a level that had no place for keys
 		next.Key, next.Ephemeral = e.Key, e.Ephemeral
 	}
-	s.nodes[e.Node] = &next
+	s.putNode(&next)
 }
 
 // LockedOut tells whether a node cannot open the keys because they are locked.
@@ -118,9 +118,9 @@ func (v View) LockedOut(id string) bool {
 
 // dropEnvelopes removes those of a former state key.
 func (s *state) dropEnvelopes() {
-	for id, n := range s.nodes { // order-free: each is changed alone
+	for _, n := range s.nodes { // order-free: each is changed alone
 		next := *n
 		next.Envelope = nil
-		s.nodes[id] = &next
+		s.putNode(&next)
 	}
 }

@@ -115,7 +115,7 @@ func (s *state) noteLack(n *Node, l Lack) bool {
 		return false
 	}
 	next.Lacks = append(next.Lacks, l)
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	return true
 }
 
@@ -132,7 +132,7 @@ func (s *state) tryAnew(t *supervisor.Tree, path string) {
 		}
 		next := *n
 		next.Lacks = slices.DeleteFunc(slices.Clone(n.Lacks), func(l Lack) bool { return needed[l.Of] })
-		s.nodes[id] = &next
+		s.putNode(&next)
 	}
 }
 

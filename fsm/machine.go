@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/supervisor"
@@ -46,6 +47,8 @@ type Machine struct {
 	mu   sync.RWMutex
 	s    state
 	sums sums
+	// roster is that of s, for readers without the lock.
+	roster atomic.Pointer[Roster]
 }
 
 // state is everything that is replicated, and what is derived from it.
@@ -76,7 +79,8 @@ type state struct {
 	listens map[string][]string        // path -> Program.Listens
 	against map[string]map[string]bool // node id -> paths whose failures count against the node
 	used    map[string]Used
-	pending map[string]bool
+	pending map[string]tree.Epoch
+	indexes indexes
 	changed map[string]bool // paths, since TakeChanged
 	// graph says which trees come after which. affected are the trees whose neighbours may have
 	// to be told about them at the end of the entry (after.go).
@@ -108,7 +112,7 @@ func newState() state {
 		nodes: make(map[string]*Node), trees: make(map[string]*supervisor.Tree),
 		places: make(map[string]place), used: make(map[string]Used),
 		where: make(map[string]string), apart: make(map[string][]string), listens: make(map[string][]string),
-		pending: make(map[string]bool), changed: make(map[string]bool),
+		pending: make(map[string]tree.Epoch), changed: make(map[string]bool),
 		faults: make(map[string]fault), circuits: make(map[string]circuit), against: make(map[string]map[string]bool),
 		graph: graphOf(nil), affected: make(map[string]bool),
 	}
@@ -135,9 +139,11 @@ func (m *Machine) Apply(index uint64, data []byte) ([]Result, error) {
 	for i := range e.Commands {
 		results[i] = s.run(&e.Commands[i])
 		results[i].Index = index
+		s.noteCommand(&e.Commands[i])
 	}
 	s.propagate(&e)
 	s.hashAhead()
+	m.publish()
 	if err := m.remember(e.Commands); err != nil {
 		return nil, err
 	}
@@ -271,9 +277,12 @@ func (s *state) eachTree(in tree.Input) []tree.Decision {
 // follow updates what is derived from a tree for each path that changed. It drops the tree if
 // that was deleted and has no lives left.
 func (s *state) follow(t *supervisor.Tree) {
+	s.indexes.noteTree(t.Name())
 	for _, path := range t.Changed() {
 		s.digests.unhashed++
+		was := s.where[path]
 		s.place(t, path)
+		s.notePath(t, path, was != "" && was != s.where[path])
 		s.changed[path] = true
 	}
 	if t.Gone() {
@@ -285,7 +294,7 @@ func (s *state) follow(t *supervisor.Tree) {
 	}
 }
 
-// place updates for one path what its node has in use, and whether it waits for a node.
+// place updates for one path what its node has in use.
 func (s *state) place(t *supervisor.Tree, path string) {
 	if old, ok := s.places[path]; ok {
 		s.use(old, -1)
@@ -304,11 +313,6 @@ func (s *state) place(t *supervisor.Tree, path string) {
 		if len(p.ApartFrom) > 0 {
 			s.apart[path] = p.ApartFrom
 		}
-	}
-	if _, ok := t.Request(path); ok {
-		s.pending[path] = true
-	} else {
-		delete(s.pending, path)
 	}
 }
 

@@ -105,7 +105,7 @@ func (s *state) nodeUp(in *NodeUp) Result {
 		}
 	}
 	n.takeKeys(old, in, &s.keys)
-	s.nodes[n.ID] = n
+	s.putNode(n)
 	s.nodesChanged = true
 	switch {
 	case old == nil, old.NeverStarted():
@@ -174,7 +174,7 @@ func (s *state) admissible(old *Node, n link.Node) error {
 func (s *state) succeed(old *Node) []tree.Decision {
 	next := *old
 	next.Succeeded = true
-	s.nodes[old.ID] = &next
+	s.putNode(&next)
 	ds := s.endPause(&next, say("by-cluster"), say("pause.succeeded"))
 	s.drop(&next)
 	return ds
@@ -192,7 +192,7 @@ func (s *state) forgetLeft() bool {
 	if first == nil {
 		return false
 	}
-	delete(s.nodes, first.ID)
+	s.dropNode(first.ID)
 	return true
 }
 
@@ -209,7 +209,7 @@ func (s *state) forget(key, by string) Result {
 	}
 	next := *n
 	next.Forgotten = true
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.recordNode(&next, "node.forgotten", outside(by))
 	return Result{}
 }
@@ -252,7 +252,7 @@ func (s *state) leave(n *Node, to NodeState, in *NodeRef) Result {
 	if to == NodeGone {
 		next.Envelope, s.left = nil, s.index
 	}
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.nodesChanged = true
 	s.recordNode(&next, "node.gone", text(to), outside(in.Reason))
 	res := Result{Decisions: s.tellNodes()}
@@ -286,7 +286,7 @@ func (s *state) leased(id string) bool {
 func (s *state) drop(n *Node) {
 	if n.Succeeded && !n.Unfenced() {
 		s.void(n.ID, true)
-		delete(s.nodes, n.ID)
+		s.dropNode(n.ID)
 	}
 }
 
@@ -318,7 +318,7 @@ func (s *state) nodeFenced(in *NodeRef) Result {
 	}
 	next := *n
 	next.Fenced = true
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.nodesChanged = true
 	reason := cmp.Or(outside(in.Reason), say("lease-over"))
 	s.recordNode(&next, "node.fenced", reason)
@@ -340,7 +340,7 @@ func (s *state) drain(in *NodeRef, by string) Result {
 	}
 	next := *n
 	next.Draining = in.On
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.nodesChanged = true
 	if !in.On {
 		s.recordNode(&next, "node.undrained", outside(by))
@@ -363,7 +363,7 @@ func (s *state) nodeStops(in *NodeRef) Result {
 	}
 	next := *n
 	next.Stopping = true
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.recordNode(&next, "node.stops")
 	ds := s.tellNodes()
 	return Result{Decisions: append(ds, s.eachTree(tree.Drain{Node: n.ID, Why: string(say("stopping"))})...)}

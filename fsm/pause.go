@@ -40,7 +40,7 @@ func (s *state) pauseNode(in *PauseNode, by string) Result {
 	if n.Paused != nil {
 		next.Paused.Since = n.Paused.Since
 	}
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	s.nodesChanged = true
 	s.recordNode(&next, "node.paused", span(in.For), message.Asked(outside(by), outside(in.Why)))
 	if n.Paused != nil {
@@ -62,7 +62,7 @@ func (s *state) resumeNode(n *Node, in *PauseNode, by string) Result {
 		who, why = say("by-cluster"), say("pause.over")
 	}
 	next := *n
-	s.nodes[n.ID] = &next
+	s.putNode(&next)
 	return Result{Decisions: s.endPause(&next, who, why)}
 }
 

@@ -94,6 +94,7 @@ func (m *Machine) RestoreFrom(data io.Reader) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.s, m.sums = s, sums{}
+	m.publish()
 	return nil
 }
 
@@ -125,7 +126,7 @@ func (snap *snapshot) state(trees ...*supervisor.Tree) (state, error) {
 		if n == nil {
 			return s, errors.New("cannot restore a snapshot: it holds an empty node record")
 		}
-		s.nodes[n.ID] = n
+		s.putNode(n)
 	}
 	for _, ts := range snap.Trees {
 		t, err := supervisor.FromState(ts)
@@ -214,7 +215,7 @@ func (s *state) keepOut(here *state) {
 		default:
 			next.Key, next.Ephemeral, next.Envelope = now.Key, now.Ephemeral, now.Envelope
 		}
-		s.nodes[id] = &next
+		s.putNode(&next)
 	}
 	for _, id := range here.nodeIDs() {
 		if n := here.nodes[id]; s.nodes[id] == nil && len(n.Key) > 0 {
@@ -229,13 +230,13 @@ func (s *state) keepNewcomer(n Node) {
 	if other := s.named(n.Name); other != nil && !n.Succeeded {
 		replaced := *other
 		replaced.Succeeded = true
-		s.nodes[other.ID] = &replaced
+		s.putNode(&replaced)
 	}
 	if n.State == NodeAlive {
 		n.State, n.Reason = NodeDown, "it has joined since the restored state was saved"
 	}
 	n.Fenced, n.Paused, n.Lacks, n.Stopping = true, nil, nil, false
-	s.nodes[n.ID] = &n
+	s.putNode(&n)
 }
 
 // Raise begins a new generation, for a forced recovery (P1). Like Successor for a restore, it
@@ -246,6 +247,7 @@ func (m *Machine) Raise(wait time.Duration) {
 	defer m.mu.Unlock()
 	m.s.askNodes()
 	m.s.begin(Recovered(m.s.generation), wait)
+	m.publish()
 }
 
 // recoveryStep is the difference between the generations of two forced recoveries.
@@ -264,9 +266,9 @@ func (s *state) begin(generation uint64, wait time.Duration) {
 
 // askNodes forgets every start of a node. So each must say again which lives it has.
 func (s *state) askNodes() {
-	for id, n := range s.nodes { // order-free: each is changed alone
+	for _, n := range s.nodes { // order-free: each is changed alone
 		next := *n
 		next.Boot = ""
-		s.nodes[id] = &next
+		s.putNode(&next)
 	}
 }

@@ -57,6 +57,15 @@ func (v View) Quarantine() time.Duration { return v.s.quarantine }
 // Leased reports whether exclusive lives may run on a node, as far as the state knows.
 func (v View) Leased(id string) bool { return v.s.leased(id) }
 
+// AllLeased returns the ids of the nodes for which Leased is true.
+func (v View) AllLeased() map[string]bool {
+	ids := make(map[string]bool)
+	for _, t := range v.s.trees { // order-free: a set
+		t.EachLeased(func(id string) { ids[id] = true })
+	}
+	return ids
+}
+
 // Unfenced returns the nodes, by id, that are lost or have left but may run exclusive children
 // until their lease has run out.
 func (v View) Unfenced() []*Node {
@@ -80,16 +89,7 @@ func (v View) Lent(id string) bool {
 }
 
 // Nodes returns all nodes, by name. Do not change them.
-func (v View) Nodes() []*Node {
-	nodes := make([]*Node, 0, len(v.s.nodes))
-	for _, id := range v.s.nodeIDs() {
-		nodes = append(nodes, v.s.nodes[id])
-	}
-	slices.SortFunc(nodes, func(a, b *Node) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
-	})
-	return nodes
-}
+func (v View) Nodes() []*Node { return append([]*Node{}, v.Roster().All()...) }
 
 // LastLeft returns a log index that changes whenever nodes have left the cluster for good.
 func (v View) LastLeft() uint64 { return v.s.left }
@@ -124,30 +124,38 @@ func (v View) Where() map[string]string { return v.s.where }
 func (v View) Apart() map[string][]string { return v.s.apart }
 
 // TreeNames returns the names of the trees, sorted.
-func (v View) TreeNames() []string { return slices.Sorted(maps.Keys(v.s.trees)) }
+func (v View) TreeNames() []string { return slices.Clone(v.s.indexes.names) }
 
 // Tree returns a tree to read during the View; nil if there is none.
 func (v View) Tree(name string) *supervisor.Tree { return v.s.trees[name] }
 
 // Pending returns the lives that need a node, the oldest decision first, at most limit. Those that lack
 // a secret or a port that they use are left out.
-func (v View) Pending(limit int) []tree.Request {
-	var reqs []tree.Request
-	for _, path := range slices.Sorted(maps.Keys(v.s.pending)) {
-		if t := v.s.trees[tree.TreeName(path)]; t != nil {
-			if r, ok := t.Request(path); ok && t.LacksSecret(path) == "" && v.ResolveUses(&r) == "" {
-				reqs = append(reqs, r)
-			}
+func (v View) Pending(limit int) (reqs []tree.Request) {
+	for _, ref := range v.Queue() {
+		if len(reqs) >= limit {
+			break
+		}
+		if r, ok := v.Request(ref.Path); ok {
+			reqs = append(reqs, r)
 		}
 	}
-	slices.SortStableFunc(reqs, func(a, b tree.Request) int { return cmp.Compare(a.Epoch, b.Epoch) })
-	return reqs[:min(limit, len(reqs))]
+	return reqs
+}
+
+// Request returns what Pending has for one path.
+func (v View) Request(path string) (r tree.Request, ok bool) {
+	if t := v.s.trees[tree.TreeName(path)]; t != nil {
+		r, ok = t.Request(path)
+		ok = ok && t.LacksSecret(path) == "" && v.ResolveUses(&r) == ""
+	}
+	return r, ok
 }
 
 // Orders returns everything that a node must do, for all trees.
 func (v View) Orders(node string) []tree.Order {
 	var orders []tree.Order
-	for _, name := range v.TreeNames() {
+	for _, name := range v.s.indexes.names {
 		orders = append(orders, v.s.trees[name].Orders(node)...)
 	}
 	for i := range orders {
@@ -186,13 +194,25 @@ func (v View) Records(index uint64, n, limit int) (records []Record, complete bo
 	return records, gone == mark{} || !after.before(gone)
 }
 
+// fewChanged: a map that had more paths is not used again, since a walk costs as much as it has ever held.
+const fewChanged = 64
+
+// ForgetChanged is TakeChanged for a caller that starts over.
+func (m *Machine) ForgetChanged() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.s.changed, m.s.nodesChanged = make(map[string]bool), false
+}
+
 // TakeChanged returns the paths whose order, request or status may have changed since the last
 // call, and whether the record of a node has. Only the leader calls it.
 func (m *Machine) TakeChanged() (paths []string, nodes bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	paths, nodes = slices.Sorted(maps.Keys(m.s.changed)), m.s.nodesChanged
-	clear(m.s.changed)
+	if clear(m.s.changed); len(paths) > fewChanged {
+		m.s.changed = make(map[string]bool)
+	}
 	m.s.nodesChanged = false
 	return paths, nodes
 }

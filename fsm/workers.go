@@ -78,7 +78,8 @@ func (s *state) enroll(e *Enrollment) (res Result) {
 	if token.Once {
 		s.access.WorkerTokens = slices.Delete(slices.Clone(s.access.WorkerTokens), i, i+1)
 	}
-	s.nodes[n.ID], s.nodesChanged = n, true
+	s.putNode(n)
+	s.nodesChanged = true
 	s.recordNode(n, "worker.enrolled")
 	res.Decisions = append(res.Decisions, s.tellNodes()...)
 	return res

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	encMode = must(cbor.CoreDetEncOptions().EncMode())
+	encMode = must(cbor.CoreDetEncOptions().UserBufferEncMode())
 	// Text need not be UTF-8, because some of it comes from programs. A message that was refused
 	// would be sent again for ever.
 	decMode = must(cbor.DecOptions{

@@ -44,6 +44,8 @@ type Life struct {
 type Hello struct {
 	Node  Node   `cbor:"node"`
 	Lives []Life `cbor:"lives"`
+	// Held are the digests of orders that the node has and need not get again.
+	Held []uint64 `cbor:"held,omitempty"`
 	// Level is the newest level of the replicated state that the node's build knows (fsm.MaxLevel).
 	Level int `cbor:"level,omitempty"`
 	// Hold asks the leader to stay below this level until an operator allows it.
@@ -116,6 +118,8 @@ type Up struct {
 type Order struct {
 	tree.Order
 	Delay time.Duration `cbor:"delay,omitempty"`
+	// Digest names this very order in Hello.Held; 0: it must be sent in each session.
+	Digest uint64 `cbor:"digest,omitempty"`
 }
 
 // Secret is the value of a secret.
@@ -132,6 +136,8 @@ type Down struct {
 	Full   bool       `cbor:"full,omitempty"`
 	Orders []Order    `cbor:"orders,omitempty"`
 	Drop   []tree.Ref `cbor:"drop,omitempty"` // orders that do not hold any more
+	// Kept, with Full, are those of Hello.Held that still hold. Orders leaves them out.
+	Kept []uint64 `cbor:"kept,omitempty"`
 	// Secrets are those that Orders name, each once.
 	Secrets []Secret `cbor:"secrets,omitempty"`
 	// Ports is nil if there is nothing new to say about them.

@@ -2,6 +2,8 @@ package placement
 
 import (
 	"iter"
+	"maps"
+	"slices"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -53,14 +55,14 @@ func newApartness(reqs []tree.Request, in Input, index map[string]int) apartness
 			}
 		}
 	}
-	if len(a.inside) == 0 && len(in.ApartFrom) == 0 {
-		return a
-	}
-	// order-free: residents keep the smallest paths in any order.
-	for path, id := range in.Where {
+	add := func(path, id string) {
 		if node, ok := index[id]; ok {
 			a.add(path, node, in.ApartFrom[path])
 		}
+	}
+	in.eachNear(slices.Sorted(maps.Keys(a.inside)), add)
+	for path := range in.ApartFrom { // order-free: residents keep the smallest paths in any order
+		add(path, in.Where[path])
 	}
 	return a
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -57,29 +58,48 @@ func (p *planner) preferred(wanted []string, fit []int) (best, rank int) {
 
 // byRoom chooses by spread or pack, then by free room, then by the hash.
 func (p *planner) byRoom(req tree.Request, fit []int) (best int, why string) {
-	best = fit[0]
-	for _, i := range fit[1:] {
-		a, b := &p.nodes[i], &p.nodes[best]
-		if cmp.Or(compareRoom(req, a, b), compareTie(req.Path, a, b)) < 0 {
-			best = i
+	var top rank
+	var hash uint64
+	seed, sameChildren, sameRoom := hashPath(req.Path), 0, 0
+	for k, i := range fit {
+		n := &p.nodes[i]
+		r := rank{children: n.Used.Children}
+		if req.Placement.Mode == tree.Pack {
+			r.children = -r.children
 		}
+		if k > 0 && r.children > top.children {
+			continue
+		}
+		if r.fill = -room(&req.Placement, n); req.Placement.Mode == tree.Pack {
+			r.fill = -r.fill
+		}
+		if k == 0 || r.children < top.children {
+			top, sameChildren, sameRoom = r, 0, 0
+		} else if r.fill < top.fill {
+			top, sameRoom = r, 0
+		}
+		if sameChildren++; r != top {
+			continue
+		}
+		if h := hashNode(seed, n.ID); sameRoom == 0 || h > hash || h == hash && n.ID < p.nodes[best].ID {
+			best, hash = i, h
+		}
+		sameRoom++
 	}
-	return best, p.explainRoom(req, fit, &p.nodes[best])
+	return best, explainRoom(req, &p.nodes[best], len(fit), sameChildren, sameRoom)
 }
 
-// explainRoom says which rules byRoom needed to find best.
-func (p *planner) explainRoom(req tree.Request, fit []int, best *Node) string {
-	if len(fit) == 1 {
+// rank orders nodes for a request, the smallest first. Spread prefers the fewest children, then the most
+// free room; pack the reverse of both.
+type rank struct {
+	children int
+	fill     int64
+}
+
+// explainRoom says which rules byRoom needed to find best, from how many nodes were left before each.
+func explainRoom(req tree.Request, best *Node, fit, sameChildren, sameRoom int) string {
+	if fit == 1 {
 		return "the only node that fits"
-	}
-	sameChildren, sameRoom := 0, 0
-	for _, i := range fit {
-		if n := &p.nodes[i]; n.Used.Children == best.Used.Children {
-			sameChildren++
-			if compareRoom(req, n, best) == 0 {
-				sameRoom++
-			}
-		}
 	}
 	children, room := "fewest", "most"
 	if req.Placement.Mode == tree.Pack {
@@ -89,32 +109,19 @@ func (p *planner) explainRoom(req tree.Request, fit []int, best *Node) string {
 	if sameChildren > 1 {
 		why += " and " + room + " room"
 	}
-	why += fmt.Sprintf(" of %d nodes that fit", len(fit))
+	why += " of " + strconv.Itoa(fit) + " nodes that fit"
 	if sameRoom > 1 {
-		why += fmt.Sprintf(", by hash among %d", sameRoom)
+		why += ", by hash among " + strconv.Itoa(sameRoom)
 	}
 	return why
 }
 
-// compareRoom is negative if spread or pack prefers a to b. Spread prefers the fewest children,
-// then the most free room; pack the reverse of both.
-func compareRoom(req tree.Request, a, b *Node) int {
-	order := cmp.Compare(a.Used.Children, b.Used.Children)
-	if order == 0 {
-		order = cmp.Compare(room(req, b), room(req, a))
-	}
-	if req.Placement.Mode == tree.Pack {
-		return -order
-	}
-	return order
-}
-
 // room returns the share of cpu or memory that would stay free on a node, whichever is smaller,
 // in thousandths.
-func room(req tree.Request, n *Node) int64 {
+func room(p *tree.Placement, n *Node) int64 {
 	return min(
-		share(n.CPU, addSaturating(n.Used.CPU, asked(req.Placement.CPU))),
-		share(n.Memory, addSaturating(n.Used.Memory, asked(req.Placement.Memory))))
+		share(n.CPU, addSaturating(n.Used.CPU, asked(p.CPU))),
+		share(n.Memory, addSaturating(n.Used.Memory, asked(p.Memory))))
 }
 
 func share(capacity, used int64) int64 {
@@ -138,14 +145,20 @@ func compareTie(path string, a, b *Node) int {
 // tieHash is FNV-1a of path, a zero byte and id, then mixed by the finalizer of MurmurHash3,
 // since FNV alone gives similar values for ids that differ only in their last byte. It must not
 // change: children would move for no reason.
-func tieHash(path, id string) uint64 {
-	const offset, prime = 14695981039346656037, 1099511628211
-	h := uint64(offset)
-	for _, s := range [...]string{path, "\x00", id} {
-		for i := range len(s) {
-			h = (h ^ uint64(s[i])) * prime
-		}
+func tieHash(path, id string) uint64 { return hashNode(hashPath(path), id) }
+
+func fnv(h uint64, s string) uint64 {
+	for i := range len(s) {
+		h = (h ^ uint64(s[i])) * 1099511628211
 	}
+	return h
+}
+
+// hashPath is the part of tieHash that all nodes share, and hashNode the rest.
+func hashPath(path string) uint64 { return fnv(fnv(14695981039346656037, path), "\x00") }
+
+func hashNode(h uint64, id string) uint64 {
+	h = fnv(h, id)
 	h = (h ^ h>>33) * 0xff51afd7ed558ccd
 	h = (h ^ h>>33) * 0xc4ceb9fe1a85ec53
 	return h ^ h>>33

@@ -3,7 +3,6 @@ package placement
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,7 +15,6 @@ import (
 func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
 	q := query{
 		Request: req,
-		needs:   slices.Sorted(maps.Keys(req.Placement.Needs)),
 		rules:   p.apart.rulesFor(req),
 		only:    -1,
 		ports:   p.ports,
@@ -29,11 +27,15 @@ func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
 	}
 	p.fit = p.fit[:0]
 	var refusals []Refusal
-	for i := range p.nodes {
-		if reason := q.refuse(i, &p.nodes[i]); reason != "" {
-			refusals = append(refusals, Refusal{Node: p.nodes[i].Name, Reason: reason})
-		} else {
+	g := p.groupOf(&q)
+	if g.fitting == 0 && p.terse {
+		return nil, nil
+	}
+	for i, reason := range g.reasons {
+		if reason == "" {
 			p.fit = append(p.fit, i)
+		} else if !p.terse {
+			refusals = append(refusals, Refusal{Node: p.nodes[i].Name, Reason: reason})
 		}
 	}
 	return p.fit, refusals

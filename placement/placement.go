@@ -66,11 +66,30 @@ type Input struct {
 	// Where maps the path of every placed child to its node's id. It is used only for apart_from
 	// and for the instances of one child. For free room, Node.Used counts.
 	Where map[string]string
+	// InTree, if set, visits the part of Where that belongs to one tree. It saves a walk over all of it.
+	InTree func(name string, visit func(path, node string))
 	// ApartFrom is the apart_from of placed children, by path. It works in both directions:
 	// children that run already also keep new ones away.
 	ApartFrom map[string][]string
 	// Listens is Request.Listens of placed children, by path.
 	Listens map[string][]string
+}
+
+// eachNear visits the placed children of the trees that these paths are in, each once, and perhaps others.
+func (in *Input) eachNear(paths []string, visit func(path, node string)) {
+	if in.InTree == nil && len(paths) > 0 {
+		for path, node := range in.Where { // order-free: callers count, or keep the smallest
+			visit(path, node)
+		}
+		return
+	}
+	done := make(map[string]bool)
+	for _, path := range paths {
+		if name := tree.TreeName(path); !done[name] {
+			done[name] = true
+			in.InTree(name, visit)
+		}
+	}
 }
 
 // Refusal says why a node does not fit. Node is its name.
@@ -94,8 +113,16 @@ func Place(req tree.Request, in Input) Result {
 
 // PlaceAll chooses nodes for requests in their order. Each choice counts for the next ones.
 // Result i is for request i.
-func PlaceAll(reqs []tree.Request, in Input) []Result {
+func PlaceAll(reqs []tree.Request, in Input) []Result { return newPlanner(reqs, in).placeAll(reqs) }
+
+// Choose is PlaceAll for a caller that wants only the nodes: there are no Refusals, and no Why without a Node.
+func Choose(reqs []tree.Request, in Input) []Result {
 	p := newPlanner(reqs, in)
+	p.terse = true
+	return p.placeAll(reqs)
+}
+
+func (p *planner) placeAll(reqs []tree.Request) []Result {
 	results := make([]Result, len(reqs))
 	for i, req := range reqs {
 		results[i] = p.place(req)
@@ -113,6 +140,9 @@ type planner struct {
 	ports    listeners
 	where    map[string]string // Input.Where
 	fit      []int             // reused: indexes of the nodes that fit a request
+	groups   []*group
+	single   group
+	terse    bool // see Choose
 }
 
 func newPlanner(reqs []tree.Request, in Input) *planner {
@@ -127,7 +157,10 @@ func newPlanner(reqs []tree.Request, in Input) *planner {
 		p.index[n.ID] = i
 	}
 	p.apart, p.replicas = newApartness(reqs, in, p.index), newReplicaCount(reqs, in, p.index)
-	p.ports = p.newListeners(in)
+	p.ports, p.fit = make(listeners), make([]int, 0, len(p.nodes))
+	if slices.ContainsFunc(reqs, func(r tree.Request) bool { return len(r.Listens) > 0 }) {
+		p.ports = p.newListeners(in)
+	}
 	return p
 }
 
@@ -143,11 +176,14 @@ func (p *planner) place(req tree.Request) Result {
 		req.Only = req.Home
 	}
 	fit, refusals := p.filter(req)
+	if len(fit) == 0 && p.terse {
+		return Result{}
+	}
 	fit, open, kept := p.dropOpenCircuits(req, fit)
 	fit, avoided, more := p.dropAvoided(req, fit)
 	fit, crowded := p.dropCrowded(req, fit)
 	fit, spared := p.dropDegraded(req, fit)
-	if more = slices.Concat(kept, more, crowded, spared); len(more) > 0 {
+	if more = slices.Concat(kept, more, crowded, spared); len(more) > 0 && !p.terse {
 		refusals = append(refusals, more...)
 		slices.SortStableFunc(refusals, func(a, b Refusal) int { return cmp.Compare(a.Node, b.Node) })
 	}
@@ -196,6 +232,9 @@ func (p *planner) record(req tree.Request, node string) {
 	p.apart.add(req.Path, i, req.Placement.ApartFrom)
 	p.replicas.add(req.Path, i)
 	p.ports.add(req.Path, &p.nodes[i], req.Listens)
+	for _, g := range p.groups {
+		g.judge(i, &p.nodes[i])
+	}
 }
 
 // asked treats a negative requirement as none.

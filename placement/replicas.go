@@ -2,6 +2,8 @@ package placement
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/tree"
@@ -18,15 +20,11 @@ func newReplicaCount(reqs []tree.Request, in Input, index map[string]int) replic
 			c[req.Kin] = make(map[int]int)
 		}
 	}
-	if len(c) == 0 {
-		return c
-	}
-	// order-free: a sum per child and node.
-	for path, id := range in.Where {
+	in.eachNear(slices.Sorted(maps.Keys(c)), func(path, id string) {
 		if node, ok := index[id]; ok {
 			c.add(path, node)
 		}
-	}
+	})
 	return c
 }
 
@@ -40,12 +38,12 @@ func (c replicaCount) add(path string, node int) {
 // others returns a function that counts the instances on a node. It leaves out the request
 // itself, whose earlier life may be in Where.
 func (p *planner) others(req tree.Request) func(node int) int {
-	own := -1
+	own, counts := -1, p.replicas[req.Kin]
 	if i, ok := p.index[p.where[req.Path]]; ok {
 		own = i
 	}
 	return func(node int) int {
-		n := p.replicas[req.Kin][node]
+		n := counts[node]
 		if node == own {
 			n--
 		}
@@ -66,11 +64,11 @@ func (p *planner) dropCrowded(req tree.Request, fit []int) (left []int, refused 
 	}
 	left = fit[:0]
 	for _, i := range fit {
-		if n := here(i); n > least {
+		if n := here(i); n == least {
+			left = append(left, i)
+		} else if !p.terse {
 			reason := fmt.Sprintf("has %s of %s, and another node that fits has fewer", count(n, "instance"), req.Kin)
 			refused = append(refused, Refusal{Node: p.nodes[i].Name, Reason: reason})
-		} else {
-			left = append(left, i)
 		}
 	}
 	return left, refused

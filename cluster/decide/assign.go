@@ -2,7 +2,6 @@ package decide
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -18,8 +17,30 @@ const maxAssigns = 512
 
 // assign chooses a node for each run of a child that waits for one, as far as a node has room
 // and the rate limit allows. now is cluster time.
-func assign(v fsm.View, p moveLimit, now time.Duration, turn int) []tree.Assign {
-	reqs := inTurn(p.filter(v.Pending(math.MaxInt)), turn)
+func assign(v fsm.View, p moveLimit, now time.Duration, b *backlog) []tree.Assign {
+	refs := slices.Concat(b.take(v.Queue(), v.RoomAt()))
+	if len(refs) == 0 {
+		return nil
+	}
+	reqs := make([]tree.Request, 0, len(refs))
+	for _, ref := range refs {
+		if r, ok := v.Request(ref.Path); ok {
+			reqs = append(reqs, r)
+		}
+	}
+	last, assigns := refs[len(refs)-1], place(v, p, now, p.filter(reqs))
+	if len(assigns) > maxAssigns {
+		assigns = assigns[:maxAssigns]
+		last = tree.Ref{Path: assigns[maxAssigns-1].Path, Epoch: assigns[maxAssigns-1].Epoch}
+	}
+	b.tried(last)
+	// A choice may not get into the state, and the rate limit changes with time alone.
+	b.again = b.again || len(assigns) > 0 || p.on
+	return assigns
+}
+
+// place returns a node for those of the requests that fit on one.
+func place(v fsm.View, p moveLimit, now time.Duration, reqs []tree.Request) []tree.Assign {
 	if len(reqs) == 0 {
 		return nil
 	}
@@ -34,7 +55,7 @@ func assign(v fsm.View, p moveLimit, now time.Duration, turn int) []tree.Assign 
 		}
 	}
 	var assigns []tree.Assign
-	for i, r := range placement.PlaceAll(reqs, in) {
+	for i, r := range placement.Choose(reqs, in) {
 		if r.Node != "" {
 			assigns = append(assigns, tree.Assign{
 				Path: reqs[i].Path, Epoch: reqs[i].Epoch, Node: r.Node, Why: denied[reqs[i].Path] + r.Why,
@@ -42,16 +63,6 @@ func assign(v fsm.View, p moveLimit, now time.Duration, turn int) []tree.Assign 
 		}
 	}
 	return assigns
-}
-
-// inTurn returns as many of the waiting requests as fit into one entry. If there are more, it
-// goes round: each call with the next turn returns the next window. Requests that fit on no
-// node may be older than all others, and there may be any number of them; the others must not
-// wait behind them for ever.
-func inTurn(reqs []tree.Request, turn int) []tree.Request {
-	windows := max(1, (len(reqs)+maxAssigns-1)/maxAssigns)
-	from := turn % windows * maxAssigns
-	return reqs[from:min(len(reqs), from+maxAssigns)]
 }
 
 // dropRequestedNode lets a child go to any node if the one that an operator asked for cannot
@@ -72,7 +83,14 @@ func dropRequestedNode(req *tree.Request, in placement.Input) (why string) {
 // room describes the nodes for package placement, as of a cluster time.
 func room(v fsm.View, now time.Duration) placement.Input {
 	in := placement.Input{Where: v.Where(), ApartFrom: v.Apart(), Listens: v.Listens()}
-	for _, n := range v.Nodes() {
+	in.InTree = func(name string, visit func(path, node string)) {
+		if t := v.Tree(name); t != nil {
+			t.EachPlaced(visit)
+		}
+	}
+	nodes := v.Roster().All()
+	in.Nodes = make([]placement.Node, 0, len(nodes))
+	for _, n := range nodes {
 		used := v.Used(n.ID)
 		p := placement.Node{
 			ID: n.ID, Name: n.Name, Labels: n.Labels, CPU: n.CPU, Memory: n.Memory, Eligible: n.Eligible(),

@@ -16,11 +16,13 @@ import (
 type Decider struct {
 	times       Times
 	moveLimiter moveLimiter
-	turn        int           // number of calls of Next
+	backlog     backlog
+	unfit       unfitSearch
 	fitted      time.Duration // cluster time of the last search for children that do not fit their node
 }
 
-// fitEvery is the pause between two of these searches, which look at all children.
+// fitEvery is the pause between two of these searches. Children that wait are tried again then, too:
+// what a node lacks is forgotten with time alone.
 const fitEvery = time.Second
 
 // NewDecider returns a Decider for a new term, with the times of a profile.
@@ -61,12 +63,21 @@ func (s Seen) mayAct() bool { return !(s.Bye && s.Gone > 0) && !s.Refused }
 // Next returns the commands that the leader must propose now. now is cluster time; seen is what
 // the leader knows about each node.
 func (d *Decider) Next(v fsm.View, now time.Duration, seen map[string]Seen) []fsm.Command {
-	in := inputs{now: now, seen: seen, turn: d.turn, moveLimit: d.moveLimiter.moveLimit(lostLately(v, now), now)}
-	d.turn++
-	if in.fit = now >= d.fitted+fitEvery; in.fit {
-		d.fitted = now
+	return d.decide(v, inputs{now: now, seen: seen})
+}
+
+// NextOfTrees is Next without a verdict on nodes, so its cost does not grow with them. It is for the time
+// between two calls of Next in which nothing is new about nodes.
+func (d *Decider) NextOfTrees(v fsm.View, now time.Duration, seen map[string]Seen) []fsm.Command {
+	return d.decide(v, inputs{now: now, seen: seen, treesOnly: true})
+}
+
+func (d *Decider) decide(v fsm.View, in inputs) []fsm.Command {
+	in.moveLimit = d.moveLimiter.moveLimit(lostLately(v, in.now), in.now)
+	if in.fit = in.now >= d.fitted+fitEvery; in.fit {
+		d.fitted, d.backlog.again = in.now, true
 	}
-	cmds := next(d.times, v, in)
+	cmds := d.next(v, in)
 	d.moveLimiter.moved += in.moveLimit.countMoves(v, cmds)
 	return cmds
 }
@@ -76,44 +87,50 @@ type inputs struct {
 	now       time.Duration // cluster time
 	seen      map[string]Seen
 	moveLimit moveLimit
-	// turn is the number of calls so far; see inTurn.
-	turn int
-	fit  bool // it is time to search for children that do not fit their node
+	treesOnly bool
+	fit       bool // it is time to search for children that do not fit their node
 }
 
 // next computes the commands to propose: nodes that are lost or fenced, pauses that end, failed
 // trees to start again, the next step of rollouts, and a node for each child that waits for
-// one. It changes nothing, and returns the same commands again until they are in the state.
-func next(t Times, v fsm.View, in inputs) []fsm.Command {
-	var cmds []fsm.Command
-	for _, n := range v.Nodes() {
-		if cmd, due := nodeCommand(t, n, in.seen[n.ID]); due {
-			cmds = append(cmds, cmd)
-		}
-		if n.Paused != nil && in.now >= n.Paused.Until {
-			cmds = append(cmds, fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: n.ID, Due: true}})
-		}
+// one. It returns the same commands again until they are in the state.
+func (d *Decider) next(v fsm.View, in inputs) (cmds []fsm.Command) {
+	if !in.treesOnly {
+		cmds = nodeCommands(d.times, v, in)
 	}
-	for _, name := range v.TreeNames() {
+	for _, name := range v.Timed() {
 		if at, ok := v.Tree(name).RetryAt(); ok && in.now >= at {
 			cmds = append(cmds, fsm.Command{
 				Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "start", Path: name}, By: tree.RetryBy,
 			})
 		}
 	}
-	for _, name := range v.TreeNames() {
+	for _, name := range v.Timed() {
 		if at, ok := v.Tree(name).NextAt(); ok && in.now >= at {
 			cmds = append(cmds, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbAdvance, Path: name}})
 		}
 	}
 	if in.fit {
-		cmds = append(cmds, evict(v)...)
+		cmds = append(cmds, evict(d.unfit.list(v))...)
 	}
 	if len(cmds) > 0 {
 		return cmds // placement needs the state after these
 	}
-	if assigns := withoutRisky(assign(v, in.moveLimit, in.now, in.turn), t, v, in.seen); len(assigns) > 0 {
+	if assigns := withoutRisky(assign(v, in.moveLimit, in.now, &d.backlog), d.times, v, in.seen); len(assigns) > 0 {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeAssign, Assign: assigns})
+	}
+	return cmds
+}
+
+func nodeCommands(t Times, v fsm.View, in inputs) []fsm.Command {
+	var cmds []fsm.Command
+	for _, n := range v.Roster().All() {
+		if cmd, due := nodeCommand(t, n, in.seen[n.ID]); due {
+			cmds = append(cmds, cmd)
+		}
+		if n.Paused != nil && in.now >= n.Paused.Until {
+			cmds = append(cmds, fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: n.ID, Due: true}})
+		}
 	}
 	return cmds
 }
@@ -124,18 +141,18 @@ func next(t Times, v fsm.View, in inputs) []fsm.Command {
 // gossip sees the node alive. A paused node is expected to be silent, so it is lost only if its
 // agent is certainly gone.
 func nodeCommand(t Times, n *fsm.Node, s Seen) (fsm.Command, bool) {
-	ref := &fsm.NodeRef{ID: n.ID, Boot: n.Boot}
+	ref := fsm.NodeRef{ID: n.ID, Boot: n.Boot}
 	if n.State == fsm.NodeAlive {
 		if reason, lost := judge(t, s); lost && !(n.Paused != nil && s.mayAct()) {
 			ref.Reason, ref.Leased, ref.Apart = reason, s.Leased && !s.Empty, s.mayAct()
-			return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}, true
+			return fsm.Command{Type: fsm.TypeNodeLost, Node: new(ref)}, true
 		}
 	}
 	if n.Fenced || s.Leased || n.State == fsm.NodeAlive && !s.Overdue {
 		return fsm.Command{}, false
 	}
 	ref.Reason = fmt.Sprintf("its lease has run out, for at least %v it asked for none", t.W())
-	return fsm.Command{Type: fsm.TypeNodeFenced, Node: ref}, true
+	return fsm.Command{Type: fsm.TypeNodeFenced, Node: new(ref)}, true
 }
 
 // judge decides whether a node is lost, and why. There are four ways:

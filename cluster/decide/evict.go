@@ -21,14 +21,20 @@ type Unfit struct {
 const unfitLevel = 1
 
 // ListUnfit returns these children. They are moved if another node fits; else they go on.
-func ListUnfit(v fsm.View) []Unfit {
-	labels := make(map[string]map[string]string)
-	for _, n := range v.Nodes() {
+func ListUnfit(v fsm.View) []Unfit { return unfitIn(v, v.TreeNames()) }
+
+func unfitIn(v fsm.View, trees []string) []Unfit {
+	if len(trees) == 0 {
+		return nil
+	}
+	nodes := v.Roster().All()
+	labels := make(map[string]map[string]string, len(nodes))
+	for _, n := range nodes {
 		labels[n.ID] = n.Labels
 	}
 	var all []Unfit
 	var reqs []tree.Request
-	for _, name := range v.TreeNames() {
+	for _, name := range trees {
 		for _, u := range v.Tree(name).Unfit(labels) {
 			one := Unfit{Ref: u.Ref, Node: u.Node}
 			if u.Paused != nil {
@@ -58,9 +64,26 @@ func ListUnfit(v fsm.View) []Unfit {
 	return all
 }
 
+// unfitSearch finds these children again and again, and looks only where there may be any.
+type unfitSearch struct {
+	roster *fsm.Roster // at the last search; nil if that found some
+	index  uint64
+}
+
+func (s *unfitSearch) list(v fsm.View) []Unfit {
+	if s.roster != v.Roster() {
+		s.index = 0
+	}
+	all := unfitIn(v, v.ChangedSince(s.index))
+	if s.roster, s.index = v.Roster(), v.Index(); len(all) > 0 {
+		s.roster = nil
+	}
+	return all
+}
+
 // evict moves these children, as far as other nodes fit.
-func evict(v fsm.View) (cmds []fsm.Command) {
-	for _, u := range ListUnfit(v) {
+func evict(unfit []Unfit) (cmds []fsm.Command) {
+	for _, u := range unfit {
 		if u.Stays != "" {
 			continue
 		}

@@ -19,7 +19,13 @@ type state struct{ *statetest.State }
 func newState(t *testing.T) *state { return &state{statetest.New(t)} }
 
 func (s *state) next(in inputs) (cmds []fsm.Command) {
-	s.M.View(func(v fsm.View) { cmds = next(TimesOf(gossip.LAN), v, in) })
+	s.M.View(func(v fsm.View) { cmds = NewDecider(TimesOf(gossip.LAN)).next(v, in) })
+	return cmds
+}
+
+// ask asks a Decider that keeps its memory.
+func (s *state) ask(d *Decider) (cmds []fsm.Command) {
+	s.M.View(func(v fsm.View) { cmds = d.Next(v, s.Clock, nil) })
 	return cmds
 }
 
@@ -117,7 +123,7 @@ func TestAssignAndExplain(t *testing.T) {
 	spec.Children[2].Placement.Needs = map[string]string{"disk": "tape"}
 	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
 	s.M.View(func(v fsm.View) {
-		assigns := assign(v, moveLimit{}, 0, 0)
+		assigns := assign(v, moveLimit{}, 0, new(backlog))
 		var got []string
 		for _, a := range assigns {
 			got = append(got, a.Path+" "+a.Node)
@@ -139,7 +145,7 @@ func TestAssignAndExplain(t *testing.T) {
 	})
 	s.Apply(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}})
 	s.M.View(func(v fsm.View) {
-		for _, a := range assign(v, moveLimit{}, 0, 0) {
+		for _, a := range assign(v, moveLimit{}, 0, new(backlog)) {
 			if a.Node == "n1" {
 				t.Errorf("%s goes to a node that is draining", a.Path)
 			}
@@ -167,8 +173,9 @@ func TestRegressionBehindThoseThatFitNowhere(t *testing.T) {
 	}
 	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: stuck})
 	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: statetest.Shop("a")})
+	d := NewDecider(TimesOf(gossip.LAN))
 	for turn := range 3 {
-		cmds := s.next(inputs{turn: turn})
+		cmds := s.ask(d)
 		if len(cmds) == 1 && len(cmds[0].Assign) == 1 && cmds[0].Assign[0].Path == "shop/a" {
 			return
 		}
@@ -183,12 +190,14 @@ func TestRegressionBehindThoseThatFitNowhere(t *testing.T) {
 func TestInTurn(t *testing.T) {
 	for _, n := range []int{0, 1, maxAssigns, maxAssigns + 1, 3 * maxAssigns, 3*maxAssigns + 7} {
 		seen := make(map[string]int)
-		reqs := make([]tree.Request, n)
+		reqs := make([]tree.Ref, n)
+		var b backlog
 		for i := range reqs {
-			reqs[i].Path = fmt.Sprint(i)
+			reqs[i].Path = fmt.Sprintf("%04d", i)
+			b.tried(reqs[i])
 		}
-		for turn := range max(1, (n+maxAssigns-1)/maxAssigns) {
-			some := inTurn(reqs, turn+12) // 12 is a whole number of rounds
+		for range 10 { // one change, so one round
+			some := slices.Concat(b.take(reqs, 1))
 			if len(some) > maxAssigns {
 				t.Errorf("%d at once", len(some))
 			}
@@ -234,7 +243,7 @@ func TestMoveToWhereItDoesNotFit(t *testing.T) {
 				if !waits || r.Node == "" || !strings.Contains(r.Why, "asked for") {
 					t.Errorf("why: %v %+v", waits, r)
 				}
-				assigns := assign(v, moveLimit{}, 0, 0)
+				assigns := assign(v, moveLimit{}, 0, new(backlog))
 				i := slices.IndexFunc(assigns, func(a tree.Assign) bool { return a.Path == "shop/b" })
 				if i < 0 || assigns[i].Node == "n1" || !strings.Contains(assigns[i].Why, "; instead: ") {
 					t.Errorf("assigned %+v", assigns)

@@ -33,15 +33,15 @@ type massLoss struct {
 // lostLately collects the recent losses as of a cluster time. A node that is back does not
 // count as lost, and one that was lost longer ago does not count at all.
 func lostLately(v fsm.View, now time.Duration) massLoss {
-	m := massLoss{lost: make(map[string]bool)}
-	for _, n := range v.Nodes() {
-		switch {
-		case n.State == fsm.NodeAlive:
-			m.of++
-		case n.State == fsm.NodeDown && now-n.Since < lossWindow && !n.NeverStarted():
-			m.of++
-			m.lost[n.ID] = true
+	m := massLoss{of: v.Roster().Alive()}
+	for _, n := range v.Roster().Lost() {
+		if now-n.Since >= lossWindow || n.NeverStarted() {
+			continue
 		}
+		if m.of++; m.lost == nil {
+			m.lost = make(map[string]bool)
+		}
+		m.lost[n.ID] = true
 	}
 	return m
 }

@@ -88,7 +88,7 @@ func TestRateLimitedMoves(t *testing.T) {
 		var cmds []fsm.Command
 		s.M.View(func(v fsm.View) {
 			p := b.moveLimit(lostLately(v, s.Clock), s.Clock)
-			cmds = next(TimesOf(""), v, inputs{now: s.Clock, moveLimit: p})
+			cmds = NewDecider(TimesOf("")).next(v, inputs{now: s.Clock, moveLimit: p})
 			b.moved += p.countMoves(v, cmds)
 			if waits := len(v.Pending(9999)) > 0; waits != (Paced(v) != "") {
 				t.Errorf("at %v: waiting %v, and it says %q", s.Clock-began, waits, Paced(v))
@@ -120,7 +120,7 @@ func TestRateLimitedMoves(t *testing.T) {
 			other.Name = "other"
 			s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: other})
 			s.M.View(func(v fsm.View) {
-				if got := assign(v, moveLimit{massLoss: lostLately(v, s.Clock), on: true}, s.Clock, 0); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
+				if got := assign(v, moveLimit{massLoss: lostLately(v, s.Clock), on: true}, s.Clock, new(backlog)); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
 					t.Errorf("a new tree waits behind the rate-limited moves: %d placed", len(got))
 				}
 			})
