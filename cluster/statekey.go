@@ -17,13 +17,15 @@ func (n *Node) presentKeys() (k fsm.Keys) {
 
 // stateKey opens a version of the state key: the present one with a key of this node, earlier ones with
 // the present one.
-func (n *Node) stateKey(version uint64) (key keys.StateKey, err error) {
+func (n *Node) stateKey(version uint64) (keys.StateKey, error) { return n.stateKeyIn(n.rep.m, version) }
+
+func (n *Node) stateKeyIn(m *fsm.Machine, version uint64) (key keys.StateKey, err error) {
 	if known, ok := n.stateKeys.Load(version); ok {
 		return known.(keys.StateKey), nil
 	}
 	var k fsm.Keys
 	var envelope []byte
-	n.rep.m.View(func(v fsm.View) {
+	m.View(func(v fsm.View) {
 		k = *v.Keys()
 		if self, err := v.Node(n.cfg.Self.ID); err == nil {
 			envelope = self.Envelope
@@ -31,7 +33,7 @@ func (n *Node) stateKey(version uint64) (key keys.StateKey, err error) {
 	})
 	if version == k.State {
 		key, err = n.openEnvelope(&k, envelope)
-	} else if key, err = n.stateKey(k.State); err == nil {
+	} else if key, err = n.stateKeyIn(m, k.State); err == nil {
 		key, err = unseal(key, k.Sealed, sealedStateKey+strconv.FormatUint(version, 10))
 	}
 	if err == nil {

@@ -46,6 +46,7 @@ const (
 	TypeSecret
 	TypeJobTick
 	TypeRunJob
+	TypeNotify
 	typeEnd
 )
 
@@ -86,6 +87,7 @@ type Command struct {
 	Access *AccessChange `cbor:"29,keyasint,omitempty"`
 	Keys   *KeysChange   `cbor:"30,keyasint,omitempty"`
 	Secret *SecretChange `cbor:"31,keyasint,omitempty"`
+	Notify *NotifyChange `cbor:"35,keyasint,omitempty"`
 
 	Tick *tree.JobTick `cbor:"42,keyasint,omitempty"`
 	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
@@ -282,6 +284,8 @@ func (c *Command) known() error {
 		ok = c.Keys != nil
 	case TypeSecret:
 		ok = c.Secret != nil && c.Secret.Name != ""
+	case TypeNotify:
+		ok = c.Notify != nil
 	case TypeJobTick:
 		ok = c.Tick != nil
 	case TypeRunJob:

@@ -71,6 +71,7 @@ type state struct {
 	access     Access
 	keys       Keys
 	secrets    []Sealed // by name
+	monitoring monitoring
 
 	// These are derived: what each path uses of a node, and which paths wait for one.
 	places  map[string]place
@@ -220,6 +221,8 @@ func (s *state) do(c *Command) Result {
 		return s.changeKeys(c.Keys, c.By)
 	case TypeSecret:
 		return s.changeSecret(c.Secret, c.By)
+	case TypeNotify:
+		return s.changeNotify(c.Notify, c.By)
 	case TypeJobTick:
 		return s.jobTick(c.Tick)
 	case TypeRunJob:
@@ -253,7 +256,7 @@ func (s *state) stepHere(t *supervisor.Tree, in tree.Input) ([]tree.Decision, er
 	t.SetPace(s.pace)
 	t.SetLevel(s.level)
 	t.SetWall(tree.WallTime(s.wall))
-	ds, err := t.Step(in, tree.Stamp{Index: s.index, Pos: s.pos, Time: s.clock, Generation: s.generation})
+	ds, err := s.countedStep(t, in, tree.Stamp{Index: s.index, Pos: s.pos, Time: s.clock, Generation: s.generation})
 	for i := range ds {
 		s.recordDecision(&ds[i])
 	}
@@ -287,6 +290,7 @@ func (s *state) follow(t *supervisor.Tree) {
 	}
 	if t.Gone() {
 		delete(s.trees, t.Name())
+		s.monitoring = s.monitoring.of(s.trees)
 		if s.graph.has(t.Name()) {
 			s.rebuildGraph()
 		}

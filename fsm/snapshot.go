@@ -39,6 +39,8 @@ type snapshot struct {
 	Access  Access   `cbor:"17,keyasint,omitzero"`
 	Keys    Keys     `cbor:"18,keyasint,omitzero"`
 	Secrets []Sealed `cbor:"19,keyasint,omitempty"`
+
+	Monitoring monitoring `cbor:"25,keyasint,omitzero"`
 }
 
 // Keys of the fields of snapshot that are written or read apart from the others.
@@ -68,7 +70,7 @@ func (s *state) rest() *snapshot {
 		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
 		Wall: s.wall, Requests: s.requests, Storm: s.storm,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
-		Access: s.access, Keys: s.keys, Secrets: s.secrets,
+		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring,
 	}
 	for _, id := range s.nodeIDs() {
 		snap.Nodes = append(snap.Nodes, s.nodes[id])
@@ -140,6 +142,7 @@ func (snap *snapshot) state(trees ...*supervisor.Tree) (state, error) {
 		s.follow(t)
 	}
 	s.rebuildGraph() // the trees know what they were told, so this tells them nothing new
+	s.monitoring = snap.Monitoring
 	for _, f := range snap.Faults {
 		s.setFault(f)
 	}
@@ -187,6 +190,7 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 	s.level, s.clock = m.s.level, clock
 	s.keepOut(&m.s)
 	s.keepHandled(&m.s)
+	s.monitoring = m.s.monitoring.of(s.trees) // a counter that fell would look like many restarts
 	s.quarantine = max(s.quarantine, m.s.quarantine)
 	s.begin(max(s.generation, m.s.generation)+1, wait)
 	if from != m.s.clusterID {

@@ -124,6 +124,8 @@ var Today = Catalog{
 	"keys.lock":         "the keys of the cluster are locked: no disk opens them (by {0})",
 	"keys.lock.off":     "the lock is off: each node opens the keys of the cluster with its data dir (by {0})",
 	"keys.recovery":     "the cluster has a new recovery code (by {0})",
+	"notify.set":        "problems are posted to a new receiver, in the format {0} (by {1})",
+	"notify.off":        "problems are no longer posted (by {0})",
 	"secret.set":        "secret {0} has a new value (by {1})",
 	"secret.removed":    "secret {0} is removed (by {1})",
 	"secret.unknown":    "refused: there is no secret {0q}",

@@ -1,0 +1,164 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// monitoring is what the state keeps for metrics and notifications, from level 1 on. Its slices are
+// replaced, never changed.
+type monitoring struct {
+	Counters []treeCounters `cbor:"1,keyasint,omitempty"` // by tree
+	Notify   Notify         `cbor:"2,keyasint,omitzero"`
+}
+
+type treeCounters struct {
+	Tree   string  `cbor:"1,keyasint"`
+	Counts []Count `cbor:"2,keyasint"` // in the order in which they were first counted
+}
+
+// Count is how often something was decided in a tree: a restart, a move or an escalation.
+type Count struct {
+	Verdict tree.Verdict `cbor:"1,keyasint"`
+	Cause   string       `cbor:"2,keyasint,omitempty"`
+	Total   uint64       `cbor:"3,keyasint"`
+	// Index and Wall are those of the last entry that has added to it.
+	Index uint64 `cbor:"4,keyasint"`
+	Wall  int64  `cbor:"5,keyasint"`
+}
+
+// The causes by which restarts and moves are counted. A move counts as a restart too. Escalations have none.
+var (
+	RestartCauses = []string{"crash", "oom", "probe", "liveness", "group", "escalation", "update", "operator", "node"}
+	MoveCauses    = []string{"crash", "oom", "operator", "node"}
+)
+
+// Count returns a counter of a tree.
+func (v View) Count(name string, verdict tree.Verdict, cause string) Count {
+	if i, found := v.s.monitoring.find(name); found {
+		for _, c := range v.s.monitoring.Counters[i].Counts {
+			if c.Verdict == verdict && c.Cause == cause {
+				return c
+			}
+		}
+	}
+	return Count{}
+}
+
+func (m *monitoring) find(name string) (int, bool) {
+	return slices.BinarySearchFunc(m.Counters, name, func(c treeCounters, name string) int { return cmp.Compare(c.Tree, name) })
+}
+
+// countedStep is Step, and counts its decisions.
+func (s *state) countedStep(t *supervisor.Tree, in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
+	if s.level == 0 {
+		return t.Step(in, at)
+	}
+	ev := eventOf(in)
+	before := reportedRestarts(t, &ev)
+	ds, err := t.Step(in, at)
+	var counts []Count
+	for i := range ds {
+		switch d := &ds[i]; {
+		case d.Verdict == tree.VerdictEscalate:
+			counts = s.add(counts, d.Verdict, "", 1)
+		case d.Verdict != tree.VerdictRestart && d.Verdict != tree.VerdictMove:
+		case t.Program(d.Path) != nil: // the workers of a supervisor have decisions of their own
+			cause := causeOf(d.Cause.Kind)
+			if d.Verdict == tree.VerdictMove {
+				counts = s.add(counts, d.Verdict, cause, 1)
+			}
+			if cause == "crash" {
+				cause = crashOf(&ev, t.Program(d.Path))
+			}
+			counts = s.add(counts, tree.VerdictRestart, cause, uint64(max(1, reportedRestarts(t, &ev)-before)))
+		}
+	}
+	if len(counts) > 0 {
+		s.addToTree(t.Name(), counts)
+	}
+	return ds, err
+}
+
+func eventOf(in tree.Input) tree.ChildEvent {
+	if last, is := in.(tree.LastWord); is {
+		return tree.ChildEvent(last)
+	}
+	ev, _ := in.(tree.ChildEvent)
+	return ev
+}
+
+// reportedRestarts returns the restarts of a child whose node tells of those that it made while it was
+// disconnected: one decision stands for all of them.
+func reportedRestarts(t *supervisor.Tree, ev *tree.ChildEvent) int {
+	if ev.Type != tree.EventRestarted {
+		return 0
+	}
+	st, _ := t.Child(ev.Path)
+	return st.Restarts
+}
+
+func causeOf(kind tree.CauseKind) string {
+	switch kind {
+	case tree.CauseOOM:
+		return "oom"
+	case tree.CauseGroup, tree.CauseDependency, tree.CauseShutdown:
+		return "group"
+	case tree.CauseEscalation, tree.CauseRetry:
+		return "escalation"
+	case tree.CauseUpdate, tree.CauseRevert, tree.CauseFiles:
+		return "update"
+	case tree.CauseOperator, tree.CauseResume, tree.CauseWord:
+		return "operator"
+	case tree.CauseNodeLost, tree.CauseDrain, tree.CauseNodes, tree.CausePlacement:
+		return "node"
+	}
+	return "crash"
+}
+
+// crashOf tells failed checks from other crashes.
+func crashOf(ev *tree.ChildEvent, p *tree.Program) string {
+	switch {
+	case ev.Reason == tree.ExitTimeout:
+		return "liveness"
+	case ev.Type == tree.EventCrashed && ev.PID != 0 && !ev.Unfit && p.Probe != nil:
+		return "probe"
+	}
+	return "crash"
+}
+
+func (s *state) add(counts []Count, verdict tree.Verdict, cause string, n uint64) []Count {
+	i := slices.IndexFunc(counts, func(c Count) bool { return c.Verdict == verdict && c.Cause == cause })
+	if i < 0 {
+		i, counts = len(counts), append(counts, Count{})
+	}
+	counts[i] = Count{verdict, cause, counts[i].Total + n, s.index, s.wall}
+	return counts
+}
+
+func (s *state) addToTree(name string, more []Count) {
+	all := slices.Clone(s.monitoring.Counters)
+	i, found := s.monitoring.find(name)
+	if !found {
+		all = slices.Insert(all, i, treeCounters{Tree: name})
+	}
+	all[i].Counts = slices.Clone(all[i].Counts)
+	for _, c := range more {
+		all[i].Counts = s.add(all[i].Counts, c.Verdict, c.Cause, c.Total)
+	}
+	s.monitoring.Counters = all
+}
+
+// of returns m without the counters of other trees than these.
+func (m monitoring) of(trees map[string]*supervisor.Tree) monitoring {
+	kept := monitoring{Notify: m.Notify} // nil if there are none, as after a snapshot
+	for _, c := range m.Counters {
+		if trees[c.Tree] != nil {
+			kept.Counters = append(kept.Counters, c)
+		}
+	}
+	return kept
+}
