@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -34,6 +35,9 @@ func (o *outbox) add(e tree.ChildEvent) (seq uint64) { return o.addAt(e, nil) }
 func (o *outbox) addAt(e tree.ChildEvent, times []time.Time) (seq uint64) {
 	o.last++
 	o.items = append(o.items, item{e, o.last, slices.Clone(times)})
+	if len(o.items) == maxUnacked {
+		metrics.LimitUnacked.Reached()
+	}
 	return o.last
 }
 

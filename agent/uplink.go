@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/metrics"
 )
 
 // dial begins a session, in which all events are sent again.
@@ -111,6 +112,7 @@ func (a *Agent) applyOrders(d *link.Down, at position) {
 		n += a.table.orders
 	}
 	if n > maxOrders {
+		metrics.LimitOrders.Reached()
 		a.ses.close(fmt.Errorf("cannot take %d orders: the limit is %d", n, maxOrders))
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/metrics"
 )
 
 // This file decides who may do what. It is decided at the node that answers a request, by what the
@@ -146,6 +147,7 @@ func (s *Server) noteUses() {
 // gets another answer.
 func (s *Server) wrong(c access.Caller, rights access.Rights, why error) *Problem {
 	if !s.failures.allow(c.Address, time.Now()) {
+		metrics.LimitCredentials.Reached()
 		return newProblem(http.StatusTooManyRequests, CodeBusy, "too many credentials from this address were wrong: wait a second")
 	}
 	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/selfware/selfware/metrics"
 )
 
 const (
@@ -57,6 +59,7 @@ func (s *Server) serveWithRetries(w http.ResponseWriter, j *job) {
 		case <-pause.C:
 			continue
 		case <-late.C:
+			metrics.LimitLeaderWait.Reached()
 			v.why.Detail = fmt.Sprintf("%s (waited %v)", v.why.Detail, s.cfg.HoldFor)
 		case <-s.ending.Done():
 			v.why.Detail += " (this node is stopping: ask another)"

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/metrics"
 )
 
 // job is a request with its body, so that it can be tried here and on other nodes as often as
@@ -45,6 +46,7 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 	dropInternal(r.Header)
 	r = fromClient(r)
 	k, g := s.kind(r), s.fromClients
+	defer s.timeRequest(k, time.Now())
 	if k != local {
 		if c := callerOf(r.Context()); c.Root && !c.Passed {
 			g = s.fromRoot
@@ -131,9 +133,11 @@ func (s *Server) readBody(w http.ResponseWriter, j *job, bodies *atomic.Int64) (
 	tooLarge := newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge,
 		fmt.Sprintf("cannot take a request body of more than %d MiB", most>>20))
 	if size > most {
+		metrics.LimitBody.Reached()
 		return release, tooLarge
 	}
 	if bodies.Add(size) > maxBodies {
+		metrics.LimitBodies.Reached()
 		bodies.Add(-size)
 		return release, newProblem(http.StatusServiceUnavailable, CodeBusy, "this node is holding as much request data as it can; retry in a moment")
 	}
@@ -146,6 +150,7 @@ func (s *Server) readBody(w http.ResponseWriter, j *job, bodies *atomic.Int64) (
 	var over *http.MaxBytesError
 	switch {
 	case errors.As(err, &over):
+		metrics.LimitBody.Reached()
 		return release, tooLarge
 	case err != nil:
 		return release, badRequest("cannot read the request body: %v", err)
@@ -167,7 +172,7 @@ func (j *job) name() {
 	}
 	h := sha256.New()
 	fmt.Fprintf(h, "%s %s\n", j.r.Method, j.r.URL.RequestURI())
-	if !strings.HasPrefix(j.r.URL.Path, secretsPath) {
+	if !strings.HasPrefix(j.r.URL.Path, secretsPath) && j.r.URL.Path != notifyPath {
 		h.Write(j.body)
 	}
 	j.r.Header.Set(HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))

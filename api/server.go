@@ -16,6 +16,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/metrics"
 )
 
 // Server is the API of one node. Create it with New; Run serves it.
@@ -140,6 +141,7 @@ func (s *Server) server(h http.HandlerFunc) *http.Server {
 			switch state {
 			case http.StateNew:
 				if conns.Add(1) > maxConns {
+					metrics.LimitAPIConns.Reached()
 					c.Close()
 				}
 			case http.StateClosed, http.StateHijacked:
@@ -163,14 +165,15 @@ var errFull = errors.New("full")
 
 // enter takes a slot for a request; leave returns it.
 func (g gates) enter(k kind) (leave func(), err error) {
-	gate := g.requests
+	gate, limit := g.requests, metrics.LimitRequests
 	if k.long() {
-		gate = g.streams
+		gate, limit = g.streams, metrics.LimitStreams
 	}
 	select {
 	case gate <- struct{}{}:
 		return func() { <-gate }, nil
 	default:
+		limit.Reached()
 		return nil, errFull
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/metrics"
 )
 
 // contact is what the leader knows about a node at first hand: from its session, and from
@@ -228,6 +229,7 @@ func (l *leader) refuseNode(id string, s *session) bool {
 		})
 		return true
 	case l.contacts[id] == nil && len(l.contacts) >= maxContacts:
+		metrics.LimitContacts.Reached()
 		s.put(func(o *outbox) { o.refused = "the leader knows too many nodes" })
 		return true
 	case l.refuseOld(s), l.refuseCopy(s):

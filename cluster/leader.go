@@ -98,6 +98,7 @@ type sent struct {
 type proposal struct {
 	cmd  fsm.Command
 	size int // number of inputs
+	at   time.Time
 	then func(fsm.Result, error)
 }
 
@@ -267,7 +268,7 @@ func (l *leader) propose(p *proposal) {
 			return
 		}
 	}
-	p.size = p.cmd.Inputs()
+	p.size, p.at = p.cmd.Inputs(), time.Now()
 	l.waiting = append(l.waiting, p)
 }
 
@@ -368,6 +369,7 @@ func (l *leader) answer(o outcome) {
 		var r fsm.Result
 		if o.err == nil && i < len(o.results) {
 			r = o.results[i]
+			l.n.countCommit(p, &r)
 		}
 		if p.then != nil {
 			p.then(r, o.err)

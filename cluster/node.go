@@ -20,6 +20,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/metrics"
 )
 
 // Node is this machine's part of the cluster: its replica of the state, its vote, and the
@@ -79,6 +80,8 @@ type Node struct {
 	sealing chan struct{}
 	// expelled has the ids of nodes that have left, as the leader says.
 	expelled sync.Map
+
+	commitTimes metrics.Histogram
 }
 
 // New opens raft on the store and the cluster port. Raft starts at once, everything else with

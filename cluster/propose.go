@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/metrics"
 )
 
 // Submit writes a command to the log and returns its result. On a node that does not lead it
@@ -20,6 +21,7 @@ func (n *Node) Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error) 
 	if data, err := (fsm.Entry{Commands: []fsm.Command{cmd}}).Encode(); err != nil {
 		return fsm.Result{}, err
 	} else if len(data) > maxEntry {
+		metrics.LimitEntry.Reached()
 		return fsm.Result{}, fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(data), maxEntry)
 	}
 	if err := l.allowed(cmd); err != nil {
@@ -34,6 +36,7 @@ func (n *Node) Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error) 
 	case <-l.ctx.Done():
 		return fsm.Result{}, n.notLeader()
 	default:
+		metrics.LimitProposals.Reached()
 		return fsm.Result{}, ErrBusy
 	}
 	return n.answer(ctx, l, done)

@@ -84,18 +84,21 @@ func (w *watch) Run(ctx context.Context) error {
 func (w *watch) worst() (worst link.Health) {
 	for _, m := range w.monitors {
 		s := m.Status()
-		level := link.HealthWell
-		switch s.Kind {
-		case health.KindDegraded:
-			level = link.HealthDegraded
-		case health.KindUnhealthy:
-			level = link.HealthUnhealthy
-		}
-		if level > worst.Level {
+		if level := levelOf(s); level > worst.Level {
 			worst = link.Health{Level: level, Reason: s.Reason}
 		}
 	}
 	return worst
+}
+
+func levelOf(s health.HealthStatus) link.HealthLevel {
+	switch s.Kind {
+	case health.KindDegraded:
+		return link.HealthDegraded
+	case health.KindUnhealthy:
+		return link.HealthUnhealthy
+	}
+	return link.HealthWell
 }
 
 func (w *watch) tell(h link.Health) {

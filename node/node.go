@@ -26,7 +26,6 @@ import (
 	"github.com/selfware/selfware/link/lineage"
 	"github.com/selfware/selfware/relay/control"
 	"github.com/selfware/selfware/runner"
-	"github.com/selfware/selfware/usage"
 )
 
 // Config is for Open.
@@ -68,7 +67,7 @@ type Node struct {
 	ports   *control.Controller // nil if it is embedded
 	agent   *agent.Agent
 	health  *watch
-	meter   *usage.Meter
+	figures figures
 	stops   atomic.Bool // and its children with it
 	api     *api.Server
 
@@ -100,7 +99,6 @@ func Open(dir string, c Config) (*Node, error) {
 	}
 	removePoison(dir, c.Logger)
 	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name)}
-	n.meter = usage.NewMeter(n.runs)
 	if err := n.open(dir, c); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
@@ -305,7 +303,7 @@ func (n *Node) dial(ctx context.Context, addr string) (net.Conn, error) {
 func (n *Node) openAgent() (err error) {
 	times := decide.TimesOf(n.settings.Profile)
 	n.agent, err = agent.New(agent.Config{
-		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Placed: n.placed, Dial: n.cluster.Connect,
+		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Placed: n.placed, Dial: n.connect,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
 		Seed: n.self.BootSeq, End: n.endChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})

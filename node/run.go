@@ -35,6 +35,7 @@ func (n *Node) parts() []part {
 		{name: "agent", run: n.agent.Run},
 		// The agent passes on what it finds.
 		{name: "health", run: n.health.Run},
+		{name: "notify", run: n.notify},
 		{name: "address", run: n.watchAddress},
 		{name: "stop time", run: func(ctx context.Context) error { n.learnStopTime(ctx); <-ctx.Done(); return nil }},
 	}

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/metrics"
 )
 
 // A child may store descriptors with FDSTORE=1, and its next process on this node gets them as
@@ -102,6 +103,7 @@ func (r *Runner) addStored(f storedFile) bool {
 		all += len(files)
 	}
 	if len(r.stored[f.Child]) >= maxStoredFiles || all >= wire.MaxChildFiles {
+		metrics.LimitStoredFiles.Reached()
 		r.log.Warn("no room for a descriptor that a child wants to store", "path", f.Child, "each_child", maxStoredFiles, "all", wire.MaxChildFiles)
 		return false
 	}

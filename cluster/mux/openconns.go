@@ -4,6 +4,8 @@ import (
 	"crypto/tls"
 	"fmt"
 	"sync"
+
+	"github.com/selfware/selfware/metrics"
 )
 
 // openConns holds the connections that were passed on and are still open.
@@ -20,8 +22,10 @@ func (n *openConns) add(c *Conn, perPeer, all int) error {
 	defer n.mu.Unlock()
 	switch {
 	case len(n.byPeer[c.peer]) >= perPeer:
+		metrics.LimitPortConns.Reached()
 		return fmt.Errorf("node %s has %d connections open, the limit", c.peer, perPeer)
 	case n.all >= all:
+		metrics.LimitPortConns.Reached()
 		return fmt.Errorf("%d connections are open, the limit", all)
 	}
 	if n.byPeer == nil {

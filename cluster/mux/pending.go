@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/metrics"
 )
 
 // How long a handshake may keep this side waiting if others need its place.
@@ -81,6 +83,7 @@ func (p *pending) evict(may func(*handshake) bool) bool {
 	p.queue[first].conn.Close()
 	p.queue = slices.Delete(p.queue, first, first+1)
 	p.evicted++
+	metrics.LimitHandshakes.Reached()
 	return true
 }
 

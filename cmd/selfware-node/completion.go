@@ -204,6 +204,10 @@ func (k *completer) values(f cli.Flag) []string {
 		return []string{"both", "stderr", "stdout"}
 	case "log-level":
 		return []string{"debug", "error", "info", "warn"}
+	case "format":
+		if k.cmd != nil && k.cmd.Name == "set" { // of notify
+			return []string{"alertmanager", "json", "slack"}
+		}
 	case "role":
 		return []string{"admin", "operate", "view"}
 	case "to", "node":

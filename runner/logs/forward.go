@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"time"
+
+	"github.com/selfware/selfware/metrics"
 )
 
 const (
@@ -45,6 +47,7 @@ func (s *Stream) forward(chunk []byte, at time.Time) {
 	l, o := s.log, &s.log.outbox
 	o.queue, o.size = append(o.queue, parcel{s, at, text[:end]}), o.size+end
 	if o.size > maxOutbox {
+		metrics.LimitLogSystem.Reached()
 		l.store.pipe.Delete(s.fd)
 		o.paused = append(o.paused, s)
 	}

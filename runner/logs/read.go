@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/metrics"
 )
 
 const (
@@ -108,6 +110,7 @@ func (ls *Store) follow(name string) (chan struct{}, error) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if len(ls.followers) >= maxFollowers {
+		metrics.LimitFollowers.Reached()
 		return nil, ErrTooManyFollowers
 	}
 	c := make(chan struct{}, 1)

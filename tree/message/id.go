@@ -1,0 +1,7 @@
+package message
+
+// ID returns the id of a message; empty for plain text.
+func (t Text) ID() string {
+	id, _, _ := t.parse()
+	return id
+}
