@@ -35,12 +35,12 @@ func NewHandler(level slog.Leveler) slog.Handler {
 	if Connected() {
 		return newHandler(os.Stderr, o)
 	}
-	return slog.NewTextHandler(os.Stderr, o)
+	return formatter(os.Stderr, o)
 }
 
 // Text returns a text for stderr that is not from a log.
 func Text(level slog.Level, text string) string {
-	if !Connected() {
+	if text = formatted(level, text); !Connected() {
 		return text
 	}
 	return mark(level, strings.Map(func(r rune) rune {
@@ -51,7 +51,7 @@ func Text(level slog.Level, text string) string {
 	}, text))
 }
 
-// handler is a slog.TextHandler that writes for the journal.
+// handler writes for the journal.
 type handler struct {
 	slog.Handler
 	out *output
@@ -59,7 +59,7 @@ type handler struct {
 
 func newHandler(w io.Writer, o *slog.HandlerOptions) slog.Handler {
 	out := &output{w: w}
-	return &handler{Handler: slog.NewTextHandler(out, o), out: out}
+	return &handler{Handler: formatter(out, o), out: out}
 }
 
 // Handle implements slog.Handler.
@@ -81,7 +81,7 @@ func (h *handler) WithGroup(name string) slog.Handler {
 	return &handler{Handler: h.Handler.WithGroup(name), out: h.out}
 }
 
-// output marks what a slog.TextHandler writes: one line for each record.
+// output marks what a formatter writes: one line for each record.
 type output struct {
 	w     io.Writer
 	mu    sync.Mutex

@@ -58,7 +58,7 @@ func (k *Keeper) forkWatcher() error {
 	defer unix.Close(me)
 	h := k.record.Head()
 	argv := []string{os.Args[0], watcher.Word, h.Cgroup, k.cfg.run(""), h.Token, strconv.Itoa(h.Session)}
-	env := []string{"GOGC=off"} // without the marker, by which a keeper above this one would find it
+	env := []string{"GOGC=off", journal.FormatEnv + "=" + os.Getenv(journal.FormatEnv)} // without the marker, by which a keeper above this one would find it
 	if journal.Connected() {
 		env = append(env, journal.Env+"="+os.Getenv(journal.Env))
 	}

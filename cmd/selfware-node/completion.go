@@ -208,6 +208,8 @@ func (k *completer) values(f cli.Flag) []string {
 		if k.cmd != nil && k.cmd.Name == "set" { // of notify
 			return []string{"alertmanager", "json", "slack"}
 		}
+	case "log-format":
+		return []string{"json", "text"}
 	case "role":
 		return []string{"admin", "operate", "view"}
 	case "to", "node":

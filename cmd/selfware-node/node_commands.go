@@ -48,7 +48,7 @@ func (a *app) nodeCommands() []*cli.Command {
 		},
 		{
 			Name: "run", Usage: "run the node of a prepared data dir", Category: catNode,
-			Flags:  []cli.Flag{logLevelFlag(), stopTimeoutFlag()},
+			Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag()},
 			Action: func(c *cli.Context) error { return a.start(c) },
 		},
 		a.agentCommand(),
@@ -77,7 +77,7 @@ func settingsFlags() []cli.Flag {
 		&cli.StringFlag{Name: "memory", Usage: "memory in `BYTES` that children can reserve, such as 8GiB (default: all)"},
 		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next two are the cluster port and the API port", DefaultText: "7400"},
 		&cli.BoolFlag{Name: "no-run", Usage: "only prepare the data dir", DisableDefaultText: true},
-		logLevelFlag(), stopTimeoutFlag(),
+		logLevelFlag(), logFormatFlag(), stopTimeoutFlag(),
 	}
 }
 

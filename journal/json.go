@@ -1,0 +1,41 @@
+package journal
+
+import (
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"strings"
+)
+
+// FormatEnv is the variable that makes each line of the log an object of JSON, if it is "json". Unlike a flag,
+// it reaches all processes of a node, and does not bother an older version after a downgrade.
+const FormatEnv = "SELFWARE_LOG_FORMAT"
+
+func wantsJSON() bool { return os.Getenv(FormatEnv) == "json" }
+
+// formatter returns the handler for the chosen format.
+func formatter(w io.Writer, o *slog.HandlerOptions) slog.Handler {
+	if !wantsJSON() {
+		return slog.NewTextHandler(w, o)
+	}
+	return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: o.Level, ReplaceAttr: asInText})
+}
+
+// asInText keeps durations, epochs and the like from becoming bare numbers.
+func asInText(_ []string, a slog.Attr) slog.Attr {
+	if _, is := a.Value.Any().(fmt.Stringer); is && a.Value.Kind() != slog.KindTime {
+		return slog.String(a.Key, a.Value.String())
+	}
+	return a
+}
+
+// formatted returns a text that is not from a log in the chosen format.
+func formatted(level slog.Level, text string) string {
+	if !wantsJSON() {
+		return text
+	}
+	var line strings.Builder
+	slog.NewLogLogger(formatter(&line, &slog.HandlerOptions{Level: level}), level).Print(text)
+	return line.String()
+}
