@@ -12,6 +12,7 @@
 //	boot        how often the node has started, its last address, and whether it has yet to join
 //	starts      starts of the node, which tell copies of the data dir apart
 //	peers       other nodes, and where they were last
+//	notified    what this node has posted about a lost quorum, until it has posted the end
 //	hold-level  written by `selfware-node upgrade --hold`
 //	raft/       raft log, vote and snapshots
 //	logs/       output of the children

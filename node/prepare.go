@@ -336,7 +336,7 @@ const maxSeeds = 8
 // ownFiles are what a node makes in its data dir, in the order in which clear removes them: wherever
 // that is interrupted, the dir counts as prepared and never used, or as not prepared.
 var ownFiles = []string{
-	"boot", "starts", "peers", "run", "logs", "api.sock", "keeper.sock",
+	"boot", "starts", "peers", "notified", "run", "logs", "api.sock", "keeper.sock",
 	holdFile, poisonFile, removedFile, keysFile, nodeKeyFile, "raft/wal", "raft/wal.new", "raft/raft.db", "raft/snapshots", "node.json",
 }
 
