@@ -193,6 +193,20 @@ func TestTornWrite(t *testing.T) {
 	}
 }
 
+// TestUnmarkedWriteIsRepeated: its sync may have failed, and then it is only in the page cache.
+func TestUnmarkedWriteIsRepeated(t *testing.T) {
+	dir := t.TempDir()
+	s, path := smallSegments(t, dir), filepath.Join(dir, walDir, endName)
+	must(t, s.StoreLogs(entries(1, 2, 1)))
+	mark, err := os.ReadFile(path)
+	_, before := s.Written()
+	must(t, err, s.StoreLogs(entries(3, 5, 1)), s.Close(), os.WriteFile(path, mark, 0o600))
+	_, after := s.Written()
+	if _, again := smallSegments(t, dir).Written(); again != after-before {
+		t.Errorf("of %d bytes, %d were written again", after-before, again)
+	}
+}
+
 // TestWALAgreesWithMemory: after any series of writes and restarts it holds what the simulated disk does.
 func TestWALAgreesWithMemory(t *testing.T) {
 	dir := t.TempDir()

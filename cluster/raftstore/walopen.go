@@ -36,6 +36,7 @@ type walReader struct {
 	*wal
 	want     walEnd
 	sizes    []int    // of the records from want.oldest on
+	unmarked []byte   // the complete writes beyond the end mark
 	torn     []byte   // behind the last record
 	leftover []uint64 // segments that a crash has left
 }
@@ -90,15 +91,18 @@ func (r *walReader) readSegment(f *segmentFile) error {
 	if err != nil {
 		return err
 	}
-	used := 0
+	used, marked := 0, 0
 	for records, end := batchAt(data, 0); records != nil; records, end = batchAt(data, used) {
 		for _, val := range records {
 			if err := r.readRecord(val); err != nil {
 				return err
 			}
 		}
-		used = end
+		if used = end; r.end.record <= r.want.record {
+			marked = end
+		}
 	}
+	r.unmarked = data[marked:used]
 	if r.torn, err = tornWrite(data, used); err != nil {
 		return err
 	}
@@ -159,9 +163,12 @@ func (r *walReader) findLeftover() error {
 }
 
 // resume prepares for writing. A process that was killed may not have synced its last write, or its
-// end mark; from now on both are relied on.
+// end mark; from now on both are relied on. That write is repeated: if its sync has failed, Linux still
+// shows the bytes, but no later sync would write them.
 func (r *walReader) resume() (err error) {
-	if err := errors.Join(r.newest().erase(r.torn), r.newest().Sync()); err != nil {
+	f := r.newest()
+	_, err = r.counts.write(f.file, r.unmarked, f.used.Load()-int64(len(r.unmarked)))
+	if err := errors.Join(err, f.erase(r.torn), f.Sync()); err != nil {
 		return err
 	}
 	if r.endFile, err = os.OpenFile(filepath.Join(r.dir, endName), os.O_WRONLY, 0); err != nil {

@@ -19,7 +19,7 @@ import (
 // Config describes what to replay.
 type Config struct {
 	// Dir is the data dir of a stopped node. Log is used instead if only its raft.db is at
-	// hand, with the snapshots next to it.
+	// hand, with the folders wal and snapshots next to it.
 	Dir, Log string
 	// Policy, if set, is a tree whose policies are tried on the tree with the same name.
 	Policy *tree.Spec
