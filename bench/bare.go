@@ -17,6 +17,7 @@ type bareCluster struct {
 	self    string
 	dir     string
 	profile gossip.Profile
+	ourLog  bool
 	hosts   []string
 	nodes   []*proc
 	client  *bareClient
@@ -24,6 +25,11 @@ type bareCluster struct {
 
 func startBare(ctx context.Context, self, dir string, block int, profile gossip.Profile) (*bareCluster, error) {
 	c := &bareCluster{self: self, dir: dir, profile: profile}
+	return c, c.form(ctx, block)
+}
+
+// form starts all nodes, and waits for them.
+func (c *bareCluster) form(ctx context.Context, block int) error {
 	for i := range size {
 		c.hosts = append(c.hosts, addrOf(block, i))
 	}
@@ -31,11 +37,11 @@ func startBare(ctx context.Context, self, dir string, block int, profile gossip.
 	c.nodes = make([]*proc, size)
 	for i := range size {
 		if err := c.start(i); err != nil {
-			return c, err
+			return err
 		}
 	}
 	_, err := c.whole(ctx)
-	return c, err
+	return err
 }
 
 func (c *bareCluster) start(i int) error {
@@ -44,7 +50,7 @@ func (c *bareCluster) start(i int) error {
 		return err
 	}
 	var err error
-	c.nodes[i], err = startPart(c.self, roleBareNode, bareConfig{Dir: dir, Hosts: c.hosts, Self: i, Profile: c.profile})
+	c.nodes[i], err = startPart(c.self, roleBareNode, bareConfig{Dir: dir, Hosts: c.hosts, Self: i, Profile: c.profile, OurLog: c.ourLog})
 	return err
 }
 

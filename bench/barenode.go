@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/cluster/raftstore"
 
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
@@ -42,10 +44,11 @@ type bareConfig struct {
 	Hosts   []string
 	Self    int
 	Profile gossip.Profile
+	OurLog  bool // instead of bolt
 }
 
 // bareNode has only the libraries that our nodes use: hashicorp/raft on bolt, and memberlist,
-// with our timeouts and none of our code.
+// with our timeouts and none of our code, unless it is told to use our log.
 type bareNode struct {
 	cfg     bareConfig
 	raft    *raft.Raft
@@ -82,10 +85,7 @@ func (n *bareNode) openRaft() error {
 	c.HeartbeatTimeout, c.ElectionTimeout = t.Heartbeat, t.Election
 	c.LeaderLeaseTimeout, c.CommitTimeout = t.Lease, t.Commit
 	c.LogOutput, c.NoLegacyTelemetry = io.Discard, true
-	store, err := raftboltdb.New(raftboltdb.Options{
-		Path:        filepath.Join(n.cfg.Dir, "bare.db"),
-		BoltOptions: &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
-	})
+	store, err := n.openStore()
 	if err != nil {
 		return fmt.Errorf("cannot open a bare log: %w", err)
 	}
@@ -107,6 +107,26 @@ func (n *bareNode) openRaft() error {
 	}
 	n.raft, err = raft.NewRaft(c, nothing{}, logs, store, snaps, trans)
 	return err
+}
+
+// bareStore has the log, term and vote of a bare node.
+type bareStore interface {
+	raft.LogStore
+	raft.StableStore
+}
+
+func (n *bareNode) openStore() (bareStore, error) {
+	if !n.cfg.OurLog {
+		return raftboltdb.New(raftboltdb.Options{
+			Path:        filepath.Join(n.cfg.Dir, "bare.db"),
+			BoltOptions: &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
+		})
+	}
+	store, err := raftstore.Open(raftstore.Config{Dir: n.cfg.Dir})
+	if err != nil {
+		return nil, err
+	}
+	return store, store.MoveLog(context.Background())
 }
 
 func (n *bareNode) openGossip() error {

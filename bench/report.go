@@ -117,8 +117,8 @@ func (r *Report) restartParts() string {
 		switch {
 		case res.Row == "a" && loop == nil:
 			loop, ours = res.Bare, res.Ours
-		case res.Row == "a":
-			commit = res.Bare // the last line of the row
+		case res.Row == "a" && res.Bare != nil:
+			commit = res.Bare // the last floor of the row
 		}
 	}
 	if commit == nil {

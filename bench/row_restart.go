@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"path/filepath"
 	"time"
 
 	"github.com/selfware/selfware/gossip"
@@ -22,26 +23,28 @@ type contender struct {
 	samples []float64
 }
 
-// rowRestart is row (a): four methods of restarting one child, in turns.
+// rowRestart is row (a): five methods of restarting one child, in turns.
 func (l *lab) rowRestart(ctx context.Context) error {
 	if err := l.use(ctx, gossip.LAN); err != nil {
 		return err
 	}
-	bare, err := startBareSupervisor(l.self, superConfig{Argv: l.argv, Prefix: "bare", Loop: true})
+	block, err := freeBlock()
 	if err != nil {
 		return err
 	}
-	defer bare.kill()
-	durable, err := startBareSupervisor(l.self, superConfig{Argv: l.argv, Prefix: "durable", Hosts: l.base.hosts})
-	if err != nil {
+	sameLog := &bareCluster{self: l.self, dir: filepath.Join(l.base.dir, "wal"), profile: gossip.LAN, ourLog: true}
+	defer sameLog.stop()
+	if err := sameLog.form(ctx, block); err != nil {
 		return err
 	}
-	defer durable.kill()
-	for _, s := range []struct {
-		*bareSupervisor
-		name string
-	}{{bare, "bare"}, {durable, "durable"}} {
-		if _, _, err := l.startAll(ctx, s.bareSupervisor, s.name, 1); err != nil {
+	for _, cfg := range []superConfig{{Prefix: "bare", Loop: true}, {Prefix: "bolt", Hosts: l.base.hosts}, {Prefix: "wal", Hosts: sameLog.hosts}} {
+		cfg.Argv = l.argv
+		s, err := startBareSupervisor(l.self, cfg)
+		if err != nil {
+			return err
+		}
+		defer s.kill()
+		if _, _, err := l.startAll(ctx, s, cfg.Prefix, 1); err != nil {
 			return err
 		}
 	}
@@ -49,11 +52,11 @@ func (l *lab) rowRestart(ctx context.Context) error {
 		return err
 	}
 	far, near := &contender{name: "far/c0"}, &contender{name: "near/c0"}
-	loop, committed := &contender{name: "bare0"}, &contender{name: "durable0"}
-	if err := l.restarts(ctx, restarts, loop, committed, far, near); err != nil {
+	loop, bolt, wal := &contender{name: "bare0"}, &contender{name: "bolt0"}, &contender{name: "wal0"}
+	if err := l.restarts(ctx, restarts, loop, bolt, wal, far, near); err != nil {
 		return err
 	}
-	l.reportRestarts(loop, committed, far, near)
+	l.reportRestarts(loop, bolt, wal, far, near)
 	return l.forgetAll(ctx, "far", "near")
 }
 
@@ -95,7 +98,7 @@ func (l *lab) burst(ctx context.Context, c *contender) error {
 	return nil
 }
 
-func (l *lab) reportRestarts(loop, committed, far, near *contender) {
+func (l *lab) reportRestarts(loop, bolt, wal, far, near *contender) {
 	const bareLoop = "a Go loop of kill, wait and start with os/exec"
 	l.report(Result{
 		Row: "a", What: "crash → main(), child on a follower", Unit: "ms", Floor: bareLoop,
@@ -106,8 +109,12 @@ func (l *lab) reportRestarts(loop, committed, far, near *contender) {
 		Bare: summarize(loop.samples), Ours: summarize(near.samples), goal: goal{stat: byMedian, times: 4},
 	})
 	l.report(Result{
-		Row: "a", What: "the same, child on a follower", Unit: "ms", Floor: "wait4, one commit of bare raft, fork and exec, and then a commit that it runs",
-		Bare: summarize(committed.samples), Ours: summarize(far.samples),
+		Row: "a", What: "child on a follower, beside a commit on bolt", Unit: "ms", Floor: "wait4, one commit of bare raft on bolt, fork and exec, and then a commit that it runs",
+		Bare: summarize(bolt.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
+	})
+	l.report(Result{
+		Row: "a", What: "child on a follower, beside a commit on our log", Unit: "ms", Floor: "the same with bare raft on our write-ahead log",
+		Bare: summarize(wal.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
 	})
 }
 
