@@ -49,7 +49,7 @@ type GapTerm struct {
 // Explain explains the workers of a tree at and below a path, with the times of a profile. It
 // fails if there is no such profile.
 func Explain(profile string, s tree.Spec, under string) (Explanation, error) {
-	e := explainer{under: under, profile: profile}
+	e := explainer{under: under, profile: profile, addresses: s.Addresses()}
 	for _, exclusive := range []bool{false, true} {
 		gaps, err := decide.GapsOf(profile, exclusive)
 		if err != nil {
@@ -91,6 +91,7 @@ func gapOf(g decide.Gap) Gap {
 type explainer struct {
 	under, profile string
 	gaps           [2][]Gap // [0] of ordinary children, [1] of exclusive ones
+	addresses      []tree.Address
 	found          []Explained
 }
 
@@ -122,7 +123,7 @@ func (e *explainer) children(parent, by string, strategy tree.Strategy, children
 			x.Note = fmt.Sprintf("%s: where exclusive siblings must end with it, it waits for them", strategy)
 		}
 		x.addHooks(c.Program)
-		x.Clients = clientWaits(e.profile, &c, x.Gaps)
+		x.Clients = e.clientWaits(path, &c, x.Gaps)
 		e.found = append(e.found, x)
 	}
 }

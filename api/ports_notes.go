@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"path"
 	"slices"
 	"time"
 
@@ -75,15 +76,19 @@ func movedAddresses(v fsm.View, name string, next []tree.Address) (notes []strin
 // runs. The time that the program takes to start comes on top.
 type ClientWaits struct {
 	Port    string        `json:"port"`
+	Of      string        `json:"of" doc:"The child that has the address: this one, or the one that it is an instance of"`
 	Hold    time.Duration `json:"hold" doc:"After this time, in nanoseconds, it is reset"`
 	Waits   []Gap         `json:"waits"`
 	Warning string        `json:"warning,omitempty"`
 }
 
 // clientWaits explains the ports of a worker.
-func clientWaits(profile string, c *tree.ChildSpec, gaps []Gap) (all []ClientWaits) {
+func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []Gap) (all []ClientWaits) {
 	for _, p := range c.Program.Ports {
-		w := ClientWaits{Port: p.Name, Hold: cmp.Or(p.Hold, tree.DefaultHold(profile))}
+		w := ClientWaits{Port: p.Name, Of: worker, Hold: cmp.Or(p.Hold, tree.DefaultHold(e.profile))}
+		if a := tree.FindAddress(e.addresses, path.Dir(worker)+":"+p.Name); a != nil {
+			w.Of = a.Path
+		}
 		for _, g := range gaps {
 			longest := g.Longest
 			if g.Fault == string(decide.Partition) { // it may run on, but not for the clients on the other side

@@ -93,9 +93,15 @@ func clientWaits(w io.Writer, e api.Explanation, s Style) {
 		t.head = append(t.head, strings.ToUpper(g.Fault))
 	}
 	t.head = append(t.head, "WARNING")
+	shown := make(map[string]bool)
 	for _, ch := range e.Children {
 		for _, port := range ch.Clients {
-			row := []cell{c(ch.Path + ":" + port.Port), c(port.Hold.String())}
+			id := port.Of + ":" + port.Port
+			if shown[id] {
+				continue
+			}
+			shown[id] = true
+			row := []cell{c(id), c(port.Hold.String())}
 			for _, g := range port.Waits {
 				row = append(row, c(rounded(g.Longest)))
 			}
