@@ -88,6 +88,12 @@ test-cgroup:
 	@command -v linux.uml >/dev/null || scripts/test-deps.sh
 	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
+# Rules, board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
+.PHONY: test-monitoring
+test-monitoring:
+	@scripts/test-deps.sh monitoring
+	CGO_ENABLED=0 SELFWARE_MONITORING=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 ./internal/monitortest $(if $(ONLY),-v -run '$(ONLY)')
+
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh daemons

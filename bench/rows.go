@@ -33,6 +33,7 @@ var rows = []row{
 	{"o", "the node of an exclusive child gone silent, its connections reset", (*lab).rowFreeze},
 	{"q", "100,000 children on 10 nodes: starts, requests, the leader killed", (*lab).rowChildren},
 	{"r", "1,000 nodes: one of them lost, beside the same with 10", (*lab).rowNodes},
+	{"s", "the metrics of a cluster with 10,000 children scraped", (*lab).rowScrape},
 }
 
 // all selects all rows.

@@ -11,7 +11,9 @@ import (
 
 func TestFormats(t *testing.T) {
 	const sample = `selfware_escalations_total{tree="a\"\\\n?"} 3`
-	head := func(name string) string { return "# HELP " + name + " " + Escalations.Help + "\n# TYPE " + name + " counter\n" }
+	head := func(name string) string {
+		return "# HELP " + name + " " + Escalations.Help + "\n# TYPE " + name + " counter\n"
+	}
 	text, open := head("selfware_escalations_total")+sample+"\n", head("selfware_escalations")+sample+" # {index=\"7\"} 1 1.5\n# EOF\n"
 	for accept, want := range map[string]string{
 		"": text, "*/*": text, openMetrics + ";q=0": text, openMetrics + "; q=0.2, text/plain": text,

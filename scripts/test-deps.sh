@@ -27,6 +27,11 @@ if [ "${1-}" = bench ]; then
 	bench=true
 	needed=(haproxy:haproxy systemd-socket-activate:systemd)
 fi
+# With "monitoring": likewise only those of make test-monitoring.
+if [ "${1-}" = monitoring ]; then
+	bench=true
+	needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl)
+fi
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 
 say() { printf 'test-deps: %s\n' "$*" >&2; }

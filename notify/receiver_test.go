@@ -1,0 +1,66 @@
+package notify
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestBadReceivers(t *testing.T) {
+	bad := []Receiver{{URL: "http://a", Format: "xml"}, {URL: "http://a", Format: JSON, Dashboard: "n1"}, {URL: "http://a", Format: JSON, Dashboard: "http://u:s3cret@a"}}
+	for _, url := range []string{"", "a/", "ftp://a/", "http:///", "http://a:70000/", "http://a/\n", "http://a/ ", "http://a/" + strings.Repeat("x", maxURL)} {
+		bad = append(bad, Receiver{URL: url + "s3cret", Format: JSON})
+	}
+	for _, r := range bad {
+		if err := r.Validate(); err == nil || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%+v: %v", r, err)
+		}
+	}
+}
+
+func TestErrorsDoNotShowTheURL(t *testing.T) {
+	for want, handle := range map[string]http.HandlerFunc{
+		"is not followed": func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != "/next" {
+				http.Redirect(w, r, "/next", http.StatusTemporaryRedirect)
+			}
+		},
+		"404 Not Found": func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.URL.Path, http.StatusNotFound) },
+		"malformed": func(w http.ResponseWriter, r *http.Request) {
+			io.Copy(io.Discard, r.Body)
+			conn, _, _ := http.NewResponseController(w).Hijack()
+			io.WriteString(conn, r.URL.Path+"\r\n")
+			conn.Close()
+		},
+	} {
+		server := httptest.NewServer(handle)
+		err := Receiver{URL: strings.Replace(server.URL, "//", "//s3cret:s3cret@", 1) + "/s3cret"}.Post(t.Context(), nil, time.Now())
+		if server.Close(); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
+
+func TestSlackGetsText(t *testing.T) {
+	got := make(chan string, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var message struct{ Text string }
+		json.NewDecoder(r.Body).Decode(&message)
+		got <- message.Text
+	}))
+	defer server.Close()
+	now := time.Now()
+	alerts := []Alert{{Headline: "down", Cause: "<!channel>\nx", Path: "a/b"}, {Headline: "late", Since: now, Ended: now.Add(time.Minute)}}
+	if err := (Receiver{server.URL, Slack, "https://n1/", "c"}).Post(t.Context(), slices.Repeat(alerts, 10), now); err != nil {
+		t.Fatal(err)
+	}
+	const want = "selfware cluster c\n✖ down\n    &lt;!channel&gt; x\n    https://n1/ui/c/a/b\n● Resolved after 1m0s: late\n"
+	if text := <-got; !strings.HasPrefix(text, want) || !strings.Contains(text, "and 5 more") {
+		t.Error(text)
+	}
+}
