@@ -44,7 +44,9 @@ func recount(s *state) recounted {
 			if !ok {
 				continue
 			}
-			r.places[c.Path], r.where[c.Path] = place{node, p.CPU, p.Memory}, node
+			if r.where[c.Path] = node; p.CPU != 0 || p.Memory != 0 {
+				r.places[c.Path] = place{p.CPU, p.Memory}
+			}
 			if len(p.ApartFrom) > 0 {
 				r.apart[c.Path] = p.ApartFrom
 			}

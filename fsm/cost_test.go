@@ -86,7 +86,7 @@ func TestCostOfALargeState(t *testing.T) {
 	small, before := pools(t, 1000), heap()
 	large, after := pools(t, children), heap()
 	size, objects := (after.HeapAlloc-before.HeapAlloc)/children, float64(after.HeapObjects-before.HeapObjects)/children
-	if t.Logf("a child takes %d bytes in %.1f objects", size, objects); size > 2000 || objects > 6 {
+	if t.Logf("a child takes %d bytes in %.1f objects", size, objects); size > 1024 || objects > 4 {
 		t.Error("that is too much")
 	}
 	for _, op := range operations {

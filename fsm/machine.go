@@ -300,17 +300,19 @@ func (s *state) follow(t *supervisor.Tree) {
 
 // place updates for one path what its node has in use.
 func (s *state) place(t *supervisor.Tree, path string) {
-	if old, ok := s.places[path]; ok {
-		s.use(old, -1)
+	if host, ok := s.where[path]; ok {
+		s.use(host, s.places[path], -1)
 		delete(s.places, path)
 		delete(s.where, path)
 		delete(s.apart, path)
 		delete(s.listens, path)
 	}
 	if host, p, ok := t.Placed(path); ok {
-		taken := place{node: host, cpu: p.CPU, memory: p.Memory}
-		s.use(taken, +1)
-		s.places[path], s.where[path] = taken, host
+		taken := place{cpu: p.CPU, memory: p.Memory}
+		s.use(host, taken, +1)
+		if s.where[path] = host; taken != (place{}) {
+			s.places[path] = taken
+		}
 		if ports := t.Program(path).Listens(); ports != nil {
 			s.listens[path] = ports
 		}
@@ -321,15 +323,15 @@ func (s *state) place(t *supervisor.Tree, path string) {
 }
 
 // use adds what a path needs to what its node has in use, or subtracts it.
-func (s *state) use(p place, sign int) {
-	u := s.used[p.node]
+func (s *state) use(host string, p place, sign int) {
+	u := s.used[host]
 	u.CPU += int64(sign) * p.cpu
 	u.Memory += int64(sign) * p.memory
 	if u.Children += sign; u.Children == 0 {
-		delete(s.used, p.node)
+		delete(s.used, host)
 		return
 	}
-	s.used[p.node] = u
+	s.used[host] = u
 }
 
 func (s *state) events(events []tree.ChildEvent) Result {
@@ -364,6 +366,7 @@ func (s *state) assign(assigns []tree.Assign) Result {
 		if t == nil || n == nil || !n.Eligible() {
 			continue // the leader will choose again, from the newer state
 		}
+		a.Node = n.ID // one string for all children there
 		ds, err := s.step(t, a)
 		if err == nil {
 			s.admit(a.Node, tree.Ref{Path: a.Path, Epoch: a.Epoch})

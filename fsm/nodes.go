@@ -70,9 +70,8 @@ type Used struct {
 	Children    int
 }
 
-// place is the node of a path, and what the path uses of it.
+// place is what a path uses of its node. The state has none for paths that ask for nothing.
 type place struct {
-	node        string
 	cpu, memory int64
 }
 

@@ -132,6 +132,7 @@ func (t *Tree) forgetDeps() {
 
 // gate sets shut: nothing of the tree may start while one of its dependencies is not up.
 func (t *Tree) gate() {
+	t.unblockAll()
 	t.shut = len(t.WaitsFor()) > 0
 	if !t.shut {
 		t.unbegun = false
@@ -162,6 +163,7 @@ func (t *Tree) onFollow(in tree.Follow) error {
 	}
 	t.prolong()
 	t.follows = slices.Clone(in.Paths)
+	t.unblockAll()
 	return nil
 }
 

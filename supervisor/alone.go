@@ -146,7 +146,7 @@ func (t *Tree) reserve(n *node, host string, gone bool) {
 	if gone {
 		l.Until = t.at.Time + n.parent.policy.MaxSeconds
 	}
-	n.loans = append(n.loans, l)
+	n.editRestarts().loans = append(n.restarts().loans, l)
 	t.reserving[n] = true
 	t.touch(n)
 }
@@ -170,8 +170,8 @@ func (t *Tree) endReserved(n *node, in tree.Returned) (found bool) {
 		return false
 	}
 	until := t.at.Time + n.parent.policy.MaxSeconds
-	kept := n.loans[:0]
-	for _, l := range n.loans {
+	kept := n.restarts().loans[:0]
+	for _, l := range n.restarts().loans {
 		switch {
 		case !l.open(in.Node):
 		case !in.Unreported && !l.Forgotten:
@@ -201,16 +201,18 @@ func (t *Tree) Lent(host string) bool {
 
 // setLoans replaces n's loans.
 func (t *Tree) setLoans(n *node, loans []loan) {
-	if n.loans = loans; len(loans) == 0 {
-		n.loans = nil
+	if len(loans) > 0 {
+		n.editRestarts().loans = loans
+	} else if n.restarted != nil {
+		n.restarted.loans = nil
 		delete(t.reserving, n)
 	}
 }
 
 // expire drops the loans whose time is over.
 func (t *Tree) expire(n *node) {
-	if n.loans != nil {
-		t.setLoans(n, slices.DeleteFunc(n.loans, func(l loan) bool { return l.Until != 0 && l.Until < t.at.Time }))
+	if n.restarts().loans != nil {
+		t.setLoans(n, slices.DeleteFunc(n.restarts().loans, func(l loan) bool { return l.Until != 0 && l.Until < t.at.Time }))
 	}
 }
 
@@ -220,34 +222,34 @@ func (n *node) remember(l life) {
 	if !n.mayDelegate() || !l.held() {
 		return
 	}
-	if len(n.tallies) >= maxTallies {
+	if len(n.restarts().tallies) >= maxTallies {
 		n.dropTally()
 	}
-	n.tallies = append(n.tallies, tally{Epoch: l.Epoch, Node: l.Node, Count: l.Alone})
+	n.editRestarts().tallies = append(n.restarts().tallies, tally{Epoch: l.Epoch, Node: l.Node, Count: l.Alone})
 }
 
 // dropTally makes room for another tally. It drops the oldest one that no lost node may report,
 // or else the oldest of all. A report about that life is then stale, so the delegated restarts
 // stay reserved until they have left every window.
 func (n *node) dropTally() {
-	i := max(0, slices.IndexFunc(n.tallies, func(y tally) bool { return !n.reservesFor(y.Node) }))
-	for j := range n.loans {
-		if l := &n.loans[j]; l.open(n.tallies[i].Node) {
+	i := max(0, slices.IndexFunc(n.restarts().tallies, func(y tally) bool { return !n.reservesFor(y.Node) }))
+	for j := range n.restarts().loans {
+		if l := &n.restarts().loans[j]; l.open(n.restarts().tallies[i].Node) {
 			l.Forgotten = true
 		}
 	}
-	n.tallies = slices.Delete(n.tallies, i, i+1)
+	n.editRestarts().tallies = slices.Delete(n.restarts().tallies, i, i+1)
 }
 
 // reservesFor reports whether n's budget has restarts reserved for host until it returns.
 func (n *node) reservesFor(host string) bool {
-	return slices.ContainsFunc(n.loans, func(l loan) bool { return l.open(host) })
+	return slices.ContainsFunc(n.restarts().loans, func(l loan) bool { return l.open(host) })
 }
 
 // answered counts one end of n's life as answered with a charged restart.
 func (n *node) answered() {
-	if i := len(n.tallies) - 1; i >= 0 && n.tallies[i].Epoch == n.life.Epoch {
-		n.tallies[i].Count++
+	if i := len(n.restarts().tallies) - 1; i >= 0 && n.restarts().tallies[i].Epoch == n.life.Epoch {
+		n.restarts().tallies[i].Count++
 	}
 }
 
@@ -256,9 +258,9 @@ func (n *node) counted(e tree.Epoch) (count *int, host string) {
 	if n.life.Epoch == e && n.life.held() {
 		return &n.life.Alone, n.life.Node
 	}
-	for i := len(n.tallies) - 1; i >= 0; i-- {
-		if n.tallies[i].Epoch == e {
-			return &n.tallies[i].Count, n.tallies[i].Node
+	for i := len(n.restarts().tallies) - 1; i >= 0; i-- {
+		if n.restarts().tallies[i].Epoch == e {
+			return &n.restarts().tallies[i].Count, n.restarts().tallies[i].Node
 		}
 	}
 	return nil, ""
@@ -316,7 +318,7 @@ func (t *Tree) goesOn(n *node, rowEnded bool, fresh, charged int) {
 // charge adds restarts of these ages to the window. If there are more than the budget allows, it
 // keeps the newest: the window is full then, and older ones would change nothing.
 func (t *Tree) charge(n *node, ages []time.Duration) (charged int) {
-	b, window := n.budget(), n.charges()
+	b, window := n.budget(), n.editCharges()
 	for _, age := range ages {
 		if age > b.Period {
 			continue

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -60,16 +61,20 @@ func (t *Tree) edit(spec tree.Spec, failed *node, cause tree.Cause, r *rollout) 
 func (t *Tree) reshape(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
 	old := t.byPath
 	e := &edit{t: t, old: old, cause: cause, failed: failed}
-	t.spec, t.shape, t.scaled, t.members = spec, sh.Expand(spec).Children, sh.Scaled, sh.Members
+	t.spec, t.scaled, t.members = spec, sh.Scaled, sh.Members
 	t.byPath = make(map[string]*node, len(old))
 	t.root.strategy, t.root.exclusive, t.root.auto = spec.Strategy, spec.Exclusive, spec.AutoShutdown
 	t.root.follow(spec.RestartPolicy)
 	t.byPath[t.root.path] = t.root
-	t.root.children = e.children(t.root, t.shape)
+	t.root.children = e.children(t.root, sh.Outline(spec).Children)
 	t.number()
 	e.dismiss()
 	e.dismissFormer()
 	t.recount()
+	t.touch(t.root)
+	for _, n := range e.touched {
+		t.touch(n)
+	}
 	return e
 }
 
@@ -121,6 +126,7 @@ type edit struct {
 	old     map[string]*node
 	cause   tree.Cause
 	failed  *node
+	touched []*node
 	added   []*node
 	changed []change
 	mended  []*node // supervisors that had given up (exhausted.go)
@@ -144,36 +150,51 @@ type change struct {
 // children rebuilds the children of s, and takes over the nodes that were there before.
 func (e *edit) children(s *node, specs []tree.ChildSpec) []*node {
 	nodes := make([]*node, 0, len(specs))
-	for i := range specs {
-		c := &specs[i]
-		path := s.path + "/" + c.ID
-		old := e.old[path]
-		n := old
-		if n != nil && n.worker() != (c.Program != nil) {
-			n = e.newForm(old)
-		}
-		exclusive := s.exclusive || c.Exclusive
-		if n == nil {
-			n = e.t.build(path, s, c, nil)
-			n.born = e.t.epoch
-			n.comeDown(s.down)
-			e.added = append(e.added, n)
+	e.t.eachChild(s, specs, func(path, home string, c *tree.ChildSpec) {
+		n := e.old[path]
+		if e.sameSpec() && n != nil && n.parent == s && n.worker() && n.next == nil && n.home == home {
+			n.spec = c
 		} else {
-			e.update(n, c, exclusive, e.t.home(s, c))
+			n = e.child(s, path, home, c)
 		}
-		n.parent, n.spec, n.exclusive = s, c, exclusive
-		if old != nil && old != n {
-			e.takeOver(n, old)
-		}
-		if c.Supervisor != nil {
-			n.strategy, n.auto = c.Supervisor.Strategy, c.Supervisor.AutoShutdown
-			n.follow(c.Supervisor.RestartPolicy)
-			n.children = e.children(n, c.Children)
-		}
-		e.t.byPath[path] = n
+		e.t.byPath[n.path] = n
 		nodes = append(nodes, n)
-	}
+	})
 	return nodes
+}
+
+// sameSpec reports whether only instances come and go: by Scale or Nodes.
+func (e *edit) sameSpec() bool {
+	return e.cause.Kind == tree.CauseOperator || e.cause.Kind == tree.CauseNodes
+}
+
+// child builds or updates one child of s.
+func (e *edit) child(s *node, path, home string, c *tree.ChildSpec) *node {
+	old := e.old[path]
+	n := old
+	if n != nil && n.worker() != (c.Program != nil) {
+		n = e.newForm(old)
+	}
+	exclusive := s.exclusive || c.Exclusive
+	if n == nil {
+		n = e.t.build(path, s, c, nil)
+		n.born, n.home = e.t.epoch, home
+		n.comeDown(s.down)
+		e.added = append(e.added, n)
+	} else {
+		e.update(n, c, exclusive, home)
+	}
+	n.parent, n.spec, n.exclusive = s, c, exclusive
+	e.touched = append(e.touched, n)
+	if old != nil && old != n {
+		e.takeOver(n, old)
+	}
+	if c.Supervisor != nil {
+		n.strategy, n.auto = c.Supervisor.Strategy, c.Supervisor.AutoShutdown
+		n.follow(c.Supervisor.RestartPolicy)
+		n.children = e.children(n, c.Children)
+	}
+	return n
 }
 
 // follow gives a supervisor a new policy. If its children begin to share a budget, the charges of
@@ -183,12 +204,12 @@ func (n *node) follow(p tree.RestartPolicy) {
 	switch {
 	case p.Shared() && !n.policy.Shared():
 		for _, c := range n.children {
-			n.shared = append(n.shared, c.window...)
-			c.window = nil
+			n.editRestarts().shared = append(n.restarts().shared, c.restarts().window...)
+			c.editRestarts().window = nil
 		}
-		slices.Sort(n.shared)
+		slices.Sort(n.restarts().shared)
 	case !p.Shared():
-		n.shared = nil
+		n.editRestarts().shared = nil
 	}
 	n.policy = p
 }
@@ -289,6 +310,10 @@ func (e *edit) dismiss() {
 
 // detach takes n out of the tree. ord is its place behind all others.
 func (n *node) detach(ord int) {
+	if n.spec.ID == "" { // the State has the spec of an instance that is leaving
+		n.spec = copyOf(n.spec)
+		n.spec.ID = n.path[strings.LastIndexByte(n.path, '/')+1:]
+	}
 	n.parent, n.children, n.ord, n.exclusive, n.next, n.watch, n.pause = nil, nil, ord, false, nil, nil, nil
 }
 
@@ -313,7 +338,7 @@ func (e *edit) begin(wasFailed bool) {
 func (e *edit) beginChanged(c change, wasFailed bool) {
 	t := e.t
 	switch down := c.n.parent.down; {
-	case c.waited && !c.now && (e.cause.Kind == tree.CauseOperator || e.cause.Kind == tree.CauseNodes): // the spec is the same
+	case c.waited && !c.now && e.sameSpec():
 		c.n.hold(c.was)
 		return
 	case down != "":
@@ -431,27 +456,4 @@ func (e *edit) rollOut(wasFailed bool) {
 			t.decide(n, tree.VerdictWait, e.cause, say(keeps, text(w.of.path), num(w.policy.Parallel)))
 		}
 	}
-}
-
-// recount computes every counter again after the shape of the tree changed.
-func (t *Tree) recount() {
-	var sum func(n *node)
-	sum = func(n *node) {
-		n.unsettled, n.ending, n.amiss = 0, 0, 0
-		if n.worker() {
-			n.unsettled, n.ending, n.amiss = bool2int(n.holdsUp(&n.life)), bool2int(n.life.Phase == tree.PhaseStopping), bool2int(n.notUp(&n.life))
-		}
-		for _, c := range n.children {
-			sum(c)
-			n.unsettled, n.ending, n.amiss = n.unsettled+c.unsettled, n.ending+c.ending, n.amiss+c.amiss
-		}
-	}
-	sum(t.root)
-	t.countFormer()
-	t.sumChildren()
-	clear(t.stopping)
-	for _, n := range t.byPath { // order-free: sums
-		t.countBatch(n, n.life, +1)
-	}
-	t.root.walk(func(n *node) { t.touch(n) })
 }

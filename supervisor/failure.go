@@ -17,7 +17,7 @@ func (t *Tree) fail(n *node, cause tree.Cause, elsewhere bool) {
 		t.exhausted(n, cause, before, elsewhere)
 		return
 	}
-	charges := n.charges()
+	charges := n.editCharges()
 	*charges = append(*charges, t.at.Time)
 	n.answered()
 	t.restart(n, cause, before, n.parent.policy.Backoff.Duration(before.Used), elsewhere, "")
@@ -97,7 +97,7 @@ func sentence(n *node, d *tree.Decision, elsewhere bool, paced text) text {
 // OTP).
 func (t *Tree) prune(n *node) tree.Budget {
 	from := t.at.Time - n.parent.policy.MaxSeconds
-	charges := n.charges()
+	charges := n.editCharges()
 	i := 0
 	for i < len(*charges) && (*charges)[i] < from {
 		i++
@@ -107,27 +107,16 @@ func (t *Tree) prune(n *node) tree.Budget {
 	return n.budget()
 }
 
-// charges returns the window that n's restarts are charged to.
-func (n *node) charges() *[]time.Duration {
-	if n.parent.policy.Shared() {
-		return &n.parent.shared
-	}
-	return &n.window
-}
-
-// forget empties n's own window and the one that its children share.
-func (n *node) forget() { n.window, n.shared = nil, nil }
-
 // budget returns n's budget as of the last charge; a root has none.
 func (n *node) budget() tree.Budget {
 	if n.parent == nil || n.spec == nil {
 		return tree.Budget{}
 	}
-	b := tree.Budget{Used: len(*n.charges()), Max: n.parent.policy.MaxRestarts, Period: n.parent.policy.MaxSeconds}
+	b := tree.Budget{Used: len(n.charged()), Max: n.parent.policy.MaxRestarts, Period: n.parent.policy.MaxSeconds}
 	if n.spec.MaxRestarts != nil {
 		b.Max = *n.spec.MaxRestarts
 	}
-	for _, l := range n.loans {
+	for _, l := range n.restarts().loans {
 		b.Held += l.Share
 	}
 	return b
@@ -184,9 +173,10 @@ func (t *Tree) restartInGroup(y *node, fresh bool, r renewal, cause tree.Cause) 
 		return
 	}
 	if fresh {
-		y.forget()
-		y.tallies = nil
 		t.setLoans(y, nil)
+		if r := y.restarted; r != nil {
+			r.window, r.shared, r.tallies = nil, nil, nil
+		}
 		t.touch(y)
 	}
 	if !y.worker() {
@@ -246,7 +236,9 @@ func (t *Tree) rejoin(y *node) {
 
 // restartSupervisor starts all children of s, as a new supervisor process would.
 func (t *Tree) restartSupervisor(s *node, r renewal, cause tree.Cause) {
-	s.down, s.begun, s.born, s.shared = "", t.epoch, t.epoch, nil
+	own := s.editRestarts()
+	s.down, s.born, own.begun, own.shared = "", t.epoch, t.epoch, nil
+	t.unblockAll()
 	t.touch(s)
 	for _, c := range s.children {
 		t.restartInGroup(c, true, r, cause)

@@ -117,7 +117,9 @@ func (t *Tree) holder(path string) *node {
 // left forgets a worker that has left the tree, now that its life is over.
 func (t *Tree) left(n *node) {
 	if h := t.heir(n.path); t.former[h] > 0 {
-		t.former[h]--
+		if t.former[h]--; t.former[h] == 0 {
+			t.unblockAll()
+		}
 	}
 	if t.outgoing[n.path] == n {
 		delete(t.outgoing, n.path)

@@ -67,7 +67,7 @@ func (c Inspected) Epoch() tree.Epoch { return c.n.life.Epoch }
 // Node returns the node that it is on, was on last, or belongs to.
 func (c Inspected) Node() string { return cmp.Or(c.n.life.Node, c.n.life.Last, c.n.home) }
 
-// Spec returns its spec; nil for the root. Do not change it.
+// Spec returns its spec; nil for the root. That of an instance has no ID. Do not change it.
 func (c Inspected) Spec() *tree.ChildSpec { return c.n.spec }
 
 // Pool returns the path of the child that it is an instance of, or else its own.
@@ -89,7 +89,7 @@ func (c Inspected) Exclusive() bool { return c.n.life.Exclusive }
 func (c Inspected) PerNode() bool { return c.n.home != "" }
 
 // Queued reports whether its order to start or to stop waits for other children.
-func (c Inspected) Queued() bool { return c.n.waits }
+func (c Inspected) Queued() bool { return c.n.waits() }
 
 // Ordered reports whether it is a supervisor whose children wait for each other.
 func (c Inspected) Ordered() bool { return !c.n.worker() && c.n.strategy.Ordered() }
@@ -101,13 +101,13 @@ func (c Inspected) OwnPause() *tree.PauseStatus { return c.n.pause }
 func (c Inspected) Paused() *tree.PauseStatus { return c.n.paused() }
 
 // Charges returns the times in its own restart window, oldest first. Some may have expired.
-func (c Inspected) Charges() []time.Duration { return c.n.window }
+func (c Inspected) Charges() []time.Duration { return c.n.restarts().window }
 
 // Budget returns its budget at a cluster time.
 func (c Inspected) Budget(now time.Duration) tree.Budget {
 	b := c.n.budget()
 	if b.Used > 0 {
-		expired, _ := slices.BinarySearch(*c.n.charges(), now-b.Period)
+		expired, _ := slices.BinarySearch(c.n.charged(), now-b.Period)
 		b.Used -= expired
 	}
 	return b

@@ -1,7 +1,10 @@
 package supervisor
 
 import (
+	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // This file is about a child that stands for many: replicas, a pool or each_node. It is a
@@ -38,4 +41,24 @@ func (n *node) instance() string {
 		return ""
 	}
 	return n.path[strings.LastIndexByte(n.path, '/')+1:]
+}
+
+// eachChild visits the children that s must have, by its specs in an outline. home is the id of the
+// node that an instance belongs to, if any.
+func (t *Tree) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home string, c *tree.ChildSpec)) {
+	if s.spec == nil || !s.spec.Many() {
+		for i := range specs {
+			visit(s.path+"/"+specs[i].ID, "", &specs[i])
+		}
+		return
+	}
+	homes := make(map[string]string)
+	if s.spec.EachNode {
+		for _, m := range slices.Backward(t.members) {
+			homes[m.Name] = m.ID
+		}
+	}
+	for _, name := range t.shape().Instances(s.path, s.spec) {
+		visit(s.path+"/"+name, homes[name], &specs[0])
+	}
 }

@@ -2,7 +2,6 @@ package supervisor
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -52,10 +51,8 @@ func (t *Tree) become(n *node, l life) {
 
 // wait puts n on the list that release checks, if its order has not been given yet.
 func (t *Tree) wait(n *node) {
-	l := &n.life
-	held := l.Phase == tree.PhaseStarting && !l.Released || l.Phase == tree.PhaseStopping && !l.Halted
-	if held && !n.waits {
-		n.waits = true
+	if !n.toCheck && n.waits() {
+		n.toCheck = true
 		t.waiting = append(t.waiting, n)
 	}
 }
@@ -75,6 +72,7 @@ func (t *Tree) count(n *node, unsettled, ending, amiss int) {
 		x.unsettled += unsettled
 		x.ending += ending
 		x.amiss += amiss
+		t.followCount(x, unsettled, ending)
 		t.touch(x) // the status of a supervisor is the sum of these
 	}
 }
@@ -93,6 +91,7 @@ func (t *Tree) countBatch(n *node, l life, d int) {
 		b := batch{x, l.Next}
 		if t.stopping[b] += d; t.stopping[b] == 0 {
 			delete(t.stopping, b)
+			t.unblock(byBatch, b)
 		}
 	}
 }
@@ -257,55 +256,56 @@ func (t *Tree) rest(n *node, phase tree.Phase) {
 }
 
 // release gives the orders for which the time has come. It runs once per Step. Children that must
-// still wait stay in t.waiting.
+// still wait go to t.blocked.
 func (t *Tree) release() {
-	if len(t.waiting) == 0 {
-		return
+	if t.unblock(byNextStep, batch{}); t.filed > 2*len(t.byPath) {
+		t.unblockAll() // which drops the outdated entries
 	}
-	t.scanned++
-	t.waiting = slices.DeleteFunc(t.waiting, func(n *node) bool {
-		n.waits = false
+	for _, n := range t.waiting {
+		n.toCheck = false
 		switch l := &n.life; {
-		case l.Phase == tree.PhaseStarting && !l.Released:
-			if n.waits = !t.mayStart(n); n.waits {
-				return false
-			}
+		case !n.waits():
+		case l.Phase == tree.PhaseStarting && t.mayStart(n):
 			l.Released, l.Generation = true, t.at.Generation
 			t.countLeased(*l, +1)
 			t.touch(n)
-		case l.Phase == tree.PhaseStopping && !l.Halted:
-			if n.waits = !t.mayStop(n); n.waits {
-				return false
-			}
+		case l.Phase == tree.PhaseStopping && t.mayStop(n):
 			l.Halted = true
 			t.touch(n)
 		}
-		return true
-	})
+	}
+	clear(t.waiting)
+	t.waiting = t.waiting[:0]
 }
 
 // mayStart reports whether n may start now. In each supervisor above that orders its children,
 // every sibling started before n must be settled, and no life of n's batch below another sibling
 // may still be ending. If a supervisor above restarted in this batch, all of it must have ended.
 // The paths that the tree comes after must be up, and the trees that come after this one must
-// have ended.
+// have ended. Like mayStop, it files n under what blocks it.
 func (t *Tree) mayStart(n *node) bool {
 	if t.shut || t.obstructed(n, n.life.Epoch) {
-		return false
+		return t.block(n, byTree, batch{})
 	}
 	if t.formerEnds(n) {
-		return false
+		return t.block(n, byTree, batch{})
 	}
 	for x := n; x.parent != nil; x = x.parent {
 		s, e := x.parent, n.life.Epoch
-		if s.begun == e && t.stopping[batch{s, e}] > 0 {
-			return false
+		if s.restarts().begun == e && t.stopping[batch{s, e}] > 0 {
+			return t.block(n, byBatch, batch{s, e})
 		}
 		if !s.strategy.Ordered() {
 			continue
 		}
-		if t.scan(s).firstUnready < x.pos || t.stopping[batch{s, e}] > t.stopping[batch{x, e}] {
-			return false
+		if y := x.unsettledBefore(); y != nil {
+			return t.block(n, byUnsettled, batch{under: y})
+		}
+		switch all, own := t.stopping[batch{s, e}], t.stopping[batch{x, e}]; {
+		case all > own && own > 0:
+			return t.block(n, byNextStep, batch{})
+		case all > own:
+			return t.block(n, byBatch, batch{s, e})
 		}
 	}
 	return true
@@ -316,29 +316,41 @@ func (t *Tree) mayStart(n *node) bool {
 // restarts together with n.
 func (t *Tree) mayStop(n *node) bool {
 	if t.obstructed(n, n.life.Next) {
-		return false
+		return t.block(n, byTree, batch{})
 	}
 	for x := n; x.parent != nil; x = x.parent {
-		if x.parent.strategy.Ordered() && t.scan(x.parent).lastEnding > x.pos {
-			return false
+		if !x.parent.strategy.Ordered() {
+			continue
+		}
+		if y := x.endingAfter(); y != nil {
+			return t.block(n, byEnding, batch{under: y})
 		}
 	}
 	return true
 }
 
-// scan looks over the children of an ordered supervisor, once per release pass.
-func (t *Tree) scan(s *node) *node {
-	if s.scanned == t.scanned {
-		return s
-	}
-	s.scanned, s.firstUnready, s.lastEnding = t.scanned, len(s.children), -1
-	for i, c := range s.children {
-		if c.unsettled > 0 && i < s.firstUnready {
-			s.firstUnready = i
+// recount computes every counter again after the shape of the tree changed.
+func (t *Tree) recount() {
+	var sum func(n *node)
+	sum = func(n *node) {
+		n.unsettled, n.ending, n.amiss = 0, 0, 0
+		if n.worker() {
+			n.unsettled, n.ending, n.amiss = bool2int(n.holdsUp(&n.life)), bool2int(n.life.Phase == tree.PhaseStopping), bool2int(n.notUp(&n.life))
 		}
-		if c.ending > 0 {
-			s.lastEnding = i
+		if n.rules != nil {
+			n.firstUnready, n.lastEnding = 0, len(n.children)-1
+		}
+		for _, c := range n.children {
+			sum(c)
+			n.unsettled, n.ending, n.amiss = n.unsettled+c.unsettled, n.ending+c.ending, n.amiss+c.amiss
 		}
 	}
-	return s
+	sum(t.root)
+	t.countFormer()
+	t.sumChildren()
+	clear(t.stopping)
+	for _, n := range t.byPath { // order-free: sums
+		t.countBatch(n, n.life, +1)
+	}
+	t.unblockAll()
 }

@@ -97,8 +97,8 @@ func (l *local) slow(f *localLife) {
 // waitingFor says how many children start only when n is up.
 func (l *local) waitingFor(n *node) string {
 	waiting := 0
-	for _, x := range l.tree.waiting {
-		if n.precedes(x) {
+	for _, x := range l.tree.root.workers() {
+		if x.waits() && n.precedes(x) {
 			waiting++
 		}
 	}

@@ -31,7 +31,7 @@ func (n *node) waitsFor(stuck []*localChild) string {
 		switch {
 		case c.node == n:
 			who = "its former life"
-		case !n.waits || n.life.Phase != tree.PhaseStarting || !c.node.precedes(n):
+		case !n.waits() || n.life.Phase != tree.PhaseStarting || !c.node.precedes(n):
 			continue
 		}
 		return fmt.Sprintf("%s waits until %s has returned, which it did not within its grace of %v", n.path, who, c.grace)

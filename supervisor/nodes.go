@@ -21,15 +21,6 @@ func countEach(children []tree.ChildSpec) (n int) {
 // EachNode counts the children with each_node.
 func (t *Tree) EachNode() int { return t.each }
 
-// home returns the id of the node that an instance of s belongs to; empty if it belongs to none.
-func (t *Tree) home(s *node, c *tree.ChildSpec) string {
-	if s == nil || s.spec == nil || !s.spec.EachNode {
-		return ""
-	}
-	i := slices.IndexFunc(t.members, func(m tree.Member) bool { return m.Name == c.ID })
-	return t.members[i].ID // the child got its name from there
-}
-
 // NewTreeOn is like NewTree, for a cluster with these nodes.
 func NewTreeOn(spec tree.Spec, members []tree.Member) (*Tree, error) {
 	return NewTreeIn(spec, members, nil)

@@ -90,6 +90,7 @@ func (t *Tree) startAll(n *node, asNew bool, cause tree.Cause) {
 	}
 	if asNew || cause.Kind == tree.CauseInitial {
 		n.born = t.epoch
+		t.unblockAll()
 	}
 	t.touch(n)
 	for _, c := range n.children {

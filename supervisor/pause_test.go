@@ -153,7 +153,7 @@ func calmed(t *Tree) calm {
 			continue
 		}
 		if n.parent != nil && !(n.parent.policy.Shared() && n.parent.paused() == nil) { // else siblings spend it
-			c.used[path] = len(*n.charges())
+			c.used[path] = len(n.charged())
 		}
 		if n.worker() {
 			c.lives[path] = n.life

@@ -251,7 +251,7 @@ func turnToStart(n *node) bool {
 			for _, w := range y.workers() {
 				ends := w.life.Phase == tree.PhaseStopping && w.life.Next == e
 				ordered := s.strategy != tree.OneForOne && y != x
-				if ends && (ordered || s.begun == e) || ordered && i < x.pos && !w.life.settled() {
+				if ends && (ordered || s.restarts().begun == e) || ordered && i < x.pos && !w.life.settled() {
 					return false
 				}
 			}

@@ -216,7 +216,7 @@ func scaleMany(rt *rapid.T, w *walk, model *manyModel) {
 	}
 	for _, p := range after[min(len(after), len(before)):] {
 		n := w.tree.byPath[p]
-		if len(n.history.list(n.path)) < 2 || n.window == nil {
+		if len(n.history.list(n.path)) < 2 || n.restarts().window == nil {
 			delete(model.charge, p)
 		}
 		if model.up[p] = !model.failed; model.failed {

@@ -63,7 +63,7 @@ func (w *walk) permute(rt *rapid.T) {
 	w.Helper()
 	spec := w.tree.Spec()
 	spec.Children = shuffled(rt, spec.Children)
-	before, waited := views(w.tree), len(w.tree.waiting) > 0
+	before, waited := views(w.tree), slices.ContainsFunc(everyone(w.tree), (*node).waits)
 	ds, err := w.step(tree.Edit{Spec: spec, By: "ann", Members: w.members})
 	if err != nil || len(ds) > 0 {
 		w.Fatalf("a new order of children: %v, decided %+v", err, ds)

@@ -46,7 +46,7 @@ func (t *Tree) budgetNow(x *node) tree.Budget {
 	if x.parent == nil {
 		return b
 	}
-	for _, at := range *x.charges() {
+	for _, at := range x.charged() {
 		if at < t.at.Time-b.Period {
 			b.Used--
 		}
@@ -60,7 +60,7 @@ func (t *Tree) unspend(x *node) {
 	if x.parent == nil {
 		return
 	}
-	*x.charges() = nil
+	*x.editCharges() = nil
 	if l := x.life; l.Crashes > 0 {
 		l.Crashes = 0
 		t.become(x, l)

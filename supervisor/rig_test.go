@@ -383,7 +383,7 @@ func (r *rig) checkDecisions(ds []tree.Decision, at tree.Stamp) {
 	}
 	_, edited := r.last.(tree.Edit)
 	for path, n := range r.tree.byPath {
-		for account, window := range map[string][]time.Duration{path: n.window, path + shares: n.shared} {
+		for account, window := range map[string][]time.Duration{path: n.restarts().window, path + shares: n.restarts().shared} {
 			if window == nil || edited || r.wasReset(path) { // an edit may change what counts together
 				r.charges[account] = slices.Clone(window)
 			}
@@ -471,7 +471,7 @@ func (r *rig) checkMerged(d tree.Decision, ev tree.ChildEvent) {
 	slices.Sort(window)
 	window = window[max(0, len(window)-d.Before.Max):]
 	r.charges[account] = window
-	if got := *r.tree.byPath[d.Path].charges(); !slices.Equal(got, window) || d.After.Used != len(window) {
+	if got := r.tree.byPath[d.Path].charged(); !slices.Equal(got, window) || d.After.Used != len(window) {
 		r.Fatalf("%s: the window is %v, should be %v: %+v", d.Path, got, window, d)
 	}
 }
@@ -499,8 +499,8 @@ func (r *rig) checkTree() {
 		if n.worker() {
 			r.checkLife(n)
 		}
-		if (len(n.loans) > 0) != t.reserving[n] || len(n.tallies) > maxTallies || len(n.window) > tree.MaxRestarts {
-			r.Fatalf("%s: %d loans, in the list: %v; %d tallies; %d charges", path, len(n.loans), t.reserving[n], len(n.tallies), len(n.window))
+		if (len(n.restarts().loans) > 0) != t.reserving[n] || len(n.restarts().tallies) > maxTallies || len(n.restarts().window) > tree.MaxRestarts {
+			r.Fatalf("%s: %d loans, in the list: %v; %d tallies; %d charges", path, len(n.restarts().loans), t.reserving[n], len(n.restarts().tallies), len(n.restarts().window))
 		}
 		if n.life.Node != "" {
 			onNode[n.life.Node] = append(onNode[n.life.Node], path)
@@ -551,9 +551,9 @@ func (r *rig) checkLife(n *node) {
 	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released; n.next != nil && !r.tree.governed(n) && (!runs || n.paused() == nil) {
 		r.Fatalf("%s is %s, has no place in a rollout, and keeps its former spec", n.path, l.Phase)
 	}
-	held := l.Phase == tree.PhaseStarting && !l.Released || l.Phase == tree.PhaseStopping && !l.Halted
-	if held != n.waits || held != slices.Contains(r.tree.waiting, n) {
-		r.Fatalf("%s waits: %v, in the list: %v", n.path, held, slices.Contains(r.tree.waiting, n))
+	filed := slices.Concat(slices.Collect(maps.Values(r.tree.blocked))...)
+	if n.waits() && !slices.Contains(append(filed, r.tree.waiting...), n) || len(filed) != r.tree.filed {
+		r.Fatalf("%s waits: %v; %d are filed as blocked, %d counted", n.path, n.waits(), len(filed), r.tree.filed)
 	}
 }
 

@@ -18,10 +18,10 @@ func (t *Tree) Scaled() []tree.Scaled {
 
 // Shape returns the spec as it is supervised: each child that stands for many is a supervisor of
 // its present instances. Do not change the result.
-func (t *Tree) Shape() tree.Spec {
-	s := t.spec
-	s.Children = t.shape
-	return s
+func (t *Tree) Shape() tree.Spec { return t.shape().Expand(t.spec) }
+
+func (t *Tree) shape() tree.Shape {
+	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets}
 }
 
 // shaping returns what determines the instances of the tree with a spec.

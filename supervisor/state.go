@@ -82,7 +82,7 @@ func (t *Tree) State() State {
 func (t *Tree) stateOfRoot() State {
 	s := State{
 		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
-		Down: t.root.down, Pause: t.root.pause, Begun: t.root.begun, Shared: t.root.shared, History: t.root.history.list(t.root.path), Scaled: t.Scaled(), Members: t.members,
+		Down: t.root.down, Pause: t.root.pause, Begun: t.root.restarts().begun, Shared: t.root.restarts().shared, History: t.root.history.list(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.born, Deps: t.deps, Follows: t.follows, Unbegun: t.unbegun,
 		Versions: t.versions, Edits: t.edits, Secrets: t.secrets,
 	}
@@ -96,9 +96,10 @@ func (t *Tree) stateOfRoot() State {
 
 // state returns n without its History.
 func (n *node) state() NodeState {
+	r := n.restarts()
 	return NodeState{
-		Path: n.path, Down: n.down, Begun: n.begun, Born: n.born, Window: n.window, Shared: n.shared, Loans: n.loans, Tallies: n.tallies,
-		Asked: n.askedUntil, Life: n.life, Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
+		Path: n.path, Down: n.down, Begun: r.begun, Born: n.born, Window: r.window, Shared: r.shared, Loans: r.loans, Tallies: r.tallies,
+		Asked: r.askedUntil, Life: n.life, Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
 	}
 }
 
@@ -133,12 +134,15 @@ func FromState(s State) (*Tree, error) {
 	}
 	t.failed, t.failedAt, t.deleting = s.Failed, s.FailedAt, s.Deleting
 	t.root.pause = s.Pause
-	t.root.down, t.root.begun, t.root.shared, t.root.history = s.Down, s.Begun, s.Shared, recall(s.History)
+	t.root.down, t.root.restarted, t.root.history = s.Down, &restartState{begun: s.Begun, shared: s.Shared}, recall(s.History)
 	t.root.born, t.deps, t.follows = s.Born, s.Deps, s.Follows
 	t.gate()
 	t.unbegun = s.Unbegun
 	t.versions, t.edits = s.Versions, s.Edits
+	known := make(map[string]string)
 	for _, ns := range s.Nodes {
+		l := &ns.Life
+		intern(known, (*string)(&l.Phase), &l.Node, &l.Last, &l.Start)
 		n := t.byPath[ns.Path]
 		if n == nil {
 			return nil, fmt.Errorf("cannot restore tree %s: its spec has no %q", s.Spec.Name, ns.Path)
@@ -159,6 +163,7 @@ func FromState(s State) (*Tree, error) {
 		t.adopt(n, ns)
 	}
 	t.recount()
+	t.root.walk(t.touch)
 	if err := t.goOn(s); err != nil {
 		return nil, err
 	}
@@ -197,17 +202,30 @@ func (t *Tree) goOn(s State) error {
 
 // adopt gives a node its saved state, and adds it to the indexes.
 func (t *Tree) adopt(n *node, ns NodeState) {
-	n.down, n.begun, n.born, n.window, n.shared, n.life, n.history = ns.Down, ns.Begun, ns.Born, ns.Window, ns.Shared, ns.Life, recall(ns.History)
-	n.askedUntil = ns.Asked
+	n.down, n.born, n.life, n.history = ns.Down, ns.Born, ns.Life, recall(ns.History)
+	if len(ns.Window)+len(ns.Shared)+len(ns.Loans)+len(ns.Tallies) > 0 || ns.Asked != 0 || ns.Begun != 0 {
+		n.restarted = &restartState{ns.Window, ns.Shared, ns.Loans, ns.Tallies, ns.Asked, ns.Begun}
+	}
 	n.pause = ns.Pause
 	if n.worker() && n.spec.Job != nil {
 		n.job = cmp.Or(ns.Job, n.job)
 	}
-	if n.loans, n.tallies = ns.Loans, ns.Tallies; len(n.loans) > 0 {
+	if len(ns.Loans) > 0 {
 		t.reserving[n] = true
 	}
 	t.index(n, "", n.life.Node)
 	t.countLeased(n.life, +1)
 	t.wait(n)
 	t.touch(n)
+}
+
+// intern replaces strings by equal ones that are known, so that they are in memory once.
+func intern(known map[string]string, all ...*string) {
+	for _, s := range all {
+		if first, ok := known[*s]; ok {
+			*s = first
+		} else {
+			known[*s] = *s
+		}
+	}
 }

@@ -316,5 +316,6 @@ func (t *Tree) RetryAt() (time.Duration, bool) {
 
 // Gone reports whether the tree was deleted and none of its lives is left.
 func (t *Tree) Gone() bool {
-	return t.deleting && t.root.ending == 0 && len(t.leaving()) == 0
+	_, leaving := t.Size()
+	return t.deleting && t.root.ending == 0 && leaving == 0
 }

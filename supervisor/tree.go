@@ -29,7 +29,6 @@ type Tree struct {
 	addresses []tree.Address // of spec
 
 	size    int                    // nodes in the spec, including the root
-	shape   []tree.ChildSpec       // children of the root, with all instances
 	members []tree.Member          // of the cluster, by id; none if there is no each_node
 	scaled  map[string]tree.Scaled // pools whose size an operator has set, by path
 	secrets []tree.Secret          // by name; see secrets.go
@@ -41,8 +40,11 @@ type Tree struct {
 	reserving map[*node]bool
 	// stopping counts, per batch and subtree, the lives that are still ending (see mayStart).
 	stopping map[batch]int
-	// waiting are the children whose order must wait until others have started or ended.
+	// waiting are the children whose order may be due. Those that must wait for others are in
+	// blocked, which has filed entries, some of them outdated. See blocked.go.
 	waiting []*node
+	blocked map[blocker][]*node
+	filed   int
 	changed []*node
 	digests digests
 
@@ -91,12 +93,11 @@ type Tree struct {
 	terse bool
 	// nowhere, if set, is the event that is being handled: no other node can start the child.
 	nowhere  *tree.Nowhere
-	scanned  uint64          // number of the current release pass
 	room     []byte          // a buffer for words and histories
 	unpacked []tree.Decision // a buffer for one history
 }
 
-// node is one child, a worker or a supervisor. The root has no spec.
+// node is one child, a worker or a supervisor. The root has no spec. Instances share one, without an ID.
 type node struct {
 	path     string
 	spec     *tree.ChildSpec
@@ -106,26 +107,14 @@ type node struct {
 	home     string  // id of the node of the cluster that an instance belongs to
 	pos, ord int     // index among its siblings, and in the whole tree
 
-	// window has the times of the restarts charged to this child, oldest first. Old ones are
-	// dropped when the next one is charged.
-	window []time.Duration
-	// shared is the common window of a supervisor's children, if the scope of its policy says so.
-	shared []time.Duration
-	// loans and tallies are about restarts that nodes may have made while disconnected; see
-	// alone.go.
-	loans   []loan
-	tallies []tally
-	// askedUntil is the time before which another request to be moved is not granted; 0 if it
-	// never asked.
-	askedUntil time.Duration
+	restarted *restartState // nil while it is empty
 	// unsettled counts the workers at or below this node that are starting or stopping; ending
 	// counts those whose life is still ending.
 	unsettled, ending int
 	// amiss counts the settled workers that neither run nor have finished (notUp).
 	amiss int
-	// begun is the batch in which a supervisor was last restarted as a whole. born is the batch
-	// in which it last started, for the first time or after a stop too.
-	begun, born tree.Epoch
+	// born is the batch in which a supervisor last started: first, after a stop, or as a restart.
+	born tree.Epoch
 	// down is set while a supervisor does not run: it failed, was stopped or has finished.
 	down tree.Phase
 	// pause is set while an operator has paused this node.
@@ -138,7 +127,7 @@ type node struct {
 	// exclusive: by its own spec, or by that of a supervisor above.
 	exclusive bool
 	dirty     bool // in Tree.changed
-	waits     bool // in Tree.waiting
+	toCheck   bool // in Tree.waiting
 	outdated  bool // in Tree.digests
 
 	// next is the spec that n gets when it is updated. Until then, spec has the parts of the
@@ -153,10 +142,9 @@ type rules struct {
 	policy   tree.RestartPolicy
 	auto     tree.AutoShutdown
 
-	// What the current release pass found, if the supervisor orders its children.
-	scanned      uint64
-	firstUnready int // index of the first child that is unsettled
-	lastEnding   int // index of the last child that is still ending
+	// If it orders its children: none before firstUnready is unsettled, and none after lastEnding
+	// is still ending.
+	firstUnready, lastEnding int
 }
 
 // life is a worker's present life, or the one that is about to start.
@@ -169,30 +157,18 @@ type life struct {
 	Last  string   `json:"last,omitempty"`
 	Avoid []string `json:"avoid,omitempty"`
 	Only  string   `json:"only,omitempty"`
-	// Away, for a pending life: it belongs to a node that is not here, and waits for it.
-	Away bool `json:"away,omitempty"`
-	// Released: the order to start was given. Halted: the order to stop was given. Neither is
-	// taken back, whatever happens to siblings.
-	Released bool `json:"released,omitempty"`
-	Halted   bool `json:"halted,omitempty"`
 
-	Spawned   bool          `json:"spawned,omitempty"`
 	PID       int           `json:"pid,omitempty"`
 	NotBefore time.Duration `json:"not_before,omitempty"`
-	Delayed   bool          `json:"delayed,omitempty"`
 	Start     string        `json:"start,omitempty"` // SELFWARE_START_REASON
 	Since     time.Duration `json:"since,omitempty"`
 	Reason    string        `json:"reason,omitempty"`
 
 	// These are set while stopping. Next is the batch that ordered the stop, and the epoch of the
-	// next life if Then is pending. Stay keeps that life on Node.
+	// next life if Then is pending.
 	Next tree.Epoch `json:"next,omitempty"`
 	Then tree.Phase `json:"then,omitempty"`
-	Stay bool       `json:"stay,omitempty"`
 
-	// Exclusive lives start and run under a lease. This belongs to the life and not to the child:
-	// a new spec does not change what already runs.
-	Exclusive bool `json:"exclusive,omitempty"`
 	// Generation of the cluster when the order to start was given; 0 before that.
 	Generation uint64 `json:"generation,omitempty"`
 
@@ -203,6 +179,24 @@ type life struct {
 	// Alone counts the restarts of this life that its node made while disconnected, as far as it
 	// has reported them.
 	Alone int `json:"alone,omitempty"`
+	// Bound is the pause of the node that the child stays on or waits for.
+	Bound *tree.PauseStatus `json:"bound,omitempty"`
+
+	// The flags stand together, which saves padding.
+
+	Spawned bool `json:"spawned,omitempty"`
+	Delayed bool `json:"delayed,omitempty"`
+	// Away, for a pending life: it belongs to a node that is not here, and waits for it.
+	Away bool `json:"away,omitempty"`
+	// Released: the order to start was given. Halted: the order to stop was given. Neither is
+	// taken back, whatever happens to siblings.
+	Released bool `json:"released,omitempty"`
+	Halted   bool `json:"halted,omitempty"`
+	// Stay, while stopping, keeps the next life on Node.
+	Stay bool `json:"stay,omitempty"`
+	// Exclusive lives start and run under a lease. This belongs to the life and not to the child:
+	// a new spec does not change what already runs.
+	Exclusive bool `json:"exclusive,omitempty"`
 	// Asked: it has already asked to be moved.
 	Asked bool `json:"asked,omitempty"`
 	// Owed, while it waits for a resume: a life of it ended during the pause.
@@ -210,8 +204,6 @@ type life struct {
 	// Unheeded, for a significant child: it ended for good during a pause, so its supervisor ends
 	// on resume.
 	Unheeded bool `json:"unheeded,omitempty"`
-	// Bound is the pause of the node that the child stays on or waits for.
-	Bound *tree.PauseStatus `json:"bound,omitempty"`
 }
 
 // phaseRemoved is what follows the life of a child that left the spec.
@@ -270,8 +262,8 @@ func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
 // grow makes the nodes of an empty tree with a valid spec.
 func (t *Tree) grow(sh tree.Shape) {
 	spec := t.spec
-	t.shape, t.scaled, t.members, t.secrets = sh.Expand(spec).Children, sh.Scaled, sh.Members, sh.Secrets
-	t.root = t.build(spec.Name, nil, nil, t.shape)
+	t.scaled, t.members, t.secrets = sh.Scaled, sh.Members, sh.Secrets
+	t.root = t.build(spec.Name, nil, nil, sh.Outline(spec).Children)
 	t.root.rules = &rules{strategy: spec.Strategy, policy: spec.RestartPolicy, auto: spec.AutoShutdown}
 	t.root.inherit(spec.Exclusive)
 	t.number()
@@ -304,18 +296,14 @@ func (t *Tree) newNode() *node {
 func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children []tree.ChildSpec) *node {
 	n := t.newNode()
 	n.path, n.parent, n.spec = path, parent, spec
-	n.home = t.home(parent, spec)
 	n.life.Phase = tree.PhaseStopped
 	t.byPath[path] = n
 	t.outdate(n)
 	if spec != nil && spec.Supervisor != nil {
 		n.rules = &rules{strategy: spec.Supervisor.Strategy, policy: spec.Supervisor.RestartPolicy, auto: spec.Supervisor.AutoShutdown}
 	}
-	n.children = make([]*node, 0, len(children))
-	for i := range children {
-		c := &children[i]
-		n.children = append(n.children, t.build(path+"/"+c.ID, n, c, c.Children))
-		n.amiss += n.children[i].amiss
+	if len(children) > 0 {
+		t.buildChildren(n, children)
 	}
 	if n.worker() {
 		n.amiss = 1
@@ -324,6 +312,16 @@ func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children [
 		}
 	}
 	return n
+}
+
+func (t *Tree) buildChildren(s *node, specs []tree.ChildSpec) {
+	s.children = make([]*node, 0, len(specs))
+	t.eachChild(s, specs, func(path, home string, c *tree.ChildSpec) {
+		n := t.build(path, s, c, c.Children)
+		n.home = home
+		s.children = append(s.children, n)
+		s.amiss += n.amiss
+	})
 }
 
 // inherit makes n and everything below it exclusive if n itself or a supervisor above is.

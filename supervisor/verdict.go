@@ -57,11 +57,11 @@ func (t *Tree) onAsked(n *node, ev tree.ChildEvent, fit bool) error {
 		return nil
 	}
 	period := n.parent.policy.MaxSeconds
-	if n.askedUntil > 0 && t.at.Time <= n.askedUntil {
+	if n.restarts().askedUntil > 0 && t.at.Time <= n.restarts().askedUntil {
 		t.decide(n, tree.VerdictStay, cause, say("asks.again", span(period)))
 		return nil
 	}
-	n.askedUntil = t.at.Time + period
+	n.editRestarts().askedUntil = t.at.Time + period
 	t.renew(n, renewal{avoid: []string{l.Node}, start: "move"})
 	t.decideOn(n, l.Node, tree.VerdictMove, cause, say("asks"))
 	return nil

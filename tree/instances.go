@@ -84,24 +84,41 @@ func (sh Shape) names(path string, c *ChildSpec) []string {
 func (s Spec) Expand() Spec { return Shape{}.Expand(s) }
 
 // Expand returns the tree that is really supervised in this shape.
-func (sh Shape) Expand(s Spec) Spec {
+func (sh Shape) Expand(s Spec) Spec { return sh.expand(s, sh.names) }
+
+// Outline is like Expand, but one spec without an ID stands for all instances of a child.
+func (sh Shape) Outline(s Spec) Spec {
+	return sh.expand(s, func(string, *ChildSpec) []string { return []string{""} })
+}
+
+// Instances returns the names of the instances whose supervisor is at path in an Outline.
+func (sh Shape) Instances(path string, set *ChildSpec) []string {
+	c := *set
+	c.Placement = set.Children[0].Placement
+	return sh.names(path, &c)
+}
+
+// namer returns the names of the instances of the child at path.
+type namer func(path string, c *ChildSpec) []string
+
+func (sh Shape) expand(s Spec, names namer) Spec {
 	s.Children, _ = sh.stamp(s.Children)
-	s.Children, _ = sh.children(s.Name, s.RestartPolicy, s.Children)
+	s.Children, _ = names.children(s.Name, s.RestartPolicy, s.Children)
 	return s
 }
 
 // children expands the children of the supervisor at path, whose policy is p, and reports whether
 // that changed any.
-func (sh Shape) children(path string, p RestartPolicy, children []ChildSpec) (all []ChildSpec, differs bool) {
+func (names namer) children(path string, p RestartPolicy, children []ChildSpec) (all []ChildSpec, differs bool) {
 	for i := range children {
 		if !children[i].Many() && children[i].Supervisor == nil {
 			continue
 		}
 		c, changed, path := children[i], true, path+"/"+children[i].ID
 		if c.Supervisor == nil { // otherwise it may have been expanded before
-			c = instances(c, p, sh.names(path, &c))
+			c = instances(c, p, names(path, &c))
 		} else {
-			c.Children, changed = sh.children(path, c.Supervisor.RestartPolicy, c.Children)
+			c.Children, changed = names.children(path, c.Supervisor.RestartPolicy, c.Children)
 		}
 		if changed && !differs {
 			all, differs = append([]ChildSpec(nil), children...), true
