@@ -97,6 +97,7 @@ func (t *tester) sample(ctx context.Context) {
 		for _, n := range t.lab.Nodes() {
 			if p, err := n.Agent(); err == nil {
 				if s, ok := sampleOf(n, p); ok {
+					s.Children = t.witness.On(n.Name())
 					t.samples.Put(s)
 				}
 			}

@@ -108,6 +108,8 @@ const (
 	moreFiles   = 64
 	moreThreads = 32
 	moreMemory  = 96 << 20
+	// childFiles is what an agent has open for each child that has come to its node: two pipes.
+	childFiles = 2
 )
 
 // resources compares what agents use at the end with what they used before the
@@ -125,7 +127,7 @@ func resources(in *Input, v *Verdict) {
 		most = larger(most, s)
 	}
 	for node, s := range end {
-		if s.Files > base.Files+moreFiles {
+		if s.Files > base.Files+moreFiles+childFiles*max(0, s.Children-base.Children) {
 			v.bad("%s has %d files open at the end, before the faults there were up to %d", node, s.Files, base.Files)
 		}
 		if s.Threads > base.Threads+moreThreads {
@@ -144,7 +146,7 @@ func resources(in *Input, v *Verdict) {
 }
 
 func larger(a, b history.Sample) history.Sample {
-	return history.Sample{Files: max(a.Files, b.Files), Threads: max(a.Threads, b.Threads), Memory: max(a.Memory, b.Memory)}
+	return history.Sample{Files: max(a.Files, b.Files), Threads: max(a.Threads, b.Threads), Memory: max(a.Memory, b.Memory), Children: max(a.Children, b.Children)}
 }
 
 // logs looks for what no node may ever write.

@@ -59,7 +59,7 @@ func (l *life) take(b history.Beat) {
 			l.term = b.Time
 		}
 	}
-	if b.Time.Sub(l.last) > stalled {
+	if b.Time.Sub(l.last) > stalled+l.Every {
 		l.segments = append(l.segments, span{b.Time, b.Time})
 	}
 	l.last = max(l.last, b.Time)

@@ -211,6 +211,8 @@ type Beat struct {
 	Boot       string `json:"boot,omitempty"` // of the machine
 	PID        int    `json:"pid,omitempty"`
 	Reason     string `json:"reason,omitempty"`
+	// Every, at birth, is the time between its beats, if that is longer than usual.
+	Every time.Duration `json:"every,omitempty"`
 }
 
 // Attempt is one attempt to add one to a register that checks epochs.
@@ -260,6 +262,8 @@ type Sample struct {
 	Memory  int64  `json:"memory"` // resident bytes
 	// Waited is for how long in all its threads were ready and had no processor.
 	Waited time.Duration `json:"waited"`
+	// Children run on its node.
+	Children int `json:"children,omitempty"`
 }
 
 // Log is what the data dirs hold after the run.

@@ -36,12 +36,14 @@ type Script struct {
 	Count time.Duration
 	// Serve has it serve a register on its port.
 	Serve bool
+	// Every is used instead of Pace, where a machine has thousands of witnesses.
+	Every time.Duration
 }
 
 // Args are the arguments that give a witness this script.
 func (s Script) Args() []string {
 	args := []string{"witness", "-socket", s.Socket}
-	for name, d := range map[string]time.Duration{"-crash": s.Crash, "-linger": s.Linger, "-count": s.Count} {
+	for name, d := range map[string]time.Duration{"-crash": s.Crash, "-linger": s.Linger, "-count": s.Count, "-every": s.Every} {
 		if d > 0 {
 			args = append(args, name, d.String())
 		}
@@ -68,6 +70,7 @@ func Main(args []string) int {
 	flags.BoolVar(&s.Deaf, "deaf", false, "ignore SIGTERM")
 	flags.DurationVar(&s.Linger, "linger", 0, "time to stop")
 	flags.DurationVar(&s.Count, "count", 0, "time between two attempts at the register")
+	flags.DurationVar(&s.Every, "every", 0, "time between two beats, if not the usual one")
 	flags.BoolVar(&s.Serve, "serve", false, "serve a register on $PORT")
 	if err := flags.Parse(args); err != nil {
 		return 2
@@ -102,6 +105,7 @@ func play(s Script) (code int, err error) {
 	defer conn.Close()
 	c := &child{Script: s, conn: conn, heard: make(chan string, 8), end: time.NewTimer(time.Hour), code: s.Exit}
 	me := self()
+	me.Every = s.Every
 	if s.Crash > 0 {
 		c.end.Reset(drawn(me, s.Crash))
 	}
@@ -135,7 +139,7 @@ func listen(conn net.Conn, heard chan<- string) {
 }
 
 func (c *child) run(asked <-chan os.Signal) (int, error) {
-	beat := time.NewTicker(Pace)
+	beat := time.NewTicker(max(Pace, c.Every))
 	defer beat.Stop()
 	var count <-chan time.Time
 	if c.Count > 0 {

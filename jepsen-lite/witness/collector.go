@@ -200,6 +200,18 @@ func (c *Collector) Running() map[string]int {
 	return n
 }
 
+// On counts the lives that run on a node now.
+func (c *Collector) On(node string) (n int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, l := range c.now {
+		if l.Node == node {
+			n++
+		}
+	}
+	return n
+}
+
 // Lives is how many lives there were.
 func (c *Collector) Lives() int {
 	c.mu.Lock()

@@ -68,7 +68,9 @@ var always = []string{"evidence", "linearizable", "durability", "liveness", "onc
 const generous = "{max_restarts: 1000, max_seconds: 600, backoff: {fixed: 50ms}}"
 
 // Workloads are all there are.
-func Workloads() []Workload {
+func Workloads() []Workload { return append(small(), large(small())) }
+
+func small() []Workload {
 	calm := map[history.Kind]int{history.Write: 4, history.Read: 5, history.Look: 1}
 	steady := Tree{Name: "steady", Policy: generous, Children: members(3, witness.Script{})}
 	solo := Tree{Name: "solo", Policy: generous, Exclusive: true, Children: members(6, witness.Script{Linger: 30 * time.Millisecond})}

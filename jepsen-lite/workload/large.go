@@ -1,0 +1,45 @@
+package workload
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/jepsen-lite/history"
+	"github.com/selfware/selfware/jepsen-lite/witness"
+)
+
+// largeSize is the number of children of the workload large.
+const largeSize = 2000
+
+// large has the trees, operations and checkers of the others at once, and quiet children up to largeSize.
+// Left out are those that change the cluster or fill it with trees.
+func large(others []Workload) Workload {
+	w := Workload{
+		Name: "large", Line: "2,000 children, among them those of the other workloads",
+		Mix: make(map[history.Kind]int), Clients: 7, Pace: 400 * time.Millisecond,
+	}
+	children := 0
+	for _, o := range others {
+		if o.Churn || o.Crowd > 0 {
+			continue
+		}
+		maps.Copy(w.Mix, o.Mix)
+		w.Checkers, w.Subscribers = append(w.Checkers, o.Checkers...), max(w.Subscribers, o.Subscribers)
+		for _, t := range o.Trees {
+			if !slices.ContainsFunc(w.Trees, func(has Tree) bool { return has.Name == t.Name }) {
+				w.Trees, children = append(w.Trees, t), children+len(t.Children)
+			}
+		}
+	}
+	w.Checkers = slices.Compact(slices.Sorted(slices.Values(w.Checkers)))
+	var quiet []Tree
+	for children < largeSize {
+		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generous}
+		t.Children = members(min(25, largeSize-children), witness.Script{Every: 2 * time.Second})
+		quiet, children = append(quiet, t), children+len(t.Children)
+	}
+	w.Trees = append(quiet, w.Trees...)
+	return w
+}
