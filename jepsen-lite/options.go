@@ -33,6 +33,7 @@ type options struct {
 	project string
 	dir     string
 	keep    bool
+	lists   bool
 }
 
 // strike is what one word of --nemesis stands for: a nemesis, all whose names begin
@@ -67,6 +68,7 @@ func parse(args []string) (options, error) {
 	flags.StringVar(&o.project, "project", "", "compose `PROJECT` that runs already (default: one of its own)")
 	flags.StringVar(&o.dir, "dir", "", "`FOLDER` for what is found")
 	flags.BoolVar(&o.keep, "keep", false, "keep the nodes' disks of a valid run too")
+	flags.BoolVar(&o.lists, "problems", false, "also check the list of problems, and wait until it is empty")
 	flags.SetOutput(io.Discard)
 	switch err := flags.Parse(args); {
 	case errors.Is(err, flag.ErrHelp):

@@ -100,7 +100,11 @@ func (t *tester) test(ctx context.Context) (err error) {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
-	if err := t.trial(ctx); err != nil {
+	trial := t.trial
+	if t.lists {
+		trial = t.listedTrial
+	}
+	if err := trial(ctx); err != nil {
 		return err
 	}
 	return t.finish(ctx)

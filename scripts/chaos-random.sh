@@ -60,4 +60,4 @@ printf '\n%s\n' "$(row ROUND WORKLOAD SEED VERDICT REPORT)"
 printf '%s\n' "${rows[@]}"
 [ -z "$wrong" ] || { printf '\nnot everything is as promised\n'; exit 1; }
 [ -z "$untested" ] || { printf '\nnot everything was tested\n'; exit 2; }
-printf '\nnothing was lost\n'
+printf '\nnothing was lost\n%s\n' "$listed"

@@ -104,7 +104,7 @@ var layers = map[string][]string{
 	"examples/fenced":            {"fence"},
 	"examples/embedded":          {"api/client", "cluster", "node"},
 	"jepsen-lite": {
-		"api", "api/client", "jepsen-lite/check", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/nemesis",
+		"view", "api", "api/client", "jepsen-lite/check", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/nemesis",
 		"jepsen-lite/offline", "jepsen-lite/report", "jepsen-lite/witness", "jepsen-lite/workload",
 	},
 	"jepsen-lite/*":        {"api", "tree"},

@@ -207,6 +207,7 @@ func (s *sim) rests(limit time.Duration) time.Duration {
 	start := began
 	for {
 		s.oracle.look()
+		s.listsWhatIsDown()
 		s.operate()
 		if s.rolling() && time.Since(began) < longestRollout { // the limit is for what comes after
 			start = time.Now()

@@ -121,6 +121,7 @@ func (s *sim) safety(p Plan) {
 	}
 	for time.Since(start) < p.Safety {
 		s.oracle.look()
+		s.listsWhatIsDown()
 		s.operate()
 		for len(s.todo) > 0 && !s.todo[0].at.After(time.Now()) {
 			do := s.todo[0].do

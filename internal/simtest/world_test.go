@@ -60,6 +60,7 @@ type sim struct {
 	procs    *simproc.World
 	machines []*machine
 	nextIP   int
+	list     listWatch
 	log      *slog.Logger
 	wg       sync.WaitGroup // all that processes run
 	oracle   *oracle

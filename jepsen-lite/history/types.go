@@ -39,6 +39,10 @@ type Run struct {
 	Killed Time `json:"killed"` // the nodes were ended, to read their disks
 	// Settled is when after Healed all that shall run did; 0 if it never did.
 	Settled Time `json:"settled"`
+
+	// Listed is what the lists of problems had, and Uncured what they still had in the end.
+	Listed  []Listed `json:"listed,omitempty"`
+	Uncured []string `json:"uncured,omitempty"`
 }
 
 // Child is a worker that the workload has, and what is expected of it.

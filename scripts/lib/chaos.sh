@@ -43,6 +43,7 @@ setup() {
 	[ "$(jq "$jq_lib workers | length" <<<"$status")" -gt 0 ] ||
 		fail "nothing runs that could be lost. Apply a tree first, such as examples/compose.yaml"
 	settle || fail "not everything runs as it should before anything is broken: $waiting"
+	standing=$(list 'map(select(.culprit | not).id)' -c) || fail "the node does not list its problems: is it of an older version?"
 }
 
 usage() { say "usage: $(basename "$0") [--dev DIR] [--bound SECONDS] $1"; exit 2; }
@@ -193,6 +194,47 @@ settle() {
 	done
 }
 
+# --- The list of problems -----------------------------------------------------
+
+unnamed=() # faults that it did not have
+standing=  # ids of the problems that it had before the first fault, in JSON
+
+# on_watched runs a line of sh at the watched node; $0 in it is the program.
+on_watched() {
+	if [ -n "$dev_dir" ]; then
+		SELFWARE_DATA=$dev_dir/$watched sh -c "$1" "$binary"
+	else
+		docker exec -i "${cids[$watched]}" sh -c "$1" selfware-node
+	fi
+}
+
+# list runs jq on the list of problems; it fails if there is none, or jq gives false.
+list() { on_watched '"$0" status --check --json || true' </dev/null 2>/dev/null | jq -ern "input.problems | $1" "${@:2}" 2>/dev/null; }
+
+# named waits until the list has a problem for which $2, a condition in jq, holds; $x in it is $1.
+named() {
+	local headline deadline=$((SECONDS + 10))
+	until headline=$(list "map(select($2))[0].headline" --arg x "$1"); do
+		[ "$SECONDS" -lt "$deadline" ] || return 1
+		sleep 0.05
+	done
+	say "  the list has: $headline"
+}
+
+named_node() { named "$1" '.node == $x and (.kind | IN("node_lost", "no_margin", "exclusive_waits"))'; }
+
+# cured waits until the list is empty, and sets waiting. A crash stays in it for up to a window, which
+# is a minute by default. The speed of this machine's disk is nothing that a script breaks or mends.
+cured() {
+	local deadline=$((SECONDS + bound + 60))
+	while :; do
+		waiting=$(list 'map(select(.kind != "disk_slow" and (.id | IN($old[]) | not)).headline) | join("; ")' --argjson old "$standing") || waiting='nothing answered'
+		[ -n "$waiting" ] || return 0
+		[ "$SECONDS" -lt "$deadline" ] || return 1
+		sleep 0.5
+	done
+}
+
 # --- Breaking it --------------------------------------------------------------
 
 # kill_child kills a process as its node numbers it, and prints when.
@@ -230,16 +272,25 @@ kill_node() {
 # return_node starts a node again that was killed. Dev does so by itself.
 return_node() { [ -n "$dev_dir" ] || docker start "${cids[$1]}" >/dev/null; }
 
-# restart_node ends when the node has stopped; dev starts it again some time later.
-restart_node() {
+# stop_node ends when the node has stopped.
+stop_node() {
 	if [ -n "$dev_dir" ]; then
 		local pid
 		pid=$(node_pid "$1")
 		kill -TERM "$pid"
 		while [ -e "/proc/$pid" ]; do sleep 0.02; done
 	else
-		"${compose[@]}" restart "$1" >/dev/null 2>&1
+		"${compose[@]}" stop "$1" >/dev/null 2>&1
 	fi
+}
+
+# restart_node starts a node again once the list has its absence; it ends with 2 if that never came.
+restart_node() {
+	local code=0
+	stop_node "$1" || return 1
+	named_node "$1" || code=2
+	return_node "$1" || return 1
+	return "$code"
 }
 
 # --- What the scripts do ------------------------------------------------------
@@ -267,6 +318,10 @@ report() {
 		exit 1
 	fi
 	printf '\nnothing was lost\n'
+	[ "${#unnamed[@]}" = 0 ] || fail "the list of problems did not name: ${unnamed[*]}"
+	cured || fail "the list of problems is not empty after the cure: $waiting"
+	[ "$standing" = '[]' ] || printf 'not counted, since they were listed before: %s\n' "$standing"
+	printf 'the list named the fault, and is empty after the cure\n'
 	exit 0
 }
 
@@ -281,13 +336,14 @@ crash() {
 	began=$(kill_child "$node" "$pid") || fail "cannot kill pid $pid on $node"
 	recover "$before" "[\"$path\"]" "$began" "any(workers[]; .path == \"$path\" and .restarts > $restarts)" || true
 	row "$path" "kill -9, pid $pid on $node" "$before"
+	named "$path" '.culprit and (.path == $x or .path == ($x | sub("/[^/]*$"; "")))' || unnamed+=("$path")
 }
 
 # lose kills a node, waits until all it ran runs elsewhere, brings it back, and
 # waits until the cluster is whole. One worker crashes before, so that there is a
 # restart to remember.
 lose() {
-	local name=$1 role=$2 before fresh began
+	local name=$1 role=$2 before fresh began naming
 	watch_any "$name"
 	crash "$(query '[workers[] | select(.status == "running")] | (map(select(.node == $n))[0] // .[0]).path' --arg n "$name")"
 	settle || failed=1
@@ -295,8 +351,11 @@ lose() {
 	say "killing $role $name, which runs $(jq -r 'if length > 0 then join(", ") else "nothing" end' <<<"$fresh")"
 	began=$(now_ms)
 	kill_node "$name"
+	named_node "$name" &
+	naming=$!
 	recover "$before" "$fresh" "$began" "${3:-true}" || true
 	row "$role $name" 'kill -9 of the node' "$before"
+	wait "$naming" || unnamed+=("$name")
 	say "starting $name again"
 	began=$(now_ms)
 	return_node "$name"
@@ -315,7 +374,7 @@ roll() {
 	restart=$!
 	recover "$before" "$fresh" "$began" || true
 	[ "$fresh" = '[]' ] || row "workers of $name" 'restart of the node' "$before"
-	wait "$restart" || fail "cannot restart node $name"
+	wait "$restart" || { [ $? = 2 ] && unnamed+=("$name"); } || fail "cannot restart node $name"
 	returned "$name" "$before" "$began"
 }
 

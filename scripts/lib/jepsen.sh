@@ -78,6 +78,9 @@ build_image() {
 # it.
 each=19
 
+# What the checker "problems" of a valid run has found.
+listed='the list named the fault, and is empty after the cure'
+
 # judge does one run and prints its verdicts: $1 the faults, $2 the seed, $3 the
 # folder. The tester is bounded in all that it does; the limit here is for a
 # tester that hangs.
@@ -87,5 +90,6 @@ judge() {
 	local length=${seconds:-$least}
 	[ "$length" -ge "$least" ] || fail "$length s are too short for these faults: $least s are the least"
 	timeout --kill-after=60 $((length + 600)) "$work/jepsen-lite" run --backend compose --workload "$workload" \
-		--nemesis "$1" --time "${length}s" --seed "$2" --dir "$3"
+		--nemesis "$1" --time "${length}s" --seed "$2" --dir "$3" --problems || return
+	printf '%s\n' "$listed"
 }

@@ -162,5 +162,6 @@ var bugs = []bug{
 	{name: "gate-without-clock", promise: "P19", what: "a machine that thaws passes bytes on until its timer fires", pkg: "relay", test: "TestNoByteAfterTheLease", scene: "TestPortsUnderOneFault/freeze"},
 	{name: "foreign-host-served", promise: "P17", what: "a page of another site may use the API", pkg: "api", test: "TestHostsAndOrigins"},
 
+	{name: "queued-child-not-listed", promise: "P5", what: "a child that waits for a sibling is in no problem", pkg: "internal/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/simtest", test: "TestWindowSurvivesLeaderChange"},
 }
