@@ -135,6 +135,8 @@ type ChildStatus struct {
 	Moves      int       `json:"moves"`
 	Since      time.Time `json:"since,omitzero"` // about, by the leader's wall clock; absent for a supervisor
 	Reason     string    `json:"reason"`
+	// Budget is its restart window now; absent while that is empty.
+	Budget tree.Budget `json:"budget,omitzero"`
 	// Ports are the addresses that lead to it; nil if there are none. It is a pointer so that statuses can be compared.
 	Ports *[]PortAddress `json:"ports,omitempty"`
 	// Job is set if the child has a schedule.
@@ -198,6 +200,8 @@ type Why struct {
 	Decisions []tree.Decision `json:"decisions"`
 	// DecidedAt has the time of each decision, about, by the leader's wall clock.
 	DecidedAt []time.Time `json:"decided_at,omitempty"`
+	// FirstAt has, for each decision, the time of the first of the equal ones that it stands for.
+	FirstAt []time.Time `json:"first_at,omitempty"`
 	// Ports are those that the child has, and those that it uses.
 	Ports []Port `json:"ports,omitempty"`
 	// Waiting tells, for a child without a node, why each node refuses it.

@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // maxExplained limits for how many children one answer explains why they wait for a node. Each
@@ -23,6 +24,7 @@ const maxExplained = 100
 type facts struct {
 	leader   string
 	term     uint64
+	now      time.Duration // cluster time
 	peers    map[string]RaftServer
 	suspects map[string]string
 	checksum Checksum
@@ -35,7 +37,7 @@ type facts struct {
 // gather collects the facts. It calls functions that may read the state, so it must not be
 // called within a View.
 func (s *Server) gather() facts {
-	f := facts{term: s.cfg.Cluster.Term(), peers: make(map[string]RaftServer), upgrade: s.upgrade()}
+	f := facts{now: s.ClusterTime(), term: s.cfg.Cluster.Term(), peers: make(map[string]RaftServer), upgrade: s.upgrade()}
 	f.leader, _ = s.cfg.Cluster.Leader()
 	for _, p := range s.cfg.Peers() {
 		f.peers[p.ID] = p
@@ -281,6 +283,12 @@ func (p *picture) child(c tree.Status) ChildStatus {
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wall(c.Since)
 	}
+	if b := p.budget(c); b.Used > 0 {
+		st.Budget = b
+	}
+	if c.Phase == tree.PhaseFailed || c.Phase == tree.PhaseStopping {
+		st.Reason = cmp.Or(p.names.text(view.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path)), st.Reason)
+	}
 	if wait := p.waitingFor(c); wait != "" {
 		st.Reason = joined(st.Reason, wait)
 	}
@@ -298,6 +306,16 @@ func (p *picture) child(c tree.Status) ChildStatus {
 		st.Reason += "waits for a node: " + p.names.text(r.Why)
 	}
 	return st
+}
+
+// budget returns a child's budget without the restarts that have left its window by now.
+func (p *picture) budget(c tree.Status) tree.Budget {
+	if c.Budget.Used > 0 {
+		if child, ok := p.v.Tree(tree.TreeName(c.Path)).Find(c.Path); ok {
+			return child.Budget(p.now)
+		}
+	}
+	return c.Budget
 }
 
 func (p *picture) paused(by *tree.PauseStatus) *Paused {
@@ -329,10 +347,10 @@ func (p *picture) why(path string) (Why, error) {
 	if err != nil {
 		return Why{}, err
 	}
-	w := Why{Child: p.child(st), Budget: st.Budget, Ports: p.portsOf(t, path), Decisions: p.names.decisions(t.History(path))}
+	w := Why{Child: p.child(st), Budget: p.budget(st), Ports: p.portsOf(t, path), Decisions: p.names.decisions(t.History(path))}
 	w.Child.Job = p.job(path, tree.MaxKeep)
 	for _, d := range w.Decisions {
-		w.DecidedAt = append(w.DecidedAt, p.wall(d.Time))
+		w.DecidedAt, w.FirstAt = append(w.DecidedAt, p.wall(d.Time)), append(w.FirstAt, p.wall(d.FirstTime()))
 	}
 	if st.Supervisor {
 		w.Child.Strategy = p.strategy(t, path)

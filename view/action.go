@@ -14,6 +14,12 @@ import (
 // ErrAction is the error of an Action that makes no sense in any state.
 var ErrAction = errors.New("invalid action")
 
+// Operations are those that an Action can have.
+var Operations = []string{
+	"start", "stop", "restart", "move", "pause", "resume", "reset", "scale", "drain", "undrain", "pause-node", "resume-node",
+	"rollout-pause", "rollout-resume", "rollout-revert",
+}
+
 // Action is something that an operator does to a child, a tree or a node.
 type Action struct {
 	Operation string `json:"operation" enum:"start,stop,restart,move,pause,resume,reset,scale,drain,undrain,pause-node,resume-node,rollout-pause,rollout-resume,rollout-revert"`

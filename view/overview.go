@@ -88,6 +88,8 @@ func (s *survey) sentence() string {
 	switch {
 	case s.r.NoLeader:
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), number(s.Running), count(s.Children, "child ran", "children ran"))
+	case todo == nil && s.Running < s.Children:
+		verdict = "Nothing to act on"
 	case s.Children == 0:
 		runs = "Nothing has to run now, on " + count(s.Nodes, "node", "nodes")
 	case todo == nil && s.Margin > 0 && s.FailoverRoom && !s.pinned:

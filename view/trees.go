@@ -132,7 +132,9 @@ func (w *walk) worker(c supervisor.Inspected, in scope) {
 	case tree.PhaseFailed:
 		w.down(c, w.failedWorker(c))
 	case tree.PhasePaused:
-		w.down(c, w.pausedWorker(c))
+		f := w.pausedWorker(c)
+		f.raise(Watch)
+		w.down(c, f)
 	}
 	w.progress = max(w.progress, c.Since())
 }

@@ -44,6 +44,7 @@ func newApp(sig *signals) *cli.App {
 	a := &app{sig: sig}
 	commands := slices.Concat(a.nodeCommands(), a.treeCommands(), a.policyCommands(), a.simulateCommands(), a.lookCommands(),
 		a.changeCommands(), a.raftCommands(), a.accessCommands(), a.loginCommands(), a.replayCommands(), a.otherCommands(), moreCommands)
+	addDryRuns(commands, "")
 	prepare(commands)
 	return &cli.App{
 		Name: "selfware-node", HelpName: "selfware-node",

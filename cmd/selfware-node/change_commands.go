@@ -82,11 +82,19 @@ func deadlineFlag() cli.Flag {
 }
 
 func scale(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
-	size, err := strconv.Atoi(c.Args().Get(1))
-	if err != nil || size < 0 {
-		return api.Done{}, usagef("%q is not a number of instances", c.Args().Get(1))
+	size, err := poolSize(c)
+	if err != nil {
+		return api.Done{}, err
 	}
 	return cl.Scale(ctx, c.Args().First(), size)
+}
+
+func poolSize(c *cli.Context) (int, error) {
+	size, err := strconv.Atoi(c.Args().Get(1))
+	if err != nil || size < 0 {
+		return 0, usagef("%q is not a number of instances", c.Args().Get(1))
+	}
+	return size, nil
 }
 
 func brief(names []string) string {

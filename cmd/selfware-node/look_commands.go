@@ -25,10 +25,7 @@ func (a *app) lookCommands() []*cli.Command {
 		return &cli.BoolFlag{Name: "follow", Aliases: []string{"f"}, Usage: usage, DisableDefaultText: true}
 	}
 	return []*cli.Command{
-		{
-			Name: "status", Usage: "show the cluster, its nodes and its trees", Category: catLook,
-			Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: lookUp(showStatus),
-		},
+		statusCommand(),
 		{
 			Name: "tree", Usage: "show trees with their supervisors and workers", Category: catLook, ArgsUsage: "[TREE]",
 			Flags: []cli.Flag{
@@ -69,22 +66,6 @@ func (a *app) lookCommands() []*cli.Command {
 		},
 		logsCommand(follow("print new lines as they are written")),
 	}
-}
-
-func showStatus(c *cli.Context, cl *client.Client) error {
-	st, err := cl.Status(c.Context)
-	if err != nil {
-		return err
-	}
-	if !c.Bool("stale") {
-		hear(c.Context, cl, st.Nodes, st.Trees)
-	}
-	if c.Bool("json") {
-		return printJSON(c, st)
-	}
-	show.Doubt(st.Nodes, st.Trees)
-	show.Status(c.App.Writer, st, style())
-	return nil
 }
 
 func showTree(c *cli.Context, cl *client.Client) error {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,7 +20,7 @@ const leaderNote = time.Second
 
 // lookUp runs a command that shows the cluster. If there is no leader, it shows the last state that
 // the node knows, and fails all the same. With --json or --file it only fails: programs ask for an
-// old state by --stale.
+// old state by --stale. A person waits a second for a leader, a script as long as the node does.
 func lookUp(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
 	return speak(func(c *cli.Context, cl *client.Client) error {
 		if c.Bool("json") || c.Bool("file") {
@@ -32,6 +33,12 @@ func lookUp(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
 				}
 			}
 			return run(c, cl)
+		}
+		if style().Person && !c.Bool("follow") && staysLeaderless(c.Context, cl) {
+			err := showLastKnown(c, cl.Stale(), errors.New("the cluster has no leader at the moment"), run)
+			if c.Bool("stale") { // or else nothing was shown, since a leader has come
+				return err
+			}
 		}
 		note := time.AfterFunc(leaderNote, func() { noteWait(c, cl) })
 		err := run(c, cl)
@@ -70,4 +77,14 @@ func noteWait(c *cli.Context, cl *client.Client) {
 	if h, err := cl.Health(c.Context); err == nil && h.Leader == "" && isTerminal(os.Stderr) {
 		_, _ = io.WriteString(c.App.ErrWriter, fmt.Sprintln("no leader at the moment: waiting for one"))
 	}
+}
+
+// staysLeaderless reports whether the node knows no leader, and does not learn of one within leaderNote.
+func staysLeaderless(ctx context.Context, cl *client.Client) bool {
+	for end := time.Now().Add(leaderNote); time.Now().Before(end); {
+		if h, err := cl.Health(ctx); err != nil || h.Leader != "" || !pause(ctx, leaderNote/10) {
+			return false
+		}
+	}
+	return true
 }

@@ -16,11 +16,12 @@ func (a *app) rolloutCommands() *cli.Command {
 		return &cli.Command{
 			Name: string(verb), Usage: usage, ArgsUsage: "TREE", Flags: flags,
 			Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
-				if c.IsSet("to") && c.Int("to") < 1 {
-					return api.Done{}, usagef("--to %d is no version: rollout history lists them", c.Int("to"))
+				version, err := revertVersion(c)
+				if err != nil {
+					return api.Done{}, err
 				}
-				if c.IsSet("to") {
-					return cl.RevertTo(ctx, c.Args().First(), c.Int("to"))
+				if version > 0 {
+					return cl.RevertTo(ctx, c.Args().First(), version)
 				}
 				return cl.Rollout(ctx, verb, c.Args().First())
 			}),
@@ -51,4 +52,12 @@ func history(c *cli.Context, cl *client.Client) error {
 	}
 	show.Versions(c.App.Writer, all, style())
 	return nil
+}
+
+// revertVersion returns --to; 0 if it is not given.
+func revertVersion(c *cli.Context) (int, error) {
+	if c.IsSet("to") && c.Int("to") < 1 {
+		return 0, usagef("--to %d is no version: rollout history lists them", c.Int("to"))
+	}
+	return c.Int("to"), nil
 }

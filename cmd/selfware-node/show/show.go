@@ -8,11 +8,18 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/view"
 )
 
 // Status prints the whole cluster: a line for itself, its nodes, its trees.
-func Status(w io.Writer, st api.Status, s Style) {
-	k := st.Cluster
+func Status(w io.Writer, st api.Status, s Style) { StatusWith(w, st, view.Overview{}, s) }
+
+// StatusWith is Status with the problems above the nodes, if they are known.
+func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
+	k, unlimited := st.Cluster, unenforced(st.Trees)
+	if o.Problems != nil && s.Person { // the list says all this
+		k.Paced, k.Undecided, k.Lock, unlimited = "", "", "", nil
+	}
 	leader := cell{k.Leader, green}
 	if k.Leader == "" {
 		leader = cell{"none", red}
@@ -40,10 +47,14 @@ func Status(w io.Writer, st api.Status, s Style) {
 	if alone := onlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
 		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(alone)))
 	}
-	for _, line := range unenforced(st.Trees) {
+	for _, line := range unlimited {
 		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(line)))
 	}
 	fmt.Fprint(w, "\n\n")
+	if o.Sentence != "" {
+		Problems(w, o, ShownProblems, s)
+		fmt.Fprintln(w)
+	}
 	Nodes(w, st.Nodes, s)
 	if len(st.Trees) == 0 {
 		fmt.Fprint(w, "\nno trees yet: `selfware-node apply TREE.yaml` adds one\n")
@@ -142,15 +153,26 @@ func treeTable(w io.Writer, tr api.TreeStatus, s Style) {
 		fmt.Fprintln(w, "  "+s.paint(yellow, Clean(pausedLine(tr.Paused))))
 	}
 	t := table{style: s, head: []string{"CHILD", "STATUS", "NODE", "PID", "RESTARTS", "MOVES", "SINCE", "WHY"}}
+	if s.Person {
+		t.head[4] = "RESTARTS EVER"
+	}
 	for _, ch := range tr.Children {
 		if ch.Supervisor {
 			continue
 		}
-		t.add(c(ch.Path), status(ch.Status), orDash(ch.Node), pid(ch.PID), num(ch.Restarts), num(ch.Moves), c(s.age(ch.Since)), c(note(ch)))
+		t.add(c(ch.Path), status(ch.Status), orDash(ch.Node), pid(ch.PID), num(ch.Restarts), num(ch.Moves), c(s.age(ch.Since)), c(joined(used(ch), note(ch))))
 	}
 	if len(t.rows) > 0 {
 		t.print(w, "  ")
 	}
+}
+
+// used describes the restart window of a running child, if that is not empty. The reason of any other has it.
+func used(ch api.ChildStatus) string {
+	if ch.Budget.Used == 0 || ch.Status != "running" {
+		return ""
+	}
+	return "budget " + budget(ch.Budget) + " used"
 }
 
 // awaited prints what a tree, or a child in it, waits for in other trees.
@@ -234,7 +256,7 @@ func pausedLine(p *api.Paused) string {
 
 // remark returns the note of a child in a tree, and whether it is exclusive.
 func remark(ch api.ChildStatus) string {
-	switch text := note(ch); {
+	switch text := joined(used(ch), note(ch)); {
 	case !ch.Exclusive:
 		return text
 	case text != "":

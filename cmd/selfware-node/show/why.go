@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"iter"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/api"
@@ -18,7 +20,7 @@ func Event(w io.Writer, e api.Event, s Style) {
 		fmt.Sprintf("%-8s", Clean(cmp.Or(e.Node, "-"))), Clean(e.Sentence), s.behind(e.At))
 }
 
-// Why prints the decisions that led to a child's state, oldest first.
+// Why prints the decisions that led to a child's state: for a person the newest first, otherwise the oldest.
 func Why(w io.Writer, y api.Why, s Style) {
 	childState(w, y.Child, s)
 	portLines(w, y)
@@ -30,14 +32,31 @@ func Why(w io.Writer, y api.Why, s Style) {
 			fmt.Fprintf(w, "reserved: %d, for disconnected nodes that may have restarted it\n", y.Budget.Held)
 		}
 	}
-	for i, d := range y.Decisions {
+	if s.Person {
+		obstacles(w, y, s)
+		decisions(w, y, slices.Backward(y.Decisions), s)
+		return
+	}
+	decisions(w, y, slices.All(y.Decisions), s)
+	obstacles(w, y, s)
+}
+
+func decisions(w io.Writer, y api.Why, inOrder iter.Seq2[int, tree.Decision], s Style) {
+	for i, d := range inOrder {
 		fmt.Fprintln(w)
 		var at time.Time
 		if i < len(y.DecidedAt) { // older nodes do not tell
 			at = y.DecidedAt[i]
 		}
 		decision(w, i+1, d, at, s)
+		if d.Times() > 1 && i < len(y.FirstAt) {
+			fmt.Fprintf(w, "     %s since %s\n", s.paint(bold, fmt.Sprint("×", d.Times())), y.FirstAt[i].Local().Format(dateTime))
+		}
 	}
+}
+
+// obstacles prints what a child waits for.
+func obstacles(w io.Writer, y api.Why, s Style) {
 	if len(y.WaitsFor) > 0 {
 		fmt.Fprintln(w, "\nits tree waits for others, and nothing in it starts before they are up:")
 		awaited(w, "  ", y.WaitsFor)
@@ -67,7 +86,7 @@ func childState(w io.Writer, ch api.ChildStatus, s Style) {
 		fmt.Fprintf(w, ", for %s", a)
 	}
 	fmt.Fprintln(w)
-	if ch.Status == "unknown" {
+	if ch.Status == "unknown" || ch.Status == "failed" && ch.Reason != "" && s.Person {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
 	if says := ch.Says; says != nil {

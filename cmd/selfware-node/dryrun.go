@@ -1,0 +1,53 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/view"
+)
+
+// addDryRuns gives --dry-run to the commands that are an operation of view.Action.
+func addDryRuns(commands []*cli.Command, prefix string) {
+	for _, cmd := range commands {
+		operation, inEarnest := prefix+cmd.Name, cmd.Action
+		addDryRuns(cmd.Subcommands, operation+"-")
+		if !slices.Contains(view.Operations, operation) {
+			continue
+		}
+		cmd.Flags = append(cmd.Flags, &cli.BoolFlag{Name: "dry-run", Usage: "only show which children would stop and start, in order", DisableDefaultText: true})
+		cmd.Action = func(c *cli.Context) error {
+			if !c.Bool("dry-run") {
+				return inEarnest(c)
+			}
+			return speak(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
+		}
+	}
+}
+
+func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
+	a := view.Action{Operation: operation, Target: c.Args().First(), Group: c.Bool("group")}
+	switch {
+	case c.Bool("outdated"):
+		return usagef("cannot use --dry-run and --outdated at once")
+	case operation == "move":
+		a.To = c.String("to")
+	case operation == "pause-node":
+		a.For = c.Duration("for").String()
+	case operation == "scale":
+		a.Size, err = poolSize(c)
+	case operation == "rollout-revert":
+		a.Version, err = revertVersion(c)
+	}
+	if err != nil {
+		return err
+	}
+	p, err := cl.DryRun(c.Context, a)
+	if err == nil {
+		show.Preview(c.App.Writer, p, style())
+	}
+	return err
+}

@@ -1,0 +1,74 @@
+package show
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/selfware/selfware/view"
+)
+
+// ShownProblems is how many problems stand above the tables of Status.
+const ShownProblems = 10
+
+var shapes = map[view.Severity]cell{view.Act: {"✖", red}, view.Watch: {"▲", yellow}, view.Note: {"·", dim}}
+
+// Problems prints the sentence of an overview, and at most so many of its problems. No line begins with
+// the name of a child or a node, which is how scripts find the rows of the tables.
+func Problems(w io.Writer, o view.Overview, most int, s Style) {
+	fmt.Fprintln(w, s.paint(bold, Clean(o.Sentence)))
+	shown := o.Problems[:min(most, len(o.Problems))]
+	for _, p := range shown {
+		shape, since := shapes[p.Severity], ""
+		if !p.Since.IsZero() {
+			since = "  (for " + view.Span(o.Now.Sub(p.Since)) + ")"
+		}
+		fmt.Fprintf(w, "%s %s%s\n", s.paint(shape.color, shape.text), Clean(p.Headline), s.paint(dim, since))
+		if p.Severity != view.Note {
+			details(w, p, s)
+		}
+	}
+	switch more := o.Act + o.Watch + o.Notes - len(shown); {
+	case len(shown) < len(o.Problems):
+		fmt.Fprintf(w, "… and %d more: `selfware-node status --check` lists them\n", more)
+	case more > 0:
+		fmt.Fprintf(w, "… and %d more\n", more)
+	}
+}
+
+func details(w io.Writer, p view.Problem, s Style) {
+	line := func(label, text string) {
+		fmt.Fprintf(w, "    %s %s\n", s.paint(dim, fmt.Sprintf("%-7s", label)), text)
+	}
+	if p.Cause != "" {
+		line("cause:", Clean(p.Cause))
+	}
+	for _, text := range p.Output {
+		line("output:", Clean(text))
+	}
+	width := 0
+	for _, r := range p.Remedies {
+		width = max(width, len(r.Command))
+	}
+	for _, r := range p.Remedies {
+		line("do:", fmt.Sprintf("%-*s  %s", width, Clean(r.Command), s.paint(dim, "# "+Clean(r.Text))))
+	}
+}
+
+// Preview prints what an action would do.
+func Preview(w io.Writer, p view.Preview, s Style) {
+	fmt.Fprintf(w, "dry run, nothing is done: %s\n", s.paint(bold, Clean(p.Sentence)))
+	if len(p.Steps) == 0 {
+		for _, d := range p.Decisions {
+			fmt.Fprintf(w, "  %s\n", Clean(d))
+		}
+		return
+	}
+	t := table{style: s, head: []string{"ORDER", "STEP", "CHILD", "NODE", "WHY"}}
+	for _, step := range p.Steps {
+		t.add(num(step.Round), status(step.Does), c(step.Path), orDash(step.Node), c(step.Why))
+	}
+	t.print(w, "  ")
+	if more := p.Stops + p.Starts + p.Waits - len(p.Steps); more > 0 {
+		fmt.Fprintf(w, "  … and %s\n", plural(more, "more step", "more steps"))
+	}
+}
