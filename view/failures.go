@@ -28,6 +28,9 @@ func (w *walk) origin(d tree.Decision) (supervisor.Inspected, tree.Decision, boo
 	return supervisor.Inspected{}, d, false
 }
 
+// StoppedSince is how the answers of StoppedBy begin.
+const StoppedSince = "stopped since "
+
 // StoppedBy explains a child that is down only because a supervisor above it has given up; otherwise it is
 // empty. The sentence may have ids of nodes.
 func StoppedBy(t *supervisor.Tree, path string) string {
@@ -44,7 +47,7 @@ func StoppedBy(t *supervisor.Tree, path string) string {
 			continue
 		}
 		if above, ok := t.Find(path[:i]); ok && above.Phase() == tree.PhaseFailed {
-			why := "stopped since " + above.Path() + " gave up"
+			why := StoppedSince + above.Path() + " gave up"
 			if culprit, d, known := w.origin(w.last(above, tree.VerdictFail, tree.VerdictShutdown)); known {
 				why += ": " + culprit.Path() + ", " + d.InWords().Cause.Detail
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -106,4 +107,25 @@ func (w *world) preview(a Action) []string {
 		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%d %s %s %s", s.Round, s.Does, s.Path, s.Node+s.Why)))
 	}
 	return lines
+}
+
+// TestEachKindHasAScriptAndIsDocumented reads the kinds from their source.
+func TestEachKindHasAScriptAndIsDocumented(t *testing.T) {
+	read := func(pattern string) (all string) {
+		files, _ := filepath.Glob(pattern)
+		for _, file := range files {
+			text, _ := os.ReadFile(file)
+			all += string(text)
+		}
+		if all == "" {
+			t.Fatalf("cannot read %s", pattern)
+		}
+		return all
+	}
+	scripts, page := read("testdata/*.txt"), read("../docs/problems.md")
+	for _, kind := range regexp.MustCompile(`Kind = "(\w+)"`).FindAllStringSubmatch(read("kinds.go"), -1) {
+		if !strings.Contains(scripts, " "+kind[1]+": ") || !strings.Contains(page, "`"+kind[1]+"`") {
+			t.Errorf("%s is in no script, or not in docs/problems.md", kind[1])
+		}
+	}
 }

@@ -33,7 +33,7 @@ type scope struct {
 	reset time.Duration
 	// backoff is how long they waited when it was last restarted.
 	backoff time.Duration
-	// group is the topmost supervisor above whose children wait for each other; nil if there is none.
+	// group is the topmost supervisor above whose children wait for each other, or restart together now.
 	group *group
 }
 
@@ -92,12 +92,13 @@ func (w *walk) supervisor(c supervisor.Inspected, in scope) {
 		w.paused(p)
 	}
 	in.reset = max(in.reset, w.last(c, tree.VerdictReset).Time)
-	in.backoff = max(in.backoff, w.last(c, tree.VerdictRestart).Delay)
+	restart := w.last(c, tree.VerdictRestart)
+	in.backoff = max(in.backoff, restart.Delay)
 	if c.Phase() == tree.PhaseFailed {
 		w.failedSupervisor(c, in)
 		return
 	}
-	if in.group == nil && c.Ordered() {
+	if in.group == nil && (c.Ordered() || restart.Time > 0 && w.now <= restart.Time+restart.Delay+shortRun) {
 		in.group = new(group)
 	}
 	before := len(w.findings)

@@ -19,7 +19,7 @@ func (w *walk) unsettled(c supervisor.Inspected, in scope) {
 	f := w.obstacle(c)
 	if f == nil && c.Wanted() {
 		f = w.crashes(c, in)
-		if f != nil && w.now-c.Since() > patience && (c.Queued() || w.lateBy(member{c, in.group}) > 0) {
+		if f != nil && w.now-c.Since() > patience && (w.shut || w.lateBy(member{c, in.group}) > 0) {
 			f = nil // its crash does not explain so long a wait
 		}
 	}

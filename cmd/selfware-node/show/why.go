@@ -6,10 +6,12 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // Event prints one event on one line: time, verdict, path, node, sentence.
@@ -86,7 +88,7 @@ func childState(w io.Writer, ch api.ChildStatus, s Style) {
 		fmt.Fprintf(w, ", for %s", a)
 	}
 	fmt.Fprintln(w)
-	if ch.Status == "unknown" || ch.Status == "failed" && ch.Reason != "" && s.Person {
+	if ch.Status == "unknown" || s.Person && strings.HasPrefix(ch.Reason, view.StoppedSince) {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
 	if says := ch.Says; says != nil {

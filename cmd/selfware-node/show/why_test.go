@@ -1,0 +1,23 @@
+package show
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/tree"
+)
+
+func TestWhyIsNewestFirstForAPerson(t *testing.T) {
+	at := time.Date(2030, 1, 2, 3, 12, 0, 0, time.Local)
+	y := api.Why{Decisions: []tree.Decision{{Sentence: "older"}, {Sentence: "newer", Count: 43}}, FirstAt: []time.Time{{}, at}}
+	for _, person := range []bool{true, false} {
+		var b strings.Builder
+		Why(&b, y, Style{Person: person})
+		out := b.String()
+		if strings.Index(out, "newer") < strings.Index(out, "older") != person || !strings.Contains(out, "newer\n     ×43 since 2030-01-02 03:12:00") {
+			t.Errorf("for a person %v:\n%s", person, out)
+		}
+	}
+}
