@@ -98,6 +98,8 @@ type Config struct {
 	// Hosts are further names by which browsers and other clients may call this node, besides
 	// IP addresses, localhost and the node's own name.
 	Hosts []string
+	// MoreHosts is asked for a name that is not among them; it may be nil.
+	MoreHosts func() []string
 	// Certificate returns the certificate for clients that encrypt, followed by that of the CA, by which
 	// they know the cluster. Nil, or one that returns nil: such clients are refused. Those that do not
 	// encrypt use the same port.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -26,7 +27,7 @@ func (s *Server) guard(r *http.Request) *Problem {
 	// Load balancers send any host, or none.
 	if !s.knownHost(r.Host) && !isPortHealth(r.URL.Path) {
 		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
-			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API",
+			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API (--api-name)",
 			r.Host, s.cfg.Self.Name))
 	}
 	if origin := r.Header.Get("Origin"); origin != "" && !sameOrigin(origin, r.Host) {
@@ -49,7 +50,9 @@ func (s *Server) knownHost(hostport string) bool {
 	if _, err := netip.ParseAddr(host); err == nil {
 		return true
 	}
-	return s.hosts[strings.ToLower(strings.TrimSuffix(host, "."))]
+	host = strings.ToLower(strings.TrimSuffix(host, "."))
+	is := func(name string) bool { return strings.EqualFold(strings.TrimSuffix(name, "."), host) }
+	return s.hosts[host] || s.cfg.MoreHosts != nil && slices.ContainsFunc(s.cfg.MoreHosts(), is)
 }
 
 func sameOrigin(origin, host string) bool {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -39,6 +40,10 @@ type place struct{ id, addr, rights string }
 // serveClient serves requests that do not come from a node.
 func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 	defer s.recover(w, r)
+	if web.Wants(r) {
+		s.servePage(w, r)
+		return
+	}
 	if p := s.guard(r); p != nil {
 		writeProblem(w, p)
 		return
@@ -64,6 +69,10 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 // that cannot answer says so.
 func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 	defer s.recover(w, r)
+	if web.Wants(r) {
+		s.admitPage(w, fromNode(r), s.fromNodes)
+		return
+	}
 	s.serve(w, fromNode(r), s.kind(r), s.fromNodes, func(j *job) { s.inner.ServeHTTP(w, j.request(j.r.Context())) })
 }
 
@@ -192,7 +201,7 @@ func (j *job) remote(ctx context.Context, from, to string) (*http.Request, error
 	if err != nil {
 		return nil, fmt.Errorf("cannot forward: %v", err)
 	}
-	for _, name := range []string{"Accept", "Content-Type", "Last-Event-Id", "If-Match", "If-None-Match", HeaderBy} {
+	for _, name := range []string{"Accept", "Accept-Encoding", "Content-Type", "Last-Event-Id", "If-Match", "If-None-Match", HeaderBy} {
 		if v := j.r.Header.Values(name); len(v) > 0 {
 			r.Header[name] = v
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -32,6 +33,7 @@ type Server struct {
 
 	monitoring
 	strangers strangers
+	pages     pages
 	overviews overviews
 	transport *http.Transport
 	addrs     sync.Map // node id -> last known address
@@ -70,6 +72,7 @@ func New(cfg Config) (*Server, error) {
 		DialContext: s.dial, MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
 		MaxResponseHeaderBytes: maxHeader,
 	}
+	s.pages.Dashboard = web.New(pageSource{s})
 	s.openHuma()
 	s.routes()
 	s.inner = http.HandlerFunc(s.serveHere)

@@ -59,17 +59,31 @@ type place struct {
 
 // Run simulates trees and faults in virtual time. The same Config gives the same Report.
 func Run(cfg Config) (Report, error) {
-	if err := cfg.Validate(); err != nil {
+	w, err := start(cfg)
+	if err != nil {
 		return Report{}, err
+	}
+	w.runUntil(cfg.For)
+	return w.finish(), nil
+}
+
+// start returns a world at its beginning, with the faults on its agenda.
+func start(cfg Config) (*world, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
 	}
 	w := newWorld(cfg)
 	if err := w.begin(); err != nil {
-		return Report{}, err
+		return nil, err
 	}
 	for i, f := range cfg.Faults {
 		w.at(f.At, func() { w.strike(i, f) })
 	}
-	for len(w.agenda) > 0 && w.agenda[0].at <= cfg.For {
+	return w, nil
+}
+
+func (w *world) runUntil(end time.Duration) {
+	for len(w.agenda) > 0 && w.agenda[0].at <= end {
 		next := heap.Pop(&w.agenda).(entry)
 		w.now = next.at
 		next.do()
@@ -77,8 +91,7 @@ func Run(cfg Config) (Report, error) {
 			w.playClients()
 		}
 	}
-	w.now = cfg.For
-	return w.finish(), nil
+	w.now = end
 }
 
 func newWorld(cfg Config) *world {

@@ -20,7 +20,7 @@ func becomeRun(c *cli.Context, dir string) {
 	args := []string{os.Args[0], "run", "--data", dir}
 	run := c.App.Command("run")
 	for _, f := range run.Flags {
-		if name := f.Names()[0]; name != "data" && c.IsSet(name) {
+		if name := f.Names()[0]; name != "data" && name != "api-name" && c.IsSet(name) { // the data dir has those names
 			args = append(args, "--"+name+"="+c.String(name))
 		}
 	}

@@ -48,7 +48,8 @@ func (a *app) nodeCommands() []*cli.Command {
 		},
 		{
 			Name: "run", Usage: "run the node of a prepared data dir", Category: catNode,
-			Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag()},
+			Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag()},
+			Before: keepAPINames,
 			Action: func(c *cli.Context) error { return a.start(c) },
 		},
 		a.agentCommand(),
@@ -76,6 +77,7 @@ func settingsFlags() []cli.Flag {
 		&cli.StringFlag{Name: "cpu", Usage: "CPU `CORES` that children can reserve, such as 4 or 1500m (default: all)"},
 		&cli.StringFlag{Name: "memory", Usage: "memory in `BYTES` that children can reserve, such as 8GiB (default: all)"},
 		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next two are the cluster port and the API port", DefaultText: "7400"},
+		apiNameFlag(),
 		&cli.BoolFlag{Name: "no-run", Usage: "only prepare the data dir", DisableDefaultText: true},
 		logLevelFlag(), logFormatFlag(), stopTimeoutFlag(),
 	}
@@ -219,7 +221,7 @@ func asked(c *cli.Context) (dir string, o node.Options, err error) {
 		return dir, o, err
 	}
 	o, err = settings(c)
-	return dir, o, err
+	return dir, o, cmp.Or(err, checkAPINames(c))
 }
 
 // resume says that a data dir was prepared already, and whether its node has another address now.
@@ -233,6 +235,9 @@ func resume(c *cli.Context, dir string, was, is node.Settings) (moved bool) {
 }
 
 func (a *app) runUnless(c *cli.Context, dir string) error {
+	if err := keepAPINames(c); err != nil {
+		return err
+	}
 	if c.Bool("no-run") {
 		_, enable := service("/", dir)
 		fmt.Fprintf(c.App.Writer, "Run it with:\n  %s\n", enable)

@@ -21,6 +21,9 @@ func (a *app) replayCommands() []*cli.Command {
 			&cli.Uint64Flag{Name: "index", Usage: "show only log entry `N`", DefaultText: "all"},
 			&cli.StringFlag{Name: "path", Usage: "show only the child or supervisor at `PATH`, and what is below it"},
 			&cli.StringFlag{Name: "policy", Usage: "compare with the restart policies of the tree in this `FILE`"},
+			serveFlag("the cluster as it was"),
+			&cli.StringFlag{Name: "at", Usage: "with --serve: the `TIME` to show, such as 03:12 or 2029-03-25T03:12:40Z, or a log index (default: the end of the log)"},
+			pagesListenFlag(),
 			jsonFlag(),
 		},
 		Action: replayLog,
@@ -31,6 +34,12 @@ func replayLog(c *cli.Context) error {
 	cfg, err := replayed(c)
 	if err != nil {
 		return err
+	}
+	if err := checkServe(c, "json", "policy", "index", "path"); err != nil {
+		return err
+	}
+	if c.Bool("serve") {
+		return serveReplay(c, cfg)
 	}
 	if file := c.String("policy"); file != "" {
 		tree, _, err := treeOf(c, file)

@@ -38,6 +38,9 @@ func (a *app) simulateCommands() []*cli.Command {
 			&cli.StringFlag{Name: "start", Value: simulate.DefaultStart, Usage: "date and `TIME` at the start, for the schedules of jobs"},
 			&cli.DurationFlag{Name: "job-time", Value: simulate.DefaultJobTime, Usage: "`DURATION` that the program of a job takes"},
 			&cli.StringSliceFlag{Name: "label", Usage: "label of a node, as `NODE:KEY=VALUE`; may be repeated"},
+			serveFlag("the simulation in real time"),
+			&cli.DurationFlag{Name: "at", Usage: "with --serve: skip this `DURATION` at the start"},
+			pagesListenFlag(),
 			jsonFlag(),
 		},
 		Action: runSimulation,
@@ -45,6 +48,9 @@ func (a *app) simulateCommands() []*cli.Command {
 }
 
 func runSimulation(c *cli.Context) error {
+	if err := checkServe(c, "json", "plan"); err != nil {
+		return err
+	}
 	cfg, err := simulationOf(c)
 	if err != nil {
 		return err
@@ -55,6 +61,9 @@ func runSimulation(c *cli.Context) error {
 	if c.Bool("plan") {
 		_, err := c.App.Writer.Write(spec.FormatFaults(cfg.Faults))
 		return err
+	}
+	if c.Bool("serve") {
+		return serveSimulation(c, cfg)
 	}
 	r, err := simulate.Run(cfg)
 	if err != nil {
@@ -127,7 +136,7 @@ func faultsOf(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, error) {
 		return nil, usagef("cannot draw %d faults: 1 to %d", n, spec.MaxFaults)
 	case c.IsSet("random"):
 		return simulate.Draw(*cfg, c.Uint64("seed"), n), nil
-	case file == "" && cfg.HasJobs(): // there is something to see without faults
+	case file == "" && (cfg.HasJobs() || c.Bool("serve")): // there is something to see without faults
 		return nil, nil
 	case file == "":
 		return nil, usagef("no faults: give --faults FILE, or --random N to draw some")

@@ -72,32 +72,40 @@ type Departure struct {
 
 // Read replays a log. It writes nothing except a temporary copy.
 func Read(cfg Config) (Report, error) {
+	p := &player{m: fsm.New(), policy: cfg.Policy, diverged: make(map[string]bool)}
+	if err := readLog(cfg, p.m, p.entry); err != nil {
+		return p.Report, err
+	}
+	p.name()
+	return p.Report, p.check()
+}
+
+// readLog loads the last snapshot of a copy of the log into m, and calls each for the entries behind it.
+func readLog(cfg Config, m *fsm.Machine, each func(index uint64, data []byte) error) error {
 	dir, err := folder(cfg)
 	if err != nil {
-		return Report{}, err
+		return err
 	}
 	tmp, err := os.MkdirTemp("", "selfware-replay-")
 	if err != nil {
-		return Report{}, fmt.Errorf("cannot replay %s: %w", dir, err)
+		return fmt.Errorf("cannot replay %s: %w", dir, err)
 	}
 	defer os.RemoveAll(tmp)
 	if err := raftstore.Copy(dir, tmp); err != nil {
 		if errors.Is(err, raftstore.ErrInUse) {
 			err = fmt.Errorf("%w; stop its node first", err)
 		}
-		return Report{}, fmt.Errorf("cannot replay: %w", err)
+		return fmt.Errorf("cannot replay: %w", err)
 	}
 	store, err := raftstore.Open(raftstore.Config{Dir: tmp})
 	if err != nil {
-		return Report{}, fmt.Errorf("cannot replay %s: %w", dir, err)
+		return fmt.Errorf("cannot replay %s: %w", dir, err)
 	}
 	defer store.Close()
-	p := &player{m: fsm.New(), policy: cfg.Policy, diverged: make(map[string]bool)}
-	if err := cluster.ReadLog(store, p.m, math.MaxUint64, p.entry); err != nil {
-		return p.Report, fmt.Errorf("cannot replay %s: %w", dir, err)
+	if err := cluster.ReadLog(store, m, math.MaxUint64, each); err != nil {
+		return fmt.Errorf("cannot replay %s: %w", dir, err)
 	}
-	p.name()
-	return p.Report, p.check()
+	return nil
 }
 
 // name replaces node ids by names, as far as they are known at the end.

@@ -1,0 +1,166 @@
+package api
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/web"
+)
+
+// This file lets browsers in to the dashboard, by the same guard and with the same rights as all
+// other clients.
+
+// credentialCookie has the credential of a browser that has logged in. It counts for pages only.
+const credentialCookie = "__Host-selfware"
+
+// pages are the dashboard of a node.
+type pages struct {
+	*web.Dashboard
+	streams atomic.Int64
+}
+
+// servePage is serveClient for the dashboard.
+func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
+	if web.ServeStatic(w, r) {
+		return
+	}
+	switch p := s.guard(r); {
+	case p != nil && !s.knownHost(r.Host):
+		web.Refuse(w, r, unknownHost(r.Host))
+		return
+	case p != nil || web.CrossSite(r):
+		web.Refuse(w, r, web.Refusal{Status: http.StatusForbidden, Headline: "Only pages of this node may ask it"})
+		return
+	}
+	dropInternal(r.Header)
+	if c, err := r.Cookie(credentialCookie); err == nil && r.TLS != nil && r.Header.Get("Authorization") == "" {
+		r.Header.Set("Authorization", "Bearer "+c.Value)
+	}
+	s.admitPage(w, fromClient(r), s.fromClients)
+}
+
+// admitPage serves a page within the limits. A quarter of the streams is kept for the command line.
+func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, g gates) {
+	k := local
+	if r.URL.Path == web.LivePath {
+		defer s.pages.streams.Add(-1)
+		if k = follow; s.pages.streams.Add(1) > int64(s.cfg.MaxStreams-s.cfg.MaxStreams/4) {
+			web.Refuse(w, r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: "This node has as many viewers as it takes"})
+			return
+		}
+	}
+	s.serve(w, r, k, g, func(j *job) {
+		switch r := j.request(j.r.Context()); {
+		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
+			s.loginBrowser(w, r)
+		case s.hasCopy():
+			s.pageHere(w, r)
+		default:
+			s.pageOfLeader(w, j)
+		}
+	})
+}
+
+// pageHere answers from this node's replica, so also without a quorum.
+func (s *Server) pageHere(w http.ResponseWriter, r *http.Request) {
+	rights, p := s.allowed(r, rule{local, access.View})
+	if p != nil {
+		web.Refuse(w, r, notLetIn(r, p))
+		return
+	}
+	who := web.Viewer{Rights: rights, Unchanged: func() bool {
+		now, err := s.rights(r, local)
+		return err == nil && now == rights && s.hasCopy()
+	}}
+	if c := callerOf(r.Context()); rights.Open && (c.Passed || !c.Root && c.Account == "") {
+		who.LooksOnly = "This cluster does not ask who you are, so from another machine you can only look. selfware-node secure changes that."
+	}
+	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), saysKey{}, r.Header.Get(HeaderBy))), who)
+}
+
+// pageOfLeader is for a node without a replica.
+func (s *Server) pageOfLeader(w http.ResponseWriter, j *job) {
+	why := "This node has no vote, so it has no copy of the state, and it finds no leader. Open the page on a node that votes"
+	if id, addr := s.cfg.Cluster.Leader(); id != "" && j.r.Header.Get(headerForwarded) == "" {
+		v := s.forward(leadersPage{w}, j, place{id: id, addr: addr})
+		if v.done {
+			return
+		}
+		why = v.why.Detail
+	}
+	web.Refuse(w, j.r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: s.cfg.Self.Name + " cannot show the cluster now", Text: why})
+}
+
+// leadersPage lifts the sandbox that pass puts on answers of other nodes. That is against nodes that
+// only run children; the leader can run any program here anyway.
+type leadersPage struct{ http.ResponseWriter }
+
+func (w leadersPage) WriteHeader(status int) {
+	w.Header().Set("Content-Security-Policy", web.Policy)
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Unwrap is for http.ResponseController.
+func (w leadersPage) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// unknownHost says nothing about the node: a site that points its name here can read it.
+func unknownHost(hostport string) web.Refusal {
+	name := (&url.URL{Host: hostport}).Hostname()
+	if !labelKey.MatchString(name) || strings.HasPrefix(name, "-") {
+		name = "NAME"
+	}
+	return web.Refusal{
+		Status: http.StatusForbidden, Headline: "This node does not know the name " + name,
+		Text: "It answers to its IP address and to its own names only, so that no other web site can pose as it. Add the name only if it is yours",
+		Steps: []web.Step{
+			{Text: "Add it to this file in the node's data dir; that counts at once.", Command: "echo " + name + " | sudo tee -a /var/lib/selfware/api-names"},
+			{Text: "Or give it to init, join or run.", Command: "--api-name " + name},
+		},
+	}
+}
+
+func notLetIn(r *http.Request, p *Problem) web.Refusal {
+	why := web.Refusal{Status: p.Status, Headline: "This cluster wants to know who you are", Steps: []web.Step{
+		{Text: "On a node, as root:", Command: "selfware-node access add NAME --role operate"},
+		{Text: "On your machine, with the login word that this prints:", Command: "selfware-node login WORD && selfware-node dashboard"},
+	}}
+	if p.Detail != whoAreYou {
+		why.Text = p.Detail
+	}
+	why.Login = r.TLS != nil && r.Header.Get("Via") != viaWorker
+	if why.Login && r.Header.Get("Sec-Fetch-Site") == "cross-site" { // the link of an alert comes without the cookie
+		why.Again = r.URL.RequestURI()
+	}
+	return why
+}
+
+// loginBrowser does what `selfware-node login` does, and keeps the credential in a cookie.
+func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
+	random := make([]byte, 32)
+	rand.Read(random)
+	credential := access.Credential(random)
+	word, err := access.ParseLogin(r.PostFormValue("word"))
+	if r.TLS == nil {
+		err = forbidden("a browser logs in over https:// only")
+	}
+	if err == nil {
+		ask := Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(credential))}
+		_, err = s.askAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, ask)
+	}
+	if err != nil {
+		web.Refuse(w, r, notLetIn(r, forbidden("%v", err)))
+		return
+	}
+	http.SetCookie(w, &http.Cookie{
+		Name: credentialCookie, Value: credential, Path: "/", MaxAge: int(idleFor / time.Second),
+		Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
+	})
+	http.Redirect(w, r, web.Root, http.StatusSeeOther)
+}

@@ -1,0 +1,148 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/usage"
+	"github.com/selfware/selfware/view"
+)
+
+func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline) {
+	does := map[tree.Phase]string{
+		tree.PhaseRunning: "runs", tree.PhaseStarting: "starts", tree.PhaseStopping: "stops", tree.PhaseBackoff: "waits to restart",
+		tree.PhasePending: "waits to start", tree.PhaseAway: "waits for its node", tree.PhaseFailed: "has failed", tree.PhaseFinished: "has finished",
+	}
+	h.Headline += " " + cmp.Or(does[c.Phase], "is "+string(c.Phase))
+	if node := p.names.Of(c.Node); node != "" {
+		h.Headline += " on " + node
+		h.Links = append(h.Links, link{Text: "Node " + node, URL: nodeURL(node)})
+	}
+	h.Links = append(h.Links, link{Text: "Time line", URL: withQuery(timePath, "path", c.Path)})
+	facts := []string{"For " + p.age(c.Since)}
+	if c.PID != 0 {
+		facts = append(facts, fmt.Sprint("pid ", c.PID))
+	}
+	if u := p.usageOf(c.Status); u != nil {
+		facts = append(facts, fmt.Sprintf("cpu %.2f, memory %s MiB", u.CPU, memoryOf(u)))
+	}
+	h.Lines = append(h.Lines, fmt.Sprintf("%s. Restarts so far: %s, moves: %s.", strings.Join(facts, ", "), number(c.Restarts), number(c.Moves)))
+	if secret := t.LacksSecret(c.Path); secret != "" {
+		h.Lines = append(h.Lines, "It needs the secret "+secret+".")
+	} else if c.Phase == tree.PhasePending {
+		if r, waits := decide.Explain(p.v, c.Path); waits && r.Node == "" {
+			h.Lines = append(h.Lines, sentence("It waits for a node: "+p.text(r.Why)))
+		}
+	}
+}
+
+func memoryOf(u *usage.ChildUsage) string {
+	if u.MemoryLimit > 0 {
+		return mebibytes(u.Memory) + " of " + mebibytes(u.MemoryLimit)
+	}
+	return mebibytes(u.Memory)
+}
+
+// ofWorker adds what is below the headline of a worker. The log follows after the View.
+func (p *page) ofWorker(t *supervisor.Tree, c supervisor.Outline) {
+	history := t.History(c.Path)
+	p.add("lanes", p.lanes(c.Status, history))
+	b := p.budgets(t.Ladder(c.Path, p.moment.Now))
+	if s := shapeOfPhase(c.Phase); s == shapeAct || s == shapeStopped {
+		b.Next = ""
+	}
+	b.Peak, b.Limit = proposeLimit(p.usageOf(c.Status), slices.ContainsFunc(p.list.Problems, func(q view.Problem) bool {
+		return q.Kind == view.OutOfMemory && q.Path == c.Path
+	}))
+	p.add("budgets", b)
+	var why story
+	for _, d := range slices.Backward(history) {
+		e := event{Key: fmt.Sprint(d.Index, ".", d.Pos, d.Verdict), At: p.when(p.wall(d.Time)), Shape: shapeOfDecision(&d)}
+		e.Text = strings.TrimPrefix(p.text(d.Sentence), c.Path+" ")
+		if d.Times() > 1 {
+			e.More = link{Text: fmt.Sprintf("%s times in %s", number(d.Times()), view.Span(d.Time-d.FirstTime())), URL: withQuery(timePath, "path", c.Path)}
+		}
+		why.Events = append(why.Events, e)
+	}
+	p.add("story", why)
+	p.logOf = []string{c.Path}
+	if parent, ok := t.Outline(parentOf(c.Path), p.moment.Now); ok && p.query.Get("log") == "siblings" {
+		for other := range parent.Below.All() {
+			if other.Worker() && other.Path() != c.Path && len(p.logOf) <= maxLogs {
+				p.logOf = append(p.logOf, other.Path())
+			}
+		}
+	}
+}
+
+// budgets says what further crashes would do.
+type budgets struct {
+	Next  string
+	Rungs []rung
+	// Peak is a sentence about its memory, and Limit the line for its tree file that follows from it.
+	Peak, Limit string
+}
+
+type rung struct {
+	Path   string
+	Budget meter
+	Frees  stamp
+	Then   string
+}
+
+func (p *page) budgets(ladder []supervisor.Rung) (b budgets) {
+	if len(ladder) == 0 {
+		return budgets{Next: "It has no restart budget: its supervisor does not restart it after a crash."}
+	}
+	for i, r := range ladder {
+		row := rung{Path: r.Path, Budget: meter(r.Budget), Then: r.Ends + " stops, and stays down"}
+		switch {
+		case r.Ends == "":
+			row.Then = restarts(ladder[i+1])
+		case r.RetryAfter > 0:
+			row.Then = r.Ends + " stops, and starts again " + delay(r.RetryAfter)
+		}
+		if r.Budget.Used > 0 {
+			row.Frees = p.when(p.wall(r.Frees))
+		}
+		b.Rungs = append(b.Rungs, row)
+	}
+	next := b.Rungs[len(ladder)-1].Then
+	if i := slices.IndexFunc(ladder, func(r supervisor.Rung) bool { return !r.Budget.Spent() }); i >= 0 {
+		next = restarts(ladder[i])
+	}
+	b.Next = "At the next crash, " + next + "."
+	return b
+}
+
+func restarts(r supervisor.Rung) string {
+	text := r.Path + " restarts " + delay(r.Delay)
+	if r.Workers > 1 {
+		text += ", " + children(r.Workers) + " in all"
+	}
+	return text
+}
+
+// proposeLimit leaves half of the peak as room above it. A child that was killed at its limit has
+// reached that, whatever its present run has.
+func proposeLimit(u *usage.ChildUsage, killed bool) (peak, limit string) {
+	const step = 16 << 20
+	if u == nil || u.MemoryPeak == 0 {
+		return "", ""
+	}
+	most := u.MemoryPeak
+	peak = "Its memory has peaked at " + mebibytes(most) + " MiB in this run."
+	if killed && u.MemoryLimit > 0 {
+		most, peak = u.MemoryLimit, "Its memory has reached the limit of "+mebibytes(u.MemoryLimit)+" MiB."
+	}
+	proposed := (most + most/2 + step - 1) / step * step
+	if proposed <= u.MemoryLimit {
+		return peak, ""
+	}
+	return peak, fmt.Sprintf("limits: {memory: %dMiB}", proposed>>20)
+}

@@ -1,0 +1,116 @@
+package web
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
+)
+
+// home is the first screen.
+func (p *page) home() {
+	list := p.problems(true, func(*view.Problem) bool { return true })
+	o := &p.list
+	if list.More = o.Act + o.Watch + o.Notes - len(o.Problems); o.Act+o.Watch == 0 {
+		list.Calm = o.Sentence
+		if !o.LastChange.IsZero() {
+			list.Changed = view.Span(o.Now.Sub(o.LastChange))
+		}
+	}
+	p.add("problems", list)
+	var all inventory
+	all.Trees, all.TreePages = p.treeRows()
+	for _, n := range p.v.Nodes() {
+		if n.State != fsm.NodeGone || n.Unfenced() {
+			all.Nodes = append(all.Nodes, p.nodeRow(n))
+		}
+	}
+	slices.SortStableFunc(all.Nodes, func(a, b nodeRow) int { return b.Shape.trouble() - a.Shape.trouble() })
+	from, to, nav := p.paged("nodes", len(all.Nodes))
+	all.Nodes, all.NodePages = all.Nodes[from:to], nav
+	p.add("inventory", all)
+	p.add("hour", p.lastHour())
+}
+
+type inventory struct {
+	Trees                []treeRow
+	Nodes                []nodeRow
+	TreePages, NodePages pager
+}
+
+type treeRow struct {
+	Shape shape
+	Name  string
+	census
+	Restarts int
+	Bars     string // an SVG path
+}
+
+// census counts workers: those that run, that should run, and all.
+type census struct{ Up, Wanted, All int }
+
+func (n *census) count(c supervisor.Inspected) {
+	if !c.Worker() {
+		return
+	}
+	if n.All++; c.Wanted() {
+		n.Wanted++
+	}
+	if c.Phase() == tree.PhaseRunning {
+		n.Up++
+	}
+}
+
+func censusOf(top supervisor.Inspected) (n census) {
+	for c := range top.All() {
+		n.count(c)
+	}
+	return n
+}
+
+// bars are the restarts of an hour, in steps of five minutes.
+type bars [12]int
+
+func (b *bars) path(most int) (d string, sum int) {
+	var out strings.Builder
+	for i, n := range b {
+		height := 1
+		if sum += n; n > 0 {
+			height = 3 + 13*n/most
+		}
+		fmt.Fprintf(&out, "M%d 16h5v-%dh-5z", 7*i, height)
+	}
+	return out.String(), sum
+}
+
+func (p *page) treeRows() (rows []treeRow, nav pager) {
+	names := p.treeNames()
+	slices.SortStableFunc(names, func(a, b string) int { return p.worst[b].trouble() - p.worst[a].trouble() })
+	from, to, nav := p.paged("trees", len(names))
+	restarts, most := make(map[string]*bars), 1
+	for _, name := range names[from:to] {
+		restarts[name] = new(bars)
+	}
+	for r := range p.records(p.list.Now.Add(-time.Hour)) {
+		if d := r.Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
+			if b := restarts[tree.TreeName(d.Path)]; b != nil {
+				ago := int(p.list.Now.Sub(time.UnixMilli(r.Wall)) / (5 * time.Minute))
+				step := &b[len(b)-1-max(0, min(ago, len(b)-1))]
+				*step++
+				most = max(most, *step)
+			}
+		}
+	}
+	for _, name := range names[from:to] {
+		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
+		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, census: censusOf(root.Below)}
+		row.Bars, row.Restarts = restarts[name].path(most)
+		rows = append(rows, row)
+	}
+	return rows, nav
+}

@@ -1,0 +1,137 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+)
+
+const (
+	fewLines, manyLines = 30, 500
+	maxLineBytes        = 2000
+	maxSearch           = 200 // bytes
+	maxLogs             = 10  // of siblings, in one list
+	logTimeout          = 2 * time.Second
+)
+
+// story is why a worker is as it is, beside its log.
+type story struct {
+	Events       []event
+	Tabs         []link
+	Show, Search string
+	Lines        []logRow
+	Note, More   string
+	Command      string
+}
+
+type logRow struct {
+	Key   string
+	At    stamp
+	Text  string
+	Event bool
+}
+
+// logCache has the lines of a frame. Only the first look waits for them: a node that does not answer
+// must not hold up the rest of the page.
+type logCache struct {
+	mu      sync.Mutex
+	asked   time.Time
+	reading bool
+	lines   []LogLine
+	err     error
+}
+
+func (c *logCache) get(read func() ([]LogLine, error)) ([]LogLine, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case c.asked.IsZero():
+		c.lines, c.err = read()
+		c.asked = time.Now()
+	case !c.reading && time.Since(c.asked) > time.Second-beat/2:
+		c.reading, c.asked = true, time.Now()
+		go func() {
+			lines, err := read()
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.lines, c.err, c.reading = lines, err, false
+		}()
+	}
+	return c.lines, c.err
+}
+
+// addLog completes the last block of a worker's page.
+func (p *page) addLog(ctx context.Context, f *frame) {
+	last := &p.Blocks[len(p.Blocks)-1]
+	s, path := last.Data.(story), p.logOf[0]
+	defer func() { last.Data = s }()
+	if p.rights.Role < access.Operate {
+		s.Note = "The output of programs takes the role operate."
+		return
+	}
+	s.Show, s.Search, s.Command = p.query.Get("log"), clip(p.query.Get("q"), maxSearch), "selfware-node logs -f "+path
+	for _, tab := range [][2]string{{"all runs", ""}, {"last run", "run"}, {"all of " + parentOf(path), "siblings"}} {
+		s.Tabs = append(s.Tabs, link{Text: tab[0], URL: p.varied("log", tab[1]) + "#log", Current: s.Show == tab[1]})
+	}
+	q, paths := LogQuery{Lines: fewLines, LastRun: s.Show == "run", Text: s.Search}, p.logOf[:min(len(p.logOf), maxLogs)]
+	if p.query.Has("more") {
+		q.Lines = manyLines
+	}
+	lines, err := f.log.get(func() ([]LogLine, error) { return readLogs(ctx, f.source, q, paths) })
+	switch {
+	case err != nil:
+		s.Note = sentence("Not read: " + err.Error())
+	case len(lines) == 0:
+		s.Note = "There are no lines."
+	case len(paths) < len(p.logOf):
+		s.Note = fmt.Sprintf("These are the lines of %d children; there are more.", maxLogs)
+	}
+	if len(lines) == fewLines {
+		s.More = p.varied("more", "1") + "#log"
+	}
+	equal := make(map[int64]int) // lines with the same time
+	for _, l := range lines {
+		at := l.Time.UnixMilli()
+		row := logRow{Key: fmt.Sprint(at, ".", equal[at]), Text: l.Text, Event: l.Event}
+		if equal[at]++; !l.Time.IsZero() {
+			row.At = p.when(l.Time)
+		}
+		s.Lines = append(s.Lines, row)
+	}
+}
+
+// readLogs merges the last lines of some workers by their times. It returns what it could read.
+func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([]LogLine, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), logTimeout) // other viewers get them, too
+	defer cancel()
+	each, errs := make([][]LogLine, len(paths)), make([]error, len(paths))
+	var reading sync.WaitGroup
+	for i, path := range paths {
+		reading.Go(func() {
+			q := q
+			q.Path = path
+			each[i], errs[i] = source.Log(ctx, q)
+			for k := range each[i] {
+				l := &each[i][k]
+				if over := len(l.Text) - maxLineBytes; over > 0 {
+					l.Text = fmt.Sprintf("%s [and %s more bytes]", clip(l.Text, maxLineBytes), number(over))
+				}
+				if len(paths) > 1 {
+					l.Text = strings.TrimPrefix(path, parentOf(paths[0])+"/") + " | " + l.Text
+				}
+			}
+		})
+	}
+	reading.Wait()
+	all := slices.Concat(each...)
+	slices.SortStableFunc(all, func(a, b LogLine) int { return a.Time.Compare(b.Time) })
+	return all[max(0, len(all)-q.Lines):], cmp.Or(errs...)
+}
+
+func clip(text string, most int) string { return strings.ToValidUTF8(text[:min(len(text), most)], "") }

@@ -1,0 +1,151 @@
+package web
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/view"
+)
+
+// unknown stands for a figure that nobody has measured.
+const unknown = "–"
+
+type nodeRow struct {
+	Shape    shape
+	Name     string
+	State    string // empty if there is nothing to say
+	Away     bool
+	Since    stamp
+	Children int
+	// CPU and Memory are what is used, what children have asked for, and what it has.
+	CPU, Memory   [3]string
+	Stalled, Disk string
+}
+
+func (p *page) nodeRow(n *fsm.Node) nodeRow {
+	asked := p.v.Used(n.ID)
+	row := nodeRow{
+		Shape: shapeUp, Name: n.Name, Children: asked.Children, Stalled: unknown, Disk: unknown,
+		CPU: [3]string{unknown, figure(float64(asked.CPU) / 1000), unknown}, Memory: [3]string{unknown, gibibytes(asked.Memory), unknown},
+	}
+	switch {
+	case n.State == fsm.NodeGone:
+		row.Shape, row.State, row.Away = shapeStopped, "has left", true
+	case n.State == fsm.NodeDown:
+		row.Shape, row.State, row.Away, row.Since = shapeWatch, "does not answer", true, p.when(p.wall(n.Since))
+	case p.moment.Reports.Silent[n.ID]:
+		row.Shape, row.State, row.Away = shapeWatch, "does not answer", true
+	case n.Draining || n.Stopping:
+		row.Shape, row.State = shapeStopped, "is drained"
+	case n.Paused != nil:
+		row.Shape, row.State = shapePaused, "is paused"
+	case n.ID == p.moment.Reports.Leader:
+		row.State = "leads"
+	}
+	for i := range p.list.Problems {
+		if q := &p.list.Problems[i]; q.Node == n.Name && q.Path == "" {
+			row.Shape = row.Shape.or(shape(q.Severity))
+		}
+	}
+	if n.CPU > 0 && n.Memory > 0 {
+		row.CPU[2], row.Memory[2] = figure(float64(n.CPU)/1000), gibibytes(n.Memory)
+	}
+	if m := p.usage[n.ID].Machine; m.Cores > 0 {
+		row.CPU[0], row.Memory[0], row.Stalled = figure(m.CPU), gibibytes(m.Memory), fmt.Sprintf("%.0f %%", 100*m.Pressure)
+		if m.DiskWrites > 0 {
+			row.Disk = figure(1000*m.DiskP99) + " ms"
+		}
+	}
+	return row
+}
+
+// machine is what is known of a node.
+type machine struct {
+	Facts [][2]string
+	Nodes []nodeRow
+}
+
+func (p *page) ofNode(name string) {
+	n, err := p.v.Node(name)
+	if err != nil {
+		p.missing("There is no node " + name)
+		return
+	}
+	p.Title = n.Name
+	row := p.nodeRow(n)
+	p.add("head", p.nodeHead(n, row))
+	p.add("problems", p.problems(false, func(q *view.Problem) bool { return q.Node == n.Name }))
+	p.add("machine", machine{Facts: p.nodeFacts(n), Nodes: []nodeRow{row}})
+	p.add("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
+		for _, name := range p.treeNames() {
+			for c := range p.v.Tree(name).Inspect() {
+				if c.Node() == n.ID && p.v.Where()[c.Path()] == n.ID && !yield(c) {
+					return
+				}
+			}
+		}
+	}))
+	p.add("why", p.latestEvents("node", n.Name))
+}
+
+func (p *page) nodeHead(n *fsm.Node, row nodeRow) head {
+	h := head{Shape: row.Shape, Headline: n.Name + " has " + children(row.Children)}
+	switch {
+	case row.Away:
+		h.Headline = n.Name + " " + row.State
+	case row.State != "":
+		h.Headline = fmt.Sprintf("%s %s, and has %s", n.Name, row.State, children(row.Children))
+	}
+	switch {
+	case n.State != fsm.NodeAlive:
+		h.Lines = []string{fmt.Sprintf("For %s: %s", p.age(n.Since), sentence(p.text(n.Reason)))}
+	case !row.Away:
+		h.Lines = []string{"It has been up for " + p.age(n.Since) + "."}
+	}
+	if n.Paused != nil {
+		h.Lines = append(h.Lines, pausedBy(n.Paused.By, n.Paused.Why)+" That ends in "+view.Span(n.Paused.Until-p.moment.Now)+".")
+	}
+	if n.State == fsm.NodeGone || !p.mayOffer("drain") {
+		return h
+	}
+	if n.Draining {
+		p.offer(&h, "Undrain", "undrain", n.Name)
+	} else {
+		p.offer(&h, "Drain", "drain", n.Name)
+	}
+	if n.Paused != nil {
+		p.offer(&h, "Resume", "resume-node", n.Name)
+	} else {
+		p.offer(&h, "Pause", "pause-node", n.Name)
+	}
+	return h
+}
+
+func pausedBy(by, why string) string {
+	return sentence(strings.TrimSuffix("Paused by "+by+": "+why, ": "))
+}
+
+func (p *page) nodeFacts(n *fsm.Node) [][2]string {
+	role := ""
+	switch voters := p.moment.Reports.Voters; {
+	case n.Worker:
+		role = "worker node"
+	case slices.Contains(voters, n.ID):
+		role = "voter"
+	case len(voters) > 0:
+		role = "member without a vote"
+	}
+	var labels []string
+	for _, key := range slices.Sorted(maps.Keys(n.Labels)) {
+		labels = append(labels, key+"="+n.Labels[key])
+	}
+	facts := [][2]string{
+		{"role", role}, {"address", n.Address}, {"version", n.Version}, {"id", n.ID},
+		{"labels", strings.Join(labels, ", ")}, {"health", n.Health.Reason},
+	}
+	return slices.DeleteFunc(facts, func(f [2]string) bool { return f[1] == "" })
+}

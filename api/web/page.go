@@ -1,0 +1,223 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/usage"
+	"github.com/selfware/selfware/view"
+)
+
+const (
+	// staleAfter is how long a node may have no word from a leader before its pages say so.
+	staleAfter = 2 * time.Second
+	// pageSize is the length of a list, at most.
+	pageSize = 100
+)
+
+// page collects the data of the blocks within a View. The data must not point into the state:
+// templates run later, so that they hold up no entry of the log.
+type page struct {
+	rendering
+	moment Moment
+	v      fsm.View
+	names  view.Names
+	list   view.Overview
+	usage  map[string]usage.Sample
+	worst  map[string]shape // by path: the worst problem of it, or below it
+
+	rights access.Rights
+	off    string // why there are no actions
+	path   string // of the URL
+	query  url.Values
+	logOf  []string // the workers whose log is to be added
+}
+
+// compose computes the blocks of the frame's page.
+func (f *frame) compose(ctx context.Context, m Moment) *rendering {
+	kind, name, _ := strings.Cut(strings.TrimPrefix(f.url.Path, Root), "/")
+	p := &page{moment: m, list: f.source.Overview(ctx, f.rights), rights: f.rights, path: f.url.EscapedPath(), query: f.url.Query()}
+	p.Status, p.index, p.Now = http.StatusOK, p.list.Index, p.list.Now.Format(time.RFC3339)
+	p.off = whyNoActions(Viewer{Rights: f.rights, LooksOnly: f.looksOnly}, m)
+	if kind != "time" {
+		p.usage = f.source.Usage(ctx, kind != "")
+	}
+	p.markProblems()
+	m.Machine.View(func(v fsm.View) {
+		p.v, p.names, p.moment.Now = v, view.NamesOf(v), max(m.Now, v.Clock())
+		p.add("top", p.top())
+		switch kind {
+		case "":
+			p.home()
+		case "t", "c":
+			p.ofPath(name)
+		case "n":
+			p.ofNode(name)
+		case "time":
+			p.timeLine()
+		default:
+			p.missing("There is no such page")
+		}
+	})
+	if p.logOf != nil {
+		p.addLog(ctx, f)
+	}
+	return &rendering{Status: p.Status, Title: visible(p.title()), Now: p.Now, Blocks: p.Blocks, index: p.index}
+}
+
+func (m Moment) stale() bool { return m.Reports.NoLeader || m.Reports.Age > staleAfter }
+
+func whyNoActions(who Viewer, m Moment) string {
+	switch {
+	case who.LooksOnly != "":
+		return who.LooksOnly
+	case who.Rights.Role < access.Operate:
+		return "Actions take the role operate."
+	case m.stale():
+		return "Actions are off until this node hears from a leader."
+	}
+	return ""
+}
+
+func (p *page) add(id string, data any) { p.Blocks = append(p.Blocks, block{ID: id, Data: data}) }
+
+func (p *page) missing(headline string) {
+	p.Status, p.Title = http.StatusNotFound, "not found"
+	p.add("head", head{Shape: shapeWaiting, Headline: headline, Links: []link{{Text: "All trees and nodes", URL: Root}}})
+}
+
+// title begins with the worst shape, for those who see only the tab.
+func (p *page) title() string {
+	worst := "●"
+	switch {
+	case p.list.Act > 0:
+		worst = fmt.Sprint("✖ ", p.list.Act)
+	case p.list.Watch > 0:
+		worst = fmt.Sprint("▲ ", p.list.Watch)
+	}
+	return strings.TrimSpace(worst+" "+p.Title) + " · selfware"
+}
+
+// topLine is the same on every page.
+type topLine struct {
+	Act, Watch int
+	Quorum     string
+	Label      string
+	At         stamp
+	Stale      string // the age, if that matters
+}
+
+func (p *page) top() topLine {
+	o := &p.list
+	t := topLine{Act: o.Act, Watch: o.Watch, Label: cmp.Or(p.moment.Label, "live"), At: stampOf(o.Now, "zone")}
+	if p.moment.Label != "" {
+		t.At = stampOf(o.Now, "full")
+	}
+	if o.Voters > 0 {
+		t.Quorum = fmt.Sprintf("%s leads, %d of %d voters", cmp.Or(o.Leader, "nobody"), o.VotersAlive, o.Voters)
+	}
+	if p.moment.stale() {
+		t.At, t.Stale = stampOf(o.Now.Add(-o.Age), "full"), view.Span(o.Age)
+	}
+	return t
+}
+
+// head is the headline of a tree, a child or a node, with what can be done to it.
+type head struct {
+	Shape    shape
+	Above    []link
+	Headline string
+	Lines    []string
+	Actions  []link
+	Off      string
+	Links    []link
+}
+
+// offer adds the button of an action, or why there is none.
+func (p *page) offer(h *head, label, operation, target string) {
+	if h.Off = p.off; p.off == "" {
+		h.Actions = append(h.Actions, link{Text: label, URL: actionURL(operation, target)})
+	}
+}
+
+// quotedOutput matches where a reason quotes what a program wrote, also if the quote was cut short.
+var quotedOutput = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`, and wrote "(\\.?|[^"\\])*"?`) })
+
+// text prepares a sentence of the state for this viewer.
+func (p *page) text(s string) string {
+	if p.rights.Role < access.Operate {
+		s = quotedOutput().ReplaceAllString(s, "")
+	}
+	return p.names.Text(s)
+}
+
+func (p *page) shows(path string) bool { return under(p.rights.Tree, path) }
+
+func (p *page) treeNames() []string {
+	return slices.DeleteFunc(p.v.TreeNames(), func(name string) bool { return !p.shows(name) })
+}
+
+func (p *page) wall(at time.Duration) time.Time { return time.UnixMilli(p.v.WallAt(at)) }
+
+// when stamps a time, with its date unless it is near.
+func (p *page) when(t time.Time) stamp {
+	if p.list.Now.Sub(t).Abs() > 12*time.Hour {
+		return stampOf(t, "day")
+	}
+	return stampOf(t, "second")
+}
+
+func (p *page) age(since time.Duration) string { return view.Span(p.moment.Now - since) }
+
+// usageOf returns the figures of a worker; nil if there are none.
+func (p *page) usageOf(st tree.Status) *usage.ChildUsage {
+	all := p.usage[st.Node].Children
+	i, found := slices.BinarySearchFunc(all, st.Path, func(c usage.ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
+	if !found || st.Phase != tree.PhaseRunning && st.Phase != tree.PhaseStarting {
+		return nil
+	}
+	return &all[i]
+}
+
+// varied returns the address of this page with one parameter changed.
+func (p *page) varied(key, value string) string {
+	pairs := []string{key, value}
+	for k := range p.query {
+		if k != key {
+			pairs = append(pairs, k, p.query.Get(k))
+		}
+	}
+	return withQuery(p.path, pairs...)
+}
+
+// pager leads through a list that is longer than a page.
+type pager struct{ Text, Previous, Next string }
+
+// paged returns the part of a list that the parameter key asks for.
+func (p *page) paged(key string, total int) (from, to int, nav pager) {
+	n, _ := strconv.Atoi(p.query.Get(key))
+	n = max(1, min(n, (total+pageSize-1)/pageSize))
+	from, to = (n-1)*pageSize, min(total, n*pageSize)
+	if total > pageSize {
+		nav.Text = fmt.Sprintf("%s to %s of %s", number(from+1), number(to), number(total))
+	}
+	if from > 0 {
+		nav.Previous = p.varied(key, strconv.Itoa(n-1))
+	}
+	if to < total {
+		nav.Next = p.varied(key, strconv.Itoa(n+1))
+	}
+	return from, to, nav
+}

@@ -1,0 +1,127 @@
+package web
+
+import (
+	"embed"
+	"fmt"
+	"hash/crc32"
+	"html/template"
+	"net/http"
+	"strings"
+	"sync"
+	"unicode"
+)
+
+var (
+	//go:embed templates
+	templateFiles embed.FS
+	//go:embed static/app.css
+	styleSheet string
+	//go:embed static/app.js
+	script string
+)
+
+// staticVersion is part of the addresses of style sheet and script, so browsers may keep them for ever.
+var staticVersion = sync.OnceValue(func() string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(styleSheet+script))) })
+
+// ServeStatic answers a request for the style sheet or the script, which anybody may have.
+func ServeStatic(w http.ResponseWriter, r *http.Request) (served bool) {
+	contentType, body, cache := "text/css", styleSheet, "no-store"
+	if r.URL.Path == "/ui/app.js" {
+		contentType, body = "text/javascript", script
+	} else if r.URL.Path != "/ui/app.css" {
+		return false
+	}
+	if r.URL.RawQuery == staticVersion() {
+		cache = "max-age=31536000, immutable"
+	}
+	setHeaders(w.Header(), contentType, cache)
+	send(w, r, http.StatusOK, body)
+	return true
+}
+
+// document is the data of a whole page.
+type document struct {
+	Title, Version string
+	Live           string // the page to ask the stream for; empty if it does not change
+	Now            string
+	Top            template.HTML
+	Blocks         []block
+}
+
+// block is a part of a page. Its ID is that of its element, and the name of its template.
+type block struct {
+	ID   string
+	Data any
+	HTML template.HTML
+}
+
+// templates are parsed when the first page is asked for.
+var templates struct {
+	once sync.Once
+	all  *template.Template
+}
+
+func render(name string, data any) template.HTML {
+	templates.once.Do(func() {
+		funcs := template.FuncMap{"row": renderRow, "number": number, "pathURL": pathURL, "nodeURL": nodeURL}
+		templates.all = template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "templates/*.html"))
+	})
+	var out strings.Builder
+	if err := templates.all.ExecuteTemplate(&out, name, data); err != nil {
+		panic(fmt.Sprintf("web: a template does not fit its data: %v", err))
+	}
+	return template.HTML(visible(out.String()))
+}
+
+// maxRowBytes limits the markup that renderRow remembers.
+const maxRowBytes = 512 << 10
+
+type rowKey struct {
+	template string
+	data     any
+}
+
+var renderedRows struct {
+	sync.Mutex
+	html  map[rowKey]template.HTML
+	bytes int
+}
+
+// renderRow is render for comparable data. Templates are slow, and when a list changes, most of its
+// rows do not.
+func renderRow(name string, data any) template.HTML {
+	key, c := rowKey{name, data}, &renderedRows
+	c.Lock()
+	html, known := c.html[key]
+	c.Unlock()
+	if known {
+		return html
+	}
+	html = template.HTML(strings.Clone(string(render(name, data))))
+	c.Lock()
+	defer c.Unlock()
+	if c.bytes += len(html); c.html == nil || c.bytes > maxRowBytes {
+		c.html, c.bytes = make(map[rowKey]template.HTML), len(html)
+	}
+	c.html[key] = html
+	return html
+}
+
+// visible writes control characters as their codes, and those that turn the direction of text.
+func visible(text string) string {
+	hidden := func(r rune) bool {
+		return r < ' ' && r != '\n' && r != '\t' || r > '~' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r))
+	}
+	if !strings.ContainsFunc(text, hidden) {
+		return text
+	}
+	var out strings.Builder
+	for _, r := range text {
+		if hidden(r) {
+			out.WriteString(strings.Trim(fmt.Sprintf("%+q", r), "'"))
+		} else {
+			out.WriteRune(r)
+		}
+	}
+	return out.String()
+}

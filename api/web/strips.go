@@ -1,0 +1,148 @@
+package web
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/selfware/selfware/supervisor"
+)
+
+// This file shows a large tree: never a row for each child, but a cell.
+
+// Letters of the cells, which the script draws.
+const (
+	cellUp      = 'u'
+	cellStopped = 's'
+	cellWaiting = 'o'
+	cellWatch   = 'w'
+	cellAct     = 'a'
+)
+
+type stripTable struct {
+	By    string
+	Rows  []strip
+	Most  int // cells in the longest strip, which gives the scale of all
+	Pages pager
+}
+
+// strip is the workers of one supervisor or node.
+type strip struct {
+	link
+	census
+	Shape  shape
+	Budget meter
+
+	runs   []byte // a count and a letter for each run of equal cells before the last
+	letter byte
+	length int
+}
+
+func (s *strip) add(letter byte) {
+	if letter != s.letter && s.length > 0 {
+		s.runs, s.length = append(strconv.AppendInt(s.runs, int64(s.length), 10), s.letter), 0
+	}
+	s.letter = letter
+	s.length++
+}
+
+// Cells returns all runs.
+func (s strip) Cells() string {
+	return string(s.runs) + strconv.Itoa(s.length) + string(rune(s.letter))
+}
+
+func (p *page) cellOf(c supervisor.Inspected) (shape, byte) {
+	s := shapeOfPhase(c.Phase()).or(p.worst[c.Path()])
+	switch s {
+	case shapeUp:
+		return s, cellUp
+	case shapeStopped:
+		return s, cellStopped
+	case shapeWatch:
+		return s, cellWatch
+	case shapeAct:
+		return s, cellAct
+	}
+	return s, cellWaiting
+}
+
+func (p *page) largeTree(t *supervisor.Tree, top supervisor.Outline) {
+	show := p.query.Get("show")
+	var tabs []link
+	for _, tab := range [][2]string{{"by supervisor", ""}, {"by node", "nodes"}, {"all children", "all"}} {
+		tabs = append(tabs, link{Text: tab[0], URL: withQuery(p.path, "show", tab[1]), Current: show == tab[1]})
+	}
+	if show == "all" {
+		p.add("strips", stripSection{Tabs: tabs})
+		p.add("children", p.listChildren("", func(yield func(supervisor.Inspected) bool) {
+			for c := range top.Below.All() {
+				if c.Worker() && !yield(c) {
+					return
+				}
+			}
+		}))
+		return
+	}
+	table, troubled := p.strips(t, top, show == "nodes")
+	p.add("strips", stripSection{Tabs: tabs, stripTable: table})
+	p.add("children", p.listChildren("In trouble, or not up yet", slices.Values(troubled)))
+}
+
+type stripSection struct {
+	Tabs []link
+	stripTable
+}
+
+// strips sorts the workers into strips, and returns those in trouble, the worst first.
+func (p *page) strips(t *supervisor.Tree, top supervisor.Outline, byNode bool) (stripTable, []supervisor.Inspected) {
+	var rows []strip
+	var troubled [3][]supervisor.Inspected
+	at, last := make(map[string]int), -1
+	for c := range top.Below.All() {
+		if !c.Worker() {
+			continue
+		}
+		name := parentOf(c.Path())
+		if byNode {
+			name = p.v.Where()[c.Path()]
+		}
+		if last < 0 || rows[last].Text != name {
+			if _, known := at[name]; !known {
+				at[name], rows = len(rows), append(rows, strip{link: link{Text: name}, Shape: shapeUp})
+			}
+			last = at[name]
+		}
+		s, letter := p.cellOf(c)
+		rows[last].count(c)
+		rows[last].add(letter)
+		if letter != cellUp && letter != cellStopped {
+			rows[last].Shape = rows[last].Shape.or(s)
+			troubled[s.trouble()] = append(troubled[s.trouble()], c)
+		}
+	}
+	return p.labelStrips(t, rows, byNode), slices.Concat(troubled[2], troubled[1], troubled[0])
+}
+
+func (p *page) labelStrips(t *supervisor.Tree, rows []strip, byNode bool) stripTable {
+	table := stripTable{By: "supervisor"}
+	if byNode {
+		table.By = "node"
+		slices.SortFunc(rows, func(a, b strip) int { return cmp.Compare(a.Text, b.Text) })
+	}
+	from, to, nav := p.paged("strips", len(rows))
+	table.Rows, table.Pages = rows[from:to], nav
+	for i := range table.Rows {
+		s := &table.Rows[i]
+		switch table.Most = max(table.Most, s.All); {
+		case !byNode:
+			c, _ := t.Outline(s.Text, p.moment.Now)
+			s.URL, s.Budget, s.Shape = withQuery(pathURL(s.Text), "show", "all"), meter(c.Budget), p.shapeOf(c.Status).or(s.Shape)
+		case s.Text == "":
+			s.Text, s.Shape = "on no node", shapeWaiting.or(s.Shape)
+		default:
+			s.Text = p.names.Of(s.Text)
+			s.URL = nodeURL(s.Text)
+		}
+	}
+	return table
+}

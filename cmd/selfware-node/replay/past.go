@@ -1,0 +1,91 @@
+package replay
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+)
+
+// Point is a place in a log: an index or a time. The zero value is its end.
+type Point struct {
+	index uint64
+	time  time.Time
+	daily bool // the time has no date
+}
+
+// ParsePoint reads a log index, a time of day, or a date and a time. They are in zone, unless they name one.
+func ParsePoint(text string, zone *time.Location) (Point, error) {
+	if index, err := strconv.ParseUint(text, 10, 64); text == "" || err == nil && index > 0 {
+		return Point{index: index}, nil
+	}
+	for _, layout := range []string{"15:04", time.TimeOnly, "2006-01-02 15:04", time.DateTime, time.RFC3339} {
+		if t, err := time.ParseInLocation(layout, text, zone); err == nil {
+			return Point{time: t, daily: t.Year() == 0}, nil
+		}
+	}
+	return Point{}, errors.New(`write a time such as 03:12 or "2029-03-25 03:12:40", or a log index`)
+}
+
+// quietEnd is how long after the last entry a time of day still means that day: a log has no entries
+// while nothing happens.
+const quietEnd = time.Hour
+
+// dated returns the last moment with the point's time of day in a log that ends at end.
+func (p Point) dated(end time.Time) time.Time {
+	end = end.Add(quietEnd).In(p.time.Location())
+	t := time.Date(end.Year(), end.Month(), end.Day(), p.time.Hour(), p.time.Minute(), p.time.Second(), 0, end.Location())
+	if t.After(end) {
+		return t.AddDate(0, 0, -1)
+	}
+	return t
+}
+
+var errReached = errors.New("the point is reached")
+
+// StateAt returns the state at a point of a log, and the cluster time of that point.
+func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error) {
+	if at.daily {
+		if m, _, err = StateAt(cfg, Point{}); err != nil {
+			return nil, 0, err
+		}
+		m.View(func(v fsm.View) { at.time = at.dated(time.UnixMilli(v.Wall())) })
+	}
+	beyond := func(index uint64, wall int64) bool {
+		return at.index > 0 && index > at.index || !at.time.IsZero() && wall > at.time.UnixMilli()
+	}
+	m = fsm.New()
+	var next Line // the first entry beyond the point
+	err = readLog(cfg, m, func(index uint64, data []byte) error {
+		if e, err := fsm.DecodeEntry(data); err == nil && beyond(index, e.Wall) {
+			next = Line{Index: index, Wall: e.Wall}
+			return errReached
+		}
+		_, err := m.Apply(index, data)
+		return err
+	})
+	if err != nil && !errors.Is(err, errReached) {
+		return nil, 0, err
+	}
+	var last Line
+	m.View(func(v fsm.View) { last = Line{Index: v.Index(), Wall: v.Wall(), Time: v.Clock()} })
+	switch {
+	case last.Index == 0 && next.Index == 0:
+		return nil, 0, errors.New("cannot replay: the log is empty; only a node that votes has one")
+	case last.Index == 0:
+		return nil, 0, outside("begins", next)
+	case beyond(last.Index, last.Wall):
+		return nil, 0, outside("begins, after its last snapshot,", last)
+	case next.Index == 0 && at.index > last.Index:
+		return nil, 0, outside("ends", last)
+	case !at.time.IsZero():
+		last.Time += at.time.Sub(time.UnixMilli(last.Wall))
+	}
+	return m, last.Time, nil
+}
+
+func outside(does string, at Line) error {
+	return fmt.Errorf("cannot go there: the log %s with index %d, at %s", does, at.Index, time.UnixMilli(at.Wall).Format("2006-01-02 15:04:05.000 MST"))
+}
