@@ -60,6 +60,8 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, g gates) {
 		switch r := j.request(j.r.Context()); {
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)
+		case r.URL.Path == web.LoginPath: // for who is let in already, with less rights
+			web.Refuse(w, r, notLetIn(r, &Problem{Status: http.StatusOK}))
 		case s.hasCopy():
 			s.pageHere(w, r)
 		default:

@@ -43,7 +43,7 @@ func (m *member) confirmed(t *testing.T, dialog string) string {
 
 func TestEveryActionOfThePagesReachesTheLeader(t *testing.T) {
 	w := closedWorld(t, 2)
-	const pool = "name: jobs\nupdate: {parallel: 1}\nchildren: [{id: a, run: v1}, {id: p, run: x, pool: {size: 1, max: 5}}]"
+	const pool = "name: jobs\nupdate: {parallel: 1}\nchildren: [{id: a, run: v1}, {id: p, pool: {size: 1, max: 5, template: {run: x}}}]"
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, pool)})
 	w.start("jobs/a", w.nodes[0], 7)
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, strings.Replace(pool, "v1", "v2", 1))})

@@ -31,6 +31,7 @@ var rows = []row{
 	{"m", "memory of a relay, and of each idle connection", (*lab).rowIdle},
 	{"n", "a child moved under 1,000 new connections a second", (*lab).rowMove},
 	{"o", "the node of an exclusive child gone silent, its connections reset", (*lab).rowFreeze},
+	{"p", "the dashboard: first screen, commit to seen, 50 viewers of 10,000 children", (*lab).rowDashboard},
 	{"q", "100,000 children on 10 nodes: starts, requests, the leader killed", (*lab).rowChildren},
 	{"r", "1,000 nodes: one of them lost, beside the same with 10", (*lab).rowNodes},
 	{"s", "the metrics of a cluster with 10,000 children scraped", (*lab).rowScrape},

@@ -26,6 +26,10 @@ bench=false
 if [ "${1-}" = bench ]; then
 	bench=true
 	needed=(haproxy:haproxy systemd-socket-activate:systemd)
+elif [ "${1-}" = browser ]; then # only what make test-browser needs
+	bench=true
+	needed=(chromium:chromium)
+	compgen -G '/usr/share/fonts/truetype/liberation*' >/dev/null || needed+=(no-such-font:fonts-liberation)
 fi
 # With "monitoring": likewise only those of make test-monitoring.
 if [ "${1-}" = monitoring ]; then

@@ -160,7 +160,7 @@ func (p *page) text(s string) string {
 	if p.rights.Role < access.Operate {
 		s = quotedOutput().ReplaceAllString(s, "")
 	}
-	return p.names.Text(s)
+	return p.names.Text(strings.TrimSuffix(s, " (pid 0)")) // a simulated child has none
 }
 
 func (p *page) shows(path string) bool { return under(p.rights.Tree, path) }

@@ -23,6 +23,7 @@ const (
 // node is there.
 type Update struct {
 	Page   string                   `json:"page"`
+	Index  uint64                   `json:"index"` // of the last log entry that the page has
 	Now    string                   `json:"now"`
 	Title  string                   `json:"title"`
 	Order  []string                 `json:"order"`
@@ -30,7 +31,7 @@ type Update struct {
 }
 
 func (p *rendering) message(page string, had []block) []byte {
-	u := Update{Page: page, Now: p.Now, Title: p.Title, Blocks: make(map[string]template.HTML)}
+	u := Update{Page: page, Index: p.index, Now: p.Now, Title: p.Title, Blocks: make(map[string]template.HTML)}
 	for _, b := range p.Blocks {
 		if u.Order = append(u.Order, b.ID); b.HTML != blockByID(had, b.ID).HTML {
 			u.Blocks[b.ID] = b.HTML

@@ -23,9 +23,9 @@ children:
   - id: web
     supervisor: {strategy: one_for_one, restart_policy: {max_restarts: 5, max_seconds: 60}}
     children:
-      - {id: api, run: api, cpu: 500m, memory: 200MiB, limits: {memory: 256MiB}, nodes: [n3], move_after: 100}
+      - {id: api, run: api, cpu: 500m, memory: 200MiB, limits: {memory: 256MiB}, nodes: [n3], move_after: 100, exclusive: true}
       - {id: mail, run: mail}
-  - {id: jobs, run: job, cpu: 250m, memory: 512MiB, pool: {size: 9, max: 20}}
+  - {id: jobs, pool: {size: 9, max: 20, template: {run: job, cpu: 250m, memory: 512MiB}}}
 `
 	Pay = `name: pay
 restart_policy: {max_restarts: 2, max_seconds: 30}
@@ -33,14 +33,14 @@ update: {parallel: 1, min_ready: 20s, auto_revert: false}
 children:
   - {id: ledger, run: ledger}
   - {id: gateway, run: gateway}
-  - {id: worker, run: worker-1}
+  - {id: worker, run: worker-1, nodes: [n2]}
 `
 )
 
 // Ways for a run to end.
 var (
 	Exit3       = tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitError, Code: 3}
-	OutOfMemory = tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGKILL", OOM: tree.OOMLimit}
+	OutOfMemory = tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGKILL", OOM: tree.OOMLimit, Detail: "out of memory at its limit of 256MiB"}
 )
 
 // Crawl is a tree with so many children, below four supervisors.

@@ -78,7 +78,7 @@ type writer struct {
 func (w *writer) add(c fsm.Command) {
 	w.t.Helper()
 	w.index++
-	data, err := fsm.Entry{Time: time.Duration(w.index) * time.Second, Commands: []fsm.Command{c}}.Encode()
+	data, err := fsm.Entry{Time: time.Duration(w.index) * time.Second, Wall: 1000 * int64(w.index), Commands: []fsm.Command{c}}.Encode()
 	if err == nil {
 		_, err = w.m.Apply(w.index, data)
 	}
