@@ -32,7 +32,7 @@ func (s *Server) writeCluster(ctx context.Context, w *metrics.Writer) {
 			writeCounters(w, p.v, metrics.Escalations, tree.VerdictEscalate, []string{""})
 		}
 	})
-	slices.SortStableFunc(windows, func(a, b supervisor.WindowUse) int { return cmp.Compare(b.Share, a.Share) })
+	slices.SortFunc(windows, func(a, b supervisor.WindowUse) int { return cmp.Compare(b.Share, a.Share) })
 	for _, use := range windows[:min(len(windows), maxPathSeries)] {
 		w.Put(metrics.BudgetUsed, use.Share, tree.TreeName(use.Path), use.Path)
 	}

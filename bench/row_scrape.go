@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/api"
@@ -53,8 +54,10 @@ func scrapeTimes(ctx context.Context, crashes int) (floor, ours []float64, size 
 	mux, base := http.NewServeMux(), "http://"+lis.Addr().String()
 	mux.Handle("/", s.Handler())
 	server := &http.Server{Handler: mux}
+	var serving sync.WaitGroup
+	defer serving.Wait()
 	defer server.Close()
-	go server.Serve(lis)
+	serving.Go(func() { _ = server.Serve(lis) })
 	page, err := scrapeOnce(ctx, base+string(metrics.ClusterPage), &ours)
 	mux.HandleFunc("/floor", func(w http.ResponseWriter, _ *http.Request) { w.Write(page) })
 	for err == nil && len(ours) < scrapes {

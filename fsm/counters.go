@@ -8,8 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// monitoring is what the state keeps for metrics and notifications, from level 1 on. Its slices are
-// replaced, never changed.
+// monitoring is what the state keeps for metrics and notifications, from level 1 on.
 type monitoring struct {
 	Counters []treeCounters `cbor:"1,keyasint,omitempty"` // by tree
 	Notify   Notify         `cbor:"2,keyasint,omitzero"`
@@ -60,25 +59,21 @@ func (s *state) countedStep(t *supervisor.Tree, in tree.Input, at tree.Stamp) ([
 	ev := eventOf(in)
 	before := reportedRestarts(t, &ev)
 	ds, err := t.Step(in, at)
-	var counts []Count
 	for i := range ds {
 		switch d := &ds[i]; {
 		case d.Verdict == tree.VerdictEscalate:
-			counts = s.add(counts, d.Verdict, "", 1)
+			s.count(t.Name(), d.Verdict, "", 1)
 		case d.Verdict != tree.VerdictRestart && d.Verdict != tree.VerdictMove:
 		case t.Program(d.Path) != nil: // the workers of a supervisor have decisions of their own
 			cause := causeOf(d.Cause.Kind)
 			if d.Verdict == tree.VerdictMove {
-				counts = s.add(counts, d.Verdict, cause, 1)
+				s.count(t.Name(), d.Verdict, cause, 1)
 			}
 			if cause == "crash" {
 				cause = crashOf(&ev, t.Program(d.Path))
 			}
-			counts = s.add(counts, tree.VerdictRestart, cause, uint64(max(1, reportedRestarts(t, &ev)-before)))
+			s.count(t.Name(), tree.VerdictRestart, cause, max(1, reportedRestarts(t, &ev)-before))
 		}
-	}
-	if len(counts) > 0 {
-		s.addToTree(t.Name(), counts)
 	}
 	return ds, err
 }
@@ -130,34 +125,25 @@ func crashOf(ev *tree.ChildEvent, p *tree.Program) string {
 	return "crash"
 }
 
-func (s *state) add(counts []Count, verdict tree.Verdict, cause string, n uint64) []Count {
-	i := slices.IndexFunc(counts, func(c Count) bool { return c.Verdict == verdict && c.Cause == cause })
-	if i < 0 {
-		i, counts = len(counts), append(counts, Count{})
-	}
-	counts[i] = Count{verdict, cause, counts[i].Total + n, s.index, s.wall}
-	return counts
-}
-
-func (s *state) addToTree(name string, more []Count) {
-	all := slices.Clone(s.monitoring.Counters)
-	i, found := s.monitoring.find(name)
+func (s *state) count(name string, verdict tree.Verdict, cause string, n int) {
+	at, found := s.monitoring.find(name)
 	if !found {
-		all = slices.Insert(all, i, treeCounters{Tree: name})
+		s.monitoring.Counters = slices.Insert(s.monitoring.Counters, at, treeCounters{Tree: name})
 	}
-	all[i].Counts = slices.Clone(all[i].Counts)
-	for _, c := range more {
-		all[i].Counts = s.add(all[i].Counts, c.Verdict, c.Cause, c.Total)
+	own := &s.monitoring.Counters[at]
+	i := slices.IndexFunc(own.Counts, func(c Count) bool { return c.Verdict == verdict && c.Cause == cause })
+	if i < 0 {
+		i, own.Counts = len(own.Counts), append(own.Counts, Count{})
 	}
-	s.monitoring.Counters = all
+	own.Counts[i] = Count{verdict, cause, own.Counts[i].Total + uint64(n), s.index, s.wall}
 }
 
-// of returns m without the counters of other trees than these.
+// of returns a copy of m without the counters of other trees than these.
 func (m monitoring) of(trees map[string]*supervisor.Tree) monitoring {
 	kept := monitoring{Notify: m.Notify} // nil if there are none, as after a snapshot
 	for _, c := range m.Counters {
 		if trees[c.Tree] != nil {
-			kept.Counters = append(kept.Counters, c)
+			kept.Counters = append(kept.Counters, treeCounters{c.Tree, slices.Clone(c.Counts)})
 		}
 	}
 	return kept

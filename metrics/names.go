@@ -77,6 +77,8 @@ var (
 	MachineState    = NodePage.add(TypeGauge, "machine_state", "Checks of memory, disk and clock: 0 healthy, 1 degraded, 2 unhealthy.", "check")
 	Commit          = NodePage.add(TypeHistogram, "commit_seconds", "From a fact or a command at the leader to its commit.")
 	DiskWrite       = NodePage.add(TypeHistogram, "disk_write_seconds", "Writes to the raft log, each with its sync.")
+	LogSyncs        = NodePage.add(TypeCounter, "raft_log_syncs_total", "Syncs of the write-ahead log; 0 at level 0.")
+	LogBytes        = NodePage.add(TypeCounter, "raft_log_written_bytes_total", "Bytes written to the write-ahead log; 0 at level 0.")
 	APIRequest      = NodePage.add(TypeHistogram, "api_request_seconds", "Requests of clients, without streams. Kind: local, read, write.", "kind")
 	Reconnects      = NodePage.add(TypeCounter, "reconnects_total", "Connections that the agent has opened to reach a leader, after the first.")
 	GossipScore     = NodePage.add(TypeGauge, "gossip_score", "How much gossip doubts the health of this node, from 0 to 7.")

@@ -69,6 +69,9 @@ func (n *Node) writeMetrics(w *metrics.Writer) {
 	}
 	w.Histogram(metrics.Commit, n.cluster.CommitTimes())
 	w.Histogram(metrics.DiskWrite, &n.figures.diskWrites)
+	syncs, bytes := n.cluster.LogWritten()
+	w.Put(metrics.LogSyncs, float64(syncs))
+	w.Put(metrics.LogBytes, float64(bytes))
 	w.Put(metrics.Reconnects, float64(max(0, n.figures.connects.Load()-1)))
 	if g, takesPart := n.gossip.(*gossip.Gossip); takesPart {
 		w.Put(metrics.GossipScore, float64(g.Score()))

@@ -83,6 +83,10 @@ func (n *Notifier) look(ctx context.Context, now time.Time) {
 	}
 	set := n.Cluster.Setting()
 	if set.Version == 0 {
+		if known { // a later receiver is not told of an end that is long past
+			n.Own.Update(nil, true, now)
+			n.Own.Flush("", now, func([]Alert) error { return nil })
+		}
 		return
 	}
 	post := func(alerts []Alert) error { return n.note(set.Post(ctx, alerts, now)) }

@@ -38,7 +38,7 @@ func (w *world) restart(term uint64) {
 func (w *world) Leader() (bool, uint64)                 { return !w.noLeader, w.term }
 func (w *world) StandsIn() bool                         { return w.standsIn }
 func (w *world) Overview(context.Context) view.Overview { return w.list }
-func (w *world) Setting() Setting                       { return Setting{1, w.format, w.state, w.post} }
+func (w *world) Setting() Setting                       { return Setting{uint64(len(w.format)), w.format, w.state, w.post} }
 
 func (w *world) Save(_ context.Context, _ uint64, text string) error {
 	if w.term == 0 {
@@ -129,4 +129,14 @@ func TestAlertmanagerIsRemindedWithoutAQuorum(t *testing.T) {
 	w.restart(0)
 	w.noLeader = false
 	w.pass(time.Hour, "a", "+no_quorum -no_quorum")
+}
+
+func TestALaterReceiverHearsNoOldEnd(t *testing.T) {
+	w := newWorld(t, JSON)
+	w.term, w.noLeader, w.standsIn = 0, true, true
+	w.pass(time.Minute, "no_quorum", "+no_quorum")
+	w.noLeader, w.format = false, ""
+	w.pass(time.Minute, "", "")
+	w.format = Slack
+	w.pass(time.Minute, "", "")
 }

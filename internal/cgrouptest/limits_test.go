@@ -82,6 +82,7 @@ func allLimits(n *node) {
 	n.has(procOf(pid), "oom_score_adj=0")
 	n.has(cgroupOf(n.await("helper", "running", 0).PID), "pids.max=1", "memory.max=max")
 	n.contains(n.await("forks", "failed", 0).Reason, "exit code")
+	usageBesideLimits(n)
 	for _, file := range []string{"run/keeper.pid", "run/agent.pid"} {
 		n.has(procOf(read(n.data, file)), "oom_score_adj=-500", "cgroup=0::"+strings.TrimPrefix(n.home, cgroups)+"/node")
 	}

@@ -126,7 +126,7 @@ func (l *lab) write(name, text string) string {
 // await waits until look returns want.
 func (l *lab) await(want string, look func() string) {
 	l.T.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(250 * time.Millisecond) {
+	for end, tick := time.Now().Add(patience), time.Tick(250*time.Millisecond); ; <-tick {
 		if got := look(); got == want {
 			return
 		} else if time.Now().After(end) {
