@@ -75,6 +75,8 @@ func (d *disk) openMoved(readOnly bool, has *contentsOf) (err error) {
 		d.wal, err = openWAL(path, readOnly, has)
 	}
 	switch {
+	case errors.Is(err, os.ErrNotExist) && readOnly:
+		return fmt.Errorf("cannot read raft log in %s: it needs the whole folder %s beside %s (%w)", d.dir, walDir, fileName, err)
 	case errors.Is(err, os.ErrNotExist):
 		return unusable(d.dir, fmt.Errorf("a part of the folder %s is missing (%w)", walDir, err))
 	case err != nil:

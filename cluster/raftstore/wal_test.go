@@ -142,6 +142,9 @@ func TestLostPartsOfTheWAL(t *testing.T) {
 		must(t, os.Remove(path))
 		before := filesOf(t, folder)
 		refused("without " + path)
+		if _, err := Load(dir); err == nil || !strings.Contains(err.Error(), "it needs the whole folder wal") {
+			t.Errorf("a reader, without %s: %v", path, err)
+		}
 		if !maps.Equal(before, filesOf(t, folder)) {
 			t.Errorf("without %s the other files were changed", path)
 		}
