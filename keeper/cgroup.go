@@ -151,6 +151,12 @@ func readSome(path string, buf []byte) string {
 	return string(buf[:max(n, 0)])
 }
 
+// isEmpty tells whether there is a cgroup, and only zombies are in it and below it.
+func isEmpty(cgroup string) bool {
+	var buf [64]byte
+	return cgroup != "" && strings.Contains(readSome(cgroup+"/cgroup.events", buf[:]), "populated 0")
+}
+
 // killCgroup kills all processes in a cgroup. The kernel does that without waiting for a disk.
 func killCgroup(path string) {
 	if path != "" {

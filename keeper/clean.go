@@ -32,7 +32,8 @@ func resetSignals() {
 	for _, sig := range ignoredSignals() {
 		signal.Notify(make(chan os.Signal, 1), sig)
 	}
-	for _, sig := range ignoredSignals() { // Go leaves those alone that C libraries use
+	// Go leaves those alone that C libraries use. Its handler of SIGCHLD would wake a thread for nothing.
+	for _, sig := range append(ignoredSignals(), unix.SIGCHLD) {
 		var byDefault [4]uint64 // a struct sigaction
 		unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(sig), uintptr(unsafe.Pointer(&byDefault)), 0, 8, 0, 0)
 	}

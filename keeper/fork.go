@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -93,6 +94,7 @@ func (k *Keeper) spawnIn(m *wire.Message, group string, dir int, unenforced stri
 	}}
 	k.forking.Lock()
 	defer k.forking.Unlock()
+	began := wire.BootTime()
 	pid, err := k.forkExec(m.Key, s, &attr)
 	if err != nil && dir >= 0 && s.Limits == nil { // perhaps a sandbox has no clone3
 		k.groups.give(group)
@@ -109,7 +111,7 @@ func (k *Keeper) spawnIn(m *wire.Message, group string, dir int, unenforced stri
 		errors.As(err, &no)
 		return max(no, 1)
 	}
-	k.register(m, pid, group, unenforced)
+	k.register(m, pid, began, group, unenforced)
 	return 0
 }
 
@@ -126,23 +128,24 @@ func (k *Keeper) forkExec(key string, s *wire.Spec, attr *syscall.ProcAttr) (pid
 }
 
 // register adds a new process to procs and to the record, and reports it to the agent.
-func (k *Keeper) register(m *wire.Message, pid int, group, unenforced string) {
-	stat, _ := leftover.ReadStat(pid) // without /proc, start is 0, and the record of no use
+func (k *Keeper) register(m *wire.Message, pid int, began time.Duration, group, unenforced string) {
+	now := wire.BootTime()
+	start := k.clock.startOf(pid, began, now)
 	c := &proc{
-		key: m.Key, pid: pid, start: stat.Start, forked: wire.BootTime(), exclusive: m.Exclusive,
-		note: m.Note, kept: m.FDs[m.Spec.Keep:], group: group, family: family{First: pid, Follows: m.Follows},
+		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive,
+		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
 	}
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()
+	c.fenced = c.exclusive && (k.procs.inFork.late || !k.procs.mayRun()) // its deadline came during the fork
 	k.procs.add(c)
-	if c.exclusive && (k.procs.inFork.late || !k.procs.mayRun()) { // its deadline came during the fork
-		c.fenced = true
+	if c.fenced {
 		k.procs.kill(c)
 	}
 	k.procs.setInFork(false)
 	k.procs.send(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start, Cgroup: group, Note: []byte(unenforced)})
 	k.procs.mu.Unlock()
-	k.record.Born(pid, stat.Start)
+	k.record.Born(pid, start)
 }
 
 // forkAgent starts an agent and serves it over a socket pair.

@@ -5,13 +5,18 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
+
+	"github.com/selfware/selfware/keeper/watcher"
 )
 
 const (
 	// heapSlack: garbage is collected when the heap is larger than twice what is in use, plus this.
 	heapSlack = 8 << 20
-	// heapAge is how often an idle keeper checks the size of its heap.
-	heapAge = time.Minute
+	// idleSlack: an idle keeper gives memory back when it has allocated this much since it last did.
+	idleSlack = 256 << 10
+	// idleTime is how long the main thread must have had no work for that. It looks again after heapAge.
+	idleTime = 2 * time.Second
+	heapAge  = time.Minute
 )
 
 // heap collects garbage in place of Go's runtime. A collection must stop all threads. The main
@@ -21,6 +26,7 @@ const (
 type heap struct {
 	sample [1]metrics.Sample
 	used   uint64 // after the last collection
+	spare  bool   // that has freed memory which is not given back
 }
 
 // own switches off the runtime's own garbage collection.
@@ -43,5 +49,30 @@ func (h *heap) collect() {
 		return
 	}
 	runtime.GC()
-	h.used = h.size()
+	h.used, h.spare = h.size(), true
+}
+
+// shrink gives the memory of garbage back to the kernel, if that is worth it.
+func (h *heap) shrink() {
+	if h.spare || h.size() >= h.used+h.used/8+idleSlack {
+		debug.FreeOSMemory()
+		h.used, h.spare = h.size(), false
+	}
+}
+
+// rest makes an idle keeper small, and returns when to call it again.
+func (k *Keeper) rest() time.Duration {
+	if time.Since(k.worked) < idleTime {
+		return idleTime
+	}
+	k.heap.shrink()
+	k.procs.lock()
+	leased := len(k.procs.leased) > 0 // their deadline must not wait for a page from the disk
+	k.procs.mu.Unlock()
+	if !leased && time.Since(k.gaveBack) >= heapAge {
+		k.gaveBack = time.Now()
+		watcher.GiveBack()
+	}
+	k.worked = time.Time{}
+	return heapAge
 }

@@ -91,6 +91,7 @@ type Keeper struct {
 	record *leftover.Record
 	groups *cgroups
 	score  oomScore
+	clock  startClock
 	null   *os.File
 
 	hidden   []int // see hideFiles
@@ -106,7 +107,10 @@ type Keeper struct {
 	ending  bool
 	stop    stop
 	upgrade *request
-	heap    heap
+
+	heap     heap
+	worked   time.Time // when the main thread was last woken; zero: it has rested since
+	gaveBack time.Time // the pages of the binary
 }
 
 // Run runs the keeper until the node has ended, and returns its exit code. The end of ctx asks the
@@ -202,7 +206,7 @@ func (k *Keeper) run(ctx context.Context) int {
 	}
 	k.asked = ctx.Done()
 	asked := k.asked
-	look := time.NewTicker(heapAge)
+	look := time.NewTimer(idleTime)
 	defer look.Stop()
 	select {
 	case <-watcher.Early:
@@ -219,7 +223,12 @@ func (k *Keeper) run(ctx context.Context) int {
 		}
 		select {
 		case <-k.wake:
+			if k.worked.IsZero() {
+				look.Reset(idleTime)
+			}
+			k.worked = time.Now()
 		case <-look.C:
+			look.Reset(k.rest())
 		case <-k.due.C:
 			k.onTime()
 		case r := <-k.requests:
@@ -253,14 +262,23 @@ func (k *Keeper) doWork() {
 			k.sweep()
 		} else {
 			k.fork(m)
+			k.parkFiles()
 		}
 	}
+	k.procs.files.closeDropped()
+	k.parkFiles()
 	for _, c := range ended { // after the forks, which are more urgent
 		k.groups.give(c.group)
 		k.groups.tidy() // it removes only some at a time
 	}
 	k.groups.tidy()
 	k.groups.prepare()
+}
+
+func (k *Keeper) parkFiles() {
+	if err := k.procs.files.park(); err != nil {
+		k.log.Info("with thousands of children, starts will be slower on this node", "err", err)
+	}
 }
 
 // sweep kills what an earlier keeper left behind, once. The agent asks for it when it has the ports

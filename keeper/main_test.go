@@ -153,6 +153,7 @@ func (a *agent) listen(what string) {
 		switch m.Op {
 		case wire.Life:
 			fmt.Println("life", m.Key, m.PID)
+			fmt.Println("files", m.Key, namesOf(os.Getpid(), m.FDs...))
 			a.lives[m.Key] = m.PID
 		case wire.Swept:
 			a.begin(what)
@@ -192,7 +193,9 @@ func (a *agent) begin(what string) {
 		}
 	case "sleepers":
 		for i := range n {
-			a.sleeper(strconv.Itoa(i))
+			if key := strconv.Itoa(i); a.lives[key] == 0 {
+				a.sleeper(key)
+			}
 		}
 	case "tells":
 		fmt.Printf("socket %q\n", os.Getenv("NOTIFY_SOCKET"))

@@ -27,8 +27,8 @@ type proc struct {
 	forked    time.Duration // of wire.BootTime
 	exclusive bool
 	note      []byte
-	kept      []int  // descriptors that are stored with it
-	group     string // its cgroup, "" = none
+	kept      []*file // stored with it
+	group     string  // its cgroup, "" = none
 	family
 
 	ended  bool
@@ -49,12 +49,14 @@ type proc struct {
 type procs struct {
 	timer  int    // timerfd, of CLOCK_BOOTTIME
 	marker string // of the keeper, see leftover.Head
+	files  *files
 
 	mu         sync.Mutex
 	byKey      map[string]*proc
-	byPID      map[int]*proc // those that have not ended
-	notes      int           // bytes
-	stored     map[string]int
+	byPID      map[int]*proc  // those that have not ended
+	leased     map[*proc]bool // those of them that are exclusive, and not fenced
+	notes      int            // bytes
+	stored     map[string]*file
 	until      time.Duration // the deadline of exclusive processes; 0 = no agent has named one
 	inFork     inFork
 	unrecorded []*proc // ended, which leftover.Record does not know yet
@@ -73,7 +75,8 @@ type procs struct {
 func newProcs() (*procs, error) {
 	fd, err := unix.TimerfdCreate(unix.CLOCK_BOOTTIME, unix.TFD_CLOEXEC)
 	return &procs{
-		timer: fd, byKey: make(map[string]*proc), byPID: make(map[int]*proc), stored: make(map[string]int),
+		timer: fd, byKey: make(map[string]*proc), byPID: make(map[int]*proc), stored: make(map[string]*file),
+		leased: make(map[*proc]bool), files: newFiles(),
 	}, err
 }
 
@@ -89,13 +92,14 @@ func (l *procs) lock() {
 // fence kills all exclusive processes. Under mu.
 func (l *procs) fence() {
 	var now []*proc
-	for _, c := range l.byPID {
-		if c.exclusive && !c.fenced {
-			c.fenced = true
-			now = append(now, c)
-		}
+	for c := range l.leased {
+		c.fenced = true
+		now = append(now, c)
 	}
-	l.kill(now...)
+	if len(now) > 0 {
+		clear(l.leased)
+		l.kill(now...)
+	}
 	if l.inFork.expected && !l.killInFork() {
 		l.alarm(wire.BootTime() + inForkStep)
 	}
@@ -135,10 +139,17 @@ func (l *procs) watch() {
 	}
 }
 
-// add adds a new process. Under mu.
+// add adds a process. Under mu.
 func (l *procs) add(c *proc) {
-	l.byKey[c.key], l.byPID[c.pid] = c, c
+	l.byKey[c.key] = c
 	l.notes += len(c.note)
+	if c.ended {
+		return
+	}
+	l.byPID[c.pid] = c
+	if c.exclusive && !c.fenced {
+		l.leased[c] = true
+	}
 }
 
 // annotate replaces a note. Under mu.
@@ -157,21 +168,22 @@ func (l *procs) forget(c *proc) {
 	}
 	delete(l.byKey, c.key)
 	l.notes -= len(c.note)
-	closeAll(c.kept)
+	l.files.drop(c.kept...)
 	c.kept = nil
 }
 
 // store stores a descriptor for the next agent, in place of one with the same name. Under mu.
 func (l *procs) store(name string, fds []int) {
 	if old, ok := l.stored[name]; ok {
-		unix.Close(old)
+		l.files.drop(old)
+		l.files.closeDropped() // the next child may need its port
 		delete(l.stored, name)
 	}
 	if len(fds) != 1 || len(l.stored) >= maxStored {
 		closeAll(fds)
 		return
 	}
-	l.stored[name] = fds[0]
+	l.stored[name] = l.files.add(fds[0])[0]
 }
 
 // send sends a message to the agent, if there is one. Under mu, so that messages about one process
@@ -183,13 +195,13 @@ func (l *procs) send(m *wire.Message) {
 }
 
 // sendAll answers Attach with everything there is. The keeper keeps its own copies of the
-// descriptors, until the agent says Forget. Under mu.
-func (l *procs) sendAll(marker string, stopTime time.Duration) {
+// descriptors, until the agent says Forget. They must stay fetched until sent is called. Under mu.
+func (l *procs) sendAll(marker string, stopTime time.Duration, sent func()) {
 	l.send(&wire.Message{Op: wire.Welcome, PID: unix.Getpid(), Key: marker, Number: int64(stopTime)})
 	for _, c := range l.byKey {
 		l.send(&wire.Message{
 			Op: wire.Life, Key: c.key, PID: c.pid, Start: c.start, Number: int64(c.forked),
-			Exclusive: c.exclusive, Note: c.note, FDs: c.kept, Lent: true, Cgroup: c.group,
+			Exclusive: c.exclusive, Note: c.note, FDs: descriptorsOf(c.kept), Lent: true, Cgroup: c.group,
 		})
 		if c.ended {
 			l.send(c.exit())
@@ -197,10 +209,10 @@ func (l *procs) sendAll(marker string, stopTime time.Duration) {
 			l.send(c.waits())
 		}
 	}
-	for name, fd := range l.stored {
-		l.send(&wire.Message{Op: wire.Stored, Key: name, FDs: []int{fd}, Lent: true})
+	for name, f := range l.stored {
+		l.send(&wire.Message{Op: wire.Stored, Key: name, FDs: descriptorsOf([]*file{f}), Lent: true})
 	}
-	l.send(&wire.Message{Op: wire.Attached})
+	l.send(&wire.Message{Op: wire.Attached, Sent: sent})
 }
 
 func (c *proc) exit() *wire.Message {

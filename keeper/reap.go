@@ -110,6 +110,10 @@ func (k *Keeper) reapChild(c *proc) {
 // no other group can have its number. It returns the one to wait for next, or 0, and whether that leads to
 // the main process. Under mu.
 func (l *procs) succeed(c *proc) (next int, main bool) {
+	if c.Main == 0 && isEmpty(c.group) { // as a rule
+		unix.Kill(-l.familyOf(c).Group(), unix.SIGKILL)
+		return 0, false
+	}
 	rest := slices.DeleteFunc(l.members(c), func(pid int) bool { return pid == c.pid })
 	if root := l.rootOfMain(c); root != 0 && root != c.pid {
 		next, main = root, true
@@ -158,6 +162,7 @@ func (l *procs) end(c *proc) {
 	c.ended = true
 	c.oom = oomOf(c.group, c.status)
 	delete(l.byPID, c.pid)
+	delete(l.leased, c)
 	l.unrecorded = append(l.unrecorded, c)
 	l.send(c.exit())
 }

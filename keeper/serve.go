@@ -44,6 +44,11 @@ func (k *Keeper) listen(conn *wire.Conn) {
 		if err != nil {
 			break
 		}
+		if m.Op == wire.Attach {
+			closeAll(m.FDs)
+			k.attach(conn)
+			continue
+		}
 		k.procs.lock()
 		if k.procs.conn == conn {
 			k.handle(m)
@@ -61,6 +66,32 @@ func (k *Keeper) listen(conn *wire.Conn) {
 	poke(k.wake)
 }
 
+// attach gives a new agent all that the keeper has.
+func (k *Keeper) attach(conn *wire.Conn) {
+	l := k.procs
+	if err := l.files.fetch(); err != nil {
+		k.log.Error("cannot give the agent the output of all children: raise the limit of open files", "err", err)
+	}
+	release := func() {
+		l.files.release()
+		poke(k.wake)
+	}
+	l.lock()
+	defer l.mu.Unlock()
+	if l.conn != conn {
+		release()
+		return
+	}
+	l.sendAll(l.marker, k.knownStopTime(), release)
+}
+
+// tidyFilesSoon wakes the main thread if there are files to park or to close.
+func (k *Keeper) tidyFilesSoon() {
+	if k.procs.files.untidy() {
+		poke(k.wake)
+	}
+}
+
 // handle does what m asks for. Under mu.
 func (k *Keeper) handle(m *wire.Message) {
 	l := k.procs
@@ -69,8 +100,6 @@ func (k *Keeper) handle(m *wire.Message) {
 		closeAll(m.FDs)
 	}
 	switch m.Op {
-	case wire.Attach:
-		l.sendAll(k.record.Head().Marker(), k.knownStopTime())
 	case wire.Running:
 		l.ran, l.ever = true, true
 		poke(k.wake)
@@ -81,6 +110,7 @@ func (k *Keeper) handle(m *wire.Message) {
 		l.hold(time.Duration(m.Number))
 	case wire.Store:
 		l.store(m.Key, m.FDs)
+		k.tidyFilesSoon()
 	case wire.StopTime:
 		l.stopTime = time.Duration(m.Number)
 	case wire.Status:
@@ -104,6 +134,7 @@ func (k *Keeper) handle(m *wire.Message) {
 		l.annotate(c, m.Note)
 	case wire.Forget:
 		l.forget(c)
+		k.tidyFilesSoon()
 	}
 }
 

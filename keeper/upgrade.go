@@ -51,6 +51,8 @@ const (
 	askTime     = 5 * time.Second
 	yieldTime   = 10 * time.Second
 	upgradeTime = 30 * time.Second
+	// spareDescriptors is more than a new binary opens before it parks the stored files.
+	spareDescriptors = 16
 )
 
 // Socket is the path of the socket on which a keeper accepts requests to upgrade.
@@ -312,6 +314,10 @@ func (k *Keeper) become(path string, s *state) error {
 	}
 	out := os.NewFile(uintptr(memory), "state")
 	defer out.Close()
+	defer k.procs.files.release()
+	if err := k.fetchForExec(); err != nil {
+		return fmt.Errorf("cannot pass on the output of all children: %w", err)
+	}
 	// This is held until the other binary runs, so that no process is reaped whose status is not in
 	// the state. procs.mu is not held: if the file of the binary hangs, deadlines must be kept all
 	// the same.
@@ -337,6 +343,17 @@ func (k *Keeper) become(path string, s *state) error {
 		defer k.score.resume()
 	}
 	return syscall.Exec(path, os.Args, append(os.Environ(), watcher.StateKey+"="+strconv.Itoa(memory)))
+}
+
+// fetchForExec fetches the stored files, since an exec keeps only the table of its own thread. It leaves
+// low numbers free for the next binary: a fork copies the table up to the highest that is in use.
+func (k *Keeper) fetchForExec() error {
+	for range spareDescriptors {
+		if fd, err := unix.FcntlInt(k.null.Fd(), unix.F_DUPFD_CLOEXEC, 0); err == nil {
+			defer unix.Close(fd)
+		}
+	}
+	return k.procs.files.fetch()
 }
 
 // keepOpen sets whether descriptors survive an exec. Only the main thread forks, so no child can
@@ -371,14 +388,17 @@ func (s *state) fds(also int) []int {
 // fill writes everything that the keeper knows into s. Under procs.mu.
 func (k *Keeper) fill(s *state) {
 	l := k.procs
-	s.Words, s.Head, s.Until, s.Stored = k.cfg.Words, k.record.Head(), l.until, l.stored
+	s.Words, s.Head, s.Until, s.Stored = k.cfg.Words, k.record.Head(), l.until, make(map[string]int)
+	for name, f := range l.stored {
+		s.Stored[name] = f.fd
+	}
 	if s.Version < 3 {
 		l.fitVersion2(s)
 	}
 	s.Groups, s.Lock, s.Watcher = k.groups.made, k.record.Lock(), l.watcher
 	for _, c := range l.byKey {
 		s.Lives = append(s.Lives, lifeState{
-			Key: c.key, PID: c.pid, Start: c.start, Born: c.forked, Exclusive: c.exclusive, Note: c.note, Kept: c.kept,
+			Key: c.key, PID: c.pid, Start: c.start, Born: c.forked, Exclusive: c.exclusive, Note: c.note, Kept: descriptorsOf(c.kept),
 			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left, OOM: c.oom, Family: c.family,
 		})
 	}
@@ -387,7 +407,6 @@ func (k *Keeper) fill(s *state) {
 // fitVersion2 gives up what a binary before state version 3 could never end: descriptors that children
 // have stored, and children without a cgroup whose group has lost its leader. Under mu.
 func (l *procs) fitVersion2(s *state) {
-	s.Stored = maps.Clone(s.Stored)
 	maps.DeleteFunc(s.Stored, func(name string, _ int) bool { return strings.HasPrefix(name, wire.ChildFile) })
 	for _, c := range l.byPID {
 		if c.group == "" && l.familyOf(c).Group() != c.pid {
@@ -435,22 +454,20 @@ func (k *Keeper) inherit(s *state) {
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
-	k.procs.ever, k.procs.stored, k.procs.watcher = true, s.Stored, s.Watcher
-	if k.procs.stored == nil {
-		k.procs.stored = make(map[string]int)
+	k.procs.ever, k.procs.watcher = true, s.Watcher
+	for name, fd := range s.Stored {
+		k.procs.stored[name] = k.procs.files.add(fd)[0]
 	}
 	busy := make(map[string]bool)
 	for _, c := range s.Lives {
 		now := &proc{
-			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: c.Kept,
+			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: k.procs.files.add(c.Kept...),
 			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.family(),
 		}
 		k.procs.add(now)
-		if now.ended {
-			delete(k.procs.byPID, now.pid)
-			continue
+		if !now.ended {
+			live[now.pid], busy[now.group] = now.start, true
 		}
-		live[now.pid], busy[now.group] = now.start, true
 	}
 	k.groups.recall(busy)
 	if s.Until != 0 {

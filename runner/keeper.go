@@ -172,7 +172,7 @@ type note struct {
 func (p *proc) note() []byte {
 	n := note{
 		Ending: wire.Ending{Name: p.name, StopSig: p.stopSig, Grace: p.grace, StopAt: p.stopAt},
-		MinUp:  p.minUp, Started: p.started, Up: p.up, Failure: p.failure, Memo: p.memo,
+		MinUp:  p.minUp, Started: p.started, Up: p.up || p.notedUp && !p.stopping, Failure: p.failure, Memo: p.memo,
 		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
 		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output, Watchdog: p.watchdog,
 	}
@@ -227,6 +227,9 @@ func (r *Runner) onMessage(m *wire.Message) {
 			close(r.yield)
 		}
 		return
+	}
+	if m.Op == wire.Spawned || m.Op == wire.Failed {
+		r.forkDone()
 	}
 	p := r.byKey[m.Key]
 	if p == nil {

@@ -17,11 +17,23 @@ func (g *rig) holdings(cgroups string) map[string]int {
 	memory, _ := leftover.SecretsDir(g.keeper.marker)
 	return map[string]int{
 		"descriptors of the runner": count("/proc/self/fd/*"),
-		"descriptors of the keeper": count(fmt.Sprintf("/proc/%d/fd/*", g.keeper.pid)),
+		"files of the keeper": len(openFiles(g.keeper.pid)),
 		"processes":                 len(leftover.Children(g.keeper.pid)),
 		"cgroups":                   max(1, count(cgroups+"/*/cgroup.procs")), // one is made in advance
 		"sockets":                   count(memory + "/notify-*"),
 	}
+}
+
+// openFiles returns what any thread of a process has open.
+func openFiles(pid int) map[string]bool {
+	files := make(map[string]bool)
+	links, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/fd/*", pid))
+	for _, link := range links {
+		if to, err := os.Readlink(link); err == nil {
+			files[filepath.Base(link)+to] = true
+		}
+	}
+	return files
 }
 
 // TestStartsLeaveNothingBehind, however they end. SELFWARE_STARTS says how many there are.
@@ -32,13 +44,15 @@ func TestStartsLeaveNothingBehind(t *testing.T) {
 	}
 	withAndWithoutCgroups(t, func(t *testing.T, g *rig) {
 		specs := waysToEnd(t)
+		const idle = 8 // with so many the keeper has begun to park
+		startMany(g, idle)
 		g.sh("c", "exec sleep 1000")
 		g.wait("c", Up)
 		g.mu.Lock()
 		cgroups := filepath.Dir(g.byKey["c"].family.Cgroup)
 		g.mu.Unlock()
 		before := g.holdings(cgroups)
-		before["cgroups"] = 2 // that of c, and the next
+		before["cgroups"] = idle + 2 // also that of c, and the next
 		for n := 0; n < starts; n += len(specs) {
 			g.runAll(specs)
 		}

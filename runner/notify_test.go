@@ -243,9 +243,9 @@ func TestNotifyOutlivesTheAgent(t *testing.T) {
 	late := speaker(t, "@"+at("go"), "READY=1", "+"+at("said"), "BEATS:8")
 	late.Key, late.Liveness = "late", &Liveness{Heartbeat: 200 * time.Millisecond}
 	early := speaker(t, "READY=1")
-	early.Key, early.MinUptime = "early", 500*time.Millisecond
+	early.Key, early.MinUptime = "early", time.Hour
 	leaves := speaker(t, "READY=1", "STOPPING=1", "+"+at("leaves"))
-	leaves.Key, leaves.Grace, leaves.Liveness = "leaves", time.Second, &Liveness{Heartbeat: time.Second}
+	leaves.Key, leaves.Grace, leaves.Liveness = "leaves", time.Hour, &Liveness{Heartbeat: time.Second}
 	g := h.next()
 	for _, s := range []Spec{late, early, leaves} {
 		g.start(s)
@@ -263,7 +263,14 @@ func TestNotifyOutlivesTheAgent(t *testing.T) {
 	touch(t, at("go"))
 	made(t, at("said"))
 
-	g = h.next()
+	// These times must not run out under the first runner, however slow the machine is.
+	r := h.attach()
+	if minUp, grace := r.byKey["early"].checks.MinUptime, r.byKey["leaves"].grace; minUp != time.Hour || grace != time.Hour {
+		t.Errorf("adopted with min_uptime %v and grace %v", minUp, grace)
+	}
+	r.byKey["early"].checks.MinUptime, r.byKey["leaves"].grace = 500*time.Millisecond, time.Second
+	r.byKey["leaves"].extended = 0
+	g = startRig(t, r)
 	g.wait("late", Up)
 	g.wait("early", Up)
 	if e := g.wait("leaves", Exited); e.Signal != "SIGKILL" || !e.Unwell.IsHealthy() {

@@ -88,6 +88,7 @@ type Runner struct {
 	lacking           []lacking               // could not be started, the oldest first
 	stored            map[string][]storedFile // by the names of children
 	wrappers          map[string]watchdogPID  // see noteWrapper
+	forking           int                     // starts that the keeper has not answered yet
 	nextID            uint64
 	until             time.Duration // of Hold
 	overdue           *time.Timer   // calls killOverdue; nil before the first Hold

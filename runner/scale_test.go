@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/keeper/leftover"
 )
 
 // threads reads the number of threads of this process.
@@ -52,9 +54,9 @@ func TestFiveHundredChildren(t *testing.T) {
 	if n := runtime.NumGoroutine() - goroutinesBefore; n > 10 {
 		t.Errorf("%d goroutines more", n)
 	}
-	perChild := (int64(after.HeapInuse+after.StackInuse) - int64(before.HeapInuse+before.StackInuse)) / children
+	perChild := (int64(after.HeapAlloc+after.StackInuse) - int64(before.HeapAlloc+before.StackInuse)) / children
 	t.Logf("%d bytes for each child, %d threads", perChild, threads(t))
-	if perChild > 32<<10 {
+	if perChild > 3<<10 {
 		t.Errorf("%d bytes for each child", perChild)
 	}
 	for _, pid := range list {
@@ -65,6 +67,32 @@ func TestFiveHundredChildren(t *testing.T) {
 	for i := range children {
 		if e := g.wait(fmt.Sprint(i), Exited); e.Signal != "SIGKILL" || e.Requested {
 			t.Fatalf("got %s", e)
+		}
+	}
+}
+
+// TestForksCopyFewDescriptors, also while hundreds of starts wait. Only root can count those of the keeper,
+// but a child's table is as large as the keeper's was at its fork.
+func TestForksCopyFewDescriptors(t *testing.T) {
+	const children = 300
+	h := newHeirs(t, 2)
+	g := h.next()
+	for i := range children {
+		g.start(Spec{Key: fmt.Sprint(i), Argv: []string{"sleep", "1000"}})
+	}
+	sizes := make(map[string]bool)
+	for i := range children {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", g.wait(fmt.Sprint(i), Up).PID))
+		_, rest, _ := strings.Cut(string(status), "FDSize:")
+		sizes[strings.Fields(rest)[0]] = true
+		if fds, _ := os.ReadDir(fmt.Sprintf("/proc/%d/fd", g.keeper.pid)); len(fds) >= 64 || len(sizes) > 1 {
+			t.Fatalf("after %d starts the keeper has %d descriptors, and children have tables of %v", i, len(fds), sizes)
+		}
+	}
+	h.crash(g)
+	for _, p := range h.next().Live() { // neither was read or written again after the fork
+		if stat, err := leftover.ReadStat(p.PID); err != nil || stat.Start != p.StartTime || !p.Up {
+			t.Fatalf("adopted %+v; /proc says %+v, %v", p, stat, err)
 		}
 	}
 }

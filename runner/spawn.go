@@ -15,6 +15,10 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
+// maxForking is how many starts the keeper gets at a time. Each brings four descriptors, which the forks
+// before it have to copy.
+const maxForking = 6
+
 // proc is one process of a child, from Start until its last event, or one run of an exec probe.
 // The fields below the line change under Runner.mu only.
 type proc struct {
@@ -51,6 +55,7 @@ type proc struct {
 	minUp      time.Duration
 	started    bool // probe and min_uptime are over; readiness may be missing
 	up         bool
+	notedUp    bool                // its first note says so in advance, and it needs no second one
 	unready    string              // why it is not ready
 	checks     *Spec               // what its probe, readiness and liveness checks need; nil if there are none left
 	stopChecks func()              // nil if none runs
@@ -112,9 +117,13 @@ func (r *Runner) spawnLoop() {
 	}
 }
 
+// dequeue returns the next to start; nil if there is none, or the keeper has enough to do.
 func (r *Runner) dequeue() *proc {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.forking >= maxForking {
+		return nil
+	}
 	for len(r.queue) > 0 {
 		p := r.queue[0]
 		r.queue[0] = nil
@@ -126,6 +135,13 @@ func (r *Runner) dequeue() *proc {
 	}
 	r.queue = nil
 	return nil
+}
+
+// forkDone makes room for another start. They go in batches, so that the keeper is woken less often. Under mu.
+func (r *Runner) forkDone() {
+	if r.forking--; r.forking <= maxForking/2 && len(r.queue) > 0 {
+		poke(r.wakeSpawner)
+	}
 }
 
 // spawn asks the keeper to fork p. An error says why that is impossible.
@@ -170,6 +186,7 @@ func (r *Runner) spawn(p *proc) error {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		p.status, p.streams, p.notify = -1, nil, -1
+		r.forkDone()
 		return explainExec(l, err)
 	}
 	files.status, files.streams, files.notify = -1, nil, -1
@@ -189,11 +206,19 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	if p.stopSig == 0 { // else Kill or SetStop was called meanwhile
 		p.stopSig, _ = parseSignal(p.spec.StopSignal) // prepare has checked it
 	}
+	r.forking++
 	r.settle(p.key) // the keeper must forget the last process of this key first
 	if p.onEnd != nil && p.owner == nil {
 		return nil
 	}
+	p.notedUp = p.isUpAtExec()
 	return p.note()
+}
+
+// isUpAtExec tells whether nothing comes between the fork of p and its Up. Under mu.
+func (p *proc) isUpAtExec() bool {
+	return p.minUp == 0 && p.checks == nil && p.hooks == nil && p.onEnd == nil && p.status < 0 &&
+		p.main.File == "" && p.spec.Resources == nil
 }
 
 // onSpawned begins to read what the new process writes. If somebody called Stop or Kill while it
@@ -301,7 +326,9 @@ func (r *Runner) confirmUp(p *proc) {
 	} else {
 		p.up = true
 	}
-	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
+	if !p.notedUp {
+		r.saveNote(p)
+	}
 	if p.up {
 		r.emit(p, Event{Kind: Up})
 	}
@@ -403,7 +430,7 @@ func (f *childFiles) pipe(fd int) (in int, err error) {
 	}
 	f.places[fd] = len(f.theirs)
 	f.theirs = append(f.theirs, p[1])
-	if err := unix.SetNonblock(p[0], true); err != nil {
+	if _, err := unix.FcntlInt(uintptr(p[0]), unix.F_SETFL, unix.O_NONBLOCK); err != nil {
 		unix.Close(p[0])
 		return -1, fmt.Errorf("cannot create a pipe: %v", err)
 	}

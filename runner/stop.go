@@ -57,6 +57,7 @@ func (r *Runner) SetStop(key, signal string, grace time.Duration) {
 		return
 	}
 	p.stopSig, p.grace = sig, grace
+	p.notedUp = false // the keeper ignores a note that comes before the fork
 	if p.stopAt != 0 {
 		r.stopTimer(p)
 		r.afterGrace(p, p.stopAt+grace-BootTime())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"sync"
 
 	"golang.org/x/sys/unix"
@@ -22,10 +23,11 @@ type Conn struct {
 	fd int
 
 	// For Recv:
-	buf  []byte
-	fds  []int // received, and not in a message yet
-	some [64 << 10]byte
-	oob  []byte
+	input *os.File // see watchInput
+	buf   []byte
+	fds   []int // received, and not in a message yet
+	some  [64 << 10]byte
+	oob   []byte
 
 	writer sync.WaitGroup
 	wake   chan struct{} // capacity 1
@@ -40,13 +42,17 @@ type frame struct {
 	data []byte
 	fds  []int
 	lent bool
+	sent func()
 }
 
 func (f *frame) free() {
 	if !f.lent {
 		closeAll(f.fds)
 	}
-	f.fds = nil
+	if f.sent != nil {
+		f.sent()
+	}
+	f.fds, f.sent = nil, nil
 }
 
 func closeAll(fds []int) {
@@ -67,14 +73,14 @@ func Pair() (a, b int, err error) {
 // NewConn makes a connection of fd, one end of a Pair. Close closes it.
 func NewConn(fd int) *Conn {
 	unix.CloseOnExec(fd)
-	c := &Conn{fd: fd, oob: make([]byte, unix.CmsgSpace(4*MaxFDs)), wake: make(chan struct{}, 1)}
+	c := &Conn{fd: fd, input: watchInput(fd), oob: make([]byte, unix.CmsgSpace(4*MaxFDs)), wake: make(chan struct{}, 1)}
 	c.writer.Go(c.write)
 	return c
 }
 
 // Send sends or queues m, and never waits. After the end of the connection it returns ErrClosed.
 func (c *Conn) Send(m *Message) error {
-	f := frame{fds: m.FDs, lent: m.Lent}
+	f := frame{fds: m.FDs, lent: m.Lent, sent: m.Sent}
 	var err error
 	if f.data, err = m.encode(); err != nil {
 		f.free()
@@ -159,7 +165,7 @@ func (c *Conn) Recv() (*Message, error) {
 		if m, err := c.next(); m != nil || err != nil {
 			return m, err
 		}
-		n, oobn, flags, _, err := unix.Recvmsg(c.fd, c.some[:], c.oob, unix.MSG_CMSG_CLOEXEC)
+		n, oobn, flags, err := c.read()
 		switch {
 		case err == unix.EINTR:
 			continue
@@ -169,7 +175,7 @@ func (c *Conn) Recv() (*Message, error) {
 			return nil, io.EOF
 		}
 		c.buf = append(c.buf, c.some[:n]...)
-		got, err := rights(c.oob[:oobn])
+		got, err := Rights(c.oob[:oobn])
 		if err != nil {
 			return nil, err
 		}
@@ -180,7 +186,8 @@ func (c *Conn) Recv() (*Message, error) {
 	}
 }
 
-func rights(oob []byte) (fds []int, err error) {
+// Rights returns the descriptors in the control data of recvmsg(2).
+func Rights(oob []byte) (fds []int, err error) {
 	if len(oob) == 0 {
 		return nil, nil
 	}
@@ -262,5 +269,6 @@ func (c *Conn) Close() {
 		}
 	}
 	c.fds = nil
+	c.input.Close()
 	unix.Close(c.fd)
 }

@@ -115,6 +115,9 @@ type Message struct {
 	// the sender, unless Lent is set.
 	FDs  []int
 	Lent bool
+	// Sent, if set, is called when the descriptors of this message and of all before it are not needed any
+	// more, or the connection has ended. It must not wait.
+	Sent func()
 	// Short: some descriptors are missing, because the receiver had none left.
 	Short bool
 }

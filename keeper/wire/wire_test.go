@@ -46,7 +46,7 @@ func TestEveryField(t *testing.T) {
 	m := spawn()
 	for _, v := range []reflect.Value{reflect.ValueOf(*m), reflect.ValueOf(*m.Spec)} {
 		for i := range v.NumField() {
-			if name := v.Type().Field(i).Name; v.Field(i).IsZero() && name != "FDs" && name != "Lent" && name != "Short" {
+			if name := v.Type().Field(i).Name; v.Field(i).IsZero() && name != "FDs" && name != "Lent" && name != "Sent" && name != "Short" {
 				t.Errorf("%s is not set, so nothing is shown of it", name)
 			}
 		}

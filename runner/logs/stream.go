@@ -30,6 +30,7 @@ type Stream struct {
 	cfg    *Config
 	tail   *tail // nil: it is not wanted
 	pid    atomic.Int32
+	closed atomic.Bool
 
 	// Under the lock of the log.
 	fd     int // -1 when closed
@@ -133,7 +134,11 @@ func (s *Stream) empty(at time.Time) {
 
 // Drain gives the output of a program that has ended a short time to come to its end. It
 // takes no lock: whoever holds it may be waiting for a slow disk.
-func (s *Stream) Drain() { time.AfterFunc(drainTime, s.cut) }
+func (s *Stream) Drain() {
+	if !s.closed.Load() {
+		time.AfterFunc(drainTime, s.cut)
+	}
+}
 
 // cut takes what is in the pipe now, and closes it. If the store has stopped, the program may run
 // on, and the next store gets the rest of its line.
@@ -169,6 +174,7 @@ func (s *Stream) closeLocked() {
 	s.tail.close()
 	unix.Close(s.fd)
 	s.fd = -1
+	s.closed.Store(true)
 	ls.mu.Lock()
 	delete(ls.streams, s.id)
 	l.streams = slices.DeleteFunc(l.streams, func(other *Stream) bool { return other == s })

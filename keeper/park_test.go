@@ -1,0 +1,70 @@
+package keeper
+
+import (
+	"errors"
+	"os"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/keeper/leftover"
+)
+
+// parkedPipes parks the read ends of some pipes, and returns the write ends.
+func parkedPipes(t *testing.T, s *files) (stored []*file, writers []int) {
+	t.Helper()
+	for range 2 * maxUnparked {
+		var p [2]int
+		if err := unix.Pipe2(p[:], unix.O_CLOEXEC); err != nil {
+			t.Fatal(err)
+		}
+		stored, writers = append(stored, s.add(p[0])...), append(writers, p[1])
+	}
+	if err := s.park(); err != nil {
+		t.Skip(err)
+	}
+	t.Cleanup(func() {
+		closeAll(writers)
+		close(s.thread.jobs)
+	})
+	return stored, writers
+}
+
+// TestNoRoomToFetchLosesNothing: an upgrade is refused then, and the next one may work.
+func TestNoRoomToFetchLosesNothing(t *testing.T) {
+	s := newFiles()
+	stored, writers := parkedPipes(t, s)
+	var was unix.Rlimit
+	if err := errors.Join(unix.Getrlimit(unix.RLIMIT_NOFILE, &was), unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: maxUnparked, Max: was.Max})); err != nil {
+		t.Fatal(err)
+	}
+	refused := s.fetch()
+	s.release()
+	if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &was); err != nil || refused == nil {
+		t.Fatalf("limit: %v; fetch: %v", err, refused)
+	}
+	if err := errors.Join(s.fetch(), s.park()); err != nil { // before release, nothing is parked
+		t.Fatal(err)
+	}
+	for i, f := range stored {
+		var got [1]byte
+		unix.Write(writers[i], []byte{byte(i)})
+		if n, err := unix.Read(f.fd, got[:]); n != 1 || got[0] != byte(i) {
+			t.Errorf("pipe %d gives %v, %v", i, got, err)
+		}
+	}
+	s.drop(stored...)
+}
+
+func TestStartClockThatDiffersIsNotBelieved(t *testing.T) {
+	me, err := leftover.ReadStat(os.Getpid())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var c startClock
+	for range 2 * startProofs {
+		if got := c.startOf(os.Getpid(), 0, 1); got != me.Start {
+			t.Fatalf("start %d, /proc says %d", got, me.Start)
+		}
+	}
+}
