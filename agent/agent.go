@@ -32,6 +32,7 @@ type Agent struct {
 
 	table   *table
 	out     outbox
+	burst   burst
 	blocked []*entry // have to wait while out is full
 	seen    position
 	lease   lease
@@ -177,6 +178,9 @@ func (a *Agent) arm() {
 	for _, t := range a.leaseTimes() {
 		sooner(t)
 	}
+	if a.burst.held > 0 {
+		sooner(a.burst.until)
+	}
 	if a.cfg.Alone > 0 && !a.disconnected && !a.settled() {
 		sooner(a.lastSettled.Add(a.cfg.Alone))
 	}
@@ -193,6 +197,7 @@ func (a *Agent) onTime(ctx context.Context) {
 	a.expireLease()
 	a.checkDisconnected(now)
 	a.table.wakeDue(now)
+	a.burst.expire(now)
 	switch {
 	case a.ses != nil:
 		a.ses.expire(&a.cfg, now)
@@ -226,12 +231,13 @@ func (a *Agent) onEvent(e Event) {
 		l.pid = e.PID
 		a.logStart(entry, l)
 		if l.confirm {
-			a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, PID: e.PID, Restarts: l.local.count})
+			a.confirm(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, PID: e.PID, Restarts: l.local.count})
 		}
 	case runner.Up, runner.NewMain:
 		l.pid, l.phase = e.PID, up
 		a.cfg.Ports.Up(ref)
-		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
+		a.burst.count(l, false)
+		a.confirm(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
 	case runner.Changed:
 		a.onFilesChanged(entry, l, e.Because)
 	case runner.Silent:
@@ -255,6 +261,7 @@ func (a *Agent) onEvent(e Event) {
 func (a *Agent) end(e *entry, l *life, exit tree.ChildEvent) {
 	exit.Restarts, exit.Ordered = l.local.count, l.stopping || l.unknown || a.stops
 	l.phase, l.exit, l.endedAt = ended, exit, time.Now()
+	a.burst.count(l, false)
 	a.cfg.Ports.Close(tree.Ref{Path: e.path, Epoch: l.epoch})
 	a.logEnd(e, l)
 	a.report(e, l)
@@ -379,6 +386,7 @@ func (a *Agent) launch(e *entry, l *life, ref tree.Ref, o *order) {
 	if !a.openPorts(e, l, o, &how) {
 		return
 	}
+	a.burst.count(l, true)
 	if err := a.cfg.Runner.Start(how); err != nil {
 		a.end(e, l, refused(ref, err.Error()))
 	}
@@ -399,7 +407,7 @@ func (a *Agent) flush() {
 		// Events are sent only when the orders are known. Until then the node may be disconnected,
 		// and restart a child itself.
 		if s.settled {
-			up.Events, up.Seq = a.out.take(link.MaxEvents, time.Now())
+			up.Events, up.Seq = a.dueEvents()
 			a.markSent(up.Events)
 			up.Obeyed = !s.obeyedSent && a.out.drained()
 			s.obeyedSent = s.obeyedSent || up.Obeyed

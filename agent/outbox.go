@@ -98,6 +98,9 @@ func (o *outbox) take(limit int, now time.Time) (events []tree.ChildEvent, seq u
 	return events, seq
 }
 
+// unsent is how many events were not sent in this session.
+func (o *outbox) unsent() int { return len(o.items) - o.sent }
+
 // drained tells whether everything was sent in this session.
 func (o *outbox) drained() bool { return o.sent == len(o.items) }
 

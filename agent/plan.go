@@ -38,6 +38,8 @@ type life struct {
 	function bool
 	// confirm: it is not up as soon as it is spawned, so Spawned is reported too.
 	confirm bool
+	// underWay: burst counts its start.
+	underWay bool
 	// exit is the event that reports its end, and seq the number of this event.
 	exit tree.ChildEvent
 	seq  uint64
@@ -80,6 +82,8 @@ type order struct {
 	// reloads: a change of watched files is a reason to reload, and not to restart.
 	reloads bool
 	digest  uint64 // see held.go
+	// awaited: its start is reported at once, also in a burst.
+	awaited bool
 }
 
 // child is what the agent knows about one path. Lives and orders are sorted by epoch. Mostly there

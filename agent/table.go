@@ -86,6 +86,7 @@ func (t *table) put(in link.Order, now time.Time) {
 	o.halt, o.program, o.reason, o.attempt = in.Action == tree.Halt, in.Program, in.StartReason, in.Attempt
 	o.exclusive, o.generation, o.instance, o.exits = in.Exclusive, in.Generation, in.Instance, in.Exits
 	o.reloads, o.digest = in.Reloads, in.Digest
+	o.awaited = awaited(&in)
 	if !same(o.local, in.Local) {
 		o.local, o.since = in.Local, now
 	}

@@ -150,6 +150,9 @@ type Order struct {
 	Exits *ExitRules   `json:"exits,omitempty"`
 	// Reloads: when its watched files change, the node reloads the program, and asks for no restart.
 	Reloads bool `json:"reloads,omitempty"`
+	// Awaited: other children may wait for this one, so its node reports its start without delay. It is a
+	// hint that the leader adds, and no part of the state.
+	Awaited bool `json:"awaited,omitempty"`
 }
 
 // Request is a life that needs a node.
