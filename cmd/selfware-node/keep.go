@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
-	"github.com/selfware/selfware/keeper/watcher"
 	"github.com/selfware/selfware/node"
 	"github.com/selfware/selfware/runner"
 )
@@ -84,10 +83,6 @@ func (a *app) agentCommand() *cli.Command {
 	}
 }
 
-// startTime is when a node has started, as a rule. What it has only run for that need not stay in
-// memory.
-const startTime = 5 * time.Second
-
 // runAgent runs everything of a node except its keeper, until a signal.
 func (a *app) runAgent(c *cli.Context) error {
 	a.sig.serve(true)
@@ -107,7 +102,7 @@ func (a *app) runAgent(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	time.AfterFunc(startTime, watcher.GiveBack)
+	go tendMemory(c.Context) // ends with the node
 	n, err := node.Open(dir, node.Config{Logger: log, Version: version, Keeper: k, Shared: sharedSocket("/", dir)})
 	if err == nil {
 		err = n.Run(c.Context)
