@@ -7,6 +7,10 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
+// aftermath is how long the kernel and the nodes may clean up after many children have ended, before the next
+// are timed.
+const aftermath = 500 * time.Millisecond
+
 // rowApply is row (d).
 func (l *lab) rowApply(ctx context.Context) error {
 	if err := l.use(ctx, gossip.LAN); err != nil {
@@ -15,7 +19,10 @@ func (l *lab) rowApply(ctx context.Context) error {
 	if err := l.applyOne(ctx); err != nil {
 		return err
 	}
-	return l.storm(ctx)
+	if err := l.storm(ctx); err != nil {
+		return err
+	}
+	return l.fillNode(ctx)
 }
 
 // applyOne measures a tree with one child: from the request to the child's first instruction.
@@ -52,10 +59,15 @@ func (l *lab) applyOne(ctx context.Context) error {
 
 // apply applies a tree and waits until all its children have started.
 func (l *lab) apply(ctx context.Context, name string, n int) (took time.Duration, paths []string, err error) {
-	text, paths := tree(name, l.argv, n, "")
+	return l.applyOn(ctx, name, n, "")
+}
+
+// applyOn is apply with a preferred node.
+func (l *lab) applyOn(ctx context.Context, name string, n int, on string) (took time.Duration, paths []string, err error) {
+	text, paths := tree(name, l.argv, n, on)
 	w := l.childStarts.expect(paths...)
 	t0 := now()
-	if _, err := l.mine.nodes[1].client.Apply(ctx, name, text, ""); err != nil {
+	if _, err := l.mine.nodes[1%len(l.mine.nodes)].client.Apply(ctx, name, text, ""); err != nil {
 		return 0, nil, err
 	}
 	got, err := w.wait(ctx, ready)
@@ -81,7 +93,7 @@ func (l *lab) storm(ctx context.Context) error {
 	}
 	l.report(Result{
 		Row: "d", What: "apply of 500 children: started per second", Unit: "/s", Floor: "fork and exec in a loop",
-		Bare: summarize(floorRates), Ours: summarize(rates), goal: goal{stat: byMedian, least: 500},
+		Bare: summarize(floorRates), Ours: summarize(rates), goal: goal{stat: byMedian, share: 0.6},
 	})
 	l.report(Result{
 		Row: "d", What: "500 children killed at once: each back after", Unit: "ms", Floor: "wait4(-1), fork and exec in a loop",
@@ -96,6 +108,9 @@ func (l *lab) bareStorm(ctx context.Context) (rate float64, back []float64, err 
 		return 0, nil, err
 	}
 	defer bare.kill()
+	if err := pause(ctx, aftermath); err != nil {
+		return 0, nil, err
+	}
 	took, names, err := l.startAll(ctx, bare, "bare", stormSize)
 	if err != nil {
 		return 0, nil, err
@@ -105,6 +120,9 @@ func (l *lab) bareStorm(ctx context.Context) (rate float64, back []float64, err 
 }
 
 func (l *lab) ourStorm(ctx context.Context) (rate float64, back []float64, err error) {
+	if err := pause(ctx, aftermath); err != nil {
+		return 0, nil, err
+	}
 	took, paths, err := l.apply(ctx, "storm", stormSize)
 	if err != nil {
 		return 0, nil, err

@@ -17,8 +17,19 @@ const (
 	perMachine   = manyChild / size
 )
 
-// rowMemory is row (f). It needs nodes that have just started.
+// rowMemory is row (f).
 func (l *lab) rowMemory(ctx context.Context) error {
+	if err := l.fewChildren(ctx); err != nil {
+		return err
+	}
+	if err := l.perChild(ctx, "f", size, 10*manyChild, 16, "the same for each of 2,000 (6,000 in the cluster)"); err != nil {
+		return err
+	}
+	return l.perChild(ctx, "f", 1, fullNode, 16, "the same for each of 5,000 on a single node")
+}
+
+// fewChildren measures nodes that have just started: idle, and then with some children.
+func (l *lab) fewChildren(ctx context.Context) error {
 	if err := l.fresh(ctx, gossip.LAN); err != nil {
 		return err
 	}
@@ -55,18 +66,13 @@ func (l *lab) rowMemory(ctx context.Context) error {
 		return err
 	}
 	l.reportIdle(idle, bareIdle)
-	var each []float64
-	for i := range after {
-		for _, v := range after[i] {
-			each = append(each, (v-slices.Min(before[i]))/perMachine)
-		}
-	}
+	each := growth(before, after, perMachine)
 	l.report(Result{
 		Row: "f", What: "memory of its own that a node needs for each of its 200 children (600 in the cluster)", Unit: "KiB",
 		Floor: "a bare supervisor with 200 children",
-		Bare:  summarize([]float64{(slices.Min(busy) - slices.Min(alone)) / perMachine}), Ours: summarize(each), goal: goal{stat: byMedian, most: 32},
+		Bare:  summarize([]float64{(slices.Min(busy) - slices.Min(alone)) / perMachine}), Ours: summarize(each), goal: goal{stat: byMedian, most: 16},
 	})
-	return l.mine.forget(ctx, "many")
+	return nil
 }
 
 func (l *lab) reportIdle(idle, bareIdle [][]float64) {
@@ -78,7 +84,7 @@ func (l *lab) reportIdle(idle, bareIdle [][]float64) {
 	}
 	l.report(Result{
 		Row: "f", What: "RSS of an idle node, all its processes, three nodes", Unit: "MiB", Floor: "bare raft, memberlist and bolt in one process",
-		Bare: summarize(bareMiB), Ours: summarize(mib), goal: goal{stat: byMax, most: 40},
+		Bare: summarize(bareMiB), Ours: summarize(mib), goal: goal{stat: byMax, most: 30},
 	})
 }
 
