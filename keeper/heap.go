@@ -48,15 +48,24 @@ func (h *heap) collect() {
 	if h.size() < 2*h.used+heapSlack {
 		return
 	}
-	runtime.GC()
-	h.used, h.spare = h.size(), true
+	h.run(runtime.GC)
+	h.spare = true
+}
+
+// run collects with gc. If Go's own collection were off meanwhile, it would expect a huge heap, and ask for
+// some MiB of huge pages.
+func (h *heap) run(gc func()) {
+	debug.SetGCPercent(100)
+	gc()
+	debug.SetGCPercent(-1)
+	h.used = h.size()
 }
 
 // shrink gives the memory of garbage back to the kernel, if that is worth it.
 func (h *heap) shrink() {
 	if h.spare || h.size() >= h.used+h.used/8+idleSlack {
-		debug.FreeOSMemory()
-		h.used, h.spare = h.size(), false
+		h.run(debug.FreeOSMemory)
+		h.spare = false
 	}
 }
 

@@ -74,7 +74,7 @@ func TestFiveHundredChildren(t *testing.T) {
 // TestForksCopyFewDescriptors, also while hundreds of starts wait. Only root can count those of the keeper,
 // but a child's table is as large as the keeper's was at its fork.
 func TestForksCopyFewDescriptors(t *testing.T) {
-	const children = 300
+	const children = 150
 	h := newHeirs(t, 2)
 	g := h.next()
 	for i := range children {

@@ -72,6 +72,7 @@ func await(pidfd int) error {
 func GiveBack() {
 	areas, _ := os.ReadFile("/proc/self/smaps")
 	var from, to uint64
+	var clean [][2]uint64
 	for line := range strings.Lines(string(areas)) {
 		switch f := strings.Fields(line); {
 		case len(f) > 5 && f[1][1] != 'w' && f[5][0] == '/': // the head of an area that is read from a file
@@ -81,7 +82,10 @@ func GiveBack() {
 		case len(f) > 4 && strings.Contains(f[0], "-"):
 			from, to = 0, 0
 		case len(f) > 1 && f[0] == "Anonymous:" && f[1] == "0": // the loader has changed nothing in it
-			_, _, _ = syscall.Syscall(syscall.SYS_MADVISE, uintptr(from), uintptr(to-from), syscall.MADV_DONTNEED)
+			clean = append(clean, [2]uint64{from, to - from})
 		}
+	}
+	for _, area := range clean { // last, or the code above would be back at once
+		_, _, _ = syscall.Syscall(syscall.SYS_MADVISE, uintptr(area[0]), uintptr(area[1]), syscall.MADV_DONTNEED)
 	}
 }
