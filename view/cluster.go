@@ -33,13 +33,17 @@ func (s *survey) quorum() {
 		if s.r.Age > s.promise() {
 			f.Severity = Act
 		}
+		if missing != nil {
+			f.Cause = "no answer from " + listed(missing) + "; the other voters are electing one, or cannot reach each other"
+			f.advise(startNode(listed(missing)))
+		}
 		if 2*s.VotersAlive > s.Voters || missing == nil {
 			f.advise(advise("Check the network between the voters", "nodes", "--stale"))
 			return
 		}
 		f.Severity, f.Headline = Act, "there is no quorum, so nothing can be decided"
 		f.Cause = fmt.Sprintf("no answer from %s: that leaves %d of %d voters, and it takes %d; exclusive children stop", listed(missing), s.VotersAlive, s.Voters, s.Voters/2+1)
-		f.advise(startNode(listed(missing)), advise("If they are lost for good, recover from this node", "recover", "--help"))
+		f.advise(advise("If they are lost for good, recover from this node", "recover", "--help"))
 	})
 }
 
