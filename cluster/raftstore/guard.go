@@ -24,6 +24,7 @@ type guard struct {
 	dir      string
 	deadline time.Duration
 	fatal    func(error)
+	threads  func() threads // nil in memory; see starved.go
 
 	mu       sync.Mutex
 	failed   error
@@ -137,11 +138,12 @@ type watchdog struct {
 	timer *time.Timer
 	left  int
 	done  bool
+	starvation
 }
 
 // watch reports a failure unless stop is called within limit.
 func (g *guard) watch(what string, limit time.Duration) *watchdog {
-	w := &watchdog{left: ticks}
+	w := &watchdog{left: ticks, starvation: starvation{read: g.threads}}
 	w.mu.Lock() // the timer may fire before it is assigned
 	defer w.mu.Unlock()
 	w.timer = time.AfterFunc(limit/ticks, func() {
@@ -159,7 +161,10 @@ func (w *watchdog) expired(step time.Duration) bool {
 	if w.done {
 		return false
 	}
-	if w.left--; w.left > 0 {
+	if !w.excuses(step) {
+		w.left--
+	}
+	if w.left > 0 {
 		w.timer.Reset(step)
 		return false
 	}

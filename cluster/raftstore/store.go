@@ -113,7 +113,7 @@ func assemble(cfg Config, db *disk, has contentsOf) (*Store, error) {
 	}
 	s := newStore(cfg, db, files, db)
 	s.disk, s.sizes.all = db, has.sizes
-	s.snaps.dir = cfg.Dir
+	s.snaps.dir, s.guard.threads = cfg.Dir, readThreads
 	s.committed.open(cfg.Dir)
 	if err := s.checkSnapshots(has); err != nil {
 		return nil, err
@@ -234,9 +234,11 @@ func syncDirs(dirs ...string) error {
 func exit(l *slog.Logger, err error) {
 	time.AfterFunc(time.Second, func() { os.Exit(1) })
 	if !isFull(err) { // then it is no riddle
+		// The reason comes first: the stacks of thousands of functions may take longer than is left.
+		fmt.Fprint(os.Stderr, journal.Text(slog.LevelInfo, fmt.Sprintf("fatal: %v\n\n", err)))
 		stacks := make([]byte, 1<<20)
 		stacks = stacks[:runtime.Stack(stacks, true)]
-		fmt.Fprint(os.Stderr, journal.Text(slog.LevelInfo, fmt.Sprintf("fatal: %v\n\n%s\n", err, stacks)))
+		fmt.Fprint(os.Stderr, journal.Text(slog.LevelInfo, fmt.Sprintf("%s\n", stacks)))
 	}
 	l.Error("storage failed, the process exits", "error", err)
 	os.Exit(1)
