@@ -26,6 +26,25 @@ func look[T any](ctx context.Context, s *Server, in Asked, see func(*picture) (T
 	if err := s.fresh(ctx, in); err != nil {
 		return nil, err
 	}
+	return answerFrom(s, in, see)
+}
+
+// lookAtAll is look for a read of all children. They take turns, so that they leave a large cluster's leader a
+// processor, and nothing is computed for a client that has given up.
+func lookAtAll[T any](ctx context.Context, s *Server, in Asked, see func(*picture) (T, error)) (*answer[T], error) {
+	if err := s.fresh(ctx, in); err != nil {
+		return nil, err
+	}
+	select {
+	case s.listing <- struct{}{}:
+		defer func() { <-s.listing }()
+		return answerFrom(s, in, see)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func answerFrom[T any](s *Server, in Asked, see func(*picture) (T, error)) (*answer[T], error) {
 	var a answer[T]
 	var err error
 	a.Index = s.pictureFor(in, func(p *picture) { a.Body, err = see(p) })
@@ -36,7 +55,7 @@ func look[T any](ctx context.Context, s *Server, in Asked, see func(*picture) (T
 }
 
 func (s *Server) getStatus(ctx context.Context, in *Asked) (*answer[Status], error) {
-	return look(ctx, s, *in, func(p *picture) (Status, error) { return p.status(), nil })
+	return lookAtAll(ctx, s, *in, func(p *picture) (Status, error) { return p.status(), nil })
 }
 
 func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]NodeStatus], error) {
@@ -44,7 +63,7 @@ func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]NodeStatus]
 }
 
 func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]TreeStatus], error) {
-	return look(ctx, s, *in, func(p *picture) ([]TreeStatus, error) { return p.trees(), nil })
+	return lookAtAll(ctx, s, *in, func(p *picture) ([]TreeStatus, error) { return p.trees(), nil })
 }
 
 func (s *Server) getTree(ctx context.Context, in *named) (*answer[TreeStatus], error) {

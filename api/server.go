@@ -41,7 +41,7 @@ type Server struct {
 	// waiting for a leader must still be able to become the leader.
 	// So have those of root on this machine: others may come from anywhere.
 	fromClients, fromNodes, fromRoot gates
-	hashing                          chan struct{}
+	hashing, listing                 chan struct{}
 	failures                         failures
 	used                             chan string // names of grants whose use is to be noted
 
@@ -62,7 +62,7 @@ func New(cfg Config) (*Server, error) {
 	cfg.MaxStreams = cmp.Or(cfg.MaxStreams, 256)
 	s := &Server{
 		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]rule),
-		fromClients: newGates(cfg.MaxStreams), fromNodes: newGates(cfg.MaxStreams), fromRoot: newGates(cfg.MaxStreams), hashing: make(chan struct{}, 1), used: make(chan string, 16),
+		fromClients: newGates(cfg.MaxStreams), fromNodes: newGates(cfg.MaxStreams), fromRoot: newGates(cfg.MaxStreams), hashing: make(chan struct{}, 1), listing: make(chan struct{}, 1), used: make(chan string, 16),
 	}
 	for _, name := range append([]string{"localhost", cfg.Self.Name}, cfg.Hosts...) {
 		s.hosts[strings.ToLower(name)] = true

@@ -69,6 +69,8 @@ type picture struct {
 	v         fsm.View
 	names     names
 	explained int
+	// afterwards completes the answer once the state is no longer locked.
+	afterwards []func()
 }
 
 // picture calls look with the present state and facts, and returns the index of the state.
@@ -78,10 +80,14 @@ func (s *Server) picture(look func(*picture)) (index uint64) { return s.pictureF
 func (s *Server) pictureFor(in Asked, look func(*picture)) (index uint64) {
 	f := s.gather()
 	f.known = s.known(in)
+	p := &picture{facts: f, Asked: in}
 	s.machine(f.known).View(func(v fsm.View) {
-		index = v.Index()
-		look(&picture{facts: f, Asked: in, v: v, names: namesOf(v)})
+		index, p.v, p.names = v.Index(), v, namesOf(v)
+		look(p)
 	})
+	for _, complete := range p.afterwards {
+		complete()
+	}
 	return index
 }
 
@@ -243,7 +249,8 @@ func (p *picture) trees() []TreeStatus {
 	return trees
 }
 
-// tree returns the status of a tree; with all, its supervisors are included.
+// tree returns the status of a tree; with all, its supervisors are included. The reasons of its children
+// are complete when pictureFor returns.
 func (p *picture) tree(t *supervisor.Tree, all bool) TreeStatus {
 	st := TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []ChildStatus{}, Rollout: p.rollout(t), After: t.Spec().After, WaitsFor: p.awaits(t.Name())}
 	if root, ok := t.Child(t.Name()); ok {
@@ -254,14 +261,25 @@ func (p *picture) tree(t *supervisor.Tree, all bool) TreeStatus {
 		spec := t.Shape()
 		strategiesOf(spec.Name, spec.Children, strategies)
 	}
-	for _, c := range t.Children() {
+	size, _ := t.Size()
+	st.Children = slices.Grow(st.Children, size)
+	reasons := make([]supervisor.Reason, 0, size)
+	t.EachStatus(func(c tree.Status, r supervisor.Reason) {
 		if c.Supervisor && !all {
-			continue
+			return
+		}
+		if p.known != nil && c.Node == p.known.self { // it may have another reason
+			c.Reason, r = r.String(), supervisor.Reason{}
 		}
 		child := p.child(c)
 		child.Strategy = strategies[c.Path]
-		st.Children = append(st.Children, child)
-	}
+		st.Children, reasons = append(st.Children, child), append(reasons, r)
+	})
+	p.afterwards = append(p.afterwards, func() {
+		for i, r := range reasons {
+			st.Children[i].Reason = joined(p.names.text(r.String()), st.Children[i].Reason)
+		}
+	})
 	return st
 }
 

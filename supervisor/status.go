@@ -202,16 +202,10 @@ func (t *Tree) takeChanged() []*node {
 // are leaving come last.
 func (t *Tree) Children() []tree.Status {
 	var all []tree.Status
-	t.root.walk(func(n *node) {
-		if n.parent != nil {
-			all = append(all, t.status(n))
-		}
+	t.EachStatus(func(s tree.Status, r Reason) {
+		s.Reason = r.String()
+		all = append(all, s)
 	})
-	for _, n := range t.leaving() {
-		if t.outgoing[n.path] == nil { // the supervisor that has its path is stopping
-			all = append(all, t.status(n))
-		}
-	}
 	return all
 }
 
@@ -246,11 +240,13 @@ func (t *Tree) reason(n *node) string {
 	return last.InWords().Sentence
 }
 
-func (t *Tree) status(n *node) tree.Status {
+func (t *Tree) status(n *node) tree.Status { return t.statusWith(n, t.reason(n)) }
+
+func (t *Tree) statusWith(n *node, reason string) tree.Status {
 	l := &n.life
 	s := tree.Status{
 		Path: n.path, Phase: l.Phase, Node: l.Node, Epoch: l.Epoch, Restarts: l.Restarts, Moves: l.Moves,
-		Since: l.Since, Budget: n.budget(), Reason: t.reason(n),
+		Since: l.Since, Budget: n.budget(), Reason: reason,
 		Exclusive: n.exclusive || l.Exclusive, Generation: l.Generation, Turn: n.turn(), Paused: n.paused(),
 	}
 	if !n.worker() {
