@@ -64,10 +64,7 @@ func (l *lab) withFleet(ctx context.Context, nodes int, measure func(context.Con
 	if row.Err() != nil {
 		err = context.Cause(row)
 	}
-	for _, h := range f.hosts {
-		h.end()
-		h.client.Close()
-	}
+	f.stop()
 	if err != nil && ctx.Err() == nil || l.keepLogs != "" {
 		l.say("logs and exit codes of the nodes are in %s", f.logs)
 	} else {
@@ -140,11 +137,16 @@ func (f *fleet) start(h *host) error {
 	return nil
 }
 
-// end kills a host.
-func (h *host) end() {
-	h.expected.Store(true)
-	h.kill()
-	<-h.logged
+// stop kills all hosts at once, so that none answers the end of another.
+func (f *fleet) stop() {
+	for _, h := range f.hosts {
+		h.expected.Store(true)
+		_ = h.cmd.Process.Kill() // it may have ended
+	}
+	for _, h := range f.hosts {
+		<-h.logged
+		h.client.Close()
+	}
 }
 
 // ask has a host do something.

@@ -18,6 +18,7 @@ func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
 		rules:   p.apart.rulesFor(req),
 		only:    -1,
 		ports:   p.ports,
+		terse:   p.terse,
 	}
 	if req.Kin != "" && req.Placement.Instances == tree.ApartStrictly {
 		q.others = p.others(req)
@@ -134,10 +135,14 @@ type query struct {
 	needs []string // keys of Needs, sorted
 	rules []apartRule
 	ports listeners
-	only  int // index of the Only node; -1 if Only is not set, or there is no such node
+	terse bool // the frequent reasons are not put into words
+	only  int  // index of the Only node; -1 if Only is not set, or there is no such node
 	// others counts the instances on a node that this one must not share it with; nil if it may.
 	others func(node int) int
 }
+
+// unsaid stands for a reason that nobody reads.
+const unsaid = "does not fit"
 
 // refuse says why node i does not fit; "" if it does.
 func (q *query) refuse(i int, n *Node) string {
@@ -162,16 +167,8 @@ func (q *query) refuse(i int, n *Node) string {
 	if why, lacks := n.Lacks[q.Starts]; lacks {
 		return why
 	}
-	if n.Used.Children >= MaxChildren {
-		return fmt.Sprintf("has %d children, the limit of a node", n.Used.Children)
-	}
-	if ask := asked(q.Placement.CPU); !fits(ask, n.CPU, n.Used.CPU) {
-		return "asks " + cores(ask) + ", " +
-			thousandths(free(n.CPU, n.Used.CPU)) + " of " + thousandths(n.CPU) + " are free"
-	}
-	if ask := asked(q.Placement.Memory); !fits(ask, n.Memory, n.Used.Memory) {
-		return "asks " + bytesUp(ask) + " memory, " +
-			bytesDown(free(n.Memory, n.Used.Memory)) + " of " + bytesDown(n.Memory) + " are free"
+	if reason := q.refuseRoom(n); reason != "" {
+		return reason
 	}
 	for _, r := range q.rules {
 		if reason := r.refuse(i, q.Path); reason != "" {
@@ -184,11 +181,28 @@ func (q *query) refuse(i int, n *Node) string {
 	return ""
 }
 
+func (q *query) refuseRoom(n *Node) string {
+	cpu, memory := asked(q.Placement.CPU), asked(q.Placement.Memory)
+	switch full, hasCPU := n.Used.Children >= MaxChildren, fits(cpu, n.CPU, n.Used.CPU); {
+	case !full && hasCPU && fits(memory, n.Memory, n.Used.Memory):
+		return ""
+	case q.terse:
+		return unsaid
+	case full:
+		return fmt.Sprintf("has %d children, the limit of a node", n.Used.Children)
+	case !hasCPU:
+		return "asks " + cores(cpu) + ", " + thousandths(free(n.CPU, n.Used.CPU)) + " of " + thousandths(n.CPU) + " are free"
+	}
+	return "asks " + bytesUp(memory) + " memory, " + bytesDown(free(n.Memory, n.Used.Memory)) + " of " + bytesDown(n.Memory) + " are free"
+}
+
 func (q *query) refuseLabels(n *Node) string {
 	for _, key := range q.needs {
 		want := q.Placement.Needs[key]
 		have, ok := n.Labels[key]
 		switch {
+		case q.terse && (!ok || have != want):
+			return unsaid
 		case !ok:
 			return "needs " + key + "=" + want + ", the node has no label " + key
 		case have != want:

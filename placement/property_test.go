@@ -145,6 +145,9 @@ func TestPlaceAllProperties(t *testing.T) {
 		var reqs []tree.Request
 		for i := range rapid.IntRange(1, 13).Draw(t, "requests") {
 			reqs = append(reqs, drawRequest(t, i))
+			if i > 0 && rapid.Bool().Draw(t, "asks the same") {
+				reqs[i].Placement = reqs[i-1].Placement
+			}
 			// The request's own earlier life counts against the following ones, and an Input with
 			// one node per path cannot say so.
 			delete(in.Where, reqs[i].Path)
@@ -162,7 +165,24 @@ func TestPlaceAllProperties(t *testing.T) {
 			c.placed(req, got[i].Node)
 		}
 		checkCapacity(t, in, c.Input)
+		checkChoose(t, reqs, in, got)
 	})
+}
+
+// checkChoose: it makes the same choices for the same reasons, also with InTree.
+func checkChoose(t *rapid.T, reqs []tree.Request, in Input, want []Result) {
+	in.InTree = func(name string, visit func(path, node string)) {
+		for path, node := range in.Where {
+			if tree.TreeName(path) == name {
+				visit(path, node)
+			}
+		}
+	}
+	for i, got := range Choose(reqs, in) {
+		if got.Node != want[i].Node || got.Node != "" && got.Why != want[i].Why {
+			t.Fatalf("request %d: Choose says %+v, PlaceAll %+v", i, got, want[i])
+		}
+	}
 }
 
 // checkCapacity: nothing placed may fill a node beyond its capacity.

@@ -1,0 +1,39 @@
+package agent_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/link"
+)
+
+// TestKeptOrders: in a new session what the leader calls kept goes on, with its lease, and the rest stops.
+func TestKeptOrders(t *testing.T) {
+	leased(t, func(t *testing.T, n *tenant) {
+		n.start()
+		kept, dropped, waiting := exclusive("shop/a", 1), run("shop/b", 1), delayed("shop/c", 1, time.Hour)
+		kept.Digest, dropped.Digest, waiting.Digest = 11, 12, 13
+		p := n.connect(1, 1, kept, dropped, waiting)
+		p.grant(1, 1)
+		time.Sleep(time.Second)
+		reconnect := func(want ...uint64) {
+			t.Helper()
+			p.Close()
+			p = n.accept()
+			if held := p.hello().Held; !slices.Equal(held, want) {
+				t.Fatalf("it holds %v, want %v", held, want)
+			}
+		}
+		reconnect(11, 12)
+		p.send(link.Down{Term: 2, Index: 2, Full: true, Kept: []uint64{11}})
+		for range 20 { // longer than a lease
+			p.grant(2, 2)
+		}
+		n.running(kept.Ref)
+		reconnect(11)
+		p.send(link.Down{Term: 3, Index: 3, Full: true, Orders: []link.Order{exclusive("shop/a", 1)}}) // a leader without digests
+		reconnect()
+		n.running(kept.Ref)
+	})
+}
