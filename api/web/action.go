@@ -22,7 +22,7 @@ const (
 	typedAbove = 10
 	maxWhy     = 160 // bytes
 	// A dialog names so many rounds of a dry run, and so many children of each.
-	shownRounds, shownSteps = 12, 4
+	shownRounds, shownSteps = 12, 3
 )
 
 // operations are all that the dashboard does. What cannot be taken back is left to the command line.

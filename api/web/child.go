@@ -57,11 +57,14 @@ func (p *page) ofWorker(t *supervisor.Tree, c supervisor.Outline) {
 		b.Next = ""
 	}
 	b.Peak, b.Limit = proposeLimit(p.usageOf(c.Status), slices.ContainsFunc(p.list.Problems, func(q view.Problem) bool {
-		return q.Kind == view.OutOfMemory && q.Path == c.Path
+		return q.Kind == view.OutOfMemory && concerns(&q, c.Path)
 	}))
 	p.add("budgets", b)
 	var why story
-	for _, d := range slices.Backward(history) {
+	for i, d := range slices.Backward(history) {
+		if d.Verdict == tree.VerdictUp && i < len(history)-1 {
+			continue // the lanes show it
+		}
 		e := event{Key: fmt.Sprint(d.Index, ".", d.Pos, d.Verdict), At: p.when(p.wall(d.Time)), Shape: shapeOfDecision(&d)}
 		e.Text = strings.TrimPrefix(p.text(d.Sentence), c.Path+" ")
 		if d.Times() > 1 {

@@ -51,8 +51,8 @@ type treeRow struct {
 	Bars     string // an SVG path
 }
 
-// census counts workers: those that run, that should run, and all.
-type census struct{ Up, Wanted, All int }
+// census counts workers: those that run, that should run, that are down, and all.
+type census struct{ Up, Wanted, Down, All int }
 
 func (n *census) count(c supervisor.Inspected) {
 	if !c.Worker() {
@@ -63,6 +63,8 @@ func (n *census) count(c supervisor.Inspected) {
 	}
 	if c.Phase() == tree.PhaseRunning {
 		n.Up++
+	} else if isDown(c.Phase()) {
+		n.Down++
 	}
 }
 

@@ -54,7 +54,12 @@ func (f *frame) compose(ctx context.Context, m Moment) *rendering {
 	if kind != "time" {
 		p.usage = f.source.Usage(ctx, kind != "")
 	}
-	p.markProblems()
+	p.markProblems(func(path string) string {
+		if kind == "n" || name != "" && under(name, path) {
+			return path
+		}
+		return tree.TreeName(path)
+	})
 	m.Machine.View(func(v fsm.View) {
 		p.v, p.names, p.moment.Now = v, view.NamesOf(v), max(m.Now, v.Clock())
 		p.add("top", p.top())

@@ -1,7 +1,7 @@
 package web
 
 import (
-	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/access"
@@ -36,13 +36,27 @@ type problem struct {
 // remedy is advice or, with a URL, a button.
 type remedy struct{ Text, URL, Command string }
 
-func (p *page) markProblems() {
+// markProblems notes the worst problem of each path that the page shows. as returns the path under
+// which it shows a worker: its own, or that of its tree.
+func (p *page) markProblems(as func(path string) string) {
 	p.worst = make(map[string]shape)
 	for _, q := range p.list.Problems {
-		for path := cmp.Or(q.Culprit, q.Path); path != "" && q.Severity != view.Note; path = parentOf(path) {
-			p.worst[path] = p.worst[path].or(shape(q.Severity))
+		s := shape(q.Severity)
+		for _, paths := range [][]string{{q.Path, q.Culprit}, q.Affects} {
+			for _, path := range paths {
+				for path = as(path); path != "" && s.trouble() > p.worst[path].trouble(); path = parentOf(path) {
+					p.worst[path] = s
+				}
+			}
 		}
 	}
+}
+
+// concerns tells whether a problem is about a path, or anything below it.
+func concerns(q *view.Problem, top string) bool {
+	below := func(path string) bool { return under(top, path) }
+	return below(q.Path) || below(q.Culprit) || slices.ContainsFunc(q.Affects, below) ||
+		len(q.Affects) == 0 && q.Culprit == "" && q.Path != "" && under(q.Path, top)
 }
 
 // problems lists those that a page is about.
@@ -59,9 +73,11 @@ func (p *page) problems(home bool, about func(*view.Problem) bool) problemList {
 }
 
 func (p *page) problem(q *view.Problem) problem {
-	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: q.Headline, Cause: sentence(p.text(q.Cause))}
+	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: q.Headline, Cause: p.capitalized(sentence(p.text(q.Cause)))}
 	subject := link{Text: q.Path, URL: pathURL(q.Path)}
-	if q.Path == "" {
+	if strings.HasPrefix(q.Headline, q.Culprit+" ") {
+		subject = link{Text: q.Culprit, URL: pathURL(q.Culprit)}
+	} else if q.Path == "" {
 		subject = link{Text: q.Node, URL: nodeURL(q.Node)}
 	}
 	if rest, ok := strings.CutPrefix(q.Headline, subject.Text+" "); ok && subject.URL != p.path {
@@ -84,7 +100,10 @@ func (p *page) problem(q *view.Problem) problem {
 	if !q.Since.IsZero() {
 		one.Since, one.Age = p.when(q.Since), view.Span(p.list.Now.Sub(q.Since))
 	}
-	for _, r := range q.Remedies {
+	for i, r := range q.Remedies {
+		if i > 0 && r.Command == "selfware-node logs "+q.Culprit {
+			continue // there is a link
+		}
 		step := remedy{Text: sentence(r.Text), Command: r.Command}
 		if r.Action != "" && p.mayOffer(r.Action) {
 			if one.Off = p.off; p.off == "" {
@@ -99,4 +118,13 @@ func (p *page) problem(q *view.Problem) problem {
 // mayOffer: rights for one tree do not reach to nodes.
 func (p *page) mayOffer(operation string) bool {
 	return p.rights.Tree == "" || !(view.Action{Operation: operation}).OnNode()
+}
+
+// capitalized begins a sentence with a capital, if its first word is no name.
+func (p *page) capitalized(text string) string {
+	word, _, _ := strings.Cut(text, " ")
+	if _, err := p.v.Node(word); err == nil || word == "" || p.v.Tree(word) != nil || strings.ContainsFunc(word, func(r rune) bool { return r < 'a' || r > 'z' }) {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
 }

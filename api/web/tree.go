@@ -38,7 +38,7 @@ func (p *page) ofPath(path string) {
 	}
 	p.offerVerbs(&h, t, c, n)
 	p.add("head", h)
-	p.add("problems", p.problems(false, func(q *view.Problem) bool { return q.Path != "" && (under(path, q.Path) || under(q.Path, path)) }))
+	p.add("problems", p.problems(false, func(q *view.Problem) bool { return concerns(q, path) }))
 	switch {
 	case !c.Supervisor:
 		p.ofWorker(t, c)
@@ -96,16 +96,21 @@ func (p *page) describeSupervisor(h *head, t *supervisor.Tree, c supervisor.Outl
 	}
 }
 
+// isDown: only an operator starts it again.
+func isDown(p tree.Phase) bool {
+	return p == tree.PhaseFailed || p == tree.PhaseStopped || p == tree.PhaseFinished
+}
+
 // offerVerbs adds the actions that would change something.
 func (p *page) offerVerbs(h *head, t *supervisor.Tree, c supervisor.Outline, n census) {
-	down := c.Phase == tree.PhaseFailed || c.Phase == tree.PhaseStopped || c.Phase == tree.PhaseFinished
+	down := isDown(c.Phase)
 	_, job := t.Job(c.Path)
 	spec := t.Spec()
 	for _, verb := range []struct {
 		label string
 		makes bool
 	}{
-		{"Start", down || c.Supervisor && n.Up < n.All},
+		{"Start", down || c.Supervisor && n.Down > 0},
 		{"Restart", !down && c.Phase != tree.PhaseScheduled},
 		{"Move", !down && !job},
 		{"Scale", c.Supervisor && c.Path != t.Name() && spec.Pool(c.Path) != nil},
@@ -162,8 +167,8 @@ func (p *page) childRow(path string, explained *int) childRow {
 			row.Note = p.text(r.Why)
 		}
 	}
-	for i := range p.list.Problems {
-		if q := &p.list.Problems[i]; q.Path == path && row.Note == "" {
+	for i := 0; i < len(p.list.Problems) && row.Shape.trouble() > 0; i++ {
+		if q := &p.list.Problems[i]; row.Note == "" && strings.HasPrefix(q.Headline, path+" ") {
 			row.Note = strings.TrimPrefix(q.Headline, path+" ")
 		}
 	}

@@ -109,10 +109,12 @@ func (c *Cluster) Verb(verb, path, why string) {
 }
 
 // Write adds a line to the log of a worker.
-func (c *Cluster) Write(path, text string) {
+func (c *Cluster) Write(path, text string) { c.log(path, text, false) }
+
+func (c *Cluster) log(path, text string, event bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.output[path] = append(c.output[path], web.LogLine{Time: start.Add(c.at), Text: text})
+	c.output[path] = append(c.output[path], web.LogLine{Time: start.Add(c.at), Text: text, Event: event})
 }
 
 // End ends the run of a worker as the event says, and lets five seconds pass.

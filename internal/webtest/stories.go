@@ -40,7 +40,7 @@ children:
 // Ways for a run to end.
 var (
 	Exit3       = tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitError, Code: 3}
-	OutOfMemory = tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGKILL", OOM: tree.OOMLimit, Detail: "out of memory at its limit of 256MiB"}
+	OutOfMemory = tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGKILL", OOM: tree.OOMLimit, Detail: "out of memory: killed at its limit of 256 MiB"}
 )
 
 // Crawl is a tree with so many children, below four supervisors.
@@ -62,6 +62,7 @@ func (c *Cluster) BadConfig() {
 
 // Leak has shop/web/api run out of memory.
 func (c *Cluster) Leak() {
+	c.log("shop/web/api", fmt.Sprintf("run %d started", c.Status("shop/web/api").Restarts+1), true)
 	for _, line := range []string{"listening on :8080", "cache: 0.4 M entries", "cache: 1.9 M entries"} {
 		c.Write("shop/web/api", line)
 		c.Pass(4 * time.Second)

@@ -58,8 +58,8 @@ function drawStrip(canvas) {
       next += Number(count);
       for (let i = first; kind === letter && i < next; i++) {
         const x = Math.floor(i / rows) * size, y = margin + i % rows * rowHeight;
-        if (kind === 'a' || kind === 'w') pen.fillRect(x, 0, Math.max(side, 2), rows * rowHeight + (kind === 'a' ? 2 : 1) * margin);
-        else pen.fillRect(x, y, side, side);
+        if (kind === 'a' || kind === 'w') pen.fillRect(x, 0, Math.max(side, margin), rows * rowHeight + (kind === 'a' ? 2 : 1) * margin);
+        else pen.fillRect(x, y, side, size > 2 ? side : size);
         if (kind === 'o' && side > 2) pen.clearRect(x + 1, y + 1, side - 2, side - 2);
       }
     }
