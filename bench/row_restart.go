@@ -57,6 +57,9 @@ func (l *lab) rowRestart(ctx context.Context) error {
 		return err
 	}
 	l.reportRestarts(loop, bolt, wal, far, near)
+	if err := l.reportLogCost(ctx, far.name); err != nil {
+		return err
+	}
 	return l.forgetAll(ctx, "far", "near")
 }
 
