@@ -71,7 +71,9 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	}
 	l.Phase, l.Spawned, l.PID = tree.PhaseRunning, true, ev.PID
 	t.become(n, l)
-	t.decide(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, say("runs", num(ev.PID)))
+	if !t.opens(n, tree.VerdictUp) {
+		t.decide(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, say("runs", num(ev.PID)))
+	}
 	return nil
 }
 

@@ -131,7 +131,7 @@ func pointers(ds []tree.Decision, to []*tree.Decision) []*tree.Decision {
 // addToHistory adds a decision about n. If there are too many then, another one goes.
 func (t *Tree) addToHistory(n *node, d *tree.Decision) {
 	if t.openings != nil {
-		t.openings[n.ord].add(d)
+		t.openings[n.ord].add(t.variantOf(*d))
 		return
 	}
 	t.unpacked = append(n.history.unpack(n.path, t.unpacked[:0]), *d)
@@ -157,6 +157,10 @@ func (t *Tree) decisions(n *node, ds []tree.Decision) []tree.Decision {
 
 // lastDecision returns the newest decision about n; it has no verdict if there is none.
 func (t *Tree) lastDecision(n *node) tree.Decision {
+	if t.openings != nil && t.openings[n.ord].later != nil {
+		r := t.openings[n.ord].later
+		return r.kept[(r.oldest+len(r.kept)-1)%len(r.kept)].decision(n.path)
+	}
 	if ds := t.opening(n); len(ds) > 0 {
 		return ds[len(ds)-1]
 	}

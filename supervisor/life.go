@@ -35,10 +35,10 @@ func (t *Tree) become(n *node, l life) {
 	}
 	t.count(n, bool2int(n.holdsUp(&l))-bool2int(n.holdsUp(&old)),
 		bool2int(l.Phase == tree.PhaseStopping)-bool2int(old.Phase == tree.PhaseStopping), bool2int(n.notUp(&l))-bool2int(n.notUp(&old)))
-	t.countBatch(n, old, -1)
-	t.countBatch(n, l, +1)
-	t.countLeased(old, -1)
-	t.countLeased(l, +1)
+	t.countBatch(n, &old, -1)
+	t.countBatch(n, &l, +1)
+	t.countLeased(&old, -1)
+	t.countLeased(&l, +1)
 	if old.Node != l.Node && t.host == "" {
 		t.index(n, old.Node, l.Node)
 	}
@@ -83,7 +83,7 @@ type batch struct {
 	epoch tree.Epoch
 }
 
-func (t *Tree) countBatch(n *node, l life, d int) {
+func (t *Tree) countBatch(n *node, l *life, d int) {
 	if l.Phase != tree.PhaseStopping {
 		return
 	}
@@ -97,7 +97,7 @@ func (t *Tree) countBatch(n *node, l life, d int) {
 }
 
 // countLeased counts, per node, the exclusive lives that may have a process.
-func (t *Tree) countLeased(l life, d int) {
+func (t *Tree) countLeased(l *life, d int) {
 	if !l.Exclusive || !l.held() {
 		return
 	}
@@ -123,7 +123,7 @@ func (t *Tree) index(n *node, from, to string) {
 
 // touch notes that n's order, request or status may have changed.
 func (t *Tree) touch(n *node) {
-	if n.parent == nil {
+	if n.parent == nil && n != t.root {
 		n = cmp.Or(t.byPath[n.path], n) // its path may belong to a supervisor now
 	}
 	if t.outdate(n); n.parent != nil && n.parent.policy.Shared() {
@@ -267,7 +267,7 @@ func (t *Tree) release() {
 		case !n.waits():
 		case l.Phase == tree.PhaseStarting && t.mayStart(n):
 			l.Released, l.Generation = true, t.at.Generation
-			t.countLeased(*l, +1)
+			t.countLeased(l, +1)
 			t.touch(n)
 		case l.Phase == tree.PhaseStopping && t.mayStop(n):
 			l.Halted = true
@@ -350,7 +350,7 @@ func (t *Tree) recount() {
 	t.sumChildren()
 	clear(t.stopping)
 	for _, n := range t.byPath { // order-free: sums
-		t.countBatch(n, n.life, +1)
+		t.countBatch(n, &n.life, +1)
 	}
 	t.unblockAll()
 }

@@ -89,7 +89,7 @@ type Child struct {
 // Builder builds a Supervisor. Use New to make one.
 type Builder struct {
 	spec     tree.Spec
-	children []Child
+	children []added
 	// Of the outermost supervisor only; but listeners of others hear of their own children.
 	log         chan<- Entry
 	logger      *slog.Logger
@@ -125,12 +125,13 @@ func (b *Builder) WithRetryAfter(d time.Duration) *Builder {
 
 // AddChild adds a permanent child. Children start in the order in which they are added.
 func (b *Builder) AddChild(id string, c Component) *Builder {
-	return b.Add(Child{ID: id, Component: c})
+	b.children = push(b.children, added{id: id, Component: c})
+	return b
 }
 
 // Add adds a child with its own settings.
 func (b *Builder) Add(c Child) *Builder {
-	b.children = push(b.children, c)
+	b.children = push(b.children, added{c.ID, c.Component, &c})
 	return b
 }
 
@@ -144,13 +145,10 @@ func (b *Builder) Build() (*Supervisor, error) {
 		}
 		s.listeners = append(s.listeners, n)
 	}
-	s.spec.Children = make([]tree.ChildSpec, 0, len(b.children))
-	for _, c := range b.children {
-		if err := s.add(c); err != nil {
-			return nil, err
-		}
+	if err := s.addAll(b.children); err != nil {
+		return nil, err
 	}
-	if err := s.spec.Validate(); err != nil {
+	if err := s.validate(); err != nil {
 		return nil, err
 	}
 	if w := b.spec.RestartPolicy.MaxSeconds; w < shortest && b.countsRestarts() {
@@ -174,7 +172,7 @@ func tooShort(path, field string, d time.Duration) error {
 // does not.
 func (b *Builder) countsRestarts() bool {
 	return b.spec.RestartPolicy.MaxRestarts > 0 ||
-		slices.ContainsFunc(b.children, func(c Child) bool { return c.MaxRestarts != nil && *c.MaxRestarts > 0 })
+		slices.ContainsFunc(b.children, func(a added) bool { most := a.child().MaxRestarts; return most != nil && *most > 0 })
 }
 
 // inProcess stands for the program that a worker of the cluster has.
@@ -182,7 +180,10 @@ var inProcess = &tree.Program{Argv: []string{"(in this process)"}}
 
 // Supervisor is a tree of components, checked and ready to start.
 type Supervisor struct {
-	spec tree.Spec
+	// spec leaves out the children that borrow a spec (local_spec.go); whole returns it with them.
+	spec     tree.Spec
+	whole    func() tree.Spec
+	children []added
 	// workers are all workers of the tree in start order, including those of nested supervisors
 	// and each replica.
 	workers []work
@@ -229,7 +230,7 @@ func (s *Supervisor) add(c Child) error {
 		spec.Supervisor = &tree.SupervisorSpec{
 			Strategy: nested.spec.Strategy, RestartPolicy: nested.spec.RestartPolicy, AutoShutdown: nested.spec.AutoShutdown,
 		}
-		spec.Children = nested.spec.Children
+		spec.Children = nested.Spec().Children
 		s.workers = append(s.workers, nested.workers...)
 		for _, n := range nested.listeners {
 			s.listeners = append(s.listeners, n.within(c.ID))
@@ -243,7 +244,7 @@ func (s *Supervisor) add(c Child) error {
 			s.workers = append(s.workers, work{c.Component, cmp.Or(c.Grace, tree.DefaultGrace), c.Heartbeat, c.Ready})
 		}
 	}
-	s.spec.Children = append(s.spec.Children, spec)
+	s.spec.Children = push(s.spec.Children, spec)
 	return nil
 }
 
@@ -251,7 +252,12 @@ func (s *Supervisor) add(c Child) error {
 func (s *Supervisor) Name() string { return s.spec.Name }
 
 // Spec returns the spec of the tree. Do not change it.
-func (s *Supervisor) Spec() tree.Spec { return s.spec }
+func (s *Supervisor) Spec() tree.Spec {
+	if s.whole == nil {
+		return s.spec
+	}
+	return s.whole()
+}
 
 // Start starts the children in order and returns at once. When ctx ends, they are all stopped,
 // the last one first; if it has ended already, none starts. If the Supervisor is already running,

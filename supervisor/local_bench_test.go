@@ -90,6 +90,26 @@ func startSuture(b *testing.B, workers []*worker) func() {
 	}
 }
 
+// startBare is the floor: a goroutine and a context for each worker, and no supervisor.
+func startBare(_ *testing.B, workers []*worker) func() {
+	var all sync.WaitGroup
+	cancels := make([]context.CancelFunc, len(workers))
+	for i, w := range workers {
+		ctx, cancel := context.WithCancel(context.Background())
+		cancels[i] = cancel
+		all.Go(func() {
+			for w.run(ctx) != nil {
+			}
+		})
+	}
+	return func() {
+		for _, cancel := range cancels {
+			cancel()
+		}
+		all.Wait()
+	}
+}
+
 // figures are what was measured, by unit: one value a turn.
 type figures map[string][]float64
 
@@ -235,7 +255,7 @@ func BenchmarkLocalMany(b *testing.B) {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			f := make(figures)
 			for b.Loop() {
-				for _, r := range rivals {
+				for _, r := range append(rivals, rival{"bare", startBare}) {
 					benchMany(b, r, n, empty, f)
 				}
 			}

@@ -63,15 +63,6 @@ type local struct {
 	due   []*localChild // reused
 }
 
-// localTree makes the tree of a supervisor in a process.
-func localTree(s *Supervisor) *Tree {
-	t := empty(s.spec)
-	t.host, t.unused = LocalNode, make([]node, 1+s.spec.Size())
-	t.grow(tree.Shape{})
-	t.openings = make([]opening, t.size)
-	return t
-}
-
 func newLocal(ctx context.Context, s *Supervisor) *local {
 	tree := localTree(s)
 	l := &local{
@@ -83,11 +74,15 @@ func newLocal(ctx context.Context, s *Supervisor) *local {
 		decide: tree.Step, began: time.Now(), pid: os.Getpid(), speaker: newSpeaker(s.logger), expired: make(chan struct{}),
 	}
 	l.log = newLogbook(s, l.panicked)
-	children := make([]localChild, len(s.workers))
-	for i, n := range tree.root.workers() {
-		children[i] = localChild{work: &s.workers[i], node: n}
-		l.children[n.ord] = &children[i]
-	}
+	l.due = make([]*localChild, 0, len(s.workers))
+	children, i := make([]localChild, len(s.workers)), 0
+	tree.root.walk(func(n *node) {
+		if n.worker() {
+			children[i] = localChild{work: &s.workers[i], node: n}
+			l.children[n.ord] = &children[i]
+			i++
+		}
+	})
 	return l
 }
 
@@ -204,8 +199,10 @@ func (l *local) ask(do func()) { l.box.put(mail{kind: isAsked, do: do}) }
 // before it looks at the next message.
 func (l *local) receive() {
 	l.inbox = l.box.take(l.inbox[:0])
-	for _, m := range l.inbox {
-		l.turn = l.now()
+	for i, m := range l.inbox {
+		if i == 0 || m.kind != hasStarted { // those had started before the mail was taken
+			l.turn = l.now()
+		}
 		l.obey() // first, since components may have seen the end of this context too
 		switch m.kind {
 		case hasStarted:

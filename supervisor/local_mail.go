@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"slices"
 	"sync"
 )
 
@@ -60,7 +59,7 @@ func (b *mailbox) take(spare []mail) []mail {
 // quarter and so leaves four times as much garbage.
 func push[T any](all []T, next T) []T {
 	if len(all) == cap(all) {
-		all = slices.Grow(all, len(all)+1)
+		all = append(make([]T, 0, max(4, 2*len(all))), all...)
 	}
 	return append(all, next)
 }

@@ -51,7 +51,7 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 		up("shop/fails")
 	}
 	up("shop/late") // with a budget that others have spent from
-	if o := short.openings[short.byPath["shop/quiet"].ord]; len(o.ring) > 0 {
-		t.Errorf("a child that only began remembers %d decisions as a whole", len(o.ring))
+	if o := short.openings[short.byPath["shop/quiet"].ord]; o.later != nil {
+		t.Errorf("a child that only began remembers %d decisions as a whole", len(o.later.kept))
 	}
 }

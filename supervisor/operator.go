@@ -121,7 +121,9 @@ func (t *Tree) startWorker(n *node, cause tree.Cause) {
 		return
 	}
 	t.renew(n, renewal{stay: true, start: string(cause.Kind)})
-	t.decide(n, tree.VerdictStart, cause, say("starts"))
+	if cause.Kind != tree.CauseInitial || !t.opens(n, tree.VerdictStart) {
+		t.decide(n, tree.VerdictStart, cause, say("starts"))
+	}
 }
 
 // onStop ends every life at and below the path. They stay stopped until a Start.

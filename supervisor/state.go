@@ -214,7 +214,7 @@ func (t *Tree) adopt(n *node, ns NodeState) {
 		t.reserving[n] = true
 	}
 	t.index(n, "", n.life.Node)
-	t.countLeased(n.life, +1)
+	t.countLeased(&n.life, +1)
 	t.wait(n)
 	t.touch(n)
 }

@@ -70,10 +70,11 @@ type Tree struct {
 	unused []node
 	// openings are the decisions about the children, by their place; nil if their histories have
 	// these.
-	openings []opening
-	failedAt time.Duration
-	failed   bool
-	deleting bool
+	openings  []opening
+	templates []*tree.Decision // of recent decisions there
+	failedAt  time.Duration
+	failed    bool
+	deleting  bool
 	// versions are former specs; edits is how many there have been. See versions.go.
 	versions []Version
 	edits    int
@@ -255,15 +256,15 @@ func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
 		return nil, err
 	}
 	t := empty(spec)
-	t.grow(sh)
+	t.scaled, t.members, t.secrets = sh.Scaled, sh.Members, sh.Secrets
+	t.setRoot(t.build(spec.Name, nil, nil, sh.Outline(spec).Children))
 	return t, nil
 }
 
-// grow makes the nodes of an empty tree with a valid spec.
-func (t *Tree) grow(sh tree.Shape) {
-	spec := t.spec
-	t.scaled, t.members, t.secrets = sh.Scaled, sh.Members, sh.Secrets
-	t.root = t.build(spec.Name, nil, nil, sh.Outline(spec).Children)
+// setRoot gives an empty tree its nodes.
+func (t *Tree) setRoot(root *node) {
+	spec := &t.spec
+	t.root = root
 	t.root.rules = &rules{strategy: spec.Strategy, policy: spec.RestartPolicy, auto: spec.AutoShutdown}
 	t.root.inherit(spec.Exclusive)
 	t.number()
@@ -303,7 +304,8 @@ func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children [
 		n.rules = &rules{strategy: spec.Supervisor.Strategy, policy: spec.Supervisor.RestartPolicy, auto: spec.Supervisor.AutoShutdown}
 	}
 	if len(children) > 0 {
-		t.buildChildren(n, children)
+		n.children = make([]*node, 0, len(children))
+		t.eachChild(n, children, func(path, home string, c *tree.ChildSpec) { t.buildChild(n, path, c).home = home })
 	}
 	if n.worker() {
 		n.amiss = 1
@@ -314,14 +316,12 @@ func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children [
 	return n
 }
 
-func (t *Tree) buildChildren(s *node, specs []tree.ChildSpec) {
-	s.children = make([]*node, 0, len(specs))
-	t.eachChild(s, specs, func(path, home string, c *tree.ChildSpec) {
-		n := t.build(path, s, c, c.Children)
-		n.home = home
-		s.children = append(s.children, n)
-		s.amiss += n.amiss
-	})
+// buildChild adds a subtree to s.
+func (t *Tree) buildChild(s *node, path string, c *tree.ChildSpec) *node {
+	n := t.build(path, s, c, c.Children)
+	s.children = append(s.children, n)
+	s.amiss += n.amiss
+	return n
 }
 
 // inherit makes n and everything below it exclusive if n itself or a supervisor above is.

@@ -257,15 +257,15 @@ func validChildren(parent string, p RestartPolicy, children []ChildSpec, depth i
 		return unfit("spec.depth", text(parent), num(MaxDepth))
 	}
 	seen := make(map[string]bool, len(children))
-	for _, c := range children {
+	for i := range children {
+		c := &children[i]
 		if err := validID(c.ID); err != nil {
 			return unfit("spec.child", text(parent), message.Of(err))
 		}
 		path := parent + "/" + c.ID
-		if seen[c.ID] {
+		if seen[c.ID] = true; len(seen) <= i {
 			return unfit("spec.id.twice", text(path), outside(c.ID))
 		}
-		seen[c.ID] = true
 		if err := validChild(path, c); err != nil {
 			return err
 		}
@@ -292,7 +292,10 @@ func validChildren(parent string, p RestartPolicy, children []ChildSpec, depth i
 	return nil
 }
 
-func validChild(path string, c ChildSpec) error {
+// ValidID reports whether a child may have this id.
+func ValidID(id string) bool { return validID(id) == nil }
+
+func validChild(path string, c *ChildSpec) error {
 	switch {
 	case c.RestartType != Permanent && c.RestartType != Transient && c.RestartType != Temporary:
 		return unfit("spec.restart_type", text(path), outside(c.RestartType))
@@ -312,13 +315,13 @@ func validChild(path string, c ChildSpec) error {
 	if err := c.Exits.valid(); err != nil {
 		return unfit("spec.exits", text(path), message.Of(err))
 	}
-	if err := validJob(path, &c); err != nil {
+	if err := validJob(path, c); err != nil {
 		return err
 	}
-	if err := validPorts(path, &c); err != nil {
+	if err := validPorts(path, c); err != nil {
 		return err
 	}
-	if err := validExhausted(path, &c); err != nil {
+	if err := validExhausted(path, c); err != nil {
 		return err
 	}
 	if c.Supervisor != nil {
@@ -328,7 +331,7 @@ func validChild(path string, c ChildSpec) error {
 	} else if err := validProgram(path, c.Program); err != nil {
 		return err
 	}
-	return validMany(path, &c)
+	return validMany(path, c)
 }
 
 func validSupervisor(path string, s Strategy, p RestartPolicy, u *UpdatePolicy) error {

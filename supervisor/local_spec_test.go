@@ -1,0 +1,56 @@
+package supervisor
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// TestBorrowedSpecsChangeNothing: AddChild gives the errors, the spec and the tree that Add gives, whose
+// children never borrow a spec.
+func TestBorrowedSpecsChangeNothing(t *testing.T) {
+	idle := ComponentFunc(func(context.Context) error { return nil })
+	nested, err := New("in").AddChild("a", idle).AddChild("b", idle).AddChild("c", idle).Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		short, long := New("shop"), New("shop")
+		for i, kind := range rapid.SliceOfN(rapid.IntRange(0, 9), 0, 9).Draw(rt, "kinds") {
+			c := Child{ID: fmt.Sprint("c", i), Component: idle}
+			switch kind {
+			case 5:
+				c.Replicas = 2
+			case 6:
+				c.Component = nested
+			case 7:
+				c.ID = rapid.SampledFrom([]string{"c2", "a b", ""}).Draw(rt, "id")
+			case 8:
+				c.Component = ComponentFunc(nil)
+			}
+			if long.Add(c); c.Replicas > 0 {
+				short.Add(c)
+			} else {
+				short.AddChild(c.ID, c.Component)
+			}
+		}
+		if got, want := outcomeOf(short), outcomeOf(long); !reflect.DeepEqual(got, want) {
+			rt.Fatalf("%+v, not\n%+v", got, want)
+		}
+	})
+}
+
+func outcomeOf(b *Builder) []any {
+	s, err := b.Build()
+	if err != nil {
+		return []any{err.Error()}
+	}
+	core := localTree(s)
+	ds, err := core.Step(tree.Start{Path: "shop"}, tree.Stamp{Index: 1})
+	return []any{s.Spec(), len(s.workers), core.Children(), ds, err}
+}
