@@ -51,6 +51,9 @@ func (h *hasher) Hash(v any, more string) supervisor.Digest {
 	h.buf.WriteString(more)
 	h.read += h.buf.Len()
 	sum := sha256.Sum256(h.buf.Bytes())
+	if h.buf.Cap() > recheckBytes { // of large specs or secrets
+		h.buf = bytes.Buffer{}
+	}
 	return supervisor.Digest{binary.BigEndian.Uint64(sum[:]), binary.BigEndian.Uint64(sum[8:])}
 }
 

@@ -39,7 +39,7 @@ func (t *Tree) Census(now time.Duration) (c Census) {
 		if n.worker() {
 			*c.stateOf(&n.life)++
 		}
-		if charges := *n.charges(); len(charges) > 0 && (n.pos == 0 || !n.parent.policy.Shared()) {
+		if charges := n.charged(); len(charges) > 0 && (n.pos == 0 || !n.parent.policy.Shared()) {
 			b := n.budget()
 			if expired, _ := slices.BinarySearch(charges, now-b.Period); expired < b.Used {
 				c.Windows = append(c.Windows, WindowUse{n.path, min(1, float64(b.Used-expired)/float64(b.Max))})

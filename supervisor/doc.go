@@ -75,7 +75,7 @@
 //
 // Each subject is explained at the head of its file:
 //
-//   - life.go: how a group stops and starts in order, over many machines
+//   - life.go, blocked.go: how a group stops and starts in order, over many machines
 //   - nodeloss.go: lost nodes, leases and exclusive children
 //   - alone.go: restarts by a disconnected node, and why no window is exceeded
 //   - after.go: trees that come after other trees
@@ -87,6 +87,8 @@
 //   - verdict.go: exit requests and exit rules
 //   - rollout.go: rolling updates
 //   - pause.go, pause_node.go: pauses
+//   - history.go, fold.go: the decisions that a child remembers
+//   - digest.go, copy.go: what checksums and snapshots need
 //   - local.go: supervision of goroutines in one process
 //
 // # Guarantees

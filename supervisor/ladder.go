@@ -30,7 +30,7 @@ func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
 	}
 	for ; ; n = n.parent {
 		r := Rung{Path: n.path, Budget: Inspected{n}.Budget(now)}
-		if charges := *n.charges(); r.Budget.Used > 0 {
+		if charges := n.charged(); r.Budget.Used > 0 {
 			r.Frees = charges[len(charges)-r.Budget.Used] + r.Budget.Period
 		}
 		r.Delay = n.parent.policy.Backoff.Duration(r.Budget.Used)

@@ -63,9 +63,3 @@ func (n *node) forget() {
 		r.window, r.shared = nil, nil
 	}
 }
-
-// charges points to what charged returns.
-func (n *node) charges() *[]time.Duration {
-	window := n.charged()
-	return &window
-}

@@ -229,8 +229,10 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	r.checkDecisions(ds, at)
 	r.checkShutdowns(ds, stood, paused)
 	r.checkTree()
-	r.checkDigest()
-	r.checkCopy(copied, before)
+	if err == nil { // otherwise nothing has changed
+		r.checkDigest()
+		r.checkCopy(copied, before)
+	}
 	return ds, err
 }
 
