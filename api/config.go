@@ -75,6 +75,8 @@ type Config struct {
 	LastKnown func() LastKnown
 	// Now returns the cluster time on the leader. Nil: that of the last entry.
 	Now func() time.Duration
+	// Unheard returns the ids of the nodes that this one leads, and does not hear. Nil: none.
+	Unheard func() []string
 	// Ages returns the time since the last entry, and since the last word from a leader. Nil: both are 0.
 	Ages func() (entry, leader time.Duration)
 	// SetSecret encrypts the new value of a secret and submits it with a command; *cluster.Node has it.

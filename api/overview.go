@@ -117,6 +117,11 @@ func (s *Server) reports(k *known) view.Reports {
 	for id := range f.suspects {
 		r.Silent[id] = id != f.leader
 	}
+	if s.cfg.Unheard != nil {
+		for _, id := range s.cfg.Unheard() {
+			r.Silent[id] = true
+		}
+	}
 	for _, id := range sortedKeys(f.peers) {
 		if f.peers[id].Voter {
 			r.Voters = append(r.Voters, id)

@@ -306,6 +306,7 @@ func (l *leader) due() []fsm.Command {
 		next := l.decider.NextOfTrees
 		if l.judged != v.Roster() {
 			next, l.sights, l.judged = l.decider.Next, l.seen(v), v.Roster()
+			l.noteUnheard(l.sights)
 		}
 		cmds = append(l.jobs.Due(v, l.now(), time.Now()), next(v, l.now(), l.sights)...)
 	})

@@ -67,6 +67,7 @@ type leader struct {
 	// halted is set while this leader makes no decisions. Any goroutine may read it.
 	halted   atomic.Pointer[halted]
 	differed sync.Map // node id -> the last difference of its replica
+	unheard  atomic.Pointer[[]string]
 	// leaving are the ids of nodes that leave once they have no vote; hurry wakes maintainVoters.
 	leaving sync.Map
 	hurry   chan struct{}

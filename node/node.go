@@ -323,7 +323,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 	var err error
 	n.api, err = api.New(api.Config{
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
-		LastKnown: n.lastKnown, Ages: n.cluster.Ages, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(), Relay: n.relay(),
+		LastKnown: n.lastKnown, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(), Relay: n.relay(),
 		Certificate: n.keys.API, HasKeys: n.keys.inForce, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
 		MoreHosts: func() []string { return apiNames(dir) },
 		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.monitoring(),

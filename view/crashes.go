@@ -153,19 +153,21 @@ func (w *walk) crashes(c supervisor.Inspected, in scope) *finding {
 	if !w.mayHaveCrashed(c) || c.Spec().Job != nil {
 		return nil
 	}
-	r, budget, path := w.crashesOf(c, in), c.Budget(w.now), c.Path()
+	r, path := w.crashesOf(c, in), c.Path()
 	if r.newest.Verdict == "" {
 		return nil
 	}
-	v := r.judge(w.now, budget)
+	v := r.judge(w.now, c.Budget(w.now))
 	switch {
 	case v.kind == "":
 		return nil
 	case w.halted != nil && w.halted.Culprit == path:
 		return w.halted
+	case c.Phase() == tree.PhaseRunning && c.Pool() == path && w.crowdedOut(v.severity):
+		return nil
 	}
 	return w.find(v.kind, c.Pool(), v.severity, v.of.first, func(f *finding) {
-		d := r.newest.InWords()
+		d, budget := r.newest.InWords(), c.Budget(w.now)
 		f.Path, f.Culprit, f.Node, f.Budget, f.does, f.do = c.Pool(), path, d.Node, &budget, v.does, v.do
 		if f.Cause = d.Sentence; v.of.n > 1 {
 			f.Cause = fmt.Sprintf("%v; last: %s", v.of, d.Sentence)

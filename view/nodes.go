@@ -52,7 +52,7 @@ func (s *survey) lost(n *fsm.Node) *finding {
 		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is lost", n.Reason
 		switch {
 		case n.State == fsm.NodeAlive:
-			f.since, f.Headline, f.Cause = 0, n.Name+" does not answer", "gossip does not reach it; its children stay there until the leader declares it lost"
+			f.since, f.Headline, f.Cause = 0, n.Name+" does not answer", "its children stay there until the leader declares it lost"
 		case n.State == fsm.NodeGone || n.Succeeded:
 			f.Severity, f.Headline = Note, n.Name+" has left, and its lease has yet to run out"
 			f.advise(advise("See how long that takes", "explain"))

@@ -60,18 +60,23 @@ func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 
 // finish sorts and counts. What concerns the whole cluster comes first, since it may explain the rest.
 func (s *survey) finish() {
+	var by [3][]*finding
 	for _, f := range s.findings {
-		s.Problems = append(s.Problems, s.problem(f))
+		rank := f.Severity.rank()
+		by[rank] = append(by[rank], f)
 	}
-	slices.SortStableFunc(s.Problems, func(a, b Problem) int {
-		return cmp.Or(a.Severity.rank()-b.Severity.rank(), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID))
-	})
-	var counts [3]int
-	for i := range s.Problems {
-		counts[s.Problems[i].Severity.rank()]++
+	s.Act, s.Watch, s.Notes = len(by[0])+s.omitted[0], len(by[1])+s.omitted[1], len(by[2])+s.omitted[2]
+	for _, all := range by {
+		slices.SortFunc(all, func(a, b *finding) int {
+			if a.Path != b.Path {
+				return strings.Compare(a.Path, b.Path)
+			}
+			return cmp.Or(cmp.Compare(s.names.Of(a.Node), s.names.Of(b.Node)), cmp.Compare(a.ID, b.ID))
+		})
+		for _, f := range all[:min(len(all), MaxProblems-len(s.Problems))] {
+			s.Problems = append(s.Problems, s.problem(f))
+		}
 	}
-	s.Act, s.Watch, s.Notes = counts[0], counts[1], counts[2]
-	s.Problems = slices.Clone(s.Problems[:min(len(s.Problems), MaxProblems)])
 	s.Sentence = s.sentence()
 }
 

@@ -3,6 +3,9 @@ package view
 import (
 	"fmt"
 	"testing"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/statetest"
 )
 
 func crowd(t testing.TB, children int) *world {
@@ -11,8 +14,9 @@ func crowd(t testing.TB, children int) *world {
 	return w
 }
 
+func allocs(w *world) float64 { return testing.AllocsPerRun(5, func() { w.overview() }) }
+
 func TestHealthyChildrenAllocateNothing(t *testing.T) {
-	allocs := func(w *world) float64 { return testing.AllocsPerRun(5, func() { w.overview() }) }
 	if few, many := allocs(crowd(t, 9)), allocs(crowd(t, 900)); many > few+10 {
 		t.Errorf("%v allocations for 9 children, %v for 900", few, many)
 	}
@@ -26,6 +30,32 @@ func TestLongListKeepsTheWorst(t *testing.T) {
 	w.do("apply {name: z, children: [{id: w, run: x, max_restarts: 0}]}", "crash z/w")
 	if o := w.overview(); len(o.Problems) != MaxProblems || o.Problems[0].Kind != TreeFailed || o.Act != 1 || o.Notes != MaxProblems+20 {
 		t.Errorf("%d problems, %d to act on, %d notes; the first: %+v", len(o.Problems), o.Act, o.Notes, o.Problems[0])
+	}
+}
+
+// crashed has so many children, no two of which are instances of one, and each has just crashed.
+func crashed(t testing.TB, children int) *world {
+	w := newWorld(t)
+	var ids []string
+	for i := range children {
+		ids = append(ids, fmt.Sprint("c", i))
+	}
+	spec, all := statetest.Shop(ids...), fsm.Command{Type: fsm.TypeEvents}
+	spec.RestartPolicy.MaxRestarts = 5
+	w.apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
+	w.M.View(func(v fsm.View) {
+		for _, id := range ids {
+			all.Events = append(all.Events, w.command(v, "crash", "shop/"+id).Events...)
+		}
+	})
+	w.apply(all)
+	return w
+}
+
+func TestCrashesBeyondTheListAreOnlyCounted(t *testing.T) {
+	few, many := crashed(t, MaxProblems), crashed(t, 5*MaxProblems)
+	if a, b, o := allocs(few), allocs(many), many.overview(); b > a*1.1 || o.Notes != 5*MaxProblems || len(o.Problems) != MaxProblems {
+		t.Errorf("%v and %v allocations; %d notes, %d listed", a, b, o.Notes, len(o.Problems))
 	}
 }
 
@@ -45,6 +75,11 @@ func BenchmarkTenThousand(b *testing.B) {
 	w := crowd(b, 10_000)
 	b.Run("list", func(b *testing.B) {
 		for b.Loop() {
+			w.overview()
+		}
+	})
+	b.Run("list-all-crashed", func(b *testing.B) {
+		for w := crashed(b, 10_000); b.Loop(); {
 			w.overview()
 		}
 	})

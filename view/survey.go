@@ -28,9 +28,11 @@ type survey struct {
 	names Names
 
 	findings []*finding
-	byKey    map[findingKey]*finding
-	absent   map[string]*finding // nodes that are lost or silent, by id
-	walks    map[string]*walk    // by tree
+	// found and omitted count by severity: findings as they began, and problems that got none.
+	found, omitted [3]int
+	byKey          map[findingKey]*finding
+	absent         map[string]*finding // nodes that are lost or silent, by id
+	walks          map[string]*walk    // by tree
 
 	asked     map[string]demands // by node id
 	pinned    bool               // a child cannot run on just any node with room
@@ -82,10 +84,22 @@ func (s *survey) find(kind Kind, about string, severity Severity, since time.Dur
 		f = &finding{Problem: Problem{ID: string(kind) + ":" + s.names.Of(about), Kind: kind, Severity: severity}, since: since}
 		s.byKey[key], s.findings = f, append(s.findings, f)
 		describe(f)
+		s.found[f.Severity.rank()]++
 	}
 	f.raise(severity)
 	f.since = min(f.since, since)
 	return f
+}
+
+// crowdedOut only counts a problem if those of its severity fill the list already. Wording thousands would
+// hold up the state.
+func (s *survey) crowdedOut(severity Severity) bool {
+	rank := severity.rank()
+	if s.found[rank] < MaxProblems {
+		return false
+	}
+	s.omitted[rank]++
+	return true
 }
 
 func (f *finding) raise(to Severity) {

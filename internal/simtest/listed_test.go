@@ -67,6 +67,9 @@ func (s *sim) unlisted(m *machine) (refs []tree.Ref) {
 	for _, member := range m.p.gossip.Members() {
 		r.Silent[member.NodeID] = member.State != gossip.Alive
 	}
+	for _, id := range m.p.node.Unheard() {
+		r.Silent[id] = true
+	}
 	atRest := []tree.Phase{tree.PhaseStopping, tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled}
 	m.p.node.Machine().View(func(v fsm.View) {
 		o, listed, down := view.Summarize(v, r, now), make(map[string]bool), 0
