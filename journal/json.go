@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -19,7 +20,29 @@ func formatter(w io.Writer, o *slog.HandlerOptions) slog.Handler {
 	if !wantsJSON() {
 		return slog.NewTextHandler(w, o)
 	}
-	return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: o.Level, ReplaceAttr: asInText})
+	return uniqueKeys{slog.NewJSONHandler(w, &slog.HandlerOptions{Level: o.Level, ReplaceAttr: asInText})}
+}
+
+// uniqueKeys renames what a line says under a key that every line has, such as the node that it is about.
+// Readers of JSON would keep only one of the two.
+type uniqueKeys struct{ slog.Handler }
+
+// Handle implements slog.Handler.
+func (h uniqueKeys) Handle(ctx context.Context, r slog.Record) error {
+	renamed := slog.NewRecord(r.Time, r.Level, r.Message, r.PC)
+	for a := range r.Attrs {
+		switch a.Key {
+		case slog.TimeKey, slog.LevelKey, slog.MessageKey, "node":
+			a.Key = "about_" + a.Key
+		}
+		renamed.AddAttrs(a)
+	}
+	return h.Handler.Handle(ctx, renamed)
+}
+
+// WithAttrs implements slog.Handler.
+func (h uniqueKeys) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return uniqueKeys{h.Handler.WithAttrs(attrs)}
 }
 
 // asInText keeps durations, epochs and the like from becoming bare numbers.
