@@ -11,10 +11,11 @@ RUN go mod download
 COPY . .
 ARG VERSION=unknown
 RUN CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags "-s -w -X main.version=${VERSION}" \
-    -o /out/ ./cmd/selfware-node ./examples/shopd
+    -o /out/usr/local/bin/ ./cmd/selfware-node ./examples/shopd \
+ && GOFLAGS=-buildvcs=false scripts/install-share.sh /out/usr/local/bin/selfware-node /usr/local /out
 
 FROM ${RUN_IMAGE}
-COPY --from=build /out/ /usr/local/bin/
+COPY --from=build /out/usr/local/ /usr/local/
 # examples/shop.yaml runs bin/shopd.
 RUN ln -s /usr/local/bin/shopd /bin/shopd
 COPY examples/*.yaml /examples/
@@ -28,4 +29,5 @@ HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 \
 # The node's keeper may be process 1: it reaps what nobody else does, starts a dead
 # agent again under its children, and SIGTERM ends all of it in good order.
 ENTRYPOINT ["selfware-node"]
-CMD ["run"]
+# With an empty volume it is a cluster of one node; "join ADDR --token TOKEN" makes it part of another.
+CMD ["run", "--or-init"]

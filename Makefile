@@ -81,7 +81,7 @@ test-short: lint
 
 # Machines with systemd, as containers; as root. ONLY is a pattern for names of tests.
 test-systemd: test-deps
-	SELFWARE_SYSTEMD=1 $(GO) test -trimpath -count=1 -parallel 3 -timeout 20m ./internal/systemdtest $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_SYSTEMD=1 $(GO) test -trimpath -count=1 -parallel 3 -timeout 20m ./internal/systemdtest -skip '^TestRelease[A-Z]' $(if $(ONLY),-v -run '$(ONLY)')
 
 # Nodes in user-mode-linux, whose kernel enforces limits; as any user. ONLY is a pattern for names of tests.
 test-cgroup:
@@ -188,17 +188,12 @@ replay:
 PREFIX ?= /usr/local
 DESTDIR ?=
 INIT ?= systemd
-SHARE = $(DESTDIR)$(PREFIX)/share
-ZSH = $(SHARE)/zsh/$(if $(filter /usr,$(PREFIX)),vendor-completions,site-functions)
 # A file that names the program, with the folder in which it is.
 PUT = sed 's|/usr/local/bin/|$(PREFIX)/bin/|g' deploy/$(1) | install -D -m $(2) /dev/stdin $(3)
 
 install: build install-$(INIT)
 	install -D -m 755 $(BIN) $(DESTDIR)$(PREFIX)/bin/selfware-node
-	install -D -m 644 LICENSE $(SHARE)/doc/selfware/copyright
-	$(BIN) completion bash | install -D -m 644 /dev/stdin $(SHARE)/bash-completion/completions/selfware-node
-	$(BIN) completion zsh | install -D -m 644 /dev/stdin $(ZSH)/_selfware-node
-	$(BIN) completion fish | install -D -m 644 /dev/stdin $(SHARE)/fish/vendor_completions.d/selfware-node.fish
+	GO=$(GO) scripts/install-share.sh $(BIN) $(PREFIX) $(DESTDIR)
 
 install-systemd:
 	$(call PUT,selfware-node.service,644,$(DESTDIR)$(PREFIX)/lib/systemd/system/selfware-node.service)
@@ -218,6 +213,17 @@ dist:
 	rm -rf dist
 	$(MAKE) install DESTDIR=dist/root PREFIX=/usr
 	tar -C dist/root --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -czf dist/selfware-linux-$$($(GO) env GOARCH).tar.gz .
+
+.PHONY: release test-packages
+
+# deb, rpm, tar.gz, SBOM and SHA256SUMS in dist/VERSION. ARCHES is amd64, arm64 or, if empty, both.
+release:
+	GO=$(GO) VERSION='$(VERSION)' ARCHES='$(ARCHES)' scripts/release.sh
+
+# The packages of this machine's architecture, the image and go install; as root. ONLY is a part of a test's name.
+test-packages:
+	@scripts/test-deps.sh packages
+	CGO_ENABLED=0 SELFWARE_SYSTEMD=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/systemdtest -run '^TestRelease.*($(ONLY))'
 
 fuzz:
 	@grep -rn '^func Fuzz' --include='*_test.go' . | sed 's|^\./\(.*\)/[^/]*:func \(Fuzz[A-Za-z]*\).*|\1 \2|' | while read -r folder target; do \

@@ -64,6 +64,8 @@ type Config struct {
 	Monitoring
 	// Relay is nil if this node serves no ports.
 	Relay Relay
+	// Doctor is nil if this node cannot look at its machine.
+	Doctor *Doctor
 	// Self is this node.
 	Self link.Node
 	// Peers lists raft's configuration as this node knows it. Required.

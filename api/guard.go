@@ -26,6 +26,7 @@ func (s *Server) guard(r *http.Request) *Problem {
 	}
 	// Load balancers send any host, or none.
 	if !s.knownHost(r.Host) && !isPortHealth(r.URL.Path) {
+		s.examinations.noteRefused(r.Host)
 		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
 			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API (--api-name)",
 			r.Host, s.cfg.Self.Name))

@@ -96,6 +96,7 @@ func (s *Server) routes() {
 	s.portRoutes()
 	s.monitoringRoutes()
 	s.reloadRoutes()
+	s.doctorRoutes()
 	s.raftRoutes()
 	s.upgradeRoutes()
 	s.keyRoutes()

@@ -45,6 +45,8 @@ type Server struct {
 	failures                         failures
 	used                             chan string // names of grants whose use is to be noted
 
+	examinations examinations
+
 	ending context.Context // streams end with it
 	end    context.CancelFunc
 	wg     sync.WaitGroup

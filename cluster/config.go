@@ -50,6 +50,8 @@ type Config struct {
 	Known func() []string
 	// NoteServers gets the addresses that Known must return on a worker node, by id. May be nil.
 	NoteServers func(map[string]string)
+	// Probe is that of mux.Dialer. May be nil.
+	Probe mux.Probe
 
 	Store *raftstore.Store
 	// Listener is the cluster port. The node closes it.

@@ -114,7 +114,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.starts = newStarts(n.rep.m, cfg.Gossip)
 	self := mux.Identity{ClusterID: cfg.ClusterID, NodeID: cfg.Self.ID, Key: cfg.Key, Start: start}
-	n.dialer = &mux.Dialer{Dial: cfg.Dial, Self: self, Starts: n.starts, TLS: cfg.TLS}
+	n.dialer = &mux.Dialer{Dial: cfg.Dial, Self: self, Starts: n.starts, TLS: cfg.TLS, Probe: cfg.Probe}
 	if n.mux, err = mux.New(mux.Config{Listener: cfg.Listener, Backlog: mux.NodeBacklog, Self: self, Starts: n.starts, TLS: cfg.TLS, Logger: cfg.Logger}); err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func NewHandler(level slog.Leveler) slog.Handler {
 	if Connected() {
 		return newHandler(os.Stderr, o)
 	}
-	return formatter(os.Stderr, o)
+	return formatter(stderr(), o)
 }
 
 // Text returns a text for stderr that is not from a log.

@@ -280,7 +280,7 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 		Self: n.self, ClusterID: t.ClusterID, Key: t.Key, Profile: n.settings.Profile,
 		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.port(n.clusterPort), Dial: n.dial, Gossip: n.gossip,
 		State: n.stateOf, Functions: n.functions(), Hold: hold, Fatal: fatal, Logger: n.log,
-		RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: n.known, NoteServers: n.others.replace,
+		RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: n.known, NoteServers: n.others.replace, Probe: n.callBack,
 		Accepted: func() { n.onAccepted(dir, fatal) },
 	}
 	if err := n.encrypt(&cfg); err != nil {
@@ -322,6 +322,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 	host, _ := os.Hostname()
 	var err error
 	n.api, err = api.New(api.Config{
+		Doctor:  &api.Doctor{Examine: n.examine, Details: n.details},
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
 		LastKnown: n.lastKnown, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(), Relay: n.relay(),
 		Certificate: n.keys.API, HasKeys: n.keys.inForce, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},

@@ -21,6 +21,7 @@ elif [ "${1-}" = daemons ]; then
 	needed+=(pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
 		/usr/libexec/tomcat10/tomcat-start.sh:tomcat10 node:nodejs npm:npm)
 fi
+[ "${1-}" != packages ] || needed=(docker:docker.io git:git iptables:iptables jq:jq lintian:lintian rpmbuild:rpm mandoc:mandoc)
 # With "bench": only the proxies that make bench compares with.
 bench=false
 if [ "${1-}" = bench ]; then

@@ -26,6 +26,8 @@ type Dialer struct {
 	// HandshakeTimeout limits the handshake, and also the dial if ctx has no deadline. Zero
 	// means 5 s.
 	HandshakeTimeout time.Duration
+	// Probe answers AskProbe. Nil: nobody does.
+	Probe Probe
 }
 
 // DialPurpose connects to whichever node is at addr. The returned connection is a *Conn. Errors

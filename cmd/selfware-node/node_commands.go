@@ -48,9 +48,9 @@ func (a *app) nodeCommands() []*cli.Command {
 		},
 		{
 			Name: "run", Usage: "run the node of a prepared data dir", Category: catNode,
-			Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag()},
+			Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag(), orInitFlag()},
 			Before: keepAPINames,
-			Action: func(c *cli.Context) error { return a.start(c) },
+			Action: a.runNode,
 		},
 		a.agentCommand(),
 		upgradeCommand(),

@@ -41,6 +41,7 @@ func (a *app) otherCommands() []*cli.Command {
 			},
 			Action: recoverCluster,
 		},
+		doctorCommand(), bundleCommand(),
 		completionCommand(), completeCommand(),
 		{
 			Name: "version", Usage: "print the version", Category: catOther, Flags: []cli.Flag{jsonFlag()},

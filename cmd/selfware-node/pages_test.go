@@ -22,6 +22,7 @@ var kinds = map[string]func(block, *testing.T){
 	"console cluster": (block).isParsed,  // TestPagesOnCluster runs them, on three nodes
 	"console parsed":  (block).isParsed,  // what no test can do: programs, commands and flags exist
 	"console demo":    (block).isParsed,  // TestPagesDemo runs it
+	"console package": (block).isParsed,  // TestReleaseDeb of internal/systemdtest runs them
 	"yaml":            (block).isTree,    // a whole tree file, or a list of children
 	"go":              (block).isExample, // lines of examples that compile
 	"text":            (block).isPicture, // no commands

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
@@ -122,12 +123,9 @@ func (m *meeting) listen(ctx context.Context) (stop func(), err error) {
 	server.Listener(mux.Join) // a connection that nobody takes is closed; the handshake is enough
 	m.serves = true
 	ctx, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = server.Run(ctx)
-	}()
-	return func() { cancel(); <-done }, nil
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = server.Run(ctx) })
+	return func() { cancel(); serving.Wait() }, nil
 }
 
 // expects asks the given node for the profile of the cluster, since a new cluster has no leader for some

@@ -1,0 +1,85 @@
+package bundle
+
+import (
+	"archive/tar"
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const policy = `Never in a bundle: keys, tokens, credentials, values of secrets, snapshots, the raft log, the content of env files.
+Only as its length in bytes, such as ‹12›: values of env, arguments, URLs, output of programs, and each word in
+reasons and logs of nodes that is not one of selfware's own, a number, or a name.
+In it: names of nodes, children, programs, files, users, variables and secrets; labels; addresses.
+The folder logs is there only on request, and is NOT filtered.
+`
+
+// Bundle is the files of an archive.
+type Bundle struct {
+	made time.Time
+
+	mu      sync.Mutex
+	files   map[string][]byte
+	missing []string
+}
+
+func (b *Bundle) add(name, text string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if text != "" {
+		b.files[name] = []byte(text)
+	}
+}
+
+func (b *Bundle) addJSON(name string, v any) {
+	text, _ := json.MarshalIndent(v, "", " ") // these types are made for JSON
+	b.add(name, string(text)+"\n")
+}
+
+// miss notes why something is left out, and tells whether it is.
+func (b *Bundle) miss(what string, why error) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if why != nil {
+		b.missing = append(b.missing, what+": "+why.Error())
+	}
+	return why != nil
+}
+
+// Missing says what could not be had, and why.
+func (b *Bundle) Missing() []string { return slices.Sorted(slices.Values(b.missing)) }
+
+func (b *Bundle) manifest() string {
+	var m strings.Builder
+	fmt.Fprintf(&m, "%s\nMissing:\n  %s\n\nFiles:\n", policy, cmp.Or(strings.Join(b.Missing(), "\n  "), "nothing"))
+	for _, name := range slices.Sorted(maps.Keys(b.files)) {
+		fmt.Fprintf(&m, "%10d  %s\n", len(b.files[name]), name)
+	}
+	return m.String()
+}
+
+// Name is that of the one folder in the archive.
+func (b *Bundle) Name() string { return "selfware-bundle-" + b.made.UTC().Format("20060102-150405") }
+
+// Pack writes the archive, a .tar.gz.
+func (b *Bundle) Pack(w io.Writer) error {
+	zipped, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
+	archive := tar.NewWriter(zipped)
+	for _, name := range slices.Sorted(maps.Keys(b.files)) {
+		head := tar.Header{Name: b.Name() + "/" + name, Mode: 0o600, Size: int64(len(b.files[name])), ModTime: b.made.Truncate(time.Second)}
+		if err := archive.WriteHeader(&head); err != nil {
+			return err
+		}
+		if _, err := archive.Write(b.files[name]); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(archive.Close(), zipped.Close())
+}

@@ -1,0 +1,120 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cmd/selfware-node/knock"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/view"
+)
+
+func doctorCommand() *cli.Command {
+	return &cli.Command{
+		Name: "doctor", Usage: "check ports, disks, clocks and the setup of all machines, and say how to mend them", Category: catLook,
+		Description: "   It changes nothing and needs no leader. If the node does not run, it checks this machine.\n" +
+			"   The exit code is 1 if something needs a person now (✖).",
+		Flags: []cli.Flag{
+			&cli.StringFlag{Name: "before-join", Usage: "check a machine that has no node yet, and its way to the cluster with a node at `ADDR`"},
+			&cli.StringFlag{Name: "token", Usage: "for --before-join: join `TOKEN`, with which the nodes also probe this machine [$SELFWARE_TOKEN]"},
+			&cli.StringFlag{Name: "token-file", Usage: "for --before-join: read the token from `FILE`"},
+			&cli.StringFlag{Name: "bind", Usage: "for --before-join: `IP` address that the node will have (default: that from which this machine reaches ADDR)"},
+			&cli.IntFlag{Name: "port", Value: node.GossipPort, Usage: "for --before-join: gossip `PORT` that the node will have"},
+			jsonFlag(),
+		},
+		Action: runDoctor,
+	}
+}
+
+// diagnosis is the output of doctor.
+type diagnosis struct {
+	Findings []doctor.Finding `json:"findings"`
+	Overview *view.Overview   `json:"overview,omitempty"`
+}
+
+func runDoctor(c *cli.Context) error {
+	examine := examineCluster
+	if c.IsSet("before-join") {
+		examine = examineCandidate
+	}
+	d, err := examine(c)
+	if err = cmp.Or(context.Cause(c.Context), err); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		err = printJSON(c, d)
+	} else if show.Findings(c.App.Writer, d.Findings); d.Overview != nil {
+		fmt.Fprintln(c.App.Writer, "\nChildren and nodes:")
+		show.Problems(c.App.Writer, *d.Overview, view.MaxProblems, style())
+	}
+	if d.Overview != nil && d.Overview.Act > 0 || slices.ContainsFunc(d.Findings, func(f doctor.Finding) bool { return f.Level == doctor.Act }) {
+		return exitCode(exitFailed)
+	}
+	return err
+}
+
+func examineCluster(c *cli.Context) (d diagnosis, err error) {
+	for _, name := range []string{"token", "token-file", "bind", "port"} {
+		if c.IsSet(name) {
+			return d, usagef("flag %s has no effect without --before-join", dashed(name))
+		}
+	}
+	s, err := subjectOf(c)
+	if err != nil {
+		return d, err
+	}
+	var listing sync.WaitGroup
+	var unlisted []doctor.Finding
+	if s.cl != nil {
+		listing.Go(func() {
+			ctx, cancel := context.WithTimeout(c.Context, listTime)
+			defer cancel()
+			if o, err := s.cl.Problems(ctx); err != nil {
+				unlisted = append(unlisted, doctor.Found(doctor.Watch, "problems", "cannot list them: %v", err))
+			} else {
+				d.Overview = &o
+			}
+		})
+	}
+	found, err := s.examine(c.Context)
+	listing.Wait()
+	d.Findings = append(found, unlisted...)
+	return d, err
+}
+
+func examineCandidate(c *cli.Context) (d diagnosis, err error) {
+	who := knock.Candidate{
+		Machine: node.Machine(cmp.Or(c.String("data"), os.Getenv(envData), defaultData)), Version: version,
+		Port: uint16(c.Int("port")), Token: cmp.Or(c.String("token"), os.Getenv(envToken)),
+	}
+	switch who.Bind, err = netip.ParseAddr(cmp.Or(c.String("bind"), "::")); {
+	case err != nil:
+		return d, usagef("cannot use --bind %q: give an IP address of this machine", c.String("bind"))
+	case c.Int("port") < 1 || c.Int("port") > 65532:
+		return d, usagef("cannot use --port %d: 1 to 65532", c.Int("port"))
+	case c.String("api") != "":
+		return d, usagef("cannot use --api with --before-join, which is about this machine")
+	case c.IsSet("token") && c.IsSet("token-file"):
+		return d, usagef("cannot use --token and --token-file at once")
+	case c.IsSet("token-file"):
+		text, err := waitForFile(c.Context, c.String("token-file"), 0, func(string) {})
+		if who.Token = asASCII(text); err != nil {
+			return d, err
+		}
+	}
+	if who.Worker = access.IsWorkerToken(who.Token); who.Worker {
+		who.Token = "" // it opens no cluster port
+	}
+	d.Findings, err = knock.Examine(c.Context, who, c.String("before-join"))
+	return d, err
+}
