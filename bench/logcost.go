@@ -3,8 +3,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
 	"time"
 
@@ -52,30 +50,16 @@ func (c *ours) logCosts(ctx context.Context) ([]logCost, error) {
 	}
 	all := make([]logCost, len(c.nodes))
 	for i, m := range c.nodes {
-		page, err := m.metricsPage(ctx)
+		page, err := scrapeOnce(ctx, fmt.Sprintf("http://%s:%d%s", m.ip, node.APIPort, metrics.NodePage), new([]float64))
 		if err != nil {
 			return nil, err
 		}
 		for name, into := range map[string]*float64{metrics.LogSyncs.Name: &all[i].syncs, metrics.LogBytes.Name: &all[i].bytes} {
-			_, value, _ := strings.Cut(page, "\n"+name+" ")
+			_, value, _ := strings.Cut(string(page), "\n"+name+" ")
 			if _, err := fmt.Sscan(value, into); err != nil || *into == 0 {
 				return nil, fmt.Errorf("cannot count the writes of node %s: %s is missing or 0", m.name, name)
 			}
 		}
 	}
 	return all, nil
-}
-
-func (m *machine) metricsPage(ctx context.Context) (string, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("http://%s:%d%s", m.ip, node.APIPort, metrics.NodePage), nil)
-	if err != nil {
-		return "", err
-	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return "", err
-	}
-	defer res.Body.Close()
-	page, err := io.ReadAll(res.Body)
-	return string(page), err
 }
