@@ -20,6 +20,7 @@ type cgroups struct {
 	base  string // "" = there is no cgroup v2 tree that can be used
 	made  int
 	spare string   // for the next child
+	dir   int      // a descriptor of spare
 	used  []string // their children have ended; to be removed
 }
 
@@ -85,11 +86,7 @@ func (g *cgroups) take() (path string, fd int) {
 		return "", -1
 	}
 	path, g.spare = g.spare, ""
-	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
-	if err != nil {
-		return "", -1
-	}
-	return path, fd
+	return path, g.dir
 }
 
 // prepare makes the next folder in advance, so that no start waits for it.
@@ -99,9 +96,15 @@ func (g *cgroups) prepare() {
 	}
 	path := filepath.Join(g.base, strconv.Itoa(g.made))
 	g.made++
-	if unix.Mkdir(path, 0o755) == nil {
-		g.spare = path
+	if unix.Mkdir(path, 0o755) != nil {
+		return
 	}
+	var err error
+	if g.dir, err = unix.Open(path, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err != nil {
+		g.give(path)
+		return
+	}
+	g.spare = path
 }
 
 // give takes back the cgroup of a child that has ended.

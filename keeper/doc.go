@@ -16,6 +16,7 @@
 //     (watch.go) kills all else that they have started, within some 50 ms.
 //   - Exclusive children are killed at the moment that the agent named last, whatever the agent
 //     does. See procs.
+//   - A fork costs the same however many children there are: it does not copy their pipes (files.go).
 //   - No process is signalled after it was reaped, so nobody else with its pid can be hit.
 //   - Only one keeper uses a data dir. It kills what an earlier one left behind (package leftover),
 //     but only once an agent has the ports of the node.

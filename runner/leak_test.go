@@ -17,7 +17,7 @@ func (g *rig) holdings(cgroups string) map[string]int {
 	memory, _ := leftover.SecretsDir(g.keeper.marker)
 	return map[string]int{
 		"descriptors of the runner": count("/proc/self/fd/*"),
-		"files of the keeper": len(openFiles(g.keeper.pid)),
+		"files of the keeper":       len(openFiles(g.keeper.pid)),
 		"processes":                 len(leftover.Children(g.keeper.pid)),
 		"cgroups":                   max(1, count(cgroups+"/*/cgroup.procs")), // one is made in advance
 		"sockets":                   count(memory + "/notify-*"),
@@ -52,7 +52,8 @@ func TestStartsLeaveNothingBehind(t *testing.T) {
 		cgroups := filepath.Dir(g.byKey["c"].family.Cgroup)
 		g.mu.Unlock()
 		before := g.holdings(cgroups)
-		before["cgroups"] = idle + 2 // also that of c, and the next
+		before["files of the keeper"]++ // it may not have opened the next cgroup yet
+		before["cgroups"] = idle + 2    // also that of c, and the next
 		for n := 0; n < starts; n += len(specs) {
 			g.runAll(specs)
 		}

@@ -76,7 +76,7 @@ type proc struct {
 	extended       time.Duration     // until when it may take to start or to end; a BootTime
 	beat           *health.Heartbeat // WATCHDOG=1; nil if none is expected
 	beatEvery      time.Duration     // WATCHDOG_USEC=; 0 = as Liveness says
-	changed        chan struct{}     // capacity 1: some of this is new
+	changed        chan struct{}     // capacity 1: some of this is new; nil if nobody can wait for that
 
 	// How does it end?
 	stopSig     syscall.Signal
@@ -201,7 +201,9 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	p.exclusive, p.main.File = p.spec.Exclusive, p.spec.inDir(p.spec.PIDFile)
 	p.grace, p.minUp, p.checks = cmp.Or(p.grace, p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
 	p.launch, p.status, p.streams, p.notify = l, files.status, files.streams, files.notify
-	p.changed = make(chan struct{}, 1)
+	if p.checks != nil || p.notify >= 0 {
+		p.changed = make(chan struct{}, 1)
+	}
 	p.uid, p.store, p.watchdog = files.plan.uid, files.plan.store, files.plan.watchdog
 	if p.stopSig == 0 { // else Kill or SetStop was called meanwhile
 		p.stopSig, _ = parseSignal(p.spec.StopSignal) // prepare has checked it

@@ -47,6 +47,7 @@ type childLog struct {
 	keep    int
 	maxAge  time.Duration
 	outbox  outbox
+	marking bool // more marks follow at once
 }
 
 type knownRun struct {
@@ -95,6 +96,14 @@ func (l *childLog) writeEnds() {
 	ends := l.ends
 	l.ends = nil
 	l.store.mu.Unlock()
+	if len(ends) == 0 {
+		return
+	}
+	l.marking = true
+	defer func() {
+		l.marking = false
+		l.file(Marks).shut()
+	}()
 	for _, e := range ends {
 		for _, s := range e.streams {
 			s.empty(e.at)
@@ -181,7 +190,9 @@ func markLine(event, format string, args ...any) string {
 // is not kept open.
 func (l *childLog) mark(of run, stamp int64, text string) {
 	f := l.file(Marks)
-	defer f.shut()
+	if !l.marking {
+		defer f.shut()
+	}
 	if f.ready() == nil && f.size >= maxMarks {
 		f.rotate()
 	}

@@ -73,10 +73,18 @@ func (s *Stream) copyOnce() {
 	case !waits:
 	case slices.Contains(end.streams, s):
 		at = end.at
+	case s.exhausted(): // nothing is written that they must come before, and a restart may be under way
 	default:
 		s.log.writeEnds()
 	}
 	s.read(at)
+}
+
+// exhausted tells whether the pipe is empty, and nobody can write to it any more.
+func (s *Stream) exhausted() bool {
+	pipe := []unix.PollFd{{Fd: int32(s.fd), Events: unix.POLLIN}}
+	_, err := unix.Poll(pipe, 0)
+	return err == nil && pipe[0].Revents == unix.POLLHUP
 }
 
 // read returns how much it has moved: 0 if there is nothing now or, with the

@@ -1,0 +1,28 @@
+package logs
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// TestRegressionSilentCrashWritesNothing: the end of a pipe had the marks of the run before written,
+// in the middle of the restart.
+func TestRegressionSilentCrashWritesNothing(t *testing.T) {
+	g := newRig(t, t.TempDir(), 1<<20, 1)
+	g.ending.Lock() // their own time does not come
+	defer g.ending.Unlock()
+	g.Ended("c", Config{Epoch: 1, Since: time.Now()}, "exit code 1")
+	var p [2]int
+	if err := unix.Pipe2(p[:], unix.O_CLOEXEC|unix.O_NONBLOCK); err != nil {
+		t.Fatal(err)
+	}
+	unix.Close(p[1])
+	s := g.NewStream("c", "stdout", &Config{Epoch: 2, Since: time.Now()}, p[0])
+	s.copyOnce()
+	if files, _ := os.ReadDir(g.dir); len(files) > 0 || !s.closed.Load() {
+		t.Errorf("files: %v; closed: %v", files, s.closed.Load())
+	}
+}
