@@ -80,6 +80,7 @@ func look(v View, path string) (told, bool) {
 	var t told
 	ordered, requested := false, false
 	t.node, t.order, ordered = v.Order(path)
+	t.order.Awaited = false // a hint, for whose change no order is sent again
 	if tree := v.Tree(tree.TreeName(path)); tree != nil {
 		t.request, requested = tree.Request(path)
 	}

@@ -160,6 +160,7 @@ func (v View) Orders(node string) []tree.Order {
 	}
 	for i := range orders {
 		v.s.postpone(&orders[i])
+		orders[i].Awaited = v.s.awaited(orders[i].Path)
 	}
 	return orders
 }
@@ -172,6 +173,7 @@ func (v View) Order(path string) (string, tree.Order, bool) {
 	}
 	node, o, ok := t.Order(path)
 	v.s.postpone(&o)
+	o.Awaited = v.s.awaited(o.Path)
 	return node, o, ok
 }
 

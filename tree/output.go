@@ -151,7 +151,7 @@ type Order struct {
 	// Reloads: when its watched files change, the node reloads the program, and asks for no restart.
 	Reloads bool `json:"reloads,omitempty"`
 	// Awaited: other children may wait for this one, so its node reports its start without delay. It is a
-	// hint that the leader adds, and no part of the state.
+	// hint: no order is sent again because it has changed.
 	Awaited bool `json:"awaited,omitempty"`
 }
 
