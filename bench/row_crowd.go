@@ -12,9 +12,9 @@ import (
 // sparePIDs is how many pids a row leaves to the rest of the machine.
 const sparePIDs = 4000
 
-// rowCrowd is row (s).
+// rowCrowd is row (t).
 func (l *lab) rowCrowd(ctx context.Context) error {
-	return l.perChild(ctx, "s", 5, 20_000, 24, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
+	return l.perChild(ctx, "t", 5, 20_000, 24, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
 }
 
 // perChild reports the memory for each child in a new cluster. most is the goal, in KiB.

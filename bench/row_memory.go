@@ -45,7 +45,7 @@ func (l *lab) fewChildren(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	before, _, alone, err := l.look(ctx, bare, ownOnly)
+	before, bareBefore, alone, err := l.look(ctx, bare, ownOnly)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,8 @@ func (l *lab) fewChildren(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	l.reportIdle(idle, bareIdle)
+	l.reportIdle("RSS of an idle node, all its processes, three nodes", idle, bareIdle, goal{stat: byMax, most: 30})
+	l.reportIdle("the same without pages of the binary, which its processes share", before, bareBefore, goal{})
 	each := growth(before, after, perMachine)
 	l.report(Result{
 		Row: "f", What: "memory of its own that a node needs for each of its 200 children (600 in the cluster)", Unit: "KiB",
@@ -75,7 +76,7 @@ func (l *lab) fewChildren(ctx context.Context) error {
 	return nil
 }
 
-func (l *lab) reportIdle(idle, bareIdle [][]float64) {
+func (l *lab) reportIdle(what string, idle, bareIdle [][]float64, want goal) {
 	var mib, bareMiB []float64
 	for i := range idle {
 		for k := range idle[i] {
@@ -83,8 +84,8 @@ func (l *lab) reportIdle(idle, bareIdle [][]float64) {
 		}
 	}
 	l.report(Result{
-		Row: "f", What: "RSS of an idle node, all its processes, three nodes", Unit: "MiB", Floor: "bare raft, memberlist and bolt in one process",
-		Bare: summarize(bareMiB), Ours: summarize(mib), goal: goal{stat: byMax, most: 30},
+		Row: "f", What: what, Unit: "MiB", Floor: "bare raft, memberlist and bolt in one process",
+		Bare: summarize(bareMiB), Ours: summarize(mib), goal: want,
 	})
 }
 
