@@ -35,6 +35,7 @@ var rows = []row{
 	{"q", "100,000 children on 10 nodes: starts, requests, the leader killed", (*lab).rowChildren},
 	{"r", "1,000 nodes: one of them lost, beside the same with 10", (*lab).rowNodes},
 	{"s", "the metrics of a cluster with 10,000 children scraped", (*lab).rowScrape},
+	{"t", "memory of each child, with 20,000 processes on five nodes", (*lab).rowCrowd},
 }
 
 // all selects all rows.
