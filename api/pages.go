@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/metrics"
 )
 
 // This file lets browsers in to the dashboard, by the same guard and with the same rights as all
@@ -52,6 +53,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, g gates) {
 	if r.URL.Path == web.LivePath {
 		defer s.pages.streams.Add(-1)
 		if k = follow; s.pages.streams.Add(1) > int64(s.cfg.MaxStreams-s.cfg.MaxStreams/4) {
+			metrics.LimitStreams.Reached()
 			web.Refuse(w, r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: "This node has as many viewers as it takes"})
 			return
 		}

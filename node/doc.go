@@ -13,6 +13,7 @@
 //	starts      starts of the node, which tell copies of the data dir apart
 //	peers       other nodes, and where they were last
 //	notified    what this node has posted about a lost quorum, until it has posted the end
+//	api-names   more host names of the API, one a line; see `--api-name`
 //	hold-level  written by `selfware-node upgrade --hold`
 //	raft/       raft log, vote and snapshots
 //	logs/       output of the children

@@ -134,7 +134,7 @@ func (p *page) top() topLine {
 		t.Quorum = fmt.Sprintf("%s leads, %d of %d voters", cmp.Or(o.Leader, "nobody"), o.VotersAlive, o.Voters)
 	}
 	if p.moment.stale() {
-		t.At, t.Stale = stampOf(o.Now.Add(-o.Age), "full"), view.Span(o.Age)
+		t.At, t.Stale = stampOf(o.Now.Add(-o.Age), "exact"), view.Span(o.Age)
 	}
 	return t
 }

@@ -197,3 +197,15 @@ func TestTenThousandChildren(t *testing.T) {
 	}
 	fetch(t, base+"/ui/c/crawl/us?show=all&page=3", nil).says(http.StatusOK, "201 to 300 of 3,000", "crawl/us/250", "!crawl/us/150")
 }
+
+func TestLimitsOfTheLog(t *testing.T) {
+	c := webtest.New(t, nil, webtest.Shop)
+	for range 600 {
+		c.Write("shop/store", "a line")
+	}
+	c.Write("shop/store", strings.Repeat("x", 2005))
+	a := fetch(t, c.Serve(webtest.Operator)+"/ui/c/shop/store?log=siblings&more", nil).says(http.StatusOK, "[and 5 more bytes]", "lines of 10 children")
+	if got := strings.Count(a.body, "| a line"); got != 499 {
+		t.Errorf("%d short lines, want 499", got)
+	}
+}

@@ -73,7 +73,7 @@ func (p *page) problems(home bool, about func(*view.Problem) bool) problemList {
 }
 
 func (p *page) problem(q *view.Problem) problem {
-	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: q.Headline, Cause: p.capitalized(sentence(p.text(q.Cause)))}
+	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: p.capitalized(q.Headline), Cause: p.capitalized(sentence(p.text(q.Cause)))}
 	subject := link{Text: q.Path, URL: pathURL(q.Path)}
 	if strings.HasPrefix(q.Headline, q.Culprit+" ") {
 		subject = link{Text: q.Culprit, URL: pathURL(q.Culprit)}

@@ -95,7 +95,7 @@ func (s stamp) ISO() string { return time.Unix(s.unix, 0).UTC().Format(time.RFC3
 
 // Text is the time for those without the script.
 func (s stamp) Text() string {
-	layouts := map[string]string{"minute": "15:04", "second": "15:04:05", "day": "2 Jan, 15:04", "zone": "15:04 MST", "full": "2 Jan 2006, 15:04:05 MST"}
+	layouts := map[string]string{"minute": "15:04", "second": "15:04:05", "day": "2 Jan, 15:04", "zone": "15:04 MST", "exact": "15:04:05 MST", "full": "2 Jan 2006, 15:04:05 MST"}
 	return time.Unix(s.unix, 0).UTC().Format(layouts[s.Format])
 }
 

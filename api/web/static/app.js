@@ -18,6 +18,7 @@ const formats = {
   second: {...minute, second: '2-digit'},
   day: {...minute, day: 'numeric', month: 'short'},
   zone: {...minute, timeZoneName: 'short'},
+  exact: {...minute, second: '2-digit', timeZoneName: 'short'},
   full: {...minute, second: '2-digit', day: 'numeric', month: 'short', year: 'numeric', timeZoneName: 'short'},
 };
 const formatters = {};
@@ -102,6 +103,10 @@ function morphList(list, fresh) {
   const rows = [...fresh.children].map(row => {
     const old = gone.get(row.dataset.key);
     gone.delete(row.dataset.key);
+    if (old && held && old.matches('.minor') !== row.matches('.minor')) {
+      row.classList.toggle('minor'); // its size stays, too
+      postponed = true;
+    }
     if (old) morph(old, row);
     return old ?? row;
   });
