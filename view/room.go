@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
@@ -77,7 +78,7 @@ func (s *survey) stranded(lost *fsm.Node, nodes []*fsm.Node) (left int) {
 	free := make([]size, 0, len(nodes))
 	for _, n := range nodes {
 		if used := s.v.Used(n.ID); n != lost {
-			free = append(free, size{n.CPU - used.CPU, n.Memory - used.Memory})
+			free = append(free, size{cmp.Or(n.CPU, math.MaxInt64) - used.CPU, cmp.Or(n.Memory, math.MaxInt64) - used.Memory}) // 0 is no limit, as for placement
 		}
 	}
 	asked := s.asked[lost.ID]

@@ -209,3 +209,9 @@ func TestLimitsOfTheLog(t *testing.T) {
 		t.Errorf("%d short lines, want 499", got)
 	}
 }
+
+func TestNodesWithoutACapacityHaveRoom(t *testing.T) {
+	c := webtest.New(t, []spec.Fault{{At: 2 * time.Minute, Leader: "down", For: time.Minute}}, webtest.Shop)
+	c.Pass(time.Hour) // in their new sessions the nodes are those of any simulation
+	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "any one node may be lost")
+}
