@@ -152,7 +152,7 @@ func (f *finder) number(e ast.Expr) {
 
 // replace has a number be another one.
 func (f *finder) replace(e ast.Expr, by string) {
-	t := types.TypeString(f.pkg.info.Types[e].Type, func(p *types.Package) string {
+	t := types.TypeString(types.Default(f.pkg.info.Types[e].Type), func(p *types.Package) string {
 		if p.Name() == path.Base(f.pkg.folder) {
 			return ""
 		}
