@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
 
@@ -40,6 +41,8 @@ func moversOf(trees []api.TreeStatus, chosen func(api.ChildStatus) bool) movers 
 // arrive waits until the movers run elsewhere. If one does not when nothing changes any more, or
 // when ctx ends, the error says so of each.
 func (m movers) arrive(ctx context.Context, look func(context.Context) ([]api.TreeStatus, error)) error {
+	wait := progress.Begin(ctx, "the children to run elsewhere")
+	defer wait.End()
 	var f findings
 	for calm := 0; len(m.was) > 0; {
 		trees, err := look(ctx)
@@ -51,7 +54,9 @@ func (m movers) arrive(ctx context.Context, look func(context.Context) ([]api.Tr
 				m.forgetOthers(trees)
 			}
 			last := f.runs
-			f = m.find(trees)
+			if f = m.find(trees); len(f.moving) > 0 {
+				wait.For(progress.Left(f.moving, len(m.was), "children to run elsewhere"))
+			}
 			if calm++; f.runs != last || len(f.moving) > 0 {
 				calm = 0
 			}

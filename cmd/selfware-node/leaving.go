@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/tree"
 )
@@ -89,7 +90,7 @@ func drain(c *cli.Context, cl *client.Client) error {
 	}
 	ctx, cancel := context.WithTimeout(c.Context, deadline)
 	defer cancel()
-	err = empty(ctx, c, cl, name)
+	err = empty(ctx, c, cl, name, len(m.was))
 	if err == nil {
 		if err = m.arrive(ctx, treesOf(cl)); err == nil {
 			return nil
@@ -140,7 +141,9 @@ func departureOf(c *cli.Context, cl *client.Client, key string) (d departure, er
 }
 
 // empty waits until a node has no children left.
-func empty(ctx context.Context, c *cli.Context, cl *client.Client, name string) error {
+func empty(ctx context.Context, c *cli.Context, cl *client.Client, name string, all int) error {
+	wait := progress.Begin(ctx, "node "+name+" to be empty")
+	defer wait.End()
 	var before []string
 	for {
 		left, gone, err := childrenOn(ctx, cl, name)
@@ -153,6 +156,7 @@ func empty(ctx context.Context, c *cli.Context, cl *client.Client, name string) 
 		case err == nil && len(left) > 0 && !slices.Equal(left, before):
 			fmt.Fprintf(c.App.Writer, "  %d left: %s\n", len(left), brief(left))
 			before = left
+			wait.For(progress.Left(left, all, "children to leave "+name))
 		}
 		if !pause(ctx, lookEvery) {
 			return fmt.Errorf("node %s is not empty after %v, and is still draining; left there:\n%s", name, c.Duration("deadline"), strings.Join(before, "\n"))

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/relay/system"
@@ -47,9 +48,11 @@ func run(args []string) int {
 		return report(os.Stderr, err)
 	}
 	app := newApp(sig)
+	display := &progress.Display{W: os.Stderr, Terminal: isTerminal(os.Stderr) && os.Getenv("TERM") != "dumb"}
+	app.Writer, app.ErrWriter = display.Beside(os.Stdout), display.Beside(os.Stderr)
 	args, err = arrange(app, args)
 	if err == nil {
-		err = app.RunContext(ctx, args)
+		err = app.RunContext(display.In(ctx), args)
 	}
 	return report(os.Stderr, err)
 }

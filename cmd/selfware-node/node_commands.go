@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/knock"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/node"
 )
 
@@ -200,6 +201,7 @@ func meet(c *cli.Context, dir, token string, o *node.Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	defer progress.Begin(c.Context, "the cluster to connect back to "+own).End()
 	who := knock.Newcomer{Name: s.Name, Bind: s.Bind, Address: own}
 	profile, err := knock.Meet(c.Context, who, addr, token, min(c.Duration("wait"), meetTime), say)
 	if o.Profile != "" && profile != "" && o.Profile != profile && err == nil {
@@ -299,6 +301,7 @@ func leave(c *cli.Context, cl *client.Client) error {
 			return err
 		}
 	}
+	defer progress.Begin(c.Context, "node "+name+" to leave").End()
 	done, err := cl.Leave(c.Context, name)
 	if err != nil {
 		return err

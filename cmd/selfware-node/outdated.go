@@ -17,6 +17,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
@@ -150,6 +151,7 @@ func (r *renewal) next(trees []api.TreeStatus) (old api.ChildStatus, file string
 func (r *renewal) settle(was api.ChildStatus) error {
 	ctx, cancel := context.WithTimeout(r.c.Context, settleTime)
 	defer cancel()
+	defer progress.Begin(ctx, was.Path+" to run again").End()
 	for {
 		now, err := r.cl.Why(ctx, was.Path)
 		switch {

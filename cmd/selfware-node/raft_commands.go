@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
 
@@ -62,6 +63,7 @@ func showPeers(c *cli.Context, cl *client.Client) error {
 }
 
 func saveSnapshot(c *cli.Context, cl *client.Client) error {
+	defer progress.Begin(c.Context, "the state from the leader").End()
 	var b bytes.Buffer
 	if err := cl.SaveSnapshot(c.Context, &b); err != nil {
 		return err
@@ -109,6 +111,7 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 		}
 		replace = true
 	}
+	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", treesNamed(saved.Trees), len(data)>>10+1)).End()
 	restore := cl.RestoreSnapshot
 	if replace {
 		restore = cl.ReplaceSnapshot

@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/keys"
 )
@@ -30,7 +31,10 @@ func init() {
 			Name: "rotate", Usage: "make all keys of the cluster new, the join token among them", Category: catRaft,
 			Description: "   No child is touched, and logins go on. A node that is away gets the new keys when it is back.\n" +
 				"   The old join token lets nobody in any more.",
-			Action: write(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) { return cl.Rotate(ctx) }),
+			Action: write(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+				defer progress.Begin(ctx, "all nodes to take the new keys").End()
+				return cl.Rotate(ctx)
+			}),
 		},
 		&cli.Command{
 			Name: "recovery-code", Usage: "print a new code that opens the secrets in saved states", Category: catRaft,

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/node"
 )
 
@@ -104,6 +105,7 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 	}
 	patience, cancel := context.WithTimeout(c.Context, c.Duration("wait"))
 	defer cancel()
+	defer progress.Begin(patience, "the API of a node at "+c.Args().First()).End()
 	return node.JoinAsWorker(dir, c.Args().First(), token.Cluster, o, func(addr, name string, public []byte) (got api.Enrolled, err error) {
 		for first := true; ; first = false {
 			var at *net.TCPAddr // the API answers to its addresses, but not to all of its names

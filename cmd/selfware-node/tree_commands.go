@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -269,6 +270,8 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 
 // vanish waits until a tree that is being deleted is gone.
 func vanish(ctx context.Context, c *cli.Context, cl *client.Client, name string) error {
+	wait := progress.Begin(ctx, "tree "+name+" to stop")
+	defer wait.End()
 	for {
 		t, err := cl.Tree(ctx, name)
 		var p *api.Problem
@@ -279,6 +282,11 @@ func vanish(ctx context.Context, c *cli.Context, cl *client.Client, name string)
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
+		left := 0
+		for _, ch := range t.Children {
+			left += min(ch.PID, 1)
+		}
+		wait.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
 		if !pause(ctx, 200*time.Millisecond) {
 			return fmt.Errorf("tree %s is not gone after %v: %s", name, c.Duration("timeout"), show.Unsettled(t))
 		}

@@ -16,6 +16,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 )
 
 // parseCPU reads cores ("4", "0.5", "1500m") as thousandths; "" is 0.
@@ -67,6 +69,7 @@ func parseMemory(s string) (int64, error) {
 func waitForFile(ctx context.Context, path string, patience time.Duration, say func(string)) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	defer progress.Begin(ctx, "the token in "+path).End()
 	said := false
 	for {
 		data, err := os.ReadFile(path)

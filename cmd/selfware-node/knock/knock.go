@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 )
 
 const (
@@ -41,6 +42,8 @@ func Knock(ctx context.Context, addr, token string, patience time.Duration, say 
 	}
 	end, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	wait := progress.Begin(end, "a node at "+addr)
+	defer wait.End()
 	for said := false; ; {
 		err := try(ctx, &d, addr)
 		if err == nil {
@@ -53,6 +56,7 @@ func Knock(ctx context.Context, addr, token string, patience time.Duration, say 
 		if verdict := permanent(addr, t, err); verdict != nil {
 			return "", verdict
 		}
+		wait.For(fmt.Sprintf("a node at %s (%s)", addr, short(err)))
 		if !said && patience > 0 {
 			say(fmt.Sprintf("waiting up to %v for a node at %s (%s)", patience, addr, short(err)))
 			said = true

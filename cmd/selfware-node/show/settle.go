@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 )
 
 const pollEvery = 150 * time.Millisecond
@@ -37,6 +38,8 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 	for _, name := range names {
 		trees = append(trees, &settling{Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, seen: make(map[string]string)})
 	}
+	wait := progress.Begin(ctx, "the cluster")
+	defer wait.End()
 	for {
 		if err := w.look(ctx, trees); err != nil && ctx.Err() == nil {
 			return err
@@ -51,7 +54,10 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 			if err != nil {
 				return fmt.Errorf("%w%s", err, t.lastWords())
 			}
-			done = done && ok
+			if done && !ok {
+				done = false
+				wait.For(t.awaited())
+			}
 		}
 		if done {
 			for _, t := range trees {
@@ -84,7 +90,7 @@ func (w *Wait) look(ctx context.Context, trees []*settling) error {
 	return err
 }
 
-func progress(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
+func changes(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
 	if r := t.Rollout; r != nil {
 		if now := fmt.Sprint(r.Status, r.Done, r.Total); seen[""] != now {
 			seen[""] = now

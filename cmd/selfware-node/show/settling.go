@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,7 +20,7 @@ type settling struct {
 	began   time.Time
 	tree    api.TreeStatus
 	workers map[string]api.ChildStatus // without scheduled jobs, whose runs come and go
-	seen    map[string]string          // for progress
+	seen    map[string]string          // for changes
 	told    bool                       // that all is up
 
 	upSince time.Time   // zero while something is not up
@@ -31,7 +32,7 @@ type settling struct {
 
 // update takes in the present status.
 func (t *settling) update(now api.TreeStatus) {
-	progress(t.W, now, t.seen, t.Style)
+	changes(t.W, now, t.seen, t.Style)
 	workers := make(map[string]api.ChildStatus)
 	up, renewed := now.Status != "" && !rolling(now.Rollout), false
 	for _, ch := range now.Children {
@@ -39,7 +40,7 @@ func (t *settling) update(now api.TreeStatus) {
 			continue
 		}
 		workers[ch.Path] = ch
-		up = up && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
+		up = up && atRest(ch)
 		renewed = renewed || ch.Status == "running" && ch.Epoch != t.workers[ch.Path].Epoch
 	}
 	switch t.tree, t.workers = now, workers; {
@@ -48,6 +49,28 @@ func (t *settling) update(now api.TreeStatus) {
 	case renewed || t.upSince.IsZero():
 		t.upSince = time.Now()
 	}
+}
+
+func atRest(ch api.ChildStatus) bool {
+	return slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
+}
+
+// awaited says what is missing in a tree that has not settled.
+func (t *settling) awaited() string {
+	var left []string
+	for _, ch := range t.tree.Children {
+		if _, worker := t.workers[ch.Path]; worker && !atRest(ch) {
+			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, ch.Status))
+		}
+	}
+	switch r := t.tree.Rollout; {
+	case rolling(r):
+		return fmt.Sprintf("the update of %s: %d of %d left", t.tree.Name, r.Total-r.Done, r.Total)
+	case len(left) > 0:
+		return progress.Left(left, len(t.workers), "children")
+	}
+	rest := t.Stable - min(time.Since(t.upSince), time.Since(t.crashed))
+	return fmt.Sprintf("%s to stay up for %v more", t.tree.Name, max(rest.Round(time.Second), time.Second))
 }
 
 // note takes in an event. A crash from just before the change counts too, unless the change has
