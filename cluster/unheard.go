@@ -15,9 +15,8 @@ func (n *Node) Unheard() []string {
 
 func (l *leader) noteUnheard(seen map[string]decide.Seen) {
 	var ids []string
-	silence := decide.TimesOf(l.n.cfg.Profile).Silence
 	for id, s := range seen { // order-free: it is a set
-		if max(s.Silent, s.Apart) >= silence {
+		if max(s.Silent, s.Apart) >= l.n.times.Silence {
 			ids = append(ids, id)
 		}
 	}
