@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -81,7 +83,7 @@ func (t *tester) listedTrial(ctx context.Context) error {
 }
 
 // uncured returns what the nodes still list. Crashes that are over would stay for up to an hour, so it
-// resets those children, as the list advises. The speed of this machine's disk is not its to cure.
+// resets those children, as the list advises.
 func (t *tester) uncured(ctx context.Context) (left []string) {
 	for _, n := range t.here() {
 		problems, err := problemsOf(ctx, n)
@@ -89,7 +91,7 @@ func (t *tester) uncured(ctx context.Context) (left []string) {
 			left = append(left, fmt.Sprintf("%s has no list: %v", n.Name(), err))
 		}
 		for _, p := range problems {
-			if p.Kind != view.DiskSlow {
+			if t.curable(p) {
 				left = append(left, fmt.Sprintf("%s lists: %s (%s)", n.Name(), p.Headline, p.Cause))
 			}
 			if last := p.Remedies[len(p.Remedies)-1]; last.Action == "reset" {
@@ -98,6 +100,14 @@ func (t *tester) uncured(ctx context.Context) (left []string) {
 		}
 	}
 	return left
+}
+
+// curable is false for the speed of this machine's disk, and for the trees in which clients store their
+// values: those are made to fit on no node.
+func (t *tester) curable(p view.Problem) bool {
+	name, _, _ := strings.Cut(p.Path, "/")
+	shouldRun := slices.ContainsFunc(t.run.Children, func(c history.Child) bool { return strings.HasPrefix(c.Path, name+"/") })
+	return p.Kind != view.DiskSlow && (p.Kind != view.NoNodeFits || shouldRun)
 }
 
 func (t *tester) reset(ctx context.Context, n lab.Node, path string) {

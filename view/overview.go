@@ -13,6 +13,9 @@ import (
 // MaxProblems is the length of the list at most. The least severe are left out.
 const MaxProblems = 100
 
+// nodePlaces of the list are kept for nodes to watch, so that many failed trees do not hide a lost voter.
+const nodePlaces = 10
+
 // Overview is the first screen: one sentence, its figures, and the list.
 type Overview struct {
 	Sentence string `json:"sentence" example:"All right. 469 of 469 children run on 3 nodes, and any one node may be lost."`
@@ -61,19 +64,23 @@ func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 // finish sorts and counts. What concerns the whole cluster comes first, since it may explain the rest.
 func (s *survey) finish() {
 	var by [3][]*finding
+	var kept [3]int // places that a severity leaves to the next
 	for _, f := range s.findings {
 		rank := f.Severity.rank()
 		by[rank] = append(by[rank], f)
+		if f.Severity == Watch && f.Path == "" {
+			kept[0] = min(kept[0]+1, nodePlaces)
+		}
 	}
 	s.Act, s.Watch, s.Notes = len(by[0])+s.omitted[0], len(by[1])+s.omitted[1], len(by[2])+s.omitted[2]
-	for _, all := range by {
+	for rank, all := range by {
 		slices.SortFunc(all, func(a, b *finding) int {
 			if a.Path != b.Path {
 				return strings.Compare(a.Path, b.Path)
 			}
 			return cmp.Or(cmp.Compare(s.names.Of(a.Node), s.names.Of(b.Node)), cmp.Compare(a.ID, b.ID))
 		})
-		for _, f := range all[:min(len(all), MaxProblems-len(s.Problems))] {
+		for _, f := range all[:min(len(all), MaxProblems-len(s.Problems)-kept[rank])] {
 			s.Problems = append(s.Problems, s.problem(f))
 		}
 	}

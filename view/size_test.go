@@ -33,6 +33,17 @@ func TestLongListKeepsTheWorst(t *testing.T) {
 	}
 }
 
+func TestFailedTreesDoNotHideALostNode(t *testing.T) {
+	w := newWorld(t)
+	for i := range MaxProblems {
+		w.do(fmt.Sprintf("apply {name: t%d, children: [{id: w, run: x, cpu: 99}]}", i))
+	}
+	w.do("wait 2m", "lose n3")
+	if o := w.overview(); o.Act != MaxProblems || len(o.Problems) != MaxProblems || o.Problems[MaxProblems-1].Node != "n3" {
+		t.Errorf("%s The last: %+v", o.Sentence, o.Problems[len(o.Problems)-1])
+	}
+}
+
 // crashed has so many children, no two of which are instances of one, and each has just crashed.
 func crashed(t testing.TB, children int) *world {
 	w := newWorld(t)
