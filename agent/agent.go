@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"errors"
+	"hash/crc32"
 	"log/slog"
 	"math/rand/v2"
 	"sync/atomic"
@@ -63,7 +64,7 @@ func New(c Config) (*Agent, error) {
 	c.fill()
 	a := &Agent{
 		cfg: c, log: c.Logger, table: newTable(), introduce: make(chan struct{}, 1),
-		rng: rand.New(rand.NewPCG(c.Seed, 0x5e1f)),
+		rng: rand.New(rand.NewPCG(c.Seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.ID))))), // nodes have equal seeds
 	}
 	a.adopt()
 	return a, nil

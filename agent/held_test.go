@@ -37,3 +37,20 @@ func TestKeptOrders(t *testing.T) {
 		n.running(kept.Ref)
 	})
 }
+
+// TestRegressionRedirectBeforeEOF: the end of the connection overtook the redirect, so the node paused
+// before it dialed the leader.
+func TestRegressionRedirectBeforeEOF(t *testing.T) {
+	for range 50 {
+		bubble(t, func(t *testing.T, n *node) {
+			p := n.run().accept()
+			p.hello()
+			began := time.Now()
+			p.downs <- link.Down{Redirect: true}
+			p.Close()
+			if n.accept(); time.Since(began) > 0 {
+				t.Errorf("it dials after %v", time.Since(began))
+			}
+		})
+	}
+}

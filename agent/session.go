@@ -101,6 +101,10 @@ func (s *session) serve(dial func(context.Context) (link.Link, error)) error {
 	})
 	s.wg.Go(func() { s.write(l) })
 	for msg := (inbound{opened: true}); s.post(msg); {
+		if d := msg.down; d != nil && (d.Redirect || d.Refused != "") {
+			<-s.ctx.Done() // the loop ends the session, for this reason and not for the EOF that follows
+			break
+		}
 		d, err := l.Recv()
 		if err != nil {
 			return fmt.Errorf("cannot receive: %w", err)

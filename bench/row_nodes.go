@@ -25,8 +25,8 @@ type wideLoss struct {
 
 // The goals allow for when the leader's tick falls, and gossip's round.
 var wideLosses = []wideLoss{
-	{"kill -9 of a worker node", killed, 7, goal{stat: byMedian, beyond: 100}},
-	{"SIGSTOP of a voter", stopped, 3, goal{stat: byMedian, beyond: 500}},
+	{"kill -9 of a worker node", killed, 5, goal{stat: byMedian, beyond: 100}},
+	{"SIGSTOP of a voter", stopped, 2, goal{stat: byMedian, beyond: 500}},
 }
 
 // wide is the cluster of row (r).

@@ -14,7 +14,7 @@
 //     arrives while an entry is being committed goes into the next entry, so a single crash
 //     waits for one commit, and hundreds of events share an entry when many things fail at
 //     once.
-//   - contact.go: what the leader knows about each node.
+//   - contact.go, probe.go: what the leader knows about each node.
 //   - lease.go: why an exclusive child never runs twice.
 //   - repair.go, nomajority.go: what happens when replicas differ.
 //   - copies.go, starts.go: how a copied machine, and a restored disk, which has forgotten votes,
@@ -38,7 +38,7 @@
 // # Faults
 //
 //   - Leader lost: its sessions end and the nodes dial the next leader, which sends each node
-//     all its orders again.
+//     the orders that it lacks (link.Down.Abridge; reconnect.go).
 //   - Majority of the voters lost: no decisions are made. Everything keeps running except
 //     exclusive children, whose leases expire.
 //   - A node loses only its session: its exclusive children stop there, and start elsewhere

@@ -48,7 +48,6 @@ func (n *Node) expel(ids []string) {
 func (n *Node) closeGone(ctx context.Context) {
 	var last uint64
 	for {
-		changed := n.rep.Watch()
 		var now uint64
 		n.rep.m.View(func(v fsm.View) { now = v.LastLeft() })
 		if now != last {
@@ -59,7 +58,7 @@ func (n *Node) closeGone(ctx context.Context) {
 			n.expel(n.gone())
 		}
 		select {
-		case <-changed:
+		case <-n.rep.newNodes:
 		case <-ctx.Done():
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -263,8 +264,8 @@ func (l *leader) drain() {
 // propose queues a command for the next entry. If a node of a newer version reports more than
 // the state's level can hold, the excess is left out.
 func (l *leader) propose(p *proposal) {
-	if p.cmd.Needs().Level > 0 {
-		if err := p.cmd.Lower(l.n.level()); err != nil {
+	if level := l.n.level(); level < fsm.MaxLevel {
+		if err := p.cmd.Lower(level); err != nil {
 			l.answerOne(p, err)
 			return
 		}
@@ -361,6 +362,7 @@ func (l *leader) onCommitted(o outcome) {
 		l.logFailures(o.results)
 	}
 	l.answer(o)
+	runtime.Gosched() // the sessions send before this loop looks for more work
 }
 
 func (l *leader) answer(o outcome) {

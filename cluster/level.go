@@ -198,6 +198,9 @@ func (c *contact) noteLevel(h link.Hello, before *contact, now time.Time) {
 // allowed returns an error if a command needs a higher level than the cluster has. The error
 // names a node that is too old, if there is one.
 func (l *leader) allowed(cmd fsm.Command) error {
+	if l.n.level() == fsm.MaxLevel {
+		return nil // without a walk over the whole command
+	}
 	need := cmd.Needs()
 	if need.Level <= l.n.level() {
 		return nil

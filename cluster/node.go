@@ -102,6 +102,9 @@ func New(cfg Config) (*Node, error) {
 		notify: make(chan bool, 16), inbox: make(chan net.Conn, 4), over: make(chan struct{}), left: make(chan struct{}),
 		entry: make(chan struct{}, 1), sealing: make(chan struct{}, 1),
 	}
+	if keys.IsWorker(cfg.Self.ID) {
+		n.turn.Store(uint32(bootNumber(cfg.Self.Boot) % fsm.MaxNodes)) // or all would ask the same voter first
+	}
 	n.rep.applied, n.rep.store = cfg.Applied, cfg.Store
 	start, err := startOf(cfg.Self, cfg.Store)
 	if err != nil {

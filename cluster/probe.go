@@ -23,7 +23,7 @@ type probed struct {
 
 // maxProbes is how many nodes a tick probes for no other reason than that they have no session. After an
 // election that is true of all, and the leader needs its time for their handshakes.
-const maxProbes = 16
+const maxProbes = 8
 
 // probe connects to the cluster ports of nodes without a session. A refused connection proves
 // that the process is gone, and a new leader has no faster way to find out.

@@ -55,6 +55,9 @@ func (n *Node) onRecovered(ctx context.Context, addr, clusterID string) {
 
 // lookForRecovered asks for a recovered cluster as long as this node knows no leader.
 func (n *Node) lookForRecovered(ctx context.Context) {
+	if keys.IsWorker(n.cfg.Self.ID) {
+		return // it elects nobody, and its search for a leader dials the same nodes
+	}
 	tick := time.NewTicker(lookPause)
 	defer tick.Stop()
 	for {

@@ -27,15 +27,18 @@ type replica struct {
 	changing sync.Mutex    // held while raft or a repair changes m
 	diverged chan struct{} // capacity 1: this replica was found to differ
 
-	mu    sync.Mutex
-	watch chan struct{} // closed at the next change
-	saved *encodedState // the last one that raft requested
+	mu sync.Mutex
+	// newNodes has capacity 1: roster is another one.
+	newNodes chan struct{}
+	roster   *fsm.Roster
+	watch    chan struct{} // closed at the next change
+	saved    *encodedState // the last one that raft requested
 
 	changed time.Time // when watch was last closed
 }
 
 func newReplica(fatal func(error)) *replica {
-	return &replica{m: fsm.New(), fatal: fatal, watch: make(chan struct{}), diverged: make(chan struct{}, 1)}
+	return &replica{m: fsm.New(), fatal: fatal, watch: make(chan struct{}), diverged: make(chan struct{}, 1), newNodes: make(chan struct{}, 1)}
 }
 
 // Apply implements raft.FSM. It returns a []fsm.Result or an error.
@@ -81,6 +84,13 @@ func (r *replica) wake() {
 	defer r.mu.Unlock()
 	close(r.watch)
 	r.watch, r.changed = make(chan struct{}), time.Now()
+	if now := r.m.Roster(); now != r.roster {
+		r.roster = now
+		select {
+		case r.newNodes <- struct{}{}:
+		default:
+		}
+	}
 }
 
 // Snapshot implements raft.FSM. The state is fixed here and now, so what Persist writes later

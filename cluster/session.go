@@ -178,6 +178,7 @@ func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 	if err := stream.Read(&up); err != nil || up.Hello == nil {
 		return
 	}
+	n.awaitElection(ctx)
 	l := n.leading.Load()
 	if l == nil {
 		_, addr := n.Leader()
@@ -235,13 +236,12 @@ func (n *Node) Connect(ctx context.Context) (link.Link, error) {
 			return nil, ctx.Err()
 		}
 	}
+	patience := n.dialPatience()
 	id, addr, err := n.leaderOrAny()
 	if err != nil {
 		return nil, err
 	}
-	// A node that accepts the connection and then says nothing must not delay the search for
-	// the leader.
-	ctx, cancel := context.WithTimeout(ctx, 3*n.times.Ping)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	conn, err := n.dial(ctx, id, addr, mux.Session)
 	if err != nil {

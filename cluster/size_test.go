@@ -105,3 +105,27 @@ func TestProbesTakeTurns(t *testing.T) {
 		}
 	})
 }
+
+// TestSessionsWaitForTheElection: in a large cluster nobody is sent to a leader that has just died.
+func TestSessionsWaitForTheElection(t *testing.T) {
+	inLab(t, func(l *lab) {
+		nodes := l.three()
+		for i := range manyNodes {
+			id := fmt.Sprint("n", 10+i)
+			s := l.dial(id, "n1")
+			l.hello(s, id)
+			l.recv(s)
+		}
+		time.Sleep(2 * nodes[0].times.Commit)
+		l.net.Pause(l.ip("n1"))
+		defer l.net.Resume(l.ip("n1"))
+		time.Sleep(10 * time.Millisecond) // for what is on its way
+		s, began := l.dial("n10", "n2"), time.Now()
+		l.hello(s, "n10")
+		d := l.recv(s)
+		took, times := time.Since(began), nodes[1].times
+		if decided := d.Full || d.Leader == l.addr("n3"); !decided && took < 3*times.Ping || took >= times.Hush() {
+			l.t.Errorf("after %v: %+v", took, d)
+		}
+	})
+}

@@ -45,7 +45,7 @@
 //     this process ran counts, so after a long pause of the process a write still has nearly
 //     all of Deadline. Entries get a second more for each 16 MiB, and snapshots, which may be
 //     large, six times as long. The default Fatal exits even if the log that it writes to hangs
-//     as well.
+//     as well. Time in which the process is short of a processor does not count either (starved.go).
 //   - A read fails or returns other bytes than were written: Fatal.
 //   - The file is damaged or has an earlier format: Open fails and says that the directory must
 //     be moved away. This would include a meta page that was half written when the power
