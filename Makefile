@@ -58,7 +58,7 @@ COMPAT = $(GO) test -v -timeout 30m -count=1 ./internal/compat
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
 FUZZTIME ?= 60s
 
-.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-cgroup test-browser bugs-systemd lint race bench bench-library bugs jepsen soak clean
+.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-scale test-cgroup test-browser bugs-systemd lint race bench bench-library bugs jepsen soak clean
 
 build:
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION))' -o $(BIN) ./cmd/selfware-node
@@ -108,6 +108,11 @@ test-ports:
 test-browser:
 	@scripts/test-deps.sh browser
 	cd internal/browsertest && CGO_ENABLED=0 $(GO) test -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
+
+# A simulation of 100 nodes with 10,000 children, and five real nodes with 2,000 under faults; as root.
+test-scale: test-deps build $(JEPSEN)
+	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=3GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/simtest -run '^TestLarge$$'
+	$(MAKE) --no-print-directory jepsen WORKLOAD=large
 
 lint:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi

@@ -121,7 +121,7 @@ func TestRegressionEndingForEver(t *testing.T) {
 		{nil, false}, {raft.ErrEnqueueTimeout, false}, {raft.ErrAbortedByRestore, false},
 		{raft.ErrLeadershipLost, true}, {raft.ErrRaftShutdown, true},
 	} {
-		l := &leader{contacts: map[string]*contact{}, leases: leases{ending: map[string]bool{}}}
+		l := &leader{n: &Node{rep: newReplica(nil)}, contacts: map[string]*contact{}, leases: leases{ending: map[string]bool{}}}
 		l.proposeLoss(fsm.Command{Type: fsm.TypeNodeFenced, Node: &fsm.NodeRef{ID: "n1"}})
 		if !l.leases.ending["n1"] {
 			t.Fatal("it is not marked")

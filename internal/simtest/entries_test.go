@@ -14,7 +14,8 @@ import (
 
 // hashEvery: the whole state is hashed at indexes that are multiples of it; what an
 // entry was and what it brought about is compared at every index.
-const hashEvery = 8
+// With many nodes the state is large, and a hash takes as long as a hundred entries.
+func (s *sim) hashEvery() uint64 { return uint64(max(8, s.opt.nodes)) }
 
 // remembered bounds the entries that are kept to be compared with a replica that is
 // behind.
@@ -48,7 +49,7 @@ func (o *oracle) applied(p *process, index, term uint64, data []byte) {
 		}
 		e.effect = h.Sum64()
 	})
-	if index%hashEvery == 0 {
+	if index%o.s.hashEvery() == 0 {
 		_, hash, err := p.node.Machine().Hash()
 		if err != nil {
 			o.s.failf("cannot hash the state of %s: %v", p.m.name, err)
