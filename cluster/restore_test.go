@@ -166,6 +166,7 @@ func TestARestoreBesideASnapshotReachesAll(t *testing.T) {
 		t.Run(busy, func(t *testing.T) {
 			inLab(t, func(l *lab) {
 				n, others, data := l.saved()
+				l.until("n2 has applied all", func() bool { return others[0].raft.AppliedIndex() == n.raft.LastIndex() })
 				l.net.Partition([]string{"10.0.0.3"}, []string{"10.0.0.1", "10.0.0.2"}) // n3 comes back later
 				sent := 0
 				l.disks["n3"].OnWrite(func(what string) error {

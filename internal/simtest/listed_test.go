@@ -70,30 +70,46 @@ func (s *sim) unlisted(m *machine) (refs []tree.Ref) {
 	for _, id := range m.p.node.Unheard() {
 		r.Silent[id] = true
 	}
-	atRest := []tree.Phase{tree.PhaseStopping, tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled}
 	m.p.node.Machine().View(func(v fsm.View) {
-		o, listed, down := view.Summarize(v, r, now), make(map[string]bool), 0
-		for _, p := range o.Problems {
-			down += p.Down
-			for _, path := range p.Affects {
-				listed[path] = true
-			}
+		if o := view.Summarize(v, r, now); !isCut(o) {
+			refs = s.notIn(o, v, runs, v.TreeNames()...)
+			return
 		}
-		for _, name := range v.TreeNames() {
-			for _, c := range v.Tree(name).Children() {
-				switch {
-				case c.Supervisor || runs[c.Path] || slices.Contains(atRest, c.Phase):
-				case listed[c.Path]:
-					s.list.listed++
-				default:
-					refs = append(refs, tree.Ref{Path: c.Path, Epoch: c.Epoch})
-				}
+		for _, r.Tree = range v.TreeNames() { // a large cluster has more problems than one list
+			if o := view.Summarize(v, r, now); !isCut(o) {
+				refs = append(refs, s.notIn(o, v, runs, r.Tree)...)
 			}
-		}
-		if down != o.Children-o.Running {
-			s.failf("the list of problems explains %d children: %s", down, o.Sentence)
 		}
 	})
+	return refs
+}
+
+func isCut(o view.Overview) bool { return o.Act+o.Watch+o.Notes > view.MaxProblems }
+
+// notIn is unlisted for the trees of one complete list.
+func (s *sim) notIn(o view.Overview, v fsm.View, runs map[string]bool, trees ...string) (refs []tree.Ref) {
+	atRest := []tree.Phase{tree.PhaseStopping, tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled}
+	listed, down := make(map[string]bool), 0
+	for _, p := range o.Problems {
+		down += p.Down
+		for _, path := range p.Affects {
+			listed[path] = true
+		}
+	}
+	for _, name := range trees {
+		for _, c := range v.Tree(name).Children() {
+			switch {
+			case c.Supervisor || runs[c.Path] || slices.Contains(atRest, c.Phase):
+			case listed[c.Path]:
+				s.list.listed++
+			default:
+				refs = append(refs, tree.Ref{Path: c.Path, Epoch: c.Epoch})
+			}
+		}
+	}
+	if down != o.Children-o.Running {
+		s.failf("the list of problems explains %d children: %s", down, o.Sentence)
+	}
 	return refs
 }
 
