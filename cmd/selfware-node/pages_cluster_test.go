@@ -179,6 +179,7 @@ var varies = []struct {
 	what *regexp.Regexp
 	as   string
 }{
+	{regexp.MustCompile(`(?m)^\d\w*( of \w+ at most)?: waiting for .*\n`), ""}, // only on a slow machine
 	// A page shows what a person sees: the date comes first. Here, in a pipe, it comes last.
 	{regexp.MustCompile(`(?m)^( *\d+\. )\d{4}-\d\d-\d\d [\d:.]+ [-+\d:]+  (.*)$`), "$1$2  DATE"},
 	{regexp.MustCompile(`\b\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+][\d:]+)`), "DATE"},
