@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"sync"
 
 	"golang.org/x/sys/unix"
 
@@ -22,6 +23,7 @@ type parking struct {
 	outer, inner int // the ends of the pair: in the table of the process, and in that of the thread
 	jobs         chan func()
 	done         chan struct{}
+	thread       sync.WaitGroup
 }
 
 func startParking() (*parking, error) {
@@ -35,10 +37,9 @@ func startParking() (*parking, error) {
 	}
 	p := &parking{outer: pair[0], inner: pair[1], jobs: make(chan func()), done: make(chan struct{})}
 	defer unix.Close(p.inner)
-	go p.run() // ends with jobs
+	p.thread.Go(p.run)
 	if p.do(func() { err = unshareDescriptors(append(keep, p.inner)) }); err != nil {
-		close(p.jobs)
-		unix.Close(p.outer)
+		p.stop()
 		return nil, fmt.Errorf("cannot call close_range, which Linux has since 5.9: %w", err)
 	}
 	return p, nil
@@ -50,6 +51,13 @@ func (p *parking) run() {
 		job()
 		p.done <- struct{}{}
 	}
+}
+
+// stop ends the thread, which closes all that it has.
+func (p *parking) stop() {
+	close(p.jobs)
+	p.thread.Wait()
+	unix.Close(p.outer)
 }
 
 // do runs job on the thread, and waits for it. A job must not use an os.File.

@@ -25,7 +25,7 @@ func parkedPipes(t *testing.T, s *files) (stored []*file, writers []int) {
 	}
 	t.Cleanup(func() {
 		closeAll(writers)
-		close(s.thread.jobs)
+		s.thread.stop()
 	})
 	return stored, writers
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -102,7 +103,11 @@ func (a *app) runAgent(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	go tendMemory(c.Context) // ends with the node
+	var tending sync.WaitGroup
+	defer tending.Wait()
+	ctx, stop := context.WithCancel(c.Context)
+	defer stop()
+	tending.Go(func() { tendMemory(ctx) })
 	n, err := node.Open(dir, node.Config{Logger: log, Version: version, Keeper: k, Shared: sharedSocket("/", dir)})
 	if err == nil {
 		err = n.Run(c.Context)
