@@ -37,6 +37,8 @@ type proc struct {
 	oom    *wire.OOM   // nil unless it was killed for lack of memory
 	left   string      // see wire.Exited
 	linger *time.Timer // see endSoon
+	// orphanStatus is the first failure among those that the keeper waited for while there was no main process.
+	orphanStatus unix.WaitStatus
 
 	// When the keeper stops it:
 	asked time.Duration // when the stop signal was sent, of wire.BootTime

@@ -1,6 +1,7 @@
 package keeper
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -94,8 +95,13 @@ func (k *Keeper) reapChild(c *proc) {
 	if !ok {
 		return
 	}
-	if !c.MainEnded || unnamed && next == 0 {
-		c.status = status
+	switch {
+	case !c.MainEnded:
+		c.status, c.orphanStatus = status, 0
+	case unnamed:
+		if c.orphanStatus = cmp.Or(c.orphanStatus, status); next == 0 {
+			c.status = c.orphanStatus
+		}
 	}
 	if next == 0 {
 		l.end(c)

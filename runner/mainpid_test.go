@@ -104,3 +104,14 @@ func FuzzPIDFile(f *testing.F) {
 		}
 	})
 }
+
+// TestRegressionDaemonFailsBeforeItsWorker: if the keeper did not know it as the main process yet, the
+// exit code was that of the worker.
+func TestRegressionDaemonFailsBeforeItsWorker(t *testing.T) {
+	g := newRig(t, Config{})
+	const daemon = `(while kill -0 $$; do sleep 0.01; done; sleep 0.2 & exit 5) &`
+	g.start(Spec{Argv: []string{"sh", "-c", daemon}, Dir: t.TempDir(), PIDFile: "pid"})
+	if e := g.wait("c", Exited, Failed); e.Code != 5 {
+		t.Errorf("got %s", e)
+	}
+}
