@@ -21,6 +21,8 @@ var errHelp = flag.ErrHelp
 
 // options are what a run is asked for.
 type options struct {
+	program string // of the witnesses
+
 	work    workload.Workload
 	nemeses []strike
 	nodes   int
@@ -64,6 +66,7 @@ func parse(args []string) (options, error) {
 	flags.StringVar(&o.backend, "backend", "netns", "netns, loopback or compose")
 	flags.StringVar(&o.profile, "profile", "lan", "profile of the nodes: lan, fast or wan")
 	flags.StringVar(&o.binary, "binary", "", "`PATH` of the selfware-node to test (default: it is built; for clock-* always, from the module one stands in)")
+	flags.StringVar(&o.program, "witness", "/proc/self/exe", "`PATH` of the children's program; the workload large needs a build of jepsen-lite/smallwitness")
 	flags.StringVar(&o.tags, "tags", "", "build `TAGS` for a binary that is built")
 	flags.StringVar(&o.project, "project", "", "compose `PROJECT` that runs already (default: one of its own)")
 	flags.StringVar(&o.dir, "dir", "", "`FOLDER` for what is found")

@@ -186,7 +186,7 @@ const (
 // plant puts the witness program where nodes find it, and applies the trees.
 func (t *tester) plant(ctx context.Context) error {
 	place := t.lab.Witness()
-	me, err := os.ReadFile("/proc/self/exe")
+	me, err := os.ReadFile(t.program)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(place.Here, witnessName), me, 0o755)
 	}

@@ -127,6 +127,8 @@ var layers = map[string][]string{
 	"jepsen-lite/clock":    {"internal/patch"},
 	"jepsen-lite/lab":      {"api", "node", "jepsen-lite/vswitch", "jepsen-lite/clock"},
 	"jepsen-lite/nemesis":  {"api", "api/client", "jepsen-lite/history", "jepsen-lite/lab"},
+
+	"jepsen-lite/smallwitness": {"jepsen-lite/witness"},
 }
 
 // strangers says who may import a third-party module. golang.org/x/sys is the

@@ -1,0 +1,11 @@
+package main
+
+import (
+	"os"
+
+	"github.com/selfware/selfware/jepsen-lite/witness"
+)
+
+func main() {
+	os.Exit(witness.Main(os.Args[min(2, len(os.Args)):])) // after the word witness
+}
