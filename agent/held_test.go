@@ -16,7 +16,7 @@ func TestKeptOrders(t *testing.T) {
 		kept.Digest, dropped.Digest, waiting.Digest = 11, 12, 13
 		p := n.connect(1, 1, kept, dropped, waiting)
 		p.grant(1, 1)
-		time.Sleep(time.Second)
+		<-time.After(time.Second)
 		reconnect := func(want ...uint64) {
 			t.Helper()
 			p.Close()

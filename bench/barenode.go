@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -68,8 +69,10 @@ func runBareNode(cfg bareConfig) error {
 	if err != nil {
 		return err
 	}
+	var accepting sync.WaitGroup
+	defer accepting.Wait()
 	defer lis.Close()
-	go n.accept(lis) // ends with the process
+	accepting.Go(func() { n.accept(lis) })
 	_, err = io.Copy(io.Discard, os.Stdin)
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -37,8 +38,8 @@ type host struct {
 	*proc
 	client   *client.Client // of its first node
 	answers  *json.Decoder
-	expected atomic.Bool   // the benchmark ends it
-	logged   chan struct{} // closed when its log says how it has ended
+	expected atomic.Bool    // the benchmark ends it
+	logged   sync.WaitGroup // until its log says how it has ended
 }
 
 func (h *host) name() string { return h.Nodes[0].Name }
@@ -123,17 +124,16 @@ func (f *fleet) start(h *host) error {
 	if err != nil {
 		return errors.Join(err, log.Close())
 	}
-	h.proc, h.answers, h.logged = p, json.NewDecoder(p.out), make(chan struct{})
+	h.proc, h.answers = p, json.NewDecoder(p.out)
 	h.expected.Store(false)
-	go func() {
-		defer close(h.logged)
+	h.logged.Go(func() {
 		defer log.Close()
 		<-p.done
 		fmt.Fprintln(log, "the process has ended:", p.cmd.ProcessState)
 		if !h.expected.Load() {
 			f.fail(fmt.Errorf("the process of node %s has ended by itself: %s", h.name(), tail(log.Name())))
 		}
-	}()
+	})
 	return nil
 }
 
@@ -144,7 +144,7 @@ func (f *fleet) stop() {
 		_ = h.cmd.Process.Kill() // it may have ended
 	}
 	for _, h := range f.hosts {
-		<-h.logged
+		h.logged.Wait()
 		h.client.Close()
 	}
 }
@@ -152,7 +152,7 @@ func (f *fleet) stop() {
 // ask has a host do something.
 func (h *host) ask(what string) (a hostAnswer, err error) {
 	if _, err := fmt.Fprintln(h.in, what); err != nil || h.answers.Decode(&a) != nil {
-		<-h.logged
+		h.logged.Wait()
 		a.Err = "it has ended"
 	}
 	if a.Err != "" {
@@ -245,7 +245,7 @@ func (f *fleet) lose(ctx context.Context, h *host, how fault, children []string)
 	}
 	got, err := w.wait(ctx, patience)
 	if how == killed {
-		<-h.logged
+		h.logged.Wait()
 	}
 	return lastOf(got) - began, err
 }

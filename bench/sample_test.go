@@ -82,7 +82,7 @@ func TestChoose(t *testing.T) {
 		names []string
 		want  string
 	}{
-		{nil, "abcdegfhijklmno"}, {[]string{"all"}, "abcdegfhijklmno"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
+		{nil, "abcdegfhijklmnopqrst"}, {[]string{"all"}, "abcdegfhijklmnopqrst"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
 	} {
 		chosen, err := choose(c.names)
 		got := ""

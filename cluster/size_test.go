@@ -26,7 +26,7 @@ func TestRegressionHeartbeatsWaitForNoReader(t *testing.T) {
 	n := &Node{cfg: Config{Gossip: new(lab)}, rep: &replica{m: s.M}, starts: newStarts(s.M, nil)}
 	s.M.View(func(fsm.View) {
 		go s.M.ForgetChanged() // a writer that waits keeps further readers out
-		time.Sleep(50 * time.Millisecond)
+		<-time.After(50 * time.Millisecond)
 		found := make(chan bool, 1)
 		go func() {
 			addr, _ := addressBook{n}.ServerAddr("n2")
@@ -64,7 +64,7 @@ func TestSessionSaysOnlyWhatIsNew(t *testing.T) {
 		if _, err := apply(n, statetest.Shop("a", "b", "c"), ""); err != nil {
 			l.t.Fatal(err)
 		}
-		time.Sleep(time.Second)
+		<-time.After(time.Second)
 		all := open() // as an older agent does
 		if len(all.Orders) != 3 || len(all.Kept) > 0 {
 			l.t.Fatalf("with nothing held: %+v", all)
@@ -97,10 +97,10 @@ func TestProbesTakeTurns(t *testing.T) {
 				l.t.Fatal(err)
 			}
 		}
-		if time.Sleep(n.times.Tick); dials.Load() != maxProbes {
+		if <-time.After(n.times.Tick); dials.Load() != maxProbes {
 			l.t.Errorf("%d probes in the first tick", dials.Load())
 		}
-		if time.Sleep(time.Second); n.Machine().Roster().Alive() > 0 {
+		if <-time.After(time.Second); n.Machine().Roster().Alive() > 0 {
 			l.t.Errorf("%d nodes are not lost yet", n.Machine().Roster().Alive())
 		}
 	})
@@ -116,10 +116,10 @@ func TestSessionsWaitForTheElection(t *testing.T) {
 			l.hello(s, id)
 			l.recv(s)
 		}
-		time.Sleep(2 * nodes[0].times.Commit)
+		<-time.After(2 * nodes[0].times.Commit)
 		l.net.Pause(l.ip("n1"))
 		defer l.net.Resume(l.ip("n1"))
-		time.Sleep(10 * time.Millisecond) // for what is on its way
+		<-time.After(10 * time.Millisecond) // for what is on its way
 		s, began := l.dial("n10", "n2"), time.Now()
 		l.hello(s, "n10")
 		d := l.recv(s)

@@ -65,9 +65,13 @@ func (d *Dashboard) open(u *url.URL, who Viewer) *frame {
 
 func (d *Dashboard) close(f *frame) {
 	d.mu.Lock()
-	defer d.mu.Unlock()
-	if f.users--; f.users == 0 {
+	f.users--
+	last := f.users == 0
+	if last {
 		delete(d.frames, f.frameKey)
+	}
+	if d.mu.Unlock(); last {
+		f.log.reader.Wait()
 	}
 }
 

@@ -43,6 +43,7 @@ type logCache struct {
 	mu      sync.Mutex
 	asked   time.Time
 	reading bool
+	reader  sync.WaitGroup
 	lines   []LogLine
 	err     error
 }
@@ -56,12 +57,12 @@ func (c *logCache) get(read func() ([]LogLine, error)) ([]LogLine, error) {
 		c.asked = time.Now()
 	case !c.reading && time.Since(c.asked) > time.Second-beat/2:
 		c.reading, c.asked = true, time.Now()
-		go func() {
+		c.reader.Go(func() {
 			lines, err := read()
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.lines, c.err, c.reading = lines, err, false
-		}()
+		})
 	}
 	return c.lines, c.err
 }
