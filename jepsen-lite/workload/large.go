@@ -36,7 +36,7 @@ func large(others []Workload) Workload {
 	w.Checkers = slices.Compact(slices.Sorted(slices.Values(w.Checkers)))
 	var quiet []Tree
 	for children < largeSize {
-		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generous}
+		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generous, Nice: true}
 		t.Children = members(min(25, largeSize-children), witness.Script{Every: 2 * time.Second})
 		quiet, children = append(quiet, t), children+len(t.Children)
 	}
