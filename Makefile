@@ -111,7 +111,7 @@ test-browser:
 
 # A simulation of 100 nodes with 10,000 children, and five real nodes with 2,000 under faults; as root.
 test-scale: test-deps build $(JEPSEN)
-	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=3GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/simtest -run '^TestLarge$$'
+	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/simtest -run '^TestLarge$$'
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/smallwitness ./jepsen-lite/smallwitness
 	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --time $(TIME) --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
 
