@@ -294,7 +294,7 @@ func (c *client) read() {
 
 // readEvery reads so often, several readers at once.
 func (c *client) readEvery(pause time.Duration) {
-	for range 2 {
+	for range max(2, len(c.s.machines)/3) { // they ask all machines in turn
 		c.wg.Go(func() {
 			for c.ctx.Err() == nil {
 				select {
