@@ -84,7 +84,7 @@ func (s *Server) pageHere(w http.ResponseWriter, r *http.Request) {
 		return err == nil && now == rights && s.hasCopy()
 	}}
 	if c := callerOf(r.Context()); rights.Open && (c.Passed || !c.Root && c.Account == "") {
-		who.LooksOnly = "This cluster does not ask who you are, so from another machine you can only look. selfware-node secure changes that."
+		who.LooksOnly = "This cluster does not ask who you are, so from another machine you can only look. To change that: selfware-node secure"
 	}
 	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), saysKey{}, r.Header.Get(HeaderBy))), who)
 }
@@ -133,7 +133,8 @@ func unknownHost(hostport string) web.Refusal {
 func notLetIn(r *http.Request, p *Problem) web.Refusal {
 	why := web.Refusal{Status: p.Status, Headline: "This cluster wants to know who you are", Steps: []web.Step{
 		{Text: "On a node, as root:", Command: "selfware-node access add NAME --role operate"},
-		{Text: "On your machine, with the login word that this prints:", Command: "selfware-node login WORD && selfware-node dashboard"},
+		{Text: "On your machine, with the login word that this prints:", Command: "selfware-node login WORD"},
+		{Text: "Then:", Command: "selfware-node dashboard"},
 	}}
 	if p.Detail != whoAreYou {
 		why.Text = p.Detail

@@ -92,7 +92,7 @@ COMP_WORDS=("$1" ""); COMP_CWORD=1
 _selfware_node; echo "${COMPREPLY[@]}"`
 	out, err := exec.CommandContext(t.Context(), bash, "--norc", "-c", script, "bash", binary).CombinedOutput()
 	lines := strings.Split(string(out), "\n")
-	if err != nil || lines[0] != "save" || !strings.Contains(lines[1], " completion connect delete dev ") {
+	if err != nil || lines[0] != "save" || !strings.Contains(lines[1], " completion connect dashboard delete dev ") {
 		t.Errorf("got %q, %v", out, err)
 	}
 }
