@@ -119,6 +119,7 @@ func (s *Server) treeRoutes() {
 	add(s, read, access.Operate, op(http.MethodPost, "plan", "/v1/plan", "trees", "What applying a tree file would change"), s.plan)
 	s.severalRoutes()
 	s.epochRoute()
+	s.childrenRoute()
 	add(s, read, access.View, get("explain", "/v1/explain", "trees", "How long each kind of fault can keep children from running"), s.explain)
 	add(s, read, access.View, get("why", "/v1/why", "trees", "The decisions that led to the state of a worker, a supervisor or a tree"), s.why)
 }

@@ -69,6 +69,8 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = some(in.Path)
 	case *saysInput:
 		paths = some(in.Path)
+	case *childrenInput:
+		paths = some(in.Path)
 	case *usageInput:
 		paths = some(in.Path)
 	case *problemsInput, *dryRunInput: // Overview and DryRun look at the rights

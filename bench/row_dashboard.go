@@ -199,5 +199,8 @@ func watchedFleet(ctx context.Context, f *fleet) error {
 		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}), goal: goal{stat: byMedian, beyond: 5},
 	})
 	f.report(Result{Row: "p", What: what + "memory of their node", Unit: "MiB", Floor: floor, Bare: summarize(alone.mib), Ours: summarize(watched.mib), goal: goal{stat: byMedian, beyond: 10}})
+	if err := f.watchWithTop(ctx, voters, paths, alone); err != nil {
+		return err
+	}
 	return f.timeFirstScreen(ctx, apiURL(voters[2].Nodes[0].Bind), of, 150)
 }

@@ -67,15 +67,16 @@ var layers = map[string][]string{
 	"api/client":        {"doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide", "view"},
 	"node":              below,
-	"bench":             append([]string{"node", "api/client", "api/web"}, below...),
+	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty"}, below...),
 	"cmd/selfware-node": {
 		"notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
 		"doctor", "cmd/selfware-node/bundle",
-		"cmd/selfware-node/progress",
+		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
 	"cmd/selfware-node/dev":      {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
 	"cmd/selfware-node/progress": {},
+	"cmd/selfware-node/top":      {"api", "api/client", "tree", "view", "cmd/selfware-node/show"},
 	"cmd/selfware-node/importer": {"spec", "tree"},
 	"cmd/selfware-node/knock":    {"cmd/selfware-node/progress", "doctor", "keys", "cluster/mux", "link"},
 	"cmd/selfware-node/recovery": {"cluster", "cluster/mux", "cluster/raftstore", "fsm", "node"},
@@ -100,6 +101,7 @@ var layers = map[string][]string{
 	"internal/monitortest":       {},
 	"internal/nodetest":          {"api"},
 	"internal/patch":             {},
+	"internal/pty":               {},
 	"internal/reference":         {},
 	"internal/statetest":         {"fsm", "link", "tree"},
 	"internal/webtest":           {"access", "api/web", "fsm", "link", "simulate", "spec", "tree", "usage", "view"},
@@ -151,7 +153,8 @@ var strangers = map[string][]string{
 	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
 	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
-	"golang.org/x/sys":                    {"api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+	"golang.org/x/term":                   {"cmd/selfware-node/top"},
+	"golang.org/x/sys":                    {"api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
 // apart are pairs of which neither may reach the other by any way.

@@ -1,0 +1,248 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/usage"
+	"github.com/selfware/selfware/view"
+)
+
+// pageExplained is for how many rows of a page placement is asked why they wait.
+const pageExplained = 5
+
+// ChildQuery selects a page of children.
+type ChildQuery struct {
+	Path        string `query:"path" maxLength:"8192" doc:"Only those at or below this path" example:"shop/web"`
+	Node        string `query:"node" maxLength:"256" doc:"Only those on this node, by name or id"`
+	Filter      string `query:"filter" maxLength:"256" doc:"Words that must each be part of the path, the node or the status, in any case"`
+	Supervisors bool   `query:"supervisors" doc:"List trees and supervisors instead of workers"`
+	Sort        string `query:"sort" default:"worst" enum:"worst,tree,cpu,memory,restarts,newest" doc:"What comes first. Equal ones, and all with tree, are in start order"`
+	Offset      int    `query:"offset" minimum:"0" doc:"How many to skip"`
+	Limit       int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The highest number of children to list"`
+}
+
+// ChildPage is a part of a sorted list of children.
+type ChildPage struct {
+	Total int        `json:"total" doc:"Length of the whole list"`
+	Rows  []ChildRow `json:"rows"`
+	Of    *ChildRow  `json:"of,omitempty" doc:"The row of the path that was asked for"`
+}
+
+// ChildRow is a child with its figures. Those of a supervisor are sums of all below it.
+type ChildRow struct {
+	Child       ChildStatus   `json:"child"`
+	Severity    view.Severity `json:"severity,omitempty" enum:"act,watch" doc:"Of the worst problem of it, or below it"`
+	Running     int           `json:"running"`
+	Wanted      int           `json:"wanted" doc:"Workers that should run"`
+	CPU         float64       `json:"cpu,omitempty" doc:"Cores"`
+	Memory      int64         `json:"memory,omitempty" doc:"Bytes; absent if nothing was measured"`
+	MemoryLimit int64         `json:"memory_limit,omitempty" doc:"Of a worker"`
+	Restarts    int           `json:"restarts_last_hour,omitempty" doc:"Restarts and moves, as far as the events reach"`
+	Pool        bool          `json:"pool,omitempty" doc:"It can be scaled"`
+	Rollout     string        `json:"rollout,omitempty" doc:"Of a tree: the phase of its update"`
+}
+
+type childrenInput struct {
+	Asked
+	ChildQuery
+}
+
+func (s *Server) childrenRoute() {
+	add(s, read, access.View, get("children", "/v1/children", "trees", "A sorted and filtered page of children, with what they use"), s.getChildren)
+}
+
+func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ChildPage], error) {
+	if err := s.fresh(ctx, in.Asked); err != nil {
+		return nil, err
+	}
+	l := childList{q: in.ChildQuery, words: strings.Fields(strings.ToLower(in.Filter)), usage: pageSource{s}.Usage(ctx, true)}
+	l.worst = worstByPath(s.overview(in.tree, s.Usage(ctx, false, nodeWait)).Problems)
+	return answerFrom(s, in.Asked, l.page)
+}
+
+// worstByPath marks what problems are about, and the supervisors above. The worst come first.
+func worstByPath(problems []view.Problem) map[string]view.Severity {
+	worst := make(map[string]view.Severity)
+	for _, q := range problems {
+		for _, path := range append([]string{q.Path, q.Culprit}, q.Affects...) {
+			for ; q.Severity != view.Note && path != "" && worst[path] == ""; path = path[:max(0, strings.LastIndexByte(path, '/'))] {
+				worst[path] = q.Severity
+			}
+		}
+	}
+	return worst
+}
+
+// childList computes one number for each child, and puts only those of the page into words.
+type childList struct {
+	*picture
+	q        ChildQuery
+	words    []string
+	usage    map[string]usage.Sample
+	worst    map[string]view.Severity
+	restarts map[string]int
+}
+
+func (l *childList) page(p *picture) (ChildPage, error) {
+	l.picture, l.restarts, p.explained = p, p.restartsOfTheHour(), maxExplained-pageExplained
+	page := ChildPage{Rows: []ChildRow{}}
+	if l.q.Node != "" {
+		n, err := p.v.Node(l.q.Node)
+		if err != nil {
+			return page, notFound("there is no node %q", l.q.Node)
+		}
+		l.q.Node = n.ID
+	}
+	tops := p.treeNames()
+	if l.q.Path != "" {
+		t, _, err := p.find(l.q.Path)
+		if err != nil {
+			return page, err
+		}
+		c, _ := t.Find(l.q.Path)
+		tops, page.Of = []string{l.q.Path}, new(l.row(c))
+	}
+	all := l.sorted(tops)
+	page.Total, all = len(all), all[min(l.q.Offset, len(all)):]
+	for _, c := range all[:min(l.q.Limit, len(all))] {
+		page.Rows = append(page.Rows, l.row(c))
+	}
+	return page, nil
+}
+
+func (p *picture) restartsOfTheHour() map[string]int {
+	count, all, from := make(map[string]int), p.v.StoredRecords(), p.wall(max(p.now, p.v.Clock())).Add(-time.Hour).UnixMilli()
+	for i := len(all) - 1; i >= 0 && all[i].Wall >= from; i-- {
+		if d := all[i].Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
+			count[d.Path]++
+		}
+	}
+	return count
+}
+
+// sorted lists what matches below some paths. Most children have no weight, and need no sorting.
+func (l *childList) sorted(tops []string) []supervisor.Inspected {
+	type weighed struct {
+		child  supervisor.Inspected
+		weight float64
+		place  int
+	}
+	var first []weighed
+	var rest []supervisor.Inspected
+	for _, path := range tops {
+		t := l.v.Tree(tree.TreeName(path))
+		top, _ := t.Find(path)
+		for c := range top.All() {
+			if !l.matches(t, c) {
+				continue
+			}
+			if w := l.weight(c); w > 0 {
+				first = append(first, weighed{c, w, len(first)})
+			} else {
+				rest = append(rest, c)
+			}
+		}
+	}
+	slices.SortFunc(first, func(a, b weighed) int { return cmp.Or(cmp.Compare(b.weight, a.weight), a.place-b.place) })
+	all := make([]supervisor.Inspected, len(first))
+	for i := range first {
+		all[i] = first[i].child
+	}
+	return append(all, rest...)
+}
+
+func (l *childList) matches(t *supervisor.Tree, c supervisor.Inspected) bool {
+	if c.Worker() == l.q.Supervisors || l.q.Node != "" && l.v.Where()[c.Path()] != l.q.Node {
+		return false
+	}
+	if len(l.words) == 0 {
+		return true
+	}
+	st := tree.Status{Phase: c.Phase(), Node: c.Node()}
+	if st.Phase != tree.PhaseRunning {
+		st, _ = t.Child(c.Path())
+	}
+	path, node := strings.ToLower(c.Path()), strings.ToLower(l.names.of(st.Node))
+	return !slices.ContainsFunc(l.words, func(word string) bool {
+		return !strings.Contains(path, word) && !strings.Contains(node, word) && !strings.Contains(string(st.Phase), word)
+	})
+}
+
+func (l *childList) weight(c supervisor.Inspected) float64 {
+	switch l.q.Sort {
+	case "tree":
+		return 0
+	case "cpu":
+		return l.sum(c).cpu
+	case "memory":
+		return float64(l.sum(c).memory)
+	case "restarts":
+		return float64(l.sum(c).restarts)
+	case "newest":
+		return float64(l.sum(c).changed)
+	}
+	switch severity := l.worst[c.Path()]; {
+	case severity == view.Act, c.Phase() == tree.PhaseFailed:
+		return 3
+	case severity == view.Watch:
+		return 2
+	case c.Wanted() && c.Phase() != tree.PhaseRunning:
+		return 1
+	}
+	return 0
+}
+
+type childSum struct {
+	running, wanted, restarts int
+	cpu                       float64
+	memory, limit             int64
+	changed                   time.Duration
+}
+
+func (l *childList) sum(c supervisor.Inspected) (sum childSum) {
+	l.addUp(c, &sum)
+	return sum
+}
+
+func (l *childList) addUp(c supervisor.Inspected, sum *childSum) {
+	for i := range c.Len() {
+		l.addUp(c.Child(i), sum)
+	}
+	sum.restarts, sum.changed = sum.restarts+l.restarts[c.Path()], max(sum.changed, c.Since())
+	if c.Wanted() {
+		sum.wanted++
+	}
+	if c.Phase() == tree.PhaseRunning {
+		sum.running++
+	} else if c.Phase() != tree.PhaseStarting {
+		return
+	}
+	all := l.usage[c.Node()].Children
+	if i, ok := slices.BinarySearchFunc(all, c.Path(), func(u usage.ChildUsage, path string) int { return strings.Compare(u.Path, path) }); ok {
+		sum.cpu, sum.memory, sum.limit = sum.cpu+all[i].CPU, sum.memory+all[i].Memory, all[i].MemoryLimit
+	}
+}
+
+func (l *childList) row(c supervisor.Inspected) ChildRow {
+	t, st, _ := l.find(c.Path())
+	sum := l.sum(c)
+	row := ChildRow{Child: l.child(st), Severity: l.worst[st.Path], Running: sum.running, Wanted: sum.wanted, CPU: sum.cpu, Memory: sum.memory, Restarts: sum.restarts}
+	switch {
+	case c.Worker():
+		row.MemoryLimit = sum.limit
+	case st.Path == t.Name():
+		r, _ := t.Rollout()
+		row.Rollout = string(r.Phase)
+	default:
+		spec := t.Spec()
+		row.Pool = spec.Pool(st.Path) != nil
+	}
+	return row
+}

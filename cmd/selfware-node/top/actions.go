@@ -1,0 +1,143 @@
+package top
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
+)
+
+// actions returns those for the subject of the screen and for the selected row, remedies first.
+func (m *model) actions() (list []view.Action) {
+	s := m.screen()
+	add := func(some ...view.Action) {
+		for _, a := range some {
+			if a.Operation != "" && !slices.Contains(list, a) {
+				list = append(list, a)
+			}
+		}
+	}
+	for _, of := range []subject{s.subject, m.selected().subject} {
+		for _, p := range m.overview.Problems {
+			for i := 0; of.concerns(p) && i < len(p.Remedies); i++ {
+				add(view.Action{Operation: p.Remedies[i].Action, Target: p.Remedies[i].Target})
+			}
+		}
+		if i := slices.IndexFunc(s.page.Rows, func(r api.ChildRow) bool { return r.Child.Path == of.path }); i >= 0 {
+			add(childActions(&s.page.Rows[i])...)
+		} else if s.page.Of != nil {
+			add(childActions(s.page.Of)...)
+		}
+		add(nodeActions(s.findNode(of.node))...)
+	}
+	return list
+}
+
+// childActions returns those that would change something.
+func childActions(r *api.ChildRow) (list []view.Action) {
+	c, phase, rollout := &r.Child, tree.Phase(r.Child.Status), r.Rollout
+	offer := func(operation string, useful bool) {
+		if useful {
+			operation, group := strings.CutSuffix(operation, " --group")
+			list = append(list, view.Action{Operation: operation, Target: c.Path, Group: group})
+		}
+	}
+	ended := phase == tree.PhaseStopped || phase == tree.PhaseFinished
+	up := !ended && phase != tree.PhaseFailed
+	offer("start", !up || c.Supervisor)
+	offer("restart", up && phase != tree.PhaseScheduled)
+	offer("restart --group", up && c.Job == nil && c.Path != tree.TreeName(c.Path))
+	offer("move", up && c.Job == nil)
+	offer("scale", r.Pool)
+	offer("pause", up && c.Paused == nil)
+	offer("reset", c.Supervisor || c.Budget.Used > 0)
+	offer("stop", !ended)
+	updating, halted := rollout == string(tree.RolloutUpdating), rollout == string(tree.RolloutHalted)
+	offer("rollout-pause", updating)
+	offer("rollout-resume", halted)
+	offer("rollout-revert", updating || halted)
+	if c.Paused != nil && c.Paused.Path != "" {
+		list = append(list, view.Action{Operation: "resume", Target: c.Paused.Path})
+	}
+	return list
+}
+
+func nodeActions(n api.NodeStatus) (list []view.Action) {
+	operations := []string{"drain", "undrain", "pause-node"} // other states hide whether it is drained
+	if n.Paused != nil {
+		operations[2] = "resume-node"
+	}
+	switch n.Status {
+	case "", "left":
+		return nil
+	case "draining":
+		operations = operations[1:]
+	case "alive", "paused":
+		operations = slices.Delete(operations, 1, 2)
+	}
+	for _, operation := range operations {
+		list = append(list, view.Action{Operation: operation, Target: n.Name})
+	}
+	return list
+}
+
+// outcome is the answer to what a dialog has asked.
+type outcome struct {
+	preview view.Preview
+	changed bool // nothing was done, since more would happen than was shown
+	done    *api.Done
+	err     error
+}
+
+// ask does the dry run of a dialog and, if that is confirmed and still holds, the action.
+func ask(ctx context.Context, cfg Config, d dialog) (o outcome) {
+	if o.preview, o.err = cfg.Client.DryRun(ctx, d.action); o.err != nil || d.stage != sending {
+		return o
+	}
+	if o.changed = o.preview.Stops > d.preview.Stops+d.preview.Stops/10 || needsNumber(o.preview) && !needsNumber(d.preview); o.changed {
+		return o
+	}
+	done, err := carryOut(ctx, cfg.Client.Once(d.key), d.action, cfg.By+", top", strings.TrimSpace(d.why))
+	if o.err = err; err == nil {
+		o.done = &done
+	}
+	return o
+}
+
+func carryOut(ctx context.Context, cl *client.Client, a view.Action, by, why string) (api.Done, error) {
+	switch cl = cl.As(by); a.Operation {
+	case "pause":
+		return cl.Pause(ctx, a.Target, why)
+	case "resume":
+		return cl.Resume(ctx, a.Target, why)
+	case "reset":
+		return cl.Reset(ctx, a.Target, why)
+	case "resume-node":
+		return cl.ResumeNode(ctx, a.Target, why)
+	case "pause-node":
+		long, _ := time.ParseDuration(cmp.Or(a.For, "1h")) // the dry run has checked it
+		return cl.PauseNode(ctx, a.Target, long, why)
+	}
+	if why != "" { // the others have no place for it but the author
+		cl = cl.As(by + ": " + why)
+	}
+	switch verb, rollout := strings.CutPrefix(a.Operation, "rollout-"); {
+	case rollout:
+		return cl.Rollout(ctx, tree.RolloutVerb(verb), a.Target)
+	case verb == "scale":
+		return cl.Scale(ctx, a.Target, a.Size)
+	case verb == "drain":
+		return cl.Drain(ctx, a.Target)
+	case verb == "undrain":
+		return cl.Undrain(ctx, a.Target)
+	case a.Group:
+		return cl.VerbGroup(ctx, verb, a.Target, a.To)
+	}
+	return cl.Verb(ctx, a.Operation, a.Target, a.To)
+}

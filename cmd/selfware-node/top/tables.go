@@ -1,0 +1,237 @@
+package top
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
+)
+
+// table draws the visible rows, below a rule and their heading.
+func (m *model) table() []line {
+	s, skip, room := m.screen(), len(m.problems()), m.tableRoom()
+	if m.once {
+		room = onceRows
+	}
+	what, names := "children", "CHILD STATE NODE CPU MEMORY BUDGET RESTARTS/H SINCE WHY"
+	switch s.kind {
+	case treesTab:
+		what, names = "trees and supervisors", "SUPERVISOR STATE UP CPU MEMORY BUDGET RESTARTS/H UPDATE"
+	case nodesTab:
+		what, names = "nodes", "NODE STATE ROLE CHILDREN CPU MEMORY STALLED DISK WHY"
+	case timeTab:
+		what, names = "events", "TIME WHAT"
+	}
+	grid, selected := []line{{shape("")}}, -1
+	for name := range strings.FieldsSeq(names) {
+		grid[0] = append(grid[0], span{name, bold})
+	}
+	rows, total := m.rows()
+	for _, r := range rows {
+		if at := r.place - skip - s.top; at >= 0 && at < room {
+			if r.place == s.cursor && !m.once {
+				selected = len(grid)
+			}
+			grid = append(grid, r.cells())
+		}
+	}
+	if total -= skip; total == 0 {
+		return []line{m.rule("no " + what)}
+	}
+	lines := []line{m.rule(fmt.Sprintf("%s %d to %d of %d, by %s", what, s.top+1, min(total, s.top+room), total, cmp.Or(s.order(), "newest")))}
+	for i, l := range aligned(grid, m.width-1) {
+		lines = append(lines, marked(l, i == selected))
+	}
+	return lines
+}
+
+// aligned pads rows of a shape, a name, figures and a remark. If room is short the remark goes first, then
+// the name is cut to a third of the line, and then the last figures go.
+func aligned(grid []line, room int) []line {
+	const gap, leastRemark, longestFigure = 2, 8, 16
+	last := len(grid[0]) - 1
+	widths, used := make([]int, last+1), 0
+	for i := range last {
+		for _, cells := range grid {
+			widths[i] = max(widths[i], width(cells[i].text)+gap*min(i, 1))
+		}
+		if i > 1 {
+			widths[i] = min(widths[i], longestFigure+gap)
+		}
+		used += widths[i]
+	}
+	widths[1], widths[last] = min(widths[1], max(room/3, widths[1]+room+gap-used)), leastRemark
+	shown := 0
+	for left := room + gap; shown <= last && widths[shown] <= left; shown++ {
+		left -= widths[shown]
+	}
+	for k, cells := range grid {
+		for i := 1; i < min(shown, last); i++ {
+			if cells[i].text = suffix(cells[i].text, widths[i]-gap); i < shown-1 {
+				cells[i].text += strings.Repeat(" ", max(0, widths[i]-width(cells[i].text)))
+			}
+		}
+		grid[k] = cells[:shown]
+	}
+	return grid
+}
+
+// cellsOf puts a dash for what is not known. Only trouble has a color.
+func cellsOf(s view.Severity, name, state string, figures []string, remark string) line {
+	l := line{shape(s), {name, plain}, {state, shape(s).style}}
+	for _, text := range figures {
+		l = append(l, span{cmp.Or(text, "-"), plain})
+	}
+	return append(l, span{remark, dim})
+}
+
+func (m *model) childCells(r *api.ChildRow) line {
+	c, remark := &r.Child, ""
+	figures := []string{c.Node, "", "", meter(c.Budget), fmt.Sprint(r.Restarts)}
+	if r.Memory > 0 {
+		figures[1], figures[2] = fmt.Sprintf("%.2f", r.CPU), memory(r.Memory, r.MemoryLimit)
+	}
+	switch {
+	case c.Supervisor:
+		figures[0] = fmt.Sprint(r.Running, "/", r.Wanted)
+		return cellsOf(r.Severity, c.Path, c.Status, figures, r.Rollout)
+	case c.Status != string(tree.PhaseRunning):
+		remark = strings.TrimPrefix(c.Reason, c.Path+" ")
+	case c.Paused != nil:
+		remark = "paused by " + c.Paused.By
+	}
+	return cellsOf(r.Severity, c.Path, c.Status, append(figures, m.age(c.Since)), remark)
+}
+
+// meter has a box for each restart of a budget, or numbers if they are many.
+func meter(b tree.Budget) string {
+	const boxes = 6
+	if max(b.Max, b.Used) > boxes {
+		return fmt.Sprint(b.Used, "/", b.Max)
+	}
+	return strings.Repeat("▮", max(0, b.Used)) + strings.Repeat("▯", max(0, b.Max-b.Used))
+}
+
+func memory(used, limit int64) string {
+	unit, name, digits := float64(1<<20), "M", 0
+	if max(used, limit) >= 4<<30 {
+		unit, name, digits = 1<<30, "G", 1
+	} else if max(used, limit) < 10<<20 {
+		digits = 1
+	}
+	if limit > 0 {
+		name = fmt.Sprintf("/%.*f%s", digits, float64(limit)/unit, name)
+	}
+	return fmt.Sprintf("%.*f%s", digits, float64(used)/unit, name)
+}
+
+func (m *model) eventCells(e *api.Event) line {
+	var s view.Severity
+	switch d := e.Decision; {
+	case d == nil:
+		s = view.Note
+	case d.Verdict == tree.VerdictFail || d.Verdict == tree.VerdictEscalate:
+		s = view.Act
+	case d.After.Used > d.Before.Used:
+		s = view.Watch
+	}
+	return line{shape(s), {m.clock(e.At), dim}, {e.Sentence, plain}}
+}
+
+type nodeRow struct {
+	api.NodeStatus
+	usage    api.NodeUsage
+	severity view.Severity
+}
+
+// nodes returns those of the tab, filtered and sorted.
+func (m *model) nodes() (list []*nodeRow) {
+	s := m.screen()
+	for _, n := range s.nodeList {
+		if matches(s.filter, n.Name, n.Status, role(n)) {
+			list = append(list, m.nodeRow(n))
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *nodeRow) int { return cmp.Compare(b.weight(s.order()), a.weight(s.order())) })
+	return list
+}
+
+func (m *model) nodeRow(n api.NodeStatus) *nodeRow {
+	r, all := &nodeRow{NodeStatus: n}, m.screen().usage
+	if i := slices.IndexFunc(all, func(u api.NodeUsage) bool { return u.ID == n.ID }); i >= 0 {
+		r.usage = all[i]
+	}
+	if i := slices.IndexFunc(m.overview.Problems, subject{node: n.Name}.concerns); i >= 0 {
+		r.severity = m.overview.Problems[i].Severity
+	} else if n.Status == "lost" || n.Status == "suspect" {
+		r.severity = view.Watch
+	}
+	return r
+}
+
+func (n *nodeRow) weight(order string) float64 {
+	switch order {
+	case "worst":
+		return float64(slices.Index([]view.Severity{view.Note, view.Watch, view.Act}, n.severity))
+	case "cpu":
+		return n.usage.Machine.CPU
+	case "memory":
+		return float64(n.usage.Machine.Memory)
+	case "children":
+		return float64(n.Children)
+	}
+	return 0
+}
+
+func role(n api.NodeStatus) string {
+	switch {
+	case n.Leader:
+		return "leader"
+	case n.Voter:
+		return "voter"
+	case n.Worker:
+		return "worker"
+	}
+	return "member"
+}
+
+func (n *nodeRow) cells() line {
+	u, figures := n.usage.Machine, []string{role(n.NodeStatus), fmt.Sprint(n.Children), "", "", "", ""}
+	if u.Cores > 0 {
+		figures[2], figures[3], figures[4] = fmt.Sprintf("%.1f/%d", u.CPU, u.Cores), memory(u.Memory, u.MemoryTotal), fmt.Sprintf("%.0f %%", 100*u.Pressure)
+	}
+	if u.DiskWrites > 0 {
+		figures[5] = fmt.Sprintf("%.0f ms", 1000*u.DiskP99)
+	}
+	return cellsOf(n.severity, n.Name, n.Status, figures, n.Reason)
+}
+
+// findNode prefers a node that is there to one of the same name that has left.
+func (s *screen) findNode(name string) (found api.NodeStatus) {
+	for _, n := range s.nodeList {
+		if n.Name == name && (found.Name == "" || n.Status != "left") {
+			found = n
+		}
+	}
+	return found
+}
+
+func (m *model) nodeFacts() string {
+	n := m.screen().findNode(m.screen().node)
+	if n.Name == "" {
+		return ""
+	}
+	facts := []string{n.Name + ": " + n.Status, role(n), "at " + n.Address, "version " + n.Version}
+	for _, name := range slices.Sorted(maps.Keys(n.Labels)) {
+		facts = append(facts, name+"="+n.Labels[name])
+	}
+	if n.Paused != nil {
+		facts = append(facts, strings.TrimSuffix("paused by "+n.Paused.By+": "+n.Paused.Why, ": "))
+	}
+	return visible(strings.Join(facts, ", ")) + "\n" + visible(n.Reason)
+}
