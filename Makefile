@@ -113,7 +113,7 @@ test-browser:
 test-scale: test-deps build $(JEPSEN)
 	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/simtest -run '^TestLarge$$'
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/smallwitness ./jepsen-lite/smallwitness
-	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --time $(TIME) --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
+	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile wan --time 195s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
 
 lint:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi

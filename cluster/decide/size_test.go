@@ -100,14 +100,14 @@ func TestAllocationsDoNotGrow(t *testing.T) {
 		children = 5000
 	}
 	small := make(map[string]float64)
-	newSized(t, 10, 1000).each(func(name string, work func()) { small[name] = testing.AllocsPerRun(5, work) })
+	newSized(t, 10, 1000).each(func(name string, work func()) { small[name] = testing.AllocsPerRun(50, work) })
 	if small["tick"] != 0 || small["commit"] != 0 {
 		t.Errorf("allocations while nothing is due: %v", small)
 	}
 	// A map of 1,000 nodes has more than one table, and Go has ready texts only for numbers below 100.
 	more := map[string]float64{"place": 4, "retry": 4}
 	newSized(t, 1000, children).each(func(name string, work func()) {
-		if large := testing.AllocsPerRun(5, work); large > small[name]+more[name] {
+		if large := testing.AllocsPerRun(50, work); large > small[name]+more[name] {
 			t.Errorf("%s: %v allocations, and %v in a small cluster", name, large, small[name])
 		}
 	})

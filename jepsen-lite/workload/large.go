@@ -28,6 +28,7 @@ func large(others []Workload) Workload {
 		maps.Copy(w.Mix, o.Mix)
 		w.Checkers, w.Subscribers = append(w.Checkers, o.Checkers...), max(w.Subscribers, o.Subscribers)
 		for _, t := range o.Trees {
+			t.MinUptime *= 3 // among hundreds of starts, a program takes longer to reach its first line
 			if !slices.ContainsFunc(w.Trees, func(has Tree) bool { return has.Name == t.Name }) {
 				w.Trees, children = append(w.Trees, t), children+len(t.Children)
 			}
@@ -36,8 +37,8 @@ func large(others []Workload) Workload {
 	w.Checkers = slices.Compact(slices.Sorted(slices.Values(w.Checkers)))
 	var quiet []Tree
 	for children < largeSize {
-		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generous, Nice: true}
-		t.Children = members(min(25, largeSize-children), witness.Script{Every: 2 * time.Second})
+		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generous}
+		t.Children = members(min(25, largeSize-children), witness.Script{Every: 5 * time.Second})
 		quiet, children = append(quiet, t), children+len(t.Children)
 	}
 	w.Trees = append(quiet, w.Trees...)

@@ -42,9 +42,6 @@ type Tree struct {
 	MinUptime time.Duration
 	// Toggled: operators stop and start the children.
 	Toggled bool
-	// Nice: the children have a low priority. All nodes share one machine, whose processors hundreds of
-	// starts at once would take from every voter.
-	Nice bool
 	// Held: operators pause and resume them.
 	Held     bool
 	Children []Member
@@ -211,11 +208,7 @@ func (t Tree) File(program, socket string) string {
 	text += "children:\n"
 	for _, m := range t.Children {
 		m.Script.Socket = socket
-		text += fmt.Sprintf("  - id: %s\n    run: [", m.ID)
-		if t.Nice {
-			text += `nice, "-n", "15", `
-		}
-		text += fmt.Sprintf("%q", program)
+		text += fmt.Sprintf("  - id: %s\n    run: [%q", m.ID, program)
 		for _, a := range m.Script.Args() {
 			text += fmt.Sprintf(", %q", a)
 		}
