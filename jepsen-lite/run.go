@@ -146,7 +146,7 @@ func (t *tester) begin(whole context.Context) (err error) {
 	if err := t.plant(ctx); err != nil {
 		return err
 	}
-	if missing := t.settle(ctx); missing != "" {
+	if missing := t.started(ctx); missing != "" {
 		return fmt.Errorf("cannot test: the trees do not run at the beginning: %s", missing)
 	}
 	return nil

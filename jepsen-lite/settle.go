@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -36,6 +37,22 @@ func (t *tester) settle(ctx context.Context) (missing string) {
 }
 
 const settled = 500 * time.Millisecond
+
+// started is settle at the beginning, while scripts still crash children. Of a restless workload it is
+// enough that each has been seen to run.
+func (t *tester) started(ctx context.Context) (missing string) {
+	if !t.work.Restless {
+		return t.settle(ctx)
+	}
+	for unseen := slices.Clone(t.run.Children); len(unseen) > 0; {
+		if pause(ctx, 100*time.Millisecond) != nil {
+			return unseen[0].Path + " has not run"
+		}
+		running := t.witness.Running()
+		unseen = slices.DeleteFunc(unseen, func(c history.Child) bool { return running[c.Path] == 1 })
+	}
+	return ""
+}
 
 // agents waits until every node has its agent: one that ended with the last fault is
 // started again within its keeper's back-off, and the cluster may hold the node for

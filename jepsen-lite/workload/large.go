@@ -18,7 +18,7 @@ const largeSize = 2000
 func large(others []Workload) Workload {
 	w := Workload{
 		Name: "large", Line: "2,000 children, among them those of the other workloads",
-		Mix: make(map[history.Kind]int), Clients: 7, Pace: 400 * time.Millisecond,
+		Mix: make(map[history.Kind]int), Restless: true, Clients: 7, Pace: 400 * time.Millisecond,
 	}
 	children := 0
 	for _, o := range others {

@@ -28,6 +28,8 @@ type Workload struct {
 	// Crowd is how many requests come at once, again and again, in the middle of the
 	// run: more than a node serves.
 	Crowd int
+	// Restless: so many children crash by script that they hardly ever run all at once.
+	Restless bool
 }
 
 // Tree is a supervision tree of witnesses.
