@@ -83,7 +83,7 @@ func TestPagesHaveTheRightsOfTheAPI(t *testing.T) {
 		}
 	}
 	wantPage(t, get(t, "GET", m.web.URL+"/ui/", "", bearer("ann")), 401, "in clear")
-	wantPage(t, get(t, "GET", m.web.URL+"/ui/live?page=/ui/", ""), 401, "selfware-node dashboard")
+	wantPage(t, get(t, "GET", m.web.URL+"/ui/live?page=/ui/", ""), 401, "dashboard")
 }
 
 func TestPagesOfAnOpenClusterActOnlyFromItsMachine(t *testing.T) {
@@ -106,8 +106,8 @@ func TestPageForAnUnknownHost(t *testing.T) {
 	open := func(host string) *http.Response {
 		return get(t, "GET", m.web.URL+"/", "", header("Accept", "text/html"), func(r *http.Request) { r.Host = host })
 	}
-	wantPage(t, open("new.lan:7402"), 403, "--api-name new.lan<")
-	wantPage(t, open("$(id)"), 403, "--api-name NAME<")
+	wantPage(t, open("new.lan:7402"), 403, "--api-name</span> <span>new.lan<")
+	wantPage(t, open("$(id)"), 403, "--api-name</span> <span>NAME<")
 	wantPage(t, open("known.lan:7402"), 200, "shop")
 }
 

@@ -24,6 +24,7 @@ const (
 	manyViewers    = 50
 	changeEvery    = 100 * time.Millisecond
 	viewedChanges  = 150
+	warmUpChanges  = 3000
 	firstScreens   = 15
 )
 
@@ -158,6 +159,17 @@ func (c *churn) measure(ctx context.Context, leader, viewed *host, paths []strin
 	return pause(ctx, 2*time.Second) // for the last ones to be seen
 }
 
+// warmUp does the restarts of some minutes at once. Until a node has made that much garbage, its heap
+// grows with or without viewers, and whichever is measured second would be charged for it.
+func warmUp(ctx context.Context, leader *host, paths []string) error {
+	for began, i := now(), 0; i < warmUpChanges && now()-began < 3*settle; i++ {
+		if _, err := leader.client.Verb(ctx, "restart", paths[i%len(paths)], ""); err != nil {
+			return err
+		}
+	}
+	return pause(ctx, time.Second)
+}
+
 // watchedFleet has all viewers at one follower: most on the first screen, and five on each other kind of page.
 func watchedFleet(ctx context.Context, f *fleet) error {
 	voters, err := f.whole(ctx)
@@ -165,7 +177,7 @@ func watchedFleet(ctx context.Context, f *fleet) error {
 		return err
 	}
 	paths, err := f.run(ctx, voters[0], "big", 1, f.scaled(viewedChildren, 300), "")
-	if err = cmp.Or(err, pause(ctx, settle)); err != nil {
+	if err = cmp.Or(err, warmUp(ctx, voters[0], paths)); err != nil {
 		return err
 	}
 	var pages []string

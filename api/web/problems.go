@@ -1,10 +1,12 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -19,6 +21,7 @@ type problemList struct {
 
 type problem struct {
 	ID    string
+	About string // its tree or node; * if it may explain any other
 	Shape shape
 	Minor bool
 	// The headline is Subject, a link, and the Rest.
@@ -74,6 +77,9 @@ func (p *page) problems(home bool, about func(*view.Problem) bool) problemList {
 
 func (p *page) problem(q *view.Problem) problem {
 	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: p.capitalized(q.Headline), Cause: p.capitalized(sentence(p.text(q.Cause)))}
+	if one.About = cmp.Or(tree.TreeName(q.Path), q.Node); q.Path == "" && q.Severity == view.Act || q.Kind == view.NoQuorum {
+		one.About = "*"
+	}
 	subject := link{Text: q.Path, URL: pathURL(q.Path)}
 	if strings.HasPrefix(q.Headline, q.Culprit+" ") {
 		subject = link{Text: q.Culprit, URL: pathURL(q.Culprit)}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bytes"
 	"embed"
 	"fmt"
 	"hash/crc32"
@@ -61,20 +62,24 @@ var templates struct {
 	all  *template.Template
 }
 
+var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
 func render(name string, data any) template.HTML {
 	templates.once.Do(func() {
-		funcs := template.FuncMap{"row": renderRow, "number": number, "pathURL": pathURL, "nodeURL": nodeURL}
+		funcs := template.FuncMap{"row": renderRow, "number": number, "split": strings.Split, "pathURL": pathURL, "nodeURL": nodeURL}
 		templates.all = template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "templates/*.html"))
 	})
-	var out strings.Builder
-	if err := templates.all.ExecuteTemplate(&out, name, data); err != nil {
+	out := buffers.Get().(*bytes.Buffer)
+	defer buffers.Put(out)
+	out.Reset()
+	if err := templates.all.ExecuteTemplate(out, name, data); err != nil {
 		panic(fmt.Sprintf("web: a template does not fit its data: %v", err))
 	}
 	return template.HTML(visible(out.String()))
 }
 
 // maxRowBytes limits the markup that renderRow remembers.
-const maxRowBytes = 512 << 10
+const maxRowBytes = 384 << 10
 
 type rowKey struct {
 	template string
@@ -97,7 +102,7 @@ func renderRow(name string, data any) template.HTML {
 	if known {
 		return html
 	}
-	html = template.HTML(strings.Clone(string(render(name, data))))
+	html = render(name, data)
 	c.Lock()
 	defer c.Unlock()
 	if c.bytes += len(html); c.html == nil || c.bytes > maxRowBytes {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/selfware/selfware/internal/nodetest"
@@ -67,7 +68,8 @@ func TestRealNodes(t *testing.T) {
 	bob := newTab(t, phone).open(strings.Replace(n2.API(), "http", "https", 1) + "/ui/login")
 	bob.inspect("real-login")
 	bob.tabTo("Or give")
-	bob.press(invite("bob", "view") + kb.Enter)
+	call(bob, input.InsertText, input.InsertTextParams{Text: invite("bob", "view")})
+	bob.press(kb.Enter)
 	bob.shows("main", "Actions take the role operate")
 	bob.await(`!document.body.textContent.includes('No such file')`)
 
@@ -89,6 +91,7 @@ func TestRealNodes(t *testing.T) {
 		b.shows("#top", "as of")
 	}
 	ann.shows("#head", "Actions are off")
+	bob.await(`![...document.querySelectorAll('.mended')].some(row => row.innerText.includes('is lost'))`)
 	bob.inspect("real-no-quorum")
 
 	ann.open(served(t, bin, "replay", n1.Dir, "--serve", "--at", failedAt.Format(time.RFC3339Nano))).shows("h2", "pay has stopped")

@@ -111,13 +111,14 @@ function morphList(list, fresh) {
     return old ?? row;
   });
   for (const row of gone.values()) {
-    if ('problem' in row.dataset && showMended(row)) postponed = true;
+    if ('problem' in row.dataset && showMended(row, rows)) postponed = true;
     else if (row.matches('.calm')) row.remove(); // "all right" is never left standing beside a problem
     else unlessInUse(list, () => row.remove());
   }
   let at = list.firstElementChild;
   for (const row of rows) {
-    while (at && gone.has(at.dataset.key)) at = at.nextElementSibling;
+    const urgent = row.parentNode !== list && 'problem' in row.dataset; // it goes above what is mended
+    while (at && !urgent && gone.has(at.dataset.key)) at = at.nextElementSibling;
     if (row === at) at = at.nextElementSibling;
     else if (!held) list.insertBefore(row, at);
     else {
@@ -127,8 +128,14 @@ function morphList(list, fresh) {
   }
 }
 
-// showMended marks a problem that is over, and tells whether it is to stay.
-function showMended(row) {
+// showMended marks a problem that has left the list, and tells whether it is to stay. It may have
+// become part of a worse one, of the same tree or node or of the whole cluster: then nothing is mended.
+function showMended(row, rows) {
+  if (rows.some(({dataset}) => dataset.problem === row.dataset.problem || dataset.problem === '*')) {
+    row.classList.add('mended');
+    $('.since', row).textContent = 'no longer listed';
+    return false;
+  }
   if (!row.dataset.mended) {
     row.dataset.mended = performance.now();
     row.classList.add('mended');
