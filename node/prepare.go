@@ -274,7 +274,7 @@ func empty(dir string) error {
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if name == "raft" && unused(filepath.Join(dir, name)) || slices.Contains([]string{"lost+found", "token", nodeKeyFile, keysFile}, name) || strings.HasSuffix(name, ".new") {
+		if name == "raft" && unused(filepath.Join(dir, name)) || slices.Contains([]string{"lost+found", "token", nodeKeyFile, keysFile, apiNamesFile}, name) || strings.HasSuffix(name, ".new") {
 			continue
 		}
 		return fmt.Errorf("cannot use %s as a data dir: it holds %q but no node.json; give an empty one", dir, name)

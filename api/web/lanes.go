@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -115,12 +116,14 @@ func ticks(from, to time.Time, width float64) (all []tick) {
 	return all
 }
 
-// decisionsOf returns the single decisions about a worker, oldest first: those of the events and,
-// before these, those of its history as far as none is folded.
+// decisionsOf returns the single decisions about a worker, oldest first. If its history is full or
+// folded, they are those of the events and, before these, those of the history back to a folded one.
 func (p *page) decisionsOf(path string, history []tree.Decision) (all []*tree.Decision) {
-	for r := range p.records(time.Time{}) {
-		if r.Decision != nil && r.Decision.Path == path {
-			all = append(all, r.Decision)
+	if len(history) >= supervisor.HistoryLimit || slices.ContainsFunc(history, func(d tree.Decision) bool { return d.Times() > 1 }) {
+		for r := range p.records(time.Time{}) {
+			if r.Decision != nil && r.Decision.Path == path {
+				all = append(all, r.Decision)
+			}
 		}
 	}
 	oldest := tree.Epoch(math.MaxUint64)

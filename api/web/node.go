@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -83,7 +84,7 @@ func (p *page) ofNode(name string) {
 	p.add("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
 		for _, name := range p.treeNames() {
 			for c := range p.v.Tree(name).Inspect() {
-				if c.Node() == n.ID && p.v.Where()[c.Path()] == n.ID && !yield(c) {
+				if c.Node() == n.ID && (c.Phase() == tree.PhaseRunning || p.v.Where()[c.Path()] == n.ID) && !yield(c) {
 					return
 				}
 			}
