@@ -6,12 +6,14 @@ import (
 	"encoding/hex"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -163,9 +165,27 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 		web.Refuse(w, r, notLetIn(r, forbidden("%v", err)))
 		return
 	}
+	s.awaitCredential(r.Context(), credential)
 	http.SetCookie(w, &http.Cookie{
 		Name: credentialCookie, Value: credential, Path: "/", MaxAge: int(idleFor / time.Second),
 		Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
 	})
 	http.Redirect(w, r, web.Root, http.StatusSeeOther)
+}
+
+// awaitCredential waits until this node's replica has a new credential: it judges the next page, and
+// may be behind the leader.
+func (s *Server) awaitCredential(ctx context.Context, credential string) {
+	is := func(g access.Grant) bool { return access.Same(g.Hash, access.Hash(credential)) }
+	for s.hasCopy() && ctx.Err() == nil {
+		changed, known := s.cfg.Cluster.Watch(), false
+		s.cfg.Cluster.Machine().View(func(v fsm.View) { known = slices.ContainsFunc(v.Access().Grants, is) })
+		if known {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
 }
