@@ -42,7 +42,6 @@ type logRow struct {
 type logCache struct {
 	mu      sync.Mutex
 	asked   time.Time
-	reader  sync.WaitGroup
 	reading bool
 	reader  sync.WaitGroup
 	lines   []LogLine
