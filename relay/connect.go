@@ -86,11 +86,11 @@ func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
 		r.mu.Unlock()
 		select {
 		case a.first <- struct{}{}:
-			if f = r.keepAsking(ctx, a, q); f == nil {
-				<-a.first
-			} else {
-				time.AfterFunc(headStart, func() { r.locked(a.opened.fire); <-a.first })
+			if f = r.keepAsking(ctx, a, q); f != nil {
+				a.delayRelease()
+				r.locked(a.opened.fire)
 			}
+			<-a.first
 		case <-opened:
 			f = r.attemptInTurn(ctx, a, q)
 		case <-ctx.Done():
@@ -116,6 +116,22 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 		}
 		if !sleep(ctx, step, changed) {
 			return nil
+		}
+	}
+}
+
+// delayRelease takes all turns that are free, for the time of headStart.
+func (a *address) delayRelease() {
+	for taken := 0; ; taken++ {
+		select {
+		case a.released <- struct{}{}:
+		default:
+			time.AfterFunc(headStart, func() {
+				for range taken {
+					<-a.released
+				}
+			})
+			return
 		}
 	}
 }
