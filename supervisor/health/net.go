@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/url"
 )
 
 // TCP passes if Address (host:port) accepts a connection.
@@ -33,7 +34,15 @@ var httpClient = &http.Client{
 }
 
 // Name returns "http" and the URL.
-func (c HTTP) Name() string { return "http " + c.URL }
+func (c HTTP) Name() string { return "http " + c.redacted() }
+
+// redacted is the URL without its password: the results of checks go to events and logs.
+func (c HTTP) redacted() string {
+	if u, err := url.Parse(c.URL); err == nil && u.User != nil {
+		return u.Redacted()
+	}
+	return c.URL
+}
 
 // Check makes the request.
 func (c HTTP) Check(ctx context.Context) HealthStatus { return statusOf(c.get(ctx)) }
@@ -49,7 +58,7 @@ func (c HTTP) get(ctx context.Context) error {
 	}
 	resp.Body.Close()
 	if resp.StatusCode < 200 || resp.StatusCode > 399 {
-		return fmt.Errorf("GET %s answers %s", c.URL, resp.Status)
+		return fmt.Errorf("GET %s answers %s", c.redacted(), resp.Status)
 	}
 	return nil
 }
