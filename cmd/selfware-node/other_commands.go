@@ -128,7 +128,8 @@ func recoverCluster(c *cli.Context) error {
 	if err := r.Write(); err != nil {
 		return err
 	}
-	_, err = io.WriteString(c.App.Writer, "Recovered. Run it:\n  selfware-node run --data "+r.Dirs[0].Path+
+	start, _ := service("/", r.Dirs[0].Path)
+	_, err = io.WriteString(c.App.Writer, "Recovered. Run it:\n  "+start+
 		"\nThen let every other node join again, each with an empty data dir.\n")
 	return err
 }
