@@ -51,6 +51,8 @@ func (c Config) Validate() error {
 
 // Run takes the measurements. When it returns, everything that it started is gone, also after
 // an error or if ctx has ended.
+//
+// A row that fails does not cost the others: there is a report then, beside the error.
 func Run(ctx context.Context, cfg Config) (report *Report, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -72,16 +74,18 @@ func Run(ctx context.Context, cfg Config) (report *Report, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, l.close()) }()
+	var failed error
 	for _, r := range chosen {
 		l.say("(%s) %s", r.id, r.title)
 		if err := r.run(l, ctx); err != nil {
 			if ctx.Err() != nil {
 				return nil, fmt.Errorf("cannot measure row %s: %w", r.id, context.Cause(ctx))
 			}
-			return nil, fmt.Errorf("cannot measure row %s: %w", r.id, err)
+			l.reportNone(r.id, "failures that ended the row early", 1)
+			failed = errors.Join(failed, fmt.Errorf("cannot measure row %s: %w", r.id, err))
 		}
 	}
-	return newReport(l.results), nil
+	return newReport(l.results), failed
 }
 
 // List writes the rows and what each measures.

@@ -41,7 +41,7 @@ func runBench(c *cli.Context) error {
 	switch {
 	case errors.Is(err, bench.ErrRow):
 		return usageError{err.Error()}
-	case err != nil:
+	case report == nil:
 		return err
 	}
 	if path := c.String("markdown"); path != "" {
@@ -59,5 +59,5 @@ func runBench(c *cli.Context) error {
 	if n := report.Missed(); n > 0 {
 		fmt.Fprintf(os.Stderr, "goals missed: %d\n", n)
 	}
-	return nil
+	return err
 }
