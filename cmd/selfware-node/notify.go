@@ -67,7 +67,7 @@ func readURL(c *cli.Context) (string, error) {
 		return askSecret(c, "URL of the receiver (not shown): ")
 	}
 	text, err := readFile(c, "-", 64<<10)
-	return string(text), err
+	return asASCII(string(text)), err
 }
 
 func showNotify(c *cli.Context, cl *client.Client) error {
