@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
@@ -57,16 +58,23 @@ func runHost(cfg hostConfig) error {
 	}
 	ended := make(chan error, len(cfg.Nodes)+1)
 	var nodes []*node.Node
+	var watchers sync.WaitGroup
+	defer watchers.Wait()
+	over := make(chan struct{})
+	defer close(over)
 	for _, opt := range cfg.Nodes {
 		n, err := cfg.start(opt, idle(report))
 		if err != nil {
 			return err
 		}
 		nodes = append(nodes, n)
-		go func() {
-			<-n.Done()
-			ended <- fmt.Errorf("node %s has ended: %v", opt.Name, n.Close())
-		}()
+		watchers.Go(func() {
+			select {
+			case <-n.Done():
+				ended <- fmt.Errorf("node %s has ended: %v", opt.Name, n.Close())
+			case <-over:
+			}
+		})
 	}
 	go func() { ended <- serveHost(nodes[0].Cluster()) }()
 	return <-ended
