@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
+	"github.com/selfware/selfware/jepsen-lite/witness"
 )
 
 // said is a node that says one thing.
@@ -82,7 +83,7 @@ func TestWatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tt := &tester{lab: ours{}, samples: samples}
+	tt := &tester{lab: ours{}, samples: samples, witness: new(witness.Collector)}
 	at := history.Now()
 	tt.watch(t.Context())()
 	if err := samples.Close(); err != nil {
