@@ -24,7 +24,7 @@ func TestMissingProgram(t *testing.T) {
 func TestNodeWithoutRoot(t *testing.T) {
 	c := newCluster(t)
 	m := c.machines[0]
-	m.do(`useradd --system selfware
+	m.do(`groupadd -f --system selfware; useradd --system -g selfware selfware
 		mkdir /etc/systemd/system/selfware-node.service.d
 		printf '[Service]\nUser=selfware\n' >/etc/systemd/system/selfware-node.service.d/user.conf
 		systemctl daemon-reload; systemctl restart selfware-node`)
