@@ -60,7 +60,8 @@ func runServer(cfg serverConfig) error {
 		return err
 	}
 	defer heard.Close()
-	chunk := make([]byte, streamChunk)
+	// Not before it is needed: it would start a garbage collection just when the first clients come.
+	chunk := sync.OnceValue(func() []byte { return make([]byte, streamChunk) })
 	plain := net.ListenConfig{KeepAlive: -1}
 	plain.SetMultipathTCP(false)
 	lis, err := plain.Listen(ctx, "tcp", cfg.Listen)
@@ -91,7 +92,7 @@ func acceptAll(lis net.Listener, serve func(net.Conn)) error {
 	}
 }
 
-func serveClient(conn net.Conn, self stamp, chunk []byte, heard io.Writer) {
+func serveClient(conn net.Conn, self stamp, chunk func() []byte, heard io.Writer) {
 	buf := make([]byte, echoSize)
 	for err := self.send(conn); err == nil; {
 		var n int
@@ -103,7 +104,7 @@ func serveClient(conn net.Conn, self stamp, chunk []byte, heard io.Writer) {
 			_, err = conn.Write(buf[:n])
 		case askStream:
 			for ; n > 0 && err == nil; n-- {
-				_, err = conn.Write(chunk)
+				_, err = conn.Write(chunk())
 			}
 		case askStamps:
 			defer every(stampStep, func() { _ = self.send(conn) })()
