@@ -176,7 +176,7 @@ func (d *differ) siblings(parent string, old, new []*draft, by above) {
 }
 
 func (d *differ) child(path string, old, new *draft, by above) {
-	fields, restarts := changed(childTable.entries, old, new)
+	fields, restarts := changed(childTable().entries, old, new)
 	if old.many() && new.many() {
 		fields, restarts = changedMany(old, new)
 	}

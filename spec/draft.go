@@ -88,7 +88,7 @@ func draftTree(s tree.Spec) *treeDraft {
 
 func draftChild(c tree.ChildSpec) *draft {
 	d := &draft{spec: c}
-	childTable.reset(d)
+	childTable().reset(d)
 	if c.Pool != nil {
 		template := c
 		template.Pool, template.Update = nil, nil

@@ -39,7 +39,7 @@ func writeChildren(b *bytes.Buffer, indent string, children []*draft) {
 	b.WriteString(indent + "children:\n")
 	for _, d := range children {
 		inner := indent + strings.Repeat(" ", 4)
-		writeKeys(b, indent+"  - ", inner, childTable.entries, d)
+		writeKeys(b, indent+"  - ", inner, childTable().entries, d)
 		if d.sup != nil {
 			writeChildren(b, inner, d.children)
 		}

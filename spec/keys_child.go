@@ -2,6 +2,7 @@ package spec
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -9,7 +10,10 @@ import (
 
 // childTable is a child, in the order in which Format writes the keys. Entries with worker are
 // refused for supervisors; those with restarts are part of tree.Program or tree.Placement.
-var childTable = table[draft]{name: "child", doc: "A worker (run, or func), a supervisor (supervisor and children), or a pool.", entries: childEntries()}
+// It is made when first needed: keeper and relay read no tree file, and would pay half a MiB each.
+var childTable = sync.OnceValue(func() *table[draft] {
+	return &table[draft]{name: "child", doc: "A worker (run, or func), a supervisor (supervisor and children), or a pool.", entries: childEntries()}
+})
 
 func childEntries() []entry[draft] {
 	var all []entry[draft]

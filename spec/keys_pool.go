@@ -2,6 +2,7 @@ package spec
 
 import (
 	"maps"
+	"sync"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -14,7 +15,9 @@ type poolDraft struct {
 	update    *tree.UpdatePolicy
 }
 
-var templateTable = table[draft]{name: "template", doc: "The worker of which a pool runs instances: a child without id.", entries: templateEntries()}
+var templateTable = sync.OnceValue(func() *table[draft] {
+	return &table[draft]{name: "template", doc: "The worker of which a pool runs instances: a child without id.", entries: templateEntries()}
+})
 
 // templateEntries are the keys of a worker, except those for the number of instances.
 func templateEntries() []entry[draft] {
@@ -31,21 +34,23 @@ func templateEntries() []entry[draft] {
 	return all
 }
 
-var poolTable = table[poolDraft]{name: "pool", doc: "Instances of one worker, whose number can be changed while they run.",
-	entries: []entry[poolDraft]{
-		bind(entry[poolDraft]{name: "template", required: true, field: "Pool.Template", examples: []any{map[string]any{"run": "./job"}},
-			doc: "The worker to run, with the keys of a child except `id`, `supervisor`, `children`, `pool`, `replicas`, `each_node` and `update`."},
-			templateKind(), nil, func(p *poolDraft) **draft { return &p.template }),
-		bind(entry[poolDraft]{name: "size", field: "Pool.Size", examples: []any{2},
-			doc: "How many instances run, until `selfware-node scale PATH SIZE` sets another number. That one holds until this one changes in the file."},
-			wholeKind(0, tree.MaxChildren), 1, func(p *poolDraft) *int { return &p.size }),
-		bind(entry[poolDraft]{name: "max", field: "Pool.Max", examples: []any{10}, doc: "The highest number of instances that can be set."},
-			wholeKind(1, tree.MaxChildren), tree.DefaultPoolMax, func(p *poolDraft) *int { return &p.max }),
-		bind(entry[poolDraft]{name: "restart_policy", field: "Pool.RestartPolicy", doc: policyDoc, examples: policyExamples()},
-			policyKind(), tree.DefaultRestartPolicy(), func(p *poolDraft) *tree.RestartPolicy { return &p.policy }),
-		bind(entry[poolDraft]{name: "update", field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
-			updateKind(), nil, func(p *poolDraft) **tree.UpdatePolicy { return &p.update }),
-	}}
+var poolTable = sync.OnceValue(func() *table[poolDraft] {
+	return &table[poolDraft]{name: "pool", doc: "Instances of one worker, whose number can be changed while they run.",
+		entries: []entry[poolDraft]{
+			bind(entry[poolDraft]{name: "template", required: true, field: "Pool.Template", examples: []any{map[string]any{"run": "./job"}},
+				doc: "The worker to run, with the keys of a child except `id`, `supervisor`, `children`, `pool`, `replicas`, `each_node` and `update`."},
+				templateKind(), nil, func(p *poolDraft) **draft { return &p.template }),
+			bind(entry[poolDraft]{name: "size", field: "Pool.Size", examples: []any{2},
+				doc: "How many instances run, until `selfware-node scale PATH SIZE` sets another number. That one holds until this one changes in the file."},
+				wholeKind(0, tree.MaxChildren), 1, func(p *poolDraft) *int { return &p.size }),
+			bind(entry[poolDraft]{name: "max", field: "Pool.Max", examples: []any{10}, doc: "The highest number of instances that can be set."},
+				wholeKind(1, tree.MaxChildren), tree.DefaultPoolMax, func(p *poolDraft) *int { return &p.max }),
+			bind(entry[poolDraft]{name: "restart_policy", field: "Pool.RestartPolicy", doc: policyDoc, examples: policyExamples()},
+				policyKind(), tree.DefaultRestartPolicy(), func(p *poolDraft) *tree.RestartPolicy { return &p.policy }),
+			bind(entry[poolDraft]{name: "update", field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
+				updateKind(), nil, func(p *poolDraft) **tree.UpdatePolicy { return &p.update }),
+		}}
+})
 
 func poolEntry() entry[draft] {
 	return bind(entry[draft]{name: "pool", field: "ChildSpec.Pool",
@@ -56,7 +61,7 @@ func poolEntry() entry[draft] {
 }
 
 func poolKind() kind[*poolDraft] {
-	k := optional(poolTable.kind())
+	k := optional(poolTable().kind())
 	read := k.read
 	k.read = func(r *reader, n *node) (*poolDraft, bool) {
 		p, ok := read(r, n)
@@ -75,7 +80,7 @@ func poolKind() kind[*poolDraft] {
 
 // templateKind also stores the node of the template, for the position of errors.
 func templateKind() kind[*draft] {
-	k := optional(templateTable.kind())
+	k := optional(templateTable().kind())
 	k.schema = maps.Clone(k.schema)
 	k.schema["oneOf"] = workerSchemas()
 	read := k.read
@@ -136,16 +141,16 @@ func (d *draft) most() int {
 // changedMany compares two children with instances. A change that restarts one instance
 // restarts all.
 func changedMany(old, new *draft) (fields []FieldChange, restarts []string) {
-	template, restarts := changed(templateTable.entries, old.worker(), new.worker())
+	template, restarts := changed(templateTable().entries, old.worker(), new.worker())
 	if old.pool == nil || new.pool == nil {
-		fields, _ = changed(childTable.entries, old, new)
+		fields, _ = changed(childTable().entries, old, new)
 		return fields, restarts
 	}
 	for _, f := range template {
 		f.Name = "pool.template." + f.Name
 		fields = append(fields, f)
 	}
-	numbers, _ := changed(poolTable.entries[1:], old.pool, new.pool) // all but the template
+	numbers, _ := changed(poolTable().entries[1:], old.pool, new.pool) // all but the template
 	for _, f := range numbers {
 		f.Name = "pool." + f.Name
 		fields = append(fields, f)

@@ -106,9 +106,9 @@ func readChild(r *reader, n *node) *draft {
 	if n.is != mapValue {
 		r.fail(n, "write {id: api, run: ./api}", "%s must be a map with id and run or supervisor, not %s", r.in, n.describe())
 		n = &node{is: mapValue, line: n.line, col: n.col}
-		childTable.reset(d)
+		childTable().reset(d)
 	} else {
-		childTable.read(r, n, d)
+		childTable().read(r, n, d)
 		checkChildType(r, n, d)
 		d.adopt()
 	}
@@ -138,7 +138,7 @@ func checkChildType(r *reader, n *node, d *draft) {
 		r.fail(n, "add run: … for a worker, or supervisor: {} and children", "%s has neither run nor supervisor", r.in)
 	case isSupervisor:
 		for _, p := range n.pairs {
-			if e, ok := childTable.find(p.key.text); ok && e.worker {
+			if e, ok := childTable().find(p.key.text); ok && e.worker {
 				r.fail(p.key, "write it at its workers instead", "%q is for workers, and %s is a supervisor", e.name, r.in)
 			}
 		}
@@ -152,7 +152,7 @@ func checkChildType(r *reader, n *node, d *draft) {
 func checkPool(r *reader, n *node) {
 	for _, p := range n.pairs {
 		name := p.key.text
-		switch _, known := childTable.find(name); {
+		switch _, known := childTable().find(name); {
 		case !known || name == "id" || name == "pool":
 		case name == "supervisor" || name == "children":
 			r.fail(p.key, "leave it out, or make the pool one of its children", "%s has both pool and %s", r.in, name)
@@ -189,8 +189,8 @@ type mapKeys struct {
 // keyMaps lists the maps of the file with their keys.
 func keyMaps() []mapKeys {
 	return []mapKeys{
-		{"probe", probeTable.names()}, {"a child", childTable.names()}, {"restart_policy", policyTable.names()}, {"restart_policy.backoff", backoffTable.names()},
-		{"liveness", livenessTable.names()}, {"readiness", readinessTable.names()}, {"supervisor", supervisorTable.names()}, {"pool", poolTable.names()}, {"on_exhausted", retryTable.names()},
+		{"probe", probeTable.names()}, {"a child", childTable().names()}, {"restart_policy", policyTable.names()}, {"restart_policy.backoff", backoffTable.names()},
+		{"liveness", livenessTable.names()}, {"readiness", readinessTable.names()}, {"supervisor", supervisorTable.names()}, {"pool", poolTable().names()}, {"on_exhausted", retryTable.names()},
 		{"the tree", treeTable.names()},
 	}
 }

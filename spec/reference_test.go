@@ -34,12 +34,12 @@ func TestReference(t *testing.T) {
 	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`.")
 	section(p, "## Tree", "The keys at the top of the file.", treeTable.entries)
 	p.Add("## Child\n\nAn item of `children`: a worker (`run` or `func`), a supervisor (`supervisor` and `children`), or a `pool` of workers.")
-	before := len(childTable.entries)
+	before := len(childTable().entries)
 	for _, g := range []struct {
 		title, text string
 		entries     []entry[draft]
 	}{
-		{"Kind", "What the child is.", slices.Concat(typeEntries(), []entry[draft]{poolEntry()}, childTable.entries[before-1:])},
+		{"Kind", "What the child is.", slices.Concat(typeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
 		{"Instances", "How many of one worker run.", manyEntries()},
 		{"Jobs", "A worker that runs at certain times: see [jobs.md](../jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
@@ -61,7 +61,7 @@ func TestReference(t *testing.T) {
 	inner(p, exponentialTable)
 	inner(p, retryTable)
 	inner(p, supervisorTable)
-	inner(p, poolTable)
+	inner(p, *poolTable())
 	inner(p, updateTable)
 	inner(p, portTable)
 	inner(p, logTable)

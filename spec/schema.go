@@ -11,7 +11,7 @@ func Schema() []byte {
 	root := treeTable.schema()
 	root["$schema"] = "https://json-schema.org/draft/2020-12/schema"
 	root["title"] = "selfware tree"
-	child := childTable.schema()
+	child := childTable().schema()
 	child["oneOf"] = childSchemas()
 	root["$defs"] = map[string]any{"child": child}
 	out, err := json.MarshalIndent(root, "", "  ")
@@ -24,7 +24,7 @@ func Schema() []byte {
 // workerKeys are the keys that a supervisor cannot have.
 func workerKeys() []any {
 	var keys []any
-	for _, e := range childTable.entries {
+	for _, e := range childTable().entries {
 		if e.worker {
 			keys = append(keys, map[string]any{"required": []any{e.name}})
 		}
@@ -36,7 +36,7 @@ func workerKeys() []any {
 // template.
 func keysBesidePool() []any {
 	var keys []any
-	for _, e := range childTable.entries {
+	for _, e := range childTable().entries {
 		if e.name != "id" && e.name != "pool" {
 			keys = append(keys, map[string]any{"required": []any{e.name}})
 		}

@@ -22,7 +22,7 @@ import (
 func TestEveryField(t *testing.T) {
 	byKeys := make(map[string]bool)
 	collect(byKeys, treeTable)
-	collect(byKeys, childTable)
+	collect(byKeys, *childTable())
 	collect(byKeys, policyTable)
 	collect(byKeys, backoffTable)
 	collect(byKeys, exponentialTable)
@@ -40,7 +40,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, updateTable)
 	collect(byKeys, hookTable)
 	byKeys["Reload.Signal"], byKeys["Reload.Run"] = true, true // the two forms of one key
-	collect(byKeys, poolTable)
+	collect(byKeys, *poolTable())
 	delete(byKeys, "Pool.Template") // it is the child itself
 	// Fields that hold others rather than a value of their own.
 	for _, parts := range []string{"ChildSpec.Placement", "ChildSpec.Program", "ChildSpec.Exits", "ChildSpec.Job", "Only.List", "Program.SecretEnv", "Program.SecretVersion", "Program.JobRun"} {
@@ -80,7 +80,7 @@ func fieldsOf(into map[string]bool, typ reflect.Type) {
 // Placement changed, and a supervisor has neither; or if it is exclusive now and was
 // not, or the other way round, which the key alone does not tell.
 func TestRestartKeys(t *testing.T) {
-	for _, e := range childTable.entries {
+	for _, e := range childTable().entries {
 		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.")
 		ofStop := e.name == "stop_signal" || e.name == "grace" // they count for the process that runs
 		if e.restarts != (part && !ofStop) || part && !e.worker {
@@ -121,7 +121,7 @@ func TestSchemaText(t *testing.T) {
 		}
 	}
 	walk("", root)
-	if keys < len(treeTable.entries)+len(childTable.entries)+len(probeTable.entries) {
+	if keys < len(treeTable.entries)+len(childTable().entries)+len(probeTable.entries) {
 		t.Errorf("only %d keys found", keys)
 	}
 }
