@@ -31,6 +31,9 @@ type world struct {
 	index  uint64
 	leader *member // nil: nobody
 	loud   bool    // of noise
+	// Of holdBack.
+	behind *member
+	missed [][]byte
 }
 
 // member is one node of the world: a fake cluster.Node, a fake runner and a real
@@ -159,6 +162,10 @@ func (w *world) commit(cmd fsm.Command) fsm.Result {
 	}
 	var res fsm.Result
 	for _, m := range w.nodes {
+		if m == w.behind {
+			w.missed = append(w.missed, data)
+			continue
+		}
 		results, err := m.machine.Apply(w.index, data)
 		if err != nil {
 			w.t.Error(err)
@@ -168,6 +175,23 @@ func (w *world) commit(cmd fsm.Command) fsm.Result {
 		m.wake()
 	}
 	return res.InWords() // as Submit of package cluster
+}
+
+// holdBack keeps new entries from a node until catchUp is called.
+func (w *world) holdBack(m *member) (catchUp func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.behind = m
+	next := w.index + 1
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		for i, data := range w.missed {
+			must(m.machine.Apply(next+uint64(i), data))(w.t)
+		}
+		w.behind, w.missed = nil, nil
+		m.wake()
+	}
 }
 
 func (w *world) must(cmd fsm.Command) fsm.Result {

@@ -11,7 +11,19 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/metrics"
 )
+
+// wantCounted fails the test unless the counter of a limit has risen by its end.
+func wantCounted(t *testing.T, l *metrics.Limit) {
+	before := l.Times()
+	t.Cleanup(func() {
+		if l.Times() == before && !t.Skipped() {
+			t.Errorf("the limit %s was not counted", l.Name)
+		}
+	})
+}
 
 // rawRequest sends raw text to a node's API and gives the connection.
 func rawRequest(t *testing.T, addr, text string) net.Conn {
@@ -37,6 +49,7 @@ func answered(c net.Conn, within time.Duration) string {
 // TestRequestsAreBounded: with 512 requests in progress, the next one is refused at once, and
 // the waiting ones are still served.
 func TestRequestsAreBounded(t *testing.T) {
+	wantCounted(t, metrics.LimitRequests)
 	m := newWorld(t, 1).nodes[0]
 	addr := m.addr
 	serveWithRetries := make(chan struct{})
@@ -90,6 +103,7 @@ func TestRootGetsIn(t *testing.T) {
 // TestBodiesTogetherAreBounded: requests that announce more than 512 MiB in total are refused
 // before a byte of them is read.
 func TestBodiesTogetherAreBounded(t *testing.T) {
+	wantCounted(t, metrics.LimitBodies)
 	addr := newWorld(t, 1).nodes[0].addr
 	const size = 5 << 20
 	ask := fmt.Sprintf("PUT /v1/trees/t HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: %d\r\n\r\n", size)
@@ -121,6 +135,7 @@ func TestHeadersAreBounded(t *testing.T) {
 // TestConnectionsAreBounded: beyond 4,096 connections the newest is closed, until another one
 // has ended.
 func TestConnectionsAreBounded(t *testing.T) {
+	wantCounted(t, metrics.LimitAPIConns)
 	if testing.Short() {
 		t.Skip("opens 4,100 connections")
 	}

@@ -135,14 +135,28 @@ func TestPagesLeaveStreamsToTheCommandLine(t *testing.T) {
 	}
 }
 
-func TestABrowserLogsInToPagesOnce(t *testing.T) {
-	w, word := closedWorld(t, 2), access.Login{Addresses: []string{"n1"}, Invitation: [32]byte{1}}
+// invited returns the pages of the second node, and a form with which ann can log in there.
+func (w *world) invited() (*httptest.Server, url.Values) {
+	word := access.Login{Addresses: []string{"n1"}, Invitation: [32]byte{1}}
 	ann := access.Grant{Name: "ann", Role: access.View, Invitation: access.Hash(word.InvitationText()), Invited: 100 * time.Hour}
 	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &ann}})
-	site, form := httptest.NewTLSServer(w.nodes[1].server.Handler()), url.Values{"word": {word.Encode()}}
-	defer site.Close()
+	site := httptest.NewTLSServer(w.nodes[1].server.Handler())
+	w.t.Cleanup(site.Close)
+	site.Client().Jar, site.Client().Timeout = must(cookiejar.New(nil))(w.t), time.Minute
+	return site, url.Values{"word": {word.Encode()}}
+}
+
+func TestABrowserLogsInAtAFollowerThatIsBehind(t *testing.T) {
+	w := closedWorld(t, 2)
+	site, form := w.invited()
+	defer time.AfterFunc(300*time.Millisecond, w.holdBack(w.nodes[1])).Stop()
+	wantPage(t, must(site.Client().PostForm(site.URL+"/ui/login", form))(t), 200, "shop")
+}
+
+func TestABrowserLogsInToPagesOnce(t *testing.T) {
+	w := closedWorld(t, 2)
+	site, form := w.invited()
 	browser := site.Client()
-	browser.Jar, browser.Timeout = must(cookiejar.New(nil))(t), time.Minute
 	wantPage(t, get(t, "POST", w.nodes[1].web.URL+"/ui/login", form.Encode(), asForm), 403, "https")
 	wantPage(t, must(browser.Get(site.URL+"/ui/"))(t), 401, "Log in")
 	res := must(browser.PostForm(site.URL+"/ui/login", form))(t)

@@ -13,6 +13,9 @@ type Limit struct {
 // Reached counts once.
 func (l *Limit) Reached() { l.times.Add(1) }
 
+// Times returns the count.
+func (l *Limit) Times() uint64 { return l.times.Load() }
+
 var limits []*Limit
 
 // Limits returns all that are counted.
@@ -59,6 +62,6 @@ var (
 // Limits writes all their counters.
 func (w *Writer) Limits() {
 	for _, l := range limits {
-		w.Put(LimitReached, float64(l.times.Load()), l.Name)
+		w.Put(LimitReached, float64(l.Times()), l.Name)
 	}
 }
