@@ -170,6 +170,9 @@ func checkPool(r *reader, n *node) {
 
 // unknownHint suggests what was meant by an unknown key.
 func unknownHint(name string, valid []string) string {
+	if name == "notify" && slices.Equal(valid, treeTable.names()) {
+		return "where problems are posted is a setting of the cluster: selfware-node notify set --help"
+	}
 	if hint := didYouMean(name, valid); hint != "" {
 		return hint
 	}

@@ -84,7 +84,7 @@ func connectPort(c *cli.Context, cl *client.Client) error {
 	})
 	_, err = io.Copy(c.App.Writer, t)
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
-		err = fmt.Errorf("the connection to %s was reset", c.Args().First())
+		err = fmt.Errorf("the connection to %s was reset, or no program took it in time; `selfware-node ports` shows what is behind it", c.Args().First())
 	}
 	return ended(c, err)
 }
