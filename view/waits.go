@@ -73,6 +73,9 @@ func (w *walk) unplaced(c supervisor.Inspected) *finding {
 			f.advise(advise("Set it", "secret", "set", secret))
 		}).has(path)
 	}
+	if f := w.missingPort(c); f != nil {
+		return f
+	}
 	var drained *finding
 	if n, err := w.v.Node(c.Node()); err == nil && n.State == fsm.NodeAlive {
 		drained = w.maintenance(n)
@@ -96,6 +99,18 @@ func (w *walk) unplaced(c supervisor.Inspected) *finding {
 	f := cmp.Or(lost, drained)
 	f.raise(w.after(c.Since(), patience, Watch, Act))
 	return f
+}
+
+// missingPort lists a worker that uses a port which no tree declares; nil if it uses none such.
+func (w *walk) missingPort(c supervisor.Inspected) *finding {
+	use := w.v.ResolveUses(&tree.Request{Uses: c.Spec().Program.Used()})
+	if use == "" {
+		return nil
+	}
+	return w.find(WaitsForTree, w.name+":"+use, w.after(c.Since(), patience, Watch, Act), c.Since(), func(f *finding) {
+		f.Path, f.does, f.do, f.Cause = w.name, "waits for "+use, "wait for "+use, "no tree declares that port"
+		f.advise(editTree("Apply the tree "+tree.TreeName(use)+" with it, or take it out of uses", w.name))
+	}).has(c.Path())
 }
 
 func (w *walk) noNodeFits(c supervisor.Inspected, why string) *finding {
