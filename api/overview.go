@@ -53,6 +53,7 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 		return nil, err
 	}
 	if in.Fresh {
+		s.awaitUsage(ctx)
 		s.overviews.mu.Lock()
 		s.overviews.at = time.Time{}
 		s.overviews.mu.Unlock()
@@ -145,9 +146,13 @@ func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
 		}
 		for _, c := range u.Children {
-			r.Children = append(r.Children, view.ChildReport{
+			child := view.ChildReport{
 				Path: c.Path, Memory: c.Memory, MemoryLimit: c.MemoryLimit, Processes: int64(c.Tasks), ProcessLimit: int64(c.TaskLimit), NotEnforced: c.NotEnforced,
-			})
+			}
+			if c.NoLongerReady() {
+				child.NotReady, child.NotReadyFor = c.NotReady, max(0, u.At.Sub(c.ReadyUntil))
+			}
+			r.Children = append(r.Children, child)
 		}
 		all[u.ID] = r
 	}

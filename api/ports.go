@@ -37,7 +37,7 @@ type PortAddress struct {
 type Port struct {
 	Path string `json:"path"`
 	PortAddress
-	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What becomes of a new connection, by the state of the cluster"`
+	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What becomes of a new connection"`
 	Backends []PortBackend `json:"backends"`
 	Faults   []Refusal     `json:"faults,omitempty" doc:"Nodes that cannot listen for it"`
 	Age      time.Duration `json:"age" doc:"How old this is, in nanoseconds: 0 unless the node knows no leader"`
@@ -79,11 +79,40 @@ func portAddress(a *tree.Address) PortAddress {
 }
 
 func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], error) {
-	return look(ctx, s, *in, func(p *picture) ([]Port, error) {
+	a, err := look(ctx, s, *in, func(p *picture) ([]Port, error) {
 		all, faults := []Port{}, p.portFaults()
 		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) { all = append(all, p.port(t, a, faults)) })
 		return all, nil
 	})
+	if err == nil {
+		s.markNotReady(ctx, a.Body)
+	}
+	return a, err
+}
+
+// markNotReady corrects ports by what only nodes know: a worker that is not ready gets no connections.
+func (s *Server) markNotReady(ctx context.Context, ports []Port) {
+	if len(ports) == 0 {
+		return
+	}
+	const running = string(tree.PhaseRunning)
+	s.awaitUsage(ctx)
+	notReady := make(map[PortBackend]bool)
+	for _, u := range s.Usage(ctx, false, 0) {
+		for _, c := range u.Children {
+			notReady[PortBackend{Path: c.Path, Node: u.Node, Status: running}] = c.NoLongerReady()
+		}
+	}
+	for i, port := range ports {
+		for k, b := range port.Backends {
+			if notReady[b] {
+				port.Backends[k].Status = "not ready"
+			}
+		}
+		if port.Status == "serving" && !slices.ContainsFunc(port.Backends, func(b PortBackend) bool { return b.Status == running }) {
+			ports[i].Status = "holding"
+		}
+	}
 }
 
 func (p *picture) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {

@@ -165,7 +165,11 @@ type PathInput struct {
 }
 
 func (s *Server) why(ctx context.Context, in *PathInput) (*answer[Why], error) {
-	return look(ctx, s, in.Asked, func(p *picture) (Why, error) { return p.why(in.Path) })
+	a, err := look(ctx, s, in.Asked, func(p *picture) (Why, error) { return p.why(in.Path) })
+	if err == nil {
+		s.markNotReady(ctx, a.Body.Ports)
+	}
+	return a, err
 }
 
 type lifeInput struct {

@@ -41,7 +41,7 @@ type usageKey struct {
 type usageEntry struct {
 	usage   NodeUsage
 	expires time.Time
-	asking  bool
+	asking  chan struct{} // closed when the question under way is answered; nil if there is none
 	first   chan struct{} // closed when there is an answer, or an error
 }
 
@@ -49,12 +49,32 @@ type usageEntry struct {
 // those that are Notable. It answers from a cache, which it renews in the background; for nodes that are
 // not in it, it waits at most wait. Callers must not change the children, nor be within a View.
 func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []NodeUsage {
-	if s.cfg.Usage == nil {
-		return nil
+	return s.usageOf(ctx, s.measuredNodes(), all, wait)
+}
+
+func (s *Server) measuredNodes() (nodes []fsm.Node) {
+	if s.cfg.Usage != nil {
+		s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
 	}
-	var nodes []fsm.Node
-	s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
-	return s.usageOf(ctx, nodes, all, wait)
+	return nodes
+}
+
+// awaitUsage waits a moment until the figures that have expired are renewed. Who asks just once would
+// else get those of the last one who asked.
+func (s *Server) awaitUsage(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, nodeWait)
+	defer cancel()
+	for _, e := range s.renewUsage(s.measuredNodes(), false) {
+		s.usages.mu.Lock()
+		answered := e.asking
+		if s.usages.mu.Unlock(); answered == nil {
+			continue
+		}
+		select {
+		case <-answered:
+		case <-ctx.Done():
+		}
+	}
 }
 
 func (s *Server) usageOf(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []NodeUsage {
@@ -82,15 +102,15 @@ func (s *Server) renewUsage(nodes []fsm.Node, all bool) (entries []*usageEntry) 
 	if c.entries == nil {
 		c.entries = make(map[usageKey]*usageEntry)
 	}
-	maps.DeleteFunc(c.entries, func(_ usageKey, e *usageEntry) bool { return !e.asking && now.Sub(e.expires) > usageGrace })
+	maps.DeleteFunc(c.entries, func(_ usageKey, e *usageEntry) bool { return e.asking == nil && now.Sub(e.expires) > usageGrace })
 	for i := range nodes {
 		key := usageKey{nodes[i].ID, all}
 		if c.entries[key] == nil {
 			c.entries[key] = &usageEntry{usage: NodeUsage{Error: "it has not answered yet"}, first: make(chan struct{})}
 		}
 		e := c.entries[key]
-		if entries = append(entries, e); !e.asking && now.After(e.expires) && s.ending.Err() == nil {
-			e.asking = true
+		if entries = append(entries, e); e.asking == nil && now.After(e.expires) && s.ending.Err() == nil {
+			e.asking = make(chan struct{})
 			s.wg.Go(func() { c.store(e, s.fetchUsage(&nodes[i], all), len(nodes)) })
 		}
 	}
@@ -103,7 +123,8 @@ func (c *usageCache) store(e *usageEntry, u NodeUsage, nodes int) {
 	if e.expires.IsZero() {
 		close(e.first)
 	}
-	e.usage, e.asking = u, false
+	close(e.asking)
+	e.usage, e.asking = u, nil
 	e.expires = time.Now().Add(usageAge + time.Duration(nodes)*(usagePerNode+time.Duration(len(u.Children))*usagePerChild))
 }
 

@@ -43,7 +43,7 @@ func (n *Node) runs() (runs []usage.Run) {
 	}
 	for _, p := range n.runner.Live() {
 		if p.PID != 0 {
-			runs = append(runs, usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced})
+			runs = append(runs, usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced, NotReady: p.Unready, ReadyUntil: p.ReadyUntil})
 		}
 	}
 	return runs

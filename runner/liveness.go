@@ -114,7 +114,7 @@ const maxReason = 512
 
 // fillHealth adds the results of the checks of p. Under mu.
 func (p *proc) fillHealth(to *Process) {
-	to.Unready, to.Unenforced = sanitize(p.unready, maxReason), p.unenforced
+	to.Unready, to.ReadyUntil, to.Unenforced = sanitize(p.unready, maxReason), p.readyUntil, p.unenforced
 	if !p.started || p.checks == nil || p.checks.Liveness == nil {
 		return
 	}

@@ -64,6 +64,9 @@ func (r *Runner) onReady(p *proc, why string) {
 	}
 	if (why == "") != (p.unready == "") {
 		r.log.Info("readiness of a child has changed", "key", p.key, "pid", p.pid, "not_ready", why)
+		if p.readyUntil = (time.Time{}); p.up && why != "" {
+			p.readyUntil = time.Now()
+		}
 	}
 	p.unready = why
 	if p.up || why != "" {

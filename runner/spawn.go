@@ -57,6 +57,7 @@ type proc struct {
 	up         bool
 	notedUp    bool                // its first note says so in advance, and it needs no second one
 	unready    string              // why it is not ready
+	readyUntil time.Time           // when it stopped being ready; zero if it is, or never was
 	checks     *Spec               // what its probe, readiness and liveness checks need; nil if there are none left
 	stopChecks func()              // nil if none runs
 	health     health.HealthStatus // what its liveness check found last

@@ -229,6 +229,8 @@ type Process struct {
 	Unenforced string
 	// Unready is why it is not ready; "" = it is, or has no readiness check.
 	Unready string
+	// ReadyUntil is when it stopped being ready; zero if it is, or never was.
+	ReadyUntil time.Time
 	// Health is the last result of its liveness check, as package health names it; "" = it has
 	// none, or its start is not over. Severity belongs to Unhealthy, Reason to all that is not
 	// Healthy.

@@ -24,6 +24,8 @@ type Run struct {
 	PID         int
 	Started     time.Time
 	NotEnforced string
+	NotReady    string
+	ReadyUntil  time.Time
 }
 
 // Meter measures one node. It is safe for concurrent use.
@@ -84,7 +86,8 @@ func (m *Meter) measure(now time.Time) {
 			continue // it has just ended
 		}
 		// In /proc the time of an orphan is lost with it, but a counter must not fall.
-		c.CPUSeconds, c.NotEnforced = max(c.CPUSeconds, before), r.NotEnforced
+		c.CPUSeconds = max(c.CPUSeconds, before)
+		c.NotEnforced, c.NotReady, c.ReadyUntil = r.NotEnforced, r.NotReady, r.ReadyUntil
 		c.CPU = (c.CPUSeconds - before) / max(now.Sub(since).Seconds(), 0.1)
 		c.MemoryPeak = max(c.MemoryPeak, c.Memory)
 		next.Children, cgroups = append(next.Children, c), append(cgroups, cgroup)

@@ -37,6 +37,8 @@ type ChildUsage struct {
 	Tasks       int       `json:"tasks,omitempty" doc:"Processes and threads, if they have a limit"`
 	TaskLimit   int       `json:"task_limit,omitempty"`
 	NotEnforced string    `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
+	NotReady    string    `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
+	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
 }
 
 // Fullness is the larger of the shares that it uses of its limits of memory and tasks.
@@ -50,5 +52,10 @@ func (c *ChildUsage) Fullness() (share float64) {
 	return share
 }
 
-// Notable tells whether it is close to a limit, or has one that is not enforced.
-func (c *ChildUsage) Notable() bool { return c.NotEnforced != "" || c.Fullness() >= 0.8 }
+// NoLongerReady tells whether its readiness check fails after it has passed in this run.
+func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
+
+// Notable tells whether it is close to a limit, has one that is not enforced, or is no longer ready.
+func (c *ChildUsage) Notable() bool {
+	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady()
+}

@@ -38,6 +38,7 @@ const (
 	BudgetSpent Kind = "budget_spent"
 	OutOfMemory Kind = "out_of_memory"
 	NearLimit   Kind = "near_limit"
+	NotReady    Kind = "not_ready"
 
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"

@@ -32,7 +32,12 @@ func (s *survey) node(n *fsm.Node) {
 	s.health(n)
 	s.ports(n)
 	for _, c := range s.r.Nodes[n.ID].Children {
-		s.limits(n, c)
+		if !within(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
+			continue
+		}
+		if s.limits(n, c); c.NotReady != "" {
+			s.unready[c.Path] = c
+		}
 	}
 	if how := s.r.Differed[n.ID]; how != "" && s.r.Undecided == "" {
 		s.find(ReplicasDiffer, n.ID, Watch, 0, func(f *finding) {
@@ -139,9 +144,6 @@ func (s *survey) ports(n *fsm.Node) {
 }
 
 func (s *survey) limits(n *fsm.Node, c ChildReport) {
-	if !within(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
-		return
-	}
 	if c.NotEnforced != "" {
 		f := s.find(LimitNotEnforced, n.ID, Watch, 0, func(f *finding) {
 			f.Node, f.Cause = n.ID, c.Path+": "+c.NotEnforced

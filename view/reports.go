@@ -26,15 +26,18 @@ type Reports struct {
 type NodeReport struct {
 	// DiskP99 is the 99th percentile of its recent writes to the raft log.
 	DiskP99 time.Duration
-	// Children need only have those with limits.
+	// Children need only have those with limits, and those that are no longer ready.
 	Children []ChildReport
 }
 
-// ChildReport is a running child and its limits.
+// ChildReport is a running child with its limits and its readiness.
 type ChildReport struct {
 	Path                    string
 	Memory, MemoryLimit     int64 // bytes
 	Processes, ProcessLimit int64
 	// NotEnforced says which of its limits the node does not enforce, and why.
 	NotEnforced string
+	// NotReady is why its readiness check fails, after it has passed in this run.
+	NotReady    string
+	NotReadyFor time.Duration
 }

@@ -31,8 +31,9 @@ type survey struct {
 	// found and omitted count by severity: findings as they began, and problems that got none.
 	found, omitted [3]int
 	byKey          map[findingKey]*finding
-	absent         map[string]*finding // nodes that are lost or silent, by id
-	walks          map[string]*walk    // by tree
+	absent         map[string]*finding    // nodes that are lost or silent, by id
+	walks          map[string]*walk       // by tree
+	unready        map[string]ChildReport // by path
 
 	asked     map[string]demands // by node id
 	pinned    bool               // a child cannot run on just any node with room
@@ -61,6 +62,7 @@ func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 	s := &survey{
 		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*walk{}, asked: map[string]demands{},
+		unready: map[string]ChildReport{},
 	}
 	s.Overview = Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wall(s.now), Age: r.Age, Problems: []Problem{}}
 	if at := v.LastRecord(); at > 0 {

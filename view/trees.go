@@ -148,6 +148,7 @@ func (w *walk) running(c supervisor.Inspected, in scope) {
 		return
 	}
 	w.Running++
+	w.readiness(c)
 	if f == nil {
 		f = w.crashes(c, in)
 	}

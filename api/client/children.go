@@ -17,7 +17,7 @@ func (c *Client) Children(ctx context.Context, q api.ChildQuery) (api.ChildPage,
 	})
 }
 
-// MachineUsage is Usage with only those children that are close to a limit, or have one that is not enforced.
+// MachineUsage is Usage with only those children that are Notable.
 func (c *Client) MachineUsage(ctx context.Context) ([]api.NodeUsage, error) {
 	return read[[]api.NodeUsage](ctx, c, "/v1/usage", nil)
 }

@@ -298,3 +298,25 @@ func (c withPort) takenNumber() {
 		return nil
 	})
 }
+
+func TestChildThatIsNoLongerReadyIsAProblem(t *testing.T) {
+	broken := filepath.Join(t.TempDir(), "broken")
+	c := startWithPort(t, 164, fmt.Sprintf(`readiness: {exec: [test, "!", -e, %q], interval: 200ms}`, broken))
+	await := func(port string, listed bool) {
+		c.eventually(port, func() error {
+			said := c.do("status") + c.do("ports") + c.do("why", "net/echo")
+			if strings.Count(said, port) != 2 || strings.Contains(said, "net/echo runs, but is not ready") != listed {
+				return errors.New(said)
+			}
+			return nil
+		})
+	}
+	await("serving", false)
+	if err := os.WriteFile(broken, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	c.health(http.StatusServiceUnavailable)
+	await("holding", true)
+	os.Remove(broken)
+	await("serving", false)
+}
