@@ -74,13 +74,25 @@ func (r *relay) sendReports(ctx context.Context, s *link.Stream) {
 		r.mu.Lock()
 		report, changed := r.report(), r.news.next()
 		r.mu.Unlock()
-		if report.Known = known; s.Write(report) != nil {
+		if report.Known = known; s.Write(report) != nil || !r.sendHeartbeats(ctx, s, changed) {
 			return
 		}
+	}
+}
+
+// sendHeartbeats does so until something has changed. It returns false if the connection has ended.
+func (r *relay) sendHeartbeats(ctx context.Context, s *link.Stream, changed <-chan struct{}) bool {
+	for {
 		select {
 		case <-changed:
+			return true
 		case <-ctx.Done():
-			return
+			return false
+		case <-time.After(heartbeatStep):
+		}
+		r.locked(func() {}) // a deadlock must end them too
+		if s.Write(Report{Heartbeat: true}) != nil {
+			return false
 		}
 	}
 }

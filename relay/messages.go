@@ -83,8 +83,12 @@ type Update struct {
 // Runs are all of a node.
 type Runs struct{ List []Run }
 
+const heartbeatStep = 2 * time.Second
+
 // Report is what a relay tells its agent: at once, and whenever something of it has changed.
 type Report struct {
+	// Heartbeat comes instead of all else, when nothing has changed for heartbeatStep.
+	Heartbeat bool
 	// Known, in the first one, is what earlier agents have told.
 	Known *link.PortsDown
 	// Lease and Retired are as they were told.

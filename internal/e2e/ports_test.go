@@ -320,3 +320,18 @@ func TestChildThatIsNoLongerReadyIsAProblem(t *testing.T) {
 	os.Remove(broken)
 	await("serving", false)
 }
+
+func TestOnlyARelayThatHangsIsReplaced(t *testing.T) {
+	c := startWithPort(t, 165, "grace: 1s")
+	idle := c.greeted(published(c.Nodes[1]), "n1 127.66.0.1")
+	hung := relaysOf(c.Nodes[2])[0]
+	if err := syscall.Kill(hung, syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	c.health(http.StatusOK)
+	c.greeted(published(c.Nodes[2]), "n1 127.66.0.1")
+	idle.Write([]byte{1})
+	if _, err := idle.Read([]byte{0}); err != nil || slices.Contains(relaysOf(c.Nodes[2]), hung) {
+		t.Errorf("relays %v, of which %d hung; a connection through others: %v", relaysOf(c.Nodes[2]), hung, err)
+	}
+}

@@ -7,6 +7,6 @@
 //   - The agent ends: the next one learns from the keeper where programs listen, and from the relay what the
 //     leader said last.
 //   - The relay ends: another is started at once, and told everything.
-//   - The relay hangs: starts and stops wait for it a short while, and then go on.
+//   - The relay hangs: starts and stops wait for it a short while, and then go on. After maxSilent it is killed.
 //   - The binary is upgraded: a new relay gets the sockets of the old one, which serves its connections to their end.
 package control

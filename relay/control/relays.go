@@ -16,6 +16,8 @@ const (
 	// lookStep is how often readiness is looked at, and keyStep the keys of the node.
 	lookStep = 100 * time.Millisecond
 	keyStep  = time.Second
+	// maxSilent is for how many keySteps a relay may be silent.
+	maxSilent = 15
 	// Relays that keep ending are followed by a pause, which doubles from lookStep up to lasting.
 	lasting = 5 * time.Second
 	// leaveTime is how long the relay of a node that stops may pass on what its children said last.
@@ -38,6 +40,7 @@ func (c *Controller) Run(ctx context.Context) error {
 		if c.mu.Unlock(); look != nil && time.Since(described) >= keyStep {
 			described = time.Now()
 			c.describe()
+			c.killSilent()
 		}
 		select {
 		case <-ctx.Done():
@@ -58,6 +61,20 @@ func (c *Controller) describe() {
 	if !reflect.DeepEqual(node, c.node) {
 		c.node = node
 		c.tell(func(s *session) { s.next.Node = &node })
+	}
+}
+
+// killSilent ends relays that hang, or whose socket somebody has removed. It counts its calls, and not
+// time: a pause of the whole machine is no fault of a relay.
+func (c *Controller) killSilent() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, number := range slices.Sorted(maps.Keys(c.sessions)) {
+		s := c.sessions[number]
+		if s.silent++; s.silent%maxSilent == 0 {
+			c.cfg.Logger.Error("the relay does not answer: it is replaced")
+			c.cfg.Machine.KillRelay(number)
+		}
 	}
 }
 

@@ -25,6 +25,7 @@ type session struct {
 	next   relay.Update
 	wake   chan struct{} // capacity 1
 	report relay.Report  // its last one
+	silent int           // calls of killSilent since it was heard
 }
 
 // tell changes what all relays are told next. Under mu.
@@ -44,10 +45,6 @@ func (c *Controller) attach(ctx context.Context, number int, current bool) {
 		for since := time.Now(); ctx.Err() == nil; poke(c.kick) {
 			if conn, err := c.cfg.Machine.DialRelay(ctx, number); err == nil {
 				c.converse(ctx, s, conn)
-				since = time.Now()
-			} else if time.Since(since) > 4*lasting { // somebody has removed its socket
-				c.cfg.Logger.Error("cannot reach the relay: it is replaced", "why", err)
-				c.cfg.Machine.KillRelay(number)
 				since = time.Now()
 			}
 			select {
@@ -111,6 +108,9 @@ func (c *Controller) nextUpdate(s *session) relay.Update {
 func (c *Controller) onReport(s *session, r relay.Report) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if s.silent = 0; r.Heartbeat {
+		return
+	}
 	if r.Known != nil {
 		c.recall(r)
 	}
