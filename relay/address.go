@@ -27,6 +27,13 @@ type address struct {
 	changed, opened signal
 	// first has a token while one connection keeps asking, and released one for each that follows it.
 	first, released chan struct{}
+	refused         refusal
+}
+
+// refusal is the last one of the connection that keeps asking.
+type refusal struct {
+	network string
+	at      time.Time
 }
 
 // setAddresses replaces the addresses. Under mu.

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/keys"
@@ -20,8 +21,10 @@ const (
 	quickStep = time.Millisecond
 	slowStep  = 20 * time.Millisecond
 	quickTime = 3 * time.Second
-	// It has waited longest, and gets a headStart before the others keep relays and program busy.
-	headStart = 2 * time.Millisecond
+	// For refusalTime its refusal holds for new clients too.
+	refusalTime = 5 * time.Millisecond
+	// It has waited longest. The others keep relays and program busy only once it has an answer, or after headStart.
+	headStart = 5 * time.Millisecond
 	// An instance is tried last for so long after its gate has said no, or nothing.
 	avoidRefused = 50 * time.Millisecond
 	avoidSilent  = 5 * time.Second
@@ -40,7 +43,10 @@ func (r *relay) arrive(at *frontend, client end, from, to net.Addr, tried func()
 	q := question{Port: a.Name, Network: at.network, Published: at.published, From: addrOf(from), To: addrOf(to)}
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
 	attempt := r.attempt
-	if a.held > 0 {
+	if a.refused.network == q.Network && time.Since(a.refused.at) < refusalTime {
+		a.changed.fire() // the first asks in its place
+		attempt = func(context.Context, *address, question) *flow { return nil }
+	} else if a.held > 0 {
 		attempt = r.attemptInTurn // new clients must not overtake those that have waited
 	}
 	r.wg.Go(func() {
@@ -87,8 +93,11 @@ func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
 		select {
 		case a.first <- struct{}{}:
 			if f = r.keepAsking(ctx, a, q); f != nil {
-				a.delayRelease()
-				r.locked(a.opened.fire)
+				f.onAnswer = a.delayRelease()
+				r.locked(func() {
+					a.refused = refusal{}
+					a.opened.fire()
+				})
 			}
 			<-a.first
 		case <-opened:
@@ -110,6 +119,7 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 		if f := r.attempt(ctx, a, q); f != nil {
 			return f
 		}
+		r.locked(func() { a.refused = refusal{q.Network, time.Now()} })
 		step := quickStep
 		if time.Since(since) > quickTime {
 			step = slowStep
@@ -120,18 +130,23 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 	}
 }
 
-// delayRelease takes all turns that are free, for the time of headStart.
-func (a *address) delayRelease() {
+// delayRelease takes all turns that are free, for headStart, or until a quickStep after answered is called:
+// the kernel tends to wake a local client on the relay's processor, where it would wait for all the others.
+func (a *address) delayRelease() (answered func()) {
 	for taken := 0; ; taken++ {
 		select {
 		case a.released <- struct{}{}:
 		default:
-			time.AfterFunc(headStart, func() {
+			release := time.AfterFunc(headStart, func() {
 				for range taken {
 					<-a.released
 				}
 			})
-			return
+			return sync.OnceFunc(func() {
+				if release.Stop() {
+					release.Reset(quickStep)
+				}
+			})
 		}
 	}
 }

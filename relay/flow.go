@@ -35,6 +35,8 @@ type flow struct {
 	node           string   // the id of that other node
 	hears          bool     // route.Table has admitted it, and it has not left
 	broken         bool
+	// onAnswer, if set before carry, is called when a piece has gone to the client.
+	onAnswer func()
 }
 
 func (f *flow) needsLease() bool { return f.run != nil && f.fence != fence.Token{} }
@@ -145,6 +147,9 @@ func (r *relay) pass(f *flow, to, from end) error {
 		err = to.write(p)
 		if p.free(); err != nil {
 			return errUnwritten
+		}
+		if f.onAnswer != nil && to == f.client {
+			f.onAnswer()
 		}
 		if long {
 			if err := splice(to, from, allowed); err != nil {

@@ -345,3 +345,23 @@ func TestNodeThatHasLeftIsShutOut(t *testing.T) {
 		w.isReset(w.a.dial(), w.port.Hold)
 	})
 }
+
+func TestThoseThatWaitFollowTheFirstAnswer(t *testing.T) {
+	for answerTime, want := range map[time.Duration]time.Duration{2 * time.Millisecond: 3 * time.Millisecond, time.Second: 5 * time.Millisecond} {
+		inWorld(t, func(w *world) {
+			p, came := w.a.start(child, 0), make(chan time.Time, 2)
+			w.route(p)
+			w.a.dial()
+			w.a.dial()
+			pass(time.Second)
+			p.serve(func(conn net.Conn) {
+				came <- time.Now()
+				<-time.After(answerTime)
+				conn.Write([]byte{0})
+			})
+			if first, second := <-came, <-came; second.Sub(first).Round(time.Millisecond) != want {
+				w.Errorf("with an answer after %v the second came after %v, not %v", answerTime, second.Sub(first), want)
+			}
+		})
+	}
+}
