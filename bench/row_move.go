@@ -13,8 +13,8 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// moveTime is how long one move follows another.
-const moveTime = 6 * time.Second
+// moveTime is how long one move follows another: some 200 of them, so that p99 is not the worst.
+const moveTime = 30 * time.Second
 
 // rowMove is row (n).
 func (l *lab) rowMove(ctx context.Context) error {
@@ -32,10 +32,11 @@ func (l *lab) moveAround(ctx context.Context, s *service, what string) error {
 	first, err := answers(ctx, entry)
 	began := now()
 	stop := gather(time.Millisecond, func() visit { return visitAt(entry) })
-	var floor []float64
+	var floor, direct []float64
 	for i, end := 1, now()+moveTime; now() < end && err == nil; i++ {
-		took, failed := s.bareRestart()
-		floor, err = append(floor, ms(took)), cmp.Or(failed, s.moveTo(ctx, s.nodes[i%size]))
+		took, lag, failed := s.bareRestart()
+		floor, direct = append(floor, ms(took)), append(direct, ms(lag))
+		err = cmp.Or(failed, s.moveTo(ctx, s.nodes[i%size]))
 	}
 	long := now() - began
 	visits := stop()
@@ -52,7 +53,10 @@ func (l *lab) moveAround(ctx context.Context, s *service, what string) error {
 		Row: "n", What: "the same: longest wait in each move", Unit: "ms", Floor: "SIGTERM, wait, fork and exec of the same server → it listens",
 		Bare: summarize(floor), Ours: summarize(byProcess(t.wait)), goal: goal{stat: byMax, beyond: 20},
 	})
-	l.report(Result{Row: "n", What: "the same: child listens → first waiting connection served", Unit: "ms", Ours: summarize(byProcess(t.lag)), goal: goal{stat: byP99, most: 5}})
+	l.report(Result{
+		Row: "n", What: "the same: child listens → first waiting connection served", Unit: "ms", Floor: "the server tells a client that it listens → it has served it, without a relay",
+		Bare: summarize(direct), Ours: summarize(byProcess(t.lag)), goal: goal{stat: byP99, most: 5},
+	})
 	return nil
 }
 
@@ -88,22 +92,24 @@ func byProcess(figures map[time.Duration]float64) (all []float64) {
 	return all
 }
 
-// bareRestart returns how long the server itself takes to start and to stop.
-func (s *service) bareRestart() (time.Duration, error) {
+// bareRestart returns how long the server itself takes to start and to stop, and from listening to its first answer.
+func (s *service) bareRestart() (took, lag time.Duration, err error) {
 	began := now()
 	p, err := startPart(s.self, roleServer, serverConfig{Listen: s.spareIP() + ":0", Heard: s.heard})
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	defer p.kill()
 	var listened time.Duration
-	if _, err := fmt.Fscan(p.out, &listened); err != nil {
-		return 0, fmt.Errorf("cannot start the server: %w", err)
+	var addr string
+	if _, err := fmt.Fscan(p.out, &listened, &addr); err != nil {
+		return 0, 0, fmt.Errorf("cannot start the server: %w", err)
 	}
+	first := visitAt(addr)
 	signalled := now()
 	if err := p.signal(syscall.SIGTERM); err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	<-p.done
-	return listened - began + now() - signalled, nil
+	return listened - began + now() - signalled, first.served - listened, first.err
 }

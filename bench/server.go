@@ -51,6 +51,9 @@ type serverConfig struct {
 	Heard string
 }
 
+// chunk is not made before it is needed: it would start a garbage collection just when the first clients come.
+var chunk = sync.OnceValue(func() []byte { return make([]byte, streamChunk) })
+
 // runServer serves until SIGTERM, and then until its clients have left.
 func runServer(cfg serverConfig) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -60,21 +63,36 @@ func runServer(cfg serverConfig) error {
 		return err
 	}
 	defer heard.Close()
-	// Not before it is needed: it would start a garbage collection just when the first clients come.
-	chunk := sync.OnceValue(func() []byte { return make([]byte, streamChunk) })
 	plain := net.ListenConfig{KeepAlive: -1}
 	plain.SetMultipathTCP(false)
+	if err := serveItself(ctx, plain); err != nil {
+		return err
+	}
 	lis, err := plain.Listen(ctx, "tcp", cfg.Listen)
 	if err != nil {
 		return err
 	}
 	self := stamp{PID: int64(os.Getpid()), Port: int64(lis.Addr().(*net.TCPAddr).Port), Listened: now()}
-	fmt.Println(int64(self.Listened))
+	fmt.Println(int64(self.Listened), lis.Addr())
 	context.AfterFunc(ctx, func() { lis.Close() })
-	if err := acceptAll(lis, func(conn net.Conn) { serveClient(conn, self, chunk, heard) }); ctx.Err() == nil {
+	if err := acceptAll(lis, func(conn net.Conn) { serveClient(conn, self, heard) }); ctx.Err() == nil {
 		return err
 	}
 	return nil
+}
+
+// serveItself serves one client on another port. The page faults of that take milliseconds, and belong to the
+// server's start.
+func serveItself(ctx context.Context, plain net.ListenConfig) error {
+	lis, err := plain.Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer lis.Close()
+	serving.Go(func() { _ = acceptAll(lis, func(conn net.Conn) { serveClient(conn, stamp{}, io.Discard) }) })
+	return visitAt(lis.Addr().String()).err
 }
 
 func acceptAll(lis net.Listener, serve func(net.Conn)) error {
@@ -92,7 +110,7 @@ func acceptAll(lis net.Listener, serve func(net.Conn)) error {
 	}
 }
 
-func serveClient(conn net.Conn, self stamp, chunk func() []byte, heard io.Writer) {
+func serveClient(conn net.Conn, self stamp, heard io.Writer) {
 	buf := make([]byte, echoSize)
 	for err := self.send(conn); err == nil; {
 		var n int
