@@ -55,6 +55,9 @@ func (s *survey) lost(n *fsm.Node) *finding {
 	}
 	return s.find(NodeLost, n.ID, Watch, n.Since, func(f *finding) {
 		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is lost", n.Reason
+		if strings.HasSuffix(n.Reason, " ago") { // that may be days old
+			f.Cause = strings.TrimSuffix(n.Reason, " ago") + " before it was declared lost"
+		}
 		switch {
 		case n.State == fsm.NodeAlive:
 			f.since, f.Headline, f.Cause = 0, n.Name+" does not answer", "its children stay there until the leader declares it lost"

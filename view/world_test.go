@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -134,6 +135,7 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		w.must(json.Unmarshal([]byte(more), &n))
 		return fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: n}}
 	case "lose":
+		ref.Reason = cmp.Or(more, ref.Reason)
 		return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}
 	case "health":
 		cmd := fsm.Command{Type: fsm.TypeNodeHealth, Node: ref}
