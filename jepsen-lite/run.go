@@ -19,6 +19,8 @@ import (
 
 const (
 	startTime = 90 * time.Second
+	// buildTime comes on top where the lab may first build its nodes, with nothing in Go's cache.
+	buildTime = 5 * time.Minute
 	// warm is the time before the first fault, calm the least after all has
 	// settled.
 	warm = 5 * time.Second
@@ -123,7 +125,11 @@ func (t *tester) names() (names []string) {
 
 // begin brings up nodes, streams and trees.
 func (t *tester) begin(whole context.Context) (err error) {
-	ctx, cancel := context.WithTimeout(whole, startTime)
+	limit := startTime
+	if cfg := t.labConfig(); cfg.Clocks || cfg.Binary == "" {
+		limit += buildTime
+	}
+	ctx, cancel := context.WithTimeout(whole, limit)
 	defer cancel()
 	if err := t.lab.Start(ctx); err != nil {
 		return fmt.Errorf("cannot bring up the cluster: %w", err)
