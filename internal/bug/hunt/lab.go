@@ -176,6 +176,7 @@ func (l *lab) run(b bug, seeded string, limit time.Duration) (output string, too
 		"-test.timeout", b.limit().String())
 	cmd.Dir = filepath.FromSlash(b.pkg)
 	cmd.Env = append(os.Environ(), seeds.Variable+"="+seeded)
+	cmd.Env = append(cmd.Env, "RAPID_SHRINKTIME=0s") // it would look for a smaller input until the time is up
 	cmd.Env = append(cmd.Env, b.env...)
 	began := time.Now()
 	out, err := cmd.CombinedOutput()

@@ -77,11 +77,11 @@ func (m *Machine) StartRelay(number, _ int) error {
 	return nil
 }
 
-// KillRelay implements control.Machine.
+// KillRelay implements control.Machine. On a frozen machine nothing is killed, though the timers of its controller go on.
 func (m *Machine) KillRelay(number int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if n := m.relays[number]; n != nil {
+	if n := m.relays[number]; n != nil && !m.frozen {
 		n.end((*simnet.Host).Crash)
 	}
 }
