@@ -2,8 +2,10 @@ package supervisor
 
 import (
 	"encoding/json"
-	"hash/crc32"
+	"hash/maphash"
 )
+
+var hashSeed = maphash.MakeSeed()
 
 // jsonHasher is a Hasher for tests.
 type jsonHasher struct{ failer }
@@ -13,15 +15,20 @@ func (h jsonHasher) Hash(v any, more string) Digest {
 	if err != nil {
 		h.Fatalf("%v", err)
 	}
-	return Digest{uint64(crc32.ChecksumIEEE(append(data, more...))), 1}
+	return Digest{maphash.Bytes(hashSeed, append(data, more...)), 1}
 }
 
-// checkDigest: the digest that is kept step by step is the one that is computed from nothing.
-func (r *rig) checkDigest() {
+// checkDigest: the digest that is kept step by step is the one that is computed from nothing, and
+// changes with the state.
+func (r *rig) checkDigest(changed bool) {
 	r.Helper()
 	r.twin.root.walk(func(n *node) { n.digest, n.outdated = Digest{}, n.parent != nil })
 	r.twin.sumChildren()
-	if kept, full := r.tree.Digest(jsonHasher{r}), r.twin.Digest(jsonHasher{r}); kept != full {
+	kept, full := r.tree.Digest(jsonHasher{r}), r.twin.Digest(jsonHasher{r})
+	if changed && kept == r.digest {
+		r.Fatalf("%T%+v has changed the state, but not its digest (P9)", r.last, r.last)
+	}
+	if r.digest = kept; kept != full {
 		r.Fatalf("after %T%+v the digest is %x, computed in full %x: a change lacks touch or outdate (P9)", r.last, r.last, kept, full)
 	}
 }

@@ -46,6 +46,8 @@ type rig struct {
 	asked map[string]time.Duration
 	// level is that of the cluster's rules.
 	level int
+	// digest is that after the last input.
+	digest Digest
 }
 
 // entry is one input as the log holds it.
@@ -230,7 +232,7 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	r.checkShutdowns(ds, stood, paused)
 	r.checkTree()
 	if err == nil { // otherwise nothing has changed
-		r.checkDigest()
+		r.checkDigest(after != before)
 		r.checkCopy(copied, before)
 	}
 	return ds, err
