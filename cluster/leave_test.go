@@ -190,6 +190,10 @@ func TestTheLeavingNodeCrashes(t *testing.T) {
 		nodes[0] = l.again("n1")[0]
 		l.until("one of them votes", func() bool { return len(l.leads(nodes).voters()) == 1 })
 		l.write(l.leads(nodes))
+		l.until("n2 has a session with the new leader", func() bool {
+			_, has := l.leads(nodes).leading.Load().sessionInfos.Load("n2")
+			return has
+		})
 		if err := l.leave(nodes, "n1"); err != nil {
 			t.Fatal(err)
 		}

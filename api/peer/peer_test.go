@@ -90,7 +90,8 @@ func TestAnotherAccount(t *testing.T) {
 // TestTheOtherEndIsGone: who takes over its port is not taken for it.
 func TestTheOtherEndIsGone(t *testing.T) {
 	lis := listen(t, "tcp", "127.0.0.1:0")
-	client, server := dialled(t, lis, net.Dialer{})
+	// A port that connect chooses may be shared with other connections, and could not be bound afterwards.
+	client, server := dialled(t, lis, net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 201)}})
 	client.(*net.TCPConn).SetLinger(0) // no TIME_WAIT, so the port is free at once
 	client.Close()
 	if uid, err := UID(server); err == nil {

@@ -69,7 +69,18 @@ func TestAgentsKilledUnderTheirChildren(t *testing.T) {
 		if !slices.Equal(before, after) {
 			t.Fatalf("round %d, agent of %s: the children were\n%s\nand are\n%s", round, victim.Name, strings.Join(before, "\n"), strings.Join(after, "\n"))
 		}
+		before = c.afterSessions(after, paths)
 	}
+}
+
+// afterSessions restarts a child on each node, and returns the processes then. So every agent has had a session
+// to renew its lease in, which would not outlast several elections in a row.
+func (c *cluster) afterSessions(processes, paths []string) []string {
+	for _, p := range c.Nodes {
+		i := slices.IndexFunc(processes, func(line string) bool { return strings.Contains(line, " on "+p.Name+":") })
+		c.CLI("restart", strings.Fields(processes[i])[0], "--data", p.Dir)
+	}
+	return c.settledOn("a restart on each node", paths)
 }
 
 // TestUpgradeOfAllNodes: another binary takes over on node after node, the leader
