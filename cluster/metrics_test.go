@@ -12,12 +12,7 @@ import (
 
 func TestALimitOfTheStateIsCountedOnce(t *testing.T) {
 	inLab(t, func(l *lab) {
-		l.withKeys()
-		n := l.three()[0]
-		l.until("there are keys", func() (there bool) {
-			n.Machine().View(func(v fsm.View) { there = v.Keys().State > 0 })
-			return there
-		})
+		n := l.leaderWithKeys()
 		var err error
 		before, value := metrics.LimitSecrets.Times(), bytes.Repeat([]byte("x"), tree.MaxSecret)
 		for i := 0; err == nil && i <= fsm.MaxSecrets; i++ {

@@ -17,12 +17,7 @@ import (
 // proved their keys.
 func TestSecretValues(t *testing.T) {
 	inLab(t, func(l *lab) {
-		l.withKeys()
-		n := l.three()[0]
-		l.until("there are keys", func() (there bool) {
-			n.Machine().View(func(v fsm.View) { there = v.Keys().State > 0 })
-			return there
-		})
+		n := l.leaderWithKeys()
 		set := func(name string, size int) error {
 			_, err := n.SetSecret(l.t.Context(), fsm.Command{By: "ann"}, name, bytes.Repeat([]byte("x"), size))
 			return err
@@ -102,4 +97,15 @@ func TestSecretIsSetWhileTheKeysChange(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+// leaderWithKeys returns that of three new nodes, once it can encrypt.
+func (l *lab) leaderWithKeys() *Node {
+	l.withKeys()
+	n := l.three()[0]
+	l.until("there are keys", func() (there bool) {
+		n.Machine().View(func(v fsm.View) { there = v.Keys().State > 0 })
+		return there
+	})
+	return n
 }
