@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -29,38 +28,12 @@ func (c *tcpConn) RemoteAddr() net.Addr { return net.TCPAddrFromAddrPort(c.remot
 
 // CloseWrite is that of a net.TCPConn.
 func (c *tcpConn) CloseWrite() error {
-	return control(c, func(fd int) error { return unix.Shutdown(fd, unix.SHUT_WR) })
+	return control(c.File, func(fd int) error { return shutdown(fd, unix.SHUT_WR) })
 }
 
 // SetLinger is that of a net.TCPConn.
 func (c *tcpConn) SetLinger(seconds int) error {
-	var linger unix.Linger
-	if seconds >= 0 {
-		linger = unix.Linger{Onoff: 1, Linger: int32(seconds)}
-	}
-	return control(c, func(fd int) error { return unix.SetsockoptLinger(fd, unix.SOL_SOCKET, unix.SO_LINGER, &linger) })
-}
-
-func sockaddr(addr netip.AddrPort) (family int, sa unix.Sockaddr) {
-	if ip := addr.Addr(); ip.Is4() {
-		return unix.AF_INET, &unix.SockaddrInet4{Addr: ip.As4(), Port: int(addr.Port())}
-	}
-	return unix.AF_INET6, &unix.SockaddrInet6{Addr: addr.Addr().As16(), Port: int(addr.Port())}
-}
-
-func addrPort(sa syscall.Sockaddr) netip.AddrPort {
-	switch sa := sa.(type) {
-	case *syscall.SockaddrInet4:
-		return netip.AddrPortFrom(netip.AddrFrom4(sa.Addr), uint16(sa.Port))
-	case *syscall.SockaddrInet6:
-		return netip.AddrPortFrom(netip.AddrFrom16(sa.Addr).Unmap(), uint16(sa.Port))
-	}
-	return netip.AddrPort{}
-}
-
-func localAddr(fd int) netip.AddrPort {
-	sa, _ := syscall.Getsockname(fd)
-	return addrPort(sa)
+	return control(c.File, func(fd int) error { return setLinger(fd, seconds) })
 }
 
 // listener is a net.Listener with a descriptor of its own.
@@ -93,13 +66,13 @@ func (l listener) Addr() net.Addr { return net.TCPAddrFromAddrPort(l.addr) }
 // Accept implements net.Listener.
 func (l listener) Accept() (net.Conn, error) {
 	var fd int
-	var from syscall.Sockaddr
+	var from netip.AddrPort
 	raw, err := l.SyscallConn()
-	accept := func(lis uintptr) bool {
-		fd, from, err = syscall.Accept4(int(lis), unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK)
+	accepted := func(lis uintptr) bool {
+		fd, from, err = accept(int(lis))
 		return err != unix.EAGAIN
 	}
-	if err != nil || raw.Read(accept) != nil {
+	if err != nil || raw.Read(accepted) != nil {
 		return nil, net.ErrClosed
 	}
 	if err != nil {
@@ -108,37 +81,24 @@ func (l listener) Accept() (net.Conn, error) {
 	if l.addr.Addr().IsUnspecified() {
 		l.addr = localAddr(fd)
 	}
-	return &tcpConn{os.NewFile(uintptr(fd), "tcp"), l.addr, addrPort(from)}, nil
+	return &tcpConn{os.NewFile(uintptr(fd), "tcp"), l.addr, from}, nil
 }
 
 // dialLocal connects to an address of this machine. Of ctx only the deadline counts.
 func dialLocal(ctx context.Context, addr netip.AddrPort, published bool) (net.Conn, error) {
-	family, to := sockaddr(addr)
-	fd, err := unix.Socket(family, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+	fd, err := newSocket(addr, unix.SOCK_STREAM)
 	if err != nil {
 		return nil, err
 	}
+	if err = beginConnect(fd, addr, published); err != nil && err != unix.EALREADY {
+		discard(fd)
+		return nil, err
+	}
 	c := &tcpConn{File: os.NewFile(uintptr(fd), "tcp")}
-	if err = unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY, 1); err == nil && published {
-		bindLate(uintptr(fd))
-		err = unix.Bind(fd, &unix.SockaddrInet4{Addr: outside.As4()})
+	if err != nil {
+		err = c.awaitConnect(ctx, addr)
 	}
-	settled := func(uintptr) bool {
-		err = unix.Connect(fd, to)
-		return err != unix.EALREADY
-	}
-	if err == nil {
-		err = unix.Connect(fd, to)
-	}
-	// On loopback the second call has the result, unless the queue of the program is full.
-	if err == unix.EINPROGRESS && !settled(0) {
-		deadline, _ := ctx.Deadline()
-		raw, _ := c.SyscallConn()
-		_ = c.SetWriteDeadline(deadline)
-		_ = raw.Write(settled)
-		_ = c.SetWriteDeadline(time.Time{})
-	}
-	if err == nil && localAddr(fd) == addr {
+	if err == nil && !published && localAddr(fd) == addr {
 		err = unix.ECONNREFUSED // it has connected to itself
 		_ = c.SetLinger(0)
 	}
@@ -149,8 +109,35 @@ func dialLocal(ctx context.Context, addr netip.AddrPort, published bool) (net.Co
 	return c, nil
 }
 
+// beginConnect has the result at once on loopback. It returns EALREADY if the queue of the program is full.
+func beginConnect(fd int, addr netip.AddrPort, published bool) error {
+	err := enable(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY)
+	if err == nil && published {
+		bindLate(uintptr(fd))
+		err = bind(fd, netip.AddrPortFrom(outside, 0))
+	}
+	if err == nil {
+		err = connect(fd, addr)
+	}
+	if err == unix.EINPROGRESS {
+		err = connect(fd, addr)
+	}
+	return err
+}
+
+func (c *tcpConn) awaitConnect(ctx context.Context, addr netip.AddrPort) error {
+	var err error = unix.EALREADY
+	deadline, _ := ctx.Deadline()
+	raw, _ := c.SyscallConn()
+	_ = c.SetWriteDeadline(deadline)
+	_ = raw.Write(func(fd uintptr) bool {
+		err = connect(int(fd), addr)
+		return err != unix.EALREADY
+	})
+	_ = c.SetWriteDeadline(time.Time{})
+	return err
+}
+
 // bindLate leaves the choice of a port to connect. Otherwise each connection would need one that no other has,
 // whatever it leads to.
-func bindLate(fd uintptr) {
-	_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1)
-}
+func bindLate(fd uintptr) { _ = enable(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT) }

@@ -29,8 +29,8 @@ type Machine struct {
 
 const relayKey = runner.ServiceMark + Word + " "
 
-// binary tells the file of this program from others.
-var binary = sync.OnceValue(func() string {
+// binaryID tells the file of this program from others.
+var binaryID = sync.OnceValue(func() string {
 	var st unix.Stat_t
 	_ = unix.Stat("/proc/self/exe", &st)
 	return fmt.Sprint(st.Dev, st.Ino)
@@ -41,7 +41,7 @@ func (m Machine) Relays() map[int]bool {
 	all := make(map[int]bool)
 	for key, memo := range m.Runner.Services() {
 		if number, err := strconv.Atoi(strings.TrimPrefix(key, relayKey)); err == nil {
-			all[number] = memo == binary()
+			all[number] = memo == binaryID()
 		}
 	}
 	return all
@@ -53,7 +53,7 @@ func (m Machine) StartRelay(number, after int) error {
 	if err != nil {
 		return err
 	}
-	return m.Runner.StartService(relayKey+strconv.Itoa(number), binary(), Word, dir, strconv.Itoa(number), strconv.Itoa(after))
+	return m.Runner.StartService(relayKey+strconv.Itoa(number), binaryID(), Word, dir, strconv.Itoa(number), strconv.Itoa(after))
 }
 
 // KillRelay implements control.Machine.

@@ -95,8 +95,7 @@ func bound(network string, addr netip.AddrPort, options ...int) (int, error) {
 			return fd, err
 		}
 	}
-	family, to := sockaddr(addr)
-	fd, err := unix.Socket(family, kind|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+	fd, err := newSocket(addr, kind)
 	if err != nil {
 		return -1, err
 	}
@@ -104,9 +103,9 @@ func bound(network string, addr netip.AddrPort, options ...int) (int, error) {
 		err = unix.SetsockoptInt(fd, unix.IPPROTO_IPV6, unix.IPV6_V6ONLY, 0)
 	}
 	for _, option := range options {
-		err = cmp.Or(err, unix.SetsockoptInt(fd, unix.SOL_SOCKET, option, 1))
+		err = cmp.Or(err, enable(fd, unix.SOL_SOCKET, option))
 	}
-	if err = cmp.Or(err, unix.Bind(fd, to)); err != nil {
+	if err = cmp.Or(err, bind(fd, addr)); err != nil {
 		unix.Close(fd)
 	}
 	return fd, err
@@ -126,7 +125,7 @@ func (s *socket) Listen() (lis net.Listener, err error) {
 
 // Refuse implements relay.Socket.
 func (s *socket) Refuse() {
-	_ = control(s.file, func(fd int) error { return unix.Shutdown(fd, unix.SHUT_RD) })
+	_ = control(s.file, func(fd int) error { return shutdown(fd, unix.SHUT_RD) })
 	s.leave()
 }
 
