@@ -27,7 +27,7 @@ func TestFrameIsOneWrite(t *testing.T) {
 	tunnel := newTunnel(t.Context(), inRecords{&batchConn{Conn: near}}, nil, nil)
 	c := tunnel.open()
 	c.credit = maxWindow
-	p, got, sent := newPiece(), make([]byte, 2*maxPiece), make(chan error, 1)
+	p, got, sent := pieceFor(maxPiece), make([]byte, 2*maxPiece), make(chan error, 1)
 	for i, size := range []int{maxPiece, smallPiece + 1, maxRecord} {
 		p.n = copy(p.room(), bytes.Repeat([]byte{byte(i)}, size))
 		go func() { sent <- c.write(p) }()

@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-// Flow control. A channel may send a frame while anything is left of its window.
+// Flow control. A channel may send a frame while anything is left of its window. One above maxPiece must fit in.
 const (
 	firstWindow = 32 << 10
 	// A window doubles, up to maxWindow, when it is used up although its reader keeps up.
@@ -65,7 +65,7 @@ func (c *channel) arrive(f frame, p *piece) error {
 	case frameReset:
 		c.fail(errAborted)
 	default:
-		if c.ended != nil || c.unread+c.taken >= c.window {
+		if left := c.window - c.unread - c.taken; c.ended != nil || left <= 0 || p.n > max(left, maxPiece) {
 			return errFrame
 		}
 		if len(c.queue) > 0 {
@@ -124,6 +124,13 @@ func (c *channel) grant(read int) {
 		c.t.post(frame{frameWindow, c.taken, c.id}, nil)
 		c.taken = 0
 	}
+}
+
+// room is the size of the largest piece that may be written next.
+func (c *channel) room() int {
+	c.t.mu.Lock()
+	defer c.t.mu.Unlock()
+	return min(max(c.credit, maxPiece), bulkPiece)
 }
 
 func (c *channel) write(p *piece) error {

@@ -135,15 +135,15 @@ func (r *relay) pump(f *flow, to, from end) bool {
 // pass returns why there are no more pieces.
 func (r *relay) pass(f *flow, to, from end) error {
 	allowed := func() bool { return !f.needsLease() || r.leased() }
-	for {
-		p, err := from.read()
+	for long := false; ; {
+		p, err := nextPiece(to, from, long)
 		switch {
 		case !allowed(): // nor is the end of a program that was killed for it one in order
 			return errLease
 		case err != nil:
 			return err
 		}
-		long := p.n == maxPiece
+		long = p.long()
 		err = to.write(p)
 		if p.free(); err != nil {
 			return errUnwritten
@@ -157,4 +157,14 @@ func (r *relay) pass(f *flow, to, from end) error {
 			}
 		}
 	}
+}
+
+// nextPiece reads more at a time of a long stream that goes into a tunnel.
+func nextPiece(to, from end, long bool) (*piece, error) {
+	dst, _ := to.(*channel)
+	src, _ := from.(*stream)
+	if !long || dst == nil || src == nil {
+		return from.read()
+	}
+	return src.readUpTo(dst.room())
 }

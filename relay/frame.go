@@ -44,7 +44,7 @@ func readFrame(r io.Reader, header *[frameHeader]byte) (f frame, p *piece, err e
 	switch f = (frame{header[0], int(all >> 32 & (1<<24 - 1)), uint32(all)}); {
 	case f.kind == frameWindow || f.kind > frameBlocked && f.kind <= frameGoAway && f.n == 0:
 		return f, nil, nil
-	case f.kind < frameQuestion || f.kind > frameBlocked || f.n > maxPiece:
+	case f.kind < frameQuestion || f.kind > frameBlocked || f.n > bulkPiece:
 		return f, nil, errFrame
 	}
 	p = pieceFor(f.n)

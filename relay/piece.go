@@ -6,9 +6,11 @@ import (
 )
 
 const (
-	// maxPiece is enough for the largest datagram.
-	maxPiece   = 64<<10 - frameHeader
 	smallPiece = 2<<10 - frameHeader
+	// maxPiece is enough for the largest datagram.
+	maxPiece = 64<<10 - frameHeader
+	// bulkPiece is for long streams between nodes. With its TLS it fills four of the kernel's largest segments.
+	bulkPiece = 252<<10 - frameHeader
 )
 
 // piece is a part of a stream, or a datagram. It has room in front for the header of a frame.
@@ -18,7 +20,7 @@ type piece struct {
 	pool *sync.Pool // nil if it is from none
 }
 
-var largePieces, smallPieces = poolOf(maxPiece), poolOf(smallPiece)
+var smallPieces, largePieces, bulkPieces = poolOf(smallPiece), poolOf(maxPiece), poolOf(bulkPiece)
 
 func poolOf(size int) *sync.Pool {
 	pool := new(sync.Pool)
@@ -26,18 +28,22 @@ func poolOf(size int) *sync.Pool {
 	return pool
 }
 
-func newPiece() *piece { return largePieces.Get().(*piece) }
-
 // pieceFor returns one with room for n bytes.
 func pieceFor(n int) *piece {
-	if n <= smallPiece {
+	switch {
+	case n <= smallPiece:
 		return smallPieces.Get().(*piece)
+	case n <= maxPiece:
+		return largePieces.Get().(*piece)
 	}
-	return newPiece()
+	return bulkPieces.Get().(*piece)
 }
 
 func (p *piece) room() []byte { return p.buf[frameHeader:] }
 func (p *piece) data() []byte { return p.room()[:p.n] }
+
+// long tells whether more is likely to follow at once.
+func (p *piece) long() bool { return p.n >= maxPiece }
 
 func (p *piece) free() {
 	if p.pool != nil {

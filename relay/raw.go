@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"io"
 	"net"
 	"syscall"
@@ -10,27 +11,25 @@ import (
 )
 
 // rawConn reads and writes a socket without telling Go's scheduler, which would wake a second thread for calls
-// that never block. One goroutine reads at a time, and one writes.
+// that never block. One goroutine calls readPiece at a time, and one Write.
 type rawConn struct {
 	net.Conn
-	sys     syscall.RawConn
-	in, out transfer
-	piece   *piece
+	sys syscall.RawConn
+	in  struct {
+		transfer
+		most  int
+		piece *piece
+	}
+	out struct {
+		transfer
+		rest []byte
+	}
 }
 
 // transfer is a call that is under way. step is made once, so that no call allocates.
 type transfer struct {
-	buf   []byte
-	n     int
-	errno syscall.Errno
-	step  func(fd uintptr) (done bool)
-}
-
-func (t *transfer) result(err error) (int, error) {
-	if t.buf = nil; err == nil && t.errno != 0 {
-		err = t.errno
-	}
-	return t.n, err
+	step func(fd uintptr) (done bool)
+	err  error
 }
 
 // newRawConn returns nil for a connection that is no socket.
@@ -51,7 +50,7 @@ func newRawConn(conn net.Conn) *rawConn {
 // raw returns the faster form of a connection between relays, if there is one.
 func raw(conn net.Conn) net.Conn {
 	if c := newRawConn(conn); c != nil {
-		return &batchConn{Conn: c}
+		return &batchConn{Conn: &aheadConn{rawConn: c}}
 	}
 	return conn
 }
@@ -65,64 +64,78 @@ func (l rawListener) Accept() (net.Conn, error) {
 	return raw(conn), err
 }
 
-func call(trap, fd uintptr, b []byte, flags uintptr) (int, syscall.Errno) {
+func call(trap, fd uintptr, b []byte, flags uintptr) (int, error) {
 	for {
 		n, _, errno := unix.RawSyscall6(trap, fd, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b)), flags, 0, 0)
+		if errno == 0 {
+			return int(n), nil
+		}
 		if errno != unix.EINTR {
-			return max(0, int(n)), errno
+			return 0, errno
 		}
 	}
 }
 
 func (c *rawConn) receive(fd uintptr) bool {
-	into := c.in.buf
-	if into == nil {
-		c.piece = newPiece()
-		into = c.piece.room()
+	p := pieceFor(c.in.most)
+	if p.n, c.in.err = call(unix.SYS_RECVFROM, fd, p.room()[:c.in.most], 0); c.in.err != nil {
+		p.free()
+		return c.in.err != unix.EAGAIN
 	}
-	if c.in.n, c.in.errno = call(unix.SYS_RECVFROM, fd, into, 0); c.in.errno != unix.EAGAIN {
-		return true
-	}
-	if c.piece != nil {
-		c.piece.free()
-		c.piece = nil
-	}
-	return false
+	c.in.piece = p
+	return true
 }
 
 func (c *rawConn) send(fd uintptr) bool {
-	for t := &c.out; ; {
-		n, errno := call(unix.SYS_SENDTO, fd, t.buf[t.n:], unix.MSG_NOSIGNAL)
-		if t.n, t.errno = t.n+n, errno; errno != 0 || t.n == len(t.buf) {
-			return errno != unix.EAGAIN
+	for {
+		n, err := call(unix.SYS_SENDTO, fd, c.out.rest, unix.MSG_NOSIGNAL)
+		if c.out.rest, c.out.err = c.out.rest[n:], err; err != nil || len(c.out.rest) == 0 {
+			return err != unix.EAGAIN
 		}
 	}
 }
 
-// readPiece takes a buffer only when there is something to read.
-func (c *rawConn) readPiece() (p *piece, err error) {
-	n, err := c.in.result(c.sys.Read(c.in.step))
-	if p, c.piece = c.piece, nil; p != nil {
-		p.n = n
-	}
-	return p, err
-}
-
-// Read implements net.Conn.
-func (c *rawConn) Read(b []byte) (int, error) {
-	if len(b) == 0 {
-		return 0, nil
-	}
-	c.in.buf, c.in.n = b, 0
-	n, err := c.in.result(c.sys.Read(c.in.step))
-	if n == 0 && err == nil {
-		err = io.EOF
-	}
-	return n, err
+// readPiece takes a buffer only when there is something to read. At the end of a stream the piece is empty.
+func (c *rawConn) readPiece(most int) (p *piece, err error) {
+	c.in.most = most
+	err = c.sys.Read(c.in.step)
+	p, c.in.piece = c.in.piece, nil
+	return p, cmp.Or(err, c.in.err)
 }
 
 // Write implements net.Conn.
-func (c *rawConn) Write(b []byte) (int, error) {
-	c.out.buf, c.out.n = b, 0
-	return c.out.result(c.sys.Write(c.out.step))
+func (c *rawConn) Write(b []byte) (n int, err error) {
+	c.out.rest = b
+	err = c.sys.Write(c.out.step)
+	n, c.out.rest = len(b)-len(c.out.rest), nil
+	return n, cmp.Or(err, c.out.err)
+}
+
+// aheadConn reads all that its socket has, since TLS asks for one record at a time.
+type aheadConn struct {
+	*rawConn
+	piece  *piece // nil while nothing is unread
+	unread []byte
+	long   bool // the last piece was
+}
+
+// Read implements net.Conn.
+func (c *aheadConn) Read(b []byte) (int, error) {
+	if c.piece == nil {
+		most := maxPiece
+		if c.long {
+			most = bulkPiece
+		}
+		p, err := c.readPiece(most)
+		if err != nil || p.n == 0 {
+			return 0, cmp.Or(err, io.EOF)
+		}
+		c.piece, c.unread, c.long = p, p.data(), p.long()
+	}
+	n := copy(b, c.unread)
+	if c.unread = c.unread[n:]; len(c.unread) == 0 {
+		c.piece.free()
+		c.piece, c.unread = nil, nil
+	}
+	return n, nil
 }

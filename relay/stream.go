@@ -29,12 +29,14 @@ func newStream(conn net.Conn, packets bool) *stream {
 	return &stream{conn: conn, raw: newRawConn(conn), packets: packets}
 }
 
-func (s *stream) read() (p *piece, err error) {
+func (s *stream) read() (*piece, error) { return s.readUpTo(maxPiece) }
+
+func (s *stream) readUpTo(most int) (p *piece, err error) {
 	if s.raw != nil {
-		p, err = s.raw.readPiece()
+		p, err = s.raw.readPiece(most)
 	} else {
-		p = newPiece()
-		p.n, err = io.ReadAtLeast(s.conn, p.room(), 1)
+		p = pieceFor(most)
+		p.n, err = io.ReadAtLeast(s.conn, p.room()[:most], 1)
 	}
 	switch {
 	case err == nil && (p.n > 0 || s.packets):

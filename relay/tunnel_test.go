@@ -40,7 +40,7 @@ func (both *tunnels) open() (near, far *channel) {
 }
 
 func writeAll(c *channel, text []byte, size func() int) {
-	for p := newPiece(); len(text) > 0; text = text[p.n:] {
+	for p := pieceFor(bulkPiece); len(text) > 0; text = text[p.n:] {
 		if p.n = copy(p.room()[:size()], text); c.write(p) != nil {
 			return
 		}
@@ -136,6 +136,28 @@ func TestSendingBeyondTheWindowEndsTheTunnel(t *testing.T) {
 		writeAll(near, make([]byte, 1<<20), whole)
 		if got, err := readAll(far, func() {}); len(got) != maxPiece || err != io.ErrUnexpectedEOF {
 			t.Error(len(got), err)
+		}
+	})
+}
+
+func TestBulkPiecesStayWithinTheWindow(t *testing.T) {
+	withTunnels(t, func(t *testing.T, both *tunnels) {
+		near, far := both.open()
+		text, largest := make([]byte, 16<<20), 0
+		rand.NewChaCha8([32]byte{}).Read(text)
+		go writeAll(near, text, func() int {
+			synctest.Wait() // the reader keeps up
+			room := near.room()
+			largest = max(largest, room)
+			return room
+		})
+		if got, err := readAll(far, func() {}); !bytes.Equal(got, text) || err != io.EOF || largest != bulkPiece {
+			t.Errorf("%d bytes in pieces of up to %d, %v", len(got), largest, err)
+		}
+		near, far = both.open()
+		writeAll(near, text, func() int { return maxPiece + 1 })
+		if got, err := readAll(far, func() {}); len(got) != 0 || err != io.ErrUnexpectedEOF {
+			t.Errorf("beyond the window: %d bytes, %v", len(got), err)
 		}
 	})
 }

@@ -122,7 +122,7 @@ func (s *sender) take() *piece {
 	if len(s.queue) == 0 {
 		return nil
 	}
-	p := newPiece()
+	p := pieceFor(len(s.queue[0]))
 	p.n = copy(p.room(), s.queue[0])
 	s.queue[0], s.queue = nil, s.queue[1:]
 	s.count(-int64(p.n + perDatagram))
