@@ -15,6 +15,8 @@ type stream struct {
 	packets bool
 	// The kernel reports a reset once. If a write gets that, the next read looks like an end in order.
 	reset atomic.Bool
+	// shut: the other side has been told that nothing more comes.
+	shut bool
 	// closed is for the first of cut and release.
 	closed sync.Once
 }
@@ -75,7 +77,9 @@ func (s *stream) wrote(err error) error {
 
 func (s *stream) closeWrite() error {
 	if half, can := s.conn.(interface{ CloseWrite() error }); can {
-		return half.CloseWrite()
+		err := half.CloseWrite()
+		s.shut = err == nil
+		return err
 	}
 	s.release()
 	return nil
@@ -93,6 +97,10 @@ func (s *stream) release() {
 		if l, can := s.conn.(lingerer); can {
 			_ = l.SetLinger(-1)
 		}
-		s.conn.Close()
+		if s.raw != nil && s.shut {
+			finished.add(s.conn)
+		} else {
+			s.conn.Close()
+		}
 	})
 }
