@@ -30,10 +30,10 @@ type address struct {
 	refused         refusal
 }
 
-// refusal is the last one of the connection that keeps asking.
+// refusal is what the connection that keeps asking has found. For a while it holds for new clients too.
 type refusal struct {
 	network string
-	at      time.Time
+	until   time.Time
 }
 
 // setAddresses replaces the addresses. Under mu.

@@ -43,7 +43,7 @@ func (r *relay) arrive(at *frontend, client end, from, to net.Addr, tried func()
 	q := question{Port: a.Name, Network: at.network, Published: at.published, From: addrOf(from), To: addrOf(to)}
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
 	attempt := r.attempt
-	if a.refused.network == q.Network && time.Since(a.refused.at) < refusalTime {
+	if a.refused.network == q.Network && time.Now().Before(a.refused.until) {
 		a.changed.fire() // the first asks in its place
 		attempt = func(context.Context, *address, question) *flow { return nil }
 	} else if a.held > 0 {
@@ -116,14 +116,15 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 		if r.locked(func() { changed = a.changed.next() }); changed != last {
 			since = time.Now()
 		}
+		step := slowStep
+		if q.Wait = time.Since(since) <= quickTime; q.Wait {
+			step = quickStep
+			r.locked(func() { a.refused = refusal{q.Network, time.Now().Add(waitTime + refusalTime)} })
+		}
 		if f := r.attempt(ctx, a, q); f != nil {
 			return f
 		}
-		r.locked(func() { a.refused = refusal{q.Network, time.Now()} })
-		step := quickStep
-		if time.Since(since) > quickTime {
-			step = slowStep
-		}
+		r.locked(func() { a.refused = refusal{q.Network, time.Now().Add(refusalTime)} })
 		if !sleep(ctx, step, changed) {
 			return nil
 		}
@@ -162,7 +163,8 @@ func (r *relay) attemptInTurn(ctx context.Context, a *address, q question) *flow
 func (r *relay) attempt(ctx context.Context, a *address, q question) *flow {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for left, _ := r.backends(a); len(left) > 0 && ctx.Err() == nil; {
+	left, _ := r.backends(a)
+	for q.Wait = q.Wait && len(left) == 1; len(left) > 0 && ctx.Err() == nil; {
 		i := r.table.Next(left, r.cfg.Clock(), r.rng.IntN)
 		b := left[i]
 		left = slices.Delete(left, i, i+1)
@@ -185,7 +187,7 @@ func (r *relay) ask(ctx context.Context, b link.Backend, q question) (f *flow) {
 	here, p, avoid := b.Node == r.node.ID, r.peers[b.Node], avoidRefused
 	r.mu.Unlock()
 	if began := time.Now(); here {
-		f = r.enter(q)
+		f = r.enter(ctx, q)
 	} else if p != nil {
 		if f = r.askPeer(ctx, p, q); time.Since(began) >= askTime {
 			avoid = avoidSilent

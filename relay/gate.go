@@ -19,6 +19,8 @@ const (
 	// young is the age up to which a connection is waited for, within DrainTime.
 	young     = time.Second
 	drainStep = time.Millisecond
+	// waitTime bounds question.Wait. The relay that asks does not follow its route meanwhile.
+	waitTime = 20 * time.Millisecond
 )
 
 // question is what a gate is asked. Relays of different versions ask each other, so the names of fields stay.
@@ -31,6 +33,8 @@ type question struct {
 	From, To netip.AddrPort
 	// Check: there is no client.
 	Check bool `json:",omitzero"`
+	// Wait: the client has no other instance. If this one is starting, the gate tries again before it says no.
+	Wait bool `json:",omitzero"`
 }
 
 // answer is that of a gate.
@@ -142,7 +146,23 @@ func (r *relay) allow(q question) (*flow, tree.Port) {
 }
 
 // enter connects to a program of this node; nil if the gate says no.
-func (r *relay) enter(q question) *flow {
+func (r *relay) enter(ctx context.Context, q question) *flow {
+	for began := time.Now(); ; {
+		if f := r.tryEnter(q); f != nil || !q.Wait || time.Since(began) >= waitTime || !r.starting(q.Path) || !sleep(ctx, quickStep, nil) {
+			return f
+		}
+	}
+}
+
+// starting tells whether a worker has a process on this node that is not up yet.
+func (r *relay) starting(path string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	x := r.runs[path]
+	return x != nil && !x.Up && !x.Shut
+}
+
+func (r *relay) tryEnter(q question) *flow {
 	f, port := r.allow(q)
 	if f == nil || q.Check {
 		return f

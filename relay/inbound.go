@@ -122,7 +122,7 @@ func (r *relay) answer(c *channel, node string) *flow {
 	if c.receive(&q) != nil {
 		return nil
 	}
-	f := r.enter(q)
+	f := r.enter(r.ctx, q)
 	a := answer{Yes: f != nil}
 	if a.Yes {
 		a.Fence = f.fence

@@ -365,3 +365,22 @@ func TestThoseThatWaitFollowTheFirstAnswer(t *testing.T) {
 		})
 	}
 }
+
+func TestGateWaitsForAProgramThatStarts(t *testing.T) {
+	inWorld(t, func(w *world) {
+		const latency = 5 * time.Millisecond
+		w.b.unready.Store(true)
+		p, came := w.b.start(child, 0), make(chan time.Time, 1)
+		w.route(p)
+		pass(time.Second)
+		w.net.SetLatency(latency, 0)
+		w.a.dial()
+		pass(4 * latency) // its second question is at the gate
+		w.b.unready.Store(false)
+		listened := time.Now()
+		p.serve(func(net.Conn) { came <- time.Now() })
+		if after := (<-came).Sub(listened); after > 2*time.Millisecond {
+			w.Errorf("it came after %v", after)
+		}
+	})
+}
