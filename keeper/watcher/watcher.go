@@ -3,7 +3,6 @@ package watcher
 import (
 	"os"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
 )
@@ -64,28 +63,5 @@ func await(pidfd int) error {
 		if n, err := syscall.EpollWait(poll, ended, -1); n > 0 || err != nil && err != syscall.EINTR {
 			return err
 		}
-	}
-}
-
-// GiveBack gives the memory back that holds the binary. What is used again is read again, as a rule
-// from the page cache.
-func GiveBack() {
-	areas, _ := os.ReadFile("/proc/self/smaps")
-	var from, to uint64
-	var clean [][2]uint64
-	for line := range strings.Lines(string(areas)) {
-		switch f := strings.Fields(line); {
-		case len(f) > 5 && f[1][1] != 'w' && f[5][0] == '/': // the head of an area that is read from a file
-			a, b, _ := strings.Cut(f[0], "-")
-			from, _ = strconv.ParseUint(a, 16, 64)
-			to, _ = strconv.ParseUint(b, 16, 64)
-		case len(f) > 4 && strings.Contains(f[0], "-"):
-			from, to = 0, 0
-		case len(f) > 1 && f[0] == "Anonymous:" && f[1] == "0": // the loader has changed nothing in it
-			clean = append(clean, [2]uint64{from, to - from})
-		}
-	}
-	for _, area := range clean { // last, or the code above would be back at once
-		_, _, _ = syscall.Syscall(syscall.SYS_MADVISE, uintptr(area[0]), uintptr(area[1]), syscall.MADV_DONTNEED)
 	}
 }
