@@ -66,10 +66,7 @@ func (r *relay) finish(f *flow, client end) {
 		r.done()
 		return
 	}
-	r.wg.Go(func() { // the stack of the caller has grown, and a connection may be idle for long
-		r.carry(f, client)
-		r.done()
-	})
+	r.carry(f, client)
 }
 
 func addrOf(addr net.Addr) netip.AddrPort {

@@ -35,6 +35,8 @@ type flow struct {
 	node           string   // the id of that other node
 	hears          bool     // route.Table has admitted it, and it has not left
 	broken         bool
+	halfEnded      bool // one direction has
+	torn           bool // the end of one could not be passed on
 	// onAnswer, if set before carry, is called when a piece has gone to the client.
 	onAnswer func()
 }
@@ -81,25 +83,39 @@ func (r *relay) forget(f *flow) {
 	}
 }
 
-// carry passes bytes both ways until both directions have ended.
+// carry begins to pass bytes both ways. Each direction gets a new goroutine, whose stack is of the smallest size
+// as long as the calls from here to the socket stay few and small: a connection may be idle for long.
 func (r *relay) carry(f *flow, client end) {
 	r.locked(func() {
 		if f.client = client; f.broken || r.ctx.Err() != nil {
 			f.cut()
 		}
 	})
-	sent := make(chan bool, 1)
-	r.wg.Go(func() { sent <- r.pump(f, f.server, client) })
-	whole := r.pump(f, client, f.server)
-	r.locked(func() { r.answered(f) })
-	whole = <-sent && whole
-	r.locked(func() { r.forget(f) })
-	if !whole || f.broken {
-		f.cut()
+	r.wg.Go(func() { r.endDirection(f, f.server, r.pump(f, f.server, f.client)) })
+	r.wg.Go(func() { r.endDirection(f, f.client, r.pump(f, f.client, f.server)) })
+}
+
+// endDirection follows pump. The second one ends the connection.
+func (r *relay) endDirection(f *flow, to end, passedOn bool) {
+	var last bool
+	r.locked(func() {
+		if to == f.client {
+			r.answered(f)
+		}
+		if last, f.halfEnded, f.torn = f.halfEnded, true, f.torn || !passedOn; last {
+			r.forget(f)
+		}
+	})
+	if !last {
 		return
 	}
-	client.release()
-	f.server.release()
+	if f.torn || f.broken {
+		f.cut()
+	} else {
+		f.client.release()
+		f.server.release()
+	}
+	r.done()
 }
 
 // lastWords is how long one direction may go on after the other has failed. A program may answer and close

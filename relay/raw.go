@@ -98,17 +98,21 @@ func (c *rawConn) send(fd uintptr) bool {
 // readPiece takes a buffer only when there is something to read. At the end of a stream the piece is empty.
 func (c *rawConn) readPiece(most int) (p *piece, err error) {
 	c.in.most = most
-	err = c.sys.Read(c.in.step)
+	if err := c.sys.Read(c.in.step); err != nil {
+		return nil, err
+	}
 	p, c.in.piece = c.in.piece, nil
-	return p, cmp.Or(err, c.in.err)
+	return p, c.in.err
 }
 
 // Write implements net.Conn.
 func (c *rawConn) Write(b []byte) (n int, err error) {
 	c.out.rest = b
-	err = c.sys.Write(c.out.step)
+	if err = c.sys.Write(c.out.step); err == nil {
+		err = c.out.err
+	}
 	n, c.out.rest = len(b)-len(c.out.rest), nil
-	return n, cmp.Or(err, c.out.err)
+	return n, err
 }
 
 // aheadConn reads all that its socket has, since TLS asks for one record at a time.
