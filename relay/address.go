@@ -23,11 +23,9 @@ type address struct {
 	// local are the runs on this node that it leads to.
 	local      []link.Backend
 	open, held int
-	// changed: there may be something else behind it. opened: the first of those that wait has got through.
-	changed, opened signal
-	// first has a token while one connection keeps asking, and released one for each that follows it.
-	first, released chan struct{}
-	refused         refusal
+	changed    signal // there may be something else behind it
+	queue      queue
+	refused    refusal
 }
 
 // refusal is what the connection that keeps asking has found. For a while it holds for new clients too.
@@ -44,7 +42,7 @@ func (r *relay) setAddresses(list []link.Address) {
 		id := in.ID()
 		a := former[id]
 		if delete(former, id); a == nil {
-			a = &address{id: id, first: make(chan struct{}, 1), released: make(chan struct{}, maxReleased)}
+			a = &address{id: id, queue: queue{lock: &r.mu}}
 		}
 		if !a.Wanted {
 			a.ctx, a.cancel = context.WithCancel(r.ctx)

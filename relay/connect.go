@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/selfware/selfware/keys"
@@ -23,8 +22,6 @@ const (
 	quickTime = 3 * time.Second
 	// For refusalTime its refusal holds for new clients too.
 	refusalTime = 5 * time.Millisecond
-	// It has waited longest. The others keep relays and program busy only once it has an answer, or after headStart.
-	headStart = 5 * time.Millisecond
 	// An instance is tried last for so long after its gate has said no, or nothing.
 	avoidRefused = 50 * time.Millisecond
 	avoidSilent  = 5 * time.Second
@@ -85,25 +82,25 @@ func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
 	}
 	a.held, r.held = a.held+1, r.held+1
 	for f == nil && ctx.Err() == nil {
-		opened := a.opened.next()
-		r.mu.Unlock()
-		select {
-		case a.first <- struct{}{}:
-			if f = r.keepAsking(ctx, a, q); f != nil {
-				f.onAnswer = a.delayRelease()
-				r.locked(func() {
-					a.refused = refusal{}
-					a.opened.fire()
-				})
-			}
-			<-a.first
-		case <-opened:
-			f = r.attemptInTurn(ctx, a, q)
-		case <-ctx.Done():
-		}
-		r.mu.Lock()
+		f = r.takeTurn(ctx, a, q, &a.queue.idle)
 	}
 	a.held, r.held = a.held-1, r.held-1
+	return f
+}
+
+// takeTurn waits in a line of the address's queue, and asks then. Under mu, which it releases meanwhile.
+func (r *relay) takeTurn(ctx context.Context, a *address, q question, line *[]waiter) (f *flow) {
+	t := a.queue.wait(ctx, line)
+	defer a.queue.end(t)
+	r.mu.Unlock()
+	if t == keepsAsking {
+		f = r.keepAsking(ctx, a, q)
+	} else {
+		f = r.attempt(ctx, a, q)
+	}
+	if r.mu.Lock(); t == keepsAsking && f != nil {
+		a.refused, f.onAnswer = refusal{}, a.queue.open()
+	}
 	return f
 }
 
@@ -128,32 +125,11 @@ func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
 	}
 }
 
-// delayRelease takes all turns that are free, for headStart, or until a quickStep after answered is called:
-// the kernel tends to wake a local client on the relay's processor, where it would wait for all the others.
-func (a *address) delayRelease() (answered func()) {
-	for taken := 0; ; taken++ {
-		select {
-		case a.released <- struct{}{}:
-		default:
-			release := time.AfterFunc(headStart, func() {
-				for range taken {
-					<-a.released
-				}
-			})
-			return sync.OnceFunc(func() {
-				if release.Stop() {
-					release.Reset(quickStep)
-				}
-			})
-		}
-	}
-}
-
-// attemptInTurn is attempt for maxReleased at a time, in the order of the calls.
+// attemptInTurn is attempt, after those for which there may be a program.
 func (r *relay) attemptInTurn(ctx context.Context, a *address, q question) *flow {
-	a.released <- struct{}{}
-	defer func() { <-a.released }()
-	return r.attempt(ctx, a, q)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.takeTurn(ctx, a, q, &a.queue.due)
 }
 
 // attempt asks each instance once, until one lets the connection in; nil if none does.

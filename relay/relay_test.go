@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -381,6 +382,31 @@ func TestGateWaitsForAProgramThatStarts(t *testing.T) {
 		p.serve(func(net.Conn) { came <- time.Now() })
 		if after := (<-came).Sub(listened); after > 2*time.Millisecond {
 			w.Errorf("it came after %v", after)
+		}
+	})
+}
+
+func TestThoseThatWaitAreServedOldestFirst(t *testing.T) {
+	nearAndFar(t, func(w *world, client *node) {
+		const waiting = 200
+		p, came := w.b.start(child, 0), make([]time.Time, waiting)
+		w.route(p)
+		pass(time.Second)
+		for i := range waiting {
+			client.dial().Write([]byte{byte(i)})
+			pass(5 * time.Millisecond)
+		}
+		p.serve(func(conn net.Conn) {
+			which := []byte{0}
+			conn.Read(which)
+			came[which[0]] = time.Now()
+		})
+		pass(time.Second)
+		if !slices.IsSortedFunc(came, time.Time.Compare) || came[0].IsZero() || !came[1].Before(came[10]) || came[waiting-1].Sub(came[0]) > 20*time.Millisecond {
+			for i := range came {
+				w.Log(i, came[i].Sub(came[0]))
+			}
+			w.Fail()
 		}
 	})
 }
