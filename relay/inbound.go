@@ -109,7 +109,7 @@ func (r *relay) serveTunnel(conn net.Conn) {
 func (r *relay) serveChannel(c *channel, node string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.retired || !r.begin() {
+	if r.retired || r.hasLeft(node) || !r.begin() {
 		c.cut()
 		return
 	}

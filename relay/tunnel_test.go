@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/selfware/selfware/link"
 )
 
 // tunnels are both ends of one.
@@ -178,4 +180,17 @@ func TestDrainedTunnelEndsAfterItsLastChannel(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The tunnel of such a node is closed too, but its first question may come before that.
+func TestQuestionOfANodeThatHasLeftIsNotAnswered(t *testing.T) {
+	withTunnels(t, func(t *testing.T, both *tunnels) {
+		r := &relay{ctx: t.Context(), known: link.PortsDown{Absent: &link.Absent{Gone: []string{"n2"}}}}
+		near := both.near.open()
+		near.send(frameQuestion, question{})
+		r.serveChannel(<-both.accepted, "n2")
+		if err := near.receive(new(answer)); err != errAborted {
+			t.Error(err)
+		}
+	})
 }
