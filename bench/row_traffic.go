@@ -14,12 +14,15 @@ import (
 
 // What each way does in one turn.
 const (
-	turnEchoes   = 200
-	turnConnects = 30
+	turnEchoes   = 100
+	turnConnects = 10
 	turnChunks   = 128
 	turnVisitors = 16
 	turnVisits   = 30 // of each visitor
 )
+
+// turnsTime is how long the ways take turns for one figure: so long that no single turn decides a median or p99.
+const turnsTime = 15 * time.Second
 
 // samples are those of one figure, by the name of the way.
 type samples map[string][]float64
@@ -67,7 +70,7 @@ func (l *lab) rowLatency(ctx context.Context) error {
 	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
 		return s.withWays(ctx, l.addPeers, func(ways []way) error {
 			echoes, connects := samples{}, samples{}
-			if err := inTurns(ctx, ways, 5*time.Second, func(w way) error { return cmp.Or(timeEchoes(w, echoes), timeConnects(w, connects)) }); err != nil {
+			if err := inTurns(ctx, ways, turnsTime, func(w way) error { return cmp.Or(timeEchoes(w, echoes), timeConnects(w, connects)) }); err != nil {
 				return err
 			}
 			l.compare(Result{Row: "k", What: "64 bytes there and back", Unit: "µs", goal: goal{stat: byMedian, times: 1.3, timesP99: 1.5}}, echoes)
@@ -115,7 +118,7 @@ func (l *lab) rowLoad(ctx context.Context) error {
 func (l *lab) streams(ctx context.Context, ways []way, n int, what string) error {
 	const gigabytes = turnChunks * streamChunk / 1e9
 	rate, cost, bufs := samples{}, samples{}, make([][128 << 10]byte, n)
-	err := inTurns(ctx, ways, 8*time.Second, func(w way) error {
+	err := inTurns(ctx, ways, turnsTime, func(w way) error {
 		return withConns(w.addr, n, func(conns []net.Conn) error {
 			before := w.processorTime()
 			took, err := together(n, func(i int) error { return download(conns[i], turnChunks/n, bufs[i][:]) })
@@ -134,7 +137,7 @@ func (l *lab) streams(ctx context.Context, ways []way, n int, what string) error
 
 func (l *lab) visits(ctx context.Context, ways []way) error {
 	rate := samples{}
-	err := inTurns(ctx, ways, 6*time.Second, func(w way) error {
+	err := inTurns(ctx, ways, turnsTime, func(w way) error {
 		took, err := together(turnVisitors, func(int) (err error) {
 			for i := 0; i < turnVisits && err == nil; i++ {
 				err = visitAt(w.addr).err
