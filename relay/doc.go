@@ -13,7 +13,7 @@
 //
 //   - No byte of a client is read before a gate has connected to the program, so trying again is safe.
 //   - A connection that finds no program waits, until its port's hold is over. Then it is reset. What has
-//     not ended in order never looks as if it had.
+//     not ended in order never looks as if it had. Those that have waited go on in the order in which they came.
 //   - Once a run is reported as drained, no connection enters it, and those that did have had a moment to be served (P18).
 //   - Bytes pass to and from an exclusive run only under the lease of its node. No client of this relay hears
 //     such a run after one has heard a later run (P19; package route).

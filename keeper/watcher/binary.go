@@ -60,7 +60,7 @@ const (
 // unless the folio lies in two mappings. A flag on every other stripe makes such borders, in the middle of each
 // folio that has the size of a stripe or more.
 func (a area) split() {
-	for at := a.from/stripe*stripe + 3*stripe/2; at < a.to; at += 2 * stripe {
-		area{at, min(at+stripe, a.to)}.advise(dontDump)
+	for at := a.from/stripe*stripe + stripe/2; at < a.to; at += 2 * stripe {
+		area{max(at, a.from), min(at+stripe, a.to)}.advise(dontDump)
 	}
 }

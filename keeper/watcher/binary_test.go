@@ -32,7 +32,7 @@ func TestNoLargeFolioFitsInAMappingOfTheBinary(t *testing.T) {
 		t.Fatalf("%x: %v", parts, err)
 	}
 	for _, a := range parts {
-		if a.to-a.from >= 2*stripe {
+		if a.to-a.from > stripe {
 			t.Errorf("%x", a)
 		}
 	}
