@@ -63,6 +63,9 @@ func TestAgentsKilledUnderTheirChildren(t *testing.T) {
 			if c.AgentOf(victim) == old {
 				return "it is the same"
 			}
+			if err := nodetest.Get(victim.API()+"/v1/status", new(api.Status)); err != nil { // the others may not have noticed
+				return err.Error()
+			}
 			return ""
 		})
 		after := c.settledOn(fmt.Sprintf("round %d", round), paths)
