@@ -3,6 +3,7 @@ package simtest
 import (
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -78,6 +79,8 @@ func (s *sim) flapping(m *machine, length time.Duration) (undo func()) {
 	ip, others := m.ip, s.addresses(s.others(m))
 	end, pause := time.Now().Add(length), time.Duration(100+m.chance()*2900)*time.Millisecond
 	over := make(chan struct{})
+	stop := sync.OnceFunc(func() { close(over) })
+	s.flaps = append(s.flaps, stop)
 	s.wg.Go(func() {
 		for time.Now().Before(end) {
 			for _, x := range others {
@@ -95,7 +98,7 @@ func (s *sim) flapping(m *machine, length time.Duration) (undo func()) {
 		}
 	})
 	return func() {
-		close(over)
+		stop()
 		for _, x := range others {
 			s.net.Heal(ip, x)
 		}

@@ -486,3 +486,17 @@ func restartStorm(t *testing.T) {
 		}
 	})
 }
+
+// TestFlappingEndsWithTheHeal: it went on, and a node was lost during the planned changes that followed.
+func TestFlappingEndsWithTheHeal(t *testing.T) {
+	bubble(t, options{seed: 1, nodes: 3, profile: gossip.Fast}, func(s *sim) {
+		s.form()
+		s.flapping(s.machines[0], time.Hour)
+		time.Sleep(time.Second)
+		s.heal(Plan{})
+		before := s.net.Stopped()
+		if time.Sleep(10 * time.Second); s.net.Stopped() != before {
+			t.Errorf("%d packets met a cut after the heal", s.net.Stopped()-before)
+		}
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -142,6 +143,10 @@ func (s *sim) after(d time.Duration, do func()) { s.todo.add(time.Now().Add(d), 
 // heal ends all faults.
 func (s *sim) heal(p Plan) {
 	s.notef("heal")
+	for _, stop := range s.flaps {
+		stop()
+	}
+	synctest.Wait() // one may be cutting at this very moment
 	s.net.HealAll()
 	s.net.SetLoss(0)
 	s.net.SetLatency(300*time.Microsecond, 100*time.Microsecond)

@@ -66,6 +66,7 @@ type sim struct {
 	oracle   *oracle
 	client   *client
 	traffic  *traffic
+	flaps    []func() // each ends a fault that would go on cutting
 
 	mu      sync.Mutex
 	lines   []string
