@@ -30,8 +30,9 @@ func (s *sim) inflict(f Fault) (undo func()) {
 		s.ask(f, drainCommand(s.named(f.Who).id, true))
 		return func() { s.client.send(drainCommand(s.named(f.Who).id, false)) }
 	case "pause-node":
-		s.ask(f, pauseNodeCommand(s.named(f.Who).id, time.Hour))
-		return func() { s.client.send(pauseNodeCommand(s.named(f.Who).id, 0)) }
+		id := s.named(f.Who).id // with an empty disk the machine gets another, and the old one would stay paused
+		s.ask(f, pauseNodeCommand(id, time.Hour))
+		return func() { s.client.send(pauseNodeCommand(id, 0)) }
 	case "crash-all", "crash-all-move", "power-all", "agent-kill-all":
 		return s.everyone(f.What)
 	}
