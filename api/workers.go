@@ -86,6 +86,8 @@ func (s *Server) workerToken(ctx context.Context, in *workerTokenInput) (*answer
 	var token access.WorkerToken
 	rand.Read(token.Secret[:])
 	kept := &fsm.WorkerToken{Hash: access.Hash(string(token.Secret[:])), Labels: in.Body.Labels, Until: until, Once: in.Body.Once}
+	var hadKeys bool
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { hadKeys = len(v.Keys().CA) > 0 })
 	done, err := s.submit(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{WorkerToken: kept}}, "")
 	if err != nil {
 		return nil, err
@@ -94,6 +96,9 @@ func (s *Server) workerToken(ctx context.Context, in *workerTokenInput) (*answer
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { token.Cluster, ca = v.ClusterID(), v.Keys().CA })
 	if len(ca) == 0 {
 		return nil, noLeader("the cluster is still making its keys")
+	}
+	if !hadKeys { // the first keys may have come after the token, and ended it
+		return s.workerToken(ctx, in)
 	}
 	token.CA = sha256.Sum256(ca[0])
 	return &answer[WorkerToken]{done.Index, WorkerToken{token.Encode()}}, nil
