@@ -12,8 +12,8 @@ const (
 	closeDelay = 20 * time.Millisecond
 )
 
-// closer closes sockets in batches. Close is the only system call of a connection that Go's scheduler is told of,
-// and wakes its monitor thread each time, which then polls.
+// closer closes sockets in batches. Close goes through Go's scheduler and wakes its monitor thread,
+// which then polls.
 type closer struct {
 	mu    sync.Mutex
 	batch []io.Closer

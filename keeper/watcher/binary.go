@@ -32,12 +32,13 @@ var binaryAreas = sync.OnceValue(func() []area {
 	return all
 })
 
-// cleanAreas returns those that are read from a file, and in which the loader has changed nothing.
+// cleanAreas returns those that the loader has mapped from a file, and has changed nothing in. They stay for
+// the life of the process, which a shared mapping, such as bolt's, does not.
 func cleanAreas(smaps string) (clean []area) {
 	var a area
 	for line := range strings.Lines(smaps) {
 		switch f := strings.Fields(line); {
-		case len(f) > 5 && f[1][1] != 'w' && f[5][0] == '/':
+		case len(f) > 5 && (f[1] == "r-xp" || f[1] == "r--p") && f[5][0] == '/':
 			from, to, _ := strings.Cut(f[0], "-")
 			a.from, _ = strconv.ParseUint(from, 16, 64)
 			a.to, _ = strconv.ParseUint(to, 16, 64)

@@ -37,3 +37,10 @@ func TestNoLargeFolioFitsInAMappingOfTheBinary(t *testing.T) {
 		}
 	}
 }
+
+// Bolt unmaps its file when that grows. Whatever has those addresses later would be zeroed.
+func TestMappedDataIsNotTakenForTheBinary(t *testing.T) {
+	if got := cleanAreas("1000-2000 r--s 00000000 fe:00 8 /data/raft.db\nAnonymous: 0 kB\n"); got != nil {
+		t.Errorf("%x", got)
+	}
+}
