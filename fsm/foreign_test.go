@@ -81,7 +81,7 @@ func TestNewerStateOfAnotherCluster(t *testing.T) {
 	there.must(initial("new", 1))
 	for want, data := range map[string][]byte{
 		"the cluster is at level 0; finish its upgrade first": h.snapshot(),
-		"this build knows 1 to 2; run a newer selfware-node":  raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
+		"this build knows 1 to 3; run a newer selfware-node":  raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
 	} {
 		err := untouched(t, there, want, func() error { _, err := there.m.Successor(data, 0, 0); return err })
 		if !strings.HasSuffix(err.Error(), want) {

@@ -6,14 +6,15 @@ import "github.com/selfware/selfware/tree"
 // Everything that Apply leaves in the state is a format: builds that wrote it differently could
 // not be in one cluster. So a build knows the rules of every level, and follows those of the
 // level in the state. The leader raises the level once every node knows a higher one (package
-// cluster). Level 0 has the rules of commit 042555e, and is not stored in the state.
+// cluster). Level 0 has the rules of version 0.1, and is not stored in the state. Level 1 has the
+// rules of version 0.2. Neither may change.
 
 // MaxLevel is the newest level that this build knows.
-const MaxLevel = 1
+const MaxLevel = 2
 
 // forms names the encoding of the state at each level. Replicas compare their hashes only if it
 // is the same.
-var forms = [MaxLevel + 1]string{"f842bb55", "level 1"}
+var forms = [MaxLevel + 1]string{"f842bb55", "level 1", "level 2"}
 
 // NewAt returns an empty machine for a new cluster that begins at a level which all its nodes
 // know.
