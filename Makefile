@@ -10,8 +10,9 @@ GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 # a network; before a release: make lint VULNDB=https://vuln.go.dev
 VULNDB ?= file://$(CURDIR)/internal/lint/testdata/vulndb
 
-# Empty: what Go knows of the build, which is the commit.
+# If VERSION is empty, the binary has the version of the source, and the commit if this is a checkout.
 VERSION ?=
+COMMIT = $(if $(wildcard .git),$(shell git describe --always --exclude '*' --abbrev=12 --dirty=.dirty 2>/dev/null))
 BIN = bin/selfware-node
 
 OTHERS = $$($(GO) list ./... | grep -v '/internal/e2e$$' | grep -v '/internal/lint$$' | grep -v '/jepsen-lite$$')
@@ -61,7 +62,7 @@ FUZZTIME ?= 60s
 .PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-scale test-cgroup test-browser bugs-systemd lint race bench bench-library bugs jepsen soak clean
 
 build:
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION))' -o $(BIN) ./cmd/selfware-node
+	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION),-X main.commit=$(COMMIT))' -o $(BIN) ./cmd/selfware-node
 
 # Three nodes on this machine, and a tree of small servers. Ctrl-C stops everything.
 demo: build

@@ -4,7 +4,7 @@
 #
 #   scripts/release.sh [FOLDER]     (dist/VERSION); it must be empty or missing
 #
-# VERSION            such as v1.2.3 or v1.2.3-rc1 (the tag of the commit; else the last tag, time and commit)
+# VERSION            such as v1.2.3 or v1.2.3-rc1 (the tag of the commit; else the source's version, time and commit)
 # ARCHES             (amd64 arm64)
 # SOURCE_DATE_EPOCH  time of all files (that of the commit)
 # MAINTAINER         name and address in the packages
@@ -22,12 +22,14 @@ say() { printf 'release: %s\n' "$*" >&2; }
 fail() { say "cannot $*"; exit 1; }
 
 version_of_commit() {
-	local tag
-	tag=$(git describe --tags --match 'v[0-9]*' --abbrev=0 2>/dev/null) || tag=v0.0.0
-	if [ "$(git describe --tags --match 'v[0-9]*' --dirty 2>/dev/null)" != "$tag" ]; then
-		tag+=+$(date +%Y%m%d%H%M%S -d "@$SOURCE_DATE_EPOCH").$(git describe --always --exclude '*' --abbrev=12 --dirty=.dirty) || return
+	local tag source commit
+	if tag=$(git describe --tags --match 'v[0-9]*' --exact-match --dirty 2>/dev/null) && [[ $tag != *-dirty ]]; then
+		echo "$tag"
+		return
 	fi
-	echo "$tag"
+	source=$(sed -n 's/^const sourceVersion = "\(.*\)"$/\1/p' cmd/selfware-node/version.go)
+	commit=$(git describe --always --exclude '*' --abbrev=12 --dirty=.dirty) || return
+	echo "v$source+$(date +%Y%m%d%H%M%S -d "@$SOURCE_DATE_EPOCH").$commit"
 }
 
 # settle gives all files of a folder the time of the release.

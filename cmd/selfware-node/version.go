@@ -2,34 +2,62 @@ package main
 
 import (
 	"cmp"
+	"regexp"
 	"runtime/debug"
 )
 
-// version is set by the linker (-X main.version=...); otherwise it comes from Go's build
-// information.
-var version string
+// sourceVersion is the version of this source code. scripts/release.sh reads this line.
+const sourceVersion = "0.3.0-dev"
 
-func init() { version = cmp.Or(version, built(debug.ReadBuildInfo())) }
+// The linker can set these two, as in -X main.version=v1.2.3.
+var (
+	version string // what the program calls itself; if it is not set, versionOfBuild decides
+	commit  string // the commit that was built, for builds in which Go does not record it
+)
 
-// built returns the version of the installed module, or the commit that was built.
-func built(info *debug.BuildInfo, ok bool) string {
-	if !ok {
-		return "unknown"
+func init() {
+	info, _ := debug.ReadBuildInfo()
+	version = cmp.Or(version, versionOfBuild(info, commit))
+}
+
+// pseudoVersion matches the version that Go makes up for a commit without a tag. Its group is the commit.
+var pseudoVersion = regexp.MustCompile(`[-.][0-9]{14}-([0-9a-f]{12})(\+dirty)?$`)
+
+// versionOfBuild returns the tag of a tagged build. For other builds it returns sourceVersion, with
+// the commit if that is known. info may be nil.
+func versionOfBuild(info *debug.BuildInfo, linkedCommit string) string {
+	known := linkedCommit
+	if info != nil {
+		module := info.Main.Version
+		pseudo := pseudoVersion.FindStringSubmatch(module)
+		switch {
+		case pseudo != nil:
+			known = cmp.Or(known, recordedCommit(info), pseudo[1])
+		case module != "" && module != "(devel)":
+			return module
+		default:
+			known = cmp.Or(known, recordedCommit(info))
+		}
 	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
-		return v
+	if known == "" {
+		return sourceVersion
 	}
-	commit, changed := "", ""
+	return sourceVersion + "+" + known
+}
+
+// recordedCommit returns the commit that Go recorded in the binary, with ".dirty" if the checkout had changes.
+func recordedCommit(info *debug.BuildInfo) string {
+	revision, dirty := "", ""
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":
-			commit = s.Value[:min(len(s.Value), 12)]
+			revision = s.Value[:min(len(s.Value), 12)]
 		case s.Key == "vcs.modified" && s.Value == "true":
-			changed = "+dirty"
+			dirty = ".dirty"
 		}
 	}
-	if commit == "" {
-		return "unknown"
+	if revision == "" {
+		return ""
 	}
-	return commit + changed
+	return revision + dirty
 }

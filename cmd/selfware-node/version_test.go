@@ -5,29 +5,31 @@ import (
 	"testing"
 )
 
-// TestVersionOfABuild: each way to build says which it is.
-func TestVersionOfABuild(t *testing.T) {
-	vcs := func(pairs ...string) *debug.BuildInfo {
-		info := &debug.BuildInfo{Main: debug.Module{Version: "(devel)"}}
+func TestEveryBuildKnowsItsVersion(t *testing.T) {
+	build := func(module string, pairs ...string) *debug.BuildInfo {
+		info := &debug.BuildInfo{Main: debug.Module{Version: module}}
 		for i := 0; i < len(pairs); i += 2 {
 			info.Settings = append(info.Settings, debug.BuildSetting{Key: pairs[i], Value: pairs[i+1]})
 		}
 		return info
 	}
+	const revision, pseudo = "042555e1122334455", "v0.0.0-20260102030405-042555e11223"
 	for _, tt := range []struct {
-		name, want string
-		info       *debug.BuildInfo
+		name, linked, want string
+		info               *debug.BuildInfo
 	}{
-		{"go install of a release", "v1.2.3", &debug.BuildInfo{Main: debug.Module{Version: "v1.2.3"}}},
-		{"a checkout", "042555e11223", vcs("vcs.revision", "042555e1122334455", "vcs.modified", "false")},
-		{"a changed checkout", "042555e11223+dirty", vcs("vcs.revision", "042555e1122334455", "vcs.modified", "true")},
-		{"a tarball", "unknown", vcs()},
+		{"go install of a tag", "", "v1.2.3", build("v1.2.3")},
+		{"make build of a tag", "042555e11223", "v1.2.3", build("v1.2.3", "vcs.revision", revision)},
+		{"go install of a commit", "", sourceVersion + "+042555e11223", build(pseudo)},
+		{"a commit after a tag", "", sourceVersion + "+042555e11223", build("v0.2.1-0.20260102030405-042555e11223")},
+		{"a checkout", "", sourceVersion + "+042555e11223", build("(devel)", "vcs.revision", revision, "vcs.modified", "false")},
+		{"a changed checkout", "", sourceVersion + "+042555e11223.dirty", build(pseudo+"+dirty", "vcs.revision", revision, "vcs.modified", "true")},
+		{"make build with -buildvcs=false", "042555e11223", sourceVersion + "+042555e11223", build("(devel)")},
+		{"a tarball", "", sourceVersion, build("(devel)")},
+		{"no build information", "", sourceVersion, nil},
 	} {
-		if v := built(tt.info, true); v != tt.want {
-			t.Errorf("%s is %q, not %q", tt.name, v, tt.want)
+		if got := versionOfBuild(tt.info, tt.linked); got != tt.want {
+			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
-	}
-	if v := built(nil, false); v != "unknown" {
-		t.Errorf("without information it is %q", v)
 	}
 }
