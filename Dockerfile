@@ -9,13 +9,16 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-ARG VERSION=unknown
+# If this is empty, the binary has the version of the source.
+ARG VERSION=
 RUN CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags "-s -w -X main.version=${VERSION}" \
     -o /out/usr/local/bin/ ./cmd/selfware-node ./examples/shopd \
  && GOFLAGS=-buildvcs=false scripts/install-share.sh /out/usr/local/bin/selfware-node /usr/local /out
 
 FROM ${RUN_IMAGE}
 COPY --from=build /out/usr/local/ /usr/local/
+# The slim image has no root certificates, and notifications to https addresses need them.
+COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 # examples/shop.yaml runs bin/shopd.
 RUN ln -s /usr/local/bin/shopd /bin/shopd
 COPY examples/*.yaml /examples/

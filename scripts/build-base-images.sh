@@ -37,7 +37,7 @@ have() {
 	timeout 300 docker pull -q "$1" >&2
 }
 
-# debian makes a root file system in $1: minbase and certificates.
+# debian makes a minimal root file system in $1. Like the official image, it has no root certificates.
 debian() {
 	[ "$(id -u)" = 0 ] || fail "make images: debootstrap needs root"
 	if ! command -v debootstrap >/dev/null; then
@@ -47,15 +47,10 @@ debian() {
 			fail "make images without debootstrap: apt-get install debootstrap"
 	fi
 	mkdir -p "$cache/packages"
-	debootstrap --variant=minbase --include=ca-certificates --cache-dir="$cache/packages" \
+	debootstrap --variant=minbase --cache-dir="$cache/packages" \
 		"$suite" "$1" "$mirror" >"$cache/debootstrap.log" 2>&1 ||
 		fail "make $run_image: see $cache/debootstrap.log"
 	rm -rf "$1"/var/cache/apt/* "$1"/var/lib/apt/lists/* "$1"/usr/share/{doc,man,locale}/*
-	# A network that is looked into has certificates of its own; what this machine
-	# trusts, its images trust.
-	if [ -f /etc/ssl/certs/ca-certificates.crt ]; then
-		cp /etc/ssl/certs/ca-certificates.crt "$1/etc/ssl/certs/ca-certificates.crt"
-	fi
 }
 
 # go_root is the Go of this machine, if it will do.
@@ -77,14 +72,17 @@ make_run_image() {
 		docker import -c 'CMD ["bash"]' -m "made by selfware/scripts/build-base-images.sh" - "$run_image" >/dev/null
 }
 
-# make_go_image lays Go over the run image. It has no C compiler, as we use no cgo.
+# make_go_image adds Go and this machine's root certificates to the run image. With those, it can reach
+# the module proxy wherever this machine can. It has no C compiler, as we use no cgo.
 make_go_image() {
-	local root container
+	local root container certificates=etc/ssl/certs/ca-certificates.crt
 	root=$(go_root)
+	[ -f "/$certificates" ] || fail "make $go_image without root certificates: apt-get install ca-certificates"
 	say "making $go_image from $root"
 	container=$(docker create "$run_image")
 	tar -C "$root" --exclude=./test --exclude=./doc --exclude=./api --transform 's,^\.,go,' -c . |
 		docker cp - "$container:/usr/local" >/dev/null
+	tar -C / --dereference -c "$certificates" | docker cp - "$container:/" >/dev/null
 	docker commit -m "made by selfware/scripts/build-base-images.sh" \
 		-c 'ENV GOPATH=/go GOTOOLCHAIN=local PATH=/go/bin:/usr/local/go/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
 		-c 'WORKDIR /go' "$container" "$go_image" >/dev/null

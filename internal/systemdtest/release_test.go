@@ -134,6 +134,7 @@ func TestReleaseImage(t *testing.T) {
 	run(start)
 	m.until("the node answers", "selfware-node status")
 	m.do(complete("/usr/local") + " && selfware-node apply selfware/examples/many.yaml --wait")
+	contains(t, m.do("head -n 1 /etc/ssl/certs/ca-certificates.crt"), "BEGIN CERTIFICATE") // for notifications over https
 	contains(t, m.do("selfware-node bundle - | tar -xzO --wildcards '*/log.txt'"), `msg="child started"`)
 	if strings.Contains(m.do("selfware-node version --json"), `"`+runtime.Version()+`"`) {
 		contains(t, m.do("sha256sum </usr/local/bin/selfware-node"), run("tar -xOf $new/*.tar.gz usr/bin/selfware-node | sha256sum"))
