@@ -8,6 +8,8 @@ import (
 	_ "time/tzdata" // for machines without zone files
 
 	cron "github.com/netresearch/go-cron"
+
+	"github.com/selfware/selfware/internal/cronstep"
 )
 
 // Manual is the schedule of a job that is never due, and runs only on request.
@@ -95,14 +97,15 @@ func (s *Schedule) parseFields(fields []string) error {
 	if len(fields) != len(fieldNames) {
 		return fmt.Errorf(`a cron expression has 5 fields (minute, hour, day, month, day of the week), not %d; write "15 3 * * *", "@hourly", "every 10m" or "manual"`, len(fields))
 	}
+	rewritten := cronstep.Rewrite(fields)
 	for i, field := range fields { // one at a time, since the library's errors do not name the field
 		alone := strings.Fields("* * * * *")
-		alone[i] = field
+		alone[i] = rewritten[i]
 		if _, err := parser.Parse(strings.Join(alone, " ")); err != nil || strings.Contains(","+field+",", ",,") {
 			return fmt.Errorf("%q is not a valid %s", field, fieldNames[i])
 		}
 	}
-	parsed, err := parser.Parse(strings.Join(fields, " "))
+	parsed, err := parser.Parse(strings.Join(rewritten, " "))
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package tree
 import (
 	"strconv"
 
+	"github.com/selfware/selfware/internal/cronstep"
 	"github.com/selfware/selfware/tree/rtsignal"
 )
 
@@ -22,3 +23,11 @@ func (x Exit) NeedsLevel() Need {
 
 // NeedsLevel names a stop signal that level 0 does not know.
 func (p Program) NeedsLevel() Need { return Exit(p.StopSignal).NeedsLevel() }
+
+// NeedsLevel names a schedule that a leader at level 1 could not read.
+func (j Job) NeedsLevel() Need {
+	if cronstep.HasLargeStep(j.Schedule) {
+		return Need{What: "a step as large as its range in the schedule " + strconv.Quote(j.Schedule), Level: 2}
+	}
+	return Need{}
+}

@@ -26,6 +26,8 @@ var pure = []pureRule{
 	{folder: "cluster/decide"},
 	{folder: "tree/message"},
 	{folder: "tree/rtsignal"},
+	{folder: "internal/cronstep"},
+	{folder: "internal/cmdline"},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
 
