@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"os"
 	"runtime"
-	"strings"
 
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/journal"
@@ -49,7 +48,7 @@ func run(args []string) int {
 	}
 	app := newApp(sig)
 	display := &progress.Display{W: os.Stderr, Terminal: isTerminal(os.Stderr) && os.Getenv("TERM") != "dumb"}
-	app.Writer, app.ErrWriter = display.Beside(os.Stdout), display.Beside(os.Stderr)
+	app.Writer, app.ErrWriter = display.Beside(filterIfTerminal(os.Stdout)), display.Beside(filterIfTerminal(os.Stderr))
 	args, err = arrange(app, args)
 	if err == nil {
 		err = app.RunContext(display.In(ctx), args)
@@ -66,8 +65,7 @@ func report(w io.Writer, err error) int {
 	if errors.As(err, &e) {
 		return int(e) // the agent has already reported the reason
 	}
-	text := "selfware-node: " + strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "\n  ") + "\n"
-	fmt.Fprint(w, journal.Text(slog.LevelError, text))
+	fmt.Fprint(w, journal.Text(slog.LevelError, errorText(err)))
 	var u usageError
 	var over overError
 	var unfit unfitError

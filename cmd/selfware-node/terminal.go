@@ -1,0 +1,85 @@
+package main
+
+import (
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+var (
+	// harmlessControls are the control characters that may reach a terminal: line ends, tabs and colors.
+	harmlessControls = regexp.MustCompile("\r?\n|\t|\x1b\\[[0-9;]{0,64}m")
+	// unfinishedControl matches the start of one of harmlessControls at the end of a write.
+	unfinishedControl = regexp.MustCompile("(\r|\x1b(\\[[0-9;]{0,64})?)$")
+)
+
+// filterIfTerminal returns a writer for stdout or stderr. If f is a terminal, control characters are
+// shown as codes, so that text from other users or from programs cannot send commands to it. Files and
+// pipes get the bytes unchanged.
+func filterIfTerminal(f *os.File) io.Writer {
+	if !isTerminal(f) {
+		return f
+	}
+	return &terminalFilter{w: f}
+}
+
+// terminalFilter replaces all control characters but harmlessControls with their codes.
+type terminalFilter struct {
+	w io.Writer
+
+	mu      sync.Mutex
+	pending string // the end of the last write, if it may be the start of a character or a harmless control
+}
+
+// Write implements io.Writer.
+func (t *terminalFilter) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	text := t.pending + string(p)
+	end := completeLength(text)
+	text, t.pending = strings.ToValidUTF8(text[:end], "\ufffd"), text[end:]
+	var b strings.Builder
+	done := 0
+	for _, at := range harmlessControls.FindAllStringIndex(text, -1) {
+		b.WriteString(show.Clean(text[done:at[0]]))
+		b.WriteString(text[at[0]:at[1]])
+		done = at[1]
+	}
+	b.WriteString(show.Clean(text[done:]))
+	if _, err := io.WriteString(t.w, b.String()); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// completeLength returns the length of text without an unfinished character or control at its end.
+func completeLength(text string) int {
+	for i := max(0, len(text)-utf8.UTFMax+1); i < len(text); i++ {
+		if !utf8.FullRuneInString(text[i:]) {
+			return i
+		}
+	}
+	if at := unfinishedControl.FindStringIndex(text); at != nil {
+		return at[0]
+	}
+	return len(text)
+}
+
+// errorText returns the message of err for stderr. Later lines are indented, and control characters
+// other than tabs are shown as codes, since a message can quote what others have written.
+func errorText(err error) string {
+	lines := strings.Split(strings.TrimSpace(err.Error()), "\n")
+	for i, line := range lines {
+		cells := strings.Split(line, "\t")
+		for j, cell := range cells {
+			cells[j] = show.Clean(cell)
+		}
+		lines[i] = strings.Join(cells, "\t")
+	}
+	return "selfware-node: " + strings.Join(lines, "\n  ") + "\n"
+}
