@@ -121,7 +121,7 @@ func treeOf(c *cli.Context, file string) (tree tree.Spec, text string, err error
 		return tree, "", err
 	}
 	tree, warning, err := spec.Examine(file, data)
-	warn(c, file, warning)
+	printWarnings(c, file, append(programWarnings(tree), warning))
 	return tree, string(data), err
 }
 
