@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 )
 
 // ErrAction is the error of an Action that makes no sense in any state.
@@ -38,24 +39,25 @@ func (a Action) OnNode() bool {
 
 // CommandLine returns what to type for it.
 func (a Action) CommandLine() string {
-	words := []string{a.Operation, a.Target}
+	command, args := a.Operation, []string{a.Target}
 	if verb, ok := strings.CutPrefix(a.Operation, fsm.VerbRollout); ok {
-		words = []string{"rollout", verb, a.Target}
+		command = "rollout " + verb
 	}
+	var flags []string
 	switch {
 	case a.Operation == "scale":
-		words = append(words, strconv.Itoa(a.Size))
+		args = append(args, strconv.Itoa(a.Size))
 	case a.To != "":
-		words = append(words, "--to", a.To)
+		flags = append(flags, "--to="+a.To)
 	case a.Version > 0:
-		words = append(words, "--to", strconv.Itoa(a.Version))
+		flags = append(flags, "--to="+strconv.Itoa(a.Version))
 	case a.For != "":
-		words = append(words, "--for", a.For)
+		flags = append(flags, "--for="+a.For)
 	}
 	if a.Group {
-		words = append(words, "--group")
+		flags = append(flags, "--group")
 	}
-	return command(words...)
+	return cmdline.FormatWithFlags(command, args, flags...)
 }
 
 // misplaced returns a field that the operation does not take; empty if there is none.

@@ -38,12 +38,12 @@ func (s *survey) quorum() {
 			f.advise(startNode(listed(missing)))
 		}
 		if 2*s.VotersAlive > s.Voters || missing == nil {
-			f.advise(advise("Check the network between the voters", "nodes", "--stale"))
+			f.advise(advise("Check the network between the voters", "nodes --stale"))
 			return
 		}
 		f.Severity, f.Headline = Act, "there is no quorum, so nothing can be decided"
 		f.Cause = fmt.Sprintf("no answer from %s: that leaves %d of %d voters, and it takes %d; exclusive children stop", listed(missing), s.VotersAlive, s.Voters, s.Voters/2+1)
-		f.advise(advise("If they are lost for good, recover from this node", "recover", "--help"))
+		f.advise(advise("If they are lost for good, recover from this node", "recover --help"))
 	})
 }
 
@@ -56,7 +56,7 @@ func (s *survey) cluster() {
 	if s.r.Undecided != "" {
 		s.find(ReplicasDiffer, "", Act, 0, func(f *finding) {
 			f.Headline, f.Cause = "the voters have different states, so nothing can be decided", s.r.Undecided
-			f.advise(advise("See how they differ", "nodes", "--stale"))
+			f.advise(advise("See how they differ", "nodes --stale"))
 		})
 	}
 	if s.v.LockedOut(s.r.Leader) {
@@ -65,7 +65,7 @@ func (s *survey) cluster() {
 	if why := decide.Paced(s.v); why != "" {
 		s.find(MovesLimited, "", Note, 0, func(f *finding) {
 			f.Headline, f.Cause = "children of lost nodes move a few at a time", why
-			f.advise(advise("Follow the moves", "events", "--follow"))
+			f.advise(advise("Follow the moves", "events --follow"))
 		})
 	}
 	s.versions()

@@ -79,7 +79,7 @@ func (s *survey) maintenance(n *fsm.Node) (found *finding) {
 		found = s.find(Drained, n.ID, Note, s.now, func(f *finding) {
 			if f.Node = n.ID; !n.Draining {
 				f.since, f.Headline = 0, n.Name+" stops"
-				f.advise(advise("Follow its children", "events", "--follow"))
+				f.advise(advise("Follow its children", "events --follow"))
 				return
 			}
 			f.since, _ = s.v.LastOfNode(n.ID, " is draining")
@@ -175,5 +175,5 @@ func (s *survey) limits(n *fsm.Node, c ChildReport) {
 }
 
 func editTree(what, name string) Remedy {
-	return advise(what+" in the tree file, and apply it", "tree", "--file", name)
+	return advise(what+" in the tree file, and apply it", "tree --file", name)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -69,7 +70,8 @@ func (s *survey) failoverRoom() {
 	s.find(NoFailoverRoom, "", Watch, 0, func(f *finding) {
 		f.Node, f.Headline = worst.ID, fmt.Sprintf("the loss of %s would leave %s without room", worst.Name, count(most, "child", "children"))
 		f.Cause = "the other nodes have too little cpu or memory that is not reserved"
-		f.advise(advise("See which, then add a node or reserve less", "drain", worst.Name, "--dry-run"))
+		dryRun := cmdline.FormatWithFlags("drain", []string{worst.Name}, "--dry-run")
+		f.advise(Remedy{Text: "See which, then add a node or reserve less", Command: dryRun})
 	})
 }
 

@@ -70,7 +70,7 @@ func (w *walk) unplaced(c supervisor.Inspected) *finding {
 	if secret := w.t.LacksSecret(path); secret != "" {
 		return w.find(SecretMissing, secret, Act, c.Since(), func(f *finding) {
 			f.Path, f.does, f.do, f.Cause = w.name, "waits for a secret", "wait for a secret", "there is no secret "+secret
-			f.advise(advise("Set it", "secret", "set", secret))
+			f.advise(advise("Set it", "secret set", secret))
 		}).has(path)
 	}
 	if f := w.missingPort(c); f != nil {

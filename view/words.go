@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -49,26 +50,9 @@ func listed(names []string) string {
 	return strings.Join(names[:shown-1], ", ") + " and " + number(len(names)-shown+1) + " more"
 }
 
-// quoted makes one word for a shell.
-func quoted(word string) string {
-	if word != "" && !strings.ContainsFunc(word, func(r rune) bool { return !inWord(r) }) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
-// command writes a command line.
-func command(words ...string) string {
-	line := "selfware-node"
-	for _, word := range words {
-		line += " " + quoted(word)
-	}
-	return line
-}
-
-// advise is a remedy that is only typed.
-func advise(text string, words ...string) Remedy {
-	return Remedy{Text: text, Command: command(words...)}
+// advise is a remedy that is only typed. command may include flags; args are names that users chose.
+func advise(text, command string, args ...string) Remedy {
+	return Remedy{Text: text, Command: cmdline.Format(command, args...)}
 }
 
 // offer is a remedy that a button can carry out, too.

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 )
 
 const (
@@ -116,7 +117,7 @@ func (m movers) find(trees []api.TreeStatus) (f findings) {
 			case ch.Status == "stopping", !runs && (ch.Status == "pending" || ch.Status == "backoff" || ch.Status == "starting"):
 				f.moving = append(f.moving, show.Clean(fmt.Sprintf("%s is %s: %s", ch.Path, ch.Status, ch.Reason)))
 			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
-				f.wrong = append(f.wrong, show.Clean(fmt.Sprintf("%s runs on %s: `selfware-node why %s` says why", ch.Path, ch.Node, ch.Path)))
+				f.wrong = append(f.wrong, show.Clean(fmt.Sprintf("%s runs on %s: `%s` says why", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))
 			}
 		}
 	}

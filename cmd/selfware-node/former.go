@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -60,6 +61,7 @@ func noteFailedUpdate(c *cli.Context, cl *client.Client, name string) {
 		}
 	}
 	if failed != "" && failed != y.Child.Node {
-		fmt.Fprintf(c.App.ErrWriter, "an update of %s failed on %s: `selfware-node logs %s --node %s` has its output\n", name, failed, name, failed)
+		logs := cmdline.FormatWithFlags("logs", []string{name}, "--node="+failed)
+		fmt.Fprintf(c.App.ErrWriter, "an update of %s failed on %s: `%s` has its output\n", name, failed, logs)
 	}
 }

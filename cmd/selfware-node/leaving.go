@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -97,7 +98,7 @@ func drain(c *cli.Context, cl *client.Client) error {
 		}
 		err = fmt.Errorf("node %s is empty, but not all of its children run elsewhere:\n%w", name, err)
 	}
-	return goesOn(c, err, "node "+name+" goes on draining", "`selfware-node undrain "+name+"` ends that")
+	return goesOn(c, err, "node "+name+" goes on draining", "`"+cmdline.Format("undrain", name)+"` ends that")
 }
 
 func treesOf(cl *client.Client) func(context.Context) ([]api.TreeStatus, error) {

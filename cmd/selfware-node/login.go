@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 )
 
 func (a *app) loginCommands() []*cli.Command {
@@ -98,8 +99,8 @@ func logout(c *cli.Context) error {
 		fmt.Fprintf(c.App.Writer, "%s is removed.\n", path)
 		return nil
 	}
-	_, err = fmt.Fprintf(c.App.Writer, "The login at the cluster %s is forgotten here. If somebody else may have it, an admin ends it: selfware-node access remove %s\n",
-		show.Clean(a.Cluster), word(a.Name))
+	_, err = fmt.Fprintf(c.App.Writer, "The login at the cluster %s is forgotten here. If somebody else may have it, an admin ends it: %s\n",
+		show.Clean(a.Cluster), cmdline.Format("access remove", a.Name))
 	return err
 }
 
@@ -171,9 +172,10 @@ func loginEnded(a *client.Account, err error) error {
 	if a == nil || !errors.Is(err, client.ErrForeign) && (!errors.As(err, &p) || p.Status != http.StatusUnauthorized) {
 		return nil
 	}
-	again := "selfware-node access add " + word(a.Name) + " --role " + word(a.Role)
+	flags := []string{"--role=" + a.Role}
 	if a.Tree != "" {
-		again += " --tree " + word(a.Tree)
+		flags = append(flags, "--tree="+a.Tree)
 	}
+	again := cmdline.FormatWithFlags("access add", []string{a.Name}, flags...)
 	return fmt.Errorf("your login at the cluster %s does not hold any more (%w); ask an admin of it to type\n  %s\nand log in with the word that this prints", show.Clean(a.Cluster), err, again)
 }

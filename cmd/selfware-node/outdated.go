@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
 )
@@ -158,7 +159,7 @@ func (r *renewal) settle(was api.ChildStatus) error {
 		case err == nil && now.Child.Epoch != was.Epoch && (now.Child.Status == "running" || now.Child.Status == "finished"):
 			return nil
 		case err == nil && now.Child.Status == "failed", !pause(ctx, lookEvery):
-			return fmt.Errorf("%s does not run again, so no other child is restarted: `selfware-node why %s` says more", was.Path, was.Path)
+			return fmt.Errorf("%s does not run again, so no other child is restarted: `%s` says more", was.Path, cmdline.Format("why", was.Path))
 		}
 	}
 }

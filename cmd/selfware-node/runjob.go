@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"
 )
@@ -49,7 +50,7 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 		return nil
 	}
 	if err := w.follow(); err != nil {
-		return fmt.Errorf("%w\n%s may go on: `selfware-node why %s` shows how it ends", interrupted{explain(c, err)}, w.name(), w.path)
+		return fmt.Errorf("%w\n%s may go on: `%s` shows how it ends", interrupted{explain(c, err)}, w.name(), cmdline.Format("why", w.path))
 	}
 	if code := exitCodeOf(w.run); code != exitDone {
 		w.say(show.RunEnd(w.run))

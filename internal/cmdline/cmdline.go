@@ -1,0 +1,54 @@
+package cmdline
+
+import (
+	"slices"
+	"strings"
+)
+
+// Format returns the line that runs a command of selfware-node, such as "secret set", with arguments.
+func Format(command string, args ...string) string {
+	return FormatWithFlags(command, args)
+}
+
+// FormatWithFlags is like Format, and adds flags. Each is given as "--name" or "--name=value". The
+// flags follow the arguments, unless an argument begins with a dash and must come after "--".
+func FormatWithFlags(command string, args []string, flags ...string) string {
+	var argWords, flagWords []string
+	for _, arg := range args {
+		argWords = append(argWords, Quote(arg))
+	}
+	for _, flag := range flags {
+		flagWords = append(flagWords, formatFlag(flag))
+	}
+	start := []string{"selfware-node", command}
+	if slices.ContainsFunc(args, looksLikeFlag) {
+		return strings.Join(slices.Concat(start, flagWords, []string{"--"}, argWords), " ")
+	}
+	return strings.Join(slices.Concat(start, argWords, flagWords), " ")
+}
+
+func formatFlag(flag string) string {
+	name, value, hasValue := strings.Cut(flag, "=")
+	switch {
+	case !hasValue:
+		return name
+	case looksLikeFlag(value):
+		return name + "=" + Quote(value)
+	}
+	return name + " " + Quote(value)
+}
+
+func looksLikeFlag(word string) bool { return strings.HasPrefix(word, "-") && word != "-" }
+
+// Quote returns text as one word for a shell.
+func Quote(text string) string {
+	if text != "" && !strings.ContainsFunc(text, needsQuotes) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+func needsQuotes(r rune) bool {
+	plain := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./", r)
+	return !plain
+}
