@@ -27,7 +27,7 @@ var catalogs = []string{"first.go", "today.go"}
 // and no words are left over.
 func TestEveryMessageHasWords(t *testing.T) {
 	makers := map[string]int{"say": 0, "refuse": 0, "unfit": 0, "Refuse": 1, "New": 0} // and the place of the id
-	literals, places := make(map[string]bool), regexp.MustCompile(`\{(\d)q?\}`)
+	literals, places := make(map[string]bool), regexp.MustCompile(`\{(\d)[qa]?\}`)
 	for _, file := range sources(t) {
 		ast.Inspect(file, func(n ast.Node) bool {
 			if s, ok := literal(n); ok {
@@ -95,7 +95,7 @@ func TestFirstWordsStay(t *testing.T) {
 
 // wellFormed are words with whole places, and with brackets that have one.
 var wellFormed = regexp.MustCompile(strings.ReplaceAll(
-	`^(?:[^][{}]|PLACE|\[[^][{}]*PLACE(?:[^][{}]|PLACE)*\])*$`, "PLACE", `\{(?:\dq?|[a-z]+)\}`))
+	`^(?:[^][{}]|PLACE|\[[^][{}]*PLACE(?:[^][{}]|PLACE)*\])*$`, "PLACE", `\{(?:\d[qa]?|[a-z]+)\}`))
 
 // optional tells whether a place stands in brackets.
 func optional(words, place string) bool {

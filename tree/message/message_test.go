@@ -92,3 +92,11 @@ func TestError(t *testing.T) {
 		t.Errorf("an error around it reads %q", got)
 	}
 }
+
+func TestProposedCommandEndsItsFlagsBeforeADash(t *testing.T) {
+	for name, want := range map[Text]string{"shop/a": "selfware-node start shop/a", "-x/a": "selfware-node start -- -x/a"} {
+		if got := Today.Words(New("job.off", name)); !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want %q at the end", got, want)
+		}
+	}
+}

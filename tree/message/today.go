@@ -88,9 +88,9 @@ var Today = Catalog{
 	"job.changed":     "the job has changed since the arguments were given",
 	"job.restored":    "the state of the cluster was restored",
 	"job.none":        "refused: {0} is not a job; that is a worker with a schedule, such as `schedule: manual`",
-	"job.off":         "refused: {0} is stopped; first: selfware-node start {0}",
+	"job.off":         "refused: {0} is stopped; first: selfware-node start {0a}",
 	"job.busy":        "refused: {0} cannot start another run now: {1}",
-	"job.idle":        "refused: the job {0} is not running; to run it now: selfware-node run-job {0}",
+	"job.idle":        "refused: the job {0} is not running; to run it now: selfware-node run-job {0a}",
 	"job.move":        "refused: {0} is a job, and a run stays where it began; `needs` and `nodes` in its file say where the next one goes",
 	"job.args":        "refused: the arguments of a run can have {0} bytes at most, and no NUL character",
 	"job.args.func":   "refused: {0} runs a function, which takes no arguments",
@@ -109,7 +109,7 @@ var Today = Catalog{
 	"node.stops":     "node {0} stops: each child there starts on another node as soon as it has ended",
 	"move.stopping":  "refused: node {0} stops",
 	"node.forgotten": "node {0} is taken off the lists (asked by {1})",
-	"forget.member":  "refused: node {0} is {1}; it must leave first: selfware-node leave {0}",
+	"forget.member":  "refused: node {0} is {1}; it must leave first: selfware-node leave {0a}",
 
 	// Of access, keys and secrets.
 	"access.closed":     "the API is closed to other machines now (by {0}): requests from there need a credential",
@@ -129,7 +129,7 @@ var Today = Catalog{
 	"secret.set":        "secret {0} has a new value (by {1})",
 	"secret.removed":    "secret {0} is removed (by {1})",
 	"secret.unknown":    "refused: there is no secret {0q}",
-	"secret.missing":    "refused: {0} needs the secret {1}, and there is none; set it first: selfware-node secret set {1}",
+	"secret.missing":    "refused: {0} needs the secret {1}, and there is none; set it first: selfware-node secret set {1a}",
 	"secret.used":       "refused: the secret {0} is used by {1}[ and {2} more]; change the tree file first",
 	"secret.many":       "refused: at most {0} secrets are possible, of 64 KiB each and {1} MiB together",
 
@@ -139,11 +139,11 @@ var Today = Catalog{
 	"worker.open":     "refused: the API is open, so a worker node could do everything; close it first: selfware-node secure",
 	"worker.tokens":   "refused: {0} tokens for worker nodes are valid, the limit; end them all: selfware-node rotate",
 	"worker.ended":    "refused: this token for worker nodes has ended, or was used",
-	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0}",
+	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0a}",
 	"worker.replaced": "another node has taken the place of this worker node",
 
 	// Refusals.
-	"update.none.revert": "refused: no update of {0} is under way; to go back to an older file: selfware-node rollout revert {0} --to VERSION",
+	"update.none.revert": "refused: no update of {0} is under way; to go back to an older file: selfware-node rollout revert --to VERSION {0a}",
 	"update.secrets":     "refused: only secrets of {0} have changed, and former values are not kept; set another one: selfware-node secret set NAME",
 	"version.unknown":    "refused: version {0} of {1} is not kept; it has version {2}[, and before that {3}]",
 	"level.needs":        "refused: {0} needs level {1}, and the cluster is at level {2}",
@@ -152,6 +152,8 @@ var Today = Catalog{
 	"asks.word":          "refused: {0} asks for {1q}; a running child can only ask to be moved",
 	"move.each":          "refused: {0} has one instance for each node, and none of them can move",
 	"paused.form":        "refused: {0} would have to stop to become something else, and {1}; first: {2}",
+	"reset.still":        "a reset starts nothing, {0} is {1}: selfware-node start {0a}",
+	"move.paused":        "refused: node {0} is paused; first: selfware-node resume-node {0a}",
 	"paused.start":       "refused: {0}, and nothing starts there; first: {1}",
 	"tree.twice":         "refused: tree {0} is there twice",
 

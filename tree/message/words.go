@@ -6,9 +6,10 @@ import (
 )
 
 // Catalog has the words of messages, by id. Placeholders: {0} is the first argument, {0q} is the
-// first argument in quotes, and {name} is a value that the owner of the message fills in
-// (Places). A part in [ ] is left out if a placeholder in it is empty. Words may use the
-// placeholders in any order, or leave some out.
+// first argument in quotes, {0a} is the first argument at the end of a command line (after "--" if
+// it begins with a dash), and {name} is a value that the owner of the message fills in (Places).
+// A part in [ ] is left out if a placeholder in it is empty. Words may use the placeholders in any
+// order, or leave some out.
 type Catalog map[string]string
 
 // Places fills the placeholders that have a name, with the words of a catalog.
@@ -88,8 +89,11 @@ func (f *filling) place(s []byte, name string) []byte {
 		return f.in.Fill(s, name, f.c)
 	}
 	arg := f.args.at(int(name[0] - '0'))
-	if name[1:] == "q" {
+	switch {
+	case name[1:] == "q":
 		return strconv.AppendQuote(s, string(f.c.Append(nil, arg, f.in)))
+	case name[1:] == "a" && strings.HasPrefix(string(arg), "-"):
+		s = append(s, "-- "...)
 	}
 	return f.c.Append(s, arg, f.in)
 }
