@@ -69,7 +69,7 @@ type Network interface {
 type Socket interface {
 	// Listen begins to take connections. Closing the listener ends its Accept, and no more.
 	Listen() (net.Listener, error)
-	// Refuse ends that, until the next Listen.
+	// Refuse makes the socket refuse connections until the next Listen. It is also called if the socket refuses already.
 	Refuse()
 	// Close gives the address up. A later relay that has got the socket goes on with it.
 	Close() error

@@ -105,18 +105,21 @@ func (r *relay) adjust(f *frontend) {
 	}
 }
 
+// listen binds a socket of TCP, and makes it listen or refuse. During an upgrade two relays have the socket, and the
+// other one may change it at any time. So the chores call this again, and it restores the wanted state. Under mu.
 func (r *relay) listen(f *frontend) error {
 	if f.socket == nil {
 		s, err := r.cfg.Network.Bind(f.addr, f.group)
 		if err != nil {
 			return err
 		}
-		if f.socket = s; !f.address.Wanted {
-			s.Refuse() // it may be from an earlier relay
-		}
+		f.socket = s
 	}
 	switch {
-	case f.address.Wanted && f.listener == nil:
+	case !f.address.Wanted:
+		f.closeListener()
+		f.socket.Refuse()
+	case f.listener == nil:
 		lis, err := f.socket.Listen()
 		if err != nil {
 			return err
@@ -124,16 +127,15 @@ func (r *relay) listen(f *frontend) error {
 		f.listener = lis
 		r.accepting++
 		r.wg.Go(func() { r.acceptClients(f, lis) })
-	case !f.address.Wanted && f.listener != nil:
-		f.listener.Close()
-		f.listener = nil
-		f.socket.Refuse()
 	}
 	return nil
 }
 
 func (r *relay) acceptClients(f *frontend, lis net.Listener) {
 	defer r.locked(func() {
+		if f.listener == lis { // another relay has made the socket refuse
+			f.closeListener()
+		}
 		r.accepting--
 		r.quitIfIdle()
 	})
@@ -145,11 +147,17 @@ func (r *relay) acceptClients(f *frontend, lis net.Listener) {
 	})
 }
 
-// close gives the address up. Under mu.
-func (f *frontend) close() {
+// closeListener ends acceptClients, and keeps the socket. Under mu.
+func (f *frontend) closeListener() {
 	if f.listener != nil {
 		f.listener.Close()
+		f.listener = nil
 	}
+}
+
+// close gives the address up. Under mu.
+func (f *frontend) close() {
+	f.closeListener()
 	if f.socket != nil {
 		f.socket.Close()
 	}

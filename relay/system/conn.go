@@ -75,6 +75,9 @@ func (l listener) Accept() (net.Conn, error) {
 	if err != nil || raw.Read(accepted) != nil {
 		return nil, net.ErrClosed
 	}
+	if err == unix.EINVAL { // another relay that has the socket has made it refuse
+		return nil, net.ErrClosed
+	}
 	if err != nil {
 		return nil, err
 	}

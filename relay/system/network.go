@@ -114,7 +114,11 @@ func bound(network string, addr netip.AddrPort, options ...int) (int, error) {
 // Listen implements relay.Socket.
 func (s *socket) Listen() (lis net.Listener, err error) {
 	if err = s.join(); err == nil {
-		err = control(s.file, func(fd int) (err error) { lis, err = listen(fd, relay.MaxConnections); return err })
+		err = control(s.file, func(fd int) (err error) {
+			clearShutdown(fd)
+			lis, err = listen(fd, relay.MaxConnections)
+			return err
+		})
 	}
 	if err != nil {
 		s.leave()
@@ -125,8 +129,19 @@ func (s *socket) Listen() (lis net.Listener, err error) {
 
 // Refuse implements relay.Socket.
 func (s *socket) Refuse() {
-	_ = control(s.file, func(fd int) error { return shutdown(fd, unix.SHUT_RD) })
+	if s.listens() { // see shutdown.go for what happens otherwise
+		_ = control(s.file, func(fd int) error { return shutdown(fd, unix.SHUT_RD) })
+	}
 	s.leave()
+}
+
+// listens reports whether the socket takes connections, for this relay or for another one that has it too.
+func (s *socket) listens() (yes bool) {
+	_ = control(s.file, func(fd int) error {
+		yes = isListening(fd)
+		return nil
+	})
+	return yes
 }
 
 // Close implements relay.Socket.

@@ -69,11 +69,25 @@ func (s *socket) join() (err error) {
 	if s.group == "" || s.unmark != nil {
 		return nil
 	}
-	if _, there := s.stranger(); there {
-		return unix.EADDRINUSE
+	if !s.inService() {
+		if _, there := s.stranger(); there {
+			return unix.EADDRINUSE
+		}
 	}
 	s.unmark, err = mark(s.markOf(s.addr) + rand.Text())
 	return err
+}
+
+// inService reports whether the socket comes from an earlier relay and takes traffic already. If that relay has
+// exited, the socket has no mark, and would look like that of another program.
+func (s *socket) inService() bool {
+	if s.network == "tcp" {
+		return s.listens()
+	}
+	s.n.mu.Lock()
+	defer s.n.mu.Unlock()
+	_, inherited := s.n.inherited[s.name()]
+	return inherited
 }
 
 func (s *socket) leave() {

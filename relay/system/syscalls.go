@@ -96,5 +96,11 @@ func shutdown(fd, how int) error {
 	return err
 }
 
+// disconnect returns a socket of TCP to the state that it had after bind. See AF_UNSPEC in connect(2).
+func disconnect(fd int) {
+	unspecified := unix.RawSockaddr{Family: unix.AF_UNSPEC}
+	_, _, _ = unix.RawSyscall(unix.SYS_CONNECT, uintptr(fd), uintptr(unsafe.Pointer(&unspecified)), unsafe.Sizeof(unspecified))
+}
+
 // discard closes a socket that Go's poller does not have.
 func discard(fd int) { _, _, _ = unix.RawSyscall(unix.SYS_CLOSE, uintptr(fd), 0, 0) }
