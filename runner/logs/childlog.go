@@ -45,7 +45,7 @@ type childLog struct {
 	last    int64       // the latest stamp
 	maxSize int64
 	keep    int
-	maxAge  time.Duration
+	maxAge  time.Duration // 0 = files are not deleted for their age
 	outbox  outbox
 	marking bool // more marks follow at once
 }
@@ -215,7 +215,7 @@ func (l *childLog) stamp(at time.Time) int64 {
 
 func (l *childLog) setBounds(s Settings) {
 	l.maxSize, l.keep = cmp.Or(max(0, s.MaxSize), l.store.max), cmp.Or(max(0, s.Keep), l.store.keep)
-	l.maxAge = cmp.Or(max(0, s.MaxAge), defaultMaxAge)
+	l.maxAge = max(0, s.MaxAge)
 }
 
 func (l *childLog) file(source string) *file {

@@ -25,5 +25,5 @@ type Settings struct {
 	Merge   bool          `json:",omitempty"` // stderr is the same pipe as stdout
 	MaxSize int64         `json:",omitempty"` // of a file of the store; 0 = as Open was told
 	Keep    int           `json:",omitempty"` // rotated files of each source; 0 = as Open was told
-	MaxAge  time.Duration `json:",omitempty"` // of a file's last line; 0 = 30 days
+	MaxAge  time.Duration `json:",omitempty"` // of a file's last line; 0 = no limit
 }

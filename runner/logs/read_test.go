@@ -175,14 +175,30 @@ func TestFilesWithoutIndex(t *testing.T) {
 	g.runOnce(Config{}, "3\n")
 	g.expect(Options{}, "stderr:e|1|2|3")
 	g.put("c/stdout.log", "2\n3\n4\n")
-	g.runOnce(Config{}, "5\n")
+	g.runOnce(Config{Settings: Settings{MaxAge: month}}, "5\n")
 	g.expect(Options{}, "stderr:e|1|2|3|4|5")
 	g.expect(Options{Since: time.Unix(1, 0)}, "3|5")
 	g.put("c/stdout.log", "6\n7\n8\n9\n") // it has rotated the file, and left the index
 	g.expect(Options{Since: time.Unix(1, 0)}, "")
-	g.sweep(time.Now().Add(2 * defaultMaxAge))
+	g.sweep(time.Now().Add(2 * month))
 	if g.compress("c"); g.text("c/stdout.log.1") != "1\n" {
 		t.Error("its file has changed")
+	}
+}
+
+const month = 30 * 24 * time.Hour
+
+func TestLogsStayWithoutMaxAge(t *testing.T) {
+	for _, settings := range []Settings{{}, {MaxSize: 1000, Keep: 5}} {
+		g := newRig(t, t.TempDir(), 1000, 5)
+		g.runOnce(Config{Settings: Settings{MaxAge: time.Hour}}, "an earlier revision had max_age\n")
+		g.runOnce(Config{Settings: settings}, count(1, 35))
+		g.stop()
+		g = newRig(t, g.dir, 1000, 5)
+		g.sweep(time.Now().Add(120 * month))
+		if got := g.read("c", Options{}); len(got) != 36 {
+			t.Errorf("%+v: %d lines are left", settings, len(got))
+		}
 	}
 }
 
@@ -191,7 +207,7 @@ func TestOldFilesAreDeleted(t *testing.T) {
 	g.runOnce(Config{Settings: Settings{MaxSize: 1000, Keep: 1, MaxAge: 2 * time.Hour}}, count(1, 35))
 	g.stop()
 	g = newRig(t, g.dir, 8<<20, 3)
-	w := g.program("other", "stdout")
+	w := g.programOf("other", "stdout", Config{Settings: Settings{MaxAge: month}})
 	g.tell(w, "old\n")
 	if g.sweep(time.Now().Add(time.Hour)); len(g.read("c", Options{})) != 15 {
 		t.Errorf("left: %q", g.read("c", Options{}))
@@ -201,7 +217,7 @@ func TestOldFilesAreDeleted(t *testing.T) {
 		_, err := os.Stat(filepath.Join(g.dir, "c"))
 		return missing(err)
 	})
-	later := time.Now().Add(defaultMaxAge + time.Hour)
+	later := time.Now().Add(month + time.Hour)
 	if err := os.Chtimes(filepath.Join(g.dir, "other/stdout.log"), later, later); err != nil { // it is still written to
 		t.Fatal(err)
 	}
@@ -209,7 +225,7 @@ func TestOldFilesAreDeleted(t *testing.T) {
 	if g.compressed("other"); g.text("other/stdout.log.1.gz") != "old\n" {
 		t.Error("a file with an old first line is not rotated")
 	}
-	g.sweep(later.Add(2 * defaultMaxAge))
+	g.sweep(later.Add(2 * month))
 	g.tell(w, "new\n")
 	if got := g.read("other", Options{Run: -1}); !slices.Equal(got, []string{"stdout:new"}) {
 		t.Errorf("got %q", got)

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"io/fs"
 	"path"
+	"slices"
 	"time"
 )
 
 const (
-	defaultMaxAge = 30 * 24 * time.Hour
 	// firstSweep leaves a node that starts the time to start its children.
 	firstSweep = 5 * time.Second
 	sweepEvery = time.Hour
@@ -81,14 +81,22 @@ func (ls *Store) sweep(now time.Time) {
 	})
 }
 
-// expire deletes the files that are too old. The current marks go last, with the folder: the
-// numbers of runs depend on them.
+// expire deletes the files that are older than max_age, if that is set. The current marks go last, with the
+// folder: the numbers of runs depend on them.
 func (l *childLog) expire(now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.setBounds(l.storedBounds())
-	oldest := now.Add(-l.maxAge)
 	found, _ := l.onDisk() // the next sweep tries again
+	for _, numbers := range found {
+		if slices.ContainsFunc(numbers, func(i int) bool { return i > 0 }) {
+			l.store.tidySoon(l.name) // the node may have stopped before it had compressed a rotated file
+		}
+	}
+	if l.maxAge == 0 {
+		return
+	}
+	oldest := now.Add(-l.maxAge)
 	left := false
 	for source, numbers := range found {
 		for _, i := range numbers {
@@ -116,9 +124,7 @@ func (f *file) expire(i int, oldest time.Time) (stays bool) {
 	case old:
 		f.remove(i)
 		return false
-	case i > 0:
-		f.log.store.tidySoon(f.log.name) // the node may have stopped before it had compressed this
-	default:
+	case i == 0:
 		if index, err := f.log.store.root.Open(f.path(indexExt, 0)); err == nil {
 			defer index.Close()
 			if first := recordAt(index, 0); first.length > 0 && first.stamp < oldest.UnixNano() {
