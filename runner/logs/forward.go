@@ -30,6 +30,7 @@ type parcel struct {
 	from *Stream
 	at   time.Time
 	text []byte
+	line lineState // at the start of text
 }
 
 // forward queues the complete lines of chunk, and keeps the rest unless it is very long.
@@ -45,7 +46,8 @@ func (s *Stream) forward(chunk []byte, at time.Time) {
 	}
 	s.part = append([]byte(nil), text[end:]...)
 	l, o := s.log, &s.log.outbox
-	o.queue, o.size = append(o.queue, parcel{s, at, text[:end]}), o.size+end
+	o.queue, o.size = append(o.queue, parcel{s, at, text[:end], s.line}), o.size+end
+	s.line = s.line.after(text[:end])
 	if o.size > maxOutbox {
 		metrics.LimitLogSystem.Reached()
 		l.store.pipe.Delete(s.fd)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -66,6 +67,40 @@ func TestSyslog(t *testing.T) {
 	}
 	if total != 3000 {
 		t.Errorf("%d characters have arrived", total)
+	}
+}
+
+func TestPrefixSetsThePriority(t *testing.T) {
+	g := newRig(t, t.TempDir(), 8<<20, 3)
+	socket, next := listen(t)
+	g.runOnce(Config{Settings: Settings{To: toJournal, Socket: socket}}, "<3>failed\nplain\n<7><0>twice\n<8>x\n <3>x\n<4>\n<0>no end")
+	for _, want := range []string{"failed 3", "plain 6", "<0>twice 7", "<8>x 6", " <3>x 6", " 4", "no end 0"} {
+		got := next()
+		if !strings.HasPrefix(strings.Replace(got, "\nPRIORITY=", " ", 1), "MESSAGE="+want+"\n") {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// TestLongLineKeepsItsPriority: what looks like a prefix in the middle of a line is text.
+func TestLongLineKeepsItsPriority(t *testing.T) {
+	g := newRig(t, t.TempDir(), 8<<20, 3)
+	socket, next := listen(t)
+	w := g.programOf("c", "stdout", Config{Settings: Settings{To: toSyslog, Socket: socket}})
+	long := strings.Repeat("<1>", pipeSize)
+	go func() {
+		w.WriteString("<3>" + long + "\nplain\n")
+		w.Close()
+	}()
+	for rest := long; rest != ""; {
+		head, text, _ := strings.Cut(next(), " c: ")
+		if !strings.HasPrefix(head, "<27>") || !strings.HasPrefix(rest, text) {
+			t.Fatalf("got %s %.20q with %d bytes to come", head, text, len(rest))
+		}
+		rest = rest[len(text):]
+	}
+	if got := next(); !strings.HasPrefix(got, "<30>") || !strings.HasSuffix(got, " c: plain") {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -137,5 +172,68 @@ func TestLinksOfOtherUsersAreRefused(t *testing.T) {
 				t.Errorf("%s in a folder with mode %o: %v", name, mode, err)
 			}
 		}
+	}
+}
+
+// TestTargetsInASharedFolder also reaches the folder through links that only the node's user can change.
+func TestTargetsInASharedFolder(t *testing.T) {
+	own, shared := t.TempDir(), t.TempDir()
+	socket, _ := listen(t)
+	daemon, err := net.ListenPacket("unixgram", shared+"/daemon")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer daemon.Close()
+	err = errors.Join(os.Chmod(own, 0o700), os.Chmod(shared, 0o777), syscall.Mkfifo(shared+"/pipe", 0o600), os.Symlink("loop", own+"/loop"),
+		os.Symlink(own+"/secret", shared+"/file"), os.Symlink(socket, shared+"/socket"), os.Link(socket, shared+"/hard"),
+		os.Symlink(shared+"/file", own+"/file"), os.Symlink(socket, own+"/socket"), os.Symlink("../"+filepath.Base(shared)+"/", own+"/folder"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ to, path, refusal string }{
+		{toFile, shared + "/new.log", ""},
+		{toFile, own + "/folder/new.log", ""},
+		{toFile, "/dev/null", ""},
+		{toFile, shared + "/pipe", "not a regular file"},
+		{toFile, own + "/file", "is a link"},
+		{toFile, own + "/folder/file", "is a link"},
+		{toFile, own + "/loop", "too many levels"},
+		{toJournal, shared + "/daemon", ""},
+		{toJournal, own + "/socket", ""},
+		{toJournal, shared + "/socket", "is a link"},
+		{toSyslog, shared + "/hard", "is a link"},
+		{toSyslog, own + "/folder/socket", "is a link"},
+		{toSyslog, shared + "/pipe", "not a socket"},
+	} {
+		target, _, err := (&Settings{To: c.to, File: c.path, Socket: c.path}).open()
+		if err == nil {
+			target.Close()
+		}
+		if (err == nil) != (c.refusal == "") || !strings.Contains(fmt.Sprint(err), c.refusal) {
+			t.Errorf("%s at %s: got %v, want %q", c.to, c.path, err, c.refusal)
+		}
+	}
+	if _, err := os.Stat(own + "/secret"); !missing(err) {
+		t.Errorf("a link was followed: %v", err)
+	}
+}
+
+// TestDescriptorAsTarget: /dev/stdout is such a path.
+func TestDescriptorAsTarget(t *testing.T) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	defer w.Close()
+	f, err := openForAppend(fmt.Sprint("/dev/fd/", w.Fd()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	f.WriteString("hello\n")
+	r.SetReadDeadline(time.Now().Add(patience))
+	if got, err := bufio.NewReader(r).ReadString('\n'); got != "hello\n" {
+		t.Errorf("got %q, %v", got, err)
 	}
 }

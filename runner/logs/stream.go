@@ -35,8 +35,9 @@ type Stream struct {
 	// Under the lock of the log.
 	fd     int // -1 when closed
 	run    run
-	stored bool   // it has written to a file of the store
-	part   []byte // for a log system: a line whose end has not come
+	stored bool      // it has written to a file of the store
+	part   []byte    // for a log system: a line whose end has not come
+	line   lineState // at the start of part
 }
 
 // NewStream returns a stream that owns fd, the read end of a pipe, which does not block. Its
