@@ -11,6 +11,8 @@ import (
 	"net/netip"
 	"slices"
 	"time"
+
+	"github.com/selfware/selfware/internal/certchain"
 )
 
 // apiDays is how long a certificate for the API is valid. Some browsers refuse more than 825 days.
@@ -69,7 +71,8 @@ func ParseCA(cert, private []byte) (*CA, error) {
 // this one alone, and accepts what the next one signs if the other end shows this certificate too.
 func (ca *CA) Follow(next *CA) ([]byte, error) {
 	template := *next.cert
-	template.SerialNumber, template.AuthorityKeyId = nil, nil
+	// Both CAs have the same name. Without the id of the signing key, OpenSSL takes the result for self-signed.
+	template.SerialNumber, template.AuthorityKeyId = nil, ca.cert.SubjectKeyId
 	der, err := x509.CreateCertificate(rand.Reader, &template, ca.cert, next.cert.PublicKey, ca.private)
 	if err != nil {
 		return nil, fmt.Errorf("cannot sign the next CA: %w", err)
@@ -83,11 +86,13 @@ func (ca *CA) Certificate() []byte { return ca.cert.Raw }
 // Private returns the private key of the CA (PKCS#8).
 func (ca *CA) Private() ([]byte, error) { return x509.MarshalPKCS8PrivateKey(ca.private) }
 
-// ForNode makes the certificate with which a node shows its id to others. It never ends.
+// ForNode makes the certificate with which a node shows its id to others. It never expires.
+// Both ends of the cluster port check it with NodeOf. It is not valid for a TLS server, so that no client of the
+// API accepts it.
 func (ca *CA) ForNode(public []byte, id string) ([]byte, error) {
 	return ca.sign(public, &x509.Certificate{
 		DNSNames: []string{id}, NotBefore: always, NotAfter: never,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})
 }
 
@@ -124,13 +129,13 @@ func (ca *CA) sign(public []byte, template *x509.Certificate) ([]byte, error) {
 }
 
 // NodeOf returns the id of the node whose certificate is the first of chain. The present one of the CA
-// certificates, in DER, must have signed it, or another one of chain in between (CA.Follow). Those that only
-// lead there from earlier ones vouch for nobody.
+// certificates, in DER, must have signed it, or another one of chain in between (CA.Follow), the newest first.
+// Those that only lead there from earlier ones vouch for nobody.
 func NodeOf(chain []*x509.Certificate, cas [][]byte) (id string, err error) {
 	if len(chain) == 0 {
 		return "", errors.New("there is no certificate")
 	}
-	roots, between := x509.NewCertPool(), x509.NewCertPool()
+	roots := x509.NewCertPool()
 	for _, der := range cas {
 		ca, err := x509.ParseCertificate(der)
 		if err != nil {
@@ -140,11 +145,8 @@ func NodeOf(chain []*x509.Certificate, cas [][]byte) (id string, err error) {
 			roots.AddCert(ca)
 		}
 	}
-	for _, c := range chain[1:] {
-		between.AddCert(c)
-	}
-	_, err = chain[0].Verify(x509.VerifyOptions{
-		Roots: roots, Intermediates: between, CurrentTime: anyTime,
+	err = certchain.Verify(chain, x509.VerifyOptions{
+		Roots: roots, CurrentTime: anyTime,
 		// A certificate for the API does not have this usage, whatever names it has.
 		KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})

@@ -202,6 +202,24 @@ func TestNextCA(t *testing.T) {
 	}
 }
 
+// TestManyRotations: each certificate between two CAs names the key that has signed it, which OpenSSL needs.
+func TestManyRotations(t *testing.T) {
+	first, node := must(NewCA("c-1")), must(NewNodeKey())
+	ca, between := first, []*x509.Certificate(nil)
+	for rotation := 1; rotation <= 15; rotation++ {
+		next := must(NewCA("c-1"))
+		signed := must(x509.ParseCertificate(must(ca.Follow(next))))
+		if len(signed.AuthorityKeyId) == 0 || string(signed.AuthorityKeyId) != string(ca.cert.SubjectKeyId) {
+			t.Fatalf("it names the key %x, want %x", signed.AuthorityKeyId, ca.cert.SubjectKeyId)
+		}
+		ca, between = next, append([]*x509.Certificate{signed}, between...)
+		leaf := must(x509.ParseCertificate(must(ca.ForNode(node.Public(), "a"))))
+		if _, err := NodeOf(append([]*x509.Certificate{leaf}, between...), [][]byte{first.Certificate()}); err != nil {
+			t.Fatalf("rotation %d: %v", rotation, err)
+		}
+	}
+}
+
 func second[T any](_ T, err error) error { return err }
 
 // TestRecoveryCode opens its envelope however people write it, and no typing error goes unnoticed.

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -169,8 +170,9 @@ func (r *keyring) use(part link.Keys) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.part = part
-	// The certificates of the CA come with it, since a login knows only what they hash to.
-	r.api = &tls.Certificate{Certificate: append([][]byte{part.API}, part.CA...), PrivateKey: r.own.Signer()}
+	// The certificate of the present CA is sent too, since a login knows only its hash. It comes last: OpenSSL takes
+	// the first issuer that fits, and a self-signed one would not lead to the earlier CA that a client may have.
+	r.api = &tls.Certificate{Certificate: slices.Concat([][]byte{part.API}, part.CA[1:], part.CA[:1]), PrivateKey: r.own.Signer()}
 	return r.useGossip()
 }
 

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/selfware/selfware/internal/certchain"
 )
 
 // tls returns how connections are encrypted; nil: not at all.
@@ -50,13 +52,15 @@ func signerOf(chain []*x509.Certificate) *x509.Certificate {
 	return chain[i]
 }
 
-// verify checks that one of the roots has signed the certificate of a node, now or ever. A CA has no dates.
+// verify checks that the server shows a certificate for the API, and that one of the roots has signed it, directly
+// or through later CAs. Names and dates are not checked.
 func verify(chain []*x509.Certificate, roots *x509.CertPool) error {
-	between := x509.NewCertPool()
-	for _, c := range chain[1:] {
-		between.AddCert(c)
+	// Every node has a certificate for the cluster port, even a worker node, which must never see a credential.
+	// Those that version 0.2 has issued are valid for servers too, so only the usage for clients tells them apart.
+	if slices.Contains(chain[0].ExtKeyUsage, x509.ExtKeyUsageClientAuth) {
+		return notAPIError{}
 	}
-	if _, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, CurrentTime: chain[0].NotAfter}); err != nil {
+	if err := certchain.Verify(chain, x509.VerifyOptions{Roots: roots, CurrentTime: chain[0].NotAfter}); err != nil {
 		return ErrForeign
 	}
 	return nil
@@ -64,3 +68,12 @@ func verify(chain []*x509.Certificate, roots *x509.CertPool) error {
 
 // ErrForeign: the node is not of the cluster whose CA is known.
 var ErrForeign = errors.New("it is a node of another cluster, or all keys of the cluster are new: its certificate is not of the CA that is known here")
+
+// notAPIError is an ErrForeign with a text of its own.
+type notAPIError struct{}
+
+func (notAPIError) Error() string {
+	return "it shows a certificate for the cluster port, not for the API; use the API address of a node that is not a worker node"
+}
+
+func (notAPIError) Unwrap() error { return ErrForeign }
