@@ -2,6 +2,7 @@ package notify
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"time"
 
@@ -102,9 +103,12 @@ func (o *Outbox) Flush(format string, now time.Time, post func([]Alert) error) {
 	if due := o.Waiting() > 0 || repeats && !o.Empty() && now.Sub(o.posted) >= repeatEvery; !due || now.Before(o.retryAt) {
 		return
 	}
-	if post(o.alerts(repeats)) != nil {
+	if err := post(o.alerts(repeats)); err != nil {
 		o.pause = min(max(2*o.pause, firstRetry), lastRetry)
 		o.retryAt = now.Add(o.pause)
+		if refused, is := errors.AsType[*refusedError](err); is {
+			o.retryAt = now.Add(max(o.pause, refused.retryAfter))
+		}
 		return
 	}
 	o.posted, o.pause = now, 0

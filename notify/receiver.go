@@ -24,6 +24,8 @@ const (
 const (
 	maxURL      = 2048
 	postTimeout = 10 * time.Second
+	// maxRetryAfter bounds how long a receiver can put off the next post.
+	maxRetryAfter = 10 * time.Minute
 )
 
 // Receiver is where the messages of a cluster go.
@@ -107,7 +109,25 @@ func (r Receiver) Post(ctx context.Context, alerts []Alert, now time.Time) error
 	case 3:
 		return fmt.Errorf("cannot post to %s: it answers with a redirect, which is not followed; set the final URL", r.Origin())
 	}
-	return fmt.Errorf("cannot post to %s: it answers %d %s", r.Origin(), res.StatusCode, http.StatusText(res.StatusCode))
+	err = fmt.Errorf("cannot post to %s: it answers %d %s", r.Origin(), res.StatusCode, http.StatusText(res.StatusCode))
+	return &refusedError{err, parseRetryAfter(res.Header.Get("Retry-After"), now)}
+}
+
+// refusedError is an answer with an error status. retryAfter is the pause that the receiver asks for, if any.
+type refusedError struct {
+	error
+	retryAfter time.Duration
+}
+
+// parseRetryAfter reads a number of seconds or a date. It returns at most maxRetryAfter, and 0 for any other text.
+func parseRetryAfter(header string, now time.Time) time.Duration {
+	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
+		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
+	}
+	if at, err := http.ParseTime(header); err == nil {
+		return min(max(at.Sub(now), 0), maxRetryAfter)
+	}
+	return 0
 }
 
 // failed words an error of net/http, which quotes the URL, and answers that it cannot parse.

@@ -64,3 +64,29 @@ func TestSlackGetsText(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestRetryAfterIsRespected(t *testing.T) {
+	now := time.Now().Truncate(time.Second)
+	for header, want := range map[string]time.Duration{
+		"": firstRetry, "soon": firstRetry, "-5": firstRetry, "1": firstRetry, "30": 30 * time.Second, "86400": maxRetryAfter,
+		now.Add(time.Minute).UTC().Format(http.TimeFormat): time.Minute,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", header)
+			w.WriteHeader(http.StatusTooManyRequests)
+		}))
+		outbox := Open("", func(string) error { return nil })
+		outbox.begin(entry{Alert{ID: "a"}, now})
+		var posts []time.Duration
+		for _, after := range []time.Duration{0, want - time.Millisecond, want} {
+			outbox.Flush(Slack, now.Add(after), func(alerts []Alert) error {
+				posts = append(posts, after)
+				return Receiver{URL: server.URL, Format: Slack}.Post(t.Context(), alerts, now)
+			})
+		}
+		server.Close()
+		if !slices.Equal(posts, []time.Duration{0, want}) {
+			t.Errorf("Retry-After %q: posts after %v, want the second after %v", header, posts, want)
+		}
+	}
+}
