@@ -49,7 +49,7 @@ var logTable = table[logDraft]{name: "log", doc: "Where the output of a program 
 	bind(entry[logDraft]{name: "keep", field: "Log.Keep", examples: []any{10}, doc: "Rotated files that the node keeps of each stream. The default is 3."},
 		unset(wholeKind(1, maxLogKeep)), 0, func(l *logDraft) *int { return &l.Keep }),
 	bind(entry[logDraft]{name: "max_age", field: "Log.MaxAge", examples: []any{"168h"},
-		doc: "The node deletes a file this long after its last line. The default is 720h, which is 30 days."},
+		doc: "The node deletes a file this long after its last line. By default, files are not deleted for their age."},
 		unset(durationKind(time.Hour, maxLogAge)), 0, func(l *logDraft) *time.Duration { return &l.MaxAge }),
 }}
 
