@@ -30,8 +30,8 @@ type Config struct {
 	Addresses []string
 	// CA has the certificate of the cluster's CA, in PEM. With it, requests are encrypted, and only nodes
 	// with a certificate of this CA are accepted. What name and dates that certificate has does not
-	// matter: nodes get other addresses, clocks are wrong, and no other program has a certificate of a
-	// cluster's own CA.
+	// matter: nodes get other addresses, and clocks are wrong. It must be a certificate for the API, which
+	// worker nodes never get.
 	CA []byte
 	// NewCA, if set, is called with the certificate of another CA that follows from the known one, as after
 	// `selfware-node rotate`. Use it as CA next time: the one after it follows from this one alone. It may be
