@@ -220,19 +220,28 @@ func (r *Runner) notifyStopping(p *proc, value string) {
 	r.afterGrace(p, p.grace)
 }
 
+// triggerReason is why a child that has sent WATCHDOG=trigger is unhealthy.
+const triggerReason = "it says so itself (WATCHDOG=trigger)"
+
 // notifyWatchdog handles WATCHDOG=1, a heartbeat, and WATCHDOG=trigger: the child says that it is
-// unhealthy. Under mu.
+// unhealthy. A trigger counts with any liveness check or none, and also during the start. Under mu.
 func (r *Runner) notifyWatchdog(p *proc, value string) {
-	switch {
-	case p.beat == nil:
-	case value == "1":
-		p.beat.Beat()
-		r.onHeartbeat(p)
-		if p.health.Kind == health.KindUnhealthy { // only with a warning, else it would be stopping
+	switch value {
+	case "1":
+		if p.beat != nil {
+			p.beat.Beat()
+			r.onHeartbeat(p)
+		}
+		// A child that is unhealthy and still runs has severity Warning.
+		if p.health.Kind == health.KindUnhealthy && (p.beat != nil || p.health.Reason == triggerReason) {
 			r.setHealth(p, health.Healthy())
 		}
-	case value == "trigger":
-		r.setHealth(p, health.Unhealthy("it says so itself (WATCHDOG=trigger)", p.checks.Liveness.severity()))
+	case "trigger":
+		severity := health.Critical
+		if p.checks != nil && p.checks.Liveness != nil {
+			severity = p.checks.Liveness.severity()
+		}
+		r.setHealth(p, health.Unhealthy(triggerReason, severity))
 	}
 }
 
