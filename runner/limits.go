@@ -71,6 +71,7 @@ const (
 )
 
 // execStatusFD is the descriptor on which the helper reports why it failed. It is closed by exec.
+// The next descriptor holds the environment of the program: see packEnv.
 const execStatusFD = 3
 
 // execArgs is the second argument of the helper, as JSON.
@@ -117,8 +118,12 @@ func MaybeExec() {
 
 func becomeChild(a *execArgs, argv []string) error {
 	runtime.LockOSThread() // the death signal below is for the thread that asks for it
+	env, err := unpackEnv(execStatusFD + a.Stored + 1)
+	if err != nil {
+		return fmt.Errorf("cannot start %q: cannot read its environment: %v", argv[0], err)
+	}
 	for _, name := range a.OwnPID {
-		os.Setenv(name, strconv.Itoa(os.Getpid()))
+		env = mergeEnv(env, []string{name + "=" + strconv.Itoa(os.Getpid())})
 	}
 	limitProcesses, err := a.Resources.enterCgroup()
 	if err != nil {
@@ -160,7 +165,7 @@ func becomeChild(a *execArgs, argv []string) error {
 	if err := limitProcesses(); err != nil {
 		return fmt.Errorf("cannot start %q: cannot limit its processes: %v", argv[0], err)
 	}
-	return explainExec(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, os.Environ()))
+	return explainExec(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, env))
 }
 
 func setCred(c *syscall.Credential) error {
@@ -189,7 +194,8 @@ func limitName(resource int) string {
 	return strconv.Itoa(resource)
 }
 
-// viaHelper returns a launch of the helper, which sets the limits of s and then executes l.
+// viaHelper returns a launch of the helper, which sets the limits of s and then executes l. The
+// environment of the helper is only the marker by which the processes of this keeper are found.
 func (r *Runner) viaHelper(l *launch, s *Spec, plan notifyPlan) (*launch, error) {
 	if !mayExec.Load() {
 		return nil, fmt.Errorf("cannot start %q: main did not call runner.MaybeExec, so limits cannot be set", l.argv[0])
@@ -217,5 +223,5 @@ func (r *Runner) viaHelper(l *launch, s *Spec, plan notifyPlan) (*launch, error)
 		return nil, fmt.Errorf("cannot start %q: cannot pack its limits: %v", l.argv[0], err)
 	}
 	argv := append([]string{"/proc/self/exe", helperArg, string(packed)}, l.argv...)
-	return &launch{path: "/proc/self/exe", argv: argv, env: l.env}, nil
+	return &launch{path: "/proc/self/exe", argv: argv, env: []string{r.keeper.marker}}, nil
 }

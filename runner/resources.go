@@ -55,10 +55,9 @@ func (r *Resources) forKeeper(helper bool) *wire.Limits {
 func (r *Resources) enterCgroup() (finish func() error, err error) {
 	finish = func() error { return nil }
 	if r == nil {
-		return finish, nil // the variable is not the keeper's
+		return finish, nil
 	}
 	cgroup := os.Getenv(wire.CgroupKey)
-	os.Unsetenv(wire.CgroupKey)
 	if cgroup != "" && r.needHelper() {
 		err = os.WriteFile(cgroup+"/cgroup.procs", []byte("0"), 0)
 	}

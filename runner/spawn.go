@@ -162,20 +162,19 @@ func (r *Runner) spawn(p *proc) error {
 	files := childFiles{r: r, user: l.cred, plan: plan, theirs: plan.stored, status: -1, notify: -1}
 	defer files.close()
 	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero() || p.spec.Resources.needHelper() || len(plan.ownPID) > 0, -1
+	forked := l
 	switch {
 	case helper: // it sets the umask as well
-		if l, err = r.viaHelper(l, p.spec, plan); err != nil {
+		if forked, err = r.viaHelper(l, p.spec, plan); err != nil {
 			return err
 		}
 	case p.spec.Umask != nil:
 		umask = *p.spec.Umask
 	}
-	if err := files.open(p, helper); err != nil {
-		return fmt.Errorf("cannot start %q: %v", p.spec.Argv[0], err)
+	if err := files.open(p, l, helper); err != nil {
+		return explainExec(l, err)
 	}
-	if files.notify >= 0 {
-		l.env = mergeEnv(l.env, notifyEnv(p.spec, files.notifyName))
-	}
+	l = forked
 	m := &wire.Message{Op: wire.Spawn, Key: p.key, Exclusive: p.spec.Exclusive, FDs: files.theirs, Spec: &wire.Spec{
 		Path: l.path, Dir: l.dir, Argv: l.argv, Env: l.env, Umask: umask, Cred: l.cred, Files: files.places, Keep: files.keep,
 		Limits: p.spec.Resources.forKeeper(helper),
@@ -355,20 +354,19 @@ func (r *Runner) emit(p *proc, e Event) {
 // childFiles are the descriptors around one fork: those that are sent to the keeper, and those
 // that stay here. The keeper passes the first of theirs to the child, and stores the others.
 type childFiles struct {
-	r      *Runner
-	user   *syscall.Credential // the child's; nil = the node's own
-	theirs []int               // sent to the keeper; nil from then on
-	places []int               // for each descriptor of the child, its index in theirs, or -1 for /dev/null
-	keep   int                 // from this index on, the keeper stores theirs
-	status int                 // read end of the helper's pipe, or -1: there is none, or it is p's by now
-	notify int                 // NOTIFY_SOCKET, likewise
-	// notifyName is the name that the child gets for it.
-	notifyName string
-	plan       notifyPlan
-	streams    []*logs.Stream
+	r       *Runner
+	user    *syscall.Credential // the child's; nil = the node's own
+	theirs  []int               // sent to the keeper; nil from then on
+	places  []int               // for each descriptor of the child, its index in theirs, or -1 for /dev/null
+	keep    int                 // from this index on, the keeper stores theirs
+	status  int                 // read end of the helper's pipe, or -1: there is none, or it is p's by now
+	notify  int                 // NOTIFY_SOCKET, likewise
+	plan    notifyPlan
+	streams []*logs.Stream
 }
 
-func (f *childFiles) open(p *proc, helper bool) error {
+// open makes the descriptors for a launch of p, and adds the name of its NOTIFY_SOCKET to the environment of l.
+func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 	f.places = []int{-1, -1, -1}
 	for i := range f.plan.stored {
 		f.places = append(f.places, i)
@@ -381,9 +379,11 @@ func (f *childFiles) open(p *proc, helper bool) error {
 		}
 	}
 	if p.spec.needsNotify() {
-		if f.notify, f.notifyName, err = f.r.listenNotify(f.plan.path); err != nil {
+		var name string
+		if f.notify, name, err = f.r.listenNotify(f.plan.path); err != nil {
 			return err
 		}
+		l.env = mergeEnv(l.env, notifyEnv(p.spec, name))
 		kept = append(kept, f.notify)
 	}
 	if helper {
@@ -391,6 +391,11 @@ func (f *childFiles) open(p *proc, helper bool) error {
 		if f.status, err = f.pipe(len(f.places) - 1); err != nil {
 			return err
 		}
+		env, err := packEnv(l.env)
+		if err != nil {
+			return err
+		}
+		f.places, f.theirs = append(f.places, len(f.theirs)), append(f.theirs, env)
 	}
 	f.keep = len(f.theirs)
 	for _, fd := range kept {
