@@ -30,8 +30,10 @@
 //     WATCHDOG_PID may be the cause, Silent comes first (watchdog.go).
 //   - The stop signal is ignored: SIGKILL follows after the grace. If that has no effect, because
 //     the process sleeps in the kernel, the runner warns every ten seconds until it ends.
-//   - A file system hangs at exec, or at the look-up of a program: all starts wait, since one
-//     goroutine prepares them and one thread forks.
+//   - A file of a child is a pipe or a device, or a link that its user has made to a file that only
+//     root may read: it is not opened (paths.go, readfile.go).
+//   - A file system hangs while the files of a child are read: that start waits, and the others go on
+//     (inspect.go). If it begins to hang only at the exec, all starts wait, since one thread forks.
 //   - This process is killed, or hangs: the children go on. They block when their pipes are full,
 //     until the next runner reads them.
 //   - The keeper is killed: this process and all children are killed. If its watcher was killed too,

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // maxEnvFile bounds an env_file, in bytes.
@@ -16,24 +18,26 @@ const byteOrderMark = "\ufeff"
 
 // readEnvFile reads a file as docs/environment.md describes it. Errors name the line and quote
 // nothing: everybody may read them, and the file may hold secrets, or be another one by mistake.
-func readEnvFile(path string) ([]string, error) {
-	f, err := os.Open(path)
-	if err != nil {
+func readEnvFile(cred *syscall.Credential, path string) ([]string, error) {
+	text, info, err := readBeginning(cred, path, maxEnvFile+1)
+	switch {
+	case err != nil:
 		return nil, fmt.Errorf("cannot read env_file: %v", err)
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxEnvFile+1))
-	if err != nil {
-		return nil, fmt.Errorf("cannot read env_file: %v", err)
-	}
-	if len(data) > maxEnvFile {
+	case !info.Mode().IsRegular() && !isNullDevice(info):
+		return nil, fmt.Errorf("cannot read env_file %s: it is a folder, pipe, socket or device; use a regular file", path)
+	case len(text) > maxEnvFile:
 		return nil, fmt.Errorf("cannot read env_file %s: it is larger than %d bytes", path, maxEnvFile)
 	}
-	env, err := parseEnv(data)
+	env, err := parseEnv([]byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("cannot read env_file %s, %v", path, err)
 	}
 	return env, nil
+}
+
+// isNullDevice tells whether a file is /dev/null, which stands for an empty file.
+func isNullDevice(info os.FileInfo) bool {
+	return info.Mode()&os.ModeCharDevice != 0 && uint64(info.Sys().(*syscall.Stat_t).Rdev) == unix.Mkdev(1, 3)
 }
 
 // isUTF16 recognises such a text by its byte-order mark, or by two characters of ASCII.

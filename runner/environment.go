@@ -12,8 +12,12 @@ import (
 func (l *launch) addEnv(s *Spec, marker string) error {
 	lists := [][]string{l.env, nodeEnv(s.EnvInherit...)}
 	for _, name := range append([]string{s.EnvFile}, s.MoreEnvFiles...) {
-		if path := envFilePath(name, l.dir); path != "" {
-			env, err := readEnvFile(path)
+		switch path := envFilePath(name, l.dir); {
+		case path == "":
+		case l.childCanChange(path):
+			l.skippedEnvFiles = append(l.skippedEnvFiles, path)
+		default:
+			env, err := readEnvFile(l.cred, path)
 			if err != nil {
 				return err
 			}

@@ -5,8 +5,8 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
-	"os"
 	"strings"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -26,19 +26,10 @@ var architectures = map[uint16]string{
 	3: "i386", 8: "mips", 20: "ppc", 21: "ppc64", 22: "s390x", 40: "arm", 62: "x86_64 (amd64)", 183: "aarch64 (arm64)", 243: "riscv", 258: "loongarch",
 }
 
-// readHead returns the beginning of a regular file.
-func readHead(path string) (head []byte, ok bool) {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return nil, false
-	}
-	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NONBLOCK|unix.O_NOCTTY|unix.O_CLOEXEC, 0)
-	if err != nil {
-		return nil, false
-	}
-	defer unix.Close(fd)
-	head = make([]byte, headSize)
-	n, err := unix.Pread(fd, head, 0)
-	return head[:max(n, 0)], err == nil
+// readHead returns the beginning of a regular file, for the user of a child.
+func readHead(cred *syscall.Credential, path string) (head []byte, ok bool) {
+	text, info, err := readAsUser(cred, path, headSize)
+	return []byte(text), err == nil && info.Mode().IsRegular() && (text != "" || info.Size() == 0)
 }
 
 // shebang returns the words of a #! line. To Linux, a carriage return is a letter.
@@ -72,7 +63,7 @@ func architectureOf(head []byte) string {
 
 // wrongArchitecture says so if a program is for another one than this program.
 func wrongArchitecture(head []byte) string {
-	self, _ := readHead("/proc/self/exe")
+	self, _ := readHead(nil, "/proc/self/exe")
 	its, ours := architectureOf(head), architectureOf(self)
 	if its == ours || its == "" || ours == "" {
 		return ""

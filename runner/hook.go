@@ -118,22 +118,17 @@ func (r *Runner) runOnce(p *proc, name hookName) bool {
 }
 
 // holdsStart is called by the spawner. If it returns true, p is queued again when before_start is over.
-func (r *Runner) holdsStart(p *proc) (bool, error) {
+// digests are those of its WatchFiles.
+func (r *Runner) holdsStart(p *proc, digests []string) (bool, error) {
 	if p.spec.Hooks == nil {
 		return false, nil
 	}
-	if p.hooks == nil {
-		if err := r.openHooks(p); err != nil {
-			return false, err
-		}
-	}
-	files := newFileWatch(p.spec).digests()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.stopping {
 		return false, errCancelled
 	}
-	p.hooks.Files = files
+	p.hooks.Files = digests
 	return r.runOnce(p, beforeStart), nil
 }
 

@@ -42,6 +42,7 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 	s.Argv, s.Log.Source, s.Tail = slices.Clone(hook.Argv), string(h.Name), true
 	s.Env = slices.Concat(s.Env, h.ExitEnv)
 	if hook.Privileged {
+		s.privilegedFor = account{s.User, s.Group}
 		s.User, s.Group, s.Sandbox = "", "", Sandbox{}
 	}
 	if p.pid == 0 || p.reaped || h.ExitEnv != nil {

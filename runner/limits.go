@@ -60,7 +60,8 @@ func ParseLimit(s string) (Limit, error) {
 
 // Limits, and a sandbox, must be set in the new process before its program runs, which Go's fork cannot
 // do. So a child with either starts as this binary, the helper, which sets them and then executes the
-// program. That costs a few milliseconds. helperArg marks such a start.
+// program. That costs a few milliseconds. So does a child whose exec a user could delay: see
+// usersCanDelayExec. helperArg marks such a start.
 const helperArg = "__selfware_exec"
 
 // The helper ends with these if it cannot execute the program. The second is for what another node

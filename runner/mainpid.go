@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
@@ -39,6 +36,8 @@ type mainNote struct {
 	File  string `json:",omitempty"` // the pid file
 	PID   int    `json:",omitempty"` // 0 = none was named
 	Start uint64 `json:",omitempty"`
+	// User is the user for whom File is read; nil = the user of the node.
+	User *syscall.Credential `json:",omitempty"`
 }
 
 // mainProcess is what the runner knows of the main process of a child.
@@ -105,9 +104,9 @@ func (r *Runner) lookAtMain(p *proc, after time.Duration) {
 	if p.main.timer != nil {
 		p.main.timer.Stop()
 	}
-	file := p.main.File
+	file, user := p.main.File, p.main.User
 	p.main.timer = time.AfterFunc(after, func() {
-		named, err := readPIDFile(file) // without mu, since it may wait for a disk
+		named, err := readPIDFile(user, file) // without mu, since it may wait for a disk
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if !p.reaped && !p.stopping && p.failure == "" && !r.closed {
@@ -173,8 +172,8 @@ var errNoPID = errors.New("names no process of this child")
 
 // readPIDFile reads the number in the first line of a file. No error tells what is in it: the node may
 // have more rights than the child.
-func readPIDFile(path string) (int, error) {
-	text, _, err := readBeginning(path, maxPIDFile)
+func readPIDFile(cred *syscall.Credential, path string) (int, error) {
+	text, _, err := readAsUser(cred, path, maxPIDFile)
 	if err != nil {
 		return 0, fmt.Errorf("cannot be read: %w", errors.Unwrap(err))
 	}
@@ -184,25 +183,4 @@ func readPIDFile(path string) (int, error) {
 		return 0, errNoPID
 	}
 	return pid, nil
-}
-
-// readBeginning reads at most so many bytes of a plain file. Devices, pipes and the files of /proc count
-// as empty, since merely to open or read them may have an effect.
-func readBeginning(path string, most int64) (string, os.FileInfo, error) {
-	place, err := os.OpenFile(path, unix.O_PATH, 0)
-	if err != nil {
-		return "", nil, err
-	}
-	defer place.Close()
-	info, err := place.Stat()
-	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-		return "", info, err
-	}
-	f, err := os.OpenFile("/proc/self/fd/"+strconv.Itoa(int(place.Fd())), os.O_RDONLY|unix.O_NONBLOCK, 0)
-	if err != nil {
-		return "", nil, err
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, most))
-	return string(text), info, err
 }

@@ -98,7 +98,7 @@ func FuzzPIDFile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		path := filepath.Join(t.TempDir(), "pid")
 		writeFile(t, path, text, 0o644)
-		pid, err := readPIDFile(path)
+		pid, err := readPIDFile(nil, path)
 		if err != errNoPID && (pid <= 0 || !strings.Contains(text, fmt.Sprint(pid))) {
 			t.Errorf("got %d, %v", pid, err)
 		}

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 	"sync"
-	"syscall"
 )
 
 // Two things in the environment of a child depend on what its command will do, and must be chosen before it
@@ -35,7 +34,7 @@ type notifyPlan struct {
 }
 
 // planNotify returns the plan for a launch of p, and adds to its environment.
-func (r *Runner) planNotify(p *proc, l *launch) (plan notifyPlan) {
+func (r *Runner) planNotify(p *proc, l *launch, script string) (plan notifyPlan) {
 	s := p.spec
 	if p.onEnd != nil {
 		return plan
@@ -48,7 +47,6 @@ func (r *Runner) planNotify(p *proc, l *launch) (plan notifyPlan) {
 	if l.cred != nil {
 		plan.uid = l.cred.Uid
 	}
-	script := scriptOf(s, l.path, plan.uid)
 	plan.path = s.NotifySocket == "path" || s.NotifySocket == "" && entersNetwork().MatchString(strings.Join(s.Argv, " ")+"\n"+script)
 	if !mayExec.Load() {
 		return plan
@@ -63,14 +61,11 @@ func (r *Runner) planNotify(p *proc, l *launch) (plan notifyPlan) {
 }
 
 // scriptOf returns the beginning of the program if that is a script, or else of a file among its first
-// arguments; "" if there is none that is the user's or for all to read.
-func scriptOf(s *Spec, program string, uid uint32) string {
-	for i, name := range append([]string{program}, s.Argv[1:min(len(s.Argv), 4)]...) {
-		text, info, _ := readBeginning(s.inDir(name), maxScript)
-		if text == "" || i == 0 && !strings.HasPrefix(text, "#!") || strings.ContainsRune(text, 0) {
-			continue
-		}
-		if uid == 0 || info.Mode()&0o004 != 0 || info.Sys().(*syscall.Stat_t).Uid == uid {
+// arguments; "" if there is none that the child's user may read.
+func scriptOf(s *Spec, l *launch) string {
+	for i, name := range append([]string{l.path}, s.Argv[1:min(len(s.Argv), 4)]...) {
+		text, _, _ := readAsUser(l.cred, s.inDir(name), maxScript)
+		if text != "" && (i > 0 || strings.HasPrefix(text, "#!")) && !strings.ContainsRune(text, 0) {
 			return text
 		}
 	}

@@ -20,6 +20,10 @@ type launch struct {
 	env  []string
 	dir  string // absolute, or "" for the node's own
 	cred *syscall.Credential
+
+	needsHelper     bool                // see usersCanDelayExec
+	childCred       *syscall.Credential // of a privileged hook: the user of its child
+	skippedEnvFiles []string            // of a privileged hook: those that the user of its child can change
 }
 
 // lack is the reason why this node cannot start a program that another node may start.
@@ -39,7 +43,7 @@ func (r *Runner) prepare(s *Spec) (*launch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
 	}
-	l := &launch{argv: argvOf(s)}
+	l := &launch{argv: argvOf(s), childCred: s.privilegedFor.credential()}
 	err = l.setDir(s.Dir)
 	if err == nil {
 		err = l.setUser(s.User, s.Group, r.baseEnv)
@@ -53,9 +57,13 @@ func (r *Runner) prepare(s *Spec) (*launch, error) {
 	if err == nil {
 		l.path, err = lookPath(s.Argv[0], getEnv(l.env, "PATH"), l.dir)
 	}
+	if err == nil {
+		err = l.checkPrivilegedProgram()
+	}
 	if err != nil {
 		return nil, lack{fmt.Errorf("cannot start %q: %v", s.Argv[0], err)}
 	}
+	l.needsHelper = mayExec.Load() && l.usersCanDelayExec()
 	return l, nil
 }
 

@@ -68,7 +68,7 @@ func (l *launch) whyRefused(path string, number syscall.Errno, depth int) string
 			return why
 		}
 	}
-	head, ok := readHead(path)
+	head, ok := readHead(l.cred, path)
 	if !ok || depth > maxInterpreters {
 		return ""
 	}
@@ -166,12 +166,8 @@ func (l *launch) firstClosed(path string) string {
 	switch c := l.cred; {
 	case c == nil || c.Uid == 0: // as this process
 		may = st.Mode&0o001 != 0 || unix.Access(path, unix.X_OK) == nil || os.Getuid() == 0 && st.Mode&0o111 != 0
-	case c.Uid == st.Uid:
-		may = st.Mode&0o100 != 0
-	case c.Gid == st.Gid || slices.Contains(c.Groups, st.Gid):
-		may = st.Mode&0o010 != 0
 	default:
-		may = st.Mode&0o001 != 0
+		may = modeAllows(c, &st, maySearch)
 	}
 	if may {
 		return ""
@@ -180,7 +176,10 @@ func (l *launch) firstClosed(path string) string {
 }
 
 // program is what explainExit needs of a launch.
-type program struct{ path, dir, searchPath string }
+type program struct {
+	path, dir, searchPath string
+	cred                  *syscall.Credential
+}
 
 // explainExit finds the mistakes in a #! line that exec lets pass, because they are in the argument
 // of the interpreter: env ends with 127 then, a shell with 2. It returns "" if there is none.
@@ -188,7 +187,7 @@ func (p program) explainExit(code int, ran time.Duration) string {
 	if code != 2 && code != 127 || ran > earlyExit {
 		return ""
 	}
-	head, _ := readHead(p.path)
+	head, _ := readHead(p.cred, p.path)
 	words, _ := shebang(head)
 	switch {
 	case len(words) < 2:

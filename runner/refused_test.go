@@ -93,7 +93,7 @@ func TestRealTimeSignalByName(t *testing.T) {
 }
 
 func FuzzHead(f *testing.F) {
-	head, _ := readHead("/bin/true")
+	head, _ := readHead(nil, "/bin/true")
 	f.Add(head)
 	f.Add(append([]byte(elfMagic), bytes.Repeat([]byte{0xff}, elfHeader)...))
 	f.Add([]byte("#! /bin/sh\t-e\r\n"))

@@ -1,10 +1,10 @@
 package runner
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,7 +27,8 @@ type fileWatch []watchedEntry
 type watchedEntry struct {
 	name    string
 	pattern string
-	files   []fileStamp // for which digest holds
+	cred    *syscall.Credential // the user of the child
+	files   []fileStamp         // for which digest holds
 	digest  string
 }
 
@@ -43,12 +44,16 @@ type fileStamp struct {
 var escapeGlob = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
 
 func newFileWatch(s *Spec) (w fileWatch) {
+	if len(s.Hooks.WatchFiles) == 0 {
+		return nil
+	}
+	cred := account{s.User, s.Group}.credential()
 	for _, name := range s.Hooks.WatchFiles {
 		pattern := name
 		if !filepath.IsAbs(name) {
 			pattern = filepath.Join(escapeGlob.Replace(s.Dir), name)
 		}
-		w = append(w, watchedEntry{name: name, pattern: pattern})
+		w = append(w, watchedEntry{name: name, pattern: pattern, cred: cred})
 	}
 	return w
 }
@@ -63,7 +68,7 @@ func (w fileWatch) digests() (all []string) {
 		case len(files) == 0 && !strings.ContainsAny(e.name, "*?["):
 			e.digest = ""
 		case e.digest == "" || young || !slices.Equal(files, e.files):
-			e.digest = digestOf(files)
+			e.digest = digestOf(e.cred, files)
 		}
 		e.files, all = files, append(all, e.digest)
 	}
@@ -82,24 +87,46 @@ func (w fileWatch) unwatched() string {
 
 // list returns what the pattern matches, and all below that.
 func (e *watchedEntry) list() (files []fileStamp) {
-	paths, _ := filepath.Glob(e.pattern) // a bad one matches nothing
-	for _, path := range paths {
+	for _, path := range glob(e.cred, e.pattern) {
 		if !isScratch(filepath.Base(path)) || isScratch(filepath.Base(e.pattern)) {
-			files = appendFiles(files, path)
+			files = appendFiles(e.cred, files, path)
 		}
 	}
 	return files
+}
+
+// glob returns what filepath.Glob would, and any path without wildcards. filepath.Glob opens whatever has taken
+// the place of a folder, even a pipe or a device, and links to "." can multiply its matches without bound.
+func glob(cred *syscall.Credential, pattern string) (matches []string) {
+	if !strings.ContainsAny(pattern, `*?[\`) {
+		return []string{pattern}
+	}
+	parent, last := filepath.Split(pattern)
+	if parent != "/" {
+		parent = cmp.Or(strings.TrimSuffix(parent, "/"), ".")
+	}
+	for _, folder := range glob(cred, parent) {
+		for _, name := range folderNames(cred, folder) {
+			if matched, _ := filepath.Match(last, name); matched { // a bad pattern matches nothing
+				matches = append(matches, filepath.Join(folder, name))
+			}
+		}
+		if len(matches) >= maxFolderNames {
+			break
+		}
+	}
+	return matches
 }
 
 // isScratch tells whether a name is hidden, or that of an editor's backup.
 func isScratch(name string) bool { return strings.HasPrefix(name, ".") || strings.HasSuffix(name, "~") }
 
 // appendFiles appends path and all below it. It follows symbolic links; maxWatched ends a cycle of them.
-func appendFiles(files []fileStamp, path string) []fileStamp {
+func appendFiles(cred *syscall.Credential, files []fileStamp, path string) []fileStamp {
 	if len(files) == maxWatched {
 		return files
 	}
-	info, err := os.Stat(path)
+	info, err := statPath(cred, path)
 	if err != nil {
 		return files
 	}
@@ -108,17 +135,16 @@ func appendFiles(files []fileStamp, path string) []fileStamp {
 	if !info.IsDir() {
 		return files
 	}
-	entries, _ := os.ReadDir(path)
-	for _, entry := range entries {
-		if !isScratch(entry.Name()) {
-			files = appendFiles(files, filepath.Join(path, entry.Name()))
+	for _, name := range folderNames(cred, path) {
+		if !isScratch(name) {
+			files = appendFiles(cred, files, filepath.Join(path, name))
 		}
 	}
 	return files
 }
 
 // digestOf sums up the names and contents of files. Of an empty one the time counts: it is there to be touched.
-func digestOf(files []fileStamp) string {
+func digestOf(cred *syscall.Credential, files []fileStamp) string {
 	sum, left := sha256.New(), int64(maxHashed)
 	for _, f := range files {
 		if !f.regular {
@@ -126,7 +152,7 @@ func digestOf(files []fileStamp) string {
 		}
 		fmt.Fprintf(sum, "%q %d\n", f.path, f.size)
 		if f.size > 0 && f.size <= left {
-			if text, _, err := readBeginning(f.path, f.size); err == nil {
+			if text, _, err := readBeginning(cred, f.path, f.size); err == nil {
 				left -= f.size
 				sum.Write([]byte(text))
 				continue

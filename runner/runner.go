@@ -82,6 +82,7 @@ type Runner struct {
 
 	mu                sync.Mutex
 	queue             []*proc                 // accepted, not forked; in order
+	postponed         map[string][]*proc      // wait for their files, by inspectionKey
 	byKey             map[string]*proc        // all that have not ended, exec probes too
 	byID              map[uint64]*proc        // those that were forked, by their id in the pollers
 	unsettled         map[string]bool         // ended, and Settle was not called yet
@@ -113,6 +114,7 @@ func New(c Config) (*Runner, error) {
 		keeper: c.Keeper, lost: make(chan struct{}), yield: make(chan struct{}),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
+		postponed: make(map[string][]*proc),
 	}
 	if err := r.open(); err != nil {
 		r.close()

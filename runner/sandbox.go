@@ -21,7 +21,8 @@ type Sandbox struct {
 	// Nil: those of its user.
 	Capabilities *Only `json:",omitempty"`
 	// Writes are the files and folders in which it may change something, from its working dir if they
-	// are relative (landlock(7)). Nil: where its user may. A list implies NoNewPrivs.
+	// are relative (landlock(7)). Nil: where its user may. A list implies NoNewPrivs. It does not restrict
+	// changes of mode, owner, extended attributes or times.
 	Writes *Only `json:",omitempty"`
 }
 

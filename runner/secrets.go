@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -112,6 +111,7 @@ func writeSecrets(dir string, s *Secrets, cred *syscall.Credential) error {
 // putSecret writes or replaces a file of the child, in one step.
 func putSecret(dir, name string, value []byte, uid, gid int) error {
 	next := filepath.Join(dir, "next")
+	os.Remove(next) // one that an earlier runner has left may belong to the child's user already
 	if err := os.WriteFile(next, value, 0o600); err != nil {
 		return err
 	}
@@ -201,16 +201,14 @@ func (r *Runner) tryRenew(p *proc) error {
 func replaceSecrets(dir string, files map[string][]byte) error {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		path := filepath.Join(dir, secretFiles, name)
-		was, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		if bytes.Equal(was, files[name]) {
-			continue
-		}
 		info, err := os.Stat(path)
 		if err != nil {
 			return err
+		}
+		// The child's user owns the file, and may have made it huge or taken a lease on it.
+		was, _, err := readBeginning(nil, path, int64(len(files[name]))+1)
+		if err == nil && was == string(files[name]) {
+			continue
 		}
 		if err := os.WriteFile(filepath.Join(dir, untold), nil, 0o600); err != nil { // first: this process may end at any time
 			return err

@@ -32,13 +32,14 @@ type proc struct {
 	output  *logs.Config
 
 	// ---
-	spec      *Spec   // nil once nothing needs it any more
-	launch    *launch // until it is forked, to explain errors
-	program   program // set before it is forked; empty if it was adopted
-	forked    bool    // taken from the queue
-	exclusive bool    // must end at the moment that Hold names
-	pid       int     // its main process; 0 until the keeper has forked it
-	start     uint64  // in clock ticks, as Process.StartTime
+	spec      *Spec       // nil once nothing needs it any more
+	launch    *launch     // until it is forked, to explain errors
+	program   program     // set before it is forked; empty if it was adopted
+	inspected *inspection // made while it was postponed, until it is taken from the queue
+	forked    bool        // taken from the queue
+	exclusive bool        // must end at the moment that Hold names
+	pid       int         // its main process; 0 until the keeper has forked it
+	start     uint64      // in clock ticks, as Process.StartTime
 	since     time.Time
 	family    leftover.Family
 	main      mainProcess
@@ -147,22 +148,23 @@ func (r *Runner) forkDone() {
 
 // spawn asks the keeper to fork p. An error says why that is impossible.
 func (r *Runner) spawn(p *proc) error {
-	if held, err := r.holdsStart(p); held || err != nil {
+	found, err := r.inspectForStart(p)
+	if found == nil {
 		return err
 	}
-	l, err := r.prepare(p.spec)
-	if err == nil {
-		err = r.giveSecrets(p, l)
-	}
-	if err != nil {
+	l := found.launch
+	if err := r.giveSecrets(p, l); err != nil {
 		return err
 	}
-	p.program = program{l.path, l.dir, getEnv(l.env, "PATH")}
-	plan := r.planNotify(p, l)
+	if len(l.skippedEnvFiles) > 0 {
+		r.log.Warn("a privileged hook runs without an env_file that the child's user can change", "path", p.name, "files", l.skippedEnvFiles)
+	}
+	p.program = program{l.path, l.dir, getEnv(l.env, "PATH"), l.cred}
+	plan := r.planNotify(p, l, found.script)
 	files := childFiles{r: r, user: l.cred, plan: plan, theirs: plan.stored, status: -1, notify: -1}
 	defer files.close()
-	helper, umask := len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero() || p.spec.Resources.needHelper() || len(plan.ownPID) > 0, -1
-	forked := l
+	helper := l.needsHelper || len(p.spec.Limits) > 0 || !p.spec.Sandbox.isZero() || p.spec.Resources.needHelper() || len(plan.ownPID) > 0
+	forked, umask := l, -1
 	switch {
 	case helper: // it sets the umask as well
 		if forked, err = r.viaHelper(l, p.spec, plan); err != nil {
@@ -193,12 +195,36 @@ func (r *Runner) spawn(p *proc) error {
 	return nil
 }
 
+// inspectForStart reads the files of p and runs its before_start. It returns nil if p cannot start, or not yet:
+// without an error, p is queued again later.
+func (r *Runner) inspectForStart(p *proc) (*inspection, error) {
+	if p.spec.Hooks != nil && p.hooks == nil {
+		if err := r.openHooks(p); err != nil {
+			return nil, err
+		}
+	}
+	found, err := r.inspectOrPostpone(p)
+	if found == nil {
+		return nil, err
+	}
+	if held, err := r.holdsStart(p, found.digests); held || err != nil {
+		return nil, err
+	}
+	if found.err != nil {
+		return nil, found.err
+	}
+	return found, nil
+}
+
 // launched fills in p before the keeper can answer, and returns the note that the keeper stores
 // with it.
 func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.exclusive, p.main.File = p.spec.Exclusive, p.spec.inDir(p.spec.PIDFile)
+	if p.main.File != "" {
+		p.main.User = p.program.cred
+	}
 	p.grace, p.minUp, p.checks = cmp.Or(p.grace, p.spec.Grace, DefaultGrace), p.spec.MinUptime, checkSpec(p.spec)
 	p.launch, p.status, p.streams, p.notify = l, files.status, files.streams, files.notify
 	if p.checks != nil || p.notify >= 0 {

@@ -64,6 +64,8 @@ type Spec struct {
 	Liveness  *Liveness     // if set, the child is stopped when its start is over and it is unhealthy
 
 	Hooks *Hooks `json:",omitempty"` // nil = none
+
+	privilegedFor account // of a privileged hook: the user of its child
 }
 
 // Probe asks a starting child whether it is ready. Exactly one of TCP, HTTP, GRPC, Exec

@@ -1,0 +1,61 @@
+package runner
+
+import (
+	"fmt"
+	"syscall"
+)
+
+// This file deals with programs and files that another user than root can change.
+
+// account names the user and group of a child.
+type account struct{ user, group string }
+
+// unknownID is the id of no user and no group.
+const unknownID = ^uint32(0)
+
+// credential returns the ids of the account; nil for the user of the node. An account that does not exist has
+// only the rights that everybody has.
+func (a account) credential() *syscall.Credential {
+	var l launch
+	if l.setUser(a.user, a.group, nil) != nil {
+		return &syscall.Credential{Uid: unknownID, Gid: unknownID}
+	}
+	return l.cred
+}
+
+// childCanChange tells whether l is a privileged hook, and the user of its child can change the file at path.
+// Through such a file that user could run anything as root.
+func (l *launch) childCanChange(path string) bool {
+	if !isUnprivileged(l.childCred) {
+		return false
+	}
+	canChange, _ := whoCanChange(l.childCred, path)
+	return canChange
+}
+
+// checkPrivilegedProgram refuses the program of a privileged hook if the user of the child can change it.
+func (l *launch) checkPrivilegedProgram() error {
+	if !l.childCanChange(l.path) {
+		return nil
+	}
+	return fmt.Errorf("the hook is privileged, and the child's user can change or replace %s: move it to a folder that only root can change, and make root its owner", l.path)
+}
+
+// usersCanDelayExec tells whether a user other than root can make the exec of l wait: by a lease on the program
+// or its interpreter, or by a file system of that user's own. The keeper forks one process at a time and waits
+// for its exec, so such a program must be executed by the helper.
+func (l *launch) usersCanDelayExec() bool {
+	if !isUnprivileged(l.cred) {
+		return false
+	}
+	changeable := func(path string) bool {
+		_, others := whoCanChange(l.cred, path)
+		return others
+	}
+	if changeable(l.path) || l.dir != "" && changeable(l.dir) {
+		return true
+	}
+	head, _ := readHead(l.cred, l.path)
+	words, _ := shebang(head)
+	return len(words) > 0 && changeable(inDir(l.dir, words[0]))
+}
