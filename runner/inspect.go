@@ -57,8 +57,15 @@ func (r *Runner) inspectOrPostpone(p *proc) (*inspection, error) {
 	if found != nil {
 		return found, nil
 	}
-	done := make(chan *inspection, 1)
-	go func() { done <- r.inspect(spec) }() // Run does not wait for it: it may never return
+	done, late := make(chan *inspection), make(chan struct{})
+	go func() { // Run does not wait for it: it may never return
+		found := r.inspect(spec)
+		select {
+		case done <- found:
+		case <-late:
+			r.requeuePostponed(key, p, found)
+		}
+	}()
 	select {
 	case found := <-done:
 		return found, nil
@@ -68,7 +75,7 @@ func (r *Runner) inspectOrPostpone(p *proc) (*inspection, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.postponed[key] = nil
-	go func() { r.requeuePostponed(key, p, <-done) }()
+	close(late)
 	return nil, r.postpone(p, key)
 }
 

@@ -229,5 +229,5 @@ func whoCanChange(cred *syscall.Credential, path string) (user, others bool) {
 	default:
 		return true, true
 	}
-	return w.userCanChange, w.othersCanChange || w.stat.Uid != 0
+	return w.userCanChange, w.othersCanChange
 }

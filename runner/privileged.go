@@ -42,8 +42,8 @@ func (l *launch) checkPrivilegedProgram() error {
 }
 
 // usersCanDelayExec tells whether a user other than root can make the exec of l wait: by a lease on the program
-// or its interpreter, or by a file system of that user's own. The keeper forks one process at a time and waits
-// for its exec, so such a program must be executed by the helper.
+// or its interpreter, for example. The keeper forks one process at a time and waits for its exec, so such a
+// program must be executed by the helper.
 func (l *launch) usersCanDelayExec() bool {
 	if !isUnprivileged(l.cred) {
 		return false
@@ -52,7 +52,7 @@ func (l *launch) usersCanDelayExec() bool {
 		_, others := whoCanChange(l.cred, path)
 		return others
 	}
-	if changeable(l.path) || l.dir != "" && changeable(l.dir) {
+	if changeable(l.path) {
 		return true
 	}
 	head, _ := readHead(l.cred, l.path)
