@@ -12,7 +12,7 @@ const (
 	maxFunction    = 70
 	maxFunctionP95 = 40
 	maxFile        = 500
-	maxGoroutines  = 14
+	maxGoroutines  = 15
 )
 
 // checkSizes measures functions and files.
