@@ -117,7 +117,8 @@ func sandboxEntries() []entry[draft] {
 			capabilitiesKind(), nil, func(d *draft) **tree.Only { return &d.program.Capabilities }),
 		bind(entry[draft]{name: "writes", worker: true, restarts: true, field: "Program.Writes", examples: []any{[]any{"/var/lib/shop", "cache"}, []any{}},
 			doc: "Files and folders in which the program may change something, of those in which its user may; a relative path starts at `dir`. All of them must exist. " +
-				"Implies `no_new_privs`. Needs landlock(7), Linux 5.13; before Linux 6.2 other files can still be truncated by their path."},
+				"Implies `no_new_privs`. Needs landlock(7), Linux 5.13; before Linux 6.2 other files can still be truncated by their path. " +
+				"It does not stop changes of mode, owner, extended attributes or times, so use it with a `user` other than root."},
 			pathsKind(), nil, func(d *draft) **tree.Only { return &d.program.Writes }),
 	}
 }

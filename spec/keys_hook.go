@@ -20,7 +20,8 @@ var hookTable = table[tree.Hook]{name: "hook", doc: "A command of a hook, or of 
 		bind(entry[tree.Hook]{name: "ignore_failure", field: "Hook.IgnoreFailure", examples: []any{true}, doc: "If it fails, go on as if it had not."},
 			boolKind(), false, func(h *tree.Hook) *bool { return &h.IgnoreFailure }),
 		bind(entry[tree.Hook]{name: "privileged", field: "Hook.Privileged", examples: []any{true},
-			doc: "Run it as the user of the node, without the `user`, `group`, `capabilities`, `writes` and `no_new_privs` of the child, as `+` does in a systemd unit."},
+			doc: "Run it as the user of the node, without the `user`, `group`, `capabilities`, `writes` and `no_new_privs` of the child, as `+` does in a systemd unit. " +
+				"The child's user must not be able to change its program, and it gets no `env_file` that this user can change."},
 			boolKind(), false, func(h *tree.Hook) *bool { return &h.Privileged }),
 	}}
 
