@@ -37,6 +37,7 @@ type Agent struct {
 	blocked []*entry // have to wait while out is full
 	seen    position
 	lease   lease
+	shared  sharedLease // for LeaseAge
 	// disconnected: there has been no settled session for Config.Alone. lastSettled is when the
 	// last one ended, or when the agent began.
 	disconnected bool
@@ -67,6 +68,7 @@ func New(c Config) (*Agent, error) {
 		rng: rand.New(rand.NewPCG(c.Seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.ID))))), // nodes have equal seeds
 	}
 	a.adopt()
+	a.shared.needed.Store(len(a.table.children) > 0) // any of them may be exclusive
 	return a, nil
 }
 
@@ -101,6 +103,7 @@ func (a *Agent) work(ctx context.Context) error {
 			return err
 		}
 		a.onTime(ctx)
+		a.shareLease()
 		a.flush() // first send what happened, then do what follows from it
 		a.reconcile()
 		a.flush()
@@ -403,7 +406,7 @@ func (a *Agent) flush() {
 	switch {
 	case !s.helloSent:
 		s.helloSent = true
-		up.Hello = &link.Hello{Node: a.node(), Lives: a.table.inventory(), Held: a.table.held()}
+		up.Hello = &link.Hello{Node: a.node(), Lives: a.table.inventory(), Held: a.table.held(), Reported: a.cfg.Reported}
 	default:
 		// Events are sent only when the orders are known. Until then the node may be disconnected,
 		// and restart a child itself.

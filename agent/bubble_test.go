@@ -157,8 +157,9 @@ type node struct {
 	mu    sync.Mutex
 	dials []time.Time
 
-	stop context.CancelFunc
-	done chan error
+	agent *agent.Agent // the newest
+	stop  context.CancelFunc
+	done  chan error
 }
 
 func newNode(t *testing.T) *node {
@@ -186,7 +187,7 @@ func (n *node) run(change ...func(*agent.Config)) *node {
 		n.t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	n.stop, n.done = cancel, make(chan error, 1)
+	n.agent, n.stop, n.done = a, cancel, make(chan error, 1)
 	go func() { n.done <- a.Run(ctx) }()
 	return n
 }

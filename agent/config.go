@@ -104,6 +104,8 @@ type Config struct {
 	// Alone is how long there must be no settled session until the agent restarts children itself,
 	// within the budgets in their orders. 0 = never.
 	Alone time.Duration
+	// Reported lists earlier starts of the node (Node.Boot) whose agent ended with AllReported.
+	Reported []string
 	// Seed is for the random part of the pauses. Each node needs another one.
 	Seed uint64
 

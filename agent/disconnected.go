@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -98,6 +99,13 @@ func (a *Agent) restartLocally(e *entry, ref tree.Ref) {
 	how := *o
 	how.reason, how.attempt = string(tree.CauseAutonomy), o.attempt+l.local.count
 	a.launch(e, l, ref, &how)
+}
+
+// AllReported reports whether the leader has acknowledged every restart that this agent made while it
+// was disconnected. Call it only after Run has returned. If it is true, add this start to
+// Config.Reported of the next agent, so that the cluster reserves no restarts for this one.
+func (a *Agent) AllReported() bool {
+	return !slices.ContainsFunc(a.out.items, func(it item) bool { return it.Type == tree.EventRestarted })
 }
 
 // markSent notes which exits are sent to the leader.

@@ -1,6 +1,7 @@
 package agent_test
 
 import (
+	"math"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -281,4 +282,27 @@ func TestReportsWhatItLacks(t *testing.T) {
 			t.Errorf("it has tried again: %v", lives)
 		}
 	})
+}
+
+// TestAllReported: a restart counts as reported when the leader has acknowledged it, not when it is sent.
+func TestAllReported(t *testing.T) {
+	for _, acknowledged := range []bool{false, true} {
+		bubble(t, func(t *testing.T, n *node) {
+			p := n.runWithLocalRestarts().connect(1, 1, withBudget("a", 1))
+			is(t, p.event(), started, "a", 1)
+			n.cutOff(p)
+			n.kill("a", time.Minute)
+			n.down.Store(false)
+			p = n.connect(1, 2, withBudget("a", 1))
+			p.restarts("a", 1)
+			if acknowledged {
+				p.send(link.Down{Term: 1, Index: 2, Ack: math.MaxUint64})
+			}
+			synctest.Wait()
+			n.halt()
+			if got := n.agent.AllReported(); got != acknowledged {
+				t.Errorf("acknowledged is %v, AllReported %v", acknowledged, got)
+			}
+		})
+	}
 }

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"errors"
+	"sync/atomic"
 	"time"
 )
 
@@ -45,6 +46,27 @@ const (
 	leaseHeld               // they may start and run
 	leaseExpired            // they must end
 )
+
+// sharedLease is the part of the lease that other goroutines may read.
+type sharedLease struct {
+	needed atomic.Bool
+	from   atomic.Int64 // lease.from
+}
+
+// shareLease updates what LeaseAge returns.
+func (a *Agent) shareLease() {
+	a.shared.from.Store(int64(a.lease.from))
+	if hasOrders := a.seen != (position{}); hasOrders {
+		a.shared.needed.Store(a.lease.wanted && a.lease.state != leaseExpired)
+	}
+}
+
+// LeaseAge returns the time since this agent last renewed the node's lease, which is the time since
+// the machine booted if it never did. needed is false if no running child depends on the lease.
+// Any goroutine may call it.
+func (a *Agent) LeaseAge() (age time.Duration, needed bool) {
+	return a.cfg.Clock() - time.Duration(a.shared.from.Load()), a.shared.needed.Load()
+}
 
 // renewal returns the time for Up.Renew, or 0 if it is too early for a renewal. The time is read
 // before the message is sent, so the lease ends for the agent before it ends for the leader.

@@ -225,3 +225,33 @@ func TestLeaseConfig(t *testing.T) {
 		})
 	}
 }
+
+// TestLeaseAge: a handover asks whether children depend on the lease, and how old it is.
+func TestLeaseAge(t *testing.T) {
+	leased(t, func(t *testing.T, n *tenant) {
+		check := func(when string, wantNeeded bool) time.Duration {
+			synctest.Wait()
+			age, needed := n.agent.LeaseAge()
+			if needed != wantNeeded {
+				t.Errorf("%s: needed is %v", when, needed)
+			}
+			return age
+		}
+		n.start()
+		check("without children", false)
+		p := n.connect(1, 1, exclusive("a", 1), run("b", 1))
+		p.send(link.Down{Term: 1, Index: 1, Grant: p.renewal()})
+		n.cutOff(p)
+		time.Sleep(time.Second)
+		if age := check("with an exclusive child", true); age != time.Second {
+			t.Errorf("a second after the renewal, the age is %v", age)
+		}
+		time.Sleep(leaseTimes.Soft)
+		check("when the lease has expired", false)
+		n.halt()
+		n.start()
+		if age := check("with adopted children and no orders", true); age < leaseTimes.Fence {
+			t.Errorf("the new agent has never renewed, but the age is %v", age)
+		}
+	})
+}

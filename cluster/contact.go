@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
@@ -202,6 +203,7 @@ func (l *leader) onHello(id string, m sessionNews) {
 	up.Envelope, up.StateKey = l.envelope(m.s.hello)
 	if known, ok := enteredIn(l.n.rep.m, id); ok {
 		up.Follows = known.Boot
+		up.Reported = slices.Contains(m.s.hello.Reported, known.Boot)
 	}
 	// The state looks only at the runs of a new start. If it forgets this one before the command is applied,
 	// in a restore, Follows has the command refused; level 0 has no Follows.

@@ -15,6 +15,9 @@ import (
 //   - When an agent starts again, NodeUp says in Apart whether it may have been disconnected
 //     before. Only a leader that heard from the former agent a moment ago, in its own session,
 //     knows that it was not.
+//   - An agent that ends in order, for an upgrade or a stop, knows whether all its restarts were
+//     acknowledged. If so, later agents of the node name it in their hello, and from level 2 on
+//     NodeUp says Reported. Then nothing is reserved for it, whichever node leads.
 //   - When a lost node is back and has carried out its orders (Obeyed), the command
 //     TypeReturned releases the reserved restarts.
 

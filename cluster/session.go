@@ -172,6 +172,8 @@ func (n *Node) acceptSessions(ctx context.Context) {
 // not lead answers with the leader's address.
 func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 	defer conn.Close()
+	closeAtEnd := context.AfterFunc(ctx, func() { conn.Close() }) // a peer that stalls must not delay Run
+	defer closeAtEnd()
 	stream := link.NewStream(conn)
 	_ = conn.SetReadDeadline(time.Now().Add(helloTimeout))
 	var up link.Up

@@ -136,3 +136,27 @@ func TestRestartedAgentCannotReportMovedChildren(t *testing.T) {
 	h.refused(tree.ErrStale, backAgain("n1", 2)) // does not end it early
 	h.budget(0, 2, false)
 }
+
+// TestAgentThatReportedEverything: from level 2 on, no restarts stay reserved for an agent that ended
+// with all its restarts reported, whether its node was lost meanwhile or not.
+func TestAgentThatReportedEverything(t *testing.T) {
+	for level, held := range []int{2, 2, 0} {
+		for _, wasLost := range []bool{false, true} {
+			h, ref := lending(t)
+			if level > 0 {
+				h.must(raiseTo(level))
+			}
+			if wasLost {
+				h.must(apart("n1", 1))
+				h.placeAll("n2")
+			}
+			up := nodeUp("n1", 2, ref)
+			up.Up.Apart, up.Up.Reported = true, true
+			if err := up.Lower(level); err != nil { // as the leader does
+				t.Fatal(err)
+			}
+			h.must(up)
+			h.budget(0, held, false)
+		}
+	}
+}

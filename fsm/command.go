@@ -117,6 +117,9 @@ type NodeUp struct {
 	Ephemeral []byte `cbor:"8,keyasint,omitempty" level:"1"`
 	// Worker: it is a worker node.
 	Worker bool `cbor:"9,keyasint,omitempty" level:"1"`
+	// Reported: the agent of the start in Follows has ended, and every restart that it made while
+	// disconnected is in the log. No restarts need to be reserved for it, whatever Apart says.
+	Reported bool `cbor:"10,keyasint,omitempty" level:"2"`
 }
 
 // NodeRef names a node since one of its starts. It is for lost, fenced, left, drain and returned

@@ -115,14 +115,15 @@ func (s *state) nodeUp(in *NodeUp) Result {
 		s.recordNode(n, "node.restarted")
 	}
 	res.Decisions = append(res.Decisions, s.tellNodes()...)
+	unreported := !in.Reported || s.level < 2 // the previous agent may have made restarts that the log lacks
 	if old != nil && old.Boot != n.Boot && (old.State == NodeAlive || old.Unfenced()) {
 		res.Decisions = append(res.Decisions, s.eachTree(tree.NodeLost{
 			Node: n.ID, Reason: string(say("agent-restarted")), Keep: in.Lives, Restarted: true,
-			Apart: in.Apart && old.State == NodeAlive, // otherwise this has been known since the node was lost
+			Apart: in.Apart && unreported && old.State == NodeAlive, // otherwise this has been known since the node was lost
 		})...)
 	}
 	if old != nil && old.Boot != n.Boot {
-		s.void(n.ID, true)
+		s.void(n.ID, unreported)
 	}
 	return res
 }

@@ -52,6 +52,9 @@ type Hello struct {
 	Hold int `cbor:"hold,omitempty"`
 	// Lineage tells a copy of the node's data dir from the original.
 	Lineage lineage.Lineage `cbor:"lineage,omitzero"`
+	// Reported lists earlier starts of the node (Node.Boot) whose agent ended in order, after the leader
+	// had acknowledged every restart that the agent made while it was disconnected.
+	Reported []string `cbor:"reported,omitempty"`
 	// Key is the node's public key. Ephemeral is one whose private half is only in the memory of this start.
 	Key       []byte `cbor:"key,omitempty"`
 	Ephemeral []byte `cbor:"ephemeral,omitempty"`

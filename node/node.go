@@ -305,7 +305,7 @@ func (n *Node) openAgent() (err error) {
 	n.agent, err = agent.New(agent.Config{
 		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Placed: n.placed, Dial: n.connect,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
-		Seed: n.self.BootSeq, End: n.endChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
+		Reported: readReported(n.dir), Seed: n.self.BootSeq, End: n.endChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})
 	if err != nil {
 		return err

@@ -15,29 +15,32 @@ type part struct {
 	run  func(context.Context) error
 	// leave is called just before the part ends, if the node leaves the others; nil: nothing.
 	leave func()
+	// early: in a handover the part ends before the agent, whatever its place in the order.
+	early bool
 }
 
 // parts lists the parts in the order in which they start. They end in the opposite order, each
-// when all below it have ended, because these need it until then.
+// when all below it have ended, because these need it until then. In a handover to another
+// agent, the early ones end first (handover.go).
 func (n *Node) parts() []part {
 	return []part{
 		// The others are told that the node goes when there is nothing left on it.
 		{name: "gossip", run: n.gossip.Run, leave: func() { _ = n.gossip.Leave(0) }},
 		// The agent's last report, of how the children ended, goes through the cluster.
 		{name: "cluster", run: n.cluster.Run},
-		{name: "peers", run: func(ctx context.Context) error { return n.others.run(ctx, n.self.ID, n.gossip.Members) }},
+		{name: "peers", early: true, run: func(ctx context.Context) error { return n.others.run(ctx, n.self.ID, n.gossip.Members) }},
 		// Whoever stops the node may ask it for status and logs until the last child has ended.
-		{name: "api", run: func(ctx context.Context) error { return n.api.Run(ctx, n.apiListeners...) }},
+		{name: "api", early: true, run: func(ctx context.Context) error { return n.api.Run(ctx, n.apiListeners...) }},
+		{name: "status", early: true, run: n.showStatus}, // also of children that are ending
 		// The agent stops the children through it. What is left when it ends itself, it kills.
-		{name: "status", run: n.showStatus}, // also of children that are ending
 		{name: "runner", run: n.runTable, leave: n.dropPort},
 		n.relayPart(),
-		{name: "agent", run: n.agent.Run},
+		{name: agentPart, run: n.runAgent},
 		// The agent passes on what it finds.
-		{name: "health", run: n.health.Run},
-		{name: "notify", run: n.notify},
-		{name: "address", run: n.watchAddress},
-		{name: "stop time", run: func(ctx context.Context) error { n.learnStopTime(ctx); <-ctx.Done(); return nil }},
+		{name: "health", early: true, run: n.health.Run},
+		{name: "notify", early: true, run: n.notify},
+		{name: "address", early: true, run: n.watchAddress},
+		{name: "stop time", early: true, run: func(ctx context.Context) error { n.learnStopTime(ctx); <-ctx.Done(); return nil }},
 	}
 }
 
@@ -45,7 +48,8 @@ func (n *Node) parts() []part {
 //
 // If ctx ends, the children stop first, then the agent tells the leader, and then the node leaves
 // the others. Otherwise the children go on, and the leader is told that the next agent follows at
-// once.
+// once. In that case the process must exit when Run returns: parts that were too slow to end may
+// still run.
 func (n *Node) Run(ctx context.Context) error {
 	n.log.Info("node runs", "id", n.self.ID, "cluster", n.settings.ClusterID, "gossip", n.self.Gossip,
 		"cluster_port", n.self.Address, "api", n.self.API)
@@ -59,7 +63,11 @@ func (n *Node) Run(ctx context.Context) error {
 	n.stops.Store(!stay)
 	n.log.Info("node stops", "children_stay", stay, "children", len(n.table.Live()))
 	removed := n.removed()
-	return errors.Join(removed, all.stop(!stay), n.close())
+	if stay {
+		return errors.Join(removed, n.newHandover().run(all))
+	}
+	all.stop()
+	return errors.Join(removed, all.err(), n.close())
 }
 
 // wait returns when the node must end, and tells whether its children stay for another agent.
@@ -107,10 +115,17 @@ func (n *Node) endChildren() {
 // running are the parts that have been started.
 type running struct {
 	ended chan struct{} // capacity 1: one of them has ended
-	stops []func(leave bool)
+	parts []startedPart
 
 	mu   sync.Mutex
 	errs []error // in the order in which parts failed
+}
+
+// startedPart is a part with the means to end it.
+type startedPart struct {
+	part
+	cancel context.CancelFunc
+	done   chan struct{} // closed when it has ended
 }
 
 func startParts(ctx context.Context, parts []part) *running {
@@ -129,13 +144,7 @@ func (all *running) start(ctx context.Context, p part) {
 		defer close(done)
 		all.end(p, p.run(ctx))
 	}()
-	all.stops = append(all.stops, func(leave bool) {
-		if leave && p.leave != nil {
-			p.leave()
-		}
-		cancel()
-		<-done
-	})
+	all.parts = append(all.parts, startedPart{p, cancel, done})
 }
 
 func (all *running) end(p part, err error) {
@@ -150,10 +159,20 @@ func (all *running) end(p part, err error) {
 	}
 }
 
-// stop ends the parts, the last one first, and returns why any of them failed.
-func (all *running) stop(leave bool) error {
-	for _, stop := range slices.Backward(all.stops) {
-		stop(leave)
+// stop ends the parts of a node that leaves the others, the last one first.
+func (all *running) stop() {
+	for _, p := range slices.Backward(all.parts) {
+		if p.leave != nil {
+			p.leave()
+		}
+		p.cancel()
+		<-p.done
 	}
+}
+
+// err returns why parts have failed so far.
+func (all *running) err() error {
+	all.mu.Lock()
+	defer all.mu.Unlock()
 	return errors.Join(all.errs...)
 }

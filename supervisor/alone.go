@@ -40,6 +40,11 @@ import (
 //     remembers a few former lives of a child, and first those on nodes for which restarts are
 //     reserved. Any other node restarts none of them except for the latest, and has reported what
 //     it did.
+//     There is one exception, from level 2 on: the agent ended in order, and the leader had
+//     acknowledged every restart that it made (fsm.NodeUp.Reported). These restarts are charged,
+//     and the agent makes no more. The next agent inherits no delegated restarts: it gets new ones
+//     with its orders, computed from a window that has these charges, so 1 holds for it. Then
+//     NodeLost comes without Apart and Returned without Unreported, and nothing stays reserved.
 //  4. The child may leave a healthy node without the node knowing it: when the log answers an end
 //     that the node has reported and believes to be unanswered. A node itself answers such an end
 //     only if the log would certainly restart the life on this node (Sure). If the life had to

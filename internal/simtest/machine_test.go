@@ -28,11 +28,12 @@ type machine struct {
 	disk     *raftstore.Mem
 	seq      uint64 // starts so far, as its disk says
 	lineage  lineage.Lineage
-	boots    int    // starts so far
-	newest   uint64 // the highest seq before an older disk was put back; 0: none was
-	first    bool   // it begins the cluster
-	cluster  string // id of its cluster
-	twin     bool   // a copy of another: its starts have names of their own
+	reported []string // starts whose agent ended with all restarts reported; with mu of sim
+	boots    int      // starts so far
+	newest   uint64   // the highest seq before an older disk was put back; 0: none was
+	first    bool     // it begins the cluster
+	cluster  string   // id of its cluster
+	twin     bool     // a copy of another: its starts have names of their own
 	mute     atomic.Bool
 	damaged  atomic.Bool // its replica was made to differ
 	p        *process    // nil while it is down
@@ -225,6 +226,20 @@ func (m *machine) stop() {
 		time.Sleep(2 * decide.TimesOf(m.s.opt.profile).Election)
 	}
 	m.crash()
+}
+
+// handOver ends the node's process as an upgrade does: first its agent, then its leadership.
+// The keeper and the children go on.
+func (m *machine) handOver() {
+	p := m.p
+	m.s.notef("hand over %s", m.name)
+	p.announceReturn()
+	p.agent()
+	<-p.over
+	p.leaving.Store(true)
+	p.cancel()
+	time.Sleep(decide.TimesOf(m.s.opt.profile).Election)
+	m.end("exec", (*process).die)
 }
 
 // gate holds up those who pass while it is shut.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -43,6 +44,8 @@ type process struct {
 	gone    chan struct{} // closed when it is dead, and nothing of it reaches anybody
 	bury    sync.Once
 	leaving atomic.Bool // it ends in peace
+
+	announceReturn func() // Agent.Return
 
 	health chan link.Health // what its checks of itself say
 
@@ -166,19 +169,28 @@ func (p *process) run() {
 	agentCtx, p.agent = context.WithCancel(ctx)
 	table, labels := p.table(ctx)
 	p.openPorts(ctx)
+	s.mu.Lock()
+	reported := slices.Clone(p.m.reported)
+	s.mu.Unlock()
 	a, err := agent.New(agent.Config{
 		Node: p.self(), Labels: labels, Runner: table, Ports: p.ports, Dial: p.dial, Silence: times.Hush(), Alone: times.Alone, End: p.endChildren,
 		Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence}, Clock: p.m.clock, Health: p.health,
-		Seed: s.opt.seed + p.m.seq, Logger: s.log.With("node", p.m.name+"."+p.boot, "part", "agent"),
+		Reported: reported, Seed: s.opt.seed + p.m.seq, Logger: s.log.With("node", p.m.name+"."+p.boot, "part", "agent"),
 	})
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	p.announceReturn = a.Return
 	s.wg.Go(func() { p.ended("gossip", p.gossip.Run(ctx)) })
 	s.wg.Go(func() { p.ended("cluster", p.node.Run(ctx)) })
 	s.wg.Go(func() {
 		defer close(p.over)
 		p.ended("agent", a.Run(agentCtx))
+		if a.AllReported() && !p.dead.Load() {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			p.m.reported = append(p.m.reported, p.boot)
+		}
 	})
 }
 
