@@ -280,6 +280,33 @@ func (v View) Awaits(name string) []Awaited {
 	return all
 }
 
+// HeldUpBy returns the trees that must stop before a child can restart, sorted: those that come after
+// the child, directly or through other trees, and still have children that are stopping.
+func (v View) HeldUpBy(path string) []string {
+	t := v.s.trees[tree.TreeName(path)]
+	if t == nil {
+		return nil
+	}
+	var todo, stopping []string
+	for _, at := range t.HeldUpAt(path) {
+		todo = append(todo, v.s.graph.followers[t.Name()][at]...)
+	}
+	seen := make(map[string]bool)
+	for i := 0; i < len(todo); i++ {
+		name := todo[i]
+		if seen[name] {
+			continue
+		}
+		seen[name] = true
+		if v.s.trees[name].Ending() {
+			stopping = append(stopping, name)
+		}
+		todo = append(todo, v.s.graph.next(name)...)
+	}
+	slices.Sort(stopping)
+	return stopping
+}
+
 // Circle returns the error that an apply of the spec would get because it comes after itself by
 // way of other trees; nil if it does not.
 func (v View) Circle(spec *tree.Spec) error { return v.s.refuseCycle(spec, nil) }

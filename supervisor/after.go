@@ -203,6 +203,21 @@ func (t *Tree) obstructed(n *node, b tree.Epoch) bool {
 	return false
 }
 
+// HeldUpAt returns the paths, at or above a child, whose dependent trees must stop before the child
+// can restart. It is empty if the child does not wait for a dependent tree.
+func (t *Tree) HeldUpAt(path string) (paths []string) {
+	n := t.byPath[path]
+	if n == nil || n.worker() && !n.waits() && n.life.Phase != tree.PhasePending {
+		return nil
+	}
+	for x, b := n, n.began(); x != nil; x = x.parent {
+		if x.began() == b && t.obstructed(x, b) {
+			paths = append(paths, x.path)
+		}
+	}
+	return paths
+}
+
 // NotUp says why a path of this tree is not up; missing is true if there is no such path.
 func (t *Tree) NotUp(path string) (why string, missing bool) {
 	n := t.byPath[path]
