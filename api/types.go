@@ -208,6 +208,8 @@ type Why struct {
 	Waiting *Waiting `json:"waiting,omitempty"`
 	// WaitsFor lists, for a child that may not start yet, what its tree has to wait for.
 	WaitsFor []Awaited `json:"waits_for,omitempty"`
+	// HeldUpBy lists the trees that come after the child and must stop before it can restart.
+	HeldUpBy []string `json:"held_up_by,omitempty"`
 }
 
 // Waiting is why a child has no node.

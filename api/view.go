@@ -376,6 +376,7 @@ func (p *picture) why(path string) (Why, error) {
 	if p.waitingFor(st) != "" || st.Supervisor && path == t.Name() {
 		w.WaitsFor = p.awaits(t.Name())
 	}
+	w.HeldUpBy = p.v.HeldUpBy(path)
 	if r, waits := decide.Explain(p.v, path); waits {
 		w.Waiting = &Waiting{Why: p.names.text(r.Why), Refusals: []Refusal{}}
 		for _, no := range r.Refusals {

@@ -63,6 +63,9 @@ func obstacles(w io.Writer, y api.Why, s Style) {
 		fmt.Fprintln(w, "\nits tree waits for others, and nothing in it starts before they are up:")
 		awaited(w, "  ", y.WaitsFor)
 	}
+	if len(y.HeldUpBy) > 0 {
+		fmt.Fprintf(w, "\nit restarts when the trees that come after it have stopped, which can take their grace: %s\n", Clean(strings.Join(y.HeldUpBy, ", ")))
+	}
 	if y.Waiting != nil {
 		fmt.Fprintf(w, "\nit waits for a node: %s\n", Clean(y.Waiting.Why))
 		t := table{style: s, head: []string{"NODE", "REFUSES IT BECAUSE"}}
