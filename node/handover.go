@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -49,8 +48,8 @@ func (h handover) run(all *running) error {
 	agent := all.parts[slices.IndexFunc(all.parts, func(p startedPart) bool { return p.name == agentPart })]
 	agent.cancel()
 	<-agent.done // it waits at most a second for the leader
-	err := h.finish(all)
-	return errors.Join(all.err(), err)
+	h.finish(all)
+	return all.err()
 }
 
 // prepare ends the early parts and waits for a fresh lease, for at most prepareTime.
@@ -90,7 +89,7 @@ func (h handover) finishTime() time.Duration {
 }
 
 // finish ends the remaining parts and closes the node's files and ports, for at most finishTime.
-func (h handover) finish(all *running) error {
+func (h handover) finish(all *running) {
 	limit := h.finishTime()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
@@ -107,16 +106,12 @@ func (h handover) finish(all *running) error {
 	}
 	if len(slow) > 0 {
 		h.log.Warn("handing over without waiting for parts that have not ended", "parts", slow, "waited", limit)
-		return nil
+		return
 	}
-	closed := make(chan error, 1)
-	go func() { closed <- h.close() }()
-	select {
-	case err := <-closed:
-		return err
-	case <-ctx.Done():
+	closing := all.start(ctx, part{name: "close", run: func(context.Context) error { return h.close() }})
+	defer closing.cancel()
+	if !closing.await(ctx) {
 		h.log.Warn("handing over without waiting for the node's files to be closed", "waited", limit)
-		return nil
 	}
 }
 

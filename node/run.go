@@ -131,20 +131,20 @@ type startedPart struct {
 func startParts(ctx context.Context, parts []part) *running {
 	all := &running{ended: make(chan struct{}, 1)}
 	for _, p := range parts {
-		all.start(ctx, p)
+		all.parts = append(all.parts, all.start(ctx, p))
 	}
 	return all
 }
 
 // start starts one part. It does not end with ctx: stop ends the parts one by one.
-func (all *running) start(ctx context.Context, p part) {
+func (all *running) start(ctx context.Context, p part) startedPart {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		all.end(p, p.run(ctx))
 	}()
-	all.parts = append(all.parts, startedPart{p, cancel, done})
+	return startedPart{p, cancel, done}
 }
 
 func (all *running) end(p part, err error) {
