@@ -48,12 +48,12 @@ func TestStateOfAnotherCluster(t *testing.T) {
 				h.must()
 			}
 			there := &harness{failer: t, m: New()}
-			there.must(initial("new", 7), nodeUp("n1", 3), nodeUp("n2", 1), applyTree(treeOf("shop", "a")), raiseTo(1))
+			there.must(initial("new", 7), nodeUp("n1", 3), nodeUp("n2", 1), applyTree(treeOf("shop", "a")), raiseTo(MaxLevel))
 			there.placeAll("n1")
 			there.must(pauseNode("n2", time.Hour))
 			next := &harness{failer: t, m: moved(t, h.snapshot(), there.m), index: h.index + 2}
 			next.m.View(func(v View) {
-				if v.ClusterID() != "new" || v.Generation() != 8 || v.Level() != 1 || v.Clock() != time.Duration(h.index)*time.Second {
+				if v.ClusterID() != "new" || v.Generation() != 8 || v.Level() != MaxLevel || v.Clock() != time.Duration(h.index)*time.Second {
 					t.Errorf("cluster %s, generation %d, level %d, clock %v", v.ClusterID(), v.Generation(), v.Level(), v.Clock())
 				}
 				if v.Tree("shop") != nil || v.Quarantine() != v.Clock()+time.Minute {
