@@ -11,7 +11,6 @@ import (
 	"runtime"
 	"sync"
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -22,9 +21,6 @@ import (
 
 // Word is the first argument of a relay. Its folder, its number and that of the relay before it follow.
 const Word = "relay"
-
-// After startTime a relay needs little of the binary that its start has read.
-const startTime = 2 * time.Second
 
 // MaybeRelay makes this process a relay if it was started as one, and then does not return. main calls it early.
 func MaybeRelay() {
@@ -50,7 +46,6 @@ func serve(dir, number, after string) error {
 		return err
 	}
 	helpers.Go(func() { followLoad(ctx) })
-	time.AfterFunc(startTime, watcher.GiveBack)
 	n := newNetwork()
 	if after != "0" {
 		if err := n.inherit(after + ".sockets"); err != nil {
