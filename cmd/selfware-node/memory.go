@@ -6,8 +6,6 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
-
-	"github.com/selfware/selfware/keeper/watcher"
 )
 
 const (
@@ -17,12 +15,10 @@ const (
 	// look it is calm: heartbeats and gossip take that.
 	tendEvery = 2 * time.Second
 	calmBytes = 2 << 20
-	// binaryAge is how often a calm agent gives back the pages of its binary.
-	binaryAge = time.Minute
 )
 
 // tendMemory keeps the agent small until ctx ends. When its start or a burst of work is over, it gives back
-// the heap that this has needed, which Go would do only over minutes, and the code.
+// the heap that this has needed, which Go would do only over minutes.
 func tendMemory(ctx context.Context) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(agentGC)
@@ -35,14 +31,11 @@ func tendMemory(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-look.C:
+		case <-look.C:
 			metrics.Read(samples)
-			heap, binary := w.due(now, samples[0].Value.Uint64(), samples[1].Value.Uint64())
-			if heap {
+			due := w.shouldFreeHeap(samples[0].Value.Uint64(), samples[1].Value.Uint64())
+			if due {
 				debug.FreeOSMemory()
-			}
-			if binary {
-				watcher.GiveBack()
 			}
 		}
 	}
@@ -50,23 +43,22 @@ func tendMemory(ctx context.Context) {
 
 // workload tells bursts of work from calm, by the bytes that are allocated.
 type workload struct {
-	allocated uint64    // until the last look
-	inBursts  uint64    // since the heap was last given back
-	binaryAt  time.Time // when the binary was
+	allocated uint64 // until the last look
+	inBursts  uint64 // since the heap was last given back
 }
 
-// due tells what to give back now. The heap is, only after as much work as has caused a collection or two anyway.
-func (w *workload) due(now time.Time, allocated, live uint64) (heap, binary bool) {
+// shouldFreeHeap reports whether to return unused heap to the kernel now. That is worth it once a burst
+// is over, and only after as much work as has caused a collection or two anyway.
+func (w *workload) shouldFreeHeap(allocated, live uint64) bool {
 	since := allocated - w.allocated
-	if w.allocated = allocated; since >= calmBytes {
+	w.allocated = allocated
+	if since >= calmBytes {
 		w.inBursts += since
-		return false, false
+		return false
 	}
-	if heap = w.inBursts > live/2; heap {
-		w.inBursts = 0
+	if w.inBursts <= live/2 {
+		return false
 	}
-	if binary = now.Sub(w.binaryAt) >= binaryAge; binary {
-		w.binaryAt = now
-	}
-	return heap, binary
+	w.inBursts = 0
+	return true
 }
