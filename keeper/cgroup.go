@@ -127,6 +127,9 @@ func (g *cgroups) tidy() {
 
 // recall finds the folders that no child uses, after an upgrade.
 func (g *cgroups) recall(busy map[string]bool) {
+	if g.base == "" {
+		return // the pattern would match in the working directory
+	}
 	each, _ := filepath.Glob(filepath.Join(g.base, "[0-9]*"))
 	for _, path := range each {
 		if !busy[path] {

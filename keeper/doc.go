@@ -44,7 +44,8 @@
 //     it stops none within 5 s, the keeper does it. See stop.go.
 //   - Memory runs out: the kernel prefers children to keeper and agent, and their exits say why (oom.go).
 //   - The disk hangs: forks wait for it, since they are recorded. Signals, reaping and deadlines do
-//     not.
+//     not, because keeper and watcher lock their memory (memory.go). If the kernel refuses that, the
+//     keeper logs a warning and goes on.
 //   - A file system hangs at exec: all forks and upgrades wait, and so does garbage collection.
 //
 // For upgrades, see upgrade.go.

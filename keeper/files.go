@@ -25,7 +25,7 @@ type file struct {
 type files struct {
 	pins atomic.Int32 // calls of fetch without their release
 
-	mu       sync.Mutex // may be taken under procs.mu
+	mu       sync.Mutex // not taken under procs.mu while deadlines are watched: files are closed under it
 	unparked map[*file]bool
 	parked   map[*file]bool // those without an fd
 	dropped  []int          // for the parking thread to close
@@ -103,7 +103,7 @@ func (s *files) park() error {
 		}
 	}
 	for more {
-		s.mu.Lock() // for one batch only: a deadline may wait for who waits here
+		s.mu.Lock() // for one batch only: messages of the agent wait meanwhile
 		more = s.pins.Load() == 0 && s.parkBatch() && len(s.unparked) > 0
 		s.mu.Unlock()
 	}

@@ -158,7 +158,7 @@ func (k *Keeper) forkAgent() error {
 	argv := k.cfg.Agent
 	env := slices.DeleteFunc(os.Environ(), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains(ofManager, name)
+		return slices.Contains(ofManager, name) || name == privateLockKey
 	})
 	attr := syscall.ProcAttr{
 		// The connection is descriptor 3.

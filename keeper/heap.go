@@ -5,8 +5,6 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
-
-	"github.com/selfware/selfware/keeper/watcher"
 )
 
 const (
@@ -43,13 +41,14 @@ func (h *heap) size() uint64 {
 	return h.sample[0].Value.Uint64()
 }
 
-// collect collects garbage if there is much.
-func (h *heap) collect() {
+// collect collects garbage if there is much, and reports whether it did.
+func (h *heap) collect() bool {
 	if h.size() < 2*h.used+heapSlack {
-		return
+		return false
 	}
 	h.run(runtime.GC)
 	h.spare = true
+	return true
 }
 
 // run collects with gc. If Go's own collection were off meanwhile, it would expect a huge heap, and ask for
@@ -75,13 +74,7 @@ func (k *Keeper) rest() time.Duration {
 		return idleTime
 	}
 	k.heap.shrink()
-	k.procs.lock()
-	leased := len(k.procs.leased) > 0 // their deadline must not wait for a page from the disk
-	k.procs.mu.Unlock()
-	if !leased && time.Since(k.gaveBack) >= heapAge {
-		k.gaveBack = time.Now()
-		watcher.GiveBack()
-	}
+	k.relockMemory()
 	k.worked = time.Time{}
 	return heapAge
 }

@@ -108,9 +108,10 @@ type Keeper struct {
 	stop    stop
 	upgrade *request
 
-	heap     heap
-	worked   time.Time // when the main thread was last woken; zero: it has rested since
-	gaveBack time.Time // the pages of the binary
+	heap    heap
+	worked  time.Time // when the main thread was last woken; zero: it has rested since
+	relock  bool      // memory is locked, but new mappings are not: see relockMemory
+	ipcLock lockCapability
 }
 
 // Run runs the keeper until the node has ended, and returns its exit code. The end of ctx asks the
@@ -153,6 +154,7 @@ func open(c Config) (*Keeper, error) {
 	k := &Keeper{
 		cfg: c, log: c.Logger, wake: make(chan struct{}, 1), forked: make(chan struct{}, 1),
 		requests: make(chan *request), due: time.NewTimer(0), hidden: hideFiles(), terminal: HasTerminal(),
+		ipcLock: withholdLockCapability(),
 	}
 	if k.log == nil {
 		k.log = slog.New(slog.DiscardHandler)
@@ -164,6 +166,15 @@ func open(c Config) (*Keeper, error) {
 	if k.null, err = os.OpenFile(os.DevNull, os.O_RDWR, 0); err != nil {
 		return nil, fmt.Errorf("cannot open %s: %v", os.DevNull, err)
 	}
+	// After an upgrade, exclusive children are running. Their deadline must be watched before
+	// anything is read from a disk or written to the log.
+	k.heap.own()
+	k.threads.Go(k.procs.watch)
+	var live map[int]uint64
+	if inherited != nil {
+		live = k.inheritChildren(inherited)
+	}
+	k.lockMemory()
 	if err := os.MkdirAll(c.run(""), 0o750); err != nil {
 		return nil, fmt.Errorf("cannot create the run folder: %v", err)
 	}
@@ -173,7 +184,7 @@ func open(c Config) (*Keeper, error) {
 	k.manager = openManager(k.log)
 	if inherited != nil {
 		k.manager.isReloading()
-		k.inherit(inherited)
+		k.inheritRecord(inherited, live)
 		return k, nil
 	}
 	if k.record, err = leftover.Open(c.run(""), c.BootID, k.log); err != nil {
@@ -191,16 +202,11 @@ func open(c Config) (*Keeper, error) {
 
 // run is the loop of the main thread.
 func (k *Keeper) run(ctx context.Context) int {
-	k.heap.own()
 	k.threads.Go(k.reapAll)
-	k.threads.Go(k.procs.watch)
 	k.threads.Go(k.manager.run)
 	k.groups.countMemory()
 	k.note("keeper.pid", os.Getpid())
 	k.startWatcher()
-	if !k.swept { // there are no children yet, whose deadline would wait for a disk
-		watcher.GiveBack()
-	}
 	if len(k.cfg.Agent) > 0 {
 		k.acceptUpgrades()
 	}
@@ -216,7 +222,9 @@ func (k *Keeper) run(ctx context.Context) int {
 	for {
 		k.doWork()
 		k.keepWatcher()
-		k.heap.collect()
+		if k.heap.collect() {
+			k.relockMemory()
+		}
 		if code, over := k.checkAgent(); over {
 			k.finish()
 			return code

@@ -199,7 +199,7 @@ func costOf(t *testing.T, pid int) (c cost) {
 	for line := range strings.Lines(string(text)) {
 		f := strings.Fields(line)
 		switch f[0] {
-		case "VmRSS:":
+		case "RssAnon:":
 			c.kib, _ = strconv.Atoi(f[1])
 		case "Threads:":
 			c.threads, _ = strconv.Atoi(f[1])

@@ -46,8 +46,9 @@ type proc struct {
 }
 
 // procs is the state that the threads of a keeper share. It kills exclusive processes at their
-// deadline, which must not be late. So nothing under mu waits for a disk or for another process,
-// and nothing makes Go's runtime stop this thread for a fork or an exec: see heap.
+// deadline, which must not be late. So nothing under mu waits for a disk or for another process: no
+// line is logged there, and no file of a child is closed. The memory of the process is locked
+// (memory.go), and nothing makes Go's runtime stop this thread for a fork or an exec (heap.go).
 type procs struct {
 	timer  int    // timerfd, of CLOCK_BOOTTIME
 	marker string // of the keeper, see leftover.Head
@@ -163,29 +164,29 @@ func (l *procs) annotate(c *proc, note []byte) {
 	c.note = note
 }
 
-// forget removes a process if it has ended. Under mu.
-func (l *procs) forget(c *proc) {
+// forget removes a process if it has ended, and returns its files for the caller to drop. Under mu.
+func (l *procs) forget(c *proc) (unused []*file) {
 	if !c.ended {
-		return
+		return nil
 	}
 	delete(l.byKey, c.key)
 	l.notes -= len(c.note)
-	l.files.drop(c.kept...)
-	c.kept = nil
+	unused, c.kept = c.kept, nil
+	return unused
 }
 
-// store stores a descriptor for the next agent, in place of one with the same name. Under mu.
-func (l *procs) store(name string, fds []int) {
+// store stores a file for the next agent, in place of one with the same name. It returns the files
+// that are not stored, for the caller to drop. Under mu.
+func (l *procs) store(name string, files []*file) (unused []*file) {
 	if old, ok := l.stored[name]; ok {
-		l.files.drop(old)
-		l.files.closeDropped() // the next child may need its port
+		unused = append(unused, old)
 		delete(l.stored, name)
 	}
-	if len(fds) != 1 || len(l.stored) >= maxStored {
-		closeAll(fds)
-		return
+	if len(files) != 1 || len(l.stored) >= maxStored {
+		return append(unused, files...)
 	}
-	l.stored[name] = l.files.add(fds[0])[0]
+	l.stored[name] = files[0]
+	return unused
 }
 
 // send sends a message to the agent, if there is one. Under mu, so that messages about one process

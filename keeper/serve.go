@@ -17,11 +17,12 @@ func (k *Keeper) serve(fd int) {
 		old.Shut()
 	}
 	k.procs.conn = conn
-	for _, m := range k.work {
-		closeAll(m.FDs)
-	}
+	dropped := k.work
 	k.work = nil
 	k.procs.mu.Unlock()
+	for _, m := range dropped {
+		closeAll(m.FDs)
+	}
 	k.threads.Go(func() { k.listen(conn) })
 }
 
@@ -49,13 +50,7 @@ func (k *Keeper) listen(conn *wire.Conn) {
 			k.attach(conn)
 			continue
 		}
-		k.procs.lock()
-		if k.procs.conn == conn {
-			k.handle(m)
-		} else {
-			closeAll(m.FDs)
-		}
-		k.procs.mu.Unlock()
+		k.receive(conn, m)
 	}
 	k.procs.lock()
 	if k.procs.conn == conn {
@@ -64,6 +59,32 @@ func (k *Keeper) listen(conn *wire.Conn) {
 	k.procs.mu.Unlock()
 	conn.Close()
 	poke(k.wake)
+}
+
+// receive handles a message, unless another agent has taken over. Files are closed outside procs.mu,
+// because a child can store any file, and closing it may wait for a disk.
+func (k *Keeper) receive(conn *wire.Conn, m *wire.Message) {
+	var files []*file
+	if m.Op != wire.Spawn && len(m.FDs) > 0 {
+		files, m.FDs = k.procs.files.add(m.FDs...), nil
+	}
+	k.procs.lock()
+	current := k.procs.conn == conn
+	if current {
+		files = k.handle(m, files)
+	}
+	k.procs.mu.Unlock()
+	if !current {
+		closeAll(m.FDs)
+	}
+	if len(files) == 0 && m.Op != wire.Store {
+		return
+	}
+	k.procs.files.drop(files...)
+	if m.Op == wire.Store && len(files) > 0 {
+		k.procs.files.closeDropped() // the next child may need the port of a socket
+	}
+	k.tidyFilesSoon()
 }
 
 // attach gives a new agent all that the keeper has.
@@ -92,13 +113,11 @@ func (k *Keeper) tidyFilesSoon() {
 	}
 }
 
-// handle does what m asks for. Under mu.
-func (k *Keeper) handle(m *wire.Message) {
+// handle does what m asks for. files came with m. It returns the files that are no longer needed.
+// Under mu.
+func (k *Keeper) handle(m *wire.Message, files []*file) (unused []*file) {
 	l := k.procs
 	c := l.byKey[m.Key]
-	if m.Op != wire.Spawn && m.Op != wire.Store {
-		closeAll(m.FDs)
-	}
 	switch m.Op {
 	case wire.Running:
 		l.ran, l.ever = true, true
@@ -109,8 +128,7 @@ func (k *Keeper) handle(m *wire.Message) {
 	case wire.Hold:
 		l.hold(time.Duration(m.Number))
 	case wire.Store:
-		l.store(m.Key, m.FDs)
-		k.tidyFilesSoon()
+		return l.store(m.Key, files)
 	case wire.StopTime:
 		l.stopTime = time.Duration(m.Number)
 	case wire.Status:
@@ -119,7 +137,7 @@ func (k *Keeper) handle(m *wire.Message) {
 		l.lastWord = string(m.Note[:min(len(m.Note), maxLastWord)])
 	}
 	if c == nil {
-		return // the message is not about a process
+		return files // the message is not about a process
 	}
 	switch m.Op {
 	case wire.Signal, wire.Stop:
@@ -133,9 +151,9 @@ func (k *Keeper) handle(m *wire.Message) {
 	case wire.Note:
 		l.annotate(c, m.Note)
 	case wire.Forget:
-		l.forget(c)
-		k.tidyFilesSoon()
+		files = append(files, l.forget(c)...)
 	}
+	return files
 }
 
 // signal does what a Signal or a Stop asks for. Under mu.

@@ -23,7 +23,7 @@ const proofTime = time.Second
 
 // request returns the upgrade that led to this state.
 func (s *state) request() *request {
-	r := &request{version: s.Version, former: s.Former, failed: s.Failed}
+	r := &request{version: s.Version, former: s.Former, failed: s.Failed, outcome: s.Outcome}
 	if s.Reply != 0 {
 		file := os.NewFile(uintptr(s.Reply), "request")
 		defer file.Close()
@@ -31,7 +31,8 @@ func (s *state) request() *request {
 			r.conn, _ = conn.(*net.UnixConn)
 		}
 	}
-	if exe, err := os.Executable(); err == nil && s.Failed != "" { // after a rollback the process is named after a descriptor
+	viaProc := s.Failed != "" || s.Outcome != "" // the process is then named after a link in /proc
+	if exe, err := os.Executable(); err == nil && viaProc {
 		_ = os.WriteFile("/proc/self/comm", []byte(filepath.Base(exe)), 0)
 	}
 	return r
@@ -87,9 +88,12 @@ func (k *Keeper) rollBack(why string) {
 	failed := "the new agent " + why
 	k.log.Error("going back to the former binary: " + failed)
 	r := k.upgrade
+	files := fileLimit()
 	err := k.become("/proc/self/fd/"+strconv.Itoa(r.former), &state{Version: r.version, Failed: failed})
 	k.log.Error("cannot execute the former binary; going on with this one", "err", err)
-	k.finishUpgrade(fmt.Errorf("%s; and the former binary cannot be executed: %w", failed, err))
+	err = fmt.Errorf("%s; and the former binary cannot be executed: %w", failed, err)
+	k.restoreFileLimit(files, err)
+	k.finishUpgrade(err)
 }
 
 // finishUpgrade answers the request for an upgrade, when its outcome is known. err says why it has
@@ -114,6 +118,9 @@ func (k *Keeper) finishUpgrade(err error) {
 		}
 		err = errors.New(now)
 		k.log.Warn("the upgrade has failed", "outcome", now)
+	}
+	if r.outcome != "" {
+		err = errors.Join(errors.New(r.outcome), err)
 	}
 	r.answer(err)
 }

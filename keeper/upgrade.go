@@ -37,8 +37,8 @@ import (
 // After that, agents are started until one stays, as ever: there is no second rollback. A keeper
 // with state version 1 passes no descriptor on, so there is no way back to it.
 //
-// If the new binary cannot be executed, nothing changes. If it crashes before it has read the
-// state, the keeper is dead, and so are its children.
+// If the new binary cannot be executed, the keeper goes on with its own (see restoreFileLimit). If the
+// new binary crashes before it has read the state, the keeper is dead, and so are its children.
 
 const (
 	// stateVersions are the versions of state that this binary reads and writes. It prints them
@@ -83,6 +83,7 @@ func Upgrade(dir, binary string) error {
 	if err != nil {
 		return fmt.Errorf("cannot upgrade: %s is no selfware-node that can take over: %w", path, err)
 	}
+	preload(path)
 	conn, err := net.Dial("unix", Socket(dir))
 	if err != nil {
 		return fmt.Errorf("cannot upgrade: the node of %s does not run: %w", dir, err)
@@ -130,6 +131,8 @@ type request struct {
 	late   bool // the new agent did not say so in time
 	// In the former binary, after a rollback: why.
 	failed string
+	// In a binary that has executed itself after a failed exec: the answer.
+	outcome string
 }
 
 func (r *request) answer(err error) {
@@ -241,6 +244,9 @@ type state struct {
 	// Since version 2, which closes Former on exec.
 	Former int    // a descriptor of the binary that wrote this, for a rollback; 0 = none
 	Failed string // this is a rollback, for this reason
+
+	// Outcome is only passed by a binary to itself, so it needs no version: see restoreFileLimit.
+	Outcome string `json:",omitempty"`
 }
 
 type lifeState struct {
@@ -274,11 +280,36 @@ func (c *lifeState) family() family {
 // that fails.
 func (k *Keeper) execute() {
 	r := k.upgrade
+	files := fileLimit()
 	err := k.try(r)
 	k.log.Error("cannot execute the new binary; going on with this one", "binary", r.path, "err", err)
+	err = fmt.Errorf("cannot execute %s: %w; the node goes on as it was", r.path, err)
+	k.restoreFileLimit(files, err)
 	k.upgrade = nil
-	r.answer(fmt.Errorf("cannot execute %s: %w; the node goes on as it was", r.path, err))
+	r.answer(err)
 	k.due.Reset(0)
+}
+
+// fileLimit returns the limit of open files of this process.
+func fileLimit() (limit unix.Rlimit) {
+	_ = unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) // it cannot fail with these arguments
+	return limit
+}
+
+// restoreFileLimit restores the limit of open files after a failed exec. before is the limit that the
+// keeper had, and outcome is the answer to the request for the upgrade.
+//
+// Go raises that limit at the start of a program, and gives children the original one. syscall.Exec goes
+// back to the original limit for good, even if it fails. Only a new start of the program brings back both
+// the raised limit and the original one for children. So the keeper executes its own binary again, and
+// then this function does not return.
+func (k *Keeper) restoreFileLimit(before unix.Rlimit, outcome error) {
+	if fileLimit() == before {
+		return
+	}
+	err := k.become("/proc/self/exe", &state{Version: newestOf(stateVersions), Outcome: outcome.Error()})
+	_ = unix.Setrlimit(unix.RLIMIT_NOFILE, &before) // the hard limit has not changed
+	k.log.Warn("cannot execute this binary again: until the node is restarted, new children inherit the keeper's limit of open files", "limit", before.Cur, "err", err)
 }
 
 // try executes the new binary, and passes it a descriptor of this one for a rollback, if its
@@ -342,6 +373,8 @@ func (k *Keeper) become(path string, s *state) error {
 		k.score.suspend()
 		defer k.score.resume()
 	}
+	k.ipcLock.passOn()
+	defer k.ipcLock.withhold()
 	return syscall.Exec(path, os.Args, append(os.Environ(), watcher.StateKey+"="+strconv.Itoa(memory)))
 }
 
@@ -412,70 +445,5 @@ func (l *procs) fitVersion2(s *state) {
 		if c.group == "" && l.familyOf(c).Group() != c.pid {
 			l.kill(c)
 		}
-	}
-}
-
-// inherited is the state of the former binary. Inherited sets it.
-var inherited *state
-
-// Inherited tells whether another binary has executed this one in an upgrade, and returns its
-// Config.Words. Run uses the rest of the state.
-func Inherited() (words []string, ok bool, err error) {
-	text := os.Getenv(watcher.StateKey)
-	if text == "" {
-		return nil, false, nil
-	}
-	os.Unsetenv(watcher.StateKey)
-	fd, err := strconv.Atoi(text)
-	if err != nil {
-		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
-	}
-	in := os.NewFile(uintptr(fd), "state")
-	defer in.Close()
-	if _, err := in.Seek(0, io.SeekStart); err != nil {
-		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
-	}
-	s := new(state)
-	if err := json.NewDecoder(in).Decode(s); err != nil || newestOf(strconv.Itoa(s.Version)) == 0 {
-		return nil, true, fmt.Errorf("cannot go on as keeper: state of version %d: %w", s.Version, err)
-	}
-	keepOpen(s.fds(fd), false)
-	inherited = s
-	return s.Words, true, nil
-}
-
-// inherit takes over the state of the former binary.
-func (k *Keeper) inherit(s *state) {
-	k.swept, k.procs.marker = true, s.Head.Marker()
-	live := make(map[int]uint64)
-	k.groups = &cgroups{made: s.Groups}
-	if s.Head.Cgroup != "" {
-		k.groups.base = s.Head.Cgroup
-	}
-	k.procs.lock()
-	defer k.procs.mu.Unlock()
-	k.procs.ever, k.procs.watcher = true, s.Watcher
-	for name, fd := range s.Stored {
-		k.procs.stored[name] = k.procs.files.add(fd)[0]
-	}
-	busy := make(map[string]bool)
-	for _, c := range s.Lives {
-		now := &proc{
-			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: k.procs.files.add(c.Kept...),
-			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.family(),
-		}
-		k.procs.add(now)
-		if !now.ended {
-			live[now.pid], busy[now.group] = now.start, true
-		}
-	}
-	k.groups.recall(busy)
-	if s.Until != 0 {
-		k.procs.hold(s.Until)
-	}
-	k.upgrade = s.request()
-	var err error
-	if k.record, err = leftover.Reopen(k.cfg.run(""), s.Lock, s.Head, live, k.log); err != nil {
-		k.log.Error("cannot go on with the record of processes", "err", err)
 	}
 }

@@ -64,6 +64,8 @@ func (k *Keeper) forkWatcher() error {
 	}
 	k.forking.Lock()
 	defer k.forking.Unlock()
+	k.ipcLock.passOn()
+	defer k.ipcLock.withhold()
 	pid, err := syscall.ForkExec("/proc/self/exe", argv, &syscall.ProcAttr{
 		Files: []uintptr{k.null.Fd(), k.null.Fd(), 2, uintptr(me)},
 		Env:   env,

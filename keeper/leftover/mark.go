@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"strconv"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -32,6 +33,29 @@ func (h Head) mark(pid int) {
 func (h Head) isMarked(pid int) bool {
 	_, hard := lockLimits(pid)
 	return hard != 0 && hard == h.limit()
+}
+
+// killMarked kills the other processes that have the mark, and returns their pids. It reads only
+// files of the kernel, so it waits for no disk. It looks again as long as it finds new processes, for
+// at most maxWait.
+func (h Head) killMarked() map[int]bool {
+	killed := make(map[int]bool)
+	deadline := time.Now().Add(maxWait)
+	for found := true; found && time.Now().Before(deadline); {
+		found = false
+		pids, _ := AllPIDs()
+		for _, pid := range pids {
+			if pid == os.Getpid() || killed[pid] {
+				continue
+			}
+			stat, err := ReadStat(pid)
+			if err == nil && stat.State != 'Z' && h.isMarked(pid) {
+				killExactly(pid, stat.Start)
+				killed[pid], found = true, true
+			}
+		}
+	}
+	return killed
 }
 
 // lockLimits returns the limits of file locks of a process; 0 = none, or not known.

@@ -97,7 +97,7 @@ func Reopen(dir string, lock int, h Head, live map[int]uint64, log *slog.Logger)
 // how many it has killed.
 func (r *Record) Sweep() (killed int, err error) {
 	if r.old != nil && r.old.Boot == r.head.Boot {
-		killed = r.old.killAll(r.log)
+		killed = r.old.killAll(r.log, make(map[int]bool))
 	}
 	if killed > 0 {
 		r.log.Info("killed what an earlier run left behind", "processes", killed)
@@ -108,19 +108,20 @@ func (r *Record) Sweep() (killed int, err error) {
 
 // KillRest kills what is left of the processes of this keeper, which ends.
 func (r *Record) KillRest() {
-	if killed := (&earlier{Head: r.head, live: r.live}).killAll(r.log); killed > 0 {
+	if killed := (&earlier{Head: r.head, live: r.live}).killAll(r.log, make(map[int]bool)); killed > 0 {
 		r.log.Info("killed what had left its process group", "processes", killed)
 	}
 }
 
 // KillAll kills the processes of a keeper that has ended. dir is its run folder.
 func (h Head) KillAll(dir string, log *slog.Logger) {
+	seen := h.killMarked() // first, because the record is on a disk, which may hang
 	e, err := readLives(filepath.Join(dir, livesName))
 	if err != nil || e == nil || e.Token != h.Token {
 		e = &earlier{}
 	}
 	e.Head = h
-	if killed := e.killAll(log); killed > 0 {
+	if killed := e.killAll(log, seen); killed > 0 {
 		log.Warn("the keeper was killed: killed what it left behind", "processes", killed)
 	}
 }
@@ -257,9 +258,8 @@ func readLives(path string) (*earlier, error) {
 }
 
 // killAll kills the processes of the earlier keeper until none is found, for at most maxWait. It
-// returns how many there were.
-func (e *earlier) killAll(log *slog.Logger) int {
-	seen := make(map[int]bool)
+// adds their pids to seen, and returns the size of that set.
+func (e *earlier) killAll(log *slog.Logger, seen map[int]bool) int {
 	pause := time.Millisecond
 	for deadline := time.Now().Add(maxWait); ; time.Sleep(pause) {
 		left, err := e.killOnce(seen)

@@ -3,8 +3,9 @@
 //
 // The keeper executes its own binary with Word as the first argument. That process waits in the
 // init function of this package, since Go initializes packages that import little before others:
-// without the rest of the program it takes 2 MiB in place of 16. When the keeper has ended, init
-// returns, and main goes on to keeper.MaybeAnswer.
+// without the rest of the program it needs much less memory of its own. When the keeper has ended,
+// init returns, and main goes on to keeper.MaybeAnswer. The watcher locks the whole binary into memory
+// first, so that it gets there without reading from a disk.
 //
 // For the same reason Early is here.
 //

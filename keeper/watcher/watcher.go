@@ -5,6 +5,8 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+
+	"github.com/selfware/selfware/internal/memlock"
 )
 
 const (
@@ -23,7 +25,7 @@ func init() {
 	// Whoever signals all processes of a node, as systemctl kill does, does not mean this one.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM, syscall.SIGPIPE)
 	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, -20) // if that is allowed
-	GiveBack()
+	_, _ = memlock.Lock()                                 // if it is refused, it is refused to the keeper too, which logs that
 	if err := await(KeeperFD); err != nil {
 		if os.Getenv("JOURNAL_STREAM") != "" { // the keeper has checked that stderr is the journal
 			os.Stderr.WriteString("<3>")
@@ -35,6 +37,12 @@ func init() {
 		_ = os.WriteFile(cgroup+"/cgroup.kill", []byte("1"), 0)
 	}
 }
+
+// GiveBack does nothing.
+//
+// Deprecated: It used to unmap the pages of the binary. That freed no memory, and made the process
+// wait for the disk when it needed the pages again.
+func GiveBack() {}
 
 // HideMemory has the kernel write no core file of this process, and let nobody but root read its memory:
 // that may have secrets. What it executes is not concerned. Where a sandbox forbids this, Go still writes

@@ -1,0 +1,87 @@
+package keeper
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/keeper/leftover"
+	"github.com/selfware/selfware/keeper/watcher"
+)
+
+// This file is the side of the new binary in an upgrade (upgrade.go).
+
+// inherited is the state of the former binary. Inherited sets it.
+var inherited *state
+
+// Inherited tells whether another binary has executed this one in an upgrade, and returns its
+// Config.Words. Run uses the rest of the state.
+func Inherited() (words []string, ok bool, err error) {
+	text := os.Getenv(watcher.StateKey)
+	if text == "" {
+		return nil, false, nil
+	}
+	os.Unsetenv(watcher.StateKey)
+	fd, err := strconv.Atoi(text)
+	if err != nil {
+		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
+	}
+	in := os.NewFile(uintptr(fd), "state")
+	defer in.Close()
+	if _, err := in.Seek(0, io.SeekStart); err != nil {
+		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
+	}
+	s := new(state)
+	if err := json.NewDecoder(in).Decode(s); err != nil || newestOf(strconv.Itoa(s.Version)) == 0 {
+		return nil, true, fmt.Errorf("cannot go on as keeper: state of version %d: %w", s.Version, err)
+	}
+	keepOpen(s.fds(fd), false)
+	inherited = s
+	return s.Words, true, nil
+}
+
+// inheritChildren takes over the children of the former binary and their deadline, without waiting
+// for a disk. It returns the start times of those that run, by pid.
+func (k *Keeper) inheritChildren(s *state) map[int]uint64 {
+	k.swept, k.procs.marker = true, s.Head.Marker()
+	live := make(map[int]uint64)
+	k.groups = &cgroups{made: s.Groups}
+	if s.Head.Cgroup != "" {
+		k.groups.base = s.Head.Cgroup
+	}
+	k.procs.lock()
+	defer k.procs.mu.Unlock()
+	k.procs.ever, k.procs.watcher = true, s.Watcher
+	for name, fd := range s.Stored {
+		k.procs.stored[name] = k.procs.files.add(fd)[0]
+	}
+	busy := make(map[string]bool)
+	for _, c := range s.Lives {
+		now := &proc{
+			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: k.procs.files.add(c.Kept...),
+			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.family(),
+		}
+		k.procs.add(now)
+		if !now.ended {
+			live[now.pid], busy[now.group] = now.start, true
+		}
+	}
+	k.groups.recall(busy)
+	if s.Until != 0 {
+		k.procs.hold(s.Until)
+	}
+	return live
+}
+
+// inheritRecord takes over the request for the upgrade, and the record of processes on the disk.
+func (k *Keeper) inheritRecord(s *state, live map[int]uint64) {
+	k.upgrade = s.request()
+	var err error
+	if k.record, err = leftover.Reopen(k.cfg.run(""), s.Lock, s.Head, live, k.log); err != nil {
+		k.log.Error("cannot go on with the record of processes", "err", err)
+	}
+}

@@ -1,0 +1,251 @@
+package keeper_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/keeper"
+)
+
+// procLine returns the words after a prefix in a file of /proc/PID.
+func procLine(t *testing.T, pid int, file, prefix string) []string {
+	t.Helper()
+	_, rest, found := strings.Cut(read(t, filepath.Join("/proc", strconv.Itoa(pid), file)), prefix)
+	if !found {
+		t.Fatalf("%s of process %d has no %q", file, pid, prefix)
+	}
+	line, _, _ := strings.Cut(rest, "\n")
+	return strings.Fields(line)
+}
+
+// limitOf returns a limit of a process as "soft:hard".
+func limitOf(t *testing.T, pid int, name string) string {
+	t.Helper()
+	return strings.Join(procLine(t, pid, "limits", name)[:2], ":")
+}
+
+func hasLockCapability(t *testing.T, pid int, set string) bool {
+	t.Helper()
+	bits, err := strconv.ParseUint(procLine(t, pid, "status", set+":")[0], 16, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bits&(1<<unix.CAP_IPC_LOCK) != 0
+}
+
+func needLockCapability(t *testing.T) {
+	t.Helper()
+	idMap := strings.Fields(read(t, "/proc/self/uid_map"))
+	if os.Getuid() != 0 || idMap[2] != "4294967295" || !hasLockCapability(t, os.Getpid(), "CapEff") {
+		t.Skip("this needs root with CAP_IPC_LOCK, outside a user namespace")
+	}
+}
+
+// unlocked lists the mappings of a process for which it may have to wait for a disk: those that are
+// not locked, and those of files that are not wholly in memory.
+func unlocked(t *testing.T, pid int) (all []string) {
+	t.Helper()
+	var mapping []string
+	var size, resident string
+	for line := range strings.Lines(read(t, "/proc/"+strconv.Itoa(pid)+"/smaps")) {
+		switch f := strings.Fields(line); {
+		case !strings.HasSuffix(f[0], ":"):
+			mapping = f
+		case f[0] == "Size:":
+			size = f[1]
+		case f[0] == "Rss:":
+			resident = f[1]
+		case f[0] == "VmFlags:":
+			ofFile := mapping[4] != "0"
+			needed := mapping[1] == "rw-p" || ofFile && mapping[1][0] == 'r'
+			growsDown := strings.Contains(line, " gd") && len(mapping) == 5 // the lowest page of the stack
+			droppable := strings.Contains(line, " dp")                      // the state of getrandom(2), which is never swapped
+			if needed && !growsDown && !droppable && (!strings.Contains(line, " lo") || ofFile && resident != size) {
+				all = append(all, strings.Join(mapping, " "))
+			}
+		}
+	}
+	return all
+}
+
+// keepVia starts a keeper through a command that changes its limits or rights.
+func keepVia(t *testing.T, command, what string) *kept {
+	t.Helper()
+	if _, err := exec.LookPath(strings.Fields(command)[0]); err != nil {
+		t.Skip(err)
+	}
+	script := filepath.Join(t.TempDir(), "start")
+	if err := os.WriteFile(script, []byte("#!/bin/sh\nexec "+command+" '"+os.Args[0]+"' \"$@\"\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	return keepAs(t, script, t.TempDir(), what)
+}
+
+// nextChild ends the only child of an agent of the kind "sleepers:1", and returns the pid of the
+// child that the next agent starts.
+func (k *kept) nextChild(old int) int {
+	k.Helper()
+	kill(k, old, unix.SIGKILL)
+	k.word("exited")
+	agent, err := strconv.Atoi(strings.TrimSpace(read(k.T, filepath.Join(k.dir, "run", "agent.pid"))))
+	if err != nil {
+		k.Fatal(err)
+	}
+	kill(k, agent, unix.SIGKILL)
+	return k.pid("spawned")
+}
+
+// expectLocked waits until keeper and watcher have locked all their memory.
+func (k *kept) expectLocked() {
+	k.Helper()
+	for name, pid := range map[string]int{"keeper": k.cmd.Process.Pid, "watcher": k.watcher()} {
+		eventually(k, "the memory of the "+name+" is locked", func() bool { return len(unlocked(k.T, pid)) == 0 })
+	}
+}
+
+// TestMemoryIsLocked: keeper and watcher need no disk for a kill, also after an upgrade. Reserved address
+// space takes no memory, and children get the limit that the node was started with.
+func TestMemoryIsLocked(t *testing.T) {
+	needLockCapability(t)
+	k := keepVia(t, "prlimit --memlock=32768:65536", "sleepers:1")
+	child := k.pid("spawned")
+	k.expectLocked()
+	if err := keeper.Upgrade(k.dir, copyOfMe(t)); err != nil {
+		t.Fatal(err)
+	}
+	k.expectLocked()
+	if used := costOf(t, k.cmd.Process.Pid).kib; used > 32<<10 {
+		t.Errorf("the keeper has %d KiB of anonymous memory", used)
+	}
+	if got := limitOf(t, k.nextChild(child), "Max locked memory"); got != "32768:65536" {
+		t.Errorf("a child may lock %s", got)
+	}
+}
+
+// TestLockCapabilityIsPrivate: with the settings of the shipped units, a keeper that is not privileged
+// locks its memory, also after an upgrade, and its children do not inherit the capability. Without the
+// variable they do inherit it.
+func TestLockCapabilityIsPrivate(t *testing.T) {
+	needLockCapability(t)
+	for value, inherited := range map[string]bool{"1": false, "": true} {
+		t.Setenv("SELFWARE_PRIVATE_IPC_LOCK", value)
+		k := keepVia(t, "setpriv --securebits +noroot --inh-caps +ipc_lock --ambient-caps +ipc_lock prlimit --memlock=65536", "sleepers:1")
+		first := k.pid("spawned")
+		check := func(child int) {
+			k.expectLocked()
+			for _, set := range []string{"CapInh", "CapPrm", "CapAmb"} {
+				if got := hasLockCapability(t, child, set); got != inherited {
+					t.Errorf("with the variable %q, CAP_IPC_LOCK in %s of a child: %v", value, set, got)
+				}
+			}
+		}
+		check(first)
+		if err := keeper.Upgrade(k.dir, copyOfMe(t)); err != nil {
+			t.Fatal(err)
+		}
+		check(k.nextChild(first))
+	}
+}
+
+// TestLockingIsRefused: the keeper says so, and its heap still grows beyond the limit.
+func TestLockingIsRefused(t *testing.T) {
+	command := "prlimit --memlock=65536"
+	if os.Getuid() == 0 {
+		command = "setpriv --bounding-set -ipc_lock " + command
+	}
+	k := keepVia(t, command, "sleepers:200")
+	for range 200 {
+		k.word("spawned")
+	}
+	if said := read(t, k.log); strings.Count(said, "cannot lock the keeper's memory") != 1 {
+		t.Errorf("the log says:\n%s", said)
+	}
+	if got := procLine(t, k.cmd.Process.Pid, "status", "VmLck:")[0]; got != "0" {
+		t.Errorf("%s KiB are locked, which doctor would take for the whole binary", got)
+	}
+}
+
+// TestFailedExecKeepsFileLimits: the keeper keeps its raised limit of open files, and children still get
+// the limit that the node was started with.
+func TestFailedExecKeepsFileLimits(t *testing.T) {
+	k := keepVia(t, "prlimit --nofile=256:1024", "sleepers:1")
+	pid, child := k.cmd.Process.Pid, k.pid("spawned")
+	limit, name := limitOf(t, pid, "Max open files"), read(t, "/proc/"+strconv.Itoa(pid)+"/comm")
+	damaged := filepath.Join(k.dir, "damaged")
+	if err := os.WriteFile(damaged, []byte("no program"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if got := k.answer(k.ask("upgrade 3 " + damaged)); got != "cannot execute "+damaged+": exec format error; the node goes on as it was" {
+			t.Errorf("got %q", got)
+		}
+		if got := limitOf(t, pid, "Max open files"); got != limit {
+			t.Errorf("the keeper could open %s files, and now %s", limit, got)
+		}
+		if got := k.pid("life"); got != child {
+			t.Errorf("the child was %d, and is %d", child, got)
+		}
+	}
+	if got := read(t, "/proc/"+strconv.Itoa(pid)+"/comm"); got != name {
+		t.Errorf("the keeper was called %q, and now %q", name, got)
+	}
+	if n := leaked(t, pid); n > 0 {
+		t.Errorf("%d descriptors of the upgrade are left", n)
+	}
+	if got := limitOf(t, k.nextChild(child), "Max open files"); got != "256:1024" {
+		t.Errorf("a child may open %s files", got)
+	}
+}
+
+// replaceByPipe puts a named pipe in the place of a file. Opening it waits, as on a disk that hangs.
+// It returns a function that ends this for a reader.
+func replaceByPipe(t *testing.T, path string) (release func()) {
+	t.Helper()
+	_ = os.Remove(path) // it need not exist
+	if err := unix.Mkfifo(path, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return func() {
+		if f, err := os.OpenFile(path, os.O_RDWR, 0); err == nil {
+			_ = os.Remove(path) // the test's folder is removed anyway
+			f.Close()
+		}
+	}
+}
+
+// TestFenceWhileDataDirHangsAfterUpgrade: the new binary keeps the deadline before it has written
+// its record of processes.
+func TestFenceWhileDataDirHangsAfterUpgrade(t *testing.T) {
+	next := copyOfMe(t)
+	k := keep(t, t.TempDir(), "leased")
+	child := k.pid("spawned")
+	replaceByPipe(t, filepath.Join(k.dir, "run", "lives.new"))
+	k.ask("upgrade 3 " + next)
+	eventually(t, "the new binary runs", func() bool {
+		exe, _ := os.Readlink("/proc/" + strconv.Itoa(k.cmd.Process.Pid) + "/exe")
+		return exe == next
+	})
+	eventually(t, "the child is killed", func() bool { return !running(child) })
+}
+
+// TestWatcherKillsWhileDataDirHangs: without cgroups, the watcher kills before it reads the record of
+// processes.
+func TestWatcherKillsWhileDataDirHangs(t *testing.T) {
+	t.Setenv("KEEPER_TEST_GROUPS", "1")
+	k := keep(t, t.TempDir(), "escapers")
+	all, watcher := k.escaped(), k.watcher()
+	release := replaceByPipe(t, filepath.Join(k.dir, "run", "lives"))
+	defer release()
+	kill(t, k.cmd.Process.Pid, unix.SIGKILL)
+	for name, pid := range all {
+		eventually(t, name+" has ended", func() bool { return !running(pid) })
+	}
+	release()
+	eventually(t, "the watcher has ended", func() bool { return !running(watcher) })
+}
