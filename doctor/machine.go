@@ -38,6 +38,7 @@ func (m Machine) Examine(ctx context.Context, p Prober, peers []Peer) Report {
 	r.Findings = slices.Concat(m.disk(ctx), m.secrets(), []Finding{m.kernel(), m.cgroup()}, m.service())
 	if m.InNode {
 		r.Findings = append(r.Findings, m.files(), m.pids())
+		r.Findings = append(r.Findings, m.memoryLock()...)
 	}
 	probing.Wait()
 	r.Ended = time.Now()

@@ -1,0 +1,40 @@
+package doctor
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+)
+
+// memoryLock checks whether the keeper of this node has locked its memory. A keeper locks either its
+// whole binary or nothing, and then as much of its heap and stacks as its limit allows. There is no
+// finding for a node that has no keeper.
+func (m Machine) memoryLock() []Finding {
+	const remedy = "give the unit AmbientCapabilities=CAP_IPC_LOCK, as the shipped one has, or the container --cap-add IPC_LOCK, " +
+		"or raise the hard limit with ulimit -H -l unlimited; then restart the node"
+	keeper := statusNumber(m.read("/proc/self/status"), "PPid")
+	if m.read(filepath.Join(m.Dir, "run", "keeper.pid")) != fmt.Sprint(keeper) {
+		return nil
+	}
+	status := m.read(fmt.Sprintf("/proc/%d/status", keeper))
+	locked := statusNumber(status, "VmLck")
+	needed := statusNumber(status, "VmExe") + statusNumber(status, "VmData")
+	hasSwap := statusNumber(m.read("/proc/meminfo"), "SwapTotal") > 0
+	f := Found(OK, "memlock", "the keeper's memory is locked")
+	switch {
+	case status == "":
+		return []Finding{Found(Note, "memlock", "cannot read /proc/%d/status of the keeper", keeper)}
+	case locked == 0:
+		f = Found(Watch, "memlock", "locking the keeper's memory was refused: if the disk hangs, an exclusive child may run twice")
+	case hasSwap && locked < needed:
+		f = Found(Watch, "memlock", "locking the keeper's heap was refused: if the swap device hangs, an exclusive child may run twice")
+	}
+	return []Finding{f.Mend(remedy)}
+}
+
+// statusNumber returns the number of a line "Name: number" in a file such as /proc/PID/status, or 0.
+func statusNumber(text, name string) (n int) {
+	_, rest, _ := strings.Cut("\n"+text, "\n"+name+":")
+	_, _ = fmt.Sscan(rest, &n) // n stays 0
+	return n
+}
