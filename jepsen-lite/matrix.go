@@ -215,7 +215,11 @@ func doable(backend string) ([]string, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	l, err := lab.New(lab.Config{Backend: backend, Dir: dir, Clocks: true, PowerCuts: true})
+	cannotHang := lab.HungDisks()
+	if cannotHang != nil {
+		fmt.Fprintln(os.Stderr, "hung-disk is skipped:", cannotHang)
+	}
+	l, err := lab.New(lab.Config{Backend: backend, Dir: dir, Clocks: true, PowerCuts: true, HungDisks: cannotHang == nil})
 	if err != nil {
 		return nil, err
 	}

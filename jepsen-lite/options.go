@@ -208,6 +208,7 @@ func (o options) labConfig() lab.Config {
 	return lab.Config{
 		Backend: o.backend, Nodes: o.nodes, Profile: o.profile, Binary: o.binary, Tags: o.tags, Dir: o.dir, Seed: o.seed,
 		Clocks: needs.Has(lab.CanClock), PowerCuts: needs.Has(lab.CanPowerCut), Project: o.project,
+		HungDisks: needs.Has(lab.CanDiskHang),
 	}
 }
 
@@ -263,7 +264,7 @@ other's work are refused: of each group below at most one.
   processes stopped      pause-*, freeze-*, disk-* but disk-full (strace stops them), restart-*, upgrade-*
   disks                  disk-*, power-cut*
   clocks                 clock-*
-clone, swap, move, move-child and recover come alone.
+clone, swap, move, move-child, recover and hung-disk come alone.
 `
 
 // nearest suggests the name that a word was perhaps meant to be.

@@ -61,8 +61,9 @@ func (b *base) remove() error {
 	return wipe(b.dir)
 }
 
-// wipe unmounts all that is mounted in a folder, and removes it.
+// wipe removes the folder of a lab, with its cgroups and all that is mounted in it.
 func wipe(dir string) error {
+	cgroupErr := removeCgroups(dir)
 	mounts, err := mountsBelow(dir)
 	if err != nil {
 		return err
@@ -75,7 +76,7 @@ func wipe(dir string) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return fmt.Errorf("cannot remove the folder of the lab: %w", err)
 	}
-	return nil
+	return cgroupErr
 }
 
 // mountsBelow lists mount points at and below a folder, the newest first.

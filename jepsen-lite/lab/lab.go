@@ -211,9 +211,10 @@ const (
 	CanJoin                       // Lab.Join and Leave
 	CanUpgrade                    // Lab.Upgrade
 	CanMove                       // Lab.Machines
+	CanDiskHang                   // HangDisk
 )
 
-var capNames = []string{"kill", "pause", "freeze", "cut", "shape", "disk-error", "disk-full", "power-cut", "clock", "join", "upgrade", "move"}
+var capNames = []string{"kill", "pause", "freeze", "cut", "shape", "disk-error", "disk-full", "power-cut", "clock", "join", "upgrade", "move", "disk-hang"}
 
 // Has tells whether all of want are there.
 func (c Caps) Has(want Caps) bool { return c&want == want }
@@ -258,6 +259,8 @@ type Config struct {
 	// Project is the compose project to work in, if it runs already; it is then
 	// left running. Empty makes one of the lab's own.
 	Project string
+	// HungDisks asks for CanDiskHang: each node has its binary and data dir on a disk image of its own.
+	HungDisks bool
 }
 
 // Random is the source of dice that faults are drawn from.

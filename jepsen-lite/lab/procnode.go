@@ -24,7 +24,8 @@ type procNode struct {
 	ns        *vswitch.Namespace // nil on loopback
 	http      *http.Client
 	disk      *disk
-	clock     *paged // nil without CanClock
+	clock     *paged    // nil without CanClock
+	hang      *hangable // nil without CanDiskHang
 
 	starts sync.Mutex // held while the node is started
 
@@ -86,7 +87,12 @@ func (n *procNode) program() string {
 
 // command runs the node, and writes its output to log.
 func (n *procNode) command(log *os.File) *exec.Cmd {
-	cmd := exec.Command(n.program(), "run", "--data", n.dir, "--log-level", n.lab.cfg.LogLevel)
+	argv := []string{n.program()}
+	if n.hang != nil {
+		argv = n.hang.launcher()
+	}
+	argv = append(argv, "run", "--data", n.dir, "--log-level", n.lab.cfg.LogLevel)
+	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	cmd.Env = os.Environ()

@@ -166,8 +166,13 @@ func (l *procs) prepare(name string) (*procNode, error) {
 			return nil, err
 		}
 	}
-	if n.disk, err = l.base.disk(n.name, l.cfg.PowerCuts); err != nil {
+	if n.disk, err = l.base.disk(n.name, l.cfg.PowerCuts || l.cfg.HungDisks); err != nil {
 		return nil, err
+	}
+	if l.cfg.HungDisks {
+		if err := n.prepareHang(); err != nil {
+			return nil, err
+		}
 	}
 	n.dir = filepath.Join(n.disk.mount(), "data")
 	n.http = atHome(n)
@@ -281,6 +286,7 @@ func (l *procs) Close() error {
 	}
 	var errs []error
 	for _, n := range nodes {
+		errs = append(errs, ResumeDisk(n))
 		if _, err := n.Keeper(); err == nil {
 			errs = append(errs, n.Kill())
 		}
@@ -354,6 +360,12 @@ func newProcs(cfg Config) (Lab, error) {
 	}
 	if cfg.PowerCuts && !root {
 		return nil, unable("disk images need root")
+	}
+	if cfg.HungDisks {
+		if err := HungDisks(); err != nil {
+			return nil, err
+		}
+		l.can |= CanDiskHang
 	}
 	var err error
 	if l.base, err = newBase(root); err != nil {

@@ -22,6 +22,29 @@ var disks = []kind{
 	{name: "power-cut-all", line: "all nodes lose power at one instant", needs: lab.CanPowerCut, target: All, uses: theDisk | theLives, strike: powerCut, big: true},
 }
 
+// hungDisk is not among disks, and its name does not begin like theirs: few machines can do it, and the
+// names "disk" and "mixed" must work on the others. It comes alone, because the processes of its node can
+// be neither stopped nor killed while they wait for the disk.
+var hungDisk = kind{
+	name: "hung-disk", line: "a node's page cache is reclaimed, then the disk with its binary and data dir hangs",
+	needs: lab.CanDiskHang, target: One, strike: hangDisk,
+}
+
+func hangDisk(_ context.Context, s *strike) error {
+	s.says("page cache of %s reclaimed, and its disk hangs", list(s.nodes))
+	s.traits(func(t *Traits) { t.Down = true })
+	s.revive()
+	for _, n := range s.nodes {
+		s.undo(func(context.Context) error { return lab.ResumeDisk(n) })
+		reclaimed, err := lab.HangDisk(n)
+		if err != nil {
+			return err
+		}
+		s.saw("bytes reclaimed", reclaimed)
+	}
+	return nil
+}
+
 // badDisk makes system calls of agents fail or last, also those of the agents
 // that are started anew, until healing.
 func badDisk(inject, what string) func(context.Context, *strike) error {

@@ -23,7 +23,7 @@ var none = kind{
 
 // kinds are all but mixed, which draws from them.
 func kinds() []kind {
-	return slices.Concat([]kind{none}, kills, pauses, partitions, slows, disks, clocks, restarts, machines, ports)
+	return slices.Concat([]kind{none}, kills, pauses, partitions, slows, disks, []kind{hungDisk}, clocks, restarts, machines, ports)
 }
 
 // List gives every nemesis there is, by name.
@@ -57,6 +57,7 @@ func Restore(ctx context.Context, l lab.Lab) (started []string, err error) {
 		if n.Left() {
 			continue
 		}
+		errs = append(errs, lab.ResumeDisk(n))
 		if d := n.Disk(); d != nil {
 			errs = append(errs, d.Free())
 		}

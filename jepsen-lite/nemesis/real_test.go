@@ -155,6 +155,11 @@ func TestRealDisks(t *testing.T) {
 	strikeAll(t, l, "disk-error-fsync", "disk-error-write", "disk-slow", "disk-stall", "disk-no-space", "disk-full", "power-cut", "power-cut-all")
 }
 
+func TestRealHungDisk(t *testing.T) {
+	l := realLab(t, lab.Config{Backend: "netns", Nodes: 3, Profile: "fast", Seed: 1, HungDisks: true})
+	strikeAll(t, l, "hung-disk")
+}
+
 func TestRealClocks(t *testing.T) {
 	l := realLab(t, lab.Config{Backend: "netns", Nodes: 3, Profile: "fast", Seed: 1, Clocks: true})
 	write(t, l)
