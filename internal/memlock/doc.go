@@ -16,5 +16,6 @@
 //
 // # How it is tested
 //
-// The tests of package keeper read /proc for real keepers and watchers, with and without the capability.
+// A process locks under a limit and then allocates beyond it. The tests of package keeper read /proc for
+// real keepers and watchers, with and without the capability.
 package memlock
