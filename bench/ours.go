@@ -43,13 +43,13 @@ func (m *machine) pid(which string) (int, error) {
 }
 
 // memory returns that of a node, all its processes together, in KiB.
-func (m *machine) memory(which string) (sum float64, err error) {
+func (m *machine) memory() (sum float64, err error) {
 	for _, process := range []string{"keeper", "watcher", "agent"} {
 		pid, err := m.pid(process)
 		if err != nil {
 			return 0, err
 		}
-		kib, err := memory(pid, which)
+		kib, err := memory(pid)
 		if err != nil {
 			return 0, err
 		}

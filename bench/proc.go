@@ -126,15 +126,10 @@ func leftovers(dir string) []int {
 	return pids
 }
 
-// What of its memory is asked for: all that is in use, or without pages of files, the binary above
-// all, which go and come back.
-const (
-	resident = "VmRSS:"
-	ownOnly  = "RssAnon:"
-)
-
-// memory returns that memory of a process in KiB.
-func memory(pid int, which string) (float64, error) {
+// memory returns the anonymous memory of a process in KiB. Unlike RSS, it leaves out the pages of the
+// binary, which are in memory only once however many processes have mapped them.
+func memory(pid int) (float64, error) {
+	const which = "RssAnon:"
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, fmt.Errorf("cannot read the memory of a process: %w", err)

@@ -54,9 +54,9 @@ func (c *large) fill(ctx context.Context, voters []*host) (err error) {
 	}
 	what := fmt.Sprintf("%d functions in %d trees applied and started on %d nodes", len(c.paths), trees, largeNodes)
 	c.reportOne("q", what, "1/s", float64(len(c.paths))/(now()-began).Seconds(), goal{})
-	kib, err := memory(voters[0].pid(), resident)
+	kib, err := memory(voters[0].pid())
 	if err == nil {
-		c.reportOne("q", "memory of the leader then, with its functions", "MiB", kib/1024, goal{})
+		c.reportOne("q", "anonymous memory of the leader then, with its functions", "MiB", kib/1024, goal{})
 	}
 	return err
 }

@@ -56,7 +56,7 @@ func (c *ours) settledMemory(ctx context.Context) ([][]float64, error) {
 		}
 		wait = pollInterval
 		for i, m := range c.nodes {
-			kib, err := m.memory(ownOnly)
+			kib, err := m.memory()
 			if err != nil {
 				return nil, err
 			}

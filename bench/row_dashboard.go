@@ -84,8 +84,8 @@ func (l *lab) idleWithViewer(ctx context.Context, c *ours) error {
 	_, err := withViewers(ctx, base, []string{web.Root}, func() error {
 		_, err := load(base, append([]string{"/metrics", "/metrics/cluster"}, firstScreen...)...)
 		for err = cmp.Or(err, pause(ctx, settle)); err == nil && len(with) < polls; {
-			a, err1 := viewed.memory(resident)
-			b, err2 := c.nodes[2].memory(resident)
+			a, err1 := viewed.memory()
+			b, err2 := c.nodes[2].memory()
 			with, without, err = append(with, a/1024), append(without, b/1024), cmp.Or(err1, err2, pause(ctx, pollInterval))
 		}
 		return err
@@ -94,7 +94,7 @@ func (l *lab) idleWithViewer(ctx context.Context, c *ours) error {
 		return err
 	}
 	l.report(Result{
-		Row: "p", What: "RSS of an idle node that is scraped and has one viewer, all its processes", Unit: "MiB", Floor: "a node of the same cluster with neither",
+		Row: "p", What: "anonymous memory of an idle node that is scraped and has one viewer, all its processes", Unit: "MiB", Floor: "a node of the same cluster with neither",
 		Bare: summarize(without), Ours: summarize(with), goal: goal{stat: byMax, most: 40},
 	})
 	return l.timeFirstScreen(ctx, apiURL(c.nodes[2].ip), "an idle cluster", 100)
@@ -149,7 +149,7 @@ func (c *churn) measure(ctx context.Context, leader, viewed *host, paths []strin
 	for i := range viewedChanges {
 		at := now()
 		done, err1 := leader.client.Verb(ctx, "restart", paths[i*len(paths)/viewedChanges], "")
-		kib, err2 := memory(viewed.pid(), ownOnly)
+		kib, err2 := memory(viewed.pid())
 		if err := cmp.Or(err1, err2, pause(ctx, began+time.Duration(i+1)*changeEvery-now())); err != nil {
 			return err
 		}

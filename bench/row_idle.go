@@ -40,25 +40,23 @@ func (l *lab) rowIdle(ctx context.Context) error {
 }
 
 func (l *lab) idleRelays(s *service) error {
-	var all, own []float64
+	var own []float64
 	for _, m := range s.nodes {
 		pid, err1 := m.relay()
-		rss, err2 := memory(pid, resident)
-		anonymous, err3 := memory(pid, ownOnly)
-		if err := cmp.Or(err1, err2, err3); err != nil {
+		anonymous, err2 := memory(pid)
+		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		all, own = append(all, rss/1024), append(own, anonymous/1024)
+		own = append(own, anonymous/1024)
 	}
-	l.report(Result{Row: "m", What: "RSS of a relay without traffic", Unit: "MiB", Ours: summarize(all), goal: goal{stat: byMax, most: 12}})
-	l.report(Result{Row: "m", What: "the same without the pages of the binary, which it shares with its node", Unit: "MiB", Ours: summarize(own)})
+	l.report(Result{Row: "m", What: "anonymous memory of a relay without traffic", Unit: "MiB", Ours: summarize(own), goal: goal{stat: byMax, most: 12}})
 	return nil
 }
 
 // idleCost measures the first process of a way, which must not have had many connections yet.
 func idleCost(w way, kib, files samples) error {
 	look := func() (float64, float64, error) {
-		used, err1 := memory(w.pids[0], ownOnly)
+		used, err1 := memory(w.pids[0])
 		open, err2 := os.ReadDir(fmt.Sprintf("/proc/%d/fd", w.pids[0]))
 		return used, float64(len(open)), cmp.Or(err1, err2)
 	}

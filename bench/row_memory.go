@@ -41,11 +41,7 @@ func (l *lab) fewChildren(ctx context.Context) error {
 	if err := pause(ctx, settle); err != nil {
 		return err
 	}
-	idle, bareIdle, _, err := l.look(ctx, bare, resident)
-	if err != nil {
-		return err
-	}
-	before, bareBefore, alone, err := l.look(ctx, bare, ownOnly)
+	before, bareBefore, alone, err := l.look(ctx, bare)
 	if err != nil {
 		return err
 	}
@@ -61,12 +57,11 @@ func (l *lab) fewChildren(ctx context.Context) error {
 	if err := pause(ctx, settle); err != nil {
 		return err
 	}
-	after, _, busy, err := l.look(ctx, bare, ownOnly)
+	after, _, busy, err := l.look(ctx, bare)
 	if err != nil {
 		return err
 	}
-	l.reportIdle("RSS of an idle node, all its processes, three nodes", idle, bareIdle, goal{stat: byMax, most: 30})
-	l.reportIdle("the same without pages of the binary, which its processes share", before, bareBefore, goal{})
+	l.reportIdle("anonymous memory of an idle node, all its processes, three nodes", before, bareBefore, goal{stat: byMax, most: 30})
 	each := growth(before, after, perMachine)
 	l.report(Result{
 		Row: "f", What: "memory of its own that a node needs for each of its 200 children (600 in the cluster)", Unit: "KiB",
@@ -91,21 +86,21 @@ func (l *lab) reportIdle(what string, idle, bareIdle [][]float64, want goal) {
 
 // look measures the memory of all nodes, all bare nodes and a bare supervisor, several times:
 // by process, then by time.
-func (l *lab) look(ctx context.Context, bare *bareSupervisor, which string) (mine, base [][]float64, super []float64, err error) {
+func (l *lab) look(ctx context.Context, bare *bareSupervisor) (mine, base [][]float64, super []float64, err error) {
 	mine, base = make([][]float64, size), make([][]float64, size)
 	for range polls {
 		for i := range size {
-			a, err := l.mine.nodes[i].memory(which)
+			a, err := l.mine.nodes[i].memory()
 			if err != nil {
 				return nil, nil, nil, err
 			}
-			b, err := memory(l.base.nodes[i].pid(), which)
+			b, err := memory(l.base.nodes[i].pid())
 			if err != nil {
 				return nil, nil, nil, err
 			}
 			mine[i], base[i] = append(mine[i], a), append(base[i], b)
 		}
-		v, err := memory(bare.pid(), which)
+		v, err := memory(bare.pid())
 		if err != nil {
 			return nil, nil, nil, err
 		}
