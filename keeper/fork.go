@@ -130,6 +130,9 @@ func (k *Keeper) forkExec(key string, s *wire.Spec, attr *syscall.ProcAttr) (pid
 // register adds a new process to procs and to the record, and reports it to the agent.
 func (k *Keeper) register(m *wire.Message, pid int, began time.Duration, group, unenforced string) {
 	now := wire.BootTime()
+	if m.Exclusive {
+		k.procs.noteForked(pid, group)
+	}
 	start := k.clock.startOf(pid, began, now)
 	c := &proc{
 		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive,

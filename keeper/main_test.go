@@ -214,6 +214,12 @@ func (a *agent) begin(what string) {
 			a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
 			a.spawn(name, true, "/bin/sleep", "1000")
 		}
+	case "lingers":
+		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
+		a.spawn("before", true, "/bin/sleep", "1000")
+		a.send(&wire.Message{Op: wire.Store, Key: name, FDs: []int{slowToClose()}})
+		a.spawn("meanwhile", true, "/bin/sleep", "1000")
+		a.send(&wire.Message{Op: wire.Store, Key: name})
 	case "stuck":
 		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
 		a.spawn("before", true, "/bin/sleep", "1000")

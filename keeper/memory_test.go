@@ -1,6 +1,7 @@
 package keeper_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/keeper"
+	"github.com/selfware/selfware/keeper/leftover"
 )
 
 // procLine returns the words after a prefix in a file of /proc/PID.
@@ -248,4 +250,38 @@ func TestWatcherKillsWhileDataDirHangs(t *testing.T) {
 	}
 	release()
 	eventually(t, "the watcher has ended", func() bool { return !running(watcher) })
+}
+
+// slowToClose returns a socket whose last close waits for a minute, as that of a file on a disk that
+// hangs. It lingers with data that its peer never reads.
+func slowToClose() int {
+	listener, err1 := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	fd, err2 := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	err := errors.Join(err1, err2, unix.Bind(listener, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}), unix.Listen(listener, 1))
+	address, err3 := unix.Getsockname(listener)
+	err = errors.Join(err, err3, unix.Connect(fd, address), unix.SetsockoptLinger(fd, unix.SOL_SOCKET, unix.SO_LINGER, &unix.Linger{Onoff: 1, Linger: 60}))
+	for data := make([]byte, 1<<20); err == nil; {
+		_, err = unix.SendmsgN(fd, data, nil, nil, unix.MSG_DONTWAIT)
+	}
+	if err != unix.EAGAIN {
+		panic(err)
+	}
+	return fd
+}
+
+// TestFenceWhileCloseHangs: exclusive children are killed at their deadline while the keeper closes a
+// stored file, also those that it has just forked and not reported yet.
+func TestFenceWhileCloseHangs(t *testing.T) {
+	k := keep(t, t.TempDir(), "lingers")
+	sleepers := func() (n int) {
+		for _, pid := range leftover.Children(k.cmd.Process.Pid) {
+			name, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/comm")
+			if string(name) == "sleep\n" && running(pid) {
+				n++
+			}
+		}
+		return n
+	}
+	eventually(t, "a child runs", func() bool { return sleepers() > 0 })
+	eventually(t, "all children are killed", func() bool { return sleepers() == 0 })
 }
