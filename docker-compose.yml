@@ -19,8 +19,10 @@ x-node: &node
   build:
     context: .
     args:
-      VERSION: ${VERSION:-compose}
+      VERSION: ${VERSION:-}
   restart: unless-stopped
+  # The keeper locks its memory, so that it can kill exclusive children while a disk hangs.
+  cap_add: [IPC_LOCK]
   # Longer than the grace of every child.
   stop_grace_period: 30s
 

@@ -40,8 +40,8 @@ func init() {
 
 // GiveBack does nothing.
 //
-// Deprecated: It used to unmap the pages of the binary. That freed no memory, and made the process
-// wait for the disk when it needed the pages again.
+// Deprecated: Unmapping the pages of the binary frees no memory, and makes a process wait for the disk
+// when it needs them again.
 func GiveBack() {}
 
 // HideMemory has the kernel write no core file of this process, and let nobody but root read its memory:
