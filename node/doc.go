@@ -18,8 +18,7 @@
 //	raft/       raft log, vote and snapshots
 //	logs/       output of the children
 //	removed     why the node is not in its cluster any more
-//	run/        lock, record of processes, the pids of keeper, watcher and agent, how many starts have failed in a row,
-//	            and which agents ended with all their restarts reported
+//	run/        lock, record of processes, the pids of keeper, watcher and agent, the count of failed starts, and which agents reported all their restarts
 //	keeper.sock socket for `selfware-node upgrade`
 //	api.sock    socket of the API
 //
