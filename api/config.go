@@ -136,7 +136,6 @@ const (
 	restoreTimeout = 90 * time.Second
 	writeTimeout   = 15 * time.Second // for the client of a stream to read one piece
 	idleTimeout    = 60 * time.Second
-	endTimeout     = 5 * time.Second // for requests to end when the server does
 )
 
 // Validate reports what is missing.

@@ -35,7 +35,7 @@ type Server struct {
 	strangers strangers
 	pages     pages
 	overviews overviews
-	transport *http.Transport
+	transport nodeTransport
 	addrs     sync.Map // node id -> last known address
 	// Requests of clients and of nodes have separate limits: a node that is full of requests
 	// waiting for a leader must still be able to become the leader.
@@ -70,10 +70,7 @@ func New(cfg Config) (*Server, error) {
 		s.hosts[strings.ToLower(name)] = true
 	}
 	s.ending, s.end = context.WithCancel(context.Background())
-	s.transport = &http.Transport{
-		DialContext: s.dial, MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
-		MaxResponseHeaderBytes: maxHeader,
-	}
+	s.transport = newNodeTransport(s.dial)
 	s.pages.Dashboard = web.New(pageSource{s})
 	s.openHuma()
 	s.routes()
@@ -98,15 +95,21 @@ func (s *Server) openHuma() {
 func (s *Server) Handler() http.Handler { return http.HandlerFunc(s.serveClient) }
 
 // Run serves clients on the listeners, and other nodes on the cluster port, until ctx ends or a
-// listener fails. It closes the listeners. Streams end at once; other requests have a few
-// seconds to finish.
+// listener fails. It closes the listeners. Streams end at once. Other requests have a moment to
+// finish and are then canceled, so that no client can delay an upgrade of the node.
 func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
+	requests, cancelRequests := context.WithCancel(context.Background())
+	defer cancelRequests()
 	failed := make(chan error, len(listeners)+2)
-	var servers []*http.Server // each counts its own connections
+	accepting, stopAccepting := context.WithCancel(context.Background())
+	var servers sync.WaitGroup
+	var tables []*connTable // each listener has its own limit of connections
 	serve := func(h http.HandlerFunc, lis net.Listener) {
-		srv := s.server(h)
-		servers = append(servers, srv)
-		s.wg.Go(func() { failed <- srv.Serve(lis) })
+		conns := new(connTable)
+		tables = append(tables, conns)
+		lis = &onceClosedListener{lis, sync.OnceValue(lis.Close)}
+		context.AfterFunc(accepting, func() { lis.Close() })
+		servers.Go(func() { failed <- s.httpServer(requests, h, conns).Serve(lis) })
 	}
 	for _, lis := range listeners {
 		serve(tellTLS(s.serveClient), s.encrypts(lis))
@@ -124,37 +127,33 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	case err = <-failed:
 		err = fmt.Errorf("cannot serve the API: %w", err)
 	}
+	stopAccepting()
 	s.end()
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), endTimeout)
-	defer cancel()
-	for _, srv := range servers {
-		if e := srv.Shutdown(late); e != nil {
-			_ = srv.Close() // close requests that have not finished by now
-		}
-	}
-	s.transport.CloseIdleConnections()
+	servers.Wait()
+	s.closeConnections(tables, cancelRequests)
+	s.transport.pool.CloseIdleConnections()
 	s.wg.Wait()
 	return err
 }
 
-func (s *Server) server(h http.HandlerFunc) *http.Server {
-	var conns atomic.Int64
+// httpServer returns the server for one listener. Its requests are canceled when ctx ends.
+func (s *Server) httpServer(ctx context.Context, h http.HandlerFunc, conns *connTable) *http.Server {
 	return &http.Server{
 		Handler: h, ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeader,
-		ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelDebug), ConnContext: withConn,
-		ConnState: func(c net.Conn, state http.ConnState) {
-			switch state {
-			case http.StateNew:
-				if conns.Add(1) > maxConns {
-					metrics.LimitAPIConns.Reached()
-					c.Close()
-				}
-			case http.StateClosed, http.StateHijacked:
-				conns.Add(-1)
-			}
-		},
+		ErrorLog:    slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
+		BaseContext: func(net.Listener) context.Context { return ctx },
+		ConnContext: withConn, ConnState: conns.track,
 	}
 }
+
+// onceClosedListener is a listener that both Run and its http.Server may close.
+type onceClosedListener struct {
+	net.Listener
+	close func() error
+}
+
+// Close implements net.Listener.
+func (l *onceClosedListener) Close() error { return l.close() }
 
 // gates limit the number of simultaneous requests, and the size of their bodies in memory.
 type gates struct {
