@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -15,8 +17,8 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// This file decides who may do what. It is decided at the node that answers a request, by what the
-// replicated state says at that moment.
+// This file decides who may do what. The node that answers a request decides, by what the replicated
+// state says at that moment. Each node that the request passes has checked it before (admit.go).
 
 // visit is what a handler knows of its request.
 type visit struct {
@@ -37,31 +39,35 @@ func (s *Server) allowed(r *http.Request, need rule) (access.Rights, *Problem) {
 	if need.role == access.None {
 		return access.Rights{}, nil
 	}
-	if need.kind == tunnel {
-		need.kind = local
-	}
 	rights, err := s.rights(r, need.kind)
 	if rights.Open {
 		s.strangers.note(r, callerOf(r.Context()))
 	}
+	return rights, s.checkRights(r, need, rights, err)
+}
+
+// checkRights returns the refusal for a caller whose rights are less than a route takes, or could not be found
+// out (err). It returns nil if the caller may use the route.
+func (s *Server) checkRights(r *http.Request, need rule, rights access.Rights, err error) *Problem {
+	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
 	switch {
-	case errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrClear):
-		return rights, s.wrong(callerOf(r.Context()), rights, err)
-	case err != nil:
-		return rights, s.problem(err)
+	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
+		return s.wrong(callerOf(r.Context()), rights, err)
+	case err != nil && !wrongCredential:
+		return s.problem(err)
 	case rights.Role >= need.role:
-		return rights, nil
-	case rights.Role == access.None && r.Header.Get("Via") == viaWorker:
-		return rights, newProblem(http.StatusUnauthorized, CodeUnauthorized,
+		return nil
+	case rights.Role == access.None && (s.cfg.Worker || r.Header.Get("Via") == viaWorker):
+		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
 			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
 	case rights.Role == access.None:
-		return rights, newProblem(http.StatusUnauthorized, CodeUnauthorized, whoAreYou)
+		return newProblem(http.StatusUnauthorized, CodeUnauthorized, whoAreYou)
 	}
 	local := ""
 	if !rights.Granted { // an account of this machine
 		local = " --local"
 	}
-	return rights, forbidden("%s has the role %s here, and this takes %s: become root on a node, or let somebody with the role admin run `selfware-node access add %[1]s --role %[3]s%s`",
+	return forbidden("%s has the role %s here, and this takes %s: become root on a node, or let somebody with the role admin run `selfware-node access add %[1]s --role %[3]s%s`",
 		rights.Name, rights.Role, need.role, local)
 }
 
@@ -73,19 +79,24 @@ func (s *Server) rights(r *http.Request, k kind) (rights access.Rights, err erro
 	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
 		return decidedRights(given), nil
 	}
+	if k == tunnel {
+		k = local
+	}
 	switch {
-	case k == local && s.cfg.HasKeys != nil && s.cfg.HasKeys() && !s.hasCopy():
+	case k == local && s.hasKeys() && !s.hasCopy():
 		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
 			return access.Of(nil, c, 0)
 		}
 		return s.rightsNow(r.Context()) // an empty or old copy would let anybody in
 	case k == local || stale(r, k):
-		return s.judge(r.Context(), s.machine(s.known(Asked{Stale: true})))
+		return s.rightsFromReplica(r.Context())
 	case s.cfg.Cluster.Leads():
 		return s.judge(r.Context(), s.cfg.Cluster.Machine())
 	}
 	return rights, cluster.ErrNotLeader
 }
+
+func (s *Server) hasKeys() bool { return s.cfg.HasKeys != nil && s.cfg.HasKeys() }
 
 // decidedRights reads what the leader has decided for a request that it refers to another node.
 func decidedRights(header string) (rights access.Rights) {
@@ -95,25 +106,32 @@ func decidedRights(header string) (rights access.Rights) {
 	return rights
 }
 
-// judge returns the rights that a state gives to a caller. Who it is matters only if the API is closed.
+// judge returns the rights that a state gives to a caller, and has the use of its grant noted.
 func (s *Server) judge(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
-	var a fsm.Access
-	var now time.Duration
-	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
-	if !a.Closed {
-		return access.Rights{Role: access.Admin, Open: true}, nil
-	}
-	if s.cfg.Now != nil {
-		now = max(now, s.cfg.Now())
-	}
-	rights, err := access.Of(a.Grants, callerOf(ctx), now)
-	if rights.Granted && s.cfg.Cluster.Leads() && unnoted(a.Grants, rights.Name, now) {
+	rights, noteUse, err := s.lookUpRights(ctx, m)
+	if noteUse && s.cfg.Cluster.Leads() {
 		select {
 		case s.used <- rights.Name:
 		default: // the next request tries again
 		}
 	}
 	return rights, err
+}
+
+// lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant is due to be
+// noted. Who the caller is matters only if the API is closed.
+func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
+	var a fsm.Access
+	var now time.Duration
+	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
+	if !a.Closed {
+		return access.Rights{Role: access.Admin, Open: true}, false, nil
+	}
+	if s.cfg.Now != nil {
+		now = max(now, s.cfg.Now())
+	}
+	rights, err = access.Of(a.Grants, callerOf(ctx), now)
+	return rights, rights.Granted && unnoted(a.Grants, rights.Name, now), err
 }
 
 // usedEvery is how often the use of a grant is noted.
@@ -162,7 +180,8 @@ func (s *Server) wrong(c access.Caller, rights access.Rights, why error) *Proble
 // recheck is how often the rights of a stream's caller are looked up again.
 const recheck = 400 * time.Millisecond
 
-// whileAllowed ends the context of a stream when the rights of its caller change.
+// whileAllowed ends the context of a stream when the rights of its caller change, or when those of a remote
+// caller can no longer be confirmed.
 func (s *Server) whileAllowed(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watch sync.WaitGroup
@@ -170,47 +189,91 @@ func (s *Server) whileAllowed(ctx context.Context, had access.Rights) (context.C
 		defer cancel()
 		look := time.NewTicker(recheck)
 		defer look.Stop()
-		for {
+		for confirmed := time.Now(); ; {
 			select {
 			case <-look.C:
 			case <-ctx.Done():
 				return
 			}
-			has, err := s.rightsNow(ctx)
-			if err == nil && has != had || errors.Is(err, access.ErrUnknown) {
+			has, err := s.recheckRights(ctx, confirmed.Add(trustWithoutLeader))
+			switch {
+			case err == nil && has == had:
+				confirmed = time.Now()
+			case err == nil, errors.Is(err, access.ErrUnknown):
 				return
+			case isRemote(callerOf(ctx)) && (s.hasCopy() || time.Since(confirmed) >= trustWithoutLeader):
+				return // a voter has already applied trustWithoutLeader to its replica
 			}
 		}
 	})
 	return ctx, func() { cancel(); watch.Wait() }
 }
 
-// rightsNow asks the leader, if this node is not the one.
-func (s *Server) rightsNow(ctx context.Context) (rights access.Rights, err error) {
+// recheckRights returns the present rights of a stream's caller. A voter that gets no answer from the leader
+// uses its replica. A query about a remote caller ends at the deadline.
+func (s *Server) recheckRights(ctx context.Context, deadline time.Time) (access.Rights, error) {
+	query := ctx
+	if isRemote(callerOf(ctx)) {
+		var cancel context.CancelFunc
+		query, cancel = context.WithDeadline(ctx, deadline)
+		defer cancel()
+	}
+	rights, err := s.rightsNow(query)
+	if err == nil || errors.Is(err, access.ErrUnknown) || !s.hasCopy() {
+		return rights, err
+	}
+	return s.rightsFromReplica(ctx)
+}
+
+// rightsNow returns the rights that the leader gives to the caller of ctx.
+func (s *Server) rightsNow(ctx context.Context) (access.Rights, error) {
 	if s.cfg.Cluster.Leads() {
 		return s.judge(ctx, s.cfg.Cluster.Machine())
 	}
-	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
-	defer cancel()
+	rights, _, err := s.askLeaderForRights(ctx)
+	switch c := callerOf(ctx); {
+	case err != nil, rights.Role != access.None, c.Credential == nil:
+		return rights, err
+	case c.Clear:
+		return rights, access.ErrClear
+	}
+	return rights, access.ErrUnknown
+}
+
+var errLeaderBusy = fmt.Errorf("cannot ask the leader for your rights: %w", cluster.ErrBusy)
+
+// askLeaderForRights asks the leader for the rights of the caller of ctx. It also returns the leader's log index.
+func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, index uint64, err error) {
 	id, addr := s.cfg.Cluster.Leader()
-	if id == "" {
-		return rights, cluster.ErrNotLeader
+	if id == "" || id == s.cfg.Self.ID {
+		return rights, 0, cluster.ErrNotLeader
 	}
 	s.addrs.Store(id, addr)
+	var watch sync.WaitGroup
+	defer watch.Wait()
+	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
+	defer cancel()
+	watch.Go(func() { s.watchLeader(ctx, func(error) { cancel() }, id, nil, false) })
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "/v1/login", nil)
 	if err != nil {
-		return rights, err
+		return rights, 0, err
 	}
-	if r, err = (&job{r: r}).remote(ctx, s.cfg.Self.ID, id); err != nil {
-		return rights, err
+	r, err = (&job{r: r}).remote(ctx, s.cfg.Self.ID, id)
+	if err != nil {
+		return rights, 0, err
 	}
 	res, err := s.transport.RoundTrip(r)
 	if err != nil {
-		return rights, err
+		return rights, 0, s.unreachable(id, err)
 	}
 	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return rights, errors.New(res.Status)
+	if res.Header.Get(headerCode) == CodeBusy {
+		return rights, 0, errLeaderBusy
 	}
-	return rights, json.NewDecoder(res.Body).Decode(&rights)
+	index, err = strconv.ParseUint(res.Header.Get(HeaderIndex), 10, 64)
+	if err != nil || res.StatusCode != http.StatusOK {
+		return rights, 0, s.unreachable(id, fmt.Errorf("it answers %s", res.Status))
+	}
+	err = json.NewDecoder(res.Body).Decode(&rights)
+	return rights, index, err
 }

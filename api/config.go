@@ -112,7 +112,8 @@ type Config struct {
 	HasKeys func() bool
 	// HoldFor is how long a request waits for a leader; 0 is 10 s.
 	HoldFor time.Duration
-	// MaxStreams limits the number of open streams of events and logs; 0 is 256.
+	// MaxStreams limits the number of open streams of events and logs; 0 is 256. Administrators and
+	// other callers each have this many.
 	MaxStreams int
 	// Logger may be nil: then nothing is logged.
 	Logger *slog.Logger
@@ -120,9 +121,9 @@ type Config struct {
 
 // Limits of a Server, besides Config.MaxStreams.
 const (
-	maxRequests = 512       // at once, without streams; the same number again for forwarded ones
+	maxRequests = 512       // of administrators at once, without streams; shares.go has the other callers
 	maxBody     = 5 << 20   // of a request, except a snapshot; a tree file has at most 4 MiB
-	maxBodies   = 512 << 20 // of all requests at once
+	maxBodies   = 512 << 20 // of all requests of administrators at once
 	maxHeader   = 64 << 10
 	maxConns    = 4096 // per kind of listener
 	maxKey      = 128  // length of an idempotency key
@@ -135,6 +136,7 @@ const (
 	answerTimeout  = 30 * time.Second // besides HoldFor
 	restoreTimeout = 90 * time.Second
 	writeTimeout   = 15 * time.Second // for the client of a stream to read one piece
+	discardTimeout = 5 * time.Second  // for the body of a refused request
 	idleTimeout    = 60 * time.Second
 )
 

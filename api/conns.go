@@ -1,17 +1,28 @@
 package api
 
 import (
+	"context"
 	"net"
 	"net/http"
+	"net/netip"
 	"sync"
 	"time"
 
 	"github.com/selfware/selfware/metrics"
 )
 
+// maxSparePerWorker limits the spare connections that one worker node passes on. They count towards the
+// 1,024 connections that the cluster port accepts from that node.
+const maxSparePerWorker = 128
+
 // connTable tracks the open connections of one listener, to limit their number and to close them when
-// the server stops. The zero value is ready.
+// the server stops.
+//
+// Nobody knows who is behind a new connection, so a full table does not refuse it. It closes a spare
+// connection instead: one that is not serving an admitted request, and that no administrator has used.
 type connTable struct {
+	sparePerSource int // the most spare connections from one address
+
 	mu       sync.Mutex
 	open     map[net.Conn]*connEntry
 	stopping bool
@@ -19,8 +30,33 @@ type connTable struct {
 
 // connEntry is what a connTable knows about a connection.
 type connEntry struct {
-	state http.ConnState
-	since time.Time // of the last change of state
+	source netip.Prefix
+	state  http.ConnState
+	since  time.Time // of the last change of state
+	needed bool      // it is not spare
+}
+
+// connTableKey is the context key for the table of a request's connection.
+type connTableKey struct{}
+
+// keepConnection keeps the connection of an admitted request from being closed to make room, until release is
+// called. The connection of an administrator is also kept afterwards.
+func keepConnection(ctx context.Context, admin bool) (release func()) {
+	t, ok := ctx.Value(connTableKey{}).(*connTable)
+	if !ok { // served through Handler
+		return func() {}
+	}
+	c := ctx.Value(connKey{}).(net.Conn)
+	t.setNeeded(c, true)
+	return func() { t.setNeeded(c, admin) }
+}
+
+func (t *connTable) setNeeded(c net.Conn, needed bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if e := t.open[c]; e != nil {
+		e.needed = needed
+	}
 }
 
 // track is the ConnState hook of an http.Server.
@@ -40,17 +76,40 @@ func (t *connTable) track(c net.Conn, state http.ConnState) {
 	}
 }
 
-// add records a new connection, or closes it if there are too many. The table is locked.
+// add records a new connection, and closes a spare one if there are too many. The table is locked.
 func (t *connTable) add(c net.Conn) {
-	if len(t.open) >= maxConns {
-		metrics.LimitAPIConns.Reached()
-		closeSocket(c)
-		return
-	}
 	if t.open == nil {
 		t.open = make(map[net.Conn]*connEntry)
 	}
-	t.open[c] = &connEntry{state: http.StateNew, since: time.Now()}
+	from, _ := netip.ParseAddrPort(c.RemoteAddr().String()) // a unix socket has no address
+	t.open[c] = &connEntry{source: sourceOf(from.Addr().Unmap()), state: http.StateNew, since: time.Now()}
+	if len(t.open) <= t.sparePerSource {
+		return
+	}
+	oldest, spares := t.oldestSpare()
+	if len(t.open) > maxConns || spares > t.sparePerSource {
+		metrics.LimitAPIConns.Reached()
+		t.drop(oldest)
+	}
+}
+
+// oldestSpare finds the address with the most spare connections. It returns the one of them that has been
+// quiet longest, and their number. The table is locked.
+func (t *connTable) oldestSpare() (oldest net.Conn, spares int) {
+	counts := make(map[netip.Prefix]int)
+	for _, e := range t.open {
+		if !e.needed {
+			counts[e.source]++
+		}
+	}
+	var since time.Time
+	for c, e := range t.open {
+		n := counts[e.source]
+		if !e.needed && (n > spares || n == spares && e.since.Before(since)) {
+			oldest, spares, since = c, n, e.since
+		}
+	}
+	return oldest, spares
 }
 
 // drop closes a connection and forgets it. The table is locked.

@@ -27,11 +27,7 @@ func (f *failures) allow(from netip.Addr, now time.Time) bool {
 	if f.paid == nil {
 		f.paid = make(map[netip.Prefix]time.Time)
 	}
-	bits := 64 // somebody with one address of IPv6 has all of that network
-	if from.Is4() {
-		bits = 32
-	}
-	who, _ := from.Prefix(bits)
+	who := sourceOf(from)
 	if _, known := f.paid[who]; !known && len(f.paid) >= maxFailureFrom {
 		for other, at := range f.paid {
 			if !at.After(now) {

@@ -14,7 +14,6 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -50,14 +49,13 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 	}
 	dropInternal(r.Header)
 	r = fromClient(r)
-	k, g := s.kind(r), s.fromClients
+	k := s.kind(r)
 	defer s.timeRequest(k, time.Now())
-	if k != local {
-		if c := callerOf(r.Context()); c.Root && !c.Passed {
-			g = s.fromRoot
-		}
+	sh := s.admit(w, r, s.fromClients)
+	if sh == nil {
+		return
 	}
-	s.serve(w, r, k, g, func(j *job) {
+	s.serve(w, r, k, sh, func(j *job) {
 		if j.kind == write {
 			j.name()
 		}
@@ -69,28 +67,29 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 // that cannot answer says so.
 func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 	defer s.recover(w, r)
+	r = fromNode(r)
 	if web.Wants(r) {
-		s.admitPage(w, fromNode(r), s.fromNodes)
+		s.admitPage(w, r, s.fromNodes)
 		return
 	}
-	s.serve(w, fromNode(r), s.kind(r), s.fromNodes, func(j *job) { s.inner.ServeHTTP(w, j.request(j.r.Context())) })
+	if sh := s.admit(w, r, s.fromNodes); sh != nil {
+		s.serve(w, r, s.kind(r), sh, func(j *job) { s.inner.ServeHTTP(w, j.request(j.r.Context())) })
+	}
 }
 
-// serve runs a request within the limits on number, time and size.
-func (s *Server) serve(w http.ResponseWriter, r *http.Request, k kind, g gates, do func(*job)) {
-	leave, err := g.enter(k)
-	if err != nil {
-		writeProblem(w, newProblem(http.StatusServiceUnavailable, CodeBusy,
-			"this node is serving as many requests as it can; retry in a moment, or ask another node"))
+// serve runs a request within the time limits, and within its share's limits on number and size.
+func (s *Server) serve(w http.ResponseWriter, r *http.Request, k kind, sh *share, do func(*job)) {
+	release, p := sh.reserve(r, k)
+	if p != nil {
+		s.refuse(w, r, p)
 		return
 	}
-	defer leave()
+	defer release()
+	defer keepConnection(r.Context(), sh.admin)()
 	ctx, cancel := s.bounds(w, r, k)
 	defer cancel()
-	j := &job{kind: k, r: r.WithContext(ctx), stale: k == local || stale(r, k)}
-	release, p := s.readBody(w, j, g.bodies)
-	defer release()
-	if p != nil {
+	j := &job{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || stale(r, k)}
+	if p := j.readBody(w, sh.bodyLimit(k)); p != nil {
 		writeProblem(w, p)
 		return
 	}
@@ -129,46 +128,36 @@ func (s *Server) bounds(w http.ResponseWriter, r *http.Request, k kind) (context
 }
 
 // readBody reads the whole body, since it may be needed more than once.
-func (s *Server) readBody(w http.ResponseWriter, j *job, bodies *atomic.Int64) (release func(), p *Problem) {
-	release = func() {}
+func (j *job) readBody(w http.ResponseWriter, most int64) *Problem {
 	if j.r.Body == nil || j.r.Body == http.NoBody {
-		return release, nil
+		return nil
 	}
-	most := j.kind.maxBody()
-	size := j.r.ContentLength
-	if size < 0 {
-		size = most
-	}
-	tooLarge := newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge,
-		fmt.Sprintf("cannot take a request body of more than %d MiB", most>>20))
-	if size > most {
-		metrics.LimitBody.Reached()
-		return release, tooLarge
-	}
-	if bodies.Add(size) > maxBodies {
-		metrics.LimitBodies.Reached()
-		bodies.Add(-size)
-		return release, newProblem(http.StatusServiceUnavailable, CodeBusy, "this node is holding as much request data as it can; retry in a moment")
-	}
-	release = func() { bodies.Add(-size) }
 	rc := http.NewResponseController(w)
 	_ = rc.SetReadDeadline(time.Now().Add(bodyTimeout))
 	body, err := io.ReadAll(http.MaxBytesReader(w, j.r.Body, most))
-	// If the deadline stayed, it would end the request while it waits for a leader.
-	_ = rc.SetReadDeadline(time.Time{})
 	var over *http.MaxBytesError
 	switch {
 	case errors.As(err, &over):
-		metrics.LimitBody.Reached()
-		return release, tooLarge
+		return bodyTooLarge(most)
 	case err != nil:
-		return release, badRequest("cannot read the request body: %v", err)
+		return badRequest("cannot read the request body: %v", err)
 	}
+	// If the deadline stayed, it would end the request while it waits for a leader.
+	_ = rc.SetReadDeadline(time.Time{})
 	j.body = body
 	if key := j.r.Header.Get(HeaderKey); len(key) > maxKey {
-		return release, badRequest("cannot use an %s of more than %d characters", HeaderKey, maxKey)
+		return badRequest("cannot use an %s of more than %d characters", HeaderKey, maxKey)
 	}
-	return release, nil
+	return nil
+}
+
+func bodyTooLarge(most int64) *Problem {
+	metrics.LimitBody.Reached()
+	size := fmt.Sprintf("%d MiB", most>>20)
+	if most < 1<<20 {
+		size = fmt.Sprintf("%d KiB", most>>10)
+	}
+	return newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "cannot take a request body of more than "+size)
 }
 
 // name sets the request id of a write: the client's key, or a new one, followed by a hash of
@@ -235,21 +224,26 @@ func (s *Server) recover(w http.ResponseWriter, r *http.Request) {
 	panic(http.ErrAbortHandler) // net/http closes the connection: the answer is incomplete
 }
 
-// serveHere answers a request at this node.
-func (s *Server) serveHere(w http.ResponseWriter, r *http.Request) {
-	h := w.Header()
+// setCommonHeaders sets the headers that every answer of this node's API has.
+func (s *Server) setCommonHeaders(h http.Header) {
 	h.Set(HeaderIndex, fmt.Sprint(s.index()))
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
+}
+
+func noSuchRoute(r *http.Request) *Problem {
+	return notFound("there is no %s %s; /openapi.json lists what there is", r.Method, r.URL.Path)
+}
+
+// serveHere answers a request at this node.
+func (s *Server) serveHere(w http.ResponseWriter, r *http.Request) {
+	s.setCommonHeaders(w.Header())
 	_, pattern := s.mux.Handler(r)
 	if pattern == "" {
-		writeProblem(w, notFound("there is no %s %s; /openapi.json lists what there is", r.Method, r.URL.Path))
+		writeProblem(w, noSuchRoute(r))
 		return
 	}
-	need, known := s.rules[pattern]
-	if !known {
-		need.role = access.Admin
-	}
+	need := s.ruleOf(pattern)
 	rights, p := s.allowed(r, need)
 	if p != nil {
 		writeProblem(w, p)

@@ -10,6 +10,17 @@ import (
 type rule struct {
 	kind kind
 	role access.Role // that the caller must have
+	// wholeCluster: a caller whose rights are for one tree may not use the route at all.
+	wholeCluster bool
+}
+
+// ruleOf returns the rule of a route. A route without one is for administrators only.
+func (s *Server) ruleOf(pattern string) rule {
+	need, known := s.rules[pattern]
+	if !known {
+		need.role = access.Admin
+	}
+	return need
 }
 
 // kind tells which node answers a request, and whether the request may be repeated.

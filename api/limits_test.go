@@ -131,38 +131,3 @@ func TestHeadersAreBounded(t *testing.T) {
 		}
 	}
 }
-
-// TestConnectionsAreBounded: beyond 4,096 connections the newest is closed, until another one
-// has ended.
-func TestConnectionsAreBounded(t *testing.T) {
-	wantCounted(t, metrics.LimitAPIConns)
-	if testing.Short() {
-		t.Skip("opens 4,100 connections")
-	}
-	addr := newWorld(t, 1).nodes[0].addr
-	var open []net.Conn
-	ask := "GET /v1/health HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
-	for i := range 4096 {
-		c, err := net.Dial("tcp", addr)
-		if err != nil {
-			t.Skipf("only %d connections can be opened here: %v", i, err)
-		}
-		defer c.Close()
-		// One that has asked may be idle for a minute. Others are closed after 5 s, and a
-		// slow machine needs longer for all.
-		must(c.Write([]byte(ask)))(t)
-		open = append(open, c)
-	}
-	if line := answered(rawRequest(t, addr, ask), 20*time.Second); line != "" {
-		t.Errorf("the 4,097th was answered: %q", line)
-	}
-	for _, c := range open[:10] {
-		c.Close()
-	}
-	for range 100 {
-		if line := answered(rawRequest(t, addr, ask), time.Second); strings.Contains(line, "200") {
-			return
-		}
-	}
-	t.Error("after others were closed none is answered")
-}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -89,6 +90,15 @@ func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse,
 	}
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		r, w := humago.Unwrap(hc)
+		if in.Follow && !isClusterAdmin(visitOf(ctx).rights) {
+			followers := s.limitedFollowers.Add(1)
+			defer s.limitedFollowers.Add(-1)
+			if followers > maxLimitedFollowers {
+				metrics.LimitFollowers.Reached()
+				writeProblem(w, s.problem(logs.ErrTooManyFollowers))
+				return
+			}
+		}
 		w.Header().Set(HeaderNode, s.cfg.Self.Name)
 		w.Header().Set("Content-Type", "application/x-ndjson")
 		s.sendLogs(r.Context(), w, in.Path, in.Node != "", opt)

@@ -180,12 +180,11 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	if err := within(rights, asks); err != nil {
 		return view.Preview{}, err
 	}
-	select {
-	case s.hashing <- struct{}{}:
-		defer func() { <-s.hashing }()
-	case <-ctx.Done():
+	done, err := s.hashing.wait(ctx)
+	if err != nil {
 		return view.Preview{}, newProblem(http.StatusServiceUnavailable, CodeBusy, "other dry runs take too long; retry in a moment")
 	}
+	defer done()
 	p, err := view.DryRun(s.machine(s.known(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
 	if err != nil {
 		return p, s.problem(err)

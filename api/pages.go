@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -22,12 +21,6 @@ import (
 
 // credentialCookie has the credential of a browser that has logged in. It counts for pages only.
 const credentialCookie = "__Host-selfware"
-
-// pages are the dashboard of a node.
-type pages struct {
-	*web.Dashboard
-	streams atomic.Int64
-}
 
 // servePage is serveClient for the dashboard.
 func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
@@ -50,17 +43,21 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 }
 
 // admitPage serves a page within the limits. A quarter of the streams is kept for the command line.
-func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, g gates) {
-	k := local
+func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) {
+	// A caller without rights gets the anonymous share, and then a page that says how to log in.
+	rights, err := s.rightsOnArrival(r, rule{kind: local, role: access.View}, false)
+	sh, k := s.shareFor(r, from, rights, err), local
 	if r.URL.Path == web.LivePath {
-		defer s.pages.streams.Add(-1)
-		if k = follow; s.pages.streams.Add(1) > int64(s.cfg.MaxStreams-s.cfg.MaxStreams/4) {
+		k = follow
+		open := sh.pageStreams.Add(1)
+		defer sh.pageStreams.Add(-1)
+		if open > int64(s.cfg.MaxStreams-s.cfg.MaxStreams/4) {
 			metrics.LimitStreams.Reached()
 			web.Refuse(w, r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: "This node has as many viewers as it takes"})
 			return
 		}
 	}
-	s.serve(w, r, k, g, func(j *job) {
+	s.serve(w, r, k, sh, func(j *job) {
 		switch r := j.request(j.r.Context()); {
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)
@@ -76,7 +73,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, g gates) {
 
 // pageHere answers from this node's replica, so also without a quorum.
 func (s *Server) pageHere(w http.ResponseWriter, r *http.Request) {
-	rights, p := s.allowed(r, rule{local, access.View})
+	rights, p := s.allowed(r, rule{kind: local, role: access.View})
 	if p != nil {
 		web.Refuse(w, r, notLetIn(r, p))
 		return
@@ -133,6 +130,9 @@ func unknownHost(hostport string) web.Refusal {
 }
 
 func notLetIn(r *http.Request, p *Problem) web.Refusal {
+	if p.Code == CodeNoLeader { // logging in again would not help
+		return web.Refusal{Status: p.Status, Headline: "This node cannot check your access now", Text: p.Detail}
+	}
 	why := web.Refusal{Status: p.Status, Headline: "This cluster wants to know who you are", Steps: []web.Step{
 		{Text: "On a node, as root:", Command: "selfware-node access add NAME --role operate"},
 		{Text: "On your machine, with the login word that this prints:", Command: "selfware-node login WORD"},

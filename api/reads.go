@@ -35,13 +35,12 @@ func lookAtAll[T any](ctx context.Context, s *Server, in Asked, see func(*pictur
 	if err := s.fresh(ctx, in); err != nil {
 		return nil, err
 	}
-	select {
-	case s.listing <- struct{}{}:
-		defer func() { <-s.listing }()
-		return answerFrom(s, in, see)
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	done, err := s.listing.wait(ctx)
+	if err != nil {
+		return nil, err
 	}
+	defer done()
+	return answerFrom(s, in, see)
 }
 
 func answerFrom[T any](s *Server, in Asked, see func(*picture) (T, error)) (*answer[T], error) {
@@ -217,12 +216,11 @@ func (s *Server) version(context.Context, *struct{}) (*answer[Version], error) {
 
 // hash encodes the whole state, so only one runs at a time.
 func (s *Server) hash(ctx context.Context, _ *struct{}) (*answer[Hash], error) {
-	select {
-	case s.hashing <- struct{}{}:
-		defer func() { <-s.hashing }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	done, err := s.hashing.wait(ctx)
+	if err != nil {
+		return nil, err
 	}
+	defer done()
 	index, sum, err := s.cfg.Cluster.Machine().Hash()
 	if err != nil {
 		return nil, err

@@ -78,7 +78,7 @@ func (s *Server) portHealth(ctx context.Context, in *portHealthInput) (*bareStat
 	a, err := s.address(use, func(a *link.Address) bool { return a.Publish != 0 })
 	label := tree.UnpublishedLabel
 	if err != nil || a.Publish == 0 {
-		rights, p := s.allowed(new(http.Request).WithContext(ctx), rule{local, access.View})
+		rights, p := s.allowed(new(http.Request).WithContext(ctx), rule{kind: local, role: access.View})
 		if label = tree.TakenLabel; p != nil {
 			return nil, p
 		}

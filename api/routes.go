@@ -53,7 +53,7 @@ func add[I, O any](s *Server, k kind, role access.Role, route huma.Operation, ha
 	route.MaxBodyBytes = k.maxBody() + 1 // readBody has already checked this
 	route.BodyReadTimeout = -1           // the body is in memory already
 	route.Extensions = map[string]any{"x-role": role}
-	s.rules[route.Method+" "+route.Path] = rule{k, role}
+	s.rules[route.Method+" "+route.Path] = rule{kind: k, role: role, wholeCluster: isAboutWholeCluster(new(I))}
 	huma.Register(s.huma, route, func(ctx context.Context, in *I) (*O, error) {
 		rights := visitOf(ctx).rights
 		if err := within(rights, in); err != nil {

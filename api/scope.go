@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"reflect"
@@ -109,9 +110,20 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = in.Body.Delete
 		files, err = parseAll(in.Body.Apply)
 	default:
-		err = forbidden("this is about the whole cluster, and your rights are for one tree")
+		err = wholeClusterRefusal()
 	}
 	return paths, files, err
+}
+
+func wholeClusterRefusal() *Problem {
+	return forbidden("this is about the whole cluster, and your rights are for one tree")
+}
+
+// isAboutWholeCluster reports whether within refuses every request with this type of input.
+func isAboutWholeCluster[I any](empty *I) bool {
+	_, _, err := about(empty)
+	var p *Problem
+	return errors.As(err, &p) && p.Status == http.StatusForbidden
 }
 
 // runsAs refuses a tree file with a program that is not run by a user, or for which the node would do more

@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
-	"github.com/selfware/selfware/metrics"
 )
 
 // Server is the API of one node. Create it with New; Run serves it.
@@ -33,17 +31,20 @@ type Server struct {
 
 	monitoring
 	strangers strangers
-	pages     pages
+	pages     *web.Dashboard
 	overviews overviews
 	transport nodeTransport
 	addrs     sync.Map // node id -> last known address
 	// Requests of clients and of nodes have separate limits: a node that is full of requests
 	// waiting for a leader must still be able to become the leader.
-	// So have those of root on this machine: others may come from anywhere.
-	fromClients, fromNodes, fromRoot gates
-	hashing, listing                 chan struct{}
-	failures                         failures
-	used                             chan string // names of grants whose use is to be noted
+	fromClients, fromNodes shares
+	fromRoot               *share        // root on this machine; other administrators may come from anywhere
+	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
+	rightsQueries          chan struct{} // see maxRightsQueries
+	recency                recency
+	hashing, listing       turns
+	failures               failures
+	used                   chan string // names of grants whose use is to be noted
 
 	examinations examinations
 
@@ -64,14 +65,16 @@ func New(cfg Config) (*Server, error) {
 	cfg.MaxStreams = cmp.Or(cfg.MaxStreams, 256)
 	s := &Server{
 		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]rule),
-		fromClients: newGates(cfg.MaxStreams), fromNodes: newGates(cfg.MaxStreams), fromRoot: newGates(cfg.MaxStreams), hashing: make(chan struct{}, 1), listing: make(chan struct{}, 1), used: make(chan string, 16),
+		fromClients: newShares(cfg.MaxStreams), fromNodes: newShares(cfg.MaxStreams), fromRoot: newAdminShare(cfg.MaxStreams),
+		rightsQueries: make(chan struct{}, maxRightsQueries), recency: recency{started: time.Now(), comparing: make(chan struct{}, 1)},
+		hashing: newTurns(), listing: newTurns(), used: make(chan string, 16),
 	}
 	for _, name := range append([]string{"localhost", cfg.Self.Name}, cfg.Hosts...) {
 		s.hosts[strings.ToLower(name)] = true
 	}
 	s.ending, s.end = context.WithCancel(context.Background())
 	s.transport = newNodeTransport(s.dial)
-	s.pages.Dashboard = web.New(pageSource{s})
+	s.pages = web.New(pageSource{s})
 	s.openHuma()
 	s.routes()
 	s.inner = http.HandlerFunc(s.serveHere)
@@ -87,7 +90,7 @@ func (s *Server) openHuma() {
 	c.RejectUnknownQueryParameters = true
 	s.huma = newHuma(s.mux, c)
 	for _, format := range []string{".json", ".yaml", "-3.0.json", "-3.0.yaml"} {
-		s.rules["GET "+c.OpenAPIPath+format] = rule{local, access.View}
+		s.rules["GET "+c.OpenAPIPath+format] = rule{kind: local, role: access.View}
 	}
 }
 
@@ -104,21 +107,21 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	accepting, stopAccepting := context.WithCancel(context.Background())
 	var servers sync.WaitGroup
 	var tables []*connTable // each listener has its own limit of connections
-	serve := func(h http.HandlerFunc, lis net.Listener) {
-		conns := new(connTable)
+	serve := func(h http.HandlerFunc, lis net.Listener, sparePerSource int) {
+		conns := &connTable{sparePerSource: sparePerSource}
 		tables = append(tables, conns)
 		lis = &onceClosedListener{lis, sync.OnceValue(lis.Close)}
 		context.AfterFunc(accepting, func() { lis.Close() })
 		servers.Go(func() { failed <- s.httpServer(requests, h, conns).Serve(lis) })
 	}
 	for _, lis := range listeners {
-		serve(tellTLS(s.serveClient), s.encrypts(lis))
+		serve(tellTLS(s.serveClient), s.encrypts(lis), maxConns)
 	}
 	if lis := s.cfg.Cluster.HTTP(); lis != nil {
-		serve(s.serveNode, lis)
+		serve(s.serveNode, lis, maxConns)
 	}
 	if s.cfg.Workers != nil {
-		serve(tellTLS(s.servePassedOn), s.encrypts(s.cfg.Workers.PassedOn()))
+		serve(tellTLS(s.servePassedOn), s.encrypts(s.cfg.Workers.PassedOn()), maxSparePerWorker)
 	}
 	s.wg.Go(s.noteUses)
 	var err error
@@ -142,7 +145,10 @@ func (s *Server) httpServer(ctx context.Context, h http.HandlerFunc, conns *conn
 		Handler: h, ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeader,
 		ErrorLog:    slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 		BaseContext: func(net.Listener) context.Context { return ctx },
-		ConnContext: withConn, ConnState: conns.track,
+		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
+			return context.WithValue(withConn(ctx, c), connTableKey{}, conns)
+		},
+		ConnState: conns.track,
 	}
 }
 
@@ -154,30 +160,3 @@ type onceClosedListener struct {
 
 // Close implements net.Listener.
 func (l *onceClosedListener) Close() error { return l.close() }
-
-// gates limit the number of simultaneous requests, and the size of their bodies in memory.
-type gates struct {
-	requests, streams chan struct{}
-	bodies            *atomic.Int64
-}
-
-func newGates(streams int) gates {
-	return gates{make(chan struct{}, maxRequests), make(chan struct{}, streams), new(atomic.Int64)}
-}
-
-var errFull = errors.New("full")
-
-// enter takes a slot for a request; leave returns it.
-func (g gates) enter(k kind) (leave func(), err error) {
-	gate, limit := g.requests, metrics.LimitRequests
-	if k.long() {
-		gate, limit = g.streams, metrics.LimitStreams
-	}
-	select {
-	case gate <- struct{}{}:
-		return func() { <-gate }, nil
-	default:
-		limit.Reached()
-		return nil, errFull
-	}
-}

@@ -1,0 +1,160 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/metrics"
+)
+
+// This file checks the rights of a caller as soon as the head of its request has arrived, before the request
+// gets a slot or any memory. The node that answers the request checks them again (allowed.go).
+
+// maxRightsQueries is how many new requests may ask the leader for their rights at once. Others wait.
+const maxRightsQueries = 32
+
+// admit returns the share that serves a request. If the caller may not use the route, it writes the refusal
+// and returns nil.
+func (s *Server) admit(w http.ResponseWriter, r *http.Request, from shares) *share {
+	_, pattern := s.mux.Handler(r)
+	if pattern == "" {
+		s.refuse(w, r, noSuchRoute(r))
+		return nil
+	}
+	need := s.ruleOf(pattern)
+	rights, err := s.rightsOnArrival(r, need, !stale(r, need.kind))
+	if need.role == access.None {
+		return s.shareFor(r, from, rights, err)
+	}
+	p := s.checkRights(r, need, rights, err)
+	if p == nil && need.wholeCluster && rights.Tree != "" {
+		p = wholeClusterRefusal()
+	}
+	if p != nil {
+		s.refuse(w, r, p)
+		return nil
+	}
+	return s.shareFor(r, from, rights, nil)
+}
+
+// shareFor returns the share for the result of rightsOnArrival.
+func (s *Server) shareFor(r *http.Request, from shares, rights access.Rights, err error) *share {
+	switch {
+	case err != nil:
+		return from.anonymous
+	case isLocalRoot(callerOf(r.Context())) && !isForwarded(r):
+		return s.fromRoot
+	}
+	return from.pick(rights)
+}
+
+// isLocalRoot reports whether a caller has all rights because of its account on a node's machine.
+func isLocalRoot(c access.Caller) bool { return c.Root && !c.Passed && c.Credential == nil }
+
+// isForwarded reports whether a request came from another node. Clients cannot set these headers.
+func isForwarded(r *http.Request) bool {
+	return r.Header.Get(headerCaller) != "" || r.Header.Get(headerHere) != ""
+}
+
+// rightsOnArrival returns the rights of a caller before its request is served or forwarded. The local replica
+// can admit a request for the leader, but only the leader can refuse it, because the replica may lack a new
+// grant. If wait is true and there is no leader, it waits for one.
+func (s *Server) rightsOnArrival(r *http.Request, need rule, wait bool) (access.Rights, error) {
+	ctx, c := r.Context(), callerOf(r.Context())
+	blind := (s.cfg.Worker || s.hasKeys()) && !s.hasCopy() // the API may be closed, and the grants are elsewhere
+	answeredHere := need.kind == local || need.kind == tunnel
+	switch {
+	case isLocalRoot(c):
+		return access.Rights{Role: access.Admin, Name: c.Account}, nil
+	case need.role == access.None:
+		return s.presumedRights(ctx, blind)
+	case isForwarded(r), !blind && (answeredHere || stale(r, need.kind)):
+		return s.rights(r, need.kind)
+	case blind && answeredHere && !isRemote(c):
+		return access.Of(nil, c, 0)
+	}
+	rights, err := s.presumedRights(ctx, blind)
+	enough := err == nil && rights.Role >= need.role && (rights.Tree == "" || !need.wholeCluster)
+	if enough {
+		return rights, nil
+	}
+	return s.waitForRights(ctx, wait)
+}
+
+// presumedRights returns the rights of a caller as far as this node knows them without asking the leader.
+func (s *Server) presumedRights(ctx context.Context, blind bool) (access.Rights, error) {
+	if !blind {
+		rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine())
+		replicaBehind := rights.Open && s.hasKeys() && !s.cfg.Cluster.Leads() // as just after a start
+		if !replicaBehind {
+			return rights, err
+		}
+	}
+	return access.Of(nil, callerOf(ctx), 0)
+}
+
+// waitForRights asks the leader for the rights of a caller. If wait is true, it tries for Config.HoldFor.
+func (s *Server) waitForRights(ctx context.Context, wait bool) (access.Rights, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.HoldFor)
+	defer cancel()
+	defer context.AfterFunc(s.ending, cancel)()
+	for pause := firstWait; ctx.Err() == nil; pause = min(2*pause, lastWait) {
+		rights, err := s.queryRights(ctx)
+		switch {
+		case err == nil, errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrClear), errors.Is(err, errLeaderBusy):
+			return rights, err
+		case !wait:
+			return rights, noLeader("this node has no vote, so it has no copy of the state, and it cannot reach a leader; ask a node that votes")
+		}
+		select {
+		case <-time.After(pause/2 + rand.N(pause)):
+		case <-ctx.Done():
+		}
+	}
+	if s.ending.Err() != nil {
+		return access.Rights{}, noLeader("this node is stopping: ask another")
+	}
+	metrics.LimitLeaderWait.Reached()
+	return access.Rights{}, noLeader(fmt.Sprintf("the cluster has no leader at the moment, or this node cannot reach it (waited %v)", s.cfg.HoldFor))
+}
+
+// queryRights is rightsNow for at most maxRightsQueries callers at once.
+func (s *Server) queryRights(ctx context.Context) (access.Rights, error) {
+	release, err := acquire(ctx, s.rightsQueries)
+	if err != nil {
+		return access.Rights{}, err
+	}
+	defer release()
+	return s.rightsNow(ctx)
+}
+
+// refuse answers a request whose body has not been read. It does not wait for the body before it answers.
+// Afterwards it discards the body for a short time, because a client that is still sending would otherwise
+// get a broken connection instead of the answer.
+func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *Problem) {
+	answer := &keptAnswer{header: make(http.Header)}
+	writeProblem(answer, p)
+	maps.Copy(w.Header(), answer.header)
+	s.setCommonHeaders(w.Header())
+	w.Header().Set("Content-Length", strconv.Itoa(len(answer.body)))
+	rc := http.NewResponseController(w)
+	_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))
+	if r.ContentLength != 0 {
+		w.Header().Set("Connection", "close")
+		_ = rc.EnableFullDuplex()
+		_ = rc.SetReadDeadline(time.Now().Add(discardTimeout))
+	}
+	w.WriteHeader(answer.status)
+	_, _ = w.Write(answer.body) // Flush returns the same error
+	if err := rc.Flush(); err == nil && r.Body != nil {
+		_, _ = io.CopyN(io.Discard, r.Body, MaxSnapshot)
+	}
+}
