@@ -177,7 +177,7 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	if a.OnNode() {
 		asks = &nodeInput{Node: a.Target}
 	}
-	if err := within(rights, asks); err != nil {
+	if err := s.within(rights, asks); err != nil {
 		return view.Preview{}, err
 	}
 	done, err := s.hashing.wait(ctx)

@@ -251,19 +251,3 @@ func (p *picture) targets(a *tree.Address, backends []tree.Backend) (all []Targe
 func isPortHealth(path string) bool {
 	return strings.HasPrefix(path, "/v1/ports/") && strings.HasSuffix(path, "/health")
 }
-
-// portsBeyond lists the ports for which every node would use its rights: to open itself to other machines, to take
-// a number that is for root, or to connect to what need not be the program.
-func portsBeyond(p *tree.Program) (keys []string) {
-	for _, port := range p.Ports {
-		switch {
-		case port.Publish != 0:
-			keys = append(keys, "ports."+port.Name+".publish")
-		case port.Listen != 0:
-			keys = append(keys, "ports."+port.Name+".listen")
-		case port.At < 1024:
-			keys = append(keys, "ports."+port.Name+" below 1024")
-		}
-	}
-	return keys
-}

@@ -78,11 +78,12 @@ func (s *Server) portHealth(ctx context.Context, in *portHealthInput) (*bareStat
 	a, err := s.address(use, func(a *link.Address) bool { return a.Publish != 0 })
 	label := tree.UnpublishedLabel
 	if err != nil || a.Publish == 0 {
-		rights, p := s.allowed(new(http.Request).WithContext(ctx), rule{kind: local, role: access.View})
+		r := &http.Request{Method: http.MethodGet}
+		rights, p := s.allowed(r.WithContext(ctx), rule{kind: local, role: access.View})
 		if label = tree.TakenLabel; p != nil {
 			return nil, p
 		}
-		if err := within(rights, &PathInput{Path: use}); err != nil {
+		if err := s.within(rights, &PathInput{Path: use}); err != nil {
 			return nil, err
 		}
 	}

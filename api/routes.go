@@ -56,7 +56,7 @@ func add[I, O any](s *Server, k kind, role access.Role, route huma.Operation, ha
 	s.rules[route.Method+" "+route.Path] = rule{kind: k, role: role, wholeCluster: isAboutWholeCluster(new(I))}
 	huma.Register(s.huma, route, func(ctx context.Context, in *I) (*O, error) {
 		rights := visitOf(ctx).rights
-		if err := within(rights, in); err != nil {
+		if err := s.within(rights, in); err != nil {
 			return nil, s.problem(err)
 		}
 		if role == access.Admin && rights.Name != "" && k != read {

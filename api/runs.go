@@ -103,7 +103,7 @@ func (s *Server) mayPassArgs(rights access.Rights, path string) (tag string, err
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			file := t.Spec()
-			tag, err = fsm.Tag(file), runsAs(rights.As, &file)
+			tag, err = fsm.Tag(file), s.checkProgramRights(rights.As, &file)
 		}
 	})
 	return tag, err

@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"reflect"
-	"slices"
-	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
@@ -23,7 +20,7 @@ func forbidden(format string, args ...any) *Problem {
 
 // within refuses a request that is about more than the tree that its caller may use. Lists show that tree
 // alone: they find its name in their input (Asked).
-func within(rights access.Rights, in any) error {
+func (s *Server) within(rights access.Rights, in any) error {
 	if rights.Tree == "" {
 		return nil
 	}
@@ -46,7 +43,7 @@ func within(rights access.Rights, in any) error {
 		return nil
 	}
 	for i := range files {
-		if err := runsAs(rights.As, &files[i]); err != nil {
+		if err := s.checkKeys(rights.As, &files[i]); err != nil {
 			return err
 		}
 	}
@@ -126,72 +123,6 @@ func isAboutWholeCluster[I any](empty *I) bool {
 	return errors.As(err, &p) && p.Status == http.StatusForbidden
 }
 
-// runsAs refuses a tree file with a program that is not run by a user, or for which the node would do more
-// than that user may.
-func runsAs(user string, s *tree.Spec) error { return allRunAs(user, s.Name, s.Children) }
-
-func allRunAs(user, parent string, children []tree.ChildSpec) error {
-	for i := range children {
-		path := parent + "/" + children[i].ID
-		if p := children[i].Program; p != nil {
-			if p.User != user {
-				return forbidden("%s must have `user: %s`: you may run programs as that user alone", path, user)
-			}
-			if keys := beyond(p); len(keys) > 0 {
-				return forbidden("%s has %s, with which the node does more for it than the user %s may: leave it out, or ask somebody who may apply all trees",
-					path, strings.Join(keys, ", "), user)
-			}
-		}
-		if err := allRunAs(user, path, children[i].Children); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// beyond lists the keys of a program that are not known to leave it with the rights of its user.
-func beyond(p *tree.Program) (keys []string) {
-	rest := *p
-	rest.Argv, rest.Env, rest.Dir, rest.User, rest.Umask = nil, nil, "", "", nil
-	rest.Secrets, rest.SecretEnv, rest.OnSecret = nil, nil, "" // they are those of its tree
-	rest.NoNewPrivs, rest.Writes, rest.Notify, rest.Limits = false, nil, false, nil
-	rest.StopSignal, rest.Grace, rest.MinUptime, rest.Probe, rest.Readiness, rest.Liveness = "", 0, 0, nil, nil, nil
-	rest.BeforeStart, rest.AfterStart, rest.BeforeStop, rest.AfterStop, rest.Reload = nil, nil, nil, nil, nil // not WatchFiles: the node reads those
-	rest.PIDFile, rest.NotifySocket = "", ""                                                                  // a pid file is never shown, and can only name a process of the child
-	if rest.Capabilities != nil && len(rest.Capabilities.List) == 0 {
-		rest.Capabilities = nil
-	}
-	if l := rest.Log; l != nil && (*l == tree.Log{Merge: l.Merge} || *l == tree.Log{Merge: l.Merge, To: "none"}) {
-		rest.Log = nil // all else has the node write somewhere, or keep more on its disk
-	}
-	if l := p.Resources; l != nil && max(l.CPUWeight, l.IOWeight) > tree.DefaultWeight { // at the cost of other trees
-		keys = append(keys, fmt.Sprintf("a weight above %d in limits", tree.DefaultWeight))
-	}
-	if rest.Resources = nil; rest.EnvFile != "" {
-		rest.MoreEnvFiles = nil // it is the same key
-	}
-	if hasPrivilegedHook(p) {
-		keys = append(keys, "a privileged hook")
-	}
-	keys, rest.Ports, rest.Uses = append(keys, portsBeyond(p)...), nil, nil
-	v := reflect.ValueOf(rest)
-	for i := range v.NumField() {
-		if !v.Field(i).IsZero() {
-			key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
-			keys = append(keys, key)
-		}
-	}
-	return keys
-}
-
-func hasPrivilegedHook(p *tree.Program) bool {
-	hooks := slices.Concat(p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop)
-	if p.Reload != nil {
-		hooks = append(hooks, p.Reload.Run...)
-	}
-	return slices.ContainsFunc(hooks, func(h tree.Hook) bool { return h.Privileged })
-}
-
 // mayRollout refuses to continue with, or to go back to, a file that the caller may not apply.
 func (s *Server) mayRollout(ctx context.Context, verb tree.RolloutVerb, ask Ask) (err error) {
 	user := visitOf(ctx).rights.As
@@ -207,7 +138,7 @@ func (s *Server) mayRollout(ctx context.Context, verb tree.RolloutVerb, ask Ask)
 		if verb == tree.RolloutRevert {
 			next = former(t, ask.Version)
 		}
-		err = runsAs(user, &next)
+		err = s.checkKeys(user, &next)
 	})
 	return err
 }

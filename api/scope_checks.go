@@ -1,0 +1,210 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has the checks of the table in scope_keys.go.
+
+// workersIn visits the workers at all levels below a supervisor, with their paths. A worker with instances is
+// visited once.
+func workersIn(parent string, children []tree.ChildSpec) iter.Seq2[string, *tree.ChildSpec] {
+	return func(yield func(string, *tree.ChildSpec) bool) {
+		for i := range children {
+			path := parent + "/" + children[i].ID
+			if children[i].Program != nil && !yield(path, &children[i]) {
+				return
+			}
+			for path, worker := range workersIn(path, children[i].Children) {
+				if !yield(path, worker) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func checkAfter(file *tree.Spec) string {
+	if len(file.After) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("has `after`, so a restart of %s would have to wait until this tree has stopped", file.After[0])
+}
+
+// checkWorkerCount counts a pool at its max, and a worker with each_node once.
+func checkWorkerCount(file *tree.Spec) string {
+	count := 0
+	for _, worker := range workersIn(file.Name, file.Children) {
+		if worker.Pool != nil {
+			count += worker.Pool.Max
+		} else {
+			count += max(worker.Replicas, 1)
+		}
+	}
+	if count <= maxScopedWorkers {
+		return ""
+	}
+	return fmt.Sprintf("can have %d workers, with all `replicas` and the `max` of each pool; more than %d can delay the restarts of other trees", count, maxScopedWorkers)
+}
+
+func checkAddressCount(file *tree.Spec) string {
+	if len(file.Addresses()) <= maxScopedAddresses {
+		return ""
+	}
+	return fmt.Sprintf("has more than %d addresses in `ports`, and all trees together can have only %d", maxScopedAddresses, tree.MaxAddresses)
+}
+
+func checkApartFrom(w scopedWorker) string {
+	for _, path := range w.placement.ApartFrom {
+		if tree.TreeName(path) != w.tree {
+			return fmt.Sprintf("has `apart_from: %s`, which would keep that child of another tree off its node", path)
+		}
+	}
+	return ""
+}
+
+func checkReservations(w scopedWorker) string {
+	if w.placement.CPU == 0 && w.placement.Memory == 0 {
+		return ""
+	}
+	return "reserves `cpu` or `memory`, which can leave no room for other trees (`limits` is allowed)"
+}
+
+func checkUser(w scopedWorker) string {
+	if w.User == w.user {
+		return ""
+	}
+	return fmt.Sprintf("must have `user: %s`: you may run programs as that user alone", w.user)
+}
+
+func checkWeights(w scopedWorker) string {
+	if w.Resources == nil || max(w.Resources.CPUWeight, w.Resources.IOWeight) <= tree.DefaultWeight {
+		return ""
+	}
+	return fmt.Sprintf("has a weight above %d in `limits`, which would outrank other trees", tree.DefaultWeight)
+}
+
+// inheritedUlimits are the ulimits that a program may set up to the hard limit that it would inherit from the node.
+var inheritedUlimits = map[string]int{
+	"as": unix.RLIMIT_AS, "rss": unix.RLIMIT_RSS, "data": unix.RLIMIT_DATA, "stack": unix.RLIMIT_STACK,
+	"cpu": unix.RLIMIT_CPU, "rttime": unix.RLIMIT_RTTIME, "core": unix.RLIMIT_CORE, "fsize": unix.RLIMIT_FSIZE,
+	"nofile": unix.RLIMIT_NOFILE, "nproc": unix.RLIMIT_NPROC, "msgqueue": unix.RLIMIT_MSGQUEUE, "sigpending": unix.RLIMIT_SIGPENDING,
+}
+
+// highestUlimit returns the highest value of a ulimit that gives a program nothing that its user lacks. It is 0
+// for rtprio and nice, which outrank other processes, for memlock, which takes memory from them, and for any
+// name that is not known here.
+func highestUlimit(name string) uint64 {
+	resource, inherited := inheritedUlimits[name]
+	if !inherited {
+		return 0
+	}
+	var own unix.Rlimit
+	if err := unix.Getrlimit(resource, &own); err != nil {
+		return 0
+	}
+	return own.Max
+}
+
+func checkUlimits(w scopedWorker) string {
+	for _, name := range sortedKeys(w.Limits) {
+		most, limit := highestUlimit(name), w.Limits[name]
+		if max(uint64(limit.Soft), uint64(limit.Hard)) > most { // unlimited is -1, which becomes the largest value
+			return fmt.Sprintf("has `ulimits.%s` above %d, which the node would raise with its own rights", name, most)
+		}
+	}
+	return ""
+}
+
+func checkStopTime(w scopedWorker) string {
+	total := min(cmp.Or(w.Grace, tree.DefaultGrace), 2*maxScopedStopTime) // bounded, so that the sum cannot overflow
+	for _, hook := range slices.Concat(w.BeforeStop, w.AfterStop) {
+		total += min(cmp.Or(hook.Timeout, tree.DefaultHookTimeout), 2*maxScopedStopTime)
+	}
+	if total <= maxScopedStopTime {
+		return ""
+	}
+	return fmt.Sprintf("can take more than %.0f minutes to stop, with its `grace` and the timeouts of `before_stop` and `after_stop`; that would hold up the restart of its node",
+		maxScopedStopTime.Minutes())
+}
+
+// healthCheck is what the three kinds of health checks have in common.
+type healthCheck struct {
+	key, url string
+	interval time.Duration // 0 is the default
+}
+
+func healthChecksOf(p *tree.Program) (all []healthCheck) {
+	if c := p.Probe; c != nil {
+		all = append(all, healthCheck{"probe", c.HTTP, c.Interval})
+	}
+	if c := p.Readiness; c != nil {
+		all = append(all, healthCheck{"readiness", c.HTTP, c.Interval})
+	}
+	if c := p.Liveness; c != nil {
+		all = append(all, healthCheck{"liveness", c.HTTP, c.Interval})
+	}
+	return all
+}
+
+func checkIntervals(w scopedWorker) string {
+	for _, c := range healthChecksOf(w.Program) {
+		if c.interval != 0 && c.interval < minScopedInterval {
+			return fmt.Sprintf("has `%s.interval` below %v, which would keep its node busy at the cost of other trees", c.key, minScopedInterval)
+		}
+	}
+	return ""
+}
+
+// checkHealthURLs refuses a health check of the API, because its requests would count as root's.
+func checkHealthURLs(w scopedWorker) string {
+	for _, c := range healthChecksOf(w.Program) {
+		u, err := url.Parse(c.url)
+		if err == nil && w.apiPort != 0 && portOf(u.Host) == w.apiPort {
+			return fmt.Sprintf("has `%s.http` with port %d, where the node would call its own API as root", c.key, w.apiPort)
+		}
+	}
+	return ""
+}
+
+// portOf returns the port of host:port, or 0 if there is none.
+func portOf(hostport string) int {
+	_, text, _ := net.SplitHostPort(hostport)
+	port, _ := strconv.Atoi(text)
+	return port
+}
+
+// checkPorts refuses ports for which every node would use its own rights: to accept connections from other
+// machines, to connect to something that need not be the program, or to take a number that is reserved for root.
+func checkPorts(w scopedWorker) string {
+	for _, port := range w.Ports {
+		setting := ""
+		switch {
+		case port.Publish != 0:
+			setting = ".publish"
+		case port.Listen != 0:
+			setting = ".listen"
+		case port.At < 1024:
+			setting = " below 1024"
+		default:
+			continue
+		}
+		return beyondUser("ports."+port.Name+setting, w.user)
+	}
+	return ""
+}
+
+func beyondUser(setting, user string) string {
+	return fmt.Sprintf("has %s, with which the node does more for it than the user %s may", setting, user)
+}

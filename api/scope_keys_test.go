@@ -1,0 +1,134 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/spec"
+)
+
+// sameMap names the maps of the schema that have the keys of another map.
+var sameMap = map[string]string{
+	"template": "child", "before_start": "hook", "after_start": "hook", "before_stop": "hook", "after_stop": "hook", "reload": "hook",
+}
+
+// collectKeys adds all keys in a part of the schema to found, each as map.key. name is that of the enclosing map.
+func collectKeys(part json.RawMessage, name string, found map[string]bool) {
+	var list []json.RawMessage
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(part, &list); err != nil {
+		_ = json.Unmarshal(part, &fields) // a plain value has no keys
+	}
+	for _, item := range list {
+		collectKeys(item, name, found)
+	}
+	if other, ok := sameMap[name]; ok {
+		name = other
+	}
+	for field, value := range fields {
+		switch field {
+		case "default", "examples":
+		case "properties", "$defs":
+			var keys map[string]json.RawMessage
+			_ = json.Unmarshal(value, &keys) // both are always maps
+			for key, below := range keys {
+				if field == "properties" {
+					found[name+"."+key] = true
+				}
+				collectKeys(below, key, found)
+			}
+		default:
+			collectKeys(value, name, found)
+		}
+	}
+}
+
+// TestEveryKeyHasARule: whoever adds a key to the tree file must decide what a credential for one tree may do with it.
+func TestEveryKeyHasARule(t *testing.T) {
+	inSchema := make(map[string]bool)
+	collectKeys(spec.Schema(), "tree", inSchema)
+	for _, rule := range keyRules {
+		for key := range strings.FieldsSeq(rule.keys) {
+			if !inSchema[key] {
+				t.Errorf("%s has two rows in keyRules, or is not a key of the tree file", key)
+			}
+			delete(inSchema, key)
+		}
+	}
+	for key := range inSchema {
+		t.Errorf("%s has no row in keyRules: can it give a program more than its user has, or delay, displace or outrank another tree?", key)
+	}
+}
+
+// checkFile returns why the user shop may not apply a file, or "".
+func checkFile(t *testing.T, text string) string {
+	t.Helper()
+	file, err := spec.Parse("shop.yaml", []byte(text))
+	if err != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	s := &Server{cfg: Config{Self: link.Node{API: "10.0.0.1:7402"}}}
+	if err := s.checkKeys("shop", &file); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// TestKeysOfAWorkerInOneTree tries each value at the top, below a supervisor, with replicas and in a pool.
+func TestKeysOfAWorkerInOneTree(t *testing.T) {
+	for keys, want := range map[string]string{
+		"apart_from: pay/db":                           "apart_from",
+		"cpu: 500m":                                    "reserves",
+		"memory: 1GiB":                                 "reserves",
+		"ulimits: {rtprio: 1}":                         "ulimits.rtprio",
+		"ulimits: {nice: {soft: 0, hard: 40}}":         "ulimits.nice",
+		"ulimits: {memlock: unlimited}":                "ulimits.memlock",
+		"ulimits: {nofile: unlimited}":                 "ulimits.nofile",
+		"limits: {io_weight: 101}":                     "weight",
+		"grace: 24h":                                   "to stop",
+		"grace: 6m, after_stop: {run: a, timeout: 5m}": "to stop",
+		"before_stop: {run: a, timeout: 1h}":           "to stop",
+		"probe: {exec: a, interval: 10ms}":             "probe.interval",
+		"liveness: {exec: a, interval: 10ms}":          "liveness.interval",
+		"readiness: {http: 'http://localhost:7402/'}":  "readiness.http",
+		"watch_files: [a]":                             "watch_files",
+		"env_file: [a, b]":                             "env_file",
+		"log: {max_age: 1h}":                           "log",
+		"ports: {a: 80}":                               "below 1024",
+		"ports: {a: {at: 8000, publish: 8001}}":        "ports.a.publish",
+		"ports: {a: {at: 8000, listen: 8001}}":         "ports.a.listen",
+
+		"apart_from: shop/other, nodes: [n1], needs: {a: b}, placement: pack":      "",
+		"ulimits: {rtprio: 0, core: 0, nofile: 256}, limits: {cpu_weight: 100}":    "",
+		"grace: 5m, before_stop: a, after_stop: b, capabilities: []":               "",
+		"ports: {a: 8000}, uses: {DB: pay/db}, log: {merge: true}":                 "",
+		"readiness: {http: 'http://localhost:8000/', interval: 100ms}, dir: /home": "",
+	} {
+		worker := "run: a, user: shop, " + keys
+		for _, form := range []string{"{id: a, %s}", "{id: a, replicas: 2, %s}", "{id: a, pool: {template: {%s}}}", "{id: a, supervisor: {}, children: [{id: b, %s}]}"} {
+			text := "name: shop\nchildren: [{id: other, run: a, user: shop}, " + fmt.Sprintf(form, worker) + "]"
+			if why := checkFile(t, text); (why == "") != (want == "") || !strings.Contains(why, want) {
+				t.Errorf("%s: got %q, want %q", text, why, want)
+			}
+		}
+	}
+}
+
+func TestKeysOfOneTree(t *testing.T) {
+	const worker = "run: a, user: shop"
+	for text, want := range map[string]string{
+		"after: pay/db\nchildren: [{id: a, " + worker + "}]":                                     "`after`",
+		"children: [{id: a, replicas: 500, " + worker + "}]":                                     "",
+		"children: [{id: a, replicas: 500, " + worker + "}, {id: b, " + worker + "}]":            "501 workers",
+		"children: [{id: a, pool: {max: 501, template: {" + worker + "}}}]":                      "501 workers",
+		"children: [{id: a, replicas: 257, ports: {a: {at: 8000, each: true}}, " + worker + "}]": "addresses",
+		"children: [{id: a, func: mailer}]":                                                      "user: shop",
+	} {
+		if why := checkFile(t, "name: shop\n"+text); (why == "") != (want == "") || !strings.Contains(why, want) {
+			t.Errorf("%s: got %q, want %q", text, why, want)
+		}
+	}
+}

@@ -1,0 +1,46 @@
+package api_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
+)
+
+// TestEveryWayToChangeOneTreeChecksItsKeys: a caller with rights for one tree cannot bring in a key that an
+// administrator had set and removed, nor scale beyond the file.
+func TestEveryWayToChangeOneTreeChecksItsKeys(t *testing.T) {
+	w, ask := twoTrees(t, access.Grant{Role: access.Admin, As: "shop"})
+	const plain = `name: shop
+children:
+  - {id: job, run: a, user: shop, schedule: manual}
+  - {id: pool, pool: {max: 3, template: {run: a, user: shop}}}
+`
+	const withAfter = plain + "after: secret/store\n"
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, withAfter)})
+	if code, body := ask("POST", "/v1/runs", `{"path":"shop/job","args":["x"]}`); code != 200 {
+		t.Errorf("arguments for a job in a file of an administrator: %d %s", code, body)
+	}
+	if code, body := ask("PUT", "/v1/trees/shop", plain); code != 200 {
+		t.Fatalf("%d %s", code, body)
+	}
+	before := w.lastIndex()
+	for _, c := range [][3]string{
+		{"PUT", "/v1/trees/shop", withAfter},
+		{"POST", "/v1/trees", string(must(json.Marshal(api.Changes{Apply: []string{withAfter}}))(t))},
+		{"POST", "/v1/rollout/revert", `{"path":"shop"}`},
+	} {
+		if code, body := ask(c[0], c[1], c[2]); code != 403 || !strings.Contains(body, "`after`") {
+			t.Errorf("%s %s: %d %s", c[0], c[1], code, body)
+		}
+	}
+	if w.lastIndex() != before {
+		t.Error("something has changed")
+	}
+	if code, body := ask("POST", "/v1/scale", `{"path":"shop/pool","size":4}`); code != 409 {
+		t.Errorf("scale beyond max: %d %s", code, body)
+	}
+}
