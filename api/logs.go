@@ -76,6 +76,9 @@ func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse,
 	if err != nil {
 		return nil, err
 	}
+	if !isLogPath(in.Path) {
+		return nil, badRequest("cannot read the logs of %.200q: this is not the path of a child; write one such as shop/web/api", in.Path)
+	}
 	if !visitOf(ctx).here {
 		if err := s.fresh(ctx, in.Asked); err != nil {
 			return nil, err
@@ -103,6 +106,19 @@ func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse,
 		w.Header().Set("Content-Type", "application/x-ndjson")
 		s.sendLogs(r.Context(), w, in.Path, in.Node != "", opt)
 	}}, nil
+}
+
+// The longest path of a log, and the longest name in it. They leave room for the data dir and for suffixes
+// within the limits of a file system.
+const (
+	maxLogPath = 3072
+	maxLogName = 200
+)
+
+// isLogPath reports whether a node can have a log with this path. The child need not exist any more.
+func isLogPath(path string) bool {
+	badName := func(name string) bool { return len(name) > maxLogName || strings.ContainsRune(name, 0) }
+	return len(path) <= maxLogPath && logs.CheckName(path) == nil && !slices.ContainsFunc(strings.Split(path, "/"), badName)
 }
 
 // elsewhere tells the forwarding node which node has the log.
