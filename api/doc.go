@@ -26,7 +26,8 @@
 //     everything after it, without gap or repetition, from any leader. If these events are no
 //     longer kept, the answer is 410 and says where the history begins.
 //   - Requests, streams, bodies, headers and connections are limited (P15). Beyond a limit the
-//     code is busy or too_large, and nothing was done.
+//     code is busy or too_large, and nothing was done. Administrators have a share that no other
+//     caller can use up (shares.go, conns.go).
 //
 // # Security
 //
@@ -34,10 +35,12 @@
 // port, where the other end has proven to be a node, and are removed elsewhere. On the public
 // port, checks of Host and Origin keep other web sites out (guard.go).
 //
-// Each route names the role that its caller must have. If the cluster's API is closed, the node that
-// answers decides by the replicated state (allowed.go), and keeps a caller who may use one tree to that
-// tree (scope.go). The node that was asked says who the caller is (caller.go); it has no rights to lend.
-// Streams end when the rights of their caller change. If the API is open, as in clusters that an early
+// Each route names the role that its caller must have. If the cluster's API is closed, each node checks
+// the caller before it reserves anything for a request (admit.go). The node that answers decides by the
+// replicated state (allowed.go), and keeps a caller who may use one tree to that tree (scope.go,
+// scope_keys.go). The node that was asked says who the caller is (caller.go); it has no rights to lend.
+// Streams end when the rights of their caller change. A voter whose replica may be out of date refuses
+// remote callers (recency.go). If the API is open, as in clusters that an early
 // version formed, everybody who reaches the port may do everything.
 //
 // # Faults
@@ -52,7 +55,8 @@
 //   - The node that has a log is lost: 502 unreachable, with its name.
 //   - The client of a stream is too slow: its connection is closed. A stream also ends when its
 //     leader loses the leadership; package client continues with the next one.
-//   - The node stops: streams end, waiting requests get 503, others have 5 s to finish.
+//   - The node stops: streams end, waiting requests get 503, others have 150 ms to finish
+//     (shutdown.go).
 //
 // The tests use three servers with real sockets and a log without raft. Slow clients, silence
 // and waiting are tested in simulated time.
