@@ -158,7 +158,7 @@ var strangers = map[string][]string{
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
 	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
 	"golang.org/x/term":                   {"cmd/selfware-node/top"},
-	"golang.org/x/sys":                    {"api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+	"golang.org/x/sys":                    {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
 // apart are pairs of which neither may reach the other by any way.
