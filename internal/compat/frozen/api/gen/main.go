@@ -9,59 +9,55 @@ import (
 	"go/token"
 	"go/types"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 )
 
 const module = "github.com/selfware/selfware/"
 
-// programs are no part of the library.
-var programs = []string{"internal", "cmd", "bench", "examples", "jepsen-lite"}
-
 // grows lists packages whose interfaces may get methods: our own code implements them.
 var grows = []string{"agent", "api", "cluster", "cluster/mux", "cluster/raftstore", "fsm", "link"}
 
 func main() {
 	release := os.Args[1]
-	out, err := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}", "./...").Output()
-	if err != nil {
-		fail(err)
-	}
+	packages := slices.DeleteFunc(strings.Fields(goList("-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")), isInternal)
+	slices.Sort(packages)
 	exports := make(map[string]string)
-	for line := range strings.Lines(string(out)) {
+	for line := range strings.Lines(goList(append([]string{"-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}"}, packages...)...)) {
 		name, file, _ := strings.Cut(strings.TrimSpace(line), " ")
 		exports[name] = file
 	}
 	imp := importer.ForCompiler(token.NewFileSet(), "gc", func(name string) (io.ReadCloser, error) { return os.Open(exports[name]) })
 	w := &writer{imports: make(map[string]string)}
-	for _, name := range slices.Sorted(keys(exports)) {
-		folder, ours := strings.CutPrefix(name, module)
-		first, _, _ := strings.Cut(folder, "/")
-		if !ours || slices.Contains(programs, first) {
-			continue
-		}
+	for _, name := range packages {
 		p, err := imp.Import(name)
 		if err != nil {
 			fail(err)
 		}
-		if p.Name() != "main" {
-			w.pkg(p, !slices.Contains(grows, folder))
-		}
+		w.pkg(p, !slices.Contains(grows, strings.TrimPrefix(name, module)))
 	}
 	w.file(release)
 }
 
-func keys(m map[string]string) func(func(string) bool) {
-	return func(yield func(string) bool) {
-		for k := range m {
-			if !yield(k) {
-				return
-			}
-		}
+// goList returns the output of "go list" with these arguments.
+func goList(args ...string) string {
+	cmd := exec.Command("go", append([]string{"list"}, args...)...)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		fail(err)
 	}
+	return string(out)
+}
+
+// isInternal reports whether other modules are unable to import a package.
+func isInternal(importPath string) bool {
+	return slices.Contains(strings.Split(importPath, "/"), "internal")
 }
 
 func fail(err error) {
@@ -71,8 +67,8 @@ func fail(err error) {
 
 // writer collects the body of the file.
 type writer struct {
-	types, consts bytes.Buffer
-	imports       map[string]string // path -> name
+	types, consts, tags bytes.Buffer
+	imports             map[string]string // path -> name
 }
 
 // name is how the file calls a package.
@@ -117,7 +113,7 @@ func (w *writer) pkg(p *types.Package, closed bool) {
 		case *types.Const:
 			w.constant(full, obj)
 		case *types.Var:
-			w.line("var _ *%s = &%s", w.typ(obj.Type()), full)
+			w.variable(full, obj.Type())
 		case *types.Func:
 			w.function(full, obj.Type())
 		case *types.TypeName:
@@ -138,23 +134,48 @@ func (w *writer) constant(full string, c *types.Const) {
 	fmt.Fprintf(&w.consts, "{%q, %s, %s(%s)},\n", full, full, w.typ(types.Default(c.Type())), value)
 }
 
-// function holds a function to its signature. One that has type parameters is only named.
-func (w *writer) function(full string, t types.Type) {
-	if sig := t.(*types.Signature); sig.TypeParams().Len() == 0 && writable(t) {
-		w.line("var _ %s = %s", w.typ(sig), full)
+// variable checks the type of a variable, or only its name if other modules cannot write the type.
+func (w *writer) variable(full string, t types.Type) {
+	if writable(t) {
+		w.line("var _ *%s = &%s", w.typ(t), full)
 	} else {
-		fmt.Fprintln(os.Stderr, "not held:", full, t)
+		w.line("var _ = &%s", full)
 	}
 }
 
-// writable: no type in it is known to its own package alone.
+// function checks the signature of a function, or only its name if other modules cannot write the
+// signature.
+func (w *writer) function(full string, t types.Type) {
+	t, arguments := w.instantiate(full, t, t.(*types.Signature).TypeParams())
+	if writable(t) {
+		w.line("var _ %s = %s%s", w.typ(t), full, arguments)
+	} else {
+		w.line("var _ = %s%s", full, arguments)
+	}
+}
+
+// instantiate fills the parameters of a generic type or function with string, and also returns
+// the list in brackets. It returns other types unchanged.
+func (w *writer) instantiate(full string, t types.Type, params *types.TypeParamList) (types.Type, string) {
+	n := params.Len()
+	if n == 0 {
+		return t, ""
+	}
+	instance, err := types.Instantiate(nil, t, slices.Repeat([]types.Type{types.Typ[types.String]}, n), true)
+	if err != nil {
+		fail(fmt.Errorf("cannot instantiate %s with string; add a type that fits to gen: %w", full, err))
+	}
+	return instance, "[" + strings.Join(slices.Repeat([]string{"string"}, n), ", ") + "]"
+}
+
+// writable reports whether code in another module can write a type.
 func writable(t types.Type) bool {
 	ok := true
 	var visit func(types.Type)
 	visit = func(t types.Type) {
 		switch t := t.(type) {
 		case *types.Named:
-			ok = ok && (t.Obj().Exported() || t.Obj().Pkg() == nil)
+			ok = ok && (t.Obj().Pkg() == nil || t.Obj().Exported() && !isInternal(t.Obj().Pkg().Path()))
 		case *types.Pointer:
 			visit(t.Elem())
 		case *types.Slice:
@@ -175,14 +196,18 @@ func writable(t types.Type) bool {
 }
 
 func (w *writer) named(full string, obj *types.TypeName, closed bool) {
-	named, ok := types.Unalias(obj.Type()).(*types.Named)
-	if !ok || named.TypeParams().Len() > 0 {
-		fmt.Fprintln(os.Stderr, "not held:", full, obj)
+	named := types.Unalias(obj.Type())
+	if obj.IsAlias() && writable(named) {
+		w.line("var _ *%s = (*%s)(nil)", w.typ(named), full)
 		return
 	}
 	if obj.IsAlias() {
-		w.line("var _ *%s = (*%s)(nil)", w.typ(named), full)
-		return
+		fail(fmt.Errorf("cannot check %s: other modules cannot write the type for which it is an alias", full))
+	}
+	named, arguments := w.instantiate(full, named, named.(*types.Named).TypeParams())
+	full += arguments
+	if types.Comparable(named) && !types.IsInterface(named) {
+		w.line("var _ = isComparable[%s]", full)
 	}
 	switch u := named.Underlying().(type) {
 	case *types.Struct:
@@ -193,8 +218,17 @@ func (w *writer) named(full string, obj *types.TypeName, closed bool) {
 	case *types.Basic:
 		w.line("var _ = is%s[%s]", kindName(u), full)
 	default:
-		w.line("var _ %s = %s(nil)", full, "("+w.typ(u)+")")
+		if writable(u) {
+			w.line("var _ %s = *new(%s)", full, w.typ(u))
+		} else {
+			w.line("var _ %s", full)
+		}
 	}
+	w.methods(named)
+}
+
+// methods checks the signatures of the exported methods of a type.
+func (w *writer) methods(named types.Type) {
 	set := types.NewMethodSet(types.NewPointer(named))
 	values := types.NewMethodSet(named)
 	for m := range set.Methods() {
@@ -219,16 +253,34 @@ func (w *writer) named(full string, obj *types.TypeName, closed bool) {
 func (w *writer) structure(full string, s *types.Struct) {
 	var fields, keys []string
 	for f := range s.Fields() {
-		if f.Exported() && writable(f.Type()) {
+		if !f.Exported() {
+			continue
+		}
+		keys = append(keys, f.Name()+": x."+f.Name())
+		if writable(f.Type()) {
 			fields = append(fields, fmt.Sprintf("var _ *%s = &x.%s", w.typ(f.Type()), f.Name()))
-			keys = append(keys, f.Name()+": x."+f.Name())
 		}
 	}
-	if len(fields) == 0 {
+	w.jsonTags(full, s)
+	if len(keys) == 0 {
 		w.line("var _ %s", full)
 		return
 	}
 	w.line("var _ = func(x *%s) *%s {\n%s\nreturn &%s{%s}\n}", full, full, strings.Join(fields, "\n"), full, strings.Join(keys, ", "))
+}
+
+// jsonTags records the JSON tags of the fields of a struct.
+func (w *writer) jsonTags(full string, s *types.Struct) {
+	var pairs []string
+	for i := range s.NumFields() {
+		tag, tagged := reflect.StructTag(s.Tag(i)).Lookup("json")
+		if tagged && s.Field(i).Exported() {
+			pairs = append(pairs, fmt.Sprintf("%q: %q", s.Field(i).Name(), tag))
+		}
+	}
+	if len(pairs) > 0 {
+		fmt.Fprintf(&w.tags, "{(*%s)(nil), map[string]string{%s}},\n", full, strings.Join(pairs, ", "))
+	}
 }
 
 // iface: all old methods are there, and, if it is for users to implement, no new one.
@@ -251,11 +303,12 @@ func (w *writer) iface(full string, t *types.Interface, closed bool) {
 func (w *writer) file(release string) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "package api\n\n// This file uses all that release %s exports. Where it does not compile, a name that users\n"+
-		"// have is gone or has another type, and must come back: mend the library, never this file.\n// Command gen wrote it.\n\nimport (\n", release)
-	for _, p := range slices.Sorted(keys(w.imports)) {
+		"// have is gone or has another type, and must come back: fix the library, never this file.\n// Command gen wrote it.\n\nimport (\n", release)
+	for _, p := range slices.Sorted(maps.Keys(w.imports)) {
 		fmt.Fprintf(&b, "%s %q\n", w.imports[p], p)
 	}
-	fmt.Fprintf(&b, ")\n%s\nvar constants = []keptConst{\n%s}\n", w.types.Bytes(), w.consts.Bytes())
+	fmt.Fprintf(&b, ")\n%s\nvar constantsOf%s = []keptConst{\n%s}\n", w.types.Bytes(), release, w.consts.Bytes())
+	fmt.Fprintf(&b, "\nvar jsonTagsOf%s = []keptTags{\n%s}\n", release, w.tags.Bytes())
 	src, err := format.Source(b.Bytes())
 	if err != nil {
 		os.Stdout.Write(b.Bytes())

@@ -1,0 +1,17 @@
+package frozen
+
+import "testing"
+
+// The commits of the releases. Each is also the name of the release's directories in testdata.
+const (
+	Version01 = "042555e"
+	Version02 = "75e9a60"
+)
+
+// ForEachRelease runs check as a subtest for the commit of each release.
+func ForEachRelease(t *testing.T, check func(t *testing.T, release string)) {
+	t.Helper()
+	for _, release := range []string{Version01, Version02} {
+		t.Run(release, func(t *testing.T) { check(t, release) })
+	}
+}
