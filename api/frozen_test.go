@@ -8,13 +8,15 @@ import (
 	"github.com/selfware/selfware/internal/compat/frozen"
 )
 
-// TestRequestsOf042555e: the API accepts what a program made for 042555e sends, and its answers
+// TestRequestsOfReleases: the API accepts what a program made for a release sends, and its answers
 // have what such a program reads.
-func TestRequestsOf042555e(t *testing.T) {
-	was := must(os.ReadFile("testdata/042555e/openapi.json"))(t)
+func TestRequestsOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkRequestsOfRelease) }
+
+func checkRequestsOfRelease(t *testing.T, release string) {
+	was := must(os.ReadFile("testdata/" + release + "/openapi.json"))(t)
 	w := newWorld(t, 1)
 	is := read(t, get(t, "GET", w.nodes[0].web.URL+"/openapi.json", ""))
 	if broken := must(frozen.Broken(was, []byte(is)))(t); len(broken) > 0 {
-		t.Errorf("programs made for 042555e need this back:\n%s", strings.Join(broken, "\n"))
+		t.Errorf("programs made for %s need this back:\n%s", release, strings.Join(broken, "\n"))
 	}
 }

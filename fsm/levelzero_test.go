@@ -169,8 +169,11 @@ func zeroLogs(t *testing.T) []*zeroLog {
 	return logs
 }
 
-var readZeroLogs = sync.OnceValues(func() (logs []*zeroLog, err error) {
-	files, _ := filepath.Glob("testdata/level0/*.cbor.gz")
+var readZeroLogs = sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level0") })
+
+// readRecordedLogs reads the logs of all files in a directory.
+func readRecordedLogs(dir string) (logs []*zeroLog, err error) {
+	files, _ := filepath.Glob(filepath.Join(dir, "*.cbor.gz"))
 	for _, name := range files {
 		zipped, err := os.ReadFile(name)
 		if err != nil {
@@ -187,7 +190,7 @@ var readZeroLogs = sync.OnceValues(func() (logs []*zeroLog, err error) {
 		logs = append(logs, some...)
 	}
 	return logs, nil
-})
+}
 
 // subject is what a log is applied to.
 type subject interface {
@@ -282,18 +285,18 @@ func (l *zeroLog) restored(t *testing.T, state []byte) subject {
 	if !l.Tree {
 		m := New()
 		if err := m.Restore(state); err != nil {
-			t.Fatalf("a snapshot of 042555e does not open any more: %v", err)
+			t.Fatalf("a snapshot of a release does not open any more: %v", err)
 		}
 		return replica{m}
 	}
 	var s supervisor.State
 	err := decMode.Unmarshal(state, &s)
 	if err != nil {
-		t.Fatalf("the state of a tree of 042555e cannot be read any more: %v", err)
+		t.Fatalf("the state of a tree of a release cannot be read any more: %v", err)
 	}
 	tree, err := supervisor.FromState(s)
 	if err != nil {
-		t.Fatalf("a tree of 042555e does not open any more: %v", err)
+		t.Fatalf("a tree of a release does not open any more: %v", err)
 	}
 	return bareTree{tree}
 }
@@ -323,8 +326,8 @@ func (l *zeroLog) compare(t *testing.T, s subject, i int) {
 	if l.told() {
 		diff = differences(l.partsAfter(t, i), partsOf(t, now))
 	}
-	t.Fatalf("after entry %d the state is not what 042555e makes of it, so replicas of both would diverge.\n"+
-		"Keep level 0 as it was, and put the change behind a new level.\nThe entry: %.600s\n%d parts differ:\n%s",
+	t.Fatalf("after entry %d the state is not what the release makes of it, so replicas of both would diverge.\n"+
+		"Keep the released level as it was, and put the change behind a new level.\nThe entry: %.600s\n%d parts differ:\n%s",
 		e.Index, worded(e.Data), len(diff), strings.Join(diff[:min(len(diff), 5)], "\n"))
 }
 
@@ -417,7 +420,7 @@ func differences(was, is parts) (diff []string) {
 			same++
 		}
 		from := max(0, same-40)
-		diff = append(diff, fmt.Sprintf("%s\n  042555e:    ...%s\n  this build: ...%s", place, a[from:min(len(a), same+120)], b[from:min(len(b), same+120)]))
+		diff = append(diff, fmt.Sprintf("%s\n  recorded:   ...%s\n  this build: ...%s", place, a[from:min(len(a), same+120)], b[from:min(len(b), same+120)]))
 	}
 	return diff
 }

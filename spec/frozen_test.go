@@ -10,10 +10,12 @@ import (
 	"github.com/selfware/selfware/internal/compat/frozen"
 )
 
-// TestKeysOf042555e: every key of a tree file still exists, accepts the same values and has the
+// TestKeysOfReleases: every key of a tree file still exists, accepts the same values and has the
 // same default.
-func TestKeysOf042555e(t *testing.T) {
-	was, err := os.ReadFile("testdata/042555e/schema.json")
+func TestKeysOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkKeysOfRelease) }
+
+func checkKeysOfRelease(t *testing.T, release string) {
+	was, err := os.ReadFile("testdata/" + release + "/schema.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,14 +24,16 @@ func TestKeysOf042555e(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(broken) > 0 {
-		t.Errorf("tree files made for 042555e need this back:\n%s", strings.Join(broken, "\n"))
+		t.Errorf("tree files made for %s need this back:\n%s", release, strings.Join(broken, "\n"))
 	}
 }
 
-// TestFilesOf042555e: a file still means what it meant to 042555e. Another default, or another
+// TestFilesOfReleases: a file still means what it meant to a release. Another default, or another
 // field in the result, would restart the children of everybody who applies the file again.
-func TestFilesOf042555e(t *testing.T) {
-	text, err := os.ReadFile("testdata/042555e/trees.json")
+func TestFilesOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkFilesOfRelease) }
+
+func checkFilesOfRelease(t *testing.T, release string) {
+	text, err := os.ReadFile("testdata/" + release + "/trees.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +55,7 @@ func TestFilesOf042555e(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(got, tree.Spec) {
-			t.Errorf("%s\n%s\n042555e read    %s\nthis build reads %s", tree.Name, tree.File, tree.Spec, got)
+			t.Errorf("%s\n%s\n%s read     %s\nthis build reads %s", tree.Name, tree.File, release, tree.Spec, got)
 		}
 	}
 }

@@ -14,16 +14,18 @@ import (
 	"github.com/selfware/selfware/internal/compat/frozen"
 )
 
-// TestCommandsOf042555e: every command and flag that scripts may use still exists, with its
+// TestCommandsOfReleases: every command and flag that scripts may use still exists, with its
 // aliases, its default and its environment variables.
-func TestCommandsOf042555e(t *testing.T) {
-	was, err := os.ReadFile("testdata/042555e/commands.txt")
+func TestCommandsOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkCommandsOfRelease) }
+
+func checkCommandsOfRelease(t *testing.T, release string) {
+	was, err := os.ReadFile("testdata/" + release + "/commands.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	is := commandLines(newApp(nil))
 	if gone := frozen.Missing(string(was), is); len(gone) > 0 {
-		t.Errorf("scripts made for 042555e need this back:\n%s", strings.Join(gone, "\n"))
+		t.Errorf("scripts made for %s need this back:\n%s", release, strings.Join(gone, "\n"))
 	}
 	for line := range strings.Lines(is) {
 		command, flag, needed := strings.Cut(strings.TrimSpace(line), " needs ")
@@ -83,10 +85,12 @@ func describeFlags(b *strings.Builder, command string, flags []cli.Flag) {
 	}
 }
 
-// TestExitCodesOf042555e: scripts branch on them. Every line is a code and a call, in a
+// TestExitCodesOfReleases: scripts branch on exit codes. Every line is a code and a call, in a
 // directory with the files of testDir.
-func TestExitCodesOf042555e(t *testing.T) {
-	text, err := os.ReadFile("testdata/042555e/exit_codes.txt")
+func TestExitCodesOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkExitCodesOfRelease) }
+
+func checkExitCodesOfRelease(t *testing.T, release string) {
+	text, err := os.ReadFile("testdata/" + release + "/exit_codes.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +98,7 @@ func TestExitCodesOf042555e(t *testing.T) {
 	for line := range strings.Lines(string(text)) {
 		code, call, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if r := runBinary(t, dir, goodTree, strings.Fields(call)...); strconv.Itoa(r.code) != code {
-			t.Errorf("selfware-node %s: exit code %d, and 042555e has %s\n%s%s", call, r.code, code, r.out, r.err)
+			t.Errorf("selfware-node %s: exit code %d, and %s has %s\n%s%s", call, r.code, release, code, r.out, r.err)
 		}
 	}
 }
