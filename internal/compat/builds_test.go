@@ -10,12 +10,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/selfware/selfware/internal/compat/frozen"
 	"github.com/selfware/selfware/internal/nodetest"
 	"github.com/selfware/selfware/internal/patch"
 )
-
-// released is the commit beside which every later build must work.
-const released = "042555e"
 
 // build is a selfware-node binary of one version.
 type build struct{ version, bin string }
@@ -44,13 +42,19 @@ type errNoHistory struct{ why string }
 
 func (e errNoHistory) Error() string { return e.why }
 
-// former is the released build. It is made once, and kept.
-var former = sync.OnceValues(func() (build, error) {
-	bin := folder(released, "selfware-node")
+// releaseBuilds has the build of each release, by its commit.
+var releaseBuilds = map[string]func() (build, error){
+	frozen.Version01: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version01) }),
+	frozen.Version02: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version02) }),
+}
+
+// buildRelease builds a commit of the project's history, unless an earlier run has left its binary.
+func buildRelease(commit string) (build, error) {
+	bin := folder(commit, "selfware-node")
 	if _, err := os.Stat(bin); err == nil {
-		return build{released, bin}, nil
+		return build{commit, bin}, nil
 	}
-	git := exec.Command("git", "archive", released)
+	git := exec.Command("git", "archive", commit)
 	git.Dir = nodetest.Root()
 	source, err := os.MkdirTemp("", "selfware-compat-")
 	if err != nil {
@@ -66,13 +70,13 @@ var former = sync.OnceValues(func() (build, error) {
 	}
 	if err := git.Run(); err != nil {
 		_ = unpack.Wait()
-		return build{}, errNoHistory{"commit " + released + " is not in the history here (a shallow clone, or no git)"}
+		return build{}, errNoHistory{"commit " + commit + " is not in the history here (a shallow clone, or no git)"}
 	}
 	if err := unpack.Wait(); err != nil {
-		return build{}, fmt.Errorf("cannot unpack commit %s: %w", released, err)
+		return build{}, fmt.Errorf("cannot unpack commit %s: %w", commit, err)
 	}
-	return compile(source, released, bin)
-})
+	return compile(source, commit, bin)
+}
 
 // present is the build of this tree.
 var present = sync.OnceValues(func() (build, error) {
@@ -94,25 +98,55 @@ func later(t *testing.T, version string, changes ...[]patch.Patch) build {
 	return b
 }
 
-// both gives the released and the present build, or skips the test. Clusters mostly wait,
-// so tests run beside each other.
-func both(t *testing.T) (old, now build) {
+// presentBuild returns the build of this tree, or skips the test. Clusters mostly wait, so it
+// also lets the test run in parallel with others.
+func presentBuild(t *testing.T) build {
 	t.Helper()
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("real processes: not in -short")
 	}
-	old, err := former()
+	now, err := present()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return now
+}
+
+// releaseAndPresent returns the builds of a release and of this tree, or skips the test.
+func releaseAndPresent(t *testing.T, commit string) (old, now build) {
+	t.Helper()
+	now = presentBuild(t)
+	old, err := releaseBuilds[commit]()
 	if missing, ok := err.(errNoHistory); ok {
 		t.Skipf("no two versions are run, only the tests of stored data remain: %v", missing)
-	}
-	if err == nil {
-		now, err = present()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	return old, now
+}
+
+// both returns the builds of version 0.1 and of this tree, or skips the test.
+func both(t *testing.T) (old, now build) {
+	t.Helper()
+	return releaseAndPresent(t, frozen.Version01)
+}
+
+// fromEachRelease runs a test with version 0.1 as the old build, and in the long form also with
+// version 0.2. The two runs have the address blocks block and block+150.
+func fromEachRelease(t *testing.T, block int, test func(t *testing.T, old, now build, block int)) {
+	t.Helper()
+	t.Parallel()
+	t.Run("0.1", func(t *testing.T) {
+		old, now := both(t)
+		test(t, old, now, block)
+	})
+	t.Run("0.2", func(t *testing.T) {
+		needWhole(t)
+		old, now := releaseAndPresent(t, frozen.Version02)
+		test(t, old, now, block+150)
+	})
 }
 
 // whole tells whether everything is to be tested, or the short form of it.

@@ -22,7 +22,10 @@ children:
 // differs, by a bug that is seeded into it, takes over the state of a released leader.
 func TestCopiedFromReleased(t *testing.T) {
 	needWhole(t)
-	old, _ := both(t)
+	fromEachRelease(t, 47, testCopiedFromReleased)
+}
+
+func testCopiedFromReleased(t *testing.T, old, now build, block int) {
 	overlay, err := bug.Overlay(nodetest.Root(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +34,7 @@ func TestCopiedFromReleased(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: old.bin, Block: 47, Nodes: 3, Profile: "fast"})
+	c := nodetest.StartCluster(t, nodetest.Config{Bin: old.bin, Block: block, Nodes: 3, Profile: "fast"})
 	s, err := c.Status()
 	if err != nil {
 		t.Fatal(err)

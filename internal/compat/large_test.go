@@ -19,12 +19,15 @@ func large(budget int) string {
 	return b.String()
 }
 
-// TestLargeLog: the present build keeps a log within a limit in bytes, which the released one
-// does not know, and that one goes on with what is left of it.
+// TestLargeLog: the present build keeps a log within a limit in bytes, which version 0.1
+// does not know, and each release goes on with what is left of it.
 func TestLargeLog(t *testing.T) {
 	needWhole(t)
-	old, now := both(t)
-	m := start(t, old, 46, 10)
+	fromEachRelease(t, 46, testLargeLog)
+}
+
+func testLargeLog(t *testing.T, old, now build, block int) {
+	m := start(t, old, block, 10)
 	for i := range 25 {
 		m.Put(large(i + 1))
 	}

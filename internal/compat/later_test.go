@@ -87,9 +87,12 @@ var unnamedChange = []patch.Patch{patch.In("tree/message/first.go", `"node {0} h
 // nodes can, and then works.
 func TestVersionToCome(t *testing.T) {
 	needWhole(t)
-	old, now := both(t)
+	fromEachRelease(t, 42, testVersionToCome)
+}
+
+func testVersionToCome(t *testing.T, old, now build, block int) {
 	coming := later(t, "to-come", newWords(), newLevel(), newFields(), newCommand())
-	m := start(t, old, 42, 40)
+	m := start(t, old, block, 40)
 	order := m.inOrder(true)
 	m.upgrade(order[0], coming)
 	m.lead(order[0])

@@ -109,7 +109,7 @@ func (m *mixed) secure() {
 	}
 }
 
-// TestLevelRises ends an upgrade: from then on the released version is told that it is too
+// TestLevelRises ends an upgrade: from then on version 0.1 is told that it is too
 // old, as a new node and as the former binary of one. Then the cluster can be closed.
 func TestLevelRises(t *testing.T) {
 	old, now := both(t)

@@ -12,8 +12,11 @@ import (
 // TestKeeperGoesBack with children that use what needs no new key: a main process other than the first, and a
 // stop that waits for a server behind its wrapper. The former keeper ends all of them, and none runs twice.
 func TestKeeperGoesBack(t *testing.T) {
-	old, now := both(t)
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: old.bin, Block: 59, Nodes: 1, Profile: profile})
+	fromEachRelease(t, 59, testKeeperGoesBack)
+}
+
+func testKeeperGoesBack(t *testing.T, old, now build, block int) {
+	c := nodetest.StartCluster(t, nodetest.Config{Bin: old.bin, Block: block, Nodes: 1, Profile: profile})
 	cli := func(args ...string) { c.CLI(append(args, "--data", c.Nodes[0].Dir)...) }
 	await := func(processes int, statuses ...string) {
 		t.Helper()

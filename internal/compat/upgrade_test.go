@@ -11,12 +11,15 @@ import (
 // TestReleasedAndPresent takes a cluster of the released version over, node by node, and
 // back: with an old leader, which is last, and with a new one, which leads old followers.
 func TestReleasedAndPresent(t *testing.T) {
-	old, now := both(t)
+	fromEachRelease(t, 41, testReleasedAndPresent)
+}
+
+func testReleasedAndPresent(t *testing.T, old, now build, block int) {
 	children := 40
 	if whole() {
 		children = 200
 	}
-	m := start(t, old, 41, children)
+	m := start(t, old, block, children)
 	m.check()
 	for _, p := range m.inOrder(false) {
 		m.upgrade(p, now)
@@ -47,8 +50,11 @@ func TestReleasedAndPresent(t *testing.T) {
 // TestUpgradedKeeperLeavesNothing: what a node of the released version has started ends with its
 // keeper once that was upgraded, also programs that the kernel does not end.
 func TestUpgradedKeeperLeavesNothing(t *testing.T) {
-	old, now := both(t)
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: old.bin, Block: 48, Nodes: 1, Profile: profile})
+	fromEachRelease(t, 48, testUpgradedKeeperLeavesNothing)
+}
+
+func testUpgradedKeeperLeavesNothing(t *testing.T, old, now build, block int) {
+	c := nodetest.StartCluster(t, nodetest.Config{Bin: old.bin, Block: block, Nodes: 1, Profile: profile})
 	c.Apply(`name: kept
 children:
   - {id: wrapped, env: MARK, run: [sh, -c, 'sleep 100000 & wait']}
