@@ -59,7 +59,7 @@ func newCommand() []patch.Patch {
 		patch.In("fsm/machine.go", "\tcase TypeChecksum:\n", "\tcase TypeLeads:\n\t\ts.leaders++\n\t\treturn Result{}\n\tcase TypeChecksum:\n"),
 		patch.In("fsm/machine.go", "\ntype state struct {\n", "\nfunc (v View) Leaders() int { return v.s.leaders }\n\ntype state struct {\n"),
 		patch.In("fsm/machine.go", "\tlevel      int\n", "\tlevel, leaders int\n"),
-		patch.In("fsm/snapshot.go", "`cbor:\"16,keyasint,omitempty\"`\n", "`cbor:\"16,keyasint,omitempty\"`\n\tLeaders int `cbor:\"17,keyasint,omitempty\"`\n"),
+		patch.In("fsm/snapshot.go", "`cbor:\"16,keyasint,omitempty\"`\n", "`cbor:\"16,keyasint,omitempty\"`\n\tLeaders int `cbor:\"100,keyasint,omitempty\"`\n"),
 		patch.In("fsm/snapshot.go", "Quarantine: s.quarantine,\n", "Quarantine: s.quarantine, Leaders: s.leaders,\n"),
 		patch.In("fsm/snapshot.go", "\ts.wall, s.records, s.requests = ", "\ts.leaders = snap.Leaders\n\ts.wall, s.records, s.requests = "),
 		patch.In("cluster/leader.go", "\tl.probeFormer()\n", fmt.Sprintf(`	l.probeFormer()
