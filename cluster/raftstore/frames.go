@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"iter"
 
+	"github.com/hashicorp/go-msgpack/v2/codec"
+	"github.com/hashicorp/raft"
 	"github.com/hashicorp/raft-wal/segment"
 )
 
@@ -49,12 +51,11 @@ func batchAt(data []byte, start int) (records [][]byte, end int) {
 func tornWrite(data []byte, start int) ([]byte, error) {
 	end := min(start+padded(len(bytes.TrimRight(data[start:], "\x00"))), len(data))
 	rest := data[start:end]
-	for at := start; at+frameHead <= end; at += frameHead {
-		if kind, _ := frameAt(data, at); kind == uint32(segment.FrameCommit) {
-			if later, _ := batchAt(data, at+frameHead); later != nil {
-				return nil, damaged("the write at byte %d cannot be read, though a later one can", start)
-			}
-		}
+	if err := checkNoLaterWrite(data, start, end); err != nil {
+		return nil, err
+	}
+	if err := checkTornFrames(data, start, end); err != nil {
+		return nil, err
 	}
 	for _, part := range sectors(rest, int64(start)) {
 		if isZero(part) {
@@ -68,6 +69,75 @@ func tornWrite(data []byte, start int) ([]byte, error) {
 		}
 	}
 	return rest, nil
+}
+
+// checkNoLaterWrite fails if an intact record follows a commit frame between start and end. A write begins
+// only after the write before was synced, so the unreadable write at start was acknowledged.
+func checkNoLaterWrite(data []byte, start, end int) error {
+	for at := start; at+2*frameHead <= end; at += frameHead {
+		kind, _ := frameAt(data, at)
+		next, _ := frameAt(data, at+frameHead)
+		if kind == uint32(segment.FrameCommit) && next == uint32(segment.FrameEntry) && intactLength(data[at+2*frameHead:]) > 0 {
+			return damaged("the write at byte %d cannot be read, though a later one can", start)
+		}
+	}
+	return nil
+}
+
+// checkTornFrames follows the frames of the unreadable write at start, as far as their heads were written.
+// It fails at the first defect that missing sectors do not explain. Only zeros follow end.
+func checkTornFrames(data []byte, start, end int) error {
+	incomplete := false // a record lacks a sector
+	for at := max(start, segmentHead); at+frameHead <= end && !isZero(data[at:at+frameHead]); {
+		kind, number := frameAt(data, at)
+		body, isCommit := at+frameHead, kind == uint32(segment.FrameCommit)
+		switch {
+		case isCommit && body < end:
+			return damaged("the write at byte %d cannot be read, though a later one has begun", start)
+		case isCommit && !incomplete && number != 0:
+			return damaged("the write at byte %d is complete, but its checksum is wrong", start)
+		case body == end:
+			return nil
+		case kind != uint32(segment.FrameEntry):
+			return damaged("the frame at byte %d has an unknown type", at)
+		}
+		length, intact := int(min(int64(number), int64(len(data)-body))), intactLength(data[body:])
+		switch {
+		case intact == 0 && !incomplete && number == sumOf(data[start:at]):
+			return damaged("the commit frame at byte %d has the wrong type", at)
+		case intact > 0 && intact != length && !hasZeroSector(data, body, body+intact):
+			return damaged("the frame at byte %d has the wrong length", at)
+		case intact == 0 && body+length < end && !hasZeroSector(data, body, body+length):
+			return damaged("the record at byte %d is complete, but its checksum is wrong", at)
+		}
+		incomplete = incomplete || intact == 0
+		at = body + padded(length)
+	}
+	return nil
+}
+
+// intactLength returns the length of the record at the start of data, or 0 if there is no record with
+// a correct checksum.
+func intactLength(data []byte) int {
+	var l raft.Log
+	decoder := codec.NewDecoderBytes(data, msgpack)
+	if err := decoder.Decode(&l); err != nil {
+		return 0
+	}
+	if _, _, err := unchain(l.Index, &l); err != nil {
+		return 0
+	}
+	return decoder.NumBytesRead()
+}
+
+// hasZeroSector reports whether a sector that overlaps data[from:to] holds only zeros.
+func hasZeroSector(data []byte, from, to int) bool {
+	for at := from - from%sectorSize; at < to; at += sectorSize {
+		if isZero(data[at:min(at+sectorSize, len(data))]) {
+			return true
+		}
+	}
+	return false
 }
 
 // sectors splits bytes that begin at an offset of a file where its sectors end.
