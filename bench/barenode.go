@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -45,7 +44,7 @@ type bareConfig struct {
 	Hosts   []string
 	Self    int
 	Profile gossip.Profile
-	OurLog  bool // instead of bolt
+	OurLog  bool // raft-boltdb with our checksums and guards, instead of raft-boltdb alone
 }
 
 // bareNode has only the libraries that our nodes use: hashicorp/raft on bolt, and memberlist,
@@ -125,11 +124,7 @@ func (n *bareNode) openStore() (bareStore, error) {
 			BoltOptions: &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
 		})
 	}
-	store, err := raftstore.Open(raftstore.Config{Dir: n.cfg.Dir})
-	if err != nil {
-		return nil, err
-	}
-	return store, store.MoveLog(context.Background())
+	return raftstore.Open(raftstore.Config{Dir: n.cfg.Dir})
 }
 
 func (n *bareNode) openGossip() error {

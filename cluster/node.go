@@ -207,7 +207,6 @@ func (n *Node) Run(ctx context.Context) error {
 	n.wg.Go(func() { n.watchLeader(ctx) })
 	n.wg.Go(func() { n.lookForRecovered(ctx) })
 	n.wg.Go(func() { n.compact(ctx) })
-	n.wg.Go(func() { n.moveLog(ctx) })
 	n.wg.Go(func() { n.repairs(ctx) })
 	n.wg.Go(func() { n.answerProbes(ctx) })
 	n.wg.Go(func() { n.closeGone(ctx) })

@@ -1,7 +1,6 @@
 package raftstore
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -11,14 +10,15 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 )
 
-// The buckets of the file have the same names as in raft-boltdb. confBucket stays so small that
-// bolt keeps it in the root page.
+// The buckets that raft-boltdb creates. confBucket stays so small that bolt keeps it in the root page.
 var (
 	logBucket  = []byte("logs")
 	confBucket = []byte("conf")
@@ -45,13 +45,15 @@ type tail struct {
 	sum         uint32
 }
 
-// bolt keeps the log and raft's values in one bbolt file, in the layout of raft-boltdb, but
-// with checksums. Every entry and value has one that is verified at each read. The checksums of
-// the entries form a chain, whose end is in the end mark. See verify.go.
+// bolt stores the log and raft's values through raft-boltdb and adds checksums. Every entry and value
+// has a checksum that is verified at each read. The checksums of the entries form a chain, whose end is
+// in the end mark. See verify.go.
 type bolt struct {
-	db   *bbolt.DB
-	room room
+	db      *raftboltdb.BoltStore
+	commits atomic.Uint64 // transactions since the file was opened
+
 	mu   sync.RWMutex
+	room room
 	at   tail
 }
 
@@ -78,8 +80,9 @@ func openBolt(dir string, log *slog.Logger) (*bolt, contentsOf, error) {
 		}
 	}
 	if err == nil {
-		b := &bolt{at: has.at}
-		if b.db, b.room.file, err = openFile(path, readOnly); err == nil {
+		var b *bolt
+		if b, err = openFile(path, readOnly); err == nil {
+			b.at = has.at
 			return b, has, nil
 		}
 	}
@@ -111,7 +114,7 @@ func create(dir string) error {
 		return err
 	}
 	os.Remove(next) // of an attempt that a crash has ended
-	db, _, err := openFile(next, false)
+	db, err := openFile(next, false)
 	if err == nil {
 		err = db.Close()
 	}
@@ -125,33 +128,36 @@ func create(dir string) error {
 	return syncDirs(dir)
 }
 
-// openFile opens a bbolt file and, unless it is read-only, creates the buckets.
-func openFile(path string, readOnly bool) (db *bbolt.DB, file *os.File, err error) {
-	db, err = bbolt.Open(path, 0o600, &bbolt.Options{
-		OpenFile: func(name string, flag int, mode os.FileMode) (f *os.File, err error) {
-			file, err = os.OpenFile(name, flag, mode)
-			return file, err
+// openFile opens a file with raft-boltdb, without verifying it.
+func openFile(path string, readOnly bool) (b *bolt, err error) {
+	b = new(bolt)
+	b.db, err = raftboltdb.New(raftboltdb.Options{
+		Path:                    path,
+		BoltOptions:             boltOptions(readOnly, &b.room.file),
+		MsgpackUseNewTimeFormat: true,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := inPlace(b.room.file, path); err != nil {
+		b.Close()
+		return nil, err
+	}
+	return b, nil
+}
+
+// boltOptions returns the options for bbolt. When bbolt opens its file, they store it in *file.
+func boltOptions(readOnly bool, file **os.File) *bbolt.Options {
+	return &bbolt.Options{
+		OpenFile: func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
+			*file, err = os.OpenFile(name, flag, mode)
+			return *file, err
 		},
 		Timeout:        lockTimeout, // zero would wait for ever
 		NoFreelistSync: true,        // otherwise each commit rewrites the list of free pages
 		FreelistType:   bbolt.FreelistMapType,
 		ReadOnly:       readOnly,
-	})
-	if err != nil {
-		return nil, nil, err
 	}
-	if err = inPlace(file, path); err == nil && !readOnly {
-		err = db.Update(func(tx *bbolt.Tx) error {
-			_, err1 := tx.CreateBucketIfNotExists(logBucket)
-			_, err2 := tx.CreateBucketIfNotExists(confBucket)
-			return errors.Join(err1, err2)
-		})
-	}
-	if err != nil {
-		db.Close()
-		return nil, nil, err
-	}
-	return db, file, nil
 }
 
 // inPlace fails if, while this process waited for the lock, another one has replaced the file.
@@ -187,41 +193,12 @@ func (b *bolt) GetLog(index uint64, l *raft.Log) error {
 // get reads an entry and returns its checksum.
 func (b *bolt) get(index uint64, l *raft.Log) (sum uint32, err error) {
 	var stored raft.Log
-	err = b.db.View(func(tx *bbolt.Tx) error {
-		val := tx.Bucket(logBucket).Get(key(index))
-		if val == nil {
-			return raft.ErrLogNotFound
-		}
-		return decodeEntry(val, &stored)
-	})
-	if err != nil {
+	if err := b.db.GetLog(index, &stored); err != nil {
 		return 0, err
 	}
 	_, sum, err = unchain(index, &stored)
 	*l = stored
 	return sum, err
-}
-
-// entriesAfter reads the entries behind an index, until they have a number of bytes. It follows their
-// chain, so that damage cannot pass for a gap.
-func (b *bolt) entriesAfter(index uint64, limit int) (logs []*raft.Log, err error) {
-	err = b.db.View(func(tx *bbolt.Tx) error {
-		c, walk := tx.Bucket(logBucket).Cursor(), chainWalk{has: new(contentsOf)}
-		for k, val := c.Seek(key(index)); k != nil && !bytes.Equal(k, key(markIndex)) && limit > 0; k, val = c.Next() {
-			l := new(raft.Log)
-			if err := decodeEntry(val, l); err != nil {
-				return err
-			}
-			if err := walk.entry(l.Index, l); err != nil {
-				return err
-			}
-			if l.Index > index {
-				logs, limit = append(logs, l), limit-len(val)
-			}
-		}
-		return nil
-	})
-	return logs, err
 }
 
 // StoreLogs implements raft.LogStore. Raft deletes old entries before it writes others with the
@@ -253,21 +230,18 @@ func (b *bolt) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// put writes entries in one transaction.
+// put writes entries in one transaction, after it has topped up the reserve.
 func (b *bolt) put(logs ...*raft.Log) error {
-	return b.db.Update(func(tx *bbolt.Tx) error {
-		b.room.keep(tx.Size())
-		for _, l := range logs {
-			val, err := encodeEntry(l)
-			if err == nil {
-				err = tx.Bucket(logBucket).Put(key(l.Index), val)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	b.room.keep(usedBytes(b.room.file))
+	b.commits.Add(1)
+	return b.db.StoreLogs(logs)
+}
+
+// written returns the syncs and the bytes of all transactions since the file was opened. A
+// transaction writes and syncs the pages that it has allocated, and then one meta page.
+func (b *bolt) written() (syncs, bytes uint64) {
+	commits, stats := b.commits.Load(), b.db.Stats()
+	return 2 * commits, uint64(stats.TxStats.GetPageAlloc()) + commits*uint64(os.Getpagesize())
 }
 
 // DeleteRange implements raft.LogStore. The end mark is written first, so that after a crash
@@ -280,25 +254,13 @@ func (b *bolt) DeleteRange(from, to uint64) error {
 		err = b.put(next.mark())
 	}
 	if err == nil {
-		err = b.remove(from, min(to, markIndex-1))
+		b.commits.Add(1)
+		err = b.db.DeleteRange(from, min(to, markIndex-1))
 	}
 	if err == nil {
 		b.at = next
 	}
 	return err
-}
-
-// remove deletes entries in one transaction.
-func (b *bolt) remove(from, to uint64) error {
-	return b.db.Update(func(tx *bbolt.Tx) error {
-		c, end := tx.Bucket(logBucket).Cursor(), key(to)
-		for k, _ := c.Seek(key(from)); k != nil && bytes.Compare(k, end) <= 0; k, _ = c.Next() {
-			if err := c.Delete(); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
 }
 
 // without returns the tail that is left after a range is deleted.
@@ -329,20 +291,17 @@ func (b *bolt) Set(k, val []byte) error {
 	if !known[string(k)] || string(k) == keyMoved {
 		return fmt.Errorf("cannot store %q: it is no key of raft's", k)
 	}
-	return b.db.Update(func(tx *bbolt.Tx) error { return tx.Bucket(confBucket).Put(k, seal(string(k), val)) })
+	b.commits.Add(1)
+	return b.db.Set(k, seal(string(k), val))
 }
 
 // Get implements raft.StableStore.
-func (b *bolt) Get(k []byte) (val []byte, err error) {
-	err = b.db.View(func(tx *bbolt.Tx) error {
-		sealed := tx.Bucket(confBucket).Get(k)
-		if sealed == nil {
-			return errNotFound
-		}
-		val, err = unseal(string(k), sealed)
-		return err
-	})
-	return val, err
+func (b *bolt) Get(k []byte) ([]byte, error) {
+	sealed, err := b.db.Get(k)
+	if err != nil {
+		return nil, err
+	}
+	return unseal(string(k), sealed)
 }
 
 // GetUint64 implements raft.StableStore.

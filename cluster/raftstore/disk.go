@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,15 +21,19 @@ type entryLog interface {
 	DeleteRange(from, to uint64) error
 }
 
-// disk is the store in a folder: term and vote in bolt, and the log there too until it has moved.
+// disk is the store in a folder. Everything is in raft.db, unless version 0.2 has moved the log to a
+// write-ahead log and that is not converted yet (convert.go).
 type disk struct {
 	dir       string
-	moving    sync.Mutex
 	deletions atomic.Uint64 // finished calls of DeleteRange
 
-	mu     sync.RWMutex // shared by all reads and writes; the end of the move excludes them
+	converter       sync.WaitGroup     // the goroutine that converts in the background
+	cancelConverter context.CancelFunc // nil if there was nothing to convert
+
+	mu     sync.RWMutex // shared by all reads and writes; the end of a conversion excludes them
 	db     *bolt
-	wal    *wal // nil until the log has moved
+	wal    *wal   // nil if the log is in raft.db
+	before counts // what was written to the files that a conversion has replaced
 	closed bool
 }
 
@@ -50,7 +55,7 @@ func openDisk(dir string, log *slog.Logger) (*disk, contentsOf, error) {
 	case exists(path):
 		err = unusable(dir, lost)
 	case !readOnly:
-		_ = removeStaged(dir) // it only takes room
+		err = removeLeftovers(dir)
 	}
 	if err != nil {
 		db.Close()
@@ -59,7 +64,19 @@ func openDisk(dir string, log *slog.Logger) (*disk, contentsOf, error) {
 	return d, has, nil
 }
 
-// openMoved opens the write-ahead log, which a crash may have left under its first name.
+// removeLeftovers removes what an interrupted conversion, or an interrupted move by version 0.2, has left
+// beside a raft.db that holds the log.
+func removeLeftovers(dir string) error {
+	// If a power failure undid the rename of raft.db, the segments would be needed again.
+	if err := syncDirs(dir); err != nil {
+		return explain("raft log", dir, err)
+	}
+	_ = os.RemoveAll(filepath.Join(dir, stagedDir)) // they only take room
+	_ = os.Remove(filepath.Join(dir, newName))
+	return nil
+}
+
+// openMoved opens the write-ahead log, which a crash may have left in stagedDir.
 func (d *disk) openMoved(readOnly bool, has *contentsOf) (err error) {
 	path, staged := filepath.Join(d.dir, walDir), filepath.Join(d.dir, stagedDir)
 	switch {
@@ -107,10 +124,12 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// Close closes the files, after a move that is under way. Further calls do nothing.
+// Close cancels a conversion that is under way and closes the files. Further calls do nothing.
 func (d *disk) Close() (err error) {
-	d.moving.Lock()
-	defer d.moving.Unlock()
+	if d.cancelConverter != nil {
+		d.cancelConverter()
+		d.converter.Wait()
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.wal != nil && !d.closed {
@@ -118,6 +137,21 @@ func (d *disk) Close() (err error) {
 	}
 	d.closed = true
 	return errors.Join(err, d.db.Close())
+}
+
+// written returns the syncs and the bytes written since the store was opened.
+func (d *disk) written() (syncs, bytes uint64) {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.writtenLocked()
+}
+
+func (d *disk) writtenLocked() (syncs, bytes uint64) {
+	syncs, bytes = d.db.written()
+	if d.wal != nil {
+		syncs, bytes = syncs+d.wal.counts.syncs.Load(), bytes+d.wal.counts.bytes.Load()
+	}
+	return syncs + d.before.syncs.Load(), bytes + d.before.bytes.Load()
 }
 
 func (d *disk) log() entryLog {

@@ -1,11 +1,14 @@
 // Package raftstore keeps on disk what raft must not forget: its log, term, vote and snapshots.
 // When the disk can no longer be trusted, it ends the process.
 //
-// Term and vote are in DIR/raft.db, a bbolt file in the layout of raft-boltdb. So is the log, as the
-// first release expects, until MoveLog puts it into DIR/wal: a write-ahead log in segment files of
-// raft-wal, where a write costs one sync instead of two (wal.go). The last two snapshots are in
-// DIR/snapshots, written by raft's own file store. DIR/committed is a note that nothing depends on.
-// For simulations, Mem is a Store in memory.
+// The log, the term and the vote are in DIR/raft.db. They are written and read through raft-boltdb's
+// BoltStore, with checksums around it (bolt.go). The last two snapshots are in DIR/snapshots, written by
+// raft's own file store. DIR/committed is a note that nothing depends on. For simulations, Mem is a Store
+// in memory.
+//
+// Version 0.2 kept the log in DIR/wal, a write-ahead log in segment files of raft-wal (wal.go). Open
+// converts such a log to raft.db (convert.go), and the store writes to the segments only until that is
+// done. Inspect, Load and Copy read both forms and change neither.
 //
 // # Guarantees
 //
@@ -17,10 +20,12 @@
 //     (verify.go), so any flipped bit and any truncation is refused, or changes nothing that is
 //     read.
 //   - The same holds for the write-ahead log, and for a file of it that is missing. Open drops a
-//     write only if it lies beyond the end mark (walend.go) and lacks whole sectors (frames.go).
+//     write only if it lies beyond the end mark (walend.go), nothing follows it, and missing sectors
+//     explain all that is wrong with it (frames.go).
 //     After a power failure the mark may be behind by what the kernel had not written back; a
 //     disk that then also loses sectors of the last synced writes goes unnoticed.
-//   - The move survives a crash at any moment, and the first release refuses its result (move.go).
+//   - The conversion survives a crash at any moment. Version 0.2 opens its result and every state on
+//     the way.
 //   - Snapshots end with a SHA-256 of their description and data, which is checked whenever one
 //     is opened. raft.db names the newest snapshot. If that is missing or damaged, Open fails;
 //     raft itself would silently use an older one, or none.
@@ -39,7 +44,7 @@
 //     (raft#614), and raft continues with a wrong idea of its log (raft#163).
 //   - The disk is full: entries go into space that was reserved before (reserve.go). A snapshot is
 //     refused, and taken later. When the reserve is used up: Fatal, with a message that says what to
-//     do.
+//     do. A conversion waits until there is room.
 //   - A write hangs for Deadline: Fatal. A leader whose disk hangs would keep sending
 //     heartbeats and lead for ever without committing anything (raft#503). Only time in which
 //     this process ran counts, so after a long pause of the process a write still has nearly
@@ -57,6 +62,6 @@
 // The tests flip a bit in every byte of both logs and of a snapshot, truncate them at many offsets,
 // tear a write in every way, and compare random use with the verifier and with Mem. With strace they
 // check that everything is synced before it is acknowledged, and kill a process at each system call of
-// the move. They use failing and hanging stores (Mem), crashes at every single write of an election, a
+// the conversion. They use failing and hanging stores (Mem), crashes at every single write of an election, a
 // full tmpfs, a second process, and a real raft whose leader's disk hangs.
 package raftstore

@@ -68,8 +68,8 @@ func unchain(index uint64, l *raft.Log) (prev, sum uint32, err error) {
 	return prev, sum, nil
 }
 
-// msgpack encodes entries in the same way as raft-boltdb. MaxInitLen is larger than any entry;
-// without it a long value is copied again for every 256 KiB.
+// msgpack is raft-boltdb's encoding of entries, for the verifier and the write-ahead log. MaxInitLen is
+// larger than any entry; without it a long value is copied again for every 256 KiB.
 var msgpack = func() *codec.MsgpackHandle {
 	h := new(codec.MsgpackHandle)
 	h.MaxInitLen = 8 << 20

@@ -49,6 +49,11 @@ func (r *room) keep(used int64) {
 	if used+reserve/2 < r.upTo || r.free() < reserveFrom {
 		return
 	}
+	r.allocate(used)
+}
+
+// allocate allocates the reserve behind the used bytes, if the disk has room for it.
+func (r *room) allocate(used int64) {
 	if unix.Fallocate(int(r.file.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, used+reserve) == nil {
 		r.upTo = used + reserve
 	}

@@ -25,10 +25,10 @@ const newName = fileName + ".new"
 // always there and complete. After an error the old one stays.
 func shrink(dir string, has contentsOf) error {
 	path, next := filepath.Join(dir, fileName), filepath.Join(dir, newName)
-	if fi, err := os.Stat(path); err != nil || fi.Size() < shrinkFrom || has.used > shrinkTo {
+	if fi, err := os.Stat(path); err != nil || !has.made || fi.Size() < shrinkFrom || has.used > shrinkTo {
 		return nil
 	}
-	old, _, err := openFile(path, false) // nobody else may write to it
+	old, err := openBuckets(path) // nobody else may write to it
 	if err != nil {
 		return err
 	}
@@ -50,16 +50,33 @@ func shrink(dir string, has contentsOf) error {
 	return syncDirs(dir)
 }
 
+// openBuckets opens and locks a file with bbolt itself, because raft-boltdb cannot copy a file.
+func openBuckets(path string) (*bbolt.DB, error) {
+	var file *os.File
+	db, err := bbolt.Open(path, 0o600, boltOptions(false, &file))
+	if err != nil {
+		return nil, err
+	}
+	if err := inPlace(file, path); err != nil {
+		db.Close()
+		return nil, err
+	}
+	return db, nil
+}
+
 // copyFile copies the contents of a file into a new one. The transaction ends with an fsync.
 func copyFile(old *bbolt.DB, path string) error {
-	to, _, err := openFile(path, false)
+	to, err := openBuckets(path)
 	if err != nil {
 		return err
 	}
 	err = old.View(func(from *bbolt.Tx) error {
 		return to.Update(func(tx *bbolt.Tx) error {
 			for _, name := range [][]byte{logBucket, confBucket} {
-				b := tx.Bucket(name)
+				b, err := tx.CreateBucket(name)
+				if err != nil {
+					return err
+				}
 				b.FillPercent = 1 // keys are only ever added at the end
 				if err := from.Bucket(name).ForEach(b.Put); err != nil {
 					return err

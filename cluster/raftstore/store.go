@@ -82,7 +82,26 @@ type Store struct {
 // Open opens or creates the store in cfg.Dir. It first reads and verifies everything in it. It
 // fails if another process has it open, if the disk is full, or if anything in it is damaged or
 // missing.
+//
+// If version 0.2 has left the log in the folder wal, Open converts it to raft.db. A large log is
+// converted in the background, and so is a log for which the disk has no room yet.
 func Open(cfg Config) (*Store, error) {
+	s, err := openUnconverted(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if s.wal() != nil {
+		s.startConversion(cfg.withDefaults().Logger)
+	}
+	if err := s.Err(); err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// openUnconverted opens the store and leaves the log where it is.
+func openUnconverted(cfg Config) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("cannot open raft store: %w", err)
 	}
@@ -148,6 +167,15 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 // ObserveWrites has f called with the duration of each write of entries, including its sync. Raft
 // waits for f. It replaces the function of an earlier call.
 func (s *Store) ObserveWrites(f func(took time.Duration)) { s.observer.Store(&f) }
+
+// Written returns how often the store has synced the log, term and vote since it was opened, and how
+// many bytes it has written for them. Both are 0 for a store in memory.
+func (s *Store) Written() (syncs, bytes uint64) {
+	if s.disk == nil {
+		return 0, 0
+	}
+	return s.disk.written()
+}
 
 // DeleteRange implements raft.LogStore.
 func (s *Store) DeleteRange(from, to uint64) error {

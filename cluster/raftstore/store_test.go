@@ -416,3 +416,15 @@ func TestCommitted(t *testing.T) {
 		}
 	}
 }
+
+// TestWritten: an append costs two syncs and a few pages, and the counters can be read after Close.
+func TestWritten(t *testing.T) {
+	s, err := Open(Config{Dir: t.TempDir()})
+	must(t, err)
+	syncsBefore, bytesBefore := s.Written()
+	must(t, s.StoreLogs(large(1, 1, 100_000)), s.Close())
+	syncs, size := s.Written()
+	if syncs, size = syncs-syncsBefore, size-bytesBefore; syncs != 2 || size < 100_000 || size > uint64(100_000+4*os.Getpagesize()) {
+		t.Errorf("%d syncs and %d bytes", syncs, size)
+	}
+}

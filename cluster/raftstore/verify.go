@@ -55,7 +55,7 @@ func verifyLocked(path string) (has contentsOf, err error) {
 		return has, err
 	}
 	// If opened read-only, bolt reads only the meta pages. This is for the lock.
-	lock, _, err := openFile(path, true)
+	lock, err := openFile(path, true)
 	if err != nil {
 		if _, worse := verify(f); worse != nil && !errors.Is(err, bolterrors.ErrTimeout) {
 			err = worse
@@ -127,6 +127,16 @@ func verify(r io.ReaderAt) (has contentsOf, err error) {
 	has.conf, err = v.conf(conf)
 	has.used = int64(len(v.seen)) * int64(v.pageSize)
 	return has, err
+}
+
+// usedBytes returns how much of a bolt file holds pages, or 0 if that cannot be read. The file itself is
+// longer, and raft-boltdb does not report the number.
+func usedBytes(r io.ReaderAt) int64 {
+	v := verifier{r: r}
+	if _, err := v.meta(); err != nil {
+		return 0
+	}
+	return int64(v.pages) * int64(v.pageSize)
 }
 
 // meta returns the root page of the newest transaction. If its meta page is damaged, bolt would

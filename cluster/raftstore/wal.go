@@ -25,7 +25,10 @@ const (
 	newestBuffer, olderBuffer = 1 << 20, 64 << 10
 )
 
-// wal is the write-ahead log: numbered records in segment files, which are only appended to. A record
+// wal is the write-ahead log of version 0.2. This version never creates one, and writes to one only
+// until it is converted (convert.go).
+//
+// It consists of numbered records in segment files, which are only appended to. A record
 // is an entry, or with the index markIndex the deletion of a range of entries. So each change is one
 // write and one sync, needs no new file, and the log may have gaps. The checksums of the records form
 // a chain, as those of the entries in bolt do.
@@ -92,6 +95,48 @@ func (w *wal) GetLog(index uint64, l *raft.Log) error {
 	}
 	_, _, err = unchain(index, l)
 	return err
+}
+
+// entriesAfter reads the entries behind an index, until they have a number of bytes. It leaves out
+// entries that are deleted meanwhile.
+func (w *wal) entriesAfter(index uint64, limit int) (logs []*raft.Log, err error) {
+	for limit > 0 {
+		if index = w.indexAfter(index); index == 0 {
+			break
+		}
+		l := new(raft.Log)
+		switch err := w.GetLog(index, l); {
+		case err == nil:
+			logs, limit = append(logs, l), limit-sizeOf(l)-entryOverhead
+		case !errors.Is(err, raft.ErrLogNotFound):
+			return nil, err
+		}
+	}
+	return logs, nil
+}
+
+// indexAfter returns the index of the first entry behind an index, or 0 if there is none.
+func (w *wal) indexAfter(index uint64) uint64 {
+	w.mu.RLock()
+	defer w.mu.RUnlock()
+	if i, j := w.span(index+1, markIndex); i < j {
+		return w.entries[i].index
+	}
+	return 0
+}
+
+// count returns the number of entries.
+func (w *wal) count() int {
+	w.mu.RLock()
+	defer w.mu.RUnlock()
+	return len(w.entries)
+}
+
+// hasReserve reports whether the newest segment has room allocated for a full disk.
+func (w *wal) hasReserve() bool {
+	w.writing.Lock()
+	defer w.writing.Unlock()
+	return w.newest().room.upTo >= reserve
 }
 
 // StoreLogs appends entries.

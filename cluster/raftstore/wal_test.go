@@ -2,7 +2,6 @@ package raftstore
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,12 +19,34 @@ import (
 // formats are the two ways to open a store on disk.
 var formats = map[string]func(Config) (*Store, error){"bolt": Open, "wal": openWithWAL}
 
+// openWithWAL opens a store without converting it. In a new folder it first creates what version 0.2
+// has after it has moved an empty log.
 func openWithWAL(cfg Config) (*Store, error) {
-	s, err := Open(cfg)
-	if err != nil {
-		return nil, err
+	if !exists(filepath.Join(cfg.Dir, fileName)) {
+		if err := createWAL(cfg.Dir); err != nil {
+			return nil, err
+		}
 	}
-	return s, s.MoveLog(context.Background())
+	return openUnconverted(cfg)
+}
+
+func createWAL(dir string) (err error) {
+	w := &wal{dir: filepath.Join(dir, walDir), end: walEnd{oldest: 1, newest: 1}}
+	if err := os.MkdirAll(w.dir, 0o700); err != nil {
+		return err
+	}
+	if w.endFile, err = os.Create(filepath.Join(w.dir, endName)); err != nil {
+		return err
+	}
+	first, err := w.createSegment()
+	if err != nil {
+		return err
+	}
+	b, err := openFile(filepath.Join(dir, fileName), false)
+	if err != nil {
+		return err
+	}
+	return errors.Join(first.Close(), w.syncEnd(), w.Close(), b.db.Set([]byte(keyMoved), seal(keyMoved, nil)), b.Close())
 }
 
 func eachFormat(t *testing.T, f func(t *testing.T, open func(Config) (*Store, error))) {
@@ -183,7 +204,7 @@ func TestTornWrite(t *testing.T) {
 			}
 			must(t, os.WriteFile(path, data, 0o600), os.WriteFile(filepath.Join(dir, walDir, endName), mark, 0o600))
 			for next := want + 1; next <= want+2; next++ {
-				s, err := Open(Config{Dir: dir})
+				s, err := openUnconverted(Config{Dir: dir})
 				if err != nil {
 					t.Fatalf("sectors %b are lost: %v", lost, err)
 				}
@@ -196,16 +217,89 @@ func TestTornWrite(t *testing.T) {
 	}
 }
 
+// TestFlippedBitBeforeAPowerFailure: the end mark is two writes behind. The first of them was acknowledged,
+// and any one of its bits is flipped. The log is refused, whatever the disk has of the second write.
+func TestFlippedBitBeforeAPowerFailure(t *testing.T) {
+	dir := t.TempDir()
+	s, err := openWithWAL(Config{Dir: dir})
+	must(t, err)
+	written := func() int { return int(s.wal().newest().used.Load()) }
+	markPath, path := filepath.Join(dir, walDir, endName), filepath.Join(dir, walDir, segmentName(1))
+	must(t, s.StoreLogs(entries(1, 5, 1)))
+	mark, err := os.ReadFile(markPath)
+	acked := written()
+	must(t, err, s.StoreLogs(entries(6, 8, 1)))
+	torn := written()
+	must(t, s.StoreLogs(entries(9, 40, 1)), s.Close(), os.WriteFile(markPath, mark, 0o600))
+	whole, nextSector := filesOf(t, dir)[path][:written()+2*sectorSize], (torn/sectorSize+1)*sectorSize
+	for name, lost := range map[string][2]int{
+		"everything":       {torn, len(whole)},
+		"the first sector": {torn, nextSector},
+		"a middle sector":  {nextSector + sectorSize, nextSector + 2*sectorSize},
+		"the end":          {nextSector, len(whole)},
+	} {
+		data := []byte(whole)
+		clear(data[lost[0]:lost[1]])
+		must(t, os.WriteFile(path, data, 0o600))
+		if _, err := describeWAL(dir); err != nil {
+			t.Fatalf("the unfinished write lacks %s, and no bit is flipped: %v", name, err)
+		}
+		f, err := os.OpenFile(path, os.O_WRONLY, 0)
+		must(t, err)
+		defer f.Close()
+		for bit := 8 * acked; bit < 8*torn; bit++ {
+			at := bit / 8
+			f.WriteAt([]byte{data[at] ^ 1<<(bit%8)}, int64(at))
+			if got, err := describeWAL(dir); !errors.Is(err, errDamaged) {
+				t.Fatalf("the unfinished write lacks %s, and bit %d of byte %d is flipped: %v; the log holds %s", name, bit%8, at, err, got)
+			}
+			f.WriteAt(data[at:at+1], int64(at))
+		}
+	}
+}
+
+// TestAnyTornWriteIsDropped: missing sectors never count as damage, wherever they begin and end in a
+// record, and also if the records hold zeros.
+func TestAnyTornWriteIsDropped(t *testing.T) {
+	dir := t.TempDir()
+	s, err := openWithWAL(Config{Dir: dir})
+	must(t, err)
+	defer s.Close()
+	r, f := rand.New(rand.NewPCG(1, 2)), s.wal().newest()
+	for first := uint64(1); first < 600; first += 10 {
+		logs, start := entries(first, first+9, 1), int(f.used.Load())
+		for _, l := range logs {
+			l.Data = bytes.Repeat([]byte{byte(r.IntN(2) * 'x')}, r.IntN(1<<r.IntN(12)))
+		}
+		must(t, s.StoreLogs(logs))
+		whole := make([]byte, f.used.Load()+sectorSize)
+		_, err := f.file.ReadAt(whole, 0)
+		must(t, err)
+		for range 30 {
+			data, oneIn := bytes.Clone(whole), 2+r.IntN(6)
+			for _, part := range sectors(data[start:], int64(start)) {
+				if r.IntN(oneIn) == 0 {
+					clear(part)
+				}
+			}
+			if records, _ := batchAt(data, start); records == nil {
+				_, err := tornWrite(data, start)
+				must(t, err)
+			}
+		}
+	}
+}
+
 // TestUnmarkedWriteIsRepeated: its sync may have failed, and then it is only in the page cache.
 func TestUnmarkedWriteIsRepeated(t *testing.T) {
 	dir := t.TempDir()
 	s, path := smallSegments(t, dir), filepath.Join(dir, walDir, endName)
 	must(t, s.StoreLogs(entries(1, 2, 1)))
 	mark, err := os.ReadFile(path)
-	_, before := s.Written()
+	before := s.wal().counts.bytes.Load()
 	must(t, err, s.StoreLogs(entries(3, 5, 1)), s.Close(), os.WriteFile(path, mark, 0o600))
-	_, after := s.Written()
-	if _, again := smallSegments(t, dir).Written(); again != after-before {
+	after := s.wal().counts.bytes.Load()
+	if again := smallSegments(t, dir).wal().counts.bytes.Load(); again != after-before {
 		t.Errorf("of %d bytes, %d were written again", after-before, again)
 	}
 }

@@ -9,28 +9,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// createWAL makes an empty log in a new folder.
-func createWAL(dir string) (*wal, error) {
-	if err := os.Mkdir(dir, 0o700); err != nil {
-		return nil, err
-	}
-	end, err := os.OpenFile(filepath.Join(dir, endName), os.O_WRONLY|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	w := &wal{dir: dir, rotateAt: segmentSize, end: walEnd{oldest: 1, newest: 1}, endFile: end}
-	first, err := w.createSegment()
-	if err == nil {
-		w.segments = append(w.segments, first)
-		err = errors.Join(syncDirs(filepath.Dir(dir)), w.syncEnd())
-	}
-	if err != nil {
-		w.Close()
-		return nil, err
-	}
-	return w, nil
-}
-
 // walReader verifies a log while it opens it.
 type walReader struct {
 	*wal

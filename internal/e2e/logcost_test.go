@@ -23,9 +23,8 @@ children:
   - {id: a, min_uptime: 0s, run: [sleep, "100000"], env: MARK}
 `
 
-// TestCostOfARestartOnDisk: in a new cluster, whose nodes were never restarted, a crash costs each
-// voter two syncs and less than 2 KB, as strace counts them. The median leaves out what else the cluster
-// writes now and then.
+// TestCostOfARestartOnDisk: a crash costs each voter two transactions of raft-boltdb, as strace counts them.
+// Each has two syncs and a few pages. The median leaves out what else the cluster writes now and then.
 func TestCostOfARestartOnDisk(t *testing.T) {
 	c := startCluster(t, 119, 3, "wan")
 	c.Apply(costTree)
@@ -49,14 +48,13 @@ func TestCostOfARestartOnDisk(t *testing.T) {
 		slices.Sort(bytes[i][:])
 		t.Logf("%s: syncs %v, bytes %v", p.Name, syncs[i], bytes[i])
 		// A follower that lags writes both entries at once.
-		if n, size := syncs[i][crashes/2], bytes[i][crashes/2]; n < 1 || n > 2 || size < 1 || size > 2000 {
+		if n, size := syncs[i][crashes/2], bytes[i][crashes/2]; n < 2 || n > 4 || size < 1 || size > 16*os.Getpagesize() {
 			t.Errorf("a restart costs %s %d syncs and %d bytes", p.Name, n, size)
 		}
 	}
 }
 
-// settledWithout waits until the child runs as another process, and all nodes have that in their
-// write-ahead logs.
+// settledWithout waits until the child runs as another process, and all nodes have applied that.
 func (c *cluster) settledWithout(pid int) {
 	c.Until(time.Minute, "the restart", func(s api.Status) string {
 		if runs := c.Lives(); len(runs) != 1 || runs[0].PID == pid {
@@ -67,9 +65,6 @@ func (c *cluster) settledWithout(pid int) {
 		}
 		at := make([]api.Hash, len(c.Nodes))
 		for i, p := range c.Nodes {
-			if _, err := os.Stat(filepath.Join(p.Dir, "raft", "wal")); err != nil {
-				return err.Error()
-			}
 			if err := nodetest.Get(p.API()+"/v1/hash", &at[i]); err != nil || at[i].Index != at[0].Index {
 				return fmt.Sprint(at, err)
 			}
