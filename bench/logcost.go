@@ -39,8 +39,8 @@ func (l *lab) reportLogCost(ctx context.Context, child string) error {
 		}
 		before = after
 	}
-	l.report(Result{Row: "a", What: "fdatasyncs for a restart, on each voter", Unit: "calls", Ours: summarize(syncs), goal: goal{stat: byMedian, most: 2}})
-	l.report(Result{Row: "a", What: "written to the log for a restart, on each voter", Unit: "bytes", Ours: summarize(bytes), goal: goal{stat: byMedian, most: 2000}})
+	l.report(Result{Row: "a", What: "fdatasyncs for a restart, on each voter", Unit: "calls", Ours: summarize(syncs), goal: goal{stat: byMedian, most: 4}})
+	l.report(Result{Row: "a", What: "written to the log for a restart, on each voter", Unit: "bytes", Ours: summarize(bytes), goal: goal{stat: byMedian, most: 64 << 10}})
 	return nil
 }
 

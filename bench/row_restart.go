@@ -32,12 +32,12 @@ func (l *lab) rowRestart(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	sameLog := &bareCluster{self: l.self, dir: filepath.Join(l.base.dir, "wal"), profile: gossip.LAN, ourLog: true}
+	sameLog := &bareCluster{self: l.self, dir: filepath.Join(l.base.dir, "guarded"), profile: gossip.LAN, ourLog: true}
 	defer sameLog.stop()
 	if err := sameLog.form(ctx, block); err != nil {
 		return err
 	}
-	for _, cfg := range []superConfig{{Prefix: "bare", Loop: true}, {Prefix: "bolt", Hosts: l.base.hosts}, {Prefix: "wal", Hosts: sameLog.hosts}} {
+	for _, cfg := range []superConfig{{Prefix: "bare", Loop: true}, {Prefix: "bolt", Hosts: l.base.hosts}, {Prefix: "guarded", Hosts: sameLog.hosts}} {
 		cfg.Argv = l.argv
 		s, err := startBareSupervisor(l.self, cfg)
 		if err != nil {
@@ -52,11 +52,11 @@ func (l *lab) rowRestart(ctx context.Context) error {
 		return err
 	}
 	far, near := &contender{name: "far/c0"}, &contender{name: "near/c0"}
-	loop, bolt, wal := &contender{name: "bare0"}, &contender{name: "bolt0"}, &contender{name: "wal0"}
-	if err := l.restarts(ctx, restarts, loop, bolt, wal, far, near); err != nil {
+	loop, bolt, guarded := &contender{name: "bare0"}, &contender{name: "bolt0"}, &contender{name: "guarded0"}
+	if err := l.restarts(ctx, restarts, loop, bolt, guarded, far, near); err != nil {
 		return err
 	}
-	l.reportRestarts(loop, bolt, wal, far, near)
+	l.reportRestarts(loop, bolt, guarded, far, near)
 	if err := l.reportLogCost(ctx, far.name); err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (l *lab) burst(ctx context.Context, c *contender) error {
 	return nil
 }
 
-func (l *lab) reportRestarts(loop, bolt, wal, far, near *contender) {
+func (l *lab) reportRestarts(loop, bolt, guarded, far, near *contender) {
 	const bareLoop = "a Go loop of kill, wait and start with os/exec"
 	l.report(Result{
 		Row: "a", What: "crash → main(), child on a follower", Unit: "ms", Floor: bareLoop,
@@ -116,8 +116,8 @@ func (l *lab) reportRestarts(loop, bolt, wal, far, near *contender) {
 		Bare: summarize(bolt.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
 	})
 	l.report(Result{
-		Row: "a", What: "child on a follower, beside a commit on our log", Unit: "ms", Floor: "the same with bare raft on our write-ahead log",
-		Bare: summarize(wal.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
+		Row: "a", What: "child on a follower, beside a commit on our log", Unit: "ms", Floor: "the same with our checksums and guards around raft-boltdb",
+		Bare: summarize(guarded.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
 	})
 }
 
