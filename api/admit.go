@@ -38,11 +38,15 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, from shares) *sha
 	if p == nil && need.wholeCluster && rights.Tree != "" {
 		p = wholeClusterRefusal()
 	}
-	if p != nil {
+	switch {
+	case p == nil:
+		return s.shareFor(r, from, rights, nil)
+	case p.Code == CodeNoLeader && pattern == "GET "+string(metrics.NodePage) && r.URL.RawQuery == "":
+		s.answerUnadmitted(w, r, s.leaderOnlyMetrics(r))
+	default:
 		s.refuse(w, r, p)
-		return nil
 	}
-	return s.shareFor(r, from, rights, nil)
+	return nil
 }
 
 // shareFor returns the share for the result of rightsOnArrival.
@@ -136,12 +140,26 @@ func (s *Server) queryRights(ctx context.Context) (access.Rights, error) {
 	return s.rightsNow(ctx)
 }
 
-// refuse answers a request whose body has not been read. It does not wait for the body before it answers.
-// Afterwards it discards the body for a short time, because a client that is still sending would otherwise
-// get a broken connection instead of the answer.
+// leaderOnlyMetrics is the node's page of metrics for a caller whose rights cannot be checked without a leader.
+// The alert about a missing leader needs this one series, and /v1/health tells everybody the same.
+func (s *Server) leaderOnlyMetrics(r *http.Request) *keptAnswer {
+	leader, _ := s.cfg.Cluster.Leader()
+	scraped := Scraped{Accept: r.Header.Get("Accept")}
+	page := scraped.page(func(w *metrics.Writer) { w.Flag(metrics.LeaderKnown, leader != "") })
+	return &keptAnswer{status: http.StatusOK, header: http.Header{"Content-Type": {page.ContentType}}, body: page.Body}
+}
+
+// refuse answers a request that was not admitted with a problem.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *Problem) {
 	answer := &keptAnswer{header: make(http.Header)}
 	writeProblem(answer, p)
+	s.answerUnadmitted(w, r, answer)
+}
+
+// answerUnadmitted answers a request whose body has not been read. It does not wait for the body before it answers.
+// Afterwards it discards the body for a short time, because a client that is still sending would otherwise
+// get a broken connection instead of the answer.
+func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer *keptAnswer) {
 	maps.Copy(w.Header(), answer.header)
 	s.setCommonHeaders(w.Header())
 	w.Header().Set("Content-Length", strconv.Itoa(len(answer.body)))

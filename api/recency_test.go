@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,6 +31,18 @@ func askOverTLS(ctx context.Context, s *api.Server, path string, credential func
 	credential(r)
 	s.Handler().ServeHTTP(answer, r)
 	return answer.Code
+}
+
+// wantOnlyLeaderKnown checks that the node's metrics say that there is no leader, and nothing else.
+func wantOnlyLeaderKnown(t *testing.T, s *api.Server, credential func(*http.Request)) {
+	t.Helper()
+	r, answer := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "https://localhost/metrics", nil), httptest.NewRecorder()
+	credential(r)
+	s.Handler().ServeHTTP(answer, r)
+	series := regexp.MustCompile(`(?m)^#.*\n`).ReplaceAllString(answer.Body.String(), "")
+	if answer.Code != http.StatusOK || series != "selfware_leader_known 0\n" {
+		t.Errorf("/metrics without a leader: %d %q", answer.Code, series)
+	}
 }
 
 // TestRemoteAccessEndsWithoutALeader: a voter serves credentials during an election, but not for long.
@@ -69,6 +82,7 @@ func TestRemoteAccessEndsWithoutALeader(t *testing.T) {
 		<-ctx.Done()
 		synctest.Wait()
 		wantAll(http.StatusServiceUnavailable)
+		wantOnlyLeaderKnown(t, s, eve)
 		w.lead(m)
 		wantAll(http.StatusOK)
 	})
