@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/tree"
@@ -139,7 +140,7 @@ func (s *Server) dialPort(ctx context.Context, use string) (*net.TCPConn, error)
 	var conn net.Conn
 	switch usage, failed := s.cfg.Relay.Ask(ctx, relay.Request{Usage: true}); {
 	case !a.Wanted:
-		err = errors.New("it is not to run; see `selfware-node why " + a.Path + "`")
+		err = errors.New("it is not to run; see `" + cmdline.Format("why", a.Path) + "`")
 	case failed != nil:
 		err = failed
 	case usage[a.ID()].Listens != a.HostPort(): // whoever does would take the caller for the user of this node

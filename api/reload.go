@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -50,7 +51,7 @@ func (p *picture) reloadable(under string) (list []Reloadable, err error) {
 		}
 	})
 	if list == nil {
-		err = notReloaded(under, "its tree file does not say how; give a worker reload: SIGHUP or a command, or use: selfware-node restart "+under)
+		err = notReloaded(under, "its tree file does not say how; give a worker reload: SIGHUP or a command, or use: "+cmdline.Format("restart", under))
 	}
 	return list, err
 }

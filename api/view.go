@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -355,7 +356,7 @@ func (p *picture) find(path string) (*supervisor.Tree, tree.Status, error) {
 	}
 	st, ok := t.Child(path)
 	if !ok {
-		return nil, tree.Status{}, notFound("tree %s has no %q; see what it has: selfware-node tree %s", name, path, name)
+		return nil, tree.Status{}, notFound("tree %s has no %q; see what it has: %s", name, path, cmdline.Format("tree", name))
 	}
 	return t, st, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -148,7 +149,7 @@ func (l *leader) upgrade(now time.Time) Upgrade {
 func (l *leader) whyBlocked(n *fsm.Node, u Upgrade) (why string, held bool) {
 	switch v, here := l.sessionInfo(n.ID); {
 	case !here:
-		return fmt.Sprintf("has no session with the leader (%s), so its version is unknown; start it, or remove it with `selfware-node leave %s`", n.State, n.Name), false
+		return fmt.Sprintf("has no session with the leader (%s), so its version is unknown; start it, or remove it with `%s`", n.State, cmdline.Format("leave", n.Name)), false
 	case v.level < u.Next:
 		return fmt.Sprintf("runs an older version (%s)", cmp.Or(n.Version, "unknown")), false
 	case v.hold > u.Level && v.hold <= u.Next:

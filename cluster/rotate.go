@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/tree"
 )
@@ -42,7 +43,7 @@ func (n *Node) Secure(ctx context.Context) error {
 			continue
 		}
 		if info, here := l.sessionInfo(other.ID); !here || !info.secret {
-			return fmt.Errorf("%w: node %s is %s, and must take part: start it, or remove it with `selfware-node leave %s`", tree.ErrRefused, other.Name, other.State, other.Name)
+			return fmt.Errorf("%w: node %s is %s, and must take part: start it, or remove it with `%s`", tree.ErrRefused, other.Name, other.State, cmdline.Format("leave", other.Name))
 		}
 	}
 	l.wantsKeys.Store(true)

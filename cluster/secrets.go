@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -28,7 +29,7 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 	case version == 0:
 		return fsm.Result{}, fmt.Errorf("%w: the cluster has no keys yet to encrypt secrets with; it gets them with: selfware-node secure", tree.ErrRefused)
 	case len(value) == 0:
-		return fsm.Result{}, fmt.Errorf("%w: the value of %s is empty; to remove it: selfware-node secret remove %s", tree.ErrRefused, name, name)
+		return fsm.Result{}, fmt.Errorf("%w: the value of %s is empty; to remove it: %s", tree.ErrRefused, name, cmdline.Format("secret remove", name))
 	case len(value) > tree.MaxSecret:
 		return fsm.Result{}, fmt.Errorf("%w: a secret has %d bytes at most, and this one %d", tree.ErrRefused, tree.MaxSecret, len(value))
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/cmdline"
 )
 
 const (
@@ -76,7 +77,7 @@ func (p *page) addLog(ctx context.Context, f *frame) {
 		s.Note = "The output of programs takes the role operate."
 		return
 	}
-	s.Show, s.Search, s.Command = p.query.Get("log"), clip(p.query.Get("q"), maxSearch), "selfware-node logs -f "+path
+	s.Show, s.Search, s.Command = p.query.Get("log"), clip(p.query.Get("q"), maxSearch), cmdline.Format("logs -f", path)
 	for _, tab := range [][2]string{{"all runs", ""}, {"last run", "run"}, {"all of " + parentOf(path), "siblings"}} {
 		s.Tabs = append(s.Tabs, link{Text: tab[0], URL: p.varied("log", tab[1]) + "#log", Current: s.Show == tab[1]})
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -107,7 +108,7 @@ func (p *page) problem(q *view.Problem) problem {
 		one.Since, one.Age = p.when(q.Since), view.Span(p.list.Now.Sub(q.Since))
 	}
 	for i, r := range q.Remedies {
-		if i > 0 && r.Command == "selfware-node logs "+q.Culprit {
+		if i > 0 && r.Command == cmdline.Format("logs", q.Culprit) {
 			continue // there is a link
 		}
 		step := remedy{Text: sentence(r.Text), Command: r.Command}
