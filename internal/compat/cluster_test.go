@@ -203,11 +203,13 @@ func difference(before, after []string) string {
 	return b.String()
 }
 
-// equal compares the states of all replicas until it has seen them at several indexes.
+// equal compares the states of all replicas until it has seen them at several indexes. With a
+// large state or a busy machine the replicas are rarely at one index, so after a while it pauses the client.
 func (m *mixed) equal() error {
 	seen := make(map[uint64]map[string]string) // by index: hash by node
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
+	slow := time.After(5 * time.Second)
 	for late := time.After(settling); ; {
 		same := 0
 		for _, h := range m.hashes() {
@@ -231,6 +233,9 @@ func (m *mixed) equal() error {
 		}
 		select {
 		case <-tick.C:
+		case <-slow:
+			m.client.turn.Lock()
+			defer m.client.turn.Unlock()
 		case <-late:
 			return fmt.Errorf("all replicas were seen at only %d same indexes, of %d, within %v", same, len(seen), settling)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/compat/frozen"
 	"github.com/selfware/selfware/internal/nodetest"
 	"github.com/selfware/selfware/internal/patch"
 )
@@ -108,10 +109,13 @@ func testVersionToCome(t *testing.T, old, now build, block int) {
 		m.upgrade(p, coming)
 	}
 	m.finish(coming, next)
-	for _, says := range []string{"has restarted", "has another agent"} { // of level 0, and since
-		if events := m.CLI("events", "--since", "0", "--data", m.Nodes[0].Dir); !strings.Contains(events, says) {
-			t.Errorf("no node %s:\n%s", says, events)
-		}
+	events := m.CLI("events", "--since", "0", "--data", m.Nodes[0].Dir)
+	if !strings.Contains(events, "has another agent") {
+		t.Error("no event has the new words")
+	}
+	// Only level 0 stores finished sentences. Later events get the words of the build that reads them.
+	if got, want := strings.Contains(events, "has restarted"), old.version == frozen.Version01; got != want {
+		t.Errorf("an event has the words of level 0: %v, want %v", got, want)
 	}
 	m.lead(order[1])
 	m.Apply(noted)
