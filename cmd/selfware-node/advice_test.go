@@ -28,7 +28,8 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		t.Fatalf("only %d commands and %d flags were found: %v", len(all), len(flags), all)
 	}
 	known := map[string]bool{"--help": true}
-	for other := range strings.FieldsSeq("--now --property --user --daemonize --nodaemonize --keep-in-foreground --foreground --fork --cacert --rm --no-deps --service-ports --use-aliases --enable-source-maps --daemon --nodaemon --net") {
+	for other := range strings.FieldsSeq("--now --property --user --daemonize --nodaemonize --keep-in-foreground --foreground --fork --cacert --rm --no-deps --service-ports --use-aliases --enable-source-maps --daemon --nodaemon --net " +
+		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager") {
 		known[other] = true // systemctl, curl, docker or a daemon has it
 	}
 	for line := range strings.Lines(commandLines(newApp(nil))) {

@@ -4233,7 +4233,7 @@ var _ = func(x *notify.Notifier) *notify.Notifier {
 	var _ **slog.Logger = &x.Log
 	var _ *atomic.Uint64 = &x.Sent
 	var _ *atomic.Uint64 = &x.Failed
-	return &notify.Notifier{Cluster: x.Cluster, Own: x.Own, Log: x.Log, Sent: x.Sent, Failed: x.Failed}
+	return &notify.Notifier{Cluster: x.Cluster, Own: x.Own, Log: x.Log, Sent: atomic.Uint64{}, Failed: atomic.Uint64{}}
 }
 var _ func(*notify.Notifier) string = (*notify.Notifier).LastError
 var _ func(*notify.Notifier, context.Context) error = (*notify.Notifier).Run
@@ -6607,7 +6607,7 @@ var _ = func(x *usage.MachineUsage) *usage.MachineUsage {
 }
 var _ = func(x *usage.Meter) *usage.Meter {
 	var _ *usage.Writes = &x.Writes
-	return &usage.Meter{Writes: x.Writes}
+	return &usage.Meter{Writes: usage.Writes{}}
 }
 var _ func(*usage.Meter) *usage.Sample = (*usage.Meter).Read
 var _ func(func() []usage.Run) *usage.Meter = usage.NewMeter

@@ -256,7 +256,11 @@ func (w *writer) structure(full string, s *types.Struct) {
 		if !f.Exported() {
 			continue
 		}
-		keys = append(keys, f.Name()+": x."+f.Name())
+		value := "x." + f.Name()
+		if containsLock(f.Type()) { // go vet refuses a copy of it
+			value = w.typ(f.Type()) + "{}"
+		}
+		keys = append(keys, f.Name()+": "+value)
 		if writable(f.Type()) {
 			fields = append(fields, fmt.Sprintf("var _ *%s = &x.%s", w.typ(f.Type()), f.Name()))
 		}
@@ -267,6 +271,20 @@ func (w *writer) structure(full string, s *types.Struct) {
 		return
 	}
 	w.line("var _ = func(x *%s) *%s {\n%s\nreturn &%s{%s}\n}", full, full, strings.Join(fields, "\n"), full, strings.Join(keys, ", "))
+}
+
+// containsLock reports whether t is a struct of package sync or sync/atomic, or has one among its fields.
+func containsLock(t types.Type) bool {
+	s, isStruct := t.Underlying().(*types.Struct)
+	if !isStruct {
+		return false
+	}
+	for f := range s.Fields() {
+		if strings.HasPrefix(f.Pkg().Path()+"/", "sync/") || containsLock(f.Type()) {
+			return true
+		}
+	}
+	return false
 }
 
 // jsonTags records the JSON tags of the fields of a struct.
