@@ -53,7 +53,7 @@ HOURS ?= 8
 SEEDS ?=
 ROW ?=
 
-# Nodes of the released version and of this one in one cluster. -v says which ran where.
+# Nodes of each released version and of this one in one cluster. -v says which ran where.
 COMPAT = $(GO) test -v -timeout 30m -count=1 ./internal/compat
 
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
