@@ -86,9 +86,20 @@ func finishUpgrade(c *cli.Context) error {
 		}
 		done, err := cl.FinishUpgrade(ctx)
 		var p *api.Problem
-		if errors.As(err, &p) && p.Status == http.StatusNotFound {
+		lacksRoute := errors.As(err, &p) && p.Status == http.StatusNotFound // version 0.1
+		if lacksRoute || err == nil && leaderIsOlder(ctx, cl, st) {
 			return done, fmt.Errorf("cannot finish the upgrade yet: the leader, %s, still runs an older version; upgrade it first", st.Cluster.Leader)
 		}
 		return done, err
 	})(c)
+}
+
+// leaderIsOlder reports whether the leader knows no higher level than the cluster has, though the node that
+// the client asks does. Such a leader takes the upgrade for finished.
+func leaderIsOlder(ctx context.Context, cl *client.Client, st api.Status) bool {
+	if st.Cluster.Upgrade != nil {
+		return false
+	}
+	asked, err := cl.Version(ctx)
+	return err == nil && asked.Level > st.Cluster.Level
 }

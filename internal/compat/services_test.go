@@ -24,7 +24,10 @@ func TestUpgradeWithServices(t *testing.T) {
 	old, now := releaseAndPresent(t, frozen.Version02)
 	s := startServices(t, old, 174)
 	order := s.inOrder(false)
-	for _, p := range order {
+	s.upgradeUnderLoad(order[0], now)
+	// The old leader itself answers that there is nothing left to finish.
+	s.fails(now, []string{"runs an older version"}, "upgrade", "--finish", "--yes", "--data", order[0].Dir)
+	for _, p := range order[1:] {
 		s.upgradeUnderLoad(p, now)
 	}
 	s.upgradeUnderLoad(order[0], old)
