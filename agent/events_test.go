@@ -168,7 +168,7 @@ func TestSpecOf(t *testing.T) {
 	got.Probe.Listens = specOf(Launch{Program: new(tree.Program), Listens: []sockets.Port{{}}}).Probe.Listens // in place of a probe
 	for _, v := range []any{got, *got.Probe, *got.Readiness, *got.Liveness} {
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(v)) {
-			if reflect.ValueOf(v).FieldByIndex(f.Index).IsZero() {
+			if f.IsExported() && reflect.ValueOf(v).FieldByIndex(f.Index).IsZero() {
 				t.Errorf("%T.%s is not set", v, f.Name)
 			}
 		}
