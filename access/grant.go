@@ -98,7 +98,7 @@ func (g *Grant) Validate() error {
 	bad(!goodName(g.Name), "%q is no name for somebody: it must have 1 to %d letters, digits, or any of -_.@", g.Name, maxName)
 	bad(g.Role < View || g.Role > Admin, "unknown role %d", g.Role)
 	bad(g.As != "" && g.Tree == "", "a user for programs (as) needs a tree")
-	bad(g.Role == Admin && g.Tree != "" && g.As == "", "an admin of one tree needs the user that its programs run as: whoever applies a tree runs programs")
+	bad(g.Role == Admin && g.Tree != "" && g.As == "", "an admin of one tree needs the user that its programs run as: add --as USER")
 	if g.From != "" {
 		_, err := network(g.From)
 		bad(err != nil, "%q is no address and no network", g.From)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -171,7 +172,7 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 		return r, false
 	}
 	if secret := t.LacksSecret(path); secret != "" {
-		return placement.Result{Why: fmt.Sprintf("there is no secret %s; set it: selfware-node secret set %s", secret, secret)}, true
+		return placement.Result{Why: fmt.Sprintf("there is no secret %s; set it: %s", secret, cmdline.Format("secret set", secret))}, true
 	}
 	if use := v.ResolveUses(&req); use != "" {
 		return placement.Result{Why: fmt.Sprintf("it uses %s, and there is no such port yet; apply the tree %s with it", use, tree.TreeName(use))}, true

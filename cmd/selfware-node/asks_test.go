@@ -23,7 +23,7 @@ func TestAsks(t *testing.T) {
 		code         int
 		want         []string
 	}{
-		{"validate lab.yaml", "", 0, []string{"lab.yaml: tree lab is valid", "lab.yaml: on nodes that run as root, so do lab/cup. Give them a `user`"}},
+		{"validate lab.yaml", "", 0, []string{"lab.yaml: tree lab is valid", "lab.yaml: no `user` is set for lab/cup, so root runs the program"}},
 		{"delete lab", "\n", 1, []string{question, refused}},
 		{"delete lab", "no\n", 1, []string{question, refused}},
 		{"delete nobody", "", 1, []string{`there is no tree "nobody"`}},

@@ -54,7 +54,7 @@ var layers = map[string][]string{
 		"internal/cmdline", "metrics", "tree/message", "access", "keys", "tree", "supervisor/breaker", "placement", "fsm", "gossip", "link", "link/lineage", "function",
 		"cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	},
-	"cluster/decide":    {"tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
+	"cluster/decide":    {"internal/cmdline", "tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
 	"cluster/raftstore": {"journal", "cluster/raftnet"},
 	"cluster/raftnet":   {"journal"},
 	"relay":             {"tree", "link", "fence", "keys", "cluster/mux", "relay/route", "relay/sockets"},
