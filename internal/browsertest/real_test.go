@@ -86,13 +86,15 @@ func TestRealNodes(t *testing.T) {
 	c.Kill9(n1) // the one that ann's login asks first
 	ann.shows("#top", "2 of 3 voters")
 	c.Kill9(n3)
-	for _, b := range []*tab{ann, bob} {
-		b.shows("h2", "no quorum")
-		b.shows("#top", "as of")
-	}
+	ann.shows("#top", "as of")
 	ann.shows("#head", "Actions are off")
-	bob.await(`![...document.querySelectorAll('.mended')].some(row => row.innerText.includes('is lost'))`)
-	bob.inspect("real-no-quorum")
+	// Only an account on the node's machine keeps its access without a leader.
+	local := newTab(t, phone).open(n2.API() + "/ui/")
+	local.shows("h2", "no quorum")
+	local.shows("#top", "as of")
+	local.await(`![...document.querySelectorAll('.mended')].some(row => row.innerText.includes('is lost'))`)
+	local.inspect("real-no-quorum")
+	bob.open(strings.Replace(n2.API(), "http", "https", 1)+"/ui/").shows("h1", "cannot check your access")
 
 	ann.open(served(t, bin, "replay", n1.Dir, "--serve", "--at", failedAt.Format(time.RFC3339Nano))).shows("h2", "pay has stopped")
 	ann.inspect("real-replay")
