@@ -79,7 +79,7 @@ func (s *socket) join() (err error) {
 }
 
 // inService reports whether the socket comes from an earlier relay and takes traffic already. If that relay has
-// exited, the socket has no mark, and would look like that of another program.
+// exited, the socket has no mark, and would look like another program's socket.
 func (s *socket) inService() bool {
 	if s.network == "tcp" {
 		return s.listens()
