@@ -8,14 +8,14 @@ GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 
 # The database of known vulnerabilities. The one here has only an example, since lint must work without
 # a network; before a release: make lint VULNDB=https://vuln.go.dev
-VULNDB ?= file://$(CURDIR)/internal/lint/testdata/vulndb
+VULNDB ?= file://$(CURDIR)/internal/test/lint/testdata/vulndb
 
 # If VERSION is empty, the binary has the version of the source, and the commit if this is a checkout.
 VERSION ?=
 COMMIT = $(if $(wildcard .git),$(shell git describe --always --exclude '*' --abbrev=12 --dirty=.dirty 2>/dev/null))
 BIN = bin/selfware-node
 
-OTHERS = $$($(GO) list ./... | grep -v '/internal/e2e$$' | grep -v '/internal/lint$$' | grep -v '/jepsen-lite$$')
+OTHERS = $$($(GO) list ./... | grep -v '/internal/test/e2e$$' | grep -v '/internal/test/lint$$' | grep -v '/jepsen-lite$$')
 
 # One run of jepsen-lite on five real nodes; as root, on Linux. `bin/jepsen-lite
 # list` says what there is. SEED=0 draws one.
@@ -32,20 +32,20 @@ MATRIX ?= exclusive,register,group
 
 # How many seeded bugs to hunt, chosen by SEED; 0 is all, which writes their table.
 N ?= 0
-BUGS = $(GO) run ./internal/bug/hunt -seed $(SEED)
+BUGS = $(GO) run ./internal/test/bug/hunt -seed $(SEED)
 
 # The core's tests against small faults in the core: all of them, in minutes, or N
 # chosen by SEED. ONLY names a file of the core, or a function.
-MUTATION = $(GO) run ./internal/mutation
+MUTATION = $(GO) run ./internal/test/mutation
 
 # How many traces to compare with OTP's own supervisor, drawn by SEED.
 TRACES ?= 1000000
-OTP = $(GO) run ./internal/otp
+OTP = $(GO) run ./internal/test/otp
 
 # Every state of small trees and their nodes. DEEP=1 has the larger scopes, for hours; ONLY
 # names some by a part of their names.
 ONLY ?=
-EXPLORE = $(GO) run ./internal/explore
+EXPLORE = $(GO) run ./internal/test/explore
 
 # A soak simulates fresh seeds for so many hours, or seeds 1 to SEEDS. Rows of the
 # benchmark: all, where empty.
@@ -54,7 +54,7 @@ SEEDS ?=
 ROW ?=
 
 # Nodes of each released version and of this one in one cluster. -v says which ran where.
-COMPAT = $(GO) test -v -timeout 30m -count=1 ./internal/compat
+COMPAT = $(GO) test -v -timeout 30m -count=1 ./internal/test/compat
 
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
 FUZZTIME ?= 60s
@@ -82,37 +82,37 @@ test-short: lint
 
 # Machines with systemd, as containers; as root. ONLY is a pattern for names of tests.
 test-systemd: test-deps
-	SELFWARE_SYSTEMD=1 $(GO) test -trimpath -count=1 -parallel 3 -timeout 20m ./internal/systemdtest -skip '^TestRelease[A-Z]' $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_SYSTEMD=1 $(GO) test -trimpath -count=1 -parallel 3 -timeout 20m ./internal/test/systemdtest -skip '^TestRelease[A-Z]' $(if $(ONLY),-v -run '$(ONLY)')
 
 # Nodes in user-mode-linux, whose kernel enforces limits; as any user. ONLY is a pattern for names of tests.
 test-cgroup:
 	@command -v linux.uml >/dev/null || scripts/test-deps.sh
-	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
+	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Rules, board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
 .PHONY: test-monitoring
 test-monitoring:
 	@scripts/test-deps.sh monitoring
-	CGO_ENABLED=0 SELFWARE_MONITORING=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 ./internal/monitortest $(if $(ONLY),-v -run '$(ONLY)')
+	CGO_ENABLED=0 SELFWARE_MONITORING=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 ./internal/test/monitortest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh daemons
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/daemontest -skip '^TestPorts' $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^TestPorts' $(if $(ONLY),-v -run '$(ONLY)')
 
 # The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
 test-ports:
 	@scripts/test-deps.sh ports
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/daemontest -run '^TestPorts.*$(ONLY)'
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
 
 # The dashboard in Chromium. ONLY as above; UPDATE=1 takes the pictures of docs/images anew.
 test-browser:
 	@scripts/test-deps.sh browser
-	cd internal/browsertest && CGO_ENABLED=0 $(GO) test -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
+	cd internal/test/browsertest && CGO_ENABLED=0 $(GO) test -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
 
 # A simulation of 100 nodes with 10,000 children, and five real nodes with 2,000 under faults; as root.
 test-scale: test-deps build $(JEPSEN)
-	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/simtest -run '^TestLarge$$'
+	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/simtest -run '^TestLarge$$'
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/smallwitness ./jepsen-lite/smallwitness
 	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile wan --time 195s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
 
@@ -121,7 +121,7 @@ lint:
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	$(GO) run $(GOVULNCHECK) -db $(VULNDB) ./...
-	$(GO) test -count=1 ./internal/lint
+	$(GO) test -count=1 ./internal/test/lint
 
 # The library beside suture, and functions beside processes, each pair in the same run;
 # docs/benchmarks.md reads the figures.
@@ -156,9 +156,9 @@ bugs:
 
 # The same for the tests on machines with systemd; as root. ONLY names some.
 bugs-systemd: test-deps
-	$(GO) run ./internal/bug/hunt -machines $(ONLY)
+	$(GO) run ./internal/test/bug/hunt -machines $(ONLY)
 
-# The last line has the share that is caught. Survivors are in internal/mutation/survivors.txt, with why.
+# The last line has the share that is caught. Survivors are in internal/test/mutation/survivors.txt, with why.
 mutation:
 	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY))
 
@@ -177,8 +177,8 @@ explore:
 # Many seeds of the simulation, the large scopes of the lease's model and of the core's
 # exploration, all seeded bugs, and every fault on real nodes, for as long as they take.
 soak: build $(JEPSEN)
-	$(if $(SEEDS),SELFWARE_SEEDS=$(SEEDS),SELFWARE_HOURS=$(HOURS)) $(GO) test -count=1 -timeout 0 -v -run '^Test$(if $(SEEDS),Sim,Soak)$$' ./internal/simtest
-	SELFWARE_MODEL=1 SELFWARE_FLIPS=1 $(GO) test -count=1 -timeout 0 -v ./internal/leasemodel ./cluster/raftstore
+	$(if $(SEEDS),SELFWARE_SEEDS=$(SEEDS),SELFWARE_HOURS=$(HOURS)) $(GO) test -count=1 -timeout 0 -v -run '^Test$(if $(SEEDS),Sim,Soak)$$' ./internal/test/simtest
+	SELFWARE_MODEL=1 SELFWARE_FLIPS=1 $(GO) test -count=1 -timeout 0 -v ./internal/test/leasemodel ./cluster/raftstore
 	$(EXPLORE) -deep
 	$(BUGS)
 	$(JEPSEN) matrix --workload $(MATRIX) --time 40s --profile $(PROFILE) --binary $(BIN) --dir $(DIR)-matrix
@@ -187,7 +187,7 @@ soak: build $(JEPSEN)
 # without chance of its own. DAYS=1 runs their day plans; PLAN names a file.
 RUNS ?= 2
 replay:
-	$(GO) run ./internal/simtest/overlay -seed $(if $(filter-out 0,$(SEED)),$(SEED),1) -seeds $(if $(SEEDS),$(SEEDS),1) \
+	$(GO) run ./internal/test/simtest/overlay -seed $(if $(filter-out 0,$(SEED)),$(SEED),1) -seeds $(if $(SEEDS),$(SEEDS),1) \
 		-runs $(RUNS) $(if $(DAYS),-days) $(if $(PLAN),-plan $(PLAN))
 
 # Where a package has its files: make install DESTDIR=debian/selfware PREFIX=/usr. INIT names the init
@@ -230,7 +230,7 @@ release:
 # The packages of this machine's architecture, the image and go install; as root. ONLY is a part of a test's name.
 test-packages:
 	@scripts/test-deps.sh packages
-	CGO_ENABLED=0 SELFWARE_SYSTEMD=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/systemdtest -run '^TestRelease.*($(ONLY))'
+	CGO_ENABLED=0 SELFWARE_SYSTEMD=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/systemdtest -run '^TestRelease.*($(ONLY))'
 
 fuzz:
 	@grep -rn '^func Fuzz' --include='*_test.go' . | sed 's|^\./\(.*\)/[^/]*:func \(Fuzz[A-Za-z]*\).*|\1 \2|' | while read -r folder target; do \

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/agent"
-	"github.com/selfware/selfware/internal/keepertest"
+	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
 )

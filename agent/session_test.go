@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/agent"
-	"github.com/selfware/selfware/internal/simtest/simproc"
+	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/internal/simtest/simproc"
+	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )

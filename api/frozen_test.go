@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/compat/frozen"
+	"github.com/selfware/selfware/internal/test/compat/frozen"
 )
 
 // TestRequestsOfReleases: the API accepts what a program made for a release sends, and its answers

@@ -10,7 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
 )

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/reference"
+	"github.com/selfware/selfware/internal/test/reference"
 )
 
 // served is what the reference tells of the document that the API serves.

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/cluster/raftstore"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 )
 

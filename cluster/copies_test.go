@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 )
 
 // twin starts a copy of n3 on a machine of its own, beside the original, and returns it. Gossip

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 )
 
 // TestLastKnownAfterARestartAlone: a survivor that was restarted knows the trees that the cluster

@@ -73,8 +73,8 @@ import (
 // both are killed at once, nothing enforces the deadline of programs behind a shell, of daemons and
 // of those that have changed their user, until the next keeper starts (package keeper).
 //
-// Package internal/leasemodel checks this protocol exhaustively in a small scope,
-// internal/simtest under random faults, and jepsen-lite with real processes.
+// Package internal/test/leasemodel checks this protocol exhaustively in a small scope,
+// internal/test/simtest under random faults, and jepsen-lite with real processes.
 
 // leases is what a leader must know about leases. The loop owns it.
 type leases struct {

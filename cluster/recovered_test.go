@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 )
 
 // TestTheLostMajorityComesBack after n1 was recovered alone. Together the other two could outvote

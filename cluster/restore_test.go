@@ -12,7 +12,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 )
 
 // saved starts three voters, saves their state, and changes it: child b is new.

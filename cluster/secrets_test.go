@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )

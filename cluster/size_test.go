@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )

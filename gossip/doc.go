@@ -27,6 +27,6 @@
 //
 // # How it is tested
 //
-// With simulated networks (internal/simtest/simnet) in testing/synctest bubbles, and over real
+// With simulated networks (internal/test/simtest/simnet) in testing/synctest bubbles, and over real
 // loopback sockets.
 package gossip

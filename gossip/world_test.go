@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/internal/simtest/simnet"
+	"github.com/selfware/selfware/internal/test/simtest/simnet"
 )
 
 // world is a cluster in a bubble.

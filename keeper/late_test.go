@@ -12,7 +12,7 @@ import (
 
 // TestHoldDoesNotRevive: a deadline is over, and before the keeper kills, the agent names a later
 // one. The exclusive process is killed all the same. That happens when a node was frozen and renews
-// its lease afterwards; see internal/leasemodel, hold-revives.
+// its lease afterwards; see internal/test/leasemodel, hold-revives.
 func TestHoldDoesNotRevive(t *testing.T) {
 	child := exec.Command("sleep", "1000")
 	child.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}

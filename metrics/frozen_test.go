@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/compat/frozen"
+	"github.com/selfware/selfware/internal/test/compat/frozen"
 )
 
 // TestMetricsOfReleases: alerts and dashboards name metrics, so each one keeps its page, its type

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/reference"
+	"github.com/selfware/selfware/internal/test/reference"
 )
 
 func TestFormats(t *testing.T) {

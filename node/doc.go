@@ -41,5 +41,5 @@
 //
 // # How it is tested
 //
-// Embedded nodes here, three in one process. Nodes with real processes in internal/e2e.
+// Embedded nodes here, three in one process. Nodes with real processes in internal/test/e2e.
 package node

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/simtest/simnet"
-	"github.com/selfware/selfware/internal/simtest/simrelay"
+	"github.com/selfware/selfware/internal/test/simtest/simnet"
+	"github.com/selfware/selfware/internal/test/simtest/simrelay"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/control"

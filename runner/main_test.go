@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/keepertest"
+	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/keeper/leftover"
 )

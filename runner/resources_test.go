@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestLimitsWithoutCgroups: internal/cgrouptest has the nodes that can enforce them.
+// TestLimitsWithoutCgroups: internal/test/cgrouptest has the nodes that can enforce them.
 func TestLimitsWithoutCgroups(t *testing.T) {
 	t.Setenv("RUNNER_TEST_GROUPS", "1")
 	g := newRig(t, Config{})

@@ -33,7 +33,7 @@ figures() { grep -E '^[0-9]+ (traces|states|of [0-9]+ caught)|^exact replay' "$1
 
 # Packages whose tests start processes. Those that measure time on clusters run by themselves.
 processes='/(runner|keeper|node|bench|cmd/.*|examples/.*|jepsen-lite/.*)$'
-alone='/(internal/e2e|internal/compat|internal/lint|internal/simtest|jepsen-lite)$'
+alone='/(internal/test/e2e|internal/test/compat|internal/test/lint|internal/test/simtest|jepsen-lite)$'
 # Lint has vetted them.
 run="$go test -vet=off -timeout 20m"
 
@@ -54,7 +54,7 @@ race() (
 # Scopes in which nodes act alone are explored whole, of the others the nearest states:
 # docs/testing.md says why so many.
 explore() (
-	$go build -o "$logs/explore" ./internal/explore && export GOGC=400 &&
+	$go build -o "$logs/explore" ./internal/test/explore && export GOGC=400 &&
 		"$logs/explore" -quiet alone && "$logs/explore" -quiet -limit 1000
 )
 
@@ -64,9 +64,9 @@ image() { timeout 10m scripts/build-base-images.sh && timeout 10m docker build -
 
 waiting() {
 	group 'processes' with_processes
-	group 'three nodes, docker-compose' $run -count=1 -parallel 3 ./internal/e2e
+	group 'three nodes, docker-compose' $run -count=1 -parallel 3 ./internal/test/e2e
 	group 'cgroup limits' make --no-print-directory test-cgroup ONLY=
-	group 'two versions in one cluster' $run -count=1 -v ./internal/compat
+	group 'two versions in one cluster' $run -count=1 -v ./internal/test/compat
 	group 'five nodes under faults' $run -count=1 ./jepsen-lite
 }
 
@@ -75,10 +75,10 @@ computing() {
 	group 'lint' make --no-print-directory lint
 	group 'packages' without
 	group 'race detector' race
-	group 'OTP' $go run ./internal/otp -traces 100000
+	group 'OTP' $go run ./internal/test/otp -traces 100000
 	group 'exploration' explore
 	group 'simulation' scripts/test-simulation.sh
-	group 'seeded bugs, three at random' $go run ./internal/bug/hunt -n 3
+	group 'seeded bugs, three at random' $go run ./internal/test/bug/hunt -n 3
 }
 
 all() {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/compat/frozen"
+	"github.com/selfware/selfware/internal/test/compat/frozen"
 )
 
 // TestKeysOfReleases: every key of a tree file still exists, accepts the same values and has the

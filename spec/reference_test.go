@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/reference"
+	"github.com/selfware/selfware/internal/test/reference"
 )
 
 const exampleFile = `name: shop

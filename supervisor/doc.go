@@ -135,8 +135,8 @@
 // # Tests
 //
 // The scripts in testdata are the specification. Property tests run random trees and inputs
-// against a naive reference, and compare every restored copy. Package internal/otp compares with
-// OTP's supervisor.erl itself; docs/otp.md lists the differences. Package internal/explore visits
+// against a naive reference, and compare every restored copy. Package internal/test/otp compares with
+// OTP's supervisor.erl itself; docs/otp.md lists the differences. Package internal/test/explore visits
 // every state of small trees and their nodes. Random trees of goroutines run in testing/synctest,
 // beside a second tree that says what was ordered; docs/library.md compares with suture.
 package supervisor

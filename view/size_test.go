@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 )
 
 func crowd(t testing.TB, children int) *world {

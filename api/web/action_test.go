@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/webtest"
+	"github.com/selfware/selfware/internal/test/webtest"
 	"github.com/selfware/selfware/tree"
 )
 

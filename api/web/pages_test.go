@@ -12,7 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
-	"github.com/selfware/selfware/internal/webtest"
+	"github.com/selfware/selfware/internal/test/webtest"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

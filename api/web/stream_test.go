@@ -15,7 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
-	"github.com/selfware/selfware/internal/webtest"
+	"github.com/selfware/selfware/internal/test/webtest"
 )
 
 func TestViewersShareTheWorkAndGetOnlyChanges(t *testing.T) {

@@ -12,5 +12,5 @@
 //     the longest time that a child can be down.
 //
 // The tests have a table for each decision, and check properties of the rate limit and of the
-// voters on random clusters. Package internal/simtest runs whole clusters under faults.
+// voters on random clusters. Package internal/test/simtest runs whole clusters under faults.
 package decide

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/statetest"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 )
 

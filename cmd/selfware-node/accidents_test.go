@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // accident makes what a row of the table "After an accident" is about happen to n1, n2 and n3, on
@@ -73,10 +73,10 @@ func (g *guide) wipe(t *testing.T, nodes ...int) {
 // answers waits until the API of a node answers.
 func (g *guide) answers(t *testing.T, name string) {
 	t.Helper()
-	i := slices.IndexFunc(g.Nodes, func(n *nodetest.Node) bool { return n.Name == name })
+	i := slices.IndexFunc(g.Nodes, func(n *lab.Node) bool { return n.Name == name })
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(30 * time.Second); nodetest.Get(g.Nodes[i].API()+"/v1/version", new(any)) != nil; <-tick.C {
+	for end := time.Now().Add(30 * time.Second); lab.Get(g.Nodes[i].API()+"/v1/version", new(any)) != nil; <-tick.C {
 		if time.Now().After(end) {
 			t.Fatalf("%s does not answer", name)
 		}
@@ -147,9 +147,9 @@ func TestAccidents(t *testing.T) {
 
 func after(t *testing.T, a accident, steps []step) {
 	g := &guide{bin: filepath.Dir(binary), unit: "\nExecReload=none\n", folder: t.TempDir()}
-	g.Cluster = nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan"})
+	g.Cluster = lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan"})
 	base := filepath.Dir(g.Nodes[0].Dir)
-	g.Nodes = append(g.Nodes, &nodetest.Node{Name: "n4", Dir: filepath.Join(base, "n4"), IP: g.address(4)})
+	g.Nodes = append(g.Nodes, &lab.Node{Name: "n4", Dir: filepath.Join(base, "n4"), IP: g.address(4)})
 	g.Put("name: shop\nchildren:\n  - {id: web, run: sleep 1000, exclusive: true, env: MARK}\n", "--wait")
 	a.happens(t, g)
 	for _, s := range steps {

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestTokenIsNotLeft: after a join no process of the node has the token in its arguments or its
 // environment, where others of the machine could read it.
 func TestTokenIsNotLeft(t *testing.T) {
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 1})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1})
 	first := c.Nodes[0]
 	token := strings.TrimSpace(c.CLI("token", "--data", first.Dir))
 	ip := first.IP + "0"
@@ -36,7 +36,7 @@ func TestTokenIsNotLeft(t *testing.T) {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		<-ended
 	})
-	for end := time.Now().Add(30 * time.Second); nodetest.Get("http://"+ip+":7402/v1/status", new(api.Status)) != nil; <-time.After(10 * time.Millisecond) {
+	for end := time.Now().Add(30 * time.Second); lab.Get("http://"+ip+":7402/v1/status", new(api.Status)) != nil; <-time.After(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the node does not answer within 30 s")
 		}

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/node"
 )
 
@@ -55,7 +55,7 @@ func runBinary(t *testing.T, dir, stdin string, args ...string) result {
 	cmd := exec.CommandContext(t.Context(), binary, args...)
 	cmd.Dir = dir
 	cmd.Stdin = strings.NewReader(stdin)
-	cmd.Env = []string{nodetest.ShortWait}
+	cmd.Env = []string{lab.ShortWait}
 	for _, kv := range os.Environ() {
 		if !strings.HasPrefix(kv, "SELFWARE_") {
 			cmd.Env = append(cmd.Env, kv)

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // leakyTree has a secret in each place for one, and fails in ways that quote them. All begin with Zq.
@@ -55,7 +55,7 @@ func unpacked(t *testing.T, archive string) string {
 }
 
 // plant puts secrets into a cluster, and returns those that the cluster has made itself.
-func plant(t *testing.T, c *nodetest.Cluster) (made []string) {
+func plant(t *testing.T, c *lab.Cluster) (made []string) {
 	l := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}
 	tree := strings.NewReplacer("DIR", l.dir, "IP", c.Nodes[0].IP, "GIVEUP", "max_restarts: 0, on_exhausted: give_up").Replace(leakyTree)
 	for name, text := range map[string]string{"vault.yaml": tree, "good.env": "FROMFILE=ZqEnvFile\n", "bad.env": "ZqBadLine\n"} {
@@ -83,7 +83,7 @@ func plant(t *testing.T, c *nodetest.Cluster) (made []string) {
 func TestBundleHasNoSecrets(t *testing.T) {
 	t.Parallel()
 	env := []string{"OFNODE=ZqNode"}
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan", Env: map[string][]string{"n1": env, "n2": env, "n3": env}})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan", Env: map[string][]string{"n1": env, "n2": env, "n3": env}})
 	pattern := "Zq|qHookOutput"
 	for _, secret := range plant(t, c) {
 		pattern += "|" + regexp.QuoteMeta(secret[len(secret)-16:])

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // eventuallyHas asks until a text has all that is wanted: on a busy machine, nodes may answer too late.
@@ -30,7 +30,7 @@ func eventuallyHas(t *testing.T, ask func() string, wants ...string) string {
 
 func TestDoctor(t *testing.T) {
 	t.Parallel()
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan"})
 	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
 	says := func(args string, wants ...string) {
 		t.Helper()

@@ -11,7 +11,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/internal/compat/frozen"
+	"github.com/selfware/selfware/internal/test/compat/frozen"
 )
 
 // TestCommandsOfReleases: every command and flag that scripts may use still exists, with its

@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestJournal: if stderr is the journal of systemd, each line of keeper, agent and watcher has a priority and
 // no time, after an upgrade too. A file takes the place of the journal here.
 func TestJournal(t *testing.T) {
 	t.Parallel()
-	c := nodetest.NewCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
 	n := c.Nodes[0]
 	file := c.LogFile(n)
 	var s syscall.Stat_t

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestEndsOnlyWhenDone: drain, move and leave succeed only if the children run where they should
 // afterwards. What belongs to a node does not count.
 func TestEndsOnlyWhenDone(t *testing.T) {
 	t.Parallel()
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "fast"})
 	run := func(want int, line string) string {
 		t.Helper()
 		r := runBinary(t, ".", "name: lab\nchildren:\n  - {id: cup, run: sleep 99}\n  - {id: log, run: sleep 99, each_node: true}\n"+

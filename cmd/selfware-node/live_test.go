@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // live is a cluster of one real node, for commands that need one.
 type live struct {
-	*nodetest.Cluster
+	*lab.Cluster
 	dir  string // where the commands run
 	data string
 }
@@ -26,7 +26,7 @@ type live struct {
 // startLive starts the node, and writes files into the folder of its commands.
 func startLive(t *testing.T, files map[string]string) live {
 	t.Helper()
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
 	l := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}
 	for name, text := range files {
 		path := filepath.Join(l.dir, name)

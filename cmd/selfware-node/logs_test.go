@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestFollowedLogsAreBounded: one command does not take all the streams of a node.
@@ -103,7 +103,7 @@ func TestLogsOfRealPrograms(t *testing.T) {
 // TestLogsOfARunOfAJob: the number is that of the cluster, and leads to the node.
 func TestLogsOfARunOfAJob(t *testing.T) {
 	t.Parallel()
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "fast"})
 	l := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}
 	for _, node := range []string{"n1", "n2"} {
 		l.Put("name: mill\nchildren: [{id: sweep, schedule: '@yearly', run: printenv SELFWARE_NODE, nodes: [" + node + "]}]")

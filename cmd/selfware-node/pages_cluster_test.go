@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // first is the page that makes the cluster, by its own commands.
@@ -24,7 +24,7 @@ const first = "docs/operate.md"
 
 // guide is what the pages' machines are here: three nodes on loopback addresses.
 type guide struct {
-	*nodetest.Cluster
+	*lab.Cluster
 	bin    string // their /usr/local/bin
 	unit   string // deploy/selfware-node.service
 	folder string // the one that the commands of a page are given in
@@ -39,7 +39,7 @@ func TestPagesOnCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := &guide{bin: t.TempDir(), unit: string(unit)}
-	g.Cluster = nodetest.NewCluster(t, nodetest.Config{Bin: filepath.Join(g.bin, "selfware-node"), Block: freeBlock(t), Nodes: 3})
+	g.Cluster = lab.NewCluster(t, lab.Config{Bin: filepath.Join(g.bin, "selfware-node"), Block: freeBlock(t), Nodes: 3})
 	texts := pages(t)
 	for _, page := range append([]string{first}, slices.Sorted(maps.Keys(texts))...) {
 		blocks, _ := blocksOf(page, texts[page])
@@ -138,7 +138,7 @@ func (g *guide) call(t *testing.T, b block, c call) {
 	}
 }
 
-func (g *guide) stop(t *testing.T, node *nodetest.Node) {
+func (g *guide) stop(t *testing.T, node *lab.Node) {
 	t.Helper()
 	if err := syscall.Kill(node.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func (g *guide) stop(t *testing.T, node *nodetest.Node) {
 var reload = regexp.MustCompile(`(?m)^ExecReload=(.*)$`)
 
 // shell runs a line on a node, whose folders and address are not those of the page.
-func (g *guide) shell(t *testing.T, node *nodetest.Node, line string) (printed string, code int) {
+func (g *guide) shell(t *testing.T, node *lab.Node, line string) (printed string, code int) {
 	t.Helper()
 	line = strings.ReplaceAll(line, "systemctl reload selfware-node", reload.FindStringSubmatch(g.unit)[1])
 	if strings.Contains(line, "sw1-…") {
@@ -166,7 +166,7 @@ func (g *guide) shell(t *testing.T, node *nodetest.Node, line string) (printed s
 	}
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 	cmd.Dir = g.folder
-	cmd.Env = append(os.Environ(), "PATH="+g.bin+":"+os.Getenv("PATH"), "SELFWARE_DATA="+node.Dir, nodetest.ShortWait)
+	cmd.Env = append(os.Environ(), "PATH="+g.bin+":"+os.Getenv("PATH"), "SELFWARE_DATA="+node.Dir, lab.ShortWait)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		t.Fatal(err)

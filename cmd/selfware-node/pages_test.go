@@ -22,7 +22,7 @@ var kinds = map[string]func(block, *testing.T){
 	"console cluster": (block).isParsed,  // TestPagesOnCluster runs them, on three nodes
 	"console parsed":  (block).isParsed,  // what no test can do: programs, commands and flags exist
 	"console demo":    (block).isParsed,  // TestPagesDemo runs it
-	"console package": (block).isParsed,  // TestReleaseDeb of internal/systemdtest runs them
+	"console package": (block).isParsed,  // TestReleaseDeb of internal/test/systemdtest runs them
 	"yaml":            (block).isTree,    // a whole tree file, or a list of children
 	"go":              (block).isExample, // lines of examples that compile
 	"text":            (block).isPicture, // no commands
@@ -38,7 +38,7 @@ type block struct {
 
 func (b block) String() string { return fmt.Sprintf("%s:%d", b.page, b.line) }
 
-// pages are all that people write. Tests make the others (package internal/reference).
+// pages are all that people write. Tests make the others (package internal/test/reference).
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	texts := make(map[string]string)

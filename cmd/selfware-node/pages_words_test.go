@@ -113,7 +113,7 @@ func isPackage(args []string) error {
 	return fmt.Errorf("there is no test %s", run)
 }
 
-// file is a path in the checkout. What docs/architecture.md names in them is for internal/lint.
+// file is a path in the checkout. What docs/architecture.md names in them is for internal/test/lint.
 var file = regexp.MustCompile("`([a-z_-]+(?:/[\\w.-]+)+\\.(?:go|yaml|txt|sh))`")
 
 var mention = regexp.MustCompile("`((?:selfware-node |make |go run |go test |scripts/)[^`\n]+)`")

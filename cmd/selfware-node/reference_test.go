@@ -12,7 +12,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/reference"
+	"github.com/selfware/selfware/internal/test/reference"
 )
 
 // TestCommandReference: docs/reference/cli.md lists every command with its flags.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestRemovedNode: a node ends in peace when it is removed. Started again, it ends with the code after
@@ -22,7 +22,7 @@ func TestRemovedNode(t *testing.T) {
 	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitOver, exitUnfit)) {
 		t.Errorf("the unit would start a removed node again and again (%v)", err)
 	}
-	c := nodetest.NewCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 2, Profile: "fast"})
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 2, Profile: "fast"})
 	first, second := c.Nodes[0], c.Nodes[1]
 	both := func(s api.Status) string {
 		for _, n := range s.Nodes {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/node"
 )
 
@@ -69,7 +69,7 @@ func TestFormerProgramComesBack(t *testing.T) {
 		}
 	}
 	install(binary)
-	c := nodetest.StartCluster(t, nodetest.Config{Bin: installed, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: installed, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
 	install("/bin/true")
 	r := runBinary(t, t.TempDir(), "", "upgrade", "--data", c.Nodes[0].Dir, "--binary", installed)
 	_, advice, ok := strings.Cut(r.err, "  install ")

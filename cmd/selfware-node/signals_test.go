@@ -15,14 +15,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // signalled is a node of its own session, with a child that takes a moment to save something when it
 // is stopped.
 type signalled struct {
 	*testing.T
-	cluster *nodetest.Cluster
+	cluster *lab.Cluster
 	dir     string
 	cmd     *exec.Cmd
 	ended   chan struct{}
@@ -38,7 +38,7 @@ func startSignalled(t *testing.T, out *os.File, terminal bool, words ...string) 
 // startSaving starts one whose child takes some seconds to save.
 func startSaving(t *testing.T, seconds string, out *os.File, terminal bool, words ...string) *signalled {
 	t.Helper()
-	c := nodetest.NewCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 1})
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1})
 	n := &signalled{T: t, cluster: c, dir: c.Nodes[0].Dir, ended: make(chan struct{})}
 	c.CLI("init", "--data", n.dir, "--name", "n1", "--bind", c.Nodes[0].IP, "--profile", "fast", "--no-run")
 	words = append(words, binary, "run", "--data", n.dir)
@@ -62,7 +62,7 @@ func startSaving(t *testing.T, seconds string, out *os.File, terminal bool, word
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	n.until("it answers", func() bool { return nodetest.Get(c.Nodes[0].API()+"/v1/status", new(api.Status)) == nil })
+	n.until("it answers", func() bool { return lab.Get(c.Nodes[0].API()+"/v1/status", new(api.Status)) == nil })
 	c.CLI("apply", file, "--wait", "--data", n.dir)
 	return n
 }
@@ -94,7 +94,7 @@ func (n *signalled) child() (pid int) {
 	n.Helper()
 	n.until("the child runs", func() bool {
 		var s api.Status
-		if nodetest.Get(n.cluster.Nodes[0].API()+"/v1/status", &s) != nil || len(s.Trees) == 0 {
+		if lab.Get(n.cluster.Nodes[0].API()+"/v1/status", &s) != nil || len(s.Trees) == 0 {
 			return false
 		}
 		pid = s.Trees[0].Children[0].PID

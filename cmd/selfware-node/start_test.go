@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // asService runs a node as the files in deploy/ do, and returns what it prints.
@@ -87,7 +87,7 @@ func TestServiceThatCannotStart(t *testing.T) {
 	said.has(t, "waiting: cannot listen on "+ip+":7402")
 	other.Close()
 	said.has(t, "node runs")
-	if err := nodetest.Get("http://"+ip+":7402/v1/version", new(any)); err != nil {
+	if err := lab.Get("http://"+ip+":7402/v1/version", new(any)); err != nil {
 		t.Error(err)
 	}
 	cmd.Process.Signal(syscall.SIGTERM)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/nodetest"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestStatusForSystemd: the line that `systemctl status` shows follows what happens on the node, until the
@@ -41,7 +41,7 @@ func TestStatusForSystemd(t *testing.T) {
 		heard = ""
 	}
 
-	c := nodetest.NewCluster(t, nodetest.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
 	n := c.Nodes[0]
 	n.Env = []string{"NOTIFY_SOCKET=" + path}
 	c.CLI("init", "--data", n.Dir, "--name", n.Name, "--bind", n.IP, "--profile", "fast", "--no-run")

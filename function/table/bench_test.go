@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/function"
-	"github.com/selfware/selfware/internal/keepertest"
+	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
 )

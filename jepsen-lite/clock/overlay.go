@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/selfware/selfware/internal/patch"
+	"github.com/selfware/selfware/internal/test/patch"
 )
 
 // Variable is the environment variable that names a program's page. Without it

@@ -14,5 +14,5 @@
 //     log. A node that ends later is restarted after a pause, unless the user does not want
 //     that.
 //
-// Whole clusters are tested in internal/e2e.
+// Whole clusters are tested in internal/test/e2e.
 package dev

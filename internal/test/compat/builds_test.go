@@ -1,0 +1,161 @@
+package compat
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/patch"
+)
+
+// build is a selfware-node binary of one version.
+type build struct{ version, bin string }
+
+// folder is where binaries and logs stay from run to run.
+func folder(parts ...string) string {
+	return filepath.Join(append([]string{lab.Root(), "bin", "compat"}, parts...)...)
+}
+
+// compile builds a source tree as make build does.
+func compile(source, version, out string, args ...string) (build, error) {
+	b := build{version, out}
+	if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
+		return b, err
+	}
+	args = append([]string{"-trimpath", "-ldflags", "-s -w -X main.version=" + version}, args...)
+	fresh := fmt.Sprintf("%s.%d", out, os.Getpid()) // a test beside this one may run the other
+	if err := lab.Build(source, fresh, args...); err != nil {
+		return b, err
+	}
+	return b, os.Rename(fresh, out)
+}
+
+// errNoHistory says why the released build is missing.
+type errNoHistory struct{ why string }
+
+func (e errNoHistory) Error() string { return e.why }
+
+// releaseBuilds has the build of each release, by its commit.
+var releaseBuilds = map[string]func() (build, error){
+	frozen.Version01: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version01) }),
+	frozen.Version02: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version02) }),
+}
+
+// buildRelease builds a commit of the project's history, unless an earlier run has left its binary.
+func buildRelease(commit string) (build, error) {
+	bin := folder(commit, "selfware-node")
+	if _, err := os.Stat(bin); err == nil {
+		return build{commit, bin}, nil
+	}
+	git := exec.Command("git", "archive", commit)
+	git.Dir = lab.Root()
+	source, err := os.MkdirTemp("", "selfware-compat-")
+	if err != nil {
+		return build{}, err
+	}
+	defer os.RemoveAll(source)
+	unpack := exec.Command("tar", "x", "-C", source)
+	if unpack.Stdin, err = git.StdoutPipe(); err != nil {
+		return build{}, err
+	}
+	if err := unpack.Start(); err != nil {
+		return build{}, err
+	}
+	if err := git.Run(); err != nil {
+		_ = unpack.Wait()
+		return build{}, errNoHistory{"commit " + commit + " is not in the history here (a shallow clone, or no git)"}
+	}
+	if err := unpack.Wait(); err != nil {
+		return build{}, fmt.Errorf("cannot unpack commit %s: %w", commit, err)
+	}
+	return compile(source, commit, bin)
+}
+
+// present is the build of this tree.
+var present = sync.OnceValues(func() (build, error) {
+	return compile(lab.Root(), "present", folder("present", "selfware-node"))
+})
+
+// later is a build of this tree with patches: what some next version may be.
+func later(t *testing.T, version string, changes ...[]patch.Patch) build {
+	t.Helper()
+	dir := t.TempDir()
+	overlay, err := patch.Write(lab.Root(), dir, slices.Concat(changes...), nil)
+	if err != nil {
+		t.Fatalf("cannot make version %q: %v", version, err)
+	}
+	b, err := compile(lab.Root(), version, filepath.Join(dir, strings.ReplaceAll(version, " ", "-")), "-overlay", overlay)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
+// presentBuild returns the build of this tree, or skips the test. Clusters mostly wait, so it
+// also lets the test run in parallel with others.
+func presentBuild(t *testing.T) build {
+	t.Helper()
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("real processes: not in -short")
+	}
+	now, err := present()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return now
+}
+
+// releaseAndPresent returns the builds of a release and of this tree, or skips the test.
+func releaseAndPresent(t *testing.T, commit string) (old, now build) {
+	t.Helper()
+	now = presentBuild(t)
+	old, err := releaseBuilds[commit]()
+	if missing, ok := err.(errNoHistory); ok {
+		t.Skipf("no two versions are run, only the tests of stored data remain: %v", missing)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return old, now
+}
+
+// both returns the builds of version 0.1 and of this tree, or skips the test.
+func both(t *testing.T) (old, now build) {
+	t.Helper()
+	return releaseAndPresent(t, frozen.Version01)
+}
+
+// fromEachRelease runs a test with version 0.1 as the old build, and in the long form also with
+// version 0.2. The two runs have the address blocks block and block+150.
+func fromEachRelease(t *testing.T, block int, test func(t *testing.T, old, now build, block int)) {
+	t.Helper()
+	t.Parallel()
+	t.Run("0.1", func(t *testing.T) {
+		old, now := both(t)
+		test(t, old, now, block)
+	})
+	t.Run("0.2", func(t *testing.T) {
+		needWhole(t)
+		old, now := releaseAndPresent(t, frozen.Version02)
+		test(t, old, now, block+150)
+	})
+}
+
+// whole tells whether everything is to be tested, or the short form of it.
+func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" }
+
+// needWhole skips what is not part of the short form.
+func needWhole(t *testing.T) {
+	t.Helper()
+	if !whole() {
+		t.Skip("not in the short form: make compat runs it")
+	}
+}

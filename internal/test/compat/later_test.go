@@ -1,0 +1,152 @@
+package compat
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/patch"
+)
+
+// next is the level of the version to come.
+const next = fsm.MaxLevel + 1
+
+// newLevel is what every change of the replicated state begins with: a level of its own.
+// (In the tree itself, the digest of TestFormOfTheState changes as well.)
+func newLevel() []patch.Patch {
+	return []patch.Patch{
+		patch.In("fsm/level.go", fmt.Sprintf("const MaxLevel = %d\n", next-1), fmt.Sprintf("const MaxLevel = %d\n", next)),
+		patch.In("fsm/level.go", fmt.Sprintf("%q}\n", levelName(next-1)), fmt.Sprintf("%q, %q}\n", levelName(next-1), levelName(next))),
+	}
+}
+
+func levelName(level int) string { return fmt.Sprintf("level %d", level) }
+
+// newWords say something better than before. They need no level: from level 1 on the state
+// has no words in it.
+func newWords() []patch.Patch {
+	return []patch.Patch{patch.In("tree/message/today.go", "var Today = Catalog{\n", "var Today = Catalog{\n\t\"node.restarted\": \"node {0} has another agent\",\n")}
+}
+
+// newFields are an optional key of the tree file, and one more thing that a node tells of
+// itself. Their tags say which level has them: below it, the leader refuses the one, with
+// the reason, and leaves the other out.
+func newFields() []patch.Patch {
+	tag := fmt.Sprintf(`level:"%d"`, next)
+	return []patch.Patch{
+		patch.In("tree/spec.go", "\tEachNode bool `json:\"each_node,omitempty\"`\n",
+			"\tEachNode bool `json:\"each_node,omitempty\"`\n\t// Note is for people.\n\tNote string `json:\"note,omitempty\" "+tag+"`\n"),
+		patch.In("spec/keys_child.go", "\t\tsignificantEntry(),\n", `		significantEntry(),
+		bind(entry[draft]{name: "note", field: "ChildSpec.Note", doc: "For people.", examples: []any{"ask ann"}},
+			textKind(), "", func(d *draft) *string { return &d.spec.Note }),
+`),
+		patch.In("link/link.go", "\tVersion string `cbor:\"version\" json:\"version\"`\n",
+			"\tVersion string `cbor:\"version\" json:\"version\"`\n\tRack    string `cbor:\"rack,omitempty\" json:\"rack,omitempty\" "+tag+"`\n"),
+		patch.In("node/node.go", "Profile: string(s.Profile), Version: version,\n", "Profile: string(s.Profile), Version: version, Rack: \"r1\",\n"),
+	}
+}
+
+// newCommand is one that each new leader gives, and a field of the state, and so of
+// snapshots, that it changes: how many leaders there were. The leader gives it from that
+// level on; who applies it knows the level, since the log says so before.
+func newCommand() []patch.Patch {
+	return []patch.Patch{
+		patch.In("fsm/command.go", "\ttypeEnd\n)", "\tTypeLeads\n\ttypeEnd\n)"),
+		patch.In("fsm/command.go", "\tcase TypeEvents, ", "\tcase TypeLeads, TypeEvents, "),
+		patch.In("fsm/machine.go", "\tcase TypeChecksum:\n", "\tcase TypeLeads:\n\t\ts.leaders++\n\t\treturn Result{}\n\tcase TypeChecksum:\n"),
+		patch.In("fsm/machine.go", "\ntype state struct {\n", "\nfunc (v View) Leaders() int { return v.s.leaders }\n\ntype state struct {\n"),
+		patch.In("fsm/machine.go", "\tlevel      int\n", "\tlevel, leaders int\n"),
+		patch.In("fsm/snapshot.go", "`cbor:\"16,keyasint,omitempty\"`\n", "`cbor:\"16,keyasint,omitempty\"`\n\tLeaders int `cbor:\"100,keyasint,omitempty\"`\n"),
+		patch.In("fsm/snapshot.go", "Quarantine: s.quarantine,\n", "Quarantine: s.quarantine, Leaders: s.leaders,\n"),
+		patch.In("fsm/snapshot.go", "\ts.wall, s.records, s.requests = ", "\ts.leaders = snap.Leaders\n\ts.wall, s.records, s.requests = "),
+		patch.In("cluster/leader.go", "\tl.probeFormer()\n", fmt.Sprintf(`	l.probeFormer()
+	if l.n.level() >= %d {
+		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeLeads}})
+	}
+`, next)),
+	}
+}
+
+// TestChangesHaveTheirPlaces: the source still has what the changes of later versions replace.
+// Those versions are built by make compat alone.
+func TestChangesHaveTheirPlaces(t *testing.T) {
+	all := slices.Concat(newWords(), newLevel(), newFields(), newCommand(), unnamedChange)
+	if _, err := patch.Write(lab.Root(), t.TempDir(), all, nil); err != nil {
+		t.Error(err)
+	}
+}
+
+// unnamedChange is one of level 0 that no level names.
+var unnamedChange = []patch.Patch{patch.In("tree/message/first.go", `"node {0} has restarted"`, `"node {0} is restarted"`)}
+
+// TestVersionToCome has a version with all of these changes join the released one and the
+// present one. It leads them and disturbs nobody. What only it can do is refused until all
+// nodes can, and then works.
+func TestVersionToCome(t *testing.T) {
+	needWhole(t)
+	fromEachRelease(t, 42, testVersionToCome)
+}
+
+func testVersionToCome(t *testing.T, old, now build, block int) {
+	coming := later(t, "to-come", newWords(), newLevel(), newFields(), newCommand())
+	m := start(t, old, block, 40)
+	order := m.inOrder(true)
+	m.upgrade(order[0], coming)
+	m.lead(order[0])
+	m.check()
+	m.refused(coming, noted, `"note" needs level`, order[1].Name, "older version")
+	m.upgrade(order[1], now)
+	m.notFinished(coming, order[2].Name+" runs an older version")
+	m.upgrade(order[2], now)
+	m.refused(coming, noted, `"note" needs level`)
+	m.lead(order[1])
+	m.finish(now, next-1)
+	for _, p := range order[1:] {
+		m.upgrade(p, coming)
+	}
+	m.finish(coming, next)
+	events := m.CLI("events", "--since", "0", "--data", m.Nodes[0].Dir)
+	if !strings.Contains(events, "has another agent") {
+		t.Error("no event has the new words")
+	}
+	// Only level 0 stores finished sentences. Later events get the words of the build that reads them.
+	if got, want := strings.Contains(events, "has restarted"), old.version == frozen.Version01; got != want {
+		t.Errorf("an event has the words of level 0: %v, want %v", got, want)
+	}
+	m.lead(order[1])
+	m.Apply(noted)
+	m.check()
+	m.staysBeside(order[2], now)
+}
+
+// TestSnapshotOfAVersionToCome is restored by all, though its build has a new field in it.
+func TestSnapshotOfAVersionToCome(t *testing.T) {
+	needWhole(t)
+	old, _ := both(t)
+	m := start(t, old, 45, 10)
+	p := m.inOrder(true)[0]
+	m.upgrade(p, later(t, "to-come", newLevel(), newCommand()))
+	m.lead(p)
+	m.restore()
+	m.check()
+}
+
+// noted uses the new key.
+const noted = "{name: noted, children: [{id: a, run: sleep 100000, env: MARK, note: ask ann}]}"
+
+// TestChangeWithoutALevel: a word of level 0 that is changed just so makes other replicas of
+// those nodes, and the tests here see it.
+func TestChangeWithoutALevel(t *testing.T) {
+	needWhole(t)
+	old, _ := both(t)
+	careless := later(t, "careless", unnamedChange)
+	m := start(t, old, 43, 5)
+	m.takeOver(m.inOrder(false)[0], careless)
+	if err := m.equal(); err == nil || !strings.Contains(err.Error(), "the state of") {
+		t.Errorf("found: %v", err)
+	}
+}

@@ -1,0 +1,126 @@
+package compat
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// finish has the cluster go over to what all nodes know, which must be this level, by a
+// command of build b.
+func (m *mixed) finish(b build, level int) {
+	m.T.Helper()
+	m.Bin = b.bin
+	m.CLI("upgrade", "--finish", "--yes", "--data", m.Nodes[0].Dir)
+	m.Until(settling, fmt.Sprintf("level %d", level), func(s api.Status) string {
+		if s.Cluster.Level != level {
+			return fmt.Sprintf("the cluster is at level %d", s.Cluster.Level)
+		}
+		return ""
+	})
+	m.check()
+}
+
+// notFinished: the cluster cannot go over to a level yet, for these reasons.
+func (m *mixed) notFinished(b build, says ...string) {
+	m.T.Helper()
+	m.fails(b, says, "upgrade", "--finish", "--yes", "--data", m.Nodes[0].Dir)
+}
+
+// refused: a tree cannot be applied, whichever node is asked, for these reasons.
+func (m *mixed) refused(b build, tree string, says ...string) {
+	m.T.Helper()
+	file := filepath.Join(m.tree.dir, "refused.yaml")
+	if err := os.WriteFile(file, []byte(m.Marked(tree)), 0o644); err != nil {
+		m.T.Fatal(err)
+	}
+	for _, p := range m.Nodes {
+		m.fails(b, says, "apply", file, "--data", p.Dir)
+	}
+}
+
+// fails runs a command of build b, which must fail and say all of this.
+func (m *mixed) fails(b build, says []string, args ...string) {
+	m.T.Helper()
+	out, errOut, code := lab.Run(m.T, b.bin, args...)
+	for _, want := range says {
+		if code != 1 || !strings.Contains(errOut, want) {
+			m.T.Errorf("%s: selfware-node %s: exit %d, and not %q:\n%s%s", m.versions(), strings.Join(args, " "), code, want, out, errOut)
+		}
+	}
+}
+
+// staysBeside: a version that does not know the cluster's level cannot take a node over
+// any more. The node goes on as it was, and nobody notices.
+func (m *mixed) staysBeside(p *lab.Node, b build) {
+	m.T.Helper()
+	_, errOut, code := lab.Run(m.T, b.bin, "upgrade", "--data", p.Dir, "--binary", b.bin)
+	if want := "the node runs the former binary again (" + m.runs[p] + ")"; code != 1 || !strings.Contains(errOut, want) {
+		m.T.Fatalf("%s: upgrade of %s to %s: exit %d, and not %q:\n%s", m.versions(), p.Name, b.version, code, want, errOut)
+	}
+	m.T.Logf("%s cannot run %s: %s", p.Name, b.version, strings.TrimSpace(errOut))
+	m.skipLog(p)
+	m.check()
+}
+
+// turnedAway: a new node of such a version is told why it may not join.
+func (m *mixed) turnedAway(b build, says string) {
+	m.T.Helper()
+	p := &lab.Node{Name: "n9", Dir: filepath.Join(m.T.TempDir(), "n9"), IP: strings.TrimSuffix(m.Nodes[0].IP, "1") + "9", Bin: b.bin}
+	m.Join(p, profile)
+	m.Start(p)
+	defer m.Kill9(p)
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for late := time.After(settling); ; {
+		text, err := os.ReadFile(m.LogFile(p))
+		if err == nil && strings.Contains(string(text), says) {
+			return
+		}
+		select {
+		case <-tick.C:
+		case <-late:
+			m.T.Fatalf("a new node of %s is not told %q (%v)", b.version, says, err)
+		}
+	}
+}
+
+// secure gives keys to the cluster, closes its API, and makes all keys new. Nobody notices.
+func (m *mixed) secure() {
+	m.T.Helper()
+	for _, command := range []string{"secure", "rotate"} {
+		args := []string{command, "--data", m.Nodes[1].Dir}
+		if command == "secure" {
+			args = append(args, "--yes")
+		}
+		m.CLI(args...)
+		m.check()
+	}
+	var open api.Status
+	if err := lab.Get(m.Nodes[0].API()+"/v1/status", &open); err != nil || open.Cluster.Open {
+		m.T.Errorf("the API is still open (%v)", err)
+	}
+}
+
+// TestLevelRises ends an upgrade: from then on version 0.1 is told that it is too
+// old, as a new node and as the former binary of one. Then the cluster can be closed.
+func TestLevelRises(t *testing.T) {
+	old, now := both(t)
+	m := start(t, old, 44, 20)
+	for _, p := range m.inOrder(true) {
+		m.upgrade(p, now)
+	}
+	m.finish(now, fsm.MaxLevel)
+	m.turnedAway(old, "start it with a newer selfware-node")
+	for _, p := range m.inOrder(true)[:2] {
+		m.staysBeside(p, old)
+	}
+	m.secure()
+}

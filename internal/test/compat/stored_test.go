@@ -1,0 +1,228 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/cluster/raftstore"
+	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// storedBlock is the address block of the node in the stored data, and of its ports. Only one
+// test at a time can use it.
+const storedBlock = 173
+
+// storedDataDirs are the data dirs in testdata, with the last log entry and the hash of the state
+// after it, as version 0.2 computes them.
+var storedDataDirs = []struct {
+	archive, hash string
+	index         uint64
+}{
+	{"log.tar.gz", "e6816e9cbde01b00507a4096f98b087afae954473b6d27e099212ee6633d29ac", 29},
+	{"snapshot.tar.gz", "66d6b10131509a5704fe13a7c39cef7f11d25d508674a743895a52bca1c1394f", 50},
+}
+
+// storedFile returns the path of a file that version 0.2 has written. The README.md beside it says how.
+func storedFile(name string) string {
+	return filepath.Join(lab.Root(), "internal", "test", "compat", "testdata", frozen.Version02, name)
+}
+
+func readStored(t *testing.T, name string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(storedFile(name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+func unpackStored(t *testing.T, archive, dir string) {
+	t.Helper()
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("tar", "xzf", storedFile(archive), "-C", dir).CombinedOutput(); err != nil {
+		t.Fatalf("cannot unpack %s: %v\n%s", archive, err, out)
+	}
+	// What shop/api printed under version 0.2 must not pass for its output under this build.
+	if err := os.RemoveAll(filepath.Join(dir, "logs", "shop", "api")); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestStoredLogsReplay: the log in a data dir of version 0.2 leads to the same state as it did
+// there, also after this build has had the store open.
+func TestStoredLogsReplay(t *testing.T) {
+	for _, stored := range storedDataDirs {
+		dir := t.TempDir()
+		unpackStored(t, stored.archive, dir)
+		for _, opening := range []string{"first", "second"} {
+			store, err := raftstore.Open(raftstore.Config{Dir: filepath.Join(dir, "raft")})
+			if err != nil {
+				t.Fatalf("%s, %s opening: %v", stored.archive, opening, err)
+			}
+			machine, err := cluster.Replay(store)
+			if closeErr := store.Close(); err != nil || closeErr != nil {
+				t.Fatalf("%s, %s opening: replay: %v; close: %v", stored.archive, opening, err, closeErr)
+			}
+			if index, hash, err := machine.Hash(); err != nil || index != stored.index || hash != stored.hash {
+				t.Errorf("%s, %s opening: entry %d and state %s (%v), want %d and %s", stored.archive, opening, index, hash, err, stored.index, stored.hash)
+			}
+		}
+	}
+}
+
+// TestStoredClusterRuns: the secrets, ports, jobs and credentials that version 0.2 has stored work in
+// a node of this build.
+func TestStoredClusterRuns(t *testing.T) {
+	now := presentBuild(t)
+	config := lab.Config{Bin: now.bin, Block: storedBlock, Nodes: 1, Profile: "lan"}
+	for _, stored := range storedDataDirs {
+		t.Run(stored.archive, func(t *testing.T) {
+			c := lab.NewCluster(t, config)
+			p := c.Nodes[0]
+			unpackStored(t, stored.archive, p.Dir)
+			for runs := 2; runs <= 3; runs++ { // the second start opens what this build has left
+				c.Start(p)
+				checkStoredTree(c, runs)
+				checkStoredCredentials(c)
+				if lines := strings.Count(c.CLI("logs", "shop/report", "--data", p.Dir), "report db-password\n"); lines != runs+1 {
+					t.Errorf("the log of the job has the output of %d runs, want %d", lines, runs+1)
+				}
+				c.Stop(p)
+			}
+		})
+	}
+	t.Run("saved state in a new cluster", func(t *testing.T) {
+		c := lab.StartCluster(t, config)
+		c.Until(settling, "the keys of the new cluster", func(api.Status) string {
+			_, errOut, _ := lab.Run(t, c.Bin, "access", "ca", "--data", c.Nodes[0].Dir)
+			return errOut
+		})
+		c.CLI("raft", "snapshot", "restore", storedFile("saved.state"), "--yes", "--recovery-code-file", storedFile("recovery-code.txt"), "--data", c.Nodes[0].Dir)
+		checkStoredTree(c, 2)
+	})
+	t.Run("fields of --json", func(t *testing.T) {
+		c := lab.NewCluster(t, config)
+		unpackStored(t, "snapshot.tar.gz", c.Nodes[0].Dir)
+		c.Start(c.Nodes[0])
+		checkStoredTree(c, 2)
+		checkStoredCredentials(c)
+		checkJSONFields(c)
+	})
+}
+
+// checkStoredTree checks that the tree of shop.yaml runs with its secrets and ports, and that its job
+// has so many earlier runs. It runs the job once more.
+func checkStoredTree(c *lab.Cluster, runs int) {
+	c.T.Helper()
+	p := c.Nodes[0]
+	web := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
+	status := c.Until(settling, "the stored tree", func(api.Status) string {
+		for _, address := range []string{"127.0.173.100:17301", p.IP + ":17302"} {
+			response, err := web.Head("http://" + address)
+			if err != nil {
+				return err.Error()
+			}
+			response.Body.Close()
+		}
+		return ""
+	})
+	jobs := make(map[string]api.JobStatus)
+	for _, child := range status.Trees[0].Children {
+		if child.Job != nil {
+			jobs[child.Path] = *child.Job
+		}
+	}
+	if yearly := jobs["shop/yearly"]; yearly.Schedule != "15 3 1 7 *" || yearly.TimeZone != "Europe/Berlin" || len(jobs["shop/report"].Runs) != runs {
+		c.T.Errorf("want a yearly job, and %d runs of shop/report: %+v", runs, jobs)
+	}
+	if out := c.CLI("run-job", "shop/report", "--data", p.Dir); out != "report db-password\n" {
+		c.T.Errorf("the job printed %q, want its secret", out)
+	}
+	c.Until(settling, "the output of shop/api", func(api.Status) string {
+		out := c.CLI("logs", "shop/api", "-n", "1", "--data", p.Dir)
+		if out != "db-password signing-key 127.0.173.100:17301\n" {
+			return fmt.Sprintf("it is %q, want both secrets and the address of shop/web", out)
+		}
+		return ""
+	})
+	var plan api.Plan
+	out := c.CLI("plan", storedFile("shop.yaml"), "--json", "--data", p.Dir)
+	if err := json.Unmarshal([]byte(out), &plan); err != nil || plan.New || len(plan.Changes) > 0 {
+		c.T.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
+	}
+}
+
+// checkStoredCredentials checks that each stored credential has the rights that it was given.
+func checkStoredCredentials(c *lab.Cluster) {
+	c.T.Helper()
+	var credentials map[string]string
+	if err := json.Unmarshal(readStored(c.T, "credentials.json"), &credentials); err != nil {
+		c.T.Fatal(err)
+	}
+	for _, tt := range []struct {
+		name, path string
+		want       int
+	}{
+		{"viewer", "/v1/nodes", http.StatusOK},
+		{"viewer", "/v1/logs?path=shop/api", http.StatusForbidden},
+		{"deployer", "/v1/logs?path=shop/api", http.StatusOK},
+		{"deployer", "/v1/logs?path=other/api", http.StatusForbidden},
+		{"removed", "/v1/nodes", http.StatusUnauthorized},
+	} {
+		if got := statusWithCredential(c.T, c.Nodes[0].API()+tt.path, credentials[tt.name]); got != tt.want {
+			c.T.Errorf("GET %s as %s: status %d, want %d", tt.path, tt.name, got, tt.want)
+		}
+	}
+}
+
+// checkJSONFields checks that commands print, with --json, each field that version 0.2 printed for the
+// same state. A line of json_fields.txt has a command, the path of a field, and its type.
+func checkJSONFields(c *lab.Cluster) {
+	c.T.Helper()
+	fieldsOf := make(map[string]string) // by command
+	for line := range strings.Lines(string(readStored(c.T, "json_fields.txt"))) {
+		command, field, _ := strings.Cut(line, ": ")
+		fieldsOf[command] += field
+	}
+	for command, was := range fieldsOf {
+		args := append(strings.Fields(command), "--json")
+		for i := range args {
+			args[i] = strings.Replace(args[i], "shop.yaml", storedFile("shop.yaml"), 1)
+		}
+		c.Until(settling, "the fields of "+command+" --json", func(api.Status) string {
+			var value any
+			if err := json.Unmarshal([]byte(c.CLI(append([]string{"--data", c.Nodes[0].Dir}, args...)...)), &value); err != nil {
+				return err.Error()
+			}
+			return strings.Join(frozen.Missing(was, jsonFields("", value)), ", ")
+		})
+	}
+}
+
+// jsonFields returns a line with the path and the type of each field in a decoded JSON value.
+func jsonFields(path string, value any) (lines string) {
+	switch value := value.(type) {
+	case map[string]any:
+		for name, field := range value {
+			lines += jsonFields(path+"."+name, field)
+		}
+	case []any:
+		for _, item := range value {
+			lines += jsonFields(path+"[]", item)
+		}
+	default:
+		lines = fmt.Sprintf("%s %T\n", path, value)
+	}
+	return lines
+}

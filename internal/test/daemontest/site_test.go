@@ -1,0 +1,154 @@
+package daemontest
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// visitor is the address of the test on the network of a site.
+const visitor = "192.0.2.254"
+
+// site is three nodes on a bridge. Each has a loopback, a /run and data folders of its own; they share /srv.
+type site struct{ *lab.Cluster }
+
+// nodeScript is the script that runs a node on its machine. Its arguments: name, folder, binary.
+const nodeScript = `#!/bin/sh
+cd %[2]s
+exec nsenter --net=/run/netns/%[1]s unshare --mount --ipc sh -ec '
+	mount -t tmpfs -o mode=755 tmpfs /run; mount -t tmpfs tmpfs /dev/shm
+	for d in redis etcd nginx; do mkdir -p $d; chown --reference /var/lib/$d $d; mount --bind $d /var/lib/$d; done
+	HOME=$PWD exec "$@"' sh %[3]q "$@"
+`
+
+func newSite(t *testing.T) *site {
+	s := &site{lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3})}
+	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
+	t.Cleanup(s.end)
+	for i, n := range s.Nodes {
+		home := "/srv/" + n.Name
+		n.IP, n.Bin = fmt.Sprint("192.0.2.", i+1), home+"/boot"
+		s.sh(fmt.Sprintf(`n=%s; ip netns add $n; ip link add $n up master lan type veth peer name eth0 netns $n
+			ip -n $n address add %s/24 dev eth0; ip -n $n link set eth0 up; ip -n $n link set lo up
+			mkdir /srv/$n; cp -r examples /srv/$n; ln -s %q /srv/$n/bin`, n.Name, n.IP, filepath.Dir(s.Bin)))
+		if err := os.WriteFile(n.Bin, fmt.Appendf(nil, nodeScript, n.Name, home, s.Bin), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		how := "init"
+		if i > 0 {
+			how = "join " + s.Nodes[0].IP + " --token " + s.sh("sw token")
+		}
+		s.sh(fmt.Sprintf("on %s %q %s --data %q --name %[1]s --bind 0.0.0.0 --advertise %[5]s --no-run", n.Name, s.Bin, how, n.Dir, n.IP))
+		s.Start(n)
+		s.expect("sw nodes | grep -c alive", fmt.Sprint(i+1))
+	}
+	s.until(func() string { return s.AllVote(s.status(), len(s.Nodes)) })
+	return s
+}
+
+func (s *site) end() {
+	if s.T.Failed() {
+		out, _ := s.try("sw tree; sw ports; sw events | tail -n 20; for t in $(cat /srv/trees); do sw logs -n 30 $t; done")
+		s.T.Log(out)
+	}
+	for _, n := range s.Nodes {
+		if n.Runs() {
+			s.Stop(n)
+		}
+	}
+	s.sh("for n in $(ls /run/netns); do ip link del $n; ip netns del $n; done; ip link del lan; umount -l /srv")
+}
+
+// try runs a script in the checkout. In it "on NODE" runs a command in the network of a node, sw is the
+// command for a node that runs, and get fetches a URL.
+func (s *site) try(script string) (string, error) {
+	asked := s.Nodes[0]
+	if !asked.Runs() {
+		asked = s.Nodes[1]
+	}
+	prelude := fmt.Sprintf(`on() { at=$1; shift; nsenter --net=/run/netns/$at "$@"; }; sw() { on %s %q --data %q "$@"; }
+		get() { curl -fsS -m 20 --connect-timeout 5 "$@"; }; `, asked.Name, s.Bin, asked.Dir)
+	cmd := exec.Command("sh", "-ec", prelude+script)
+	cmd.Dir, cmd.Env = lab.Root(), []string{"PATH=" + os.Getenv("PATH"), lab.ShortWait}
+	out, err := cmd.CombinedOutput()
+	return strings.TrimSpace(string(out)), err
+}
+
+func (s *site) sh(script string) string {
+	s.T.Helper()
+	out, err := s.try(script)
+	if err != nil {
+		s.T.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return out
+}
+
+// until waits until nothing is missing.
+func (s *site) until(missing func() string) {
+	s.T.Helper()
+	late, tick := time.After(time.Minute), time.Tick(20*time.Millisecond)
+	for what := missing(); what != ""; what = missing() {
+		select {
+		case <-late:
+			s.T.Fatal(what)
+		case <-tick:
+		}
+	}
+}
+
+// expect waits until a script prints a text.
+func (s *site) expect(script, want string) {
+	s.T.Helper()
+	s.until(func() string {
+		if out, err := s.try(script); err != nil || !strings.Contains(out, want) {
+			return fmt.Sprintf("%s: want %q, got %v\n%s", script, want, err, out)
+		}
+		return ""
+	})
+}
+
+// apply applies a file of examples/, whose tree has the name of the file.
+func (s *site) apply(example string) {
+	s.T.Helper()
+	s.sh("basename " + example + " >> /srv/trees; sw apply --wait --timeout 1m examples/" + example + ".yaml")
+}
+
+func (s *site) status() (st api.Status) {
+	s.T.Helper()
+	if err := json.Unmarshal([]byte(s.sh("sw status --json")), &st); err != nil {
+		s.T.Fatal(err)
+	}
+	return st
+}
+
+// find returns the node and the process of a child.
+func (s *site) find(path string) (node *lab.Node, pid int) {
+	s.T.Helper()
+	for _, t := range s.status().Trees {
+		for _, c := range t.Children {
+			for _, n := range s.Nodes {
+				if c.Path == path && c.Node == n.Name && c.PID > 0 {
+					return n, c.PID
+				}
+			}
+		}
+	}
+	s.T.Fatalf("%s runs nowhere", path)
+	return nil, 0
+}
+
+// other returns the name of another node.
+func (s *site) other(n *lab.Node) string {
+	if n == s.Nodes[0] {
+		return s.Nodes[1].Name
+	}
+	return s.Nodes[0].Name
+}

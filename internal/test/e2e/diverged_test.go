@@ -1,0 +1,195 @@
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/bug"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// crashingTree crashes at once, and is restarted each time: the log grows by the two
+// thousand entries after which replicas compare themselves.
+const crashingTree = `name: crashing
+restart_policy: {max_restarts: 10000, max_seconds: 600, backoff: {fixed: 0s}}
+children:
+  - {id: x, run: [sh, -c, "exit 7"], env: MARK}
+  - {id: y, run: [sh, -c, "exit 7"], env: MARK}
+`
+
+// steadyTree has a child on every node, and one that is exclusive.
+const steadyTree = `name: steady
+children:
+  - {id: each, run: [sleep, "3000"], env: MARK, each_node: true}
+  - {id: one, run: [sleep, "3000"], env: MARK, exclusive: true}
+`
+
+// checksumTime bounds the wait for replicas to compare themselves, which they do after
+// 60 s if not before. It is reached only by a test that fails.
+const checksumTime = 150 * time.Second
+
+// TestDivergedReplicaIsCopied (P9): one node of three applies crashes otherwise than the
+// others do, by a bug that its binary alone has. It finds out by itself, says what differed
+// and has the others' state, again and again while there are crashes: as a follower, after
+// its agent was killed, and as the leader, which it is not for long then. Its children
+// notice nothing.
+func TestDivergedReplicaIsCopied(t *testing.T) {
+	c := startCluster(t, 30, 3, "lan") // on a busy machine a killed agent is back too late for fast
+	odd := c.follower()
+	c.Kill9(odd)
+	// Version 042555e marked such a data dir, and refused it for good.
+	if err := os.WriteFile(filepath.Join(odd.Dir, "poison"), []byte("this replica is not equal to the majority's\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	odd.Bin, odd.Env = withBugs(t), []string{bug.Variable + "=charge-twice"}
+	c.Start(odd)
+	c.Until(20*time.Second, "all nodes vote again", func(s api.Status) string { return c.AllVote(s, 3) })
+	c.Apply(steadyTree)
+	before := c.steady()
+	c.Put(crashingTree) // it never settles
+
+	said := c.differs(odd, "")
+	if !strings.Contains(said, "trees[crashing].nodes[crashing/") || !strings.Contains(said, ".window: ") {
+		t.Errorf("it does not say that the windows differed: %s", said)
+	}
+	kill9(t, c.AgentOf(odd))
+	said = c.differs(odd, said)
+	c.CLI("raft", "transfer", odd.Name, "--data", c.Nodes[0].Dir)
+	c.differs(odd, said)
+	c.Until(20*time.Second, "another to lead", func(s api.Status) string {
+		if s.Cluster.Leader == odd.Name || s.Cluster.Leader == "" {
+			return "the leader is " + s.Cluster.Leader
+		}
+		return ""
+	})
+
+	c.CLI("delete", "crashing", "--data", c.Nodes[0].Dir)
+	c.Until(checksumTime, "all replicas to be equal", func(api.Status) string { return c.sameHash() })
+	if after := c.steady(); !slices.Equal(after, before) || len(before) != 4 {
+		t.Errorf("children were restarted:\n%s\nbefore:\n%s", strings.Join(after, "\n"), strings.Join(before, "\n"))
+	}
+}
+
+// TestNoMajorityIsEndedByHand: of three nodes one is off, and the replicas of the others
+// differ. Whoever asks for something is told what to do, and it works.
+func TestNoMajorityIsEndedByHand(t *testing.T) {
+	c := startCluster(t, 39, 3, "fast")
+	odd := c.follower()
+	c.Kill9(odd)
+	odd.Bin, odd.Env = withBugs(t), []string{bug.Variable + "=charge-twice"}
+	c.Start(odd)
+	c.Until(20*time.Second, "all nodes vote again", func(s api.Status) string { return c.AllVote(s, 3) })
+	c.Apply(steadyTree)
+	leader := c.Leader(c.Until(20*time.Second, "a leader", func(s api.Status) string {
+		if s.Cluster.Leader == "" {
+			return "there is none"
+		}
+		return ""
+	}))
+	for _, p := range c.Nodes {
+		if p != odd && p != leader {
+			c.Kill9(p)
+		}
+	}
+	c.Put(crashingTree)
+	c.Until(checksumTime, "nothing to be decided", func(s api.Status) string {
+		if s.Cluster.Undecided == "" {
+			return "it is"
+		}
+		return ""
+	})
+	_, says, code := lab.Run(t, c.Bin, "delete", "crashing", "--data", leader.Dir)
+	for _, want := range []string{"no decisions are made at the moment", "raft transfer NODE", "raft snapshot save", "raft snapshot restore"} {
+		if code == 0 || !strings.Contains(says, want) {
+			t.Errorf("a request: code %d, and it is not told %q: %s", code, want, says)
+		}
+	}
+	state := filepath.Join(t.TempDir(), "state")
+	if s, err := c.Status(); err != nil || s.Cluster.Leader != odd.Name { // it may have been elected meanwhile
+		c.CLI("raft", "transfer", odd.Name, "--data", leader.Dir)
+	}
+	c.Until(20*time.Second, odd.Name+" to lead", func(s api.Status) string {
+		if s.Cluster.Leader != odd.Name {
+			return "the leader is " + s.Cluster.Leader
+		}
+		return ""
+	})
+	c.CLI("raft", "snapshot", "save", state, "--data", leader.Dir)
+	c.CLI("raft", "snapshot", "restore", state, "--yes", "--data", leader.Dir)
+	c.CLI("delete", "crashing", "--data", leader.Dir)
+}
+
+// steady are the processes of steadyTree.
+func (c *cluster) steady() []string {
+	return slices.DeleteFunc(c.Processes(), func(p string) bool { return !strings.HasPrefix(p, "steady/") })
+}
+
+// differs waits until the cluster says of a node's replica in what it differed, other than
+// was said before.
+func (c *cluster) differs(odd *lab.Node, before string) (said string) {
+	c.T.Helper()
+	c.Until(checksumTime, odd.Name+" to say what differed", func(s api.Status) string {
+		for _, n := range s.Nodes {
+			if n.Name == odd.Name && strings.Contains(n.Replica, "replaced with the leader's: ") && n.Replica != before {
+				said = n.Replica
+				return ""
+			}
+		}
+		return "it says nothing new"
+	})
+	return said
+}
+
+// sameHash says which nodes have another state at the same entry, or are not at it.
+func (c *cluster) sameHash() string {
+	var first api.Hash
+	for i, p := range c.Nodes {
+		var h api.Hash
+		if err := lab.Get(p.API()+"/v1/hash", &h); err != nil {
+			return err.Error()
+		}
+		if i == 0 {
+			first = h
+		}
+		if h != first {
+			return fmt.Sprintf("%s has %+v, %s has %+v", p.Name, h, c.Nodes[0].Name, first)
+		}
+	}
+	return ""
+}
+
+// follower is a node that does not lead.
+func (c *cluster) follower() *lab.Node {
+	c.T.Helper()
+	s, err := c.Status()
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	for _, p := range c.Nodes {
+		if p.Name != s.Cluster.Leader {
+			return p
+		}
+	}
+	c.T.Fatal("every node leads")
+	return nil
+}
+
+// withBugs builds a node into which bugs are seeded, to be chosen by SELFWARE_BUG.
+func withBugs(t *testing.T) string {
+	t.Helper()
+	bin := filepath.Join(t.TempDir(), "selfware-node")
+	overlay, err := bug.Overlay(lab.Root(), t.TempDir())
+	if err == nil {
+		err = lab.Build(lab.Root(), bin, "-overlay", overlay)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bin
+}

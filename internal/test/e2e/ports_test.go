@@ -1,0 +1,337 @@
+package e2e
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// withPort is a cluster that runs the port server as net/echo. Its relays share at; published chooses one of them.
+type withPort struct {
+	*cluster
+	at string
+}
+
+func startWithPort(t *testing.T, block int, keys string) withPort {
+	c := withPort{startCluster(t, block, 3, "lan"), fmt.Sprintf("127.0.%d.100:17001", block)}
+	self, _ := os.Executable()
+	c.Apply(fmt.Sprintf(`{name: net, children: [{id: echo, run: [%q, %s, "127.0.0.1:$(PORT)"], env: MARK, nodes: [n1], %s,
+  ports: {main: {at: %q, publish: 17002, protocol: both, hold: 1m}}}]}`, self, portServerWord, keys, c.at))
+	c.health(http.StatusOK)
+	return c
+}
+
+func published(p *lab.Node) string { return p.IP + ":17002" }
+
+func (c withPort) do(args ...string) string {
+	c.T.Helper()
+	return c.CLI(append(args, "--data", c.Nodes[0].Dir)...)
+}
+
+func (c withPort) eventually(what string, check func() error) {
+	c.T.Helper()
+	c.Until(time.Minute, what, func(api.Status) string {
+		if err := check(); err != nil {
+			return err.Error()
+		}
+		return ""
+	})
+}
+
+func (c withPort) health(want int) {
+	c.T.Helper()
+	for _, p := range c.Nodes {
+		c.eventually("health at "+p.Name, func() error {
+			res, err := http.Get(p.API() + "/v1/ports/net/echo/health")
+			if err == nil && (res.Body.Close() != nil || res.StatusCode != want || res.ContentLength != 0) {
+				return errors.New(res.Status)
+			}
+			return err
+		})
+	}
+}
+
+func (c withPort) greeted(addr, want string) net.Conn {
+	c.T.Helper()
+	conn, line, err := greeted(addr)
+	if err != nil || line != want {
+		c.T.Fatalf("%s says %q, %v; want %q", addr, line, err, want)
+	}
+	c.T.Cleanup(func() { conn.Close() })
+	return conn
+}
+
+// crowd connects through some nodes again and again until end is called. No connection may fail.
+func (c withPort) crowd(through ...*lab.Node) (end func()) {
+	ctx, cancel := context.WithCancel(c.T.Context())
+	var clients sync.WaitGroup
+	for i := range 6 {
+		clients.Go(func() {
+			for pace := time.Tick(5 * time.Millisecond); ctx.Err() == nil; <-pace {
+				conn, _, err := greeted(published(through[i%len(through)]))
+				if err != nil {
+					c.T.Error(err)
+					return
+				}
+				conn.Close()
+			}
+		})
+	}
+	c.T.Cleanup(clients.Wait)
+	return func() { cancel(); clients.Wait() }
+}
+
+func relaysOf(p *lab.Node) (pids []int) {
+	all, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, name := range all {
+		if words, _ := os.ReadFile(name); bytes.Contains(words, []byte("\x00relay\x00"+p.Dir+"/")) {
+			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(name)))
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
+
+func (c withPort) hasRelays(p *lab.Node, want int) {
+	c.T.Helper()
+	c.eventually("relays of "+p.Name, func() error {
+		if pids := relaysOf(p); len(pids) != want {
+			return fmt.Errorf("%v, not %d", pids, want)
+		}
+		return nil
+	})
+}
+
+// TestPortFollowsItsChild is P18, by all the ways in which a child is stopped on purpose.
+func TestPortFollowsItsChild(t *testing.T) {
+	c := startWithPort(t, 161, "exclusive: true")
+	worker := &lab.Node{Name: "w", Dir: filepath.Join(c.Nodes[0].Dir, "..", "w"), IP: "127.0.161.4"}
+	c.CLI("join", c.Nodes[0].IP, "--token", strings.TrimSpace(c.do("token", "--worker")), "--data", worker.Dir, "--name", worker.Name, "--bind", worker.IP, "--no-run")
+	c.Nodes = slices.Insert(c.Nodes, 2, worker)
+	c.Start(worker)
+	c.health(http.StatusOK)
+	end := c.crowd(c.Nodes[:3]...)
+	c.do("rotate")
+	for _, to := range []string{"w", "n3", "n1", "n2"} {
+		c.do("move", "net/echo", "--to", to)
+		c.greeted(c.at, to+" 127.0.0.1").Close()
+	}
+	c.do("restart", "net/echo")
+	c.do("drain", "n2")
+	c.do("move", "net/echo", "--to", "n3")
+	c.Stop(c.Nodes[3])
+	c.Nodes = c.Nodes[:3]
+	c.greeted(published(c.Nodes[1]), "n1 127.66.0.1").Close()
+	end()
+	c.do("stop", "net/echo")
+	c.eventually("refusal", func() error {
+		conn, err := net.Dial("tcp", c.at)
+		if errors.Is(err, syscall.ECONNREFUSED) {
+			return nil
+		} else if err == nil {
+			conn.Close()
+		}
+		return errors.New("it is not refused")
+	})
+	c.health(http.StatusServiceUnavailable)
+	c.do("delete", "net")
+	c.hasRelays(c.Nodes[0], 0)
+}
+
+// TestPortOutlivesAgentAndUpgrade: and a killed relay resets its own, and is replaced.
+func TestPortOutlivesAgentAndUpgrade(t *testing.T) {
+	c := startWithPort(t, 162, "grace: 1s")
+	c.do("pause", "net") // a busy machine may take an agent's absence for the loss of its node
+	var open []net.Conn
+	for i := range 1000 {
+		open = append(open, c.greeted(published(c.Nodes[min(i%10, 2)%2]), "n1 127.66.0.1"))
+	}
+	end := c.crowd(c.Nodes...)
+	kill9(t, c.AgentOf(c.Nodes[1]))
+	c.health(http.StatusOK)
+	next := filepath.Join(t.TempDir(), "next")
+	if out, err := exec.Command("cp", c.Bin, next).CombinedOutput(); err != nil {
+		t.Fatal(err, string(out))
+	}
+	for _, p := range c.Nodes[:2] {
+		c.CLI("upgrade", "--data", p.Dir, "--binary", next)
+		c.hasRelays(p, 2)
+	}
+	for _, conn := range open {
+		conn.Write([]byte{1})
+		if _, err := conn.Read([]byte{0}); err != nil {
+			t.Fatal(err)
+		}
+		conn.Close()
+	}
+	c.hasRelays(c.Nodes[0], 1)
+	c.hasRelays(c.Nodes[1], 1)
+	end()
+	conn := c.greeted(published(c.Nodes[0]), "n1 127.66.0.1")
+	kill9(t, relaysOf(c.Nodes[0])[0])
+	if _, err := conn.Read([]byte{0}); !errors.Is(err, syscall.ECONNRESET) {
+		t.Error(err)
+	}
+	c.health(http.StatusOK)
+	c.greeted(published(c.Nodes[1]), "n1 127.66.0.1")
+}
+
+func TestWaysToAPort(t *testing.T) {
+	c := startWithPort(t, 163, "grace: 1s")
+	c.longStream(published(c.Nodes[0]), "n1 127.66.0.1", 1<<30)
+	c.longStream(published(c.Nodes[1]), "n1 127.66.0.1", 128<<20)
+	c.commands()
+	c.takenNumber()
+	for addr, want := range map[string]string{c.at: "n2 127.0.0.1\n", published(c.Nodes[1]): "n3 127.66.0.1\n"} {
+		conn, err := net.Dial("udp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		c.datagram(conn, "")
+		c.do("move", "net/echo", "--to", want[:2])
+		if text := strings.Repeat("x", 60_000); c.datagram(conn, text) != want+text {
+			t.Errorf("%s does not answer with %q", addr, want)
+		}
+	}
+}
+
+func (c withPort) datagram(conn net.Conn, text string) string {
+	buf := make([]byte, 64<<10)
+	conn.SetDeadline(time.Now().Add(time.Minute))
+	conn.Write([]byte(text))
+	n, err := conn.Read(buf)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	return string(buf[:n])
+}
+
+// longStream sends bytes there and back, to a reader that begins late and slowly.
+func (c withPort) longStream(addr, greeting string, size int) {
+	conn, block := c.greeted(addr, greeting), make([]byte, 1<<20+1)
+	rand.NewChaCha8([32]byte{}).Read(block)
+	sent, got := crc32.NewIEEE(), crc32.NewIEEE()
+	var writer sync.WaitGroup
+	writer.Go(func() {
+		for range size >> 20 {
+			io.MultiWriter(conn, sent).Write(block)
+		}
+		conn.(*net.TCPConn).CloseWrite()
+	})
+	for range 50_000 {
+		io.CopyN(got, conn, 1)
+	}
+	_, err := io.Copy(got, conn)
+	if writer.Wait(); err != nil || got.Sum32() != sent.Sum32() {
+		c.T.Fatalf("%s: %v, checksum %x for %x", addr, err, got.Sum32(), sent.Sum32())
+	}
+}
+
+func (c withPort) commands() {
+	connect := exec.Command(c.Bin, "connect", "net/echo", "--data", c.Nodes[2].Dir)
+	connect.Stdin = strings.NewReader("text")
+	if out, err := connect.CombinedOutput(); err != nil || string(out) != "n1 127.0.0.1\ntext" {
+		c.T.Errorf("connect: %q, %v", out, err)
+	}
+	forward := exec.CommandContext(c.T.Context(), c.Bin, "forward", "net/echo:main", "0", "--data", c.Nodes[1].Dir)
+	out, _ := forward.StdoutPipe()
+	var local string
+	if err := forward.Start(); err != nil {
+		c.T.Fatal(err)
+	}
+	fmt.Fscanf(out, "forwarding %s", &local)
+	c.longStream(local, "n1 127.0.0.1", 8<<20)
+	if err := errors.Join(forward.Process.Signal(os.Interrupt), forward.Wait()); err != nil {
+		c.T.Errorf("forward: %v", err)
+	}
+	c.greeted(published(c.Nodes[0]), "n1 127.66.0.1")
+	var ports []api.Port
+	if text := c.do("ports", "--json"); json.Unmarshal([]byte(text), &ports) != nil || ports[0].Status != "serving" || ports[0].Clients.Open == 0 {
+		c.T.Error(text)
+	}
+}
+
+// takenNumber: a child that uses an address waits while another program has it, and is told who.
+func (c withPort) takenNumber() {
+	addr, said := strings.Replace(c.at, "17001", "17003", 1), filepath.Join(c.T.TempDir(), "said")
+	other, err := net.Listen("tcp", addr)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	defer other.Close()
+	c.Put(fmt.Sprintf(`{name: user, children: [{id: w, uses: {DB: db/sql}, run: [sh, -c, 'echo $DB $(DB) >%s; exec sleep 1000'], env: MARK}]}`, said))
+	c.Put(fmt.Sprintf(`{name: db, children: [{id: sql, run: sleep 1000, ports: {p: %q}, env: MARK}]}`, addr))
+	for _, args := range [][]string{{"why", "user/w"}, {"nodes"}, {"ports"}} {
+		c.eventually("the owner", func() error {
+			if out := c.do(args...); !strings.Contains(out, fmt.Sprintf("(pid %d)", os.Getpid())) {
+				return errors.New(out)
+			}
+			return nil
+		})
+	}
+	other.Close()
+	c.eventually("the start", func() error {
+		if text, _ := os.ReadFile(said); string(text) != addr+" "+addr+"\n" {
+			return fmt.Errorf("it has said %q", text)
+		}
+		return nil
+	})
+}
+
+func TestChildThatIsNoLongerReadyIsAProblem(t *testing.T) {
+	broken := filepath.Join(t.TempDir(), "broken")
+	c := startWithPort(t, 164, fmt.Sprintf(`readiness: {exec: [test, "!", -e, %q], interval: 200ms}`, broken))
+	await := func(port string, listed bool) {
+		c.eventually(port, func() error {
+			said := c.do("status") + c.do("ports") + c.do("why", "net/echo")
+			if strings.Count(said, port) != 2 || strings.Contains(said, "net/echo runs, but is not ready") != listed {
+				return errors.New(said)
+			}
+			return nil
+		})
+	}
+	await("serving", false)
+	if err := os.WriteFile(broken, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	c.health(http.StatusServiceUnavailable)
+	await("holding", true)
+	os.Remove(broken)
+	await("serving", false)
+}
+
+func TestOnlyARelayThatHangsIsReplaced(t *testing.T) {
+	c := startWithPort(t, 165, "grace: 1s")
+	idle := c.greeted(published(c.Nodes[1]), "n1 127.66.0.1")
+	hung := relaysOf(c.Nodes[2])[0]
+	if err := syscall.Kill(hung, syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	c.health(http.StatusOK)
+	c.greeted(published(c.Nodes[2]), "n1 127.66.0.1")
+	idle.Write([]byte{1})
+	if _, err := idle.Read([]byte{0}); err != nil || slices.Contains(relaysOf(c.Nodes[2]), hung) {
+		t.Errorf("relays %v, of which %d hung; a connection through others: %v", relaysOf(c.Nodes[2]), hung, err)
+	}
+}

@@ -1,0 +1,270 @@
+package lint
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// below is everything that is put together by node, in no package of its own.
+var below = []string{
+	"doctor", "access", "keys", "journal", "tree", "supervisor", "supervisor/health", "supervisor/breaker", "placement", "spec", "link", "link/lineage", "fence",
+	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
+	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
+	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify",
+}
+
+// layers says which of our packages each may import. Nothing imports upwards,
+// and agent and cluster know each other only through link.
+var layers = map[string][]string{
+	"tree":               {"tree/message", "tree/rtsignal", "internal/cronstep"},
+	"internal/cronstep":  {},
+	"internal/cmdline":   {},
+	"tree/rtsignal":      {},
+	"supervisor":         {"tree", "tree/message"},
+	"supervisor/health":  {},
+	"supervisor/breaker": {},
+	"placement":          {"tree"},
+	"spec":               {"tree", "tree/rtsignal", "schedule"},
+	"schedule":           {"internal/cronstep"},
+	"link":               {"tree", "link/lineage"},
+	"link/lineage":       {},
+	"usage":              {"supervisor/health"},
+	"metrics":            {},
+	"notify":             {"tree", "tree/message", "view"},
+	"doctor":             {"deploy"},
+	"deploy":             {},
+	"fence":              {},
+	"journal":            {},
+	"keeper/wire":        {"tree/rtsignal"},
+	"keeper/leftover":    {},
+	"keeper/watcher":     {"internal/memlock"},
+	"keeper":             {"journal", "keeper/wire", "keeper/leftover", "keeper/watcher", "internal/memlock"},
+	"runner":             {"metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets"},
+	"runner/logs":        {"metrics"},
+	"gossip":             {"journal", "link/lineage"},
+	"access":             {},
+	"keys":               {"internal/certchain"},
+	"internal/certchain": {},
+	"fsm":                {"access", "tree", "supervisor", "supervisor/breaker", "link", "tree/message"},
+	"agent":              {"metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
+	"function":           {"tree", "supervisor", "fence"},
+	"function/table":     {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
+	"cluster": {
+		"internal/cmdline", "metrics", "tree/message", "access", "keys", "tree", "supervisor/breaker", "placement", "fsm", "gossip", "link", "link/lineage", "function",
+		"cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
+	},
+	"cluster/decide":    {"internal/cmdline", "tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
+	"cluster/raftstore": {"journal", "cluster/raftnet"},
+	"cluster/raftnet":   {"journal"},
+	"relay":             {"tree", "link", "fence", "keys", "cluster/mux", "relay/route", "relay/sockets"},
+	"relay/route":       {"fence", "link"},
+	"relay/sockets":     {},
+	"relay/control":     {"tree", "link", "fence", "relay", "relay/sockets"},
+	"relay/system":      {"tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
+	"cluster/mux":       {"metrics", "keys"},
+	"api":               {"internal/cmdline", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api/web":           {"internal/cmdline", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
+	"api/peer":          {},
+	"view":              {"internal/cmdline", "tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},
+	"api/client":        {"internal/certchain", "doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
+	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide", "view"},
+	"node":              below,
+	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty"}, below...),
+	"cmd/selfware-node": {
+		"notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
+		"doctor", "internal/cmdline", "cmd/selfware-node/bundle",
+		"cmd/selfware-node/progress", "cmd/selfware-node/top",
+		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
+	},
+	"cmd/selfware-node/dev":         {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
+	"cmd/selfware-node/progress":    {},
+	"cmd/selfware-node/top":         {"api", "api/client", "tree", "view", "cmd/selfware-node/show"},
+	"cmd/selfware-node/importer":    {"spec", "tree"},
+	"cmd/selfware-node/knock":       {"cmd/selfware-node/progress", "doctor", "keys", "cluster/mux", "link"},
+	"cmd/selfware-node/recovery":    {"cluster", "cluster/mux", "cluster/raftstore", "fsm", "node"},
+	"cmd/selfware-node/replay":      {"cluster", "cluster/raftstore", "fsm", "node", "tree"},
+	"cmd/selfware-node/show":        {"cmd/selfware-node/progress", "doctor", "view", "api", "spec", "tree", "simulate", "cmd/selfware-node/replay"},
+	"cmd/selfware-node/bundle":      {"api", "doctor", "spec", "view", "cmd/selfware-node/show"},
+	"internal/dist":                 {},
+	"internal/test/compat":          {},
+	"internal/test/compat/frozen":   {},
+	"internal/test/compat/frozen/*": {},
+	"internal/test/daemontest":      {},
+	"internal/test/e2e":             append([]string{"node"}, below...),
+	"tree/message":                  {},
+	"internal/test/bug":             {"internal/test/patch"},
+	"internal/test/bug/hunt":        {"internal/test/bug"},
+	"internal/test/otp":             {"tree", "supervisor"},
+	"internal/test/explore":         {"tree", "supervisor"},
+	"internal/test/leasemodel":      {},
+	"internal/test/keepertest":      {"keeper", "keeper/wire"},
+	"internal/test/lint":            {},
+	"internal/test/mutation":        {"internal/test/patch"},
+	"internal/memlock":              {},
+	"internal/test/monitortest":     {},
+	"internal/test/lab":             {"api"},
+	"internal/test/patch":           {},
+	"internal/pty":                  {},
+	"internal/test/reference":       {},
+	"internal/test/statetest":       {"fsm", "link", "tree"},
+	"internal/test/webtest":         {"access", "api/web", "fsm", "link", "simulate", "spec", "tree", "usage", "view"},
+	"internal/test/cgrouptest":      {"api", "internal/test/lab"},
+	"internal/test/systemdtest":     {"api", "internal/test/bug", "internal/test/lab"},
+	"internal/test/simtest":         append([]string{"node", "internal/test/simtest/simnet"}, below...),
+	"internal/test/simtest/*":       append([]string{"internal/test/simtest/simnet"}, below...),
+	"internal/test/simtest/simnet":  {},
+	"internal/test/simtest/overlay": {"internal/test/patch"},
+	"examples/*":                    {},
+	"examples/fenced":               {"fence"},
+	"examples/embedded":             {"api/client", "cluster", "node"},
+	"jepsen-lite": {
+		"view", "api", "api/client", "jepsen-lite/check", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/nemesis",
+		"jepsen-lite/offline", "jepsen-lite/report", "jepsen-lite/witness", "jepsen-lite/workload",
+	},
+	"jepsen-lite/*":        {"api", "tree"},
+	"jepsen-lite/history":  {"tree"},
+	"jepsen-lite/check":    {"tree", "jepsen-lite/history"},
+	"jepsen-lite/offline":  {"tree", "fsm", "cluster", "cluster/raftstore", "jepsen-lite/history"},
+	"jepsen-lite/report":   {"jepsen-lite/check", "jepsen-lite/history"},
+	"jepsen-lite/witness":  {"jepsen-lite/history"},
+	"jepsen-lite/workload": {"api", "api/client", "fsm", "spec", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/witness"},
+	"jepsen-lite/vswitch":  {},
+	"jepsen-lite/clock":    {"internal/test/patch"},
+	"jepsen-lite/lab":      {"api", "node", "jepsen-lite/vswitch", "jepsen-lite/clock"},
+	"jepsen-lite/nemesis":  {"api", "api/client", "jepsen-lite/history", "jepsen-lite/lab"},
+
+	"jepsen-lite/smallwitness": {"jepsen-lite/witness"},
+}
+
+// strangers says who may import a third-party module. golang.org/x/sys is the
+// kernel's face and belongs where files, sockets and processes are; bench
+// measures the floors with the bare libraries.
+var strangers = map[string][]string{
+	"github.com/hashicorp/raft":           {"cluster", "cluster/*", "node", "bench", "internal/*", "jepsen-lite/offline"},
+	"github.com/hashicorp/raft-boltdb/v2": {"cluster", "cluster/*", "bench", "internal/*"},
+	"github.com/hashicorp/raft-wal":       {"cluster/raftstore"},
+	"github.com/hashicorp/go-msgpack/v2":  {"cluster/raftstore"},
+	"go.etcd.io/bbolt":                    {"cluster", "cluster/*", "bench", "internal/*"},
+	"github.com/hashicorp/go-hclog":       {"cluster", "cluster/*", "bench", "internal/*"},
+	"github.com/hashicorp/memberlist":     {"gossip", "bench", "internal/*"},
+	"github.com/fxamacker/cbor/v2":        {"link", "fsm", "gossip", "cluster", "cluster/*"},
+	"github.com/netresearch/go-cron":      {"schedule"},
+	"github.com/goccy/go-yaml":            {"spec"},
+	"github.com/danielgtaylor/huma/v2":    {"api"},
+	"github.com/coreos/go-systemd/v22":    {"keeper"},
+	"github.com/landlock-lsm/go-landlock": {"runner"},
+	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
+	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
+	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
+	"golang.org/x/term":                   {"cmd/selfware-node/top"},
+	"golang.org/x/sys":                    {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+}
+
+// apart are pairs of which neither may reach the other by any way.
+var apart = [][2]string{{"agent", "cluster"}}
+
+// checkLayers reads every import of the shipped files against the lists.
+func checkLayers(t *tree) []finding {
+	var found []finding
+	graph := make(map[string][]string)
+	for _, s := range t.shipped() {
+		allowed, known := rule(layers, s.folder())
+		if !known {
+			found = append(found, s.found(s.file.Package,
+				"package %s is in no layer: say where it belongs, in layers of internal/test/lint", s.folder()))
+			continue
+		}
+		for _, spec := range s.file.Imports {
+			p := importPath(spec)
+			ours, ok := strings.CutPrefix(p, module+"/")
+			switch {
+			case ok && !slices.Contains(allowed, ours):
+				found = append(found, s.found(spec.Pos(), "%s may not import %s", s.folder(), ours))
+			case ok:
+			case isStranger(p) && !mayImportStranger(s.folder(), p):
+				found = append(found, s.found(spec.Pos(), "%s may not import %s", s.folder(), p))
+			}
+			if ok {
+				graph[s.folder()] = append(graph[s.folder()], ours)
+			}
+		}
+	}
+	return append(found, checkApart(graph)...)
+}
+
+// checkApart finds ways between packages that must not know each other, and
+// packages that reach themselves.
+func checkApart(graph map[string][]string) []finding {
+	var found []finding
+	for _, pair := range apart {
+		for _, way := range [][2]string{pair, {pair[1], pair[0]}} {
+			if reaches(graph, way[0], way[1]) {
+				found = append(found, finding{way[0], "reaches " + way[1] + " through its imports"})
+			}
+		}
+	}
+	for _, from := range slices.Sorted(maps.Keys(graph)) {
+		if reaches(graph, from, from) {
+			found = append(found, finding{from, "reaches itself through its imports"})
+		}
+	}
+	return found
+}
+
+// reaches tells whether a way of at least one import leads from one to the other.
+func reaches(graph map[string][]string, from, to string) bool {
+	seen := make(map[string]bool)
+	var visit func(string) bool
+	visit = func(at string) bool {
+		for _, next := range graph[at] {
+			if next == to {
+				return true
+			}
+			if !seen[next] {
+				seen[next] = true
+				if visit(next) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	return visit(from)
+}
+
+// rule looks a folder up, first by name and then by the nearest "parent/*".
+func rule(rules map[string][]string, folder string) ([]string, bool) {
+	if allowed, ok := rules[folder]; ok {
+		return allowed, true
+	}
+	for at := folder; ; {
+		slash := strings.LastIndexByte(at, '/')
+		if slash < 0 {
+			return nil, false
+		}
+		at = at[:slash]
+		if allowed, ok := rules[at+"/*"]; ok {
+			return allowed, true
+		}
+	}
+}
+
+// isStranger tells a third-party path from the standard library's, whose first
+// element has no dot.
+func isStranger(p string) bool {
+	first, _, _ := strings.Cut(p, "/")
+	return strings.Contains(first, ".")
+}
+
+func mayImportStranger(folder, p string) bool {
+	for _, mod := range slices.Sorted(maps.Keys(strangers)) {
+		if within(p, mod) {
+			return slices.ContainsFunc(strangers[mod], func(who string) bool {
+				parent, all := strings.CutSuffix(who, "/*")
+				return who == folder || all && strings.HasPrefix(folder, parent+"/")
+			})
+		}
+	}
+	return false
+}

@@ -1,0 +1,111 @@
+package monitortest
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+func TestAlertmanager(t *testing.T) {
+	const addr = "127.13.0.20:9093"
+	l := newLab(t, 2)
+	l.serve("prometheus-alertmanager", "--config.file", l.write("am.yml", "{route: {receiver: none}, receivers: [{name: none}]}"),
+		"--storage.path", "am", "--web.listen-address", addr, "--cluster.listen-address=")
+	active := func() string {
+		var alerts []struct{ Labels map[string]string }
+		if err := lab.Get("http://"+addr+"/api/v2/alerts", &alerts); err != nil {
+			return err.Error()
+		}
+		var kinds []string
+		for _, a := range alerts {
+			kinds = append(kinds, a.Labels["kind"]+":"+a.Labels["tree"])
+		}
+		slices.Sort(kinds)
+		return strings.Join(kinds, " ")
+	}
+	l.await("", active)
+	l.do("http://"+addr, "notify", "set", "--format", "alertmanager", "--dashboard", l.Nodes[0].API())
+	l.do("", "notify", "test")
+	l.do(pay, "apply", "-")
+	l.await("test: tree_failed:pay", active)
+	l.do("", "delete", "pay")
+	l.await("test:", active)
+}
+
+// webhook returns the URL of a receiver of JSON, and a way to ask what it has got.
+func webhook(t *testing.T) (url string, got func() string) {
+	var mu sync.Mutex
+	var all string
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var message struct {
+			Problems []struct{ Status, Kind string }
+		}
+		body, _ := io.ReadAll(r.Body)
+		if t.Logf("%s", body); json.Unmarshal(body, &message) != nil || strings.Contains(string(body), "hunter2") {
+			t.Error("that is no JSON, or has output of a program")
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		all += fmt.Sprint(message.Problems)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL, func() string {
+		mu.Lock()
+		defer mu.Unlock()
+		return all
+	}
+}
+
+func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
+	const secret = "/services/T0PS3CR3T"
+	url, got := webhook(t)
+	l, want := newLab(t, 3), ""
+	next := func(message string) {
+		t.Helper()
+		want += "[{" + message + "}]"
+		l.await(want, got)
+	}
+	l.do(url+secret, "notify", "set", "--format", "json")
+	l.do("", "rotate")
+	l.do(pay, "apply", "-")
+	next("firing tree_failed")
+	l.await("true", func() string { return fmt.Sprint(strings.Contains(l.do("", "notify", "show"), "waiting    0")) })
+
+	// The one that is left has no replica but what it reads from its log.
+	for _, n := range l.Nodes[:3] {
+		l.Kill9(n)
+	}
+	l.Start(l.Nodes[2])
+	next("firing no_quorum")
+	l.Stop(l.Nodes[2])
+	l.Start(l.Nodes[2])
+	l.Start(l.Nodes[1])
+	next("resolved no_quorum")
+	l.Until(patience, "a leader", func(api.Status) string { return "" })
+	l.do("", "delete", "pay")
+	next("resolved tree_failed")
+
+	shown := l.do("", "notify", "show") + l.do("", "events")
+	l.Stop(l.Nodes[1])
+	l.Stop(l.Nodes[2])
+	err := filepath.WalkDir(filepath.Dir(l.Nodes[0].Dir), func(file string, e fs.DirEntry, err error) error {
+		if err == nil && e.Type().IsRegular() && strings.Contains(l.read(file), secret) {
+			t.Errorf("%s has the URL", file)
+		}
+		return err
+	})
+	if err != nil || strings.Contains(shown, secret) {
+		t.Errorf("%v\n%s", err, shown)
+	}
+}

@@ -1,0 +1,142 @@
+package main
+
+import (
+	"go/ast"
+	"go/token"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+)
+
+const sample = "internal/test/mutation/testdata/sample"
+
+// fatesOfSample are all mutants of the sample. What hangs on a seeded bug, or only puts
+// something into words, has none.
+var fatesOfSample = map[string]fate{
+	"Sum, negated: if «len(list) == 0» {":                failed,
+	"Sum, off by 1: if len(list) == «0» {":               failed,
+	"Sum, dropped: if len(list) == 0 { «return 0, \"\"»": survived, // the rest says the same
+	"Sum, off by 1: return «0», \"\"":                    failed,
+	"Sum, off by 1: i := «0»":                            failed,
+	"Sum, negated: for «i < len(list)» {":                failed,
+	"Sum, equal: for «i < len(list)» {":                  panicked,
+	"Sum, dropped: «sum += list[i]»":                     failed,
+	"Sum, dropped: «i++»":                                hung,
+	"Unused, dropped: «n += 2»":                          unreached,
+	"Unused, off by 1: n += «2»":                         unreached,
+}
+
+// TestFates: mutants are caught by a failure, a panic and the lack of an end, and what
+// makes no difference survives.
+func TestFates(t *testing.T) {
+	t.Chdir("../../..")
+	dir := t.TempDir()
+	mutants, overlay, err := instrument([]string{sample}, dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := newLab([]string{sample}, dir, overlay)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := l.survey(1); err != nil {
+		t.Fatal(err)
+	}
+	got := make(map[string]fate)
+	for _, m := range mutants {
+		got[m.key()] = l.try(m.id)
+	}
+	if !maps.Equal(got, fatesOfSample) {
+		for _, key := range slices.Sorted(maps.Keys(got)) {
+			t.Errorf("%q: %q", key, got[key])
+		}
+	}
+}
+
+// TestCore: all mutants of the core compile, none of them means any harm as long as it is
+// switched off, and the functions that are left out are there.
+func TestCore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the core's tests anew")
+	}
+	t.Chdir("../../..")
+	dir := t.TempDir()
+	mutants, overlay, err := instrument(core, dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := newLab(core, dir, overlay)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if what, _ := l.run("supervisor", "^TestScripts$", 0, time.Minute); what != survived {
+		t.Errorf("the scripts without any mutant: %s", what)
+	}
+	keys := make(map[string]bool)
+	for _, m := range mutants {
+		if keys[m.key()] {
+			t.Errorf("two mutants have the key %s", m.key())
+		}
+		keys[m.key()] = true
+	}
+	left := slices.Clone(wording)
+	for _, folder := range core {
+		p := pkg{folder: folder, fset: token.NewFileSet()}
+		sources, err := p.load()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, s := range sources {
+			for _, d := range s.file.Decls {
+				if fn, ok := d.(*ast.FuncDecl); ok {
+					left = slices.DeleteFunc(left, func(name string) bool { return name == nameOf(fn) })
+				}
+			}
+		}
+	}
+	if len(left) > 0 {
+		t.Errorf("wording has functions that the core has not: %v", left)
+	}
+}
+
+// TestChoose: the same seed gives the same mutants, none twice.
+func TestChoose(t *testing.T) {
+	all := make([]mutant, 100)
+	for i := range all {
+		all[i].id = i + 1
+	}
+	ids := func(o options) (list []int) {
+		for _, m := range o.choose(slices.Clone(all)) {
+			list = append(list, m.id)
+		}
+		return list
+	}
+	a := ids(options{sample: 7, seed: 3})
+	if b := ids(options{sample: 7, seed: 3}); len(a) != 7 || !slices.Equal(a, b) || len(slices.Compact(slices.Sorted(slices.Values(a)))) != 7 {
+		t.Errorf("%v, then %v", a, b)
+	}
+	if n := len(ids(options{})); n != len(all) {
+		t.Errorf("all: %d", n)
+	}
+}
+
+// TestSurvivors: what a file lists is read as it is printed, and the list that is kept can be read.
+func TestSurvivors(t *testing.T) {
+	m := mutant{fn: "Tree.release", kind: dropped, text: "if len(t.waiting) == 0 { «return»"}
+	file := filepath.Join(t.TempDir(), "list.txt")
+	if err := os.WriteFile(file, []byte("# A shortcut.\n"+m.key()+"\n\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if keys, err := readSurvivors(file); err != nil || len(keys) != 1 || !keys[m.key()] {
+		t.Errorf("%v, %v", keys, err)
+	}
+	if keys, err := readSurvivors("survivors.txt"); err != nil || len(keys) < 10 {
+		t.Errorf("%d survivors, %v", len(keys), err)
+	}
+	if sum := (tally{by: map[fate]int{failed: 8, hung: 1, survived: 1}}); sum.String() != "10 mutants, 9 caught, 90.0 %" {
+		t.Errorf("%v", sum)
+	}
+}
