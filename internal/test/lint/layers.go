@@ -14,11 +14,17 @@ var below = []string{
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify",
 }
 
+// helpers are the small packages at the bottom, which every package may import.
+var helpers = []string{"internal/cmdline", "internal/linux", "internal/textutil", "internal/wait"}
+
 // layers says which of our packages each may import. Nothing imports upwards,
 // and agent and cluster know each other only through link.
 var layers = map[string][]string{
 	"tree":               {"tree/message", "tree/rtsignal", "internal/cronstep"},
 	"internal/cronstep":  {},
+	"internal/linux":     {},
+	"internal/textutil":  {},
+	"internal/wait":      {},
 	"internal/cmdline":   {},
 	"tree/rtsignal":      {},
 	"supervisor":         {"tree", "tree/message"},
@@ -51,10 +57,10 @@ var layers = map[string][]string{
 	"function":           {"tree", "supervisor", "fence"},
 	"function/table":     {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
 	"cluster": {
-		"internal/cmdline", "metrics", "tree/message", "access", "keys", "tree", "supervisor/breaker", "placement", "fsm", "gossip", "link", "link/lineage", "function",
+		"metrics", "tree/message", "access", "keys", "tree", "supervisor/breaker", "placement", "fsm", "gossip", "link", "link/lineage", "function",
 		"cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	},
-	"cluster/decide":    {"internal/cmdline", "tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
+	"cluster/decide":    {"tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
 	"cluster/raftstore": {"journal", "cluster/raftnet"},
 	"cluster/raftnet":   {"journal"},
 	"relay":             {"tree", "link", "fence", "keys", "cluster/mux", "relay/route", "relay/sockets"},
@@ -63,17 +69,17 @@ var layers = map[string][]string{
 	"relay/control":     {"tree", "link", "fence", "relay", "relay/sockets"},
 	"relay/system":      {"tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":       {"metrics", "keys"},
-	"api":               {"internal/cmdline", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
-	"api/web":           {"internal/cmdline", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
+	"api":               {"doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api/web":           {"access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
 	"api/peer":          {},
-	"view":              {"internal/cmdline", "tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},
+	"view":              {"tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},
 	"api/client":        {"internal/certchain", "doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide", "view"},
 	"node":              below,
 	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty"}, below...),
 	"cmd/selfware-node": {
 		"notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
-		"doctor", "internal/cmdline", "cmd/selfware-node/bundle",
+		"doctor", "cmd/selfware-node/bundle",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
@@ -179,7 +185,7 @@ func checkLayers(t *tree) []finding {
 			p := importPath(spec)
 			ours, ok := strings.CutPrefix(p, module+"/")
 			switch {
-			case ok && !slices.Contains(allowed, ours):
+			case ok && !slices.Contains(allowed, ours) && !slices.Contains(helpers, ours):
 				found = append(found, s.found(spec.Pos(), "%s may not import %s", s.folder(), ours))
 			case ok:
 			case isStranger(p) && !mayImportStranger(s.folder(), p):

@@ -28,6 +28,7 @@ var pure = []pureRule{
 	{folder: "tree/rtsignal"},
 	{folder: "internal/cronstep"},
 	{folder: "internal/cmdline"},
+	{folder: "internal/textutil"},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
 
@@ -36,6 +37,7 @@ var pure = []pureRule{
 var impure = []string{
 	"os", "net", "sync", "context", "log", "io", "math/rand", "crypto/rand", "syscall",
 	"runtime", "unsafe", "testing", "embed", "plugin", "golang.org/x/sys",
+	module + "/internal/linux", module + "/internal/wait",
 }
 
 // clocks are what must not be used of package time.

@@ -1,0 +1,2 @@
+// Package linux wraps the calls to the kernel that several packages need.
+package linux
