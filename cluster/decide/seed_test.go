@@ -1,0 +1,5 @@
+package decide
+
+import "github.com/selfware/selfware/internal/test/seed"
+
+func init() { seed.SetForRapid() }

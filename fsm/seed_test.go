@@ -1,0 +1,5 @@
+package fsm
+
+import "github.com/selfware/selfware/internal/test/seed"
+
+func init() { seed.SetForRapid() }

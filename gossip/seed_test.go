@@ -1,0 +1,5 @@
+package gossip
+
+import "github.com/selfware/selfware/internal/test/seed"
+
+func init() { seed.SetForRapid() }

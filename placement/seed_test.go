@@ -1,0 +1,5 @@
+package placement
+
+import "github.com/selfware/selfware/internal/test/seed"
+
+func init() { seed.SetForRapid() }
