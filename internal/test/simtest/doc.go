@@ -72,9 +72,10 @@
 // with -v, the log of every node. A plan that fails is made smaller in processes of its
 // own, and printed as what SELFWARE_PLAN=FILE runs again; one worth keeping goes into
 // corpus/, which is always run. SELFWARE_VERBOSE=1 shows the trace of scenarios.
-// SELFWARE_HOURS=N draws fresh seeds for hours (make soak). The plan of a seed is the
-// same each time; what happens at one instant is ordered anew in each run, unless
-// Command overlay (make replay) runs it.
+// SELFWARE_HOURS=N draws fresh seeds for hours (make soak). A seed always gives the same
+// plan. Under plain "go test", the Go runtime still orders simultaneous events differently
+// in each run. "make test" and "make replay" use the command overlay, which repeats a run
+// exactly.
 //
 // # What it cannot show
 //

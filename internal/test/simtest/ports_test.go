@@ -73,7 +73,7 @@ func TestPorts(t *testing.T) {
 func TestPortsUnderOneFault(t *testing.T) {
 	for _, what := range []string{"freeze", "one-way-out", "one-way-in", "relay-cut-out", "power", "agent-kill", "relay-kill"} {
 		t.Run(what, func(t *testing.T) {
-			t.Parallel()
+			parallelUnlessExact(t)
 			p := Plan{Seed: 1, Nodes: 3, Profile: gossip.LAN, Latency: time.Millisecond, Ports: true, Safety: 35 * time.Second}
 			p.add(Fault{At: 5 * time.Second, What: what, Who: "store", For: 25 * time.Second})
 			if what == "relay-cut-out" { // the cluster notices nothing, and answers are under way while the store moves

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/cryptotest"
 	"time"
 )
 
@@ -76,8 +75,7 @@ func TestPlan(t *testing.T) {
 	runShown(t, readPlan(t, file))
 }
 
-// TestReplay is for internal/test/simtest/overlay: it runs one plan where chance has a seed
-// of its own, and tells the hash of the trace.
+// TestReplay runs one plan for internal/test/simtest/overlay, and prints the hash of its trace.
 func TestReplay(t *testing.T) {
 	seed, ok := number(t, "SELFWARE_REPLAY")
 	if !ok {
@@ -90,7 +88,6 @@ func TestReplay(t *testing.T) {
 	if file := os.Getenv("SELFWARE_PLAN"); file != "" {
 		p = readPlan(t, file)
 	}
-	cryptotest.SetGlobalRandom(t, seed)
 	out := runPlan(t, p, false)
 	fmt.Printf("\ntrace %016x after %v, %d records\n", out.trace, out.simulated, out.counts.records)
 }
@@ -103,7 +100,7 @@ func TestCorpus(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) {
-			t.Parallel()
+			parallelUnlessExact(t)
 			runPlan(t, readPlan(t, file), false)
 		})
 	}
@@ -123,7 +120,7 @@ func runSeeds(t *testing.T, name string, from, n uint64, draw func(uint64) Plan)
 	t.Run(name, func(t *testing.T) {
 		for seed := from + 1; seed <= from+n; seed++ {
 			t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-				t.Parallel()
+				parallelUnlessExact(t)
 				p := draw(seed)
 				t.Cleanup(func() {
 					if t.Failed() {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/cryptotest"
 	"testing/synctest"
 	"time"
 
@@ -105,6 +106,9 @@ const clusterID = "sim"
 // all of it after f.
 func bubble(t *testing.T, opt options, f func(s *sim)) {
 	t.Helper()
+	if isExact() {
+		cryptotest.SetGlobalRandom(t, opt.seed)
+	}
 	synctest.Test(t, func(t *testing.T) {
 		s := newSim(t, opt)
 		defer s.end()

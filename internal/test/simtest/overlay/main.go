@@ -18,13 +18,14 @@ func main() {
 	flag.BoolVar(&o.days, "days", false, "plans with quiet hours between the faults")
 	flag.StringVar(&o.plan, "plan", "", "a file with a plan, instead of the seed's")
 	flag.StringVar(&o.steps, "steps", "", "a directory for a file per run, of every step of every goroutine")
+	flag.StringVar(&o.tests, "tests", "", "run the tests that match this pattern, instead of seeds")
 	flag.Parse()
 	all, err := replay(o, os.Stdout)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}
-	fmt.Printf("exact replay: %d runs of %d seeds, %d differences, %d failed\n", all.runs, o.seeds, all.differences, all.failed)
+	fmt.Printf("exact replay: %d runs, %d differences, %d failed\n", all.runs, all.differences, all.failed)
 	if all.differences+all.failed > 0 {
 		os.Exit(1)
 	}
@@ -36,6 +37,7 @@ type options struct {
 	runs         int
 	days         bool
 	plan, steps  string
+	tests        string
 }
 
 // tally counts runs, those that were not like the first of their seed, and those whose
@@ -53,6 +55,9 @@ func replay(o options, log io.Writer) (all tally, err error) {
 	if err != nil {
 		return all, err
 	}
+	if o.tests != "" {
+		return o.runTests(binary, log)
+	}
 	for seed := o.first; seed < o.first+o.seeds; seed++ {
 		if err := o.again(binary, seed, &all, log); err != nil {
 			return all, fmt.Errorf("seed %d: %w", seed, err)
@@ -68,7 +73,7 @@ func build(dir string) (binary string, err error) {
 		return "", err
 	}
 	binary = filepath.Join(dir, "simtest.test")
-	cmd := exec.Command("go", "test", "-c", "-overlay", overlay, "-o", binary, "./internal/test/simtest")
+	cmd := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", binary, "./internal/test/simtest")
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("cannot build the simulation on the changed runtime: %w", err)

@@ -81,18 +81,25 @@ func (o options) command(binary string, seed uint64, plan *os.File) *exec.Cmd {
 	cmd := &exec.Cmd{
 		Path: binary,
 		Args: []string{"simtest.test", "-test.run=^TestReplay$", "-test.timeout=2h"},
-		Dir:  filepath.Join("internal", "test", "simtest"),
-		Env: []string{
-			"SELFWARE_REPLAY=" + strconv.FormatUint(seed, 10), "SELFWARE_REPLAY_DAYS=" + digit(o.days),
-			"SELFWARE_REPLAY_STEPS=" + digit(o.steps != ""), "SELFWARE_PLAN=" + name,
-			"GOMAXPROCS=1", "GOGC=off", // it is collected at moments of replayCollect's choice,
-			"GODEBUG=asyncpreemptoff=1,gcstoptheworld=2", // while the world stands still
-		},
+		Dir:  simulationDir,
+		Env: append(exactEnv(seed),
+			"SELFWARE_REPLAY_DAYS="+digit(o.days), "SELFWARE_REPLAY_STEPS="+digit(o.steps != ""), "SELFWARE_PLAN="+name),
 	}
 	if plan != nil {
 		cmd.Stdin = plan
 	}
 	return cmd
+}
+
+const simulationDir = "internal/test/simtest"
+
+// exactEnv returns the environment that switches the exact runtime on. Garbage is collected only when
+// replayCollect decides, and with the world stopped.
+func exactEnv(seed uint64) []string {
+	return []string{
+		"SELFWARE_REPLAY=" + strconv.FormatUint(seed, 10),
+		"GOMAXPROCS=1", "GOGC=off", "GODEBUG=asyncpreemptoff=1,gcstoptheworld=2",
+	}
 }
 
 func digit(on bool) string {
