@@ -69,9 +69,15 @@ demo: build
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/shopd ./examples/shopd
 	$(BIN) dev examples/shop.yaml
 
-# A line for each group with its time; the last one says which have failed. ONLY names some
-# by a part of their names.
-test: test-deps
+# The tests for every change. They need only Go, and list what they skip. As root on Debian they also
+# use Docker and Erlang, and install them. ONLY chooses groups by a part of their names.
+test:
+	@scripts/test-deps.sh test
+	@GO=$(GO) scripts/test.sh $(if $(ONLY),'$(ONLY)')
+
+# Every suite; as root on Debian. ONLY chooses suites by a part of their names.
+.PHONY: test-all
+test-all:
 	@GO=$(GO) scripts/test-all.sh $(if $(ONLY),'$(ONLY)')
 
 test-deps:
@@ -174,21 +180,23 @@ otp: test-deps
 explore:
 	$(EXPLORE) $(if $(DEEP),-deep) $(ONLY)
 
-# Many seeds of the simulation, the large scopes of the lease's model and of the core's
-# exploration, all seeded bugs, and every fault on real nodes, for as long as they take.
+# Everything that uses fresh seeds, and the searches that take hours: property tests, OTP, the
+# simulation, the large scopes of the lease's model and of the exploration, and every fault on real nodes.
 soak: build $(JEPSEN)
+	SELFWARE_SEED=fresh $(GO) test -count=1 -timeout 0 $$(grep -rl --include='*_test.go' internal/test/seed . | xargs dirname | sort -u | grep -v /lint)
+	$(OTP) -traces $(TRACES) -seed 0
 	$(if $(SEEDS),SELFWARE_SEEDS=$(SEEDS),SELFWARE_HOURS=$(HOURS)) $(GO) test -count=1 -timeout 0 -v -run '^Test$(if $(SEEDS),Sim,Soak)$$' ./internal/test/simtest
 	SELFWARE_MODEL=1 SELFWARE_FLIPS=1 $(GO) test -count=1 -timeout 0 -v ./internal/test/leasemodel ./cluster/raftstore
 	$(EXPLORE) -deep
 	$(BUGS)
 	$(JEPSEN) matrix --workload $(MATRIX) --time 40s --profile $(PROFILE) --binary $(BIN) --dir $(DIR)-matrix
 
-# Seeds of the simulation from SEED on, SEEDS of them, RUNS times each, on a runtime
-# without chance of its own. DAYS=1 runs their day plans; PLAN names a file.
+# Runs SEEDS seeds of the simulation from SEED on, RUNS times each, on a runtime that repeats a run
+# exactly. DAYS=1 runs their day plans, and PLAN names a file. ONLY runs the tests that match a pattern.
 RUNS ?= 2
 replay:
 	$(GO) run ./internal/test/simtest/overlay -seed $(if $(filter-out 0,$(SEED)),$(SEED),1) -seeds $(if $(SEEDS),$(SEEDS),1) \
-		-runs $(RUNS) $(if $(DAYS),-days) $(if $(PLAN),-plan $(PLAN))
+		-runs $(RUNS) $(if $(DAYS),-days) $(if $(PLAN),-plan $(PLAN)) $(if $(ONLY),-tests '$(value ONLY)')
 
 # Where a package has its files: make install DESTDIR=debian/selfware PREFIX=/usr. INIT names the init
 # system: systemd, openrc or runit.

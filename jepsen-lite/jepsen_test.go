@@ -23,8 +23,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestRuns are the runs that gate: up to a minute each on five real nodes, two at a
-// time. A failure is told with its seed; the folder is kept.
+// TestRuns makes one short run on five real nodes. Under "make test-all" it makes five runs of up to a
+// minute, two at a time. A run that fails prints its seed and keeps its folder.
 func TestRuns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("real processes for a minute each: not in -short")
@@ -41,6 +41,10 @@ func TestRuns(t *testing.T) {
 		{"storm", "storm", "kill-leader,kill-agent,disk-error-fsync,disk-full", "fast", "60s"},
 		{"etcd-lock-pause", "fenced", "freeze-node,partition-one,partition-leader,pause-keeper", "fast", "60s"},
 		{"ports", "ports", "move-child,freeze-node:server,partition-one-way:server+kill-relay:server", "fast", "24s"},
+	}
+	if os.Getenv("SELFWARE_TEST_ALL") == "" {
+		runs = runs[:1]
+		runs[0].nemesis, runs[0].time = "kill-leader,partition-halves", "38s"
 	}
 	two := make(chan struct{}, 2)
 	t.Run("all", func(t *testing.T) {

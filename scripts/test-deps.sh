@@ -1,61 +1,61 @@
 #!/usr/bin/env bash
-# Installs what the tests need on Debian, where it is missing, and sees to it
-# that docker answers. Starts no other service: redis, nginx, knot and php-fpm are only
-# wanted as programs. Quick and silent where everything is there.
+# Installs the Debian packages that a test suite needs, and starts Docker if the suite uses it. It
+# starts no other service. If nothing is missing, it prints nothing.
+#
+#   scripts/test-deps.sh [SUITE]
+#
+# SUITE is test, daemons, ports, packages, bench, browser or monitoring. Without it, the script installs
+# what the long tests of "make test-all" need. For the suite "test" it does nothing unless it runs as
+# root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
 
-# command:package
-needed=(
-	docker:docker.io docker-compose:docker-compose
-	redis-server:redis-server nginx:nginx-light python3:python3
-	systemd-notify:systemd knotd:knot
-	erlc:erlang-base strace:strace curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
+# Each entry is FILE:PACKAGE, where FILE is a command or the pattern of a path.
+for_test=(
+	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
+	erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
 )
-# With the argument "daemons" or "ports": also those of make test-daemons or test-ports, which need no running docker.
-daemons=false
-if [ "${1-}" = ports ]; then
-	daemons=true
-	needed+=(pg_ctlcluster:postgresql haproxy:haproxy caddy:caddy keepalived:keepalived etcd:etcd-server etcdctl:etcd-client)
-elif [ "${1-}" = daemons ]; then
-	daemons=true
-	needed+=(pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
+for_all=(
+	"${for_test[@]}" redis-server:redis-server nginx:nginx-light python3:python3 systemd-notify:systemd
+	knotd:knot strace:strace '/usr/sbin/php-fpm*:php-fpm'
+)
+# Debian has user-mode-linux for x86 only.
+[ "$(uname -m)" != x86_64 ] || for_all+=(linux.uml:user-mode-linux)
+
+suite=${1-all}
+uses_docker=false
+case $suite in
+test) needed=("${for_test[@]}") uses_docker=true ;;
+all) needed=("${for_all[@]}") uses_docker=true ;;
+packages) needed=("${for_all[@]}" git:git lintian:lintian rpmbuild:rpm mandoc:mandoc) uses_docker=true ;;
+ports) needed=("${for_all[@]}" pg_ctlcluster:postgresql haproxy:haproxy caddy:caddy keepalived:keepalived etcd:etcd-server etcdctl:etcd-client) ;;
+daemons)
+	needed=("${for_all[@]}" pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
 		/usr/libexec/tomcat10/tomcat-start.sh:tomcat10 node:nodejs npm:npm)
-fi
-[ "${1-}" != packages ] || needed=(docker:docker.io git:git iptables:iptables jq:jq lintian:lintian rpmbuild:rpm mandoc:mandoc)
-# With "bench": only the proxies that make bench compares with.
-bench=false
-if [ "${1-}" = bench ]; then
-	bench=true
-	needed=(haproxy:haproxy systemd-socket-activate:systemd)
-elif [ "${1-}" = browser ]; then # only what make test-browser needs
-	bench=true
-	needed=(chromium:chromium)
-	compgen -G '/usr/share/fonts/truetype/liberation*' >/dev/null || needed+=(no-such-font:fonts-liberation)
-fi
-# With "monitoring": likewise only those of make test-monitoring.
-if [ "${1-}" = monitoring ]; then
-	bench=true
-	needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl)
-fi
+	;;
+bench) needed=(haproxy:haproxy systemd-socket-activate:systemd) ;;
+browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
+monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
+*)
+	echo "test-deps: there is no suite \"$suite\"; the first lines of $0 list them" >&2
+	exit 2
+	;;
+esac
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 
 say() { printf 'test-deps: %s\n' "$*" >&2; }
 fail() { say "$*"; exit 1; }
 
 missing() {
-	local entry
+	local entry file
 	for entry in "${needed[@]}"; do
-		command -v "${entry%%:*}" >/dev/null || printf '%s ' "${entry#*:}"
+		file=${entry%%:*}
+		case $file in
+		/*) compgen -G "$file" ;;
+		*) command -v "$file" ;;
+		esac >/dev/null || printf '%s ' "${entry#*:}"
 	done
-	if $bench; then return; fi
-	# The comparison with OTP compiles its source.
-	compgen -G '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl' >/dev/null || printf 'erlang-src '
-	# Its program has its version in its name.
-	compgen -G '/usr/sbin/php-fpm*' >/dev/null || printf 'php-fpm '
-	# Debian has it for x86 only.
-	[ "$(uname -m)" != x86_64 ] || command -v linux.uml >/dev/null || printf 'user-mode-linux '
-	# A docker client without its daemon is half of it.
-	command -v dockerd >/dev/null || docker info >/dev/null 2>&1 || printf 'docker.io '
+	# The client may be installed without its daemon.
+	if $uses_docker && ! command -v dockerd >/dev/null && ! docker_answers; then printf 'docker.io '; fi
 }
 
 # install keeps Debian from starting what it installs: invoke-rc.d asks this file.
@@ -99,6 +99,8 @@ start_docker() {
 
 root() { [ "$(id -u)" = 0 ]; }
 
+if [ "$suite" = test ] && ! { root && command -v apt-get >/dev/null; }; then exit 0; fi
+
 read -r -a packages <<<"$(missing)" || true
 if [ "${#packages[@]}" -gt 0 ]; then
 	root || fail "missing: ${packages[*]}. Run as root: apt-get install ${packages[*]}"
@@ -106,7 +108,7 @@ if [ "${#packages[@]}" -gt 0 ]; then
 	say "installing ${packages[*]}"
 	install "${packages[@]}"
 fi
-if ! $daemons && ! $bench && ! docker_answers; then
+if $uses_docker && ! docker_answers; then
 	root || fail "docker does not answer. Start it as root (service docker start), and be in the group docker"
 	start_docker
 fi

@@ -29,6 +29,10 @@ func TestModule(t *testing.T) {
 		{"Documents", checkDocuments},
 		{"LeftUndone", checkLeftUndone},
 		{"Sleeps", checkSleeps},
+		{"Seeds", checkSeeds},
+		{"Headers", checkHeaders},
+		{"OneWordNames", checkOneWordNames},
+		{"FieldCounts", checkFieldCounts},
 	}
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {

@@ -1,0 +1,69 @@
+# What scripts/test.sh and scripts/test-all.sh share: running a group of tests, and the summary.
+# The caller sets "only" to a part of the names of the groups to run, and "logs" to a folder.
+
+go=${GO:-go}
+rm -rf "$logs" && mkdir -p "$logs" || exit 2
+# Every group builds with the flags of a release, so that all share one build cache.
+export CGO_ENABLED=0 GOFLAGS="-trimpath ${GOFLAGS-}"
+export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
+
+is_chosen() { [[ $1 == *"$only"* ]]; }
+is_root() { [ "$(id -u)" = 0 ]; }
+has() { command -v "$1" >/dev/null; }
+
+# group NAME COMMAND... runs a command, and prints a line with its result and its time. If the command
+# fails, its output is printed too.
+group() {
+	local name=$1 log=$logs/${1//[^a-zA-Z0-9]/-}.log began=$SECONDS result=ok
+	shift
+	is_chosen "$name" || return 0
+	"$@" >"$log" 2>&1 </dev/null || result=FAILED
+	[ "$result" = ok ] || echo "[$name]" >>"$logs/failed"
+	skipped_tests "$log" >>"$logs/skipped"
+	{
+		[ "$result" = ok ] || printf '\n== %s\n%s\n\n' "$name" "$(failure_output "$log")"
+		printf '%-6s %4d s  %-32s %s\n' "$result" $((SECONDS - began)) "$name" "$(last_figures "$log")"
+	} | flock "$logs" cat # two groups may finish at the same time
+}
+
+# skip_group NAME REASON lists a group as skipped.
+skip_group() {
+	if is_chosen "$1"; then printf '%s\tthe group "%s"\n' "$2" "$1" >>"$logs/skipped"; fi
+}
+
+# last_figures LOG prints the line in which a group sums up what it did.
+last_figures() { grep -E '^[0-9]+ (traces|states|mutants|of [0-9]+ caught)|^exact replay|^DONE ' "$1" | tail -n 1; }
+
+# failure_output LOG prints a log without the tests that passed or were skipped.
+failure_output() { sed -e '/^=== Skipped/,/^$/d' -e '/^=== SKIP: /,/^$/d' -e '/^\(ok\|PASS\|EMPTY\) /d' "$1"; }
+
+# skipped_tests LOG prints the reason and the name of each test in gotestsum's list of skipped tests.
+skipped_tests() {
+	awk '
+		function flush() { if (name != "") print (reason == "" ? "no reason given" : reason) "\t" name; name = reason = "" }
+		/^=== SKIP: / { flush(); name = $3 " " $4; next }
+		/^(=== |DONE )/ { flush() }
+		name != "" && sub(/^ +[a-z0-9_]+\.go:[0-9]+: /, "") { reason = $0 }
+		END { flush() }' "$1"
+}
+
+# run_and_summarize FUNCTION runs the groups, lists what was skipped, and exits with 1 if a group failed.
+run_and_summarize() {
+	set -m # the groups form one process group, so that an interrupt ends all of them
+	"$1" &
+	trap 'kill -- -$!; exit 130' INT TERM
+	wait
+	if [ -s "$logs/skipped" ]; then
+		printf '\nSkipped:\n'
+		sort -u "$logs/skipped" | awk -F '\t' '$1 != reason { reason = $1; print "  " reason } { print "      " $2 }'
+	fi
+	printf '\n%d min %d s: ' $((SECONDS / 60)) $((SECONDS % 60))
+	if [ -e "$logs/failed" ]; then
+		echo "FAILED: $(tr '\n' ' ' <"$logs/failed")"
+		exit 1
+	elif ! compgen -G "$logs/*.log" >/dev/null; then
+		echo "no group ran${only:+; check the name \"$only\" against the groups in $0}"
+		exit 2
+	fi
+	echo 'all groups passed'
+}
