@@ -38,7 +38,7 @@
 // Each route names the role that its caller must have. If the cluster's API is closed, each node checks
 // the caller before it reserves anything for a request (admit.go). The node that answers decides by the
 // replicated state (allowed.go), and keeps a caller who may use one tree to that tree (scope.go,
-// scope_keys.go). The node that was asked says who the caller is (caller.go); it has no rights to lend.
+// internal/fields). The node that was asked says who the caller is (caller.go); it has no rights to lend.
 // Streams end when the rights of their caller change. A voter whose replica may be out of date refuses
 // remote callers (recency.go). If the API is open, as in clusters that an early
 // version formed, everybody who reaches the port may do everything.

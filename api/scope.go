@@ -6,13 +6,17 @@ import (
 	"fmt"
 	"net/http"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/fields"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps a caller whose rights are for one tree to that tree.
+// This file keeps a caller whose rights are for one tree to that tree. Package fields decides what
+// such a caller may write in a tree file.
 
 func forbidden(format string, args ...any) *Problem {
 	return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(format, args...))
@@ -152,4 +156,48 @@ func former(t *supervisor.Tree, version int) tree.Spec {
 		}
 	}
 	return tree.Spec{}
+}
+
+// checkKeys refuses a tree file that a caller with rights for one tree may not apply. The caller may run
+// programs as user.
+func (s *Server) checkKeys(user string, file *tree.Spec) error {
+	return refusalError(s.scopedCaller(user).CheckFile(file))
+}
+
+// checkProgramRights refuses a tree file in which a program gets more than its user has.
+func (s *Server) checkProgramRights(user string, file *tree.Spec) error {
+	return refusalError(s.scopedCaller(user).CheckProgramRights(file))
+}
+
+func (s *Server) scopedCaller(user string) fields.ScopedCaller {
+	return fields.ScopedCaller{User: user, APIAddress: s.cfg.Self.API, HighestUlimit: highestUlimit}
+}
+
+func refusalError(r *fields.Refusal) error {
+	if r == nil {
+		return nil
+	}
+	return forbidden("%s %s. Your rights are for one tree: change the file, or ask somebody who may apply all trees", r.Path, r.Reason)
+}
+
+// inheritedUlimits are the ulimits that a program may set up to the hard limit that it would inherit from the node.
+var inheritedUlimits = map[string]int{
+	"as": unix.RLIMIT_AS, "rss": unix.RLIMIT_RSS, "data": unix.RLIMIT_DATA, "stack": unix.RLIMIT_STACK,
+	"cpu": unix.RLIMIT_CPU, "rttime": unix.RLIMIT_RTTIME, "core": unix.RLIMIT_CORE, "fsize": unix.RLIMIT_FSIZE,
+	"nofile": unix.RLIMIT_NOFILE, "nproc": unix.RLIMIT_NPROC, "msgqueue": unix.RLIMIT_MSGQUEUE, "sigpending": unix.RLIMIT_SIGPENDING,
+}
+
+// highestUlimit returns the highest value of a ulimit that gives a program nothing that its user lacks. It is 0
+// for rtprio and nice, which outrank other processes, for memlock, which takes memory from them, and for any
+// name that is not known here.
+func highestUlimit(name string) uint64 {
+	resource, inherited := inheritedUlimits[name]
+	if !inherited {
+		return 0
+	}
+	var own unix.Rlimit
+	if err := unix.Getrlimit(resource, &own); err != nil {
+		return 0
+	}
+	return own.Max
 }

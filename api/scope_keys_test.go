@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,59 +8,6 @@ import (
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/spec"
 )
-
-// sameMap names the maps of the schema that have the keys of another map.
-var sameMap = map[string]string{
-	"template": "child", "before_start": "hook", "after_start": "hook", "before_stop": "hook", "after_stop": "hook", "reload": "hook",
-}
-
-// collectKeys adds all keys in a part of the schema to found, each as map.key. name is that of the enclosing map.
-func collectKeys(part json.RawMessage, name string, found map[string]bool) {
-	var list []json.RawMessage
-	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(part, &list); err != nil {
-		_ = json.Unmarshal(part, &fields) // a plain value has no keys
-	}
-	for _, item := range list {
-		collectKeys(item, name, found)
-	}
-	if other, ok := sameMap[name]; ok {
-		name = other
-	}
-	for field, value := range fields {
-		switch field {
-		case "default", "examples":
-		case "properties", "$defs":
-			var keys map[string]json.RawMessage
-			_ = json.Unmarshal(value, &keys) // both are always maps
-			for key, below := range keys {
-				if field == "properties" {
-					found[name+"."+key] = true
-				}
-				collectKeys(below, key, found)
-			}
-		default:
-			collectKeys(value, name, found)
-		}
-	}
-}
-
-// TestEveryKeyHasARule: whoever adds a key to the tree file must decide what a credential for one tree may do with it.
-func TestEveryKeyHasARule(t *testing.T) {
-	inSchema := make(map[string]bool)
-	collectKeys(spec.Schema(), "tree", inSchema)
-	for _, rule := range keyRules {
-		for key := range strings.FieldsSeq(rule.keys) {
-			if !inSchema[key] {
-				t.Errorf("%s has two rows in keyRules, or is not a key of the tree file", key)
-			}
-			delete(inSchema, key)
-		}
-	}
-	for key := range inSchema {
-		t.Errorf("%s has no row in keyRules: can it give a program more than its user has, or delay, displace or outrank another tree?", key)
-	}
-}
 
 // checkFile returns why the user shop may not apply a file, or "".
 func checkFile(t *testing.T, text string) string {

@@ -1,8 +1,9 @@
 package spec
 
+import "github.com/selfware/selfware/internal/fields"
+
 // processKeys are keys for processes only, not for functions.
-var processKeys = []string{"stop_signal", "pid_file", "notify_socket", "env_file", "env_inherit", "limits", "dir", "user", "group", "umask", "log", "ulimits", "no_new_privs", "capabilities", "writes", "secrets", "on_secret", "readiness",
-	"before_start", "after_start", "before_stop", "after_stop", "reload", "watch_files", "ports", "uses"}
+var processKeys = fields.ProcessKeys()
 
 // funcEntry is the key for a function that runs in place of a process.
 func funcEntry() entry[draft] {

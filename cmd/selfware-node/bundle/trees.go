@@ -2,54 +2,49 @@ package bundle
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/fields"
 	"github.com/selfware/selfware/spec"
 )
 
-// keptFields are the fields of a tree whose text gets into a bundle: names of children, nodes, users, files
-// and secrets, and addresses without a path. Numbers, choices from a list and the keys of maps get in too.
-var keptFields = strings.Fields(`Name ID After Func Nodes Needs ApartFrom Uses Schedule TimeZone
-	User Group Dir EnvFile MoreEnvFiles EnvInherit PIDFile NotifySocket WatchFiles List To File Socket
-	Secrets SecretEnv OnSecret StopSignal Signal IP TCP`)
-
-// treeFile returns a tree file with only the lengths of all other text, and allows the names in it.
+// treeFile returns a tree file with the text that package fields allows, and only the lengths of all other
+// text. It allows the names in the file for the rest of the bundle.
 func (f *filter) treeFile(name, text string) (clean []byte, ok bool) {
 	s, err := spec.Parse(name, []byte(text))
 	if err != nil { // it would quote the file
 		return nil, false
 	}
-	f.field("", reflect.ValueOf(&s).Elem())
+	f.field(fields.Hidden, reflect.ValueOf(&s).Elem())
 	return spec.Format(s), true
 }
 
-func (f *filter) field(name string, v reflect.Value) {
+func (f *filter) field(visibility fields.Visibility, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
-		f.field(name, v.Elem())
+		f.field(visibility, v.Elem())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			f.field(v.Type().Field(i).Name, v.Field(i))
+			f.field(fields.InBundle(v.Type().Name()+"."+v.Type().Field(i).Name), v.Field(i))
 		}
 	case reflect.Slice:
-		if name == "Argv" || name == "Exec" {
+		if visibility == fields.CommandLine {
 			f.command(v.Interface().([]string))
 			return
 		}
 		for i := range v.Len() {
-			f.field(name, v.Index(i))
+			f.field(visibility, v.Index(i))
 		}
 	case reflect.Map:
 		for _, key := range v.MapKeys() {
 			value := reflect.New(v.Type().Elem()).Elem()
 			value.Set(v.MapIndex(key))
-			f.field(name, value)
+			f.field(visibility, value)
 			f.allow(key.String())
 			v.SetMapIndex(key, value)
 		}
 	case reflect.String:
-		if choice := v.Type() != reflect.TypeFor[string](); choice || v.Len() == 0 || slices.Contains(keptFields, name) {
+		if choice := v.Type() != reflect.TypeFor[string](); choice || v.Len() == 0 || visibility == fields.Shown {
 			f.allow(v.String())
 		} else {
 			v.SetString(f.withhold(v.String()))

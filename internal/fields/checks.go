@@ -1,21 +1,32 @@
-package api
+package fields
 
 import (
 	"cmp"
 	"fmt"
 	"iter"
+	"maps"
 	"net"
 	"net/url"
 	"slices"
 	"strconv"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the checks of the table in scope_keys.go.
+// Limits of a tree that is applied with rights for one tree.
+const (
+	// maxScopedWorkers bounds how long a tree in which everything crashes can delay the restarts of other
+	// trees. The cluster restarts 500 children a second.
+	maxScopedWorkers = 500
+	// maxScopedAddresses leaves most of the cluster's tree.MaxAddresses to other trees.
+	maxScopedAddresses = 256
+	// maxScopedStopTime bounds how long a worker can delay the restart of its node, and so of the children
+	// of other trees that wait for that node.
+	maxScopedStopTime = 10 * time.Minute
+	// minScopedInterval bounds the work that health checks make for the node, outside the child's limits.
+	minScopedInterval = 100 * time.Millisecond
+)
 
 // workersIn visits the workers at all levels below a supervisor, with their paths. A worker with instances is
 // visited once.
@@ -82,10 +93,10 @@ func checkReservations(w scopedWorker) string {
 }
 
 func checkUser(w scopedWorker) string {
-	if w.User == w.user {
+	if w.User == w.caller.User {
 		return ""
 	}
-	return fmt.Sprintf("must have `user: %s`: you may run programs as that user alone", w.user)
+	return fmt.Sprintf("must have `user: %s`: you may run programs as that user alone", w.caller.User)
 }
 
 func checkWeights(w scopedWorker) string {
@@ -95,31 +106,9 @@ func checkWeights(w scopedWorker) string {
 	return fmt.Sprintf("has a weight above %d in `limits`, which would outrank other trees", tree.DefaultWeight)
 }
 
-// inheritedUlimits are the ulimits that a program may set up to the hard limit that it would inherit from the node.
-var inheritedUlimits = map[string]int{
-	"as": unix.RLIMIT_AS, "rss": unix.RLIMIT_RSS, "data": unix.RLIMIT_DATA, "stack": unix.RLIMIT_STACK,
-	"cpu": unix.RLIMIT_CPU, "rttime": unix.RLIMIT_RTTIME, "core": unix.RLIMIT_CORE, "fsize": unix.RLIMIT_FSIZE,
-	"nofile": unix.RLIMIT_NOFILE, "nproc": unix.RLIMIT_NPROC, "msgqueue": unix.RLIMIT_MSGQUEUE, "sigpending": unix.RLIMIT_SIGPENDING,
-}
-
-// highestUlimit returns the highest value of a ulimit that gives a program nothing that its user lacks. It is 0
-// for rtprio and nice, which outrank other processes, for memlock, which takes memory from them, and for any
-// name that is not known here.
-func highestUlimit(name string) uint64 {
-	resource, inherited := inheritedUlimits[name]
-	if !inherited {
-		return 0
-	}
-	var own unix.Rlimit
-	if err := unix.Getrlimit(resource, &own); err != nil {
-		return 0
-	}
-	return own.Max
-}
-
 func checkUlimits(w scopedWorker) string {
-	for _, name := range sortedKeys(w.Limits) {
-		most, limit := highestUlimit(name), w.Limits[name]
+	for _, name := range slices.Sorted(maps.Keys(w.Limits)) {
+		most, limit := w.caller.HighestUlimit(name), w.Limits[name]
 		if max(uint64(limit.Soft), uint64(limit.Hard)) > most { // unlimited is -1, which becomes the largest value
 			return fmt.Sprintf("has `ulimits.%s` above %d, which the node would raise with its own rights", name, most)
 		}
@@ -169,10 +158,11 @@ func checkIntervals(w scopedWorker) string {
 
 // checkHealthURLs refuses a health check of the API, because its requests would count as root's.
 func checkHealthURLs(w scopedWorker) string {
+	apiPort := portOf(w.caller.APIAddress)
 	for _, c := range healthChecksOf(w.Program) {
 		u, err := url.Parse(c.url)
-		if err == nil && w.apiPort != 0 && portOf(u.Host) == w.apiPort {
-			return fmt.Sprintf("has `%s.http` with port %d, where the node would call its own API as root", c.key, w.apiPort)
+		if err == nil && apiPort != 0 && portOf(u.Host) == apiPort {
+			return fmt.Sprintf("has `%s.http` with port %d, where the node would call its own API as root", c.key, apiPort)
 		}
 	}
 	return ""
@@ -200,11 +190,38 @@ func checkPorts(w scopedWorker) string {
 		default:
 			continue
 		}
-		return beyondUser("ports."+port.Name+setting, w.user)
+		return beyondUser("ports."+port.Name+setting, w.caller.User)
 	}
 	return ""
 }
 
 func beyondUser(setting, user string) string {
 	return fmt.Sprintf("has %s, with which the node does more for it than the user %s may", setting, user)
+}
+
+// refuseIf returns the check for a setting with which the node would do more than the program's user may.
+func refuseIf(setting string, isSet func(*tree.Program) bool) func(scopedWorker) string {
+	return func(w scopedWorker) string {
+		if !isSet(w.Program) {
+			return ""
+		}
+		return beyondUser(setting, w.caller.User)
+	}
+}
+
+func hasCapabilities(p *tree.Program) bool {
+	return p.Capabilities != nil && len(p.Capabilities.List) > 0
+}
+
+func hasLogSettings(p *tree.Program) bool {
+	l := p.Log
+	return l != nil && *l != tree.Log{Merge: l.Merge} && *l != tree.Log{Merge: l.Merge, To: "none"}
+}
+
+func hasPrivilegedHook(p *tree.Program) bool {
+	hooks := slices.Concat(p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop)
+	if p.Reload != nil {
+		hooks = append(hooks, p.Reload.Run...)
+	}
+	return slices.ContainsFunc(hooks, func(h tree.Hook) bool { return h.Privileged })
 }

@@ -1,0 +1,125 @@
+package fields
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// ScopedCaller is a caller with rights for one tree, together with what the rules need to know about the node.
+type ScopedCaller struct {
+	// User is the user that the caller may run programs as.
+	User string
+	// APIAddress is the host:port of the node's API.
+	APIAddress string
+	// HighestUlimit returns the highest value of a ulimit that gives a program nothing that its user lacks.
+	HighestUlimit func(name string) uint64
+}
+
+// Refusal says why a scoped caller may not apply a file.
+type Refusal struct {
+	// Path is the path of the tree or the worker, and Reason continues a sentence that begins with Path.
+	Path, Reason string
+}
+
+// rule limits what a scoped caller may write. Its check returns a Refusal.Reason, or "" if the value is allowed.
+type rule struct {
+	checkTree   func(*tree.Spec) string
+	checkWorker func(scopedWorker) string
+	// notForProgram: the values can harm other trees, but give the running program nothing.
+	notForProgram bool
+}
+
+// scopedWorker is a worker, or the template of a pool, in a file that is being checked.
+type scopedWorker struct {
+	*tree.Program
+	placement tree.Placement
+	tree      string
+	caller    ScopedCaller
+}
+
+var (
+	anyValue = &rule{}
+
+	// A tree does not restart until the trees that come after it have stopped.
+	noAfter      = &rule{checkTree: checkAfter, notForProgram: true}
+	fewWorkers   = &rule{checkTree: checkWorkerCount, notForProgram: true}
+	fewAddresses = &rule{checkTree: checkAddressCount, notForProgram: true}
+
+	// apart_from works in both directions, and what one tree has reserved no other tree can have.
+	apartWithinTree = &rule{checkWorker: checkApartFrom, notForProgram: true}
+	noReservations  = &rule{checkWorker: checkReservations, notForProgram: true}
+
+	// A function has no user, so it is refused as well.
+	ownUser = &rule{checkWorker: checkUser}
+
+	// For these settings the node uses its own rights.
+	noGroup           = &rule{checkWorker: refuseIf("group", func(p *tree.Program) bool { return p.Group != "" })}
+	noEnvFile         = &rule{checkWorker: refuseIf("env_file", func(p *tree.Program) bool { return p.EnvFile != "" || len(p.MoreEnvFiles) > 0 })}
+	noEnvInherit      = &rule{checkWorker: refuseIf("env_inherit", func(p *tree.Program) bool { return len(p.EnvInherit) > 0 })}
+	noWatchFiles      = &rule{checkWorker: refuseIf("watch_files", func(p *tree.Program) bool { return len(p.WatchFiles) > 0 })}
+	noCapabilities    = &rule{checkWorker: refuseIf("capabilities", hasCapabilities)}
+	noPrivilegedHook  = &rule{checkWorker: refuseIf("a privileged hook", hasPrivilegedHook)}
+	inheritedUlimits  = &rule{checkWorker: checkUlimits}
+	unprivilegedPorts = &rule{checkWorker: checkPorts}
+
+	defaultWeights = &rule{checkWorker: checkWeights}
+	// With any log setting but merge and `to: none`, the node writes somewhere else or keeps more on its disk.
+	noLogSettings = &rule{checkWorker: refuseIf("log", hasLogSettings)}
+	// The time for stopping holds up a node that stops.
+	shortStop     = &rule{checkWorker: checkStopTime, notForProgram: true}
+	longIntervals = &rule{checkWorker: checkIntervals, notForProgram: true}
+	noCheckOfAPI  = &rule{checkWorker: checkHealthURLs, notForProgram: true}
+)
+
+// firstRules decides which refusal a caller gets if a file breaks several rules. A rule of the table that is not
+// listed here is checked after these.
+var firstRules = []*rule{
+	noAfter, fewWorkers, fewAddresses,
+	apartWithinTree, noReservations, ownUser, noGroup, noEnvFile, noEnvInherit, noWatchFiles, noCapabilities, inheritedUlimits,
+	defaultWeights, noLogSettings, noPrivilegedHook, shortStop, longIntervals, noCheckOfAPI, unprivilegedPorts,
+}
+
+// orderedRules returns each rule once, in the order in which the rules are checked.
+func orderedRules() []*rule {
+	rules := slices.Clone(firstRules)
+	for _, f := range All {
+		if !slices.Contains(rules, f.scoped) {
+			rules = append(rules, f.scoped)
+		}
+	}
+	return rules
+}
+
+// CheckFile returns why the caller may not apply a tree file, or nil.
+func (c ScopedCaller) CheckFile(file *tree.Spec) *Refusal {
+	return c.checkRules(orderedRules(), file)
+}
+
+// CheckProgramRights is like CheckFile, but only refuses a file in which a program gets more than its user has.
+func (c ScopedCaller) CheckProgramRights(file *tree.Spec) *Refusal {
+	return c.checkRules(slices.DeleteFunc(orderedRules(), func(r *rule) bool { return r.notForProgram }), file)
+}
+
+func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) *Refusal {
+	for path, child := range workersIn(file.Name, file.Children) {
+		w := scopedWorker{Program: child.Program, placement: child.Placement, tree: file.Name, caller: c}
+		for _, rule := range rules {
+			if rule.checkWorker == nil {
+				continue
+			}
+			if why := rule.checkWorker(w); why != "" {
+				return &Refusal{path, why}
+			}
+		}
+	}
+	for _, rule := range rules {
+		if rule.checkTree == nil {
+			continue
+		}
+		if why := rule.checkTree(file); why != "" {
+			return &Refusal{file.Name, why}
+		}
+	}
+	return nil
+}
