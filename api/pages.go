@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"encoding/json"
 	"net/http"
 	"net/url"
 	"slices"
@@ -159,7 +160,8 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 	}
 	if err == nil {
 		ask := Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(credential))}
-		_, err = s.askAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, ask)
+		body, _ := json.Marshal(ask) // a plain struct
+		_, err = s.askAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, body)
 	}
 	if err != nil {
 		web.Refuse(w, r, notLetIn(r, forbidden("%v", err)))

@@ -9,10 +9,10 @@ import (
 	"net/url"
 	"regexp"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/usage"
 )
 
@@ -64,22 +64,12 @@ func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLin
 }
 
 func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
-	reason := ""
-	if verb := strings.TrimSuffix(o.Operation, "-node"); explains[verb] {
-		reason, o.Why = o.Why, ""
+	request := action.Request{Operation: o.Operation, Target: o.Target, To: o.To, For: o.For, Size: o.Size, Group: o.Group}
+	if action.Find(o.Operation).TakesReason {
+		request.Why = o.Why
+		o.Why = "" // or o.By would record it a second time
 	}
-	route, node := "/v1/"+strings.Replace(o.Operation, "rollout-", "rollout/", 1), "/v1/nodes/"+url.PathEscape(o.Target)
-	var ask any = Ask{Path: o.Target, To: o.To, Group: o.Group, Why: reason}
-	switch o.Operation {
-	case "scale":
-		ask = Scale{Path: o.Target, Size: o.Size}
-	case "drain", "undrain":
-		route, ask = node+"/"+o.Operation, nil
-	case "pause-node":
-		route, ask = node+"/pause", PauseNode{For: o.For, Why: reason}
-	case "resume-node":
-		route, ask = node+"/resume", ResumeNode{Why: reason}
-	}
+	route, ask := request.Encode()
 	if len(o.Key) > maxKey {
 		return "", badRequest("cannot use a key of more than %d characters", maxKey)
 	}
@@ -93,15 +83,17 @@ func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
 }
 
 // askAPI serves a request as if the caller of ctx had sent it, so its route decides what they may do.
-func (s *Server) askAPI(ctx context.Context, method, uri string, h http.Header, ask any) (body []byte, err error) {
+func (s *Server) askAPI(ctx context.Context, method, uri string, h http.Header, ask []byte) (body []byte, err error) {
 	r, err := http.NewRequestWithContext(ctx, method, uri, nil)
 	if err != nil {
 		return nil, err
 	}
 	j := &job{kind: s.kind(r), r: r}
-	if r.Header, j.stale = h, stale(r, j.kind); ask != nil {
+	r.Header = h
+	j.stale = stale(r, j.kind)
+	if ask != nil {
 		h.Set("Content-Type", "application/json")
-		j.body, _ = json.Marshal(ask) // plain structs
+		j.body = ask
 	}
 	if j.kind == write {
 		j.name()

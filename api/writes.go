@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -121,7 +122,17 @@ func (s *Server) deleteTree(ctx context.Context, in *treeInput) (*answer[Done], 
 }
 
 // explains lists the verbs that accept a reason.
-var explains = map[string]bool{"pause": true, "resume": true, "reset": true}
+var explains = verbsWithReason()
+
+func verbsWithReason() map[string]bool {
+	verbs := make(map[string]bool)
+	for _, name := range action.Names() {
+		if op := action.Find(name); op.TakesReason && op.Route == "/v1/"+name {
+			verbs[name] = true
+		}
+	}
+	return verbs
+}
 
 type verbInput struct {
 	Written
@@ -129,14 +140,14 @@ type verbInput struct {
 }
 
 func (s *Server) verb(ctx context.Context, verb string, in *verbInput) (*answer[Done], error) {
-	if in.Body.To != "" && verb != "move" {
+	operation := action.Find(verb)
+	if in.Body.To != "" && operation.Argument != action.To {
 		return nil, badRequest("only move takes a node to go to, not %s", verb)
 	}
 	if in.Body.Why != "" && !explains[verb] {
 		return nil, badRequest("only %s takes a reason, not %s", strings.Join(sortedKeys(explains), ", "), verb)
 	}
-	alone := verb == "restart" || verb == "move"
-	if in.Body.Group && !alone {
+	if in.Body.Group && !operation.TakesGroup {
 		return nil, badRequest("only restart and move take a group along, not %s", verb)
 	}
 	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: verb, Path: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group}}
@@ -145,7 +156,7 @@ func (s *Server) verb(ctx context.Context, verb string, in *verbInput) (*answer[
 		return s.submitted(ctx, in.Written, cmd, func(r fsm.Result) string { return s.grouped(r, what) })
 	}
 	done, err := s.submit(ctx, in.Written, cmd, what)
-	if err == nil && alone {
+	if err == nil && operation.TakesGroup {
 		done.Body.Siblings = s.siblings(in.Body.Path)
 	}
 	return done, err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/internal/cmdline"
 )
 
@@ -16,10 +17,7 @@ import (
 var ErrAction = errors.New("invalid action")
 
 // Operations are those that an Action can have.
-var Operations = []string{
-	"start", "stop", "restart", "move", "pause", "resume", "reset", "scale", "drain", "undrain", "pause-node", "resume-node",
-	"rollout-pause", "rollout-resume", "rollout-revert",
-}
+var Operations = action.Names()
 
 // Action is something that an operator does to a child, a tree or a node.
 type Action struct {
@@ -45,7 +43,7 @@ func (a Action) CommandLine() string {
 	}
 	var flags []string
 	switch {
-	case a.Operation == "scale":
+	case action.Find(a.Operation).Argument == action.Size:
 		args = append(args, strconv.Itoa(a.Size))
 	case a.To != "":
 		flags = append(flags, "--to="+a.To)
@@ -62,16 +60,16 @@ func (a Action) CommandLine() string {
 
 // misplaced returns a field that the operation does not take; empty if there is none.
 func (a Action) misplaced() string {
-	switch op := a.Operation; {
-	case a.To != "" && op != "move":
+	switch op := action.Find(a.Operation); {
+	case a.To != "" && op.Argument != action.To:
 		return "to"
-	case a.Group && op != "move" && op != "restart":
+	case a.Group && !op.TakesGroup:
 		return "group"
-	case a.Size != 0 && op != "scale":
+	case a.Size != 0 && op.Argument != action.Size:
 		return "size"
-	case a.Version != 0 && op != "rollout-revert":
+	case a.Version != 0 && op.Argument != action.Version:
 		return "version"
-	case a.For != "" && op != "pause-node":
+	case a.For != "" && op.Argument != action.For:
 		return "for"
 	}
 	return ""
@@ -99,7 +97,7 @@ func (a Action) Command(v fsm.View) (fsm.Command, error) {
 	case "resume-node":
 		return fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: a.Target}}, nil
 	case "pause-node":
-		long, err := time.ParseDuration(cmp.Or(a.For, "1h"))
+		long, err := time.ParseDuration(cmp.Or(a.For, action.DefaultFor))
 		if err != nil || long <= 0 {
 			return fsm.Command{}, fmt.Errorf("%w: %q is not a valid time for a pause; write 30m or 2h", ErrAction, a.For)
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -24,12 +25,6 @@ const (
 	// A dialog names so many rounds of a dry run, and so many children of each.
 	shownRounds, shownSteps = 12, 3
 )
-
-// operations are all that the dashboard does. What cannot be taken back is left to the command line.
-var operations = []string{
-	"start", "stop", "restart", "move", "pause", "resume", "reset", "scale",
-	"drain", "undrain", "pause-node", "resume-node", "rollout-pause", "rollout-resume", "rollout-revert",
-}
 
 func actionURL(operation, target string) string {
 	return withQuery(actionPath+operation, "target", target)
@@ -49,6 +44,9 @@ type dialog struct {
 // Typed: the number of children that stop has to be typed.
 func (q dialog) Typed() bool { return q.Preview.Stops > typedAbove }
 
+// Argument is what the form asks for besides the reason.
+func (q dialog) Argument() action.Argument { return action.Find(q.Operation).Argument }
+
 // Back is the page of the target.
 func (q dialog) Back() string {
 	if q.OnNode() {
@@ -63,8 +61,8 @@ func (d *Dashboard) prepare(w http.ResponseWriter, r *http.Request, who Viewer, 
 	m := d.source.Moment()
 	no := Refusal{Status: http.StatusForbidden, Headline: "This cannot be done here", Text: whyNoActions(who, m)}
 	switch only := who.Rights.Tree; {
-	case !slices.Contains(operations, operation) || q.Target == "":
-		no.Status, no.Text = http.StatusNotFound, "An action has a target, and is one of "+strings.Join(operations, ", ")
+	case !slices.Contains(action.Names(), operation) || q.Target == "":
+		no.Status, no.Text = http.StatusNotFound, "An action has a target, and is one of "+strings.Join(action.Names(), ", ")
 	case only != "" && (q.OnNode() || !under(only, q.Target)):
 		no.Text = "Your rights are for the tree " + only
 	}
@@ -92,22 +90,23 @@ func (d *Dashboard) prepare(w http.ResponseWriter, r *http.Request, who Viewer, 
 // addChoices fills in what the fields of the form offer.
 func (q *dialog) addChoices(v fsm.View) {
 	t := v.Tree(tree.TreeName(q.Target))
+	op := action.Find(q.Operation)
 	switch {
-	case q.Operation == "pause-node":
-		q.For = cmp.Or(q.For, "1h")
+	case op.Argument == action.For:
+		q.For = cmp.Or(q.For, action.DefaultFor)
 	case t == nil:
-	case q.Operation == "scale":
+	case op.Argument == action.Size:
 		if pool, ok := t.Find(q.Target); ok {
 			q.Size = pool.Len()
 		}
-	case q.Operation == "move":
+	case op.Argument == action.To:
 		for _, n := range v.Nodes() {
 			if n.Eligible() && n.ID != v.Where()[q.Target] {
 				q.Nodes = append(q.Nodes, n.Name)
 			}
 		}
-		fallthrough
-	case q.Operation == "restart":
+	}
+	if op.TakesGroup && t != nil {
 		q.Siblings = len(t.Siblings(q.Target))
 	}
 }

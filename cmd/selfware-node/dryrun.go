@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/view"
 )
 
@@ -30,16 +31,16 @@ func addDryRuns(commands []*cli.Command, prefix string) {
 
 func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 	a := view.Action{Operation: operation, Target: c.Args().First(), Group: c.Bool("group")}
-	switch {
+	switch argument := action.Find(operation).Argument; {
 	case c.Bool("outdated"):
 		return usagef("cannot use --dry-run and --outdated at once")
-	case operation == "move":
+	case argument == action.To:
 		a.To = c.String("to")
-	case operation == "pause-node":
+	case argument == action.For:
 		a.For = c.Duration("for").String()
-	case operation == "scale":
+	case argument == action.Size:
 		a.Size, err = poolSize(c)
-	case operation == "rollout-revert":
+	case argument == action.Version:
 		a.Version, err = revertVersion(c)
 	}
 	if err != nil {

@@ -1,14 +1,13 @@
 package top
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -111,33 +110,12 @@ func ask(ctx context.Context, cfg Config, d dialog) (o outcome) {
 }
 
 func carryOut(ctx context.Context, cl *client.Client, a view.Action, by, why string) (api.Done, error) {
-	switch cl = cl.As(by); a.Operation {
-	case "pause":
-		return cl.Pause(ctx, a.Target, why)
-	case "resume":
-		return cl.Resume(ctx, a.Target, why)
-	case "reset":
-		return cl.Reset(ctx, a.Target, why)
-	case "resume-node":
-		return cl.ResumeNode(ctx, a.Target, why)
-	case "pause-node":
-		long, _ := time.ParseDuration(cmp.Or(a.For, "1h")) // the dry run has checked it
-		return cl.PauseNode(ctx, a.Target, long, why)
+	r := action.Request{Operation: a.Operation, Target: a.Target, To: a.To, For: a.For, Size: a.Size, Group: a.Group}
+	switch {
+	case action.Find(a.Operation).TakesReason:
+		r.Why = why
+	case why != "":
+		by += ": " + why
 	}
-	if why != "" { // the others have no place for it but the author
-		cl = cl.As(by + ": " + why)
-	}
-	switch verb, rollout := strings.CutPrefix(a.Operation, "rollout-"); {
-	case rollout:
-		return cl.Rollout(ctx, tree.RolloutVerb(verb), a.Target)
-	case verb == "scale":
-		return cl.Scale(ctx, a.Target, a.Size)
-	case verb == "drain":
-		return cl.Drain(ctx, a.Target)
-	case verb == "undrain":
-		return cl.Undrain(ctx, a.Target)
-	case a.Group:
-		return cl.VerbGroup(ctx, verb, a.Target, a.To)
-	}
-	return cl.Verb(ctx, a.Operation, a.Target, a.To)
+	return action.Send(ctx, cl.As(by), r)
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/view"
 )
 
@@ -62,7 +63,7 @@ func (m *model) openMenu() {
 
 // prompt asks for the argument of an action; it is empty if there is none.
 func prompt(a view.Action) string {
-	return map[string]string{"move": "To node (empty for any): ", "scale": "Number of instances: ", "pause-node": "For how long (empty for 1h): "}[a.Operation]
+	return action.Find(a.Operation).Argument.Prompt()
 }
 
 // title is the command without an argument that is still to be entered.
@@ -139,12 +140,12 @@ func (m *model) enter(d *dialog, last bool) {
 }
 
 func (d *dialog) takeArgument(text string) {
-	switch d.action.Operation {
-	case "move":
+	switch action.Find(d.action.Operation).Argument {
+	case action.To:
 		d.action.To = text
-	case "pause-node":
+	case action.For:
 		d.action.For = text
-	case "scale":
+	case action.Size:
 		var err error
 		if d.action.Size, err = strconv.Atoi(text); err != nil || d.action.Size < 0 {
 			d.notice = "The number of instances is a whole number from 0 on."
