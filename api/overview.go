@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/childreport"
 	"github.com/selfware/selfware/view"
 )
 
@@ -146,13 +147,7 @@ func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
 		}
 		for _, c := range u.Children {
-			child := view.ChildReport{
-				Path: c.Path, Memory: c.Memory, MemoryLimit: c.MemoryLimit, Processes: int64(c.Tasks), ProcessLimit: int64(c.TaskLimit), NotEnforced: c.NotEnforced,
-			}
-			if c.NoLongerReady() {
-				child.NotReady, child.NotReadyFor = c.NotReady, max(0, u.At.Sub(c.ReadyUntil))
-			}
-			r.Children = append(r.Children, child)
+			r.Children = append(r.Children, childreport.ForView(c, u.At))
 		}
 		all[u.ID] = r
 	}

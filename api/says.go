@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/internal/childreport"
 )
 
 // This file serves what children report about themselves, and the results of their health
@@ -65,18 +65,20 @@ func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], erro
 	list := []Says{}
 	if s.cfg.Live != nil {
 		for _, p := range s.cfg.Live() {
-			if one := s.saying(p); (in.Path == "" || p.Name == in.Path) && in.shows(p.Name) && one.Status+one.Health+one.NotReady+one.NotEnforced+one.Hooks != "" {
-				list = append(list, one)
+			r := childreport.FromProcess(p)
+			if (in.Path == "" || r.Path == in.Path) && in.shows(r.Path) && r.HasText() {
+				list = append(list, saysOf(r, s.cfg.Self.Name))
 			}
 		}
 	}
 	return &answer[[]Says]{s.index(), list}, nil
 }
 
-func (s *Server) saying(p runner.Process) Says {
+// saysOf returns a report in the form of the API.
+func saysOf(r childreport.Report, node string) Says {
 	return Says{
-		Path: p.Name, Node: s.cfg.Self.Name, PID: p.PID, Status: p.Status, NotReady: p.Unready, NotEnforced: p.Unenforced,
-		Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks,
+		Path: r.Path, Node: node, PID: r.PID, Status: r.Status, NotReady: r.NotReady, NotEnforced: r.NotEnforced,
+		Health: r.Health, Severity: r.Severity, Reason: r.Reason, Hooks: r.Hooks,
 	}
 }
 

@@ -18,16 +18,6 @@ const (
 	settleTime = 10 * time.Second
 )
 
-// Run is a child that runs.
-type Run struct {
-	Path        string
-	PID         int
-	Started     time.Time
-	NotEnforced string
-	NotReady    string
-	ReadyUntil  time.Time
-}
-
 // Meter measures one node. It is safe for concurrent use.
 type Meter struct {
 	// Writes must be told of the writes to the raft log.
@@ -87,7 +77,7 @@ func (m *Meter) measure(now time.Time) {
 		}
 		// In /proc the time of an orphan is lost with it, but a counter must not fall.
 		c.CPUSeconds = max(c.CPUSeconds, before)
-		c.NotEnforced, c.NotReady, c.ReadyUntil = r.NotEnforced, r.NotReady, r.ReadyUntil
+		c.copyFacts(r)
 		c.CPU = (c.CPUSeconds - before) / max(now.Sub(since).Seconds(), 0.1)
 		c.MemoryPeak = max(c.MemoryPeak, c.Memory)
 		next.Children, cgroups = append(next.Children, c), append(cgroups, cgroup)

@@ -41,6 +41,23 @@ type ChildUsage struct {
 	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
 }
 
+// Run is a child that runs.
+type Run struct {
+	Path        string
+	PID         int
+	Started     time.Time
+	NotEnforced string
+	NotReady    string
+	ReadyUntil  time.Time
+}
+
+// copyFacts copies what the node knows about the run without measuring it.
+func (c *ChildUsage) copyFacts(r Run) {
+	c.NotEnforced = r.NotEnforced
+	c.NotReady = r.NotReady
+	c.ReadyUntil = r.ReadyUntil
+}
+
 // Fullness is the larger of the shares that it uses of its limits of memory and tasks.
 func (c *ChildUsage) Fullness() (share float64) {
 	if c.MemoryLimit > 0 {

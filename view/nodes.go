@@ -35,9 +35,7 @@ func (s *survey) node(n *fsm.Node) {
 		if !within(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
 			continue
 		}
-		if s.limits(n, c); c.NotReady != "" {
-			s.unready[c.Path] = c
-		}
+		s.addChildReport(n, c)
 	}
 	if how := s.r.Differed[n.ID]; how != "" && s.r.Undecided == "" {
 		s.find(ReplicasDiffer, n.ID, Watch, 0, func(f *finding) {
@@ -144,34 +142,6 @@ func (s *survey) ports(n *fsm.Node) {
 			f.Headline += " and " + count(f.subjects-1, "other node", "other nodes")
 		}
 	}
-}
-
-func (s *survey) limits(n *fsm.Node, c ChildReport) {
-	if c.NotEnforced != "" {
-		f := s.find(LimitNotEnforced, n.ID, Watch, 0, func(f *finding) {
-			f.Node, f.Cause = n.ID, c.Path+": "+c.NotEnforced
-			f.advise(advise("See what it lacks, on "+n.Name, "doctor"))
-		})
-		f.Affects = append(f.Affects, c.Path)
-		f.Headline = n.Name + " does not enforce the limits of " + count(len(f.Affects), "child", "children")
-	}
-	var of, uses string
-	switch {
-	case c.MemoryLimit > 0 && c.Memory*100/c.MemoryLimit >= nearLimit:
-		of, uses = "memory", fmt.Sprintf("%d of %d MiB, and is killed beyond that", c.Memory>>20, c.MemoryLimit>>20)
-	case c.ProcessLimit > 0 && c.Processes*100/c.ProcessLimit >= nearLimit:
-		of, uses = "processes", fmt.Sprintf("%d of %d processes and threads", c.Processes, c.ProcessLimit)
-	default:
-		return
-	}
-	name := tree.TreeName(c.Path)
-	pool := cmp.Or(s.v.Tree(name).Kin(c.Path), c.Path)
-	f := s.find(NearLimit, pool, Watch, 0, func(f *finding) {
-		f.Path, f.Node, f.Cause = pool, n.ID, c.Path+" uses "+uses
-		f.does, f.do = "is near its limit of "+of, "are near their limit of "+of
-		f.advise(editTree("Raise limits."+of, name), offer("Restart "+c.Path, "restart", c.Path))
-	})
-	f.has(c.Path).Affects = append(f.Affects, c.Path)
 }
 
 func editTree(what, name string) Remedy {
