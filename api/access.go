@@ -84,9 +84,7 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], err
 
 func (s *Server) now() (now time.Duration) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { now = v.Clock() })
-	if s.cfg.Now != nil {
-		now = max(now, s.cfg.Now())
-	}
+	now = max(now, s.cfg.Now())
 	return now
 }
 

@@ -73,7 +73,7 @@ func isForwarded(r *http.Request) bool {
 // grant. If wait is true and there is no leader, it waits for one.
 func (s *Server) rightsOnArrival(r *http.Request, need rule, wait bool) (access.Rights, error) {
 	ctx, c := r.Context(), callerOf(r.Context())
-	blind := (s.cfg.Worker || s.hasKeys()) && !s.hasCopy() // the API may be closed, and the grants are elsewhere
+	blind := (s.cfg.Worker || s.cfg.HasKeys()) && !s.hasCopy() // the API may be closed, and the grants are elsewhere
 	answeredHere := need.kind == local || need.kind == tunnel
 	switch {
 	case isLocalRoot(c):
@@ -97,7 +97,7 @@ func (s *Server) rightsOnArrival(r *http.Request, need rule, wait bool) (access.
 func (s *Server) presumedRights(ctx context.Context, blind bool) (access.Rights, error) {
 	if !blind {
 		rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine())
-		replicaBehind := rights.Open && s.hasKeys() && !s.cfg.Cluster.Leads() // as just after a start
+		replicaBehind := rights.Open && s.cfg.HasKeys() && !s.cfg.Cluster.Leads() // as just after a start
 		if !replicaBehind {
 			return rights, err
 		}

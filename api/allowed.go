@@ -83,7 +83,7 @@ func (s *Server) rights(r *http.Request, k kind) (rights access.Rights, err erro
 		k = local
 	}
 	switch {
-	case k == local && s.hasKeys() && !s.hasCopy():
+	case k == local && s.cfg.HasKeys() && !s.hasCopy():
 		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
 			return access.Of(nil, c, 0)
 		}
@@ -95,8 +95,6 @@ func (s *Server) rights(r *http.Request, k kind) (rights access.Rights, err erro
 	}
 	return rights, cluster.ErrNotLeader
 }
-
-func (s *Server) hasKeys() bool { return s.cfg.HasKeys != nil && s.cfg.HasKeys() }
 
 // decidedRights reads what the leader has decided for a request that it refers to another node.
 func decidedRights(header string) (rights access.Rights) {
@@ -127,9 +125,7 @@ func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights acces
 	if !a.Closed {
 		return access.Rights{Role: access.Admin, Open: true}, false, nil
 	}
-	if s.cfg.Now != nil {
-		now = max(now, s.cfg.Now())
-	}
+	now = max(now, s.cfg.Now())
 	rights, err = access.Of(a.Grants, callerOf(ctx), now)
 	return rights, rights.Granted && unnoted(a.Grants, rights.Name, now), err
 }

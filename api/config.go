@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/runner/logs"
 )
@@ -156,4 +158,42 @@ func (c Config) Validate() error {
 		errs = append(errs, errors.New("cannot make an API with a negative limit"))
 	}
 	return errors.Join(errs...)
+}
+
+// setDefaults fills in what is optional, so that the server can call these functions without a check.
+//
+// Reload, LastKnown, Certificate and Usage stay nil, as do Doctor and the interfaces: without them the server takes
+// another path, which no default value can stand for.
+func (c *Config) setDefaults() {
+	c.HoldFor = cmp.Or(c.HoldFor, 10*time.Second)
+	c.MaxStreams = cmp.Or(c.MaxStreams, 256)
+	if c.Logger == nil {
+		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	defaultToZero(&c.Live)
+	defaultToZero(&c.Suspects)
+	defaultToZero(&c.Now)
+	defaultToZero(&c.Unheard)
+	defaultToZero(&c.Differed)
+	defaultToZero(&c.NoMajority)
+	defaultToZero(&c.MoreHosts)
+	defaultToZero(&c.HasKeys)
+	if c.Ages == nil {
+		c.Ages = func() (entry, leader time.Duration) { return 0, 0 }
+	}
+	if c.Metrics == nil {
+		c.Metrics = func(*metrics.Writer) {}
+	}
+	if c.SetSecret == nil {
+		c.SetSecret = func(context.Context, fsm.Command, string, []byte) (fsm.Result, error) {
+			return fsm.Result{}, badRequest("this node cannot encrypt secrets")
+		}
+	}
+}
+
+// defaultToZero replaces a nil function with a function that returns the zero value.
+func defaultToZero[T any](f *func() T) {
+	if *f == nil {
+		*f = func() (zero T) { return zero }
+	}
 }

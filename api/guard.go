@@ -53,7 +53,7 @@ func (s *Server) knownHost(hostport string) bool {
 	}
 	host = strings.ToLower(strings.TrimSuffix(host, "."))
 	is := func(name string) bool { return strings.EqualFold(strings.TrimSuffix(name, "."), host) }
-	return s.hosts[host] || s.cfg.MoreHosts != nil && slices.ContainsFunc(s.cfg.MoreHosts(), is)
+	return s.hosts[host] || slices.ContainsFunc(s.cfg.MoreHosts(), is)
 }
 
 func sameOrigin(origin, host string) bool {

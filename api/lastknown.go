@@ -29,10 +29,8 @@ func (s *Server) known(in Asked) *known {
 		return nil
 	}
 	k := &known{LastKnown: s.cfg.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int)}
-	if s.cfg.Live != nil {
-		for _, p := range s.cfg.Live() {
-			k.pids[p.Name] = p.PID
-		}
+	for _, p := range s.cfg.Live() {
+		k.pids[p.Name] = p.PID
 	}
 	return k
 }

@@ -14,9 +14,7 @@ func (s *Server) writeNode(w *metrics.Writer) {
 	w.Put(metrics.BuildInfo, 1, s.cfg.Version)
 	w.Flag(metrics.LeaderKnown, leader != "")
 	w.Flag(metrics.Leads, s.cfg.Cluster.Leads())
-	if s.cfg.Metrics != nil {
-		s.cfg.Metrics(w)
-	}
+	s.cfg.Metrics(w)
 	for k, name := range []string{local: "local", read: "read", write: "write"} {
 		w.Histogram(metrics.APIRequest, &s.requestTimes[k], name)
 	}

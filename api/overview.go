@@ -105,7 +105,7 @@ func (s *Server) overview(only string, figures []NodeUsage) view.Overview {
 // ClusterTime returns the cluster time. A node that does not lead counts on from the last entry.
 func (s *Server) ClusterTime() time.Duration {
 	now := s.now()
-	if s.cfg.Ages != nil && !s.cfg.Cluster.Leads() {
+	if !s.cfg.Cluster.Leads() {
 		entry, _ := s.cfg.Ages()
 		now += entry
 	}
@@ -119,10 +119,8 @@ func (s *Server) reports(k *known) view.Reports {
 	for id := range f.suspects {
 		r.Silent[id] = id != f.leader
 	}
-	if s.cfg.Unheard != nil {
-		for _, id := range s.cfg.Unheard() {
-			r.Silent[id] = true
-		}
+	for _, id := range s.cfg.Unheard() {
+		r.Silent[id] = true
 	}
 	for _, id := range sortedKeys(f.peers) {
 		if f.peers[id].Voter {
@@ -130,9 +128,7 @@ func (s *Server) reports(k *known) view.Reports {
 			r.Silent[id] = r.Silent[id] || k != nil && !k.Alive[id]
 		}
 	}
-	if s.cfg.Ages != nil {
-		_, r.Age = s.cfg.Ages()
-	}
+	_, r.Age = s.cfg.Ages()
 	if k != nil && r.Age == 0 && !k.AsOf.IsZero() {
 		r.Age = max(0, time.Since(k.AsOf))
 	}

@@ -65,7 +65,7 @@ func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 	rights, err := judge()
 	c := callerOf(ctx)
 	// A node with keys sees an open API only until it has replayed its log.
-	replaying := rights.Open && s.hasKeys() && !isLocalRoot(c)
+	replaying := rights.Open && s.cfg.HasKeys() && !isLocalRoot(c)
 	switch {
 	case err != nil, !replaying && !(rights.Granted && isRemote(c)):
 		return rights, err
@@ -93,7 +93,7 @@ func (s *Server) replicaIsRecent(ctx context.Context) bool {
 	switch {
 	case age < trustWithoutLeader:
 		return true
-	case behind, s.cfg.Ages == nil, time.Since(s.recency.started) < trustWithoutLeader:
+	case behind, time.Since(s.recency.started) < trustWithoutLeader:
 		return false
 	}
 	// Comparisons are only made on demand, so there may have been none before an election began.

@@ -63,12 +63,10 @@ func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], erro
 		}
 	}
 	list := []Says{}
-	if s.cfg.Live != nil {
-		for _, p := range s.cfg.Live() {
-			r := childreport.FromProcess(p)
-			if (in.Path == "" || r.Path == in.Path) && in.shows(r.Path) && r.HasText() {
-				list = append(list, saysOf(r, s.cfg.Self.Name))
-			}
+	for _, p := range s.cfg.Live() {
+		r := childreport.FromProcess(p)
+		if (in.Path == "" || r.Path == in.Path) && in.shows(r.Path) && r.HasText() {
+			list = append(list, saysOf(r, s.cfg.Self.Name))
 		}
 	}
 	return &answer[[]Says]{s.index(), list}, nil

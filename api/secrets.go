@@ -56,9 +56,6 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 }
 
 func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done], error) {
-	if s.cfg.SetSecret == nil {
-		return nil, badRequest("this node cannot encrypt secrets")
-	}
 	r, err := s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.author(ctx)}, in.Name, in.RawBody)
 	if err != nil {
 		return nil, err

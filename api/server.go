@@ -58,11 +58,7 @@ func New(cfg Config) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	cfg.HoldFor = cmp.Or(cfg.HoldFor, 10*time.Second)
-	cfg.MaxStreams = cmp.Or(cfg.MaxStreams, 256)
+	cfg.setDefaults()
 	s := &Server{
 		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]rule),
 		fromClients: newShares(cfg.MaxStreams), fromNodes: newShares(cfg.MaxStreams), fromRoot: newAdminShare(cfg.MaxStreams),

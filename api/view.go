@@ -43,16 +43,10 @@ func (s *Server) gather() facts {
 	for _, p := range s.cfg.Peers() {
 		f.peers[p.ID] = p
 	}
-	if s.cfg.Suspects != nil {
-		f.suspects = s.cfg.Suspects()
-	}
-	if s.cfg.Differed != nil {
-		f.differed = s.cfg.Differed()
-	}
-	if s.cfg.NoMajority != nil {
-		if err := s.cfg.NoMajority(); err != nil {
-			f.halted = err.Error()
-		}
+	f.suspects = s.cfg.Suspects()
+	f.differed = s.cfg.Differed()
+	if err := s.cfg.NoMajority(); err != nil {
+		f.halted = err.Error()
 	}
 	m := s.cfg.Cluster.Machine()
 	sum, _ := m.Sum()
