@@ -67,7 +67,7 @@ func (p *picture) ca() (text string) {
 func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], error) {
 	return look(ctx, s, *in, func(p *picture) (Grants, error) {
 		a := p.v.Access()
-		all := Grants{Closed: a.Closed, CA: p.ca(), Addresses: p.addresses(), Grants: []GrantStatus{}, Strangers: s.strangers.all()}
+		all := Grants{Closed: a.Closed, CA: p.ca(), Addresses: p.addresses(), Grants: []GrantStatus{}, Strangers: s.auth.strangers.all()}
 		for _, g := range a.Grants {
 			st := GrantStatus{
 				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Local: g.Local, From: g.From, By: g.By,

@@ -55,7 +55,7 @@ func (s *Server) shareFor(r *http.Request, from shares, rights access.Rights, er
 	case err != nil:
 		return from.anonymous
 	case isLocalRoot(callerOf(r.Context())) && !isForwarded(r):
-		return s.fromRoot
+		return s.capacity.fromRoot
 	}
 	return from.pick(rights)
 }
@@ -132,7 +132,7 @@ func (s *Server) waitForRights(ctx context.Context, wait bool) (access.Rights, e
 
 // queryRights is rightsNow for at most maxRightsQueries callers at once.
 func (s *Server) queryRights(ctx context.Context) (access.Rights, error) {
-	release, err := acquire(ctx, s.rightsQueries)
+	release, err := acquire(ctx, s.capacity.rightsQueries)
 	if err != nil {
 		return access.Rights{}, err
 	}

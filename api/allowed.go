@@ -20,6 +20,14 @@ import (
 // This file decides who may do what. The node that answers a request decides, by what the replicated
 // state says at that moment. Each node that the request passes has checked it before (admit.go).
 
+// authState is the part of Server that checks callers.
+type authState struct {
+	recency    recency
+	failures   failures
+	strangers  strangers
+	usedGrants chan string // names of grants whose use is still to be recorded
+}
+
 // visit is what a handler knows of its request.
 type visit struct {
 	// here: what this very node has is asked for.
@@ -41,7 +49,7 @@ func (s *Server) allowed(r *http.Request, need rule) (access.Rights, *Problem) {
 	}
 	rights, err := s.rights(r, need.kind)
 	if rights.Open {
-		s.strangers.note(r, callerOf(r.Context()))
+		s.auth.strangers.note(r, callerOf(r.Context()))
 	}
 	return rights, s.checkRights(r, need, rights, err)
 }
@@ -109,7 +117,7 @@ func (s *Server) judge(ctx context.Context, m *fsm.Machine) (access.Rights, erro
 	rights, noteUse, err := s.lookUpRights(ctx, m)
 	if noteUse && s.cfg.Cluster.Leads() {
 		select {
-		case s.used <- rights.Name:
+		case s.auth.usedGrants <- rights.Name:
 		default: // the next request tries again
 		}
 	}
@@ -141,7 +149,7 @@ func unnoted(grants []access.Grant, name string, now time.Duration) bool {
 func (s *Server) noteUses() {
 	for {
 		select {
-		case name := <-s.used:
+		case name := <-s.auth.usedGrants:
 			var grants []access.Grant
 			s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
 			if !unnoted(grants, name, s.now()) {
@@ -160,7 +168,7 @@ func (s *Server) noteUses() {
 // wrong answers a credential that does not count. Few of them are logged, and an address that sends many
 // gets another answer.
 func (s *Server) wrong(c access.Caller, rights access.Rights, why error) *Problem {
-	if !s.failures.allow(c.Address, time.Now()) {
+	if !s.auth.failures.allow(c.Address, time.Now()) {
 		metrics.LimitCredentials.Reached()
 		return newProblem(http.StatusTooManyRequests, CodeBusy, "too many credentials from this address were wrong: wait a second")
 	}
@@ -244,7 +252,7 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 	if id == "" || id == s.cfg.Self.ID {
 		return rights, 0, cluster.ErrNotLeader
 	}
-	s.addrs.Store(id, addr)
+	s.otherNodes.addrs.Store(id, addr)
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
@@ -258,7 +266,7 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 	if err != nil {
 		return rights, 0, err
 	}
-	res, err := s.transport.RoundTrip(r)
+	res, err := s.otherNodes.transport.RoundTrip(r)
 	if err != nil {
 		return rights, 0, s.unreachable(id, err)
 	}

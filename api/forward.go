@@ -234,7 +234,7 @@ func pass(w http.ResponseWriter, status int, from http.Header) {
 // forward sends a request to another node and passes its answer on.
 func (s *Server) forward(w http.ResponseWriter, j *job, to place) result {
 	if to.addr != "" {
-		s.addrs.Store(to.id, to.addr)
+		s.otherNodes.addrs.Store(to.id, to.addr)
 	}
 	var watch sync.WaitGroup
 	defer watch.Wait()
@@ -255,7 +255,7 @@ func (s *Server) forward(w http.ResponseWriter, j *job, to place) result {
 	if j.goTo.id == "" && j.kind.retry() {
 		watch.Go(func() { s.watchLeader(ctx, cancel, to.id, head, j.kind == follow) })
 	}
-	res, err := s.transport.RoundTrip(r)
+	res, err := s.otherNodes.transport.RoundTrip(r)
 	close(head)
 	if err != nil {
 		return s.failed(ctx, j, to, sent.Load() > 0, err)
@@ -355,7 +355,7 @@ func (s *Server) dial(ctx context.Context, _, hostport string) (net.Conn, error)
 		return nil, err
 	}
 	addr := ""
-	if v, ok := s.addrs.Load(node); ok {
+	if v, ok := s.otherNodes.addrs.Load(node); ok {
 		addr = v.(string)
 	}
 	return s.cfg.Cluster.DialHTTP(ctx, node, addr)

@@ -51,7 +51,7 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 	r = fromClient(r)
 	k := s.kind(r)
 	defer s.timeRequest(k, time.Now())
-	sh := s.admit(w, r, s.fromClients)
+	sh := s.admit(w, r, s.capacity.fromClients)
 	if sh == nil {
 		return
 	}
@@ -69,10 +69,10 @@ func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 	defer s.recover(w, r)
 	r = fromNode(r)
 	if web.Wants(r) {
-		s.admitPage(w, r, s.fromNodes)
+		s.admitPage(w, r, s.capacity.fromNodes)
 		return
 	}
-	if sh := s.admit(w, r, s.fromNodes); sh != nil {
+	if sh := s.admit(w, r, s.capacity.fromNodes); sh != nil {
 		s.serve(w, r, s.kind(r), sh, func(j *job) { s.inner.ServeHTTP(w, j.request(j.r.Context())) })
 	}
 }

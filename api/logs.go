@@ -94,8 +94,8 @@ func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse,
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		r, w := humago.Unwrap(hc)
 		if in.Follow && !isClusterAdmin(visitOf(ctx).rights) {
-			followers := s.limitedFollowers.Add(1)
-			defer s.limitedFollowers.Add(-1)
+			followers := s.capacity.limitedFollowers.Add(1)
+			defer s.capacity.limitedFollowers.Add(-1)
 			if followers > maxLimitedFollowers {
 				metrics.LimitFollowers.Reached()
 				writeProblem(w, s.problem(logs.ErrTooManyFollowers))

@@ -171,7 +171,7 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	if err := s.within(rights, asks); err != nil {
 		return view.Preview{}, err
 	}
-	done, err := s.hashing.wait(ctx)
+	done, err := s.capacity.hashing.wait(ctx)
 	if err != nil {
 		return view.Preview{}, newProblem(http.StatusServiceUnavailable, CodeBusy, "other dry runs take too long; retry in a moment")
 	}

@@ -110,7 +110,7 @@ func (s *Server) endOfLog(path, node string) (lines []LogLine) {
 	s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) {
 		if n, err := v.Node(node); err == nil && n.State == fsm.NodeAlive {
 			id = n.ID
-			s.addrs.Store(id, n.Address)
+			s.otherNodes.addrs.Store(id, n.Address)
 		}
 	})
 	switch id {
@@ -133,7 +133,7 @@ func (s *Server) endOfLogOn(ctx context.Context, id, path string) (lines []LogLi
 		return nil
 	}
 	r.Header.Set(headerHere, "true")
-	res, err := s.transport.RoundTrip(r)
+	res, err := s.otherNodes.transport.RoundTrip(r)
 	if err != nil {
 		return nil
 	}

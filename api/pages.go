@@ -40,7 +40,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(credentialCookie); err == nil && r.TLS != nil && r.Header.Get("Authorization") == "" {
 		r.Header.Set("Authorization", "Bearer "+c.Value)
 	}
-	s.admitPage(w, fromClient(r), s.fromClients)
+	s.admitPage(w, fromClient(r), s.capacity.fromClients)
 }
 
 // admitPage serves a page within the limits. A quarter of the streams is kept for the command line.

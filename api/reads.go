@@ -35,7 +35,7 @@ func lookAtAll[T any](ctx context.Context, s *Server, in Asked, see func(*pictur
 	if err := s.fresh(ctx, in); err != nil {
 		return nil, err
 	}
-	done, err := s.listing.wait(ctx)
+	done, err := s.capacity.listing.wait(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -216,7 +216,7 @@ func (s *Server) version(context.Context, *struct{}) (*answer[Version], error) {
 
 // hash encodes the whole state, so only one runs at a time.
 func (s *Server) hash(ctx context.Context, _ *struct{}) (*answer[Hash], error) {
-	done, err := s.hashing.wait(ctx)
+	done, err := s.capacity.hashing.wait(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -82,18 +82,18 @@ func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 // replicaIsRecent reports whether the replica was up to date within trustWithoutLeader.
 func (s *Server) replicaIsRecent(ctx context.Context) bool {
 	if s.cfg.Cluster.Leads() {
-		s.recency.confirm(time.Now())
+		s.auth.recency.confirm(time.Now())
 		return true
 	}
-	age, behind := s.recency.state()
+	age, behind := s.auth.recency.state()
 	if age > compareAfter {
 		s.compareWithLeader(ctx)
-		age, behind = s.recency.state()
+		age, behind = s.auth.recency.state()
 	}
 	switch {
 	case age < trustWithoutLeader:
 		return true
-	case behind, time.Since(s.recency.started) < trustWithoutLeader:
+	case behind, time.Since(s.auth.recency.started) < trustWithoutLeader:
 		return false
 	}
 	// Comparisons are only made on demand, so there may have been none before an election began.
@@ -107,15 +107,15 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 	if leader, _ := s.cfg.Cluster.Leader(); leader == "" {
 		return
 	}
-	release, err := acquire(ctx, s.recency.comparing)
+	release, err := acquire(ctx, s.auth.recency.comparing)
 	if err != nil {
 		return
 	}
 	defer release()
-	if time.Since(s.recency.compared) < comparePause {
+	if time.Since(s.auth.recency.compared) < comparePause {
 		return
 	}
-	defer func() { s.recency.compared = time.Now() }()
+	defer func() { s.auth.recency.compared = time.Now() }()
 	ctx, cancel := context.WithTimeout(s.ending, compareTimeout)
 	defer cancel()
 	asked := time.Now()
@@ -128,9 +128,9 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			s.recency.markBehind()
+			s.auth.recency.markBehind()
 			return
 		}
 	}
-	s.recency.confirm(asked)
+	s.auth.recency.confirm(asked)
 }

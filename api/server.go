@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -30,22 +29,11 @@ type Server struct {
 	inner http.Handler    // answers at this node, or says that another one should
 
 	monitoring
-	strangers strangers
-	pages     *web.Dashboard
-	overviews overviews
-	transport nodeTransport
-	addrs     sync.Map // node id -> last known address
-	// Requests of clients and of nodes have separate limits: a node that is full of requests
-	// waiting for a leader must still be able to become the leader.
-	fromClients, fromNodes shares
-	fromRoot               *share        // root on this machine; other administrators may come from anywhere
-	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
-	rightsQueries          chan struct{} // see maxRightsQueries
-	recency                recency
-	hashing, listing       turns
-	failures               failures
-	used                   chan string // names of grants whose use is to be noted
-
+	capacity     capacity
+	auth         authState
+	otherNodes   otherNodes
+	pages        *web.Dashboard
+	overviews    overviews
 	examinations examinations
 
 	ending context.Context // streams end with it
@@ -61,15 +49,17 @@ func New(cfg Config) (*Server, error) {
 	cfg.setDefaults()
 	s := &Server{
 		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]rule),
-		fromClients: newShares(cfg.MaxStreams), fromNodes: newShares(cfg.MaxStreams), fromRoot: newAdminShare(cfg.MaxStreams),
-		rightsQueries: make(chan struct{}, maxRightsQueries), recency: recency{started: time.Now(), comparing: make(chan struct{}, 1)},
-		hashing: newTurns(), listing: newTurns(), used: make(chan string, 16),
+		capacity: newCapacity(cfg.MaxStreams),
+		auth: authState{
+			recency:    recency{started: time.Now(), comparing: make(chan struct{}, 1)},
+			usedGrants: make(chan string, 16),
+		},
 	}
 	for _, name := range append([]string{"localhost", cfg.Self.Name}, cfg.Hosts...) {
 		s.hosts[strings.ToLower(name)] = true
 	}
 	s.ending, s.end = context.WithCancel(context.Background())
-	s.transport = newNodeTransport(s.dial)
+	s.otherNodes.transport = newNodeTransport(s.dial)
 	s.pages = web.New(pageSource{s})
 	s.openHuma()
 	s.routes()
@@ -130,7 +120,7 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	s.end()
 	servers.Wait()
 	s.closeConnections(tables, cancelRequests)
-	s.transport.pool.CloseIdleConnections()
+	s.otherNodes.transport.pool.CloseIdleConnections()
 	s.wg.Wait()
 	return err
 }

@@ -30,6 +30,24 @@ const (
 	maxLimitedFollowers = 192
 )
 
+// capacity is the part of Server that limits how much work runs at once.
+type capacity struct {
+	// Requests of clients and of nodes have separate limits: a node that is full of requests
+	// waiting for a leader must still be able to become the leader.
+	fromClients, fromNodes shares
+	fromRoot               *share        // root on this machine; other administrators may come from anywhere
+	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
+	rightsQueries          chan struct{} // see maxRightsQueries
+	hashing, listing       turns
+}
+
+func newCapacity(maxStreams int) capacity {
+	return capacity{
+		fromClients: newShares(maxStreams), fromNodes: newShares(maxStreams), fromRoot: newAdminShare(maxStreams),
+		rightsQueries: make(chan struct{}, maxRightsQueries), hashing: newTurns(), listing: newTurns(),
+	}
+}
+
 // shares are the shares of the three classes of callers.
 type shares struct {
 	admin     *share // the role admin for the whole cluster

@@ -5,12 +5,19 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"sync"
 	"sync/atomic"
 	"time"
 )
 
 // spareLifetime is how long a connection to another node stays open if no request has used it.
 const spareLifetime = 100 * time.Millisecond
+
+// otherNodes is the part of Server that sends requests to other nodes.
+type otherNodes struct {
+	transport nodeTransport
+	addrs     sync.Map // node id -> last known address
+}
 
 // nodeTransport sends requests to other nodes, and does not keep spare connections.
 //

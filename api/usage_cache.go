@@ -152,8 +152,8 @@ func (s *Server) getFromNode(n *fsm.Node, uri string, into any) error {
 		return err
 	}
 	r.Header.Set(headerHere, "true")
-	s.addrs.Store(n.ID, n.Address)
-	res, err := s.transport.RoundTrip(r)
+	s.otherNodes.addrs.Store(n.ID, n.Address)
+	res, err := s.otherNodes.transport.RoundTrip(r)
 	if err != nil {
 		return err
 	}
