@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,10 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/http"
+	"net/netip"
+	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -16,7 +20,7 @@ import (
 )
 
 // This file checks the rights of a caller as soon as the head of its request has arrived, before the request
-// gets a slot or any memory. The node that answers the request checks them again (allowed.go).
+// gets a slot or any memory. The node that answers the request checks them again (rights.go).
 
 // maxRightsQueries is how many new requests may ask the leader for their rights at once. Others wait.
 const maxRightsQueries = 32
@@ -175,4 +179,100 @@ func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer
 	if err := rc.Flush(); err == nil && r.Body != nil {
 		_, _ = io.CopyN(io.Discard, r.Body, MaxSnapshot)
 	}
+}
+
+// Limits of wrong credentials.
+const (
+	maxFailures    = 10 // of one address at once; then one in failureTime
+	failureTime    = time.Second
+	maxFailureFrom = 10_000 // addresses that are remembered; all others count as one
+)
+
+// failures counts wrong credentials by address. The zero value is ready.
+type failures struct {
+	mu sync.Mutex
+	// paid has, for each address, the time at which all of its failures are forgotten.
+	paid map[netip.Prefix]time.Time
+}
+
+// allow counts a failure, and reports whether there were not too many before.
+func (f *failures) allow(from netip.Addr, now time.Time) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.paid == nil {
+		f.paid = make(map[netip.Prefix]time.Time)
+	}
+	who := sourceOf(from)
+	if _, known := f.paid[who]; !known && len(f.paid) >= maxFailureFrom {
+		for other, at := range f.paid {
+			if !at.After(now) {
+				delete(f.paid, other)
+			}
+		}
+		if len(f.paid) >= maxFailureFrom {
+			who = netip.Prefix{}
+		}
+	}
+	at := f.paid[who]
+	if at.Before(now) {
+		at = now
+	}
+	if at.Sub(now) > (maxFailures-1)*failureTime {
+		return false
+	}
+	f.paid[who] = at.Add(failureTime)
+	return true
+}
+
+// maxStrangers is how many addresses a node remembers that use an open API without a credential. The one
+// that was seen longest ago gives way.
+const maxStrangers = 64
+
+// strangers are the other machines whose requests would need a credential if the API were closed. Whoever
+// wants to close it sees from them what that would end.
+type strangers struct {
+	mu   sync.Mutex
+	seen map[netip.Addr]Stranger
+}
+
+// note remembers a request, unless its caller would also be let in by a closed API.
+func (s *strangers) note(r *http.Request, c access.Caller) {
+	if c.Root || c.Account != "" || !c.Address.IsValid() {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.seen == nil {
+		s.seen = make(map[netip.Addr]Stranger)
+	}
+	one := s.seen[c.Address]
+	one.From, one.Last = c.Address.String(), time.Now()
+	if r.Method != http.MethodGet {
+		one.Changed = r.Method + " " + r.URL.Path
+	}
+	if _, known := s.seen[c.Address]; !known && len(s.seen) >= maxStrangers {
+		delete(s.seen, s.list()[0].addr())
+	}
+	s.seen[c.Address] = one
+}
+
+// list returns them, the one seen first at the beginning.
+func (s *strangers) list() []Stranger {
+	all := make([]Stranger, 0, len(s.seen))
+	for _, one := range s.seen {
+		all = append(all, one)
+	}
+	slices.SortFunc(all, func(a, b Stranger) int { return cmp.Or(a.Last.Compare(b.Last), cmp.Compare(a.From, b.From)) })
+	return all
+}
+
+func (s *strangers) all() []Stranger {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.list()
+}
+
+func (s Stranger) addr() netip.Addr {
+	a, _ := netip.ParseAddr(s.From)
+	return a
 }

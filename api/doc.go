@@ -9,7 +9,7 @@
 // notice an election.
 //
 // Errors are answered with a Problem (RFC 9457): a stable code, and a sentence that says what
-// to do. errors.go has the list. Answers contain node names, where the replicated state has
+// to do. problem.go has the list. Answers contain node names, where the replicated state has
 // node ids. The routes and their fields are in the OpenAPI 3.1 document, /openapi.json;
 // testdata/operations.txt lists them.
 //
@@ -37,10 +37,10 @@
 //
 // Each route names the role that its caller must have. If the cluster's API is closed, each node checks
 // the caller before it reserves anything for a request (admit.go). The node that answers decides by the
-// replicated state (allowed.go), and keeps a caller who may use one tree to that tree (scope.go,
+// replicated state (rights.go), and keeps a caller who may use one tree to that tree (scope.go,
 // internal/fields). The node that was asked says who the caller is (caller.go); it has no rights to lend.
 // Streams end when the rights of their caller change. A voter whose replica may be out of date refuses
-// remote callers (recency.go). If the API is open, as in clusters that an early
+// remote callers (rights.go). If the API is open, as in clusters that an early
 // version formed, everybody who reaches the port may do everything.
 //
 // # Faults
@@ -56,7 +56,7 @@
 //   - The client of a stream is too slow: its connection is closed. A stream also ends when its
 //     leader loses the leadership; package client continues with the next one.
 //   - The node stops: streams end, waiting requests get 503, others have 150 ms to finish
-//     (shutdown.go).
+//     (conns.go).
 //
 // The tests use three servers with real sockets and a log without raft. Slow clients, silence
 // and waiting are tested in simulated time.

@@ -36,3 +36,6 @@ func (n names) decisions(ds []tree.Decision) []tree.Decision {
 	}
 	return out
 }
+
+// Named returns a sentence of the state with the names of nodes in place of their ids.
+func Named(v fsm.View, sentence string) string { return namesOf(v).text(sentence) }

@@ -1,7 +1,22 @@
 package api
 
 import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/runner/logs"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // Codes of a Problem. They are stable: programs may depend on them. docs/reference/api.md has
@@ -71,4 +86,136 @@ func settles(code string) bool {
 
 func newProblem(status int, code, detail string) *Problem {
 	return &Problem{Title: http.StatusText(status), Status: status, Code: code, Detail: detail}
+}
+
+// checkFirst is the advice for requests that must not simply be sent again. For those that may
+// be, see uncertain.
+const checkFirst = "it may or may not have been done; check before you send it again"
+
+// outcomes lists how errors are answered. The first match counts.
+var outcomes = []struct {
+	err    error
+	status int
+	code   string
+	advice string
+}{
+	{cluster.ErrNotLeader, http.StatusMisdirectedRequest, CodeNoLeader, ""},
+	{cluster.ErrUncertain, http.StatusServiceUnavailable, CodeUncertain, checkFirst},
+	{cluster.ErrStopping, http.StatusServiceUnavailable, CodeUncertain, checkFirst},
+	{cluster.ErrNoMajority, http.StatusServiceUnavailable, CodeRefused, ""},
+	{cluster.ErrBusy, http.StatusServiceUnavailable, CodeBusy, "nothing was done; retry in a moment"},
+	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
+	{view.ErrAction, http.StatusBadRequest, CodeBadRequest, ""},
+	{fsm.ErrUnknownNode, http.StatusNotFound, CodeNotFound, ""},
+	{fsm.ErrUnknownTree, http.StatusNotFound, CodeNotFound, ""},
+	{fsm.ErrChanged, http.StatusPreconditionFailed, CodeConflict, "read it again before you retry"},
+	{tree.ErrUnknown, http.StatusNotFound, CodeNotFound, ""},
+	{tree.ErrRefused, http.StatusConflict, CodeRefused, ""},
+	{tree.ErrStale, http.StatusConflict, CodeConflict, "check the present state before you retry"},
+	{logs.ErrNone, http.StatusNotFound, CodeNotFound, "the child has not run there, or its files are gone"},
+	{logs.ErrTooManyFollowers, http.StatusServiceUnavailable, CodeBusy, "stop other `logs --follow` first"},
+	{context.DeadlineExceeded, http.StatusServiceUnavailable, CodeUncertain, "it took too long; " + checkFirst},
+	{context.Canceled, http.StatusServiceUnavailable, CodeUncertain, checkFirst},
+}
+
+// problem converts an error into an answer. This is the only place where that happens. Node ids
+// in the text become names. An unknown error is a bug of ours.
+func (s *Server) problem(err error) *Problem { return s.problemOr(err, CodeInternal) }
+
+// problemOr is problem with another code for unknown errors.
+func (s *Server) problemOr(err error, unknown string) *Problem {
+	var p *Problem
+	if errors.As(err, &p) {
+		return p
+	}
+	var mistakes spec.Errors
+	if errors.As(err, &mistakes) {
+		return badFile(mistakes)
+	}
+	text := s.names().text(err.Error())
+	for _, o := range outcomes {
+		if errors.Is(err, o.err) {
+			if o.advice != "" {
+				text += "; " + o.advice
+			}
+			return newProblem(o.status, o.code, text)
+		}
+	}
+	if unknown == CodeInternal {
+		return newProblem(http.StatusInternalServerError, CodeInternal, text)
+	}
+	return newProblem(http.StatusConflict, unknown, text)
+}
+
+// badFile converts the mistakes in a tree file into an answer.
+func badFile(mistakes spec.Errors) *Problem {
+	p := newProblem(http.StatusBadRequest, CodeBadRequest, mistakes.Error())
+	for _, m := range mistakes {
+		p.Errors = append(p.Errors, Mistake{
+			Message: m.Msg, Line: m.Line, Column: m.Column, Text: m.Text, Hint: m.Hint, Path: m.Path,
+		})
+	}
+	return p
+}
+
+func notFound(format string, args ...any) *Problem {
+	return newProblem(http.StatusNotFound, CodeNotFound, fmt.Sprintf(format, args...))
+}
+
+func badRequest(format string, args ...any) *Problem {
+	return newProblem(http.StatusBadRequest, CodeBadRequest, fmt.Sprintf(format, args...))
+}
+
+// writeProblem writes an error without huma.
+func writeProblem(w http.ResponseWriter, p *Problem) {
+	for name, values := range p.GetHeaders() {
+		w.Header()[name] = values
+	}
+	w.Header().Set("Content-Type", p.ContentType(""))
+	if p.Code == CodeBusy {
+		w.Header().Set("Retry-After", "1")
+	}
+	w.WriteHeader(p.Status)
+	_ = json.NewEncoder(w).Encode(p) // if this fails, the client is gone or sees an incomplete answer
+}
+
+// newHuma returns huma's API on mux. Huma keeps its way to report errors and to encode empty
+// lists in package variables, which init sets below; no other package of ours uses huma.
+func newHuma(mux *http.ServeMux, c huma.Config) huma.API {
+	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
+	return humago.New(mux, c)
+}
+
+func init() {
+	huma.DefaultArrayNullable = false
+	huma.NewError = func(status int, msg string, errs ...error) huma.StatusError {
+		return ofHuma(status, msg, errs)
+	}
+}
+
+// ofHuma converts what huma found wrong with a request.
+func ofHuma(status int, msg string, errs []error) *Problem {
+	code := CodeBadRequest
+	switch {
+	case status == http.StatusRequestEntityTooLarge:
+		code = CodeTooLarge
+	case status == http.StatusUnprocessableEntity:
+		status = http.StatusBadRequest
+	case status >= 500:
+		code = CodeInternal
+	}
+	p := newProblem(status, code, msg)
+	var parts []string
+	for _, err := range errs {
+		m := Mistake{Message: err.Error()}
+		if d, ok := err.(huma.ErrorDetailer); ok {
+			m.Message, m.Location = d.ErrorDetail().Message, d.ErrorDetail().Location
+		}
+		p.Errors = append(p.Errors, m)
+		parts = append(parts, strings.TrimSuffix(m.Location+": "+m.Message, ": "))
+	}
+	if len(parts) > 0 {
+		p.Detail += ": " + strings.Join(parts, "; ")
+	}
+	return p
 }

@@ -1,12 +1,15 @@
 package api
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httputil"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -19,7 +22,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the routes that the relay of the node answers which is asked. They need no leader.
+// This file has the routes that are answered by the relay of the node that receives the request, and the tunnel
+// to a port. They need no leader.
 
 type portHealthInput struct {
 	Path string `path:"path" maxLength:"8192" doc:"Path of a child, with :NAME for one of its ports; else its first published one" example:"shop/api:http"`
@@ -171,4 +175,65 @@ func (s *Server) connect(ctx context.Context, in *connectInput) (*huma.StreamRes
 		_ = conn.SetDeadline(time.Time{})
 		_ = NewTunnel(io.MultiReader(io.LimitReader(buffered, int64(buffered.Reader.Buffered())), conn), conn).Join(ctx, port)
 	}}, nil
+}
+
+// TunnelProtocol is the value of the header Upgrade with which a client asks for a Tunnel.
+const TunnelProtocol = "selfware-port"
+
+// Tunnel is a connection to a port through the API. Its bytes travel in chunks, so that each direction can end
+// by itself, and one that breaks off is not taken for one that has ended: Read then returns another error than io.EOF.
+type Tunnel struct {
+	io.Reader
+	io.Closer
+	out    *bufio.Writer
+	chunks io.WriteCloser
+}
+
+// NewTunnel makes one of the two directions of a connection that has switched protocols.
+func NewTunnel(in io.Reader, out io.WriteCloser) *Tunnel {
+	w := bufio.NewWriter(out)
+	return &Tunnel{Reader: httputil.NewChunkedReader(in), Closer: out, out: w, chunks: httputil.NewChunkedWriter(w)}
+}
+
+// Write implements io.Writer.
+func (t *Tunnel) Write(p []byte) (int, error) {
+	n, _ := t.chunks.Write(p) // Flush has the same error
+	return n, t.out.Flush()
+}
+
+// CloseWrite says that nothing more comes.
+func (t *Tunnel) CloseWrite() error {
+	_ = t.chunks.Close()
+	return t.out.Flush()
+}
+
+// lastWords is how long one direction of a tunnel may go on after the other has failed.
+const lastWords = 100 * time.Millisecond
+
+// Join passes bytes both ways until both directions have ended, and closes both connections. After an error, or
+// when ctx ends, conn is reset.
+func (t *Tunnel) Join(ctx context.Context, conn *net.TCPConn) (err error) {
+	_ = conn.SetLinger(0)
+	end := func() { conn.Close(); t.Close() }
+	defer end()
+	defer context.AfterFunc(ctx, end)()
+	ended := make(chan error)
+	pump := func(to io.Writer, from io.Reader, closeWrite func() error) {
+		_, err := io.Copy(to, from)
+		if err == nil {
+			err = closeWrite()
+		}
+		ended <- err
+	}
+	var both sync.WaitGroup
+	defer both.Wait()
+	both.Go(func() { pump(t, conn, t.CloseWrite) })
+	both.Go(func() { pump(conn, t, conn.CloseWrite) })
+	if err = <-ended; err != nil {
+		defer time.AfterFunc(lastWords, end).Stop()
+		<-ended
+	} else if err = <-ended; err == nil {
+		_ = conn.SetLinger(-1)
+	}
+	return err
 }

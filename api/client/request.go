@@ -257,3 +257,60 @@ func (c *closer) Close() error {
 	defer c.cancel()
 	return c.ReadCloser.Close()
 }
+
+const checkFirst = "; it may or may not have been done; check before you send it again"
+
+// Uncertain is true if a change may have been carried out although it returned this error. To
+// repeat a change without doing it twice, use the same key for both attempts: see Once.
+func Uncertain(err error) bool {
+	var p *api.Problem
+	if errors.As(err, &p) {
+		return p.Code == api.CodeUncertain || p.Code == api.CodeInternal
+	}
+	var d uncertainError
+	return errors.As(err, &d)
+}
+
+// uncertainError is the error of a change that was sent but not answered.
+type uncertainError struct{ error }
+
+// Error adds what that means.
+func (d uncertainError) Error() string { return d.error.Error() + checkFirst }
+
+// Unwrap returns the cause.
+func (d uncertainError) Unwrap() error { return d.error }
+
+// resent replaces an answer that only tells about the last of several attempts.
+func resent() *api.Problem {
+	return &api.Problem{
+		Title: http.StatusText(http.StatusServiceUnavailable), Status: http.StatusServiceUnavailable,
+		Code: api.CodeUncertain, Detail: "the connection broke while the request was under way" + checkFirst,
+	}
+}
+
+// Page sends a browser's request for a page of the dashboard to the first node that can be reached,
+// with the credential of this client. The form of an action has its key, so it may be sent twice.
+func (c *Client) Page(r *http.Request) (*http.Response, error) {
+	form, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the request: %w", err)
+	}
+	var errs []error
+	for i := range c.nodes.inTurn() {
+		req, err := http.NewRequestWithContext(r.Context(), r.Method, c.nodes.urls[i]+r.URL.RequestURI(), bytes.NewReader(form))
+		if err != nil {
+			return nil, fmt.Errorf("cannot ask the node: %w", err)
+		}
+		c.setHeader(req.Header, request{contentType: r.Header.Get("Content-Type")})
+		req.Header.Set("Accept-Encoding", r.Header.Get("Accept-Encoding"))
+		direct := *c.http
+		direct.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+		res, err := direct.Do(req)
+		if err == nil {
+			c.nodes.last.Store(int32(i))
+			return res, nil
+		}
+		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.detour(req)))
+	}
+	return nil, errors.Join(errs...)
+}
