@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/childreport"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/notify"
@@ -43,7 +44,7 @@ func (n *Node) runs() (runs []usage.Run) {
 	}
 	for _, p := range n.runner.Live() {
 		if p.PID != 0 {
-			runs = append(runs, usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced, NotReady: p.Unready, ReadyUntil: p.ReadyUntil})
+			runs = append(runs, childreport.FromProcess(p).Run)
 		}
 	}
 	return runs
