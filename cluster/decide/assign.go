@@ -16,10 +16,10 @@ import (
 // maxAssigns is how many placements fit into one log entry.
 const maxAssigns = 512
 
-// assign chooses a node for each run of a child that waits for one, as far as a node has room
-// and the rate limit allows. now is cluster time.
-func assign(v fsm.View, p moveLimit, now time.Duration, b *backlog) []tree.Assign {
-	refs := slices.Concat(b.take(v.Queue(), v.RoomAt()))
+// assignWaitingRuns chooses a node for each run of a child that waits for one, if a node has room and
+// the rate limit allows it. now is cluster time.
+func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlog) []tree.Assign {
+	refs := slices.Concat(b.nextBatch(v.Queue(), v.RoomAt()))
 	if len(refs) == 0 {
 		return nil
 	}
@@ -29,30 +29,31 @@ func assign(v fsm.View, p moveLimit, now time.Duration, b *backlog) []tree.Assig
 			reqs = append(reqs, r)
 		}
 	}
-	last, assigns := refs[len(refs)-1], place(v, p, now, p.filter(reqs))
+	last, assigns := refs[len(refs)-1], chooseNodes(v, limit, now, limit.dropExcessMoves(reqs))
 	if len(assigns) > maxAssigns {
 		assigns = assigns[:maxAssigns]
 		last = tree.Ref{Path: assigns[maxAssigns-1].Path, Epoch: assigns[maxAssigns-1].Epoch}
 	}
-	b.tried(last)
-	// A choice may not get into the state, and the rate limit changes with time alone.
-	b.again = b.again || len(assigns) > 0 || p.on
+	b.markTried(last)
+	// Try again later: an assignment may not be committed, and the rate limit rises with time even if
+	// nothing else changes.
+	b.again = b.again || len(assigns) > 0 || limit.on
 	return assigns
 }
 
-// place returns a node for those of the requests that fit on one.
-func place(v fsm.View, p moveLimit, now time.Duration, reqs []tree.Request) []tree.Assign {
+// chooseNodes returns an assignment for each request that fits on some node.
+func chooseNodes(v fsm.View, limit moveLimit, now time.Duration, reqs []tree.Request) []tree.Assign {
 	if len(reqs) == 0 {
 		return nil
 	}
-	in := room(v, now)
-	denied := make(map[string]string) // by path: why the child does not go to the node that was asked for
+	in := placementInput(v, now)
+	denied := make(map[string]string) // by path: why the child does not go to the requested node
 	for i := range reqs {
 		if why := dropRequestedNode(&reqs[i], in); why != "" {
 			denied[reqs[i].Path] = why + "; instead: "
 		}
-		if p.on && p.lost[reqs[i].Last] {
-			denied[reqs[i].Path] = p.String() + "; " + denied[reqs[i].Path]
+		if limit.on && limit.lost[reqs[i].Last] {
+			denied[reqs[i].Path] = limit.String() + "; " + denied[reqs[i].Path]
 		}
 	}
 	var assigns []tree.Assign
@@ -66,9 +67,9 @@ func place(v fsm.View, p moveLimit, now time.Duration, reqs []tree.Request) []tr
 	return assigns
 }
 
-// dropRequestedNode lets a child go to any node if the one that an operator asked for cannot
-// take it, and returns the reason. The child was already stopped for the move, so it must not
-// stay down because that node filled up or was lost in between.
+// dropRequestedNode lets a child go to any node if the node that an operator requested cannot take it,
+// and returns the reason. The child was already stopped for the move, so it must not stay down because
+// that node filled up or was lost in between.
 func dropRequestedNode(req *tree.Request, in placement.Input) (why string) {
 	if req.Only == "" {
 		return ""
@@ -81,8 +82,8 @@ func dropRequestedNode(req *tree.Request, in placement.Input) (why string) {
 	return r.Why
 }
 
-// room describes the nodes for package placement, as of a cluster time.
-func room(v fsm.View, now time.Duration) placement.Input {
+// placementInput describes the nodes for package placement, as of the cluster time now.
+func placementInput(v fsm.View, now time.Duration) placement.Input {
 	in := placement.Input{Where: v.Where(), ApartFrom: v.Apart(), Listens: v.Listens()}
 	in.InTree = func(name string, visit func(path, node string)) {
 		if t := v.Tree(name); t != nil {
@@ -96,7 +97,7 @@ func room(v fsm.View, now time.Duration) placement.Input {
 		p := placement.Node{
 			ID: n.ID, Name: n.Name, Labels: n.Labels, CPU: n.CPU, Memory: n.Memory, Eligible: n.Eligible(),
 			Used:    placement.Used{CPU: used.CPU, Memory: used.Memory, Children: used.Children},
-			Circuit: circuit(v.Circuit(n.ID, now)), Machine: machineOf(n.Address),
+			Circuit: placementCircuit(v.Circuit(n.ID, now)), Machine: machineOf(n.Address),
 		}
 		for _, l := range n.Lacking(now) {
 			if p.Lacks == nil {
@@ -124,8 +125,8 @@ func room(v fsm.View, now time.Duration) placement.Input {
 	return in
 }
 
-// circuit translates the state of a node's circuit breaker for package placement.
-func circuit(c fsm.Circuit) placement.Circuit {
+// placementCircuit translates the state of a node's circuit breaker for package placement.
+func placementCircuit(c fsm.Circuit) placement.Circuit {
 	switch c.State {
 	case breaker.Open:
 		return placement.Circuit{Why: "its circuit is open: " + c.Why, Since: max(1, c.Since)}
@@ -138,17 +139,17 @@ func circuit(c fsm.Circuit) placement.Circuit {
 // Leaving is a child that has to leave its node.
 type Leaving struct {
 	Path string
-	// Nowhere is why no other node fits; empty if one does.
+	// Nowhere is the reason why no other node fits. It is empty if another node fits.
 	Nowhere string
 }
 
-// Leavers returns the children that would have to leave a node, by its id, if it took none any more.
+// Leavers returns the children that would have to move if the node with the given id were drained.
 func Leavers(v fsm.View, node string) []Leaving {
 	var reqs []tree.Request
 	for _, name := range v.TreeNames() {
 		reqs = append(reqs, v.Tree(name).Displaced(node)...)
 	}
-	in := room(v, v.Clock())
+	in := placementInput(v, v.Clock())
 	in.Nodes = slices.DeleteFunc(in.Nodes, func(n placement.Node) bool { return n.ID == node })
 	all := make([]Leaving, len(reqs))
 	for i, r := range placement.PlaceAll(reqs, in) {
@@ -160,8 +161,8 @@ func Leavers(v fsm.View, node string) []Leaving {
 	return all
 }
 
-// Explain tells why a child that waits for a node has none: the summary of package placement,
-// and each node's reason to refuse it. ok is false if the child does not wait.
+// Explain returns why a child that waits for a node has none: the summary from package placement, and
+// each node's reason to refuse the child. ok is false if the child is not waiting.
 func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	t := v.Tree(tree.TreeName(path))
 	if t == nil {
@@ -177,7 +178,7 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	if use := v.ResolveUses(&req); use != "" {
 		return placement.Result{Why: fmt.Sprintf("it uses %s, and there is no such port yet; apply the tree %s with it", use, tree.TreeName(use))}, true
 	}
-	in := room(v, v.Clock())
+	in := placementInput(v, v.Clock())
 	denied := dropRequestedNode(&req, in)
 	r = placement.Place(req, in)
 	if r.Node != "" {
@@ -186,7 +187,7 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	if denied != "" {
 		r.Why = denied + "; " + r.Why
 	}
-	if m := lostLately(v, v.Clock()); m.limitsMoves() && m.lost[req.Last] {
+	if m := recentLosses(v, v.Clock()); m.limitsMoves() && m.lost[req.Last] {
 		r.Why = m.String() + "; " + r.Why
 	}
 	return r, true

@@ -9,34 +9,35 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Decider makes the decisions that a leader takes by itself: which nodes are lost or fenced,
-// which failed trees are started again, and where children run. Its memory belongs to one term
-// of one leader; a new leader starts with a new Decider. It reads no clock: the caller, a
-// leader or a simulation, passes in the time and what it sees.
+// Decider makes the decisions that a leader takes by itself: which nodes are lost or fenced, which
+// failed trees are started again, and where children run. Its state belongs to one term of one leader; a
+// new leader starts with a new Decider. It reads no clock: the caller, a leader or a simulation, passes
+// in the time and its observations.
 type Decider struct {
-	times       Times
-	moveLimiter moveLimiter
-	backlog     backlog
-	unfit       unfitSearch
-	fitted      time.Duration // cluster time of the last search for children that do not fit their node
+	times           Times
+	moveLimiter     moveLimiter
+	backlog         backlog
+	unfit           unfitSearch
+	lastUnfitSearch time.Duration // cluster time of the last search for children that do not fit their node
 }
 
-// fitEvery is the pause between two of these searches. Children that wait are tried again then, too:
-// what a node lacks is forgotten with time alone.
-const fitEvery = time.Second
+// unfitSearchInterval is the time between two searches for children that do not fit their node. Waiting
+// children are tried again at the same interval, because the record of what a node lacks expires with
+// time.
+const unfitSearchInterval = time.Second
 
 // NewDecider returns a Decider for a new term, with the times of a profile.
 func NewDecider(t Times) *Decider { return &Decider{times: t} }
 
-// Seen is what a leader knows about a node at first hand. The zero value stands for a node that
-// it has not heard of.
+// Seen is what a leader knows directly about a node. The zero value stands for a node that the leader
+// has had no contact with.
 type Seen struct {
 	// Session: the node has a session with the leader. Apart is the time without one, Silent
 	// the time since the last sign of life.
 	Session       bool
 	Silent, Apart time.Duration
-	// Dead: gossip considers the node dead, and has done so for DeadFor. Left: the node told
-	// gossip that it leaves.
+	// Dead: gossip considers the node dead, and has done so for DeadFor. Left: the node announced
+	// through gossip that it leaves.
 	Dead, Left bool
 	DeadFor    time.Duration
 	// Gone is how long the node's agent process is known to be gone; 0 if it is not. Stayed: it
@@ -44,57 +45,59 @@ type Seen struct {
 	// agent process is left.
 	Gone            time.Duration
 	Stayed, Refused bool
-	// Bye: its agent said that it stops. Empty: and that it leaves no child behind. Returns:
-	// and that it comes back at once, while its children run on.
+	// Bye: its agent announced that it exits. Empty: the agent also announced that it leaves no child
+	// behind. Returns: the agent also announced that it comes back at once, while its children keep
+	// running.
 	Bye, Empty, Returns bool
-	// Stopping: it is ending its children, and Bye will follow.
+	// Stopping: the node is stopping its children, and Bye will follow.
 	Stopping bool
 	// Leased: its lease may still be valid. Overdue: the node is alive, but has held exclusive
 	// children for at least Times.W without renewing its lease.
 	Leased, Overdue bool
-	// Worker: it is a worker node, of which gossip knows nothing.
+	// Worker: it is a worker node, so it does not take part in gossip.
 	Worker bool
 }
 
-// mayAct is true if the agent of a lost node may still run and restart children without a
-// leader. It cannot if it said that it stops, or if nothing listens on its port.
-func (s Seen) mayAct() bool { return !(s.Bye && s.Gone > 0) && !s.Refused }
+// agentMayStillRun reports whether the agent of a lost node may still run and restart children without a
+// leader. It cannot if it has announced its exit and is gone, or if nothing listens on its port.
+func (s Seen) agentMayStillRun() bool { return !(s.Bye && s.Gone > 0) && !s.Refused }
 
 // Next returns the commands that the leader must propose now. now is cluster time; seen is what
 // the leader knows about each node.
 func (d *Decider) Next(v fsm.View, now time.Duration, seen map[string]Seen) []fsm.Command {
-	return d.decide(v, inputs{now: now, seen: seen})
+	return d.nextCommands(v, inputs{now: now, seen: seen})
 }
 
-// NextOfTrees is Next without a verdict on nodes, so its cost does not grow with them. It is for the time
-// between two calls of Next in which nothing is new about nodes.
+// NextOfTrees is like Next but skips the decisions about nodes, so its cost does not grow with their
+// number. Use it between two calls of Next, while nothing has changed about the nodes.
 func (d *Decider) NextOfTrees(v fsm.View, now time.Duration, seen map[string]Seen) []fsm.Command {
-	return d.decide(v, inputs{now: now, seen: seen, treesOnly: true})
+	return d.nextCommands(v, inputs{now: now, seen: seen, treesOnly: true})
 }
 
-func (d *Decider) decide(v fsm.View, in inputs) []fsm.Command {
-	in.moveLimit = d.moveLimiter.moveLimit(lostLately(v, in.now), in.now)
-	if in.fit = in.now >= d.fitted+fitEvery; in.fit {
-		d.fitted, d.backlog.again = in.now, true
+func (d *Decider) nextCommands(v fsm.View, in inputs) []fsm.Command {
+	in.moveLimit = d.moveLimiter.currentLimit(recentLosses(v, in.now), in.now)
+	in.searchUnfit = in.now >= d.lastUnfitSearch+unfitSearchInterval
+	if in.searchUnfit {
+		d.lastUnfitSearch, d.backlog.again = in.now, true
 	}
-	cmds := d.next(v, in)
+	cmds := d.dueCommands(v, in)
 	d.moveLimiter.moved += in.moveLimit.countMoves(v, cmds)
 	return cmds
 }
 
-// inputs is what next depends on besides the replicated state.
+// inputs is what dueCommands depends on besides the replicated state.
 type inputs struct {
-	now       time.Duration // cluster time
-	seen      map[string]Seen
-	moveLimit moveLimit
-	treesOnly bool
-	fit       bool // it is time to search for children that do not fit their node
+	now         time.Duration // cluster time
+	seen        map[string]Seen
+	moveLimit   moveLimit
+	treesOnly   bool
+	searchUnfit bool // it is time to search for children that do not fit their node
 }
 
-// next computes the commands to propose: nodes that are lost or fenced, pauses that end, failed
+// dueCommands computes the commands to propose: nodes that are lost or fenced, pauses that end, failed
 // trees to start again, the next step of rollouts, and a node for each child that waits for
 // one. It returns the same commands again until they are in the state.
-func (d *Decider) next(v fsm.View, in inputs) (cmds []fsm.Command) {
+func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	if !in.treesOnly {
 		cmds = nodeCommands(d.times, v, in)
 	}
@@ -110,13 +113,13 @@ func (d *Decider) next(v fsm.View, in inputs) (cmds []fsm.Command) {
 			cmds = append(cmds, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbAdvance, Path: name}})
 		}
 	}
-	if in.fit {
-		cmds = append(cmds, evict(d.unfit.list(v))...)
+	if in.searchUnfit {
+		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
 	}
 	if len(cmds) > 0 {
 		return cmds // placement needs the state after these
 	}
-	if assigns := withoutRisky(assign(v, in.moveLimit, in.now, &d.backlog), d.times, v, in.seen); len(assigns) > 0 {
+	if assigns := dropRiskyJobPlacements(assignWaitingRuns(v, in.moveLimit, in.now, &d.backlog), d.times, v, in.seen); len(assigns) > 0 {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeAssign, Assign: assigns})
 	}
 	return cmds
@@ -135,16 +138,16 @@ func nodeCommands(t Times, v fsm.View, in inputs) []fsm.Command {
 	return cmds
 }
 
-// nodeCommand returns what to propose about one node, if anything: that it is lost, or that it
-// is fenced because its lease has certainly expired. Exclusive children may start elsewhere
-// only after their node's lease has expired, even if the node is lost; and it can expire while
-// gossip sees the node alive. A paused node is expected to be silent, so it is lost only if its
-// agent is certainly gone.
+// nodeCommand returns what to propose about one node, if anything: that it is lost, or that it is fenced
+// because its lease has certainly expired. Exclusive children may start elsewhere only after their
+// node's lease has expired, even if the node is lost. The lease can also expire while gossip reports the
+// node as alive. A paused node is expected to be unreachable, so it is lost only if its agent is
+// certainly gone.
 func nodeCommand(t Times, n *fsm.Node, s Seen) (fsm.Command, bool) {
 	ref := fsm.NodeRef{ID: n.ID, Boot: n.Boot}
 	if n.State == fsm.NodeAlive {
-		if reason, lost := judge(t, s); lost && !(n.Paused != nil && s.mayAct()) {
-			ref.Reason, ref.Leased, ref.Apart = reason, s.Leased && !s.Empty, s.mayAct()
+		if reason, lost := detectNodeLoss(t, s); lost && !(n.Paused != nil && s.agentMayStillRun()) {
+			ref.Reason, ref.Leased, ref.Apart = reason, s.Leased && !s.Empty, s.agentMayStillRun()
 			return fsm.Command{Type: fsm.TypeNodeLost, Node: new(ref)}, true
 		}
 	}
@@ -155,25 +158,25 @@ func nodeCommand(t Times, n *fsm.Node, s Seen) (fsm.Command, bool) {
 	return fsm.Command{Type: fsm.TypeNodeFenced, Node: new(ref)}, true
 }
 
-// judge decides whether a node is lost, and why. There are four ways:
+// detectNodeLoss decides whether a node is lost, and why. There are four ways:
 //
-//   - The agent process said that it stops, and is gone.
+//   - The agent process announced that it exits, and is gone.
 //   - The agent process is gone: its port refused a connection, or its session was closed and
 //     nobody answers on its port. It has a short grace period to come back (Times.Grace), and
 //     is lost only if a probe of its port after that finds it still gone.
-//   - It is silent for at least Times.Silence and gossip considers it dead. Both are needed, so
-//     that neither a pause of 2 s nor lost packets look like a dead node (P16). For a worker
-//     node a longer silence stands in for gossip.
+//   - It has sent nothing for at least Times.Silence, and gossip considers it dead. Both are needed, so
+//     that neither a pause of 2 s nor lost packets look like a dead node (P16). For a worker node a
+//     longer silence replaces gossip.
 //   - It had no session for Times.Unreachable, so it can get no orders.
 //
-// As long as messages arrive through its session, a node is not lost, whatever gossip says.
-func judge(t Times, s Seen) (reason string, lost bool) {
+// As long as messages arrive through its session, a node is not lost, whatever gossip reports.
+func detectNodeLoss(t Times, s Seen) (reason string, lost bool) {
 	// Gossip may find a node alive again before the node has a new session. So without a
 	// session, gossip's verdict counts only after Times.Grace.
 	dead := (s.Dead || s.Left) && (s.Session || s.DeadFor >= t.Grace)
 	switch {
 	case s.Returns && s.Gone > 0 && s.Gone < t.Return:
-		return "", false // it restarts as announced, and its children run on
+		return "", false // it restarts as announced, and its children keep running
 	case s.Bye && s.Gone > 0:
 		return "its agent has ended", true
 	case s.Gone > 0 && s.Stayed && !s.Session:
@@ -192,18 +195,17 @@ func judge(t Times, s Seen) (reason string, lost bool) {
 	return "", false
 }
 
-// Delays are the delays of the outside world between a fault and the reaction to it. Times has
-// those that the cluster sets itself.
+// Delays are the external delays between a fault and the reaction to it. The delays that the cluster
+// sets itself are in Times.
 type Delays struct {
-	// Detect is the time from a node's end until gossip considers it dead.
+	// Detect is the time from a node's failure until gossip considers it dead.
 	Detect time.Duration
 	// Trip is the time for one log entry: a round trip and a write to disk.
 	Trip time.Duration
-	// Election is the time from a leader's end until the next leader has caught up with the
-	// log.
+	// Election is the time from a leader's failure until the next leader has caught up with the log.
 	Election time.Duration
-	// Asked is how long before a node is cut off it sent its last lease renewal. Heard is when
-	// the leader received that renewal, counted from the cut; negative: before the cut.
+	// Asked is the time from a node's last lease renewal until the node is cut off. Heard is when the
+	// leader received that renewal, relative to the cut; a negative value means before the cut.
 	Asked, Heard time.Duration
 	// Dial is the time from a new leader's start until the nodes have sessions with it.
 	Dial time.Duration
@@ -225,11 +227,11 @@ func DelaysOf(p gossip.Profile, typical bool) Delays {
 		}
 	}
 	d := Delays{Detect: g.Detect, Trip: trip, Asked: t.Renew, Heard: trip, Dial: t.Grace}
-	for _, term := range (worst{t: t, trip: trip}).election() {
+	for _, term := range (worstCase{t: t, trip: trip}).electionTerms() {
 		d.Election += term.Time
 	}
 	return d
 }
 
 // VotersOf returns how many nodes vote in a cluster of this size.
-func VotersOf(nodes int) int { return wanted(nodes) }
+func VotersOf(nodes int) int { return wantedVoters(nodes) }

@@ -8,22 +8,23 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Unfit is a child whose node has not all labels that it needs, since they have changed.
+// Unfit is a child whose node no longer has all the labels that the child needs.
 type Unfit struct {
 	tree.Ref
 	Node string // id
 	Why  string // which label
-	// Stays is why it does not leave; empty if it can leave now.
+	// Stays is the reason why the child cannot move. It is empty if the child can move now.
 	Stays string
 }
 
-// unfitLevel is the level from which on such children are moved.
+// unfitLevel is the first level at which unfit children are moved.
 const unfitLevel = 1
 
-// ListUnfit returns these children. They are moved if another node fits; else they go on.
-func ListUnfit(v fsm.View) []Unfit { return unfitIn(v, v.TreeNames()) }
+// ListUnfit returns all unfit children. Each is moved if another node fits, and otherwise keeps running
+// where it is.
+func ListUnfit(v fsm.View) []Unfit { return findUnfitInTrees(v, v.TreeNames()) }
 
-func unfitIn(v fsm.View, trees []string) []Unfit {
+func findUnfitInTrees(v fsm.View, trees []string) []Unfit {
 	if len(trees) == 0 {
 		return nil
 	}
@@ -46,7 +47,7 @@ func unfitIn(v fsm.View, trees []string) []Unfit {
 	if len(all) == 0 {
 		return nil
 	}
-	in := room(v, v.Clock())
+	in := placementInput(v, v.Clock())
 	for i, r := range placement.PlaceAll(reqs, in) {
 		node, _ := v.Node(all[i].Node)
 		at := slices.IndexFunc(r.Refusals, func(r placement.Refusal) bool { return r.Node == node.Name })
@@ -64,25 +65,27 @@ func unfitIn(v fsm.View, trees []string) []Unfit {
 	return all
 }
 
-// unfitSearch finds these children again and again, and looks only where there may be any.
+// unfitSearch finds unfit children incrementally. It searches only the trees that have changed, unless
+// the nodes have changed or the last search found something.
 type unfitSearch struct {
 	roster *fsm.Roster // at the last search; nil if that found some
 	index  uint64
 }
 
-func (s *unfitSearch) list(v fsm.View) []Unfit {
+func (s *unfitSearch) findUnfit(v fsm.View) []Unfit {
 	if s.roster != v.Roster() {
 		s.index = 0
 	}
-	all := unfitIn(v, v.ChangedSince(s.index))
-	if s.roster, s.index = v.Roster(), v.Index(); len(all) > 0 {
+	all := findUnfitInTrees(v, v.ChangedSince(s.index))
+	s.roster, s.index = v.Roster(), v.Index()
+	if len(all) > 0 {
 		s.roster = nil
 	}
 	return all
 }
 
-// evict moves these children, as far as other nodes fit.
-func evict(unfit []Unfit) (cmds []fsm.Command) {
+// evictCommands returns the commands that move the unfit children that can move.
+func evictCommands(unfit []Unfit) (cmds []fsm.Command) {
 	for _, u := range unfit {
 		if u.Stays != "" {
 			continue

@@ -44,7 +44,7 @@ func TestChildrenLeaveANodeThatLostTheirLabel(t *testing.T) {
 	s.relabel("n1", map[string]string{"disk": "hdd"})
 	s.Node("n2", nil)
 	s.told("shop/a stays: none of 2 nodes fits", "shop/b stays: none of 2 nodes fits", "shop/c stays: shop/c is paused by ann")
-	if cmds := s.next(inputs{fit: true}); len(cmds) > 0 {
+	if cmds := s.next(inputs{searchUnfit: true}); len(cmds) > 0 {
 		t.Fatalf("with nowhere to go: %+v", cmds)
 	}
 	s.relabel("n2", ssd)
@@ -52,14 +52,14 @@ func TestChildrenLeaveANodeThatLostTheirLabel(t *testing.T) {
 	if cmds := s.next(inputs{}); len(cmds) > 0 {
 		t.Errorf("when it is not time to look: %+v", cmds)
 	}
-	cmds := s.next(inputs{fit: true})
+	cmds := s.next(inputs{searchUnfit: true})
 	if len(cmds) != 1 || cmds[0].Evict == nil || len(cmds[0].Evict.Lives) != 2 {
 		t.Fatalf("got %+v", cmds)
 	}
 	s.Apply(cmds...)
 	s.told("shop/c stays: shop/c is paused by ann")
 	s.Apply(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "resume", Path: "shop/c"}, By: "ann"})
-	if cmds := s.next(inputs{fit: true}); len(cmds) != 1 || cmds[0].Evict == nil {
+	if cmds := s.next(inputs{searchUnfit: true}); len(cmds) != 1 || cmds[0].Evict == nil {
 		t.Errorf("after the resume: %+v", cmds)
 	}
 }
@@ -76,7 +76,7 @@ func TestLevelZeroMovesNothingForLabels(t *testing.T) {
 	var on string
 	s.M.View(func(v fsm.View) { on, _, _ = v.Tree("shop").Placed("shop/a") })
 	s.relabel(on, nil)
-	if cmds := s.next(inputs{fit: true}); len(cmds) > 0 {
+	if cmds := s.next(inputs{searchUnfit: true}); len(cmds) > 0 {
 		t.Errorf("got %+v", cmds)
 	}
 	s.told("shop/a stays: the upgrade of the cluster is not finished")
@@ -88,7 +88,7 @@ func TestFitIsCheckedEverySecond(t *testing.T) {
 	var at []time.Duration
 	for now := time.Hour; now < time.Hour+3*time.Second; now += 100 * time.Millisecond {
 		s.M.View(func(v fsm.View) { d.Next(v, now, nil) })
-		if d.fitted == now {
+		if d.lastUnfitSearch == now {
 			at = append(at, now-time.Hour)
 		}
 	}

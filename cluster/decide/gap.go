@@ -7,8 +7,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// Fault is an event, other than a failure of its own, that can end a child's process or cut it
-// off.
+// Fault is an event, other than the child's own failure, that can end a child's process or cut it off.
 type Fault string
 
 const (
@@ -19,15 +18,14 @@ const (
 	Partition   Fault = "partition"    // its node leads, and is cut off from the majority
 )
 
-// Faults lists all of them, in the order in which they are shown.
+// Faults lists all faults, in the order in which they are shown.
 var Faults = []Fault{NodeLost, LeaderLost, AgentKilled, DiskHangs, Partition}
 
-// Gap is the longest time for which no process of a child runs because of a fault, as long as a
-// majority of the voters is healthy. The time that the program itself takes to start or stop
-// comes on top.
+// Gap is the longest downtime of a child because of a fault, as long as a majority of the voters is
+// healthy. It does not include the time that the program itself takes to start or stop.
 type Gap struct {
 	Fault Fault
-	Terms []Term // Length is their sum; none: 0
+	Terms []Term // Length is their sum, or 0 if there are none
 	Note  string
 }
 
@@ -45,21 +43,20 @@ func (g Gap) Length() (sum time.Duration) {
 	return sum
 }
 
-// GapsOf returns the longest gap of a child under each fault, computed from the times of a
-// profile.
+// GapsOf returns the longest downtime of a child under each fault, computed from the times of a profile.
 func GapsOf(profile string, exclusive bool) ([]Gap, error) {
 	p, err := gossip.ParseProfile(profile)
 	if err != nil {
 		return nil, err
 	}
-	w := worst{t: TimesOf(p), detect: gossip.Timing(p).Detect, trip: roundTrip(p)}
+	w := worstCase{t: TimesOf(p), detect: gossip.Timing(p).Detect, trip: roundTrip(p)}
 	if exclusive {
-		return w.exclusive(), nil
+		return w.exclusiveGaps(), nil
 	}
-	return w.shared(), nil
+	return w.nonExclusiveGaps(), nil
 }
 
-// WorkerNote says how the gaps differ on a worker node.
+// WorkerNote returns a sentence that says how the downtimes differ on a worker node.
 func WorkerNote(profile string) string {
 	return fmt.Sprintf("a worker node is lost only after %v of silence", TimesOf(gossip.Profile(profile)).WorkerSilence())
 }
@@ -76,77 +73,77 @@ func roundTrip(p gossip.Profile) time.Duration {
 	return 50 * time.Millisecond
 }
 
-// worst computes the worst cases from the times of a profile.
-type worst struct {
+// worstCase computes the worst cases from the times of a profile.
+type worstCase struct {
 	t            Times
 	detect, trip time.Duration
 }
 
-func (w worst) verdict() Term {
+func (w worstCase) detectionTerm() Term {
 	if w.detect >= w.t.Silence {
 		return Term{w.detect, "until gossip is sure that the node is dead"}
 	}
 	return Term{w.t.Silence, "silence"}
 }
 
-// act is what follows once the leader may react: its next check, an entry that records the
-// loss, and an entry with the new place.
-func (w worst) act() []Term {
+// reactionTerms returns the delays after the leader may react: its next check, an entry that records the
+// loss, and an entry with the new placement.
+func (w worstCase) reactionTerms() []Term {
 	return []Term{{w.t.Tick, "until the leader looks again"}, {2 * w.trip, "two log entries"}}
 }
 
-func (w worst) election() []Term {
+func (w worstCase) electionTerms() []Term {
 	return []Term{
 		{2 * w.t.Heartbeat, "until the voters miss the leader"}, {2 * w.t.Election, "for one split vote"},
 		{w.trip, "until the new leader has caught up"},
 	}
 }
 
-func (w worst) lease(from string) Term {
+func (w worstCase) leaseTerm(from string) Term {
 	return Term{w.t.W(), fmt.Sprintf("until the lease has certainly expired: (%v + %v) x %v + %v from %s",
 		w.t.Fence, w.t.Kill, 1+drift, w.t.Slack, from)}
 }
 
-// exclusive computes the gaps of an exclusive child. Nothing starts elsewhere before the node's
-// lease has expired, and a new leader has to wait for a whole lease. On a node that is cut off,
-// the agent stops the child at the soft deadline (Times.Soft); if the agent is gone, the keeper
-// kills it at the hard one (Times.Fence).
-func (w worst) exclusive() []Gap {
-	here := sum([]Term{{w.trip, "for a renewal that was on its way"}, w.lease("its receipt")}, w.act())
-	if late := w.verdict(); late.Time > w.trip+w.t.W() {
-		here = sum([]Term{late}, w.act())
+// exclusiveGaps computes the downtimes of an exclusive child. Nothing starts elsewhere before the node's
+// lease has expired, and a new leader has to wait for a whole lease. On a node that is cut off, the
+// agent stops the child at the soft deadline (Times.Soft). If the agent is gone, the keeper kills the
+// child at the hard deadline (Times.Fence).
+func (w worstCase) exclusiveGaps() []Gap {
+	here := concatTerms([]Term{{w.trip, "for a renewal that was on its way"}, w.leaseTerm("its receipt")}, w.reactionTerms())
+	if late := w.detectionTerm(); late.Time > w.trip+w.t.W() {
+		here = concatTerms([]Term{late}, w.reactionTerms())
 	}
-	elected := sum(w.election(), []Term{w.lease("the new leader's start")}, w.act())
+	elected := concatTerms(w.electionTerms(), []Term{w.leaseTerm("the new leader's start")}, w.reactionTerms())
 	asked := Term{w.t.Renew, "since its node last renewed its lease"}
 	return []Gap{
 		{NodeLost, here, ""},
 		{LeaderLost, elected, ""},
-		{AgentKilled, sum(here, []Term{{-w.t.Fence, "for which it still ran"}}),
+		{AgentKilled, concatTerms(here, []Term{{-w.t.Fence, "for which it still ran"}}),
 			"0s if the agent is back within the lease: the keeper has kept the child"},
-		{DiskHangs, sum([]Term{{w.t.Stall, "until raft's store gives up on the disk"}}, elected,
+		{DiskHangs, concatTerms([]Term{{w.t.Stall, "until raft's store gives up on the disk"}}, elected,
 			[]Term{asked, {-w.t.Fence, "for which it still ran"}}), "other nodes' children stop, too, if no leader is found before their leases end"},
-		{Partition, sum(elected, []Term{asked, {-w.t.Soft, "for which it still ran"}}),
+		{Partition, concatTerms(elected, []Term{asked, {-w.t.Soft, "for which it still ran"}}),
 			fmt.Sprintf("it ends there before it begins elsewhere; it has %v to stop, whatever its grace", w.t.Fence-w.t.Soft)},
 	}
 }
 
-// shared computes the gaps of all other children. They move as soon as their node is considered
-// lost, and keep running where they can.
-func (w worst) shared() []Gap {
-	found := []Term{w.verdict(), {w.t.Grace, "for a session with the new leader"}}
-	if e := w.election(); (Gap{Terms: e}).Length() > (Gap{Terms: found}).Length() {
+// nonExclusiveGaps computes the downtimes of children that are not exclusive. They move as soon as their
+// node is considered lost, and keep running where they can.
+func (w worstCase) nonExclusiveGaps() []Gap {
+	found := []Term{w.detectionTerm(), {w.t.Grace, "for a session with the new leader"}}
+	if e := w.electionTerms(); (Gap{Terms: e}).Length() > (Gap{Terms: found}).Length() {
 		found = e
 	}
 	return []Gap{
-		{NodeLost, sum([]Term{w.verdict()}, w.act()), ""},
-		{LeaderLost, sum(found, w.act()), ""},
+		{NodeLost, concatTerms([]Term{w.detectionTerm()}, w.reactionTerms()), ""},
+		{LeaderLost, concatTerms(found, w.reactionTerms()), ""},
 		{AgentKilled, nil, "the keeper has kept the child; it may run twice until the agent is back"},
 		{DiskHangs, nil, "the keeper has kept the child; it may run twice until the agent is back"},
 		{Partition, nil, "it runs on there, and may run twice until the partition heals"},
 	}
 }
 
-func sum(parts ...[]Term) (terms []Term) {
+func concatTerms(parts ...[]Term) (terms []Term) {
 	for _, p := range parts {
 		terms = append(terms, p...)
 	}

@@ -19,7 +19,7 @@ type state struct{ *statetest.State }
 func newState(t *testing.T) *state { return &state{statetest.New(t)} }
 
 func (s *state) next(in inputs) (cmds []fsm.Command) {
-	s.M.View(func(v fsm.View) { cmds = NewDecider(TimesOf(gossip.LAN)).next(v, in) })
+	s.M.View(func(v fsm.View) { cmds = NewDecider(TimesOf(gossip.LAN)).dueCommands(v, in) })
 	return cmds
 }
 
@@ -123,7 +123,7 @@ func TestAssignAndExplain(t *testing.T) {
 	spec.Children[2].Placement.Needs = map[string]string{"disk": "tape"}
 	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
 	s.M.View(func(v fsm.View) {
-		assigns := assign(v, moveLimit{}, 0, new(backlog))
+		assigns := assignWaitingRuns(v, moveLimit{}, 0, new(backlog))
 		var got []string
 		for _, a := range assigns {
 			got = append(got, a.Path+" "+a.Node)
@@ -145,7 +145,7 @@ func TestAssignAndExplain(t *testing.T) {
 	})
 	s.Apply(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}})
 	s.M.View(func(v fsm.View) {
-		for _, a := range assign(v, moveLimit{}, 0, new(backlog)) {
+		for _, a := range assignWaitingRuns(v, moveLimit{}, 0, new(backlog)) {
 			if a.Node == "n1" {
 				t.Errorf("%s goes to a node that is draining", a.Path)
 			}
@@ -194,10 +194,10 @@ func TestInTurn(t *testing.T) {
 		var b backlog
 		for i := range reqs {
 			reqs[i].Path = fmt.Sprintf("%04d", i)
-			b.tried(reqs[i])
+			b.markTried(reqs[i])
 		}
 		for range 10 { // one change, so one round
-			some := slices.Concat(b.take(reqs, 1))
+			some := slices.Concat(b.nextBatch(reqs, 1))
 			if len(some) > maxAssigns {
 				t.Errorf("%d at once", len(some))
 			}
@@ -243,7 +243,7 @@ func TestMoveToWhereItDoesNotFit(t *testing.T) {
 				if !waits || r.Node == "" || !strings.Contains(r.Why, "asked for") {
 					t.Errorf("why: %v %+v", waits, r)
 				}
-				assigns := assign(v, moveLimit{}, 0, new(backlog))
+				assigns := assignWaitingRuns(v, moveLimit{}, 0, new(backlog))
 				i := slices.IndexFunc(assigns, func(a tree.Assign) bool { return a.Path == "shop/b" })
 				if i < 0 || assigns[i].Node == "n1" || !strings.Contains(assigns[i].Why, "; instead: ") {
 					t.Errorf("assigned %+v", assigns)

@@ -24,21 +24,23 @@ const (
 	rateDoublesEvery = 10 * time.Second
 )
 
-// massLoss tells which nodes were lost within lossWindow, and of how many.
+// massLoss holds the nodes that were lost within lossWindow. total is the number of these nodes plus the
+// live nodes.
 type massLoss struct {
-	lost map[string]bool
-	of   int
+	lost  map[string]bool
+	total int
 }
 
-// lostLately collects the recent losses as of a cluster time. A node that is back does not
+// recentLosses collects the recent losses as of a cluster time. A node that is back does not
 // count as lost, and one that was lost longer ago does not count at all.
-func lostLately(v fsm.View, now time.Duration) massLoss {
-	m := massLoss{of: v.Roster().Alive()}
+func recentLosses(v fsm.View, now time.Duration) massLoss {
+	m := massLoss{total: v.Roster().Alive()}
 	for _, n := range v.Roster().Lost() {
 		if now-n.Since >= lossWindow || n.NeverStarted() {
 			continue
 		}
-		if m.of++; m.lost == nil {
+		m.total++
+		if m.lost == nil {
 			m.lost = make(map[string]bool)
 		}
 		m.lost[n.ID] = true
@@ -47,14 +49,14 @@ func lostLately(v fsm.View, now time.Duration) massLoss {
 }
 
 // limitsMoves is true if more than a third of the nodes, and at least two, were lost.
-func (m massLoss) limitsMoves() bool { return len(m.lost) >= 2 && 3*len(m.lost) > m.of }
+func (m massLoss) limitsMoves() bool { return len(m.lost) >= 2 && 3*len(m.lost) > m.total }
 
 func (m massLoss) String() string {
-	return fmt.Sprintf("moves are rate-limited: %d of %d nodes lost within %v", len(m.lost), m.of, lossWindow)
+	return fmt.Sprintf("moves are rate-limited: %d of %d nodes lost within %v", len(m.lost), m.total, lossWindow)
 }
 
-// allowed is how many moves may be made in the first d of a rate limit.
-func allowed(d time.Duration) int {
+// movesAllowedWithin returns how many moves may be made within d of the start of a rate limit.
+func movesAllowedWithin(d time.Duration) int {
 	n, rate := moveRate, moveRate // the first ones at once
 	for ; d >= rateDoublesEvery && rate < maxAssigns*moveRate; d -= rateDoublesEvery {
 		n += rate * int(rateDoublesEvery/time.Second)
@@ -78,9 +80,8 @@ type moveLimit struct {
 	room int
 }
 
-// moveLimit starts or ends the rate limit according to the losses, and returns the present
-// limit.
-func (b *moveLimiter) moveLimit(m massLoss, now time.Duration) moveLimit {
+// currentLimit starts or ends the rate limit according to the losses, and returns the current limit.
+func (b *moveLimiter) currentLimit(m massLoss, now time.Duration) moveLimit {
 	if !m.limitsMoves() {
 		*b = moveLimiter{}
 		return moveLimit{massLoss: m}
@@ -88,11 +89,11 @@ func (b *moveLimiter) moveLimit(m massLoss, now time.Duration) moveLimit {
 	if !b.on {
 		*b = moveLimiter{on: true, since: now}
 	}
-	return moveLimit{massLoss: m, on: true, room: max(0, allowed(now-b.since)-b.moved)}
+	return moveLimit{massLoss: m, on: true, room: max(0, movesAllowedWithin(now-b.since)-b.moved)}
 }
 
-// filter removes the requests that exceed the rate limit.
-func (p moveLimit) filter(reqs []tree.Request) []tree.Request {
+// dropExcessMoves removes the requests that exceed the rate limit.
+func (p moveLimit) dropExcessMoves(reqs []tree.Request) []tree.Request {
 	if !p.on {
 		return reqs
 	}
@@ -119,7 +120,7 @@ func (p moveLimit) countMoves(v fsm.View, cmds []fsm.Command) (n int) {
 		for _, a := range cmds[i].Assign {
 			if t := v.Tree(tree.TreeName(a.Path)); t != nil {
 				r, ok := t.Request(a.Path)
-				n += count(ok && p.lost[r.Last])
+				n += boolToInt(ok && p.lost[r.Last])
 			}
 		}
 	}
@@ -129,11 +130,11 @@ func (p moveLimit) countMoves(v fsm.View, cmds []fsm.Command) (n int) {
 // Paced returns the reason if moves are rate-limited at the moment and a child waits because of
 // it, else an empty string.
 func Paced(v fsm.View) string {
-	m := lostLately(v, v.Clock())
+	m := recentLosses(v, v.Clock())
 	if !m.limitsMoves() {
 		return ""
 	}
-	for _, r := range v.Pending(limitedPending) {
+	for _, r := range v.Pending(maxPacedRequests) {
 		if m.lost[r.Last] {
 			return m.String()
 		}
@@ -141,5 +142,5 @@ func Paced(v fsm.View) string {
 	return ""
 }
 
-// limitedPending is how many waiting requests Paced looks at.
-const limitedPending = 8 * maxAssigns
+// maxPacedRequests is how many waiting requests Paced checks.
+const maxPacedRequests = 8 * maxAssigns

@@ -21,7 +21,7 @@ func TestLimitsMoves(t *testing.T) {
 		{0, 5, false}, {1, 1, false}, {1, 2, false}, {1, 3, false}, {2, 3, true}, {2, 5, true}, {2, 6, false},
 		{3, 8, true}, {3, 9, false}, {7, 20, true}, {6, 20, false}, {34, 100, true}, {33, 100, false},
 	} {
-		m := massLoss{lost: make(map[string]bool), of: tt.of}
+		m := massLoss{lost: make(map[string]bool), total: tt.of}
 		for i := range tt.lost {
 			m.lost[fmt.Sprint(i)] = true
 		}
@@ -39,7 +39,7 @@ func TestAllowed(t *testing.T) {
 		{0, 50}, {time.Second, 100}, {10 * time.Second, 550}, {11 * time.Second, 650}, {20 * time.Second, 1550},
 		{30 * time.Second, 3550}, {60 * time.Second, 31550}, {100 * time.Hour, 1_000_000_000},
 	} {
-		if got := allowed(tt.d); got < tt.want || tt.d < time.Hour && got != tt.want {
+		if got := movesAllowedWithin(tt.d); got < tt.want || tt.d < time.Hour && got != tt.want {
 			t.Errorf("%v: %d, want %d", tt.d, got, tt.want)
 		}
 	}
@@ -87,8 +87,8 @@ func TestRateLimitedMoves(t *testing.T) {
 	for s.Clock < began+lossWindow {
 		var cmds []fsm.Command
 		s.M.View(func(v fsm.View) {
-			p := b.moveLimit(lostLately(v, s.Clock), s.Clock)
-			cmds = NewDecider(TimesOf("")).next(v, inputs{now: s.Clock, moveLimit: p})
+			p := b.currentLimit(recentLosses(v, s.Clock), s.Clock)
+			cmds = NewDecider(TimesOf("")).dueCommands(v, inputs{now: s.Clock, moveLimit: p})
 			b.moved += p.countMoves(v, cmds)
 			if waits := len(v.Pending(9999)) > 0; waits != (Paced(v) != "") {
 				t.Errorf("at %v: waiting %v, and it says %q", s.Clock-began, waits, Paced(v))
@@ -99,11 +99,11 @@ func TestRateLimitedMoves(t *testing.T) {
 				t.Fatalf("why: %s", why)
 			}
 			for _, a := range cmds[0].Assign {
-				moved += count(strings.HasPrefix(a.Path, "shop/"))
+				moved += boolToInt(strings.HasPrefix(a.Path, "shop/"))
 			}
 			s.Apply(cmds...)
 		}
-		if moved > allowed(s.Clock-began) {
+		if moved > movesAllowedWithin(s.Clock-began) {
 			t.Fatalf("%d moves within %v", moved, s.Clock-began)
 		}
 		if moved == 600 {
@@ -120,7 +120,7 @@ func TestRateLimitedMoves(t *testing.T) {
 			other.Name = "other"
 			s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: other})
 			s.M.View(func(v fsm.View) {
-				if got := assign(v, moveLimit{massLoss: lostLately(v, s.Clock), on: true}, s.Clock, new(backlog)); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
+				if got := assignWaitingRuns(v, moveLimit{massLoss: recentLosses(v, s.Clock), on: true}, s.Clock, new(backlog)); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
 					t.Errorf("a new tree waits behind the rate-limited moves: %d placed", len(got))
 				}
 			})
@@ -151,15 +151,15 @@ func TestRateLimitProperties(t *testing.T) {
 					lostAt[n], last = now, now
 				}
 			}
-			m := massLoss{lost: make(map[string]bool), of: nodes - len(lostAt)}
+			m := massLoss{lost: make(map[string]bool), total: nodes - len(lostAt)}
 			for n, at := range lostAt {
 				if now-at < lossWindow {
 					m.lost[fmt.Sprint(n)] = true
-					m.of++
+					m.total++
 				}
 			}
 			was := b.on
-			p := b.moveLimit(m, now)
+			p := b.currentLimit(m, now)
 			switch {
 			case p.on && len(m.lost) < 2:
 				rt.Fatalf("limited after the loss of %d", len(m.lost))
@@ -173,7 +173,7 @@ func TestRateLimitProperties(t *testing.T) {
 			}
 			n := rapid.IntRange(0, p.room).Draw(rt, "moves")
 			b.moved += n
-			if moved += n; moved > allowed(now-began) {
+			if moved += n; moved > movesAllowedWithin(now-began) {
 				rt.Fatalf("%d moves within %v", moved, now-began)
 			}
 		}

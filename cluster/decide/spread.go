@@ -6,41 +6,43 @@ import (
 	"strings"
 )
 
-// Nodes with one address are on one machine, and lost together. So no machine has a second vote
-// while another one could have it.
+// Nodes with the same host address are on one machine, and are lost together. So a machine does not get
+// a second vote while another machine could have it.
 
-// machine is the address of c without its port.
-func (c Candidate) machine() string {
+// host is the address of c without its port.
+func (c Candidate) host() string {
 	return c.Addr[:max(0, strings.LastIndexByte(c.Addr, ':'))]
 }
 
-// beside counts the other votes on the machine of c that will last.
-func (e electorate) beside(c Candidate) (votes int) {
+// otherVotesOnMachine counts the lasting voters, other than c, on the machine of c.
+func (e electorate) otherVotesOnMachine(c Candidate) (votes int) {
 	for _, v := range e.cands {
-		votes += count(v.lasts() && v.ID != c.ID && v.machine() == c.machine())
+		votes += boolToInt(v.isLastingVoter() && v.ID != c.ID && v.host() == c.host())
 	}
 	return votes
 }
 
-// apart sorts nodes so that those come first beside which there are the fewest votes.
-func (e electorate) apart(cands []Candidate) []Candidate {
+// sortByMachineVotes returns cands sorted so that nodes on the machines with the fewest votes come
+// first.
+func (e electorate) sortByMachineVotes(cands []Candidate) []Candidate {
 	return slices.SortedStableFunc(slices.Values(cands), func(a, b Candidate) int {
-		return cmp.Compare(e.beside(a), e.beside(b))
+		return cmp.Compare(e.otherVotesOnMachine(a), e.otherVotesOnMachine(b))
 	})
 }
 
-// spread gives a vote to a machine without one, if another has several; one of those is then too
-// many. coming is true if such a node only has to catch up.
-func (e electorate) spread() (c Change, coming bool) {
-	if !slices.ContainsFunc(e.cands, func(c Candidate) bool { return c.lasts() && e.beside(c) > 0 }) {
+// spreadVotes gives a vote to a machine that has none, if another machine has several. One of those
+// votes is then surplus, and is removed later. pending is true if there is a change, or if the chosen
+// node only has to catch up.
+func (e electorate) spreadVotes() (c Change, pending bool) {
+	if !slices.ContainsFunc(e.cands, func(c Candidate) bool { return c.isLastingVoter() && e.otherVotesOnMachine(c) > 0 }) {
 		return Change{}, false
 	}
 	var next *Candidate
 	for _, c := range e.cands {
-		if c.Voter || !c.Healthy || c.Leaves || c.Tried || e.beside(c) > 0 {
+		if c.Voter || !c.Healthy || c.Leaves || c.Tried || e.otherVotesOnMachine(c) > 0 {
 			continue
 		}
-		if next == nil || count(c.Server)+count(c.Caught) > count(next.Server)+count(next.Caught) {
+		if next == nil || boolToInt(c.Server)+boolToInt(c.Caught) > boolToInt(next.Server)+boolToInt(next.Caught) {
 			next = &c
 		}
 	}
@@ -55,9 +57,9 @@ func (e electorate) spread() (c Change, coming bool) {
 	return Change{"promote", next.ID, next.Addr, "its machine had no vote, and another has several"}, true
 }
 
-// dominated is true if one machine would have the majority of five votes, though three votes can be
-// on three machines.
-func dominated(machines map[string]int) bool {
+// oneMachineDominates reports whether one machine would have the majority of five votes, while three
+// votes could be on three different machines. machines counts the nodes on each machine.
+func oneMachineDominates(machines map[string]int) bool {
 	nodes, most := 0, 0
 	for _, n := range machines { // order-free: sums
 		nodes, most = nodes+n, max(most, n)

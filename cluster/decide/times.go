@@ -6,35 +6,35 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// Times are the timeouts and intervals of a profile; gossip.Timing has those of gossip. They
-// depend on each other, so they cannot be set one by one.
+// Times are the timeouts and intervals of a profile. Those of gossip are in gossip.Timing. They depend
+// on each other, so they cannot be set one by one.
 type Times struct {
-	// Raft's own (raft.Config). Lease is how long a leader goes on leading without answers from
-	// a majority. No voter campaigns before Heartbeat has passed, so the leader need not step
-	// down earlier.
+	// These are raft's timeouts (raft.Config). Lease is how long a leader keeps leading without answers
+	// from a majority. No voter campaigns before Heartbeat has passed, so the leader need not step down
+	// earlier.
 	Heartbeat, Election, Lease, Commit time.Duration
 	// Tick is how often the leader checks what is due.
 	Tick time.Duration
 	// Ping is how often the leader sends a ping through each session.
 	Ping time.Duration
-	// Grace is how long a node has to come back after its agent process ended.
+	// Grace is how long a node has to come back after its agent process exited.
 	Grace time.Duration
 	// Return is used instead of Grace if the agent announced that it comes back, as in an
 	// upgrade.
 	Return time.Duration
-	// Silence is how long a node that gossip considers dead must at least be silent before it
-	// is lost. In lan this leaves room for a pause of 2 s and the round trips of a new
-	// connection, 200 ms each (P16).
+	// Silence is the shortest time without a message after which a node that gossip considers dead is
+	// lost. In lan this leaves room for a pause of 2 s and the round trips of a new connection, 200 ms
+	// each (P16).
 	Silence time.Duration
-	// Unreachable is the time without a session after which a node is lost whatever gossip
-	// says, since it can get no orders.
+	// Unreachable is the time without a session after which a node is lost regardless of gossip, since
+	// it can get no orders.
 	Unreachable time.Duration
 	// Alone is how long an agent without a leader waits before it restarts children by itself.
 	// It is longer than an election takes.
 	Alone time.Duration
-	// Stall is how long one write of raft's store may take before the process ends. No node's
-	// lease is renewed while the leader's disk hangs, so Stall and an election together must
-	// fit into W, and better into Soft.
+	// Stall is how long one write of raft's store may take before the process exits. No lease is renewed
+	// while the leader's disk hangs, so Stall plus an election must fit into W, and preferably into
+	// Soft.
 	Stall time.Duration
 	// Steward is how often the leader checks which nodes should vote. Stable is how long a node
 	// must be alive before it may vote.
@@ -49,12 +49,12 @@ type Times struct {
 	Slack time.Duration
 }
 
-// Hush is how long an agent accepts silence from a leader before it looks for another one. If
-// the leader pauses, the new election and all that follows must be over before leases expire.
+// Hush returns how long an agent waits for a message from its leader before it looks for another leader.
+// If the leader pauses, the new election and all that follows must be over before leases expire.
 func (t Times) Hush() time.Duration { return 5 * t.Ping }
 
-// WorkerSilence is Silence for a worker node. No gossip gives a second opinion on it, so this leaves room
-// for more connections that fail.
+// WorkerSilence returns the equivalent of Silence for a worker node. Gossip cannot confirm that a worker
+// node is dead, so this time allows for more failed connections.
 func (t Times) WorkerSilence() time.Duration { return 3 * t.Silence }
 
 // drift is the largest difference between the clock rates of two machines that we assume.
@@ -66,7 +66,7 @@ func (t Times) W() time.Duration {
 	return time.Duration(float64(t.Fence+t.Kill)*(1+drift)) + t.Slack
 }
 
-// TimesOf returns the times of a profile; those of lan if it is unknown.
+// TimesOf returns the times of a profile. For an unknown profile it returns the times of lan.
 func TimesOf(p gossip.Profile) Times {
 	switch p {
 	case gossip.Fast:

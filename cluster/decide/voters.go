@@ -19,7 +19,7 @@ type Candidate struct {
 	Caught  bool // its replica has almost caught up with the leader's
 	Moved   bool // raft's configuration has an old address
 	Self    bool
-	// Campaigns: its own raft believes that it is a voter.
+	// Campaigns: it is a voter in its own raft configuration.
 	Campaigns bool
 	// Tried: a change for this node was tried already, so others come first.
 	Tried bool
@@ -39,102 +39,105 @@ func (c Change) String() string { return fmt.Sprintf("%s %s: %s", c.Verb, c.ID, 
 // voter before its successor votes (vault#18004, rqlite#1293). So a dead voter that may come back
 // stays as long as nobody can replace it.
 //
-// Of two nodes one votes, since two voters could not do without either of them. The other one
-// keeps a copy of the log.
+// In a cluster of two nodes only one votes, since two voters could not tolerate the loss of either. The
+// other node keeps a copy of the log.
 func Voters(cands []Candidate) (Change, bool) {
 	slices.SortFunc(cands, func(a, b Candidate) int { return cmp.Compare(a.ID, b.ID) })
 	e, nodes := electorate{cands: cands}, 0
 	machines, selfLeaves := make(map[string]int), false
 	for _, c := range cands {
-		if c.stays() {
-			machines[c.machine()]++
+		if c.staysInCluster() {
+			machines[c.host()]++
 			nodes++
 		}
-		e.voters += count(c.Voter)
-		e.healthy += count(c.Voter && c.Healthy)
-		e.lasting += count(c.lasts())
+		e.voters += boolToInt(c.Voter)
+		e.healthy += boolToInt(c.Voter && c.Healthy)
+		e.lasting += boolToInt(c.isLastingVoter())
 		selfLeaves = selfLeaves || c.Self && c.Leaves
 	}
-	e.want, e.copies = wanted(nodes), nodes == 2
-	if e.want == 5 && dominated(machines) {
+	e.want, e.copies = wantedVoters(nodes), nodes == 2
+	if e.want == 5 && oneMachineDominates(machines) {
 		e.want = 3
 	}
-	if c, ok := correct(cands, e.safe(0)); ok {
+	if c, ok := fixStaleServers(cands, e.canRemoveVoter(0)); ok {
 		return c, ok
 	}
 	if e.lasting < e.want {
-		if c, coming := e.admit(); coming {
+		if c, pending := e.addVoter(); pending {
 			return c, c.Verb != ""
 		}
 	}
 	if selfLeaves {
 		return Change{}, false // the next leader does the rest
 	}
-	if c, ok := e.retire(); ok || e.lasting < e.want {
+	if c, ok := e.retireVoter(); ok || e.lasting < e.want {
 		return c, ok
 	}
-	if c, coming := e.spread(); coming {
+	if c, pending := e.spreadVotes(); pending {
 		return c, c.Verb != ""
 	}
-	return e.inform()
+	return e.adjustNonvoters()
 }
 
-// electorate is what Voters has counted.
+// electorate holds the candidates and the counts that Voters bases its decision on.
 type electorate struct {
 	cands []Candidate
-	// voters in raft's configuration, the healthy ones, and those of them that do not leave.
+	// voters counts the voters in raft's configuration, healthy the healthy voters, and lasting the
+	// healthy voters that are not leaving.
 	voters, healthy, lasting int
-	// want is how many voters there should be. copies: all other nodes keep a copy of the log.
+	// want is how many voters there should be. copies is true if nodes without a vote keep a copy of the
+	// log.
 	want   int
 	copies bool
 }
 
-// stays is true for a node that will be in the cluster.
-func (c Candidate) stays() bool { return c.Known && !c.Left && !c.Leaves }
+// staysInCluster reports whether c is a member that has not left and is not leaving.
+func (c Candidate) staysInCluster() bool { return c.Known && !c.Left && !c.Leaves }
 
-// lasts is true for a healthy voter that does not leave.
-func (c Candidate) lasts() bool { return c.Voter && c.Healthy && !c.Leaves }
+// isLastingVoter reports whether c is a healthy voter that is not leaving.
+func (c Candidate) isLastingVoter() bool { return c.Voter && c.Healthy && !c.Leaves }
 
-// safe is true if the other voters have a healthy majority once one is removed. healthy is 1 if
-// that one is healthy, else 0.
-func (e electorate) safe(healthy int) bool { return e.healthy-healthy > (e.voters-1)/2 }
+// canRemoveVoter reports whether the other voters have a healthy majority once one voter is removed.
+// healthy is 1 if the removed voter is healthy, and 0 otherwise.
+func (e electorate) canRemoveVoter(healthy int) bool { return e.healthy-healthy > (e.voters-1)/2 }
 
-// retire takes its vote from a voter that another one has replaced, that leaves, or that is one
-// too many.
-func (e electorate) retire() (Change, bool) {
+// retireVoter takes the vote from a voter that has been replaced, is leaving, or is surplus.
+func (e electorate) retireVoter() (Change, bool) {
 	spare := e.voters > e.want && e.lasting >= e.want
 	for _, c := range e.cands {
-		if c.Voter && !c.Healthy && !c.Self && !c.Tried && spare && e.safe(0) {
-			return e.release(c, "another voter has taken its place"), true
+		if c.Voter && !c.Healthy && !c.Self && !c.Tried && spare && e.canRemoveVoter(0) {
+			return e.demoteOrRemove(c, "another voter has taken its place"), true
 		}
 	}
 	for _, c := range e.cands {
-		if c.Voter && c.Leaves && !c.Self && !c.Tried && e.safe(count(c.Healthy)) {
-			return e.release(c, "it leaves"), true
+		if c.Voter && c.Leaves && !c.Self && !c.Tried && e.canRemoveVoter(boolToInt(c.Healthy)) {
+			return e.demoteOrRemove(c, "it leaves"), true
 		}
 	}
-	for _, c := range slices.Backward(e.apart(e.cands)) {
-		if c.Voter && !c.Self && !c.Tried && spare && e.safe(count(c.Healthy)) {
-			return e.release(c, fmt.Sprintf("%d voters are enough", e.want)), true
+	for _, c := range slices.Backward(e.sortByMachineVotes(e.cands)) {
+		if c.Voter && !c.Self && !c.Tried && spare && e.canRemoveVoter(boolToInt(c.Healthy)) {
+			return e.demoteOrRemove(c, fmt.Sprintf("%d voters are enough", e.want)), true
 		}
 	}
 	return Change{}, false
 }
 
-// release takes the vote from a server, which goes on to copy the log if it should.
-func (e electorate) release(c Candidate, why string) Change {
-	if e.copies && c.stays() {
+// demoteOrRemove takes the vote from a server. It demotes the server if that should keep a copy of the
+// log, and removes it otherwise.
+func (e electorate) demoteOrRemove(c Candidate, why string) Change {
+	if e.copies && c.staysInCluster() {
 		return Change{"demote", c.ID, "", why + "; it keeps a copy"}
 	}
 	return Change{"remove", c.ID, "", why}
 }
 
-// inform makes sure that a node learns that it no longer votes. A server learns this only from
-// the log, so one that was removed while it was away would campaign for ever. Such a node is
-// added again, without a vote, until its own raft knows. Nodes that keep a copy stay.
-func (e electorate) inform() (Change, bool) {
+// adjustNonvoters adds and removes servers without a vote. It makes sure that a node learns that it no
+// longer votes. A server learns this only from the log, so a server that was removed while it was away
+// would campaign for ever. Such a node is added again, without a vote, until its own raft knows. Nodes
+// that keep a copy of the log stay.
+func (e electorate) adjustNonvoters() (Change, bool) {
 	for _, c := range e.cands {
-		keeps := e.copies && c.stays()
+		keeps := e.copies && c.staysInCluster()
 		switch {
 		case !c.Healthy || c.Voter || c.Self || c.Tried:
 		case !c.Server && keeps:
@@ -148,11 +151,11 @@ func (e electorate) inform() (Change, bool) {
 	return Change{}, false
 }
 
-// correct fixes what is certainly out of date in the configuration: old addresses, and servers
-// that can never come back, because they left, because a new node has taken over their name, or
-// because another node has their address. spare is true if the other voters have a healthy
-// majority, so that it is safe to remove a dead one.
-func correct(cands []Candidate, spare bool) (Change, bool) {
+// fixStaleServers fixes what is certainly out of date in the configuration: old addresses, and servers
+// that can never come back, because they left, because a new node has taken over their name, or because
+// another node has their address. canRemove is true if the other voters have a healthy majority, so that
+// it is safe to remove a dead voter.
+func fixStaleServers(cands []Candidate, canRemove bool) (Change, bool) {
 	taken := make(map[string]bool)
 	for _, c := range cands {
 		taken[c.Addr] = taken[c.Addr] || c.Healthy && !c.Server
@@ -164,19 +167,20 @@ func correct(cands []Candidate, spare bool) (Change, bool) {
 		case c.Moved && c.Healthy:
 			return Change{"address", c.ID, c.Addr, "it has moved"}, true
 		case c.Self:
-		case c.Left && (spare || !c.Voter):
+		case c.Left && (canRemove || !c.Voter):
 			return Change{"remove", c.ID, "", "it has left"}, true
-		case gone && (spare || !c.Voter):
+		case gone && (canRemove || !c.Voter):
 			return Change{"remove", c.ID, "", "it is no node of the cluster any more"}, true
 		}
 	}
 	return Change{}, false
 }
 
-// admit adds one more node: first as a non-voter that copies the log, then as a voter. If nobody
-// has to be replaced, two get their votes together: an even number of voters survives no more
-// losses than one less, and two voters none. coming is true if there is somebody to wait for.
-func (e electorate) admit() (c Change, coming bool) {
+// addVoter takes the next step towards one more voter: it first adds a node as a non-voter that copies
+// the log, then promotes it. If no voter has to be replaced, two nodes are promoted together, because an
+// even number of voters tolerates no more losses than one voter less, and two voters tolerate none.
+// pending is true if there is a change, or a node to wait for.
+func (e electorate) addVoter() (c Change, pending bool) {
 	var ready, copying []Candidate
 	for _, c := range e.cands {
 		if c.Healthy && c.Server && !c.Voter && !c.Tried && !c.Leaves {
@@ -187,10 +191,10 @@ func (e electorate) admit() (c Change, coming bool) {
 		}
 	}
 	if len(ready) > 1 || len(ready) == 1 && (e.voters%2 == 0 || e.lasting < e.voters) {
-		next := e.apart(ready)[0]
+		next := e.sortByMachineVotes(ready)[0]
 		return Change{"promote", next.ID, next.Addr, "it has caught up"}, true
 	}
-	for _, c := range e.apart(e.cands) {
+	for _, c := range e.sortByMachineVotes(e.cands) {
 		if c.Healthy && !c.Server && !c.Tried && !c.Leaves && len(copying) < e.want-e.lasting {
 			return Change{"add", c.ID, c.Addr, "a voter is needed"}, true
 		}
@@ -198,9 +202,9 @@ func (e electorate) admit() (c Change, coming bool) {
 	return Change{}, len(copying) > len(ready)
 }
 
-// wanted is how many voters a cluster of this size should have. Nodes that are down count too:
-// a short outage is no reason to want fewer voters.
-func wanted(nodes int) int {
+// wantedVoters returns how many voters a cluster of this size should have. Nodes that are down count
+// too: a short outage is no reason to want fewer voters.
+func wantedVoters(nodes int) int {
 	switch {
 	case nodes >= 5:
 		return 5
@@ -210,7 +214,7 @@ func wanted(nodes int) int {
 	return 1
 }
 
-func count(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}

@@ -157,7 +157,7 @@ func TestVotersIsSafeAndEnds(t *testing.T) {
 		voters, leads := 0, slices.IndexFunc(cands, func(c Candidate) bool { return c.Self })
 		copying := slices.ContainsFunc(cands, func(c Candidate) bool { return c.Healthy && c.Server && !c.Voter && !c.Caught })
 		for i, c := range cands {
-			voters += count(c.Voter)
+			voters += boolToInt(c.Voter)
 			if rest := slices.Delete(slices.Clone(cands), i, i+1); c.Voter && c.Leaves && !c.Self && !cands[leads].Leaves && !copying && quorate(rest) {
 				t.Fatalf("round %d: %s cannot leave: %s", round, c.ID, before)
 			}
@@ -188,8 +188,8 @@ func randomCandidates(r *rand.Rand) []Candidate {
 func quorate(cands []Candidate) bool {
 	voters, healthy := 0, 0
 	for _, c := range cands {
-		voters += count(c.Voter)
-		healthy += count(c.Voter && c.Healthy)
+		voters += boolToInt(c.Voter)
+		healthy += boolToInt(c.Voter && c.Healthy)
 	}
 	return 2*healthy > voters
 }
