@@ -12,21 +12,23 @@ import (
 	"time"
 )
 
-// A node that wants to join may ask, on a connection for Join, whether it can be reached: it sends
-// its address on a line. The other side says what the cluster expects of its nodes, connects to the
-// address for Join too unless it is empty, and says whether that worked; a line each. Instead of an
-// address it may ask for the nodes of the cluster. Releases up to 042555e close the connection.
+// A node that wants to join may ask, on a Join connection, whether it can be reached. It sends its
+// address on one line. The other side answers with one line that says what the cluster expects of its
+// nodes. Unless the address is empty, it then opens a Join connection to that address and sends a second
+// line with the result. Instead of an address, the node may send a request for the list of nodes.
+// Releases up to 042555e just close the connection.
 
 const (
-	maxLine      = 512
-	maxNodes     = 16 << 20 // bytes of the list of nodes
-	askNodes     = "nodes"
-	reachable    = "reachable"
-	unreachable  = "unreachable: "
-	dialBackTime = 3 * time.Second
+	maxLine          = 512
+	maxNodeListBytes = 16 << 20 // bytes of the list of nodes
+	askNodes         = "nodes"
+	reachable        = "reachable"
+	unreachable      = "unreachable: "
+	dialBackTimeout  = 3 * time.Second
 )
 
-// ErrNoDialBack: the other side does not connect back, because it is of an older release or ends.
+// ErrNoDialBack: the other side does not connect back, because it runs an older release or is shutting
+// down.
 var ErrNoDialBack = errors.New("the other side does not connect back")
 
 // UnreachableError: the other side could not connect to the address.
@@ -36,11 +38,11 @@ func (e *UnreachableError) Error() string {
 	return fmt.Sprintf("the other side cannot connect to %s: %s", e.Addr, e.Why)
 }
 
-// AskDialBack asks the node at the other end of a connection for Join to connect to addr, where this
-// node serves Join as well. The error is nil if that has succeeded, or if addr is empty. expects is
-// what the other side said first.
+// AskDialBack asks the node at the other end of a Join connection to connect to addr, where this node
+// also serves Join. The error is nil if that succeeded, or if addr is empty. expects is the other side's
+// first line: what the cluster expects of its nodes.
 func AskDialBack(conn net.Conn, addr string) (expects string, err error) {
-	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTime))
+	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTimeout))
 	if _, err := io.WriteString(conn, addr+"\n"); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNoDialBack, err)
 	}
@@ -63,18 +65,20 @@ func AskDialBack(conn net.Conn, addr string) (expects string, err error) {
 	return expects, nil
 }
 
-// AskNodes asks the node at the other end of a connection for Join for the nodes that it knows. The answer
-// is what DialBack has there, or something else if that is of an older version.
+// AskNodes asks the node at the other end of a Join connection for its list of nodes. The answer is the
+// result of the function nodes that was passed to DialBack there. An older version answers something
+// else.
 func AskNodes(conn net.Conn) (string, error) {
-	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTime))
+	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTimeout))
 	if _, err := io.WriteString(conn, askNodes+"\n"); err != nil {
 		return "", err
 	}
-	return readLine(bufio.NewReader(io.LimitReader(conn, maxNodes)))
+	return readLine(bufio.NewReader(io.LimitReader(conn, maxNodeListBytes)))
 }
 
-// DialBack serves a connection for Join until ctx ends or the other side is done. Most only test the
-// handshake and are closed at once. expects is one line, and nodes returns one.
+// DialBack serves a Join connection until ctx ends or the other side is done. Most of these connections
+// only test the handshake and are closed at once. expects and the result of nodes must each be a single
+// line.
 func (d *Dialer) DialBack(ctx context.Context, conn net.Conn, expects string, nodes func() string) {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
@@ -91,20 +95,20 @@ func (d *Dialer) DialBack(ctx context.Context, conn net.Conn, expects string, no
 	if _, err := io.WriteString(conn, expects+"\n"); err != nil || addr == "" {
 		return
 	}
-	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTime))
-	ctx, cancel := context.WithTimeout(ctx, dialBackTime)
+	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTimeout))
+	ctx, cancel := context.WithTimeout(ctx, dialBackTimeout)
 	defer cancel()
 	answer := reachable
-	if back, err := d.dial(ctx, conn.(*Conn).Peer(), addr, Join); err == nil {
+	if back, err := d.dialWithTLSFallback(ctx, conn.(*Conn).Peer(), addr, Join); err == nil {
 		back.Close()
 	} else {
-		answer = unreachable + reason(err)
+		answer = unreachable + describeDialError(err)
 	}
 	_, _ = io.WriteString(conn, answer[:min(len(answer), maxLine-1)]+"\n")
 }
 
-// reason is why a dial failed, on one line and without the address.
-func reason(err error) string {
+// describeDialError says why a dial failed, on one line and without the address.
+func describeDialError(err error) string {
 	var no syscall.Errno
 	switch {
 	case errors.As(err, &no):

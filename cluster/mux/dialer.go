@@ -21,12 +21,12 @@ type Dialer struct {
 	// Starts checks whether the other node's data dir has gone back in time. Nil accepts all
 	// nodes.
 	Starts Starts
-	// TLS encrypts connections to nodes that can. Nil: none.
+	// TLS encrypts connections to nodes that support it. Nil means no encryption.
 	TLS *TLS
 	// HandshakeTimeout limits the handshake, and also the dial if ctx has no deadline. Zero
 	// means 5 s.
 	HandshakeTimeout time.Duration
-	// Probe answers AskProbe. Nil: nobody does.
+	// Probe answers AskProbe. If it is nil, such requests get no answer.
 	Probe Probe
 }
 
@@ -36,44 +36,44 @@ func (d *Dialer) DialPurpose(ctx context.Context, addr string, p Purpose) (net.C
 	return d.DialNode(ctx, "", addr, p)
 }
 
-// DialNode is like DialPurpose, but fails with ErrWrongNode if another node than this one is at
-// addr. An empty node accepts any.
+// DialNode is like DialPurpose, but fails with ErrWrongNode if the node at addr does not have the id
+// node. An empty id accepts any node.
 func (d *Dialer) DialNode(ctx context.Context, node, addr string, p Purpose) (net.Conn, error) {
-	c, err := d.dial(ctx, node, addr, p)
+	c, err := d.dialWithTLSFallback(ctx, node, addr, p)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to %s for %s: %w", addr, p, err)
 	}
 	return c, nil
 }
 
-func (d *Dialer) dial(ctx context.Context, node, addr string, p Purpose) (*Conn, error) {
+func (d *Dialer) dialWithTLSFallback(ctx context.Context, node, addr string, p Purpose) (*Conn, error) {
 	if err := errors.Join(d.Self.Validate(), p.validate()); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(d.HandshakeTimeout, DefaultHandshakeTimeout))
 	defer cancel()
 	if d.TLS == nil {
-		return d.connect(ctx, node, addr, p, false)
+		return d.dialOnce(ctx, node, addr, p, false)
 	}
-	if !d.TLS.isClear(addr) {
-		c, err := d.connect(ctx, node, addr, p, true)
-		if !errors.Is(err, errNoTLS) || d.TLS.inForce() {
+	if !d.TLS.usesPlaintext(addr) {
+		c, err := d.dialOnce(ctx, node, addr, p, true)
+		if !errors.Is(err, errNoTLS) || d.TLS.clusterHasKeys() {
 			return c, err
 		}
 	}
-	c, err := d.connect(ctx, node, addr, p, false)
-	if errors.Is(err, errMustEncrypt) { // another version runs there now, or somebody is in between
-		d.TLS.note(addr, false)
-		return d.connect(ctx, node, addr, p, true)
+	c, err := d.dialOnce(ctx, node, addr, p, false)
+	if errors.Is(err, errMustEncrypt) { // the node has been upgraded, or somebody in the middle suppressed TLS
+		d.TLS.setPlaintext(addr, false)
+		return d.dialOnce(ctx, node, addr, p, true)
 	}
 	if err == nil {
-		d.TLS.note(addr, true)
+		d.TLS.setPlaintext(addr, true)
 	}
 	return c, err
 }
 
-// connect opens a connection and runs the handshake.
-func (d *Dialer) connect(ctx context.Context, node, addr string, p Purpose, encrypt bool) (*Conn, error) {
+// dialOnce opens a connection and runs the handshake.
+func (d *Dialer) dialOnce(ctx context.Context, node, addr string, p Purpose, encrypt bool) (*Conn, error) {
 	open := d.Dial
 	if open == nil {
 		open = dialTCP
@@ -82,12 +82,12 @@ func (d *Dialer) connect(ctx context.Context, node, addr string, p Purpose, encr
 	if err != nil {
 		return nil, err
 	}
-	c, err := d.introduce(ctx, nc, p, encrypt)
+	c, err := d.runHandshake(ctx, nc, p, encrypt)
 	if err == nil && node != "" && c.peer != node {
 		err = fmt.Errorf("%w: %s was expected there, but %s is there now", ErrWrongNode, node, c.peer)
 	}
 	if err == nil {
-		err = d.TLS.hold(c)
+		err = d.TLS.trackDialedConn(c)
 	}
 	if err != nil {
 		nc.Close()
@@ -96,16 +96,16 @@ func (d *Dialer) connect(ctx context.Context, node, addr string, p Purpose, encr
 	return c, nil
 }
 
-// introduce runs the dialer's side of the handshake within ctx. The connection that it returns is
+// runHandshake runs the dialer's side of the handshake until ctx ends. The connection that it returns is
 // encrypted if encrypt is true.
-func (d *Dialer) introduce(ctx context.Context, nc net.Conn, p Purpose, encrypt bool) (c *Conn, err error) {
+func (d *Dialer) runHandshake(ctx context.Context, nc net.Conn, p Purpose, encrypt bool) (c *Conn, err error) {
 	stop := context.AfterFunc(ctx, func() { nc.SetDeadline(time.Unix(1, 0)) })
-	l := line{Conn: nc}
+	l := handshakeConn{Conn: nc}
 	if encrypt {
 		l, err = d.TLS.encryptDialed(nc)
 	}
 	if err == nil {
-		c, err = d.exchange(l, p)
+		c, err = d.exchangeHello(l, p)
 	}
 	if !stop() { // ctx ended, so the connection is or will be useless
 		return nil, fmt.Errorf("%w in the handshake: is this a selfware port?", ctx.Err())
@@ -116,8 +116,8 @@ func (d *Dialer) introduce(ctx context.Context, nc net.Conn, p Purpose, encrypt 
 	return c, err
 }
 
-// exchange returns the connection once both sides know each other.
-func (d *Dialer) exchange(l line, p Purpose) (*Conn, error) {
+// exchangeHello sends the hello, checks the reply and sends the dialer's MAC.
+func (d *Dialer) exchangeHello(l handshakeConn, p Purpose) (*Conn, error) {
 	h := newHello(d.Self, p, d.TLS != nil && l.binding == nil)
 	if _, err := l.Write(h.raw); err != nil {
 		return nil, err
@@ -126,15 +126,15 @@ func (d *Dialer) exchange(l line, p Purpose) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.refused(rp, p); err != nil {
+	if err := d.refusalError(rp, p); err != nil {
 		return nil, err
 	}
-	byKey, err := d.TLS.accept(rp.detail, p, l.shown)
+	byKey, err := d.TLS.authorizeListener(rp.detail, p, l.peerCerts)
 	if err != nil {
 		return nil, err
 	}
-	key := d.TLS.token(d.Self)
-	if want := sign(key, labelMux, h.raw, rp.raw, l.binding); !byKey && !hmac.Equal(want[:], rp.mac[:]) {
+	key := d.TLS.clusterKey(d.Self)
+	if want := transcriptMAC(key, labelMux, h.raw, rp.raw, l.binding); !byKey && !hmac.Equal(want[:], rp.mac[:]) {
 		return nil, ErrWrongKey
 	}
 	if d.Starts != nil {
@@ -143,14 +143,14 @@ func (d *Dialer) exchange(l line, p Purpose) (*Conn, error) {
 		}
 		d.Starts.Note(rp.detail, rp.start)
 	}
-	proof := sign(key, labelDialer, h.raw, rp.raw, l.binding)
+	proof := transcriptMAC(key, labelDialer, h.raw, rp.raw, l.binding)
 	_, err = l.Write(proof[:])
-	return &Conn{Conn: l.Conn, peer: rp.detail, purpose: p, start: rp.start, key: publicKey(l.shown), byToken: !byKey}, err
+	return &Conn{Conn: l.Conn, peer: rp.detail, purpose: p, start: rp.start, key: publicKey(l.peerCerts), byToken: !byKey}, err
 }
 
-// refused turns the refusal of the other side into an error. A refusal is not authenticated, so
-// it serves only as an explanation.
-func (d *Dialer) refused(rp reply, p Purpose) error {
+// refusalError returns the error for a reply that refuses the connection, and nil for one that accepts
+// it. A refusal is not authenticated, so it serves only as an explanation.
+func (d *Dialer) refusalError(rp reply, p Purpose) error {
 	switch rp.code {
 	case codeAccepted:
 		return nil

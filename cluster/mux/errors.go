@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// Why a connection was not made. DialPurpose and DialNode wrap one of these,
-// or the error of the underlying dial.
+// These errors say why a connection failed. DialPurpose and DialNode wrap one of them, or the error of
+// the underlying dial.
 var (
 	// ErrWrongKey: the two sides do not hold the same cluster key.
 	ErrWrongKey = errors.New("the cluster key is wrong: use the token of this cluster")
@@ -22,11 +22,11 @@ var (
 	// ErrNoService: the other side is a node of this cluster but does not
 	// serve this purpose (yet, or any more).
 	ErrNoService = errors.New("not served there")
-	// ErrStale: the other side has seen a newer start of this node, or more in its log than is
-	// there now, and refuses to talk to it.
+	// ErrStale: the other side has seen a newer start of this node, or a longer log than this node has
+	// now, and refuses the connection.
 	ErrStale = errors.New("the data dir of this node has gone back in time: it was copied, or restored from a backup or a snapshot of its machine; " +
 		"it must not be used, because it has forgotten votes and log entries: join as a new node with an empty data dir")
-	// ErrRefused: the cluster knows this node by another key, or as one that has left.
+	// ErrRefused: the cluster has another key for this node, or the node has left.
 	ErrRefused = errors.New("the cluster refuses this node: it has left, or its key is not the one that the cluster knows; " +
 		"join as a new node with an empty data dir")
 	// ErrNotSelfware: what answers on the port is another program.
@@ -34,17 +34,17 @@ var (
 	// ErrHungUp: the other side closed the connection during the handshake without giving a
 	// reason. It may be overloaded, stopping, or another program.
 	ErrHungUp = errors.New("the other side closed the connection during the handshake")
-	// errInClear: the dialer took this node for one that cannot encrypt, as it was before an upgrade.
-	// It dials again.
-	errInClear = errors.New("can encrypt, and has not")
+	// errUnencrypted: the dialer assumed that this node does not support TLS, as was true before an
+	// upgrade. The dialer then dials again with TLS.
+	errUnencrypted = errors.New("can encrypt, and has not")
 	// ErrMalformed: a handshake message has the wrong format.
 	ErrMalformed = errors.New("malformed handshake")
 )
 
-// isOrdinary tells whether a connection was refused only because one of the two nodes starts or stops, or
-// leads no longer, or has a new version.
-func isOrdinary(err error) bool {
-	for _, known := range []error{ErrNoService, ErrHungUp, errInClear, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
+// isRoutineRefusal reports whether a connection was refused only because one of the two nodes is
+// starting or stopping, no longer leads, or has been upgraded.
+func isRoutineRefusal(err error) bool {
+	for _, known := range []error{ErrNoService, ErrHungUp, errUnencrypted, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
 		if errors.Is(err, known) {
 			return true
 		}
@@ -52,8 +52,8 @@ func isOrdinary(err error) bool {
 	return false
 }
 
-// codeFor is what a dialer is told that is refused with err.
-func codeFor(err error) (code byte, detail string) {
+// refusalCodeFor returns the reply code and detail for a dialer that is refused with err.
+func refusalCodeFor(err error) (code byte, detail string) {
 	if other := new(ClusterError); errors.As(err, &other) {
 		return codeCluster, other.Ours
 	}
@@ -61,7 +61,7 @@ func codeFor(err error) (code byte, detail string) {
 		err  error
 		code byte
 	}{
-		{errInClear, codeEncrypt}, {ErrVersion, codeVersion}, {ErrNoService, codeNoService}, {ErrWrongNode, codeRefused}, {errLeft, codeRefused},
+		{errUnencrypted, codeEncrypt}, {ErrVersion, codeVersion}, {ErrNoService, codeNoService}, {ErrWrongNode, codeRefused}, {errLeft, codeRefused},
 	} {
 		if errors.Is(err, known.err) {
 			return known.code, ""

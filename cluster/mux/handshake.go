@@ -28,11 +28,11 @@ const (
 	codeCluster // detail: the cluster id of the mux
 	codeNoService
 	codeStale
-	codeEncrypt // only to dialers that have said they can
+	codeEncrypt // sent only to dialers that support TLS
 	codeRefused // only inside TLS
 )
 
-// Labels keep the MAC of one side from being used as that of the other.
+// Labels keep the MAC of one side from being used as the MAC of the other side.
 const (
 	labelMux    = "selfware mux 2 listener"
 	labelDialer = "selfware mux 2 dialer"
@@ -72,30 +72,30 @@ func checkMagic(b []byte) error {
 	return nil
 }
 
-// newHello makes a hello. marked: the dialer could encrypt, and does not.
-func newHello(self Identity, p Purpose, marked bool) hello {
+// newHello builds a hello. markTLSSupport is true if the dialer supports TLS but is not using it.
+func newHello(self Identity, p Purpose, markTLSSupport bool) hello {
 	h := hello{purpose: p, cluster: self.ClusterID, node: self.NodeID}
-	rand.Read(h.nonce[:]) // never fails: crypto/rand ends the process instead
-	if marked {
-		copy(h.nonce[nonceSize-len(canEncrypt):], canEncrypt)
+	rand.Read(h.nonce[:]) // never fails: crypto/rand exits the process instead
+	if markTLSSupport {
+		copy(h.nonce[nonceSize-len(tlsSupportMark):], tlsSupportMark)
 	}
 	b := appendMagic(nil)
 	b = append(b, byte(p), byte(len(h.cluster)), byte(len(h.node)))
 	b = append(b, h.cluster...)
 	b = append(b, h.node...)
-	h.raw = self.Start.append(append(b, h.nonce[:]...))
+	h.raw = self.Start.appendTo(append(b, h.nonce[:]...))
 	return h
 }
 
-// canEncrypt tells whether the dialer could encrypt.
-func (h *hello) canEncrypt() bool { return bytes.HasSuffix(h.nonce[:], canEncrypt) }
+// supportsTLS reports whether the dialer has marked its nonce to say that it supports TLS.
+func (h *hello) supportsTLS() bool { return bytes.HasSuffix(h.nonce[:], tlsSupportMark) }
 
 // readHello reads one hello and not a byte more. It allocates at most a few hundred bytes,
 // whatever it receives.
 func readHello(r io.Reader) (hello, error) {
 	head := make([]byte, magicSize+3)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return hello{}, hungUp(err)
+		return hello{}, eofToHungUp(err)
 	}
 	if err := checkMagic(head[:magicSize]); err != nil {
 		return hello{}, err
@@ -107,7 +107,7 @@ func readHello(r io.Reader) (hello, error) {
 	}
 	rest := make([]byte, nc+nn+nonceSize+startSize)
 	if _, err := io.ReadFull(r, rest); err != nil {
-		return hello{}, hungUp(err)
+		return hello{}, eofToHungUp(err)
 	}
 	h.cluster, h.node = string(rest[:nc]), string(rest[nc:nc+nn])
 	copy(h.nonce[:], rest[nc+nn:])
@@ -119,18 +119,18 @@ func readHello(r io.Reader) (hello, error) {
 	return h, nil
 }
 
-// accept returns the reply that accepts h and proves that we hold the cluster key, on the TLS connection
-// with this binding.
-func accept(self Identity, key []byte, h hello, binding []byte) (rp reply, wire []byte) {
+// newAcceptReply returns the reply that accepts h. Its MAC proves that we hold the cluster key, and is
+// valid only on the TLS connection with this binding.
+func newAcceptReply(self Identity, key []byte, h hello, binding []byte) (rp reply, wire []byte) {
 	rp = reply{code: codeAccepted, detail: self.NodeID}
 	rand.Read(rp.nonce[:])
-	rp.raw = self.Start.append(append(refusal(rp.code, rp.detail), rp.nonce[:]...))
-	rp.mac = sign(key, labelMux, h.raw, rp.raw, binding)
+	rp.raw = self.Start.appendTo(append(encodeReplyHeader(rp.code, rp.detail), rp.nonce[:]...))
+	rp.mac = transcriptMAC(key, labelMux, h.raw, rp.raw, binding)
 	return rp, append(bytes.Clone(rp.raw), rp.mac[:]...)
 }
 
-// refusal returns a reply that ends the connection. Every other reply begins the same way.
-func refusal(code byte, detail string) []byte {
+// encodeReplyHeader encodes the beginning of a reply. A refusal consists of this header alone.
+func encodeReplyHeader(code byte, detail string) []byte {
 	b := append(appendMagic(nil), code, byte(len(detail)))
 	return append(b, detail...)
 }
@@ -143,7 +143,7 @@ func readReply(r io.Reader) (reply, error) {
 		return reply{}, fmt.Errorf("%w: it says %q", ErrNotSelfware, head[:n])
 	}
 	if err != nil {
-		return reply{}, hungUp(err)
+		return reply{}, eofToHungUp(err)
 	}
 	if err := checkMagic(head[:magicSize]); err != nil {
 		return reply{}, err
@@ -159,7 +159,7 @@ func readReply(r io.Reader) (reply, error) {
 	}
 	rest := make([]byte, size)
 	if _, err := io.ReadFull(r, rest); err != nil {
-		return reply{}, hungUp(err)
+		return reply{}, eofToHungUp(err)
 	}
 	rp.detail = string(rest[:nd])
 	if rp.code == codeAccepted {
@@ -171,9 +171,9 @@ func readReply(r io.Reader) (reply, error) {
 	return rp, nil
 }
 
-// sign is the MAC of one side over the whole transcript. Each part carries its
-// own lengths, so no two transcripts have the same bytes.
-func sign(key []byte, label string, parts ...[]byte) (mac [macSize]byte) {
+// transcriptMAC returns the MAC of one side over the whole transcript. Each part carries its own
+// lengths, so no two transcripts have the same bytes.
+func transcriptMAC(key []byte, label string, parts ...[]byte) (mac [macSize]byte) {
 	m := hmac.New(sha256.New, key)
 	m.Write([]byte(label))
 	for _, p := range parts {
@@ -183,9 +183,9 @@ func sign(key []byte, label string, parts ...[]byte) (mac [macSize]byte) {
 	return mac
 }
 
-// hungUp turns an early end into ErrHungUp and leaves other errors, such as a
-// passed deadline, as they are.
-func hungUp(err error) error {
+// eofToHungUp turns an EOF into ErrHungUp, and returns other errors, such as a passed deadline,
+// unchanged.
+func eofToHungUp(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return ErrHungUp
 	}

@@ -23,10 +23,10 @@ func (c *countReader) Read(b []byte) (int, error) {
 // message, and what it accepts is what was sent.
 func FuzzHandshake(f *testing.F) {
 	h := newHello(ident("node-1"), Session, false)
-	_, wire := accept(ident("server"), testKey, h, nil)
+	_, wire := newAcceptReply(ident("server"), testKey, h, nil)
 	f.Add(h.raw)
 	f.Add(wire)
-	f.Add(refusal(codeCluster, "other"))
+	f.Add(encodeReplyHeader(codeCluster, "other"))
 	f.Add([]byte("GET / HTTP/1.1\r\nHost: x\r\n\r\n"))
 	f.Add([]byte("selfware/2\n\x01\xff\xff"))
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -52,13 +52,13 @@ func FuzzHandshake(f *testing.F) {
 // TestTranscript: each part of the handshake changes both proofs.
 func TestTranscript(t *testing.T) {
 	h, binding := newHello(ident("n"), Raft, false), bytes.Repeat([]byte{7}, macSize)
-	rp, _ := accept(ident("server"), testKey, h, binding)
-	seen := map[[macSize]byte]bool{rp.mac: true, sign(testKey, labelDialer, h.raw, rp.raw, binding): true}
+	rp, _ := newAcceptReply(ident("server"), testKey, h, binding)
+	seen := map[[macSize]byte]bool{rp.mac: true, transcriptMAC(testKey, labelDialer, h.raw, rp.raw, binding): true}
 	for _, part := range [][]byte{h.raw, rp.raw, binding} {
 		for i := range part {
 			part[i] ^= 1
 			for _, label := range []string{labelMux, labelDialer} {
-				mac := sign(testKey, label, h.raw, rp.raw, binding)
+				mac := transcriptMAC(testKey, label, h.raw, rp.raw, binding)
 				if seen[mac] {
 					t.Fatalf("byte %d is not covered", i)
 				}
@@ -67,7 +67,7 @@ func TestTranscript(t *testing.T) {
 			part[i] ^= 1
 		}
 	}
-	if mac := sign(testKey, labelMux, h.raw, rp.raw, binding); mac != rp.mac {
+	if mac := transcriptMAC(testKey, labelMux, h.raw, rp.raw, binding); mac != rp.mac {
 		t.Error("the same transcript gives another proof")
 	}
 }

@@ -16,15 +16,15 @@ const (
 	Session                    // the stream between a node and the leader
 	HTTP                       // requests forwarded between nodes
 	Join                       // a new node that wants to join, or a probe of the port
-	API                        // a client of the API, whom a worker node passes on without vouching for it
+	API                        // an API client that a worker node forwards without authenticating it
 	Relay                      // between relays, on a port of their own
 )
 
 var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api", Relay: "relay"}
 
-// workerDials and workerServes tell whether a worker node may be at the one or the other end.
-func (p Purpose) workerDials() bool  { return p == Session || p == Join || p == API || p == Relay }
-func (p Purpose) workerServes() bool { return p == HTTP || p == Join || p == Relay }
+// workerMayDial and workerMayServe report whether a worker node may open, or accept, a connection for p.
+func (p Purpose) workerMayDial() bool  { return p == Session || p == Join || p == API || p == Relay }
+func (p Purpose) workerMayServe() bool { return p == HTTP || p == Join || p == Relay }
 
 func (p Purpose) String() string {
 	if p.validate() != nil {
@@ -66,6 +66,6 @@ func (id Identity) LogValue() slog.Value { return slog.StringValue(id.String()) 
 // NewKey makes a random cluster key.
 func NewKey() []byte {
 	key := make([]byte, keySize)
-	rand.Read(key) // never fails: crypto/rand ends the process instead
+	rand.Read(key) // never fails: crypto/rand exits the process instead
 	return key
 }

@@ -14,7 +14,7 @@ type Conn struct {
 	start   Start
 	key     []byte
 	byToken bool
-	remove  func() // removes it from openConns; nil: it is in none
+	remove  func() // removes the connection from its openConns; nil if it is in none
 }
 
 // Close closes the connection.
@@ -31,12 +31,12 @@ func (c *Conn) Peer() string { return c.peer }
 // Start is the other side's start, as it was when the connection was opened.
 func (c *Conn) Start() Start { return c.start }
 
-// Key is the public key of the other side (SPKI, DER), which it has proved to have. Nil if the connection
-// is in clear.
+// Key returns the public key of the other side (SPKI, DER), which has proved that it has the private
+// key. It is nil if the connection is not encrypted.
 func (c *Conn) Key() []byte { return c.key }
 
-// ByToken tells that only the cluster's token vouches for the other side: neither the state nor the CA
-// knows its key.
+// ByToken reports whether the other side was authenticated only by the cluster's token: neither the
+// state nor the CA knows its key.
 func (c *Conn) ByToken() bool { return c.byToken }
 
 // Purpose is what the connection was opened for.
@@ -51,7 +51,7 @@ type listener struct {
 	ready chan *Conn
 	done  chan struct{}
 
-	mu     sync.Mutex // orders put and Close: nothing is queued after Close
+	mu     sync.Mutex // orders enqueue and Close: nothing is queued after Close
 	closed bool
 }
 
@@ -59,8 +59,9 @@ func newListener(addr net.Addr, backlog int) *listener {
 	return &listener{addr: addr, ready: make(chan *Conn, backlog), done: make(chan struct{})}
 }
 
-// put queues a connection; false if the queue is full or the listener closed.
-func (l *listener) put(c *Conn) bool {
+// enqueue queues a connection for Accept. It returns false if the queue is full or the listener is
+// closed.
+func (l *listener) enqueue(c *Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
@@ -113,7 +114,7 @@ func (l *listener) isClosed() bool {
 	return l.closed
 }
 
-// Encrypted tells whether nobody else can read the connection.
+// Encrypted reports whether the connection uses TLS.
 func (c *Conn) Encrypted() bool {
 	_, yes := c.Conn.(*tls.Conn)
 	return yes

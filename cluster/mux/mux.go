@@ -13,12 +13,15 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // DefaultHandshakeTimeout is the HandshakeTimeout of Config and Dialer.
 const DefaultHandshakeTimeout = 5 * time.Second
 
-// NodeBacklog is the Backlog of a node: all handshakes that are under way may end before one is accepted.
+// NodeBacklog is the Backlog that a node uses. It equals the default of MaxPending, because all pending
+// handshakes may finish before the first connection is accepted.
 const NodeBacklog = 1024
 
 // Config is what a Mux needs. Zero values mean the default.
@@ -40,10 +43,10 @@ type Config struct {
 	// MaxPerPeer limits the open connections of one node, MaxConns those of all.
 	// Zero means 1,024 and 16,384.
 	MaxPerPeer, MaxConns int
-	// Starts checks whether the data dir of a node that dials has gone back in time. Nil accepts
-	// all nodes. Sessions are not checked here: the leader does it, and tells the node.
+	// Starts checks whether the data dir of a node that dials has gone back in time. Nil accepts all
+	// nodes. Sessions are not checked here: the leader checks them, and sends the node the reason.
 	Starts Starts
-	// TLS encrypts connections of dialers that can. Nil: none.
+	// TLS encrypts connections from dialers that support it. Nil means no encryption.
 	TLS *TLS
 	// Logger gets a line about refused connections, at most one a second. Nil means none.
 	Logger *slog.Logger
@@ -78,11 +81,11 @@ func (c Config) withDefaults() Config {
 
 // Mux shares one port between several purposes.
 type Mux struct {
-	cfg     Config
-	pending pending
-	open    openConns
-	places  chan struct{} // one per processor, for the handshakes of TLS
-	slots   chan struct{} // one per handshake, including those that pending has closed but that still run
+	cfg      Config
+	pending  pendingHandshakes
+	open     openConns
+	cpuSlots chan struct{} // one per processor: limits the TLS handshakes that compute at once
+	slots    chan struct{} // one per handshake, including those that were evicted but still run
 
 	mu        sync.Mutex
 	ended     bool
@@ -100,8 +103,8 @@ func New(cfg Config) (*Mux, error) {
 	cfg = cfg.withDefaults()
 	return &Mux{
 		cfg:       cfg,
-		pending:   pending{perIP: cfg.MaxPerIP},
-		places:    make(chan struct{}, runtime.GOMAXPROCS(0)),
+		pending:   pendingHandshakes{perIP: cfg.MaxPerIP},
+		cpuSlots:  make(chan struct{}, runtime.GOMAXPROCS(0)),
 		slots:     make(chan struct{}, cfg.MaxPending),
 		listeners: map[Purpose]*listener{},
 	}, nil
@@ -148,14 +151,14 @@ func (m *Mux) Run(ctx context.Context) error {
 	defer stop()
 	err := m.acceptAll(ctx, &wg)
 	m.cfg.Listener.Close()
-	m.pending.cut()
+	m.pending.closeAll()
 	wg.Wait()
 	m.closeListeners()
 	return err
 }
 
 func (m *Mux) acceptAll(ctx context.Context, wg *sync.WaitGroup) error {
-	var wait time.Duration
+	var pause time.Duration
 	for {
 		conn, err := m.cfg.Listener.Accept()
 		switch {
@@ -167,34 +170,34 @@ func (m *Mux) acceptAll(ctx context.Context, wg *sync.WaitGroup) error {
 		case errors.Is(err, net.ErrClosed):
 			return fmt.Errorf("cannot accept on %s: %w", m.cfg.Listener.Addr(), err)
 		case err != nil: // out of file descriptors or memory: this may pass
-			wait = min(max(2*wait, 5*time.Millisecond), time.Second)
-			m.complain(slog.LevelWarn, "cannot accept connections", "error", err, "retry", wait)
-			sleep(ctx, wait)
+			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
+			m.logThrottled(slog.LevelWarn, "cannot accept connections", "error", err, "retry", pause)
+			wait.Sleep(ctx, pause)
 			continue
 		}
-		wait = 0
-		if !m.place(ctx) {
+		pause = 0
+		if !m.acquireHandshakeSlot(ctx) {
 			conn.Close()
 			return nil
 		}
 		h := m.pending.add(conn)
 		wg.Go(func() {
 			defer func() { <-m.slots }()
-			m.serve(h)
+			m.serveHandshake(h)
 		})
 	}
 }
 
-// place waits until there may be one more handshake; false if ctx has ended. If there are too many, those
-// that keep this side waiting must go.
-func (m *Mux) place(ctx context.Context) bool {
+// acquireHandshakeSlot waits until another handshake may start, and returns false if ctx ends first.
+// While all slots are taken, it evicts overdue handshakes.
+func (m *Mux) acquireHandshakeSlot(ctx context.Context) bool {
 	select {
 	case m.slots <- struct{}{}:
 		return true
 	default:
 	}
 	for {
-		next := time.NewTimer(m.pending.giveWay())
+		next := time.NewTimer(m.pending.evictOverdue())
 		select {
 		case m.slots <- struct{}{}:
 			next.Stop()
@@ -207,10 +210,10 @@ func (m *Mux) place(ctx context.Context) bool {
 	}
 }
 
-// serve runs one handshake, then passes the connection on or closes it.
-func (m *Mux) serve(h *handshake) {
+// serveHandshake runs one handshake, then passes the connection on or closes it.
+func (m *Mux) serveHandshake(h *handshake) {
 	h.conn.SetDeadline(time.Now().Add(m.cfg.HandshakeTimeout))
-	c, err := m.welcome(h)
+	c, err := m.acceptHandshake(h)
 	if !m.pending.remove(h) && err == nil {
 		err = errors.New("closed: too many unfinished handshakes")
 	}
@@ -218,9 +221,9 @@ func (m *Mux) serve(h *handshake) {
 		err = h.conn.SetDeadline(time.Time{})
 	}
 	if err == nil {
-		err = m.hold(c)
+		err = m.trackConn(c)
 	}
-	if err == nil && !m.handOver(c) {
+	if err == nil && !m.passToListener(c) {
 		c.Close() // this also removes it from m.open
 		err = fmt.Errorf("nobody takes connections for %s", c.purpose)
 	}
@@ -228,73 +231,74 @@ func (m *Mux) serve(h *handshake) {
 		h.conn.Close()
 		m.refused.Add(1)
 		level := slog.LevelWarn
-		if isOrdinary(err) {
+		if isRoutineRefusal(err) {
 			level = slog.LevelDebug
 		}
-		m.complain(level, "connection refused", "from", h.conn.RemoteAddr(), "error", err)
+		m.logThrottled(level, "connection refused", "from", h.conn.RemoteAddr(), "error", err)
 		return
 	}
 	m.accepted.Add(1)
 }
 
-// welcome is the mux's side of the handshake.
-func (m *Mux) welcome(begun *handshake) (*Conn, error) {
+// acceptHandshake runs the mux's side of the handshake.
+func (m *Mux) acceptHandshake(begun *handshake) (*Conn, error) {
 	l, err := m.encryptAccepted(begun)
 	if err != nil {
 		return nil, err
 	}
 	h, err := readHello(l)
 	if errors.Is(err, ErrVersion) {
-		turnAway(l, codeVersion, "")
+		sendRefusal(l, codeVersion, "")
 	}
 	if err != nil {
 		return nil, err
 	}
-	byKey, err := m.judge(l, h)
+	byKey, err := m.checkHello(l, h)
 	if err != nil {
-		code, detail := codeFor(err)
-		turnAway(l, code, detail)
+		code, detail := refusalCodeFor(err)
+		sendRefusal(l, code, detail)
 		return nil, err
 	}
-	m.pending.answers(begun)
-	key := m.cfg.TLS.token(m.cfg.Self)
-	rp, wire := accept(m.cfg.Self, key, h, l.binding)
+	m.pending.markWaiting(begun)
+	key := m.cfg.TLS.clusterKey(m.cfg.Self)
+	rp, wire := newAcceptReply(m.cfg.Self, key, h, l.binding)
 	if _, err := l.Write(wire); err != nil {
 		return nil, err
 	}
 	var got [macSize]byte
 	if _, err := io.ReadFull(l, got[:]); err != nil {
-		if err = hungUp(err); errors.Is(err, ErrHungUp) {
+		if err = eofToHungUp(err); errors.Is(err, ErrHungUp) {
 			err = fmt.Errorf("%w; node %s may hold another key", err, h.node)
 		}
 		return nil, err
 	}
-	if want := sign(key, labelDialer, h.raw, rp.raw, l.binding); !byKey && !hmac.Equal(want[:], got[:]) {
+	if want := transcriptMAC(key, labelDialer, h.raw, rp.raw, l.binding); !byKey && !hmac.Equal(want[:], got[:]) {
 		return nil, ErrWrongKey
 	}
 	if h.purpose != Session {
 		m.cfg.Starts.Note(h.node, h.start)
 	}
-	return &Conn{Conn: l.Conn, peer: h.node, purpose: h.purpose, start: h.start, key: publicKey(l.shown), byToken: !byKey}, nil
+	return &Conn{Conn: l.Conn, peer: h.node, purpose: h.purpose, start: h.start, key: publicKey(l.peerCerts), byToken: !byKey}, nil
 }
 
-// judge says whether a dialer may go on, before it has proved that it has the token. byKey: it need not.
-func (m *Mux) judge(l line, h hello) (byKey bool, err error) {
+// checkHello decides whether a dialer may continue, before it has proved that it has the token. byKey is
+// true if its key has authenticated it, so that it does not need the token.
+func (m *Mux) checkHello(l handshakeConn, h hello) (byKey bool, err error) {
 	if m.cfg.TLS != nil && l.binding == nil {
 		switch {
-		case h.canEncrypt():
-			return false, fmt.Errorf("%s %w", h.node, errInClear)
-		case m.cfg.TLS.inForce():
+		case h.supportsTLS():
+			return false, fmt.Errorf("%s %w", h.node, errUnencrypted)
+		case m.cfg.TLS.clusterHasKeys():
 			return false, fmt.Errorf("%w: %s does not encrypt", ErrVersion, h.node)
 		}
 	}
 	if h.cluster != m.cfg.Self.ClusterID {
 		return false, &ClusterError{Ours: m.cfg.Self.ClusterID, Theirs: h.cluster}
 	}
-	if byKey, err = m.cfg.TLS.admit(h, l.shown); err != nil {
+	if byKey, err = m.cfg.TLS.authorizeDialer(h, l.peerCerts); err != nil {
 		return false, err
 	}
-	if !m.serves(h.purpose) {
+	if !m.hasListener(h.purpose) {
 		return false, fmt.Errorf("%s is %w", h.purpose, ErrNoService)
 	}
 	if h.purpose != Session {
@@ -305,13 +309,13 @@ func (m *Mux) judge(l line, h hello) (byKey bool, err error) {
 	return byKey, nil
 }
 
-// hold adds a connection to the open ones, unless the node has left since it was judged: CloseNode would
-// not have found the connection.
-func (m *Mux) hold(c *Conn) error {
+// trackConn adds a connection to the open connections. It then checks again that the node has not left,
+// because a CloseNode during the handshake would not have found the connection.
+func (m *Mux) trackConn(c *Conn) error {
 	if err := m.open.add(c, m.cfg.MaxPerPeer, m.cfg.MaxConns); err != nil {
 		return err
 	}
-	_, err := m.cfg.TLS.ask(c.peer, c.key)
+	_, err := m.cfg.TLS.checkKeyInState(c.peer, c.key)
 	if err == nil || errors.Is(err, errLeft) && c.purpose == Session {
 		return nil
 	}
@@ -319,37 +323,37 @@ func (m *Mux) hold(c *Conn) error {
 	return err
 }
 
-// CloseNode closes all connections with a node at once, also those that dialers with the same TLS have
-// opened. Call it once the state says that the node has left or has another key: then none is opened
-// any more, but for the session in which the leader tells a node that it has left.
+// CloseNode closes all connections with a node at once, including those opened by dialers that share the
+// same TLS. Call it once the state says that the node has left or has another key. From then on no new
+// connection is opened, except the session in which the leader notifies a node that it has left.
 func (m *Mux) CloseNode(id string) {
-	m.open.cut(id)
+	m.open.closePeer(id)
 	if m.cfg.TLS != nil {
-		m.cfg.TLS.dialled.cut(id)
+		m.cfg.TLS.dialled.closePeer(id)
 	}
 }
 
-// turnAway sends the reason, then waits within the handshake's deadline until the other side
+// sendRefusal sends the reason, then waits within the handshake's deadline until the other side
 // closes the connection. Closing a socket with unread bytes would reset the connection, and the
 // reason could be lost before it is read.
-func turnAway(nc net.Conn, code byte, detail string) {
-	if _, err := nc.Write(refusal(code, detail)); err == nil {
+func sendRefusal(nc net.Conn, code byte, detail string) {
+	if _, err := nc.Write(encodeReplyHeader(code, detail)); err == nil {
 		io.CopyN(io.Discard, nc, 1024)
 	}
 }
 
-func (m *Mux) serves(p Purpose) bool {
+func (m *Mux) hasListener(p Purpose) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	l := m.listeners[p]
 	return l != nil && !l.isClosed()
 }
 
-func (m *Mux) handOver(c *Conn) bool {
+func (m *Mux) passToListener(c *Conn) bool {
 	m.mu.Lock()
 	l := m.listeners[c.purpose]
 	m.mu.Unlock()
-	return l != nil && l.put(c)
+	return l != nil && l.enqueue(c)
 }
 
 func (m *Mux) closeListeners() {
@@ -361,22 +365,13 @@ func (m *Mux) closeListeners() {
 	}
 }
 
-// complain logs at most once a second, so that strangers cannot fill the log.
-func (m *Mux) complain(level slog.Level, msg string, args ...any) {
+// logThrottled logs at most once a second, so that unauthenticated clients cannot fill the log.
+func (m *Mux) logThrottled(level slog.Level, msg string, args ...any) {
 	if !m.cfg.Logger.Enabled(context.Background(), level) {
 		return
 	}
 	now := time.Now().Unix()
 	if last := m.lastLog.Load(); last != now && m.lastLog.CompareAndSwap(last, now) {
 		m.cfg.Logger.Log(context.Background(), level, msg, append(args, "refused so far", m.refused.Load())...)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
 	}
 }

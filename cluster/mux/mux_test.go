@@ -242,7 +242,7 @@ func TestStrangers(t *testing.T) {
 			"reflected": func(rp reply) []byte { return rp.mac[:] },
 			"replayed": func(rp reply) []byte {
 				rp.raw[len(rp.raw)-1] ^= 1 // the proof of another session, with another nonce
-				mac := sign(testKey, labelDialer, h.raw, rp.raw)
+				mac := transcriptMAC(testKey, labelDialer, h.raw, rp.raw)
 				return mac[:]
 			},
 		} {
@@ -307,7 +307,7 @@ func TestSlowLoris(t *testing.T) {
 		}
 		start := time.Now()
 		c, err := (&Dialer{Dial: pl.dial, Self: ident("n")}).DialPurpose(t.Context(), "", Raft)
-		if err != nil || time.Since(start) > firstWord {
+		if err != nil || time.Since(start) > firstMessageWait {
 			t.Fatalf("the honest node: %v after %s", err, time.Since(start))
 		}
 		far, _ := l.Accept()
@@ -333,7 +333,7 @@ func (c fakeIP) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.ParseIP(c.ip
 
 // TestPerIP: one greedy address loses its own oldest handshakes, not others'.
 func TestPerIP(t *testing.T) {
-	p := pending{perIP: 2}
+	p := pendingHandshakes{perIP: 2}
 	add := func(ip string) *handshake {
 		c, _ := net.Pipe()
 		return p.add(fakeIP{c, ip})

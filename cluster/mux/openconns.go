@@ -15,18 +15,18 @@ type openConns struct {
 	byPeer map[string]map[*Conn]bool
 }
 
-// add holds a connection until it is closed, or refuses it if there are too many. It is always
-// the newest that is refused: the others may be in use, and dead ones end by themselves.
-func (n *openConns) add(c *Conn, perPeer, all int) error {
+// add tracks a connection until it is closed, or refuses it if there are too many. It always refuses the
+// newest: the others may be in use, and dead connections end by themselves.
+func (n *openConns) add(c *Conn, maxPerPeer, maxTotal int) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch {
-	case len(n.byPeer[c.peer]) >= perPeer:
+	case len(n.byPeer[c.peer]) >= maxPerPeer:
 		metrics.LimitPortConns.Reached()
-		return fmt.Errorf("node %s has %d connections open, the limit", c.peer, perPeer)
-	case n.all >= all:
+		return fmt.Errorf("node %s has %d connections open, the limit", c.peer, maxPerPeer)
+	case n.all >= maxTotal:
 		metrics.LimitPortConns.Reached()
-		return fmt.Errorf("%d connections are open, the limit", all)
+		return fmt.Errorf("%d connections are open, the limit", maxTotal)
 	}
 	if n.byPeer == nil {
 		n.byPeer = make(map[string]map[*Conn]bool)
@@ -44,13 +44,15 @@ func (n *openConns) remove(c *Conn) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.all--
-	if delete(n.byPeer[c.peer], c); len(n.byPeer[c.peer]) == 0 {
+	delete(n.byPeer[c.peer], c)
+	if len(n.byPeer[c.peer]) == 0 {
 		delete(n.byPeer, c.peer)
 	}
 }
 
-// cut closes all connections of a node. It does not wait for the other end, as the end of TLS would.
-func (n *openConns) cut(peer string) {
+// closePeer closes all connections of a node. It closes the underlying connection first, because closing
+// TLS could wait for the other end.
+func (n *openConns) closePeer(peer string) {
 	n.mu.Lock()
 	var all []*Conn
 	for c := range n.byPeer[peer] {

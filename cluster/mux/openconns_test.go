@@ -82,7 +82,7 @@ func TestCuttingDoesNotWait(t *testing.T) {
 			t.Fatal(err)
 		}
 		start := time.Now()
-		if open.cut("n1"); time.Since(start) != 0 || open.count() != 0 {
+		if open.closePeer("n1"); time.Since(start) != 0 || open.count() != 0 {
 			t.Errorf("it took %s, and %d are open", time.Since(start), open.count())
 		}
 	})

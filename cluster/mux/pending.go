@@ -9,16 +9,16 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// How long a handshake may keep this side waiting if others need its place.
+// How long this side waits for the peer of a handshake while other handshakes need its slot.
 const (
-	// firstWord: a node speaks as soon as it is connected.
-	firstWord = 200 * time.Millisecond
-	// nextWord covers the way to a distant node and back.
-	nextWord = 500 * time.Millisecond
+	// firstMessageWait is short, because a node sends as soon as it is connected.
+	firstMessageWait = 200 * time.Millisecond
+	// nextMessageWait covers a round trip to a distant node.
+	nextMessageWait = 500 * time.Millisecond
 )
 
-// pending holds the connections with an unfinished handshake, oldest first.
-type pending struct {
+// pendingHandshakes holds the connections with an unfinished handshake, oldest first.
+type pendingHandshakes struct {
 	perIP int
 
 	mu      sync.Mutex
@@ -30,37 +30,38 @@ type pending struct {
 type handshake struct {
 	conn net.Conn
 	ip   string
-	// due is when it must have said the next thing if others need its place. Zero: this side computes
-	// for it, or it waits for a processor; it is not closed then.
+	// due is when the peer's next message must have arrived, if other handshakes need the slot. It is
+	// zero while this side computes or waits for a processor. The handshake is not evicted then.
 	due time.Time
 }
 
-// add admits a connection. If there are too many from its address, it closes the one of those that is
-// due first.
-func (p *pending) add(conn net.Conn) *handshake {
-	h := &handshake{conn: conn, ip: ipOf(conn), due: time.Now().Add(firstWord)}
+// add admits a connection. If there are too many from its address, it evicts the one of them that is due
+// first.
+func (p *pendingHandshakes) add(conn net.Conn) *handshake {
+	h := &handshake{conn: conn, ip: remoteIP(conn), due: time.Now().Add(firstMessageWait)}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	same := 0
 	for _, q := range p.queue {
-		same += count(q.ip == h.ip)
+		same += boolToInt(q.ip == h.ip)
 	}
 	if same >= p.perIP {
-		p.evict(func(q *handshake) bool { return q.ip == h.ip })
+		p.evictFirstDue(func(q *handshake) bool { return q.ip == h.ip })
 	}
 	p.queue = append(p.queue, h)
 	return h
 }
 
-// giveWay closes the handshake that is overdue longest. wait is until another one may have to go.
-func (p *pending) giveWay() (wait time.Duration) {
+// evictOverdue closes the most overdue handshake, if there is one. It returns how long to wait before
+// calling it again.
+func (p *pendingHandshakes) evictOverdue() (wait time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	if p.evict(func(q *handshake) bool { return !q.due.After(now) }) {
-		return firstWord // its place is free in a moment
+	if p.evictFirstDue(func(q *handshake) bool { return !q.due.After(now) }) {
+		return firstMessageWait // its slot will be free in a moment
 	}
-	wait = firstWord
+	wait = firstMessageWait
 	for _, q := range p.queue {
 		if !q.due.IsZero() {
 			wait = min(wait, q.due.Sub(now))
@@ -69,11 +70,12 @@ func (p *pending) giveWay() (wait time.Duration) {
 	return wait
 }
 
-// evict closes the handshake that is due first among those that may go, if there is one.
-func (p *pending) evict(may func(*handshake) bool) bool {
+// evictFirstDue closes the handshake that is due first among those for which match is true. It reports
+// whether there was one.
+func (p *pendingHandshakes) evictFirstDue(match func(*handshake) bool) bool {
 	first := -1
 	for i, q := range p.queue {
-		if !q.due.IsZero() && may(q) && (first < 0 || q.due.Before(p.queue[first].due)) {
+		if !q.due.IsZero() && match(q) && (first < 0 || q.due.Before(p.queue[first].due)) {
 			first = i
 		}
 	}
@@ -87,19 +89,20 @@ func (p *pending) evict(may func(*handshake) bool) bool {
 	return true
 }
 
-// computes notes that this side computes for h, and answers that it waits for h again.
-func (p *pending) computes(h *handshake) { p.expect(h, time.Time{}) }
+// markComputing records that this side is computing for h, which protects h from eviction.
+func (p *pendingHandshakes) markComputing(h *handshake) { p.setDue(h, time.Time{}) }
 
-func (p *pending) answers(h *handshake) { p.expect(h, time.Now().Add(nextWord)) }
+// markWaiting records that this side waits for the peer of h again.
+func (p *pendingHandshakes) markWaiting(h *handshake) { p.setDue(h, time.Now().Add(nextMessageWait)) }
 
-func (p *pending) expect(h *handshake, due time.Time) {
+func (p *pendingHandshakes) setDue(h *handshake, due time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	h.due = due
 }
 
-// remove removes a finished handshake; false if it was closed before.
-func (p *pending) remove(h *handshake) bool {
+// remove removes a finished handshake. It returns false if the handshake was evicted before.
+func (p *pendingHandshakes) remove(h *handshake) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	i := slices.Index(p.queue, h)
@@ -110,8 +113,8 @@ func (p *pending) remove(h *handshake) bool {
 	return true
 }
 
-// cut closes all connections, so that their handshakes end.
-func (p *pending) cut() {
+// closeAll closes all connections, so that their handshakes end.
+func (p *pendingHandshakes) closeAll() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, h := range p.queue {
@@ -119,20 +122,20 @@ func (p *pending) cut() {
 	}
 }
 
-func (p *pending) counts() (now int, evicted uint64) {
+func (p *pendingHandshakes) counts() (now int, evicted uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.queue), p.evicted
 }
 
-func count(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-func ipOf(c net.Conn) string {
+func remoteIP(c net.Conn) string {
 	addr := c.RemoteAddr().String()
 	if host, _, err := net.SplitHostPort(addr); err == nil {
 		return host

@@ -65,7 +65,7 @@ func TestACrowdOfNodes(t *testing.T) {
 		pl, crypt := newPipeListener(), new(TLS)
 		m := startMux(t, Config{Listener: pl, Self: ident("server"), TLS: crypt, MaxPending: 20, MaxPerIP: 20})
 		took := crowd(t, m, 100, 50, func(int) *TLS { return crypt }, func(int) dial { return pl.dial })
-		if n := m.Stats().Evicted; n > 50 || took > 2*firstWord {
+		if n := m.Stats().Evicted; n > 50 || took > 2*firstMessageWait {
 			t.Errorf("%d were thrown out, and it took %s", n, took)
 		}
 	})
@@ -75,27 +75,27 @@ func TestACrowdOfNodes(t *testing.T) {
 // the one that is overdue longest goes first, and none before its time.
 func TestWorkIsNotThrownAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := pending{perIP: 9}
+		p := pendingHandshakes{perIP: 9}
 		add := func() *handshake {
 			c, _ := net.Pipe()
 			return p.add(c)
 		}
 		works, answered, silent, late := add(), add(), add(), add()
-		p.computes(works)
-		p.answers(answered)
-		if wait := p.giveWay(); wait != firstWord {
+		p.markComputing(works)
+		p.markWaiting(answered)
+		if wait := p.evictOverdue(); wait != firstMessageWait {
 			t.Errorf("the next one is due in %s", wait)
 		}
-		time.Sleep(firstWord)
+		time.Sleep(firstMessageWait)
 		last := add()
 		for range 5 {
-			p.giveWay()
+			p.evictOverdue()
 		}
 		if p.remove(silent) || p.remove(late) || !p.remove(last) || !p.remove(answered) {
 			t.Error("the wrong ones were closed")
 		}
 		time.Sleep(time.Hour)
-		if p.giveWay(); !p.remove(works) {
+		if p.evictOverdue(); !p.remove(works) {
 			t.Error("work was thrown away")
 		}
 	})

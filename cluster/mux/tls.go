@@ -17,82 +17,84 @@ import (
 )
 
 const (
-	tlsRecord  = 0x16 // the first byte of a TLS connection; that of a hello is 's'
+	tlsRecord  = 0x16 // the first byte of a TLS connection; a hello begins with 's'
 	tlsPurpose = "selfware/2"
 	// bindingLabel names the key material of a TLS connection that is part of the transcript.
 	bindingLabel = "EXPORTER-selfware-cluster-port"
-	// maxClear bounds the addresses of TLS.clear.
-	maxClear = 4096
+	// maxPlaintextAddrs limits the size of TLS.plaintextAddrs.
+	maxPlaintextAddrs = 4096
 )
 
-// canEncrypt ends the nonce of a dialer that speaks in clear, but could encrypt, as TLS 1.3 marks
-// downgrades (RFC 8446, section 4.1.3). The MACs protect it.
-var canEncrypt = []byte("can TLS\x01")
+// tlsSupportMark ends the nonce of a dialer that supports TLS but connects without it. TLS 1.3 marks
+// downgrades in the same way (RFC 8446, section 4.1.3). The MACs protect the mark.
+var tlsSupportMark = []byte("can TLS\x01")
 
 var (
 	// errNoTLS: the other side does not speak TLS.
 	errNoTLS = errors.New("the other side does not encrypt")
-	// errMustEncrypt: the other side speaks TLS, as this one does, but was asked in clear.
+	// errMustEncrypt: both sides support TLS, but this side connected without it.
 	errMustEncrypt = errors.New("the other side wants to encrypt")
 )
 
-// TLS encrypts connections if both sides can, and has the keys with which they know each other (SetKeys).
-// The zero value is ready: the token alone decides who is there. The port and the dialer of a node
-// share one; it must not be copied.
+// TLS encrypts connections if both sides support it, and holds the keys with which nodes authenticate
+// each other (SetKeys). The zero value is ready for use; then only the token authenticates. The port and
+// the dialer of a node share one TLS, which must not be copied.
 type TLS struct {
 	mu    sync.Mutex
 	keys  Keys
 	known Known
 	cfg   *tls.Config // made when it is first needed, and by SetKeys
-	// clear has the addresses at which a node has answered that cannot encrypt.
-	clear map[string]bool
-	// dialled has the connections of all dialers.
+	// plaintextAddrs holds the addresses at which a node without TLS support has answered.
+	plaintextAddrs map[string]bool
+	// dialled holds the connections of all dialers that use this TLS.
 	dialled openConns
 }
 
-// isClear tells whether a node that cannot encrypt was last at addr.
-func (t *TLS) isClear(addr string) bool {
+// usesPlaintext reports whether to dial addr without TLS: the cluster has no keys, and the last node at
+// addr did not support TLS.
+func (t *TLS) usesPlaintext(addr string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.clear[addr] && len(t.keys.CA) == 0
+	return t.plaintextAddrs[addr] && len(t.keys.CA) == 0
 }
 
-func (t *TLS) note(addr string, clear bool) {
+func (t *TLS) setPlaintext(addr string, plaintext bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if !clear {
-		delete(t.clear, addr)
+	if !plaintext {
+		delete(t.plaintextAddrs, addr)
 		return
 	}
-	if t.clear == nil || len(t.clear) >= maxClear {
-		t.clear = make(map[string]bool) // each of them costs one more attempt
+	if t.plaintextAddrs == nil || len(t.plaintextAddrs) >= maxPlaintextAddrs {
+		t.plaintextAddrs = make(map[string]bool) // each forgotten address costs one more attempt
 	}
-	t.clear[addr] = true
+	t.plaintextAddrs[addr] = true
 }
 
-// config is that of both sides.
+// config returns the TLS configuration, which is the same for dialing and accepting.
 func (t *TLS) config() (cfg *tls.Config, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.cfg == nil {
-		t.cfg, err = newConfig(t.keys)
+		t.cfg, err = newTLSConfig(t.keys)
 	}
 	return t.cfg, err
 }
 
-// newConfig makes a configuration for keys. TLS proves that the other end has the key of the certificate
-// that it shows; what that is worth is for TLS.judge to say.
-func newConfig(k Keys) (*tls.Config, error) {
-	shown, err := k.shown()
+// newTLSConfig builds a configuration for k. TLS only proves that the other end has the key of the
+// certificate that it presents. TLS.authenticatePeer decides whether to trust that key.
+func newTLSConfig(k Keys) (*tls.Config, error) {
+	shown, err := k.certificateChain()
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, NextProtos: []string{tlsPurpose}, SessionTicketsDisabled: true,
 		Certificates: []tls.Certificate{shown}, ClientAuth: tls.RequestClientCert, InsecureSkipVerify: true,
 	}, err
 }
 
-// shown is what this node shows: the certificate that it has from the CA, with those that lead from earlier
-// CAs to that one, or else one that it signs itself.
-func (k Keys) shown() (c tls.Certificate, err error) {
+// certificateChain returns the certificates that this node presents: its certificate from the CA,
+// followed by those that link earlier CAs to the current CA. A node without such a certificate presents
+// a self-signed one.
+func (k Keys) certificateChain() (c tls.Certificate, err error) {
 	node := k.Node
 	if node == nil {
 		if node, err = keys.NewNodeKey(); err != nil {
@@ -125,81 +127,81 @@ func (k Keys) shown() (c tls.Certificate, err error) {
 	return c, nil
 }
 
-// line is a connection during the handshake. In clear it has nothing but that.
-type line struct {
+// handshakeConn is a connection during the handshake. Without TLS, only Conn is set.
+type handshakeConn struct {
 	net.Conn
-	// binding is what only the two ends of this TLS connection know (channel binding, RFC 9266).
-	// Somebody in the middle has two connections, and so two bindings.
-	binding []byte
-	shown   []*x509.Certificate // by the other end
+	// binding is a secret that only the two ends of this TLS connection share (channel binding, RFC
+	// 9266). An attacker in the middle has two connections, and so two different bindings.
+	binding   []byte
+	peerCerts []*x509.Certificate
 }
 
-func encrypted(c *tls.Conn) (line, error) {
+func newEncryptedConn(c *tls.Conn) (handshakeConn, error) {
 	state := c.ConnectionState()
 	binding, err := state.ExportKeyingMaterial(bindingLabel, nil, macSize)
-	return line{c, binding, state.PeerCertificates}, err
+	return handshakeConn{c, binding, state.PeerCertificates}, err
 }
 
 // encryptDialed runs the dialer's side of TLS.
-func (t *TLS) encryptDialed(nc net.Conn) (line, error) {
+func (t *TLS) encryptDialed(nc net.Conn) (handshakeConn, error) {
 	cfg, err := t.config()
 	if err != nil {
-		return line{}, err
+		return handshakeConn{}, err
 	}
 	c := tls.Client(nc, cfg)
 	if err := c.Handshake(); err != nil {
 		var other tls.RecordHeaderError
-		if err = hungUp(err); errors.Is(err, ErrHungUp) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.As(err, &other) {
+		if err = eofToHungUp(err); errors.Is(err, ErrHungUp) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.As(err, &other) {
 			err = fmt.Errorf("%w: %w", errNoTLS, err)
 		}
-		return line{}, err
+		return handshakeConn{}, err
 	}
-	return encrypted(c)
+	return newEncryptedConn(c)
 }
 
 // encryptAccepted runs the mux's side of TLS, if the dialer speaks it.
-func (m *Mux) encryptAccepted(h *handshake) (line, error) {
+func (m *Mux) encryptAccepted(h *handshake) (handshakeConn, error) {
 	if m.cfg.TLS == nil {
-		return line{Conn: h.conn}, nil
+		return handshakeConn{Conn: h.conn}, nil
 	}
-	begun := &begunConn{Conn: h.conn, first: make([]byte, 1)}
+	begun := &peekedConn{Conn: h.conn, first: make([]byte, 1)}
 	if _, err := io.ReadFull(h.conn, begun.first); err != nil {
-		return line{}, hungUp(err)
+		return handshakeConn{}, eofToHungUp(err)
 	}
 	if begun.first[0] != tlsRecord {
-		return line{Conn: begun}, nil
+		return handshakeConn{Conn: begun}, nil
 	}
 	cfg, err := m.cfg.TLS.config()
 	if err != nil {
-		return line{}, err
+		return handshakeConn{}, err
 	}
 	cfg = cfg.Clone()
 	cfg.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
-		m.pending.computes(h)
-		m.places <- struct{}{}
-		begun.answered = func() { <-m.places; m.pending.answers(h) }
+		m.pending.markComputing(h)
+		m.cpuSlots <- struct{}{}
+		begun.onAnswered = func() { <-m.cpuSlots; m.pending.markWaiting(h) }
 		return nil, nil
 	}
 	c := tls.Server(begun, cfg)
 	err = c.Handshake()
-	begun.answer() // if it has not come to that
+	begun.notifyAnswered() // in case the handshake failed before it wrote anything
 	if err != nil {
-		return line{}, hungUp(err)
+		return handshakeConn{}, eofToHungUp(err)
 	}
-	return encrypted(c)
+	return newEncryptedConn(c)
 }
 
-// begunConn is a connection whose first byte was read already.
-type begunConn struct {
+// peekedConn is a connection whose first byte has already been read.
+type peekedConn struct {
 	net.Conn
-	first    []byte
-	answered func() // called once, when the first answer has been computed; nil: nothing
+	first      []byte
+	onAnswered func() // if set, called once when the first answer has been computed
 }
 
 // NetConn returns the connection that the listener has accepted.
-func (c *begunConn) NetConn() net.Conn { return c.Conn }
+func (c *peekedConn) NetConn() net.Conn { return c.Conn }
 
-func (c *begunConn) Read(p []byte) (int, error) {
+func (c *peekedConn) Read(p []byte) (int, error) {
 	if len(c.first) == 0 || len(p) == 0 {
 		return c.Conn.Read(p)
 	}
@@ -208,14 +210,14 @@ func (c *begunConn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (c *begunConn) Write(p []byte) (int, error) {
-	c.answer()
+func (c *peekedConn) Write(p []byte) (int, error) {
+	c.notifyAnswered()
 	return c.Conn.Write(p)
 }
 
-func (c *begunConn) answer() {
-	if f := c.answered; f != nil {
-		c.answered = nil
+func (c *peekedConn) notifyAnswered() {
+	if f := c.onAnswered; f != nil {
+		c.onAnswered = nil
 		f()
 	}
 }

@@ -176,7 +176,7 @@ func TestNodeIsUpgraded(t *testing.T) {
 func TestBeforeCertificates(t *testing.T) {
 	for _, old := range []string{"dialer", "port"} {
 		dials, listens := new(TLS), new(TLS)
-		before := made(newConfig(Keys{}))
+		before := made(newTLSConfig(Keys{}))
 		before.ClientAuth = tls.NoClientCert
 		if old == "dialer" {
 			before.Certificates, dials.cfg = nil, before
@@ -196,10 +196,10 @@ func TestBeforeCertificates(t *testing.T) {
 // TestClearAddressesAreBounded: what was learned about addresses does not grow for ever.
 func TestClearAddressesAreBounded(t *testing.T) {
 	crypt := new(TLS)
-	for i := range 3 * maxClear {
-		crypt.note(fmt.Sprint(i), true)
+	for i := range 3 * maxPlaintextAddrs {
+		crypt.setPlaintext(fmt.Sprint(i), true)
 	}
-	if n := len(crypt.clear); n > maxClear || !crypt.isClear(fmt.Sprint(3*maxClear-1)) {
+	if n := len(crypt.plaintextAddrs); n > maxPlaintextAddrs || !crypt.usesPlaintext(fmt.Sprint(3*maxPlaintextAddrs-1)) {
 		t.Errorf("%d addresses", n)
 	}
 }

@@ -18,9 +18,9 @@ type Token struct {
 }
 
 const (
-	tokenPrefix = "sw1-"
-	tokenSum    = 4   // bytes of checksum: one typo in 4 billion goes unnoticed
-	maxToken    = 256 // characters; the longest real one has 166
+	tokenPrefix       = "sw1-"
+	tokenChecksumSize = 4   // bytes of checksum: one typo in 4 billion goes unnoticed
+	maxToken          = 256 // characters; the longest real one has 166
 )
 
 // Lower-case base32 survives being read aloud, and a double click selects it whole.
@@ -33,7 +33,7 @@ func (t Token) Encode() string {
 	body := append([]byte{byte(len(t.ClusterID))}, t.ClusterID...)
 	body = append(body, t.Key...)
 	sum := sha256.Sum256(body)
-	return tokenPrefix + tokenCoding.EncodeToString(append(body, sum[:tokenSum]...))
+	return tokenPrefix + tokenCoding.EncodeToString(append(body, sum[:tokenChecksumSize]...))
 }
 
 // ParseToken reads what Encode wrote. Space around it is ignored. Errors tell whether the text
@@ -42,17 +42,17 @@ func ParseToken(s string) (Token, error) {
 	s = strings.TrimSpace(s)
 	word, ok := strings.CutPrefix(s, tokenPrefix)
 	if !ok {
-		return Token{}, noToken(s)
+		return Token{}, notATokenError(s)
 	}
 	if len(s) > maxToken {
 		return Token{}, fmt.Errorf("token is too long: %d characters", len(s))
 	}
 	raw, err := tokenCoding.DecodeString(word)
-	if err != nil || len(raw) < tokenSum {
+	if err != nil || len(raw) < tokenChecksumSize {
 		return Token{}, errTokenDamaged
 	}
-	body, got := raw[:len(raw)-tokenSum], raw[len(raw)-tokenSum:]
-	if sum := sha256.Sum256(body); subtle.ConstantTimeCompare(sum[:tokenSum], got) != 1 {
+	body, got := raw[:len(raw)-tokenChecksumSize], raw[len(raw)-tokenChecksumSize:]
+	if sum := sha256.Sum256(body); subtle.ConstantTimeCompare(sum[:tokenChecksumSize], got) != 1 {
 		return Token{}, errTokenDamaged
 	}
 	if len(body) < 1 || len(body) != 1+int(body[0])+keySize {
@@ -67,7 +67,7 @@ func ParseToken(s string) (Token, error) {
 	return t, nil
 }
 
-func noToken(s string) error {
+func notATokenError(s string) error {
 	switch {
 	case s == "":
 		return errors.New("token is empty: `selfware-node token` prints it")
