@@ -40,8 +40,8 @@
 //
 //  7. A heartbeat is sent before each snapshot. Upstream, a candidate that receives a snapshot
 //     from the leader of its term remembers who leads but stays a candidate. If that leader
-//     dies before its next heartbeat, the candidate believes in it for ever and refuses its
-//     vote to all others. Without that vote there may be no majority until the dead node is
+//     dies before its next heartbeat, the candidate treats it as the leader for ever and refuses
+//     its vote to all others. Without that vote there may be no majority until the dead node is
 //     back. The heartbeat makes the candidate a follower first.
 //
 // # Guarantees
@@ -57,10 +57,10 @@
 //
 //   - No known address for a server: the one in raft's configuration is tried.
 //   - Another node at the address: the dial fails, and raft tries again later.
-//   - Peer dead or silent: the RPC fails after Timeout; one with entries fails when the peer is
-//     back. A snapshot that could not be sent stays open until then.
-//   - A follower's disk hangs: the follower still answers heartbeats until package raftstore
-//     ends its process.
+//   - Peer dead or unreachable: the RPC fails after Timeout. An RPC with entries returns its error only
+//     when the peer is back. A snapshot that could not be sent stays open until then.
+//   - A follower's disk hangs: the follower still answers heartbeats until package raftstore exits its
+//     process.
 //
 // The tests show the cause of raft#695 (two different entries with the same index and term)
 // deterministically without this transport, and that it is gone with it; likewise for the

@@ -18,32 +18,32 @@ func (t *Transport) SetHeartbeatHandler(handle func(raft.RPC)) {
 // Consumer returns the requests of other servers, for raft's loop.
 func (t *Transport) Consumer() <-chan raft.RPC { return t.requests }
 
-// forward passes all requests that are not heartbeats to raft's loop.
-func (t *Transport) forward() {
+// forwardRequests passes all requests that are not heartbeats to raft's loop.
+func (t *Transport) forwardRequests() {
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
-			t.deliver(rpc)
+			t.deliverToRaft(rpc)
 		case <-t.closed:
 			return
 		}
 	}
 }
 
-// deliver waits until raft's loop reads a request. After the transport is closed nobody waits
-// for the answer.
-func (t *Transport) deliver(rpc raft.RPC) {
+// deliverToRaft waits until raft's loop reads a request. If the transport is closed first, it drops the
+// request, since nobody waits for the answer any more.
+func (t *Transport) deliverToRaft(rpc raft.RPC) {
 	select {
 	case t.requests <- rpc:
 	case <-t.closed:
 	}
 }
 
-// heartbeat passes a heartbeat to raft's loop, like any other request. If the loop is busy,
-// because the disk is slow or a snapshot is being installed, the transport itself answers that
-// this server follows the leader, if it does. Otherwise a single slow write of the followers
-// would end the leadership.
-func (t *Transport) heartbeat(rpc raft.RPC) {
+// handleHeartbeat passes a heartbeat to raft's loop, like any other request. The loop may be busy,
+// because the disk is slow or a snapshot is being installed. In that case, if this server already
+// follows the sender, the transport answers the heartbeat itself. Otherwise a single slow write on the
+// followers would end the leadership.
+func (t *Transport) handleHeartbeat(rpc raft.RPC) {
 	wait := time.NewTimer(loopWait)
 	defer wait.Stop()
 	select {
@@ -53,19 +53,20 @@ func (t *Transport) heartbeat(rpc raft.RPC) {
 		return
 	case <-wait.C:
 	}
-	if req, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && t.follows(req) {
+	if req, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && t.followsSender(req) {
 		rpc.Respond(&raft.AppendEntriesResponse{
 			RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 			Term:      req.Term, LastLog: t.raft.Load().LastIndex(), Success: true,
 		}, nil)
 		return
 	}
-	t.deliver(rpc)
+	t.deliverToRaft(rpc)
 }
 
-// follows is true if this server follows the sender of a heartbeat in its term. It only reads.
-// Comparing the term is enough, since raft enters a newer term before it votes in it.
-func (t *Transport) follows(req *raft.AppendEntriesRequest) bool {
+// followsSender reports whether this server follows the sender of a heartbeat in the heartbeat's term.
+// It changes nothing. Comparing the term is enough, since raft enters a newer term before it votes in
+// it.
+func (t *Transport) followsSender(req *raft.AppendEntriesRequest) bool {
 	r := t.raft.Load()
 	if r == nil || r.State() != raft.Follower {
 		return false

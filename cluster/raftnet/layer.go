@@ -19,7 +19,8 @@ type LayerConfig struct {
 	// Dial opens an authenticated connection to the node with this id at addr, and must fail if
 	// another node is there. Required.
 	Dial func(ctx context.Context, node, addr string) (net.Conn, error)
-	// Check refuses a new connection in either direction. Nil accepts all.
+	// Check returns an error to refuse a new connection, in either direction. Nil accepts all
+	// connections.
 	Check func(net.Conn) error
 	// Advertise is the address at which others reach this node. Empty means the listener's.
 	Advertise string
@@ -55,23 +56,23 @@ func (l *Layer) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if l.check(c) == nil {
-			return l.track(c, false)
+		if l.checkConn(c) == nil {
+			return l.trackConn(c, false)
 		}
 		c.Close()
 	}
 }
 
-func (l *Layer) check(c net.Conn) error {
+func (l *Layer) checkConn(c net.Conn) error {
 	if l.cfg.Check == nil {
 		return nil
 	}
 	return l.cfg.Check(c)
 }
 
-// CheckAll closes the connections that a function refuses.
+// CheckAll closes every open connection for which check returns an error.
 func (l *Layer) CheckAll(check func(net.Conn) error) {
-	l.end(func(c *layerConn) bool { return check(c.Conn) != nil })
+	l.closeMatching(func(c *layerConn) bool { return check(c.Conn) != nil })
 }
 
 // Dial connects to "id@address", or to whatever node is at a bare address.
@@ -81,22 +82,22 @@ func (l *Layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Con
 	}
 	ctx, cancel := context.WithTimeout(l.ctx, cmp.Or(timeout, defaultTimeout))
 	defer cancel()
-	node, addr := split(address)
+	node, addr := splitIDAndAddress(address)
 	c, err := l.cfg.Dial(ctx, node, addr)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.check(c); err != nil {
+	if err := l.checkConn(c); err != nil {
 		c.Close()
 		return nil, err
 	}
-	return l.track(c, true)
+	return l.trackConn(c, true)
 }
 
 // Addr is the address at which others reach this node.
 func (l *Layer) Addr() net.Addr {
 	if l.cfg.Advertise != "" {
-		return advertised(l.cfg.Advertise)
+		return advertisedAddr(l.cfg.Advertise)
 	}
 	return l.cfg.Listener.Addr()
 }
@@ -105,7 +106,7 @@ func (l *Layer) Addr() net.Addr {
 // other nodes are still answered.
 func (l *Layer) HangUp() {
 	l.hangUp()
-	l.end(func(c *layerConn) bool { return c.dialled })
+	l.closeMatching(func(c *layerConn) bool { return c.dialled })
 }
 
 // Close closes the listener and every connection.
@@ -115,16 +116,16 @@ func (l *Layer) Close() error {
 	l.closed = true
 	l.mu.Unlock()
 	l.hangUp()
-	l.end(func(*layerConn) bool { return true })
+	l.closeMatching(func(*layerConn) bool { return true })
 	return err
 }
 
-// end closes the connections for which some returns true.
-func (l *Layer) end(some func(*layerConn) bool) {
+// closeMatching closes the connections for which match returns true.
+func (l *Layer) closeMatching(match func(*layerConn) bool) {
 	l.mu.Lock()
 	var ended []*layerConn
 	for c := range l.conns {
-		if some(c) {
+		if match(c) {
 			ended = append(ended, c)
 		}
 	}
@@ -134,7 +135,7 @@ func (l *Layer) end(some func(*layerConn) bool) {
 	}
 }
 
-func (l *Layer) track(c net.Conn, dialled bool) (net.Conn, error) {
+func (l *Layer) trackConn(c net.Conn, dialled bool) (net.Conn, error) {
 	lc := &layerConn{Conn: c, layer: l, dialled: dialled}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -160,7 +161,7 @@ func (c *layerConn) Close() error {
 	return c.Conn.Close()
 }
 
-type advertised string
+type advertisedAddr string
 
-func (advertised) Network() string  { return "tcp" }
-func (a advertised) String() string { return string(a) }
+func (advertisedAddr) Network() string  { return "tcp" }
+func (a advertisedAddr) String() string { return string(a) }

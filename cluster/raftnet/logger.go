@@ -13,10 +13,10 @@ import (
 // LevelTrace is the slog level of hclog's Trace, below Debug.
 const LevelTrace = slog.LevelDebug - 4
 
-// Logger lets raft, which logs through hclog, write to a slog.Logger. With and
-// levels are kept, except for errors that are normal (ordinary.go); the name that Named builds is the attribute "from". The
-// slog handler alone decides what is enabled: SetLevel does nothing. Nil
-// discards everything.
+// Logger lets raft, which logs through hclog, write to a slog.Logger. It keeps the attributes from With,
+// and the levels, except that routine warnings and errors are logged as debug (loglevel.go). The name
+// that Named builds becomes the attribute "from". Only the slog handler decides what is enabled, so
+// SetLevel does nothing. A nil logger discards everything.
 func Logger(l *slog.Logger) hclog.Logger {
 	if l == nil {
 		l = slog.New(slog.DiscardHandler)
@@ -33,14 +33,14 @@ type logger struct {
 var _ hclog.Logger = (*logger)(nil)
 
 func (l *logger) Log(level hclog.Level, msg string, args ...any) {
-	sl, ok := slogLevel(levelOf(level, msg, args))
+	sl, ok := slogLevel(adjustedLevel(level, msg, args))
 	if !ok || !l.out.Enabled(context.Background(), sl) {
 		return
 	}
 	if l.name != "" {
 		args = append([]any{"from", l.name}, args...)
 	}
-	l.out.Log(context.Background(), sl, msg, plain(args)...)
+	l.out.Log(context.Background(), sl, msg, formatHclogArgs(args)...)
 }
 
 func (l *logger) Trace(msg string, args ...any) { l.Log(hclog.Trace, msg, args...) }
@@ -60,7 +60,7 @@ func (l *logger) Name() string       { return l.name }
 
 func (l *logger) With(args ...any) hclog.Logger {
 	n := *l
-	n.out = l.out.With(plain(args)...)
+	n.out = l.out.With(formatHclogArgs(args)...)
 	n.implied = append(l.implied[:len(l.implied):len(l.implied)], args...)
 	return &n
 }
@@ -139,8 +139,9 @@ func slogLevel(level hclog.Level) (sl slog.Level, ok bool) {
 	return 0, false
 }
 
-// plain formats the values that hclog formats late, in a copy.
-func plain(args []any) []any {
+// formatHclogArgs returns a copy of args in which hclog's formatting types, such as hclog.Hex, are
+// replaced with strings.
+func formatHclogArgs(args []any) []any {
 	out := make([]any, len(args))
 	for i, a := range args {
 		switch a := a.(type) {

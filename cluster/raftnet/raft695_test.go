@@ -255,7 +255,7 @@ type pipeNet struct{ nodes map[string]*pipeListener }
 func newPipeNet() *pipeNet { return &pipeNet{nodes: map[string]*pipeListener{}} }
 
 type pipeListener struct {
-	addr  advertised
+	addr  advertisedAddr
 	conns chan net.Conn
 	done  context.Context
 	end   context.CancelFunc
@@ -264,7 +264,7 @@ type pipeListener struct {
 // listen must come before the first dial.
 func (n *pipeNet) listen(addr string) *pipeListener {
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &pipeListener{addr: advertised(addr), conns: make(chan net.Conn), done: ctx, end: cancel}
+	l := &pipeListener{addr: advertisedAddr(addr), conns: make(chan net.Conn), done: ctx, end: cancel}
 	n.nodes[addr] = l
 	return l
 }

@@ -21,8 +21,8 @@ type Config struct {
 	// Timeout limits each RPC, including the dial; a snapshot gets this much for each 256 KiB.
 	// Zero means 10 s.
 	Timeout time.Duration
-	// Provider returns the present address of a server. If it is nil or fails, the address in
-	// raft's configuration is used.
+	// Provider returns the current address of a server. If it is nil or fails, the address in raft's
+	// configuration is used.
 	Provider raft.ServerAddressProvider
 	// Logger gets raft's network messages. Nil means none.
 	Logger *slog.Logger
@@ -36,7 +36,7 @@ type Transport struct {
 	layer     raft.StreamLayer
 	provider  raft.ServerAddressProvider
 	followers followers
-	votes     votes
+	votes     voteTimes
 	raft      atomic.Pointer[raft.Raft]
 	requests  chan raft.RPC // to raft's loop
 
@@ -80,8 +80,8 @@ func New(cfg Config) *Transport {
 		}),
 		layer: cfg.Layer, provider: cfg.Provider, requests: make(chan raft.RPC), closed: make(chan struct{}),
 	}
-	t.NetworkTransport.SetHeartbeatHandler(t.heartbeat)
-	t.wg.Go(t.forward)
+	t.NetworkTransport.SetHeartbeatHandler(t.handleHeartbeat)
+	t.wg.Go(t.forwardRequests)
 	return t
 }
 
@@ -104,43 +104,43 @@ func (t *Transport) Close() error {
 	return err
 }
 
-// at returns the present address of a server together with its id, which Layer.Dial verifies.
-func (t *Transport) at(id raft.ServerID, target raft.ServerAddress) raft.ServerAddress {
+// resolveTarget returns "id@address" with the current address of a server. Layer.Dial verifies the id.
+func (t *Transport) resolveTarget(id raft.ServerID, target raft.ServerAddress) raft.ServerAddress {
 	if t.provider != nil {
 		if addr, err := t.provider.ServerAddr(id); err == nil {
 			target = addr
 		}
 	}
-	return join(id, target)
+	return joinIDAndAddress(id, target)
 }
 
 // AppendEntriesPipeline always fails with ErrPipelineReplicationNotSupported.
 func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
-	return t.NetworkTransport.AppendEntriesPipeline(id, t.at(id, target))
+	return t.NetworkTransport.AppendEntriesPipeline(id, t.resolveTarget(id, target))
 }
 
 // AppendEntries implements raft.Transport. If a heartbeat fails, it returns at once; if entries
 // cannot be sent, it returns when the server answers again.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	sent := time.Now()
-	err := t.NetworkTransport.AppendEntries(id, t.at(id, target), req, resp)
+	err := t.NetworkTransport.AppendEntries(id, t.resolveTarget(id, target), req, resp)
 	if err != nil {
 		if req.PrevLogEntry > 0 || len(req.Entries) > 0 {
 			t.waitForAnswer(id, req.Term, sent)
 		}
 		return err
 	}
-	a := answer{sent: sent, asked: req.Term, term: resp.Term}
+	a := answer{sent: sent, requestTerm: req.Term, term: resp.Term}
 	if resp.Success {
 		a.match = req.PrevLogEntry + uint64(len(req.Entries)) // 0 for a heartbeat
 	}
-	t.followers.note(id, a)
+	t.followers.recordAnswer(id, a)
 	return nil
 }
 
 // RequestPreVote implements raft.WithPreVote.
 func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, req *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	return t.NetworkTransport.RequestPreVote(id, t.at(id, target), req, resp)
+	return t.NetworkTransport.RequestPreVote(id, t.resolveTarget(id, target), req, resp)
 }
 
 // InstallSnapshot implements raft.Transport. It sends a heartbeat first, which turns a
@@ -151,39 +151,39 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	err := t.AppendEntries(id, target, &beat, new(raft.AppendEntriesResponse))
 	if err == nil {
 		sent = time.Now()
-		err = t.NetworkTransport.InstallSnapshot(id, t.at(id, target), req, resp, data)
+		err = t.NetworkTransport.InstallSnapshot(id, t.resolveTarget(id, target), req, resp, data)
 	}
 	if err != nil {
 		t.waitForAnswer(id, req.Term, sent)
 	} else if resp.Success {
-		t.followers.note(id, answer{sent: sent, asked: req.Term, term: resp.Term, match: req.LastLogIndex})
+		t.followers.recordAnswer(id, answer{sent: sent, requestTerm: req.Term, term: resp.Term, match: req.LastLogIndex})
 	}
 	return err
 }
 
 // TimeoutNow implements raft.Transport.
 func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, req *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	return t.NetworkTransport.TimeoutNow(id, t.at(id, target), req, resp)
+	return t.NetworkTransport.TimeoutNow(id, t.resolveTarget(id, target), req, resp)
 }
 
 // EncodePeer returns "id@address", by which raft names a server in requests and in the stored
 // vote.
 func (t *Transport) EncodePeer(id raft.ServerID, addr raft.ServerAddress) []byte {
-	return []byte(t.at(id, addr))
+	return []byte(t.resolveTarget(id, addr))
 }
 
 // DecodePeer returns the address in the result of EncodePeer.
 func (t *Transport) DecodePeer(b []byte) raft.ServerAddress {
-	_, addr := split(raft.ServerAddress(b))
+	_, addr := splitIDAndAddress(raft.ServerAddress(b))
 	return raft.ServerAddress(addr)
 }
 
-func join(id raft.ServerID, addr raft.ServerAddress) raft.ServerAddress {
+func joinIDAndAddress(id raft.ServerID, addr raft.ServerAddress) raft.ServerAddress {
 	return raft.ServerAddress(id) + "@" + addr
 }
 
-// split is the reverse of join; the id is empty if there is none.
-func split(s raft.ServerAddress) (node, addr string) {
+// splitIDAndAddress is the reverse of joinIDAndAddress. node is empty if s has no id.
+func splitIDAndAddress(s raft.ServerAddress) (node, addr string) {
 	if node, addr, ok := strings.Cut(string(s), "@"); ok {
 		return node, addr
 	}

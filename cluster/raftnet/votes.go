@@ -7,15 +7,15 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// votes remembers how long the fastest voter took to answer this candidate in the newest term,
+// voteTimes remembers how long the fastest voter took to answer this candidate in the newest term,
 // whether or not the candidate was still waiting for it.
-type votes struct {
+type voteTimes struct {
 	mu   sync.Mutex
 	term uint64
 	took time.Duration
 }
 
-func (v *votes) note(term uint64, took time.Duration) {
+func (v *voteTimes) record(term uint64, took time.Duration) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if term > v.term || term == v.term && took < v.took {
@@ -33,9 +33,9 @@ func (t *Transport) VoteTook() time.Duration {
 // RequestVote implements raft.Transport.
 func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, req *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	sent := time.Now()
-	err := t.NetworkTransport.RequestVote(id, t.at(id, target), req, resp)
+	err := t.NetworkTransport.RequestVote(id, t.resolveTarget(id, target), req, resp)
 	if err == nil {
-		t.votes.note(req.Term, time.Since(sent))
+		t.votes.record(req.Term, time.Since(sent))
 	}
 	return err
 }
