@@ -24,23 +24,23 @@ var (
 	confBucket = []byte("conf")
 )
 
-// markIndex is the key of the end mark: a log entry behind all others that says where the log
+// markIndex is the key of the end mark: a special log entry after all others that says where the log
 // ends. It is written in the same transaction as the last entry.
 const markIndex = math.MaxUint64
 
 // keyTail is part of the checksum of the end mark.
 const keyTail = "selfware.Log"
 
-// known are the keys that confBucket may hold. Any other key is a damaged one.
-var known = map[string]bool{
+// knownKeys are the keys that confBucket may hold. Any other key means that the file is damaged.
+var knownKeys = map[string]bool{
 	"CurrentTerm": true, keyVoteTerm: true, keyVoteCand: true, keyVote: true, keySnapshot: true, keyMoved: true,
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// tail tells where the log begins and ends. sum is the checksum of its last entry, which covers
-// that of the entry before, and so on back to the first.
-type tail struct {
+// logBounds says where the log begins and ends. sum is the checksum of the last entry. Each checksum
+// covers the checksum of the previous entry, and so on back to the first.
+type logBounds struct {
 	first, last uint64
 	sum         uint32
 }
@@ -52,9 +52,9 @@ type bolt struct {
 	db      *raftboltdb.BoltStore
 	commits atomic.Uint64 // transactions since the file was opened
 
-	mu   sync.RWMutex
-	room room
-	at   tail
+	mu            sync.RWMutex
+	reserve       spaceReserve
+	currentBounds logBounds
 }
 
 var (
@@ -66,55 +66,55 @@ var (
 
 // openBolt verifies the whole file, shrinks it if worthwhile, and opens it. Without a logger it
 // opens the file read-only.
-func openBolt(dir string, log *slog.Logger) (*bolt, contentsOf, error) {
+func openBolt(dir string, log *slog.Logger) (*bolt, fileContents, error) {
 	path, readOnly := filepath.Join(dir, fileName), log == nil
 	if !readOnly {
-		if err := create(dir); err != nil {
-			return nil, contentsOf{}, explain("raft log", dir, err)
+		if err := createDBFile(dir); err != nil {
+			return nil, fileContents{}, describeWriteError("raft log", dir, err)
 		}
 	}
-	has, err := verifyLocked(path)
+	contents, err := lockAndVerify(path)
 	if err == nil && !readOnly {
-		if err := shrink(dir, has); err != nil {
+		if err := shrinkIfMostlyFree(dir, contents); err != nil {
 			log.Warn("cannot shrink the file of the raft log", "why", err)
 		}
 	}
 	if err == nil {
 		var b *bolt
-		if b, err = openFile(path, readOnly); err == nil {
-			b.at = has.at
-			return b, has, nil
+		if b, err = openBoltFile(path, readOnly); err == nil {
+			b.currentBounds = contents.bounds
+			return b, contents, nil
 		}
 	}
-	return nil, has, cannotOpen(dir, readOnly, err)
+	return nil, contents, describeOpenError(dir, readOnly, err)
 }
 
-// cannotOpen describes to the operator why a store does not open.
-func cannotOpen(dir string, readOnly bool, err error) error {
+// describeOpenError wraps err with an explanation for the operator of why the store does not open.
+func describeOpenError(dir string, readOnly bool, err error) error {
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
 		return fmt.Errorf("data dir %s %w", dir, ErrInUse)
 	case errors.Is(err, errDamaged):
-		return unusable(dir, err)
+		return unusableLogError(dir, err)
 	case readOnly:
 		return fmt.Errorf("cannot read raft log in %s: %w", dir, err)
 	}
-	return explain("raft log", dir, err)
+	return describeWriteError("raft log", dir, err)
 }
 
-func unusable(dir string, why error) error {
+func unusableLogError(dir string, why error) error {
 	return fmt.Errorf("cannot use the raft log in %s: %w; move the directory away and join as a new node", dir, why)
 }
 
-// create makes the file if it is missing or empty. It appears whole or not at all: on a full disk
-// bbolt would leave a part of it, which looks like a damaged log.
-func create(dir string) error {
-	path, next := filepath.Join(dir, fileName), filepath.Join(dir, newName)
+// createDBFile creates raft.db if it is missing or empty. The file appears complete or not at all. On a
+// full disk bbolt itself would leave a partial file, which looks like a damaged log.
+func createDBFile(dir string) error {
+	path, next := filepath.Join(dir, fileName), filepath.Join(dir, tempFileName)
 	if fi, err := os.Stat(path); err == nil && fi.Size() > 0 || err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	os.Remove(next) // of an attempt that a crash has ended
-	db, err := openFile(next, false)
+	os.Remove(next) // left by a crash during an earlier attempt
+	db, err := openBoltFile(next, false)
 	if err == nil {
 		err = db.Close()
 	}
@@ -128,18 +128,18 @@ func create(dir string) error {
 	return syncDirs(dir)
 }
 
-// openFile opens a file with raft-boltdb, without verifying it.
-func openFile(path string, readOnly bool) (b *bolt, err error) {
+// openBoltFile opens a file with raft-boltdb, without verifying it.
+func openBoltFile(path string, readOnly bool) (b *bolt, err error) {
 	b = new(bolt)
 	b.db, err = raftboltdb.New(raftboltdb.Options{
 		Path:                    path,
-		BoltOptions:             boltOptions(readOnly, &b.room.file),
+		BoltOptions:             boltOptions(readOnly, &b.reserve.file),
 		MsgpackUseNewTimeFormat: true,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := inPlace(b.room.file, path); err != nil {
+	if err := checkNotReplaced(b.reserve.file, path); err != nil {
 		b.Close()
 		return nil, err
 	}
@@ -160,14 +160,15 @@ func boltOptions(readOnly bool, file **os.File) *bbolt.Options {
 	}
 }
 
-// inPlace fails if, while this process waited for the lock, another one has replaced the file.
-func inPlace(f *os.File, path string) error {
-	has, err1 := f.Stat()
+// checkNotReplaced fails if another process has replaced the file while this process waited for the
+// lock.
+func checkNotReplaced(f *os.File, path string) error {
+	opened, err1 := f.Stat()
 	now, err2 := os.Stat(path)
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
-	if !os.SameFile(has, now) {
+	if !os.SameFile(opened, now) {
 		return bolterrors.ErrTimeout
 	}
 	return nil
@@ -175,10 +176,10 @@ func inPlace(f *os.File, path string) error {
 
 func (b *bolt) Close() error { return b.db.Close() }
 
-func (b *bolt) tail() tail {
+func (b *bolt) bounds() logBounds {
 	b.mu.RLock()
 	defer b.mu.RUnlock()
-	return b.at
+	return b.currentBounds
 }
 
 // GetLog implements raft.LogStore.
@@ -186,17 +187,17 @@ func (b *bolt) GetLog(index uint64, l *raft.Log) error {
 	if index == markIndex {
 		return raft.ErrLogNotFound
 	}
-	_, err := b.get(index, l)
+	_, err := b.readEntry(index, l)
 	return err
 }
 
-// get reads an entry and returns its checksum.
-func (b *bolt) get(index uint64, l *raft.Log) (sum uint32, err error) {
+// readEntry reads an entry and returns its checksum.
+func (b *bolt) readEntry(index uint64, l *raft.Log) (sum uint32, err error) {
 	var stored raft.Log
 	if err := b.db.GetLog(index, &stored); err != nil {
 		return 0, err
 	}
-	_, sum, err = unchain(index, &stored)
+	_, sum, err = stripChainChecksums(index, &stored)
 	*l = stored
 	return sum, err
 }
@@ -206,7 +207,7 @@ func (b *bolt) get(index uint64, l *raft.Log) (sum uint32, err error) {
 func (b *bolt) StoreLogs(logs []*raft.Log) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	next := b.at
+	next := b.currentBounds
 	chained := make([]*raft.Log, 0, len(logs)+1)
 	for _, l := range logs {
 		prev := uint32(0) // after the gap that an installed snapshot leaves
@@ -219,27 +220,27 @@ func (b *bolt) StoreLogs(logs []*raft.Log) error {
 		if next.first == 0 {
 			next.first = l.Index
 		}
-		c := chain(l, prev)
-		next.last, next.sum = l.Index, sumOfChained(c)
+		c := addChainChecksums(l, prev)
+		next.last, next.sum = l.Index, storedChecksum(c)
 		chained = append(chained, c)
 	}
-	if err := b.put(append(chained, next.mark())...); err != nil {
+	if err := b.storeWithReserve(append(chained, next.endMark())...); err != nil {
 		return err
 	}
-	b.at = next
+	b.currentBounds = next
 	return nil
 }
 
-// put writes entries in one transaction, after it has topped up the reserve.
-func (b *bolt) put(logs ...*raft.Log) error {
-	b.room.keep(usedBytes(b.room.file))
+// storeWithReserve writes entries in one transaction, after it has topped up the reserved disk space.
+func (b *bolt) storeWithReserve(logs ...*raft.Log) error {
+	b.reserve.topUp(usedBytes(b.reserve.file))
 	b.commits.Add(1)
 	return b.db.StoreLogs(logs)
 }
 
-// written returns the syncs and the bytes of all transactions since the file was opened. A
+// writeStats returns the syncs and the bytes of all transactions since the file was opened. A
 // transaction writes and syncs the pages that it has allocated, and then one meta page.
-func (b *bolt) written() (syncs, bytes uint64) {
+func (b *bolt) writeStats() (syncs, bytes uint64) {
 	commits, stats := b.commits.Load(), b.db.Stats()
 	return 2 * commits, uint64(stats.TxStats.GetPageAlloc()) + commits*uint64(os.Getpagesize())
 }
@@ -249,36 +250,36 @@ func (b *bolt) written() (syncs, bytes uint64) {
 func (b *bolt) DeleteRange(from, to uint64) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	next, err := b.without(from, to)
+	next, err := b.boundsAfterDelete(from, to)
 	if err == nil {
-		err = b.put(next.mark())
+		err = b.storeWithReserve(next.endMark())
 	}
 	if err == nil {
 		b.commits.Add(1)
 		err = b.db.DeleteRange(from, min(to, markIndex-1))
 	}
 	if err == nil {
-		b.at = next
+		b.currentBounds = next
 	}
 	return err
 }
 
-// without returns the tail that is left after a range is deleted.
-func (b *bolt) without(from, to uint64) (tail, error) {
-	next := b.at
+// boundsAfterDelete returns the bounds that the log will have after a range is deleted.
+func (b *bolt) boundsAfterDelete(from, to uint64) (logBounds, error) {
+	next := b.currentBounds
 	switch {
 	case from <= next.first && to >= next.last:
-		return tail{}, nil
+		return logBounds{}, nil
 	case from <= next.first:
 		for next.first = max(to+1, next.first); ; next.first++ {
-			if _, err := b.get(next.first, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {
+			if _, err := b.readEntry(next.first, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {
 				return next, err // found; an installed snapshot leaves a gap before it
 			}
 		}
 	case to >= next.last:
 		for next.last = min(from-1, next.last); ; next.last-- {
 			var err error
-			if next.sum, err = b.get(next.last, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {
+			if next.sum, err = b.readEntry(next.last, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {
 				return next, err
 			}
 		}
@@ -288,11 +289,11 @@ func (b *bolt) without(from, to uint64) (tail, error) {
 
 // Set implements raft.StableStore.
 func (b *bolt) Set(k, val []byte) error {
-	if !known[string(k)] || string(k) == keyMoved {
+	if !knownKeys[string(k)] || string(k) == keyMoved {
 		return fmt.Errorf("cannot store %q: it is no key of raft's", k)
 	}
 	b.commits.Add(1)
-	return b.db.Set(k, seal(string(k), val))
+	return b.db.Set(k, prependChecksum(string(k), val))
 }
 
 // Get implements raft.StableStore.
@@ -301,7 +302,7 @@ func (b *bolt) Get(k []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return unseal(string(k), sealed)
+	return stripChecksum(string(k), sealed)
 }
 
 // GetUint64 implements raft.StableStore.
@@ -316,22 +317,22 @@ func (b *bolt) GetUint64(k []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(val), nil
 }
 
-func key(index uint64) []byte { return binary.BigEndian.AppendUint64(nil, index) }
+func encodeUint64(index uint64) []byte { return binary.BigEndian.AppendUint64(nil, index) }
 
-// seal puts a checksum of key and value in front of the value.
-func seal(k string, val []byte) []byte {
-	return append(binary.BigEndian.AppendUint32(nil, sumOf([]byte(k), val)), val...)
+// prependChecksum puts a checksum of key and value in front of the value.
+func prependChecksum(k string, val []byte) []byte {
+	return append(binary.BigEndian.AppendUint32(nil, checksumOf([]byte(k), val)), val...)
 }
 
-// unseal checks the checksum and returns a copy of the value.
-func unseal(k string, sealed []byte) ([]byte, error) {
-	if len(sealed) < 4 || binary.BigEndian.Uint32(sealed) != sumOf([]byte(k), sealed[4:]) {
+// stripChecksum checks the checksum and returns a copy of the value.
+func stripChecksum(k string, sealed []byte) ([]byte, error) {
+	if len(sealed) < 4 || binary.BigEndian.Uint32(sealed) != checksumOf([]byte(k), sealed[4:]) {
 		return nil, fmt.Errorf("%w: the checksum of %s is wrong", errDamaged, k)
 	}
 	return append([]byte{}, sealed[4:]...), nil
 }
 
-func sumOf(parts ...[]byte) (sum uint32) {
+func checksumOf(parts ...[]byte) (sum uint32) {
 	for _, p := range parts {
 		sum = crc32.Update(sum, castagnoli, p)
 	}

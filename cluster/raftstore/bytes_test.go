@@ -55,7 +55,7 @@ func TestCacheIsBoundedInBytes(t *testing.T) {
 	kept := func() (from, to uint64, size int) {
 		for _, l := range c.ring {
 			if l != nil {
-				size, to = size+sizeOf(l), max(to, l.Index)
+				size, to = size+entrySize(l), max(to, l.Index)
 				if from == 0 || l.Index < from {
 					from = l.Index
 				}
@@ -81,7 +81,7 @@ func TestCacheIsBoundedInBytes(t *testing.T) {
 			t.Errorf("%s: entries %d to %d are kept, %d bytes, counted %d", step.name, from, to, size, c.bytes)
 		}
 	}
-	s.guard.base = unreadable{s.guard.base}
+	s.guard.backend = unreadable{s.guard.backend}
 	for i, ok := range map[uint64]bool{5488: false, 5489: true, 6000: true} {
 		if err := s.GetLog(i, new(raft.Log)); (err == nil) != ok {
 			t.Errorf("entry %d from the cache: %v", i, err)

@@ -6,7 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Limits of the cache. raft.LogCache has none in bytes.
+// Limits of the cache. raft.LogCache is not used because it has no limit in bytes.
 const (
 	cacheEntries = 512
 	cacheBytes   = 16 << 20
@@ -47,21 +47,21 @@ func (c *cache) StoreLogs(logs []*raft.Log) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, l := range logs {
-		c.drop(l.Index % cacheEntries)
+		c.freeSlot(l.Index % cacheEntries)
 		c.ring[l.Index%cacheEntries] = l
-		c.bytes += sizeOf(l)
+		c.bytes += entrySize(l)
 		for c.first = max(c.first, l.Index-min(l.Index, cacheEntries-1)); c.bytes > cacheBytes; c.first++ {
-			c.drop(c.first % cacheEntries)
+			c.freeSlot(c.first % cacheEntries)
 		}
 	}
 	return nil
 }
 
-// drop frees a slot of the ring.
-func (c *cache) drop(place uint64) {
+// freeSlot frees a slot of the ring.
+func (c *cache) freeSlot(place uint64) {
 	if l := c.ring[place]; l != nil {
 		c.ring[place] = nil
-		c.bytes -= sizeOf(l)
+		c.bytes -= entrySize(l)
 	}
 }
 
@@ -75,5 +75,5 @@ func (c *cache) DeleteRange(from, to uint64) error {
 	return c.LogStore.DeleteRange(from, to)
 }
 
-// sizeOf is the size of an entry without its few numbers.
-func sizeOf(l *raft.Log) int { return len(l.Data) + len(l.Extensions) }
+// entrySize returns the size of an entry without its few fixed-size fields.
+func entrySize(l *raft.Log) int { return len(l.Data) + len(l.Extensions) }

@@ -7,23 +7,24 @@ import (
 	"sync/atomic"
 )
 
-// committed is the last entry that raft knew to be committed. Raft itself forgets that with every
-// restart, and learns it from the next leader; the file is for showing the state while there is
-// none. It is written without fsync: after a power failure it may be too old, which is as true.
-type committed struct {
+// committedIndex is the last entry that raft knew to be committed. Raft itself forgets this at every
+// restart, and learns it again from the next leader. The file allows showing the state while there is no
+// leader. It is written without fsync: after a power failure it may name an older entry, which is also
+// committed.
+type committedIndex struct {
 	path string // empty: in memory
 	at   atomic.Uint64
 }
 
 const committedFile = "committed"
 
-func (c *committed) open(dir string) {
+func (c *committedIndex) loadFrom(dir string) {
 	c.path = filepath.Join(dir, committedFile)
 	sealed, err := os.ReadFile(c.path)
 	if err != nil {
 		return
 	}
-	if val, err := unseal(committedFile, sealed); err == nil && len(val) == 8 {
+	if val, err := stripChecksum(committedFile, sealed); err == nil && len(val) == 8 {
 		c.at.Store(binary.BigEndian.Uint64(val))
 	}
 }
@@ -32,8 +33,8 @@ func (c *committed) open(dir string) {
 // there is none.
 func (s *Store) Committed() uint64 { return s.committed.at.Load() }
 
-// NoteCommitted records that the log is committed up to an entry. Only one goroutine may call it.
-// Nothing depends on it, so errors are ignored.
+// NoteCommitted records that the log is committed up to an entry. Only one goroutine may call it. Errors
+// are ignored, because the value is used only for display.
 func (s *Store) NoteCommitted(index uint64) {
 	c := &s.committed
 	if index <= c.at.Load() {
@@ -47,6 +48,6 @@ func (s *Store) NoteCommitted(index uint64) {
 	if err != nil {
 		return
 	}
-	_, _ = f.WriteAt(seal(committedFile, key(index)), 0)
+	_, _ = f.WriteAt(prependChecksum(committedFile, encodeUint64(index)), 0)
 	_ = f.Close()
 }

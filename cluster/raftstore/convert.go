@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// stagedDir holds the write-ahead log while raft.db is being replaced. It counts only if raft.db has
-	// keyMoved. Version 0.2 follows the same rule.
+	// stagedDir holds the write-ahead log while raft.db is being replaced. It is valid only if raft.db
+	// has keyMoved. Version 0.2 follows the same rule.
 	stagedDir = walDir + ".new"
 	// keyMoved in raft.db says that the log is in the write-ahead log. Version 0.1 refuses a file with a key
 	// that it does not know, calls it damaged, and prints the key.
@@ -33,8 +33,8 @@ const (
 // errDeletedMeanwhile means that the copy may hold entries that are no longer in the log.
 var errDeletedMeanwhile = errors.New("entries were deleted while the log was copied")
 
-// wal returns the write-ahead log, or nil if the log is in raft.db or in memory.
-func (s *Store) wal() *wal {
+// unconvertedWAL returns the write-ahead log, or nil if the log is in raft.db or in memory.
+func (s *Store) unconvertedWAL() *wal {
 	if s.disk == nil {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (s *Store) startConversion(log *slog.Logger) {
 	s.disk.cancelConverter = cancel
 	warned, pause := false, time.Duration(0)
 	attempt := func() (finished bool) {
-		err := s.convert(ctx)
+		err := s.convertToBolt(ctx)
 		switch {
 		case err == nil:
 			log.Info("converted the raft log from the folder wal to raft.db", "dir", s.disk.dir)
@@ -64,7 +64,7 @@ func (s *Store) startConversion(log *slog.Logger) {
 		pause = min(max(2*pause, firstRetry), lastRetry)
 		return false
 	}
-	if s.logSize() <= convertInOpen && attempt() {
+	if s.estimateConvertedSize() <= convertInOpen && attempt() {
 		return
 	}
 	s.disk.converter.Go(func() {
@@ -78,15 +78,15 @@ func (s *Store) startConversion(log *slog.Logger) {
 	})
 }
 
-// logSize estimates the bytes that the entries of the write-ahead log take in raft.db.
-func (s *Store) logSize() int64 {
-	return int64(s.Bytes(0, math.MaxUint64)) + int64(s.wal().count())*entryOverhead
+// estimateConvertedSize estimates the bytes that the entries of the write-ahead log take in raft.db.
+func (s *Store) estimateConvertedSize() int64 {
+	return int64(s.Bytes(0, math.MaxUint64)) + int64(s.unconvertedWAL().entryCount())*entryOverhead
 }
 
-// convert moves the log from the write-ahead log to raft.db. Raft may run meanwhile; it waits only for
+// convertToBolt moves the log from the write-ahead log to raft.db. Raft may run meanwhile; it waits only for
 // the last few syncs. After an error the log is where it was and the call may be repeated, unless Fatal
 // was called.
-func (s *Store) convert(ctx context.Context) error {
+func (s *Store) convertToBolt(ctx context.Context) error {
 	c := s.newConversion()
 	defer c.cleanUp()
 	for _, step := range c.steps(ctx) {
@@ -111,46 +111,46 @@ type conversion struct {
 	fromLog   *wal
 	fromDB    *bolt
 	to        *bolt
-	deletions uint64 // of disk, at the start
+	deletions uint64 // disk.deletions at the start
 	locked    bool   // disk.mu is held
 	replaced  bool   // raft.db is the new file
 }
 
 func (s *Store) newConversion() *conversion {
-	return &conversion{store: s, disk: s.disk, fromLog: s.wal(), fromDB: s.disk.db, deletions: s.disk.deletions.Load()}
+	return &conversion{store: s, disk: s.disk, fromLog: s.unconvertedWAL(), fromDB: s.disk.db, deletions: s.disk.deletions.Load()}
 }
 
-func (c *conversion) path(name string) string { return filepath.Join(c.disk.dir, name) }
+func (c *conversion) pathInDataDir(name string) string { return filepath.Join(c.disk.dir, name) }
 
 func (c *conversion) steps(ctx context.Context) []func() error {
 	catchUp := func() error { return c.copyEntries(ctx) }
 	return []func() error{c.createFile, catchUp, c.verifyCopy, catchUp, c.lockStore, catchUp, c.copyValues, c.stageSegments, c.replaceFile}
 }
 
-// createFile creates the new file, unless the copy would fill the disk or leave a log that has a
-// reserve without one.
+// createFile creates the new file. It fails if the disk lacks room for the copy and, if the old log has
+// reserved space, for the same reserve in the new file.
 func (c *conversion) createFile() (err error) {
 	// A file from an earlier attempt is out of date: version 0.2 may have run since.
-	if err := os.RemoveAll(c.path(newName)); err != nil {
+	if err := os.RemoveAll(c.pathInDataDir(tempFileName)); err != nil {
 		return err
 	}
 	// Bolt fills its pages by half, and writes a page to a new place before it frees the old one.
-	need, hasReserve := 3*c.store.logSize()+1<<20, c.fromLog.hasReserve()
+	need, hasReserve := 3*c.store.estimateConvertedSize()+1<<20, c.fromLog.hasReserve()
 	if hasReserve {
-		need += reserve
+		need += reserveSize
 	}
-	if free := c.fromDB.room.free(); free < need {
+	if free := c.fromDB.reserve.freeDiskBytes(); free < need {
 		return fmt.Errorf("that needs %d MiB on its disk, and %d are free", (need+1<<20-1)>>20, free>>20)
 	}
-	c.to, err = openFile(c.path(newName), false)
+	c.to, err = openBoltFile(c.pathInDataDir(tempFileName), false)
 	return err
 }
 
 // copyEntries copies the entries that the write-ahead log has now and the new file lacks.
 func (c *conversion) copyEntries(ctx context.Context) error {
-	for last := c.fromLog.tail().last; c.to.tail().last < last; {
-		batch, err := c.fromLog.entriesAfter(c.to.tail().last, convertBatch)
-		if err = errors.Join(c.store.guard.read("raft log", err), ctx.Err()); err != nil {
+	for last := c.fromLog.bounds().last; c.to.bounds().last < last; {
+		batch, err := c.fromLog.entriesAfter(c.to.bounds().last, convertBatch)
+		if err = errors.Join(c.store.guard.checkRead("raft log", err), ctx.Err()); err != nil {
 			return err
 		}
 		if len(batch) == 0 {
@@ -165,8 +165,8 @@ func (c *conversion) copyEntries(ctx context.Context) error {
 
 // verifyCopy reads the new file in the same way as the next start will.
 func (c *conversion) verifyCopy() error {
-	has, err := verify(c.to.room.file)
-	if err == nil && has.at != c.to.tail() {
+	contents, err := verifyBoltFile(c.to.reserve.file)
+	if err == nil && contents.bounds != c.to.bounds() {
 		err = errors.New("the copy has different contents")
 	}
 	return err
@@ -179,66 +179,67 @@ func (c *conversion) lockStore() error {
 	if c.disk.deletions.Load() != c.deletions {
 		return errDeletedMeanwhile
 	}
-	return c.store.guard.err()
+	return c.store.guard.firstFailure()
 }
 
 // copyValues copies the term, the vote and the name of the newest snapshot.
 func (c *conversion) copyValues() error {
-	for k := range known {
+	for k := range knownKeys {
 		val, err := c.fromDB.Get([]byte(k))
 		switch {
-		case k == keyMoved || err != nil && notFound(err):
+		case k == keyMoved || err != nil && isNotFound(err):
 			continue
 		case err != nil:
-			return c.store.guard.read("raft state", err)
+			return c.store.guard.checkRead("raft state", err)
 		}
 		if err := c.to.Set([]byte(k), val); err != nil {
 			return err
 		}
 	}
 	if c.fromLog.hasReserve() {
-		c.to.room.allocate(usedBytes(c.to.room.file))
+		c.to.reserve.allocateReserve(usedBytes(c.to.reserve.file))
 	}
 	return nil
 }
 
 // stageSegments renames wal to wal.new, unless an earlier attempt has done so.
 func (c *conversion) stageSegments() error {
-	if c.fromLog.dir == c.path(stagedDir) {
+	if c.fromLog.dir == c.pathInDataDir(stagedDir) {
 		return nil
 	}
-	if err := c.rename(walDir, stagedDir); err != nil {
+	if err := c.renameAndSync(walDir, stagedDir); err != nil {
 		return err
 	}
-	c.fromLog.dir = c.path(stagedDir)
+	c.fromLog.dir = c.pathInDataDir(stagedDir)
 	return nil
 }
 
 // replaceFile renames the new file to raft.db and switches the store to it.
 func (c *conversion) replaceFile() error {
-	if err := c.rename(newName, fileName); err != nil {
+	if err := c.renameAndSync(tempFileName, fileName); err != nil {
 		return err
 	}
-	syncs, bytes := c.disk.writtenLocked()
-	c.disk.before.syncs.Store(syncs)
-	c.disk.before.bytes.Store(bytes)
+	syncs, bytes := c.disk.writeStatsLocked()
+	c.disk.replaced.syncs.Store(syncs)
+	c.disk.replaced.bytes.Store(bytes)
 	c.disk.db, c.disk.wal, c.replaced = c.to, nil, true
 	return nil
 }
 
-// rename renames and syncs. A full disk that refuses the rename has changed nothing. Any other
-// failure is fatal, because nobody knows which of the two names a crash would leave.
-func (c *conversion) rename(from, to string) error {
+// renameAndSync renames a file in the data dir and syncs the directory. If a full disk refuses the
+// rename, nothing has changed. Any other failure is fatal, because it is unknown which of the two names
+// a crash would leave.
+func (c *conversion) renameAndSync(from, to string) error {
 	g := c.store.guard
-	err := g.tryWrite("raft log", g.deadline, func() error { return os.Rename(c.path(from), c.path(to)) })
+	err := g.tryWrite("raft log", g.deadline, func() error { return os.Rename(c.pathInDataDir(from), c.pathInDataDir(to)) })
 	if err != nil {
 		return err
 	}
 	return g.write("raft log", g.deadline, func() error { return syncDirs(c.disk.dir) })
 }
 
-// cleanUp lets raft continue, and removes the files that do not hold the log. What it fails to remove,
-// the next Open or the next attempt removes.
+// cleanUp lets raft continue, and removes the files that do not hold the log. If it cannot remove a
+// file, the next Open or the next attempt removes it.
 func (c *conversion) cleanUp() {
 	if c.locked {
 		c.disk.mu.Unlock()
@@ -247,10 +248,10 @@ func (c *conversion) cleanUp() {
 	case c.replaced:
 		c.fromLog.Close()
 		c.fromDB.Close()
-		_ = os.RemoveAll(c.path(stagedDir))
+		_ = os.RemoveAll(c.pathInDataDir(stagedDir))
 		return
 	case c.to != nil:
 		c.to.Close()
 	}
-	_ = os.Remove(c.path(newName))
+	_ = os.Remove(c.pathInDataDir(tempFileName))
 }

@@ -55,7 +55,7 @@ func checkConverted(t *testing.T, dir string) {
 	if files, err := os.ReadDir(dir); len(files) != 2 {
 		t.Errorf("the folder holds %s (%v)", files, err)
 	}
-	has, err := verifyLocked(filepath.Join(dir, fileName))
+	has, err := lockAndVerify(filepath.Join(dir, fileName))
 	if _, moved := has.conf[keyMoved]; moved || err != nil {
 		t.Errorf("%s says that the log has moved: %t (%v)", fileName, moved, err)
 	}
@@ -64,7 +64,7 @@ func checkConverted(t *testing.T, dir string) {
 // writeUntilConverted stores entries and votes until the conversion in the background is done.
 func writeUntilConverted(t *testing.T, s *Store) {
 	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); s.wal() != nil; {
+	for deadline := time.Now().Add(2 * time.Minute); s.unconvertedWAL() != nil; {
 		last, err := s.LastIndex()
 		must(t, err, s.StoreLogs(entries(last+1, last+1, 2)), vote(s, last+1, "b"))
 		if time.Now().After(deadline) {
@@ -126,7 +126,7 @@ func TestDeletionDuringTheConversion(t *testing.T) {
 	}
 	c.cleanUp()
 	want := contents(t, s)
-	must(t, s.convert(t.Context()), s.Close())
+	must(t, s.convertToBolt(t.Context()), s.Close())
 	if got := recovers(t, dir); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -145,7 +145,7 @@ func TestRetryBetweenTheRenames(t *testing.T) {
 	c.cleanUp()
 	must(t, s.StoreLogs(entries(11, 30, 2)), s.StoreLogs(entries(31, 32, 2)))
 	want, crashed := contents(t, s), copyOf(t, dir)
-	must(t, s.convert(t.Context()), s.Close())
+	must(t, s.convertToBolt(t.Context()), s.Close())
 	checkConverted(t, dir)
 	for _, dir := range []string{dir, crashed} {
 		if got := recovers(t, dir); got != want {
@@ -165,14 +165,14 @@ func TestCloseDuringTheConversion(t *testing.T) {
 	s, err := Open(cfg)
 	must(t, err)
 	must(t, s.Close())
-	if exists(filepath.Join(dir, newName)) {
+	if pathExists(filepath.Join(dir, tempFileName)) {
 		t.Error("the unfinished copy was left")
 	}
 	s, err = Open(cfg)
 	must(t, err)
 	defer s.Close()
 	s.disk.converter.Wait()
-	if contents(t, s) != want || s.wal() != nil {
+	if contents(t, s) != want || s.unconvertedWAL() != nil {
 		t.Error("the log has changed, or is not converted")
 	}
 }
@@ -228,7 +228,7 @@ func TestConversionWaitsForRoom(t *testing.T) {
 	must(t, os.Truncate(other, 30<<20))
 	poll := time.NewTicker(10 * time.Millisecond)
 	defer poll.Stop()
-	for deadline := time.Now().Add(time.Minute); s.wal() != nil; <-poll.C {
+	for deadline := time.Now().Add(time.Minute); s.unconvertedWAL() != nil; <-poll.C {
 		if time.Now().After(deadline) {
 			t.Fatal("the log is not converted")
 		}
@@ -238,7 +238,7 @@ func TestConversionWaitsForRoom(t *testing.T) {
 	}
 	s.disk.converter.Wait() // until the segments are removed
 	fill(t, other)
-	must(t, s.StoreLogs(large(12, 20, reserve/20)))
+	must(t, s.StoreLogs(large(12, 20, reserveSize/20)))
 }
 
 // TestMoveLogDoesNothing: programs that were written for version 0.2 may still call it.
@@ -259,7 +259,7 @@ var convertAndWrite = []func(*Store) error{
 	func(s *Store) error { return s.DeleteRange(3, 10) },
 	func(s *Store) error { return s.StoreLogs(entries(9, 12, 3)) },
 	func(s *Store) error {
-		if s.wal() != nil && s.convert(context.Background()) != nil {
+		if s.unconvertedWAL() != nil && s.convertToBolt(context.Background()) != nil {
 			return s.Err() // after any failure that is not fatal, the segments must still work
 		}
 		return nil
@@ -275,7 +275,7 @@ func acknowledgeSteps(dir string) {
 	if err != nil {
 		return
 	}
-	s.wal().rotateAt = 1
+	s.unconvertedWAL().rotateAt = 1
 	for _, step := range convertAndWrite {
 		if step(s) != nil {
 			return

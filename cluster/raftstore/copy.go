@@ -37,7 +37,8 @@ func Copy(dir, to string) error {
 	return nil
 }
 
-// copyWAL makes the folder itself, since CopyFS would let everybody read it.
+// copyWAL copies the write-ahead log. It creates the folder itself, because CopyFS would make it
+// world-readable.
 func copyWAL(dir, to string) error {
 	if err := os.Mkdir(to, 0o700); err != nil {
 		return err

@@ -1,10 +1,10 @@
-// Package raftstore keeps on disk what raft must not forget: its log, term, vote and snapshots.
-// When the disk can no longer be trusted, it ends the process.
+// Package raftstore keeps on disk what raft must not lose: its log, term, vote and snapshots. When the
+// disk can no longer be trusted, it exits the process.
 //
 // The log, the term and the vote are in DIR/raft.db. They are written and read through raft-boltdb's
-// BoltStore, with checksums around it (bolt.go). The last two snapshots are in DIR/snapshots, written by
-// raft's own file store. DIR/committed is a note that nothing depends on. For simulations, Mem is a Store
-// in memory.
+// BoltStore, with checksums added (bolt.go). The last two snapshots are in DIR/snapshots, written by
+// raft's own file store. DIR/committed is a hint that is used only for display. For simulations, Mem is
+// a Store in memory.
 //
 // Version 0.2 kept the log in DIR/wal, a write-ahead log in segment files of raft-wal (wal.go). Open
 // converts such a log to raft.db (convert.go), and the store writes to the segments only until that is
@@ -14,18 +14,17 @@
 //
 //   - What was acknowledged is on disk: every write is synced, and a crash leaves all of it or nothing.
 //   - A vote is stored completely or not at all (vote.go, raft#661).
-//   - What is read is what was written, or the node does not run. Entries have a CRC-32C that
-//     also covers the checksum of the entry before; values have one, too; a mark behind the
-//     last entry holds the end of this chain. Open verifies the whole file before bolt opens it
-//     (verify.go), so any flipped bit and any truncation is refused, or changes nothing that is
-//     read.
-//   - The same holds for the write-ahead log, and for a file of it that is missing. Open drops a
-//     write only if it lies beyond the end mark (walend.go), nothing follows it, and missing sectors
-//     explain all that is wrong with it (frames.go).
-//     After a power failure the mark may be behind by what the kernel had not written back; a
-//     disk that then also loses sectors of the last synced writes goes unnoticed.
-//   - The conversion survives a crash at any moment. Version 0.2 opens its result and every state on
-//     the way.
+//   - What is read is what was written, or the node does not run. Each entry has a CRC-32C that also
+//     covers the checksum of the previous entry, and an end mark after the last entry holds the end of
+//     this chain. Each value has a CRC-32C too. Open verifies the whole file before bolt opens it
+//     (verify.go), so any flipped bit and any truncation is refused, or changes nothing that is read.
+//   - The same holds for the write-ahead log, including a missing file of it. Open drops a write only if
+//     it lies beyond the end mark (walend.go), nothing follows it, and missing sectors explain all that
+//     is wrong with it (frames.go). After a power failure the mark may be behind by what the kernel had
+//     not written back. If the disk then also loses sectors of the last synced writes, that goes
+//     unnoticed.
+//   - The conversion survives a crash at any moment. Version 0.2 can open its result and every
+//     intermediate state.
 //   - Snapshots end with a SHA-256 of their description and data, which is checked whenever one
 //     is opened. raft.db names the newest snapshot. If that is missing or damaged, Open fails;
 //     raft itself would silently use an older one, or none.
@@ -43,14 +42,14 @@
 //   - A write fails: Fatal. A node that merely steps down is elected again and again
 //     (raft#614), and raft continues with a wrong idea of its log (raft#163).
 //   - The disk is full: entries go into space that was reserved before (reserve.go). A snapshot is
-//     refused, and taken later. When the reserve is used up: Fatal, with a message that says what to
-//     do. A conversion waits until there is room.
-//   - A write hangs for Deadline: Fatal. A leader whose disk hangs would keep sending
-//     heartbeats and lead for ever without committing anything (raft#503). Only time in which
-//     this process ran counts, so after a long pause of the process a write still has nearly
-//     all of Deadline. Entries get a second more for each 16 MiB, and snapshots, which may be
-//     large, six times as long. The default Fatal exits even if the log that it writes to hangs
-//     as well. Time in which the process is short of a processor does not count either (starved.go).
+//     refused, and taken later. When the reserve is used up: Fatal, with a message that says what to do.
+//     A conversion waits until there is room.
+//   - A write hangs for Deadline: Fatal. A leader whose disk hangs would keep sending heartbeats and
+//     lead for ever without committing anything (raft#503). Only time in which this process ran counts,
+//     so after a long pause of the process a write still has nearly all of Deadline. Time in which the
+//     process is starved of CPU does not count either (starvation.go). Entries get a second more for
+//     each 16 MiB, and snapshots, which may be large, get six times as long. The default Fatal exits
+//     even if writing its own message hangs as well.
 //   - A read fails or returns other bytes than were written: Fatal.
 //   - The file is damaged or has an earlier format: Open fails and says that the directory must
 //     be moved away. This would include a meta page that was half written when the power

@@ -9,60 +9,62 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-func (t tail) encode() []byte {
-	return binary.BigEndian.AppendUint32(append(key(t.first), key(t.last)...), t.sum)
+func (t logBounds) encode() []byte {
+	return binary.BigEndian.AppendUint32(append(encodeUint64(t.first), encodeUint64(t.last)...), t.sum)
 }
 
-func decodeTail(val []byte) (t tail, err error) {
+func decodeTail(val []byte) (t logBounds, err error) {
 	if len(val) != 20 {
 		return t, fmt.Errorf("%w: the tail of the log has %d bytes", errDamaged, len(val))
 	}
-	return tail{binary.BigEndian.Uint64(val), binary.BigEndian.Uint64(val[8:]), binary.BigEndian.Uint32(val[16:])}, nil
+	return logBounds{binary.BigEndian.Uint64(val), binary.BigEndian.Uint64(val[8:]), binary.BigEndian.Uint32(val[16:])}, nil
 }
 
-// mark returns the end mark.
-func (t tail) mark() *raft.Log {
-	return &raft.Log{Index: markIndex, Data: seal(keyTail, t.encode())}
+// endMark returns the end mark for a log with these bounds.
+func (t logBounds) endMark() *raft.Log {
+	return &raft.Log{Index: markIndex, Data: prependChecksum(keyTail, t.encode())}
 }
 
-// chainSize is the size of two checksums that are appended to an entry's extensions: that of
-// the entry before, and its own, which covers the first.
+// chainSize is the size of the two checksums that are appended to an entry's extensions: the checksum of
+// the previous entry, and the entry's own checksum, which covers the first.
 const chainSize = 8
 
-// chain returns a copy of an entry with the two checksums.
-func chain(l *raft.Log, prev uint32) *raft.Log {
+// addChainChecksums returns a copy of an entry with the two checksums. prev is the checksum of the
+// previous entry.
+func addChainChecksums(l *raft.Log, prev uint32) *raft.Log {
 	c := *l
 	ext := binary.BigEndian.AppendUint32(bytes.Clone(l.Extensions), prev)
-	c.Extensions = binary.BigEndian.AppendUint32(ext, sumOfEntry(&c, ext))
+	c.Extensions = binary.BigEndian.AppendUint32(ext, entryChecksum(&c, ext))
 	return &c
 }
 
-func sumOfChained(l *raft.Log) uint32 {
+func storedChecksum(l *raft.Log) uint32 {
 	return binary.BigEndian.Uint32(l.Extensions[len(l.Extensions)-4:])
 }
 
-// sumOfEntry is the checksum of a whole entry. ext is its extensions, including the checksum of
+// entryChecksum is the checksum of a whole entry. ext is its extensions, including the checksum of
 // the entry before.
-func sumOfEntry(l *raft.Log, ext []byte) uint32 {
+func entryChecksum(l *raft.Log, ext []byte) uint32 {
 	at := int64(0)
 	if !l.AppendedAt.IsZero() {
 		at = l.AppendedAt.UnixNano()
 	}
-	head := append(key(l.Index), byte(l.Type))
+	head := append(encodeUint64(l.Index), byte(l.Type))
 	head = binary.BigEndian.AppendUint64(head, l.Term)
 	head = binary.BigEndian.AppendUint64(head, uint64(at))
-	return sumOf(binary.BigEndian.AppendUint32(head, uint32(len(ext))), ext, l.Data)
+	return checksumOf(binary.BigEndian.AppendUint32(head, uint32(len(ext))), ext, l.Data)
 }
 
-// unchain verifies the checksums of a stored entry, removes them, and returns that of the entry
-// before and its own.
-func unchain(index uint64, l *raft.Log) (prev, sum uint32, err error) {
+// stripChainChecksums verifies the checksums of a stored entry and removes them. It returns the checksum
+// of the previous entry and the entry's own checksum.
+func stripChainChecksums(index uint64, l *raft.Log) (prev, sum uint32, err error) {
 	n := len(l.Extensions) - chainSize
-	if n < 0 || l.Index != index || sumOfChained(l) != sumOfEntry(l, l.Extensions[:n+4]) {
+	if n < 0 || l.Index != index || storedChecksum(l) != entryChecksum(l, l.Extensions[:n+4]) {
 		return 0, 0, fmt.Errorf("%w: the checksum of entry %d is wrong", errDamaged, index)
 	}
-	prev, sum = binary.BigEndian.Uint32(l.Extensions[n:]), sumOfChained(l)
-	if l.Extensions = l.Extensions[:n:n]; n == 0 {
+	prev, sum = binary.BigEndian.Uint32(l.Extensions[n:]), storedChecksum(l)
+	l.Extensions = l.Extensions[:n:n]
+	if n == 0 {
 		l.Extensions = nil
 	}
 	return prev, sum, nil
@@ -77,7 +79,7 @@ var msgpack = func() *codec.MsgpackHandle {
 }()
 
 func encodeEntry(l *raft.Log) ([]byte, error) {
-	val := make([]byte, 0, len(l.Data)+len(l.Extensions)+128) // for the names and the numbers
+	val := make([]byte, 0, len(l.Data)+len(l.Extensions)+128) // 128 for the field names and the numbers
 	err := codec.NewEncoderBytes(&val, msgpack).Encode(l)
 	return val, err
 }

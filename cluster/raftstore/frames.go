@@ -10,12 +10,13 @@ import (
 	"github.com/hashicorp/raft-wal/segment"
 )
 
-// raft-wal checks only the last write of a segment, and takes whatever it cannot read for a torn
-// write: it drops that and all behind it without a word. So this file reads a segment first.
+// raft-wal checks only the last write of a segment. It treats whatever it cannot read as a torn write,
+// and silently drops that write and everything after it. So this file checks a segment before raft-wal
+// reads it.
 //
-// A segment has a head, then frames. Each frame starts at a multiple of 8 with its type and a number.
-// One write consists of a frame for each record, with its length, and a commit frame with the CRC-32C
-// of all bytes since the write before.
+// A segment has a header, then frames. Each frame starts at a multiple of 8 with its type and a number.
+// One write consists of a frame for each record, whose number is the record's length, and a commit
+// frame, whose number is the CRC-32C of all bytes since the previous write.
 const (
 	segmentHead = 32
 	frameHead   = 8
@@ -26,7 +27,7 @@ func frameAt(data []byte, at int) (kind, number uint32) {
 	return binary.LittleEndian.Uint32(data[at:]), binary.LittleEndian.Uint32(data[at+4:])
 }
 
-func padded(n int) int { return (n + frameHead - 1) &^ (frameHead - 1) }
+func alignToFrame(n int) int { return (n + frameHead - 1) &^ (frameHead - 1) }
 
 // batchAt returns the records of the write that starts at an offset, and where it ends. It returns
 // none unless the write is complete and undamaged.
@@ -34,22 +35,23 @@ func batchAt(data []byte, start int) (records [][]byte, end int) {
 	for at := max(start, segmentHead); at+frameHead <= len(data); {
 		kind, number := frameAt(data, at)
 		body := at + frameHead
-		if kind == uint32(segment.FrameCommit) && number == sumOf(data[start:at]) {
+		if kind == uint32(segment.FrameCommit) && number == checksumOf(data[start:at]) {
 			return records, body
 		}
 		if kind != uint32(segment.FrameEntry) || uint64(number) > uint64(len(data)-body) {
 			break
 		}
 		records = append(records, data[body:body+int(number)])
-		at = body + padded(int(number))
+		at = body + alignToFrame(int(number))
 	}
 	return nil, start
 }
 
-// tornWrite returns what follows the last good write, which ends at start, without the zeros at the
-// end. It fails unless a crash can have left that: a single write of which whole sectors are missing.
-func tornWrite(data []byte, start int) ([]byte, error) {
-	end := min(start+padded(len(bytes.TrimRight(data[start:], "\x00"))), len(data))
+// readTornWrite returns the bytes after the last good write, which ends at start, without trailing
+// zeros. It fails unless a crash can explain these bytes: they must be a single write of which whole
+// sectors are missing.
+func readTornWrite(data []byte, start int) ([]byte, error) {
+	end := min(start+alignToFrame(len(bytes.TrimRight(data[start:], "\x00"))), len(data))
 	rest := data[start:end]
 	if err := checkNoLaterWrite(data, start, end); err != nil {
 		return nil, err
@@ -57,15 +59,15 @@ func tornWrite(data []byte, start int) ([]byte, error) {
 	if err := checkTornFrames(data, start, end); err != nil {
 		return nil, err
 	}
-	for _, part := range sectors(rest, int64(start)) {
+	for _, part := range splitIntoSectors(rest, int64(start)) {
 		if isZero(part) {
 			return rest, nil
 		}
 	}
 	if last := end - frameHead; last > start {
 		kind, sum := frameAt(data, last)
-		if sum != 0 && (kind == uint32(segment.FrameCommit) || sum == sumOf(data[start:last])) {
-			return nil, damaged("the write at byte %d is complete, but its checksum is wrong", start)
+		if sum != 0 && (kind == uint32(segment.FrameCommit) || sum == checksumOf(data[start:last])) {
+			return nil, damagedError("the write at byte %d is complete, but its checksum is wrong", start)
 		}
 	}
 	return rest, nil
@@ -77,8 +79,8 @@ func checkNoLaterWrite(data []byte, start, end int) error {
 	for at := start; at+2*frameHead <= end; at += frameHead {
 		kind, _ := frameAt(data, at)
 		next, _ := frameAt(data, at+frameHead)
-		if kind == uint32(segment.FrameCommit) && next == uint32(segment.FrameEntry) && intactLength(data[at+2*frameHead:]) > 0 {
-			return damaged("the write at byte %d cannot be read, though a later one can", start)
+		if kind == uint32(segment.FrameCommit) && next == uint32(segment.FrameEntry) && intactRecordLength(data[at+2*frameHead:]) > 0 {
+			return damagedError("the write at byte %d cannot be read, though a later one can", start)
 		}
 	}
 	return nil
@@ -93,38 +95,38 @@ func checkTornFrames(data []byte, start, end int) error {
 		body, isCommit := at+frameHead, kind == uint32(segment.FrameCommit)
 		switch {
 		case isCommit && body < end:
-			return damaged("the write at byte %d cannot be read, though a later one has begun", start)
+			return damagedError("the write at byte %d cannot be read, though a later one has begun", start)
 		case isCommit && !incomplete && number != 0:
-			return damaged("the write at byte %d is complete, but its checksum is wrong", start)
+			return damagedError("the write at byte %d is complete, but its checksum is wrong", start)
 		case body == end:
 			return nil
 		case kind != uint32(segment.FrameEntry):
-			return damaged("the frame at byte %d has an unknown type", at)
+			return damagedError("the frame at byte %d has an unknown type", at)
 		}
-		length, intact := int(min(int64(number), int64(len(data)-body))), intactLength(data[body:])
+		length, intact := int(min(int64(number), int64(len(data)-body))), intactRecordLength(data[body:])
 		switch {
-		case intact == 0 && !incomplete && number == sumOf(data[start:at]):
-			return damaged("the commit frame at byte %d has the wrong type", at)
+		case intact == 0 && !incomplete && number == checksumOf(data[start:at]):
+			return damagedError("the commit frame at byte %d has the wrong type", at)
 		case intact > 0 && intact != length && !hasZeroSector(data, body, body+intact):
-			return damaged("the frame at byte %d has the wrong length", at)
+			return damagedError("the frame at byte %d has the wrong length", at)
 		case intact == 0 && body+length < end && !hasZeroSector(data, body, body+length):
-			return damaged("the record at byte %d is complete, but its checksum is wrong", at)
+			return damagedError("the record at byte %d is complete, but its checksum is wrong", at)
 		}
 		incomplete = incomplete || intact == 0
-		at = body + padded(length)
+		at = body + alignToFrame(length)
 	}
 	return nil
 }
 
-// intactLength returns the length of the record at the start of data, or 0 if there is no record with
+// intactRecordLength returns the length of the record at the start of data, or 0 if there is no record with
 // a correct checksum.
-func intactLength(data []byte) int {
+func intactRecordLength(data []byte) int {
 	var l raft.Log
 	decoder := codec.NewDecoderBytes(data, msgpack)
 	if err := decoder.Decode(&l); err != nil {
 		return 0
 	}
-	if _, _, err := unchain(l.Index, &l); err != nil {
+	if _, _, err := stripChainChecksums(l.Index, &l); err != nil {
 		return 0
 	}
 	return decoder.NumBytesRead()
@@ -140,8 +142,9 @@ func hasZeroSector(data []byte, from, to int) bool {
 	return false
 }
 
-// sectors splits bytes that begin at an offset of a file where its sectors end.
-func sectors(b []byte, at int64) iter.Seq2[int64, []byte] {
+// splitIntoSectors splits b, which begins at file offset at, at the sector boundaries of the file. It
+// yields each part with its offset.
+func splitIntoSectors(b []byte, at int64) iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
 		for len(b) > 0 {
 			n := min(len(b), int(sectorSize-at%sectorSize))

@@ -11,62 +11,63 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// base is the underlying store: bolt or memory.
-type base interface {
+// backend is the underlying store: disk or memory.
+type backend interface {
 	raft.LogStore
 	raft.StableStore
 }
 
-// guard checks every read and write. If a write fails or hangs, or a read fails, it ends the
-// process; if fatal returns, it refuses all further writes.
+// guard checks every read and write. If a write fails or hangs, or a read fails, it calls fatal, which
+// normally exits the process. If fatal returns, the guard refuses all further writes.
 type guard struct {
-	base
+	backend
 	dir      string
 	deadline time.Duration
 	fatal    func(error)
-	threads  func() threads // nil in memory; see starved.go
+	threads  func() threadStats // nil in memory; see starvation.go
 
 	mu       sync.Mutex
 	failed   error
 	voteTerm *uint64 // set by the first half of a vote, see vote.go
 }
 
-// ticks is how often a watchdog checks during one deadline. However long the process is paused,
-// that counts as one check, so at most Deadline/ticks of the pause counts against the disk.
-const ticks = 10
+// checksPerDeadline is how often a watchdog checks during one deadline. A pause of the process counts as
+// one check however long it is, so at most Deadline/checksPerDeadline of the pause counts against the
+// disk.
+const checksPerDeadline = 10
 
 // write runs f, which must finish within limit. what names the data that it changes.
 func (g *guard) write(what string, limit time.Duration, f func() error) error {
 	err := g.tryWrite(what, limit, f)
-	if isFull(err) {
+	if isDiskFull(err) {
 		return g.fail(err)
 	}
 	return err
 }
 
-// tryWrite is write for what can wait: if the disk is full, it returns an error, and the process goes
-// on.
+// tryWrite is like write, for data that can be written later. If the disk is full, it returns an error
+// instead of calling fatal.
 func (g *guard) tryWrite(what string, limit time.Duration, f func() error) error {
-	if err := g.err(); err != nil {
+	if err := g.firstFailure(); err != nil {
 		return err
 	}
-	w := g.watch(what, limit)
+	w := g.startWatchdog(what, limit)
 	err := f()
 	w.stop()
 	if err != nil {
-		if err = explain(what, g.dir, err); isFull(err) {
+		if err = describeWriteError(what, g.dir, err); isDiskFull(err) {
 			return err
 		}
 		return g.fail(err)
 	}
 	// If the write succeeded after the watchdog gave up on it, it is not acknowledged either.
-	return g.err()
+	return g.firstFailure()
 }
 
-// read ends the process if a read failed. Raft must not continue without bytes that cannot be
-// read or differ from what was written.
-func (g *guard) read(what string, err error) error {
-	if err == nil || notFound(err) || errors.Is(err, raft.ErrLogNotFound) {
+// checkRead calls fatal if err is a failed read, other than "not found". Raft must not continue without
+// bytes that cannot be read or differ from what was written.
+func (g *guard) checkRead(what string, err error) error {
+	if err == nil || isNotFound(err) || errors.Is(err, raft.ErrLogNotFound) {
 		return err
 	}
 	return g.fail(fmt.Errorf("cannot read %s in %s: %w", what, g.dir, err))
@@ -74,22 +75,22 @@ func (g *guard) read(what string, err error) error {
 
 // FirstIndex implements raft.LogStore.
 func (g *guard) FirstIndex() (uint64, error) {
-	i, err := g.base.FirstIndex()
-	return i, g.read("raft log", err)
+	i, err := g.backend.FirstIndex()
+	return i, g.checkRead("raft log", err)
 }
 
 // LastIndex implements raft.LogStore.
 func (g *guard) LastIndex() (uint64, error) {
-	i, err := g.base.LastIndex()
-	return i, g.read("raft log", err)
+	i, err := g.backend.LastIndex()
+	return i, g.checkRead("raft log", err)
 }
 
 // GetLog implements raft.LogStore.
 func (g *guard) GetLog(index uint64, l *raft.Log) error {
-	return g.read("raft log", g.base.GetLog(index, l))
+	return g.checkRead("raft log", g.backend.GetLog(index, l))
 }
 
-// fail records the first failure and reports it; it returns that failure.
+// fail records the first failure and passes it to fatal. It always returns the first failure.
 func (g *guard) fail(err error) error {
 	g.mu.Lock()
 	first := g.failed == nil
@@ -104,7 +105,7 @@ func (g *guard) fail(err error) error {
 	return err
 }
 
-func (g *guard) err() error {
+func (g *guard) firstFailure() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.failed
@@ -113,23 +114,23 @@ func (g *guard) err() error {
 // StoreLog implements raft.LogStore.
 func (g *guard) StoreLog(l *raft.Log) error { return g.StoreLogs([]*raft.Log{l}) }
 
-// perMiB is the extra time that a write gets for each MiB: healthy disks write at least 16 MiB
+// extraTimePerMiB is the extra time that a write gets for each MiB: healthy disks write at least 16 MiB
 // a second. A node that was away may receive 64 entries of 4 MiB at once.
-const perMiB = time.Second / 16
+const extraTimePerMiB = time.Second / 16
 
 // StoreLogs implements raft.LogStore.
 func (g *guard) StoreLogs(logs []*raft.Log) error {
 	bytes := 0
 	for _, l := range logs {
-		bytes += sizeOf(l)
+		bytes += entrySize(l)
 	}
-	limit := g.deadline + time.Duration(bytes>>20)*perMiB
-	return g.write("raft log", limit, func() error { return g.base.StoreLogs(logs) })
+	limit := g.deadline + time.Duration(bytes>>20)*extraTimePerMiB
+	return g.write("raft log", limit, func() error { return g.backend.StoreLogs(logs) })
 }
 
 // DeleteRange implements raft.LogStore.
 func (g *guard) DeleteRange(from, to uint64) error {
-	return g.write("raft log", g.deadline, func() error { return g.base.DeleteRange(from, to) })
+	return g.write("raft log", g.deadline, func() error { return g.backend.DeleteRange(from, to) })
 }
 
 // watchdog limits the time of one write.
@@ -141,27 +142,28 @@ type watchdog struct {
 	starvation
 }
 
-// watch reports a failure unless stop is called within limit.
-func (g *guard) watch(what string, limit time.Duration) *watchdog {
-	w := &watchdog{left: ticks, starvation: starvation{read: g.threads}}
+// startWatchdog returns a watchdog that reports a failure unless it is stopped within limit.
+func (g *guard) startWatchdog(what string, limit time.Duration) *watchdog {
+	w := &watchdog{left: checksPerDeadline, starvation: starvation{read: g.threads}}
 	w.mu.Lock() // the timer may fire before it is assigned
 	defer w.mu.Unlock()
-	w.timer = time.AfterFunc(limit/ticks, func() {
-		if w.expired(limit / ticks) {
-			g.fail(explain(what, g.dir, fmt.Errorf("not finished after %s: the disk hangs", limit)))
+	w.timer = time.AfterFunc(limit/checksPerDeadline, func() {
+		if w.countCheck(limit / checksPerDeadline) {
+			g.fail(describeWriteError(what, g.dir, fmt.Errorf("not finished after %s: the disk hangs", limit)))
 		}
 	})
 	return w
 }
 
-// expired counts one check and schedules the next.
-func (w *watchdog) expired(step time.Duration) bool {
+// countCheck counts one check and reports whether the time is up. If it is not, it schedules the next
+// check.
+func (w *watchdog) countCheck(step time.Duration) (expired bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.done {
 		return false
 	}
-	if !w.excuses(step) {
+	if !w.excuseIfStarved(step) {
 		w.left--
 	}
 	if w.left > 0 {
@@ -178,12 +180,12 @@ func (w *watchdog) stop() {
 	w.timer.Stop()
 }
 
-func isFull(err error) bool {
+func isDiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// explain describes a failed write to the operator.
-func explain(what, dir string, err error) error {
+// describeWriteError wraps the error of a failed write with an explanation for the operator.
+func describeWriteError(what, dir string, err error) error {
 	for _, full := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT} {
 		// bbolt flattens some errors to text.
 		if errors.Is(err, full) || strings.Contains(err.Error(), full.Error()) {

@@ -207,7 +207,7 @@ func raft661(t *testing.T) {
 			s := openMem(t, m, Config{Fatal: func(error) {}})
 			var stable raft.StableStore = s
 			if !guarded {
-				stable = s.guard.base
+				stable = s.guard.backend
 			}
 			acked := 0
 			for term := 1; term < len(votes) && vote(stable, uint64(term), votes[term]) == nil; term++ {
@@ -243,11 +243,11 @@ func TestOldVoteKeys(t *testing.T) {
 			t.Errorf("got %s, want %s (%v, %v)", got, want, err1, err2)
 		}
 	}
-	vote(s.guard.base, 4, "old")
+	vote(s.guard.backend, 4, "old")
 	expect("4 old")
 	vote(s, 5, "ours")
 	expect("5 ours")
-	vote(s.guard.base, 6, "old")
+	vote(s.guard.backend, 6, "old")
 	expect("6 old")
 	s.SetUint64([]byte(keyVoteTerm), 7)
 	expect("6 old") // half a vote is none

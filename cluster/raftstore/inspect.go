@@ -17,10 +17,10 @@ type Info struct {
 	FirstIndex, LastIndex uint64 // of the log; zero if it is empty
 	LastTerm              uint64 // of the last entry of the log, or of Snapshot if it reaches further
 	CurrentTerm           uint64
-	// Snapshot is the latest readable one, or nil.
+	// Snapshot is the latest readable snapshot, or nil.
 	Snapshot *raft.SnapshotMeta
-	// Configuration is the latest set of servers in log or snapshot, committed
-	// or not, and the index of its entry; zero if there is none.
+	// Configuration is the latest set of servers in the log or the snapshot, committed or not.
+	// ConfigurationIndex is the index of its entry. Both are zero if there is none.
 	Configuration      raft.Configuration
 	ConfigurationIndex uint64
 }
@@ -56,25 +56,25 @@ func Inspect(dir string) (Info, error) {
 }
 
 func inspectLog(dir string, info *Info) error {
-	db, has, err := openStopped(dir)
+	db, contents, err := openStopped(dir)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	if !has.made {
+	if !contents.initialized {
 		return fmt.Errorf("cannot read raft log in %s: it was never used", dir)
 	}
-	if err := readLog(db, info); err != nil {
+	if err := readLogInfo(db, info); err != nil {
 		return fmt.Errorf("cannot read raft log in %s: %w", dir, err)
 	}
 	return nil
 }
 
-func readLog(db *disk, info *Info) (err error) {
-	if info.CurrentTerm, err = db.GetUint64([]byte("CurrentTerm")); err != nil && !notFound(err) {
+func readLogInfo(db *disk, info *Info) (err error) {
+	if info.CurrentTerm, err = db.GetUint64([]byte("CurrentTerm")); err != nil && !isNotFound(err) {
 		return err
 	}
-	at := db.tail()
+	at := db.bounds()
 	info.FirstIndex, info.LastIndex = at.first, at.last
 	for i := info.LastIndex; i >= info.FirstIndex && i > 0; i-- {
 		var l raft.Log
@@ -115,7 +115,7 @@ func inspectSnapshots(dir string, info *Info) error {
 		if err != nil || json.Unmarshal(b, &meta) != nil {
 			continue // raft ignores it, too
 		}
-		if info.Snapshot == nil || newer(meta, *info.Snapshot) {
+		if info.Snapshot == nil || isNewerSnapshot(meta, *info.Snapshot) {
 			info.Snapshot = &meta
 		}
 	}

@@ -13,22 +13,22 @@ import (
 // Load verifies the store of a stopped node as Open does, and returns a copy in memory, with the newest
 // snapshot only. It changes nothing in dir, and fails if another process has the store open.
 func Load(dir string) (*Store, error) {
-	d, has, err := openStopped(dir)
+	d, contents, err := openStopped(dir)
 	if err != nil {
 		return nil, err
 	}
 	defer d.Close()
-	s, err := load(d, has)
+	s, err := loadIntoMemory(d, contents)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read raft store in %s: %w", dir, err)
 	}
 	return s, nil
 }
 
-func load(d *disk, has contentsOf) (*Store, error) {
+func loadIntoMemory(d *disk, contents fileContents) (*Store, error) {
 	m := NewMem()
-	maps.Copy(m.disk.kv, has.conf)
-	for _, e := range has.sizes {
+	maps.Copy(m.disk.kv, contents.conf)
+	for _, e := range contents.sizes {
 		l := new(raft.Log)
 		if err := d.GetLog(e.index, l); err != nil {
 			return nil, err
@@ -46,11 +46,11 @@ func load(d *disk, has contentsOf) (*Store, error) {
 		}
 		m.disk.snaps = []memSnapshot{{*meta, data}}
 	}
-	b := &memBase{memDisk: m.disk, mem: m}
+	b := &memBackend{memDisk: m.disk, mem: m}
 	s := newStore(Config{Dir: d.dir, Fatal: func(error) {}}.withDefaults(), b, &memSnapshots{b}, io.NopCloser(nil))
-	s.sizes.all = has.sizes
-	if err := s.checkSnapshots(has); err != nil {
+	s.sizes.all = contents.sizes
+	if err := s.checkSnapshots(contents); err != nil {
 		return nil, err
 	}
-	return s, s.snaps.settle()
+	return s, s.snaps.finishInterruptedClose()
 }

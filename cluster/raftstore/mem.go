@@ -28,8 +28,8 @@ type Mem struct {
 // NewMem returns an empty disk.
 func NewMem() *Mem { return &Mem{disk: &memDisk{kv: map[string][]byte{}}} }
 
-// Crash fixes what the next Open finds. The crashed process may continue until the simulation
-// has stopped it, but it then writes to a copy that nobody reads.
+// Crash freezes the contents that the next Open finds. The crashed process may continue until the
+// simulation has stopped it, but it then writes to a copy that nobody reads.
 //
 // Unfinished writes are lost, except for what OnTear keeps.
 func (m *Mem) Crash() {
@@ -37,27 +37,28 @@ func (m *Mem) Crash() {
 	defer m.mu.Unlock()
 	m.disk = m.disk.clone()
 	if m.onTear != nil && len(m.inFlight) > 0 {
-		m.disk.put(m.inFlight[:m.onTear(len(m.inFlight))])
+		m.disk.storeEntries(m.inFlight[:m.onTear(len(m.inFlight))])
 	}
 	m.inFlight = nil
 }
 
-// OnTear makes a crash ask f how many of the entries that were being written it keeps, counted
-// from the first. They were not acknowledged. Nil keeps none.
+// OnTear sets the function that Crash calls with the number of entries that were being written. It
+// returns how many of them survive, counted from the first. These entries were not acknowledged. With
+// nil, none survive.
 func (m *Mem) OnTear(f func(entries int) int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.onTear = f
 }
 
-// Holds is true if an entry is on the disk, or covered by a snapshot on it.
+// Holds reports whether an entry is on the disk, or is covered by a snapshot on the disk.
 func (m *Mem) Holds(index uint64) bool {
 	m.mu.Lock()
 	disk := m.disk
 	m.mu.Unlock()
 	disk.mu.RLock()
 	defer disk.mu.RUnlock()
-	_, ok := disk.find(index)
+	_, ok := disk.findEntry(index)
 	return ok || slices.ContainsFunc(disk.snaps, func(s memSnapshot) bool { return s.meta.Index >= index })
 }
 
@@ -69,8 +70,8 @@ func (m *Mem) Copy() *Mem {
 	return &Mem{disk: m.disk.clone()}
 }
 
-// Open starts a process on this disk, after a Crash of the one before. cfg.Dir is only used in
-// messages.
+// Open calls Crash for the previous process, and opens the disk for a new process. cfg.Dir is only used
+// in messages.
 func (m *Mem) Open(cfg Config) (*Store, error) {
 	cfg.Dir = cmp.Or(cfg.Dir, "memory")
 	if err := cfg.Validate(); err != nil {
@@ -78,11 +79,11 @@ func (m *Mem) Open(cfg Config) (*Store, error) {
 	}
 	m.Crash()
 	m.mu.Lock()
-	b := &memBase{memDisk: m.disk, mem: m}
+	b := &memBackend{memDisk: m.disk, mem: m}
 	m.mu.Unlock()
 	s := newStore(cfg.withDefaults(), b, &memSnapshots{b}, io.NopCloser(nil))
 	s.sizes.add(b.logs...)
-	return s, s.snaps.settle()
+	return s, s.snaps.finishInterruptedClose()
 }
 
 // OnWrite makes the disk call f before each write of any process. If f returns an error, the
@@ -94,7 +95,7 @@ func (m *Mem) OnWrite(f func(what string) error) {
 	m.onWrite = f
 }
 
-func (m *Mem) before(what string) error {
+func (m *Mem) callOnWrite(what string) error {
 	m.mu.Lock()
 	f := m.onWrite
 	m.mu.Unlock()
@@ -104,7 +105,7 @@ func (m *Mem) before(what string) error {
 	return f(what)
 }
 
-// memDisk is the contents. Entries and values are never changed in place.
+// memDisk is the contents of a Mem. Entries and values are never changed in place.
 type memDisk struct {
 	mu    sync.RWMutex
 	logs  []*raft.Log // by index
@@ -124,17 +125,17 @@ func (d *memDisk) clone() *memDisk {
 	return &memDisk{logs: slices.Clone(d.logs), kv: maps.Clone(d.kv), snaps: slices.Clone(d.snaps), made: d.made}
 }
 
-func (d *memDisk) find(index uint64) (int, bool) {
+func (d *memDisk) findEntry(index uint64) (int, bool) {
 	return slices.BinarySearchFunc(d.logs, index, func(l *raft.Log, i uint64) int { return cmp.Compare(l.Index, i) })
 }
 
-// memBase is the disk as one process sees it.
-type memBase struct {
+// memBackend is the disk as one process sees it.
+type memBackend struct {
 	*memDisk
 	mem *Mem
 }
 
-func (b *memBase) FirstIndex() (uint64, error) {
+func (b *memBackend) FirstIndex() (uint64, error) {
 	b.mu.RLock()
 	defer b.mu.RUnlock()
 	if len(b.logs) == 0 {
@@ -143,7 +144,7 @@ func (b *memBase) FirstIndex() (uint64, error) {
 	return b.logs[0].Index, nil
 }
 
-func (b *memBase) LastIndex() (uint64, error) {
+func (b *memBackend) LastIndex() (uint64, error) {
 	b.mu.RLock()
 	defer b.mu.RUnlock()
 	if len(b.logs) == 0 {
@@ -152,10 +153,10 @@ func (b *memBase) LastIndex() (uint64, error) {
 	return b.logs[len(b.logs)-1].Index, nil
 }
 
-func (b *memBase) GetLog(index uint64, l *raft.Log) error {
+func (b *memBackend) GetLog(index uint64, l *raft.Log) error {
 	b.mu.RLock()
 	defer b.mu.RUnlock()
-	i, ok := b.find(index)
+	i, ok := b.findEntry(index)
 	if !ok {
 		return raft.ErrLogNotFound
 	}
@@ -164,16 +165,16 @@ func (b *memBase) GetLog(index uint64, l *raft.Log) error {
 	return nil
 }
 
-func (b *memBase) StoreLog(l *raft.Log) error { return b.StoreLogs([]*raft.Log{l}) }
+func (b *memBackend) StoreLog(l *raft.Log) error { return b.StoreLogs([]*raft.Log{l}) }
 
-func (b *memBase) StoreLogs(logs []*raft.Log) error {
-	b.mem.begin(b, logs)
-	defer b.mem.begin(b, nil)
-	if err := b.mem.before("store"); err != nil {
+func (b *memBackend) StoreLogs(logs []*raft.Log) error {
+	b.mem.setInFlight(b, logs)
+	defer b.mem.setInFlight(b, nil)
+	if err := b.mem.callOnWrite("store"); err != nil {
 		return err
 	}
-	b.put(logs)
-	b.mem.tell(logs)
+	b.storeEntries(logs)
+	b.mem.callOnStore(logs)
 	return nil
 }
 
@@ -184,7 +185,7 @@ func (m *Mem) OnStore(f func(logs []*raft.Log)) {
 	m.onStore = f
 }
 
-func (m *Mem) tell(logs []*raft.Log) {
+func (m *Mem) callOnStore(logs []*raft.Log) {
 	m.mu.Lock()
 	f := m.onStore
 	m.mu.Unlock()
@@ -193,8 +194,8 @@ func (m *Mem) tell(logs []*raft.Log) {
 	}
 }
 
-// begin remembers which entries are being stored, if b is the process that has the disk.
-func (m *Mem) begin(b *memBase, logs []*raft.Log) {
+// setInFlight records which entries are being stored, unless b belongs to a process that has crashed.
+func (m *Mem) setInFlight(b *memBackend, logs []*raft.Log) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.disk == b.memDisk {
@@ -202,13 +203,13 @@ func (m *Mem) begin(b *memBase, logs []*raft.Log) {
 	}
 }
 
-func (d *memDisk) put(logs []*raft.Log) {
+func (d *memDisk) storeEntries(logs []*raft.Log) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, l := range logs {
 		c := *l
 		c.Data, c.Extensions = bytes.Clone(l.Data), bytes.Clone(l.Extensions)
-		if i, ok := d.find(l.Index); ok {
+		if i, ok := d.findEntry(l.Index); ok {
 			d.logs[i] = &c
 		} else {
 			d.logs = slices.Insert(d.logs, i, &c)
@@ -216,14 +217,14 @@ func (d *memDisk) put(logs []*raft.Log) {
 	}
 }
 
-func (b *memBase) DeleteRange(from, to uint64) error {
-	if err := b.mem.before("delete"); err != nil {
+func (b *memBackend) DeleteRange(from, to uint64) error {
+	if err := b.mem.callOnWrite("delete"); err != nil {
 		return err
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	i, _ := b.find(from)
-	j, ok := b.find(to)
+	i, _ := b.findEntry(from)
+	j, ok := b.findEntry(to)
 	if ok {
 		j++
 	}
@@ -233,8 +234,8 @@ func (b *memBase) DeleteRange(from, to uint64) error {
 	return nil
 }
 
-func (b *memBase) Set(key, val []byte) error {
-	if err := b.mem.before("set " + string(key)); err != nil {
+func (b *memBackend) Set(key, val []byte) error {
+	if err := b.mem.callOnWrite("set " + string(key)); err != nil {
 		return err
 	}
 	b.mu.Lock()
@@ -243,7 +244,7 @@ func (b *memBase) Set(key, val []byte) error {
 	return nil
 }
 
-func (b *memBase) Get(key []byte) ([]byte, error) {
+func (b *memBackend) Get(key []byte) ([]byte, error) {
 	b.mu.RLock()
 	defer b.mu.RUnlock()
 	val, ok := b.kv[string(key)]
@@ -253,11 +254,11 @@ func (b *memBase) Get(key []byte) ([]byte, error) {
 	return bytes.Clone(val), nil
 }
 
-func (b *memBase) SetUint64(key []byte, val uint64) error {
+func (b *memBackend) SetUint64(key []byte, val uint64) error {
 	return b.Set(key, binary.BigEndian.AppendUint64(nil, val))
 }
 
-func (b *memBase) GetUint64(key []byte) (uint64, error) {
+func (b *memBackend) GetUint64(key []byte) (uint64, error) {
 	val, err := b.Get(key)
 	if err != nil {
 		return 0, err

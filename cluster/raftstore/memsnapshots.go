@@ -9,10 +9,10 @@ import (
 )
 
 // memSnapshots is the snapshot store of a Mem.
-type memSnapshots struct{ base *memBase }
+type memSnapshots struct{ base *memBackend }
 
 func (s *memSnapshots) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, ci uint64, _ raft.Transport) (raft.SnapshotSink, error) {
-	if err := s.base.mem.before("create"); err != nil {
+	if err := s.base.mem.callOnWrite("create"); err != nil {
 		return nil, err
 	}
 	s.base.mu.Lock()
@@ -48,7 +48,7 @@ func (s *memSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error
 
 // memSink is a snapshot that is being written. Close finishes it.
 type memSink struct {
-	base *memBase
+	base *memBackend
 	meta raft.SnapshotMeta
 	data []byte
 	done bool
@@ -57,7 +57,7 @@ type memSink struct {
 func (k *memSink) ID() string { return k.meta.ID }
 
 func (k *memSink) Write(b []byte) (int, error) {
-	if err := k.base.mem.before("write"); err != nil {
+	if err := k.base.mem.callOnWrite("write"); err != nil {
 		return 0, err
 	}
 	k.data = append(k.data, b...)
@@ -69,14 +69,14 @@ func (k *memSink) Close() error {
 		return nil
 	}
 	k.done = true
-	if err := k.base.mem.before("close"); err != nil {
+	if err := k.base.mem.callOnWrite("close"); err != nil {
 		return err
 	}
 	k.meta.Size = int64(len(k.data))
 	k.base.mu.Lock()
 	defer k.base.mu.Unlock()
 	i := 0 // raft installs older snapshots only when it restores a backup, under a new term
-	for i < len(k.base.snaps) && newer(k.base.snaps[i].meta, k.meta) {
+	for i < len(k.base.snaps) && isNewerSnapshot(k.base.snaps[i].meta, k.meta) {
 		i++
 	}
 	snaps := append(k.base.snaps[:i:i], memSnapshot{k.meta, k.data})
@@ -90,7 +90,7 @@ func (k *memSink) Cancel() error {
 	return nil
 }
 
-func newer(a, b raft.SnapshotMeta) bool {
+func isNewerSnapshot(a, b raft.SnapshotMeta) bool {
 	if a.Term != b.Term {
 		return a.Term > b.Term
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // unreadable is a store whose reads fail.
-type unreadable struct{ base }
+type unreadable struct{ backend }
 
 func (unreadable) FirstIndex() (uint64, error)      { return 0, syscall.EIO }
 func (unreadable) LastIndex() (uint64, error)       { return 0, syscall.EIO }
@@ -34,7 +34,7 @@ func TestReadErrors(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var fatal []error
 			s := openMem(t, NewMem(), Config{Dir: "/data", Fatal: func(err error) { fatal = append(fatal, err) }})
-			s.guard.base = unreadable{s.guard.base}
+			s.guard.backend = unreadable{s.guard.backend}
 			if err := read(s); !errors.Is(err, syscall.EIO) || len(fatal) != 1 || !strings.Contains(fatal[0].Error(), "cannot read raft") {
 				t.Errorf("got %v, fatal %v", err, fatal)
 			}

@@ -39,7 +39,7 @@ func goesOnWhenFull(t *testing.T, open func(Config) (*Store, error)) {
 	write(2)
 	other := filepath.Join(dir, "other")
 	fill(t, other)
-	write(reserve / 2 / 10_000)
+	write(reserveSize / 2 / 10_000)
 	if err := snapshot(s, index, 1, "x"); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("a snapshot on a full disk: %v", err)
 	}
@@ -61,7 +61,7 @@ func goesOnWhenFull(t *testing.T, open func(Config) (*Store, error)) {
 	}
 	write(2) // which makes a new reserve
 	fill(t, other)
-	write(reserve / 2 / 10_000)
+	write(reserveSize / 2 / 10_000)
 }
 
 // fill writes to a file until the disk is full.

@@ -9,26 +9,27 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// A bbolt file never shrinks by itself. Open rewrites it before anybody writes to it, if it has
-// at least shrinkFrom bytes and no more than shrinkTo of them are in use. Free pages take up
-// disk space but no time, so a start must not lose much time on them: that is why shrinkTo is
-// small. A log that is full of large entries needs its space anyway.
+// A bbolt file never shrinks by itself. Open rewrites the file before anybody writes to it, if it has at
+// least shrinkMinFileSize bytes and at most shrinkMaxUsed of them are in use. Free pages cost disk space
+// but no time, so a start should not spend long on removing them. That is why shrinkMaxUsed is small. A
+// log that is full of large entries needs its space anyway.
 const (
-	shrinkFrom = 64 << 20
-	shrinkTo   = 16 << 20
+	shrinkMinFileSize = 64 << 20
+	shrinkMaxUsed     = 16 << 20
 )
 
-// newName is the new file while it is being written. One left by a crash is overwritten.
-const newName = fileName + ".new"
+// tempFileName is the name of a new raft.db while it is being written. A file left by a crash is
+// overwritten.
+const tempFileName = fileName + ".new"
 
-// shrink replaces a verified file that is mostly free by a smaller one. One of the two is
-// always there and complete. After an error the old one stays.
-func shrink(dir string, has contentsOf) error {
-	path, next := filepath.Join(dir, fileName), filepath.Join(dir, newName)
-	if fi, err := os.Stat(path); err != nil || !has.made || fi.Size() < shrinkFrom || has.used > shrinkTo {
+// shrinkIfMostlyFree replaces a verified file that is mostly free with a smaller copy. One of the two
+// files is always there and complete. After an error the old file stays.
+func shrinkIfMostlyFree(dir string, contents fileContents) error {
+	path, next := filepath.Join(dir, fileName), filepath.Join(dir, tempFileName)
+	if fi, err := os.Stat(path); err != nil || !contents.initialized || fi.Size() < shrinkMinFileSize || contents.used > shrinkMaxUsed {
 		return nil
 	}
-	old, err := openBuckets(path) // nobody else may write to it
+	old, err := openRawBolt(path) // nobody else may write to it
 	if err != nil {
 		return err
 	}
@@ -38,7 +39,7 @@ func shrink(dir string, has contentsOf) error {
 		err = copyFile(old, next)
 	}
 	if err == nil {
-		err = sameContents(next, has)
+		err = checkSameContents(next, contents)
 	}
 	if err == nil {
 		err = os.Rename(next, path)
@@ -50,14 +51,14 @@ func shrink(dir string, has contentsOf) error {
 	return syncDirs(dir)
 }
 
-// openBuckets opens and locks a file with bbolt itself, because raft-boltdb cannot copy a file.
-func openBuckets(path string) (*bbolt.DB, error) {
+// openRawBolt opens and locks a file with bbolt itself, because raft-boltdb cannot copy a file.
+func openRawBolt(path string) (*bbolt.DB, error) {
 	var file *os.File
 	db, err := bbolt.Open(path, 0o600, boltOptions(false, &file))
 	if err != nil {
 		return nil, err
 	}
-	if err := inPlace(file, path); err != nil {
+	if err := checkNotReplaced(file, path); err != nil {
 		db.Close()
 		return nil, err
 	}
@@ -66,7 +67,7 @@ func openBuckets(path string) (*bbolt.DB, error) {
 
 // copyFile copies the contents of a file into a new one. The transaction ends with an fsync.
 func copyFile(old *bbolt.DB, path string) error {
-	to, err := openBuckets(path)
+	to, err := openRawBolt(path)
 	if err != nil {
 		return err
 	}
@@ -88,10 +89,10 @@ func copyFile(old *bbolt.DB, path string) error {
 	return errors.Join(err, to.Close())
 }
 
-// sameContents verifies the copy in the same way as the next start will.
-func sameContents(path string, want contentsOf) error {
-	got, err := verifyLocked(path)
-	if err == nil && (got.at != want.at || len(got.conf) != len(want.conf)) {
+// checkSameContents verifies the copy in the same way as the next start will.
+func checkSameContents(path string, want fileContents) error {
+	got, err := lockAndVerify(path)
+	if err == nil && (got.bounds != want.bounds || len(got.conf) != len(want.conf)) {
 		err = errors.New("the copy has different contents")
 	}
 	return err

@@ -23,18 +23,18 @@ func TestShrink(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := errors.Join(s.StoreLogs(large(65, 90, 4<<20)), s.DeleteRange(65, 90), s.StoreLogs(entries(65, 70, 2)),
-		os.WriteFile(filepath.Join(dir, newName), []byte("half"), 0o600)); err != nil {
+		os.WriteFile(filepath.Join(dir, tempFileName), []byte("half"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	want := contents(t, s)
 	s.Close()
-	if fi, _ := os.Stat(file); fi.Size() < shrinkFrom {
+	if fi, _ := os.Stat(file); fi.Size() < shrinkMinFileSize {
 		t.Fatalf("the file has %d bytes: nothing is tried", fi.Size())
 	}
 	if err := Copy(dir, t.TempDir()); err != nil {
 		t.Error(err)
 	}
-	if fi, _ := os.Stat(file); fi.Size() < shrinkFrom {
+	if fi, _ := os.Stat(file); fi.Size() < shrinkMinFileSize {
 		t.Error("a reader has changed it")
 	}
 	for range 2 {
@@ -56,13 +56,13 @@ func TestShrinkFails(t *testing.T) {
 	used(t, dir)
 	file := filepath.Join(dir, fileName)
 	want, _ := same(t, dir)
-	if err := errors.Join(os.Truncate(file, shrinkFrom), os.MkdirAll(filepath.Join(dir, newName, "x"), 0o700)); err != nil {
+	if err := errors.Join(os.Truncate(file, shrinkMinFileSize), os.MkdirAll(filepath.Join(dir, tempFileName, "x"), 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := same(t, dir); err != nil || got != want {
 		t.Errorf("%v, it holds\n%s\nwant\n%s", err, got, want)
 	}
-	if fi, _ := os.Stat(file); fi.Size() < shrinkFrom {
+	if fi, _ := os.Stat(file); fi.Size() < shrinkMinFileSize {
 		t.Error("it was written anew: nothing is tried")
 	}
 }
@@ -76,7 +76,7 @@ func TestShrinkOutlivesAPowerCut(t *testing.T) {
 	}
 	dir := t.TempDir()
 	used(t, dir)
-	if err := os.Truncate(filepath.Join(dir, fileName), shrinkFrom); err != nil {
+	if err := os.Truncate(filepath.Join(dir, fileName), shrinkMinFileSize); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(strace, "-f", "-y", "-e", "trace=pwrite64,fdatasync,fsync,renameat", os.Args[0])
@@ -87,7 +87,7 @@ func TestShrinkOutlivesAPowerCut(t *testing.T) {
 	}
 	before, after, renamed := strings.Cut(string(trace), "renameat(")
 	write, sync := strings.LastIndex(before, "pwrite64("), strings.LastIndex(before, "fdatasync(")
-	if !renamed || write < 0 || sync < write || !strings.Contains(before[sync:], newName) {
+	if !renamed || write < 0 || sync < write || !strings.Contains(before[sync:], tempFileName) {
 		t.Errorf("the file is not synced before it is renamed\n%s", trace)
 	}
 	if i := strings.Index(after, "fsync("); i < 0 || !strings.Contains(after[i:], dir+">") || strings.Contains(after[:i], "pwrite64(") {
@@ -104,14 +104,14 @@ func TestLockOfAFormerFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if err := inPlace(f, path); err != nil {
+	if err := checkNotReplaced(f, path); err != nil {
 		t.Error(err)
 	}
 	next := path + "2"
 	if err := errors.Join(os.WriteFile(next, nil, 0o600), os.Rename(next, path)); err != nil {
 		t.Fatal(err)
 	}
-	if err := inPlace(f, path); !errors.Is(err, bolterrors.ErrTimeout) {
+	if err := checkNotReplaced(f, path); !errors.Is(err, bolterrors.ErrTimeout) {
 		t.Errorf("got %v", err)
 	}
 }

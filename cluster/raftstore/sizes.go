@@ -8,30 +8,30 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// sizes knows the size of each log entry in bytes. Raft only counts entries, and one may be ten
-// thousand times as large as another.
-type sizes struct {
+// entrySizes holds the size of each log entry in bytes. Raft only counts entries, but one entry may be
+// ten thousand times as large as another.
+type entrySizes struct {
 	mu  sync.Mutex
-	all []size // by index
+	all []indexedSize // by index
 }
 
-type size struct {
+type indexedSize struct {
 	index uint64
 	bytes int
 }
 
-func (s *sizes) add(logs ...*raft.Log) {
+func (s *entrySizes) add(logs ...*raft.Log) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range logs {
-		s.all = append(s.all, size{l.Index, sizeOf(l)})
+		s.all = append(s.all, indexedSize{l.Index, entrySize(l)})
 	}
 }
 
-func (s *sizes) remove(from, to uint64) {
+func (s *entrySizes) remove(from, to uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.all = slices.DeleteFunc(s.all, func(e size) bool { return from <= e.index && e.index <= to })
+	s.all = slices.DeleteFunc(s.all, func(e indexedSize) bool { return from <= e.index && e.index <= to })
 }
 
 // Bytes returns the total size of the log entries from one index to another.
@@ -46,13 +46,14 @@ func (s *Store) Bytes(from, to uint64) (sum int) {
 	return sum
 }
 
-// Fit returns how many entries at the end of the log fit into a number of bytes, and the
-// highest number if all of them do.
+// Fit returns how many entries at the end of the log fit into the given number of bytes. It returns
+// math.MaxUint64 if all entries fit.
 func (s *Store) Fit(bytes int) (entries uint64) {
 	s.sizes.mu.Lock()
 	defer s.sizes.mu.Unlock()
 	for _, e := range slices.Backward(s.sizes.all) {
-		if bytes -= e.bytes; bytes < 0 {
+		bytes -= e.bytes
+		if bytes < 0 {
 			return entries
 		}
 		entries++

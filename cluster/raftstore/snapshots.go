@@ -21,7 +21,7 @@ import (
 
 // openSnapshots opens raft's own file store after removing unfinished snapshots that a crash left.
 func openSnapshots(cfg Config) (raft.SnapshotStore, error) {
-	if err := removeUnfinished(cfg.Dir); err != nil {
+	if err := removeUnfinishedSnapshots(cfg.Dir); err != nil {
 		return nil, err
 	}
 	log := hclog.NewInterceptLogger(&hclog.LoggerOptions{Output: io.Discard})
@@ -36,9 +36,9 @@ func openSnapshots(cfg Config) (raft.SnapshotStore, error) {
 	return s, nil
 }
 
-// removeUnfinished removes snapshots that a crash or a full disk has left unfinished. Upstream would
+// removeUnfinishedSnapshots removes snapshots that a crash or a full disk has left unfinished. Upstream would
 // keep and report them for ever.
-func removeUnfinished(dir string) error {
+func removeUnfinishedSnapshots(dir string) error {
 	names, err := filepath.Glob(filepath.Join(dir, snapDir, "*.tmp"))
 	for _, name := range names {
 		err = errors.Join(err, os.RemoveAll(name))
@@ -56,15 +56,16 @@ const (
 	sealSize  = len(sealMagic) + sha256.Size
 )
 
-// snapshots adds the seal when a snapshot is written and checks it when one is read. As in the
-// log, a failed write is fatal, and so is a read of a damaged snapshot. Only on a full disk raft goes
-// on without the snapshot, and tries again later.
+// snapshots adds the seal when a snapshot is written and checks it when one is read. As in the log, a
+// failed write is fatal, and so is a read of a damaged snapshot. The exception is a full disk: raft then
+// continues without the snapshot, and tries again later.
 type snapshots struct {
 	raft.SnapshotStore
 	guard *guard
 	log   raft.LogStore
 	dir   string // empty: in memory
-	// writing counts the snapshots that are being written: one of this node's, one from a leader.
+	// writing counts the snapshots that are being written. There can be two: one taken by this node, and
+	// one received from a leader.
 	writing atomic.Int32
 	// restoring is the term in which this node, as the leader, restores a saved state.
 	restoring atomic.Uint64
@@ -74,9 +75,9 @@ type snapshots struct {
 // state. The snapshot of that state ends beyond the log, and the log is kept.
 func (s *Store) Restoring(term uint64) { s.snaps.restoring.Store(term) }
 
-// follows is true if a snapshot that ends at an entry belongs to this log. A snapshot received
-// from a leader need not: the log may be shorter, or have entries that were never committed.
-func (s *snapshots) follows(index, term uint64) (bool, error) {
+// belongsToLog reports whether a snapshot that ends at the given entry belongs to this log. A snapshot
+// received from a leader need not: the log may be shorter, or have entries that were never committed.
+func (s *snapshots) belongsToLog(index, term uint64) (bool, error) {
 	var l raft.Log
 	err := s.log.GetLog(index, &l)
 	if errors.Is(err, raft.ErrLogNotFound) {
@@ -85,9 +86,9 @@ func (s *snapshots) follows(index, term uint64) (bool, error) {
 	return l.Term == term, err
 }
 
-// forget deletes the log entries up to the end of a snapshot that does not belong to this log.
+// deleteLogUpTo deletes the log entries up to the end of a snapshot that does not belong to this log.
 // Raft would keep them, and send them to others once this node leads.
-func (s *snapshots) forget(end uint64) error {
+func (s *snapshots) deleteLogUpTo(end uint64) error {
 	first, err := s.log.FirstIndex()
 	if err != nil || first == 0 || first > end {
 		return err
@@ -102,24 +103,25 @@ func (s *snapshots) forget(end uint64) error {
 // Create implements raft.SnapshotStore.
 func (s *snapshots) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, ci uint64, t raft.Transport) (raft.SnapshotSink, error) {
 	var out raft.SnapshotSink
-	err := s.guard.tryWrite("raft snapshot", s.limit(), func() (err error) {
+	err := s.guard.tryWrite("raft snapshot", s.writeTimeout(), func() (err error) {
 		out, err = s.SnapshotStore.Create(v, index, term, c, ci, t)
 		return err
 	})
 	if err != nil {
-		s.tidy()
+		s.removeUnfinishedIfIdle()
 		return nil, err
 	}
 	s.writing.Add(1)
-	follows, err := s.follows(index, term)
+	follows, err := s.belongsToLog(index, term)
 	meta := raft.SnapshotMeta{Version: v, Index: index, Term: term, Configuration: c, ConfigurationIndex: ci}
-	return &sink{SnapshotSink: out, store: s, meta: meta, sum: digest(meta), follows: follows}, err
+	return &sink{SnapshotSink: out, store: s, meta: meta, sum: newSnapshotHash(meta), belongsToLog: follows}, err
 }
 
-// tidy removes what a full disk has left unfinished, since that takes the last room.
-func (s *snapshots) tidy() {
+// removeUnfinishedIfIdle removes the snapshots that a full disk has left unfinished, since they take up
+// the last free space. It does nothing while a snapshot is being written.
+func (s *snapshots) removeUnfinishedIfIdle() {
 	if s.dir != "" && s.writing.Load() == 0 {
-		_ = removeUnfinished(s.dir)
+		_ = removeUnfinishedSnapshots(s.dir)
 	}
 }
 
@@ -127,13 +129,13 @@ func (s *snapshots) tidy() {
 func (s *snapshots) List() ([]*raft.SnapshotMeta, error) {
 	metas, err := s.SnapshotStore.List()
 	for i, m := range metas {
-		metas[i] = unsealed(m)
+		metas[i] = metaWithoutSeal(m)
 	}
-	return metas, s.guard.read("raft snapshots", err)
+	return metas, s.guard.checkRead("raft snapshots", err)
 }
 
-// unsealed returns the description of a snapshot without its seal.
-func unsealed(m *raft.SnapshotMeta) *raft.SnapshotMeta {
+// metaWithoutSeal returns the description of a snapshot without its seal.
+func metaWithoutSeal(m *raft.SnapshotMeta) *raft.SnapshotMeta {
 	c := *m
 	c.Size -= int64(sealSize)
 	return &c
@@ -141,28 +143,28 @@ func unsealed(m *raft.SnapshotMeta) *raft.SnapshotMeta {
 
 // Open implements raft.SnapshotStore.
 func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	if err := s.check(id); err != nil {
-		return nil, nil, s.guard.read("raft snapshot", err)
+	if err := s.verifySeal(id); err != nil {
+		return nil, nil, s.guard.checkRead("raft snapshot", err)
 	}
 	meta, rc, err := s.SnapshotStore.Open(id)
 	if err != nil {
-		return nil, nil, s.guard.read("raft snapshot", err)
+		return nil, nil, s.guard.checkRead("raft snapshot", err)
 	}
-	meta = unsealed(meta)
+	meta = metaWithoutSeal(meta)
 	return meta, struct {
 		io.Reader
 		io.Closer
 	}{io.LimitReader(rc, meta.Size), rc}, nil
 }
 
-// check reads a whole snapshot and verifies its seal.
-func (s *snapshots) check(id string) error {
+// verifySeal reads a whole snapshot and verifies its seal.
+func (s *snapshots) verifySeal(id string) error {
 	meta, rc, err := s.SnapshotStore.Open(id)
 	if err != nil {
 		return fmt.Errorf("snapshot %s cannot be read: %w", id, err)
 	}
 	defer rc.Close()
-	sum := digest(*meta)
+	sum := newSnapshotHash(*meta)
 	seal := make([]byte, sealSize+1)
 	if size := meta.Size - int64(sealSize); size < 0 {
 		err = io.ErrUnexpectedEOF
@@ -179,8 +181,8 @@ func (s *snapshots) check(id string) error {
 	return nil
 }
 
-// digest begins the hash of a snapshot with its description.
-func digest(m raft.SnapshotMeta) hash.Hash {
+// newSnapshotHash returns a hash to which the description of a snapshot has been written.
+func newSnapshotHash(m raft.SnapshotMeta) hash.Hash {
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %d %d %d %d\n", m.Version, m.Index, m.Term, m.ConfigurationIndex, len(m.Configuration.Servers))
 	for _, s := range m.Configuration.Servers {
@@ -189,34 +191,34 @@ func digest(m raft.SnapshotMeta) hash.Hash {
 	return h
 }
 
-func (s *snapshots) limit() time.Duration { return snapFactor * s.guard.deadline }
+func (s *snapshots) writeTimeout() time.Duration { return snapFactor * s.guard.deadline }
 
-// settle finishes what sink.Close could not do because of a crash.
-func (s *snapshots) settle() error {
+// finishInterruptedClose does the steps of sink.Close that a crash has prevented.
+func (s *snapshots) finishInterruptedClose() error {
 	metas, err := s.List()
 	if err != nil || len(metas) == 0 {
 		return err
 	}
-	val, err := s.guard.base.Get([]byte(keySnapshot))
-	if err != nil && !notFound(err) {
+	val, err := s.guard.backend.Get([]byte(keySnapshot))
+	if err != nil && !isNotFound(err) {
 		return err
 	}
 	if string(val) == string(encodeMark(*metas[0])) {
 		return nil
 	}
-	follows, err := s.follows(metas[0].Index, metas[0].Term)
+	follows, err := s.belongsToLog(metas[0].Index, metas[0].Term)
 	if err == nil && !follows {
-		err = s.forget(metas[0].Index)
+		err = s.deleteLogUpTo(metas[0].Index)
 	}
 	if err != nil {
 		return err
 	}
-	return s.mark(*metas[0])
+	return s.recordNewest(*metas[0])
 }
 
-// mark records the newest finished snapshot.
-func (s *snapshots) mark(m raft.SnapshotMeta) error {
-	return s.guard.write("raft snapshot", s.limit(), func() error { return s.guard.base.Set([]byte(keySnapshot), encodeMark(m)) })
+// recordNewest records the newest finished snapshot.
+func (s *snapshots) recordNewest(m raft.SnapshotMeta) error {
+	return s.guard.write("raft snapshot", s.writeTimeout(), func() error { return s.guard.backend.Set([]byte(keySnapshot), encodeMark(m)) })
 }
 
 type sink struct {
@@ -225,13 +227,13 @@ type sink struct {
 	meta  raft.SnapshotMeta
 	sum   hash.Hash
 	// follows: the snapshot belongs to the log of this node.
-	follows bool
-	ended   bool
-	failed  error // by Close
+	belongsToLog bool
+	ended        bool
+	failed       error // the result of the first Close
 }
 
 func (k *sink) Write(b []byte) (n int, err error) {
-	err = k.write(func() (err error) {
+	err = k.guardedWrite(func() (err error) {
 		n, err = k.SnapshotSink.Write(b)
 		return err
 	})
@@ -242,52 +244,54 @@ func (k *sink) Write(b []byte) (n int, err error) {
 // Close adds the seal and records the snapshot. Raft calls it twice.
 func (k *sink) Close() error {
 	if k.ended {
-		return errors.Join(k.failed, k.store.guard.err())
+		return errors.Join(k.failed, k.store.guard.firstFailure())
 	}
-	defer k.end()
-	k.failed = k.finish()
+	defer k.markEnded()
+	k.failed = k.sealAndRecord()
 	return k.failed
 }
 
-func (k *sink) finish() error {
-	err := k.write(func() error {
+func (k *sink) sealAndRecord() error {
+	err := k.guardedWrite(func() error {
 		if _, err := k.SnapshotSink.Write([]byte(sealMagic + string(k.sum.Sum(nil)))); err != nil {
 			return err
 		}
 		return k.SnapshotSink.Close()
 	})
-	if err == nil && !k.follows {
-		err = k.store.forget(k.meta.Index)
+	if err == nil && !k.belongsToLog {
+		err = k.store.deleteLogUpTo(k.meta.Index)
 	}
 	if err != nil {
 		return err
 	}
-	return k.store.mark(k.meta)
+	return k.store.recordNewest(k.meta)
 }
 
 func (k *sink) Cancel() error {
-	defer k.end()
-	return k.write(k.SnapshotSink.Cancel)
+	defer k.markEnded()
+	return k.guardedWrite(k.SnapshotSink.Cancel)
 }
 
-func (k *sink) end() {
+func (k *sink) markEnded() {
 	if !k.ended {
 		k.ended = true
 		k.store.writing.Add(-1)
-		k.store.tidy()
+		k.store.removeUnfinishedIfIdle()
 	}
 }
 
-func (k *sink) write(f func() error) error {
-	return k.store.guard.tryWrite("raft snapshot", k.store.limit(), f)
+func (k *sink) guardedWrite(f func() error) error {
+	return k.store.guard.tryWrite("raft snapshot", k.store.writeTimeout(), f)
 }
 
-// encodeMark and decodeMark are the format in which the newest snapshot is recorded.
-func encodeMark(m raft.SnapshotMeta) []byte { return append(key(m.Term), key(m.Index)...) }
+// encodeMark and decodeMark convert the value of keySnapshot.
+func encodeMark(m raft.SnapshotMeta) []byte {
+	return append(encodeUint64(m.Term), encodeUint64(m.Index)...)
+}
 
 func decodeMark(val []byte) (m raft.SnapshotMeta, err error) {
 	if len(val) != 16 {
-		return m, damaged("the mark of the newest snapshot has %d bytes", len(val))
+		return m, damagedError("the mark of the newest snapshot has %d bytes", len(val))
 	}
 	m.Term, m.Index = binary.BigEndian.Uint64(val), binary.BigEndian.Uint64(val[8:])
 	return m, nil

@@ -8,26 +8,28 @@ import (
 	"time"
 )
 
-// A write needs a processor as well as a disk. A new voter of a large cluster gets the whole log at once,
-// and applies it meanwhile. On a busy machine that can hold up a write for seconds. If that counted as a disk
-// that hangs, the node would end, and so would each one that the leader asks in its place.
+// A write needs a processor as well as a disk. A new voter of a large cluster receives the whole log at
+// once, and applies it at the same time. On a busy machine that can delay a write for seconds. If that
+// counted as a hanging disk, the node would exit, and so would each node that the leader chooses to
+// replace it.
 
-// starvedFactor is how many more deadlines a write gets for want of a processor. There must be an end,
-// since a busy process may wait for a file system in a way that the kernel does not show.
+// starvedFactor is how many extra deadlines a write gets while the process is starved of CPU. There must
+// be a limit, since a busy process may also wait for a file system in a way that the kernel does not
+// show.
 const starvedFactor = 10
 
-// threads describes those of this process.
-type threads struct {
-	wanted  time.Duration // how long they have run or waited for a processor, all together
+// threadStats summarizes the threads of this process.
+type threadStats struct {
+	wanted  time.Duration // total time that they have run or waited for a processor
 	blocked bool          // one of them waits for a device, or is held by a tracer
 }
 
-// readThreads returns the zero value where the kernel does not tell.
-func readThreads() (all threads) {
-	dirs, _ := filepath.Glob("/proc/self/task/*") // the pattern is sound
+// readThreadStats reads /proc. It returns the zero value if the kernel does not provide the data.
+func readThreadStats() (all threadStats) {
+	dirs, _ := filepath.Glob("/proc/self/task/*") // the pattern is valid
 	for _, dir := range dirs {
 		var ran, waited time.Duration
-		times, _ := os.ReadFile(dir + "/schedstat") // a thread that has ended counts for nothing
+		times, _ := os.ReadFile(dir + "/schedstat") // a thread that has exited is skipped
 		if _, err := fmt.Sscan(string(times), &ran, &waited); err == nil {
 			all.wanted += ran + waited
 		}
@@ -39,20 +41,22 @@ func readThreads() (all threads) {
 	return all
 }
 
-// starvation tells for one write which checks of its watchdog do not count against the disk.
+// starvation decides, for one write, which checks of its watchdog do not count against the disk.
 type starvation struct {
-	read    func() threads // nil: all count
-	wanted  time.Duration  // at the last check
+	read    func() threadStats // nil: all checks count
+	wanted  time.Duration      // at the last check
 	excused int
 }
 
-// excuses reports whether the process was busy for most of the last step, and does not wait for a disk.
-func (s *starvation) excuses(step time.Duration) bool {
-	if s.read == nil || s.excused == starvedFactor*ticks {
+// excuseIfStarved reports whether the last step should not count against the disk: the process wanted a
+// processor for most of the step, and no thread is waiting for a disk.
+func (s *starvation) excuseIfStarved(step time.Duration) bool {
+	if s.read == nil || s.excused == starvedFactor*checksPerDeadline {
 		return false
 	}
 	now, before := s.read(), s.wanted
-	if s.wanted = now.wanted; now.blocked || before == 0 || now.wanted-before < step/2 {
+	s.wanted = now.wanted
+	if now.blocked || before == 0 || now.wanted-before < step/2 {
 		return false
 	}
 	s.excused++

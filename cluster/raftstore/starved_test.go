@@ -9,7 +9,7 @@ import (
 // TestRegressionBusyIsNotHung: with 100,000 children on a busy machine, one new voter after the other ended
 // with "the disk hangs", while its write was copying memory.
 func TestRegressionBusyIsNotHung(t *testing.T) {
-	if readThreads().wanted == 0 {
+	if readThreadStats().wanted == 0 {
 		t.Skip("this kernel has no schedstat")
 	}
 	s, err := Open(Config{Dir: t.TempDir(), Deadline: time.Minute, Fatal: func(err error) { t.Error(err) }})
@@ -41,7 +41,7 @@ func TestHangOfABusyProcess(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began, fatal := time.Now(), make(chan error, 1)
 			g := &guard{fatal: func(err error) { fatal <- err }}
-			g.threads = func() threads { return threads{time.Since(began) * tt.percent / 100, tt.blocked} }
+			g.threads = func() threadStats { return threadStats{time.Since(began) * tt.percent / 100, tt.blocked} }
 			err := g.write("raft log", time.Second, func() error { <-fatal; return nil })
 			if took := time.Since(began); err == nil || took != tt.want {
 				t.Errorf("%s: %v after %v, want an end after %v", name, err, took, tt.want)

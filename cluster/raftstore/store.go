@@ -60,7 +60,7 @@ func (c Config) withDefaults() Config {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Fatal == nil {
-		c.Fatal = func(err error) { exit(c.Logger, err) }
+		c.Fatal = func(err error) { exitProcess(c.Logger, err) }
 	}
 	return c
 }
@@ -71,11 +71,11 @@ type Store struct {
 	raft.StableStore
 	guard  *guard
 	disk   *disk // nil: in memory
-	sizes  sizes
+	sizes  entrySizes
 	snaps  *snapshots
 	closer io.Closer
 
-	committed committed
+	committed committedIndex
 	observer  atomic.Pointer[func(time.Duration)]
 }
 
@@ -90,7 +90,7 @@ func Open(cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.wal() != nil {
+	if s.unconvertedWAL() != nil {
 		s.startConversion(cfg.withDefaults().Logger)
 	}
 	if err := s.Err(); err != nil {
@@ -109,11 +109,11 @@ func openUnconverted(cfg Config) (*Store, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("cannot open raft store: %w", err)
 	}
-	db, has, err := openDisk(cfg.Dir, cfg.Logger)
+	db, contents, err := openDisk(cfg.Dir, cfg.Logger)
 	if err != nil {
 		return nil, err
 	}
-	s, err := assemble(cfg, db, has)
+	s, err := newDiskStore(cfg, db, contents)
 	if err != nil {
 		db.Close()
 		return nil, fmt.Errorf("cannot open raft store in %s: %w", cfg.Dir, err)
@@ -121,7 +121,7 @@ func openUnconverted(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-func assemble(cfg Config, db *disk, has contentsOf) (*Store, error) {
+func newDiskStore(cfg Config, db *disk, contents fileContents) (*Store, error) {
 	files, err := openSnapshots(cfg)
 	if err != nil {
 		return nil, err
@@ -131,18 +131,18 @@ func assemble(cfg Config, db *disk, has contentsOf) (*Store, error) {
 		return nil, err
 	}
 	s := newStore(cfg, db, files, db)
-	s.disk, s.sizes.all = db, has.sizes
-	s.snaps.dir, s.guard.threads = cfg.Dir, readThreads
-	s.committed.open(cfg.Dir)
-	if err := s.checkSnapshots(has); err != nil {
+	s.disk, s.sizes.all = db, contents.sizes
+	s.snaps.dir, s.guard.threads = cfg.Dir, readThreadStats
+	s.committed.loadFrom(cfg.Dir)
+	if err := s.checkSnapshots(contents); err != nil {
 		return nil, err
 	}
-	return s, s.snaps.settle()
+	return s, s.snaps.finishInterruptedClose()
 }
 
 // newStore puts a guard and a cache in front of b, and the guard in front of snaps.
-func newStore(cfg Config, b base, snaps raft.SnapshotStore, closer io.Closer) *Store {
-	g := &guard{base: b, dir: cfg.Dir, deadline: cfg.Deadline, fatal: cfg.Fatal}
+func newStore(cfg Config, b backend, snaps raft.SnapshotStore, closer io.Closer) *Store {
+	g := &guard{backend: b, dir: cfg.Dir, deadline: cfg.Deadline, fatal: cfg.Fatal}
 	s := &Store{LogStore: &cache{LogStore: g}, StableStore: g, guard: g, closer: closer}
 	s.snaps = &snapshots{SnapshotStore: snaps, guard: g, log: s}
 	return s
@@ -164,8 +164,8 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// ObserveWrites has f called with the duration of each write of entries, including its sync. Raft
-// waits for f. It replaces the function of an earlier call.
+// ObserveWrites registers f to be called with the duration of each write of entries, including the sync.
+// Raft waits for f to return. A later call replaces f.
 func (s *Store) ObserveWrites(f func(took time.Duration)) { s.observer.Store(&f) }
 
 // Written returns how often the store has synced the log, term and vote since it was opened, and how
@@ -174,7 +174,7 @@ func (s *Store) Written() (syncs, bytes uint64) {
 	if s.disk == nil {
 		return 0, 0
 	}
-	return s.disk.written()
+	return s.disk.writeStats()
 }
 
 // DeleteRange implements raft.LogStore.
@@ -192,7 +192,7 @@ func (s *Store) Snapshots() raft.SnapshotStore { return s.snaps }
 // Holds returns raft's term and the last index that the log and the snapshots reach.
 func (s *Store) Holds() (term, reach uint64, err error) {
 	term, err1 := s.GetUint64([]byte("CurrentTerm"))
-	if err1 != nil && notFound(err1) {
+	if err1 != nil && isNotFound(err1) {
 		err1 = nil
 	}
 	reach, err2 := s.LastIndex()
@@ -204,7 +204,7 @@ func (s *Store) Holds() (term, reach uint64, err error) {
 }
 
 // Err returns the failure that ended all writing, or nil.
-func (s *Store) Err() error { return s.guard.err() }
+func (s *Store) Err() error { return s.guard.firstFailure() }
 
 // Close closes the files. Call it after raft has shut down. It waits for an unfinished write,
 // so for ever if that hangs.
@@ -214,7 +214,7 @@ func (s *Store) Close() error { return s.closer.Close() }
 // first entry and in its gaps. The newest snapshot must exist and be undamaged even if the log
 // alone would be enough. Otherwise raft would start from an older one, or from none, and forget
 // what it had acknowledged.
-func (s *Store) checkSnapshots(has contentsOf) error {
+func (s *Store) checkSnapshots(contents fileContents) error {
 	metas, err := s.snaps.List()
 	if err != nil {
 		return err
@@ -222,20 +222,20 @@ func (s *Store) checkSnapshots(has contentsOf) error {
 	var newest raft.SnapshotMeta
 	if len(metas) > 0 {
 		newest = *metas[0]
-		if err := s.snaps.check(newest.ID); err != nil {
+		if err := s.snaps.verifySeal(newest.ID); err != nil {
 			return fmt.Errorf("%w; move the directory away and join as a new node", err)
 		}
 	}
-	if val, ok := has.conf[keySnapshot]; ok {
+	if val, ok := contents.conf[keySnapshot]; ok {
 		last, err := decodeMark(val)
 		if err != nil {
 			return err
 		}
-		if newer(last, newest) {
+		if isNewerSnapshot(last, newest) {
 			return fmt.Errorf("the snapshot of entry %d is gone or unreadable; move the directory away and join as a new node", last.Index)
 		}
 	}
-	for _, i := range append([]uint64{has.at.first}, has.gaps...) {
+	for _, i := range append([]uint64{contents.bounds.first}, contents.gaps...) {
 		if i > 1 && newest.Index < i-1 {
 			return fmt.Errorf("the log begins at entry %d, but no readable snapshot reaches entry %d; move the directory away and join as a new node", i, i-1)
 		}
@@ -258,11 +258,13 @@ func syncDirs(dirs ...string) error {
 	return nil
 }
 
-// exit ends the process even if the log or stderr are files on the very disk that hangs.
-func exit(l *slog.Logger, err error) {
+// exitProcess logs err and exits with code 1. It exits even if the log or stderr are files on the disk
+// that hangs.
+func exitProcess(l *slog.Logger, err error) {
 	time.AfterFunc(time.Second, func() { os.Exit(1) })
-	if !isFull(err) { // then it is no riddle
-		// The reason comes first: the stacks of thousands of functions may take longer than is left.
+	if !isDiskFull(err) { // a full disk needs no stacks to diagnose
+		// Print the reason first: printing thousands of stacks may take longer than the second that is
+		// left.
 		fmt.Fprint(os.Stderr, journal.Text(slog.LevelInfo, fmt.Sprintf("fatal: %v\n\n", err)))
 		stacks := make([]byte, 1<<20)
 		stacks = stacks[:runtime.Stack(stacks, true)]

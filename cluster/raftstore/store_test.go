@@ -424,7 +424,9 @@ func TestWritten(t *testing.T) {
 	syncsBefore, bytesBefore := s.Written()
 	must(t, s.StoreLogs(large(1, 1, 100_000)), s.Close())
 	syncs, size := s.Written()
-	if syncs, size = syncs-syncsBefore, size-bytesBefore; syncs != 2 || size < 100_000 || size > uint64(100_000+4*os.Getpagesize()) {
+	syncs -= syncsBefore
+	size -= bytesBefore
+	if syncs != 2 || size < 100_000 || size > uint64(100_000+4*os.Getpagesize()) {
 		t.Errorf("%d syncs and %d bytes", syncs, size)
 	}
 }

@@ -24,49 +24,49 @@ import (
 // errDamaged is wrapped by every error about bytes that differ from what was written.
 var errDamaged = errors.New("the file is damaged")
 
-func damaged(format string, args ...any) error {
+func damagedError(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{errDamaged}, args...)...)
 }
 
-// contentsOf describes the contents of a verified file.
-type contentsOf struct {
-	at   tail
-	conf map[string][]byte
+// fileContents describes the contents of a verified file.
+type fileContents struct {
+	bounds logBounds
+	conf   map[string][]byte
 	// gaps are the indexes of entries whose predecessor is missing, except the first entry.
-	gaps  []uint64
-	sizes []size
-	used  int64 // bytes of the pages that hold all this
-	made  bool  // it has been used: the buckets exist
-	old   bool  // written by a version before 2
+	gaps        []uint64
+	sizes       []indexedSize
+	used        int64 // bytes of the pages that hold all this
+	initialized bool  // the file has been used: the buckets exist
+	oldFormat   bool  // written in an earlier format, without checksums
 }
 
-// verifyLocked verifies the file while no other process can write to it. A missing or empty
+// lockAndVerify verifies the file while no other process can write to it. A missing or empty
 // file is fine.
-func verifyLocked(path string) (has contentsOf, err error) {
+func lockAndVerify(path string) (contents fileContents, err error) {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return has, nil
+		return contents, nil
 	}
 	if err != nil {
-		return has, err
+		return contents, err
 	}
 	defer f.Close()
 	if fi, err := f.Stat(); err != nil || fi.Size() == 0 {
-		return has, err
+		return contents, err
 	}
-	// If opened read-only, bolt reads only the meta pages. This is for the lock.
-	lock, err := openFile(path, true)
+	// Open the file with bolt only to take the lock. In read-only mode bolt reads just the meta pages.
+	lock, err := openBoltFile(path, true)
 	if err != nil {
-		if _, worse := verify(f); worse != nil && !errors.Is(err, bolterrors.ErrTimeout) {
+		if _, worse := verifyBoltFile(f); worse != nil && !errors.Is(err, bolterrors.ErrTimeout) {
 			err = worse
 		}
-		return has, err
+		return contents, err
 	}
 	defer lock.Close()
-	if has, err = verify(f); err == nil && has.old {
+	if contents, err = verifyBoltFile(f); err == nil && contents.oldFormat {
 		err = errors.New("it was written by a version of selfware before this format; move the directory away and join as a new node")
 	}
-	return has, err
+	return contents, err
 }
 
 // Sizes and flags of bolt's pages.
@@ -96,144 +96,146 @@ type verifier struct {
 	seen     map[uint64]bool
 }
 
-// verify reads and checks everything in a file.
-func verify(r io.ReaderAt) (has contentsOf, err error) {
+// verifyBoltFile reads and checks everything in a file.
+func verifyBoltFile(r io.ReaderAt) (contents fileContents, err error) {
 	v := &verifier{r: r, seen: make(map[uint64]bool)}
-	root, err := v.meta()
+	root, err := v.readMetaPages()
 	if err != nil {
-		return has, err
+		return contents, err
 	}
 	buckets := make(map[string][]byte)
-	if err := v.tree(root, nil, func(k, val []byte, bucket bool) error {
+	if err := v.walkTree(root, nil, func(k, val []byte, bucket bool) error {
 		if !bucket {
-			return damaged("the root holds %q", k)
+			return damagedError("the root holds %q", k)
 		}
 		buckets[string(k)] = bytes.Clone(val)
 		return nil
 	}); err != nil {
-		return has, err
+		return contents, err
 	}
 	conf, log := buckets[string(confBucket)], buckets[string(logBucket)]
 	switch {
 	case len(buckets) == 0:
-		return has, nil // created but never used
+		return contents, nil // created but never used
 	case conf == nil || log == nil || len(buckets) != 2:
-		return has, damaged("its buckets are not the known ones")
+		return contents, damagedError("its buckets are not the known ones")
 	}
-	has.made = true
-	if err := v.log(log, &has); err != nil || has.old {
-		return has, err
+	contents.initialized = true
+	if err := v.verifyLogBucket(log, &contents); err != nil || contents.oldFormat {
+		return contents, err
 	}
-	has.conf, err = v.conf(conf)
-	has.used = int64(len(v.seen)) * int64(v.pageSize)
-	return has, err
+	contents.conf, err = v.readConfBucket(conf)
+	contents.used = int64(len(v.seen)) * int64(v.pageSize)
+	return contents, err
 }
 
 // usedBytes returns how much of a bolt file holds pages, or 0 if that cannot be read. The file itself is
 // longer, and raft-boltdb does not report the number.
 func usedBytes(r io.ReaderAt) int64 {
 	v := verifier{r: r}
-	if _, err := v.meta(); err != nil {
+	if _, err := v.readMetaPages(); err != nil {
 		return 0
 	}
 	return int64(v.pages) * int64(v.pageSize)
 }
 
-// meta returns the root page of the newest transaction. If its meta page is damaged, bolt would
-// use the transaction before, which lacks acknowledged writes; verify refuses the file.
-func (v *verifier) meta() (root uint64, err error) {
+// readMetaPages checks both meta pages and returns the root page of the newest transaction. If the newer
+// meta page is damaged, bolt would use the previous transaction, which lacks acknowledged writes, so
+// that is an error here.
+func (v *verifier) readMetaPages() (root uint64, err error) {
 	var head [pageHead + metaSize + 8]byte
 	if _, err := v.r.ReadAt(head[:], 0); err != nil {
-		return 0, damaged("the first page cannot be read (%v)", err)
+		return 0, damagedError("the first page cannot be read (%v)", err)
 	}
 	v.pageSize = int(native.Uint32(head[pageHead+8:]))
 	if v.pageSize < 512 || v.pageSize > maxPageSize || v.pageSize&(v.pageSize-1) != 0 {
-		return 0, damaged("pages of %d bytes", v.pageSize)
+		return 0, damagedError("pages of %d bytes", v.pageSize)
 	}
 	var txids [2]uint64
 	for i := range txids {
 		if _, err := v.r.ReadAt(head[:], int64(i*v.pageSize)); err != nil {
-			return 0, damaged("meta page %d cannot be read (%v)", i, err)
+			return 0, damagedError("meta page %d cannot be read (%v)", i, err)
 		}
 		m := head[pageHead:]
 		h := fnv.New64a()
 		h.Write(m[:metaSize-8])
 		if native.Uint64(m[metaSize-8:]) != h.Sum64() || native.Uint32(m) != boltMagic || native.Uint32(m[4:]) != boltVersion ||
 			int(native.Uint32(m[8:])) != v.pageSize || native.Uint64(head[:]) != uint64(i) || native.Uint16(head[8:]) != flagMeta {
-			return 0, damaged("the checksum of meta page %d is wrong", i)
+			return 0, damagedError("the checksum of meta page %d is wrong", i)
 		}
-		if txids[i] = native.Uint64(m[48:]); i == 0 || txids[i] > txids[0] {
+		txids[i] = native.Uint64(m[48:])
+		if i == 0 || txids[i] > txids[0] {
 			root, v.pages = native.Uint64(m[16:]), native.Uint64(m[40:])
 		}
 	}
 	if txids[0]+1 != txids[1] && txids[1]+1 != txids[0] {
-		return 0, damaged("its meta pages are of transactions %d and %d", txids[0], txids[1])
+		return 0, damagedError("its meta pages are of transactions %d and %d", txids[0], txids[1])
 	}
 	return root, nil
 }
 
-// tree visits the elements of a tree in order. first is the key by which the page above refers
-// to it; nil for a root.
-func (v *verifier) tree(id uint64, first []byte, visit func(k, val []byte, bucket bool) error) error {
+// walkTree visits the elements of the B-tree whose top is page id, in order. first is the key by which
+// the parent page refers to that page, or nil for a root.
+func (v *verifier) walkTree(id uint64, first []byte, visit func(k, val []byte, bucket bool) error) error {
 	if id < 2 || id >= v.pages || v.seen[id] {
-		return damaged("a pointer to page %d", id)
+		return damagedError("a pointer to page %d", id)
 	}
 	page := make([]byte, v.pageSize)
 	at := int64(id) * int64(v.pageSize)
 	if _, err := v.r.ReadAt(page, at); err != nil {
-		return damaged("page %d cannot be read (%v)", id, err)
+		return damagedError("page %d cannot be read (%v)", id, err)
 	}
 	more := uint64(native.Uint32(page[12:]))
 	if native.Uint64(page) != id || more >= v.pages-id {
-		return damaged("the head of page %d is wrong", id)
+		return damagedError("the head of page %d is wrong", id)
 	}
 	for p := id; p <= id+more; p++ {
 		if v.seen[p] {
-			return damaged("page %d is used twice", p)
+			return damagedError("page %d is used twice", p)
 		}
 		v.seen[p] = true
 	}
 	if more > 0 {
 		page = make([]byte, int(more+1)*v.pageSize)
 		if _, err := v.r.ReadAt(page, at); err != nil {
-			return damaged("page %d cannot be read (%v)", id, err)
+			return damagedError("page %d cannot be read (%v)", id, err)
 		}
 	}
-	used, err := v.elements(page, id, first, visit)
+	used, err := v.walkPage(page, id, first, visit)
 	if err != nil {
 		return err
 	}
 	if want := (used+v.pageSize-1)/v.pageSize - 1; int(more) != want {
-		return damaged("page %d is followed by %d more, not %d", id, want, more)
+		return damagedError("page %d is followed by %d more, not %d", id, want, more)
 	}
 	return nil
 }
 
-// elements visits the elements of one page and returns the number of bytes used. Bolt writes
+// walkPage visits the elements of one page and returns the number of bytes used. Bolt writes
 // keys and values without gaps, directly behind the list of elements.
-func (v *verifier) elements(page []byte, id uint64, first []byte, visit func(k, val []byte, bucket bool) error) (used int, err error) {
+func (v *verifier) walkPage(page []byte, id uint64, first []byte, visit func(k, val []byte, bucket bool) error) (used int, err error) {
 	flags, n := native.Uint16(page[8:]), int(native.Uint16(page[10:]))
 	if flags != flagLeaf && flags != flagBranch || flags == flagBranch && n < 1 {
-		return 0, damaged("the head of page %d is wrong", id)
+		return 0, damagedError("the head of page %d is wrong", id)
 	}
 	used = pageHead + n*elemSize
 	if used > len(page) {
-		return 0, damaged("page %d counts %d elements", id, n)
+		return 0, damagedError("page %d counts %d elements", id, n)
 	}
 	var last []byte
 	for i := range n {
 		at := pageHead + i*elemSize
 		e, err := readElement(page, at, used, flags)
 		if err != nil {
-			return 0, damaged("element %d of page %d is wrong", i, id)
+			return 0, damagedError("element %d of page %d is wrong", i, id)
 		}
 		used = e.end
 		if i > 0 && bytes.Compare(last, e.key) >= 0 || i == 0 && first != nil && !bytes.Equal(first, e.key) {
-			return 0, damaged("the keys of page %d are out of order", id)
+			return 0, damagedError("the keys of page %d are out of order", id)
 		}
 		last = e.key
 		if flags == flagBranch {
-			err = v.tree(e.child, e.key, visit)
+			err = v.walkTree(e.child, e.key, visit)
 		} else {
 			err = visit(e.key, e.val, e.bucket)
 		}
@@ -252,7 +254,7 @@ type element struct {
 	end      int
 }
 
-// readElement reads the element that is described at at and whose data begins at data.
+// readElement reads the element whose header is at offset at, and whose key must begin at offset data.
 func readElement(page []byte, at, data int, flags uint16) (e element, err error) {
 	d := page[at:]
 	var pos, ksize, vsize int
@@ -261,7 +263,8 @@ func readElement(page []byte, at, data int, flags uint16) (e element, err error)
 	} else {
 		pos, ksize, vsize = int(native.Uint32(d[4:])), int(native.Uint32(d[8:])), int(native.Uint32(d[12:]))
 		kind := native.Uint32(d)
-		if e.bucket = kind == 1; kind > 1 {
+		e.bucket = kind == 1
+		if kind > 1 {
 			return e, errDamaged
 		}
 	}
@@ -273,44 +276,45 @@ func readElement(page []byte, at, data int, flags uint16) (e element, err error)
 	return e, nil
 }
 
-// bucket visits the elements of a bucket. head is its header.
-func (v *verifier) bucket(head []byte, inline bool, visit func(k, val []byte, bucket bool) error) error {
+// walkBucket visits the elements of a bucket. head is its header. If inline is true, the bucket must be
+// stored within its parent's page.
+func (v *verifier) walkBucket(head []byte, inline bool, visit func(k, val []byte, bucket bool) error) error {
 	if len(head) < bucketHead || native.Uint64(head[8:]) != 0 {
-		return damaged("the head of a bucket is wrong")
+		return damagedError("the head of a bucket is wrong")
 	}
 	root := native.Uint64(head)
 	switch {
 	case root == 0 && len(head) >= bucketHead+pageHead:
 		page := head[bucketHead:]
-		used, err := v.elements(page, 0, nil, visit)
+		used, err := v.walkPage(page, 0, nil, visit)
 		if err == nil && (used != len(page) || native.Uint16(page[8:]) != flagLeaf) {
-			err = damaged("a bucket in the root page has the wrong size")
+			err = damagedError("a bucket in the root page has the wrong size")
 		}
 		return err
 	case root == 0 || inline || len(head) != bucketHead:
-		return damaged("the head of a bucket is wrong")
+		return damagedError("the head of a bucket is wrong")
 	}
-	return v.tree(root, nil, visit)
+	return v.walkTree(root, nil, visit)
 }
 
-// conf reads confBucket.
-func (v *verifier) conf(head []byte) (map[string][]byte, error) {
+// readConfBucket reads confBucket.
+func (v *verifier) readConfBucket(head []byte) (map[string][]byte, error) {
 	conf := make(map[string][]byte)
-	err := v.bucket(head, true, func(k, val []byte, bucket bool) (err error) {
-		if bucket || !known[string(k)] {
-			return damaged("an unknown key %q", k)
+	err := v.walkBucket(head, true, func(k, val []byte, bucket bool) (err error) {
+		if bucket || !knownKeys[string(k)] {
+			return damagedError("an unknown key %q", k)
 		}
-		conf[string(k)], err = unseal(string(k), val)
+		conf[string(k)], err = stripChecksum(string(k), val)
 		return err
 	})
 	return conf, err
 }
 
-// log reads logBucket. Every entry must have the right checksum and continue the chain, and the
+// verifyLogBucket reads logBucket. Every entry must have the right checksum and continue the chain, and the
 // log must reach at least as far as the end mark says.
-func (v *verifier) log(head []byte, has *contentsOf) error {
-	w := chainWalk{has: has}
-	if err := v.bucket(head, false, w.visit); err != nil {
+func (v *verifier) verifyLogBucket(head []byte, contents *fileContents) error {
+	w := chainWalk{contents: contents}
+	if err := v.walkBucket(head, false, w.visitElement); err != nil {
 		return err
 	}
 	got, mark := w.got, w.mark
@@ -318,30 +322,30 @@ func (v *verifier) log(head []byte, has *contentsOf) error {
 	case !w.marked && w.plain == 0 && got.first == 0:
 		return nil // never used
 	case !w.marked && got.first == 0:
-		has.old = true
+		contents.oldFormat = true
 		return nil
 	case !w.marked:
-		return damaged("the log has no mark of its end")
+		return damagedError("the log has no mark of its end")
 	case w.plain > 0:
-		return damaged("the checksum of entry %d is missing", w.plain)
+		return damagedError("the checksum of entry %d is missing", w.plain)
 	case mark.first > 0 && got.first > mark.first, got.last < mark.last, got.last == mark.last && got.sum != mark.sum:
-		return damaged("the log has entries %d to %d, not %d to %d as it should", got.first, got.last, mark.first, mark.last)
+		return damagedError("the log has entries %d to %d, not %d to %d as it should", got.first, got.last, mark.first, mark.last)
 	}
-	has.at = got
+	contents.bounds = got
 	return nil
 }
 
 // chainWalk checks the entries of a log one after the other. The end mark comes last.
 type chainWalk struct {
-	has       *contentsOf
-	got, mark tail
+	contents  *fileContents
+	got, mark logBounds
 	marked    bool
 	plain     uint64 // an entry without checksums
 }
 
-func (w *chainWalk) visit(k, val []byte, bucket bool) error {
+func (w *chainWalk) visitElement(k, val []byte, bucket bool) error {
 	if bucket || len(k) != 8 {
-		return damaged("the log has a key %q", k)
+		return damagedError("the log has a key %q", k)
 	}
 	var l raft.Log
 	if err := decodeEntry(val, &l); err != nil {
@@ -350,7 +354,7 @@ func (w *chainWalk) visit(k, val []byte, bucket bool) error {
 	index := binary.BigEndian.Uint64(k)
 	if index == markIndex {
 		w.marked = true
-		text, err := unseal(keyTail, l.Data)
+		text, err := stripChecksum(keyTail, l.Data)
 		if err == nil {
 			w.mark, err = decodeTail(text)
 		}
@@ -360,24 +364,25 @@ func (w *chainWalk) visit(k, val []byte, bucket bool) error {
 		w.plain = index
 		return nil
 	}
-	return w.entry(index, &l)
+	return w.checkEntry(index, &l)
 }
 
-func (w *chainWalk) entry(index uint64, l *raft.Log) error {
-	prev, sum, err := unchain(index, l)
+func (w *chainWalk) checkEntry(index uint64, l *raft.Log) error {
+	prev, sum, err := stripChainChecksums(index, l)
 	switch {
 	case err != nil:
 		return err
 	case w.got.first == 0:
 		w.got.first = index
 	case index != w.got.last+1:
-		if w.has.gaps = append(w.has.gaps, index); prev != 0 {
-			return damaged("entry %d is missing", index-1)
+		w.contents.gaps = append(w.contents.gaps, index)
+		if prev != 0 {
+			return damagedError("entry %d is missing", index-1)
 		}
 	case prev != w.got.sum:
-		return damaged("entry %d does not follow entry %d", index, w.got.last)
+		return damagedError("entry %d does not follow entry %d", index, w.got.last)
 	}
 	w.got.last, w.got.sum = index, sum
-	w.has.sizes = append(w.has.sizes, size{index, sizeOf(l)})
+	w.contents.sizes = append(w.contents.sizes, indexedSize{index, entrySize(l)})
 	return nil
 }

@@ -76,7 +76,7 @@ func bitflips(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, err := verify(bytes.NewReader(data))
+	before, err := verifyBoltFile(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func bitflips(t *testing.T) {
 	for i := rand.IntN(step); i < len(data); i += step {
 		bit := byte(1) << (i % 8)
 		data[i] ^= bit
-		has, err := verify(bytes.NewReader(data))
+		has, err := verifyBoltFile(bytes.NewReader(data))
 		switch {
 		case err != nil && !errors.Is(err, errDamaged):
 			t.Errorf("byte %d: %v", i, err)
@@ -155,13 +155,13 @@ func TestTornFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, err := verify(bytes.NewReader(data))
+	before, err := verifyBoltFile(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
 	refused := 0
 	for n := 0; n < len(data); n += 61 {
-		has, err := verify(bytes.NewReader(data[:n]))
+		has, err := verifyBoltFile(bytes.NewReader(data[:n]))
 		if err != nil {
 			refused++
 		} else if fmt.Sprint(has) != fmt.Sprint(before) {
@@ -202,12 +202,12 @@ func TestHealthyFilesPass(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			has, err := verify(f)
+			has, err := verifyBoltFile(f)
 			f.Close()
 			first, _ := s.FirstIndex()
 			last, _ := s.LastIndex()
-			if err != nil || has.at.first != first || has.at.last != last {
-				t.Fatalf("seed %d, step %d: %v; verified %+v, the store has %d to %d", seed, step, err, has.at, first, last)
+			if err != nil || has.bounds.first != first || has.bounds.last != last {
+				t.Fatalf("seed %d, step %d: %v; verified %+v, the store has %d to %d", seed, step, err, has.bounds, first, last)
 			}
 		}
 		s.Close()

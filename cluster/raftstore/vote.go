@@ -21,7 +21,7 @@ const (
 // that SetUint64 received just before.
 func (g *guard) Set(key, val []byte) error {
 	if string(key) != keyVoteCand {
-		return g.write("raft state", g.deadline, func() error { return g.base.Set(key, val) })
+		return g.write("raft state", g.deadline, func() error { return g.backend.Set(key, val) })
 	}
 	g.mu.Lock()
 	term := g.voteTerm
@@ -31,14 +31,14 @@ func (g *guard) Set(key, val []byte) error {
 		return errors.New("cannot write a vote: its term was not given first")
 	}
 	vote := append(binary.BigEndian.AppendUint64(nil, *term), val...)
-	return g.write("raft vote", g.deadline, func() error { return g.base.Set([]byte(keyVote), vote) })
+	return g.write("raft vote", g.deadline, func() error { return g.backend.Set([]byte(keyVote), vote) })
 }
 
 // SetUint64 implements raft.StableStore. It only remembers the term of a vote until the
 // candidate follows; until then the previous vote is valid.
 func (g *guard) SetUint64(key []byte, val uint64) error {
 	if string(key) != keyVoteTerm {
-		return g.write("raft state", g.deadline, func() error { return g.base.SetUint64(key, val) })
+		return g.write("raft state", g.deadline, func() error { return g.backend.SetUint64(key, val) })
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -49,45 +49,45 @@ func (g *guard) SetUint64(key []byte, val uint64) error {
 // Get implements raft.StableStore.
 func (g *guard) Get(key []byte) ([]byte, error) {
 	if string(key) != keyVoteCand {
-		val, err := g.base.Get(key)
-		return val, g.read("raft state", err)
+		val, err := g.backend.Get(key)
+		return val, g.checkRead("raft state", err)
 	}
 	_, cand, err := g.lastVote()
-	return cand, g.read("raft vote", err)
+	return cand, g.checkRead("raft vote", err)
 }
 
 // GetUint64 implements raft.StableStore.
 func (g *guard) GetUint64(key []byte) (uint64, error) {
 	if string(key) != keyVoteTerm {
-		val, err := g.base.GetUint64(key)
-		return val, g.read("raft state", err)
+		val, err := g.backend.GetUint64(key)
+		return val, g.checkRead("raft state", err)
 	}
 	term, _, err := g.lastVote()
-	return term, g.read("raft vote", err)
+	return term, g.checkRead("raft vote", err)
 }
 
 // lastVote reads both kinds of keys and returns the later vote; terms only grow.
 func (g *guard) lastVote() (term uint64, cand []byte, err error) {
-	vote, err := g.base.Get([]byte(keyVote))
+	vote, err := g.backend.Get([]byte(keyVote))
 	ours := err == nil
 	switch {
 	case ours && len(vote) < 8:
 		return 0, nil, fmt.Errorf("cannot read the last vote in %s: %d bytes", g.dir, len(vote))
 	case ours:
 		term, cand = binary.BigEndian.Uint64(vote), vote[8:]
-	case !notFound(err):
+	case !isNotFound(err):
 		return 0, nil, err
 	}
-	old, err := g.base.GetUint64([]byte(keyVoteTerm))
+	old, err := g.backend.GetUint64([]byte(keyVoteTerm))
 	switch {
-	case ours && (err == nil && old <= term || err != nil && notFound(err)):
+	case ours && (err == nil && old <= term || err != nil && isNotFound(err)):
 		return term, cand, nil
 	case err != nil:
 		return 0, nil, err
 	}
-	cand, err = g.base.Get([]byte(keyVoteCand))
+	cand, err = g.backend.Get([]byte(keyVoteCand))
 	return old, cand, err
 }
 
-// notFound recognizes a missing key in the same way as raft does.
-func notFound(err error) bool { return err.Error() == errNotFound.Error() }
+// isNotFound reports whether err means a missing key. It compares the text, as raft does.
+func isNotFound(err error) bool { return err.Error() == errNotFound.Error() }

@@ -17,34 +17,33 @@ import (
 
 const (
 	walDir = "wal"
-	// A segment is followed by a new one at segmentSize, or at maxSegment at the latest if the disk
-	// is full.
+	// A new segment is started at segmentSize. On a full disk that is postponed, up to maxSegment.
 	segmentSize = 8 << 20
 	maxSegment  = 1 << 30
-	// The largest write buffers that are kept: of the newest segment, and of each other one.
+	// The largest write buffers that are kept, for the newest segment and for each older segment.
 	newestBuffer, olderBuffer = 1 << 20, 64 << 10
 )
 
 // wal is the write-ahead log of version 0.2. This version never creates one, and writes to one only
 // until it is converted (convert.go).
 //
-// It consists of numbered records in segment files, which are only appended to. A record
-// is an entry, or with the index markIndex the deletion of a range of entries. So each change is one
-// write and one sync, needs no new file, and the log may have gaps. The checksums of the records form
-// a chain, as those of the entries in bolt do.
+// It consists of numbered records in segment files, which are only appended to. A record is either an
+// entry or, if it has the index markIndex, the deletion of a range of entries. So each change is one
+// write and one sync, needs no new file, and the log may have gaps. The checksums of the records form a
+// chain, like the checksums of the entries in bolt.
 //
-// It is no raft.MonotonicLogStore. Raft would delete the whole log of such a store at a restore, and a
-// leader needs it to undo a restore that the others did not get.
+// It does not implement raft.MonotonicLogStore. Raft would delete the whole log of such a store at a
+// restore, but a leader needs the log to undo a restore that the other nodes did not receive.
 type wal struct {
 	dir      string
 	rotateAt int64
-	counts   counts
+	counts   ioCounter
 
 	writing sync.Mutex // held for a whole change; guards end
 	end     walEnd
 	endFile *os.File
 
-	mu       sync.RWMutex // with writing, for changes of what follows; never held during a sync
+	mu       sync.RWMutex // guards the fields below; changes also need writing; never held during a sync
 	segments []*segmentFile
 	entries  []location // ascending in both fields
 }
@@ -52,19 +51,19 @@ type wal struct {
 // location is the record that holds an entry.
 type location struct{ index, record uint64 }
 
-func (w *wal) newest() *segmentFile { return w.segments[len(w.segments)-1] }
+func (w *wal) newestSegment() *segmentFile { return w.segments[len(w.segments)-1] }
 
-func (w *wal) tail() tail {
+func (w *wal) bounds() logBounds {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
 	if len(w.entries) == 0 {
-		return tail{}
+		return logBounds{}
 	}
-	return tail{first: w.entries[0].index, last: w.entries[len(w.entries)-1].index}
+	return logBounds{first: w.entries[0].index, last: w.entries[len(w.entries)-1].index}
 }
 
-// span returns the part of entries that is in a range of indexes.
-func (w *wal) span(from, to uint64) (i, j int) {
+// findRange returns i and j such that w.entries[i:j] are the entries with indexes from from to to.
+func (w *wal) findRange(from, to uint64) (i, j int) {
 	i = sort.Search(len(w.entries), func(k int) bool { return w.entries[k].index >= from })
 	j = sort.Search(len(w.entries), func(k int) bool { return w.entries[k].index > to })
 	return i, max(i, j)
@@ -79,35 +78,36 @@ func (w *wal) segmentOf(record uint64) int {
 func (w *wal) GetLog(index uint64, l *raft.Log) error {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
-	i, j := w.span(index, index)
+	i, j := w.findRange(index, index)
 	if i == j {
 		return raft.ErrLogNotFound
 	}
 	record := w.entries[i].record
 	buf, err := w.segments[w.segmentOf(record)].records.GetLog(record)
 	if err != nil {
-		return fmt.Errorf("entry %d: %v", index, err) // not wrapped: "not found" would pass for a gap
+		return fmt.Errorf("entry %d: %v", index, err) // not wrapped: "not found" would be mistaken for a gap
 	}
 	defer buf.Close()
 	*l = raft.Log{}
 	if err := decodeEntry(buf.Bs, l); err != nil {
 		return err
 	}
-	_, _, err = unchain(index, l)
+	_, _, err = stripChainChecksums(index, l)
 	return err
 }
 
-// entriesAfter reads the entries behind an index, until they have a number of bytes. It leaves out
-// entries that are deleted meanwhile.
+// entriesAfter reads the entries after index, until they add up to limit bytes. It leaves out entries
+// that are deleted meanwhile.
 func (w *wal) entriesAfter(index uint64, limit int) (logs []*raft.Log, err error) {
 	for limit > 0 {
-		if index = w.indexAfter(index); index == 0 {
+		index = w.indexAfter(index)
+		if index == 0 {
 			break
 		}
 		l := new(raft.Log)
 		switch err := w.GetLog(index, l); {
 		case err == nil:
-			logs, limit = append(logs, l), limit-sizeOf(l)-entryOverhead
+			logs, limit = append(logs, l), limit-entrySize(l)-entryOverhead
 		case !errors.Is(err, raft.ErrLogNotFound):
 			return nil, err
 		}
@@ -115,18 +115,18 @@ func (w *wal) entriesAfter(index uint64, limit int) (logs []*raft.Log, err error
 	return logs, nil
 }
 
-// indexAfter returns the index of the first entry behind an index, or 0 if there is none.
+// indexAfter returns the index of the first entry after index, or 0 if there is none.
 func (w *wal) indexAfter(index uint64) uint64 {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
-	if i, j := w.span(index+1, markIndex); i < j {
+	if i, j := w.findRange(index+1, markIndex); i < j {
 		return w.entries[i].index
 	}
 	return 0
 }
 
-// count returns the number of entries.
-func (w *wal) count() int {
+// entryCount returns the number of entries.
+func (w *wal) entryCount() int {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
 	return len(w.entries)
@@ -136,41 +136,41 @@ func (w *wal) count() int {
 func (w *wal) hasReserve() bool {
 	w.writing.Lock()
 	defer w.writing.Unlock()
-	return w.newest().room.upTo >= reserve
+	return w.newestSegment().reserve.upTo >= reserveSize
 }
 
 // StoreLogs appends entries.
 func (w *wal) StoreLogs(logs []*raft.Log) error {
 	w.writing.Lock()
 	defer w.writing.Unlock()
-	last := w.tail().last
+	last := w.bounds().last
 	for _, l := range logs {
 		if l.Index <= last || l.Index == markIndex {
 			return fmt.Errorf("cannot write entry %d: the log reaches entry %d", l.Index, last)
 		}
 		last = l.Index
 	}
-	return w.append(logs...)
+	return w.appendRecords(logs...)
 }
 
-// DeleteRange deletes entries, and the oldest segments if they have no others.
+// DeleteRange deletes entries, and removes the oldest segments if no entries are left in them.
 func (w *wal) DeleteRange(from, to uint64) error {
 	w.writing.Lock()
 	defer w.writing.Unlock()
-	if err := w.append(&raft.Log{Index: markIndex, Data: append(key(from), key(to)...)}); err != nil {
+	if err := w.appendRecords(&raft.Log{Index: markIndex, Data: append(encodeUint64(from), encodeUint64(to)...)}); err != nil {
 		return err
 	}
 	return w.removeUnused()
 }
 
-// append writes records and syncs them. After a crash all of them are there, or none.
-func (w *wal) append(logs ...*raft.Log) error {
+// appendRecords writes records and syncs them. After a crash all of them are there, or none.
+func (w *wal) appendRecords(logs ...*raft.Log) error {
 	if err := w.rotateIfLarge(); err != nil {
 		return err
 	}
 	end, batch := w.end, make([]types.LogEntry, len(logs))
 	for i, l := range logs {
-		c := chain(l, end.sum)
+		c := addChainChecksums(l, end.sum)
 		data, err := encodeEntry(c)
 		if err != nil {
 			return err
@@ -178,46 +178,47 @@ func (w *wal) append(logs ...*raft.Log) error {
 		if len(data) > segment.MaxEntrySize { // raft-wal would write it, but not read it
 			return segment.ErrTooBig
 		}
-		end.record, end.sum = end.record+1, sumOfChained(c)
+		end.record, end.sum = end.record+1, storedChecksum(c)
 		batch[i] = types.LogEntry{Index: end.record, Data: data}
 	}
-	if err := w.newest().records.Append(batch); err != nil {
+	if err := w.newestSegment().records.Append(batch); err != nil {
 		return err
 	}
 	w.end = end
-	if err := w.writeEnd(); err != nil {
+	if err := w.writeEndMark(); err != nil {
 		return err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for i, l := range logs {
-		w.apply(l, batch[i].Index)
+		w.applyRecord(l, batch[i].Index)
 	}
-	if w.newest().largest > newestBuffer {
-		return w.newest().attach()
+	if w.newestSegment().largest > newestBuffer {
+		return w.newestSegment().attachWriter()
 	}
 	return nil
 }
 
-// apply changes entries as a record says.
-func (w *wal) apply(l *raft.Log, record uint64) {
+// applyRecord updates w.entries for a record, which adds an entry or deletes a range.
+func (w *wal) applyRecord(l *raft.Log, record uint64) {
 	if l.Index != markIndex {
 		w.entries = append(w.entries, location{l.Index, record})
 		return
 	}
-	i, j := w.span(binary.BigEndian.Uint64(l.Data), binary.BigEndian.Uint64(l.Data[8:]))
+	i, j := w.findRange(binary.BigEndian.Uint64(l.Data), binary.BigEndian.Uint64(l.Data[8:]))
 	w.entries = slices.Delete(w.entries, i, j)
 }
 
-// rotateIfLarge begins a new segment, unless that would give up a reserve that cannot be made again.
+// rotateIfLarge starts a new segment if the newest is large, unless that would give up reserved space
+// that cannot be reserved again.
 func (w *wal) rotateIfLarge() error {
-	old := w.newest()
+	old := w.newestSegment()
 	used := old.used.Load()
-	if used < w.rotateAt || used < old.room.upTo && old.room.free() < reserveFrom {
+	if used < w.rotateAt || used < old.reserve.upTo && old.reserve.freeDiskBytes() < minFreeToReserve {
 		return nil
 	}
 	next, err := w.createSegment()
-	if isFull(err) && used < maxSegment {
+	if isDiskFull(err) && used < maxSegment {
 		return nil
 	}
 	if err != nil {
@@ -226,22 +227,23 @@ func (w *wal) rotateIfLarge() error {
 	w.mu.Lock()
 	w.segments = append(w.segments, next)
 	if old.largest > olderBuffer {
-		err = old.attach()
+		err = old.attachWriter()
 	}
 	w.mu.Unlock()
 	w.end.newest = next.base
-	return errors.Join(err, w.syncEnd(), old.file.Truncate(used)) // which frees its reserve
+	return errors.Join(err, w.syncEndMark(), old.file.Truncate(used)) // which frees its reserve
 }
 
-// createSegment makes an empty file for the next record. It counts once the end mark names it.
+// createSegment creates an empty file for the next record. The file becomes part of the log once the end
+// mark names it.
 func (w *wal) createSegment() (*segmentFile, error) {
 	f, err := w.openSegment(w.end.record+1, os.O_RDWR|os.O_CREATE|os.O_EXCL)
 	if err != nil {
 		return nil, err
 	}
-	f.room.keep(0)
-	if err := errors.Join(f.attach(), f.Sync(), syncDirs(w.dir)); err != nil {
-		return nil, errors.Join(err, f.Close(), w.remove(f.base))
+	f.reserve.topUp(0)
+	if err := errors.Join(f.attachWriter(), f.Sync(), syncDirs(w.dir)); err != nil {
+		return nil, errors.Join(err, f.Close(), w.removeSegment(f.base))
 	}
 	return f, nil
 }
@@ -251,12 +253,15 @@ func (w *wal) openSegment(base uint64, flag int) (*segmentFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &segmentFile{file: file, base: base, room: roomOf(file), counts: &w.counts}, nil
+	return &segmentFile{file: file, base: base, reserve: existingReserve(file), counts: &w.counts}, nil
 }
 
-func (w *wal) remove(base uint64) error { return os.Remove(filepath.Join(w.dir, segmentName(base))) }
+func (w *wal) removeSegment(base uint64) error {
+	return os.Remove(filepath.Join(w.dir, segmentName(base)))
+}
 
-// removeUnused removes the segments before the first entry, after the end mark has given them up.
+// removeUnused removes the segments before the first entry. It first updates the end mark, so that the
+// mark no longer names them.
 func (w *wal) removeUnused() (err error) {
 	n := len(w.segments) - 1
 	if len(w.entries) > 0 {
@@ -266,7 +271,7 @@ func (w *wal) removeUnused() (err error) {
 		return nil
 	}
 	w.end.oldest = w.segments[n].base
-	if err := w.syncEnd(); err != nil {
+	if err := w.syncEndMark(); err != nil {
 		return err
 	}
 	unused := w.segments[:n]
@@ -274,7 +279,7 @@ func (w *wal) removeUnused() (err error) {
 	w.segments = slices.Clone(w.segments[n:])
 	w.mu.Unlock()
 	for _, f := range unused {
-		err = errors.Join(err, f.Close(), w.remove(f.base))
+		err = errors.Join(err, f.Close(), w.removeSegment(f.base))
 	}
 	return err
 }
@@ -284,7 +289,7 @@ func (w *wal) Close() (err error) {
 	w.writing.Lock()
 	defer w.writing.Unlock()
 	if w.endFile != nil {
-		err = errors.Join(w.counts.sync(w.endFile), w.endFile.Close())
+		err = errors.Join(w.counts.syncFile(w.endFile), w.endFile.Close())
 	}
 	for _, f := range w.segments {
 		err = errors.Join(err, f.Close())

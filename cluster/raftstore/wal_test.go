@@ -22,7 +22,7 @@ var formats = map[string]func(Config) (*Store, error){"bolt": Open, "wal": openW
 // openWithWAL opens a store without converting it. In a new folder it first creates what version 0.2
 // has after it has moved an empty log.
 func openWithWAL(cfg Config) (*Store, error) {
-	if !exists(filepath.Join(cfg.Dir, fileName)) {
+	if !pathExists(filepath.Join(cfg.Dir, fileName)) {
 		if err := createWAL(cfg.Dir); err != nil {
 			return nil, err
 		}
@@ -42,11 +42,11 @@ func createWAL(dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	b, err := openFile(filepath.Join(dir, fileName), false)
+	b, err := openBoltFile(filepath.Join(dir, fileName), false)
 	if err != nil {
 		return err
 	}
-	return errors.Join(first.Close(), w.syncEnd(), w.Close(), b.db.Set([]byte(keyMoved), seal(keyMoved, nil)), b.Close())
+	return errors.Join(first.Close(), w.syncEndMark(), w.Close(), b.db.Set([]byte(keyMoved), prependChecksum(keyMoved, nil)), b.Close())
 }
 
 func eachFormat(t *testing.T, f func(t *testing.T, open func(Config) (*Store, error))) {
@@ -68,7 +68,7 @@ func smallSegments(t *testing.T, dir string) *Store {
 	s, err := openWithWAL(Config{Dir: dir, Fatal: func(err error) { t.Error(err) }})
 	must(t, err)
 	t.Cleanup(func() { s.Close() })
-	s.wal().rotateAt = 600
+	s.unconvertedWAL().rotateAt = 600
 	return s
 }
 
@@ -95,17 +95,17 @@ func usedWAL(t *testing.T, dir string) (stale []byte) {
 		snapshot(s, 12, 1, "twelve"), s.DeleteRange(1, 10), s.StoreLogs(entries(18, 25, 2)), s.StoreLogs(entries(26, 26, 2)))
 	stale, err := os.ReadFile(filepath.Join(dir, walDir, endName))
 	must(t, err, s.StoreLogs(entries(27, 28, 2)), s.StoreLogs(entries(29, 32, 2)))
-	w := s.wal()
+	w := s.unconvertedWAL()
 	if len(w.segments) != 3 || w.end.oldest == 1 {
 		t.Fatalf("%d segments from record %d on", len(w.segments), w.end.oldest)
 	}
-	must(t, w.newest().file.Truncate(w.newest().used.Load()+64), s.Close())
+	must(t, w.newestSegment().file.Truncate(w.newestSegment().used.Load()+64), s.Close())
 	return stale
 }
 
 // describeWAL is what a start finds in a log, or its refusal.
 func describeWAL(dir string) (string, error) {
-	var has contentsOf
+	var has fileContents
 	w, err := openWAL(filepath.Join(dir, walDir), true, &has)
 	if err != nil {
 		return "", err
@@ -188,12 +188,12 @@ func TestTornWrite(t *testing.T) {
 	for _, acked := range []uint64{3, 9} { // the write is the second one of a segment, or the first
 		dir := t.TempDir()
 		s := smallSegments(t, dir)
-		must(t, s.StoreLogs(entries(1, acked, 1)), s.wal().rotateIfLarge())
-		start, path := int(s.wal().newest().used.Load()), filepath.Join(dir, walDir, segmentName(s.wal().end.newest))
+		must(t, s.StoreLogs(entries(1, acked, 1)), s.unconvertedWAL().rotateIfLarge())
+		start, path := int(s.unconvertedWAL().newestSegment().used.Load()), filepath.Join(dir, walDir, segmentName(s.unconvertedWAL().end.newest))
 		mark, err := os.ReadFile(filepath.Join(dir, walDir, endName))
 		must(t, err, s.StoreLogs(entries(acked+1, acked+19, 1)), s.Close())
 		whole := filesOf(t, dir)[path]
-		count := int(s.wal().newest().used.Load()-1)/sectorSize + 1
+		count := int(s.unconvertedWAL().newestSegment().used.Load()-1)/sectorSize + 1
 		for lost := range 1 << count {
 			data, want := []byte(whole), acked+19
 			for i := range count {
@@ -223,7 +223,7 @@ func TestFlippedBitBeforeAPowerFailure(t *testing.T) {
 	dir := t.TempDir()
 	s, err := openWithWAL(Config{Dir: dir})
 	must(t, err)
-	written := func() int { return int(s.wal().newest().used.Load()) }
+	written := func() int { return int(s.unconvertedWAL().newestSegment().used.Load()) }
 	markPath, path := filepath.Join(dir, walDir, endName), filepath.Join(dir, walDir, segmentName(1))
 	must(t, s.StoreLogs(entries(1, 5, 1)))
 	mark, err := os.ReadFile(markPath)
@@ -265,7 +265,7 @@ func TestAnyTornWriteIsDropped(t *testing.T) {
 	s, err := openWithWAL(Config{Dir: dir})
 	must(t, err)
 	defer s.Close()
-	r, f := rand.New(rand.NewPCG(1, 2)), s.wal().newest()
+	r, f := rand.New(rand.NewPCG(1, 2)), s.unconvertedWAL().newestSegment()
 	for first := uint64(1); first < 600; first += 10 {
 		logs, start := entries(first, first+9, 1), int(f.used.Load())
 		for _, l := range logs {
@@ -277,13 +277,13 @@ func TestAnyTornWriteIsDropped(t *testing.T) {
 		must(t, err)
 		for range 30 {
 			data, oneIn := bytes.Clone(whole), 2+r.IntN(6)
-			for _, part := range sectors(data[start:], int64(start)) {
+			for _, part := range splitIntoSectors(data[start:], int64(start)) {
 				if r.IntN(oneIn) == 0 {
 					clear(part)
 				}
 			}
 			if records, _ := batchAt(data, start); records == nil {
-				_, err := tornWrite(data, start)
+				_, err := readTornWrite(data, start)
 				must(t, err)
 			}
 		}
@@ -296,10 +296,10 @@ func TestUnmarkedWriteIsRepeated(t *testing.T) {
 	s, path := smallSegments(t, dir), filepath.Join(dir, walDir, endName)
 	must(t, s.StoreLogs(entries(1, 2, 1)))
 	mark, err := os.ReadFile(path)
-	before := s.wal().counts.bytes.Load()
+	before := s.unconvertedWAL().counts.bytes.Load()
 	must(t, err, s.StoreLogs(entries(3, 5, 1)), s.Close(), os.WriteFile(path, mark, 0o600))
-	after := s.wal().counts.bytes.Load()
-	if again := smallSegments(t, dir).wal().counts.bytes.Load(); again != after-before {
+	after := s.unconvertedWAL().counts.bytes.Load()
+	if again := smallSegments(t, dir).unconvertedWAL().counts.bytes.Load(); again != after-before {
 		t.Errorf("of %d bytes, %d were written again", after-before, again)
 	}
 }
@@ -347,7 +347,7 @@ func TestWALGivesRoomBack(t *testing.T) {
 func TestWALRotsWhileRunning(t *testing.T) {
 	s := smallSegments(t, t.TempDir())
 	must(t, s.StoreLogs(entries(1, 1, 1)))
-	f := s.wal().newest()
+	f := s.unconvertedWAL().newestSegment()
 	for at := range f.used.Load() {
 		var b [1]byte
 		f.ReadAt(b[:], at)
@@ -375,8 +375,8 @@ func TestReadersChangeNothing(t *testing.T) {
 		must(t, err)
 		must(t, s.StoreLogs(entries(1, 9, 1)), vote(s, 1, "a"), snapshot(s, 5, 1, "five"), s.DeleteRange(1, 3))
 		want := contents(t, s)
-		if w := s.wal(); w != nil {
-			w.newest().file.WriteAt([]byte("torn"), 4096)
+		if w := s.unconvertedWAL(); w != nil {
+			w.newestSegment().file.WriteAt([]byte("torn"), 4096)
 		}
 		must(t, s.Close())
 		before := filesOf(t, dir)
@@ -406,7 +406,7 @@ func TestWALFormat(t *testing.T) {
 	for path, data := range filesOf(t, filepath.Join(dir, walDir)) {
 		got[filepath.Base(path)] = fmt.Sprintf("%x", bytes.TrimRight([]byte(data), "\x00"))
 	}
-	got["keyMoved"] = fmt.Sprintf("%x", seal(keyMoved, nil))
+	got["keyMoved"] = fmt.Sprintf("%x", prependChecksum(keyMoved, nil))
 	want := map[string]string{
 		"00000000000000000001-0000000000000001.wal": "0d6beb5800000000010000000000000001000000000000000000000000000000010000003d00000086aa417070656e6465644174c0a444617461a3312f31aa457874656e73696f6e73a800000000757eaf8aa5496e64657801a45465726d01a4547970650000000003000000900a5b74010000005200000086aa417070656e6465644174c0a444617461b000000000000000010000000000000001aa457874656e73696f6e73a8757eaf8a848536bba5496e646578cfffffffffffffffffa45465726d00a45479706500000000000000030000001613f680",
 		"0-end":    "da2ae12e000000000000000100000000000000010000000000000002848536bb",
