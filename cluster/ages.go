@@ -2,8 +2,8 @@ package cluster
 
 import "time"
 
-// Ages returns the time since this node's replica has last changed, and since the node has last heard
-// from a leader. The wall clock has no part in them. Each is 0 if that never happened.
+// Ages returns the time since this node's replica last changed, and the time since the node last had
+// contact with a leader. Neither depends on the wall clock. Each is 0 if the event never happened.
 func (n *Node) Ages() (entry, leader time.Duration) {
 	n.rep.mu.Lock()
 	changed := n.rep.changed

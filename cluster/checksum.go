@@ -9,44 +9,46 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// How often replicas compare themselves (P9): after this many entries, or after this time if
-// there was any entry.
+// Replicas compare their hashes (P9) after checksumEvery entries, or after checksumAfter if there was at
+// least one entry.
 const (
 	checksumEvery = 2048
 	checksumAfter = 60 * time.Second
 )
 
-// reportTime is how long voters may take to report their hash. Only after that does a leader
-// conclude that no hash has a majority: a new leader has not yet heard from all of them.
-const reportTime = 5 * time.Second
+// hashReportTimeout is how long voters may take to report their hash. A leader waits that long before it
+// concludes that no hash has a majority, because a new leader does not have all reports yet.
+const hashReportTimeout = 5 * time.Second
 
-// checksum returns the next checksum command, if one is due. It makes every replica remember
-// the hash of its state. It also carries the hash that a majority of the voters remembered at
-// the previous checksum, so that a replica with another hash notices, or it says that no hash
-// has a majority. A leader whose own replica differs from the majority proposes nothing: it
-// hands over, and the majority goes on with another leader.
-func (l *leader) checksum() []fsm.Command {
+// nextChecksum returns the next checksum command, if one is due. The command makes every replica
+// remember the hash of its state. It also carries the result of the previous checksum: either the hash
+// of the majority of voters, so that a replica with another hash notices, or the fact that no hash has a
+// majority.
+//
+// If the leader's own replica differs from the majority, the leader proposes nothing and transfers its
+// leadership.
+func (l *leader) nextChecksum() []fsm.Command {
 	l.updateHalted()
 	m := l.n.rep.m
 	own, _ := m.Sum()
 	doubt := m.Odd() != nil || m.Split() > 0
-	due := l.checksumDue(own, doubt)
-	if !due && (own.Index == 0 || l.judged != nil && !doubt || !doubt && m.Agreed() >= own.Index && !l.divergedReport(own)) {
+	due := l.isChecksumDue(own, doubt)
+	if !due && (own.Index == 0 || l.judged != nil && !doubt || !doubt && m.Agreed() >= own.Index && !l.hasNewMismatch(own)) {
 		return nil // the reports of all nodes are counted once a tick, not after each entry
 	}
 	cmd := fsm.Command{Type: fsm.TypeChecksum}
 	if own.Index > 0 {
-		v := poll(own, l.reports(own, m.Odd() != nil))
+		v := tallyHashes(own, l.collectHashReports(own, m.Odd() != nil))
 		switch {
 		case v.outvoted != nil && m.Odd() == nil:
 			m.Convict(v.outvoted)
-			l.n.rep.differs()
+			l.n.rep.requestRepair()
 			l.updateHalted()
 			return nil
 		case v.agreed:
 			cmd.Sum = &own
 			due = due || v.diverged || doubt
-		case v.split && l.allHeard(own):
+		case v.split && l.allHashesReported(own):
 			cmd.Sum = fsm.Split(own.Index)
 			due = due || m.Split() == 0
 		}
@@ -58,19 +60,18 @@ func (l *leader) checksum() []fsm.Command {
 	return []fsm.Command{cmd}
 }
 
-// checksumDue is true if it is time to compare, whatever came out last time. While the leader
-// makes no decisions, the log gets nothing but checksums; they go on, for voters that were
-// away.
-func (l *leader) checksumDue(own link.Sum, doubt bool) bool {
-	index := indexOf(l.n.rep.m)
+// isChecksumDue reports whether it is time to compare hashes, regardless of the last result. Checksums
+// continue while the leader is halted, so that voters that were away can still form a majority.
+func (l *leader) isChecksumDue(own link.Sum, doubt bool) bool {
+	index := appliedIndexOf(l.n.rep.m)
 	changed := index - min(own.Index, index)
-	return changed >= cmp.Or(l.n.cfg.ChecksumEvery, checksumEvery) || l.recheck == 2 || l.recheck == 1 && l.allHeard(own) ||
+	return changed >= cmp.Or(l.n.cfg.ChecksumEvery, checksumEvery) || l.recheck == 2 || l.recheck == 1 && l.allHashesReported(own) ||
 		(changed > 0 || doubt) && time.Since(l.summed) >= checksumAfter
 }
 
-// divergedReport is true if a node reported another hash for the same entry and does not know
-// yet that it differs.
-func (l *leader) divergedReport(own link.Sum) bool {
+// hasNewMismatch reports whether a node has reported a different hash for the same entry and does not
+// know yet that its replica differs.
+func (l *leader) hasNewMismatch(own link.Sum) bool {
 	for _, c := range l.contacts { // order-free: any will do
 		if !c.replica.Odd && fsm.Differ(own, c.sum) != nil {
 			return true
@@ -79,9 +80,10 @@ func (l *leader) divergedReport(own link.Sum) bool {
 	return false
 }
 
-// allHeard is true if every voter has reported its hash, or has had the time to.
-func (l *leader) allHeard(own link.Sum) bool {
-	if time.Since(l.summed) >= reportTime {
+// allHashesReported reports whether every voter has reported its hash, or has had enough time to report
+// it.
+func (l *leader) allHashesReported(own link.Sum) bool {
+	if time.Since(l.summed) >= hashReportTimeout {
 		return true
 	}
 	for _, s := range l.n.voters() {
@@ -93,50 +95,50 @@ func (l *leader) allHeard(own link.Sum) bool {
 	return true
 }
 
-// report is the hash that one server reported for the checksum entry in question.
-type report struct {
+// hashReport is the hash that one server reported for a checksum entry.
+type hashReport struct {
 	sum   link.Sum
 	voter bool
 	self  bool
 }
 
-// reports returns one report per server; the sum is zero for those that have reported nothing.
-// Replicas that are known to differ count only if the leader's own replica is one of them: a
-// majority among those is then the right state.
-func (l *leader) reports(own link.Sum, diverged bool) []report {
+// collectHashReports returns one report per server, with a zero sum for a server that has not reported.
+// Replicas that are known to differ count only if the leader's own replica differs too: a majority among
+// them is then the right state.
+func (l *leader) collectHashReports(own link.Sum, diverged bool) []hashReport {
 	voters := make(map[string]bool)
 	for _, s := range l.n.voters() {
 		voters[string(s.ID)] = true
 	}
 	self := l.n.cfg.Self.ID
-	rs := []report{{own, voters[self], true}}
+	rs := []hashReport{{own, voters[self], true}}
 	delete(voters, self)
-	for id, c := range l.contacts { // order-free: poll counts
+	for id, c := range l.contacts { // order-free: tallyHashes only counts
 		if id != self && (diverged || !c.replica.Odd) {
-			rs = append(rs, report{sum: c.sum, voter: voters[id]})
+			rs = append(rs, hashReport{sum: c.sum, voter: voters[id]})
 			delete(voters, id)
 		}
 	}
 	for range voters { // voters that have no session
-		rs = append(rs, report{voter: true})
+		rs = append(rs, hashReport{voter: true})
 	}
 	return rs
 }
 
-// ballot is the result of counting the reports.
-type ballot struct {
+// hashTally is the result of counting the hash reports.
+type hashTally struct {
 	agreed   bool          // a majority of the voters has our hash
 	diverged bool          // some server has another hash
 	split    bool          // the voters have several hashes, and none has a majority
 	outvoted *fsm.Diverged // a majority has the same other hash
 }
 
-// poll counts the reports against our own hash. A hash needs a majority of all voters, not just
-// of those that reported; fewer could be the wrong half.
-func poll(own link.Sum, reports []report) (b ballot) {
+// tallyHashes compares the reports with our own hash. A hash needs a majority of all voters, not just of
+// those that reported, because a smaller group could be the wrong half.
+func tallyHashes(own link.Sum, reports []hashReport) (b hashTally) {
 	voters, votes := 0, make(map[string]int)
 	for _, r := range reports {
-		voters += count(r.voter)
+		voters += boolToInt(r.voter)
 		if r.sum.Index != own.Index || r.sum.Form != own.Form {
 			continue
 		}

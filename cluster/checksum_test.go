@@ -21,28 +21,28 @@ func TestPoll(t *testing.T) {
 	other.Hash, stale.Index, foreign.Form, foreign.Hash = "b", 3, "g", "c"
 	third := own
 	third.Hash = "c"
-	voter := func(s link.Sum) report { return report{sum: s, voter: true} }
+	voter := func(s link.Sum) hashReport { return hashReport{sum: s, voter: true} }
 	silent := voter(link.Sum{})
 	for name, tt := range map[string]struct {
-		reports          []report
+		reports          []hashReport
 		agreed, diverged bool
 		outvoted         bool
 	}{
-		"a cluster of one":                    {[]report{voter(own)}, true, false, false},
-		"all agree":                           {[]report{voter(own), voter(own), voter(own)}, true, false, false},
-		"two of three have spoken":            {[]report{voter(own), voter(own), silent}, true, false, false},
-		"one of three has":                    {[]report{voter(own), silent, silent}, false, false, false},
-		"a follower differs":                  {[]report{voter(own), voter(own), voter(other)}, true, true, false},
-		"the leader does":                     {[]report{voter(own), voter(other), voter(other)}, false, true, true},
-		"the leader does, one is away":        {[]report{voter(own), voter(other), silent}, false, true, false},
-		"all three differ":                    {[]report{voter(own), voter(other), voter(third)}, false, true, false},
-		"two and two of five":                 {[]report{voter(own), voter(own), voter(other), voter(other), silent}, false, true, false},
-		"a learner differs":                   {[]report{voter(own), {sum: other}}, true, true, false},
-		"learners decide nothing":             {[]report{voter(own), silent, silent, {sum: own}, {sum: own}}, false, false, false},
-		"an older checksum, or another build": {[]report{voter(own), voter(stale), voter(foreign)}, false, false, false},
+		"a cluster of one":                    {[]hashReport{voter(own)}, true, false, false},
+		"all agree":                           {[]hashReport{voter(own), voter(own), voter(own)}, true, false, false},
+		"two of three have spoken":            {[]hashReport{voter(own), voter(own), silent}, true, false, false},
+		"one of three has":                    {[]hashReport{voter(own), silent, silent}, false, false, false},
+		"a follower differs":                  {[]hashReport{voter(own), voter(own), voter(other)}, true, true, false},
+		"the leader does":                     {[]hashReport{voter(own), voter(other), voter(other)}, false, true, true},
+		"the leader does, one is away":        {[]hashReport{voter(own), voter(other), silent}, false, true, false},
+		"all three differ":                    {[]hashReport{voter(own), voter(other), voter(third)}, false, true, false},
+		"two and two of five":                 {[]hashReport{voter(own), voter(own), voter(other), voter(other), silent}, false, true, false},
+		"a learner differs":                   {[]hashReport{voter(own), {sum: other}}, true, true, false},
+		"learners decide nothing":             {[]hashReport{voter(own), silent, silent, {sum: own}, {sum: own}}, false, false, false},
+		"an older checksum, or another build": {[]hashReport{voter(own), voter(stale), voter(foreign)}, false, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if b := poll(own, tt.reports); b.agreed != tt.agreed || b.diverged != tt.diverged || (b.outvoted != nil) != tt.outvoted {
+			if b := tallyHashes(own, tt.reports); b.agreed != tt.agreed || b.diverged != tt.diverged || (b.outvoted != nil) != tt.outvoted {
 				t.Errorf("got %+v", b)
 			}
 		})

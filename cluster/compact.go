@@ -18,29 +18,29 @@ import (
 // all of them when it starts, and an upgrade leaves 10 s for that. So this file adds a limit in
 // bytes.
 const (
-	snapshotEvery, snapshotPause = 8192, 30 * time.Second
+	snapshotEvery, snapshotInterval = 8192, 30 * time.Second
 	// logTail is long, so that followers rarely need a whole snapshot (raft#697).
 	logTail = 10240
-	// maxLog is the limit in bytes for the entries after the last snapshot, and for those kept
+	// maxLogBytes is the limit in bytes for the entries after the last snapshot, and for those kept
 	// behind it for nodes that were away: 16 of the largest entries.
-	maxLog = 64 << 20
+	maxLogBytes = 64 << 20
 	// compactEvery is how often the limit is checked. The real interval is up to twice as long,
 	// at random, so that the replicas do not all write snapshots at once.
 	compactEvery = time.Second
-	// maxRequest limits the bytes of entries sent to a node in one request, unless it is a
-	// single entry. They must arrive and be written before the request times out.
-	maxRequest = 8 << 20
+	// maxRequestBytes limits the size of the entries in one request to a node, unless the request has a
+	// single entry. The entries must arrive and be written before the request times out.
+	maxRequestBytes = 8 << 20
 )
 
-// compact keeps the log below its limit in bytes, until ctx ends. Every replica does this for
-// itself.
-func (n *Node) compact(ctx context.Context) {
+// runCompaction keeps the log below its limit in bytes until ctx ends. Every replica compacts its own
+// log.
+func (n *Node) runCompaction(ctx context.Context) {
 	w := compactor{n: n, tail: n.raft.ReloadableConfig().TrailingLogs, level: -1}
 	for {
 		select {
 		case <-time.After(compactEvery + rand.N(compactEvery)):
 			w.compactIfLarge()
-			w.noteLevel()
+			w.snapshotIfLevelRose()
 			n.cfg.Store.NoteCommitted(n.raft.AppliedIndex())
 		case <-ctx.Done():
 			return
@@ -51,18 +51,19 @@ func (n *Node) compact(ctx context.Context) {
 // Compact takes a snapshot of this replica and shortens its log, without waiting until that is due.
 func (n *Node) Compact() error { return n.raft.Snapshot().Error() }
 
-// compactor is the state of compact.
+// compactor is the state of runCompaction.
 type compactor struct {
 	n     *Node
 	tail  uint64 // how many entries to keep if they are small
 	tried uint64 // last entry when a snapshot was last requested
-	level int    // seen last; -1 before there is a state
+	level int    // level at the last check; -1 before there is a state
 }
 
-// noteLevel takes a snapshot when the level rises, at the end of an upgrade. A version that does not know the level then fails
-// as soon as it starts, so an upgrade to it is taken back at once. Otherwise it would fail only when the
-// leader has told it to apply the entry that raised the level.
-func (w *compactor) noteLevel() {
+// snapshotIfLevelRose takes a snapshot when the level rises at the end of an upgrade. A version that
+// does not support the level then fails as soon as it starts, so an upgrade to that version is rolled
+// back at once. Without the snapshot it would fail only later, when it applies the entry that raised the
+// level.
+func (w *compactor) snapshotIfLevelRose() {
 	level, known := 0, false
 	w.n.rep.m.View(func(v fsm.View) { level, known = v.Level(), v.ClusterID() != "" })
 	switch {
@@ -80,12 +81,12 @@ func (w *compactor) noteLevel() {
 }
 
 // compactIfLarge takes a snapshot if the log has grown too much since the last one, and keeps
-// fewer entries behind it if they are large. If the state itself is larger than maxLog, its
+// fewer entries behind it if they are large. If the state itself is larger than maxLogBytes, its
 // size is the limit; otherwise the node would do nothing but write snapshots.
 func (w *compactor) compactIfLarge() {
 	store, log := w.n.cfg.Store, w.n.raft
 	var newest raft.SnapshotMeta
-	if store.Bytes(0, math.MaxUint64) > maxLog { // otherwise no snapshot is needed
+	if store.Bytes(0, math.MaxUint64) > maxLogBytes { // otherwise no snapshot is needed
 		metas, err := store.Snapshots().List()
 		if err != nil {
 			return // the store reports the error and ends the process
@@ -94,9 +95,9 @@ func (w *compactor) compactIfLarge() {
 			newest = *metas[0]
 		}
 	}
-	limit := max(maxLog, int(newest.Size))
+	limit := max(maxLogBytes, int(newest.Size))
 	keep := min(w.tail, store.Fit(limit))
-	if err := w.n.reload(func(c *raft.ReloadableConfig) { c.TrailingLogs = keep }); err != nil {
+	if err := w.n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.TrailingLogs = keep }); err != nil {
 		w.n.log.Error("cannot keep the log short", "why", err)
 	}
 	applied := log.AppliedIndex()
@@ -117,7 +118,8 @@ type limitedTransport struct{ *raftnet.Transport }
 func (p limitedTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	bytes := 0
 	for i, l := range req.Entries {
-		if bytes += len(l.Data); bytes > maxRequest && i > 0 {
+		bytes += len(l.Data)
+		if bytes > maxRequestBytes && i > 0 {
 			req.Entries = req.Entries[:i]
 			break
 		}

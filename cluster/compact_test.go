@@ -17,7 +17,7 @@ import (
 )
 
 // large is a tree of nearly the largest entry; no two are the same.
-func large(i int) *tree.Spec { return treeOf(i, maxEntry-2000) }
+func large(i int) *tree.Spec { return treeOf(i, maxEntryBytes-2000) }
 
 func treeOf(i, bytes int) *tree.Spec {
 	spec := statetest.Shop("a")
@@ -41,10 +41,10 @@ func TestLogIsBoundedInBytes(t *testing.T) {
 			time.Sleep(compactEvery / 2)
 			most, least = max(most, whole()), min(least, n.raft.ReloadableConfig().TrailingLogs)
 		}
-		if most < maxLog || most > 2*maxLog+5*maxEntry { // five are applied before the next look
+		if most < maxLogBytes || most > 2*maxLogBytes+5*maxEntryBytes { // five are applied before the next look
 			t.Errorf("the log had up to %d MiB", most>>20)
 		}
-		if least < maxLog/maxEntry || least > 2*maxLog/maxEntry {
+		if least < maxLogBytes/maxEntryBytes || least > 2*maxLogBytes/maxEntryBytes {
 			t.Errorf("%d entries were kept for nodes that are away", least)
 		}
 		for i := range 4 * tail {
@@ -54,7 +54,7 @@ func TestLogIsBoundedInBytes(t *testing.T) {
 			time.Sleep(compactEvery / 20)
 		}
 		time.Sleep(2 * compactEvery)
-		if kept := n.raft.ReloadableConfig().TrailingLogs; kept != tail || whole() > maxEntry {
+		if kept := n.raft.ReloadableConfig().TrailingLogs; kept != tail || whole() > maxEntryBytes {
 			t.Errorf("small entries again: %d are kept, and the log has %d KiB", kept, whole()>>10)
 		}
 	})
@@ -74,7 +74,7 @@ func TestSnapshotsStayRare(t *testing.T) {
 			return nil
 		})
 		for i := range 4 * tail {
-			if _, err := apply(n, treeOf(i, maxLog/tail*9/10), ""); err != nil {
+			if _, err := apply(n, treeOf(i, maxLogBytes/tail*9/10), ""); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(compactEvery / 2)
@@ -108,7 +108,7 @@ func TestLargeEntriesComeInPortions(t *testing.T) {
 			for _, e := range logs {
 				bytes += len(e.Data)
 			}
-			if bytes > maxRequest+maxEntry/2 {
+			if bytes > maxRequestBytes+maxEntryBytes/2 {
 				t.Errorf("%d MiB at once", bytes>>20)
 			}
 			many = max(many, len(logs))

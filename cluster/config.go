@@ -18,7 +18,7 @@ import (
 
 // Gossip is the part of package gossip that the cluster uses.
 type Gossip interface {
-	Members() []gossip.Member // shared, not to be changed
+	Members() []gossip.Member // shared; callers must not modify it
 	Changed() <-chan struct{}
 }
 
@@ -35,22 +35,24 @@ type Config struct {
 	// Exactly one node of a cluster may ever start with it.
 	Bootstrap bool
 
-	// Lineage has the starts of this node's data dir; the zero value if they are not recorded.
+	// Lineage lists the starts of this node's data dir. It is the zero value if starts are not recorded.
 	Lineage lineage.Lineage
 	// Accepted, if set, is called once, when the cluster has accepted this start of the node.
 	Accepted func()
 
-	// Keys are those of this node. Nil: the cluster gives it none, so it cannot lead one that has
-	// keys.
+	// Keys holds this node's keys. If it is nil, the node receives no keys, and so cannot lead a cluster
+	// that has keys.
 	Keys Keyring
 	// RecoveryCode, if set, opens the keys of the cluster when they are locked.
 	RecoveryCode string
 
-	// Known returns the cluster addresses of nodes that this one knew in earlier starts. May be nil.
+	// Known returns the cluster addresses of the nodes that this node knew in earlier starts. May be
+	// nil.
 	Known func() []string
-	// NoteServers gets the addresses that Known must return on a worker node, by id. May be nil.
+	// NoteServers is called on a worker node with the addresses of the servers, by id. Known must return
+	// these addresses afterwards. May be nil.
 	NoteServers func(map[string]string)
-	// Probe is that of mux.Dialer. May be nil.
+	// Probe is passed to mux.Dialer. May be nil.
 	Probe mux.Probe
 
 	Store *raftstore.Store
@@ -58,17 +60,17 @@ type Config struct {
 	Listener net.Listener
 	// Dial opens plain connections to the cluster ports of other nodes. Nil means TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
-	// TLS encrypts connections with nodes that can. Nil: none.
+	// TLS encrypts connections with nodes that support it. Nil means no encryption.
 	TLS    *mux.TLS
 	Gossip Gossip
 
-	// State fetches the whole state from the leader, as SaveSnapshot returns it there. A
-	// replica that differs from the majority replaces its state with it. If State is nil, the
-	// replica keeps differing.
+	// State fetches the whole state from the leader, in the form that SaveSnapshot returns. A replica
+	// that differs from the majority replaces its state with the result. If State is nil, the replica is
+	// not repaired.
 	State func(ctx context.Context, leader, addr string) ([]byte, error)
 
-	// Functions are the functions of the program that the node is embedded in; nil if there is
-	// none.
+	// Functions are the functions of the program that embeds the node. It is nil if the node is not
+	// embedded.
 	Functions *function.Registry
 
 	// SnapshotEvery is the number of entries between two snapshots, and the number kept behind
@@ -82,28 +84,28 @@ type Config struct {
 	// simulations set it.
 	Applied func(index, term uint64, data []byte)
 
-	// Level is the newest level of the replicated state that this node claims to know. Nil
-	// means fsm.MaxLevel. Only simulations set it, to a lower value.
+	// Level is the newest level of the replicated state that this node claims to support. Nil means
+	// fsm.MaxLevel. Only simulations set it, to a lower value.
 	Level *int
-	// RaiseAfter is how long all nodes must have known a higher level before the leader raises
-	// the level by itself; 0 means an hour. Only simulations set it, to a low value.
+	// RaiseAfter is how long all nodes must have supported a higher level before the leader raises the
+	// level automatically; 0 means an hour. Only simulations set it, to a low value.
 	RaiseAfter time.Duration
-	// Hold asks the leader not to raise the level to this one or beyond until FinishUpgrade is
-	// called; 0: no such wish.
+	// Hold asks the leader to keep the level below this value until FinishUpgrade is called. 0 means no
+	// hold.
 	Hold int
 
 	// Clock returns the time since the machine booted, including suspension. Cluster time and
 	// leases are measured with it. Nil means CLOCK_BOOTTIME.
 	Clock func() time.Duration
 
-	// Fatal is called when the node must not go on, because this build cannot apply an entry or
-	// a snapshot. It should end the process. Required.
+	// Fatal is called when the node cannot continue, because this build cannot apply an entry or a
+	// snapshot. It should exit the process. Required.
 	Fatal func(error)
 	// Logger may be nil: then nothing is logged.
 	Logger *slog.Logger
 }
 
-// Validate reports what is missing.
+// Validate returns an error that names each required field that is missing.
 func (c Config) Validate() error {
 	var errs []error
 	need := func(ok bool, what string) {

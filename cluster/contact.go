@@ -14,60 +14,60 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// contact is what the leader knows about a node at first hand: from its session, and from
-// probes of its cluster port.
+// contact is what the leader knows directly about a node: from the node's session, and from probes of
+// its cluster port.
 type contact struct {
 	session  *session
 	admitted bool // its NodeUp command is committed, so it gets orders
-	// heard is the last sign of life, or the start of this leader if there was none.
-	// noSessionSince is when the last session ended, or the start of this leader.
-	heard, noSessionSince time.Time
-	// closedAt is when the node closed its session. This does not prove that the agent is gone:
-	// an agent that hears nothing from its leader also closes the session and dials again. A
-	// probe of its port decides.
+	// lastSeen is the node's last sign of life, and noSessionSince is when its last session ended. Both
+	// start at the time when this leader took over.
+	lastSeen, noSessionSince time.Time
+	// closedAt is when the node closed its session. This does not prove that the agent is gone: an agent
+	// that receives nothing from its leader also closes the session and dials again. A probe of the
+	// node's port decides.
 	closedAt time.Time
-	// gone is since when the agent process is known to be gone; zero if it is not. stayed: a
-	// probe after the grace period found that it is still gone.
-	gone    time.Time
-	stayed  bool
-	refused bool // its port refused a connection: no agent process is left
-	// obeyed: the node has carried out its orders in this session. lastObeyed is when it was
-	// last heard after that, in this session or the one before.
+	// goneSince is the time since which the agent process is known to be gone, or zero. stayedGone is
+	// set if a probe after the grace period found that the agent is still gone.
+	goneSince  time.Time
+	stayedGone bool
+	refused    bool // its port refused a connection: no agent process is left
+	// obeyed is set once the node has carried out its orders in this session. lastObeyed is the time of
+	// its last message after that, in this session or the previous one.
 	obeyed     bool
 	lastObeyed time.Time
-	bye        bool // it said that it stops
-	stopping   bool // it is ending its children, before bye
+	bye        bool // its agent has sent Bye: it is exiting
+	stopping   bool // it is stopping its children, before bye
 	holds      bool // with bye: it may leave children behind
 	returns    bool // with bye: it comes back at once, and its children run on
 	probing    bool
 	probedAt   time.Time
-	since      time.Time // of the session
-	sum        link.Sum  // the last hash that its replica reported; see checksum
+	since      time.Time // when the session was opened
+	sum        link.Sum  // the last hash that its replica reported; see nextChecksum
 	replica    link.Replica
-	ports      follower
-	// level and hold are from its hello; ableSince is when it first reported that level.
+	ports      portSubscription
+	// level and hold come from the node's hello. levelSince is when it first reported that level.
 	level, hold int
-	ableSince   time.Time
-	// keys is the version of the cluster's keys that the node uses. keysAt is when it was last given
-	// some.
-	keys    uint64
-	keysAt  time.Time
-	opens   bool              // it needs no envelope
-	servers map[string]string // that a worker node has got in this session
+	levelSince  time.Time
+	// keysVersion is the version of the cluster's keys that the node uses. keysSentAt is when the leader
+	// last tried to provide it with keys.
+	keysVersion uint64
+	keysSentAt  time.Time
+	hasEnvelope bool              // it has an envelope, or is a worker node and needs none
+	servers     map[string]string // the server addresses last sent to a worker node in this session
 }
 
 func (c *contact) sessionInfo(up link.Up) sessionInfo {
-	return sessionInfo{c.since, up.Applied, up.Campaigns, c.level, c.hold, c.ableSince, up.Keys, c.session != nil && len(c.session.hello.Key) > 0}
+	return sessionInfo{c.since, up.Applied, up.Campaigns, c.level, c.hold, c.levelSince, up.Keys, c.session != nil && len(c.session.hello.Key) > 0}
 }
 
-// inheritContacts starts the clocks by which nodes are found silent. For the former leader it
-// starts when that was last heard, for all others now; but never so early that a node could be
-// lost before it had time to open a session.
+// inheritContacts creates a contact for each live node when this leader takes over. The silence of the
+// previous leader counts from the last contact with it, and the silence of all other nodes from now. It
+// never counts from so early that a node could be declared lost before it had time to open a session.
 func (l *leader) inheritContacts() {
-	l.n.heardMu.Lock()
-	leader, at := l.n.heardLeader, l.n.heardAt
-	l.n.heardLeader = "" // used once: in the next term there is another former leader
-	l.n.heardMu.Unlock()
+	l.n.lastLeaderMu.Lock()
+	leader, at := l.n.lastLeader, l.n.lastLeaderAt
+	l.n.lastLeader = "" // used once: the next term has another previous leader
+	l.n.lastLeaderMu.Unlock()
 	if earliest := l.began.Add(-l.n.times.Silence); at.Before(earliest) {
 		at = earliest
 	}
@@ -75,25 +75,24 @@ func (l *leader) inheritContacts() {
 		if n.State != fsm.NodeAlive {
 			continue
 		}
-		c := &contact{heard: l.began, noSessionSince: l.began}
+		c := &contact{lastSeen: l.began, noSessionSince: l.began}
 		if n.ID == leader && at.Before(l.began) {
-			c.heard = at
+			c.lastSeen = at
 		}
 		l.contacts[n.ID] = c
 	}
 }
 
-// tell passes news to the leader's loop. If the leadership has ended, the news is dropped; the
-// session ends then, too.
-func (l *leader) tell(m sessionNews) {
+// sendToLoop passes a session event to the leader's loop. If the leadership has ended, the event is
+// dropped, and the session ends too.
+func (l *leader) sendToLoop(m sessionEvent) {
 	select {
-	case l.news <- m:
+	case l.sessionEvents <- m:
 	case <-l.ctx.Done():
 	}
 }
 
-// onNews handles what a session reports.
-func (l *leader) onNews(m sessionNews) {
+func (l *leader) onSessionEvent(m sessionEvent) {
 	if m.restored {
 		l.restartSessions()
 		return
@@ -109,21 +108,21 @@ func (l *leader) onNews(m sessionNews) {
 	case m.closed:
 		c.session, c.admitted, c.noSessionSince = nil, false, time.Now()
 		l.sessionInfos.Delete(id)
-		l.onHangUp(id, c, m.gone)
+		l.onSessionClosed(id, c, m.closedByNode)
 		return
-	case m.again != nil:
-		l.orderAgain(m.again)
+	case m.resend != nil:
+		l.resendOrders(m.resend)
 		return
 	}
-	l.onUp(c, m)
+	l.onNodeMessage(c, m)
 }
 
-// onUp handles a message of a node, after the first one.
-func (l *leader) onUp(c *contact, m sessionNews) {
+// onNodeMessage handles every message of a session except the first.
+func (l *leader) onNodeMessage(c *contact, m sessionEvent) {
 	id := m.s.hello.Node.ID
-	c.heard = time.Now()
+	c.lastSeen = time.Now()
 	l.sessionInfos.Store(id, c.sessionInfo(m.up))
-	if m.up.Stops && l.n.level() > 0 { // before its events, which tell how children have ended
+	if m.up.Stops && l.n.level() > 0 { // before its events, which say how its children have exited
 		self := m.s.hello.Node
 		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeNodeStops, Node: &fsm.NodeRef{ID: self.ID, Boot: self.Boot}}})
 	}
@@ -135,41 +134,42 @@ func (l *leader) onUp(c *contact, m sessionNews) {
 		c.bye, c.holds, c.returns = true, m.up.Holds, m.up.Returns
 	}
 	if m.up.Renew != 0 {
-		l.ask(m)
+		l.queueRenewal(m)
 	}
 	if m.up.Health != nil {
-		l.onHealth(m.s.hello.Node, *m.up.Health)
+		l.onHealthReport(m.s.hello.Node, *m.up.Health)
 	}
-	l.noteReplica(id, c, m.up)
-	l.onPorts(id, c, m.up.Ports)
-	l.noteProgress(id, m.up.Applied)
+	l.onReplicaReport(id, c, m.up)
+	l.onPortsReport(id, c, m.up.Ports)
+	l.recordAppliedIndex(id, m.up.Applied)
 	if m.up.Envelope != nil {
 		l.onEnvelope(m.up.Envelope)
 	}
-	if c.keys = m.up.Keys; c.admitted {
-		l.provide(c)
-		l.stepKeys()
+	c.keysVersion = m.up.Keys
+	if c.admitted {
+		l.provideKeys(c)
+		l.advanceTokenRotation()
 	}
 	if len(m.up.Events) > 0 {
 		l.proposeEvents(m)
 	}
 	if m.up.Obeyed {
 		c.obeyed = true
-		l.onObeyed(m.s.hello.Node)
+		l.onOrdersCarriedOut(m.s.hello.Node)
 	}
 	if c.obeyed {
-		c.lastObeyed = c.heard
+		c.lastObeyed = c.lastSeen
 	}
 }
 
-// onHangUp handles the end of a session. If the node had said that it stops, it is gone.
-// Otherwise, if the node's end closed the connection, the leader probes its port at once.
-func (l *leader) onHangUp(id string, c *contact, byKernel bool) {
-	l.lookAgain()
+// onSessionClosed handles the end of a session. It acts only if the node's side closed the connection.
+// If the node had sent Bye, its agent is gone. Otherwise the leader probes its port at once.
+func (l *leader) onSessionClosed(id string, c *contact, closedByNode bool) {
+	l.recheckNodes()
 	switch {
-	case byKernel && c.bye:
-		c.gone = time.Now()
-	case byKernel:
+	case closedByNode && c.bye:
+		c.goneSince = time.Now()
+	case closedByNode:
 		c.closedAt = time.Now()
 		if n := l.n.rep.m.Roster().Node(id); n != nil && l.needsProbe(n) {
 			l.probeNode(n)
@@ -179,8 +179,8 @@ func (l *leader) onHangUp(id string, c *contact, byKernel bool) {
 
 // onHello handles the first message of a session. It becomes a NodeUp command, and once that is
 // committed the node gets all its orders.
-func (l *leader) onHello(id string, m sessionNews) {
-	if l.refuseNode(id, m.s) {
+func (l *leader) onHello(id string, m sessionEvent) {
+	if l.refuseIfIneligible(id, m.s) {
 		return
 	}
 	before := l.contacts[id]
@@ -188,118 +188,119 @@ func (l *leader) onHello(id string, m sessionNews) {
 		before.session.conn.Close() // a node has one session; the newest counts
 	}
 	now := time.Now()
-	c := &contact{session: m.s, since: now, heard: now, keys: m.up.Keys}
+	c := &contact{session: m.s, since: now, lastSeen: now, keysVersion: m.up.Keys}
 	if before != nil {
 		c.lastObeyed = before.lastObeyed
 	}
-	c.noteLevel(m.s.hello, before, now)
+	c.recordLevel(m.s.hello, before, now)
 	l.sessionInfos.Store(id, c.sessionInfo(m.up))
 	l.contacts[id] = c
-	l.noteReplica(id, c, m.up)
-	l.onPorts(id, c, m.up.Ports)
-	l.leases.hello(id)
+	l.onReplicaReport(id, c, m.up)
+	l.onPortsReport(id, c, m.up.Ports)
+	l.leases.onNewSession(id)
 	up := &fsm.NodeUp{Node: m.s.hello.Node, Apart: now.Sub(c.lastObeyed) >= l.n.times.Alone/2, Key: m.s.hello.Key, Ephemeral: m.s.hello.Ephemeral}
 	up.Worker = keys.IsWorker(id)
-	up.Envelope, up.StateKey = l.envelope(m.s.hello)
-	if known, ok := enteredIn(l.n.rep.m, id); ok {
+	up.Envelope, up.StateKey = l.envelopeForHello(m.s.hello)
+	if known, ok := nodeRecord(l.n.rep.m, id); ok {
 		up.Follows = known.Boot
 		up.Reported = slices.Contains(m.s.hello.Reported, known.Boot)
 	}
-	// The state looks only at the runs of a new start. If it forgets this one before the command is applied,
-	// in a restore, Follows has the command refused; level 0 has no Follows.
+	// The state machine looks at the list of runs only for a new start of the node. If a restore makes
+	// the state forget this start before the command is applied, Follows causes the command to be
+	// refused. Level 0 has no Follows, so there the list is always sent.
 	if up.Follows != up.Node.Boot || l.n.level() == 0 {
 		for _, life := range m.s.hello.Lives {
 			up.Lives = append(up.Lives, life.Ref)
 		}
 	}
 	l.propose(&proposal{
-		cmd:  fsm.Command{Type: fsm.TypeNodeUp, Up: up},
-		then: func(r fsm.Result, err error) { l.onNodeUp(c, m.s, r, err) },
+		cmd:      fsm.Command{Type: fsm.TypeNodeUp, Up: up},
+		onResult: func(r fsm.Result, err error) { l.onNodeUpResult(c, m.s, r, err) },
 	})
 	if len(m.up.Events) > 0 {
 		l.proposeEvents(m)
 	}
 }
 
-// refuseNode refuses a node that cannot be in this cluster, and tells whether it did.
-func (l *leader) refuseNode(id string, s *session) bool {
+// refuseIfIneligible refuses a node that cannot be in this cluster, and reports whether it was refused.
+func (l *leader) refuseIfIneligible(id string, s *session) bool {
 	theirs, ours := s.hello.Node.Profile, string(l.n.cfg.Profile)
 	switch {
 	case theirs != "" && ours != "" && theirs != ours:
-		s.put(func(o *outbox) {
+		s.updateOutbox(func(o *outbox) {
 			o.refused = fmt.Sprintf("its profile is %s, the cluster's is %s: join with --profile %s, or correct node.json", theirs, ours, ours)
 		})
 		return true
 	case l.contacts[id] == nil && len(l.contacts) >= maxContacts:
 		metrics.LimitContacts.Reached()
-		s.put(func(o *outbox) { o.refused = "the leader knows too many nodes" })
+		s.updateOutbox(func(o *outbox) { o.refused = "the leader knows too many nodes" })
 		return true
-	case l.refuseOld(s), l.refuseCopy(s):
+	case l.refuseIfTooOld(s), l.refuseIfCopy(s):
 		return true
 	}
 	return false
 }
 
-// onNodeUp handles the result of the NodeUp command of a session.
-func (l *leader) onNodeUp(c *contact, s *session, r fsm.Result, err error) {
+// onNodeUpResult handles the result of the NodeUp command of a session.
+func (l *leader) onNodeUpResult(c *contact, s *session, r fsm.Result, err error) {
 	id := s.hello.Node.ID
 	switch {
-	case errors.As(err, new(*halted)) && c.session == s:
-		l.keepLeased(id, c)
+	case errors.As(err, new(*haltedError)) && c.session == s:
+		l.admitWhileHalted(id, c)
 	case err != nil:
 		s.conn.Close()
-	case l.refuseOld(s): // the level has risen meanwhile
+	case l.refuseIfTooOld(s): // the level has risen meanwhile
 	case r.Err != nil:
-		s.put(func(o *outbox) { o.refused, o.left = r.Err.Error(), errors.Is(r.Err, fsm.ErrLeft) })
+		s.updateOutbox(func(o *outbox) { o.refused, o.left = r.Err.Error(), errors.Is(r.Err, fsm.ErrLeft) })
 	case l.contacts[id] == c && c.session == s:
-		l.admit(id, c)
+		l.admitNode(id, c)
 	}
 }
 
-// endSession ends the session of a node that was just declared lost. If the node was only
-// paused, it dials again when it continues, and its hello brings it back into the cluster. In
-// the old session nothing would do that.
-func (l *leader) endSession(id string, err error) {
+// closeSessionAfterLoss closes the session of a node that was just declared lost, unless the command
+// failed with err. If the node was only paused, it dials again when it resumes, and its hello brings it
+// back into the cluster. Nothing in the old session would do that.
+func (l *leader) closeSessionAfterLoss(id string, err error) {
 	if c := l.contacts[id]; err == nil && c != nil && c.session != nil {
 		c.admitted = false
 		c.session.conn.Close()
 	}
 }
 
-// admit sends a node all its orders.
-func (l *leader) admit(id string, c *contact) {
+// admitNode marks a node as admitted and sends it its keys, the ports and all its orders.
+func (l *leader) admitNode(id string, c *contact) {
 	c.admitted = true
-	l.provide(c)
+	l.provideKeys(c)
 	l.n.rep.m.View(func(v fsm.View) {
-		l.admitPorts(v, c)
+		l.sendInitialPorts(v, c)
 		orders := v.Orders(id)
-		c.session.put(func(o *outbox) {
+		c.session.updateOutbox(func(o *outbox) {
 			o.full, o.index, o.gone = true, v.Index(), l.gone
 			for _, ord := range orders {
-				o.order(ord)
+				o.addOrder(ord)
 			}
 		})
 		for _, ord := range orders {
-			l.ordered[ord.Path] = sent{id, ord.Ref}
+			l.ordered[ord.Path] = sentOrder{id, ord.Ref}
 		}
 	})
 }
 
-func (l *leader) proposeEvents(m sessionNews) {
+func (l *leader) proposeEvents(m sessionEvent) {
 	s, seq := m.s, m.up.Seq
 	l.propose(&proposal{
-		cmd: fsm.Command{Type: fsm.TypeEvents, Events: m.up.Events, Worker: s.worker()},
-		then: func(_ fsm.Result, err error) {
+		cmd: fsm.Command{Type: fsm.TypeEvents, Events: m.up.Events, Worker: s.workerID()},
+		onResult: func(_ fsm.Result, err error) {
 			if err == nil {
-				s.put(func(o *outbox) { o.ack = max(o.ack, seq) })
+				s.updateOutbox(func(o *outbox) { o.ack = max(o.ack, seq) })
 			}
 		},
 	})
 }
 
-// due returns the commands that the leader itself must propose now.
-func (l *leader) due() []fsm.Command {
-	sums := l.checksum()
+// dueCommands returns the commands that the leader itself must propose now.
+func (l *leader) dueCommands() []fsm.Command {
+	sums := l.nextChecksum()
 	if l.halted.Load() != nil {
 		return sums
 	}
@@ -307,29 +308,29 @@ func (l *leader) due() []fsm.Command {
 	l.n.rep.m.View(func(v fsm.View) {
 		next := l.decider.NextOfTrees
 		if l.judged != v.Roster() {
-			next, l.sights, l.judged = l.decider.Next, l.seen(v), v.Roster()
-			l.noteUnheard(l.sights)
+			next, l.sights, l.judged = l.decider.Next, l.observeNodes(v), v.Roster()
+			l.publishUnheard(l.sights)
 		}
-		cmds = append(l.jobs.Due(v, l.now(), time.Now()), next(v, l.now(), l.sights)...)
+		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.sights)...)
 	})
-	if cmd, ok := l.raiseDue(time.Now()); ok {
+	if cmd, ok := l.raiseLevelIfDue(time.Now()); ok {
 		cmds = append(cmds, cmd)
 	}
 	return append(cmds, sums...)
 }
 
-// seen collects what is known about each node, for package decide.
-func (l *leader) seen(v fsm.View) map[string]decide.Seen {
+// observeNodes collects what the leader knows about each node, as input for package decide.
+func (l *leader) observeNodes(v fsm.View) map[string]decide.Seen {
 	now := time.Now()
-	seen := l.leased(v)
+	seen := l.observeLeases(v)
 	for id, c := range l.contacts { // order-free: each by itself
 		s := seen[id]
-		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.heard), c.refused, c.stayed
+		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.lastSeen), c.refused, c.stayedGone
 		s.Bye, s.Empty, s.Returns = c.bye, c.bye && !c.holds, c.returns
 		s.Stopping = c.stopping
 		s.Worker = keys.IsWorker(id)
-		if !c.gone.IsZero() {
-			s.Gone = max(1, now.Sub(c.gone))
+		if !c.goneSince.IsZero() {
+			s.Gone = max(1, now.Sub(c.goneSince))
 		}
 		if c.session == nil {
 			s.Apart = now.Sub(c.noSessionSince)

@@ -10,19 +10,19 @@
 //
 // # Where to start reading
 //
-//   - leader.go: the leader's loop for one term. It owns all of the leader's state. What
-//     arrives while an entry is being committed goes into the next entry, so a single crash
-//     waits for one commit, and hundreds of events share an entry when many things fail at
-//     once.
-//   - contact.go, probe.go: what the leader knows about each node.
+//   - leader.go: the leader's loop for one term. It owns all of the leader's state. What arrives while
+//     an entry is being committed goes into the next entry, so a single crash waits for one commit, and
+//     hundreds of events share an entry when many things fail at once.
+//   - contact.go, liveness.go: what the leader knows about each node.
+//   - session.go, uplink.go: the leader's end and the node's end of a session.
 //   - lease.go: why an exclusive child never runs twice.
-//   - repair.go, nomajority.go: what happens when replicas differ.
-//   - copies.go, starts.go: how a copied machine, and a restored disk, which has forgotten votes,
-//     are kept from voting.
+//   - checksum.go, repair.go, halt.go: what happens when replicas differ.
+//   - copies.go, starts.go: how a copied machine is kept from voting, and also a restored disk, which
+//     has lost its record of votes.
 //   - voters.go, leave.go: who votes, and how a node hands over its vote before it leaves.
 //   - level.go: how a cluster with two versions moves to the newer one.
-//   - compact.go, rollback.go, stuck.go, snapshot.go, transfer.go: where we had to add
-//     something to raft, and why.
+//   - compact.go, rollback.go, stuck.go, snapshot.go, transfer.go: where we had to add something to
+//     raft, and why.
 //
 // # Guarantees
 //
@@ -37,16 +37,16 @@
 //
 // # Faults
 //
-//   - Leader lost: its sessions end and the nodes dial the next leader, which sends each node
-//     the orders that it lacks (link.Down.Abridge; reconnect.go).
+//   - Leader lost: its sessions end and the nodes dial the next leader, which sends each node the orders
+//     that it lacks (link.Down.Abridge; uplink.go).
 //   - Majority of the voters lost: no decisions are made. Everything keeps running except
 //     exclusive children, whose leases expire.
 //   - A node loses only its session: its exclusive children stop there, and start elsewhere
 //     once its lease has expired. Its other children keep running until the node is declared
 //     lost.
-//   - Disk fails, is full or hangs: package raftstore ends the process.
-//   - Slow disks: writes are slow, too, but the leader stays. Candidates wait for votes as long
-//     as the disks need (campaign.go).
+//   - Disk fails, is full or hangs: package raftstore exits the process.
+//   - Slow disks: writes are slow, too, but the leader stays. Candidates wait for votes as long as the
+//     disks need (election.go).
 //   - This build cannot apply an entry or snapshot: Config.Fatal.
 //   - Leadership lost while an entry is being committed: ErrUncertain. Retry with the same
 //     request id.
@@ -54,8 +54,8 @@
 //
 // # Raft
 //
-// Rules for the use of raft, and the bugs of others that taught them, are listed in raftnet
-// (raft#695, #612), raftstore (#503, #614, #661, #163) and here:
+// We follow these rules when using raft. Most come from the bug report in parentheses. More rules are
+// in packages raftnet (raft#695, #612) and raftstore (#503, #614, #661, #163).
 //
 //   - NotifyCh is buffered and always read (nomad#6977).
 //   - Nothing is served before the barrier (nomad#5906).
@@ -63,8 +63,8 @@
 //     transfer, after which a leader may accept nothing (raft#696).
 //   - Snapshots are rarely sent, because the log keeps a long tail (raft#697), though no longer
 //     than a node can read at its start.
-//   - There are 1, 3 or 5 voters. A voter is replaced before it is removed, except one that can
-//     never come back, which is removed first (decide.Voters). Of two nodes the second has a copy
-//     of the log, but no vote.
+//   - There are 1, 3 or 5 voters. A voter is replaced before it is removed, except one that can never
+//     come back, which is removed first (decide.Voters). In a cluster of two nodes, the second node has
+//     a copy of the log but no vote.
 //   - Addresses may change, ids may not.
 package cluster

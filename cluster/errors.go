@@ -20,14 +20,14 @@ var (
 	ErrStopping = errors.New("the node is stopping")
 )
 
-// leaderError is ErrNotLeader with the id and address of the leader, if known.
-type leaderError struct{ id, addr string }
+// notLeaderError is ErrNotLeader with the id and address of the leader, if known.
+type notLeaderError struct{ id, addr string }
 
-func (e leaderError) Error() string {
+func (e notLeaderError) Error() string {
 	if e.id == "" {
 		return ErrNotLeader.Error() + "; there is none at the moment"
 	}
 	return fmt.Sprintf("%v; it is %s at %s", ErrNotLeader, e.id, e.addr)
 }
 
-func (e leaderError) Is(target error) bool { return target == ErrNotLeader }
+func (e notLeaderError) Is(target error) bool { return target == ErrNotLeader }

@@ -63,7 +63,7 @@ func TestStateOfAnotherClusterIsRestored(t *testing.T) {
 				if err := nodes[0].RestoreSnapshot(t.Context(), oldCluster(t)); err != nil {
 					t.Fatal(err)
 				}
-				at := nodes[0].clock()
+				at := nodes[0].stateClock()
 				for _, n := range nodes {
 					l.until(n.cfg.Self.ID+" has the tree", func() bool { return n.hasChild("shop/a") && !n.hasChild("shop/b") })
 				}
@@ -72,7 +72,7 @@ func TestStateOfAnotherClusterIsRestored(t *testing.T) {
 				if err != nil || res.Index < 3_000_000 {
 					t.Fatalf("at index %d: %v", res.Index, err)
 				}
-				if passed := nodes[0].clock() - at; at < 100*24*time.Hour || passed < time.Minute || passed > 2*time.Minute {
+				if passed := nodes[0].stateClock() - at; at < 100*24*time.Hour || passed < time.Minute || passed > 2*time.Minute {
 					t.Errorf("cluster time went from %v on by %v in a minute", at, passed)
 				}
 				var ids []string

@@ -5,47 +5,52 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// This file shuts out nodes that have left the cluster. Package mux refuses them, and their open
-// connections are closed as soon as this node knows it: from its replica, or else from the leader.
+// Nodes that have left the cluster are shut out. Package mux refuses their new connections. Their open
+// connections are closed as soon as this node learns that they have left, from its replica or from the
+// leader.
 
 const (
-	// maxGone is how many of them the leader names to others, the last ones.
+	// maxGone limits the list of departed nodes that the leader sends to other nodes. The list has the
+	// most recent departures.
 	maxGone = 1000
-	// farewell is how long the leader keeps the connections of such a node. Over one it tells the node,
-	// and over another it may have to answer the request to leave.
-	farewell = time.Second
+	// departureCloseDelay is how long the leader keeps the connections of a node that has left. It needs
+	// one connection to notify the node, and may need another to answer the request to leave.
+	departureCloseDelay = time.Second
 )
 
-// vouch says for package mux what the state knows of a node.
-func (n *Node) vouch(id string) (public []byte, left, found bool) {
+// lookUpNodeKey returns a node's public key, and whether the node has left. Package mux calls it during
+// handshakes.
+func (n *Node) lookUpNodeKey(id string) (public []byte, left, found bool) {
 	if rec := n.rep.m.Roster().Node(id); rec != nil {
 		public, left, found = rec.Key, rec.State == fsm.NodeGone, true
 	}
-	if _, gone := n.expelled.Load(id); gone {
+	if _, gone := n.goneNodes.Load(id); gone {
 		return public, true, true
 	}
 	return public, left, found
 }
 
-// gone returns the ids of the nodes that have left, the last ones of them.
-func (n *Node) gone() (ids []string) {
+// goneNodeIDs returns the ids of the nodes that have left most recently, at most maxGone.
+func (n *Node) goneNodeIDs() (ids []string) {
 	n.rep.m.View(func(v fsm.View) { ids = v.Gone(maxGone) })
 	return ids
 }
 
-// expel closes the connections of nodes that have left.
-func (n *Node) expel(ids []string) {
+// disconnectGoneNodes records that the given nodes have left, and closes their connections.
+func (n *Node) disconnectGoneNodes(ids []string) {
 	for _, id := range ids {
-		if _, known := n.expelled.LoadOrStore(id, true); !known && id != n.cfg.Self.ID {
+		if _, known := n.goneNodes.LoadOrStore(id, true); !known && id != n.cfg.Self.ID {
 			n.mux.CloseNode(id)
 		}
 	}
 }
 
-// closeGone does so when the replica says that they have left.
-func (n *Node) closeGone(ctx context.Context) {
+// watchGoneNodes closes the connections of nodes when the replica shows that they have left. It runs
+// until ctx ends.
+func (n *Node) watchGoneNodes(ctx context.Context) {
 	var last uint64
 	for {
 		var now uint64
@@ -53,12 +58,12 @@ func (n *Node) closeGone(ctx context.Context) {
 		if now != last {
 			last = now
 			if n.Leads() {
-				sleep(ctx, farewell)
+				wait.Sleep(ctx, departureCloseDelay)
 			}
-			n.expel(n.gone())
+			n.disconnectGoneNodes(n.goneNodeIDs())
 		}
 		select {
-		case <-n.rep.newNodes:
+		case <-n.rep.rosterChanged:
 		case <-ctx.Done():
 			return
 		}

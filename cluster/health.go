@@ -5,17 +5,17 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// maxReason is the largest length, in bytes, of a health reason that goes into the log.
-const maxReason = 512
+// maxHealthReason is the largest length, in bytes, of a health reason that goes into the log.
+const maxHealthReason = 512
 
-// onHealth handles a node's report about its own health. A report that changes nothing does not
+// onHealthReport handles a node's report about its own health. A report that changes nothing does not
 // go into the log.
-func (l *leader) onHealth(n link.Node, h link.Health) {
-	if len(h.Reason) > maxReason {
-		h.Reason = h.Reason[:maxReason]
+func (l *leader) onHealthReport(n link.Node, h link.Health) {
+	if len(h.Reason) > maxHealthReason {
+		h.Reason = h.Reason[:maxHealthReason]
 	}
 	isNews := false
-	l.n.rep.m.View(func(v fsm.View) { isNews = news(v, n.ID, &h) })
+	l.n.rep.m.View(func(v fsm.View) { isNews = healthDiffers(v, n.ID, &h) })
 	if isNews {
 		l.propose(&proposal{cmd: fsm.Command{
 			Type: fsm.TypeNodeHealth, Node: &fsm.NodeRef{ID: n.ID, Boot: n.Boot}, Health: &h,
@@ -23,8 +23,8 @@ func (l *leader) onHealth(n link.Node, h link.Health) {
 	}
 }
 
-// news is true if the report differs from the health in the state.
-func news(v fsm.View, id string, h *link.Health) bool {
+// healthDiffers reports whether h differs from the health that the state has for the node.
+func healthDiffers(v fsm.View, id string, h *link.Health) bool {
 	n, err := v.Node(id)
 	return err == nil && n.Health != *h
 }

@@ -16,7 +16,7 @@ func TestOnlyNewsOfHealth(t *testing.T) {
 	full := link.Health{Level: link.HealthUnhealthy, Reason: "disk: full"}
 	s.Says("n1", full)
 	s.M.View(func(v fsm.View) {
-		if news(v, "n1", &full) || !news(v, "n1", &link.Health{}) || !news(v, "n2", &link.Health{Level: link.HealthDegraded}) {
+		if healthDiffers(v, "n1", &full) || !healthDiffers(v, "n1", &link.Health{}) || !healthDiffers(v, "n2", &link.Health{Level: link.HealthDegraded}) {
 			t.Error("what is no news is proposed, or news are not")
 		}
 	})

@@ -8,9 +8,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// stopped tells whether a node has said that it stops, to this leader or to the one before. Once it is
-// lost, the state has forgotten that.
-func (l *leader) stopped(id string) (said bool) {
+// announcedStop reports whether a node has announced that it stops, to this leader or to the previous
+// one. Call it before the node is declared lost, because the state then drops that information.
+func (l *leader) announcedStop(id string) (said bool) {
 	l.n.rep.m.View(func(v fsm.View) {
 		n, err := v.Node(id)
 		said = err == nil && n.Stopping
@@ -19,8 +19,8 @@ func (l *leader) stopped(id string) (said bool) {
 	return said || c != nil && c.bye
 }
 
-// logLoss writes into the leader's log that a node is lost: a warning, unless it was stopped.
-func (l *leader) logLoss(cmd fsm.Command, stopped bool) {
+// logNodeLost logs that a node is lost: as a warning, unless the node was stopped on purpose.
+func (l *leader) logNodeLost(cmd fsm.Command, stopped bool) {
 	if cmd.Type != fsm.TypeNodeLost {
 		return
 	}
@@ -31,7 +31,7 @@ func (l *leader) logLoss(cmd fsm.Command, stopped bool) {
 	l.n.log.Log(context.Background(), level, "a node is lost", "lost", cmd.Node.ID, "why", cmd.Node.Reason)
 }
 
-// logFailures writes into the leader's log which children, supervisors and trees stay down.
+// logFailures logs a warning for each child, supervisor and tree that stays down.
 func (l *leader) logFailures(results []fsm.Result) {
 	for _, r := range results {
 		for _, d := range r.Decisions {

@@ -38,8 +38,8 @@ func TestWhatTheLeaderWarnsOf(t *testing.T) {
 		contacts: map[string]*contact{"bye": {bye: true}, "silent": {}},
 	}
 	for _, id := range []string{"stops", "bye", "silent", "unknown"} {
-		l.logLoss(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: id, Reason: "it is gone"}}, l.stopped(id))
-		l.logLoss(fsm.Command{Type: fsm.TypeNodeFenced, Node: &fsm.NodeRef{ID: id}}, false)
+		l.logNodeLost(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: id, Reason: "it is gone"}}, l.announcedStop(id))
+		l.logNodeLost(fsm.Command{Type: fsm.TypeNodeFenced, Node: &fsm.NodeRef{ID: id}}, false)
 	}
 	l.logFailures([]fsm.Result{{}, {Decisions: []tree.Decision{
 		{Path: "shop/api", Verdict: tree.VerdictRestart, Sentence: "it restarts"}, {Path: "shop", Verdict: tree.VerdictFail, Sentence: "it gives up"},

@@ -16,26 +16,26 @@ func TestProbeOfAnEndingAgent(t *testing.T) {
 	for _, tt := range []struct {
 		name     string
 		closedAt bool
-		probed   probed
+		probed   probeResult
 		gone     bool
 	}{
-		{"answers", true, probed{alive: true}, false},
-		{"cut", false, probed{cut: true}, false},
-		{"cut after it hung up", true, probed{cut: true}, false},
-		{"refused", false, probed{refused: true}, true},
-		{"refused after it hung up", true, probed{refused: true}, true},
-		{"silent after it hung up", true, probed{}, true},
-		{"silent", false, probed{}, false},
+		{"answers", true, probeResult{alive: true}, false},
+		{"cut", false, probeResult{closed: true}, false},
+		{"cut after it hung up", true, probeResult{closed: true}, false},
+		{"refused", false, probeResult{refused: true}, true},
+		{"refused after it hung up", true, probeResult{refused: true}, true},
+		{"silent after it hung up", true, probeResult{}, true},
+		{"silent", false, probeResult{}, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			c := &contact{heard: time.Now().Add(-time.Second), probing: true}
+			c := &contact{lastSeen: time.Now().Add(-time.Second), probing: true}
 			if tt.closedAt {
 				c.closedAt = time.Now().Add(-time.Second)
 			}
 			l := &leader{n: &Node{times: decide.TimesOf(gossip.LAN)}, contacts: map[string]*contact{"n1": c}}
 			tt.probed.id, tt.probed.at = "n1", time.Now()
-			l.onProbe(tt.probed)
-			if gone := !c.gone.IsZero(); gone != tt.gone || c.probing {
+			l.onProbeResult(tt.probed)
+			if gone := !c.goneSince.IsZero(); gone != tt.gone || c.probing {
 				t.Errorf("gone %v, probing %v", gone, c.probing)
 			}
 		})
@@ -49,30 +49,30 @@ func TestProbeAfterGrace(t *testing.T) {
 	grace := decide.TimesOf(gossip.LAN).Grace
 	for _, tt := range []struct {
 		name         string
-		last         probed
+		last         probeResult
 		after        time.Duration // of the probe, since its agent is gone
 		gone, stayed bool
 	}{
-		{"refused within its grace", probed{refused: true}, grace - time.Millisecond, true, false},
-		{"refused after its grace", probed{refused: true}, grace, true, true},
-		{"silent past its grace", probed{}, 0, true, true},
-		{"answers after its grace", probed{alive: true}, grace, false, false},
-		{"cut after its grace", probed{cut: true}, grace, true, false},
+		{"refused within its grace", probeResult{refused: true}, grace - time.Millisecond, true, false},
+		{"refused after its grace", probeResult{refused: true}, grace, true, true},
+		{"silent past its grace", probeResult{}, 0, true, true},
+		{"answers after its grace", probeResult{alive: true}, grace, false, false},
+		{"cut after its grace", probeResult{closed: true}, grace, true, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				began := time.Now()
-				c := &contact{heard: began, closedAt: began}
+				c := &contact{lastSeen: began, closedAt: began}
 				l := &leader{n: &Node{times: decide.TimesOf(gossip.LAN)}, contacts: map[string]*contact{"n1": c}}
-				l.onProbe(probed{id: "n1", at: began, refused: true})
-				if c.gone != began || c.stayed {
-					t.Fatalf("at the first probe: gone %v, stayed %v", c.gone, c.stayed)
+				l.onProbeResult(probeResult{id: "n1", at: began, refused: true})
+				if c.goneSince != began || c.stayedGone {
+					t.Fatalf("at the first probe: gone %v, stayed %v", c.goneSince, c.stayedGone)
 				}
 				tt.last.id, tt.last.at = "n1", began.Add(tt.after)
 				time.Sleep(2 * grace) // for the answer
-				l.onProbe(tt.last)
-				if gone := !c.gone.IsZero(); gone != tt.gone || c.stayed != tt.stayed {
-					t.Errorf("gone %v, stayed %v", gone, c.stayed)
+				l.onProbeResult(tt.last)
+				if gone := !c.goneSince.IsZero(); gone != tt.gone || c.stayedGone != tt.stayed {
+					t.Errorf("gone %v, stayed %v", gone, c.stayedGone)
 				}
 			})
 		})

@@ -14,33 +14,34 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// This file is about the keys of the cluster (package keys). The leader makes them, and gives each node
-// its part. They stand in the replicated state, encrypted with the state key, and that key stands
-// there in an envelope for each node. So every leader can open them, and no copy of the state can.
+// This file handles the keys of the cluster (package keys). The leader creates them and sends each node
+// the part that it needs. They are stored in the replicated state, encrypted with the state key. The
+// state key is stored there too, in one envelope per node, encrypted with that node's key. So every
+// leader can decrypt the keys, but a copy of the state is not enough to decrypt them.
 
-// Names of what is encrypted with the state key, besides secrets.
+// Names of the items, other than secrets, that are encrypted with the state key.
 const (
-	sealedCA       = "ca"
-	sealedToken    = "token"      // the present join token
-	sealedNext     = "next token" // which all nodes are to accept before it is the present one
-	sealedLast     = "last token" // which some may still use
-	sealedStateKey = "state key " // and its version: an earlier one
+	sealedCA        = "ca"
+	sealedToken     = "token"      // the current join token
+	sealedNextToken = "next token" // the token that all nodes must accept before it becomes current
+	sealedLastToken = "last token" // the previous token, which some nodes may still use
+	sealedStateKey  = "state key " // prefix for an earlier state key; its version follows
 )
 
-// Keyring has the keys of this node, on its disk.
+// Keyring holds the keys of this node and stores them on its disk.
 type Keyring interface {
-	// Own is the node's key.
+	// Own returns the node's own key.
 	Own() *keys.NodeKey
-	// Version is that of the cluster's keys which the node has; 0 if it needs new ones.
+	// Version returns the version of the cluster's keys that the node has, or 0 if it needs new keys.
 	Version() uint64
 	// Token is the join token, as `selfware-node token` prints it.
 	Token() string
-	// Take puts new keys to use.
+	// Take installs new keys.
 	Take(link.Keys) error
 }
 
-// take puts keys to use that the leader has sent.
-func (n *Node) take(part link.Keys) {
+// installKeys installs keys that the leader has sent.
+func (n *Node) installKeys(part link.Keys) {
 	if n.cfg.Keys == nil {
 		return
 	}
@@ -49,8 +50,8 @@ func (n *Node) take(part link.Keys) {
 	}
 }
 
-// unseal decrypts one of several things.
-func unseal(key keys.StateKey, all []fsm.Sealed, name string) ([]byte, error) {
+// unsealByName decrypts the item with the given name.
+func unsealByName(key keys.StateKey, all []fsm.Sealed, name string) ([]byte, error) {
 	for _, s := range all {
 		if s.Name == name {
 			return key.Unseal(name, s.Data)
@@ -59,22 +60,22 @@ func unseal(key keys.StateKey, all []fsm.Sealed, name string) ([]byte, error) {
 	return nil, fmt.Errorf("the cluster has no %q among its keys", name)
 }
 
-// openCA returns the CA of the cluster, opened.
+// openCA decrypts and parses the CA of the cluster.
 func openCA(state keys.StateKey, k *fsm.Keys) (*keys.CA, error) {
-	private, err := unseal(state, k.Sealed, sealedCA)
+	private, err := unsealByName(state, k.Sealed, sealedCA)
 	if err != nil {
 		return nil, err
 	}
 	return keys.ParseCA(k.CA[0], private)
 }
 
-// openTokens returns the present join token, and the one that nodes change over to or from, if they do.
+// openTokens decrypts the current join token and, during a rotation, the next or the previous token.
 func openTokens(state keys.StateKey, k *fsm.Keys) (tokens []string, err error) {
-	for _, name := range []string{sealedToken, sealedNext, sealedLast} {
+	for _, name := range []string{sealedToken, sealedNextToken, sealedLastToken} {
 		if !k.Has(name) {
 			continue
 		}
-		text, err := unseal(state, k.Sealed, name)
+		text, err := unsealByName(state, k.Sealed, name)
 		if err != nil {
 			return nil, err
 		}
@@ -83,91 +84,92 @@ func openTokens(state keys.StateKey, k *fsm.Keys) (tokens []string, err error) {
 	return tokens, nil
 }
 
-// envelope returns the state key for a node that opens a session, with its version.
-func (l *leader) envelope(h link.Hello) (data []byte, version uint64) {
-	k := l.n.presentKeys()
+// envelopeForHello returns an envelope with the state key for a node that opens a session, and the
+// version of that key.
+func (l *leader) envelopeForHello(h link.Hello) (data []byte, version uint64) {
+	k := l.n.currentKeys()
 	if len(h.Key) == 0 || k.State == 0 {
 		return nil, k.State
 	}
-	if made := l.envelopeFor(&k, h); len(made) > 0 {
+	if made := l.makeEnvelope(&k, h); len(made) > 0 {
 		data = made[0].Data
 	}
 	return data, k.State
 }
 
-// envelopeFor makes the envelope for the node of a session, if it can.
-func (l *leader) envelopeFor(k *fsm.Keys, h link.Hello) []fsm.Envelope {
-	state, err := l.n.stateKey(k.State)
+// makeEnvelope returns the envelope for the node that sent h, or nil if it cannot be made.
+func (l *leader) makeEnvelope(k *fsm.Keys, h link.Hello) []fsm.Envelope {
+	state, err := l.n.openStateKey(k.State)
 	if err != nil {
 		l.logKeyError("a node gets no keys of the cluster", h.Node.Name, err)
 		return nil
 	}
-	return envelopes(k, []*fsm.Node{{Node: h.Node, Key: h.Key, Ephemeral: h.Ephemeral}}, state, l.n.log)
+	return makeEnvelopes(k, []*fsm.Node{{Node: h.Node, Key: h.Key, Ephemeral: h.Ephemeral}}, state, l.n.log)
 }
 
-// keysTime is how long a node has to put new keys to use, before it gets them again.
-const keysTime = 10 * time.Second
+// keysResendAfter is how long a node has to install new keys before they are sent again.
+const keysResendAfter = 10 * time.Second
 
-// provide gives a node its part of the keys, unless it uses the present ones. If there are no keys yet, it
-// makes them first.
-func (l *leader) provide(c *contact) {
+// provideKeys sends a node its part of the keys, unless it already uses the current version. If the
+// cluster has no keys yet, or the node has no envelope, it proposes those first.
+func (l *leader) provideKeys(c *contact) {
 	switch {
-	case l.n.cfg.Keys == nil, len(c.session.hello.Key) == 0, time.Since(c.keysAt) < keysTime, c.opens && l.keys > 0 && c.keys == l.keys:
+	case l.n.cfg.Keys == nil, len(c.session.hello.Key) == 0, time.Since(c.keysSentAt) < keysResendAfter, c.hasEnvelope && l.keys > 0 && c.keysVersion == l.keys:
 		return
 	}
-	c.keysAt = time.Now()
+	c.keysSentAt = time.Now()
 	var k fsm.Keys
 	var closed bool
 	hello := c.session.hello
 	l.n.rep.m.View(func(v fsm.View) {
 		k, closed = *v.Keys(), v.Access().Closed
 		n, err := v.Node(hello.Node.ID)
-		c.opens = err == nil && (len(n.Envelope) > 0 || n.Worker)
+		c.hasEnvelope = err == nil && (len(n.Envelope) > 0 || n.Worker)
 	})
-	l.keys, l.changesToken = k.Version, k.Has(sealedNext) || k.Has(sealedLast)
+	l.keys, l.changesToken = k.Version, k.Has(sealedNextToken) || k.Has(sealedLastToken)
 	switch {
 	case k.Version == 0 && (closed || l.wantsKeys.Load()):
-		l.makeKeys()
-	case k.Version > 0 && !c.opens: // it came while the keys were being made, or locked
-		if made := l.envelopeFor(&k, hello); len(made) > 0 {
+		l.proposeFirstKeys()
+	case k.Version > 0 && !c.hasEnvelope: // it connected while the keys were being created, or were locked
+		if made := l.makeEnvelope(&k, hello); len(made) > 0 {
 			l.proposeKeys(&fsm.KeysChange{From: k.Version, Envelopes: made})
 		}
-	case k.Version > 0 && c.keys != k.Version:
-		part, err := l.n.partOf(&k, hello)
+	case k.Version > 0 && c.keysVersion != k.Version:
+		part, err := l.n.keysForNode(&k, hello)
 		if err != nil {
 			l.logKeyError("a node gets no keys of the cluster", hello.Node.Name, err)
 			return
 		}
-		c.session.put(func(o *outbox) { o.keys = part })
+		c.session.updateOutbox(func(o *outbox) { o.keys = part })
 	}
 }
 
-// renewKeys looks whether Secure or Rotate has changed something.
-func (l *leader) renewKeys() {
+// provideKeysIfChanged provides keys to all nodes if Secure or Rotate has changed something.
+func (l *leader) provideKeysIfChanged() {
 	var now uint64
 	l.n.rep.m.View(func(v fsm.View) { now = v.Keys().Version })
 	if now != l.keys || now == 0 && l.wantsKeys.Load() {
-		l.provideAll()
+		l.provideKeysToAll()
 	}
 }
 
-// provideAll does so for all nodes at once, since the keys are new.
-func (l *leader) provideAll() {
+// provideKeysToAll calls provideKeys for every admitted node, without waiting for keysResendAfter.
+func (l *leader) provideKeysToAll() {
 	l.keys = 0
 	for _, c := range l.contacts { // order-free: each by itself
 		if c.session != nil && c.admitted {
-			c.keysAt = time.Time{}
-			l.provide(c)
+			c.keysSentAt = time.Time{}
+			l.provideKeys(c)
 		}
 	}
 }
 
-// makeKeys proposes the first keys of the cluster, with an envelope for each node.
-func (l *leader) makeKeys() {
+// proposeFirstKeys proposes the first keys of the cluster, with an envelope for each node.
+func (l *leader) proposeFirstKeys() {
 	if own := l.contacts[l.n.cfg.Self.ID]; own == nil || own.session == nil || !own.admitted {
-		return // it must be able to open them itself: its own session makes them
+		return // the leader needs an envelope itself, so wait until its own session is admitted
 	}
-	next, state, err := newKeys(l.n.cfg.ClusterID, l.n.cfg.Keys.Token())
+	next, state, err := newClusterKeys(l.n.cfg.ClusterID, l.n.cfg.Keys.Token())
 	if err != nil {
 		l.n.log.Error("cannot make the keys of the cluster", "why", err)
 		return
@@ -175,12 +177,12 @@ func (l *leader) makeKeys() {
 	nodes := l.nodes()
 	for i, n := range nodes {
 		if c := l.contacts[n.ID]; len(n.Key) == 0 && c != nil && c.session != nil {
-			known := *n // its record is from a level that had no place for the key
+			known := *n // its record was written at a level that has no field for the key
 			known.Key, known.Ephemeral = c.session.hello.Key, c.session.hello.Ephemeral
 			nodes[i] = &known
 		}
 	}
-	l.proposeKeys(&fsm.KeysChange{Next: next, Envelopes: envelopes(next, nodes, state, l.n.log)})
+	l.proposeKeys(&fsm.KeysChange{Next: next, Envelopes: makeEnvelopes(next, nodes, state, l.n.log)})
 }
 
 func (l *leader) proposeKeys(change *fsm.KeysChange) {
@@ -189,13 +191,14 @@ func (l *leader) proposeKeys(change *fsm.KeysChange) {
 	}
 	l.makingKeys = true
 	l.propose(&proposal{
-		cmd:  fsm.Command{Type: fsm.TypeKeys, Keys: change},
-		then: func(fsm.Result, error) { l.makingKeys = false; l.provideAll() },
+		cmd:      fsm.Command{Type: fsm.TypeKeys, Keys: change},
+		onResult: func(fsm.Result, error) { l.makingKeys = false; l.provideKeysToAll() },
 	})
 }
 
-// envelopes makes one for each node whose key is known.
-func envelopes(k *fsm.Keys, nodes []*fsm.Node, state keys.StateKey, log *slog.Logger) (all []fsm.Envelope) {
+// makeEnvelopes encrypts the state key for each node whose key is known, except worker nodes and nodes
+// that have left.
+func makeEnvelopes(k *fsm.Keys, nodes []*fsm.Node, state keys.StateKey, log *slog.Logger) (all []fsm.Envelope) {
 	for _, n := range nodes {
 		to := k.Recipient(n)
 		if len(to) == 0 || n.State == fsm.NodeGone || keys.IsWorker(n.ID) {
@@ -211,9 +214,9 @@ func envelopes(k *fsm.Keys, nodes []*fsm.Node, state keys.StateKey, log *slog.Lo
 	return all
 }
 
-// partOf makes what a node gets of the keys.
-func (n *Node) partOf(k *fsm.Keys, h link.Hello) (*link.Keys, error) {
-	state, err := n.stateKey(k.State)
+// keysForNode returns the certificates and join tokens for the node that sent h.
+func (n *Node) keysForNode(k *fsm.Keys, h link.Hello) (*link.Keys, error) {
+	state, err := n.openStateKey(k.State)
 	if err != nil {
 		return nil, err
 	}
@@ -233,7 +236,7 @@ func (n *Node) partOf(k *fsm.Keys, h link.Hello) (*link.Keys, error) {
 		if err != nil {
 			return nil, err
 		}
-		token.ClusterID = n.cfg.ClusterID // since a forced recovery it may be another
+		token.ClusterID = n.cfg.ClusterID // a forced recovery may have changed the id
 		part.Tokens[i] = token.Encode()
 	}
 	names, ips := []string{"localhost", h.Node.Name}, []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.IPv6Loopback()}
@@ -248,8 +251,8 @@ func (n *Node) partOf(k *fsm.Keys, h link.Hello) (*link.Keys, error) {
 	return part, err
 }
 
-// newKeys makes keys for a cluster with this join token.
-func newKeys(cluster, token string) (*fsm.Keys, keys.StateKey, error) {
+// newClusterKeys creates a CA and a state key for a cluster with the given join token.
+func newClusterKeys(cluster, token string) (*fsm.Keys, keys.StateKey, error) {
 	ca, err := keys.NewCA(cluster)
 	if err != nil {
 		return nil, nil, err
@@ -260,12 +263,12 @@ func newKeys(cluster, token string) (*fsm.Keys, keys.StateKey, error) {
 	}
 	state := keys.NewStateKey()
 	k := &fsm.Keys{Version: 1, State: 1, CA: [][]byte{ca.Certificate()}}
-	err = errors.Join(seal(k, state, sealedCA, private), seal(k, state, sealedToken, []byte(token)))
+	err = errors.Join(addSealed(k, state, sealedCA, private), addSealed(k, state, sealedToken, []byte(token)))
 	return k, state, err
 }
 
-// seal adds something to the keys, encrypted with their state key.
-func seal(k *fsm.Keys, state keys.StateKey, name string, plain []byte) error {
+// addSealed encrypts an item with the state key and adds it to k.
+func addSealed(k *fsm.Keys, state keys.StateKey, name string, plain []byte) error {
 	data, err := state.Seal(name, plain)
 	k.Sealed = append(k.Sealed, fsm.Sealed{Name: name, Version: k.Version, Key: k.State, Data: data})
 	return err

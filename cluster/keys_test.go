@@ -91,14 +91,14 @@ func TestEachNodeGetsKeys(t *testing.T) {
 			}
 		}
 		l.until("each has its part", hold("n1", "n2", "n3"))
-		first, err := nodes[0].stateKey(1)
+		first, err := nodes[0].openStateKey(1)
 		if err != nil {
 			t.Fatal(err)
 		}
 		l.ends["n1"]()
 		l.until("another leads", func() bool { return nodes[1].Leads() || nodes[2].Leads() })
 		for _, n := range nodes[1:] {
-			if again, err := n.stateKey(1); err != nil || string(again) != string(first) {
+			if again, err := n.openStateKey(1); err != nil || string(again) != string(first) {
 				t.Errorf("%s opens another state key: %v", n.cfg.Self.ID, err)
 			}
 		}
@@ -125,7 +125,7 @@ func TestLeaderOpensTheFirstKeys(t *testing.T) {
 		l.later(time.Second)
 		l.join(n)
 		l.until("both have keys", func() bool { return rings["n1"].Version() > 0 && rings["n2"].Version() > 0 })
-		if _, err := n.stateKey(1); err != nil {
+		if _, err := n.openStateKey(1); err != nil {
 			t.Error(err)
 		}
 	})
@@ -137,26 +137,26 @@ func TestMissingEnvelope(t *testing.T) {
 	inLab(t, func(l *lab) {
 		l.withKeys()
 		nodes := l.three()
-		l.until("all have keys", func() bool { return nodes[0].leading.Load().without(1) == "" })
+		l.until("all have keys", func() bool { return nodes[0].leading.Load().nodeLackingKeys(1) == "" })
 		var old fsm.Keys
 		nodes[0].Machine().View(func(v fsm.View) { old = *v.Keys() })
-		next, state, err := nodes[0].nextKeys(&old)
+		next, state, err := nodes[0].makeNextKeys(&old)
 		if err != nil {
 			t.Fatal(err)
 		}
 		self := &fsm.Node{Node: nodes[0].cfg.Self, Key: nodes[0].cfg.Keys.Own().Public()}
-		change := &fsm.KeysChange{From: old.Version, Next: next, Envelopes: envelopes(next, []*fsm.Node{self}, state, nodes[0].log)}
+		change := &fsm.KeysChange{From: old.Version, Next: next, Envelopes: makeEnvelopes(next, []*fsm.Node{self}, state, nodes[0].log)}
 		if _, err := nodes[0].Submit(l.t.Context(), fsm.Command{Type: fsm.TypeKeys, Keys: change}); err != nil {
 			t.Fatal(err)
 		}
-		for _, c := range nodes[0].leading.Load().candidates(nil) {
+		for _, c := range nodes[0].leading.Load().voterCandidates(nil) {
 			if c.Caught && c.ID != "n1" {
 				t.Errorf("%s could get a vote, and cannot open the keys", c.ID)
 			}
 		}
 		l.until("all can open them", func() bool {
-			_, err2 := nodes[1].stateKey(next.State)
-			_, err3 := nodes[2].stateKey(next.State)
+			_, err2 := nodes[1].openStateKey(next.State)
+			_, err3 := nodes[2].openStateKey(next.State)
 			return err2 == nil && err3 == nil
 		})
 	})
@@ -211,7 +211,7 @@ func TestGoneNodeIsShutOut(t *testing.T) {
 		if _, err := conn.Read(make([]byte, 1)); err == nil || time.Since(began) > 100*time.Millisecond {
 			t.Errorf("an open connection ends after %v: %v", time.Since(began), err)
 		}
-		if _, err := request.Read(make([]byte, 1)); err == nil || time.Since(began) < farewell/2 || time.Since(began) > 2*farewell {
+		if _, err := request.Read(make([]byte, 1)); err == nil || time.Since(began) < departureCloseDelay/2 || time.Since(began) > 2*departureCloseDelay {
 			t.Errorf("the leader may still have to answer over a connection, and ends it after %v: %v", time.Since(began), err)
 		}
 		l.later(time.Second)
@@ -252,7 +252,7 @@ func TestRotate(t *testing.T) {
 		rings := l.withKeys()
 		nodes := l.three()
 		l.join(l.node("n4"))
-		l.until("all have keys", func() bool { return nodes[0].leading.Load().without(1) == "" && rings["n4"].Version() == 1 })
+		l.until("all have keys", func() bool { return nodes[0].leading.Load().nodeLackingKeys(1) == "" && rings["n4"].Version() == 1 })
 		before := *rings["n1"].part.Load()
 		l.ends["n4"]()
 		for range 3 {
@@ -264,7 +264,7 @@ func TestRotate(t *testing.T) {
 		if len(after.Tokens) != 1 || after.Tokens[0] == before.Tokens[0] || bytes.Equal(after.CA[0], before.CA[0]) {
 			t.Errorf("tokens %q after %q", after.Tokens, before.Tokens)
 		}
-		if _, err := nodes[0].stateKey(1); err != nil {
+		if _, err := nodes[0].openStateKey(1); err != nil {
 			t.Errorf("the earlier state key is lost: %v", err)
 		}
 		l.again("n4")
@@ -286,11 +286,11 @@ func TestOldCAsAreForgotten(t *testing.T) {
 		n := l.leader()
 		l.join(n)
 		l.until("it has keys", func() bool { return rings["n1"].Version() > 0 })
-		for i := 2; i <= maxCA+2; i++ {
+		for i := 2; i <= maxCACerts+2; i++ {
 			if err := n.Rotate(l.t.Context(), "ann"); err != nil {
 				t.Fatal(err)
 			}
-			if have := len(rings["n1"].part.Load().CA); have != min(i, maxCA) {
+			if have := len(rings["n1"].part.Load().CA); have != min(i, maxCACerts) {
 				t.Fatalf("after %d changes it has %d certificates", i-1, have)
 			}
 		}
@@ -346,7 +346,7 @@ func TestRecoveryCode(t *testing.T) {
 		set := func(name, value string) {
 			var k fsm.Keys
 			n.Machine().View(func(v fsm.View) { k = *v.Keys() })
-			state, err := n.stateKey(k.State)
+			state, err := n.openStateKey(k.State)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,34 +10,36 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// After a restart raft applies entries only when a leader says that they are committed. So while
-// the majority is away, the replica of a node that was restarted is as old as its last snapshot,
-// or empty. Its log tells more: a leader proposes one command at a time, and the first only when
-// all of earlier terms are committed. So every command in the log is committed, except perhaps
-// the last one. That may be what a leader without a majority wanted, such as to move the children
-// of the nodes that it had just lost; it counts only if the store says that it is committed.
+// After a restart, raft applies entries only when a leader says that they are committed. So while the
+// majority is away, the replica of a restarted node is as old as its last snapshot, or empty.
+//
+// The node's log has newer information. A leader proposes one command at a time, and proposes its first
+// command only after all commands of earlier terms are committed. So every command in the log is
+// committed, except perhaps the last. The last command may come from a leader that had lost its
+// majority, for example to move the children of the nodes that it could no longer reach. It is therefore
+// used only if the store says that it is committed.
 
-// keepKnown is how long a state that was read from the log stays in memory after its last use.
-const keepKnown = time.Minute
+// lastKnownTTL is how long a state that was rebuilt from the log stays in memory after its last use.
+const lastKnownTTL = time.Minute
 
-// knownState is a state that was read from the log, for LastKnown.
-type knownState struct {
+// lastKnownCache holds a state that LastKnown has rebuilt from the log.
+type lastKnownCache struct {
 	mu   sync.Mutex
 	m    *fsm.Machine // nil: none is in memory
-	next uint64       // the entry behind it
+	next uint64       // index of the first entry that m does not include
 	drop *time.Timer
 }
 
-// LastKnown returns the last state that this node knows to be agreed on, and when that was so; the
-// time is zero if there is no state. It is for showing while no leader is known. It may read the
-// whole log, and then needs memory for a second state for a while.
+// LastKnown returns the newest state that this node knows to be committed, and the time at which that
+// state was current. The time is zero if there is no state. Use it for display while no leader is known.
+// It may read the whole log, and then keeps a second state in memory for a while.
 func (n *Node) LastKnown() (m *fsm.Machine, asOf time.Time) {
-	next, err := n.lastCommand()
+	next, err := n.lastCommandIndex()
 	if next > 0 && next <= n.cfg.Store.Committed() {
 		next++
 	}
 	if err == nil && next > n.raft.AppliedIndex()+1 {
-		m, err = n.known.until(next, n.rep.rebuild)
+		m, err = n.lastKnown.stateBefore(next, n.rep.rebuildFromLog)
 	}
 	if err != nil {
 		n.log.Warn("cannot read the last known state from the log", "why", err)
@@ -53,9 +55,8 @@ func (n *Node) LastKnown() (m *fsm.Machine, asOf time.Time) {
 	return m, asOf
 }
 
-// lastCommand returns the index of the last command in the log; 0 if there is none behind the last
-// snapshot.
-func (n *Node) lastCommand() (uint64, error) {
+// lastCommandIndex returns the index of the last command in the log, or 0 if the log has no command.
+func (n *Node) lastCommandIndex() (uint64, error) {
 	last, err := n.cfg.Store.LastIndex()
 	for ; err == nil && last > 0; last-- {
 		var l raft.Log
@@ -63,14 +64,14 @@ func (n *Node) lastCommand() (uint64, error) {
 			return last, nil
 		}
 	}
-	if errors.Is(err, raft.ErrLogNotFound) { // a snapshot has what was there
+	if errors.Is(err, raft.ErrLogNotFound) { // the earlier entries are in a snapshot
 		err = nil
 	}
 	return 0, err
 }
 
-// until returns the state before the entry next. Those who ask at once share one.
-func (k *knownState) until(next uint64, rebuild func(m *fsm.Machine, next uint64) error) (*fsm.Machine, error) {
+// stateBefore returns the state before the entry with index next. Concurrent callers share one copy.
+func (k *lastKnownCache) stateBefore(next uint64, rebuild func(m *fsm.Machine, next uint64) error) (*fsm.Machine, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.m == nil || k.next != next {
@@ -83,7 +84,7 @@ func (k *knownState) until(next uint64, rebuild func(m *fsm.Machine, next uint64
 	if k.drop != nil {
 		k.drop.Stop()
 	}
-	k.drop = time.AfterFunc(keepKnown, func() {
+	k.drop = time.AfterFunc(lastKnownTTL, func() {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		k.m = nil

@@ -49,8 +49,8 @@ func TestLastKnownAfterARestartAlone(t *testing.T) {
 		if again, _ := n.LastKnown(); again != m {
 			t.Error("the log is read twice")
 		}
-		l.later(2 * keepKnown)
-		if n.known.m != nil {
+		l.later(2 * lastKnownTTL)
+		if n.lastKnown.m != nil {
 			t.Error("the second state stays in memory")
 		}
 	})

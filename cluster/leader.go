@@ -19,54 +19,54 @@ import (
 
 // Limits of the leader (P15).
 const (
-	maxWaiting = 4096 // proposals that wait for the next entry
-	maxBatch   = 2048 // inputs in one entry
-	maxEntry   = 4 << 20
-	// maxContacts limits the nodes that this leader has heard of in its term, including those
-	// that it refused.
+	maxWaiting    = 4096 // proposals that wait for the next entry
+	maxBatch      = 2048 // inputs in one entry
+	maxEntryBytes = 4 << 20
+	// maxContacts limits the nodes that this leader keeps track of in its term, including those that it
+	// refused.
 	maxContacts = 2 * fsm.MaxNodes
 )
 
-// leader is the leader's work in one term. All fields belong to the goroutine that runs lead,
-// unless stated otherwise.
+// leader is the state of this node's leadership in one term. All fields belong to the goroutine that
+// runs runLeaderTerm, unless stated otherwise.
 type leader struct {
-	n   *Node
-	ctx context.Context // ends with the leadership
-	log *raft.Raft
+	n    *Node
+	ctx  context.Context // ends with the leadership
+	raft *raft.Raft
 
-	term uint64
-	base atomic.Int64 // cluster time when this leader had caught up
+	term     uint64
+	baseTime atomic.Int64 // cluster time when this leader had caught up
 	// began is when this leader had caught up with the log.
 	began  time.Time
 	leases leases
 
 	// Queues to the loop. Senders stop waiting when ctx ends.
-	proposals chan *proposal
-	news      chan sessionNews
-	probes    chan probed
-	proved    chan error
-	committed chan outcome
+	proposals     chan *proposal
+	sessionEvents chan sessionEvent
+	probes        chan probeResult
+	verified      chan error
+	committed     chan commitResult
 
 	waiting  []*proposal // for the next entry
 	inFlight []*proposal // in the entry that is being committed
-	commits  chan []byte // to the committer, capacity 1
+	commits  chan []byte // to runCommitter, capacity 1
 
 	decider  decide.Decider
 	jobs     decide.Scheduler
 	contacts map[string]*contact // by node id
 	// sessionInfos is the part of contacts that maintainVoters, another goroutine, may read.
-	sessionInfos sync.Map        // node id -> sessionInfo
-	ordered      map[string]sent // by path: the last order sent
-	ports        ports
+	sessionInfos sync.Map             // node id -> sessionInfo
+	ordered      map[string]sentOrder // by path: the last order sent
+	ports        portTable
 	pinged       time.Time
-	first        uint64    // first index that this leader has seen in its term
+	firstIndex   uint64    // the applied index when this leader had caught up
 	summed       time.Time // when this leader last asked for a checksum, or began
 	// recheck is how many extra checksums are due soon because a replica was repaired: one to
 	// remember a hash, and one to publish the majority's.
 	recheck     int
 	steppedDown time.Time // when it last tried to hand over; see stepDown
 	// halted is set while this leader makes no decisions. Any goroutine may read it.
-	halted   atomic.Pointer[halted]
+	halted   atomic.Pointer[haltedError]
 	differed sync.Map // node id -> the last difference of its replica
 	unheard  atomic.Pointer[[]string]
 	// leaving are the ids of nodes that leave once they have no vote; hurry wakes maintainVoters.
@@ -90,57 +90,57 @@ type leader struct {
 	over chan struct{}
 }
 
-// sent is an order that was sent to a node.
-type sent struct {
+// sentOrder identifies an order that was sent to a node.
+type sentOrder struct {
 	node string
 	ref  tree.Ref
 }
 
-// proposal is a command on its way into the log. The loop calls then with the result.
+// proposal is a command on its way into the log. The loop calls onResult, if set, with the result.
 type proposal struct {
-	cmd  fsm.Command
-	size int // number of inputs
-	at   time.Time
-	then func(fsm.Result, error)
+	cmd      fsm.Command
+	size     int // number of inputs
+	at       time.Time
+	onResult func(fsm.Result, error)
 }
 
-// outcome is the result of an entry.
-type outcome struct {
+// commitResult is the result of committing one entry.
+type commitResult struct {
 	results []fsm.Result
 	err     error
 }
 
-// sessionNews is a message from the reader of a session to the loop.
-type sessionNews struct {
-	s      *session
-	opened bool
-	closed bool
-	gone   bool // the other end closed the connection: its process has ended, or hung up
+// sessionEvent is a message to the leader's loop, usually from the goroutine that reads a session.
+type sessionEvent struct {
+	s            *session
+	opened       bool
+	closed       bool
+	closedByNode bool // the node closed the connection, or its process exited
 	// restored: a snapshot was restored, so every node must get all its orders again.
 	restored bool
-	again    []string // paths whose orders it needs once more
+	resend   []string // paths whose orders must be sent again
 	up       link.Up
 }
 
-// lead does the leader's work. It returns when the term or ctx ends, and so does everything
-// that it starts.
-func (n *Node) lead(ctx context.Context) {
+// runLeaderTerm does the leader's work until the term or ctx ends. The goroutines that it starts end
+// with it.
+func (n *Node) runLeaderTerm(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	l := &leader{
-		n: n, ctx: ctx, log: n.raft, term: n.raft.CurrentTerm(), decider: *decide.NewDecider(n.times),
-		proposals: make(chan *proposal, maxWaiting), news: make(chan sessionNews, 256),
-		probes: make(chan probed, 16), committed: make(chan outcome, 1), commits: make(chan []byte, 1),
-		proved: make(chan error, 1), contacts: make(map[string]*contact), ordered: make(map[string]sent),
+		n: n, ctx: ctx, raft: n.raft, term: n.raft.CurrentTerm(), decider: *decide.NewDecider(n.times),
+		proposals: make(chan *proposal, maxWaiting), sessionEvents: make(chan sessionEvent, 256),
+		probes: make(chan probeResult, 16), committed: make(chan commitResult, 1), commits: make(chan []byte, 1),
+		verified: make(chan error, 1), contacts: make(map[string]*contact), ordered: make(map[string]sentOrder),
 		over: make(chan struct{}), hurry: make(chan struct{}, 1),
-		leases: leases{last: make(map[string]time.Duration), since: make(map[string]time.Duration), ending: make(map[string]bool)},
+		leases: leases{lastRenewed: make(map[string]time.Duration), expectedSince: make(map[string]time.Duration), ending: make(map[string]bool)},
 	}
 	if !l.catchUp() {
 		return
 	}
-	l.noteGone()
+	l.refreshGoneNodes()
 	done := make(chan struct{}, 2)
-	n.wg.Go(func() { l.commit(); done <- struct{}{} })
+	n.wg.Go(func() { l.runCommitter(); done <- struct{}{} })
 	n.wg.Go(func() { l.maintainVoters(); done <- struct{}{} })
 	n.leading.Store(l)
 	l.run()
@@ -148,22 +148,22 @@ func (n *Node) lead(ctx context.Context) {
 	cancel()
 	<-done
 	<-done
-	l.answerRest()
+	l.answerRemaining()
 	close(l.over)
 }
 
-// catchUp waits until all entries of earlier terms are applied here. A leader that acted sooner
-// would decide on an old state (nomad#5906).
+// catchUp waits until all entries of earlier terms are applied here, and returns false if the leadership
+// ends first. A leader that acted sooner would decide on an old state (nomad#5906).
 func (l *leader) catchUp() bool {
 	for l.ctx.Err() == nil {
-		err := l.log.Barrier(5 * time.Second).Error()
+		err := l.raft.Barrier(5 * time.Second).Error()
 		if err == nil {
-			l.began, l.leases.barrier = time.Now(), l.clock()
-			l.summed, l.first = l.began, l.log.AppliedIndex()
+			l.began, l.leases.barrier = time.Now(), l.sinceBoot()
+			l.summed, l.firstIndex = l.began, l.raft.AppliedIndex()
 			l.n.rep.m.ForgetChanged() // each node gets all its orders when it connects
-			l.base.Store(int64(l.n.clock()))
+			l.baseTime.Store(int64(l.n.stateClock()))
 			l.inheritContacts()
-			l.n.log.Info("leading", "term", l.term, "cluster_time", l.now())
+			l.n.log.Info("leading", "term", l.term, "cluster_time", l.clusterTime())
 			return true
 		}
 		if errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipLost) || errors.Is(err, raft.ErrRaftShutdown) {
@@ -178,23 +178,23 @@ func (l *leader) catchUp() bool {
 	return false
 }
 
-// clock is the time since this machine booted.
-func (l *leader) clock() time.Duration { return l.n.cfg.Clock() }
+// sinceBoot returns the time since this machine booted.
+func (l *leader) sinceBoot() time.Duration { return l.n.cfg.Clock() }
 
-// now is the cluster time: the state's clock when this leader took over, plus the time that has
-// passed on this machine since then. The wall clock plays no part. Any goroutine may call it.
-func (l *leader) now() time.Duration {
-	return time.Duration(l.base.Load()) + l.clock() - l.leases.barrier
+// clusterTime returns the state's clock when this leader took over, plus the time that has passed on
+// this machine since then. It does not depend on the wall clock. Any goroutine may call it.
+func (l *leader) clusterTime() time.Duration {
+	return time.Duration(l.baseTime.Load()) + l.sinceBoot() - l.leases.barrier
 }
 
-// commit passes entries to raft, one at a time.
-func (l *leader) commit() {
+// runCommitter passes entries to raft, one at a time, and returns the results to the loop.
+func (l *leader) runCommitter() {
 	for {
 		select {
 		case data := <-l.commits:
-			l.n.entry <- struct{}{}
-			f := l.log.Apply(data, 5*time.Second)
-			o := outcome{err: f.Error()}
+			l.n.commitSlot <- struct{}{}
+			f := l.raft.Apply(data, 5*time.Second)
+			o := commitResult{err: f.Error()}
 			if o.err == nil {
 				switch r := f.Response().(type) {
 				case []fsm.Result:
@@ -203,7 +203,7 @@ func (l *leader) commit() {
 					o.err = r
 				}
 			}
-			<-l.n.entry
+			<-l.n.commitSlot
 			l.committed <- o
 		case <-l.ctx.Done():
 			return
@@ -226,35 +226,35 @@ func (l *leader) run() {
 			return
 		case p := <-l.proposals:
 			l.propose(p)
-		case m := <-l.news:
-			l.onNews(m)
+		case m := <-l.sessionEvents:
+			l.onSessionEvent(m)
 		case p := <-l.probes:
-			l.onProbe(p)
-		case err := <-l.proved:
-			l.onProved(err)
+			l.onProbeResult(p)
+		case err := <-l.verified:
+			l.onLeadershipVerified(err)
 		case o := <-l.committed:
 			l.onCommitted(o)
 		case <-l.n.cfg.Gossip.Changed():
-			l.lookAgain()
+			l.recheckNodes()
 		case <-tick.C:
 			l.onTick()
 		}
-		l.drain()
-		l.prove()
+		l.drainQueues()
+		l.verifyForRenewals()
 		if l.inFlight == nil {
 			l.proposeNext()
 		}
 	}
 }
 
-// drain reads everything else that has already arrived, so that it goes into the same entry.
-func (l *leader) drain() {
+// drainQueues reads everything else that has already arrived, so that it goes into the same entry.
+func (l *leader) drainQueues() {
 	for len(l.waiting) < maxBatch {
 		select {
 		case p := <-l.proposals:
 			l.propose(p)
-		case m := <-l.news:
-			l.onNews(m)
+		case m := <-l.sessionEvents:
+			l.onSessionEvent(m)
 		default:
 			return
 		}
@@ -266,7 +266,7 @@ func (l *leader) drain() {
 func (l *leader) propose(p *proposal) {
 	if level := l.n.level(); level < fsm.MaxLevel {
 		if err := p.cmd.Lower(level); err != nil {
-			l.answerOne(p, err)
+			l.failProposal(p, err)
 			return
 		}
 	}
@@ -274,37 +274,37 @@ func (l *leader) propose(p *proposal) {
 	l.waiting = append(l.waiting, p)
 }
 
-func (l *leader) answerOne(p *proposal, err error) {
-	if p.then != nil {
-		p.then(fsm.Result{}, err)
+func (l *leader) failProposal(p *proposal, err error) {
+	if p.onResult != nil {
+		p.onResult(fsm.Result{}, err)
 	}
 }
 
-// lookAgain has the nodes judged before the next entry.
-func (l *leader) lookAgain() { l.idle, l.judged = false, nil }
+// recheckNodes makes the leader check the liveness of all nodes before the next entry.
+func (l *leader) recheckNodes() { l.idle, l.judged = false, nil }
 
 func (l *leader) onTick() {
-	l.lookAgain()
-	l.probe()
+	l.recheckNodes()
+	l.probeSessionlessNodes()
 	if time.Since(l.pinged) < l.n.times.Ping {
 		return
 	}
 	l.pinged = time.Now()
-	l.renewKeys()
+	l.provideKeysIfChanged()
 	l.announceServers()
 	for _, c := range l.contacts {
 		if c.session != nil {
-			c.session.put(func(o *outbox) { o.ping = 1 })
+			c.session.updateOutbox(func(o *outbox) { o.ping = 1 })
 		}
 	}
 }
 
-// proposeNext passes the next entry to raft: the waiting commands, or else what the leader
-// itself finds due.
+// proposeNext passes the next entry to raft. It contains the waiting commands and the commands that the
+// leader itself finds due.
 func (l *leader) proposeNext() {
 	if !l.idle {
 		l.idle = true
-		for _, cmd := range l.due() {
+		for _, cmd := range l.dueCommands() {
 			if cmd.Type == fsm.TypeNodeLost || cmd.Type == fsm.TypeNodeFenced {
 				l.proposeLoss(cmd)
 			} else {
@@ -312,36 +312,36 @@ func (l *leader) proposeNext() {
 			}
 		}
 	}
-	l.refuse()
+	l.rejectWaitingIfHalted()
 	for len(l.waiting) > 0 {
-		data, err := l.pack()
+		data, err := l.packEntry()
 		if err == nil {
 			l.commits <- data
 			return
 		}
-		l.answer(outcome{err: err})
+		l.answerInFlight(commitResult{err: err})
 	}
 }
 
-// pack encodes the next entry and moves its commands from waiting to inFlight. If it returns an
-// error, that concerns a single command, which is alone in inFlight; no other command suffers
-// from it.
-func (l *leader) pack() ([]byte, error) {
+// packEntry encodes the next entry and moves its commands from waiting to inFlight. An error always
+// concerns a single command, which is then alone in inFlight, so no other command fails because of it.
+func (l *leader) packEntry() ([]byte, error) {
 	take, inputs := 0, 0
 	for take < len(l.waiting) && (take == 0 || inputs+l.waiting[take].size <= maxBatch) {
 		inputs += l.waiting[take].size
-		if take++; l.waiting[take-1].cmd.Tree != nil || l.waiting[take-1].cmd.Batch != nil {
+		take++
+		if l.waiting[take-1].cmd.Tree != nil || l.waiting[take-1].cmd.Batch != nil {
 			break // a tree may be large, so nothing follows it in this entry
 		}
 	}
 	for {
-		entry := fsm.Entry{Time: l.now(), Wall: time.Now().UnixMilli()}
+		entry := fsm.Entry{Time: l.clusterTime(), Wall: time.Now().UnixMilli()}
 		for _, p := range l.waiting[:take] {
 			entry.Commands = append(entry.Commands, p.cmd)
 		}
 		data, err := entry.Encode()
-		if err == nil && len(data) > maxEntry {
-			err = fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(data), maxEntry)
+		if err == nil && len(data) > maxEntryBytes {
+			err = fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(data), maxEntryBytes)
 		}
 		if err == nil || take == 1 {
 			l.inFlight, l.waiting = l.waiting[:take:take], l.waiting[take:]
@@ -352,37 +352,37 @@ func (l *leader) pack() ([]byte, error) {
 }
 
 // onCommitted sends the orders that follow from an entry and answers its proposals.
-func (l *leader) onCommitted(o outcome) {
+func (l *leader) onCommitted(o commitResult) {
 	if o.err != nil {
-		o.err = classify(o.err)
+		o.err = classifyRaftError(o.err)
 	}
 	if o.err == nil {
 		l.idle = false
-		l.distribute() // first: a restart waits for its order, but nothing waits for an acknowledgement
+		l.sendChangedOrders() // first: a restart waits for its order, but nothing waits for an acknowledgement
 		l.logFailures(o.results)
 	}
-	l.answer(o)
+	l.answerInFlight(o)
 	runtime.Gosched() // the sessions send before this loop looks for more work
 }
 
-func (l *leader) answer(o outcome) {
+func (l *leader) answerInFlight(o commitResult) {
 	inFlight := l.inFlight
 	l.inFlight = nil
 	for i, p := range inFlight {
 		var r fsm.Result
 		if o.err == nil && i < len(o.results) {
 			r = o.results[i]
-			l.n.countCommit(p, &r)
+			l.n.recordCommitMetrics(p, &r)
 		}
-		if p.then != nil {
-			p.then(r, o.err)
+		if p.onResult != nil {
+			p.onResult(r, o.err)
 		}
 	}
 }
 
-// classify separates errors of commands that were certainly not carried out from those that may
-// have been. Raft's errors after the loss of leadership are ambiguous (raft#561).
-func classify(err error) error {
+// classifyRaftError returns ErrNotLeader if the command was certainly not carried out, and ErrUncertain
+// if it may have been. Raft's errors after the loss of leadership are ambiguous (raft#561).
+func classifyRaftError(err error) error {
 	switch {
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress), errors.Is(err, raft.ErrEnqueueTimeout):
 		return fmt.Errorf("%w (%v)", ErrNotLeader, err)
@@ -390,16 +390,16 @@ func classify(err error) error {
 	return fmt.Errorf("%w (%w)", ErrUncertain, err)
 }
 
-// answerRest answers everything that is left when the term ends.
-func (l *leader) answerRest() {
+// answerRemaining answers all proposals that are left when the term ends.
+func (l *leader) answerRemaining() {
 	select {
 	case o := <-l.committed:
 		if o.err != nil {
-			o.err = classify(o.err)
+			o.err = classifyRaftError(o.err)
 		}
-		l.answer(o)
+		l.answerInFlight(o)
 	default:
-		l.answer(outcome{err: ErrUncertain})
+		l.answerInFlight(commitResult{err: ErrUncertain})
 	}
 	for {
 		select {
@@ -411,6 +411,6 @@ func (l *leader) answerRest() {
 		break
 	}
 	for _, p := range l.waiting {
-		l.answerOne(p, ErrNotLeader)
+		l.failProposal(p, ErrNotLeader)
 	}
 }

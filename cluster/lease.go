@@ -26,7 +26,7 @@ import (
 // (A2) The keeper gets to run, and its kill takes effect, within K of the deadline. (A3) A
 // majority of the voters keeps its votes on disk. (A4) A data dir is used on one machine at a
 // time. Nothing is assumed about delays, losses, repetition and order of messages, about the
-// scheduling of agents, or about what gossip believes.
+// scheduling of agents, or about what gossip reports.
 //
 // Claim: while a process of run e of an exclusive child exists, no later run of that child
 // starts. A run starts only by an order, and the order exists only after the log says that run
@@ -46,22 +46,21 @@ import (
 // proposal until the log has decided, L answers no renewal of that node (proposeLoss), and
 // after that only those of its next session, whose orders do not contain e.
 //
-// If another leader answered it, in term T' < T, that leader first verified (confirm) that a
-// majority of its voters had answered, in T', requests sent after it received the renewal at r'
-// >= t0. One of these voters also voted for L, or for a leader between the two whose entries L
-// has. It did so after that answer, since a voter in term T answers no request of T'. So t0 <=
-// r' < the barrier of L, and L waited W from its barrier. (Any two majorities of successive
-// configurations share a voter, since raft changes one server at a time.) A leader of a term
-// above T cannot have answered before L lost its own term; the entry of L, if it is in the log
-// at all, was proposed before that.
+// If another leader answered it, in term T' < T, that leader first verified (confirmLeadership) that a
+// majority of its voters had answered, in T', requests sent after it received the renewal at r' >= t0.
+// One of these voters also voted for L, or for a leader between the two whose entries L has. It cast
+// that vote after its answer, since a voter in term T answers no request of T'. So t0 <= r' < the
+// barrier of L, and L waited W from its barrier. (Any two majorities of successive configurations share
+// a voter, since raft changes one server at a time.) A leader of a term above T cannot have answered
+// before L lost its own term; the entry of L, if it is in the log at all, was proposed before that.
 //
 // In both cases p >= t0 + W on L's clock, with W = (F+K)(1+rho)+Slack. So at least F+K have
 // passed on the node's clock since t0 (A1). The keeper killed e at t0+F, and e was dead by
 // t0+F+K (A2). What follows e starts after p.
 //
-// A restored snapshot or a forced recovery takes back decisions, so the log no longer knows
-// which runs were started in the discarded time. Both therefore set a quarantine: for W no
-// lease is renewed, all exclusive runs end, and none starts, not even where a lease still holds.
+// A restored snapshot or a forced recovery discards decisions, so the log no longer shows which runs
+// were started in the discarded time. Both therefore set a quarantine: for W no lease is renewed, all
+// exclusive runs end, and none starts, not even where a lease still holds.
 //
 // Limits: If a whole machine is frozen (agent, keeper and child together) for longer than its
 // lease, A2 is broken. Until the keeper's timer fires when the machine continues, in practice
@@ -78,23 +77,23 @@ import (
 
 // leases is what a leader must know about leases. The loop owns it.
 type leases struct {
-	// asked are renewals that wait for the next verification, proving those that wait for the
-	// one in progress.
-	asked, proving []renewal
-	// last is when the node's newest answered renewal was received. For a node without an entry
-	// the barrier counts: a former leader may have answered one.
-	last map[string]time.Duration
-	// ending are nodes for which an entry in progress ends all exclusive runs.
+	// queued are the renewals that wait for the next verification of the leadership. verifying are the
+	// renewals that wait for the verification in progress.
+	queued, verifying []renewal
+	// lastRenewed is when the newest answered renewal of each node was received. For a node that is not
+	// in the map, barrier is used instead, because a previous leader may have answered a renewal.
+	lastRenewed map[string]time.Duration
+	// ending holds the nodes whose exclusive runs will all be ended by an entry that is being committed.
 	ending map[string]bool
 	// barrier is when this leader had caught up with the log.
 	barrier time.Duration
-	// since is when a node that is alive was first seen with exclusive children, or opened its
-	// session with them. From then on it is expected to renew.
-	since map[string]time.Duration
+	// expectedSince is when a live node was first seen with exclusive children, or opened its session
+	// with them. From then on the node is expected to renew its lease.
+	expectedSince map[string]time.Duration
 }
 
-// renewal is a node's request to extend its lease, received at a moment of our clock. sent is
-// the node's own clock, which the answer repeats.
+// renewal is a node's request to extend its lease. at is when it was received, on the leader's clock.
+// sent is when it was sent, on the node's clock; the answer repeats that value.
 type renewal struct {
 	s    *session
 	node string
@@ -102,97 +101,100 @@ type renewal struct {
 	at   time.Duration
 }
 
-// until is the time of our clock up to which the exclusive children of a node may run.
-func (ls *leases) until(node string, w time.Duration) time.Duration {
-	return max(ls.barrier, ls.last[node]) + w
+// expiresAt returns the time, on the leader's clock, up to which the exclusive children of a node may
+// run.
+func (ls *leases) expiresAt(node string, w time.Duration) time.Duration {
+	return max(ls.barrier, ls.lastRenewed[node]) + w
 }
 
-// hello gives a node that opens a new session time to renew, but only if it has renewed since
-// the last time. A node that reconnects again and again without renewing must not keep its
+// onNewSession gives a node that opens a new session more time to renew, but only if it has renewed
+// since it last got more time. A node that reconnects again and again without renewing must not keep its
 // exclusive children from running elsewhere.
-func (ls *leases) hello(node string) {
-	if ls.last[node] >= ls.since[node] {
-		delete(ls.since, node)
+func (ls *leases) onNewSession(node string) {
+	if ls.lastRenewed[node] >= ls.expectedSince[node] {
+		delete(ls.expectedSince, node)
 	}
 }
 
-// ask queues a renewal. It replaces an older one of the same node.
-func (l *leader) ask(m sessionNews) {
-	r := renewal{s: m.s, node: m.s.hello.Node.ID, sent: m.up.Renew, at: l.clock()}
-	for i := range l.leases.asked {
-		if l.leases.asked[i].node == r.node {
-			l.leases.asked[i] = r
+// queueRenewal queues a renewal. It replaces an older renewal of the same node.
+func (l *leader) queueRenewal(m sessionEvent) {
+	r := renewal{s: m.s, node: m.s.hello.Node.ID, sent: m.up.Renew, at: l.sinceBoot()}
+	for i := range l.leases.queued {
+		if l.leases.queued[i].node == r.node {
+			l.leases.queued[i] = r
 			return
 		}
 	}
-	l.leases.asked = append(l.leases.asked, r)
+	l.leases.queued = append(l.leases.queued, r)
 }
 
-// prove starts to verify that this node still leads, once for all renewals that wait. The
-// verification must begin after they were received.
-func (l *leader) prove() {
+// verifyForRenewals starts one verification that this node still leads, for all queued renewals. The
+// verification must begin after the renewals were received.
+func (l *leader) verifyForRenewals() {
 	ls := &l.leases
-	if ls.proving != nil || len(ls.asked) == 0 {
+	if ls.verifying != nil || len(ls.queued) == 0 {
 		return
 	}
-	ls.proving, ls.asked = ls.asked, nil
+	ls.verifying, ls.queued = ls.queued, nil
 	l.n.wg.Go(func() {
-		err := l.n.confirm(l.ctx, l)
+		err := l.n.confirmLeadership(l.ctx, l)
 		select {
-		case l.proved <- err:
+		case l.verified <- err:
 		case <-l.ctx.Done():
 		}
 	})
 }
 
-// onProved answers the renewals that a verification was for. If it failed, none is answered:
-// this leadership is about to end, or the majority cannot be reached.
-func (l *leader) onProved(err error) {
-	proving := l.leases.proving
-	l.leases.proving = nil
+// onLeadershipVerified answers the renewals that waited for the verification. If it failed, none is
+// answered: this leadership is about to end, or the majority cannot be reached.
+func (l *leader) onLeadershipVerified(err error) {
+	proving := l.leases.verifying
+	l.leases.verifying = nil
 	if err != nil {
 		return
 	}
 	l.n.rep.m.View(func(v fsm.View) {
 		for _, r := range proving {
-			l.grant(v, r)
+			l.grantRenewal(v, r)
 		}
 	})
 }
 
-// grant answers one renewal, unless the node may have lost its exclusive children. What a node
+// grantRenewal answers one renewal, unless the node may have lost its exclusive children. What a node
 // may run follows from its last NodeUp, not from anything before that.
-func (l *leader) grant(v fsm.View, r renewal) {
+func (l *leader) grantRenewal(v fsm.View, r renewal) {
 	c, ls := l.contacts[r.node], &l.leases
 	node, err := v.Node(r.node)
 	switch {
 	case c == nil, c.session != r.s, !c.admitted, ls.ending[r.node]:
 		return
-	case err != nil || node.State != fsm.NodeAlive || node.Fenced, l.quarantined(v):
+	case err != nil || node.State != fsm.NodeAlive || node.Fenced, l.inQuarantine(v):
 		return
 	}
-	ls.last[r.node] = max(ls.last[r.node], r.at) // before the answer is given
-	r.s.put(func(o *outbox) { o.grant = max(o.grant, r.sent) })
+	ls.lastRenewed[r.node] = max(ls.lastRenewed[r.node], r.at) // before the answer is given
+	r.s.updateOutbox(func(o *outbox) { o.grant = max(o.grant, r.sent) })
 }
 
-// leased tells which nodes may still run exclusive children, and which of those that are alive
-// have not renewed for so long that they must lose them.
-func (l *leader) leased(v fsm.View) map[string]decide.Seen {
-	ls, now, w := &l.leases, l.clock(), l.n.times.W()
+// observeLeases returns a Seen for each node with two fields set. Leased says that the node may still
+// run exclusive children. Overdue says that a live node has not renewed for so long that it must lose
+// them.
+func (l *leader) observeLeases(v fsm.View) map[string]decide.Seen {
+	ls, now, w := &l.leases, l.sinceBoot(), l.n.times.W()
 	seen, leased := l.sights, v.AllLeased()
-	if clear(seen); seen == nil {
+	clear(seen)
+	if seen == nil {
 		seen = make(map[string]decide.Seen)
 	}
 	for _, n := range v.Roster().All() {
-		s := decide.Seen{Leased: now < ls.until(n.ID, w)}
+		s := decide.Seen{Leased: now < ls.expiresAt(n.ID, w)}
 		if n.State != fsm.NodeAlive || !leased[n.ID] {
-			delete(ls.since, n.ID)
+			delete(ls.expectedSince, n.ID)
 			seen[n.ID] = s
 			continue
 		}
-		since, known := ls.since[n.ID]
+		since, known := ls.expectedSince[n.ID]
 		if !known {
-			since, ls.since[n.ID] = now, now
+			since, ls.expectedSince[n.ID] = now, now
 		}
 		s.Overdue = !s.Leased && now >= since+w
 		seen[n.ID] = s
@@ -200,8 +202,8 @@ func (l *leader) leased(v fsm.View) map[string]decide.Seen {
 	return seen
 }
 
-// endsExclusive is true if a command ends all exclusive runs of its node.
-func endsExclusive(c fsm.Command) bool {
+// endsExclusiveRuns reports whether a command ends all exclusive runs of its node.
+func endsExclusiveRuns(c fsm.Command) bool {
 	return c.Type == fsm.TypeNodeFenced || c.Type == fsm.TypeNodeLost && !c.Node.Leased
 }
 
@@ -210,11 +212,11 @@ func endsExclusive(c fsm.Command) bool {
 // take over its children.
 func (l *leader) proposeLoss(cmd fsm.Command) {
 	id := cmd.Node.ID
-	stopped := cmd.Type == fsm.TypeNodeLost && l.stopped(id)
-	if endsExclusive(cmd) {
+	stopped := cmd.Type == fsm.TypeNodeLost && l.announcedStop(id)
+	if endsExclusiveRuns(cmd) {
 		l.leases.ending[id] = true
 	}
-	l.propose(&proposal{cmd: cmd, then: func(r fsm.Result, err error) {
+	l.propose(&proposal{cmd: cmd, onResult: func(r fsm.Result, err error) {
 		// After ErrUncertain this leadership is over, and the mark may stay. The exception is a
 		// restore, which the leader survives; the quarantine covers whatever became of the
 		// entry.
@@ -222,8 +224,8 @@ func (l *leader) proposeLoss(cmd fsm.Command) {
 			delete(l.leases.ending, id)
 		}
 		if err == nil && r.Err == nil {
-			l.logLoss(cmd, stopped)
+			l.logNodeLost(cmd, stopped)
 		}
-		l.endSession(id, err)
+		l.closeSessionAfterLoss(id, err)
 	}})
 }

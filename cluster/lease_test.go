@@ -42,7 +42,7 @@ func TestGrantEchoesTheRenewal(t *testing.T) {
 				t.Errorf("a renewal of %d was answered by %+v", at, d)
 			}
 		}
-		if got := n.leading.Load().leases.last["n2"]; got == 0 || got > time.Since(l.began) {
+		if got := n.leading.Load().leases.lastRenewed["n2"]; got == 0 || got > time.Since(l.began) {
 			t.Errorf("the last one was received at %v", got)
 		}
 	})
@@ -98,14 +98,14 @@ func TestGrantIsRefused(t *testing.T) {
 	} {
 		l := &leader{
 			n: &Node{cfg: Config{Clock: func() time.Duration { return time.Minute }}}, contacts: map[string]*contact{},
-			leases: leases{last: map[string]time.Duration{}, ending: map[string]bool{}},
+			leases: leases{lastRenewed: map[string]time.Duration{}, ending: map[string]bool{}},
 		}
 		c := &contact{session: s, admitted: true}
 		l.contacts["n1"] = c
 		spoil(l, c)
-		st.M.View(func(v fsm.View) { l.grant(v, renewal{s: s, node: "n1", sent: 5, at: time.Second}) })
-		if out := s.take(); out.grant == 5 != (name == "") || l.leases.last["n1"] == time.Second != (name == "") {
-			t.Errorf("%q: granted %d, last %v", name, out.grant, l.leases.last)
+		st.M.View(func(v fsm.View) { l.grantRenewal(v, renewal{s: s, node: "n1", sent: 5, at: time.Second}) })
+		if out := s.takeOutbox(); out.grant == 5 != (name == "") || l.leases.lastRenewed["n1"] == time.Second != (name == "") {
+			t.Errorf("%q: granted %d, last %v", name, out.grant, l.leases.lastRenewed)
 		}
 	}
 }
@@ -128,9 +128,9 @@ func TestRegressionEndingForEver(t *testing.T) {
 		}
 		err := tt.err
 		if err != nil {
-			err = classify(err)
+			err = classifyRaftError(err)
 		}
-		l.waiting[0].then(fsm.Result{}, err)
+		l.waiting[0].onResult(fsm.Result{}, err)
 		if got := l.leases.ending["n1"]; got != tt.want {
 			t.Errorf("%v: marked %v", tt.err, got)
 		}
@@ -140,11 +140,11 @@ func TestRegressionEndingForEver(t *testing.T) {
 // TestLeaseCounts: for a node that this leader has not answered, the lease counts from the
 // barrier: until then a former leader may have answered it.
 func TestLeaseCounts(t *testing.T) {
-	ls := leases{barrier: 10 * time.Second, last: map[string]time.Duration{"n1": 12 * time.Second}}
-	if got := ls.until("n1", time.Second); got != 13*time.Second {
+	ls := leases{barrier: 10 * time.Second, lastRenewed: map[string]time.Duration{"n1": 12 * time.Second}}
+	if got := ls.expiresAt("n1", time.Second); got != 13*time.Second {
 		t.Errorf("n1 until %v", got)
 	}
-	if got := ls.until("n2", time.Second); got != 11*time.Second {
+	if got := ls.expiresAt("n2", time.Second); got != 11*time.Second {
 		t.Errorf("n2 until %v", got)
 	}
 }
@@ -163,13 +163,13 @@ func TestOverdue(t *testing.T) {
 	st.Node("n1", nil)
 	l := &leader{
 		n:      &Node{cfg: Config{Clock: func() time.Duration { return now }}, times: decide.TimesOf(gossip.LAN)},
-		leases: leases{since: map[string]time.Duration{}, last: map[string]time.Duration{}},
+		leases: leases{expectedSince: map[string]time.Duration{}, lastRenewed: map[string]time.Duration{}},
 	}
 	w := l.n.times.W()
 	look := func(wantLeased, wantOverdue bool) {
 		t.Helper()
 		st.M.View(func(v fsm.View) {
-			if s := l.leased(v)["n1"]; s.Leased != wantLeased || s.Overdue != wantOverdue {
+			if s := l.observeLeases(v)["n1"]; s.Leased != wantLeased || s.Overdue != wantOverdue {
 				t.Errorf("leased %v, overdue %v", s.Leased, s.Overdue)
 			}
 		})
@@ -184,10 +184,10 @@ func TestOverdue(t *testing.T) {
 	look(false, false)
 	now++
 	look(false, true)
-	l.leases.hello("n1") // it comes, and does not renew
+	l.leases.onNewSession("n1") // it comes, and does not renew
 	look(false, true)
-	l.leases.last["n1"] = now
-	l.leases.hello("n1")
+	l.leases.lastRenewed["n1"] = now
+	l.leases.onNewSession("n1")
 	look(true, false)
 	now += w - 1
 	look(true, false)

@@ -10,23 +10,24 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// leaveWait is how long a node that leaves waits for another one to take over its vote.
-const leaveWait = 8 * time.Second
+// voteHandoverTimeout is how long a node that leaves waits for another one to take over its vote.
+const voteHandoverTimeout = 8 * time.Second
 
-// Leave removes a node from the cluster for good: another one takes over its vote, then its
-// children move. Leader only. The node itself must stop after that.
+// Leave removes a node from the cluster permanently: another node takes over its vote, then its children
+// move. key is the node's name or id. Leader only. The removed node must stop afterwards.
 //
-// If the leader is to leave, it first hands over its leadership, and the error is ErrNotLeader:
-// send the request to the next one. Whoever crashes meanwhile, the vote is with the one or the
-// other, and the request can be repeated.
+// If the node that leaves is the leader, it first transfers its leadership and returns ErrNotLeader:
+// send the request to the next leader. If any node crashes meanwhile, either the old or the new voter
+// has the vote, and the request can be repeated.
 func (n *Node) Leave(ctx context.Context, key, request string) error {
 	l := n.leading.Load()
 	if l == nil {
-		return n.notLeader()
+		return n.notLeaderError()
 	}
-	node, err := n.lookUp(key)
+	node, err := n.findNode(key)
 	if err != nil {
 		return err
 	}
@@ -58,41 +59,38 @@ func (l *leader) releaseVote(ctx context.Context, node *fsm.Node) error {
 	if !l.n.isVoter(node.ID) {
 		return nil
 	}
-	if err := l.canSucceed(node); err != nil {
+	if err := l.checkVoteReplaceable(node); err != nil {
 		return err
 	}
 	l.leaving.Store(node.ID, nil)
 	defer l.leaving.Delete(node.ID)
-	ctx, cancel := context.WithTimeout(ctx, leaveWait)
+	ctx, cancel := context.WithTimeout(ctx, voteHandoverTimeout)
 	defer cancel()
 	self := node.ID == l.n.cfg.Self.ID
-	released := l.n.await(ctx, func() bool {
-		select {
-		case l.hurry <- struct{}{}:
-		default:
-		}
+	released := l.n.pollUntil(ctx, func() bool {
+		wait.Wake(l.hurry)
 		if l.ctx.Err() != nil || !l.n.isVoter(node.ID) {
 			return true
 		}
-		_, ok := l.n.successor("")
+		_, ok := l.n.chooseSuccessor("")
 		return self && ok
 	})
 	switch {
 	case !released:
 		return fmt.Errorf("cannot let %s leave: its vote is needed until another node has taken it over; see which nodes are down: selfware-node nodes", node.Name)
 	case l.ctx.Err() != nil:
-		return l.n.notLeader()
+		return l.n.notLeaderError()
 	case self:
-		if err := l.n.transfer(ctx, ""); err != nil {
+		if err := l.n.transferLeadership(ctx, ""); err != nil {
 			return fmt.Errorf("cannot let %s leave: it leads, and cannot hand that over: %w", node.Name, err)
 		}
-		return l.n.notLeader()
+		return l.n.notLeaderError()
 	}
 	return nil
 }
 
-// canSucceed returns an error if a node has the only vote and no other node can take it over.
-func (l *leader) canSucceed(node *fsm.Node) error {
+// checkVoteReplaceable returns an error if a node has the only vote and no other node can take it over.
+func (l *leader) checkVoteReplaceable(node *fsm.Node) error {
 	if len(l.n.voters()) > 1 {
 		return nil
 	}

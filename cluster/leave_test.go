@@ -148,7 +148,7 @@ func TestLeaveWhileAnotherNodeIsDown(t *testing.T) {
 				l.until("n3 keeps a copy", func() bool {
 					return nodes[0].servers() == stays+", n3 copies" && l.nodes["n3"].raft.AppliedIndex() == nodes[0].raft.AppliedIndex()
 				})
-				if l.nodes["n3"].votes() {
+				if l.nodes["n3"].selfIsVoter() {
 					t.Error("n3 believes that it votes")
 				}
 			})

@@ -15,21 +15,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// A cluster may run two versions during an upgrade. The replicated state has a level
-// (fsm.MaxLevel is the newest that this build knows). The leader raises it once every node
-// knows a higher one. After that no node can go back to an older build, so the leader first
-// waits for raiseAfter, in case somebody wants to, or until it is told to finish the upgrade.
+// A cluster may run two versions during an upgrade. The replicated state has a level (fsm.MaxLevel is
+// the newest that this build supports). The leader raises the level once every node supports a higher
+// one. After that no node can go back to an older build. So the leader first waits for raiseAfter, which
+// leaves time to roll back, or until FinishUpgrade is called.
 
-// raiseAfter is how long all nodes must have known a higher level before the leader raises it
-// by itself.
+// raiseAfter is how long all nodes must have supported a higher level before the leader raises the level
+// automatically.
 const raiseAfter = time.Hour
 
-// Upgrade describes the way to the next level.
+// Upgrade describes the progress towards the next level.
 type Upgrade struct {
-	Level int // the present level
+	Level int // the current level
 	Next  int // the next level; the same as Level if no newer one is known
-	// Blocked lists the nodes that do not know Next yet, or are away. Held lists those that
-	// were upgraded with the wish to wait (Config.Hold).
+	// Blocked lists the nodes that do not support Next yet, or are away. Held lists the nodes that were
+	// upgraded with a hold (Config.Hold).
 	Blocked, Held []Blocker
 	// Ready: no node prevents the next level. In is the time until it is raised automatically.
 	Ready bool
@@ -41,42 +41,42 @@ type Blocker struct{ ID, Name, Why string }
 
 func (b Blocker) String() string { return b.Name + " " + b.Why }
 
-// Upgrade returns the way to the next level; false if this node does not lead.
+// Upgrade returns the progress towards the next level, or false if this node does not lead.
 func (n *Node) Upgrade() (Upgrade, bool) {
 	l := n.leading.Load()
 	if l == nil {
 		return Upgrade{}, false
 	}
-	return l.upgrade(time.Now()), true
+	return l.upgradeStatus(time.Now()), true
 }
 
-// FinishUpgrade raises the level at once, if all nodes know a higher one. Leader only.
+// FinishUpgrade raises the level at once, if all nodes support a higher one. Leader only.
 func (n *Node) FinishUpgrade(ctx context.Context, request string) (level int, err error) {
 	l := n.leading.Load()
 	if l == nil {
-		return 0, n.notLeader()
+		return 0, n.notLeaderError()
 	}
-	u := l.upgrade(time.Now())
+	u := l.upgradeStatus(time.Now())
 	switch {
 	case u.Next == u.Level:
 		return u.Level, nil
 	case len(u.Blocked) > 0:
-		return u.Level, fmt.Errorf("%w: the cluster stays at level %d: %s", tree.ErrRefused, u.Level, listed(u.Blocked))
+		return u.Level, fmt.Errorf("%w: the cluster stays at level %d: %s", tree.ErrRefused, u.Level, formatBlockers(u.Blocked))
 	}
-	cmd := raise(u.Next, request)
+	cmd := raiseLevelCommand(u.Next, request)
 	cmd.By = callerOf(ctx)
 	_, err = n.Submit(ctx, cmd)
 	return u.Next, err
 }
 
-func raise(level int, request string) fsm.Command {
+func raiseLevelCommand(level int, request string) fsm.Command {
 	return fsm.Command{Type: fsm.TypeLevel, Request: request, Scale: &fsm.Scale{Size: level}}
 }
 
 // shownBlockers is how many nodes an error message names.
 const shownBlockers = 5
 
-func listed(blockers []Blocker) string {
+func formatBlockers(blockers []Blocker) string {
 	var all []string
 	for _, b := range blockers[:min(len(blockers), shownBlockers)] {
 		all = append(all, b.String())
@@ -93,29 +93,29 @@ func (n *Node) level() (level int) {
 	return level
 }
 
-// initCluster initializes a new cluster at the newest level, since no older node is in it. In
-// later terms of its first node it changes nothing.
+// initCluster initializes a new cluster at the newest level, since it has no older node. The first node
+// also calls it in later terms, where it changes nothing.
 func (l *leader) initCluster() {
 	isNew := false
 	l.n.rep.m.View(func(v fsm.View) { isNew = v.Level() == 0 && len(v.Nodes()) == 0 })
 	l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: mux.FirstID(l.n.cfg.ClusterID)}}})
-	if level := l.n.cfg.knows(); isNew && level > 0 {
-		l.propose(&proposal{cmd: raise(level, "")})
+	if level := l.n.cfg.maxLevel(); isNew && level > 0 {
+		l.propose(&proposal{cmd: raiseLevelCommand(level, "")})
 	}
 }
 
-// knows is the newest level that this node supports.
-func (c Config) knows() int {
+// maxLevel is the newest level that this node supports.
+func (c Config) maxLevel() int {
 	if c.Level != nil {
 		return *c.Level
 	}
 	return fsm.MaxLevel
 }
 
-// upgrade checks all nodes that may come back: each must have reported that it knows the next
+// upgradeStatus checks every node that may come back: each must have reported that it supports the next
 // level. Any goroutine may call it.
-func (l *leader) upgrade(now time.Time) Upgrade {
-	u := Upgrade{Level: l.n.level(), Next: l.n.cfg.knows()}
+func (l *leader) upgradeStatus(now time.Time) Upgrade {
+	u := Upgrade{Level: l.n.level(), Next: l.n.cfg.maxLevel()}
 	if u.Next <= u.Level {
 		u.Next = u.Level
 		return u
@@ -128,25 +128,26 @@ func (l *leader) upgrade(now time.Time) Upgrade {
 	}
 	ableSince := l.began
 	for _, n := range nodes {
-		switch why, held := l.whyBlocked(n, u); {
+		switch why, held := l.whyBlocksUpgrade(n, u); {
 		case held:
 			u.Held = append(u.Held, Blocker{n.ID, n.Name, why})
 		case why != "":
 			u.Blocked = append(u.Blocked, Blocker{n.ID, n.Name, why})
 		}
-		if v, _ := l.sessionInfo(n.ID); v.ableSince.After(ableSince) {
-			ableSince = v.ableSince
+		if v, _ := l.sessionInfo(n.ID); v.levelSince.After(ableSince) {
+			ableSince = v.levelSince
 		}
 	}
-	if u.Ready = len(u.Blocked)+len(u.Held) == 0; u.Ready {
+	u.Ready = len(u.Blocked)+len(u.Held) == 0
+	if u.Ready {
 		u.In = max(0, ableSince.Add(cmp.Or(l.n.cfg.RaiseAfter, raiseAfter)).Sub(now))
 	}
 	return u
 }
 
-// whyBlocked returns the reason why a node prevents the next level, or an empty string. held:
-// the node could take part, but was upgraded with the wish to wait.
-func (l *leader) whyBlocked(n *fsm.Node, u Upgrade) (why string, held bool) {
+// whyBlocksUpgrade returns the reason why a node prevents the next level, or "". held is true if the
+// node supports the level but was upgraded with a hold.
+func (l *leader) whyBlocksUpgrade(n *fsm.Node, u Upgrade) (why string, held bool) {
 	switch v, here := l.sessionInfo(n.ID); {
 	case !here:
 		return fmt.Sprintf("has no session with the leader (%s), so its version is unknown; start it, or remove it with `%s`", n.State, cmdline.Format("leave", n.Name)), false
@@ -166,49 +167,50 @@ func (l *leader) sessionInfo(id string) (sessionInfo, bool) {
 	return v.(sessionInfo), true
 }
 
-// raiseDue returns the command that raises the level, if it is due.
-func (l *leader) raiseDue(now time.Time) (fsm.Command, bool) {
-	if l.n.level() >= l.n.cfg.knows() {
+// raiseLevelIfDue returns the command that raises the level, and whether that command is due.
+func (l *leader) raiseLevelIfDue(now time.Time) (fsm.Command, bool) {
+	if l.n.level() >= l.n.cfg.maxLevel() {
 		return fsm.Command{}, false
 	}
-	u := l.upgrade(now)
-	return raise(u.Next, ""), u.Ready && u.In == 0
+	u := l.upgradeStatus(now)
+	return raiseLevelCommand(u.Next, ""), u.Ready && u.In == 0
 }
 
-// refuseOld ends the session of a node that does not support the cluster's level.
-func (l *leader) refuseOld(s *session) bool {
+// refuseIfTooOld refuses a node that does not support the cluster's level, and reports whether it was
+// refused.
+func (l *leader) refuseIfTooOld(s *session) bool {
 	level := l.n.level()
 	if s.hello.Level >= level {
 		return false
 	}
-	s.put(func(o *outbox) {
+	s.updateOutbox(func(o *outbox) {
 		o.refused = fmt.Sprintf("it runs %s, which knows level %d at most, and the cluster is at level %d: start it with a newer selfware-node",
 			cmp.Or(s.hello.Node.Version, "an unknown version"), s.hello.Level, level)
 	})
 	return true
 }
 
-// noteLevel records which level a node's build supports, and since when.
-func (c *contact) noteLevel(h link.Hello, before *contact, now time.Time) {
-	c.level, c.hold, c.ableSince = h.Level, h.Hold, now
+// recordLevel records which level a node's build supports, and since when.
+func (c *contact) recordLevel(h link.Hello, before *contact, now time.Time) {
+	c.level, c.hold, c.levelSince = h.Level, h.Hold, now
 	if before != nil && before.level == h.Level {
-		c.ableSince = before.ableSince
+		c.levelSince = before.levelSince
 	}
 }
 
-// allowed returns an error if a command needs a higher level than the cluster has. The error
+// checkCommandLevel returns an error if a command needs a higher level than the cluster has. The error
 // names a node that is too old, if there is one.
-func (l *leader) allowed(cmd fsm.Command) error {
+func (l *leader) checkCommandLevel(cmd fsm.Command) error {
 	if l.n.level() == fsm.MaxLevel {
-		return nil // without a walk over the whole command
+		return nil // skip the walk over the whole command
 	}
 	need := cmd.Needs()
 	if need.Level <= l.n.level() {
 		return nil
 	}
 	why := "finish the upgrade with `selfware-node upgrade --finish`"
-	if u := l.upgrade(time.Now()); len(u.Blocked) > 0 {
-		why = listed(slices.Clone(u.Blocked[:1]))
+	if u := l.upgradeStatus(time.Now()); len(u.Blocked) > 0 {
+		why = formatBlockers(slices.Clone(u.Blocked[:1]))
 	}
 	return fmt.Errorf("%w: %s needs level %d, and the cluster is at level %d: %s", tree.ErrRefused, need.What, need.Level, l.n.level(), why)
 }

@@ -44,7 +44,7 @@ func (l *lab) led(by string) *Node {
 	l.t.Helper()
 	n := l.nodes[by]
 	for range 1000 {
-		if u, ok := n.Upgrade(); ok && !strings.Contains(listed(u.Blocked), "not there") {
+		if u, ok := n.Upgrade(); ok && !strings.Contains(formatBlockers(u.Blocked), "not there") {
 			return n
 		}
 		for id, other := range l.nodes {

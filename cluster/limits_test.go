@@ -41,7 +41,7 @@ func TestBatchIsBounded(t *testing.T) {
 	}
 	var sizes []int
 	for len(l.waiting) > 0 {
-		if _, err := l.pack(); err != nil {
+		if _, err := l.packEntry(); err != nil {
 			t.Fatal(err)
 		}
 		n := 0
@@ -65,8 +65,8 @@ func TestContactsAreBounded(t *testing.T) {
 	defer near.Close()
 	defer far.Close()
 	s := newSession(far, link.NewStream(far), link.Hello{Node: link.Node{ID: "new"}})
-	l.onHello("new", sessionNews{s: s, opened: true})
-	if out := s.take(); !strings.Contains(out.refused, "too many nodes") || len(l.contacts) != maxContacts {
+	l.onHello("new", sessionEvent{s: s, opened: true})
+	if out := s.takeOutbox(); !strings.Contains(out.refused, "too many nodes") || len(l.contacts) != maxContacts {
 		t.Errorf("refused with %q, %d contacts", out.refused, len(l.contacts))
 	}
 }

@@ -10,27 +10,28 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps the state key off all disks. Each start of a node has an ephemeral key, and while the
-// lock is on, envelopes are for those. They are committed together with a new state key, so no crash
-// of a leader loses it.
+// The lock keeps the state key off all disks. Each start of a node creates an ephemeral key, and while
+// the lock is on, envelopes are encrypted for these keys. The envelopes are committed in the same entry
+// as a new state key, so a crash of the leader cannot lose that key.
 //
-// A node that starts gets an envelope from the leader. If it leads before it has one, any follower that
-// can open the keys sends it one. If none can, the recovery code opens them.
+// A node that starts gets an envelope from the leader. If it becomes the leader before it has an
+// envelope, any follower that can decrypt the keys sends it one. If no follower can, the recovery code
+// is needed.
 
-// ErrLocked: no node that runs can open the keys of the cluster.
+// ErrLocked means that no running node can decrypt the keys of the cluster.
 var ErrLocked = fmt.Errorf("%w: the keys of the cluster are locked; open them with the recovery code: selfware-node unlock", tree.ErrRefused)
 
-// SetLock turns the lock on or off. That takes a new state key and a new CA, since disks have opened the
-// present ones. Leader only.
+// SetLock turns the lock on or off. This creates a new state key and a new CA, because the current ones
+// could be decrypted with keys that are on disk. Leader only.
 func (n *Node) SetLock(ctx context.Context, on bool, by string) error {
-	l, old, err := n.changeableKeys()
+	l, old, err := n.keysToReplace()
 	switch {
 	case err != nil || old.Locked == on:
 		return err
 	case len(old.Recovery) == 0:
 		return fmt.Errorf("%w: nothing could unlock the cluster; take a code first: selfware-node recovery-code", tree.ErrRefused)
 	}
-	next, state, err := n.nextKeys(&old)
+	next, state, err := n.makeNextKeys(&old)
 	if err != nil {
 		return err
 	}
@@ -41,13 +42,13 @@ func (n *Node) SetLock(ctx context.Context, on bool, by string) error {
 	return n.awaitKeys(ctx, l, next.Version)
 }
 
-// Unlock opens the keys with the recovery code, and returns once the state says so. If they are open, it
-// only checks the code. Leader only.
+// Unlock decrypts the keys with the recovery code, and returns once the new envelopes are committed. If
+// the keys are already unlocked, it only checks the code. Leader only.
 func (n *Node) Unlock(ctx context.Context, code string) error {
-	l, k := n.leading.Load(), n.presentKeys()
+	l, k := n.leading.Load(), n.currentKeys()
 	switch {
 	case l == nil:
-		return n.notLeader()
+		return n.notLeaderError()
 	case !k.Locked:
 		return fmt.Errorf("%w: the cluster has no lock; `selfware-node lock` turns it on", tree.ErrRefused)
 	}
@@ -56,12 +57,12 @@ func (n *Node) Unlock(ctx context.Context, code string) error {
 		return fmt.Errorf("%w: %w", tree.ErrRefused, err)
 	}
 	n.stateKeys.Store(k.State, state)
-	_, err = n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{From: k.Version, Envelopes: envelopes(&k, l.nodes(), state, n.log)}})
+	_, err = n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{From: k.Version, Envelopes: makeEnvelopes(&k, l.nodes(), state, n.log)}})
 	return err
 }
 
-// openLocked returns the state key while the lock is on.
-func (n *Node) openLocked(k *fsm.Keys, envelope []byte) (keys.StateKey, error) {
+// openLockedStateKey returns the state key while the lock is on.
+func (n *Node) openLockedStateKey(k *fsm.Keys, envelope []byte) (keys.StateKey, error) {
 	key, err := n.ephemeral.Open(envelope)
 	if err != nil {
 		key, err = keys.OpenRecovery(n.cfg.RecoveryCode, k.Envelope)
@@ -72,8 +73,8 @@ func (n *Node) openLocked(k *fsm.Keys, envelope []byte) (keys.StateKey, error) {
 	return key, nil
 }
 
-// envelopeForLeader returns the state key for a leader that is locked out; nil if it is not, or if this node
-// is as well.
+// envelopeForLeader returns an envelope with the state key for a leader that cannot decrypt the keys. It
+// returns nil if the leader needs none, or if this node cannot decrypt the keys either.
 func (n *Node) envelopeForLeader(id string) []byte {
 	var version uint64
 	var recipient []byte
@@ -86,17 +87,18 @@ func (n *Node) envelopeForLeader(id string) []byte {
 	if recipient == nil {
 		return nil
 	}
-	state, err := n.stateKey(version)
+	state, err := n.openStateKey(version)
 	if err != nil {
 		return nil
 	}
-	envelope, _ := state.EnvelopeFor(recipient) // none, if that is no key
+	envelope, _ := state.EnvelopeFor(recipient) // nil if recipient is not a valid key
 	return envelope
 }
 
-// onEnvelope takes the state key from a follower, whose replica may be behind and have an earlier one.
+// onEnvelope accepts the state key from a follower. It checks the key first, because the follower's
+// replica may be behind and have an earlier key.
 func (l *leader) onEnvelope(envelope []byte) {
-	k := l.n.presentKeys()
+	k := l.n.currentKeys()
 	if !k.Locked || l.n.ephemeral == nil {
 		return
 	}
@@ -106,11 +108,11 @@ func (l *leader) onEnvelope(envelope []byte) {
 	}
 	if err == nil {
 		l.n.stateKeys.Store(k.State, state)
-		l.provideAll()
+		l.provideKeysToAll()
 	}
 }
 
-// logKeyError says why a node does not get keys or secrets. That they are locked is said once in a term.
+// logKeyError logs why a node does not get keys or secrets. ErrLocked is logged only once per term.
 func (l *leader) logKeyError(what, node string, err error) {
 	if !errors.Is(err, ErrLocked) {
 		l.n.log.Error(what, "node", node, "why", err)

@@ -47,7 +47,7 @@ func (l *lab) whoLeads() (leader *Node) {
 func (l *lab) allOpen() {
 	l.t.Helper()
 	for _, id := range threeIDs {
-		l.until(id+" opens the keys", func() bool { _, err := l.nodes[id].stateKey(l.whoLeads().presentKeys().State); return err == nil })
+		l.until(id+" opens the keys", func() bool { _, err := l.nodes[id].openStateKey(l.whoLeads().currentKeys().State); return err == nil })
 	}
 	open, err := l.whoLeads().leading.Load().openSecrets(&session{hello: link.Hello{Key: []byte("proved")}}, []string{"shop/db"})
 	if err != nil || string(open[0].Value) != "value" {
@@ -67,7 +67,7 @@ func TestLockKeepsKeysOffTheDisks(t *testing.T) {
 	inLab(t, func(l *lab) {
 		code, ctx := l.locked(), l.t.Context()
 		for id, n := range l.nodes {
-			self, _ := enteredIn(l.whoLeads().rep.m, id)
+			self, _ := nodeRecord(l.whoLeads().rep.m, id)
 			if _, err := n.cfg.Keys.Own().Open(self.Envelope); err == nil || len(self.Envelope) == 0 {
 				t.Errorf("the disk of %s opens its envelope, or it has none", id)
 			}
@@ -84,7 +84,7 @@ func TestLockKeepsKeysOffTheDisks(t *testing.T) {
 				t.Errorf("%q: %v", wrong, err)
 			}
 		}
-		if err := errors.Join(n.Unlock(ctx, code), n.Rotate(ctx, "ann")); err != nil || !n.presentKeys().Locked {
+		if err := errors.Join(n.Unlock(ctx, code), n.Rotate(ctx, "ann")); err != nil || !n.currentKeys().Locked {
 			t.Fatalf("%v, or rotate has turned the lock off", err)
 		}
 		l.allOpen()
@@ -120,7 +120,7 @@ func TestFollowerUnlocksTheLeader(t *testing.T) {
 		l.ends["n3"]()
 		l.reboot("n1", "n2")
 		l.later(10 * time.Second)
-		if _, err := l.whoLeads().stateKey(1); !errors.Is(err, ErrLocked) {
+		if _, err := l.whoLeads().openStateKey(1); !errors.Is(err, ErrLocked) {
 			t.Fatal(err)
 		}
 		with := l.config

@@ -8,17 +8,19 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// CommitTimes has how long commands took from the leader's loop to their commit, while this node led.
+// CommitTimes returns a histogram of the time from a command's arrival in the leader's loop to its
+// commit, for the terms in which this node led.
 func (n *Node) CommitTimes() *metrics.Histogram { return &n.commitTimes }
 
-// stateLimits are the limits of the state, by the message with which it refuses. Being pure, it cannot count them.
+// stateLimits maps the id of a refusal by the state machine to the metric for that limit. The state
+// machine is pure, so it cannot count refusals itself.
 var stateLimits = map[string]*metrics.Limit{
 	"node.many": metrics.LimitNodes, "cluster.trees": metrics.LimitTrees, "cluster.children": metrics.LimitChildren,
 	"node.instances": metrics.LimitEachNode, "node.children": metrics.LimitEachNode,
 	"secret.many": metrics.LimitSecrets, "access.many": metrics.LimitGrants, "worker.tokens": metrics.LimitWorkerTokens,
 }
 
-func (n *Node) countCommit(p *proposal, r *fsm.Result) {
+func (n *Node) recordCommitMetrics(p *proposal, r *fsm.Result) {
 	n.commitTimes.Observe(time.Since(p.at))
 	if refusal, is := r.Err.(*message.Error); is {
 		if limit := stateLimits[refusal.Text.ID()]; limit != nil {

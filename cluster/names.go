@@ -27,26 +27,26 @@ const (
 	Partition   = decide.Partition
 )
 
-// Faults is that of package decide.
+// Faults is an alias for decide.Faults.
 var Faults = decide.Faults
 
-// DelaysOf is that of package decide.
+// DelaysOf calls decide.DelaysOf.
 func DelaysOf(p gossip.Profile, typical bool) Delays { return decide.DelaysOf(p, typical) }
 
-// Explain is that of package decide.
+// Explain calls decide.Explain.
 func Explain(v fsm.View, path string) (r placement.Result, ok bool) { return decide.Explain(v, path) }
 
-// GapsOf is that of package decide.
+// GapsOf calls decide.GapsOf.
 func GapsOf(profile string, exclusive bool) ([]Gap, error) { return decide.GapsOf(profile, exclusive) }
 
-// NewDecider is that of package decide.
+// NewDecider calls decide.NewDecider.
 func NewDecider(t Times) *Decider { return decide.NewDecider(t) }
 
-// Paced is that of package decide.
+// Paced calls decide.Paced.
 func Paced(v fsm.View) string { return decide.Paced(v) }
 
-// TimesOf is that of package decide.
+// TimesOf calls decide.TimesOf.
 func TimesOf(p gossip.Profile) Times { return decide.TimesOf(p) }
 
-// VotersOf is that of package decide.
+// VotersOf calls decide.VotersOf.
 func VotersOf(nodes int) int { return decide.VotersOf(nodes) }

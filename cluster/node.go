@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/metrics"
 )
@@ -32,54 +33,58 @@ type Node struct {
 	rep   *replica
 	raft  *raft.Raft
 	// transport knows which servers have recently answered raft's requests.
-	transport *raftnet.Transport
-	layer     *raftnet.Layer
-	mux       *mux.Mux
-	dialer    *mux.Dialer
-	starts    *starts
-	notify    chan bool
+	transport         *raftnet.Transport
+	layer             *raftnet.Layer
+	mux               *mux.Mux
+	dialer            *mux.Dialer
+	starts            *startTracker
+	leadershipChanges chan bool
 
 	// leading is set while this node leads and has caught up with its log.
 	leading atomic.Pointer[leader]
 	// restoring is 1 while a snapshot is being restored here. No lease is renewed meanwhile.
 	restoring atomic.Int32
-	reloading sync.Mutex // see reload
-	// entry is full while an entry is being committed, or while a transfer of leadership keeps
-	// new ones from starting.
-	entry chan struct{}
-	// inbox receives the session that this node opens with itself while it leads.
-	inbox chan net.Conn
-	// hint is the leader that another node named. turn chooses which node to ask if there is no
-	// hint.
-	hint atomic.Pointer[string]
-	turn atomic.Uint32
+	reloading sync.Mutex // see changeRaftConfig
+	// commitSlot is a lock (capacity 1). It is held while an entry is being committed, and by a transfer
+	// of leadership, which keeps new entries from starting.
+	commitSlot chan struct{}
+	// localSessions receives the session that this node opens with itself while it leads.
+	localSessions chan net.Conn
+	// leaderHint is the leader's address from the last redirect. nextPeer chooses which node to dial if
+	// there is no hint.
+	leaderHint atomic.Pointer[string]
+	nextPeer   atomic.Uint32
 	// session is this node's session with the leader, set once it has received its orders.
 	session atomic.Pointer[uplink]
-	// heardLeader is the last leader that this node heard, heardAt when.
-	heardMu     sync.Mutex
-	heardLeader string
-	heardAt     time.Time
+	// lastLeader is the last other leader that this node had contact with, and lastLeaderAt is the time
+	// of that contact.
+	lastLeaderMu sync.Mutex
+	lastLeader   string
+	lastLeaderAt time.Time
 
-	// differed describes the last difference of this replica; nil: there never was one.
-	differed atomic.Pointer[string]
-	known    knownState // for LastKnown
+	// lastDifference describes how this replica last differed from the majority. It is nil if the
+	// replica never differed.
+	lastDifference atomic.Pointer[string]
+	lastKnown      lastKnownCache // for LastKnown
 
-	over chan struct{} // closed when Run ends
-	// left is closed when this node must stop for good; departure says why.
+	done chan struct{} // closed when Run ends
+	// left is closed when this node must stop permanently; departure says why.
 	left      chan struct{}
 	leftOnce  sync.Once
 	departure Departure
 	// acceptedOnce: see Config.Accepted.
 	acceptedOnce sync.Once
 	wg           sync.WaitGroup
-	asking       asking
-	// stateKeys are the keys.StateKey that this node has opened, by version. ephemeral: see lock.go.
+	verifyCalls  verifyCalls
+	// stateKeys caches each keys.StateKey that this node has decrypted, by version. For ephemeral, see
+	// lock.go.
 	stateKeys sync.Map
 	ephemeral *keys.NodeKey
-	// sealing is full while a new state key is being committed, or a secret that is encrypted with the present one.
-	sealing chan struct{}
-	// expelled has the ids of nodes that have left, as the leader says.
-	expelled sync.Map
+	// sealSlot is a lock (capacity 1). It is held while a new state key is being committed, or a secret
+	// that is encrypted with the current key.
+	sealSlot chan struct{}
+	// goneNodes holds the ids of nodes that have left, according to the replica or the leader.
+	goneNodes sync.Map
 
 	commitTimes metrics.Histogram
 }
@@ -94,19 +99,19 @@ func New(cfg Config) (*Node, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	if cfg.Clock == nil {
-		cfg.Clock = bootTime
+		cfg.Clock = linux.BootTime
 	}
 	n := &Node{
 		cfg: cfg, times: decide.TimesOf(cfg.Profile), log: cfg.Logger, rep: newReplica(cfg.Fatal),
-		// Raft blocks on a full NotifyCh (nomad#6977); roles always reads it.
-		notify: make(chan bool, 16), inbox: make(chan net.Conn, 4), over: make(chan struct{}), left: make(chan struct{}),
-		entry: make(chan struct{}, 1), sealing: make(chan struct{}, 1),
+		// Raft blocks on a full NotifyCh (nomad#6977), so followLeadershipChanges always reads it.
+		leadershipChanges: make(chan bool, 16), localSessions: make(chan net.Conn, 4), done: make(chan struct{}), left: make(chan struct{}),
+		commitSlot: make(chan struct{}, 1), sealSlot: make(chan struct{}, 1),
 	}
 	if keys.IsWorker(cfg.Self.ID) {
-		n.turn.Store(uint32(bootNumber(cfg.Self.Boot) % fsm.MaxNodes)) // or all would ask the same voter first
+		n.nextPeer.Store(uint32(bootNumber(cfg.Self.Boot) % fsm.MaxNodes)) // otherwise all worker nodes would dial the same voter first
 	}
 	n.rep.applied, n.rep.store = cfg.Applied, cfg.Store
-	start, err := startOf(cfg.Self, cfg.Store)
+	start, err := ownStart(cfg.Self, cfg.Store)
 	if err != nil {
 		return nil, err
 	}
@@ -115,17 +120,17 @@ func New(cfg Config) (*Node, error) {
 			return nil, err
 		}
 	}
-	n.starts = newStarts(n.rep.m, cfg.Gossip)
+	n.starts = newStartTracker(n.rep.m, cfg.Gossip)
 	self := mux.Identity{ClusterID: cfg.ClusterID, NodeID: cfg.Self.ID, Key: cfg.Key, Start: start}
 	n.dialer = &mux.Dialer{Dial: cfg.Dial, Self: self, Starts: n.starts, TLS: cfg.TLS, Probe: cfg.Probe}
 	if n.mux, err = mux.New(mux.Config{Listener: cfg.Listener, Backlog: mux.NodeBacklog, Self: self, Starts: n.starts, TLS: cfg.TLS, Logger: cfg.Logger}); err != nil {
 		return nil, err
 	}
 	if cfg.TLS != nil {
-		cfg.TLS.SetKnown(n.vouch)
+		cfg.TLS.SetKnown(n.lookUpNodeKey)
 	}
-	// A purpose is served from the first call of Listener. So call it here, before Run, to
-	// refuse nobody who dials early.
+	// The mux serves a purpose from the first call of Listener. Call it here, before Run, so that no
+	// early connection is refused.
 	for _, p := range []mux.Purpose{mux.Session, mux.HTTP, mux.Join} {
 		n.mux.Listener(p)
 	}
@@ -140,20 +145,20 @@ func (n *Node) openRaft() error {
 	c.LocalID = raft.ServerID(n.cfg.Self.ID)
 	c.HeartbeatTimeout, c.ElectionTimeout = n.times.Heartbeat, n.times.Election
 	c.LeaderLeaseTimeout, c.CommitTimeout = n.times.Lease, n.times.Commit
-	c.TrailingLogs, c.SnapshotThreshold, c.SnapshotInterval = logTail, snapshotEvery, snapshotPause
+	c.TrailingLogs, c.SnapshotThreshold, c.SnapshotInterval = logTail, snapshotEvery, snapshotInterval
 	if k := n.cfg.SnapshotEvery; k > 0 {
 		c.TrailingLogs, c.SnapshotThreshold, c.SnapshotInterval = k, k, 2*time.Second
 	}
 	c.NoLegacyTelemetry, c.ShutdownOnRemove = true, false
-	c.NotifyCh = n.notify
+	c.NotifyCh = n.leadershipChanges
 	c.Logger = raftnet.Logger(n.log.With("part", "raft"))
 
 	n.layer = raftnet.NewLayer(raftnet.LayerConfig{
 		Listener: n.mux.Listener(mux.Raft),
 		Dial: func(ctx context.Context, node, addr string) (net.Conn, error) {
-			return n.dial(ctx, node, addr, mux.Raft)
+			return n.dialNode(ctx, node, addr, mux.Raft)
 		},
-		Check:     n.trueStart,
+		Check:     n.checkRaftPeer,
 		Advertise: n.cfg.Self.Address,
 	})
 	n.transport = raftnet.New(raftnet.Config{
@@ -161,7 +166,7 @@ func (n *Node) openRaft() error {
 	})
 	store, snaps := n.cfg.Store, n.cfg.Store.Snapshots()
 	if n.cfg.Bootstrap {
-		if err := bootstrap(c, store, snaps, n.transport, n.cfg.Self.Address); err != nil {
+		if err := bootstrapIfEmpty(c, store, snaps, n.transport, n.cfg.Self.Address); err != nil {
 			return err
 		}
 	}
@@ -174,8 +179,8 @@ func (n *Node) openRaft() error {
 	return nil
 }
 
-// bootstrap makes this node the only voter of a new cluster, unless it has state already.
-func bootstrap(c *raft.Config, store interface {
+// bootstrapIfEmpty makes this node the only voter of a new cluster, unless it has state already.
+func bootstrapIfEmpty(c *raft.Config, store interface {
 	raft.LogStore
 	raft.StableStore
 }, snaps raft.SnapshotStore, trans raft.Transport, addr string) error {
@@ -205,24 +210,24 @@ func (n *Node) Run(ctx context.Context) error {
 	})
 	n.wg.Go(func() { n.acceptSessions(ctx) })
 	n.wg.Go(func() { n.watchLeader(ctx) })
-	n.wg.Go(func() { n.lookForRecovered(ctx) })
-	n.wg.Go(func() { n.compact(ctx) })
-	n.wg.Go(func() { n.repairs(ctx) })
+	n.wg.Go(func() { n.watchForRecovery(ctx) })
+	n.wg.Go(func() { n.runCompaction(ctx) })
+	n.wg.Go(func() { n.runRepairs(ctx) })
 	n.wg.Go(func() { n.answerProbes(ctx) })
-	n.wg.Go(func() { n.closeGone(ctx) })
-	n.roles(ctx)
-	n.handOver()
-	n.asking.end()
+	n.wg.Go(func() { n.watchGoneNodes(ctx) })
+	n.followLeadershipChanges(ctx)
+	n.transferOnShutdown()
+	n.verifyCalls.closeAndWait()
 	err := n.transport.Shutdown(n.raft)
 	closePort()
-	close(n.over)
+	close(n.done)
 	n.wg.Wait()
 	n.cfg.Store.NoteCommitted(n.raft.AppliedIndex())
 	return errors.Join(<-failed, err)
 }
 
-// answerProbes accepts connections that test the handshake: from a leader that wants to know whether
-// this process runs, or from a node that wants to join and asks whether it can be reached.
+// answerProbes accepts connections that only test the handshake. They come from a leader that checks
+// whether this process runs, or from a joining node that checks whether it can be reached.
 func (n *Node) answerProbes(ctx context.Context) {
 	lis := n.mux.Listener(mux.Join)
 	for {
@@ -231,16 +236,16 @@ func (n *Node) answerProbes(ctx context.Context) {
 			return
 		}
 		if keys.IsWorker(conn.(*mux.Conn).Peer()) {
-			conn.Close() // it may test the handshake, and ask nothing
+			conn.Close() // a worker node may test the handshake, but not request a dial-back
 			continue
 		}
-		n.wg.Go(func() { n.dialer.DialBack(ctx, conn, string(n.cfg.Profile), n.nodeList) })
+		n.wg.Go(func() { n.dialer.DialBack(ctx, conn, string(n.cfg.Profile), n.nodeListJSON) })
 	}
 }
 
-// nodeList lists the nodes for one that wants to join (package knock), in JSON. The API would not tell it,
-// since it has nothing but the token.
-func (n *Node) nodeList() string {
+// nodeListJSON lists the nodes for a node that wants to join (package knock). That node cannot use the
+// API, since it has only the join token.
+func (n *Node) nodeListJSON() string {
 	type node struct{ ID, Name, Address, Status string }
 	all := []node{}
 	n.rep.m.View(func(v fsm.View) {
@@ -248,18 +253,18 @@ func (n *Node) nodeList() string {
 			all = append(all, node{known.ID, known.Name, known.Address, string(known.State)})
 		}
 	})
-	text, _ := json.Marshal(all) // strings alone: it cannot fail
+	text, _ := json.Marshal(all) // only strings, so it cannot fail
 	return string(text)
 }
 
-// roles runs lead whenever this node leads. Raft reports every change. A new term starts only
-// after the work of the previous one has ended.
-func (n *Node) roles(ctx context.Context) {
+// followLeadershipChanges runs runLeaderTerm whenever this node leads. Raft reports every change. A new
+// term starts only after the work of the previous term has ended.
+func (n *Node) followLeadershipChanges(ctx context.Context) {
 	stop := func() {}
 	defer func() { stop() }()
 	for {
 		select {
-		case leads := <-n.notify:
+		case leads := <-n.leadershipChanges:
 			stop()
 			stop = func() {}
 			if leads {
@@ -276,7 +281,7 @@ func (n *Node) startLeading(ctx context.Context) (stop func()) {
 	done := make(chan struct{})
 	n.wg.Go(func() {
 		defer close(done)
-		n.lead(ctx)
+		n.runLeaderTerm(ctx)
 	})
 	return func() {
 		cancel()
@@ -284,21 +289,21 @@ func (n *Node) startLeading(ctx context.Context) (stop func()) {
 	}
 }
 
-// watchLeader records when a leader was last heard: if this node becomes the leader, it counts
-// the old leader's silence from then, not from its own election. It also ends the session with
-// an old leader once raft knows a new one, since a leader that is paused does not close it.
+// watchLeader records the last contact with a leader. If this node becomes the leader, it counts the old
+// leader's silence from then, not from its own election. watchLeader also closes the session with an old
+// leader once raft knows a new one, since a paused leader does not close it.
 func (n *Node) watchLeader(ctx context.Context) {
 	tick := time.NewTicker(n.times.Tick)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
-			n.waitForVotes()
-			n.layer.CheckAll(n.noCopy)
+			n.adjustElectionTimeout()
+			n.layer.CheckAll(n.checkNotCopy)
 			if _, id := n.raft.LeaderWithID(); id != "" && string(id) != n.cfg.Self.ID {
-				n.heardMu.Lock()
-				n.heardLeader, n.heardAt = string(id), n.raft.LastContact()
-				n.heardMu.Unlock()
+				n.lastLeaderMu.Lock()
+				n.lastLeader, n.lastLeaderAt = string(id), n.raft.LastContact()
+				n.lastLeaderMu.Unlock()
 				if u := n.session.Load(); u != nil && u.to.id != string(id) && n.raft.CurrentTerm() > u.term.Load() {
 					u.Close()
 				}
@@ -312,12 +317,13 @@ func (n *Node) watchLeader(ctx context.Context) {
 // Machine is this node's replica of the state. It may lag behind.
 func (n *Node) Machine() *fsm.Machine { return n.rep.m }
 
-// Now returns the cluster time. Only the leader knows it; on other nodes it is that of the last entry.
+// Now returns the cluster time. Only the leader knows the exact value; other nodes return the time of
+// the last applied entry.
 func (n *Node) Now() time.Duration {
 	if l := n.leading.Load(); l != nil {
-		return l.now()
+		return l.clusterTime()
 	}
-	return n.clock()
+	return n.stateClock()
 }
 
 // Watch returns a channel that is closed at the next change of the replica.
@@ -336,7 +342,7 @@ func (n *Node) Leader() (id, addr string) {
 		}
 		return "", ""
 	}
-	if known := n.address(string(sid)); known != "" {
+	if known := n.addressOf(string(sid)); known != "" {
 		return string(sid), known
 	}
 	return string(sid), string(a)
@@ -354,7 +360,8 @@ func (n *Node) Serves() (term uint64, ok bool) {
 	return 0, false
 }
 
-// Left is closed once this node is not in the cluster any more: it must stop, for good.
+// Left returns a channel that is closed once this node is no longer in the cluster. The node must then
+// stop permanently.
 func (n *Node) Left() <-chan struct{} { return n.left }
 
 // Departure says why a node is not in its cluster any more.
@@ -362,22 +369,22 @@ type Departure struct {
 	Why string
 	// Copy: its data dir is a copy, and the original runs.
 	Copy bool
-	// Through is the address of a node through which a new one can join.
+	// Through is the address of a member through which the machine can join again as a new node.
 	Through string
 }
 
 // Departure says why this node must stop, once Left is closed.
 func (n *Node) Departure() Departure { return n.departure }
 
-// leave closes Left.
-func (n *Node) leave(why Departure) {
+// markDeparted records why this node must stop, and closes the channel that Left returns.
+func (n *Node) markDeparted(why Departure) {
 	n.leftOnce.Do(func() {
 		n.departure = why
 		close(n.left)
 	})
 }
 
-// Term is the present raft term.
+// Term returns the current raft term.
 func (n *Node) Term() uint64 { return n.raft.CurrentTerm() }
 
 // Members returns the members that gossip knows.
@@ -402,8 +409,8 @@ func (n *Node) voters() []raft.Server {
 	return voters
 }
 
-// votes is true if this node's raft believes that it is a voter.
-func (n *Node) votes() bool { return n.isVoter(n.cfg.Self.ID) }
+// selfIsVoter reports whether this node is a voter in its own raft configuration.
+func (n *Node) selfIsVoter() bool { return n.isVoter(n.cfg.Self.ID) }
 
 func (n *Node) isVoter(id string) bool {
 	return slices.ContainsFunc(n.voters(), func(s raft.Server) bool { return string(s.ID) == id })
@@ -415,21 +422,21 @@ func (n *Node) Stats() map[string]string { return n.raft.Stats() }
 // HTTP is the listener for API requests that other nodes forward.
 func (n *Node) HTTP() net.Listener { return n.mux.Listener(mux.HTTP) }
 
-// DialHTTP connects to another node to forward an API request. What a worker node sends there counts as
-// that of a stranger.
+// DialHTTP connects to another node to forward an API request. A request that a worker node forwards is
+// treated as coming from an unauthenticated client.
 func (n *Node) DialHTTP(ctx context.Context, node, addr string) (net.Conn, error) {
 	if keys.IsWorker(n.cfg.Self.ID) {
-		return n.dial(ctx, node, addr, mux.API)
+		return n.dialNode(ctx, node, addr, mux.API)
 	}
-	return n.dial(ctx, node, addr, mux.HTTP)
+	return n.dialNode(ctx, node, addr, mux.HTTP)
 }
 
 // addressBook is raft's ServerAddressProvider. Addresses may change, ids may not.
 type addressBook struct{ n *Node }
 
-// ServerAddr returns the present address of a server.
+// ServerAddr returns the current address of a server.
 func (b addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
-	if addr := b.n.address(string(id)); addr != "" {
+	if addr := b.n.addressOf(string(id)); addr != "" {
 		return raft.ServerAddress(addr), nil
 	}
 	return "", fmt.Errorf("cannot find the address of node %s", id)

@@ -263,9 +263,9 @@ func TestSubmitRefusesWhatDoesNotFit(t *testing.T) {
 	inLab(t, func(l *lab) {
 		n := l.leader()
 		spec := statetest.Shop("a")
-		spec.Children[0].Program.Env = map[string]string{"BIG": strings.Repeat("x", maxEntry)}
+		spec.Children[0].Program.Env = map[string]string{"BIG": strings.Repeat("x", maxEntryBytes)}
 		if _, err := apply(n, spec, ""); !errors.Is(err, ErrTooLarge) {
-			t.Errorf("a spec of %d bytes: %v", maxEntry, err)
+			t.Errorf("a spec of %d bytes: %v", maxEntryBytes, err)
 		}
 		if _, err := apply(n, statetest.Shop("a"), ""); err != nil {
 			t.Errorf("the next one: %v", err)
@@ -279,18 +279,18 @@ func TestOneTooLargeTakesNobodyAlong(t *testing.T) {
 	inLab(t, func(l *lab) {
 		n := l.leader()
 		big := statetest.Shop("a")
-		big.Children[0].Program.Env = map[string]string{"BIG": strings.Repeat("x", maxEntry)}
+		big.Children[0].Program.Env = map[string]string{"BIG": strings.Repeat("x", maxEntryBytes)}
 		small := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "nobody"}}
 		lead := &leader{n: n, commits: make(chan []byte, 1), idle: true}
 		errs := make([]error, 4)
 		for i, cmd := range []fsm.Command{small, small, {Type: fsm.TypeApplyTree, Tree: big}, small} {
 			errs[i] = errors.New("no answer yet")
-			lead.propose(&proposal{cmd: cmd, then: func(_ fsm.Result, err error) { errs[i] = err }})
+			lead.propose(&proposal{cmd: cmd, onResult: func(_ fsm.Result, err error) { errs[i] = err }})
 		}
 		for len(lead.waiting) > 0 {
 			lead.proposeNext()
 			<-lead.commits
-			lead.answer(outcome{results: make([]fsm.Result, len(lead.inFlight))})
+			lead.answerInFlight(commitResult{results: make([]fsm.Result, len(lead.inFlight))})
 		}
 		for i, err := range errs {
 			if i == 2 && !errors.Is(err, ErrTooLarge) || i != 2 && err != nil {
@@ -345,7 +345,7 @@ func (l *lab) later(d time.Duration) { time.Sleep(d) }
 func (l *lab) join(n *Node) {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
-		<-n.over
+		<-n.done
 		cancel()
 	}()
 	done := make(chan struct{})
@@ -456,18 +456,18 @@ func TestOutbox(t *testing.T) {
 	order := func(path string, epoch tree.Epoch) tree.Order {
 		return tree.Order{Ref: tree.Ref{Path: path, Epoch: epoch}, Action: tree.Run, NotBefore: 5 * time.Second}
 	}
-	s.put(func(o *outbox) {
-		o.order(order("a", 1))
-		o.order(order("b", 2))
-		o.drop(tree.Ref{Path: "a", Epoch: 1})
-		o.order(order("a", 3))
-		o.order(order("b", 4))
+	s.updateOutbox(func(o *outbox) {
+		o.addOrder(order("a", 1))
+		o.addOrder(order("b", 2))
+		o.withdrawOrder(tree.Ref{Path: "a", Epoch: 1})
+		o.addOrder(order("a", 3))
+		o.addOrder(order("b", 4))
 		o.index = 7
 	})
-	out := s.take()
+	out := s.takeOutbox()
 	l := &leader{n: &Node{cfg: Config{Clock: func() time.Duration { return 0 }}}, term: 3}
-	l.base.Store(int64(2 * time.Second))
-	d := out.down(l)
+	l.baseTime.Store(int64(2 * time.Second))
+	d := out.buildMessage(l)
 	got := fmt.Sprint(d.Term, d.Index, d.Drop)
 	for _, o := range d.Orders {
 		got += fmt.Sprintf(" %s@%d", o.Path, o.Epoch)
@@ -478,7 +478,7 @@ func TestOutbox(t *testing.T) {
 	if want := "3 7 [{a 0.1}] a@3 b@4"; got != want {
 		t.Errorf("got %q, want %q: one order a path, the last one", got, want)
 	}
-	if again := s.take(); again.any {
+	if again := s.takeOutbox(); again.dirty {
 		t.Error("what was taken is still there")
 	}
 }

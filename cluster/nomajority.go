@@ -9,11 +9,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// A leader may decide only by a state that a majority of the voters could have. If its own
-// replica is found to differ, it hands its leadership over. If no state is held by a majority,
-// nobody can tell which one is right, and it makes no decisions: it proposes only checksums, so
-// that it notices a majority as soon as there is one, and it still renews leases, so that
-// exclusive children keep running. repair.go tells how replicas are repaired.
+// A leader may base decisions only on a state that a majority of the voters could have. If its own
+// replica is found to differ, it transfers its leadership. If no state has a majority, nobody can tell
+// which state is right, and the leader halts. A halted leader proposes only checksums, so that it
+// notices a majority as soon as there is one. It still renews leases, so that exclusive children keep
+// running. repair.go describes how replicas are repaired.
 
 // ErrNoMajority: the voters' replicas differ, and no state has a majority.
 var ErrNoMajority = errors.New("no decisions are made at the moment, and children keep running: the voters' replicas of the state differ, " +
@@ -21,11 +21,11 @@ var ErrNoMajority = errors.New("no decisions are made at the moment, and childre
 	"If none is away: `selfware-node raft transfer NODE` to a node whose state is right (compare their `status --stale`), then " +
 	"`raft snapshot save FILE` and `raft snapshot restore FILE`")
 
-// halted is the reason why a leader makes no decisions. It is the error for commands that
-// arrive meanwhile.
-type halted struct{ diverged *fsm.Diverged } // this leader's own replica differs; nil: no state has a majority
+// haltedError is the reason why a leader makes no decisions. Commands that arrive meanwhile fail with
+// it.
+type haltedError struct{ diverged *fsm.Diverged } // this leader's own replica differs; nil: no state has a majority
 
-func (u *halted) Error() string {
+func (u *haltedError) Error() string {
 	if u.diverged != nil {
 		return ErrNotLeader.Error() + ": it is handing over its leadership, because " + u.diverged.Error()
 	}
@@ -33,7 +33,7 @@ func (u *halted) Error() string {
 }
 
 // Is makes callers wait for the next leader if this one hands over.
-func (u *halted) Is(target error) bool {
+func (u *haltedError) Is(target error) bool {
 	return u.diverged != nil && target == ErrNotLeader || u.diverged == nil && target == ErrNoMajority
 }
 
@@ -46,8 +46,8 @@ func (n *Node) NoMajority() error {
 	return nil
 }
 
-// Differed describes the last difference of each replica by node id. The leader knows it for
-// all nodes that had a session with it, other nodes only for themselves.
+// Differed describes, by node id, how each replica last differed from the majority. On the leader it
+// covers all nodes that have had a session with it. On other nodes it covers only the node itself.
 func (n *Node) Differed() map[string]string {
 	all := make(map[string]string)
 	if l := n.leading.Load(); l != nil {
@@ -70,10 +70,10 @@ func (l *leader) updateHalted() {
 		l.restartSessions() // the nodes report again what happened meanwhile
 	case diverged == nil && !split:
 	case was == nil || was.diverged != diverged:
-		l.halted.Store(&halted{diverged})
+		l.halted.Store(&haltedError{diverged})
 		l.n.log.Error("this leader makes no decisions", "why", l.halted.Load())
 		if diverged == nil {
-			l.releaseNodes()
+			l.closeUnleasedSessions()
 		}
 	}
 	if diverged != nil {
@@ -81,9 +81,9 @@ func (l *leader) updateHalted() {
 	}
 }
 
-// stepDown hands the leadership to a voter whose replica is not known to differ, preferably one
-// with the majority's hash. If there is none, all replicas differ from what a majority once
-// had, for example after an upgrade of all nodes; then their hashes are counted again.
+// stepDown transfers the leadership to a voter whose replica is not known to differ, preferably one with
+// the majority's hash. If there is no such voter, all replicas differ from an earlier majority, for
+// example after an upgrade of all nodes. The leader then stays, and the hashes are counted again.
 func (l *leader) stepDown(diverged *fsm.Diverged) {
 	if time.Since(l.steppedDown) < 20*l.n.times.Election {
 		return
@@ -110,8 +110,8 @@ func (l *leader) stepDown(diverged *fsm.Diverged) {
 	})
 }
 
-// refuse rejects all waiting commands but checksums while no decisions are made.
-func (l *leader) refuse() {
+// rejectWaitingIfHalted fails all waiting commands except checksums while the leader is halted.
+func (l *leader) rejectWaitingIfHalted() {
 	if l.halted.Load() == nil {
 		return
 	}
@@ -125,8 +125,8 @@ func (l *leader) refuse() {
 	for _, p := range all {
 		if p.cmd.Type == fsm.TypeChecksum {
 			l.waiting = append(l.waiting, p)
-		} else if p.then != nil {
-			p.then(fsm.Result{}, why)
+		} else if p.onResult != nil {
+			p.onResult(fsm.Result{}, why)
 		}
 	}
 }
@@ -135,7 +135,7 @@ func (l *leader) refuse() {
 func (l *leader) restartSessions() {
 	l.n.rep.m.ForgetChanged()
 	clear(l.ordered)
-	l.ports = ports{gates: l.ports.gates}
+	l.ports = portTable{gates: l.ports.gates}
 	for _, c := range l.contacts {
 		if c.session != nil {
 			c.session.conn.Close()
@@ -143,9 +143,9 @@ func (l *leader) restartSessions() {
 	}
 }
 
-// releaseNodes ends the sessions of nodes without exclusive children. They reconnect but get no
-// orders, so they restart crashed children by themselves, as they do without a leader.
-func (l *leader) releaseNodes() {
+// closeUnleasedSessions closes the sessions of nodes without exclusive children. These nodes reconnect
+// but get no orders, so they restart crashed children by themselves, as they do without a leader.
+func (l *leader) closeUnleasedSessions() {
 	l.n.rep.m.View(func(v fsm.View) {
 		for id, c := range l.contacts { // order-free: each by itself
 			if c.session != nil && !v.Leased(id) {
@@ -155,11 +155,11 @@ func (l *leader) releaseNodes() {
 	})
 }
 
-// keepLeased handles a node that opens a session while no decisions are made. If the node has
-// exclusive children, and the state has all runs that the node holds, it is ordered to keep
-// just these; it then renews its lease. No run starts by this. Any other node gets no orders
-// and acts without a leader.
-func (l *leader) keepLeased(id string, c *contact) {
+// admitWhileHalted handles a node that opens a session while the leader is halted. If the node has
+// exclusive children, and the state has every run that the node holds, the node is ordered to keep
+// exactly these runs, and then renews its lease. This starts no run. Any other node gets no orders and
+// acts as if there were no leader.
+func (l *leader) admitWhileHalted(id string, c *contact) {
 	held := make(map[tree.Ref]bool)
 	for _, life := range c.session.hello.Lives {
 		held[life.Ref] = true
@@ -180,17 +180,17 @@ func (l *leader) keepLeased(id string, c *contact) {
 			return
 		}
 		c.admitted = true
-		c.session.put(func(o *outbox) {
+		c.session.updateOutbox(func(o *outbox) {
 			o.full, o.index = true, v.Index()
 			for _, ord := range orders {
-				o.order(ord)
+				o.addOrder(ord)
 			}
 		})
 	})
 }
 
-// noteReplica handles a node's report on its replica.
-func (l *leader) noteReplica(id string, c *contact, up link.Up) {
+// onReplicaReport handles a node's report on its replica.
+func (l *leader) onReplicaReport(id string, c *contact, up link.Up) {
 	if up.Sum != nil {
 		c.sum = *up.Sum
 	}

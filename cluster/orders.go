@@ -6,14 +6,14 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// distribute sends each node the orders that changed.
-func (l *leader) distribute() {
+// sendChangedOrders sends each node the orders that changed.
+func (l *leader) sendChangedOrders() {
 	if l.halted.Load() != nil {
 		return // see restartSessions
 	}
 	paths, nodes := l.n.rep.m.TakeChanged()
 	if nodes {
-		l.dismiss()
+		l.announceDepartures()
 	}
 	if len(paths) == 0 && !nodes {
 		return
@@ -26,41 +26,41 @@ func (l *leader) distribute() {
 	})
 }
 
-// dismiss tells nodes that have left the cluster that they have, and ends their sessions. The others
-// hear of it, too.
-func (l *leader) dismiss() {
-	if !l.noteGone() {
+// announceDepartures notifies nodes that have left the cluster and ends their sessions. It sends the new
+// list of departed nodes to all other nodes.
+func (l *leader) announceDepartures() {
+	if !l.refreshGoneNodes() {
 		return
 	}
 	for id, c := range l.contacts { // order-free: each by itself
 		switch {
 		case c.session == nil:
 		case slices.Contains(l.gone, id):
-			c.session.put(func(o *outbox) { o.refused, o.left = "it has left the cluster", true })
+			c.session.updateOutbox(func(o *outbox) { o.refused, o.left = "it has left the cluster", true })
 		case c.admitted:
-			c.session.put(func(o *outbox) { o.gone = l.gone })
+			c.session.updateOutbox(func(o *outbox) { o.gone = l.gone })
 		}
 	}
 }
 
-// noteGone brings l.gone up to date, and tells whether it was not.
-func (l *leader) noteGone() bool {
+// refreshGoneNodes updates l.gone from the replica, and reports whether it changed.
+func (l *leader) refreshGoneNodes() bool {
 	var at uint64
 	l.n.rep.m.View(func(v fsm.View) { at = v.LastLeft() })
 	if at == l.goneAt {
 		return false
 	}
-	l.gone, l.goneAt = l.n.gone(), at
+	l.gone, l.goneAt = l.n.goneNodeIDs(), at
 	return true
 }
 
-// sendOrder sends the present order for a path to its node, and takes back the previous order
-// if it has changed.
+// sendOrder sends the current order for a path to its node. It withdraws the previous order if that was
+// for another node or another run.
 func (l *leader) sendOrder(v fsm.View, path string) {
 	node, order, ok := v.Order(path)
 	if was, had := l.ordered[path]; had && (!ok || was.node != node || was.ref != order.Ref) {
-		l.toNode(was.node, func(o *outbox) {
-			o.drop(was.ref)
+		l.sendToNode(was.node, func(o *outbox) {
+			o.withdrawOrder(was.ref)
 			o.index = v.Index()
 		})
 		delete(l.ordered, path)
@@ -68,16 +68,16 @@ func (l *leader) sendOrder(v fsm.View, path string) {
 	if !ok {
 		return
 	}
-	l.ordered[path] = sent{node, order.Ref}
-	l.toNode(node, func(o *outbox) {
-		o.order(order)
+	l.ordered[path] = sentOrder{node, order.Ref}
+	l.sendToNode(node, func(o *outbox) {
+		o.addOrder(order)
 		o.index = v.Index()
 	})
 }
 
-// toNode changes what is to be sent to a node, if it has a session and gets orders.
-func (l *leader) toNode(id string, change func(*outbox)) {
+// sendToNode changes a node's outbox, if the node has a session and is admitted.
+func (l *leader) sendToNode(id string, change func(*outbox)) {
 	if c := l.contacts[id]; c != nil && c.session != nil && c.admitted {
-		c.session.put(change)
+		c.session.updateOutbox(change)
 	}
 }

@@ -11,82 +11,89 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file tells nodes the addresses of the cluster, and what is behind those that they follow. It is
-// computed from the state, and none of it goes into the log. Without ports nothing is sent.
+// This file sends nodes the addresses of the cluster's ports, and the backends of each address that a
+// node follows. All of it is computed from the state, and none of it goes into the log. Nothing is sent
+// if no tree has a port.
 
-// ports is what the leader has last told. What it has sent is never changed.
-type ports struct {
-	byTree    map[string][]link.Address // nil before the first look at the state
+// portTable is what the leader last sent about ports. Values that have been sent are replaced, never
+// modified.
+type portTable struct {
+	byTree    map[string][]link.Address // nil until it is first computed from the state
 	addresses link.Addresses
 	routes    map[string][]link.Backend // by the ID of the address
 	absent    link.Absent
 	gates     map[string]string // by node id
 }
 
-// follower is what a node has said about ports in its session.
-type follower struct {
+// portSubscription is what a node has reported about ports in its session.
+type portSubscription struct {
 	seq    uint64
 	sum    string
 	follow map[string]bool
 }
 
-// sendPorts tells all nodes what follows from changes of these paths, which are sorted, or of nodes.
-func (l *leader) sendPorts(v fsm.View, paths []string, nodes bool) {
+// sendPorts sends all nodes the changes to ports that follow from the changed paths, which must be
+// sorted. nodesChanged is true if the nodes have changed too.
+func (l *leader) sendPorts(v fsm.View, paths []string, nodesChanged bool) {
 	p := &l.ports
 	if p.byTree == nil {
 		p.byTree, p.routes = make(map[string][]link.Address), make(map[string][]link.Backend)
 		paths = v.TreeNames()
-	} else if nodes {
+	} else if nodesChanged {
 		paths = slices.Concat(paths, slices.Sorted(maps.Keys(p.byTree)))
 	}
-	var news link.PortsDown
+	var update link.PortsDown
 	last, listed := "", false
 	for _, path := range paths {
 		if name := tree.TreeName(path); name != last {
-			last, listed = name, p.lookAt(v, name, &news) || listed
+			last = name
+			listed = p.updateTree(v, name, &update) || listed
 		}
 	}
 	if listed {
-		p.list()
-		news.Addresses = new(p.addresses)
+		p.rebuildAddresses()
+		update.Addresses = new(p.addresses)
 	}
-	if (listed || nodes) && len(p.byTree) > 0 && (p.noteAbsent(v) || listed) {
-		news.Absent = new(p.absent)
+	if (listed || nodesChanged) && len(p.byTree) > 0 && (p.refreshAbsent(v) || listed) {
+		update.Absent = new(p.absent)
 	}
-	if news.Addresses == nil && news.Absent == nil && news.Routes == nil {
+	if update.Addresses == nil && update.Absent == nil && update.Routes == nil {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(l.contacts)) {
-		l.contacts[id].tellPorts(news)
+		l.contacts[id].sendPortUpdate(update)
 	}
 }
 
-// lookAt adds the routes of a tree that have changed to news, and tells whether its addresses have.
-func (p *ports) lookAt(v fsm.View, name string, news *link.PortsDown) bool {
+// updateTree adds the changed routes of a tree to update, and reports whether the tree's addresses have
+// changed.
+func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) bool {
 	var list []link.Address
 	if t := v.Tree(name); t != nil {
 		for _, a := range t.Addresses() {
 			backends, wanted := t.Backends(a.Path)
-			if list = append(list, link.Address{Address: a, Wanted: wanted}); a.EachNode {
+			list = append(list, link.Address{Address: a, Wanted: wanted})
+			if a.EachNode {
 				continue
 			}
-			id, route := a.ID(), p.route(v, backends)
+			id, route := a.ID(), p.liveBackends(v, backends)
 			if was, had := p.routes[id]; !had || !slices.Equal(route, was) {
 				p.routes[id] = route
-				news.Merge(link.PortsDown{Routes: map[string][]link.Backend{id: route}})
+				update.Merge(link.PortsDown{Routes: map[string][]link.Backend{id: route}})
 			}
 		}
 	}
 	if slices.Equal(list, p.byTree[name]) {
 		return false
 	}
-	if p.byTree[name] = list; list == nil {
+	p.byTree[name] = list
+	if list == nil {
 		delete(p.byTree, name)
 	}
 	return true
 }
 
-func (p *ports) route(v fsm.View, backends []tree.Backend) (route []link.Backend) {
+func (p *portTable) liveBackends(v fsm.View, backends []tree.Backend) (route []link.Backend) {
 	for _, b := range backends {
 		if n, err := v.Node(b.Node); err == nil && n.State == fsm.NodeAlive {
 			route = append(route, link.Backend{Backend: b, Gate: p.gates[b.Node]})
@@ -95,13 +102,15 @@ func (p *ports) route(v fsm.View, backends []tree.Backend) (route []link.Backend
 	return route
 }
 
-// list joins the addresses of all trees, and forgets the routes of others.
-func (p *ports) list() {
+// rebuildAddresses joins the addresses of all trees into one list, and drops the routes that no address
+// uses any more.
+func (p *portTable) rebuildAddresses() {
 	p.addresses = link.Addresses{}
 	sum, ids := sha256.New(), make(map[string]bool)
 	for _, name := range slices.Sorted(maps.Keys(p.byTree)) {
 		for _, a := range p.byTree[name] {
-			p.addresses.List, ids[a.ID()] = append(p.addresses.List, a), !a.EachNode
+			p.addresses.List = append(p.addresses.List, a)
+			ids[a.ID()] = !a.EachNode
 			fmt.Fprintln(sum, a)
 		}
 	}
@@ -111,8 +120,8 @@ func (p *ports) list() {
 	maps.DeleteFunc(p.routes, func(id string, _ []link.Backend) bool { return !ids[id] })
 }
 
-// noteAbsent brings p.absent up to date, and tells whether it was not.
-func (p *ports) noteAbsent(v fsm.View) bool {
+// refreshAbsent updates p.absent from the state, and reports whether it changed.
+func (p *portTable) refreshAbsent(v fsm.View) bool {
 	was := p.absent
 	p.absent = link.Absent{Gone: v.Gone(maxGone)}
 	for _, n := range v.Nodes() {
@@ -123,13 +132,13 @@ func (p *ports) noteAbsent(v fsm.View) bool {
 	return !slices.Equal(was.Lost, p.absent.Lost) || !slices.Equal(was.Gone, p.absent.Gone)
 }
 
-// tellPorts sends a node the part of the news that concerns it.
-func (c *contact) tellPorts(news link.PortsDown) {
+// sendPortUpdate sends a node the part of an update that concerns it.
+func (c *contact) sendPortUpdate(update link.PortsDown) {
 	if c.session == nil || !c.admitted {
 		return
 	}
-	own := link.PortsDown{Addresses: news.Addresses, Absent: news.Absent, Routes: make(map[string][]link.Backend)}
-	for id, route := range news.Routes { // order-free: a copy
+	own := link.PortsDown{Addresses: update.Addresses, Absent: update.Absent, Routes: make(map[string][]link.Backend)}
+	for id, route := range update.Routes { // order-free: a copy
 		if c.ports.follow[id] {
 			own.Routes[id] = route
 		}
@@ -137,7 +146,7 @@ func (c *contact) tellPorts(news link.PortsDown) {
 	if own.Addresses == nil && own.Absent == nil && len(own.Routes) == 0 {
 		return
 	}
-	c.session.put(func(o *outbox) {
+	c.session.updateOutbox(func(o *outbox) {
 		if o.ports == nil {
 			o.ports = new(link.PortsDown)
 		}
@@ -145,45 +154,47 @@ func (c *contact) tellPorts(news link.PortsDown) {
 	})
 }
 
-// admitPorts tells a node what it may have missed. The caller's orders follow.
-func (l *leader) admitPorts(v fsm.View, c *contact) {
+// sendInitialPorts sends a newly admitted node what it may have missed about ports. Call it before
+// sending the node's orders.
+func (l *leader) sendInitialPorts(v fsm.View, c *contact) {
 	p := &l.ports
 	l.sendPorts(v, nil, false)
-	news := link.PortsDown{Routes: p.routes}
+	update := link.PortsDown{Routes: p.routes}
 	if c.ports.sum != p.addresses.Sum {
-		news.Addresses = new(p.addresses)
+		update.Addresses = new(p.addresses)
 	}
 	if len(p.byTree) > 0 {
-		news.Absent = new(p.absent)
+		update.Absent = new(p.absent)
 	}
-	c.tellPorts(news)
+	c.sendPortUpdate(update)
 }
 
-// onPorts handles what a node says about ports; up may be nil.
-func (l *leader) onPorts(id string, c *contact, up *link.PortsUp) {
+// onPortsReport handles a node's report about ports; up may be nil.
+func (l *leader) onPortsReport(id string, c *contact, up *link.PortsUp) {
 	if up == nil || up.Seq < c.ports.seq {
 		return
 	}
 	p, was := &l.ports, c.ports.follow
-	c.ports = follower{seq: up.Seq, sum: up.Sum, follow: make(map[string]bool)}
-	news := link.PortsDown{Routes: make(map[string][]link.Backend)}
+	c.ports = portSubscription{seq: up.Seq, sum: up.Sum, follow: make(map[string]bool)}
+	update := link.PortsDown{Routes: make(map[string][]link.Backend)}
 	for _, address := range up.Follow[:min(len(up.Follow), tree.MaxAddresses)] {
 		c.ports.follow[address] = true
 		if route, known := p.routes[address]; known && !was[address] {
-			news.Routes[address] = route
+			update.Routes[address] = route
 		}
 	}
-	c.tellPorts(news)
-	if up.Gate == "" || len(up.Gate) > maxGate || up.Gate == p.gates[id] {
+	c.sendPortUpdate(update)
+	if up.Gate == "" || len(up.Gate) > maxGateLength || up.Gate == p.gates[id] {
 		return
 	}
 	if p.gates == nil {
 		p.gates = make(map[string]string)
 	}
-	if p.gates[id] = up.Gate; l.halted.Load() == nil {
+	p.gates[id] = up.Gate
+	if l.halted.Load() == nil {
 		l.n.rep.m.View(func(v fsm.View) { l.sendPorts(v, nil, true) })
 	}
 }
 
-// maxGate is the length of the longest host name with a port.
-const maxGate = 253 + len(":65535")
+// maxGateLength is the length of the longest host name with a port.
+const maxGateLength = 253 + len(":65535")

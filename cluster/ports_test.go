@@ -13,14 +13,14 @@ import (
 func TestWhoHearsOfPorts(t *testing.T) {
 	s := statetest.New(t)
 	l := &leader{contacts: map[string]*contact{
-		"follows": {admitted: true, session: new(session), ports: follower{follow: map[string]bool{"t/a:p": true}}},
+		"follows": {admitted: true, session: new(session), ports: portSubscription{follow: map[string]bool{"t/a:p": true}}},
 		"other":   {admitted: true, session: new(session)},
 	}}
 	apply := func(cmds ...fsm.Command) (follows, other *link.PortsDown) {
 		s.Apply(cmds...)
 		paths, nodes := s.M.TakeChanged()
 		s.M.View(func(v fsm.View) { l.sendPorts(v, paths, nodes) })
-		return l.contacts["follows"].session.take().ports, l.contacts["other"].session.take().ports
+		return l.contacts["follows"].session.takeOutbox().ports, l.contacts["other"].session.takeOutbox().ports
 	}
 	up := fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: link.Node{ID: "n", Name: "n", Boot: "b", BootSeq: 1}}}
 	if d, _ := apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}}, up); d != nil {
@@ -53,7 +53,7 @@ func TestRepeatedFollowIsIgnored(t *testing.T) {
 	l, c := new(leader), new(contact)
 	older := &link.PortsUp{Seq: 1, Follow: []string{"t/a:p"}}
 	for _, up := range []*link.PortsUp{older, {Seq: 2, Follow: []string{"t/a:p", "t/b:p"}}, older} {
-		l.onPorts("n", c, up)
+		l.onPortsReport("n", c, up)
 	}
 	if !c.ports.follow["t/b:p"] {
 		t.Fatalf("it follows %v", c.ports.follow)

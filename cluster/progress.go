@@ -8,12 +8,13 @@ import (
 
 // Progress is how far a raft server has copied the log, as the leader sees it.
 type Progress struct {
-	// Behind is the number of entries that it is not known to have. A healthy server lacks a
-	// few while others are being written, and none a moment later.
+	// Behind is the number of entries that the server is not known to have. A healthy server is a few
+	// entries behind during writes, and catches up a moment later.
 	Behind uint64
-	// Known is false if it has not answered this leader yet, so it may have more.
+	// Known is false if the server has not answered this leader yet. It may then have more entries than
+	// Behind suggests.
 	Known bool
-	// Silent is the time since it last answered a request of raft.
+	// Silent is the time since the server last answered a raft request.
 	Silent time.Duration
 }
 

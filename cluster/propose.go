@@ -14,65 +14,65 @@ import (
 func (n *Node) Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error) {
 	l := n.leading.Load()
 	if l == nil {
-		return fsm.Result{}, n.notLeader()
+		return fsm.Result{}, n.notLeaderError()
 	}
 	// Check the size first, so that a command that is too large does not fail others in its
 	// entry.
 	if data, err := (fsm.Entry{Commands: []fsm.Command{cmd}}).Encode(); err != nil {
 		return fsm.Result{}, err
-	} else if len(data) > maxEntry {
+	} else if len(data) > maxEntryBytes {
 		metrics.LimitEntry.Reached()
-		return fsm.Result{}, fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(data), maxEntry)
+		return fsm.Result{}, fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(data), maxEntryBytes)
 	}
-	if err := l.allowed(cmd); err != nil {
+	if err := l.checkCommandLevel(cmd); err != nil {
 		return fsm.Result{}, err
 	}
-	done := make(chan outcome, 1)
-	p := &proposal{cmd: cmd, then: func(r fsm.Result, err error) {
-		done <- outcome{results: []fsm.Result{r}, err: err}
+	done := make(chan commitResult, 1)
+	p := &proposal{cmd: cmd, onResult: func(r fsm.Result, err error) {
+		done <- commitResult{results: []fsm.Result{r}, err: err}
 	}}
 	select {
 	case l.proposals <- p:
 	case <-l.ctx.Done():
-		return fsm.Result{}, n.notLeader()
+		return fsm.Result{}, n.notLeaderError()
 	default:
 		metrics.LimitProposals.Reached()
 		return fsm.Result{}, ErrBusy
 	}
-	return n.answer(ctx, l, done)
+	return n.awaitResult(ctx, l, done)
 }
 
-// answer waits for the result of a command that was passed to the leader's loop.
-func (n *Node) answer(ctx context.Context, l *leader, done <-chan outcome) (fsm.Result, error) {
+// awaitResult waits for the result of a command that was passed to the leader's loop.
+func (n *Node) awaitResult(ctx context.Context, l *leader, done <-chan commitResult) (fsm.Result, error) {
 	select {
 	case o := <-done:
-		return o.first()
+		return o.onlyResult()
 	case <-l.over:
 		select {
 		case o := <-done:
-			return o.first()
+			return o.onlyResult()
 		default: // the loop had ended before it read the command
-			return fsm.Result{}, n.notLeader()
+			return fsm.Result{}, n.notLeaderError()
 		}
 	case <-ctx.Done():
 		return fsm.Result{}, fmt.Errorf("%w (%v)", ErrUncertain, ctx.Err())
-	case <-n.over:
+	case <-n.done:
 		return fsm.Result{}, ErrUncertain
 	}
 }
 
-// first is the result of the only command of an outcome.
-func (o outcome) first() (fsm.Result, error) {
+// onlyResult returns the result of the single command in o.
+func (o commitResult) onlyResult() (fsm.Result, error) {
 	if o.err != nil {
 		return fsm.Result{}, o.err
 	}
 	return o.results[0].InWords(), o.results[0].Err
 }
 
-func (n *Node) notLeader() error {
+func (n *Node) notLeaderError() error {
 	id, addr := n.Leader()
 	if id == n.cfg.Self.ID {
 		id, addr = "", "" // it has been elected, but has not caught up yet
 	}
-	return leaderError{id, addr}
+	return notLeaderError{id, addr}
 }

@@ -48,11 +48,11 @@ func TestNoGrantInQuarantine(t *testing.T) {
 func TestNoGrantWhileRestoring(t *testing.T) {
 	l := &leader{n: &Node{cfg: Config{Clock: func() time.Duration { return time.Hour }}}}
 	fsm.New().View(func(v fsm.View) {
-		if l.quarantined(v) {
+		if l.inQuarantine(v) {
 			t.Error("quarantined without a cause")
 		}
 		l.n.restoring.Add(1)
-		if !l.quarantined(v) {
+		if !l.inQuarantine(v) {
 			t.Error("not quarantined while it restores")
 		}
 	})

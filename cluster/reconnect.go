@@ -6,18 +6,20 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keys"
 )
 
-// manyNodes is the size from which the search for a new leader is a load: a node without one dials five times
-// a second, and each handshake costs a voter a millisecond.
+// manyNodes is the cluster size from which the search for a new leader causes noticeable load. A node
+// without a leader dials five times a second, and each handshake costs a voter a millisecond.
 const manyNodes = 32
 
-// awaitElection holds back the answer to a node that opens a session during an election, until that is
-// decided. So the node needs two handshakes at most, or one if this voter wins. It ends well before the node
-// gives up (Times.Hush). A voter that has long been without a leader may be cut off, and holds nobody.
+// awaitElection delays the answer to a node that opens a session during an election, until the election
+// is decided. The node then needs at most two handshakes, or one if this voter wins. The delay ends well
+// before the node gives up (Times.Hush). A voter that has had no leader for a long time may be cut off,
+// so it answers at once.
 func (n *Node) awaitElection(ctx context.Context) {
-	if n.Leads() || n.rep.m.Roster().Alive() < manyNodes || !n.votes() {
+	if n.Leads() || n.rep.m.Roster().Alive() < manyNodes || !n.selfIsVoter() {
 		return
 	}
 	for began := time.Now(); ctx.Err() == nil && !n.Leads() && time.Since(began) < 3*n.times.Ping; {
@@ -27,15 +29,16 @@ func (n *Node) awaitElection(ctx context.Context) {
 		if follows || time.Since(heard) > n.times.Alone {
 			return
 		}
-		sleep(ctx, n.times.Tick/2)
+		wait.Sleep(ctx, n.times.Tick/2)
 	}
 }
 
-// dialPatience limits the handshake of the next session. A node that accepts the connection and then says
-// nothing must not delay the search for the leader. But worker nodes may come to a new leader by the thousand;
-// one that was just sent there and gave up would only add to its work.
-func (n *Node) dialPatience() time.Duration {
-	if hint := n.hint.Load(); hint != nil && *hint != "" && keys.IsWorker(n.cfg.Self.ID) {
+// sessionDialTimeout returns the time limit for the handshake of the next session. It is short, so that
+// a node that accepts the connection and then sends nothing does not delay the search for the leader. A
+// worker node that was just redirected waits longer: thousands of them may reach a new leader at once,
+// and giving up would only add to the leader's work.
+func (n *Node) sessionDialTimeout() time.Duration {
+	if hint := n.leaderHint.Load(); hint != nil && *hint != "" && keys.IsWorker(n.cfg.Self.ID) {
 		return 2 * n.times.Hush()
 	}
 	return 3 * n.times.Ping

@@ -13,13 +13,15 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// Recover makes a node the only voter of its cluster, for when the majority is lost for good.
-// The node must not be running. Entries that were not committed yet become committed; what only
-// the lost nodes had is gone. Recover raises the generation, so that no epoch is ever used
-// twice, and exclusive children start only after all leases that the lost leader may have
-// renewed have expired. Every other node must join again with an empty data dir.
+// Recover makes a node the only voter of its cluster. Use it when the majority is lost permanently. The
+// node must not be running.
+//
+// Entries that were not committed yet become committed, and entries that only the lost nodes had are
+// gone. Recover raises the generation, so that no epoch is ever used twice. Exclusive children start
+// only after every lease that the lost leader may have renewed has expired. Every other node must join
+// again with an empty data dir.
 func Recover(store *raftstore.Store, id, addr string) error {
-	m := &recovery{replica: newReplica(func(error) {})}
+	m := &recoveryReplica{replica: newReplica(func(error) {})}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(id)
 	c.Logger = raftnet.Logger(nil)
@@ -32,16 +34,16 @@ func Recover(store *raftstore.Store, id, addr string) error {
 	return nil
 }
 
-// recovery is a temporary replica. It replays the log and raises the generation in the snapshot
+// recoveryReplica is a temporary replica. It replays the log and raises the generation in the snapshot
 // that RecoverCluster writes.
-type recovery struct {
+type recoveryReplica struct {
 	*replica
 	failed error
 }
 
 // Apply implements raft.FSM. A state that differs from what the lost majority had is no reason
 // to stop: it is the only one left.
-func (r *recovery) Apply(l *raft.Log) any {
+func (r *recoveryReplica) Apply(l *raft.Log) any {
 	if _, err := r.m.Apply(l.Index, l.Data); err != nil && !errors.As(err, new(*fsm.Diverged)) {
 		r.failed = errors.Join(r.failed, err)
 	}
@@ -49,14 +51,14 @@ func (r *recovery) Apply(l *raft.Log) any {
 }
 
 // Snapshot implements raft.FSM.
-func (r *recovery) Snapshot() (raft.FSMSnapshot, error) {
+func (r *recoveryReplica) Snapshot() (raft.FSMSnapshot, error) {
 	if r.failed != nil {
 		return nil, r.failed
 	}
 	var wait time.Duration
 	r.m.View(func(v fsm.View) { wait = longestLease(v) })
 	r.m.Raise(wait)
-	return r.encode()
+	return r.captureSnapshot()
 }
 
 // Replay returns the state that a store holds: its last snapshot and all entries after it,
@@ -79,7 +81,7 @@ func ReplayTo(store *raftstore.Store, upTo uint64) (*fsm.Machine, error) {
 // that carries commands, up to upTo. It does not change the store, and fails if the snapshot is
 // newer than upTo.
 func ReadLog(store *raftstore.Store, m *fsm.Machine, upTo uint64, each func(index uint64, data []byte) error) error {
-	from, err := loadLatest(store, m)
+	from, err := loadLatestSnapshot(store, m)
 	if err != nil {
 		return err
 	}
@@ -113,7 +115,7 @@ func readEntries(store *raftstore.Store, first, last uint64, each func(index uin
 	return nil
 }
 
-func loadLatest(store *raftstore.Store, m *fsm.Machine) (index uint64, err error) {
+func loadLatestSnapshot(store *raftstore.Store, m *fsm.Machine) (index uint64, err error) {
 	metas, err := store.Snapshots().List()
 	if err != nil || len(metas) == 0 {
 		return 0, err

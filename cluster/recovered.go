@@ -13,33 +13,33 @@ import (
 	"github.com/selfware/selfware/keys"
 )
 
-// How nodes learn that their cluster was recovered without them (Recover). The recovered cluster
-// has another id, so each connection with it is refused. The refusal names that id, and then the
-// node stops for good: what it has belongs to a past that does not count any more.
+// How nodes learn that their cluster was recovered without them (see Recover). The recovered cluster has
+// a new id, so it refuses every connection from an old node. The refusal names the new id, and the old
+// node then stops permanently, because its state has been superseded.
 //
-// The nodes that were left behind may be a majority among themselves. So every node that does not
-// know a leader asks all nodes that it ever knew, from its start on: the answer is there before raft
-// can elect anybody.
+// The nodes that were left behind may be a majority among themselves. So a node that knows no leader
+// dials all nodes that it has ever known, beginning as soon as it starts. The refusal then arrives
+// before raft can elect a leader.
 
-// lookPause is the time between two rounds in which a node without a leader looks for a recovered
-// cluster.
-const lookPause = 5 * time.Second
+// recoveryCheckInterval is how often a node without a leader checks for a recovered cluster.
+const recoveryCheckInterval = 5 * time.Second
 
-// maxAsked limits the nodes that are asked in a round.
-const maxAsked = 64
+// maxRecoveryDials limits the nodes that are dialed in one check.
+const maxRecoveryDials = 64
 
-// dial opens a connection to a node, or to whichever one is at addr if node is empty.
-func (n *Node) dial(ctx context.Context, node, addr string, p mux.Purpose) (net.Conn, error) {
+// dialNode opens a connection to a node, or to any node at addr if node is empty. It also notices if
+// that node belongs to a recovered cluster.
+func (n *Node) dialNode(ctx context.Context, node, addr string, p mux.Purpose) (net.Conn, error) {
 	conn, err := n.dialer.DialNode(ctx, node, addr, p)
 	if other := new(mux.ClusterError); errors.As(err, &other) && mux.Supersedes(other.Theirs, n.cfg.ClusterID) {
-		n.onRecovered(ctx, addr, other.Theirs)
+		n.stopIfRecovered(ctx, addr, other.Theirs)
 	}
 	return conn, err
 }
 
-// onRecovered stops this node if a node of the recovered cluster is at addr. The refusal that named
-// the cluster proves nothing, but who completes a handshake has the cluster's key.
-func (n *Node) onRecovered(ctx context.Context, addr, clusterID string) {
+// stopIfRecovered stops this node if a node of the recovered cluster is at addr. The refusal that named
+// the cluster is not authenticated, so it checks with a full handshake, which needs the cluster's key.
+func (n *Node) stopIfRecovered(ctx context.Context, addr, clusterID string) {
 	d := mux.Dialer{Dial: n.cfg.Dial, Self: mux.Identity{ClusterID: clusterID, NodeID: n.cfg.Self.ID, Key: n.cfg.Key}, TLS: n.cfg.TLS}
 	conn, err := d.DialPurpose(ctx, addr, mux.Join)
 	if err != nil {
@@ -48,21 +48,21 @@ func (n *Node) onRecovered(ctx context.Context, addr, clusterID string) {
 	}
 	conn.Close()
 	if c := conn.(*mux.Conn); keys.IsWorker(c.Peer()) {
-		return // it has no state that could have been recovered
+		return // a worker node has no state that could have been recovered
 	}
-	n.leave(Departure{Why: fmt.Sprintf("the cluster was recovered without this node, and goes on at %s", addr), Through: addr})
+	n.markDeparted(Departure{Why: fmt.Sprintf("the cluster was recovered without this node, and goes on at %s", addr), Through: addr})
 }
 
-// lookForRecovered asks for a recovered cluster as long as this node knows no leader.
-func (n *Node) lookForRecovered(ctx context.Context) {
+// watchForRecovery checks for a recovered cluster whenever this node knows no leader, until ctx ends.
+func (n *Node) watchForRecovery(ctx context.Context) {
 	if keys.IsWorker(n.cfg.Self.ID) {
-		return // it elects nobody, and its search for a leader dials the same nodes
+		return // a worker node does not vote, and its search for a leader dials the same nodes
 	}
-	tick := time.NewTicker(lookPause)
+	tick := time.NewTicker(recoveryCheckInterval)
 	defer tick.Stop()
 	for {
 		if _, addr := n.Leader(); addr == "" {
-			n.askAll(ctx)
+			n.dialKnownNodes(ctx)
 		}
 		select {
 		case <-tick.C:
@@ -72,14 +72,14 @@ func (n *Node) lookForRecovered(ctx context.Context) {
 	}
 }
 
-// askAll connects to all nodes that this one knows. The handshake is enough.
-func (n *Node) askAll(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, lookPause)
+// dialKnownNodes performs a handshake with every known node, which reveals a recovered cluster.
+func (n *Node) dialKnownNodes(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, recoveryCheckInterval)
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, addr := range n.knownAddresses() {
 		wg.Go(func() {
-			if conn, err := n.dial(ctx, "", addr, mux.Join); err == nil {
+			if conn, err := n.dialNode(ctx, "", addr, mux.Join); err == nil {
 				conn.Close()
 			}
 		})
@@ -101,5 +101,5 @@ func (n *Node) knownAddresses() []string {
 	}
 	slices.Sort(all)
 	all = slices.DeleteFunc(slices.Compact(all), func(a string) bool { return a == "" || a == n.cfg.Self.Address })
-	return all[:min(len(all), maxAsked)]
+	return all[:min(len(all), maxRecoveryDials)]
 }

@@ -11,17 +11,17 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about the recovery code. A saved state has the state key only in envelopes for the nodes of
-// its cluster. When they are all lost, the code opens it: it is the private half of a key pair whose public
-// half the state has.
+// A saved state contains the state key only in envelopes for the nodes of its cluster. If all these
+// nodes are lost, the recovery code decrypts the state key. The code is the private half of a key pair
+// whose public half is in the state.
 
-// SetRecovery makes the code whose public half this is the recovery code. Leader only.
+// SetRecovery sets the recovery code, given its public key. Leader only.
 func (n *Node) SetRecovery(ctx context.Context, public []byte, by string) error {
-	next := n.presentKeys()
+	next := n.currentKeys()
 	if next.Version == 0 {
 		return errNoKeys
 	}
-	state, err := n.stateKey(next.State)
+	state, err := n.openStateKey(next.State)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func OpenSaved(state []byte, code string) (map[string][]byte, error) {
 	for _, s := range secrets {
 		key := present
 		if s.Key != k.State {
-			if key, err = unseal(present, k.Sealed, sealedStateKey+strconv.FormatUint(s.Key, 10)); err != nil {
+			if key, err = unsealByName(present, k.Sealed, sealedStateKey+strconv.FormatUint(s.Key, 10)); err != nil {
 				return nil, err
 			}
 		}

@@ -35,7 +35,7 @@ func giantLogEntry(t *testing.T) {
 	flush := func() {
 		t.Helper()
 		for len(l.waiting) > 0 {
-			data, err := l.pack()
+			data, err := l.packEntry()
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -50,7 +50,7 @@ func giantLogEntry(t *testing.T) {
 				slowest = max(slowest, time.Since(began))
 			}
 			m.TakeChanged()
-			l.answer(outcome{results: results})
+			l.answerInFlight(commitResult{results: results})
 		}
 	}
 	ids := make([]string, size)
@@ -66,8 +66,8 @@ func giantLogEntry(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Logf("the tree itself has %d bytes", len(data))
-	if len(data) > maxEntry { // refused by Submit: as large as fits, then
-		spec.Children = spec.Children[:len(spec.Children)*maxEntry/len(data)-1]
+	if len(data) > maxEntryBytes { // refused by Submit: as large as fits, then
+		spec.Children = spec.Children[:len(spec.Children)*maxEntryBytes/len(data)-1]
 	}
 	l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeApplyTree, Tree: spec}})
 	flush()
@@ -77,7 +77,7 @@ func giantLogEntry(t *testing.T) {
 	l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeDeleteTree, Name: "shop"}})
 	shared := false
 	events(l, lives, tree.EventExited) // all stop at once
-	l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}}, then: func(fsm.Result, error) { shared = true }})
+	l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}}, onResult: func(fsm.Result, error) { shared = true }})
 	flush()
 	m.View(func(v fsm.View) {
 		if v.Tree("shop") != nil || !shared {
@@ -85,7 +85,7 @@ func giantLogEntry(t *testing.T) {
 		}
 	})
 	t.Logf("%d children: the largest of %d entries has %d bytes, the slowest took %v", len(lives), index, largest, slowest)
-	if largest > maxEntry || len(lives) < 20_000 {
+	if largest > maxEntryBytes || len(lives) < 20_000 {
 		t.Errorf("an entry of %d bytes, %d children", largest, len(lives))
 	}
 }
@@ -161,7 +161,7 @@ func TestCatchUpDuringTransfer(t *testing.T) {
 		l.net.Partition([]string{"10.0.0.1"}, []string{"10.0.0.2", "10.0.0.3"})
 		n.raft.LeadershipTransfer()
 		synctest.Wait() // it is under way
-		(&leader{n: n, ctx: ctx, log: n.raft}).catchUp()
+		(&leader{n: n, ctx: ctx, raft: n.raft}).catchUp()
 		if tries.seen == 0 || tries.seen > 100 {
 			t.Errorf("it tried %d times", tries.seen)
 		}

@@ -105,9 +105,9 @@ func TestNoMajority(t *testing.T) {
 			if !errors.Is(err, ErrNoMajority) {
 				t.Errorf("n%d differs: a request got %v", diverged+1, err)
 			}
-			index := indexOf(x.nodes[0].Machine())
+			index := appliedIndexOf(x.nodes[0].Machine())
 			time.Sleep(3 * time.Minute)
-			if now := indexOf(x.nodes[0].Machine()); now > index+4 {
+			if now := appliedIndexOf(x.nodes[0].Machine()); now > index+4 {
 				t.Errorf("%d entries in 3 minutes in which nothing is decided", now-index)
 			}
 			x.again(2)
@@ -207,7 +207,7 @@ func TestAllDiffer(t *testing.T) {
 		x.work(25)
 		for _, n := range x.nodes {
 			n.rep.m.Convict(&fsm.Diverged{Index: 1, Ours: "a", Theirs: "b"})
-			n.rep.differs()
+			n.rep.requestRepair()
 		}
 		x.until("they go on", x.equal)
 		x.work(5)
@@ -253,8 +253,8 @@ func TestKeepLeased(t *testing.T) {
 			hello.Lives = append(hello.Lives, link.Life{Ref: ref})
 		}
 		c := &contact{session: newSession(nil, nil, hello)}
-		l.keepLeased(tt.node, c)
-		if out := c.session.take(); len(out.orders) != tt.want || c.admitted != (tt.want > 0) || out.full != c.admitted {
+		l.admitWhileHalted(tt.node, c)
+		if out := c.session.takeOutbox(); len(out.orders) != tt.want || c.admitted != (tt.want > 0) || out.full != c.admitted {
 			t.Errorf("%s: admitted %v, %d orders, want %d", name, c.admitted, len(out.orders), tt.want)
 		}
 	}

@@ -11,12 +11,13 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// replica implements raft.FSM with an fsm.Machine, and wakes those who watch it. An entry or
-// snapshot that the machine cannot apply is fatal: a node that skipped one would differ from
-// the others. A replica that is found to differ keeps applying entries, so that its state can
-// be compared with the one that replaces it (repair.go).
+// replica implements raft.FSM with an fsm.Machine, and notifies watchers of each change. An entry or
+// snapshot that the machine cannot apply is fatal: a node that skipped one would differ from the others.
+// A replica that is found to differ keeps applying entries, so that its state can be compared with the
+// state that replaces it (repair.go).
 type replica struct {
 	m        *fsm.Machine
 	fatal    func(error)
@@ -28,23 +29,23 @@ type replica struct {
 	diverged chan struct{} // capacity 1: this replica was found to differ
 
 	mu sync.Mutex
-	// newNodes has capacity 1: roster is another one.
-	newNodes chan struct{}
-	roster   *fsm.Roster
-	watch    chan struct{} // closed at the next change
-	saved    *encodedState // the last one that raft requested
+	// rosterChanged is signaled when roster is replaced. It has capacity 1.
+	rosterChanged chan struct{}
+	roster        *fsm.Roster
+	watch         chan struct{}    // closed at the next change
+	saved         *pendingSnapshot // the last snapshot that raft requested
 
 	changed time.Time // when watch was last closed
 }
 
 func newReplica(fatal func(error)) *replica {
-	return &replica{m: fsm.New(), fatal: fatal, watch: make(chan struct{}), diverged: make(chan struct{}, 1), newNodes: make(chan struct{}, 1)}
+	return &replica{m: fsm.New(), fatal: fatal, watch: make(chan struct{}), diverged: make(chan struct{}, 1), rosterChanged: make(chan struct{}, 1)}
 }
 
 // Apply implements raft.FSM. It returns a []fsm.Result or an error.
 func (r *replica) Apply(l *raft.Log) any {
 	r.changing.Lock()
-	if err := r.checkSnapshot(l.Index); err != nil {
+	if err := r.rollBackIfContradicted(l.Index); err != nil {
 		r.changing.Unlock()
 		r.fatal(err)
 		return err
@@ -52,7 +53,7 @@ func (r *replica) Apply(l *raft.Log) any {
 	results, err := r.m.Apply(l.Index, l.Data)
 	r.changing.Unlock()
 	if errors.As(err, new(*fsm.Diverged)) {
-		r.differs()
+		r.requestRepair()
 	} else if err != nil {
 		r.fatal(err)
 		return err
@@ -60,17 +61,11 @@ func (r *replica) Apply(l *raft.Log) any {
 	if r.applied != nil {
 		r.applied(l.Index, l.Term, l.Data)
 	}
-	r.wake()
+	r.notifyWatchers()
 	return results
 }
 
-// differs starts a repair.
-func (r *replica) differs() {
-	select {
-	case r.diverged <- struct{}{}:
-	default:
-	}
-}
+func (r *replica) requestRepair() { wait.Wake(r.diverged) }
 
 // Watch returns a channel that is closed at the next change of the state.
 func (r *replica) Watch() <-chan struct{} {
@@ -79,34 +74,31 @@ func (r *replica) Watch() <-chan struct{} {
 	return r.watch
 }
 
-func (r *replica) wake() {
+func (r *replica) notifyWatchers() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	close(r.watch)
 	r.watch, r.changed = make(chan struct{}), time.Now()
 	if now := r.m.Roster(); now != r.roster {
 		r.roster = now
-		select {
-		case r.newNodes <- struct{}{}:
-		default:
-		}
+		wait.Wake(r.rosterChanged)
 	}
 }
 
-// Snapshot implements raft.FSM. The state is fixed here and now, so what Persist writes later
-// cannot be newer than its index. A state that is wrong, or may be, is never written to disk:
-// the log stays, and after a restart the difference is found again.
+// Snapshot implements raft.FSM. It captures the state now, so what Persist writes later cannot be newer
+// than its index. A state that is or may be wrong is never written to disk: the log is kept, and after a
+// restart the difference is found again.
 func (r *replica) Snapshot() (raft.FSMSnapshot, error) {
 	r.changing.Lock()
 	defer r.changing.Unlock()
 	if r.m.Odd() != nil || r.m.Split() > 0 {
 		return nil, raft.ErrNothingNewToSnapshot
 	}
-	return r.encode()
+	return r.captureSnapshot()
 }
 
-func (r *replica) encode() (raft.FSMSnapshot, error) {
-	i := &encodedState{image: r.m.Image(), over: make(chan struct{})}
+func (r *replica) captureSnapshot() (raft.FSMSnapshot, error) {
+	i := &pendingSnapshot{image: r.m.Image(), done: make(chan struct{})}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.saved = i
@@ -127,13 +119,13 @@ func (r *replica) Restore(rc io.ReadCloser) error {
 	defer r.changing.Unlock()
 	err := r.m.RestoreFrom(rc)
 	if err == nil {
-		err = r.noteSnapshot()
+		err = r.recordRestoredSnapshot()
 	}
 	if err != nil {
 		err = fmt.Errorf("cannot restore the state from a snapshot: %w", err)
 		r.fatal(err)
 		return err
 	}
-	r.wake()
+	r.notifyWatchers()
 	return nil
 }

@@ -145,7 +145,7 @@ func TestAStateIsComparedWithTheLog(t *testing.T) {
 		l.net.Partition([]string{"10.0.0.1"}, []string{"10.0.0.2", "10.0.0.3"})
 		go func() { _, _ = apply(n, statetest.Shop("d"), "") }()
 		synctest.Wait() // it is on its way
-		go func() { _ = n.restore(n.leading.Load(), data, "") }()
+		go func() { _ = n.installRestoredState(n.leading.Load(), data, "") }()
 		l.until("n1 has the restored state", func() bool { return !n.hasChild("shop/b") })
 		if _, err := apply(l.leads(others), statetest.Shop("a", "b", "c"), "r3"); err != nil {
 			t.Fatal(err)
@@ -245,7 +245,7 @@ func TestARestoreRightAfterTheStart(t *testing.T) {
 // TestAReplacedStateIsNotWritten: if raft has not begun to write a state when another snapshot
 // is installed, the state is discarded.
 func TestAReplacedStateIsNotWritten(t *testing.T) {
-	i := &encodedState{over: make(chan struct{})}
+	i := &pendingSnapshot{done: make(chan struct{})}
 	i.discard()
 	if err := i.Persist(nil); err == nil || !strings.Contains(err.Error(), "replaced") {
 		t.Errorf("it is written all the same: %v", err)
@@ -260,7 +260,7 @@ func TestStuckFollowersGetANewSnapshot(t *testing.T) {
 	var due []string
 	for at := range 60 {
 		applied := map[string]uint64{"moves": uint64(at), "stands": 5, "is there": 100}
-		if id, ok := s.look(began.Add(time.Duration(at)*time.Second), 100, applied); ok {
+		if id, ok := s.findStuck(began.Add(time.Duration(at)*time.Second), 100, applied); ok {
 			due = append(due, fmt.Sprint(id, " ", at))
 		}
 	}
@@ -314,7 +314,7 @@ func TestNoEntryOfAFormerLeaderIsLeft(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := lead.reload(func(c *raft.ReloadableConfig) { c.TrailingLogs = 0 }); err != nil {
+		if err := lead.changeRaftConfig(func(c *raft.ReloadableConfig) { c.TrailingLogs = 0 }); err != nil {
 			t.Fatal(err)
 		}
 		if err := lead.raft.Snapshot().Error(); err != nil {

@@ -5,25 +5,24 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// An agent without a leader restarts children by itself after Times.Alone, and these restarts
-// count against the restart budgets. The leader's part in this:
+// An agent without a leader restarts children by itself after Times.Alone, and these restarts count
+// against the restart limits. The leader supports this as follows:
 //
-//   - When a node is lost, the command NodeLost says in Apart whether its agent may still run.
-//     It may, unless the agent said that it stops, or its port refuses connections, which
-//     proves that no process is left. The state then reserves restarts for the disconnected
-//     agent.
-//   - When an agent starts again, NodeUp says in Apart whether it may have been disconnected
-//     before. Only a leader that heard from the former agent a moment ago, in its own session,
-//     knows that it was not.
-//   - An agent that ends in order, for an upgrade or a stop, knows whether all its restarts were
-//     acknowledged. If so, later agents of the node name it in their hello, and from level 2 on
-//     NodeUp says Reported. Then nothing is reserved for it, whichever node leads.
-//   - When a lost node is back and has carried out its orders (Obeyed), the command
-//     TypeReturned releases the reserved restarts.
+//   - When a node is lost, the field Apart of NodeLost says whether its agent may still run. The agent
+//     may run unless it announced that it stops, or its port refuses connections, which proves that no
+//     process is left. If it may run, the state reserves restarts for it.
+//   - When an agent starts again, the field Apart of NodeUp says whether the previous agent may have
+//     been disconnected. The leader can rule that out only if it received a message from the previous
+//     agent a moment ago.
+//   - An agent that exits cleanly, for an upgrade or a stop, knows whether all its restarts were
+//     acknowledged. If they were, later agents of the node name it in their hello, and from level 2 on
+//     NodeUp has Reported set. Then nothing is reserved for it, whichever node leads.
+//   - When a lost node is back and has carried out its orders (Obeyed), the command TypeReturned
+//     releases the reserved restarts.
 
-// onObeyed is called when a node has carried out its orders and reported everything it did
+// onOrdersCarriedOut is called when a node has carried out its orders and reported everything it did
 // before them.
-func (l *leader) onObeyed(n link.Node) {
+func (l *leader) onOrdersCarriedOut(n link.Node) {
 	lent := false
 	l.n.rep.m.View(func(v fsm.View) { lent = v.Lent(n.ID) })
 	if lent {

@@ -16,8 +16,9 @@ import (
 // after a snapshot is applied, the snapshot is compared with the log, which matches the new
 // leader's log by then.
 
-// noteSnapshot remembers which snapshot the state comes from: raft restores the newest one.
-func (r *replica) noteSnapshot() error {
+// recordRestoredSnapshot remembers which snapshot the state comes from. Raft always restores the newest
+// one.
+func (r *replica) recordRestoredSnapshot() error {
 	if r.store == nil {
 		return nil
 	}
@@ -28,9 +29,9 @@ func (r *replica) noteSnapshot() error {
 	return err
 }
 
-// checkSnapshot checks that snapshot before the entry next is applied. If it does not belong to
-// this log, the state is rebuilt from the log.
-func (r *replica) checkSnapshot(next uint64) error {
+// rollBackIfContradicted compares the last restored snapshot with the log before the entry with index
+// next is applied. If the snapshot does not belong to this log, it rebuilds the state from the log.
+func (r *replica) rollBackIfContradicted(next uint64) error {
 	if r.restored == nil || next <= r.restored.Index {
 		return nil
 	}
@@ -40,7 +41,7 @@ func (r *replica) checkSnapshot(next uint64) error {
 		return err
 	}
 	m := fsm.New()
-	if err := r.rebuild(m, next); err != nil {
+	if err := r.rebuildFromLog(m, next); err != nil {
 		return fmt.Errorf("cannot undo a restore that the other nodes did not get: %w", err)
 	}
 	state, err := m.Snapshot()
@@ -60,9 +61,9 @@ func (r *replica) contradictsLog(meta *raft.SnapshotMeta) (bool, error) {
 	return err == nil && l.Term != meta.Term, err
 }
 
-// rebuild replays the log up to the entry before next, starting from the newest snapshot that
-// belongs to it.
-func (r *replica) rebuild(m *fsm.Machine, next uint64) error {
+// rebuildFromLog replays the log into m up to the entry before next, starting from the newest snapshot
+// that belongs to this log.
+func (r *replica) rebuildFromLog(m *fsm.Machine, next uint64) error {
 	metas, err := r.store.Snapshots().List()
 	if err != nil {
 		return err
@@ -80,5 +81,5 @@ func (r *replica) rebuild(m *fsm.Machine, next uint64) error {
 		from = meta.Index
 		break
 	}
-	return replay(r.store, m, from+1, next-1)
+	return replayEntries(r.store, m, from+1, next-1)
 }

@@ -13,27 +13,31 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file makes the keys of the cluster new, or gives keys to a cluster that has had none.
+// This file rotates the keys of the cluster, and creates keys for a cluster that has none.
 //
-// The CA and the state key change at once: each node gets a certificate of the new CA in its session, and
-// until then it is known by its own key, which stays. The join token changes in three steps, since the key
-// of gossip is derived from it: first all nodes accept the new one, then they use it, then they drop the
-// old one. The leader takes the next step when all nodes that are here have taken the last. The state says
-// how far it is, so a later leader goes on from there. Nodes that are away get the keys when they are back.
+// The CA and the state key change in one step. Each node gets a certificate from the new CA in its
+// session. Until then other nodes recognize it by its own key, which does not change.
+//
+// The join token changes in three steps, because the gossip key is derived from it: first all nodes
+// accept the new token, then they use it, then they drop the old token. The leader takes the next step
+// when all connected nodes have completed the previous step. The progress is in the state, so a later
+// leader continues from there. Nodes that are away get the keys when they are back.
 
-// keysLook is how often Secure and Rotate look whether all nodes have the keys.
-const keysLook = 20 * time.Millisecond
+// keysPollInterval is how often Secure and Rotate check whether all nodes have the keys.
+const keysPollInterval = 20 * time.Millisecond
 
-// maxCA is how many certificates the CA has: the present one, and those that lead there from earlier ones,
-// one for each Rotate. A node shows them all, so that one which was away knows it nevertheless.
-const maxCA = 12
+// maxCACerts limits the certificates of the CA: the current one, plus one for each Rotate that links an
+// earlier CA to its successor. A node presents them all, so that a node that was away can still verify
+// it.
+const maxCACerts = 12
 
-// Secure gives keys to a cluster of an earlier version, if it has none yet, and returns once all nodes use
-// them. Every node must be here, and be of a version that can. Leader only.
+// Secure creates keys for a cluster that was set up by an earlier version and has none yet. It returns
+// once all nodes use them. Every node must be connected and run a version that supports keys. Leader
+// only.
 func (n *Node) Secure(ctx context.Context) error {
 	l := n.leading.Load()
 	if l == nil {
-		return n.notLeader()
+		return n.notLeaderError()
 	}
 	if n.level() < 1 {
 		return fmt.Errorf("%w: the cluster is at level 0; finish the upgrade first: selfware-node upgrade --finish", tree.ErrRefused)
@@ -42,7 +46,7 @@ func (n *Node) Secure(ctx context.Context) error {
 		if other.State == fsm.NodeGone || other.Succeeded {
 			continue
 		}
-		if info, here := l.sessionInfo(other.ID); !here || !info.secret {
+		if info, here := l.sessionInfo(other.ID); !here || !info.private {
 			return fmt.Errorf("%w: node %s is %s, and must take part: start it, or remove it with `%s`", tree.ErrRefused, other.Name, other.State, cmdline.Format("leave", other.Name))
 		}
 	}
@@ -50,19 +54,19 @@ func (n *Node) Secure(ctx context.Context) error {
 	return n.awaitKeys(ctx, l, 1)
 }
 
-// Rotate makes all keys of the cluster new, and returns once all nodes that are here use them. Leader
+// Rotate replaces all keys of the cluster, and returns once all connected nodes use the new keys. Leader
 // only.
 func (n *Node) Rotate(ctx context.Context, by string) error {
-	l, old, err := n.changeableKeys()
+	l, old, err := n.keysToReplace()
 	if err != nil {
 		return err
 	}
-	next, state, err := n.nextKeys(&old)
+	next, state, err := n.makeNextKeys(&old)
 	if err != nil {
 		return err
 	}
 	token := mux.Token{ClusterID: n.cfg.ClusterID, Key: mux.NewKey()}
-	if err := seal(next, state, sealedNext, []byte(token.Encode())); err != nil {
+	if err := addSealed(next, state, sealedNextToken, []byte(token.Encode())); err != nil {
 		return err
 	}
 	if err := l.replaceKeys(ctx, next, state, by); err != nil {
@@ -73,35 +77,36 @@ func (n *Node) Rotate(ctx context.Context, by string) error {
 
 var errNoKeys = fmt.Errorf("%w: the cluster has no keys of its own yet; make them with `selfware-node secure`", tree.ErrRefused)
 
-// changeableKeys returns the keys, or why this node cannot replace them now.
-func (n *Node) changeableKeys() (l *leader, k fsm.Keys, err error) {
-	switch l, k = n.leading.Load(), n.presentKeys(); {
+// keysToReplace returns the current keys, or an error if this node cannot replace them now.
+func (n *Node) keysToReplace() (l *leader, k fsm.Keys, err error) {
+	l, k = n.leading.Load(), n.currentKeys()
+	switch {
 	case l == nil:
-		err = n.notLeader()
+		err = n.notLeaderError()
 	case k.Version == 0:
 		err = errNoKeys
-	case k.Has(sealedNext) || k.Has(sealedLast):
+	case k.Has(sealedNextToken) || k.Has(sealedLastToken):
 		err = fmt.Errorf("%w: the keys are being changed already; wait until all nodes have them", tree.ErrRefused)
 	}
 	return l, k, err
 }
 
-// replaceKeys commits what nextKeys has made, with an envelope for each node.
+// replaceKeys commits the result of makeNextKeys, with an envelope for each node.
 func (l *leader) replaceKeys(ctx context.Context, next *fsm.Keys, state keys.StateKey, by string) error {
-	l.n.sealing <- struct{}{}
-	defer func() { <-l.n.sealing }()
+	l.n.sealSlot <- struct{}{}
+	defer func() { <-l.n.sealSlot }()
 	_, err := l.n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, By: by, Keys: &fsm.KeysChange{
-		From: next.Version - 1, Next: next, Envelopes: envelopes(next, l.nodes(), state, l.n.log),
+		From: next.Version - 1, Next: next, Envelopes: makeEnvelopes(next, l.nodes(), state, l.n.log),
 	}})
 	return err
 }
 
-// awaitKeys waits until all nodes that are here use a version of the keys.
+// awaitKeys waits until all connected nodes use at least the given version of the keys.
 func (n *Node) awaitKeys(ctx context.Context, l *leader, version uint64) error {
-	look := time.NewTicker(keysLook)
+	look := time.NewTicker(keysPollInterval)
 	defer look.Stop()
 	for {
-		if missing := l.without(version); missing == "" {
+		if missing := l.nodeLackingKeys(version); missing == "" {
 			return nil
 		} else if ctx.Err() != nil {
 			return fmt.Errorf("%w: %s does not use the new keys yet; it gets them as soon as it can", ErrUncertain, missing)
@@ -115,21 +120,21 @@ func (n *Node) awaitKeys(ctx context.Context, l *leader, version uint64) error {
 	}
 }
 
-// without names a node that is here and does not use this version of the keys, or a later one. No worker
-// node can hold that up.
-func (l *leader) without(version uint64) string {
+// nodeLackingKeys returns the name of a connected node whose keys are older than version, or "". Worker
+// nodes are ignored, so that they cannot hold up a rotation.
+func (l *leader) nodeLackingKeys(version uint64) string {
 	for _, n := range l.nodes() {
-		if info, here := l.sessionInfo(n.ID); here && n.State == fsm.NodeAlive && !n.Worker && info.secret && info.keys < version {
+		if info, here := l.sessionInfo(n.ID); here && n.State == fsm.NodeAlive && !n.Worker && info.private && info.keysVersion < version {
 			return n.Name
 		}
 	}
 	return ""
 }
 
-// nextKeys makes a new CA and a new state key. Earlier state keys stay, encrypted with the new one, for the secrets that
-// are encrypted with them.
-func (n *Node) nextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
-	before, err := n.stateKey(old.State)
+// makeNextKeys creates a new CA and a new state key. Earlier state keys are kept, encrypted with the new
+// key, because secrets are still encrypted with them.
+func (n *Node) makeNextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
+	before, err := n.openStateKey(old.State)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -141,7 +146,7 @@ func (n *Node) nextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	next, state, err := newKeys(n.cfg.ClusterID, tokens[0])
+	next, state, err := newClusterKeys(n.cfg.ClusterID, tokens[0])
 	if err != nil {
 		return nil, nil, err
 	}
@@ -161,31 +166,32 @@ func (n *Node) nextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 		return nil, nil, err
 	}
 	next.CA = append(next.CA, follow)
-	next.CA = append(next.CA, old.CA[1:min(len(old.CA), maxCA-1)]...)
+	next.CA = append(next.CA, old.CA[1:min(len(old.CA), maxCACerts-1)]...)
 	for version := uint64(1); version <= old.State && err == nil; version++ {
 		var key keys.StateKey
-		if key, err = n.stateKey(version); err == nil {
-			err = seal(next, state, sealedStateKey+strconv.FormatUint(version, 10), key)
+		if key, err = n.openStateKey(version); err == nil {
+			err = addSealed(next, state, sealedStateKey+strconv.FormatUint(version, 10), key)
 		}
 	}
 	return next, state, err
 }
 
-// stepKeys takes the next step of a change of the token, if all nodes that are here have taken the last.
-func (l *leader) stepKeys() {
+// advanceTokenRotation proposes the next step of a rotation of the join token, if all connected nodes
+// have completed the previous step.
+func (l *leader) advanceTokenRotation() {
 	if !l.changesToken || l.makingKeys {
 		return
 	}
 	for _, c := range l.contacts { // order-free: any of them
-		if c.session != nil && c.admitted && len(c.session.hello.Key) > 0 && c.session.worker() == "" && c.keys != l.keys {
+		if c.session != nil && c.admitted && len(c.session.hello.Key) > 0 && c.session.workerID() == "" && c.keysVersion != l.keys {
 			return
 		}
 	}
-	old := l.n.presentKeys()
-	state, err := l.n.stateKey(old.State)
+	old := l.n.currentKeys()
+	state, err := l.n.openStateKey(old.State)
 	if err == nil {
 		var next *fsm.Keys
-		if next, err = stepToken(&old, state); err == nil {
+		if next, err = shiftTokens(&old, state); err == nil {
 			l.proposeKeys(&fsm.KeysChange{From: old.Version, Next: next})
 			return
 		}
@@ -194,14 +200,15 @@ func (l *leader) stepKeys() {
 	l.changesToken = false // the next leader tries again
 }
 
-// stepToken makes the next token the present one, or drops the last one.
-func stepToken(old *fsm.Keys, state keys.StateKey) (*fsm.Keys, error) {
+// shiftTokens returns the keys after one step of a rotation: it makes the next token current, or else
+// drops the previous token.
+func shiftTokens(old *fsm.Keys, state keys.StateKey) (*fsm.Keys, error) {
 	next := *old
 	next.Version++
 	next.Sealed = nil
-	rename := map[string]string{sealedToken: sealedLast, sealedNext: sealedToken}
-	if !old.Has(sealedNext) {
-		rename = map[string]string{sealedLast: ""}
+	rename := map[string]string{sealedToken: sealedLastToken, sealedNextToken: sealedToken}
+	if !old.Has(sealedNextToken) {
+		rename = map[string]string{sealedLastToken: ""}
 	}
 	for _, s := range old.Sealed {
 		name, changes := rename[s.Name]
@@ -214,7 +221,7 @@ func stepToken(old *fsm.Keys, state keys.StateKey) (*fsm.Keys, error) {
 		}
 		plain, err := state.Unseal(s.Name, s.Data)
 		if err == nil {
-			err = seal(&next, state, name, plain)
+			err = addSealed(&next, state, name, plain)
 		}
 		if err != nil {
 			return nil, err

@@ -13,18 +13,18 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// secretsRetry is when a node gets orders again whose secrets could not be sent with them.
+// secretsRetry is the delay before orders are sent again whose secrets could not be included.
 const secretsRetry = 2 * time.Second
 
 // SetSecret gives a secret a new value; the leader encrypts it. Like Submit, it fails with ErrNotLeader on any
 // other node.
 func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error) {
 	if !n.Leads() {
-		return fsm.Result{}, n.notLeader()
+		return fsm.Result{}, n.notLeaderError()
 	}
-	n.sealing <- struct{}{}
-	defer func() { <-n.sealing }()
-	version := n.presentKeys().State
+	n.sealSlot <- struct{}{}
+	defer func() { <-n.sealSlot }()
+	version := n.currentKeys().State
 	switch {
 	case version == 0:
 		return fsm.Result{}, fmt.Errorf("%w: the cluster has no keys yet to encrypt secrets with; it gets them with: selfware-node secure", tree.ErrRefused)
@@ -33,7 +33,7 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 	case len(value) > tree.MaxSecret:
 		return fsm.Result{}, fmt.Errorf("%w: a secret has %d bytes at most, and this one %d", tree.ErrRefused, tree.MaxSecret, len(value))
 	}
-	key, err := n.stateKey(version)
+	key, err := n.openStateKey(version)
 	if err != nil {
 		return fsm.Result{}, err
 	}
@@ -44,8 +44,8 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 	return n.Submit(ctx, cmd)
 }
 
-// addSecrets adds the secrets that the orders of a message name. If one of them cannot be sent, the node gets
-// the order without it, and waits; it gets the order again a little later.
+// addSecrets adds to a message the secrets that its orders use. If a secret cannot be sent, the node
+// gets the order without it and waits. The order is sent again after secretsRetry.
 func (l *leader) addSecrets(s *session, d *link.Down) {
 	var names, paths []string
 	for i := range d.Orders {
@@ -64,7 +64,7 @@ func (l *leader) addSecrets(s *session, d *link.Down) {
 		return
 	}
 	l.logKeyError("a node does not get all secrets of its children yet", s.hello.Node.Name, err)
-	time.AfterFunc(secretsRetry, func() { l.tell(sessionNews{s: s, again: paths}) })
+	time.AfterFunc(secretsRetry, func() { l.sendToLoop(sessionEvent{s: s, resend: paths}) })
 }
 
 // openSecrets decrypts secrets for a node.
@@ -81,7 +81,7 @@ func (l *leader) openSecrets(s *session, names []string) (open []link.Secret, er
 		}
 	})
 	for _, x := range sealed {
-		key, no := l.n.stateKey(x.Key)
+		key, no := l.n.openStateKey(x.Key)
 		var value []byte
 		if no == nil {
 			value, no = key.Unseal(x.Name, x.Data)
@@ -95,8 +95,8 @@ func (l *leader) openSecrets(s *session, names []string) (open []link.Secret, er
 	return open, err
 }
 
-// orderAgain sends a node orders that it needs once more.
-func (l *leader) orderAgain(paths []string) {
+// resendOrders sends the orders for the given paths again.
+func (l *leader) resendOrders(paths []string) {
 	l.n.rep.m.View(func(v fsm.View) {
 		for _, path := range paths {
 			l.sendOrder(v, path)

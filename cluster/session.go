@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// helloTimeout limits the wait for the first message of a session, writeTimeout each write
-	// of the leader.
+	// helloTimeout limits the wait for the first message of a session. writeTimeout limits each write by
+	// the leader.
 	helloTimeout = 5 * time.Second
 	writeTimeout = 10 * time.Second
 )
@@ -32,7 +32,7 @@ type session struct {
 	stream *link.Stream
 	conn   net.Conn
 	hello  link.Hello
-	start  mux.Start     // of the node; zero if it is this one
+	start  mux.Start     // the node's start; zero for the leader's session with itself
 	signal chan struct{} // capacity 1: there is something to send
 
 	mu  sync.Mutex
@@ -43,7 +43,7 @@ type session struct {
 type outbox struct {
 	full    bool
 	orders  map[string]tree.Order // by path
-	sorted  []string              // paths in the order they came
+	paths   []string              // paths in the order they came
 	drops   []tree.Ref
 	ports   *link.PortsDown
 	ack     uint64
@@ -56,21 +56,21 @@ type outbox struct {
 	keys    *link.Keys
 	gone    []string
 	servers map[string]string
-	any     bool
+	dirty   bool
 }
 
 func newSession(conn net.Conn, stream *link.Stream, hello link.Hello) *session {
 	return &session{conn: conn, stream: stream, hello: hello, signal: make(chan struct{}, 1)}
 }
 
-// put changes the outbox and wakes the writer.
-func (s *session) put(change func(*outbox)) {
+// updateOutbox changes the outbox and wakes the writer.
+func (s *session) updateOutbox(change func(*outbox)) {
 	s.mu.Lock()
 	if s.out.orders == nil {
 		s.out.orders = make(map[string]tree.Order)
 	}
 	change(&s.out)
-	s.out.any = true
+	s.out.dirty = true
 	s.mu.Unlock()
 	select {
 	case s.signal <- struct{}{}:
@@ -78,23 +78,23 @@ func (s *session) put(change func(*outbox)) {
 	}
 }
 
-// order adds an order, or replaces the one for that path.
-func (o *outbox) order(ord tree.Order) {
+// addOrder adds an order, or replaces the one for that path.
+func (o *outbox) addOrder(ord tree.Order) {
 	if _, ok := o.orders[ord.Path]; !ok {
-		o.sorted = append(o.sorted, ord.Path)
+		o.paths = append(o.paths, ord.Path)
 	}
 	o.orders[ord.Path] = ord
 }
 
-// drop withdraws an order.
-func (o *outbox) drop(ref tree.Ref) {
+// withdrawOrder withdraws an order.
+func (o *outbox) withdrawOrder(ref tree.Ref) {
 	if ord, ok := o.orders[ref.Path]; ok && ord.Epoch == ref.Epoch {
 		delete(o.orders, ref.Path)
 	}
 	o.drops = append(o.drops, ref)
 }
 
-func (s *session) take() outbox {
+func (s *session) takeOutbox() outbox {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	out := s.out
@@ -102,9 +102,9 @@ func (s *session) take() outbox {
 	return out
 }
 
-// write sends the outbox whenever it has changed, until the session ends. l provides the clock
-// for the delays of restarts.
-func (s *session) write(ctx context.Context, l *leader) {
+// runWriter sends the outbox whenever it has changed, until the session ends. l provides the clock for
+// the delays of restarts.
+func (s *session) runWriter(ctx context.Context, l *leader) {
 	defer s.conn.Close()
 	for {
 		select {
@@ -112,12 +112,12 @@ func (s *session) write(ctx context.Context, l *leader) {
 		case <-ctx.Done():
 			return
 		}
-		out := s.take()
-		if !out.any {
+		out := s.takeOutbox()
+		if !out.dirty {
 			continue
 		}
 		_ = s.conn.SetWriteDeadline(time.Now().Add(writeTimeout))
-		d := out.down(l)
+		d := out.buildMessage(l)
 		d.Abridge(s.hello.Held)
 		l.addSecrets(s, &d)
 		if err := s.stream.Write(d); err != nil || out.refused != "" {
@@ -126,18 +126,18 @@ func (s *session) write(ctx context.Context, l *leader) {
 	}
 }
 
-func (o *outbox) down(l *leader) link.Down {
+func (o *outbox) buildMessage(l *leader) link.Down {
 	d := link.Down{
 		Term: l.term, Index: o.index, Full: o.full, Drop: o.drops, Ports: o.ports,
 		Ack: o.ack, Ping: o.ping, Grant: o.grant, Refused: o.refused, Left: o.left, Copy: o.copied, Keys: o.keys, Gone: o.gone,
 		Servers: o.servers,
 	}
-	now := l.now()
+	now := l.clusterTime()
 	d.Orders = slices.Grow(d.Orders, len(o.orders))
-	for _, path := range o.sorted {
+	for _, path := range o.paths {
 		if ord, ok := o.orders[path]; ok {
 			d.Orders = append(d.Orders, link.Order{Order: ord, Delay: max(0, ord.NotBefore-now)})
-			delete(o.orders, path) // sorted may name it twice
+			delete(o.orders, path) // paths may list it twice
 		}
 	}
 	return d
@@ -149,7 +149,7 @@ func (n *Node) acceptSessions(ctx context.Context) {
 	n.wg.Go(func() {
 		for {
 			select {
-			case conn := <-n.inbox:
+			case conn := <-n.localSessions:
 				n.wg.Go(func() { n.serveSession(ctx, conn, n.cfg.Self.ID) })
 			case <-ctx.Done():
 				return
@@ -196,15 +196,15 @@ func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 	if c, ok := conn.(*mux.Conn); ok {
 		s.start = c.Start()
 		if !bytes.Equal(c.Key(), s.hello.Key) {
-			s.hello.Key, s.hello.Ephemeral = nil, nil // they may be those of somebody else
+			s.hello.Key, s.hello.Ephemeral = nil, nil // the handshake did not prove that the node owns them
 		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stop := context.AfterFunc(l.ctx, func() { conn.Close() })
 	defer stop()
-	n.wg.Go(func() { s.write(ctx, l) })
-	l.tell(sessionNews{s: s, opened: true, up: s.believable(up)})
+	n.wg.Go(func() { s.runWriter(ctx, l) })
+	l.sendToLoop(sessionEvent{s: s, opened: true, up: s.stripUntrustedFields(up)})
 	for {
 		_ = conn.SetReadDeadline(time.Now().Add(n.times.Unreachable))
 		var up link.Up
@@ -213,15 +213,16 @@ func (n *Node) serveSession(ctx context.Context, conn net.Conn, peer string) {
 			err = fmt.Errorf("cannot take %d events at once: the limit is %d", len(up.Events), link.MaxEvents)
 		}
 		if err != nil {
-			l.tell(sessionNews{s: s, closed: true, gone: closedByPeer(err)})
+			l.sendToLoop(sessionEvent{s: s, closed: true, closedByNode: isClosedByPeer(err)})
 			return
 		}
-		l.tell(sessionNews{s: s, up: s.believable(up)})
+		l.sendToLoop(sessionEvent{s: s, up: s.stripUntrustedFields(up)})
 	}
 }
 
-// closedByPeer is true if the other end closed the connection, or its process ended.
-func closedByPeer(err error) bool {
+// isClosedByPeer reports whether err means that the other end closed the connection, or that its process
+// exited.
+func isClosedByPeer(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe) ||
 		errors.Is(err, syscall.ECONNRESET)
 }
@@ -232,50 +233,51 @@ func (n *Node) Connect(ctx context.Context) (link.Link, error) {
 	if n.Leads() {
 		here, there := net.Pipe()
 		select {
-		case n.inbox <- there:
-			return &uplink{Stream: link.NewStream(here), n: n, to: peer{n.cfg.Self.ID, n.cfg.Self.Address}, secret: true}, nil
+		case n.localSessions <- there:
+			return &uplink{Stream: link.NewStream(here), n: n, to: peer{n.cfg.Self.ID, n.cfg.Self.Address}, private: true}, nil
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
 	}
-	patience := n.dialPatience()
-	id, addr, err := n.leaderOrAny()
+	patience := n.sessionDialTimeout()
+	id, addr, err := n.leaderOrNextPeer()
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	conn, err := n.dial(ctx, id, addr, mux.Session)
+	conn, err := n.dialNode(ctx, id, addr, mux.Session)
 	if err != nil {
 		return nil, err
 	}
 	c := conn.(*mux.Conn)
-	return &uplink{Stream: link.NewStream(conn), n: n, to: peer{c.Peer(), addr}, secret: c.Encrypted()}, nil
+	return &uplink{Stream: link.NewStream(conn), n: n, to: peer{c.Peer(), addr}, private: c.Encrypted()}, nil
 }
 
-// leaderOrAny returns the leader or, if this node does not know it, the next of the other nodes
-// in turn.
-func (n *Node) leaderOrAny() (id, addr string, err error) {
+// leaderOrNextPeer returns the leader or, if this node does not know the leader, the next of the other
+// nodes in turn.
+func (n *Node) leaderOrNextPeer() (id, addr string, err error) {
 	if _, sid := n.raft.LeaderWithID(); sid != "" {
 		id, addr = n.Leader()
 	}
 	if addr != "" && id != n.cfg.Self.ID {
 		return id, addr, nil
 	}
-	if hint := n.hint.Swap(nil); hint != nil && *hint != "" {
+	if hint := n.leaderHint.Swap(nil); hint != nil && *hint != "" {
 		return "", *hint, nil
 	}
 	members := n.cfg.Gossip.Members()
 	for range members {
-		m := members[int(n.turn.Add(1))%len(members)]
+		m := members[int(n.nextPeer.Add(1))%len(members)]
 		if m.NodeID != n.cfg.Self.ID && m.ClusterAddr != "" && m.State == gossip.Alive {
 			return m.NodeID, m.ClusterAddr, nil
 		}
 	}
-	// Gossip needs the present join token. A node that was away while it changed asks those that it knew.
+	// Gossip needs the current join token. A node that was away during a rotation has no gossip, so it
+	// dials the nodes that it knew before.
 	if n.cfg.Known != nil {
 		if known := n.cfg.Known(); len(known) > 0 {
-			return "", known[int(n.turn.Add(1))%len(known)], nil
+			return "", known[int(n.nextPeer.Add(1))%len(known)], nil
 		}
 	}
 	return "", "", errors.New("cannot reach the cluster: no leader and no other node is known yet")
@@ -287,27 +289,28 @@ type uplink struct {
 	*link.Stream
 	n  *Node
 	to peer
-	// secret: nobody can read the session, so it may carry keys.
-	secret bool
-	term   atomic.Uint64 // of the leader at the other end
+	// private is true if the session is encrypted or local, so that it may carry keys.
+	private bool
+	term    atomic.Uint64 // of the leader at the other end
 
 	// What was last reported about this node's replica. Only one goroutine calls Send.
-	told   uint64 // index of the Sum
-	toldAt time.Time
-	said   link.Replica
+	sentSumIndex uint64 // index of the Sum
+	sentSumAt    time.Time
+	sentReplica  link.Replica
 }
 
 // Send sends one message.
 func (u *uplink) Send(up link.Up) error {
-	up.Applied, up.Campaigns = u.n.raft.AppliedIndex(), u.n.votes()
+	up.Applied, up.Campaigns = u.n.raft.AppliedIndex(), u.n.selfIsVoter()
 	if up.Hello != nil {
-		up.Hello.Level, up.Hello.Hold, up.Hello.Lineage = u.n.cfg.knows(), u.n.cfg.Hold, u.n.cfg.Lineage
-		if ring := u.n.cfg.Keys; ring != nil && u.secret {
+		up.Hello.Level, up.Hello.Hold, up.Hello.Lineage = u.n.cfg.maxLevel(), u.n.cfg.Hold, u.n.cfg.Lineage
+		if ring := u.n.cfg.Keys; ring != nil && u.private {
 			up.Hello.Key, up.Hello.Ephemeral = ring.Own().Public(), u.n.ephemeral.Public()
 		}
 	}
-	if u.secret && u.n.cfg.Keys != nil {
-		if up.Keys = u.n.cfg.Keys.Version(); up.Pong != 0 {
+	if u.private && u.n.cfg.Keys != nil {
+		up.Keys = u.n.cfg.Keys.Version()
+		if up.Pong != 0 {
 			up.Envelope = u.n.envelopeForLeader(u.to.id)
 		}
 	}
@@ -323,24 +326,24 @@ func (u *uplink) Recv() (link.Down, error) {
 	case err != nil:
 		u.n.session.CompareAndSwap(u, nil)
 	case d.Keys != nil:
-		u.n.take(*d.Keys)
+		u.n.installKeys(*d.Keys)
 	}
 	if len(d.Servers) > 0 && u.n.cfg.NoteServers != nil {
 		u.n.cfg.NoteServers(d.Servers)
 	}
-	if !u.n.Leads() { // the leader has it from its replica, and waits; see farewell
-		u.n.expel(d.Gone)
+	if !u.n.Leads() { // the leader learns it from its replica, and waits; see departureCloseDelay
+		u.n.disconnectGoneNodes(d.Gone)
 	}
 	switch {
 	case err != nil:
 	case d.Left:
-		u.n.leave(Departure{Why: d.Refused, Copy: d.Copy, Through: u.to.addr})
+		u.n.markDeparted(Departure{Why: d.Refused, Copy: d.Copy, Through: u.to.addr})
 	case d.Redirect:
-		u.n.hint.Store(&d.Leader)
+		u.n.leaderHint.Store(&d.Leader)
 	case d.Full:
 		u.term.Store(d.Term)
 		u.n.session.Store(u)
-		u.n.accepted()
+		u.n.notifyAccepted()
 	}
 	return d, err
 }

@@ -23,14 +23,14 @@ import (
 func TestRegressionHeartbeatsWaitForNoReader(t *testing.T) {
 	s := statetest.New(t)
 	s.Apply(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: link.Node{ID: "n2", Name: "n2", Address: "10.0.0.2:7401"}}})
-	n := &Node{cfg: Config{Gossip: new(lab)}, rep: &replica{m: s.M}, starts: newStarts(s.M, nil)}
+	n := &Node{cfg: Config{Gossip: new(lab)}, rep: &replica{m: s.M}, starts: newStartTracker(s.M, nil)}
 	s.M.View(func(fsm.View) {
 		go s.M.ForgetChanged() // a writer that waits keeps further readers out
 		<-time.After(50 * time.Millisecond)
 		found := make(chan bool, 1)
 		go func() {
 			addr, _ := addressBook{n}.ServerAddr("n2")
-			_, _, known := n.vouch("n2")
+			_, _, known := n.lookUpNodeKey("n2")
 			found <- known && addr == "10.0.0.2:7401" && n.starts.Check("n2", mux.Start{Seq: 1}) == nil
 		}()
 		select {

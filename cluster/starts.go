@@ -21,28 +21,31 @@ import (
 // and entries that others rely on. Such a node could vote twice in a term, or lose entries that
 // it helped to commit, and could make a majority do so.
 //
-// So each handshake on the cluster port tells the number of the process's start on its data
-// dir, raft's term and the end of its log. Each node remembers the highest values that it has
-// seen of every other node, and a leader also what it hears about their progress. It then
-// refuses all raft messages from and to a node that has gone back. The replicated state keeps
-// the numbers of the starts for good.
+// So each handshake on the cluster port carries three values: the number of this start on the data dir,
+// raft's term, and the end of the log. Each node remembers the highest values that it has seen from
+// every other node. A leader also remembers the progress that nodes report. A node refuses all raft
+// messages from and to a node whose values have gone back. The replicated state keeps the numbers of the
+// starts permanently.
 //
-// Limits. If a disk is put back to before a start of its node, every node whose state has that
-// start notices, until the node has been started so often that its number is higher again. A
-// node that itself restarts knows the start only once it has applied the log again; what it
-// accepted before stays. If a disk is put back to a point within its last start, only nodes
-// that have seen more of its log or term since their own start notice: the leader of its last
-// session, up to the last message, and others up to their last handshake with it. Nobody
-// notices if all who know have restarted since, or if the whole machine is put back, including
-// its memory, and continues in the same start.
+// Limits:
+//
+//   - If a disk is reset to a time before a start of its node, every node whose state has that start
+//     notices, until the node has been started so often that its number is higher again. A node that
+//     itself restarts knows that start only once it has applied the log again; what it accepted before
+//     that stays accepted.
+//   - If a disk is reset to a point within its last start, only nodes that have seen more of its log or
+//     term since their own start notice. The leader of its last session has seen everything up to the
+//     last message, and other nodes up to their last handshake with it.
+//   - Nobody notices if all these nodes have restarted since, or if the whole machine is reset,
+//     including its memory, and continues in the same start.
 
 // maxStarts limits how many nodes are remembered here (P15). For any others the replicated
 // state still has the number of the last start.
 const maxStarts = 2 * fsm.MaxNodes
 
-// starts is what this node knows about the starts of other nodes, from handshakes, sessions and
+// startTracker is what this node knows about the starts of other nodes, from handshakes, sessions and
 // the replicated state.
-type starts struct {
+type startTracker struct {
 	m      *fsm.Machine
 	gossip Gossip // nil: unknown
 
@@ -53,17 +56,17 @@ type starts struct {
 // seenStart is a start with the highest Term and Reach seen since.
 type seenStart struct {
 	mux.Start
-	// after is the start that the state had for the node then, as a boot number. If the state has
-	// another one since, that counts, and not what was seen.
-	after uint64
+	// stateBoot is the boot number that the state had for the node when this start was seen. If the
+	// state has recorded a different start since, the state takes precedence.
+	stateBoot uint64
 }
 
-func newStarts(m *fsm.Machine, g Gossip) *starts {
-	return &starts{m: m, gossip: g, seen: make(map[string]seenStart)}
+func newStartTracker(m *fsm.Machine, g Gossip) *startTracker {
+	return &startTracker{m: m, gossip: g, seen: make(map[string]seenStart)}
 }
 
-// startOf describes this process's own start.
-func startOf(self link.Node, store *raftstore.Store) (mux.Start, error) {
+// ownStart describes this process's own start.
+func ownStart(self link.Node, store *raftstore.Store) (mux.Start, error) {
 	s := mux.Start{Seq: self.BootSeq, Boot: bootNumber(self.Boot)}
 	var err error
 	if s.Term, s.Reach, err = store.Holds(); err != nil {
@@ -79,14 +82,14 @@ func bootNumber(boot string) uint64 {
 }
 
 // Check implements mux.Starts.
-func (s *starts) Check(node string, now mux.Start) error {
+func (s *startTracker) Check(node string, now mux.Start) error {
 	if now.Seq == 0 {
 		return nil // it has not joined a cluster yet
 	}
-	if entered, ok := enteredIn(s.m, node); ok && s.isCopy(&entered, now.Boot) {
+	if entered, ok := nodeRecord(s.m, node); ok && s.isKnownCopy(&entered, now.Boot) {
 		return fmt.Errorf("cannot talk to a copy of node %s, which runs at %s", node, entered.Address)
 	}
-	last := s.known(node)
+	last := s.newestStart(node)
 	var why string
 	switch {
 	case now.Seq < last.Seq:
@@ -103,14 +106,15 @@ func (s *starts) Check(node string, now mux.Start) error {
 	return fmt.Errorf("cannot talk to node %s: its data dir has gone back in time: %s", node, why)
 }
 
-// isCopy reports whether gossip knows that a start is of a copy of a node's data dir.
-func (s *starts) isCopy(of *fsm.Node, boot uint64) bool {
-	m, ok := s.member(of.ID, boot)
+// isKnownCopy reports whether gossip shows that the start with this boot number runs on a copy of the
+// node's data dir.
+func (s *startTracker) isKnownCopy(of *fsm.Node, boot uint64) bool {
+	m, ok := s.findGossipMember(of.ID, boot)
 	return ok && of.Boot != "" && m.BootID != of.Boot && m.Lineage.Lacks(of.BootSeq, of.Boot)
 }
 
-// member returns what gossip knows about a start.
-func (s *starts) member(node string, boot uint64) (m gossip.Member, ok bool) {
+// findGossipMember returns the gossip member for the given start of a node.
+func (s *startTracker) findGossipMember(node string, boot uint64) (m gossip.Member, ok bool) {
 	if s.gossip == nil {
 		return m, false
 	}
@@ -122,54 +126,55 @@ func (s *starts) member(node string, boot uint64) (m gossip.Member, ok bool) {
 	return all[i], true
 }
 
-// enteredIn returns a node as it is in the state. It must not wait: each heartbeat of raft calls it.
-func enteredIn(m *fsm.Machine, id string) (node fsm.Node, ok bool) {
+// nodeRecord returns the state's record of a node. It must not block, because each raft heartbeat calls
+// it.
+func nodeRecord(m *fsm.Machine, id string) (node fsm.Node, ok bool) {
 	if found := m.Roster().Node(id); found != nil {
 		return *found, true
 	}
 	return node, false
 }
 
-// known is the newest known start of a node.
-func (s *starts) known(node string) mux.Start {
+// newestStart is the newest known start of a node.
+func (s *startTracker) newestStart(node string) mux.Start {
 	s.mu.Lock()
 	seen := s.seen[node]
 	s.mu.Unlock()
-	n, ok := enteredIn(s.m, node)
+	n, ok := nodeRecord(s.m, node)
 	if !ok {
 		return seen.Start
 	}
-	in := mux.Start{Seq: n.BootSeq, Boot: numberOf(n)}
-	if in.Boot != 0 && in.Boot != seen.Boot && in.Boot != seen.after || in.Seq > seen.Seq {
+	in := mux.Start{Seq: n.BootSeq, Boot: bootNumberOf(n)}
+	if in.Boot != 0 && in.Boot != seen.Boot && in.Boot != seen.stateBoot || in.Seq > seen.Seq {
 		return in
 	}
 	return seen.Start
 }
 
-// numberOf is the boot number of a node's start; 0 if the state has none.
-func numberOf(n fsm.Node) uint64 {
+// bootNumberOf returns the boot number of a node's recorded start, or 0 if the state has none.
+func bootNumberOf(n fsm.Node) uint64 {
 	if n.Boot == "" {
 		return 0
 	}
 	return bootNumber(n.Boot)
 }
 
-// Note implements mux.Starts. A start may be that of a copy, unless the state has it, or has an
-// earlier one that gossip knows to be of the same data dir. So any other is not remembered: the true
-// node, perhaps the leader, would be refused because of it.
-func (s *starts) Note(node string, now mux.Start) {
-	n, _ := enteredIn(s.m, node)
+// Note implements mux.Starts. It remembers a start only if the state has that start, or has an earlier
+// one that gossip knows to be from the same data dir. Any other start may come from a copy. Remembering
+// it could make this node refuse the genuine node, which may be the leader.
+func (s *startTracker) Note(node string, now mux.Start) {
+	n, _ := nodeRecord(s.m, node)
 	if n.Boot == "" {
-		return // as on a node that has started again, and has not applied its log yet
+		return // for example, this node has restarted and has not applied its log yet
 	}
-	if _, heard := s.member(node, now.Boot); heard || numberOf(n) == now.Boot {
-		s.note(node, now)
+	if _, heard := s.findGossipMember(node, now.Boot); heard || bootNumberOf(n) == now.Boot {
+		s.recordGenuine(node, now)
 	}
 }
 
-// note remembers a start of which the node is known to be no copy.
-func (s *starts) note(node string, now mux.Start) {
-	n, _ := enteredIn(s.m, node)
+// recordGenuine remembers a start that is known not to come from a copy.
+func (s *startTracker) recordGenuine(node string, now mux.Start) {
+	n, _ := nodeRecord(s.m, node)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last, ok := s.seen[node]
@@ -177,12 +182,12 @@ func (s *starts) note(node string, now mux.Start) {
 		return
 	}
 	now.Term, now.Reach = max(now.Term, last.Term), max(now.Reach, last.Reach)
-	s.seen[node] = seenStart{now, numberOf(n)}
+	s.seen[node] = seenStart{now, bootNumberOf(n)}
 }
 
-// progress records how much of the log a node has applied, and so has on its disk, and the term
+// recordProgress records how much of the log a node has applied, and so has on its disk, and the term
 // in which it received it.
-func (s *starts) progress(node string, term, applied uint64) {
+func (s *startTracker) recordProgress(node string, term, applied uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if last, ok := s.seen[node]; ok {
@@ -191,14 +196,14 @@ func (s *starts) progress(node string, term, applied uint64) {
 	}
 }
 
-// noteProgress handles a node's report on its replica. Entries of this leader's term were also
-// sent in this term.
-func (l *leader) noteProgress(node string, applied uint64) {
+// recordAppliedIndex handles a node's report of how far it has applied the log. If the node has an entry
+// of this leader's term, it must have reached that term.
+func (l *leader) recordAppliedIndex(node string, applied uint64) {
 	term := uint64(0)
-	if applied >= l.first {
+	if applied >= l.firstIndex {
 		term = l.term
 	}
 	if applied > 0 {
-		l.n.starts.progress(node, term, applied)
+		l.n.starts.recordProgress(node, term, applied)
 	}
 }

@@ -36,8 +36,8 @@ func TestStartsCheck(t *testing.T) {
 		"a name is no id":            {mux.Start{Seq: 4}, "n3", mux.Start{Seq: 1}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newStarts(st.M, nil)
-			s.note("n2", tt.seen)
+			s := newStartTracker(st.M, nil)
+			s.recordGenuine("n2", tt.seen)
 			err := s.Check(tt.node, tt.now)
 			if (err == nil) != (tt.want == "") || err != nil && !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("got %v, want %q", err, tt.want)
@@ -48,21 +48,21 @@ func TestStartsCheck(t *testing.T) {
 
 // TestStartsRemember: the known term and log end of a node never go back.
 func TestStartsRemember(t *testing.T) {
-	s := newStarts(fsm.New(), nil)
-	s.progress("n1", 9, 9) // of a node that never shook hands
-	s.note("n1", mux.Start{Seq: 2, Boot: 1, Term: 3, Reach: 50})
-	s.progress("n1", 4, 70)
-	s.progress("n1", 2, 60)
-	s.note("n1", mux.Start{Seq: 1, Boot: 9, Term: 99, Reach: 99})
-	if got, want := s.known("n1"), (mux.Start{Seq: 2, Boot: 1, Term: 4, Reach: 70}); got != want {
+	s := newStartTracker(fsm.New(), nil)
+	s.recordProgress("n1", 9, 9) // of a node that never shook hands
+	s.recordGenuine("n1", mux.Start{Seq: 2, Boot: 1, Term: 3, Reach: 50})
+	s.recordProgress("n1", 4, 70)
+	s.recordProgress("n1", 2, 60)
+	s.recordGenuine("n1", mux.Start{Seq: 1, Boot: 9, Term: 99, Reach: 99})
+	if got, want := s.newestStart("n1"), (mux.Start{Seq: 2, Boot: 1, Term: 4, Reach: 70}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
-	s.note("n1", mux.Start{Seq: 3, Boot: 2, Term: 4, Reach: 71})
-	if got, want := s.known("n1"), (mux.Start{Seq: 3, Boot: 2, Term: 4, Reach: 71}); got != want {
+	s.recordGenuine("n1", mux.Start{Seq: 3, Boot: 2, Term: 4, Reach: 71})
+	if got, want := s.newestStart("n1"), (mux.Start{Seq: 3, Boot: 2, Term: 4, Reach: 71}); got != want {
 		t.Errorf("after the next start: got %+v, want %+v", got, want)
 	}
 	for i := range maxStarts + 5 {
-		s.note(strings.Repeat("x", i%60)+string(rune(i)), mux.Start{Seq: 1})
+		s.recordGenuine(strings.Repeat("x", i%60)+string(rune(i)), mux.Start{Seq: 1})
 	}
 	if len(s.seen) > maxStarts {
 		t.Errorf("%d starts are remembered", len(s.seen))
@@ -72,7 +72,7 @@ func TestStartsRemember(t *testing.T) {
 // TestACopyDoesNotShutOutTheNode: a voter that has started again, and knows no node yet, hears of a
 // copy first, whose number is higher. Then the true node connects, which may lead.
 func TestACopyDoesNotShutOutTheNode(t *testing.T) {
-	s := newStarts(fsm.New(), &lab{all: []gossip.Member{
+	s := newStartTracker(fsm.New(), &lab{all: []gossip.Member{
 		{Meta: gossip.Meta{NodeID: "n4", BootID: "copy", BootSeq: 3}}, {Meta: gossip.Meta{NodeID: "n4", BootID: "true", BootSeq: 2}},
 	}})
 	for _, now := range []mux.Start{{Seq: 3, Boot: bootNumber("copy")}, {Seq: 2, Boot: bootNumber("true")}} {

@@ -9,17 +9,19 @@ import (
 	"github.com/selfware/selfware/keys"
 )
 
-// presentKeys returns the keys of the cluster, as this node's replica has them.
-func (n *Node) presentKeys() (k fsm.Keys) {
+// currentKeys returns the keys of the cluster from this node's replica.
+func (n *Node) currentKeys() (k fsm.Keys) {
 	n.rep.m.View(func(v fsm.View) { k = *v.Keys() })
 	return k
 }
 
-// stateKey opens a version of the state key: the present one with a key of this node, earlier ones with
-// the present one.
-func (n *Node) stateKey(version uint64) (keys.StateKey, error) { return n.stateKeyIn(n.rep.m, version) }
+// openStateKey decrypts a version of the state key. The current version is decrypted with a key of this
+// node, and earlier versions with the current one.
+func (n *Node) openStateKey(version uint64) (keys.StateKey, error) {
+	return n.openStateKeyIn(n.rep.m, version)
+}
 
-func (n *Node) stateKeyIn(m *fsm.Machine, version uint64) (key keys.StateKey, err error) {
+func (n *Node) openStateKeyIn(m *fsm.Machine, version uint64) (key keys.StateKey, err error) {
 	if known, ok := n.stateKeys.Load(version); ok {
 		return known.(keys.StateKey), nil
 	}
@@ -33,8 +35,8 @@ func (n *Node) stateKeyIn(m *fsm.Machine, version uint64) (key keys.StateKey, er
 	})
 	if version == k.State {
 		key, err = n.openEnvelope(&k, envelope)
-	} else if key, err = n.stateKeyIn(m, k.State); err == nil {
-		key, err = unseal(key, k.Sealed, sealedStateKey+strconv.FormatUint(version, 10))
+	} else if key, err = n.openStateKeyIn(m, k.State); err == nil {
+		key, err = unsealByName(key, k.Sealed, sealedStateKey+strconv.FormatUint(version, 10))
 	}
 	if err == nil {
 		n.stateKeys.Store(version, key)
@@ -42,13 +44,13 @@ func (n *Node) stateKeyIn(m *fsm.Machine, version uint64) (key keys.StateKey, er
 	return key, err
 }
 
-// openEnvelope returns the present state key.
+// openEnvelope decrypts the current state key.
 func (n *Node) openEnvelope(k *fsm.Keys, envelope []byte) (keys.StateKey, error) {
 	switch {
 	case n.cfg.Keys == nil:
 		return nil, errors.New("this node has no key of its own")
 	case k.Locked:
-		return n.openLocked(k, envelope)
+		return n.openLockedStateKey(k, envelope)
 	case envelope == nil:
 		return nil, errors.New("the cluster has not given its keys to this node yet")
 	}

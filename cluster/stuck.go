@@ -17,30 +17,30 @@ import (
 // stuck.
 type stuckFollowers struct {
 	patience time.Duration
-	lag      map[string]lag // by server
-	last     time.Time      // when a snapshot was last requested
-	pause    time.Duration  // the shortest time until the next one
+	lag      map[string]followerLag // by server
+	last     time.Time              // when a snapshot was last requested
+	pause    time.Duration          // the shortest time until the next one
 }
 
-// lag is where a follower was when it last made progress, and the entry that it has to reach.
-type lag struct {
+// followerLag is where a follower was when it last made progress, and the entry that it has to reach.
+type followerLag struct {
 	applied, goal uint64
 	since         time.Time
 }
 
 const (
 	maxStuckPause = time.Hour
-	fewTrailing   = 16 // entries that the log keeps behind such a snapshot
+	fewTrailing   = 16 // entries that snapshotForStuck keeps before its snapshot
 )
 
-// look gets how far each follower has applied the log. It returns a follower for which a
-// snapshot is due, if there is one.
-func (s *stuckFollowers) look(now time.Time, leader uint64, applied map[string]uint64) (id string, due bool) {
-	lags := make(map[string]lag, len(applied))
+// findStuck takes how far the leader and each follower have applied the log. It returns a follower for
+// which a snapshot is due, if there is one.
+func (s *stuckFollowers) findStuck(now time.Time, leader uint64, applied map[string]uint64) (id string, due bool) {
+	lags := make(map[string]followerLag, len(applied))
 	for server, at := range applied {
 		was, known := s.lag[server]
 		if !known || at != was.applied || at >= was.goal {
-			was = lag{at, leader, now}
+			was = followerLag{at, leader, now}
 		}
 		lags[server] = was
 		if now.Sub(was.since) >= s.patience && (id == "" || server < id) {
@@ -61,20 +61,20 @@ func (s *stuckFollowers) look(now time.Time, leader uint64, applied map[string]u
 // snapshotForStuck makes raft write a snapshot and drop the entries before it.
 func (l *leader) snapshotForStuck(id string) {
 	l.n.log.Info("taking a new snapshot for a follower that does not catch up", "follower", id)
-	usual := l.log.ReloadableConfig().TrailingLogs
-	err := l.n.reload(func(c *raft.ReloadableConfig) { c.TrailingLogs = min(usual, fewTrailing) })
+	usual := l.raft.ReloadableConfig().TrailingLogs
+	err := l.n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.TrailingLogs = min(usual, fewTrailing) })
 	if err == nil {
-		err = l.log.Snapshot().Error()
-		err = errors.Join(err, l.n.reload(func(c *raft.ReloadableConfig) { c.TrailingLogs = usual }))
+		err = l.raft.Snapshot().Error()
+		err = errors.Join(err, l.n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.TrailingLogs = usual }))
 	}
 	if err != nil {
 		l.n.log.Warn("cannot make a new snapshot", "why", err)
 	}
 }
 
-// progress returns how far the followers that have answered since a given time have applied the
+// appliedByFollower returns how far the followers that have answered since a given time have applied the
 // log.
-func (l *leader) progress(since time.Time) map[string]uint64 {
+func (l *leader) appliedByFollower(since time.Time) map[string]uint64 {
 	applied := make(map[string]uint64)
 	for _, s := range l.n.Servers() {
 		if v, ok := l.sessionInfos.Load(string(s.ID)); ok && l.n.transport.FollowedSince(s.ID, l.term, since) {

@@ -2,8 +2,9 @@ package cluster
 
 import "github.com/selfware/selfware/cluster/decide"
 
-// Unheard returns the ids of the nodes that this leader has not heard for a while, whatever gossip says
-// of them; none if it does not lead. Do not change them.
+// Unheard returns the ids of the nodes that this leader has had no message from, or no session with, for
+// a while, regardless of their state in gossip. It returns nil if this node does not lead. Callers must
+// not modify the result.
 func (n *Node) Unheard() []string {
 	if l := n.leading.Load(); l != nil {
 		if ids := l.unheard.Load(); ids != nil {
@@ -13,7 +14,7 @@ func (n *Node) Unheard() []string {
 	return nil
 }
 
-func (l *leader) noteUnheard(seen map[string]decide.Seen) {
+func (l *leader) publishUnheard(seen map[string]decide.Seen) {
 	var ids []string
 	for id, s := range seen { // order-free: it is a set
 		if max(s.Silent, s.Apart) >= l.n.times.Silence {

@@ -17,33 +17,33 @@ import (
 func (n *Node) Verify(ctx context.Context) error {
 	l := n.leading.Load()
 	if l == nil {
-		return n.notLeader()
+		return n.notLeaderError()
 	}
 	if why := l.halted.Load(); why != nil && why.diverged != nil {
 		return why
 	}
-	return n.confirm(ctx, l)
+	return n.confirmLeadership(ctx, l)
 }
 
-// confirm proves that at some moment after the call no successor of l had been elected: a
-// majority of the voters has answered, in l's term, requests that were sent after the call
-// began. Raft's VerifyLeader sends the requests at once. Its own result is not enough (see
+// confirmLeadership proves that, at some moment after the call, no successor of l had been elected: a
+// majority of the voters has answered, in l's term, requests that were sent after the call began. Raft's
+// VerifyLeader is used only to send the requests at once. Its own result is not enough (see
 // raftnet.FollowedSince), and it also counts servers without a vote.
-func (n *Node) confirm(ctx context.Context, l *leader) error {
+func (n *Node) confirmLeadership(ctx context.Context, l *leader) error {
 	since := time.Now()
 	for {
 		done := make(chan error, 1)
-		if !n.asking.ask(func() { done <- n.raft.VerifyLeader().Error() }) {
-			return n.notLeader()
+		if !n.verifyCalls.tryStart(func() { done <- n.raft.VerifyLeader().Error() }) {
+			return n.notLeaderError()
 		}
 		select {
 		case err := <-done:
 			// The term must not have changed. Had this node lost and regained the leadership in
 			// between, its replica could lack what the other leader acknowledged.
 			if err != nil || n.leading.Load() != l || n.raft.CurrentTerm() != l.term {
-				return n.notLeader()
+				return n.notLeaderError()
 			}
-			if n.followed(l.term, since) {
+			if n.majorityFollowedSince(l.term, since) {
 				return nil
 			}
 		case <-ctx.Done():
@@ -52,45 +52,46 @@ func (n *Node) confirm(ctx context.Context, l *leader) error {
 	}
 }
 
-// asking tracks the VerifyLeader calls that raft has not answered. Raft answers all of them
+// verifyCalls tracks the VerifyLeader calls that raft has not answered. Raft answers all of them
 // while its loop runs, and none once it is shut down. So Run waits for the answers before it
 // shuts raft down.
-type asking struct {
-	mu   sync.Mutex
-	over bool
-	wg   sync.WaitGroup
+type verifyCalls struct {
+	mu     sync.Mutex
+	closed bool
+	wg     sync.WaitGroup
 }
 
-// ask runs a question in a goroutine, or returns false if the node is shutting down.
-func (a *asking) ask(question func()) bool {
+// tryStart runs call in a goroutine, or returns false if the node is shutting down.
+func (a *verifyCalls) tryStart(call func()) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !a.over {
-		a.wg.Go(question)
+	if !a.closed {
+		a.wg.Go(call)
 	}
-	return !a.over
+	return !a.closed
 }
 
-// end waits until all questions are answered. If raft's loop hangs, the shutdown waits for it.
-func (a *asking) end() {
+// closeAndWait refuses new calls and waits for the running ones. If raft's loop hangs, the shutdown
+// waits for it.
+func (a *verifyCalls) closeAndWait() {
 	a.mu.Lock()
-	a.over = true
+	a.closed = true
 	a.mu.Unlock()
 	a.wg.Wait()
 }
 
-// followed is true if a majority of the voters, including this node, has followed it in a term
-// since a given time.
-func (n *Node) followed(term uint64, since time.Time) bool {
-	return n.followedWithout("", term, since)
+// majorityFollowedSince reports whether a majority of the voters, counting this node, has followed this
+// node in term since the given time.
+func (n *Node) majorityFollowedSince(term uint64, since time.Time) bool {
+	return n.majorityFollowedWithout("", term, since)
 }
 
-// followedWithout is like followed, for the voters that are left if one is removed.
-func (n *Node) followedWithout(id raft.ServerID, term uint64, since time.Time) bool {
+// majorityFollowedWithout is like majorityFollowedSince, for the voters that remain if id is removed.
+func (n *Node) majorityFollowedWithout(id raft.ServerID, term uint64, since time.Time) bool {
 	voters := slices.DeleteFunc(n.voters(), func(s raft.Server) bool { return s.ID == id })
 	votes := 0
 	for _, s := range voters {
-		votes += count(s.ID == raft.ServerID(n.cfg.Self.ID) || n.transport.FollowedSince(s.ID, term, since))
+		votes += boolToInt(s.ID == raft.ServerID(n.cfg.Self.ID) || n.transport.FollowedSince(s.ID, term, since))
 	}
 	return 2*votes > len(voters)
 }

@@ -17,8 +17,8 @@ import (
 // maintainVoters regularly checks whether the right nodes vote, and changes one at a time. It
 // runs outside the leader's loop because each change waits for its commit.
 //
-// A change is often the first of two, and in between there may be two voters, neither of which may
-// fail. So the next one follows at once.
+// A change is often the first of two. Between them there may be two voters, neither of which may fail.
+// So the next change follows at once.
 func (l *leader) maintainVoters() {
 	tick := time.NewTicker(l.n.times.Steward)
 	defer tick.Stop()
@@ -31,7 +31,7 @@ func (l *leader) maintainVoters() {
 		select {
 		case <-tick.C:
 			now := time.Now()
-			if id, ok := behind.look(now, l.log.AppliedIndex(), l.progress(now.Add(-behind.patience))); ok {
+			if id, ok := behind.findStuck(now, l.raft.AppliedIndex(), l.appliedByFollower(now.Add(-behind.patience))); ok {
 				l.snapshotForStuck(id)
 			}
 		case <-l.hurry:
@@ -42,16 +42,16 @@ func (l *leader) maintainVoters() {
 
 // changeVoters makes the next change, and returns false if none is due or it failed.
 //
-// tried has the nodes for which nothing is to be done for a while: where a change has failed, others
-// come first, and the last report of a node that lost its vote may be older than that.
+// tried holds the nodes that are skipped for a while. After a failed change, other nodes get their turn
+// first. After a node has lost its vote, its last report may still be from before the change.
 func (l *leader) changeVoters(tried map[string]time.Time) bool {
 	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return time.Since(at) > 2*max(l.n.times.Steward, l.n.times.Ping) })
-	c, ok := decide.Voters(l.candidates(tried))
+	c, ok := decide.Voters(l.voterCandidates(tried))
 	if !ok {
 		return false
 	}
 	l.n.log.Info("voters", "change", c)
-	err := l.carryOut(c)
+	err := l.applyVoterChange(c)
 	if err != nil && l.ctx.Err() == nil {
 		l.n.log.Warn("cannot change the voters", "change", c, "why", err)
 	}
@@ -61,34 +61,35 @@ func (l *leader) changeVoters(tried map[string]time.Time) bool {
 	return err == nil
 }
 
-func (l *leader) carryOut(c decide.Change) error {
+func (l *leader) applyVoterChange(c decide.Change) error {
 	id, addr := raft.ServerID(c.ID), uniqueAddress(l.n.Servers(), c.ID, c.Addr)
 	switch c.Verb {
 	case "add", "address":
 		// For a known server this changes only the address; it keeps its vote.
-		return l.log.AddNonvoter(id, addr, 0, 5*time.Second).Error()
+		return l.raft.AddNonvoter(id, addr, 0, 5*time.Second).Error()
 	case "promote":
-		if !l.soon(func(since time.Time) bool { return l.n.transport.FollowedSince(id, l.term, since) }) {
+		if !l.waitForFreshAcks(func(since time.Time) bool { return l.n.transport.FollowedSince(id, l.term, since) }) {
 			return errors.New("it does not answer")
 		}
-		return l.log.AddVoter(id, addr, 0, 5*time.Second).Error()
+		return l.raft.AddVoter(id, addr, 0, 5*time.Second).Error()
 	}
-	if l.n.isVoter(c.ID) && !l.soon(func(since time.Time) bool { return l.n.followedWithout(id, l.term, since) }) {
+	if l.n.isVoter(c.ID) && !l.waitForFreshAcks(func(since time.Time) bool { return l.n.majorityFollowedWithout(id, l.term, since) }) {
 		return errors.New("the other voters do not answer")
 	}
 	if c.Verb == "demote" {
-		return l.log.DemoteVoter(id, 0, 5*time.Second).Error()
+		return l.raft.DemoteVoter(id, 0, 5*time.Second).Error()
 	}
-	return l.log.RemoveServer(id, 0, 5*time.Second).Error()
+	return l.raft.RemoveServer(id, 0, 5*time.Second).Error()
 }
 
-// soon waits a moment for answers that were given after the call. A node that has just died still
-// counts as healthy; if the new majority needed it, no change could ever be undone.
-func (l *leader) soon(answered func(since time.Time) bool) bool {
+// waitForFreshAcks waits up to one heartbeat timeout until answered is true for the time of the call. A
+// node that has just died still counts as healthy. If the new majority depended on that node, the change
+// could never be undone.
+func (l *leader) waitForFreshAcks(answered func(since time.Time) bool) bool {
 	ctx, cancel := context.WithTimeout(l.ctx, l.n.times.Heartbeat)
 	defer cancel()
 	since := time.Now()
-	return l.n.await(ctx, func() bool { return answered(since) })
+	return l.n.pollUntil(ctx, func() bool { return answered(since) })
 }
 
 // uniqueAddress returns the address under which a server is entered in raft's configuration.
@@ -106,16 +107,17 @@ func uniqueAddress(servers []raft.Server, id, addr string) raft.ServerAddress {
 	return raft.ServerAddress(addr)
 }
 
-// candidates collects what decide.Voters needs.
-func (l *leader) candidates(tried map[string]time.Time) []decide.Candidate {
+// voterCandidates collects what decide.Voters needs.
+func (l *leader) voterCandidates(tried map[string]time.Time) []decide.Candidate {
 	all := make(map[string]*decide.Candidate)
-	// A leader must open the cluster's keys. So nobody gets a vote before it can.
+	// A leader must be able to decrypt the cluster's keys, so a node gets a vote only once it has an
+	// envelope.
 	var keys bool
 	l.n.rep.m.View(func(v fsm.View) { keys = v.Keys().State > 0 })
 	locked := make(map[string]bool)
 	for _, n := range l.nodes() {
 		if n.Worker || n.Succeeded {
-			continue // the latter is only kept until its exclusive children may start elsewhere
+			continue // a succeeded node is kept only until its exclusive children may start elsewhere
 		}
 		locked[n.ID] = keys && len(n.Envelope) == 0
 		all[n.ID] = &decide.Candidate{ID: n.ID, Addr: n.Address, Known: true, Left: n.State == fsm.NodeGone}
@@ -136,7 +138,7 @@ func (l *leader) candidates(tried map[string]time.Time) []decide.Candidate {
 		if c := all[k.(string)]; c != nil {
 			sessionInfo := v.(sessionInfo)
 			c.Healthy = c.Known && !c.Left && (c.Self || time.Since(sessionInfo.since) >= l.n.times.Stable)
-			c.Caught = sessionInfo.applied+256 >= l.log.AppliedIndex() && sessionInfo.applied > 0 && !locked[c.ID]
+			c.Caught = sessionInfo.applied+256 >= l.raft.AppliedIndex() && sessionInfo.applied > 0 && !locked[c.ID]
 			c.Campaigns = sessionInfo.campaigns
 		}
 		return true
@@ -152,22 +154,22 @@ func (l *leader) candidates(tried map[string]time.Time) []decide.Candidate {
 
 func (l *leader) nodes() []*fsm.Node { return slices.Clone(l.n.rep.m.Roster().All()) }
 
-// sessionInfo is what the loop tells maintainVoters about a node that has a session.
+// sessionInfo is what the loop publishes to other goroutines about a node that has a session.
 type sessionInfo struct {
 	since   time.Time
 	applied uint64
-	// campaigns: its own raft believes that it is a voter.
+	// campaigns is true if the node is a voter in its own raft configuration.
 	campaigns bool
-	// level and hold are from its hello; ableSince is when it first reported that level.
+	// level and hold come from the node's hello. levelSince is when it first reported that level.
 	level, hold int
-	ableSince   time.Time
-	// keys is the version of the cluster's keys that the node uses. secret: it can get keys, since nobody
-	// can read its session.
-	keys   uint64
-	secret bool
+	levelSince  time.Time
+	// keysVersion is the version of the cluster's keys that the node uses. private is true if its
+	// session is encrypted or local, so that it can receive keys.
+	keysVersion uint64
+	private     bool
 }
 
-func count(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}

@@ -89,7 +89,7 @@ func TestAVoterRemovedWhileAwayLearnsOfIt(t *testing.T) {
 				for _, n := range nodes {
 					l.join(n)
 				}
-				l.until("three vote", func() bool { return len(nodes[0].voters()) == 3 && nodes[2].votes() })
+				l.until("three vote", func() bool { return len(nodes[0].voters()) == 3 && nodes[2].selfIsVoter() })
 				if stopped {
 					l.ends["n3"]()
 				} else {
@@ -107,13 +107,13 @@ func TestAVoterRemovedWhileAwayLearnsOfIt(t *testing.T) {
 				} else {
 					l.net.HealAll()
 				}
-				if !away.votes() {
+				if !away.selfIsVoter() {
 					t.Fatal("n3 knows already")
 				}
-				l.until("n3 knows", func() bool { return !away.votes() })
+				l.until("n3 knows", func() bool { return !away.selfIsVoter() })
 				l.until("the voters are all there is", func() bool { return len(l.leads(nodes).Servers()) == 3 })
 				l.later(10 * time.Second)
-				if len(l.leads(nodes).Servers()) != 3 || away.votes() || votes("n3") {
+				if len(l.leads(nodes).Servers()) != 3 || away.selfIsVoter() || votes("n3") {
 					t.Errorf("servers: %v", l.leads(nodes).Servers())
 				}
 			})

@@ -14,28 +14,28 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about worker nodes. One has a certificate and a session, and nothing else of the cluster: no
-// replica, no vote, no state key, no join token. Nor does it take part in gossip, where whoever has the key
-// can speak for every node. So the leader tells it where the other servers are.
+// A worker node has only a certificate and a session: no replica, no vote, no state key and no join
+// token. It does not take part in gossip either, because whoever has the gossip key can impersonate
+// every node. So the leader sends it the addresses of the servers.
 
-// Enroll adds a worker node, and returns its keys. token is the hash of the secret of a token for worker nodes;
-// the error is access.ErrUnknown if that is not valid. The request can be repeated. Leader only.
+// Enroll adds a worker node and returns its keys. token is the hash of the secret of a worker token. If
+// the token is not valid, the error is access.ErrUnknown. The request can be repeated. Leader only.
 func (n *Node) Enroll(ctx context.Context, token []byte, name string, public []byte) (*link.Keys, error) {
 	if err := n.Verify(ctx); err != nil {
 		return nil, err
 	}
 	id, now, valid := keys.WorkerID(public), n.Now(), false
 	n.rep.m.View(func(v fsm.View) { valid = v.Access().WorkerToken(token, now) >= 0 })
-	record, _ := enteredIn(n.rep.m, id)
+	record, _ := nodeRecord(n.rep.m, id)
 	repeated := record.NeverStarted() && record.State != fsm.NodeGone
 	if !valid && !repeated {
-		return nil, access.ErrUnknown // before it gets into the log, which no stranger may fill
+		return nil, access.ErrUnknown // refuse here, so that unauthenticated clients cannot fill the log
 	}
-	k := n.presentKeys()
-	if _, err := n.stateKey(k.State); err != nil {
+	k := n.currentKeys()
+	if _, err := n.openStateKey(k.State); err != nil {
 		return nil, err
 	}
-	part, err := n.partOf(&k, link.Hello{Node: link.Node{ID: id}, Key: public})
+	part, err := n.keysForNode(&k, link.Hello{Node: link.Node{ID: id}, Key: public})
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", tree.ErrRefused, err)
 	}
@@ -51,30 +51,32 @@ func (n *Node) Enroll(ctx context.Context, token []byte, name string, public []b
 // ClusterID is the id by which nodes know their cluster; a forced recovery changes it.
 func (n *Node) ClusterID() string { return n.cfg.ClusterID }
 
-// PassedOn is the listener for clients of the API that worker nodes pass on.
+// PassedOn returns the listener for API connections that worker nodes forward.
 func (n *Node) PassedOn() net.Listener { return n.mux.Listener(mux.API) }
 
-// worker returns the id of the session's node if it is a worker node; else it is empty.
-func (s *session) worker() string {
+// workerID returns the id of the session's node if it is a worker node, and "" otherwise.
+func (s *session) workerID() string {
 	if id := s.hello.Node.ID; keys.IsWorker(id) {
 		return id
 	}
 	return ""
 }
 
-// believable leaves out of a message what a worker node has no say in: replicas, votes and keys.
-func (s *session) believable(up link.Up) link.Up {
-	if s.worker() != "" {
+// stripUntrustedFields clears the fields that a worker node may not report: those about replicas, votes
+// and keys.
+func (s *session) stripUntrustedFields(up link.Up) link.Up {
+	if s.workerID() != "" {
 		up.Applied, up.Campaigns, up.Sum, up.Replica, up.Envelope = 0, false, nil, nil, nil
 	}
 	return up
 }
 
-// announceServers tells worker nodes where the next leader may be, if they do not know.
+// announceServers sends the addresses of the raft servers to each worker node that lacks the current
+// list, so that it can find the next leader.
 func (l *leader) announceServers() {
 	var servers map[string]string
 	for _, c := range l.contacts { // order-free: each by itself
-		if c.session == nil || !c.admitted || c.session.worker() == "" {
+		if c.session == nil || !c.admitted || c.session.workerID() == "" {
 			continue
 		}
 		if servers == nil {
@@ -85,7 +87,7 @@ func (l *leader) announceServers() {
 		}
 		if !maps.Equal(c.servers, servers) {
 			c.servers = servers
-			c.session.put(func(o *outbox) { o.servers = servers })
+			c.session.updateOutbox(func(o *outbox) { o.servers = servers })
 		}
 	}
 }

@@ -48,7 +48,7 @@ func (l *lab) worker(rings map[string]*ring, number int) *Node {
 }
 
 func (l *lab) recordOf(n *Node) fsm.Node {
-	record, _ := enteredIn(l.whoLeads().rep.m, n.cfg.Self.ID)
+	record, _ := nodeRecord(l.whoLeads().rep.m, n.cfg.Self.ID)
 	return record
 }
 
@@ -66,7 +66,7 @@ func TestWorkerHasNothingOfTheCluster(t *testing.T) {
 		l.later(time.Minute)
 		for _, w := range workers {
 			part := rings[w.cfg.Self.ID].part.Load()
-			if part.Version != n.presentKeys().Version || part.Tokens != nil || part.API != nil || l.recordOf(w).Envelope != nil || len(n.Servers()) != 1 {
+			if part.Version != n.currentKeys().Version || part.Tokens != nil || part.API != nil || l.recordOf(w).Envelope != nil || len(n.Servers()) != 1 {
 				t.Errorf("keys %d, tokens %q, envelope %x, servers %v", part.Version, part.Tokens, l.recordOf(w).Envelope, n.Servers())
 			}
 		}
@@ -86,15 +86,15 @@ func TestWorkerIsNoServer(t *testing.T) {
 		w, other := l.worker(rings, 7), l.worker(rings, 8)
 		for _, peer := range []*Node{n, other} {
 			for _, p := range []mux.Purpose{mux.Raft, mux.HTTP} {
-				if _, err := w.dial(ctx, "", peer.cfg.Self.Address, p); !errors.Is(err, mux.ErrNoService) {
+				if _, err := w.dialNode(ctx, "", peer.cfg.Self.Address, p); !errors.Is(err, mux.ErrNoService) {
 					t.Errorf("it dials for %s: %v", p, err)
 				}
 			}
-			if _, err := peer.dial(ctx, "", w.cfg.Self.Address, mux.Session); !errors.Is(err, mux.ErrWrongNode) {
+			if _, err := peer.dialNode(ctx, "", w.cfg.Self.Address, mux.Session); !errors.Is(err, mux.ErrWrongNode) {
 				t.Errorf("it answers a session: %v", err)
 			}
 		}
-		conn, err := w.dial(ctx, "n1", l.addr("n1"), mux.Join)
+		conn, err := w.dialNode(ctx, "n1", l.addr("n1"), mux.Join)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -102,7 +102,7 @@ func TestWorkerIsNoServer(t *testing.T) {
 		if list, err := mux.AskNodes(conn); err == nil {
 			t.Errorf("it gets %s", list)
 		}
-		n.onRecovered(ctx, w.cfg.Self.Address, "c")
+		n.stopIfRecovered(ctx, w.cfg.Self.Address, "c")
 		if d := n.Departure(); d.Why != "" {
 			t.Error(d.Why)
 		}
