@@ -3,6 +3,8 @@ package cluster
 import (
 	"cmp"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -20,6 +22,33 @@ const (
 // concludes that no hash has a majority, because a new leader does not have all reports yet.
 const hashReportTimeout = 5 * time.Second
 
+// replicaChecks is the leader's state for comparing the replicas, and for halting when they differ.
+type replicaChecks struct {
+	lastChecksum time.Time // when this leader last proposed a checksum, or began
+	// extraChecksums is how many checksums are due soon because a replica was repaired: one to remember
+	// a hash, and one to publish the majority's.
+	extraChecksums int
+	lastStepDown   time.Time // when this leader last tried to hand over; see stepDown
+
+	// Any goroutine may read the following fields.
+	halted      atomic.Pointer[haltedError] // set while this leader makes no decisions
+	differences sync.Map                    // node id -> how its replica last differed
+}
+
+// recordChecksum records that the leader proposes a checksum.
+func (c *replicaChecks) recordChecksum(now time.Time) {
+	c.lastChecksum = now
+	c.extraChecksums = max(0, c.extraChecksums-1)
+}
+
+// recordDifference remembers how the replica of a node has differed. If the report is new and the
+// replica has been repaired, the replicas are compared again soon.
+func (c *replicaChecks) recordDifference(id string, report link.Replica) {
+	if was, _ := c.differences.Swap(id, report.Says); was != report.Says && !report.Odd {
+		c.extraChecksums = 2
+	}
+}
+
 // nextChecksum returns the next checksum command, if one is due. The command makes every replica
 // remember the hash of its state. It also carries the result of the previous checksum: either the hash
 // of the majority of voters, so that a replica with another hash notices, or the fact that no hash has a
@@ -33,7 +62,7 @@ func (l *leader) nextChecksum() []fsm.Command {
 	own, _ := m.Sum()
 	doubt := m.Odd() != nil || m.Split() > 0
 	due := l.isChecksumDue(own, doubt)
-	if !due && (own.Index == 0 || l.judged != nil && !doubt || !doubt && m.Agreed() >= own.Index && !l.hasNewMismatch(own)) {
+	if !due && (own.Index == 0 || l.liveness.roster != nil && !doubt || !doubt && m.Agreed() >= own.Index && !l.hasNewMismatch(own)) {
 		return nil // the reports of all nodes are counted once a tick, not after each entry
 	}
 	cmd := fsm.Command{Type: fsm.TypeChecksum}
@@ -56,7 +85,7 @@ func (l *leader) nextChecksum() []fsm.Command {
 	if !due {
 		return nil
 	}
-	l.summed, l.recheck = time.Now(), max(0, l.recheck-1)
+	l.replicas.recordChecksum(time.Now())
 	return []fsm.Command{cmd}
 }
 
@@ -65,8 +94,9 @@ func (l *leader) nextChecksum() []fsm.Command {
 func (l *leader) isChecksumDue(own link.Sum, doubt bool) bool {
 	index := appliedIndexOf(l.n.rep.m)
 	changed := index - min(own.Index, index)
-	return changed >= cmp.Or(l.n.cfg.ChecksumEvery, checksumEvery) || l.recheck == 2 || l.recheck == 1 && l.allHashesReported(own) ||
-		(changed > 0 || doubt) && time.Since(l.summed) >= checksumAfter
+	extra := l.replicas.extraChecksums
+	return changed >= cmp.Or(l.n.cfg.ChecksumEvery, checksumEvery) || extra == 2 || extra == 1 && l.allHashesReported(own) ||
+		(changed > 0 || doubt) && time.Since(l.replicas.lastChecksum) >= checksumAfter
 }
 
 // hasNewMismatch reports whether a node has reported a different hash for the same entry and does not
@@ -83,7 +113,7 @@ func (l *leader) hasNewMismatch(own link.Sum) bool {
 // allHashesReported reports whether every voter has reported its hash, or has had enough time to report
 // it.
 func (l *leader) allHashesReported(own link.Sum) bool {
-	if time.Since(l.summed) >= hashReportTimeout {
+	if time.Since(l.replicas.lastChecksum) >= hashReportTimeout {
 		return true
 	}
 	for _, s := range l.n.voters() {

@@ -128,7 +128,7 @@ func (l *leader) onNodeMessage(c *contact, m sessionEvent) {
 	}
 	c.stopping = c.stopping || m.up.Stops
 	if m.up.Stops || m.up.Bye {
-		l.judged = nil
+		l.liveness.invalidate()
 	}
 	if m.up.Bye {
 		c.bye, c.holds, c.returns = true, m.up.Holds, m.up.Returns
@@ -275,7 +275,7 @@ func (l *leader) admitNode(id string, c *contact) {
 		l.sendInitialPorts(v, c)
 		orders := v.Orders(id)
 		c.session.updateOutbox(func(o *outbox) {
-			o.full, o.index, o.gone = true, v.Index(), l.gone
+			o.full, o.index, o.gone = true, v.Index(), l.gone.ids
 			for _, ord := range orders {
 				o.addOrder(ord)
 			}
@@ -301,17 +301,17 @@ func (l *leader) proposeEvents(m sessionEvent) {
 // dueCommands returns the commands that the leader itself must propose now.
 func (l *leader) dueCommands() []fsm.Command {
 	sums := l.nextChecksum()
-	if l.halted.Load() != nil {
+	if l.replicas.halted.Load() != nil {
 		return sums
 	}
 	var cmds []fsm.Command
 	l.n.rep.m.View(func(v fsm.View) {
 		next := l.decider.NextOfTrees
-		if l.judged != v.Roster() {
-			next, l.sights, l.judged = l.decider.Next, l.observeNodes(v), v.Roster()
-			l.publishUnheard(l.sights)
+		if l.liveness.roster != v.Roster() {
+			next = l.decider.Next
+			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Silence)
 		}
-		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.sights)...)
+		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.liveness.seen)...)
 	})
 	if cmd, ok := l.raiseLevelIfDue(time.Now()); ok {
 		cmds = append(cmds, cmd)

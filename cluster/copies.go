@@ -28,7 +28,7 @@ import (
 // replicas differ, the leader's replica may be wrong, so no refusal is permanent.
 func (l *leader) refuseIfCopy(s *session) bool {
 	why, forGood := l.detectCopy(s)
-	forGood = forGood && l.halted.Load() == nil
+	forGood = forGood && l.replicas.halted.Load() == nil
 	if why == "" {
 		l.n.starts.recordGenuine(s.hello.Node.ID, s.start)
 		return false
@@ -81,7 +81,7 @@ func (n *Node) checkRaftPeer(conn net.Conn) error {
 	if named || sameHost(c.RemoteAddr().String(), known.Address) {
 		return nil
 	}
-	if l := n.leading.Load(); l != nil && l.halted.Load() == nil && n.hasMajorityWithout(known.ID) {
+	if l := n.leading.Load(); l != nil && l.replicas.halted.Load() == nil && n.hasMajorityWithout(known.ID) {
 		return fmt.Errorf("cannot use raft with node %s yet: its new start is not in the log", known.ID)
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
@@ -38,6 +39,17 @@ type Keyring interface {
 	Token() string
 	// Take installs new keys.
 	Take(link.Keys) error
+}
+
+// keyDistribution is the leader's state for creating keys and sending them to the nodes.
+type keyDistribution struct {
+	version       uint64 // of the cluster's keys when they were last read; 0 makes the leader read them again
+	rotatingToken bool   // not all nodes have dropped the previous join token yet
+	proposing     bool   // a change of the keys is being committed
+
+	// Any goroutine may use the following fields.
+	requested    atomic.Bool // Secure has asked for the first keys
+	warnedLocked atomic.Bool // ErrLocked has been logged in this term
 }
 
 // installKeys installs keys that the leader has sent.
@@ -114,7 +126,7 @@ const keysResendAfter = 10 * time.Second
 // cluster has no keys yet, or the node has no envelope, it proposes those first.
 func (l *leader) provideKeys(c *contact) {
 	switch {
-	case l.n.cfg.Keys == nil, len(c.session.hello.Key) == 0, time.Since(c.keysSentAt) < keysResendAfter, c.hasEnvelope && l.keys > 0 && c.keysVersion == l.keys:
+	case l.n.cfg.Keys == nil, len(c.session.hello.Key) == 0, time.Since(c.keysSentAt) < keysResendAfter, c.hasEnvelope && l.keys.version > 0 && c.keysVersion == l.keys.version:
 		return
 	}
 	c.keysSentAt = time.Now()
@@ -126,9 +138,10 @@ func (l *leader) provideKeys(c *contact) {
 		n, err := v.Node(hello.Node.ID)
 		c.hasEnvelope = err == nil && (len(n.Envelope) > 0 || n.Worker)
 	})
-	l.keys, l.changesToken = k.Version, k.Has(sealedNextToken) || k.Has(sealedLastToken)
+	l.keys.version = k.Version
+	l.keys.rotatingToken = k.Has(sealedNextToken) || k.Has(sealedLastToken)
 	switch {
-	case k.Version == 0 && (closed || l.wantsKeys.Load()):
+	case k.Version == 0 && (closed || l.keys.requested.Load()):
 		l.proposeFirstKeys()
 	case k.Version > 0 && !c.hasEnvelope: // it connected while the keys were being created, or were locked
 		if made := l.makeEnvelope(&k, hello); len(made) > 0 {
@@ -148,14 +161,14 @@ func (l *leader) provideKeys(c *contact) {
 func (l *leader) provideKeysIfChanged() {
 	var now uint64
 	l.n.rep.m.View(func(v fsm.View) { now = v.Keys().Version })
-	if now != l.keys || now == 0 && l.wantsKeys.Load() {
+	if now != l.keys.version || now == 0 && l.keys.requested.Load() {
 		l.provideKeysToAll()
 	}
 }
 
 // provideKeysToAll calls provideKeys for every admitted node, without waiting for keysResendAfter.
 func (l *leader) provideKeysToAll() {
-	l.keys = 0
+	l.keys.version = 0
 	for _, c := range l.contacts { // order-free: each by itself
 		if c.session != nil && c.admitted {
 			c.keysSentAt = time.Time{}
@@ -186,13 +199,13 @@ func (l *leader) proposeFirstKeys() {
 }
 
 func (l *leader) proposeKeys(change *fsm.KeysChange) {
-	if l.makingKeys {
+	if l.keys.proposing {
 		return
 	}
-	l.makingKeys = true
+	l.keys.proposing = true
 	l.propose(&proposal{
 		cmd:      fsm.Command{Type: fsm.TypeKeys, Keys: change},
-		onResult: func(fsm.Result, error) { l.makingKeys = false; l.provideKeysToAll() },
+		onResult: func(fsm.Result, error) { l.keys.proposing = false; l.provideKeysToAll() },
 	})
 }
 

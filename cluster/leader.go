@@ -36,58 +36,54 @@ type leader struct {
 
 	term     uint64
 	baseTime atomic.Int64 // cluster time when this leader had caught up
-	// began is when this leader had caught up with the log.
-	began  time.Time
-	leases leases
+	// began is when this leader had caught up with the log, and firstIndex is the applied index then.
+	began      time.Time
+	firstIndex uint64
 
-	// Queues to the loop. Senders stop waiting when ctx ends.
-	proposals     chan *proposal
+	// Channels to the loop, besides those in queue. Senders stop waiting when ctx ends.
 	sessionEvents chan sessionEvent
 	probes        chan probeResult
 	verified      chan error
-	committed     chan commitResult
 
-	waiting  []*proposal // for the next entry
-	inFlight []*proposal // in the entry that is being committed
-	commits  chan []byte // to runCommitter, capacity 1
+	queue   proposalQueue
+	decider decide.Decider
+	jobs    decide.Scheduler
+	// idle is set while nothing has changed that the leader could act on.
+	idle bool
 
-	decider  decide.Decider
-	jobs     decide.Scheduler
 	contacts map[string]*contact // by node id
 	// sessionInfos is the part of contacts that maintainVoters, another goroutine, may read.
 	sessionInfos sync.Map             // node id -> sessionInfo
 	ordered      map[string]sentOrder // by path: the last order sent
-	ports        portTable
 	pinged       time.Time
-	firstIndex   uint64    // the applied index when this leader had caught up
-	summed       time.Time // when this leader last asked for a checksum, or began
-	// recheck is how many extra checksums are due soon because a replica was repaired: one to
-	// remember a hash, and one to publish the majority's.
-	recheck     int
-	steppedDown time.Time // when it last tried to hand over; see stepDown
-	// halted is set while this leader makes no decisions. Any goroutine may read it.
-	halted   atomic.Pointer[haltedError]
-	differed sync.Map // node id -> the last difference of its replica
-	unheard  atomic.Pointer[[]string]
-	// leaving are the ids of nodes that leave once they have no vote; hurry wakes maintainVoters.
-	leaving sync.Map
-	hurry   chan struct{}
-	// gone are the nodes that have left, as of goneAt (fsm.View.LastLeft).
-	gone   []string
-	goneAt uint64
-	// keys is the version of the cluster's keys. changesToken: not all nodes have dropped the last join
-	// token. makingKeys: new keys are being committed. wantsKeys: see Secure; any goroutine may set it.
-	keys                     uint64
-	changesToken, makingKeys bool
-	wantsKeys, saidLocked    atomic.Bool
-	// idle is set while nothing has changed that the leader could act on.
-	idle bool
-	// sights is what the leader knew about each node when it last judged them, and judged their records then.
-	// That is nil if there is news about a node, or time has passed.
-	sights map[string]decide.Seen
-	judged *fsm.Roster
-	// over is closed once all proposals are answered and no more will be accepted.
-	over chan struct{}
+
+	leases   leases
+	liveness livenessChecks
+	replicas replicaChecks
+	voters   voterChanges
+	keys     keyDistribution
+	ports    portTable
+	gone     goneList
+}
+
+// proposalQueue holds the proposals on their way into the log. One entry is committed at a time.
+type proposalQueue struct {
+	incoming  chan *proposal    // from Submit to the loop
+	waiting   []*proposal       // for the next entry
+	inFlight  []*proposal       // in the entry that is being committed
+	toCommit  chan []byte       // from the loop to runCommitter
+	committed chan commitResult // from runCommitter to the loop
+	// closed is closed once all proposals are answered and no more will be accepted.
+	closed chan struct{}
+}
+
+func newProposalQueue() proposalQueue {
+	return proposalQueue{
+		incoming:  make(chan *proposal, maxWaiting),
+		toCommit:  make(chan []byte, 1),
+		committed: make(chan commitResult, 1),
+		closed:    make(chan struct{}),
+	}
 }
 
 // sentOrder identifies an order that was sent to a node.
@@ -129,10 +125,10 @@ func (n *Node) runLeaderTerm(ctx context.Context) {
 	defer cancel()
 	l := &leader{
 		n: n, ctx: ctx, raft: n.raft, term: n.raft.CurrentTerm(), decider: *decide.NewDecider(n.times),
-		proposals: make(chan *proposal, maxWaiting), sessionEvents: make(chan sessionEvent, 256),
-		probes: make(chan probeResult, 16), committed: make(chan commitResult, 1), commits: make(chan []byte, 1),
-		verified: make(chan error, 1), contacts: make(map[string]*contact), ordered: make(map[string]sentOrder),
-		over: make(chan struct{}), hurry: make(chan struct{}, 1),
+		sessionEvents: make(chan sessionEvent, 256), probes: make(chan probeResult, 16), verified: make(chan error, 1),
+		contacts: make(map[string]*contact), ordered: make(map[string]sentOrder),
+		queue:  newProposalQueue(),
+		voters: voterChanges{wake: make(chan struct{}, 1)},
 		leases: leases{lastRenewed: make(map[string]time.Duration), expectedSince: make(map[string]time.Duration), ending: make(map[string]bool)},
 	}
 	if !l.catchUp() {
@@ -149,7 +145,7 @@ func (n *Node) runLeaderTerm(ctx context.Context) {
 	<-done
 	<-done
 	l.answerRemaining()
-	close(l.over)
+	close(l.queue.closed)
 }
 
 // catchUp waits until all entries of earlier terms are applied here, and returns false if the leadership
@@ -159,7 +155,8 @@ func (l *leader) catchUp() bool {
 		err := l.raft.Barrier(5 * time.Second).Error()
 		if err == nil {
 			l.began, l.leases.barrier = time.Now(), l.sinceBoot()
-			l.summed, l.firstIndex = l.began, l.raft.AppliedIndex()
+			l.replicas.lastChecksum = l.began
+			l.firstIndex = l.raft.AppliedIndex()
 			l.n.rep.m.ForgetChanged() // each node gets all its orders when it connects
 			l.baseTime.Store(int64(l.n.stateClock()))
 			l.inheritContacts()
@@ -191,7 +188,7 @@ func (l *leader) clusterTime() time.Duration {
 func (l *leader) runCommitter() {
 	for {
 		select {
-		case data := <-l.commits:
+		case data := <-l.queue.toCommit:
 			l.n.commitSlot <- struct{}{}
 			f := l.raft.Apply(data, 5*time.Second)
 			o := commitResult{err: f.Error()}
@@ -204,7 +201,7 @@ func (l *leader) runCommitter() {
 				}
 			}
 			<-l.n.commitSlot
-			l.committed <- o
+			l.queue.committed <- o
 		case <-l.ctx.Done():
 			return
 		}
@@ -224,7 +221,7 @@ func (l *leader) run() {
 		select {
 		case <-l.ctx.Done():
 			return
-		case p := <-l.proposals:
+		case p := <-l.queue.incoming:
 			l.propose(p)
 		case m := <-l.sessionEvents:
 			l.onSessionEvent(m)
@@ -232,7 +229,7 @@ func (l *leader) run() {
 			l.onProbeResult(p)
 		case err := <-l.verified:
 			l.onLeadershipVerified(err)
-		case o := <-l.committed:
+		case o := <-l.queue.committed:
 			l.onCommitted(o)
 		case <-l.n.cfg.Gossip.Changed():
 			l.recheckNodes()
@@ -241,7 +238,7 @@ func (l *leader) run() {
 		}
 		l.drainQueues()
 		l.verifyForRenewals()
-		if l.inFlight == nil {
+		if l.queue.inFlight == nil {
 			l.proposeNext()
 		}
 	}
@@ -249,9 +246,9 @@ func (l *leader) run() {
 
 // drainQueues reads everything else that has already arrived, so that it goes into the same entry.
 func (l *leader) drainQueues() {
-	for len(l.waiting) < maxBatch {
+	for len(l.queue.waiting) < maxBatch {
 		select {
-		case p := <-l.proposals:
+		case p := <-l.queue.incoming:
 			l.propose(p)
 		case m := <-l.sessionEvents:
 			l.onSessionEvent(m)
@@ -271,7 +268,7 @@ func (l *leader) propose(p *proposal) {
 		}
 	}
 	p.size, p.at = p.cmd.Inputs(), time.Now()
-	l.waiting = append(l.waiting, p)
+	l.queue.waiting = append(l.queue.waiting, p)
 }
 
 func (l *leader) failProposal(p *proposal, err error) {
@@ -281,7 +278,10 @@ func (l *leader) failProposal(p *proposal, err error) {
 }
 
 // recheckNodes makes the leader check the liveness of all nodes before the next entry.
-func (l *leader) recheckNodes() { l.idle, l.judged = false, nil }
+func (l *leader) recheckNodes() {
+	l.idle = false
+	l.liveness.invalidate()
+}
 
 func (l *leader) onTick() {
 	l.recheckNodes()
@@ -313,10 +313,10 @@ func (l *leader) proposeNext() {
 		}
 	}
 	l.rejectWaitingIfHalted()
-	for len(l.waiting) > 0 {
+	for len(l.queue.waiting) > 0 {
 		data, err := l.packEntry()
 		if err == nil {
-			l.commits <- data
+			l.queue.toCommit <- data
 			return
 		}
 		l.answerInFlight(commitResult{err: err})
@@ -327,16 +327,16 @@ func (l *leader) proposeNext() {
 // concerns a single command, which is then alone in inFlight, so no other command fails because of it.
 func (l *leader) packEntry() ([]byte, error) {
 	take, inputs := 0, 0
-	for take < len(l.waiting) && (take == 0 || inputs+l.waiting[take].size <= maxBatch) {
-		inputs += l.waiting[take].size
+	for take < len(l.queue.waiting) && (take == 0 || inputs+l.queue.waiting[take].size <= maxBatch) {
+		inputs += l.queue.waiting[take].size
 		take++
-		if l.waiting[take-1].cmd.Tree != nil || l.waiting[take-1].cmd.Batch != nil {
+		if l.queue.waiting[take-1].cmd.Tree != nil || l.queue.waiting[take-1].cmd.Batch != nil {
 			break // a tree may be large, so nothing follows it in this entry
 		}
 	}
 	for {
 		entry := fsm.Entry{Time: l.clusterTime(), Wall: time.Now().UnixMilli()}
-		for _, p := range l.waiting[:take] {
+		for _, p := range l.queue.waiting[:take] {
 			entry.Commands = append(entry.Commands, p.cmd)
 		}
 		data, err := entry.Encode()
@@ -344,7 +344,7 @@ func (l *leader) packEntry() ([]byte, error) {
 			err = fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(data), maxEntryBytes)
 		}
 		if err == nil || take == 1 {
-			l.inFlight, l.waiting = l.waiting[:take:take], l.waiting[take:]
+			l.queue.inFlight, l.queue.waiting = l.queue.waiting[:take:take], l.queue.waiting[take:]
 			return data, err
 		}
 		take /= 2
@@ -366,8 +366,8 @@ func (l *leader) onCommitted(o commitResult) {
 }
 
 func (l *leader) answerInFlight(o commitResult) {
-	inFlight := l.inFlight
-	l.inFlight = nil
+	inFlight := l.queue.inFlight
+	l.queue.inFlight = nil
 	for i, p := range inFlight {
 		var r fsm.Result
 		if o.err == nil && i < len(o.results) {
@@ -393,7 +393,7 @@ func classifyRaftError(err error) error {
 // answerRemaining answers all proposals that are left when the term ends.
 func (l *leader) answerRemaining() {
 	select {
-	case o := <-l.committed:
+	case o := <-l.queue.committed:
 		if o.err != nil {
 			o.err = classifyRaftError(o.err)
 		}
@@ -403,14 +403,14 @@ func (l *leader) answerRemaining() {
 	}
 	for {
 		select {
-		case p := <-l.proposals:
-			l.waiting = append(l.waiting, p)
+		case p := <-l.queue.incoming:
+			l.queue.waiting = append(l.queue.waiting, p)
 			continue
 		default:
 		}
 		break
 	}
-	for _, p := range l.waiting {
+	for _, p := range l.queue.waiting {
 		l.failProposal(p, ErrNotLeader)
 	}
 }

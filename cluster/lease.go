@@ -180,7 +180,7 @@ func (l *leader) grantRenewal(v fsm.View, r renewal) {
 // them.
 func (l *leader) observeLeases(v fsm.View) map[string]decide.Seen {
 	ls, now, w := &l.leases, l.sinceBoot(), l.n.times.W()
-	seen, leased := l.sights, v.AllLeased()
+	seen, leased := l.liveness.seen, v.AllLeased()
 	clear(seen)
 	if seen == nil {
 		seen = make(map[string]decide.Seen)

@@ -130,7 +130,7 @@ func TestRegressionEndingForEver(t *testing.T) {
 		if err != nil {
 			err = classifyRaftError(err)
 		}
-		l.waiting[0].onResult(fsm.Result{}, err)
+		l.queue.waiting[0].onResult(fsm.Result{}, err)
 		if got := l.leases.ending["n1"]; got != tt.want {
 			t.Errorf("%v: marked %v", tt.err, got)
 		}

@@ -62,13 +62,13 @@ func (l *leader) releaseVote(ctx context.Context, node *fsm.Node) error {
 	if err := l.checkVoteReplaceable(node); err != nil {
 		return err
 	}
-	l.leaving.Store(node.ID, nil)
-	defer l.leaving.Delete(node.ID)
+	l.voters.leaving.Store(node.ID, nil)
+	defer l.voters.leaving.Delete(node.ID)
 	ctx, cancel := context.WithTimeout(ctx, voteHandoverTimeout)
 	defer cancel()
 	self := node.ID == l.n.cfg.Self.ID
 	released := l.n.pollUntil(ctx, func() bool {
-		wait.Wake(l.hurry)
+		wait.Wake(l.voters.wake)
 		if l.ctx.Err() != nil || !l.n.isVoter(node.ID) {
 			return true
 		}

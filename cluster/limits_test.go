@@ -20,10 +20,10 @@ import (
 func TestWaitingIsBounded(t *testing.T) {
 	inLab(t, func(l *lab) {
 		n := l.leader()
-		lead := &leader{n: n, ctx: n.leading.Load().ctx, proposals: make(chan *proposal, maxWaiting)} // nobody takes from it
+		lead := &leader{n: n, ctx: n.leading.Load().ctx, queue: proposalQueue{incoming: make(chan *proposal, maxWaiting)}} // nobody takes from it
 		n.leading.Store(lead)
 		for range maxWaiting {
-			lead.proposals <- nil
+			lead.queue.incoming <- nil
 		}
 		if _, err := apply(n, statetest.Shop("a"), ""); !errors.Is(err, ErrBusy) {
 			t.Errorf("beyond %d: %v", maxWaiting, err)
@@ -40,12 +40,12 @@ func TestBatchIsBounded(t *testing.T) {
 		l.propose(&proposal{cmd: cmd})
 	}
 	var sizes []int
-	for len(l.waiting) > 0 {
+	for len(l.queue.waiting) > 0 {
 		if _, err := l.packEntry(); err != nil {
 			t.Fatal(err)
 		}
 		n := 0
-		for _, p := range l.inFlight {
+		for _, p := range l.queue.inFlight {
 			n += p.size
 		}
 		sizes = append(sizes, n)

@@ -116,7 +116,7 @@ func (l *leader) onEnvelope(envelope []byte) {
 func (l *leader) logKeyError(what, node string, err error) {
 	if !errors.Is(err, ErrLocked) {
 		l.n.log.Error(what, "node", node, "why", err)
-	} else if !l.saidLocked.Swap(true) {
+	} else if !l.keys.warnedLocked.Swap(true) {
 		l.n.log.Warn("the keys of the cluster are locked; unless another voter still has them, they need: selfware-node unlock")
 	}
 }

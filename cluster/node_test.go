@@ -281,16 +281,16 @@ func TestOneTooLargeTakesNobodyAlong(t *testing.T) {
 		big := statetest.Shop("a")
 		big.Children[0].Program.Env = map[string]string{"BIG": strings.Repeat("x", maxEntryBytes)}
 		small := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "nobody"}}
-		lead := &leader{n: n, commits: make(chan []byte, 1), idle: true}
+		lead := &leader{n: n, queue: proposalQueue{toCommit: make(chan []byte, 1)}, idle: true}
 		errs := make([]error, 4)
 		for i, cmd := range []fsm.Command{small, small, {Type: fsm.TypeApplyTree, Tree: big}, small} {
 			errs[i] = errors.New("no answer yet")
 			lead.propose(&proposal{cmd: cmd, onResult: func(_ fsm.Result, err error) { errs[i] = err }})
 		}
-		for len(lead.waiting) > 0 {
+		for len(lead.queue.waiting) > 0 {
 			lead.proposeNext()
-			<-lead.commits
-			lead.answerInFlight(commitResult{results: make([]fsm.Result, len(lead.inFlight))})
+			<-lead.queue.toCommit
+			lead.answerInFlight(commitResult{results: make([]fsm.Result, len(lead.queue.inFlight))})
 		}
 		for i, err := range errs {
 			if i == 2 && !errors.Is(err, ErrTooLarge) || i != 2 && err != nil {
@@ -303,7 +303,7 @@ func TestOneTooLargeTakesNobodyAlong(t *testing.T) {
 func TestBusyIsSaid(t *testing.T) {
 	inLab(t, func(l *lab) {
 		n := l.leader()
-		n.leading.Store(&leader{n: n, ctx: n.leading.Load().ctx, proposals: make(chan *proposal)}) // nobody takes from it
+		n.leading.Store(&leader{n: n, ctx: n.leading.Load().ctx, queue: proposalQueue{incoming: make(chan *proposal)}}) // nobody takes from it
 		if _, err := apply(n, statetest.Shop("a"), ""); !errors.Is(err, ErrBusy) {
 			t.Errorf("with a full queue: %v", err)
 		}

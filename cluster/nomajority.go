@@ -51,7 +51,7 @@ func (n *Node) NoMajority() error {
 func (n *Node) Differed() map[string]string {
 	all := make(map[string]string)
 	if l := n.leading.Load(); l != nil {
-		l.differed.Range(func(id, says any) bool { all[id.(string)] = says.(string); return true })
+		l.replicas.differences.Range(func(id, says any) bool { all[id.(string)] = says.(string); return true })
 	}
 	if r := n.replicaReport(); r.Says != "" {
 		all[n.cfg.Self.ID] = r.Says
@@ -61,17 +61,17 @@ func (n *Node) Differed() map[string]string {
 
 // updateHalted stops this leader's decisions or resumes them, depending on its own replica.
 func (l *leader) updateHalted() {
-	m, was := l.n.rep.m, l.halted.Load()
+	m, was := l.n.rep.m, l.replicas.halted.Load()
 	diverged, split := m.Odd(), m.Split() > 0
 	switch {
 	case diverged == nil && !split && was != nil:
-		l.halted.Store(nil)
+		l.replicas.halted.Store(nil)
 		l.n.log.Warn("a majority of the voters has the same state again: decisions continue")
 		l.restartSessions() // the nodes report again what happened meanwhile
 	case diverged == nil && !split:
 	case was == nil || was.diverged != diverged:
-		l.halted.Store(&haltedError{diverged})
-		l.n.log.Error("this leader makes no decisions", "why", l.halted.Load())
+		l.replicas.halted.Store(&haltedError{diverged})
+		l.n.log.Error("this leader makes no decisions", "why", l.replicas.halted.Load())
 		if diverged == nil {
 			l.closeUnleasedSessions()
 		}
@@ -85,7 +85,7 @@ func (l *leader) updateHalted() {
 // the majority's hash. If there is no such voter, all replicas differ from an earlier majority, for
 // example after an upgrade of all nodes. The leader then stays, and the hashes are counted again.
 func (l *leader) stepDown(diverged *fsm.Diverged) {
-	if time.Since(l.steppedDown) < 20*l.n.times.Election {
+	if time.Since(l.replicas.lastStepDown) < 20*l.n.times.Election {
 		return
 	}
 	to := ""
@@ -102,7 +102,7 @@ func (l *leader) stepDown(diverged *fsm.Diverged) {
 	if to == "" {
 		return
 	}
-	l.steppedDown = time.Now()
+	l.replicas.lastStepDown = time.Now()
 	l.n.wg.Go(func() {
 		if err := l.n.Transfer(l.ctx, to); err != nil && l.ctx.Err() == nil {
 			l.n.log.Warn("cannot hand over the leadership yet", "to", to, "why", err)
@@ -112,19 +112,19 @@ func (l *leader) stepDown(diverged *fsm.Diverged) {
 
 // rejectWaitingIfHalted fails all waiting commands except checksums while the leader is halted.
 func (l *leader) rejectWaitingIfHalted() {
-	if l.halted.Load() == nil {
+	if l.replicas.halted.Load() == nil {
 		return
 	}
 	l.updateHalted() // a restore may have ended this state
-	why := l.halted.Load()
+	why := l.replicas.halted.Load()
 	if why == nil {
 		return
 	}
-	all := l.waiting
-	l.waiting = nil
+	all := l.queue.waiting
+	l.queue.waiting = nil
 	for _, p := range all {
 		if p.cmd.Type == fsm.TypeChecksum {
-			l.waiting = append(l.waiting, p)
+			l.queue.waiting = append(l.queue.waiting, p)
 		} else if p.onResult != nil {
 			p.onResult(fsm.Result{}, why)
 		}
@@ -198,10 +198,7 @@ func (l *leader) onReplicaReport(id string, c *contact, up link.Up) {
 		return
 	}
 	c.replica = *up.Replica
-	if c.replica.Says == "" {
-		return
-	}
-	if was, _ := l.differed.Swap(id, c.replica.Says); was != c.replica.Says && !c.replica.Odd {
-		l.recheck = 2 // it was repaired: compare again soon
+	if c.replica.Says != "" {
+		l.replicas.recordDifference(id, c.replica)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // sendChangedOrders sends each node the orders that changed.
 func (l *leader) sendChangedOrders() {
-	if l.halted.Load() != nil {
+	if l.replicas.halted.Load() != nil {
 		return // see restartSessions
 	}
 	paths, nodes := l.n.rep.m.TakeChanged()
@@ -26,6 +26,12 @@ func (l *leader) sendChangedOrders() {
 	})
 }
 
+// goneList is the list of nodes that have left, as the leader last sent it.
+type goneList struct {
+	ids      []string
+	lastLeft uint64 // fsm.View.LastLeft when ids was read
+}
+
 // announceDepartures notifies nodes that have left the cluster and ends their sessions. It sends the new
 // list of departed nodes to all other nodes.
 func (l *leader) announceDepartures() {
@@ -35,10 +41,10 @@ func (l *leader) announceDepartures() {
 	for id, c := range l.contacts { // order-free: each by itself
 		switch {
 		case c.session == nil:
-		case slices.Contains(l.gone, id):
+		case slices.Contains(l.gone.ids, id):
 			c.session.updateOutbox(func(o *outbox) { o.refused, o.left = "it has left the cluster", true })
 		case c.admitted:
-			c.session.updateOutbox(func(o *outbox) { o.gone = l.gone })
+			c.session.updateOutbox(func(o *outbox) { o.gone = l.gone.ids })
 		}
 	}
 }
@@ -47,10 +53,10 @@ func (l *leader) announceDepartures() {
 func (l *leader) refreshGoneNodes() bool {
 	var at uint64
 	l.n.rep.m.View(func(v fsm.View) { at = v.LastLeft() })
-	if at == l.goneAt {
+	if at == l.gone.lastLeft {
 		return false
 	}
-	l.gone, l.goneAt = l.n.goneNodeIDs(), at
+	l.gone = goneList{ids: l.n.goneNodeIDs(), lastLeft: at}
 	return true
 }
 

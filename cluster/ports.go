@@ -191,7 +191,7 @@ func (l *leader) onPortsReport(id string, c *contact, up *link.PortsUp) {
 		p.gates = make(map[string]string)
 	}
 	p.gates[id] = up.Gate
-	if l.halted.Load() == nil {
+	if l.replicas.halted.Load() == nil {
 		l.n.rep.m.View(func(v fsm.View) { l.sendPorts(v, nil, true) })
 	}
 }

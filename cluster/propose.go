@@ -32,7 +32,7 @@ func (n *Node) Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error) 
 		done <- commitResult{results: []fsm.Result{r}, err: err}
 	}}
 	select {
-	case l.proposals <- p:
+	case l.queue.incoming <- p:
 	case <-l.ctx.Done():
 		return fsm.Result{}, n.notLeaderError()
 	default:
@@ -47,7 +47,7 @@ func (n *Node) awaitResult(ctx context.Context, l *leader, done <-chan commitRes
 	select {
 	case o := <-done:
 		return o.onlyResult()
-	case <-l.over:
+	case <-l.queue.closed:
 		select {
 		case o := <-done:
 			return o.onlyResult()

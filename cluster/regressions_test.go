@@ -30,11 +30,11 @@ func giantLogEntry(t *testing.T) {
 	}
 	size := tree.MaxChildren - 1
 	m, index := fsm.New(), uint64(0)
-	l := &leader{n: &Node{rep: newReplica(nil), cfg: Config{Clock: func() time.Duration { return 0 }}}, began: time.Now(), commits: make(chan []byte, 1), idle: true}
+	l := &leader{n: &Node{rep: newReplica(nil), cfg: Config{Clock: func() time.Duration { return 0 }}}, began: time.Now(), queue: proposalQueue{toCommit: make(chan []byte, 1)}, idle: true}
 	largest, slowest := 0, time.Duration(0)
 	flush := func() {
 		t.Helper()
-		for len(l.waiting) > 0 {
+		for len(l.queue.waiting) > 0 {
 			data, err := l.packEntry()
 			if err != nil {
 				t.Fatal(err)

@@ -50,7 +50,7 @@ func (n *Node) Secure(ctx context.Context) error {
 			return fmt.Errorf("%w: node %s is %s, and must take part: start it, or remove it with `%s`", tree.ErrRefused, other.Name, other.State, cmdline.Format("leave", other.Name))
 		}
 	}
-	l.wantsKeys.Store(true)
+	l.keys.requested.Store(true)
 	return n.awaitKeys(ctx, l, 1)
 }
 
@@ -179,11 +179,11 @@ func (n *Node) makeNextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 // advanceTokenRotation proposes the next step of a rotation of the join token, if all connected nodes
 // have completed the previous step.
 func (l *leader) advanceTokenRotation() {
-	if !l.changesToken || l.makingKeys {
+	if !l.keys.rotatingToken || l.keys.proposing {
 		return
 	}
 	for _, c := range l.contacts { // order-free: any of them
-		if c.session != nil && c.admitted && len(c.session.hello.Key) > 0 && c.session.workerID() == "" && c.keysVersion != l.keys {
+		if c.session != nil && c.admitted && len(c.session.hello.Key) > 0 && c.session.workerID() == "" && c.keysVersion != l.keys.version {
 			return
 		}
 	}
@@ -197,7 +197,7 @@ func (l *leader) advanceTokenRotation() {
 		}
 	}
 	l.logKeyError("cannot go on with the change of the keys", l.n.cfg.Self.Name, err)
-	l.changesToken = false // the next leader tries again
+	l.keys.rotatingToken = false // the next leader tries again
 }
 
 // shiftTokens returns the keys after one step of a rotation: it makes the next token current, or else

@@ -19,7 +19,7 @@ func (n *Node) Verify(ctx context.Context) error {
 	if l == nil {
 		return n.notLeaderError()
 	}
-	if why := l.halted.Load(); why != nil && why.diverged != nil {
+	if why := l.replicas.halted.Load(); why != nil && why.diverged != nil {
 		return why
 	}
 	return n.confirmLeadership(ctx, l)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -13,6 +14,12 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 )
+
+// voterChanges is how other goroutines ask maintainVoters for a change.
+type voterChanges struct {
+	leaving sync.Map      // the keys are the ids of nodes that leave once they have no vote
+	wake    chan struct{} // capacity 1: check the voters now
+}
 
 // maintainVoters regularly checks whether the right nodes vote, and changes one at a time. It
 // runs outside the leader's loop because each change waits for its commit.
@@ -25,7 +32,7 @@ func (l *leader) maintainVoters() {
 	behind := stuckFollowers{patience: 10 * l.n.times.Heartbeat}
 	tried := make(map[string]time.Time)
 	for l.ctx.Err() == nil {
-		if l.halted.Load() == nil && l.changeVoters(tried) {
+		if l.replicas.halted.Load() == nil && l.changeVoters(tried) {
 			continue
 		}
 		select {
@@ -34,7 +41,7 @@ func (l *leader) maintainVoters() {
 			if id, ok := behind.findStuck(now, l.raft.AppliedIndex(), l.appliedByFollower(now.Add(-behind.patience))); ok {
 				l.snapshotForStuck(id)
 			}
-		case <-l.hurry:
+		case <-l.voters.wake:
 		case <-l.ctx.Done():
 		}
 	}
@@ -146,7 +153,7 @@ func (l *leader) voterCandidates(tried map[string]time.Time) []decide.Candidate 
 	cands := make([]decide.Candidate, 0, len(all))
 	for _, c := range all {
 		_, c.Tried = tried[c.ID]
-		_, c.Leaves = l.leaving.Load(c.ID)
+		_, c.Leaves = l.voters.leaving.Load(c.ID)
 		cands = append(cands, *c)
 	}
 	return cands
