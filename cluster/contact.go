@@ -6,9 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
@@ -298,51 +296,51 @@ func (l *leader) proposeEvents(m sessionEvent) {
 	})
 }
 
-// dueCommands returns the commands that the leader itself must propose now.
-func (l *leader) dueCommands() []fsm.Command {
-	sums := l.nextChecksum()
-	if l.replicas.halted.Load() != nil {
-		return sums
+// maxHealthReason is the largest length, in bytes, of a health reason that goes into the log.
+const maxHealthReason = 512
+
+// onHealthReport handles a node's report about its own health. A report that changes nothing does not
+// go into the log.
+func (l *leader) onHealthReport(n link.Node, h link.Health) {
+	if len(h.Reason) > maxHealthReason {
+		h.Reason = h.Reason[:maxHealthReason]
 	}
-	var cmds []fsm.Command
-	l.n.rep.m.View(func(v fsm.View) {
-		next := l.decider.NextOfTrees
-		if l.liveness.roster != v.Roster() {
-			next = l.decider.Next
-			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Silence)
-		}
-		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.liveness.seen)...)
-	})
-	if cmd, ok := l.raiseLevelIfDue(time.Now()); ok {
-		cmds = append(cmds, cmd)
+	isNews := false
+	l.n.rep.m.View(func(v fsm.View) { isNews = healthDiffers(v, n.ID, &h) })
+	if isNews {
+		l.propose(&proposal{cmd: fsm.Command{
+			Type: fsm.TypeNodeHealth, Node: &fsm.NodeRef{ID: n.ID, Boot: n.Boot}, Health: &h,
+		}})
 	}
-	return append(cmds, sums...)
 }
 
-// observeNodes collects what the leader knows about each node, as input for package decide.
-func (l *leader) observeNodes(v fsm.View) map[string]decide.Seen {
-	now := time.Now()
-	seen := l.observeLeases(v)
-	for id, c := range l.contacts { // order-free: each by itself
-		s := seen[id]
-		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.lastSeen), c.refused, c.stayedGone
-		s.Bye, s.Empty, s.Returns = c.bye, c.bye && !c.holds, c.returns
-		s.Stopping = c.stopping
-		s.Worker = keys.IsWorker(id)
-		if !c.goneSince.IsZero() {
-			s.Gone = max(1, now.Sub(c.goneSince))
-		}
-		if c.session == nil {
-			s.Apart = now.Sub(c.noSessionSince)
-		}
-		seen[id] = s
+// healthDiffers reports whether h differs from the health that the state has for the node.
+func healthDiffers(v fsm.View, id string, h *link.Health) bool {
+	n, err := v.Node(id)
+	return err == nil && n.Health != *h
+}
+
+// An agent without a leader restarts children by itself after Times.Alone, and these restarts count
+// against the restart limits. The leader supports this as follows:
+//
+//   - When a node is lost, the field Apart of NodeLost says whether its agent may still run. The agent
+//     may run unless it announced that it stops, or its port refuses connections, which proves that no
+//     process is left. If it may run, the state reserves restarts for it.
+//   - When an agent starts again, the field Apart of NodeUp says whether the previous agent may have
+//     been disconnected. The leader can rule that out only if it received a message from the previous
+//     agent a moment ago.
+//   - An agent that exits cleanly, for an upgrade or a stop, knows whether all its restarts were
+//     acknowledged. If they were, later agents of the node name it in their hello, and from level 2 on
+//     NodeUp has Reported set. Then nothing is reserved for it, whichever node leads.
+//   - When a lost node is back and has carried out its orders (Obeyed), the command TypeReturned
+//     releases the reserved restarts.
+
+// onOrdersCarriedOut is called when a node has carried out its orders and reported everything it did
+// before them.
+func (l *leader) onOrdersCarriedOut(n link.Node) {
+	lent := false
+	l.n.rep.m.View(func(v fsm.View) { lent = v.Lent(n.ID) })
+	if lent {
+		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeReturned, Node: &fsm.NodeRef{ID: n.ID, Boot: n.Boot}}})
 	}
-	confirm := gossip.Timing(l.n.cfg.Profile).Confirm
-	for _, m := range l.n.cfg.Gossip.Members() {
-		if s, ok := seen[m.NodeID]; ok {
-			s.Dead, s.Left, s.DeadFor = m.State == gossip.Dead, m.State == gossip.Left, now.Sub(m.Since)-confirm
-			seen[m.NodeID] = s
-		}
-	}
-	return seen
 }

@@ -414,3 +414,35 @@ func (l *leader) answerRemaining() {
 		l.failProposal(p, ErrNotLeader)
 	}
 }
+
+// dueCommands returns the commands that the leader itself must propose now.
+func (l *leader) dueCommands() []fsm.Command {
+	sums := l.nextChecksum()
+	if l.replicas.halted.Load() != nil {
+		return sums
+	}
+	var cmds []fsm.Command
+	l.n.rep.m.View(func(v fsm.View) {
+		next := l.decider.NextOfTrees
+		if l.liveness.roster != v.Roster() {
+			next = l.decider.Next
+			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Silence)
+		}
+		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.liveness.seen)...)
+	})
+	if cmd, ok := l.raiseLevelIfDue(time.Now()); ok {
+		cmds = append(cmds, cmd)
+	}
+	return append(cmds, sums...)
+}
+
+// logFailures logs a warning for each child, supervisor and tree that stays down.
+func (l *leader) logFailures(results []fsm.Result) {
+	for _, r := range results {
+		for _, d := range r.Decisions {
+			if d.Verdict == tree.VerdictFail {
+				l.n.log.Warn("stays down", "path", d.Path, "why", d.InWords().Sentence)
+			}
+		}
+	}
+}

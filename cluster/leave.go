@@ -110,3 +110,99 @@ func (l *leader) checkVoteReplaceable(node *fsm.Node) error {
 	}
 	return fmt.Errorf("cannot let %s leave: it is the only voter, and no other node can take over, since none answers: %s", node.Name, strings.Join(down, ", "))
 }
+
+// Nodes that have left the cluster are shut out. Package mux refuses their new connections. Their open
+// connections are closed as soon as this node learns that they have left, from its replica or from the
+// leader.
+
+const (
+	// maxGone limits the list of departed nodes that the leader sends to other nodes. The list has the
+	// most recent departures.
+	maxGone = 1000
+	// departureCloseDelay is how long the leader keeps the connections of a node that has left. It needs
+	// one connection to notify the node, and may need another to answer the request to leave.
+	departureCloseDelay = time.Second
+)
+
+// lookUpNodeKey returns a node's public key, and whether the node has left. Package mux calls it during
+// handshakes.
+func (n *Node) lookUpNodeKey(id string) (public []byte, left, found bool) {
+	if rec := n.rep.m.Roster().Node(id); rec != nil {
+		public, left, found = rec.Key, rec.State == fsm.NodeGone, true
+	}
+	if _, gone := n.goneNodes.Load(id); gone {
+		return public, true, true
+	}
+	return public, left, found
+}
+
+// goneNodeIDs returns the ids of the nodes that have left most recently, at most maxGone.
+func (n *Node) goneNodeIDs() (ids []string) {
+	n.rep.m.View(func(v fsm.View) { ids = v.Gone(maxGone) })
+	return ids
+}
+
+// disconnectGoneNodes records that the given nodes have left, and closes their connections.
+func (n *Node) disconnectGoneNodes(ids []string) {
+	for _, id := range ids {
+		if _, known := n.goneNodes.LoadOrStore(id, true); !known && id != n.cfg.Self.ID {
+			n.mux.CloseNode(id)
+		}
+	}
+}
+
+// watchGoneNodes closes the connections of nodes when the replica shows that they have left. It runs
+// until ctx ends.
+func (n *Node) watchGoneNodes(ctx context.Context) {
+	var last uint64
+	for {
+		var now uint64
+		n.rep.m.View(func(v fsm.View) { now = v.LastLeft() })
+		if now != last {
+			last = now
+			if n.Leads() {
+				wait.Sleep(ctx, departureCloseDelay)
+			}
+			n.disconnectGoneNodes(n.goneNodeIDs())
+		}
+		select {
+		case <-n.rep.rosterChanged:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// goneList is the list of nodes that have left, as the leader last sent it.
+type goneList struct {
+	ids      []string
+	lastLeft uint64 // fsm.View.LastLeft when ids was read
+}
+
+// announceDepartures notifies nodes that have left the cluster and ends their sessions. It sends the new
+// list of departed nodes to all other nodes.
+func (l *leader) announceDepartures() {
+	if !l.refreshGoneNodes() {
+		return
+	}
+	for id, c := range l.contacts { // order-free: each by itself
+		switch {
+		case c.session == nil:
+		case slices.Contains(l.gone.ids, id):
+			c.session.updateOutbox(func(o *outbox) { o.refused, o.left = "it has left the cluster", true })
+		case c.admitted:
+			c.session.updateOutbox(func(o *outbox) { o.gone = l.gone.ids })
+		}
+	}
+}
+
+// refreshGoneNodes updates l.gone from the replica, and reports whether it changed.
+func (l *leader) refreshGoneNodes() bool {
+	var at uint64
+	l.n.rep.m.View(func(v fsm.View) { at = v.LastLeft() })
+	if at == l.gone.lastLeft {
+		return false
+	}
+	l.gone = goneList{ids: l.n.goneNodeIDs(), lastLeft: at}
+	return true
+}

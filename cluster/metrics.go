@@ -28,3 +28,14 @@ func (n *Node) recordCommitMetrics(p *proposal, r *fsm.Result) {
 		}
 	}
 }
+
+// ObserveLogWrites registers f to be called with the duration of each write to this node's raft log,
+// including the sync. Raft waits for f to return. A later call replaces f.
+func (n *Node) ObserveLogWrites(f func(took time.Duration)) { n.cfg.Store.ObserveWrites(f) }
+
+// LogWritten returns how often this node has synced its raft log since it started, and how many bytes it
+// has written to the log.
+func (n *Node) LogWritten() (syncs, bytes uint64) { return n.cfg.Store.Written() }
+
+// Stats returns raft's own counters, for people to read.
+func (n *Node) Stats() map[string]string { return n.raft.Stats() }

@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/metrics"
@@ -384,12 +384,6 @@ func (n *Node) markDeparted(why Departure) {
 	})
 }
 
-// Term returns the current raft term.
-func (n *Node) Term() uint64 { return n.raft.CurrentTerm() }
-
-// Members returns the members that gossip knows.
-func (n *Node) Members() []gossip.Member { return n.cfg.Gossip.Members() }
-
 // Servers returns raft's configuration as this node knows it.
 func (n *Node) Servers() []raft.Server {
 	f := n.raft.GetConfiguration()
@@ -416,9 +410,6 @@ func (n *Node) isVoter(id string) bool {
 	return slices.ContainsFunc(n.voters(), func(s raft.Server) bool { return string(s.ID) == id })
 }
 
-// Stats returns raft's own counters, for people to read.
-func (n *Node) Stats() map[string]string { return n.raft.Stats() }
-
 // HTTP is the listener for API requests that other nodes forward.
 func (n *Node) HTTP() net.Listener { return n.mux.Listener(mux.HTTP) }
 
@@ -440,4 +431,41 @@ func (b addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 		return raft.ServerAddress(addr), nil
 	}
 	return "", fmt.Errorf("cannot find the address of node %s", id)
+}
+
+// findNode returns the node with the given name or id from this node's replica.
+func (n *Node) findNode(key string) (node *fsm.Node, err error) {
+	n.rep.m.View(func(v fsm.View) { node, err = v.Node(key) })
+	return node, err
+}
+
+// changeRaftConfig changes raft's reloadable settings. It holds a lock, because several goroutines each
+// change a different setting.
+func (n *Node) changeRaftConfig(change func(c *raft.ReloadableConfig)) error {
+	n.reloading.Lock()
+	defer n.reloading.Unlock()
+	was := n.raft.ReloadableConfig()
+	now := was
+	change(&now)
+	if now == was {
+		return nil
+	}
+	return n.raft.ReloadConfig(now)
+}
+
+// Func is a function that runs as a child of the cluster. Life is its connection to the
+// supervisor during one run.
+type (
+	Func = function.Func
+	Life = function.Life
+)
+
+// Register makes f available on this node as "func: name" in tree files. It may be called at any time,
+// and the registration lasts as long as the node runs. From then on the cluster may place such children
+// here. Register fails if the name is taken or not allowed, or if the node is not embedded in a program.
+func (n *Node) Register(name string, f Func) error {
+	if n.cfg.Functions == nil {
+		return function.ErrNone
+	}
+	return n.cfg.Functions.Register(name, f)
 }

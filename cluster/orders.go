@@ -1,10 +1,6 @@
 package cluster
 
-import (
-	"slices"
-
-	"github.com/selfware/selfware/fsm"
-)
+import "github.com/selfware/selfware/fsm"
 
 // sendChangedOrders sends each node the orders that changed.
 func (l *leader) sendChangedOrders() {
@@ -24,40 +20,6 @@ func (l *leader) sendChangedOrders() {
 			l.sendOrder(v, path)
 		}
 	})
-}
-
-// goneList is the list of nodes that have left, as the leader last sent it.
-type goneList struct {
-	ids      []string
-	lastLeft uint64 // fsm.View.LastLeft when ids was read
-}
-
-// announceDepartures notifies nodes that have left the cluster and ends their sessions. It sends the new
-// list of departed nodes to all other nodes.
-func (l *leader) announceDepartures() {
-	if !l.refreshGoneNodes() {
-		return
-	}
-	for id, c := range l.contacts { // order-free: each by itself
-		switch {
-		case c.session == nil:
-		case slices.Contains(l.gone.ids, id):
-			c.session.updateOutbox(func(o *outbox) { o.refused, o.left = "it has left the cluster", true })
-		case c.admitted:
-			c.session.updateOutbox(func(o *outbox) { o.gone = l.gone.ids })
-		}
-	}
-}
-
-// refreshGoneNodes updates l.gone from the replica, and reports whether it changed.
-func (l *leader) refreshGoneNodes() bool {
-	var at uint64
-	l.n.rep.m.View(func(v fsm.View) { at = v.LastLeft() })
-	if at == l.gone.lastLeft {
-		return false
-	}
-	l.gone = goneList{ids: l.n.goneNodeIDs(), lastLeft: at}
-	return true
 }
 
 // sendOrder sends the current order for a path to its node. It withdraws the previous order if that was

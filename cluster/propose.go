@@ -2,11 +2,39 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/metrics"
 )
+
+var (
+	// ErrNotLeader: this node does not lead, so the request was not tried. It is safe to send
+	// it to the leader.
+	ErrNotLeader = errors.New("this node is not the leader")
+	// ErrUncertain: leadership was lost during the request, which may or may not have been
+	// carried out. It is safe to retry with the same request id.
+	ErrUncertain = errors.New("the leader changed while the request was under way")
+	// ErrBusy: too many requests are waiting. The request was not tried.
+	ErrBusy = errors.New("the leader has too many requests waiting")
+	// ErrTooLarge: the request does not fit in a log entry.
+	ErrTooLarge = errors.New("the request is too large")
+	// ErrStopping: the node is shutting down.
+	ErrStopping = errors.New("the node is stopping")
+)
+
+// notLeaderError is ErrNotLeader with the id and address of the leader, if known.
+type notLeaderError struct{ id, addr string }
+
+func (e notLeaderError) Error() string {
+	if e.id == "" {
+		return ErrNotLeader.Error() + "; there is none at the moment"
+	}
+	return fmt.Sprintf("%v; it is %s at %s", ErrNotLeader, e.id, e.addr)
+}
+
+func (e notLeaderError) Is(target error) bool { return target == ErrNotLeader }
 
 // Submit writes a command to the log and returns its result. On a node that does not lead it
 // fails with ErrNotLeader, and nothing was tried. After ErrUncertain, or if ctx ends, the
@@ -75,4 +103,18 @@ func (n *Node) notLeaderError() error {
 		id, addr = "", "" // it has been elected, but has not caught up yet
 	}
 	return notLeaderError{id, addr}
+}
+
+type callerKey struct{}
+
+// WithCaller returns a context that names who calls Leave, RestoreSnapshot or FinishUpgrade. The name is
+// recorded with the change.
+func WithCaller(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, callerKey{}, name)
+}
+
+// callerOf returns the name set by WithCaller, or "" if there is none.
+func callerOf(ctx context.Context) string {
+	name, _ := ctx.Value(callerKey{}).(string)
+	return name
 }

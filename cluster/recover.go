@@ -1,16 +1,21 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"math"
+	"net"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/keys"
 )
 
 // Recover makes a node the only voter of its cluster. Use it when the majority is lost permanently. The
@@ -61,72 +66,93 @@ func (r *recoveryReplica) Snapshot() (raft.FSMSnapshot, error) {
 	return r.captureSnapshot()
 }
 
-// Replay returns the state that a store holds: its last snapshot and all entries after it,
-// committed or not. It does not change the store.
-func Replay(store *raftstore.Store) (*fsm.Machine, error) {
-	return ReplayTo(store, math.MaxUint64)
+// How nodes learn that their cluster was recovered without them (see Recover). The recovered cluster has
+// a new id, so it refuses every connection from an old node. The refusal names the new id, and the old
+// node then stops permanently, because its state has been superseded.
+//
+// The nodes that were left behind may be a majority among themselves. So a node that knows no leader
+// dials all nodes that it has ever known, beginning as soon as it starts. The refusal then arrives
+// before raft can elect a leader.
+
+// recoveryCheckInterval is how often a node without a leader checks for a recovered cluster.
+const recoveryCheckInterval = 5 * time.Second
+
+// maxRecoveryDials limits the nodes that are dialed in one check.
+const maxRecoveryDials = 64
+
+// dialNode opens a connection to a node, or to any node at addr if node is empty. It also notices if
+// that node belongs to a recovered cluster.
+func (n *Node) dialNode(ctx context.Context, node, addr string, p mux.Purpose) (net.Conn, error) {
+	conn, err := n.dialer.DialNode(ctx, node, addr, p)
+	if other := new(mux.ClusterError); errors.As(err, &other) && mux.Supersedes(other.Theirs, n.cfg.ClusterID) {
+		n.stopIfRecovered(ctx, addr, other.Theirs)
+	}
+	return conn, err
 }
 
-// ReplayTo is like Replay but stops after the entry upTo. It fails if the last snapshot is
-// newer.
-func ReplayTo(store *raftstore.Store, upTo uint64) (*fsm.Machine, error) {
-	m := fsm.New()
-	return m, ReadLog(store, m, upTo, func(index uint64, data []byte) error {
-		_, err := m.Apply(index, data)
-		return err
-	})
+// stopIfRecovered stops this node if a node of the recovered cluster is at addr. The refusal that named
+// the cluster is not authenticated, so it checks with a full handshake, which needs the cluster's key.
+func (n *Node) stopIfRecovered(ctx context.Context, addr, clusterID string) {
+	d := mux.Dialer{Dial: n.cfg.Dial, Self: mux.Identity{ClusterID: clusterID, NodeID: n.cfg.Self.ID, Key: n.cfg.Key}, TLS: n.cfg.TLS}
+	conn, err := d.DialPurpose(ctx, addr, mux.Join)
+	if err != nil {
+		n.log.Warn("a node says that the cluster was recovered without this one, and does not prove it", "address", addr, "why", err)
+		return
+	}
+	conn.Close()
+	if c := conn.(*mux.Conn); keys.IsWorker(c.Peer()) {
+		return // a worker node has no state that could have been recovered
+	}
+	n.markDeparted(Departure{Why: fmt.Sprintf("the cluster was recovered without this node, and goes on at %s", addr), Through: addr})
 }
 
-// ReadLog restores the last snapshot of a store into m, then calls each for every later entry
-// that carries commands, up to upTo. It does not change the store, and fails if the snapshot is
-// newer than upTo.
-func ReadLog(store *raftstore.Store, m *fsm.Machine, upTo uint64, each func(index uint64, data []byte) error) error {
-	from, err := loadLatestSnapshot(store, m)
-	if err != nil {
-		return err
+// watchForRecovery checks for a recovered cluster whenever this node knows no leader, until ctx ends.
+func (n *Node) watchForRecovery(ctx context.Context) {
+	if keys.IsWorker(n.cfg.Self.ID) {
+		return // a worker node does not vote, and its search for a leader dials the same nodes
 	}
-	if from > upTo {
-		return fmt.Errorf("cannot go back to index %d: the last snapshot is of %d", upTo, from)
-	}
-	last, err := store.LastIndex()
-	if err != nil {
-		return fmt.Errorf("cannot read the log: %w", err)
-	}
-	first, err := store.FirstIndex()
-	if err != nil {
-		return fmt.Errorf("cannot read the log: %w", err)
-	}
-	return readEntries(store, max(first, from+1), min(last, upTo), each)
-}
-
-func readEntries(store *raftstore.Store, first, last uint64, each func(index uint64, data []byte) error) error {
-	for i := first; i <= last && i > 0; i++ {
-		var l raft.Log
-		if err := store.GetLog(i, &l); err != nil {
-			return fmt.Errorf("cannot read log entry %d: %w", i, err)
+	tick := time.NewTicker(recoveryCheckInterval)
+	defer tick.Stop()
+	for {
+		if _, addr := n.Leader(); addr == "" {
+			n.dialKnownNodes(ctx)
 		}
-		if l.Type != raft.LogCommand {
-			continue
-		}
-		if err := each(l.Index, l.Data); err != nil {
-			return err
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
 		}
 	}
-	return nil
 }
 
-func loadLatestSnapshot(store *raftstore.Store, m *fsm.Machine) (index uint64, err error) {
-	metas, err := store.Snapshots().List()
-	if err != nil || len(metas) == 0 {
-		return 0, err
+// dialKnownNodes performs a handshake with every known node, which reveals a recovered cluster.
+func (n *Node) dialKnownNodes(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, recoveryCheckInterval)
+	defer cancel()
+	var wg sync.WaitGroup
+	for _, addr := range n.knownAddresses() {
+		wg.Go(func() {
+			if conn, err := n.dialNode(ctx, "", addr, mux.Join); err == nil {
+				conn.Close()
+			}
+		})
 	}
-	return metas[0].Index, loadSnapshot(store, m, metas[0].ID)
+	wg.Wait()
 }
 
-func loadSnapshot(store *raftstore.Store, m *fsm.Machine, id string) error {
-	_, rc, err := store.Snapshots().Open(id)
-	if err != nil {
-		return fmt.Errorf("cannot open snapshot %s: %w", id, err)
+// knownAddresses returns the cluster addresses of other nodes from raft, gossip and earlier starts.
+func (n *Node) knownAddresses() []string {
+	var all []string
+	for _, s := range n.Servers() {
+		all = append(all, string(s.Address))
 	}
-	return (&replica{m: m, fatal: func(error) {}, watch: make(chan struct{})}).Restore(rc)
+	for _, m := range n.cfg.Gossip.Members() {
+		all = append(all, m.ClusterAddr)
+	}
+	if n.cfg.Known != nil {
+		all = append(all, n.cfg.Known()...)
+	}
+	slices.Sort(all)
+	all = slices.DeleteFunc(slices.Compact(all), func(a string) bool { return a == "" || a == n.cfg.Self.Address })
+	return all[:min(len(all), maxRecoveryDials)]
 }

@@ -142,3 +142,11 @@ func (n *Node) awaitRestoreResult(ctx context.Context, index, generation uint64,
 	}
 	return fmt.Errorf("cannot tell whether all nodes get the restored state: %w (%v)", ErrUncertain, why)
 }
+
+// SaveSnapshot returns the whole current state in the form that RestoreSnapshot takes. Leader only.
+func (n *Node) SaveSnapshot(ctx context.Context) ([]byte, error) {
+	if err := n.Verify(ctx); err != nil {
+		return nil, err
+	}
+	return n.rep.m.Snapshot()
+}

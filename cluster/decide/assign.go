@@ -3,6 +3,7 @@ package decide
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -191,4 +192,14 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 		r.Why = m.String() + "; " + r.Why
 	}
 	return r, true
+}
+
+// machineOf returns a name for the machine of a cluster address. Nodes on the same machine get the same
+// name.
+func machineOf(address string) string {
+	host := address[:max(0, strings.LastIndexByte(address, ':'))]
+	if strings.HasPrefix(host, "127.") || host == "[::1]" {
+		return "localhost"
+	}
+	return host
 }

@@ -2,13 +2,86 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
+	"math"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 )
+
+// Replay returns the state that a store holds: its last snapshot and all entries after it,
+// committed or not. It does not change the store.
+func Replay(store *raftstore.Store) (*fsm.Machine, error) {
+	return ReplayTo(store, math.MaxUint64)
+}
+
+// ReplayTo is like Replay but stops after the entry upTo. It fails if the last snapshot is
+// newer.
+func ReplayTo(store *raftstore.Store, upTo uint64) (*fsm.Machine, error) {
+	m := fsm.New()
+	return m, ReadLog(store, m, upTo, func(index uint64, data []byte) error {
+		_, err := m.Apply(index, data)
+		return err
+	})
+}
+
+// ReadLog restores the last snapshot of a store into m, then calls each for every later entry
+// that carries commands, up to upTo. It does not change the store, and fails if the snapshot is
+// newer than upTo.
+func ReadLog(store *raftstore.Store, m *fsm.Machine, upTo uint64, each func(index uint64, data []byte) error) error {
+	from, err := loadLatestSnapshot(store, m)
+	if err != nil {
+		return err
+	}
+	if from > upTo {
+		return fmt.Errorf("cannot go back to index %d: the last snapshot is of %d", upTo, from)
+	}
+	last, err := store.LastIndex()
+	if err != nil {
+		return fmt.Errorf("cannot read the log: %w", err)
+	}
+	first, err := store.FirstIndex()
+	if err != nil {
+		return fmt.Errorf("cannot read the log: %w", err)
+	}
+	return readEntries(store, max(first, from+1), min(last, upTo), each)
+}
+
+func readEntries(store *raftstore.Store, first, last uint64, each func(index uint64, data []byte) error) error {
+	for i := first; i <= last && i > 0; i++ {
+		var l raft.Log
+		if err := store.GetLog(i, &l); err != nil {
+			return fmt.Errorf("cannot read log entry %d: %w", i, err)
+		}
+		if l.Type != raft.LogCommand {
+			continue
+		}
+		if err := each(l.Index, l.Data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func loadLatestSnapshot(store *raftstore.Store, m *fsm.Machine) (index uint64, err error) {
+	metas, err := store.Snapshots().List()
+	if err != nil || len(metas) == 0 {
+		return 0, err
+	}
+	return metas[0].Index, loadSnapshot(store, m, metas[0].ID)
+}
+
+func loadSnapshot(store *raftstore.Store, m *fsm.Machine, id string) error {
+	_, rc, err := store.Snapshots().Open(id)
+	if err != nil {
+		return fmt.Errorf("cannot open snapshot %s: %w", id, err)
+	}
+	return (&replica{m: m, fatal: func(error) {}, watch: make(chan struct{})}).Restore(rc)
+}
 
 // After a restart, raft applies entries only when a leader says that they are committed. So while the
 // majority is away, the replica of a restarted node is as old as its last snapshot, or empty.

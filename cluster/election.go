@@ -6,9 +6,28 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/keys"
 )
+
+// adjustElectionTimeout gives a candidate as much time as the disks need. A voter writes to disk twice
+// before it answers, and the candidate once before it asks. With a fixed timeout and writes that take
+// half of it, all answers would come too late in every round, and no leader would ever be elected.
+func (n *Node) adjustElectionTimeout() {
+	want := n.times.Election
+	if n.raft.State() == raft.Candidate {
+		want = electionTimeout(n.times, n.transport.VoteTook())
+	}
+	if err := n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.ElectionTimeout = want }); err != nil {
+		n.log.Error("cannot change the time that a candidate has", "why", err)
+	}
+}
+
+// electionTimeout returns how long a candidate waits for votes, given how long the last vote took. The
+// upper limit comes from Times.Stall: a node whose disk takes longer for a write exits.
+func electionTimeout(t decide.Times, took time.Duration) time.Duration {
+	return max(t.Election, 2*min(took, 2*t.Stall))
+}
 
 // manyNodes is the cluster size from which the search for a new leader causes noticeable load. A node
 // without a leader dials five times a second, and each handshake costs a voter a millisecond.
@@ -31,15 +50,4 @@ func (n *Node) awaitElection(ctx context.Context) {
 		}
 		wait.Sleep(ctx, n.times.Tick/2)
 	}
-}
-
-// sessionDialTimeout returns the time limit for the handshake of the next session. It is short, so that
-// a node that accepts the connection and then sends nothing does not delay the search for the leader. A
-// worker node that was just redirected waits longer: thousands of them may reach a new leader at once,
-// and giving up would only add to the leader's work.
-func (n *Node) sessionDialTimeout() time.Duration {
-	if hint := n.leaderHint.Load(); hint != nil && *hint != "" && keys.IsWorker(n.cfg.Self.ID) {
-		return 2 * n.times.Hush()
-	}
-	return 3 * n.times.Ping
 }

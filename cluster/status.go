@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/gossip"
 )
 
 // Progress is how far a raft server has copied the log, as the leader sees it.
@@ -42,3 +44,24 @@ func (n *Node) Progress() map[string]Progress {
 	}
 	return all
 }
+
+// Ages returns the time since this node's replica last changed, and the time since the node last had
+// contact with a leader. Neither depends on the wall clock. Each is 0 if the event never happened.
+func (n *Node) Ages() (entry, leader time.Duration) {
+	n.rep.mu.Lock()
+	changed := n.rep.changed
+	n.rep.mu.Unlock()
+	if !changed.IsZero() {
+		entry = time.Since(changed)
+	}
+	if heard := n.raft.LastContact(); !heard.IsZero() && !n.Leads() {
+		leader = time.Since(heard)
+	}
+	return entry, leader
+}
+
+// Term returns the current raft term.
+func (n *Node) Term() uint64 { return n.raft.CurrentTerm() }
+
+// Members returns the members that gossip knows.
+func (n *Node) Members() []gossip.Member { return n.cfg.Gossip.Members() }

@@ -4,13 +4,85 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"slices"
+	"sync/atomic"
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/keys"
 )
+
+// livenessChecks is the result of the leader's last check of all nodes. That check costs time for each
+// node, so its result is reused until something changes.
+type livenessChecks struct {
+	seen map[string]decide.Seen // by node id
+	// roster holds the records of the nodes at the last check. It is nil if the check must be repeated,
+	// because a node has reported something or time has passed.
+	roster *fsm.Roster
+	// unheard is the result of Node.Unheard. Any goroutine may read it.
+	unheard atomic.Pointer[[]string]
+}
+
+// invalidate makes the leader check all nodes again when it next looks for due commands.
+func (c *livenessChecks) invalidate() { c.roster = nil }
+
+// Unheard returns the ids of the nodes that this leader has had no message from, or no session with, for
+// a while, regardless of their state in gossip. It returns nil if this node does not lead. Callers must
+// not modify the result.
+func (n *Node) Unheard() []string {
+	if l := n.leading.Load(); l != nil {
+		if ids := l.liveness.unheard.Load(); ids != nil {
+			return *ids
+		}
+	}
+	return nil
+}
+
+// update stores the result of a check. A node counts as unheard if it has sent nothing, or has had no
+// session, for at least silence.
+func (c *livenessChecks) update(seen map[string]decide.Seen, roster *fsm.Roster, silence time.Duration) {
+	c.seen, c.roster = seen, roster
+	var ids []string
+	for id, s := range seen { // order-free: it is a set
+		if max(s.Silent, s.Apart) >= silence {
+			ids = append(ids, id)
+		}
+	}
+	c.unheard.Store(&ids)
+}
+
+// observeNodes collects what the leader knows about each node, as input for package decide.
+func (l *leader) observeNodes(v fsm.View) map[string]decide.Seen {
+	now := time.Now()
+	seen := l.observeLeases(v)
+	for id, c := range l.contacts { // order-free: each by itself
+		s := seen[id]
+		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.lastSeen), c.refused, c.stayedGone
+		s.Bye, s.Empty, s.Returns = c.bye, c.bye && !c.holds, c.returns
+		s.Stopping = c.stopping
+		s.Worker = keys.IsWorker(id)
+		if !c.goneSince.IsZero() {
+			s.Gone = max(1, now.Sub(c.goneSince))
+		}
+		if c.session == nil {
+			s.Apart = now.Sub(c.noSessionSince)
+		}
+		seen[id] = s
+	}
+	confirm := gossip.Timing(l.n.cfg.Profile).Confirm
+	for _, m := range l.n.cfg.Gossip.Members() {
+		if s, ok := seen[m.NodeID]; ok {
+			s.Dead, s.Left, s.DeadFor = m.State == gossip.Dead, m.State == gossip.Left, now.Sub(m.Since)-confirm
+			seen[m.NodeID] = s
+		}
+	}
+	return seen
+}
 
 // probeResult is the result of probing the cluster port of a node.
 type probeResult struct {
@@ -133,4 +205,27 @@ func (l *leader) onProbeResult(p probeResult) {
 	}
 	c.stayedGone = !c.goneSince.IsZero() && until.Sub(c.goneSince) >= l.n.times.Grace
 	l.recheckNodes()
+}
+
+// announcedStop reports whether a node has announced that it stops, to this leader or to the previous
+// one. Call it before the node is declared lost, because the state then drops that information.
+func (l *leader) announcedStop(id string) (said bool) {
+	l.n.rep.m.View(func(v fsm.View) {
+		n, err := v.Node(id)
+		said = err == nil && n.Stopping
+	})
+	c := l.contacts[id]
+	return said || c != nil && c.bye
+}
+
+// logNodeLost logs that a node is lost: as a warning, unless the node was stopped on purpose.
+func (l *leader) logNodeLost(cmd fsm.Command, stopped bool) {
+	if cmd.Type != fsm.TypeNodeLost {
+		return
+	}
+	level := slog.LevelWarn
+	if stopped {
+		level = slog.LevelInfo
+	}
+	l.n.log.Log(context.Background(), level, "a node is lost", "lost", cmd.Node.ID, "why", cmd.Node.Reason)
 }
