@@ -26,7 +26,7 @@ type pendingHandshakes struct {
 	evicted uint64
 }
 
-// handshake is one entry of pending.
+// handshake is one entry of pendingHandshakes.
 type handshake struct {
 	conn net.Conn
 	ip   string
