@@ -13,40 +13,42 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
-	askTime      = 5 * time.Second
-	startTime    = 60 * time.Second
-	tick         = 250 * time.Millisecond
-	restartPause = 5 * time.Second
-	// calm is how long nothing must happen before dev suggests what to kill next.
-	calm = time.Second
-	// stopTime is a little more than the default grace of a child.
-	stopTime = 15 * time.Second
-	maxNodes = 99
+	requestTimeout = 5 * time.Second
+	startTimeout   = 60 * time.Second
+	pollInterval   = 250 * time.Millisecond
+	restartDelay   = 5 * time.Second
+	// quietPeriod is how long nothing must happen before dev suggests what to kill next.
+	quietPeriod = time.Second
+	// stopTimeout is a little longer than the default grace period of a child.
+	stopTimeout = 15 * time.Second
+	maxNodes    = 99
 )
 
 // Config describes the cluster to run. Zero values are defaults.
 type Config struct {
-	// Binary is the selfware-node that runs as nodes, Called the name by which the user calls
-	// it.
+	// Binary is the path of the selfware-node that runs the nodes. Called is the name under which the
+	// user runs it, for printed commands.
 	Binary, Called string
-	// Nodes is the number of nodes, at least 1; 0 is 3.
+	// Nodes is the number of nodes, at least 1. The default is 3.
 	Nodes   int
 	Profile string // as in node.Options
 	// Data is the folder of the nodes' data dirs, n1 and so on; if it is empty, a temporary
 	// folder is used and removed at the end.
 	Data string
-	// TreeName and Tree are a valid tree file to apply; empty is none.
+	// TreeName and Tree are the name and the text of a valid tree file to apply. If they are empty, no
+	// tree is applied.
 	TreeName, Tree string
-	// NoRestart: nodes that end are not restarted.
+	// NoRestart keeps nodes that exit from being restarted.
 	NoRestart bool
-	LogLevel  string // of the nodes, into files; "" is info
+	LogLevel  string // for the nodes' log files; the default is info
 	// Out is where everything is printed; nil discards it.
 	Out   io.Writer
 	Color bool
-	// AtOnce, when closed, ends everything without waiting for children to stop.
+	// Closing AtOnce kills the nodes without waiting for their children to stop.
 	AtOnce <-chan struct{}
 }
 
@@ -70,13 +72,14 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-type exit struct {
+type nodeExit struct {
 	m   *member
 	err error
 }
 
-// dev is the state of one Run. All fields except the channels belong to its goroutine.
-type dev struct {
+// devCluster is the state of one call of Run. Only the goroutine of Run uses its fields, except for the
+// channels.
+type devCluster struct {
 	cfg     Config
 	dir     string
 	temp    bool
@@ -84,18 +87,18 @@ type dev struct {
 	members []*member
 	wg      sync.WaitGroup
 
-	exits  chan exit
-	events chan api.Event
-	looked chan look
+	exits    chan nodeExit
+	events   chan api.Event
+	statuses chan statusResult
 
-	looking bool
-	changed time.Time // when something last happened; zero after the suggestion was printed
-	said    string    // the last suggestion
-	lastAt  api.Event // the last event printed
+	polling        bool
+	changed        time.Time // when something last happened; zero after the suggestion was printed
+	lastSuggestion string    // the last suggestion
+	lastEvent      api.Event // the last event printed
 }
 
-// look is the cluster's status, or an error.
-type look struct {
+// statusResult is the cluster's status, or the error from fetching it.
+type statusResult struct {
 	status api.Status
 	err    error
 }
@@ -105,22 +108,22 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	// The kernel signals the nodes when the thread that forked them ends.
+	// The kernel signals the nodes when the thread that forked them exits.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	d := &dev{
-		cfg: cfg, exits: make(chan exit, cfg.Nodes), events: make(chan api.Event, 256), looked: make(chan look, 1),
+	d := &devCluster{
+		cfg: cfg, exits: make(chan nodeExit, cfg.Nodes), events: make(chan api.Event, 256), statuses: make(chan statusResult, 1),
 	}
-	if err := d.makeDir(); err != nil {
+	if err := d.makeDataDir(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	err := d.run(ctx)
+	err := d.startAndSupervise(ctx)
 	cancel()
-	return errors.Join(err, d.stop())
+	return errors.Join(err, d.stopAndCleanUp())
 }
 
-func (d *dev) makeDir() (err error) {
+func (d *devCluster) makeDataDir() (err error) {
 	if d.cfg.Data == "" {
 		d.temp = true
 		if d.dir, err = os.MkdirTemp("", "selfware-dev-"); err != nil {
@@ -132,20 +135,20 @@ func (d *dev) makeDir() (err error) {
 	return err
 }
 
-func (d *dev) run(ctx context.Context) error {
-	if err := d.prepare(); err != nil {
+func (d *devCluster) startAndSupervise(ctx context.Context) error {
+	if err := d.prepareDataDirs(); err != nil {
 		return err
 	}
 	for _, m := range d.members {
-		if err := d.start(m); err != nil {
+		if err := d.startNode(m); err != nil {
 			return err
 		}
 	}
-	if err := d.await(ctx); err != nil || ctx.Err() != nil {
+	if err := d.waitUntilAllAlive(ctx); err != nil || ctx.Err() != nil {
 		return err
 	}
-	d.banner()
-	d.follow(ctx)
+	d.printBanner()
+	d.followEvents(ctx)
 	if d.cfg.Tree != "" {
 		done, err := d.members[0].client.Apply(ctx, d.cfg.TreeName, d.cfg.Tree, "")
 		if err != nil {
@@ -153,14 +156,13 @@ func (d *dev) run(ctx context.Context) error {
 		}
 		d.printf("%s\n\n", done.Message)
 	}
-	return d.watch(ctx)
+	return d.runEventLoop(ctx)
 }
 
-// await waits until all nodes are alive.
-func (d *dev) await(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, startTime, errSlow)
+func (d *devCluster) waitUntilAllAlive(ctx context.Context) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, errStartTimeout)
 	defer cancel()
-	poll := time.NewTicker(tick)
+	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
 	for {
 		select {
@@ -168,22 +170,22 @@ func (d *dev) await(ctx context.Context) error {
 			e.m.pid, e.m.dirty = 0, e.err != nil
 			return fmt.Errorf("cannot start %s (%v); its log %s ends with:\n%s", e.m.name, e.err, e.m.log, e.m.logTail())
 		case <-ctx.Done():
-			if !errors.Is(context.Cause(ctx), errSlow) {
+			if !errors.Is(context.Cause(ctx), errStartTimeout) {
 				return nil
 			}
 			m := d.members[0]
-			return fmt.Errorf("%w within %v; the log %s ends with:\n%s", errSlow, startTime, m.log, m.logTail())
+			return fmt.Errorf("%w within %v; the log %s ends with:\n%s", errStartTimeout, startTimeout, m.log, m.logTail())
 		case <-poll.C:
 		}
-		if st, err := d.members[0].client.Status(ctx); err == nil && alive(st) == len(d.members) {
+		if st, err := d.members[0].client.Status(ctx); err == nil && countAliveNodes(st) == len(d.members) {
 			return nil
 		}
 	}
 }
 
-var errSlow = errors.New("the nodes did not find each other")
+var errStartTimeout = errors.New("the nodes did not find each other")
 
-func alive(st api.Status) (n int) {
+func countAliveNodes(st api.Status) (n int) {
 	for _, s := range st.Nodes {
 		if s.Status == "alive" {
 			n++
@@ -192,8 +194,8 @@ func alive(st api.Status) (n int) {
 	return n
 }
 
-// follow follows the events of the cluster through all nodes at once.
-func (d *dev) follow(ctx context.Context) {
+// followEvents streams the cluster's events from all nodes at once into d.events.
+func (d *devCluster) followEvents(ctx context.Context) {
 	since := "0"
 	if d.resumed {
 		since = ""
@@ -213,97 +215,88 @@ func (d *dev) follow(ctx context.Context) {
 				if p := (*api.Problem)(nil); errors.As(err, &p) && p.Code == api.CodeGone {
 					at = ""
 				}
-				pause(ctx, time.Second)
+				wait.Sleep(ctx, time.Second)
 			}
 		})
 	}
 }
 
-func pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-}
-
-// watch prints what happens and restarts nodes, until ctx ends.
-func (d *dev) watch(ctx context.Context) error {
-	ticker := time.NewTicker(tick)
+// runEventLoop prints what happens and restarts nodes, until ctx ends.
+func (d *devCluster) runEventLoop(ctx context.Context) error {
+	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
 	d.changed = time.Now()
 	for {
 		select {
 		case e := <-d.events:
-			d.event(e)
+			d.printEventOnce(e)
 		case x := <-d.exits:
-			d.exited(x)
-		case l := <-d.looked:
-			d.looking = false
-			d.suggestNext(l)
+			d.handleNodeExit(x)
+		case l := <-d.statuses:
+			d.polling = false
+			d.suggestNextKill(l)
 		case <-ticker.C:
-			if err := d.restartDue(); err != nil {
+			if err := d.restartDueNodes(); err != nil {
 				return err
 			}
-			d.pollIfCalm(ctx)
+			d.pollIfQuiet(ctx)
 		case <-ctx.Done():
 			return nil
 		}
 	}
 }
 
-// event prints an event, unless it has already come from another node.
-func (d *dev) event(e api.Event) {
-	if e.Index < d.lastAt.Index || e.Index == d.lastAt.Index && e.N <= d.lastAt.N {
+// printEventOnce prints an event, unless it has already arrived from another node.
+func (d *devCluster) printEventOnce(e api.Event) {
+	if e.Index < d.lastEvent.Index || e.Index == d.lastEvent.Index && e.N <= d.lastEvent.N {
 		return
 	}
-	d.lastAt, d.changed = e, time.Now()
+	d.lastEvent, d.changed = e, time.Now()
 	show.Event(d.cfg.Out, e, show.Style{Color: d.cfg.Color})
 }
 
-func (d *dev) exited(x exit) {
+func (d *devCluster) handleNodeExit(x nodeExit) {
 	why := "it exited by itself"
 	if x.err != nil {
 		why = x.err.Error()
 	}
 	next := "it stays down"
 	if !d.cfg.NoRestart {
-		next = fmt.Sprintf("it is started again in %v", restartPause)
-		x.m.due = time.Now().Add(restartPause)
+		next = fmt.Sprintf("it is started again in %v", restartDelay)
+		x.m.restartAt = time.Now().Add(restartDelay)
 	}
-	d.note("node %s (pid %d) is gone: %s; %s", x.m.name, x.m.pid, why, next)
-	if time.Since(x.m.started) < restartPause {
+	d.printNotice("node %s (pid %d) is gone: %s; %s", x.m.name, x.m.pid, why, next)
+	if time.Since(x.m.started) < restartDelay {
 		d.printf("  its log %s ends with:\n%s\n", x.m.log, x.m.logTail())
 	}
 	x.m.pid, x.m.dirty, d.changed = 0, x.err != nil, time.Now()
 }
 
-func (d *dev) restartDue() error {
+func (d *devCluster) restartDueNodes() error {
 	for _, m := range d.members {
-		if m.pid != 0 || m.due.IsZero() || time.Now().Before(m.due) {
+		if m.pid != 0 || m.restartAt.IsZero() || time.Now().Before(m.restartAt) {
 			continue
 		}
-		if err := d.start(m); err != nil {
+		if err := d.startNode(m); err != nil {
 			return err
 		}
-		d.note("node %s runs again (pid %d)", m.name, m.pid)
+		d.printNotice("node %s runs again (pid %d)", m.name, m.pid)
 		d.changed = time.Now()
 	}
 	return nil
 }
 
-// pollIfCalm requests the status once nothing has happened for a while.
-func (d *dev) pollIfCalm(ctx context.Context) {
-	if d.looking || d.changed.IsZero() || time.Since(d.changed) < calm {
+// pollIfQuiet requests the status once nothing has happened for quietPeriod.
+func (d *devCluster) pollIfQuiet(ctx context.Context) {
+	if d.polling || d.changed.IsZero() || time.Since(d.changed) < quietPeriod {
 		return
 	}
 	for _, m := range d.members {
 		if m.pid != 0 {
-			d.looking = true
+			d.polling = true
 			d.wg.Go(func() {
 				st, err := m.client.Status(ctx)
-				d.looked <- look{st, err}
+				d.statuses <- statusResult{st, err}
 			})
 			return
 		}

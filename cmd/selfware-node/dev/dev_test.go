@@ -29,7 +29,7 @@ func TestFreeBlock(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			first, err := freeBlock(3, func(ip net.IP) error {
+			first, err := findFreeAddressBlock(3, func(ip net.IP) error {
 				if tt.taken[ip.String()] {
 					return busy
 				}
@@ -40,7 +40,7 @@ func TestFreeBlock(t *testing.T) {
 			}
 		})
 	}
-	if first, err := freeBlock(3, func(net.IP) error { return busy }); first != nil || err != busy {
+	if first, err := findFreeAddressBlock(3, func(net.IP) error { return busy }); first != nil || err != busy {
 		t.Errorf("got %v, %v with nothing free", first, err)
 	}
 }
@@ -53,7 +53,7 @@ func TestTaken(t *testing.T) {
 	}
 	defer lis.Close()
 	port := lis.Addr().(*net.TCPAddr).Port
-	err = taken(net.IPv4(127, 0, 0, 1), port, 1)
+	err = checkPortsFree(net.IPv4(127, 0, 0, 1), port, 1)
 	if err == nil || !strings.Contains(err.Error(), lis.Addr().String()+" is in use by ") ||
 		!strings.HasSuffix(err.Error(), "pid "+strconv.Itoa(os.Getpid())) {
 		t.Errorf("got %v, want that pid %d uses %v", err, os.Getpid(), lis.Addr())
@@ -87,7 +87,7 @@ func TestSettled(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := settled(tt.status, tt.processes); got != tt.want {
+			if got := isSettled(tt.status, tt.processes); got != tt.want {
 				t.Errorf("got %v, want %v", got, tt.want)
 			}
 		})
@@ -98,30 +98,30 @@ func TestSettled(t *testing.T) {
 // changed, and never if there is nothing to kill.
 func TestSuggestNext(t *testing.T) {
 	var out bytes.Buffer
-	d := &dev{cfg: Config{Out: &out}, members: []*member{{name: "n1", pid: 11}, {name: "n2", pid: 12}}}
-	say := func(l look) string {
+	d := &devCluster{cfg: Config{Out: &out}, members: []*member{{name: "n1", pid: 11}, {name: "n2", pid: 12}}}
+	say := func(l statusResult) string {
 		out.Reset()
-		d.suggestNext(l)
+		d.suggestNextKill(l)
 		return out.String()
 	}
 	running := status(api.ChildStatus{Path: "shop/web", Supervisor: true, Status: "running"},
 		api.ChildStatus{Path: "shop/web/a", Status: "running", PID: 4711, Node: "n1"})
-	got := say(look{status: running})
+	got := say(statusResult{status: running})
 	if !strings.Contains(got, "kill -9 4711     # child shop/web/a on n1\n  kill -9 12       # node n2, which leads\n") {
 		t.Errorf("said %q", got)
 	}
-	if got := say(look{status: running}); got != "" || !d.changed.IsZero() {
+	if got := say(statusResult{status: running}); got != "" || !d.changed.IsZero() {
 		t.Errorf("said %q twice", got)
 	}
 	running.Trees[0].Children[1].PID = 4712
-	if got := say(look{status: running}); !strings.Contains(got, "kill -9 4712") {
+	if got := say(statusResult{status: running}); !strings.Contains(got, "kill -9 4712") {
 		t.Errorf("said %q after the pid had changed", got)
 	}
 	running.Trees[0].Children[1].Status = "starting"
-	if got := say(look{status: running}); got != "" || d.changed.IsZero() {
+	if got := say(statusResult{status: running}); got != "" || d.changed.IsZero() {
 		t.Errorf("said %q while a child starts", got)
 	}
-	if got := say(look{err: errors.New("no answer")}); got != "" || d.changed.IsZero() {
+	if got := say(statusResult{err: errors.New("no answer")}); got != "" || d.changed.IsZero() {
 		t.Errorf("said %q without an answer", got)
 	}
 }
@@ -129,10 +129,10 @@ func TestSuggestNext(t *testing.T) {
 // TestEventsOnce: every event comes from every node, and is printed once, in order.
 func TestEventsOnce(t *testing.T) {
 	var out bytes.Buffer
-	d := &dev{cfg: Config{Out: &out}}
+	d := &devCluster{cfg: Config{Out: &out}}
 	for _, e := range []api.Event{{Index: 1}, {Index: 2}, {Index: 2, N: 1}, {Index: 1}, {Index: 2}, {Index: 2, N: 1}, {Index: 3}} {
 		e.Sentence = "at " + strconv.Itoa(int(e.Index)) + "." + strconv.Itoa(e.N)
-		d.event(e)
+		d.printEventOnce(e)
 	}
 	var got []string
 	for line := range strings.Lines(out.String()) {
@@ -173,7 +173,7 @@ func TestNodeThatDoesNotStart(t *testing.T) {
 	if entries, _ := os.ReadDir(temp); len(entries) != 0 {
 		t.Errorf("left behind: %v", entries)
 	}
-	if took := time.Since(began); took > startTime/2 {
+	if took := time.Since(began); took > startTimeout/2 {
 		t.Errorf("it took %v", took)
 	}
 }

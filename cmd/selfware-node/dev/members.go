@@ -24,30 +24,30 @@ type member struct {
 	port           int
 	client         *client.Client
 
-	process *os.Process
-	pid     int // 0 while it does not run
-	started time.Time
-	due     time.Time // when to restart it; zero for never
-	dirty   bool      // its last end may have left processes behind
+	process   *os.Process
+	pid       int // 0 while it does not run
+	started   time.Time
+	restartAt time.Time // when to restart it; zero for never
+	dirty     bool      // its last exit may have left processes behind
 }
 
-// prepare creates the data dirs of all nodes, or uses existing ones.
-func (d *dev) prepare() error {
+// prepareDataDirs creates the data dirs of all nodes, or uses existing ones.
+func (d *devCluster) prepareDataDirs() error {
 	names := make([]string, d.cfg.Nodes)
 	for i := range names {
 		names[i] = "n" + strconv.Itoa(i+1)
 	}
-	if extra := "n" + strconv.Itoa(d.cfg.Nodes+1); exists(filepath.Join(d.dir, extra)) {
+	if extra := "n" + strconv.Itoa(d.cfg.Nodes+1); pathExists(filepath.Join(d.dir, extra)) {
 		return fmt.Errorf("cannot run %d nodes in %s: it has %s too; give --nodes, or another --data", d.cfg.Nodes, d.dir, extra)
 	}
-	first, err := d.firstAddress(filepath.Join(d.dir, names[0]))
+	first, err := d.chooseFirstAddress(filepath.Join(d.dir, names[0]))
 	if err != nil {
 		return err
 	}
 	var token, door string
 	for i, name := range names {
 		m := &member{name: name, dir: filepath.Join(d.dir, name), log: filepath.Join(d.dir, name+".log")}
-		o := node.Options{Name: name, Bind: nth(first, i).String(), Profile: d.cfg.Profile}
+		o := node.Options{Name: name, Bind: addToIP(first, i).String(), Profile: d.cfg.Profile}
 		var s node.Settings
 		if i == 0 {
 			if s, err = node.Init(m.dir, o); err == nil {
@@ -61,7 +61,7 @@ func (d *dev) prepare() error {
 			return err
 		}
 		m.bind, m.port = s.Bind, s.Port
-		m.client, err = client.New(client.Config{Socket: node.Socket(m.dir), Timeout: askTime, By: "dev"})
+		m.client, err = client.New(client.Config{Socket: node.Socket(m.dir), Timeout: requestTimeout, By: "dev"})
 		if err != nil {
 			return err
 		}
@@ -70,15 +70,16 @@ func (d *dev) prepare() error {
 	return nil
 }
 
-// Living returns the data dir of a node that answers, if dir holds those of a cluster that dev runs.
-// So the commands that dev prints work whichever node is killed. Any other dir is returned as it is.
+// Living returns the data dir of a running node, if dir contains the data dirs of a cluster that dev
+// runs. This makes the commands that dev prints work whichever node is killed. Any other dir is returned
+// unchanged.
 func Living(dir string) (string, error) {
-	if exists(filepath.Join(dir, "node.json")) || !exists(filepath.Join(dir, "n1", "node.json")) {
+	if pathExists(filepath.Join(dir, "node.json")) || !pathExists(filepath.Join(dir, "n1", "node.json")) {
 		return dir, nil
 	}
 	for i := 1; i <= maxNodes; i++ {
 		data := filepath.Join(dir, "n"+strconv.Itoa(i))
-		if !exists(data) {
+		if !pathExists(data) {
 			break
 		}
 		if conn, err := net.Dial("unix", node.Socket(data)); err == nil {
@@ -89,24 +90,24 @@ func Living(dir string) (string, error) {
 	return "", fmt.Errorf("none of the nodes in %s is running", dir)
 }
 
-func exists(path string) bool {
+func pathExists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
 }
 
-// firstAddress returns the address of the first node: that of an existing data dir, or the
-// first of a free block.
-func (d *dev) firstAddress(dir string) (net.IP, error) {
+// chooseFirstAddress returns the address of the first node. It comes from an existing data dir, or else
+// from a block of free addresses.
+func (d *devCluster) chooseFirstAddress(dir string) (net.IP, error) {
 	s, err := node.Load(dir)
 	if err == nil {
 		d.resumed = true
 		first := net.ParseIP(s.Bind)
-		return first, taken(first, s.Port, d.cfg.Nodes)
+		return first, checkPortsFree(first, s.Port, d.cfg.Nodes)
 	}
 	if !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
-	first, busy := freeBlock(d.cfg.Nodes, func(first net.IP) error { return taken(first, node.GossipPort, d.cfg.Nodes) })
+	first, busy := findFreeAddressBlock(d.cfg.Nodes, func(first net.IP) error { return checkPortsFree(first, node.GossipPort, d.cfg.Nodes) })
 	if first == nil {
 		return nil, fmt.Errorf("cannot find free loopback addresses for %d nodes: %w", d.cfg.Nodes, busy)
 	}
@@ -116,9 +117,9 @@ func (d *dev) firstAddress(dir string) (net.IP, error) {
 	return first, nil
 }
 
-// freeBlock finds a block of free addresses, starting with 127.0.0.11, 127.0.1.11 and so on.
-// busy is why the first block cannot be used.
-func freeBlock(n int, check func(first net.IP) error) (first net.IP, busy error) {
+// findFreeAddressBlock finds a block of free addresses. It tries the blocks that start at 127.0.0.11,
+// 127.0.1.11 and so on. busy is the reason why the first block cannot be used, if any.
+func findFreeAddressBlock(n int, check func(first net.IP) error) (first net.IP, busy error) {
 	for block := range 250 {
 		first := net.IPv4(127, 0, byte(block), 11)
 		err := check(first)
@@ -132,21 +133,20 @@ func freeBlock(n int, check func(first net.IP) error) (first net.IP, busy error)
 	return nil, busy
 }
 
-// nth returns the address i after the first.
-func nth(first net.IP, i int) net.IP {
+func addToIP(first net.IP, offset int) net.IP {
 	ip := first.To4()
-	return net.IPv4(ip[0], ip[1], ip[2], ip[3]+byte(i))
+	return net.IPv4(ip[0], ip[1], ip[2], ip[3]+byte(offset))
 }
 
-// taken returns an error if a port of one of the nodes is in use, with the process that uses
-// it.
-func taken(first net.IP, port, n int) error {
-	for i := range n {
+// checkPortsFree returns an error if a port of one of the nodes is in use. The error names the process
+// that uses the port.
+func checkPortsFree(first net.IP, port, nodes int) error {
+	for i := range nodes {
 		for p := port; p < port+3; p++ {
-			addr := net.JoinHostPort(nth(first, i).String(), strconv.Itoa(p))
+			addr := net.JoinHostPort(addToIP(first, i).String(), strconv.Itoa(p))
 			lis, err := net.Listen("tcp", addr)
 			if errors.Is(err, syscall.EADDRINUSE) {
-				return fmt.Errorf("%s is in use%s", addr, holder(nth(first, i), p))
+				return fmt.Errorf("%s is in use%s", addr, describeListener(addToIP(first, i), p))
 			}
 			if err != nil {
 				return fmt.Errorf("cannot listen on %s: %w", addr, err)
@@ -157,8 +157,9 @@ func taken(first net.IP, port, n int) error {
 	return nil
 }
 
-// holder returns the process that listens at an address, as far as the kernel shows it.
-func holder(ip net.IP, port int) string {
+// describeListener returns " by NAME, pid PID" for the process that listens at an address, or "" if the
+// kernel does not show it.
+func describeListener(ip net.IP, port int) string {
 	b := ip.To4()
 	want := fmt.Sprintf("%02X%02X%02X%02X:%04X", b[3], b[2], b[1], b[0], port)
 	any := fmt.Sprintf("00000000:%04X", port)
@@ -169,13 +170,13 @@ func holder(ip net.IP, port int) string {
 	for line := range strings.Lines(string(data)) {
 		f := strings.Fields(line)
 		if len(f) > 9 && (f[1] == want || f[1] == any) && f[3] == "0A" { // listening
-			return ownerOf("socket:[" + f[9] + "]")
+			return describeSocketOwner("socket:[" + f[9] + "]")
 		}
 	}
 	return ""
 }
 
-func ownerOf(socket string) string {
+func describeSocketOwner(socket string) string {
 	fds, _ := filepath.Glob("/proc/[0-9]*/fd/*")
 	for _, fd := range fds {
 		if link, err := os.Readlink(fd); err == nil && link == socket {
@@ -187,9 +188,9 @@ func ownerOf(socket string) string {
 	return ""
 }
 
-// start starts a member's process. It must be called on the locked thread, since the kernel
-// ends the process when its thread ends.
-func (d *dev) start(m *member) error {
+// startNode starts a member's process. It must be called on the locked thread, because the kernel
+// signals the process when the thread that forked it exits.
+func (d *devCluster) startNode(m *member) error {
 	out, err := os.OpenFile(m.log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return fmt.Errorf("cannot open the log of %s: %w", m.name, err)
@@ -203,10 +204,10 @@ func (d *dev) start(m *member) error {
 		return fmt.Errorf("cannot start %s: %w", m.name, err)
 	}
 	m.process, m.pid = cmd.Process, cmd.Process.Pid
-	m.started, m.due, m.dirty = time.Now(), time.Time{}, true
+	m.started, m.restartAt, m.dirty = time.Now(), time.Time{}, true
 	d.wg.Go(func() {
 		err := cmd.Wait()
-		d.exits <- exit{m, err}
+		d.exits <- nodeExit{m, err}
 	})
 	return nil
 }

@@ -12,30 +12,30 @@ import (
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
-// stop ends all nodes, kills those that do not stop and what they left, and removes temporary
-// data.
-func (d *dev) stop() error {
-	stopping := d.signal(syscall.SIGTERM)
+// stopAndCleanUp stops all nodes, kills those that do not stop and any processes they leave behind, and
+// removes temporary data.
+func (d *devCluster) stopAndCleanUp() error {
+	stopping := d.signalNodes(syscall.SIGTERM)
 	if stopping > 0 {
 		d.printf("\nstopping %d nodes and their children\n", stopping)
 	}
-	patience := time.NewTimer(stopTime)
+	patience := time.NewTimer(stopTimeout)
 	defer patience.Stop()
 	atOnce := d.cfg.AtOnce
-	for d.running() > 0 {
+	for d.countRunningNodes() > 0 {
 		select {
 		case x := <-d.exits:
 			x.m.pid, x.m.dirty = 0, x.err != nil
-		case <-d.events: // keep reading, so that the senders can end
+		case <-d.events: // keep reading, so that the senders can return
 		case <-patience.C:
-			d.printf("%d nodes did not stop within %v: killing them\n", d.signal(syscall.SIGKILL), stopTime)
+			d.printf("%d nodes did not stop within %v: killing them\n", d.signalNodes(syscall.SIGKILL), stopTimeout)
 		case <-atOnce:
 			atOnce = nil
-			d.signal(syscall.SIGKILL)
+			d.signalNodes(syscall.SIGKILL)
 		}
 	}
 	d.wg.Wait()
-	err := d.clean()
+	err := d.killLeftovers()
 	for _, m := range d.members {
 		m.client.Close()
 	}
@@ -45,18 +45,19 @@ func (d *dev) stop() error {
 	return err
 }
 
-func (d *dev) signal(sig syscall.Signal) (n int) {
+func (d *devCluster) signalNodes(sig syscall.Signal) (n int) {
 	for _, m := range d.members {
 		if m.pid != 0 {
-			_ = m.process.Signal(sig) // an error means that it has ended
+			_ = m.process.Signal(sig) // an error means that it has already exited
 			n++
 		}
 	}
 	return n
 }
 
-// clean kills the processes that killed nodes have left behind, as their next start would.
-func (d *dev) clean() error {
+// killLeftovers kills the processes that killed nodes have left behind, as the next start of those nodes
+// would.
+func (d *devCluster) killLeftovers() error {
 	var errs []error
 	for _, m := range d.members {
 		if !m.dirty {

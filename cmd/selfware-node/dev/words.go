@@ -9,14 +9,14 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-func (d *dev) printf(format string, args ...any) { fmt.Fprintf(d.cfg.Out, format, args...) }
+func (d *devCluster) printf(format string, args ...any) { fmt.Fprintf(d.cfg.Out, format, args...) }
 
-// note prints a message of dev itself in the format of an event.
-func (d *dev) note(format string, args ...any) {
+// printNotice prints a message from dev itself in the format of an event.
+func (d *devCluster) printNotice(format string, args ...any) {
 	d.printf("%s  %-8s  %s\n", time.Now().Format("15:04:05.000"), "dev", fmt.Sprintf(format, args...))
 }
 
-func (d *dev) banner() {
+func (d *devCluster) printBanner() {
 	d.printf("%d nodes run on this machine; their data and logs are in %s\n", len(d.members), d.dir)
 	for _, m := range d.members {
 		d.printf("  %s  pid %-8d gossip %s:%d  cluster :%d  API http://%s:%d\n", m.name, m.pid, m.bind, m.port, m.port+1, m.bind, m.port+2)
@@ -33,22 +33,22 @@ func (d *dev) banner() {
 	d.printf("Ctrl-C stops everything.\n\n")
 }
 
-// suggestNext suggests what to kill next once everything has settled, unless that was the last
-// suggestion.
-func (d *dev) suggestNext(l look) {
-	if l.err != nil || !settled(l.status, d.running()) {
+// suggestNextKill suggests what to kill next once everything has settled. It does not repeat the
+// previous suggestion.
+func (d *devCluster) suggestNextKill(l statusResult) {
+	if l.err != nil || !isSettled(l.status, d.countRunningNodes()) {
 		d.changed = time.Now() // check again
 		return
 	}
 	d.changed = time.Time{}
-	text := d.targets(l.status)
-	if text != "" && text != d.said {
+	text := d.formatKillSuggestions(l.status)
+	if text != "" && text != d.lastSuggestion {
 		d.printf("\n%s\n", text)
 	}
-	d.said = text
+	d.lastSuggestion = text
 }
 
-func (d *dev) running() (n int) {
+func (d *devCluster) countRunningNodes() (n int) {
 	for _, m := range d.members {
 		if m.pid != 0 {
 			n++
@@ -57,10 +57,10 @@ func (d *dev) running() (n int) {
 	return n
 }
 
-// settled: every node with a running process is alive, there is a leader, and no child is
-// changing its state.
-func settled(st api.Status, processes int) bool {
-	if st.Cluster.Leader == "" || alive(st) != processes {
+// isSettled reports whether every node with a running process is alive, there is a leader, and no child
+// is changing its state.
+func isSettled(st api.Status, processes int) bool {
+	if st.Cluster.Leader == "" || countAliveNodes(st) != processes {
 		return false
 	}
 	for _, t := range st.Trees {
@@ -74,10 +74,10 @@ func settled(st api.Status, processes int) bool {
 	return true
 }
 
-// targets lists what could be killed now: a child and the leader.
-func (d *dev) targets(st api.Status) string {
+// formatKillSuggestions returns the commands that kill a child and the leader.
+func (d *devCluster) formatKillSuggestions(st api.Status) string {
 	var lines []string
-	if ch, ok := victim(st); ok {
+	if ch, ok := chooseChildToKill(st); ok {
 		lines = append(lines, fmt.Sprintf("  kill -9 %-8d # child %s on %s", ch.PID, ch.Path, ch.Node))
 	}
 	for _, m := range d.members {
@@ -88,16 +88,17 @@ func (d *dev) targets(st api.Status) string {
 	if len(lines) == 0 {
 		return ""
 	}
-	return published(st) + "Try to break it:\n" + strings.Join(lines, "\n") + "\n"
+	return describePublishedPorts(st) + "Try to break it:\n" + strings.Join(lines, "\n") + "\n"
 }
 
-// victim returns the first running child, if possible one that is behind those with published ports.
-func victim(st api.Status) (first api.ChildStatus, found bool) {
+// chooseChildToKill returns the first running child. It prefers a child without published ports, such as
+// a backend.
+func chooseChildToKill(st api.Status) (first api.ChildStatus, found bool) {
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
 			switch {
 			case ch.Supervisor || ch.Status != "running" || ch.PID <= 0:
-			case len(entrances(ch)) == 0:
+			case len(publishedAddresses(ch)) == 0:
 				return ch, true
 			case !found:
 				first, found = ch, true
@@ -107,12 +108,13 @@ func victim(st api.Status) (first api.ChildStatus, found bool) {
 	return first, found
 }
 
-// published says where to watch the trees as a visitor; empty if they publish no port.
-func published(st api.Status) string {
+// describePublishedPorts says at which addresses a visitor can watch the trees. It returns "" if they
+// publish no port.
+func describePublishedPorts(st api.Status) string {
 	var all []string
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
-			all = append(all, entrances(ch)...)
+			all = append(all, publishedAddresses(ch)...)
 		}
 	}
 	if len(all) == 0 {
@@ -122,8 +124,9 @@ func published(st api.Status) string {
 	return "Watch it at " + strings.Join(slices.Compact(all), ", ") + "\n"
 }
 
-// entrances returns the addresses of a child's published ports, as URLs if their names are http or https.
-func entrances(ch api.ChildStatus) (all []string) {
+// publishedAddresses returns the addresses of a child's published ports. Ports named http or https are
+// returned as URLs.
+func publishedAddresses(ch api.ChildStatus) (all []string) {
 	if ch.Ports == nil {
 		return nil
 	}
