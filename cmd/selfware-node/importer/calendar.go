@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// localZone is the time zone of this machine as YAML, by which cron and systemd go. It is empty for
+// localZoneYAML returns this machine's time zone, which cron and systemd use, as YAML. It returns "" for
 // UTC.
-func localZone() string {
+func localZoneYAML() string {
 	link, _ := os.Readlink("/etc/localtime")
 	_, zone, found := strings.Cut(link, "zoneinfo/")
 	if !found {
@@ -18,52 +18,56 @@ func localZone() string {
 	if zone == "" || strings.HasSuffix(zone, "UTC") {
 		return ""
 	}
-	return quote(zone)
+	return yamlQuote(zone)
 }
 
-// calendar is a calendar event of systemd.time(7) in the terms of cron.
+// calendar is a calendar event of systemd.time(7), translated to cron.
 type calendar struct {
 	cron, zone string
-	seconds    bool // it names a second other than 0, which cron cannot
+	seconds    bool // the event names a second other than 0, which cron cannot express
 }
 
-// parseCalendar fails for what cron has no words for: years, days from the end of a month, and a
-// weekday together with a day of the month, where systemd wants both and cron either.
+// parseCalendar translates a calendar event of systemd. It fails for what cron cannot express: years,
+// days counted from the end of a month, and a weekday together with a day of the month (systemd requires
+// both to match, cron either).
 func parseCalendar(text string) (cal calendar, ok bool) {
 	words := strings.Fields(strings.ReplaceAll(text, ", ", " "))
-	if n := len(words) - 1; n > 0 && matches(`^[A-Z][\w/+-]+$`, words[n]) {
+	if n := len(words) - 1; n > 0 && matchesRegexp(`^[A-Z][\w/+-]+$`, words[n]) {
 		cal.zone, words = words[n], words[:n]
 	}
 	text = strings.ToLower(strings.Join(words, " "))
-	if cal.cron, ok = map[string]string{
+	cal.cron, ok = map[string]string{
 		"minutely": "* * * * *", "hourly": "0 * * * *", "daily": "0 0 * * *", "weekly": "0 0 * * 1", "monthly": "0 0 1 * *",
 		"quarterly": "0 0 1 1,4,7,10 *", "semiannually": "0 0 1 1,7 *", "yearly": "0 0 1 1 *", "annually": "0 0 1 1 *",
-	}[text]; ok {
+	}[text]
+	if ok {
 		return cal, true
 	}
 	const field = `([\d*,./]+)`
-	m := pattern(`^(?:([a-z,.-]+) )?(?:(?:\*-)?` + field + `-` + field + ` )?(?:` + field + `:` + field + `(?::` + field + `)? )?$`).FindStringSubmatch(text + " ")
+	m := cachedRegexp(`^(?:([a-z,.-]+) )?(?:(?:\*-)?` + field + `-` + field + ` )?(?:` + field + `:` + field + `(?::` + field + `)? )?$`).FindStringSubmatch(text + " ")
 	if m == nil {
 		return cal, false
 	}
-	weekday, ok := weekdays(m[1])
-	monthDay := cronField(m[3], "*", "31")
-	cal.cron = strings.Join([]string{cronField(m[5], "0", "59"), cronField(m[4], "0", "23"), monthDay, cronField(m[2], "*", "12"), weekday}, " ")
+	weekday, ok := toCronWeekdays(m[1])
+	monthDay := toCronField(m[3], "*", "31")
+	cal.cron = strings.Join([]string{toCronField(m[5], "0", "59"), toCronField(m[4], "0", "23"), monthDay, toCronField(m[2], "*", "12"), weekday}, " ")
 	cal.seconds = strings.Trim(m[6], "0") != ""
 	return cal, ok && (weekday == "*" || monthDay == "*")
 }
 
-// cronField rewrites 08..17 as 8-17, and 5/10 as 5-59/10 if last is 59.
-func cronField(field, otherwise, last string) string {
+// toCronField rewrites 08..17 as 8-17, and 5/10 as 5-59/10 if last is 59. For an empty field it returns
+// fallback.
+func toCronField(field, fallback, last string) string {
 	if field == "" {
-		return otherwise
+		return fallback
 	}
-	field = pattern(`\b0(\d)`).ReplaceAllString(strings.ReplaceAll(field, "..", "-"), "$1")
-	return pattern(`(^|,)(\d+)/`).ReplaceAllString(field, "$1$2-"+last+"/")
+	field = cachedRegexp(`\b0(\d)`).ReplaceAllString(strings.ReplaceAll(field, "..", "-"), "$1")
+	return cachedRegexp(`(^|,)(\d+)/`).ReplaceAllString(field, "$1$2-"+last+"/")
 }
 
-// weekdays rewrites mon..fri,sunday with numbers. For systemd a week ends with Sunday.
-func weekdays(text string) (string, bool) {
+// toCronWeekdays rewrites a list such as mon..fri,sunday with cron's numbers. For systemd a week ends
+// with Sunday.
+func toCronWeekdays(text string) (string, bool) {
 	if text == "" {
 		return "*", true
 	}
@@ -71,7 +75,7 @@ func weekdays(text string) (string, bool) {
 	const name = `(mon|tue|wed|thu|fri|sat|sun)(?:[a-z]*day)?`
 	var days []string
 	for part := range strings.SplitSeq(text, ",") {
-		m := pattern(`^` + name + `(?:(?:\.\.|-)` + name + `)?$`).FindStringSubmatch(part)
+		m := cachedRegexp(`^` + name + `(?:(?:\.\.|-)` + name + `)?$`).FindStringSubmatch(part)
 		if m == nil {
 			return "", false
 		}

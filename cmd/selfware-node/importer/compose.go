@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-var composeReasons = []reason{
+var composeReasons = []skipReason{
 	{"image build platform pull_*", "the command runs on the machine itself, without the files and the ENTRYPOINT of the image"},
 	{"ports expose network* *links dns* extra_hosts hostname domainname mac_address deploy.endpoint_mode",
 		"programs use the network of their machine: no port is mapped, and services are no host names"},
@@ -37,40 +37,40 @@ var composeReasons = []reason{
 }
 
 func fromCompose(src *source, d *draft) error {
-	p := &project{src: src, d: d, dotenv: src.dotenv(&d.notes)}
-	root, err := p.load()
+	p := &composeProject{src: src, d: d, dotenv: src.readDotenv(&d.notes)}
+	root, err := p.loadWithOverride()
 	if err != nil {
 		return err
 	}
-	top := sectionOf("", root)
-	d.name = cmp.Or(top.take("name").text(), d.name)
-	all := top.take("services")
+	top := sectionFromMap("", root)
+	d.name = cmp.Or(top.takeSetting("name").textOrEmpty(), d.name)
+	all := top.takeSetting("services")
 	if all == nil || !all.IsMap {
 		return errors.New("it has no map of services")
 	}
 	var services []*composeService
 	for _, v := range all.Items {
 		if len(services) == maxPrograms {
-			return errTooMany
+			return errTooManyPrograms
 		}
 		c := &child{id: v.Key}
-		extended, err := p.extend(v, root, src.dir, 0)
+		extended, err := p.resolveExtends(v, root, src.dir, 0)
 		if err != nil {
-			c.leaveOut("extends", err.Error())
+			c.excludeFromTree("extends", err.Error())
 		}
-		if err := src.tooLarge(); err != nil {
+		if err := src.checkSizeLimits(); err != nil {
 			return err
 		}
-		s := &composeService{section: sectionOf("", cmp.Or(extended, v)), p: p, c: c}
+		s := &composeService{section: sectionFromMap("", cmp.Or(extended, v)), p: p, c: c}
 		s.convert()
 		services = append(services, s)
 	}
-	top.skipRest(&d.notes, composeReasons)
-	return p.order(services)
+	top.noteUntakenSettings(&d.notes, composeReasons)
+	return p.addInDependencyOrder(services)
 }
 
-// order adds the services to the tree, each after those that it depends on.
-func (p *project) order(services []*composeService) error {
+// addInDependencyOrder adds the services to the tree, each after the services that it depends on.
+func (p *composeProject) addInDependencyOrder(services []*composeService) error {
 	byName := make(map[string]*composeService)
 	for _, s := range services {
 		byName[s.name] = s
@@ -86,9 +86,9 @@ func (p *project) order(services []*composeService) error {
 // composeService converts a service into one child.
 type composeService struct {
 	*section
-	p              *project
+	p              *composeProject
 	c              *child
-	container      string // its name, if the service stays in one
+	container      string // the container's name, if the service stays in a container
 	visited, added bool
 }
 
@@ -100,58 +100,60 @@ func (s *composeService) addAfterDependencies(byName map[string]*composeService)
 		return fmt.Errorf("the service %q depends on itself, through depends_on", s.name)
 	}
 	s.visited = true
-	for _, on := range s.peek("depends_on").items() {
+	for _, on := range s.peekSetting("depends_on").listItems() {
 		other := byName[on.Key]
 		if other == nil {
-			s.c.skip(s.peek("depends_on"), fmt.Sprintf("there is no service %q", on.Key))
+			s.c.noteSkipped(s.peekSetting("depends_on"), fmt.Sprintf("there is no service %q", on.Key))
 			continue
 		}
 		if err := other.addAfterDependencies(byName); err != nil {
 			return err
 		}
-		how := sectionOf("depends_on.", on)
-		if other.c.awaited = true; how.take("depends_on.condition").text() == "service_completed_successfully" {
-			other.c.finishFirst()
+		how := sectionFromMap("depends_on.", on)
+		other.c.awaited = true
+		if how.takeSetting("depends_on.condition").textOrEmpty() == "service_completed_successfully" {
+			other.c.mustFinishFirst()
 		}
-		how.skipRest(&s.c.notes, composeReasons)
-		s.c.remark("depends_on: it comes after %s.", on.Key)
+		how.noteUntakenSettings(&s.c.notes, composeReasons)
+		s.c.addRemark("depends_on: it comes after %s.", on.Key)
 	}
-	s.added, s.p.d.children = true, append(s.p.d.children, s.c)
+	s.added = true
+	s.p.d.children = append(s.p.d.children, s.c)
 	return nil
 }
 
 func (s *composeService) convert() {
-	s.take("extends", "depends_on")
-	s.flatten("healthcheck", "logging", "blkio_config", "deploy", "deploy.restart_policy", "deploy.update_config", "deploy.placement",
+	s.takeSetting("extends", "depends_on")
+	s.flattenMaps("healthcheck", "logging", "blkio_config", "deploy", "deploy.restart_policy", "deploy.update_config", "deploy.placement",
 		"deploy.resources", "deploy.resources.limits", "deploy.resources.reservations")
 	reasons := composeReasons
-	argv := append(s.c.words(s.peek("entrypoint")), s.c.words(s.peek("command"))...)
+	argv := append(s.c.commandWords(s.peekSetting("entrypoint")), s.c.commandWords(s.peekSetting("command"))...)
 	switch {
 	case len(argv) > 0 && !strings.HasPrefix(argv[0], "-"):
-		s.c.set("run", list(argv), s.take("entrypoint", "command"))
-		s.process()
-		s.instances()
-	case s.peek("image", "build") != nil:
-		s.inContainer()
-		reasons = []reason{{"scale deploy.replicas deploy.mode deploy.update_config*", "there is one container"}, {"*", "compose reads it from its own file"}}
+		s.c.setKey("run", yamlList(argv), s.takeSetting("entrypoint", "command"))
+		s.convertProcess()
+		s.convertReplicas()
+	case s.peekSetting("image", "build") != nil:
+		s.convertAsContainer()
+		reasons = []skipReason{{"scale deploy.replicas deploy.mode deploy.update_config*", "there is one container"}, {"*", "compose reads it from its own file"}}
 	default:
-		s.c.unfit = cmp.Or(s.c.unfit, "it has neither a command nor an image")
+		s.c.leftOutBecause = cmp.Or(s.c.leftOutBecause, "it has neither a command nor an image")
 	}
-	if profiles := s.take("profiles"); profiles != nil {
+	if profiles := s.takeSetting("profiles"); profiles != nil {
 		s.c.dormant = true
-		s.c.remark("%v: it only runs on demand.", profiles)
+		s.c.addRemark("%v: it only runs on demand.", profiles)
 	}
-	s.health()
-	s.restarts()
-	s.placement()
-	s.skipRest(&s.c.notes, reasons)
+	s.convertHealthcheck()
+	s.convertRestartPolicy()
+	s.convertPlacement()
+	s.noteUntakenSettings(&s.c.notes, reasons)
 }
 
-// inContainer is for a service whose program only its image knows. The container is no process of
-// the child, so hooks see to it that it ends.
-func (s *composeService) inContainer() {
+// convertAsContainer converts a service whose program only its image knows. The container is not a
+// process of the child, so hooks make sure that it stops.
+func (s *composeService) convertAsContainer() {
 	c := s.c
-	s.container = "selfware-" + identifier(cmp.Or(s.p.src.Name, s.p.d.name)) + "-" + identifier(s.name)
+	s.container = "selfware-" + toIdentifier(cmp.Or(s.p.src.Name, s.p.d.name)) + "-" + toIdentifier(s.name)
 	argv := []string{"docker", "compose"}
 	if _, err := exec.LookPath("docker-compose"); err == nil {
 		argv = []string{"docker-compose"}
@@ -159,30 +161,31 @@ func (s *composeService) inContainer() {
 	for _, file := range s.p.files {
 		argv = append(argv, "-f", file)
 	}
-	c.set("run", list(append(argv, "run", "--rm", "-T", "--no-deps", "--service-ports", "--use-aliases", "--name", s.container, s.name)), nil)
-	c.set("dir", quote(s.p.src.dir), nil)
-	grace := parseOr(c, s.take("stop_grace_period"), parseSeconds, 10*time.Second)
+	c.setKey("run", yamlList(append(argv, "run", "--rm", "-T", "--no-deps", "--service-ports", "--use-aliases", "--name", s.container, s.name)), nil)
+	c.setKey("dir", yamlQuote(s.p.src.dir), nil)
+	grace := parseSettingOr(c, s.takeSetting("stop_grace_period"), parseSeconds, 10*time.Second)
 	remove := hook{argv: []string{"docker", "rm", "-f", s.container}, ignoreFailure: true}
 	stop := hook{argv: []string{"docker", "stop", "-t", fmt.Sprintf("%.0f", grace.Seconds()), s.container}, timeout: grace + 10*time.Second}
-	c.push("before_start", remove.String(), nil)
-	c.push("before_stop", stop.String(), s.peek("stop_grace_period"))
-	c.push("after_stop", remove.String(), nil)
-	c.remark("Only the image knows the program, so it stays in a container: the node needs Docker and the compose file.")
-	c.remark("Programs outside of containers reach it by its published ports only.")
-	c.remark("To run it on the machine itself, give the service a command and import it again.")
+	c.appendToList("before_start", remove.String(), nil)
+	c.appendToList("before_stop", stop.String(), s.peekSetting("stop_grace_period"))
+	c.appendToList("after_stop", remove.String(), nil)
+	c.addRemark("Only the image knows the program, so it stays in a container: the node needs Docker and the compose file.")
+	c.addRemark("Programs outside of containers reach it by its published ports only.")
+	c.addRemark("To run it on the machine itself, give the service a command and import it again.")
 }
 
-// health makes a readiness check, since compose restarts nothing that is unhealthy.
-func (s *composeService) health() {
-	test := s.peek("healthcheck.test")
-	argv := test.texts()
+// convertHealthcheck turns the healthcheck into a readiness check, since compose does not restart
+// unhealthy containers.
+func (s *composeService) convertHealthcheck() {
+	test := s.peekSetting("healthcheck.test")
+	argv := test.itemTexts()
 	switch {
-	case s.enabled("healthcheck.disable") || len(argv) == 0:
+	case s.takeEnabled("healthcheck.disable") || len(argv) == 0:
 		return
 	case test.Text != "":
-		argv = inShell(test.Text)
+		argv = shellCommand(test.Text)
 	case argv[0] == "CMD-SHELL":
-		argv = inShell(strings.Join(argv[1:], " "))
+		argv = shellCommand(strings.Join(argv[1:], " "))
 	case argv[0] == "CMD":
 		argv = argv[1:]
 	default:
@@ -192,77 +195,78 @@ func (s *composeService) health() {
 		argv = append([]string{"docker", "exec", s.container}, argv...)
 	}
 	c := s.c
-	c.set("readiness.exec", list(argv), s.take("healthcheck.test"))
-	c.carry("readiness.interval", s.take("healthcheck.interval"), asSeconds)
-	c.set("readiness.timeout", "30s", nil)
-	c.carry("readiness.timeout", s.take("healthcheck.timeout"), asSeconds)
-	c.carry("readiness.failure_threshold", s.take("healthcheck.retries"), asCount)
-	c.remark("As before, a failing healthcheck restarts nothing; liveness would.")
+	c.setKey("readiness.exec", yamlList(argv), s.takeSetting("healthcheck.test"))
+	c.setFromSetting("readiness.interval", s.takeSetting("healthcheck.interval"), asSeconds)
+	c.setKey("readiness.timeout", "30s", nil)
+	c.setFromSetting("readiness.timeout", s.takeSetting("healthcheck.timeout"), asSeconds)
+	c.setFromSetting("readiness.failure_threshold", s.takeSetting("healthcheck.retries"), asCount)
+	c.addRemark("As before, a failing healthcheck restarts nothing; liveness would.")
 }
 
-func (s *composeService) restarts() {
+func (s *composeService) convertRestartPolicy() {
 	const policy = "deploy.restart_policy."
-	c, from := s.c, s.take(policy+"condition")
+	c, from := s.c, s.takeSetting(policy+"condition")
 	if from == nil {
-		from = s.take("restart")
+		from = s.takeSetting("restart")
 	}
-	when, attempts, _ := strings.Cut(from.text(), ":")
+	when, attempts, _ := strings.Cut(from.textOrEmpty(), ":")
 	switch {
-	case matches(`^(always|unless-stopped|any)$`, when) || from == nil && s.peek("deploy.restart_policy") != nil:
-		c.set("restart_type", "permanent", from)
+	case matchesRegexp(`^(always|unless-stopped|any)$`, when) || from == nil && s.peekSetting("deploy.restart_policy") != nil:
+		c.setKey("restart_type", "permanent", from)
 	case when == "on-failure":
-		c.set("restart_type", "transient", from)
+		c.setKey("restart_type", "transient", from)
 	default:
-		if from != nil && !matches(`^(no|none|false)$`, when) {
-			c.skip(from, badValue)
+		if from != nil && !matchesRegexp(`^(no|none|false)$`, when) {
+			c.noteSkipped(from, badValue)
 		}
-		c.set("restart_type", "temporary", from)
+		c.setKey("restart_type", "temporary", from)
 		return
 	}
-	if delay, ok := parse(c, s.take(policy+"delay"), parseSeconds); ok {
-		c.backoff = fixed(delay)
+	if delay, ok := parseSetting(c, s.takeSetting(policy+"delay"), parseSeconds); ok {
+		c.backoff = fixedBackoff(delay)
 	}
 	if attempts != "" {
-		c.carry("max_restarts", from, func(string) (string, bool) { return asCount(attempts) })
+		c.setFromSetting("max_restarts", from, func(string) (string, bool) { return asCount(attempts) })
 	}
-	c.carry("max_restarts", s.take(policy+"max_attempts"), asCount)
-	if c.set("on_exhausted", "give_up", nil); cmp.Or(c.get("max_restarts"), "0") == "0" {
-		c.set("max_restarts", "", nil)
+	c.setFromSetting("max_restarts", s.takeSetting(policy+"max_attempts"), asCount)
+	c.setKey("on_exhausted", "give_up", nil)
+	if cmp.Or(c.valueOf("max_restarts"), "0") == "0" {
+		c.setKey("max_restarts", "", nil)
 		c.neverGiveUp(time.Minute)
 	}
 }
 
-func (s *composeService) instances() {
+func (s *composeService) convertReplicas() {
 	const update = "deploy.update_config."
 	c := s.c
-	s.takeIf("deploy.mode", "replicated")
-	if s.takeIf("deploy.mode", "global") {
-		c.set("each_node", "true", s.peek("deploy.mode"))
+	s.takeIfMatches("deploy.mode", "replicated")
+	if s.takeIfMatches("deploy.mode", "global") {
+		c.setKey("each_node", "true", s.peekSetting("deploy.mode"))
 	} else {
-		from := s.take("scale", "deploy.replicas")
-		c.setReplicas(parseOr(c, from, parseCount, 1), from)
+		from := s.takeSetting("scale", "deploy.replicas")
+		c.setReplicas(parseSettingOr(c, from, parseCount, 1), from)
 	}
-	if c.get("replicas") != "" && s.takeIf("deploy.placement.max_replicas_per_node", "1") {
-		c.set("spread", "strict", nil)
+	if c.valueOf("replicas") != "" && s.takeIfMatches("deploy.placement.max_replicas_per_node", "1") {
+		c.setKey("spread", "strict", nil)
 	}
-	if c.get("replicas")+c.get("each_node") != "" {
-		c.carry("update.parallel", s.take(update+"parallelism"), asCount)
-		c.carry("update.min_ready", s.take(update+"monitor"), asSeconds)
-		if s.takeIf(update+"failure_action", "rollback") {
-			c.set("update.auto_revert", "true", s.peek(update+"failure_action"))
+	if c.valueOf("replicas")+c.valueOf("each_node") != "" {
+		c.setFromSetting("update.parallel", s.takeSetting(update+"parallelism"), asCount)
+		c.setFromSetting("update.min_ready", s.takeSetting(update+"monitor"), asSeconds)
+		if s.takeIfMatches(update+"failure_action", "rollback") {
+			c.setKey("update.auto_revert", "true", s.peekSetting(update+"failure_action"))
 		}
 	}
 }
 
-func (s *composeService) placement() {
-	s.c.carry("cpu", s.take("deploy.resources.reservations.cpus"), asCores)
-	s.c.carry("memory", s.take("mem_reservation", "deploy.resources.reservations.memory"), asBytes)
-	from := s.take("deploy.placement.constraints")
-	for _, v := range from.items() {
-		if m := pattern(`^node\.labels\.([^\s=!]+)\s*==\s*(.+)$`).FindStringSubmatch(v.Text); m != nil {
-			s.c.set("needs."+m[1], quote(m[2]), from)
+func (s *composeService) convertPlacement() {
+	s.c.setFromSetting("cpu", s.takeSetting("deploy.resources.reservations.cpus"), asCores)
+	s.c.setFromSetting("memory", s.takeSetting("mem_reservation", "deploy.resources.reservations.memory"), asBytes)
+	from := s.takeSetting("deploy.placement.constraints")
+	for _, v := range from.listItems() {
+		if m := cachedRegexp(`^node\.labels\.([^\s=!]+)\s*==\s*(.+)$`).FindStringSubmatch(v.Text); m != nil {
+			s.c.setKey("needs."+m[1], yamlQuote(m[2]), from)
 		} else {
-			s.c.skip(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}}, "needs compares labels of nodes, for equality")
+			s.c.noteSkipped(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}}, "needs compares labels of nodes, for equality")
 		}
 	}
 }

@@ -3,8 +3,8 @@
 //
 // It guarantees two things, whatever the format:
 //
-//   - Nothing is lost silently. A file is read into sections of settings, from which a converter
-//     takes what it understands. All that is left becomes a comment (section.go).
+//   - Nothing is lost silently. A file is read into sections of settings, from which a converter takes
+//     the settings that it understands. Every remaining setting becomes a comment (section.go).
 //   - The result is valid. Each child goes through [spec.Parse], and a value that is refused there
 //     becomes a comment with the reason (validate.go).
 //
@@ -13,6 +13,7 @@
 //
 // # Faults
 //
-// A file with a syntax error, or without a program that can run, is an error. A program whose
-// command, user or time zone cannot be carried over is left out, since it would do harm without.
+// A file with a syntax error, or without a program that can run, is an error. A program whose command,
+// user or time zone cannot be carried over is left out, because running it without that setting could do
+// harm.
 package importer

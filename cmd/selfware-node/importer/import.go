@@ -14,19 +14,19 @@ import (
 const (
 	// MaxFile limits the bytes of a file, together with all that it includes.
 	MaxFile = 1 << 20
-	// maxPrograms limits the children that are made of one file.
+	// maxPrograms limits the number of children made from one file.
 	maxPrograms = 1000
 	// maxSettings limits the settings of one program, and its variables.
 	maxSettings = 1000
 )
 
-// Options say what a file does not. All may be empty.
+// Options supply what the file itself does not say. All fields may be empty.
 type Options struct {
 	// Format is one of Formats.
 	Format string
-	// Name is that of the tree.
+	// Name is the name of the tree.
 	Name string
-	// Instance is that of a systemd template.
+	// Instance is the instance name for a systemd template.
 	Instance string
 	// Env chooses one of pm2's env_NAME.
 	Env string
@@ -35,17 +35,17 @@ type Options struct {
 // Result is a valid tree file.
 type Result struct {
 	Text string
-	// Skipped counts the things that are not carried over.
+	// Skipped counts the settings that are not carried over.
 	Skipped int
 }
 
-// format is a kind of file, with the patterns of its usual paths and of a typical line.
+// format is a kind of file, with regular expressions for its usual paths and for a typical line.
 type format struct {
 	name, path, content string
 	convert             func(*source, *draft) error
 }
 
-// formats are in the order in which they are tried: the last ones have the least typical content.
+// formats are tried in this order. The last ones have the least distinctive content.
 var formats = []format{
 	{"systemd", `\.(service|timer|socket|target|mount|path|slice)(\.in)?$`, `^\s*\[(Unit|Service|Timer)\]`, fromSystemd},
 	{"supervisord", `supervisord?\.(conf|ini)$`, `^\s*\[(supervisord|include|(program|fcgi-program|eventlistener|group):.*)\]`, fromSupervisord},
@@ -67,41 +67,41 @@ func Formats() (names []string) {
 
 // Import converts data, which was read from the file path, or from standard input if that is "-".
 func Import(path string, data []byte, o Options) (Result, error) {
-	result, err := convert(path, data, o)
+	result, err := convertFile(path, data, o)
 	if err != nil {
 		if path == "-" {
 			path = "standard input"
 		}
-		return Result{}, fmt.Errorf("cannot import %s: %w", printable(path), err)
+		return Result{}, fmt.Errorf("cannot import %s: %w", blankUnprintable(path), err)
 	}
 	return result, nil
 }
 
-func convert(path string, data []byte, o Options) (Result, error) {
+func convertFile(path string, data []byte, o Options) (Result, error) {
 	src, err := newSource(path, data, o)
 	if err != nil {
 		return Result{}, err
 	}
-	f, err := src.format()
+	f, err := src.detectFormat()
 	if err == nil {
-		err = o.check(f.name)
+		err = o.validateForFormat(f.name)
 	}
 	if err != nil {
 		return Result{}, err
 	}
 	d := &draft{name: src.treeName()}
-	d.remark("Imported from %s (%s).", cmp.Or(src.name, "standard input"), f.name)
-	if err := cmp.Or(f.convert(src, d), src.tooLarge()); err != nil {
+	d.addRemark("Imported from %s (%s).", cmp.Or(src.name, "standard input"), f.name)
+	if err := cmp.Or(f.convert(src, d), src.checkSizeLimits()); err != nil {
 		return Result{}, err
 	}
-	d.name = cmp.Or(o.Name, identifier(d.name))
-	return d.finish()
+	d.name = cmp.Or(o.Name, toIdentifier(d.name))
+	return d.validateAndRender()
 }
 
-func (o Options) check(format string) error {
+func (o Options) validateForFormat(format string) error {
 	switch {
-	case o.Name != "" && identifier(o.Name) != o.Name:
-		return fmt.Errorf("%q cannot be the name of the tree; try --name %s", o.Name, identifier(o.Name))
+	case o.Name != "" && toIdentifier(o.Name) != o.Name:
+		return fmt.Errorf("%q cannot be the name of the tree; try --name %s", o.Name, toIdentifier(o.Name))
 	case o.Instance != "" && format != "systemd":
 		return fmt.Errorf("--instance is for systemd, and its format is %s", format)
 	case o.Env != "" && format != "pm2":
@@ -110,19 +110,19 @@ func (o Options) check(format string) error {
 	return nil
 }
 
-// format goes by the option, else by the path, else by the content.
-func (src *source) format() (format, error) {
+// detectFormat chooses the format by the option, or else by the path, or else by the content.
+func (src *source) detectFormat() (format, error) {
 	i := slices.Index(Formats(), src.Format)
 	if i < 0 && src.name != "" {
-		i = slices.IndexFunc(formats, func(f format) bool { return matches("(?i)"+f.path, filepath.Join(src.dir, src.name)) })
+		i = slices.IndexFunc(formats, func(f format) bool { return matchesRegexp("(?i)"+f.path, filepath.Join(src.dir, src.name)) })
 	}
-	if i < 0 && matches(`(?m)^children\s*:`, src.text) {
+	if i < 0 && matchesRegexp(`(?m)^children\s*:`, src.text) {
 		return format{}, errors.New("it is a tree file already")
 	}
 	if i < 0 {
-		i = slices.IndexFunc(formats, func(f format) bool { return f.content != "" && matches("(?m)"+f.content, src.text) })
-		if i >= 0 && formats[i].name == "procfile" && (matches(`\.(ya?ml|json)$`, src.name) || !matches(`(?m)^\w`, src.text)) {
-			i = -1 // any flat map looks like one
+		i = slices.IndexFunc(formats, func(f format) bool { return f.content != "" && matchesRegexp("(?m)"+f.content, src.text) })
+		if i >= 0 && formats[i].name == "procfile" && (matchesRegexp(`\.(ya?ml|json)$`, src.name) || !matchesRegexp(`(?m)^\w`, src.text)) {
+			i = -1 // any flat map looks like a Procfile
 		}
 	}
 	if i < 0 {
@@ -131,16 +131,16 @@ func (src *source) format() (format, error) {
 	return formats[i], nil
 }
 
-// pattern compiles an expression when it is first used. Every start of the program would pay for
-// variables of the package, and children are started through it.
-func pattern(expr string) *regexp.Regexp {
-	re, ok := patterns.Load(expr)
+// cachedRegexp compiles an expression when it is first used. Package variables would be compiled at
+// every start of the program, and every child is started through this program.
+func cachedRegexp(expr string) *regexp.Regexp {
+	re, ok := regexpCache.Load(expr)
 	if !ok {
-		re, _ = patterns.LoadOrStore(expr, regexp.MustCompile(expr))
+		re, _ = regexpCache.LoadOrStore(expr, regexp.MustCompile(expr))
 	}
 	return re.(*regexp.Regexp)
 }
 
-var patterns sync.Map
+var regexpCache sync.Map
 
-func matches(expr, text string) bool { return pattern(expr).MatchString(text) }
+func matchesRegexp(expr, text string) bool { return cachedRegexp(expr).MatchString(text) }

@@ -39,7 +39,7 @@ func keyCases(t testing.TB) (cases []keyCase) {
 				c.frame = frame
 			} else if setting, yaml, ok := strings.Cut(line, " => "); ok {
 				cases = append(cases, keyCase{c.format, c.frame, setting, yaml, ""})
-			} else if !isComment(line, "#") {
+			} else if !isBlankOrComment(line, "#") {
 				for key := range strings.FieldsSeq(line) {
 					cases = append(cases, keyCase{c.format, c.frame, key + value, "", key})
 				}
@@ -52,9 +52,9 @@ func keyCases(t testing.TB) (cases []keyCase) {
 func TestEveryKeyIsCarriedOverOrNamed(t *testing.T) {
 	has := func(text string, c keyCase) bool {
 		if c.named != "" {
-			return matches(`#.*[ .]`+c.named+`(=7| \(line|: 7)`, text) && !strings.Contains(text, unknownKey)
+			return matchesRegexp(`#.*[ .]`+c.named+`(=7| \(line|: 7)`, text) && !strings.Contains(text, unknownKey)
 		}
-		return strings.Contains(strings.Join(strings.Fields(pattern(`#.*`).ReplaceAllString(text, "")), " "), c.yaml)
+		return strings.Contains(strings.Join(strings.Fields(cachedRegexp(`#.*`).ReplaceAllString(text, "")), " "), c.yaml)
 	}
 	cases := keyCases(t)
 	for _, c := range cases {
@@ -71,7 +71,7 @@ func TestEveryKeyIsCarriedOverOrNamed(t *testing.T) {
 func checkResult(t interface{ Fatalf(string, ...any) }, format, text string) {
 	result, err := Import("-", []byte(text), Options{Format: format})
 	lines := strings.ReplaceAll(result.Text, "\n", "")
-	if err != nil && strings.Contains(err.Error(), "input: the result:") || printable(lines) != lines {
+	if err != nil && strings.Contains(err.Error(), "input: the result:") || blankUnprintable(lines) != lines {
 		t.Fatalf("%s\ngives %v\n%s", text, err, result.Text)
 	}
 }
@@ -90,7 +90,7 @@ func TestAnyMixOfKeysAndValuesIsValid(t *testing.T) {
 		var settings []string
 		for _, c := range some {
 			if rapid.Bool().Draw(t, "odd") {
-				c.setting = pattern(`^\w+(=|: )`).FindString(c.setting) + odd.Draw(t, "value")
+				c.setting = cachedRegexp(`^\w+(=|: )`).FindString(c.setting) + odd.Draw(t, "value")
 			}
 			settings = append(settings, c.setting)
 		}

@@ -6,27 +6,27 @@ import (
 	"time"
 )
 
-// fromProcfile runs each line as foreman does: in a shell, in the folder of the file, with .env and
-// a PORT of its own.
+// fromProcfile converts each line so that it runs as with foreman: in a shell, in the folder of the
+// file, with .env and a PORT of its own.
 func fromProcfile(src *source, d *draft) error {
-	port, ok := parseCount(src.dotenv(&d.notes)["PORT"])
+	port, ok := parseCount(src.readDotenv(&d.notes)["PORT"])
 	if !ok {
 		port = 5000
 	}
 	for i, line := range strings.Split(src.text, "\n") {
-		if isComment(line, "#") {
+		if isBlankOrComment(line, "#") {
 			continue
 		}
-		m := pattern(`^([\w.-]+)\s*:\s*(.+)$`).FindStringSubmatch(strings.TrimSpace(line))
+		m := cachedRegexp(`^([\w.-]+)\s*:\s*(.+)$`).FindStringSubmatch(strings.TrimSpace(line))
 		if m == nil {
 			return fmt.Errorf("line %d is not NAME: COMMAND", i+1)
 		}
-		c := d.add(m[1])
-		c.set("run", list(inShell(m[2])), nil)
-		c.set("dir", quote(src.dir), nil)
-		c.set("env_file", quote("-.env"), nil)
+		c := d.addChild(m[1])
+		c.setKey("run", yamlList(shellCommand(m[2])), nil)
+		c.setKey("dir", yamlQuote(src.dir), nil)
+		c.setKey("env_file", yamlQuote("-.env"), nil)
 		if c.id == "release" { // Heroku runs it once, before the others
-			c.finishFirst()
+			c.mustFinishFirst()
 			continue
 		}
 		c.setEnv("PORT", fmt.Sprint(port), nil)

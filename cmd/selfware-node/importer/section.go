@@ -9,37 +9,37 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-// setting is a key of the source with its value.
+// setting is a key of the source file with its value.
 type setting struct {
 	spec.Value
-	file  string // if it is not in the source itself
+	file  string // set only if the setting comes from another file than the source
 	taken bool
 }
 
 // String names the setting in a comment, with its value unless that may be a secret.
 func (s *setting) String() string {
 	what := s.Key
-	value := strings.Join(s.texts(), ", ")
-	if strings.Trim(value, ", ") != "" && !matches(`(?i)passw|secret|token|^SetCredential|(^|\.)env(ironment)?($|[._])|^StandardInput.`, s.Key) {
-		what += "=" + shorten(value)
+	value := strings.Join(s.itemTexts(), ", ")
+	if strings.Trim(value, ", ") != "" && !matchesRegexp(`(?i)passw|secret|token|^SetCredential|(^|\.)env(ironment)?($|[._])|^StandardInput.`, s.Key) {
+		what += "=" + truncateText(value)
 	}
-	return fmt.Sprintf("%s (%s)", what, position(s.file, s.Line))
+	return fmt.Sprintf("%s (%s)", what, formatPosition(s.file, s.Line))
 }
 
-func position(file string, line int) string {
-	return strings.TrimPrefix(fmt.Sprintf("%s, line %d", printable(file), line), ", ")
+func formatPosition(file string, line int) string {
+	return strings.TrimPrefix(fmt.Sprintf("%s, line %d", blankUnprintable(file), line), ", ")
 }
 
-// text is the value of a scalar, or empty if there is no such setting.
-func (s *setting) text() string {
+// textOrEmpty returns the value of a scalar, or "" if s is nil.
+func (s *setting) textOrEmpty() string {
 	if s == nil {
 		return ""
 	}
 	return s.Text
 }
 
-// items are those of a list or a map. A scalar is a list of one.
-func (s *setting) items() []*spec.Value {
+// listItems returns the items of a list or a map. A scalar counts as a list with one item.
+func (s *setting) listItems() []*spec.Value {
 	switch {
 	case s == nil || s.IsNull:
 		return nil
@@ -49,9 +49,9 @@ func (s *setting) items() []*spec.Value {
 	return []*spec.Value{&s.Value}
 }
 
-// texts are the items of a list, the keys of a map, or a scalar.
-func (s *setting) texts() (list []string) {
-	for _, item := range s.items() {
+// itemTexts returns the items of a list, the keys of a map, or a scalar.
+func (s *setting) itemTexts() (list []string) {
+	for _, item := range s.listItems() {
 		if s.IsMap {
 			list = append(list, item.Key)
 		} else {
@@ -67,8 +67,8 @@ type section struct {
 	settings []*setting
 }
 
-// sectionOf makes a section of a map, with a prefix before each key.
-func sectionOf(prefix string, v *spec.Value) *section {
+// sectionFromMap makes a section from a map, with a prefix before each key.
+func sectionFromMap(prefix string, v *spec.Value) *section {
 	sec := &section{name: v.Key}
 	for _, item := range v.Items {
 		s := &setting{Value: *item}
@@ -78,18 +78,20 @@ func sectionOf(prefix string, v *spec.Value) *section {
 	return sec
 }
 
-// flatten replaces the maps of these keys by their items: deploy by deploy.replicas and so on.
-func (sec *section) flatten(keys ...string) {
+// flattenMaps replaces the maps under these keys with their items, for example deploy with
+// deploy.replicas.
+func (sec *section) flattenMaps(keys ...string) {
 	for _, key := range keys {
-		if s := sec.peek(key); s != nil && s.IsMap {
+		if s := sec.peekSetting(key); s != nil && s.IsMap {
 			s.taken = true
-			sec.settings = append(sec.settings, sectionOf(key+".", &s.Value).settings...)
+			sec.settings = append(sec.settings, sectionFromMap(key+".", &s.Value).settings...)
 		}
 	}
 }
 
-// peek returns the last setting with one of the keys, or nil, and does not take it.
-func (sec *section) peek(keys ...string) *setting {
+// peekSetting returns the last setting with one of the keys, or nil. It does not mark the setting as
+// taken.
+func (sec *section) peekSetting(keys ...string) *setting {
 	for _, s := range slices.Backward(sec.settings) {
 		if slices.Contains(keys, s.Key) {
 			return s
@@ -98,12 +100,14 @@ func (sec *section) peek(keys ...string) *setting {
 	return nil
 }
 
-// takeAll returns the settings with one of the keys. An empty one discards those before it.
-func (sec *section) takeAll(keys ...string) (list []*setting) {
+// takeSettings returns the settings with one of the keys, and marks them as taken. An empty setting
+// discards those before it.
+func (sec *section) takeSettings(keys ...string) (list []*setting) {
 	for _, s := range sec.settings {
 		if slices.Contains(keys, s.Key) {
 			s.taken = true
-			if list = append(list, s); s.Text == "" && len(s.Items) == 0 {
+			list = append(list, s)
+			if s.Text == "" && len(s.Items) == 0 {
 				list = nil
 			}
 		}
@@ -111,49 +115,53 @@ func (sec *section) takeAll(keys ...string) (list []*setting) {
 	return list
 }
 
-// take returns the last of takeAll, or nil.
-func (sec *section) take(keys ...string) *setting {
-	if list := sec.takeAll(keys...); len(list) > 0 {
+// takeSetting is like takeSettings, but returns only the last setting, or nil.
+func (sec *section) takeSetting(keys ...string) *setting {
+	if list := sec.takeSettings(keys...); len(list) > 0 {
 		return list[len(list)-1]
 	}
 	return nil
 }
 
-// takeIf takes a setting only if its whole value matches an expression, in any case.
-func (sec *section) takeIf(key, expr string) bool {
-	return matches("^(?i:"+expr+")$", sec.peek(key).text()) && sec.take(key) != nil
+// takeIfMatches takes a setting only if its whole value matches a regular expression, ignoring case.
+func (sec *section) takeIfMatches(key, expr string) bool {
+	return matchesRegexp("^(?i:"+expr+")$", sec.peekSetting(key).textOrEmpty()) && sec.takeSetting(key) != nil
 }
 
-// The spellings of booleans, for takeIf.
+// The spellings of booleans, for takeIfMatches.
 const (
-	yes = "1|yes|true|on"
-	no  = "0|no|false|off"
+	truePattern  = "1|yes|true|on"
+	falsePattern = "0|no|false|off"
 )
 
-// enabled takes a boolean whose default is false.
-func (sec *section) enabled(key string) bool { return !sec.takeIf(key, no) && sec.takeIf(key, yes) }
+// takeEnabled takes a boolean whose default is false, and reports whether it is true.
+func (sec *section) takeEnabled(key string) bool {
+	return !sec.takeIfMatches(key, falsePattern) && sec.takeIfMatches(key, truePattern)
+}
 
-// disabled takes a boolean whose default is true.
-func (sec *section) disabled(key string) bool { return !sec.takeIf(key, yes) && sec.takeIf(key, no) }
+// takeDisabled takes a boolean whose default is true, and reports whether it is false.
+func (sec *section) takeDisabled(key string) bool {
+	return !sec.takeIfMatches(key, truePattern) && sec.takeIfMatches(key, falsePattern)
+}
 
-// reason says why settings are not carried over. keys are patterns with *, separated by spaces.
-type reason struct{ keys, why string }
+// skipReason says why settings are not carried over. keys are patterns with *, separated by spaces.
+type skipReason struct{ keys, why string }
 
 const (
 	unknownKey = "this setting is not known"
 	badValue   = "this value has no equivalent"
 )
 
-// skipRest names each setting that nobody has taken.
-func (sec *section) skipRest(n *notes, reasons []reason) {
+// noteUntakenSettings notes each setting that no converter has taken as skipped.
+func (sec *section) noteUntakenSettings(n *notes, reasons []skipReason) {
 	for _, s := range sec.settings {
 		if !s.taken {
-			n.skip(s, reasonFor(s.Key, reasons))
+			n.noteSkipped(s, skipReasonFor(s.Key, reasons))
 		}
 	}
 }
 
-func reasonFor(key string, reasons []reason) string {
+func skipReasonFor(key string, reasons []skipReason) string {
 	for _, r := range reasons {
 		for glob := range strings.FieldsSeq(r.keys) {
 			if ok, _ := path.Match(glob, key); ok {
@@ -164,13 +172,13 @@ func reasonFor(key string, reasons []reason) string {
 	return unknownKey
 }
 
-// ini is the sections of one or more files in the style of INI. Those of one name are merged.
-type ini struct {
+// iniFile holds the sections of one or more files in INI style. Sections with the same name are merged.
+type iniFile struct {
 	sections []*section
 	current  *section
 }
 
-func (f *ini) section(name string) *section {
+func (f *iniFile) findOrAddSection(name string) *section {
 	for _, sec := range f.sections {
 		if sec.name == name {
 			return sec
@@ -181,22 +189,22 @@ func (f *ini) section(name string) *section {
 	return sec
 }
 
-// addLine reads the head of a section, or a setting, which it returns. Its key ends at one of
+// addLine reads a section header or a setting, and returns the setting. The key ends at one of
 // separators.
-func (f *ini) addLine(line, separators, file string, number int) (*setting, error) {
+func (f *iniFile) addLine(line, separators, file string, number int) (*setting, error) {
 	end := strings.IndexAny(line, separators)
 	switch {
 	case len(f.sections) > maxPrograms:
-		return nil, errTooMany
+		return nil, errTooManyPrograms
 	case strings.HasPrefix(line, "[") && strings.HasSuffix(line, "]"):
-		f.current = f.section(line[1 : len(line)-1])
+		f.current = f.findOrAddSection(line[1 : len(line)-1])
 		return nil, nil
 	case end < 1:
-		return nil, fmt.Errorf("%s is neither [section] nor key=value", position(file, number))
+		return nil, fmt.Errorf("%s is neither [section] nor key=value", formatPosition(file, number))
 	case f.current == nil:
-		return nil, fmt.Errorf("%s comes before the first [section]", position(file, number))
+		return nil, fmt.Errorf("%s comes before the first [section]", formatPosition(file, number))
 	case len(f.current.settings) == maxSettings:
-		return nil, fmt.Errorf("%s: a section has at most %d settings", position(file, number), maxSettings)
+		return nil, fmt.Errorf("%s: a section has at most %d settings", formatPosition(file, number), maxSettings)
 	}
 	s := &setting{file: file, Value: spec.Value{Key: strings.TrimSpace(line[:end]), Text: strings.TrimSpace(line[end+1:]), Line: number}}
 	f.current.settings = append(f.current.settings, s)

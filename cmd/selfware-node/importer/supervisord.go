@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-var supervisordReasons = []reason{
+var supervisordReasons = []skipReason{
 	{"process_name numprocs_start", "a child has the name of its section, and instances count from 1"},
 	{"priority", "it gives the order of the children, but none waits for another; see strategy"},
-	{"stopasgroup killasgroup", wholeGroup},
+	{"stopasgroup killasgroup", stopsWholeGroup},
 	{"redirect_stderr stderr_*", oneStream},
 	{"*_capture_maxbytes *_events_enabled serverurl", "there are no events and no API of supervisord"},
 	{"stdout_logfile_*", "the node rotates only its own log files"},
@@ -26,63 +26,64 @@ var supervisordReasons = []reason{
 
 // supervisord is a configuration with the files that it includes.
 type supervisord struct {
-	ini
+	iniFile
 	src *source
 	d   *draft
 }
 
 func fromSupervisord(src *source, d *draft) error {
 	conf := &supervisord{src: src, d: d}
-	if err := conf.parse("", src.text); err != nil {
+	if err := conf.parseINI("", src.text); err != nil {
 		return err
 	}
-	if err := conf.include(); err != nil {
+	if err := conf.readIncludes(); err != nil {
 		return err
 	}
-	groups := conf.groups()
-	conf.section("supervisord").takeAll("environment", "user", "umask", "directory") // programs inherit them
+	groups := conf.groupsByProgram()
+	conf.findOrAddSection("supervisord").takeSettings("environment", "user", "umask", "directory") // programs inherit them
 	slices.SortStableFunc(conf.sections, func(a, b *section) int {
-		return cmp.Or(priority(cmp.Or(groups[a.name], a))-priority(cmp.Or(groups[b.name], b)), priority(a)-priority(b))
+		return cmp.Or(sectionPriority(cmp.Or(groups[a.name], a))-sectionPriority(cmp.Or(groups[b.name], b)), sectionPriority(a)-sectionPriority(b))
 	})
 	for _, sec := range conf.sections {
 		why := "it only concerns supervisord itself"
 		switch kind, name, _ := strings.Cut(sec.name, ":"); kind {
 		case "program":
-			conf.program(sec, name, strings.TrimPrefix(cmp.Or(groups[sec.name], &section{}).name, "group:"))
+			conf.convertProgram(sec, name, strings.TrimPrefix(cmp.Or(groups[sec.name], &section{}).name, "group:"))
 			continue
 		case "group":
-			sec.skipRest(&d.notes, supervisordReasons)
+			sec.noteUntakenSettings(&d.notes, supervisordReasons)
 			continue
 		case "eventlistener":
 			why = "it needs the events of supervisord; see selfware-node events"
 		case "fcgi-program":
 			why = "it needs a socket from supervisord; run it with spawn-fcgi -n"
 		}
-		sec.skipRest(&d.notes, []reason{{"*", "[" + sec.name + "]: " + why}})
+		sec.noteUntakenSettings(&d.notes, []skipReason{{"*", "[" + sec.name + "]: " + why}})
 	}
 	return nil
 }
 
-func priority(sec *section) int {
-	n, err := strconv.ParseInt(sec.peek("priority").text(), 10, 32)
+func sectionPriority(sec *section) int {
+	n, err := strconv.ParseInt(sec.peekSetting("priority").textOrEmpty(), 10, 32)
 	if err != nil {
 		return 999
 	}
 	return int(n)
 }
 
-// parse reads the syntax of Python's configparser: a line that is indented further continues a value.
-func (conf *supervisord) parse(file, text string) (err error) {
+// parseINI reads the syntax of Python's configparser, in which a line that is indented further continues
+// a value.
+func (conf *supervisord) parseINI(file, text string) (err error) {
 	conf.current = nil
 	var last *setting
 	var value strings.Builder
 	depth := 0
 	for i, line := range strings.Split(text, "\n") {
-		if isComment(line, "#;") {
+		if isBlankOrComment(line, "#;") {
 			continue
 		}
 		indent := len(line) - len(strings.TrimLeft(line, " \t"))
-		line = strings.TrimSpace(pattern(`\s[;#].*`).ReplaceAllString(line, ""))
+		line = strings.TrimSpace(cachedRegexp(`\s[;#].*`).ReplaceAllString(line, ""))
 		if last != nil && indent > depth {
 			value.WriteString("\n" + line)
 			last.Text = strings.TrimSpace(value.String())
@@ -100,18 +101,18 @@ func (conf *supervisord) parse(file, text string) (err error) {
 	return nil
 }
 
-// include reads the files of [include]. As for supervisord, they cannot include others.
-func (conf *supervisord) include() error {
-	s := conf.section("include").take("files")
-	for glob := range strings.FieldsSeq(s.text()) {
-		files, _ := filepath.Glob(conf.src.path(conf.expand(glob, map[string]any{"here": conf.src.dir}, &conf.d.notes)))
+// readIncludes reads the files listed in [include]. As in supervisord, they cannot include other files.
+func (conf *supervisord) readIncludes() error {
+	s := conf.findOrAddSection("include").takeSetting("files")
+	for glob := range strings.FieldsSeq(s.textOrEmpty()) {
+		files, _ := filepath.Glob(conf.src.absPath(conf.expandVariables(glob, map[string]any{"here": conf.src.dir}, &conf.d.notes)))
 		if len(files) == 0 {
-			conf.d.skip("[include] "+s.String(), "no file here matches "+glob)
+			conf.d.noteSkipped("[include] "+s.String(), "no file here matches "+glob)
 		}
 		for _, file := range files {
-			text, err := conf.src.read(file)
+			text, err := conf.src.readFile(file)
 			if err == nil {
-				err = conf.parse(file, text)
+				err = conf.parseINI(file, text)
 			}
 			if err != nil {
 				return err
@@ -121,12 +122,12 @@ func (conf *supervisord) include() error {
 	return nil
 }
 
-// groups returns the section of the group for the name of each section in one.
-func (conf *supervisord) groups() map[string]*section {
+// groupsByProgram maps the section name of each program in a group to the section of its group.
+func (conf *supervisord) groupsByProgram() map[string]*section {
 	groups := make(map[string]*section)
 	for _, sec := range conf.sections {
 		if strings.HasPrefix(sec.name, "group:") {
-			for name := range strings.SplitSeq(sec.take("programs").text(), ",") {
+			for name := range strings.SplitSeq(sec.takeSetting("programs").textOrEmpty(), ",") {
 				groups["program:"+strings.TrimSpace(name)] = sec
 			}
 		}
@@ -134,9 +135,10 @@ func (conf *supervisord) groups() map[string]*section {
 	return groups
 }
 
-// expand replaces %(name)s and %(name)02d. What has no value stays, and is named in n.
-func (conf *supervisord) expand(text string, values map[string]any, n *notes) string {
-	re := pattern(`%%|%\((\w+)\)(-?\d{0,2})[sd]`)
+// expandVariables replaces %(name)s and %(name)02d. A reference without a value stays, and is noted in
+// n.
+func (conf *supervisord) expandVariables(text string, values map[string]any, n *notes) string {
+	re := cachedRegexp(`%%|%\((\w+)\)(-?\d{0,2})[sd]`)
 	return re.ReplaceAllStringFunc(text, func(ref string) string {
 		if ref == "%%" {
 			return "%"
@@ -144,58 +146,62 @@ func (conf *supervisord) expand(text string, values map[string]any, n *notes) st
 		m := re.FindStringSubmatch(ref)
 		value, ok := values[m[1]]
 		if name, isEnv := strings.CutPrefix(m[1], "ENV_"); isEnv && !ok {
-			if value, ok = os.LookupEnv(name); ok {
-				n.remark("%s has the value that it had during the import.", ref)
+			value, ok = os.LookupEnv(name)
+			if ok {
+				n.addRemark("%s has the value that it had during the import.", ref)
 			}
 		}
 		if !ok {
-			n.skip(ref, "it had no value during the import; write one in its place")
+			n.noteSkipped(ref, "it had no value during the import; write one in its place")
 			return ref
 		}
-		return conf.src.insert(fmt.Sprintf("%"+m[2]+"v", value))
+		return conf.src.countExpansion(fmt.Sprintf("%"+m[2]+"v", value))
 	})
 }
 
-// program makes replicas of a section, or a child for each process if they differ by their number.
-func (conf *supervisord) program(sec *section, name, group string) {
+// convertProgram turns a section into one child with replicas, or into a child for each process if their
+// settings depend on process_num.
+func (conf *supervisord) convertProgram(sec *section, name, group string) {
 	values := map[string]any{"program_name": name, "group_name": cmp.Or(group, name), "process_num": 0, "numprocs": 1}
 	var scratch child
-	first := conf.resolve(sec, values, &scratch)
-	count := parseOr(&scratch, first.take("numprocs"), parseCount, 1)
-	start, _ := parseCount(first.take("numprocs_start").text())
+	first := conf.expandSettings(sec, values, &scratch)
+	count := parseSettingOr(&scratch, first.takeSetting("numprocs"), parseCount, 1)
+	start, _ := parseCount(first.takeSetting("numprocs_start").textOrEmpty())
 	differ := slices.ContainsFunc(sec.settings, func(s *setting) bool { return s.Key != "process_name" && strings.Contains(s.Text, "%(process_num)") })
-	for i := 0; (i == 0 || differ && i < count) && len(conf.d.children) <= maxPrograms && conf.src.tooLarge() == nil; i++ {
-		c := conf.d.add(name)
-		if c.skipped = slices.Clone(scratch.skipped); group != "" {
-			c.group = identifier(group)
+	for i := 0; (i == 0 || differ && i < count) && len(conf.d.children) <= maxPrograms && conf.src.checkSizeLimits() == nil; i++ {
+		c := conf.d.addChild(name)
+		c.skipped = slices.Clone(scratch.skipped)
+		if group != "" {
+			c.group = toIdentifier(group)
 		}
 		values["process_num"], values["numprocs"] = start+i, count
-		own := conf.resolve(sec, values, c)
-		if s := own.take("numprocs"); differ && count > 0 {
-			own.take("numprocs_start")
-			c.id = cmp.Or(own.take("process_name").text(), name)
+		own := conf.expandSettings(sec, values, c)
+		if s := own.takeSetting("numprocs"); differ && count > 0 {
+			own.takeSetting("numprocs_start")
+			c.id = cmp.Or(own.takeSetting("process_name").textOrEmpty(), name)
 		} else {
 			c.setReplicas(count, s)
 		}
-		conf.process(own, c)
-		conf.output(own, c)
-		supervisordRestarts(own, c)
-		own.skipRest(&c.notes, supervisordReasons)
+		conf.convertProcess(own, c)
+		conf.convertLogging(own, c)
+		convertSupervisordRestarts(own, c)
+		own.noteUntakenSettings(&c.notes, supervisordReasons)
 	}
 }
 
-// resolve returns the settings of one process, expanded, after those that it inherits.
-func (conf *supervisord) resolve(sec *section, values map[string]any, c *child) *section {
+// expandSettings returns the settings of one process with their variables expanded. The inherited
+// settings come first.
+func (conf *supervisord) expandSettings(sec *section, values map[string]any, c *child) *section {
 	own := new(section)
-	inherited := slices.DeleteFunc(slices.Clone(conf.section("supervisord").settings), func(s *setting) bool { return !s.taken })
+	inherited := slices.DeleteFunc(slices.Clone(conf.findOrAddSection("supervisord").settings), func(s *setting) bool { return !s.taken })
 	for i, s := range slices.Concat(inherited, sec.settings) {
-		values["here"] = conf.src.path(filepath.Dir(s.file))
+		values["here"] = conf.src.absPath(filepath.Dir(s.file))
 		expanded := &setting{Value: s.Value, file: s.file}
-		conf.src.insert(s.String())
-		expanded.Text = conf.expand(conf.src.insert(s.Text), values, &c.notes)
+		conf.src.countExpansion(s.String())
+		expanded.Text = conf.expandVariables(conf.src.countExpansion(s.Text), values, &c.notes)
 		own.settings = append(own.settings, expanded)
 		if i < len(inherited) && s.Key == "environment" {
-			for _, v := range supervisordEnv(expanded, c) {
+			for _, v := range parseSupervisordEnv(expanded, c) {
 				values["ENV_"+v[0]] = v[1]
 			}
 		}
@@ -203,82 +209,83 @@ func (conf *supervisord) resolve(sec *section, values map[string]any, c *child) 
 	return own
 }
 
-// supervisordEnv reads A="1",B=2 into names and values.
-func supervisordEnv(s *setting, c *child) (vars [][2]string) {
+// parseSupervisordEnv parses A="1",B=2 into names and values.
+func parseSupervisordEnv(s *setting, c *child) (vars [][2]string) {
 	const pair = `([\w.-]+)\s*=[ \t]*(?:"([^"]*)"|'([^']*)'|([^,\n"']*))[\s,]*`
-	if !matches(`^(`+pair+`)*$`, s.Text) {
-		c.skip(s, `it is not NAME="value",NAME="value"`)
+	if !matchesRegexp(`^(`+pair+`)*$`, s.Text) {
+		c.noteSkipped(s, `it is not NAME="value",NAME="value"`)
 		return nil
 	}
-	for _, m := range pattern(pair).FindAllStringSubmatch(s.Text, -1) {
+	for _, m := range cachedRegexp(pair).FindAllStringSubmatch(s.Text, -1) {
 		vars = append(vars, [2]string{m[1], m[2] + m[3] + strings.TrimSpace(m[4])})
 	}
 	return vars
 }
 
-func (conf *supervisord) process(sec *section, c *child) {
-	command := sec.take("command")
+func (conf *supervisord) convertProcess(sec *section, c *child) {
+	command := sec.takeSetting("command")
 	if command == nil {
-		c.unfit = "it has no command"
+		c.leftOutBecause = "it has no command"
 	}
-	c.set("run", list(c.words(command)), command)
-	c.carry("dir", sec.take("directory"), func(dir string) (string, bool) { return asText(conf.src.path(dir)) })
-	c.carry("user", sec.take("user"), asText)
-	c.carry("umask", sec.take("umask"), asUmask)
-	for _, s := range sec.takeAll("environment") {
-		for _, v := range supervisordEnv(s, c) {
+	c.setKey("run", yamlList(c.commandWords(command)), command)
+	c.setFromSetting("dir", sec.takeSetting("directory"), func(dir string) (string, bool) { return asText(conf.src.absPath(dir)) })
+	c.setFromSetting("user", sec.takeSetting("user"), asText)
+	c.setFromSetting("umask", sec.takeSetting("umask"), asUmask)
+	for _, s := range sec.takeSettings("environment") {
+		for _, v := range parseSupervisordEnv(s, c) {
 			c.setEnv(v[0], v[1], s)
 		}
 	}
-	c.carry("stop_signal", sec.take("stopsignal"), asSignal)
-	c.carry("grace", sec.take("stopwaitsecs"), asSeconds)
-	sec.takeIf("stopasgroup", yes)
-	sec.takeIf("killasgroup", yes)
+	c.setFromSetting("stop_signal", sec.takeSetting("stopsignal"), asSignal)
+	c.setFromSetting("grace", sec.takeSetting("stopwaitsecs"), asSeconds)
+	sec.takeIfMatches("stopasgroup", truePattern)
+	sec.takeIfMatches("killasgroup", truePattern)
 }
 
-func (conf *supervisord) output(sec *section, c *child) {
-	merged := sec.enabled("redirect_stderr")
+func (conf *supervisord) convertLogging(sec *section, c *child) {
+	merged := sec.takeEnabled("redirect_stderr")
 	if merged {
-		c.set("log.merge", "true", sec.peek("redirect_stderr"))
+		c.setKey("log.merge", "true", sec.peekSetting("redirect_stderr"))
 	}
-	switch file := sec.peek("stdout_logfile"); {
-	case sec.enabled("stdout_syslog") || sec.takeIf("stdout_logfile", "syslog"):
-		c.set("log.to", "syslog", file)
-	case matches(`^(?i:none|/dev/null)$`, file.text()):
-		if merged { // otherwise the errors are wanted
-			c.set("log.to", "none", sec.take("stdout_logfile"))
+	switch file := sec.peekSetting("stdout_logfile"); {
+	case sec.takeEnabled("stdout_syslog") || sec.takeIfMatches("stdout_logfile", "syslog"):
+		c.setKey("log.to", "syslog", file)
+	case matchesRegexp(`^(?i:none|/dev/null)$`, file.textOrEmpty()):
+		if merged { // otherwise stderr must still be kept
+			c.setKey("log.to", "none", sec.takeSetting("stdout_logfile"))
 		}
-	case file.text() != "" && !sec.takeIf("stdout_logfile", "auto"):
-		c.logTo(conf.src.path(file.Text), sec.take("stdout_logfile"))
+	case file.textOrEmpty() != "" && !sec.takeIfMatches("stdout_logfile", "auto"):
+		c.logToFile(conf.src.absPath(file.Text), sec.takeSetting("stdout_logfile"))
 	default:
-		c.carry("log.max_size", sec.take("stdout_logfile_maxbytes"), asBytes)
-		c.carry("log.keep", sec.take("stdout_logfile_backups"), asCount)
+		c.setFromSetting("log.max_size", sec.takeSetting("stdout_logfile_maxbytes"), asBytes)
+		c.setFromSetting("log.keep", sec.takeSetting("stdout_logfile_backups"), asCount)
 	}
 }
 
-func supervisordRestarts(sec *section, c *child) {
-	c.dormant = sec.disabled("autostart") || c.dormant
-	c.set("min_uptime", "1s", nil)
-	c.carry("min_uptime", sec.take("startsecs"), asSeconds)
+func convertSupervisordRestarts(sec *section, c *child) {
+	c.dormant = sec.takeDisabled("autostart") || c.dormant
+	c.setKey("min_uptime", "1s", nil)
+	c.setFromSetting("min_uptime", sec.takeSetting("startsecs"), asSeconds)
 	restart := "transient"
 	switch {
-	case sec.takeIf("autorestart", "unexpected"):
-	case sec.takeIf("autorestart", yes):
+	case sec.takeIfMatches("autorestart", "unexpected"):
+	case sec.takeIfMatches("autorestart", truePattern):
 		restart = "permanent"
-	case sec.takeIf("autorestart", no):
+	case sec.takeIfMatches("autorestart", falsePattern):
 		restart = "temporary"
 	}
-	if c.set("restart_type", restart, nil); restart != "permanent" {
-		c.carry("finish_on", sec.take("exitcodes"), func(s string) (string, bool) {
-			codes := each(each(strings.Split(s, ","), strings.TrimSpace), exitStatus)
+	c.setKey("restart_type", restart, nil)
+	if restart != "permanent" {
+		c.setFromSetting("finish_on", sec.takeSetting("exitcodes"), func(s string) (string, bool) {
+			codes := mapStrings(mapStrings(strings.Split(s, ","), strings.TrimSpace), convertExitStatus)
 			if !slices.Contains(codes, "0") {
-				c.remark("Exit code 0 is no failure, though exitcodes does not have it.")
+				c.addRemark("Exit code 0 is no failure, though exitcodes does not have it.")
 			}
 			return "[" + strings.Join(codes, ", ") + "]", true
 		})
 	}
-	if restart != "temporary" { // supervisord counts failed starts only, and restarts for ever after later crashes
-		c.carry("max_restarts", sec.take("startretries"), asCount)
+	if restart != "temporary" { // supervisord counts only failed starts, and always restarts after later crashes
+		c.setFromSetting("max_restarts", sec.takeSetting("startretries"), asCount)
 		c.neverGiveUp(time.Minute)
 	}
 }

@@ -13,27 +13,27 @@ import (
 
 // This file converts systemd.exec(5) and systemd.resource-control(5).
 
-func (v *service) account() {
-	v.user, v.group = v.expand(v.take("User").text()), v.expand(v.take("Group").text())
-	if v.enabled("DynamicUser") {
+func (v *service) convertUserAndGroup() {
+	v.user, v.group = v.expandSpecifiers(v.takeSetting("User").textOrEmpty()), v.expandSpecifiers(v.takeSetting("Group").textOrEmpty())
+	if v.takeEnabled("DynamicUser") {
 		if _, err := user.Lookup(v.user); err != nil {
 			v.user, v.group = "nobody", ""
 		}
-		v.c.skip(v.peek("DynamicUser"), "no account is made for User= and Group=, and no sandbox; it runs as "+v.user)
+		v.c.noteSkipped(v.peekSetting("DynamicUser"), "no account is made for User= and Group=, and no sandbox; it runs as "+v.user)
 	}
-	if v.user == "" && v.unit.isOfUser() {
+	if v.user == "" && v.unit.isUserUnit() {
 		v.user = currentUser()
 	}
 	if v.user != "" {
-		v.c.set("user", quote(v.user), v.peek("User"))
+		v.c.setKey("user", yamlQuote(v.user), v.peekSetting("User"))
 	}
 	if v.group != "" {
-		v.c.set("group", quote(v.group), v.peek("Group"))
+		v.c.setKey("group", yamlQuote(v.group), v.peekSetting("Group"))
 	}
 	if v.user == "root" || v.user == "0" {
 		v.user = ""
 	}
-	v.c.carry("umask", v.take("UMask"), asUmask)
+	v.c.setFromSetting("umask", v.takeSetting("UMask"), asUmask)
 }
 
 func (v *service) setEnv(name, value string, from *setting) {
@@ -41,110 +41,113 @@ func (v *service) setEnv(name, value string, from *setting) {
 	v.c.setEnv(name, value, from)
 }
 
-func (v *service) environment() {
-	for _, s := range v.takeAll("Environment") {
-		for _, word := range v.words(s) {
+func (v *service) convertEnvironment() {
+	for _, s := range v.takeSettings("Environment") {
+		for _, word := range v.splitAndExpand(s) {
 			if name, value, ok := strings.Cut(word, "="); ok {
 				v.setEnv(name, value, s)
 			} else {
-				v.c.skip("a word of "+s.String(), "it is not NAME=value")
+				v.c.noteSkipped("a word of "+s.String(), "it is not NAME=value")
 			}
 		}
 	}
-	for _, s := range v.takeAll("EnvironmentFile") {
+	for _, s := range v.takeSettings("EnvironmentFile") {
 		if strings.ContainsAny(s.Text, "*?") {
-			v.c.skip(s, "name each file in env_file")
+			v.c.noteSkipped(s, "name each file in env_file")
 			continue
 		}
-		file := v.expand(s.Text)
-		v.c.push("env_file", quote(file), s)
-		if v.lateEnv = true; len(v.env) > 0 {
-			v.yieldTo(strings.TrimPrefix(file, "-"))
+		file := v.expandSpecifiers(s.Text)
+		v.c.appendToList("env_file", yamlQuote(file), s)
+		v.lateEnv = true
+		if len(v.env) > 0 {
+			v.dropVariablesSetInFile(strings.TrimPrefix(file, "-"))
 		}
 	}
 	if names := v.takeWords("PassEnvironment"); len(names) > 0 {
-		v.c.set("env_inherit", list(names), v.peek("PassEnvironment"))
+		v.c.setKey("env_inherit", yamlList(names), v.peekSetting("PassEnvironment"))
 	}
 }
 
-// yieldTo removes the variables that a file sets too, since for systemd the file wins.
-func (v *service) yieldTo(file string) {
-	v.c.remark("env overrides env_file, the reverse of systemd: to set a variable in the file, remove it from env.")
-	text, _ := v.unit.src.read(file) // it may be on the nodes only
-	for _, m := range pattern(`(?m)^\s*(\w+)\s*=`).FindAllStringSubmatch(text, -1) {
+// dropVariablesSetInFile removes from env the variables that an environment file also sets, because in
+// systemd the file wins.
+func (v *service) dropVariablesSetInFile(file string) {
+	v.c.addRemark("env overrides env_file, the reverse of systemd: to set a variable in the file, remove it from env.")
+	text, _ := v.unit.src.readFile(file) // the file may exist only on the nodes
+	for _, m := range cachedRegexp(`(?m)^\s*(\w+)\s*=`).FindAllStringSubmatch(text, -1) {
 		if _, both := v.env[m[1]]; both {
-			v.c.set("env."+m[1], "", nil)
-			v.c.remark("%s is not in env, since %s sets it.", m[1], file)
+			v.c.setKey("env."+m[1], "", nil)
+			v.c.addRemark("%s is not in env, since %s sets it.", m[1], file)
 		}
 	}
 }
 
-// directories makes the folders of RuntimeDirectory= and the like before each start.
-func (v *service) directories() {
+// convertDirectories adds hooks that create the folders of RuntimeDirectory= and similar settings before
+// each start.
+func (v *service) convertDirectories() {
 	for _, kind := range []struct{ name, root string }{{"Runtime", "%t"}, {"State", "%S"}, {"Cache", "%C"}, {"Logs", "%L"}, {"Configuration", "%E"}} {
 		key := kind.name + "Directory"
 		var folders []string
 		for _, word := range v.takeWords(key) {
 			name, link, _ := strings.Cut(word, ":")
 			if link != "" {
-				v.c.skip("the link of "+v.peek(key).String(), "make it in before_start")
+				v.c.noteSkipped("the link of "+v.peekSetting(key).String(), "make it in before_start")
 			}
 			if !filepath.IsLocal(name) || path.Clean(name) == "." {
-				v.c.skip(v.peek(key), "it must be a folder below "+v.expand(kind.root))
+				v.c.noteSkipped(v.peekSetting(key), "it must be a folder below "+v.expandSpecifiers(kind.root))
 				continue
 			}
-			folders = append(folders, path.Join(v.expand(kind.root), name))
+			folders = append(folders, path.Join(v.expandSpecifiers(kind.root), name))
 		}
 		if len(folders) == 0 {
 			continue
 		}
-		v.makeFolders(key, folders)
-		v.setEnv(strings.ToUpper(kind.name)+"_DIRECTORY", strings.Join(folders, ":"), v.peek(key))
+		v.addMkdirHook(key, folders)
+		v.setEnv(strings.ToUpper(kind.name)+"_DIRECTORY", strings.Join(folders, ":"), v.peekSetting(key))
 		v.folders = append(v.folders, folders...)
-		if kind.name == "Runtime" && !v.takeIf("RuntimeDirectoryPreserve", yes) {
-			v.c.remark("The RuntimeDirectory is not removed after a stop.")
+		if kind.name == "Runtime" && !v.takeIfMatches("RuntimeDirectoryPreserve", truePattern) {
+			v.c.addRemark("The RuntimeDirectory is not removed after a stop.")
 		}
 	}
 }
 
-// makeFolders does not use install -d: that follows a link which the service may have put in the
-// place of a folder, and would give it the target.
-func (v *service) makeFolders(key string, folders []string) {
-	names := strings.Join(each(folders, shellQuote), " ")
-	script := "umask 022 && mkdir -p -m " + shellQuote(cmp.Or(v.take(key+"Mode").text(), "0755")) + " " + names
-	owner := v.user + ":" + v.group // without a group, chown takes that of a named user
-	if matches(`^\d*:$`, owner) {
+// addMkdirHook adds a hook that creates folders. It avoids install -d, which would follow a symlink that
+// the service may have put in place of a folder, and give the service the link's target.
+func (v *service) addMkdirHook(key string, folders []string) {
+	names := strings.Join(mapStrings(folders, shellQuote), " ")
+	script := "umask 022 && mkdir -p -m " + shellQuote(cmp.Or(v.takeSetting(key+"Mode").textOrEmpty(), "0755")) + " " + names
+	owner := v.user + ":" + v.group // without a group, chown uses the login group of a named user
+	if matchesRegexp(`^\d*:$`, owner) {
 		owner = v.user
 	}
 	if owner != "" && key != "ConfigurationDirectory" {
 		script += " && chown -h " + shellQuote(owner) + " " + names
 	}
-	v.c.push("before_start", hook{argv: inShell(script), privileged: !v.unit.isOfUser()}.String(), v.peek(key))
+	v.c.appendToList("before_start", hook{argv: shellCommand(script), privileged: !v.unit.isUserUnit()}.String(), v.peekSetting(key))
 }
 
-func (v *service) workingDirectory() {
-	s := v.take("WorkingDirectory")
-	dir, optional := strings.CutPrefix(v.expand(s.text()), "-")
-	if dir == "~" || dir == "" && v.unit.isOfUser() {
-		dir, _ = home(cmp.Or(v.user, "root"))
+func (v *service) convertWorkingDirectory() {
+	s := v.takeSetting("WorkingDirectory")
+	dir, optional := strings.CutPrefix(v.expandSpecifiers(s.textOrEmpty()), "-")
+	if dir == "~" || dir == "" && v.unit.isUserUnit() {
+		dir, _ = lookupHomeDir(cmp.Or(v.user, "root"))
 		optional = s != nil
 	}
 	switch {
 	case slices.Contains(v.folders, path.Clean(dir)):
 		v.chdir, dir = dir, ""
-		v.c.remark("env -C enters the WorkingDirectory, since dir must exist before before_start makes it.")
-	case optional && !exists(dir):
-		v.c.skip(s, "this machine has no such folder")
+		v.c.addRemark("env -C enters the WorkingDirectory, since dir must exist before before_start makes it.")
+	case optional && !pathExists(dir):
+		v.c.noteSkipped(s, "this machine has no such folder")
 		dir = ""
 	}
-	v.c.set("dir", quote(cmp.Or(dir, "/")), s)
+	v.c.setKey("dir", yamlQuote(cmp.Or(dir, "/")), s)
 }
 
-func (v *service) limits() {
+func (v *service) convertLimits() {
 	for name := range strings.FieldsSeq("as core cpu data fsize memlock msgqueue nice nofile nproc rss rtprio rttime sigpending stack") {
-		if s := v.take("Limit" + strings.ToUpper(name)); s != nil {
+		if s := v.takeSetting("Limit" + strings.ToUpper(name)); s != nil {
 			soft, hard, _ := strings.Cut(s.Text, ":")
-			v.c.setUlimit(name, soft, cmp.Or(hard, soft), s, func(text string) (uint64, bool) { return unitLimit(name, text) })
+			v.c.setUlimit(name, soft, cmp.Or(hard, soft), s, func(text string) (uint64, bool) { return parseUnitLimit(name, text) })
 		}
 	}
 	for _, l := range []struct {
@@ -156,59 +159,61 @@ func (v *service) limits() {
 		{"CPUShares", "cpu_weight", asWeight(1024)}, {"CPUWeight", "cpu_weight", asCount},
 		{"BlockIOWeight", "io_weight", asWeight(500)}, {"IOWeight", "io_weight", asCount},
 	} {
-		if !v.takeIf(l.from, "infinity") {
-			v.c.carry("limits."+l.key, v.take(l.from), l.convert)
+		if !v.takeIfMatches(l.from, "infinity") {
+			v.c.setFromSetting("limits."+l.key, v.takeSetting(l.from), l.convert)
 		}
 	}
 }
 
-// unitLimit converts a value of Limit…= to the unit of setrlimit(2).
-func unitLimit(name, s string) (uint64, bool) {
+// parseUnitLimit converts a value of Limit…= to the unit of setrlimit(2).
+func parseUnitLimit(name, s string) (uint64, bool) {
 	if unit := map[string]time.Duration{"cpu": time.Second, "rttime": time.Microsecond}[name]; unit != 0 && s != "infinity" {
 		d, ok := parseDuration(s, unit)
 		return uint64((d + unit - 1) / unit), ok
 	}
-	if name == "nice" && matches(`^[+-]`, s) {
+	if name == "nice" && matchesRegexp(`^[+-]`, s) {
 		n, err := strconv.Atoi(s)
 		return uint64(20 - n), err == nil && n < 20
 	}
 	return parseLimit(s)
 }
 
-func (v *service) sandbox() {
-	if v.enabled("NoNewPrivileges") {
-		v.c.set("no_new_privs", "true", nil)
+func (v *service) convertSandbox() {
+	if v.takeEnabled("NoNewPrivileges") {
+		v.c.setKey("no_new_privs", "true", nil)
 	}
-	v.capabilities()
-	if !v.takeIf("ProtectSystem", "strict") {
+	v.convertCapabilities()
+	if !v.takeIfMatches("ProtectSystem", "strict") {
 		return
 	}
 	writes := slices.Clone(v.folders)
 	for _, word := range v.takeWords("ReadWritePaths", "ReadWriteDirectories") {
-		if name := strings.TrimLeft(word, "-+"); !strings.HasPrefix(word, "-") || exists(name) {
+		if name := strings.TrimLeft(word, "-+"); !strings.HasPrefix(word, "-") || pathExists(name) {
 			writes = append(writes, name)
 		} else if !slices.Contains(writes, strings.Replace(name, "/var/run/", "/run/", 1)) {
-			v.c.skip("ReadWritePaths="+word, "this machine has no such path, and all of writes must exist")
+			v.c.noteSkipped("ReadWritePaths="+word, "this machine has no such path, and all of writes must exist")
 		}
 	}
-	if s := v.peek("PrivateTmp", "DynamicUser"); s != nil && !matches("^("+no+")$", s.Text) {
+	if s := v.peekSetting("PrivateTmp", "DynamicUser"); s != nil && !matchesRegexp("^("+falsePattern+")$", s.Text) {
 		writes = append(writes, "/tmp", "/var/tmp")
 	}
-	v.c.set("writes", list(append(writes, "/dev", "/proc", "/sys")), v.peek("ProtectSystem"))
-	v.c.remark("ProtectSystem=strict became writes, which needs landlock in the kernel.")
+	v.c.setKey("writes", yamlList(append(writes, "/dev", "/proc", "/sys")), v.peekSetting("ProtectSystem"))
+	v.c.addRemark("ProtectSystem=strict became writes, which needs landlock in the kernel.")
 }
 
-// capabilities carries over what the program has: as root the bounding set, else the ambient one.
-// The key grants what it lists, so the bounding set of another user must not get there.
-func (v *service) capabilities() {
+// convertCapabilities carries over the capabilities that the program really has: the bounding set for
+// root, and the ambient set for other users. The key capabilities grants what it lists, so another
+// user's bounding set must not end up there.
+func (v *service) convertCapabilities() {
 	key := "CapabilityBoundingSet"
-	if s := v.peek(key); v.user != "" && (s == nil || s.Text != "") {
-		if key = "AmbientCapabilities"; v.peek(key).text() == "" {
+	if s := v.peekSetting(key); v.user != "" && (s == nil || s.Text != "") {
+		key = "AmbientCapabilities"
+		if v.peekSetting(key).textOrEmpty() == "" {
 			return
 		}
 	}
 	negated := slices.ContainsFunc(v.settings, func(s *setting) bool { return s.Key == key && strings.HasPrefix(s.Text, "~") })
-	if s := v.peek(key); s != nil && !negated {
-		v.c.set("capabilities", list(each(v.takeWords(key), capability)), s)
+	if s := v.peekSetting(key); s != nil && !negated {
+		v.c.setKey("capabilities", yamlList(mapStrings(v.takeWords(key), capabilityName)), s)
 	}
 }

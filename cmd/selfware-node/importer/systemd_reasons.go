@@ -2,8 +2,8 @@ package importer
 
 const noSockets = "there is no socket activation; the program must listen by itself"
 
-// systemdReasons are for the settings of a unit that are left over. The first that matches counts.
-var systemdReasons = []reason{
+// systemdReasons explains the settings of a unit that no converter has taken. The first match is used.
+var systemdReasons = []skipReason{
 	{"*MountsFor", "test the mount in before_start"},
 	{"After Before Requires* Requisite* Wants* BindsTo BindTo PartOf Upholds Conflicts Propagate* *PropagatedFrom JoinsNamespaceOf DefaultDependencies",
 		"other units are unknown here; to wait for another tree, use after"},
@@ -20,7 +20,7 @@ var systemdReasons = []reason{
 	{"RestartSteps RestartMode RestartForceExitStatus", "see restart_type and restart_policy"},
 	{"TimeoutStartSec", "it limits the hooks only; see start_timeout of a probe"},
 	{"RuntimeMaxSec RuntimeRandomizedExtraSec", "only a job has a timeout; put timeout(1) before the command"},
-	{"KillMode SendSIG* *KillSignal WatchdogSignal TimeoutAbortSec Timeout*FailureMode", wholeGroup},
+	{"KillMode SendSIG* *KillSignal WatchdogSignal TimeoutAbortSec Timeout*FailureMode", stopsWholeGroup},
 	{"NotifyAccess", "every process of the child may notify"},
 	{"FileDescriptorStore*", "the store of descriptors has a fixed size and lifetime"},
 	{"ReloadSignal WatchdogSec PermissionsStartOnly *DirectoryMode RuntimeDirectoryPreserve Persistent Unit", "it has no effect with the other settings"},

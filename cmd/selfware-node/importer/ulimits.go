@@ -12,7 +12,7 @@ const (
 	maxOpenFiles = 1 << 20
 )
 
-// parseLimit reads a number, an amount of bytes, or what stands for no limit.
+// parseLimit parses a number, an amount of bytes, or "infinity" or -1 for no limit.
 func parseLimit(s string) (uint64, bool) {
 	if s == "infinity" || s == "-1" {
 		return unlimited, true
@@ -21,24 +21,24 @@ func parseLimit(s string) (uint64, bool) {
 	return uint64(n), ok
 }
 
-// setUlimit carries over a soft and a hard limit. One that is out of reach is lowered, as systemd
-// does it; a node would refuse to start the program.
+// setUlimit carries over a soft and a hard limit. A limit that is too high for this machine is lowered,
+// as systemd does. Otherwise a node would refuse to start the program.
 func (c *child) setUlimit(name, soft, hard string, from *setting, read func(string) (uint64, bool)) {
 	low, okLow := read(soft)
 	high, okHigh := read(hard)
 	if !okLow || !okHigh {
-		c.skip(from, badValue)
+		c.noteSkipped(from, badValue)
 		return
 	}
 	if most := highestUlimit(name); high > most {
-		c.remark("%v: this machine does not allow %s: %s, so it is lowered.", from, name, formatLimit(high))
+		c.addRemark("%v: this machine does not allow %s: %s, so it is lowered.", from, name, formatLimit(high))
 		low, high = min(low, most), most
 	}
 	value := formatLimit(low)
 	if low != high {
 		value = fmt.Sprintf("{soft: %s, hard: %s}", value, formatLimit(high))
 	}
-	c.set("ulimits."+name, value, from)
+	c.setKey("ulimits."+name, value, from)
 }
 
 func formatLimit(n uint64) string {
@@ -48,7 +48,8 @@ func formatLimit(n uint64) string {
 	return fmt.Sprint(n)
 }
 
-// highestUlimit is what root can set on this machine. In most containers it cannot raise a hard limit.
+// highestUlimit returns the highest limit that root can set on this machine. In most containers root
+// cannot raise a hard limit.
 func highestUlimit(name string) uint64 {
 	most := unlimited
 	if name == "nofile" {

@@ -16,34 +16,35 @@ import (
 // maxRounds limits how often a child is parsed. Each round may remove as little as one item of a list.
 const maxRounds = 10
 
-// finish turns all that a tree file cannot hold into comments, and writes the file.
-func (d *draft) finish() (Result, error) {
+// validateAndRender turns everything that a tree file cannot hold into comments, and renders the file.
+func (d *draft) validateAndRender() (Result, error) {
 	if len(d.children) > maxPrograms {
-		return Result{}, errTooMany
+		return Result{}, errTooManyPrograms
 	}
-	d.arrange()
-	d.nameChildren()
+	d.orderChildren()
+	d.assignChildIDs()
 	var fit []*child
 	var causes []string
 	for _, c := range d.children {
-		for round := 1; c.unfit == "" && c.dropRefused(); round++ {
+		for round := 1; c.leftOutBecause == "" && c.dropInvalidEntries(); round++ {
 			if round == maxRounds {
-				c.leaveOut("too many of its values are refused, such as", c.skipped[len(c.skipped)-1])
+				c.excludeFromTree("too many of its values are refused, such as", c.skipped[len(c.skipped)-1])
 			}
 		}
-		if c.unfit == "" {
+		if c.leftOutBecause == "" {
 			fit = append(fit, c)
 			continue
 		}
-		d.skip("all of "+c.id, c.unfit)
-		causes = append(causes, c.id+": "+c.unfit)
+		d.noteSkipped("all of "+c.id, c.leftOutBecause)
+		causes = append(causes, c.id+": "+c.leftOutBecause)
 	}
-	if d.children = fit; len(fit) == 0 {
+	d.children = fit
+	if len(fit) == 0 {
 		if len(causes) == 0 { // such as an include that matches nothing
 			causes = d.skipped
 		}
 		causes = append([]string{"it has no program that can run here"}, causes[:min(len(causes), spec.MaxErrors)]...)
-		return Result{}, errors.New(strings.Join(each(causes, printable), "\n  "))
+		return Result{}, errors.New(strings.Join(mapStrings(causes, blankUnprintable), "\n  "))
 	}
 	p := d.render()
 	if _, err := spec.Parse("the result", []byte(p.String())); err != nil {
@@ -52,14 +53,14 @@ func (d *draft) finish() (Result, error) {
 	return Result{Text: p.String(), Skipped: p.skipped}, nil
 }
 
-// nameChildren makes the ids valid, and unique among siblings.
-func (d *draft) nameChildren() {
+// assignChildIDs makes the ids valid, and unique among siblings.
+func (d *draft) assignChildIDs() {
 	taken := make(map[string]bool)
 	for _, c := range d.children {
 		taken["/"+c.group] = true
 	}
 	for _, c := range d.children {
-		base := identifier(c.id)
+		base := toIdentifier(c.id)
 		c.id = base
 		for n := 2; taken[c.group+"/"+c.id]; n++ {
 			c.id = fmt.Sprintf("%.59s-%d", base, n)
@@ -68,21 +69,21 @@ func (d *draft) nameChildren() {
 	}
 }
 
-// manual takes the place of a schedule that cannot be carried over.
+// manualSchedule takes the place of a schedule that cannot be carried over.
 const (
-	manual     = "manual"
-	onlyByHand = "; until it has a schedule, only run-job starts it"
+	manualSchedule = "manual"
+	onlyByHand     = "; until it has a schedule, only run-job starts it"
 )
 
-// isEssential tells whether a child must not run without a key: it would do so as root, or at the
-// wrong time.
-func isEssential(key string) bool {
+// isEssentialKey reports whether a child must not run without a key, because it would then run as root
+// or at the wrong time.
+func isEssentialKey(key string) bool {
 	return slices.Contains([]string{"run", "user", "schedule", "time_zone"}, key)
 }
 
-// dropRefused parses a tree of c alone and removes the entries that have an error. It tells
-// whether there were any.
-func (c *child) dropRefused() bool {
+// dropInvalidEntries parses a tree that has only c, and removes the entries that have an error. It
+// reports whether there were any.
+func (c *child) dropInvalidEntries() bool {
 	p := (&draft{name: "tree", children: []*child{c}}).render()
 	_, err := spec.Parse("", []byte(p.String()))
 	var refused spec.Errors
@@ -99,24 +100,24 @@ func (c *child) dropRefused() bool {
 		if e.from != nil {
 			what = e.from.String()
 		}
-		if e == c.find("schedule") && e.value != manual {
-			c.skip(what, r.Msg+onlyByHand)
-			e.value = manual
+		if e == c.findKey("schedule") && e.value != manualSchedule {
+			c.noteSkipped(what, r.Msg+onlyByHand)
+			e.value = manualSchedule
 			return true
 		}
-		if isEssential(e.key) && c.find(e.key) == e {
-			c.leaveOut(what, r.Msg)
+		if isEssentialKey(e.key) && c.findKey(e.key) == e {
+			c.excludeFromTree(what, r.Msg)
 		}
-		c.skip(what, r.Msg)
+		c.noteSkipped(what, r.Msg)
 		e.value, e.below, dropped = "", nil, true
 	}
 	if !dropped {
-		c.unfit = refused[0].Msg
+		c.leftOutBecause = refused[0].Msg
 	}
 	return dropped
 }
 
-// The restart policy of a tree file that names none.
+// The default restart policy of a tree file.
 const (
 	defaultRestarts = 5
 	defaultWindow   = time.Minute
@@ -124,28 +125,31 @@ const (
 
 var defaultBackoff = tree.Backoff{Kind: tree.Exponential, Base: time.Second, Max: time.Minute}
 
-func fixed(delay time.Duration) tree.Backoff {
+func fixedBackoff(delay time.Duration) tree.Backoff {
 	return tree.Backoff{Kind: tree.Fixed, Base: min(delay, forever)}
 }
 
-// policyFor returns the restart policy for some siblings, or "" for the default. It has the first
-// back-off that one of them asks for, and a window in which each can use up its restarts.
-func policyFor(children ...*child) string {
+// restartPolicyFor returns the restart policy for some siblings, or "" for the default. The policy has
+// the first back-off that any of them asks for, and a window long enough for each to use up its
+// restarts.
+func restartPolicyFor(children ...*child) string {
 	var backoff tree.Backoff
 	var window, waits time.Duration
 	restarts := defaultRestarts
 	for _, c := range children {
-		if backoff = cmp.Or(backoff, c.backoff); cmp.Or(c.backoff, backoff) != backoff {
-			c.skip("the restart delay of "+formatDuration(c.backoff.Base), "siblings share one back-off; give this child a supervisor of its own")
+		backoff = cmp.Or(backoff, c.backoff)
+		if cmp.Or(c.backoff, backoff) != backoff {
+			c.noteSkipped("the restart delay of "+formatDuration(c.backoff.Base), "siblings share one back-off; give this child a supervisor of its own")
 		}
-		n, _ := strconv.Atoi(c.get("max_restarts"))
+		n, _ := strconv.Atoi(c.valueOf("max_restarts"))
 		restarts, window = max(restarts, min(n, tree.MaxRestarts)), max(window, c.window)
 	}
 	backoff = cmp.Or(backoff, defaultBackoff)
 	for i := range restarts {
 		waits += backoff.Duration(i)
 	}
-	if window = cmp.Or(window, defaultWindow); window <= waits {
+	window = cmp.Or(window, defaultWindow)
+	if window <= waits {
 		window = 2 * waits // the failing runs take time too
 	}
 	if backoff == defaultBackoff && window == defaultWindow {
@@ -158,6 +162,6 @@ func policyFor(children ...*child) string {
 	return fmt.Sprintf("{max_seconds: %s, backoff: {%s}}", formatDuration(min(max(window, time.Second), year)), wait)
 }
 
-func exponential(base, most time.Duration) tree.Backoff {
-	return tree.Backoff{Kind: tree.Exponential, Base: min(base, most, forever), Max: min(most, forever)}
+func exponentialBackoff(base, maxDelay time.Duration) tree.Backoff {
+	return tree.Backoff{Kind: tree.Exponential, Base: min(base, maxDelay, forever), Max: min(maxDelay, forever)}
 }

@@ -20,7 +20,7 @@ const (
 	forever = day
 )
 
-func asText(s string) (string, bool) { return quote(s), true }
+func asText(s string) (string, bool) { return yamlQuote(s), true }
 
 func parseCount(s string) (int, bool) {
 	n, err := strconv.ParseUint(s, 10, 31)
@@ -37,17 +37,17 @@ func asUmask(s string) (string, bool) {
 	return fmt.Sprintf(`"%03o"`, n), err == nil
 }
 
-// asSignal takes a number, or a name with or without SIG.
+// asSignal accepts a number, or a name with or without SIG.
 func asSignal(s string) (string, bool) {
 	if n, ok := parseCount(s); ok {
 		s = unix.SignalName(syscall.Signal(n))
 	}
-	return quote("SIG" + strings.TrimPrefix(strings.ToUpper(s), "SIG")), s != ""
+	return yamlQuote("SIG" + strings.TrimPrefix(strings.ToUpper(s), "SIG")), s != ""
 }
 
 // parseBytes reads 512, 64k, 1.5G, 2gb or 2GiB. All formats count in powers of 1024.
 func parseBytes(s string) (int64, bool) {
-	m := pattern(`^(\d+(?:\.\d+)?) ?([kmgtp]?)i?b?$`).FindStringSubmatch(strings.ToLower(s))
+	m := cachedRegexp(`^(\d+(?:\.\d+)?) ?([kmgtp]?)i?b?$`).FindStringSubmatch(strings.ToLower(s))
 	if m == nil {
 		return 0, false
 	}
@@ -77,15 +77,15 @@ func asCores(s string) (string, bool) {
 	return fmt.Sprintf("%.0fm", n*1000), err == nil && n >= 0
 }
 
-// asWeight converts a weight of cgroup v1, whose default is normal, to one of v2.
-func asWeight(normal int) converter {
+// asWeight returns a converter from a cgroup v1 weight, whose default is v1Default, to a v2 weight.
+func asWeight(v1Default int) converter {
 	return func(s string) (string, bool) {
 		n, ok := parseCount(s)
-		return strconv.Itoa(min(max(n*100/normal, 1), 10000)), ok && n > 0
+		return strconv.Itoa(min(max(n*100/v1Default, 1), 10000)), ok && n > 0
 	}
 }
 
-// timeUnits are those of systemd.time(7), which include those of the other formats.
+// timeUnits are the units of systemd.time(7), which include the units of the other formats.
 var timeUnits = []struct {
 	names  string
 	length time.Duration
@@ -94,23 +94,24 @@ var timeUnits = []struct {
 	{"h|hr|hours?", time.Hour}, {"d|days?", day}, {"w|weeks?", 7 * day}, {"M|months?", year / 12}, {"y|years?", year},
 }
 
-// parseDuration reads 90, 1m30s or "1min 30s". bare is the unit of a number that has none.
-func parseDuration(s string, bare time.Duration) (time.Duration, bool) {
+// parseDuration parses 90, 1m30s or "1min 30s". defaultUnit applies to a number without a unit.
+func parseDuration(s string, defaultUnit time.Duration) (time.Duration, bool) {
 	const term = `(\d*\.?\d+) *(\pL*) *`
 	var sum float64
-	for _, m := range pattern(term).FindAllStringSubmatch(s, -1) {
-		unit, known := bare, m[2] == ""
+	for _, m := range cachedRegexp(term).FindAllStringSubmatch(s, -1) {
+		unit, known := defaultUnit, m[2] == ""
 		for _, u := range timeUnits {
-			if matches("^("+u.names+")$", m[2]) {
+			if matchesRegexp("^("+u.names+")$", m[2]) {
 				unit, known = u.length, true
 			}
 		}
 		n, err := strconv.ParseFloat(m[1], 64)
-		if sum += n * float64(unit); !known || err != nil || sum > float64(100*year) {
+		sum += n * float64(unit)
+		if !known || err != nil || sum > float64(100*year) {
 			return 0, false
 		}
 	}
-	return time.Duration(sum).Round(time.Microsecond), matches("^("+term+")+$", s)
+	return time.Duration(sum).Round(time.Microsecond), matchesRegexp("^("+term+")+$", s)
 }
 
 func parseSeconds(s string) (time.Duration, bool) { return parseDuration(s, time.Second) }
@@ -139,5 +140,5 @@ func formatDuration(d time.Duration) string {
 	return fmt.Sprintf("%ds", d/time.Second)
 }
 
-// capability turns CAP_NET_RAW into net_raw.
-func capability(name string) string { return strings.TrimPrefix(strings.ToLower(name), "cap_") }
+// capabilityName turns CAP_NET_RAW into net_raw.
+func capabilityName(name string) string { return strings.TrimPrefix(strings.ToLower(name), "cap_") }

@@ -7,11 +7,13 @@ import (
 
 const openQuote = "a quote is never closed"
 
-// unescaper reads the escape at the start of s, inside the quote open, or outside of any if that is 0.
+// unescaper reads the escape sequence at the start of s. open is the enclosing quote character, or 0
+// outside quotes.
 type unescaper func(s string, open byte) (text, rest string)
 
-// split splits a line at white space that is not in quotes. It fails if a quote stays open.
-func split(line string, unescape unescaper) (words []string, ok bool) {
+// splitQuotedWords splits a line at white space that is not in quotes. It fails if a quote is not
+// closed.
+func splitQuotedWords(line string, unescape unescaper) (words []string, ok bool) {
 	var word strings.Builder
 	var open byte
 	begun := false
@@ -41,9 +43,9 @@ func split(line string, unescape unescaper) (words []string, ok bool) {
 	return words, open == 0
 }
 
-// shellWords splits as a shell does, and expands nothing.
-func shellWords(line string) ([]string, bool) {
-	return split(line, func(s string, open byte) (string, string) {
+// splitShellWords splits a line as a shell does, and expands nothing.
+func splitShellWords(line string) ([]string, bool) {
+	return splitQuotedWords(line, func(s string, open byte) (string, string) {
 		if open == '\'' || open == '"' && s[1] != '"' && s[1] != '\\' {
 			return s[:1], s[1:]
 		}
@@ -51,9 +53,9 @@ func shellWords(line string) ([]string, bool) {
 	})
 }
 
-// unitWords splits as systemd does: the escapes of C count in both kinds of quotes.
-func unitWords(line string) ([]string, bool) {
-	return split(line, func(s string, _ byte) (string, string) {
+// splitUnitWords splits a line as systemd does, where C escapes work in both kinds of quotes.
+func splitUnitWords(line string) ([]string, bool) {
+	return splitQuotedWords(line, func(s string, _ byte) (string, string) {
 		if s[1] == 's' {
 			return " ", s[2:]
 		}
@@ -68,27 +70,28 @@ func unitWords(line string) ([]string, bool) {
 	})
 }
 
-// words returns a command that is a list, or a text to be split. Without it c cannot run.
-func (c *child) words(s *setting) []string {
+// commandWords returns the words of a command that is given as a list, or as text to be split. If the
+// command is invalid, c is left out.
+func (c *child) commandWords(s *setting) []string {
 	if s == nil || s.IsList {
-		return s.texts()
+		return s.itemTexts()
 	}
-	words, ok := shellWords(s.Text)
+	words, ok := splitShellWords(s.Text)
 	if s.IsMap {
-		c.leaveOut(s, "it must be a text or a list")
+		c.excludeFromTree(s, "it must be a text or a list")
 	} else if !ok {
-		c.leaveOut(s, openQuote)
+		c.excludeFromTree(s, openQuote)
 	}
 	return words
 }
 
-// shellQuote makes one word for a shell of any text.
+// shellQuote returns any text as one word for a shell.
 func shellQuote(s string) string {
-	if matches(`^[\w@%+=:,./-]+$`, s) {
+	if matchesRegexp(`^[\w@%+=:,./-]+$`, s) {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-// inShell is the command that runs a script.
-func inShell(script string) []string { return []string{"/bin/sh", "-c", script} }
+// shellCommand returns the command line that runs a script.
+func shellCommand(script string) []string { return []string{"/bin/sh", "-c", script} }

@@ -41,9 +41,9 @@ func TestQuotedTextsAreReadBack(t *testing.T) {
 	text := rapid.OneOf(rapid.StringMatching(`[^\x00]*`), rapid.StringMatching(`[-\\"' #:,.a0_\n\x1b]*`))
 	rapid.Check(t, func(t *rapid.T) {
 		want := rapid.SliceOf(text).Draw(t, "texts")
-		v, err := spec.ReadDocument("", []byte(list(want)))
-		if err != nil || !slices.Equal((&setting{Value: *v}).texts(), want) {
-			t.Fatalf("%s is not read back: %v", list(want), err)
+		v, err := spec.ReadDocument("", []byte(yamlList(want)))
+		if err != nil || !slices.Equal((&setting{Value: *v}).itemTexts(), want) {
+			t.Fatalf("%s is not read back: %v", yamlList(want), err)
 		}
 	})
 }
