@@ -1,6 +1,5 @@
-// Package knock probes a cluster before anything is written for a node that is to join it: is
-// there a node at the address, does it belong to the cluster of the token, and does it have the
-// same key?
+// Package knock probes a cluster before anything is written for a new node. It checks that a node
+// answers at the address, that it belongs to the token's cluster, and that it has the same key.
 //
 // Errors that another attempt cannot fix (another program on the port, another cluster, key or
 // version) are reported at once. If nobody answers, if the name does not resolve yet, or if the

@@ -13,39 +13,40 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
-	defaultPort = 7401
-	retryPause  = 500 * time.Millisecond
-	tryTime     = 5 * time.Second
+	defaultPort    = 7401
+	retryDelay     = 500 * time.Millisecond
+	attemptTimeout = 5 * time.Second
 )
 
-// Knock returns nil once a node of the token's cluster answers at addr (host or host:port) and
-// has proven that it has the same key. While nobody answers, it keeps trying for the time
-// patience; say is called with a message when it begins to wait.
+// Knock succeeds once a node of the token's cluster answers at addr (host or host:port) and proves that
+// it has the same key. While no node answers, Knock retries for up to patience. It calls say with a
+// message when it begins to wait.
 //
-// It returns the token to join with: if the cluster was recovered since the token was made, that is
-// another one.
+// It returns the token to join with. That differs from the given token if the cluster was recovered
+// after the token was created.
 func Knock(ctx context.Context, addr, token string, patience time.Duration, say func(string)) (string, error) {
 	t, err := mux.ParseToken(token)
 	if err != nil {
 		return "", fmt.Errorf("cannot join: %w", err)
 	}
-	if addr, err = joinAddress(addr); err != nil {
+	if addr, err = withDefaultPort(addr); err != nil {
 		return "", err
 	}
 	d := mux.Dialer{
 		Self:             mux.Identity{ClusterID: t.ClusterID, NodeID: "knock-" + rand.Text(), Key: t.Key},
-		HandshakeTimeout: tryTime,
+		HandshakeTimeout: attemptTimeout,
 		TLS:              new(mux.TLS),
 	}
 	end, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	wait := progress.Begin(end, "a node at "+addr)
-	defer wait.End()
+	waiting := progress.Begin(end, "a node at "+addr)
+	defer waiting.End()
 	for said := false; ; {
-		err := try(ctx, &d, addr)
+		err := tryConnect(ctx, &d, addr)
 		if err == nil {
 			return t.Encode(), nil
 		}
@@ -53,25 +54,25 @@ func Knock(ctx context.Context, addr, token string, patience time.Duration, say 
 			t.ClusterID, d.Self.ClusterID = other.Theirs, other.Theirs
 			continue
 		}
-		if verdict := permanent(addr, t, err); verdict != nil {
+		if verdict := explainIfPermanent(addr, t, err); verdict != nil {
 			return "", verdict
 		}
-		wait.For(fmt.Sprintf("a node at %s (%s)", addr, short(err)))
+		waiting.For(fmt.Sprintf("a node at %s (%s)", addr, shortReason(err)))
 		if !said && patience > 0 {
-			say(fmt.Sprintf("waiting up to %v for a node at %s (%s)", patience, addr, short(err)))
+			say(fmt.Sprintf("waiting up to %v for a node at %s (%s)", patience, addr, shortReason(err)))
 			said = true
 		}
-		if !pause(end) {
+		if !waitToRetry(end) {
 			if ctx.Err() != nil {
 				return "", context.Cause(ctx)
 			}
-			return "", fmt.Errorf("cannot join through %s: no node answered there within %v (%s); is a node running there, and is this its cluster port (7401 by default)?", addr, patience, short(err))
+			return "", fmt.Errorf("cannot join through %s: no node answered there within %v (%s); is a node running there, and is this its cluster port (7401 by default)?", addr, patience, shortReason(err))
 		}
 	}
 }
 
-// joinAddress adds the default cluster port to an address without a port.
-func joinAddress(addr string) (string, error) {
+// withDefaultPort validates an address, and adds the default cluster port if it has no port.
+func withDefaultPort(addr string) (string, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		host, port = strings.Trim(addr, "[]"), strconv.Itoa(defaultPort)
@@ -82,9 +83,9 @@ func joinAddress(addr string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-// try opens a connection as a node would, and closes it at once. Every node accepts sessions
-// from its start on, whether it leads or not.
-func try(ctx context.Context, d *mux.Dialer, addr string) error {
+// tryConnect opens a connection as a node would, and closes it at once. Every node accepts sessions as
+// soon as it starts, whether or not it is the leader.
+func tryConnect(ctx context.Context, d *mux.Dialer, addr string) error {
 	conn, err := d.DialPurpose(ctx, addr, mux.Session)
 	if err != nil {
 		return err
@@ -92,8 +93,9 @@ func try(ctx context.Context, d *mux.Dialer, addr string) error {
 	return conn.Close()
 }
 
-// permanent returns the error for what another attempt cannot fix; nil if one might help.
-func permanent(addr string, t mux.Token, err error) error {
+// explainIfPermanent returns an error for the user if another attempt cannot fix err, and nil if it
+// might.
+func explainIfPermanent(addr string, t mux.Token, err error) error {
 	var other *mux.ClusterError
 	switch {
 	case errors.As(err, &other):
@@ -103,13 +105,13 @@ func permanent(addr string, t mux.Token, err error) error {
 	case errors.Is(err, mux.ErrVersion):
 		return fmt.Errorf("cannot join through %s: that node uses another version of the protocol; run the same version of selfware-node on all nodes", addr)
 	case errors.Is(err, mux.ErrNotSelfware), errors.Is(err, mux.ErrMalformed):
-		return fmt.Errorf("cannot join through %s: this is not a selfware cluster port (%s); give the cluster port of a node, 7401 by default", addr, short(err))
+		return fmt.Errorf("cannot join through %s: this is not a selfware cluster port (%s); give the cluster port of a node, 7401 by default", addr, shortReason(err))
 	}
 	return nil
 }
 
-// short returns only the reason of an error.
-func short(err error) string {
+// shortReason returns only the cause of a connection error, without the address.
+func shortReason(err error) string {
 	var dns *net.DNSError
 	switch {
 	case errors.As(err, &dns):
@@ -127,13 +129,7 @@ func short(err error) string {
 	return err.Error()
 }
 
-func pause(ctx context.Context) bool {
-	t := time.NewTimer(retryPause)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
+// waitToRetry sleeps for retryDelay, and reports whether ctx is still active afterwards.
+func waitToRetry(ctx context.Context) bool {
+	return wait.Sleep(ctx, retryDelay) && ctx.Err() == nil
 }

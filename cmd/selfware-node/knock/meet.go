@@ -24,7 +24,7 @@ import (
 type Newcomer struct {
 	Name    string
 	Bind    string // IP that it listens on
-	Address string // host:port that it gives out, with the cluster port
+	Address string // host:port that it advertises, with the cluster port
 }
 
 // member is a node of the cluster, as its API lists it.
@@ -33,70 +33,70 @@ type member struct {
 	Leader                    bool
 }
 
-func (m member) alive() bool { return m.Status != "lost" && m.Status != "left" }
+func (m member) isAlive() bool { return m.Status != "lost" && m.Status != "left" }
 
-// meeting is one call of Meet.
-type meeting struct {
+// reachCheck holds the state of one call of Meet.
+type reachCheck struct {
 	Newcomer
-	through string // address of the node that was asked
-	dialer  mux.Dialer
-	serves  bool   // this node's port is open meanwhile
-	profile string // of the cluster
+	contactAddr string // address of the node through which the new node joins
+	dialer      mux.Dialer
+	listening   bool   // the new node's port is open during the check
+	profile     string // the cluster's profile
 }
 
-// Meet checks that the new node and the leader reach each other at the addresses that both give out,
-// since a session needs the one and a vote the other. It returns nil if they do, or if that cannot be
-// told: without a leader, on another machine than the one the node is for, or with a leader of
-// release 042555e, which does not connect back. It keeps trying for the time patience, since the
-// leader may have just changed. say is called with what may keep the node out for now.
+// Meet checks that the new node and the leader can reach each other at their advertised addresses. A
+// session needs one direction, and a vote the other. Meet returns nil if they can, and also if it cannot
+// tell: when there is no leader, when the node is being prepared for another machine, or when the leader
+// runs release 042555e, which does not connect back. It retries for up to patience, because the leader
+// may have just changed. It calls say with anything that may keep the node out for now.
 //
-// It returns the profile of the cluster, or "" if nobody said.
+// It returns the profile of the cluster, or "" if no node reported it.
 func Meet(ctx context.Context, who Newcomer, addr, token string, patience time.Duration, say func(string)) (profile string, err error) {
 	t, err := mux.ParseToken(token)
 	if err != nil {
 		return "", fmt.Errorf("cannot join: %w", err)
 	}
-	if addr, err = joinAddress(addr); err != nil {
+	if addr, err = withDefaultPort(addr); err != nil {
 		return "", err
 	}
-	m := &meeting{Newcomer: who, through: addr}
+	m := &reachCheck{Newcomer: who, contactAddr: addr}
 	m.dialer = mux.Dialer{
 		Self:             mux.Identity{ClusterID: t.ClusterID, NodeID: "knock-" + rand.Text(), Key: t.Key},
-		HandshakeTimeout: tryTime,
+		HandshakeTimeout: attemptTimeout,
 		TLS:              new(mux.TLS),
 	}
-	m.profile = m.expects(ctx)
-	stop, err := m.listen(ctx)
+	m.profile = m.fetchProfile(ctx)
+	stop, err := m.openClusterPort(ctx)
 	if errors.Is(err, syscall.EADDRNOTAVAIL) {
-		return m.profile, nil // prepared here for another machine, or the start will say so
+		return m.profile, nil // the node is meant for another machine, or else its start will report the address
 	}
 	defer stop()
-	err = m.run(ctx, patience, say)
+	err = m.checkWithRetries(ctx, patience, say)
 	return m.profile, err
 }
 
-func (m *meeting) run(ctx context.Context, patience time.Duration, say func(string)) error {
+func (m *reachCheck) checkWithRetries(ctx context.Context, patience time.Duration, say func(string)) error {
 	end, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for said := false; ; {
-		all, _ := m.members(ctx)
+		all, _ := m.fetchMembers(ctx)
 		for _, other := range all {
-			if other.Name == m.Name && other.alive() && !said {
+			if other.Name == m.Name && other.isAlive() && !said {
 				say(fmt.Sprintf("the name %s belongs to a node that is %s: this one is let in when that is gone, or with another --name", m.Name, other.Status))
 				said = true
 			}
 		}
-		leader, err := m.leader(ctx, all)
+		leader, err := m.findLeader(ctx, all)
 		if err == nil && leader.Address == "" {
-			return nil // it has none now
+			return nil // the cluster has no leader at the moment
 		}
 		if err == nil {
-			err = m.meet(ctx, leader, all)
+			err = m.checkBothDirections(ctx, leader, all)
 		}
 		switch {
 		case err == nil:
 			return nil
-		case !pause(end) && ctx.Err() != nil:
+		case !waitToRetry(end) && ctx.Err() != nil:
 			return context.Cause(ctx)
 		case end.Err() != nil:
 			return err
@@ -104,9 +104,10 @@ func (m *meeting) run(ctx context.Context, patience time.Duration, say func(stri
 	}
 }
 
-// listen opens this node's port, for the leader to connect back. If it cannot, for instance because
-// a node runs there that this one will replace, the leader is not asked to.
-func (m *meeting) listen(ctx context.Context) (stop func(), err error) {
+// openClusterPort opens the new node's port, so that the leader can connect back. If that fails, for
+// instance because the node that this one will replace still runs there, the leader is not asked to
+// connect back.
+func (m *reachCheck) openClusterPort(ctx context.Context) (stop func(), err error) {
 	_, port, err := net.SplitHostPort(m.Address)
 	if err != nil {
 		return func() {}, err
@@ -120,20 +121,20 @@ func (m *meeting) listen(ctx context.Context) (stop func(), err error) {
 		lis.Close()
 		return func() {}, err
 	}
-	server.Listener(mux.Join) // a connection that nobody takes is closed; the handshake is enough
-	m.serves = true
+	server.Listener(mux.Join) // connections that nobody accepts are closed; the handshake is enough
+	m.listening = true
 	ctx, cancel := context.WithCancel(ctx)
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Run(ctx) })
 	return func() { cancel(); serving.Wait() }, nil
 }
 
-// expects asks the given node for the profile of the cluster, since a new cluster has no leader for some
-// seconds. A node of release 042555e does not say.
-func (m *meeting) expects(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(ctx, tryTime)
+// fetchProfile asks the contact node for the cluster's profile. It does not ask the leader, because a
+// new cluster has no leader for some seconds. It returns "" for a node of release 042555e.
+func (m *reachCheck) fetchProfile(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	conn, err := m.dialer.DialPurpose(ctx, m.through, mux.Join)
+	conn, err := m.dialer.DialPurpose(ctx, m.contactAddr, mux.Join)
 	if err != nil {
 		return ""
 	}
@@ -142,8 +143,9 @@ func (m *meeting) expects(ctx context.Context) string {
 	return profile
 }
 
-// dial connects from the address that the node will use. Other questions may take any way.
-func (m *meeting) dial(ctx context.Context, addr string) (net.Conn, error) {
+// dialFromBindAddress connects from the address that the new node will use. Connections that only fetch
+// information may use any source address.
+func (m *reachCheck) dialFromBindAddress(ctx context.Context, addr string) (net.Conn, error) {
 	var d net.Dialer
 	if ip := net.ParseIP(m.Bind); ip != nil && !ip.IsUnspecified() {
 		d.LocalAddr = &net.TCPAddr{IP: ip}
@@ -151,11 +153,11 @@ func (m *meeting) dial(ctx context.Context, addr string) (net.Conn, error) {
 	return d.DialContext(ctx, "tcp", addr)
 }
 
-// members lists the nodes, as the one that was asked knows them. One without a vote knows none.
-func (m *meeting) members(ctx context.Context) (all []member, err error) {
-	ctx, cancel := context.WithTimeout(ctx, tryTime)
+// fetchMembers lists the nodes that the contact node knows. A node without a vote knows none.
+func (m *reachCheck) fetchMembers(ctx context.Context) (all []member, err error) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	conn, err := m.dialer.DialPurpose(ctx, m.through, mux.Join)
+	conn, err := m.dialer.DialPurpose(ctx, m.contactAddr, mux.Join)
 	if err != nil {
 		return nil, err
 	}
@@ -163,13 +165,13 @@ func (m *meeting) members(ctx context.Context) (all []member, err error) {
 	if text, err := mux.AskNodes(conn); err == nil && json.Unmarshal([]byte(text), &all) == nil {
 		return all, nil
 	}
-	return m.membersByAPI(ctx)
+	return m.fetchMembersByAPI(ctx)
 }
 
-// membersByAPI asks a node of release 042555e, whose API tells everybody.
-func (m *meeting) membersByAPI(ctx context.Context) (all []member, err error) {
+// fetchMembersByAPI is fetchMembers for a node of release 042555e, whose API answers anybody.
+func (m *reachCheck) fetchMembersByAPI(ctx context.Context) (all []member, err error) {
 	once := &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return m.dialer.DialPurpose(ctx, m.through, mux.HTTP)
+		return m.dialer.DialPurpose(ctx, m.contactAddr, mux.HTTP)
 	}}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/v1/nodes?stale=true", nil)
 	if err != nil {
@@ -187,16 +189,16 @@ func (m *meeting) membersByAPI(ctx context.Context) (all []member, err error) {
 	return all, err
 }
 
-// leader finds the leader as a node does: by a session. One that does not lead answers with the
-// leader's address. The leader refuses this session, since its node has another id than its
-// connection, and is then found in the list.
-func (m *meeting) leader(ctx context.Context, all []member) (member, error) {
-	conn, err := m.dialer.DialPurpose(ctx, m.through, mux.Session)
+// findLeader finds the leader as a node does, by opening a session. A follower answers with the leader's
+// address. The leader refuses this session, because the node id in it differs from the id of the
+// connection, and is then looked up in all.
+func (m *reachCheck) findLeader(ctx context.Context, all []member) (member, error) {
+	conn, err := m.dialer.DialPurpose(ctx, m.contactAddr, mux.Session)
 	if err != nil {
 		return member{}, err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(tryTime))
+	_ = conn.SetDeadline(time.Now().Add(attemptTimeout))
 	stream := link.NewStream(conn)
 	if err := stream.Write(link.Up{Hello: &link.Hello{}}); err != nil {
 		return member{}, err
@@ -212,45 +214,45 @@ func (m *meeting) leader(ctx context.Context, all []member) (member, error) {
 			found = n
 		}
 	}
-	found.Leader = !down.Redirect // it is the node that was asked
+	found.Leader = !down.Redirect // the contact node is the leader
 	return found, nil
 }
 
-// sameFamily refuses an IPv6 node in a cluster of IPv4 nodes, and the other way round.
-func (m *meeting) sameFamily(leader member, all []member) error {
-	ours := family(m.Address)
-	mixed := slices.ContainsFunc(all, func(n member) bool { return n.alive() && family(n.Address) == ours })
-	if theirs := family(leader.Address); ours != theirs && !mixed {
+// checkSameIPFamily refuses an IPv6 node in a cluster of IPv4 nodes, and the other way round.
+func (m *reachCheck) checkSameIPFamily(leader member, all []member) error {
+	ours := ipFamily(m.Address)
+	mixed := slices.ContainsFunc(all, func(n member) bool { return n.isAlive() && ipFamily(n.Address) == ours })
+	if theirs := ipFamily(leader.Address); ours != theirs && !mixed {
 		return fmt.Errorf("cannot join: %s has the %s address %s, and this node would have the %s address %s; all nodes of a cluster need the same kind: give --bind with an %s address of this machine",
-			leader.Name, theirs, host(leader.Address), ours, host(m.Address), theirs)
+			leader.Name, theirs, hostOf(leader.Address), ours, hostOf(m.Address), theirs)
 	}
 	return nil
 }
 
-func family(addr string) string {
-	if ip, err := netip.ParseAddr(host(addr)); err == nil && ip.Is6() && !ip.Is4In6() {
+func ipFamily(addr string) string {
+	if ip, err := netip.ParseAddr(hostOf(addr)); err == nil && ip.Is6() && !ip.Is4In6() {
 		return "IPv6"
 	}
 	return "IPv4"
 }
 
-func host(addr string) string {
+func hostOf(addr string) string {
 	host, _, _ := net.SplitHostPort(addr)
 	return host
 }
 
-// meet connects to the leader, and has it connect back.
-func (m *meeting) meet(ctx context.Context, leader member, all []member) error {
-	if err := m.sameFamily(leader, all); err != nil {
+// checkBothDirections connects to the leader, and asks it to connect back.
+func (m *reachCheck) checkBothDirections(ctx context.Context, leader member, all []member) error {
+	if err := m.checkSameIPFamily(leader, all); err != nil {
 		return err
 	}
 	own := m.dialer
-	own.Dial = m.dial
+	own.Dial = m.dialFromBindAddress
 	conn, err := own.DialPurpose(ctx, leader.Address, mux.Join)
 	if err != nil {
 		if other, any := m.dialer.DialPurpose(ctx, leader.Address, mux.Join); any == nil {
 			other.Close()
-			return fmt.Errorf("cannot join: from the address %s this machine does not reach %s at %s (%s); give another --bind", m.Bind, leader.Name, leader.Address, short(err))
+			return fmt.Errorf("cannot join: from the address %s this machine does not reach %s at %s (%s); give another --bind", m.Bind, leader.Name, leader.Address, shortReason(err))
 		}
 	} else {
 		defer conn.Close()
@@ -263,14 +265,14 @@ func (m *meeting) meet(ctx context.Context, leader member, all []member) error {
 	}
 	if err != nil {
 		better := "an address at which other machines reach it"
-		if leader.Leader && host(m.through) != host(leader.Address) {
-			better = host(m.through)
+		if leader.Leader && hostOf(m.contactAddr) != hostOf(leader.Address) {
+			better = hostOf(m.contactAddr)
 		}
 		return fmt.Errorf("cannot join through %s: %s tells other nodes to reach it at %s, and from here that fails (%s); start it with --advertise %s",
-			m.through, leader.Name, leader.Address, short(err), better)
+			m.contactAddr, leader.Name, leader.Address, shortReason(err), better)
 	}
 	back := m.Address
-	if !m.serves {
+	if !m.listening {
 		back = ""
 	}
 	profile, err := mux.AskDialBack(conn, back)
