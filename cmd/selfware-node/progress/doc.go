@@ -1,3 +1,4 @@
-// Package progress tells what a command waits for, once that takes more than a second: at a terminal in one line
-// that is written again and again and erased at the end, elsewhere in a plain line every few seconds.
+// Package progress shows what a command is waiting for, once the wait takes more than a second. At a
+// terminal it keeps rewriting one line, and erases it at the end. Elsewhere it prints a plain line every
+// few seconds.
 package progress

@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	plainStep = 5 * time.Second
-	// named is how many things Left names.
-	named = 3
+	plainLineInterval = 5 * time.Second
+	// maxNamed is how many items Left lists by name.
+	maxNamed = 3
 
-	erase = "\r\x1b[K"
-	// A line that wraps could not be erased.
+	eraseLine = "\r\x1b[K"
+	// Line wrapping is turned off while drawing, because a wrapped line could not be erased.
 	noWrap, wrap = "\x1b[?7l", "\x1b[?7h"
 )
 
@@ -29,40 +29,43 @@ type Display struct {
 	drawn bool
 }
 
-type key struct{}
+type displayKey struct{}
 
 // In returns a context whose waits are shown on d.
-func (d *Display) In(ctx context.Context) context.Context { return context.WithValue(ctx, key{}, d) }
+func (d *Display) In(ctx context.Context) context.Context {
+	return context.WithValue(ctx, displayKey{}, d)
+}
 
-// Beside returns a writer for other output, which may go to the same terminal.
+// Beside returns a writer for other output, which may go to the same terminal. The writer erases the
+// progress line before each write.
 func (d *Display) Beside(w io.Writer) io.Writer {
 	if !d.Terminal {
 		return w
 	}
-	return beside{d, w}
+	return erasingWriter{d, w}
 }
 
-type beside struct {
+type erasingWriter struct {
 	d *Display
 	w io.Writer
 }
 
 // Write implements io.Writer.
-func (b beside) Write(p []byte) (int, error) {
+func (b erasingWriter) Write(p []byte) (int, error) {
 	b.d.mu.Lock()
 	defer b.d.mu.Unlock()
-	b.d.clear()
+	b.d.eraseProgressLine()
 	return b.w.Write(p)
 }
 
-func (d *Display) clear() {
+func (d *Display) eraseProgressLine() {
 	if d.drawn {
 		d.drawn = false
-		fmt.Fprint(d.W, erase)
+		fmt.Fprint(d.W, eraseLine)
 	}
 }
 
-// Wait is a time in which a command waits.
+// Wait is one period during which a command waits.
 type Wait struct {
 	d               *Display
 	began, deadline time.Time
@@ -70,9 +73,10 @@ type Wait struct {
 	timer           *time.Timer // nil after End
 }
 
-// Begin begins a wait for something, which lasts until End. It tells of the deadline of ctx, if that has one.
+// Begin starts a wait for what, which lasts until End. If ctx has a deadline, the progress line shows
+// it.
 func Begin(ctx context.Context, what string) *Wait {
-	d, has := ctx.Value(key{}).(*Display)
+	d, has := ctx.Value(displayKey{}).(*Display)
 	if !has {
 		return &Wait{d: new(Display)}
 	}
@@ -80,11 +84,11 @@ func Begin(ctx context.Context, what string) *Wait {
 	w.deadline, _ = ctx.Deadline()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	w.timer = time.AfterFunc(time.Second, w.show)
+	w.timer = time.AfterFunc(time.Second, w.drawProgressLine)
 	return w
 }
 
-// For says what is waited for now.
+// For changes the description of what the command is waiting for.
 func (w *Wait) For(what string) {
 	w.d.mu.Lock()
 	defer w.d.mu.Unlock()
@@ -98,11 +102,11 @@ func (w *Wait) End() {
 	if w.timer != nil {
 		w.timer.Stop()
 		w.timer = nil
-		w.d.clear()
+		w.d.eraseProgressLine()
 	}
 }
 
-func (w *Wait) show() {
+func (w *Wait) drawProgressLine() {
 	w.d.mu.Lock()
 	defer w.d.mu.Unlock()
 	if w.timer == nil {
@@ -112,28 +116,29 @@ func (w *Wait) show() {
 	if !w.deadline.IsZero() {
 		line += " of " + w.deadline.Sub(w.began).Round(time.Second).String() + " at most"
 	}
-	line += ": waiting for " + strings.Map(printable, w.what)
-	if w.d.drawn = w.d.Terminal; w.d.drawn {
-		fmt.Fprint(w.d.W, erase+noWrap+line+wrap)
+	line += ": waiting for " + strings.Map(replaceUnprintable, w.what)
+	w.d.drawn = w.d.Terminal
+	if w.d.drawn {
+		fmt.Fprint(w.d.W, eraseLine+noWrap+line+wrap)
 		w.timer.Reset(time.Second)
 	} else {
 		fmt.Fprintln(w.d.W, line)
-		w.timer.Reset(plainStep)
+		w.timer.Reset(plainLineInterval)
 	}
 }
 
-func printable(r rune) rune {
+func replaceUnprintable(r rune) rune {
 	if !unicode.IsPrint(r) {
 		return '?'
 	}
 	return r
 }
 
-// Left says how many of all are left, and names the first: "2 of 5 children: a, b".
+// Left says how many of all things are left, and names the first few: "2 of 5 children: a, b".
 func Left(left []string, all int, things string) string {
-	text := fmt.Sprintf("%d of %d %s: %s", len(left), max(all, len(left)), things, strings.Join(left[:min(len(left), named)], ", "))
-	if len(left) > named {
-		text += fmt.Sprintf(" and %d more", len(left)-named)
+	text := fmt.Sprintf("%d of %d %s: %s", len(left), max(all, len(left)), things, strings.Join(left[:min(len(left), maxNamed)], ", "))
+	if len(left) > maxNamed {
+		text += fmt.Sprintf(" and %d more", len(left)-maxNamed)
 	}
 	return text
 }

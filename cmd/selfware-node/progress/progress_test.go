@@ -22,7 +22,7 @@ func shown(t *testing.T, terminal bool, long time.Duration) (text string) {
 		<-time.After(long / 2)
 		w.End()
 		<-time.After(time.Hour)
-		text = strings.NewReplacer(erase, "<", noWrap, "", wrap, "").Replace(out.String())
+		text = strings.NewReplacer(eraseLine, "<", noWrap, "", wrap, "").Replace(out.String())
 	})
 	return text
 }
