@@ -11,11 +11,11 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// askTime limits how long the other voters have to answer.
-const askTime = 2 * time.Second
+// voterTimeout limits how long the other voters have to answer.
+const voterTimeout = 2 * time.Second
 
-// CheckLost returns an error if the voters whose dirs are missing are not lost: with a majority of
-// them running, a recovery would take the cluster away from them.
+// CheckLost returns an error if the voters whose data dirs are missing are still running and form a
+// majority. A recovery would take the cluster away from them.
 func (r Report) CheckLost(ctx context.Context) error {
 	first := r.Dirs[0]
 	text, err := node.Token(first.Path)
@@ -31,7 +31,7 @@ func (r Report) CheckLost(ctx context.Context) error {
 		return err
 	}
 	d := mux.Dialer{Self: mux.Identity{ClusterID: t.ClusterID, NodeID: first.ID, Key: t.Key}, TLS: port}
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, voterTimeout)
 	defer cancel()
 	var wg sync.WaitGroup
 	answers := make([]bool, len(r.Missing))
@@ -41,7 +41,7 @@ func (r Report) CheckLost(ctx context.Context) error {
 			if err == nil {
 				conn.Close()
 			}
-			answers[i] = err == nil || errors.Is(err, mux.ErrRefused) // this node has left, and they run
+			answers[i] = err == nil || errors.Is(err, mux.ErrRefused) // a refusal means that this node has left, and the voter is running
 		})
 	}
 	wg.Wait()
@@ -54,5 +54,5 @@ func (r Report) CheckLost(ctx context.Context) error {
 	if len(alive) <= len(first.Voters)/2 {
 		return nil
 	}
-	return fmt.Errorf("the majority is not lost: %s run and answer; start this node instead, and it is back in its cluster: selfware-node run --data %s", names(alive), first.Path)
+	return fmt.Errorf("the majority is not lost: %s run and answer; start this node instead, and it is back in its cluster: selfware-node run --data %s", formatVoterIDs(alive), first.Path)
 }

@@ -3,8 +3,8 @@
 // recent log and what would be lost, and, on request, makes one node the only voter, which
 // continues with what it has on disk.
 //
-// The second of two nodes has no vote, but keeps a copy of the log. It can be recovered, too; then
-// the report says of when its last entry is.
+// The second of two nodes has no vote, but keeps a copy of the log. It can be recovered too, and the
+// report then gives the time of its last entry.
 //
 // Reading changes nothing. The data dir of a running node is refused, since its store is
 // locked. Without --force, two cases are refused: when another of the given dirs has a more

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// dateTime is a time for people, with its date and zone.
-const dateTime = "2006-01-02 15:04:05 -07:00"
+// dateTimeLayout formats a time for people, with its date and zone.
+const dateTimeLayout = "2006-01-02 15:04:05 -07:00"
 
 // Voter is a server of raft's configuration that votes.
 type Voter struct {
@@ -28,15 +28,15 @@ type Voter struct {
 // Dir describes one data dir.
 type Dir struct {
 	Path    string  `json:"path"`
-	Node    string  `json:"node,omitempty"` // its name
+	Node    string  `json:"node,omitempty"` // the node's name
 	ID      string  `json:"id,omitempty"`
 	Cluster string  `json:"cluster,omitempty"`
 	Index   uint64  `json:"index"` // last index in log and snapshot
-	Term    uint64  `json:"term"`  // of the last entry
+	Term    uint64  `json:"term"`  // term of the last entry
 	Voters  []Voter `json:"voters,omitempty"`
 	Copy    bool    `json:"copy,omitempty"` // the node has no vote, but copied the log
 
-	address string // the node's own, in this configuration
+	address string // the node's own address in this configuration
 	Error   string `json:"error,omitempty"`
 }
 
@@ -57,7 +57,7 @@ type TreeSize struct {
 
 // Report is the result of reading the given dirs.
 type Report struct {
-	// Dirs as given; the first is the one to recover.
+	// Dirs are in the given order. The first is the one to recover.
 	Dirs []Dir `json:"dirs"`
 	// Furthest is the path of the dir with the most recent log.
 	Furthest string `json:"furthest"`
@@ -72,7 +72,7 @@ type Report struct {
 func Read(dirs []string) (Report, error) {
 	var r Report
 	for _, path := range dirs {
-		r.Dirs = append(r.Dirs, readDir(path))
+		r.Dirs = append(r.Dirs, inspectDataDir(path))
 	}
 	first := r.Dirs[0]
 	if first.Error != "" {
@@ -80,14 +80,14 @@ func Read(dirs []string) (Report, error) {
 	}
 	if first.address == "" {
 		return r, fmt.Errorf("cannot recover %s: node %s is not a voter and keeps no copy, so it does not have the whole state; give the data dir of one of %s",
-			first.Path, first.Node, names(first.Voters))
+			first.Path, first.Node, formatVoterIDs(first.Voters))
 	}
 	best := first
 	for _, d := range r.Dirs[1:] {
 		if d.Error == "" && d.Cluster != first.Cluster {
 			return r, fmt.Errorf("cannot recover %s of cluster %s: %s is of cluster %s", first.Path, first.Cluster, d.Path, d.Cluster)
 		}
-		if d.Error == "" && further(d, best) {
+		if d.Error == "" && hasNewerLog(d, best) {
 			best = d
 		}
 	}
@@ -102,12 +102,13 @@ func Read(dirs []string) (Report, error) {
 	return r, err
 }
 
-// further compares logs as raft does: first the term, then the length.
-func further(a, b Dir) bool {
+// hasNewerLog reports whether a's log is more recent than b's. Like raft, it compares first the term and
+// then the length.
+func hasNewerLog(a, b Dir) bool {
 	return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.Index, b.Index)) > 0
 }
 
-func readDir(path string) Dir {
+func inspectDataDir(path string) Dir {
 	d := Dir{Path: path}
 	s, err := node.Load(path)
 	if err != nil {
@@ -133,8 +134,7 @@ func readDir(path string) Dir {
 	return d
 }
 
-// others are the ids of the other voters.
-func (d Dir) others() (ids []string) {
+func (d Dir) otherVoterIDs() (ids []string) {
 	for _, v := range d.Voters {
 		if v.ID != d.ID {
 			ids = append(ids, v.ID)
@@ -143,7 +143,7 @@ func (d Dir) others() (ids []string) {
 	return ids
 }
 
-func names(voters []Voter) string {
+func formatVoterIDs(voters []Voter) string {
 	if len(voters) == 0 {
 		return "the voters"
 	}
@@ -214,7 +214,7 @@ func (r Report) Print(w io.Writer) {
 		}
 		fmt.Fprintf(w, "%s: node %s, last index %d of term %d%s\n", d.Path, d.ID, d.Index, d.Term, mark)
 	}
-	fmt.Fprintf(w, "voters of cluster %s: %s\n", first.Cluster, names(first.Voters))
+	fmt.Fprintf(w, "voters of cluster %s: %s\n", first.Cluster, formatVoterIDs(first.Voters))
 	for _, v := range r.Missing {
 		fmt.Fprintf(w, "  not here: %s at %s\n", v.ID, v.Address)
 	}
@@ -228,10 +228,10 @@ func (r Report) Print(w io.Writer) {
 	fmt.Fprintf(w, "\nIf node %s is made the only voter:\n", first.Node)
 	fmt.Fprintf(w, "  - what the others acknowledged after index %d is lost; what is in this log becomes final, acknowledged or not\n", first.Index)
 	if first.Copy {
-		fmt.Fprintf(w, "  - %s had no vote and kept a copy, which may lack the last changes: its last entry is of %s\n", first.Node, r.State.Wall.Format(dateTime))
+		fmt.Fprintf(w, "  - %s had no vote and kept a copy, which may lack the last changes: its last entry is of %s\n", first.Node, r.State.Wall.Format(dateTimeLayout))
 	}
 	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs\n")
-	if others := first.others(); len(others) > 0 {
+	if others := first.otherVoterIDs(); len(others) > 0 {
 		risk := "two of them must not start again together"
 		if first.Copy && len(others) == 1 {
 			risk = "it must not start again"
@@ -249,7 +249,8 @@ func (r Report) Write() error {
 	if err != nil {
 		return err
 	}
-	// The new id comes first: a node with the old one could be overwritten by those it left behind.
+	// Write the new cluster id first. With the old id, the voters that were left behind could overwrite
+	// this node.
 	err = node.Recovered(d.Path)
 	if err == nil {
 		err = cluster.Recover(store, d.ID, d.address)
