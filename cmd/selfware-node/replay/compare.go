@@ -9,12 +9,12 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// compare compares the decisions in one entry with those that the other policies would have led
-// to.
-func (p *player) compare(index uint64, was, would []fsm.Record) {
-	before, after := byPath(was), byPath(would)
+// compareDecisions compares the decisions in one entry (was) with the decisions that the other policies
+// would have led to (would).
+func (p *player) compareDecisions(index uint64, was, would []fsm.Record) {
+	before, after := decisionsByPath(was), decisionsByPath(would)
 	var departs []string
-	for _, path := range paths(was, would) {
+	for _, path := range pathsWithDecisions(was, would) {
 		if tree.TreeName(path) == p.Tree && !p.hasDiverged(path) && !slices.Equal(before[path], after[path]) {
 			departs = append(departs, path)
 		}
@@ -23,16 +23,16 @@ func (p *player) compare(index uint64, was, would []fsm.Record) {
 	for _, r := range was {
 		switch {
 		case differs(r):
-			p.Lines = append(p.Lines, lineOf(r, Was))
+			p.Lines = append(p.Lines, recordToLine(r, Was))
 		case r.Decision != nil && p.hasDiverged(r.Decision.Path):
-			p.Lines = append(p.Lines, lineOf(r, Beyond))
+			p.Lines = append(p.Lines, recordToLine(r, Beyond))
 		default:
-			p.Lines = append(p.Lines, lineOf(r, Same))
+			p.Lines = append(p.Lines, recordToLine(r, Same))
 		}
 	}
 	for _, r := range would {
 		if differs(r) {
-			p.Lines = append(p.Lines, lineOf(r, Would))
+			p.Lines = append(p.Lines, recordToLine(r, Would))
 		}
 	}
 	for _, path := range departs {
@@ -41,14 +41,14 @@ func (p *player) compare(index uint64, was, would []fsm.Record) {
 	}
 	for _, r := range slices.Concat(was, would) {
 		if differs(r) && r.Decision.Verdict == tree.VerdictEscalate {
-			p.diverged[above(r.Decision.Path)] = true // its supervisor gives up and stops all its children
+			p.diverged[parentPath(r.Decision.Path)] = true // its supervisor gives up and stops all its children
 		}
 	}
 }
 
-// hasDiverged: the child, or a supervisor above it, is no longer compared.
+// hasDiverged reports whether the child, or a supervisor above it, is no longer compared.
 func (p *player) hasDiverged(path string) bool {
-	for at := path; at != ""; at = above(at) {
+	for at := path; at != ""; at = parentPath(at) {
 		if p.diverged[at] {
 			return true
 		}
@@ -56,12 +56,12 @@ func (p *player) hasDiverged(path string) bool {
 	return false
 }
 
-func above(path string) string {
+func parentPath(path string) string {
 	return path[:max(0, strings.LastIndexByte(path, '/'))]
 }
 
-// byPath returns the decisions about each child, reduced to what has an effect.
-func byPath(records []fsm.Record) map[string][]string {
+// decisionsByPath returns the decisions about each child, reduced to the fields that have an effect.
+func decisionsByPath(records []fsm.Record) map[string][]string {
 	all := make(map[string][]string)
 	for _, r := range records {
 		if d := r.Decision; d != nil {
@@ -71,8 +71,8 @@ func byPath(records []fsm.Record) map[string][]string {
 	return all
 }
 
-// paths returns the children with decisions, in the order of the decisions.
-func paths(all ...[]fsm.Record) (list []string) {
+// pathsWithDecisions returns the children that have decisions, in the order of the decisions.
+func pathsWithDecisions(all ...[]fsm.Record) (list []string) {
 	for _, r := range slices.Concat(all...) {
 		if r.Decision != nil && !slices.Contains(list, r.Decision.Path) {
 			list = append(list, r.Decision.Path)

@@ -9,33 +9,33 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// Point is a place in a log: an index or a time. The zero value is its end.
+// Point is a position in a log, given as an index or a time. The zero value is the end of the log.
 type Point struct {
-	index uint64
-	time  time.Time
-	daily bool // the time has no date
+	index         uint64
+	time          time.Time
+	timeOfDayOnly bool // the time has no date
 }
 
-// ParsePoint reads a log index, a time of day, or a date and a time. They are in zone, unless they name one.
+// ParsePoint parses a log index, a time of day, or a date with a time. A time without a zone is in zone.
 func ParsePoint(text string, zone *time.Location) (Point, error) {
 	if index, err := strconv.ParseUint(text, 10, 64); text == "" || err == nil && index > 0 {
 		return Point{index: index}, nil
 	}
 	for _, layout := range []string{"15:04", time.TimeOnly, "2006-01-02 15:04", time.DateTime, time.RFC3339} {
 		if t, err := time.ParseInLocation(layout, text, zone); err == nil {
-			return Point{time: t, daily: t.Year() == 0}, nil
+			return Point{time: t, timeOfDayOnly: t.Year() == 0}, nil
 		}
 	}
 	return Point{}, errors.New(`write a time such as 03:12 or "2029-03-25 03:12:40", or a log index`)
 }
 
-// quietEnd is how long after the last entry a time of day still means that day: a log has no entries
-// while nothing happens.
-const quietEnd = time.Hour
+// idleAfterLastEntry is how far past the last entry a time of day may lie and still mean the same day. A
+// log gets no entries while nothing happens.
+const idleAfterLastEntry = time.Hour
 
-// dated returns the last moment with the point's time of day in a log that ends at end.
-func (p Point) dated(end time.Time) time.Time {
-	end = end.Add(quietEnd).In(p.time.Location())
+// lastOccurrence returns the last moment that has the point's time of day, in a log that ends at end.
+func (p Point) lastOccurrence(end time.Time) time.Time {
+	end = end.Add(idleAfterLastEntry).In(p.time.Location())
 	t := time.Date(end.Year(), end.Month(), end.Day(), p.time.Hour(), p.time.Minute(), p.time.Second(), 0, end.Location())
 	if t.After(end) {
 		return t.AddDate(0, 0, -1)
@@ -43,15 +43,15 @@ func (p Point) dated(end time.Time) time.Time {
 	return t
 }
 
-var errReached = errors.New("the point is reached")
+var errPointReached = errors.New("the point is reached")
 
 // StateAt returns the state at a point of a log, and the cluster time of that point.
 func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error) {
-	if at.daily {
+	if at.timeOfDayOnly {
 		if m, _, err = StateAt(cfg, Point{}); err != nil {
 			return nil, 0, err
 		}
-		m.View(func(v fsm.View) { at.time = at.dated(time.UnixMilli(v.Wall())) })
+		m.View(func(v fsm.View) { at.time = at.lastOccurrence(time.UnixMilli(v.Wall())) })
 	}
 	beyond := func(index uint64, wall int64) bool {
 		return at.index > 0 && index > at.index || !at.time.IsZero() && wall > at.time.UnixMilli()
@@ -61,12 +61,12 @@ func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error
 	err = readLog(cfg, m, func(index uint64, data []byte) error {
 		if e, err := fsm.DecodeEntry(data); err == nil && beyond(index, e.Wall) {
 			next = Line{Index: index, Wall: e.Wall}
-			return errReached
+			return errPointReached
 		}
 		_, err := m.Apply(index, data)
 		return err
 	})
-	if err != nil && !errors.Is(err, errReached) {
+	if err != nil && !errors.Is(err, errPointReached) {
 		return nil, 0, err
 	}
 	var last Line
@@ -75,17 +75,17 @@ func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error
 	case last.Index == 0 && next.Index == 0:
 		return nil, 0, errors.New("cannot replay: the log is empty; only a node that votes has one")
 	case last.Index == 0:
-		return nil, 0, outside("begins", next)
+		return nil, 0, outOfRangeError("begins", next)
 	case beyond(last.Index, last.Wall):
-		return nil, 0, outside("begins, after its last snapshot,", last)
+		return nil, 0, outOfRangeError("begins, after its last snapshot,", last)
 	case next.Index == 0 && at.index > last.Index:
-		return nil, 0, outside("ends", last)
+		return nil, 0, outOfRangeError("ends", last)
 	case !at.time.IsZero():
 		last.Time += at.time.Sub(time.UnixMilli(last.Wall))
 	}
 	return m, last.Time, nil
 }
 
-func outside(does string, at Line) error {
-	return fmt.Errorf("cannot go there: the log %s with index %d, at %s", does, at.Index, time.UnixMilli(at.Wall).Format("2006-01-02 15:04:05.000 MST"))
+func outOfRangeError(beginsOrEnds string, at Line) error {
+	return fmt.Errorf("cannot go there: the log %s with index %d, at %s", beginsOrEnds, at.Index, time.UnixMilli(at.Wall).Format("2006-01-02 15:04:05.000 MST"))
 }

@@ -12,21 +12,22 @@ import (
 // Kept is a child, or the tree, with the settings that were not taken from the other file.
 type Kept struct {
 	Path string `json:"path"`
-	// What are the fields of its specification; none if only one of the trees has the child.
+	// What lists the fields of the specification that differ. It is empty if only one of the trees has
+	// the child.
 	What []string `json:"what,omitempty"`
 }
 
-// withPolicies copies from another version of a tree everything about exits and failures, child
-// by child. It returns the other differences: what runs, where, how many instances, and how it
-// is updated. The events in the log only fit the old values of these.
+// withPolicies copies all settings about exits and failures from another version of a tree, child by
+// child. It returns the remaining differences: what runs, where, in how many instances, and how it is
+// updated. Those settings are not copied, because the events in the log fit only their old values.
 func withPolicies(tree, other tree.Spec) (tree.Spec, []Kept) {
 	tree.Strategy, tree.RestartPolicy, tree.RetryAfter, tree.AutoShutdown = other.Strategy, other.RestartPolicy, other.RetryAfter, other.AutoShutdown
-	kept := differ(nil, tree.Name, tree, other)
-	tree.Children, kept = childrenWith(kept, tree.Name, tree.Children, other.Children)
+	kept := appendDifferences(nil, tree.Name, tree, other)
+	tree.Children, kept = childrenWithPolicies(kept, tree.Name, tree.Children, other.Children)
 	return tree, kept
 }
 
-func childrenWith(kept []Kept, parent string, children, others []tree.ChildSpec) ([]tree.ChildSpec, []Kept) {
+func childrenWithPolicies(kept []Kept, parent string, children, others []tree.ChildSpec) ([]tree.ChildSpec, []Kept) {
 	byID := make(map[string]tree.ChildSpec, len(others))
 	for _, o := range others {
 		byID[o.ID] = o
@@ -40,11 +41,11 @@ func childrenWith(kept []Kept, parent string, children, others []tree.ChildSpec)
 		case !ok:
 			kept = append(kept, Kept{Path: path})
 		case (c.Supervisor == nil) != (o.Supervisor == nil):
-			kept = differ(kept, path, c, o)
+			kept = appendDifferences(kept, path, c, o)
 		default:
-			c = childWith(c, o)
-			kept = differ(kept, path, c, o)
-			c.Children, kept = childrenWith(kept, path, c.Children, o.Children)
+			c = childWithPolicies(c, o)
+			kept = appendDifferences(kept, path, c, o)
+			c.Children, kept = childrenWithPolicies(kept, path, c.Children, o.Children)
 		}
 		out[i] = c
 	}
@@ -54,24 +55,25 @@ func childrenWith(kept []Kept, parent string, children, others []tree.ChildSpec)
 	return out, kept
 }
 
-func childWith(c, o tree.ChildSpec) tree.ChildSpec {
-	c.RestartType, c.MaxRestarts, c.MoveAfter, c.Exits, c.Significant = o.RestartType, o.MaxRestarts, o.MoveAfter, o.Exits, o.Significant
+func childWithPolicies(c, other tree.ChildSpec) tree.ChildSpec {
+	c.RestartType, c.MaxRestarts, c.MoveAfter, c.Exits, c.Significant = other.RestartType, other.MaxRestarts, other.MoveAfter, other.Exits, other.Significant
 	if c.Supervisor != nil {
-		sup := *o.Supervisor
+		sup := *other.Supervisor
 		sup.Update = c.Supervisor.Update
 		c.Supervisor = &sup
 	}
-	if c.Pool != nil && o.Pool != nil {
+	if c.Pool != nil && other.Pool != nil {
 		pool := *c.Pool
-		pool.RestartPolicy = o.Pool.RestartPolicy
+		pool.RestartPolicy = other.Pool.RestartPolicy
 		c.Pool = &pool
 	}
 	return c
 }
 
-// differ adds the fields in which two specifications differ, without their children.
-func differ(kept []Kept, path string, a, b any) []Kept {
-	x, y := fields(a), fields(b)
+// appendDifferences appends to kept the fields in which two specifications differ, apart from their
+// children.
+func appendDifferences(kept []Kept, path string, a, b any) []Kept {
+	x, y := flatJSONFields(a), flatJSONFields(b)
 	var what []string
 	for _, name := range slices.Sorted(maps.Keys(x)) {
 		if name != "children" && !bytes.Equal(x[name], y[name]) {
@@ -89,9 +91,9 @@ func differ(kept []Kept, path string, a, b any) []Kept {
 	return kept
 }
 
-// fields returns the fields of a specification that are set, in canonical form. The fields of a
-// supervisor are on the same level.
-func fields(spec any) map[string]json.RawMessage {
+// flatJSONFields returns the fields of a specification that are set, as canonical JSON. The fields of a
+// supervisor are merged into the top level.
+func flatJSONFields(spec any) map[string]json.RawMessage {
 	data, err := json.Marshal(spec)
 	all := make(map[string]json.RawMessage)
 	if err == nil {
@@ -102,7 +104,7 @@ func fields(spec any) map[string]json.RawMessage {
 	}
 	if sup, ok := all["supervisor"]; ok {
 		delete(all, "supervisor")
-		maps.Copy(all, fields(sup))
+		maps.Copy(all, flatJSONFields(sup))
 	}
 	return all
 }

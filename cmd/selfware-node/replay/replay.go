@@ -73,16 +73,16 @@ type Departure struct {
 // Read replays a log. It writes nothing except a temporary copy.
 func Read(cfg Config) (Report, error) {
 	p := &player{m: fsm.New(), policy: cfg.Policy, diverged: make(map[string]bool)}
-	if err := readLog(cfg, p.m, p.entry); err != nil {
+	if err := readLog(cfg, p.m, p.replayEntry); err != nil {
 		return p.Report, err
 	}
-	p.name()
-	return p.Report, p.check()
+	p.replaceNodeIDsWithNames()
+	return p.Report, p.checkNotEmpty()
 }
 
-// readLog loads the last snapshot of a copy of the log into m, and calls each for the entries behind it.
+// readLog copies the log, loads its last snapshot into m, and calls each for every later entry.
 func readLog(cfg Config, m *fsm.Machine, each func(index uint64, data []byte) error) error {
-	dir, err := folder(cfg)
+	dir, err := raftStoreDir(cfg)
 	if err != nil {
 		return err
 	}
@@ -108,8 +108,9 @@ func readLog(cfg Config, m *fsm.Machine, each func(index uint64, data []byte) er
 	return nil
 }
 
-// name replaces node ids by names, as far as they are known at the end.
-func (p *player) name() {
+// replaceNodeIDsWithNames replaces node ids in the report with the names that are known at the end of
+// the log.
+func (p *player) replaceNodeIDsWithNames() {
 	var pairs []string
 	p.m.View(func(v fsm.View) {
 		for _, n := range v.Nodes() {
@@ -125,8 +126,8 @@ func (p *player) name() {
 	}
 }
 
-// folder returns where the store is.
-func folder(cfg Config) (string, error) {
+// raftStoreDir returns the directory of the store to replay.
+func raftStoreDir(cfg Config) (string, error) {
 	if cfg.Log == "" {
 		_, err := node.Load(cfg.Dir)
 		return filepath.Join(cfg.Dir, "raft"), err
@@ -142,26 +143,26 @@ func folder(cfg Config) (string, error) {
 type player struct {
 	Report
 	m      *fsm.Machine
-	seen   place
+	seen   recordPosition
 	begun  bool
 	policy *tree.Spec
 	// other is the state machine with the other policies. diverged are the children that are no
 	// longer compared.
 	other     *fsm.Machine
-	otherSeen place
+	otherSeen recordPosition
 	diverged  map[string]bool
-	tried     bool // the log has the tree
+	tried     bool // the tree appears in the log
 }
 
-// place is a position in the stream of records.
-type place struct {
+// recordPosition is a position in the stream of records.
+type recordPosition struct {
 	index uint64
 	n     int
 }
 
-func (p *player) entry(index uint64, data []byte) error {
+func (p *player) replayEntry(index uint64, data []byte) error {
 	if !p.begun {
-		if err := p.begin(); err != nil {
+		if err := p.startFromSnapshot(); err != nil {
 			return err
 		}
 	}
@@ -169,25 +170,25 @@ func (p *player) entry(index uint64, data []byte) error {
 		return err
 	}
 	p.Last, p.Entries = index, p.Entries+1
-	was := since(p.m, &p.seen)
+	was := readNewRecords(p.m, &p.seen)
 	if p.other == nil {
 		for _, r := range was {
-			p.Lines = append(p.Lines, lineOf(r, Same))
+			p.Lines = append(p.Lines, recordToLine(r, Same))
 		}
 		return nil
 	}
 	if err := p.applyWithPolicy(index, data); err != nil {
 		return err
 	}
-	p.compare(index, was, since(p.other, &p.otherSeen))
+	p.compareDecisions(index, was, readNewRecords(p.other, &p.otherSeen))
 	return nil
 }
 
-// begin starts with the snapshot, if there is one.
-func (p *player) begin() error {
+// startFromSnapshot prepares the replay, beginning at the snapshot if there is one.
+func (p *player) startFromSnapshot() error {
 	p.begun = true
 	p.m.View(func(v fsm.View) { p.Snapshot = v.Index() })
-	since(p.m, &p.seen) // skip what was decided before the snapshot
+	readNewRecords(p.m, &p.seen) // skip what was decided before the snapshot
 	if p.policy == nil {
 		return nil
 	}
@@ -197,14 +198,14 @@ func (p *player) begin() error {
 		err = p.other.Restore(state)
 	}
 	if err == nil {
-		err = p.applyPolicy()
+		err = p.applyPolicyToSnapshot()
 	}
-	since(p.other, &p.otherSeen)
+	readNewRecords(p.other, &p.otherSeen)
 	return err
 }
 
-// applyPolicy applies the other policies to the tree in the snapshot.
-func (p *player) applyPolicy() error {
+// applyPolicyToSnapshot applies the other policies to the tree in the snapshot.
+func (p *player) applyPolicyToSnapshot() error {
 	var now *tree.Spec
 	p.m.View(func(v fsm.View) {
 		if t := v.Tree(p.Tree); t != nil {
@@ -217,7 +218,7 @@ func (p *player) applyPolicy() error {
 	}
 	var e fsm.Entry
 	e.Commands = []fsm.Command{{Type: fsm.TypeApplyTree, Tree: now}}
-	return p.applyOther(p.Snapshot, e)
+	return p.applyToOtherMachine(p.Snapshot, e)
 }
 
 // applyWithPolicy applies an entry with the other policies.
@@ -226,10 +227,10 @@ func (p *player) applyWithPolicy(index uint64, data []byte) error {
 	if err != nil {
 		return err
 	}
-	return p.applyOther(index, e)
+	return p.applyToOtherMachine(index, e)
 }
 
-func (p *player) applyOther(index uint64, e fsm.Entry) error {
+func (p *player) applyToOtherMachine(index uint64, e fsm.Entry) error {
 	var cmds []fsm.Command
 	for _, c := range e.Commands {
 		switch {
@@ -253,8 +254,8 @@ func (p *player) applyOther(index uint64, e fsm.Entry) error {
 	return err
 }
 
-// check returns an error if nothing was replayed or compared.
-func (p *player) check() error {
+// checkNotEmpty returns an error if nothing was replayed or compared.
+func (p *player) checkNotEmpty() error {
 	if p.Entries == 0 {
 		return fmt.Errorf("cannot replay: the log holds no command after its snapshot")
 	}
@@ -266,17 +267,17 @@ func (p *player) check() error {
 	return nil
 }
 
-// since returns the records after a position, and advances the position.
-func since(m *fsm.Machine, seen *place) (records []fsm.Record) {
+// readNewRecords returns the records after the position seen, and advances that position.
+func readNewRecords(m *fsm.Machine, seen *recordPosition) (records []fsm.Record) {
 	m.View(func(v fsm.View) { records, _ = v.Records(seen.index, seen.n, math.MaxInt32) })
 	if len(records) > 0 {
 		last := records[len(records)-1]
-		*seen = place{last.Index, last.N}
+		*seen = recordPosition{last.Index, last.N}
 	}
 	return records
 }
 
-func lineOf(r fsm.Record, mark Mark) Line {
+func recordToLine(r fsm.Record, mark Mark) Line {
 	l := Line{Mark: mark, Index: r.Index, Time: r.Time, Wall: r.Wall, Node: r.Node, Sentence: r.Sentence}
 	if d := r.Decision; d != nil {
 		l.Verdict, l.Path, l.Node = d.Verdict, d.Path, d.Node
