@@ -19,14 +19,14 @@ func Access(w io.Writer, all api.Grants, s Style) {
 		case g.Local:
 			with = "account on the nodes"
 		}
-		used, ends := s.age(g.Used), "-"
+		used, ends := s.formatAge(g.Used), "-"
 		if used != "-" {
 			used += " ago"
 		}
 		if !g.Until.IsZero() {
-			ends = "in " + short(max(0, g.Until.Sub(s.Now)))
+			ends = "in " + formatShortDuration(max(0, g.Until.Sub(s.Now)))
 		}
-		t.add(c(g.Name), c(g.Role), orDash(g.Tree), orDash(g.As), c(with), c(used), c(ends), c(g.By))
+		t.addRow(textCell(g.Name), textCell(g.Role), cellOrDash(g.Tree), cellOrDash(g.As), textCell(with), textCell(used), textCell(ends), textCell(g.By))
 	}
 	if len(t.rows) > 0 {
 		t.print(w, "")

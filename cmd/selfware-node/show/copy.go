@@ -4,11 +4,12 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
-// onlyVoter names the node without which nothing can be decided, and says how far the copies of the
-// others are behind; empty if several nodes vote, or if there is no other node.
-func onlyVoter(nodes []api.NodeStatus) string {
+// describeOnlyVoter names the only voter, without which nothing can be decided, and says how far behind
+// the other nodes' copies are. It returns "" if several nodes vote, or if there is no other node.
+func describeOnlyVoter(nodes []api.NodeStatus) string {
 	voter, voters, others, copies := "", 0, 0, ""
 	for _, n := range nodes {
 		switch {
@@ -19,7 +20,7 @@ func onlyVoter(nodes []api.NodeStatus) string {
 			others++
 		}
 		if n.Copy != nil {
-			copies += fmt.Sprintf("; %s keeps a copy%s", n.Name, behind(*n.Copy))
+			copies += fmt.Sprintf("; %s keeps a copy%s", n.Name, describeCopyLag(*n.Copy))
 		}
 	}
 	if voters != 1 || others == 0 {
@@ -31,16 +32,16 @@ func onlyVoter(nodes []api.NodeStatus) string {
 	return voter + " must not be lost: only it votes" + copies
 }
 
-func behind(c api.Copy) string {
+func describeCopyLag(c api.Copy) string {
 	text := ", up to date"
 	switch {
 	case c.Lacks == nil:
 		text = ", nobody knows how old"
 	case *c.Lacks > 0:
-		text = ", " + plural(int(*c.Lacks), "log entry", "log entries") + " behind"
+		text = ", " + textutil.Count(int(*c.Lacks), "log entry", "log entries") + " behind"
 	}
 	if c.Silent > 0 {
-		text += ", but has not answered for " + short(c.Silent)
+		text += ", but has not answered for " + formatShortDuration(c.Silent)
 	}
 	return text
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-// Explanation prints how long each fault can keep each child from running, followed by the
-// calculation, once for exclusive children and once for the others.
+// Explanation prints how long each fault can keep each child from running. The calculation follows, once
+// for exclusive children and once for the others.
 func Explanation(w io.Writer, e api.Explanation, s Style) {
 	if len(e.Children) == 0 {
 		fmt.Fprintln(w, "there are no children to explain")
@@ -23,22 +23,22 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 	}
 	t.head = append(t.head, "NOTE")
 	for _, ch := range e.Children {
-		row := []cell{c(ch.Path), c(exclusive(ch))}
+		row := []cell{textCell(ch.Path), textCell(formatExclusive(ch))}
 		for _, g := range ch.Gaps {
-			row = append(row, c(rounded(g.Longest)))
+			row = append(row, textCell(formatRoundedUp(g.Longest)))
 		}
-		t.add(append(row, c(ch.Note))...)
+		t.addRow(append(row, textCell(ch.Note))...)
 	}
 	t.print(w, "")
-	clientWaits(w, e, s)
+	printClientWaits(w, e, s)
 	for _, kind := range []struct {
 		exclusive bool
 		head      string
 	}{{true, "an exclusive child: at most one process in the whole cluster"}, {false, "another child: it may run twice for a while"}} {
 		for _, ch := range e.Children {
 			if ch.Exclusive == kind.exclusive {
-				fmt.Fprintf(w, "\n%s\n", s.paint(bold, kind.head))
-				arithmetic(w, ch.Gaps, s)
+				fmt.Fprintf(w, "\n%s\n", s.colorize(bold, kind.head))
+				printDowntimeTerms(w, ch.Gaps, s)
 				break
 			}
 		}
@@ -46,7 +46,7 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 	fmt.Fprintln(w, "\nThe time that the program itself takes to start comes on top.")
 }
 
-func exclusive(ch api.Explained) string {
+func formatExclusive(ch api.Explained) string {
 	switch {
 	case !ch.Exclusive:
 		return "no"
@@ -56,10 +56,10 @@ func exclusive(ch api.Explained) string {
 	return "yes"
 }
 
-// arithmetic prints the sums.
-func arithmetic(w io.Writer, gaps []api.Gap, s Style) {
+// printDowntimeTerms prints each downtime with the terms that add up to it.
+func printDowntimeTerms(w io.Writer, gaps []api.Gap, s Style) {
 	for _, g := range gaps {
-		fmt.Fprintf(w, "  %s: %s", Clean(g.Fault), s.paint(bold, g.Longest.String()))
+		fmt.Fprintf(w, "  %s: %s", Clean(g.Fault), s.colorize(bold, g.Longest.String()))
 		if g.Note != "" {
 			fmt.Fprintf(w, " (%s)", Clean(g.Note))
 		}
@@ -77,8 +77,8 @@ func arithmetic(w io.Writer, gaps []api.Gap, s Style) {
 	}
 }
 
-// rounded rounds a duration up to a tenth of a second, since it is an upper limit.
-func rounded(d time.Duration) string {
+// formatRoundedUp rounds a duration up to a tenth of a second, since it is an upper limit.
+func formatRoundedUp(d time.Duration) string {
 	const tenth = 100 * time.Millisecond
 	return ((d + tenth - 1) / tenth * tenth).String()
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/selfware/selfware/doctor"
 )
 
-// wellNodes is how many nodes a line without a complaint names.
-const wellNodes = 5
+// maxHealthyNodesNamed is how many nodes are named in the line of a check that passed.
+const maxHealthyNodesNamed = 5
 
-// Findings prints what doctor has found: a line for each check that went well, then the complaints, the worst
-// last, where the eye is. Nodes with the same finding share a line.
+// Findings prints what doctor has found: a line for each check that passed, and then the problems. The
+// worst come last, where the reader looks first. Nodes with the same finding share a line.
 func Findings(w io.Writer, all []doctor.Finding) {
 	marks := map[doctor.Level]string{doctor.OK: "✔", doctor.Note: "·", doctor.Watch: "▲", doctor.Act: "✖"}
 	for _, level := range []doctor.Level{doctor.OK, doctor.Note, doctor.Watch, doctor.Act} {
@@ -27,12 +27,13 @@ func Findings(w io.Writer, all []doctor.Finding) {
 				if f.Check != first.Check || level != doctor.OK && f.On(first.Node) != first {
 					return false
 				}
-				if nodes = append(nodes, f.Node); f.Text != first.Text {
+				nodes = append(nodes, f.Node)
+				if f.Text != first.Text {
 					text = "fine; on " + first.Node + " " + first.Text
 				}
 				return true
 			})
-			if len(nodes) > wellNodes && level == doctor.OK {
+			if len(nodes) > maxHealthyNodesNamed && level == doctor.OK {
 				nodes = []string{fmt.Sprint(len(nodes), " nodes")}
 			}
 			fmt.Fprintf(w, "%s %-12s %s\n", marks[level], Clean(first.Check), Clean(strings.TrimPrefix(strings.Join(nodes, ", ")+": "+text, ": ")))

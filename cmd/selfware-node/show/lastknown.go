@@ -10,19 +10,21 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-// LastKnown says that what follows is the last state that a node knows, and of when it is.
+// LastKnown prints a notice that the following output is the last state that a node knows, with the time
+// of that state.
 func LastKnown(w io.Writer, asOf time.Time, s Style) {
 	text := "last known state"
 	if !asOf.IsZero() {
-		text += fmt.Sprintf(", as of %s (%s ago)", asOf.Local().Format(dateTime), s.age(asOf))
+		text += fmt.Sprintf(", as of %s (%s ago)", asOf.Local().Format(dateTimeLayout), s.formatAge(asOf))
 	}
-	fmt.Fprintln(w, s.paint(red, text+": there is no leader, so nothing is decided, and later changes are not shown"))
+	fmt.Fprintln(w, s.colorize(red, text+": there is no leader, so nothing is decided, and later changes are not shown"))
 }
 
-// dateTime is a time for people, with its date and zone.
-const dateTime = "2006-01-02 15:04:05.000 -07:00"
+// dateTimeLayout formats a time for people, with its date and zone.
+const dateTimeLayout = "2006-01-02 15:04:05.000 -07:00"
 
-// Doubt replaces what a state says of children that nobody can know without a leader.
+// Doubt sets the status of children to "unknown" where it cannot be known without a leader: for children
+// on unreachable nodes, and for exclusive children. It does nothing if there is a leader.
 func Doubt(nodes []api.NodeStatus, trees []api.TreeStatus) {
 	silent := make(map[string]bool)
 	for _, n := range nodes {
@@ -51,7 +53,8 @@ func Doubt(nodes []api.NodeStatus, trees []api.TreeStatus) {
 	}
 }
 
-// NoMajority is why there is no leader, if voters do not answer; otherwise empty.
+// NoMajority explains why there is no leader, if too many voters are unreachable. Otherwise it returns
+// "".
 func NoMajority(nodes []api.NodeStatus) string {
 	var silent []string
 	voters, after := 0, "`selfware-node recover --help` says what is left to do"

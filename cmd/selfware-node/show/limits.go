@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
-// unenforced has a line for each node where children run without limits that they asked for.
-func unenforced(trees []api.TreeStatus) (lines []string) {
+// describeUnenforcedLimits returns a line for each node on which children run without the limits that
+// they requested.
+func describeUnenforcedLimits(trees []api.TreeStatus) (lines []string) {
 	count := make(map[string]int)
 	for _, t := range trees {
 		for _, ch := range t.Children {
@@ -18,7 +20,7 @@ func unenforced(trees []api.TreeStatus) (lines []string) {
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(count)) {
-		lines = append(lines, "limit of "+plural(count[node], "child", "children")+" not enforced on "+node)
+		lines = append(lines, "limit of "+textutil.Count(count[node], "child", "children")+" not enforced on "+node)
 	}
 	return lines
 }

@@ -12,7 +12,7 @@ func TestLinesOfLogs(t *testing.T) {
 		return api.LogLine{Source: "stdout", Text: text, Partial: partial, Time: now}
 	}
 	warning, end := api.LogLine{Source: "stderr", Text: "oh", Time: now}, api.LogLine{Event: api.LogEnd, Text: "run 1 ended", Time: now}
-	at, wild := now.Local().Format(logTime), out("\x1b[31ma\t\x1b[2J\xe4\r", false)
+	at, wild := now.Local().Format(logTimeLayout), out("\x1b[31ma\t\x1b[2J\xe4\r", false)
 	for name, c := range map[string]struct {
 		logs  Logs
 		lines []api.LogLine

@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
-// shownNodes is how many nodes the line of a port names.
-const shownNodes = 5
+// maxPortNodesNamed is how many nodes are named in the line of a port.
+const maxPortNodesNamed = 5
 
 // Ports prints a table of ports.
 func Ports(w io.Writer, all []api.Port, s Style) {
@@ -21,35 +22,36 @@ func Ports(w io.Writer, all []api.Port, s Style) {
 	}
 	t := table{style: s, head: []string{"PORT", "ADDRESS", "PUBLISHED", "STATUS", "NODES", "OPEN", "HELD", "NOTE"}}
 	for _, p := range all {
-		published, open, held := c("-"), c("-"), c("-")
+		published, open, held := textCell("-"), textCell("-"), textCell("-")
 		if p.Publish != 0 {
-			published = num(p.Publish)
+			published = numberCell(p.Publish)
 		}
 		if p.Clients != nil {
-			open, held = num(p.Clients.Open), num(p.Clients.Held)
+			open, held = numberCell(p.Clients.Open), numberCell(p.Clients.Held)
 		}
-		t.add(c(p.Path+":"+p.Name), c(address(p.PortAddress)), published, c(p.Status), orDash(backendNodes(p)), open, held, c(portFaults(p)))
+		t.addRow(textCell(p.Path+":"+p.Name), textCell(formatPortAddress(p.PortAddress)), published, textCell(p.Status), cellOrDash(formatBackendNodes(p)), open, held, textCell(describePortFaults(p)))
 	}
 	t.print(w, "")
 }
 
-func address(p api.PortAddress) string {
+func formatPortAddress(p api.PortAddress) string {
 	return p.Address + map[string]string{"udp": "/udp", "both": "/tcp+udp"}[p.Protocol]
 }
 
-func backendNodes(p api.Port) string {
+func formatBackendNodes(p api.Port) string {
 	var nodes []string
 	for _, b := range p.Backends {
 		nodes = append(nodes, b.Node)
 	}
 	slices.Sort(nodes)
-	if nodes = slices.Compact(nodes); len(nodes) > shownNodes {
-		nodes = append(nodes[:shownNodes], "+"+strconv.Itoa(len(nodes)-shownNodes))
+	nodes = slices.Compact(nodes)
+	if len(nodes) > maxPortNodesNamed {
+		nodes = append(nodes[:maxPortNodesNamed], "+"+strconv.Itoa(len(nodes)-maxPortNodesNamed))
 	}
 	return strings.Join(nodes, ",")
 }
 
-func portFaults(p api.Port) string {
+func describePortFaults(p api.Port) string {
 	if len(p.Faults) == 0 {
 		return ""
 	}
@@ -60,34 +62,35 @@ func portFaults(p api.Port) string {
 	return text
 }
 
-// reachedAt says where a child is reached; empty if it has no ports.
-func reachedAt(ch api.ChildStatus) string {
+// describePortAddresses says where a child can be reached. It returns "" if the child has no ports.
+func describePortAddresses(ch api.ChildStatus) string {
 	if ch.Ports == nil {
 		return ""
 	}
 	var all []string
 	for _, p := range *ch.Ports {
-		all = append(all, p.Name+" at "+address(p))
+		all = append(all, p.Name+" at "+formatPortAddress(p))
 	}
 	return strings.Join(all, ", ")
 }
 
-// portLines prints the ports that a child has and uses.
-func portLines(w io.Writer, y api.Why) {
+// printChildPorts prints the ports that a child has and uses.
+func printChildPorts(w io.Writer, y api.Why) {
 	for _, p := range y.Ports {
 		line := "uses " + p.Path + ":" + p.Name
 		if strings.HasPrefix(y.Child.Path+"/", p.Path+"/") {
 			line = "port " + p.Name
 		}
-		if line += " at " + address(p.PortAddress); p.Publish != 0 {
+		line += " at " + formatPortAddress(p.PortAddress)
+		if p.Publish != 0 {
 			line += ", published on " + strconv.Itoa(p.Publish)
 		}
-		fmt.Fprintln(w, Clean(joined(line+": "+p.Status, portFaults(p))))
+		fmt.Fprintln(w, Clean(textutil.JoinClauses(line+": "+p.Status, describePortFaults(p))))
 	}
 }
 
-// clientWaits prints how long the clients of each port may wait.
-func clientWaits(w io.Writer, e api.Explanation, s Style) {
+// printClientWaits prints how long the clients of each port may wait.
+func printClientWaits(w io.Writer, e api.Explanation, s Style) {
 	t := table{style: s, head: []string{"PORT", "HOLD"}}
 	for _, g := range e.Children[0].Gaps {
 		t.head = append(t.head, strings.ToUpper(g.Fault))
@@ -101,11 +104,11 @@ func clientWaits(w io.Writer, e api.Explanation, s Style) {
 				continue
 			}
 			shown[id] = true
-			row := []cell{c(id), c(port.Hold.String())}
+			row := []cell{textCell(id), textCell(port.Hold.String())}
 			for _, g := range port.Waits {
-				row = append(row, c(rounded(g.Longest)))
+				row = append(row, textCell(formatRoundedUp(g.Longest)))
 			}
-			t.add(append(row, c(port.Warning))...)
+			t.addRow(append(row, textCell(port.Warning))...)
 		}
 	}
 	if len(t.rows) > 0 {

@@ -18,7 +18,7 @@ func TestInstancesAreExplainedByTheirOneAddress(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	if clientWaits(&out, e, Style{}); strings.Count(out.String(), ":http") != 1 || !strings.Contains(out.String(), "shop/page:http") {
+	if printClientWaits(&out, e, Style{}); strings.Count(out.String(), ":http") != 1 || !strings.Contains(out.String(), "shop/page:http") {
 		t.Error(out.String())
 	}
 }

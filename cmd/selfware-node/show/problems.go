@@ -4,27 +4,28 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/view"
 )
 
-// ShownProblems is how many problems stand above the tables of Status.
+// ShownProblems is how many problems Status prints above its tables.
 const ShownProblems = 10
 
-var shapes = map[view.Severity]cell{view.Act: {"✖", red}, view.Watch: {"▲", yellow}, view.Note: {"·", dim}}
+var severityMarks = map[view.Severity]cell{view.Act: {"✖", red}, view.Watch: {"▲", yellow}, view.Note: {"·", dim}}
 
-// Problems prints the sentence of an overview, and at most so many of its problems. No line begins with
-// the name of a child or a node, which is how scripts find the rows of the tables.
+// Problems prints the summary sentence of an overview, and up to most of its problems. No line begins
+// with the name of a child or a node, because scripts find the rows of the tables by those names.
 func Problems(w io.Writer, o view.Overview, most int, s Style) {
-	fmt.Fprintln(w, s.paint(bold, Clean(o.Sentence)))
+	fmt.Fprintln(w, s.colorize(bold, Clean(o.Sentence)))
 	shown := o.Problems[:min(most, len(o.Problems))]
 	for _, p := range shown {
-		shape, since := shapes[p.Severity], ""
+		shape, since := severityMarks[p.Severity], ""
 		if !p.Since.IsZero() {
 			since = "  (for " + view.Span(o.Now.Sub(p.Since)) + ")"
 		}
-		fmt.Fprintf(w, "%s %s%s\n", s.paint(shape.color, shape.text), Clean(p.Headline), s.paint(dim, since))
+		fmt.Fprintf(w, "%s %s%s\n", s.colorize(shape.color, shape.text), Clean(p.Headline), s.colorize(dim, since))
 		if p.Severity != view.Note {
-			details(w, p, s)
+			printProblemDetails(w, p, s)
 		}
 	}
 	switch more := o.Act + o.Watch + o.Notes - len(shown); {
@@ -35,9 +36,9 @@ func Problems(w io.Writer, o view.Overview, most int, s Style) {
 	}
 }
 
-func details(w io.Writer, p view.Problem, s Style) {
+func printProblemDetails(w io.Writer, p view.Problem, s Style) {
 	line := func(label, text string) {
-		fmt.Fprintf(w, "    %s %s\n", s.paint(dim, fmt.Sprintf("%-7s", label)), text)
+		fmt.Fprintf(w, "    %s %s\n", s.colorize(dim, fmt.Sprintf("%-7s", label)), text)
 	}
 	if p.Cause != "" {
 		line("cause:", Clean(p.Cause))
@@ -50,13 +51,13 @@ func details(w io.Writer, p view.Problem, s Style) {
 		width = max(width, len(r.Command))
 	}
 	for _, r := range p.Remedies {
-		line("do:", fmt.Sprintf("%-*s  %s", width, Clean(r.Command), s.paint(dim, "# "+Clean(r.Text))))
+		line("do:", fmt.Sprintf("%-*s  %s", width, Clean(r.Command), s.colorize(dim, "# "+Clean(r.Text))))
 	}
 }
 
 // Preview prints what an action would do.
 func Preview(w io.Writer, p view.Preview, s Style) {
-	fmt.Fprintf(w, "dry run, nothing is done: %s\n", s.paint(bold, Clean(p.Sentence)))
+	fmt.Fprintf(w, "dry run, nothing is done: %s\n", s.colorize(bold, Clean(p.Sentence)))
 	if len(p.Steps) == 0 {
 		for _, d := range p.Decisions {
 			fmt.Fprintf(w, "  %s\n", Clean(d))
@@ -65,10 +66,10 @@ func Preview(w io.Writer, p view.Preview, s Style) {
 	}
 	t := table{style: s, head: []string{"ORDER", "STEP", "CHILD", "NODE", "WHY"}}
 	for _, step := range p.Steps {
-		t.add(num(step.Round), status(step.Does), c(step.Path), orDash(step.Node), c(step.Why))
+		t.addRow(numberCell(step.Round), statusCell(step.Does), textCell(step.Path), cellOrDash(step.Node), textCell(step.Why))
 	}
 	t.print(w, "  ")
 	if more := p.Stops + p.Starts + p.Waits - len(p.Steps); more > 0 {
-		fmt.Fprintf(w, "  … and %s\n", plural(more, "more step", "more steps"))
+		fmt.Fprintf(w, "  … and %s\n", textutil.Count(more, "more step", "more steps"))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cmd/selfware-node/replay"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Replay prints the decisions in a log, and those that other policies would have led to.
@@ -15,10 +16,10 @@ func Replay(w io.Writer, r replay.Report, s Style) {
 	if r.Snapshot > 0 {
 		from = fmt.Sprintf("after its snapshot of index %d", r.Snapshot)
 	}
-	fmt.Fprintf(w, "the log %s, up to index %d: %s\n", from, r.Last, plural(r.Entries, "entry", "entries"))
+	fmt.Fprintf(w, "the log %s, up to index %d: %s\n", from, r.Last, textutil.Count(r.Entries, "entry", "entries"))
 	if r.Tree != "" {
 		fmt.Fprintf(w, "%s decided, %s would be decided with the other policies of tree %s, %s not compared any more\n",
-			s.paint(red, "-"), s.paint(green, "+"), Clean(r.Tree), s.paint(dim, "?"))
+			s.colorize(red, "-"), s.colorize(green, "+"), Clean(r.Tree), s.colorize(dim, "?"))
 	}
 	fmt.Fprintln(w)
 	t := table{style: s, head: []string{"", "INDEX", "AT", "WHAT", "WHO", "NODE", "WHY"}}
@@ -30,7 +31,7 @@ func Replay(w io.Writer, r replay.Report, s Style) {
 		if r.Tree == "" {
 			row = row[1:]
 		}
-		t.add(row...)
+		t.addRow(row...)
 	}
 	if len(r.Lines) == 0 {
 		fmt.Fprintln(w, "nothing was decided there")
@@ -38,8 +39,8 @@ func Replay(w io.Writer, r replay.Report, s Style) {
 		t.print(w, "")
 	}
 	if r.Tree != "" {
-		departures(w, r)
-		kept(w, r)
+		printDivergences(w, r)
+		printUncomparedSettings(w, r)
 	}
 }
 
@@ -50,12 +51,12 @@ func replayCells(l replay.Line) []cell {
 	}
 	mark := cell{string(l.Mark), map[replay.Mark]string{replay.Was: red, replay.Would: green, replay.Beyond: dim}[l.Mark]}
 	return []cell{
-		mark, num(l.Index), c(l.Time.Round(time.Millisecond).String()), cell{what, colorOf(what)}, orDash(l.Path), orDash(l.Node), c(l.Sentence),
+		mark, numberCell(l.Index), textCell(l.Time.Round(time.Millisecond).String()), cell{what, colorOf(what)}, cellOrDash(l.Path), cellOrDash(l.Node), textCell(l.Sentence),
 	}
 }
 
-// departures prints up to where the comparison is exact.
-func departures(w io.Writer, r replay.Report) {
+// printDivergences prints up to which index the comparison is exact for each child.
+func printDivergences(w io.Writer, r replay.Report) {
 	if len(r.Departures) == 0 {
 		fmt.Fprintf(w, "\nwith the other policies every decision on tree %s would have been the same\n", Clean(r.Tree))
 		return
@@ -68,8 +69,8 @@ func departures(w io.Writer, r replay.Report) {
 	fmt.Fprintln(w, "would not have received, or not at that time. To see what would follow instead, use simulate.")
 }
 
-// kept prints what was not compared.
-func kept(w io.Writer, r replay.Report) {
+// printUncomparedSettings prints the differences between the tree files that were not tried.
+func printUncomparedSettings(w io.Writer, r replay.Report) {
 	if len(r.Kept) == 0 {
 		return
 	}

@@ -8,16 +8,16 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-// rolling: the update is in progress and continues by itself.
-func rolling(r *api.Rollout) bool {
+// isRolling reports whether an update is in progress and continues by itself.
+func isRolling(r *api.Rollout) bool {
 	return r != nil && (r.Status == "updating" || r.Status == "reverting")
 }
 
-// stuck: the update waits for an operator.
-func stuck(r *api.Rollout) bool { return r != nil && r.Status == "halted" }
+// isHalted reports whether an update waits for an operator.
+func isHalted(r *api.Rollout) bool { return r != nil && r.Status == "halted" }
 
-// turn describes the state of a running child in an update.
-func turn(ch api.ChildStatus) string {
+// describeUpdateTurn describes the state of a running child in an update.
+func describeUpdateTurn(ch api.ChildStatus) string {
 	switch ch.Turn {
 	case "waits":
 		return "waits to be updated"
@@ -27,16 +27,16 @@ func turn(ch api.ChildStatus) string {
 	return ""
 }
 
-// rolloutLine describes an update in one line.
-func rolloutLine(r *api.Rollout, s Style) string {
-	line := s.paint(colorOf(r.Status), r.Status)
+// describeRollout describes an update in one line.
+func describeRollout(r *api.Rollout, s Style) string {
+	line := s.colorize(colorOf(r.Status), r.Status)
 	switch {
 	case r.Status == "reverted":
 		line += ", the former file applies again"
 	case r.Total > 0:
 		line += fmt.Sprintf(" %d of %d", r.Done, r.Total)
 	}
-	if !rolling(r) {
+	if !isRolling(r) {
 		line += ": " + Clean(r.Why)
 		if r.Status == "halted" {
 			line += " (apply a file, or rollout resume or revert)"
@@ -60,13 +60,13 @@ func rolloutLine(r *api.Rollout, s Style) string {
 	return line
 }
 
-// Versions prints the last files of a tree.
+// Versions prints the latest revisions of a tree's file.
 func Versions(w io.Writer, all []api.FileVersion, s Style) {
 	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "WHICH CHANGED"}}
 	for _, v := range all {
 		until, changed := "now", "-"
 		if v.Until != nil {
-			until = v.Until.Local().Format(dateTime)
+			until = v.Until.Local().Format(dateTimeLayout)
 		}
 		if n := len(v.Changed); n > 0 {
 			changed = strings.Join(v.Changed[:min(n, 3)], ", ")
@@ -74,7 +74,7 @@ func Versions(w io.Writer, all []api.FileVersion, s Style) {
 				changed += fmt.Sprintf(" and %d more", v.Changes-3)
 			}
 		}
-		t.add(num(v.Number), c(until), orDash(v.By), c(changed))
+		t.addRow(numberCell(v.Number), textCell(until), cellOrDash(v.By), textCell(changed))
 	}
 	t.print(w, "")
 }

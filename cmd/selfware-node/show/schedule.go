@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/tree"
 )
@@ -15,46 +16,46 @@ func Schedules(w io.Writer, all []simulate.Schedule, s Style) {
 	fmt.Fprintln(w, "If a child crashes immediately each time it starts, and nothing else happens:")
 	for _, one := range all {
 		fmt.Fprintln(w)
-		schedule(w, one, s)
+		printRestartSchedule(w, one, s)
 	}
 	fmt.Fprintln(w, "\nIn a cluster each wait is up to a tenth shorter, so that children that crashed together do not come back together.")
 }
 
-func schedule(w io.Writer, one simulate.Schedule, s Style) {
-	fmt.Fprintf(w, "%s: %s, %s of %s; %s\n", s.paint(bold, Clean(one.Path)), one.RestartType, one.Strategy, Clean(one.Supervisor), allowance(one))
+func printRestartSchedule(w io.Writer, one simulate.Schedule, s Style) {
+	fmt.Fprintf(w, "%s: %s, %s of %s; %s\n", s.colorize(bold, Clean(one.Path)), one.RestartType, one.Strategy, Clean(one.Supervisor), describeRestartPolicy(one))
 	if one.Significant != "" {
 		fmt.Fprintf(w, "  significant: %s\n", one.Significant)
 	}
 	t := table{style: s, head: []string{"AT", "CRASH", "VERDICT", "WHO", "WAIT", "WINDOW", "NODE", "THEN"}}
-	rounds := roundsOf(one.Steps)
+	rounds := splitIntoRounds(one.Steps)
 	for i, round := range rounds {
-		if i > 0 && sameAsBefore(rounds[i-1], round) {
-			t.add(c("…"), c(crashes(round)), c("as before"), c(""), c(""), c(""), c(""), c(""))
-			round = round[own(round):]
+		if i > 0 && repeatsPreviousRound(rounds[i-1], round) {
+			t.addRow(textCell("…"), textCell(formatCrashRange(round)), textCell("as before"), textCell(""), textCell(""), textCell(""), textCell(""), textCell(""))
+			round = round[countChildRestarts(round):]
 		}
 		for _, step := range round {
-			t.add(stepCells(step)...)
+			t.addRow(stepCells(step)...)
 		}
 	}
 	t.print(w, "  ")
 	fmt.Fprintf(w, "  => %s\n", one.End)
 	for _, l := range one.Exits.Lists() {
 		if len(l.Exits) > 0 {
-			fmt.Fprintf(w, "  %s %s\n", exits(l.Exits), outcomes[l.Verdict])
+			fmt.Fprintf(w, "  %s %s\n", formatExitList(l.Exits), exitRuleOutcomes[l.Verdict])
 		}
 	}
 }
 
-// outcomes describe the exit rules.
-var outcomes = map[tree.Verdict]string{
+// exitRuleOutcomes describes the effect of each exit rule.
+var exitRuleOutcomes = map[tree.Verdict]string{
 	tree.VerdictFinish:   "means success: the child has finished, and no restart is counted (finish_on)",
 	tree.VerdictFail:     "is final: the child has failed and stays down, and no restart is counted (never_restart_on)",
 	tree.VerdictMove:     "counts as a crash, and moves the child to another node at once (move_on)",
 	tree.VerdictEscalate: "is fatal: its supervisor gives up at once (escalate_on)",
 }
 
-// exits returns a list of codes and signals: "exit code 0, 3 or SIGTERM".
-func exits(list []tree.Exit) string {
+// formatExitList formats a list of codes and signals: "exit code 0, 3 or SIGTERM".
+func formatExitList(list []tree.Exit) string {
 	isCode := func(x tree.Exit) bool { return x != tree.ExitOOM && !strings.HasPrefix(string(x), "SIG") }
 	var words []string
 	for i, x := range list {
@@ -74,8 +75,7 @@ func exits(list []tree.Exit) string {
 	return strings.Join(words[:last], ", ") + " or " + words[last]
 }
 
-// allowance describes the restart policy of a child.
-func allowance(one simulate.Schedule) string {
+func describeRestartPolicy(one simulate.Schedule) string {
 	whose := "of its own"
 	if one.Shared {
 		whose = "of all its siblings together"
@@ -94,7 +94,7 @@ func allowance(one simulate.Schedule) string {
 	case one.Job:
 		return fmt.Sprintf("a job with %d repeats for each run, %s", one.Budget.Max, wait)
 	}
-	text := fmt.Sprintf("%d restarts in %s %s, %s", one.Budget.Max, span(one.Budget.Period), whose, wait)
+	text := fmt.Sprintf("%d restarts in %s %s, %s", one.Budget.Max, textutil.Duration(one.Budget.Period), whose, wait)
 	if one.MoveAfter > 0 {
 		text += fmt.Sprintf(", move after %d crashes in a row", one.MoveAfter)
 	}
@@ -107,7 +107,7 @@ func stepCells(step simulate.Step) []cell {
 		wait = step.Wait.String()
 	}
 	if step.Window.Max > 0 || step.Window.Period > 0 {
-		window = budget(step.Window)
+		window = formatRestartLimit(step.Window)
 	}
 	then := step.Then
 	if n := len(step.With); n > 0 {
@@ -118,15 +118,15 @@ func stepCells(step simulate.Step) []cell {
 		then = strings.TrimPrefix(then+"; "+with, "; ")
 	}
 	return []cell{
-		c(moment(step.At)), num(step.Crash), status(string(step.Verdict)), c(step.Path), c(wait), c(window), orDash(step.Node), c(then),
+		textCell(formatElapsed(step.At)), numberCell(step.Crash), statusCell(string(step.Verdict)), textCell(step.Path), textCell(wait), textCell(window), cellOrDash(step.Node), textCell(then),
 	}
 }
 
-// moment is a time since the start, to the millisecond.
-func moment(at time.Duration) string { return at.Round(time.Millisecond).String() }
+// formatElapsed formats a time since the start, to the millisecond.
+func formatElapsed(at time.Duration) string { return at.Round(time.Millisecond).String() }
 
-// roundsOf splits the steps after each restart of a supervisor above the child.
-func roundsOf(steps []simulate.Step) (rounds [][]simulate.Step) {
+// splitIntoRounds splits the steps after each restart of a supervisor above the child.
+func splitIntoRounds(steps []simulate.Step) (rounds [][]simulate.Step) {
 	from := 0
 	for i, step := range steps {
 		if i+1 == len(steps) || steps[i+1].Crash != step.Crash && step.Path != steps[0].Path {
@@ -137,18 +137,18 @@ func roundsOf(steps []simulate.Step) (rounds [][]simulate.Step) {
 	return rounds
 }
 
-// own returns the number of steps in a round that restart the child itself.
-func own(round []simulate.Step) (n int) {
+// countChildRestarts returns the number of steps at the start of a round that restart the child itself.
+func countChildRestarts(round []simulate.Step) (n int) {
 	for n < len(round) && round[n].Path == round[0].Path && round[n].Verdict != tree.VerdictEscalate {
 		n++
 	}
 	return n
 }
 
-// sameAsBefore: the steps of the child itself are the same in both rounds.
-func sameAsBefore(before, now []simulate.Step) bool {
-	n := own(now)
-	if n < 2 || n != own(before) || n == len(now) {
+// repeatsPreviousRound reports whether the steps of the child itself are the same in both rounds.
+func repeatsPreviousRound(before, now []simulate.Step) bool {
+	n := countChildRestarts(now)
+	if n < 2 || n != countChildRestarts(before) || n == len(now) {
 		return false
 	}
 	for i := range n {
@@ -160,7 +160,7 @@ func sameAsBefore(before, now []simulate.Step) bool {
 	return true
 }
 
-// crashes returns the numbers of the crashes that are not printed one by one.
-func crashes(round []simulate.Step) string {
-	return fmt.Sprintf("%d-%d", round[0].Crash, round[own(round)-1].Crash)
+// formatCrashRange returns the numbers of the crashes that are not printed one by one, such as "4-9".
+func formatCrashRange(round []simulate.Step) string {
+	return fmt.Sprintf("%d-%d", round[0].Crash, round[countChildRestarts(round)-1].Crash)
 }

@@ -12,36 +12,37 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 )
 
-const pollEvery = 150 * time.Millisecond
+const pollInterval = 150 * time.Millisecond
 
 // Wait waits until trees have settled after a change.
 type Wait struct {
-	W     io.Writer // gets each change of a child's status
+	W     io.Writer // receives each change of a child's status
 	Style Style
-	Index uint64 // of the log entry of the change
-	// Stable is how long all must be up without a crash. A child that crashes sooner would otherwise
-	// count as running.
+	Index uint64 // index of the change's log entry
+	// Stable is how long all children must be up without a crash. Without it, a child that crashes soon
+	// after its start would count as running.
 	Stable time.Duration
 
 	Tree func(ctx context.Context, name string) (api.TreeStatus, error)
-	// Events returns those since the last call; the first time, the latest ones.
+	// Events returns the events since the last call, or the latest events on the first call.
 	Events func(context.Context) ([]api.Event, error)
-	// LastLines returns the end of what a child wrote on a node; nothing if that cannot be read.
+	// LastLines returns the end of a child's log on a node, or nothing if that cannot be read.
 	LastLines func(path, node string) []string
 }
 
-// Settle waits until all of the trees is up, and what is new or has crashed has stayed up for
-// w.Stable. It fails as soon as a child gives up. If the deadline of ctx comes first, it is enough
-// that all is up and nothing has crashed in that time; otherwise the error says what is missing.
+// Settle waits until all children of the trees are up, and those that are new or have crashed have
+// stayed up for w.Stable. It fails as soon as a child gives up. If the deadline of ctx comes first, it
+// is enough that all children are up and none has crashed within w.Stable. Otherwise the error says what
+// is missing.
 func (w *Wait) Settle(ctx context.Context, names ...string) error {
-	var trees []*settling
+	var trees []*settlingTree
 	for _, name := range names {
-		trees = append(trees, &settling{Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, seen: make(map[string]string)})
+		trees = append(trees, &settlingTree{Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, seen: make(map[string]string)})
 	}
 	wait := progress.Begin(ctx, "the cluster")
 	defer wait.End()
 	for {
-		if err := w.look(ctx, trees); err != nil && ctx.Err() == nil {
+		if err := w.pollTreesAndEvents(ctx, trees); err != nil && ctx.Err() == nil {
 			return err
 		}
 		late := ctx.Err() != nil
@@ -50,51 +51,52 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 		}
 		done := true
 		for _, t := range trees {
-			ok, err := t.judge(late)
+			ok, err := t.checkSettled(late)
 			if err != nil {
-				return fmt.Errorf("%w%s", err, t.lastWords())
+				return fmt.Errorf("%w%s", err, t.formatLastLogLines())
 			}
 			if done && !ok {
 				done = false
-				wait.For(t.awaited())
+				wait.For(t.describeWhatIsMissing())
 			}
 		}
 		if done {
 			for _, t := range trees {
-				t.report()
+				t.printSettled()
 			}
 			return nil
 		}
 		select {
-		case <-time.After(pollEvery):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 		}
 	}
 }
 
-// look asks for the events after the trees, so that it has the reasons for all that these show.
-func (w *Wait) look(ctx context.Context, trees []*settling) error {
+// pollTreesAndEvents fetches the trees and then the events. In that order, the events explain every
+// status in the trees.
+func (w *Wait) pollTreesAndEvents(ctx context.Context, trees []*settlingTree) error {
 	for _, t := range trees {
 		now, err := w.Tree(ctx, t.tree.Name)
 		if err != nil {
 			return err
 		}
-		t.update(now)
+		t.updateStatus(now)
 	}
 	events, err := w.Events(ctx)
 	for _, e := range events {
 		for _, t := range trees {
-			t.note(e)
+			t.recordIfCrash(e)
 		}
 	}
 	return err
 }
 
-func changes(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
+func printStatusChanges(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
 	if r := t.Rollout; r != nil {
 		if now := fmt.Sprint(r.Status, r.Done, r.Total); seen[""] != now {
 			seen[""] = now
-			fmt.Fprintln(w, "  "+rolloutLine(r, s))
+			fmt.Fprintln(w, "  "+describeRollout(r, s))
 		}
 	}
 	for _, ch := range t.Children {
@@ -102,19 +104,20 @@ func changes(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
 			continue
 		}
 		seen[ch.Path] = ch.Status + ch.Node
-		line := fmt.Sprintf("  %-20s  %s", Clean(ch.Path), s.paint(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
+		line := fmt.Sprintf("  %-20s  %s", Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
 		if ch.Node != "" {
 			line += "  on " + Clean(ch.Node)
 		}
-		if n := note(ch); n != "" {
+		if n := describeChildState(ch); n != "" {
 			line += "  (" + Clean(n) + ")"
 		}
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
 }
 
-// unchanged mentions children that keep their old specification because they are paused.
-func unchanged(t api.TreeStatus) string {
+// describePausedChildren mentions the children that keep their old specification because they are
+// paused.
+func describePausedChildren(t api.TreeStatus) string {
 	former, which := 0, ""
 	for _, ch := range t.Children {
 		if ch.Paused != nil && ch.Turn == "waits" {
@@ -148,7 +151,7 @@ func Unsettled(t api.TreeStatus) string {
 		}
 	}
 	if t.Rollout != nil {
-		b.WriteString("\n" + rolloutLine(t.Rollout, Style{}))
+		b.WriteString("\n" + describeRollout(t.Rollout, Style{}))
 	}
 	if b.Len() == 0 {
 		return "the cluster has not answered"

@@ -8,47 +8,48 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/view"
 )
 
-// Status prints the whole cluster: a line for itself, its nodes, its trees.
+// Status prints the whole cluster: a summary line, its nodes and its trees.
 func Status(w io.Writer, st api.Status, s Style) { StatusWith(w, st, view.Overview{}, s) }
 
 // StatusWith is Status with the problems above the nodes, if they are known.
 func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
-	k, unlimited := st.Cluster, unenforced(st.Trees)
-	if o.Problems != nil && s.Person { // the list says all this
+	k, unlimited := st.Cluster, describeUnenforcedLimits(st.Trees)
+	if o.Problems != nil && s.Person { // the list of problems already covers these
 		k.Paced, k.Undecided, k.Lock, unlimited = "", "", "", nil
 	}
 	leader := cell{k.Leader, green}
 	if k.Leader == "" {
 		leader = cell{"none", red}
 	}
-	fmt.Fprintf(w, "%s %s  leader %s  term %d  index %d", s.paint(bold, "cluster"), Clean(k.ID),
-		s.paint(leader.color, Clean(leader.text)), k.Term, k.Index)
+	fmt.Fprintf(w, "%s %s  leader %s  term %d  index %d", s.colorize(bold, "cluster"), Clean(k.ID),
+		s.colorize(leader.color, Clean(leader.text)), k.Term, k.Index)
 	if k.Generation > 1 {
 		fmt.Fprintf(w, "  generation %d", k.Generation)
 	}
 	if k.Paced != "" {
-		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(k.Paced)))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, Clean(k.Paced)))
 	}
 	if k.Upgrade != nil {
-		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(upgradeLine(k.Upgrade))))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, Clean(describeUpgrade(k.Upgrade))))
 	}
 	if k.Undecided != "" {
-		fmt.Fprintf(w, "\n%s", s.paint(red, Clean(k.Undecided)))
+		fmt.Fprintf(w, "\n%s", s.colorize(red, Clean(k.Undecided)))
 	}
 	if k.Open && s.Person {
-		fmt.Fprintf(w, "\n%s", s.paint(yellow, "OPEN: whoever reaches the API may run programs on every node; `selfware-node secure` closes it"))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "OPEN: whoever reaches the API may run programs on every node; `selfware-node secure` closes it"))
 	}
 	if k.Lock == api.Locked {
-		fmt.Fprintf(w, "\n%s", s.paint(yellow, "LOCKED: children that need secrets wait; `selfware-node unlock` asks for the recovery code"))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "LOCKED: children that need secrets wait; `selfware-node unlock` asks for the recovery code"))
 	}
-	if alone := onlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
-		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(alone)))
+	if alone := describeOnlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, Clean(alone)))
 	}
 	for _, line := range unlimited {
-		fmt.Fprintf(w, "\n%s", s.paint(yellow, Clean(line)))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, Clean(line)))
 	}
 	fmt.Fprint(w, "\n\n")
 	if o.Sentence != "" {
@@ -61,7 +62,7 @@ func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
 	}
 	for _, t := range st.Trees {
 		fmt.Fprintln(w)
-		treeTable(w, t, s)
+		printTreeTable(w, t, s)
 	}
 }
 
@@ -80,32 +81,32 @@ func Nodes(w io.Writer, nodes []api.NodeStatus, s Style) {
 		case n.Copy != nil:
 			role = "copy"
 		}
-		t.add(c(n.Name), status(n.Status), c(role), num(n.Children), orDash(n.Address), orDash(n.API), c(labels(n.Labels)), c(s.nodeNote(n)))
+		t.addRow(textCell(n.Name), statusCell(n.Status), textCell(role), numberCell(n.Children), cellOrDash(n.Address), cellOrDash(n.API), textCell(formatLabels(n.Labels)), textCell(s.describeNode(n)))
 	}
 	t.print(w, "")
 }
 
-// nodeNote describes the pause of a node, and everything else worth mentioning.
-func (s Style) nodeNote(n api.NodeStatus) string {
-	why := joined(n.Reason, cut(n.Replica, maxReplica))
+// describeNode describes the pause of a node, and everything else worth mentioning.
+func (s Style) describeNode(n api.NodeStatus) string {
+	why := textutil.JoinClauses(n.Reason, truncateText(n.Replica, maxReplicaDiffLength))
 	if n.Upgrade != "" {
-		why = joined(n.Upgrade, why)
+		why = textutil.JoinClauses(n.Upgrade, why)
 	}
 	if n.Paused == nil {
 		return why
 	}
-	line := pausedLine(n.Paused)
+	line := describePause(n.Paused)
 	if until := n.Paused.Until; until != nil {
-		line += " (for another " + short(max(0, until.Sub(s.Now))) + ")"
+		line += " (for another " + formatShortDuration(max(0, until.Sub(s.Now))) + ")"
 	}
-	return joined(line, why)
+	return textutil.JoinClauses(line, why)
 }
 
-// shownBlockers is how many nodes the line about an upgrade names.
-const shownBlockers = 3
+// maxBlockersNamed is how many nodes are named in the line about an upgrade.
+const maxBlockersNamed = 3
 
-// upgradeLine describes when the cluster moves to its next level, or which nodes prevent it.
-func upgradeLine(u *api.Upgrade) string {
+// describeUpgrade describes when the cluster moves to its next level, or which nodes prevent it.
+func describeUpgrade(u *api.Upgrade) string {
 	waits, until := u.Blocked, ""
 	if len(waits) == 0 {
 		waits, until = u.Held, "; `selfware-node upgrade --finish` ends the wait"
@@ -114,27 +115,27 @@ func upgradeLine(u *api.Upgrade) string {
 		return fmt.Sprintf("upgrade: the cluster moves to level %d in %s, or now with `selfware-node upgrade --finish`; until then nodes can go back", u.Level, u.In)
 	}
 	var names []string
-	for _, b := range waits[:min(len(waits), shownBlockers)] {
+	for _, b := range waits[:min(len(waits), maxBlockersNamed)] {
 		names = append(names, b.Node+" "+b.Why)
 	}
-	if more := len(waits) - shownBlockers; more > 0 {
+	if more := len(waits) - maxBlockersNamed; more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
 	return fmt.Sprintf("upgrade: level %d waits: %s%s", u.Level, strings.Join(names, "; "), until)
 }
 
-// maxReplica limits the description of a replica's differences in a table; --json has all of
-// it.
-const maxReplica = 200
+// maxReplicaDiffLength limits the description of a replica's differences in a table. With --json it is
+// complete.
+const maxReplicaDiffLength = 200
 
-func cut(text string, limit int) string {
+func truncateText(text string, limit int) string {
 	if r := []rune(text); len(r) > limit {
 		return string(r[:limit-1]) + "…"
 	}
 	return text
 }
 
-func labels(m map[string]string) string {
+func formatLabels(m map[string]string) string {
 	var parts []string
 	for _, k := range slices.Sorted(maps.Keys(m)) {
 		parts = append(parts, k+"="+m[k])
@@ -142,15 +143,15 @@ func labels(m map[string]string) string {
 	return strings.Join(parts, ",")
 }
 
-// treeTable prints a tree with its workers, and why they do not run.
-func treeTable(w io.Writer, tr api.TreeStatus, s Style) {
-	fmt.Fprintf(w, "%s %s  %s  %s\n", s.paint(bold, "tree"), Clean(tr.Name), s.paint(colorOf(tr.Status), tr.Status), headcount(tr.Children))
+// printTreeTable prints a tree with its workers, and why they do not run.
+func printTreeTable(w io.Writer, tr api.TreeStatus, s Style) {
+	fmt.Fprintf(w, "%s %s  %s  %s\n", s.colorize(bold, "tree"), Clean(tr.Name), s.colorize(colorOf(tr.Status), tr.Status), describeRunningCount(tr.Children))
 	if tr.Rollout != nil {
-		fmt.Fprintln(w, "  "+rolloutLine(tr.Rollout, s))
+		fmt.Fprintln(w, "  "+describeRollout(tr.Rollout, s))
 	}
-	awaited(w, "  ", tr.WaitsFor)
+	printWaitsFor(w, "  ", tr.WaitsFor)
 	if tr.Paused != nil {
-		fmt.Fprintln(w, "  "+s.paint(yellow, Clean(pausedLine(tr.Paused))))
+		fmt.Fprintln(w, "  "+s.colorize(yellow, Clean(describePause(tr.Paused))))
 	}
 	t := table{style: s, head: []string{"CHILD", "STATUS", "NODE", "PID", "RESTARTS", "MOVES", "SINCE", "WHY"}}
 	if s.Person {
@@ -160,67 +161,68 @@ func treeTable(w io.Writer, tr api.TreeStatus, s Style) {
 		if ch.Supervisor {
 			continue
 		}
-		t.add(c(ch.Path), status(ch.Status), orDash(ch.Node), pid(ch.PID), num(ch.Restarts), num(ch.Moves), c(s.age(ch.Since)), c(joined(used(ch), note(ch))))
+		t.addRow(textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), pidCell(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since)), textCell(textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch))))
 	}
 	if len(t.rows) > 0 {
 		t.print(w, "  ")
 	}
 }
 
-// used describes the restart window of a running child, if that is not empty. The reason of any other has it.
-func used(ch api.ChildStatus) string {
+// describeRestartsUsed says how much of its restart limit a running child has used, or returns "" if
+// none. For a child that is not running, the reason already says this.
+func describeRestartsUsed(ch api.ChildStatus) string {
 	if ch.Budget.Used == 0 || ch.Status != "running" {
 		return ""
 	}
-	return "budget " + budget(ch.Budget) + " used"
+	return "budget " + formatRestartLimit(ch.Budget) + " used"
 }
 
-// awaited prints what a tree, or a child in it, waits for in other trees.
-func awaited(w io.Writer, indent string, all []api.Awaited) {
+// printWaitsFor prints what a tree, or a child in it, waits for in other trees.
+func printWaitsFor(w io.Writer, indent string, all []api.Awaited) {
 	for _, a := range all {
 		fmt.Fprintf(w, "%swaits for %s: %s\n", indent, Clean(a.Path), Clean(a.Why))
 	}
 }
 
-// note explains a state that is not simply healthy.
-func note(ch api.ChildStatus) string {
+// describeChildState explains a state that is not simply healthy.
+func describeChildState(ch api.ChildStatus) string {
 	switch {
 	case ch.Job != nil:
-		return jobNote(ch)
+		return describeJob(ch)
 	case ch.Paused != nil && ch.Status == "running" && ch.Turn == "waits":
-		return joined(pausedLine(ch.Paused)+"; keeps its former spec until the resume", said(ch.Says))
+		return textutil.JoinClauses(describePause(ch.Paused)+"; keeps its former spec until the resume", describeChildReport(ch.Says))
 	case ch.Paused != nil && ch.Status == "running":
-		return joined(pausedLine(ch.Paused), said(ch.Says))
+		return textutil.JoinClauses(describePause(ch.Paused), describeChildReport(ch.Says))
 	case ch.Status == "running":
-		return joined(joined(turn(ch), said(ch.Says)), reachedAt(ch))
+		return textutil.JoinClauses(describeUpdateTurn(ch), describeChildReport(ch.Says), describePortAddresses(ch))
 	}
-	return joined(ch.Reason, said(ch.Says))
+	return textutil.JoinClauses(ch.Reason, describeChildReport(ch.Says))
 }
 
-// said returns what a child reports, and its health if it is not healthy.
-func said(s *api.Says) string {
+// describeChildReport returns what a child reports about itself, and its health if it is not healthy.
+func describeChildReport(s *api.Says) string {
 	if s == nil {
 		return ""
 	}
 	text := ""
 	if s.Health != "" && s.Health != "Healthy" {
-		text = health(s)
+		text = describeHealth(s)
 	}
-	text = joined(text, s.Hooks)
+	text = textutil.JoinClauses(text, s.Hooks)
 	if s.NotReady != "" {
-		text = joined(text, "not ready: "+s.NotReady)
+		text = textutil.JoinClauses(text, "not ready: "+s.NotReady)
 	}
 	if s.NotEnforced != "" {
-		text = joined(text, "limits not enforced: "+s.NotEnforced)
+		text = textutil.JoinClauses(text, "limits not enforced: "+s.NotEnforced)
 	}
 	if s.Status != "" {
-		text = joined(text, "says: "+s.Status)
+		text = textutil.JoinClauses(text, "says: "+s.Status)
 	}
 	return text
 }
 
-// health returns the result of a child's liveness check.
-func health(s *api.Says) string {
+// describeHealth returns the result of a child's liveness check.
+func describeHealth(s *api.Says) string {
 	text := s.Health
 	if s.Severity != "" {
 		text += " (" + s.Severity + ")"
@@ -231,16 +233,8 @@ func health(s *api.Says) string {
 	return text
 }
 
-// joined joins two notes with a semicolon, unless one is empty.
-func joined(a, b string) string {
-	if a == "" || b == "" {
-		return a + b
-	}
-	return a + "; " + b
-}
-
-// pausedLine describes a pause in one line.
-func pausedLine(p *api.Paused) string {
+// describePause describes a pause in one line.
+func describePause(p *api.Paused) string {
 	line := p.Path + " is paused"
 	if p.Node != "" {
 		line = "node " + p.Node + " is paused"
@@ -254,9 +248,10 @@ func pausedLine(p *api.Paused) string {
 	return line
 }
 
-// remark returns the note of a child in a tree, and whether it is exclusive.
-func remark(ch api.ChildStatus) string {
-	switch text := joined(used(ch), note(ch)); {
+// describeChildInTree returns the note for a child in the output of Tree, which also says whether the
+// child is exclusive.
+func describeChildInTree(ch api.ChildStatus) string {
+	switch text := textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch)); {
 	case !ch.Exclusive:
 		return text
 	case text != "":
@@ -282,20 +277,20 @@ func Trees(w io.Writer, trees []api.TreeStatus, s Style) {
 // order.
 func Tree(w io.Writer, tr api.TreeStatus, s Style) {
 	t := table{style: s, head: []string{"", "", "", "", ""}}
-	root := []cell{{Clean(tr.Name), bold}, status(tr.Status), c(""), c(""), c("")}
+	root := []cell{{Clean(tr.Name), bold}, statusCell(tr.Status), textCell(""), textCell(""), textCell("")}
 	children := tr.Children
 	if len(children) > 0 && children[0].Path == tr.Name {
-		root[2] = c(children[0].Strategy)
+		root[2] = textCell(children[0].Strategy)
 		children = children[1:]
 	}
 	t.rows = append(t.rows, root)
 	for i, ch := range children {
 		name := ch.Path[strings.LastIndex(ch.Path, "/")+1:]
-		what := c(ch.Strategy)
+		what := textCell(ch.Strategy)
 		if !ch.Supervisor {
-			what = c(strings.TrimSpace(where(ch)))
+			what = textCell(strings.TrimSpace(formatNodeAndPID(ch)))
 		}
-		t.rows = append(t.rows, []cell{c(branch(children, i) + name), status(ch.Status), what, c(counts(ch)), c(remark(ch))})
+		t.rows = append(t.rows, []cell{textCell(drawTreeBranch(children, i) + name), statusCell(ch.Status), what, textCell(formatRestartsAndMoves(ch)), textCell(describeChildInTree(ch))})
 	}
 	widths := make([]int, 5)
 	for _, row := range t.rows {
@@ -305,18 +300,18 @@ func Tree(w io.Writer, tr api.TreeStatus, s Style) {
 		}
 	}
 	for _, row := range t.rows {
-		t.row(w, "", row, widths)
+		t.printRow(w, "", row, widths)
 	}
 	if tr.Rollout != nil {
-		fmt.Fprintln(w, rolloutLine(tr.Rollout, s))
+		fmt.Fprintln(w, describeRollout(tr.Rollout, s))
 	}
 	if len(tr.After) > 0 {
 		fmt.Fprintln(w, "starts after "+Clean(strings.Join(tr.After, ", ")))
 	}
-	awaited(w, "", tr.WaitsFor)
+	printWaitsFor(w, "", tr.WaitsFor)
 }
 
-func where(ch api.ChildStatus) string {
+func formatNodeAndPID(ch api.ChildStatus) string {
 	switch {
 	case ch.Node == "":
 		return ""
@@ -326,23 +321,23 @@ func where(ch api.ChildStatus) string {
 	return fmt.Sprintf("on %s pid %d", ch.Node, ch.PID)
 }
 
-func counts(ch api.ChildStatus) string {
+func formatRestartsAndMoves(ch api.ChildStatus) string {
 	var parts []string
 	if ch.Restarts > 0 {
-		parts = append(parts, plural(ch.Restarts, "restart", "restarts"))
+		parts = append(parts, textutil.Count(ch.Restarts, "restart", "restarts"))
 	}
 	if ch.Moves > 0 {
-		parts = append(parts, plural(ch.Moves, "move", "moves"))
+		parts = append(parts, textutil.Count(ch.Moves, "move", "moves"))
 	}
 	return strings.Join(parts, ", ")
 }
 
-// branch draws the lines in front of the child at i, one level for each part of its path.
-func branch(children []api.ChildStatus, i int) string {
+// drawTreeBranch draws the lines in front of the child at index i, one level for each part of its path.
+func drawTreeBranch(children []api.ChildStatus, i int) string {
 	parts := strings.Split(children[i].Path, "/")
 	var b strings.Builder
 	for depth := 2; depth <= len(parts); depth++ {
-		last := !hasNext(children[i+1:], strings.Join(parts[:depth-1], "/"), strings.Join(parts[:depth], "/"))
+		last := !hasLaterSibling(children[i+1:], strings.Join(parts[:depth-1], "/"), strings.Join(parts[:depth], "/"))
 		switch own := depth == len(parts); {
 		case own && last:
 			b.WriteString("└─ ")
@@ -357,8 +352,8 @@ func branch(children []api.ChildStatus, i int) string {
 	return b.String()
 }
 
-// hasNext: the parent has another child after the one at path.
-func hasNext(rest []api.ChildStatus, parent, path string) bool {
+// hasLaterSibling reports whether parent has another child in rest, after the child at path.
+func hasLaterSibling(rest []api.ChildStatus, parent, path string) bool {
 	for _, ch := range rest {
 		if !strings.HasPrefix(ch.Path, parent+"/") {
 			return false
@@ -375,12 +370,12 @@ func Plan(w io.Writer, p api.Plan, s Style) {
 	switch {
 	case len(p.Changes) == 0:
 		fmt.Fprintf(w, "tree %s: no changes\n", Clean(p.Tree))
-		notes(w, p)
+		printPlanNotes(w, p)
 		return
 	case p.New:
 		fmt.Fprintf(w, "tree %s is new\n", Clean(p.Tree))
 	default:
-		fmt.Fprintf(w, "tree %s: %s\n", Clean(p.Tree), plural(len(p.Changes), "change", "changes"))
+		fmt.Fprintf(w, "tree %s: %s\n", Clean(p.Tree), textutil.Count(len(p.Changes), "change", "changes"))
 	}
 	for _, ch := range p.Changes {
 		color := map[string]string{"add": green, "remove": red, "change": yellow, "reorder": yellow}[ch.Kind]
@@ -388,17 +383,16 @@ func Plan(w io.Writer, p api.Plan, s Style) {
 			if i > 0 {
 				color = plain
 			}
-			fmt.Fprintf(w, "  %s\n", s.paint(color, Clean(line)))
+			fmt.Fprintf(w, "  %s\n", s.colorize(color, Clean(line)))
 		}
 	}
-	notes(w, p)
+	printPlanNotes(w, p)
 	if p.Tag != "" {
 		fmt.Fprintf(w, "to apply just this: apply --if-match %s\n", Clean(p.Tag))
 	}
 }
 
-// notes prints the notes of a plan.
-func notes(w io.Writer, p api.Plan) {
+func printPlanNotes(w io.Writer, p api.Plan) {
 	for _, n := range p.Notes {
 		fmt.Fprintf(w, "  %s\n", Clean(n))
 	}
@@ -408,14 +402,14 @@ func notes(w io.Writer, p api.Plan) {
 func Peers(w io.Writer, peers []api.Peer, s Style) {
 	t := table{style: s, head: []string{"NODE", "ID", "ADDRESS", "ROLE"}}
 	for _, p := range peers {
-		role := c("observer")
+		role := textCell("observer")
 		switch {
 		case p.Leader:
 			role = cell{"leader", green}
 		case p.Voter:
-			role = c("voter")
+			role = textCell("voter")
 		}
-		t.add(orDash(p.Name), c(p.ID), c(p.Address), role)
+		t.addRow(cellOrDash(p.Name), textCell(p.ID), textCell(p.Address), role)
 	}
 	t.print(w, "")
 }

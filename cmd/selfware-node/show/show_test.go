@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -206,7 +207,7 @@ func TestRolloutLine(t *testing.T) {
 		{rolls("halted", 1, "a\x1b failed").Rollout, `halted 1 of 5: a\x1b failed (apply a file, or rollout resume or revert)`},
 		{rolls("reverted", 5, "a failed").Rollout, "reverted, the former file applies again: a failed"},
 	} {
-		if got := rolloutLine(c.r, Style{}); got != c.want {
+		if got := describeRollout(c.r, Style{}); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
 		}
 	}
@@ -214,7 +215,7 @@ func TestRolloutLine(t *testing.T) {
 	tr := rolls("updating", 1, "", "shop/a")
 	tr.Children[1].Turn = "tries"
 	Tree(&out, tr, Style{})
-	treeTable(&out, tr, Style{})
+	printTreeTable(&out, tr, Style{})
 	if text := out.String(); strings.Count(text, "updating 1 of 5, waits for shop/a") != 2 || strings.Count(text, "is being updated") != 2 {
 		t.Errorf("a tree in a rollout prints\n%s", text)
 	}
@@ -292,16 +293,16 @@ func TestAge(t *testing.T) {
 		-time.Second: "0s", 0: "0s", 59 * time.Second: "59s", 61 * time.Second: "1m01s", 2 * time.Hour: "2h00m",
 		47*time.Hour + 59*time.Minute: "47h59m", 49 * time.Hour: "2d",
 	} {
-		if got := s.age(now.Add(-d)); got != want {
+		if got := s.formatAge(now.Add(-d)); got != want {
 			t.Errorf("%v: got %s, want %s", d, got, want)
 		}
 	}
 	for d, want := range map[time.Duration]string{0: "0s", time.Minute: "1m", 90 * time.Second: "1m30s", time.Hour: "1h", 1500 * time.Millisecond: "1.5s"} {
-		if got := span(d); got != want {
+		if got := textutil.Duration(d); got != want {
 			t.Errorf("span %v: got %s, want %s", d, got, want)
 		}
 	}
-	if got := s.age(time.Time{}); got != "-" {
+	if got := s.formatAge(time.Time{}); got != "-" {
 		t.Errorf("no time: got %s", got)
 	}
 }
@@ -346,7 +347,7 @@ func TestUpgradeLine(t *testing.T) {
 		"and 2 more": {Level: 1, Held: []api.Blocker{n3, n3, n3, n3, n3}},
 		"in 42m0s":   {Level: 1, In: "42m0s"},
 	} {
-		if line := upgradeLine(up); !strings.Contains(line, want) {
+		if line := describeUpgrade(up); !strings.Contains(line, want) {
 			t.Errorf("%q is not in %q", want, line)
 		}
 	}

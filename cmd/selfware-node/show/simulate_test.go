@@ -140,7 +140,7 @@ func TestScheduleShowsExitRules(t *testing.T) {
 }
 
 func TestOutOfMemoryIsNoExitCode(t *testing.T) {
-	if got := exits([]tree.Exit{tree.ExitOOM, "75"}); got != "out of memory or exit code 75" {
+	if got := formatExitList([]tree.Exit{tree.ExitOOM, "75"}); got != "out of memory or exit code 75" {
 		t.Error(got)
 	}
 }

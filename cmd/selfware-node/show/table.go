@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -18,9 +19,10 @@ type Style struct {
 	Color bool
 	// Now is the present time, for ages.
 	Now time.Time
-	// Person: the output is for a person, not for a program that reads what 042555e wrote.
+	// Person is true if the output is for a person. Otherwise it is for a program that expects the
+	// format of release 042555e.
 	Person bool
-	// Dates is where decisions and events have their date and zone.
+	// Dates says where decisions and events show their date and zone.
 	Dates Dates
 }
 
@@ -28,31 +30,32 @@ type Style struct {
 type Dates int
 
 const (
-	// NoDates is for what is read as it happens.
+	// NoDates is for output that is read as it happens.
 	NoDates Dates = iota
-	// DatesFirst is for people.
+	// DatesFirst puts date and zone at the start of the line, for people.
 	DatesFirst
-	// DatesLast leaves each line as it was in 042555e, for scripts, and adds them behind it.
+	// DatesLast leaves each line as it was in release 042555e, for scripts, and appends date and zone.
 	DatesLast
 )
 
-// before returns the time of a line for its beginning; otherwise it is plain.
-func (s Style) before(at time.Time, plain string) string {
+// datePrefix returns the date and time for the start of a line, or fallback if the style puts no date
+// there.
+func (s Style) datePrefix(at time.Time, fallback string) string {
 	if s.Dates != DatesFirst || at.IsZero() {
-		return plain
+		return fallback
 	}
-	return at.Local().Format(dateTime) + "  "
+	return at.Local().Format(dateTimeLayout) + "  "
 }
 
-// behind returns the time of a line for its end.
-func (s Style) behind(at time.Time) string {
+// dateSuffix returns the date and time for the end of a line, or "" if the style puts no date there.
+func (s Style) dateSuffix(at time.Time) string {
 	if s.Dates != DatesLast || at.IsZero() {
 		return ""
 	}
 	return "  " + at.Local().Format("2006-01-02T15:04:05.000Z07:00")
 }
 
-// Colours of words.
+// ANSI codes for colors.
 const (
 	plain  = ""
 	bold   = "1"
@@ -63,7 +66,7 @@ const (
 	cyan   = "36"
 )
 
-func (s Style) paint(color, text string) string {
+func (s Style) colorize(color, text string) string {
 	if !s.Color || color == plain || strings.TrimSpace(text) == "" {
 		return text
 	}
@@ -90,22 +93,22 @@ func colorOf(word string) string {
 // cell is one field of a table.
 type cell struct{ text, color string }
 
-func c(text string) cell           { return cell{text: text} }
-func status(text string) cell      { return cell{text, colorOf(text)} }
-func num[T int | uint64](n T) cell { return cell{text: fmt.Sprint(n)} }
+func textCell(text string) cell           { return cell{text: text} }
+func statusCell(text string) cell         { return cell{text, colorOf(text)} }
+func numberCell[T int | uint64](n T) cell { return cell{text: fmt.Sprint(n)} }
 
-func pid(n int) cell {
+func pidCell(n int) cell {
 	if n == 0 {
-		return c("-")
+		return textCell("-")
 	}
-	return c(strconv.Itoa(n))
+	return textCell(strconv.Itoa(n))
 }
 
-func orDash(text string) cell {
+func cellOrDash(text string) cell {
 	if text == "" {
-		return c("-")
+		return textCell("-")
 	}
-	return c(text)
+	return textCell(text)
 }
 
 // table is a list of rows with a header.
@@ -115,7 +118,7 @@ type table struct {
 	rows  [][]cell
 }
 
-func (t *table) add(cells ...cell) { t.rows = append(t.rows, cells) }
+func (t *table) addRow(cells ...cell) { t.rows = append(t.rows, cells) }
 
 // print writes the table with two spaces between columns and none at the end of a line. A last
 // column without any text is left out.
@@ -138,11 +141,11 @@ func (t *table) print(w io.Writer, indent string) {
 		widths[i] = max(widths[i], len(head[i].text))
 	}
 	for _, row := range append([][]cell{head}, t.rows...) {
-		t.row(w, indent, row, widths)
+		t.printRow(w, indent, row, widths)
 	}
 }
 
-func (t *table) row(w io.Writer, indent string, row []cell, widths []int) {
+func (t *table) printRow(w io.Writer, indent string, row []cell, widths []int) {
 	last := len(row) - 1
 	for last > 0 && row[last].text == "" {
 		last--
@@ -150,7 +153,7 @@ func (t *table) row(w io.Writer, indent string, row []cell, widths []int) {
 	var b strings.Builder
 	b.WriteString(indent)
 	for i, f := range row[:last+1] {
-		b.WriteString(t.style.paint(f.color, f.text))
+		b.WriteString(t.style.colorize(f.color, f.text))
 		if i < last {
 			b.WriteString(strings.Repeat(" ", widths[i]-utf8.RuneCountInString(f.text)+2))
 		}
@@ -174,16 +177,16 @@ func Clean(text string) string {
 	return b.String()
 }
 
-// age is roughly how long ago a moment was.
-func (s Style) age(at time.Time) string {
+// formatAge says roughly how long ago a moment was.
+func (s Style) formatAge(at time.Time) string {
 	if at.IsZero() || at.Unix() <= 0 {
 		return "-"
 	}
-	return short(max(0, s.Now.Sub(at)))
+	return formatShortDuration(max(0, s.Now.Sub(at)))
 }
 
-// short formats a time for a table.
-func short(d time.Duration) string {
+// formatShortDuration formats a duration for a table, with at most two units.
+func formatShortDuration(d time.Duration) string {
 	switch {
 	case d < time.Minute:
 		return fmt.Sprintf("%ds", int(d.Seconds()))
@@ -196,26 +199,6 @@ func short(d time.Duration) string {
 	}
 }
 
-// plural counts things: "1 child", "2 children".
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
-func budget(b tree.Budget) string {
-	return fmt.Sprintf("%d of %d in %s", b.Used, b.Max, span(b.Period))
-}
-
-// span prints 60s as 1m and 90s as 1m30s.
-func span(d time.Duration) string {
-	text := d.String()
-	if strings.HasSuffix(text, "m0s") {
-		text = strings.TrimSuffix(text, "0s")
-	}
-	if strings.HasSuffix(text, "h0m") {
-		text = strings.TrimSuffix(text, "0m")
-	}
-	return text
+func formatRestartLimit(b tree.Budget) string {
+	return fmt.Sprintf("%d of %d in %s", b.Used, b.Max, textutil.Duration(b.Period))
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -17,51 +18,52 @@ import (
 // Event prints one event on one line: time, verdict, path, node, sentence.
 func Event(w io.Writer, e api.Event, s Style) {
 	verdict := cmp.Or(e.Verdict, e.Kind)
-	fmt.Fprintf(w, "%s%s  %s  %s  %s%s\n", s.paint(dim, s.before(e.At, e.At.Local().Format("15:04:05.000  "))),
-		s.paint(colorOf(verdict), fmt.Sprintf("%-8s", verdict)), fmt.Sprintf("%-20s", Clean(cmp.Or(e.Path, "-"))),
-		fmt.Sprintf("%-8s", Clean(cmp.Or(e.Node, "-"))), Clean(e.Sentence), s.behind(e.At))
+	fmt.Fprintf(w, "%s%s  %s  %s  %s%s\n", s.colorize(dim, s.datePrefix(e.At, e.At.Local().Format("15:04:05.000  "))),
+		s.colorize(colorOf(verdict), fmt.Sprintf("%-8s", verdict)), fmt.Sprintf("%-20s", Clean(cmp.Or(e.Path, "-"))),
+		fmt.Sprintf("%-8s", Clean(cmp.Or(e.Node, "-"))), Clean(e.Sentence), s.dateSuffix(e.At))
 }
 
-// Why prints the decisions that led to a child's state: for a person the newest first, otherwise the oldest.
+// Why prints the decisions that led to a child's state. The newest comes first for a person, and last
+// otherwise.
 func Why(w io.Writer, y api.Why, s Style) {
-	childState(w, y.Child, s)
-	portLines(w, y)
+	printChildState(w, y.Child, s)
+	printChildPorts(w, y)
 	if y.Child.Job != nil {
-		jobRuns(w, y.Child.Job, s)
+		printJobRuns(w, y.Child.Job, s)
 	} else if y.Budget.Max > 0 || y.Budget.Period > 0 {
-		fmt.Fprintf(w, "budget: %d of %d restarts used in %s\n", y.Budget.Used, y.Budget.Max, span(y.Budget.Period))
+		fmt.Fprintf(w, "budget: %d of %d restarts used in %s\n", y.Budget.Used, y.Budget.Max, textutil.Duration(y.Budget.Period))
 		if y.Budget.Held > 0 {
 			fmt.Fprintf(w, "reserved: %d, for disconnected nodes that may have restarted it\n", y.Budget.Held)
 		}
 	}
 	if s.Person {
-		obstacles(w, y, s)
-		decisions(w, y, slices.Backward(y.Decisions), s)
+		printObstacles(w, y, s)
+		printDecisions(w, y, slices.Backward(y.Decisions), s)
 		return
 	}
-	decisions(w, y, slices.All(y.Decisions), s)
-	obstacles(w, y, s)
+	printDecisions(w, y, slices.All(y.Decisions), s)
+	printObstacles(w, y, s)
 }
 
-func decisions(w io.Writer, y api.Why, inOrder iter.Seq2[int, tree.Decision], s Style) {
+func printDecisions(w io.Writer, y api.Why, inOrder iter.Seq2[int, tree.Decision], s Style) {
 	for i, d := range inOrder {
 		fmt.Fprintln(w)
 		var at time.Time
-		if i < len(y.DecidedAt) { // older nodes do not tell
+		if i < len(y.DecidedAt) { // older nodes do not send the times
 			at = y.DecidedAt[i]
 		}
-		decision(w, i+1, d, at, s)
+		printDecision(w, i+1, d, at, s)
 		if d.Times() > 1 && i < len(y.FirstAt) {
-			fmt.Fprintf(w, "     %s since %s\n", s.paint(bold, fmt.Sprint("×", d.Times())), y.FirstAt[i].Local().Format(dateTime))
+			fmt.Fprintf(w, "     %s since %s\n", s.colorize(bold, fmt.Sprint("×", d.Times())), y.FirstAt[i].Local().Format(dateTimeLayout))
 		}
 	}
 }
 
-// obstacles prints what a child waits for.
-func obstacles(w io.Writer, y api.Why, s Style) {
+// printObstacles prints what a child waits for.
+func printObstacles(w io.Writer, y api.Why, s Style) {
 	if len(y.WaitsFor) > 0 {
 		fmt.Fprintln(w, "\nits tree waits for others, and nothing in it starts before they are up:")
-		awaited(w, "  ", y.WaitsFor)
+		printWaitsFor(w, "  ", y.WaitsFor)
 	}
 	if len(y.HeldUpBy) > 0 {
 		fmt.Fprintf(w, "\nit restarts when the trees that come after it have stopped, which can take their grace: %s\n", Clean(strings.Join(y.HeldUpBy, ", ")))
@@ -70,7 +72,7 @@ func obstacles(w io.Writer, y api.Why, s Style) {
 		fmt.Fprintf(w, "\nit waits for a node: %s\n", Clean(y.Waiting.Why))
 		t := table{style: s, head: []string{"NODE", "REFUSES IT BECAUSE"}}
 		for _, r := range y.Waiting.Refusals {
-			t.add(c(r.Node), c(r.Reason))
+			t.addRow(textCell(r.Node), textCell(r.Reason))
 		}
 		if len(t.rows) > 0 {
 			t.print(w, "  ")
@@ -78,16 +80,16 @@ func obstacles(w io.Writer, y api.Why, s Style) {
 	}
 }
 
-// childState prints the state of a child and what it reports.
-func childState(w io.Writer, ch api.ChildStatus, s Style) {
-	fmt.Fprintf(w, "%s: %s", s.paint(bold, Clean(ch.Path)), s.paint(colorOf(ch.Status), ch.Status))
-	if at := where(ch); at != "" {
+// printChildState prints the state of a child and what it reports.
+func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
+	fmt.Fprintf(w, "%s: %s", s.colorize(bold, Clean(ch.Path)), s.colorize(colorOf(ch.Status), ch.Status))
+	if at := formatNodeAndPID(ch); at != "" {
 		fmt.Fprintf(w, " %s", Clean(at))
 	}
 	if ch.Epoch > 0 {
 		fmt.Fprintf(w, ", epoch %d", ch.Epoch)
 	}
-	if a := s.age(ch.Since); a != "-" {
+	if a := s.formatAge(ch.Since); a != "-" {
 		fmt.Fprintf(w, ", for %s", a)
 	}
 	fmt.Fprintln(w)
@@ -108,13 +110,13 @@ func childState(w io.Writer, ch api.ChildStatus, s Style) {
 			fmt.Fprintf(w, "limits not enforced: %s\n", Clean(says.NotEnforced))
 		}
 		if says.Health != "" {
-			fmt.Fprintf(w, "its node finds it %s\n", Clean(health(says)))
+			fmt.Fprintf(w, "its node finds it %s\n", Clean(describeHealth(says)))
 		}
 	}
 }
 
-func decision(w io.Writer, n int, d tree.Decision, at time.Time, s Style) {
-	fmt.Fprintf(w, "%3d. %sindex %d  %s", n, s.paint(dim, s.before(at, "")), d.Index, s.paint(colorOf(string(d.Verdict)), string(d.Verdict)))
+func printDecision(w io.Writer, n int, d tree.Decision, at time.Time, s Style) {
+	fmt.Fprintf(w, "%3d. %sindex %d  %s", n, s.colorize(dim, s.datePrefix(at, "")), d.Index, s.colorize(colorOf(string(d.Verdict)), string(d.Verdict)))
 	if d.Node != "" {
 		fmt.Fprintf(w, "  on %s", Clean(d.Node))
 	}
@@ -125,11 +127,11 @@ func decision(w io.Writer, n int, d tree.Decision, at time.Time, s Style) {
 	if d.Cause.Detail != "" {
 		fmt.Fprintf(w, " (%s)", Clean(d.Cause.Detail))
 	}
-	fmt.Fprintln(w, s.behind(at))
+	fmt.Fprintln(w, s.dateSuffix(at))
 	if d.Before != d.After {
-		fmt.Fprintf(w, "     budget %s → %s", budget(d.Before), budget(d.After))
+		fmt.Fprintf(w, "     budget %s → %s", formatRestartLimit(d.Before), formatRestartLimit(d.After))
 		if d.Delay > 0 {
-			fmt.Fprintf(w, ", after a back-off of %s", span(d.Delay))
+			fmt.Fprintf(w, ", after a back-off of %s", textutil.Duration(d.Delay))
 		}
 		fmt.Fprintln(w)
 	}
