@@ -16,8 +16,9 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
 
-// offeredAddresses is how many nodes a login word names: one may be down, and the word stays short.
-const offeredAddresses = 3
+// maxLoginAddresses is how many node addresses a login token contains. There are several because a node
+// may be down, and only a few so that the token stays short.
+const maxLoginAddresses = 3
 
 func (a *app) accessCommands() []*cli.Command {
 	return []*cli.Command{{
@@ -36,12 +37,12 @@ func (a *app) accessCommands() []*cli.Command {
 					&cli.BoolFlag{Name: "local", Usage: "for the account NAME on the machines of the nodes, which needs no login there", DisableDefaultText: true},
 					&cli.StringFlag{Name: "from", Usage: "for all requests from this `ADDRESS` or network, without a login; they may view at most"},
 				},
-				Action: speak(grantAccess),
+				Action: withClient(grantAccess),
 			},
-			{Name: "list", Usage: "list who may use the cluster, and when they last did", Flags: []cli.Flag{jsonFlag()}, Action: speak(listAccess)},
+			{Name: "list", Usage: "list who may use the cluster, and when they last did", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listAccess)},
 			{
 				Name: "remove", Usage: "let a person or a program use the cluster no more, from now on", ArgsUsage: "NAME",
-				Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.Ungrant(ctx, c.Args().First())
 				}),
 			},
@@ -49,7 +50,7 @@ func (a *app) accessCommands() []*cli.Command {
 				Name: "ca", Usage: "print the certificate by which other programs, such as curl, know the nodes",
 				Description: "   With it in ca.pem, and what `access add --print` has printed in token:\n\n" +
 					"       curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" https://10.0.0.1:7402/v1/status",
-				Action: speak(printCA),
+				Action: withClient(printCA),
 			},
 		},
 	}}
@@ -62,7 +63,7 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 	if _, err := access.ParseRole(c.String("role")); err != nil {
 		return usagef("cannot use --role %q: view, operate or admin", c.String("role"))
 	}
-	long, err := withDays(c.String("for"))
+	long, err := daysToHours(c.String("for"))
 	if err != nil {
 		return err
 	}
@@ -81,44 +82,45 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 		fmt.Fprintf(c.App.ErrWriter, "%s. The credential is not shown again.\n", show.Clean(got.Message))
 		if len(got.Addresses) > 0 {
 			fmt.Fprintf(c.App.ErrWriter, "With the output of `selfware-node access ca` in ca.pem, and this one in token:\n"+
-				"  curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" %s\n", word("https://"+got.Addresses[0]+"/v1/status"))
+				"  curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" %s\n", shellQuote("https://"+got.Addresses[0]+"/v1/status"))
 		}
 		return nil
 	case got.Invitation == "":
 		fmt.Fprintln(c.App.Writer, show.Clean(got.Message))
 		return nil
 	}
-	return invitePerson(c, got)
+	return printLoginCommand(c, got)
 }
 
 var errNoKeys = errors.New("this cluster has no keys yet, so nobody can use it over TLS: `selfware-node secure` makes them")
 
-// invitePerson prints how somebody logs in.
-func invitePerson(c *cli.Context, got api.Granted) error {
+// printLoginCommand prints the command with which the invited person logs in.
+func printLoginCommand(c *cli.Context, granted api.Granted) error {
 	var addresses []string
-	for _, a := range got.Addresses[:min(len(got.Addresses), offeredAddresses)] {
+	for _, a := range granted.Addresses[:min(len(granted.Addresses), maxLoginAddresses)] {
 		addresses = append(addresses, strings.TrimSuffix(a, ":7402"))
 	}
-	login, err := access.NewLogin(addresses, got.CA, got.Invitation)
+	login, err := access.NewLogin(addresses, granted.CA, granted.Invitation)
 	if err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(c.App.Writer, "On the machine of %s, within %s:\n  selfware-node login %s\n",
-		show.Clean(got.Name), show.Clean(strings.TrimSuffix(got.Within, "0m0s")), login.Encode())
+		show.Clean(granted.Name), show.Clean(strings.TrimSuffix(granted.Within, "0m0s")), login.Encode())
 	return err
 }
 
-// withDays turns 90d into hours, which package time knows. An empty time stays so.
-func withDays(text string) (string, error) {
-	if days, ok := strings.CutSuffix(text, "d"); ok {
+// daysToHours converts a duration in days, such as 90d, to hours, which package time can parse. Other
+// valid durations and the empty string are returned unchanged.
+func daysToHours(duration string) (string, error) {
+	if days, ok := strings.CutSuffix(duration, "d"); ok {
 		if n, err := strconv.ParseUint(days, 10, 16); err == nil && n > 0 {
 			return fmt.Sprintf("%dh", 24*n), nil
 		}
 	}
-	if d, err := time.ParseDuration(text); text != "" && (err != nil || d <= 0) {
-		return "", usagef("cannot use --for %q: write 8h or 90d", text)
+	if d, err := time.ParseDuration(duration); duration != "" && (err != nil || d <= 0) {
+		return "", usagef("cannot use --for %q: write 8h or 90d", duration)
 	}
-	return text, nil
+	return duration, nil
 }
 
 func listAccess(c *cli.Context, cl *client.Client) error {
@@ -129,7 +131,7 @@ func listAccess(c *cli.Context, cl *client.Client) error {
 	case c.Bool("json"):
 		return printJSON(c, all)
 	}
-	show.Access(c.App.Writer, all, style())
+	show.Access(c.App.Writer, all, outputStyle())
 	return nil
 }
 
@@ -138,7 +140,7 @@ func printCA(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if t.login != nil { // it needs no rights for this
+	if t.login != nil { // the saved login has the CA, so no permission is needed
 		_, err = fmt.Fprint(c.App.Writer, t.login.CA)
 		return err
 	}

@@ -41,7 +41,7 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		}
 	}
 	for _, a := range all {
-		_, err := arrange(newApp(nil), strings.Fields(a.line))
+		_, err := reorderArgs(newApp(nil), strings.Fields(a.line))
 		if err != nil && (a.whole || !strings.Contains(err.Error(), " is missing: ")) {
 			t.Errorf("%s: %s\n  %v", a.at, a.line, err)
 		}

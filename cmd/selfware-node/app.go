@@ -19,7 +19,7 @@ const (
 	catOther = "Other"
 )
 
-const commandHelp = `{{.HelpName}} - {{.Usage}}
+const commandHelpTemplate = `{{.HelpName}} - {{.Usage}}
 
 USAGE:
    {{.HelpName}}{{if .VisibleFlags}} [flags]{{end}}{{if .ArgsUsage}} {{.ArgsUsage}}{{end}}
@@ -32,20 +32,20 @@ FLAGS:{{range .VisibleFlags}}
 Every command takes --data DIR or --api URL to say which node is meant.
 `
 
-// app is shared by the commands.
+// app holds the state that all commands share.
 type app struct {
-	sig *signals
+	signals *signalHandler
 }
 
-func newApp(sig *signals) *cli.App {
+func newApp(sig *signalHandler) *cli.App {
 	cli.VersionFlag = &cli.BoolFlag{Name: "version", Usage: "print the version", DisableDefaultText: true}
 	cli.HelpFlag = &cli.BoolFlag{Name: "help", Aliases: []string{"h"}, Usage: "show help", DisableDefaultText: true}
 	cli.VersionPrinter = func(c *cli.Context) { fmt.Fprintln(c.App.Writer, version) }
-	a := &app{sig: sig}
+	a := &app{signals: sig}
 	commands := slices.Concat(a.nodeCommands(), a.treeCommands(), a.policyCommands(), a.simulateCommands(), a.lookCommands(), a.topCommands(),
 		a.changeCommands(), a.raftCommands(), a.accessCommands(), a.loginCommands(), a.replayCommands(), a.otherCommands(), moreCommands)
 	addDryRuns(commands, "")
-	prepare(commands)
+	applyCommandDefaults(commands)
 	return &cli.App{
 		Name: "selfware-node", HelpName: "selfware-node",
 		Usage:   "keeps programs running on a cluster, as Erlang's supervisors do with processes",
@@ -57,25 +57,25 @@ func newApp(sig *signals) *cli.App {
 		Commands:                  commands,
 		HideHelpCommand:           true,
 		DisableSliceFlagSeparator: true,
-		OnUsageError:              badUsage,
-		ExitErrHandler:            func(*cli.Context, error) {}, // report does it
+		OnUsageError:              wrapUsageError,
+		ExitErrHandler:            func(*cli.Context, error) {}, // reportError prints the error and chooses the exit code
 	}
 }
 
-// prepare sets on every command what cli does not inherit.
-func prepare(commands []*cli.Command) {
+// applyCommandDefaults sets on every command the options that package cli does not inherit from the app.
+func applyCommandDefaults(commands []*cli.Command) {
 	for _, c := range commands {
 		c.HideHelpCommand = true
-		c.OnUsageError = badUsage
+		c.OnUsageError = wrapUsageError
 		if len(c.Subcommands) == 0 {
-			c.CustomHelpTemplate = commandHelp
+			c.CustomHelpTemplate = commandHelpTemplate
 		}
-		prepare(c.Subcommands)
+		applyCommandDefaults(c.Subcommands)
 	}
 }
 
-// badUsage reports a value that its flag does not accept.
-func badUsage(_ *cli.Context, err error, _ bool) error { return usageError{err.Error()} }
+// wrapUsageError marks an error from parsing a flag's value as a usageError.
+func wrapUsageError(_ *cli.Context, err error, _ bool) error { return usageError{err.Error()} }
 
 func jsonFlag() cli.Flag {
 	return &cli.BoolFlag{Name: "json", Usage: "print JSON", DisableDefaultText: true}
@@ -93,5 +93,5 @@ func logLevelFlag() cli.Flag {
 	return &cli.StringFlag{Name: "log-level", Value: "info", Usage: "`LEVEL` of the log on stderr: debug, info, warn or error"}
 }
 
-// logger returns the log of a running node.
-func logger(c *cli.Context) (*slog.Logger, error) { return loggerOf(c.String("log-level")) }
+// loggerFromFlags returns the logger for a running node, at the level of --log-level.
+func loggerFromFlags(c *cli.Context) (*slog.Logger, error) { return newLogger(c.String("log-level")) }

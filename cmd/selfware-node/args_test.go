@@ -81,7 +81,7 @@ func TestArrange(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
 			args := append([]string{"selfware-node"}, strings.Fields(tt.line)...)
-			got, err := arrange(newApp(nil), args)
+			got, err := reorderArgs(newApp(nil), args)
 			if tt.err != "" {
 				checkUsage(t, err, tt.err)
 				return
@@ -125,7 +125,7 @@ func TestMeant(t *testing.T) {
 	for word, want := range map[string]string{
 		"statsu": "status", "stat": "start", "sotp": "stop", "undrian": "undrain", "x": "", "configure": "", "strat": "start",
 	} {
-		got := meant(word, names)
+		got := suggestName(word, names)
 		if want == "" && got != "" || want != "" && got != "; did you mean "+want+"?" {
 			t.Errorf("%s: got %q, want %q", word, got, want)
 		}
@@ -147,7 +147,7 @@ func TestValues(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]bool{"0": true, "12": true, "12.3": true, "": false, "x": false, "12.": false, "-1": false, "1.2.3": false} {
-		if isPosition(text) != want {
+		if isLogPosition(text) != want {
 			t.Errorf("position %q: want %v", text, want)
 		}
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// becomeRun makes this process, which has prepared a data dir, `selfware-node run`. The arguments and
-// the environment of a process can be read by others for as long as it lives, and these may have the
-// join token in them. It returns if it cannot.
-func becomeRun(c *cli.Context, dir string) {
+// execRunCommand replaces this process, which has prepared a data dir, with `selfware-node run`. The
+// present arguments and environment may contain the join token, and others can read them for as long as
+// the process lives. It returns only if the exec fails.
+func execRunCommand(c *cli.Context, dir string) {
 	binary, err := os.Executable()
 	if err != nil {
 		return
@@ -20,7 +20,7 @@ func becomeRun(c *cli.Context, dir string) {
 	args := []string{os.Args[0], "run", "--data", dir}
 	run := c.App.Command("run")
 	for _, f := range run.Flags {
-		if name := f.Names()[0]; name != "data" && name != "api-name" && c.IsSet(name) { // the data dir has those names
+		if name := f.Names()[0]; name != "data" && name != "api-name" && c.IsSet(name) { // API names are already stored in the data dir
 			args = append(args, "--"+name+"="+c.String(name))
 		}
 	}

@@ -269,7 +269,7 @@ func TestEnvironment(t *testing.T) {
 
 func TestValidateJSON(t *testing.T) {
 	r := runBinary(t, testDir(t), "", "validate", "bad.yaml", "good.yaml", "--json")
-	var all []checked
+	var all []validationResult
 	if err := json.Unmarshal([]byte(r.out), &all); err != nil || r.code != 1 {
 		t.Fatalf("exit code %d, %v in %q", r.code, err, r.out)
 	}
@@ -289,7 +289,7 @@ func TestTokenFile(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	got, err := waitForFile(t.Context(), path, time.Minute, say)
+	got, err := waitForTokenFile(t.Context(), path, time.Minute, say)
 	if err != nil || got != "secret" || len(said) != 1 || !strings.Contains(said[0], path) {
 		t.Fatalf("got %q, %v, said %q", got, err, said)
 	}
@@ -299,7 +299,7 @@ func TestTokenFile(t *testing.T) {
 	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
 		t.Errorf("something was left beside the token: %v", entries)
 	}
-	if _, err := waitForFile(t.Context(), filepath.Join(dir, "never"), 0, say); err == nil || !strings.Contains(err.Error(), "did not appear") {
+	if _, err := waitForTokenFile(t.Context(), filepath.Join(dir, "never"), 0, say); err == nil || !strings.Contains(err.Error(), "did not appear") {
 		t.Errorf("got %v for a file that never comes", err)
 	}
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// bundledLines is how many lines of a child a bundle has.
-const bundledLines = 10_000
+// bundleLogLines is how many lines of a child's log go into a bundle.
+const bundleLogLines = 10_000
 
 func bundleCommand() *cli.Command {
 	return &cli.Command{
@@ -51,7 +51,8 @@ func writeBundle(c *cli.Context) error {
 	for _, line := range b.Missing() {
 		fmt.Fprintln(c.App.ErrWriter, "left out:", line)
 	}
-	if file = cmp.Or(file, b.Name()+".tar.gz"); file == "-" {
+	file = cmp.Or(file, b.Name()+".tar.gz")
+	if file == "-" {
 		_, err = archive.WriteTo(c.App.Writer)
 	} else if err = writeAtomically(file, archive.Bytes()); err == nil {
 		fmt.Fprintf(c.App.Writer, "%s is written (%d KiB); MANIFEST in it says what it has\n", file, archive.Len()>>10+1)
@@ -73,26 +74,26 @@ func checkBundleFile(file string) error {
 }
 
 func bundleConfig(c *cli.Context) (bundle.Config, error) {
-	s, err := subjectOf(c)
+	s, err := findInspectionTarget(c)
 	if err != nil {
 		return bundle.Config{}, err
 	}
 	cfg := bundle.Config{
 		Origin: fmt.Sprintf("By selfware %s, from the copy of the state on a running node.", version),
 		Names:  []string{version, s.dir, s.settings.ID, s.settings.ClusterID}, Nodes: s.nodes, Children: c.StringSlice("logs"), Progress: c.App.ErrWriter,
-		Doctor: func(ctx context.Context) []doctor.Finding { found, _ := s.examine(ctx); return found }, // they tell of a refusal too
+		Doctor: func(ctx context.Context) []doctor.Finding { found, _ := s.runChecks(ctx); return found }, // a refusal is among the findings too
 	}
 	if s.cl == nil {
-		return s.fromDir(cfg)
+		return s.bundleConfigFromDataDir(cfg)
 	}
 	cfg.State, cfg.Details = func() (bundle.State, error) { return s.cl, nil }, s.cl.Details
 	cfg.Logs = func(ctx context.Context, path string, each func(api.LogLine) error) error {
-		return s.cl.Logs(ctx, path, client.LogOptions{Last: bundledLines}, each)
+		return s.cl.Logs(ctx, path, client.LogOptions{Last: bundleLogLines}, each)
 	}
 	return cfg, nil
 }
 
-func (s subject) fromDir(cfg bundle.Config) (bundle.Config, error) {
+func (s inspectionTarget) bundleConfigFromDataDir(cfg bundle.Config) (bundle.Config, error) {
 	if len(cfg.Children) > 0 {
 		return cfg, fmt.Errorf("cannot use --logs while the node does not answer: the output of its children is in %s", filepath.Join(s.dir, "logs"))
 	}
@@ -104,7 +105,8 @@ func (s subject) fromDir(cfg bundle.Config) (bundle.Config, error) {
 	}
 	cfg.Details = func(ctx context.Context, _ string, _ bool) (d doctor.NodeDetails, err error) {
 		m := node.Machine(s.dir)
-		if d.System = m.System(); m.Unit() == "" {
+		d.System = m.System()
+		if m.Unit() == "" {
 			d.LogError = "only a running node, or the journal of systemd, has it"
 		} else if d.Log, err = journal.OfUnit(ctx, m.Unit()); err != nil {
 			d.LogError = err.Error()

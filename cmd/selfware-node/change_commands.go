@@ -16,8 +16,8 @@ func (a *app) changeCommands() []*cli.Command {
 	verb := func(name, usage string, flags ...cli.Flag) *cli.Command {
 		return &cli.Command{
 			Name: name, Usage: usage, Category: catTree, ArgsUsage: "PATH", Flags: flags,
-			Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
-				return carryOut(ctx, c, cl, name)
+			Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				return sendVerb(ctx, c, cl, name)
 			}),
 		}
 	}
@@ -41,7 +41,7 @@ func (a *app) changeCommands() []*cli.Command {
 		{
 			Name: "move", Usage: "move a child, or all children below a supervisor, to another node, and wait until they run there; files do not move", Category: catTree, ArgsUsage: "PATH",
 			Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, group, deadlineFlag()},
-			Action: speak(move),
+			Action: withClient(moveChildren),
 		},
 		pauseCommand(),
 		resumeCommand(),
@@ -51,15 +51,15 @@ func (a *app) changeCommands() []*cli.Command {
 			Name: "scale", Usage: "change the number of instances of a pool", Category: catTree, ArgsUsage: "PATH SIZE",
 			Description: "   The last instances stop, or new ones start; the others keep running. The number holds until\n" +
 				"   size changes in the tree file. To apply the file for other reasons does not undo it.",
-			Action: write(scale),
+			Action: withClientPrintingResult(scalePool),
 		},
 		{
 			Name: "drain", Usage: "move all children off a node, and wait until it is empty and they run elsewhere", Category: catNode, ArgsUsage: "NODE",
-			Flags: []cli.Flag{deadlineFlag()}, Action: speak(drain),
+			Flags: []cli.Flag{deadlineFlag()}, Action: withClient(drainNode),
 		},
 		{
 			Name: "undrain", Usage: "let a drained node take children again", Category: catNode, ArgsUsage: "NODE",
-			Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+			Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 				return cl.Undrain(ctx, c.Args().First())
 			}),
 		},
@@ -69,8 +69,9 @@ func (a *app) changeCommands() []*cli.Command {
 	}
 }
 
-// carryOut asks for a verb, for a path alone or with its siblings.
-func carryOut(ctx context.Context, c *cli.Context, cl *client.Client, verb string) (api.Done, error) {
+// sendVerb sends an operation such as "restart" for the path on the command line. With --group the
+// operation also covers the path's siblings.
+func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb string) (api.Done, error) {
 	if c.Bool("group") {
 		return cl.VerbGroup(ctx, verb, c.Args().First(), c.String("to"))
 	}
@@ -81,7 +82,7 @@ func deadlineFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "deadline", Value: time.Minute, Usage: "`DURATION` to wait at most; with 0 it does not wait"}
 }
 
-func scale(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 	size, err := poolSize(c)
 	if err != nil {
 		return api.Done{}, err
@@ -97,7 +98,8 @@ func poolSize(c *cli.Context) (int, error) {
 	return size, nil
 }
 
-func brief(names []string) string {
+// shortList joins the first five names with commas, and adds an ellipsis if there are more.
+func shortList(names []string) string {
 	if len(names) > 5 {
 		return strings.Join(names[:5], ", ") + ", …"
 	}

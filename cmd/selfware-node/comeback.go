@@ -11,42 +11,45 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// overError ends a node that must not be started again: it is not in its cluster any more.
-type overError struct{ error }
+// removedError makes a node exit with exitRemoved. The node is no longer in its cluster and must not be
+// restarted.
+type removedError struct{ error }
 
-func (e overError) Unwrap() error { return e.error }
+func (e removedError) Unwrap() error { return e.error }
 
-// comeBack says what to do with a node that its cluster does not let in any more.
-func comeBack(dir string, gone *node.RemovedError) string {
-	door := gone.Member
+// rejoinAdvice tells the user what to do with a node that its cluster no longer accepts.
+func rejoinAdvice(dir string, removed *node.RemovedError) string {
+	joinAddr := removed.Member
 	s, err := node.Load(dir)
-	if err != nil || door == "" || s.Worker() { // a worker node has no token to join with
+	if err != nil || joinAddr == "" || s.Worker() { // a worker node has no token to join with
 		return "\nDelete " + dir + ", and what starts the node."
 	}
-	if gone.Copy {
-		s.Name += "-2" // the node that it was copied from has the name
+	if removed.Copy {
+		s.Name += "-2" // the original node still uses the name
 	}
 	old := strings.TrimRight(dir, "/") + ".left"
-	again := joinAgain(s, door, dir, old)
-	if start, _ := service("/", dir); !strings.HasPrefix(start, "selfware-node ") {
+	again := formatJoinCommand(s, joinAddr, dir, old)
+	if start, _ := nodeStartCommands("/", dir); !strings.HasPrefix(start, "selfware-node ") {
 		again += " --no-run\n  " + start
 	}
 	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nElse delete %s, and disable what starts the node.",
-		word(dir), word(old), again, word(dir))
+		shellQuote(dir), shellQuote(old), again, shellQuote(dir))
 }
 
-// comeBackAsAgent is comeBack for the agent, which knows whether its node is the program of a container.
-func comeBackAsAgent(dir string, gone *node.RemovedError) string {
-	if os.Getppid() == 1 { // its keeper is the first process
+// rejoinAdviceForAgent is rejoinAdvice for the agent, which can tell whether its node is the main
+// program of a container.
+func rejoinAdviceForAgent(dir string, removed *node.RemovedError) string {
+	if os.Getppid() == 1 { // the keeper is PID 1
 		return "\nThis container waits, so that it is not started again and again. Remove it together with its volume;\n" +
 			"a new one joins as a new node."
 	}
-	return comeBack(dir, gone)
+	return rejoinAdvice(dir, removed)
 }
 
-// joinAgain is the command by which a node with these settings joins. The token is in its old data dir.
-func joinAgain(s node.Settings, door, dir, old string) string {
-	words := []string{"selfware-node", "join", door, "--token-file", old + "/token", "--data", dir, "--name", s.Name, "--bind", s.Bind}
+// formatJoinCommand returns the command with which a node with the settings s joins again. The command
+// reads the token from the old data dir.
+func formatJoinCommand(s node.Settings, joinAddr, dir, oldDir string) string {
+	words := []string{"selfware-node", "join", joinAddr, "--token-file", oldDir + "/token", "--data", dir, "--name", s.Name, "--bind", s.Bind}
 	add := func(flag, value string, given bool) {
 		if given {
 			words = append(words, flag, value)
@@ -61,7 +64,7 @@ func joinAgain(s node.Settings, door, dir, old string) string {
 		add("--label", key+"="+s.Labels[key], true)
 	}
 	for i := range words {
-		words[i] = word(words[i])
+		words[i] = shellQuote(words[i])
 	}
 	return strings.Join(words, " ")
 }

@@ -14,11 +14,12 @@ import (
 	"github.com/selfware/selfware/api/client"
 )
 
-// completeTime limits how long a shell waits for names of nodes and paths.
-const completeTime = 2 * time.Second
+// completionTimeout limits how long a shell waits for the names of nodes and paths.
+const completionTimeout = 2 * time.Second
 
-// The scripts call the hidden command `complete` with the words before the cursor and the one
-// under it. It prints one candidate per line, or ":files" for file names.
+// completionScripts has a script for each shell. A script calls the hidden command `complete` with the
+// words before the cursor and the word under it. That command prints one candidate per line, or ":files"
+// to have the shell complete file names.
 var completionScripts = map[string]string{
 	"bash": `# bash completion: source <(selfware-node completion bash)
 _selfware_node() {
@@ -89,8 +90,8 @@ func completionCommand() *cli.Command {
 	}
 }
 
-// completeCommand is called by the scripts with all words of the command line up to the cursor.
-// The last one may be unfinished.
+// completeCommand is the hidden command that the completion scripts call with all words up to the
+// cursor. The last word may be unfinished.
 func completeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "complete", Hidden: true, ArgsUsage: "[WORD...]",
@@ -100,7 +101,7 @@ func completeCommand() *cli.Command {
 				words = []string{""}
 			}
 			k := completer{app: c.App, ctx: c.Context}
-			for _, line := range k.candidates(words[:len(words)-1], words[len(words)-1]) {
+			for _, line := range k.findCandidates(words[:len(words)-1], words[len(words)-1]) {
 				fmt.Fprintln(c.App.Writer, line)
 			}
 			return nil
@@ -108,28 +109,29 @@ func completeCommand() *cli.Command {
 	}
 }
 
+// completer finds the completions for one command line.
 type completer struct {
-	app  *cli.App
-	ctx  context.Context
-	cmd  *cli.Command
-	data string // of --data and --api so far
-	api  string
-	args int    // positional arguments so far
-	word string // the unfinished one
+	app      *cli.App
+	ctx      context.Context
+	cmd      *cli.Command
+	data     string // the values of --data and --api so far
+	api      string
+	argCount int    // number of positional arguments so far
+	word     string // the unfinished word
 }
 
-// candidates returns the words that can complete the unfinished one.
-func (k *completer) candidates(before []string, current string) []string {
+// findCandidates returns the possible completions of the unfinished word current.
+func (k *completer) findCandidates(before []string, current string) []string {
 	k.word = current
-	flag := k.read(before)
+	flag := k.parseWords(before)
 	var all []string
 	switch {
 	case flag != nil:
-		all = k.values(flag)
+		all = k.flagValues(flag)
 	case strings.HasPrefix(current, "-"):
-		all = k.flags()
+		all = k.longFlagNames()
 	default:
-		all = k.words()
+		all = k.commandsOrArgs()
 	}
 	var fit []string
 	for _, w := range all {
@@ -140,41 +142,43 @@ func (k *completer) candidates(before []string, current string) []string {
 	return slices.Compact(fit)
 }
 
-// read finds the command, and the flag if its value comes next.
-func (k *completer) read(words []string) (open cli.Flag) {
-	a := arranger{app: k.app}
+// parseWords finds the command that the words name. If the last word is a flag that still needs its
+// value, parseWords returns that flag.
+func (k *completer) parseWords(words []string) (open cli.Flag) {
+	a := argParser{app: k.app}
 	for _, w := range words {
 		switch {
 		case open != nil:
-			k.point(open, w)
+			k.recordTargetFlag(open, w)
 			open = nil
 		case strings.HasPrefix(w, "-") && w != "-":
 			name, value, given := strings.Cut(strings.TrimLeft(w, "-"), "=")
-			f, _ := a.find(name)
+			f, _ := a.findFlag(name)
 			if doc, ok := f.(cli.DocGenerationFlag); !ok || !doc.TakesValue() {
 				continue
 			}
-			if open = f; given {
-				k.point(f, value)
+			open = f
+			if given {
+				k.recordTargetFlag(f, value)
 				open = nil
 			}
-		case len(a.below()) > 0:
-			for _, c := range a.below() {
+		case len(a.nextCommands()) > 0:
+			for _, c := range a.nextCommands() {
 				if c.HasName(w) {
 					a.chain = append(a.chain, c)
 					break
 				}
 			}
 		default:
-			k.args++
+			k.argCount++
 		}
 	}
-	k.cmd = a.cmd()
+	k.cmd = a.currentCommand()
 	return open
 }
 
-// point remembers which node the words so far refer to.
-func (k *completer) point(f cli.Flag, value string) {
+// recordTargetFlag remembers the value of --data or --api, so that completion asks the right node.
+func (k *completer) recordTargetFlag(f cli.Flag, value string) {
 	switch f.Names()[0] {
 	case "data":
 		k.data = cmp.Or(k.data, value)
@@ -183,8 +187,8 @@ func (k *completer) point(f cli.Flag, value string) {
 	}
 }
 
-func (k *completer) flags() []string {
-	a := arranger{app: k.app}
+func (k *completer) longFlagNames() []string {
+	a := argParser{app: k.app}
 	if k.cmd != nil {
 		a.chain = []*cli.Command{k.cmd}
 	}
@@ -193,8 +197,8 @@ func (k *completer) flags() []string {
 	return names
 }
 
-// values returns the possible values of a flag.
-func (k *completer) values(f cli.Flag) []string {
+// flagValues returns the possible values of a flag.
+func (k *completer) flagValues(f cli.Flag) []string {
 	switch f.Names()[0] {
 	case "profile":
 		return []string{"fast", "lan", "wan"}
@@ -205,7 +209,7 @@ func (k *completer) values(f cli.Flag) []string {
 	case "log-level":
 		return []string{"debug", "error", "info", "warn"}
 	case "format":
-		if k.cmd != nil && k.cmd.Name == "set" { // of notify
+		if k.cmd != nil && k.cmd.Name == "set" { // notify set
 			return []string{"alertmanager", "json", "slack"}
 		}
 	case "log-format":
@@ -213,17 +217,18 @@ func (k *completer) values(f cli.Flag) []string {
 	case "role":
 		return []string{"admin", "operate", "view"}
 	case "to", "node":
-		return k.nodes()
+		return k.nodeNames()
 	case "tree":
-		return k.paths(false)
+		return k.treePaths(false)
 	case "data", "token-file", "word-file", "file", "faults", "log", "policy":
 		return []string{":files"}
 	}
 	return nil
 }
 
-// words returns commands, or arguments according to the usage text of the command.
-func (k *completer) words() []string {
+// commandsOrArgs returns the subcommands that can come next, or else the values that fit the next
+// argument in the command's ArgsUsage.
+func (k *completer) commandsOrArgs() []string {
 	commands := k.app.Commands
 	if k.cmd != nil {
 		commands = k.cmd.Subcommands
@@ -239,20 +244,20 @@ func (k *completer) words() []string {
 		return names
 	}
 	kinds := strings.Fields(k.cmd.ArgsUsage)
-	if len(kinds) == 0 || k.args >= len(kinds) && !strings.Contains(kinds[len(kinds)-1], "...") {
+	if len(kinds) == 0 || k.argCount >= len(kinds) && !strings.Contains(kinds[len(kinds)-1], "...") {
 		return nil
 	}
-	switch kind := strings.Trim(kinds[min(k.args, len(kinds)-1)], "[]."); kind {
+	switch kind := strings.Trim(kinds[min(k.argCount, len(kinds)-1)], "[]."); kind {
 	case "NODE":
-		return k.nodes()
+		return k.nodeNames()
 	case "PATH":
-		return k.short(k.paths(true))
+		return k.addShortNames(k.treePaths(true))
 	case "TREE":
-		return k.paths(false)
+		return k.treePaths(false)
 	case "NAME":
-		return k.grants()
+		return k.grantNames()
 	case "SECRET":
-		return k.secrets()
+		return k.secretNames()
 	case "FILE", "TREE.yaml", "DIR", "OTHER-DIR":
 		return []string{":files"}
 	case "bash|zsh|fish":
@@ -261,50 +266,51 @@ func (k *completer) words() []string {
 	return nil
 }
 
-func (k *completer) status() api.Status { return known(k, (*client.Client).Status) }
+func (k *completer) fetchStatus() api.Status { return fetchOrZero(k, (*client.Client).Status) }
 
-func (k *completer) secrets() (names []string) {
-	for _, s := range known(k, (*client.Client).Secrets) {
+func (k *completer) secretNames() (names []string) {
+	for _, s := range fetchOrZero(k, (*client.Client).Secrets) {
 		names = append(names, s.Name)
 	}
 	return names
 }
 
-func (k *completer) grants() (names []string) {
-	for _, g := range known(k, (*client.Client).Access).Grants {
+func (k *completer) grantNames() (names []string) {
+	for _, g := range fetchOrZero(k, (*client.Client).Access).Grants {
 		names = append(names, g.Name)
 	}
 	return names
 }
 
-// known is what a node answers; nothing if there is none.
-func known[T any](k *completer, ask func(*client.Client, context.Context) (T, error)) (v T) {
-	t, err := pointed(k.data, k.api)
+// fetchOrZero sends one request to the node that the command line names. It returns the zero value on
+// any error.
+func fetchOrZero[T any](k *completer, fetch func(*client.Client, context.Context) (T, error)) (v T) {
+	t, err := resolveTarget(k.data, k.api)
 	if err != nil {
 		return v
 	}
-	cl, err := clientOf(t)
+	cl, err := newClient(t)
 	if err != nil {
 		return v
 	}
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(k.ctx, completeTime)
+	ctx, cancel := context.WithTimeout(k.ctx, completionTimeout)
 	defer cancel()
-	v, _ = ask(cl.Stale(), ctx)
+	v, _ = fetch(cl.Stale(), ctx)
 	return v
 }
 
-func (k *completer) nodes() (names []string) {
-	for _, n := range k.status().Nodes {
+func (k *completer) nodeNames() (names []string) {
+	for _, n := range k.fetchStatus().Nodes {
 		names = append(names, n.Name)
 	}
 	slices.Sort(names)
 	return names
 }
 
-// short adds to paths the short names that begin like the unfinished word, if no path does and the
-// command accepts them.
-func (k *completer) short(paths []string) []string {
+// addShortNames adds the unambiguous short names that begin with the unfinished word, such as web for
+// shop/web. It does so only if no full path matches and the command accepts short names.
+func (k *completer) addShortNames(paths []string) []string {
 	begins := func(p string) bool { return strings.HasPrefix(p, k.word) }
 	if k.cmd.Category != catLook || slices.ContainsFunc(paths, begins) {
 		return paths
@@ -324,13 +330,13 @@ func (k *completer) short(paths []string) []string {
 	return paths
 }
 
-// paths returns the trees and, if wanted, everything in them.
-func (k *completer) paths(below bool) (paths []string) {
-	for _, t := range k.status().Trees {
+// treePaths returns the names of all trees and, with includeChildren, all paths in them.
+func (k *completer) treePaths(includeChildren bool) (paths []string) {
+	for _, t := range k.fetchStatus().Trees {
 		paths = append(paths, t.Name)
 		for _, ch := range t.Children {
 			parts := strings.Split(ch.Path, "/")
-			for n := 2; below && n <= len(parts); n++ {
+			for n := 2; includeChildren && n <= len(parts); n++ {
 				paths = append(paths, strings.Join(parts[:n], "/"))
 			}
 		}

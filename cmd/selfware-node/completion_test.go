@@ -71,7 +71,7 @@ func TestCompletion(t *testing.T) {
 			app := newApp(nil)
 			app.Setup()
 			k := completer{app: app, ctx: t.Context()}
-			got := k.candidates(strings.Fields(tt.before), tt.current)
+			got := k.findCandidates(strings.Fields(tt.before), tt.current)
 			if !slices.Equal(got, strings.Fields(tt.want)) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
@@ -103,7 +103,7 @@ func TestHiddenCommandsStayHidden(t *testing.T) {
 	app.Setup()
 	k := completer{app: app, ctx: t.Context()}
 	for _, c := range app.Commands {
-		if listed := slices.Contains(k.candidates(nil, ""), c.Name); listed == c.Hidden {
+		if listed := slices.Contains(k.findCandidates(nil, ""), c.Name); listed == c.Hidden {
 			t.Errorf("%s: listed %v, hidden %v", c.Name, listed, c.Hidden)
 		}
 	}

@@ -23,12 +23,12 @@ func init() {
 	moreCommands = append(moreCommands, &cli.Command{
 		Name: "dashboard", Usage: "serve the dashboard of the cluster on this machine, with your login", Category: catLook,
 		Description: "   Only browsers of your own account get the pages. If a node does not answer, the next one of the login is asked.",
-		Flags:       []cli.Flag{pagesListenFlag()},
-		Action:      speak(serveDashboard),
+		Flags:       []cli.Flag{dashboardListenFlag()},
+		Action:      withClient(serveDashboard),
 	})
 }
 
-func pagesListenFlag() cli.Flag {
+func dashboardListenFlag() cli.Flag {
 	return &cli.StringFlag{Name: "listen", Value: "127.0.0.1:7409", Usage: "loopback `ADDRESS` of the pages; if the default is taken, a free port"}
 }
 
@@ -49,8 +49,8 @@ func checkAPINames(c *cli.Context) error {
 	return nil
 }
 
-// keepAPINames writes those of --api-name into the prepared data dir.
-func keepAPINames(c *cli.Context) error {
+// saveAPINames writes the values of --api-name into the prepared data dir.
+func saveAPINames(c *cli.Context) error {
 	if err := checkAPINames(c); err != nil || !c.IsSet("api-name") {
 		return err
 	}
@@ -62,18 +62,19 @@ func keepAPINames(c *cli.Context) error {
 }
 
 func serveDashboard(c *cli.Context, cl *client.Client) error {
-	if _, err := cl.Stale().Problems(c.Context); err != nil { // a login that has ended is better told here
+	if _, err := cl.Stale().Problems(c.Context); err != nil { // report an expired login here, not in the browser
 		return err
 	}
 	return servePages(c, "The dashboard", web.Proxy(cl.Page))
 }
 
-// checkServe refuses flags that have no effect with --serve, or without it.
-func checkServe(c *cli.Context, printing ...string) error {
+// checkServeFlags refuses flags that work only with --serve if it is missing, and printFlags if it is
+// given.
+func checkServeFlags(c *cli.Context, printFlags ...string) error {
 	if !c.Bool("serve") && (c.IsSet("at") || c.IsSet("listen")) {
 		return usagef("flags --at and --listen have no effect without --serve")
 	}
-	for _, flag := range printing {
+	for _, flag := range printFlags {
 		if c.Bool("serve") && c.IsSet(flag) {
 			return usagef("cannot use --serve and --%s at once", flag)
 		}
@@ -81,7 +82,7 @@ func checkServe(c *cli.Context, printing ...string) error {
 	return nil
 }
 
-// serveSimulation plays a simulation in real time.
+// serveSimulation plays a simulation in real time and shows it in the dashboard.
 func serveSimulation(c *cli.Context, cfg simulate.Config) error {
 	from := c.Duration("at")
 	if from < 0 || from > simulate.MaxFor {
@@ -115,7 +116,7 @@ func serveReplay(c *cli.Context, cfg replay.Config) error {
 	return servePages(c, "The replayed cluster", web.New(source).For(who))
 }
 
-func servePages(c *cli.Context, what string, pages http.Handler) error {
+func servePages(c *cli.Context, title string, pages http.Handler) error {
 	at, err := netip.ParseAddrPort(c.String("listen"))
 	if err != nil || !at.Addr().IsLoopback() {
 		return usagef("cannot use --listen %q: write a loopback address with a port, such as 127.0.0.1:8080; ssh -L brings it to another machine", c.String("listen"))
@@ -127,6 +128,6 @@ func servePages(c *cli.Context, what string, pages http.Handler) error {
 	if err != nil {
 		return fmt.Errorf("cannot serve the pages: %v; give another --listen", err)
 	}
-	fmt.Fprintf(c.App.Writer, "%s is at http://%s%s\nCtrl-C ends it.\n", what, lis.Addr(), web.Root)
+	fmt.Fprintf(c.App.Writer, "%s is at http://%s%s\nCtrl-C ends it.\n", title, lis.Addr(), web.Root)
 	return web.ServeLocal(c.Context, lis, pages)
 }

@@ -45,7 +45,7 @@ type diagnosis struct {
 func runDoctor(c *cli.Context) error {
 	examine := examineCluster
 	if c.IsSet("before-join") {
-		examine = examineCandidate
+		examine = examineBeforeJoin
 	}
 	d, err := examine(c)
 	if err = cmp.Or(context.Cause(c.Context), err); err != nil {
@@ -53,9 +53,12 @@ func runDoctor(c *cli.Context) error {
 	}
 	if c.Bool("json") {
 		err = printJSON(c, d)
-	} else if show.Findings(c.App.Writer, d.Findings); d.Overview != nil {
-		fmt.Fprintln(c.App.Writer, "\nChildren and nodes:")
-		show.Problems(c.App.Writer, *d.Overview, view.MaxProblems, style())
+	} else {
+		show.Findings(c.App.Writer, d.Findings)
+		if d.Overview != nil {
+			fmt.Fprintln(c.App.Writer, "\nChildren and nodes:")
+			show.Problems(c.App.Writer, *d.Overview, view.MaxProblems, outputStyle())
+		}
 	}
 	if d.Overview != nil && d.Overview.Act > 0 || slices.ContainsFunc(d.Findings, func(f doctor.Finding) bool { return f.Level == doctor.Act }) {
 		return exitCode(exitFailed)
@@ -66,10 +69,10 @@ func runDoctor(c *cli.Context) error {
 func examineCluster(c *cli.Context) (d diagnosis, err error) {
 	for _, name := range []string{"token", "token-file", "bind", "port"} {
 		if c.IsSet(name) {
-			return d, usagef("flag %s has no effect without --before-join", dashed(name))
+			return d, usagef("flag %s has no effect without --before-join", flagWithDashes(name))
 		}
 	}
-	s, err := subjectOf(c)
+	s, err := findInspectionTarget(c)
 	if err != nil {
 		return d, err
 	}
@@ -77,7 +80,7 @@ func examineCluster(c *cli.Context) (d diagnosis, err error) {
 	var unlisted []doctor.Finding
 	if s.cl != nil {
 		listing.Go(func() {
-			ctx, cancel := context.WithTimeout(c.Context, listTime)
+			ctx, cancel := context.WithTimeout(c.Context, nodeListTimeout)
 			defer cancel()
 			if o, err := s.cl.Problems(ctx); err != nil {
 				unlisted = append(unlisted, doctor.Found(doctor.Watch, "problems", "cannot list them: %v", err))
@@ -86,18 +89,19 @@ func examineCluster(c *cli.Context) (d diagnosis, err error) {
 			}
 		})
 	}
-	found, err := s.examine(c.Context)
+	found, err := s.runChecks(c.Context)
 	listing.Wait()
 	d.Findings = append(found, unlisted...)
 	return d, err
 }
 
-func examineCandidate(c *cli.Context) (d diagnosis, err error) {
+func examineBeforeJoin(c *cli.Context) (d diagnosis, err error) {
 	who := knock.Candidate{
-		Machine: node.Machine(cmp.Or(c.String("data"), os.Getenv(envData), defaultData)), Version: version,
+		Machine: node.Machine(cmp.Or(c.String("data"), os.Getenv(envData), defaultDataDir)), Version: version,
 		Port: uint16(c.Int("port")), Token: cmp.Or(c.String("token"), os.Getenv(envToken)),
 	}
-	switch who.Bind, err = netip.ParseAddr(cmp.Or(c.String("bind"), "::")); {
+	who.Bind, err = netip.ParseAddr(cmp.Or(c.String("bind"), "::"))
+	switch {
 	case err != nil:
 		return d, usagef("cannot use --bind %q: give an IP address of this machine", c.String("bind"))
 	case c.Int("port") < 1 || c.Int("port") > 65532:
@@ -107,13 +111,15 @@ func examineCandidate(c *cli.Context) (d diagnosis, err error) {
 	case c.IsSet("token") && c.IsSet("token-file"):
 		return d, usagef("cannot use --token and --token-file at once")
 	case c.IsSet("token-file"):
-		text, err := waitForFile(c.Context, c.String("token-file"), 0, func(string) {})
-		if who.Token = asASCII(text); err != nil {
+		text, err := waitForTokenFile(c.Context, c.String("token-file"), 0, func(string) {})
+		who.Token = stripBOMAndUTF16(text)
+		if err != nil {
 			return d, err
 		}
 	}
-	if who.Worker = access.IsWorkerToken(who.Token); who.Worker {
-		who.Token = "" // it opens no cluster port
+	who.Worker = access.IsWorkerToken(who.Token)
+	if who.Worker {
+		who.Token = "" // a worker token is not valid on the cluster port
 	}
 	d.Findings, err = knock.Examine(c.Context, who, c.String("before-join"))
 	return d, err

@@ -24,7 +24,7 @@ func addDryRuns(commands []*cli.Command, prefix string) {
 			if !c.Bool("dry-run") {
 				return inEarnest(c)
 			}
-			return speak(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
+			return withClient(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
 		}
 	}
 }
@@ -48,7 +48,7 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 	}
 	p, err := cl.DryRun(c.Context, a)
 	if err == nil {
-		show.Preview(c.App.Writer, p, style())
+		show.Preview(c.App.Writer, p, outputStyle())
 	}
 	return err
 }

@@ -16,16 +16,16 @@ import (
 const filesHelp = "   FILE may be - for standard input, or a folder, which stands for all files in it that end in\n" +
 	"   .yaml, .yml or .json."
 
-// treeEndings are the names of tree files in a folder.
-var treeEndings = []string{".yaml", ".yml", ".json"}
+// treeFileExtensions identify the tree files in a folder.
+var treeFileExtensions = []string{".yaml", ".yml", ".json"}
 
 // fileFlag is another way to name files, as in kubectl and docker-compose.
 func fileFlag(verb string) cli.Flag {
 	return &cli.StringSliceFlag{Name: "file", Aliases: []string{"f"}, Usage: verb + " this `FILE` or folder; may be given several times"}
 }
 
-// treeFiles returns the files that the arguments and -f name. For delete, only -f names files.
-func treeFiles(c *cli.Context) ([]string, error) {
+// treeFilesFromArgs returns the files that the arguments and -f name. For delete, only -f names files.
+func treeFilesFromArgs(c *cli.Context) ([]string, error) {
 	named := c.StringSlice("file")
 	if strings.HasPrefix(c.Command.ArgsUsage, "FILE") {
 		named = append(c.Args().Slice(), named...)
@@ -36,7 +36,7 @@ func treeFiles(c *cli.Context) ([]string, error) {
 			files = append(files, name)
 			continue
 		}
-		inside, err := filesIn(name)
+		inside, err := listTreeFiles(name)
 		if err != nil {
 			return nil, err
 		}
@@ -45,33 +45,33 @@ func treeFiles(c *cli.Context) ([]string, error) {
 	return files, nil
 }
 
-func filesIn(dir string) (files []string, err error) {
+func listTreeFiles(dir string) (files []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the folder %s: %w", dir, err)
 	}
 	for _, e := range entries {
-		if !e.IsDir() && slices.Contains(treeEndings, filepath.Ext(e.Name())) {
+		if !e.IsDir() && slices.Contains(treeFileExtensions, filepath.Ext(e.Name())) {
 			files = append(files, filepath.Join(dir, e.Name()))
 		}
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("cannot find a tree file in the folder %s: their names end in %s", dir, strings.Join(treeEndings, ", "))
+		return nil, fmt.Errorf("cannot find a tree file in the folder %s: their names end in %s", dir, strings.Join(treeFileExtensions, ", "))
 	}
 	return files, nil
 }
 
-// readTrees reads and checks all files before anything is sent, and returns the names of their
-// trees and their texts.
+// readTrees reads and validates all tree files, so that nothing is sent if one is invalid. It returns
+// the name of each tree and the text of its file.
 func readTrees(c *cli.Context) (names, texts []string, err error) {
-	files, err := treeFiles(c)
+	files, err := treeFilesFromArgs(c)
 	if err != nil {
 		return nil, nil, err
 	}
 	var errs []error
 	first := make(map[string]string) // the file of each tree
 	for _, file := range files {
-		tree, text, err := treeOf(c, file)
+		tree, text, err := readTreeFile(c, file)
 		if err == nil && first[tree.Name] != "" {
 			err = fmt.Errorf("cannot use %s: the tree %s is also in %s", file, tree.Name, first[tree.Name])
 		}

@@ -14,18 +14,19 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// formerDecisions is how many decisions about a child that is gone are shown, as of one that is there.
-const formerDecisions = 32
+// removedChildDecisions is how many decisions `why` shows for a removed child. It shows as many for an
+// existing child.
+const removedChildDecisions = 32
 
-// whyGone prints the last decisions about a child that is in no tree any more, such as one whose
-// update was taken back, and returns err, which says that it is gone.
-func whyGone(c *cli.Context, cl *client.Client, err error) error {
+// showRemovedChild prints the last decisions about a child that is no longer in any tree, for example
+// because its update was rolled back. It always returns err, the error from looking the child up.
+func showRemovedChild(c *cli.Context, cl *client.Client, err error) error {
 	name := c.Args().First()
 	var p *api.Problem
 	if !errors.As(err, &p) || p.Code != api.CodeNotFound || c.Bool("json") {
 		return err
 	}
-	events, failed := cl.EventsOf(c.Context, name, "", formerDecisions)
+	events, failed := cl.EventsOf(c.Context, name, "", removedChildDecisions)
 	if failed != nil {
 		return err
 	}
@@ -36,13 +37,13 @@ func whyGone(c *cli.Context, cl *client.Client, err error) error {
 		}
 	}
 	if len(y.Decisions) > 0 {
-		show.Why(c.App.Writer, y, style())
+		show.Why(c.App.Writer, y, outputStyle())
 	}
 	return err
 }
 
-// noteFailedUpdate tells a person who reads the log of a child that the version which failed has
-// written its own on another node.
+// noteFailedUpdate tells a person who reads a child's log that a failed update of the child ran on
+// another node, and how to read the log there.
 func noteFailedUpdate(c *cli.Context, cl *client.Client, name string) {
 	if !isTerminal(os.Stderr) || c.Bool("json") || c.String("node") != "" {
 		return

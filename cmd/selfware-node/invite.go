@@ -16,20 +16,20 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// maxOffers limits the addresses that invite proposes.
-const maxOffers = 3
+// maxSuggestedAddresses limits how many addresses printJoinInstructions suggests.
+const maxSuggestedAddresses = 3
 
-// invite says how other nodes join the first one. Scripts may read it: where others can reach the
-// node, it prints in a pipe what release 042555e did. But the token is a secret: it does not get into a
-// log that stays, that of a service or of a container.
-func invite(c *cli.Context, dir, token string, s node.Settings) {
+// printJoinInstructions prints how other nodes join the first node. Scripts may parse this, so if other
+// machines can reach the node, the output to a pipe is the same as in release 042555e. The token is a
+// secret, however, and is kept out of persistent logs such as those of a service or a container.
+func printJoinInstructions(c *cli.Context, dir, token string, s node.Settings) {
 	w, person := c.App.Writer, isTerminal(os.Stdout)
 	if stays := c.String("token-file") != "" || journal.Connected() || os.Getpid() == 1; stays {
-		defer fmt.Fprintf(w, "`selfware-node token --data %s` prints TOKEN here.\n", word(dir))
+		defer fmt.Fprintf(w, "`selfware-node token --data %s` prints TOKEN here.\n", shellQuote(dir))
 		token = "TOKEN"
 	}
-	join := fmt.Sprintf("  selfware-node join %s --token %s --data %s", joinAddress(c.Context, s), token, word(dir))
-	if !person { // who types it need not know the address: join finds it
+	join := fmt.Sprintf("  selfware-node join %s --token %s --data %s", joinAddress(c.Context, s), token, shellQuote(dir))
+	if !person { // a person need not give the address: join finds it
 		join += " --bind ITS-ADDRESS"
 	}
 	own, _ := node.OwnAddresses()
@@ -41,25 +41,26 @@ func invite(c *cli.Context, dir, token string, s node.Settings) {
 			fmt.Fprintf(w, "Only this machine can reach it. Another node here, with a --data and a --name of its own:\n%s\n", join)
 		}
 		if len(own) > 0 {
-			fmt.Fprint(w, "To let other machines join, stop it and start it with an address that they can reach:\n", offers(c, "  selfware-node init --data %s --bind %v\n", dir, own))
+			fmt.Fprint(w, "To let other machines join, stop it and start it with an address that they can reach:\n", suggestAddressCommands(c, "  selfware-node init --data %s --bind %v\n", dir, own))
 		}
 	default:
 		fmt.Fprintf(w, "On each other machine:\n%s\n", join)
 		if ip.IsUnspecified() && s.Advertise == "" && len(own) > 1 {
 			fmt.Fprintf(c.App.ErrWriter, "Others will connect to %v. If they cannot reach that, stop the node and start it with another address:\n%s",
-				own[0], offers(c, "  selfware-node init --data %s --advertise %v\n", dir, own[1:]))
+				own[0], suggestAddressCommands(c, "  selfware-node init --data %s --advertise %v\n", dir, own[1:]))
 		}
 	}
 }
 
-// offers are commands that change the address of a node, one for each address.
-func offers(c *cli.Context, command, dir string, ips []net.IP) string {
+// suggestAddressCommands returns one command line for each IP that changes the node's address to that
+// IP. format takes the data dir and the IP.
+func suggestAddressCommands(c *cli.Context, format, dir string, ips []net.IP) string {
 	var lines strings.Builder
 	if c.Bool("no-run") { // something else runs the node
-		command = strings.Replace(command, "\n", " --no-run\n", 1)
+		format = strings.Replace(format, "\n", " --no-run\n", 1)
 	}
-	for _, ip := range ips[:min(len(ips), maxOffers)] {
-		fmt.Fprintf(&lines, command, word(dir), ip)
+	for _, ip := range ips[:min(len(ips), maxSuggestedAddresses)] {
+		fmt.Fprintf(&lines, format, shellQuote(dir), ip)
 	}
 	return lines.String()
 }
@@ -73,8 +74,8 @@ func joinAddress(ctx context.Context, s node.Settings) string {
 	if ip := net.ParseIP(host); ip == nil || !ip.IsUnspecified() {
 		return net.JoinHostPort(host, strconv.Itoa(s.Port+1))
 	}
-	// The name of the machine stays when its address changes, as in containers. But on many machines
-	// it means 127.0.1.1.
+	// Prefer the host name, which stays the same when the address changes, as in containers. But on many
+	// machines the host name resolves to 127.0.1.1.
 	name, _ := os.Hostname()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -86,8 +87,9 @@ func joinAddress(ctx context.Context, s node.Settings) string {
 	return found
 }
 
-// word writes a text so that a shell reads it as one word.
-func word(text string) string {
+// shellQuote returns text as one word for a shell. Unlike cmdline.Quote, it also leaves :@%+=, unquoted,
+// which are common in addresses and labels.
+func shellQuote(text string) string {
 	plain := func(r rune) bool {
 		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:@%+=,", r)
 	}

@@ -17,7 +17,8 @@ import (
 	"github.com/selfware/selfware/runner"
 )
 
-// exitCode is the exit code of a node whose agent has already reported the reason.
+// exitCode is an error that sets the program's exit code and prints nothing. The reason has already been
+// reported, for example by the agent.
 type exitCode int
 
 func (e exitCode) Error() string { return fmt.Sprintf("the node has ended with code %d", int(e)) }
@@ -27,7 +28,7 @@ func stopTimeoutFlag() cli.Flag {
 		Usage: "`DURATION` that the node has to stop before it is killed; its children get their grace, but 2s less than this at most [$SELFWARE_STOP_TIMEOUT]"}
 }
 
-// stopTimeout returns how long the node has to stop; 0 = as ever.
+// stopTimeout returns how long the node may take to stop, or 0 for the default.
 func stopTimeout(c *cli.Context) (time.Duration, error) {
 	d, from := c.Duration("stop-timeout"), "--stop-timeout"
 	if text := os.Getenv(envStop); text != "" && !c.IsSet("stop-timeout") {
@@ -45,33 +46,33 @@ func stopTimeout(c *cli.Context) (time.Duration, error) {
 	return d, nil
 }
 
-// keep runs the keeper of a node, the process that holds its children; everything else of the
-// node is its agent. words are the data dir, the log level and the stop timeout, which the new
-// binary of an upgrade must also know. A keeper of 042555e passes on the first two.
-func keep(ctx context.Context, words []string) error {
-	if len(words) < 2 {
+// runKeeper runs the keeper of a node, the process that is the parent of its children. The rest of the
+// node runs in the agent. args are the data dir, the log level and the stop timeout; an upgrade passes
+// them on to the new binary. A keeper of 042555e passes on only the first two.
+func runKeeper(ctx context.Context, args []string) error {
+	if len(args) < 2 {
 		return errors.New("cannot continue as keeper: the previous binary did not pass on enough")
 	}
-	dir, level := words[0], words[1]
-	log, err := loggerOf(level)
+	dir, level := args[0], args[1]
+	log, err := newLogger(level)
 	if err != nil {
 		return err
 	}
 	var stop time.Duration
-	if len(words) > 2 {
-		if stop, err = time.ParseDuration(words[2]); err != nil {
+	if len(args) > 2 {
+		if stop, err = time.ParseDuration(args[2]); err != nil {
 			return fmt.Errorf("cannot continue as keeper: %w", err)
 		}
 	}
 	code, err := keeper.Run(ctx, keeper.Config{
-		Dir: dir, Version: version, Words: words, Agent: []string{os.Args[0], "agent", "--data", dir, "--log-level", level},
+		Dir: dir, Version: version, Words: args, Agent: []string{os.Args[0], "agent", "--data", dir, "--log-level", level},
 		StopTime: node.StopTimeOf(stop), Logger: log.With("part", "keeper"),
 	})
 	switch {
 	case err != nil || code == exitDone:
 		return err
-	case code == exitOver && os.Getpid() == 1:
-		<-ctx.Done() // a container that ended would be started again and again
+	case code == exitRemoved && os.Getpid() == 1:
+		<-ctx.Done() // if the container exited, it would be restarted over and over
 		return nil
 	}
 	return exitCode(code)
@@ -84,14 +85,14 @@ func (a *app) agentCommand() *cli.Command {
 	}
 }
 
-// runAgent runs everything of a node except its keeper, until a signal.
+// runAgent runs all of a node except its keeper, until a signal arrives.
 func (a *app) runAgent(c *cli.Context) error {
-	a.sig.serve(true)
+	a.signals.enterNodeMode(true)
 	dir, err := dataDir(c)
 	if err != nil {
 		return err
 	}
-	log, err := logger(c)
+	log, err := loggerFromFlags(c)
 	if err != nil {
 		return err
 	}
@@ -107,8 +108,8 @@ func (a *app) runAgent(c *cli.Context) error {
 	defer tending.Wait()
 	ctx, stop := context.WithCancel(c.Context)
 	defer stop()
-	tending.Go(func() { tendMemory(ctx) })
-	n, err := node.Open(dir, node.Config{Logger: log, Version: version, Keeper: k, Shared: sharedSocket("/", dir)})
+	tending.Go(func() { freeHeapWhenIdle(ctx) })
+	n, err := node.Open(dir, node.Config{Logger: log, Version: version, Keeper: k, Shared: groupSocketPath("/", dir)})
 	if err == nil {
 		err = n.Run(c.Context)
 	}
@@ -117,20 +118,20 @@ func (a *app) runAgent(c *cli.Context) error {
 	}
 	var gone *node.RemovedError
 	if errors.As(err, &gone) {
-		return overError{fmt.Errorf("%w%s", err, comeBackAsAgent(dir, gone))}
+		return removedError{fmt.Errorf("%w%s", err, rejoinAdviceForAgent(dir, gone))}
 	}
-	return withAddress(dir, err)
+	return addRebindAdvice(dir, err)
 }
 
-// loggerOf returns the log of a running node.
-func loggerOf(level string) (*slog.Logger, error) {
+// newLogger returns the logger for a running node.
+func newLogger(level string) (*slog.Logger, error) {
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
 		return nil, usagef("cannot use --log-level %s: debug, info, warn or error", level)
 	}
 	h := journal.NewHandler(l)
-	if l > slog.LevelDebug { // else somebody wants to see each line at its time
-		h = countRepeats(h)
+	if l > slog.LevelDebug { // at debug level, every line is written when it happens
+		h = newDedupHandler(h)
 	}
 	return slog.New(h), nil
 }

@@ -100,9 +100,9 @@ func TestArrive(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
-				m := moversOf([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
+				m := selectRunningWorkers([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
 				m.to = test.to
-				err := m.arrive(ctx, test.steps.look)
+				err := m.waitUntilMoved(ctx, test.steps.look)
 				if (err == nil) != (test.err == "") || err != nil && !strings.Contains(err.Error(), test.err) {
 					t.Errorf("%v, want %q", err, test.err)
 				}
@@ -112,8 +112,8 @@ func TestArrive(t *testing.T) {
 	ended := errors.New("ended by signal")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(ended)
-	m := moversOf([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
-	if err := m.arrive(ctx, (&answers{stops}).look); !errors.Is(err, ended) {
+	m := selectRunningWorkers([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
+	if err := m.waitUntilMoved(ctx, (&answers{stops}).look); !errors.Is(err, ended) {
 		t.Errorf("ended by the user: %v", err)
 	}
 }

@@ -21,20 +21,20 @@ func init() {
 				&cli.BoolFlag{Name: "off", Usage: "let each node open the key with its data dir again", DisableDefaultText: true},
 				yesFlag(),
 			},
-			Action: speak(lock),
+			Action: withClient(setClusterLock),
 		},
 		&cli.Command{
 			Name: "unlock", Usage: "open the keys of a locked cluster with the recovery code, from standard input", Category: catRaft,
 			Description: "   At a terminal you are asked for the code. If the keys are open, the code is only checked.",
 			Flags:       []cli.Flag{&cli.StringFlag{Name: "recovery-code-file", Value: "-", Usage: "read the code from `FILE`"}},
-			Action:      write(unlock),
+			Action:      withClientPrintingResult(unlockCluster),
 		})
 }
 
-func lock(c *cli.Context, cl *client.Client) error {
+func setClusterLock(c *cli.Context, cl *client.Client) error {
 	on := !c.Bool("off")
-	if on && asks(c) {
-		if err := confirm(c, "After all voters were off at once, only the recovery code opens the secrets. Do you have it?"); err != nil {
+	if on && shouldPrompt(c) {
+		if err := askForConfirmation(c, "After all voters were off at once, only the recovery code opens the secrets. Do you have it?"); err != nil {
 			return err
 		}
 	}
@@ -46,10 +46,10 @@ func lock(c *cli.Context, cl *client.Client) error {
 	if !on {
 		return nil
 	}
-	return nameSecrets(c, cl, "Disks and backups may still open values that were set before the lock; set new ones")
+	return adviseReplacingSecrets(c, cl, "Disks and backups may still open values that were set before the lock; set new ones")
 }
 
-func unlock(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func unlockCluster(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 	code, err := readRecoveryCode(c)
 	if err != nil {
 		return api.Done{}, err
@@ -57,12 +57,13 @@ func unlock(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, e
 	return cl.Unlock(ctx, code)
 }
 
-// readRecoveryCode reads the file of --recovery-code-file; at a terminal nobody sees what is typed.
+// readRecoveryCode reads the file given by --recovery-code-file. At a terminal it prompts for the code
+// without echo.
 func readRecoveryCode(c *cli.Context) (string, error) {
 	file := c.String("recovery-code-file")
 	if file == "-" && isTerminal(os.Stdin) {
-		return askSecret(c, "Recovery code: ")
+		return promptWithoutEcho(c, "Recovery code: ")
 	}
 	code, err := readFile(c, file, 1<<10)
-	return asASCII(string(code)), err
+	return stripBOMAndUTF16(string(code)), err
 }

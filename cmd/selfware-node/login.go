@@ -29,18 +29,18 @@ func (a *app) loginCommands() []*cli.Command {
 				"   you may use. With several logins the last one counts; `login CLUSTER`, with the id of a cluster,\n" +
 				"   returns to an earlier one.",
 			Flags:  []cli.Flag{&cli.StringFlag{Name: "word-file", Usage: "read the word from `FILE`"}},
-			Action: login,
+			Action: runLogin,
 		},
-		{Name: "logout", Usage: "forget the login that commands use at present", Category: catRaft, Action: logout},
+		{Name: "logout", Usage: "forget the login that commands use at present", Category: catRaft, Action: runLogout},
 	}
 }
 
-func login(c *cli.Context) error {
+func runLogin(c *cli.Context) error {
 	text := c.Args().First()
 	switch file := c.String("word-file"); {
 	case text != "" && file != "":
 		return usagef("cannot use a word and --word-file at once")
-	case text != "" && useLogin(text):
+	case text != "" && switchToLogin(text):
 		fmt.Fprintf(c.App.Writer, "Commands ask the cluster %s now.\n", text)
 		return nil
 	case file != "":
@@ -48,12 +48,12 @@ func login(c *cli.Context) error {
 		if err != nil {
 			return err
 		}
-		text = asASCII(string(data))
+		text = stripBOMAndUTF16(string(data))
 	case text == "":
 		if isTerminal(os.Stdin) {
 			fmt.Fprint(c.App.ErrWriter, "Login word: ")
 		}
-		fmt.Fscan(c.App.Reader, &text) // without a word, that is said below
+		fmt.Fscan(c.App.Reader, &text) // ParseLogin reports a missing token
 	}
 	parsed, err := access.ParseLogin(text)
 	if err != nil {
@@ -63,29 +63,29 @@ func login(c *cli.Context) error {
 	var refused *api.Problem
 	switch {
 	case errors.As(err, &refused):
-		return problem(refused)
+		return problemToError(refused)
 	case err != nil:
 		return err
 	}
 	if err := saveLogin(account); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "You are %s in the cluster %s, with the role %s.\n", show.Clean(account.Name), show.Clean(account.Cluster), rights(account))
-	if t, err := pointed("", ""); err == nil && t.login == nil {
+	fmt.Fprintf(c.App.Writer, "You are %s in the cluster %s, with the role %s.\n", show.Clean(account.Name), show.Clean(account.Cluster), describeRole(account))
+	if t, err := resolveTarget("", ""); err == nil && t.login == nil {
 		fmt.Fprintf(c.App.ErrWriter, "Commands on this machine go on to ask %s: a node that is named, or of this machine, comes first.\n", t.data+t.api)
 	}
 	return nil
 }
 
-func rights(a client.Account) string {
+func describeRole(a client.Account) string {
 	if a.Tree != "" {
 		return show.Clean(a.Role + " for the tree " + a.Tree)
 	}
 	return show.Clean(a.Role)
 }
 
-func logout(c *cli.Context) error {
-	path, a, err := lastLogin()
+func runLogout(c *cli.Context) error {
+	path, a, err := loadCurrentLogin()
 	switch {
 	case err != nil && path == "":
 		return err
@@ -104,7 +104,8 @@ func logout(c *cli.Context) error {
 	return err
 }
 
-// loginDir has a file for each cluster. The newest one is used.
+// loginDir returns the directory of saved logins, with one file for each cluster. Commands use the
+// newest file.
 func loginDir() (string, error) {
 	dir, err := os.UserConfigDir()
 	return filepath.Join(dir, "selfware"), err
@@ -129,15 +130,17 @@ func saveLogin(a client.Account) error {
 	return writeAtomically(loginFile(dir, a.Cluster), append(data, '\n'))
 }
 
-// useLogin returns to an earlier login at a cluster, if there is one.
-func useLogin(cluster string) bool {
+// switchToLogin makes the saved login for a cluster the current login. It returns false if there is
+// none.
+func switchToLogin(cluster string) bool {
 	dir, err := loginDir()
 	now := time.Now()
 	return err == nil && os.Chtimes(loginFile(dir, cluster), now, now) == nil
 }
 
-// lastLogin returns the login that commands use, and its file; nothing if there is none.
-func lastLogin() (path string, a *client.Account, err error) {
+// loadCurrentLogin returns the login that commands use, and the path of its file. All results are zero
+// if there is no login.
+func loadCurrentLogin() (path string, a *client.Account, err error) {
 	dir, err := loginDir()
 	if err != nil {
 		return "", nil, nil // without a home there is no login
@@ -154,7 +157,7 @@ func lastLogin() (path string, a *client.Account, err error) {
 	}
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrPermission) {
-		return "", nil, nil // that of another user, as after su without a new home
+		return "", nil, nil // the file belongs to another user, as after su without a new home
 	}
 	a = new(client.Account)
 	if err == nil {
@@ -166,8 +169,9 @@ func lastLogin() (path string, a *client.Account, err error) {
 	return path, a, nil
 }
 
-// loginEnded says what to ask an admin for, if an error means that a login does not hold any more.
-func loginEnded(a *client.Account, err error) error {
+// explainExpiredLogin returns an error that says what to ask an admin for, if err means that the login
+// is no longer valid. Otherwise it returns nil.
+func explainExpiredLogin(a *client.Account, err error) error {
 	var p *api.Problem
 	if a == nil || !errors.Is(err, client.ErrForeign) && (!errors.As(err, &p) || p.Status != http.StatusUnauthorized) {
 		return nil

@@ -195,13 +195,13 @@ func TestProgram(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ca.pem")
 	t.Setenv(envCredential, "swc1-x")
 	t.Setenv(envCA, file)
-	if _, err := clientOf(target{api: o.address}); err == nil || !strings.Contains(err.Error(), "SELFWARE_CA") {
+	if _, err := newClient(target{api: o.address}); err == nil || !strings.Contains(err.Error(), "SELFWARE_CA") {
 		t.Errorf("without the file: %v", err)
 	}
 	if err := os.WriteFile(file, []byte(o.ca), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cl, err := clientOf(target{api: o.address})
+	cl, err := newClient(target{api: o.address})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -214,7 +214,7 @@ func TestProgram(t *testing.T) {
 // TestWithDays: --for takes days as well.
 func TestWithDays(t *testing.T) {
 	for text, want := range map[string]string{"": "", "90d": "2160h", "8h": "8h", "0d": "", "-1d": "", "d": "", "1w": "", "-1h": "", "99999999d": ""} {
-		if got, err := withDays(text); got != want || (err == nil) != (want != "" || text == "") {
+		if got, err := daysToHours(text); got != want || (err == nil) != (want != "" || text == "") {
 			t.Errorf("%q: %q, %v", text, got, err)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/selfware/selfware/api/client"
 )
 
-// maxLines is the most that -n takes, as the API does.
-const maxLines = 100_000
+// maxLogLines is the largest value of -n. The API has the same limit.
+const maxLogLines = 100_000
 
 func logsCommand(follow cli.Flag) *cli.Command {
 	return &cli.Command{
@@ -31,12 +31,12 @@ func logsCommand(follow cli.Flag) *cli.Command {
 			&cli.StringFlag{Name: "node", Usage: "print what earlier runs of the child wrote on this `NODE`"},
 			jsonFlag(),
 		},
-		Action: speak(showLogs),
+		Action: withClient(showLogs),
 	}
 }
 
-// logOptions checks the flags of logs.
-func logOptions(c *cli.Context) (opt client.LogOptions, err error) {
+// logOptionsFromFlags validates the flags of the logs command and converts them.
+func logOptionsFromFlags(c *cli.Context) (opt client.LogOptions, err error) {
 	opt = client.LogOptions{
 		Follow: c.Bool("follow"), Tail: c.Int("tail"), Last: c.Int("lines"), Stream: c.String("stream"), Node: c.String("node"),
 		Run: c.Int("run"), Grep: c.String("grep"), Details: true,
@@ -46,14 +46,14 @@ func logOptions(c *cli.Context) (opt client.LogOptions, err error) {
 		return opt, usagef("cannot use --stream %q: stdout, stderr or both", opt.Stream)
 	case opt.Tail < 0:
 		return opt, usagef("cannot use --tail %d: a number of lines, at least 0", opt.Tail)
-	case opt.Last < 0 || opt.Last > maxLines:
-		return opt, usagef("cannot use -n %d: a number of lines, from 0 to %d", opt.Last, maxLines)
+	case opt.Last < 0 || opt.Last > maxLogLines:
+		return opt, usagef("cannot use -n %d: a number of lines, from 0 to %d", opt.Last, maxLogLines)
 	case c.IsSet("lines") && c.IsSet("tail"):
 		return opt, usagef("cannot use both -n and --tail: -n counts the lines of a child, --tail those of each stream")
 	case c.IsSet("run") && opt.Run == 0:
 		return opt, usagef("cannot use --run 0: 1 is the first run, and --run=-1 the last")
 	case opt.Tail == 0 || c.IsSet("lines") && opt.Last == 0:
-		opt.Tail = -1 // none, where 0 would mean the default
+		opt.Tail = -1 // no lines; 0 would mean the default
 	}
 	if _, err := regexp.Compile(opt.Grep); err != nil {
 		return opt, usagef("cannot use --grep %q: %v; to find that very text, write '%s'", opt.Grep, err, regexp.QuoteMeta(opt.Grep))
@@ -65,8 +65,8 @@ func logOptions(c *cli.Context) (opt client.LogOptions, err error) {
 	return opt, err
 }
 
-// parseSince reads how long ago something was, or a moment. One without a zone is in that of now, and
-// a time of day is the last such.
+// parseSince parses the value of --since, which is a duration before now or a point in time. A time
+// without a zone is in the zone of now. A time of day means its most recent occurrence.
 func parseSince(text string, now time.Time) (time.Time, error) {
 	if d, err := time.ParseDuration(text); err == nil && d >= 0 {
 		return now.Add(-d), nil

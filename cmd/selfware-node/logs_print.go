@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	// maxHeld is how much memory the lines may take that wait to be merged, in bytes.
-	maxHeld = 256 << 20
-	// heldOverhead is about what a line takes there besides its text.
-	heldOverhead = 200
+	// maxBufferedBytes limits the memory of the lines that wait to be merged.
+	maxBufferedBytes = 256 << 20
+	// bufferedLineOverhead is about how many bytes a buffered line takes besides its text.
+	bufferedLineOverhead = 200
 )
 
-var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: ask for less with -n, --since or --grep, or for one child", maxHeld>>20)
+var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: ask for less with -n, --since or --grep, or for one child", maxBufferedBytes>>20)
 
-// pathLine is a line in JSON. It has a path if several children may be meant.
+// pathLine is a log line with the path of its child. In JSON the path appears only if the command may
+// print several children.
 type pathLine struct {
 	Path string `json:"path,omitempty"`
 	api.LogLine
@@ -31,40 +32,41 @@ type pathLine struct {
 type logPrinter struct {
 	c *cli.Context
 
-	mu        sync.Mutex
-	text      show.Logs
-	elsewhere map[string]bool // the paths of which it was said where their output goes
-	holding   bool            // lines wait for release
-	held      []pathLine
-	heldSize  int
+	mu             sync.Mutex
+	text           show.Logs
+	notedElsewhere map[string]bool // paths for which the notice that their output goes elsewhere was printed
+	buffering      bool            // lines are buffered until flushMerged
+	buffered       []pathLine
+	bufferedBytes  int
 }
 
 func newLogPrinter(c *cli.Context) *logPrinter {
-	s := style()
+	s := outputStyle()
 	timestamps := c.Bool("timestamps") || s.Person && !c.IsSet("timestamps")
-	return &logPrinter{c: c, text: show.Logs{W: c.App.Writer, Style: s, Timestamps: timestamps}, elsewhere: make(map[string]bool)}
+	return &logPrinter{c: c, text: show.Logs{W: c.App.Writer, Style: s, Timestamps: timestamps}, notedElsewhere: make(map[string]bool)}
 }
 
-func (p *logPrinter) add(l pathLine) error {
+func (p *logPrinter) printOrBuffer(l pathLine) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.holding {
-		return p.print(l)
+	if !p.buffering {
+		return p.printLine(l)
 	}
-	if p.heldSize += len(l.Text) + heldOverhead; p.heldSize > maxHeld {
+	p.bufferedBytes += len(l.Text) + bufferedLineOverhead
+	if p.bufferedBytes > maxBufferedBytes {
 		return errTooMuchToMerge
 	}
-	p.held = append(p.held, l)
+	p.buffered = append(p.buffered, l)
 	return nil
 }
 
-// release prints the lines that wait, merged by time, and all later ones as they come. The lines of
-// one child keep their order, whatever its clock did.
-func (p *logPrinter) release() error {
+// flushMerged prints the buffered lines, merged by time, and turns buffering off. The lines of one child
+// keep their order, even if its clock jumped back.
+func (p *logPrinter) flushMerged() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	held := p.held
-	p.holding, p.held = false, nil
+	held := p.buffered
+	p.buffering, p.buffered = false, nil
 	order, times, latest := make([]int, len(held)), make([]int64, len(held)), make(map[string]int64)
 	for i, l := range held {
 		latest[l.Path] = max(latest[l.Path], l.Time.UnixMicro())
@@ -72,22 +74,22 @@ func (p *logPrinter) release() error {
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(times[a], times[b]), a-b) })
 	for _, i := range order {
-		if err := p.print(held[i]); err != nil {
+		if err := p.printLine(held[i]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *logPrinter) print(l pathLine) error {
+func (p *logPrinter) printLine(l pathLine) error {
 	if p.c.Bool("json") {
 		if p.text.PathWidth == 0 {
 			l.Path = ""
 		}
-		return printLine(p.c, l)
+		return printJSONLine(p.c, l)
 	}
-	if l.Event == api.LogElsewhere && !p.text.Timestamps && !p.elsewhere[l.Path] {
-		p.elsewhere[l.Path] = true
+	if l.Event == api.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
+		p.notedElsewhere[l.Path] = true
 		fmt.Fprintf(p.c.App.ErrWriter, "%s: %s, as its key `log` says\n", show.Clean(l.Path), show.Clean(l.Text))
 	}
 	return p.text.Print(l.Path, l.LogLine)

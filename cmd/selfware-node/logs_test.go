@@ -20,7 +20,7 @@ import (
 func TestFollowedLogsAreBounded(t *testing.T) {
 	t.Parallel()
 	many := api.TreeStatus{Name: "mill"}
-	for i := range maxFollowed + 1 {
+	for i := range maxFollowedLogs + 1 {
 		many.Children = append(many.Children, api.ChildStatus{Path: fmt.Sprint("mill/c", i)})
 	}
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -39,9 +39,9 @@ func TestFollowedLogsAreBounded(t *testing.T) {
 }
 
 func TestMergedLogsAreBounded(t *testing.T) {
-	p, line := logPrinter{holding: true}, pathLine{"mill/a", api.LogLine{Text: strings.Repeat("x", 1<<20)}}
-	for mib := 1; mib <= maxHeld>>20; mib++ {
-		if err := p.add(line); (err != nil) != (mib == maxHeld>>20) {
+	p, line := logPrinter{buffering: true}, pathLine{"mill/a", api.LogLine{Text: strings.Repeat("x", 1<<20)}}
+	for mib := 1; mib <= maxBufferedBytes>>20; mib++ {
+		if err := p.printOrBuffer(line); (err != nil) != (mib == maxBufferedBytes>>20) {
 			t.Fatalf("at %d MiB: %v", mib, err)
 		}
 	}

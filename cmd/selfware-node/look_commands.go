@@ -17,8 +17,8 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-// eventPage is the number of events in one request.
-const eventPage = 500
+// eventPageSize is the number of events in one request.
+const eventPageSize = 500
 
 func (a *app) lookCommands() []*cli.Command {
 	follow := func(usage string) cli.Flag {
@@ -32,11 +32,11 @@ func (a *app) lookCommands() []*cli.Command {
 				&cli.BoolFlag{Name: "file", Usage: "print the tree file of TREE as it is in force now; apply accepts it", DisableDefaultText: true},
 				jsonFlag(), staleFlag(),
 			},
-			Action: lookUp(showTree),
+			Action: withClientOrLastKnown(showTree),
 		},
 		{
 			Name: "nodes", Usage: "list the nodes", Category: catLook,
-			Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: lookUp(showNodes),
+			Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showNodes),
 		},
 		{
 			Name: "events", Usage: "list the latest events of the cluster, or follow them as they happen", Category: catLook, ArgsUsage: "[PATH]",
@@ -47,11 +47,11 @@ func (a *app) lookCommands() []*cli.Command {
 				&cli.StringFlag{Name: "since", Usage: "begin after this log `INDEX` (or INDEX.N); 0 is the beginning (default: the latest 100 events)"},
 				jsonFlag(), staleFlag(),
 			},
-			Action: lookUp(showEvents),
+			Action: withClientOrLastKnown(showEvents),
 		},
 		{
 			Name: "why", Usage: "show why a child is in its present state: the decisions that led to it", Category: catLook, ArgsUsage: "PATH",
-			Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: lookUp(showWhy),
+			Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showWhy),
 		},
 		{
 			Name: "explain", Usage: "show how long each kind of fault can keep children from running, and why", Category: catLook, ArgsUsage: "[PATH]",
@@ -71,7 +71,7 @@ func (a *app) lookCommands() []*cli.Command {
 func showTree(c *cli.Context, cl *client.Client) error {
 	names := c.Args().Slice()
 	if c.Bool("file") {
-		return showFile(c, cl, names)
+		return showTreeFile(c, cl, names)
 	}
 	if len(names) == 0 {
 		trees, err := cl.Trees(c.Context)
@@ -96,21 +96,21 @@ func showTree(c *cli.Context, cl *client.Client) error {
 	}
 	nodes, err := cl.Nodes(c.Context)
 	if err == nil && !c.Bool("stale") {
-		hear(c.Context, cl, nodes, trees)
+		fetchChildReports(c.Context, cl, nodes, trees)
 	}
 	if c.Bool("json") {
 		return printJSON(c, trees)
 	}
 	show.Doubt(nodes, trees)
 	for i := range trees {
-		trees[i].Children = slices.Insert(trees[i].Children, 0, root(c.Context, cl, trees[i]))
+		trees[i].Children = slices.Insert(trees[i].Children, 0, fetchRootSupervisor(c.Context, cl, trees[i]))
 	}
-	show.Trees(c.App.Writer, trees, style())
+	show.Trees(c.App.Writer, trees, outputStyle())
 	return nil
 }
 
-// showFile prints the tree file that is in force. Comments are not stored.
-func showFile(c *cli.Context, cl *client.Client, names []string) error {
+// showTreeFile prints the current tree file. The cluster does not store its comments.
+func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
 	switch {
 	case c.Bool("json"):
 		return usagef("cannot use --file and --json at once: a tree file is YAML")
@@ -125,8 +125,9 @@ func showFile(c *cli.Context, cl *client.Client, names []string) error {
 	return err
 }
 
-// root returns the tree's own supervisor. Its strategy is only in the tree file.
-func root(ctx context.Context, cl *client.Client, t api.TreeStatus) api.ChildStatus {
+// fetchRootSupervisor returns the status of the tree's top supervisor. Its strategy has to be read from
+// the tree file.
+func fetchRootSupervisor(ctx context.Context, cl *client.Client, t api.TreeStatus) api.ChildStatus {
 	r := api.ChildStatus{Path: t.Name, Supervisor: true, Status: t.Status}
 	if text, err := cl.Spec(ctx, t.Name); err == nil {
 		if s, err := spec.Parse(t.Name, []byte(text)); err == nil {
@@ -144,17 +145,17 @@ func showNodes(c *cli.Context, cl *client.Client) error {
 	if c.Bool("json") {
 		return printJSON(c, nodes)
 	}
-	show.Nodes(c.App.Writer, nodes, style())
+	show.Nodes(c.App.Writer, nodes, outputStyle())
 	return nil
 }
 
 func showWhy(c *cli.Context, cl *client.Client) error {
-	y, err := named(c, cl, func(path string) (api.Why, error) { return cl.Why(c.Context, path) })
+	y, err := readByPathOrShortName(c, cl, func(path string) (api.Why, error) { return cl.Why(c.Context, path) })
 	if err != nil {
-		return whyGone(c, cl, err)
+		return showRemovedChild(c, cl, err)
 	}
 	if !c.Bool("stale") {
-		hearOne(c.Context, cl, &y.Child)
+		fetchChildReport(c.Context, cl, &y.Child)
 	}
 	if c.Bool("json") {
 		return printJSON(c, y)
@@ -164,13 +165,13 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 		show.Doubt(nodes, one)
 		y.Child = one[0].Children[0]
 	}
-	show.Why(c.App.Writer, y, style())
+	show.Why(c.App.Writer, y, outputStyle())
 	return nil
 }
 
 func showExplanation(c *cli.Context) error {
 	if c.String("file") != "" {
-		e, err := explainFile(c)
+		e, err := explainTreeFile(c)
 		if err != nil {
 			return err
 		}
@@ -179,8 +180,8 @@ func showExplanation(c *cli.Context) error {
 	if c.IsSet("profile") {
 		return usagef("cannot use --profile without --file: the cluster has its own")
 	}
-	return speak(func(c *cli.Context, cl *client.Client) error {
-		e, err := named(c, cl, func(path string) (api.Explanation, error) { return cl.Explain(c.Context, path) })
+	return withClient(func(c *cli.Context, cl *client.Client) error {
+		e, err := readByPathOrShortName(c, cl, func(path string) (api.Explanation, error) { return cl.Explain(c.Context, path) })
 		if err != nil {
 			return err
 		}
@@ -188,13 +189,13 @@ func showExplanation(c *cli.Context) error {
 	})(c)
 }
 
-// explainFile explains the tree in a file.
-func explainFile(c *cli.Context) (e api.Explanation, err error) {
-	tree, _, err := treeOf(c, c.String("file"))
+// explainTreeFile explains the tree in a file.
+func explainTreeFile(c *cli.Context) (e api.Explanation, err error) {
+	tree, _, err := readTreeFile(c, c.String("file"))
 	if err != nil {
 		return e, err
 	}
-	under, err := inTree(cmp.Or(c.Args().First(), tree.Name), tree)
+	under, err := expandShortNameInTree(cmp.Or(c.Args().First(), tree.Name), tree)
 	if err != nil {
 		return e, err
 	}
@@ -208,54 +209,56 @@ func printExplanation(c *cli.Context, e api.Explanation) error {
 	if c.Bool("json") {
 		return printJSON(c, e)
 	}
-	show.Explanation(c.App.Writer, e, style())
+	show.Explanation(c.App.Writer, e, outputStyle())
 	return nil
 }
 
 func showEvents(c *cli.Context, cl *client.Client) error {
 	since := c.String("since")
-	if since != "" && !isPosition(since) {
+	if since != "" && !isLogPosition(since) {
 		return usagef("cannot use --since %q: write a log index, such as 1042, or INDEX.N", since)
 	}
-	path, err := eventsPath(c, cl)
+	path, err := resolveEventsPath(c, cl)
 	if err != nil {
 		return err
 	}
-	s := style()
+	s := outputStyle()
 	emit := func(e api.Event) error {
 		if !e.About(path) {
 			return nil
 		}
 		if c.Bool("json") {
-			return printLine(c, e)
+			return printJSONLine(c, e)
 		}
 		show.Event(c.App.Writer, e, s)
 		return nil
 	}
 	if since != "" && c.Bool("follow") {
-		return ended(c, cl.Follow(c.Context, since, emit))
+		return ignoreIfInterrupted(c, cl.Follow(c.Context, since, emit))
 	}
-	last, err := pastEvents(c.Context, cl, path, since, emit)
+	last, err := emitPastEvents(c.Context, cl, path, since, emit)
 	if err != nil || !c.Bool("follow") {
 		return err
 	}
-	return ended(c, cl.Follow(c.Context, last, emit))
+	return ignoreIfInterrupted(c, cl.Follow(c.Context, last, emit))
 }
 
-// eventsPath returns the path whose events are meant; empty for all. It need not exist any more.
-func eventsPath(c *cli.Context, cl *client.Client) (string, error) {
+// resolveEventsPath returns the path whose events to show, or "" for all events. The path need not exist
+// any more.
+func resolveEventsPath(c *cli.Context, cl *client.Client) (string, error) {
 	if !c.Args().Present() {
 		return "", nil
 	}
-	f, err := find(c.Context, cl, c.Args().First())
+	f, err := resolveName(c.Context, cl, c.Args().First())
 	return f.path, err
 }
 
-// pastEvents passes on the events of a path after a position (empty: the latest hundred) and
-// returns the position of the last one.
-func pastEvents(ctx context.Context, cl *client.Client, path, since string, emit func(api.Event) error) (last string, err error) {
-	limit := eventPage
-	if last = since; since == "" {
+// emitPastEvents calls emit for each event of a path after the position since, or for the latest hundred
+// if since is empty. It returns the position of the last event.
+func emitPastEvents(ctx context.Context, cl *client.Client, path, since string, emit func(api.Event) error) (last string, err error) {
+	limit := eventPageSize
+	last = since
+	if since == "" {
 		limit = 0
 	}
 	for {
@@ -275,7 +278,7 @@ func pastEvents(ctx context.Context, cl *client.Client, path, since string, emit
 	}
 }
 
-func isPosition(s string) bool {
+func isLogPosition(s string) bool {
 	index, n, dotted := strings.Cut(s, ".")
 	if _, err := strconv.ParseUint(index, 10, 64); err != nil {
 		return false
@@ -284,8 +287,9 @@ func isPosition(s string) bool {
 	return !dotted || err == nil
 }
 
-// ended returns nil if the user has ended the command, which is the normal end of following.
-func ended(c *cli.Context, err error) error {
+// ignoreIfInterrupted returns nil if the user has interrupted the command, which is the normal way to
+// stop following. Otherwise it returns err.
+func ignoreIfInterrupted(c *cli.Context, err error) error {
 	if c.Context.Err() != nil {
 		return nil
 	}

@@ -16,66 +16,66 @@ import (
 	"github.com/selfware/selfware/runner"
 )
 
-// A keeper forks its children from the main thread, which exists as long as the process.
+// A keeper forks its children from the main thread, because that thread lives as long as the process.
 func init() { runtime.LockOSThread() }
 
 func main() {
 	runner.MaybeExec()
 	keeper.MaybeAnswer()
 	system.MaybeRelay()
-	os.Exit(run(os.Args))
+	os.Exit(runCommandLine(os.Args))
 }
 
 // Exit codes. docs/reference/cli.md has them with these comments.
 const (
-	exitDone   = 0  // the command has succeeded; a node has stopped as asked
-	exitFailed = 1  // the command was refused or has failed, or it is uncertain whether it was done; the message on stderr says which
-	exitUsage  = 2  // the command line is wrong; nothing was done
-	exitOver   = 44 // the node is not in its cluster any more, and would end like this at each start
-	exitUnfit  = 78 // the data dir is not prepared or cannot be used, and the node would end like this at each start; only with SELFWARE_SERVICE, otherwise it is 1
+	exitDone       = 0  // the command has succeeded; a node has stopped as asked
+	exitFailed     = 1  // the command was refused or has failed, or it is uncertain whether it was done; the message on stderr says which
+	exitUsage      = 2  // the command line is wrong; nothing was done
+	exitRemoved    = 44 // the node is not in its cluster any more, and would end like this at each start
+	exitBadDataDir = 78 // the data dir is not prepared or cannot be used, and the node would end like this at each start; only with SELFWARE_SERVICE, otherwise it is 1
 )
 
-func run(args []string) int {
+func runCommandLine(args []string) int {
 	sig, ctx := catchSignals(context.Background())
 	defer sig.stop()
 	words, upgraded, err := keeper.Inherited()
 	if upgraded {
 		if err == nil {
-			sig.serve(false)
-			err = keep(ctx, words)
+			sig.enterNodeMode(false)
+			err = runKeeper(ctx, words)
 		}
-		return report(os.Stderr, err)
+		return reportError(os.Stderr, err)
 	}
 	app := newApp(sig)
 	display := &progress.Display{W: os.Stderr, Terminal: isTerminal(os.Stderr) && os.Getenv("TERM") != "dumb"}
 	app.Writer, app.ErrWriter = display.Beside(filterIfTerminal(os.Stdout)), display.Beside(filterIfTerminal(os.Stderr))
-	args, err = arrange(app, args)
+	args, err = reorderArgs(app, args)
 	if err == nil {
 		err = app.RunContext(display.In(ctx), args)
 	}
-	return report(os.Stderr, err)
+	return reportError(os.Stderr, err)
 }
 
-// report prints an error and returns the exit code.
-func report(w io.Writer, err error) int {
+// reportError prints an error and returns the exit code for it.
+func reportError(w io.Writer, err error) int {
 	if err == nil {
 		return exitDone
 	}
 	var e exitCode
 	if errors.As(err, &e) {
-		return int(e) // the agent has already reported the reason
+		return int(e) // the reason has already been reported
 	}
 	fmt.Fprint(w, journal.Text(slog.LevelError, errorText(err)))
 	var u usageError
-	var over overError
-	var unfit unfitError
+	var over removedError
+	var unfit badDataDirError
 	switch {
 	case errors.As(err, &u):
 		return exitUsage
 	case errors.As(err, &over):
-		return exitOver
+		return exitRemoved
 	case errors.As(err, &unfit):
-		return exitUnfit
+		return exitBadDataDir
 	}
 	return exitFailed
 }

@@ -22,7 +22,7 @@ func pauseCommand() *cli.Command {
 			"   restart is counted, and no supervisor gives up. stop, delete, apply and reset still work;\n" +
 			"   start, restart and move are refused.",
 		Flags: []cli.Flag{whyFlag()},
-		Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Pause(ctx, c.Args().First(), c.String("why"))
 		}),
 	}
@@ -32,7 +32,7 @@ func resumeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "resume", Usage: "end a pause, and start what should be running; no restart is counted", Category: catTree, ArgsUsage: "PATH",
 		Flags: []cli.Flag{whyFlag()},
-		Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Resume(ctx, c.Args().First(), c.String("why"))
 		}),
 	}
@@ -41,7 +41,7 @@ func resumeCommand() *cli.Command {
 func forgetCommand() *cli.Command {
 	return &cli.Command{
 		Name: "forget", Usage: "take nodes that have left off the lists", Category: catNode, ArgsUsage: "NODE...",
-		Action: speak(func(c *cli.Context, cl *client.Client) error {
+		Action: withClient(func(c *cli.Context, cl *client.Client) error {
 			for _, node := range c.Args().Slice() {
 				done, err := cl.Forget(c.Context, node)
 				if err != nil {
@@ -65,7 +65,7 @@ func pauseNodeCommand() *cli.Command {
 			&cli.DurationFlag{Name: "for", Value: time.Hour, Usage: "`DURATION` after which the pause ends by itself, at most 168h"},
 			whyFlag(),
 		},
-		Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			if c.Duration("for") <= 0 {
 				return api.Done{}, usagef("--for %v is not a valid time for a pause; write 30m or 2h", c.Duration("for"))
 			}
@@ -78,7 +78,7 @@ func resumeNodeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "resume-node", Usage: "end the pause of a node, and start what should be running, there or elsewhere", Category: catNode, ArgsUsage: "NODE",
 		Flags: []cli.Flag{whyFlag()},
-		Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.ResumeNode(ctx, c.Args().First(), c.String("why"))
 		}),
 	}
@@ -90,7 +90,7 @@ func resetCommand() *cli.Command {
 		Description: "   Its next crash counts as the first again, for max_restarts, backoff and move_after. Restarts\n" +
 			"   reserved for disconnected nodes stay reserved. Nothing is started; for that use start.",
 		Flags: []cli.Flag{whyFlag()},
-		Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Reset(ctx, c.Args().First(), c.String("why"))
 		}),
 	}

@@ -9,24 +9,26 @@ import (
 )
 
 const (
-	// agentGC is the agent's GOGC, unless that is set. Its heap is mostly state that stays.
-	agentGC = 50
-	// tendEvery is how often the agent looks how much it has allocated. With less than calmBytes since the last
-	// look it is calm: heartbeats and gossip take that.
-	tendEvery = 2 * time.Second
-	calmBytes = 2 << 20
+	// agentGCPercent is the agent's GOGC, unless that variable is set. The agent's heap is mostly
+	// long-lived state.
+	agentGCPercent = 50
+	// heapCheckInterval is how often the agent checks how much it has allocated. With less than
+	// idleAllocBytes since the last check, the agent counts as idle: heartbeats and gossip allocate that
+	// much.
+	heapCheckInterval = 2 * time.Second
+	idleAllocBytes    = 2 << 20
 )
 
-// tendMemory keeps the agent small until ctx ends. When its start or a burst of work is over, it gives back
-// the heap that this has needed, which Go would do only over minutes.
-func tendMemory(ctx context.Context) {
+// freeHeapWhenIdle keeps the agent small until ctx ends. After the agent's start or a burst of work, it
+// returns the unused heap to the kernel. The Go runtime would take minutes to do that.
+func freeHeapWhenIdle(ctx context.Context) {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(agentGC)
+		debug.SetGCPercent(agentGCPercent)
 	}
-	look := time.NewTicker(tendEvery)
+	look := time.NewTicker(heapCheckInterval)
 	defer look.Stop()
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
-	var w workload
+	var w allocTracker
 	for {
 		select {
 		case <-ctx.Done():
@@ -41,18 +43,18 @@ func tendMemory(ctx context.Context) {
 	}
 }
 
-// workload tells bursts of work from calm, by the bytes that are allocated.
-type workload struct {
-	allocated uint64 // until the last look
-	inBursts  uint64 // since the heap was last given back
+// allocTracker distinguishes bursts of work from idle time by the number of bytes allocated.
+type allocTracker struct {
+	allocated uint64 // total bytes at the last check
+	inBursts  uint64 // bytes allocated in bursts since the heap was last freed
 }
 
-// shouldFreeHeap reports whether to return unused heap to the kernel now. That is worth it once a burst
-// is over, and only after as much work as has caused a collection or two anyway.
-func (w *workload) shouldFreeHeap(allocated, live uint64) bool {
+// shouldFreeHeap reports whether to return unused heap to the kernel now. That is worthwhile once a
+// burst is over, and only if the bursts allocated enough to cause a collection or two anyway.
+func (w *allocTracker) shouldFreeHeap(allocated, live uint64) bool {
 	since := allocated - w.allocated
 	w.allocated = allocated
-	if since >= calmBytes {
+	if since >= idleAllocBytes {
 		w.inBursts += since
 		return false
 	}

@@ -3,7 +3,7 @@ package main
 import "testing"
 
 func TestMemoryIsGivenBackWhenWorkIsOver(t *testing.T) {
-	var w workload
+	var w allocTracker
 	var allocated uint64
 	for _, step := range []struct {
 		what         string

@@ -14,42 +14,42 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file finds what a short name means, such as web for shop/web. Only commands that change
-// nothing accept one. A full path always means itself.
+// This file resolves short names, such as web for shop/web. Only read-only commands accept short names.
+// A full path always means itself.
 
-// found is what a name stands for.
-type found struct {
+// resolvedName is the full path that a name stands for.
+type resolvedName struct {
 	path string
-	// workers are the path itself, or those below it in start order; none if there is nothing with
-	// this name.
+	// workers has the path itself if it is a worker, or else the workers below it in start order. It is
+	// empty if nothing has this name.
 	workers []string
 }
 
-// find looks a name up in all trees.
-func find(ctx context.Context, cl *client.Client, name string) (found, error) {
+// resolveName looks a name up in all trees.
+func resolveName(ctx context.Context, cl *client.Client, name string) (resolvedName, error) {
 	trees, err := cl.Trees(ctx)
 	if err != nil {
-		return found{}, err
+		return resolvedName{}, err
 	}
 	var workers, paths []string
 	for _, t := range trees {
 		paths = append(paths, t.Name)
 		for _, ch := range t.Children {
 			workers = append(workers, ch.Path)
-			paths = append(paths, above(ch.Path)...)
+			paths = append(paths, pathWithAncestors(ch.Path)...)
 		}
 	}
-	f := found{}
-	if f.path, err = meantBy(name, paths); err != nil {
+	f := resolvedName{}
+	if f.path, err = expandShortName(name, paths); err != nil {
 		return f, err
 	}
 	f.workers = slices.DeleteFunc(workers, func(p string) bool { return p != f.path && !strings.HasPrefix(p, f.path+"/") })
 	return f, nil
 }
 
-// meantBy returns the only path that ends with a name. If the name is a path itself, or none ends
-// with it, it is returned as it is.
-func meantBy(name string, paths []string) (string, error) {
+// expandShortName returns the only path that ends with name, and an error if there are several. If name
+// is a full path, or no path ends with it, name is returned unchanged.
+func expandShortName(name string, paths []string) (string, error) {
 	if slices.Contains(paths, name) {
 		return name, nil
 	}
@@ -61,11 +61,11 @@ func meantBy(name string, paths []string) (string, error) {
 	case 1:
 		return fit[0], nil
 	}
-	return name, fmt.Errorf("cannot tell what %q means: it may be %s", name, brief(fit))
+	return name, fmt.Errorf("cannot tell what %q means: it may be %s", name, shortList(fit))
 }
 
-// inTree is meantBy for a tree that was read from a file.
-func inTree(name string, s tree.Spec) (string, error) {
+// expandShortNameInTree is expandShortName for a tree that was read from a file.
+func expandShortNameInTree(name string, s tree.Spec) (string, error) {
 	paths := []string{s.Name}
 	var walk func(above string, children []tree.ChildSpec)
 	walk = func(above string, children []tree.ChildSpec) {
@@ -75,11 +75,11 @@ func inTree(name string, s tree.Spec) (string, error) {
 		}
 	}
 	walk(s.Name, s.Children)
-	return meantBy(name, paths)
+	return expandShortName(name, paths)
 }
 
-// above returns a path below its tree, and the supervisors on the way to it.
-func above(path string) (paths []string) {
+// pathWithAncestors returns the supervisors between a path and its tree, followed by the path itself.
+func pathWithAncestors(path string) (paths []string) {
 	for i := strings.IndexByte(path, '/') + 1; i < len(path); i++ {
 		if path[i] == '/' {
 			paths = append(paths, path[:i])
@@ -88,16 +88,16 @@ func above(path string) (paths []string) {
 	return append(paths, path)
 }
 
-// named reads something about the path that a command line has. If there is no such path, but one
-// that ends with it, that is meant.
-func named[T any](c *cli.Context, cl *client.Client, read func(path string) (T, error)) (T, error) {
+// readByPathOrShortName calls read with the path on the command line. If that path does not exist, it
+// treats it as a short name and calls read again with the full path.
+func readByPathOrShortName[T any](c *cli.Context, cl *client.Client, read func(path string) (T, error)) (T, error) {
 	name := c.Args().First()
 	v, err := read(name)
 	var p *api.Problem
 	if !errors.As(err, &p) || p.Code != api.CodeNotFound {
 		return v, err
 	}
-	f, unclear := find(c.Context, cl, name)
+	f, unclear := resolveName(c.Context, cl, name)
 	switch {
 	case unclear != nil:
 		return v, unclear

@@ -18,11 +18,11 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// tokenWait is how long --token-file waits for the file.
-const tokenWait = 60 * time.Second
+// tokenFileTimeout is how long --token-file waits for the file.
+const tokenFileTimeout = 60 * time.Second
 
-// meetTime is how long join keeps trying to reach the leader: it may have just changed.
-const meetTime = 5 * time.Second
+// leaderContactTimeout is how long join keeps trying to reach the leader, which may have just changed.
+const leaderContactTimeout = 5 * time.Second
 
 func (a *app) nodeCommands() []*cli.Command {
 	tokenFile := func(usage string) cli.Flag { return &cli.StringFlag{Name: "token-file", Usage: usage} }
@@ -50,7 +50,7 @@ func (a *app) nodeCommands() []*cli.Command {
 		{
 			Name: "run", Usage: "run the node of a prepared data dir", Category: catNode,
 			Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag(), orInitFlag()},
-			Before: keepAPINames,
+			Before: saveAPINames,
 			Action: a.runNode,
 		},
 		a.agentCommand(),
@@ -63,7 +63,7 @@ func (a *app) nodeCommands() []*cli.Command {
 				yesFlag(),
 				&cli.BoolFlag{Name: "stolen", Usage: "somebody else may have the node's data dir: also make all keys of the cluster new", DisableDefaultText: true},
 			},
-			Action: speak(leave),
+			Action: withClient(removeNode),
 		},
 	}
 }
@@ -84,13 +84,13 @@ func settingsFlags() []cli.Flag {
 	}
 }
 
-func settings(c *cli.Context) (node.Options, error) {
+func nodeOptionsFromFlags(c *cli.Context) (node.Options, error) {
 	o := node.Options{
 		Name: c.String("name"), Bind: c.String("bind"), Advertise: c.String("advertise"),
 		Profile: c.String("profile"), Port: c.Int("port"),
 	}
 	var err error
-	if o.Labels, err = labelsOf(c); err != nil {
+	if o.Labels, err = labelsFromFlags(c); err != nil {
 		return o, err
 	}
 	if o.CPU, err = parseCPU(c.String("cpu")); err != nil {
@@ -100,8 +100,8 @@ func settings(c *cli.Context) (node.Options, error) {
 	return o, err
 }
 
-// labelsOf returns those of --label; nil if there are none.
-func labelsOf(c *cli.Context) (labels map[string]string, err error) {
+// labelsFromFlags returns the labels given with --label, or nil if there are none.
+func labelsFromFlags(c *cli.Context) (labels map[string]string, err error) {
 	for _, l := range c.StringSlice("label") {
 		key, value, ok := strings.Cut(l, "=")
 		if !ok || key == "" {
@@ -119,7 +119,7 @@ func labelsOf(c *cli.Context) (labels map[string]string, err error) {
 }
 
 func (a *app) initNode(c *cli.Context) error {
-	dir, o, err := asked(c)
+	dir, o, err := parseNodeFlags(c)
 	if err != nil {
 		return err
 	}
@@ -140,20 +140,20 @@ func (a *app) initNode(c *cli.Context) error {
 	switch {
 	case s.ID != was.ID:
 		fmt.Fprintf(c.App.Writer, "Cluster %s is prepared; %s holds its first node, %s.\n", s.ClusterID, dir, s.Name)
-	case !resume(c, dir, was, s):
-		return a.runUnless(c, dir)
+	case !reportAlreadyPrepared(c, dir, was, s):
+		return a.runNodeUnlessNoRun(c, dir)
 	}
-	invite(c, dir, token, s)
-	return a.runUnless(c, dir)
+	printJoinInstructions(c, dir, token, s)
+	return a.runNodeUnlessNoRun(c, dir)
 }
 
 func (a *app) joinNode(c *cli.Context) error {
-	dir, o, err := asked(c)
+	dir, o, err := parseNodeFlags(c)
 	if err != nil {
 		return err
 	}
 	was, loadErr := node.Load(dir)
-	token, err := joinToken(c, dir, errors.Is(loadErr, fs.ErrNotExist))
+	token, err := readJoinToken(c, dir, errors.Is(loadErr, fs.ErrNotExist))
 	if err != nil {
 		return err
 	}
@@ -168,15 +168,15 @@ func (a *app) joinNode(c *cli.Context) error {
 	if s.ID != was.ID {
 		fmt.Fprintf(c.App.Writer, "Node %s of cluster %s is prepared in %s.\n", s.Name, s.ClusterID, dir)
 	} else {
-		resume(c, dir, was, s)
+		reportAlreadyPrepared(c, dir, was, s)
 	}
-	return a.runUnless(c, dir)
+	return a.runNodeUnlessNoRun(c, dir)
 }
 
 func joinAsMember(c *cli.Context, dir, token string, o node.Options) (node.Settings, error) {
 	s, fresh, err := node.Plan(dir, c.Args().First(), token, o)
 	if err == nil && fresh {
-		token, err = meet(c, dir, token, &o)
+		token, err = checkCanJoin(c, dir, token, &o)
 	}
 	if err != nil {
 		return s, err
@@ -184,9 +184,9 @@ func joinAsMember(c *cli.Context, dir, token string, o node.Options) (node.Setti
 	return node.Join(dir, c.Args().First(), token, o)
 }
 
-// meet checks that the cluster accepts the token, and that the new node and it reach each other.
-// It returns the token to join with, and adds the profile of the cluster to o.
-func meet(c *cli.Context, dir, token string, o *node.Options) (string, error) {
+// checkCanJoin checks that the cluster accepts the token, and that the new node and the cluster can
+// reach each other. It returns the token to join with, and adds the cluster's profile to o.
+func checkCanJoin(c *cli.Context, dir, token string, o *node.Options) (string, error) {
 	addr := c.Args().First()
 	say := func(line string) { fmt.Fprintln(c.App.ErrWriter, line) }
 	token, err := knock.Knock(c.Context, addr, token, c.Duration("wait"), say)
@@ -203,7 +203,7 @@ func meet(c *cli.Context, dir, token string, o *node.Options) (string, error) {
 	}
 	defer progress.Begin(c.Context, "the cluster to connect back to "+own).End()
 	who := knock.Newcomer{Name: s.Name, Bind: s.Bind, Address: own}
-	profile, err := knock.Meet(c.Context, who, addr, token, min(c.Duration("wait"), meetTime), say)
+	profile, err := knock.Meet(c.Context, who, addr, token, min(c.Duration("wait"), leaderContactTimeout), say)
 	if o.Profile != "" && profile != "" && o.Profile != profile && err == nil {
 		err = fmt.Errorf("cannot join with --profile %s: that of the cluster is %s, and all its nodes need the same", o.Profile, profile)
 	}
@@ -211,46 +211,48 @@ func meet(c *cli.Context, dir, token string, o *node.Options) (string, error) {
 	return token, err
 }
 
-// asked returns the data dir and the settings on the command line.
-func asked(c *cli.Context) (dir string, o node.Options, err error) {
+// parseNodeFlags validates the flags of init and join, and returns the data dir and the node's settings.
+func parseNodeFlags(c *cli.Context) (dir string, o node.Options, err error) {
 	if dir, err = dataDir(c); err != nil {
 		return dir, o, err
 	}
-	if _, err = logger(c); err != nil {
+	if _, err = loggerFromFlags(c); err != nil {
 		return dir, o, err
 	}
 	if _, err = stopTimeout(c); err != nil {
 		return dir, o, err
 	}
-	o, err = settings(c)
+	o, err = nodeOptionsFromFlags(c)
 	return dir, o, cmp.Or(err, checkAPINames(c))
 }
 
-// resume says that a data dir was prepared already, and whether its node has another address now.
-func resume(c *cli.Context, dir string, was, is node.Settings) (moved bool) {
-	fmt.Fprintf(c.App.Writer, "%s is prepared already: node %s of cluster %s.\n", dir, is.Name, is.ClusterID)
-	moved = is.Bind != was.Bind || is.Advertise != was.Advertise || is.Port != was.Port
-	if moved {
-		fmt.Fprintf(c.App.Writer, "It has another address now: %s.\n", joinAddress(c.Context, is))
+// reportAlreadyPrepared prints that a data dir was already prepared, and reports whether the node's
+// address has changed.
+func reportAlreadyPrepared(c *cli.Context, dir string, before, after node.Settings) (addressChanged bool) {
+	fmt.Fprintf(c.App.Writer, "%s is prepared already: node %s of cluster %s.\n", dir, after.Name, after.ClusterID)
+	addressChanged = after.Bind != before.Bind || after.Advertise != before.Advertise || after.Port != before.Port
+	if addressChanged {
+		fmt.Fprintf(c.App.Writer, "It has another address now: %s.\n", joinAddress(c.Context, after))
 	}
-	return moved
+	return addressChanged
 }
 
-func (a *app) runUnless(c *cli.Context, dir string) error {
-	if err := keepAPINames(c); err != nil {
+func (a *app) runNodeUnlessNoRun(c *cli.Context, dir string) error {
+	if err := saveAPINames(c); err != nil {
 		return err
 	}
 	if c.Bool("no-run") {
-		_, enable := service("/", dir)
+		_, enable := nodeStartCommands("/", dir)
 		fmt.Fprintf(c.App.Writer, "Run it with:\n  %s\n", enable)
 		return nil
 	}
-	becomeRun(c, dir)
-	return a.start(c)
+	execRunCommand(c, dir)
+	return a.runInForeground(c)
 }
 
-// joinToken returns the token to join with. A prepared data dir already has one.
-func joinToken(c *cli.Context, dir string, fresh bool) (string, error) {
+// readJoinToken returns the token to join with. A prepared data dir already has a token, which is used
+// if no other is available.
+func readJoinToken(c *cli.Context, dir string, isNewDir bool) (string, error) {
 	token, file := c.String("token"), c.String("token-file")
 	if token == "" && file == "" {
 		token = os.Getenv(envToken)
@@ -259,23 +261,23 @@ func joinToken(c *cli.Context, dir string, fresh bool) (string, error) {
 	case token != "" && file != "":
 		return "", usagef("cannot use --token and --token-file at once")
 	case file != "":
-		patience := tokenWait
-		if !fresh {
+		patience := tokenFileTimeout
+		if !isNewDir {
 			patience = 0
 		}
-		text, err := waitForFile(c.Context, file, patience, func(line string) { fmt.Fprintln(c.App.ErrWriter, line) })
-		if err == nil || fresh {
-			return asASCII(text), err
+		text, err := waitForTokenFile(c.Context, file, patience, func(line string) { fmt.Fprintln(c.App.ErrWriter, line) })
+		if err == nil || isNewDir {
+			return stripBOMAndUTF16(text), err
 		}
 	case token != "":
 		return token, nil
-	case fresh:
+	case isNewDir:
 		return "", usagef("no token: give --token TOKEN (or SELFWARE_TOKEN), or --token-file FILE; `selfware-node token` prints it on a node of the cluster")
 	}
 	return node.Token(dir)
 }
 
-func leave(c *cli.Context, cl *client.Client) error {
+func removeNode(c *cli.Context, cl *client.Client) error {
 	name := c.Args().First()
 	if name == "" {
 		t, err := findTarget(c)
@@ -291,13 +293,13 @@ func leave(c *cli.Context, cl *client.Client) error {
 		}
 		name = s.ID
 	}
-	d, err := departureOf(c, cl, name)
+	d, err := previewEvacuation(c, cl, name)
 	if err != nil {
 		return err
 	}
-	if asks(c) && d.node != "" {
-		question := fmt.Sprintf("Node %s leaves the cluster for good (children that have to leave it: %d). It can come back only as a new node. Continue?", d.node, len(d.was))
-		if err := confirm(c, question); err != nil {
+	if shouldPrompt(c) && d.node != "" {
+		question := fmt.Sprintf("Node %s leaves the cluster for good (children that have to leave it: %d). It can come back only as a new node. Continue?", d.node, len(d.before))
+		if err := askForConfirmation(c, question); err != nil {
 			return err
 		}
 	}
@@ -308,12 +310,12 @@ func leave(c *cli.Context, cl *client.Client) error {
 	}
 	fmt.Fprintf(c.App.Writer, "%s\nIts data dir is no longer needed.\n", done.Message)
 	if c.Bool("stolen") {
-		if err := lockOut(c, cl); err != nil {
+		if err := revokeStolenKeys(c, cl); err != nil {
 			return err
 		}
 	}
 	if len(d.stranded) > 0 {
-		return fmt.Errorf("node %s has left, but these children run nowhere now: %s", d.node, brief(d.stranded))
+		return fmt.Errorf("node %s has left, but these children run nowhere now: %s", d.node, shortList(d.stranded))
 	}
 	return nil
 }

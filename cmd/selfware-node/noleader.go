@@ -13,34 +13,36 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// leaderNote is how long a command waits for a leader before it tells a person that it does.
-const leaderNote = time.Second
+// leaderPatience is how long a command waits for a leader before it tells a person that it is waiting.
+const leaderPatience = time.Second
 
-// lookUp runs a command that shows the cluster. If there is no leader, it shows the last state that
-// the node knows, and fails all the same. With --json or --file it only fails: programs ask for an
-// old state by --stale. A person waits a second for a leader, a script as long as the node does.
-func lookUp(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
-	return speak(func(c *cli.Context, cl *client.Client) error {
+// withClientOrLastKnown returns the action for a command that shows the cluster. If there is no leader,
+// the action shows the last state that the node knows, and still fails. With --json or --file it only
+// fails, because programs ask for an old state with --stale. For a person it waits one second for a
+// leader; for a script it waits as long as the node does.
+func withClientOrLastKnown(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
+	return withClient(func(c *cli.Context, cl *client.Client) error {
 		if c.Bool("json") || c.Bool("file") {
 			return run(c, cl)
 		}
 		if c.Bool("stale") {
 			if h, err := cl.Health(c.Context); err == nil && h.Leader == "" {
 				if st, err := cl.Status(c.Context); err == nil {
-					show.LastKnown(c.App.ErrWriter, st.Cluster.AsOf, style())
+					show.LastKnown(c.App.ErrWriter, st.Cluster.AsOf, outputStyle())
 				}
 			}
 			return run(c, cl)
 		}
-		if style().Person && !c.Bool("follow") && staysLeaderless(c.Context, cl) {
+		if outputStyle().Person && !c.Bool("follow") && staysLeaderless(c.Context, cl) {
 			err := showLastKnown(c, cl.Stale(), errors.New("the cluster has no leader at the moment"), run)
-			if c.Bool("stale") { // or else nothing was shown, since a leader has come
+			if c.Bool("stale") { // otherwise a leader has appeared, and nothing was shown yet
 				return err
 			}
 		}
-		note := time.AfterFunc(leaderNote, func() { noteWait(c, cl) })
+		note := time.AfterFunc(leaderPatience, func() { noteWaitingForLeader(c, cl) })
 		err := run(c, cl)
 		note.Stop()
 		var p *api.Problem
@@ -51,38 +53,39 @@ func lookUp(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
 	})
 }
 
-// showLastKnown runs a command again, on the last state that the node knows, and returns why it
-// could not have the present one.
-func showLastKnown(c *cli.Context, cl *client.Client, why error, run func(*cli.Context, *client.Client) error) error {
+// showLastKnown runs a command again on the last state that the node knows. It returns an error that
+// says why the current state is not available.
+func showLastKnown(c *cli.Context, cl *client.Client, cause error, run func(*cli.Context, *client.Client) error) error {
 	st, err := cl.Status(c.Context)
 	if err != nil || st.Cluster.Leader != "" {
-		return why
+		return cause
 	}
 	for name, value := range map[string]string{"stale": "true", "follow": "false"} {
-		_ = c.Set(name, value) // events alone has --follow
+		_ = c.Set(name, value) // only events has --follow
 	}
-	show.LastKnown(c.App.Writer, st.Cluster.AsOf, style())
+	show.LastKnown(c.App.Writer, st.Cluster.AsOf, outputStyle())
 	err = run(c, cl)
 	if text := show.NoMajority(st.Nodes); text != "" {
-		why = errors.New(text)
+		cause = errors.New(text)
 	}
-	if err != nil { // there is no such tree, say
-		why = fmt.Errorf("%v\n%v", explain(c, err), why)
+	if err != nil { // for example, there is no such tree
+		cause = fmt.Errorf("%v\n%v", explainError(c, err), cause)
 	}
-	return why
+	return cause
 }
 
-// noteWait tells a person that a command waits for a leader.
-func noteWait(c *cli.Context, cl *client.Client) {
+// noteWaitingForLeader tells a person that the command is waiting for a leader.
+func noteWaitingForLeader(c *cli.Context, cl *client.Client) {
 	if h, err := cl.Health(c.Context); err == nil && h.Leader == "" && isTerminal(os.Stderr) {
 		_, _ = io.WriteString(c.App.ErrWriter, fmt.Sprintln("no leader at the moment: waiting for one"))
 	}
 }
 
-// staysLeaderless reports whether the node knows no leader, and does not learn of one within leaderNote.
+// staysLeaderless reports whether the node knows no leader, and does not learn of one within
+// leaderPatience.
 func staysLeaderless(ctx context.Context, cl *client.Client) bool {
-	for end := time.Now().Add(leaderNote); time.Now().Before(end); {
-		if h, err := cl.Health(ctx); err != nil || h.Leader != "" || !pause(ctx, leaderNote/10) {
+	for end := time.Now().Add(leaderPatience); time.Now().Before(end); {
+		if h, err := cl.Health(ctx); err != nil || h.Leader != "" || !wait.Sleep(ctx, leaderPatience/10) {
 			return false
 		}
 	}

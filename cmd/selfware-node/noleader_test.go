@@ -85,7 +85,7 @@ func inProcess(t *testing.T, call string, srv *httptest.Server) (out, errs strin
 	var stdout, stderr bytes.Buffer
 	app := newApp(nil)
 	app.Writer, app.ErrWriter = &stdout, &stderr
-	args, err := arrange(app, append(append([]string{"selfware-node"}, strings.Fields(call)...), "--api", srv.Listener.Addr().String()))
+	args, err := reorderArgs(app, append(append([]string{"selfware-node"}, strings.Fields(call)...), "--api", srv.Listener.Addr().String()))
 	if err != nil {
 		t.Fatal(err)
 	}

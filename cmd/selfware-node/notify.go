@@ -26,18 +26,18 @@ func init() {
 					&cli.StringFlag{Name: "format", Usage: "`FORMAT` that the receiver takes: alertmanager, slack or json"},
 					&cli.StringFlag{Name: "dashboard", Usage: "`URL` at which people open the dashboard, without /ui/; messages link to its pages"},
 				},
-				Action: write(setNotify),
+				Action: withClientPrintingResult(setNotify),
 			},
-			{Name: "show", Usage: "show where problems are posted, and whether that works", Flags: []cli.Flag{jsonFlag()}, Action: speak(showNotify)},
+			{Name: "show", Usage: "show where problems are posted, and whether that works", Flags: []cli.Flag{jsonFlag()}, Action: withClient(showNotify)},
 			{
 				Name: "test", Usage: "have the leader post a test message",
-				Action: write(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.TestNotify(ctx)
 				}),
 			},
 			{
 				Name: "remove", Usage: "post no more, and forget the URL",
-				Action: write(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.RemoveNotify(ctx)
 				}),
 			},
@@ -52,22 +52,23 @@ func setNotify(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done
 	if err := notify.CheckFormat(c.String("format")); err != nil {
 		return api.Done{}, usageError{err.Error()}
 	}
-	url, err := readURL(c)
+	url, err := readReceiverURL(c)
 	if err != nil {
 		return api.Done{}, err
 	}
-	if url = strings.TrimSpace(url); url == "" {
+	url = strings.TrimSpace(url)
+	if url == "" {
 		return api.Done{}, usagef("there is no URL on standard input: nothing was changed")
 	}
 	return cl.SetNotify(ctx, api.Notify{URL: url, Format: c.String("format"), Dashboard: c.String("dashboard")})
 }
 
-func readURL(c *cli.Context) (string, error) {
+func readReceiverURL(c *cli.Context) (string, error) {
 	if isTerminal(os.Stdin) {
-		return askSecret(c, "URL of the receiver (not shown): ")
+		return promptWithoutEcho(c, "URL of the receiver (not shown): ")
 	}
 	text, err := readFile(c, "-", 64<<10)
-	return asASCII(string(text)), err
+	return stripBOMAndUTF16(string(text)), err
 }
 
 func showNotify(c *cli.Context, cl *client.Client) error {

@@ -27,7 +27,7 @@ func (a *app) otherCommands() []*cli.Command {
 				&cli.BoolFlag{Name: "no-restart", Usage: "do not restart nodes that end", DisableDefaultText: true},
 				logLevelFlag(),
 			},
-			Action: a.dev,
+			Action: a.runDevCluster,
 		},
 		{
 			Name: "recover", Usage: "recover a cluster that has lost the majority of its voters for good, from the data dir of a stopped node", Category: catRaft,
@@ -56,8 +56,8 @@ func (a *app) otherCommands() []*cli.Command {
 	}
 }
 
-func (a *app) dev(c *cli.Context) error {
-	if _, err := logger(c); err != nil {
+func (a *app) runDevCluster(c *cli.Context) error {
+	if _, err := loggerFromFlags(c); err != nil {
 		return err
 	}
 	if p := c.String("profile"); !slices.Contains([]string{"lan", "fast", "wan"}, p) {
@@ -71,12 +71,12 @@ func (a *app) dev(c *cli.Context) error {
 		return fmt.Errorf("cannot find the own binary: %w", err)
 	}
 	cfg := dev.Config{
-		Binary: binary, Called: called(), Nodes: c.Int("nodes"), Profile: c.String("profile"), Data: c.String("data"),
-		NoRestart: c.Bool("no-restart"), LogLevel: c.String("log-level"), Out: c.App.Writer, Color: colour(),
-		AtOnce: a.sig.second(),
+		Binary: binary, Called: ownCommandName(), Nodes: c.Int("nodes"), Profile: c.String("profile"), Data: c.String("data"),
+		NoRestart: c.Bool("no-restart"), LogLevel: c.String("log-level"), Out: c.App.Writer, Color: shouldUseColor(),
+		AtOnce: a.signals.claimSecondSignal(),
 	}
 	if file := c.Args().First(); file != "" {
-		tree, text, err := treeOf(c, file)
+		tree, text, err := readTreeFile(c, file)
 		if err != nil {
 			return err
 		}
@@ -85,8 +85,8 @@ func (a *app) dev(c *cli.Context) error {
 	return dev.Run(c.Context, cfg)
 }
 
-// called returns how the user can call this program again, from any folder.
-func called() string {
+// ownCommandName returns the command with which the user can run this program again from any folder.
+func ownCommandName() string {
 	if name := os.Args[0]; filepath.Base(name) != name {
 		if whole, err := filepath.Abs(name); err == nil {
 			return whole
@@ -99,7 +99,7 @@ func called() string {
 func recoverCluster(c *cli.Context) error {
 	dirs := c.StringSlice("data")
 	if len(dirs) == 0 {
-		dir, err := usualDir(c) // the flag is a list, so dataDir cannot read it
+		dir, err := dataDirWithoutFlag(c) // here --data is a list, which dataDir cannot read
 		if err != nil {
 			return err
 		}
@@ -122,13 +122,13 @@ func recoverCluster(c *cli.Context) error {
 			return fmt.Errorf("not recovered: %w", err)
 		}
 	}
-	if err := confirm(c, fmt.Sprintf("Make %s the only voter?", r.Dirs[0].Node)); err != nil {
+	if err := askForConfirmation(c, fmt.Sprintf("Make %s the only voter?", r.Dirs[0].Node)); err != nil {
 		return err
 	}
 	if err := r.Write(); err != nil {
 		return err
 	}
-	start, _ := service("/", r.Dirs[0].Path)
+	start, _ := nodeStartCommands("/", r.Dirs[0].Path)
 	_, err = io.WriteString(c.App.Writer, "Recovered. Run it:\n  "+start+
 		"\nThen let every other node join again, each with an empty data dir.\n")
 	return err

@@ -20,16 +20,17 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
 )
 
-// settleTime is how long a child may take to run again before the next one is restarted.
-const settleTime = time.Minute
+// restartTimeout is how long a restarted child, or an upgraded node, may take to run again.
+const restartTimeout = time.Minute
 
-// restartOutdated brings the node of a data dir up to date after an update of packages: the node
-// itself by an upgrade in place, then one after the other the children that still run files which
-// were replaced. It stops at the first one that does not run again.
+// restartOutdated brings the node of a data dir up to date after a package update. It first upgrades the
+// node in place. Then it restarts, one at a time, the children that still run replaced files. It stops
+// at the first child that does not come back up.
 func restartOutdated(c *cli.Context) error {
 	if c.Bool("group") {
 		return usagef("cannot use --group with --outdated: only what runs replaced files is restarted")
@@ -40,66 +41,66 @@ func restartOutdated(c *cli.Context) error {
 	}
 	s, err := node.Load(dir)
 	if err != nil {
-		return explainDir(dir, err)
+		return explainDataDirError(dir, err)
 	}
-	cl, err := clientOf(target{data: dir})
+	cl, err := newClient(target{data: dir})
 	if err != nil {
 		return err
 	}
 	defer cl.Close()
 	if _, err := cl.Version(c.Context); err != nil {
-		return explain(c, err)
+		return explainError(c, err)
 	}
-	failed := renewNode(c, cl, dir)
-	r := renewal{c: c, cl: cl, node: s.Name, below: c.Args().First(), keeper: keeperOf(dir), done: make(map[string]bool)}
-	return errors.Join(failed, explain(c, r.run()))
+	failed := upgradeNodeIfReplaced(c, cl, dir)
+	r := outdatedRestarter{c: c, cl: cl, node: s.Name, below: c.Args().First(), keeperPID: readKeeperPID(dir), done: make(map[string]bool)}
+	return errors.Join(failed, explainError(c, r.restartAll()))
 }
 
-// keeperOf returns the pid of the main process of a node, or 0.
-func keeperOf(dir string) int {
+// readKeeperPID returns the pid of a node's main process, or 0.
+func readKeeperPID(dir string) int {
 	text, _ := os.ReadFile(filepath.Join(dir, "run", "keeper.pid"))
 	pid, _ := strconv.Atoi(strings.TrimSpace(string(text)))
 	return pid
 }
 
-// renewNode upgrades a node whose own program was replaced.
-func renewNode(c *cli.Context, cl *client.Client, dir string) error {
-	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", keeperOf(dir)))
-	path, replaced := strings.CutSuffix(exe, deletedMark)
+// upgradeNodeIfReplaced upgrades a node in place if its binary was replaced on disk.
+func upgradeNodeIfReplaced(c *cli.Context, cl *client.Client, dir string) error {
+	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", readKeeperPID(dir)))
+	path, replaced := strings.CutSuffix(exe, deletedSuffix)
 	if _, err := os.Stat(path); !replaced || err != nil || c.Args().Present() {
 		return nil
 	}
 	if err := keeper.Upgrade(dir, path); err != nil {
-		return fmt.Errorf("%w%s", err, putBack(dir, path))
+		return fmt.Errorf("%w%s", err, restoreBinaryAdvice(dir, path))
 	}
 	fmt.Fprintf(c.App.Writer, "The node of %s runs the new %s.\n", dir, path)
-	ctx, cancel := context.WithTimeout(c.Context, settleTime)
+	ctx, cancel := context.WithTimeout(c.Context, restartTimeout)
 	defer cancel()
-	for { // it may have been the leader
-		if _, err := cl.Status(ctx); err == nil || !pause(ctx, lookEvery) {
+	for { // the node may have been the leader, so wait for an election
+		if _, err := cl.Status(ctx); err == nil || !wait.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
 }
 
-// renewal restarts the children of one node that run replaced files.
-type renewal struct {
-	c      *cli.Context
-	cl     *client.Client
-	node   string
-	below  string // only this path and what is below it; "" = all
-	keeper int
-	done   map[string]bool // paths that were looked after
-	errs   []error         // why some were not restarted
+// outdatedRestarter restarts the children of one node that run replaced files.
+type outdatedRestarter struct {
+	c         *cli.Context
+	cl        *client.Client
+	node      string
+	below     string // restart only this path and what is below it; "" means all
+	keeperPID int
+	done      map[string]bool // paths that were already handled
+	errs      []error         // why some children were not restarted
 }
 
-func (r *renewal) run() error {
+func (r *outdatedRestarter) restartAll() error {
 	for {
 		st, err := r.cl.Status(r.c.Context)
 		if err != nil {
 			return err
 		}
-		ch, file, err := r.next(st.Trees)
+		ch, file, err := r.findOutdatedChild(st.Trees)
 		switch {
 		case err != nil:
 			return err
@@ -112,32 +113,32 @@ func (r *renewal) run() error {
 		r.done[ch.Path] = true
 		path := show.Clean(ch.Path)
 		exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", ch.PID))
-		if exe, gone := strings.CutSuffix(exe, deletedMark); gone && !fileOf(ch.PID, exe) {
+		if exe, gone := strings.CutSuffix(exe, deletedSuffix); gone && !fileExistsForProcess(ch.PID, exe) {
 			fmt.Fprintf(r.c.App.ErrWriter, "%s is left alone: its program %s was removed, so it could not start again\n", path, exe)
 			continue
 		}
 		fmt.Fprintf(r.c.App.Writer, "%s runs the former %s\n", path, file)
 		done, err := r.cl.Verb(r.c.Context, "restart", ch.Path, "")
-		if err != nil { // it may be paused
-			r.errs = append(r.errs, explain(r.c, err))
+		if err != nil { // the child may be paused
+			r.errs = append(r.errs, explainError(r.c, err))
 			continue
 		}
 		fmt.Fprintln(r.c.App.Writer, done.Message)
-		if err := r.settle(ch); err != nil {
+		if err := r.waitUntilRestarted(ch); err != nil {
 			return err
 		}
 	}
 }
 
-// next returns a child that runs a replaced file, and the file.
-func (r *renewal) next(trees []api.TreeStatus) (old api.ChildStatus, file string, err error) {
-	files := filesOf(r.keeper)
+// findOutdatedChild returns a child that runs a replaced file, and the file.
+func (r *outdatedRestarter) findOutdatedChild(trees []api.TreeStatus) (old api.ChildStatus, file string, err error) {
+	files := scanReplacedFiles(r.keeperPID)
 	for _, t := range trees {
 		for _, ch := range t.Children {
 			if ch.Node != r.node || ch.PID == 0 || ch.Job != nil || r.done[ch.Path] || r.below != "" && !strings.HasPrefix(ch.Path+"/", r.below+"/") {
 				continue
 			}
-			switch f := files[groupOf(ch.PID, r.keeper)]; {
+			switch f := files[processGroupKey(ch.PID, r.keeperPID)]; {
 			case f.replaced != "":
 				return ch, f.replaced, nil
 			case f.err != nil:
@@ -148,9 +149,9 @@ func (r *renewal) next(trees []api.TreeStatus) (old api.ChildStatus, file string
 	return old, "", err
 }
 
-// settle waits until a child that was restarted runs again.
-func (r *renewal) settle(was api.ChildStatus) error {
-	ctx, cancel := context.WithTimeout(r.c.Context, settleTime)
+// waitUntilRestarted waits until a restarted child runs again.
+func (r *outdatedRestarter) waitUntilRestarted(was api.ChildStatus) error {
+	ctx, cancel := context.WithTimeout(r.c.Context, restartTimeout)
 	defer cancel()
 	defer progress.Begin(ctx, was.Path+" to run again").End()
 	for {
@@ -158,62 +159,63 @@ func (r *renewal) settle(was api.ChildStatus) error {
 		switch {
 		case err == nil && now.Child.Epoch != was.Epoch && (now.Child.Status == "running" || now.Child.Status == "finished"):
 			return nil
-		case err == nil && now.Child.Status == "failed", !pause(ctx, lookEvery):
+		case err == nil && now.Child.Status == "failed", !wait.Sleep(ctx, pollInterval):
 			return fmt.Errorf("%s does not run again, so no other child is restarted: `%s` says more", was.Path, cmdline.Format("why", was.Path))
 		}
 	}
 }
 
-const deletedMark = " (deleted)"
+const deletedSuffix = " (deleted)"
 
-// files are those that a group of processes executes.
-type files struct {
-	replaced string // one that is not there any more
-	err      error  // why they cannot be seen
+// replacedFileScan is the result of checking the files that a group of processes executes.
+type replacedFileScan struct {
+	replaced string // a file that was deleted or replaced, if any
+	err      error  // why the files could not be checked
 }
 
-// filesOf returns the files of all processes on this machine, by groupOf.
-func filesOf(keeper int) map[string]files {
+// scanReplacedFiles checks all processes on this machine for replaced files. The keys of the result come
+// from processGroupKey.
+func scanReplacedFiles(keeperPID int) map[string]replacedFileScan {
 	all, _ := filepath.Glob("/proc/[0-9]*/maps")
-	groups := make(map[string]files)
+	groups := make(map[string]replacedFileScan)
 	for _, path := range all {
 		pid, _ := strconv.Atoi(strings.Split(path, "/")[2])
 		maps, err := os.ReadFile(path)
-		f := files{replaced: replaced(string(maps), func(file string) bool { return fileOf(pid, file) })}
+		f := replacedFileScan{replaced: findReplacedFile(string(maps), func(file string) bool { return fileExistsForProcess(pid, file) })}
 		if errors.Is(err, fs.ErrPermission) {
 			f.err = err
 		}
-		if f != (files{}) {
-			groups[groupOf(pid, keeper)] = f
+		if f != (replacedFileScan{}) {
+			groups[processGroupKey(pid, keeperPID)] = f
 		}
 	}
 	return groups
 }
 
-// temporary are files that programs make, execute and delete themselves.
-var temporary = regexp.MustCompile(`^/(memfd:|SYSV|dev/|tmp/|var/tmp/|run/|var/run/|\[aio\]|#)`)
+// temporaryFilePattern matches files that programs create, execute and delete themselves.
+var temporaryFilePattern = regexp.MustCompile(`^/(memfd:|SYSV|dev/|tmp/|var/tmp/|run/|var/run/|\[aio\]|#)`)
 
-// replaced returns the first program or library in /proc/PID/maps whose file is gone. there tells
-// whether another file has its place.
-func replaced(maps string, there func(file string) bool) string {
-	for line := range strings.Lines(maps) {
+// findReplacedFile returns the first program or library in the text of /proc/PID/maps whose file was
+// deleted. A temporary file counts only if fileExists reports that another file has taken its place.
+func findReplacedFile(procMaps string, fileExists func(file string) bool) string {
+	for line := range strings.Lines(procMaps) {
 		w := strings.SplitN(strings.TrimSpace(line), " ", 6)
 		if len(w) < 6 || !strings.Contains(w[1], "x") {
 			continue
 		}
-		file, gone := strings.CutSuffix(strings.TrimSpace(w[5]), deletedMark)
-		if gone && (!temporary.MatchString(file) || there(file)) {
+		file, gone := strings.CutSuffix(strings.TrimSpace(w[5]), deletedSuffix)
+		if gone && (!temporaryFilePattern.MatchString(file) || fileExists(file)) {
 			return file
 		}
 	}
 	return ""
 }
 
-// groupOf names the processes that belong to one child: those in its cgroup or, where children have
-// none of their own, in its process group.
-func groupOf(pid, keeper int) string {
+// processGroupKey returns a key that all processes of one child share. The key is the child's cgroup or,
+// if children have no cgroups of their own, its process group.
+func processGroupKey(pid, keeperPID int) string {
 	own, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
-	nodes, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", keeper))
+	nodes, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", keeperPID))
 	if len(own) > 0 && string(own) != string(nodes) {
 		return string(own)
 	}
@@ -221,8 +223,9 @@ func groupOf(pid, keeper int) string {
 	return strconv.Itoa(group)
 }
 
-// fileOf tells whether a file is there for a process, which may have another root folder.
-func fileOf(pid int, path string) bool {
+// fileExistsForProcess reports whether a path exists as seen by a process, which may have a different
+// root directory.
+func fileExistsForProcess(pid int, path string) bool {
 	_, err := os.Stat(fmt.Sprintf("/proc/%d/root%s", pid, path))
 	return err == nil
 }

@@ -17,7 +17,7 @@ func TestReplaced(t *testing.T) {
 		"7f00-7f01 r-xp 0 08:01 5 /tmp/again (deleted)":                                                   "/tmp/again",
 		"7fff-7fff r-xp 00000000 00:00 0                          [vdso]":                                 "",
 	} {
-		if got := replaced(maps, func(file string) bool { return file == "/tmp/again" }); got != want {
+		if got := findReplacedFile(maps, func(file string) bool { return file == "/tmp/again" }); got != want {
 			t.Errorf("%s\n%q, not %q", maps, got, want)
 		}
 	}

@@ -22,11 +22,11 @@ func (a *app) policyCommands() []*cli.Command {
 }
 
 func explainPolicy(c *cli.Context) error {
-	tree, _, err := treeOf(c, c.Args().First())
+	tree, _, err := readTreeFile(c, c.Args().First())
 	if err != nil {
 		return err
 	}
-	path, err := inTree(c.Args().Get(1), tree)
+	path, err := expandShortNameInTree(c.Args().Get(1), tree)
 	if err != nil {
 		return err
 	}
@@ -37,6 +37,6 @@ func explainPolicy(c *cli.Context) error {
 	if c.Bool("json") {
 		return printJSON(c, schedules)
 	}
-	show.Schedules(c.App.Writer, schedules, style())
+	show.Schedules(c.App.Writer, schedules, outputStyle())
 	return nil
 }

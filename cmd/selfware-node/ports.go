@@ -28,14 +28,14 @@ func init() {
 	moreCommands = append(moreCommands, &cli.Command{
 		Name: "ports", Usage: "list the addresses at which programs reach each other, and what is behind them", Category: catLook, ArgsUsage: "[PATH]",
 		Description: "   OPEN and HELD count the connections of clients on the node that is asked.",
-		Flags:       []cli.Flag{jsonFlag(), staleFlag()}, Action: lookUp(showPorts),
+		Flags:       []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showPorts),
 	}, &cli.Command{
 		Name: "connect", Usage: "connect standard input and output to a port of a child, wherever it runs", Category: catTree, ArgsUsage: "PATH",
-		Description: which + "\n   The command ends when the program closes the connection.", Action: speak(connectPort),
+		Description: which + "\n   The command ends when the program closes the connection.", Action: withClient(connectPort),
 	}, &cli.Command{
 		Name: "forward", Usage: "make a port of a child a port of this machine, until Ctrl-C", Category: catTree, ArgsUsage: "PATH [LOCAL]",
 		Description: which + "\n   LOCAL is a number, or host:number. The default is 127.0.0.1 with the number of the port or, if that is taken, any other.",
-		Action:      speak(forwardPort),
+		Action:      withClient(forwardPort),
 	})
 }
 
@@ -52,9 +52,9 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 			return fmt.Errorf("there is no port at or below %q; `selfware-node ports` lists all", path)
 		}
 	}
-	ctx, cancel := context.WithTimeout(c.Context, saysTime)
+	ctx, cancel := context.WithTimeout(c.Context, childReportTimeout)
 	defer cancel()
-	clients, _ := cl.Connections(ctx) // the list is of use without them
+	clients, _ := cl.Connections(ctx) // the list is useful without the counts
 	for i := range all {
 		if n, known := clients[all[i].Path+":"+all[i].Name]; known {
 			all[i].Clients = &n
@@ -63,7 +63,7 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 	if c.Bool("json") {
 		return printJSON(c, all)
 	}
-	show.Ports(c.App.Writer, all, style())
+	show.Ports(c.App.Writer, all, outputStyle())
 	return nil
 }
 
@@ -78,7 +78,8 @@ func connectPort(c *cli.Context, cl *client.Client) error {
 	defer cancel()
 	context.AfterFunc(ctx, func() { t.Close() })
 	sending.Go(func() {
-		if _, _ = io.Copy(t, stdinUntil{ctx}); ctx.Err() == nil {
+		_, _ = io.Copy(t, cancelableStdin{ctx})
+		if ctx.Err() == nil {
 			_ = t.CloseWrite()
 		}
 	})
@@ -86,13 +87,14 @@ func connectPort(c *cli.Context, cl *client.Client) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
 		err = fmt.Errorf("the connection to %s was reset, or no program took it in time; `selfware-node ports` shows what is behind it", c.Args().First())
 	}
-	return ended(c, err)
+	return ignoreIfInterrupted(c, err)
 }
 
-// stdinUntil is standard input until a context ends. Nothing would interrupt a read that has begun.
-type stdinUntil struct{ context.Context }
+// cancelableStdin reads standard input until its context ends. It polls first, because nothing could
+// interrupt a blocked read.
+type cancelableStdin struct{ context.Context }
 
-func (ctx stdinUntil) Read(p []byte) (int, error) {
+func (ctx cancelableStdin) Read(p []byte) (int, error) {
 	const step = 50 // milliseconds
 	for ctx.Err() == nil {
 		if ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(unix.Stdin), Events: unix.POLLIN}}, step); ready > 0 {
@@ -103,7 +105,7 @@ func (ctx stdinUntil) Read(p []byte) (int, error) {
 }
 
 func forwardPort(c *cli.Context, cl *client.Client) error {
-	local, err := localAddress(c.Args().Get(1))
+	local, err := parseLocalAddress(c.Args().Get(1))
 	if err != nil {
 		return err
 	}
@@ -122,10 +124,10 @@ func forwardPort(c *cli.Context, cl *client.Client) error {
 	for c.Context.Err() == nil {
 		conn, err := lis.Accept()
 		if err == nil {
-			clients.Go(func() { forwardOne(c, cl, conn.(*net.TCPConn)) })
+			clients.Go(func() { forwardConnection(c, cl, conn.(*net.TCPConn)) })
 			continue
 		}
-		select { // there may be descriptors again soon
+		select { // file descriptors may be available again soon
 		case <-time.After(100 * time.Millisecond):
 		case <-c.Context.Done():
 		}
@@ -133,19 +135,20 @@ func forwardPort(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-func forwardOne(c *cli.Context, cl *client.Client, conn *net.TCPConn) {
+func forwardConnection(c *cli.Context, cl *client.Client, conn *net.TCPConn) {
 	t, err := cl.Connect(c.Context, c.Args().First())
 	if err == nil {
-		_ = t.Join(c.Context, conn) // the client sees how it ends
+		_ = t.Join(c.Context, conn) // the client sees any error on its connection
 		return
 	}
 	_ = conn.SetLinger(0)
 	conn.Close()
-	report(c.App.ErrWriter, explain(c, ended(c, err)))
+	reportError(c.App.ErrWriter, explainError(c, ignoreIfInterrupted(c, err)))
 }
 
-// localAddress reads LOCAL; it is empty if there is none.
-func localAddress(arg string) (string, error) {
+// parseLocalAddress converts the argument LOCAL of forward to host:port. It returns "" if the argument
+// is empty.
+func parseLocalAddress(arg string) (string, error) {
 	if arg == "" {
 		return "", nil
 	}

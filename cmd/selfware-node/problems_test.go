@@ -26,7 +26,7 @@ func TestCheckEndsWithOne(t *testing.T) {
 		}))
 		out, _, err := inProcess(t, "status --check", srv)
 		srv.Close()
-		if report(io.Discard, err) != o.Act+o.Watch || !strings.Contains(out, "✖ pay has stopped\n    output: \\x1b[2J") {
+		if reportError(io.Discard, err) != o.Act+o.Watch || !strings.Contains(out, "✖ pay has stopped\n    output: \\x1b[2J") {
 			t.Errorf("%+v: %v\n%s", o, err, out)
 		}
 	}
@@ -64,7 +64,7 @@ func TestRemediesCanBeTyped(t *testing.T) {
 		}
 		for _, line := range command.FindAllString(string(text), -1) {
 			found++
-			if _, err := arrange(newApp(nil), strings.Fields(line)); err != nil {
+			if _, err := reorderArgs(newApp(nil), strings.Fields(line)); err != nil {
 				t.Errorf("%s: %v", line, err)
 			}
 		}

@@ -24,25 +24,25 @@ func (a *app) raftCommands() []*cli.Command {
 		Subcommands: []*cli.Command{
 			{
 				Name: "peers", Usage: "list the nodes that hold the raft log, and which of them vote", Flags: []cli.Flag{jsonFlag(), staleFlag()},
-				Action: speak(showPeers),
+				Action: withClient(showPeers),
 			},
 			{
 				Name: "transfer", Usage: "transfer leadership to another voter", ArgsUsage: "[NODE]",
-				Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.Transfer(ctx, c.Args().First())
 				}),
 			},
 			{
 				Name: "snapshot", Usage: "save and restore the whole state",
 				Subcommands: []*cli.Command{
-					{Name: "save", Usage: "write the state to a file", ArgsUsage: "FILE", Action: speak(saveSnapshot)},
+					{Name: "save", Usage: "write the state to a file", ArgsUsage: "FILE", Action: withClient(saveSnapshot)},
 					{
 						Name: "restore", Usage: "restore a saved state, on all nodes", ArgsUsage: "FILE",
 						Description: "   The state may be that of another cluster: this one keeps its id and its nodes, and runs the saved trees.",
-						Flags: []cli.Flag{yesFlag(), recoveryFlag(), &cli.BoolFlag{
+						Flags: []cli.Flag{yesFlag(), recoveryCodeFileFlag(), &cli.BoolFlag{
 							Name: "replace", Usage: "with --yes: let the trees of another cluster replace those of this one", DisableDefaultText: true,
 						}},
-						Action: speak(restoreSnapshot),
+						Action: withClient(restoreSnapshot),
 					},
 				},
 			},
@@ -58,7 +58,7 @@ func showPeers(c *cli.Context, cl *client.Client) error {
 	if c.Bool("json") {
 		return printJSON(c, peers)
 	}
-	show.Peers(c.App.Writer, peers, style())
+	show.Peers(c.App.Writer, peers, outputStyle())
 	return nil
 }
 
@@ -78,7 +78,7 @@ func saveSnapshot(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintf(c.App.Writer, "%s holds the state of the cluster (%d bytes)\n", file, size)
-	warnOfLostSecrets(c, b.Bytes())
+	warnIfSecretsUnrecoverable(c, b.Bytes())
 	return nil
 }
 
@@ -96,7 +96,7 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	secrets, err := savedSecrets(c, state)
+	secrets, err := decryptSavedSecrets(c, state)
 	if err != nil {
 		return err
 	}
@@ -106,12 +106,12 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 		if err != nil {
 			return err
 		}
-		if err := confirm(c, whatIsReplaced(file, saved, now)); err != nil {
+		if err := askForConfirmation(c, formatRestorePrompt(file, saved, now)); err != nil {
 			return err
 		}
 		replace = true
 	}
-	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", treesNamed(saved.Trees), len(data)>>10+1)).End()
+	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", describeTrees(saved.Trees), len(data)>>10+1)).End()
 	restore := cl.RestoreSnapshot
 	if replace {
 		restore = cl.ReplaceSnapshot
@@ -124,32 +124,34 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	return restoreSecrets(c, cl, saved, secrets)
 }
 
-// whatIsReplaced asks for a restore, with what it brings and what it ends.
-func whatIsReplaced(file string, saved api.Saved, now api.Status) string {
+// formatRestorePrompt returns the question that confirms a restore. It says which trees the restore
+// brings and which it stops.
+func formatRestorePrompt(file string, saved api.Saved, now api.Status) string {
 	var present, gone []string
 	for _, t := range now.Trees {
-		if present = append(present, t.Name); !slices.Contains(saved.Trees, t.Name) {
+		present = append(present, t.Name)
+		if !slices.Contains(saved.Trees, t.Name) {
 			gone = append(gone, t.Name)
 		}
 	}
-	text := fmt.Sprintf("%s was saved on %s in cluster %s, with %s.\n", file, saved.At.Local().Format("2006-01-02 15:04:05"), saved.ClusterID, treesNamed(saved.Trees))
+	text := fmt.Sprintf("%s was saved on %s in cluster %s, with %s.\n", file, saved.At.Local().Format("2006-01-02 15:04:05"), saved.ClusterID, describeTrees(saved.Trees))
 	if saved.ClusterID == now.Cluster.ID {
 		if len(gone) > 0 {
-			text += fmt.Sprintf("It does not have %s, which will stop.\n", treesNamed(gone))
+			text += fmt.Sprintf("It does not have %s, which will stop.\n", describeTrees(gone))
 		}
 		return text + "All nodes return to the saved state; everything that happened since is lost. Continue?"
 	}
 	text += fmt.Sprintf("This is cluster %s, with %s. It keeps its id and its nodes. Its trees stop, and the saved ones start on these nodes.\n",
-		now.Cluster.ID, treesNamed(present))
+		now.Cluster.ID, describeTrees(present))
 	return text + "If a node of " + saved.ClusterID + " still runs, its children run twice, exclusive ones too. Continue?"
 }
 
-func treesNamed(names []string) string {
+func describeTrees(names []string) string {
 	switch len(names) {
 	case 0:
 		return "no trees"
 	case 1:
 		return "the tree " + names[0]
 	}
-	return "the trees " + brief(names)
+	return "the trees " + shortList(names)
 }

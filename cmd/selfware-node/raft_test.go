@@ -12,13 +12,13 @@ func TestWhatIsReplaced(t *testing.T) {
 	saved := api.Saved{ClusterID: "c-old", At: time.Date(2026, 5, 4, 3, 2, 1, 0, time.Local), Trees: []string{"mill", "shop"}}
 	now := api.Status{Cluster: api.ClusterStatus{ID: "c-new"}, Trees: []api.TreeStatus{{Name: "shop"}, {Name: "late"}}}
 	const first = "FILE was saved on 2026-05-04 03:02:01 in cluster c-old, with the trees mill, shop.\n"
-	if got, want := whatIsReplaced("FILE", saved, now), first+
+	if got, want := formatRestorePrompt("FILE", saved, now), first+
 		"This is cluster c-new, with the trees shop, late. It keeps its id and its nodes. Its trees stop, and the saved ones start on these nodes.\n"+
 		"If a node of c-old still runs, its children run twice, exclusive ones too. Continue?"; got != want {
 		t.Errorf("another cluster:\n%s\nwant\n%s", got, want)
 	}
 	now.Cluster.ID = "c-old"
-	if got, want := whatIsReplaced("FILE", saved, now), first+
+	if got, want := formatRestorePrompt("FILE", saved, now), first+
 		"It does not have the tree late, which will stop.\n"+
 		"All nodes return to the saved state; everything that happened since is lost. Continue?"; got != want {
 		t.Errorf("the same cluster:\n%s\nwant\n%s", got, want)

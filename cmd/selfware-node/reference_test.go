@@ -91,7 +91,7 @@ func flagTable(p *reference.Page, flags []cli.Flag) {
 		f := flag.(cli.DocGenerationFlag)
 		var names []string
 		for _, n := range flag.Names() {
-			names = append(names, "`"+dashed(n)+"`")
+			names = append(names, "`"+flagWithDashes(n)+"`")
 		}
 		text, usual := f.GetUsage(), ""
 		if f.TakesValue() {

@@ -14,11 +14,11 @@ func reloadCommand() *cli.Command {
 		Name: "reload", Usage: "make a child, or all below a supervisor, read their configuration again without a restart", Category: catTree, ArgsUsage: "PATH",
 		Description: "   The key reload of the tree file says how. Children reload one after the other, in start order;\n" +
 			"   the first one that fails ends the command, so that a bad configuration does not reach the rest.",
-		Action: speak(reloadAll),
+		Action: withClient(reloadChildren),
 	}
 }
 
-func reloadAll(c *cli.Context, cl *client.Client) error {
+func reloadChildren(c *cli.Context, cl *client.Client) error {
 	under := c.Args().First()
 	workers, err := cl.Reloadable(c.Context, under)
 	if err != nil {
@@ -33,16 +33,16 @@ func reloadAll(c *cli.Context, cl *client.Client) error {
 		}
 	}
 	if len(running) == 0 {
-		return fmt.Errorf("cannot reload %s: it does not run; see: selfware-node why %[1]s", brief(down[:1]))
+		return fmt.Errorf("cannot reload %s: it does not run; see: selfware-node why %[1]s", shortList(down[:1]))
 	}
 	if len(down) > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "not running, so left out: %s\n", brief(down))
+		fmt.Fprintf(c.App.ErrWriter, "not running, so left out: %s\n", shortList(down))
 	}
 	for i, path := range running {
 		done, err := cl.Reload(c.Context, path)
 		if err != nil {
 			if rest := running[i+1:]; len(rest) > 0 {
-				fmt.Fprintf(c.App.ErrWriter, "not tried: %s\n", brief(rest))
+				fmt.Fprintf(c.App.ErrWriter, "not tried: %s\n", shortList(rest))
 			}
 			return err
 		}

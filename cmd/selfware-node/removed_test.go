@@ -19,7 +19,7 @@ import (
 func TestRemovedNode(t *testing.T) {
 	t.Parallel()
 	unit, err := os.ReadFile(filepath.Join(checkout, "deploy", "selfware-node.service"))
-	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitOver, exitUnfit)) {
+	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitRemoved, exitBadDataDir)) {
 		t.Errorf("the unit would start a removed node again and again (%v)", err)
 	}
 	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 2, Profile: "fast"})
@@ -46,7 +46,7 @@ func TestRemovedNode(t *testing.T) {
 		t.Errorf("commands do not tell that the node is removed: %s", r.err)
 	}
 	c.Start(second)
-	if code, late := second.Ended(20 * time.Second); late || code != exitOver {
+	if code, late := second.Ended(20 * time.Second); late || code != exitRemoved {
 		t.Fatalf("started again, it ended with %d, late: %v", code, late)
 	}
 	log, err := os.ReadFile(c.LogFile(second))

@@ -11,109 +11,112 @@ import (
 )
 
 const (
-	// firstPause is the shortest time between two equal lines. Each time one was written after a
-	// pause, the next pause is twice as long, up to lastPause.
-	firstPause, lastPause = 10 * time.Second, time.Hour
-	// newAgain is how long after its pause a line must not have come to be a new one.
-	newAgain = time.Minute
-	// maxWatched is how many different lines are watched. Others are written each time.
-	maxWatched = 512
-	// maxAlike is how many lines that are equal except for their child are written within firstPause.
-	maxAlike = 20
+	// firstPause is the shortest time between two equal lines. Each time a line is written after a
+	// pause, its next pause is twice as long, up to maxPause.
+	firstPause, maxPause = 10 * time.Second, time.Hour
+	// forgetLineAfter is how long a line must be absent after its pause to count as new again.
+	forgetLineAfter = time.Minute
+	// maxTrackedLines is how many different lines are tracked. Further lines are written every time.
+	maxTrackedLines = 512
+	// maxBurstLines is how many lines that differ only in their child are written within firstPause.
+	maxBurstLines = 20
 )
 
-// repeats is a slog.Handler that writes a line which comes again and again as one, with the number.
-// Without a leader a node would otherwise say the same a dozen times a second. Lines that differ in
-// durations alone are equal.
+// dedupHandler is a slog.Handler that collapses a repeated line into one line with a count. Without it,
+// a node that has no leader would log the same line a dozen times a second. Lines that differ only in
+// durations count as equal.
 //
-// When a thousand children start at once, it writes the first lines, and then how many others there were.
-type repeats struct {
+// When a thousand children start at once, it writes the first lines, and then how many others there
+// were.
+type dedupHandler struct {
 	slog.Handler
-	with    string // identifies the attributes of this handler
-	watched *watched
+	attrsKey string // identifies the attributes of this handler
+	state    *dedupState
 }
 
-type watched struct {
+// dedupState is shared by a dedupHandler and all handlers derived from it.
+type dedupState struct {
 	mu     sync.Mutex
-	lines  map[string]*line
-	bursts map[string]*burst // by kind: as many as the code has such lines
+	lines  map[string]*recentLine
+	bursts map[string]*lineBurst // by level and message, so the code bounds their number
 }
 
-// burst is what was written lately of one kind of line, of which each child has its own.
-type burst struct {
+// lineBurst counts the recent lines that have the same level and message and are each about one child.
+type lineBurst struct {
 	until   time.Time // the end of the pause
 	written int
-	others  int // not written
+	others  int // suppressed lines
 	last    slog.Record
 }
 
-// line is a line that was written lately.
-type line struct {
+// recentLine is a line that was written recently.
+type recentLine struct {
 	until time.Time // the end of its pause
 	pause time.Duration
-	times int // in this pause
+	times int // suppressed repeats in this pause
 	last  slog.Record
 }
 
-func countRepeats(h slog.Handler) slog.Handler {
-	return &repeats{Handler: h, watched: &watched{lines: make(map[string]*line), bursts: make(map[string]*burst)}}
+func newDedupHandler(h slog.Handler) slog.Handler {
+	return &dedupHandler{Handler: h, state: &dedupState{lines: make(map[string]*recentLine), bursts: make(map[string]*lineBurst)}}
 }
 
 // WithAttrs implements slog.Handler.
-func (h *repeats) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &repeats{Handler: h.Handler.WithAttrs(attrs), with: h.with + identity(attrs), watched: h.watched}
+func (h *dedupHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &dedupHandler{Handler: h.Handler.WithAttrs(attrs), attrsKey: h.attrsKey + keyIgnoringDurations(attrs), state: h.state}
 }
 
 // WithGroup implements slog.Handler.
-func (h *repeats) WithGroup(name string) slog.Handler {
-	return &repeats{Handler: h.Handler.WithGroup(name), with: h.with + name + "\x00", watched: h.watched}
+func (h *dedupHandler) WithGroup(name string) slog.Handler {
+	return &dedupHandler{Handler: h.Handler.WithGroup(name), attrsKey: h.attrsKey + name + "\x00", state: h.state}
 }
 
 // Handle implements slog.Handler.
-func (h *repeats) Handle(ctx context.Context, r slog.Record) error {
+func (h *dedupHandler) Handle(ctx context.Context, r slog.Record) error {
 	var attrs []slog.Attr
 	r.Attrs(func(a slog.Attr) bool { attrs = append(attrs, a); return true })
-	kind := fmt.Sprint(h.with, r.Level, "\x00", r.Message, "\x00")
-	key := kind + identity(attrs)
-	if slices.ContainsFunc(attrs, ofChild) && !h.watched.admits(kind, r, h.writeRest) {
+	kind := fmt.Sprint(h.attrsKey, r.Level, "\x00", r.Message, "\x00")
+	key := kind + keyIgnoringDurations(attrs)
+	if slices.ContainsFunc(attrs, isChildPathAttr) && !h.state.allowInBurst(kind, r, h.writeBurstSummary) {
 		return nil
 	}
-	if !h.watched.due(key, r, func(l *line) { h.writeCount(l) }) {
+	if !h.state.allowLine(key, r, func(l *recentLine) { h.writeRepeatCount(l) }) {
 		return nil
 	}
 	return h.Handler.Handle(ctx, r)
 }
 
-// ofChild tells whether a line with this attribute is about one child.
-func ofChild(a slog.Attr) bool { return a.Key == "path" }
+func isChildPathAttr(a slog.Attr) bool { return a.Key == "path" }
 
-// admits reports whether another line of a kind is to be written, of which each child has its own.
-// Otherwise it is counted, and rest is called at the end of the pause.
-func (w *watched) admits(kind string, r slog.Record, rest func(*burst)) bool {
+// allowInBurst reports whether to write another line about a child. kind identifies the line's level and
+// message. A suppressed line is counted, and onPauseEnd is called when the pause ends.
+func (w *dedupState) allowInBurst(kind string, r slog.Record, onPauseEnd func(*lineBurst)) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	b := w.bursts[kind]
 	if b == nil || !time.Now().Before(b.until) && b.others == 0 {
-		b = &burst{until: time.Now().Add(firstPause)}
+		b = &lineBurst{until: time.Now().Add(firstPause)}
 		w.bursts[kind] = b
 	}
-	if b.written < maxAlike {
+	if b.written < maxBurstLines {
 		b.written++
 		return true
 	}
-	if b.others++; b.others == 1 {
-		time.AfterFunc(time.Until(b.until), func() { rest(b) })
+	b.others++
+	if b.others == 1 {
+		time.AfterFunc(time.Until(b.until), func() { onPauseEnd(b) })
 	}
 	b.last = r.Clone()
 	return false
 }
 
-// writeRest writes how many other lines of a kind there were in a pause.
-func (h *repeats) writeRest(b *burst) {
-	h.watched.mu.Lock()
+// writeBurstSummary writes the last suppressed line of a burst, with the number of other suppressed
+// lines.
+func (h *dedupHandler) writeBurstSummary(b *lineBurst) {
+	h.state.mu.Lock()
 	r, others := b.last, b.others-1
-	*b = burst{}
-	h.watched.mu.Unlock()
+	*b = lineBurst{}
+	h.state.mu.Unlock()
 	r.Time = time.Now()
 	if others > 0 {
 		r.AddAttrs(slog.Int("others", others), slog.Duration("within", firstPause))
@@ -121,59 +124,60 @@ func (h *repeats) writeRest(b *burst) {
 	_ = h.Handler.Handle(context.Background(), r)
 }
 
-// due reports whether a line is to be written now. Otherwise it is counted, and count is called at
-// the end of its pause.
-func (w *watched) due(key string, r slog.Record, count func(*line)) bool {
+// allowLine reports whether to write a line now. A suppressed line is counted, and onPauseEnd is called
+// when its pause ends.
+func (w *dedupState) allowLine(key string, r slog.Record, onPauseEnd func(*recentLine)) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now, l := time.Now(), w.lines[key]
 	switch {
-	case l == nil && len(w.lines) >= maxWatched && !w.forget(now):
+	case l == nil && len(w.lines) >= maxTrackedLines && !w.dropExpiredLines(now):
 		return true
-	case l == nil, now.Sub(l.until) >= newAgain:
-		w.lines[key] = &line{until: now.Add(firstPause), pause: firstPause}
+	case l == nil, now.Sub(l.until) >= forgetLineAfter:
+		w.lines[key] = &recentLine{until: now.Add(firstPause), pause: firstPause}
 		return true
 	case l.times == 0 && !now.Before(l.until):
-		l.rest(now)
+		l.startNextPause(now)
 		return true
 	}
-	if l.times++; l.times == 1 {
-		time.AfterFunc(l.until.Sub(now), func() { count(l) })
+	l.times++
+	if l.times == 1 {
+		time.AfterFunc(l.until.Sub(now), func() { onPauseEnd(l) })
 	}
 	l.last = r.Clone()
 	return false
 }
 
-// rest begins the next pause.
-func (l *line) rest(now time.Time) {
-	l.pause = min(2*l.pause, lastPause)
+func (l *recentLine) startNextPause(now time.Time) {
+	l.pause = min(2*l.pause, maxPause)
 	l.until, l.times = now.Add(l.pause), 0
 }
 
-// forget drops lines that have not come for long, and reports whether there were any.
-func (w *watched) forget(now time.Time) bool {
+// dropExpiredLines drops the lines that have not been logged for a long time, and reports whether there
+// were any.
+func (w *dedupState) dropExpiredLines(now time.Time) bool {
 	before := len(w.lines)
 	for key, l := range w.lines { // order-free: all of them
-		if l.times == 0 && now.Sub(l.until) >= newAgain {
+		if l.times == 0 && now.Sub(l.until) >= forgetLineAfter {
 			delete(w.lines, key)
 		}
 	}
 	return len(w.lines) < before
 }
 
-// writeCount writes how often a line has come in its pause.
-func (h *repeats) writeCount(l *line) {
-	h.watched.mu.Lock()
+// writeRepeatCount writes a line with the number of times it was suppressed during its pause.
+func (h *dedupHandler) writeRepeatCount(l *recentLine) {
+	h.state.mu.Lock()
 	r, times, pause := l.last, l.times, l.pause
-	l.rest(time.Now())
-	h.watched.mu.Unlock()
+	l.startNextPause(time.Now())
+	h.state.mu.Unlock()
 	r.Time = time.Now()
 	r.AddAttrs(slog.Int("repeated", times), slog.Duration("within", pause))
 	_ = h.Handler.Handle(context.Background(), r)
 }
 
-// identity is the same for attributes that differ in durations alone.
-func identity(attrs []slog.Attr) string {
+// keyIgnoringDurations returns a key that is equal for attributes that differ only in durations.
+func keyIgnoringDurations(attrs []slog.Attr) string {
 	var b strings.Builder
 	for _, a := range attrs {
 		b.WriteString(a.Key)

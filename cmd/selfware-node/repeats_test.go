@@ -19,7 +19,7 @@ var timeOfLine = regexp.MustCompile(`(?m)^time=\S+ `)
 func TestRepeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		log := slog.New(countRepeats(slog.NewTextHandler(&out, nil)))
+		log := slog.New(newDedupHandler(slog.NewTextHandler(&out, nil)))
 		raft := log.With("part", "raft")
 		lines := func(want ...string) {
 			t.Helper()
@@ -41,7 +41,7 @@ func TestRepeats(t *testing.T) {
 		lines(line+"0s", line+"99ns repeated=99 within=10s", line+"299ns repeated=200 within=20s", line+"699ns repeated=400 within=40s")
 		time.Sleep(8 * firstPause)
 		lines(line + "719ns repeated=20 within=1m20s")
-		time.Sleep(20*firstPause + newAgain)
+		time.Sleep(20*firstPause + forgetLineAfter)
 		raft.Error("cannot ask n2", "error", refused, "took", time.Second)
 		lines(line + "1s")
 		for range 2 {
@@ -62,27 +62,27 @@ func TestRepeats(t *testing.T) {
 func TestRepeatsAreBounded(t *testing.T) {
 	var out bytes.Buffer
 	synctest.Test(t, func(t *testing.T) {
-		h := countRepeats(slog.NewTextHandler(&out, nil)).(*repeats)
+		h := newDedupHandler(slog.NewTextHandler(&out, nil)).(*dedupHandler)
 		flood := func(want int) {
 			t.Helper()
-			for i := range 3 * maxWatched {
+			for i := range 3 * maxTrackedLines {
 				slog.New(h).Info(fmt.Sprint("line ", i))
 			}
-			if n := strings.Count(out.String(), "\n"); n != want || len(h.watched.lines) != maxWatched {
-				t.Errorf("%d lines are written, want %d; %d are watched", n, want, len(h.watched.lines))
+			if n := strings.Count(out.String(), "\n"); n != want || len(h.state.lines) != maxTrackedLines {
+				t.Errorf("%d lines are written, want %d; %d are watched", n, want, len(h.state.lines))
 			}
 			out.Reset()
 		}
-		flood(3 * maxWatched)
-		flood(2 * maxWatched)
+		flood(3 * maxTrackedLines)
+		flood(2 * maxTrackedLines)
 		time.Sleep(firstPause)
 		synctest.Wait()
-		if n := strings.Count(out.String(), " repeated=1 "); n != maxWatched {
-			t.Errorf("%d counts are written, want %d", n, maxWatched)
+		if n := strings.Count(out.String(), " repeated=1 "); n != maxTrackedLines {
+			t.Errorf("%d counts are written, want %d", n, maxTrackedLines)
 		}
 		out.Reset()
-		time.Sleep(2*firstPause + newAgain)
-		flood(3 * maxWatched)
+		time.Sleep(2*firstPause + forgetLineAfter)
+		flood(3 * maxTrackedLines)
 	})
 }
 
@@ -91,7 +91,7 @@ func TestRepeatsAreBounded(t *testing.T) {
 func TestManyChildrenAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		log := slog.New(countRepeats(slog.NewTextHandler(&out, nil)))
+		log := slog.New(newDedupHandler(slog.NewTextHandler(&out, nil)))
 		start := func(n int) {
 			for i := range n {
 				log.Info("child started", "path", fmt.Sprint("shop/", i), "pid", i)
@@ -109,11 +109,11 @@ func TestManyChildrenAtOnce(t *testing.T) {
 		start(1000)
 		log.Warn("child ended", "path", "shop/1")
 		log.Info("other", "n", 1)
-		expect(maxAlike+2, "other n=1")
+		expect(maxBurstLines+2, "other n=1")
 		time.Sleep(firstPause)
 		expect(1, `"child started" path=shop/999 pid=999 others=979 within=10s`)
-		start(maxAlike + 1)
-		expect(maxAlike, `"child started" path=shop/19 pid=19`)
+		start(maxBurstLines + 1)
+		expect(maxBurstLines, `"child started" path=shop/19 pid=19`)
 		time.Sleep(firstPause)
 		expect(1, `"child started" path=shop/20 pid=20`)
 	})

@@ -23,7 +23,7 @@ func (a *app) replayCommands() []*cli.Command {
 			&cli.StringFlag{Name: "policy", Usage: "compare with the restart policies of the tree in this `FILE`"},
 			serveFlag("the cluster as it was"),
 			&cli.StringFlag{Name: "at", Usage: "with --serve: the `TIME` to show, such as 03:12 or 2029-03-25T03:12:40Z, or a log index (default: the end of the log)"},
-			pagesListenFlag(),
+			dashboardListenFlag(),
 			jsonFlag(),
 		},
 		Action: replayLog,
@@ -31,18 +31,18 @@ func (a *app) replayCommands() []*cli.Command {
 }
 
 func replayLog(c *cli.Context) error {
-	cfg, err := replayed(c)
+	cfg, err := replayConfigFromFlags(c)
 	if err != nil {
 		return err
 	}
-	if err := checkServe(c, "json", "policy", "index", "path"); err != nil {
+	if err := checkServeFlags(c, "json", "policy", "index", "path"); err != nil {
 		return err
 	}
 	if c.Bool("serve") {
 		return serveReplay(c, cfg)
 	}
 	if file := c.String("policy"); file != "" {
-		tree, _, err := treeOf(c, file)
+		tree, _, err := readTreeFile(c, file)
 		if err != nil {
 			return err
 		}
@@ -60,13 +60,13 @@ func replayLog(c *cli.Context) error {
 	if c.Bool("json") {
 		return printJSON(c, r)
 	}
-	show.Replay(c.App.Writer, r, style())
+	show.Replay(c.App.Writer, r, outputStyle())
 	return nil
 }
 
-// replayed returns which log to read: that of DIR or --log, or the data dir that other commands
-// would use.
-func replayed(c *cli.Context) (cfg replay.Config, err error) {
+// replayConfigFromFlags chooses the log to read: from DIR or --log, or else from the data dir that other
+// commands would use.
+func replayConfigFromFlags(c *cli.Context) (cfg replay.Config, err error) {
 	given := 0
 	for _, text := range []string{c.Args().First(), c.String("log"), c.String("data")} {
 		if text != "" {

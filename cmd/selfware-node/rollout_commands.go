@@ -15,7 +15,7 @@ func (a *app) rolloutCommands() *cli.Command {
 	word := func(verb tree.RolloutVerb, usage string, flags ...cli.Flag) *cli.Command {
 		return &cli.Command{
 			Name: string(verb), Usage: usage, ArgsUsage: "TREE", Flags: flags,
-			Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+			Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 				version, err := revertVersion(c)
 				if err != nil {
 					return api.Done{}, err
@@ -36,13 +36,13 @@ func (a *app) rolloutCommands() *cli.Command {
 				&cli.IntFlag{Name: "to", Usage: "`VERSION` to go back to, of those that history lists, also after an update is done", DefaultText: "the one before the update"}),
 			{
 				Name: "history", Usage: "list the last files of a tree, who replaced them, and what that changed", ArgsUsage: "TREE",
-				Flags: []cli.Flag{jsonFlag()}, Action: speak(history),
+				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showTreeHistory),
 			},
 		},
 	}
 }
 
-func history(c *cli.Context, cl *client.Client) error {
+func showTreeHistory(c *cli.Context, cl *client.Client) error {
 	all, err := cl.Versions(c.Context, c.Args().First())
 	if err != nil {
 		return err
@@ -50,11 +50,11 @@ func history(c *cli.Context, cl *client.Client) error {
 	if c.Bool("json") {
 		return printJSON(c, all)
 	}
-	show.Versions(c.App.Writer, all, style())
+	show.Versions(c.App.Writer, all, outputStyle())
 	return nil
 }
 
-// revertVersion returns --to; 0 if it is not given.
+// revertVersion returns the value of --to, or 0 if the flag is not given.
 func revertVersion(c *cli.Context) (int, error) {
 	if c.IsSet("to") && c.Int("to") < 1 {
 		return 0, usagef("--to %d is no version: rollout history lists them", c.Int("to"))

@@ -16,14 +16,15 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"
 )
 
 const (
-	runPoll     = 50 * time.Millisecond // between two looks at a run without a process
-	runPatience = time.Minute           // for a cluster that does not answer
-	timedOut    = 124                   // the exit code of timeout(1)
+	jobPollInterval = 50 * time.Millisecond // between two polls of a run that has no process
+	jobRetryTimeout = time.Minute           // how long to retry while the cluster does not answer
+	timeoutExitCode = 124                   // the exit code of timeout(1)
 )
 
 func runJobCommand() *cli.Command {
@@ -33,12 +34,12 @@ func runJobCommand() *cli.Command {
 			"   number of a signal that killed the program, 124 after its timeout, and 1 if the run failed in\n" +
 			"   another way. If this command is interrupted, the run goes on.",
 		Flags:  []cli.Flag{&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true}},
-		Action: speak(runJob),
+		Action: withClient(runJob),
 	}
 }
 
 func runJob(c *cli.Context, cl *client.Client) (err error) {
-	w, args := runWatch{c: c, cl: cl, path: c.Args().First()}, c.Args().Tail()
+	w, args := jobRunWatcher{c: c, cl: cl, path: c.Args().First()}, c.Args().Tail()
 	if i := slices.IndexFunc(args, func(arg string) bool { return !utf8.ValidString(arg) }); i >= 0 {
 		return usagef("cannot pass the argument %q: it is not UTF-8", args[i])
 	}
@@ -49,23 +50,23 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 		fmt.Fprintln(c.App.Writer, w.run.Number)
 		return nil
 	}
-	if err := w.follow(); err != nil {
-		return fmt.Errorf("%w\n%s may go on: `%s` shows how it ends", interrupted{explain(c, err)}, w.name(), cmdline.Format("why", w.path))
+	if err := w.followToEnd(); err != nil {
+		return fmt.Errorf("%w\n%s may go on: `%s` shows how it ends", interruptedError{explainError(c, err)}, w.runName(), cmdline.Format("why", w.path))
 	}
-	if code := exitCodeOf(w.run); code != exitDone {
-		w.say(show.RunEnd(w.run))
+	if code := jobExitCode(w.run); code != exitDone {
+		w.printNotice(show.RunEnd(w.run))
 		return exitCode(code)
 	}
 	return nil
 }
 
-// exitCodeOf returns what a shell would give for a run that has ended.
-func exitCodeOf(run api.JobRun) int {
+// jobExitCode returns the exit code that a shell would give for a finished run.
+func jobExitCode(run api.JobRun) int {
 	switch status := tree.RunStatus(run.Status); {
 	case status == tree.RunSucceeded:
 		return exitDone
 	case status == tree.RunTimedOut:
-		return timedOut
+		return timeoutExitCode
 	case run.ExitCode != nil && *run.ExitCode > 0:
 		return *run.ExitCode
 	case rtsignal.Number(run.Signal) != 0:
@@ -76,23 +77,24 @@ func exitCodeOf(run api.JobRun) int {
 	return exitFailed
 }
 
-// runWatch follows one run of a job to its end.
-type runWatch struct {
+// jobRunWatcher follows one run of a job to its end.
+type jobRunWatcher struct {
 	c    *cli.Context
 	cl   *client.Client
 	path string
 	run  api.JobRun // as it was last seen
 }
 
-func (w *runWatch) name() string { return fmt.Sprintf("run %d of %s", w.run.Number, w.path) }
+func (w *jobRunWatcher) runName() string { return fmt.Sprintf("run %d of %s", w.run.Number, w.path) }
 
-// say tells something about the run, apart from its standard output.
-func (w *runWatch) say(what string) {
-	fmt.Fprintf(w.c.App.ErrWriter, "selfware-node: %s %s\n", w.name(), show.Clean(what))
+// printNotice prints a message about the run on stderr.
+func (w *jobRunWatcher) printNotice(what string) {
+	fmt.Fprintf(w.c.App.ErrWriter, "selfware-node: %s %s\n", w.runName(), show.Clean(what))
 }
 
-// follow prints the output of each attempt, and what the run waits for if that takes a while.
-func (w *runWatch) follow() error {
+// followToEnd prints the output of each attempt until the run ends. If the run has to wait for a while,
+// it also prints the reason.
+func (w *jobRunWatcher) followToEnd() error {
 	var printed uint64 // epoch of the last attempt
 	told, since := "", time.Now()
 	for {
@@ -107,23 +109,25 @@ func (w *runWatch) follow() error {
 		if !w.run.Ended.IsZero() {
 			return nil
 		}
-		wait := runPoll
+		interval := jobPollInterval
 		if time.Since(since) > 2*time.Second {
-			if wait = lookEvery; w.run.Reason != told && w.run.Reason != "" {
+			interval = pollInterval
+			if w.run.Reason != told && w.run.Reason != "" {
 				told = w.run.Reason
-				w.say("waits: " + told)
+				w.printNotice("waits: " + told)
 			}
 		}
-		pause(w.c.Context, wait)
-		if err := w.look(w.c.Context); err != nil {
+		wait.Sleep(w.c.Context, interval)
+		if err := w.refreshRun(w.c.Context); err != nil {
 			return err
 		}
 	}
 }
 
-// look asks how far the run is. It outlasts an election, and an upgrade of the node that it asks.
-func (w *runWatch) look(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, runPatience)
+// refreshRun fetches the state of the run. It retries long enough to outlast an election, or an upgrade
+// of the node that it asks.
+func (w *jobRunWatcher) refreshRun(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, jobRetryTimeout)
 	defer cancel()
 	for {
 		run, err := w.cl.JobRun(ctx, w.path, w.run.Number)
@@ -132,7 +136,7 @@ func (w *runWatch) look(ctx context.Context) error {
 		case err == nil:
 			w.run = run
 			return nil
-		case errors.As(err, &p) && p.Status < http.StatusInternalServerError, !pause(ctx, lookEvery):
+		case errors.As(err, &p) && p.Status < http.StatusInternalServerError, !wait.Sleep(ctx, pollInterval):
 			return err
 		}
 	}

@@ -11,22 +11,23 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// outputPatience is how many seconds the log of an attempt that is over may be silent. Its end never comes
-// if its node was lost.
-const outputPatience = 5
+// maxIdleOutputSeconds is how long to wait for more output of a finished attempt. If the attempt's node
+// was lost, the end of its log never arrives.
+const maxIdleOutputSeconds = 5
 
-// printAttempt prints the output of an attempt until that ends. If the output cannot be read, it says so:
-// the result of the run still counts.
-func (w *runWatch) printAttempt(a api.JobAttempt) error {
+// printAttempt prints the output of an attempt until the attempt ends. If the output cannot be read, it
+// only prints a notice, because the result of the run still counts.
+func (w *jobRunWatcher) printAttempt(a api.JobAttempt) error {
 	if a.Number > 1 {
-		w.say(fmt.Sprintf("is repeated on %s: attempt %d", a.Node, a.Number))
+		w.printNotice(fmt.Sprintf("is repeated on %s: attempt %d", a.Node, a.Number))
 	}
 	ctx, cancel := context.WithCancelCause(w.c.Context)
-	var steps atomic.Int64 // odd while a line is being written, which takes as long as our reader likes
+	var steps atomic.Int64 // odd while a line is being written, which can block for any time on our reader
 	var watch sync.WaitGroup
-	watch.Go(func() { cancel(w.awaitSilence(ctx, a, &steps)) })
+	watch.Go(func() { cancel(w.waitUntilOutputIdle(ctx, a, &steps)) })
 	var unwritten error
 	err := w.cl.AttemptLog(ctx, w.path, a, func(l api.LogLine) error {
 		steps.Add(1)
@@ -38,18 +39,19 @@ func (w *runWatch) printAttempt(a api.JobAttempt) error {
 	watch.Wait()
 	fatal := cmp.Or(w.c.Context.Err(), unwritten)
 	if fatal == nil && err != nil {
-		w.say(fmt.Sprintf("may have more output: %v", context.Cause(ctx)))
+		w.printNotice(fmt.Sprintf("may have more output: %v", context.Cause(ctx)))
 	}
 	return fatal
 }
 
-// awaitSilence returns when an attempt is over and its output makes no more steps.
-func (w *runWatch) awaitSilence(ctx context.Context, a api.JobAttempt, steps *atomic.Int64) error {
+// waitUntilOutputIdle returns when an attempt has finished and steps, which counts its output, has
+// stopped changing.
+func (w *jobRunWatcher) waitUntilOutputIdle(ctx context.Context, a api.JobAttempt, steps *atomic.Int64) error {
 	var before int64
-	for silent := 0; silent < outputPatience && pause(ctx, time.Second); {
+	for silent := 0; silent < maxIdleOutputSeconds && wait.Sleep(ctx, time.Second); {
 		switch now := steps.Load(); {
 		case w.run.Ended.IsZero() && slices.Index(w.run.Attempts, a) == len(w.run.Attempts)-1:
-			if err := w.look(ctx); err != nil {
+			if err := w.refreshRun(ctx); err != nil {
 				return err
 			}
 		case now != before || now%2 == 1:
@@ -61,8 +63,8 @@ func (w *runWatch) awaitSilence(ctx context.Context, a api.JobAttempt, steps *at
 	return fmt.Errorf("node %s has not sent its end", a.Node)
 }
 
-// printLine gives our standard output that of the program alone.
-func (w *runWatch) printLine(l api.LogLine) error {
+// printLine writes the program's standard output to our stdout, and all other lines to stderr.
+func (w *jobRunWatcher) printLine(l api.LogLine) error {
 	to := w.c.App.ErrWriter
 	switch {
 	case l.Event == "start":

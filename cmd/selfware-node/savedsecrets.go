@@ -11,15 +11,16 @@ import (
 	"github.com/selfware/selfware/api/client"
 )
 
-// This file brings the secrets of another cluster along with its saved state. They are opened here, with
-// the recovery code, and set anew: the code never leaves this process.
+// This file restores the secrets of another cluster along with its saved state. The secrets are
+// decrypted here with the recovery code and then set again, so the code never leaves this process.
 
-func recoveryFlag() cli.Flag {
+func recoveryCodeFileFlag() cli.Flag {
 	return &cli.StringFlag{Name: "recovery-code-file", Usage: "`FILE` with the recovery code of the saved cluster (- is standard input), for its secrets"}
 }
 
-// warnOfLostSecrets says if nobody could open the secrets in a saved state once the nodes are lost.
-func warnOfLostSecrets(c *cli.Context, sealed []byte) {
+// warnIfSecretsUnrecoverable warns if the secrets in a saved state could not be decrypted after the loss
+// of all nodes.
+func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
 	state, err := api.OpenSnapshot(sealed)
 	if err != nil {
 		return
@@ -29,8 +30,9 @@ func warnOfLostSecrets(c *cli.Context, sealed []byte) {
 	}
 }
 
-// savedSecrets opens the secrets of a saved state, before anything is restored.
-func savedSecrets(c *cli.Context, state []byte) (map[string][]byte, error) {
+// decryptSavedSecrets decrypts the secrets in a saved state. It is called before anything is restored,
+// and returns nil without --recovery-code-file.
+func decryptSavedSecrets(c *cli.Context, state []byte) (map[string][]byte, error) {
 	if c.String("recovery-code-file") == "" {
 		return nil, nil
 	}
@@ -41,7 +43,8 @@ func savedSecrets(c *cli.Context, state []byte) (map[string][]byte, error) {
 	return api.SavedSecrets(state, code)
 }
 
-// restoreSecrets sets the secrets of another cluster, or says which are missing now.
+// restoreSecrets sets the secrets that were saved in another cluster, or prints which secrets are now
+// missing.
 func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets map[string][]byte) error {
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		if _, err := cl.SetSecret(c.Context, name, secrets[name]); err != nil {
@@ -55,6 +58,6 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets 
 	if err != nil || now.Cluster.ID == saved.ClusterID {
 		return err
 	}
-	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, and what needs them waits: %s. Restore again with --recovery-code-file, or set them with `selfware-node secret set SECRET`.\n", brief(saved.Secrets))
+	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, and what needs them waits: %s. Restore again with --recovery-code-file, or set them with `selfware-node secret set SECRET`.\n", shortList(saved.Secrets))
 	return nil
 }

@@ -10,20 +10,21 @@ import (
 )
 
 const (
-	// saysTime limits the wait for nodes to return what their children report: an overview must
-	// be printed even if a node cannot be reached.
-	saysTime = 1500 * time.Millisecond
-	// saysNodes is how many nodes are asked at most. In larger clusters only `why` asks.
-	saysNodes = 64
+	// childReportTimeout limits the wait for nodes to return their children's reports. An overview must
+	// be printed even if a node is unreachable.
+	childReportTimeout = 1500 * time.Millisecond
+	// maxReportNodes is the size of the largest cluster whose nodes are all asked for reports. In larger
+	// clusters only `why` fetches a report.
+	maxReportNodes = 64
 )
 
-// hear adds what the children report to their status. Nodes that do not answer in time, or do
-// not know the request yet, are left out.
-func hear(ctx context.Context, cl *client.Client, nodes []api.NodeStatus, trees []api.TreeStatus) {
-	if len(nodes) > saysNodes {
+// fetchChildReports adds to each child's status in trees what the child reports about itself. Nodes that
+// do not answer in time, or are too old for the request, are left out.
+func fetchChildReports(ctx context.Context, cl *client.Client, nodes []api.NodeStatus, trees []api.TreeStatus) {
+	if len(nodes) > maxReportNodes {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, saysTime)
+	ctx, cancel := context.WithTimeout(ctx, childReportTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	said := make(map[string]*api.Says) // by path and node
@@ -53,12 +54,12 @@ func hear(ctx context.Context, cl *client.Client, nodes []api.NodeStatus, trees 
 	}
 }
 
-// hearOne adds what one worker reports.
-func hearOne(ctx context.Context, cl *client.Client, ch *api.ChildStatus) {
+// fetchChildReport adds to one worker's status what the worker reports about itself.
+func fetchChildReport(ctx context.Context, cl *client.Client, ch *api.ChildStatus) {
 	if ch.Supervisor || ch.Node == "" {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, saysTime)
+	ctx, cancel := context.WithTimeout(ctx, childReportTimeout)
 	defer cancel()
 	if list, err := cl.Says(ctx, ch.Path, ""); err == nil && len(list) > 0 {
 		ch.Says = &list[0]

@@ -34,23 +34,23 @@ func TestHear(t *testing.T) {
 		{ID: "N3", Status: "lost", Children: 1}, {ID: "N4", Status: "alive"},
 	}
 	trees := []api.TreeStatus{{Children: []api.ChildStatus{{Path: "shop/a", Node: "n1"}, {Path: "shop/b", Node: "n2"}, {Path: "shop/c"}}}}
-	hear(t.Context(), cl, nodes, trees)
+	fetchChildReports(t.Context(), cl, nodes, trees)
 	all := trees[0].Children
 	if all[0].Says == nil || all[0].Says.Status != "at work" || all[1].Says != nil || all[2].Says != nil || asked.Load() != 2 {
 		t.Errorf("%d nodes asked: %+v", asked.Load(), all)
 	}
-	for i := range saysNodes {
+	for i := range maxReportNodes {
 		nodes = append(nodes, api.NodeStatus{ID: fmt.Sprint("M", i), Status: "alive", Children: 1})
 	}
-	if hear(t.Context(), cl, nodes, trees); asked.Load() != 2 {
+	if fetchChildReports(t.Context(), cl, nodes, trees); asked.Load() != 2 {
 		t.Errorf("%d asked of %d nodes", asked.Load(), len(nodes))
 	}
 	one := api.ChildStatus{Path: "shop/a", Node: "n1"}
-	if hearOne(t.Context(), cl, &one); one.Says == nil || one.Says.Status != "at work" {
+	if fetchChildReport(t.Context(), cl, &one); one.Says == nil || one.Says.Status != "at work" {
 		t.Errorf("of one: %+v", one)
 	}
 	sup := api.ChildStatus{Path: "shop", Supervisor: true}
-	if hearOne(t.Context(), cl, &sup); sup.Says != nil || asked.Load() != 3 {
+	if fetchChildReport(t.Context(), cl, &sup); sup.Says != nil || asked.Load() != 3 {
 		t.Errorf("a supervisor says nothing: %+v", sup)
 	}
 }

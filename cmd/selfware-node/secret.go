@@ -27,12 +27,12 @@ func init() {
 				Name: "set", Usage: "give a secret a new value, from standard input; programs that use it restart, or get their signal", ArgsUsage: "SECRET",
 				Description: "   SECRET begins with the name of the tree whose programs may use it, such as shop/db. At a terminal\n" +
 					"   you are asked for the value. The line end of a single line of text is left out; files stay as they are.",
-				Action: write(setSecret),
+				Action: withClientPrintingResult(setSecret),
 			},
-			{Name: "list", Usage: "list the names of all secrets, and who uses them; no command shows a value", Flags: []cli.Flag{jsonFlag()}, Action: speak(listSecrets)},
+			{Name: "list", Usage: "list the names of all secrets, and who uses them; no command shows a value", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listSecrets)},
 			{
 				Name: "remove", Usage: "remove a secret that nobody uses", ArgsUsage: "SECRET",
-				Action: write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.RemoveSecret(ctx, c.Args().First())
 				}),
 			},
@@ -52,24 +52,25 @@ func setSecret(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done
 	return cl.SetSecret(ctx, name, value)
 }
 
-// readSecret reads the value from standard input; at a terminal nobody sees it.
+// readSecret reads a secret's value from standard input. At a terminal it prompts twice, without echo.
 func readSecret(c *cli.Context, name string) ([]byte, error) {
 	if !isTerminal(os.Stdin) {
 		value, err := readFile(c, "-", tree.MaxSecret)
 		return withoutLineEnd(value), err
 	}
-	first, err := askSecret(c, "Value of "+name+": ")
+	first, err := promptWithoutEcho(c, "Value of "+name+": ")
 	if err != nil {
 		return nil, err
 	}
-	again, err := askSecret(c, "Once more: ")
+	again, err := promptWithoutEcho(c, "Once more: ")
 	if err == nil && again != first {
 		err = errors.New("these are two different values: nothing was changed")
 	}
 	return []byte(first), err
 }
 
-// withoutLineEnd removes the end of a single line of text, which editors and echo add.
+// withoutLineEnd removes the newline that editors and echo add to a single line of text. Other values
+// are returned unchanged.
 func withoutLineEnd(value []byte) []byte {
 	line, ended := bytes.CutSuffix(value, []byte("\n"))
 	line = bytes.TrimSuffix(line, []byte("\r"))
@@ -79,8 +80,8 @@ func withoutLineEnd(value []byte) []byte {
 	return line
 }
 
-// askSecret reads a line from the terminal, which does not show it.
-func askSecret(c *cli.Context, question string) (string, error) {
+// promptWithoutEcho prints a question and reads a line from the terminal without showing it.
+func promptWithoutEcho(c *cli.Context, question string) (string, error) {
 	fd := int(os.Stdin.Fd())
 	was, err := unix.IoctlGetTermios(fd, unix.TCGETS)
 	if err != nil {
@@ -94,7 +95,7 @@ func askSecret(c *cli.Context, question string) (string, error) {
 	defer unix.IoctlSetTermios(fd, unix.TCSETS, was)
 	stop := context.AfterFunc(c.Context, func() { // nothing else interrupts the read of a terminal
 		unix.IoctlSetTermios(fd, unix.TCSETS, was)
-		os.Exit(report(os.Stderr, context.Cause(c.Context)))
+		os.Exit(reportError(os.Stderr, context.Cause(c.Context)))
 	})
 	defer stop()
 	fmt.Fprint(c.App.ErrWriter, question)
@@ -102,7 +103,7 @@ func askSecret(c *cli.Context, question string) (string, error) {
 	return readLine(os.Stdin)
 }
 
-// readLine reads a line byte by byte, so that the next one is left for the next call.
+// readLine reads a line byte by byte, so that it does not consume any of the next line.
 func readLine(f *os.File) (string, error) {
 	var line strings.Builder
 	for b := make([]byte, 1); ; line.Write(b) {
@@ -126,7 +127,7 @@ func listSecrets(c *cli.Context, cl *client.Client) error {
 	w := tabwriter.NewWriter(c.App.Writer, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(w, "SECRET\tVERSION\tUSED BY")
 	for _, s := range all {
-		users := brief(s.Users)
+		users := shortList(s.Users)
 		if users == "" {
 			users = "-"
 		}

@@ -25,13 +25,13 @@ func init() {
 				&cli.BoolFlag{Name: "keep-api-open", Usage: "give keys to the nodes alone", DisableDefaultText: true},
 				yesFlag(),
 			},
-			Action: write(secure),
+			Action: withClientPrintingResult(secureCluster),
 		},
 		&cli.Command{
 			Name: "rotate", Usage: "make all keys of the cluster new, the join token among them", Category: catRaft,
 			Description: "   No child is touched, and logins go on. A node that is away gets the new keys when it is back.\n" +
 				"   The old join token lets nobody in any more.",
-			Action: write(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+			Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
 				defer progress.Begin(ctx, "all nodes to take the new keys").End()
 				return cl.Rotate(ctx)
 			}),
@@ -42,11 +42,11 @@ func init() {
 				"   If all its machines are lost, only this code opens them. It is shown once, and no node stores it:\n" +
 				"   keep it on paper, apart from the saved states. States that were saved before need the code of\n" +
 				"   their time.",
-			Action: speak(recoveryCode),
+			Action: withClient(createRecoveryCode),
 		})
 }
 
-func recoveryCode(c *cli.Context, cl *client.Client) error {
+func createRecoveryCode(c *cli.Context, cl *client.Client) error {
 	code, public := keys.NewRecovery()
 	done, err := cl.SetRecovery(c.Context, public)
 	if err != nil {
@@ -57,21 +57,22 @@ func recoveryCode(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-func secure(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func secureCluster(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 	open := c.Bool("keep-api-open")
 	if !open {
-		if err := showStrangers(ctx, c, cl); err != nil {
+		if err := showUnauthenticatedClients(ctx, c, cl); err != nil {
 			return api.Done{}, err
 		}
-		if err := confirm(c, "After this, requests from other machines need a credential. Close the API to all others?"); err != nil {
+		if err := askForConfirmation(c, "After this, requests from other machines need a credential. Close the API to all others?"); err != nil {
 			return api.Done{}, err
 		}
 	}
 	return cl.Secure(ctx, open)
 }
 
-// showStrangers says whom a closed API would turn away, as far as the cluster has seen them.
-func showStrangers(ctx context.Context, c *cli.Context, cl *client.Client) error {
+// showUnauthenticatedClients prints the clients that closing the API would lock out, as far as the
+// cluster has seen them.
+func showUnauthenticatedClients(ctx context.Context, c *cli.Context, cl *client.Client) error {
 	all, err := cl.Access(ctx)
 	if err != nil {
 		return err
@@ -86,18 +87,19 @@ func showStrangers(ctx context.Context, c *cli.Context, cl *client.Client) error
 	return nil
 }
 
-// lockOut makes what somebody has with the data dir of a node worthless.
-func lockOut(c *cli.Context, cl *client.Client) error {
+// revokeStolenKeys rotates the cluster's keys, so that the stolen data dir of a node no longer gives
+// access.
+func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
 	done, err := cl.Rotate(c.Context)
 	if err != nil {
 		return fmt.Errorf("the node has left, but the keys that it had still hold: %w; then: selfware-node rotate", err)
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	return nameSecrets(c, cl, "It may have had these secrets; make them worthless where they are used, and set new ones")
+	return adviseReplacingSecrets(c, cl, "It may have had these secrets; make them worthless where they are used, and set new ones")
 }
 
-// nameSecrets advises to set all secrets again, if there are any.
-func nameSecrets(c *cli.Context, cl *client.Client, advice string) error {
+// adviseReplacingSecrets prints advice with the names of all secrets, if there are any.
+func adviseReplacingSecrets(c *cli.Context, cl *client.Client, advice string) error {
 	secrets, err := cl.Secrets(c.Context)
 	if err != nil || len(secrets) == 0 {
 		return err
@@ -106,6 +108,6 @@ func nameSecrets(c *cli.Context, cl *client.Client, advice string) error {
 	for _, s := range secrets {
 		names = append(names, s.Name)
 	}
-	fmt.Fprintf(c.App.Writer, "%s with `selfware-node secret set SECRET`: %s\n", advice, brief(names))
+	fmt.Fprintf(c.App.Writer, "%s with `selfware-node secret set SECRET`: %s\n", advice, shortList(names))
 	return nil
 }

@@ -35,7 +35,7 @@ func TestService(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if start, _ := service(root, tt.dir); start != tt.start {
+		if start, _ := nodeStartCommands(root, tt.dir); start != tt.start {
 			t.Errorf("%s, with %q: %s; want %s", tt.dir, tt.files, start, tt.start)
 		}
 	}

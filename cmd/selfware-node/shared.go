@@ -15,34 +15,36 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// sharedSocket returns where the node of the data dir /var/lib/NAME serves its API for a group:
-// /run/NAME/api.sock. That folder is made by what starts the node; without it the result is "", as
-// for other data dirs. root is the root folder of the machine.
-func sharedSocket(root, dir string) string {
+// groupSocketPath returns /run/NAME/api.sock, where the node of the data dir /var/lib/NAME serves its
+// API to a Unix group. Whatever starts the node creates that folder. The result is "" if the folder is
+// missing or the data dir is elsewhere. root is the machine's root directory.
+func groupSocketPath(root, dir string) string {
 	dir = filepath.Clean(dir)
 	folder := filepath.Join(root, "run", filepath.Base(dir))
-	if st, err := os.Stat(folder); err != nil || !st.IsDir() || filepath.Dir(dir) != filepath.Dir(defaultData) {
+	if st, err := os.Stat(folder); err != nil || !st.IsDir() || filepath.Dir(dir) != filepath.Dir(defaultDataDir) {
 		return ""
 	}
 	return filepath.Join(folder, "api.sock")
 }
 
-// isShared tells whether a data dir that this user may not read has a socket for a group.
-func isShared(dir string, err error) bool {
+// isDeniedButHasGroupSocket reports whether err is a permission error, and the data dir has a group
+// socket.
+func isDeniedButHasGroupSocket(dir string, err error) bool {
 	if !errors.Is(err, fs.ErrPermission) {
 		return false
 	}
-	_, err = os.Stat(sharedSocket("/", dir))
+	_, err = os.Stat(groupSocketPath("/", dir))
 	return err == nil
 }
 
-// mayShare tells whether a data dir that this user may not read has a socket that they may use.
-func mayShare(dir string, err error) bool {
-	return isShared(dir, err) && unix.Access(sharedSocket("/", dir), unix.W_OK) == nil
+// isDeniedButCanUseGroupSocket is like isDeniedButHasGroupSocket, and also requires that this user may
+// use the socket.
+func isDeniedButCanUseGroupSocket(dir string, err error) bool {
+	return isDeniedButHasGroupSocket(dir, err) && unix.Access(groupSocketPath("/", dir), unix.W_OK) == nil
 }
 
-// notInGroup says which users may use a shared socket.
-func notInGroup(socket string, err error) error {
+// explainGroupSocketDenied adds to a permission error which users may use the group socket.
+func explainGroupSocketDenied(socket string, err error) error {
 	group := node.SharedGroup
 	st, serr := os.Stat(socket)
 	if serr != nil {
@@ -57,5 +59,5 @@ func notInGroup(socket string, err error) error {
 		return fmt.Errorf("not allowed to use %s: only root is, since there is no group %s; root can add one with `groupadd -r %s`, and then reload the node (%w)",
 			socket, node.SharedGroup, node.SharedGroup, err)
 	}
-	return fmt.Errorf("not allowed to use %s: you are not in the group %s; after `usermod -aG %s %s` by root, log in again (%w)", socket, group, group, whoAmI(), err)
+	return fmt.Errorf("not allowed to use %s: you are not in the group %s; after `usermod -aG %s %s` by root, log in again (%w)", socket, group, group, currentUserName(), err)
 }

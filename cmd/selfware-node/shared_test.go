@@ -23,7 +23,7 @@ func TestSharedSocket(t *testing.T) {
 		"/root/selfware":      "", // another node's
 		"d":                   "",
 	} {
-		if got := strings.TrimPrefix(sharedSocket(root, dir), root); got != want {
+		if got := strings.TrimPrefix(groupSocketPath(root, dir), root); got != want {
 			t.Errorf("%s: %q, not %q", dir, got, want)
 		}
 	}
@@ -35,7 +35,7 @@ func TestNotInGroup(t *testing.T) {
 	if err := os.WriteFile(socket, nil, 0o660); err != nil {
 		t.Fatal(err)
 	}
-	if err := notInGroup(socket, fs.ErrPermission); !strings.Contains(err.Error(), "groupadd -r selfware") {
+	if err := explainGroupSocketDenied(socket, fs.ErrPermission); !strings.Contains(err.Error(), "groupadd -r selfware") {
 		t.Errorf("of the group of root: %v", err)
 	}
 }

@@ -12,36 +12,37 @@ import (
 	"github.com/selfware/selfware/keeper"
 )
 
-// signals ends the program's context at the first SIGINT, SIGTERM or SIGHUP, and the program
-// itself at the second, unless a command handles that one (second). With the processes of a node
-// it is different: see serve.
-type signals struct {
-	ch    chan os.Signal
-	done  chan struct{}
-	again chan struct{}
-	taken atomic.Bool
-	nohup bool
-	role  atomic.Int32
-	wg    sync.WaitGroup
+// signalHandler cancels the program's context at the first SIGINT, SIGTERM or SIGHUP. At the second
+// signal it exits the program, unless a command has called claimSecondSignal. The processes of a node
+// follow other rules: see enterNodeMode.
+type signalHandler struct {
+	ch            chan os.Signal
+	done          chan struct{}
+	secondSignal  chan struct{}
+	secondClaimed atomic.Bool
+	nohup         bool
+	role          atomic.Int32
+	wg            sync.WaitGroup
 }
 
-// Roles of a process: a command, the keeper of a node at a terminal or without one, or an agent.
+// The roles of a process: a command, a node's keeper with or without a terminal, or an agent.
 const (
-	isCommand int32 = iota
-	atTerminal
-	isService
-	isAgent
+	roleCommand int32 = iota
+	roleKeeperAtTerminal
+	roleKeeperAsService
+	roleAgent
 )
 
-// nohupKey is set in the environment of a keeper that was started with nohup. The next binary of an
-// upgrade needs to know.
+// nohupKey is set in the environment of a keeper that was started with nohup, so that the new binary
+// still knows this after an upgrade.
 const nohupKey = "SELFWARE_NOHUP"
 
-func catchSignals(parent context.Context) (*signals, context.Context) {
+func catchSignals(parent context.Context) (*signalHandler, context.Context) {
 	ctx, cancel := context.WithCancelCause(parent)
-	s := &signals{ch: make(chan os.Signal, 2), done: make(chan struct{}), again: make(chan struct{})}
+	s := &signalHandler{ch: make(chan os.Signal, 2), done: make(chan struct{}), secondSignal: make(chan struct{})}
 	signal.Notify(s.ch, syscall.SIGINT, syscall.SIGTERM)
-	if s.nohup = signal.Ignored(syscall.SIGHUP) || os.Getenv(nohupKey) != ""; !s.nohup {
+	s.nohup = signal.Ignored(syscall.SIGHUP) || os.Getenv(nohupKey) != ""
+	if !s.nohup {
 		signal.Notify(s.ch, syscall.SIGHUP)
 	}
 	s.wg.Go(func() {
@@ -50,13 +51,13 @@ func catchSignals(parent context.Context) (*signals, context.Context) {
 			select {
 			case sig := <-s.ch:
 				switch first := ctx.Err() == nil; {
-				case s.drops(sig, first):
+				case s.shouldIgnore(sig, first):
 				case first:
 					cancel(fmt.Errorf("ended by signal (%v)", sig))
-				case !s.taken.Load():
+				case !s.secondClaimed.Load():
 					os.Exit(exitFailed)
 				default:
-					close(s.again)
+					close(s.secondSignal)
 					return
 				}
 			case <-s.done:
@@ -67,19 +68,19 @@ func catchSignals(parent context.Context) (*signals, context.Context) {
 	return s, ctx
 }
 
-// serve tells that this process is one of a node from now on. Who sends a signal often reaches all
-// of them, or several times: systemctl kill, pkill. So only a second Ctrl-C ends a node at once. A
-// hangup ends one that has a terminal; others are services, to which it means "read your
-// configuration". A log that nobody reads any more (SIGPIPE) ends none.
+// enterNodeMode switches to the rules for a node's processes. Tools such as systemctl kill and pkill
+// often signal all of these processes, or signal them several times, so only a second Ctrl-C makes a
+// node exit at once. SIGHUP stops a node that has a terminal. Other nodes are services, for which SIGHUP
+// means "reload your configuration". SIGPIPE, from a log that nobody reads any more, never stops a node.
 //
-// The signals are caught, not ignored: children would inherit that.
-func (s *signals) serve(agent bool) {
-	role := isService
+// The signals are caught rather than ignored, because children would inherit the ignoring.
+func (s *signalHandler) enterNodeMode(agent bool) {
+	role := roleKeeperAsService
 	switch {
 	case agent:
-		role = isAgent
+		role = roleAgent
 	case !s.nohup && keeper.HasTerminal():
-		role = atTerminal
+		role = roleKeeperAtTerminal
 	}
 	if s.nohup {
 		os.Setenv(nohupKey, "1")
@@ -89,26 +90,27 @@ func (s *signals) serve(agent bool) {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 }
 
-// drops tells whether a signal does nothing. first: none has ended the context.
-func (s *signals) drops(sig os.Signal, first bool) bool {
+// shouldIgnore reports whether a signal has no effect. first is true if no signal has canceled the
+// context yet.
+func (s *signalHandler) shouldIgnore(sig os.Signal, first bool) bool {
 	switch role := s.role.Load(); {
-	case role == isCommand:
+	case role == roleCommand:
 		return false
 	case sig == syscall.SIGHUP:
-		return role != atTerminal || !first
+		return role != roleKeeperAtTerminal || !first
 	default:
-		return !first && (role == isAgent || sig != syscall.SIGINT)
+		return !first && (role == roleAgent || sig != syscall.SIGINT)
 	}
 }
 
-// second returns a channel that is closed at the second signal, which then does not end the
-// program.
-func (s *signals) second() <-chan struct{} {
-	s.taken.Store(true)
-	return s.again
+// claimSecondSignal returns a channel that is closed at the second signal. That signal then no longer
+// exits the program.
+func (s *signalHandler) claimSecondSignal() <-chan struct{} {
+	s.secondClaimed.Store(true)
+	return s.secondSignal
 }
 
-func (s *signals) stop() {
+func (s *signalHandler) stop() {
 	signal.Stop(s.ch)
 	close(s.done)
 	s.wg.Wait()

@@ -40,7 +40,7 @@ func (a *app) simulateCommands() []*cli.Command {
 			&cli.StringSliceFlag{Name: "label", Usage: "label of a node, as `NODE:KEY=VALUE`; may be repeated"},
 			serveFlag("the simulation in real time"),
 			&cli.DurationFlag{Name: "at", Usage: "with --serve: skip this `DURATION` at the start"},
-			pagesListenFlag(),
+			dashboardListenFlag(),
 			jsonFlag(),
 		},
 		Action: runSimulation,
@@ -48,14 +48,14 @@ func (a *app) simulateCommands() []*cli.Command {
 }
 
 func runSimulation(c *cli.Context) error {
-	if err := checkServe(c, "json", "plan"); err != nil {
+	if err := checkServeFlags(c, "json", "plan"); err != nil {
 		return err
 	}
-	cfg, err := simulationOf(c)
+	cfg, err := simulationConfigFromFlags(c)
 	if err != nil {
 		return err
 	}
-	if cfg.Faults, err = faultsOf(c, &cfg); err != nil {
+	if cfg.Faults, err = loadOrGenerateFaults(c, &cfg); err != nil {
 		return err
 	}
 	if c.Bool("plan") {
@@ -72,11 +72,11 @@ func runSimulation(c *cli.Context) error {
 	if c.Bool("json") {
 		return printJSON(c, r)
 	}
-	show.Simulation(c.App.Writer, r, style())
+	show.Simulation(c.App.Writer, r, outputStyle())
 	return nil
 }
 
-func simulationOf(c *cli.Context) (simulate.Config, error) {
+func simulationConfigFromFlags(c *cli.Context) (simulate.Config, error) {
 	cfg := simulate.Config{Nodes: c.Int("nodes"), Profile: c.String("profile"), For: c.Duration("for"), JobTime: c.Duration("job-time")}
 	if cfg.Start.UnmarshalText([]byte(c.String("start"))) != nil {
 		return cfg, usagef("cannot use --start %q: write a time such as 2029-03-25T01:55:00+01:00", c.String("start"))
@@ -89,14 +89,14 @@ func simulationOf(c *cli.Context) (simulate.Config, error) {
 		return cfg, usagef("cannot use --delays %q: worst or typical", c.String("delays"))
 	}
 	for _, file := range c.Args().Slice() {
-		tree, _, err := treeOf(c, file)
+		tree, _, err := readTreeFile(c, file)
 		if err != nil {
 			return cfg, err
 		}
 		cfg.Trees = append(cfg.Trees, tree)
 	}
 	var err error
-	if cfg.Labels, err = nodeLabels(c.StringSlice("label"), simulate.NodeNames(max(0, min(cfg.Nodes, simulate.MaxNodes)))); err != nil {
+	if cfg.Labels, err = parseNodeLabels(c.StringSlice("label"), simulate.NodeNames(max(0, min(cfg.Nodes, simulate.MaxNodes)))); err != nil {
 		return cfg, err
 	}
 	if err := cfg.Validate(); err != nil {
@@ -105,8 +105,8 @@ func simulationOf(c *cli.Context) (simulate.Config, error) {
 	return cfg, nil
 }
 
-// nodeLabels reads labels in the form NODE:KEY=VALUE.
-func nodeLabels(texts, nodes []string) (map[string]map[string]string, error) {
+// parseNodeLabels parses labels of the form NODE:KEY=VALUE.
+func parseNodeLabels(texts, nodes []string) (map[string]map[string]string, error) {
 	labels := make(map[string]map[string]string)
 	for _, text := range texts {
 		node, label, ok := strings.Cut(text, ":")
@@ -124,8 +124,8 @@ func nodeLabels(texts, nodes []string) (map[string]map[string]string, error) {
 	return labels, nil
 }
 
-// faultsOf reads the plan or makes a random one.
-func faultsOf(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, error) {
+// loadOrGenerateFaults reads the plan of faults from --faults, or generates a random plan for --random.
+func loadOrGenerateFaults(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, error) {
 	file, n := c.String("faults"), c.Int("random")
 	switch {
 	case file != "" && c.IsSet("random"):
@@ -151,7 +151,7 @@ func faultsOf(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, error) {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(file), path)
 		}
-		tree, _, err := treeOf(c, path)
+		tree, _, err := readTreeFile(c, path)
 		cfg.Files[name] = tree
 		return cfg.WorkersOf(tree), err
 	})

@@ -14,30 +14,32 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
 )
 
 const (
-	// restartSoon is within what time after its end a service manager starts a node again. Later
-	// somebody else does.
-	restartSoon = 15 * time.Second
-	// lastDelay is the longest pause between two starts that fail for an unknown reason.
-	lastDelay = time.Minute
+	// autoRestartWindow is how soon a service manager restarts a node that has exited. A later start was
+	// requested by somebody else.
+	autoRestartWindow = 15 * time.Second
+	// maxStartDelay is the longest delay between two starts that fail for an unknown reason.
+	maxStartDelay = time.Minute
 )
 
-// unfitError ends a node whose data dir cannot be used, whenever it is started.
-type unfitError struct{ error }
+// badDataDirError makes a node exit with exitBadDataDir. Its data dir cannot be used, so every start
+// would fail.
+type badDataDirError struct{ error }
 
-func (e unfitError) Unwrap() error { return e.error }
+func (e badDataDirError) Unwrap() error { return e.error }
 
-// start runs a node in the foreground until a signal. This process becomes its keeper.
-func (a *app) start(c *cli.Context) error {
+// runInForeground runs a node until a signal arrives. This process becomes the node's keeper.
+func (a *app) runInForeground(c *cli.Context) error {
 	dir, err := dataDir(c)
 	if err != nil {
 		return err
 	}
-	if _, err := logger(c); err != nil {
+	if _, err := loggerFromFlags(c); err != nil {
 		return err
 	}
 	stop, err := stopTimeout(c)
@@ -45,76 +47,75 @@ func (a *app) start(c *cli.Context) error {
 		return err
 	}
 	managed := os.Getenv(envService) != ""
-	os.Unsetenv(envService) // it is not for the children
+	os.Unsetenv(envService) // children must not inherit it
 	_, err = node.Load(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w; prepare it with `selfware-node init` or `selfware-node join ADDR`", err)
 	} else if !managed {
-		err = nil // the agent says it
+		err = nil // the agent will report the error
 	}
 	if err != nil && managed {
 		keeper.ShowStatus(err.Error())
-		return unfitError{err}
+		return badDataDirError{err}
 	}
 	if err != nil {
 		return err
 	}
-	a.sig.serve(false)
+	a.signals.enterNodeMode(false)
 	words := []string{dir, c.String("log-level"), stop.String()}
 	if managed {
-		return keepAsService(c.Context, words)
+		return runKeeperAsService(c.Context, words)
 	}
-	return keep(c.Context, words)
+	return runKeeper(c.Context, words)
 }
 
-// keepAsService runs the keeper of a node for a service manager, which starts it again whenever it
-// ends. A start that fails ends at once, so that who asked for it is told. The next one waits until
-// the obstacle is gone. So the log does not fill up.
-func keepAsService(ctx context.Context, words []string) error {
-	t := triesOf(words[0])
-	if t.failed > 0 && !t.wait(ctx) {
+// runKeeperAsService runs the keeper for a service manager that restarts the node whenever it exits. A
+// failed start exits at once, so that whoever requested the start sees the error. The next start waits
+// until the cause is gone, which keeps the log from filling up.
+func runKeeperAsService(ctx context.Context, args []string) error {
+	t := loadStartFailures(args[0])
+	if t.failed > 0 && !t.waitUntilStartable(ctx) {
 		return nil
 	}
-	err := keep(ctx, words)
+	err := runKeeper(ctx, args)
 	code := exitCode(0)
 	switch gone := node.Removed(t.dir); {
 	case err == nil || ctx.Err() != nil:
-	case errors.As(err, &code) && code == exitOver && gone != nil:
+	case errors.As(err, &code) && code == exitRemoved && gone != nil:
 		keeper.ShowStatus(gone.Error() + "; the log says how to join again")
 	default:
-		t.note(ctx)
+		t.recordFailure(ctx)
 	}
 	return err
 }
 
-// tries are the starts of a node that have failed one right after the other. A file has their number.
-type tries struct {
+// startFailures counts the consecutive failed starts of a node. The count is stored in a file.
+type startFailures struct {
 	dir, file string
 	failed    int
 }
 
-func triesOf(dir string) tries {
-	t := tries{dir: dir, file: filepath.Join(dir, "run", "failed-starts")}
+func loadStartFailures(dir string) startFailures {
+	t := startFailures{dir: dir, file: filepath.Join(dir, "run", "failed-starts")}
 	last, err := os.Stat(t.file)
-	if err != nil || time.Since(last.ModTime()).Abs() > restartSoon {
+	if err != nil || time.Since(last.ModTime()).Abs() > autoRestartWindow {
 		return t
 	}
 	text, _ := os.ReadFile(t.file)
 	t.failed, _ = strconv.Atoi(strings.TrimSpace(string(text)))
-	os.Remove(t.file) // who starts the node while this one waits is told again
+	os.Remove(t.file) // so that a manual start during this wait fails at once again, with its error
 	return t
 }
 
-// note counts a start that has failed.
-func (t tries) note(ctx context.Context) {
+func (t startFailures) recordFailure(ctx context.Context) {
 	if err := os.WriteFile(t.file, []byte(strconv.Itoa(t.failed+1)+"\n"), 0o600); err != nil {
-		pause(ctx, restartSoon) // the next start will not know
+		wait.Sleep(ctx, autoRestartWindow) // the next start will not see the failure, so wait here
 	}
 }
 
-// wait returns when the node can be started again, or false when ctx has ended.
-func (t tries) wait(ctx context.Context) bool {
-	due := time.Now().Add(min(time.Second<<min(t.failed-1, 10), lastDelay))
+// waitUntilStartable returns true when the node can be started again, or false when ctx ends.
+func (t startFailures) waitUntilStartable(ctx context.Context) bool {
+	due := time.Now().Add(min(time.Second<<min(t.failed-1, 10), maxStartDelay))
 	for said := ""; ; {
 		why := node.Obstacle(t.dir)
 		if why == nil && !time.Now().Before(due) {
@@ -123,7 +124,7 @@ func (t tries) wait(ctx context.Context) bool {
 		}
 		text := fmt.Sprintf("the last start has failed; the next one is due at %s", due.Format(time.TimeOnly))
 		if why != nil {
-			text = fmt.Sprintf("waiting: %v", withAddress(t.dir, why))
+			text = fmt.Sprintf("waiting: %v", addRebindAdvice(t.dir, why))
 		}
 		if text != said {
 			fmt.Fprintf(os.Stderr, "selfware-node: %s\n", strings.ReplaceAll(text, "\n", "\n  "))
@@ -131,16 +132,17 @@ func (t tries) wait(ctx context.Context) bool {
 			keeper.ShowStatus(first + " " + strings.ReplaceAll(commands, "\n", " && "))
 			said = text
 		}
-		if !pause(ctx, time.Second) {
+		if !wait.Sleep(ctx, time.Second) {
 			return false
 		}
 	}
 }
 
-// withAddress adds to the error of a start what to type if this machine does not have the address.
-func withAddress(dir string, err error) error {
+// addRebindAdvice adds the commands to fix a start that failed because this machine does not have the
+// node's address. Other errors are returned unchanged.
+func addRebindAdvice(dir string, err error) error {
 	if errors.Is(err, syscall.EADDRNOTAVAIL) {
-		return fmt.Errorf("%w%s", err, newAddress(dir))
+		return fmt.Errorf("%w%s", err, rebindAdvice(dir))
 	}
 	return err
 }

@@ -66,7 +66,7 @@ func TestServiceThatCannotStart(t *testing.T) {
 	t.Parallel()
 	dir, ip := filepath.Join(t.TempDir(), "d"), fmt.Sprintf("127.0.%d.1", freeBlock(t))
 	cmd, _ := asService(t, dir)
-	if cmd.Wait(); cmd.ProcessState.ExitCode() != exitUnfit {
+	if cmd.Wait(); cmd.ProcessState.ExitCode() != exitBadDataDir {
 		t.Errorf("not prepared: exit code %d", cmd.ProcessState.ExitCode())
 	}
 	if r := runBinary(t, ".", "", "run", "--data", dir); r.code != exitFailed {
@@ -100,19 +100,19 @@ func TestServiceThatCannotStart(t *testing.T) {
 // them is gone then: who starts the node while one waits is told at once.
 func TestTries(t *testing.T) {
 	dir := t.TempDir()
-	file := triesOf(dir).file
+	file := loadStartFailures(dir).file
 	if err := os.Mkdir(filepath.Dir(file), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	for want := range 3 {
-		tries := triesOf(dir)
-		if again := triesOf(dir); tries.failed != want || again.failed != 0 {
+		tries := loadStartFailures(dir)
+		if again := loadStartFailures(dir); tries.failed != want || again.failed != 0 {
 			t.Errorf("%d and %d starts have failed, not %d and 0", tries.failed, again.failed, want)
 		}
-		tries.note(t.Context())
+		tries.recordFailure(t.Context())
 	}
 	long := time.Now().Add(-time.Minute)
-	if err := os.Chtimes(file, long, long); err != nil || triesOf(dir).failed != 0 {
+	if err := os.Chtimes(file, long, long); err != nil || loadStartFailures(dir).failed != 0 {
 		t.Errorf("a start a minute later counts as the next one (%v)", err)
 	}
 }

@@ -21,9 +21,9 @@ func statusCommand() *cli.Command {
 		},
 		Action: func(c *cli.Context) error {
 			if c.Bool("check") {
-				return speak(checkStatus)(c)
+				return withClient(checkStatus)(c)
 			}
-			return lookUp(showStatus)(c)
+			return withClientOrLastKnown(showStatus)(c)
 		},
 	}
 }
@@ -34,45 +34,46 @@ func showStatus(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	if !c.Bool("stale") {
-		hear(c.Context, cl, st.Nodes, st.Trees)
+		fetchChildReports(c.Context, cl, st.Nodes, st.Trees)
 	}
 	if c.Bool("json") {
 		return printJSON(c, st)
 	}
-	o, err := problemsOf(c.Context, cl)
-	if err != nil && !errors.Is(err, errNoList) {
+	o, err := fetchProblems(c.Context, cl)
+	if err != nil && !errors.Is(err, errNoProblemList) {
 		o.Sentence = "The problems are not known: " + err.Error()
 	}
 	show.Doubt(st.Nodes, st.Trees)
-	show.StatusWith(c.App.Writer, st, o, style())
+	show.StatusWith(c.App.Writer, st, o, outputStyle())
 	return nil
 }
 
-var errNoList = errors.New("this node is too old to list problems: upgrade it, or ask another")
+var errNoProblemList = errors.New("this node is too old to list problems: upgrade it, or ask another")
 
-// problemsOf asks the leader, and the node itself if no leader answers soon, or one that is too old.
-func problemsOf(ctx context.Context, cl *client.Client) (view.Overview, error) {
-	soon, cancel := context.WithTimeout(ctx, leaderNote)
+// fetchProblems asks the leader for the list of problems. If no leader answers soon, or the leader is
+// too old, it asks the node itself.
+func fetchProblems(ctx context.Context, cl *client.Client) (view.Overview, error) {
+	soon, cancel := context.WithTimeout(ctx, leaderPatience)
 	defer cancel()
 	o, err := cl.Problems(soon)
 	if err != nil {
 		o, err = cl.Stale().Problems(ctx)
 	}
 	if p := (*api.Problem)(nil); errors.As(err, &p) && p.Code == api.CodeNotFound {
-		err = errNoList
+		err = errNoProblemList
 	}
 	return o, err
 }
 
 func checkStatus(c *cli.Context, cl *client.Client) error {
-	o, err := problemsOf(c.Context, cl)
+	o, err := fetchProblems(c.Context, cl)
 	if err != nil {
 		return err
 	}
 	if c.Bool("json") {
 		err = printJSON(c, o)
 	} else {
-		show.Problems(c.App.Writer, o, view.MaxProblems, style())
+		show.Problems(c.App.Writer, o, view.MaxProblems, outputStyle())
 	}
 	if err == nil && o.Act+o.Watch > 0 {
 		return exitCode(exitFailed)

@@ -34,23 +34,25 @@ const (
 	envService = "SELFWARE_SERVICE"
 )
 
-const defaultData = "/var/lib/selfware"
+const defaultDataDir = "/var/lib/selfware"
 
-const howToPoint = "give --data DIR (or SELFWARE_DATA) with the data dir of a node on this machine, or --api URL (or SELFWARE_API) of any node, or log in (selfware-node login --help)"
+const howToChooseNode = "give --data DIR (or SELFWARE_DATA) with the data dir of a node on this machine, or --api URL (or SELFWARE_API) of any node, or log in (selfware-node login --help)"
 
-// target is the node that a command uses. Exactly one field is set.
+// target is the node that a command talks to. Exactly one field is set.
 type target struct {
 	data, api string
 	login     *client.Account // any node of the cluster where the user has logged in
 }
 
-// findTarget uses the flags, then the environment, then the default data dir, then the last login.
+// findTarget chooses the node from the flags, or else from the environment, the default data dir or the
+// last login, in that order.
 func findTarget(c *cli.Context) (target, error) {
-	return pointed(c.String("data"), c.String("api"))
+	return resolveTarget(c.String("data"), c.String("api"))
 }
 
-func pointed(data, api string) (target, error) {
-	t := target{data: data, api: api}
+// resolveTarget is findTarget for given values of --data and --api.
+func resolveTarget(dataFlag, apiFlag string) (target, error) {
+	t := target{data: dataFlag, api: apiFlag}
 	if t.data != "" && t.api != "" {
 		return t, usagef("cannot use --data and --api at once: they may name two nodes")
 	}
@@ -63,20 +65,20 @@ func pointed(data, api string) (target, error) {
 	if t != (target{}) {
 		return t, nil
 	}
-	_, err := node.Load(defaultData)
-	if err == nil || mayShare(defaultData, err) {
-		return target{data: defaultData}, nil
+	_, err := node.Load(defaultDataDir)
+	if err == nil || isDeniedButCanUseGroupSocket(defaultDataDir, err) {
+		return target{data: defaultDataDir}, nil
 	}
-	_, account, damaged := lastLogin()
+	_, account, damaged := loadCurrentLogin()
 	switch {
 	case account != nil || damaged != nil:
 		return target{login: account}, damaged
-	case isShared(defaultData, err):
-		return target{data: defaultData}, nil
+	case isDeniedButHasGroupSocket(defaultDataDir, err):
+		return target{data: defaultDataDir}, nil
 	case errors.Is(err, fs.ErrPermission):
-		return t, usagef("only root may use %s, and its node has no socket for a group now; become root, or %s", defaultData, howToPoint)
+		return t, usagef("only root may use %s, and its node has no socket for a group now; become root, or %s", defaultDataDir, howToChooseNode)
 	}
-	return t, usagef("no node given: %s", howToPoint)
+	return t, usagef("no node given: %s", howToChooseNode)
 }
 
 // dataDir returns the data dir for commands that need one.
@@ -84,56 +86,56 @@ func dataDir(c *cli.Context) (string, error) {
 	if dir := c.String("data"); dir != "" && c.String("api") == "" {
 		return dir, nil
 	}
-	return usualDir(c)
+	return dataDirWithoutFlag(c)
 }
 
-// usualDir returns the data dir if no flag names it.
-func usualDir(c *cli.Context) (string, error) {
+// dataDirWithoutFlag returns the data dir from the environment, or else the default.
+func dataDirWithoutFlag(c *cli.Context) (string, error) {
 	if c.String("api") != "" {
 		return "", usagef("cannot use --api here: this command works on a data dir; give --data DIR")
 	}
 	if dir := os.Getenv(envData); dir != "" {
 		return dir, nil
 	}
-	_, err := node.Load(defaultData)
+	_, err := node.Load(defaultDataDir)
 	switch {
 	case err == nil:
-		return defaultData, nil
+		return defaultDataDir, nil
 	case errors.Is(err, fs.ErrPermission):
-		return "", usagef("only root may use %s; become root, or give --data DIR", defaultData)
+		return "", usagef("only root may use %s; become root, or give --data DIR", defaultDataDir)
 	}
 	return "", usagef("no data dir: give --data DIR (or SELFWARE_DATA)")
 }
 
-// connect returns a client for the node that the command uses.
-func connect(c *cli.Context) (*client.Client, error) {
+// clientFromFlags returns a client for the node that the command talks to.
+func clientFromFlags(c *cli.Context) (*client.Client, error) {
 	t, err := findTarget(c)
 	if err != nil {
 		return nil, err
 	}
-	cl, err := clientOf(t)
+	cl, err := newClient(t)
 	if err == nil && c.Bool("stale") {
 		cl = cl.Stale()
 	}
 	return cl, err
 }
 
-func clientOf(t target) (*client.Client, error) {
-	cfg, err := configOf(t)
+func newClient(t target) (*client.Client, error) {
+	cfg, err := clientConfigFor(t)
 	if err != nil {
 		return nil, err
 	}
-	cfg.By = whoAmI()
+	cfg.By = currentUserName()
 	if t.data != "" {
 		dir, err := dev.Living(t.data)
 		if err != nil {
 			return nil, err
 		}
 		cfg.Socket = node.Socket(dir)
-		if _, err := node.Load(dir); isShared(dir, err) {
-			cfg.Socket = sharedSocket("/", dir)
+		if _, err := node.Load(dir); isDeniedButHasGroupSocket(dir, err) {
+			cfg.Socket = groupSocketPath("/", dir)
 		} else if err != nil {
-			return nil, explainDir(dir, err)
+			return nil, explainDataDirError(dir, err)
 		}
 	}
 	cl, err := client.New(cfg)
@@ -143,13 +145,13 @@ func clientOf(t target) (*client.Client, error) {
 	return cl, nil
 }
 
-func configOf(t target) (client.Config, error) {
+func clientConfigFor(t target) (client.Config, error) {
 	if t.login != nil {
 		cfg := t.login.Config()
 		cfg.NewCA = func(ca []byte) {
 			renewed := *t.login
 			renewed.CA = string(ca)
-			_ = saveLogin(renewed) // or the next command does it
+			_ = saveLogin(renewed) // if this fails, the next command saves it
 		}
 		return cfg, nil
 	}
@@ -169,37 +171,37 @@ func configOf(t target) (client.Config, error) {
 	return cfg, nil
 }
 
-// explainDir adds advice to the error for a dir that is not a data dir.
-func explainDir(dir string, err error) error {
+// explainDataDirError adds advice to the error for a directory that is not a data dir.
+func explainDataDirError(dir string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is not a data dir (%w); %s", dir, err, howToPoint)
+		return fmt.Errorf("%s is not a data dir (%w); %s", dir, err, howToChooseNode)
 	}
 	return err
 }
 
-func whoAmI() string {
+func currentUserName() string {
 	if u, err := user.Current(); err == nil && u.Username != "" {
 		return u.Username
 	}
 	return fmt.Sprintf("uid %d", os.Getuid())
 }
 
-// explain adds advice to an error.
-func explain(c *cli.Context, err error) error {
-	if err == nil || errors.As(err, new(interrupted)) {
+// explainError adds advice to the error of a request.
+func explainError(c *cli.Context, err error) error {
+	if err == nil || errors.As(err, new(interruptedError)) {
 		return err
 	}
 	var p *api.Problem
 	t, _ := findTarget(c)
-	switch ended := loginEnded(t.login, err); {
+	switch ended := explainExpiredLogin(t.login, err); {
 	case ended != nil:
 		return ended
 	case errors.As(err, &p):
-		return problem(p)
+		return problemToError(p)
 	case c.Context.Err() != nil:
 		return context.Cause(c.Context)
 	case t.login != nil:
-		return err // it names the addresses
+		return err // the error already names the addresses
 	}
 	var dial *net.OpError
 	switch {
@@ -207,28 +209,28 @@ func explain(c *cli.Context, err error) error {
 		return err // not about the connection, but about a file or an answer
 	case errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED):
 		if t.data != "" {
-			return notRunning(t.data, err)
+			return explainNotRunning(t.data, err)
 		}
 		return fmt.Errorf("no node answers at %s: is it running, and is that its API address? (%w)", t.api, err)
-	case errors.Is(err, fs.ErrPermission) && isShared(t.data, err):
-		return notInGroup(sharedSocket("/", t.data), err)
+	case errors.Is(err, fs.ErrPermission) && isDeniedButHasGroupSocket(t.data, err):
+		return explainGroupSocketDenied(groupSocketPath("/", t.data), err)
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("not allowed to use %s: become the user that runs the node, or give --api (%w)", node.Socket(t.data), err)
 	}
 	return err
 }
 
-// notRunning says how to bring back the node of a data dir.
-func notRunning(dir string, err error) error {
+// explainNotRunning returns an error that says how to bring back the node of a data dir.
+func explainNotRunning(dir string, err error) error {
 	if gone := node.Removed(dir); gone != nil {
-		return fmt.Errorf("the node of %s is not running, and would not be let in again: %s%s", dir, gone.Why, comeBack(dir, gone))
+		return fmt.Errorf("the node of %s is not running, and would not be let in again: %s%s", dir, gone.Why, rejoinAdvice(dir, gone))
 	}
-	start, _ := service("/", dir)
+	start, _ := nodeStartCommands("/", dir)
 	return fmt.Errorf("the node of %s is not running: start it with `%s` (%w)", dir, start, err)
 }
 
-// problem returns the whole answer of a node that refused a request.
-func problem(p *api.Problem) error {
+// problemToError returns an error with all details of a node's refusal.
+func problemToError(p *api.Problem) error {
 	text := p.Detail
 	for _, m := range p.Errors {
 		if strings.Contains(text, m.Message) {
@@ -246,28 +248,29 @@ func problem(p *api.Problem) error {
 	return errors.New(text)
 }
 
-// speak runs a command that needs a node.
-func speak(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
+// withClient returns an action that connects to the node, calls run, and adds advice to its error.
+func withClient(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
 	return func(c *cli.Context) error {
-		cl, err := connect(c)
+		cl, err := clientFromFlags(c)
 		if err != nil {
 			return err
 		}
 		defer cl.Close()
-		return explain(c, run(c, cl))
+		return explainError(c, run(c, cl))
 	}
 }
 
-// write runs a command that prints one sentence.
-func write(run func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error)) cli.ActionFunc {
-	return speak(func(c *cli.Context, cl *client.Client) error {
+// withClientPrintingResult is like withClient, for a command that changes something. The action prints
+// the cluster's one-sentence answer.
+func withClientPrintingResult(run func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error)) cli.ActionFunc {
+	return withClient(func(c *cli.Context, cl *client.Client) error {
 		done, err := run(c.Context, c, cl)
 		if err != nil {
 			return err
 		}
 		fmt.Fprintln(c.App.Writer, done.Message)
 		if len(done.Siblings) > 0 {
-			fmt.Fprintf(c.App.ErrWriter, "without its siblings: a crash would also restart %s; --group does\n", brief(done.Siblings))
+			fmt.Fprintf(c.App.ErrWriter, "without its siblings: a crash would also restart %s; --group does\n", shortList(done.Siblings))
 		}
 		return nil
 	})

@@ -41,7 +41,7 @@ func (t *terminalFilter) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	text := t.pending + string(p)
-	end := completeLength(text)
+	end := lengthWithoutPartialSequence(text)
 	text, t.pending = strings.ToValidUTF8(text[:end], "\ufffd"), text[end:]
 	var b strings.Builder
 	done := 0
@@ -57,8 +57,8 @@ func (t *terminalFilter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// completeLength returns the length of text without an unfinished character or control at its end.
-func completeLength(text string) int {
+// lengthWithoutPartialSequence returns the length of text without an unfinished character or control at its end.
+func lengthWithoutPartialSequence(text string) int {
 	for i := max(0, len(text)-utf8.UTFMax+1); i < len(text); i++ {
 		if !utf8.FullRuneInString(text[i:]) {
 			return i

@@ -31,7 +31,7 @@ func TestTerminalGetsControlCharactersAsCodes(t *testing.T) {
 
 func TestErrorsShowControlCharactersAsCodes(t *testing.T) {
 	var got strings.Builder
-	report(&got, errors.New("paused: \x1b[8mhidden\a\nresume it"))
+	reportError(&got, errors.New("paused: \x1b[8mhidden\a\nresume it"))
 	if want := `selfware-node: paused: \x1b[8mhidden\a` + "\n  resume it\n"; got.String() != want {
 		t.Errorf("got %q, want %q", got.String(), want)
 	}

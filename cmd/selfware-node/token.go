@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/node"
 )
 
@@ -36,7 +37,7 @@ func tokenCommand() *cli.Command {
 			case worker && c.Bool("rotate"):
 				return usagef("cannot use --worker and --rotate at once; `selfware-node rotate` ends all tokens")
 			case worker:
-				return speak(printWorkerToken)(c)
+				return withClient(printWorkerToken)(c)
 			case c.IsSet("label") || c.IsSet("for") || c.IsSet("once"):
 				return usagef("cannot use --label, --for or --once without --worker")
 			}
@@ -53,11 +54,11 @@ func printJoinToken(c *cli.Context) error {
 	s, err := node.Load(dir)
 	switch {
 	case err != nil:
-		return explainDir(dir, err)
+		return explainDataDirError(dir, err)
 	case s.Worker():
 		return fmt.Errorf("%s is a worker node, and has no token: ask on another node", s.Name)
 	case c.Bool("rotate"):
-		if err := speak(func(c *cli.Context, cl *client.Client) error { _, err := cl.Rotate(c.Context); return err })(c); err != nil {
+		if err := withClient(func(c *cli.Context, cl *client.Client) error { _, err := cl.Rotate(c.Context); return err })(c); err != nil {
 			return err
 		}
 	}
@@ -70,10 +71,10 @@ func printJoinToken(c *cli.Context) error {
 
 func printWorkerToken(c *cli.Context, cl *client.Client) (err error) {
 	terms := api.WorkerTerms{Once: c.Bool("once")}
-	if terms.Labels, err = labelsOf(c); err != nil {
+	if terms.Labels, err = labelsFromFlags(c); err != nil {
 		return err
 	}
-	if terms.For, err = withDays(c.String("for")); err != nil {
+	if terms.For, err = daysToHours(c.String("for")); err != nil {
 		return err
 	}
 	made, err := cl.WorkerToken(c.Context, terms)
@@ -91,13 +92,14 @@ func printToken(c *cli.Context, token string) error {
 	return err
 }
 
-// asASCII returns the token or code in a file that may have a byte-order mark, or be in UTF-16, as
-// PowerShell writes it.
-func asASCII(text string) string {
+// stripBOMAndUTF16 returns the ASCII token or code from a file that may have a byte-order mark or be in
+// UTF-16, as PowerShell writes it.
+func stripBOMAndUTF16(text string) string {
 	return strings.NewReplacer("\ufeff", "", "\xff\xfe", "", "\xfe\xff", "", "\x00", "").Replace(text)
 }
 
-// joinAsWorker prepares the data dir of a worker node. While nobody answers, it tries for as long as --wait says.
+// joinAsWorker prepares the data dir of a worker node. If no node answers, it retries for the duration
+// of --wait.
 func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settings, error) {
 	token, err := access.ParseWorkerToken(text)
 	if err != nil {
@@ -108,7 +110,7 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 	defer progress.Begin(patience, "the API of a node at "+c.Args().First()).End()
 	return node.JoinAsWorker(dir, c.Args().First(), token.Cluster, o, func(addr, name string, public []byte) (got api.Enrolled, err error) {
 		for first := true; ; first = false {
-			var at *net.TCPAddr // the API answers to its addresses, but not to all of its names
+			var at *net.TCPAddr // the API accepts all of its IP addresses, but not all of its host names
 			if at, err = net.ResolveTCPAddr("tcp", addr); err == nil {
 				got, err = client.Enroll(c.Context, at.String(), token, name, public)
 			}
@@ -123,7 +125,7 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 			case first && patience.Err() == nil:
 				fmt.Fprintf(c.App.ErrWriter, "waiting up to %v for the API of a node at %s\n", c.Duration("wait"), addr)
 			}
-			if !pause(patience, time.Second/2) {
+			if !wait.Sleep(patience, time.Second/2) {
 				return got, fmt.Errorf("cannot join: %w; a worker node joins through the API port of another node", err)
 			}
 		}

@@ -4,7 +4,7 @@ import "testing"
 
 func TestTokenFilesOfWindows(t *testing.T) {
 	for _, saved := range []string{"sw", "\ufeffsw", "\xff\xfes\x00w\x00", "\xfe\xff\x00s\x00w"} {
-		if got := asASCII(saved); got != "sw" {
+		if got := stripBOMAndUTF16(saved); got != "sw" {
 			t.Errorf("%q is read as %q", saved, got)
 		}
 	}

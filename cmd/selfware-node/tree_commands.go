@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -26,27 +27,27 @@ func (a *app) treeCommands() []*cli.Command {
 		{
 			Name: "validate", Usage: "check tree files, without a node", Category: catTree, ArgsUsage: "FILE...",
 			Description: filesHelp,
-			Flags:       []cli.Flag{fileFlag("check"), jsonFlag()}, Action: validate,
+			Flags:       []cli.Flag{fileFlag("check"), jsonFlag()}, Action: validateTreeFiles,
 		},
 		{
 			Name: "plan", Usage: "show what applying a tree file would change", Category: catTree, ArgsUsage: "FILE...",
 			Description: filesHelp,
-			Flags:       []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: speak(plan),
+			Flags:       []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
 		},
 		{
 			Name: "apply", Usage: "create the tree of a file, or change it to what the file says", Category: catTree, ArgsUsage: "FILE...",
 			Description: filesHelp + "\n   Several trees are applied together: all of them, or none if one is refused.",
 			Flags: []cli.Flag{
 				fileFlag("apply"), waitFlag("wait until all children are up, an update is complete, and nothing has crashed for 5s; fail as soon as a child gives up"),
-				timeout(), stableFlag(), tagFlag(),
+				timeout(), stableForFlag(), ifMatchFlag(),
 			},
-			Action: speak(apply),
+			Action: withClient(applyTrees),
 		},
 		{
 			Name: "delete", Usage: "stop a tree and remove it", Category: catTree, ArgsUsage: "TREE...",
 			Description: "   Several trees are deleted together: all of them, or none if one is refused.",
-			Flags:       []cli.Flag{fileFlag("delete the tree of"), waitFlag("wait until all of it has stopped"), timeout(), tagFlag(), yesFlag()},
-			Action:      speak(deleteTrees),
+			Flags:       []cli.Flag{fileFlag("delete the tree of"), waitFlag("wait until all of it has stopped"), timeout(), ifMatchFlag(), yesFlag()},
+			Action:      withClient(deleteTrees),
 		},
 		a.rolloutCommands(),
 		importCommand(),
@@ -60,33 +61,34 @@ func (a *app) treeCommands() []*cli.Command {
 	}
 }
 
-func tagFlag() cli.Flag {
+func ifMatchFlag() cli.Flag {
 	return &cli.StringFlag{
 		Name: "if-match", Usage: "fail and change nothing unless the tree has this `TAG`, which plan prints; none means that there is no such tree",
 	}
 }
 
-// checked is the result of validate --json for one file.
-type checked struct {
+// validationResult is the output of validate --json for one file.
+type validationResult struct {
 	File   string        `json:"file"`
 	Valid  bool          `json:"valid"`
 	Tree   string        `json:"tree,omitempty"`
 	Errors []api.Mistake `json:"errors,omitempty"`
 }
 
-func validate(c *cli.Context) error {
-	files, err := treeFiles(c)
+func validateTreeFiles(c *cli.Context) error {
+	files, err := treeFilesFromArgs(c)
 	if err != nil {
 		return err
 	}
-	var all []checked
+	var all []validationResult
 	var errs []error
 	for _, file := range files {
-		tree, _, err := treeOf(c, file)
-		r := checked{File: file, Tree: tree.Name}
-		if r.Valid = err == nil; !r.Valid {
+		tree, _, err := readTreeFile(c, file)
+		r := validationResult{File: file, Tree: tree.Name}
+		r.Valid = err == nil
+		if !r.Valid {
 			errs = append(errs, err)
-			r.Errors = mistakes(err)
+			r.Errors = errorToMistakes(err)
 		} else if !c.Bool("json") {
 			fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", file, r.Tree)
 			warnOfRoot(c, file, tree)
@@ -101,7 +103,7 @@ func validate(c *cli.Context) error {
 	return errors.Join(errs...)
 }
 
-func mistakes(err error) (all []api.Mistake) {
+func errorToMistakes(err error) (all []api.Mistake) {
 	var errs spec.Errors
 	if !errors.As(err, &errs) {
 		return []api.Mistake{{Message: err.Error()}}
@@ -114,8 +116,8 @@ func mistakes(err error) (all []api.Mistake) {
 	return all
 }
 
-// treeOf reads and checks a tree file. text is its content.
-func treeOf(c *cli.Context, file string) (tree tree.Spec, text string, err error) {
+// readTreeFile reads and validates a tree file, and prints its warnings. text is the file's content.
+func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err error) {
 	data, err := readFile(c, file, spec.MaxFile)
 	if err != nil {
 		return tree, "", err
@@ -125,7 +127,7 @@ func treeOf(c *cli.Context, file string) (tree tree.Spec, text string, err error
 	return tree, string(data), err
 }
 
-func plan(c *cli.Context, cl *client.Client) error {
+func planTrees(c *cli.Context, cl *client.Client) error {
 	_, texts, err := readTrees(c)
 	if err != nil {
 		return err
@@ -147,26 +149,26 @@ func plan(c *cli.Context, cl *client.Client) error {
 	}
 	for _, p := range plans {
 		if len(plans) > 1 {
-			p.Tag = "" // an apply of several trees takes none
+			p.Tag = "" // --if-match cannot be used when several trees are applied
 		}
-		show.Plan(c.App.Writer, p, style())
+		show.Plan(c.App.Writer, p, outputStyle())
 	}
 	return nil
 }
 
-func style() show.Style {
-	s := show.Style{Color: colour(), Now: time.Now(), Dates: show.DatesLast}
+func outputStyle() show.Style {
+	s := show.Style{Color: shouldUseColor(), Now: time.Now(), Dates: show.DatesLast}
 	if isTerminal(os.Stdout) {
 		s.Dates, s.Person = show.DatesFirst, true
 	}
 	return s
 }
 
-func apply(c *cli.Context, cl *client.Client) error {
+func applyTrees(c *cli.Context, cl *client.Client) error {
 	if c.IsSet("timeout") && !c.Bool("wait") {
 		return usagef("flag --timeout has no effect without --wait")
 	}
-	stable, err := stableFor(c)
+	stable, err := stableForFromFlags(c)
 	if err != nil {
 		return err
 	}
@@ -174,12 +176,12 @@ func apply(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if err := oneTag(c, names); err != nil {
+	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
 	var done api.Done
 	if len(names) > 1 {
-		done, err = together(cl.ApplyAll(c.Context, texts))
+		done, err = noteNoneChanged(cl.ApplyAll(c.Context, texts))
 	} else {
 		done, err = cl.If(c.String("if-match")).Apply(c.Context, names[0], texts[0], "")
 	}
@@ -190,11 +192,11 @@ func apply(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("wait") {
 		return nil
 	}
-	return settle(c, cl, done.Index, stable, names...)
+	return waitUntilSettled(c, cl, done.Index, stable, names...)
 }
 
-// together adds to the refusal of one tree that the others have not changed either.
-func together(done api.Done, err error) (api.Done, error) {
+// noteNoneChanged adds to the refusal of one tree that the other trees have not changed either.
+func noteNoneChanged(done api.Done, err error) (api.Done, error) {
 	var p *api.Problem
 	if errors.As(err, &p) && !client.Uncertain(err) {
 		p.Detail += "; none of the trees was changed"
@@ -202,8 +204,8 @@ func together(done api.Done, err error) (api.Done, error) {
 	return done, err
 }
 
-// oneTag refuses a tag for several trees: each has its own.
-func oneTag(c *cli.Context, names []string) error {
+// checkIfMatchHasOneTree refuses --if-match for several trees, because each tree has its own tag.
+func checkIfMatchHasOneTree(c *cli.Context, names []string) error {
 	if c.IsSet("if-match") && len(names) > 1 {
 		return usagef("cannot use --if-match with %d trees: a tag is that of one tree", len(names))
 	}
@@ -222,7 +224,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 		}
 		names = append(names, inFiles...)
 	}
-	if err := oneTag(c, names); err != nil {
+	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
 	if err := confirmDelete(c, cl, names); err != nil {
@@ -231,7 +233,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	var done api.Done
 	var err error
 	if len(names) > 1 {
-		done, err = together(cl.DeleteAll(c.Context, names))
+		done, err = noteNoneChanged(cl.DeleteAll(c.Context, names))
 	} else {
 		done, err = cl.If(c.String("if-match")).Delete(c.Context, names[0])
 	}
@@ -245,16 +247,16 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
 	defer cancel()
 	for _, name := range names {
-		if err := vanish(ctx, c, cl, name); err != nil {
-			return goesOn(c, err, "tree "+name+" is being deleted all the same", "`selfware-node status` shows what is left")
+		if err := waitUntilTreeDeleted(ctx, c, cl, name); err != nil {
+			return explainInterrupt(c, err, "tree "+name+" is being deleted all the same", "`selfware-node status` shows what is left")
 		}
 	}
 	return nil
 }
 
-// confirmDelete tells a person what will stop, and asks.
+// confirmDelete tells a person what will stop, and asks for confirmation.
 func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
-	if !asks(c) {
+	if !shouldPrompt(c) {
 		return nil
 	}
 	running := 0
@@ -263,15 +265,15 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 		if err != nil {
 			return err
 		}
-		running += len(moversOf([]api.TreeStatus{t}, func(api.ChildStatus) bool { return true }).was)
+		running += len(selectRunningWorkers([]api.TreeStatus{t}, func(api.ChildStatus) bool { return true }).before)
 	}
-	return confirm(c, fmt.Sprintf("All of %s stops (children that run: %d) and is removed. Continue?", strings.Join(names, ", "), running))
+	return askForConfirmation(c, fmt.Sprintf("All of %s stops (children that run: %d) and is removed. Continue?", strings.Join(names, ", "), running))
 }
 
-// vanish waits until a tree that is being deleted is gone.
-func vanish(ctx context.Context, c *cli.Context, cl *client.Client, name string) error {
-	wait := progress.Begin(ctx, "tree "+name+" to stop")
-	defer wait.End()
+// waitUntilTreeDeleted waits until a tree that is being deleted is gone.
+func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client, name string) error {
+	waiting := progress.Begin(ctx, "tree "+name+" to stop")
+	defer waiting.End()
 	for {
 		t, err := cl.Tree(ctx, name)
 		var p *api.Problem
@@ -286,8 +288,8 @@ func vanish(ctx context.Context, c *cli.Context, cl *client.Client, name string)
 		for _, ch := range t.Children {
 			left += min(ch.PID, 1)
 		}
-		wait.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
-		if !pause(ctx, 200*time.Millisecond) {
+		waiting.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
+		if !wait.Sleep(ctx, 200*time.Millisecond) {
 			return fmt.Errorf("tree %s is not gone after %v: %s", name, c.Duration("timeout"), show.Unsettled(t))
 		}
 	}

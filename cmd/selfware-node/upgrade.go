@@ -52,8 +52,8 @@ func upgradeNode(c *cli.Context) error {
 			return fmt.Errorf("cannot find the own binary: %w", err)
 		}
 	}
-	if _, err := node.Load(dir); err != nil { // this may be the new version, which cannot read it
-		return fmt.Errorf("%w%s", explainDir(dir, err), putBack(dir, binary))
+	if _, err := node.Load(dir); err != nil { // this binary may be the new version, and unable to read the data dir
+		return fmt.Errorf("%w%s", explainDataDirError(dir, err), restoreBinaryAdvice(dir, binary))
 	}
 	if c.Bool("hold") {
 		if err := node.HoldLevel(dir); err != nil {
@@ -62,9 +62,9 @@ func upgradeNode(c *cli.Context) error {
 	}
 	var dial *net.OpError
 	if err := keeper.Upgrade(dir, binary); errors.As(err, &dial) && dial.Op == "dial" && !errors.Is(err, fs.ErrPermission) {
-		return notRunning(dir, err)
+		return explainNotRunning(dir, err)
 	} else if err != nil {
-		return fmt.Errorf("%w%s", err, putBack(dir, binary))
+		return fmt.Errorf("%w%s", err, restoreBinaryAdvice(dir, binary))
 	}
 	fmt.Fprintf(c.App.Writer, "The node of %s runs %s now.\n", dir, binary)
 	return nil
@@ -74,13 +74,13 @@ func finishUpgrade(c *cli.Context) error {
 	if c.Bool("hold") || c.String("binary") != "" {
 		return usagef("cannot use --finish with --hold or --binary: it is about the whole cluster, once all nodes are upgraded")
 	}
-	return write(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+	return withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 		st, err := cl.Status(ctx)
 		if err != nil {
 			return api.Done{}, err
 		}
 		if up := st.Cluster.Upgrade; up != nil && len(up.Blocked) == 0 {
-			if err := confirm(c, "No node can go back to an older version after this. Finish the upgrade?"); err != nil {
+			if err := askForConfirmation(c, "No node can go back to an older version after this. Finish the upgrade?"); err != nil {
 				return api.Done{}, err
 			}
 		}
@@ -94,8 +94,8 @@ func finishUpgrade(c *cli.Context) error {
 	})(c)
 }
 
-// leaderIsOlder reports whether the leader knows no higher level than the cluster has, though the node that
-// the client asks does. Such a leader takes the upgrade for finished.
+// leaderIsOlder reports whether the leader supports no higher level than the cluster's, although the
+// client's node does. Such a leader considers the upgrade finished.
 func leaderIsOlder(ctx context.Context, cl *client.Client, st api.Status) bool {
 	if st.Cluster.Upgrade != nil {
 		return false

@@ -18,9 +18,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// parseCPU reads cores ("4", "0.5", "1500m") as thousandths; "" is 0.
+// parseCPU converts cores ("4", "0.5", "1500m") to thousandths of a core. It returns 0 for "".
 func parseCPU(s string) (int64, error) {
 	if s == "" {
 		return 0, nil
@@ -36,7 +37,7 @@ func parseCPU(s string) (int64, error) {
 	return int64(math.Round(v)), nil
 }
 
-var units = []struct {
+var memoryUnits = []struct {
 	suffix string
 	bytes  float64
 }{
@@ -46,28 +47,29 @@ var units = []struct {
 	{"K", 1e3}, {"M", 1e6}, {"G", 1e9}, {"T", 1e12}, {"B", 1},
 }
 
-// parseMemory reads bytes ("8GiB", "512M", "1000000"); "" is 0.
+// parseMemory converts a size ("8GiB", "512M", "1000000") to bytes. It returns 0 for "".
 func parseMemory(s string) (int64, error) {
 	if s == "" {
 		return 0, nil
 	}
 	digits, unit := s, 1.0
-	for _, u := range units {
+	for _, u := range memoryUnits {
 		if d, ok := strings.CutSuffix(s, u.suffix); ok {
 			digits, unit = strings.TrimSpace(d), u.bytes
 			break
 		}
 	}
 	v, err := strconv.ParseFloat(digits, 64)
-	if v *= unit; err != nil || !(v >= 1) || v > 1<<60 {
+	v *= unit
+	if err != nil || !(v >= 1) || v > 1<<60 {
 		return 0, usagef("cannot use --memory %q: write bytes, such as 8GiB or 512MiB", s)
 	}
 	return int64(v), nil
 }
 
-// waitForFile reads a file, and waits if another node has yet to write it.
-func waitForFile(ctx context.Context, path string, patience time.Duration, say func(string)) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// waitForTokenFile reads a token from a file, and waits if another node has yet to write the file.
+func waitForTokenFile(ctx context.Context, path string, timeout time.Duration, printNotice func(string)) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "the token in "+path).End()
 	said := false
@@ -79,25 +81,13 @@ func waitForFile(ctx context.Context, path string, patience time.Duration, say f
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", fmt.Errorf("cannot read the token: %w", err)
 		}
-		if !said && patience > 0 {
-			say(fmt.Sprintf("waiting up to %v for the token in %s", patience, path))
+		if !said && timeout > 0 {
+			printNotice(fmt.Sprintf("waiting up to %v for the token in %s", timeout, path))
 			said = true
 		}
-		if !pause(ctx, 200*time.Millisecond) {
-			return "", fmt.Errorf("cannot read the token: %s did not appear within %v; `init --token-file %s` on the first node writes it", path, patience, path)
+		if !wait.Sleep(ctx, 200*time.Millisecond) {
+			return "", fmt.Errorf("cannot read the token: %s did not appear within %v; `init --token-file %s` on the first node writes it", path, timeout, path)
 		}
-	}
-}
-
-// pause waits; false if ctx ended meanwhile.
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 
@@ -147,8 +137,8 @@ func printJSON(c *cli.Context, v any) error {
 	return e.Encode(v)
 }
 
-// printLine prints JSON on one line, for streams.
-func printLine(c *cli.Context, v any) error {
+// printJSONLine prints JSON on one line, for streams.
+func printJSONLine(c *cli.Context, v any) error {
 	e := json.NewEncoder(c.App.Writer)
 	e.SetEscapeHTML(false)
 	return e.Encode(v)
@@ -159,19 +149,21 @@ func isTerminal(f *os.File) bool {
 	return err == nil
 }
 
-// colour is true if standard output is a terminal and the user has not turned colors off.
-func colour() bool {
+// shouldUseColor reports whether standard output is a terminal and the user has not turned colors off.
+func shouldUseColor() bool {
 	return os.Getenv(envPlain) == "" && os.Getenv("TERM") != "dumb" && isTerminal(os.Stdout)
 }
 
-// asks is true if a person has typed a command, and wants to be asked before something that cannot be
-// undone. Scripts of 042555e know no question but those of recover, restore and upgrade --finish.
-func asks(c *cli.Context) bool {
+// shouldPrompt reports whether a person typed the command, and should be asked before something that
+// cannot be undone. Scripts written for 042555e expect no prompts except those of recover, restore and
+// upgrade --finish.
+func shouldPrompt(c *cli.Context) bool {
 	return !c.Bool("yes") && isTerminal(os.Stdin) && isTerminal(os.Stdout)
 }
 
-// confirm asks the user before something that cannot be undone.
-func confirm(c *cli.Context, question string) error {
+// askForConfirmation asks the user before something that cannot be undone. It returns an error unless
+// the answer is yes or --yes is given.
+func askForConfirmation(c *cli.Context, question string) error {
 	if c.Bool("yes") {
 		return nil
 	}

@@ -11,7 +11,7 @@ const sourceVersion = "0.3.0-dev"
 
 // The linker can set these two, as in -X main.version=v1.2.3.
 var (
-	version string // what the program calls itself; if it is not set, versionOfBuild decides
+	version string // the version that the program reports; by default that of versionOfBuild
 	commit  string // the commit that was built, for builds in which Go does not record it
 )
 

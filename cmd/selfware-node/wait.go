@@ -16,18 +16,18 @@ import (
 )
 
 const (
-	// So much of a program's output is quoted, in lines and in characters of each, if it comes in time.
-	quotedLines = 10
-	quotedWidth = 500
-	quoteTime   = 2 * time.Second
+	// The limits for quoting a program's output: lines, characters per line, and the time to fetch them.
+	quotedLines  = 10
+	quotedWidth  = 500
+	quoteTimeout = 2 * time.Second
 )
 
-func stableFlag() cli.Flag {
+func stableForFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "stable-for", Value: 5 * time.Second, Usage: "`DURATION` for which --wait wants all to be up without a crash"}
 }
 
-// stableFor reads that flag, or its variable.
-func stableFor(c *cli.Context) (time.Duration, error) {
+// stableForFromFlags returns the value of --stable-for, or of its environment variable.
+func stableForFromFlags(c *cli.Context) (time.Duration, error) {
 	from, text := "--stable-for", c.Duration("stable-for").String()
 	switch given := c.IsSet("stable-for"); {
 	case given && !c.Bool("wait"):
@@ -42,19 +42,20 @@ func stableFor(c *cli.Context) (time.Duration, error) {
 	return d, nil
 }
 
-// settle waits until trees have settled, for the time of --timeout. Unless that is given, the time
-// of a rolling update does not count, since its policy limits the time of each child.
-func settle(c *cli.Context, cl *client.Client, index uint64, stable time.Duration, names ...string) error {
+// waitUntilSettled waits until the trees have settled, for at most --timeout. Unless that flag is given,
+// time spent in a rolling update does not count, since the update's policy already limits the time for
+// each child.
+func waitUntilSettled(c *cli.Context, cl *client.Client, index uint64, stableFor time.Duration, trees ...string) error {
 	limit := c.Duration("timeout")
 	if !c.IsSet("timeout") {
-		limit = max(limit, 2*stable)
+		limit = max(limit, 2*stableFor)
 	}
 	ctx, cancel := context.WithCancelCause(c.Context)
 	defer cancel(nil)
 	over := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
 	defer over.Stop()
 	w := show.Wait{
-		W: c.App.Writer, Style: style(), Index: index, Stable: stable, Events: newEvents(cl),
+		W: c.App.Writer, Style: outputStyle(), Index: index, Stable: stableFor, Events: newEventPoller(cl),
 		Tree: func(ctx context.Context, name string) (api.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)
 			if err == nil && t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
@@ -62,23 +63,23 @@ func settle(c *cli.Context, cl *client.Client, index uint64, stable time.Duratio
 			}
 			return t, err
 		},
-		LastLines: func(path, node string) []string { return lastLines(c.Context, cl, path, node) },
+		LastLines: func(path, node string) []string { return fetchLastLogLines(c.Context, cl, path, node) },
 	}
-	if err := w.Settle(ctx, names...); err != nil {
-		return goesOn(c, err, "tree "+strings.Join(names, ", ")+" goes on changing", "`selfware-node status` shows how far it is")
+	if err := w.Settle(ctx, trees...); err != nil {
+		return explainInterrupt(c, err, "tree "+strings.Join(trees, ", ")+" goes on changing", "`selfware-node status` shows how far it is")
 	}
 	return nil
 }
 
-// newEvents returns a function that gives the events since its last call. At first, and when it has
-// fallen too far behind, it gives the latest ones.
-func newEvents(cl *client.Client) func(context.Context) ([]api.Event, error) {
+// newEventPoller returns a function that fetches the events since its last call. On the first call, and
+// when it has fallen too far behind, the function fetches the latest events.
+func newEventPoller(cl *client.Client) func(context.Context) ([]api.Event, error) {
 	since := ""
 	return func(ctx context.Context) ([]api.Event, error) {
-		events, err := cl.Events(ctx, since, eventPage)
+		events, err := cl.Events(ctx, since, eventPageSize)
 		var p *api.Problem
 		if errors.As(err, &p) && p.Code == api.CodeGone {
-			events, err = cl.Events(ctx, "", eventPage)
+			events, err = cl.Events(ctx, "", eventPageSize)
 		}
 		if n := len(events); n > 0 {
 			since = fmt.Sprintf("%d.%d", events[n-1].Index, events[n-1].N)
@@ -87,12 +88,12 @@ func newEvents(cl *client.Client) func(context.Context) ([]api.Event, error) {
 	}
 }
 
-// lastLines returns the end of what a child wrote, from the start of its last run that has ended. They
-// explain a failure, so an error in reading them is of no interest.
-func lastLines(ctx context.Context, cl *client.Client, path, node string) (lines []string) {
-	ctx, cancel := context.WithTimeout(ctx, quoteTime)
+// fetchLastLogLines returns the end of a child's log, going back no further than the start of its last
+// finished run. The lines only help to explain a failure, so errors in reading them are ignored.
+func fetchLastLogLines(ctx context.Context, cl *client.Client, path, node string) (lines []string) {
+	ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
 	defer cancel()
-	start := 0 // of the present run in lines
+	start := 0 // index in lines at which the current run begins
 	_ = cl.Logs(ctx, path, client.LogOptions{Last: quotedLines, Node: node, Details: true}, func(l api.LogLine) error {
 		switch l.Event {
 		case api.LogStart:

@@ -13,8 +13,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// warnOfRoot tells a person which programs of a valid file run as root where their node does, though
-// nothing in the file says that they need to.
+// warnOfRoot tells a person which programs of a valid file would run as root on a node that runs as
+// root, although nothing in the file says that they need to.
 func warnOfRoot(c *cli.Context, file string, t tree.Spec) {
 	var root []string
 	for child, p := range programsOf(t) {
@@ -23,7 +23,7 @@ func warnOfRoot(c *cli.Context, file string, t tree.Spec) {
 		}
 	}
 	if len(root) > 0 && isTerminal(os.Stderr) {
-		fmt.Fprintf(c.App.ErrWriter, "%s: no `user` is set for %s, so root runs the program if the node runs as root. Set `user`; `user: root` silences this hint\n", file, brief(root))
+		fmt.Fprintf(c.App.ErrWriter, "%s: no `user` is set for %s, so root runs the program if the node runs as root. Set `user`; `user: root` silences this hint\n", file, shortList(root))
 	}
 }
 
@@ -58,11 +58,11 @@ func programWarnings(t tree.Spec) (warnings []string) {
 	slices.Sort(commands)
 	for _, command := range slices.Compact(commands) {
 		warnings = append(warnings, fmt.Sprintf("warning: %s: a container from `%s` outlives its child when the child is killed or its node fails, "+
-			"so it can run twice and `exclusive` does not hold. Run the program directly if that matters.", brief(containers[command]), command))
+			"so it can run twice and `exclusive` does not hold. Run the program directly if that matters.", shortList(containers[command]), command))
 	}
 	if len(rootWriters) > 0 {
 		warnings = append(warnings, fmt.Sprintf("warning: %s: `writes` does not stop root from changing the mode, owner or times of any file. "+
-			"Set `user` to an account other than root.", brief(rootWriters)))
+			"Set `user` to an account other than root.", shortList(rootWriters)))
 	}
 	return warnings
 }
