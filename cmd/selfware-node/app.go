@@ -2,14 +2,9 @@ package main
 
 import (
 	"fmt"
-	"log/slog"
-	"slices"
 
 	"github.com/urfave/cli/v2"
 )
-
-// moreCommands are commands that other files add.
-var moreCommands []*cli.Command
 
 const (
 	catNode  = "Nodes"
@@ -37,13 +32,82 @@ type app struct {
 	signals *signalHandler
 }
 
+// allCommands lists every command. Help shows the commands of each category in this order. Each command is
+// defined in the file cmd_NAME.go, or in the file of its family.
+func allCommands(a *app) []*cli.Command {
+	return []*cli.Command{
+		initCommand(a),
+		joinCommand(a),
+		runNodeCommand(a),
+		agentCommand(a),
+		upgradeCommand(),
+		tokenCommand(),
+		leaveCommand(),
+		validateCommand(),
+		planCommand(),
+		applyCommand(),
+		deleteCommand(),
+		rolloutCommand(),
+		importCommand(),
+		schemaCommand(),
+		policyCommand(),
+		simulateCommand(),
+		statusCommand(),
+		treeCommand(),
+		nodesCommand(),
+		eventsCommand(),
+		whyCommand(),
+		explainCommand(),
+		logsCommand(),
+		topCommand(a),
+		startCommand(),
+		stopCommand(),
+		restartCommand(),
+		reloadCommand(),
+		moveCommand(),
+		pauseCommand(),
+		resumeCommand(),
+		resetCommand(),
+		runJobCommand(),
+		scaleCommand(),
+		drainCommand(),
+		undrainCommand(),
+		forgetCommand(),
+		pauseNodeCommand(),
+		resumeNodeCommand(),
+		raftCommand(),
+		accessCommand(),
+		loginCommand(),
+		logoutCommand(),
+		replayCommand(),
+		devCommand(a),
+		recoverCommand(),
+		doctorCommand(),
+		bundleCommand(),
+		completionCommand(),
+		completeCommand(),
+		versionCommand(),
+		benchCommand(),
+		benchPartCommand(),
+		dashboardCommand(),
+		lockCommand(),
+		unlockCommand(),
+		notifyCommand(),
+		portsCommand(),
+		connectCommand(),
+		forwardCommand(),
+		secretCommand(),
+		secureCommand(),
+		rotateCommand(),
+		recoveryCodeCommand(),
+	}
+}
+
 func newApp(sig *signalHandler) *cli.App {
 	cli.VersionFlag = &cli.BoolFlag{Name: "version", Usage: "print the version", DisableDefaultText: true}
 	cli.HelpFlag = &cli.BoolFlag{Name: "help", Aliases: []string{"h"}, Usage: "show help", DisableDefaultText: true}
 	cli.VersionPrinter = func(c *cli.Context) { fmt.Fprintln(c.App.Writer, version) }
-	a := &app{signals: sig}
-	commands := slices.Concat(a.nodeCommands(), a.treeCommands(), a.policyCommands(), a.simulateCommands(), a.lookCommands(), a.topCommands(),
-		a.changeCommands(), a.raftCommands(), a.accessCommands(), a.loginCommands(), a.replayCommands(), a.otherCommands(), moreCommands)
+	commands := allCommands(&app{signals: sig})
 	addDryRuns(commands, "")
 	applyCommandDefaults(commands)
 	return &cli.App{
@@ -76,22 +140,3 @@ func applyCommandDefaults(commands []*cli.Command) {
 
 // wrapUsageError marks an error from parsing a flag's value as a usageError.
 func wrapUsageError(_ *cli.Context, err error, _ bool) error { return usageError{err.Error()} }
-
-func jsonFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "json", Usage: "print JSON", DisableDefaultText: true}
-}
-
-func staleFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "stale", Usage: "answer at once from this node's copy of the state, which may be out of date", DisableDefaultText: true}
-}
-
-func waitFlag(usage string) cli.Flag {
-	return &cli.BoolFlag{Name: "wait", Usage: usage, DisableDefaultText: true}
-}
-
-func logLevelFlag() cli.Flag {
-	return &cli.StringFlag{Name: "log-level", Value: "info", Usage: "`LEVEL` of the log on stderr: debug, info, warn or error"}
-}
-
-// loggerFromFlags returns the logger for a running node, at the level of --log-level.
-func loggerFromFlags(c *cli.Context) (*slog.Logger, error) { return newLogger(c.String("log-level")) }

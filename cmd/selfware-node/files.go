@@ -3,84 +3,55 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 )
 
-// This file finds the tree files that a command line names.
-
-const filesHelp = "   FILE may be - for standard input, or a folder, which stands for all files in it that end in\n" +
-	"   .yaml, .yml or .json."
-
-// treeFileExtensions identify the tree files in a folder.
-var treeFileExtensions = []string{".yaml", ".yml", ".json"}
-
-// fileFlag is another way to name files, as in kubectl and docker-compose.
-func fileFlag(verb string) cli.Flag {
-	return &cli.StringSliceFlag{Name: "file", Aliases: []string{"f"}, Usage: verb + " this `FILE` or folder; may be given several times"}
-}
-
-// treeFilesFromArgs returns the files that the arguments and -f name. For delete, only -f names files.
-func treeFilesFromArgs(c *cli.Context) ([]string, error) {
-	named := c.StringSlice("file")
-	if strings.HasPrefix(c.Command.ArgsUsage, "FILE") {
-		named = append(c.Args().Slice(), named...)
-	}
-	var files []string
-	for _, name := range named {
-		if st, err := os.Stat(name); name == "-" || err != nil || !st.IsDir() {
-			files = append(files, name)
-			continue
-		}
-		inside, err := listTreeFiles(name)
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, inside...)
-	}
-	return files, nil
-}
-
-func listTreeFiles(dir string) (files []string, err error) {
-	entries, err := os.ReadDir(dir)
+// writeAtomically writes a file that only its owner can read, completely or not at all.
+func writeAtomically(path string, data []byte) error {
+	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*") // mode 0600
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the folder %s: %w", dir, err)
+		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
-	for _, e := range entries {
-		if !e.IsDir() && slices.Contains(treeFileExtensions, filepath.Ext(e.Name())) {
-			files = append(files, filepath.Join(dir, e.Name()))
-		}
+	_, err = f.Write(data)
+	err = errors.Join(err, f.Sync(), f.Close())
+	if err == nil {
+		err = os.Rename(f.Name(), path)
 	}
-	if len(files) == 0 {
-		return nil, fmt.Errorf("cannot find a tree file in the folder %s: their names end in %s", dir, strings.Join(treeFileExtensions, ", "))
+	if err != nil {
+		os.Remove(f.Name())
+		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
-	return files, nil
+	return nil
 }
 
-// readTrees reads and validates all tree files, so that nothing is sent if one is invalid. It returns
-// the name of each tree and the text of its file.
-func readTrees(c *cli.Context) (names, texts []string, err error) {
-	files, err := treeFilesFromArgs(c)
-	if err != nil {
-		return nil, nil, err
-	}
-	var errs []error
-	first := make(map[string]string) // the file of each tree
-	for _, file := range files {
-		tree, text, err := readTreeFile(c, file)
-		if err == nil && first[tree.Name] != "" {
-			err = fmt.Errorf("cannot use %s: the tree %s is also in %s", file, tree.Name, first[tree.Name])
-		}
+// readFile reads a file, or standard input for "-", up to a limit.
+func readFile(c *cli.Context, path string, limit int64) ([]byte, error) {
+	var r io.Reader = c.App.Reader
+	if path != "-" {
+		f, err := os.Open(path)
 		if err != nil {
-			errs = append(errs, err)
-			continue
+			return nil, fmt.Errorf("cannot read %s: %w", path, err)
 		}
-		first[tree.Name] = file
-		names, texts = append(names, tree.Name), append(texts, text)
+		defer f.Close()
+		r = f
 	}
-	return names, texts, errors.Join(errs...)
+	data, err := io.ReadAll(io.LimitReader(r, limit+1))
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("cannot read %s: %w", path, err)
+	case int64(len(data)) > limit:
+		return nil, fmt.Errorf("cannot use %s: it is larger than %d bytes", path, limit)
+	}
+	return data, nil
+}
+
+// stripBOMAndUTF16 returns the ASCII token or code from a file that may have a byte-order mark or be in
+// UTF-16, as PowerShell writes it.
+func stripBOMAndUTF16(text string) string {
+	return strings.NewReplacer("\ufeff", "", "\xff\xfe", "", "\xfe\xff", "", "\x00", "").Replace(text)
 }

@@ -78,13 +78,6 @@ func runKeeper(ctx context.Context, args []string) error {
 	return exitCode(code)
 }
 
-func (a *app) agentCommand() *cli.Command {
-	return &cli.Command{
-		Name: "agent", Usage: "be the agent of a node, whose keeper starts it", Hidden: true,
-		Flags: []cli.Flag{logLevelFlag()}, Action: a.runAgent,
-	}
-}
-
 // runAgent runs all of a node except its keeper, until a signal arrives.
 func (a *app) runAgent(c *cli.Context) error {
 	a.signals.enterNodeMode(true)

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"github.com/urfave/cli/v2"
+
 	"github.com/selfware/selfware/keeper"
 )
 
@@ -114,4 +116,25 @@ func (s *signalHandler) stop() {
 	signal.Stop(s.ch)
 	close(s.done)
 	s.wg.Wait()
+}
+
+// interruptedError is the error of a command that was waiting when the user interrupted it.
+type interruptedError struct{ error }
+
+// explainInterrupt returns err, unless the user has interrupted the command. In that case the error says
+// what continues in the cluster, and how to watch or stop it.
+func explainInterrupt(c *cli.Context, err error, whatContinues, advice string) error {
+	if c.Context.Err() == nil {
+		return err
+	}
+	return interruptedError{fmt.Errorf("%w: %s; %s", context.Cause(c.Context), whatContinues, advice)}
+}
+
+// ignoreIfInterrupted returns nil if the user has interrupted the command, which is the normal way to
+// stop following. Otherwise it returns err.
+func ignoreIfInterrupted(c *cli.Context, err error) error {
+	if c.Context.Err() != nil {
+		return nil
+	}
+	return err
 }

@@ -1,12 +1,18 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"io"
 	"os"
 	"regexp"
 	"strings"
 	"sync"
 	"unicode/utf8"
+
+	"github.com/urfave/cli/v2"
+	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -82,4 +88,69 @@ func errorText(err error) string {
 		lines[i] = strings.Join(cells, "\t")
 	}
 	return "selfware-node: " + strings.Join(lines, "\n  ") + "\n"
+}
+
+func isTerminal(f *os.File) bool {
+	_, err := unix.IoctlGetTermios(int(f.Fd()), unix.TCGETS)
+	return err == nil
+}
+
+// shouldPrompt reports whether a person typed the command, and should be asked before something that
+// cannot be undone. Scripts written for 042555e expect no prompts except those of recover, restore and
+// upgrade --finish.
+func shouldPrompt(c *cli.Context) bool {
+	return !c.Bool("yes") && isTerminal(os.Stdin) && isTerminal(os.Stdout)
+}
+
+// askForConfirmation asks the user before something that cannot be undone. It returns an error unless
+// the answer is yes or --yes is given.
+func askForConfirmation(c *cli.Context, question string) error {
+	if c.Bool("yes") {
+		return nil
+	}
+	if !isTerminal(os.Stdin) {
+		return errors.New("cannot ask, because standard input is not a terminal: nothing was changed; add --yes to proceed")
+	}
+	fmt.Fprintf(c.App.ErrWriter, "%s [y/N] ", question)
+	var answer string
+	if _, err := fmt.Fscanln(os.Stdin, &answer); err == nil && (strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")) {
+		return nil
+	}
+	return errors.New("not confirmed: nothing was changed")
+}
+
+// promptWithoutEcho prints a question and reads a line from the terminal without showing it.
+func promptWithoutEcho(c *cli.Context, question string) (string, error) {
+	fd := int(os.Stdin.Fd())
+	was, err := unix.IoctlGetTermios(fd, unix.TCGETS)
+	if err != nil {
+		return "", err
+	}
+	quiet := *was
+	quiet.Lflag &^= unix.ECHO
+	if err := unix.IoctlSetTermios(fd, unix.TCSETS, &quiet); err != nil {
+		return "", err
+	}
+	defer unix.IoctlSetTermios(fd, unix.TCSETS, was)
+	stop := context.AfterFunc(c.Context, func() { // nothing else interrupts the read of a terminal
+		unix.IoctlSetTermios(fd, unix.TCSETS, was)
+		os.Exit(reportError(os.Stderr, context.Cause(c.Context)))
+	})
+	defer stop()
+	fmt.Fprint(c.App.ErrWriter, question)
+	defer fmt.Fprintln(c.App.ErrWriter)
+	return readLine(os.Stdin)
+}
+
+// readLine reads a line byte by byte, so that it does not consume any of the next line.
+func readLine(f *os.File) (string, error) {
+	var line strings.Builder
+	for b := make([]byte, 1); ; line.Write(b) {
+		if n, err := f.Read(b); err != nil || n == 0 {
+			return "", errors.New("there is no value: nothing was changed")
+		}
+		if b[0] == '\n' {
+			return line.String(), nil
+		}
+	}
 }

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/bench"
+)
+
+func benchCommand() *cli.Command {
+	return &cli.Command{
+		Name: "bench", Usage: "measure three nodes on this machine, each figure beside what the machine itself can do", Category: catOther,
+		ArgsUsage: "[ROW...]",
+		Description: "   ROW is one of the letters that `selfware-node bench list` explains, or all, which takes some\n" +
+			"   minutes. It starts processes on loopback addresses (127.0.91.1 and on, ports 7400 to 7416) and\n" +
+			"   ends them all.",
+		Flags: []cli.Flag{
+			jsonFlag(),
+			&cli.StringFlag{Name: "markdown", Usage: "put the table into `FILE`, between its marks"},
+			&cli.StringFlag{Name: "child", Usage: "supervise `PROGRAM` instead of the built-in child (its protocol: package bench)"},
+			&cli.IntFlag{Name: "percent", Value: 100, Usage: "run the rows q and r at `N` percent of their size"},
+			&cli.StringFlag{Name: "logs", Usage: "keep logs and exit codes of the nodes of q and r below `DIR`"},
+		},
+		Action: runBench,
+	}
+}
+
+// benchPartCommand is the hidden command with which bench starts its helper processes.
+func benchPartCommand() *cli.Command {
+	return &cli.Command{
+		Name: bench.Hidden, Hidden: true, ArgsUsage: "ROLE [ARG...]",
+		Action: func(c *cli.Context) error { return bench.Part(c.Args().Slice()) },
+	}
+}
+
+func runBench(c *cli.Context) error {
+	if c.NArg() == 1 && c.Args().First() == "list" {
+		return bench.List(c.App.Writer)
+	}
+	report, err := bench.Run(c.Context, bench.Config{
+		Rows: c.Args().Slice(), Child: c.String("child"), Percent: c.Int("percent"), Logs: c.String("logs"), Progress: os.Stderr,
+	})
+	switch {
+	case errors.Is(err, bench.ErrRow):
+		return usageError{err.Error()}
+	case report == nil:
+		return err
+	}
+	if path := c.String("markdown"); path != "" {
+		if err := report.WriteMarkdown(path); err != nil {
+			return err
+		}
+	}
+	show := report.Text
+	if c.Bool("json") {
+		show = report.JSON
+	}
+	if err := show(c.App.Writer); err != nil {
+		return err
+	}
+	if n := report.Missed(); n > 0 {
+		fmt.Fprintf(os.Stderr, "goals missed: %d\n", n)
+	}
+	return err
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+func deleteCommand() *cli.Command {
+	return &cli.Command{
+		Name: "delete", Usage: "stop a tree and remove it", Category: catTree, ArgsUsage: "TREE...",
+		Description: "   Several trees are deleted together: all of them, or none if one is refused.",
+		Flags:       []cli.Flag{fileFlag("delete the tree of"), waitFlag("wait until all of it has stopped"), timeoutFlag(), ifMatchFlag(), yesFlag()},
+		Action:      withClient(deleteTrees),
+	}
+}
+
+func deleteTrees(c *cli.Context, cl *client.Client) error {
+	if c.IsSet("timeout") && !c.Bool("wait") {
+		return usagef("flag --timeout has no effect without --wait")
+	}
+	names := c.Args().Slice()
+	if c.IsSet("file") {
+		inFiles, _, err := readTrees(c)
+		if err != nil {
+			return err
+		}
+		names = append(names, inFiles...)
+	}
+	if err := checkIfMatchHasOneTree(c, names); err != nil {
+		return err
+	}
+	if err := confirmDelete(c, cl, names); err != nil {
+		return err
+	}
+	var done api.Done
+	var err error
+	if len(names) > 1 {
+		done, err = noteNoneChanged(cl.DeleteAll(c.Context, names))
+	} else {
+		done, err = cl.If(c.String("if-match")).Delete(c.Context, names[0])
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	if !c.Bool("wait") {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
+	defer cancel()
+	for _, name := range names {
+		if err := waitUntilTreeDeleted(ctx, c, cl, name); err != nil {
+			return explainInterrupt(c, err, "tree "+name+" is being deleted all the same", "`selfware-node status` shows what is left")
+		}
+	}
+	return nil
+}
+
+// confirmDelete tells a person what will stop, and asks for confirmation.
+func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
+	if !shouldPrompt(c) {
+		return nil
+	}
+	running := 0
+	for _, name := range names {
+		t, err := cl.Tree(c.Context, name)
+		if err != nil {
+			return err
+		}
+		running += len(selectRunningWorkers([]api.TreeStatus{t}, func(api.ChildStatus) bool { return true }).before)
+	}
+	return askForConfirmation(c, fmt.Sprintf("All of %s stops (children that run: %d) and is removed. Continue?", strings.Join(names, ", "), running))
+}
+
+// waitUntilTreeDeleted waits until a tree that is being deleted is gone.
+func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client, name string) error {
+	waiting := progress.Begin(ctx, "tree "+name+" to stop")
+	defer waiting.End()
+	for {
+		t, err := cl.Tree(ctx, name)
+		var p *api.Problem
+		if errors.As(err, &p) && p.Code == api.CodeNotFound {
+			fmt.Fprintf(c.App.Writer, "tree %s is gone\n", name)
+			return nil
+		}
+		if err != nil && ctx.Err() == nil {
+			return err
+		}
+		left := 0
+		for _, ch := range t.Children {
+			left += min(ch.PID, 1)
+		}
+		waiting.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
+		if !wait.Sleep(ctx, 200*time.Millisecond) {
+			return fmt.Errorf("tree %s is not gone after %v: %s", name, c.Duration("timeout"), show.Unsettled(t))
+		}
+	}
+}

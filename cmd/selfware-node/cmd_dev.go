@@ -1,0 +1,67 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/cmd/selfware-node/dev"
+)
+
+func devCommand(a *app) *cli.Command {
+	return &cli.Command{
+		Name: "dev", Usage: "run several nodes on this machine, to try it out; Ctrl-C leaves nothing behind", Category: catNode,
+		ArgsUsage: "[TREE.yaml]",
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "nodes", Value: 3, Usage: "`NUMBER` of nodes"},
+			&cli.StringFlag{Name: "profile", Value: "fast", Usage: "`PROFILE` of timeouts: lan, fast or wan"},
+			&cli.StringFlag{Name: "data", Usage: "`DIR` to keep the nodes' data in (default: a temporary one)"},
+			&cli.BoolFlag{Name: "no-restart", Usage: "do not restart nodes that end", DisableDefaultText: true},
+			logLevelFlag(),
+		},
+		Action: a.runDevCluster,
+	}
+}
+
+func (a *app) runDevCluster(c *cli.Context) error {
+	if _, err := loggerFromFlags(c); err != nil {
+		return err
+	}
+	if p := c.String("profile"); !slices.Contains([]string{"lan", "fast", "wan"}, p) {
+		return usagef("cannot use --profile %q: lan, fast or wan", p)
+	}
+	if n := c.Int("nodes"); n < 1 {
+		return usagef("cannot use --nodes %d: at least 1", n)
+	}
+	binary, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("cannot find the own binary: %w", err)
+	}
+	cfg := dev.Config{
+		Binary: binary, Called: ownCommandName(), Nodes: c.Int("nodes"), Profile: c.String("profile"), Data: c.String("data"),
+		NoRestart: c.Bool("no-restart"), LogLevel: c.String("log-level"), Out: c.App.Writer, Color: shouldUseColor(),
+		AtOnce: a.signals.claimSecondSignal(),
+	}
+	if file := c.Args().First(); file != "" {
+		tree, text, err := readTreeFile(c, file)
+		if err != nil {
+			return err
+		}
+		cfg.TreeName, cfg.Tree = tree.Name, text
+	}
+	return dev.Run(c.Context, cfg)
+}
+
+// ownCommandName returns the command with which the user can run this program again from any folder.
+func ownCommandName() string {
+	if name := os.Args[0]; filepath.Base(name) != name {
+		if whole, err := filepath.Abs(name); err == nil {
+			return whole
+		}
+		return name
+	}
+	return "selfware-node"
+}

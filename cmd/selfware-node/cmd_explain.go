@@ -1,0 +1,70 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+func explainCommand() *cli.Command {
+	return &cli.Command{
+		Name: "explain", Usage: "show how long each kind of fault can keep children from running, and why", Category: catLook, ArgsUsage: "[PATH]",
+		Description: "   PATH is a child, a supervisor or a tree; all trees if it is left out. With --file no\n" +
+			"   node is asked: the tree is read from the file.",
+		Flags: []cli.Flag{
+			&cli.StringFlag{Name: "file", Usage: "explain the tree in this `FILE`, without a node"},
+			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "`PROFILE` of timeouts, for --file: lan, fast or wan"},
+			jsonFlag(), staleFlag(),
+		},
+		Action: showExplanation,
+	}
+}
+
+func showExplanation(c *cli.Context) error {
+	if c.String("file") != "" {
+		e, err := explainTreeFile(c)
+		if err != nil {
+			return err
+		}
+		return printExplanation(c, e)
+	}
+	if c.IsSet("profile") {
+		return usagef("cannot use --profile without --file: the cluster has its own")
+	}
+	return withClient(func(c *cli.Context, cl *client.Client) error {
+		e, err := readByPathOrShortName(c, cl, func(path string) (api.Explanation, error) { return cl.Explain(c.Context, path) })
+		if err != nil {
+			return err
+		}
+		return printExplanation(c, e)
+	})(c)
+}
+
+// explainTreeFile explains the tree in a file.
+func explainTreeFile(c *cli.Context) (e api.Explanation, err error) {
+	tree, _, err := readTreeFile(c, c.String("file"))
+	if err != nil {
+		return e, err
+	}
+	under, err := expandShortNameInTree(cmp.Or(c.Args().First(), tree.Name), tree)
+	if err != nil {
+		return e, err
+	}
+	if e, err = api.Explain(c.String("profile"), tree, under); err == nil && len(e.Children) == 0 {
+		err = fmt.Errorf("cannot explain %s: the tree in %s has no worker there", under, c.String("file"))
+	}
+	return e, err
+}
+
+func printExplanation(c *cli.Context, e api.Explanation) error {
+	if c.Bool("json") {
+		return printJSON(c, e)
+	}
+	show.Explanation(c.App.Writer, e, outputStyle())
+	return nil
+}

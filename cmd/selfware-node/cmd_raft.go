@@ -1,0 +1,205 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+func raftCommand() *cli.Command {
+	return &cli.Command{
+		Name: "raft", Usage: "list the voters, transfer leadership, save and restore the state", Category: catRaft,
+		Subcommands: []*cli.Command{
+			{
+				Name: "peers", Usage: "list the nodes that hold the raft log, and which of them vote", Flags: []cli.Flag{jsonFlag(), staleFlag()},
+				Action: withClient(showPeers),
+			},
+			{
+				Name: "transfer", Usage: "transfer leadership to another voter", ArgsUsage: "[NODE]",
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+					return cl.Transfer(ctx, c.Args().First())
+				}),
+			},
+			{
+				Name: "snapshot", Usage: "save and restore the whole state",
+				Subcommands: []*cli.Command{
+					{Name: "save", Usage: "write the state to a file", ArgsUsage: "FILE", Action: withClient(saveSnapshot)},
+					{
+						Name: "restore", Usage: "restore a saved state, on all nodes", ArgsUsage: "FILE",
+						Description: "   The state may be that of another cluster: this one keeps its id and its nodes, and runs the saved trees.",
+						Flags: []cli.Flag{yesFlag(), recoveryCodeFileFlag(), &cli.BoolFlag{
+							Name: "replace", Usage: "with --yes: let the trees of another cluster replace those of this one", DisableDefaultText: true,
+						}},
+						Action: withClient(restoreSnapshot),
+					},
+				},
+			},
+		},
+	}
+}
+
+func showPeers(c *cli.Context, cl *client.Client) error {
+	peers, err := cl.Peers(c.Context)
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return printJSON(c, peers)
+	}
+	show.Peers(c.App.Writer, peers, outputStyle())
+	return nil
+}
+
+func saveSnapshot(c *cli.Context, cl *client.Client) error {
+	defer progress.Begin(c.Context, "the state from the leader").End()
+	var b bytes.Buffer
+	if err := cl.SaveSnapshot(c.Context, &b); err != nil {
+		return err
+	}
+	file := c.Args().First()
+	if file == "-" {
+		_, err := b.WriteTo(c.App.Writer)
+		return err
+	}
+	size := b.Len()
+	if err := writeAtomically(file, b.Bytes()); err != nil {
+		return err
+	}
+	fmt.Fprintf(c.App.Writer, "%s holds the state of the cluster (%d bytes)\n", file, size)
+	warnIfSecretsUnrecoverable(c, b.Bytes())
+	return nil
+}
+
+func restoreSnapshot(c *cli.Context, cl *client.Client) error {
+	file := c.Args().First()
+	data, err := readFile(c, file, api.MaxSnapshot)
+	if err != nil {
+		return err
+	}
+	state, err := api.OpenSnapshot(data)
+	if err != nil {
+		return err
+	}
+	saved, err := api.DescribeSnapshot(state)
+	if err != nil {
+		return err
+	}
+	secrets, err := decryptSavedSecrets(c, state)
+	if err != nil {
+		return err
+	}
+	replace := c.Bool("replace")
+	if !c.Bool("yes") {
+		now, err := cl.Status(c.Context)
+		if err != nil {
+			return err
+		}
+		if err := askForConfirmation(c, formatRestorePrompt(file, saved, now)); err != nil {
+			return err
+		}
+		replace = true
+	}
+	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", describeTrees(saved.Trees), len(data)>>10+1)).End()
+	restore := cl.RestoreSnapshot
+	if replace {
+		restore = cl.ReplaceSnapshot
+	}
+	done, err := restore(c.Context, bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	return restoreSecrets(c, cl, saved, secrets)
+}
+
+// formatRestorePrompt returns the question that confirms a restore. It says which trees the restore
+// brings and which it stops.
+func formatRestorePrompt(file string, saved api.Saved, now api.Status) string {
+	var present, gone []string
+	for _, t := range now.Trees {
+		present = append(present, t.Name)
+		if !slices.Contains(saved.Trees, t.Name) {
+			gone = append(gone, t.Name)
+		}
+	}
+	text := fmt.Sprintf("%s was saved on %s in cluster %s, with %s.\n", file, saved.At.Local().Format("2006-01-02 15:04:05"), saved.ClusterID, describeTrees(saved.Trees))
+	if saved.ClusterID == now.Cluster.ID {
+		if len(gone) > 0 {
+			text += fmt.Sprintf("It does not have %s, which will stop.\n", describeTrees(gone))
+		}
+		return text + "All nodes return to the saved state; everything that happened since is lost. Continue?"
+	}
+	text += fmt.Sprintf("This is cluster %s, with %s. It keeps its id and its nodes. Its trees stop, and the saved ones start on these nodes.\n",
+		now.Cluster.ID, describeTrees(present))
+	return text + "If a node of " + saved.ClusterID + " still runs, its children run twice, exclusive ones too. Continue?"
+}
+
+func describeTrees(names []string) string {
+	switch len(names) {
+	case 0:
+		return "no trees"
+	case 1:
+		return "the tree " + names[0]
+	}
+	return "the trees " + shortList(names)
+}
+
+// The code below restores the secrets of another cluster along with its saved state. The secrets are
+// decrypted here with the recovery code and then set again, so the code never leaves this process.
+
+func recoveryCodeFileFlag() cli.Flag {
+	return &cli.StringFlag{Name: "recovery-code-file", Usage: "`FILE` with the recovery code of the saved cluster (- is standard input), for its secrets"}
+}
+
+// warnIfSecretsUnrecoverable warns if the secrets in a saved state could not be decrypted after the loss
+// of all nodes.
+func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
+	state, err := api.OpenSnapshot(sealed)
+	if err != nil {
+		return
+	}
+	if saved, err := api.DescribeSnapshot(state); err == nil && len(saved.Secrets) > 0 && !saved.Recoverable {
+		fmt.Fprintln(c.App.ErrWriter, "In another cluster its secrets cannot be restored: take a recovery code with `selfware-node recovery-code`, and save again.")
+	}
+}
+
+// decryptSavedSecrets decrypts the secrets in a saved state. It is called before anything is restored,
+// and returns nil without --recovery-code-file.
+func decryptSavedSecrets(c *cli.Context, state []byte) (map[string][]byte, error) {
+	if c.String("recovery-code-file") == "" {
+		return nil, nil
+	}
+	code, err := readRecoveryCode(c)
+	if err != nil {
+		return nil, err
+	}
+	return api.SavedSecrets(state, code)
+}
+
+// restoreSecrets sets the secrets that were saved in another cluster, or prints which secrets are now
+// missing.
+func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets map[string][]byte) error {
+	for _, name := range slices.Sorted(maps.Keys(secrets)) {
+		if _, err := cl.SetSecret(c.Context, name, secrets[name]); err != nil {
+			return fmt.Errorf("the state is restored, but not the secret %s: %w; restore it again", name, err)
+		}
+	}
+	if len(secrets) > 0 || len(saved.Secrets) == 0 {
+		return nil
+	}
+	now, err := cl.Status(c.Context)
+	if err != nil || now.Cluster.ID == saved.ClusterID {
+		return err
+	}
+	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, and what needs them waits: %s. Restore again with --recovery-code-file, or set them with `selfware-node secret set SECRET`.\n", shortList(saved.Secrets))
+	return nil
+}

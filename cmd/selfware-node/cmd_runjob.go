@@ -1,0 +1,212 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unicode/utf8"
+
+	"github.com/urfave/cli/v2"
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/rtsignal"
+)
+
+const (
+	jobPollInterval = 50 * time.Millisecond // between two polls of a run that has no process
+	jobRetryTimeout = time.Minute           // how long to retry while the cluster does not answer
+	timeoutExitCode = 124                   // the exit code of timeout(1)
+)
+
+func runJobCommand() *cli.Command {
+	return &cli.Command{
+		Name: "run-job", Usage: "start a run of a job now, print its output, and end with its exit code", Category: catTree, ArgsUsage: "PATH [-- ARGS...]",
+		Description: "   ARGS follow the arguments in the tree file, and take the role admin. The exit code is 128 plus the\n" +
+			"   number of a signal that killed the program, 124 after its timeout, and 1 if the run failed in\n" +
+			"   another way. If this command is interrupted, the run goes on.",
+		Flags:  []cli.Flag{&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true}},
+		Action: withClient(runJob),
+	}
+}
+
+func runJob(c *cli.Context, cl *client.Client) (err error) {
+	w, args := jobRunWatcher{c: c, cl: cl, path: c.Args().First()}, c.Args().Tail()
+	if i := slices.IndexFunc(args, func(arg string) bool { return !utf8.ValidString(arg) }); i >= 0 {
+		return usagef("cannot pass the argument %q: it is not UTF-8", args[i])
+	}
+	if w.run, err = cl.RunJob(c.Context, w.path, args...); err != nil {
+		return err
+	}
+	if c.Bool("detach") {
+		fmt.Fprintln(c.App.Writer, w.run.Number)
+		return nil
+	}
+	if err := w.followToEnd(); err != nil {
+		return fmt.Errorf("%w\n%s may go on: `%s` shows how it ends", interruptedError{explainError(c, err)}, w.runName(), cmdline.Format("why", w.path))
+	}
+	if code := jobExitCode(w.run); code != exitDone {
+		w.printNotice(show.RunEnd(w.run))
+		return exitCode(code)
+	}
+	return nil
+}
+
+// jobExitCode returns the exit code that a shell would give for a finished run.
+func jobExitCode(run api.JobRun) int {
+	switch status := tree.RunStatus(run.Status); {
+	case status == tree.RunSucceeded:
+		return exitDone
+	case status == tree.RunTimedOut:
+		return timeoutExitCode
+	case run.ExitCode != nil && *run.ExitCode > 0:
+		return *run.ExitCode
+	case rtsignal.Number(run.Signal) != 0:
+		return 128 + rtsignal.Number(run.Signal)
+	case unix.SignalNum(run.Signal) != 0:
+		return 128 + int(unix.SignalNum(run.Signal))
+	}
+	return exitFailed
+}
+
+// jobRunWatcher follows one run of a job to its end.
+type jobRunWatcher struct {
+	c    *cli.Context
+	cl   *client.Client
+	path string
+	run  api.JobRun // as it was last seen
+}
+
+func (w *jobRunWatcher) runName() string { return fmt.Sprintf("run %d of %s", w.run.Number, w.path) }
+
+// printNotice prints a message about the run on stderr.
+func (w *jobRunWatcher) printNotice(what string) {
+	fmt.Fprintf(w.c.App.ErrWriter, "selfware-node: %s %s\n", w.runName(), show.Clean(what))
+}
+
+// followToEnd prints the output of each attempt until the run ends. If the run has to wait for a while,
+// it also prints the reason.
+func (w *jobRunWatcher) followToEnd() error {
+	var printed uint64 // epoch of the last attempt
+	told, since := "", time.Now()
+	for {
+		if i := slices.IndexFunc(w.run.Attempts, func(a api.JobAttempt) bool { return a.Epoch > printed }); i >= 0 {
+			printed = w.run.Attempts[i].Epoch
+			if err := w.printAttempt(w.run.Attempts[i]); err != nil {
+				return err
+			}
+			since = time.Now()
+			continue
+		}
+		if !w.run.Ended.IsZero() {
+			return nil
+		}
+		interval := jobPollInterval
+		if time.Since(since) > 2*time.Second {
+			interval = pollInterval
+			if w.run.Reason != told && w.run.Reason != "" {
+				told = w.run.Reason
+				w.printNotice("waits: " + told)
+			}
+		}
+		wait.Sleep(w.c.Context, interval)
+		if err := w.refreshRun(w.c.Context); err != nil {
+			return err
+		}
+	}
+}
+
+// refreshRun fetches the state of the run. It retries long enough to outlast an election, or an upgrade
+// of the node that it asks.
+func (w *jobRunWatcher) refreshRun(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, jobRetryTimeout)
+	defer cancel()
+	for {
+		run, err := w.cl.JobRun(ctx, w.path, w.run.Number)
+		var p *api.Problem
+		switch {
+		case err == nil:
+			w.run = run
+			return nil
+		case errors.As(err, &p) && p.Status < http.StatusInternalServerError, !wait.Sleep(ctx, pollInterval):
+			return err
+		}
+	}
+}
+
+// maxIdleOutputSeconds is how long to wait for more output of a finished attempt. If the attempt's node
+// was lost, the end of its log never arrives.
+const maxIdleOutputSeconds = 5
+
+// printAttempt prints the output of an attempt until the attempt ends. If the output cannot be read, it
+// only prints a notice, because the result of the run still counts.
+func (w *jobRunWatcher) printAttempt(a api.JobAttempt) error {
+	if a.Number > 1 {
+		w.printNotice(fmt.Sprintf("is repeated on %s: attempt %d", a.Node, a.Number))
+	}
+	ctx, cancel := context.WithCancelCause(w.c.Context)
+	var steps atomic.Int64 // odd while a line is being written, which can block for any time on our reader
+	var watch sync.WaitGroup
+	watch.Go(func() { cancel(w.waitUntilOutputIdle(ctx, a, &steps)) })
+	var unwritten error
+	err := w.cl.AttemptLog(ctx, w.path, a, func(l api.LogLine) error {
+		steps.Add(1)
+		defer steps.Add(1)
+		unwritten = w.printLine(l)
+		return unwritten
+	})
+	cancel(err)
+	watch.Wait()
+	fatal := cmp.Or(w.c.Context.Err(), unwritten)
+	if fatal == nil && err != nil {
+		w.printNotice(fmt.Sprintf("may have more output: %v", context.Cause(ctx)))
+	}
+	return fatal
+}
+
+// waitUntilOutputIdle returns when an attempt has finished and steps, which counts its output, has
+// stopped changing.
+func (w *jobRunWatcher) waitUntilOutputIdle(ctx context.Context, a api.JobAttempt, steps *atomic.Int64) error {
+	var before int64
+	for silent := 0; silent < maxIdleOutputSeconds && wait.Sleep(ctx, time.Second); {
+		switch now := steps.Load(); {
+		case w.run.Ended.IsZero() && slices.Index(w.run.Attempts, a) == len(w.run.Attempts)-1:
+			if err := w.refreshRun(ctx); err != nil {
+				return err
+			}
+		case now != before || now%2 == 1:
+			before, silent = now, 0
+		default:
+			silent++
+		}
+	}
+	return fmt.Errorf("node %s has not sent its end", a.Node)
+}
+
+// printLine writes the program's standard output to our stdout, and all other lines to stderr.
+func (w *jobRunWatcher) printLine(l api.LogLine) error {
+	to := w.c.App.ErrWriter
+	switch {
+	case l.Event == "start":
+		return nil
+	case l.Source == "stdout":
+		to = w.c.App.Writer
+	}
+	if !l.Partial {
+		l.Text += "\n"
+	}
+	_, err := io.WriteString(to, l.Text)
+	return err
+}

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/view"
+)
+
+func statusCommand() *cli.Command {
+	return &cli.Command{
+		Name: "status", Usage: "show what is wrong, and the cluster with its nodes and trees", Category: catLook,
+		Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "check", Usage: "print only the problems, and end with 1 if there is one to act on or to watch", DisableDefaultText: true},
+			jsonFlag(), staleFlag(),
+		},
+		Action: func(c *cli.Context) error {
+			if c.Bool("check") {
+				return withClient(checkStatus)(c)
+			}
+			return withClientOrLastKnown(showStatus)(c)
+		},
+	}
+}
+
+func showStatus(c *cli.Context, cl *client.Client) error {
+	st, err := cl.Status(c.Context)
+	if err != nil {
+		return err
+	}
+	if !c.Bool("stale") {
+		fetchChildReports(c.Context, cl, st.Nodes, st.Trees)
+	}
+	if c.Bool("json") {
+		return printJSON(c, st)
+	}
+	o, err := fetchProblems(c.Context, cl)
+	if err != nil && !errors.Is(err, errNoProblemList) {
+		o.Sentence = "The problems are not known: " + err.Error()
+	}
+	show.Doubt(st.Nodes, st.Trees)
+	show.StatusWith(c.App.Writer, st, o, outputStyle())
+	return nil
+}
+
+var errNoProblemList = errors.New("this node is too old to list problems: upgrade it, or ask another")
+
+// fetchProblems asks the leader for the list of problems. If no leader answers soon, or the leader is
+// too old, it asks the node itself.
+func fetchProblems(ctx context.Context, cl *client.Client) (view.Overview, error) {
+	soon, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
+	o, err := cl.Problems(soon)
+	if err != nil {
+		o, err = cl.Stale().Problems(ctx)
+	}
+	if p := (*api.Problem)(nil); errors.As(err, &p) && p.Code == api.CodeNotFound {
+		err = errNoProblemList
+	}
+	return o, err
+}
+
+func checkStatus(c *cli.Context, cl *client.Client) error {
+	o, err := fetchProblems(c.Context, cl)
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		err = printJSON(c, o)
+	} else {
+		show.Problems(c.App.Writer, o, view.MaxProblems, outputStyle())
+	}
+	if err == nil && o.Act+o.Watch > 0 {
+		return exitCode(exitFailed)
+	}
+	return err
+}
+
+func nodesCommand() *cli.Command {
+	return &cli.Command{
+		Name: "nodes", Usage: "list the nodes", Category: catLook,
+		Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showNodes),
+	}
+}
+
+func showNodes(c *cli.Context, cl *client.Client) error {
+	nodes, err := cl.Nodes(c.Context)
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return printJSON(c, nodes)
+	}
+	show.Nodes(c.App.Writer, nodes, outputStyle())
+	return nil
+}

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/spec"
+)
+
+func treeCommand() *cli.Command {
+	return &cli.Command{
+		Name: "tree", Usage: "show trees with their supervisors and workers", Category: catLook, ArgsUsage: "[TREE]",
+		Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "file", Usage: "print the tree file of TREE as it is in force now; apply accepts it", DisableDefaultText: true},
+			jsonFlag(), staleFlag(),
+		},
+		Action: withClientOrLastKnown(showTree),
+	}
+}
+
+func showTree(c *cli.Context, cl *client.Client) error {
+	names := c.Args().Slice()
+	if c.Bool("file") {
+		return showTreeFile(c, cl, names)
+	}
+	if len(names) == 0 {
+		trees, err := cl.Trees(c.Context)
+		if err != nil {
+			return err
+		}
+		for _, t := range trees {
+			names = append(names, t.Name)
+		}
+	}
+	trees := []api.TreeStatus{}
+	for _, name := range names {
+		t, err := cl.Tree(c.Context, name)
+		var p *api.Problem
+		if errors.As(err, &p) && p.Code == api.CodeNotFound && !c.Args().Present() {
+			continue // deleted meanwhile
+		}
+		if err != nil {
+			return err
+		}
+		trees = append(trees, t)
+	}
+	nodes, err := cl.Nodes(c.Context)
+	if err == nil && !c.Bool("stale") {
+		fetchChildReports(c.Context, cl, nodes, trees)
+	}
+	if c.Bool("json") {
+		return printJSON(c, trees)
+	}
+	show.Doubt(nodes, trees)
+	for i := range trees {
+		trees[i].Children = slices.Insert(trees[i].Children, 0, fetchRootSupervisor(c.Context, cl, trees[i]))
+	}
+	show.Trees(c.App.Writer, trees, outputStyle())
+	return nil
+}
+
+// showTreeFile prints the current tree file. The cluster does not store its comments.
+func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
+	switch {
+	case c.Bool("json"):
+		return usagef("cannot use --file and --json at once: a tree file is YAML")
+	case len(names) == 0:
+		return usagef("TREE is missing: selfware-node tree --file TREE")
+	}
+	text, err := cl.Spec(c.Context, names[0])
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprint(c.App.Writer, text)
+	return err
+}
+
+// fetchRootSupervisor returns the status of the tree's top supervisor. Its strategy has to be read from
+// the tree file.
+func fetchRootSupervisor(ctx context.Context, cl *client.Client, t api.TreeStatus) api.ChildStatus {
+	r := api.ChildStatus{Path: t.Name, Supervisor: true, Status: t.Status}
+	if text, err := cl.Spec(ctx, t.Name); err == nil {
+		if s, err := spec.Parse(t.Name, []byte(text)); err == nil {
+			r.Strategy = string(s.Strategy)
+		}
+	}
+	return r
+}

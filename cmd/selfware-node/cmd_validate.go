@@ -1,0 +1,78 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/spec"
+)
+
+func validateCommand() *cli.Command {
+	return &cli.Command{
+		Name: "validate", Usage: "check tree files, without a node", Category: catTree, ArgsUsage: "FILE...",
+		Description: filesHelp,
+		Flags:       []cli.Flag{fileFlag("check"), jsonFlag()}, Action: validateTreeFiles,
+	}
+}
+
+// validationResult is the output of validate --json for one file.
+type validationResult struct {
+	File   string        `json:"file"`
+	Valid  bool          `json:"valid"`
+	Tree   string        `json:"tree,omitempty"`
+	Errors []api.Mistake `json:"errors,omitempty"`
+}
+
+func validateTreeFiles(c *cli.Context) error {
+	files, err := treeFilesFromArgs(c)
+	if err != nil {
+		return err
+	}
+	var all []validationResult
+	var errs []error
+	for _, file := range files {
+		tree, _, err := readTreeFile(c, file)
+		r := validationResult{File: file, Tree: tree.Name}
+		r.Valid = err == nil
+		if !r.Valid {
+			errs = append(errs, err)
+			r.Errors = errorToMistakes(err)
+		} else if !c.Bool("json") {
+			fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", file, r.Tree)
+			warnOfRoot(c, file, tree)
+		}
+		all = append(all, r)
+	}
+	if c.Bool("json") {
+		if err := printJSON(c, all); err != nil {
+			return err
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func errorToMistakes(err error) (all []api.Mistake) {
+	var errs spec.Errors
+	if !errors.As(err, &errs) {
+		return []api.Mistake{{Message: err.Error()}}
+	}
+	for _, e := range errs {
+		all = append(all, api.Mistake{
+			Message: e.Msg, Line: e.Line, Column: e.Column, Text: e.Text, Hint: e.Hint, Path: e.Path,
+		})
+	}
+	return all
+}
+
+func schemaCommand() *cli.Command {
+	return &cli.Command{
+		Name: "schema", Usage: "print the JSON Schema of tree files, for editors", Category: catTree,
+		Action: func(c *cli.Context) error {
+			_, err := fmt.Fprintf(c.App.Writer, "%s\n", spec.Schema())
+			return err
+		},
+	}
+}

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+func outputStyle() show.Style {
+	s := show.Style{Color: shouldUseColor(), Now: time.Now(), Dates: show.DatesLast}
+	if isTerminal(os.Stdout) {
+		s.Dates, s.Person = show.DatesFirst, true
+	}
+	return s
+}
+
+// shouldUseColor reports whether standard output is a terminal and the user has not turned colors off.
+func shouldUseColor() bool {
+	return os.Getenv(envPlain) == "" && os.Getenv("TERM") != "dumb" && isTerminal(os.Stdout)
+}
+
+func printJSON(c *cli.Context, v any) error {
+	e := json.NewEncoder(c.App.Writer)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", "  ")
+	return e.Encode(v)
+}
+
+// printJSONLine prints JSON on one line, for streams.
+func printJSONLine(c *cli.Context, v any) error {
+	e := json.NewEncoder(c.App.Writer)
+	e.SetEscapeHTML(false)
+	return e.Encode(v)
+}
+
+// shortList joins the first five names with commas, and adds an ellipsis if there are more.
+func shortList(names []string) string {
+	if len(names) > 5 {
+		return strings.Join(names[:5], ", ") + ", …"
+	}
+	return strings.Join(names, ", ")
+}
+
+// shellQuote returns text as one word for a shell. Unlike cmdline.Quote, it also leaves :@%+=, unquoted,
+// which are common in addresses and labels.
+func shellQuote(text string) string {
+	plain := func(r rune) bool {
+		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:@%+=,", r)
+	}
+	if text != "" && !strings.ContainsFunc(text, func(r rune) bool { return !plain(r) }) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}

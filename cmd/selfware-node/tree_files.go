@@ -1,0 +1,98 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+const filesHelp = "   FILE may be - for standard input, or a folder, which stands for all files in it that end in\n" +
+	"   .yaml, .yml or .json."
+
+// treeFileExtensions identify the tree files in a folder.
+var treeFileExtensions = []string{".yaml", ".yml", ".json"}
+
+// fileFlag is another way to name files, as in kubectl and docker-compose.
+func fileFlag(verb string) cli.Flag {
+	return &cli.StringSliceFlag{Name: "file", Aliases: []string{"f"}, Usage: verb + " this `FILE` or folder; may be given several times"}
+}
+
+// treeFilesFromArgs returns the files that the arguments and -f name. For delete, only -f names files.
+func treeFilesFromArgs(c *cli.Context) ([]string, error) {
+	named := c.StringSlice("file")
+	if strings.HasPrefix(c.Command.ArgsUsage, "FILE") {
+		named = append(c.Args().Slice(), named...)
+	}
+	var files []string
+	for _, name := range named {
+		if st, err := os.Stat(name); name == "-" || err != nil || !st.IsDir() {
+			files = append(files, name)
+			continue
+		}
+		inside, err := listTreeFiles(name)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, inside...)
+	}
+	return files, nil
+}
+
+func listTreeFiles(dir string) (files []string, err error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the folder %s: %w", dir, err)
+	}
+	for _, e := range entries {
+		if !e.IsDir() && slices.Contains(treeFileExtensions, filepath.Ext(e.Name())) {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	if len(files) == 0 {
+		return nil, fmt.Errorf("cannot find a tree file in the folder %s: their names end in %s", dir, strings.Join(treeFileExtensions, ", "))
+	}
+	return files, nil
+}
+
+// readTrees reads and validates all tree files, so that nothing is sent if one is invalid. It returns
+// the name of each tree and the text of its file.
+func readTrees(c *cli.Context) (names, texts []string, err error) {
+	files, err := treeFilesFromArgs(c)
+	if err != nil {
+		return nil, nil, err
+	}
+	var errs []error
+	first := make(map[string]string) // the file of each tree
+	for _, file := range files {
+		tree, text, err := readTreeFile(c, file)
+		if err == nil && first[tree.Name] != "" {
+			err = fmt.Errorf("cannot use %s: the tree %s is also in %s", file, tree.Name, first[tree.Name])
+		}
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		first[tree.Name] = file
+		names, texts = append(names, tree.Name), append(texts, text)
+	}
+	return names, texts, errors.Join(errs...)
+}
+
+// readTreeFile reads and validates a tree file, and prints its warnings. text is the file's content.
+func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err error) {
+	data, err := readFile(c, file, spec.MaxFile)
+	if err != nil {
+		return tree, "", err
+	}
+	tree, warning, err := spec.Examine(file, data)
+	printWarnings(c, file, append(programWarnings(tree), warning))
+	return tree, string(data), err
+}
