@@ -3,6 +3,7 @@ package replay
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strconv"
 	"time"
 
@@ -88,4 +89,14 @@ func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error
 
 func outOfRangeError(beginsOrEnds string, at Line) error {
 	return fmt.Errorf("cannot go there: the log %s with index %d, at %s", beginsOrEnds, at.Index, time.UnixMilli(at.Wall).Format("2006-01-02 15:04:05.000 MST"))
+}
+
+// LastState returns the state after the last entry in the log of a stopped node. It works even if the
+// node's settings are damaged.
+func LastState(dir string) (*fsm.Machine, error) {
+	m := fsm.New()
+	return m, readLog(Config{Log: filepath.Join(dir, "raft", "raft.db")}, m, func(index uint64, data []byte) error {
+		_, err := m.Apply(index, data)
+		return err
+	})
 }
