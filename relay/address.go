@@ -12,42 +12,46 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// address is one of the cluster, as the clients of this node use it. It changes under relay.mu.
+// address is an address of the cluster, with the state of this node's clients that use it. It is guarded
+// by relay.mu.
 type address struct {
 	link.Address
 	id string
-	// ctx ends when nothing is to run behind it any more.
+	// ctx ends when the address is removed, or no instance is supposed to run behind it any more.
 	ctx    context.Context
 	cancel context.CancelFunc
 	used   bool
-	// local are the runs on this node that it leads to.
+	// local lists the runs on this node that serve the address.
 	local      []link.Backend
 	open, held int
-	changed    signal // there may be something else behind it
+	changed    signal // fires when the instances behind the address may have changed
 	queue      queue
 	refused    refusal
 }
 
-// refusal is what the connection that keeps asking has found. For a while it holds for new clients too.
+// refusal records that the waiting client which retries has found no program. New clients on the same
+// network skip their first attempt until it expires.
 type refusal struct {
 	network string
 	until   time.Time
 }
 
-// setAddresses replaces the addresses. Under mu.
+// setAddresses replaces the addresses. The caller holds mu.
 func (r *relay) setAddresses(list []link.Address) {
 	former, paths := r.addresses, make(map[string]bool)
 	r.addresses = make(map[string]*address, len(list))
 	for _, in := range list {
 		id := in.ID()
 		a := former[id]
-		if delete(former, id); a == nil {
+		delete(former, id)
+		if a == nil {
 			a = &address{id: id, queue: queue{lock: &r.mu}}
 		}
 		if !a.Wanted {
 			a.ctx, a.cancel = context.WithCancel(r.ctx)
 		}
-		if a.Address = in; !a.Wanted {
+		a.Address = in
+		if !a.Wanted {
 			a.cancel()
 		}
 		r.addresses[id], paths[a.Path] = a, true
@@ -57,13 +61,14 @@ func (r *relay) setAddresses(list []link.Address) {
 	}
 	maps.DeleteFunc(r.known.Routes, func(id string, _ []link.Backend) bool { return r.addresses[id] == nil })
 	r.table.Prune(func(worker string) bool { return paths[worker] || paths[path.Dir(worker)] })
-	r.findLocal()
+	r.updateLocalBackends()
 	r.setFrontends(list)
-	r.news.fire()
+	r.reportChanged.fire()
 }
 
-// findLocal tells the addresses which runs of this node they lead to. Under mu.
-func (r *relay) findLocal() {
+// updateLocalBackends sets address.local of every address from the runs on this node. The caller holds
+// mu.
+func (r *relay) updateLocalBackends() {
 	found := make(map[string][]link.Backend)
 	for _, worker := range slices.Sorted(maps.Keys(r.runs)) {
 		for _, p := range r.runs[worker].Ports {
@@ -74,21 +79,24 @@ func (r *relay) findLocal() {
 		}
 	}
 	for id, a := range r.addresses {
-		if a.local = found[id]; a.local != nil {
+		a.local = found[id]
+		if a.local != nil {
 			a.changed.fire()
 		}
 	}
 }
 
-// maxWarmed is the most instances of a route to whose nodes tunnels are opened before a client needs them.
-const maxWarmed = 8
+// maxPredialedInstances limits dialing in advance: if a route has at most this many instances, tunnels
+// to their nodes are opened before a client needs them.
+const maxPredialedInstances = 8
 
-// setRoute acts on a new route. Under mu.
+// setRoute applies a new route of an address, and wakes the clients that wait for it. The caller holds
+// mu.
 func (r *relay) setRoute(id string, route []link.Backend) {
 	for _, b := range route {
-		r.raise(b.Path, tokenOf(b))
+		r.noteExclusiveRun(b.Path, fenceTokenOf(b))
 		if b.Node != r.node.ID && b.Gate != "" {
-			r.meet(b.Node, b.Gate, len(route) <= maxWarmed)
+			r.setPeerGate(b.Node, b.Gate, len(route) <= maxPredialedInstances)
 		}
 	}
 	if a := r.addresses[id]; a != nil {
@@ -96,12 +104,12 @@ func (r *relay) setRoute(id string, route []link.Backend) {
 	}
 }
 
-// backends returns a copy of the route of an address. Until the leader has sent one, those on this node are known
-// all the same. Under mu.
-func (r *relay) backends(a *address) (route []link.Backend, complete bool) {
+// backendsOf returns a copy of the route of an address, and marks the address as used. Until the leader
+// has sent a route, it returns the instances on this node. The caller holds mu.
+func (r *relay) backendsOf(a *address) (route []link.Backend, complete bool) {
 	if !a.used {
 		a.used = true
-		r.news.fire()
+		r.reportChanged.fire()
 	}
 	if route, known := r.known.Routes[a.id]; known && !a.EachNode {
 		return slices.Clone(route), true
@@ -109,20 +117,21 @@ func (r *relay) backends(a *address) (route []link.Backend, complete bool) {
 	return slices.Clone(a.local), a.EachNode
 }
 
-// raise notes a run of an exclusive worker, and sees to it that connections to older ones end. Under mu.
-func (r *relay) raise(worker string, run fence.Token) {
+// noteExclusiveRun records a run of an exclusive worker. If the run is new, connections to older runs
+// are reset after StaleTime. The caller holds mu.
+func (r *relay) noteExclusiveRun(worker string, run fence.Token) {
 	if !r.table.Raise(worker, run) {
 		return
 	}
 	time.AfterFunc(StaleTime, func() {
-		r.locked(func() {
-			r.cutAll(func(f *flow) bool {
-				return f.hears && f.path == worker && f.fence != fence.Token{} && f.fence.Compare(run) < 0
+		r.withLock(func() {
+			r.cutMatchingFlows(func(f *flow) bool {
+				return f.admitted && f.path == worker && f.fence != fence.Token{} && f.fence.Compare(run) < 0
 			})
 		})
 	})
 }
 
-func tokenOf(b link.Backend) fence.Token {
+func fenceTokenOf(b link.Backend) fence.Token {
 	return fence.Token{Generation: b.Generation, Epoch: uint64(b.Epoch)}
 }

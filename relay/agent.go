@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// This file is the relay's end of the connections of its agent.
+// This file serves the connections from the relay's agent.
 
 func (r *relay) serveAgent(conn net.Conn) {
 	ctx, cancel := context.WithCancel(r.ctx)
@@ -23,20 +23,20 @@ func (r *relay) serveAgent(conn net.Conn) {
 	switch err := s.Read(&q); {
 	case err != nil:
 	case q.Check != "":
-		_ = s.Write(map[string]Usage{q.Check: {Serves: r.check(q.Check)}})
+		_ = s.Write(map[string]Usage{q.Check: {Serves: r.hasReadyProgram(q.Check)}})
 	case q.Usage:
-		_ = s.Write(r.usage())
+		_ = s.Write(r.usageByAddress())
 	default:
 		r.wg.Go(func() { r.sendReports(ctx, s) })
 		for u := new(Update); s.Read(u) == nil; u = new(Update) {
-			if err := r.update(u); err != nil {
+			if err := r.applyUpdate(u); err != nil {
 				r.quit(err)
 			}
 		}
 	}
 }
 
-func (r *relay) update(u *Update) error {
+func (r *relay) applyUpdate(u *Update) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if u.Retire {
@@ -69,18 +69,19 @@ func (r *relay) update(u *Update) error {
 
 func (r *relay) sendReports(ctx context.Context, s *link.Stream) {
 	known := new(link.PortsDown)
-	r.locked(func() { known.Merge(r.known) })
+	r.withLock(func() { known.Merge(r.known) })
 	for ; ; known = nil {
 		r.mu.Lock()
-		report, changed := r.report(), r.news.next()
+		report, changed := r.buildReport(), r.reportChanged.nextFiring()
 		r.mu.Unlock()
-		if report.Known = known; s.Write(report) != nil || !r.sendHeartbeats(ctx, s, changed) {
+		report.Known = known
+		if s.Write(report) != nil || !r.sendHeartbeats(ctx, s, changed) {
 			return
 		}
 	}
 }
 
-// sendHeartbeats does so until something has changed. It returns false if the connection has ended.
+// sendHeartbeats sends heartbeats until changed is closed. It returns false if the connection has ended.
 func (r *relay) sendHeartbeats(ctx context.Context, s *link.Stream, changed <-chan struct{}) bool {
 	for {
 		select {
@@ -88,17 +89,18 @@ func (r *relay) sendHeartbeats(ctx context.Context, s *link.Stream, changed <-ch
 			return true
 		case <-ctx.Done():
 			return false
-		case <-time.After(heartbeatStep):
+		case <-time.After(heartbeatInterval):
 		}
-		r.locked(func() {}) // a deadlock must end them too
+		r.withLock(func() {}) // so that a deadlock stops the heartbeats too
 		if s.Write(Report{Heartbeat: true}) != nil {
 			return false
 		}
 	}
 }
 
-// report is sorted, so that the agent can tell what has changed. Under mu.
-func (r *relay) report() Report {
+// buildReport returns the current Report. Its lists are sorted, so that the agent can tell what has
+// changed. The caller holds mu.
+func (r *relay) buildReport() Report {
 	out := Report{Gate: r.gate.port, Lease: time.Duration(r.lease.Load()), Retired: r.retired}
 	if r.known.Addresses != nil {
 		out.Sum = r.known.Addresses.Sum
@@ -123,13 +125,14 @@ func (r *relay) report() Report {
 	return out
 }
 
-func (r *relay) usage() map[string]Usage {
+func (r *relay) usageByAddress() map[string]Usage {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all := make(map[string]Usage, len(r.addresses))
 	for _, f := range r.frontends {
 		u := all[f.address.id]
-		if u.Open, u.Held = f.address.open, f.address.held; f.listener != nil && !f.published && !f.optional {
+		u.Open, u.Held = f.address.open, f.address.held
+		if f.listener != nil && !f.published && !f.optional {
 			u.Listens = f.addr.String()
 		}
 		all[f.address.id] = u

@@ -6,14 +6,15 @@ import (
 	"sync"
 )
 
-// maxRecord is the most that TLS encrypts, and writes, at a time.
-const maxRecord = 16 << 10
+// maxTLSRecord is the most bytes that TLS encrypts and writes at a time.
+const maxTLSRecord = 16 << 10
 
-// batchConn lies below the TLS of a tunnel, and sends the records of a large frame with one system call.
+// batchConn is the connection below the TLS layer of a tunnel. It sends all TLS records of a large frame
+// with one system call.
 type batchConn struct {
 	net.Conn
 	mu      sync.Mutex // TLS also writes while it reads or closes
-	records *[]byte    // nil outside of batch
+	records *[]byte    // nil outside of writeBatched
 }
 
 var batches = sync.Pool{New: func() any { return new([]byte) }}
@@ -29,8 +30,9 @@ func (c *batchConn) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// batch writes a frame to a connection that lies above c.
-func (c *batchConn) batch(above net.Conn, frame []byte) error {
+// writeBatched writes frame to above, a connection layered on c, and sends the resulting records with
+// one write.
+func (c *batchConn) writeBatched(above net.Conn, frame []byte) error {
 	records := batches.Get().(*[]byte)
 	defer batches.Put(records)
 	c.mu.Lock()

@@ -10,40 +10,44 @@ import (
 	"sync"
 )
 
-// Flow control. A channel may send a frame while anything is left of its window. One above maxPiece must fit in.
+// Flow control. A channel may send a frame as long as any part of its window is left. A frame larger
+// than maxPiece must fit into the window completely.
 const (
 	firstWindow = 32 << 10
 	// A window doubles, up to maxWindow, when it is used up although its reader keeps up.
 	maxWindow = 4 << 20
-	// All windows of a relay grow by maxGrown at most, and each step by a growthShare of what is left of that.
-	maxGrown    = 256 << 20
-	growthShare = 32
-	// perFrame counts for each frame beside its data: what it takes in memory while it waits.
-	perFrame = 128
+	// All windows of a relay together grow by at most maxWindowGrowth. A single step may use at most
+	// 1/growthShare of what is left of that amount.
+	maxWindowGrowth = 256 << 20
+	growthShare     = 32
+	// frameOverhead is added to the size of each frame, for the memory that the frame takes while it is
+	// queued.
+	frameOverhead = 128
 )
 
 var errAborted = errors.New("the connection was reset on another node")
 
-// channel is one client's part of a tunnel, and an end. It changes under tunnel.mu.
+// channel is one client's connection within a tunnel. It implements endpoint, and is guarded by
+// tunnel.mu.
 type channel struct {
 	t                  *tunnel
 	id                 uint32
 	readable, writable sync.Cond
 
-	queue   []*piece
-	ended   error // what read returns after the queue
-	window  int
-	unread  int  // of the window: in the queue
-	taken   int  // of the window: read, which the other side has not been told
-	blocked bool // the last frame has used the window up
+	queue      []*piece
+	readErr    error // what readPiece returns once the queue is empty
+	window     int
+	unread     int  // bytes of the window that are in the queue
+	uncredited int  // bytes that were read, but not yet credited to the other side
+	blocked    bool // the last frame has used the window up
 
-	credit int   // what is left of the other side's window
-	broken error // what write returns
+	credit   int   // what is left of the other side's window
+	writeErr error // what writePiece returns
 
 	bulk, closed bool
 }
 
-// newChannel is called under mu.
+// newChannel adds a channel to the tunnel. The caller holds mu.
 func (t *tunnel) newChannel(id uint32) *channel {
 	c := &channel{t: t, id: id, window: firstWindow, credit: firstWindow}
 	c.readable.L, c.writable.L = &t.mu, &t.mu
@@ -51,139 +55,149 @@ func (t *tunnel) newChannel(id uint32) *channel {
 	return c
 }
 
-// arrive takes a frame from the other side. Under mu.
-func (c *channel) arrive(f frame, p *piece) error {
+// handleFrame processes a frame from the other side. The caller holds tunnel.mu.
+func (c *channel) handleFrame(f frame, p *piece) error {
 	switch f.kind {
 	case frameWindow:
 		c.credit += f.n
 		c.writable.Signal()
 		return nil
 	case frameEOF:
-		c.ended = cmp.Or(c.ended, io.EOF)
+		c.readErr = cmp.Or(c.readErr, io.EOF)
 	case frameAbort:
-		c.ended = cmp.Or(c.ended, errAborted)
+		c.readErr = cmp.Or(c.readErr, errAborted)
 	case frameReset:
 		c.fail(errAborted)
 	default:
-		if left := c.window - c.unread - c.taken; c.ended != nil || left <= 0 || p.n > max(left, maxPiece) {
+		if left := c.window - c.unread - c.uncredited; c.readErr != nil || left <= 0 || p.n > max(left, maxPiece) {
 			return errFrame
 		}
 		if len(c.queue) > 0 {
 			p = p.shrink()
 		}
-		c.queue, c.unread = append(c.queue, p), c.unread+p.n+perFrame
-		if c.blocked = f.kind == frameBlocked; c.blocked {
-			c.markBulk()
+		c.queue = append(c.queue, p)
+		c.unread += p.n + frameOverhead
+		c.blocked = f.kind == frameBlocked
+		if c.blocked {
+			c.markBulkTransfer()
 		}
 	}
 	c.readable.Signal()
 	return nil
 }
 
-func (c *channel) markBulk() {
+func (c *channel) markBulkTransfer() {
 	if !c.bulk {
 		c.bulk = true
 		c.t.bulk++
 	}
 }
 
-// fail ends both directions. Under mu.
+// fail ends both directions with err. The caller holds tunnel.mu.
 func (c *channel) fail(err error) {
-	c.ended, c.broken = cmp.Or(c.ended, err), cmp.Or(c.broken, err)
+	c.readErr, c.writeErr = cmp.Or(c.readErr, err), cmp.Or(c.writeErr, err)
 	c.readable.Signal()
 	c.writable.Signal()
 }
 
-func (c *channel) read() (*piece, error) {
+func (c *channel) readPiece() (*piece, error) {
 	c.t.mu.Lock()
 	defer c.t.mu.Unlock()
 	for len(c.queue) == 0 {
-		if c.ended != nil {
-			return nil, c.ended
+		if c.readErr != nil {
+			return nil, c.readErr
 		}
 		c.readable.Wait()
 	}
 	p := c.queue[0]
 	if len(c.queue) == 1 {
-		c.queue = slices.Delete(c.queue, 0, 1) // which keeps the room for the next
+		c.queue = slices.Delete(c.queue, 0, 1) // keeps the capacity for the next piece
 	} else {
 		c.queue[0], c.queue = nil, c.queue[1:]
 	}
-	c.grant(p.n + perFrame)
+	c.creditWindow(p.n + frameOverhead)
 	return p, nil
 }
 
-// grant notes that something was read, and lets more come when half of the window was. Under mu.
-func (c *channel) grant(read int) {
-	c.unread, c.taken = c.unread-read, c.taken+read
-	if c.blocked && c.unread == 0 && c.window < maxWindow && int64(c.window) <= (maxGrown-c.t.grown.Load())/growthShare {
+// creditWindow records that bytes were read from the queue. Once half of the window has been read, it
+// lets the other side send more. The caller holds tunnel.mu.
+func (c *channel) creditWindow(bytesRead int) {
+	c.unread -= bytesRead
+	c.uncredited += bytesRead
+	if c.blocked && c.unread == 0 && c.window < maxWindow && int64(c.window) <= (maxWindowGrowth-c.t.grown.Load())/growthShare {
 		c.t.grown.Add(int64(c.window))
-		c.taken, c.window = c.taken+c.window, 2*c.window
+		c.uncredited += c.window
+		c.window *= 2
 	}
-	if c.taken >= c.window/2 && c.ended == nil {
-		c.t.post(frame{frameWindow, c.taken, c.id}, nil)
-		c.taken = 0
+	if c.uncredited >= c.window/2 && c.readErr == nil {
+		c.t.postFrame(frame{frameWindow, c.uncredited, c.id}, nil)
+		c.uncredited = 0
 	}
 }
 
-// room is the size of the largest piece that may be written next.
-func (c *channel) room() int {
+// maxWriteSize returns the size of the largest piece that may be written next.
+func (c *channel) maxWriteSize() int {
 	c.t.mu.Lock()
 	defer c.t.mu.Unlock()
 	return min(max(c.credit, maxPiece), bulkPiece)
 }
 
-func (c *channel) write(p *piece) error {
-	if left, err := c.postData(p); !left {
+func (c *channel) writePiece(p *piece) error {
+	if callerWrites, err := c.postData(p); !callerWrites {
 		return err
 	}
-	return c.t.flush(c, p.buf[:frameHeader+p.n])
+	return c.t.flushOutbox(c, p.buf[:frameHeader+p.n])
 }
 
-// postData waits for the window. What is not for the outbox gets its header, and is left to the caller.
-func (c *channel) postData(p *piece) (left bool, err error) {
+// postData waits until the window allows p to be sent. A small piece is put into the outbox. If p is
+// large or the outbox is full, postData only writes the frame header into p and returns true: the caller
+// must then write p.
+func (c *channel) postData(p *piece) (callerWrites bool, err error) {
 	c.t.mu.Lock()
 	defer c.t.mu.Unlock()
-	for c.credit <= 0 && c.broken == nil {
+	for c.credit <= 0 && c.writeErr == nil {
 		c.writable.Wait()
 	}
-	if c.broken != nil {
-		return false, c.broken
+	if c.writeErr != nil {
+		return false, c.writeErr
 	}
 	f := frame{frameData, p.n, c.id}
-	if c.credit -= p.n + perFrame; c.credit <= 0 {
+	c.credit -= p.n + frameOverhead
+	if c.credit <= 0 {
 		f.kind = frameBlocked
-		c.markBulk()
+		c.markBulkTransfer()
 	}
-	if left = p.n > smallPiece || len(c.t.outbox) >= fullOutbox; left {
+	callerWrites = p.n > smallPiece || len(c.t.outbox) >= fullOutbox
+	if callerWrites {
 		f.appendTo(p.buf[:0])
 	} else {
-		c.t.post(f, p.data())
+		c.t.postFrame(f, p.data())
 	}
-	return left, nil
+	return callerWrites, nil
 }
 
-// say sends a frame without waiting: the first of a direction, or its end.
-func (c *channel) say(kind byte, data []byte) error {
+// postFrame sends a frame without waiting for the window. It is for the first and the last frame of a
+// direction.
+func (c *channel) postFrame(kind byte, data []byte) error {
 	c.t.mu.Lock()
 	defer c.t.mu.Unlock()
-	if c.broken == nil {
-		c.credit -= len(data) + perFrame
-		c.t.post(frame{kind, len(data), c.id}, data)
+	if c.writeErr == nil {
+		c.credit -= len(data) + frameOverhead
+		c.t.postFrame(frame{kind, len(data), c.id}, data)
 	}
-	return c.broken
+	return c.writeErr
 }
 
-func (c *channel) send(kind byte, message any) error {
+func (c *channel) sendJSON(kind byte, message any) error {
 	text, err := json.Marshal(message)
 	if err != nil {
 		return err
 	}
-	return c.say(kind, text)
+	return c.postFrame(kind, text)
 }
 
-func (c *channel) receive(message any) error {
-	p, err := c.read()
+func (c *channel) receiveJSON(message any) error {
+	p, err := c.readPiece()
 	if err != nil {
 		return err
 	}
@@ -191,10 +205,10 @@ func (c *channel) receive(message any) error {
 	return json.Unmarshal(p.data(), message)
 }
 
-func (c *channel) closeWrite() error { return c.say(frameEOF, nil) }
-func (c *channel) abort() error      { return c.say(frameAbort, nil) }
+func (c *channel) closeWrite() error { return c.postFrame(frameEOF, nil) }
+func (c *channel) abortWrite() error { return c.postFrame(frameAbort, nil) }
 func (c *channel) cut()              { c.close(true) }
-func (c *channel) release()          { c.close(false) }
+func (c *channel) closeCleanly()     { c.close(false) }
 
 func (c *channel) close(reset bool) {
 	c.t.mu.Lock()
@@ -202,11 +216,13 @@ func (c *channel) close(reset bool) {
 	if c.closed {
 		return
 	}
-	if reset && c.broken == nil {
-		c.t.post(frame{kind: frameReset, channel: c.id}, nil)
+	if reset && c.writeErr == nil {
+		c.t.postFrame(frame{kind: frameReset, channel: c.id}, nil)
 	}
-	c.closed, c.queue, c.ended = true, nil, nil // an end in order must not follow what is dropped here
+	c.closed = true
+	c.queue = nil
+	c.readErr = nil // the reader must not get a clean EOF after the data that is dropped here
 	c.fail(net.ErrClosed)
 	c.t.grown.Add(int64(firstWindow - c.window))
-	c.t.remove(c)
+	c.t.removeChannel(c)
 }

@@ -6,36 +6,37 @@ import (
 	"time"
 )
 
-// A batch is closed when it has closeBatch sockets, or after closeDelay.
+// A batch is closed when it has closeBatchSize sockets, or after closeDelay.
 const (
-	closeBatch = 32
-	closeDelay = 20 * time.Millisecond
+	closeBatchSize = 32
+	closeDelay     = 20 * time.Millisecond
 )
 
-// closer closes sockets in batches. Close goes through Go's scheduler and wakes its monitor thread,
-// which then polls.
-type closer struct {
+// batchCloser closes sockets in batches, because each Close goes through Go's scheduler and wakes its
+// monitor thread, which then polls.
+type batchCloser struct {
 	mu    sync.Mutex
 	batch []io.Closer
 }
 
-// finished takes the sockets of this process that have ended both ways, so that nobody notices when they are closed.
-var finished closer
+// finishedSockets closes the sockets whose two directions have both ended. Their peers cannot notice the
+// delay.
+var finishedSockets batchCloser
 
-func (c *closer) add(socket io.Closer) {
+func (c *batchCloser) closeLater(socket io.Closer) {
 	c.mu.Lock()
 	c.batch = append(c.batch, socket)
 	n := len(c.batch)
 	c.mu.Unlock()
 	switch n {
 	case 1:
-		time.AfterFunc(closeDelay, c.flush)
-	case closeBatch:
-		c.flush()
+		time.AfterFunc(closeDelay, c.closeQueued)
+	case closeBatchSize:
+		c.closeQueued()
 	}
 }
 
-func (c *closer) flush() {
+func (c *batchCloser) closeQueued() {
 	c.mu.Lock()
 	batch := c.batch
 	c.batch = nil

@@ -13,16 +13,16 @@ func (c *closeCount) Close() error { c.Add(1); return nil }
 
 func TestSocketsAreClosedInBatchesAndSoon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var c closer
+		var c batchCloser
 		var closed closeCount
-		for range closeBatch + 1 {
-			c.add(&closed)
+		for range closeBatchSize + 1 {
+			c.closeLater(&closed)
 		}
-		if closed.Load() != closeBatch {
+		if closed.Load() != closeBatchSize {
 			t.Errorf("%d are closed at once", closed.Load())
 		}
 		<-time.After(closeDelay)
-		if synctest.Wait(); closed.Load() != closeBatch+1 {
+		if synctest.Wait(); closed.Load() != closeBatchSize+1 {
 			t.Errorf("%d are closed after the delay", closed.Load())
 		}
 	})

@@ -13,211 +13,237 @@ import (
 	"github.com/selfware/selfware/relay/route"
 )
 
-// This file finds a program for a client. Of those that find none, one keeps asking, and the others wait for it.
+// This file finds a program for a client. If several clients find no program, one of them keeps retrying
+// and the others wait for its result.
 
 const (
-	// The first that waits asks every quickStep, and every slowStep when nothing has changed for quickTime.
-	quickStep = time.Millisecond
-	slowStep  = 20 * time.Millisecond
-	quickTime = 3 * time.Second
-	// For refusalTime its refusal holds for new clients too.
+	// The first waiting client retries every fastRetryInterval. When nothing has changed for
+	// fastRetryPeriod, it retries every slowRetryInterval.
+	fastRetryInterval = time.Millisecond
+	slowRetryInterval = 20 * time.Millisecond
+	fastRetryPeriod   = 3 * time.Second
+	// refusalTime is how long a failed retry also counts for new clients.
 	refusalTime = 5 * time.Millisecond
-	// An instance is tried last for so long after its gate has said no, or nothing.
-	avoidRefused = 50 * time.Millisecond
-	avoidSilent  = 5 * time.Second
+	// An instance is tried last for avoidAfterRefusal after its gate has said no, and for
+	// avoidAfterTimeout after its gate has not answered.
+	avoidAfterRefusal = 50 * time.Millisecond
+	avoidAfterTimeout = 5 * time.Second
 	// checkTime bounds Request.Check.
 	checkTime = 3 * time.Second
 )
 
-// arrive serves a new client. tried is called after its first attempt. Under mu.
-func (r *relay) arrive(at *frontend, client end, from, to net.Addr, tried func()) {
-	if !r.begin() {
+// serveClient starts to serve a new client. It calls tried after the client's first attempt. The caller
+// holds mu.
+func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tried func()) {
+	if !r.acquireConnSlot() {
 		tried()
 		client.cut()
 		return
 	}
 	a := at.address
-	q := question{Port: a.Name, Network: at.network, Published: at.published, From: addrOf(from), To: addrOf(to)}
+	q := question{Port: a.Name, Network: at.network, Published: at.published, From: tcpAddrPortOf(from), To: tcpAddrPortOf(to)}
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
-	attempt := r.attempt
+	attempt := r.tryBackends
 	if a.refused.network == q.Network && time.Now().Before(a.refused.until) {
-		a.changed.fire() // the first asks in its place
+		a.changed.fire() // the first waiting client retries instead of this one
 		attempt = func(context.Context, *address, question) *flow { return nil }
 	} else if a.held > 0 {
-		attempt = r.attemptInTurn // new clients must not overtake those that have waited
+		attempt = r.tryBackendsInTurn // new clients must not overtake those that have waited
 	}
 	r.wg.Go(func() {
 		defer cancel()
 		f := attempt(ctx, a, q)
-		if tried(); f == nil {
-			f = r.hold(ctx, a, q)
+		tried()
+		if f == nil {
+			f = r.waitForProgram(ctx, a, q)
 		}
-		r.finish(f, client)
+		r.forwardOrReset(f, client)
 	})
 }
 
-// finish carries a connection that has begun, or resets it if no gate has let it in.
-func (r *relay) finish(f *flow, client end) {
+// forwardOrReset forwards a counted connection. If f is nil, no gate has admitted the client, and it is
+// reset.
+func (r *relay) forwardOrReset(f *flow, client endpoint) {
 	if f == nil {
 		client.cut()
-		r.done()
+		r.releaseConnSlot()
 		return
 	}
-	r.carry(f, client)
+	r.startForwarding(f, client)
 }
 
-func addrOf(addr net.Addr) netip.AddrPort {
+func tcpAddrPortOf(addr net.Addr) netip.AddrPort {
 	if tcp, is := addr.(*net.TCPAddr); is {
 		return netip.AddrPortFrom(tcp.AddrPort().Addr().Unmap(), uint16(tcp.Port))
 	}
 	return netip.AddrPort{}
 }
 
-// hold waits for a program; nil if there is none in time, or if too many wait.
-func (r *relay) hold(ctx context.Context, a *address, q question) (f *flow) {
+// waitForProgram holds a client until it is connected to a program. It returns nil if ctx ends first, or
+// if too many clients wait.
+func (r *relay) waitForProgram(ctx context.Context, a *address, q question) (f *flow) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if a.held >= MaxHeld || r.held >= MaxHeldInAll {
 		return nil
 	}
-	a.held, r.held = a.held+1, r.held+1
+	a.held++
+	r.held++
 	for f == nil && ctx.Err() == nil {
-		f = r.takeTurn(ctx, a, q, &a.queue.idle)
+		f = r.waitAndConnect(ctx, a, q, &a.queue.idle)
 	}
-	a.held, r.held = a.held-1, r.held-1
+	a.held--
+	r.held--
 	return f
 }
 
-// takeTurn waits in a line of the address's queue, and asks then. Under mu, which it releases meanwhile.
-func (r *relay) takeTurn(ctx context.Context, a *address, q question, line *[]waiter) (f *flow) {
-	t := a.queue.wait(ctx, line)
-	defer a.queue.end(t)
+// waitAndConnect waits for a turn in one line of the address's queue, and then tries to connect. The
+// caller holds mu, which is released meanwhile.
+func (r *relay) waitAndConnect(ctx context.Context, a *address, q question, line *[]waiter) (f *flow) {
+	t := a.queue.waitForTurn(ctx, line)
+	defer a.queue.endTurn(t)
 	r.mu.Unlock()
 	if t == keepsAsking {
-		f = r.keepAsking(ctx, a, q)
+		f = r.retryUntilConnected(ctx, a, q)
 	} else {
-		f = r.attempt(ctx, a, q)
+		f = r.tryBackends(ctx, a, q)
 	}
-	if r.mu.Lock(); t == keepsAsking && f != nil {
-		a.refused, f.onAnswer = refusal{}, a.queue.open()
+	r.mu.Lock()
+	if t == keepsAsking && f != nil {
+		a.refused = refusal{}
+		f.onAnswer = a.queue.releaseWaiters()
 	}
 	return f
 }
 
-func (r *relay) keepAsking(ctx context.Context, a *address, q question) *flow {
+func (r *relay) retryUntilConnected(ctx context.Context, a *address, q question) *flow {
 	var last, changed <-chan struct{}
 	for since := time.Now(); ; last = changed {
-		if r.locked(func() { changed = a.changed.next() }); changed != last {
+		r.withLock(func() { changed = a.changed.nextFiring() })
+		if changed != last {
 			since = time.Now()
 		}
-		step := slowStep
-		if q.Wait = time.Since(since) <= quickTime; q.Wait {
-			step = quickStep
-			r.locked(func() { a.refused = refusal{q.Network, time.Now().Add(waitTime + refusalTime)} })
+		step := slowRetryInterval
+		q.Wait = time.Since(since) <= fastRetryPeriod
+		if q.Wait {
+			step = fastRetryInterval
+			r.withLock(func() { a.refused = refusal{q.Network, time.Now().Add(maxGateWait + refusalTime)} })
 		}
-		if f := r.attempt(ctx, a, q); f != nil {
+		if f := r.tryBackends(ctx, a, q); f != nil {
 			return f
 		}
-		r.locked(func() { a.refused = refusal{q.Network, time.Now().Add(refusalTime)} })
-		if !sleep(ctx, step, changed) {
+		r.withLock(func() { a.refused = refusal{q.Network, time.Now().Add(refusalTime)} })
+		if !sleepOrWake(ctx, step, changed) {
 			return nil
 		}
 	}
 }
 
-// attemptInTurn is attempt, after those for which there may be a program.
-func (r *relay) attemptInTurn(ctx context.Context, a *address, q question) *flow {
+// tryBackendsInTurn calls tryBackends after the waiting clients that have already been released.
+func (r *relay) tryBackendsInTurn(ctx context.Context, a *address, q question) *flow {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.takeTurn(ctx, a, q, &a.queue.due)
+	return r.waitAndConnect(ctx, a, q, &a.queue.due)
 }
 
-// attempt asks each instance once, until one lets the connection in; nil if none does.
-func (r *relay) attempt(ctx context.Context, a *address, q question) *flow {
+// tryBackends asks each instance once, until one accepts the connection. It returns nil if none does.
+func (r *relay) tryBackends(ctx context.Context, a *address, q question) *flow {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	left, _ := r.backends(a)
+	left, _ := r.backendsOf(a)
 	for q.Wait = q.Wait && len(left) == 1; len(left) > 0 && ctx.Err() == nil; {
 		i := r.table.Next(left, r.cfg.Clock(), r.rng.IntN)
 		b := left[i]
 		left = slices.Delete(left, i, i+1)
 		r.table.Count(b.Path, +1)
-		if f := r.ask(ctx, b, q); f != nil {
-			if q.Check || believable(b, f) && r.admit(ctx, a, f) {
+		if f := r.askGate(ctx, b, q); f != nil {
+			if q.Check || hasTrustedToken(b, f) && r.admitFlow(ctx, a, f) {
 				return f
 			}
 			f.cut()
-			r.forget(f)
+			r.removeFlow(f)
 		}
 		r.table.Count(b.Path, -1)
 	}
 	return nil
 }
 
-// ask asks the gate of an instance. Under mu, which it releases meanwhile.
-func (r *relay) ask(ctx context.Context, b link.Backend, q question) (f *flow) {
+// askGate asks the gate of an instance for a connection. It returns nil unless the gate accepts. The
+// caller holds mu, which is released meanwhile.
+func (r *relay) askGate(ctx context.Context, b link.Backend, q question) (f *flow) {
 	q.Path, q.Floor = b.Path, r.table.Floor(b.Path)
-	here, p, avoid := b.Node == r.node.ID, r.peers[b.Node], avoidRefused
+	here := b.Node == r.node.ID
+	p := r.peers[b.Node]
+	avoid := avoidAfterRefusal
 	r.mu.Unlock()
-	if began := time.Now(); here {
-		f = r.enter(ctx, q)
+	began := time.Now()
+	if here {
+		f = r.connectLocal(ctx, q)
 	} else if p != nil {
-		if f = r.askPeer(ctx, p, q); time.Since(began) >= askTime {
-			avoid = avoidSilent
+		f = r.askPeer(ctx, p, q)
+		if time.Since(began) >= gateAnswerTimeout {
+			avoid = avoidAfterTimeout
 		}
 	}
-	if r.mu.Lock(); f == nil {
+	r.mu.Lock()
+	if f == nil {
 		r.table.Avoid(b.Path, r.cfg.Clock()+avoid)
 	}
 	return f
 }
 
-// believable is false if the gate of a worker node names another run than the leader has. With one from the
-// future it could keep this node from all real ones.
-func believable(b link.Backend, f *flow) bool { return !keys.IsWorker(f.node) || f.fence == tokenOf(b) }
+// hasTrustedToken returns false if the gate of a worker node names a different run than the leader's
+// route does. With a token from the future, a worker node could lock this node out of all real runs.
+func hasTrustedToken(b link.Backend, f *flow) bool {
+	return !keys.IsWorker(f.node) || f.fence == fenceTokenOf(b)
+}
 
-// admit tells whether the client may hear the run that has let it in. Under mu, which it releases while
-// connections to an older run end.
-func (r *relay) admit(ctx context.Context, a *address, f *flow) bool {
+// admitFlow reports whether the client may receive data from the run whose gate has accepted it. The
+// caller holds mu, which is released while connections to an older run end.
+func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 	r.flows[f] = true
-	r.raise(f.path, f.fence)
+	r.noteExclusiveRun(f.path, f.fence)
 	for !f.broken {
 		switch r.table.Enter(f.path, f.fence) {
 		case route.Admit:
-			f.hears, f.address = true, a
+			f.admitted, f.address = true, a
 			a.open++
 			return true
 		case route.Refuse:
 			return false
 		}
-		left := r.left.next()
+		left := r.flowLeft.nextFiring()
 		r.mu.Unlock()
-		inTime := sleep(ctx, StaleTime, left)
-		if r.mu.Lock(); !inTime {
+		inTime := sleepOrWake(ctx, StaleTime, left)
+		r.mu.Lock()
+		if !inTime {
 			break
 		}
 	}
 	return false
 }
 
-// check tells whether a client of an address would find a program that is ready. The program hears nothing of it.
-func (r *relay) check(id string) bool {
+// hasReadyProgram reports whether a client of an address would find a program that is ready. It does not
+// connect to the program.
+func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
-	a := r.addresses[id]
+	a := r.addresses[addressID]
 	if a == nil || r.retired {
 		r.mu.Unlock()
 		return false
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, checkTime)
 	defer cancel()
-	q, changed := question{Port: a.Name, Network: a.Protocol.Networks()[0], Check: true}, a.changed.next()
-	_, complete := r.backends(a)
-	if r.mu.Unlock(); !complete {
-		sleep(ctx, checkTime/3, changed)
+	q := question{Port: a.Name, Network: a.Protocol.Networks()[0], Check: true}
+	changed := a.changed.nextFiring()
+	_, complete := r.backendsOf(a)
+	r.mu.Unlock()
+	if !complete {
+		sleepOrWake(ctx, checkTime/3, changed)
 	}
-	f := r.attempt(ctx, a, q)
+	f := r.tryBackends(ctx, a, q)
 	if f != nil {
-		r.locked(func() { r.table.Count(f.path, -1) })
+		r.withLock(func() { r.table.Count(f.path, -1) })
 	}
 	return f != nil
 }

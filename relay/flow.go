@@ -8,36 +8,39 @@ import (
 	"github.com/selfware/selfware/fence"
 )
 
-// This file passes the bytes of a connection on.
+// This file forwards the bytes of a connection.
 
-// end is one side of a flow: a socket, a channel of a tunnel, or a client of UDP. One goroutine reads, and another writes.
-type end interface {
-	// read waits for the next piece, and has no buffer meanwhile. io.EOF is an end in order.
-	read() (*piece, error)
-	write(*piece) error
-	// closeWrite and abort say that nothing more comes: in order, or not.
+// endpoint is one side of a flow: a socket, a channel of a tunnel, or a UDP client. One goroutine reads,
+// and another writes.
+type endpoint interface {
+	// readPiece waits for the next piece, and holds no buffer while it waits. io.EOF means a clean end.
+	readPiece() (*piece, error)
+	writePiece(*piece) error
+	// closeWrite ends the writing direction cleanly. abortWrite ends it with an error.
 	closeWrite() error
-	abort() error
-	// cut makes all calls fail, and tells the other side so. Anybody may call it, and it does not wait.
+	abortWrite() error
+	// cut makes all calls fail, and resets the other side. Any goroutine may call it, and it does not
+	// block.
 	cut()
-	// release is called instead when both directions have ended.
-	release()
+	// closeCleanly is called instead of cut when both directions have ended.
+	closeCleanly()
 }
 
-// flow is a connection that a gate has let in, as far as it is on this node. It changes under relay.mu.
+// flow is this node's part of a connection that a gate has accepted. It is guarded by relay.mu.
 type flow struct {
-	client, server end
+	client, server endpoint
 	path           string
 	fence          fence.Token
-	packets        bool
+	isUDP          bool
 	address        *address // nil if the client is on another node
-	run            *run     // nil if the program is
+	run            *run     // nil if the program runs on another node
 	node           string   // the id of that other node
-	hears          bool     // route.Table has admitted it, and it has not left
+	admitted       bool     // route.Table has admitted the flow, and Leave was not called yet
 	broken         bool
-	halfEnded      bool // one direction has
-	torn           bool // the end of one could not be passed on
-	// onAnswer, if set before carry, is called when a piece has gone to the client.
+	halfEnded      bool // one direction has ended
+	aborted        bool // the end of a direction could not be passed on
+	// onAnswer, if set before startForwarding, is called after each piece that was written to the
+	// client.
 	onAnswer func()
 }
 
@@ -45,37 +48,37 @@ func (f *flow) needsLease() bool { return f.run != nil && f.fence != fence.Token
 
 func (f *flow) cut() {
 	f.broken = true
-	for _, e := range []end{f.client, f.server} {
+	for _, e := range []endpoint{f.client, f.server} {
 		if e != nil {
 			e.cut()
 		}
 	}
 }
 
-// cutAll resets some flows. Under mu.
-func (r *relay) cutAll(which func(*flow) bool) {
+// cutMatchingFlows resets the flows for which match returns true. The caller holds mu.
+func (r *relay) cutMatchingFlows(match func(*flow) bool) {
 	for f := range r.flows {
-		if which(f) {
+		if match(f) {
 			f.cut()
 		}
 	}
 }
 
-// answered notes that the program will say nothing more. Under mu.
-func (r *relay) answered(f *flow) {
+// markResponseEnded records that the program will send nothing more on f. The caller holds mu.
+func (r *relay) markResponseEnded(f *flow) {
 	if f.run != nil {
 		delete(f.run.entered, f)
 	}
-	if f.hears {
-		f.hears = false
+	if f.admitted {
+		f.admitted = false
 		r.table.Leave(f.path, f.fence)
-		r.left.fire()
+		r.flowLeft.fire()
 	}
 }
 
-// forget follows the end of a flow. Under mu.
-func (r *relay) forget(f *flow) {
-	r.answered(f)
+// removeFlow removes a flow that has ended from all tables and counts. The caller holds mu.
+func (r *relay) removeFlow(f *flow) {
+	r.markResponseEnded(f)
 	delete(r.flows, f)
 	if f.address != nil {
 		f.address.open--
@@ -83,53 +86,60 @@ func (r *relay) forget(f *flow) {
 	}
 }
 
-// carry begins to pass bytes both ways. Each direction gets a new goroutine, whose stack is of the smallest size
-// as long as the calls from here to the socket stay few and small: a connection may be idle for long.
-func (r *relay) carry(f *flow, client end) {
-	r.locked(func() {
-		if f.client = client; f.broken || r.ctx.Err() != nil {
+// startForwarding begins to forward bytes both ways. A connection may be idle for a long time, so each
+// direction gets a new goroutine. Its stack keeps the minimum size as long as the calls from here to the
+// socket stay few and small.
+func (r *relay) startForwarding(f *flow, client endpoint) {
+	r.withLock(func() {
+		f.client = client
+		if f.broken || r.ctx.Err() != nil {
 			f.cut()
 		}
 	})
-	r.wg.Go(func() { r.endDirection(f, f.server, r.pump(f, f.server, f.client)) })
-	r.wg.Go(func() { r.endDirection(f, f.client, r.pump(f, f.client, f.server)) })
+	r.wg.Go(func() { r.endDirection(f, f.server, r.forwardDirection(f, f.server, f.client)) })
+	r.wg.Go(func() { r.endDirection(f, f.client, r.forwardDirection(f, f.client, f.server)) })
 }
 
-// endDirection follows pump. The second one ends the connection.
-func (r *relay) endDirection(f *flow, to end, passedOn bool) {
+// endDirection is called when forwardDirection has returned. The second call for a flow closes the
+// connection.
+func (r *relay) endDirection(f *flow, to endpoint, passedOn bool) {
 	var last bool
-	r.locked(func() {
+	r.withLock(func() {
 		if to == f.client {
-			r.answered(f)
+			r.markResponseEnded(f)
 		}
-		if last, f.halfEnded, f.torn = f.halfEnded, true, f.torn || !passedOn; last {
-			r.forget(f)
+		last = f.halfEnded
+		f.halfEnded = true
+		f.aborted = f.aborted || !passedOn
+		if last {
+			r.removeFlow(f)
 		}
 	})
 	if !last {
 		return
 	}
-	if f.torn || f.broken {
+	if f.aborted || f.broken {
 		f.cut()
 	} else {
-		f.client.release()
-		f.server.release()
+		f.client.closeCleanly()
+		f.server.closeCleanly()
 	}
-	r.done()
+	r.releaseConnSlot()
 }
 
-// lastWords is how long one direction may go on after the other has failed. A program may answer and close
-// before it has read the whole request.
-const lastWords = time.Second
+// halfCloseTimeout is how long one direction may continue after the other has failed. A program may
+// answer and close before it has read the whole request.
+const halfCloseTimeout = time.Second
 
 var (
 	errUnwritten = errors.New("cannot pass a piece on")
 	errLease     = errors.New("the lease is over")
 )
 
-// pump is one direction. It returns true if its end, of whichever kind, was passed on.
-func (r *relay) pump(f *flow, to, from end) bool {
-	err := r.pass(f, to, from)
+// forwardDirection forwards one direction until it ends. It returns true if that end, clean or not, was
+// passed on.
+func (r *relay) forwardDirection(f *flow, to, from endpoint) bool {
+	err := r.copyPieces(f, to, from)
 	if err == io.EOF && to.closeWrite() == nil {
 		return true
 	}
@@ -144,43 +154,45 @@ func (r *relay) pump(f *flow, to, from end) bool {
 		cut()
 		return false
 	}
-	time.AfterFunc(lastWords, cut)
-	return err == io.EOF || err != errUnwritten && to.abort() == nil
+	time.AfterFunc(halfCloseTimeout, cut)
+	return err == io.EOF || err != errUnwritten && to.abortWrite() == nil
 }
 
-// pass returns why there are no more pieces.
-func (r *relay) pass(f *flow, to, from end) error {
-	allowed := func() bool { return !f.needsLease() || r.leased() }
+// copyPieces copies pieces until it cannot continue, and returns the reason.
+func (r *relay) copyPieces(f *flow, to, from endpoint) error {
+	allowed := func() bool { return !f.needsLease() || r.holdsLease() }
 	for long := false; ; {
-		p, err := nextPiece(to, from, long)
+		p, err := readNextPiece(to, from, long)
 		switch {
-		case !allowed(): // nor is the end of a program that was killed for it one in order
+		case !allowed(): // without a lease, EOF may mean a kill: do not pass it on as a clean close
 			return errLease
 		case err != nil:
 			return err
 		}
-		long = p.long()
-		err = to.write(p)
-		if p.free(); err != nil {
+		long = p.isLarge()
+		err = to.writePiece(p)
+		p.free()
+		if err != nil {
 			return errUnwritten
 		}
 		if f.onAnswer != nil && to == f.client {
 			f.onAnswer()
 		}
 		if long {
-			if err := splice(to, from, allowed); err != nil {
+			if err := spliceWhileLarge(to, from, allowed); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// nextPiece reads more at a time of a long stream that goes into a tunnel.
-func nextPiece(to, from end, long bool) (*piece, error) {
+// readNextPiece reads the next piece. It reads larger pieces if a bulk transfer goes from a socket into
+// a tunnel.
+func readNextPiece(to, from endpoint, bulk bool) (*piece, error) {
 	dst, _ := to.(*channel)
 	src, _ := from.(*stream)
-	if !long || dst == nil || src == nil {
-		return from.read()
+	if !bulk || dst == nil || src == nil {
+		return from.readPiece()
 	}
-	return src.readUpTo(dst.room())
+	return src.readUpTo(dst.maxWriteSize())
 }

@@ -19,24 +19,24 @@ type binding struct {
 	group   string
 }
 
-// frontend is a socket at which clients arrive. It changes under relay.mu.
+// frontend is a socket to which clients connect. It is guarded by relay.mu.
 type frontend struct {
 	binding
 	address   *address
 	published bool
-	optional  bool   // it is no fault if the machine does not have it
+	optional  bool   // failing to bind it is not reported as a fault
 	fault     string // why it does not listen, although it should
 
-	socket   Socket
-	listener net.Listener // nil while it refuses
-	packets  net.PacketConn
-	senders  map[string]*sender // by their addresses
+	socket     Socket
+	listener   net.Listener // nil while the socket refuses connections
+	packets    net.PacketConn
+	udpClients map[string]*udpClient // by client address
 }
 
-// frontendsOf lists the sockets that an address needs. Under mu.
+// frontendsOf lists the sockets that an address needs. The caller holds mu.
 func (r *relay) frontendsOf(a *address) (all []*frontend) {
 	group := ""
-	if r.node.Bind.IsLoopback() || a.Publish == a.At { // in the second case it shares with itself
+	if r.node.Bind.IsLoopback() || a.Publish == a.At { // in the second case, two sockets of this relay share the port
 		group = r.node.Cluster
 	}
 	at, _ := netip.ParseAddr(cmp.Or(a.IP, tree.Localhost))
@@ -45,7 +45,7 @@ func (r *relay) frontendsOf(a *address) (all []*frontend) {
 			return binding{network, netip.AddrPortFrom(ip, uint16(port)), group}
 		}
 		all = append(all, &frontend{binding: on(at, a.At), address: a})
-		if a.IP == "" { // localhost is ::1 for some
+		if a.IP == "" { // some clients resolve localhost to ::1
 			all = append(all, &frontend{binding: on(netip.IPv6Loopback(), a.At), address: a, optional: true})
 		}
 		if a.Publish != 0 {
@@ -55,7 +55,8 @@ func (r *relay) frontendsOf(a *address) (all []*frontend) {
 	return all
 }
 
-// setFrontends opens and closes sockets for a new list of addresses. Those that stay are not touched. Under mu.
+// setFrontends opens and closes sockets to match a new list of addresses. Sockets that are still needed
+// stay open. The caller holds mu.
 func (r *relay) setFrontends(list []link.Address) {
 	if r.retired {
 		return
@@ -73,27 +74,29 @@ func (r *relay) setFrontends(list []link.Address) {
 				f = old
 			}
 			delete(former, f.binding)
-			r.frontends[f.binding], all = f, append(all, f)
+			r.frontends[f.binding] = f
+			all = append(all, f)
 		}
 	}
 	for _, f := range former {
 		f.close()
 	}
 	for _, f := range all {
-		r.adjust(f)
+		r.reconcileFrontend(f)
 	}
 }
 
-// adjust makes a socket listen or refuse, as its address wants. Under mu.
-func (r *relay) adjust(f *frontend) {
+// reconcileFrontend makes a socket listen or refuse connections, as its address requires, and records a
+// failure as its fault. The caller holds mu.
+func (r *relay) reconcileFrontend(f *frontend) {
 	var err error
 	switch {
 	case slices.Contains(r.node.Reserved, int(f.addr.Port())):
 		err = errors.New("the node itself needs this port")
 	case f.network == "udp":
-		err = r.listenPackets(f)
+		err = r.listenUDP(f)
 	default:
-		err = r.listen(f)
+		err = r.reconcileTCPSocket(f)
 	}
 	fault := ""
 	if err != nil {
@@ -101,13 +104,14 @@ func (r *relay) adjust(f *frontend) {
 	}
 	if fault != f.fault {
 		f.fault = fault
-		r.news.fire()
+		r.reportChanged.fire()
 	}
 }
 
-// listen binds a socket of TCP, and makes it listen or refuse. During an upgrade two relays have the socket, and the
-// other one may change it at any time. So the chores call this again, and it restores the wanted state. Under mu.
-func (r *relay) listen(f *frontend) error {
+// reconcileTCPSocket binds a TCP socket, and makes it listen or refuse connections. During an upgrade
+// two relays share the socket, and the other relay may change it at any time. So maintainFrontends calls
+// this regularly, which restores the wanted state. The caller holds mu.
+func (r *relay) reconcileTCPSocket(f *frontend) error {
 	if f.socket == nil {
 		s, err := r.cfg.Network.Bind(f.addr, f.group)
 		if err != nil {
@@ -132,22 +136,22 @@ func (r *relay) listen(f *frontend) error {
 }
 
 func (r *relay) acceptClients(f *frontend, lis net.Listener) {
-	defer r.locked(func() {
+	defer r.withLock(func() {
 		if f.listener == lis { // another relay has made the socket refuse
 			f.closeListener()
 		}
 		r.accepting--
 		r.quitIfIdle()
 	})
-	fresh := make(chan struct{}, maxFresh)
-	r.accept(lis, func(conn net.Conn) {
+	fresh := make(chan struct{}, maxFirstAttempts)
+	r.acceptLoop(lis, func(conn net.Conn) {
 		fresh <- struct{}{}
 		client := newStream(conn, false)
-		r.locked(func() { r.arrive(f, client, conn.RemoteAddr(), conn.LocalAddr(), func() { <-fresh }) })
+		r.withLock(func() { r.serveClient(f, client, conn.RemoteAddr(), conn.LocalAddr(), func() { <-fresh }) })
 	})
 }
 
-// closeListener ends acceptClients, and keeps the socket. Under mu.
+// closeListener ends acceptClients, but keeps the socket bound. The caller holds relay.mu.
 func (f *frontend) closeListener() {
 	if f.listener != nil {
 		f.listener.Close()
@@ -155,7 +159,7 @@ func (f *frontend) closeListener() {
 	}
 }
 
-// close gives the address up. Under mu.
+// close closes the socket and releases its address. The caller holds relay.mu.
 func (f *frontend) close() {
 	f.closeListener()
 	if f.socket != nil {
@@ -164,8 +168,8 @@ func (f *frontend) close() {
 	if f.packets != nil {
 		f.packets.Close()
 	}
-	for _, s := range f.senders {
-		s.abort()
+	for _, s := range f.udpClients {
+		s.abortWrite()
 	}
-	f.senders = nil
+	f.udpClients = nil
 }

@@ -13,13 +13,14 @@ import (
 
 // This file serves the relays of other nodes.
 
-// gate is the port on which they arrive. It changes under relay.mu.
+// gate is the port to which other relays connect. It is guarded by relay.mu.
 type gate struct {
 	port int
 	stop func() // nil if it does not listen
 }
 
-// closeGate sends new clients of other nodes to the next relay. Under mu.
+// closeGate stops accepting clients from other nodes, so that they go to the next relay. The caller
+// holds mu.
 func (r *relay) closeGate() {
 	if r.gate.stop != nil {
 		r.gate.stop()
@@ -31,24 +32,25 @@ func (r *relay) closeGate() {
 	}
 }
 
-// identity is that of the node. Under mu.
-func (r *relay) identity() mux.Identity {
+// nodeIdentity returns the identity with which this node's relay authenticates. The caller holds mu.
+func (r *relay) nodeIdentity() mux.Identity {
 	return mux.Identity{ClusterID: r.node.Cluster, NodeID: r.node.ID, Key: r.node.Token}
 }
 
-// vouch is a mux.Known. For all nodes that have not left, their certificates speak.
-func (r *relay) vouch(id string) (public []byte, left, found bool) {
+// lookUpNodeKey implements mux.Known. It only finds nodes that have left the cluster. All other nodes
+// are authenticated by their certificates.
+func (r *relay) lookUpNodeKey(id string) (public []byte, left, found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	left = r.hasLeft(id)
+	left = r.hasLeftCluster(id)
 	return nil, left, left
 }
 
-func (r *relay) hasLeft(id string) bool {
-	return r.known.Absent != nil && slices.Contains(r.known.Absent.Gone, id)
+func (r *relay) hasLeftCluster(nodeID string) bool {
+	return r.known.Absent != nil && slices.Contains(r.known.Absent.Gone, nodeID)
 }
 
-// setNode takes the keys of the node, and opens the gate the first time. Under mu.
+// setNode installs the keys of the node, and opens the gate if it is not open yet. The caller holds mu.
 func (r *relay) setNode(n *Node) (err error) {
 	k := mux.Keys{Certificate: n.Certificate, CA: n.CA, Token: n.Token}
 	if len(n.Key) > 0 {
@@ -59,7 +61,8 @@ func (r *relay) setNode(n *Node) (err error) {
 	if err := r.tls.SetKeys(k); err != nil {
 		return err
 	}
-	if r.node = n; r.gate.stop != nil || r.retired || r.openGate(n.Gate) == nil {
+	r.node = n
+	if r.gate.stop != nil || r.retired || r.openGate(n.Gate) == nil {
 		return nil
 	}
 	if err := r.openGate(0); err != nil {
@@ -81,17 +84,17 @@ func (r *relay) openGate(port int) error {
 	ctx, cancel := context.WithCancel(r.ctx)
 	stop := func() { cancel(); lis.Close(); socket.Close() }
 	m, err := mux.New(mux.Config{
-		Listener: rawListener{lis}, Self: r.identity(), TLS: &r.tls, Backlog: MaxHeld, MaxPerPeer: MaxConnections, MaxConns: 2 * MaxConnections,
+		Listener: rawListener{lis}, Self: r.nodeIdentity(), TLS: &r.tls, Backlog: MaxHeld, MaxPerPeer: MaxConnections, MaxConns: 2 * MaxConnections,
 	})
 	if err != nil {
 		stop()
 		return err
 	}
-	r.gate = gate{port: int(addrOf(lis.Addr()).Port()), stop: stop}
+	r.gate = gate{port: int(tcpAddrPortOf(lis.Addr()).Port()), stop: stop}
 	tunnels := m.Listener(mux.Relay)
 	r.wg.Go(func() { _ = m.Run(ctx) }) // it fails only when lis is closed
-	r.wg.Go(func() { r.accept(tunnels, r.serveTunnel) })
-	r.news.fire()
+	r.wg.Go(func() { r.acceptLoop(tunnels, r.serveTunnel) })
+	r.reportChanged.fire()
 	return nil
 }
 
@@ -100,7 +103,8 @@ func (r *relay) serveTunnel(conn net.Conn) {
 	t := newTunnel(r.ctx, conn, &r.grown, func(c *channel) { r.serveChannel(c, node) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.runTunnel(t, node); r.retired || r.hasLeft(node) {
+	r.runTunnel(t, node)
+	if r.retired || r.hasLeftCluster(node) {
 		t.cut()
 	}
 }
@@ -109,28 +113,29 @@ func (r *relay) serveTunnel(conn net.Conn) {
 func (r *relay) serveChannel(c *channel, node string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.retired || r.hasLeft(node) || !r.begin() {
+	if r.retired || r.hasLeftCluster(node) || !r.acquireConnSlot() {
 		c.cut()
 		return
 	}
-	r.wg.Go(func() { r.finish(r.answer(c, node), c) })
+	r.wg.Go(func() { r.forwardOrReset(r.answerQuestion(c, node), c) })
 }
 
-// answer answers the question that a channel begins with; nil if nothing follows.
-func (r *relay) answer(c *channel, node string) *flow {
+// answerQuestion reads and answers the question with which a channel begins. It returns nil if no data
+// will follow.
+func (r *relay) answerQuestion(c *channel, node string) *flow {
 	var q question
-	if c.receive(&q) != nil {
+	if c.receiveJSON(&q) != nil {
 		return nil
 	}
-	f := r.enter(r.ctx, q)
+	f := r.connectLocal(r.ctx, q)
 	a := answer{Yes: f != nil}
 	if a.Yes {
 		a.Fence = f.fence
-		r.locked(func() { f.node = node })
+		r.withLock(func() { f.node = node })
 	}
-	_ = c.send(frameData, a) // the next read fails as well
+	_ = c.sendJSON(frameData, a) // if this fails, the next read fails too
 	if !a.Yes || q.Check {
-		c.release()
+		c.closeCleanly()
 		return nil
 	}
 	return f

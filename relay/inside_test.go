@@ -41,28 +41,28 @@ func FuzzTunnel(f *testing.F) {
 func TestLimitsOfConnectionsAndSenders(t *testing.T) {
 	var now time.Duration
 	r := &relay{cfg: Config{Clock: func() time.Duration { return now }}, busy: MaxConnections}
-	f := &frontend{address: &address{Address: link.Address{Wanted: true}}, senders: make(map[string]*sender)}
+	f := &frontend{address: &address{Address: link.Address{Wanted: true}}, udpClients: make(map[string]*udpClient)}
 	for port := range MaxSenders + 1 {
 		now++
 		r.onDatagram(f, &net.UDPAddr{Port: port}, []byte("x"))
 	}
-	if len(f.senders) != MaxSenders || f.senders[":0"] != nil || f.senders[":1"].ctx.Err() == nil || r.busy != MaxConnections {
-		t.Fatalf("%d senders, %d connections", len(f.senders), r.busy)
+	if len(f.udpClients) != MaxSenders || f.udpClients[":0"] != nil || f.udpClients[":1"].ctx.Err() == nil || r.busy != MaxConnections {
+		t.Fatalf("%d senders, %d connections", len(f.udpClients), r.busy)
 	}
-	datagram := make([]byte, 32<<10-perDatagram)
-	for _, s := range f.senders {
+	datagram := make([]byte, 32<<10-datagramOverhead)
+	for _, s := range f.udpClients {
 		s.ctx, s.cancel = context.WithCancel(t.Context())
 		for range 40 {
-			s.put(datagram)
+			s.enqueueDatagram(datagram)
 		}
 		if s.queued > maxQueued {
 			t.Fatal(s.queued)
 		}
 	}
-	if f.forgetIdle(now + SenderIdle - 1); r.queued.Load() != maxQueuedInAll {
+	if f.dropIdleUDPClients(now + SenderIdle - 1); r.queued.Load() != maxQueuedInAll {
 		t.Fatal(r.queued.Load())
 	}
-	if f.forgetIdle(now + SenderIdle); r.queued.Load() != 0 || len(f.senders) != 0 {
-		t.Fatal(r.queued.Load(), len(f.senders))
+	if f.dropIdleUDPClients(now + SenderIdle); r.queued.Load() != 0 || len(f.udpClients) != 0 {
+		t.Fatal(r.queued.Load(), len(f.udpClients))
 	}
 }

@@ -10,23 +10,24 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has what agent and relay say to each other, on a link.Stream. After an upgrade they are of different
-// versions, so the names of fields stay.
+// This file has the messages between agent and relay, which travel on a link.Stream. After an upgrade
+// the two run different versions, so the field names must not change.
 
-// Request begins a connection to Config.Control. If it is empty, Reports and Updates follow. Otherwise the
-// answer is a Usage for each ID.
+// Request is the first message on a connection to Config.Control. If it is empty, Reports and Updates
+// follow. Otherwise the answer is a map from address ID to Usage.
 type Request struct {
-	// Usage asks for all addresses. Check asks for one, and whether it serves.
+	// Usage asks for the usage of all addresses. Check names one address, and asks whether it is served.
 	Usage bool
 	Check string
 }
 
-// Usage is how an address is doing on one node.
+// Usage is the state of an address on one node.
 type Usage struct {
 	Open, Held int
-	// Listens is where the relay takes its connections of TCP from inside the cluster; empty if it does not.
+	// Listens is where the relay accepts TCP connections from inside the cluster. It is empty if the
+	// relay does not listen.
 	Listens string
-	// Serves: a connection would find a program that is ready.
+	// Serves is true if a connection would find a program that is ready.
 	Serves bool
 }
 
@@ -36,12 +37,12 @@ type Node struct {
 	// Bind is the address for the gate and for published ports. If it is on loopback, the relays of a cluster
 	// share the addresses of their machine.
 	Bind netip.Addr
-	// Gate is the port that the gate should have. Reserved are those of the node itself.
+	// Gate is the preferred port for the gate. Reserved lists the ports that the node itself uses.
 	Gate     int
 	Reserved []int
-	// Hold is for ports that have none.
+	// Hold is the hold time for ports that do not set their own.
 	Hold time.Duration
-	// Key is that of the node, as PEM. The others are as in mux.Keys.
+	// Key is the node's key in PEM format. The other fields are as in mux.Keys.
 	Key, Certificate, Token []byte
 	CA                      [][]byte
 }
@@ -49,17 +50,18 @@ type Node struct {
 // Run is a process on this node that has ports.
 type Run struct {
 	tree.Ref
-	// Fence is its token if it is exclusive.
+	// Fence is the run's fencing token. It is zero unless the run is exclusive.
 	Fence fence.Token
-	// Ports all have Listen.
+	// Ports are the run's ports. Listen is set in each of them.
 	Ports []tree.Port
-	// Checked: it takes connections only while it is Up. Others do as soon as they listen.
+	// If Checked is true, the run gets connections only while it is Up. Otherwise it gets them as soon
+	// as it listens.
 	Checked, Up bool
-	// Shut: it is about to stop.
+	// Shut is true if the run is about to stop.
 	Shut bool
 }
 
-// Listens returns where its program listens.
+// Listens returns the ports on which the run's program listens.
 func (r *Run) Listens() (all []sockets.Port) {
 	for _, p := range r.Ports {
 		for _, network := range p.Protocol.Networks() {
@@ -69,34 +71,36 @@ func (r *Run) Listens() (all []sockets.Port) {
 	return all
 }
 
-// Update is what an agent tells its relay. Each part that is there replaces the former one. The first has Node.
+// Update is a message from an agent to its relay. Each part that is set replaces the previous value. The
+// first Update must have Node.
 type Update struct {
 	Node  *Node
 	Ports link.PortsDown
 	Runs  *Runs
-	// Lease is until when exclusive runs may be heard. It never goes back.
+	// Lease is the time until which exclusive runs may exchange data with clients. It never moves back.
 	Lease time.Duration
-	// Retire: take no more connections, and end with the last one.
+	// Retire tells the relay to accept no more connections, and to exit when the last one has ended.
 	Retire bool
 }
 
-// Runs are all of a node.
+// Runs lists all runs of a node.
 type Runs struct{ List []Run }
 
-const heartbeatStep = 2 * time.Second
+const heartbeatInterval = 2 * time.Second
 
-// Report is what a relay tells its agent: at once, and whenever something of it has changed.
+// Report is a message from a relay to its agent. It is sent when the agent connects, and whenever its
+// content changes.
 type Report struct {
-	// Heartbeat comes instead of all else, when nothing has changed for heartbeatStep.
+	// Heartbeat is set, with no other field, when nothing has changed for heartbeatInterval.
 	Heartbeat bool
-	// Known, in the first one, is what earlier agents have told.
+	// Known is set in the first Report only. It holds what earlier agents have sent.
 	Known *link.PortsDown
-	// Lease and Retired are as they were told.
+	// Lease and Retired repeat what the relay has received in Updates.
 	Lease   time.Duration
 	Retired bool
-	// Sum is that of the addresses that it serves.
+	// Sum is the checksum of the addresses that the relay serves.
 	Sum string
-	// Gate is the port on which other relays reach it.
+	// Gate is the port on which other relays reach this relay.
 	Gate int
 	// Follow are the IDs of the addresses that clients have used.
 	Follow []string

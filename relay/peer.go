@@ -11,55 +11,60 @@ import (
 )
 
 const (
-	// askTime is how long the gate of another node may take to answer.
-	askTime = 2 * time.Second
-	// maxTunnels lead to one node, so that several processors can encrypt, and short requests pass long streams.
+	// gateAnswerTimeout is how long the gate of another node may take to answer.
+	gateAnswerTimeout = 2 * time.Second
+	// maxTunnels is the most tunnels to one node. With several tunnels, several processors can encrypt,
+	// and short requests can overtake bulk transfers.
 	maxTunnels = 4
-	// crowded is the load of tunnels at which another is opened.
-	crowded = 16
-	// redialTime is how long those that there are must do after that has failed.
-	redialTime = time.Second
+	// Another tunnel is opened when the least loaded tunnel has a load of crowdedLoad.
+	crowdedLoad = 16
+	// redialDelay is how long the existing tunnels must suffice after a dial has failed.
+	redialDelay = time.Second
 )
 
-// peer is the relay of another node. It changes under relay.mu.
+// peer is the relay of another node. It is guarded by relay.mu.
 type peer struct {
 	id, gate string
 	// ctx ends when the node is lost.
 	ctx     context.Context
 	cancel  context.CancelFunc
 	tunnels []*tunnel
-	dialing chan struct{} // closed at the end of the dial that is under way; nil if none is
-	failed  time.Time     // of the last dial that did
+	dialing chan struct{} // closed when the current dial ends; nil if there is no dial
+	failed  time.Time     // when a dial last failed
 }
 
-// meet notes where the gate of a node is. With warm, a tunnel is opened at once. Under mu.
-func (r *relay) meet(id, gate string, warm bool) {
-	old := r.peers[id]
+// setPeerGate records the gate address of a node. If dialNow is true, it opens a tunnel at once. The
+// caller holds mu.
+func (r *relay) setPeerGate(nodeID, gate string, dialNow bool) {
+	old := r.peers[nodeID]
 	if old != nil && old.gate == gate {
 		return
 	}
-	p := &peer{id: id, gate: gate}
-	if r.peers[id] = p; old != nil {
+	p := &peer{id: nodeID, gate: gate}
+	r.peers[nodeID] = p
+	if old != nil {
 		p.ctx, p.cancel = old.ctx, old.cancel
-		old.drain()
+		old.drainTunnels()
 	} else {
 		p.ctx, p.cancel = context.WithCancel(r.ctx)
 	}
-	if warm && !r.retired {
-		r.dial(p)
+	if dialNow && !r.retired {
+		r.dialTunnel(p)
 	}
 }
 
-// setAbsent resets the connections to nodes that are lost, and all with those that have left. Under mu.
+// setAbsent resets the connections to lost nodes, and the connections to and from nodes that have left.
+// The caller holds mu.
 func (r *relay) setAbsent(absent *link.Absent) {
 	gone := make(map[string]bool)
 	for i, id := range slices.Concat(absent.Lost, absent.Gone) {
-		if gone[id] = i >= len(absent.Lost); r.peers[id] != nil {
+		gone[id] = i >= len(absent.Lost)
+		if r.peers[id] != nil {
 			r.peers[id].cancel()
 			delete(r.peers, id)
 		}
 	}
-	r.cutAll(func(f *flow) bool {
+	r.cutMatchingFlows(func(f *flow) bool {
 		left, lost := gone[f.node]
 		return left || lost && f.run == nil
 	})
@@ -70,35 +75,36 @@ func (r *relay) setAbsent(absent *link.Absent) {
 	}
 }
 
-// askPeer asks the gate of another node; nil unless it says yes.
+// askPeer asks the gate of another node for a connection. It returns nil unless the gate says yes.
 func (r *relay) askPeer(ctx context.Context, p *peer, q question) *flow {
-	f, stale := r.askOnce(ctx, p, q)
+	f, stale := r.askPeerOnce(ctx, p, q)
 	if stale { // most likely another relay runs there now
-		f, _ = r.askOnce(ctx, p, q)
+		f, _ = r.askPeerOnce(ctx, p, q)
 	}
 	return f
 }
 
-func (r *relay) askOnce(ctx context.Context, p *peer, q question) (f *flow, stale bool) {
-	c := r.channelTo(ctx, p)
+func (r *relay) askPeerOnce(ctx context.Context, p *peer, q question) (f *flow, stale bool) {
+	c := r.openChannelTo(ctx, p)
 	if c == nil {
 		return nil, false
 	}
-	limit := askTime
+	limit := gateAnswerTimeout
 	if deadline, has := ctx.Deadline(); has {
 		limit = min(limit, time.Until(deadline))
 	}
 	late := time.AfterFunc(limit, c.cut)
 	var a answer
-	failed := c.send(frameQuestion, q) != nil || c.receive(&a) != nil
+	failed := c.sendJSON(frameQuestion, q) != nil || c.receiveJSON(&a) != nil
 	if inTime := late.Stop(); failed || !inTime {
-		if c.cut(); !inTime && limit == askTime || c.t.ctx.Err() != nil {
-			r.locked(func() { p.distrust(c.t) })
+		c.cut()
+		if !inTime && limit == gateAnswerTimeout || c.t.ctx.Err() != nil {
+			r.withLock(func() { p.drainAfterFailure(c.t) })
 		}
 		return nil, inTime
 	}
 	if !a.Yes || q.Check {
-		c.release()
+		c.closeCleanly()
 	}
 	if !a.Yes {
 		return nil, false
@@ -106,44 +112,48 @@ func (r *relay) askOnce(ctx context.Context, p *peer, q question) (f *flow, stal
 	return &flow{server: c, path: q.Path, fence: a.Fence, node: p.id}, false
 }
 
-// distrust follows the failure of a tunnel. A firewall, or a machine that has booted, has forgotten the others too.
-func (p *peer) distrust(t *tunnel) {
+// drainAfterFailure drains all tunnels to the peer after t has failed. A firewall or a rebooted machine
+// that has forgotten one tunnel has forgotten the others too.
+func (p *peer) drainAfterFailure(t *tunnel) {
 	if slices.Contains(p.tunnels, t) {
-		p.drain()
+		p.drainTunnels()
 	}
 }
 
-// drain has new clients use new tunnels.
-func (p *peer) drain() {
+// drainTunnels lets the existing tunnels run out, so that new clients use new tunnels.
+func (p *peer) drainTunnels() {
 	for _, t := range p.tunnels {
 		t.drain()
 	}
 	p.tunnels = nil
 }
 
-// channelTo opens one; nil if the relay cannot be reached. A client waits for a handshake only if there is no tunnel.
-func (r *relay) channelTo(ctx context.Context, p *peer) *channel {
+// openChannelTo opens a channel to p. It returns nil if that relay cannot be reached. A client waits for
+// a handshake only if there is no tunnel.
+func (r *relay) openChannelTo(ctx context.Context, p *peer) *channel {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	t, load := p.leastLoaded()
-	if t == nil || load >= crowded && len(p.tunnels) < maxTunnels && time.Since(p.failed) > redialTime {
-		r.dial(p)
+	t, load := p.leastLoadedTunnel()
+	if t == nil || load >= crowdedLoad && len(p.tunnels) < maxTunnels && time.Since(p.failed) > redialDelay {
+		r.dialTunnel(p)
 	}
 	if dialled := p.dialing; t == nil {
 		r.mu.Unlock()
-		sleep(ctx, mux.DefaultHandshakeTimeout, dialled)
+		sleepOrWake(ctx, mux.DefaultHandshakeTimeout, dialled)
 		r.mu.Lock()
-		if t, _ = p.leastLoaded(); t == nil {
+		t, _ = p.leastLoadedTunnel()
+		if t == nil {
 			return nil
 		}
 	}
-	return t.open()
+	return t.openChannel()
 }
 
-// leastLoaded also forgets the tunnels that take no more channels.
-func (p *peer) leastLoaded() (best *tunnel, least int) {
+// leastLoadedTunnel returns the usable tunnel with the lowest load, or nil. It also removes the tunnels
+// that accept no more channels.
+func (p *peer) leastLoadedTunnel() (best *tunnel, least int) {
 	p.tunnels = slices.DeleteFunc(p.tunnels, func(t *tunnel) bool {
-		load, usable := t.load()
+		load, usable := t.currentLoad()
 		if usable && (best == nil || load < least) {
 			best, least = t, load
 		}
@@ -152,35 +162,37 @@ func (p *peer) leastLoaded() (best *tunnel, least int) {
 	return best, least
 }
 
-// dial begins to open a tunnel, unless one is being opened. Under mu.
-func (r *relay) dial(p *peer) {
+// dialTunnel begins to open a tunnel to p, unless a dial is already in progress. The caller holds mu.
+func (r *relay) dialTunnel(p *peer) {
 	if p.dialing != nil {
 		return
 	}
 	p.dialing = make(chan struct{})
 	from := r.node.Bind
-	dialer := mux.Dialer{Self: r.identity(), TLS: &r.tls, Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+	dialer := mux.Dialer{Self: r.nodeIdentity(), TLS: &r.tls, Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 		conn, err := r.cfg.Network.Dial(ctx, from, addr)
-		return raw(conn), err
+		return wrapTunnelConn(conn), err
 	}}
 	r.wg.Go(func() {
 		conn, err := dialer.DialNode(p.ctx, p.id, p.gate, mux.Relay)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		close(p.dialing)
-		if p.dialing = nil; err != nil {
+		p.dialing = nil
+		if err != nil {
 			p.failed = time.Now()
 			return
 		}
 		t := newTunnel(p.ctx, conn, &r.grown, nil)
 		p.tunnels = append(p.tunnels, t)
-		if r.runTunnel(t, p.id); r.peers[p.id] != p {
-			p.drain()
+		r.runTunnel(t, p.id)
+		if r.peers[p.id] != p {
+			p.drainTunnels()
 		}
 	})
 }
 
-// runTunnel runs one to or from a node. Under mu.
+// runTunnel registers a tunnel to or from a node, and runs it in a goroutine. The caller holds mu.
 func (r *relay) runTunnel(t *tunnel, node string) {
 	r.tunnels[t] = node
 	r.quitIfIdle()

@@ -9,7 +9,8 @@ const (
 	smallPiece = 2<<10 - frameHeader
 	// maxPiece is enough for the largest datagram.
 	maxPiece = 64<<10 - frameHeader
-	// bulkPiece is for long streams between nodes. With its TLS it fills four of the kernel's largest segments.
+	// bulkPiece is the size for bulk transfers between nodes. With the overhead of TLS, it fills four of
+	// the kernel's largest segments.
 	bulkPiece = 252<<10 - frameHeader
 )
 
@@ -17,19 +18,19 @@ const (
 type piece struct {
 	buf  []byte
 	n    int
-	pool *sync.Pool // nil if it is from none
+	pool *sync.Pool // nil if the piece is not from a pool
 }
 
-var smallPieces, largePieces, bulkPieces = poolOf(smallPiece), poolOf(maxPiece), poolOf(bulkPiece)
+var smallPieces, largePieces, bulkPieces = newPiecePool(smallPiece), newPiecePool(maxPiece), newPiecePool(bulkPiece)
 
-func poolOf(size int) *sync.Pool {
+func newPiecePool(size int) *sync.Pool {
 	pool := new(sync.Pool)
 	pool.New = func() any { return &piece{buf: make([]byte, frameHeader+size), pool: pool} }
 	return pool
 }
 
-// pieceFor returns one with room for n bytes.
-func pieceFor(n int) *piece {
+// allocPiece returns a piece from a pool with room for n bytes.
+func allocPiece(n int) *piece {
 	switch {
 	case n <= smallPiece:
 		return smallPieces.Get().(*piece)
@@ -39,11 +40,11 @@ func pieceFor(n int) *piece {
 	return bulkPieces.Get().(*piece)
 }
 
-func (p *piece) room() []byte { return p.buf[frameHeader:] }
-func (p *piece) data() []byte { return p.room()[:p.n] }
+func (p *piece) payloadBuffer() []byte { return p.buf[frameHeader:] }
+func (p *piece) data() []byte          { return p.payloadBuffer()[:p.n] }
 
-// long tells whether more is likely to follow at once.
-func (p *piece) long() bool { return p.n >= maxPiece }
+// isLarge reports whether the piece is so large that more data is likely to follow at once.
+func (p *piece) isLarge() bool { return p.n >= maxPiece }
 
 func (p *piece) free() {
 	if p.pool != nil {

@@ -5,7 +5,8 @@ import (
 	"net/netip"
 )
 
-// proxyHeader tells a program the ends of a client's connection, in version 2 of the PROXY protocol.
+// proxyHeader returns the header that tells a program the addresses of a client's connection, in version
+// 2 of the PROXY protocol.
 func proxyHeader(from, to netip.AddrPort) []byte {
 	const (
 		signature = "\r\n\r\n\x00\r\nQUIT\n"

@@ -7,19 +7,20 @@ import (
 	"time"
 )
 
-// This file keeps the clients that wait at an address in order. One keeps asking. When it has got through, the
-// others follow in growing batches, the oldest first. If all went at once, the oldest would get their answers
-// only with the youngest.
+// This file orders the clients that wait at an address. One client keeps retrying. Once it is connected,
+// the others follow in growing batches, oldest first. If all were released at once, the oldest would get
+// their answers no sooner than the youngest.
 
 const (
-	// The others wait until the first has an answer, for headStart at most.
+	// The other clients wait until the first client has an answer, but for at most headStart.
 	headStart = 5 * time.Millisecond
-	// Batches double from firstBatch to maxReleased. In the pause before each, answers get to their clients.
+	// Batches double in size from firstBatch to maxReleased. The pause before each batch lets answers
+	// reach their clients.
 	firstBatch = 4
 	batchPause = time.Millisecond
 )
 
-// turn is what a client that has waited may do.
+// turn says what a waiting client may do next.
 type turn int
 
 const (
@@ -28,26 +29,29 @@ const (
 	keepsAsking
 )
 
-// waiter gets one turn. Its capacity is 1.
+// waiter is the channel on which a waiting client receives its turn. Its capacity is 1.
 type waiter chan turn
 
-// queue is used under its lock, which is relay.mu.
+// queue holds the clients that wait at one address. It is guarded by its lock, which is relay.mu.
 type queue struct {
 	lock sync.Locker
-	// idle clients have found no program. due are those for which there may be one.
+	// idle clients have found no program. due clients are released to try again, since there may be a
+	// program now.
 	idle, due []waiter
-	asking    bool // one has keepsAsking
-	trying    int  // so many have asksOnce
-	// pause runs until the next batch; nil if there is no backlog. Of the present batch, left may still go.
+	asking    bool // a client has the turn keepsAsking
+	trying    int  // how many clients have the turn asksOnce
+	// pause runs until the next batch, and is nil if there is no backlog. batch is the size of the
+	// current batch, and left is how many clients it may still release.
 	pause       *time.Timer
 	batch, left int
 }
 
-// wait joins idle or due, and releases the lock meanwhile. end must follow.
-func (q *queue) wait(ctx context.Context, line *[]waiter) turn {
+// waitForTurn joins line, which is idle or due, and releases the lock while it waits. The caller must
+// call endTurn afterwards.
+func (q *queue) waitForTurn(ctx context.Context, line *[]waiter) turn {
 	w := make(waiter, 1)
 	*line = append(*line, w)
-	q.dispatch()
+	q.grantTurns()
 	q.lock.Unlock()
 	select {
 	case t := <-w:
@@ -55,7 +59,8 @@ func (q *queue) wait(ctx context.Context, line *[]waiter) turn {
 		return t
 	case <-ctx.Done():
 	}
-	if q.lock.Lock(); len(w) > 0 {
+	q.lock.Lock()
+	if len(w) > 0 {
 		return <-w
 	}
 	self := func(other waiter) bool { return other == w }
@@ -63,36 +68,42 @@ func (q *queue) wait(ctx context.Context, line *[]waiter) turn {
 	return givesUp
 }
 
-// end passes a turn on.
-func (q *queue) end(t turn) {
+// endTurn passes the turn on to the next waiting client.
+func (q *queue) endTurn(t turn) {
 	switch t {
 	case keepsAsking:
 		q.asking = false
 	case asksOnce:
-		if q.trying--; q.pause != nil && q.batch > 0 && q.left == 0 {
+		q.trying--
+		if q.pause != nil && q.batch > 0 && q.left == 0 {
 			q.pause.Reset(batchPause)
 		}
 	}
-	q.dispatch()
+	q.grantTurns()
 }
 
-func (q *queue) dispatch() {
+func (q *queue) grantTurns() {
 	if !q.asking && len(q.idle) > 0 {
 		q.idle[0] <- keepsAsking
-		q.idle, q.asking = q.idle[1:], true
+		q.idle = q.idle[1:]
+		q.asking = true
 	}
 	for len(q.due) > 0 && q.trying < maxReleased && (q.pause == nil || q.left > 0) {
 		q.due[0] <- asksOnce
-		q.due, q.trying, q.left = q.due[1:], q.trying+1, q.left-1
+		q.due = q.due[1:]
+		q.trying++
+		q.left--
 	}
 }
 
-// open is called by the client that has kept asking, when it has got through. It calls answered, without the
-// lock, when it has an answer.
-func (q *queue) open() (answered func()) {
-	q.idle, q.due = nil, append(q.idle, q.due...)
-	if q.batch, q.left = 0, 0; q.pause == nil {
-		q.pause = time.AfterFunc(headStart, q.nextBatch)
+// releaseWaiters begins to release the waiting clients in batches. The retrying client calls it once it
+// is connected. When that client gets an answer, it must call answered without holding the lock.
+func (q *queue) releaseWaiters() (answered func()) {
+	q.due = append(q.idle, q.due...)
+	q.idle = nil
+	q.batch, q.left = 0, 0
+	if q.pause == nil {
+		q.pause = time.AfterFunc(headStart, q.releaseNextBatch)
 	}
 	q.pause.Reset(headStart)
 	return sync.OnceFunc(func() {
@@ -104,7 +115,7 @@ func (q *queue) open() (answered func()) {
 	})
 }
 
-func (q *queue) nextBatch() {
+func (q *queue) releaseNextBatch() {
 	q.lock.Lock()
 	defer q.lock.Unlock()
 	if len(q.due) == 0 || q.pause == nil {
@@ -114,5 +125,5 @@ func (q *queue) nextBatch() {
 	q.batch = min(max(firstBatch, 2*q.batch), maxReleased)
 	q.left = q.batch
 	q.pause.Reset(batchPause)
-	q.dispatch()
+	q.grantTurns()
 }

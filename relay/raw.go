@@ -10,8 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// rawConn reads and writes a socket without telling Go's scheduler, which would wake a second thread for calls
-// that never block. One goroutine calls readPiece at a time, and one Write.
+// rawConn reads and writes a socket with raw system calls. Ordinary calls notify Go's scheduler, which
+// would wake a second thread even though these calls never block. At most one goroutine may call
+// readPiece at a time, and one may call Write.
 type rawConn struct {
 	net.Conn
 	sys syscall.RawConn
@@ -26,13 +27,13 @@ type rawConn struct {
 	}
 }
 
-// transfer is a call that is under way. step is made once, so that no call allocates.
+// transfer is a read or write in progress. step is created once, so that no call allocates.
 type transfer struct {
 	step func(fd uintptr) (done bool)
 	err  error
 }
 
-// newRawConn returns nil for a connection that is no socket.
+// newRawConn wraps conn in a rawConn. It returns nil if conn is not a socket.
 func newRawConn(conn net.Conn) *rawConn {
 	socket, is := conn.(syscall.Conn)
 	if !is {
@@ -43,28 +44,29 @@ func newRawConn(conn net.Conn) *rawConn {
 		return nil
 	}
 	c := &rawConn{Conn: conn, sys: sys}
-	c.in.step, c.out.step = c.receive, c.send
+	c.in.step, c.out.step = c.tryRecv, c.trySend
 	return c
 }
 
-// raw returns the faster form of a connection between relays, if there is one.
-func raw(conn net.Conn) net.Conn {
+// wrapTunnelConn adds raw system calls, read-ahead and batched writes to a connection between relays. It
+// returns conn unchanged if conn is not a socket.
+func wrapTunnelConn(conn net.Conn) net.Conn {
 	if c := newRawConn(conn); c != nil {
-		return &batchConn{Conn: &aheadConn{rawConn: c}}
+		return &batchConn{Conn: &readAheadConn{rawConn: c}}
 	}
 	return conn
 }
 
-// rawListener does so for each connection.
+// rawListener applies wrapTunnelConn to each connection that it accepts.
 type rawListener struct{ net.Listener }
 
 // Accept implements net.Listener.
 func (l rawListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
-	return raw(conn), err
+	return wrapTunnelConn(conn), err
 }
 
-func call(trap, fd uintptr, b []byte, flags uintptr) (int, error) {
+func rawSocketSyscall(trap, fd uintptr, b []byte, flags uintptr) (int, error) {
 	for {
 		n, _, errno := unix.RawSyscall6(trap, fd, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b)), flags, 0, 0)
 		if errno == 0 {
@@ -76,9 +78,10 @@ func call(trap, fd uintptr, b []byte, flags uintptr) (int, error) {
 	}
 }
 
-func (c *rawConn) receive(fd uintptr) bool {
-	p := pieceFor(c.in.most)
-	if p.n, c.in.err = call(unix.SYS_RECVFROM, fd, p.room()[:c.in.most], 0); c.in.err != nil {
+func (c *rawConn) tryRecv(fd uintptr) bool {
+	p := allocPiece(c.in.most)
+	p.n, c.in.err = rawSocketSyscall(unix.SYS_RECVFROM, fd, p.payloadBuffer()[:c.in.most], 0)
+	if c.in.err != nil {
 		p.free()
 		return c.in.err != unix.EAGAIN
 	}
@@ -86,10 +89,12 @@ func (c *rawConn) receive(fd uintptr) bool {
 	return true
 }
 
-func (c *rawConn) send(fd uintptr) bool {
+func (c *rawConn) trySend(fd uintptr) bool {
 	for {
-		n, err := call(unix.SYS_SENDTO, fd, c.out.rest, unix.MSG_NOSIGNAL)
-		if c.out.rest, c.out.err = c.out.rest[n:], err; err != nil || len(c.out.rest) == 0 {
+		n, err := rawSocketSyscall(unix.SYS_SENDTO, fd, c.out.rest, unix.MSG_NOSIGNAL)
+		c.out.rest = c.out.rest[n:]
+		c.out.err = err
+		if err != nil || len(c.out.rest) == 0 {
 			return err != unix.EAGAIN
 		}
 	}
@@ -115,29 +120,31 @@ func (c *rawConn) Write(b []byte) (n int, err error) {
 	return n, err
 }
 
-// aheadConn reads all that its socket has, since TLS asks for one record at a time.
-type aheadConn struct {
+// readAheadConn reads all available data from its socket at once, because TLS asks for only one record
+// at a time.
+type readAheadConn struct {
 	*rawConn
-	piece  *piece // nil while nothing is unread
-	unread []byte
-	long   bool // the last piece was
+	piece         *piece // nil while nothing is unread
+	unread        []byte
+	lastReadLarge bool // the last read returned maxPiece bytes or more
 }
 
 // Read implements net.Conn.
-func (c *aheadConn) Read(b []byte) (int, error) {
+func (c *readAheadConn) Read(b []byte) (int, error) {
 	if c.piece == nil {
 		most := maxPiece
-		if c.long {
+		if c.lastReadLarge {
 			most = bulkPiece
 		}
 		p, err := c.readPiece(most)
 		if err != nil || p.n == 0 {
 			return 0, cmp.Or(err, io.EOF)
 		}
-		c.piece, c.unread, c.long = p, p.data(), p.long()
+		c.piece, c.unread, c.lastReadLarge = p, p.data(), p.isLarge()
 	}
 	n := copy(b, c.unread)
-	if c.unread = c.unread[n:]; len(c.unread) == 0 {
+	c.unread = c.unread[n:]
+	if len(c.unread) == 0 {
 		c.piece.free()
 		c.piece, c.unread = nil, nil
 	}

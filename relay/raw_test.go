@@ -32,11 +32,11 @@ func TestReadingAheadKeepsTheBytesAndTheEnd(t *testing.T) {
 	text := make([]byte, 8<<20)
 	rand.NewChaCha8([32]byte{}).Read(text)
 	go func() {
-		raw(near).Write(text)
+		wrapTunnelConn(near).Write(text)
 		near.Close()
 	}()
 	var got bytes.Buffer
-	in, sizes := raw(far), rand.New(rand.NewPCG(1, 1))
+	in, sizes := wrapTunnelConn(far), rand.New(rand.NewPCG(1, 1))
 	var err error
 	for err == nil {
 		_, err = io.CopyN(&got, in, 1<<sizes.IntN(20))
@@ -49,7 +49,7 @@ func TestReadingAheadKeepsTheBytesAndTheEnd(t *testing.T) {
 func TestReadingAheadReportsAReset(t *testing.T) {
 	near, far := socketPair(t)
 	newStream(near, false).cut()
-	if _, err := io.ReadAll(raw(far)); !errors.Is(err, syscall.ECONNRESET) {
+	if _, err := io.ReadAll(wrapTunnelConn(far)); !errors.Is(err, syscall.ECONNRESET) {
 		t.Error(err)
 	}
 }

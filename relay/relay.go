@@ -23,12 +23,12 @@ type relay struct {
 	tls  mux.TLS
 	// lease is Update.Lease.
 	lease atomic.Int64
-	// queued is the size of all datagrams that wait.
+	// queued is the total size of all queued datagrams.
 	queued atomic.Int64
-	// grown is tunnel.grown.
+	// grown is the counter that tunnel.grown points to.
 	grown atomic.Int64
 
-	mu        sync.Mutex // nobody waits for the network with it
+	mu        sync.Mutex // never held while waiting for the network
 	node      *Node      // nil before the first Update
 	known     link.PortsDown
 	addresses map[string]*address // by ID
@@ -40,19 +40,20 @@ type relay struct {
 	table     route.Table
 	rng       *rand.Rand
 	flows     map[*flow]bool
-	// busy counts the connections of clients and of other relays, from their beginning. held are those that wait.
-	busy, held int
-	accepting  int    // sockets that may have accepted a client which is not counted yet
-	left       signal // a client hears an exclusive run no more
-	news       signal // for the agent
-	expiry     *time.Timer
-	retired    bool
+	// busy counts the connections from clients and from other relays, from the moment they arrive. held
+	// counts those that wait for a program.
+	busy, held    int
+	accepting     int    // sockets that may have accepted a client which is not counted yet
+	flowLeft      signal // fires when an admitted flow stops receiving from its run
+	reportChanged signal // fires when the Report for the agent may have changed
+	expiry        *time.Timer
+	retired       bool
 }
 
-// signal wakes all who wait for it. It is used under relay.mu.
+// signal wakes all goroutines that wait for it. It is guarded by relay.mu.
 type signal struct{ c chan struct{} }
 
-func (s *signal) next() <-chan struct{} {
+func (s *signal) nextFiring() <-chan struct{} {
 	if s.c == nil {
 		s.c = make(chan struct{})
 	}
@@ -66,22 +67,23 @@ func (s *signal) fire() {
 	}
 }
 
-// Serve is a relay, until ctx ends or it has retired. Connections that are left then are reset.
+// Serve runs a relay until ctx ends or the relay has finished retiring. Connections that remain then are
+// reset.
 func Serve(ctx context.Context, cfg Config) error {
 	r := &relay{
 		cfg: cfg, addresses: make(map[string]*address), frontends: make(map[binding]*frontend), peers: make(map[string]*peer),
 		tunnels: make(map[*tunnel]string), table: make(route.Table), flows: make(map[*flow]bool), rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
 	}
 	r.ctx, r.quit = context.WithCancelCause(ctx)
-	r.tls.SetKnown(r.vouch)
-	r.wg.Go(func() { r.accept(cfg.Control, func(c net.Conn) { r.wg.Go(func() { r.serveAgent(c) }) }) })
-	for sleep(r.ctx, choreStep, nil) {
-		r.locked(r.chores)
+	r.tls.SetKnown(r.lookUpNodeKey)
+	r.wg.Go(func() { r.acceptLoop(cfg.Control, func(c net.Conn) { r.wg.Go(func() { r.serveAgent(c) }) }) })
+	for sleepOrWake(r.ctx, maintenanceInterval, nil) {
+		r.withLock(r.maintainFrontends)
 	}
 	cfg.Control.Close()
-	r.locked(func() {
+	r.withLock(func() {
 		r.retire()
-		r.cutAll(func(*flow) bool { return true })
+		r.cutMatchingFlows(func(*flow) bool { return true })
 	})
 	r.wg.Wait()
 	if err := context.Cause(r.ctx); ctx.Err() == nil && !errors.Is(err, context.Canceled) {
@@ -90,14 +92,14 @@ func Serve(ctx context.Context, cfg Config) error {
 	return nil
 }
 
-func (r *relay) locked(do func()) {
+func (r *relay) withLock(do func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	do()
 }
 
-// sleep waits for a time, or for wake. It returns false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
+// sleepOrWake waits for d, or until wake is closed. It returns false if ctx has ended.
+func sleepOrWake(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -108,33 +110,35 @@ func sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 	return ctx.Err() == nil
 }
 
-// accept passes on connections until the listener is closed.
-func (r *relay) accept(lis net.Listener, serve func(net.Conn)) {
+// acceptLoop calls serve for each connection until the listener is closed.
+func (r *relay) acceptLoop(lis net.Listener, serve func(net.Conn)) {
 	for {
 		conn, err := lis.Accept()
 		if err == nil {
 			serve(conn)
-		} else if r.hopeless(err) {
+		} else if r.isClosedElsePause(err) {
 			return
 		}
 	}
 }
 
-// hopeless tells whether a socket is closed. Other errors pass, such as a lack of descriptors: it waits a little.
-func (r *relay) hopeless(err error) bool {
-	return errors.Is(err, net.ErrClosed) || !sleep(r.ctx, 10*time.Millisecond, nil)
+// isClosedElsePause reports whether err means that the socket is closed, or the relay is stopping. Other
+// errors, such as a lack of descriptors, are temporary: it pauses briefly before it returns false.
+func (r *relay) isClosedElsePause(err error) bool {
+	return errors.Is(err, net.ErrClosed) || !sleepOrWake(r.ctx, 10*time.Millisecond, nil)
 }
 
-// chores does what is due from time to time. Under mu.
-func (r *relay) chores() {
+// maintainFrontends restores the wanted state of all sockets and forgets idle UDP clients. The caller
+// holds mu.
+func (r *relay) maintainFrontends() {
 	for _, f := range r.frontends {
-		r.adjust(f)
-		f.forgetIdle(r.cfg.Clock())
+		r.reconcileFrontend(f)
+		f.dropIdleUDPClients(r.cfg.Clock())
 	}
 }
 
-// begin counts a connection; false if there are too many. Under mu.
-func (r *relay) begin() bool {
+// acquireConnSlot counts a new connection. It returns false if there are too many. The caller holds mu.
+func (r *relay) acquireConnSlot() bool {
 	if r.busy >= MaxConnections {
 		return false
 	}
@@ -142,20 +146,20 @@ func (r *relay) begin() bool {
 	return true
 }
 
-// done follows begin.
-func (r *relay) done() {
+// releaseConnSlot undoes acquireConnSlot when the connection has ended.
+func (r *relay) releaseConnSlot() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.busy--
 	r.quitIfIdle()
 }
 
-// quitIfIdle ends a relay that has retired, once it has nothing to do. Under mu.
+// quitIfIdle stops a retired relay once it has no connections. The caller holds mu.
 func (r *relay) quitIfIdle() {
 	if !r.retired || r.busy+r.accepting > 0 {
 		return
 	}
-	for t := range r.tunnels { // the last bytes of a client may still be in one
+	for t := range r.tunnels { // a tunnel may still hold the last bytes of a client
 		t.drain()
 	}
 	if len(r.tunnels) == 0 {
@@ -163,7 +167,7 @@ func (r *relay) quitIfIdle() {
 	}
 }
 
-// retire closes all sockets that take connections. Under mu.
+// retire closes all sockets that accept connections. The caller holds mu.
 func (r *relay) retire() {
 	if r.retired {
 		return
@@ -176,7 +180,7 @@ func (r *relay) retire() {
 	r.closeGate()
 	r.quitIfIdle()
 	r.wg.Go(func() {
-		sleep(r.ctx, RetireTime, nil)
+		sleepOrWake(r.ctx, RetireTime, nil)
 		r.quit(nil)
 	})
 }

@@ -7,15 +7,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file lets the kernel move long streams between two sockets. That takes a pipe, of which a user has few:
-// a connection has one only while bytes are in it.
+// This file lets the kernel move bulk transfers between two sockets with splice(2). That needs a pipe,
+// and a user may only have a few pipes. So a connection holds a pipe only while there are bytes in it.
 
 const (
 	pipeSize = 512 << 10
 	maxPipes = 64
 )
 
-// pipes are those of this process.
+// pipes is the pool of pipes of this process.
 var pipes struct {
 	sync.Mutex
 	idle [][2]int
@@ -52,55 +52,60 @@ func returnPipe(p [2]int, empty bool) {
 // splicer moves pieces through a pipe.
 type splicer struct {
 	pipe [2]int
-	held int // bytes in the pipe; without any, it has none
+	held int // bytes in the pipe; if 0, the splicer holds no pipe
 	err  error
 }
 
-// splice passes pieces on for as long as they are large. It returns nil if copying is to go on.
-func splice(to, from end, allowed func() bool) error {
+// spliceWhileLarge forwards data with splice(2) as long as it arrives in large pieces. It returns nil if
+// the caller should continue by copying.
+func spliceWhileLarge(to, from endpoint, allowed func() bool) error {
 	dst, _ := to.(*stream)
 	src, _ := from.(*stream)
 	if dst == nil || src == nil || dst.raw == nil || src.raw == nil {
 		return nil
 	}
 	s := new(splicer)
-	fill, empty := s.fill, s.empty
+	fill, empty := s.fillPipe, s.emptyPipe
 	for large := true; large; {
 		if err := src.raw.sys.Read(fill); err != nil || s.held == 0 {
 			return cmp.Or(err, s.err)
 		}
-		if large = s.held >= maxPiece/4; !allowed() {
+		large = s.held >= maxPiece/4
+		if !allowed() {
 			returnPipe(s.pipe, false)
 			return errLease
 		}
-		_ = dst.raw.sys.Write(empty) // then some are still held
-		if returnPipe(s.pipe, s.held == 0); s.held > 0 {
-			_ = dst.wrote(s.err)
+		_ = dst.raw.sys.Write(empty) // after an error, s.held is not 0
+		returnPipe(s.pipe, s.held == 0)
+		if s.held > 0 {
+			_ = dst.handleWriteError(s.err)
 			return errUnwritten
 		}
 	}
 	return nil
 }
 
-func (s *splicer) fill(fd uintptr) (done bool) {
+func (s *splicer) fillPipe(fd uintptr) (done bool) {
 	s.err = nil
-	if s.pipe, done = takePipe(); !done {
+	s.pipe, done = takePipe()
+	if !done {
 		return true
 	}
-	if s.held = s.move(int(fd), s.pipe[1], pipeSize); s.held == 0 {
+	s.held = s.spliceBytes(int(fd), s.pipe[1], pipeSize)
+	if s.held == 0 {
 		returnPipe(s.pipe, true)
 	}
 	return s.err != unix.EAGAIN
 }
 
-func (s *splicer) empty(fd uintptr) (done bool) {
+func (s *splicer) emptyPipe(fd uintptr) (done bool) {
 	for s.err = nil; s.held > 0 && s.err == nil; {
-		s.held -= s.move(s.pipe[0], int(fd), s.held)
+		s.held -= s.spliceBytes(s.pipe[0], int(fd), s.held)
 	}
 	return s.err != unix.EAGAIN
 }
 
-func (s *splicer) move(from, to, most int) int {
+func (s *splicer) spliceBytes(from, to, most int) int {
 	for {
 		n, _, errno := unix.RawSyscall6(unix.SYS_SPLICE, uintptr(from), 0, uintptr(to), 0, uintptr(most), unix.SPLICE_F_NONBLOCK)
 		if errno == 0 {

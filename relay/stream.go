@@ -10,38 +10,39 @@ import (
 
 // stream is the socket of a client or of a program.
 type stream struct {
-	conn    net.Conn
-	raw     *rawConn // nil if it is none of the kernel
-	packets bool
-	// The kernel reports a reset once. If a write gets that, the next read looks like an end in order.
+	conn  net.Conn
+	raw   *rawConn // nil if conn is not a kernel socket
+	isUDP bool
+	// reset is set when a write got ECONNRESET. The kernel reports a reset only once, so the next read
+	// would look like a clean EOF.
 	reset atomic.Bool
-	// shut: the other side has been told that nothing more comes.
+	// shut is true once closeWrite has half-closed the socket.
 	shut bool
-	// closed is for the first of cut and release.
+	// closed makes sure that only the first call of cut or closeCleanly takes effect.
 	closed sync.Once
 }
 
 // lingerer is a connection whose Close is a reset after SetLinger(0).
 type lingerer interface{ SetLinger(seconds int) error }
 
-func newStream(conn net.Conn, packets bool) *stream {
+func newStream(conn net.Conn, isUDP bool) *stream {
 	if l, can := conn.(lingerer); can {
-		_ = l.SetLinger(0) // from the beginning, since this process may be killed
+		_ = l.SetLinger(0) // set at once, so that the peer gets a reset if this process is killed
 	}
-	return &stream{conn: conn, raw: newRawConn(conn), packets: packets}
+	return &stream{conn: conn, raw: newRawConn(conn), isUDP: isUDP}
 }
 
-func (s *stream) read() (*piece, error) { return s.readUpTo(maxPiece) }
+func (s *stream) readPiece() (*piece, error) { return s.readUpTo(maxPiece) }
 
 func (s *stream) readUpTo(most int) (p *piece, err error) {
 	if s.raw != nil {
 		p, err = s.raw.readPiece(most)
 	} else {
-		p = pieceFor(most)
-		p.n, err = io.ReadAtLeast(s.conn, p.room()[:most], 1)
+		p = allocPiece(most)
+		p.n, err = io.ReadAtLeast(s.conn, p.payloadBuffer()[:most], 1)
 	}
 	switch {
-	case err == nil && (p.n > 0 || s.packets):
+	case err == nil && (p.n > 0 || s.isUDP):
 		return p, nil
 	case err == nil && s.reset.Load():
 		err = syscall.ECONNRESET
@@ -54,23 +55,23 @@ func (s *stream) readUpTo(most int) (p *piece, err error) {
 	return nil, err
 }
 
-func (s *stream) write(p *piece) (err error) {
+func (s *stream) writePiece(p *piece) (err error) {
 	if s.raw != nil {
 		_, err = s.raw.Write(p.data())
 	} else {
 		_, err = s.conn.Write(p.data())
 	}
-	return s.wrote(err)
+	return s.handleWriteError(err)
 }
 
-func (s *stream) wrote(err error) error {
+func (s *stream) handleWriteError(err error) error {
 	switch {
 	case err == syscall.ECONNRESET:
 		s.reset.Store(true)
-	case err == syscall.EMSGSIZE: // a datagram of IPv6 that is too large for IPv4
+	case err == syscall.EMSGSIZE: // an IPv6 datagram that is too large for IPv4
 		return nil
-	case err != nil && s.packets:
-		s.cut() // nobody listens any more, and its reader is not told
+	case err != nil && s.isUDP:
+		s.cut() // the program no longer listens, and the reading goroutine would not notice
 	}
 	return err
 }
@@ -81,24 +82,24 @@ func (s *stream) closeWrite() error {
 		s.shut = err == nil
 		return err
 	}
-	s.release()
+	s.closeCleanly()
 	return nil
 }
 
-func (s *stream) abort() error {
+func (s *stream) abortWrite() error {
 	s.cut()
 	return nil
 }
 
 func (s *stream) cut() { s.closed.Do(func() { s.conn.Close() }) }
 
-func (s *stream) release() {
+func (s *stream) closeCleanly() {
 	s.closed.Do(func() {
 		if l, can := s.conn.(lingerer); can {
 			_ = l.SetLinger(-1)
 		}
 		if s.raw != nil && s.shut {
-			finished.add(s.conn)
+			finishedSockets.closeLater(s.conn)
 		} else {
 			s.conn.Close()
 		}

@@ -7,32 +7,36 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
-	// Small data waits in the outbox while that has less than fullOutbox bytes.
+	// Small data frames go through the outbox while it holds fewer than fullOutbox bytes.
 	fullOutbox = 32 << 10
-	// Other frames always do. Beyond maxOutbox the other relay keeps asking, and does not read.
+	// Control frames always go through the outbox. If it exceeds maxOutbox, the other relay keeps
+	// sending requests without reading, and the tunnel is closed.
 	maxOutbox = 16 << 20
 )
 
 // tunnel is a connection to another relay, with a channel for each client.
 type tunnel struct {
 	conn    net.Conn
-	batcher *batchConn // below conn, if that is a socket
+	batcher *batchConn // the connection below conn; nil unless that is a socket
 	ctx     context.Context
-	// cut closes conn, as the end of the context does that the tunnel was made with.
+	// cut closes conn. The end of the context that was passed to newTunnel does the same.
 	cut context.CancelFunc
-	// serve gets each channel that the other relay opens, and must not wait. Nil if this relay has dialled.
+	// serve is called for each channel that the other relay opens, and must not block. It is nil if this
+	// relay dialed.
 	serve func(*channel)
 	// grown is how much the windows of all channels of the relay have grown.
 	grown *atomic.Int64
 
-	turn   chan struct{} // has a token while somebody writes
-	spare  []byte        // the next outbox; it belongs to who has the turn
-	posted chan struct{} // the outbox has something
+	turn   chan struct{} // holds a token while a goroutine writes
+	spare  []byte        // the next outbox; owned by the holder of turn
+	posted chan struct{} // signals that the outbox is not empty
 
-	mu       sync.Mutex // for the channels too; nobody waits for the network with it
+	mu       sync.Mutex // also guards the channels; never held while waiting for the network
 	channels map[uint32]*channel
 	last     uint32
 	outbox   []byte
@@ -45,23 +49,24 @@ func newTunnel(ctx context.Context, conn net.Conn, grown *atomic.Int64, serve fu
 		conn: conn, serve: serve, grown: grown,
 		turn: make(chan struct{}, 1), posted: make(chan struct{}, 1), channels: make(map[uint32]*channel),
 	}
-	t.batcher, _ = below(conn).(*batchConn)
+	t.batcher, _ = innermostConn(conn).(*batchConn)
 	t.ctx, t.cut = context.WithCancel(ctx)
 	context.AfterFunc(t.ctx, func() {
-		below(conn).Close() // first: TLS would wait until it can say that it closes
+		innermostConn(conn).Close() // first, or TLS would block while it sends its close alert
 		conn.Close()
 	})
 	return t
 }
 
-func below(conn net.Conn) net.Conn {
+func innermostConn(conn net.Conn) net.Conn {
 	if wrapper, is := conn.(interface{ NetConn() net.Conn }); is {
-		return below(wrapper.NetConn())
+		return innermostConn(wrapper.NetConn())
 	}
 	return conn
 }
 
-// run carries frames until the tunnel ends. What has arrived by then can still be read.
+// run carries frames until the tunnel ends. Data that has arrived by then can still be read from the
+// channels.
 func (t *tunnel) run() {
 	var writer sync.WaitGroup
 	defer writer.Wait()
@@ -83,41 +88,42 @@ func (t *tunnel) readFrames() {
 		if err != nil {
 			return
 		}
-		switch opened, err := t.deliver(f, p); {
+		switch opened, err := t.dispatchFrame(f, p); {
 		case err != nil:
 			return
 		case opened != nil:
 			t.serve(opened)
-		case p != nil && f.n > maxRecord:
-			runtime.Gosched() // it is passed on while the processor's cache has it
+		case p != nil && f.n > maxTLSRecord:
+			runtime.Gosched() // let the reader forward the data while it is in the CPU cache
 		}
 	}
 }
 
-// deliver acts on a frame. An error ends the tunnel.
-func (t *tunnel) deliver(f frame, p *piece) (opened *channel, err error) {
+// dispatchFrame handles a received frame, and returns the channel if the frame opened one. An error ends
+// the tunnel.
+func (t *tunnel) dispatchFrame(f frame, p *piece) (opened *channel, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch c, gate := t.channels[f.channel], t.serve != nil; {
 	case f.kind == frameGoAway && gate:
 		return nil, io.EOF
 	case f.kind == frameGoAway:
-		t.goAway()
+		t.drainLocked()
 	case f.kind == frameQuestion && (!gate || c != nil):
 		return nil, errFrame
 	case f.kind == frameQuestion:
 		c = t.newChannel(f.channel)
-		return c, c.arrive(f, p)
+		return c, c.handleFrame(f, p)
 	case c != nil:
-		return nil, c.arrive(f, p)
-	case p != nil: // it was on its way when the channel was closed
+		return nil, c.handleFrame(f, p)
+	case p != nil: // the frame was in transit when the channel was closed
 		p.free()
 	}
 	return nil, nil
 }
 
-// open returns a new channel; nil if the tunnel takes no more.
-func (t *tunnel) open() *channel {
+// openChannel returns a new channel, or nil if the tunnel is draining.
+func (t *tunnel) openChannel() *channel {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.draining {
@@ -128,70 +134,71 @@ func (t *tunnel) open() *channel {
 	return t.newChannel(t.last)
 }
 
-// load is what a new client would share the tunnel with, above all long streams.
-func (t *tunnel) load() (load int, usable bool) {
+// currentLoad rates how busy the tunnel is for a new client. One bulk transfer outweighs any number of
+// other channels.
+func (t *tunnel) currentLoad() (load int, usable bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.channels) + t.bulk*MaxConnections, !t.draining
 }
 
-// drain ends the tunnel after its last channel.
+// drain closes the tunnel once its last channel has ended.
 func (t *tunnel) drain() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.goAway()
+	t.drainLocked()
 }
 
-// goAway is drain under mu. Both sides read up to the end, since a socket that is closed with something unread
-// drops what it has yet to send.
-func (t *tunnel) goAway() {
+// drainLocked is drain for a caller that holds mu. Both sides read until EOF, because closing a socket
+// with unread data drops what it has not sent yet.
+func (t *tunnel) drainLocked() {
 	if !t.draining && (t.serve != nil || len(t.channels) == 0) {
-		t.post(frame{kind: frameGoAway}, nil)
+		t.postFrame(frame{kind: frameGoAway}, nil)
 	}
 	t.draining = true
 }
 
-// remove forgets a channel. Under mu.
-func (t *tunnel) remove(c *channel) {
+// removeChannel removes a closed channel. The caller holds mu.
+func (t *tunnel) removeChannel(c *channel) {
 	if c.bulk {
 		t.bulk--
 	}
-	if delete(t.channels, c.id); t.draining && t.serve == nil && len(t.channels) == 0 {
-		t.post(frame{kind: frameGoAway}, nil)
+	delete(t.channels, c.id)
+	if t.draining && t.serve == nil && len(t.channels) == 0 {
+		t.postFrame(frame{kind: frameGoAway}, nil)
 	}
 }
 
-// post sends a frame without waiting, in one write with the others of this moment. Under mu.
-func (t *tunnel) post(f frame, data []byte) {
+// postFrame adds a frame to the outbox without waiting. The frames in the outbox are sent together in
+// one write. The caller holds mu.
+func (t *tunnel) postFrame(f frame, data []byte) {
 	if len(t.outbox) > maxOutbox {
 		t.cut()
 	}
 	t.outbox = append(f.appendTo(t.outbox), data...)
-	select {
-	case t.posted <- struct{}{}:
-	default:
-	}
+	wait.Wake(t.posted)
 }
 
 func (t *tunnel) writeOutbox() {
 	for {
 		select {
 		case <-t.posted:
-			_ = t.flush(nil, nil) // reading fails as well, after what has arrived
+			_ = t.flushOutbox(nil, nil) // after an error, reading fails too once it has read what has arrived
 		case <-t.ctx.Done():
 			return
 		}
 	}
 }
 
-// flush writes the outbox, and then a frame of a channel, unless that was cut while it waited for its turn.
-func (t *tunnel) flush(of *channel, frame []byte) (err error) {
+// flushOutbox writes the outbox, and then a frame of the channel ch. It writes nothing if ch was cut
+// while it waited for its turn.
+func (t *tunnel) flushOutbox(ch *channel, frame []byte) (err error) {
 	t.turn <- struct{}{}
 	defer func() { <-t.turn }()
 	t.mu.Lock()
-	if of != nil && of.broken != nil {
+	if ch != nil && ch.writeErr != nil {
 		defer t.mu.Unlock()
-		return of.broken
+		return ch.writeErr
 	}
 	out := t.outbox
 	t.outbox, t.spare = t.spare, nil
@@ -199,15 +206,15 @@ func (t *tunnel) flush(of *channel, frame []byte) (err error) {
 	if cap(out) <= 2*fullOutbox {
 		t.spare = out[:0]
 	}
-	if err := t.write(out); err != nil {
+	if err := t.writeFrames(out); err != nil {
 		return err
 	}
-	return t.write(frame)
+	return t.writeFrames(frame)
 }
 
-func (t *tunnel) write(frames []byte) (err error) {
-	if t.batcher != nil && len(frames) > maxRecord {
-		err = t.batcher.batch(t.conn, frames)
+func (t *tunnel) writeFrames(frames []byte) (err error) {
+	if t.batcher != nil && len(frames) > maxTLSRecord {
+		err = t.batcher.writeBatched(t.conn, frames)
 	} else if len(frames) > 0 {
 		_, err = t.conn.Write(frames)
 	}

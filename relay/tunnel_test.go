@@ -34,16 +34,16 @@ func withTunnels(t *testing.T, test func(*testing.T, *tunnels)) {
 }
 
 func (both *tunnels) open() (near, far *channel) {
-	near = both.near.open()
-	near.send(frameQuestion, question{})
+	near = both.near.openChannel()
+	near.sendJSON(frameQuestion, question{})
 	far = <-both.accepted
-	far.receive(new(question))
+	far.receiveJSON(new(question))
 	return near, far
 }
 
 func writeAll(c *channel, text []byte, size func() int) {
-	for p := pieceFor(bulkPiece); len(text) > 0; text = text[p.n:] {
-		if p.n = copy(p.room()[:size()], text); c.write(p) != nil {
+	for p := allocPiece(bulkPiece); len(text) > 0; text = text[p.n:] {
+		if p.n = copy(p.payloadBuffer()[:size()], text); c.writePiece(p) != nil {
 			return
 		}
 	}
@@ -52,7 +52,7 @@ func writeAll(c *channel, text []byte, size func() int) {
 
 func readAll(c *channel, pause func()) (text []byte, err error) {
 	for ; ; pause() {
-		p, err := c.read()
+		p, err := c.readPiece()
 		if err != nil {
 			return text, err
 		}
@@ -86,10 +86,10 @@ func TestChannelsKeepToThemselves(t *testing.T) {
 			if cut {
 				time.AfterFunc(time.Duration(seed), ends[seed/4%2].cut)
 			}
-			all.Go(func() { ways.Wait(); near.release(); far.release() })
+			all.Go(func() { ways.Wait(); near.closeCleanly(); far.closeCleanly() })
 		}
 		all.Wait()
-		if load, usable := both.near.load(); load != 0 || !usable || both.grown.Load() != 0 {
+		if load, usable := both.near.currentLoad(); load != 0 || !usable || both.grown.Load() != 0 {
 			t.Errorf("load %d, usable %v, windows of %d bytes are left", load, usable, both.grown.Load())
 		}
 	})
@@ -119,7 +119,7 @@ func TestStalledChannelHoldsUpNoOther(t *testing.T) {
 }
 
 func TestWindowGrowsWhileThereIsRoom(t *testing.T) {
-	for others, grows := range map[int64]bool{0: true, maxGrown: false} {
+	for others, grows := range map[int64]bool{0: true, maxWindowGrowth: false} {
 		withTunnels(t, func(t *testing.T, both *tunnels) {
 			both.grown.Store(others)
 			near, far := both.open()
@@ -149,7 +149,7 @@ func TestBulkPiecesStayWithinTheWindow(t *testing.T) {
 		rand.NewChaCha8([32]byte{}).Read(text)
 		go writeAll(near, text, func() int {
 			synctest.Wait() // the reader keeps up
-			room := near.room()
+			room := near.maxWriteSize()
 			largest = max(largest, room)
 			return room
 		})
@@ -169,11 +169,11 @@ func TestDrainedTunnelEndsAfterItsLastChannel(t *testing.T) {
 		withTunnels(t, func(t *testing.T, both *tunnels) {
 			near, far := both.open()
 			[]*tunnel{both.near, both.far}[side].drain()
-			if synctest.Wait(); both.near.open() != nil {
+			if synctest.Wait(); both.near.openChannel() != nil {
 				t.Error("it takes another channel")
 			}
 			writeAll(near, []byte("last"), whole)
-			near.release()
+			near.closeCleanly()
 			synctest.Wait()
 			if got, err := readAll(far, func() {}); string(got) != "last" || err != io.EOF || both.near.ctx.Err() == nil {
 				t.Errorf("%q, %v; the tunnel: %v", got, err, both.near.ctx.Err())
@@ -186,10 +186,10 @@ func TestDrainedTunnelEndsAfterItsLastChannel(t *testing.T) {
 func TestQuestionOfANodeThatHasLeftIsNotAnswered(t *testing.T) {
 	withTunnels(t, func(t *testing.T, both *tunnels) {
 		r := &relay{ctx: t.Context(), known: link.PortsDown{Absent: &link.Absent{Gone: []string{"n2"}}}}
-		near := both.near.open()
-		near.send(frameQuestion, question{})
+		near := both.near.openChannel()
+		near.sendJSON(frameQuestion, question{})
 		r.serveChannel(<-both.accepted, "n2")
-		if err := near.receive(new(answer)); err != errAborted {
+		if err := near.receiveJSON(new(answer)); err != errAborted {
 			t.Error(err)
 		}
 	})

@@ -8,19 +8,23 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// This file makes connections of datagrams: all that one client sends to one address are a flow.
+// This file treats datagrams as connections: all datagrams that one client sends to one address form a
+// flow.
 
-// So many bytes of one client, and of all, wait to be passed on. Each datagram counts as perDatagram more than it has.
+// At most maxQueued bytes of one client, and maxQueuedInAll bytes of all clients, wait to be forwarded.
+// datagramOverhead is added to the size of each datagram.
 const (
-	maxQueued      = 1 << 20
-	maxQueuedInAll = 32 << 20
-	perDatagram    = 64
+	maxQueued        = 1 << 20
+	maxQueuedInAll   = 32 << 20
+	datagramOverhead = 64
 )
 
-// sender is a client of UDP.
-type sender struct {
+// udpClient is the endpoint for one UDP client.
+type udpClient struct {
 	r      *relay
 	socket net.PacketConn
 	addr   net.Addr
@@ -34,8 +38,8 @@ type sender struct {
 	queued int64
 }
 
-// listenPackets opens a socket of UDP, unless it is open. Under mu.
-func (r *relay) listenPackets(f *frontend) error {
+// listenUDP opens the UDP socket of f, unless it is already open. The caller holds mu.
+func (r *relay) listenUDP(f *frontend) error {
 	if f.packets != nil {
 		return nil
 	}
@@ -43,13 +47,13 @@ func (r *relay) listenPackets(f *frontend) error {
 	if err != nil {
 		return err
 	}
-	f.packets, f.senders = socket, make(map[string]*sender)
+	f.packets, f.udpClients = socket, make(map[string]*udpClient)
 	r.wg.Go(func() {
 		for buf := make([]byte, maxPiece); ; {
 			n, from, err := socket.ReadFrom(buf)
 			if err == nil {
-				r.locked(func() { r.onDatagram(f, from, buf[:n]) })
-			} else if r.hopeless(err) {
+				r.withLock(func() { r.onDatagram(f, from, buf[:n]) })
+			} else if r.isClosedElsePause(err) {
 				return
 			}
 		}
@@ -58,36 +62,36 @@ func (r *relay) listenPackets(f *frontend) error {
 }
 
 func (r *relay) onDatagram(f *frontend, from net.Addr, data []byte) {
-	if f.senders == nil || !f.address.Wanted {
+	if f.udpClients == nil || !f.address.Wanted {
 		return
 	}
 	key := from.String()
-	s := f.senders[key]
-	if s == nil && len(f.senders) >= MaxSenders {
-		f.forgetOldest()
+	s := f.udpClients[key]
+	if s == nil && len(f.udpClients) >= MaxSenders {
+		f.dropOldestUDPClient()
 	}
 	if s == nil || s.ctx.Err() != nil {
-		s = &sender{r: r, socket: f.packets, addr: from, more: make(chan struct{}, 1)}
+		s = &udpClient{r: r, socket: f.packets, addr: from, more: make(chan struct{}, 1)}
 		s.ctx, s.cancel = context.WithCancel(context.Background())
-		f.senders[key] = s
-		r.arrive(f, s, nil, nil, func() {})
+		f.udpClients[key] = s
+		r.serveClient(f, s, nil, nil, func() {})
 	}
-	s.put(data)
+	s.enqueueDatagram(data)
 }
 
-func (f *frontend) forgetOldest() {
-	var oldest *sender
-	for _, s := range f.senders {
+func (f *frontend) dropOldestUDPClient() {
+	var oldest *udpClient
+	for _, s := range f.udpClients {
 		if oldest == nil || s.active.Load() < oldest.active.Load() {
 			oldest = s
 		}
 	}
 	oldest.cut()
-	delete(f.senders, oldest.addr.String())
+	delete(f.udpClients, oldest.addr.String())
 }
 
-func (f *frontend) forgetIdle(now time.Duration) {
-	maps.DeleteFunc(f.senders, func(_ string, s *sender) bool {
+func (f *frontend) dropIdleUDPClients(now time.Duration) {
+	maps.DeleteFunc(f.udpClients, func(_ string, s *udpClient) bool {
 		if now-time.Duration(s.active.Load()) >= max(SenderIdle, f.address.Hold) {
 			s.cut()
 		}
@@ -95,8 +99,8 @@ func (f *frontend) forgetIdle(now time.Duration) {
 	})
 }
 
-// put queues a datagram, or drops it.
-func (s *sender) put(data []byte) {
+// enqueueDatagram queues a datagram. It drops the datagram if the queue is full or the client was cut.
+func (s *udpClient) enqueueDatagram(data []byte) {
 	s.active.Store(int64(s.r.cfg.Clock()))
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -104,34 +108,31 @@ func (s *sender) put(data []byte) {
 		return
 	}
 	s.queue = append(s.queue, bytes.Clone(data))
-	s.count(int64(len(data) + perDatagram))
-	select {
-	case s.more <- struct{}{}:
-	default:
-	}
+	s.addQueuedBytes(int64(len(data) + datagramOverhead))
+	wait.Wake(s.more)
 }
 
-func (s *sender) count(size int64) {
+func (s *udpClient) addQueuedBytes(size int64) {
 	s.queued += size
 	s.r.queued.Add(size)
 }
 
-func (s *sender) take() *piece {
+func (s *udpClient) dequeueDatagram() *piece {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.queue) == 0 {
 		return nil
 	}
-	p := pieceFor(len(s.queue[0]))
-	p.n = copy(p.room(), s.queue[0])
+	p := allocPiece(len(s.queue[0]))
+	p.n = copy(p.payloadBuffer(), s.queue[0])
 	s.queue[0], s.queue = nil, s.queue[1:]
-	s.count(-int64(p.n + perDatagram))
+	s.addQueuedBytes(-int64(p.n + datagramOverhead))
 	return p
 }
 
-func (s *sender) read() (*piece, error) {
+func (s *udpClient) readPiece() (*piece, error) {
 	for {
-		if p := s.take(); p != nil {
+		if p := s.dequeueDatagram(); p != nil {
 			return p, nil
 		}
 		select {
@@ -142,7 +143,7 @@ func (s *sender) read() (*piece, error) {
 	}
 }
 
-func (s *sender) write(p *piece) error {
+func (s *udpClient) writePiece(p *piece) error {
 	if s.ctx.Err() == nil {
 		s.active.Store(int64(s.r.cfg.Clock()))
 		_, _ = s.socket.WriteTo(p.data(), s.addr) // a datagram may be lost
@@ -150,18 +151,18 @@ func (s *sender) write(p *piece) error {
 	return nil
 }
 
-func (s *sender) cut() {
+func (s *udpClient) cut() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cancel()
 	s.queue = nil
-	s.count(-s.queued)
+	s.addQueuedBytes(-s.queued)
 }
 
-func (s *sender) abort() error {
+func (s *udpClient) abortWrite() error {
 	s.cut()
 	return nil
 }
 
-func (s *sender) closeWrite() error { return s.abort() }
-func (s *sender) release()          { s.cut() }
+func (s *udpClient) closeWrite() error { return s.abortWrite() }
+func (s *udpClient) closeCleanly()     { s.cut() }
