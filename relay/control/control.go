@@ -10,34 +10,38 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
 
-// Machine has the processes and the ports of a node. Its methods return at once. Relays have numbers from 1 on.
+// Machine gives access to the processes and ports of a node. Its methods do not block. Relays are
+// numbered from 1.
 type Machine interface {
-	// Relays returns those that run, and for each whether it is of this binary.
+	// Relays returns the numbers of the running relays, and for each whether it runs this binary.
 	Relays() map[int]bool
-	// StartRelay starts one. It takes over the sockets of the relay after, unless that is 0.
+	// StartRelay starts a relay. Unless after is 0, the new relay takes over the sockets of the relay
+	// with that number.
 	StartRelay(number, after int) error
 	KillRelay(number int)
-	// DialRelay connects to its relay.Config.Control.
+	// DialRelay connects to the relay.Config.Control listener of a relay.
 	DialRelay(ctx context.Context, number int) (net.Conn, error)
-	// Reserve keeps other nodes of the machine from giving out a port, until release is called. Unless the program
-	// is running already, it is an error if anybody has this port.
+	// Reserve keeps other nodes on the machine from assigning a port until release is called. If running
+	// is false, it also fails if any program uses the port.
 	Reserve(port int, running bool) (release func(), err error)
-	// Listener names the program that listens on a port of localhost; empty if none does.
+	// Listener names the program that listens on a port of localhost. It returns "" if no program does.
 	Listener(sockets.Port) string
-	// Serves tells whether a process is up and ready, and not about to end.
+	// Serves reports whether a process is up and ready, and not about to end.
 	Serves(tree.Ref) bool
 }
 
 // Config is what a Controller needs. Every field is required.
 type Config struct {
 	Machine Machine
-	// Node describes the node as it is now. Host is how others reach it.
+	// Node returns the current description of the node. Host is the address at which other nodes reach
+	// it.
 	Node func() relay.Node
 	Host string
 	// Relabel is called when Labels has changed. It must not call the Controller.
@@ -47,34 +51,35 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// patience is how long starts and stops wait for a relay that does not answer.
-const patience = 2 * time.Second
+// relayTimeout is how long starts and stops wait for a relay that does not answer.
+const relayTimeout = 2 * time.Second
 
 // Controller implements agent.Ports.
 type Controller struct {
 	cfg           Config
-	changed, kick chan struct{} // capacity 1: for the agent, and for Run
+	changed, kick chan struct{} // capacity 1; changed wakes the agent, and kick wakes Run
 	wg            sync.WaitGroup
 
 	mu    sync.Mutex
 	known link.PortsDown
-	// taught: the addresses are from a leader, and not from a relay. listed is when they came.
-	taught   bool
-	listed   time.Time
-	declared map[int]bool // all numbers in them
-	follow   map[string]bool
-	gate     int
-	untold   bool   // the leader does not know follow and gate
-	seq      uint64 // of what it was told last
-	labels   map[string]string
-	lease    time.Duration
-	runs     map[string]*run // by path
-	nextPort uint64
+	// fromLeader is true once the addresses come from a leader, and not from a relay. listedAt is when
+	// the addresses arrived.
+	fromLeader     bool
+	listedAt       time.Time
+	declared       map[int]bool // all ports that the addresses use
+	follow         map[string]bool
+	gate           int
+	leaderOutdated bool   // the leader has not received the current follow and gate
+	seq            uint64 // of the last message to the leader
+	labels         map[string]string
+	lease          time.Duration
+	runs           map[string]*run // by path
+	nextPort       uint64
 
 	node     relay.Node
 	sessions map[int]*session // by the number of the relay
-	started  time.Time        // the last relay
-	failures int              // relays in a row that did not last
+	started  time.Time        // when the last relay was started
+	failures int              // consecutive relays that exited soon after their start
 	leaving  bool
 }
 
@@ -86,13 +91,6 @@ func New(cfg Config) *Controller {
 	}
 }
 
-func poke(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
 // Changed implements agent.Ports.
 func (c *Controller) Changed() <-chan struct{} { return c.changed }
 
@@ -101,65 +99,69 @@ func (c *Controller) Learn(d *link.Down) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if d.Ports != nil {
-		c.taught = c.taught || d.Ports.Addresses != nil
-		c.learn(*d.Ports)
+		c.fromLeader = c.fromLeader || d.Ports.Addresses != nil
+		c.mergePorts(*d.Ports)
 	}
-	if d.Full && !c.taught { // addresses would have come by now
-		c.taught = true
-		c.learn(link.PortsDown{Addresses: new(link.Addresses)})
+	if d.Full && !c.fromLeader { // the leader would have sent any addresses by now
+		c.fromLeader = true
+		c.mergePorts(link.PortsDown{Addresses: new(link.Addresses)})
 	}
 	for i := range d.Orders {
 		if p := d.Orders[i].Program; p != nil {
-			c.followUses(p)
+			c.followUsedAddresses(p)
 		}
 	}
 }
 
-// learn notes news, and passes them on. Under mu.
-func (c *Controller) learn(news link.PortsDown) {
+// mergePorts merges news into the known state, and passes it on to the relays. The caller holds mu.
+func (c *Controller) mergePorts(news link.PortsDown) {
 	c.known.Merge(news)
-	c.tell(func(s *session) { s.next.Ports.Merge(news) })
+	c.queueUpdate(func(s *session) { s.next.Ports.Merge(news) })
 	if news.Addresses == nil {
 		return
 	}
 	ids := make(map[string]bool)
-	c.listed, c.declared = time.Now(), make(map[int]bool)
+	c.listedAt = time.Now()
+	c.declared = make(map[int]bool)
 	for _, a := range news.Addresses.List {
-		ids[a.ID()], c.declared[a.At], c.declared[a.Publish], c.declared[a.Listen] = true, true, true, true
+		ids[a.ID()] = true
+		c.declared[a.At] = true
+		c.declared[a.Publish] = true
+		c.declared[a.Listen] = true
 		if a.Publish != 0 {
-			c.startFollowing(a.ID())
+			c.followAddress(a.ID())
 		}
 	}
 	followed := len(c.follow)
 	maps.DeleteFunc(c.follow, func(id string, _ bool) bool { return !ids[id] })
 	maps.DeleteFunc(c.known.Routes, func(id string, _ []link.Backend) bool { return !ids[id] })
-	c.untold = c.untold || len(c.follow) != followed
+	c.leaderOutdated = c.leaderOutdated || len(c.follow) != followed
 	if len(ids) == 0 {
 		c.setFaults(nil)
 	} else {
-		time.AfterFunc(patience, func() { poke(c.changed) })
+		time.AfterFunc(relayTimeout, func() { wait.Wake(c.changed) })
 	}
-	poke(c.changed)
-	poke(c.kick)
+	wait.Wake(c.changed)
+	wait.Wake(c.kick)
 }
 
-func (c *Controller) followUses(p *tree.Program) {
+func (c *Controller) followUsedAddresses(p *tree.Program) {
 	for _, use := range p.Uses {
-		if a := c.find(use); a != nil {
-			c.startFollowing(a.ID())
+		if a := c.findAddress(use); a != nil {
+			c.followAddress(a.ID())
 		}
 	}
 }
 
-func (c *Controller) startFollowing(id string) {
+func (c *Controller) followAddress(id string) {
 	if !c.follow[id] {
-		c.follow[id], c.untold = true, true
-		poke(c.changed)
+		c.follow[id], c.leaderOutdated = true, true
+		wait.Wake(c.changed)
 	}
 }
 
-// find returns the address that a value of Program.Uses means; nil if there is none. Under mu.
-func (c *Controller) find(use string) *link.Address {
+// findAddress returns the address that a value of Program.Uses refers to, or nil. The caller holds mu.
+func (c *Controller) findAddress(use string) *link.Address {
 	list := c.known.Addresses.List
 	for i := range list {
 		if list[i].Is(use) {
@@ -173,12 +175,13 @@ func (c *Controller) find(use string) *link.Address {
 func (c *Controller) Tell(hello bool) *link.PortsUp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.untold && (!hello || c.known.Addresses.Sum == "" && c.gate == 0) {
+	if !c.leaderOutdated && (!hello || c.known.Addresses.Sum == "" && c.gate == 0) {
 		return nil
 	}
 	c.seq++
 	up := &link.PortsUp{Seq: c.seq, Follow: slices.Sorted(maps.Keys(c.follow))}
-	if c.untold = false; c.taught {
+	c.leaderOutdated = false
+	if c.fromLeader {
 		up.Sum = c.known.Addresses.Sum
 	}
 	if c.gate != 0 {
@@ -187,16 +190,17 @@ func (c *Controller) Tell(hello bool) *link.PortsUp {
 	return up
 }
 
-// MayStart implements agent.Ports. A program may have an address in its own files, so all wait for a new one.
+// MayStart implements agent.Ports. After the addresses have changed, every program waits until the relay
+// serves them, because a program may have an address in its own files.
 func (c *Controller) MayStart(p *tree.Program) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, use := range p.Uses {
-		if c.find(use) == nil {
+		if c.findAddress(use) == nil {
 			return false
 		}
 	}
-	return c.known.Addresses.Sum == "" || time.Since(c.listed) >= patience || c.serving(c.active())
+	return c.known.Addresses.Sum == "" || time.Since(c.listedAt) >= relayTimeout || c.servesCurrentAddresses(c.activeRelay())
 }
 
 // Hold implements agent.Ports.
@@ -204,10 +208,10 @@ func (c *Controller) Hold(until time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.lease = until
-	c.tell(func(*session) {})
+	c.queueUpdate(func(*session) {})
 }
 
-// Labels returns the labels of a node, with those that say which addresses it cannot serve.
+// Labels returns the node's own labels, plus labels that name the addresses which the node cannot serve.
 func (c *Controller) Labels(own map[string]string) map[string]string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -219,7 +223,7 @@ func (c *Controller) Labels(own map[string]string) map[string]string {
 	return all
 }
 
-// setFaults takes those of the relay. Under mu.
+// setFaults turns the faults that the relay reports into labels. The caller holds mu.
 func (c *Controller) setFaults(faults []relay.Fault) {
 	labels := make(map[string]string)
 	for _, f := range faults {
@@ -227,11 +231,13 @@ func (c *Controller) setFaults(faults []relay.Fault) {
 		if f.Published {
 			key = tree.UnpublishedLabel + f.ID
 		}
-		if labels[key] = f.Why; c.labels[key] == "" {
+		labels[key] = f.Why
+		if c.labels[key] == "" {
 			c.cfg.Logger.Warn("a port is not served on this node", "port", f.ID, "why", f.Why)
 		}
 	}
-	// Another reason alone is not worth a new session: the other program may restart all the time.
+	// A changed reason alone is not worth a new session: the program that holds the port may restart all
+	// the time.
 	if !maps.EqualFunc(labels, c.labels, func(_, _ string) bool { return true }) {
 		c.cfg.Relabel()
 	}

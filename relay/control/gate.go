@@ -1,6 +1,7 @@
 package control
 
-// Gate returns the port on which the relay listens for other relays; 0 while the cluster has no ports.
+// Gate returns the port on which the relay listens for other relays. It returns 0 while the cluster has
+// no ports.
 func (c *Controller) Gate() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()

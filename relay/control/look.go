@@ -9,30 +9,31 @@ import (
 	"github.com/selfware/selfware/relay"
 )
 
-// This file answers the API.
+// This file answers queries from the API.
 
-// Addresses returns those that the node knows. Do not change them.
+// Addresses returns the addresses that the node knows. The caller must not change them.
 func (c *Controller) Addresses() []link.Address {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.known.Addresses.List
 }
 
-// Ask asks the relay how its addresses are doing.
+// Ask asks the relay for the state of its addresses.
 func (c *Controller) Ask(ctx context.Context, q relay.Request) (usage map[string]relay.Usage, err error) {
 	c.mu.Lock()
-	s := c.active()
-	for _, other := range c.sessions { // while a new one starts
-		if !c.serving(s) && !other.retired && c.serving(other) {
+	s := c.activeRelay()
+	for _, other := range c.sessions { // while a new relay starts, ask the previous one
+		if !c.servesCurrentAddresses(s) && !other.retired && c.servesCurrentAddresses(other) {
 			s = other
 		}
 	}
-	if c.mu.Unlock(); s == nil {
+	c.mu.Unlock()
+	if s == nil {
 		return nil, errors.New("cannot ask the relay: it does not run")
 	}
 	conn, err := c.cfg.Machine.DialRelay(ctx, s.number)
 	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, lasting)
+		ctx, cancel := context.WithTimeout(ctx, maxRestartPause)
 		defer cancel()
 		context.AfterFunc(ctx, func() { conn.Close() })
 		stream := link.NewStream(conn)

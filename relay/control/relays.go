@@ -6,41 +6,49 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// This file keeps one relay running, and lets former ones retire.
+// This file keeps one relay running, and retires previous relays.
 
 const (
-	// MaxRetired is how many former relays may still serve their connections. The oldest gives way.
+	// MaxRetired is how many previous relays may still serve their connections. Beyond that, the oldest
+	// is killed.
 	MaxRetired = 2
-	// lookStep is how often readiness is looked at, and keyStep the keys of the node.
-	lookStep = 100 * time.Millisecond
-	keyStep  = time.Second
-	// maxSilent is for how many keySteps a relay may be silent.
-	maxSilent = 15
-	// Relays that keep ending are followed by a pause, which doubles from lookStep up to lasting.
-	lasting = 5 * time.Second
-	// leaveTime is how long the relay of a node that stops may pass on what its children said last.
-	leaveTime = time.Second
+	// readinessInterval is how often the readiness of runs is checked, and nodeCheckInterval how often
+	// the node's keys are.
+	readinessInterval = 100 * time.Millisecond
+	nodeCheckInterval = time.Second
+	// maxMissedChecks is for how many nodeCheckIntervals a relay may send nothing before it is killed.
+	maxMissedChecks = 15
+	// If relays keep exiting, the pause before the next start doubles from readinessInterval up to
+	// maxRestartPause.
+	maxRestartPause = 5 * time.Second
+	// leaveTimeout is how long the relay of a stopping node may still forward the last data of the
+	// node's children.
+	leaveTimeout = time.Second
 )
 
-// Run does the work until ctx ends. The relays go on then.
+// Run manages the relays until ctx ends. The relays keep running after it returns.
 func (c *Controller) Run(ctx context.Context) error {
 	defer c.wg.Wait()
 	var described time.Time
 	for kicked := true; ; {
 		var look <-chan time.Time
 		c.mu.Lock()
-		if kicked || c.active() == nil {
-			c.tend(ctx)
+		if kicked || c.activeRelay() == nil {
+			c.reconcileRelays(ctx)
 		}
-		if c.lookAtRuns(); len(c.sessions) > 0 || c.known.Addresses.Sum != "" {
-			look = time.After(lookStep)
+		c.pollReadiness()
+		if len(c.sessions) > 0 || c.known.Addresses.Sum != "" {
+			look = time.After(readinessInterval)
 		}
-		if c.mu.Unlock(); look != nil && time.Since(described) >= keyStep {
+		c.mu.Unlock()
+		if look != nil && time.Since(described) >= nodeCheckInterval {
 			described = time.Now()
-			c.describe()
-			c.killSilent()
+			c.sendNodeIfChanged()
+			c.killUnresponsiveRelays()
 		}
 		select {
 		case <-ctx.Done():
@@ -53,33 +61,35 @@ func (c *Controller) Run(ctx context.Context) error {
 	}
 }
 
-// describe tells the relays about the node, if that has changed.
-func (c *Controller) describe() {
+// sendNodeIfChanged sends the description of the node to the relays if it has changed.
+func (c *Controller) sendNodeIfChanged() {
 	node := c.cfg.Node()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !reflect.DeepEqual(node, c.node) {
 		c.node = node
-		c.tell(func(s *session) { s.next.Node = &node })
+		c.queueUpdate(func(s *session) { s.next.Node = &node })
 	}
 }
 
-// killSilent ends relays that hang, or whose socket somebody has removed. It counts its calls, and not
-// time: a pause of the whole machine is no fault of a relay.
-func (c *Controller) killSilent() {
+// killUnresponsiveRelays kills relays that hang, or whose socket was removed. It counts its own calls
+// rather than time, because a pause of the whole machine is not the fault of a relay.
+func (c *Controller) killUnresponsiveRelays() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, number := range slices.Sorted(maps.Keys(c.sessions)) {
 		s := c.sessions[number]
-		if s.silent++; s.silent%maxSilent == 0 {
+		s.missedChecks++
+		if s.missedChecks%maxMissedChecks == 0 {
 			c.cfg.Logger.Error("the relay does not answer: it is replaced")
 			c.cfg.Machine.KillRelay(number)
 		}
 	}
 }
 
-// tend compares the relays that run with those that should. Under mu.
-func (c *Controller) tend(ctx context.Context) {
+// reconcileRelays starts and retires relays, so that those which should run are running. The caller
+// holds mu.
+func (c *Controller) reconcileRelays(ctx context.Context) {
 	running := c.cfg.Machine.Relays()
 	for number, s := range c.sessions {
 		if _, runs := running[number]; !runs {
@@ -90,22 +100,23 @@ func (c *Controller) tend(ctx context.Context) {
 	numbers := slices.Sorted(maps.Keys(running))
 	for _, number := range numbers {
 		if c.sessions[number] == nil {
-			c.attach(ctx, number, running[number])
+			c.openSession(ctx, number, running[number])
 		}
 	}
-	active, needed := c.active(), c.known.Addresses.Sum != ""
+	active, needed := c.activeRelay(), c.known.Addresses.Sum != ""
 	switch {
-	case c.leaving || c.taught && !needed:
-		c.retire(numbers, nil)
+	case c.leaving || c.fromLeader && !needed:
+		c.retireRelays(numbers, nil)
 	case needed && active == nil:
-		c.start(ctx, numbers)
-	case needed && c.serving(active):
-		c.retire(numbers, active)
+		c.startRelay(ctx, numbers)
+	case needed && c.servesCurrentAddresses(active):
+		c.retireRelays(numbers, active)
 	}
 }
 
-// active returns the relay that is to take new connections; nil if there is none. Under mu.
-func (c *Controller) active() (newest *session) {
+// activeRelay returns the session of the relay that should accept new connections, or nil. The caller
+// holds mu.
+func (c *Controller) activeRelay() (newest *session) {
 	for _, s := range c.sessions {
 		if s.current && !s.retired && (newest == nil || s.number > newest.number) {
 			newest = s
@@ -114,35 +125,37 @@ func (c *Controller) active() (newest *session) {
 	return newest
 }
 
-// serving tells whether a relay has the present addresses. Under mu.
-func (c *Controller) serving(s *session) bool {
+// servesCurrentAddresses reports whether a relay has the current addresses. The caller holds mu.
+func (c *Controller) servesCurrentAddresses(s *session) bool {
 	return s != nil && s.report.Sum == c.known.Addresses.Sum
 }
 
-func (c *Controller) start(ctx context.Context, numbers []int) {
+func (c *Controller) startRelay(ctx context.Context, numbers []int) {
 	since := time.Since(c.started)
-	if since >= 2*lasting {
+	if since >= 2*maxRestartPause {
 		c.failures = 0
 	}
-	if c.failures > 2 && since < min(lookStep<<min(c.failures-3, 8), lasting) {
+	if c.failures > 2 && since < min(readinessInterval<<min(c.failures-3, 8), maxRestartPause) {
 		return
 	}
 	number, after := 1, 0
 	for _, other := range numbers {
-		if number = other + 1; !c.sessions[other].retired {
+		number = other + 1
+		if !c.sessions[other].retired {
 			after = other
 		}
 	}
-	c.started, c.failures = time.Now(), c.failures+1
+	c.started = time.Now()
+	c.failures++
 	if err := c.cfg.Machine.StartRelay(number, after); err != nil {
 		c.cfg.Logger.Error("cannot start the relay", "why", err)
 		return
 	}
-	c.attach(ctx, number, true)
+	c.openSession(ctx, number, true)
 }
 
-// retire has all relays but one retire. Under mu.
-func (c *Controller) retire(numbers []int, keep *session) {
+// retireRelays retires all given relays except keep. The caller holds mu.
+func (c *Controller) retireRelays(numbers []int, keep *session) {
 	kept := 0
 	for _, number := range slices.Backward(numbers) {
 		s := c.sessions[number]
@@ -151,25 +164,27 @@ func (c *Controller) retire(numbers []int, keep *session) {
 		}
 		if !s.retired {
 			s.retired, c.failures = true, 0
-			poke(s.wake)
+			wait.Wake(s.wake)
 		}
-		if kept++; kept > MaxRetired {
+		kept++
+		if kept > MaxRetired {
 			c.cfg.Machine.KillRelay(number)
 		}
 	}
 }
 
-// Leave ends the relays of a node that stops. Call it while Run runs.
+// Leave stops the relays of a node that is stopping. Call it while Run is running.
 func (c *Controller) Leave() {
-	look := time.NewTicker(dialStep)
+	look := time.NewTicker(redialInterval)
 	defer look.Stop()
-	for began := time.Now(); time.Since(began) < leaveTime; <-look.C {
+	for began := time.Now(); time.Since(began) < leaveTimeout; <-look.C {
 		c.mu.Lock()
 		c.leaving = true
 		left := len(c.sessions)
-		if c.mu.Unlock(); left == 0 {
+		c.mu.Unlock()
+		if left == 0 {
 			return
 		}
-		poke(c.kick)
+		wait.Wake(c.kick)
 	}
 }

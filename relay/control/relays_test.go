@@ -16,7 +16,7 @@ func TestOldestRelayGivesWay(t *testing.T) {
 	m := new(killer)
 	c := New(Config{Machine: m})
 	c.sessions = map[int]*session{1: {}, 2: {}, 3: {}, 4: {current: true}}
-	if c.retire([]int{1, 2, 3, 4}, c.active()); !slices.Equal(m.killed, []int{1}) || !c.sessions[3].retired || c.active() != c.sessions[4] {
+	if c.retireRelays([]int{1, 2, 3, 4}, c.activeRelay()); !slices.Equal(m.killed, []int{1}) || !c.sessions[3].retired || c.activeRelay() != c.sessions[4] {
 		t.Error(m.killed, c.sessions)
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Programs get ports from FirstPort to LastPort. Outgoing connections have those above.
+// Programs get ports from FirstPort to LastPort. The kernel uses the ports above for outgoing
+// connections.
 const (
 	FirstPort = 20_000
 	LastPort  = 32_767
@@ -24,11 +25,11 @@ const (
 type run struct {
 	relay.Run
 	releases []func()
-	stops    []func() // wait until it is drained
+	stops    []func() // called once the run is drained
 	drained  bool
 }
 
-func (x *run) release() {
+func (x *run) releasePorts() {
 	for _, release := range x.releases {
 		release()
 	}
@@ -38,32 +39,33 @@ func (x *run) release() {
 func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tree.Variables, []sockets.Port, string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	values, err := c.addressesFor(p)
+	values, err := c.addressVariables(p)
 	if err != nil || len(p.Ports) == 0 {
 		return values, nil, "", err
 	}
 	x := &run{Run: relay.Run{Ref: ref, Fence: token, Ports: slices.Clone(p.Ports), Checked: p.Probe != nil || p.Readiness != nil}}
 	for i := range x.Ports {
 		port := &x.Ports[i]
-		release, err := c.reserve(port)
+		release, err := c.reservePort(port)
 		if err != nil {
-			x.release()
+			x.releasePorts()
 			return nil, nil, "", err
 		}
-		x.releases, values[port.Variable()] = append(x.releases, release), strconv.Itoa(port.Listen)
+		x.releases = append(x.releases, release)
+		values[port.Variable()] = strconv.Itoa(port.Listen)
 	}
 	values[tree.EnvPort] = values[x.Ports[0].Variable()]
 	c.runs[ref.Path] = x
-	c.tellRuns()
+	c.queueRunsUpdate()
 	memo, err := json.Marshal(x.Run)
 	return values, x.Listens(), string(memo), err
 }
 
-// addressesFor returns the variables of Program.Uses. Under mu.
-func (c *Controller) addressesFor(p *tree.Program) (tree.Variables, error) {
+// addressVariables returns the environment variables for Program.Uses. The caller holds mu.
+func (c *Controller) addressVariables(p *tree.Program) (tree.Variables, error) {
 	values := make(tree.Variables)
 	for _, name := range slices.Sorted(maps.Keys(p.Uses)) {
-		a := c.find(p.Uses[name])
+		a := c.findAddress(p.Uses[name])
 		if a == nil {
 			return nil, fmt.Errorf("it uses %s, and there is no such port", p.Uses[name])
 		}
@@ -72,19 +74,21 @@ func (c *Controller) addressesFor(p *tree.Program) (tree.Variables, error) {
 		}
 		values[name] = a.HostPort()
 	}
-	c.followUses(p)
+	c.followUsedAddresses(p)
 	return values, nil
 }
 
-// reserve fills in p.Listen. It goes round, so a number is not soon given out again. Under mu.
-func (c *Controller) reserve(p *tree.Port) (release func(), err error) {
+// reservePort chooses a port and sets p.Listen, unless it is set already. It cycles through the range,
+// so a port is not reused soon. The caller holds mu.
+func (c *Controller) reservePort(p *tree.Port) (release func(), err error) {
 	if p.Listen != 0 {
-		return func() {}, c.checkFree(p)
+		return func() {}, c.checkPortFree(p)
 	}
 	const all = LastPort - FirstPort + 1
 	for range all {
 		c.nextPort++
-		if p.Listen = FirstPort + int(c.nextPort%all); c.declared[p.Listen] {
+		p.Listen = FirstPort + int(c.nextPort%all)
+		if c.declared[p.Listen] {
 			continue
 		}
 		if release, err = c.cfg.Machine.Reserve(p.Listen, false); err == nil {
@@ -94,8 +98,9 @@ func (c *Controller) reserve(p *tree.Port) (release func(), err error) {
 	return nil, fmt.Errorf("no port from %d to %d is free: %w", FirstPort, LastPort, err)
 }
 
-// checkFree keeps another program from being taken for one that has a port of its own choice.
-func (c *Controller) checkFree(p *tree.Port) error {
+// checkPortFree returns an error if a program's fixed port is in use. Otherwise the other listener would
+// be mistaken for the program.
+func (c *Controller) checkPortFree(p *tree.Port) error {
 	for _, network := range p.Protocol.Networks() {
 		port := sockets.Port{Network: network, Number: p.Listen}
 		if other := c.cfg.Machine.Listener(port); other != "" {
@@ -105,18 +110,20 @@ func (c *Controller) checkFree(p *tree.Port) error {
 	return nil
 }
 
-// Adopt takes over a process of an earlier agent, by the memo that Open returned there. Call it before Run.
+// Adopt takes over a process from an earlier agent. memo is what Open returned in that agent. Call it
+// before Run.
 func (c *Controller) Adopt(memo string, stopping bool) {
 	x := new(run)
 	if json.Unmarshal([]byte(memo), &x.Run) != nil {
 		return // it has no ports
 	}
-	x.Up, x.Shut, x.drained = c.cfg.Machine.Serves(x.Ref), stopping, stopping
+	x.Up = c.cfg.Machine.Serves(x.Ref)
+	x.Shut, x.drained = stopping, stopping
 	if other := c.runs[x.Path]; other != nil {
 		if other.Epoch > x.Epoch {
-			return // it has ended, which the agent has yet to hear
+			return // the process has exited, but the agent has not got that event yet
 		}
-		other.release()
+		other.releasePorts()
 	}
 	for _, p := range x.Ports {
 		if release, err := c.cfg.Machine.Reserve(p.Listen, true); err == nil {
@@ -126,8 +133,9 @@ func (c *Controller) Adopt(memo string, stopping bool) {
 	c.runs[x.Path] = x
 }
 
-// change changes a run, if it has ports, and tells the relays.
-func (c *Controller) change(ref tree.Ref, do func(*run)) (found bool) {
+// updateRun applies do to a run and sends the runs to the relays. It returns false if the run has no
+// ports.
+func (c *Controller) updateRun(ref tree.Ref, do func(*run)) (found bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	x := c.runs[ref.Path]
@@ -135,17 +143,17 @@ func (c *Controller) change(ref tree.Ref, do func(*run)) (found bool) {
 		return false
 	}
 	do(x)
-	c.tellRuns()
+	c.queueRunsUpdate()
 	return true
 }
 
 // Up implements agent.Ports.
-func (c *Controller) Up(ref tree.Ref) { c.change(ref, func(x *run) { x.Up = true }) }
+func (c *Controller) Up(ref tree.Ref) { c.updateRun(ref, func(x *run) { x.Up = true }) }
 
 // Close implements agent.Ports.
 func (c *Controller) Close(ref tree.Ref) {
-	c.change(ref, func(x *run) {
-		x.release()
+	c.updateRun(ref, func(x *run) {
+		x.releasePorts()
 		x.stops = nil
 		delete(c.runs, ref.Path)
 	})
@@ -153,10 +161,10 @@ func (c *Controller) Close(ref tree.Ref) {
 
 // Shut implements agent.Ports.
 func (c *Controller) Shut(ref tree.Ref, stop func()) {
-	found := c.change(ref, func(x *run) {
+	found := c.updateRun(ref, func(x *run) {
 		x.Shut, x.stops = true, append(x.stops, stop)
 		c.stopIfDrained(x)
-		time.AfterFunc(patience, func() {
+		time.AfterFunc(relayTimeout, func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			x.drained = true
@@ -168,7 +176,8 @@ func (c *Controller) Shut(ref tree.Ref, stop func()) {
 	}
 }
 
-// stopIfDrained stops a run that waits for it, once all relays agree. Under mu.
+// stopIfDrained calls the pending stop functions of a run once all relays report it as drained. The
+// caller holds mu.
 func (c *Controller) stopIfDrained(x *run) {
 	if len(x.stops) == 0 {
 		return
@@ -184,15 +193,18 @@ func (c *Controller) stopIfDrained(x *run) {
 	x.stops, x.drained = nil, true
 }
 
-// lookAtRuns finds out which are ready, since no event says when that changes. Under mu.
-func (c *Controller) lookAtRuns() {
+// pollReadiness checks which runs are ready, because no event reports a change of readiness. The caller
+// holds mu.
+func (c *Controller) pollReadiness() {
 	for _, x := range c.runs {
 		if up := c.cfg.Machine.Serves(x.Ref); up != x.Up {
 			x.Up = up
-			c.tellRuns()
+			c.queueRunsUpdate()
 		}
 		c.stopIfDrained(x)
 	}
 }
 
-func (c *Controller) tellRuns() { c.tell(func(s *session) { s.next.Runs = new(relay.Runs) }) }
+func (c *Controller) queueRunsUpdate() {
+	c.queueUpdate(func(s *session) { s.next.Runs = new(relay.Runs) })
+}

@@ -8,54 +8,55 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 )
 
-// dialStep is the pause before a relay is dialled again that is starting, or ending.
-const dialStep = 5 * time.Millisecond
+// redialInterval is the pause before a relay that is starting or exiting is dialed again.
+const redialInterval = 5 * time.Millisecond
 
-// session is the contact with one relay. It changes under Controller.mu.
+// session is the connection state for one relay. It is guarded by Controller.mu.
 type session struct {
 	number  int
-	current bool // it is of this binary
+	current bool // the relay runs this binary
 	retired bool
 	end     context.CancelFunc
-	// next is what it has not been told yet; Runs is filled in when that is sent.
-	next   relay.Update
-	wake   chan struct{} // capacity 1
-	report relay.Report  // its last one
-	silent int           // calls of killSilent since it was heard
+	// next is the update that the relay has not received yet. Its Runs is filled in when it is sent.
+	next         relay.Update
+	wake         chan struct{} // capacity 1
+	report       relay.Report  // the relay's last report
+	missedChecks int           // calls of killUnresponsiveRelays since its last message
 }
 
-// tell changes what all relays are told next. Under mu.
-func (c *Controller) tell(change func(*session)) {
+// queueUpdate changes the next update of every relay, and wakes the senders. The caller holds mu.
+func (c *Controller) queueUpdate(change func(*session)) {
 	for _, s := range c.sessions {
 		change(s)
-		poke(s.wake)
+		wait.Wake(s.wake)
 	}
 }
 
-// attach stays in contact with a relay until it has ended. Under mu.
-func (c *Controller) attach(ctx context.Context, number int, current bool) {
+// openSession connects to a relay, and reconnects until the relay has exited. The caller holds mu.
+func (c *Controller) openSession(ctx context.Context, number int, current bool) {
 	s := &session{number: number, current: current, wake: make(chan struct{}, 1)}
 	ctx, s.end = context.WithCancel(ctx)
 	c.sessions[number] = s
 	c.wg.Go(func() {
-		for since := time.Now(); ctx.Err() == nil; poke(c.kick) {
+		for since := time.Now(); ctx.Err() == nil; wait.Wake(c.kick) {
 			if conn, err := c.cfg.Machine.DialRelay(ctx, number); err == nil {
-				c.converse(ctx, s, conn)
+				c.serveRelayConn(ctx, s, conn)
 				since = time.Now()
 			}
 			select {
-			case <-time.After(dialStep + time.Since(since)/20):
+			case <-time.After(redialInterval + time.Since(since)/20):
 			case <-ctx.Done():
 			}
 		}
 	})
 }
 
-func (c *Controller) converse(ctx context.Context, s *session, conn net.Conn) {
+func (c *Controller) serveRelayConn(ctx context.Context, s *session, conn net.Conn) {
 	var writer sync.WaitGroup
 	defer writer.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -70,7 +71,8 @@ func (c *Controller) converse(ctx context.Context, s *session, conn net.Conn) {
 		if stream.Read(&r) != nil {
 			return
 		}
-		if c.onReport(s, r); first {
+		c.onReport(s, r)
+		if first {
 			writer.Go(func() { c.sendUpdates(ctx, s, stream) })
 		}
 	}
@@ -80,7 +82,7 @@ func (c *Controller) sendUpdates(ctx context.Context, s *session, stream *link.S
 	node := c.cfg.Node()
 	c.mu.Lock()
 	s.next = relay.Update{Node: &node, Runs: new(relay.Runs)}
-	if c.taught || c.known.Addresses.Sum != "" {
+	if c.fromLeader || c.known.Addresses.Sum != "" {
 		s.next.Ports.Merge(c.known)
 	}
 	c.mu.Unlock()
@@ -97,7 +99,10 @@ func (c *Controller) nextUpdate(s *session) relay.Update {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	u := s.next
-	if s.next, u.Lease, u.Retire = (relay.Update{}), c.lease, s.retired; u.Runs != nil {
+	s.next = relay.Update{}
+	u.Lease = c.lease
+	u.Retire = s.retired
+	if u.Runs != nil {
 		for _, path := range slices.Sorted(maps.Keys(c.runs)) {
 			u.Runs.List = append(u.Runs.List, c.runs[path].Run)
 		}
@@ -108,35 +113,39 @@ func (c *Controller) nextUpdate(s *session) relay.Update {
 func (c *Controller) onReport(s *session, r relay.Report) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s.silent = 0; r.Heartbeat {
+	s.missedChecks = 0
+	if r.Heartbeat {
 		return
 	}
 	if r.Known != nil {
-		c.recall(r)
+		c.restoreFromReport(r)
 	}
 	if r.Sum != s.report.Sum || r.Retired && !s.retired {
-		poke(c.kick)
+		wait.Wake(c.kick)
 	}
-	s.report, s.retired = r, s.retired || r.Retired
+	s.report = r
+	s.retired = s.retired || r.Retired
 	for _, id := range r.Follow {
-		c.startFollowing(id)
+		c.followAddress(id)
 	}
 	for _, ref := range r.Drained {
 		if x := c.runs[ref.Path]; x != nil {
 			c.stopIfDrained(x)
 		}
 	}
-	if s == c.active() && c.serving(s) {
-		c.gate, c.untold = r.Gate, c.untold || r.Gate != c.gate
+	if s == c.activeRelay() && c.servesCurrentAddresses(s) {
+		c.leaderOutdated = c.leaderOutdated || r.Gate != c.gate
+		c.gate = r.Gate
 		c.setFaults(r.Faults)
-		poke(c.changed)
+		wait.Wake(c.changed)
 	}
 }
 
-// recall takes from a relay what an earlier agent knew, and this one does not yet. Under mu.
-func (c *Controller) recall(r relay.Report) {
+// restoreFromReport takes from a relay's first report the state that an earlier agent had and this agent
+// still lacks. The caller holds mu.
+func (c *Controller) restoreFromReport(r relay.Report) {
 	old := *r.Known
-	if c.taught || c.known.Addresses.Sum != "" {
+	if c.fromLeader || c.known.Addresses.Sum != "" {
 		old.Addresses = nil
 	}
 	if c.known.Absent != nil {
@@ -146,8 +155,8 @@ func (c *Controller) recall(r relay.Report) {
 		if _, newer := c.known.Routes[id]; newer {
 			delete(old.Routes, id)
 		}
-		c.startFollowing(id)
+		c.followAddress(id)
 	}
 	c.lease = max(c.lease, r.Lease)
-	c.learn(old)
+	c.mergePorts(old)
 }
