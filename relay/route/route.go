@@ -8,32 +8,32 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// Table is what one relay knows of workers, by their paths.
+// Table holds what one relay knows about each worker, by path.
 type Table map[string]*worker
 
 type worker struct {
-	load  int           // connections from this node, with those that are asking
-	avoid time.Duration // until then others are tried first
-	floor fence.Token   // the latest run that anybody has named
-	// heard is the run to which open connections were admitted.
-	heard fence.Token
-	open  int
+	load  int           // connections from this node, including attempts in progress
+	avoid time.Duration // until this time, other instances are tried first
+	floor fence.Token   // the latest run that a route or a gate has named
+	// admitted is the run to which the open connections were admitted.
+	admitted fence.Token
+	open     int
 }
 
-func (t Table) get(path string) *worker {
+func (t Table) getOrAddWorker(path string) *worker {
 	if t[path] == nil {
 		t[path] = new(worker)
 	}
 	return t[path]
 }
 
-// Next returns the index of the instance with the fewest connections, among those that are not avoided now if
-// there are any. random decides between equals. The route must not be empty.
+// Next returns the index of the instance with the fewest connections. It chooses an avoided instance
+// only if all instances are avoided. random breaks ties. The route must not be empty.
 func (t Table) Next(route []link.Backend, now time.Duration, random func(n int) int) int {
 	const avoided = 1 << 30
 	best, least, ties := 0, 0, 0
 	for i := range route {
-		w := t.get(route[i].Path)
+		w := t.getOrAddWorker(route[i].Path)
 		cost := w.load
 		if now < w.avoid {
 			cost += avoided
@@ -41,7 +41,8 @@ func (t Table) Next(route []link.Backend, now time.Duration, random func(n int) 
 		if i == 0 || cost < least {
 			best, least, ties = i, cost, 1
 		} else if cost == least {
-			if ties++; random(ties) == 0 {
+			ties++
+			if random(ties) == 0 {
 				best = i
 			}
 		}
@@ -49,18 +50,19 @@ func (t Table) Next(route []link.Backend, now time.Duration, random func(n int) 
 	return best
 }
 
-// Count adds to the connections of a worker.
-func (t Table) Count(path string, n int) { t.get(path).load += n }
+// Count adds n to the number of connections of a worker.
+func (t Table) Count(path string, n int) { t.getOrAddWorker(path).load += n }
 
-// Avoid has other instances tried first until a time.
-func (t Table) Avoid(path string, until time.Duration) { t.get(path).avoid = until }
+// Avoid makes Next prefer other instances until the given time.
+func (t Table) Avoid(path string, until time.Duration) { t.getOrAddWorker(path).avoid = until }
 
-// Floor returns the oldest run of a worker that may be heard.
-func (t Table) Floor(path string) fence.Token { return t.get(path).floor }
+// Floor returns the oldest run of a worker from which clients may receive data.
+func (t Table) Floor(path string) fence.Token { return t.getOrAddWorker(path).floor }
 
-// Raise notes that there is this run. It returns true if that makes open connections stale: they must end.
+// Raise records that a run exists. It returns true if that makes open connections stale. The caller must
+// then end them.
 func (t Table) Raise(path string, run fence.Token) bool {
-	w := t.get(path)
+	w := t.getOrAddWorker(path)
 	if run.Compare(w.floor) <= 0 {
 		return false
 	}
@@ -68,12 +70,13 @@ func (t Table) Raise(path string, run fence.Token) bool {
 	return w.open > 0
 }
 
-// Stale reports whether there is a later run. The zero Token is that of a worker that is not exclusive.
+// Stale reports whether a later run is known. A worker that is not exclusive has the zero Token, which
+// is never stale.
 func (t Table) Stale(path string, run fence.Token) bool {
 	return run != fence.Token{} && run.Compare(t.Floor(path)) < 0
 }
 
-// Verdict says what a connection does that a gate has let in.
+// Verdict says what to do with a connection that a gate has accepted.
 type Verdict int
 
 const (
@@ -82,25 +85,25 @@ const (
 	Refuse                // there is a later run
 )
 
-// Enter judges a connection to a run, for which Raise was called.
+// Enter decides whether a connection to a run may carry data. Raise must have been called for the run.
 func (t Table) Enter(path string, run fence.Token) Verdict {
-	switch w := t.get(path); {
+	switch w := t.getOrAddWorker(path); {
 	case run == fence.Token{}:
 	case t.Stale(path, run):
 		return Refuse
-	case w.open > 0 && w.heard != run:
+	case w.open > 0 && w.admitted != run:
 		return Wait
 	default:
-		w.heard = run
+		w.admitted = run
 		w.open++
 	}
 	return Admit
 }
 
-// Leave notes that the client of an admitted connection will hear nothing more.
+// Leave records that the client of an admitted connection will receive nothing more.
 func (t Table) Leave(path string, run fence.Token) {
 	if run != (fence.Token{}) {
-		t.get(path).open--
+		t.getOrAddWorker(path).open--
 	}
 }
 
