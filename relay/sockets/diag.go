@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// This file asks sock_diag(7). For /proc/net/tcp the kernel goes through its whole table of connections, which
-// takes a processor for milliseconds even if it is empty, just when a program starts.
+// This file queries sock_diag(7). To produce /proc/net/tcp, the kernel walks its whole connection table.
+// That takes milliseconds of CPU time even if the table is empty, and just when a program is starting.
 
 const sockDiagByFamily = 20
 
@@ -29,7 +29,7 @@ type diagMessage struct {
 	Queued, _, _, Inode uint32
 }
 
-func diagnose(network string) (all []Socket, err error) {
+func listFromSockDiag(network string) (all []Socket, err error) {
 	fd, err := syscall.Socket(syscall.AF_NETLINK, syscall.SOCK_RAW|syscall.SOCK_CLOEXEC, syscall.NETLINK_INET_DIAG)
 	if err != nil {
 		return nil, err
@@ -45,15 +45,15 @@ func diagnose(network string) (all []Socket, err error) {
 		if _, err := syscall.Write(fd, text); err != nil {
 			return nil, err
 		}
-		if all, err = readDump(fd, all); err != nil {
+		if all, err = readSockDiagDump(fd, all); err != nil {
 			return nil, err
 		}
 	}
 	return all, nil
 }
 
-// readDump adds the sockets of one answer.
-func readDump(fd int, all []Socket) ([]Socket, error) {
+// readSockDiagDump reads one sock_diag response from fd, and appends its sockets to all.
+func readSockDiagDump(fd int, all []Socket) ([]Socket, error) {
 	for buf := make([]byte, 8<<10); ; {
 		n, err := syscall.Read(fd, buf)
 		if err != nil {
@@ -71,12 +71,12 @@ func readDump(fd int, all []Socket) ([]Socket, error) {
 			if _, err := binary.Decode(m.Data, binary.NativeEndian, &d); err != nil || m.Header.Type != sockDiagByFamily {
 				return nil, syscall.EPROTONOSUPPORT
 			}
-			all = append(all, d.socket())
+			all = append(all, d.toSocket())
 		}
 	}
 }
 
-func (d diagMessage) socket() Socket {
+func (d diagMessage) toSocket() Socket {
 	ip := netip.AddrFrom16(d.IP).Unmap()
 	if d.Family == syscall.AF_INET {
 		ip = netip.AddrFrom4([4]byte(d.IP[:]))

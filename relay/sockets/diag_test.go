@@ -17,12 +17,12 @@ func TestDiagSaysWhatTheTablesSay(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	asked, err := diagnose("tcp")
+	asked, err := listFromSockDiag("tcp")
 	if err != nil {
 		t.Skip("no sock_diag:", err)
 	}
 	other := func(s Socket) bool { return s.Addr.String() != lis.Addr().String() }
-	got, want := slices.DeleteFunc(asked, other), slices.DeleteFunc(slices.Collect(inTables("tcp")), other)
+	got, want := slices.DeleteFunc(asked, other), slices.DeleteFunc(slices.Collect(listFromProc("tcp")), other)
 	if !slices.Equal(got, want) || len(got) != 1 || got[0].Queued != 1 {
 		t.Errorf("%v, want %v", got, want)
 	}

@@ -8,13 +8,15 @@ import (
 	"strings"
 )
 
-// This file tells whose a socket is. That takes a look at many processes, so it is for explaining faults.
+// This file finds the process that owns a socket. That reads the files of many processes, so use it only
+// to explain faults.
 
-// Owner names the process that has the socket, as far as this one may know.
+// Owner names the process that owns the socket. It returns "another program" if this process cannot find
+// out.
 func (s Socket) Owner() string {
 	all, _ := os.ReadDir("/proc")
 	for _, e := range all {
-		if pid, err := strconv.Atoi(e.Name()); err == nil && slices.Contains(inodes(e.Name()), s.inode) {
+		if pid, err := strconv.Atoi(e.Name()); err == nil && slices.Contains(socketInodes(e.Name()), s.inode) {
 			name, _ := os.ReadFile("/proc/" + e.Name() + "/comm")
 			return fmt.Sprintf("%+q (pid %d)", strings.TrimSpace(string(name)), pid)
 		}
@@ -22,7 +24,8 @@ func (s Socket) Owner() string {
 	return "another program"
 }
 
-// OfGroup returns the addresses on which a process and those of its group listen.
+// OfGroup returns the addresses on which a process, its children and the members of its process group
+// listen.
 func OfGroup(pid int, network string) (addrs []string) {
 	var own []string
 	all, _ := os.ReadDir("/proc")
@@ -30,7 +33,7 @@ func OfGroup(pid int, network string) (addrs []string) {
 		stat, _ := os.ReadFile("/proc/" + e.Name() + "/stat")
 		f := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:])) // state, parent, group
 		if len(f) > 2 && slices.Contains([]string{e.Name(), f[1], f[2]}, strconv.Itoa(pid)) {
-			own = append(own, inodes(e.Name())...)
+			own = append(own, socketInodes(e.Name())...)
 		}
 	}
 	for s := range All(network) {
@@ -42,8 +45,8 @@ func OfGroup(pid int, network string) (addrs []string) {
 	return slices.Compact(addrs)
 }
 
-// inodes returns those of the sockets of a process.
-func inodes(pid string) (all []string) {
+// socketInodes returns the inodes of the sockets that a process has open.
+func socketInodes(pid string) (all []string) {
 	dir := "/proc/" + pid + "/fd/"
 	fds, _ := os.ReadDir(dir)
 	for _, fd := range fds {

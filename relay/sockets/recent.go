@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// recent has the ports of localhost that listened a moment ago, by network.
-var recent = map[string]*snapshot{"tcp": {}, "udp": {}}
+// recentListeners caches, by network, the ports of localhost that had a listener a moment ago.
+var recentListeners = map[string]*snapshot{"tcp": {}, "udp": {}}
 
 type snapshot struct {
 	sync.Mutex
@@ -14,16 +14,17 @@ type snapshot struct {
 	made, until time.Time
 }
 
-// Listens reports whether a port of localhost was seen to listen after a time. It may be a little late to say
-// so: however many ask, the table is read for a tenth of the time at most.
+// Listens reports whether a port of localhost was seen to listen after the given time. The answer may
+// lag a little: however many callers there are, at most a tenth of the time is spent reading the
+// kernel's table.
 func Listens(p Port, after time.Time) bool {
-	known := recent[p.Network]
+	known := recentListeners[p.Network]
 	known.Lock()
 	defer known.Unlock()
 	if now := time.Now(); now.After(known.until) {
 		known.ports = make(map[int]bool)
 		for s := range All(p.Network) {
-			if s.local() {
+			if s.isOnLocalhost() {
 				known.ports[int(s.Addr.Port())] = true
 			}
 		}

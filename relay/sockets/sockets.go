@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// Port is a number of "tcp" or "udp".
+// Port is a port number on the network "tcp" or "udp".
 type Port struct {
 	Network string
 	Number  int
@@ -21,10 +21,10 @@ type Port struct {
 
 func (p Port) String() string { return strconv.Itoa(p.Number) + "/" + p.Network }
 
-// Socket listens, or is a socket of UDP that is not connected.
+// Socket is a listening TCP socket or an unconnected UDP socket.
 type Socket struct {
 	Addr netip.AddrPort
-	// Queued is what its program has not taken yet: connections, or bytes of UDP.
+	// Queued is what the program has not taken yet: connections for TCP, bytes for UDP.
 	Queued int
 	inode  string
 }
@@ -37,35 +37,37 @@ const (
 
 // All returns the sockets of a network.
 func All(network string) iter.Seq[Socket] {
-	if all, err := diagnose(network); err == nil {
+	if all, err := listFromSockDiag(network); err == nil {
 		return slices.Values(all)
 	}
-	return inTables(network)
+	return listFromProc(network)
 }
 
-// inTables reads them from /proc, for a kernel without sock_diag or a process that may not use it.
-func inTables(network string) iter.Seq[Socket] {
+// listFromProc reads the sockets from /proc, for a kernel without sock_diag or a process that may not
+// use it.
+func listFromProc(network string) iter.Seq[Socket] {
 	return func(yield func(Socket) bool) {
 		for _, name := range []string{network, network + "6"} {
 			f, err := os.Open("/proc/net/" + name)
 			if err != nil {
 				continue // a kernel without IPv6
 			}
-			more := scan(f, network, yield)
-			if f.Close(); !more {
+			more := scanProcTable(f, network, yield)
+			f.Close()
+			if !more {
 				return
 			}
 		}
 	}
 }
 
-// scan reads one table. That of TCP has the listeners first; the rest may be long, and slow to make even if
-// it is empty. So little is read at a time.
-func scan(r io.Reader, network string, yield func(Socket) bool) bool {
+// scanProcTable reads one table of /proc/net. The TCP table lists the listeners first. The rest may be
+// long, and is slow to produce even if it is empty, so the table is read in small portions.
+func scanProcTable(r io.Reader, network string, yield func(Socket) bool) bool {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(make([]byte, 256), 4096)
 	for lines.Scan() {
-		s, state, ok := parse(lines.Text())
+		s, state, ok := parseProcLine(lines.Text())
 		switch {
 		case !ok:
 		case network == "tcp" && state != stateListen:
@@ -77,7 +79,7 @@ func scan(r io.Reader, network string, yield func(Socket) bool) bool {
 	return true
 }
 
-func parse(line string) (s Socket, state uint64, ok bool) {
+func parseProcLine(line string) (s Socket, state uint64, ok bool) {
 	f := strings.Fields(line)
 	if len(f) < 10 {
 		return s, 0, false
@@ -95,7 +97,7 @@ func parse(line string) (s Socket, state uint64, ok bool) {
 	return Socket{netip.AddrPortFrom(ip.Unmap(), uint16(number)), int(queued), f[9]}, state, ok && err == nil
 }
 
-// Overlaps reports whether the socket gets what is sent to an address, or a part of it.
+// Overlaps reports whether the socket receives some or all of the traffic that is sent to addr.
 func (s Socket) Overlaps(addr netip.AddrPort) bool {
 	has, ip := s.Addr.Addr(), addr.Addr()
 	return s.Addr.Port() == addr.Port() && (has == ip || has.IsUnspecified() || ip.IsUnspecified())
@@ -104,14 +106,14 @@ func (s Socket) Overlaps(addr netip.AddrPort) bool {
 // Local returns the socket that is reached at a port of localhost.
 func Local(p Port) (Socket, bool) {
 	for s := range All(p.Network) {
-		if int(s.Addr.Port()) == p.Number && s.local() {
+		if int(s.Addr.Port()) == p.Number && s.isOnLocalhost() {
 			return s, true
 		}
 	}
 	return Socket{}, false
 }
 
-func (s Socket) local() bool {
+func (s Socket) isOnLocalhost() bool {
 	ip := s.Addr.Addr()
 	return ip.IsUnspecified() || ip == netip.AddrFrom4([4]byte{127, 0, 0, 1}) || ip == netip.IPv6Loopback()
 }

@@ -38,7 +38,7 @@ func TestTable(t *testing.T) {
 func FuzzScan(f *testing.F) {
 	f.Add("0: 0100007F:1F90 00000000:0000 0A 00000000:00000002 00:00000000 00000000 0 0 4711 1\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		scan(strings.NewReader(text), "tcp", func(s Socket) bool {
+		scanProcTable(strings.NewReader(text), "tcp", func(s Socket) bool {
 			if !s.Addr.IsValid() || s.Queued < 0 {
 				t.Errorf("%+v", s)
 			}
