@@ -11,8 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file makes the connections of clients and to programs. Package net would take twice the system calls: it
-// sets options that a connection can have from its listener, and asks for addresses that are known.
+// This file accepts connections from clients and dials programs. Package net would need twice as many
+// system calls: it sets options that a connection can inherit from its listener, and asks for addresses
+// that are already known.
 
 // tcpConn is a net.Conn that knows its addresses only if it was accepted.
 type tcpConn struct {
@@ -26,14 +27,14 @@ func (c *tcpConn) LocalAddr() net.Addr { return net.TCPAddrFromAddrPort(c.local)
 // RemoteAddr implements net.Conn.
 func (c *tcpConn) RemoteAddr() net.Addr { return net.TCPAddrFromAddrPort(c.remote) }
 
-// CloseWrite is that of a net.TCPConn.
+// CloseWrite works like net.TCPConn.CloseWrite.
 func (c *tcpConn) CloseWrite() error {
-	return control(c.File, func(fd int) error { return shutdown(fd, unix.SHUT_WR) })
+	return withFD(c.File, func(fd int) error { return rawShutdown(fd, unix.SHUT_WR) })
 }
 
-// SetLinger is that of a net.TCPConn.
+// SetLinger works like net.TCPConn.SetLinger.
 func (c *tcpConn) SetLinger(seconds int) error {
-	return control(c.File, func(fd int) error { return setLinger(fd, seconds) })
+	return withFD(c.File, func(fd int) error { return setLinger(fd, seconds) })
 }
 
 // listener is a net.Listener with a descriptor of its own.
@@ -45,7 +46,7 @@ type listener struct {
 // keepAlive is the pause, in seconds, before and between the probes of an idle connection.
 const keepAlive = 15
 
-func listen(fd, backlog int) (net.Listener, error) {
+func newTCPListener(fd, backlog int) (net.Listener, error) {
 	err := cmp.Or(
 		unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY, 1), unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_KEEPALIVE, 1),
 		unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_KEEPIDLE, keepAlive), unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_KEEPINTVL, keepAlive),
@@ -69,13 +70,13 @@ func (l listener) Accept() (net.Conn, error) {
 	var from netip.AddrPort
 	raw, err := l.SyscallConn()
 	accepted := func(lis uintptr) bool {
-		fd, from, err = accept(int(lis))
+		fd, from, err = rawAccept(int(lis))
 		return err != unix.EAGAIN
 	}
 	if err != nil || raw.Read(accepted) != nil {
 		return nil, net.ErrClosed
 	}
-	if err == unix.EINVAL { // another relay that has the socket has made it refuse
+	if err == unix.EINVAL { // another relay that shares the socket has made it refuse connections
 		return nil, net.ErrClosed
 	}
 	if err != nil {
@@ -87,14 +88,15 @@ func (l listener) Accept() (net.Conn, error) {
 	return &tcpConn{os.NewFile(uintptr(fd), "tcp"), l.addr, from}, nil
 }
 
-// dialLocal connects to an address of this machine. Of ctx only the deadline counts.
+// dialLocal connects to an address of this machine. It respects the deadline of ctx, but not its
+// cancellation.
 func dialLocal(ctx context.Context, addr netip.AddrPort, published bool) (net.Conn, error) {
 	fd, err := newSocket(addr, unix.SOCK_STREAM)
 	if err != nil {
 		return nil, err
 	}
 	if err = beginConnect(fd, addr, published); err != nil && err != unix.EALREADY {
-		discard(fd)
+		rawClose(fd)
 		return nil, err
 	}
 	c := &tcpConn{File: os.NewFile(uintptr(fd), "tcp")}
@@ -112,18 +114,19 @@ func dialLocal(ctx context.Context, addr netip.AddrPort, published bool) (net.Co
 	return c, nil
 }
 
-// beginConnect has the result at once on loopback. It returns EALREADY if the queue of the program is full.
+// beginConnect starts to connect. On loopback the result is known at once, unless the program's accept
+// queue is full: then it returns EALREADY.
 func beginConnect(fd int, addr netip.AddrPort, published bool) error {
-	err := enable(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY)
+	err := enableSockopt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY)
 	if err == nil && published {
-		bindLate(uintptr(fd))
-		err = bind(fd, netip.AddrPortFrom(outside, 0))
+		deferPortChoice(uintptr(fd))
+		err = rawBind(fd, netip.AddrPortFrom(publishedSource, 0))
 	}
 	if err == nil {
-		err = connect(fd, addr)
+		err = rawConnect(fd, addr)
 	}
 	if err == unix.EINPROGRESS {
-		err = connect(fd, addr)
+		err = rawConnect(fd, addr)
 	}
 	return err
 }
@@ -134,13 +137,15 @@ func (c *tcpConn) awaitConnect(ctx context.Context, addr netip.AddrPort) error {
 	raw, _ := c.SyscallConn()
 	_ = c.SetWriteDeadline(deadline)
 	_ = raw.Write(func(fd uintptr) bool {
-		err = connect(int(fd), addr)
+		err = rawConnect(int(fd), addr)
 		return err != unix.EALREADY
 	})
 	_ = c.SetWriteDeadline(time.Time{})
 	return err
 }
 
-// bindLate leaves the choice of a port to connect. Otherwise each connection would need one that no other has,
-// whatever it leads to.
-func bindLate(fd uintptr) { _ = enable(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT) }
+// deferPortChoice makes the kernel choose the local port in connect instead of bind. Otherwise each
+// connection would need a port that no other connection uses, whatever its destination.
+func deferPortChoice(fd uintptr) {
+	_ = enableSockopt(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT)
+}

@@ -1,6 +1,7 @@
-// Package system puts packages relay and control on Linux: the process of a relay, its sockets, and their way
-// from one relay to the next.
+// Package system implements packages relay and control on Linux: the relay process, its sockets, and
+// their handover from one relay to the next.
 //
-// A relay has two unix sockets in a folder that only the node's user can enter. At one its agent connects. At the
-// other its successor gets the very sockets that it listens on: a second socket would lose what the first has queued.
+// A relay has two unix sockets in a folder that only the node's user can enter. Its agent connects to
+// the first. Over the second, its successor receives the listening sockets themselves, because new
+// sockets would lose the connections that are queued on the old ones.
 package system

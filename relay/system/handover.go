@@ -14,13 +14,14 @@ import (
 // This file passes sockets to the next relay: one in each message, with its name.
 
 const (
-	handoverTime = 5 * time.Second
-	// claimTime is when the sockets are closed that the next relay has not asked for, counted from its first.
-	claimTime = 5 * time.Second
+	handoverTimeout = 5 * time.Second
+	// claimTimeout is how long the next relay keeps inherited sockets that it does not use, counted from
+	// its first bind.
+	claimTimeout = 5 * time.Second
 )
 
-// bequeath gives all sockets to whoever connects, until the listener is closed.
-func (n *network) bequeath(lis *net.UnixListener) {
+// serveHandovers sends all sockets to each relay that connects, until the listener is closed.
+func (n *network) serveHandovers(lis *net.UnixListener) {
 	for {
 		conn, err := lis.AcceptUnix()
 		if err != nil {
@@ -29,9 +30,9 @@ func (n *network) bequeath(lis *net.UnixListener) {
 		n.mu.Lock()
 		all := maps.Clone(n.open)
 		n.mu.Unlock()
-		_ = conn.SetDeadline(time.Now().Add(handoverTime))
-		for name, f := range all { // the heir binds those itself that it does not get
-			_ = control(f, func(fd int) error {
+		_ = conn.SetDeadline(time.Now().Add(handoverTimeout))
+		for name, f := range all { // the next relay binds any socket that it does not receive
+			_ = withFD(f, func(fd int) error {
 				_, _, err := conn.WriteMsgUnix([]byte(name), unix.UnixRights(fd), nil)
 				return err
 			})
@@ -40,14 +41,14 @@ func (n *network) bequeath(lis *net.UnixListener) {
 	}
 }
 
-// inherit fetches the sockets of another relay.
-func (n *network) inherit(path string) error {
+// inheritSockets fetches the sockets of another relay.
+func (n *network) inheritSockets(path string) error {
 	conn, err := net.DialUnix("unixpacket", nil, &net.UnixAddr{Name: path})
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(handoverTime))
+	_ = conn.SetDeadline(time.Now().Add(handoverTimeout))
 	name, rights := make([]byte, 256), make([]byte, unix.CmsgSpace(4))
 	for {
 		length, size, _, _, err := conn.ReadMsgUnix(name, rights)
@@ -67,17 +68,18 @@ func (n *network) inherit(path string) error {
 	}
 }
 
-// claim returns a socket of the former relay; nil if it had none of this name. Under mu.
-func (n *network) claim(name string) *os.File {
-	n.claimed.Do(func() { time.AfterFunc(claimTime, n.dropUnclaimed) })
+// claimInheritedSocket returns the previous relay's socket with this name, or nil. The caller holds mu.
+func (n *network) claimInheritedSocket(name string) *os.File {
+	n.claimed.Do(func() { time.AfterFunc(claimTimeout, n.closeUnclaimedSockets) })
 	fd, has := n.inherited[name]
-	if delete(n.inherited, name); !has {
+	delete(n.inherited, name)
+	if !has {
 		return nil
 	}
 	return os.NewFile(uintptr(fd), name)
 }
 
-func (n *network) dropUnclaimed() {
+func (n *network) closeUnclaimedSockets() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, fd := range n.inherited {

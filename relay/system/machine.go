@@ -21,15 +21,15 @@ import (
 // Machine implements control.Machine.
 type Machine struct {
 	Runner *runner.Runner
-	// Key is that of a process in Runner.
+	// Key returns the key of a process in Runner.
 	Key func(tree.Ref) string
-	// Dir is the folder for the sockets of relays. It is made with the first one.
+	// Dir is the folder for the unix sockets of relays. The first relay creates it.
 	Dir string
 }
 
 const relayKey = runner.ServiceMark + Word + " "
 
-// binaryID tells the file of this program from others.
+// binaryID identifies the executable file of this process.
 var binaryID = sync.OnceValue(func() string {
 	var st unix.Stat_t
 	_ = unix.Stat("/proc/self/exe", &st)
@@ -74,7 +74,7 @@ func (m Machine) Serves(ref tree.Ref) bool { return m.Runner.Serves(m.Key(ref)) 
 
 // Reserve implements control.Machine.
 func (Machine) Reserve(port int, running bool) (release func(), err error) {
-	if release, err = mark("port/" + strconv.Itoa(port)); err != nil || running {
+	if release, err = claimAbstractName("port/" + strconv.Itoa(port)); err != nil || running {
 		return release, err
 	}
 	for _, network := range tree.ProtocolBoth.Networks() {
@@ -88,7 +88,7 @@ func (Machine) Reserve(port int, running bool) (release func(), err error) {
 
 // Listener implements control.Machine.
 func (Machine) Listener(port sockets.Port) string {
-	if tryBind(port) == nil { // which is quick
+	if tryBind(port) == nil { // faster than reading the kernel's table
 		return ""
 	}
 	if s, there := sockets.Local(port); there {
@@ -97,9 +97,9 @@ func (Machine) Listener(port sockets.Port) string {
 	return ""
 }
 
-// tryBind finds out whether a program could have a port, whatever its address and its options.
+// tryBind returns nil if a program could bind the port with any address and any options.
 func tryBind(port sockets.Port) error {
-	fd, err := bound(port.Network, netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port.Number)))
+	fd, err := newBoundSocket(port.Network, netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port.Number)))
 	if err != nil {
 		return err
 	}

@@ -19,8 +19,9 @@ import (
 
 var (
 	localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	// outside is where published connections come from. Many servers trust localhost.
-	outside = netip.AddrFrom4([4]byte{127, 66, 0, 1})
+	// publishedSource is the source address of connections to published ports. It is not localhost,
+	// because many servers trust localhost.
+	publishedSource = netip.AddrFrom4([4]byte{127, 66, 0, 1})
 )
 
 // network implements relay.Network.
@@ -36,7 +37,7 @@ func newNetwork() *network {
 	return &network{open: make(map[string]*os.File), inherited: make(map[string]int), owners: make(map[sockets.Socket]string)}
 }
 
-func control(c syscall.Conn, do func(fd int) error) error {
+func withFD(c syscall.Conn, do func(fd int) error) error {
 	raw, err := c.SyscallConn()
 	if err != nil {
 		return err
@@ -60,13 +61,14 @@ func (s *socket) name() string { return fmt.Sprint(s.group, "/", s.network, "/",
 // Bind implements relay.Network.
 func (n *network) Bind(addr netip.AddrPort, group string) (relay.Socket, error) {
 	s := &socket{n: n, network: "tcp", addr: addr, group: group}
-	return s, s.explain(s.bind())
+	return s, s.explainBindError(s.bind())
 }
 
 func (s *socket) bind() error {
 	s.n.mu.Lock()
 	defer s.n.mu.Unlock()
-	if s.file = s.n.claim(s.name()); s.file == nil {
+	s.file = s.n.claimInheritedSocket(s.name())
+	if s.file == nil {
 		var options []int
 		if s.network == "tcp" {
 			options = append(options, unix.SO_REUSEADDR)
@@ -74,7 +76,7 @@ func (s *socket) bind() error {
 		if s.group != "" {
 			options = append(options, unix.SO_REUSEPORT)
 		}
-		fd, err := bound(s.network, s.addr, options...)
+		fd, err := newBoundSocket(s.network, s.addr, options...)
 		if err != nil {
 			return err
 		}
@@ -84,14 +86,15 @@ func (s *socket) bind() error {
 	return nil
 }
 
-// bound returns a socket with an address. As in package net, 0.0.0.0 is for IPv6 too where there is any.
-func bound(network string, addr netip.AddrPort, options ...int) (int, error) {
+// newBoundSocket returns a socket that is bound to addr. As in package net, 0.0.0.0 includes IPv6 if the
+// machine has it.
+func newBoundSocket(network string, addr netip.AddrPort, options ...int) (int, error) {
 	ip, kind := addr.Addr(), unix.SOCK_STREAM
 	if network == "udp" {
 		kind = unix.SOCK_DGRAM
 	}
 	if ip == netip.IPv4Unspecified() {
-		if fd, err := bound(network, netip.AddrPortFrom(netip.IPv6Unspecified(), addr.Port()), options...); err != unix.EAFNOSUPPORT {
+		if fd, err := newBoundSocket(network, netip.AddrPortFrom(netip.IPv6Unspecified(), addr.Port()), options...); err != unix.EAFNOSUPPORT {
 			return fd, err
 		}
 	}
@@ -103,9 +106,9 @@ func bound(network string, addr netip.AddrPort, options ...int) (int, error) {
 		err = unix.SetsockoptInt(fd, unix.IPPROTO_IPV6, unix.IPV6_V6ONLY, 0)
 	}
 	for _, option := range options {
-		err = cmp.Or(err, enable(fd, unix.SOL_SOCKET, option))
+		err = cmp.Or(err, enableSockopt(fd, unix.SOL_SOCKET, option))
 	}
-	if err = cmp.Or(err, bind(fd, addr)); err != nil {
+	if err = cmp.Or(err, rawBind(fd, addr)); err != nil {
 		unix.Close(fd)
 	}
 	return fd, err
@@ -113,31 +116,32 @@ func bound(network string, addr netip.AddrPort, options ...int) (int, error) {
 
 // Listen implements relay.Socket.
 func (s *socket) Listen() (lis net.Listener, err error) {
-	if err = s.join(); err == nil {
-		err = control(s.file, func(fd int) (err error) {
+	if err = s.joinGroup(); err == nil {
+		err = withFD(s.file, func(fd int) (err error) {
 			clearShutdown(fd)
-			lis, err = listen(fd, relay.MaxConnections)
+			lis, err = newTCPListener(fd, relay.MaxConnections)
 			return err
 		})
 	}
 	if err != nil {
-		s.leave()
-		return nil, s.explain(err)
+		s.leaveGroup()
+		return nil, s.explainBindError(err)
 	}
 	return lis, nil
 }
 
 // Refuse implements relay.Socket.
 func (s *socket) Refuse() {
-	if s.listens() { // see shutdown.go for what happens otherwise
-		_ = control(s.file, func(fd int) error { return shutdown(fd, unix.SHUT_RD) })
+	if s.isListening() { // see shutdown.go for what happens otherwise
+		_ = withFD(s.file, func(fd int) error { return rawShutdown(fd, unix.SHUT_RD) })
 	}
-	s.leave()
+	s.leaveGroup()
 }
 
-// listens reports whether the socket takes connections, for this relay or for another one that has it too.
-func (s *socket) listens() (yes bool) {
-	_ = control(s.file, func(fd int) error {
+// isListening reports whether the socket accepts connections, for this relay or for another relay that
+// shares it.
+func (s *socket) isListening() (yes bool) {
+	_ = withFD(s.file, func(fd int) error {
 		yes = isListening(fd)
 		return nil
 	})
@@ -146,7 +150,7 @@ func (s *socket) listens() (yes bool) {
 
 // Close implements relay.Socket.
 func (s *socket) Close() error {
-	defer s.leave()
+	defer s.leaveGroup()
 	s.n.mu.Lock()
 	defer s.n.mu.Unlock()
 	delete(s.n.open, s.name())
@@ -157,7 +161,7 @@ func (s *socket) Close() error {
 func (*network) Dial(ctx context.Context, from netip.Addr, addr string) (net.Conn, error) {
 	var d net.Dialer
 	if !from.IsUnspecified() {
-		d.LocalAddr, d.Control = &net.TCPAddr{IP: from.AsSlice()}, func(_, _ string, c syscall.RawConn) error { return c.Control(bindLate) }
+		d.LocalAddr, d.Control = &net.TCPAddr{IP: from.AsSlice()}, func(_, _ string, c syscall.RawConn) error { return c.Control(deferPortChoice) }
 	}
 	return d.DialContext(ctx, "tcp", addr)
 }
@@ -168,12 +172,12 @@ func (*network) DialProgram(ctx context.Context, port sockets.Port, published bo
 	if port.Network == "udp" {
 		from := localhost
 		if published {
-			from = outside
+			from = publishedSource
 		}
 		return net.DialUDP("udp", &net.UDPAddr{IP: from.AsSlice()}, net.UDPAddrFromAddrPort(to))
 	}
 	conn, err := dialLocal(ctx, to, published)
-	if errors.Is(err, unix.ECONNREFUSED) && !published { // IPv6 has no second address on loopback
+	if errors.Is(err, unix.ECONNREFUSED) && !published { // IPv6 has no second loopback address to use as publishedSource
 		return dialLocal(ctx, netip.AddrPortFrom(netip.IPv6Loopback(), to.Port()), false)
 	}
 	return conn, err

@@ -115,11 +115,11 @@ func (n *realNode) update(r *realRelay) {
 func (n *realNode) inheritSockets() *network {
 	heirs, next := must(listenUnix("unixpacket", "sockets")), newNetwork()
 	defer heirs.Close()
-	go n.relay.network.bequeath(heirs)
-	if err := next.inherit("sockets"); err != nil {
+	go n.relay.network.serveHandovers(heirs)
+	if err := next.inheritSockets("sockets"); err != nil {
 		n.Fatal(err)
 	}
-	n.Cleanup(next.dropUnclaimed)
+	n.Cleanup(next.closeUnclaimedSockets)
 	return next
 }
 
@@ -130,7 +130,7 @@ func (n *realNode) onSocket(do func(fd int)) {
 	defer nw.mu.Unlock()
 	for name, file := range nw.open {
 		if strings.HasSuffix(name, "/tcp/"+n.address()) {
-			control(file, func(fd int) error { do(fd); return nil })
+			withFD(file, func(fd int) error { do(fd); return nil })
 			return
 		}
 	}

@@ -9,16 +9,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// packets is a socket of UDP that answers from the address at which it was asked. A machine may have several, and
-// clients drop what comes from another.
-type packets struct {
+// udpConn is a UDP socket that replies from the address to which the client has sent. A machine may have
+// several addresses, and clients drop replies that come from a different one.
+type udpConn struct {
 	*net.UDPConn
 	socket *socket
-	info   [128]byte // of the last datagram
+	info   [128]byte // control message of the last datagram
 }
 
-// sender is the address of a client, with the control message that says which it has sent to.
-type sender struct {
+// udpClientAddr is the address of a client, with the control message that names the local address to
+// which it has sent.
+type udpClientAddr struct {
 	*net.UDPAddr
 	info []byte
 }
@@ -26,16 +27,16 @@ type sender struct {
 // ListenPacket implements relay.Network.
 func (n *network) ListenPacket(addr netip.AddrPort, group string) (net.PacketConn, error) {
 	s := &socket{n: n, network: "udp", addr: addr, group: group}
-	err := s.join()
+	err := s.joinGroup()
 	if err == nil {
 		err = s.bind()
 	}
 	if err != nil {
-		s.leave()
-		return nil, s.explain(err)
+		s.leaveGroup()
+		return nil, s.explainBindError(err)
 	}
 	if addr.Addr().IsUnspecified() {
-		_ = control(s.file, func(fd int) error {
+		_ = withFD(s.file, func(fd int) error {
 			if unix.SetsockoptInt(fd, unix.IPPROTO_IPV6, unix.IPV6_RECVPKTINFO, 1) == nil {
 				return nil
 			}
@@ -46,24 +47,24 @@ func (n *network) ListenPacket(addr netip.AddrPort, group string) (net.PacketCon
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	return &packets{UDPConn: conn.(*net.UDPConn), socket: s}, nil
+	return &udpConn{UDPConn: conn.(*net.UDPConn), socket: s}, nil
 }
 
 // ReadFrom implements net.PacketConn, for one reader.
-func (p *packets) ReadFrom(b []byte) (int, net.Addr, error) {
+func (p *udpConn) ReadFrom(b []byte) (int, net.Addr, error) {
 	n, size, _, from, err := p.ReadMsgUDP(b, p.info[:])
 	if err != nil {
 		return 0, nil, err
 	}
-	return n, sender{from, slices.Clone(p.info[:size])}, nil
+	return n, udpClientAddr{from, slices.Clone(p.info[:size])}, nil
 }
 
 // WriteTo implements net.PacketConn, for the addresses from ReadFrom.
-func (p *packets) WriteTo(b []byte, to net.Addr) (int, error) {
-	s := to.(sender)
+func (p *udpConn) WriteTo(b []byte, to net.Addr) (int, error) {
+	s := to.(udpClientAddr)
 	n, _, err := p.WriteMsgUDP(b, s.info, s.UDPAddr)
 	return n, err
 }
 
 // Close implements net.PacketConn.
-func (p *packets) Close() error { return errors.Join(p.UDPConn.Close(), p.socket.Close()) }
+func (p *udpConn) Close() error { return errors.Join(p.UDPConn.Close(), p.socket.Close()) }

@@ -19,7 +19,8 @@ import (
 	"github.com/selfware/selfware/relay"
 )
 
-// Word is the first argument of a relay. Its folder, its number and that of the relay before it follow.
+// Word is the first argument of a relay process. It is followed by the relay's folder, its number, and
+// the number of the previous relay.
 const Word = "relay"
 
 // MaybeRelay makes this process a relay if it was started as one, and then does not return. main calls it early.
@@ -29,15 +30,15 @@ func MaybeRelay() {
 	}
 	watcher.TakeName()
 	runtime.UnlockOSThread()
-	_ = unix.Setrlimit(unix.RLIMIT_CORE, new(unix.Rlimit)) // it has the key of the node
-	if err := serve(os.Args[2], os.Args[3], os.Args[4]); err != nil {
+	_ = unix.Setrlimit(unix.RLIMIT_CORE, new(unix.Rlimit)) // no core file: the memory holds the node's key
+	if err := runRelay(os.Args[2], os.Args[3], os.Args[4]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	os.Exit(0)
 }
 
-func serve(dir, number, after string) error {
+func runRelay(dir, number, previous string) error {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
@@ -45,10 +46,10 @@ func serve(dir, number, after string) error {
 	if err := cmp.Or(os.MkdirAll(dir, 0o700), os.Chdir(dir)); err != nil { // the path of a unix socket must be short
 		return err
 	}
-	helpers.Go(func() { followLoad(ctx) })
+	helpers.Go(func() { adaptGOMAXPROCS(ctx) })
 	n := newNetwork()
-	if after != "0" {
-		if err := n.inherit(after + ".sockets"); err != nil {
+	if previous != "0" {
+		if err := n.inheritSockets(previous + ".sockets"); err != nil {
 			fmt.Fprintln(os.Stderr, "cannot take over the sockets of the former relay:", err)
 		}
 	}
@@ -57,7 +58,7 @@ func serve(dir, number, after string) error {
 		return err
 	}
 	defer heirs.Close()
-	helpers.Go(func() { n.bequeath(heirs) })
+	helpers.Go(func() { n.serveHandovers(heirs) })
 	control, err := listenUnix("unix", number+".control")
 	if err != nil {
 		return err
@@ -66,6 +67,6 @@ func serve(dir, number, after string) error {
 }
 
 func listenUnix(network, name string) (*net.UnixListener, error) {
-	os.Remove(name) // of a relay that was killed
+	os.Remove(name) // left by a relay that was killed
 	return net.ListenUnix(network, &net.UnixAddr{Name: name})
 }

@@ -8,15 +8,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// loadStep is how often a relay looks at how busy it is.
-const loadStep = 200 * time.Millisecond
+// loadInterval is how often a relay measures its CPU usage.
+const loadInterval = 200 * time.Millisecond
 
-// followLoad gives the process as many threads as it keeps busy. With one that is idle, each new connection
-// would wake it, which takes longer than the work that it could take over.
-func followLoad(ctx context.Context) {
+// adaptGOMAXPROCS gives the process only as many threads as it keeps busy. Each new connection would
+// wake an idle thread, which takes longer than the work that the thread could take over.
+func adaptGOMAXPROCS(ctx context.Context) {
 	most, procs := runtime.GOMAXPROCS(1), 1
 	var before time.Duration
-	for look := time.Tick(loadStep); ; {
+	for look := time.Tick(loadInterval); ; {
 		select {
 		case <-look:
 		case <-ctx.Done():
@@ -25,13 +25,14 @@ func followLoad(ctx context.Context) {
 		var usage unix.Rusage
 		_ = unix.Getrusage(unix.RUSAGE_SELF, &usage)
 		used := time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-		procs, before = nextProcs(procs, most, float64(used-before)/float64(loadStep)), used
+		procs, before = nextGOMAXPROCS(procs, most, float64(used-before)/float64(loadInterval)), used
 		runtime.GOMAXPROCS(procs)
 	}
 }
 
-// nextProcs doubles at once, and goes back one by one. load is in processors.
-func nextProcs(procs, most int, load float64) int {
+// nextGOMAXPROCS doubles procs under high load, and lowers it by one under low load. load is measured in
+// processors.
+func nextGOMAXPROCS(procs, most int, load float64) int {
 	switch {
 	case load > 0.8*float64(procs):
 		return min(2*procs, most)

@@ -15,13 +15,13 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about who else has a port. SO_REUSEPORT lets the relays of one machine share an address, but
-// would also let in those of another cluster, and any program of the same user. So each socket of a group has a
-// mark, and none listens beside a socket without one.
+// This file finds out who else uses a port. SO_REUSEPORT lets the relays of one machine share an
+// address, but it would also admit the relays of another cluster, and any program of the same user. So
+// each socket of a group has a mark, and no socket listens beside an unmarked socket.
 
-// mark takes a name among the abstract unix sockets. Like ports they belong to a network namespace, and end with
-// their process.
-func mark(name string) (release func(), err error) {
+// claimAbstractName binds an abstract unix socket, which serves as a mark. Like ports, such names belong
+// to a network namespace and are freed when their process exits.
+func claimAbstractName(name string) (release func(), err error) {
 	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
@@ -33,18 +33,18 @@ func mark(name string) (release func(), err error) {
 	return func() { unix.Close(fd) }, nil
 }
 
-// markOf begins the marks of the group's sockets with an address.
-func (s *socket) markOf(addr netip.AddrPort) string {
+// markPrefix returns the prefix of the marks of the group's sockets on addr.
+func (s *socket) markPrefix(addr netip.AddrPort) string {
 	if addr.Addr().IsUnspecified() {
 		addr = netip.AddrPortFrom(netip.IPv6Unspecified(), addr.Port())
 	}
 	return fmt.Sprintf("relay/%.16x/", sha256.Sum256(fmt.Append(nil, s.group, s.network, addr)))
 }
 
-// stranger returns a socket with the same address that is not of the group.
-func (s *socket) stranger() (sockets.Socket, bool) {
+// findForeignSocket returns a socket on the same address that does not belong to the group.
+func (s *socket) findForeignSocket() (sockets.Socket, bool) {
 	if s.network == "tcp" {
-		if fd, err := bound(s.network, s.addr, unix.SO_REUSEADDR); err == nil { // quicker than the table
+		if fd, err := newBoundSocket(s.network, s.addr, unix.SO_REUSEADDR); err == nil { // faster than reading the kernel's table
 			unix.Close(fd)
 			return sockets.Socket{}, false
 		}
@@ -57,24 +57,25 @@ func (s *socket) stranger() (sockets.Socket, bool) {
 		if marks == nil {
 			marks, _ = os.ReadFile("/proc/net/unix")
 		}
-		if !bytes.Contains(marks, []byte(s.markOf(other.Addr))) {
+		if !bytes.Contains(marks, []byte(s.markPrefix(other.Addr))) {
 			return other, true
 		}
 	}
 	return sockets.Socket{}, false
 }
 
-// join is called before a socket takes anything, and leave after that.
-func (s *socket) join() (err error) {
+// joinGroup marks the socket as a member of its group, and fails if a foreign socket has the address.
+// Call it before the socket receives traffic, and leaveGroup afterwards.
+func (s *socket) joinGroup() (err error) {
 	if s.group == "" || s.unmark != nil {
 		return nil
 	}
 	if !s.inService() {
-		if _, there := s.stranger(); there {
+		if _, there := s.findForeignSocket(); there {
 			return unix.EADDRINUSE
 		}
 	}
-	s.unmark, err = mark(s.markOf(s.addr) + rand.Text())
+	s.unmark, err = claimAbstractName(s.markPrefix(s.addr) + rand.Text())
 	return err
 }
 
@@ -82,7 +83,7 @@ func (s *socket) join() (err error) {
 // exited, the socket has no mark, and would look like another program's socket.
 func (s *socket) inService() bool {
 	if s.network == "tcp" {
-		return s.listens()
+		return s.isListening()
 	}
 	s.n.mu.Lock()
 	defer s.n.mu.Unlock()
@@ -90,23 +91,24 @@ func (s *socket) inService() bool {
 	return inherited
 }
 
-func (s *socket) leave() {
+func (s *socket) leaveGroup() {
 	if s.unmark != nil {
 		s.unmark()
 		s.unmark = nil
 	}
 }
 
-// explain says in plain words why the kernel refuses an address.
-func (s *socket) explain(err error) error {
+// explainBindError says in plain words why the kernel refuses an address.
+func (s *socket) explainBindError(err error) error {
 	switch {
 	case errors.Is(err, unix.EACCES):
 		return errors.New("a port below 1024 needs root, or the capability net_bind_service")
 	case !errors.Is(err, unix.EADDRINUSE):
 		return err
 	}
-	other, found := s.stranger()
-	if other.Queued = 0; !found {
+	other, found := s.findForeignSocket()
+	other.Queued = 0
+	if !found {
 		return errTaken
 	}
 	s.n.mu.Lock()

@@ -22,7 +22,7 @@ func clearShutdown(fd int) {
 	if isListening(fd) && !mayBeShutDown(fd) {
 		return
 	}
-	disconnect(fd)
+	rawDisconnect(fd)
 }
 
 // listenersRequest is inet_diag_req_v2 of sock_diag(7) with its header.
@@ -41,7 +41,8 @@ const (
 	diagShutdown     = 8 // INET_DIAG_SHUTDOWN
 )
 
-// mayBeShutDown returns false if the kernel says that a listening socket is not shut down. Only sock_diag(7) tells.
+// mayBeShutDown returns false if the kernel says that a listening socket is not shut down. Only
+// sock_diag(7) provides that information.
 func mayBeShutDown(fd int) bool {
 	var st unix.Stat_t
 	family, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_DOMAIN)
@@ -60,11 +61,12 @@ func mayBeShutDown(fd int) bool {
 	if _, err := unix.Write(diag, text); err != nil {
 		return true
 	}
-	return shutdownFlags(findSocket(diag, uint32(st.Ino))) != 0
+	return shutdownFlags(readSocketAttributes(diag, uint32(st.Ino))) != 0
 }
 
-// findSocket reads an answer of sock_diag, and returns the attributes of one socket; nil if it is not there.
-func findSocket(diag int, inode uint32) []byte {
+// readSocketAttributes reads a sock_diag response, and returns the attributes of the socket with this
+// inode, or nil.
+func readSocketAttributes(diag int, inode uint32) []byte {
 	for buf := make([]byte, 8<<10); ; {
 		n, err := unix.Read(diag, buf)
 		if err != nil {

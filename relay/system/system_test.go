@@ -76,8 +76,8 @@ func TestRefuseAndHandOver(t *testing.T) {
 	defer queued.Close()
 	heirs := must(listenUnix("unixpacket", "old"))
 	defer heirs.Close()
-	go old.bequeath(heirs)
-	if err := errors.Join(next.inherit("old"), lis.Close(), s.Close()); err != nil {
+	go old.serveHandovers(heirs)
+	if err := errors.Join(next.inheritSockets("old"), lis.Close(), s.Close()); err != nil {
 		t.Fatal(err)
 	}
 	_, lis, _ = listening(t, next, addr, "")
@@ -105,12 +105,12 @@ func TestAnswerComesFromTheAddressThatWasAsked(t *testing.T) {
 
 func TestProgramWithFullQueue(t *testing.T) {
 	addr := netip.AddrPortFrom(localhost, reserved(t))
-	fd := must(bound("tcp", addr))
+	fd := must(newBoundSocket("tcp", addr))
 	defer syscall.Close(fd)
 	if _, err := dialLocal(t.Context(), addr, false); err != syscall.ECONNREFUSED {
 		t.Fatal(err)
 	}
-	defer must(listen(fd, 0)).Close()
+	defer must(newTCPListener(fd, 0)).Close()
 	soon, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	for range 10 {
@@ -126,7 +126,7 @@ func TestProgramWithFullQueue(t *testing.T) {
 func TestThreadsFollowTheLoad(t *testing.T) {
 	got := []int{1}
 	for i, load := range []float64{0.5, 0.9, 1.9, 3, 1.5, 0.7, 0.7, 0, 0} {
-		got = append(got, nextProcs(got[i], 3, load))
+		got = append(got, nextGOMAXPROCS(got[i], 3, load))
 	}
 	if fmt.Sprint(got) != "[1 1 2 3 3 3 2 2 1 1]" {
 		t.Error(got)
