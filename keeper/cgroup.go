@@ -13,19 +13,20 @@ import (
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
-// cgroups are folders in a cgroup v2 tree, one for each child. So the processes of a child end with
-// it even if they have left its process group. No cgroup is used twice: Linux kills a process that
-// is forked into a cgroup that was killed before. Only the main thread uses this.
+// cgroups manages folders in a cgroup v2 tree, one for each child. With a cgroup, the processes of a
+// child are killed with it even if they have left its process group. No cgroup is used twice, because
+// Linux kills a process that is forked into a cgroup that was killed before. Only the main thread uses
+// this type.
 type cgroups struct {
-	base  string // "" = there is no cgroup v2 tree that can be used
-	made  int
-	spare string   // for the next child
-	dir   int      // a descriptor of spare
-	used  []string // their children have ended; to be removed
+	base   string // "" if no cgroup v2 tree can be used
+	made   int
+	spare  string   // for the next child
+	dir    int      // a descriptor of spare
+	unused []string // cgroups of children that have exited, to be removed
 }
 
-// openCgroups makes a folder below the keeper's own cgroup, with a name that tells the keeper.
-// Where that is impossible, process groups have to do.
+// openCgroups creates a folder below the keeper's own cgroup, with a name that identifies the keeper. If
+// that is impossible, the keeper uses only process groups.
 func openCgroups(token string) *cgroups {
 	me, _ := leftover.ReadStat(os.Getpid())
 	name := fmt.Sprintf("selfware-%d-%d-%s", os.Getpid(), me.Start, token)
@@ -36,8 +37,8 @@ func openCgroups(token string) *cgroups {
 	}
 	for line := range strings.Lines(string(own)) {
 		path, ok := strings.CutPrefix(strings.TrimSpace(line), "0::")
-		base := filepath.Join(homeOf(filepath.Join(mount, path)), name)
-		removeForgotten(filepath.Dir(base))
+		base := filepath.Join(homeCgroupOf(filepath.Join(mount, path)), name)
+		removeStaleCgroups(filepath.Dir(base))
 		if !ok || os.Mkdir(base, 0o755) != nil {
 			continue
 		}
@@ -49,9 +50,9 @@ func openCgroups(token string) *cgroups {
 	return &cgroups{}
 }
 
-// removeForgotten removes empty folders of keepers that have ended, whose data dirs were not used
-// again.
-func removeForgotten(parent string) {
+// removeStaleCgroups removes the empty cgroups of keepers that have exited and whose data dirs were not
+// used again.
+func removeStaleCgroups(parent string) {
 	all, _ := filepath.Glob(filepath.Join(parent, "selfware-*-*-*"))
 	for _, base := range all {
 		var pid int
@@ -79,9 +80,10 @@ func cgroupMount() string {
 	return ""
 }
 
-// take returns an empty cgroup, and a descriptor of its folder, or -1 if there is none.
-func (g *cgroups) take() (path string, fd int) {
-	g.prepare()
+// takeSpare returns an empty cgroup and a descriptor of its folder. It returns "" and -1 if there is no
+// cgroup.
+func (g *cgroups) takeSpare() (path string, fd int) {
+	g.prepareSpare()
 	if g.spare == "" {
 		return "", -1
 	}
@@ -89,8 +91,8 @@ func (g *cgroups) take() (path string, fd int) {
 	return path, g.dir
 }
 
-// prepare makes the next folder in advance, so that no start waits for it.
-func (g *cgroups) prepare() {
+// prepareSpare creates the next cgroup in advance, so that no start has to wait for it.
+func (g *cgroups) prepareSpare() {
 	if g.base == "" || g.spare != "" {
 		return
 	}
@@ -101,44 +103,45 @@ func (g *cgroups) prepare() {
 	}
 	var err error
 	if g.dir, err = unix.Open(path, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err != nil {
-		g.give(path)
+		g.markUnused(path)
 		return
 	}
 	g.spare = path
 }
 
-// give takes back the cgroup of a child that has ended.
-func (g *cgroups) give(path string) {
+// markUnused queues the cgroup of a child that has exited for removal.
+func (g *cgroups) markUnused(path string) {
 	if path != "" {
-		g.used = append(g.used, path)
+		g.unused = append(g.unused, path)
 	}
 }
 
-// tidy removes some of the used folders, the oldest first, if they have no processes any more.
-func (g *cgroups) tidy() {
-	for range min(len(g.used), 8) {
-		path := g.used[0]
-		g.used = g.used[1:]
+// removeSomeUnused removes up to eight unused cgroups, oldest first. A cgroup that still has processes
+// is queued again.
+func (g *cgroups) removeSomeUnused() {
+	for range min(len(g.unused), 8) {
+		path := g.unused[0]
+		g.unused = g.unused[1:]
 		if err := leftover.RemoveCgroup(path); err == unix.EBUSY {
-			g.used = append(g.used, path)
+			g.unused = append(g.unused, path)
 		}
 	}
 }
 
-// recall finds the folders that no child uses, after an upgrade.
-func (g *cgroups) recall(busy map[string]bool) {
+// findUnused queues for removal the cgroups that are not in busy. It is called after an upgrade.
+func (g *cgroups) findUnused(busy map[string]bool) {
 	if g.base == "" {
 		return // the pattern would match in the working directory
 	}
 	each, _ := filepath.Glob(filepath.Join(g.base, "[0-9]*"))
 	for _, path := range each {
 		if !busy[path] {
-			g.give(path)
+			g.markUnused(path)
 		}
 	}
 }
 
-// close leaves the cgroup of the node as the keeper has found it.
+// close restores the node's cgroup to the state in which the keeper found it.
 func (g *cgroups) close() {
 	if g.base != "" {
 		_ = leftover.RemoveCgroup(g.base) // the next keeper removes what is not empty
@@ -146,8 +149,9 @@ func (g *cgroups) close() {
 	}
 }
 
-// readSome reads the beginning of a file of the kernel, which waits for no disk.
-func readSome(path string, buf []byte) string {
+// readKernelFile reads the beginning of a file in /proc or /sys into buf. Such a read never waits for a
+// disk.
+func readKernelFile(path string, buf []byte) string {
 	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return ""
@@ -157,15 +161,16 @@ func readSome(path string, buf []byte) string {
 	return string(buf[:max(n, 0)])
 }
 
-// isEmpty tells whether there is a cgroup, and only zombies are in it and below it.
-func isEmpty(cgroup string) bool {
+// isCgroupEmpty reports whether the cgroup exists, and it and the cgroups below it contain at most
+// zombies.
+func isCgroupEmpty(cgroup string) bool {
 	var buf [64]byte
-	return cgroup != "" && strings.Contains(readSome(cgroup+"/cgroup.events", buf[:]), "populated 0")
+	return cgroup != "" && strings.Contains(readKernelFile(cgroup+"/cgroup.events", buf[:]), "populated 0")
 }
 
 // killCgroup kills all processes in a cgroup. The kernel does that without waiting for a disk.
 func killCgroup(path string) {
 	if path != "" {
-		_ = writeSetting(path, "cgroup.kill", "1")
+		_ = writeCgroupFile(path, "cgroup.kill", "1")
 	}
 }

@@ -10,11 +10,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file keeps from the children what the keeper has from whoever started the node.
+// This file keeps children from inheriting the descriptors and signal settings with which the node was
+// started.
 
-// hideFiles has the descriptors that this process was started with closed on exec, and returns them.
-// Agents still get them: a flag may name one, as in --flag <(command).
-func hideFiles() (fds []int) {
+// hideInheritedFDs sets close-on-exec on the descriptors that this process was started with, and returns
+// them. Agents still inherit them, because a flag may name one, as in --flag <(command).
+func hideInheritedFDs() (fds []int) {
 	all, _ := os.ReadDir("/proc/self/fd")
 	for _, entry := range all {
 		fd, _ := strconv.Atoi(entry.Name())
@@ -22,17 +23,19 @@ func hideFiles() (fds []int) {
 			fds = append(fds, fd)
 		}
 	}
-	keepOpen(fds, false)
+	keepOpenOnExec(fds, false)
 	return fds
 }
 
-// resetSignals sees to it that what the main thread forks neither ignores nor blocks a signal. What
-// was ignored is caught and dropped instead, which exec does not pass on.
+// resetSignals makes sure that processes forked by the main thread neither ignore nor block any signal.
+// A signal that was ignored is now caught and dropped, since exec resets handlers but keeps signals
+// ignored.
 func resetSignals() {
 	for _, sig := range ignoredSignals() {
 		signal.Notify(make(chan os.Signal, 1), sig)
 	}
-	// Go leaves those alone that C libraries use. Its handler of SIGCHLD would wake a thread for nothing.
+	// Go does not touch the signals that C libraries use, so reset them directly. Reset SIGCHLD too:
+	// Go's handler would wake a thread for nothing.
 	for _, sig := range append(ignoredSignals(), unix.SIGCHLD) {
 		var byDefault [4]uint64 // a struct sigaction
 		unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(sig), uintptr(unsafe.Pointer(&byDefault)), 0, 8, 0, 0)
@@ -53,8 +56,9 @@ func ignoredSignals() (all []unix.Signal) {
 	return all
 }
 
-// HasTerminal tells whether this process has a controlling terminal. If a keeper has, each child gets a
-// session of its own. Otherwise it only gets a group: the leader of a session cannot call setpgid(2).
+// HasTerminal reports whether this process has a controlling terminal. If the keeper has one, each child
+// gets its own session. Otherwise a child only gets its own process group, because a session leader
+// cannot call setpgid(2).
 func HasTerminal() bool {
 	tty, err := unix.Open("/dev/tty", unix.O_RDONLY|unix.O_NOCTTY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	if err != nil {

@@ -11,109 +11,113 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file hands controllers down to the cgroups of the children. A cgroup that holds processes
-// cannot do that, so these first go to a leaf:
+// This file enables controllers for the cgroups of the children. A cgroup that contains processes cannot
+// enable controllers for the cgroups below it, so its processes are first moved to a leaf:
 //
 //	selfware-node.service/     home: where the node was started
 //	    node/                  keeper, agent, watcher
 //	    selfware-PID-…/        cgroups.base
 //	        17/                a child
 //
-// Several nodes may share a home, as those of dev do.
+// Several nodes may share a home, as the nodes of `selfware-node dev` do.
 
 const (
 	leafName = "node"
-	// leafMark is an extended attribute that tells the leaf from somebody's cgroup of that name.
+	// leafMark is an extended attribute that distinguishes the leaf from another program's cgroup of the
+	// same name.
 	leafMark = "user.selfware.leaf"
-	// moveRounds bounds how often a cgroup is emptied of processes that were forked meanwhile.
-	moveRounds = 8
+	// maxMoveRounds limits how often moveProcesses repeats to catch processes that were forked
+	// meanwhile.
+	maxMoveRounds = 8
 )
 
-// homeOf returns the home of a keeper that is started in a cgroup.
-func homeOf(cgroup string) string {
-	if hasMark(cgroup, leafMark) {
+// homeCgroupOf returns the home of a keeper that was started in the given cgroup: its parent if it is a
+// leaf, and otherwise the cgroup itself.
+func homeCgroupOf(cgroup string) string {
+	if hasXattr(cgroup, leafMark) {
 		return filepath.Dir(cgroup)
 	}
 	return cgroup
 }
 
-func hasMark(cgroup, name string) bool {
+func hasXattr(cgroup, name string) bool {
 	_, err := unix.Getxattr(cgroup, name, nil)
 	return err == nil
 }
 
-// isDelegated tells whether systemd says so.
+// isDelegated reports whether systemd has marked the cgroup as delegated.
 func isDelegated(cgroup string) bool {
-	return hasMark(cgroup, "user.delegate") || hasMark(cgroup, "trusted.delegate")
+	return hasXattr(cgroup, "user.delegate") || hasXattr(cgroup, "trusted.delegate")
 }
 
-// belongsToSystemd tells whether only the rights of root would let the keeper change a cgroup.
+// belongsToSystemd reports whether the cgroup is an undelegated systemd unit, which the keeper could
+// change only because it runs as root.
 func belongsToSystemd(cgroup string) bool {
 	unit := strings.HasSuffix(cgroup, ".service") || strings.HasSuffix(cgroup, ".scope")
 	return unit && os.Geteuid() == 0 && !isDelegated(cgroup) && unix.Access("/run/systemd/system", unix.F_OK) == nil
 }
 
-// countMemory enables the memory controller, which tells a kill for lack of memory from any other,
-// unless that would change something for other programs.
-func (g *cgroups) countMemory() {
-	home, name := filepath.Dir(g.base), wordsIn("/proc/self/comm")
-	foreign := func(pid string) bool { return !slices.Equal(wordsIn("/proc/"+pid+"/comm"), name) }
-	if g.base != "" && (isDelegated(home) || handsDown(home, "memory") || !slices.ContainsFunc(wordsIn(home+"/cgroup.procs"), foreign)) {
-		_ = g.enable("memory") // a child with a limit will be told why not
+// enableMemoryAccounting enables the memory controller, unless that would affect other programs. The
+// controller lets the keeper distinguish an out-of-memory kill from other kills.
+func (g *cgroups) enableMemoryAccounting() {
+	home, name := filepath.Dir(g.base), readFields("/proc/self/comm")
+	foreign := func(pid string) bool { return !slices.Equal(readFields("/proc/"+pid+"/comm"), name) }
+	if g.base != "" && (isDelegated(home) || hasSubtreeController(home, "memory") || !slices.ContainsFunc(readFields(home+"/cgroup.procs"), foreign)) {
+		_ = g.enableController("memory") // the error is reported when a child with a limit starts
 	}
 }
 
-func handsDown(cgroup, controller string) bool {
-	return slices.Contains(wordsIn(cgroup+"/cgroup.subtree_control"), controller)
+func hasSubtreeController(cgroup, controller string) bool {
+	return slices.Contains(readFields(cgroup+"/cgroup.subtree_control"), controller)
 }
 
-// enable gives all children a controller. That of the CPU changes how they are scheduled, so none is
-// enabled before it is needed.
-func (g *cgroups) enable(controller string) error {
+// enableController enables a controller for all children. The CPU controller changes how they are
+// scheduled, so no controller is enabled before it is needed.
+func (g *cgroups) enableController(controller string) error {
 	home := filepath.Dir(g.base)
 	switch {
-	case handsDown(g.base, controller):
+	case hasSubtreeController(g.base, controller):
 		return nil
 	case belongsToSystemd(home):
 		return errors.New("the node's cgroup is not delegated to it: run it from a unit with Delegate=yes")
-	case !slices.Contains(wordsIn(home+"/cgroup.controllers"), controller):
+	case !slices.Contains(readFields(home+"/cgroup.controllers"), controller):
 		return errors.New("the node's cgroup lacks the controller: it needs cgroup v2 without v1, and Delegate=yes")
 	}
-	if err := vacate(home); err != nil {
+	if err := moveProcessesToLeaf(home); err != nil {
 		return err
 	}
-	if err := writeSetting(home, "cgroup.subtree_control", "+"+controller); err != nil {
+	if err := writeCgroupFile(home, "cgroup.subtree_control", "+"+controller); err != nil {
 		return err
 	}
-	return writeSetting(g.base, "cgroup.subtree_control", "+"+controller)
+	return writeCgroupFile(g.base, "cgroup.subtree_control", "+"+controller)
 }
 
-// vacate moves the processes of home to its leaf. Only the root of all cgroups, which has no type,
-// may keep them.
-func vacate(home string) error {
-	if len(wordsIn(home+"/cgroup.type")) == 0 {
+// moveProcessesToLeaf moves the processes of home to its leaf. The root cgroup, which has no
+// cgroup.type, is the only cgroup that may keep its processes.
+func moveProcessesToLeaf(home string) error {
+	if len(readFields(home+"/cgroup.type")) == 0 {
 		return nil
 	}
 	leaf := filepath.Join(home, leafName)
 	if err := unix.Mkdir(leaf, 0o755); err == nil {
-		_ = unix.Setxattr(leaf, leafMark, []byte("1"), 0) // without it the leaf works too, and stays
+		_ = unix.Setxattr(leaf, leafMark, []byte("1"), 0) // without the mark the leaf still works, but is never removed
 	} else if err != unix.EEXIST {
 		return fmt.Errorf("cannot create a cgroup for the node: %w", err)
 	}
 	return moveProcesses(home, leaf)
 }
 
-// restoreHome undoes enable, once no other node is there: nothing can be started in a cgroup that hands
-// controllers down.
+// restoreHome undoes enableController once no other node uses home. That matters because no process can
+// be started in a cgroup that has controllers enabled for the cgroups below it.
 func restoreHome(home string) {
 	leaf := filepath.Join(home, leafName)
 	entries, _ := os.ReadDir(home)
-	other := func(e os.DirEntry) bool { return e.IsDir() && e.Name() != leafName && e.Name() != ".control" } // that is systemd's
-	if !hasMark(leaf, leafMark) || slices.ContainsFunc(entries, other) {
+	other := func(e os.DirEntry) bool { return e.IsDir() && e.Name() != leafName && e.Name() != ".control" } // .control belongs to systemd
+	if !hasXattr(leaf, leafMark) || slices.ContainsFunc(entries, other) {
 		return
 	}
-	for _, controller := range wordsIn(home + "/cgroup.subtree_control") {
-		if writeSetting(home, "cgroup.subtree_control", "-"+controller) != nil {
+	for _, controller := range readFields(home + "/cgroup.subtree_control") {
+		if writeCgroupFile(home, "cgroup.subtree_control", "-"+controller) != nil {
 			return
 		}
 	}
@@ -123,13 +127,13 @@ func restoreHome(home string) {
 }
 
 func moveProcesses(from, to string) error {
-	for range moveRounds {
-		pids := wordsIn(from + "/cgroup.procs")
+	for range maxMoveRounds {
+		pids := readFields(from + "/cgroup.procs")
 		if len(pids) == 0 {
 			return nil
 		}
 		for _, pid := range pids {
-			if err := writeSetting(to, "cgroup.procs", pid); err != nil && !errors.Is(err, unix.ESRCH) {
+			if err := writeCgroupFile(to, "cgroup.procs", pid); err != nil && !errors.Is(err, unix.ESRCH) {
 				return err
 			}
 		}
@@ -137,14 +141,14 @@ func moveProcesses(from, to string) error {
 	return errors.New("other processes do not leave the node's cgroup: give it one of its own")
 }
 
-// wordsIn returns the words in a file of the kernel; none if it cannot be read.
-func wordsIn(path string) []string {
+// readFields returns the space-separated fields of a kernel file, or nothing if the file cannot be read.
+func readFields(path string) []string {
 	text, _ := os.ReadFile(path)
 	return strings.Fields(string(text))
 }
 
-// writeSetting writes to a file of a cgroup.
-func writeSetting(cgroup, file, value string) error {
+// writeCgroupFile writes value to a file of a cgroup.
+func writeCgroupFile(cgroup, file, value string) error {
 	fd, err := unix.Open(cgroup+"/"+file, unix.O_WRONLY|unix.O_CLOEXEC, 0)
 	if err == nil {
 		_, err = unix.Write(fd, []byte(value))

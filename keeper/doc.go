@@ -1,57 +1,61 @@
-// Package keeper is the parent process of a node. It forks the agent, which is all the rest of the
-// node, and the children that the agent asks for, and it outlives the agent. So an agent can crash,
-// or be upgraded, while the children go on. It is a shim, as containerd has one, but one for all
+// Package keeper is the parent process of a node. It forks the agent, which is all the rest of the node,
+// and the children that the agent asks for. The keeper outlives the agent, so the children keep running
+// when an agent crashes or is upgraded. It is like containerd's shim, except that one keeper serves all
 // children.
 //
-// The keeper knows nothing of trees. An agent tells it what to fork, what to signal, and until when
+// The keeper knows nothing about trees. An agent tells it what to fork, what to signal, and until when
 // exclusive children may run.
 //
 // # Guarantees
 //
-//   - Children survive their agent, however it ends, and an upgrade of the keeper. They lose no
-//     output, since the keeper has a copy of each pipe. The next agent gets these copies, a note
-//     about each child, and each exit until it confirms it.
-//   - Nothing outlives the keeper. When it is killed, the kernel kills agent and children: the death
-//     signal belongs to the thread that forked, so the main thread forks them all. The watcher
-//     (watch.go) kills all else that they have started, within some 50 ms.
-//   - Exclusive children are killed at the moment that the agent named last, whatever the agent
-//     does. See procs.
+//   - Children survive their agent, however it exits, and an upgrade of the keeper. They lose no output,
+//     since the keeper has a copy of each pipe. The next agent gets these copies, a note about each
+//     child, and each exit until it confirms that exit.
+//   - Nothing outlives the keeper. When the keeper is killed, the kernel kills the agent and the
+//     children. The parent-death signal belongs to the thread that forked, so the main thread forks them
+//     all. The watcher (watch.go) kills everything else that they have started, within about 50 ms.
+//   - Exclusive children are killed at the last deadline that the agent has set, whatever the agent
+//     does. See processTable.
 //   - A fork costs the same however many children there are: it does not copy their pipes (files.go).
-//   - No process is signalled after it was reaped, so nobody else with its pid can be hit.
-//   - Only one keeper uses a data dir. It kills what an earlier one left behind (package leftover),
-//     but only once an agent has the ports of the node.
-//   - It adopts and reaps orphans. A child has ended when all of its processes have: see family.go.
-//   - The limits of a child hold before its program runs, or the agent is told which do not (limits.go).
-//   - It tells systemd when the node runs and when it stops (sd_notify(3)). systemd listens only to
-//     the main process.
+//   - No process is signalled after it was reaped, so no other process that reuses its pid can be hit.
+//   - Only one keeper uses a data dir. It kills the processes that an earlier keeper left behind
+//     (package leftover), but only once an agent has bound the ports of the node.
+//   - The keeper adopts and reaps orphans. A child has ended when all of its processes have exited: see
+//     family.go.
+//   - The limits of a child apply before its program runs. Otherwise the agent learns which limits are
+//     not enforced (limits.go).
+//   - The keeper notifies systemd when the node runs and when it stops (sd_notify(3)), because systemd
+//     listens only to the main process.
 //
 // # Faults and their outcome
 //
-//   - The agent crashes, is killed, or exits with another code than 0: children go on, and the
-//     keeper starts another agent after 0.1 to 5 seconds. With code 0 the node ends.
-//   - The agent hangs: children go on, exclusive ones until their moment. The keeper waits for the
-//     agent.
-//   - The keeper is killed: all that it has started dies. If the watcher is killed in the same
-//     moment, processes that the death signal does not reach die at the next start: those behind a
-//     shell, daemons, and programs that have changed their user.
-//   - The keeper is stopped: nothing is forked, signalled or reaped. The agent kills exclusive
-//     children in its place (Hold of package runner). If the agent is stopped as well, they run on
-//     until one of both goes on. That is the assumption under "at most one run": one of them is
-//     scheduled within decide.Times.Kill.
-//   - A child starts processes that leave its process group: they end with the child. Without a
-//     writable cgroup v2 tree, orphans that also drop their mark (leftover.Family) end with the keeper.
-//   - SIGTERM or SIGINT: the agent stops its children as their specs say. If there is no agent, or
-//     it stops none within 5 s, the keeper does it. See stop.go.
-//   - Memory runs out: the kernel prefers children to keeper and agent, and their exits say why (oom.go).
-//   - The disk hangs: forks wait for it, since they are recorded. Signals, reaping and deadlines do
-//     not, because keeper and watcher lock their memory (memory.go). If the kernel refuses that, the
-//     keeper logs a warning and goes on.
-//   - A file system hangs at exec: all forks and upgrades wait, and so does garbage collection.
+//   - The agent crashes, is killed, or exits with a code other than 0: the children keep running, and
+//     the keeper starts another agent after 0.1 to 5 seconds. With code 0 the node stops.
+//   - The agent hangs: the children keep running, exclusive children until their deadline. The keeper
+//     waits for the agent.
+//   - The keeper is killed: everything that it has started dies. If the watcher is killed at the same
+//     moment, processes that the parent-death signal does not reach are killed at the next start. Those
+//     are processes behind a shell, daemons, and programs that have changed their user.
+//   - The keeper is suspended: nothing is forked, signalled or reaped. The agent kills exclusive
+//     children instead (Hold in package runner). If the agent is suspended too, they run until the
+//     keeper or the agent continues. So "at most one run" assumes that one of the two is scheduled
+//     within decide.Times.Kill.
+//   - A child starts processes that leave its process group: they are killed with the child. Without a
+//     writable cgroup v2 tree, orphans that also drop their mark (leftover.Family) are killed only when
+//     the keeper exits.
+//   - SIGTERM or SIGINT: the agent stops its children as their specs say. If there is no agent, or it
+//     stops no child within 5 s, the keeper stops them. See stop.go.
+//   - Memory runs out: the kernel kills children rather than the keeper or the agent, and their exits
+//     give the reason (oom.go).
+//   - The disk hangs: forks wait for it, since they are recorded on disk. Signals, reaping and deadlines
+//     do not wait, because the keeper and the watcher lock their memory (memory.go). If the kernel
+//     refuses to lock it, the keeper logs a warning and continues.
+//   - A file system hangs during exec: all forks and upgrades wait, and so does garbage collection.
 //
 // For upgrades, see upgrade.go.
 //
 // # How it is tested
 //
-// With real processes: agents and keepers are killed, stopped and upgraded, and the children must
-// keep their pids, start times and connections. All tests of package runner use a keeper too.
+// With real processes: agents and keepers are killed, suspended and upgraded, and the children must keep
+// their pids, start times and connections. All tests of package runner use a keeper too.
 package keeper

@@ -14,51 +14,54 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// A child is all processes that descend from the one that was forked. The keeper waits for one of them
-// at a time, proc.pid, which is its own child and not reaped yet. When that ends, it waits for one of the
-// orphans, and so on; the child has ended when none is left. These others are killed at once, unless
-// the child is being stopped, or one of them is or may become its main process.
+// A child consists of all processes that descend from the process that was forked. The keeper waits for
+// one of them at a time, proc.pid, which is a direct child of the keeper and is not reaped yet. When
+// that process exits, the keeper waits for one of the orphans, and so on. The child has ended when no
+// process is left. The remaining processes are killed at once, unless the child is being stopped, or one
+// of them is or may become its main process.
 //
-// All of this is under procs.mu, and reads only files of the kernel, which wait for no disk.
+// All code in this file runs under processTable.mu. It reads only kernel files, which never wait for a
+// disk.
 
-// maxNamed is how many processes an Exited names.
-const maxNamed = 4
+// maxNamedProcesses is how many processes an Exited message names.
+const maxNamedProcesses = 4
 
 // family is what the keeper knows of the processes of a child. It is part of the state in an upgrade.
 type family struct {
 	First     int    // the pid that the fork returned
 	Follows   bool   // see wire.Message
-	Main      int    // of wire.Follow; 0 = none
+	Main      int    // set by wire.Follow; 0 = none
 	MainStart uint64 // its start time
-	MainEnded bool   // proc.status is that of the main process, and others are left
+	MainEnded bool   // the main process has exited with proc.status, and others are left
 
-	StopSig   unix.Signal // of wire.Stop; 0 = there was none
-	Signalled []int       // the process groups that have got it
+	StopSig   unix.Signal // set by wire.Stop; 0 = no stop yet
+	Signalled []int       // the process groups that were sent StopSig
 	Killed    bool
 }
 
-func (l *procs) familyOf(c *proc) leftover.Family {
+func (l *processTable) familyOf(c *proc) leftover.Family {
 	return leftover.Family{Keeper: os.Getpid(), First: c.First, PID: c.pid, Cgroup: c.group, Mark: leftover.MarkOf(l.marker, c.key)}
 }
 
-// orphans lists the children of the keeper for which it does not wait.
-func (l *procs) orphans() []int {
+// listOrphans lists the keeper's direct children other than the agent, the watcher and the processes
+// that it waits for.
+func (l *processTable) listOrphans() []int {
 	return slices.DeleteFunc(leftover.Children(os.Getpid()), func(pid int) bool {
 		return pid == l.agent || pid == l.watcher || l.byPID[pid] != nil
 	})
 }
 
-// members lists the processes of c.
-func (l *procs) members(c *proc) []int { return l.familyOf(c).Members(l.orphans) }
+// listMembers lists the processes of c.
+func (l *processTable) listMembers(c *proc) []int { return l.familyOf(c).Members(l.listOrphans) }
 
-// kill sends SIGKILL to all processes of some children: first to all their groups, because that is
-// faster, then to the rest.
-func (l *procs) kill(children ...*proc) {
+// killChildren sends SIGKILL to all processes of the given children: first to all their process groups,
+// because that is faster, and then to the rest.
+func (l *processTable) killChildren(children ...*proc) {
 	for _, c := range children {
 		c.Killed = true
 		unix.Kill(-l.familyOf(c).Group(), unix.SIGKILL)
 	}
-	orphans := sync.OnceValue(l.orphans)
+	orphans := sync.OnceValue(l.listOrphans)
 	for _, c := range children {
 		unix.Kill(c.pid, unix.SIGKILL)
 		if c.group != "" {
@@ -66,16 +69,16 @@ func (l *procs) kill(children ...*proc) {
 			continue
 		}
 		f := l.familyOf(c)
-		for _, pid := range f.Members(orphans) { // what they fork meanwhile is found when they have ended
+		for _, pid := range f.Members(orphans) { // processes forked meanwhile are found when these have exited
 			f.Signal(pid, unix.SIGKILL)
 		}
 	}
 }
 
-// stop sends the stop signal to the process group of c, and to that of its main process. Suspended
-// processes are continued, or they could not act on it.
-func (l *procs) stop(c *proc, sig unix.Signal) error {
-	f, members := l.familyOf(c), l.members(c)
+// sendStopSignal sends the stop signal to the process group of c, and to the group of its main process.
+// Suspended processes are continued, or they could not act on the signal.
+func (l *processTable) sendStopSignal(c *proc, sig unix.Signal) error {
+	f, members := l.familyOf(c), l.listMembers(c)
 	group := f.Group()
 	c.StopSig, c.Signalled = sig, []int{group}
 	err := unix.Kill(-group, sig)
@@ -94,9 +97,10 @@ func (l *procs) stop(c *proc, sig unix.Signal) error {
 	return err
 }
 
-// stopOrphans sends the stop signal to those members that have left the group and have no parent to
-// pass it on. The workers of a server are left to that server, which knows in which order they end.
-func (l *procs) stopOrphans(c *proc, members []int) {
+// stopOrphans sends the stop signal to those members that have left the process group and have no parent
+// to pass the signal on. The workers of a server are left to that server, which knows in which order
+// they must exit.
+func (l *processTable) stopOrphans(c *proc, members []int) {
 	for _, pid := range members {
 		if stat, err := leftover.ReadStat(pid); err == nil && stat.Parent == os.Getpid() {
 			l.stopGroupOf(c, pid, members)
@@ -104,9 +108,10 @@ func (l *procs) stopOrphans(c *proc, members []int) {
 	}
 }
 
-// stopGroupOf sends the stop signal to the members in the group of one, unless they have had it.
-func (l *procs) stopGroupOf(c *proc, one int, members []int) {
-	group, err := unix.Getpgid(one)
+// stopGroupOf sends the stop signal to those members that are in the same process group as member, unless
+// that group was signalled before.
+func (l *processTable) stopGroupOf(c *proc, member int, members []int) {
+	group, err := unix.Getpgid(member)
 	if err != nil || slices.Contains(c.Signalled, group) || len(c.Signalled) >= maxProcs {
 		return
 	}
@@ -118,21 +123,21 @@ func (l *procs) stopGroupOf(c *proc, one int, members []int) {
 	}
 }
 
-// follow makes a process of c its main process.
-func (l *procs) follow(c *proc, pid int, start uint64) {
+// setMainProcess makes a process of c its main process.
+func (l *processTable) setMainProcess(c *proc, pid int, start uint64) {
 	if c.ended || c.Killed || !l.familyOf(c).Has(pid) {
 		return
 	}
 	c.Main, c.MainStart, c.Follows = pid, start, true
 	if root := l.rootOfMain(c); c.MainEnded && root != 0 {
 		c.MainEnded, c.left = false, ""
-		l.waitFor(c, root)
+		l.setAwaitedProcess(c, root)
 	}
 }
 
-// rootOfMain returns the child of the keeper that is the main process of c, or its ancestor; 0 if no
-// main process was named, or it is gone.
-func (l *procs) rootOfMain(c *proc) int {
+// rootOfMain returns the direct child of the keeper that is the main process of c or its ancestor. It
+// returns 0 if no main process was named, or if that process is gone.
+func (l *processTable) rootOfMain(c *proc) int {
 	if c.Main == 0 {
 		return 0
 	}
@@ -142,8 +147,9 @@ func (l *procs) rootOfMain(c *proc) int {
 	return l.rootOf(c, c.Main)
 }
 
-// rootOf returns the child of the keeper from which a process of c descends; 0 = none that c may have.
-func (l *procs) rootOf(c *proc, pid int) int {
+// rootOf returns the direct child of the keeper from which a process of c descends. It returns 0 if
+// there is none, or if that process cannot belong to c.
+func (l *processTable) rootOf(c *proc, pid int) int {
 	root := l.familyOf(c).Root(pid)
 	if other := l.byPID[root]; root == l.agent || root == l.watcher || other != nil && other != c {
 		return 0
@@ -151,13 +157,14 @@ func (l *procs) rootOf(c *proc, pid int) int {
 	return root
 }
 
-// waitFor makes an orphan the process of c that the keeper waits for.
-func (l *procs) waitFor(c *proc, pid int) {
+// setAwaitedProcess makes an orphan the process of c that the keeper waits for.
+func (l *processTable) setAwaitedProcess(c *proc, pid int) {
 	stat, _ := leftover.ReadStat(pid)
 	l.handovers = append(l.handovers, handover{c.pid, pid, stat.Start})
 	delete(l.byPID, c.pid)
-	c.pid, c.start, l.byPID[pid] = pid, stat.Start, c
-	l.send(c.waits())
+	c.pid, c.start = pid, stat.Start
+	l.byPID[pid] = c
+	l.sendToAgent(c.waitsMessage())
 }
 
 // handover is a change of proc.pid that leftover.Record does not know yet.
@@ -166,7 +173,7 @@ type handover struct {
 	start    uint64
 }
 
-func (c *proc) waits() *wire.Message {
+func (c *proc) waitsMessage() *wire.Message {
 	m := &wire.Message{Op: wire.Waits, Key: c.key, PID: c.pid, Number: -1}
 	if c.MainEnded {
 		m.Number = int64(c.status)
@@ -174,16 +181,16 @@ func (c *proc) waits() *wire.Message {
 	return m
 }
 
-// namesOf names some processes for people: "nginx (pid 7), nginx (pid 8)". Zombies do not count.
-func namesOf(pids []int) string {
+// describeProcesses names some processes for people: "nginx (pid 7), nginx (pid 8)". It skips zombies.
+func describeProcesses(pids []int) string {
 	var names []string
 	for i, pid := range pids {
-		if len(names) == maxNamed {
+		if len(names) == maxNamedProcesses {
 			return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(pids)-i)
 		}
 		if stat, err := leftover.ReadStat(pid); err == nil && stat.State != 'Z' {
 			var buf [64]byte
-			name := strings.TrimSpace(readSome("/proc/"+strconv.Itoa(pid)+"/comm", buf[:]))
+			name := strings.TrimSpace(readKernelFile("/proc/"+strconv.Itoa(pid)+"/comm", buf[:]))
 			names = append(names, fmt.Sprintf("%s (pid %d)", name, pid))
 		}
 	}

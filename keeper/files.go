@@ -8,49 +8,50 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// maxUnparked is how many files are collected before they are parked together. So a child that keeps
+// maxUnparked is how many files are collected before they are parked together. Thus a child that keeps
 // crashing never waits for the parking thread.
 const maxUnparked = 12
 
-// file is an open file that the keeper stores for the next agent. It has a descriptor in one of two
-// tables, or in both; -1 = none. Its fields are under files.mu.
-type file struct {
+// storedFile is an open file that the keeper stores for the next agent. It has a descriptor in one of
+// two descriptor tables, or in both; -1 means none. Its fields are guarded by fileStore.mu.
+type storedFile struct {
 	fd     int // in the table of the process
-	parked int // in that of the parking thread
+	parked int // in the table of the parking thread
 }
 
-// files are all stored files. A fork copies the whole table of descriptors, and the exec closes them one
-// by one: with two pipes for each child, every start would be slower than the one before. So they are
-// parked in another table (park.go), and fetched for a new agent or binary. What cannot be parked stays.
-type files struct {
-	pins atomic.Int32 // calls of fetch without their release
+// fileStore holds all stored files. A fork copies the whole descriptor table, and the exec closes the
+// descriptors one by one. With two pipes for each child, every start would be slower than the one
+// before. So the files are parked in another table (park.go), and fetched back for a new agent or
+// binary. A file that cannot be parked stays in the table of the process.
+type fileStore struct {
+	pins atomic.Int32 // calls of fetchAndPin that unpin has not followed yet
 
-	mu       sync.Mutex // not taken under procs.mu while deadlines are watched: files are closed under it
-	unparked map[*file]bool
-	parked   map[*file]bool // those without an fd
-	dropped  []int          // for the parking thread to close
-	thread   *parking       // nil until it is needed
-	refused  bool           // the kernel gives no thread a table of its own
+	mu       sync.Mutex // files are closed under it, so never take it under processTable.mu while deadlines are watched
+	unparked map[*storedFile]bool
+	parked   map[*storedFile]bool // files that have no fd
+	dropped  []int                // descriptors that the parking thread must close
+	thread   *parkingThread       // nil until it is needed
+	refused  bool                 // the kernel does not give a thread its own table
 }
 
-func newFiles() *files {
-	return &files{unparked: make(map[*file]bool), parked: make(map[*file]bool)}
+func newFileStore() *fileStore {
+	return &fileStore{unparked: make(map[*storedFile]bool), parked: make(map[*storedFile]bool)}
 }
 
-// add takes over descriptors.
-func (s *files) add(fds ...int) []*file {
+// add takes ownership of descriptors.
+func (s *fileStore) add(fds ...int) []*storedFile {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	added := make([]*file, len(fds))
+	added := make([]*storedFile, len(fds))
 	for i, fd := range fds {
-		added[i] = &file{fd: fd, parked: -1}
+		added[i] = &storedFile{fd: fd, parked: -1}
 		s.unparked[added[i]] = true
 	}
 	return added
 }
 
-// drop closes files. Those that are parked stay open until closeDropped.
-func (s *files) drop(some ...*file) {
+// dropFiles closes files. Parked files stay open until closeDropped is called.
+func (s *fileStore) dropFiles(some ...*storedFile) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, f := range some {
@@ -65,36 +66,36 @@ func (s *files) drop(some ...*file) {
 	}
 }
 
-func (s *files) closeDropped() {
+func (s *fileStore) closeDropped() {
 	s.mu.Lock()
 	dropped, thread := s.dropped, s.thread
 	s.dropped = nil
 	s.mu.Unlock()
 	if len(dropped) > 0 {
-		thread.do(func() { closeAll(dropped) })
+		thread.runOnThread(func() { closeAll(dropped) })
 	}
 }
 
-// untidy tells whether park or closeDropped have something to do.
-func (s *files) untidy() bool {
+// needsTidying reports whether parkIfNeeded or closeDropped has work to do.
+func (s *fileStore) needsTidying() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.dropped) > 0 || s.crowded()
+	return len(s.dropped) > 0 || s.shouldPark()
 }
 
-// crowded tells whether it is time to park. Under mu.
-func (s *files) crowded() bool {
+// shouldPark reports whether it is time to park files. The caller holds mu.
+func (s *fileStore) shouldPark() bool {
 	return len(s.unparked) >= maxUnparked && s.pins.Load() == 0 && !s.refused
 }
 
-// park takes the files out of the table of the process, unless they are few. It is for the main thread.
-// An error says why none will ever be parked.
-func (s *files) park() error {
+// parkIfNeeded moves the files out of the descriptor table of the process, unless there are only a few.
+// Only the main thread calls it. An error says why no file will ever be parked.
+func (s *fileStore) parkIfNeeded() error {
 	s.mu.Lock()
-	more := s.crowded()
+	more := s.shouldPark()
 	s.mu.Unlock()
 	if more && s.thread == nil {
-		thread, err := startParking()
+		thread, err := startParkingThread()
 		s.mu.Lock()
 		s.thread, s.refused = thread, err != nil
 		s.mu.Unlock()
@@ -103,18 +104,18 @@ func (s *files) park() error {
 		}
 	}
 	for more {
-		s.mu.Lock() // for one batch only: messages of the agent wait meanwhile
+		s.mu.Lock() // for one batch only, since messages from the agent wait meanwhile
 		more = s.pins.Load() == 0 && s.parkBatch() && len(s.unparked) > 0
 		s.mu.Unlock()
 	}
 	return nil
 }
 
-// parkBatch parks some files, and tells whether it could. Under mu.
-func (s *files) parkBatch() bool {
-	batch := batchOf(s.unparked)
-	fresh := slices.DeleteFunc(slices.Clone(batch), func(f *file) bool { return f.parked >= 0 })
-	copies, err := s.thread.copyIn(descriptorsOf(fresh))
+// parkBatch parks one batch of files, and reports whether it succeeded. The caller holds mu.
+func (s *fileStore) parkBatch() bool {
+	batch := pickFileBatch(s.unparked)
+	fresh := slices.DeleteFunc(slices.Clone(batch), func(f *storedFile) bool { return f.parked >= 0 })
+	copies, err := s.thread.copyToThread(descriptorsOf(fresh))
 	if err != nil {
 		return false
 	}
@@ -127,18 +128,19 @@ func (s *files) parkBatch() bool {
 		delete(s.unparked, f)
 	}
 	if len(s.unparked) == 0 {
-		s.unparked = make(map[*file]bool) // one that has been large is slow to walk
+		s.unparked = make(map[*storedFile]bool) // a map that was once large is slow to iterate
 	}
 	return true
 }
 
-// fetch gives all files a descriptor in the table of the process. They keep it until release, which must
-// follow also after an error.
-func (s *files) fetch() (err error) {
+// fetchAndPin gives all files a descriptor in the table of the process. They keep it until unpin is
+// called, which the caller must do even after an error.
+func (s *fileStore) fetchAndPin() (err error) {
 	s.pins.Add(1)
 	for more := true; more && err == nil; {
 		s.mu.Lock()
-		if more = len(s.parked) > 0; more {
+		more = len(s.parked) > 0
+		if more {
 			err = s.fetchBatch()
 		}
 		s.mu.Unlock()
@@ -146,14 +148,14 @@ func (s *files) fetch() (err error) {
 	return err
 }
 
-// fetchBatch fetches some files. Under mu.
-func (s *files) fetchBatch() error {
-	batch := batchOf(s.parked)
+// fetchBatch fetches one batch of parked files. The caller holds mu.
+func (s *fileStore) fetchBatch() error {
+	batch := pickFileBatch(s.parked)
 	parked := make([]int, len(batch))
 	for i, f := range batch {
 		parked[i] = f.parked
 	}
-	copies, err := s.thread.copyOut(parked)
+	copies, err := s.thread.copyFromThread(parked)
 	for i, fd := range copies {
 		batch[i].fd, s.unparked[batch[i]] = fd, true
 		delete(s.parked, batch[i])
@@ -161,11 +163,12 @@ func (s *files) fetchBatch() error {
 	return err
 }
 
-func (s *files) release() { s.pins.Add(-1) }
+func (s *fileStore) unpin() { s.pins.Add(-1) }
 
-// descriptorsOf may be called under mu, or between fetch and release. The result ends before a file that
-// could not be fetched, since an agent knows them by their place.
-func descriptorsOf(some []*file) (fds []int) {
+// descriptorsOf returns the descriptors of files. Call it under fileStore.mu, or between fetchAndPin and
+// unpin. The result ends before the first file that could not be fetched, because an agent identifies
+// the files by their position.
+func descriptorsOf(some []*storedFile) (fds []int) {
 	for _, f := range some {
 		if f.fd < 0 {
 			break
@@ -175,9 +178,10 @@ func descriptorsOf(some []*file) (fds []int) {
 	return fds
 }
 
-func batchOf(set map[*file]bool) (batch []*file) {
+func pickFileBatch(set map[*storedFile]bool) (batch []*storedFile) {
 	for f := range set {
-		if batch = append(batch, f); len(batch) == maxRights {
+		batch = append(batch, f)
+		if len(batch) == maxFDsPerMessage {
 			break
 		}
 	}

@@ -11,28 +11,30 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// fork does what a Spawn asks for, or answers Failed. Only the main thread forks, because the death
-// signal of a child belongs to the thread that forked it.
-func (k *Keeper) fork(m *wire.Message) {
-	refused, why := k.refuse(m), ""
+// handleSpawn starts the process that a Spawn message asks for, or answers Failed. Only the main thread
+// forks, because the parent-death signal of a child belongs to the thread that forked it.
+func (k *Keeper) handleSpawn(m *wire.Message) {
+	refused, why := k.admitSpawn(m), ""
 	if refused == 0 {
-		refused, why = k.spawn(m)
+		refused, why = k.spawnWithLimits(m)
 	}
 	if refused != 0 {
 		closeAll(m.FDs)
 		k.procs.lock()
 		defer k.procs.mu.Unlock()
 		k.procs.setInFork(false)
-		k.procs.send(&wire.Message{Op: wire.Failed, Key: m.Key, Number: int64(refused), Fenced: refused == unix.EKEYEXPIRED, Note: []byte(why)})
+		k.procs.sendToAgent(&wire.Message{Op: wire.Failed, Key: m.Key, Number: int64(refused), Fenced: refused == unix.EKEYEXPIRED, Note: []byte(why)})
 	}
 }
 
-// refuse returns why a process cannot start now, whatever its program; 0 = it can.
-func (k *Keeper) refuse(m *wire.Message) syscall.Errno {
+// admitSpawn returns why no process can be started for m now, whatever its program. Otherwise it records
+// that a fork begins, and returns 0.
+func (k *Keeper) admitSpawn(m *wire.Message) syscall.Errno {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
 	switch {
@@ -44,30 +46,32 @@ func (k *Keeper) refuse(m *wire.Message) syscall.Errno {
 		return unix.EEXIST
 	case len(k.procs.byKey) >= maxProcs || k.procs.notes+len(m.Note) > maxNotes:
 		return unix.EAGAIN
-	case m.Exclusive && !k.procs.mayRun():
+	case m.Exclusive && !k.procs.mayRunExclusive():
 		return unix.EKEYEXPIRED
 	}
 	k.procs.setInFork(m.Exclusive)
 	return 0
 }
 
-// late tells whether the deadline has come for the exclusive process that is being forked.
-func (k *Keeper) late() bool {
+// deadlinePassedInFork reports whether the deadline has passed for the exclusive process that is being
+// forked.
+func (k *Keeper) deadlinePassedInFork() bool {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
 	return k.procs.inFork.late
 }
 
-// spawn starts a process in a cgroup with its limits. If it fails because of these, it says why.
-func (k *Keeper) spawn(m *wire.Message) (_ syscall.Errno, why string) {
-	group, dir := k.groups.take()
+// spawnWithLimits starts a process in a cgroup that has its limits. If required limits cannot be
+// enforced, why explains that.
+func (k *Keeper) spawnWithLimits(m *wire.Message) (_ syscall.Errno, why string) {
+	group, dir := k.groups.takeSpare()
 	if dir >= 0 {
 		defer unix.Close(dir)
 	}
 	limits := m.Spec.Limits
-	unenforced := k.groups.limit(group, limits)
+	unenforced := k.groups.applyLimits(group, limits)
 	if unenforced != "" && limits.Required {
-		k.groups.give(group)
+		k.groups.markUnused(group)
 		return unix.EOPNOTSUPP, unenforced
 	}
 	if limits != nil && limits.Helper {
@@ -76,11 +80,12 @@ func (k *Keeper) spawn(m *wire.Message) (_ syscall.Errno, why string) {
 	if limits != nil && limits.Join {
 		dir = -1
 	}
-	return k.spawnIn(m, group, dir, unenforced), ""
+	return k.spawnInCgroup(m, group, dir, unenforced), ""
 }
 
-// spawnIn forks into the cgroup that dir is a descriptor of, unless that is -1.
-func (k *Keeper) spawnIn(m *wire.Message, group string, dir int, unenforced string) syscall.Errno {
+// spawnInCgroup forks the process into the cgroup of which dir is a descriptor. If dir is -1, the
+// process starts in the keeper's cgroup.
+func (k *Keeper) spawnInCgroup(m *wire.Message, group string, dir int, unenforced string) syscall.Errno {
 	s := m.Spec
 	files := make([]uintptr, len(s.Files))
 	for i, at := range s.Files {
@@ -96,22 +101,22 @@ func (k *Keeper) spawnIn(m *wire.Message, group string, dir int, unenforced stri
 	defer k.forking.Unlock()
 	began := wire.BootTime()
 	pid, err := k.forkExec(m.Key, s, &attr)
-	if err != nil && dir >= 0 && s.Limits == nil { // perhaps a sandbox has no clone3
-		k.groups.give(group)
-		if k.late() {
+	if err != nil && dir >= 0 && s.Limits == nil { // perhaps a sandbox forbids clone3
+		k.groups.markUnused(group)
+		if k.deadlinePassedInFork() {
 			return unix.EKEYEXPIRED
 		}
 		attr.Sys.UseCgroupFD, group = false, ""
 		pid, err = k.forkExec(m.Key, s, &attr)
 	}
-	poke(k.forked)
+	wait.Wake(k.forked)
 	if err != nil {
-		k.groups.give(group)
+		k.groups.markUnused(group)
 		var no syscall.Errno
 		errors.As(err, &no)
 		return max(no, 1)
 	}
-	k.register(m, pid, began, group, unenforced)
+	k.registerChild(m, pid, began, group, unenforced)
 	return 0
 }
 
@@ -122,31 +127,31 @@ func (k *Keeper) forkExec(key string, s *wire.Spec, attr *syscall.ProcAttr) (pid
 	if s.Umask >= 0 {
 		defer unix.Umask(unix.Umask(s.Umask)) // no other thread creates files meanwhile
 	}
-	k.score.suspend()
-	defer k.score.resume()
+	k.score.suspendProtection()
+	defer k.score.resumeProtection()
 	return syscall.ForkExec(s.Path, s.Argv, attr)
 }
 
-// register adds a new process to procs and to the record, and reports it to the agent.
-func (k *Keeper) register(m *wire.Message, pid int, began time.Duration, group, unenforced string) {
+// registerChild adds a new process to the process table and to the record, and reports it to the agent.
+func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, group, unenforced string) {
 	now := wire.BootTime()
 	if m.Exclusive {
 		k.procs.noteForked(pid, group)
 	}
-	start := k.clock.startOf(pid, began, now)
+	start := k.clock.startTimeOf(pid, began, now)
 	c := &proc{
 		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive,
 		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
 	}
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()
-	c.fenced = c.exclusive && (k.procs.inFork.late || !k.procs.mayRun()) // its deadline came during the fork
-	k.procs.add(c)
+	c.fenced = c.exclusive && (k.procs.inFork.late || !k.procs.mayRunExclusive()) // its deadline came during the fork
+	k.procs.addProcess(c)
 	if c.fenced {
-		k.procs.kill(c)
+		k.procs.killChildren(c)
 	}
 	k.procs.setInFork(false)
-	k.procs.send(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start, Cgroup: group, Note: []byte(unenforced)})
+	k.procs.sendToAgent(&wire.Message{Op: wire.Spawned, Key: c.key, PID: pid, Start: c.start, Cgroup: group, Note: []byte(unenforced)})
 	k.procs.mu.Unlock()
 	k.record.Born(pid, start)
 }
@@ -161,41 +166,44 @@ func (k *Keeper) forkAgent() error {
 	argv := k.cfg.Agent
 	env := slices.DeleteFunc(os.Environ(), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains(ofManager, name) || name == privateLockKey
+		return slices.Contains(serviceManagerEnv, name) || name == privateLockKey
 	})
 	attr := syscall.ProcAttr{
 		// The connection is descriptor 3.
-		Files: []uintptr{0, 1, 2, uintptr(theirs)}, Env: append(env, agentKey+"=3"),
-		// It has a group of its own, so that Ctrl-C in a terminal only reaches the keeper, which
-		// passes it on.
+		Files: []uintptr{0, 1, 2, uintptr(theirs)}, Env: append(env, agentFDEnv+"=3"),
+		// The agent has its own process group, so that Ctrl-C in a terminal reaches only the keeper,
+		// which passes it on.
 		Sys: &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL},
 	}
 	k.forking.Lock()
 	defer k.forking.Unlock()
-	keepOpen(k.hidden, true)
+	keepOpenOnExec(k.hidden, true)
 	pid, err := syscall.ForkExec("/proc/self/exe", argv, &attr)
-	keepOpen(k.hidden, false)
+	keepOpenOnExec(k.hidden, false)
 	if err != nil {
 		unix.Close(ours)
 		return err
 	}
-	poke(k.forked)
+	wait.Wake(k.forked)
 	k.procs.lock()
-	k.procs.agent, k.procs.agentStatus, k.procs.ran, k.procs.lastWord = pid, nil, false, ""
+	k.procs.agent = pid
+	k.procs.agentStatus = nil
+	k.procs.agentRan = false
+	k.procs.lastWord = ""
 	k.procs.mu.Unlock()
-	k.serve(ours)
-	k.note("agent.pid", pid)
+	k.serveAgent(ours)
+	k.writePIDFile("agent.pid", pid)
 	return nil
 }
 
-// note writes a pid to a file in the run folder, for people and tests.
-func (k *Keeper) note(name string, pid int) {
-	path, text := k.cfg.run(name), []byte(strconv.Itoa(pid)+"\n")
+// writePIDFile writes a pid to a file in the run folder, for people and tests.
+func (k *Keeper) writePIDFile(name string, pid int) {
+	path, text := k.cfg.runPath(name), []byte(strconv.Itoa(pid)+"\n")
 	err := os.WriteFile(path+".new", text, 0o644)
 	if err == nil {
 		err = os.Rename(path+".new", path)
 	}
-	if err != nil { // if the disk is full, the old file makes room, and must not stay anyway
+	if err != nil { // if the disk is full, removing the old file makes room; it is outdated anyway
 		os.Remove(path)
 		err = os.WriteFile(path, text, 0o644)
 	}

@@ -8,27 +8,29 @@ import (
 )
 
 const (
-	// heapSlack: garbage is collected when the heap is larger than twice what is in use, plus this.
+	// Garbage is collected when the heap is larger than twice the live data plus heapSlack.
 	heapSlack = 8 << 20
-	// idleSlack: an idle keeper gives memory back when it has allocated this much since it last did.
+	// An idle keeper returns memory to the kernel when it has allocated idleSlack since it last did
+	// that.
 	idleSlack = 256 << 10
-	// idleTime is how long the main thread must have had no work for that. It looks again after heapAge.
-	idleTime = 2 * time.Second
-	heapAge  = time.Minute
+	// The keeper is idle when the main thread has had no work for idleTime. While it stays idle, it
+	// checks its heap every idleRecheckInterval.
+	idleTime            = 2 * time.Second
+	idleRecheckInterval = time.Minute
 )
 
-// heap collects garbage in place of Go's runtime. A collection must stop all threads. The main
-// thread forks with system calls that the runtime does not know of. If a file system hangs at an
-// exec, the runtime would wait for the main thread, with all others already stopped, also the one
-// that kills at deadlines. So only the main thread collects garbage, between two forks.
+// heap collects garbage in place of Go's runtime. A collection must stop all threads, but the main
+// thread forks with system calls that the runtime does not know about. If a file system hung during an
+// exec, the runtime would wait for the main thread with all other threads already stopped, including the
+// thread that kills at deadlines. So only the main thread collects garbage, between two forks.
 type heap struct {
 	sample [1]metrics.Sample
-	used   uint64 // after the last collection
-	spare  bool   // that has freed memory which is not given back
+	used   uint64 // heap size after the last collection
+	spare  bool   // a collection has freed memory that is not returned to the kernel yet
 }
 
-// own switches off the runtime's own garbage collection.
-func (h *heap) own() {
+// disableRuntimeGC switches off the runtime's own garbage collection.
+func (h *heap) disableRuntimeGC() {
 	// At least one processor must be left for the other threads while the main thread forks. After
 	// this call the runtime does not change the number any more, which would stop all threads too.
 	runtime.GOMAXPROCS(max(2, runtime.GOMAXPROCS(0)))
@@ -41,40 +43,40 @@ func (h *heap) size() uint64 {
 	return h.sample[0].Value.Uint64()
 }
 
-// collect collects garbage if there is much, and reports whether it did.
-func (h *heap) collect() bool {
+// collectIfLarge collects garbage if there is a lot of it, and reports whether it did.
+func (h *heap) collectIfLarge() bool {
 	if h.size() < 2*h.used+heapSlack {
 		return false
 	}
-	h.run(runtime.GC)
+	h.runGC(runtime.GC)
 	h.spare = true
 	return true
 }
 
-// run collects with gc. If Go's own collection were off meanwhile, it would expect a huge heap, and ask for
-// some MiB of huge pages.
-func (h *heap) run(gc func()) {
+// runGC calls gc with Go's own collector switched on. If the collector stayed off, the runtime would
+// expect a huge heap and ask for several MiB of huge pages.
+func (h *heap) runGC(gc func()) {
 	debug.SetGCPercent(100)
 	gc()
 	debug.SetGCPercent(-1)
 	h.used = h.size()
 }
 
-// shrink gives the memory of garbage back to the kernel, if that is worth it.
-func (h *heap) shrink() {
+// returnFreeMemory returns the memory of garbage to the kernel, if there is enough to be worth it.
+func (h *heap) returnFreeMemory() {
 	if h.spare || h.size() >= h.used+h.used/8+idleSlack {
-		h.run(debug.FreeOSMemory)
+		h.runGC(debug.FreeOSMemory)
 		h.spare = false
 	}
 }
 
-// rest makes an idle keeper small, and returns when to call it again.
-func (k *Keeper) rest() time.Duration {
-	if time.Since(k.worked) < idleTime {
+// shrinkIfIdle reduces the memory of an idle keeper. It returns how long to wait before the next call.
+func (k *Keeper) shrinkIfIdle() time.Duration {
+	if time.Since(k.lastWork) < idleTime {
 		return idleTime
 	}
-	k.heap.shrink()
+	k.heap.returnFreeMemory()
 	k.relockMemory()
-	k.worked = time.Time{}
-	return heapAge
+	k.lastWork = time.Time{}
+	return idleRecheckInterval
 }

@@ -13,13 +13,13 @@ import (
 	"github.com/selfware/selfware/keeper/watcher"
 )
 
-// This file is the side of the new binary in an upgrade (upgrade.go).
+// This file is the new binary's side of an upgrade (upgrade.go).
 
-// inherited is the state of the former binary. Inherited sets it.
+// inherited is the state from the previous binary. Inherited sets it.
 var inherited *state
 
-// Inherited tells whether another binary has executed this one in an upgrade, and returns its
-// Config.Words. Run uses the rest of the state.
+// Inherited reports whether another binary has executed this one in an upgrade, and returns that
+// binary's Config.Words. Run uses the rest of the state.
 func Inherited() (words []string, ok bool, err error) {
 	text := os.Getenv(watcher.StateKey)
 	if text == "" {
@@ -36,16 +36,16 @@ func Inherited() (words []string, ok bool, err error) {
 		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
 	}
 	s := new(state)
-	if err := json.NewDecoder(in).Decode(s); err != nil || newestOf(strconv.Itoa(s.Version)) == 0 {
+	if err := json.NewDecoder(in).Decode(s); err != nil || newestCommonVersion(strconv.Itoa(s.Version)) == 0 {
 		return nil, true, fmt.Errorf("cannot go on as keeper: state of version %d: %w", s.Version, err)
 	}
-	keepOpen(s.fds(fd), false)
+	keepOpenOnExec(s.listDescriptors(fd), false)
 	inherited = s
 	return s.Words, true, nil
 }
 
-// inheritChildren takes over the children of the former binary and their deadline, without waiting
-// for a disk. It returns the start times of those that run, by pid.
+// inheritChildren takes over the children of the previous binary and their deadline, without waiting for
+// a disk. It returns the start times of the running children, by pid.
 func (k *Keeper) inheritChildren(s *state) map[int]uint64 {
 	k.swept, k.procs.marker = true, s.Head.Marker()
 	live := make(map[int]uint64)
@@ -55,7 +55,7 @@ func (k *Keeper) inheritChildren(s *state) map[int]uint64 {
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
-	k.procs.ever, k.procs.watcher = true, s.Watcher
+	k.procs.anyAgentRan, k.procs.watcher = true, s.Watcher
 	for name, fd := range s.Stored {
 		k.procs.stored[name] = k.procs.files.add(fd)[0]
 	}
@@ -63,25 +63,25 @@ func (k *Keeper) inheritChildren(s *state) map[int]uint64 {
 	for _, c := range s.Lives {
 		now := &proc{
 			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: k.procs.files.add(c.Kept...),
-			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.family(),
+			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.restoreFamily(),
 		}
-		k.procs.add(now)
+		k.procs.addProcess(now)
 		if !now.ended {
 			live[now.pid], busy[now.group] = now.start, true
 		}
 	}
-	k.groups.recall(busy)
+	k.groups.findUnused(busy)
 	if s.Until != 0 {
-		k.procs.hold(s.Until)
+		k.procs.setDeadline(s.Until)
 	}
 	return live
 }
 
-// inheritRecord takes over the request for the upgrade, and the record of processes on the disk.
+// inheritRecord takes over the upgrade request and the record of processes on disk.
 func (k *Keeper) inheritRecord(s *state, live map[int]uint64) {
-	k.upgrade = s.request()
+	k.upgrade = s.restoreRequest()
 	var err error
-	if k.record, err = leftover.Reopen(k.cfg.run(""), s.Lock, s.Head, live, k.log); err != nil {
+	if k.record, err = leftover.Reopen(k.cfg.runPath(""), s.Lock, s.Head, live, k.log); err != nil {
 		k.log.Error("cannot go on with the record of processes", "err", err)
 	}
 }

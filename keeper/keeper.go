@@ -19,15 +19,15 @@ import (
 )
 
 const (
-	// agentKey names the descriptor of the connection in the agent's environment.
-	agentKey = "SELFWARE_KEEPER_FD"
-	// When an agent has ended, the next one starts after a pause. The pause doubles each time,
-	// until an agent has run for calm.
-	firstPause = 100 * time.Millisecond
-	lastPause  = 5 * time.Second
-	calm       = 10 * time.Second
-	// killTime bounds the wait for processes that were killed.
-	killTime = 5 * time.Second
+	// agentFDEnv is the environment variable that gives the agent the descriptor of its connection.
+	agentFDEnv = "SELFWARE_KEEPER_FD"
+	// When an agent has exited, the next agent starts after a pause. The pause doubles each time, from
+	// minRestartPause to maxRestartPause, until an agent has run for stableAgentTime.
+	minRestartPause = 100 * time.Millisecond
+	maxRestartPause = 5 * time.Second
+	stableAgentTime = 10 * time.Second
+	// killTimeout limits the wait for processes that were killed.
+	killTimeout = 5 * time.Second
 )
 
 // Config says which agent to run, and where.
@@ -35,16 +35,16 @@ type Config struct {
 	// Dir is the data dir of the node; run/ below it is used. Required.
 	Dir string
 	// Agent is the command line of the agent, which is this same binary. If it is empty, the keeper
-	// starts no agents. It serves Conns, one connection after the other, and ends with the last.
-	// Tests do that.
+	// starts no agents. Instead it serves Conns, one connection after the other, and exits after the
+	// last. Tests use that.
 	Agent []string
 	Conns []int
 	// Version of this binary, for people.
 	Version string
-	// Words are passed to the new binary in an upgrade. It makes its Config of them.
+	// Words are passed to the new binary in an upgrade, which builds its Config from them.
 	Words []string
-	// StopTime is how long children may take to end when the node stops, whatever their grace. If it
-	// is 0, that depends on who runs the node: see stopTime.
+	// StopTime is how long children may take to exit when the node stops, whatever their grace. If it is
+	// 0, the time depends on what runs the node: see Keeper.stopTime.
 	StopTime time.Duration
 	// GroupsOnly uses only process groups, even if there is a cgroup v2 tree.
 	GroupsOnly bool
@@ -65,58 +65,58 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-func (c *Config) run(name string) string { return filepath.Join(c.Dir, "run", name) }
+func (c *Config) runPath(name string) string { return filepath.Join(c.Dir, "run", name) }
 
-// Keeper is the parent of the processes of a node. Only the main thread uses the fields below the
+// Keeper is the parent of the processes of a node. Only the main thread uses the fields below the dashed
 // line.
 type Keeper struct {
 	cfg     Config
 	log     *slog.Logger
 	manager *manager
-	procs   *procs
+	procs   *processTable
 	wake    chan struct{} // wakes the main thread
 	forked  chan struct{} // wakes the reaper
 	threads sync.WaitGroup
-	// forking is held from the fork until the child is in procs. Else the reaper could take it for
-	// an orphan.
+	// forking is held from a fork until the child is in the process table. Otherwise the reaper could
+	// mistake the child for an orphan.
 	forking sync.Mutex
 	// reaping is held while a process is reaped, and during an upgrade: a process that was reaped
 	// after the state was written would be unknown to the new binary.
 	reaping  sync.Mutex
-	work     []*wire.Message // under procs.mu
-	requests chan *request
+	work     []*wire.Message // guarded by procs.mu
+	requests chan *upgradeRequest
 
 	// ---
-	swept  bool // what an earlier keeper left behind is killed
+	swept  bool // the leftovers of an earlier keeper have been killed
 	record *leftover.Record
 	groups *cgroups
 	score  oomScore
 	clock  startClock
 	null   *os.File
 
-	hidden   []int // see hideFiles
+	hidden   []int // see hideInheritedFDs
 	terminal bool  // see HasTerminal
 
-	watching  time.Time // when a watcher was started last, or should have been
-	unwatched bool      // that has failed, and the log says so
+	watcherStarted time.Time // the last attempt to start a watcher
+	watcherFailed  bool      // that attempt failed, and this was logged
 
-	started time.Time // of the agent
-	tries   int
-	due     *time.Timer     // calls onTime
-	asked   <-chan struct{} // closed when the node is to end
-	ending  bool
-	stop    stop
-	upgrade *request
+	agentStarted  time.Time // when the agent was started
+	agentRestarts int
+	due           *time.Timer     // triggers onTimer
+	stopRequested <-chan struct{} // closed when the node must stop
+	ending        bool
+	stop          stopProgress
+	upgrade       *upgradeRequest
 
-	heap    heap
-	worked  time.Time // when the main thread was last woken; zero: it has rested since
-	relock  bool      // memory is locked, but new mappings are not: see relockMemory
-	ipcLock lockCapability
+	heap     heap
+	lastWork time.Time // when the main thread was last woken; zero if it has been idle since
+	relock   bool      // memory is locked, but new mappings are not: see relockMemory
+	ipcLock  lockCapability
 }
 
-// Run runs the keeper until the node has ended, and returns its exit code. The end of ctx asks the
-// node to end. The main goroutine must call Run, and an init function must lock it to the main
-// thread: the death signal of the children belongs to the thread that forks, and an exec
+// Run runs the keeper until the node has stopped, and returns its exit code. The end of ctx asks the
+// node to stop. The main goroutine must call Run, and an init function must lock that goroutine to the
+// main thread: the parent-death signal of the children belongs to the thread that forks, and an exec
 // keeps only the main thread.
 func Run(ctx context.Context, c Config) (code int, err error) {
 	if err := c.Validate(); err != nil {
@@ -128,19 +128,19 @@ func Run(ctx context.Context, c Config) (code int, err error) {
 	score := protectFromOOM()
 	watcher.HideMemory()
 	resetSignals()
-	k, err := open(c)
+	k, err := newKeeper(c)
 	if err != nil {
 		return 1, err
 	}
 	k.score = score
-	return k.run(ctx), nil
+	return k.mainLoop(ctx), nil
 }
 
 // Connection returns the descriptor of the connection to the keeper, if a keeper has started this
-// process as its agent. It does so once.
+// process as its agent. Only the first call returns it.
 func Connection() (fd int, ok bool) {
-	fd, err := strconv.Atoi(os.Getenv(agentKey))
-	os.Unsetenv(agentKey)
+	fd, err := strconv.Atoi(os.Getenv(agentFDEnv))
+	os.Unsetenv(agentFDEnv)
 	if err != nil {
 		return -1, false
 	}
@@ -150,10 +150,10 @@ func Connection() (fd int, ok bool) {
 	return fd, true
 }
 
-func open(c Config) (*Keeper, error) {
+func newKeeper(c Config) (*Keeper, error) {
 	k := &Keeper{
 		cfg: c, log: c.Logger, wake: make(chan struct{}, 1), forked: make(chan struct{}, 1),
-		requests: make(chan *request), due: time.NewTimer(0), hidden: hideFiles(), terminal: HasTerminal(),
+		requests: make(chan *upgradeRequest), due: time.NewTimer(0), hidden: hideInheritedFDs(), terminal: HasTerminal(),
 		ipcLock: withholdLockCapability(),
 	}
 	if k.log == nil {
@@ -168,26 +168,26 @@ func open(c Config) (*Keeper, error) {
 	}
 	// After an upgrade, exclusive children are running. Their deadline must be watched before
 	// anything is read from a disk or written to the log.
-	k.heap.own()
-	k.threads.Go(k.procs.watch)
+	k.heap.disableRuntimeGC()
+	k.threads.Go(k.procs.enforceDeadlines)
 	var live map[int]uint64
 	if inherited != nil {
 		live = k.inheritChildren(inherited)
 	}
 	k.lockMemory()
-	if err := os.MkdirAll(c.run(""), 0o750); err != nil {
+	if err := os.MkdirAll(c.runPath(""), 0o750); err != nil {
 		return nil, fmt.Errorf("cannot create the run folder: %v", err)
 	}
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		k.log.Warn("cannot adopt orphans: children end with their first process", "err", err)
 	}
-	k.manager = openManager(k.log)
+	k.manager = newServiceManager(k.log)
 	if inherited != nil {
-		k.manager.isReloading()
+		k.manager.notifyReloading()
 		k.inheritRecord(inherited, live)
 		return k, nil
 	}
-	if k.record, err = leftover.Open(c.run(""), c.BootID, k.log); err != nil {
+	if k.record, err = leftover.Open(c.runPath(""), c.BootID, k.log); err != nil {
 		return nil, err
 	}
 	k.groups = new(cgroups)
@@ -200,55 +200,56 @@ func open(c Config) (*Keeper, error) {
 	return k, nil
 }
 
-// run is the loop of the main thread.
-func (k *Keeper) run(ctx context.Context) int {
+// mainLoop is the loop of the main thread.
+func (k *Keeper) mainLoop(ctx context.Context) int {
 	k.threads.Go(k.reapAll)
-	k.threads.Go(k.manager.run)
-	k.groups.countMemory()
-	k.note("keeper.pid", os.Getpid())
+	k.threads.Go(k.manager.sendLoop)
+	k.groups.enableMemoryAccounting()
+	k.writePIDFile("keeper.pid", os.Getpid())
 	k.startWatcher()
 	if len(k.cfg.Agent) > 0 {
 		k.acceptUpgrades()
 	}
-	k.asked = ctx.Done()
-	asked := k.asked
+	k.stopRequested = ctx.Done()
+	asked := k.stopRequested
 	look := time.NewTimer(idleTime)
 	defer look.Stop()
 	select {
 	case <-watcher.Early:
-		k.quit()
+		k.beginStop()
 	default:
 	}
 	for {
 		k.doWork()
-		k.keepWatcher()
-		if k.heap.collect() {
+		k.ensureWatcher()
+		if k.heap.collectIfLarge() {
 			k.relockMemory()
 		}
 		if code, over := k.checkAgent(); over {
-			k.finish()
+			k.killAllAndClose()
 			return code
 		}
 		select {
 		case <-k.wake:
-			if k.worked.IsZero() {
+			if k.lastWork.IsZero() {
 				look.Reset(idleTime)
 			}
-			k.worked = time.Now()
+			k.lastWork = time.Now()
 		case <-look.C:
-			look.Reset(k.rest())
+			look.Reset(k.shrinkIfIdle())
 		case <-k.due.C:
-			k.onTime()
+			k.onTimer()
 		case r := <-k.requests:
-			k.begin(r)
+			k.beginUpgrade(r)
 		case <-asked:
 			asked = nil
-			k.quit()
+			k.beginStop()
 		}
 	}
 }
 
-// doWork records the processes that have ended, then forks those that the agent wants.
+// doWork records the processes that have exited, and then forks the processes that the agent has asked
+// for.
 func (k *Keeper) doWork() {
 	ended, handovers := k.procs.takeEnded()
 	for _, h := range handovers {
@@ -258,7 +259,7 @@ func (k *Keeper) doWork() {
 	for _, c := range ended {
 		k.record.Died(c.pid)
 		if k.ending && c.fenced {
-			k.warnOfKill("the lease of the node ran out before an exclusive child had ended", endingOf(c.key, c.note))
+			k.warnOfKill("the lease of the node ran out before an exclusive child had ended", parseStopSettings(c.key, c.note))
 		}
 	}
 	k.procs.lock()
@@ -267,32 +268,32 @@ func (k *Keeper) doWork() {
 	k.procs.mu.Unlock()
 	for _, m := range work {
 		if m.Op == wire.Sweep {
-			k.sweep()
+			k.killLeftovers()
 		} else {
-			k.fork(m)
+			k.handleSpawn(m)
 			k.parkFiles()
 		}
 	}
 	k.procs.files.closeDropped()
 	k.parkFiles()
 	for _, c := range ended { // after the forks, which are more urgent
-		k.groups.give(c.group)
-		k.groups.tidy() // it removes only some at a time
+		k.groups.markUnused(c.group)
+		k.groups.removeSomeUnused() // each call removes only a few
 	}
-	k.groups.tidy()
-	k.groups.prepare()
+	k.groups.removeSomeUnused()
+	k.groups.prepareSpare()
 }
 
 func (k *Keeper) parkFiles() {
-	if err := k.procs.files.park(); err != nil {
+	if err := k.procs.files.parkIfNeeded(); err != nil {
 		k.log.Info("with thousands of children, starts will be slower on this node", "err", err)
 	}
 }
 
-// sweep kills what an earlier keeper left behind, once. The agent asks for it when it has the ports
-// of the node. Without them, this data dir may be a copy, and the processes may belong to a node
-// that runs.
-func (k *Keeper) sweep() {
+// killLeftovers kills the processes that an earlier keeper left behind, once. The agent asks for that
+// when it has bound the ports of the node. Until then, this data dir may be a copy, and the processes
+// may belong to a running node.
+func (k *Keeper) killLeftovers() {
 	killed := 0
 	if !k.swept {
 		var err error
@@ -303,24 +304,24 @@ func (k *Keeper) sweep() {
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
-	k.procs.send(&wire.Message{Op: wire.Swept, Number: int64(killed)})
+	k.procs.sendToAgent(&wire.Message{Op: wire.Swept, Number: int64(killed)})
 }
 
-// Over is the exit code of an agent that must not be started again, and whose children must not
-// stay: its node is not in the cluster any more. Agents of earlier versions also use it when the
-// state in their data dir differs from that of others; after a failed upgrade, such an agent may run
+// Over is the exit code of an agent that must not be started again, and whose children must not keep
+// running, because its node has left the cluster. Agents of earlier versions also use it when the state
+// in their data dir differs from that of other nodes. After a failed upgrade, such an agent may run
 // under this keeper.
 const Over = 44
 
-// checkAgent looks whether the agent runs, and whether it has ended. If the node has ended, over is
-// true, and code is its exit code.
+// checkAgent checks whether the agent has reported Running or has exited, and reacts to that. If the
+// node has stopped, over is true and code is its exit code.
 func (k *Keeper) checkAgent() (code int, over bool) {
 	k.procs.lock()
-	status, ran, ever := k.procs.agentStatus, k.procs.ran, k.procs.ever
+	status, ran, ever := k.procs.agentStatus, k.procs.agentRan, k.procs.anyAgentRan
 	linked := k.procs.conn != nil
 	alive := k.procs.agent != 0 || linked
 	if linked {
-		status = nil // first, read what it has sent
+		status = nil // first read what the agent has sent
 	} else {
 		k.procs.agentStatus = nil
 	}
@@ -329,30 +330,30 @@ func (k *Keeper) checkAgent() (code int, over bool) {
 		if linked {
 			return 0, false
 		}
-		return 0, !k.serveNext()
+		return 0, !k.serveNextConn()
 	}
 	if ran {
-		k.onAgentRuns()
+		k.onAgentRunning()
 	}
 	if status == nil {
 		return 0, k.ending && !alive && (k.stop.over || k.procs.signalAll(0) == 0)
 	}
-	return k.onAgentEnd(*status, ran, ever)
+	return k.onAgentExit(*status, ran, ever)
 }
 
-// onAgentEnd decides what follows when an agent has ended. ran tells whether it had said Running,
-// and ever whether any agent had. The results are those of checkAgent.
-func (k *Keeper) onAgentEnd(status unix.WaitStatus, ran, ever bool) (code int, over bool) {
-	code = codeOf(status)
+// onAgentExit decides what follows when an agent has exited. ran is true if this agent had sent Running,
+// and ever is true if any agent had. The results are those of checkAgent.
+func (k *Keeper) onAgentExit(status unix.WaitStatus, ran, ever bool) (code int, over bool) {
+	code = exitCodeOf(status)
 	switch {
-	case k.upgrade != nil && k.upgrade.ready && !k.ending:
-		k.execute()
-		k.due.Reset(0) // it has failed, so this binary needs an agent
-	case k.onTrial() && code != Over && (code != 0 || !ran):
-		k.rollBack(k.whyAgentEnded(status))
-		k.restartAgent(status) // that has failed
+	case k.upgrade != nil && k.upgrade.yielding && !k.ending:
+		k.performUpgrade()
+		k.due.Reset(0) // the exec has failed, so this binary needs an agent
+	case k.isOnTrial() && code != Over && (code != 0 || !ran):
+		k.rollBack(k.describeAgentExit(status))
+		k.scheduleAgentRestart(status) // the rollback has failed
 	case k.ending && code != Over && k.procs.signalAll(0) > 0:
-		k.watchStop() // it has not stopped them
+		k.advanceStop() // the agent has not stopped all children
 	case k.ending && status.Signaled():
 		return 0, true // perhaps it got SIGTERM before it could handle it
 	case k.ending, code == 0, code == Over:
@@ -360,48 +361,48 @@ func (k *Keeper) onAgentEnd(status unix.WaitStatus, ran, ever bool) (code int, o
 	case !ever && k.procs.isEmpty():
 		return code, true // the node never worked, so another try would not help
 	default:
-		k.restartAgent(status)
+		k.scheduleAgentRestart(status)
 	}
 	return 0, false
 }
 
-// restartAgent sets the timer for the next agent.
-func (k *Keeper) restartAgent(status unix.WaitStatus) {
-	if time.Since(k.started) > calm {
-		k.tries = 0
+// scheduleAgentRestart sets the timer for the next agent, and reports why the last agent exited.
+func (k *Keeper) scheduleAgentRestart(status unix.WaitStatus) {
+	if time.Since(k.agentStarted) > stableAgentTime {
+		k.agentRestarts = 0
 	}
-	pause := min(firstPause<<min(k.tries, 10), lastPause)
-	k.tries++
+	pause := min(minRestartPause<<min(k.agentRestarts, 10), maxRestartPause)
+	k.agentRestarts++
 	k.due.Reset(pause)
-	why := "the agent " + k.whyAgentEnded(status)
+	why := "the agent " + k.describeAgentExit(status)
 	k.finishUpgrade(errors.New(why))
-	k.manager.show("the children run, but " + why)
-	k.log.Error("the agent has ended; its children stay", "how", howOf(status), "next", pause)
+	k.manager.setStatus("the children run, but " + why)
+	k.log.Error("the agent has ended; its children stay", "how", describeWaitStatus(status), "next", pause)
 }
 
-func howOf(s unix.WaitStatus) string {
+func describeWaitStatus(s unix.WaitStatus) string {
 	if s.Signaled() {
 		return "killed by " + wire.SignalName(s.Signal())
 	}
 	return fmt.Sprintf("exit code %d", s.ExitStatus())
 }
 
-func codeOf(s unix.WaitStatus) int {
+func exitCodeOf(s unix.WaitStatus) int {
 	if s.Signaled() {
 		return 1
 	}
 	return s.ExitStatus()
 }
 
-// onTime is called when the timer fires: to start an agent, or because the time that an agent had
-// to start or to end is over.
-func (k *Keeper) onTime() {
+// onTimer is called when the timer fires: either to start an agent, or because an agent's time to start
+// or to exit is over.
+func (k *Keeper) onTimer() {
 	alive := k.procs.signalAgent(0)
 	switch {
-	case k.procs.agentEnded(): // checkAgent decides what is next
+	case k.procs.hasUnhandledAgentExit(): // checkAgent decides what is next
 	case k.ending:
-		k.watchStop()
-	case alive && k.upgrade != nil && k.upgrade.ready:
+		k.advanceStop()
+	case alive && k.upgrade != nil && k.upgrade.yielding:
 		k.log.Warn("the agent does not end in time; killing it")
 		k.procs.signalAgent(unix.SIGKILL)
 	case alive && k.upgrade != nil:
@@ -412,22 +413,22 @@ func (k *Keeper) onTime() {
 }
 
 func (k *Keeper) startAgent() {
-	k.started = time.Now()
+	k.agentStarted = time.Now()
 	err := k.forkAgent()
 	if err != nil {
 		k.log.Error("cannot start the agent", "err", err)
-		k.due.Reset(lastPause)
+		k.due.Reset(maxRestartPause)
 	} else if k.upgrade != nil {
 		k.due.Reset(trialTime)
 	}
-	if err != nil && k.onTrial() {
+	if err != nil && k.isOnTrial() {
 		k.rollBack(fmt.Sprintf("cannot be started: %v", err))
 	}
 }
 
-// finish kills the processes that are left, and frees everything.
-func (k *Keeper) finish() {
-	for deadline := time.Now().Add(killTime); k.procs.signalAll(unix.SIGKILL) > 0 && time.Now().Before(deadline); {
+// killAllAndClose kills the remaining processes, and frees all resources.
+func (k *Keeper) killAllAndClose() {
+	for deadline := time.Now().Add(killTimeout); k.procs.signalAll(unix.SIGKILL) > 0 && time.Now().Before(deadline); {
 		select {
 		case <-k.wake:
 		case <-time.After(10 * time.Millisecond):
@@ -435,7 +436,7 @@ func (k *Keeper) finish() {
 		k.doWork()
 	}
 	k.doWork()
-	k.endWatcher()
+	k.killWatcherAndWait()
 	k.record.KillRest()
 	k.finishUpgrade(errors.New("the node has ended"))
 	k.groups.close()

@@ -27,22 +27,22 @@ func TestLastWordOfDeadAgent(t *testing.T) {
 	}
 	conn := wire.NewConn(ours)
 	status := unix.WaitStatus(1 << 8)
-	l.conn, l.agentStatus, l.ever = conn, &status, true
+	l.conn, l.agentStatus, l.anyAgentRan = conn, &status, true
 	for range 2 { // also after the time that it had to end
-		if _, over := k.checkAgent(); over || !l.agentEnded() {
+		if _, over := k.checkAgent(); over || !l.hasUnhandledAgentExit() {
 			t.Fatal("the keeper decides before it has read the last messages")
 		}
-		k.onTime()
+		k.onTimer()
 	}
 	if err := wire.NewConn(theirs).Send(&wire.Message{Op: wire.LastWord, Note: []byte("farewell")}); err != nil {
 		t.Fatal(err)
 	}
 	conn.Shut() // as the reaper does
-	k.listen(conn)
-	if _, over := k.checkAgent(); over || l.agentEnded() || k.tries != 1 {
-		t.Errorf("over: %v, tries: %d", over, k.tries)
+	k.readMessages(conn)
+	if _, over := k.checkAgent(); over || l.hasUnhandledAgentExit() || k.agentRestarts != 1 {
+		t.Errorf("over: %v, tries: %d", over, k.agentRestarts)
 	}
-	if got := k.whyAgentEnded(status); got != "does not stay: exit code 1: farewell" {
+	if got := k.describeAgentExit(status); got != "does not stay: exit code 1: farewell" {
 		t.Errorf("got %q", got)
 	}
 }

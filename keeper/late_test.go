@@ -23,14 +23,14 @@ func TestHoldDoesNotRevive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.add(&proc{key: "x", pid: child.Process.Pid, exclusive: true})
+	l.addProcess(&proc{key: "x", pid: child.Process.Pid, exclusive: true})
 	k := &Keeper{log: slog.New(slog.DiscardHandler), procs: l, wake: make(chan struct{}, 1)}
 	ours, theirs, err := wire.Pair()
 	if err != nil {
 		t.Fatal(err)
 	}
 	agent := wire.NewConn(theirs)
-	k.serve(ours) // procs.watch does not run
+	k.serveAgent(ours) // procs.watch does not run
 	l.mu.Lock()
 	l.until = wire.BootTime() - time.Millisecond
 	l.mu.Unlock()
@@ -57,7 +57,7 @@ func TestHoldDoesNotRevive(t *testing.T) {
 }
 
 // holds tells whether the new deadline is set. Unlike lock, it kills nothing.
-func (l *procs) holds() bool {
+func (l *processTable) holds() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.until > wire.BootTime()

@@ -11,20 +11,22 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// This file writes the limits of a child to its cgroup, before there is a process in it: a lower
-// memory.max would kill a running one at once.
+// This file writes the limits of a child to its cgroup before the cgroup has a process, because lowering
+// memory.max would kill a running process at once.
 
 const (
-	// cpuPeriod is the kernel's default, and leastQuota the least that it accepts, in microseconds.
-	cpuPeriod  = 100_000
-	leastQuota = 1000
-	// maxBFQWeight is the most that this I/O scheduler takes. Its default is 100 as well.
+	// cpuPeriod is the kernel's default period, and minCPUQuota the smallest quota that it accepts, in
+	// microseconds.
+	cpuPeriod   = 100_000
+	minCPUQuota = 1000
+	// maxBFQWeight is the highest weight that the BFQ I/O scheduler accepts. Its default is 100, like
+	// that of io.weight.
 	maxBFQWeight = 1000
 )
 
-// limit writes limits to an empty cgroup, "" if there is none. It returns which of them are not
-// enforced, and why; "" if all are.
-func (g *cgroups) limit(cgroup string, l *wire.Limits) string {
+// applyLimits writes limits to an empty cgroup; cgroup is "" if there is none. It returns which limits
+// are not enforced and why, or "" if all are enforced.
+func (g *cgroups) applyLimits(cgroup string, l *wire.Limits) string {
 	if l == nil {
 		return ""
 	}
@@ -33,10 +35,11 @@ func (g *cgroups) limit(cgroup string, l *wire.Limits) string {
 	}
 	var reasons []string
 	keys := make(map[string][]string) // by reason
-	for _, s := range settingsOf(l) {
-		if err := g.set(cgroup, s); err != nil {
+	for _, s := range cgroupSettingsOf(l) {
+		if err := g.applySetting(cgroup, s); err != nil {
 			why := err.Error()
-			if keys[why] = append(keys[why], s.key); len(keys[why]) == 1 {
+			keys[why] = append(keys[why], s.key)
+			if len(keys[why]) == 1 {
 				reasons = append(reasons, why)
 			}
 		}
@@ -54,23 +57,23 @@ type setting struct {
 	write     func(cgroup, file string, value int64) error
 }
 
-func settingsOf(l *wire.Limits) []setting {
+func cgroupSettingsOf(l *wire.Limits) []setting {
 	return []setting{
 		{"memory", "memory.max", l.Memory, writeMemoryMax},
-		{"memory_high", "memory.high", l.MemoryHigh, writeNumber},
-		{"processes", "pids.max", l.Processes, writeNumber},
-		{"cpu", "cpu.max", l.CPU, writeQuota},
-		{"cpu_weight", "cpu.weight", l.CPUWeight, writeNumber},
+		{"memory_high", "memory.high", l.MemoryHigh, writeCgroupNumber},
+		{"processes", "pids.max", l.Processes, writeCgroupNumber},
+		{"cpu", "cpu.max", l.CPU, writeCPUQuota},
+		{"cpu_weight", "cpu.weight", l.CPUWeight, writeCgroupNumber},
 		{"io_weight", "io.weight", l.IOWeight, writeIOWeight},
 	}
 }
 
-func (g *cgroups) set(cgroup string, s setting) error {
+func (g *cgroups) applySetting(cgroup string, s setting) error {
 	if s.value == 0 {
 		return nil
 	}
 	controller, _, _ := strings.Cut(s.file, ".")
-	if err := g.enable(controller); err != nil {
+	if err := g.enableController(controller); err != nil {
 		return err
 	}
 	err := s.write(cgroup, s.file, s.value)
@@ -80,29 +83,31 @@ func (g *cgroups) set(cgroup string, s setting) error {
 	return err
 }
 
-func writeNumber(cgroup, file string, n int64) error {
-	return writeSetting(cgroup, file, strconv.FormatInt(n, 10))
+func writeCgroupNumber(cgroup, file string, n int64) error {
+	return writeCgroupFile(cgroup, file, strconv.FormatInt(n, 10))
 }
 
-// writeMemoryMax also has the kernel kill all processes or none, so that no half of a child goes on.
+// writeMemoryMax writes the memory limit. It also makes the kernel kill all processes of the cgroup
+// together, so that no part of a child keeps running.
 func writeMemoryMax(cgroup, file string, bytes int64) error {
-	if err := writeNumber(cgroup, "memory.oom.group", 1); err != nil {
+	if err := writeCgroupNumber(cgroup, "memory.oom.group", 1); err != nil {
 		return err
 	}
-	return writeNumber(cgroup, file, bytes)
+	return writeCgroupNumber(cgroup, file, bytes)
 }
 
-func writeQuota(cgroup, file string, thousandths int64) error {
+func writeCPUQuota(cgroup, file string, thousandths int64) error {
 	period := int64(cpuPeriod)
-	if thousandths*period/1000 < leastQuota {
+	if thousandths*period/1000 < minCPUQuota {
 		period *= 10
 	}
-	return writeSetting(cgroup, file, fmt.Sprint(thousandths*period/1000, period))
+	return writeCgroupFile(cgroup, file, fmt.Sprint(thousandths*period/1000, period))
 }
 
-// writeIOWeight serves both parts of Linux that know weights. A kernel may have either.
+// writeIOWeight sets the weight for both parts of Linux that support I/O weights, BFQ and the cost
+// controller. A kernel may have either.
 func writeIOWeight(cgroup, file string, weight int64) error {
-	bfq, cost := writeNumber(cgroup, "io.bfq.weight", min(weight, maxBFQWeight)), writeNumber(cgroup, file, weight)
+	bfq, cost := writeCgroupNumber(cgroup, "io.bfq.weight", min(weight, maxBFQWeight)), writeCgroupNumber(cgroup, file, weight)
 	if bfq == nil && errors.Is(cost, unix.ENOENT) {
 		return nil
 	}

@@ -10,48 +10,51 @@ import (
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// maxStatus bounds the status line. systemd drops a message of more than 4 KiB.
+// maxStatus limits the length of the status line. systemd drops a message of more than 4 KiB.
 const maxStatus = 1 << 10
 
-// ofManager are the variables with which a service manager addresses the main process of a service
-// alone. The agent does not get them.
-var ofManager = []string{"NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"}
+// serviceManagerEnv lists the environment variables that a service manager sets only for the main
+// process of a service. The agent does not get them.
+var serviceManagerEnv = []string{"NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"}
 
-// manager is the connection to the service manager: systemd, or who else made the socket in
-// NOTIFY_SOCKET (sd_notify(3)). systemd listens to the main process of a service only, which is the
+// manager is the connection to the service manager: systemd, or whatever else created the socket in
+// NOTIFY_SOCKET (sd_notify(3)). systemd listens only to the main process of a service, which is the
 // keeper. A nil manager sends nothing.
 type manager struct {
 	log  *slog.Logger
 	wake chan struct{} // nil if there is no socket
 
 	mu sync.Mutex
-	// news are the messages that are not sent yet. While the manager hangs, they are few: each of
-	// the phases (reloading, ready, stopping) comes once, and what has a name replaces what has the
-	// same.
-	news []news
+	// pending holds the messages that are not sent yet. They stay few even if the service manager hangs:
+	// each phase (reloading, ready, stopping) is sent once, and a named message replaces an earlier
+	// message with the same name.
+	pending []notification
 
-	ready bool // there will be no READY=1 any more; for the main thread only
+	ready bool // READY=1 will not be sent any more; used by the main thread only
 }
 
-type news struct{ name, value string }
+type notification struct{ name, value string }
 
-func openManager(log *slog.Logger) *manager {
+func newServiceManager(log *slog.Logger) *manager {
 	m := &manager{log: log}
-	if os.Getenv(ofManager[0]) != "" {
+	if os.Getenv(serviceManagerEnv[0]) != "" {
 		m.wake = make(chan struct{}, 1)
 	}
 	return m
 }
 
-// run sends, for ever. It may wait for the manager, as long as that hangs.
-func (m *manager) run() {
+// sendLoop sends the pending messages, and never returns. It blocks for as long as the service manager
+// hangs.
+func (m *manager) sendLoop() {
 	failed := false
-	for range m.wake { // nil without a socket, and then this waits for ever
+	for range m.wake { // without a socket m.wake is nil, and this blocks forever
 		m.mu.Lock()
-		all := m.news
-		m.news = nil
+		all := m.pending
+		m.pending = nil
 		m.mu.Unlock()
 		for _, n := range all {
 			_, err := daemon.SdNotify(false, n.name+n.value)
@@ -63,53 +66,56 @@ func (m *manager) run() {
 	}
 }
 
-func (m *manager) say(n news) {
+func (m *manager) queueNotification(n notification) {
 	if m == nil || m.wake == nil {
 		return
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.news = append(slices.DeleteFunc(m.news, func(old news) bool { return n.name != "" && old.name == n.name }), n)
-	poke(m.wake)
+	m.pending = append(slices.DeleteFunc(m.pending, func(old notification) bool { return n.name != "" && old.name == n.name }), n)
+	wait.Wake(m.wake)
 }
 
-// isReloading: a new binary has taken over, and its agent does not run yet. Type=notify-reload needs
-// the time.
-func (m *manager) isReloading() {
-	m.say(news{value: daemon.SdNotifyReloading + "\n" + daemon.SdNotifyMonotonicUsec()})
+// notifyReloading reports that a new binary has taken over and its agent does not run yet.
+// Type=notify-reload requires the timestamp.
+func (m *manager) notifyReloading() {
+	m.queueNotification(notification{value: daemon.SdNotifyReloading + "\n" + daemon.SdNotifyMonotonicUsec()})
 }
 
-// isReady: the node runs. Only the first call counts, and none after isStopping.
-func (m *manager) isReady() {
+// notifyReady reports that the node runs. Only the first call has an effect, and no call after
+// notifyStopping.
+func (m *manager) notifyReady() {
 	if m != nil && !m.ready {
 		m.ready = true
-		m.say(news{value: daemon.SdNotifyReady})
+		m.queueNotification(notification{value: daemon.SdNotifyReady})
 	}
 }
 
-func (m *manager) isStopping() {
+func (m *manager) notifyStopping() {
 	if m != nil {
 		m.ready = true
-		m.say(news{value: daemon.SdNotifyStopping})
+		m.queueNotification(notification{value: daemon.SdNotifyStopping})
 	}
 }
 
-// waits tells whether the manager gives a service that stops more time when it asks. A container is
-// killed all the same, though podman gives its first process a socket.
-func (m *manager) waits() bool { return m != nil && m.wake != nil && os.Getpid() != 1 }
+// canExtendTimeout reports whether the service manager gives a stopping service more time on request. A
+// container is killed regardless, even though podman gives its first process a socket.
+func (m *manager) canExtendTimeout() bool { return m != nil && m.wake != nil && os.Getpid() != 1 }
 
-// isStoppingFor asks for so much time from now on. systemd kills the node when both this and its
-// TimeoutStopSec are over.
-func (m *manager) isStoppingFor(d time.Duration) {
-	if m.waits() {
-		m.say(news{"EXTEND_TIMEOUT_USEC=", strconv.FormatInt(d.Microseconds(), 10)})
+// extendStopTimeout asks for d more time to stop, counted from now. systemd kills the node when both
+// this time and its TimeoutStopSec are over.
+func (m *manager) extendStopTimeout(d time.Duration) {
+	if m.canExtendTimeout() {
+		m.queueNotification(notification{"EXTEND_TIMEOUT_USEC=", strconv.FormatInt(d.Microseconds(), 10)})
 	}
 }
 
-// show sets the line that `systemctl status` shows.
-func (m *manager) show(text string) { m.say(news{"STATUS=", statusLine(text)}) }
+// setStatus sets the line that `systemctl status` shows.
+func (m *manager) setStatus(text string) {
+	m.queueNotification(notification{"STATUS=", formatStatusLine(text)})
+}
 
-func statusLine(text string) string {
+func formatStatusLine(text string) string {
 	text = strings.Join(strings.Fields(text), " ") // a line break would begin another assignment
 	if len(text) > maxStatus {
 		text = strings.ToValidUTF8(text[:maxStatus], "")
@@ -117,5 +123,6 @@ func statusLine(text string) string {
 	return text
 }
 
-// ShowStatus is for a main process that is not a keeper yet: it tells why the node does not run.
-func ShowStatus(text string) { _, _ = daemon.SdNotify(false, "STATUS="+statusLine(text)) }
+// ShowStatus sets the status line in the service manager. A main process that is not a keeper yet uses
+// it to say why the node does not run.
+func ShowStatus(text string) { _, _ = daemon.SdNotify(false, "STATUS="+formatStatusLine(text)) }

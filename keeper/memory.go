@@ -29,16 +29,17 @@ func (k *Keeper) lockMemory() {
 	k.relock = err == nil && !future
 }
 
-// relockMemory locks what was mapped since the last call, unless the kernel does that by itself.
+// relockMemory locks the memory that was mapped since the last call, unless the kernel does that by
+// itself.
 func (k *Keeper) relockMemory() {
 	if k.relock {
 		k.lockMemory()
 	}
 }
 
-// preload reads a binary into the page cache. Between the exec of a new binary and its start as a
-// keeper no deadline is watched, so it should not have to wait for the disk then.
-func preload(path string) {
+// preloadBinary reads a binary into the page cache. No deadline is watched between the exec of a new
+// binary and its start as a keeper, so it should not have to wait for the disk then.
+func preloadBinary(path string) {
 	f, err := os.Open(path)
 	if err != nil {
 		return // it may be executable without being readable
@@ -50,7 +51,7 @@ func preload(path string) {
 // lockCapability controls whether programs that the main thread executes get CAP_IPC_LOCK. The keeper
 // itself keeps the capability in any case.
 type lockCapability struct {
-	private bool // the keeper was started with it, and with privateLockKey
+	private bool // the keeper was started with the capability and with privateLockKey
 }
 
 // withholdLockCapability keeps CAP_IPC_LOCK from agents and children, if it is not meant for them.
@@ -65,7 +66,7 @@ func withholdLockCapability() lockCapability {
 func (c lockCapability) passOn() {
 	if c.private {
 		setLockInheritable(true)
-		_ = unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_RAISE, unix.CAP_IPC_LOCK, 0, 0) // a keeper that lacks it logs that
+		_ = unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_RAISE, unix.CAP_IPC_LOCK, 0, 0) // a keeper that lacks the capability logs a warning
 	}
 }
 

@@ -10,15 +10,15 @@ import (
 // all that counts.
 func TestManagerThatHangs(t *testing.T) {
 	m := &manager{wake: make(chan struct{}, 1)} // nobody sends
-	m.isReloading()
+	m.notifyReloading()
 	for i := range 1000 {
-		m.isReady()
-		m.show(strconv.Itoa(i))
+		m.notifyReady()
+		m.setStatus(strconv.Itoa(i))
 	}
-	m.isStopping()
-	m.isReady()
+	m.notifyStopping()
+	m.notifyReady()
 	var got []string
-	for _, n := range m.news[1:] {
+	for _, n := range m.pending[1:] {
 		got = append(got, n.name+n.value)
 	}
 	if want := []string{"READY=1", "STATUS=999", "STOPPING=1"}; !slices.Equal(got, want) {

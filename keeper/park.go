@@ -14,19 +14,19 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// maxRights is how many descriptors Linux passes in one message.
-const maxRights = 253
+// maxFDsPerMessage is how many descriptors Linux passes in one message.
+const maxFDsPerMessage = 253
 
-// parking is a thread with a table of descriptors of its own. It ends with the process, or with an exec.
-// Descriptors get there and back over a socket pair, one message at a time.
-type parking struct {
-	outer, inner int // the ends of the pair: in the table of the process, and in that of the thread
+// parkingThread is a thread with its own descriptor table. It ends with the process, or with an exec.
+// Descriptors travel to it and back over a socket pair, one message at a time.
+type parkingThread struct {
+	outer, inner int // ends of the pair: outer in the process's table, inner in the thread's
 	jobs         chan func()
 	done         chan struct{}
 	thread       sync.WaitGroup
 }
 
-func startParking() (*parking, error) {
+func startParkingThread() (*parkingThread, error) {
 	keep, err := runtimeDescriptors()
 	if err != nil {
 		return nil, err
@@ -35,61 +35,63 @@ func startParking() (*parking, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a socket pair: %w", err)
 	}
-	p := &parking{outer: pair[0], inner: pair[1], jobs: make(chan func()), done: make(chan struct{})}
+	p := &parkingThread{outer: pair[0], inner: pair[1], jobs: make(chan func()), done: make(chan struct{})}
 	defer unix.Close(p.inner)
 	p.thread.Go(p.run)
-	if p.do(func() { err = unshareDescriptors(append(keep, p.inner)) }); err != nil {
+	p.runOnThread(func() { err = unshareDescriptors(append(keep, p.inner)) })
+	if err != nil {
 		p.stop()
 		return nil, fmt.Errorf("cannot call close_range, which Linux has since 5.9: %w", err)
 	}
 	return p, nil
 }
 
-func (p *parking) run() {
-	runtime.LockOSThread() // for good; Go runs nothing else on such a thread, and clones no other from it
+func (p *parkingThread) run() {
+	runtime.LockOSThread() // never unlocked; Go runs nothing else on such a thread, and clones no thread from it
 	for job := range p.jobs {
 		job()
 		p.done <- struct{}{}
 	}
 }
 
-// stop ends the thread, which closes all that it has.
-func (p *parking) stop() {
+// stop ends the thread, which closes all its descriptors.
+func (p *parkingThread) stop() {
 	close(p.jobs)
 	p.thread.Wait()
 	unix.Close(p.outer)
 }
 
-// do runs job on the thread, and waits for it. A job must not use an os.File.
-func (p *parking) do(job func()) {
+// runOnThread runs job on the thread, and waits for it. A job must not use an os.File.
+func (p *parkingThread) runOnThread(job func()) {
 	p.jobs <- job
 	<-p.done
 }
 
-// copyIn copies descriptors into the table of the thread: all, or none.
-func (p *parking) copyIn(fds []int) (copies []int, err error) {
+// copyToThread copies descriptors into the table of the thread: all of them, or none.
+func (p *parkingThread) copyToThread(fds []int) (copies []int, err error) {
 	if len(fds) == 0 {
 		return nil, nil
 	}
-	if err = sendRights(p.outer, fds); err == nil {
-		p.do(func() { copies, err = receiveRights(p.inner, len(fds)) })
+	if err = sendFDs(p.outer, fds); err == nil {
+		p.runOnThread(func() { copies, err = receiveFDs(p.inner, len(fds)) })
 	}
 	return copies, err
 }
 
-// copyOut is the way back.
-func (p *parking) copyOut(fds []int) (copies []int, err error) {
-	if p.do(func() { err = sendRights(p.inner, fds) }); err != nil {
+// copyFromThread copies descriptors from the table of the thread into the table of the process.
+func (p *parkingThread) copyFromThread(fds []int) (copies []int, err error) {
+	p.runOnThread(func() { err = sendFDs(p.inner, fds) })
+	if err != nil {
 		return nil, err
 	}
-	return receiveRights(p.outer, len(fds))
+	return receiveFDs(p.outer, len(fds))
 }
 
-func sendRights(socket int, fds []int) error {
+func sendFDs(socket int, fds []int) error {
 	return unix.Sendmsg(socket, []byte{0}, unix.UnixRights(fds...), nil, 0)
 }
 
-func receiveRights(socket, n int) ([]int, error) {
+func receiveFDs(socket, n int) ([]int, error) {
 	oob := make([]byte, unix.CmsgSpace(4*n))
 	_, size, _, _, err := unix.Recvmsg(socket, []byte{0}, oob, unix.MSG_CMSG_CLOEXEC)
 	if err != nil {
@@ -103,8 +105,8 @@ func receiveRights(socket, n int) ([]int, error) {
 	return fds, nil
 }
 
-// runtimeDescriptors lists what Go's runtime may use on any thread: stderr, and what could be its poller.
-// The keeper has had a timer by now, so that exists.
+// runtimeDescriptors lists the descriptors that Go's runtime may use on any thread: stderr, and any that
+// could belong to its poller. The poller exists by now, because the keeper has used a timer.
 func runtimeDescriptors() ([]int, error) {
 	fds := []int{unix.Stderr}
 	all, err := os.ReadDir("/proc/self/fd")
@@ -117,7 +119,8 @@ func runtimeDescriptors() ([]int, error) {
 	return fds, err
 }
 
-// unshareDescriptors gives this thread a table that has only keep. Docker would refuse unshare(2).
+// unshareDescriptors gives this thread its own descriptor table, which has only keep. It uses
+// close_range(2), because Docker would refuse unshare(2).
 func unshareDescriptors(keep []int) error {
 	from := uint(0)
 	for _, fd := range append(slices.Sorted(slices.Values(keep)), math.MaxInt32) {

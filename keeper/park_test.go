@@ -11,7 +11,7 @@ import (
 )
 
 // parkedPipes parks the read ends of some pipes, and returns the write ends.
-func parkedPipes(t *testing.T, s *files) (stored []*file, writers []int) {
+func parkedPipes(t *testing.T, s *fileStore) (stored []*storedFile, writers []int) {
 	t.Helper()
 	for range 2 * maxUnparked {
 		var p [2]int
@@ -20,7 +20,7 @@ func parkedPipes(t *testing.T, s *files) (stored []*file, writers []int) {
 		}
 		stored, writers = append(stored, s.add(p[0])...), append(writers, p[1])
 	}
-	if err := s.park(); err != nil {
+	if err := s.parkIfNeeded(); err != nil {
 		t.Skip(err)
 	}
 	t.Cleanup(func() {
@@ -32,18 +32,18 @@ func parkedPipes(t *testing.T, s *files) (stored []*file, writers []int) {
 
 // TestNoRoomToFetchLosesNothing: an upgrade is refused then, and the next one may work.
 func TestNoRoomToFetchLosesNothing(t *testing.T) {
-	s := newFiles()
+	s := newFileStore()
 	stored, writers := parkedPipes(t, s)
 	var was unix.Rlimit
 	if err := errors.Join(unix.Getrlimit(unix.RLIMIT_NOFILE, &was), unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: maxUnparked, Max: was.Max})); err != nil {
 		t.Fatal(err)
 	}
-	refused := s.fetch()
-	s.release()
+	refused := s.fetchAndPin()
+	s.unpin()
 	if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &was); err != nil || refused == nil {
 		t.Fatalf("limit: %v; fetch: %v", err, refused)
 	}
-	if err := errors.Join(s.fetch(), s.park()); err != nil { // before release, nothing is parked
+	if err := errors.Join(s.fetchAndPin(), s.parkIfNeeded()); err != nil { // before release, nothing is parked
 		t.Fatal(err)
 	}
 	for i, f := range stored {
@@ -53,7 +53,7 @@ func TestNoRoomToFetchLosesNothing(t *testing.T) {
 			t.Errorf("pipe %d gives %v, %v", i, got, err)
 		}
 	}
-	s.drop(stored...)
+	s.dropFiles(stored...)
 }
 
 func TestStartClockThatDiffersIsNotBelieved(t *testing.T) {
@@ -62,8 +62,8 @@ func TestStartClockThatDiffersIsNotBelieved(t *testing.T) {
 		t.Fatal(err)
 	}
 	var c startClock
-	for range 2 * startProofs {
-		if got := c.startOf(os.Getpid(), 0, 1); got != me.Start {
+	for range 2 * requiredAgreements {
+		if got := c.startTimeOf(os.Getpid(), 0, 1); got != me.Start {
 			t.Fatalf("start %d, /proc says %d", got, me.Start)
 		}
 	}

@@ -19,81 +19,82 @@ const (
 	maxLastWord = 4 << 10
 )
 
-// proc is a process that was forked for an agent, until an agent says Forget.
+// proc is a process that was forked for an agent. It is kept until an agent sends Forget.
 type proc struct {
 	key       string
 	pid       int           // the process that the keeper waits for: see family.go
 	start     uint64        // in clock ticks, as in /proc
-	forked    time.Duration // of wire.BootTime
+	forked    time.Duration // the wire.BootTime of the fork
 	exclusive bool
 	note      []byte
-	kept      []*file // stored with it
-	group     string  // its cgroup, "" = none
+	kept      []*storedFile // files that are stored with the process
+	group     string        // its cgroup, "" = none
 	family
 
 	ended  bool
-	fenced bool // it was killed because its time was over
+	fenced bool // it was killed at the deadline
 	status unix.WaitStatus
 	oom    *wire.OOM   // nil unless it was killed for lack of memory
 	left   string      // see wire.Exited
-	linger *time.Timer // see endSoon
-	// orphanStatus is the first failure among those that the keeper waited for while there was no main process.
+	linger *time.Timer // see limitWaitAfterKill
+	// orphanStatus is the first failure status among the orphans that the keeper waited for while there
+	// was no main process.
 	orphanStatus unix.WaitStatus
 
-	// When the keeper stops it:
-	asked time.Duration // when the stop signal was sent, of wire.BootTime
-	late  bool          // the log says that it was killed; for the main thread only
+	// Used when the keeper itself stops the process:
+	stopSentAt time.Duration // the wire.BootTime at which the stop signal was sent
+	killLogged bool          // its kill was logged; used by the main thread only
 }
 
-// procs is the state that the threads of a keeper share. It kills exclusive processes at their
-// deadline, which must not be late. So nothing under mu waits for a disk or for another process: no
-// line is logged there, and no file of a child is closed. The memory of the process is locked
-// (memory.go), and nothing makes Go's runtime stop this thread for a fork or an exec (heap.go).
-type procs struct {
+// processTable is the state that the threads of a keeper share. It kills exclusive processes at their
+// deadline, and that kill must not be late. So nothing under mu waits for a disk or for another process:
+// no line is logged under mu, and no file of a child is closed. The memory of the process is locked
+// (memory.go), and nothing makes Go's runtime stop the killing thread for a fork or an exec (heap.go).
+type processTable struct {
 	timer  int    // timerfd, of CLOCK_BOOTTIME
 	marker string // of the keeper, see leftover.Head
-	files  *files
+	files  *fileStore
 
 	mu         sync.Mutex
 	byKey      map[string]*proc
-	byPID      map[int]*proc  // those that have not ended
-	leased     map[*proc]bool // those of them that are exclusive, and not fenced
-	notes      int            // bytes
-	stored     map[string]*file
-	until      time.Duration // the deadline of exclusive processes; 0 = no agent has named one
+	byPID      map[int]*proc  // processes that have not ended
+	leased     map[*proc]bool // the exclusive processes in byPID that are not fenced
+	notes      int            // total size of all notes, in bytes
+	stored     map[string]*storedFile
+	until      time.Duration // the deadline of exclusive processes; 0 = no agent has set one
 	inFork     inFork
-	unrecorded []*proc // ended, which leftover.Record does not know yet
+	unrecorded []*proc // ended, but not yet in leftover.Record
 	handovers  []handover
 
 	conn        *wire.Conn       // to the agent; nil if there is none
 	watcher     int              // its pid; 0 = none
 	agent       int              // its pid; 0 = none
-	agentStatus *unix.WaitStatus // how it has ended, until checkAgent handles that
-	ran         bool             // it has said Running
-	ever        bool             // some agent has
-	lastWord    string           // why it is about to end
-	stopTime    time.Duration    // that an agent has found out; 0 = none has
+	agentStatus *unix.WaitStatus // how the agent exited, until checkAgent handles that
+	agentRan    bool             // the current agent has sent Running
+	anyAgentRan bool             // any agent has sent Running
+	lastWord    string           // the agent's reason for exiting, from wire.LastWord
+	stopTime    time.Duration    // from wire.StopTime; 0 = no agent has sent it
 }
 
-func newProcs() (*procs, error) {
+func newProcs() (*processTable, error) {
 	fd, err := unix.TimerfdCreate(unix.CLOCK_BOOTTIME, unix.TFD_CLOEXEC)
-	return &procs{
-		timer: fd, byKey: make(map[string]*proc), byPID: make(map[int]*proc), stored: make(map[string]*file),
-		leased: make(map[*proc]bool), files: newFiles(),
+	return &processTable{
+		timer: fd, byKey: make(map[string]*proc), byPID: make(map[int]*proc), stored: make(map[string]*storedFile),
+		leased: make(map[*proc]bool), files: newFileStore(),
 	}, err
 }
 
-// lock takes mu. This process may have been stopped, so exclusive processes whose deadline is over
-// are killed before anything else happens.
-func (l *procs) lock() {
+// lock takes mu. This process may have been suspended, so lock first kills the exclusive processes if
+// their deadline has passed.
+func (l *processTable) lock() {
 	l.mu.Lock()
 	if l.until != 0 && wire.BootTime() >= l.until {
-		l.fence()
+		l.killExclusiveProcesses()
 	}
 }
 
-// fence kills all exclusive processes. Under mu.
-func (l *procs) fence() {
+// killExclusiveProcesses kills all exclusive processes, and marks them as fenced. The caller holds mu.
+func (l *processTable) killExclusiveProcesses() {
 	var now []*proc
 	for c := range l.leased {
 		c.fenced = true
@@ -101,35 +102,35 @@ func (l *procs) fence() {
 	}
 	if len(now) > 0 {
 		clear(l.leased)
-		l.kill(now...)
+		l.killChildren(now...)
 	}
 	if l.inFork.expected && !l.killInFork() {
-		l.alarm(wire.BootTime() + inForkStep)
+		l.armTimer(wire.BootTime() + inForkPollInterval)
 	}
 }
 
-// mayRun tells whether exclusive processes may run now. Under mu.
-func (l *procs) mayRun() bool {
+// mayRunExclusive reports whether exclusive processes may run now. The caller holds mu.
+func (l *processTable) mayRunExclusive() bool {
 	return l.until != 0 && wire.BootTime() < l.until
 }
 
-// hold sets a new deadline, which may be earlier than the last one. Under mu.
-func (l *procs) hold(until time.Duration) {
+// setDeadline sets a new deadline, which may be earlier than the previous one. The caller holds mu.
+func (l *processTable) setDeadline(until time.Duration) {
 	l.until = max(until, 1)
-	if err := l.alarm(l.until); err != nil || wire.BootTime() >= l.until {
-		l.fence() // without a timer, no exclusive process may go on
+	if err := l.armTimer(l.until); err != nil || wire.BootTime() >= l.until {
+		l.killExclusiveProcesses() // without a timer, no exclusive process may keep running
 	}
 }
 
-// alarm wakes watch at a moment. Under mu.
-func (l *procs) alarm(moment time.Duration) error {
+// armTimer wakes enforceDeadlines at the given wire.BootTime. The caller holds mu.
+func (l *processTable) armTimer(moment time.Duration) error {
 	at := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(moment))}
 	return unix.TimerfdSettime(l.timer, unix.TFD_TIMER_ABSTIME, &at, nil)
 }
 
-// watch kills exclusive processes at their deadline. It has a thread of its own, with high priority
-// if that is allowed.
-func (l *procs) watch() {
+// enforceDeadlines kills exclusive processes at their deadline. It runs on its own thread, with high
+// priority if that is allowed.
+func (l *processTable) enforceDeadlines() {
 	runtime.LockOSThread()
 	unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), -20)
 	var b [8]byte
@@ -137,13 +138,13 @@ func (l *procs) watch() {
 		if _, err := unix.Read(l.timer, b[:]); err != nil && err != unix.EINTR {
 			return // closed
 		}
-		l.lock() // which kills
+		l.lock() // kills them if the deadline has passed
 		l.mu.Unlock()
 	}
 }
 
-// add adds a process. Under mu.
-func (l *procs) add(c *proc) {
+// addProcess adds a process to the table. The caller holds mu.
+func (l *processTable) addProcess(c *proc) {
 	l.byKey[c.key] = c
 	l.notes += len(c.note)
 	if c.ended {
@@ -155,8 +156,8 @@ func (l *procs) add(c *proc) {
 	}
 }
 
-// annotate replaces a note. Under mu.
-func (l *procs) annotate(c *proc, note []byte) {
+// replaceNote replaces the note of c, unless that would exceed maxNotes. The caller holds mu.
+func (l *processTable) replaceNote(c *proc, note []byte) {
 	if l.notes-len(c.note)+len(note) > maxNotes {
 		return // the old note stays
 	}
@@ -164,8 +165,9 @@ func (l *procs) annotate(c *proc, note []byte) {
 	c.note = note
 }
 
-// forget removes a process if it has ended, and returns its files for the caller to drop. Under mu.
-func (l *procs) forget(c *proc) (unused []*file) {
+// removeIfEnded removes a process if it has ended, and returns its files for the caller to drop. The
+// caller holds mu.
+func (l *processTable) removeIfEnded(c *proc) (unused []*storedFile) {
 	if !c.ended {
 		return nil
 	}
@@ -175,9 +177,9 @@ func (l *procs) forget(c *proc) (unused []*file) {
 	return unused
 }
 
-// store stores a file for the next agent, in place of one with the same name. It returns the files
-// that are not stored, for the caller to drop. Under mu.
-func (l *procs) store(name string, files []*file) (unused []*file) {
+// storeFile stores a file for the next agent, replacing any file of the same name. It returns the files
+// that are not stored, for the caller to drop. The caller holds mu.
+func (l *processTable) storeFile(name string, files []*storedFile) (unused []*storedFile) {
 	if old, ok := l.stored[name]; ok {
 		unused = append(unused, old)
 		delete(l.stored, name)
@@ -189,41 +191,43 @@ func (l *procs) store(name string, files []*file) (unused []*file) {
 	return unused
 }
 
-// send sends a message to the agent, if there is one. Under mu, so that messages about one process
-// come in order.
-func (l *procs) send(m *wire.Message) {
+// sendToAgent sends a message to the agent, if there is one. The caller holds mu, so that the messages
+// about one process arrive in order.
+func (l *processTable) sendToAgent(m *wire.Message) {
 	if l.conn != nil {
-		_ = l.conn.Send(m) // an agent that reads nothing loses its connection, and ends
+		_ = l.conn.Send(m) // an agent that does not read loses its connection, and exits
 	}
 }
 
-// sendAll answers Attach with everything there is. The keeper keeps its own copies of the
-// descriptors, until the agent says Forget. They must stay fetched until sent is called. Under mu.
-func (l *procs) sendAll(marker string, stopTime time.Duration, sent func()) {
-	l.send(&wire.Message{Op: wire.Welcome, PID: unix.Getpid(), Key: marker, Number: int64(stopTime)})
+// sendAttachReply answers Attach with all processes and stored files. The keeper keeps its own copies of
+// the descriptors until the agent sends Forget. The files must stay fetched until sent is called. The
+// caller holds mu.
+func (l *processTable) sendAttachReply(marker string, stopTime time.Duration, sent func()) {
+	l.sendToAgent(&wire.Message{Op: wire.Welcome, PID: unix.Getpid(), Key: marker, Number: int64(stopTime)})
 	for _, c := range l.byKey {
-		l.send(&wire.Message{
+		l.sendToAgent(&wire.Message{
 			Op: wire.Life, Key: c.key, PID: c.pid, Start: c.start, Number: int64(c.forked),
 			Exclusive: c.exclusive, Note: c.note, FDs: descriptorsOf(c.kept), Lent: true, Cgroup: c.group,
 		})
 		if c.ended {
-			l.send(c.exit())
+			l.sendToAgent(c.exitedMessage())
 		} else if c.MainEnded {
-			l.send(c.waits())
+			l.sendToAgent(c.waitsMessage())
 		}
 	}
 	for name, f := range l.stored {
-		l.send(&wire.Message{Op: wire.Stored, Key: name, FDs: descriptorsOf([]*file{f}), Lent: true})
+		l.sendToAgent(&wire.Message{Op: wire.Stored, Key: name, FDs: descriptorsOf([]*storedFile{f}), Lent: true})
 	}
-	l.send(&wire.Message{Op: wire.Attached, Sent: sent})
+	l.sendToAgent(&wire.Message{Op: wire.Attached, Sent: sent})
 }
 
-func (c *proc) exit() *wire.Message {
+func (c *proc) exitedMessage() *wire.Message {
 	return &wire.Message{Op: wire.Exited, Key: c.key, PID: c.pid, Number: int64(c.status), Fenced: c.fenced, OOM: c.oom, Note: []byte(c.left)}
 }
 
-// takeEnded returns the processes that have ended since the last call, and the handovers before that.
-func (l *procs) takeEnded() ([]*proc, []handover) {
+// takeEnded returns the processes that have ended since the last call, and the handovers since then,
+// which must be recorded first.
+func (l *processTable) takeEnded() ([]*proc, []handover) {
 	l.lock()
 	defer l.mu.Unlock()
 	ended, handovers := l.unrecorded, l.handovers
@@ -231,13 +235,13 @@ func (l *procs) takeEnded() ([]*proc, []handover) {
 	return ended, handovers
 }
 
-// signalAll signals all process groups that are left, and returns how many there are.
-func (l *procs) signalAll(sig unix.Signal) int {
+// signalAll signals all remaining process groups, and returns how many there are.
+func (l *processTable) signalAll(sig unix.Signal) int {
 	l.lock()
 	defer l.mu.Unlock()
 	for _, c := range l.byPID {
 		if sig == unix.SIGKILL {
-			l.kill(c)
+			l.killChildren(c)
 		} else {
 			unix.Kill(-c.pid, sig)
 		}
@@ -246,21 +250,21 @@ func (l *procs) signalAll(sig unix.Signal) int {
 }
 
 // signalAgent signals the agent. It returns false if there is none.
-func (l *procs) signalAgent(sig unix.Signal) bool {
+func (l *processTable) signalAgent(sig unix.Signal) bool {
 	l.lock()
 	defer l.mu.Unlock()
 	return l.agent != 0 && unix.Kill(l.agent, sig) == nil
 }
 
-// agentEnded tells whether an agent has ended and checkAgent has not handled that yet.
-func (l *procs) agentEnded() bool {
+// hasUnhandledAgentExit reports whether an agent has exited and checkAgent has not handled that yet.
+func (l *processTable) hasUnhandledAgentExit() bool {
 	l.lock()
 	defer l.mu.Unlock()
 	return l.agentStatus != nil
 }
 
-// isEmpty tells whether there is no process, not even one that has ended.
-func (l *procs) isEmpty() bool {
+// isEmpty reports whether there is no process, not even one that has ended.
+func (l *processTable) isEmpty() bool {
 	l.lock()
 	defer l.mu.Unlock()
 	return len(l.byKey) == 0

@@ -6,20 +6,22 @@ import (
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
-// startProofs is how often the clock must have agreed with /proc before it is believed.
-const startProofs = 4
+// requiredAgreements is how often the clock must have agreed with /proc before startClock relies on it.
+const requiredAgreements = 4
 
-// startClock tells the start times of new processes. To read one from /proc costs a fifth of a fork. But it is
-// only the tick of wire.BootTime in which the process was made, and most forks begin and end in the same.
+// startClock finds the start times of new processes. Reading a start time from /proc costs a fifth of a
+// fork. But the start time is just the tick of wire.BootTime in which the process was created, and most
+// forks begin and end in the same tick.
 type startClock struct {
 	agreed  int
-	differs bool // this kernel counts otherwise, as that of a sandbox may
+	differs bool // this kernel counts differently, as a sandbox's kernel may
 }
 
-// startOf returns leftover.Stat.Start of a process that was forked between two moments; 0 without /proc.
-func (c *startClock) startOf(pid int, before, after time.Duration) uint64 {
-	first, last := uint64(before/tick), uint64(after/tick)
-	if first == last && c.agreed >= startProofs && !c.differs {
+// startTimeOf returns leftover.Stat.Start of a process that was forked between before and after. It
+// returns 0 without /proc.
+func (c *startClock) startTimeOf(pid int, before, after time.Duration) uint64 {
+	first, last := uint64(before/clockTick), uint64(after/clockTick)
+	if first == last && c.agreed >= requiredAgreements && !c.differs {
 		return first
 	}
 	stat, _ := leftover.ReadStat(pid)

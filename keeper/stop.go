@@ -7,48 +7,50 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// When the node stops, the agent stops the children, each as its spec says. The keeper watches that,
-// and does it itself if the agent has ended or stands still.
+// When the node stops, the agent stops the children, each as its spec says. The keeper watches that, and
+// stops them itself if the agent has exited or hangs.
 
 const (
-	// heedTime is how long an agent may take until it stops the first child. Then the keeper stops all.
-	heedTime = 5 * time.Second
-	// farewell is how long an agent may take to end when its last child has. One that has not even
-	// stopped the children gets hopeless.
-	farewell = 12 * time.Second
-	hopeless = 2 * time.Second
-	// stopStep is how often the keeper looks.
-	stopStep = time.Second
+	// agentReactionTime is how long an agent may take to stop the first child. After that, the keeper
+	// stops all children.
+	agentReactionTime = 5 * time.Second
+	// agentExitTime is how long an agent may take to exit after its last child has exited. An agent that
+	// has not even stopped the children gets only stuckAgentExitTime.
+	agentExitTime      = 12 * time.Second
+	stuckAgentExitTime = 2 * time.Second
+	// stopPollInterval is how often the keeper checks the progress of the stop.
+	stopPollInterval = time.Second
 )
 
-// stop is how the node ends.
-type stop struct {
-	began time.Duration // of wire.BootTime; 0: it does not end
-	empty time.Duration // since when there is no child, about; or since when there should be none
-	alone bool          // the keeper stops the children, since the agent does not
-	over  bool          // what is left does not even end by SIGKILL
+// stopProgress is the progress of the node's stop.
+type stopProgress struct {
+	began    time.Duration // a wire.BootTime; 0 = the node is not stopping
+	empty    time.Duration // roughly since when no child is left, or none should be left
+	byKeeper bool          // the keeper stops the children, since the agent does not
+	over     bool          // the remaining processes do not exit even after SIGKILL
 }
 
-// quit begins to stop the node.
-func (k *Keeper) quit() {
+// beginStop begins to stop the node.
+func (k *Keeper) beginStop() {
 	if k.ending {
 		return
 	}
 	k.ending = true
 	k.stop.began = wire.BootTime()
 	k.stop.empty = k.stop.began
-	k.manager.isStopping()
+	k.manager.notifyStopping()
 	k.procs.signalAgent(unix.SIGTERM)
-	k.watchStop()
+	k.advanceStop()
 }
 
-// knownStopTime is how long the children may take to end, whatever their grace. 0: only the agent can
-// find out.
+// knownStopTime returns how long the children may take to exit, whatever their grace. It returns 0 if
+// only the agent can find that out.
 func (k *Keeper) knownStopTime() time.Duration {
-	if k.cfg.StopTime == 0 && k.manager.waits() {
+	if k.cfg.StopTime == 0 && k.manager.canExtendTimeout() {
 		return wire.Forever
 	}
 	return k.cfg.StopTime
@@ -60,27 +62,27 @@ func (k *Keeper) stopTime() time.Duration {
 	return cmp.Or(k.knownStopTime(), k.procs.stopTime, wire.UsualStop)
 }
 
-// watchStop does what is due while the node stops, and sets the time for the next look.
-func (k *Keeper) watchStop() {
+// advanceStop does what is due while the node stops, and sets the timer for the next check.
+func (k *Keeper) advanceStop() {
 	now := wire.BootTime()
 	all := k.stopTime()
-	children := k.procs.endings()
+	children := k.procs.stopSettings()
 	agent := k.procs.signalAgent(0)
-	if !k.stop.alone && len(children) > 0 && (!agent || now >= k.stop.began+heedTime && k.stop.isIgnored(children)) {
-		k.stop.alone = true
+	if !k.stop.byKeeper && len(children) > 0 && (!agent || now >= k.stop.began+agentReactionTime && k.stop.isIgnoredByAgent(children)) {
+		k.stop.byKeeper = true
 		k.log.Warn("the keeper stops the children, since the agent does not", "children", len(children))
 	}
-	last, next := k.stop.empty, stopStep // last: when all children must have ended
+	last, next := k.stop.empty, stopPollInterval // last: when all children must have ended
 	for c, e := range children {
-		if k.stop.alone && e.StopAt == 0 {
-			e.StopAt = k.ask(c, e)
+		if k.stop.byKeeper && e.StopAt == 0 {
+			e.StopAt = k.sendStopSignalOnce(c, e)
 		}
-		end := min(cmp.Or(e.StopAt, e.HookUntil, k.stop.began+heedTime)+e.Grace, k.stop.began+all)
+		end := min(cmp.Or(e.StopAt, e.HookUntil, k.stop.began+agentReactionTime)+e.Grace, k.stop.began+all)
 		last = max(last, end)
 		switch {
-		case !k.stop.alone: // the agent kills those that are late
+		case !k.stop.byKeeper: // the agent kills children that are late
 		case now >= end:
-			k.giveUp(c, e)
+			k.killOverdueChild(c, e)
 		default:
 			next = min(next, end-now)
 		}
@@ -88,24 +90,25 @@ func (k *Keeper) watchStop() {
 	if len(children) > 0 {
 		k.stop.empty = min(now, last)
 	}
-	patience := farewell
-	if k.stop.alone {
-		patience = hopeless
+	patience := agentExitTime
+	if k.stop.byKeeper {
+		patience = stuckAgentExitTime
 	}
 	switch {
 	case agent && now >= last+patience:
 		k.log.Warn("the agent does not end in time; killing it")
 		k.procs.signalAgent(unix.SIGKILL)
-	case !agent && now >= last+killTime:
+	case !agent && now >= last+killTimeout:
 		k.stop.over = true
-		poke(k.wake)
+		wait.Wake(k.wake)
 	}
-	k.manager.isStoppingFor(last - now + farewell + killTime)
+	k.manager.extendStopTimeout(last - now + agentExitTime + killTimeout)
 	k.due.Reset(next)
 }
 
-// isIgnored tells whether an agent has stopped no child yet, though there are some to stop.
-func (s *stop) isIgnored(children map[*proc]wire.Ending) bool {
+// isIgnoredByAgent reports whether the agent has stopped no child yet, although there are children to
+// stop.
+func (s *stopProgress) isIgnoredByAgent(children map[*proc]wire.Ending) bool {
 	left := false
 	for _, e := range children {
 		if e.StopAt >= s.began {
@@ -116,26 +119,27 @@ func (s *stop) isIgnored(children map[*proc]wire.Ending) bool {
 	return left
 }
 
-// ask sends a child its stop signal, and returns when it got it.
-func (k *Keeper) ask(c *proc, e wire.Ending) time.Duration {
+// sendStopSignalOnce sends a child its stop signal unless the keeper has sent it before, and returns
+// when it was sent.
+func (k *Keeper) sendStopSignalOnce(c *proc, e wire.Ending) time.Duration {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
-	if c.asked == 0 {
-		k.signal(c, wire.Stop, e.StopSig)
-		c.asked = wire.BootTime()
+	if c.stopSentAt == 0 {
+		k.signalChild(c, wire.Stop, e.StopSig)
+		c.stopSentAt = wire.BootTime()
 	}
-	return c.asked
+	return c.stopSentAt
 }
 
-// giveUp kills a child that has not ended in its time.
-func (k *Keeper) giveUp(c *proc, e wire.Ending) {
-	if !c.late {
-		c.late = true
+// killOverdueChild kills a child that has not exited in time.
+func (k *Keeper) killOverdueChild(c *proc, e wire.Ending) {
+	if !c.killLogged {
+		c.killLogged = true
 		k.warnOfKill("killing a child that has not ended in time", e)
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
-	k.signal(c, wire.Signal, unix.SIGKILL)
+	k.signalChild(c, wire.Signal, unix.SIGKILL)
 }
 
 func (k *Keeper) warnOfKill(why string, e wire.Ending) {
@@ -143,9 +147,9 @@ func (k *Keeper) warnOfKill(why string, e wire.Ending) {
 	k.log.Warn(why, "path", e.Name, "grace", e.Grace, "after", after.Round(time.Millisecond))
 }
 
-// endings returns how each process that is left is to end. Notes may be long, so they are read
-// without mu.
-func (l *procs) endings() map[*proc]wire.Ending {
+// stopSettings returns how each remaining process is to be stopped. Notes may be long, so they are
+// parsed without holding mu.
+func (l *processTable) stopSettings() map[*proc]wire.Ending {
 	l.lock()
 	all := make(map[*proc]wire.Ending, len(l.byPID))
 	notes := make(map[*proc][]byte, len(l.byPID))
@@ -154,12 +158,12 @@ func (l *procs) endings() map[*proc]wire.Ending {
 	}
 	l.mu.Unlock()
 	for c, note := range notes {
-		all[c] = endingOf(c.key, note)
+		all[c] = parseStopSettings(c.key, note)
 	}
 	return all
 }
 
-func endingOf(key string, note []byte) wire.Ending {
+func parseStopSettings(key string, note []byte) wire.Ending {
 	e := wire.Ending{Name: key}
 	if json.Unmarshal(note, &e) != nil || e.StopSig == 0 {
 		e.StopSig, e.Grace = unix.SIGTERM, wire.UsualStop

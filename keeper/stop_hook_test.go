@@ -8,13 +8,13 @@ import (
 
 // TestHookBeginsTheStop: an agent that runs before_stop has not ignored the stop, though it has sent no signal.
 func TestHookBeginsTheStop(t *testing.T) {
-	s := stop{began: 10}
+	s := stopProgress{began: 10}
 	children := map[*proc]wire.Ending{{key: "drains"}: {HookUntil: 70}}
-	if s.isIgnored(children) {
+	if s.isIgnoredByAgent(children) {
 		t.Error("the keeper would cut the hook short")
 	}
 	children[&proc{key: "forgotten"}] = wire.Ending{}
-	if !s.isIgnored(children) {
+	if !s.isIgnoredByAgent(children) {
 		t.Error("the keeper would leave the other child running")
 	}
 }

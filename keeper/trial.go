@@ -12,18 +12,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// trialTime is how long the agent of a new binary may take until it runs. The agent of the former
-// binary gets as long after a rollback. Both together with yieldTime are upgradeTime. Tests set a
-// shorter time.
+// trialTime is how long the agent of a new binary may take until it reports Running. The agent of the
+// previous binary gets the same time after a rollback. Both times and yieldTime add up to upgradeTime.
+// Tests set a shorter time.
 var trialTime = 10 * time.Second
 
-// proofTime is how long it must run then. If it cannot apply an entry of the log, or fails with a
-// peer, that shows within this time.
+// proofTime is how long the new agent must keep running after it has reported Running. If it cannot
+// apply a log entry, or fails with a peer, that shows within this time.
 const proofTime = time.Second
 
-// request returns the upgrade that led to this state.
-func (s *state) request() *request {
-	r := &request{version: s.Version, former: s.Former, failed: s.Failed, outcome: s.Outcome}
+// restoreRequest returns the upgrade request that led to this state.
+func (s *state) restoreRequest() *upgradeRequest {
+	r := &upgradeRequest{version: s.Version, former: s.Former, failed: s.Failed, outcome: s.Outcome}
 	if s.Reply != 0 {
 		file := os.NewFile(uintptr(s.Reply), "request")
 		defer file.Close()
@@ -38,18 +38,18 @@ func (s *state) request() *request {
 	return r
 }
 
-// onTrial tells whether this is a new binary whose agent has not proved itself, and a rollback is
-// possible.
-func (k *Keeper) onTrial() bool {
+// isOnTrial reports whether this is a new binary whose agent has not proved itself yet, and a rollback
+// is possible.
+func (k *Keeper) isOnTrial() bool {
 	return k.upgrade != nil && k.upgrade.former != 0 && !k.ending
 }
 
-// onAgentRuns is called when the agent says that it runs.
-func (k *Keeper) onAgentRuns() {
-	k.manager.isReady()
+// onAgentRunning is called when the agent has sent Running.
+func (k *Keeper) onAgentRunning() {
+	k.manager.notifyReady()
 	switch r := k.upgrade; {
-	case r == nil || r.ready || r.runs:
-	case k.onTrial():
+	case r == nil || r.yielding || r.runs:
+	case k.isOnTrial():
 		r.runs = true
 		k.due.Reset(proofTime)
 	default:
@@ -62,7 +62,7 @@ func (k *Keeper) onTrialTimeout() {
 	switch r := k.upgrade; {
 	case r.runs:
 		k.finishUpgrade(nil)
-	case k.onTrial():
+	case k.isOnTrial():
 		r.late = true
 		k.procs.signalAgent(unix.SIGKILL)
 	default:
@@ -70,41 +70,41 @@ func (k *Keeper) onTrialTimeout() {
 	}
 }
 
-// whyAgentEnded says what was wrong with an agent that has ended.
-func (k *Keeper) whyAgentEnded(s unix.WaitStatus) string {
+// describeAgentExit says what was wrong with an agent that has exited.
+func (k *Keeper) describeAgentExit(s unix.WaitStatus) string {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
 	switch r := k.upgrade; {
 	case r != nil && r.late:
 		return fmt.Sprintf("did not run within %v", trialTime)
 	case k.procs.lastWord != "":
-		return "does not stay: " + howOf(s) + ": " + k.procs.lastWord
+		return "does not stay: " + describeWaitStatus(s) + ": " + k.procs.lastWord
 	}
-	return "does not stay: " + howOf(s)
+	return "does not stay: " + describeWaitStatus(s)
 }
 
-// rollBack executes the former binary, which starts its own agent. It returns only if that fails.
+// rollBack executes the previous binary, which starts its own agent. It returns only if that fails.
 func (k *Keeper) rollBack(why string) {
 	failed := "the new agent " + why
 	k.log.Error("going back to the former binary: " + failed)
 	r := k.upgrade
 	files := fileLimit()
-	err := k.become("/proc/self/fd/"+strconv.Itoa(r.former), &state{Version: r.version, Failed: failed})
+	err := k.execWithState("/proc/self/fd/"+strconv.Itoa(r.former), &state{Version: r.version, Failed: failed})
 	k.log.Error("cannot execute the former binary; going on with this one", "err", err)
 	err = fmt.Errorf("%s; and the former binary cannot be executed: %w", failed, err)
 	k.restoreFileLimit(files, err)
 	k.finishUpgrade(err)
 }
 
-// finishUpgrade answers the request for an upgrade, when its outcome is known. err says why it has
+// finishUpgrade answers the upgrade request once its outcome is known. err says why the upgrade has
 // failed.
 func (k *Keeper) finishUpgrade(err error) {
 	r := k.upgrade
-	if r == nil || r.ready {
+	if r == nil || r.yielding {
 		return
 	}
 	k.upgrade = nil
-	k.manager.isReady() // or its reload would never end
+	k.manager.notifyReady() // or the service manager's reload would never end
 	if r.former != 0 {
 		unix.Close(r.former)
 	}
@@ -122,5 +122,5 @@ func (k *Keeper) finishUpgrade(err error) {
 	if r.outcome != "" {
 		err = errors.Join(errors.New(r.outcome), err)
 	}
-	r.answer(err)
+	r.sendReply(err)
 }

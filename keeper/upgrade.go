@@ -24,34 +24,35 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// An upgrade replaces the binary of the keeper and of its agent. The process of the keeper stays,
-// and with it its children:
+// An upgrade replaces the binary of the keeper and of its agent. The keeper's process stays, and so do
+// its children:
 //
 //  1. Upgrade asks the new binary which versions of state it reads, and sends a request to Socket.
-//  2. The keeper tells the agent to end without its children.
+//  2. The keeper tells the agent to exit without stopping its children.
 //  3. The main thread writes the state to a memory file and executes the new binary, which reads it.
-//  4. The new binary is on trial (trial.go): its agent must run within trialTime, and then for
-//     proofTime. If it does not, the keeper rolls back: it executes the former binary, with the
-//     present state. It has kept a descriptor of that file, which may be gone by then.
+//  4. The new binary is on trial (trial.go): its agent must run within trialTime, and then keep running
+//     for proofTime. Otherwise the keeper rolls back: it executes the previous binary with the current
+//     state. It has kept a descriptor of that binary, whose file may be gone by then.
 //
-// After that, agents are started until one stays, as ever: there is no second rollback. A keeper
-// with state version 1 passes no descriptor on, so there is no way back to it.
+// After that, agents are restarted as usual until one keeps running: there is no second rollback. A
+// keeper with state version 1 passes no descriptor on, so no rollback to it is possible.
 //
-// If the new binary cannot be executed, the keeper goes on with its own (see restoreFileLimit). If the
-// new binary crashes before it has read the state, the keeper is dead, and so are its children.
+// If the new binary cannot be executed, the keeper continues with its own binary (see restoreFileLimit).
+// If the new binary crashes before it has read the state, the keeper is dead, and so are its children.
 
 const (
 	// stateVersions are the versions of state that this binary reads and writes. It prints them
 	// when it is started with versionWord.
 	stateVersions = "1,2,3"
 	versionWord   = "__selfware_keeper_versions"
-	// askTime bounds the wait for another binary to print its versions, and for a keeper to answer.
-	// yieldTime is how long an agent may take to end without its children. upgradeTime bounds a
-	// whole upgrade.
-	askTime     = 5 * time.Second
-	yieldTime   = 10 * time.Second
-	upgradeTime = 30 * time.Second
-	// spareDescriptors is more than a new binary opens before it parks the stored files.
+	// replyTimeout limits the wait for another binary to print its versions, and for a keeper to answer.
+	// yieldTime is how long an agent may take to exit without its children. upgradeTime limits a whole
+	// upgrade.
+	replyTimeout = 5 * time.Second
+	yieldTime    = 10 * time.Second
+	upgradeTime  = 30 * time.Second
+	// spareDescriptors is more than the number of descriptors that a new binary opens before it parks
+	// the stored files.
 	spareDescriptors = 16
 )
 
@@ -65,7 +66,7 @@ func MaybeAnswer() {
 		fmt.Println("selfware-keeper", stateVersions)
 		os.Exit(0)
 	}
-	killRest(os.Args)
+	killLeftoversIfWatcher(os.Args)
 }
 
 // Upgrade asks the keeper of a data dir to execute another binary in its place. It waits until the
@@ -79,17 +80,17 @@ func Upgrade(dir, binary string) error {
 	if err != nil {
 		return fmt.Errorf("cannot upgrade: %w", err)
 	}
-	versions, err := versionsOf(path)
+	versions, err := queryStateVersions(path)
 	if err != nil {
 		return fmt.Errorf("cannot upgrade: %s is no selfware-node that can take over: %w", path, err)
 	}
-	preload(path)
+	preloadBinary(path)
 	conn, err := net.Dial("unix", Socket(dir))
 	if err != nil {
 		return fmt.Errorf("cannot upgrade: the node of %s does not run: %w", dir, err)
 	}
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(upgradeTime + askTime))
+	conn.SetDeadline(time.Now().Add(upgradeTime + replyTimeout))
 	fmt.Fprintf(conn, "upgrade %s %s\n", versions, path)
 	answer, err := bufio.NewReader(conn).ReadString('\n')
 	switch {
@@ -101,10 +102,10 @@ func Upgrade(dir, binary string) error {
 	return nil
 }
 
-// versionsOf asks a binary for its stateVersions.
-func versionsOf(path string) (string, error) {
+// queryStateVersions asks a binary for its stateVersions.
+func queryStateVersions(path string) (string, error) {
 	cmd := exec.Command(path, versionWord)
-	late := time.AfterFunc(askTime, func() { cmd.Process.Kill() })
+	late := time.AfterFunc(replyTimeout, func() { cmd.Process.Kill() })
 	out, err := cmd.Output()
 	late.Stop()
 	if err != nil {
@@ -117,25 +118,25 @@ func versionsOf(path string) (string, error) {
 	return versions, nil
 }
 
-// request is an upgrade, from the request to the answer. It goes on over the change of binaries.
-// Only the main thread uses it.
-type request struct {
+// upgradeRequest is an upgrade from its request to its answer. It survives the change of binaries. Only
+// the main thread uses it.
+type upgradeRequest struct {
 	conn    *net.UnixConn // nil if it was lost
 	version int           // of the state that is passed on
-	// In the former binary:
-	path  string // of the new one
-	ready bool   // the agent was told to yield
+	// In the previous binary:
+	path     string // of the new binary
+	yielding bool   // the agent was told to yield
 	// In the new binary:
-	former int  // a descriptor of the former one, for a rollback; 0 = there is none
-	runs   bool // the new agent has said so
-	late   bool // the new agent did not say so in time
-	// In the former binary, after a rollback: why.
+	former int  // a descriptor of the previous binary, for a rollback; 0 = none
+	runs   bool // the new agent has sent Running
+	late   bool // the new agent did not send Running in time
+	// In the previous binary, after a rollback: the reason for the rollback.
 	failed string
 	// In a binary that has executed itself after a failed exec: the answer.
 	outcome string
 }
 
-func (r *request) answer(err error) {
+func (r *upgradeRequest) sendReply(err error) {
 	if r.conn == nil {
 		return
 	}
@@ -148,10 +149,10 @@ func (r *request) answer(err error) {
 	r.conn.Close()
 }
 
-// acceptUpgrades listens on Socket. If that fails, the keeper goes on, but cannot be upgraded.
+// acceptUpgrades listens on Socket. If that fails, the keeper keeps running, but cannot be upgraded.
 func (k *Keeper) acceptUpgrades() {
 	path := Socket(k.cfg.Dir)
-	os.Remove(path) // this process has the lock, so nobody else serves it
+	os.Remove(path) // this process holds the lock, so no other keeper uses the socket
 	lis, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"})
 	if err == nil {
 		err = os.Chmod(path, 0o600)
@@ -166,22 +167,22 @@ func (k *Keeper) acceptUpgrades() {
 			if err != nil {
 				return
 			}
-			r, err := readRequest(conn)
+			r, err := readUpgradeRequest(conn)
 			if err != nil {
-				(&request{conn: conn}).answer(err)
+				(&upgradeRequest{conn: conn}).sendReply(err)
 				continue
 			}
 			select {
 			case k.requests <- r:
-			case <-time.After(askTime):
-				r.answer(errors.New("another one is under way"))
+			case <-time.After(replyTimeout):
+				r.sendReply(errors.New("another one is under way"))
 			}
 		}
 	})
 }
 
-func readRequest(conn *net.UnixConn) (*request, error) {
-	conn.SetReadDeadline(time.Now().Add(askTime))
+func readUpgradeRequest(conn *net.UnixConn) (*upgradeRequest, error) {
+	conn.SetReadDeadline(time.Now().Add(replyTimeout))
 	line, err := bufio.NewReader(io.LimitReader(conn, 8<<10)).ReadString('\n')
 	if err != nil {
 		return nil, err
@@ -190,15 +191,15 @@ func readRequest(conn *net.UnixConn) (*request, error) {
 	if len(w) != 3 || w[0] != "upgrade" || !filepath.IsAbs(w[2]) {
 		return nil, fmt.Errorf("the keeper does not understand %q", line)
 	}
-	version := newestOf(w[1])
+	version := newestCommonVersion(w[1])
 	if version == 0 {
 		return nil, fmt.Errorf("%s reads states of version %s, this keeper writes %s", w[2], w[1], stateVersions)
 	}
-	return &request{conn: conn, path: w[2], version: version}, unix.Access(w[2], unix.X_OK)
+	return &upgradeRequest{conn: conn, path: w[2], version: version}, unix.Access(w[2], unix.X_OK)
 }
 
-// newestOf returns the newest version that both binaries know; 0 = none.
-func newestOf(theirs string) (version int) {
+// newestCommonVersion returns the newest state version that both binaries know, or 0.
+func newestCommonVersion(theirs string) (version int) {
 	for ours := range strings.SplitSeq(stateVersions, ",") {
 		if slices.Contains(strings.Split(theirs, ","), ours) {
 			version, _ = strconv.Atoi(ours)
@@ -207,28 +208,29 @@ func newestOf(theirs string) (version int) {
 	return version
 }
 
-// begin begins an upgrade: it asks the agent to end, and leaves the children as they are.
-func (k *Keeper) begin(r *request) {
+// beginUpgrade asks the agent to exit and leave the children running. Without an agent, it executes the
+// new binary at once.
+func (k *Keeper) beginUpgrade(r *upgradeRequest) {
 	if k.upgrade != nil || k.ending {
-		r.answer(errors.New("another one is under way, or the node ends"))
+		r.sendReply(errors.New("another one is under way, or the node ends"))
 		return
 	}
 	k.upgrade = r
-	r.ready = true
+	r.yielding = true
 	k.log.Info("upgrading", "binary", r.path)
 	k.procs.lock()
 	alive := k.procs.agent != 0
-	k.procs.send(&wire.Message{Op: wire.Yield})
+	k.procs.sendToAgent(&wire.Message{Op: wire.Yield})
 	k.procs.mu.Unlock()
 	if !alive {
-		k.execute()
+		k.performUpgrade()
 		return
 	}
 	k.due.Reset(yieldTime)
 }
 
-// state is what a binary passes to the next one, as JSON in a memory file. So the names of its
-// fields stay. Fields may be added. If a binary needs a new one, that is a new version.
+// state is what a binary passes to the next binary, as JSON in a memory file. So the names of its fields
+// must not change. Fields may be added, but if a binary depends on a new field, that is a new version.
 type state struct {
 	Version int
 	Words   []string
@@ -238,12 +240,12 @@ type state struct {
 	Stored  map[string]int
 	Groups  int
 	Lock    int
-	Reply   int // the connection of who asked for the upgrade; 0 = none
+	Reply   int // the connection of the client that asked for the upgrade; 0 = none
 	Watcher int // its pid; 0 = none
 
 	// Since version 2, which closes Former on exec.
 	Former int    // a descriptor of the binary that wrote this, for a rollback; 0 = none
-	Failed string // this is a rollback, for this reason
+	Failed string // if this is a rollback, its reason
 
 	// Outcome is only passed by a binary to itself, so it needs no version: see restoreFileLimit.
 	Outcome string `json:",omitempty"`
@@ -265,28 +267,29 @@ type lifeState struct {
 	Family        family
 }
 
-// family returns Family, also for the state of a keeper that knew of one process only.
-func (c *lifeState) family() family {
+// restoreFamily returns Family. If the state comes from a keeper that tracked only one process for each
+// child, it builds the family from that process.
+func (c *lifeState) restoreFamily() family {
 	if c.Family.First != 0 {
 		return c.Family
 	}
-	if e := endingOf(c.Key, c.Note); e.StopAt != 0 {
+	if e := parseStopSettings(c.Key, c.Note); e.StopAt != 0 {
 		return family{First: c.PID, StopSig: e.StopSig, Signalled: []int{c.PID}}
 	}
 	return family{First: c.PID}
 }
 
-// execute executes the new binary in this process, which keeps its children. It returns only if
+// performUpgrade executes the new binary in this process, which keeps its children. It returns only if
 // that fails.
-func (k *Keeper) execute() {
+func (k *Keeper) performUpgrade() {
 	r := k.upgrade
 	files := fileLimit()
-	err := k.try(r)
+	err := k.execNewBinary(r)
 	k.log.Error("cannot execute the new binary; going on with this one", "binary", r.path, "err", err)
 	err = fmt.Errorf("cannot execute %s: %w; the node goes on as it was", r.path, err)
 	k.restoreFileLimit(files, err)
 	k.upgrade = nil
-	r.answer(err)
+	r.sendReply(err)
 	k.due.Reset(0)
 }
 
@@ -307,18 +310,18 @@ func (k *Keeper) restoreFileLimit(before unix.Rlimit, outcome error) {
 	if fileLimit() == before {
 		return
 	}
-	err := k.become("/proc/self/exe", &state{Version: newestOf(stateVersions), Outcome: outcome.Error()})
+	err := k.execWithState("/proc/self/exe", &state{Version: newestCommonVersion(stateVersions), Outcome: outcome.Error()})
 	_ = unix.Setrlimit(unix.RLIMIT_NOFILE, &before) // the hard limit has not changed
 	k.log.Warn("cannot execute this binary again: until the node is restarted, new children inherit the keeper's limit of open files", "limit", before.Cur, "err", err)
 }
 
-// try executes the new binary, and passes it a descriptor of this one for a rollback, if its
-// version of state has that.
-func (k *Keeper) try(r *request) (err error) {
+// execNewBinary executes the new binary. If the state version allows it, it passes on a descriptor of
+// this binary for a rollback.
+func (k *Keeper) execNewBinary(r *upgradeRequest) (err error) {
 	next := state{Version: r.version}
 	if r.version > 1 {
-		// The path of this binary may belong to another file by then. For a copy there may be no
-		// room, or no right to execute it.
+		// Pass a descriptor, because the path of this binary may belong to another file by then. For a
+		// copy there may be no room, or no permission to execute it.
 		if next.Former, err = unix.Open("/proc/self/exe", unix.O_PATH|unix.O_CLOEXEC, 0); err != nil {
 			return err
 		}
@@ -326,11 +329,11 @@ func (k *Keeper) try(r *request) (err error) {
 	} else {
 		k.log.Warn("the new binary cannot roll back if its agent does not start")
 	}
-	return k.become(r.path, &next)
+	return k.execWithState(r.path, &next)
 }
 
-// become fills in s and executes another binary, which reads it.
-func (k *Keeper) become(path string, s *state) error {
+// execWithState fills in s and executes the binary at path, which reads s.
+func (k *Keeper) execWithState(path string, s *state) error {
 	if conn := k.upgrade.conn; conn != nil {
 		file, err := conn.File() // a copy that outlives the exec
 		if err != nil {
@@ -345,53 +348,53 @@ func (k *Keeper) become(path string, s *state) error {
 	}
 	out := os.NewFile(uintptr(memory), "state")
 	defer out.Close()
-	defer k.procs.files.release()
+	defer k.procs.files.unpin()
 	if err := k.fetchForExec(); err != nil {
 		return fmt.Errorf("cannot pass on the output of all children: %w", err)
 	}
-	// This is held until the other binary runs, so that no process is reaped whose status is not in
-	// the state. procs.mu is not held: if the file of the binary hangs, deadlines must be kept all
-	// the same.
+	// reaping is held until the other binary runs, so that no process is reaped whose status is not in
+	// the state. procs.mu is not held: deadlines must be enforced even if reading the binary hangs.
 	k.reaping.Lock()
 	defer k.reaping.Unlock()
 	k.procs.lock()
 	k.procs.conn = nil // messages that arrive now would not be in the state
-	k.fill(s)
+	k.fillState(s)
 	k.procs.mu.Unlock()
 	if err := json.NewEncoder(out).Encode(s); err != nil {
 		return err
 	}
-	fds := append(s.fds(memory), k.hidden...)
-	keepOpen(fds, true)
-	defer keepOpen(fds, false)
+	fds := append(s.listDescriptors(memory), k.hidden...)
+	keepOpenOnExec(fds, true)
+	defer keepOpenOnExec(fds, false)
 	select {
-	case <-k.asked:
+	case <-k.stopRequested:
 		return errors.New("the node ends")
 	default:
 	}
-	if k.score.value == nodeScore { // an earlier version would pass it on to children; others set it again
-		k.score.suspend()
-		defer k.score.resume()
+	if k.score.value == nodeOOMScore { // an earlier version would pass it on to children; later versions set it again
+		k.score.suspendProtection()
+		defer k.score.resumeProtection()
 	}
 	k.ipcLock.passOn()
 	defer k.ipcLock.withhold()
 	return syscall.Exec(path, os.Args, append(os.Environ(), watcher.StateKey+"="+strconv.Itoa(memory)))
 }
 
-// fetchForExec fetches the stored files, since an exec keeps only the table of its own thread. It leaves
-// low numbers free for the next binary: a fork copies the table up to the highest that is in use.
+// fetchForExec fetches the stored files, since an exec keeps only the descriptor table of the calling
+// thread. It leaves low numbers free for the next binary, because a fork copies the table up to the
+// highest descriptor in use.
 func (k *Keeper) fetchForExec() error {
 	for range spareDescriptors {
 		if fd, err := unix.FcntlInt(k.null.Fd(), unix.F_DUPFD_CLOEXEC, 0); err == nil {
 			defer unix.Close(fd)
 		}
 	}
-	return k.procs.files.fetch()
+	return k.procs.files.fetchAndPin()
 }
 
-// keepOpen sets whether descriptors survive an exec. Only the main thread forks, so no child can
-// get them meanwhile.
-func keepOpen(fds []int, on bool) {
+// keepOpenOnExec sets whether descriptors survive an exec. Only the main thread forks, so no child can
+// inherit them meanwhile.
+func keepOpenOnExec(fds []int, on bool) {
 	for _, fd := range fds {
 		flag := unix.FD_CLOEXEC
 		if on {
@@ -401,8 +404,8 @@ func keepOpen(fds []int, on bool) {
 	}
 }
 
-// fds returns the descriptors in s, and one more.
-func (s *state) fds(also int) []int {
+// listDescriptors returns all descriptors in s, plus also.
+func (s *state) listDescriptors(also int) []int {
 	fds := []int{also, s.Lock}
 	for _, fd := range []int{s.Reply, s.Former} {
 		if fd != 0 {
@@ -418,15 +421,18 @@ func (s *state) fds(also int) []int {
 	return fds
 }
 
-// fill writes everything that the keeper knows into s. Under procs.mu.
-func (k *Keeper) fill(s *state) {
+// fillState writes everything that the keeper knows into s. The caller holds procs.mu.
+func (k *Keeper) fillState(s *state) {
 	l := k.procs
-	s.Words, s.Head, s.Until, s.Stored = k.cfg.Words, k.record.Head(), l.until, make(map[string]int)
+	s.Words = k.cfg.Words
+	s.Head = k.record.Head()
+	s.Until = l.until
+	s.Stored = make(map[string]int)
 	for name, f := range l.stored {
 		s.Stored[name] = f.fd
 	}
 	if s.Version < 3 {
-		l.fitVersion2(s)
+		l.downgradeToVersion2(s)
 	}
 	s.Groups, s.Lock, s.Watcher = k.groups.made, k.record.Lock(), l.watcher
 	for _, c := range l.byKey {
@@ -437,13 +443,14 @@ func (k *Keeper) fill(s *state) {
 	}
 }
 
-// fitVersion2 gives up what a binary before state version 3 could never end: descriptors that children
-// have stored, and children without a cgroup whose group has lost its leader. Under mu.
-func (l *procs) fitVersion2(s *state) {
+// downgradeToVersion2 removes what a binary before state version 3 could never clean up. It drops the
+// descriptors that children have stored, and kills children without a cgroup whose process group has
+// lost its leader. The caller holds mu.
+func (l *processTable) downgradeToVersion2(s *state) {
 	maps.DeleteFunc(s.Stored, func(name string, _ int) bool { return strings.HasPrefix(name, wire.ChildFile) })
 	for _, c := range l.byPID {
 		if c.group == "" && l.familyOf(c).Group() != c.pid {
-			l.kill(c)
+			l.killChildren(c)
 		}
 	}
 }

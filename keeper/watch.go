@@ -9,42 +9,43 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/watcher"
 )
 
-// When a keeper is killed, the kernel kills the agent and the children. It does not kill what those
-// have started, nor a program that has changed its user. The watcher does, which the keeper starts
-// before anything else: package watcher waits for the end of the keeper, and then MaybeAnswer calls
-// killRest.
+// When a keeper is killed, the kernel kills the agent and the children. It does not kill the processes
+// that they have started, nor a program that has changed its user. The watcher kills those. The keeper
+// starts it before anything else: package watcher waits for the keeper to exit, and then MaybeAnswer
+// calls killLeftoversIfWatcher.
 
-// watcherPause is the least time between the starts of two watchers.
+// watcherPause is the minimum time between the starts of two watchers.
 const watcherPause = time.Second
 
-// startWatcher starts a watcher, in place of the one that there may be after an upgrade.
+// startWatcher starts a watcher. After an upgrade, it replaces the existing watcher.
 func (k *Keeper) startWatcher() {
 	if os.Getpid() == 1 {
-		return // with process 1 of a container, the kernel kills all others
+		return // when process 1 of a container dies, the kernel kills all others
 	}
-	k.watching = time.Now()
+	k.watcherStarted = time.Now()
 	err := k.forkWatcher()
-	if err != nil && !k.unwatched {
+	if err != nil && !k.watcherFailed {
 		k.log.Warn("cannot start a watcher: if the keeper is killed, programs may outlive it until the next start", "err", err)
 	}
-	k.unwatched = err != nil
+	k.watcherFailed = err != nil
 }
 
-// keepWatcher starts another watcher if there is none.
-func (k *Keeper) keepWatcher() {
+// ensureWatcher starts another watcher if there is none.
+func (k *Keeper) ensureWatcher() {
 	k.procs.lock()
 	missing := k.procs.watcher == 0
 	k.procs.mu.Unlock()
 	if !missing {
 		return
 	}
-	if left := watcherPause - time.Since(k.watching); left > 0 {
-		time.AfterFunc(left, func() { poke(k.wake) })
+	if left := watcherPause - time.Since(k.watcherStarted); left > 0 {
+		time.AfterFunc(left, func() { wait.Wake(k.wake) })
 		return
 	}
 	k.startWatcher()
@@ -57,8 +58,8 @@ func (k *Keeper) forkWatcher() error {
 	}
 	defer unix.Close(me)
 	h := k.record.Head()
-	argv := []string{os.Args[0], watcher.Word, h.Cgroup, k.cfg.run(""), h.Token, strconv.Itoa(h.Session)}
-	env := []string{"GOGC=off", journal.FormatEnv + "=" + os.Getenv(journal.FormatEnv)} // without the marker, by which a keeper above this one would find it
+	argv := []string{os.Args[0], watcher.Word, h.Cgroup, k.cfg.runPath(""), h.Token, strconv.Itoa(h.Session)}
+	env := []string{"GOGC=off", journal.FormatEnv + "=" + os.Getenv(journal.FormatEnv)} // without the marker, or an outer keeper would find and kill the watcher
 	if journal.Connected() {
 		env = append(env, journal.Env+"="+os.Getenv(journal.Env))
 	}
@@ -74,16 +75,16 @@ func (k *Keeper) forkWatcher() error {
 	if err != nil {
 		return err
 	}
-	poke(k.forked)
-	k.stopWatcher()
+	wait.Wake(k.forked)
+	k.killWatcher()
 	k.procs.lock()
 	k.procs.watcher = pid
 	k.procs.mu.Unlock()
-	k.note("watcher.pid", pid)
+	k.writePIDFile("watcher.pid", pid)
 	return nil
 }
 
-func (k *Keeper) stopWatcher() {
+func (k *Keeper) killWatcher() {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
 	if k.procs.watcher != 0 { // it is not reaped yet
@@ -91,11 +92,11 @@ func (k *Keeper) stopWatcher() {
 	}
 }
 
-// endWatcher kills the watcher, and waits until it has ended. Otherwise it would be taken for what a child
-// has left behind.
-func (k *Keeper) endWatcher() {
-	k.stopWatcher()
-	for late := time.After(killTime); ; {
+// killWatcherAndWait kills the watcher, and waits until it has exited. Otherwise it would be mistaken
+// for a process that a child has left behind.
+func (k *Keeper) killWatcherAndWait() {
+	k.killWatcher()
+	for late := time.After(killTimeout); ; {
 		k.procs.lock()
 		gone := k.procs.watcher == 0
 		k.procs.mu.Unlock()
@@ -111,8 +112,9 @@ func (k *Keeper) endWatcher() {
 	}
 }
 
-// killRest is the rest of a watcher's work, if this process is one: its keeper has ended.
-func killRest(args []string) {
+// killLeftoversIfWatcher does nothing unless this process is a watcher. In a watcher it is reached once
+// the keeper has exited: it kills the keeper's remaining processes, and exits.
+func killLeftoversIfWatcher(args []string) {
 	if len(args) != 6 || args[1] != watcher.Word {
 		return
 	}
