@@ -3,21 +3,21 @@
 //
 // # Guarantees
 //
-//   - Only one keeper uses a data dir: Open takes a lock. It lasts as long as the process, also
-//     over an exec.
-//   - Nobody else's process is killed: a pid alone never proves anything. See earlier.owns.
-//   - Nothing is killed before Sweep. Until then, the data dir may turn out to be a copy of one
+//   - Only one keeper uses a data dir: Open takes a lock. The lock lasts as long as the process, even
+//     across an exec.
+//   - No unrelated process is killed: a pid alone never proves anything. See previousKeeper.ownsProcess.
+//   - Nothing is killed before Sweep. Until then, the data dir may turn out to be a copy of a data dir
 //     that is in use.
 //
 // # Faults and their outcome
 //
-//   - The record cannot be written, or is incomplete: a warning. Processes are still found by their
-//     limit (see Mark), environment and cgroup.
-//   - Processes do not end after SIGKILL: Sweep waits for five seconds, then warns and goes on.
-//   - A process has left its group, has cleared its environment and changed its limits, and there is
-//     no cgroup: it is not found.
+//   - The record cannot be written, or is incomplete: a warning is logged. Processes are still found by
+//     their limit (see Record.Mark), environment and cgroup.
+//   - Processes do not exit after SIGKILL: Sweep waits for five seconds, then warns and continues.
+//   - A process has left its group, cleared its environment and changed its limits, and there is no
+//     cgroup: the process is not found.
 //
 // # How it is tested
 //
-// With real processes, and with records that name processes of others.
+// With real processes, and with records that name unrelated processes.
 package leftover

@@ -13,40 +13,40 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// maxDepth bounds the walk from a process to its ancestors.
-const maxDepth = 1024
+// maxAncestorDepth limits the walk from a process to its ancestors.
+const maxAncestorDepth = 1024
 
-// Family is all processes of one run of a child. Where there is a cgroup, they are those in it.
-// Elsewhere they descend from PID, or from an orphan that is in its group or has its Mark: the keeper
-// is a subreaper (prctl(2)), so every orphan is its child.
+// Family is all processes of one run of a child. If there is a cgroup, they are the processes in it.
+// Otherwise they descend from PID, or from an orphan that is in PID's process group or has the Mark. The
+// keeper is a subreaper (prctl(2)), so every orphan is its child.
 type Family struct {
 	Keeper int    // the pid of the keeper
-	First  int    // the process that it has forked
-	PID    int    // the one that it waits for: First, or an orphan when that has ended
+	First  int    // the process that the keeper forked
+	PID    int    // the process that the keeper waits for: First, or an orphan once First has exited
 	Cgroup string // a folder; "" = none
-	Mark   uint64 // of MarkOf; 0 = none
+	Mark   uint64 // from MarkOf; 0 = none
 }
 
-// MarkOf returns the number that the processes of a key have as their soft limit of file locks. It is
-// below the hard limit, which tells the keeper (mark.go).
+// MarkOf returns the number that marks the processes of a key: their soft limit of file locks. It is
+// below the hard limit, which identifies the keeper (mark.go).
 func MarkOf(marker, key string) uint64 {
 	h := fnv.New64a()
 	h.Write([]byte(marker + key))
 	return h.Sum64()>>8 | 1<<55
 }
 
-// MarkForks gives a mark to what this process forks, until undo is called.
+// MarkForks gives a mark to the processes that this process forks, until undo is called.
 func MarkForks(mark uint64) (undo func()) {
 	var was unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_LOCKS, &was) != nil {
 		return func() {}
 	}
-	_ = unix.Setrlimit(unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: mark, Max: was.Max}) // else the group has to do
+	_ = unix.Setrlimit(unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: mark, Max: was.Max}) // on failure, the process group must suffice
 	return func() { _ = unix.Setrlimit(unix.RLIMIT_LOCKS, &was) }
 }
 
-// Group returns the process group of PID. Within the keeper's session a process can join any group,
-// so there only its own and that of First count.
+// Group returns the process group of PID. A process in the keeper's session can join any group of that
+// session, so for such a process only its own group and the group of First are accepted.
 func (f Family) Group() int {
 	group, err := unix.Getpgid(f.PID)
 	if err != nil || group <= 1 {
@@ -62,10 +62,11 @@ func (f Family) Group() int {
 	return group
 }
 
-// Root returns the child of the keeper from which a process descends, or which it is; 0 = none.
+// Root returns the direct child of the keeper that is pid or its ancestor. It returns 0 if there is
+// none.
 func (f Family) Root(pid int) int {
 	at := pid
-	for range maxDepth {
+	for range maxAncestorDepth {
 		switch stat, err := ReadStat(at); {
 		case err != nil && at != pid: // an ancestor has just ended
 			at = pid
@@ -80,9 +81,9 @@ func (f Family) Root(pid int) int {
 	return 0
 }
 
-// Has tells whether a process belongs to f. It may be a zombie.
+// Has reports whether a process belongs to f. It may be a zombie.
 func (f Family) Has(pid int) bool {
-	if f.inGroup(pid) {
+	if f.isInGroup(pid) {
 		return true
 	}
 	if f.Cgroup != "" {
@@ -94,31 +95,32 @@ func (f Family) Has(pid int) bool {
 		f.Mark = 0
 	}
 	root := f.Root(pid)
-	return root != 0 && (f.hasRoot(root) || f.hasRoot(pid)) // the root may have ended by now
+	return root != 0 && (f.isFamilyRoot(root) || f.isFamilyRoot(pid)) // the root may have ended by now
 }
 
-func (f Family) inGroup(pid int) bool {
+func (f Family) isInGroup(pid int) bool {
 	group, err := unix.Getpgid(pid)
 	return pid > 0 && err == nil && group == f.Group()
 }
 
-func (f Family) hasRoot(pid int) bool {
-	if pid == f.PID || f.inGroup(pid) {
+func (f Family) isFamilyRoot(pid int) bool {
+	if pid == f.PID || f.isInGroup(pid) {
 		return true
 	}
-	soft, _ := lockLimits(pid)
+	soft, _ := fileLockLimits(pid)
 	return f.Mark != 0 && soft == f.Mark
 }
 
-// Members lists the processes of f; zombies may be among them. orphans is called only if there is no
-// cgroup. It returns children of the keeper, and may leave out those that are known to be others'.
+// Members lists the processes of f, which may include zombies. It calls orphans only if there is no
+// cgroup. orphans returns the keeper's direct children, and may omit those that are known to belong to
+// other families.
 func (f Family) Members(orphans func() []int) (all []int) {
 	if f.Cgroup != "" {
-		return inFolder(f.Cgroup)
+		return pidsInCgroup(f.Cgroup)
 	}
 	all = []int{f.PID}
 	for _, pid := range orphans() {
-		if pid != f.PID && f.hasRoot(pid) {
+		if pid != f.PID && f.isFamilyRoot(pid) {
 			all = append(all, pid)
 		}
 	}
@@ -128,13 +130,13 @@ func (f Family) Members(orphans func() []int) (all []int) {
 	return all
 }
 
-// Signal signals a process if it belongs to f, and never another one that has got its pid.
+// Signal signals a process if it belongs to f. It never signals another process that has reused the pid.
 func (f Family) Signal(pid int, sig unix.Signal) bool {
 	stat, err := ReadStat(pid)
 	return err == nil && f.Has(pid) && Signal(pid, stat.Start, sig) == nil
 }
 
-// RemoveCgroup removes a cgroup and those below it, as far as they have no processes.
+// RemoveCgroup removes a cgroup and the cgroups below it, except those that have processes.
 func RemoveCgroup(path string) error {
 	if err := unix.Rmdir(path); err != unix.EBUSY {
 		return err
@@ -148,10 +150,10 @@ func RemoveCgroup(path string) error {
 	return unix.Rmdir(path)
 }
 
-// inFolder lists the processes in a cgroup and in those below it.
-func inFolder(cgroup string) (all []int) {
+// pidsInCgroup lists the processes in a cgroup and in the cgroups below it.
+func pidsInCgroup(cgroup string) (all []int) {
 	var info unix.Stat_t
-	if unix.Stat(cgroup, &info) != nil || info.Nlink <= 2 { // there is none below it
+	if unix.Stat(cgroup, &info) != nil || info.Nlink <= 2 { // there is no cgroup below it
 		all, _ = readPIDs(cgroup + "/cgroup.procs")
 		return all
 	}
@@ -165,7 +167,7 @@ func inFolder(cgroup string) (all []int) {
 	return all
 }
 
-// Children lists the children of the main thread of a process, which also gets its orphans.
+// Children lists the children of a process's main thread, which also inherits the orphans.
 func Children(of int) []int {
 	id := strconv.Itoa(of)
 	pids, err := readPIDs("/proc/" + id + "/task/" + id + "/children")
@@ -179,8 +181,8 @@ func Children(of int) []int {
 	})
 }
 
-func childrenOfThreads(of int) []int {
-	all, id := Children(of), strconv.Itoa(of)
+func childrenOfThreads(pid int) []int {
+	all, id := Children(pid), strconv.Itoa(pid)
 	threads, _ := os.ReadDir("/proc/" + id + "/task")
 	for _, thread := range threads {
 		if thread.Name() != id {
@@ -191,7 +193,7 @@ func childrenOfThreads(of int) []int {
 	return all
 }
 
-// readPIDs reads a list of pids. Since it runs at each end of a child, it uses plain system calls.
+// readPIDs reads a list of pids. It runs whenever a child exits, so it uses plain system calls.
 func readPIDs(path string) (pids []int, err error) {
 	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
 	if err != nil {
@@ -212,7 +214,7 @@ func readPIDs(path string) (pids []int, err error) {
 	return pids, err
 }
 
-// Runs tells whether the process with this pid and start time is there, and no zombie.
+// Runs reports whether the process with this pid and start time exists and is not a zombie.
 func Runs(pid int, start uint64) bool {
 	stat, err := ReadStat(pid)
 	if err != nil || stat.Start != start {
@@ -221,6 +223,6 @@ func Runs(pid int, start uint64) bool {
 	if stat.State != 'Z' {
 		return true
 	}
-	threads, _ := os.ReadDir("/proc/" + strconv.Itoa(pid) + "/task") // the state is that of the first one
+	threads, _ := os.ReadDir("/proc/" + strconv.Itoa(pid) + "/task") // State describes only the first thread
 	return len(threads) > 1
 }

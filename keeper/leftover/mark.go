@@ -9,12 +9,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A process may leave its group and session, get an empty environment and another user, as with
-// `sudo` or `su -`. But it inherits its limits. Linux has not used that of file locks since 2.4, so
-// the keeper and all that it starts have a number of the keeper's own there.
+// A process may leave its group and session, and get an empty environment and another user, as with
+// `sudo` or `su -`. But it still inherits its resource limits. Linux has not used the limit of file
+// locks since 2.4, so the keeper sets that limit to a number that identifies the keeper, for itself and
+// all that it starts.
 
-// limit returns that number; 0 = none.
-func (h Head) limit() uint64 {
+// markValue returns the limit of file locks that identifies the keeper, or 0 if there is none.
+func (h Head) markValue() uint64 {
 	if len(h.Token) < 12 {
 		return 0
 	}
@@ -22,25 +23,25 @@ func (h Head) limit() uint64 {
 	return n
 }
 
-// mark marks a process and all that it starts from now on, if that is allowed.
-func (h Head) mark(pid int) {
-	if n := h.limit(); n != 0 && !h.isMarked(pid) { // its soft limit may tell its Family
+// markProcess marks a process and all that it starts from now on, if that is allowed.
+func (h Head) markProcess(pid int) {
+	if n := h.markValue(); n != 0 && !h.isMarked(pid) { // keep the soft limit of a marked process: it may identify its Family
 		_ = unix.Prlimit(pid, unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: n, Max: n}, nil)
 	}
 }
 
-// isMarked tells whether a process was marked, or started by one that was.
+// isMarked reports whether a process was marked, or started by one that was.
 func (h Head) isMarked(pid int) bool {
-	_, hard := lockLimits(pid)
-	return hard != 0 && hard == h.limit()
+	_, hard := fileLockLimits(pid)
+	return hard != 0 && hard == h.markValue()
 }
 
-// killMarked kills the other processes that have the mark, and returns their pids. It reads only
-// files of the kernel, so it waits for no disk. It looks again as long as it finds new processes, for
-// at most maxWait.
+// killMarked kills all other processes that have the mark, and returns their pids. It reads only kernel
+// files, so it never waits for a disk. It repeats as long as it finds new processes, for at most
+// killTimeout.
 func (h Head) killMarked() map[int]bool {
 	killed := make(map[int]bool)
-	deadline := time.Now().Add(maxWait)
+	deadline := time.Now().Add(killTimeout)
 	for found := true; found && time.Now().Before(deadline); {
 		found = false
 		pids, _ := AllPIDs()
@@ -50,7 +51,7 @@ func (h Head) killMarked() map[int]bool {
 			}
 			stat, err := ReadStat(pid)
 			if err == nil && stat.State != 'Z' && h.isMarked(pid) {
-				killExactly(pid, stat.Start)
+				killIfSameProcess(pid, stat.Start)
 				killed[pid], found = true, true
 			}
 		}
@@ -58,8 +59,8 @@ func (h Head) killMarked() map[int]bool {
 	return killed
 }
 
-// lockLimits returns the limits of file locks of a process; 0 = none, or not known.
-func lockLimits(pid int) (soft, hard uint64) {
+// fileLockLimits returns a process's limits of file locks. 0 means unlimited or unknown.
+func fileLockLimits(pid int) (soft, hard uint64) {
 	limits, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/limits")
 	_, locks, _ := bytes.Cut(limits, []byte("Max file locks"))
 	if f := bytes.Fields(locks); len(f) > 1 {
@@ -69,22 +70,22 @@ func lockLimits(pid int) (soft, hard uint64) {
 	return soft, hard
 }
 
-// Mark marks this process and its descendants, by which Sweep and KillRest find them.
+// Mark marks this process and its descendants, so that Sweep and KillRest can find them.
 func (r *Record) Mark() {
-	r.head.mark(os.Getpid())
+	r.head.markProcess(os.Getpid())
 	if len(r.live) == 0 {
 		return
 	}
-	for range 2 { // the second time, those that were being started
-		for _, pid := range descendants(os.Getpid()) {
-			r.head.mark(pid)
+	for range 2 { // the second round catches processes that were being forked
+		for _, pid := range listDescendants(os.Getpid()) {
+			r.head.markProcess(pid)
 		}
 	}
 }
 
-// descendants returns the processes that a process has started, directly or not, and whose parents
-// have not ended.
-func descendants(of int) (all []int) {
+// listDescendants returns the processes that a process has started, directly or indirectly, and whose
+// parents have not exited.
+func listDescendants(ancestor int) (all []int) {
 	children := make(map[int][]int)
 	pids, _ := AllPIDs()
 	for _, pid := range pids {
@@ -92,7 +93,7 @@ func descendants(of int) (all []int) {
 			children[stat.Parent] = append(children[stat.Parent], pid)
 		}
 	}
-	all = children[of]
+	all = children[ancestor]
 	for i := 0; i < len(all); i++ {
 		all = append(all, children[all[i]]...)
 	}

@@ -88,7 +88,7 @@ func AllPIDs() ([]int, error) {
 	return pids, nil
 }
 
-// hasEnv tells whether pid was started with the entry KEY=VALUE. If its environment cannot be read,
+// hasEnv reports whether pid was started with the entry KEY=VALUE. If its environment cannot be read,
 // or was overwritten, the answer is no.
 func hasEnv(pid int, entry string) bool {
 	b, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/environ")
@@ -103,8 +103,8 @@ func hasEnv(pid int, entry string) bool {
 	return false
 }
 
-// inCgroup tells whether pid is in the cgroup whose name ends with token, or below.
-func inCgroup(pid int, token string) bool {
+// isInCgroup reports whether pid is in the cgroup whose name ends with token, or below.
+func isInCgroup(pid int, token string) bool {
 	b, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cgroup")
 	return err == nil && bytes.Contains(b, []byte(token+"/"))
 }

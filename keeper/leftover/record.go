@@ -17,28 +17,28 @@ import (
 )
 
 const (
-	livesName   = "lives"
-	markerKey   = "SELFWARE_RUN"
-	maxWait     = 5 * time.Second // until killed processes are gone
-	lockWait    = 2 * time.Second // until a child executes its program: before that it has a copy of the lock
-	compactFrom = 4096            // lines, from which on a shorter file may be written
+	recordFileName = "lives"
+	markerKey      = "SELFWARE_RUN"
+	killTimeout    = 5 * time.Second // how long to wait for killed processes to exit
+	lockWait       = 2 * time.Second // a forked child holds a copy of the lock until it executes its program
+	compactFrom    = 4096            // the file may be compacted once it has this many lines
 )
 
-// Record is the record of the processes that a keeper has started. The next keeper on the same
-// folder reads it. It is a file with a line for each start and each end; when it has grown, a
-// shorter one replaces it. It is not synced, because a crash of the machine ends the processes too.
-// Only one goroutine may use it.
+// Record is the record of the processes that a keeper has started. The next keeper in the same folder
+// reads it. It is a file with a line for each start and each exit, and is compacted when it has grown.
+// It is not synced, because a crash of the machine ends the processes too. Only one goroutine may use
+// it.
 type Record struct {
 	path string
 	lock *os.File
 	log  *slog.Logger
 	head Head
-	old  *earlier // for Sweep
+	old  *previousKeeper // for Sweep
 
-	file  *os.File
-	lines int
-	live  map[int]uint64 // start time by pid
-	sick  bool           // the last write failed, and the log says so
+	file        *os.File
+	lines       int
+	live        map[int]uint64 // start time by pid
+	writeFailed bool           // the last write failed, and this was logged
 }
 
 // Head is the beginning of the file. It identifies the boot of the machine and the keeper.
@@ -52,7 +52,7 @@ type Head struct {
 // Marker is an entry in the environment of all children.
 func (h Head) Marker() string { return markerKey + "=" + h.Token }
 
-func (h Head) text() string {
+func (h Head) formatHeader() string {
 	text := fmt.Sprintf("selfware-lives 1 %s %s %d\n", h.Boot, h.Token, h.Session)
 	if h.Cgroup != "" {
 		text += "g " + h.Cgroup + "\n"
@@ -60,8 +60,8 @@ func (h Head) text() string {
 	return text
 }
 
-// Open locks dir, which must exist, and reads the record in it. It neither kills nor writes
-// anything: Sweep does. boot names this boot of the machine; "" = ask the kernel.
+// Open locks dir, which must exist, and reads the record in it. It neither kills processes nor writes
+// the record: Sweep does both. boot names this boot of the machine; "" = ask the kernel.
 func Open(dir, boot string, log *slog.Logger) (*Record, error) {
 	var err error
 	if boot == "" {
@@ -73,8 +73,8 @@ func Open(dir, boot string, log *slog.Logger) (*Record, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Record{path: filepath.Join(dir, livesName), lock: lock, log: log, live: make(map[int]uint64)}
-	if r.old, err = readLives(r.path); err != nil {
+	r := &Record{path: filepath.Join(dir, recordFileName), lock: lock, log: log, live: make(map[int]uint64)}
+	if r.old, err = readRecord(r.path); err != nil {
 		r.Close()
 		return nil, err
 	}
@@ -83,14 +83,14 @@ func Open(dir, boot string, log *slog.Logger) (*Record, error) {
 	return r, nil
 }
 
-// Reopen goes on with a record after this process has executed another binary. lock is the
-// descriptor that Lock returned before.
+// Reopen continues a record after this process has executed another binary. lock is the descriptor that
+// Lock returned before.
 func Reopen(dir string, lock int, h Head, live map[int]uint64, log *slog.Logger) (*Record, error) {
 	unix.CloseOnExec(lock)
 	r := &Record{
-		path: filepath.Join(dir, livesName), lock: os.NewFile(uintptr(lock), "lock"), log: log, head: h, live: live,
+		path: filepath.Join(dir, recordFileName), lock: os.NewFile(uintptr(lock), "lock"), log: log, head: h, live: live,
 	}
-	return r, r.rewrite()
+	return r, r.rewriteFile()
 }
 
 // Sweep kills the processes that the earlier keeper left behind, and begins a new file. It returns
@@ -103,12 +103,12 @@ func (r *Record) Sweep() (killed int, err error) {
 		r.log.Info("killed what an earlier run left behind", "processes", killed)
 	}
 	r.old = nil
-	return killed, r.rewrite()
+	return killed, r.rewriteFile()
 }
 
-// KillRest kills what is left of the processes of this keeper, which ends.
+// KillRest kills the remaining processes of this keeper, which is about to exit.
 func (r *Record) KillRest() {
-	if killed := (&earlier{Head: r.head, live: r.live}).killAll(r.log, make(map[int]bool)); killed > 0 {
+	if killed := (&previousKeeper{Head: r.head, live: r.live}).killAll(r.log, make(map[int]bool)); killed > 0 {
 		r.log.Info("killed what had left its process group", "processes", killed)
 	}
 }
@@ -116,9 +116,9 @@ func (r *Record) KillRest() {
 // KillAll kills the processes of a keeper that has ended. dir is its run folder.
 func (h Head) KillAll(dir string, log *slog.Logger) {
 	seen := h.killMarked() // first, because the record is on a disk, which may hang
-	e, err := readLives(filepath.Join(dir, livesName))
+	e, err := readRecord(filepath.Join(dir, recordFileName))
 	if err != nil || e == nil || e.Token != h.Token {
-		e = &earlier{}
+		e = &previousKeeper{}
 	}
 	e.Head = h
 	if killed := e.killAll(log, seen); killed > 0 {
@@ -132,7 +132,7 @@ func (r *Record) Head() Head { return r.head }
 // Use sets the cgroup that all children are in. It must be called before Sweep.
 func (r *Record) Use(cgroup string) { r.head.Cgroup = cgroup }
 
-// Lock is the descriptor of the lock, for Reopen.
+// Lock returns the descriptor of the lock, for Reopen.
 func (r *Record) Lock() int { return int(r.lock.Fd()) }
 
 func lockDir(dir string) (*os.File, error) {
@@ -155,39 +155,39 @@ func lockDir(dir string) (*os.File, error) {
 // Born records a new process.
 func (r *Record) Born(pid int, start uint64) {
 	r.live[pid] = start
-	r.append(fmt.Appendf(nil, "+ %d %d\n", pid, start))
+	r.appendLine(fmt.Appendf(nil, "+ %d %d\n", pid, start))
 }
 
 // Died records the end of a process.
 func (r *Record) Died(pid int) {
 	delete(r.live, pid)
-	r.append(fmt.Appendf(nil, "- %d\n", pid))
+	r.appendLine(fmt.Appendf(nil, "- %d\n", pid))
 }
 
-// append adds a line. A failure is only logged: without the record, processes are still found by
+// appendLine adds a line. A failure is only logged: without the record, processes are still found by
 // Marker and cgroup.
-func (r *Record) append(line []byte) {
+func (r *Record) appendLine(line []byte) {
 	if r.file == nil {
 		return // closed
 	}
 	_, err := r.file.Write(line)
-	if err != nil && !r.sick {
+	if err != nil && !r.writeFailed {
 		r.log.Warn("cannot record processes; the next keeper finds them only by their environment and cgroup", "err", err)
 	}
-	r.sick = err != nil
+	r.writeFailed = err != nil
 	r.lines++
 	if r.lines < compactFrom || r.lines < 4*len(r.live) {
 		return
 	}
-	if err := r.rewrite(); err != nil {
-		r.lines = 0 // try again after as many lines more
+	if err := r.rewriteFile(); err != nil {
+		r.lines = 0 // try again after as many more lines
 		r.log.Warn("cannot shorten the record of processes", "err", err)
 	}
 }
 
-// rewrite replaces the file by one that has only the processes that run.
-func (r *Record) rewrite() error {
-	text := []byte(r.head.text())
+// rewriteFile replaces the file with one that lists only the running processes.
+func (r *Record) rewriteFile() error {
+	text := []byte(r.head.formatHeader())
 	for pid, start := range r.live {
 		text = fmt.Appendf(text, "+ %d %d\n", pid, start)
 	}
@@ -220,15 +220,16 @@ func (r *Record) Close() {
 	r.lock.Close()
 }
 
-// earlier is the record of an earlier keeper: the processes whose end is not in it.
-type earlier struct {
+// previousKeeper is what the record of an earlier keeper says: its head, and the processes whose exit is
+// not recorded.
+type previousKeeper struct {
 	Head
 	live map[int]uint64
 }
 
-// readLives reads a record. It returns nil if there is none, or if its head is incomplete, as after
-// a full disk.
-func readLives(path string) (*earlier, error) {
+// readRecord reads a record. It returns nil if there is none, or if its head is incomplete, as after a
+// full disk.
+func readRecord(path string) (*previousKeeper, error) {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -238,7 +239,7 @@ func readLives(path string) (*earlier, error) {
 	}
 	lines := bufio.NewScanner(bytes.NewReader(data))
 	lines.Scan()
-	e := &earlier{live: make(map[int]uint64)}
+	e := &previousKeeper{live: make(map[int]uint64)}
 	var version int
 	if _, err := fmt.Sscanf(lines.Text(), "selfware-lives %d %s %s %d", &version, &e.Boot, &e.Token, &e.Session); err != nil || version != 1 {
 		return nil, nil
@@ -257,12 +258,12 @@ func readLives(path string) (*earlier, error) {
 	return e, nil
 }
 
-// killAll kills the processes of the earlier keeper until none is found, for at most maxWait. It
+// killAll kills the processes of the earlier keeper until none is found, for at most killTimeout. It
 // adds their pids to seen, and returns the size of that set.
-func (e *earlier) killAll(log *slog.Logger, seen map[int]bool) int {
+func (e *previousKeeper) killAll(log *slog.Logger, seen map[int]bool) int {
 	pause := time.Millisecond
-	for deadline := time.Now().Add(maxWait); ; time.Sleep(pause) {
-		left, err := e.killOnce(seen)
+	for deadline := time.Now().Add(killTimeout); ; time.Sleep(pause) {
+		left, err := e.killOwnedProcesses(seen)
 		if err != nil {
 			log.Warn("cannot look for processes of an earlier run", "err", err)
 		}
@@ -282,19 +283,19 @@ func (e *earlier) killAll(log *slog.Logger, seen map[int]bool) int {
 	return len(seen)
 }
 
-func (e *earlier) killOnce(seen map[int]bool) (left int, err error) {
+func (e *previousKeeper) killOwnedProcesses(seen map[int]bool) (left int, err error) {
 	pids, err := AllPIDs()
 	for _, pid := range pids {
 		if pid == os.Getpid() {
 			continue
 		}
 		stat, err := ReadStat(pid)
-		if err != nil || stat.State == 'Z' || !e.owns(pid, stat) {
+		if err != nil || stat.State == 'Z' || !e.ownsProcess(pid, stat) {
 			continue
 		}
 		left++
 		seen[pid] = true
-		killExactly(pid, stat.Start)
+		killIfSameProcess(pid, stat.Start)
 	}
 	if e.Cgroup != "" && left > 0 { // this kills all at once, however fast they fork
 		_ = os.WriteFile(filepath.Join(e.Cgroup, "cgroup.kill"), []byte("1"), 0)
@@ -302,15 +303,15 @@ func (e *earlier) killOnce(seen map[int]bool) (left int, err error) {
 	return left, err
 }
 
-// owns tells whether the earlier keeper has started a process. A pid alone does not prove it,
-// because pids are used again. It is one of these:
+// ownsProcess reports whether the earlier keeper has started a process. A pid alone does not prove that,
+// because pids are reused. The process must be one of these:
 //
 //   - a recorded process, with the recorded start time
 //   - a process in the group of a recorded one and in the keeper's session, if no other process has
 //     the pid of the group's leader by now
 //   - a process with the keeper's limit, with its Marker in the environment, or in its cgroup, even
 //     if it has left its group
-func (e *earlier) owns(pid int, stat Stat) bool {
+func (e *previousKeeper) ownsProcess(pid int, stat Stat) bool {
 	if start, ok := e.live[pid]; ok && start != 0 && start == stat.Start {
 		return true
 	}
@@ -320,14 +321,14 @@ func (e *earlier) owns(pid int, stat Stat) bool {
 			return true
 		}
 	}
-	return e.isMarked(pid) || hasEnv(pid, e.Marker()) || e.Cgroup != "" && inCgroup(pid, e.Token)
+	return e.isMarked(pid) || hasEnv(pid, e.Marker()) || e.Cgroup != "" && isInCgroup(pid, e.Token)
 }
 
-// killExactly kills the process with this pid and start time, and never another.
-func killExactly(pid int, start uint64) { _ = Signal(pid, start, unix.SIGKILL) }
+// killIfSameProcess kills the process with this pid and start time, and never another.
+func killIfSameProcess(pid int, start uint64) { _ = Signal(pid, start, unix.SIGKILL) }
 
-// Signal signals the process with this pid and start time, and never another: the start time is
-// compared while a pidfd is open, which always means the same process.
+// Signal signals the process with this pid and start time, and never another. It compares the start time
+// while it holds a pidfd, which always refers to the same process.
 func Signal(pid int, start uint64, sig unix.Signal) error {
 	fd, err := unix.PidfdOpen(pid, 0)
 	if err != nil {

@@ -26,7 +26,7 @@ func TestRecordIsBoundedAndExact(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(dir, "lives")); err != nil || info.Size() > 200<<10 {
 		t.Errorf("the file was not shortened: %v, %v", info.Size(), err)
 	}
-	e, err := readLives(filepath.Join(dir, "lives"))
+	e, err := readRecord(filepath.Join(dir, "lives"))
 	if err != nil || e.Boot != "boot" || e.Token != l.Head().Token || e.Session != l.Head().Session {
 		t.Fatalf("got %+v, %v, want %+v", e, err, l.Head())
 	}
@@ -80,7 +80,7 @@ func TestReopen(t *testing.T) {
 		t.Fatal(err)
 	}
 	again.Born(9, 90)
-	e, err := readLives(filepath.Join(dir, livesName))
+	e, err := readRecord(filepath.Join(dir, recordFileName))
 	if err != nil || e.Head != l.Head() || len(e.live) != 2 || e.live[8] != 80 || e.live[9] != 90 {
 		t.Errorf("got %+v, %v", e, err)
 	}

@@ -11,14 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The secrets of children are files in memory, in one folder for each keeper. The name of the folder has
-// the keeper's token, so whoever kills what a keeper leaves behind also finds its secrets.
+// The secrets of children are files in memory, in one folder for each keeper. The folder's name contains
+// the keeper's token, so the code that kills a keeper's leftovers also finds its secrets.
 
-// inMemory are folders that are in memory on most machines. In containers, the first may be on a disk.
-var inMemory = []string{"/run", "/dev/shm"}
+// tmpfsDirs are folders that are in memory on most machines. In containers, the first may be on a disk.
+var tmpfsDirs = []string{"/run", "/dev/shm"}
 
 func secretDirs(token string) (dirs []string) {
-	places := inMemory
+	places := tmpfsDirs
 	if own := os.Getenv("XDG_RUNTIME_DIR"); own != "" && os.Geteuid() != 0 {
 		places = append([]string{own}, places...)
 	}
@@ -28,8 +28,8 @@ func secretDirs(token string) (dirs []string) {
 	return dirs
 }
 
-// SecretsDir returns the folder for the secrets of the children of a keeper, by its Marker. It makes the
-// folder if there is none. Others may go through it, but neither list nor change it.
+// SecretsDir returns the folder for the secrets of a keeper's children, given the keeper's Marker. It
+// creates the folder if needed. Other users may traverse it, but neither list nor change it.
 func SecretsDir(marker string) (string, error) {
 	var errs []error
 	for _, dir := range secretDirs(strings.TrimPrefix(marker, markerKey+"=")) {
@@ -66,7 +66,7 @@ func makeSecretsDir(dir string) error {
 	return nil
 }
 
-// removeSecrets removes what the keeper's children had.
+// removeSecrets removes the secrets of the keeper's children.
 func (h Head) removeSecrets() error {
 	if h.Token == "" {
 		return nil

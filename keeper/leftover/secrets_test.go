@@ -9,8 +9,8 @@ import (
 
 // TestSecretsDir: never on a disk, and never a folder that somebody else has made.
 func TestSecretsDir(t *testing.T) {
-	places := inMemory
-	t.Cleanup(func() { inMemory = places })
+	places := tmpfsDirs
+	t.Cleanup(func() { tmpfsDirs = places })
 	t.Setenv("XDG_RUNTIME_DIR", "")
 	h := Head{Token: "TESTSECRETSDIR"}
 	memory, err := SecretsDir(h.Marker())
@@ -37,11 +37,11 @@ func TestSecretsDir(t *testing.T) {
 	if _, err := SecretsDir(h.Marker()); err == nil {
 		t.Error("a link passes as the folder")
 	}
-	inMemory = []string{"/proc", filepath.Join(elsewhere, "none")}
+	tmpfsDirs = []string{"/proc", filepath.Join(elsewhere, "none")}
 	if _, err := SecretsDir(h.Marker()); err == nil || !strings.HasPrefix(err.Error(), "this node has no place in memory for secrets: /proc is no tmpfs") {
 		t.Errorf("without tmpfs: %v", err)
 	}
-	inMemory = places
+	tmpfsDirs = places
 	if err := h.removeSecrets(); err != nil {
 		t.Error(err)
 	}
