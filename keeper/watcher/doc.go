@@ -1,13 +1,13 @@
-// Package watcher is a process that outlives a killed keeper, and begins to kill what the kernel
-// leaves of its children.
+// Package watcher is a process that outlives a killed keeper, and begins to kill those of the keeper's
+// processes that the kernel leaves running.
 //
-// The keeper executes its own binary with Word as the first argument. That process waits in the
-// init function of this package, since Go initializes packages that import little before others:
-// without the rest of the program it needs much less memory of its own. When the keeper has ended,
-// init returns, and main goes on to keeper.MaybeAnswer. The watcher locks the whole binary into memory
-// first, so that it gets there without reading from a disk.
+// The keeper executes its own binary with Word as the first argument. That process waits in the init
+// function of this package. Go initializes packages with few imports before others, so the rest of the
+// program is not initialized yet, and the watcher needs much less memory of its own. When the keeper has
+// exited, init returns, and main continues with keeper.MaybeAnswer. The watcher first locks the whole
+// binary into memory, so that it gets there without reading from a disk.
 //
-// For the same reason Early is here.
+// Early is in this package because it too must be initialized early.
 //
 // # Faults and their outcome
 //

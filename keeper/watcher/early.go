@@ -6,13 +6,13 @@ import (
 	"syscall"
 )
 
-// StateKey is an environment variable. It tells the next binary of a keeper the descriptor of the
+// StateKey is the environment variable that gives the next binary of a keeper the descriptor of the
 // state.
 const StateKey = "SELFWARE_KEEPER_STATE"
 
-// Early gets the signals that ask a keeper to end while its new binary starts. Until somebody handles
-// them they would kill it, and with it all children. This package is initialized before most of the
-// rest, which takes long.
+// Early receives the signals that ask a keeper to stop while its new binary starts. Without a handler
+// they would kill the keeper, and with it all children. This package is initialized before most others,
+// whose initialization takes a long time.
 var Early = make(chan os.Signal, 1)
 
 func init() {

@@ -13,7 +13,8 @@ const (
 	// Word is the first argument of a watcher. The second is the cgroup of the keeper's children,
 	// or "".
 	Word = "__selfware_keeper_watcher"
-	// KeeperFD is a pidfd of the keeper. It stays the same process when it executes another binary.
+	// KeeperFD is the watcher's descriptor for a pidfd of the keeper. The pidfd stays valid when the
+	// keeper executes another binary.
 	KeeperFD = 3
 )
 
@@ -22,11 +23,11 @@ func init() {
 		return
 	}
 	TakeName()
-	// Whoever signals all processes of a node, as systemctl kill does, does not mean this one.
+	// A signal to all processes of a node, as from systemctl kill, is not meant for the watcher.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM, syscall.SIGPIPE)
 	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, -20) // if that is allowed
-	_, _ = memlock.Lock()                                 // if it is refused, it is refused to the keeper too, which logs that
-	if err := await(KeeperFD); err != nil {
+	_, _ = memlock.Lock()                                 // if this fails, it fails for the keeper too, which logs it
+	if err := waitForExit(KeeperFD); err != nil {
 		if os.Getenv("JOURNAL_STREAM") != "" { // the keeper has checked that stderr is the journal
 			os.Stderr.WriteString("<3>")
 		}
@@ -44,9 +45,9 @@ func init() {
 // when it needs them again.
 func GiveBack() {}
 
-// HideMemory has the kernel write no core file of this process, and let nobody but root read its memory:
-// that may have secrets. What it executes is not concerned. Where a sandbox forbids this, Go still writes
-// no core file unless GOTRACEBACK asks for one.
+// HideMemory makes the kernel write no core file of this process, and lets only root read its memory,
+// which may hold secrets. Programs that this process executes are not affected. If a sandbox forbids the
+// call, Go still writes no core file unless GOTRACEBACK asks for one.
 func HideMemory() { _, _, _ = syscall.Syscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0) }
 
 // TakeName names this process after its program. It was executed as /proc/self/exe, so ps and top
@@ -56,8 +57,8 @@ func TakeName() {
 	_ = os.WriteFile("/proc/self/comm", []byte(name), 0)
 }
 
-// await waits until the process of a pidfd has ended.
-func await(pidfd int) error {
+// waitForExit waits until the process of a pidfd has exited.
+func waitForExit(pidfd int) error {
 	poll, err := syscall.EpollCreate1(syscall.EPOLL_CLOEXEC)
 	if err != nil {
 		return err
