@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// BootTime returns CLOCK_BOOTTIME, which keeper and agent use for all times. It never goes back,
-// and goes on while the machine is suspended.
+// BootTime returns CLOCK_BOOTTIME, which the keeper and the agent use for all times. It never goes back,
+// and it keeps running while the machine is suspended.
 func BootTime() time.Duration {
 	var ts unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {

@@ -9,12 +9,14 @@ import (
 	"sync"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // MaxQueue is how many bytes may wait to be sent.
 const MaxQueue = 64 << 20
 
-// ErrClosed: the connection has ended.
+// ErrClosed means that the connection has ended.
 var ErrClosed = errors.New("the connection has ended")
 
 // Conn is one end of a connection. One goroutine calls Recv, and Close when that fails. Any
@@ -23,17 +25,17 @@ type Conn struct {
 	fd int
 
 	// For Recv:
-	input *os.File // see watchInput
-	buf   []byte
-	fds   []int // received, and not in a message yet
-	some  [64 << 10]byte
-	oob   []byte
+	input   *os.File // see newInputEpoll
+	buf     []byte
+	fds     []int // received, but not yet assigned to a message
+	scratch [64 << 10]byte
+	oob     []byte
 
 	writer sync.WaitGroup
 	wake   chan struct{} // capacity 1
 
 	mu     sync.Mutex
-	queue  []frame // if it is not empty, only the writer sends
+	queue  []frame // while it is not empty, only the writer goroutine sends
 	queued int
 	closed bool
 }
@@ -45,7 +47,7 @@ type frame struct {
 	sent func()
 }
 
-func (f *frame) free() {
+func (f *frame) releaseFDs() {
 	if !f.lent {
 		closeAll(f.fds)
 	}
@@ -70,11 +72,11 @@ func Pair() (a, b int, err error) {
 	return p[0], p[1], nil
 }
 
-// NewConn makes a connection of fd, one end of a Pair. Close closes it.
+// NewConn returns a connection on fd, which is one end of a Pair. Close closes fd.
 func NewConn(fd int) *Conn {
 	unix.CloseOnExec(fd)
-	c := &Conn{fd: fd, input: watchInput(fd), oob: make([]byte, unix.CmsgSpace(4*MaxFDs)), wake: make(chan struct{}, 1)}
-	c.writer.Go(c.write)
+	c := &Conn{fd: fd, input: newInputEpoll(fd), oob: make([]byte, unix.CmsgSpace(4*MaxFDs)), wake: make(chan struct{}, 1)}
+	c.writer.Go(c.writeLoop)
 	return c
 }
 
@@ -83,13 +85,13 @@ func (c *Conn) Send(m *Message) error {
 	f := frame{fds: m.FDs, lent: m.Lent, sent: m.Sent}
 	var err error
 	if f.data, err = m.encode(); err != nil {
-		f.free()
+		f.releaseFDs()
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
-		f.free()
+		f.releaseFDs()
 		return ErrClosed
 	}
 	if len(c.queue) == 0 {
@@ -97,20 +99,18 @@ func (c *Conn) Send(m *Message) error {
 			return nil
 		}
 	}
-	if c.queued += len(f.data); c.queued > MaxQueue {
-		f.free()
-		c.shut()
+	c.queued += len(f.data)
+	if c.queued > MaxQueue {
+		f.releaseFDs()
+		c.shutLocked()
 		return fmt.Errorf("cannot send: %d bytes wait already, the peer takes none", MaxQueue)
 	}
 	c.queue = append(c.queue, f)
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
+	wait.Wake(c.wake)
 	return nil
 }
 
-// send returns true if all of f is sent, or never can be. Else f has the rest.
+// send returns true if all of f is sent, or can never be sent. Otherwise f holds the rest.
 func (f *frame) send(fd, flags int) (done bool) {
 	for len(f.data) > 0 {
 		var rights []byte
@@ -123,18 +123,18 @@ func (f *frame) send(fd, flags int) (done bool) {
 		case err == unix.EAGAIN:
 			return false
 		case err != nil:
-			f.free() // the peer is gone; Recv returns an error
+			f.releaseFDs() // the peer is gone; Recv returns an error
 			return true
 		default:
-			f.free()
+			f.releaseFDs()
 			f.data = f.data[n:]
 		}
 	}
 	return true
 }
 
-// write sends the queue.
-func (c *Conn) write() {
+// writeLoop sends the queued frames until the connection ends.
+func (c *Conn) writeLoop() {
 	for range c.wake {
 		for {
 			c.mu.Lock()
@@ -162,10 +162,10 @@ func (c *Conn) write() {
 // Recv waits for a message. Its descriptors are closed on exec.
 func (c *Conn) Recv() (*Message, error) {
 	for {
-		if m, err := c.next(); m != nil || err != nil {
+		if m, err := c.takeBufferedMessage(); m != nil || err != nil {
 			return m, err
 		}
-		n, oobn, flags, err := c.read()
+		n, oobn, flags, err := c.readSocket()
 		switch {
 		case err == unix.EINTR:
 			continue
@@ -174,7 +174,7 @@ func (c *Conn) Recv() (*Message, error) {
 		case n == 0:
 			return nil, io.EOF
 		}
-		c.buf = append(c.buf, c.some[:n]...)
+		c.buf = append(c.buf, c.scratch[:n]...)
 		got, err := Rights(c.oob[:oobn])
 		if err != nil {
 			return nil, err
@@ -205,24 +205,25 @@ func Rights(oob []byte) (fds []int, err error) {
 	return fds, nil
 }
 
-// next returns the next message if all of it has arrived, else nil. The descriptors that have
-// arrived belong to it: the kernel never returns them together with bytes of a later message.
-func (c *Conn) next() (*Message, error) {
-	if len(c.buf) < header {
+// takeBufferedMessage returns the next message if all of it has arrived, and otherwise nil. The
+// descriptors that have arrived belong to that message, because the kernel never returns them together
+// with bytes of a later message.
+func (c *Conn) takeBufferedMessage() (*Message, error) {
+	if len(c.buf) < headerSize {
 		return nil, nil
 	}
 	size, want := int(binary.BigEndian.Uint32(c.buf)), int(c.buf[4])
 	if size > MaxFrame || want > MaxFDs {
 		return nil, errBroken
 	}
-	if len(c.buf) < header+size {
+	if len(c.buf) < headerSize+size {
 		return nil, nil
 	}
-	m, err := decode(c.buf[header : header+size])
+	m, err := decodeMessage(c.buf[headerSize : headerSize+size])
 	if err != nil {
 		return nil, err
 	}
-	c.buf = c.buf[header+size:]
+	c.buf = c.buf[headerSize+size:]
 	if len(c.buf) == 0 {
 		c.buf = nil
 	}
@@ -237,8 +238,8 @@ func (c *Conn) next() (*Message, error) {
 	return m, nil
 }
 
-// shut ends the connection for both sides. Under mu.
-func (c *Conn) shut() {
+// shutLocked ends the connection for both sides. The caller holds mu.
+func (c *Conn) shutLocked() {
 	if !c.closed {
 		c.closed = true
 		unix.Shutdown(c.fd, unix.SHUT_RDWR)
@@ -246,11 +247,11 @@ func (c *Conn) shut() {
 	}
 }
 
-// Shut ends the connection, so that Recv fails. Its caller then calls Close.
+// Shut ends the connection, so that Recv fails. The caller of Recv then calls Close.
 func (c *Conn) Shut() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.shut()
+	c.shutLocked()
 }
 
 // Close ends the connection and frees everything. It must not be called during a Recv.
@@ -260,7 +261,7 @@ func (c *Conn) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range c.queue {
-		c.queue[i].free()
+		c.queue[i].releaseFDs()
 	}
 	c.queue = nil
 	for _, fd := range c.fds {

@@ -8,8 +8,9 @@
 //   - A message arrives as a whole, with its descriptors, or not at all.
 //   - All lengths are limited. A peer that sends more loses the connection.
 //
-// Both ends are the same binary, because a keeper starts agents from its own. So this protocol
-// needs no versions. What one binary passes to another in an upgrade is in package keeper (state).
+// Both ends run the same binary, because a keeper starts agents from its own executable. So this
+// protocol needs no versions. The state that one binary passes to another in an upgrade is defined in
+// package keeper.
 //
 // # Faults and their outcome
 //
@@ -19,6 +20,6 @@
 //
 // # How it is tested
 //
-// Messages with all fields are sent and compared, also with a peer that hangs. Broken and oversized
-// ones are refused.
+// Messages with all fields are sent and compared, also with a peer that hangs. Malformed and oversized
+// messages must be refused.
 package wire

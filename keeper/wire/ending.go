@@ -6,20 +6,21 @@ import (
 )
 
 const (
-	// UsualStop is how long children may take to end if nobody knows when the node will be killed.
-	// Docker does that after 10 s.
+	// UsualStop is how long children may take to exit if it is unknown when the node will be killed.
+	// Docker kills it after 10 s.
 	UsualStop = 8 * time.Second
-	// Forever is a time to stop that never ends.
+	// Forever is a stop time without a limit.
 	Forever time.Duration = 1 << 62
 )
 
-// Ending says how a process is to end. It is the part of a note that a keeper reads, so that it can
-// stop children whose agent cannot. Agents since 042555e write it, as JSON.
+// Ending says how to stop a process. It is the part of a note that a keeper reads, so that the keeper
+// can stop children when their agent cannot. Agents since version 0.1 write it, as JSON.
 type Ending struct {
 	Name    string // for the log
 	StopSig syscall.Signal
 	Grace   time.Duration
-	StopAt  time.Duration `json:",omitempty"` // when the stop signal was sent, a BootTime; 0 = it was not
-	// HookUntil: the agent has begun the stop with a hook, which may run until this BootTime.
+	StopAt  time.Duration `json:",omitempty"` // the BootTime at which the stop signal was sent; 0 = not sent
+	// HookUntil is set if the agent has begun the stop with a hook. The hook may run until this
+	// BootTime.
 	HookUntil time.Duration `json:",omitempty"`
 }

@@ -13,11 +13,11 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		f.Add(data[header:])
+		f.Add(data[headerSize:])
 	}
 	f.Add([]byte{1, 4, 0xff, 0xff, 0xff, 0xff, 0x0f})
 	f.Fuzz(func(t *testing.T, body []byte) {
-		m, err := decode(body)
+		m, err := decodeMessage(body)
 		if err != nil {
 			return
 		}
@@ -25,7 +25,7 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%x is read as %+v, which cannot be written: %v", body, m, err)
 		}
-		if got, err := decode(data[header:]); err != nil || !reflect.DeepEqual(got, m) {
+		if got, err := decodeMessage(data[headerSize:]); err != nil || !reflect.DeepEqual(got, m) {
 			t.Fatalf("%x is read as %+v, and that as %+v (%v)", body, m, got, err)
 		}
 	})

@@ -6,12 +6,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// watchInput returns an epoll that is readable whenever the socket is; nil if there can be none.
+// newInputEpoll returns an epoll instance that is readable whenever the socket is readable. It returns
+// nil if it cannot create one.
 //
-// With it a reader waits in Go's poller. In a system call it would keep its thread, so that what it has
-// woken needs another one, and the runtime would look after it every 20 µs. The socket itself is not given
-// to the poller, which would then also wake up whenever the peer has read something.
-func watchInput(socket int) *os.File {
+// It lets a reader wait in Go's poller. A reader that blocked in a system call would keep its thread.
+// The goroutines that it has woken would then need another thread, and the runtime would check on it
+// every 20 µs. The socket itself is not registered with the poller, which would then also wake up
+// whenever the peer has read something.
+func newInputEpoll(socket int) *os.File {
 	fd, err := unix.EpollCreate1(unix.EPOLL_CLOEXEC)
 	if err != nil {
 		return nil
@@ -23,10 +25,10 @@ func watchInput(socket int) *os.File {
 	return os.NewFile(uintptr(fd), "input")
 }
 
-// read waits for input, and reads it into c.some and c.oob.
-func (c *Conn) read() (n, oobn, flags int, err error) {
+// readSocket waits for input, and reads it into c.scratch and c.oob.
+func (c *Conn) readSocket() (n, oobn, flags int, err error) {
 	try := func(how int) (done bool) {
-		n, oobn, flags, _, err = unix.Recvmsg(c.fd, c.some[:], c.oob, how|unix.MSG_CMSG_CLOEXEC)
+		n, oobn, flags, _, err = unix.Recvmsg(c.fd, c.scratch[:], c.oob, how|unix.MSG_CMSG_CLOEXEC)
 		return err != unix.EAGAIN
 	}
 	poller, none := c.input.SyscallConn()

@@ -2,30 +2,30 @@ package wire
 
 import "encoding/binary"
 
-// CgroupKey is the first variable in the environment of a Limits.Helper: the folder of its cgroup,
-// empty if it has none.
+// CgroupKey is the first variable in the environment of a process with Limits.Helper. Its value is the
+// folder of the process's cgroup, or empty if there is none.
 const CgroupKey = "SELFWARE_CGROUP"
 
-// Limits are what the cgroup of a new process is to enforce. Zero means no limit.
+// Limits are the limits that the cgroup of a new process must enforce. Zero means no limit.
 type Limits struct {
 	Memory, MemoryHigh  int64 // bytes
 	Processes           int64
 	CPU                 int64 // thousandths of a core
 	CPUWeight, IOWeight int64
-	// Required: unless all are enforced, the answer is Failed.
+	// If Required is set and not all limits can be enforced, the answer is Failed.
 	Required bool
-	// Helper: the process is this binary, which is to execute the program. Join: it enters the cgroup
-	// by itself.
+	// Helper means that the process is this binary, which will execute the program. Join means that the
+	// process enters the cgroup by itself.
 	Helper, Join bool
 }
 
 // OOM describes a kill for lack of memory.
 type OOM struct {
-	Limit int64 // the process's own, in bytes, if it has reached that; 0: more than its cgroup was full
+	Limit int64 // the process's own limit in bytes, if it reached that; 0 = memory ran out above its cgroup
 	Peak  int64 // the most that its cgroup has used; 0 before Linux 5.19
 }
 
-// appendFixed and readFixed code a struct of numbers that may be absent.
+// appendFixed encodes a struct of numbers that may be nil. readFixed decodes it.
 func appendFixed[T Limits | OOM](b []byte, v *T) []byte {
 	if v == nil {
 		return append(b, 0)
@@ -35,11 +35,11 @@ func appendFixed[T Limits | OOM](b []byte, v *T) []byte {
 }
 
 func readFixed[T Limits | OOM](r *reader) *T {
-	if r.byte() == 0 {
+	if r.readByte() == 0 {
 		return nil
 	}
 	v := new(T)
 	size, _ := binary.Decode(r.b, binary.BigEndian, v) // 0 if it is cut off
-	r.skip(size)
+	r.consumeBytes(size)
 	return v
 }

@@ -17,7 +17,8 @@ const (
 	maxWords = 1 << 16
 )
 
-// ChildFile begins the Key of a Store for a descriptor of a child. There may be MaxChildFiles of them.
+// ChildFile is the prefix of the Key in a Store message for a descriptor that belongs to a child. The
+// keeper has room for MaxChildFiles such descriptors.
 const (
 	ChildFile     = "child "
 	MaxChildFiles = 4096
@@ -33,12 +34,11 @@ const (
 	Attach Op = iota + 1
 	// Sweep kills what an earlier keeper left behind. The answer is Swept.
 	Sweep
-	// Running: the node has begun its work.
+	// Running says that the node has begun its work.
 	Running
 	// Spawn starts a process: Spec, Exclusive, Note. The answer is Spawned or Failed.
 	Spawn
-	// Signal sends the signal Number to the process group. If Note is set, it replaces the stored
-	// one.
+	// Signal sends the signal Number to the process group. If Note is set, it replaces the stored note.
 	Signal
 	// Note replaces the note that is stored with the process.
 	Note
@@ -46,26 +46,28 @@ const (
 	Forget
 	// Hold lets exclusive processes run until Number, a BootTime in nanoseconds.
 	Hold
-	// Store stores a descriptor under Key, in place of an earlier one. Without a descriptor, it
+	// Store stores a descriptor under Key, replacing an earlier descriptor. Without a descriptor, it
 	// only closes the earlier one.
 	Store
-	// LastWord: the agent is about to end. Note says why, for people.
+	// LastWord says that the agent is about to exit. Note says why, for people.
 	LastWord
-	// Status: the service manager is to show Note. Keepers of 042555e ignore it.
+	// Status asks the service manager to show Note. Keepers of version 0.1 ignore it.
 	Status
-	// StopTime: the service manager gives the children Number nanoseconds to end when the node stops.
+	// StopTime says that the service manager gives the children Number nanoseconds to exit when the node
+	// stops.
 	StopTime
-	// Stop is Signal for the stop signal. From then on the other processes of the child may outlast its
-	// main one: it has ended with the last of them.
+	// Stop is like Signal, but for the stop signal. From then on, the child's other processes may
+	// outlive its main process, and the child has ended when the last of them has exited.
 	Stop
-	// Follow makes the process of PID and Start the main one of the child, and implies Follows.
+	// Follow makes the process with PID and Start the main process of the child. It implies Follows.
 	Follow
 )
 
 // Messages of a keeper to its agent.
 const (
-	// Welcome: PID is that of the keeper, Key the marker in the environment of all children. Number
-	// is how many nanoseconds these have to end when the node stops; 0: the keeper does not know.
+	// Welcome begins the answer to Attach. PID is the keeper's pid, and Key is the marker in the
+	// environment of all children. Number is how many nanoseconds the children have to exit when the
+	// node stops, or 0 if the keeper does not know.
 	Welcome Op = iota + 64
 	// Life is a process that the keeper has: PID, Start, Number (the BootTime of its fork), Note,
 	// and the descriptors that are stored with it. If it has ended, its Exited follows.
@@ -74,23 +76,26 @@ const (
 	Stored
 	// Attached ends the answer to Attach.
 	Attached
-	// Swept: Number processes were killed.
+	// Swept answers Sweep. Number is how many processes were killed.
 	Swept
-	// Spawned: PID and Start are those of the new process. Note says which limits are not enforced.
+	// Spawned answers Spawn. PID and Start identify the new process. Note says which limits are not
+	// enforced.
 	Spawned
-	// Failed: Number is the error of fork or exec. Fenced: it is exclusive, and such processes may
-	// not run now. Note says which required limits cannot be enforced, if that is the reason.
+	// Failed answers a Spawn that failed. Number is the error of fork or exec. Fenced is set if the
+	// process is exclusive and such processes may not run now. Note says which required limits cannot be
+	// enforced, if that is the reason.
 	Failed
-	// Exited: Number is the wait status. Each agent gets it again, until one sends Forget. Fenced:
-	// the keeper has killed the process because its time was over. Note names the processes that
-	// were killed after a Stop, or else those that the main process left behind.
+	// Exited reports the end of a child. Number is the wait status. Each new agent gets the message
+	// again until an agent sends Forget. Fenced is set if the keeper killed the process at its deadline.
+	// Note names the processes that were killed after a Stop, or otherwise those that the main process
+	// left behind.
 	Exited
-	// Unsent: the signal could not be sent; Number is the error.
+	// Unsent says that a signal could not be sent. Number is the error.
 	Unsent
-	// Yield asks the agent to end without its children.
+	// Yield asks the agent to exit and leave its children running.
 	Yield
-	// Waits: a process of the child has ended, and the keeper waits for PID now. Number is the wait
-	// status of the main process, or -1 if that runs.
+	// Waits says that a process of the child has exited, and that the keeper now waits for PID. Number
+	// is the wait status of the main process, or -1 if the main process still runs.
 	Waits
 )
 
@@ -105,20 +110,20 @@ type Message struct {
 	Number    int64
 	Note      []byte
 	Spec      *Spec
-	OOM       *OOM // of Exited, if that is why
-	// Cgroup, of Spawned and Life, is the folder of the child's cgroup; "" = none.
+	OOM       *OOM // set in Exited after an out-of-memory kill
+	// Cgroup is the folder of the child's cgroup in Spawned and Life; "" = none.
 	Cgroup string
-	// Follows, of Spawn: when the main process ends, the others are not killed. The agent answers Waits
-	// with Follow or with SIGKILL.
+	// Follows, in Spawn, keeps the other processes from being killed when the main process exits. The
+	// agent then answers Waits with Follow or with SIGKILL.
 	Follows bool
-	// FDs are descriptors that go with it. The receiver must close its copies. Send closes those of
-	// the sender, unless Lent is set.
+	// FDs are the descriptors that are sent with the message. The receiver must close its copies. Send
+	// closes the sender's copies, unless Lent is set.
 	FDs  []int
 	Lent bool
-	// Sent, if set, is called when the descriptors of this message and of all before it are not needed any
-	// more, or the connection has ended. It must not wait.
+	// Sent, if set, is called when the descriptors of this message and of all earlier messages are no
+	// longer needed, or when the connection has ended. It must not block.
 	Sent func()
-	// Short: some descriptors are missing, because the receiver had none left.
+	// Short is set if some descriptors are missing, because the receiver had reached its limit.
 	Short bool
 }
 
@@ -126,19 +131,19 @@ type Message struct {
 type Spec struct {
 	Path, Dir string
 	Argv, Env []string
-	Umask     int // -1 = as it is
+	Umask     int // -1 = unchanged
 	Cred      *syscall.Credential
 	Limits    *Limits // nil = none
-	// Files has, for each descriptor of the child, its index in Message.FDs, or -1 for /dev/null.
-	// The keeper stores those from index Keep on for as long as it has the process.
+	// Files has, for each descriptor of the child, its index in Message.FDs, or -1 for /dev/null. The
+	// keeper stores Message.FDs[Keep:] for as long as it keeps the process.
 	Files []int
 	Keep  int
 }
 
 var errBroken = errors.New("cannot read a message: it is broken")
 
-// check returns an error if m exceeds a limit.
-func (m *Message) check() error {
+// checkLimits returns an error if m exceeds a limit.
+func (m *Message) checkLimits() error {
 	switch {
 	case len(m.Key) > MaxKey:
 		return fmt.Errorf("cannot send a message: its key has %d bytes, %d at most", len(m.Key), MaxKey)
@@ -150,15 +155,16 @@ func (m *Message) check() error {
 	return nil
 }
 
-// header is the size of what comes before each body: its length, and the number of its descriptors.
-const header = 5
+// headerSize is the size of the header before each body: the body's length, and the number of
+// descriptors.
+const headerSize = 5
 
 // encode returns header and body.
 func (m *Message) encode() ([]byte, error) {
-	if err := m.check(); err != nil {
+	if err := m.checkLimits(); err != nil {
 		return nil, err
 	}
-	b := make([]byte, header, 256)
+	b := make([]byte, headerSize, 256)
 	flags := byte(0)
 	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil, m.Follows} {
 		if set {
@@ -166,29 +172,29 @@ func (m *Message) encode() ([]byte, error) {
 		}
 	}
 	b = append(b, byte(m.Op), flags)
-	b = appendText(appendText(b, m.Key), m.Cgroup)
+	b = appendString(appendString(b, m.Key), m.Cgroup)
 	b = binary.AppendVarint(b, int64(m.PID))
 	b = binary.AppendUvarint(b, m.Start)
 	b = binary.AppendVarint(b, m.Number)
-	b = appendText(b, string(m.Note))
+	b = appendString(b, string(m.Note))
 	b = appendFixed(b, m.OOM)
 	if m.Spec != nil {
-		b = m.Spec.append(b)
+		b = m.Spec.appendEncoded(b)
 	}
 	if len(b) > MaxFrame {
 		return nil, fmt.Errorf("cannot send a message of %d bytes: %w", len(b), syscall.E2BIG)
 	}
-	binary.BigEndian.PutUint32(b, uint32(len(b)-header))
+	binary.BigEndian.PutUint32(b, uint32(len(b)-headerSize))
 	b[4] = byte(len(m.FDs))
 	return b, nil
 }
 
-func (s *Spec) append(b []byte) []byte {
-	b = appendText(appendText(b, s.Path), s.Dir)
+func (s *Spec) appendEncoded(b []byte) []byte {
+	b = appendString(appendString(b, s.Path), s.Dir)
 	for _, list := range [][]string{s.Argv, s.Env} {
 		b = binary.AppendVarint(b, int64(len(list)))
 		for _, word := range list {
-			b = appendText(b, word)
+			b = appendString(b, word)
 		}
 	}
 	b = appendFixed(b, s.Limits)
@@ -206,7 +212,7 @@ func (s *Spec) append(b []byte) []byte {
 	return b
 }
 
-func appendText(b []byte, s string) []byte {
+func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
@@ -216,7 +222,7 @@ type reader struct {
 	bad bool
 }
 
-func (r *reader) byte() byte {
+func (r *reader) readByte() byte {
 	if len(r.b) == 0 {
 		r.bad = true
 		return 0
@@ -226,18 +232,19 @@ func (r *reader) byte() byte {
 	return c
 }
 
-func (r *reader) unsigned() uint64 {
+func (r *reader) readUvarint() uint64 {
 	n, size := binary.Uvarint(r.b)
-	return n * uint64(r.skip(size))
+	return n * uint64(r.consumeBytes(size))
 }
 
-func (r *reader) number() int64 {
+func (r *reader) readVarint() int64 {
 	n, size := binary.Varint(r.b)
-	return n * int64(r.skip(size))
+	return n * int64(r.consumeBytes(size))
 }
 
-// skip returns 1, or 0 for a number that is broken.
-func (r *reader) skip(size int) int {
+// consumeBytes skips size bytes and returns 1. If size is not positive, which is how package binary
+// reports a malformed number, it sets bad and returns 0.
+func (r *reader) consumeBytes(size int) int {
 	if size <= 0 {
 		r.b, r.bad = nil, true
 		return 0
@@ -246,8 +253,8 @@ func (r *reader) skip(size int) int {
 	return 1
 }
 
-func (r *reader) text() string {
-	n := r.unsigned()
+func (r *reader) readString() string {
+	n := r.readUvarint()
 	if n > uint64(len(r.b)) {
 		r.b, r.bad = nil, true
 		return ""
@@ -257,64 +264,64 @@ func (r *reader) text() string {
 	return s
 }
 
-func (r *reader) words() []string {
-	n := r.number()
+func (r *reader) readStrings() []string {
+	n := r.readVarint()
 	if n < 0 || n > maxWords || n > int64(len(r.b)) {
 		r.b, r.bad = nil, true
 		return nil
 	}
 	list := make([]string, n)
 	for i := range list {
-		list[i] = r.text()
+		list[i] = r.readString()
 	}
 	return list
 }
 
-// decode reads a body.
-func decode(body []byte) (*Message, error) {
+// decodeMessage decodes the body of a message.
+func decodeMessage(body []byte) (*Message, error) {
 	r := reader{b: body}
-	m := &Message{Op: Op(r.byte())}
-	flags := r.byte()
+	m := &Message{Op: Op(r.readByte())}
+	flags := r.readByte()
 	m.Exclusive, m.Fenced = flags&1 != 0, flags&2 != 0
-	m.Key, m.Cgroup, m.Follows = r.text(), r.text(), flags&8 != 0
-	m.PID = int(r.number())
-	m.Start, m.Number = r.unsigned(), r.number()
-	if note := r.text(); note != "" {
+	m.Key, m.Cgroup, m.Follows = r.readString(), r.readString(), flags&8 != 0
+	m.PID = int(r.readVarint())
+	m.Start, m.Number = r.readUvarint(), r.readVarint()
+	if note := r.readString(); note != "" {
 		m.Note = []byte(note)
 	}
 	m.OOM = readFixed[OOM](&r)
 	if flags&4 != 0 {
-		m.Spec = r.spec()
+		m.Spec = r.readSpec()
 	}
-	if r.bad || len(r.b) > 0 || m.check() != nil {
+	if r.bad || len(r.b) > 0 || m.checkLimits() != nil {
 		return nil, errBroken
 	}
 	return m, nil
 }
 
-func (r *reader) spec() *Spec {
-	s := &Spec{Path: r.text(), Dir: r.text(), Argv: r.words(), Env: r.words()}
+func (r *reader) readSpec() *Spec {
+	s := &Spec{Path: r.readString(), Dir: r.readString(), Argv: r.readStrings(), Env: r.readStrings()}
 	s.Limits = readFixed[Limits](r)
-	s.Umask, s.Keep = int(r.number()), int(r.number())
-	n := r.number()
+	s.Umask, s.Keep = int(r.readVarint()), int(r.readVarint())
+	n := r.readVarint()
 	if n < 0 || n > MaxFDs {
 		r.bad = true
 		return s
 	}
 	for range n {
-		s.Files = append(s.Files, int(r.number()))
+		s.Files = append(s.Files, int(r.readVarint()))
 	}
 	if len(r.b) == 0 {
 		return s
 	}
-	s.Cred = &syscall.Credential{Uid: uint32(r.number()), Gid: uint32(r.number())}
+	s.Cred = &syscall.Credential{Uid: uint32(r.readVarint()), Gid: uint32(r.readVarint())}
 	for len(r.b) > 0 && !r.bad {
-		s.Cred.Groups = append(s.Cred.Groups, uint32(r.number()))
+		s.Cred.Groups = append(s.Cred.Groups, uint32(r.readVarint()))
 	}
 	return s
 }
 
-// Check tells whether a Spawn has a program, and all descriptors that its Spec names.
+// Check reports whether a Spawn has a program, and all descriptors that its Spec names.
 func (m *Message) Check() bool {
 	s := m.Spec
 	if s == nil || len(s.Argv) == 0 || s.Keep < 0 || s.Keep > len(m.FDs) {

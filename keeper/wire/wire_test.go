@@ -145,13 +145,13 @@ func TestBroken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	body := good[header:]
+	body := good[headerSize:]
 	for i := range body {
-		_, _ = decode(body[:i]) // the groups of the credential may be missing: they have no count
+		_, _ = decodeMessage(body[:i]) // the groups of the credential may be missing: they have no count
 		for _, c := range []byte{0, 1, 0x7f, 0x80, 0xff} {
 			spoilt := append([]byte(nil), body...)
 			spoilt[i] = c
-			_, _ = decode(spoilt)
+			_, _ = decodeMessage(spoilt)
 		}
 	}
 	for _, frame := range [][]byte{{0xff, 0xff, 0xff, 0xff, 0}, {0, 0, 0, 1, 200, 1}, {0, 0, 0, 1, 0, 1}} {
