@@ -9,12 +9,12 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Adapter makes a runner the agent's table of processes.
+// Adapter returns a Processes that is backed by a runner.
 func Adapter(r *runner.Runner) Processes { return adapter{r} }
 
 type adapter struct{ r *runner.Runner }
 
-func (a adapter) Start(l Launch) error { return a.r.Start(specOf(l)) }
+func (a adapter) Start(l Launch) error { return a.r.Start(runnerSpecOf(l)) }
 
 func (a adapter) Renew(l Launch) { a.r.Renew(Key(l.Ref), l.Secrets.Files, l.Program.OnSecret) }
 
@@ -40,8 +40,8 @@ func (a adapter) Live() []link.Life {
 	return lives
 }
 
-// specOf translates a program of the tree for the runner.
-func specOf(l Launch) runner.Spec {
+// runnerSpecOf translates a Launch into the runner's Spec.
+func runnerSpecOf(l Launch) runner.Spec {
 	p := l.Program
 	s := runner.Spec{
 		Key: Key(l.Ref), Name: l.Path,
@@ -55,7 +55,7 @@ func specOf(l Launch) runner.Spec {
 	if len(p.Limits) > 0 {
 		s.Limits = make(map[string]runner.Limit, len(p.Limits))
 		for name, limit := range p.Limits {
-			s.Limits[name] = runner.Limit{Soft: uint64(limit.Soft), Hard: uint64(limit.Hard)} // -1: unlimited, for both
+			s.Limits[name] = runner.Limit{Soft: uint64(limit.Soft), Hard: uint64(limit.Hard)} // -1 becomes the maximum, which also means unlimited
 		}
 	}
 	s.Log.Epoch, s.Log.Number = uint64(l.Epoch), p.JobRun
@@ -74,15 +74,16 @@ func specOf(l Launch) runner.Spec {
 			FailureThreshold: q.FailureThreshold, SuccessThreshold: q.SuccessThreshold,
 		}
 	}
-	if s.Memo = l.Memo; s.Probe == nil && len(l.Listens) > 0 {
+	s.Memo = l.Memo
+	if s.Probe == nil && len(l.Listens) > 0 {
 		s.Probe = &runner.Probe{Listens: l.Listens}
 	}
-	s.Liveness = livenessOf(p.Liveness)
-	s.Hooks = hooksOf(p)
+	s.Liveness = runnerLivenessOf(p.Liveness)
+	s.Hooks = runnerHooksOf(p)
 	return s
 }
 
-func livenessOf(l *tree.Liveness) *runner.Liveness {
+func runnerLivenessOf(l *tree.Liveness) *runner.Liveness {
 	if l == nil {
 		return nil
 	}
@@ -91,7 +92,7 @@ func livenessOf(l *tree.Liveness) *runner.Liveness {
 		FailureThreshold: l.FailureThreshold, SuccessThreshold: l.SuccessThreshold, Severity: health.Severity(l.Severity),
 	}
 	if s, err := health.ParseSeverity(string(l.Severity)); err == nil {
-		out.Severity = s // else the runner refuses it
+		out.Severity = s // otherwise the runner refuses the invalid value
 	}
 	return out
 }

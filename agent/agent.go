@@ -14,18 +14,18 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// maxActions bounds how many children are planned before the loop looks for events again: 500 new
-// orders must not delay the report of an exit.
-const maxActions = 32
+// maxPlannedPerRound limits how many children are planned before the loop checks for events again: 500
+// new orders must not delay the report of an exit.
+const maxPlannedPerRound = 32
 
-// position is the place of a Down in the raft log.
-type position struct{ term, index uint64 }
+// logPosition is the position of a Down message in the Raft log.
+type logPosition struct{ term, index uint64 }
 
-func (m position) before(n position) bool {
+func (m logPosition) before(n logPosition) bool {
 	return m.term < n.term || m.term == n.term && m.index < n.index
 }
 
-// Agent makes the orders of its node true. Only the goroutine of Run uses its fields.
+// Agent carries out the orders for its node. Only the goroutine of Run uses its fields.
 type Agent struct {
 	cfg Config
 	log *slog.Logger
@@ -34,26 +34,27 @@ type Agent struct {
 	table   *table
 	out     outbox
 	burst   burst
-	blocked []*entry // have to wait while out is full
-	seen    position
+	blocked []*entry // entries that wait while out is full
+	seen    logPosition
 	lease   lease
 	shared  sharedLease // for LeaseAge
-	// disconnected: there has been no settled session for Config.Alone. lastSettled is when the
-	// last one ended, or when the agent began.
+	// disconnected is true if there has been no settled session for Config.Alone. A session is settled
+	// once it has received all orders. lastSettled is when the last settled session ended, or when the
+	// agent started.
 	disconnected bool
 	lastSettled  time.Time
 
-	ses      *session  // nil between two sessions
-	redialAt time.Time // when ses is nil
-	tries    int       // failed dials since the last settled session
-	freeAt   time.Time // of the last redial without a pause
-	timer    *time.Timer
-	returns  atomic.Bool  // set from outside, before ctx of Run ends
-	stops    bool         // the node stops, and its children are ending
-	health   *link.Health // of the node; nil if nothing is known of it
-	// introduce asks for a new session, since the node has changed.
+	ses                 *session  // nil between two sessions
+	redialAt            time.Time // when to dial next, if ses is nil
+	tries               int       // failed dials since the last settled session
+	lastImmediateRedial time.Time // when the agent last redialed without a pause
+	timer               *time.Timer
+	returns             atomic.Bool  // set by Return, before the ctx of Run ends
+	stopping            bool         // the node is stopping, and its children are exiting
+	health              *link.Health // the node's health; nil if unknown
+	// introduce asks for a new session, because the description of the node has changed.
 	introduce chan struct{}
-	// portsAwaited: some order waits for Ports.MayStart.
+	// portsAwaited is true if some order waits for Ports.MayStart.
 	portsAwaited bool
 }
 
@@ -62,65 +63,66 @@ func New(c Config) (*Agent, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	c.fill()
+	c.applyDefaults()
 	a := &Agent{
 		cfg: c, log: c.Logger, table: newTable(), introduce: make(chan struct{}, 1),
 		rng: rand.New(rand.NewPCG(c.Seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.ID))))), // nodes have equal seeds
 	}
-	a.adopt()
+	a.adoptChildren()
 	a.shared.needed.Store(len(a.table.children) > 0) // any of them may be exclusive
 	return a, nil
 }
 
-// Return tells that another agent follows at once. When ctx of Run ends, Config.End is not called,
-// and the leader hears that the children go on.
+// Return announces that another agent will follow at once. When the ctx of Run ends, Config.End is not
+// called, and the agent tells the leader that the children keep running.
 func (a *Agent) Return() { a.returns.Store(true) }
 
-// Run does the work until ctx ends. Then it has Config.End stop the children, tells the leader, and
-// returns nil. If the table of processes ends earlier, it returns an error, and tells the leader
-// nothing: whether the children still run is not known. It can be called once.
+// Run carries out orders until ctx ends. Then it calls Config.End to stop the children, notifies the
+// leader, and returns nil. If the process table ends earlier, Run returns an error and sends nothing to
+// the leader, because it is unknown whether the children still run. Run may be called only once.
 func (a *Agent) Run(ctx context.Context) error {
 	a.timer = time.NewTimer(0)
 	defer a.timer.Stop()
 	a.lastSettled = time.Now()
-	a.dial(ctx)
-	if err := a.work(ctx); err != nil {
-		a.hangUp()
+	a.startSession(ctx)
+	if err := a.runLoop(ctx); err != nil {
+		a.closeWithoutBye()
 		return err
 	}
-	if a.endsChildren() {
+	if a.stopsChildrenOnExit() {
 		a.stopChildren(ctx)
 	}
-	a.leave()
+	a.sendByeAndClose()
 	return nil
 }
 
-// work makes the orders true until ctx ends.
-func (a *Agent) work(ctx context.Context) error {
+// runLoop carries out the orders until ctx ends.
+func (a *Agent) runLoop(ctx context.Context) error {
 	for {
-		a.arm()
-		if err := a.wait(ctx); err != nil || ctx.Err() != nil {
+		a.armTimer()
+		if err := a.handleNextInput(ctx); err != nil || ctx.Err() != nil {
 			return err
 		}
-		a.onTime(ctx)
-		a.shareLease()
-		a.flush() // first send what happened, then do what follows from it
+		a.handleTimeouts(ctx)
+		a.publishLeaseState()
+		a.sendPending() // first send what happened, then do what follows from it
 		a.reconcile()
-		a.flush()
-		a.retain()
+		a.sendPending()
+		a.freeUnneededResources()
 	}
 }
 
-// always is a closed channel: with it, wait returns at once, but handles what has happened first.
-var always = func() <-chan struct{} { c := make(chan struct{}); close(c); return c }()
+// alwaysReady is a closed channel. It keeps handleNextInput from blocking, while other inputs still get
+// their turn.
+var alwaysReady = func() <-chan struct{} { c := make(chan struct{}); close(c); return c }()
 
-// wait waits for the next thing that happens, and handles it.
-func (a *Agent) wait(ctx context.Context) error {
+// handleNextInput waits for the next event, message or timeout, and handles it.
+func (a *Agent) handleNextInput(ctx context.Context) error {
 	var unplanned <-chan struct{}
 	if len(a.table.dirty) > 0 {
-		unplanned = always
+		unplanned = alwaysReady
 	}
-	var in <-chan inbound
+	var in <-chan sessionEvent
 	if a.ses != nil {
 		in = a.ses.in
 	}
@@ -128,19 +130,19 @@ func (a *Agent) wait(ctx context.Context) error {
 	case <-ctx.Done():
 	case e, ok := <-a.cfg.Runner.Events():
 		switch {
-		case ctx.Err() != nil && !a.endsChildren(): // the next agent hears of it
+		case ctx.Err() != nil && !a.stopsChildrenOnExit(): // the next agent gets this event again
 		case !ok:
 			return errors.New("cannot go on: the process table has ended")
 		default:
-			a.stops = a.stops || ctx.Err() != nil
+			a.stopping = a.stopping || ctx.Err() != nil
 			a.onEvent(e)
 		}
 	case m := <-in:
-		a.onSession(m)
+		a.onSessionEvent(m)
 	case h := <-a.cfg.Health:
 		a.health = &h
 	case <-a.introduce:
-		a.reintroduce()
+		a.restartSession()
 	case <-a.cfg.Ports.Changed():
 		a.onPortsChanged()
 	case <-a.timer.C:
@@ -149,12 +151,12 @@ func (a *Agent) wait(ctx context.Context) error {
 	return nil
 }
 
-// adopt takes over the children of an earlier agent, and reports them again. A second report
-// changes nothing.
-func (a *Agent) adopt() {
+// adoptChildren takes over the children of an earlier agent, and reports them again. A repeated report
+// has no effect.
+func (a *Agent) adoptChildren() {
 	for _, l := range a.cfg.Runner.Live() {
-		e := a.table.get(l.Path)
-		own := a.table.begin(e, l.Epoch)
+		e := a.table.getOrAddEntry(l.Path)
+		own := a.table.getOrAddLife(e, l.Epoch)
 		own.pid = l.PID
 		ev := tree.ChildEvent{Path: l.Path, Epoch: l.Epoch, Type: tree.EventSpawned, PID: l.PID}
 		if l.Up {
@@ -164,9 +166,9 @@ func (a *Agent) adopt() {
 	}
 }
 
-// arm sets the timer to the next time at which something is due.
-func (a *Agent) arm() {
-	next := a.table.wakeAt()
+// armTimer sets the timer to the next time at which something is due.
+func (a *Agent) armTimer() {
+	next := a.table.nextWakeTime()
 	sooner := func(t time.Time) {
 		if next.IsZero() || t.Before(next) {
 			next = t
@@ -175,17 +177,17 @@ func (a *Agent) arm() {
 	if a.ses == nil {
 		sooner(a.redialAt)
 	} else {
-		for _, l := range a.ses.limits(&a.cfg) {
+		for _, l := range a.ses.activeDeadlines(&a.cfg) {
 			sooner(l.at)
 		}
 	}
-	for _, t := range a.leaseTimes() {
+	for _, t := range a.leaseDeadlines() {
 		sooner(t)
 	}
 	if a.burst.held > 0 {
 		sooner(a.burst.until)
 	}
-	if a.cfg.Alone > 0 && !a.disconnected && !a.settled() {
+	if a.cfg.Alone > 0 && !a.disconnected && !a.hasSettledSession() {
 		sooner(a.lastSettled.Add(a.cfg.Alone))
 	}
 	if next.IsZero() {
@@ -195,26 +197,26 @@ func (a *Agent) arm() {
 	a.timer.Reset(time.Until(next))
 }
 
-// onTime does what is due.
-func (a *Agent) onTime(ctx context.Context) {
+// handleTimeouts does everything that is due by now.
+func (a *Agent) handleTimeouts(ctx context.Context) {
 	now := time.Now()
-	a.expireLease()
+	a.expireLeaseIfDue()
 	a.checkDisconnected(now)
-	a.table.wakeDue(now)
-	a.burst.expire(now)
+	a.table.markDueDirty(now)
+	a.burst.releaseIfDue(now)
 	switch {
 	case a.ses != nil:
-		a.ses.expire(&a.cfg, now)
+		a.ses.closeIfOverdue(&a.cfg, now)
 	case !now.Before(a.redialAt):
-		a.dial(ctx)
+		a.startSession(ctx)
 	}
 }
 
-// onEvent notes an event of the table of processes, and reports it.
+// onEvent records an event from the process table, and reports it.
 func (a *Agent) onEvent(e Event) {
 	if e.Kind == runner.Found {
 		a.log.Info("a child that could not be started here could be now", "key", e.Key)
-		a.reintroduce() // with a new session, the leader forgets what this node lacked
+		a.restartSession() // in a new session, the leader forgets what this node could not start
 		return
 	}
 	ref, ok := ParseKey(e.Key)
@@ -222,26 +224,26 @@ func (a *Agent) onEvent(e Event) {
 		a.log.Warn("event of a process that does not belong to the agent", "key", e.Key)
 		return
 	}
-	entry := a.table.get(ref.Path)
-	l := a.table.begin(entry, ref.Epoch)
+	entry := a.table.getOrAddEntry(ref.Path)
+	l := a.table.getOrAddLife(entry, ref.Epoch)
 	if l.phase == ended {
 		return
 	}
-	a.table.touch(entry)
+	a.table.markDirty(entry)
 	switch e.Kind {
-	case runner.Preparing: // its back-off is over, and the timeout of a job counts
+	case runner.Preparing: // its back-off is over, and a job's timeout begins
 		a.out.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, Restarts: l.local.count})
 	case runner.Spawned:
 		l.pid = e.PID
-		a.logStart(entry, l)
-		if l.confirm {
-			a.confirm(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, PID: e.PID, Restarts: l.local.count})
+		a.logChildStart(entry, l)
+		if l.reportSpawned {
+			a.confirmStart(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventSpawned, PID: e.PID, Restarts: l.local.count})
 		}
 	case runner.Up, runner.NewMain:
 		l.pid, l.phase = e.PID, up
 		a.cfg.Ports.Up(ref)
-		a.burst.count(l, false)
-		a.confirm(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
+		a.burst.trackStart(l, false)
+		a.confirmStart(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
 	case runner.Changed:
 		a.onFilesChanged(entry, l, e.Because)
 	case runner.Silent:
@@ -249,180 +251,188 @@ func (a *Agent) onEvent(e Event) {
 	case runner.Asked:
 		a.reportMoveRequest(ref, l, e)
 	case runner.Exited, runner.Failed:
-		exit := exitOf(ref, e)
-		l.note(e)
+		exit := exitEventOf(ref, e)
+		l.recordExitCircumstances(e)
 		switch {
 		case e.Fenced || l.fenced:
-			exit.Type, exit.Detail = tree.EventFenced, clip("the lease of its node ran out: "+exit.Detail)
+			exit.Type, exit.Detail = tree.EventFenced, sanitizeText("the lease of its node ran out: "+exit.Detail)
 		case exit.Unfit && l.function:
 			exit.Type, exit.Unfit = tree.EventFenced, false
 		}
-		a.end(entry, l, exit)
+		a.endLife(entry, l, exit)
 	}
 }
 
-// end notes the end of a life, and reports it.
-func (a *Agent) end(e *entry, l *life, exit tree.ChildEvent) {
-	exit.Restarts, exit.Ordered = l.local.count, l.stopping || l.unknown || a.stops
-	l.phase, l.exit, l.endedAt = ended, exit, time.Now()
-	a.burst.count(l, false)
+// endLife records the end of a life, and reports it.
+func (a *Agent) endLife(e *entry, l *life, exit tree.ChildEvent) {
+	exit.Restarts = l.local.count
+	exit.Ordered = l.stopping || l.unknown || a.stopping
+	l.phase = ended
+	l.exit = exit
+	l.endedAt = time.Now()
+	a.burst.trackStart(l, false)
 	a.cfg.Ports.Close(tree.Ref{Path: e.path, Epoch: l.epoch})
-	a.logEnd(e, l)
-	a.report(e, l)
+	a.logChildEnd(e, l)
+	a.reportExit(e, l)
 }
 
-// report reports the end of a life, for the first time or again.
-func (a *Agent) report(e *entry, l *life) {
-	if a.keepsQuiet(e, l) {
+// reportExit reports the end of a life, for the first time or again.
+func (a *Agent) reportExit(e *entry, l *life) {
+	if a.withholdExitReport(e, l) {
 		return
 	}
-	l.seq, l.pending = a.out.add(l.exit), true
-	if o := e.order(l.epoch); o != nil {
+	l.seq = a.out.add(l.exit)
+	l.pending = true
+	if o := e.findOrder(l.epoch); o != nil {
 		o.answered = true
 	}
-	a.table.touch(e)
+	a.table.markDirty(e)
 }
 
-// acked removes the events that the leader has committed.
-func (a *Agent) acked(seq uint64) {
-	for _, ev := range a.out.ack(seq) {
+// onAck removes the events that the leader has committed, and unblocks the entries that waited for room
+// in the outbox.
+func (a *Agent) onAck(seq uint64) {
+	for _, ev := range a.out.acknowledgeUpTo(seq) {
 		e := a.table.children[ev.Path]
 		if e == nil {
 			continue
 		}
-		if l := e.life(ev.Epoch); l != nil && l.pending && l.seq <= a.out.acked {
+		if l := e.findLife(ev.Epoch); l != nil && l.pending && l.seq <= a.out.acked {
 			l.pending = false
 			a.cfg.Runner.Settle(tree.Ref{Path: ev.Path, Epoch: ev.Epoch})
-			a.table.touch(e)
+			a.table.markDirty(e)
 		}
 	}
-	if !a.out.full() {
+	if !a.out.isFull() {
 		for _, e := range a.blocked {
 			e.blocked = false
-			a.table.touch(e)
+			a.table.markDirty(e)
 		}
 		a.blocked = nil
 	}
 }
 
-// reconcile plans the children that have changed, some at a time, and does what follows.
+// reconcile plans up to maxPlannedPerRound children that have changed, and performs the resulting
+// actions.
 func (a *Agent) reconcile() {
-	settled := a.settled()
+	settled := a.hasSettledSession()
 	now := time.Now()
-	for range maxActions {
-		e := a.table.next()
+	for range maxPlannedPerRound {
+		e := a.table.popDirty()
 		if e == nil {
 			return
 		}
-		acts, wake := plan(&e.child, settled, a.lease.state, now)
+		acts, wake := planChild(&e.child, settled, a.lease.state, now)
 		if a.disconnected && !settled {
 			more, at := planDisconnected(&e.child, now)
-			acts, wake = append(acts, more...), earlier(wake, at)
+			acts = append(acts, more...)
+			wake = earlierTime(wake, at)
 		}
-		a.table.setWake(e, wake)
+		a.table.setWakeTime(e, wake)
 		for _, act := range acts {
-			a.do(e, act)
+			a.performAction(e, act)
 		}
-		a.table.retire(e)
+		a.table.retireIfEmpty(e)
 	}
 }
 
-// do takes one action. Actions that cause new events have to wait while the outbox is full.
-func (a *Agent) do(e *entry, act action) {
+// performAction performs one action. Actions that cause new events have to wait while the outbox is
+// full.
+func (a *Agent) performAction(e *entry, act action) {
 	ref := tree.Ref{Path: e.path, Epoch: act.epoch}
-	if a.out.full() && act.verb != doStop && act.verb != doFence && act.verb != doForget && act.verb != doRenew {
+	if a.out.isFull() && act.verb != doStop && act.verb != doFence && act.verb != doForget && act.verb != doRenew {
 		if !e.blocked {
 			e.blocked = true
 			a.blocked = append(a.blocked, e)
 		}
 		return
 	}
-	if a.stops && (act.verb == doStart || act.verb == doRestart) {
+	if a.stopping && (act.verb == doStart || act.verb == doRestart) {
 		return
 	}
 	switch act.verb {
 	case doStart:
-		a.start(e, ref)
+		a.startLife(e, ref)
 	case doRestart:
 		a.restartLocally(e, ref)
 	case doStop, doFence:
 		a.log.Info("stopping", "path", ref.Path, "epoch", ref.Epoch, "why", act.why)
-		e.life(ref.Epoch).stopping = true
-		e.life(ref.Epoch).fenced = act.verb == doFence
-		a.stop(ref, act)
+		e.findLife(ref.Epoch).stopping = true
+		e.findLife(ref.Epoch).fenced = act.verb == doFence
+		a.drainAndStop(ref, act)
 		if act.verb == doFence {
-			a.hurry(ref)
+			a.limitHooksToLease(ref)
 		}
 	case doReport:
-		a.report(e, e.life(ref.Epoch))
+		a.reportExit(e, e.findLife(ref.Epoch))
 	case doReportUnknown:
-		l := a.table.begin(e, ref.Epoch)
+		l := a.table.getOrAddLife(e, ref.Epoch)
 		l.unknown = true
-		a.end(e, l, exitOfUnknown(ref, act.why))
+		a.endLife(e, l, unknownLifeExitEvent(ref, act.why))
 	case doForget:
-		a.table.forget(e, ref.Epoch)
+		a.table.removeEndedLife(e, ref.Epoch)
 	case doRenew:
-		a.renew(ref, e.order(ref.Epoch))
+		a.renewSecrets(ref, e.findOrder(ref.Epoch))
 	}
 }
 
-// start starts a life for the first time.
-func (a *Agent) start(e *entry, ref tree.Ref) {
-	if a.awaitsPorts(e.order(ref.Epoch)) {
+// startLife starts a life for the first time.
+func (a *Agent) startLife(e *entry, ref tree.Ref) {
+	if a.mustWaitForPorts(e.findOrder(ref.Epoch)) {
 		return
 	}
-	a.launch(e, a.table.begin(e, ref.Epoch), ref, e.order(ref.Epoch))
+	a.launchProcess(e, a.table.getOrAddLife(e, ref.Epoch), ref, e.findOrder(ref.Epoch))
 }
 
-// launch starts a process for a life.
-func (a *Agent) launch(e *entry, l *life, ref tree.Ref, o *order) {
+// launchProcess starts a process for a life.
+func (a *Agent) launchProcess(e *entry, l *life, ref tree.Ref, o *order) {
 	p := o.program
 	if p == nil {
-		a.end(e, l, refused(ref, "cannot start: the order has no program"))
+		a.endLife(e, l, startFailedEvent(ref, "cannot start: the order has no program"))
 		return
 	}
 	l.exclusive, l.function = o.exclusive, p.Func != ""
-	l.confirm = p.MinUptime > 0 || p.Probe != nil || p.Readiness != nil || len(p.AfterStart) > 0
+	l.reportSpawned = p.MinUptime > 0 || p.Probe != nil || p.Readiness != nil || len(p.AfterStart) > 0
 	how := Launch{
-		Ref: ref, Program: p, Env: environment(a.cfg.Env, a.cfg.Node.Name, ref, o), Secrets: o.secretsFor(p),
+		Ref: ref, Program: p, Env: buildEnv(a.cfg.Env, a.cfg.Node.Name, ref, o), Secrets: o.secretsFor(p),
 		Exclusive: o.exclusive, Tail: o.reason == string(tree.CauseUpdate), Restarts: l.local.count,
 	}
 	if !a.openPorts(e, l, o, &how) {
 		return
 	}
-	a.burst.count(l, true)
+	a.burst.trackStart(l, true)
 	if err := a.cfg.Runner.Start(how); err != nil {
-		a.end(e, l, refused(ref, err.Error()))
+		a.endLife(e, l, startFailedEvent(ref, err.Error()))
 	}
 }
 
-// flush passes to the writer what there is to send, if the writer is idle.
-func (a *Agent) flush() {
+// sendPending passes everything that is due to be sent to the session's writer, if the writer is idle.
+func (a *Agent) sendPending() {
 	s := a.ses
-	if s == nil || !s.open || s.writing || s.closing() {
+	if s == nil || !s.open || s.writing || s.isClosing() {
 		return
 	}
 	up := link.Up{Ports: a.cfg.Ports.Tell(!s.helloSent)}
 	switch {
 	case !s.helloSent:
 		s.helloSent = true
-		up.Hello = &link.Hello{Node: a.node(), Lives: a.table.inventory(), Held: a.table.held(), Reported: a.cfg.Reported}
+		up.Hello = &link.Hello{Node: a.nodeDescription(), Lives: a.table.listLives(), Held: a.table.runningOrderDigests(), Reported: a.cfg.Reported}
 	default:
-		// Events are sent only when the orders are known. Until then the node may be disconnected,
+		// Events are sent only once the orders are known. Until then the node may count as disconnected,
 		// and restart a child itself.
 		if s.settled {
-			up.Events, up.Seq = a.dueEvents()
-			a.markSent(up.Events)
-			up.Obeyed = !s.obeyedSent && a.out.drained()
+			up.Events, up.Seq = a.takeDueEvents()
+			a.markExitsSent(up.Events)
+			up.Obeyed = !s.obeyedSent && a.out.isAllSent()
 			s.obeyedSent = s.obeyedSent || up.Obeyed
 			if a.health != s.healthSent {
 				up.Health, s.healthSent = a.health, a.health
 			}
 		}
-		up.Stops = a.stops && s.settled && !s.stopsSent
+		up.Stops = a.stopping && s.settled && !s.stopsSent
 		s.stopsSent = s.stopsSent || up.Stops
 		up.Pong, s.pong = s.pong, 0
-		up.Renew = a.renewal()
+		up.Renew = a.takeDueRenewal()
 		if up.Events == nil && up.Pong == 0 && up.Renew == 0 && !up.Obeyed && !up.Stops && up.Health == nil && up.Ports == nil {
 			return
 		}

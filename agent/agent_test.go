@@ -71,9 +71,9 @@ func TestStartsAreDoneSomeAtATime(t *testing.T) {
 		ref := tree.Ref{Path: fmt.Sprintf("t/%03d", i), Epoch: 1}
 		d.Orders = append(d.Orders, link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}}})
 	}
-	a.applyOrders(d, position{1, 1})
+	a.applyOrders(d, logPosition{1, 1})
 	for i := 1; len(n.started) < 100; i++ {
-		if a.reconcile(); len(n.started) != min(100, i*maxActions) {
+		if a.reconcile(); len(n.started) != min(100, i*maxPlannedPerRound) {
 			t.Fatalf("%d started in round %d", len(n.started), i)
 		}
 	}
@@ -90,7 +90,7 @@ func TestEndsAfterTheEndAreNotTold(t *testing.T) {
 	}
 	close(n.events)
 	for range 400 {
-		if err := a.wait(ctx); err != nil || len(a.out.items) != 0 {
+		if err := a.handleNextInput(ctx); err != nil || len(a.out.items) != 0 {
 			t.Fatalf("told: %+v, %v", a.out.items, err)
 		}
 	}
@@ -110,7 +110,7 @@ func TestOwnReasonComesFirst(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			a, _ := still(t)
 			a.ses.why = tt.why
-			a.onEnded(io.EOF)
+			a.onSessionEnded(io.EOF)
 			if d := time.Until(a.redialAt); d < tt.min || d > tt.max {
 				t.Errorf("%v: next try after %v", tt.why, d)
 			}

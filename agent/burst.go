@@ -8,28 +8,29 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// A log entry costs the cluster more than a fork costs the node. So while many children start, the events
-// that only confirm a start are collected. Any other event goes at once, and takes them along.
+// A log entry costs the cluster more than a fork costs the node. So while many children start, the
+// events that only confirm a start are collected. Any other event is sent at once, together with the
+// collected events.
 
 const (
-	// burstFrom is how many other starts must be under way for a confirmation to wait.
-	burstFrom = 8
-	// burstDelay is how long it waits at most.
+	// burstThreshold is how many other starts must be in progress for a confirmation to be delayed.
+	burstThreshold = 8
+	// burstDelay is the longest time for which a confirmation is delayed.
 	burstDelay = 100 * time.Millisecond
 )
 
-// stepwise are the reasons for a start after which the next step, or a person, waits for the child.
-var stepwise = []tree.CauseKind{tree.CauseUpdate, tree.CauseRevert, tree.CauseFiles, tree.CauseKind(tree.VerdictMove), tree.CauseDrain, tree.CauseOperator}
+// stepwiseCauses are the start reasons after which a next step, or a person, waits for the child.
+var stepwiseCauses = []tree.CauseKind{tree.CauseUpdate, tree.CauseRevert, tree.CauseFiles, tree.CauseKind(tree.VerdictMove), tree.CauseDrain, tree.CauseOperator}
 
-// burst is what the agent knows of its starts as a whole.
+// burst tracks the starts in progress and their delayed confirmations.
 type burst struct {
 	underWay int       // launched, and neither up nor ended
 	held     int       // confirmations that were added since events were last sent
-	until    time.Time // when these must go; zero if there are none
+	until    time.Time // when the held confirmations must be sent; zero if there are none
 }
 
-// count notes whether the start of l is under way.
-func (b *burst) count(l *life, underWay bool) {
+// trackStart records whether the start of l is in progress.
+func (b *burst) trackStart(l *life, underWay bool) {
 	switch {
 	case underWay && !l.underWay:
 		b.underWay++
@@ -39,38 +40,39 @@ func (b *burst) count(l *life, underWay bool) {
 	l.underWay = underWay
 }
 
-// awaited tells whether something goes on only when the leader knows that the child is up.
-func awaited(o *link.Order) bool {
-	return o.Awaited || slices.Contains(stepwise, tree.CauseKind(o.StartReason)) || o.Program != nil && len(o.Program.Ports) > 0
+// isAwaited reports whether something else can continue only once the leader knows that the child is up.
+func isAwaited(o *link.Order) bool {
+	return o.Awaited || slices.Contains(stepwiseCauses, tree.CauseKind(o.StartReason)) || o.Program != nil && len(o.Program.Ports) > 0
 }
 
-// confirm reports that a child is spawned or up.
-func (a *Agent) confirm(e *entry, event tree.ChildEvent) {
+// confirmStart reports that a child is spawned or up. During a burst, the report is delayed.
+func (a *Agent) confirmStart(e *entry, event tree.ChildEvent) {
 	a.out.add(event)
 	b := &a.burst
-	if o := e.order(event.Epoch); o == nil || o.awaited || b.held == 0 && b.underWay < burstFrom {
+	if o := e.findOrder(event.Epoch); o == nil || o.awaited || b.held == 0 && b.underWay < burstThreshold {
 		return
 	}
-	if b.held++; b.held == 1 {
+	b.held++
+	if b.held == 1 {
 		b.until = time.Now().Add(burstDelay)
 	}
 }
 
-// dueEvents takes from the outbox what is to be sent now.
-func (a *Agent) dueEvents() (events []tree.ChildEvent, seq uint64) {
+// takeDueEvents takes the events that must be sent now from the outbox.
+func (a *Agent) takeDueEvents() (events []tree.ChildEvent, seq uint64) {
 	b := &a.burst
-	if b.held == a.out.unsent() && b.held < link.MaxEvents && b.underWay > 0 && a.ses.obeyedSent {
+	if b.held == a.out.unsentCount() && b.held < link.MaxEvents && b.underWay > 0 && a.ses.obeyedSent {
 		return nil, 0
 	}
-	b.release()
-	return a.out.take(link.MaxEvents, time.Now())
+	b.releaseHeld()
+	return a.out.takeUnsent(link.MaxEvents, time.Now())
 }
 
-// expire lets the confirmations go if their time has come.
-func (b *burst) expire(now time.Time) {
+// releaseIfDue releases the held confirmations if their delay is over.
+func (b *burst) releaseIfDue(now time.Time) {
 	if !now.Before(b.until) {
-		b.release()
+		b.releaseHeld()
 	}
 }
 
-func (b *burst) release() { b.held, b.until = 0, time.Time{} }
+func (b *burst) releaseHeld() { b.held, b.until = 0, time.Time{} }

@@ -18,25 +18,25 @@ const (
 	DefaultRedial      = 100 * time.Millisecond
 	DefaultDialTimeout = 5 * time.Second
 	DefaultSendTimeout = 10 * time.Second
-	// redialMax is the longest pause between two dials. After an election, a node should find the
-	// new leader in less time than the election took.
+	// redialMax is the longest pause between two dials. After an election, a node should find the new
+	// leader in less time than the election took.
 	redialMax = 250 * time.Millisecond
 	// refusedPause is the pause after a leader has refused the node.
 	refusedPause = 5 * time.Second
-	// byeTime is how long Run waits at its end until the last message is sent.
-	byeTime = time.Second
+	// byeTimeout is how long Run waits, before it returns, for its last message to be sent.
+	byeTimeout = time.Second
 )
 
-// Event is an event of a table of processes.
+// Event is an event from the process table.
 type Event = runner.Event
 
 // Launch says which process to start.
 type Launch struct {
 	tree.Ref
 	Program *tree.Program
-	// Exclusive: it may run only until the moment that Hold names.
+	// Exclusive means that the process may run only until the deadline set by Processes.Hold.
 	Exclusive bool
-	// Tail: if it fails, its last event must have the end of its output.
+	// Tail means that if the process fails, its last event must include the end of its output.
 	Tail bool
 	// Restarts is how often the node has restarted this life without a leader. The same life may be
 	// started again, with a higher number, when its process has ended.
@@ -45,29 +45,30 @@ type Launch struct {
 	Env []string
 	// Secrets are values that only the process may know.
 	Secrets runner.Secrets
-	// Listens are its ports. Without a probe, it has started once it listens on them. Memo is kept with the
-	// process, for the Ports of the next agent.
+	// Listens lists the process's ports. Without a startup check, the process counts as started once it
+	// listens on them. Memo is stored with the process, for the Ports of the next agent.
 	Listens []sockets.Port
 	Memo    string
 }
 
-// Processes is the table of processes of this node. Its methods return at once. Events tell the
-// results; their Key is Key(ref).
+// Processes is the process table of this node. Its methods do not block. The results arrive as events,
+// whose Key is Key(ref).
 type Processes interface {
-	// Start starts a process. After an error, there is none, and no event will come.
+	// Start starts a process. After an error, there is no process and no event will come.
 	Start(Launch) error
-	// Stop stops a process gracefully, and kills it after its grace. It ignores unknown ones.
+	// Stop stops a process gracefully, and kills it after its grace. It ignores unknown processes.
 	Stop(ref tree.Ref, reason string)
-	// Hold lets exclusive processes run until a moment of Config.Clock. Then they are killed,
-	// whatever becomes of the agent. The latest call counts. Before the first call, none may run.
+	// Hold lets exclusive processes run until a time on Config.Clock. Then they are killed, whatever
+	// happens to the agent. The latest call counts. Before the first call, no exclusive process may run.
 	Hold(until time.Duration)
-	// Settle: the leader knows that this process has ended. Until then, each new agent gets its end
-	// again. Starting the same life again has the same effect.
+	// Settle records that the leader knows about the exit of this process. Until then, each new agent
+	// gets the exit event again. Starting the same life again has the same effect.
 	Settle(ref tree.Ref)
-	// Live returns the processes that have not ended. For a new agent it also has those that are
-	// not settled; events will tell how they ended.
+	// Live returns the processes that have not exited. For a new agent it also returns exited processes
+	// that are not settled; events will say how they exited.
 	Live() []link.Life
-	// Events is for one reader, the agent. It is closed when the table ends.
+	// Events returns the channel of events. The agent is its only reader. It is closed when the table
+	// ends.
 	Events() <-chan Event
 }
 
@@ -75,14 +76,15 @@ type Processes interface {
 type Config struct {
 	// Node describes the node to the leader. ID and Name are required.
 	Node link.Node
-	// Labels, if set, returns the present labels of the node, instead of those in Node. When they
-	// have changed, call Agent.Introduce.
+	// Labels, if set, returns the current labels of the node, which replace those in Node. Call
+	// Agent.Introduce when they change.
 	Labels func() map[string]string
-	// Runner is the table of processes. Required.
+	// Runner is the process table. Required.
 	Runner Processes
-	// Ports may be nil if no child has or uses any.
+	// Ports may be nil if no child has or uses ports.
 	Ports Ports
-	// Placed, if set, tells whether a child is to run on this node. One that waits for siblings has no order.
+	// Placed, if set, reports whether a child is assigned to this node. Orders do not show that, because
+	// a child that waits for its siblings has no order.
 	Placed func(path string) bool
 	// Dial opens a session with the leader, or with a node that redirects. It is called again after
 	// each session. The context lasts as long as the session, and Dial must return when it ends.
@@ -101,16 +103,17 @@ type Config struct {
 	// than the pause between the leader's pings. 0 = never: then the link itself must notice a dead
 	// peer.
 	Silence time.Duration
-	// Alone is how long there must be no settled session until the agent restarts children itself,
-	// within the budgets in their orders. 0 = never.
+	// Alone is how long the agent must be without a settled session before it restarts children itself,
+	// within the restart limits in their orders. 0 = never.
 	Alone time.Duration
 	// Reported lists earlier starts of the node (Node.Boot) whose agent ended with AllReported.
 	Reported []string
-	// Seed is for the random part of the pauses. Each node needs another one.
+	// Seed seeds the random part of the pauses. Each node needs a different seed.
 	Seed uint64
 
-	// End, if set, stops the children when ctx of Run has ended. Meanwhile each that has ended may
-	// start elsewhere. When End returns, Bye is sent, and the leader starts all others elsewhere.
+	// End, if set, stops the children when the ctx of Run has ended. While it runs, each child that has
+	// exited may start on another node. When End returns, the agent sends Bye, and the leader starts all
+	// remaining children elsewhere.
 	End func()
 
 	// Lease has the times of the lease that exclusive children need. With the zero Lease, they
@@ -120,7 +123,7 @@ type Config struct {
 	// CLOCK_BOOTTIME.
 	Clock func() time.Duration
 
-	// Health, if set, has the health of the node whenever it changes. Each session begins with the
+	// Health, if set, delivers the health of the node whenever it changes. Each session begins with the
 	// last value.
 	Health <-chan link.Health
 
@@ -142,10 +145,10 @@ func (c *Config) Validate() error {
 	case c.Redial < 0 || c.DialTimeout < 0 || c.SendTimeout < 0 || c.Silence < 0 || c.Alone < 0:
 		return errors.New("cannot use agent config: a time is negative")
 	}
-	return c.Lease.check()
+	return c.Lease.validate()
 }
 
-func (c *Config) fill() {
+func (c *Config) applyDefaults() {
 	c.Redial = cmp.Or(c.Redial, DefaultRedial)
 	c.DialTimeout = cmp.Or(c.DialTimeout, DefaultDialTimeout)
 	c.SendTimeout = cmp.Or(c.SendTimeout, DefaultSendTimeout)

@@ -7,28 +7,28 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// A node that has lost the leader may restart its children itself. For that, an order may bring a
-// budget of restarts (LocalBudget). After Config.Alone without a settled session, planDisconnected
-// answers the end of a life with another process of the same life, within this budget.
+// A node that has lost the leader may restart its children itself. For that, an order may include a
+// local restart limit (LocalBudget). After Config.Alone without a settled session, planDisconnected
+// responds to the end of a life with another process of the same life, within this limit.
 //
-// The leader may have received the end of that life before the connection was lost, and have
-// answered it itself. Then it has started another life, perhaps elsewhere. So a node restarts only
-// if the leader's answer can be nothing else than a restart on this node. When the connection is
-// back, the orders of the leader name its new life. This one is stopped before that starts, and the
-// supervisor counts both as one restart.
+// The leader may have received the end of that life before the connection was lost, and reacted to it by
+// starting another life, perhaps on another node. So a node restarts a child only if the leader's
+// reaction can only be a restart on this node. When the connection is back, the leader's orders name its
+// new life. The locally restarted life is stopped before the new life starts, and the supervisor counts
+// both as one restart.
 //
-// After it was disconnected, a node reports its own restarts before anything that followed.
-// Up.Obeyed tells the leader that it has reported all of them.
+// After it was disconnected, a node reports its own restarts before anything that followed. Up.Obeyed
+// tells the leader that the node has reported all of them.
 
 // localRestarts counts the restarts of a life without a leader.
 type localRestarts struct {
 	count int
-	at    []time.Time // of those that are within the period of the budget, oldest first
-	row   int         // how many in a row
+	at    []time.Time // times of the restarts within the limit's period, oldest first
+	row   int         // consecutive restarts
 }
 
-// ages returns how long ago the restarts in the period were.
-func (l *localRestarts) ages(now time.Time) []time.Duration {
+// agesAt returns how long before now each restart in the period happened.
+func (l *localRestarts) agesAt(now time.Time) []time.Duration {
 	ages := make([]time.Duration, len(l.at))
 	for i, at := range l.at {
 		ages[i] = now.Sub(at)
@@ -36,17 +36,18 @@ func (l *localRestarts) ages(now time.Time) []time.Duration {
 	return ages
 }
 
-// next counts a restart.
-func (l *localRestarts) next(b *tree.LocalBudget, row int, now time.Time) {
-	recent := b.Recent(l.ages(now))
+// recordRestart counts a restart, and forgets the restarts that have left the period.
+func (l *localRestarts) recordRestart(b *tree.LocalBudget, row int, now time.Time) {
+	recent := b.Recent(l.agesAt(now))
 	l.at = append(l.at[len(l.at)-len(recent):], now)
-	l.count, l.row = l.count+1, row
+	l.count++
+	l.row = row
 }
 
-// planDisconnected decides whether a disconnected node restarts a child that has ended, or when to
-// look again.
+// planDisconnected decides whether a disconnected node restarts a child that has ended. wake is when to
+// decide again.
 func planDisconnected(c *child, now time.Time) (acts []action, wake time.Time) {
-	o := c.order(c.newest())
+	o := c.findOrder(c.newestOrderedEpoch())
 	if o == nil || o.halt || o.local == nil {
 		return nil, wake
 	}
@@ -55,20 +56,20 @@ func planDisconnected(c *child, now time.Time) (acts []action, wake time.Time) {
 			return nil, wake
 		}
 	}
-	l := c.life(o.epoch)
-	if l == nil || !l.pending || l.unknown || l.stopping || l.exit.Fatal || o.local.Transient && l.normal() {
+	l := c.findLife(o.epoch)
+	if l == nil || !l.pending || l.unknown || l.stopping || l.exit.Fatal || o.local.Transient && l.exitedNormally() {
 		return nil, wake
 	}
 	if l.exit.Type == tree.EventFenced {
 		return nil, wake // it could not run here now
 	}
 	if said, _ := o.exits.Ruling(&l.exit); said != "" {
-		return nil, wake // its exit rules demand something else than a restart
+		return nil, wake // its exit rules demand something other than a restart
 	}
 	if l.exitSent && (l.exit.Unfit || l.exit.OOM == tree.OOMMachine || !o.local.Sure(l.local.count)) {
 		return nil, wake // the leader may have moved the child
 	}
-	backoff, _, wait := o.local.Next(l.local.ages(now), l.local.row, now.Sub(o.since))
+	backoff, _, wait := o.local.Next(l.local.agesAt(now), l.local.row, now.Sub(o.since))
 	if wait > 0 {
 		return nil, now.Add(wait)
 	}
@@ -78,8 +79,8 @@ func planDisconnected(c *child, now time.Time) (acts []action, wake time.Time) {
 	return []action{{doRestart, o.epoch, "no leader answers its end"}}, wake
 }
 
-// normal tells whether the life exited with code 0.
-func (l *life) normal() bool {
+// exitedNormally reports whether the life exited with code 0.
+func (l *life) exitedNormally() bool {
 	return l.exit.Type == tree.EventExited && l.exit.Reason == tree.ExitNormal
 }
 
@@ -87,56 +88,60 @@ func (l *life) normal() bool {
 // replaces all events of this life that are not acknowledged.
 func (a *Agent) restartLocally(e *entry, ref tree.Ref) {
 	now := time.Now()
-	o, l := e.order(ref.Epoch), e.life(ref.Epoch)
-	_, row, _ := o.local.Next(l.local.ages(now), l.local.row, now.Sub(o.since))
-	l.local.next(o.local, row, now)
+	o, l := e.findOrder(ref.Epoch), e.findLife(ref.Epoch)
+	_, row, _ := o.local.Next(l.local.agesAt(now), l.local.row, now.Sub(o.since))
+	l.local.recordRestart(o.local, row, now)
 	a.log.Warn("restarting without a leader", "path", ref.Path, "epoch", ref.Epoch, "restart", l.local.count, "because", l.exit.Detail)
-	a.out.drop(ref)
-	a.out.addAt(tree.ChildEvent{
+	a.out.dropEventsOf(ref)
+	a.out.addWithTimes(tree.ChildEvent{
 		Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventRestarted, Restarts: l.local.count, Detail: l.exit.Detail,
 	}, l.local.at)
-	l.phase, l.pid, l.pending, l.exitSent, l.exit = starting, 0, false, false, tree.ChildEvent{}
+	l.phase = starting
+	l.pid = 0
+	l.pending, l.exitSent = false, false
+	l.exit = tree.ChildEvent{}
 	how := *o
 	how.reason, how.attempt = string(tree.CauseAutonomy), o.attempt+l.local.count
-	a.launch(e, l, ref, &how)
+	a.launchProcess(e, l, ref, &how)
 }
 
 // AllReported reports whether the leader has acknowledged every restart that this agent made while it
 // was disconnected. Call it only after Run has returned. If it is true, add this start to
 // Config.Reported of the next agent, so that the cluster reserves no restarts for this one.
 func (a *Agent) AllReported() bool {
-	return !slices.ContainsFunc(a.out.items, func(it item) bool { return it.Type == tree.EventRestarted })
+	return !slices.ContainsFunc(a.out.items, func(it outboxItem) bool { return it.Type == tree.EventRestarted })
 }
 
-// markSent notes which exits are sent to the leader.
-func (a *Agent) markSent(events []tree.ChildEvent) {
+// markExitsSent records which exits are being sent to the leader.
+func (a *Agent) markExitsSent(events []tree.ChildEvent) {
 	for i := range events {
 		if e := a.table.children[events[i].Path]; e != nil {
-			if l := e.life(events[i].Epoch); l != nil && l.phase == ended {
+			if l := e.findLife(events[i].Epoch); l != nil && l.phase == ended {
 				l.exitSent = true
 			}
 		}
 	}
 }
 
-// isDisconnected tells whether there was no settled session for Config.Alone.
+// isDisconnected reports whether there has been no settled session for Config.Alone.
 func (a *Agent) isDisconnected(now time.Time) bool {
-	return a.cfg.Alone > 0 && !a.settled() && !now.Before(a.lastSettled.Add(a.cfg.Alone))
+	return a.cfg.Alone > 0 && !a.hasSettledSession() && !now.Before(a.lastSettled.Add(a.cfg.Alone))
 }
 
-func (a *Agent) settled() bool { return a.ses != nil && a.ses.settled }
+func (a *Agent) hasSettledSession() bool { return a.ses != nil && a.ses.settled }
 
 // checkDisconnected plans all children again when the node becomes disconnected.
 func (a *Agent) checkDisconnected(now time.Time) {
 	was := a.disconnected
-	if a.disconnected = a.isDisconnected(now); a.disconnected && !was {
+	a.disconnected = a.isDisconnected(now)
+	if a.disconnected && !was {
 		a.log.Warn("no leader: restarting children within their local budgets", "for", now.Sub(a.lastSettled))
-		a.table.touchAll()
+		a.table.markAllDirty()
 	}
 }
 
-// earlier returns the earlier of two times. Zero means none.
-func earlier(a, b time.Time) time.Time {
+// earlierTime returns the earlier of two times. A zero time means none.
+func earlierTime(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}

@@ -28,16 +28,16 @@ const (
 	EnvStartReason = "SELFWARE_START_REASON"
 )
 
-// reserved is the prefix of names that only the agent sets.
-const reserved = "SELFWARE_"
+// reservedEnvPrefix is the prefix of the variables that only the agent sets.
+const reservedEnvPrefix = "SELFWARE_"
 
-// environment is what a life gets over the environment of its node, sorted:
-// base, then the program's own, then SELFWARE_*, which nobody can override.
-func environment(base map[string]string, node string, ref tree.Ref, o *order) []string {
+// buildEnv returns the sorted variables that a life gets in addition to its node's environment. The
+// program's own variables override base, and neither can override SELFWARE_*.
+func buildEnv(base map[string]string, node string, ref tree.Ref, o *order) []string {
 	env := make(map[string]string, len(base)+8)
 	for _, m := range []map[string]string{base, o.program.Env} {
 		for k, v := range m {
-			if !strings.HasPrefix(k, reserved) {
+			if !strings.HasPrefix(k, reservedEnvPrefix) {
 				env[k] = v
 			}
 		}

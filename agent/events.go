@@ -13,21 +13,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// maxDetail bounds the texts in an event, in bytes.
+// maxDetail limits the texts in an event, in bytes.
 const maxDetail = 512
 
-// Limits of the output that an event has.
+// Limits on the program output that an event includes.
 const (
 	maxLines = 3
 	maxWrote = 400 // bytes, if it is more than one line
 )
 
-// Key names a life in a table of processes: "path@epoch", the epoch in decimal.
+// Key returns the name of a life in a process table: "path@epoch", with the epoch in decimal.
 func Key(ref tree.Ref) string {
 	return ref.Path + "@" + strconv.FormatUint(uint64(ref.Epoch), 10)
 }
 
-// ParseKey is the reverse of Key; ok is false for what Key never returns.
+// ParseKey is the reverse of Key. ok is false if key does not have that form.
 func ParseKey(key string) (ref tree.Ref, ok bool) {
 	at := strings.LastIndexByte(key, '@')
 	if at < 1 {
@@ -37,9 +37,9 @@ func ParseKey(key string) (ref tree.Ref, ok bool) {
 	return tree.Ref{Path: key[:at], Epoch: tree.Epoch(epoch)}, err == nil
 }
 
-// exitOf turns the end of a process into an event for the leader.
-func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
-	out := tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventExited, PID: e.PID, OOM: oomOf(e)}
+// exitEventOf turns the end of a process into an event for the leader.
+func exitEventOf(ref tree.Ref, e Event) tree.ChildEvent {
+	out := tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventExited, PID: e.PID, OOM: oomKindOf(e)}
 	switch {
 	case !e.Unwell.IsHealthy():
 		// It was stopped because it was unhealthy. So it has failed, whatever its exit code is.
@@ -75,13 +75,13 @@ func exitOf(ref tree.Ref, e Event) tree.ChildEvent {
 	if e.Hooks != "" {
 		out.Detail += "; " + e.Hooks
 	}
-	out.Detail = clip(out.Detail)
-	out.Word, out.Because = tree.Verdict(clip(e.Word)), clip(e.Because)
-	out.Wrote = lastLines(e.Tail)
+	out.Detail = sanitizeText(out.Detail)
+	out.Word, out.Because = tree.Verdict(sanitizeText(e.Word)), sanitizeText(e.Because)
+	out.Wrote = joinLastLines(e.Tail)
 	return out
 }
 
-func oomOf(e Event) tree.OOM {
+func oomKindOf(e Event) tree.OOM {
 	switch {
 	case !e.OutOfMemory || e.Kind != runner.Exited:
 		return ""
@@ -91,22 +91,24 @@ func oomOf(e Event) tree.OOM {
 	return tree.OOMMachine
 }
 
-// lastLines returns the last lines of a program's output as one. What is cut off is at the front:
-// the last line mostly says what is wrong.
-func lastLines(tail string) string {
+// joinLastLines joins the last lines of a program's output into one line. It drops earlier lines first,
+// because the last line usually says what is wrong.
+func joinLastLines(tail string) string {
 	var lines []string
 	size := 0
 	for _, line := range slices.Backward(strings.Split(strings.ToValidUTF8(tail, "?"), "\n")) {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
-		if size += len(line); len(lines) == maxLines || len(lines) > 0 && size > maxWrote {
+		size += len(line)
+		if len(lines) == maxLines || len(lines) > 0 && size > maxWrote {
 			break
 		}
 		lines = append(lines, line)
 	}
 	slices.Reverse(lines)
-	return clip(strings.Join(lines, " | "))
+	return sanitizeText(strings.Join(lines, " | "))
 }
 
 // reportMoveRequest reports that a running child asks to be moved, unless it is being stopped.
@@ -116,28 +118,28 @@ func (a *Agent) reportMoveRequest(ref tree.Ref, l *life, e Event) {
 	}
 	a.out.add(tree.ChildEvent{
 		Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventAsked, PID: e.PID, Restarts: l.local.count,
-		Word: tree.Verdict(clip(e.Word)), Because: clip(e.Because),
+		Word: tree.Verdict(sanitizeText(e.Word)), Because: sanitizeText(e.Because),
 	})
 }
 
-// refused is the event for a life that could not be started.
-func refused(ref tree.Ref, why string) tree.ChildEvent {
+// startFailedEvent returns the event for a life that could not be started.
+func startFailedEvent(ref tree.Ref, why string) tree.ChildEvent {
 	return tree.ChildEvent{
-		Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventCrashed, Detail: clip(why),
+		Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventCrashed, Detail: sanitizeText(why),
 	}
 }
 
-// exitOfUnknown is the event for a life that does not run here.
-func exitOfUnknown(ref tree.Ref, why string) tree.ChildEvent {
+// unknownLifeExitEvent returns the exit event for a life that does not run here.
+func unknownLifeExitEvent(ref tree.Ref, why string) tree.ChildEvent {
 	return tree.ChildEvent{
 		Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventExited,
 		Reason: tree.ExitKilled, Detail: why,
 	}
 }
 
-// clip makes text safe for a session: valid UTF-8 of limited length. Text of a program may be
-// anything.
-func clip(s string) string {
+// sanitizeText makes text safe for a session: valid UTF-8 of limited length. A program's text may
+// contain anything.
+func sanitizeText(s string) string {
 	s = strings.ToValidUTF8(s, "?")
 	if len(s) <= maxDetail {
 		return s

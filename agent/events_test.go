@@ -52,7 +52,7 @@ func TestExitOf(t *testing.T) {
 	}
 	for _, tt := range tests {
 		tt.want.Path, tt.want.Epoch = "a", 1
-		if got := exitOf(ref, tt.in); !reflect.DeepEqual(got, tt.want) {
+		if got := exitEventOf(ref, tt.in); !reflect.DeepEqual(got, tt.want) {
 			t.Errorf("%v:\n got %+v\nwant %+v", tt.in, got, tt.want)
 		}
 	}
@@ -82,7 +82,7 @@ func TestExitSignals(t *testing.T) {
 
 func TestClip(t *testing.T) {
 	for _, s := range []string{"", "short", "bad \xff\xfe", strings.Repeat("é", 400), strings.Repeat("a", 511) + "世界", strings.Repeat("\xf0", 5000)} {
-		got := clip(s)
+		got := sanitizeText(s)
 		if !utf8.ValidString(got) || len(got) > maxDetail+3 {
 			t.Errorf("%.20q became %d bytes, valid %v", s, len(got), utf8.ValidString(got))
 		}
@@ -103,9 +103,9 @@ func TestLastLines(t *testing.T) {
 		"half a lin":                         "half a lin",
 		"bad \xff\n":                         "bad ?",
 		long + "\n" + long + "\nit is bad\n": long + " | it is bad",
-		"at first\n" + long + long + "\n":    clip(long + long),
+		"at first\n" + long + long + "\n":    sanitizeText(long + long),
 	} {
-		if got := lastLines(tail); got != want {
+		if got := joinLastLines(tail); got != want {
 			t.Errorf("%.40q became %q, want %q", tail, got, want)
 		}
 	}
@@ -116,7 +116,7 @@ func TestEnvironment(t *testing.T) {
 	o := &order{reason: "crash", attempt: 3, generation: 3, program: &tree.Program{Env: map[string]string{
 		"B": "own", "C": "", "SELFWARE_EPOCH": "forged", "SELFWARE_FENCE": "forged", "SELFWARE_OTHER": "forged",
 	}}}
-	got := environment(base, "n1", tree.Ref{Path: "shop/api", Epoch: 1 << 40}, o)
+	got := buildEnv(base, "n1", tree.Ref{Path: "shop/api", Epoch: 1 << 40}, o)
 	want := []string{
 		"A=base", "B=own", "C=", "SELFWARE_ATTEMPT=3", "SELFWARE_CHILD=shop/api",
 		"SELFWARE_EPOCH=1099511627776", "SELFWARE_FENCE=00000003-0000010000000000", "SELFWARE_GENERATION=3", "SELFWARE_NODE=n1", "SELFWARE_START_REASON=crash",
@@ -126,7 +126,7 @@ func TestEnvironment(t *testing.T) {
 	}
 }
 
-// TestSpecOf fails if specOf forgets a field of a program.
+// TestSpecOf fails if runnerSpecOf forgets a field of a program.
 func TestSpecOf(t *testing.T) {
 	umask := 0o27
 	p := &tree.Program{
@@ -161,11 +161,11 @@ func TestSpecOf(t *testing.T) {
 	want.MoreEnvFiles, want.EnvInherit, want.Resources = p.MoreEnvFiles, p.EnvInherit, &runner.Resources{Memory: 1, Required: true}
 	want.Hooks = giveHooks(p)
 	want.Memo = "m"
-	got := specOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m"})
+	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m"})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
-	got.Probe.Listens = specOf(Launch{Program: new(tree.Program), Listens: []sockets.Port{{}}}).Probe.Listens // in place of a probe
+	got.Probe.Listens = runnerSpecOf(Launch{Program: new(tree.Program), Listens: []sockets.Port{{}}}).Probe.Listens // in place of a probe
 	for _, v := range []any{got, *got.Probe, *got.Readiness, *got.Liveness} {
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(v)) {
 			if f.IsExported() && reflect.ValueOf(v).FieldByIndex(f.Index).IsZero() {

@@ -6,15 +6,15 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// A new session begins with all orders. Those that the node has carried out, it names in its hello, and the
-// leader only says which of them still hold.
+// A new session begins with all orders. To save traffic, the node's hello lists the digests of the
+// orders that it has carried out, and the leader only says which of them still apply.
 
-// held returns the digests of the orders whose runs are up.
-func (t *table) held() (digests []uint64) {
+// runningOrderDigests returns the digests of the orders whose runs are up.
+func (t *table) runningOrderDigests() (digests []uint64) {
 	for _, e := range t.children {
 		for i := range e.child.orders {
 			o := &e.child.orders[i]
-			if l := e.life(o.epoch); o.digest != 0 && !o.halt && l != nil && l.phase == up {
+			if l := e.findLife(o.epoch); o.digest != 0 && !o.halt && l != nil && l.phase == up {
 				digests = append(digests, o.digest)
 			}
 		}
@@ -23,8 +23,8 @@ func (t *table) held() (digests []uint64) {
 	return digests
 }
 
-// kept returns the orders with these digests, and whether any is exclusive.
-func (t *table) kept(digests []uint64) (refs []tree.Ref, exclusive bool) {
+// ordersWithDigests returns the orders that have these digests, and whether any of them is exclusive.
+func (t *table) ordersWithDigests(digests []uint64) (refs []tree.Ref, exclusive bool) {
 	if len(digests) == 0 {
 		return nil, false
 	}
@@ -33,7 +33,8 @@ func (t *table) kept(digests []uint64) (refs []tree.Ref, exclusive bool) {
 		for i := range e.child.orders {
 			o := &e.child.orders[i]
 			if _, kept := slices.BinarySearch(digests, o.digest); kept {
-				refs, exclusive = append(refs, tree.Ref{Path: e.path, Epoch: o.epoch}), exclusive || o.exclusive
+				refs = append(refs, tree.Ref{Path: e.path, Epoch: o.epoch})
+				exclusive = exclusive || o.exclusive
 			}
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// HookRunner is a table of processes that runs hooks and watches files.
+// HookRunner is a process table that runs hooks and watches files.
 type HookRunner interface {
-	// Hurry says that a process which is being stopped will be killed after so long.
+	// Hurry announces that a process which is being stopped will be killed when left has passed.
 	Hurry(ref tree.Ref, left time.Duration)
 	// ReloadFiles answers runner.Changed with a reload.
 	ReloadFiles(ref tree.Ref)
@@ -19,8 +19,9 @@ func (a adapter) Hurry(ref tree.Ref, left time.Duration) { a.r.Hurry(Key(ref), l
 
 func (a adapter) ReloadFiles(ref tree.Ref) { a.r.ReloadFiles(Key(ref)) }
 
-// hooksOf translates the hooks of a program for the runner; nil if it has none.
-func hooksOf(p *tree.Program) *runner.Hooks {
+// runnerHooksOf translates the hooks of a program for the runner. It returns nil if the program has
+// none.
+func runnerHooksOf(p *tree.Program) *runner.Hooks {
 	if p.Reload == nil && len(p.BeforeStart)+len(p.AfterStart)+len(p.BeforeStop)+len(p.AfterStop)+len(p.WatchFiles) == 0 {
 		return nil
 	}
@@ -40,25 +41,25 @@ func hooksOf(p *tree.Program) *runner.Hooks {
 	return h
 }
 
-// hurry tells the hooks of a life how much is left of the lease.
-func (a *Agent) hurry(ref tree.Ref) {
+// limitHooksToLease tells the process table how much of the lease is left for the stop hooks of a life.
+func (a *Agent) limitHooksToLease(ref tree.Ref) {
 	if table, can := a.cfg.Runner.(HookRunner); can {
 		table.Hurry(ref, a.lease.from+a.cfg.Lease.Fence-a.cfg.Clock())
 	}
 }
 
-// onFilesChanged reloads a life, or asks the leader to restart it. If neither is possible now, the event
-// comes again.
+// onFilesChanged reloads a life, or asks the leader to restart it. If neither is possible now, the
+// process table sends the event again later.
 func (a *Agent) onFilesChanged(e *entry, l *life, which string) {
 	table, can := a.cfg.Runner.(HookRunner)
-	switch o := e.order(l.epoch); {
+	switch o := e.findOrder(l.epoch); {
 	case o == nil || l.stopping:
 	case o.reloads && can:
 		a.log.Info("reloading", "path", e.path, "why", which)
 		table.ReloadFiles(tree.Ref{Path: e.path, Epoch: l.epoch})
-	case a.settled() && !a.out.full():
+	case a.hasSettledSession() && !a.out.isFull():
 		a.out.add(tree.ChildEvent{
-			Path: e.path, Epoch: l.epoch, Type: tree.EventAsked, PID: l.pid, Restarts: l.local.count, Word: tree.VerdictRestart, Because: clip(which),
+			Path: e.path, Epoch: l.epoch, Type: tree.EventAsked, PID: l.pid, Restarts: l.local.count, Word: tree.VerdictRestart, Because: sanitizeText(which),
 		})
 	}
 }

@@ -42,18 +42,18 @@ func TestHooksWithoutLeader(t *testing.T) {
 	table, now := &hookTable{notes: n}, time.Hour
 	a.cfg.Runner, a.ses = table, nil
 	a.cfg.Lease, a.cfg.Clock = Lease{Renew: time.Second, Soft: 3 * time.Second, Fence: 5 * time.Second}, func() time.Duration { return now }
-	a.granted(now)
+	a.onLeaseGranted(now)
 	ref := tree.Ref{Path: "shop/api", Epoch: 7}
 	for i, reloads := range []bool{false, true} {
-		a.table.put(link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}, Exclusive: true, Reloads: reloads}}, time.Now())
+		a.table.putOrder(link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}, Exclusive: true, Reloads: reloads}}, time.Now())
 		a.reconcile()
 		a.onEvent(Event{Key: Key(ref), Kind: runner.Changed, Because: "conf changed"})
-		if table.reloads != i || !a.out.drained() {
+		if table.reloads != i || !a.out.isAllSent() {
 			t.Errorf("with Reloads %v: %d reloads, and the outbox %+v", reloads, table.reloads, a.out)
 		}
 	}
 	now += 3 * time.Second
-	a.expireLease()
+	a.expireLeaseIfDue()
 	a.reconcile()
 	if table.left != 2*time.Second {
 		t.Errorf("%v are left to stop", table.left)

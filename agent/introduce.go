@@ -1,17 +1,17 @@
 package agent
 
-import "github.com/selfware/selfware/link"
+import (
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/link"
+)
 
-// Introduce sends the present labels of the node to the leader. It may be called at any time.
+// Introduce sends the current labels of the node to the leader. It may be called at any time.
 func (a *Agent) Introduce() {
-	select {
-	case a.introduce <- struct{}{}:
-	default: // it is already waiting to be done
-	}
+	wait.Wake(a.introduce)
 }
 
-// node returns the description of the node.
-func (a *Agent) node() link.Node {
+// nodeDescription returns the description of the node, with its current labels.
+func (a *Agent) nodeDescription() link.Node {
 	n := a.cfg.Node
 	if a.cfg.Labels != nil {
 		n.Labels = a.cfg.Labels()
@@ -19,9 +19,10 @@ func (a *Agent) node() link.Node {
 	return n
 }
 
-// reintroduce begins a new session, because only its first message describes the node.
-func (a *Agent) reintroduce() {
-	if a.ses != nil && a.ses.helloSent { // else the description is not sent yet
+// restartSession ends the session so that a new one begins, because only the first message of a session
+// describes the node.
+func (a *Agent) restartSession() {
+	if a.ses != nil && a.ses.helloSent { // otherwise the description is not sent yet
 		a.ses.close(errChanged)
 	}
 }

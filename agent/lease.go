@@ -6,19 +6,19 @@ import (
 	"time"
 )
 
-// Lease has the times of the node's lease. decide.Times has them for each profile. They count from
+// Lease holds the durations of the node's lease. decide.Times has them for each profile. They count from
 // the moment at which the agent sent the renewal that was granted.
 type Lease struct {
 	// Renew is the pause between two renewals.
 	Renew time.Duration
-	// After Soft, exclusive children do not start any more, and those that run are stopped. After
-	// Fence, the table of processes kills them.
+	// After Soft, exclusive children no longer start, and those that run are stopped. After Fence, the
+	// process table kills them.
 	Soft, Fence time.Duration
 }
 
-// check returns an error if the times are wrong. The zero Lease is allowed: then exclusive children
-// never run.
-func (l Lease) check() error {
+// validate returns an error if the durations are inconsistent. The zero Lease is allowed: then exclusive
+// children never run.
+func (l Lease) validate() error {
 	if l != (Lease{}) && (l.Renew <= 0 || l.Soft <= l.Renew || l.Fence <= l.Soft) {
 		return errors.New("cannot use agent config: a lease needs 0 < Renew < Soft < Fence")
 	}
@@ -28,10 +28,10 @@ func (l Lease) check() error {
 // lease is the right of the node to run exclusive children, as far as the agent can prove it. All
 // times are those of Config.Clock.
 type lease struct {
-	// wanted: some order of this session is exclusive. Else the node needs no lease.
+	// wanted is true if some order of this session is exclusive. Otherwise the node needs no lease.
 	wanted bool
-	// from is when the last renewal was sent that was granted, and asked when the last one was sent
-	// at all. 0: never.
+	// from is when the last granted renewal was sent. asked is when the last renewal was sent, granted
+	// or not. 0 means never.
 	from, asked time.Duration
 	state       leaseState
 }
@@ -40,11 +40,11 @@ type lease struct {
 type leaseState int
 
 const (
-	// leaseUnknown: a new agent knows of no lease. It starts no exclusive child. Those that it has
-	// adopted go on until the moment that the last agent gave to Hold.
+	// leaseUnknown is the state of a new agent, which knows of no lease. It starts no exclusive child.
+	// Adopted exclusive children run until the deadline that the previous agent passed to Hold.
 	leaseUnknown leaseState = iota
-	leaseHeld               // they may start and run
-	leaseExpired            // they must end
+	leaseHeld               // exclusive children may start and run
+	leaseExpired            // exclusive children must stop
 )
 
 // sharedLease is the part of the lease that other goroutines may read.
@@ -53,10 +53,10 @@ type sharedLease struct {
 	from   atomic.Int64 // lease.from
 }
 
-// shareLease updates what LeaseAge returns.
-func (a *Agent) shareLease() {
+// publishLeaseState updates what LeaseAge returns.
+func (a *Agent) publishLeaseState() {
 	a.shared.from.Store(int64(a.lease.from))
-	if hasOrders := a.seen != (position{}); hasOrders {
+	if hasOrders := a.seen != (logPosition{}); hasOrders {
 		a.shared.needed.Store(a.lease.wanted && a.lease.state != leaseExpired)
 	}
 }
@@ -68,9 +68,9 @@ func (a *Agent) LeaseAge() (age time.Duration, needed bool) {
 	return a.cfg.Clock() - time.Duration(a.shared.from.Load()), a.shared.needed.Load()
 }
 
-// renewal returns the time for Up.Renew, or 0 if it is too early for a renewal. The time is read
-// before the message is sent, so the lease ends for the agent before it ends for the leader.
-func (a *Agent) renewal() int64 {
+// takeDueRenewal returns the time for Up.Renew, or 0 if no renewal is due. The time is read before the
+// message is sent, so the lease ends for the agent before it ends for the leader.
+func (a *Agent) takeDueRenewal() int64 {
 	if !a.lease.wanted || a.ses == nil || !a.ses.settled || a.cfg.Lease == (Lease{}) {
 		return 0
 	}
@@ -82,9 +82,9 @@ func (a *Agent) renewal() int64 {
 	return int64(now)
 }
 
-// granted handles the leader's answer to the renewal that was sent at from. Answers may be late,
-// repeated or in any order.
-func (a *Agent) granted(from time.Duration) {
+// onLeaseGranted handles the leader's answer to the renewal that was sent at from. Answers may be late,
+// repeated or out of order.
+func (a *Agent) onLeaseGranted(from time.Duration) {
 	now, l := a.cfg.Clock(), &a.lease
 	if from <= l.from || from > now {
 		return
@@ -94,24 +94,24 @@ func (a *Agent) granted(from time.Duration) {
 	a.cfg.Ports.Hold(from + a.cfg.Lease.Fence)
 	if l.state != leaseHeld && now < from+a.cfg.Lease.Soft {
 		l.state = leaseHeld
-		a.table.touchAll()
+		a.table.markAllDirty()
 	}
 }
 
-// expireLease ends the lease after Lease.Soft. The leader starts these children elsewhere only when
-// they must be dead.
-func (a *Agent) expireLease() {
+// expireLeaseIfDue ends the lease after Lease.Soft, so that exclusive children are stopped. The leader
+// starts them elsewhere only once they must be dead.
+func (a *Agent) expireLeaseIfDue() {
 	l := &a.lease
 	if l.state != leaseHeld || a.cfg.Clock() < l.from+a.cfg.Lease.Soft {
 		return
 	}
 	l.state = leaseExpired
 	a.log.Warn("the lease has expired: stopping exclusive children", "since", a.cfg.Clock()-l.from)
-	a.table.touchAll()
+	a.table.markAllDirty()
 }
 
-// leaseTimes returns when the lease expires, and when it must be renewed.
-func (a *Agent) leaseTimes() (at []time.Time) {
+// leaseDeadlines returns when the lease expires, and when it must be renewed.
+func (a *Agent) leaseDeadlines() (at []time.Time) {
 	in := func(moment time.Duration) time.Time {
 		return time.Now().Add(max(0, moment-a.cfg.Clock()))
 	}

@@ -7,11 +7,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// logStart writes the line about the start of a child, and why it starts: the value of its
+// logChildStart logs the start of a child with its reason, which is the value of its
 // SELFWARE_START_REASON.
-func (a *Agent) logStart(e *entry, l *life) {
+func (a *Agent) logChildStart(e *entry, l *life) {
 	args := []any{"path", e.path, "pid", l.pid}
-	switch o := e.order(l.epoch); {
+	switch o := e.findOrder(l.epoch); {
 	case l.local.count > 0:
 		args = append(args, "why", tree.CauseAutonomy)
 	case o != nil && o.reason != "":
@@ -20,14 +20,14 @@ func (a *Agent) logStart(e *entry, l *life) {
 	a.log.Info("child started", args...)
 }
 
-// logEnd writes the line about the end of a child: a warning, unless somebody asked for it or it is a
-// normal exit.
-func (a *Agent) logEnd(e *entry, l *life) {
+// logChildEnd logs the end of a child. It is a warning, unless the stop was requested or the exit was
+// normal.
+func (a *Agent) logChildEnd(e *entry, l *life) {
 	level := slog.LevelWarn
 	switch {
 	case l.unknown:
 		level = slog.LevelDebug // it did not run here
-	case l.normal() && !l.left, l.asked && l.exit.Type != tree.EventFenced:
+	case l.exitedNormally() && !l.daemonized, l.stopRequested && l.exit.Type != tree.EventFenced:
 		level = slog.LevelInfo
 	}
 	args := []any{"path", e.path, "pid", l.pid, "how", l.exit.Detail}
@@ -37,5 +37,7 @@ func (a *Agent) logEnd(e *entry, l *life) {
 	a.log.Log(context.Background(), level, "child ended", args...)
 }
 
-// note keeps what the line about the end of a life depends on.
-func (l *life) note(e Event) { l.asked, l.left = e.Requested, e.Background != "" }
+// recordExitCircumstances stores the facts from e that logChildEnd needs.
+func (l *life) recordExitCircumstances(e Event) {
+	l.stopRequested, l.daemonized = e.Requested, e.Background != ""
+}

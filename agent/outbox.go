@@ -8,47 +8,48 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// maxUnacked is the number of events in the outbox from which on the agent starts nothing new.
-// Events of running children are still added, at most four for each.
+// With maxUnacked events in the outbox, the agent starts nothing new. Events of running children are
+// still added, at most four for each child.
 const maxUnacked = 1 << 16
 
-// outbox has the events that the leader has not acknowledged, in order. Their numbers grow. If an
-// event is dropped, its number is missing.
+// outbox holds the events that the leader has not acknowledged, in order. Their sequence numbers
+// increase, with gaps where events were dropped.
 type outbox struct {
-	items []item
+	items []outboxItem
 	last  uint64 // the last number that was used
 	acked uint64
 	sent  int // how many of items were sent in this session
 }
 
-// item is one event. If it has times, it is sent with their ages.
-type item struct {
+// outboxItem is one event. If it has times, their ages are sent with the event.
+type outboxItem struct {
 	tree.ChildEvent
 	seq   uint64
 	times []time.Time
 }
 
-// add adds e, and returns its number.
-func (o *outbox) add(e tree.ChildEvent) (seq uint64) { return o.addAt(e, nil) }
+// add adds e, and returns its sequence number.
+func (o *outbox) add(e tree.ChildEvent) (seq uint64) { return o.addWithTimes(e, nil) }
 
-// addAt is add for an event that tells how long ago some things happened.
-func (o *outbox) addAt(e tree.ChildEvent, times []time.Time) (seq uint64) {
+// addWithTimes is like add, for an event that reports how long ago the given times were.
+func (o *outbox) addWithTimes(e tree.ChildEvent, times []time.Time) (seq uint64) {
 	o.last++
-	o.items = append(o.items, item{e, o.last, slices.Clone(times)})
+	o.items = append(o.items, outboxItem{e, o.last, slices.Clone(times)})
 	if len(o.items) == maxUnacked {
 		metrics.LimitUnacked.Reached()
 	}
 	return o.last
 }
 
-// drop removes all events of a life, because a newer event replaces them.
-func (o *outbox) drop(ref tree.Ref) {
+// dropEventsOf removes all events of a life, because a newer event replaces them.
+func (o *outbox) dropEventsOf(ref tree.Ref) {
 	kept, sent := o.items[:0], 0
 	for i, it := range o.items {
 		if it.Path == ref.Path && it.Epoch == ref.Epoch {
 			continue
 		}
-		if kept = append(kept, it); i < o.sent {
+		kept = append(kept, it)
+		if i < o.sent {
 			sent++
 		}
 	}
@@ -56,9 +57,11 @@ func (o *outbox) drop(ref tree.Ref) {
 	o.items, o.sent = kept, sent
 }
 
-// ack removes the events up to seq, and returns them. If seq is too high, it means all.
-func (o *outbox) ack(seq uint64) []tree.ChildEvent {
-	if seq = min(seq, o.last); seq <= o.acked {
+// acknowledgeUpTo removes the events up to seq, and returns them. A seq that is too high means all
+// events.
+func (o *outbox) acknowledgeUpTo(seq uint64) []tree.ChildEvent {
+	seq = min(seq, o.last)
+	if seq <= o.acked {
 		return nil
 	}
 	o.acked = seq
@@ -75,13 +78,14 @@ func (o *outbox) ack(seq uint64) []tree.ChildEvent {
 	return gone
 }
 
-// rewind makes the next session send everything again.
-func (o *outbox) rewind() {
+// markAllUnsent makes the next session send everything again.
+func (o *outbox) markAllUnsent() {
 	o.sent = 0
 }
 
-// take returns copies of the next events to send, at most limit, and the number of the last one.
-func (o *outbox) take(limit int, now time.Time) (events []tree.ChildEvent, seq uint64) {
+// takeUnsent returns copies of at most limit unsent events and the sequence number of the last, and
+// marks them as sent.
+func (o *outbox) takeUnsent(limit int, now time.Time) (events []tree.ChildEvent, seq uint64) {
 	n := min(limit, len(o.items)-o.sent)
 	if n <= 0 {
 		return nil, 0
@@ -98,10 +102,10 @@ func (o *outbox) take(limit int, now time.Time) (events []tree.ChildEvent, seq u
 	return events, seq
 }
 
-// unsent is how many events were not sent in this session.
-func (o *outbox) unsent() int { return len(o.items) - o.sent }
+// unsentCount returns how many events were not sent in this session.
+func (o *outbox) unsentCount() int { return len(o.items) - o.sent }
 
-// drained tells whether everything was sent in this session.
-func (o *outbox) drained() bool { return o.sent == len(o.items) }
+// isAllSent reports whether all events were sent in this session.
+func (o *outbox) isAllSent() bool { return o.sent == len(o.items) }
 
-func (o *outbox) full() bool { return len(o.items) >= maxUnacked }
+func (o *outbox) isFull() bool { return len(o.items) >= maxUnacked }

@@ -20,36 +20,36 @@ const (
 
 func (p phase) String() string { return [...]string{"starting", "up", "ended"}[p] }
 
-// life is a run of a child on this node, or a run that is reported as ended because it never was
-// here.
+// life is a run of a child on this node, or a run that is reported as ended because it never ran here.
 type life struct {
 	epoch tree.Epoch
 	phase phase
 	pid   int
-	// stopping: Processes.Stop was called.
+	// stopping is true once Processes.Stop was called.
 	stopping bool
-	// asked: it has ended because somebody called Stop. That may have been the node, when it ends.
-	// left: it went into the background.
-	asked, left bool
-	// exclusive: it may run only while the node has a lease. fenced: it was stopped because the
-	// lease has expired.
+	// stopRequested is true if the life ended because Stop was called, perhaps by the node while it
+	// stops. daemonized is true if the program went into the background.
+	stopRequested, daemonized bool
+	// exclusive is true if the life may run only while the node has a lease. fenced is true if it was
+	// stopped because the lease expired.
 	exclusive, fenced bool
-	// function: it runs a function of this program, and no process.
+	// function is true if the life runs a function of this program instead of a process.
 	function bool
-	// confirm: it is not up as soon as it is spawned, so Spawned is reported too.
-	confirm bool
-	// underWay: burst counts its start.
+	// reportSpawned is true if the life is not up as soon as it is spawned, so that Spawned is reported
+	// too.
+	reportSpawned bool
+	// underWay is true while burst counts the start of this life.
 	underWay bool
-	// exit is the event that reports its end, and seq the number of this event.
+	// exit is the event that reports the end of the life, and seq is that event's sequence number.
 	exit tree.ChildEvent
 	seq  uint64
-	// pending: exit is not acknowledged yet.
+	// pending is true while exit is not acknowledged.
 	pending bool
 	endedAt time.Time
-	// unknown: it did not run here.
+	// unknown is true if the life did not run here.
 	unknown bool
 	local   localRestarts
-	// exitSent: exit was sent, so the leader may have answered it.
+	// exitSent is true if exit was sent, so that the leader may have reacted to it.
 	exitSent bool
 }
 
@@ -57,10 +57,10 @@ type life struct {
 type order struct {
 	epoch tree.Epoch
 	halt  bool
-	// due is when the back-off of an order to run is over. It counts from the first time that the
-	// order has arrived.
+	// due is when the back-off of an order to run is over. The back-off counts from when the order first
+	// arrived.
 	due time.Time
-	// answered: an exit was reported after the order had last arrived.
+	// answered is true if an exit was reported after the order last arrived.
 	answered bool
 
 	program   *tree.Program
@@ -70,24 +70,25 @@ type order struct {
 	exclusive bool
 	// generation is for the fencing token, with the epoch.
 	generation uint64
-	// local is the budget for restarts without a leader. since is when it has first arrived.
+	// local is the limit for restarts without a leader. since is when that limit first arrived.
 	local *tree.LocalBudget
 	since time.Time
-	// secrets are the values of the secrets that program names, by their names. awaits: they have not
-	// come. renews: they have come since the life began, which may want to know.
-	secrets        map[string][]byte
-	awaits, renews bool
+	// secrets holds the values of the secrets that program names, by name. awaitsSecrets is true until
+	// they have arrived. hasNewSecrets is true if they have arrived again and the running life wants to
+	// get them.
+	secrets                      map[string][]byte
+	awaitsSecrets, hasNewSecrets bool
 	// exits are the exit rules of the child. The leader applies them, never the node.
 	exits *tree.ExitRules
-	// reloads: a change of watched files is a reason to reload, and not to restart.
+	// reloads is true if a change of watched files causes a reload instead of a restart.
 	reloads bool
-	digest  uint64 // see held.go
-	// awaited: its start is reported at once, also in a burst.
+	digest  uint64 // see runningOrderDigests
+	// awaited is true if the start is reported at once, even in a burst.
 	awaited bool
 }
 
-// child is what the agent knows about one path. Lives and orders are sorted by epoch. Mostly there
-// is one of each.
+// child is what the agent knows about one path. Lives and orders are sorted by epoch. Usually there is
+// one of each.
 type child struct {
 	path   string
 	orders []order
@@ -96,7 +97,7 @@ type child struct {
 	last tree.Epoch
 }
 
-func (c *child) order(e tree.Epoch) *order {
+func (c *child) findOrder(e tree.Epoch) *order {
 	i, ok := slices.BinarySearchFunc(c.orders, e, func(o order, e tree.Epoch) int { return cmp.Compare(o.epoch, e) })
 	if !ok {
 		return nil
@@ -104,7 +105,7 @@ func (c *child) order(e tree.Epoch) *order {
 	return &c.orders[i]
 }
 
-func (c *child) life(e tree.Epoch) *life {
+func (c *child) findLife(e tree.Epoch) *life {
 	i, ok := slices.BinarySearchFunc(c.lives, e, func(l life, e tree.Epoch) int { return cmp.Compare(l.epoch, e) })
 	if !ok {
 		return nil
@@ -112,16 +113,16 @@ func (c *child) life(e tree.Epoch) *life {
 	return &c.lives[i]
 }
 
-// newest returns the highest epoch in the orders, 0 if there is none. Epochs only grow, so only
-// this one counts.
-func (c *child) newest() tree.Epoch {
+// newestOrderedEpoch returns the highest epoch in the orders, or 0 if there is no order. Epochs only
+// grow, so only this epoch counts.
+func (c *child) newestOrderedEpoch() tree.Epoch {
 	if len(c.orders) == 0 {
 		return 0
 	}
 	return c.orders[len(c.orders)-1].epoch
 }
 
-func (c *child) empty() bool { return len(c.orders) == 0 && len(c.lives) == 0 }
+func (c *child) isEmpty() bool { return len(c.orders) == 0 && len(c.lives) == 0 }
 
 // verb is the kind of an action.
 type verb int
@@ -150,43 +151,44 @@ type action struct {
 
 func (a action) String() string { return fmt.Sprintf("%v %v: %s", a.verb, a.epoch, a.why) }
 
-// plan compares the lives of one path with its orders, and returns what to do. wake is when to call
-// it again, if an order only has to wait; zero: when something changes.
+// planChild compares the lives of one path with its orders, and returns what to do. If an order only has
+// to wait, wake is when to call planChild again. Otherwise wake is zero, and the next call is due when
+// something changes.
 //
-// settled tells that all orders are known. Then a life that no order names must stop. Exclusive
-// lives start only while the lease is held, and stop when it has expired.
-func plan(c *child, settled bool, lease leaseState, now time.Time) (acts []action, wake time.Time) {
+// settled is true if all orders are known. Then a life that no order names must stop. Exclusive lives
+// start only while the lease is held, and stop when it has expired.
+func planChild(c *child, settled bool, lease leaseState, now time.Time) (acts []action, wake time.Time) {
 	alive := false
 	for i := range c.lives {
 		l := &c.lives[i]
 		if l.phase == ended {
-			acts = append(acts, planEnded(l, c.order(l.epoch))...)
+			acts = append(acts, planEndedLife(l, c.findOrder(l.epoch))...)
 			continue
 		}
 		alive = true
-		switch why := c.unwanted(l.epoch, settled); {
+		switch why := c.reasonToStop(l.epoch, settled); {
 		case l.stopping:
 		case why != "":
 			acts = append(acts, action{doStop, l.epoch, why})
 		case l.exclusive && lease == leaseExpired:
 			acts = append(acts, action{doFence, l.epoch, "the node's lease runs out"})
-		case c.renews(l.epoch):
+		case c.hasNewSecrets(l.epoch):
 			acts = append(acts, action{doRenew, l.epoch, "its secrets have come again"})
 		}
 	}
 	for i := range c.orders {
 		o := &c.orders[i]
-		if c.life(o.epoch) != nil {
+		if c.findLife(o.epoch) != nil {
 			continue
 		}
 		switch {
-		case o.halt || o.epoch <= c.last || o.epoch < c.newest():
-			acts = append(acts, action{doReportUnknown, o.epoch, c.whyUnknown(o)})
+		case o.halt || o.epoch <= c.last || o.epoch < c.newestOrderedEpoch():
+			acts = append(acts, action{doReportUnknown, o.epoch, c.describeUnknownLife(o)})
 		case alive:
 			// It starts when the other life has ended.
 		case o.exclusive && lease != leaseHeld:
 			// It starts when the lease is granted.
-		case o.awaits:
+		case o.awaitsSecrets:
 			// It starts when its secrets have come.
 		case now.Before(o.due):
 			wake = o.due
@@ -197,8 +199,8 @@ func plan(c *child, settled bool, lease leaseState, now time.Time) (acts []actio
 	return acts, wake
 }
 
-// planEnded returns what to do for a life that has ended. o is its order, if there is one.
-func planEnded(l *life, o *order) []action {
+// planEndedLife returns what to do for a life that has ended. o is its order, if there is one.
+func planEndedLife(l *life, o *order) []action {
 	switch {
 	case o == nil && !l.pending:
 		return []action{{doForget, l.epoch, "ended, acknowledged and not ordered"}}
@@ -208,30 +210,30 @@ func planEnded(l *life, o *order) []action {
 	return nil
 }
 
-// unwanted returns why a running life must stop, or "".
-func (c *child) unwanted(e tree.Epoch, settled bool) string {
-	o := c.order(e)
+// reasonToStop returns why a running life must stop, or "" if it may keep running.
+func (c *child) reasonToStop(e tree.Epoch, settled bool) string {
+	o := c.findOrder(e)
 	switch {
 	case o != nil && o.halt:
 		return "ordered to stop"
-	case c.newest() > e:
-		return "replaced by " + c.newest().String()
+	case c.newestOrderedEpoch() > e:
+		return "replaced by " + c.newestOrderedEpoch().String()
 	case o == nil && settled:
 		return "no order names it"
 	}
 	return ""
 }
 
-// renews tells whether secrets have come for a running life.
-func (c *child) renews(e tree.Epoch) bool {
-	o := c.order(e)
-	return o != nil && o.renews
+// hasNewSecrets reports whether new secrets have arrived for a running life.
+func (c *child) hasNewSecrets(e tree.Epoch) bool {
+	o := c.findOrder(e)
+	return o != nil && o.hasNewSecrets
 }
 
-// whyUnknown returns the reason to report an exit for a life that is not known here. It must not
-// run, or it cannot start any more, because epochs only grow.
-func (c *child) whyUnknown(o *order) string {
-	switch after := max(c.last, c.newest()); {
+// describeUnknownLife returns the reason to report an exit for a life that is not known here. Either the
+// life must not run, or it can no longer start because epochs only grow.
+func (c *child) describeUnknownLife(o *order) string {
+	switch after := max(c.last, c.newestOrderedEpoch()); {
 	case o.epoch == c.last:
 		return "has already ended here"
 	case o.epoch < after:

@@ -70,21 +70,21 @@ func TestOutboxDrops(t *testing.T) {
 	for _, ref := range []tree.Ref{a, b, a, b} {
 		o.add(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch})
 	}
-	o.take(3, epochZero) // a, b, a
-	o.drop(a)
-	o.addAt(tree.ChildEvent{Path: "a", Epoch: 1, Type: tree.EventRestarted}, []time.Time{epochZero})
-	events, seq := o.take(9, epochZero.Add(time.Second))
-	if len(events) != 2 || events[0].Path != "b" || events[1].Type != tree.EventRestarted || seq != 5 || !o.drained() {
+	o.takeUnsent(3, epochZero) // a, b, a
+	o.dropEventsOf(a)
+	o.addWithTimes(tree.ChildEvent{Path: "a", Epoch: 1, Type: tree.EventRestarted}, []time.Time{epochZero})
+	events, seq := o.takeUnsent(9, epochZero.Add(time.Second))
+	if len(events) != 2 || events[0].Path != "b" || events[1].Type != tree.EventRestarted || seq != 5 || !o.isAllSent() {
 		t.Fatalf("then %+v up to %d", events, seq)
 	}
 	if len(events[1].Ages) != 1 || events[1].Ages[0] != time.Second {
 		t.Errorf("ages: %v", events[1].Ages)
 	}
 	// The leader has the end that was dropped; what took its place is still to come.
-	if gone := o.ack(3); len(gone) != 1 || gone[0].Path != "b" {
+	if gone := o.acknowledgeUpTo(3); len(gone) != 1 || gone[0].Path != "b" {
 		t.Errorf("acknowledged: %+v", gone)
 	}
-	if o.rewind(); len(o.items) != 2 {
+	if o.markAllUnsent(); len(o.items) != 2 {
 		t.Errorf("left: %+v", o.items)
 	}
 }

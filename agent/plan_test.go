@@ -62,7 +62,7 @@ func TestPlan(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			acts, wake := plan(&tt.c, !tt.unsettled, tt.lease, epochZero)
+			acts, wake := planChild(&tt.c, !tt.unsettled, tt.lease, epochZero)
 			var got []string
 			for _, a := range acts {
 				if a.why == "" {
@@ -102,27 +102,27 @@ func (m *machine) alive() (list []*life) {
 
 func (m *machine) end(l *life) {
 	l.phase, l.pending = ended, true
-	if o := m.e.order(l.epoch); o != nil {
+	if o := m.e.findOrder(l.epoch); o != nil {
 		o.answered = true
 	}
 }
 
 // apply does what plan says, as the agent does, and checks each step.
 func (m *machine) apply(t *rapid.T) {
-	acts, _ := plan(&m.e.child, m.settled, m.lease, m.now)
+	acts, _ := planChild(&m.e.child, m.settled, m.lease, m.now)
 	for _, a := range acts {
-		l := m.e.life(a.epoch)
+		l := m.e.findLife(a.epoch)
 		switch a.verb {
 		case doStart:
 			if m.started[a.epoch] || len(m.alive()) > 0 {
 				t.Fatalf("%v while %+v", a, m.e.child)
 			}
-			excl := m.e.order(a.epoch).exclusive
+			excl := m.e.findOrder(a.epoch).exclusive
 			if excl && m.lease != leaseHeld {
 				t.Fatalf("%v without a lease", a)
 			}
 			m.started[a.epoch] = true
-			m.tab.begin(m.e, a.epoch).exclusive = excl
+			m.tab.getOrAddLife(m.e, a.epoch).exclusive = excl
 		case doFence:
 			if l.stopping || !l.exclusive || m.lease != leaseExpired {
 				t.Fatalf("%v of %+v", a, l)
@@ -136,12 +136,12 @@ func (m *machine) apply(t *rapid.T) {
 		case doReport:
 			m.end(l)
 		case doReportUnknown:
-			m.end(m.tab.begin(m.e, a.epoch))
+			m.end(m.tab.getOrAddLife(m.e, a.epoch))
 		case doForget:
-			m.tab.forget(m.e, a.epoch)
+			m.tab.removeEndedLife(m.e, a.epoch)
 		}
 	}
-	if again, _ := plan(&m.e.child, m.settled, m.lease, m.now); len(again) > 0 {
+	if again, _ := planChild(&m.e.child, m.settled, m.lease, m.now); len(again) > 0 {
 		t.Fatalf("after %v still %v", acts, again)
 	}
 }
@@ -158,11 +158,11 @@ func (m *machine) order(t *rapid.T) {
 	o.Exclusive = true
 	o.Delay = time.Duration(rapid.IntRange(0, 3).Draw(t, "delay")) * time.Second
 	if rapid.IntRange(0, 3).Draw(t, "full") == 0 {
-		m.tab.replace([]link.Order{o}, m.now)
+		m.tab.replaceOrders([]link.Order{o}, m.now)
 		m.settled = true
 		return
 	}
-	m.tab.put(o, m.now)
+	m.tab.putOrder(o, m.now)
 }
 
 // TestPlanConverges: messages and events come in any order. Two lives never run at the same time,
@@ -170,7 +170,7 @@ func (m *machine) order(t *rapid.T) {
 func TestPlanConverges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := &machine{tab: newTable(), now: epochZero, next: 1, started: map[tree.Epoch]bool{}}
-		m.e = m.tab.get("p")
+		m.e = m.tab.getOrAddEntry("p")
 		pick := func(t *rapid.T, list []*life) *life {
 			if len(list) == 0 {
 				t.Skip("none")
@@ -180,7 +180,7 @@ func TestPlanConverges(t *testing.T) {
 		t.Repeat(map[string]func(*rapid.T){
 			"order": m.order,
 			"drop": func(t *rapid.T) {
-				m.tab.drop(tree.Ref{Path: "p", Epoch: tree.Epoch(rapid.IntRange(0, int(m.next)).Draw(t, "epoch"))})
+				m.tab.dropOrder(tree.Ref{Path: "p", Epoch: tree.Epoch(rapid.IntRange(0, int(m.next)).Draw(t, "epoch"))})
 			},
 			"up":   func(t *rapid.T) { pick(t, m.alive()).phase = up },
 			"end":  func(t *rapid.T) { m.end(pick(t, m.alive())) },
@@ -224,15 +224,15 @@ func (m *machine) check(t *rapid.T) {
 	if m.tab.orders != len(m.e.child.orders) {
 		t.Fatalf("%d orders counted of %+v", m.tab.orders, m.e.child)
 	}
-	newest := m.e.newest()
+	newest := m.e.newestOrderedEpoch()
 	for _, l := range m.e.lives {
-		o := m.e.order(l.epoch)
+		o := m.e.findOrder(l.epoch)
 		if l.phase != ended && (l.stopping || l.epoch != newest) || o == nil || l.phase == ended && !o.answered {
 			t.Errorf("life %+v is not as ordered: %+v", l, m.e.child)
 		}
 	}
 	for _, o := range m.e.child.orders {
-		if m.e.life(o.epoch) == nil && (o.halt || o.epoch == newest) {
+		if m.e.findLife(o.epoch) == nil && (o.halt || o.epoch == newest) {
 			t.Errorf("order %+v is not done: %+v", o, m.e.child)
 		}
 	}
@@ -253,45 +253,45 @@ func TestOutbox(t *testing.T) {
 	}
 	take := func(limit int, seq uint64, want ...int) {
 		t.Helper()
-		if got, last := o.take(limit, epochZero); last != seq || !slices.Equal(pids(got), want) {
+		if got, last := o.takeUnsent(limit, epochZero); last != seq || !slices.Equal(pids(got), want) {
 			t.Fatalf("took %v up to %d, want %v up to %d", pids(got), last, want, seq)
 		}
 	}
 	take(4, 4, 1, 2, 3, 4)
-	if gone := pids(o.ack(2)); !slices.Equal(gone, []int{1, 2}) {
+	if gone := pids(o.acknowledgeUpTo(2)); !slices.Equal(gone, []int{1, 2}) {
 		t.Fatalf("acknowledged: %v", gone)
 	}
 	take(3, 7, 5, 6, 7)
-	o.rewind()
-	kept, _ := o.take(1, epochZero)
-	o.ack(3)
+	o.markAllUnsent()
+	kept, _ := o.takeUnsent(1, epochZero)
+	o.acknowledgeUpTo(3)
 	if kept[0].PID != 3 { // a writer may still be busy with it
 		t.Fatalf("what was taken became %v", kept)
 	}
-	o.rewind()
+	o.markAllUnsent()
 	take(1, 4, 4)
-	if gone := o.ack(2); gone != nil {
+	if gone := o.acknowledgeUpTo(2); gone != nil {
 		t.Fatalf("acknowledged twice: %v", gone)
 	}
-	o.ack(9) // more than was sent in this session
+	o.acknowledgeUpTo(9) // more than was sent in this session
 	take(5, 10, 10)
 	take(5, 0)
-	if gone := pids(o.ack(1 << 60)); !slices.Equal(gone, []int{10}) || o.last != 10 {
+	if gone := pids(o.acknowledgeUpTo(1 << 60)); !slices.Equal(gone, []int{10}) || o.last != 10 {
 		t.Fatalf("acknowledged: %v, last is %d", gone, o.last)
 	}
 }
 
 func TestTableForgetsTheOldestPaths(t *testing.T) {
 	tab := newTable()
-	for i := range maxRemembered + 100 {
-		e := tab.get(string(rune('a'+i%26)) + time.Duration(i).String())
+	for i := range maxIdleEntries + 100 {
+		e := tab.getOrAddEntry(string(rune('a'+i%26)) + time.Duration(i).String())
 		e.last = 1
-		tab.retire(e)
+		tab.retireIfEmpty(e)
 	}
-	busy := tab.get("busy")
-	tab.put(link.Order{Order: tree.Order{Ref: tree.Ref{Path: "busy", Epoch: 1}}}, epochZero)
-	tab.retire(busy)
-	if n := len(tab.children); n != maxRemembered+1 {
+	busy := tab.getOrAddEntry("busy")
+	tab.putOrder(link.Order{Order: tree.Order{Ref: tree.Ref{Path: "busy", Epoch: 1}}}, epochZero)
+	tab.retireIfEmpty(busy)
+	if n := len(tab.children); n != maxIdleEntries+1 {
 		t.Errorf("%d paths are kept", n)
 	}
 	if tab.children["a0s"] != nil || tab.children["busy"] == nil {

@@ -9,26 +9,27 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Ports is what gives the children of this node their ports, and lets them reach others; package
-// relay/control implements it. Its methods return at once.
+// Ports gives the children of this node their ports, and lets them reach the ports of other children.
+// Package relay/control implements it. Its methods do not block.
 type Ports interface {
-	// Learn takes each message of the leader. Tell returns what the leader does not know yet, nil if nothing;
-	// with hello, it knows nothing.
+	// Learn receives each message from the leader. Tell returns what the leader does not know yet, or
+	// nil. If hello is true, the session is new and the leader knows nothing.
 	Learn(*link.Down)
 	Tell(hello bool) *link.PortsUp
-	// Changed has a value when Tell or MayStart may answer otherwise.
+	// Changed delivers a value when Tell or MayStart may return a different result.
 	Changed() <-chan struct{}
-	// MayStart is false while addresses are not served that the program may need.
+	// MayStart returns false while addresses that the program may need are not served yet.
 	MayStart(*tree.Program) bool
-	// Open returns the values of Program.Variables for a new process, and Launch.Listens and Launch.Memo. token is
-	// zero unless it is exclusive. An error is the fault of this node.
+	// Open returns the values of Program.Variables for a new process, and its Launch.Listens and
+	// Launch.Memo. token is zero unless the process is exclusive. An error is the fault of this node.
 	Open(ref tree.Ref, p *tree.Program, token fence.Token) (v tree.Variables, listens []sockets.Port, memo string, err error)
-	// Up and Close: the process is up, or has ended.
+	// Up reports that the process is up. Close reports that it has exited.
 	Up(tree.Ref)
 	Close(tree.Ref)
-	// Shut lets no more connections in, and calls stop, from any goroutine, when that loses none.
+	// Shut lets no more connections reach the process. It calls stop, from any goroutine, once stopping
+	// the process loses no connection.
 	Shut(ref tree.Ref, stop func())
-	// Hold is as in Processes.
+	// Hold sets the deadline for exclusive processes, like Processes.Hold.
 	Hold(until time.Duration)
 }
 
@@ -48,8 +49,9 @@ func (noPorts) Open(tree.Ref, *tree.Program, fence.Token) (tree.Variables, []soc
 	return nil, nil, "", nil
 }
 
-// awaitsPorts tells whether an order cannot start yet. It is planned again when that may have changed.
-func (a *Agent) awaitsPorts(o *order) bool {
+// mustWaitForPorts reports whether an order cannot start yet because of its ports. The order is planned
+// again when that may have changed.
+func (a *Agent) mustWaitForPorts(o *order) bool {
 	waits := o.program != nil && !a.cfg.Ports.MayStart(o.program)
 	a.portsAwaited = a.portsAwaited || waits
 	return waits
@@ -58,7 +60,7 @@ func (a *Agent) awaitsPorts(o *order) bool {
 func (a *Agent) onPortsChanged() {
 	if a.portsAwaited {
 		a.portsAwaited = false
-		a.table.touchAll()
+		a.table.markAllDirty()
 	}
 }
 
@@ -73,20 +75,23 @@ func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) bool {
 	}
 	values, listens, memo, err := a.cfg.Ports.Open(how.Ref, o.program, token)
 	if err != nil {
-		exit := refused(how.Ref, "cannot start: "+err.Error())
+		exit := startFailedEvent(how.Ref, "cannot start: "+err.Error())
 		exit.Unfit = true
-		a.end(e, l, exit)
+		a.endLife(e, l, exit)
 		return false
 	}
 	filled := *o
 	filled.program = o.program.With(values)
-	how.Program, how.Env = filled.program, environment(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)
-	how.Listens, how.Memo, l.confirm = listens, memo, l.confirm || len(listens) > 0
+	how.Program = filled.program
+	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)
+	how.Listens, how.Memo = listens, memo
+	l.reportSpawned = l.reportSpawned || len(listens) > 0
 	return true
 }
 
-// stop stops a life once no connection is on its way to it. One whose lease runs out has no time for that.
-func (a *Agent) stop(ref tree.Ref, act action) {
+// drainAndStop stops a life once no connection is on its way to it. A life whose lease runs out has no
+// time for that, and is stopped at once.
+func (a *Agent) drainAndStop(ref tree.Ref, act action) {
 	stop := func() { a.cfg.Runner.Stop(ref, act.why) }
 	if act.verb == doFence {
 		stop()

@@ -5,37 +5,37 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file passes on what orders mean for processes besides a start or a stop.
+// This file applies the effects of orders on processes other than starts and stops.
 
-// StopSetter is a table of processes in which the way to stop a process can change while it runs.
+// StopSetter is a process table in which the stop settings of a process can change while it runs.
 type StopSetter interface {
-	// SetStop gives a process the StopSignal and the Grace of p. It ignores unknown ones.
+	// SetStop gives a process the StopSignal and the Grace of p. It ignores unknown processes.
 	SetStop(ref tree.Ref, p *tree.Program)
 }
 
-// setStops gives running lives the stop signal and the grace of their latest orders.
-func (a *Agent) setStops(orders []link.Order) {
+// updateStopSettings gives running lives the stop signal and the grace of their latest orders.
+func (a *Agent) updateStopSettings(orders []link.Order) {
 	table, can := a.cfg.Runner.(StopSetter)
 	if !can {
 		return
 	}
 	for i := range orders {
 		o := &orders[i]
-		if e := a.table.children[o.Path]; e != nil && e.life(o.Epoch) != nil && o.Program != nil {
+		if e := a.table.children[o.Path]; e != nil && e.findLife(o.Epoch) != nil && o.Program != nil {
 			table.SetStop(o.Ref, o.Program)
 		}
 	}
 }
 
-// Retainer is a table of processes that keeps something of a child from one process to the next.
+// Retainer is a process table that keeps resources of a child from one process to the next.
 type Retainer interface {
-	// Retain frees that for all children but the wanted ones.
+	// Retain frees the resources of all children for which wanted returns false.
 	Retain(wanted func(path string) bool)
 }
 
-// retain frees what is kept for children that will not start here again, as far as the orders and the
-// lease tell. Else a port or a lock of theirs would stay taken.
-func (a *Agent) retain() {
+// freeUnneededResources frees what the process table keeps for children that, according to the orders
+// and the lease, will not start here again. Otherwise their ports or locks would stay taken.
+func (a *Agent) freeUnneededResources() {
 	table, can := a.cfg.Runner.(Retainer)
 	if !can {
 		return
@@ -43,8 +43,8 @@ func (a *Agent) retain() {
 	table.Retain(func(path string) bool {
 		e := a.table.children[path]
 		if e == nil || len(e.child.orders) == 0 {
-			return !a.settled() || a.cfg.Placed != nil && a.cfg.Placed(path)
+			return !a.hasSettledSession() || a.cfg.Placed != nil && a.cfg.Placed(path)
 		}
-		return !e.order(e.newest()).exclusive || a.lease.state != leaseExpired
+		return !e.findOrder(e.newestOrderedEpoch()).exclusive || a.lease.state != leaseExpired
 	})
 }

@@ -27,9 +27,9 @@ func TestOrdersReachWhatRuns(t *testing.T) {
 	index := uint64(0)
 	tell := func(orders ...link.Order) {
 		index++
-		a.applyOrders(&link.Down{Full: true, Orders: orders}, position{1, index})
+		a.applyOrders(&link.Down{Full: true, Orders: orders}, logPosition{1, index})
 		a.reconcile()
-		a.retain()
+		a.freeUnneededResources()
 	}
 	order := func(action tree.Action, grace time.Duration) link.Order {
 		return link.Order{Order: tree.Order{Ref: tree.Ref{Path: "shop/db", Epoch: 7}, Action: action, Program: &tree.Program{Argv: []string{"db"}, Grace: grace}}}

@@ -10,19 +10,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file passes secrets on. They come with the orders that name them, and the agent keeps them in memory
-// for as long as the order: so it can restart a child without a leader. An order whose secrets have not come
-// waits for them; the leader sends it again once it can open them.
+// This file passes secrets to processes. Secrets arrive with the orders that name them. The agent keeps
+// them in memory for as long as the order, so that it can restart a child without a leader. An order
+// whose secrets have not arrived waits for them; the leader sends the order again once it can decrypt
+// them.
 
-// Renewer is a table of processes that can give a running process new secrets. Without it, the process
-// gets them when it starts again.
+// Renewer is a process table that can give a running process new secrets. With other tables, the process
+// gets new secrets when it starts again.
 type Renewer interface {
-	// Renew gives the process the files of l.Secrets, and if any is new, the signal l.Program.OnSecret.
+	// Renew gives the process the files of l.Secrets. If any file has changed, it also sends the signal
+	// l.Program.OnSecret.
 	Renew(l Launch)
 }
 
-// takeSecrets gives the secrets of a message to its orders.
-func (t *table) takeSecrets(d *link.Down) {
+// storeSecrets stores the secrets of a message in the orders that use them.
+func (t *table) storeSecrets(d *link.Down) {
 	values := make(map[string][]byte, len(d.Secrets))
 	for _, s := range d.Secrets {
 		values[s.Name] = s.Value
@@ -36,20 +38,22 @@ func (t *table) takeSecrets(d *link.Down) {
 		if len(names) == 0 {
 			continue
 		}
-		e := t.get(in.Path)
-		o := e.order(in.Epoch)
+		e := t.getOrAddEntry(in.Path)
+		o := e.findOrder(in.Epoch)
 		if slices.ContainsFunc(names, func(name string) bool { _, came := values[name]; return !came }) {
-			o.awaits = o.secrets == nil
+			o.awaitsSecrets = o.secrets == nil
 			continue
 		}
-		o.awaits, o.secrets, o.renews = false, make(map[string][]byte, len(names)), in.Program.OnSecret != ""
+		o.awaitsSecrets = false
+		o.secrets = make(map[string][]byte, len(names))
+		o.hasNewSecrets = in.Program.OnSecret != ""
 		for _, name := range names {
 			o.secrets[name] = values[name]
 		}
 	}
 }
 
-// secretsFor returns what a program gets.
+// secretsFor returns the secret files and variables that a program gets.
 func (o *order) secretsFor(p *tree.Program) (s runner.Secrets) {
 	for file, name := range p.Secrets { // order-free: a copy
 		if s.Files == nil {
@@ -58,16 +62,16 @@ func (o *order) secretsFor(p *tree.Program) (s runner.Secrets) {
 		s.Files[file] = o.secrets[name]
 	}
 	for _, key := range slices.Sorted(maps.Keys(p.SecretEnv)) {
-		if !strings.HasPrefix(key, reserved) {
+		if !strings.HasPrefix(key, reservedEnvPrefix) {
 			s.Env = append(s.Env, key+"="+string(o.secrets[p.SecretEnv[key]]))
 		}
 	}
 	return s
 }
 
-// renew gives a running life the present secrets.
-func (a *Agent) renew(ref tree.Ref, o *order) {
-	o.renews = false
+// renewSecrets gives a running life the current secrets.
+func (a *Agent) renewSecrets(ref tree.Ref, o *order) {
+	o.hasNewSecrets = false
 	if r, can := a.cfg.Runner.(Renewer); can {
 		r.Renew(Launch{Ref: ref, Program: o.program, Secrets: o.secretsFor(o.program)})
 	}

@@ -42,7 +42,7 @@ func TestSecretsComeWithTheOrder(t *testing.T) {
 		for i := 0; i < len(secrets); i += 2 {
 			d.Secrets = append(d.Secrets, link.Secret{Name: secrets[i], Value: []byte(secrets[i+1])})
 		}
-		a.applyOrders(d, position{1, index})
+		a.applyOrders(d, logPosition{1, index})
 		a.reconcile()
 	}
 	expect := func(want ...string) {
@@ -65,6 +65,6 @@ func TestSecretsComeWithTheOrder(t *testing.T) {
 	tell(false, "shop/db", "two", "shop/key", "k")
 	expect("renew two SIGHUP")
 	a.onEvent(Event{Key: Key(ref), Kind: runner.Exited, PID: 7, Code: 1})
-	a.restartLocally(a.table.get(ref.Path), ref)
+	a.restartLocally(a.table.getOrAddEntry(ref.Path), ref)
 	expect("start two [KEY=k]")
 }

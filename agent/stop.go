@@ -2,36 +2,37 @@ package agent
 
 import "context"
 
-// This file is about the stop of the node, which ends its children. The agent first says so
-// (link.Up.Stops). The leader then orders it to stop them all, and starts each elsewhere when its end
-// is reported.
+// This file handles the stop of the node, which stops its children. The agent first announces the stop
+// (link.Up.Stops). The leader then orders it to stop all children, and starts each child elsewhere when
+// its exit is reported.
 //
-// A leader that does not know this, or has no other node for the children, orders nothing. It would
-// take an end for a failure, and restart the child here. So only the end of what is ordered to stop
-// is reported. All else follows from Bye, the last message.
+// A leader that does not understand the announcement, or has no other node for the children, orders
+// nothing. It would take an exit for a failure, and restart the child here. So the agent only reports
+// the exits of children that it was ordered to stop. Everything else follows from Bye, the last message.
 
-// endsChildren tells whether the children end with this agent. Otherwise another one takes them over.
-func (a *Agent) endsChildren() bool { return a.cfg.End != nil && !a.returns.Load() }
+// stopsChildrenOnExit reports whether the children stop with this agent. Otherwise another agent takes
+// them over.
+func (a *Agent) stopsChildrenOnExit() bool { return a.cfg.End != nil && !a.returns.Load() }
 
 // stopChildren stops all children, and reports their ends meanwhile.
 func (a *Agent) stopChildren(ctx context.Context) {
-	a.stops = true
-	a.flush()
+	a.stopping = true
+	a.sendPending()
 	ending, ended := context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		defer ended()
 		a.cfg.End()
 	}()
-	if a.work(ending) != nil {
+	if a.runLoop(ending) != nil {
 		<-ending.Done()
 	}
 }
 
-// keepsQuiet tells whether the end of a life is not to be reported now. If the leader orders it to
-// stop later, that is reported then.
-func (a *Agent) keepsQuiet(e *entry, l *life) bool {
-	o := e.order(l.epoch)
-	if !a.stops || o == nil || o.halt {
+// withholdExitReport returns true, and marks the order as answered, if the end of a life must not be
+// reported now. If the leader later orders the life to stop, its end is reported then.
+func (a *Agent) withholdExitReport(e *entry, l *life) bool {
+	o := e.findOrder(l.epoch)
+	if !a.stopping || o == nil || o.halt {
 		return false
 	}
 	o.answered = true

@@ -13,33 +13,33 @@ import (
 const (
 	// maxOrders is how many orders a node may have.
 	maxOrders = 1 << 18
-	// maxRemembered is how many paths without orders and lives are kept, for the last epoch that
-	// they had here.
-	maxRemembered = 1 << 14
+	// maxIdleEntries is how many paths without orders and lives are kept, in order to remember their
+	// last epoch on this node.
+	maxIdleEntries = 1 << 14
 )
 
 // entry is a child in the table.
 type entry struct {
 	child
-	queued  bool      // it is in dirty
-	idle    bool      // it is in idle
+	queued  bool      // it is in table.dirty
+	idle    bool      // it is in table.idle
 	blocked bool      // it is in Agent.blocked
-	wake    time.Time // zero: it is not in wakes
-	slot    int       // its index in wakes
+	wake    time.Time // zero if it is not in table.wakes
+	slot    int       // its index in table.wakes
 }
 
 // table has the orders and lives of the node, by path. It never reads the clock.
 type table struct {
 	children map[string]*entry
 	orders   int
-	dirty    []*entry // have to be planned, in this order
+	dirty    []*entry // entries that must be planned, in this order
 	wakes    wakeHeap
-	idle     []*entry // have neither orders nor lives, oldest first
+	idle     []*entry // entries without orders and lives, oldest first
 }
 
 func newTable() *table { return &table{children: make(map[string]*entry)} }
 
-func (t *table) get(path string) *entry {
+func (t *table) getOrAddEntry(path string) *entry {
 	e := t.children[path]
 	if e == nil {
 		e = &entry{child: child{path: path}}
@@ -48,16 +48,16 @@ func (t *table) get(path string) *entry {
 	return e
 }
 
-// touch adds e to those that have to be planned.
-func (t *table) touch(e *entry) {
+// markDirty queues e to be planned.
+func (t *table) markDirty(e *entry) {
 	if !e.queued {
 		e.queued = true
 		t.dirty = append(t.dirty, e)
 	}
 }
 
-// next removes and returns the first entry to plan, nil if there is none.
-func (t *table) next() *entry {
+// popDirty removes and returns the first entry to plan. It returns nil if there is none.
+func (t *table) popDirty() *entry {
 	if len(t.dirty) == 0 {
 		t.dirty = nil
 		return nil
@@ -69,11 +69,12 @@ func (t *table) next() *entry {
 	return e
 }
 
-// put adds or replaces an order. Its back-off goes on, and the exit of its life still counts.
-func (t *table) put(in link.Order, now time.Time) {
-	e := t.get(in.Path)
+// putOrder adds or replaces an order. A replaced order keeps its running back-off, and an unacknowledged
+// exit of its life still answers it.
+func (t *table) putOrder(in link.Order, now time.Time) {
+	e := t.getOrAddEntry(in.Path)
 	due := now.Add(max(0, in.Delay))
-	o := e.order(in.Epoch)
+	o := e.findOrder(in.Epoch)
 	if o == nil {
 		i, _ := slices.BinarySearchFunc(e.child.orders, in.Epoch, func(o order, at tree.Epoch) int { return cmp.Compare(o.epoch, at) })
 		e.child.orders = slices.Insert(e.child.orders, i, order{epoch: in.Epoch, due: due})
@@ -83,29 +84,34 @@ func (t *table) put(in link.Order, now time.Time) {
 	if due.Before(o.due) {
 		o.due = due
 	}
-	o.halt, o.program, o.reason, o.attempt = in.Action == tree.Halt, in.Program, in.StartReason, in.Attempt
-	o.exclusive, o.generation, o.instance, o.exits = in.Exclusive, in.Generation, in.Instance, in.Exits
-	o.reloads, o.digest = in.Reloads, in.Digest
-	o.awaited = awaited(&in)
-	if !same(o.local, in.Local) {
+	o.halt = in.Action == tree.Halt
+	o.program = in.Program
+	o.reason = in.StartReason
+	o.attempt = in.Attempt
+	o.exclusive = in.Exclusive
+	o.generation = in.Generation
+	o.instance = in.Instance
+	o.exits = in.Exits
+	o.reloads = in.Reloads
+	o.digest = in.Digest
+	o.awaited = isAwaited(&in)
+	if !equalBudgets(o.local, in.Local) {
 		o.local, o.since = in.Local, now
 	}
 	// An exit that is not acknowledged yet answers this order too.
-	l := e.life(in.Epoch)
+	l := e.findLife(in.Epoch)
 	if l != nil {
 		l.exclusive = in.Exclusive
 	}
 	o.answered = l != nil && l.phase == ended && l.pending
-	t.touch(e)
+	t.markDirty(e)
 }
 
-// same tells whether two budgets are equal.
-func same(a, b *tree.LocalBudget) bool {
+func equalBudgets(a, b *tree.LocalBudget) bool {
 	return a == b || a != nil && b != nil && *a == *b
 }
 
-// drop removes an order.
-func (t *table) drop(ref tree.Ref) {
+func (t *table) dropOrder(ref tree.Ref) {
 	e := t.children[ref.Path]
 	if e == nil {
 		return
@@ -113,18 +119,18 @@ func (t *table) drop(ref tree.Ref) {
 	n := len(e.child.orders)
 	e.child.orders = slices.DeleteFunc(e.child.orders, func(o order) bool { return o.epoch == ref.Epoch })
 	t.orders -= n - len(e.child.orders)
-	t.touch(e)
+	t.markDirty(e)
 }
 
-// replace replaces all orders but the kept ones.
-func (t *table) replace(orders []link.Order, now time.Time, kept ...tree.Ref) {
+// replaceOrders replaces all orders except the kept ones.
+func (t *table) replaceOrders(orders []link.Order, now time.Time, kept ...tree.Ref) {
 	named := make(map[tree.Ref]bool, len(orders)+len(kept))
 	for _, ref := range kept {
 		named[ref] = true
 	}
 	for _, o := range orders {
 		named[o.Ref] = true
-		t.put(o, now)
+		t.putOrder(o, now)
 	}
 	for _, e := range t.children {
 		e.child.orders = slices.DeleteFunc(e.child.orders, func(o order) bool {
@@ -132,11 +138,11 @@ func (t *table) replace(orders []link.Order, now time.Time, kept ...tree.Ref) {
 		})
 	}
 	t.orders = len(named)
-	t.touchAll()
+	t.markAllDirty()
 }
 
-// touchAll adds all children to those that have to be planned, sorted by path.
-func (t *table) touchAll() {
+// markAllDirty queues all children to be planned, sorted by path.
+func (t *table) markAllDirty() {
 	all := make([]*entry, 0, len(t.children))
 	for _, e := range t.children {
 		if !e.queued {
@@ -145,48 +151,47 @@ func (t *table) touchAll() {
 	}
 	slices.SortFunc(all, func(a, b *entry) int { return cmp.Compare(a.path, b.path) })
 	for _, e := range all {
-		t.touch(e)
+		t.markDirty(e)
 	}
 }
 
-// begin adds a life, unless it is there already.
-func (t *table) begin(e *entry, epoch tree.Epoch) *life {
-	if l := e.life(epoch); l != nil {
+// getOrAddLife returns the life with this epoch, and adds it if it is new.
+func (t *table) getOrAddLife(e *entry, epoch tree.Epoch) *life {
+	if l := e.findLife(epoch); l != nil {
 		return l
 	}
 	i, _ := slices.BinarySearchFunc(e.lives, epoch, func(l life, at tree.Epoch) int { return cmp.Compare(l.epoch, at) })
-	e.lives = slices.Insert(e.lives, i, life{epoch: epoch, confirm: true})
+	e.lives = slices.Insert(e.lives, i, life{epoch: epoch, reportSpawned: true})
 	e.last = max(e.last, epoch)
 	return &e.lives[i]
 }
 
-// forget removes a life that has ended.
-func (t *table) forget(e *entry, epoch tree.Epoch) {
+func (t *table) removeEndedLife(e *entry, epoch tree.Epoch) {
 	e.lives = slices.DeleteFunc(e.lives, func(l life) bool { return l.epoch == epoch && l.phase == ended })
 }
 
-// retire adds e to idle if it has no orders and no lives, and removes the oldest ones from the
-// table.
-func (t *table) retire(e *entry) {
-	if !e.empty() || e.idle {
+// retireIfEmpty adds e to idle if it has no orders and no lives. Beyond maxIdleEntries, it removes the
+// oldest idle entries from the table.
+func (t *table) retireIfEmpty(e *entry) {
+	if !e.isEmpty() || e.idle {
 		return
 	}
 	e.idle = true
 	t.idle = append(t.idle, e)
-	for len(t.idle) > maxRemembered {
+	for len(t.idle) > maxIdleEntries {
 		old := t.idle[0]
 		t.idle[0] = nil
 		t.idle = t.idle[1:]
 		old.idle = false
-		if old.empty() && !old.queued && !old.blocked {
+		if old.isEmpty() && !old.queued && !old.blocked {
 			delete(t.children, old.path)
 		}
 	}
 }
 
-// inventory returns the lives that run here, sorted by path, and those whose end is not
-// acknowledged. The leader must know these when it gets their end, or it would not count it.
-func (t *table) inventory() []link.Life {
+// listLives returns, sorted by path, the lives that run here and those whose end is not acknowledged.
+// The leader must know a life when it receives its end, or it would not count that end.
+func (t *table) listLives() []link.Life {
 	var lives []link.Life
 	for _, e := range t.children {
 		for _, l := range e.lives {
@@ -202,8 +207,8 @@ func (t *table) inventory() []link.Life {
 	return lives
 }
 
-// setWake makes wakeDue touch e at a time. Zero cancels that.
-func (t *table) setWake(e *entry, at time.Time) {
+// setWakeTime makes markDueDirty queue e at the given time. A zero time cancels that.
+func (t *table) setWakeTime(e *entry, at time.Time) {
 	switch {
 	case e.wake.Equal(at):
 	case e.wake.IsZero():
@@ -218,24 +223,24 @@ func (t *table) setWake(e *entry, at time.Time) {
 	}
 }
 
-// wakeAt returns the next time at which something is due; zero: never.
-func (t *table) wakeAt() time.Time {
+// nextWakeTime returns the next time at which an entry is due, or zero if none is.
+func (t *table) nextWakeTime() time.Time {
 	if len(t.wakes) == 0 {
 		return time.Time{}
 	}
 	return t.wakes[0].wake
 }
 
-// wakeDue touches the entries that are due.
-func (t *table) wakeDue(now time.Time) {
+// markDueDirty queues the entries whose wake time has come.
+func (t *table) markDueDirty(now time.Time) {
 	for len(t.wakes) > 0 && !t.wakes[0].wake.After(now) {
 		e := heap.Pop(&t.wakes).(*entry)
 		e.wake = time.Time{}
-		t.touch(e)
+		t.markDirty(e)
 	}
 }
 
-// wakeHeap is a container/heap, sorted by time. Each entry has its index.
+// wakeHeap is a container/heap of entries, ordered by wake time. entry.slot holds each entry's index.
 type wakeHeap []*entry
 
 func (h wakeHeap) Len() int           { return len(h) }

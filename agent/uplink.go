@@ -11,19 +11,19 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// dial begins a session, in which all events are sent again.
-func (a *Agent) dial(ctx context.Context) {
-	a.out.rewind()
+// startSession begins a session, in which all unacknowledged events are sent again.
+func (a *Agent) startSession(ctx context.Context) {
+	a.out.markAllUnsent()
 	a.ses = newSession(ctx, a.cfg.Dial, time.Now())
 }
 
-// onSession handles a message of the session.
-func (a *Agent) onSession(m inbound) {
+// onSessionEvent handles an event from the session.
+func (a *Agent) onSessionEvent(m sessionEvent) {
 	s := a.ses
 	switch {
 	case m.ended != nil:
-		a.onEnded(m.ended)
-	case s.closing():
+		a.onSessionEnded(m.ended)
+	case s.isClosing():
 		// What arrives after close does not count.
 	case m.opened:
 		s.open, s.received = true, time.Now()
@@ -31,12 +31,12 @@ func (a *Agent) onSession(m inbound) {
 		s.writing = false
 	case m.down != nil:
 		s.received = time.Now()
-		a.onDown(m.down)
+		a.onLeaderMessage(m.down)
 	}
 }
 
-// onEnded decides when to dial again.
-func (a *Agent) onEnded(why error) {
+// onSessionEnded decides when to dial again.
+func (a *Agent) onSessionEnded(why error) {
 	if a.ses.why != nil {
 		why = a.ses.why
 	}
@@ -53,26 +53,26 @@ func (a *Agent) onEnded(why error) {
 		return
 	case errors.Is(why, errChanged):
 		a.redialAt = now
-	case errors.Is(why, errRedirected) && now.Sub(a.freeAt) >= a.cfg.Redial:
-		a.redialAt, a.freeAt = now, now
+	case errors.Is(why, errRedirected) && now.Sub(a.lastImmediateRedial) >= a.cfg.Redial:
+		a.redialAt, a.lastImmediateRedial = now, now
 	default:
-		a.redialAt = now.Add(a.pause())
+		a.redialAt = now.Add(a.nextRedialPause())
 	}
 	a.log.Info("session ended", "why", why, "next_try", a.redialAt.Sub(now))
 }
 
-// pause returns the pause before the next dial. It grows from Redial to redialMax. A random part is
-// subtracted, because all nodes lose the leader at the same time and should not dial at the same
-// time.
-func (a *Agent) pause() time.Duration {
+// nextRedialPause returns the pause before the next dial, and counts the attempt. The pause grows from
+// Redial to redialMax. A random part is subtracted, because all nodes lose the leader at the same time
+// and should not dial at the same time.
+func (a *Agent) nextRedialPause() time.Duration {
 	d := min(a.cfg.Redial<<min(a.tries, 10), max(redialMax, a.cfg.Redial))
 	a.tries++
 	return d - time.Duration(a.rng.Int64N(int64(d)/2+1))
 }
 
-// onDown handles a message of the leader. Its orders are ignored if they are older than those that
-// were seen before.
-func (a *Agent) onDown(d *link.Down) {
+// onLeaderMessage handles a message from the leader. Its orders are ignored if they are older than those
+// seen before.
+func (a *Agent) onLeaderMessage(d *link.Down) {
 	s := a.ses
 	switch {
 	case d.Refused != "":
@@ -86,15 +86,15 @@ func (a *Agent) onDown(d *link.Down) {
 		s.pong = d.Ping
 	}
 	if d.Ack != 0 {
-		a.acked(d.Ack)
+		a.onAck(d.Ack)
 	}
 	if d.Grant != 0 {
-		a.granted(time.Duration(d.Grant))
+		a.onLeaseGranted(time.Duration(d.Grant))
 	}
 	if d.Term >= a.seen.term {
 		a.cfg.Ports.Learn(d)
 	}
-	at := position{d.Term, d.Index}
+	at := logPosition{d.Term, d.Index}
 	switch {
 	case !s.settled && d.Full && d.Term < a.seen.term:
 		s.close(errDeposed)
@@ -106,7 +106,7 @@ func (a *Agent) onDown(d *link.Down) {
 }
 
 // applyOrders updates the table with the orders of d.
-func (a *Agent) applyOrders(d *link.Down, at position) {
+func (a *Agent) applyOrders(d *link.Down, at logPosition) {
 	n := len(d.Orders) + len(d.Kept)
 	if !d.Full {
 		n += a.table.orders
@@ -118,35 +118,35 @@ func (a *Agent) applyOrders(d *link.Down, at position) {
 	}
 	now := time.Now()
 	a.seen = at
-	a.setStops(d.Orders)
-	kept, exclusive := a.table.kept(d.Kept)
+	a.updateStopSettings(d.Orders)
+	kept, exclusive := a.table.ordersWithDigests(d.Kept)
 	exclusive = exclusive || slices.ContainsFunc(d.Orders, func(o link.Order) bool { return o.Exclusive })
 	a.lease.wanted = exclusive || !d.Full && a.lease.wanted
 	if d.Full {
 		a.ses.settled, a.tries, a.disconnected = true, 0, false
-		a.table.replace(d.Orders, now, kept...)
-		a.table.takeSecrets(d)
+		a.table.replaceOrders(d.Orders, now, kept...)
+		a.table.storeSecrets(d)
 		return
 	}
 	for _, ref := range d.Drop {
-		a.table.drop(ref)
+		a.table.dropOrder(ref)
 	}
 	for _, o := range d.Orders {
-		a.table.put(o, now)
+		a.table.putOrder(o, now)
 	}
-	a.table.takeSecrets(d)
+	a.table.storeSecrets(d)
 }
 
-// leave sends Bye if there is a session, for at most byeTime, and waits until the session has
-// ended.
-func (a *Agent) leave() {
+// sendByeAndClose sends Bye if there is a session, for at most byeTimeout, and waits until the session
+// has ended.
+func (a *Agent) sendByeAndClose() {
 	s := a.ses
 	if s == nil {
 		return
 	}
-	late := time.NewTimer(byeTime)
+	late := time.NewTimer(byeTimeout)
 	defer late.Stop()
-	for done := a.sayBye(); ; done = a.sayBye() {
+	for done := a.trySendBye(); ; done = a.trySendBye() {
 		if done {
 			s.close(errDone)
 		}
@@ -162,8 +162,8 @@ func (a *Agent) leave() {
 	}
 }
 
-// hangUp ends the session without a word.
-func (a *Agent) hangUp() {
+// closeWithoutBye ends the session without sending Bye, and waits until it has ended.
+func (a *Agent) closeWithoutBye() {
 	if a.ses == nil {
 		return
 	}
@@ -175,16 +175,16 @@ func (a *Agent) hangUp() {
 	}
 }
 
-// sayBye sends Bye when the writer is idle. done tells that there is nothing more to wait for.
-func (a *Agent) sayBye() (done bool) {
+// trySendBye sends Bye if the writer is idle. done is true if there is nothing more to wait for.
+func (a *Agent) trySendBye() (done bool) {
 	s := a.ses
 	switch {
 	case !s.open || s.byeSent && !s.writing:
 		return true
-	case !s.writing && !s.closing():
+	case !s.writing && !s.isClosing():
 		s.byeSent = true
 		up := link.Up{Bye: true, Returns: a.returns.Load(), Holds: len(a.cfg.Runner.Live()) > 0}
-		up.Events, up.Seq = a.out.take(link.MaxEvents, time.Now())
+		up.Events, up.Seq = a.out.takeUnsent(link.MaxEvents, time.Now())
 		s.send(up)
 	}
 	return false
