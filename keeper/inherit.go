@@ -36,8 +36,11 @@ func Inherited() (words []string, ok bool, err error) {
 		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
 	}
 	s := new(state)
-	if err := json.NewDecoder(in).Decode(s); err != nil || newestCommonVersion(strconv.Itoa(s.Version)) == 0 {
+	if err := json.NewDecoder(in).Decode(s); err != nil {
 		return nil, true, fmt.Errorf("cannot go on as keeper: state of version %d: %w", s.Version, err)
+	}
+	if newestCommonVersion(strconv.Itoa(s.Version)) == 0 {
+		return nil, true, fmt.Errorf("cannot go on as keeper: this binary cannot read a state of version %d", s.Version)
 	}
 	keepOpenOnExec(s.listDescriptors(fd), false)
 	inherited = s

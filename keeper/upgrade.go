@@ -2,6 +2,7 @@ package keeper
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -104,10 +105,9 @@ func Upgrade(dir, binary string) error {
 
 // queryStateVersions asks a binary for its stateVersions.
 func queryStateVersions(path string) (string, error) {
-	cmd := exec.Command(path, versionWord)
-	late := time.AfterFunc(replyTimeout, func() { cmd.Process.Kill() })
-	out, err := cmd.Output()
-	late.Stop()
+	ctx, cancel := context.WithTimeout(context.Background(), replyTimeout)
+	defer cancel()
+	out, err := exec.CommandContext(ctx, path, versionWord).Output()
 	if err != nil {
 		return "", err
 	}
