@@ -7,19 +7,19 @@ type Error struct {
 	Text Text
 }
 
-// Refuse makes an error of a kind, or of none, from a message.
+// Refuse returns an *Error with the message that New makes of id and args. kind may be nil.
 func Refuse(kind error, id string, args ...Text) error {
 	return &Error{Kind: kind, Text: New(id, args...)}
 }
 
-// Error returns the current words.
+// Error renders the message in the current wording.
 func (e *Error) Error() string { return Today.Words(e.Text) }
 
 func (e *Error) Unwrap() error { return e.Kind }
 
 // Of returns the text of an error. If the error is an *Error, that is its message.
 func Of(err error) Text {
-	if e, ok := err.(*Error); ok { // not errors.As: an error that wraps one has more to say
+	if e, ok := err.(*Error); ok { // not errors.As, which would lose the text of a wrapping error
 		return e.Text
 	}
 	return Plain(err.Error())

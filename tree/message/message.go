@@ -13,8 +13,8 @@ type Text string
 // mark begins a message. If text from outside begins with it, Plain puts a second one in front.
 const mark = "\x1e"
 
-// Plain makes a Text of a string from outside: from a child, an operator or a file. Readers
-// always see exactly this string.
+// Plain makes a Text of an untrusted string: from a child, an operator or a file. Readers always see
+// exactly this string, even if it looks like a message.
 func Plain[S ~string](s S) Text {
 	if strings.HasPrefix(string(s), mark) {
 		return mark + Text(s)
@@ -22,7 +22,8 @@ func Plain[S ~string](s S) Text {
 	return Text(s)
 }
 
-// Clip shortens a text from outside to a number of bytes, without cutting a character in two.
+// Clip shortens s to at most the given number of bytes, without splitting a character, and appends "..."
+// if it removed anything.
 func Clip(s string, most int) string {
 	if len(s) <= most {
 		return s
@@ -30,7 +31,7 @@ func Clip(s string, most int) string {
 	return strings.ToValidUTF8(s[:most], "") + "..."
 }
 
-// Number makes an argument of a number.
+// Number formats n as an argument of a message.
 func Number(n int) Text { return Text(strconv.Itoa(n)) }
 
 // New makes a message. It drops empty arguments at the end.
@@ -39,7 +40,7 @@ func New(id string, args ...Text) Text {
 		args = args[:len(args)-1]
 	}
 	if len(args) == 0 {
-		if t, ok := bare[id]; ok {
+		if t, ok := messagesWithoutArgs[id]; ok {
 			return t
 		}
 	}
@@ -63,8 +64,9 @@ func Asked(by, why Text) Text {
 	return New("by", by, why)
 }
 
-// bare has the messages without arguments. Most messages have none, so sharing them saves memory.
-var bare = func() map[string]Text {
+// messagesWithoutArgs has a prebuilt message for each id. Most messages have no arguments, so sharing
+// them saves memory.
+var messagesWithoutArgs = func() map[string]Text {
 	all := make(map[string]Text, len(First))
 	for _, c := range []Catalog{First, Today} {
 		for id := range c { // order-free: a set
@@ -77,8 +79,8 @@ var bare = func() map[string]Text {
 // IsMessage reports whether the text is a message, and not plain text.
 func (t Text) IsMessage() bool { return strings.HasPrefix(string(t), mark) }
 
-// parse splits a message into its id and arguments; ok is false if it is not a valid message.
-func (t Text) parse() (id string, args arguments, ok bool) {
+// parseMessage splits a message into its id and arguments; ok is false if it is not a valid message.
+func (t Text) parseMessage() (id string, args arguments, ok bool) {
 	rest, ok := strings.CutPrefix(string(t), mark)
 	if !ok {
 		return "", "", false
@@ -89,7 +91,8 @@ func (t Text) parse() (id string, args arguments, ok bool) {
 	}
 	id, args = rest[:end], arguments(rest[end:])
 	for more := args; more != ""; {
-		if _, more, ok = more.cut(); !ok {
+		_, more, ok = more.cutFirst()
+		if !ok {
 			return "", "", false
 		}
 	}
@@ -99,8 +102,8 @@ func (t Text) parse() (id string, args arguments, ok bool) {
 // arguments are the encoded arguments of a message.
 type arguments string
 
-// cut splits off the first argument; ok is false if there is no valid one.
-func (a arguments) cut() (first Text, rest arguments, ok bool) {
+// cutFirst splits off the first argument. ok is false if that argument is missing or invalid.
+func (a arguments) cutFirst() (first Text, rest arguments, ok bool) {
 	size, value, found := strings.Cut(string(a), ":")
 	digits, begins := strings.CutPrefix(size, " ")
 	n, err := strconv.Atoi(digits)
@@ -110,11 +113,11 @@ func (a arguments) cut() (first Text, rest arguments, ok bool) {
 	return Text(value[:n]), arguments(value[n:]), true
 }
 
-// at returns the argument at an index; empty if there is none.
-func (a arguments) at(i int) Text {
+// atIndex returns the argument at an index; empty if there is none.
+func (a arguments) atIndex(i int) Text {
 	for ; i > 0 && a != ""; i-- {
-		_, a, _ = a.cut()
+		_, a, _ = a.cutFirst()
 	}
-	first, _, _ := a.cut()
+	first, _, _ := a.cutFirst()
 	return first
 }

@@ -1,7 +1,7 @@
 package message
 
-// Today has the current words of the messages that First words differently, and the words of
-// those that are new.
+// Today has the current wording of the messages that First words differently, and the wording of all
+// newer messages.
 var Today = Catalog{
 	"level": "the cluster is at level {0} now[ (by {1})]: builds that know only a lower one cannot join it any more",
 
