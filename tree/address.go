@@ -6,31 +6,33 @@ import (
 	"strings"
 )
 
-// Address is a port as others reach it. With Each, there is one for each instance that there can be: Path is
-// that of the instance, and At and Publish are its own.
+// Address is a port as its clients reach it. With Port.Each, every possible instance has its own
+// Address, with the Path of the instance and its own At and Publish.
 type Address struct {
 	Path string `json:"path"`
 	Port
-	// EachNode: it leads to the instance on the node of the client, and to no other.
+	// EachNode says that the address leads only to the instance on the client's node.
 	EachNode bool `json:"each_node,omitempty"`
 }
 
 // ID names the address: "shop/store:redis".
 func (a *Address) ID() string { return a.Path + ":" + a.Name }
 
-// Serves reports whether a worker is behind the address: the child itself, or an instance of it.
+// Serves reports whether the address leads to the worker with this path: the child itself, or one of its
+// instances.
 func (a *Address) Serves(worker string) bool {
 	rest, below := strings.CutPrefix(worker, a.Path)
 	return below && (rest == "" || rest[0] == '/')
 }
 
-// Is reports whether a value of Program.Uses may mean the address. It does mean the first such one.
+// Is reports whether a value of Program.Uses matches the address. A value without a port name matches
+// all ports of the child, and refers to the first of them.
 func (a *Address) Is(use string) bool {
 	path, name, named := strings.Cut(use, ":")
 	return path == a.Path && (!named || name == a.Name)
 }
 
-// FindAddress returns the address that a value of Program.Uses means; nil if there is none.
+// FindAddress returns the address that a value of Program.Uses refers to, or nil if there is none.
 func FindAddress(all []Address, use string) *Address {
 	for i := range all {
 		if all[i].Is(use) {
@@ -40,14 +42,15 @@ func FindAddress(all []Address, use string) *Address {
 	return nil
 }
 
-// Addresses returns those of the tree, in the order of its file. It stops soon after MaxAddresses.
-func (s *Spec) Addresses() []Address { return addressesOf(nil, s.Name, s.Children) }
+// Addresses returns the addresses of the tree, in the order of its file. It stops soon after the list
+// exceeds MaxAddresses.
+func (s *Spec) Addresses() []Address { return appendAddresses(nil, s.Name, s.Children) }
 
-func addressesOf(all []Address, parent string, children []ChildSpec) []Address {
+func appendAddresses(all []Address, parent string, children []ChildSpec) []Address {
 	for i := 0; i < len(children) && len(all) <= MaxAddresses; i++ {
 		switch c := &children[i]; {
 		case c.Program == nil:
-			all = addressesOf(all, parent+"/"+c.ID, c.Children)
+			all = appendAddresses(all, parent+"/"+c.ID, c.Children)
 		case len(c.Program.Ports) > 0:
 			all = append(all, c.Addresses(parent+"/"+c.ID)...)
 		}
@@ -55,16 +58,18 @@ func addressesOf(all []Address, parent string, children []ChildSpec) []Address {
 	return all
 }
 
-// Addresses returns those of the worker at a path. It stops soon after MaxAddresses.
+// Addresses returns the addresses of the worker c, whose path is given. It stops soon after the list
+// exceeds MaxAddresses.
 func (c *ChildSpec) Addresses(path string) (all []Address) {
 	for _, p := range c.Program.Ports {
 		if !p.Each || !c.Many() {
 			all = append(all, Address{Path: path, Port: p, EachNode: c.EachNode})
 			continue
 		}
-		for i := 0; i < c.most(0) && len(all) <= MaxAddresses; i++ {
+		for i := 0; i < c.maxInstances(0) && len(all) <= MaxAddresses; i++ {
 			a := Address{Path: path + "/" + strconv.Itoa(i+1), Port: p}
-			if a.At += i; a.Publish != 0 {
+			a.At += i
+			if a.Publish != 0 {
 				a.Publish += i
 			}
 			all = append(all, a)
@@ -73,16 +78,17 @@ func (c *ChildSpec) Addresses(path string) (all []Address) {
 	return all
 }
 
-// Numbers says which address has which port numbers.
+// Numbers records, for each port number, the addresses that use it.
 type Numbers map[int][]claim
 
-// claim is one use of a number.
+// claim is one use of a port number.
 type claim struct {
-	by  *Address
-	key string // in the tree file
+	address *Address
+	key     string // the key in the tree file: at, publish or listen
 }
 
-// Claim adds the numbers of an address. If one of them is not free, it returns it, and its owner.
+// Claim adds the port numbers of an address. If one of them conflicts with an earlier claim, Claim
+// returns that number and the address that has it.
 func (n Numbers) Claim(a *Address) (number int, owner *Address) {
 	for i, want := range []int{a.At, a.Publish, a.Listen} {
 		if want == 0 {
@@ -90,8 +96,8 @@ func (n Numbers) Claim(a *Address) (number int, owner *Address) {
 		}
 		c := claim{a, [...]string{"at", "publish", "listen"}[i]}
 		for _, other := range n[want] {
-			if owner == nil && c.excludes(other) {
-				number, owner = want, other.by
+			if owner == nil && c.conflictsWith(other) {
+				number, owner = want, other.address
 			}
 		}
 		n[want] = append(n[want], c)
@@ -99,9 +105,9 @@ func (n Numbers) Claim(a *Address) (number int, owner *Address) {
 	return number, owner
 }
 
-// excludes reports whether two uses of one number cannot be on one machine.
-func (c claim) excludes(d claim) bool {
-	if p, q := c.by.Protocol, d.by.Protocol; p != q && p != ProtocolBoth && q != ProtocolBoth {
+// conflictsWith reports whether two uses of one port number cannot coexist on one machine.
+func (c claim) conflictsWith(d claim) bool {
+	if p, q := c.address.Protocol, d.address.Protocol; p != q && p != ProtocolBoth && q != ProtocolBoth {
 		return false
 	}
 	if c.key > d.key {
@@ -109,18 +115,18 @@ func (c claim) excludes(d claim) bool {
 	}
 	switch c.key + " " + d.key {
 	case "at at":
-		return c.by.HostPort() == d.by.HostPort()
+		return c.address.HostPort() == d.address.HostPort()
 	case "at listen":
-		return c.by.IP == "" // else the program may listen on Localhost alone
+		return c.address.IP == "" // with another IP, the program can still listen on Localhost only
 	case "at publish":
-		return c.by != d.by
+		return c.address != d.address
 	case "listen listen":
 		return false // placement keeps them apart
 	}
 	return true
 }
 
-// Backend is a run of a worker that is behind an address.
+// Backend is a life of a worker to which an address leads.
 type Backend struct {
 	Path string `json:"path"`
 	Node string `json:"node"`
@@ -129,22 +135,25 @@ type Backend struct {
 	Epoch      Epoch  `json:"epoch,omitempty"`
 }
 
-// TakenLabel, followed by the ID of an address, is a label of the nodes where that address does not lead to
-// its child; its value says why. UnpublishedLabel is the same for Port.Publish. Users cannot set these labels.
+// TakenLabel, followed by the ID of an address, is a label of the nodes on which that address does not
+// lead to its child. The value of the label says why. UnpublishedLabel is the same for Port.Publish.
+// Users cannot set these labels.
 const (
 	TakenLabel       = "taken:"
 	UnpublishedLabel = "unpublished:"
 )
 
-// LabelAddress returns the ID in such a label; ok is false for other labels.
+// LabelAddress returns the ID of the address in a TakenLabel or UnpublishedLabel. ok is false for other
+// labels.
 func LabelAddress(label string) (id string, ok bool) {
-	if id, ok = strings.CutPrefix(label, TakenLabel); ok {
+	id, ok = strings.CutPrefix(label, TakenLabel)
+	if ok {
 		return id, true
 	}
 	return strings.CutPrefix(label, UnpublishedLabel)
 }
 
-// WithoutPortLabels returns a copy of the labels of a node without these.
+// WithoutPortLabels returns a copy of a node's labels without any TakenLabel and UnpublishedLabel.
 func WithoutPortLabels(labels map[string]string) map[string]string {
 	labels = maps.Clone(labels)
 	maps.DeleteFunc(labels, func(label, _ string) bool { _, is := LabelAddress(label); return is })

@@ -20,40 +20,41 @@ const (
 // FuncLabel returns the label of the nodes whose program has registered a function.
 func FuncLabel(name string) string { return funcPrefix + name }
 
-// LabelFunc returns the function of such a label; ok is false for other labels.
+// LabelFunc returns the name of the function in a label made by FuncLabel. ok is false for other labels.
 func LabelFunc(label string) (name string, ok bool) { return strings.CutPrefix(label, funcPrefix) }
 
 // ValidFunc checks the name of a function: 1 to 64 letters, digits, '-', '_' and '.'.
-func ValidFunc(name string) error { return validID(name) }
+func ValidFunc(name string) error { return validateID(name) }
 
-// validProgram refuses a worker that has nothing to run, or both a command and a function.
-func validProgram(path string, p *Program) error {
-	if err := validHooks(path, p); err != nil {
+// validateProgram checks the program of a worker. It must have either a command or a function, and only
+// settings that suit it.
+func validateProgram(path string, p *Program) error {
+	if err := validateHooks(path, p); err != nil {
 		return err
 	}
-	if err := validSecrets(path, p); err != nil {
+	if err := validateSecrets(path, p); err != nil {
 		return err
 	}
 	switch {
 	case p.Func == "" && len(p.Argv) == 0:
-		return unfit("spec.run.empty", text(path))
+		return specError("spec.run.empty", text(path))
 	case p.Func == "":
 		return nil
 	case len(p.Argv) > 0:
-		return unfit("spec.run.func", text(path))
+		return specError("spec.run.func", text(path))
 	}
 	if err := ValidFunc(p.Func); err != nil {
-		return unfit("spec.func", text(path), message.Of(err))
+		return specError("spec.func", text(path), message.Of(err))
 	}
-	if what := p.ofProcess(); what != "" {
-		return unfit("spec.func.process", text(path), text(what))
+	if what := p.processOnlySetting(); what != "" {
+		return specError("spec.func.process", text(path), text(what))
 	}
 	return nil
 }
 
-// ofProcess returns the first setting that only a process can have, and not a function; empty if
-// there is none. A function itself reports that it is up and healthy.
-func (p *Program) ofProcess() string {
+// processOnlySetting returns the first setting of p that a function cannot have, or "" if there is none.
+// A function cannot have most health checks, since it reports itself that it is up and healthy.
+func (p *Program) processOnlySetting() string {
 	probe, live := p.Probe, p.Liveness
 	switch {
 	case len(p.EnvFiles()) > 0:

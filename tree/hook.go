@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file is about the commands that run beside a program: its hooks, and what reloads it.
+// This file is about the commands that accompany a program: its hooks and its reload command.
 
 // Defaults and limits of hooks and watched files.
 const (
@@ -18,15 +18,16 @@ const (
 // Hook is a command that runs with the user, folder, environment and limits of a program.
 type Hook struct {
 	Argv []string `json:"argv"`
-	// Timeout is when it is killed, which is a failure; DefaultHookTimeout if 0.
+	// Timeout is how long the command may run. After that it is killed, and has failed. 0 means
+	// DefaultHookTimeout.
 	Timeout time.Duration `json:"timeout,omitempty"`
-	// IgnoreFailure goes on as if it had succeeded.
+	// IgnoreFailure treats a failure of the command as a success.
 	IgnoreFailure bool `json:"ignore_failure,omitempty"`
-	// Privileged runs it as the user of the node, without the restrictions of the program.
+	// Privileged runs the command as the user of the node, without the restrictions of the program.
 	Privileged bool `json:"privileged,omitempty"`
 }
 
-// Reload makes a running program read its configuration again. It has one of its fields.
+// Reload makes a running program read its configuration again. Exactly one of its fields is set.
 type Reload struct {
 	Signal string `json:"signal,omitempty"`
 	Run    []Hook `json:"run,omitempty"`
@@ -40,7 +41,8 @@ const (
 	UpdateByReload  UpdateHow = "reload"
 )
 
-// HowOr returns How, or what the supervisors above say if there is no policy or it does not say.
+// HowOr returns p.How. If p is nil or How is empty, it returns above, the setting of the supervisors
+// above.
 func (p *UpdatePolicy) HowOr(above UpdateHow) UpdateHow {
 	if p == nil {
 		return above
@@ -48,7 +50,7 @@ func (p *UpdatePolicy) HowOr(above UpdateHow) UpdateHow {
 	return cmp.Or(p.How, above)
 }
 
-// HookTime returns how long commands may take, one after the other.
+// HookTime returns the sum of the timeouts of the hooks, which run one after the other.
 func HookTime(hooks []Hook) (sum time.Duration) {
 	for _, h := range hooks {
 		sum += cmp.Or(h.Timeout, DefaultHookTimeout)
@@ -56,27 +58,27 @@ func HookTime(hooks []Hook) (sum time.Duration) {
 	return sum
 }
 
-// validHooks checks the hooks of a program, its reload and its watched files.
-func validHooks(path string, p *Program) error {
+// validateHooks checks the hooks of a program, its reload and its watched files.
+func validateHooks(path string, p *Program) error {
 	lists := [][]Hook{p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop}
 	if r := p.Reload; r != nil {
 		if (r.Signal == "") == (len(r.Run) == 0) {
-			return unfit("spec.reload", text(path))
+			return specError("spec.reload", text(path))
 		}
 		lists = append(lists, r.Run)
 	}
 	some := p.Reload != nil || len(p.WatchFiles) > 0
 	for _, list := range lists {
 		if len(list) > MaxHooks || slices.ContainsFunc(list, func(h Hook) bool { return len(h.Argv) == 0 || h.Timeout < 0 }) {
-			return unfit("spec.hook", text(path), num(MaxHooks))
+			return specError("spec.hook", text(path), numberText(MaxHooks))
 		}
 		some = some || len(list) > 0
 	}
 	switch {
 	case len(p.WatchFiles) > MaxWatchFiles:
-		return unfit("spec.watch_files", text(path), num(MaxWatchFiles))
+		return specError("spec.watch_files", text(path), numberText(MaxWatchFiles))
 	case some && p.Func != "":
-		return unfit("spec.func.process", text(path), "a hook, reload or watch_files")
+		return specError("spec.func.process", text(path), "a hook, reload or watch_files")
 	}
 	return nil
 }

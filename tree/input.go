@@ -9,24 +9,24 @@ import (
 
 // Errors of Tree.Step. They leave the tree unchanged.
 var (
-	// ErrStale: the input is about a life that the child no longer has, or repeats what is
+	// ErrStale means that the input is about a life that the child no longer has, or repeats what is
 	// already known. This makes duplicate and late messages harmless (P7).
 	ErrStale = errors.New("stale")
-	// ErrUnknown: the tree has no such child.
+	// ErrUnknown means that the tree has no such child.
 	ErrUnknown = errors.New("unknown child")
-	// ErrRefused: an operator asked for something that is not possible.
+	// ErrRefused means that an operator asked for something that is not possible.
 	ErrRefused = errors.New("refused")
 )
 
-// Epoch names a life: it is the place in the log of the decision that created the life (index of
-// the entry, and position in an entry with many inputs). Epochs are unique and only grow, so they
-// also serve as fencing tokens and as names of batches.
+// Epoch identifies a life. It is the position in the log of the decision that created the life: the
+// index of the entry, and the position within an entry that has many inputs. Epochs are unique and only
+// grow, so they also serve as fencing tokens and identify batches.
 type Epoch uint64
 
 // epochPosBits is the number of bits for the position in the entry.
 const epochPosBits = 16
 
-// MaxInputs is the most inputs that one log entry can carry.
+// MaxInputs is the maximum number of inputs in one log entry.
 const MaxInputs = 1 << epochPosBits
 
 // Index returns the log index of the decision.
@@ -49,9 +49,11 @@ type Stamp struct {
 // Epoch returns the epoch of the lives that a decision with this stamp creates.
 func (s Stamp) Epoch() Epoch { return Epoch(s.Index<<epochPosBits | uint64(s.Pos)) }
 
-// Input is one of ChildEvent, LastWord, Nowhere, Assign, NodeLost, Returned, Drain, Start, Stop, Restart,
-// Move, Edit, Scale, Nodes, Delete, Advance, Rollout, Reset, Depend, Follow, Pause, Resume.
-type Input interface{ input() }
+// Input is what Tree.Step of package supervisor takes. It is one of ChildEvent, LastWord, Nowhere,
+// Assign, NodeLost, Returned, Drain, Evict, Start, Stop, Restart, Move, Edit, Scale, Nodes, Delete,
+// Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode and
+// ResumeNode.
+type Input interface{ isInput() }
 
 // EventType says what happened to a life.
 type EventType string
@@ -59,22 +61,22 @@ type EventType string
 const (
 	// EventSpawned: the process runs, but its start is not confirmed yet.
 	EventSpawned EventType = "spawned"
-	// EventStarted: the start is confirmed (min_uptime has passed, or the probe has).
+	// EventStarted: the start is confirmed, because min_uptime or the startup check has passed.
 	EventStarted EventType = "started"
 	// EventExited: the process ended with Reason, and with Code or Signal.
 	EventExited EventType = "exited"
-	// EventCrashed: the life failed without an exit of its process: it could not be started, or
-	// its probe never passed. Detail says why.
+	// EventCrashed: the life failed without an exit of its process. It could not be started, or its
+	// startup check never passed. Detail says why.
 	EventCrashed EventType = "crashed"
-	// EventFenced: the node ended an exclusive life, or did not start it, because the node's
-	// lease had run out. Or it did not start a life because the program of the node no longer has
-	// the function. This is the fault of the node, so nothing is charged.
+	// EventFenced: the node killed an exclusive life, or did not start it, because the node's lease had
+	// run out. Or it did not start a life because the node's program no longer has the function. This is
+	// the fault of the node, so it does not count as a restart.
 	EventFenced EventType = "fenced"
-	// EventRestarted: the node restarted the life while it was disconnected from the leader.
-	// Restarts is how often in all; Ages says how long ago the newest ones were.
+	// EventRestarted: the node restarted the life while it was disconnected from the leader. Restarts is
+	// the total number of these restarts, and Ages says how long ago the newest were.
 	EventRestarted EventType = "restarted"
-	// EventAsked: a running child asks for what Word says. That is VerdictMove, or VerdictRestart
-	// if a file that it watches has changed, or if it is Silent.
+	// EventAsked: a running child makes the request in Word. That is VerdictMove, or VerdictRestart if a
+	// watched file has changed or Silent is set.
 	EventAsked EventType = "asked"
 )
 
@@ -85,10 +87,10 @@ const (
 	ExitNormal  ExitReason = "normal"  // exit code 0
 	ExitError   ExitReason = "error"   // another exit code
 	ExitKilled  ExitReason = "killed"  // a signal
-	ExitTimeout ExitReason = "timeout" // killed by us: not up in time, or no longer alive
+	ExitTimeout ExitReason = "timeout" // killed by the node: not up in time, or the liveness check failed
 )
 
-// ChildEvent is what the agent of a node saw happen to a life.
+// ChildEvent is an agent's report of what happened to a life.
 type ChildEvent struct {
 	Path   string     `json:"path"`
 	Epoch  Epoch      `json:"epoch"`
@@ -98,42 +100,42 @@ type ChildEvent struct {
 	Code   int        `json:"code,omitempty"`
 	Signal string     `json:"signal,omitempty"`
 	Detail string     `json:"detail,omitempty"`
-	// Ordered, for an end: the node had been told to stop the life, or never had it. So it does
-	// not restart it while disconnected.
+	// Ordered, for an end: the node had an order to stop the life, or never had the life. So the node
+	// does not restart it while disconnected.
 	Ordered bool `json:"ordered,omitempty"`
 	// Unfit, for EventCrashed: the node could not start the program, since it lacks something that
 	// another node may have (Prerequisites).
 	Unfit bool `json:"unfit,omitempty" level:"1"`
-	// Unenforced, with Unfit: what it lacks is a way to enforce limits that are required.
+	// Unenforced, with Unfit: the node cannot enforce resource limits that are required.
 	Unenforced bool `json:"unenforced,omitempty" level:"1"`
-	// OOM, for EventExited: the kernel has killed it for lack of memory.
+	// OOM, for EventExited: the kernel killed the child for lack of memory.
 	OOM OOM `json:"oom,omitempty" level:"1"`
 	// NewPID, for EventStarted: the child is up already, and PID is its main process from now on.
 	NewPID bool `json:"new_pid,omitempty" level:"1"`
-	// Silent, for EventAsked: no heartbeat has come, which the node hopes to mend with the next start.
+	// Silent, for EventAsked: the child has sent no heartbeat. The node tries to fix that with a
+	// different environment at the next start.
 	Silent bool `json:"silent,omitempty" level:"1"`
-	// Background, for EventExited: it went into the background, and was killed there.
+	// Background, for EventExited: the program went into the background, and was killed there.
 	Background bool `json:"background,omitempty" level:"1"`
 	// Fatal, for an end: a restart would not help, so the supervisor gives up at once.
 	Fatal bool `json:"fatal,omitempty"`
-	// Word is the exit request of the child: what it asked for, before its end, to follow from
-	// that end. It is VerdictFinish, VerdictFail, VerdictMove or VerdictEscalate. Because is the
-	// reason that the child gave.
+	// Word is the exit request that the child sent before it ended: VerdictFinish, VerdictFail,
+	// VerdictMove or VerdictEscalate. Because is the reason that the child gave.
 	Word    Verdict `json:"word,omitempty"`
 	Because string  `json:"because,omitempty"`
-	// Wrote, for an end that nobody ordered, of a run that an update has started: the last lines of
-	// its output.
+	// Wrote holds the last lines of the child's output. It is set if an update started the life and the
+	// life ended without an order.
 	Wrote string `json:"wrote,omitempty" level:"1"`
-	// Restarts is how often the node had restarted this life by then while disconnected.
+	// Restarts is how often the node had restarted this life while disconnected, up to this event.
 	Restarts int `json:"restarts,omitempty"`
-	// Ages says how long ago these restarts were when the event was sent: those in the window,
-	// oldest first.
+	// Ages says how long ago these restarts were when the event was sent. It lists only the restarts in
+	// the window, oldest first.
 	Ages []time.Duration `json:"ages,omitempty"`
 }
 
-// LastWord is a ChildEvent that a node sent before it was lost, or left, and that arrives
-// afterwards. So nothing can be started on this node in answer to it. The node could not know
-// that; the caller of Step does.
+// LastWord is a ChildEvent that a node sent before it was lost or left the cluster, and that arrives
+// afterwards. So the next life cannot start on that node. The node could not know this, but the caller
+// of Step does.
 type LastWord ChildEvent
 
 // Assign gives a node to a life that waits for one. It has no effect if the child has another
@@ -146,14 +148,14 @@ type Assign struct {
 	Why string `json:"why,omitempty"`
 }
 
-// NodeLost says that no life runs on a node any more, except for those in Keep (what a restarted
-// agent still has). Reason may be a message of the caller.
+// NodeLost says that no life runs on a node any more, except for the lives in Keep, which a restarted
+// agent still has. Reason may be a message (package message).
 type NodeLost struct {
 	Node   string `json:"node"`
 	Reason string `json:"reason"`
 	Keep   []Ref  `json:"keep,omitempty"`
-	// Restarted: the node is up, only its agent was restarted. Lives that are to start there
-	// still do.
+	// Restarted: the node is up, and only its agent was restarted. Lives that were about to start there
+	// still start there.
 	Restarted bool `json:"restarted,omitempty"`
 	// Leased: the node's lease may not have run out yet. So its exclusive lives may still run,
 	// and do not count as ended. Another NodeLost without Leased follows.
@@ -161,14 +163,14 @@ type NodeLost struct {
 	// Fenced: the node's lease has certainly run out. Its exclusive lives that may have had a
 	// process are over. Nothing else changes: apart from this, the node may be fine.
 	Fenced bool `json:"fenced,omitempty"`
-	// Apart: the agent may have been disconnected for long enough to restart children itself, and
-	// may still do so. The restarts that were delegated to it are reserved.
+	// Apart: the agent may have been disconnected for long enough to restart children itself, and may
+	// still be restarting them. The restarts that were delegated to it are reserved.
 	Apart bool `json:"apart,omitempty"`
 }
 
-// Returned says that a node has obeyed its current orders, so restarts delegated to it before are
-// void. Unreported: it has not reported the restarts that it made (its agent was restarted, or it
-// left for good), so some of them may still count in a window.
+// Returned says that a node has carried out its current orders, so the restarts that were delegated to
+// it earlier are void. Unreported says that the node has not reported the restarts that it made, because
+// its agent was restarted or it left for good. Some of these restarts may still count in a window.
 type Returned struct {
 	Node       string `json:"node"`
 	Unreported bool   `json:"unreported,omitempty"`
@@ -180,15 +182,15 @@ type Ref struct {
 	Epoch Epoch  `json:"epoch"`
 }
 
-// Drain moves every life off a node. They stop gracefully, and nothing is charged. Why may be a
-// message; if it is empty, an operator drains the node.
+// Drain moves every life off a node. The lives stop gracefully, and no restart is counted. Why may be a
+// message. If it is empty, an operator asked for the drain.
 type Drain struct {
 	Node string `json:"node"`
 	Why  string `json:"why,omitempty"`
 }
 
-// Evict moves these lives off their node, which does not fit them any more; Why may be a message.
-// They stop gracefully, and nothing is charged. Lives that are over or paused are ignored.
+// Evict moves the given lives off their node, which no longer meets their needs. They stop gracefully,
+// and no restart is counted. Lives that are over or paused are ignored. Why may be a message.
 type Evict struct {
 	Node  string `json:"node"`
 	Why   string `json:"why"`
@@ -230,25 +232,25 @@ type Edit struct {
 	Members []Member `json:"members,omitempty"`
 }
 
-func (ChildEvent) input() {}
-func (LastWord) input()   {}
-func (Assign) input()     {}
-func (NodeLost) input()   {}
-func (Returned) input()   {}
-func (Drain) input()      {}
-func (Evict) input()      {}
-func (Start) input()      {}
-func (Stop) input()       {}
-func (Restart) input()    {}
-func (Move) input()       {}
-func (Edit) input()       {}
+func (ChildEvent) isInput() {}
+func (LastWord) isInput()   {}
+func (Assign) isInput()     {}
+func (NodeLost) isInput()   {}
+func (Returned) isInput()   {}
+func (Drain) isInput()      {}
+func (Evict) isInput()      {}
+func (Start) isInput()      {}
+func (Stop) isInput()       {}
+func (Restart) isInput()    {}
+func (Move) isInput()       {}
+func (Edit) isInput()       {}
 
 // Delete stops the whole tree for good. Once Tree.Gone reports true, its owner drops it.
 type Delete struct {
 	By string `json:"by,omitempty"`
 }
 
-func (Delete) input() {}
+func (Delete) isInput() {}
 
 // Advance says that the time for the next step of a rollout has come (Tree.NextAt). The leader
 // proposes it.
@@ -260,7 +262,7 @@ type RolloutVerb string
 const (
 	RolloutPause  RolloutVerb = "pause"  // halt: no further child is updated
 	RolloutResume RolloutVerb = "resume" // continue after a halt
-	RolloutRevert RolloutVerb = "revert" // go back to the former spec
+	RolloutRevert RolloutVerb = "revert" // roll back to the previous spec
 )
 
 // Rollout is a command of an operator about the rollout of a tree. Path is the tree.
@@ -270,10 +272,10 @@ type Rollout struct {
 	By   string      `json:"by,omitempty"`
 }
 
-func (Advance) input() {}
-func (Rollout) input() {}
+func (Advance) isInput() {}
+func (Rollout) isInput() {}
 
-// RetryBy is the author of a Start that on_exhausted: retry_after causes.
+// RetryBy is the value of Start.By when on_exhausted: retry_after starts a tree.
 const RetryBy = "on_exhausted"
 
 // TreeName returns the name of the tree that a path is in: the first part of the path.

@@ -20,10 +20,10 @@ const (
 // Pool makes a worker the template of instances, whose number can be changed while they run
 // (simple_one_for_one in OTP). They have their own restart policy.
 type Pool struct {
-	// Size is the number of instances until a Scale sets another one. If Size itself changes, it
-	// counts again.
+	// Size is the number of instances until a Scale sets another number. If an Edit changes Size, Size
+	// applies again.
 	Size int `json:"size"`
-	// Max is the most instances that Scale can set.
+	// Max is the largest number of instances that Scale can set.
 	Max           int           `json:"max"`
 	RestartPolicy RestartPolicy `json:"restart_policy"`
 }
@@ -31,11 +31,11 @@ type Pool struct {
 // DefaultPoolMax is the default of Pool.Max.
 const DefaultPoolMax = 100
 
-// Many reports whether the child stands for instances.
+// Many reports whether the child has instances: replicas, a pool or each_node.
 func (c *ChildSpec) Many() bool { return c.Replicas > 0 || c.Pool != nil || c.EachNode }
 
-// most returns the most instances that the child can have in a cluster with this number of nodes.
-func (c *ChildSpec) most(nodes int) int {
+// maxInstances returns how many instances the child can have in a cluster with this number of nodes.
+func (c *ChildSpec) maxInstances(nodes int) int {
 	switch {
 	case c.EachNode:
 		return nodes
@@ -45,20 +45,21 @@ func (c *ChildSpec) most(nodes int) int {
 	return c.Replicas
 }
 
-// Shape is what determines the instances besides the spec. With the zero value they are as in the
-// spec.
+// Shape holds what determines the supervised tree apart from the spec: the pool sizes that operators
+// have set, the nodes of the cluster, and the versions of secrets. With the zero value, only the spec
+// applies.
 type Shape struct {
 	Scaled  map[string]Scaled // by path
 	Members []Member          // by id
 	Secrets []Secret          // by name
 }
 
-// names returns the names of the instances of the child at path: numbers, or names of nodes.
-func (sh Shape) names(path string, c *ChildSpec) []string {
+// instanceNames returns the names of the instances of the child at path: numbers, or names of nodes.
+func (sh Shape) instanceNames(path string, c *ChildSpec) []string {
 	var names []string
 	if c.EachNode {
 		for i := range sh.Members {
-			if m := &sh.Members[i]; m.fits(&c.Placement) {
+			if m := &sh.Members[i]; m.matchesPlacement(&c.Placement) {
 				names = append(names, m.Name)
 			}
 		}
@@ -78,47 +79,47 @@ func (sh Shape) names(path string, c *ChildSpec) []string {
 	return names
 }
 
-// Expand returns the tree that is really supervised, as long as nobody scales it and in a cluster
-// without nodes: each child that stands for many becomes a supervisor of its instances. Parts
-// without instances share memory with the spec.
+// Expand returns the tree that is really supervised, assuming that no pool is scaled and the cluster has
+// no nodes. Each child with instances becomes a supervisor of its instances. Parts without instances
+// share memory with the spec.
 func (s Spec) Expand() Spec { return Shape{}.Expand(s) }
 
-// Expand returns the tree that is really supervised in this shape.
-func (sh Shape) Expand(s Spec) Spec { return sh.expand(s, sh.names) }
+// Expand is like Spec.Expand, but uses the pool sizes, nodes and secrets of the shape.
+func (sh Shape) Expand(s Spec) Spec { return sh.expandWithNames(s, sh.instanceNames) }
 
 // Outline is like Expand, but one spec without an ID stands for all instances of a child.
 func (sh Shape) Outline(s Spec) Spec {
-	return sh.expand(s, func(string, *ChildSpec) []string { return []string{""} })
+	return sh.expandWithNames(s, func(string, *ChildSpec) []string { return []string{""} })
 }
 
 // Instances returns the names of the instances whose supervisor is at path in an Outline.
 func (sh Shape) Instances(path string, set *ChildSpec) []string {
 	c := *set
 	c.Placement = set.Children[0].Placement
-	return sh.names(path, &c)
+	return sh.instanceNames(path, &c)
 }
 
-// namer returns the names of the instances of the child at path.
-type namer func(path string, c *ChildSpec) []string
+// instanceNamer returns the names of the instances of the child at path.
+type instanceNamer func(path string, c *ChildSpec) []string
 
-func (sh Shape) expand(s Spec, names namer) Spec {
-	s.Children, _ = sh.stamp(s.Children)
-	s.Children, _ = names.children(s.Name, s.RestartPolicy, s.Children)
+func (sh Shape) expandWithNames(s Spec, names instanceNamer) Spec {
+	s.Children, _ = sh.setSecretVersions(s.Children)
+	s.Children, _ = names.expandChildren(s.Name, s.RestartPolicy, s.Children)
 	return s
 }
 
-// children expands the children of the supervisor at path, whose policy is p, and reports whether
-// that changed any.
-func (names namer) children(path string, p RestartPolicy, children []ChildSpec) (all []ChildSpec, differs bool) {
+// expandChildren expands the children of the supervisor at path, whose policy is p, and reports whether
+// that changed any of them.
+func (names instanceNamer) expandChildren(path string, p RestartPolicy, children []ChildSpec) (all []ChildSpec, differs bool) {
 	for i := range children {
 		if !children[i].Many() && children[i].Supervisor == nil {
 			continue
 		}
 		c, changed, path := children[i], true, path+"/"+children[i].ID
-		if c.Supervisor == nil { // otherwise it may have been expanded before
-			c = instances(c, p, names(path, &c))
+		if c.Supervisor == nil { // a child that is a supervisor may already be expanded
+			c = newInstanceSupervisor(c, p, names(path, &c))
 		} else {
-			c.Children, changed = names.children(path, c.Supervisor.RestartPolicy, c.Children)
+			c.Children, changed = names.expandChildren(path, c.Supervisor.RestartPolicy, c.Children)
 		}
 		if changed && !differs {
 			all, differs = append([]ChildSpec(nil), children...), true
@@ -133,15 +134,16 @@ func (names namer) children(path string, p RestartPolicy, children []ChildSpec) 
 	return all, true
 }
 
-// instances makes the supervisor of a child's instances. The instances have the restart policy of
-// the child's own supervisor, or that of their pool. So a failure of one concerns only the
-// instances until their budget is spent; to the supervisor above, all of them are one child.
+// newInstanceSupervisor returns the supervisor of a child's instances. The instances have the restart
+// policy of the child's own supervisor, or the policy of their pool. So the failure of an instance
+// affects only the instances until their restart limit is reached. To the supervisor above, all
+// instances are one child.
 //
-// This supervisor is permanent, since even a transient child's failure is never final for all
-// instances at once. Only for temporary replicas it is temporary: like a single temporary child,
-// they do not come back when their group restarts. A pool is a supervisor in its own right, and
-// restarts with its group.
-func instances(c ChildSpec, p RestartPolicy, names []string) ChildSpec {
+// The new supervisor is permanent, since even a transient child's failure is never final for all
+// instances at once. It is temporary only for temporary instances outside a pool: like a single
+// temporary child, they do not start again when their group restarts. A pool is a supervisor in its own
+// right, and restarts with its group.
+func newInstanceSupervisor(c ChildSpec, p RestartPolicy, names []string) ChildSpec {
 	each := c
 	each.Replicas, each.EachNode, each.Pool, each.Update = 0, false, nil, nil
 	set := ChildSpec{
@@ -162,29 +164,29 @@ func instances(c ChildSpec, p RestartPolicy, names []string) ChildSpec {
 	return set
 }
 
-// validMany checks the settings for instances.
-func validMany(path string, c *ChildSpec) error {
+// validateInstances checks the settings for instances.
+func validateInstances(path string, c *ChildSpec) error {
 	switch a := c.Placement.Instances; {
 	case c.Replicas < 0 || c.Replicas > MaxChildren:
-		return unfit("spec.replicas", text(path), num(MaxChildren))
+		return specError("spec.replicas", text(path), numberText(MaxChildren))
 	case c.Many() && c.Program == nil:
-		return unfit("spec.instances.worker", text(path))
+		return specError("spec.instances.worker", text(path))
 	case c.Replicas > 0 && c.Pool != nil, c.EachNode && (c.Replicas > 0 || c.Pool != nil):
-		return unfit("spec.instances.two", text(path))
+		return specError("spec.instances.two", text(path))
 	case c.EachNode && (c.MoveAfter > 0 || a == ApartStrictly || c.Exits != nil && len(c.Exits.MoveOn) > 0):
-		return unfit("spec.each_node", text(path))
+		return specError("spec.each_node", text(path))
 	case a != "" && a != ApartSoftly && a != ApartStrictly:
-		return unfit("spec.spread", text(path), outside(a))
+		return specError("spec.spread", text(path), plainText(a))
 	case a == ApartStrictly && !c.Many():
-		return unfit("spec.spread.one", text(path))
+		return specError("spec.spread.one", text(path))
 	case c.Update != nil && !c.Many() && (c.Update.How == "" || c.Program == nil):
-		return unfit("spec.update.one", text(path))
+		return specError("spec.update.one", text(path))
 	case c.Pool == nil:
-		return validUpdate(path, c.Update)
+		return validateUpdatePolicy(path, c.Update)
 	case c.Pool.Max < 1 || c.Pool.Max > MaxChildren:
-		return unfit("spec.pool.max", text(path), num(MaxChildren))
+		return specError("spec.pool.max", text(path), numberText(MaxChildren))
 	case c.Pool.Size < 0 || c.Pool.Size > c.Pool.Max:
-		return unfit("spec.pool.size", text(path), num(c.Pool.Max))
+		return specError("spec.pool.size", text(path), numberText(c.Pool.Max))
 	}
-	return validSupervisor(path, OneForOne, c.Pool.RestartPolicy, c.Update)
+	return validateSupervisor(path, OneForOne, c.Pool.RestartPolicy, c.Update)
 }

@@ -9,8 +9,8 @@ import (
 const (
 	DefaultKeep = 20
 	MaxKeep     = 1000
-	MaxQueued   = 16      // runs that wait for the present one
-	MaxArgs     = 4 << 10 // bytes of the arguments of a run, with one more for each
+	MaxQueued   = 16      // queued runs
+	MaxArgs     = 4 << 10 // bytes in the arguments of a run, plus one for each argument
 	MaxSchedule = 512     // bytes of a schedule
 )
 
@@ -20,10 +20,10 @@ type Overlap string
 const (
 	OverlapSkip    Overlap = "skip"    // no run starts
 	OverlapQueue   Overlap = "queue"   // the new run starts after the others
-	OverlapReplace Overlap = "replace" // the present run is stopped, then the new one starts
+	OverlapReplace Overlap = "replace" // the current run is stopped, then the new one starts
 )
 
-// Missed says what happens about due times at which nothing could be started.
+// Missed says what happens when a job could not be started at its due time.
 type Missed string
 
 const (
@@ -33,8 +33,8 @@ const (
 
 // Job makes a worker run at certain times, or on request, instead of all the time.
 type Job struct {
-	// Schedule and TimeZone are as package schedule reads them. To the replicated state they are only
-	// text.
+	// Schedule and TimeZone have the syntax of package schedule. The replicated state treats them as
+	// plain text.
 	Schedule string  `json:"schedule"`
 	TimeZone string  `json:"time_zone,omitempty"`
 	Overlap  Overlap `json:"overlap"`
@@ -45,30 +45,30 @@ type Job struct {
 	Keep int `json:"keep"`
 }
 
-// validJob checks what does not depend on the zone data of a machine.
-func validJob(path string, c *ChildSpec) error {
+// validateJob checks the settings of a job, except for those that depend on a machine's time zone data.
+func validateJob(path string, c *ChildSpec) error {
 	switch j := c.Job; {
 	case j == nil:
 	case c.Program == nil || c.Many() || c.Significant:
-		return unfit("spec.job.worker", text(path))
+		return specError("spec.job.worker", text(path))
 	case j.Schedule == "" || len(j.Schedule) > MaxSchedule:
-		return unfit("spec.job", text(path), "schedule")
+		return specError("spec.job", text(path), "schedule")
 	case !slices.Contains([]Overlap{OverlapSkip, OverlapQueue, OverlapReplace}, j.Overlap):
-		return unfit("spec.job", text(path), "overlap")
+		return specError("spec.job", text(path), "overlap")
 	case j.Missed != MissedRunOnce && j.Missed != MissedSkip:
-		return unfit("spec.job", text(path), "missed")
+		return specError("spec.job", text(path), "missed")
 	case j.Timeout < 0:
-		return unfit("spec.job", text(path), "timeout")
+		return specError("spec.job", text(path), "timeout")
 	case j.Keep < 1 || j.Keep > MaxKeep:
-		return unfit("spec.job", text(path), "keep")
+		return specError("spec.job", text(path), "keep")
 	}
 	return nil
 }
 
-// WallTime is a time by the leader's wall clock, in Unix milliseconds; 0 is none.
+// WallTime is a time by the leader's wall clock, in Unix milliseconds. 0 means no time.
 type WallTime int64
 
-// WallTimeOf converts a time; the zero time is none.
+// WallTimeOf converts t to a WallTime. The zero time becomes 0.
 func WallTimeOf(t time.Time) WallTime {
 	if t.IsZero() {
 		return 0
@@ -90,38 +90,40 @@ type Span struct {
 	To   WallTime `json:"to"`
 }
 
-// Timer is what the replicated state knows of the times of a job.
+// Timer holds the due times of a job in the replicated state.
 type Timer struct {
 	// Version is the epoch of the last change.
 	Version Epoch `json:"version,omitempty"`
-	// SetAt is when a leader computed Next, in this generation of the cluster; 0 if it has yet to.
+	// SetAt is when a leader computed Next, or 0 if no leader has done so yet. Generation is the
+	// generation of the cluster at that time.
 	SetAt      WallTime `json:"set_at,omitempty"`
 	Generation uint64   `json:"generation,omitempty"`
 	Next       WallTime `json:"next,omitempty"`
 	// Last is the due time right before Next, if that was handled.
 	Last WallTime `json:"last,omitempty"`
-	// Handled are the periods whose due times are used up, in order. They stay so if a clock goes back.
+	// Handled lists, in order, the periods whose due times have been handled. They are not handled again
+	// if a clock goes back.
 	Handled []Span `json:"handled,omitempty"`
 	// Problem is why the leader cannot read the schedule.
 	Problem string `json:"problem,omitempty"`
 }
 
-// JobTick is what the leader finds when it looks at its clocks. With Now it sets the timer of a job,
-// and is stale unless that still has Version; so no due time counts twice. Without Now it says that a
-// run has timed out, or that one from the queue can start.
+// JobTick is an input that the leader proposes when a job needs attention. If Now is set, it sets the
+// timer of the job. It is then stale unless the timer still has Version, so no due time counts twice.
+// Without Now it says that a run has timed out, or that a queued run can start.
 type JobTick struct {
 	Path    string   `json:"path"`
 	Version Epoch    `json:"version,omitempty"`
 	Now     WallTime `json:"now,omitempty"`
-	// Due is the time that has come, if any. Late: it counts as missed.
+	// Due is the due time that has been reached, if any. Late says that it counts as missed.
 	Due     WallTime `json:"due,omitempty"`
 	Late    bool     `json:"late,omitempty"`
 	Next    WallTime `json:"next,omitempty"`
 	Problem string   `json:"problem,omitempty"`
 }
 
-// RunJob is an operator's request for a run. Args follow those of the program. Request is the id by
-// which the operator finds the run.
+// RunJob is an operator's request for a run. Args are appended to the arguments of the program. Request
+// is the id by which the operator finds the run.
 type RunJob struct {
 	Path    string   `json:"path"`
 	Args    []string `json:"args,omitempty"`
@@ -129,8 +131,8 @@ type RunJob struct {
 	Request string   `json:"request,omitempty"`
 }
 
-func (JobTick) input() {}
-func (RunJob) input()  {}
+func (JobTick) isInput() {}
+func (RunJob) isInput()  {}
 
 // RunStatus says how far a run of a job is, or how it ended.
 type RunStatus string
@@ -149,16 +151,16 @@ const (
 type JobRun struct {
 	Number int       `json:"number"` // from 1
 	Status RunStatus `json:"status"`
-	// Due is its time by the schedule. A run without one has the fields of RunJob.
+	// Due is the scheduled time of the run. A run on request has the fields of RunJob instead.
 	Due     WallTime `json:"due,omitempty"`
 	Args    []string `json:"args,omitempty"`
 	By      string   `json:"by,omitempty"`
 	Request string   `json:"request,omitempty"`
-	// Generation is that of the cluster when the run was created.
+	// Generation is the generation of the cluster when the run was created.
 	Generation uint64   `json:"generation,omitempty"`
 	Started    WallTime `json:"started,omitempty"`
 	Ended      WallTime `json:"ended,omitempty"`
-	// Attempts are the last of its attempts, oldest first.
+	// Attempts are the latest attempts of the run, oldest first.
 	Attempts []Attempt `json:"attempts,omitempty"`
 	// Code or Signal say how its last process ended, if that is known. Reason may be a message.
 	Code   *int   `json:"code,omitempty"`

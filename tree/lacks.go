@@ -2,28 +2,29 @@ package tree
 
 import "strings"
 
-// This file is about programs that a node cannot even start, for want of the program, its user or
-// its folder.
+// This file is about programs that a node cannot even start, because the program, its user or its folder
+// is missing.
 
-// Prerequisites are what a node must have to start a process. Programs with the same ones can
-// start on the same nodes. The zero value is that of a function, which needs a label instead.
+// Prerequisites are what a node must have to start a process. Programs with equal Prerequisites can
+// start on the same nodes. A function has the zero value, and needs a label instead.
 type Prerequisites struct {
 	Program string `json:"program,omitempty"`
 	Path    string `json:"path,omitempty"` // PATH, if the child has one of its own
 	Dir     string `json:"dir,omitempty"`
-	EnvFile string `json:"env_file,omitempty"` // one a line
+	EnvFile string `json:"env_file,omitempty"` // one per line
 	User    string `json:"user,omitempty"`
 	Group   string `json:"group,omitempty"`
-	// Writes are the folders that it may change, one a line. They must exist, and the kernel must be
-	// able to enforce that.
+	// Writes are the folders that the process may change, one per line. They must exist, and the kernel
+	// must be able to enforce the restriction.
 	Writes string `json:"writes,omitempty"`
-	// Capabilities: they are limited, which only root can do.
+	// Capabilities is set if the capabilities of the process are restricted, which only root can do.
 	Capabilities bool `json:"capabilities,omitempty"`
-	// Ports are those that no other program may have, one a line: of Listens, and of Uses.
+	// Ports lists, one per line, the results of Program.Listens and Program.Used. No other program may
+	// occupy these ports.
 	Ports string `json:"ports,omitempty"`
 	// Hook is the first program of before_start.
 	Hook string `json:"hook,omitempty"`
-	// Limits are those that the node must be able to enforce.
+	// Limits are the resource limits that the node must be able to enforce.
 	Limits Resources `json:"limits,omitzero"`
 }
 
@@ -41,7 +42,7 @@ func (p *Program) Prerequisites() Prerequisites {
 		of.Hook = p.BeforeStart[0].Argv[0]
 	}
 	if p.Writes != nil {
-		of.Writes = "\n" + strings.Join(p.Writes.List, "\n") // an empty list asks something of the kernel, too
+		of.Writes = "\n" + strings.Join(p.Writes.List, "\n") // even an empty list needs support from the kernel
 	}
 	if p.Resources != nil && p.Resources.Required {
 		of.Limits = *p.Resources
@@ -49,11 +50,12 @@ func (p *Program) Prerequisites() Prerequisites {
 	return of
 }
 
-// Nowhere is a ChildEvent with Unfit of a child that no other node can start either. So it is a
-// crash like any other. Others says so, if there are other nodes; it may be a message.
+// Nowhere is a ChildEvent with Unfit for a child that no other node can start either. It is treated as a
+// crash like any other. If the cluster has other nodes, Others explains that they cannot start the
+// child; it may be a message.
 type Nowhere struct {
 	ChildEvent
 	Others string `json:"others,omitempty"`
 }
 
-func (Nowhere) input() {}
+func (Nowhere) isInput() {}

@@ -12,7 +12,7 @@ type Log struct {
 	Socket string `json:"socket,omitempty"`
 	// Merge makes stderr the same pipe as stdout.
 	Merge bool `json:"merge,omitempty"`
-	// MaxSize, Keep and MaxAge bound the files of the node; 0 stands for its default.
+	// MaxSize, Keep and MaxAge limit the log files of the node. 0 means the node's default.
 	MaxSize int64         `json:"max_size,omitempty"`
 	Keep    int           `json:"keep,omitempty"`
 	MaxAge  time.Duration `json:"max_age,omitempty"`

@@ -13,7 +13,7 @@ type Need struct {
 	Level int
 }
 
-// NeedsLevel names an exit that level 0 does not know.
+// NeedsLevel returns the level that the exit needs, or the zero Need if level 0 supports it.
 func (x Exit) NeedsLevel() Need {
 	if x == ExitOOM || rtsignal.Number(string(x)) != 0 {
 		return Need{What: strconv.Quote(string(x)), Level: 1}
@@ -21,10 +21,11 @@ func (x Exit) NeedsLevel() Need {
 	return Need{}
 }
 
-// NeedsLevel names a stop signal that level 0 does not know.
+// NeedsLevel returns the level that the stop signal needs, or the zero Need if level 0 supports it.
 func (p Program) NeedsLevel() Need { return Exit(p.StopSignal).NeedsLevel() }
 
-// NeedsLevel names a schedule that a leader at level 1 could not read.
+// NeedsLevel returns the level that the schedule needs, or the zero Need if a leader at level 1 can
+// parse it.
 func (j Job) NeedsLevel() Need {
 	if cronstep.HasLargeStep(j.Schedule) {
 		return Need{What: "a step as large as its range in the schedule " + strconv.Quote(j.Schedule), Level: 2}

@@ -9,7 +9,7 @@ type Member struct {
 	ID     string            `json:"id"`
 	Name   string            `json:"name"`
 	Labels map[string]string `json:"labels,omitempty"`
-	// Here: children can run there now. A node that is lost or drained is still a member.
+	// Here says that children can run on the node now. A node that is lost or drained is still a member.
 	Here bool `json:"here,omitempty"`
 }
 
@@ -20,15 +20,15 @@ type Nodes struct {
 	Members []Member `json:"members"`
 }
 
-func (Nodes) input() {}
+func (Nodes) isInput() {}
 
-// fits reports whether a child with each_node has an instance on the node. If its placement lists
-// nodes, it has instances on these only.
-func (m *Member) fits(p *Placement) bool {
+// matchesPlacement reports whether an each_node child with the placement p has an instance on the node.
+// If p lists nodes, the child has instances only on these nodes.
+func (m *Member) matchesPlacement(p *Placement) bool {
 	return p.NeedsAreMet(m.Labels) && (len(p.Nodes) == 0 || slices.Contains(p.Nodes, m.Name) || slices.Contains(p.Nodes, m.ID))
 }
 
-// NeedsAreMet reports whether a node with these labels has all that are needed.
+// NeedsAreMet reports whether a node with these labels has all the labels in p.Needs.
 func (p *Placement) NeedsAreMet(labels map[string]string) bool {
 	for key, want := range p.Needs { // order-free: all must hold
 		if have, ok := labels[key]; !ok || have != want {
@@ -39,11 +39,11 @@ func (p *Placement) NeedsAreMet(labels map[string]string) bool {
 }
 
 // EachNode reports whether any child of the spec uses each_node.
-func (s *Spec) EachNode() bool { return eachNode(s.Children) }
+func (s *Spec) EachNode() bool { return usesEachNode(s.Children) }
 
-func eachNode(children []ChildSpec) bool {
+func usesEachNode(children []ChildSpec) bool {
 	for i := range children {
-		if children[i].EachNode || eachNode(children[i].Children) {
+		if children[i].EachNode || usesEachNode(children[i].Children) {
 			return true
 		}
 	}

@@ -15,20 +15,20 @@ const (
 	VerdictUp       Verdict = "up"       // a start is confirmed
 	VerdictRestart  Verdict = "restart"  // a new life, on the same node if possible
 	VerdictMove     Verdict = "move"     // a new life, on another node
-	VerdictEscalate Verdict = "escalate" // over budget, or fatal: the parent decides
+	VerdictEscalate Verdict = "escalate" // over the restart limit, or fatal: the parent decides
 	VerdictShutdown Verdict = "shutdown" // a significant child ended for good, so its supervisor ends
-	VerdictFinish   Verdict = "finish"   // ended, as it should
+	VerdictFinish   Verdict = "finish"   // ended normally, and is not restarted
 	VerdictFail     Verdict = "fail"     // ended for good although it should run
 	VerdictStop     Verdict = "stop"     // a life must end
 	VerdictStopped  Verdict = "stopped"  // a life that had to stop has ended
 	VerdictRemove   Verdict = "remove"   // the child left the tree
-	VerdictWait     Verdict = "wait"     // it waits: for its node, for its update or for a resume
-	VerdictUpdate   Verdict = "update"   // a rollout starts, halts, continues, goes back or is done
+	VerdictWait     Verdict = "wait"     // the child waits for its node, its update or a resume
+	VerdictUpdate   Verdict = "update"   // a rollout starts, halts, continues, rolls back or is done
 	VerdictPause    Verdict = "pause"    // an operator wants nothing to start for now
 	VerdictResume   Verdict = "resume"   // the pause is over
-	VerdictReset    Verdict = "reset"    // the restarts charged so far are forgotten
-	VerdictStay     Verdict = "stay"     // it asked to be moved too soon after the last time
-	VerdictScale    Verdict = "scale"    // a pool has another number of instances
+	VerdictReset    Verdict = "reset"    // the restarts counted so far are forgotten
+	VerdictStay     Verdict = "stay"     // the child asked to be moved, but is paused or was moved too recently
+	VerdictScale    Verdict = "scale"    // a pool has a new number of instances
 )
 
 // Cause says what led to a decision. Path is the child or node where it began: the child itself,
@@ -39,7 +39,8 @@ type Cause struct {
 	Detail string    `json:"detail,omitempty"`
 }
 
-// CauseKind is also the value of SELFWARE_START_REASON, which a child gets.
+// CauseKind is the kind of a Cause. It is also the value of SELFWARE_START_REASON in a child's
+// environment.
 type CauseKind string
 
 const (
@@ -53,8 +54,8 @@ const (
 	CauseDrain      CauseKind = "drain"
 	CauseOperator   CauseKind = "operator"
 	CauseUpdate     CauseKind = "update"
-	CauseRevert     CauseKind = "revert" // back to the former spec
-	CauseNodes      CauseKind = "nodes"  // the cluster has other nodes
+	CauseRevert     CauseKind = "revert" // a rollback to the previous spec
+	CauseNodes      CauseKind = "nodes"  // the nodes of the cluster have changed, or a node does not suit the child
 	CauseFiles      CauseKind = "files"  // a watched file has changed
 	CauseRetry      CauseKind = "retry"
 	CauseConfirmed  CauseKind = "confirmed"
@@ -71,8 +72,9 @@ const (
 	CauseSchedule CauseKind = "schedule"
 )
 
-// Budget is the state of a restart window: Used of Max restarts in Period. Held more are
-// reserved: they were delegated to nodes that are disconnected now and may be using them.
+// Budget is the state of a restart window: Used of the Max restarts allowed in Period have been made.
+// Held is the number of further restarts that are reserved, because they were delegated to nodes that
+// are disconnected now and may be using them.
 type Budget struct {
 	Used   int           `json:"used"`
 	Held   int           `json:"held,omitempty"`
@@ -80,9 +82,11 @@ type Budget struct {
 	Period time.Duration `json:"period"`
 }
 
-func (b Budget) String() string { return string((*budgetSaid)(&b).in(message.Today, nil)) }
+func (b Budget) String() string {
+	return string((*budgetPlaceholders)(&b).appendDescription(message.Today, nil))
+}
 
-// Spent reports whether the next failure escalates.
+// Spent reports whether the restart limit is reached, so that the next failure escalates.
 func (b Budget) Spent() bool { return b.Used+b.Held >= b.Max }
 
 // Decision is what Step decided, and why. It is for people; nodes act on orders.
@@ -94,16 +98,17 @@ type Decision struct {
 	Epoch Epoch  `json:"epoch,omitempty"`
 	Node  string `json:"node,omitempty"`
 	Cause Cause  `json:"cause"`
-	// Before and After are the budget; they are equal if nothing was charged.
+	// Before and After are the restart window before and after the decision. They are equal if no
+	// restart was counted.
 	Before Budget        `json:"before"`
 	After  Budget        `json:"after"`
 	Delay  time.Duration `json:"delay,omitempty"`
-	// Sentence says all of it in words. From level 1 on (SetLevel) it is stored as a message, and
-	// so may be the Detail of the cause; InWords returns them as text.
+	// Sentence describes the whole decision. From level 1 on (SetLevel) it is stored as a message, and
+	// Cause.Detail may be a message too. InWords renders both as text.
 	Sentence string `json:"sentence"`
-	// Count, if set, is the number of equal decisions that this one stands for in the history of a
-	// child, and First the cluster time of the first of them. If they were charged, Before is the
-	// lowest. All else is of the newest.
+	// Count, if set, is the number of equal decisions that this decision stands for in the history of a
+	// child. First is the cluster time of the first of them. If they counted as restarts, Before has the
+	// lowest count. All other fields are those of the newest decision.
 	Count int           `json:"count,omitempty"`
 	First time.Duration `json:"first,omitempty"`
 }
@@ -142,16 +147,17 @@ type Order struct {
 	Instance string `json:"instance,omitempty"`
 	// Exclusive: the life may only start and run while the node has a lease.
 	Exclusive bool `json:"exclusive,omitempty"`
-	// Generation belongs to the epoch: a pair of both is never used twice, and only grows.
+	// Generation completes the epoch: the pair of both is never used twice, and only grows.
 	Generation uint64 `json:"generation,omitempty"`
-	// Local are the restarts that the node may make while disconnected. They are not for ends
-	// that are decided by Exits, the exit rules, or by an exit request of the child.
+	// Local limits the restarts that the node may make while disconnected. They do not apply to ends
+	// that are decided by the exit rules in Exits, or by an exit request of the child.
 	Local *LocalBudget `json:"local,omitempty"`
 	Exits *ExitRules   `json:"exits,omitempty"`
-	// Reloads: when its watched files change, the node reloads the program, and asks for no restart.
+	// Reloads: when the child's watched files change, the node reloads the program instead of asking for
+	// a restart.
 	Reloads bool `json:"reloads,omitempty"`
-	// Awaited: other children may wait for this one, so its node reports its start without delay. It is a
-	// hint: no order is sent again because it has changed.
+	// Awaited: other children may wait for this child, so its node reports the start without delay. It
+	// is only a hint: an order is not sent again just because Awaited has changed.
 	Awaited bool `json:"awaited,omitempty"`
 }
 
@@ -167,17 +173,18 @@ type Request struct {
 	// that the child should not get: it crashed there, or must leave.
 	Last  string   `json:"last,omitempty"`
 	Avoid []string `json:"avoid,omitempty"`
-	// OutOfMemory: that is why it moves, so it is to get the node with the most free memory.
+	// OutOfMemory says that the child moves for lack of memory, so it should get the node with the most
+	// free memory.
 	OutOfMemory bool `json:"out_of_memory,omitempty"`
 	// Only, if set, is the one node that an operator named.
 	Only string `json:"only,omitempty"`
-	// Kin is the path of the child that this is an instance of. The other replicas are below the
-	// same path. Empty if it is no instance.
+	// Kin is, for an instance, the path of the child that it is an instance of. The other instances are
+	// below the same path. It is empty for other children.
 	Kin string `json:"kin,omitempty"`
 	// Listens and Uses are Program.Listens and Program.Used.
 	Listens []string `json:"listens,omitempty"`
 	Uses    []string `json:"uses,omitempty"`
-	// Stays: unless Only is set, the child waits for Last.
+	// Stays says that the child waits for the node Last, unless Only is set.
 	Stays bool `json:"stays,omitempty"`
 	// Home, if set, is the id of the one node that this instance belongs to.
 	Home string `json:"home,omitempty"`
@@ -193,7 +200,7 @@ const (
 	PhaseStarting Phase = "starting" // it has a node, and its start is not confirmed yet
 	PhaseRunning  Phase = "running"
 	PhaseStopping Phase = "stopping"
-	PhaseFinished Phase = "finished" // ended as it should
+	PhaseFinished Phase = "finished" // ended normally, and is not restarted
 	PhaseFailed   Phase = "failed"   // ended for good although it should run
 	PhaseStopped  Phase = "stopped"  // an operator stopped it
 	PhasePaused   Phase = "paused"   // it should run, and waits for a resume
@@ -215,10 +222,10 @@ type Status struct {
 	Budget     Budget        `json:"budget"`
 	Reason     string        `json:"reason,omitempty"`
 	Exclusive  bool          `json:"exclusive,omitempty"`
-	// Paused is the pause that applies to the child: its own or that of a supervisor above; nil
-	// if there is none.
+	// Paused is the pause that applies to the child: its own, that of a supervisor above, or that of its
+	// node. It is nil if there is none.
 	Paused *PauseStatus `json:"paused,omitempty"`
-	// Generation is that of the cluster when the life was ordered to start; 0 before that.
+	// Generation is the generation of the cluster when the life was ordered to start, and 0 before that.
 	Generation uint64 `json:"generation,omitempty"`
 	// Turn is the child's part in a rollout; empty if it has none.
 	Turn Turn `json:"turn,omitempty"`
@@ -228,13 +235,14 @@ type Status struct {
 type TreeStatus string
 
 const (
-	TreeRunning  TreeStatus = "running"  // every child that should run runs
-	TreeDegraded TreeStatus = "degraded" // some do not run yet, or not any more
+	TreeRunning  TreeStatus = "running"  // all children that should run are running
+	TreeDegraded TreeStatus = "degraded" // some children do not run yet, or no longer run
 	TreeFailed   TreeStatus = "failed"   // the root supervisor gave up
-	TreeStopped  TreeStatus = "stopped"  // an operator stopped all of it
+	TreeStopped  TreeStatus = "stopped"  // an operator stopped the whole tree
 	TreeFinished TreeStatus = "finished" // it ended with its significant children
 )
 
-// Pace can change the wait before a restart after a crash, and may say why, also as a message.
-// epoch is that of the crash. It must depend only on replicated data.
+// Pace can change the delay before a restart after a crash. It returns the new delay and, optionally, a
+// reason, which may be a message. epoch is the epoch of the decision about the crash. The result must
+// depend only on replicated data.
 type Pace func(path string, epoch Epoch, delay time.Duration) (time.Duration, string)

@@ -6,15 +6,15 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// Pause is an operator's command that nothing may start at and below a path until the Resume.
-// What runs keeps running; what ends waits.
+// Pause is an operator's command that nothing may start at and below a path until the Resume. Running
+// children keep running, and a child that ends waits for the Resume.
 type Pause struct {
 	Path string `json:"path"`
 	By   string `json:"by,omitempty"`
 	Why  string `json:"why,omitempty"`
 }
 
-// Resume ends the Pause of the same path: what should run is started.
+// Resume ends the Pause of the same path, and starts the children that should run.
 type Resume struct {
 	Path string `json:"path"`
 	By   string `json:"by,omitempty"`
@@ -24,8 +24,8 @@ type Resume struct {
 	Draining []string `json:"draining,omitempty"`
 }
 
-func (Pause) input()  {}
-func (Resume) input() {}
+func (Pause) isInput()  {}
+func (Resume) isInput() {}
 
 // PauseStatus is a pause that applies to a child: its own, that of a supervisor above, or that of
 // its node.
@@ -37,27 +37,27 @@ type PauseStatus struct {
 	Since time.Duration `json:"since,omitempty"` // cluster time
 }
 
-func (p *PauseStatus) String() string { return inWords(p.Text()) }
+func (p *PauseStatus) String() string { return renderText(p.Text()) }
 
 // Text returns the same as String, as a message.
 func (p *PauseStatus) Text() message.Text {
 	if p.Node != "" {
-		return say("paused.node", outside(p.Node), asked(p.By, p.Why))
+		return newMessage("paused.node", plainText(p.Node), describeRequester(p.By, p.Why))
 	}
-	return say("paused", text(p.Path), asked(p.By, p.Why))
+	return newMessage("paused", text(p.Path), describeRequester(p.By, p.Why))
 }
 
-// PauseNode is an operator's command that nothing may start on a node until ResumeNode. What runs
-// there keeps running; what ends waits there for the resume. The caller makes sure that nothing
-// is placed on the node meanwhile.
+// PauseNode is an operator's command that nothing may start on a node until ResumeNode. Children on the
+// node keep running, and a child that ends waits there for the resume. The caller makes sure that
+// nothing is placed on the node in the meantime.
 type PauseNode struct {
 	Node string `json:"node"`
 	By   string `json:"by,omitempty"`
 	Why  string `json:"why,omitempty"`
 }
 
-// ResumeNode ends a PauseNode: what should run is started, there or elsewhere. By and Why may be
-// messages of the caller.
+// ResumeNode ends a PauseNode, and starts the children that should run, on that node or elsewhere. By
+// and Why may be messages.
 type ResumeNode struct {
 	Node string `json:"node"`
 	By   string `json:"by,omitempty"`
@@ -67,5 +67,5 @@ type ResumeNode struct {
 	Draining []string `json:"draining,omitempty"`
 }
 
-func (PauseNode) input()  {}
-func (ResumeNode) input() {}
+func (PauseNode) isInput()  {}
+func (ResumeNode) isInput() {}

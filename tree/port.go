@@ -18,10 +18,10 @@ const (
 	MaxHold      = 5 * time.Minute
 )
 
-// Localhost is the IP address of a port that names none.
+// Localhost is the default of Port.IP.
 const Localhost = "127.0.0.1"
 
-// Protocol is what a port speaks; empty is TCP.
+// Protocol is the transport protocol of a port. Empty means TCP.
 type Protocol string
 
 const (
@@ -40,26 +40,28 @@ func (p Protocol) Networks() []string {
 	return []string{"tcp"}
 }
 
-// Port is a place where a program takes connections.
+// Port is a port on which a program accepts connections.
 type Port struct {
 	Name string `json:"name"`
-	// IP and At are where all others reach it, on every node. IP is on loopback; empty is Localhost.
+	// IP and At are the address at which other programs reach the port, on every node. IP is a loopback
+	// address; empty means Localhost.
 	IP string `json:"ip,omitempty"`
 	At int    `json:"at"`
 	// Each gives instance i an address of its own: At+i-1, and Publish+i-1.
 	Each bool `json:"each,omitempty"`
-	// Listen is where the program itself listens; 0: its node chooses.
+	// Listen is the port on which the program itself listens. With 0, its node chooses one.
 	Listen int `json:"listen,omitempty"`
-	// Publish, if not 0, is where it is reached at the address of every node.
+	// Publish, if not 0, is the port at which the program is reached on the external address of every
+	// node.
 	Publish int `json:"publish,omitempty"`
 	// Proxy begins each connection with a header of the PROXY protocol, version 2.
 	Proxy    bool     `json:"proxy,omitempty"`
 	Protocol Protocol `json:"protocol,omitempty"`
-	// Hold is how long a new connection waits for the program; 0: DefaultHold.
+	// Hold is how long a new connection waits for the program. 0 means DefaultHold.
 	Hold time.Duration `json:"hold,omitempty"`
 }
 
-// DefaultHold returns Port.Hold for a cluster with this profile.
+// DefaultHold returns the default of Port.Hold for a cluster with this profile.
 func DefaultHold(profile string) time.Duration {
 	if profile == "wan" {
 		return 45 * time.Second
@@ -67,7 +69,7 @@ func DefaultHold(profile string) time.Duration {
 	return 15 * time.Second
 }
 
-// HostPort returns where others reach the port.
+// HostPort returns the address at which other programs reach the port, as "ip:port".
 func (p *Port) HostPort() string { return cmp.Or(p.IP, Localhost) + ":" + strconv.Itoa(p.At) }
 
 // Variable returns the name of the variable that tells the program where to listen.
@@ -75,10 +77,10 @@ func (p *Port) Variable() string {
 	return "PORT_" + strings.ToUpper(strings.ReplaceAll(p.Name, "-", "_"))
 }
 
-// EnvPort is the variable that has the same value as that of the first port.
+// EnvPort is the environment variable that tells the program where to listen for its first port.
 const EnvPort = "PORT"
 
-// Listens returns the ports that the program listens on without being told, such as "3000/tcp".
+// Listens returns the fixed ports on which the program listens (Port.Listen), such as "3000/tcp".
 func (p *Program) Listens() (all []string) {
 	for _, port := range p.Ports {
 		if port.Listen == 0 {
@@ -91,7 +93,7 @@ func (p *Program) Listens() (all []string) {
 	return all
 }
 
-// Used returns the values of Uses, sorted.
+// Used returns the values of Uses, sorted and without duplicates.
 func (p *Program) Used() []string {
 	if len(p.Uses) == 0 {
 		return nil
@@ -112,15 +114,16 @@ func (p *Program) Variables() (names []string) {
 
 // ValidPortName accepts 1 to 32 letters, digits, '-' and '_'.
 func ValidPortName(name string) bool {
-	return len(name) <= 32 && validID(name) == nil && !strings.Contains(name, ".")
+	return len(name) <= 32 && validateID(name) == nil && !strings.Contains(name, ".")
 }
 
-// ValidVariable accepts the names that a shell accepts, but not those of the node's own variables.
+// ValidVariable accepts the variable names that a shell accepts, except for the node's own names, which
+// begin with SELFWARE_.
 func ValidVariable(name string) bool {
-	return validID(name) == nil && !strings.ContainsAny(name, ".-") && name[0] > '9' && !strings.HasPrefix(name, "SELFWARE_")
+	return validateID(name) == nil && !strings.ContainsAny(name, ".-") && name[0] > '9' && !strings.HasPrefix(name, "SELFWARE_")
 }
 
-// ValidLoopback accepts an IPv4 address on loopback, in its usual spelling.
+// ValidLoopback accepts an IPv4 loopback address in its canonical form.
 func ValidLoopback(ip string) bool {
 	parts := strings.Split(ip, ".")
 	wrong := slices.ContainsFunc(parts, func(part string) bool {
@@ -130,15 +133,15 @@ func ValidLoopback(ip string) bool {
 	return !wrong && len(parts) == 4 && parts[0] == "127" && ip != "127.0.0.0" && ip != "127.255.255.255"
 }
 
-// ValidUse accepts the path of a child, with ":" and the name of a port or without.
+// ValidUse accepts the path of a child, optionally followed by ":" and the name of a port.
 func ValidUse(use string) bool {
 	path, name, named := strings.Cut(use, ":")
-	wrong := slices.ContainsFunc(strings.Split(path, "/"), func(id string) bool { return validID(id) != nil })
+	wrong := slices.ContainsFunc(strings.Split(path, "/"), func(id string) bool { return validateID(id) != nil })
 	return !wrong && (!named || ValidPortName(name))
 }
 
-// validPorts checks the ports of a worker, and those that it uses.
-func validPorts(path string, c *ChildSpec) error {
+// validatePorts checks the settings ports and uses of a worker.
+func validatePorts(path string, c *ChildSpec) error {
 	p := c.Program
 	if p == nil || len(p.Ports)+len(p.Uses) == 0 {
 		return nil
@@ -147,23 +150,23 @@ func validPorts(path string, c *ChildSpec) error {
 	slices.Sort(names)
 	switch {
 	case len(p.Ports) > MaxPorts || len(p.Uses) > MaxUses:
-		return unfit("spec.ports.many", text(path), num(MaxPorts), num(MaxUses))
+		return specError("spec.ports.many", text(path), numberText(MaxPorts), numberText(MaxUses))
 	case slices.ContainsFunc(names, func(name string) bool { return !ValidVariable(name) }), len(names) != len(slices.Compact(names)),
 		slices.ContainsFunc(p.Used(), func(use string) bool { return !ValidUse(use) }):
-		return unfit("spec.ports.names", text(path))
+		return specError("spec.ports.names", text(path))
 	}
 	for i := range p.Ports {
-		if !p.Ports[i].valid(c) {
-			return unfit("spec.port", text(path), outside(p.Ports[i].Name))
+		if !p.Ports[i].isValidFor(c) {
+			return specError("spec.port", text(path), plainText(p.Ports[i].Name))
 		}
 	}
 	return nil
 }
 
-func (p *Port) valid(c *ChildSpec) bool {
+func (p *Port) isValidFor(c *ChildSpec) bool {
 	last := MaxPort
 	if p.Each {
-		last -= max(0, c.most(0)-1)
+		last -= max(0, c.maxInstances(0)-1)
 	}
 	return ValidPortName(p.Name) && (p.IP == "" || ValidLoopback(p.IP)) && !(p.Each && c.EachNode) &&
 		p.At > 0 && min(p.Publish, p.Listen) >= 0 && max(p.At, p.Publish) <= last && p.Listen <= MaxPort && p.Hold >= 0 && p.Hold <= MaxHold &&

@@ -2,13 +2,13 @@ package tree
 
 import "time"
 
-// Only is a list of all that is allowed; it may be empty.
+// Only is an allowlist. An empty list allows nothing.
 type Only struct {
 	List []string `json:"list,omitempty"`
 }
 
-// Program is the process of a worker, or the function that runs instead of one. The agent reads
-// it. Package supervisor only passes it on, compares it, and reads Func.
+// Program is the process of a worker, or the function that runs instead of a process. The agent
+// interprets it. Package supervisor mostly passes it on and compares it.
 type Program struct {
 	// Argv is the command, without a shell; empty for a function.
 	Argv []string `json:"argv"`
@@ -21,36 +21,39 @@ type Program struct {
 	Dir     string            `json:"dir,omitempty"`
 	User    string            `json:"user,omitempty"`
 	Group   string            `json:"group,omitempty"`
-	// MoreEnvFiles are read after EnvFile. With "-" before its path, any of them may be missing.
+	// MoreEnvFiles are read after EnvFile. A file with "-" before its path may be missing.
 	MoreEnvFiles []string `json:"more_env_files,omitempty" level:"1" key:"env_file: [a, b]"`
-	// EnvInherit names variables of the node that the process gets, beside those that all get.
+	// EnvInherit names variables of the node that the process gets in addition to those that every
+	// process gets.
 	EnvInherit []string `json:"env_inherit,omitempty" level:"1"`
-	// Resources limit all its processes together; nil: nothing does.
+	// Resources limit all processes of the child together. nil means no limits.
 	Resources *Resources `json:"resources,omitempty" level:"1" key:"limits"`
-	// Umask is the octal permission bits; nil keeps that of the node.
+	// Umask is the umask of the process. nil keeps the umask of the node.
 	Umask *int `json:"umask,omitempty"`
 	// NoNewPrivs keeps setuid bits from giving the process more rights than its user has.
 	NoNewPrivs bool `json:"no_new_privs,omitempty" level:"1"`
-	// Capabilities are all that it has; nil: those of its user.
+	// Capabilities are the only capabilities that the process has. With nil it has those of its user.
 	Capabilities *Only `json:"capabilities,omitempty" level:"1"`
-	// Writes are the files and folders in which it may change something; nil: where its user may.
+	// Writes are the only files and folders that the process may change. With nil it may write wherever
+	// its user may.
 	Writes *Only `json:"writes,omitempty" level:"1"`
-	// Secrets are files that it finds in CREDENTIALS_DIRECTORY, by name, and SecretEnv are variables.
-	// Both have the name of a secret for each.
+	// Secrets maps the names of files in CREDENTIALS_DIRECTORY to the names of secrets. SecretEnv maps
+	// the names of environment variables to the names of secrets.
 	Secrets   map[string]string `json:"secrets,omitempty" level:"1"`
 	SecretEnv map[string]string `json:"secret_env,omitempty" level:"1"`
-	// OnSecret is the signal that says that Secrets have new values; if it is empty, the process
-	// restarts.
+	// OnSecret is the signal that the process gets when one of its Secrets has a new value. If it is
+	// empty, the process restarts instead.
 	OnSecret string `json:"on_secret,omitempty" level:"1"`
-	// SecretVersion is the newest of the secrets that a new value restarts it for. Only a Shape sets
-	// it; it is 0 in a Spec.
+	// SecretVersion is the newest version among the secrets whose change restarts the process. Only a
+	// Shape sets it; it is 0 in a Spec.
 	SecretVersion uint64 `json:"secret_version,omitempty" level:"1"`
 	// JobRun is the number of the run of a job. Only an Order has it; it is 0 in a Spec.
 	JobRun int `json:"job_run,omitempty" level:"1"`
-	// Log says where its output goes; nil: into the files of its node.
+	// Log says where the output goes. With nil it goes to the log files of the node.
 	Log *Log `json:"log,omitempty" level:"1"`
-	// Ports are where it takes connections. Uses has variables, and for each the address that is its value: the
-	// path of a child, with ":" and the name of a port or without.
+	// Ports are the ports on which the program accepts connections. Uses maps the names of environment
+	// variables to the addresses that they will hold. Each address is the path of a child, optionally
+	// followed by ":" and the name of a port.
 	Ports []Port            `json:"ports,omitempty" level:"1"`
 	Uses  map[string]string `json:"uses,omitempty" level:"1"`
 	// Notify gives the process a NOTIFY_SOCKET, even if neither Probe nor Liveness needs one.
@@ -67,13 +70,13 @@ type Program struct {
 	// as the process runs. If there is a Probe, that confirms the start instead.
 	MinUptime time.Duration `json:"min_uptime,omitempty"`
 	Probe     *Probe        `json:"probe,omitempty"`
-	// Readiness is checked from then on until the process ends. The child is up when this check
-	// has passed for the first time; there is no time limit for that. Later results are only
+	// Readiness is checked from the confirmed start until the process ends. The child is up when this
+	// check has passed for the first time; there is no time limit for that. Later results are only
 	// shown.
 	Readiness *Readiness `json:"readiness,omitempty"`
 	// Liveness checks the process once its start is confirmed, whether it is ready or not.
 	Liveness *Liveness `json:"liveness,omitempty"`
-	// These hooks run at four points of each run, the commands of each in order.
+	// These hooks run at four points of each life. The commands of each hook run in order.
 	BeforeStart []Hook `json:"before_start,omitempty" level:"1"`
 	AfterStart  []Hook `json:"after_start,omitempty" level:"1"`
 	BeforeStop  []Hook `json:"before_stop,omitempty" level:"1"`
@@ -84,7 +87,7 @@ type Program struct {
 	WatchFiles []string `json:"watch_files,omitempty" level:"1"`
 }
 
-// EnvFiles returns all its files with variables, in the order in which they are read.
+// EnvFiles returns all environment files of the program, in the order in which they are read.
 func (p *Program) EnvFiles() []string {
 	if p.EnvFile == "" {
 		return p.MoreEnvFiles
@@ -92,15 +95,15 @@ func (p *Program) EnvFiles() []string {
 	return append([]string{p.EnvFile}, p.MoreEnvFiles...)
 }
 
-// Limit is one ulimit; Unlimited is -1.
+// Limit is one ulimit. -1 means unlimited.
 type Limit struct {
 	Soft int64 `json:"soft"`
 	Hard int64 `json:"hard"`
 }
 
-// Probe confirms a start: exactly one of TCP (host:port), HTTP (URL), GRPC
-// (host:port, or host:port/service), Exec (argv) and Notify (the program says READY=1,
-// as to systemd).
+// Probe is the startup check, which confirms a start. It has exactly one of TCP (host:port), HTTP (URL),
+// GRPC (host:port, or host:port/service), Exec (argv) and Notify (the program sends READY=1, as to
+// systemd).
 type Probe struct {
 	TCP          string        `json:"tcp,omitempty"`
 	HTTP         string        `json:"http,omitempty"`
@@ -110,8 +113,8 @@ type Probe struct {
 	Interval     time.Duration `json:"interval,omitempty"`
 	Timeout      time.Duration `json:"timeout,omitempty"`
 	StartTimeout time.Duration `json:"start_timeout,omitempty"`
-	// SuccessThreshold is how many successes in a row confirm the start; 0 means 1. StartTimeout
-	// limits the failures.
+	// SuccessThreshold is how many successes in a row confirm the start; 0 means 1. There is no
+	// threshold for failures: StartTimeout limits how long the check may fail.
 	SuccessThreshold int `json:"success_threshold,omitempty"`
 }
 
@@ -123,7 +126,7 @@ const (
 	SeverityWarning Severity = "warning"
 	// SeverityCritical: it counts as a crash, as if the process had ended by itself.
 	SeverityCritical Severity = "critical"
-	// SeverityFatal: the supervisor gives up at once, whatever its budget.
+	// SeverityFatal: the supervisor gives up at once, even if the restart limit is not reached.
 	SeverityFatal Severity = "fatal"
 )
 
@@ -140,9 +143,9 @@ type Readiness struct {
 	SuccessThreshold int           `json:"success_threshold,omitempty"`
 }
 
-// Liveness checks whether a running worker is still healthy. It has exactly one of TCP, HTTP,
-// GRPC and Exec, as in a Probe, and Heartbeat (the program sends WATCHDOG=1 this often, as to
-// systemd; if none comes for twice as long, it is unhealthy).
+// Liveness checks whether a running worker is still healthy. It has exactly one of TCP, HTTP, GRPC, Exec
+// and Heartbeat. The first four work as in a Probe. With Heartbeat, the program sends WATCHDOG=1 at this
+// interval, as to systemd, and is unhealthy if none arrives for twice as long.
 type Liveness struct {
 	TCP              string        `json:"tcp,omitempty"`
 	HTTP             string        `json:"http,omitempty"`

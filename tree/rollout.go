@@ -10,8 +10,8 @@ type RolloutPhase string
 const (
 	RolloutUpdating  RolloutPhase = "updating"
 	RolloutHalted    RolloutPhase = "halted"    // a child failed, or an operator paused it
-	RolloutReverting RolloutPhase = "reverting" // children are going back to the former spec
-	RolloutReverted  RolloutPhase = "reverted"  // all have gone back; remembered until the next Edit
+	RolloutReverting RolloutPhase = "reverting" // children are being rolled back to the previous spec
+	RolloutReverted  RolloutPhase = "reverted"  // all children are rolled back; kept until the next Edit
 )
 
 // RolloutStatus is a rollout as users see it. Trying are the children that are being updated.
@@ -26,10 +26,10 @@ type RolloutStatus struct {
 	Next   time.Duration
 }
 
-// Turn is the part of a child in a rollout.
+// Turn is the state of a child in a rollout.
 type Turn string
 
 const (
-	TurnWaits Turn = "waits" // it is not updated yet, and has its former spec
-	TurnTries Turn = "tries" // it is being updated: it must run for min_ready
+	TurnWaits Turn = "waits" // the child is not updated yet, and has its previous spec
+	TurnTries Turn = "tries" // the child is being updated, and must run for min_ready
 )

@@ -1,28 +1,27 @@
 package tree
 
-// Scale sets the number of instances of a pool. New ones start, or the last ones stop and leave;
-// the others are not touched.
+// Scale sets the number of instances of a pool. New instances start, or the last instances stop and
+// leave the tree. The other instances are not touched.
 type Scale struct {
 	Path string `json:"path"`
 	Size int    `json:"size"`
 	By   string `json:"by,omitempty"`
 }
 
-func (Scale) input() {}
+func (Scale) isInput() {}
 
-// Scaled is a pool whose size an operator has set. This size counts until the size in the tree's
-// file changes. So applying the file for other reasons does not undo it.
+// Scaled is a pool whose size an operator has set. This size applies until the size in the tree's file
+// changes. So applying the file for other reasons does not undo it.
 type Scaled struct {
 	Path string `json:"path"`
 	Size int    `json:"size"`
-	// File is the size that the file had at that time.
+	// File is the size in the tree's file at the time when the operator set Size.
 	File int    `json:"file"`
 	By   string `json:"by,omitempty"`
 }
 
-// Holds returns the number of instances that the pool has with another spec, and whether the
-// operator still determines it, and not the spec. If the spec has no such pool, it returns 0 and
-// false.
+// Holds returns the number of instances that the pool has under a new spec, and whether the operator's
+// size still applies. If the spec has no such pool, it returns 0 and false.
 func (s Scaled) Holds(spec *Spec) (size int, holds bool) {
 	p := spec.Pool(s.Path)
 	switch {
@@ -35,10 +34,10 @@ func (s Scaled) Holds(spec *Spec) (size int, holds bool) {
 }
 
 // Pool returns the pool at a path; nil if there is none.
-func (s *Spec) Pool(path string) *Pool { return s.pools()[path] }
+func (s *Spec) Pool(path string) *Pool { return s.poolsByPath()[path] }
 
-// pools returns the pools of the spec by path.
-func (s *Spec) pools() map[string]*Pool {
+// poolsByPath returns the pools of the spec by path.
+func (s *Spec) poolsByPath() map[string]*Pool {
 	found := make(map[string]*Pool)
 	var walk func(parent string, children []ChildSpec)
 	walk = func(parent string, children []ChildSpec) {

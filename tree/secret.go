@@ -18,49 +18,49 @@ type Secret struct {
 	Version uint64 `json:"version"`
 }
 
-// Secrets tells a tree which secrets it has. Workers that use one with a new value restart as after
-// an Edit, unless their program gets a signal.
+// Secrets gives a tree the current list of its secrets. Workers that use a secret with a new value
+// restart as after an Edit, unless their program gets a signal instead (Program.OnSecret).
 type Secrets struct {
 	List []Secret `json:"list,omitempty"` // by name
 	By   string   `json:"by,omitempty"`
 }
 
-func (Secrets) input() {}
+func (Secrets) isInput() {}
 
-// CheckSecret returns an error unless name is one that a secret can have: the name of a tree, and one
-// or more ids after it.
+// CheckSecret returns an error unless name is a valid name of a secret: the name of a tree followed by
+// one or more ids, separated by slashes.
 func CheckSecret(name string) error {
 	ids := strings.Split(name, "/")
 	if len(ids) < 2 || len(name) > MaxSecretName {
-		return unfit("spec.secret.name", outside(name))
+		return specError("spec.secret.name", plainText(name))
 	}
 	for _, id := range ids {
-		if validID(id) != nil {
-			return unfit("spec.secret.name", outside(name))
+		if validateID(id) != nil {
+			return specError("spec.secret.name", plainText(name))
 		}
 	}
 	return nil
 }
 
-// validSecrets checks the secrets of the program of a worker.
-func validSecrets(path string, p *Program) error {
+// validateSecrets checks the secrets of the program of a worker.
+func validateSecrets(path string, p *Program) error {
 	for file := range p.Secrets { // order-free: any fault will do
-		if validID(file) != nil {
-			return unfit("spec.secret.file", text(path), outside(file))
+		if validateID(file) != nil {
+			return specError("spec.secret.file", text(path), plainText(file))
 		}
 	}
 	for _, name := range p.UsesSecrets() {
 		if CheckSecret(name) != nil || TreeName(name) != TreeName(path) {
-			return unfit("spec.secret.tree", text(path), outside(name), text(TreeName(path)))
+			return specError("spec.secret.tree", text(path), plainText(name), text(TreeName(path)))
 		}
 	}
 	if p.OnSecret != "" && len(p.Secrets) == 0 {
-		return unfit("spec.secret.signal", text(path))
+		return specError("spec.secret.signal", text(path))
 	}
 	return nil
 }
 
-// UsesSecrets lists the secrets that the program gets, by name.
+// UsesSecrets returns the names of the secrets that the program gets, sorted.
 func (p *Program) UsesSecrets() []string {
 	if len(p.Secrets)+len(p.SecretEnv) == 0 {
 		return nil
@@ -80,15 +80,15 @@ func (p *Program) UsesSecrets() []string {
 func (p *Program) Restarting(secrets []Secret) (newest uint64) {
 	for i := range secrets {
 		s := &secrets[i]
-		if has(p.SecretEnv, s.Name) || p.OnSecret == "" && has(p.Secrets, s.Name) {
+		if containsSecret(p.SecretEnv, s.Name) || p.OnSecret == "" && containsSecret(p.Secrets, s.Name) {
 			newest = max(newest, s.Version)
 		}
 	}
 	return newest
 }
 
-func has(of map[string]string, secret string) bool {
-	for _, name := range of { // order-free: any of them
+func containsSecret(secretsByKey map[string]string, secret string) bool {
+	for _, name := range secretsByKey { // order-free: any of them
 		if name == secret {
 			return true
 		}
@@ -96,9 +96,9 @@ func has(of map[string]string, secret string) bool {
 	return false
 }
 
-// stamp gives each program the version of its secrets, and reports whether that changed any. What it
-// changes is a copy.
-func (sh Shape) stamp(children []ChildSpec) (all []ChildSpec, differs bool) {
+// setSecretVersions sets Program.SecretVersion for all children, and reports whether that changed any of
+// them. It modifies copies, never the originals.
+func (sh Shape) setSecretVersions(children []ChildSpec) (all []ChildSpec, differs bool) {
 	if len(sh.Secrets) == 0 {
 		return children, false
 	}
@@ -112,7 +112,7 @@ func (sh Shape) stamp(children []ChildSpec) (all []ChildSpec, differs bool) {
 		}
 		if len(c.Children) > 0 {
 			var below bool
-			c.Children, below = sh.stamp(c.Children)
+			c.Children, below = sh.setSecretVersions(c.Children)
 			changed = changed || below
 		}
 		if changed && !differs {

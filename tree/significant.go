@@ -4,13 +4,13 @@ package tree
 // when its work is done. For its own supervisor it is then a child that ended with reason
 // shutdown.
 
-// AutoShutdown says whether a supervisor ends together with its significant children
-// ("auto_shutdown" in OTP). It does if such a child ends by itself and for good: a transient
-// child with a normal exit, a temporary child in any way. A supervisor that ends like this, or
-// that gives up and is not permanent, also counts as a child that ended by itself.
+// AutoShutdown says whether a supervisor ends together with its significant children ("auto_shutdown" in
+// OTP). This applies when such a child ends by itself and for good: a transient child with a normal
+// exit, or a temporary child in any way. A supervisor that ends like this, or that gives up and is not
+// permanent, also counts as a child that ended by itself.
 //
-// Nothing else ends a supervisor: not a stop by an operator, not a stop with its group, not the
-// loss of a node, not an Edit.
+// No other end of a child triggers it: not a stop by an operator, a stop with its group, the loss of a
+// node, or an Edit.
 type AutoShutdown string
 
 const (
@@ -28,11 +28,11 @@ const (
 // Shuts reports whether significant children end the supervisor.
 func (a AutoShutdown) Shuts() bool { return a == AutoAny || a == AutoAll }
 
-// validSignificance checks which children are significant, by the rules of OTP, at and below a
-// supervisor.
-func validSignificance(parent string, a AutoShutdown, children []ChildSpec) error {
+// validateSignificant checks the settings significant and auto_shutdown at and below a supervisor, by
+// the rules of OTP.
+func validateSignificant(parent string, a AutoShutdown, children []ChildSpec) error {
 	if a != "" && a != AutoNever && !a.Shuts() {
-		return unfit("spec.auto_shutdown", text(parent), outside(a))
+		return specError("spec.auto_shutdown", text(parent), plainText(a))
 	}
 	for i := range children {
 		c := &children[i]
@@ -43,16 +43,16 @@ func validSignificance(parent string, a AutoShutdown, children []ChildSpec) erro
 		switch {
 		case !c.Significant:
 		case !a.Shuts():
-			return unfit("spec.significant.never", text(path), text(parent))
+			return specError("spec.significant.never", text(path), text(parent))
 		case c.RestartType == Permanent:
-			return unfit("spec.significant.permanent", text(path))
+			return specError("spec.significant.permanent", text(path))
 		case c.Many():
-			return unfit("spec.significant.many", text(path))
+			return specError("spec.significant.many", text(path))
 		}
 		if c.Supervisor == nil {
 			continue
 		}
-		if err := validSignificance(path, c.Supervisor.AutoShutdown, c.Children); err != nil {
+		if err := validateSignificant(path, c.Supervisor.AutoShutdown, c.Children); err != nil {
 			return err
 		}
 	}

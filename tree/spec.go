@@ -17,7 +17,7 @@ const (
 	DefaultGrace = 10 * time.Second
 )
 
-// Limits of a tree. NewTree refuses larger ones, so that no file can exhaust a node.
+// Limits of a tree. Validate refuses larger trees, so that no file can exhaust a node.
 const (
 	MaxDepth    = 64
 	MaxChildren = 100_000
@@ -83,7 +83,7 @@ func (b Backoff) Duration(attempt int) time.Duration {
 	return min(d, b.Max)
 }
 
-// Scope says which children share a restart budget.
+// Scope says which children share a restart limit.
 type Scope string
 
 const (
@@ -96,8 +96,8 @@ const (
 	ScopeSupervisor Scope = "supervisor"
 )
 
-// RestartPolicy is the restart budget: at most MaxRestarts in any period of MaxSeconds
-// ("intensity" and "period" in OTP). The next failure escalates.
+// RestartPolicy is the restart limit: at most MaxRestarts in any period of MaxSeconds ("intensity" and
+// "period" in OTP). The next failure escalates.
 type RestartPolicy struct {
 	MaxRestarts int           `json:"max_restarts"`
 	MaxSeconds  time.Duration `json:"max_seconds"`
@@ -105,7 +105,7 @@ type RestartPolicy struct {
 	Scope       Scope         `json:"scope,omitempty"`
 }
 
-// Shared reports whether the children of a supervisor share one budget.
+// Shared reports whether the children of a supervisor share one restart limit.
 func (p RestartPolicy) Shared() bool { return p.Scope == ScopeSupervisor }
 
 // DefaultRestartPolicy returns 5 restarts in 60 s, with an exponential back-off from 1 s to 60 s.
@@ -123,8 +123,8 @@ type Spec struct {
 	Name          string        `json:"name"`
 	Strategy      Strategy      `json:"strategy"`
 	RestartPolicy RestartPolicy `json:"restart_policy"`
-	// RetryAfter is on_exhausted. 0 leaves a failed tree stopped; otherwise the leader starts it
-	// again after this much cluster time.
+	// RetryAfter is the setting on_exhausted of the tree. With 0 a failed tree stays stopped. Otherwise
+	// the leader starts it again after this much cluster time.
 	RetryAfter time.Duration `json:"retry_after,omitempty"`
 	// AutoShutdown ends the tree together with its significant children; it is finished then.
 	AutoShutdown AutoShutdown `json:"auto_shutdown,omitempty"`
@@ -138,17 +138,16 @@ type Spec struct {
 	Children []ChildSpec `json:"children"`
 }
 
-// Size counts all children: workers, supervisors and instances. A pool counts with the most
-// instances that it can have.
-func (s *Spec) Size() int { return sizeOf(s.Children, 0) }
+// Size counts all children: workers, supervisors and instances. A pool counts with its Max.
+func (s *Spec) Size() int { return countChildren(s.Children, 0) }
 
 // SizeOn is like Size, for a cluster with this number of nodes, if every node fits every child
 // with each_node.
-func (s *Spec) SizeOn(nodes int) int { return sizeOf(s.Children, nodes) }
+func (s *Spec) SizeOn(nodes int) int { return countChildren(s.Children, nodes) }
 
-func sizeOf(children []ChildSpec, nodes int) (n int) {
+func countChildren(children []ChildSpec, nodes int) (n int) {
 	for i := range children {
-		n += 1 + children[i].most(nodes) + sizeOf(children[i].Children, nodes)
+		n += 1 + children[i].maxInstances(nodes) + countChildren(children[i].Children, nodes)
 	}
 	return n
 }
@@ -164,7 +163,7 @@ type ChildSpec struct {
 	// MoveAfter moves the child to another node after this number of crashes in a row on one
 	// node; 0 never moves it because of crashes.
 	MoveAfter int `json:"move_after,omitempty"`
-	// Stays: the child waits for the node where it has run, unless an operator names another.
+	// Stays makes the child wait for the node where it last ran, unless an operator names another node.
 	Stays bool `json:"stays,omitempty" level:"1" key:"move_after: never"`
 	// Exclusive: at any time at most one life of the child may run in the whole cluster (P13).
 	// For a supervisor this applies to all children below it.
@@ -185,8 +184,8 @@ type ChildSpec struct {
 	// Job makes a worker run by a schedule.
 	Job *Job `json:"schedule,omitempty" level:"1"`
 
-	// Exits are exit rules: what follows from certain exits of a worker. If nil, the restart type
-	// decides on all of them.
+	// Exits are the exit rules, which say what follows from certain exit codes and signals of a worker.
+	// With nil, only the restart type decides.
 	Exits *ExitRules `json:"exits,omitempty"`
 
 	Placement  Placement       `json:"placement"`
@@ -199,14 +198,14 @@ type ChildSpec struct {
 type SupervisorSpec struct {
 	Strategy      Strategy      `json:"strategy"`
 	RestartPolicy RestartPolicy `json:"restart_policy"`
-	// Update is like Spec.Update. It applies to the workers below for which no nearer supervisor
-	// has one.
+	// Update is like Spec.Update. It applies to the workers below, unless a nearer supervisor has its
+	// own policy.
 	Update *UpdatePolicy `json:"update,omitempty"`
 	// AutoShutdown ends the supervisor together with its significant children.
 	AutoShutdown AutoShutdown `json:"auto_shutdown,omitempty"`
 }
 
-// Spread says which of the nodes that fit placement prefers.
+// Spread says which node placement prefers among the nodes that fit.
 type Spread string
 
 const (
@@ -226,7 +225,7 @@ type Placement struct {
 	Memory int64 `json:"memory,omitempty"`
 	// ApartFrom are the absolute paths ("shop/web/api") of children that must run on other nodes.
 	ApartFrom []string `json:"apart_from,omitempty"`
-	// Nodes are the names of preferred nodes, best first. If none of them fits, others do.
+	// Nodes are the names of preferred nodes, best first. If none of them fits, another node is used.
 	Nodes []string `json:"nodes,omitempty"`
 	Mode  Spread   `json:"mode,omitempty"`
 	// Instances says whether instances of this child may share a node.
@@ -236,56 +235,58 @@ type Placement struct {
 // Validate returns the first error in the spec, with the path where it is. Package spec checks
 // files too, and names line and column; this check protects against all other callers.
 func (s Spec) Validate() error {
-	if err := validID(s.Name); err != nil {
-		return unfit("spec.name", message.Of(err))
+	if err := validateID(s.Name); err != nil {
+		return specError("spec.name", message.Of(err))
 	}
-	if err := validSupervisor(s.Name, s.Strategy, s.RestartPolicy, s.Update); err != nil {
+	if err := validateSupervisor(s.Name, s.Strategy, s.RestartPolicy, s.Update); err != nil {
 		return err
 	}
-	if err := validAfter(s.Name, s.After); err != nil {
+	if err := validateAfter(s.Name, s.After); err != nil {
 		return err
 	}
 	total := 0
-	if err := validChildren(s.Name, s.RestartPolicy, s.Children, 1, &total); err != nil {
+	if err := validateChildren(s.Name, s.RestartPolicy, s.Children, 1, &total); err != nil {
 		return err
 	}
-	return validSignificance(s.Name, s.AutoShutdown, s.Children)
+	return validateSignificant(s.Name, s.AutoShutdown, s.Children)
 }
 
-func validChildren(parent string, p RestartPolicy, children []ChildSpec, depth int, total *int) error {
+func validateChildren(parent string, p RestartPolicy, children []ChildSpec, depth int, total *int) error {
 	if len(children) > 0 && depth > MaxDepth {
-		return unfit("spec.depth", text(parent), num(MaxDepth))
+		return specError("spec.depth", text(parent), numberText(MaxDepth))
 	}
 	seen := make(map[string]bool, len(children))
 	for i := range children {
 		c := &children[i]
-		if err := validID(c.ID); err != nil {
-			return unfit("spec.child", text(parent), message.Of(err))
+		if err := validateID(c.ID); err != nil {
+			return specError("spec.child", text(parent), message.Of(err))
 		}
 		path := parent + "/" + c.ID
-		if seen[c.ID] = true; len(seen) <= i {
-			return unfit("spec.id.twice", text(path), outside(c.ID))
+		seen[c.ID] = true
+		if len(seen) <= i {
+			return specError("spec.id.twice", text(path), plainText(c.ID))
 		}
-		if err := validChild(path, c); err != nil {
+		if err := validateChild(path, c); err != nil {
 			return err
 		}
-		if *total += 1 + c.most(0); *total > MaxChildren {
-			return unfit("spec.children", text(path), num(MaxChildren))
+		*total += 1 + c.maxInstances(0)
+		if *total > MaxChildren {
+			return specError("spec.children", text(path), numberText(MaxChildren))
 		}
 		if c.Many() && depth+1 > MaxDepth {
-			return unfit("spec.depth.instances", text(path), num(MaxDepth))
+			return specError("spec.depth.instances", text(path), numberText(MaxDepth))
 		}
 		budget := p
 		if c.Pool != nil {
 			budget = c.Pool.RestartPolicy
 		}
 		if budget.Shared() && c.MaxRestarts != nil {
-			return unfit("spec.max_restarts.shared", text(path), text(parent))
+			return specError("spec.max_restarts.shared", text(path), text(parent))
 		}
 		if c.Supervisor == nil {
 			continue
 		}
-		if err := validChildren(path, c.Supervisor.RestartPolicy, c.Children, depth+1, total); err != nil {
+		if err := validateChildren(path, c.Supervisor.RestartPolicy, c.Children, depth+1, total); err != nil {
 			return err
 		}
 	}
@@ -293,75 +294,75 @@ func validChildren(parent string, p RestartPolicy, children []ChildSpec, depth i
 }
 
 // ValidID reports whether a child may have this id.
-func ValidID(id string) bool { return validID(id) == nil }
+func ValidID(id string) bool { return validateID(id) == nil }
 
-func validChild(path string, c *ChildSpec) error {
+func validateChild(path string, c *ChildSpec) error {
 	switch {
 	case c.RestartType != Permanent && c.RestartType != Transient && c.RestartType != Temporary:
-		return unfit("spec.restart_type", text(path), outside(c.RestartType))
+		return specError("spec.restart_type", text(path), plainText(c.RestartType))
 	case c.MaxRestarts != nil && (*c.MaxRestarts < 0 || *c.MaxRestarts > MaxRestarts):
-		return unfit("spec.max_restarts", text(path), num(MaxRestarts))
+		return specError("spec.max_restarts", text(path), numberText(MaxRestarts))
 	case c.MoveAfter < 0:
-		return unfit("spec.move_after", text(path))
+		return specError("spec.move_after", text(path))
 	case c.Supervisor != nil && c.Program != nil:
-		return unfit("spec.kind.both", text(path))
+		return specError("spec.kind.both", text(path))
 	case c.Supervisor == nil && c.Program == nil:
-		return unfit("spec.kind.none", text(path))
+		return specError("spec.kind.none", text(path))
 	case c.Supervisor == nil && len(c.Children) > 0:
-		return unfit("spec.kind.children", text(path))
+		return specError("spec.kind.children", text(path))
 	case c.Supervisor != nil && c.Exits != nil:
-		return unfit("spec.exits.worker", text(path))
+		return specError("spec.exits.worker", text(path))
 	}
-	if err := c.Exits.valid(); err != nil {
-		return unfit("spec.exits", text(path), message.Of(err))
+	if err := c.Exits.validate(); err != nil {
+		return specError("spec.exits", text(path), message.Of(err))
 	}
-	if err := validJob(path, c); err != nil {
+	if err := validateJob(path, c); err != nil {
 		return err
 	}
-	if err := validPorts(path, c); err != nil {
+	if err := validatePorts(path, c); err != nil {
 		return err
 	}
-	if err := validExhausted(path, c); err != nil {
+	if err := validateOnExhausted(path, c); err != nil {
 		return err
 	}
 	if c.Supervisor != nil {
-		if err := validSupervisor(path, c.Supervisor.Strategy, c.Supervisor.RestartPolicy, c.Supervisor.Update); err != nil {
+		if err := validateSupervisor(path, c.Supervisor.Strategy, c.Supervisor.RestartPolicy, c.Supervisor.Update); err != nil {
 			return err
 		}
-	} else if err := validProgram(path, c.Program); err != nil {
+	} else if err := validateProgram(path, c.Program); err != nil {
 		return err
 	}
-	return validMany(path, c)
+	return validateInstances(path, c)
 }
 
-func validSupervisor(path string, s Strategy, p RestartPolicy, u *UpdatePolicy) error {
+func validateSupervisor(path string, s Strategy, p RestartPolicy, u *UpdatePolicy) error {
 	switch {
 	case s != OneForOne && s != OneForAll && s != RestForOne:
-		return unfit("spec.strategy", text(path), outside(s))
+		return specError("spec.strategy", text(path), plainText(s))
 	case p.MaxRestarts < 0 || p.MaxRestarts > MaxRestarts:
-		return unfit("spec.max_restarts", text(path), num(MaxRestarts))
+		return specError("spec.max_restarts", text(path), numberText(MaxRestarts))
 	case p.MaxSeconds <= 0:
-		return unfit("spec.max_seconds", text(path))
+		return specError("spec.max_seconds", text(path))
 	case p.Backoff.Kind != "" && p.Backoff.Kind != Fixed && p.Backoff.Kind != Exponential:
-		return unfit("spec.backoff", text(path), outside(p.Backoff.Kind))
+		return specError("spec.backoff", text(path), plainText(p.Backoff.Kind))
 	case p.Scope != "" && p.Scope != ScopeChild && p.Scope != ScopeSupervisor:
-		return unfit("spec.scope", text(path), outside(p.Scope))
+		return specError("spec.scope", text(path), plainText(p.Scope))
 	case p.Backoff.Base < 0 || p.Backoff.Max < 0:
-		return unfit("spec.backoff.negative", text(path))
+		return specError("spec.backoff.negative", text(path))
 	}
-	return validUpdate(path, u)
+	return validateUpdatePolicy(path, u)
 }
 
-// validID accepts ids that are safe in a path, in the name of a folder and in a URL.
-func validID(id string) error {
+// validateID accepts ids that are safe in a path, in the name of a folder and in a URL.
+func validateID(id string) error {
 	if id == "" || len(id) > 64 || id == "." || id == ".." {
-		return unfit("spec.id", outside(id))
+		return specError("spec.id", plainText(id))
 	}
 	for _, r := range id {
 		switch {
 		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z', r >= '0' && r <= '9', r == '-', r == '_', r == '.':
 		default:
-			return unfit("spec.id.letter", outside(id), text(strconv.QuoteRune(r)))
+			return specError("spec.id.letter", plainText(id), text(strconv.QuoteRune(r)))
 		}
 	}
 	return nil

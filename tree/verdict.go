@@ -13,15 +13,16 @@ import (
 // MaxBecause is the longest reason that a child can give with its exit request, in bytes.
 const MaxBecause = 256
 
-// Exit is a way for a process to end: an exit code in decimal, "0" to "255", the full name of
-// a signal, "SIGTERM", or ExitOOM.
+// Exit is a way for a process to end. It is an exit code in decimal ("0" to "255"), the full name of a
+// signal (such as "SIGTERM"), or ExitOOM.
 type Exit string
 
 // exitSignals are the signals that can end a process, without the prefix SIG.
 var exitSignals = []string{"HUP", "INT", "QUIT", "ILL", "TRAP", "ABRT", "BUS", "FPE", "KILL", "USR1", "SEGV", "USR2", "PIPE",
 	"ALRM", "TERM", "STKFLT", "XCPU", "XFSZ", "VTALRM", "PROF", "IO", "PWR", "SYS"}
 
-// ExitSignals returns the full names of the signals that an Exit can be, but for the real-time ones.
+// ExitSignals returns the full names of the signals that an Exit can be, except for the real-time
+// signals.
 func ExitSignals() []string {
 	names := make([]string, len(exitSignals))
 	for i, s := range exitSignals {
@@ -51,10 +52,10 @@ func ParseExit(text string) (Exit, error) {
 // ExitRules say what follows if a process ends by itself with certain exit codes or signals. An
 // Exit can be in one of the lists only. nil means no rules.
 type ExitRules struct {
-	// FinishOn: the child is finished, whatever its restart type. Nothing is charged.
+	// FinishOn: the child is finished, whatever its restart type. No restart is counted.
 	FinishOn []Exit `json:"finish_on,omitempty"`
-	// NeverRestartOn: the child has failed and stays down, like a temporary child that failed.
-	// Nothing is charged.
+	// NeverRestartOn: the child has failed and stays down, like a temporary child that failed. No
+	// restart is counted.
 	NeverRestartOn []Exit `json:"never_restart_on,omitempty"`
 	// MoveOn: it is a crash, and the next life starts on another node.
 	MoveOn []Exit `json:"move_on,omitempty"`
@@ -80,16 +81,16 @@ func (r *ExitRules) Lists() []ExitList {
 	}
 }
 
-// valid checks that every exit is a valid one, and that none is listed twice.
-func (r *ExitRules) valid() error {
+// validate checks that every exit is valid, and that none is listed twice.
+func (r *ExitRules) validate() error {
 	in := make(map[Exit]string)
 	for _, l := range r.Lists() {
 		for _, x := range l.Exits {
 			if full, err := ParseExit(string(x)); err != nil || full != x {
-				return unfit("spec.exits.exit", text(l.Name), outside(x))
+				return specError("spec.exits.exit", text(l.Name), plainText(x))
 			}
 			if first, twice := in[x]; twice {
-				return unfit("spec.exits.twice", text(x), text(first), text(l.Name))
+				return specError("spec.exits.twice", text(x), text(first), text(l.Name))
 			}
 			in[x] = l.Name
 		}
@@ -97,8 +98,9 @@ func (r *ExitRules) valid() error {
 	return nil
 }
 
-// exit returns how the process ended by itself; empty if it did not, or if that is not known.
-func (ev *ChildEvent) exit() Exit {
+// exitCodeOrSignal returns how the process ended. It returns "" if the process did not end by itself, or
+// if the way is not known.
+func (ev *ChildEvent) exitCodeOrSignal() Exit {
 	switch {
 	case ev.Type != EventExited:
 	case ev.Reason == ExitNormal:
@@ -111,13 +113,12 @@ func (ev *ChildEvent) exit() Exit {
 	return ""
 }
 
-// Ruling returns what must follow from an end according to the exit request of the child or, if
-// there is none, the exit rules, and why. It returns "" if neither applies; then the restart type
-// decides. If the node itself caused the end, because the child was unhealthy, not up in time or
-// fenced, neither counts.
+// Ruling returns what must follow from an end, and why. The child's exit request decides or, if there is
+// none, the exit rules. It returns "" if neither applies; then the restart type decides. Neither applies
+// if the node itself caused the end, because the child was unhealthy, not up in time or fenced.
 func (r *ExitRules) Ruling(ev *ChildEvent) (v Verdict, why string) {
 	v, said := r.Rule(ev)
-	return v, inWords(said)
+	return v, renderText(said)
 }
 
 // Rule is like Ruling, but returns the reason as a message.
@@ -132,18 +133,19 @@ func (r *ExitRules) Rule(ev *ChildEvent) (v Verdict, why message.Text) {
 	if r == nil {
 		return "", ""
 	}
-	if ev.OOM != "" { // without a rule for that, the one for SIGKILL counts
-		if v, why = r.ruleFor(ExitOOM); v != "" {
+	if ev.OOM != "" { // without a rule for oom, the rule for SIGKILL applies
+		v, why = r.ruleFor(ExitOOM)
+		if v != "" {
 			return v, why
 		}
 	}
-	return r.ruleFor(ev.exit())
+	return r.ruleFor(ev.exitCodeOrSignal())
 }
 
 func (r *ExitRules) ruleFor(exit Exit) (Verdict, message.Text) {
 	for _, l := range r.Lists() {
 		if exit != "" && slices.Contains(l.Exits, exit) {
-			return l.Verdict, say("listed", outside(exit), text(l.Name))
+			return l.Verdict, newMessage("listed", plainText(exit), text(l.Name))
 		}
 	}
 	return "", ""
@@ -151,5 +153,5 @@ func (r *ExitRules) ruleFor(exit Exit) (Verdict, message.Text) {
 
 // Said returns the exit request of the child as a message.
 func (ev *ChildEvent) Said() message.Text {
-	return say("says", outside(ev.Word), outside(message.Clip(ev.Because, MaxBecause)))
+	return newMessage("says", plainText(ev.Word), plainText(message.Clip(ev.Because, MaxBecause)))
 }

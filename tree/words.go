@@ -6,37 +6,38 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// text is a message or plain text; see package message. Convert a string to it only if it cannot
-// contain the mark of a message: paths, our own names, numbers. Use outside for all other strings
-// from outside.
+// text is a message or plain text; see package message. Convert a string to it directly only if the
+// string cannot begin with the mark of a message: paths, our own names, numbers. Use plainText for all
+// other strings.
 type text = message.Text
 
-func say(id string, args ...text) text { return message.New(id, args...) }
+func newMessage(id string, args ...text) text { return message.New(id, args...) }
 
-func outside[S ~string](s S) text { return message.Plain(s) }
+func plainText[S ~string](s S) text { return message.Plain(s) }
 
-func num(n int) text { return message.Number(n) }
+func numberText(n int) text { return message.Number(n) }
 
-func inWords(t text) string { return message.Today.Words(t) }
+func renderText(t text) string { return message.Today.Words(t) }
 
-func asked(by, why string) text { return message.Asked(outside(by), outside(why)) }
+func describeRequester(by, why string) text { return message.Asked(plainText(by), plainText(why)) }
 
-// unfit makes the error of an invalid spec.
-func unfit(id string, args ...text) error { return message.Refuse(nil, id, args...) }
+// specError makes the error of an invalid spec.
+func specError(id string, args ...text) error { return message.Refuse(nil, id, args...) }
 
-// InWords returns the decision as people read it. At level 0, Step already returns it like that.
+// InWords returns the decision with its messages rendered as sentences. At level 0, Step already returns
+// decisions in that form.
 func (d Decision) InWords() Decision {
 	d.Word(message.Today, nil)
 	return d
 }
 
-// Word replaces the messages in d by their words, if it has any. It uses s as a buffer and
-// returns it.
+// Word renders the messages in d, if it has any, with the wording of the catalog c. It uses s as a
+// buffer and returns it.
 func (d *Decision) Word(c message.Catalog, s []byte) []byte {
 	if !text(d.Sentence).IsMessage() {
-		return s // then its cause is no message either, whatever it looks like
+		return s // then the cause is plain text too, even if it looks like a message
 	}
-	s = c.Append(s[:0], text(d.Sentence), (*said)(d))
+	s = c.Append(s[:0], text(d.Sentence), (*decisionPlaceholders)(d))
 	d.Sentence = string(s)
 	if why := text(d.Cause.Detail); why.IsMessage() {
 		s = c.Append(s[:0], why, nil)
@@ -45,10 +46,11 @@ func (d *Decision) Word(c message.Catalog, s []byte) []byte {
 	return s
 }
 
-// said fills the placeholders in the words of a decision with its fields.
-type said Decision
+// decisionPlaceholders fills the named placeholders in the sentence of a decision from the decision's
+// fields.
+type decisionPlaceholders Decision
 
-func (d *said) Fill(s []byte, name string, c message.Catalog) []byte {
+func (d *decisionPlaceholders) Fill(s []byte, name string, c message.Catalog) []byte {
 	switch name {
 	case "path":
 		return append(s, d.Path...)
@@ -61,28 +63,30 @@ func (d *said) Fill(s []byte, name string, c message.Catalog) []byte {
 	case "because":
 		return c.Append(s, d.Cause.Because(), nil)
 	case "origin":
-		return c.Append(s, origin(d.Cause), d)
+		return c.Append(s, describeGroupCause(d.Cause), d)
 	case "ended":
-		return c.Append(s, d.Cause.ended(), nil)
+		return c.Append(s, d.Cause.endedOrFailed(), nil)
 	case "delay":
 		if d.Delay > 0 {
 			return append(s, d.Delay.String()...)
 		}
 		return s
 	case "before":
-		return (*budgetSaid)(&d.Before).in(c, s)
+		return (*budgetPlaceholders)(&d.Before).appendDescription(c, s)
 	case "after":
-		return (*budgetSaid)(&d.After).in(c, s)
+		return (*budgetPlaceholders)(&d.After).appendDescription(c, s)
 	}
 	return s
 }
 
-// budgetSaid fills the placeholders in the words of a budget.
-type budgetSaid Budget
+// budgetPlaceholders fills the named placeholders in the description of a Budget.
+type budgetPlaceholders Budget
 
-func (b *budgetSaid) in(c message.Catalog, s []byte) []byte { return c.Append(s, say("budget"), b) }
+func (b *budgetPlaceholders) appendDescription(c message.Catalog, s []byte) []byte {
+	return c.Append(s, newMessage("budget"), b)
+}
 
-func (b *budgetSaid) Fill(s []byte, name string, _ message.Catalog) []byte {
+func (b *budgetPlaceholders) Fill(s []byte, name string, _ message.Catalog) []byte {
 	switch name {
 	case "used":
 		return strconv.AppendInt(s, int64(b.Used), 10)
@@ -102,33 +106,33 @@ func (b *budgetSaid) Fill(s []byte, name string, _ message.Catalog) []byte {
 func (c Cause) Because() message.Text {
 	switch {
 	case c.Kind == CauseOperator:
-		return say("asked", text(c.Detail))
+		return newMessage("asked", text(c.Detail))
 	case c.Kind == CauseUpdate:
-		return say("new-spec", text(c.Detail))
+		return newMessage("new-spec", text(c.Detail))
 	case c.Detail != "":
 		return text(c.Detail)
 	}
 	return text(c.Kind)
 }
 
-// origin names the cause of a group restart.
-func origin(c Cause) text {
+// describeGroupCause names the cause of a group restart.
+func describeGroupCause(c Cause) text {
 	switch c.Kind {
 	case CauseOperator, CauseUpdate, CauseRevert:
-		return say("origin.asked")
+		return newMessage("origin.asked")
 	case CauseDependency:
-		return say("origin.after")
+		return newMessage("origin.after")
 	}
-	return say("origin")
+	return newMessage("origin")
 }
 
-// ended returns what a child did to make its supervisor restart it or give up.
-func (c Cause) ended() text {
+// endedOrFailed returns the verb for what a child did to make its supervisor restart it or give up.
+func (c Cause) endedOrFailed() text {
 	if c.Kind == CauseShutdown {
-		return say("ended")
+		return newMessage("ended")
 	}
-	return say("failed")
+	return newMessage("failed")
 }
 
 // Asked returns who asked and why, as it appears in sentences.
-func Asked(by, why string) string { return inWords(asked(by, why)) }
+func Asked(by, why string) string { return renderText(describeRequester(by, why)) }
