@@ -10,18 +10,19 @@ import (
 // This file is about trees that come after other trees (Spec.After). The rules are those of
 // rest_for_one among siblings.
 //
-//   - Depend tells a tree the state of the paths that it comes after. While one of them is not
-//     up, nothing of the tree starts. When one restarts or fails, the whole tree restarts, as a
+//   - Depend gives a tree the state of the paths that it comes after. While one of these paths is not
+//     up, no child of the tree starts. When one restarts or fails, the whole tree restarts, as a
 //     supervisor does when an earlier sibling restarts.
-//   - Follow tells a tree which of its own paths other trees come after. When such a path
-//     restarts, it waits until those trees have ended.
+//   - Follow gives a tree the list of its own paths that other trees come after. When such a path
+//     restarts, it waits until those trees have stopped.
 //
-// Both inputs carry the complete current state, not changes, and say nothing about the inside of
-// other trees. Whoever calls Step for all trees sends them (package fsm).
+// Both inputs carry the complete current state rather than changes, and reveal nothing about the inside
+// of other trees. Package fsm, which calls Step for all trees, sends them.
 
-// anew reports whether a dependency has restarted or failed since it was like was.
-func anew(d, was tree.Dependency) bool {
-	return d.Begun != 0 && d.Begun != was.Begun || d.Begun == was.Begun && d.Alone > was.Alone || d.Failed && !was.Failed
+// hasRestartedOrFailed compares two states of a dependency, and reports whether it has restarted or
+// failed in between.
+func hasRestartedOrFailed(now, before tree.Dependency) bool {
+	return now.Begun != 0 && now.Begun != before.Begun || now.Begun == before.Begun && now.Alone > before.Alone || now.Failed && !before.Failed
 }
 
 // Dependency returns the state of a path in this tree, for a tree that comes after it.
@@ -31,58 +32,59 @@ func (t *Tree) Dependency(path string) tree.Dependency {
 	if n == nil || n.parent == nil && n != t.root {
 		return d
 	}
-	d.Begun, d.Failed = n.began(), n.down == tree.PhaseFailed
-	if l := &n.life; n.worker() {
+	d.Begun, d.Failed = n.startEpoch(), n.down == tree.PhaseFailed
+	if l := &n.life; n.isWorker() {
 		d.Failed = l.Phase == tree.PhaseFailed || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseFailed
-		if !l.returning() {
+		if !l.isRestarting() {
 			d.Alone = l.Alone
 		}
 	}
 	over := n.down != "" && n.down != tree.PhaseFinished
-	d.Up = n.unsettled == 0 && n.amiss == 0 && !over && !d.Failed && !t.deleting
+	d.Up = n.unsettled == 0 && n.notUp == 0 && !over && !d.Failed && !t.deleting
 	return d
 }
 
-// began returns the batch in which n last started, or is about to.
-func (n *node) began() tree.Epoch {
+// startEpoch returns the batch in which n last started, or is about to start.
+func (n *node) startEpoch() tree.Epoch {
 	switch {
-	case !n.worker(), n.job != nil:
-		return n.born
-	case n.life.returning():
+	case !n.isWorker(), n.job != nil:
+		return n.startedIn
+	case n.life.isRestarting():
 		return n.life.Next
 	}
 	return n.life.Epoch
 }
 
-// notUp reports whether a worker rests in a state that trees which come after it do not accept as
-// up.
-func (n *node) notUp(l *life) bool {
+// isDownForDependents reports whether a worker with the life l is stopped, paused or failed, so that
+// trees which come after it must wait. A failed temporary worker does not make them wait.
+func (n *node) isDownForDependents(l *life) bool {
 	return l.Phase == tree.PhaseStopped || l.Phase == tree.PhasePaused || l.Phase == tree.PhaseFailed && n.spec.RestartType != tree.Temporary
 }
 
-// Dependencies returns what the tree was last told about the paths that it comes after; Follows
-// returns what it was told about its own paths. Do not change the results.
+// Dependencies returns the last known state of the paths that the tree comes after. Do not change the
+// result.
 func (t *Tree) Dependencies() []tree.Dependency { return t.deps }
 
-// Follows belongs to Dependencies.
+// Follows returns the paths of this tree that other trees come after, as the last Follow input gave
+// them. Do not change the result.
 func (t *Tree) Follows() []tree.Followed { return t.follows }
 
-// Ending reports whether any life of the tree is still ending.
+// Ending reports whether any worker of the tree is still stopping.
 func (t *Tree) Ending() bool { return t.root.ending > 0 }
 
-// WaitsFor lists the paths that the tree comes after and that are not up. Nothing of the tree
-// starts before they are.
+// WaitsFor lists the paths that the tree comes after and that are not up. No child of the tree starts
+// until the list is empty.
 func (t *Tree) WaitsFor() []string {
 	var paths []string
 	for _, path := range t.spec.After {
-		if d, ok := dependency(t.deps, path); !ok || !d.Up {
+		if d, ok := findDependency(t.deps, path); !ok || !d.Up {
 			paths = append(paths, path)
 		}
 	}
 	return paths
 }
 
-func dependency(deps []tree.Dependency, path string) (tree.Dependency, bool) {
+func findDependency(deps []tree.Dependency, path string) (tree.Dependency, bool) {
 	i := slices.IndexFunc(deps, func(d tree.Dependency) bool { return d.Path == path })
 	if i < 0 {
 		return tree.Dependency{}, false
@@ -90,19 +92,18 @@ func dependency(deps []tree.Dependency, path string) (tree.Dependency, bool) {
 	return deps[i], true
 }
 
-// onDepend takes the new state of the dependencies. A path that the tree hears of for the first
-// time changes nothing that runs.
-func (t *Tree) onDepend(in tree.Depend) error {
+// onDependencyStates stores the new state of the dependencies. The first report about a path restarts nothing.
+func (t *Tree) onDependencyStates(in tree.Depend) error {
 	var deps []tree.Dependency
 	var cause tree.Cause
 	for _, path := range t.spec.After {
-		was, known := dependency(t.deps, path)
-		now, told := dependency(in.On, path)
+		was, known := findDependency(t.deps, path)
+		now, told := findDependency(in.On, path)
 		switch {
-		case told && known && anew(now, was) && cause.Kind == "":
-			cause = tree.Cause{Kind: tree.CauseDependency, Path: path, Detail: string(say("after.anew"))}
+		case told && known && hasRestartedOrFailed(now, was) && cause.Kind == "":
+			cause = tree.Cause{Kind: tree.CauseDependency, Path: path, Detail: string(newMessage("after.anew"))}
 			if now.Failed {
-				cause.Detail = string(say("after.failed"))
+				cause.Detail = string(newMessage("after.failed"))
 			}
 		case !told && known:
 			now = was
@@ -114,84 +115,86 @@ func (t *Tree) onDepend(in tree.Depend) error {
 	if slices.Equal(deps, t.deps) {
 		return tree.ErrStale
 	}
-	t.prolong()
+	t.extendUpdateDeadlines()
 	t.deps = deps
-	t.touch(t.root)
-	t.gate()
+	t.markChanged(t.root)
+	t.updateStartsBlocked()
 	if cause.Kind != "" {
-		t.followOn(cause)
+		t.restartWithDependency(cause)
 	}
 	return nil
 }
 
-// forgetDeps drops the dependencies that an edit has removed.
-func (t *Tree) forgetDeps() {
+// dropRemovedDependencies drops the dependencies that an edit has removed from the spec.
+func (t *Tree) dropRemovedDependencies() {
 	t.deps = slices.DeleteFunc(slices.Clone(t.deps), func(d tree.Dependency) bool { return !slices.Contains(t.spec.After, d.Path) })
-	t.gate()
+	t.updateStartsBlocked()
 }
 
-// gate sets shut: nothing of the tree may start while one of its dependencies is not up.
-func (t *Tree) gate() {
+// updateStartsBlocked sets t.startsBlocked: no child may start while a dependency of the tree is not up.
+func (t *Tree) updateStartsBlocked() {
 	t.unblockAll()
-	t.shut = len(t.WaitsFor()) > 0
-	if !t.shut {
-		t.unbegun = false
+	t.startsBlocked = len(t.WaitsFor()) > 0
+	if !t.startsBlocked {
+		t.nothingStarted = false
 	}
 }
 
-// followOn restarts the whole tree because a dependency restarted, as a supervisor restarts with
-// an earlier sibling (restartSupervisorInGroup). If nothing of the tree has started since the
-// last time it had to wait, there is nothing to restart.
-func (t *Tree) followOn(cause tree.Cause) {
+// restartWithDependency restarts the whole tree because a dependency restarted, just as a supervisor
+// restarts with an earlier sibling (restartSupervisorInGroup). If no child has started since the tree
+// last had to wait, there is nothing to restart.
+func (t *Tree) restartWithDependency(cause tree.Cause) {
 	switch {
-	case t.unbegun, t.deleting, t.root.pause != nil:
+	case t.nothingStarted, t.deleting, t.root.pause != nil:
 		return
-	case t.root.down == tree.PhaseStopped, t.root.down == tree.PhaseFinished: // until somebody starts it
-		t.rejoin(t.root)
+	case t.root.down == tree.PhaseStopped, t.root.down == tree.PhaseFinished: // it stays down until somebody starts it
+		t.joinStopsToBatch(t.root)
 		return
 	}
 	t.failed = false
-	t.restartSupervisor(t.root, renewal{stay: true, start: string(tree.CauseDependency)}, cause)
-	t.unbegun = t.shut
+	t.restartSupervisor(t.root, startOptions{stay: true, reason: string(tree.CauseDependency)}, cause)
+	t.nothingStarted = t.startsBlocked
 }
 
-// onFollow takes which paths other trees come after, and for which of them those trees have
-// ended.
-func (t *Tree) onFollow(in tree.Follow) error {
+// onDependentsChanged stores which paths other trees come after, and for which of these paths the other trees have
+// stopped.
+func (t *Tree) onDependentsChanged(in tree.Follow) error {
 	if slices.Equal(in.Paths, t.follows) {
 		return tree.ErrStale
 	}
-	t.prolong()
+	t.extendUpdateDeadlines()
 	t.follows = slices.Clone(in.Paths)
 	t.unblockAll()
 	return nil
 }
 
-// barred reports whether other trees keep n, which should start, from starting.
-func (t *Tree) barred(n *node) bool { return t.shut || t.obstructed(n, n.began()) }
+// isBlockedByOtherTrees reports whether other trees keep n, which should start, from starting.
+func (t *Tree) isBlockedByOtherTrees(n *node) bool {
+	return t.startsBlocked || t.waitsForDependents(n, n.startEpoch())
+}
 
-// prolong gives children that are being updated, and that other trees keep from starting, their
-// full time again.
-func (t *Tree) prolong() {
-	for _, w := range t.waves {
-		for _, n := range w.watched {
-			if t.barred(n) {
+// extendUpdateDeadlines restarts the update deadline of each child that is being updated and that other
+// trees keep from starting.
+func (t *Tree) extendUpdateDeadlines() {
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.updating {
+			if t.isBlockedByOtherTrees(n) {
 				n.watch.Since = t.at.Time
-				t.outdate(n)
-				t.touch(t.root)
+				t.invalidateDigest(n)
+				t.markChanged(t.root)
 			}
 		}
 	}
 }
 
-// obstructed reports whether n must wait because it is at or below a path that has restarted in
-// this batch, and trees that come after that path are still ending.
-func (t *Tree) obstructed(n *node, b tree.Epoch) bool {
+// waitsForDependents reports whether n is at or below a path that restarted in the batch b, while trees
+// that come after that path are still stopping.
+func (t *Tree) waitsForDependents(n *node, b tree.Epoch) bool {
 	if len(t.follows) == 0 {
 		return false
 	}
 	for x := n; x != nil; x = x.parent {
-		if x.began() != b {
+		if x.startEpoch() != b {
 			continue
 		}
 		for _, f := range t.follows {
@@ -207,32 +210,32 @@ func (t *Tree) obstructed(n *node, b tree.Epoch) bool {
 // can restart. It is empty if the child does not wait for a dependent tree.
 func (t *Tree) HeldUpAt(path string) (paths []string) {
 	n := t.byPath[path]
-	if n == nil || n.worker() && !n.waits() && n.life.Phase != tree.PhasePending {
+	if n == nil || n.isWorker() && !n.awaitsOrder() && n.life.Phase != tree.PhasePending {
 		return nil
 	}
-	for x, b := n, n.began(); x != nil; x = x.parent {
-		if x.began() == b && t.obstructed(x, b) {
+	for x, b := n, n.startEpoch(); x != nil; x = x.parent {
+		if x.startEpoch() == b && t.waitsForDependents(x, b) {
 			paths = append(paths, x.path)
 		}
 	}
 	return paths
 }
 
-// NotUp says why a path of this tree is not up; missing is true if there is no such path.
+// NotUp explains why a path of this tree is not up. missing is true if there is no such path.
 func (t *Tree) NotUp(path string) (why string, missing bool) {
 	n := t.byPath[path]
 	if n == nil || n.parent == nil && n != t.root {
 		return fmt.Sprintf("tree %s has no %s", t.spec.Name, path), true
 	}
-	if n.worker() || n.down != "" {
-		return path + " is " + string(t.status(n).Phase), false
+	if n.isWorker() || n.down != "" {
+		return path + " is " + string(t.statusOf(n).Phase), false
 	}
 	first := true
 	why = path + " was not up when it was last asked for"
 	n.walk(func(x *node) {
-		if x.worker() && (x.holdsUp(&x.life) || x.notUp(&x.life)) && first {
+		if x.isWorker() && (x.blocksLaterSiblings(&x.life) || x.isDownForDependents(&x.life)) && first {
 			first = false
-			why = x.path + " is " + string(t.status(x).Phase)
+			why = x.path + " is " + string(t.statusOf(x).Phase)
 		}
 	})
 	return why, false

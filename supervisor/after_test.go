@@ -49,7 +49,7 @@ func (s *script) followed(a arguments) tree.Input {
 func (r *rig) drawDepend(rt *rapid.T) tree.Input {
 	var in tree.Depend
 	for _, path := range []string{"base", "net/db"} {
-		d, _ := dependency(r.tree.Dependencies(), path)
+		d, _ := findDependency(r.tree.Dependencies(), path)
 		d.Path = path
 		switch rapid.IntRange(0, 6).Draw(rt, "dependency") {
 		case 0: // nothing is said of it
@@ -96,7 +96,7 @@ type neighbours struct {
 func (r *rig) presentLives() map[string]life {
 	lives := make(map[string]life)
 	for path, n := range r.tree.byPath {
-		if n.worker() && n.parent != nil {
+		if n.isWorker() && n.parent != nil {
 			lives[path] = n.life
 		}
 	}
@@ -112,7 +112,7 @@ func (r *rig) checkGate(ds []tree.Decision, before map[string]life) {
 	}
 	for _, d := range ds {
 		l, known := before[d.Path]
-		taken := known && l.lasts() && d.Verdict == tree.VerdictRestart && d.Cause.Kind == tree.CauseUpdate
+		taken := known && l.isActive() && d.Verdict == tree.VerdictRestart && d.Cause.Kind == tree.CauseUpdate
 		if taken || strings.HasPrefix(d.Cause.Detail, "it was not up within") {
 			r.Fatalf("%s waits for %v, and yet %+v", r.tree.Name(), r.tree.WaitsFor(), d)
 		}
@@ -152,7 +152,7 @@ func (w *walk) checkAfter(in tree.Input, ds []tree.Decision, before map[string]l
 		}
 		for path, n := range w.tree.byPath {
 			l := &n.life
-			if n.worker() && n.parent != nil && n.paused() == nil && l.held() && l.Phase != tree.PhaseStopping && l.Epoch.Index() < w.index {
+			if n.isWorker() && n.parent != nil && n.effectivePause() == nil && l.mayHaveProcess() && l.Phase != tree.PhaseStopping && l.Epoch.Index() < w.index {
 				w.Fatalf("%s goes on as %s after %+v", path, l.Phase, in)
 			}
 		}
@@ -193,7 +193,7 @@ func (w *walk) formerOver(n *node) bool {
 			continue
 		}
 		for x := n; x != nil; x = x.parent {
-			if l.path == x.path || x.worker() && underPath(l.path, x.path) {
+			if l.path == x.path || x.isWorker() && underPath(l.path, x.path) {
 				return false
 			}
 		}

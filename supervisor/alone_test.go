@@ -135,7 +135,7 @@ func (s *sea) random(rt *rapid.T) {
 	default:
 		deaf := rapid.IntRange(0, 3).Draw(rt, "deaf") == 0
 		if l := n.lives[path]; deaf && l != nil && l.runs && !s.apart(n) && rapid.IntRange(0, 2).Draw(rt, "asked") == 0 {
-			switch paused := s.tree.byPath[path].paused() != nil; { // the node does not hear of it in time
+			switch paused := s.tree.byPath[path].effectivePause() != nil; { // the node does not hear of it in time
 			case paused:
 			case rapid.Bool().Draw(rt, "pause"):
 				s.pause(path)

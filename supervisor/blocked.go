@@ -6,9 +6,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps a Step from looking at every child that waits for its order. Such a child is
-// filed under one thing that blocks it, and is checked again when that is over. mayStart and mayStop
-// alone decide: to check a child too early does no harm.
+// This file saves a Step from checking every child that waits for its order. Such a child is listed
+// under one thing that blocks it, and is checked again when that blocker is gone. Only mayStart and
+// mayStop decide, so it does no harm to check a child too early.
 
 // blocker is something that children wait for.
 type blocker struct {
@@ -19,49 +19,52 @@ type blocker struct {
 type blockerKind uint8
 
 const (
-	byTree      blockerKind = iota // other trees, or a former form; see unblockAll
-	byUnsettled                    // a sibling that starts or stops
-	byEnding                       // a sibling that stops
-	byBatch                        // the lives of a batch that are ending
-	byNextStep                     // nothing that announces its end
+	byTree      blockerKind = iota // other trees, or the child's old form; see unblockAll
+	byUnsettled                    // a sibling that is starting or stopping
+	byEnding                       // a sibling that is stopping
+	byBatch                        // the lives of a batch that are stopping
+	byNextStep                     // something that is not tracked, so check again in the next Step
 )
 
-// block files n under a blocker. It returns false, as the answer of mayStart or mayStop.
-func (t *Tree) block(n *node, kind blockerKind, b batch) bool {
+// blockOn lists n under a blocker. It always returns false, so that mayStart and mayStop can return its
+// result.
+func (t *Tree) blockOn(n *node, kind blockerKind, b batch) bool {
 	if t.blocked == nil {
 		t.blocked = make(map[blocker][]*node)
 	}
 	t.blocked[blocker{kind, b}] = append(t.blocked[blocker{kind, b}], n)
-	t.filed++
+	t.blockedEntries++
 	return false
 }
 
-// unblock makes release check those that have waited for a blocker.
-func (t *Tree) unblock(kind blockerKind, b batch) {
-	if t.filed == 0 {
+// unblockWaiters makes releaseOrders check the children that waited for a blocker.
+func (t *Tree) unblockWaiters(kind blockerKind, b batch) {
+	if t.blockedEntries == 0 {
 		return
 	}
 	for _, n := range t.blocked[blocker{kind, b}] {
-		t.wait(n)
-		t.filed--
+		t.queueForOrder(n)
+		t.blockedEntries--
 	}
-	if delete(t.blocked, blocker{kind, b}); t.filed == 0 {
+	delete(t.blocked, blocker{kind, b})
+	if t.blockedEntries == 0 {
 		t.blocked = nil // a map never shrinks
 	}
 }
 
-// unblockAll makes release check all that wait. It is for rare changes: of the shape, of other trees,
-// or of the batch in which a supervisor began.
+// unblockAll makes releaseOrders check all blocked children. It is for rare changes: of the tree's
+// shape, of other trees, or of the batch in which a supervisor started.
 func (t *Tree) unblockAll() {
-	from := len(t.waiting)
+	from := len(t.orderQueue)
 	for b := range t.blocked { // order-free: sorted below
-		t.unblock(b.kind, b.batch)
+		t.unblockWaiters(b.kind, b.batch)
 	}
-	slices.SortFunc(t.waiting[from:], byOrd)
+	slices.SortFunc(t.orderQueue[from:], compareStartOrder)
 }
 
-// unsettledBefore returns a sibling before n that is unsettled, if it can the next; nil if none is.
-func (n *node) unsettledBefore() *node {
+// unsettledSiblingBefore returns an earlier sibling of n that is starting or stopping, or nil if there
+// is none. It prefers the sibling right before n.
+func (n *node) unsettledSiblingBefore() *node {
 	s := n.parent
 	if n.pos > 0 && s.children[n.pos-1].unsettled > 0 {
 		return s.children[n.pos-1]
@@ -74,8 +77,9 @@ func (n *node) unsettledBefore() *node {
 	return nil
 }
 
-// endingAfter returns a sibling after n that is still ending, if it can the next; nil if none is.
-func (n *node) endingAfter() *node {
+// endingSiblingAfter returns a later sibling of n that is still stopping, or nil if there is none. It
+// prefers the sibling right after n.
+func (n *node) endingSiblingAfter() *node {
 	s := n.parent
 	if n.pos+1 < len(s.children) && s.children[n.pos+1].ending > 0 {
 		return s.children[n.pos+1]
@@ -88,8 +92,9 @@ func (n *node) endingAfter() *node {
 	return nil
 }
 
-// followCount is called when the counters of n have changed by so much.
-func (t *Tree) followCount(n *node, unsettled, ending int) {
+// onCountersChanged is called after the counters of n have changed by the given amounts. It updates the
+// search bounds of n's supervisor, and unblocks the siblings that waited for n.
+func (t *Tree) onCountersChanged(n *node, unsettled, ending int) {
 	s := n.parent
 	if s == nil || !s.strategy.Ordered() {
 		return
@@ -97,17 +102,17 @@ func (t *Tree) followCount(n *node, unsettled, ending int) {
 	if unsettled > 0 {
 		s.firstUnready = min(s.firstUnready, n.pos)
 	} else if n.unsettled == 0 {
-		t.unblock(byUnsettled, batch{under: n})
+		t.unblockWaiters(byUnsettled, batch{under: n})
 	}
 	if ending > 0 {
 		s.lastEnding = max(s.lastEnding, n.pos)
 	} else if n.ending == 0 {
-		t.unblock(byEnding, batch{under: n})
+		t.unblockWaiters(byEnding, batch{under: n})
 	}
 }
 
-// waits reports whether the order to start or to stop n is yet to be given.
-func (n *node) waits() bool {
+// awaitsOrder reports whether n should start or stop, but the order has not been given yet.
+func (n *node) awaitsOrder() bool {
 	l := &n.life
 	return l.Phase == tree.PhaseStarting && !l.Released || l.Phase == tree.PhaseStopping && !l.Halted
 }

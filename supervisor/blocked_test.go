@@ -12,13 +12,13 @@ func TestStepChecksOnlyWhomItFrees(t *testing.T) {
 	r := benchTree(t, tree.RestForOne, 1000)
 	all := r.tree.root.children
 	event := func(n *node, typ tree.EventType) {
-		if err := r.tree.dispatch(tree.ChildEvent{Path: n.path, Epoch: n.life.Epoch, Type: typ, Ordered: true}); err != nil {
+		if err := r.tree.dispatchInput(tree.ChildEvent{Path: n.path, Epoch: n.life.Epoch, Type: typ, Ordered: true}); err != nil {
 			t.Fatalf("%s %s: %v", n.path, typ, err)
 		}
-		if checks := len(r.tree.waiting) + len(r.tree.blocked[blocker{kind: byNextStep}]); checks > 2 {
+		if checks := len(r.tree.orderQueue) + len(r.tree.blocked[blocker{kind: byNextStep}]); checks > 2 {
 			t.Fatalf("%s %s: %d children are checked", n.path, typ, checks)
 		}
-		r.tree.release()
+		r.tree.releaseOrders()
 	}
 	r.quick(tree.ChildEvent{Path: all[0].path, Epoch: all[0].life.Epoch, Type: tree.EventCrashed})
 	for i := len(all) - 1; i > 0; i-- {
@@ -27,8 +27,8 @@ func TestStepChecksOnlyWhomItFrees(t *testing.T) {
 	for _, n := range all {
 		event(n, tree.EventStarted)
 	}
-	if r.tree.Status() != tree.TreeRunning || r.tree.filed > 0 {
-		t.Errorf("the tree is %s, and %d children are blocked", r.tree.Status(), r.tree.filed)
+	if r.tree.Status() != tree.TreeRunning || r.tree.blockedEntries > 0 {
+		t.Errorf("the tree is %s, and %d children are blocked", r.tree.Status(), r.tree.blockedEntries)
 	}
 }
 

@@ -7,27 +7,29 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Census is a tree in numbers. Each worker is in one of its six states.
+// Census counts the workers of a tree by state. Each worker is in exactly one of the six states.
 type Census struct {
 	Up       int
-	Starting int // it has a node, and its start is not confirmed yet
-	Waiting  int // for a node, its back-off, its schedule, or the end of its process
-	Down     int // it has failed for good
-	Stopped  int // or finished
-	Paused   int // it would start without the pause
+	Starting int // has a node, but its start is not confirmed yet
+	Waiting  int // waits for a node, its back-off, its schedule, or the end of its process
+	Down     int // has failed for good
+	Stopped  int // was stopped, or has finished
+	Paused   int // would start but for a pause
 
-	// Windows are the restart windows in use. One that siblings share has the path of the first of them.
+	// Windows are the restart windows that are not empty. A window that siblings share has the path of
+	// the first sibling.
 	Windows []WindowUse
 	Pauses  []*tree.PauseStatus
 }
 
-// WindowUse is the share of a budget that is used.
+// WindowUse is the fraction of a restart limit that is used.
 type WindowUse struct {
 	Path  string
 	Share float64
 }
 
-// Census counts at a cluster time. Unlike Children, it puts nothing into words.
+// Census counts the workers at the cluster time now. It is cheaper than Children, because it builds no
+// sentences.
 func (t *Tree) Census(now time.Duration) (c Census) {
 	t.root.walk(func(n *node) {
 		if n.pause != nil {
@@ -36,11 +38,11 @@ func (t *Tree) Census(now time.Duration) (c Census) {
 		if n.parent == nil {
 			return
 		}
-		if n.worker() {
-			*c.stateOf(&n.life)++
+		if n.isWorker() {
+			*c.counterFor(&n.life)++
 		}
-		if charges := n.charged(); len(charges) > 0 && (n.pos == 0 || !n.parent.policy.Shared()) {
-			b := n.budget()
+		if charges := n.restartWindow(); len(charges) > 0 && (n.pos == 0 || !n.parent.policy.Shared()) {
+			b := n.restartBudget()
 			if expired, _ := slices.BinarySearch(charges, now-b.Period); expired < b.Used {
 				c.Windows = append(c.Windows, WindowUse{n.path, min(1, float64(b.Used-expired)/float64(b.Max))})
 			}
@@ -49,7 +51,7 @@ func (t *Tree) Census(now time.Duration) (c Census) {
 	return c
 }
 
-func (c *Census) stateOf(l *life) *int {
+func (c *Census) counterFor(l *life) *int {
 	switch {
 	case l.Away:
 	case l.Phase == tree.PhaseRunning:

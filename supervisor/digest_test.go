@@ -23,13 +23,13 @@ func (h jsonHasher) Hash(v any, more string) Digest {
 func (r *rig) checkDigest(changed bool) {
 	r.Helper()
 	r.twin.root.walk(func(n *node) { n.digest, n.outdated = Digest{}, n.parent != nil })
-	r.twin.sumChildren()
+	r.twin.sumChildDigests()
 	kept, full := r.tree.Digest(jsonHasher{r}), r.twin.Digest(jsonHasher{r})
 	if changed && kept == r.digest {
 		r.Fatalf("%T%+v has changed the state, but not its digest (P9)", r.last, r.last)
 	}
 	if r.digest = kept; kept != full {
-		r.Fatalf("after %T%+v the digest is %x, computed in full %x: a change lacks touch or outdate (P9)", r.last, r.last, kept, full)
+		r.Fatalf("after %T%+v the digest is %x, computed in full %x: a change lacks markChanged or invalidateDigest (P9)", r.last, r.last, kept, full)
 	}
 }
 

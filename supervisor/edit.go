@@ -11,151 +11,150 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// onEdit gives the tree a new spec. A child keeps its life, its window and its history if its
-// program and placement are the same and it is as exclusive as before. A child that changed
-// restarts alone; a new one starts; one that was removed stops and leaves.
+// onEdit gives the tree a new spec. A child keeps its life, its restart window and its history if its
+// program, its placement and its exclusiveness are unchanged. A changed child restarts without its
+// siblings, a new child starts, and a removed child stops and leaves the tree.
 func (t *Tree) onEdit(in tree.Edit) error {
-	sh := t.shapingOn(&in)
-	if err := t.editable(in.Spec, sh, t.level); err != nil {
+	sh := t.shapeForEdit(&in)
+	if err := t.validateEdit(in.Spec, sh, t.level); err != nil {
 		return err
 	}
 	t.members = sh.Members
 	base := t.spec
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(in.Spec.Expand())}
-	if t.rollout.active() && t.rollout.Base != nil {
+	if t.rollout.isActive() && t.rollout.Base != nil {
 		r.Base, r.Stopped = t.rollout.Base, t.rollout.Stopped
 	}
-	t.keepSpec(&in.Spec, in.By)
-	t.edit(in.Spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(outside(in.By))}, r)
+	t.saveVersion(&in.Spec, in.By)
+	t.applySpec(in.Spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }
 
-// CanEdit returns the error that an Edit would get at a level, and changes nothing.
+// CanEdit returns the error that Step would return for the Edit at the given level. It changes nothing.
 func (t *Tree) CanEdit(in tree.Edit, level int) error {
-	return t.editable(in.Spec, t.shapingOn(&in), level)
+	return t.validateEdit(in.Spec, t.shapeForEdit(&in), level)
 }
 
-func (t *Tree) shapingOn(in *tree.Edit) tree.Shape {
-	sh := t.shaping(&in.Spec)
+func (t *Tree) shapeForEdit(in *tree.Edit) tree.Shape {
+	sh := t.shapeForSpec(&in.Spec)
 	if in.Spec.EachNode() && in.Members != nil {
-		sh.Members = sorted(in.Members)
+		sh.Members = sortedMembers(in.Members)
 	}
 	return sh
 }
 
-// edit carries out an Edit or a revert. In a revert, failed is the child whose failure caused it
-// and which restarts at once; it may be nil. r is the rollout that follows if children have to
-// wait for their update.
-func (t *Tree) edit(spec tree.Spec, failed *node, cause tree.Cause, r *rollout) {
-	sh := t.shaping(&spec)
+// applySpec carries out an Edit or a revert. In a revert, failed is the child whose failure caused it,
+// or nil; that child restarts at once. r is the rollout that follows if children have to wait for their
+// update.
+func (t *Tree) applySpec(spec tree.Spec, failed *node, cause tree.Cause, r *rollout) {
+	sh := t.shapeForSpec(&spec)
 	wasFailed := t.failed
 	t.failed, t.rollout = false, r
-	e := t.reshape(spec, sh, cause, failed)
-	t.forgetDeps()
-	e.begin(wasFailed)
-	e.rollOut(wasFailed)
+	e := t.rebuildNodes(spec, sh, cause, failed)
+	t.dropRemovedDependencies()
+	e.startAddedAndChanged(wasFailed)
+	e.startRollout(wasFailed)
 }
 
-// reshape gives the tree the shape of a spec and of what determines its instances. It starts
-// nothing yet: begin starts what is new or changed.
-func (t *Tree) reshape(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
+// rebuildNodes makes the nodes of the tree match a spec and a shape. It starts nothing: call
+// startAddedAndChanged on the result for that.
+func (t *Tree) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
 	old := t.byPath
 	e := &edit{t: t, old: old, cause: cause, failed: failed}
 	t.spec, t.scaled, t.members = spec, sh.Scaled, sh.Members
 	t.byPath = make(map[string]*node, len(old))
-	t.root.strategy, t.root.exclusive, t.root.auto = spec.Strategy, spec.Exclusive, spec.AutoShutdown
-	t.root.follow(spec.RestartPolicy)
+	t.root.strategy, t.root.exclusive, t.root.autoShutdown = spec.Strategy, spec.Exclusive, spec.AutoShutdown
+	t.root.setRestartPolicy(spec.RestartPolicy)
 	t.byPath[t.root.path] = t.root
-	t.root.children = e.children(t.root, sh.Outline(spec).Children)
-	t.number()
-	e.dismiss()
-	e.dismissFormer()
-	t.recount()
-	t.touch(t.root)
+	t.root.children = e.rebuildChildren(t.root, sh.Outline(spec).Children)
+	t.renumberNodes()
+	e.removeDroppedChildren()
+	e.removeOldForms()
+	t.recomputeCounters()
+	t.markChanged(t.root)
 	for _, n := range e.touched {
-		t.touch(n)
+		t.markChanged(n)
 	}
 	return e
 }
 
-// editable refuses an Edit that is not possible, before anything changes.
-func (t *Tree) editable(s tree.Spec, sh tree.Shape, level int) error {
+// validateEdit returns an error if the tree cannot take the spec s. It changes nothing.
+func (t *Tree) validateEdit(s tree.Spec, sh tree.Shape, level int) error {
 	switch err := s.Validate(); {
 	case t.deleting:
-		return refuse("deleting", text(t.spec.Name))
+		return refusalError("deleting", text(t.spec.Name))
 	case err != nil:
-		return refuse("spec", message.Of(err))
+		return refusalError("spec", message.Of(err))
 	case s.Name != t.spec.Name:
-		return refuse("other-name", text(t.spec.Name), text(s.Name))
+		return refusalError("other-name", text(t.spec.Name), text(s.Name))
 	}
-	if err := fitsOn(&s, len(sh.Members)); err != nil {
-		return refuse("spec", message.Of(err))
+	if err := checkSizeOnNodes(&s, len(sh.Members)); err != nil {
+		return refusalError("spec", message.Of(err))
 	}
-	return t.sameKinds(s.Name, sh.Expand(s).Children, level)
+	return t.validateFormChanges(s.Name, sh.Expand(s).Children, level)
 }
 
-// sameKinds refuses that a child changes its form (forms.go): at level 0 always, from level 1 on only
-// if something of it runs during a pause, since that must go on.
-func (t *Tree) sameKinds(parent string, children []tree.ChildSpec, level int) error {
+// validateFormChanges returns an error if a child would change its form (see forms.go) and that is not
+// allowed. At level 0 it is never allowed. From level 1 on it is refused only if a process of the child
+// runs during a pause, since that process must keep running.
+func (t *Tree) validateFormChanges(parent string, children []tree.ChildSpec, level int) error {
 	for i := range children {
 		c := &children[i]
 		path := parent + "/" + c.ID
 		switch n := t.byPath[path]; {
-		case n == nil || n.worker() == (c.Program != nil) && n.spec.Many() == c.Many() && (n.job != nil) == (c.Job != nil):
+		case n == nil || n.isWorker() == (c.Program != nil) && n.spec.Many() == c.Many() && (n.job != nil) == (c.Job != nil):
 		case level > 0:
-			if err := n.refuseForm(); err != nil {
+			if err := n.refuseNewFormIfPaused(); err != nil {
 				return err
 			}
-		case !n.worker() && c.Program == nil:
-			return refuse("kind.supervisor", text(path))
+		case !n.isWorker() && c.Program == nil:
+			return refusalError("kind.supervisor", text(path))
 		case c.Many() || n.spec.Many():
-			return refuse("kind.instances", text(path))
+			return refusalError("kind.instances", text(path))
 		default:
-			return refuse("kind.worker", text(path))
+			return refusalError("kind.worker", text(path))
 		}
-		if err := t.sameKinds(path, c.Children, level); err != nil {
+		if err := t.validateFormChanges(path, c.Children, level); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// edit is the Edit that is being carried out.
+// edit is the state of an Edit while it is being carried out.
 type edit struct {
-	t       *Tree
-	old     map[string]*node
-	cause   tree.Cause
-	failed  *node
-	touched []*node
-	added   []*node
-	changed []change
-	mended  []*node // supervisors that had given up (exhausted.go)
-	turned  []*node // children that have another form (forms.go)
-	rests   []*node // children with a new form that an operator had stopped
-	jobs    []*node // jobs with another program or placement
-	reforms []*node // supervisors whose children become instances, or are none any more
+	t                *Tree
+	old              map[string]*node
+	cause            tree.Cause
+	failed           *node
+	touched          []*node
+	added            []*node
+	changed          []change
+	fixedSupervisors []*node // supervisors that had given up and have a new spec (exhausted.go)
+	newForms         []*node // children that have a new form (forms.go)
+	keepStopped      []*node // children with a new form that an operator had stopped
+	jobs             []*node // jobs with a new program or placement
+	instancesToggled []*node // supervisors whose children become instances, or stop being instances
 }
 
-// change is a worker that must restart. stay keeps it on its node. now: it is updated at once,
-// whatever the policy says; otherwise it keeps was until its update. waited: it was already
-// waiting for an update.
+// change is a worker that must restart because of an edit.
 type change struct {
-	n      *node
-	stay   bool
-	now    bool
-	waited bool
-	was    former
+	n         *node
+	stay      bool   // it stays on its node
+	immediate bool   // it is updated at once, whatever the update policy says
+	waited    bool   // it was already waiting for an update
+	previous  former // what it keeps until its update, unless it is updated at once
 }
 
-// children rebuilds the children of s, and takes over the nodes that were there before.
-func (e *edit) children(s *node, specs []tree.ChildSpec) []*node {
+// rebuildChildren returns the new children of the supervisor s. It reuses existing nodes.
+func (e *edit) rebuildChildren(s *node, specs []tree.ChildSpec) []*node {
 	nodes := make([]*node, 0, len(specs))
 	e.t.eachChild(s, specs, func(path, home string, c *tree.ChildSpec) {
 		n := e.old[path]
-		if e.sameSpec() && n != nil && n.parent == s && n.worker() && n.next == nil && n.home == home {
+		if e.onlyInstancesChange() && n != nil && n.parent == s && n.isWorker() && n.nextSpec == nil && n.home == home {
 			n.spec = c
 		} else {
-			n = e.child(s, path, home, c)
+			n = e.rebuildChild(s, path, home, c)
 		}
 		e.t.byPath[n.path] = n
 		nodes = append(nodes, n)
@@ -163,76 +162,78 @@ func (e *edit) children(s *node, specs []tree.ChildSpec) []*node {
 	return nodes
 }
 
-// sameSpec reports whether only instances come and go: by Scale or Nodes.
-func (e *edit) sameSpec() bool {
+// onlyInstancesChange reports whether the edit comes from Scale or Nodes, which add and remove instances
+// but leave the spec unchanged.
+func (e *edit) onlyInstancesChange() bool {
 	return e.cause.Kind == tree.CauseOperator || e.cause.Kind == tree.CauseNodes
 }
 
-// child builds or updates one child of s.
-func (e *edit) child(s *node, path, home string, c *tree.ChildSpec) *node {
+// rebuildChild builds or updates one child of the supervisor s.
+func (e *edit) rebuildChild(s *node, path, home string, c *tree.ChildSpec) *node {
 	old := e.old[path]
 	n := old
-	if n != nil && n.worker() != (c.Program != nil) {
-		n = e.newForm(old)
+	if n != nil && n.isWorker() != (c.Program != nil) {
+		n = e.nodeForNewForm(old)
 	}
 	exclusive := s.exclusive || c.Exclusive
 	if n == nil {
-		n = e.t.build(path, s, c, nil)
-		n.born, n.home = e.t.epoch, home
-		n.comeDown(s.down)
+		n = e.t.buildSubtree(path, s, c, nil)
+		n.startedIn, n.home = e.t.epoch, home
+		n.inheritDownPhase(s.down)
 		e.added = append(e.added, n)
 	} else {
-		e.update(n, c, exclusive, home)
+		e.noteChanges(n, c, exclusive, home)
 	}
 	n.parent, n.spec, n.exclusive = s, c, exclusive
 	e.touched = append(e.touched, n)
 	if old != nil && old != n {
-		e.takeOver(n, old)
+		e.inheritFromOldForm(n, old)
 	}
 	if c.Supervisor != nil {
-		n.strategy, n.auto = c.Supervisor.Strategy, c.Supervisor.AutoShutdown
-		n.follow(c.Supervisor.RestartPolicy)
-		n.children = e.children(n, c.Children)
+		n.strategy, n.autoShutdown = c.Supervisor.Strategy, c.Supervisor.AutoShutdown
+		n.setRestartPolicy(c.Supervisor.RestartPolicy)
+		n.children = e.rebuildChildren(n, c.Children)
 	}
 	return n
 }
 
-// follow gives a supervisor a new policy. If its children begin to share a budget, the charges of
-// all of them count in it. If they stop sharing one, its charges are dropped, since nobody knows
-// which child they were for.
-func (n *node) follow(p tree.RestartPolicy) {
+// setRestartPolicy gives a supervisor a new policy. If its children begin to share a restart limit,
+// their windows are merged. If they stop sharing it, the shared window is dropped, since it does not
+// record which child restarted.
+func (n *node) setRestartPolicy(p tree.RestartPolicy) {
 	switch {
 	case p.Shared() && !n.policy.Shared():
 		for _, c := range n.children {
-			n.editRestarts().shared = append(n.restarts().shared, c.restarts().window...)
-			c.editRestarts().window = nil
+			n.mutableRestartState().shared = append(n.readRestartState().shared, c.readRestartState().window...)
+			c.mutableRestartState().window = nil
 		}
-		slices.Sort(n.restarts().shared)
+		slices.Sort(n.readRestartState().shared)
 	case !p.Shared():
-		n.editRestarts().shared = nil
+		n.mutableRestartState().shared = nil
 	}
 	n.policy = p
 }
 
-// comeDown gives a child that is added to a supervisor which does not run the same state. It
-// starts together with the supervisor.
-func (n *node) comeDown(down tree.Phase) {
+// inheritDownPhase gives a new child the phase of its supervisor, if that supervisor does not run. The
+// child then starts together with the supervisor.
+func (n *node) inheritDownPhase(down tree.Phase) {
 	switch {
 	case down == "":
-	case n.worker():
+	case n.isWorker():
 		n.life.Phase = down
 	default:
 		n.down = down
 	}
 }
 
-func (e *edit) update(n *node, c *tree.ChildSpec, exclusive bool, home string) {
-	if !n.worker() {
+// noteChanges compares the existing child n with its new spec c, and notes in e what has to happen to n.
+func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home string) {
+	if !n.isWorker() {
 		if n.spec.Many() != c.Many() {
-			e.reforms = append(e.reforms, n)
+			e.instancesToggled = append(e.instancesToggled, n)
 		}
-		if n.gaveUp() && (e.cause.Kind == tree.CauseUpdate || e.cause.Kind == tree.CauseRevert) && !same(n.spec, c) {
-			e.mended = append(e.mended, n)
+		if n.hasGivenUp() && (e.cause.Kind == tree.CauseUpdate || e.cause.Kind == tree.CauseRevert) && !equalJSON(n.spec, c) {
+			e.fixedSupervisors = append(e.fixedSupervisors, n)
 		}
 		return
 	}
@@ -240,38 +241,39 @@ func (e *edit) update(n *node, c *tree.ChildSpec, exclusive bool, home string) {
 		e.updateJob(n, c, home)
 		return
 	}
-	waited := n.next != nil
-	n.next = nil
-	leaving := n.parent == nil // it had left the spec and is in it again
-	moves := n.home != home    // another node has the name now
-	fits := !moves && samePlace(n.spec, c)
-	over := n.life.Phase // or will be, once it has stopped
+	waited := n.nextSpec != nil
+	n.nextSpec = nil
+	leaving := n.parent == nil // it had been removed from the spec, and is back
+	moves := n.home != home    // a different node has the instance's name now
+	fits := !moves && samePlacement(n.spec, c)
+	over := n.life.Phase // its phase, or the phase after its stop
 	if over == tree.PhaseStopping {
 		over = n.life.Then
 	}
 	revive := c.RestartType == tree.Permanent && (over == tree.PhaseFinished || over == tree.PhaseFailed) &&
-		(n.spec.RestartType != tree.Permanent || !same(n.spec.Exits, c.Exits) || !same(n.spec.OnExhausted, c.OnExhausted)) // otherwise it ended for good because of one of these rules, or its exit request
-	now := leaving || revive || moves || n == e.failed || slices.Contains(e.reforms, n.parent)
+		(n.spec.RestartType != tree.Permanent || !equalJSON(n.spec.Exits, c.Exits) || !equalJSON(n.spec.OnExhausted, c.OnExhausted)) // without such a change, the rule or exit request that ended it still applies
+	now := leaving || revive || moves || n == e.failed || slices.Contains(e.instancesToggled, n.parent)
 	n.home = home
 	if now || !fits || n.exclusive != exclusive || !e.t.sameProgram(n.spec.Program, c.Program) {
 		e.changed = append(e.changed, change{n, fits, now, waited, former{n.spec.Program, n.spec.Placement, n.exclusive}})
 	}
 }
 
-// sameProgram reports whether a process that was started for was can go on as one of is. From level 1
-// on, its node takes the stop signal and the grace from the latest order.
-func (t *Tree) sameProgram(was, is *tree.Program) bool {
+// sameProgram reports whether a process that was started with the program before can keep running under
+// the program after. From level 1 on, the stop signal and the grace period may differ, since the node
+// takes them from the latest order.
+func (t *Tree) sameProgram(before, after *tree.Program) bool {
 	if t.level == 0 {
-		return same(was, is)
+		return equalJSON(before, after)
 	}
-	rest := *is
-	rest.StopSignal, rest.Grace = was.StopSignal, was.Grace
-	return same(was, &rest)
+	rest := *after
+	rest.StopSignal, rest.Grace = before.StopSignal, before.Grace
+	return equalJSON(before, &rest)
 }
 
-// same compares the JSON encodings of two values. So nil and empty are equal, and a restored tree
-// sees the same children as changed.
-func same(a, b any) bool {
+// equalJSON compares the JSON encodings of two values. So omitted nil and empty values are equal, and a
+// restored tree sees the same children as changed as the original tree does.
+func equalJSON(a, b any) bool {
 	if reflect.DeepEqual(a, b) {
 		return true
 	}
@@ -280,153 +282,153 @@ func same(a, b any) bool {
 	return errX == nil && errY == nil && bytes.Equal(x, y)
 }
 
-// dismiss detaches the children that the new spec does not have. They leave their group at once,
-// so no sibling waits for them. Their lives still end in order.
-func (e *edit) dismiss() {
+// removeDroppedChildren detaches the children that are not in the new spec. They leave their group at
+// once, so no sibling waits for them. Their processes are still stopped gracefully.
+func (e *edit) removeDroppedChildren() {
 	var gone []*node
 	for path, n := range e.old { // order-free: sorted below
 		if e.t.byPath[path] == nil {
 			gone = append(gone, n)
 		}
 	}
-	slices.SortFunc(gone, func(a, b *node) int { return byOrd(b, a) })
+	slices.SortFunc(gone, func(a, b *node) int { return compareStartOrder(b, a) })
 	for _, n := range gone {
 		already := n.parent == nil
-		if e.cause.Kind == tree.CauseUpdate && (n.life.stopped() && n.worker() || n.down == tree.PhaseStopped) {
+		if e.cause.Kind == tree.CauseUpdate && (n.life.isStoppedByOperator() && n.isWorker() || n.down == tree.PhaseStopped) {
 			e.t.rollout.Stopped = append(e.t.rollout.Stopped, n.path)
 		}
-		n.detach(e.t.size)
-		if !n.worker() || already {
+		n.detachFromTree(e.t.size)
+		if !n.isWorker() || already {
 			if already {
 				e.t.byPath[n.path] = n
 			}
 			continue
 		}
 		e.t.byPath[n.path] = n
-		e.t.decide(n, tree.VerdictRemove, e.cause, say("leaves"))
-		e.t.end(n, phaseRemoved, renewal{})
+		e.t.recordDecision(n, tree.VerdictRemove, e.cause, newMessage("leaves"))
+		e.t.stopLife(n, phaseRemoved, startOptions{})
 	}
 }
 
-// detach takes n out of the tree. ord is its place behind all others.
-func (n *node) detach(ord int) {
-	if n.spec.ID == "" { // the State has the spec of an instance that is leaving
-		n.spec = copyOf(n.spec)
+// detachFromTree takes n out of the tree. ord is its new position, after all children of the tree.
+func (n *node) detachFromTree(ord int) {
+	if n.spec.ID == "" { // the State stores the spec of a leaving instance, which needs an ID there
+		n.spec = shallowCopy(n.spec)
 		n.spec.ID = n.path[strings.LastIndexByte(n.path, '/')+1:]
 	}
-	n.parent, n.children, n.ord, n.exclusive, n.next, n.watch, n.pause = nil, nil, ord, false, nil, nil, nil
+	n.parent, n.children, n.ord, n.exclusive, n.nextSpec, n.watch, n.pause = nil, nil, ord, false, nil, nil, nil
 }
 
-// begin starts what is new and restarts what changed. If the tree had failed, it starts
-// everything.
-func (e *edit) begin(wasFailed bool) {
+// startAddedAndChanged starts the new children and restarts the changed children. If the tree had
+// failed, it starts all children.
+func (e *edit) startAddedAndChanged(wasFailed bool) {
 	t := e.t
 	if wasFailed {
-		t.restartSupervisor(t.root, renewal{stay: true, start: string(e.cause.Kind)}, e.cause)
+		t.restartSupervisor(t.root, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
 	}
-	e.startMended()
-	e.reviseRuns()
+	e.startFixedSupervisors()
+	e.reviseUnstartedRuns()
 	for _, c := range e.changed {
-		e.beginChanged(c, wasFailed || t.renewed(c.n))
+		e.restartChanged(c, wasFailed || t.isRenewedInThisStep(c.n))
 	}
 	for _, n := range e.added {
-		e.beginAdded(n, wasFailed || t.renewed(n))
+		e.startAdded(n, wasFailed || t.isRenewedInThisStep(n))
 	}
 }
 
-// beginChanged restarts a worker that changed, unless it must wait or stay stopped.
-func (e *edit) beginChanged(c change, wasFailed bool) {
+// restartChanged restarts a changed worker, unless the worker must wait or stay stopped.
+func (e *edit) restartChanged(c change, wasFailed bool) {
 	t := e.t
 	switch down := c.n.parent.down; {
-	case c.waited && !c.now && e.sameSpec():
-		c.n.hold(c.was)
+	case c.waited && !c.immediate && e.onlyInstancesChange():
+		c.n.keepPreviousSpec(c.previous)
 		return
 	case down != "":
 		if c.n.life.Then == phaseRemoved { // it is in the spec again, but its supervisor does not run
-			t.end(c.n, down, renewal{})
+			t.stopLife(c.n, down, startOptions{})
 		}
 		return
-	case c.n.life.stopped(), wasFailed && c.stay:
+	case c.n.life.isStoppedByOperator(), wasFailed && c.stay:
 		return
 	case e.staysStopped(c.n):
-		t.end(c.n, tree.PhaseStopped, renewal{})
+		t.stopLife(c.n, tree.PhaseStopped, startOptions{})
 		return
 	case c.n.job != nil:
-		if !t.renewed(c.n) {
-			t.schedule(c.n, e.cause)
+		if !t.isRenewedInThisStep(c.n) {
+			t.scheduleJob(c.n, e.cause)
 		}
 		return
-	case !c.now && !wasFailed && e.waits(c.n):
-		c.n.hold(c.was)
+	case !c.immediate && !wasFailed && e.waitsForRollout(c.n):
+		c.n.keepPreviousSpec(c.previous)
 		return
-	case c.n.paused() != nil:
-		if l := c.n.life; !c.stay && l.Stay { // it is being stopped, and was to start there again
+	case c.n.effectivePause() != nil:
+		if l := c.n.life; !c.stay && l.Stay { // it is stopping, and was going to restart on the same node
 			l.Stay = false
-			t.become(c.n, l)
+			t.setLife(c.n, l)
 		}
-		t.keepFormer(c.n, c.was, e.cause)
+		t.keepSpecUntilResume(c.n, c.previous, e.cause)
 		return
 	}
-	t.renew(c.n, renewal{stay: c.stay, start: string(e.cause.Kind)})
+	t.startNextLife(c.n, startOptions{stay: c.stay, reason: string(e.cause.Kind)})
 	if !wasFailed {
-		t.decide(c.n, tree.VerdictRestart, e.cause, e.renewed(c.n))
+		t.recordDecision(c.n, tree.VerdictRestart, e.cause, e.describeRestart(c.n))
 	}
 }
 
-// beginAdded starts a new worker.
-func (e *edit) beginAdded(n *node, wasFailed bool) {
+// startAdded starts a new child, unless it must stay stopped.
+func (e *edit) startAdded(n *node, wasFailed bool) {
 	t := e.t
 	switch {
-	case !n.worker() && e.staysStopped(n):
+	case !n.isWorker() && e.staysStopped(n):
 		n.down = tree.PhaseStopped
 	case n.parent.down != "" || e.staysStopped(n):
-	case !n.worker():
-		e.turn(n)
+	case !n.isWorker():
+		e.restartInNewForm(n)
 	default:
-		if !e.turn(n) {
+		if !e.restartInNewForm(n) {
 			t.startWorker(n, e.cause)
 		}
-		if e.cause.Kind == tree.CauseUpdate && !wasFailed && n.job == nil && t.rollout.governor(n) != nil {
+		if e.cause.Kind == tree.CauseUpdate && !wasFailed && n.job == nil && t.rollout.policyOwner(n) != nil {
 			n.watch = &watch{Since: t.at.Time, New: true}
 		}
 	}
 }
 
-// staysStopped reports whether an operator had stopped a child before it got another form, or
-// before it left and a revert brings it back.
+// staysStopped reports whether an operator had stopped n before it got a new form, or before it was
+// removed by the edit that is now being reverted.
 func (e *edit) staysStopped(n *node) bool {
-	return slices.Contains(e.rests, n) || e.cause.Kind == tree.CauseRevert && slices.Contains(e.t.rollout.Stopped, n.path)
+	return slices.Contains(e.keepStopped, n) || e.cause.Kind == tree.CauseRevert && slices.Contains(e.t.rollout.Stopped, n.path)
 }
 
-// renewed says why n restarts at once.
-func (e *edit) renewed(n *node) text {
+// describeRestart explains why n restarts at once.
+func (e *edit) describeRestart(n *node) text {
 	switch {
 	case n == e.failed:
-		return say("back.uncharged")
+		return newMessage("back.uncharged")
 	case e.cause.Kind == tree.CauseRevert:
-		return say("back")
+		return newMessage("back")
 	}
 	if e.cause.Kind != tree.CauseUpdate {
-		return say("wanted")
+		return newMessage("wanted")
 	}
-	if e.t.rollout.ofSecrets() {
-		return say("changed.secrets")
+	if e.t.rollout.onlySecretsChanged() {
+		return newMessage("changed.secrets")
 	}
-	return say("changed")
+	return newMessage("changed")
 }
 
-// waits reports whether a changed child must wait for its update. A child that is being updated
-// already does not wait, so that no other is down beside it.
-func (e *edit) waits(n *node) bool {
-	return n.watch == nil && !n.belowDown() && e.t.rollout.active() && e.t.rollout.governor(n) != nil
+// waitsForRollout reports whether a changed child must wait for its turn in the rollout. A child that is
+// already being updated does not wait, so that no other child is down at the same time.
+func (e *edit) waitsForRollout(n *node) bool {
+	return n.watch == nil && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
 }
 
-// rollOut starts the rollout for the children that wait for their update. If there are none, the
+// startRollout starts the rollout for the children that wait for their update. If there are none, the
 // rollout is done.
-func (e *edit) rollOut(wasFailed bool) {
+func (e *edit) startRollout(wasFailed bool) {
 	t, r := e.t, e.t.rollout
 	t.root.walk(func(n *node) {
-		if n.watch != nil && (wasFailed || r.governor(n) == nil) {
+		if n.watch != nil && (wasFailed || r.policyOwner(n) == nil) {
 			n.watch = nil
 		}
 		if n.watch != nil {
@@ -434,26 +436,26 @@ func (e *edit) rollOut(wasFailed bool) {
 			r.Total++
 		}
 	})
-	t.gather()
-	r.Total += t.queued
+	t.collectRolloutGroups()
+	r.Total += t.queuedUpdates
 	switch {
 	case r.Total > 0:
 		if r.Phase == tree.RolloutUpdating {
-			t.decide(t.root, tree.VerdictUpdate, e.cause, say(r.says("updates", "updates.secrets"), num(r.Total)))
+			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total)))
 		}
-		t.proceed()
+		t.advanceRollout()
 	case r.Phase == tree.RolloutReverting:
-		t.complete()
+		t.completeRollout()
 	default:
 		t.rollout = nil
 	}
-	keeps := r.says("keeps", "keeps.secrets")
+	keeps := r.chooseMessageID("keeps", "keeps.secrets")
 	if r.Phase == tree.RolloutReverting {
 		keeps = "keeps.new"
 	}
-	for _, w := range t.waves {
-		for _, n := range w.held {
-			t.decide(n, tree.VerdictWait, e.cause, say(keeps, text(w.of.path), num(w.policy.Parallel)))
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.waiting {
+			t.recordDecision(n, tree.VerdictWait, e.cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
 		}
 	}
 }

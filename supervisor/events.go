@@ -5,25 +5,25 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// onEvent handles what an agent saw happen to a life. If the child has another life by now, the
-// event is stale: this is how duplicates and late or reordered reports end. fit says whether the
+// onEvent handles an event that an agent reported about a life. If the child has another life by now,
+// the event is stale; this discards duplicate, late and reordered reports. nodeUsable says whether the
 // node can run the next life.
-func (t *Tree) onEvent(ev tree.ChildEvent, fit bool) error {
+func (t *Tree) onEvent(ev tree.ChildEvent, nodeUsable bool) error {
 	if ev.Type == tree.EventRestarted {
-		return t.onRestarted(ev)
+		return t.onLocalRestarts(ev)
 	}
 	if n := t.outgoing[ev.Path]; n != nil {
-		return t.onEventOf(n, ev, fit)
+		return t.onWorkerEvent(n, ev, nodeUsable)
 	}
-	n, err := t.find(ev.Path)
+	n, err := t.findNode(ev.Path)
 	if err != nil {
 		return err
 	}
-	return t.onEventOf(n, ev, fit)
+	return t.onWorkerEvent(n, ev, nodeUsable)
 }
 
-func (t *Tree) onEventOf(n *node, ev tree.ChildEvent, fit bool) error {
-	if !n.worker() || n.life.Epoch != ev.Epoch || !n.life.held() || ev.Restarts < n.life.Alone {
+func (t *Tree) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+	if !n.isWorker() || n.life.Epoch != ev.Epoch || !n.life.mayHaveProcess() || ev.Restarts < n.life.Alone {
 		return tree.ErrStale
 	}
 	switch ev.Type {
@@ -32,8 +32,8 @@ func (t *Tree) onEventOf(n *node, ev tree.ChildEvent, fit bool) error {
 	case tree.EventStarted:
 		return t.onStarted(n, ev)
 	case tree.EventExited, tree.EventCrashed:
-		if !n.job.inProgress() || !t.onRunEnd(n, ev) {
-			t.onEnd(n, ev, fit)
+		if !n.job.hasRunInProgress() || !t.onRunEnd(n, ev) {
+			t.onEnd(n, ev, nodeUsable)
 		}
 		return nil
 	case tree.EventFenced:
@@ -41,21 +41,21 @@ func (t *Tree) onEventOf(n *node, ev tree.ChildEvent, fit bool) error {
 		return nil
 	case tree.EventAsked:
 		if ev.Silent && t.level > 0 {
-			return t.onSilent(n, fit)
+			return t.onMissingHeartbeat(n, nodeUsable)
 		}
-		return t.onAsked(n, ev, fit)
+		return t.onChildRequest(n, ev, nodeUsable)
 	}
-	return refuse("event", outside(ev.Type))
+	return refusalError("event", plainText(ev.Type))
 }
 
 func (t *Tree) onSpawned(n *node, ev tree.ChildEvent) error {
 	l := n.life
-	prepared := len(n.spec.Program.BeforeStart) > 0 && l.PID == 0 && ev.PID != 0 // the first event was of that hook
+	prepared := len(n.spec.Program.BeforeStart) > 0 && l.PID == 0 && ev.PID != 0 // the first event was for the before_start hook
 	if l.Phase != tree.PhaseStarting || l.Spawned && !prepared {
 		return tree.ErrStale
 	}
 	l.Spawned, l.PID = true, ev.PID
-	t.become(n, l)
+	t.setLife(n, l)
 	return nil
 }
 
@@ -63,43 +63,44 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	l := n.life
 	if ev.NewPID && t.level > 0 && l.Phase == tree.PhaseRunning && l.PID != ev.PID {
 		l.PID = ev.PID
-		t.become(n, l)
+		t.setLife(n, l)
 		return nil
 	}
 	if l.Phase != tree.PhaseStarting {
 		return tree.ErrStale
 	}
 	l.Phase, l.Spawned, l.PID = tree.PhaseRunning, true, ev.PID
-	t.become(n, l)
-	if !t.opens(n, tree.VerdictUp) {
-		t.decide(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, say("runs", num(ev.PID)))
+	t.setLife(n, l)
+	if !t.recordFirstStartCompactly(n, tree.VerdictUp) {
+		t.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("runs", numberText(ev.PID)))
 	}
 	return nil
 }
 
-// onSilent restarts a worker alone and uncharged, since its node gives it another environment. What may
-// start only once is left to its liveness check.
-func (t *Tree) onSilent(n *node, fit bool) error {
-	if n.life.Phase == tree.PhaseStopping || !fit || n.updateBlocked() || t.shut || n.job != nil || n.spec.RestartType == tree.Temporary {
+// onMissingHeartbeat restarts a worker that has never sent a heartbeat, since its node gives it a
+// different environment at the next start. No sibling restarts, and the restart does not count. Jobs and
+// temporary workers may start only once, so they are left to their liveness check.
+func (t *Tree) onMissingHeartbeat(n *node, nodeUsable bool) error {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked || n.job != nil || n.spec.RestartType == tree.Temporary {
 		return tree.ErrStale
 	}
-	t.renew(n, renewal{stay: true, start: string(tree.CauseUpdate)})
-	t.decide(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseUpdate, Path: n.path}, say("watchdog.silent"))
+	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseUpdate)})
+	t.recordDecision(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseUpdate, Path: n.path}, newMessage("watchdog.silent"))
 	return nil
 }
 
-// ending is what follows from the end of a child, before its restart window is considered.
-type ending struct {
-	cause    tree.Cause
-	left     bool         // it went into the background
-	said     tree.Verdict // exit request or else exit rule; "" if there is none
-	finished bool         // the child is finished
-	last     bool         // it is not restarted
+// endOutcome is what follows from the end of a child, before its restart limit is considered.
+type endOutcome struct {
+	cause      tree.Cause
+	daemonized bool         // the program went into the background
+	verdict    tree.Verdict // from the exit request, or else from an exit rule; "" if there is none
+	finished   bool         // the child is finished
+	final      bool         // the child is not restarted
 }
 
-func (n *node) endingOf(ev *tree.ChildEvent) ending {
+func (n *node) classifyEnd(ev *tree.ChildEvent) endOutcome {
 	normal := ev.Type == tree.EventExited && ev.Reason == tree.ExitNormal
-	e := ending{left: ev.Background, cause: tree.Cause{Kind: tree.CauseCrash, Path: n.path, Detail: string(describe(*ev))}}
+	e := endOutcome{daemonized: ev.Background, cause: tree.Cause{Kind: tree.CauseCrash, Path: n.path, Detail: string(describeEnd(*ev))}}
 	if normal {
 		e.cause.Kind = tree.CauseExit
 	}
@@ -107,175 +108,182 @@ func (n *node) endingOf(ev *tree.ChildEvent) ending {
 		e.cause.Kind = tree.CauseOOM
 	}
 	said, why := n.spec.Exits.Rule(ev)
-	if e.said = said; said != "" {
-		e.cause.Detail = string(say("ruled", text(e.cause.Detail), why))
+	e.verdict = said
+	if said != "" {
+		e.cause.Detail = string(newMessage("ruled", text(e.cause.Detail), why))
 	}
 	e.finished = said == tree.VerdictFinish || said == "" && normal && n.spec.RestartType != tree.Permanent && !ev.Fatal
-	e.last = e.finished || said == tree.VerdictFail || n.spec.RestartType == tree.Temporary
+	e.final = e.finished || said == tree.VerdictFail || n.spec.RestartType == tree.Temporary
 	return e
 }
 
-// onEnd decides what follows when a child has ended. The first rule that applies counts:
+// onEnd decides what follows when a child has ended. The first matching rule applies:
 //
-//   - The end was ordered: it is no failure (stopped).
-//   - The node cannot start the program: another one may (onUnfit).
-//   - It is fatal, or the child asked to escalate: the supervisor gives up, whatever is left of
-//     the budget.
-//   - The child, its exit rules or its restart type say that it is not restarted (conclude).
-//   - Its machine was out of memory: it restarts, whatever its window says (restartUncharged).
-//   - Otherwise the restart window decides (fail).
-func (t *Tree) onEnd(n *node, ev tree.ChildEvent, fit bool) {
+//   - The child was ordered to stop: this is not a failure (onStopConfirmed).
+//   - The node cannot start the program: another node may be able to (onNodeCannotStart).
+//   - The failure is fatal, or the child asked to escalate: the supervisor gives up, even if the restart
+//     limit is not reached.
+//   - The child's exit request, its exit rules or its restart type say that it is not restarted
+//     (endWithoutRestart).
+//   - Its machine was out of memory: it restarts, even if the restart limit is reached
+//     (restartAfterMachineOOM).
+//   - Otherwise the restart limit decides (handleFailure).
+func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 	l := n.life
 	if t.host == "" { // a tree in one process has no node that could be disconnected
-		n.remember(l)
+		n.saveRestartTally(l)
 	}
 	if l.Phase == tree.PhaseStopping {
-		t.stopped(n, ev, fit)
+		t.onStopConfirmed(n, ev, nodeUsable)
 		return
 	}
 	if ev.Unfit {
-		t.onUnfit(n, ev)
+		t.onNodeCannotStart(n, ev)
 		return
 	}
-	e, calm := n.endingOf(&ev), n.paused() == nil
+	e, unpaused := n.classifyEnd(&ev), n.effectivePause() == nil
 	if t.nowhere != nil && t.nowhere.Others != "" {
-		e.cause.Detail = string(say("unfit.nowhere", text(e.cause.Detail), text(t.nowhere.Others)))
+		e.cause.Detail = string(newMessage("unfit.nowhere", text(e.cause.Detail), text(t.nowhere.Others)))
 	}
-	if !calm && (!e.last || t.revised(n)) {
-		t.endPaused(n, ev, e.cause, e.said, !e.last)
+	if !unpaused && (!e.final || t.hasPostponedSpec(n)) {
+		t.onEndWhilePaused(n, ev, e.cause, e.verdict, !e.final)
 		return
 	}
-	trial := t.updatingIn(n)
-	l.Phase = tree.PhasePending // it is over, and what follows is not decided yet
-	if !fit {
+	trial := t.rolloutGroupIfUpdating(n)
+	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
+	if !nodeUsable {
 		l.Last, l.Node = l.Node, ""
 	}
-	if trial != nil && calm && !e.finished {
-		t.become(n, l)
-		if t.updateFailed(n, trial, e.cause, ev.Wrote) {
+	if trial != nil && unpaused && !e.finished {
+		t.setLife(n, l)
+		if t.onUpdateFailed(n, trial, e.cause, ev.Wrote) {
 			return
 		}
 	}
 	switch {
-	case calm && (ev.Fatal || e.said == tree.VerdictEscalate): // whatever its window says
-		t.become(n, l)
+	case unpaused && (ev.Fatal || e.verdict == tree.VerdictEscalate): // regardless of the restart limit
+		t.setLife(n, l)
 		e.cause.Kind = tree.CauseFatal
-		t.giveUp(n, e.cause, t.prune(n))
-	case e.last:
-		t.concludeEnd(n, e)
+		t.giveUp(n, e.cause, t.pruneWindow(n))
+	case e.final:
+		t.endWithoutRestart(n, e)
 	case ev.OOM == tree.OOMMachine:
-		t.become(n, l)
-		t.restartUncharged(n, e.cause, e.said == tree.VerdictMove)
+		t.setLife(n, l)
+		t.restartAfterMachineOOM(n, e.cause, e.verdict == tree.VerdictMove)
 	default:
-		t.become(n, l)
-		t.fail(n, e.cause, e.said == tree.VerdictMove)
+		t.setLife(n, l)
+		t.handleFailure(n, e.cause, e.verdict == tree.VerdictMove)
 	}
 }
 
-// concludeEnd ends a child that is not restarted.
-func (t *Tree) concludeEnd(n *node, e ending) {
-	if e.said == tree.VerdictFinish || e.said == tree.VerdictFail {
+// endWithoutRestart marks a worker that is not restarted as finished or failed.
+func (t *Tree) endWithoutRestart(n *node, e endOutcome) {
+	if e.verdict == tree.VerdictFinish || e.verdict == tree.VerdictFail {
 		e.cause.Kind = tree.CauseWord
 	}
 	switch {
-	case e.said == tree.VerdictFinish:
-		t.conclude(n, tree.VerdictFinish, e.cause, say("finished.said"))
-	case e.said == tree.VerdictFail:
-		t.conclude(n, tree.VerdictFail, e.cause, say("failed.said"))
-	case e.finished && e.left && t.level > 0:
-		t.conclude(n, tree.VerdictFinish, e.cause, say("finished.left", text(n.spec.RestartType)))
+	case e.verdict == tree.VerdictFinish:
+		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.said"))
+	case e.verdict == tree.VerdictFail:
+		t.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.said"))
+	case e.finished && e.daemonized && t.level > 0:
+		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.left", text(n.spec.RestartType)))
 	case e.finished:
-		t.conclude(n, tree.VerdictFinish, e.cause, say("finished", text(n.spec.RestartType)))
+		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished", text(n.spec.RestartType)))
 	default:
-		t.conclude(n, tree.VerdictFail, e.cause, say("failed.temporary"))
+		t.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.temporary"))
 	}
 }
 
-// stopped confirms a stop that was ordered, which is no failure (as in OTP). If the node cannot
-// run the next life, for example because its lease ran out meanwhile, that life is placed again.
-func (t *Tree) stopped(n *node, ev tree.ChildEvent, fit bool) {
+// onStopConfirmed handles the end of a life that was ordered to stop. As in OTP, this is not a failure.
+// If the node cannot run the next life, for example because its lease has run out, that life is placed
+// again.
+func (t *Tree) onStopConfirmed(n *node, ev tree.ChildEvent, nodeUsable bool) {
 	host := n.life.Node
 	if !ev.Ordered && !(n.life.Then == tree.PhasePending && n.life.Stay) {
-		t.reserve(n, host, false) // the node may answer this end itself
+		t.reserveRestarts(n, host, false) // the node may restart the child itself
 	}
-	t.ended(n, !fit)
-	t.decideOn(n, host, tree.VerdictStopped, tree.Cause{Kind: tree.CauseOrdered, Detail: string(describe(ev))}, say("stopped"))
+	t.finishStop(n, !nodeUsable)
+	t.recordDecisionOn(n, host, tree.VerdictStopped, tree.Cause{Kind: tree.CauseOrdered, Detail: string(describeEnd(ev))}, newMessage("stopped"))
 }
 
-// onAssign gives a waiting life its node.
+// onAssign gives a node to a life that waits for one.
 func (t *Tree) onAssign(in tree.Assign) error {
-	n, err := t.find(in.Path)
+	n, err := t.findNode(in.Path)
 	if err != nil {
 		return err
 	}
 	l := n.life
-	if !n.worker() || l.Phase != tree.PhasePending || l.Epoch != in.Epoch || n.home != "" && in.Node != n.home {
+	if !n.isWorker() || l.Phase != tree.PhasePending || l.Epoch != in.Epoch || n.home != "" && in.Node != n.home {
 		return tree.ErrStale
 	}
 	if in.Node == "" {
-		return refuse("no-node", text(in.Path))
+		return refusalError("no-node", text(in.Path))
 	}
 	if l.Last != "" && l.Last != in.Node {
 		l.Moves++
 		l.Crashes = 0
 	}
 	l.Phase, l.Node, l.Avoid, l.Only = tree.PhaseStarting, in.Node, nil, ""
-	t.become(n, l)
-	t.decide(n, tree.VerdictPlace, tree.Cause{Kind: tree.CausePlacement, Detail: string(outside(in.Why))}, say("placed"))
+	t.setLife(n, l)
+	t.recordDecision(n, tree.VerdictPlace, tree.Cause{Kind: tree.CausePlacement, Detail: string(plainText(in.Why))}, newMessage("placed"))
 	return nil
 }
 
-// describe says how a life ended.
-func describe(ev tree.ChildEvent) text {
+// describeEnd says how a life ended.
+func describeEnd(ev tree.ChildEvent) text {
 	switch {
 	case ev.Detail != "":
-		return outside(ev.Detail)
+		return plainText(ev.Detail)
 	case ev.Type == tree.EventFenced:
-		return say("end.lease")
+		return newMessage("end.lease")
 	case ev.Reason == tree.ExitNormal:
-		return say("end.code", "0")
+		return newMessage("end.code", "0")
 	case ev.Signal != "":
-		return say("end.signal", outside(ev.Signal))
+		return newMessage("end.signal", plainText(ev.Signal))
 	case ev.Reason == tree.ExitTimeout:
-		return say("end.late")
+		return newMessage("end.late")
 	case ev.Type == tree.EventExited:
-		return say("end.code", num(ev.Code))
+		return newMessage("end.code", numberText(ev.Code))
 	}
-	return say("end.unstarted")
+	return newMessage("end.unstarted")
 }
 
-// decide records a decision about n as it is now.
-func (t *Tree) decide(n *node, v tree.Verdict, c tree.Cause, sentence text) {
-	t.decideOn(n, n.life.Node, v, c, sentence)
+// recordDecision records a decision about n, with n's current node, epoch and restart window.
+func (t *Tree) recordDecision(n *node, v tree.Verdict, c tree.Cause, sentence text) {
+	t.recordDecisionOn(n, n.life.Node, v, c, sentence)
 }
 
-func (t *Tree) decideOn(n *node, host string, v tree.Verdict, c tree.Cause, sentence text) {
-	b := n.budget()
+// recordDecisionOn is like recordDecision, but names host as the node.
+func (t *Tree) recordDecisionOn(n *node, host string, v tree.Verdict, c tree.Cause, sentence text) {
+	b := n.restartBudget()
 	d := tree.Decision{
 		Stamp: t.at, Path: n.path, Verdict: v, Epoch: n.life.Epoch, Node: host,
 		Cause: c, Before: b, After: b, Sentence: string(sentence),
 	}
-	if n.life.returning() {
+	if n.life.isRestarting() {
 		d.Epoch = n.life.Next
 	}
-	t.record(n, d)
+	t.storeDecision(n, d)
 }
 
-func (t *Tree) record(n *node, d tree.Decision) {
+// storeDecision adds d to n's history and to the result of the current Step.
+func (t *Tree) storeDecision(n *node, d tree.Decision) {
 	n.life.Reason = ""
-	if t.old() {
-		t.wordFirst(n, &d)
+	if t.storesSentences() {
+		t.renderForLevel0(n, &d)
 	}
 	t.addToHistory(n, &d)
-	if !t.terse || n == t.root {
+	if !t.rootDecisionsOnly || n == t.root {
 		t.out = append(t.out, d)
 	}
-	t.touch(n)
+	t.markChanged(n)
 }
 
-// wordFirst gives a decision the words of level 0, where the life has a copy of them.
-func (t *Tree) wordFirst(n *node, d *tree.Decision) {
-	worded := *d // Word moves it to the heap, which other levels need not pay for
-	t.room = worded.Word(message.First, t.room)
+// renderForLevel0 turns the messages in d into the sentences that level 0 stores. At that level, n's
+// life also has a copy of the sentence.
+func (t *Tree) renderForLevel0(n *node, d *tree.Decision) {
+	worded := *d // Word makes its receiver escape to the heap; the copy spares other levels that cost
+	t.buf = worded.Word(message.First, t.buf)
 	*d, n.life.Reason = worded, worded.Sentence
 }

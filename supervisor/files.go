@@ -6,13 +6,13 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about watch_files. The node of a worker sees that a file has changed. If the order says so,
-// it reloads the program, and the tree never hears of it. Otherwise it asks for a restart (EventAsked with
-// VerdictRestart), again and again until it gets one: so the tree need not remember a request that has to
-// wait, for the end of a pause or for other workers.
+// This file is about watch_files. The node of a worker notices that a file has changed. If the order has
+// Reloads set, the node reloads the program, and the tree is not involved. Otherwise the node asks for a
+// restart (EventAsked with VerdictRestart), and repeats the request until it is granted. So the tree
+// need not store a request that has to wait for the end of a pause or for other workers.
 
-// updateAbove returns the nearest supervisor above n that has an update policy, and that policy.
-func (t *Tree) updateAbove(n *node) (*node, *tree.UpdatePolicy) {
+// nearestUpdatePolicy returns the nearest supervisor above n that has an update policy, and that policy.
+func (t *Tree) nearestUpdatePolicy(n *node) (*node, *tree.UpdatePolicy) {
 	for s := n.parent; s != nil; s = s.parent {
 		p := t.spec.Update
 		if s.spec != nil {
@@ -25,43 +25,46 @@ func (t *Tree) updateAbove(n *node) (*node, *tree.UpdatePolicy) {
 	return nil, nil
 }
 
-// reloads reports whether a worker reloads when its files change. The nearest policy that says so counts.
-func (t *Tree) reloads(n *node) bool {
+// reloadsOnFileChange reports whether a worker reloads, rather than restarts, when its watched files
+// change. The nearest update policy that sets How decides.
+func (t *Tree) reloadsOnFileChange(n *node) bool {
 	if p := n.spec.Program; len(p.WatchFiles) == 0 || p.Reload == nil {
 		return false
 	}
 	how := n.spec.Update.HowOr("")
-	for s, p := t.updateAbove(n); how == "" && s != nil; s, p = t.updateAbove(s) {
+	for s, p := t.nearestUpdatePolicy(n); how == "" && s != nil; s, p = t.nearestUpdatePolicy(s) {
 		how = p.How
 	}
 	return how == tree.UpdateByReload
 }
 
-// onFilesChanged restarts a worker alone and uncharged, as a change of its program would.
-func (t *Tree) onFilesChanged(n *node, ev tree.ChildEvent, fit bool) error {
-	if n.life.Phase == tree.PhaseStopping || !fit || n.updateBlocked() || t.shut || t.othersTryFiles(n) {
+// onFilesChanged restarts a worker as a change of its program would: no sibling restarts, and the
+// restart does not count.
+func (t *Tree) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked || t.waitsForOtherFileRestarts(n) {
 		return tree.ErrStale
 	}
-	t.renew(n, renewal{stay: true, start: string(tree.CauseFiles)})
-	t.decide(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(outside(ev.Because))}, say("changed.files"))
+	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
+	t.recordDecision(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(plainText(ev.Because))}, newMessage("changed.files"))
 	return nil
 }
 
-// othersTryFiles reports whether n, which is up, has to wait: under its update policy, as many workers as that
-// allows watch the same files, have restarted, and have not run for MinReady since. A crash counts as such a
-// restart, so that a broken file does not reach the rest.
-func (t *Tree) othersTryFiles(n *node) bool {
-	s, p := t.updateAbove(n)
+// waitsForOtherFileRestarts reports whether the restart of the running worker n has to wait. It has to
+// wait if, under its update policy, Parallel other workers watch the same files, have restarted, and
+// have not run for MinReady since. A crash counts as such a restart, so that a broken file does not
+// reach the remaining workers.
+func (t *Tree) waitsForOtherFileRestarts(n *node) bool {
+	s, p := t.nearestUpdatePolicy(n)
 	if s == nil || n.life.Phase != tree.PhaseRunning {
 		return false
 	}
 	trying := 0
 	s.walk(func(w *node) {
-		if w == n || !w.worker() || !slices.Equal(w.spec.Program.WatchFiles, n.spec.Program.WatchFiles) {
+		if w == n || !w.isWorker() || !slices.Equal(w.spec.Program.WatchFiles, n.spec.Program.WatchFiles) {
 			return
 		}
 		restarted := w.life.Start == string(tree.CauseFiles) || w.life.Start == string(tree.CauseCrash)
-		trying += bool2int(restarted && !w.updateOver() && !t.proved(w, *p))
+		trying += boolToInt(restarted && !w.needsNoUpdateCheck() && !t.hasRunMinReady(w, *p))
 	})
 	return trying >= p.Parallel
 }

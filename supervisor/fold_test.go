@@ -19,7 +19,7 @@ func TestHistoryKeepsEveryField(t *testing.T) {
 		for i := range ds {
 			ds[i].Path = "t/a"
 		}
-		if got := recall(pointers(ds, nil)).unpack("t/a", nil); !slices.Equal(got, ds) {
+		if got := packHistory(appendPointers(ds, nil)).unpack("t/a", nil); !slices.Equal(got, ds) {
 			rt.Fatalf("unpacked: %+v", got)
 		}
 	})

@@ -6,31 +6,33 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about an Edit that gives a child another form: one worker becomes instances or a
-// supervisor, or the other way. The path stays, so it is a restart of the child: what runs in its
-// former form ends first, then the new one starts. If an operator had stopped the child, it stays
-// stopped. Such an Edit is refused at level 0, and while something of the child runs that is paused.
+// This file is about an Edit that changes the form of a child: a single worker becomes a set of
+// instances or a supervisor, or the reverse. The path stays the same, so this is a restart of the child:
+// the processes of the old form end first, then the new form starts. If an operator had stopped the
+// child, it stays stopped. Such an Edit is refused at level 0, and while a paused process of the child
+// runs.
 //
-// The workers of the former form have left the tree, like those that an Edit removes. A worker
-// whose path now belongs to a supervisor is in outgoing while its life is ending, since byPath has
-// the supervisor.
+// The workers of the old form leave the tree, like workers that an Edit removes. If the path of such a
+// worker now belongs to a supervisor, Tree.byPath has the supervisor, so the worker is kept in
+// Tree.outgoing until it has stopped.
 
-// refuseForm refuses another form for n while a process of it runs that is paused.
-func (n *node) refuseForm() error {
-	for _, x := range n.workers() {
-		if p := x.paused(); p != nil && x.life.lasts() {
-			return refuse("paused.form", text(n.path), p.Text(), text(resumeCommand(p)))
+// refuseNewFormIfPaused returns an error if a paused process runs at or below n.
+func (n *node) refuseNewFormIfPaused() error {
+	for _, x := range n.workersInSubtree() {
+		if p := x.effectivePause(); p != nil && x.life.isActive() {
+			return refusalError("paused.form", text(n.path), p.Text(), text(resumeCommand(p)))
 		}
 	}
 	return nil
 }
 
-// newForm returns the node with the life of a child whose kind the Edit changes: nil, unless the
-// child has its former form again while the life of that is still ending.
-func (e *edit) newForm(old *node) *node {
+// nodeForNewForm returns the node to reuse for a child that changes from worker to supervisor or back.
+// That is nil, unless the child becomes a worker again while its earlier life as a worker is still
+// stopping.
+func (e *edit) nodeForNewForm(old *node) *node {
 	t, path := e.t, old.path
-	if old.worker() {
-		t.replace(old)
+	if old.isWorker() {
+		t.markOutgoing(old)
 		return nil
 	}
 	n := t.outgoing[path]
@@ -38,86 +40,88 @@ func (e *edit) newForm(old *node) *node {
 	return n
 }
 
-// replace puts a worker aside whose path belongs to a supervisor now.
-func (t *Tree) replace(n *node) {
+// markOutgoing sets aside a worker whose path now belongs to a supervisor.
+func (t *Tree) markOutgoing(n *node) {
 	if t.outgoing == nil {
 		t.outgoing = make(map[string]*node)
 	}
 	t.outgoing[n.path] = n
 }
 
-// takeOver gives a child in its new form what an operator said about the former one, and its
-// history.
-func (e *edit) takeOver(n, old *node) {
-	if old.dirty { // a path is listed once
+// inheritFromOldForm copies the history, the pause and an operator's stop from the old form of a child
+// to its new form n.
+func (e *edit) inheritFromOldForm(n, old *node) {
+	if old.dirty { // Tree.changed lists each path once
 		old.dirty = false
 		e.t.changed = slices.DeleteFunc(e.t.changed, func(x *node) bool { return x == old })
 	}
 	n.pause = old.pause
 	n.history = old.history
-	stopped := old.down == tree.PhaseStopped || old.worker() && old.life.stopped()
+	stopped := old.down == tree.PhaseStopped || old.isWorker() && old.life.isStoppedByOperator()
 	if stopped {
-		e.rests = append(e.rests, n)
+		e.keepStopped = append(e.keepStopped, n)
 	}
-	if !n.worker() {
-		n.life.Epoch = e.t.epoch // what is said of a path never names an older one (P1)
+	if !n.isWorker() {
+		n.life.Epoch = e.t.epoch // the epochs of a path never go back (P1)
 		if stopped {
-			n.down = tree.PhaseStopped // and so is all below it
+			n.down = tree.PhaseStopped // its children inherit this
 		}
 	}
-	e.turned = append(e.turned, n)
+	e.newForms = append(e.newForms, n)
 }
 
-// dismissFormer ends the workers whose path belongs to a supervisor now.
-func (e *edit) dismissFormer() {
+// removeOldForms stops the workers whose path now belongs to a supervisor.
+func (e *edit) removeOldForms() {
 	t := e.t
-	for _, n := range t.leaving() {
+	for _, n := range t.leavingNodes() {
 		if n.parent == nil {
-			n.ord = t.size // still behind all others, as in a tree that is restored
+			n.ord = t.size // keep it after all other nodes, as in a restored tree
 		}
 		switch {
 		case t.outgoing[n.path] == nil:
 		case t.byPath[n.path] == nil: // the supervisor has left, too
 			delete(t.outgoing, n.path)
 			t.byPath[n.path] = n
-			t.touch(n)
+			t.markChanged(n)
 		case n.parent != nil:
-			n.detach(t.size)
-			t.end(n, phaseRemoved, renewal{})
+			n.detachFromTree(t.size)
+			t.stopLife(n, phaseRemoved, startOptions{})
 		}
 	}
 }
 
-// turn restarts a child in its new form. It reports false if n has none, if a pause keeps it from
-// starting, or if the whole tree restarts.
-func (e *edit) turn(n *node) bool {
-	if !slices.Contains(e.turned, n) || n.paused() != nil || e.t.renewed(n) || n.job != nil {
+// restartInNewForm restarts a child whose form has changed. It returns false and does nothing if n has
+// no new form, is paused, is a job, or already restarts with the whole tree.
+func (e *edit) restartInNewForm(n *node) bool {
+	if !slices.Contains(e.newForms, n) || n.effectivePause() != nil || e.t.isRenewedInThisStep(n) || n.job != nil {
 		return false
 	}
-	as := say("form.supervisor")
+	as := newMessage("form.supervisor")
 	switch {
-	case n.worker():
-		as = say("form.worker")
-		e.t.renew(n, renewal{stay: true, start: string(e.cause.Kind)})
+	case n.isWorker():
+		as = newMessage("form.worker")
+		e.t.startNextLife(n, startOptions{stay: true, reason: string(e.cause.Kind)})
 	case n.spec.Many():
-		as = say("form.instances", num(len(n.children)))
+		as = newMessage("form.instances", numberText(len(n.children)))
 	}
-	e.t.decide(n, tree.VerdictRestart, e.cause, say("turns", as))
+	e.t.recordDecision(n, tree.VerdictRestart, e.cause, newMessage("turns", as))
 	return true
 }
 
-// holder returns the node with the life at a path.
-func (t *Tree) holder(path string) *node {
+// nodeWithLife returns the node whose life is at path. An outgoing worker takes precedence over the
+// supervisor that has its path now.
+func (t *Tree) nodeWithLife(path string) *node {
 	if n := t.outgoing[path]; n != nil {
 		return n
 	}
 	return t.byPath[path]
 }
 
-// left forgets a worker that has left the tree, now that its life is over.
-func (t *Tree) left(n *node) {
-	if h := t.heir(n.path); t.former[h] > 0 {
-		if t.former[h]--; t.former[h] == 0 {
+// forgetRemovedWorker drops a worker that was removed from the spec, now that its life is over.
+func (t *Tree) forgetRemovedWorker(n *node) {
+	if h := t.successorPath(n.path); t.oldFormWorkers[h] > 0 {
+		t.oldFormWorkers[h]--
+		if t.oldFormWorkers[h] == 0 {
 			t.unblockAll()
 		}
 	}
@@ -128,38 +132,38 @@ func (t *Tree) left(n *node) {
 	delete(t.byPath, n.path)
 }
 
-// heir returns the path of the child that a leaving worker was part of, if that has another form
-// now; otherwise "".
-func (t *Tree) heir(path string) string {
+// successorPath returns the path of the child that the leaving worker at path was part of, if that child
+// has a new form now. Otherwise it returns "".
+func (t *Tree) successorPath(path string) string {
 	if t.outgoing[path] != nil {
 		return path
 	}
 	for i, c := range slices.Backward([]byte(path)) {
-		if n := t.byPath[path[:i]]; c == '/' && n != nil && n.worker() && n.parent != nil {
+		if n := t.byPath[path[:i]]; c == '/' && n != nil && n.isWorker() && n.parent != nil {
 			return n.path
 		}
 	}
 	return ""
 }
 
-// countFormer counts the leaving workers by their heirs.
-func (t *Tree) countFormer() {
-	t.former = make(map[string]int)
-	for _, n := range t.leaving() {
-		if h := t.heir(n.path); h != "" {
-			t.former[h]++
+// countOldFormWorkers recomputes t.oldFormWorkers.
+func (t *Tree) countOldFormWorkers() {
+	t.oldFormWorkers = make(map[string]int)
+	for _, n := range t.leavingNodes() {
+		if h := t.successorPath(n.path); h != "" {
+			t.oldFormWorkers[h]++
 		}
 	}
 }
 
-// formerEnds reports whether n must wait for lives that it, or a supervisor above, had in its former
-// form.
-func (t *Tree) formerEnds(n *node) bool {
-	if len(t.former) == 0 || t.level == 0 {
+// waitsForOldForm reports whether n, or a supervisor above n, still has workers of its old form that are
+// stopping.
+func (t *Tree) waitsForOldForm(n *node) bool {
+	if len(t.oldFormWorkers) == 0 || t.level == 0 {
 		return false
 	}
 	for x := n; x != nil; x = x.parent {
-		if t.former[x.path] > 0 {
+		if t.oldFormWorkers[x.path] > 0 {
 			return true
 		}
 	}

@@ -36,7 +36,7 @@ func TestFormsChange(t *testing.T) {
 		}
 		turned := 0
 		for _, d := range ds {
-			if turned += bool2int(d.Verdict == tree.VerdictRestart); d.Verdict != tree.VerdictRemove && d.Epoch <= last[d.Path] {
+			if turned += boolToInt(d.Verdict == tree.VerdictRestart); d.Verdict != tree.VerdictRemove && d.Epoch <= last[d.Path] {
 				t.Errorf("with %d replicas %s has epoch %v after %v", replicas, d.Path, d.Epoch, last[d.Path])
 			}
 		}
@@ -79,7 +79,7 @@ func TestFormerWorkersEndInOneOrder(t *testing.T) {
 		}
 	}
 	order := func(t *Tree) (paths []string) {
-		for _, n := range t.livesOn("n1") {
+		for _, n := range t.workersOnHost("n1") {
 			paths = append(paths, n.path)
 		}
 		return paths

@@ -2,15 +2,15 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// funcOf returns the function of a program; empty if it is a process, or nil.
-func funcOf(p *tree.Program) string {
+// funcName returns p.Func. It returns "" if p is nil or runs a process.
+func funcName(p *tree.Program) string {
 	if p == nil {
 		return ""
 	}
 	return p.Func
 }
 
-// samePlace reports whether a node that fits a worker with one spec also fits it with the other.
-func samePlace(a, b *tree.ChildSpec) bool {
-	return same(a.Placement, b.Placement) && funcOf(a.Program) == funcOf(b.Program)
+// samePlacement reports whether two specs of a worker ask for the same kind of node.
+func samePlacement(a, b *tree.ChildSpec) bool {
+	return equalJSON(a.Placement, b.Placement) && funcName(a.Program) == funcName(b.Program)
 }

@@ -7,21 +7,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// history is the last decisions about a child, oldest first, packed into a quarter of their size.
-// Each has only the fields in which it differs from the one before: a bit mask and the differences
-// of its numbers, then a bit mask and its texts. Checksums are computed from these bytes, so they
-// are a format: add new fields at the end.
+// history holds the latest decisions about a child, oldest first, packed into a quarter of their size.
+// Each decision has only the fields in which it differs from the previous decision: a bit mask and the
+// differences of the numbers, then a bit mask and the strings. Checksums are computed from these bytes,
+// so they are a fixed format: add new fields at the end.
 type history string
 
-// fields are those of a decision, except for its path.
-type fields struct {
+// decisionFields holds all fields of a decision except its path.
+type decisionFields struct {
 	numbers [16]int64
 	texts   [6]string
 }
 
-func fieldsOf(d *tree.Decision) fields {
+func flattenDecision(d *tree.Decision) decisionFields {
 	b, a := &d.Before, &d.After
-	return fields{
+	return decisionFields{
 		[...]int64{
 			int64(d.Index), int64(d.Pos), int64(d.Time), int64(d.Epoch), int64(b.Used), int64(a.Used), int64(d.Delay), int64(d.Count), int64(d.First),
 			int64(d.Generation), int64(b.Max), int64(b.Period), int64(b.Held), int64(a.Held), int64(a.Max - b.Max), int64(a.Period - b.Period),
@@ -30,7 +30,7 @@ func fieldsOf(d *tree.Decision) fields {
 	}
 }
 
-func (f *fields) decision(path string) tree.Decision {
+func (f *decisionFields) toDecision(path string) tree.Decision {
 	n, s := &f.numbers, &f.texts
 	return tree.Decision{
 		Stamp: tree.Stamp{Index: uint64(n[0]), Pos: uint16(n[1]), Time: time.Duration(n[2]), Generation: uint64(n[9])},
@@ -41,8 +41,8 @@ func (f *fields) decision(path string) tree.Decision {
 	}
 }
 
-// differing returns a bit for each index at which a and b differ.
-func differing[T comparable](a, b []T) (mask uint64) {
+// diffMask returns a bit for each index at which a and b differ.
+func diffMask[T comparable](a, b []T) (mask uint64) {
 	for i := range a {
 		if a[i] != b[i] {
 			mask |= 1 << i
@@ -51,16 +51,16 @@ func differing[T comparable](a, b []T) (mask uint64) {
 	return mask
 }
 
-// write appends the decision that follows f to b, and makes f its fields.
-func (f *fields) write(b []byte, d *tree.Decision) []byte {
-	next := fieldsOf(d)
-	b = binary.AppendUvarint(b, differing(f.numbers[:], next.numbers[:]))
+// appendDelta appends to b how d differs from f, and then sets f to the fields of d.
+func (f *decisionFields) appendDelta(b []byte, d *tree.Decision) []byte {
+	next := flattenDecision(d)
+	b = binary.AppendUvarint(b, diffMask(f.numbers[:], next.numbers[:]))
 	for i, n := range &next.numbers {
 		if n != f.numbers[i] {
 			b = binary.AppendUvarint(b, uint64(n-f.numbers[i]))
 		}
 	}
-	b = binary.AppendUvarint(b, differing(f.texts[:], next.texts[:]))
+	b = binary.AppendUvarint(b, diffMask(f.texts[:], next.texts[:]))
 	for i, s := range &next.texts {
 		if s != f.texts[i] {
 			b = append(binary.AppendUvarint(b, uint64(len(s))), s...)
@@ -70,40 +70,41 @@ func (f *fields) write(b []byte, d *tree.Decision) []byte {
 	return b
 }
 
-// read makes f the fields of the first decision in h, which follows f, and returns the rest.
-func (f *fields) read(h history) history {
-	for i, mask := 0, h.cutNumber(); mask != 0; i, mask = i+1, mask>>1 {
+// readDelta applies the first delta in h to f, and returns the rest of h.
+func (f *decisionFields) readDelta(h history) history {
+	for i, mask := 0, h.cutVarint(); mask != 0; i, mask = i+1, mask>>1 {
 		if mask&1 != 0 {
-			f.numbers[i] += int64(h.cutNumber())
+			f.numbers[i] += int64(h.cutVarint())
 		}
 	}
-	for i, mask := 0, h.cutNumber(); mask != 0; i, mask = i+1, mask>>1 {
+	for i, mask := 0, h.cutVarint(); mask != 0; i, mask = i+1, mask>>1 {
 		if mask&1 != 0 {
-			size := h.cutNumber()
+			size := h.cutVarint()
 			f.texts[i], h = string(h[:size]), h[size:]
 		}
 	}
 	return h
 }
 
-// cutNumber removes the varint that h begins with.
-func (h *history) cutNumber() (n uint64) {
+// cutVarint removes the varint at the start of h, and returns its value.
+func (h *history) cutVarint() (n uint64) {
 	for i := 0; ; i++ {
 		b := (*h)[i]
-		if n |= uint64(b&0x7f) << (7 * i); b < 0x80 {
+		n |= uint64(b&0x7f) << (7 * i)
+		if b < 0x80 {
 			*h = (*h)[i+1:]
 			return n
 		}
 	}
 }
 
-// recall returns the history that a State has.
-func recall(ds []*tree.Decision) history {
-	var f fields
+// packHistory packs the decisions of a State into a history.
+func packHistory(ds []*tree.Decision) history {
+	var f decisionFields
 	b := make([]byte, 0, 512)
 	for _, d := range ds {
 		if d != nil { // it is nil only in bad data
-			b = f.write(b, d)
+			b = f.appendDelta(b, d)
 		}
 	}
 	return history(b)
@@ -111,62 +112,65 @@ func recall(ds []*tree.Decision) history {
 
 // unpack appends the decisions to ds.
 func (h history) unpack(path string, ds []tree.Decision) []tree.Decision {
-	for f := (fields{}); h != ""; {
-		h = f.read(h)
-		ds = append(ds, f.decision(path))
+	for f := (decisionFields{}); h != ""; {
+		h = f.readDelta(h)
+		ds = append(ds, f.toDecision(path))
 	}
 	return ds
 }
 
-// list returns the decisions as a State has them.
-func (h history) list(path string) []*tree.Decision { return pointers(h.unpack(path, nil), nil) }
+// toStateFormat unpacks the decisions into the form that a State has.
+func (h history) toStateFormat(path string) []*tree.Decision {
+	return appendPointers(h.unpack(path, nil), nil)
+}
 
-func pointers(ds []tree.Decision, to []*tree.Decision) []*tree.Decision {
+func appendPointers(ds []tree.Decision, to []*tree.Decision) []*tree.Decision {
 	for i := range ds {
 		to = append(to, &ds[i])
 	}
 	return to
 }
 
-// addToHistory adds a decision about n. If there are too many then, another one goes.
+// addToHistory adds a decision to n's history. If the history is then too long, it drops or merges
+// another decision.
 func (t *Tree) addToHistory(n *node, d *tree.Decision) {
-	if t.openings != nil {
-		t.openings[n.ord].add(t.variantOf(*d))
+	if t.compactHistories != nil {
+		t.compactHistories[n.ord].add(t.toCompactDecision(*d))
 		return
 	}
 	t.unpacked = append(n.history.unpack(n.path, t.unpacked[:0]), *d)
 	ds := t.unpacked
 	if t.level > 0 {
-		ds = fold(ds)
+		ds = foldHistory(ds)
 	}
-	var f fields
-	t.room = t.room[:0]
+	var f decisionFields
+	t.buf = t.buf[:0]
 	for i := max(0, len(ds)-HistoryLimit); i < len(ds); i++ {
-		t.room = f.write(t.room, &ds[i])
+		t.buf = f.appendDelta(t.buf, &ds[i])
 	}
-	n.history = history(t.room)
+	n.history = history(t.buf)
 }
 
-// decisions appends n's history to ds, as it is stored.
-func (t *Tree) decisions(n *node, ds []tree.Decision) []tree.Decision {
-	if t.openings != nil {
-		return append(ds, t.opening(n)...)
+// appendHistory appends n's decisions to ds as they are stored, without rendering their messages.
+func (t *Tree) appendHistory(n *node, ds []tree.Decision) []tree.Decision {
+	if t.compactHistories != nil {
+		return append(ds, t.expandCompactHistory(n)...)
 	}
 	return n.history.unpack(n.path, ds)
 }
 
-// lastDecision returns the newest decision about n; it has no verdict if there is none.
+// lastDecision returns the newest decision about n. If there is none, the result has no verdict.
 func (t *Tree) lastDecision(n *node) tree.Decision {
-	if t.openings != nil && t.openings[n.ord].later != nil {
-		r := t.openings[n.ord].later
-		return r.kept[(r.oldest+len(r.kept)-1)%len(r.kept)].decision(n.path)
+	if t.compactHistories != nil && t.compactHistories[n.ord].later != nil {
+		r := t.compactHistories[n.ord].later
+		return r.kept[(r.oldest+len(r.kept)-1)%len(r.kept)].toDecision(n.path)
 	}
-	if ds := t.opening(n); len(ds) > 0 {
+	if ds := t.expandCompactHistory(n); len(ds) > 0 {
 		return ds[len(ds)-1]
 	}
-	var f fields
+	var f decisionFields
 	for h := n.history; h != ""; {
-		h = f.read(h)
+		h = f.readDelta(h)
 	}
-	return f.decision(n.path)
+	return f.toDecision(n.path)
 }

@@ -2,8 +2,9 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// seen is a ChildEvent from within this package. It has the child, so nobody needs to look it up.
-type seen struct {
+// resolvedEvent is a ChildEvent from within this package. It carries the child, which saves a lookup by
+// path.
+type resolvedEvent struct {
 	tree.ChildEvent
 	child *node
 }

@@ -9,8 +9,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Inspected reads the state of a child without copying it or putting it into words, for those who look
-// at all children often. It is valid until the next Step, and so is all that it returns.
+// Inspected reads the state of a child without copying it or building sentences. It is for callers that
+// often look at all children. An Inspected, and everything that its methods return, is valid until the
+// next Step.
 type Inspected struct{ n *node }
 
 // Inspect lists the root and all children in start order.
@@ -19,10 +20,10 @@ func (t *Tree) Inspect() iter.Seq[Inspected] { return Inspected{t.root}.All() }
 // Root returns the supervisor of the whole tree.
 func (t *Tree) Root() Inspected { return Inspected{t.root} }
 
-// Len returns the number of children right below it.
+// Len returns the number of direct children of c.
 func (c Inspected) Len() int { return len(c.n.children) }
 
-// Child returns one of them, by its place in start order.
+// Child returns the direct child of c with index i in start order.
 func (c Inspected) Child(i int) Inspected { return Inspected{c.n.children[i]} }
 
 // All lists c and everything below it in start order.
@@ -33,22 +34,22 @@ func (c Inspected) All() iter.Seq[Inspected] {
 	}
 }
 
-// Path returns its path.
+// Path returns the path of the child.
 func (c Inspected) Path() string { return c.n.path }
 
-// Worker reports whether it has a program.
-func (c Inspected) Worker() bool { return c.n.worker() }
+// Worker reports whether the child is a worker, and not a supervisor.
+func (c Inspected) Worker() bool { return c.n.isWorker() }
 
-// Phase is that of Status, but pending or starting where that says backoff or away. A supervisor has
-// one only while it is down.
+// Phase is like Status.Phase, but returns pending or starting instead of backoff and away. For a
+// supervisor it is empty unless the supervisor is down.
 func (c Inspected) Phase() tree.Phase {
-	if !c.n.worker() {
+	if !c.n.isWorker() {
 		return c.n.down
 	}
 	return c.n.life.Phase
 }
 
-// Wanted reports whether it is a worker that runs or should run.
+// Wanted reports whether the child is a worker that runs or should run.
 func (c Inspected) Wanted() bool {
 	phase := c.n.life.Phase
 	if phase == tree.PhaseStopping {
@@ -58,56 +59,59 @@ func (c Inspected) Wanted() bool {
 	case tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled, phaseRemoved:
 		return false
 	}
-	return c.n.worker()
+	return c.n.isWorker()
 }
 
-// Epoch returns that of its present run.
+// Epoch returns the epoch of the child's current life.
 func (c Inspected) Epoch() tree.Epoch { return c.n.life.Epoch }
 
-// Node returns the node that it is on, was on last, or belongs to.
+// Node returns the child's current node, or else its last node, or else the node that it belongs to.
 func (c Inspected) Node() string { return cmp.Or(c.n.life.Node, c.n.life.Last, c.n.home) }
 
-// Spec returns its spec; nil for the root. That of an instance has no ID. Do not change it.
+// Spec returns the spec of the child, or nil for the root. The spec of an instance has no ID. Do not
+// change the result.
 func (c Inspected) Spec() *tree.ChildSpec { return c.n.spec }
 
-// Pool returns the path of the child that it is an instance of, or else its own.
-func (c Inspected) Pool() string { return cmp.Or(c.n.kin(), c.n.path) }
+// Pool returns, for an instance, the path of the child that it is an instance of. For any other child it
+// returns the child's own path.
+func (c Inspected) Pool() string { return cmp.Or(c.n.instanceParentPath(), c.n.path) }
 
 // Since returns when a worker entered its phase.
 func (c Inspected) Since() time.Duration { return c.n.life.Since }
 
-// StartReason returns why its present run was started, or the next one will be.
+// StartReason returns why the child's current life was started, or why its next life will be started.
 func (c Inspected) StartReason() tree.CauseKind { return tree.CauseKind(c.n.life.Start) }
 
-// Spawned reports whether its node has reported a process of this run.
+// Spawned reports whether the child's node has reported a process for the current life.
 func (c Inspected) Spawned() bool { return c.n.life.Spawned }
 
-// Exclusive reports whether this run needs a lease.
+// Exclusive reports whether the child's current life needs a lease.
 func (c Inspected) Exclusive() bool { return c.n.life.Exclusive }
 
-// PerNode reports whether it belongs to a node (each_node).
+// PerNode reports whether the child is an each_node instance.
 func (c Inspected) PerNode() bool { return c.n.home != "" }
 
-// Queued reports whether its order to start or to stop waits for other children.
-func (c Inspected) Queued() bool { return c.n.waits() }
+// Queued reports whether the child's order to start or to stop waits for other children.
+func (c Inspected) Queued() bool { return c.n.awaitsOrder() }
 
-// Ordered reports whether it is a supervisor whose children wait for each other.
-func (c Inspected) Ordered() bool { return !c.n.worker() && c.n.strategy.Ordered() }
+// Ordered reports whether the child is a supervisor whose children wait for each other.
+func (c Inspected) Ordered() bool { return !c.n.isWorker() && c.n.strategy.Ordered() }
 
-// OwnPause returns the pause of this very path; nil if there is none.
+// OwnPause returns the pause of exactly this path, or nil. It ignores pauses of supervisors above and of
+// nodes.
 func (c Inspected) OwnPause() *tree.PauseStatus { return c.n.pause }
 
-// Paused is that of Status.
-func (c Inspected) Paused() *tree.PauseStatus { return c.n.paused() }
+// Paused returns the pause that applies to the child, or nil, like Status.Paused.
+func (c Inspected) Paused() *tree.PauseStatus { return c.n.effectivePause() }
 
-// Charges returns the times in its own restart window, oldest first. Some may have expired.
-func (c Inspected) Charges() []time.Duration { return c.n.restarts().window }
+// Charges returns the times in the child's own restart window, oldest first. Some may have expired.
+func (c Inspected) Charges() []time.Duration { return c.n.readRestartState().window }
 
-// Budget returns its budget at a cluster time.
+// Budget returns the child's restart limit and how much of it is used at the cluster time now.
 func (c Inspected) Budget(now time.Duration) tree.Budget {
-	b := c.n.budget()
+	b := c.n.restartBudget()
 	if b.Used > 0 {
-		expired, _ := slices.BinarySearch(c.n.charged(), now-b.Period)
+		expired, _ := slices.BinarySearch(c.n.restartWindow(), now-b.Period)
 		b.Used -= expired
 	}
 	return b
@@ -121,5 +125,5 @@ func (t *Tree) Find(path string) (Inspected, bool) {
 
 // Decisions appends the history of c to ds as it is stored: see Decision.InWords.
 func (t *Tree) Decisions(c Inspected, ds []tree.Decision) []tree.Decision {
-	return t.decisions(c.n, ds)
+	return t.appendHistory(c.n, ds)
 }

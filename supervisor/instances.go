@@ -7,44 +7,44 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about a child that stands for many: replicas, a pool or each_node. It is a
-// one_for_one supervisor whose children are the instances. Shape.Expand makes this plain tree
-// from the spec, and all other code supervises the plain tree. So for events, operators and edits
-// an instance is a child like any other, and for the supervisor above all instances together are
-// one child.
+// This file is about a child with instances: replicas, a pool or each_node. Such a child becomes a
+// one_for_one supervisor whose children are the instances. Shape.Expand makes this expanded tree from
+// the spec, and all other code supervises the expanded tree. So for events, operators and edits an
+// instance is a child like any other, and for the supervisor above all instances together are one child.
 //
-// The number of instances of a pool is in the spec, unless a Scale has changed it since
-// (scale.go). With each_node there is one instance for each node that the tree was told of
-// (nodes.go). It never leaves its node; if the node is away, it waits for it, and nobody waits
-// for the instance.
+// The number of instances of a pool is in the spec, unless a Scale has changed it since (scale.go). With
+// each_node there is one instance for each suitable node that the tree knows of (nodes.go). Such an
+// instance never leaves its node. If the node is away, the instance waits for it, and no other child
+// waits for the instance.
 
-// Kin returns the path of the child that the one at path is an instance of; empty if it is no
-// instance.
+// Kin returns, for an instance, the path of the child that it is an instance of. For any other path it
+// returns "".
 func (t *Tree) Kin(path string) string {
 	if n := t.byPath[path]; n != nil {
-		return n.kin()
+		return n.instanceParentPath()
 	}
 	return ""
 }
 
-// kin returns the path of the child that n is an instance of; empty if n is no instance.
-func (n *node) kin() string {
+// instanceParentPath returns the path of the child that n is an instance of, or "" if n is not an
+// instance.
+func (n *node) instanceParentPath() string {
 	if s := n.parent; s != nil && s.spec != nil && s.spec.Many() {
 		return s.path
 	}
 	return ""
 }
 
-// instance returns the name of the instance n; empty if n is no instance.
-func (n *node) instance() string {
-	if n.kin() == "" {
+// instanceName returns the name of the instance n, or "" if n is not an instance.
+func (n *node) instanceName() string {
+	if n.instanceParentPath() == "" {
 		return ""
 	}
 	return n.path[strings.LastIndexByte(n.path, '/')+1:]
 }
 
-// eachChild visits the children that s must have, by its specs in an outline. home is the id of the
-// node that an instance belongs to, if any.
+// eachChild visits the children that the supervisor s must have. specs come from Shape.Outline. home is
+// the id of the node that an each_node instance belongs to, and "" for other children.
 func (t *Tree) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home string, c *tree.ChildSpec)) {
 	if s.spec == nil || !s.spec.Many() {
 		for i := range specs {
@@ -58,7 +58,7 @@ func (t *Tree) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home 
 			homes[m.Name] = m.ID
 		}
 	}
-	for _, name := range t.shape().Instances(s.path, s.spec) {
+	for _, name := range t.currentShape().Instances(s.path, s.spec) {
 		visit(s.path+"/"+name, homes[name], &specs[0])
 	}
 }

@@ -9,41 +9,42 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file creates the runs of a job. The tree reads no schedule: the leader says which time has
-// come and which is next (tree.JobTick).
+// This file creates the runs of a job. The tree does not parse schedules: the leader says which time is
+// due and which time is next (tree.JobTick).
 
 // maxSpans limits Timer.Handled. Each jump of a clock and each outage begins another span.
 const maxSpans = 8
 
-// onJobTick does one thing that time has brought about.
+// onJobTick does one of three things: it sets the timer, stops a run that has timed out, or starts a
+// queued run.
 func (t *Tree) onJobTick(in tree.JobTick) error {
 	switch n := t.byPath[in.Path]; {
 	case n == nil || n.job == nil:
 		return tree.ErrStale
 	case in.Now != 0:
 		return t.setTimer(n, in)
-	case n.timedOut(t.at.Time):
-		t.stopRun(n, tree.RunTimedOut, tree.Cause{Kind: tree.CauseSchedule, Detail: string(say("job.timeout", span(n.spec.Job.Timeout)))})
-	case n.mayDequeue():
+	case n.hasRunTimedOut(t.at.Time):
+		t.stopRun(n, tree.RunTimedOut, tree.Cause{Kind: tree.CauseSchedule, Detail: string(newMessage("job.timeout", durationText(n.spec.Job.Timeout)))})
+	case n.mayStartQueuedRun():
 		run := n.job.Queue[0]
 		n.job.Queue = n.job.Queue[1:]
-		t.launch(n, run, causeOf(run))
+		t.startRun(n, run, causeOfRun(run))
 	default:
 		return tree.ErrStale
 	}
 	return nil
 }
 
-func (n *node) timedOut(now time.Duration) bool {
+func (n *node) hasRunTimedOut(now time.Duration) bool {
 	limit := n.spec.Job.Timeout
-	return limit > 0 && n.life.lasts() && n.life.Spawned && now >= n.job.Attempt.Since+limit
+	return limit > 0 && n.life.isActive() && n.life.Spawned && now >= n.job.Attempt.Since+limit
 }
 
-func (n *node) mayDequeue() bool {
-	return len(n.job.Queue) > 0 && n.life.Phase == tree.PhaseScheduled && n.paused() == nil
+func (n *node) mayStartQueuedRun() bool {
+	return len(n.job.Queue) > 0 && n.life.Phase == tree.PhaseScheduled && n.effectivePause() == nil
 }
 
-// setTimer takes the next due time, and handles the one that has come.
+// setTimer stores the next due time, and handles the time that is due now, if there is one.
 func (t *Tree) setTimer(n *node, in tree.JobTick) error {
 	was := n.job.Timer
 	if in.Version != was.Version || in.Due != 0 && (!(Job{n}).Active() || was.Generation != t.at.Generation) {
@@ -52,29 +53,29 @@ func (t *Tree) setTimer(n *node, in tree.JobTick) error {
 	n.job.Timer = tree.Timer{
 		Version: t.epoch, SetAt: in.Now, Generation: t.at.Generation, Next: in.Next, Last: in.Due, Handled: was.Handled, Problem: in.Problem,
 	}
-	t.touch(n)
+	t.markChanged(n)
 	if in.Due == 0 {
 		// After a restore, nobody knows whether the runs that waited in the snapshot have taken place.
-		t.dropUnstarted(n, say("job.restored"), func(run tree.JobRun) bool { return run.Generation != t.at.Generation })
+		t.cancelUnstartedRuns(n, newMessage("job.restored"), func(run tree.JobRun) bool { return run.Generation != t.at.Generation })
 		return nil
 	}
 	handled := tree.Span{From: in.Due, To: in.Due}
 	if in.Due == was.Next {
 		handled.From = cmp.Or(was.Last, in.Due)
 	}
-	n.job.Timer.Handled = withSpan(was.Handled, handled)
-	t.onDue(n, in)
+	n.job.Timer.Handled = addSpan(was.Handled, handled)
+	t.onJobDue(n, in)
 	return nil
 }
 
-// clearTimer makes the leader count from now.
+// clearTimer resets the timer, so that the leader computes the next due time from the current time.
 func (t *Tree) clearTimer(j *jobState) {
 	j.Timer = tree.Timer{Version: t.epoch, Handled: j.Timer.Handled}
 }
 
-// withSpan adds a span to others. If they are too many, the closest two become one: that may cost a
-// run if a clock goes back to the time between them, but never doubles one.
-func withSpan(spans []tree.Span, add tree.Span) []tree.Span {
+// addSpan adds a span to a sorted list. If the list gets too long, the two closest spans are merged.
+// That may skip a run if a clock goes back to the time between them, but never starts a run twice.
+func addSpan(spans []tree.Span, add tree.Span) []tree.Span {
 	spans = append(spans, add)
 	slices.SortStableFunc(spans, func(a, b tree.Span) int { return cmp.Compare(a.From, b.From) })
 	gap := func(i int) tree.WallTime { return spans[i+1].From - spans[i].To }
@@ -94,18 +95,18 @@ func withSpan(spans []tree.Span, add tree.Span) []tree.Span {
 	return spans
 }
 
-// onDue creates the run of a due time, unless missed or overlap say otherwise.
-func (t *Tree) onDue(n *node, in tree.JobTick) {
+// onJobDue creates the run for a due time, unless the settings missed or overlap forbid it.
+func (t *Tree) onJobDue(n *node, in tree.JobTick) {
 	run := tree.JobRun{Due: in.Due}
-	cause := causeOf(run)
-	switch full := n.noRoom(); {
+	cause := causeOfRun(run)
+	switch full := n.describeOverlapRefusal(); {
 	case in.Late && n.spec.Job.Missed == tree.MissedSkip:
-		t.decide(n, tree.VerdictWait, cause, say("job.skips", say("job.missed")))
+		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
 	case full != "":
 		n.job.Skipped++
-		t.decide(n, tree.VerdictWait, cause, say("job.skips", full))
+		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))
 	case in.Late:
-		cause.Detail = string(say("job.late", text(cause.Detail)))
+		cause.Detail = string(newMessage("job.late", text(cause.Detail)))
 		fallthrough
 	default:
 		t.addRun(n, run, cause)
@@ -114,50 +115,51 @@ func (t *Tree) onDue(n *node, in tree.JobTick) {
 
 // onRunJob creates a run on request.
 func (t *Tree) onRunJob(in tree.RunJob) error {
-	n, err := t.startable(in.Path)
+	n, err := t.findStartable(in.Path)
 	switch args := strings.Join(in.Args, " "); {
 	case err != nil:
 		return err
 	case n.job == nil:
-		return refuse("job.none", text(n.path))
-	case !n.life.onSchedule():
-		return refuse("job.off", text(n.path))
+		return refusalError("job.none", text(n.path))
+	case !n.life.isOnSchedule():
+		return refusalError("job.off", text(n.path))
 	case len(in.Args) > 0 && n.spec.Program.Func != "":
-		return refuse("job.args.func", text(n.path))
+		return refusalError("job.args.func", text(n.path))
 	case len(args) >= tree.MaxArgs || strings.ContainsRune(args, 0):
-		return refuse("job.args", num(tree.MaxArgs))
-	case n.noRoom() != "":
-		return refuse("job.busy", text(n.path), n.noRoom())
+		return refusalError("job.args", numberText(tree.MaxArgs))
+	case n.describeOverlapRefusal() != "":
+		return refusalError("job.busy", text(n.path), n.describeOverlapRefusal())
 	}
 	run := tree.JobRun{Args: in.Args, By: in.By, Request: in.Request}
-	t.addRun(n, run, causeOf(run))
+	t.addRun(n, run, causeOfRun(run))
 	return nil
 }
 
-// noRoom says why overlap allows no other run now; empty if it does.
-func (n *node) noRoom() text {
+// describeOverlapRefusal explains why the setting overlap allows no further run now. It returns "" if
+// another run is allowed.
+func (n *node) describeOverlapRefusal() text {
 	switch j, overlap := n.job, n.spec.Job.Overlap; {
 	case overlap == tree.OverlapSkip && (j.Run != nil || len(j.Queue) > 0):
-		return say("job.overlap", num(j.Runs))
+		return newMessage("job.overlap", numberText(j.Runs))
 	case overlap == tree.OverlapQueue && len(j.Queue) >= tree.MaxQueued:
-		return say("job.full", num(tree.MaxQueued))
+		return newMessage("job.full", numberText(tree.MaxQueued))
 	}
 	return ""
 }
 
-// addRun starts a new run, or lets it wait for the others.
+// addRun starts a new run, or queues it behind the other runs.
 func (t *Tree) addRun(n *node, run tree.JobRun, cause tree.Cause) {
 	j := n.job
 	j.Runs++
 	run.Number, run.Status, run.Generation = j.Runs, tree.RunQueued, t.at.Generation
 	if n.life.Phase == tree.PhaseScheduled && len(j.Queue) == 0 {
-		t.launch(n, run, cause)
+		t.startRun(n, run, cause)
 		return
 	}
-	t.decide(n, tree.VerdictWait, cause, say("job.queued", num(run.Number)))
+	t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.queued", numberText(run.Number)))
 	if n.spec.Job.Overlap == tree.OverlapReplace {
-		replaced := say("job.replaced", num(run.Number))
-		t.dropQueued(n, replaced, func(tree.JobRun) bool { return true })
+		replaced := newMessage("job.replaced", numberText(run.Number))
+		t.cancelQueuedRuns(n, replaced, func(tree.JobRun) bool { return true })
 		if j.Run != nil && j.Attempt.Result != tree.RunCancelled {
 			t.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(replaced)})
 		}
@@ -165,29 +167,29 @@ func (t *Tree) addRun(n *node, run tree.JobRun, cause tree.Cause) {
 	j.Queue = append(j.Queue, run)
 }
 
-// launch gives a run its first life.
-func (t *Tree) launch(n *node, run tree.JobRun, cause tree.Cause) {
+// startRun starts the first attempt of a run.
+func (t *Tree) startRun(n *node, run tree.JobRun, cause tree.Cause) {
 	n.job.Run, n.life.Restarts, n.life.Moves = &run, 0, 0
-	t.renew(n, renewal{start: string(cause.Kind)})
-	t.decide(n, tree.VerdictStart, cause, say("job.starts", num(run.Number)))
+	t.startNextLife(n, startOptions{reason: string(cause.Kind)})
+	t.recordDecision(n, tree.VerdictStart, cause, newMessage("job.starts", numberText(run.Number)))
 }
 
-func causeOf(run tree.JobRun) tree.Cause {
+func causeOfRun(run tree.JobRun) tree.Cause {
 	if run.Due == 0 {
-		return askedBy(run.By)
+		return operatorCause(run.By)
 	}
-	return tree.Cause{Kind: tree.CauseSchedule, Detail: string(say("job.due", text(run.Due.Time().Format(time.DateTime))))}
+	return tree.Cause{Kind: tree.CauseSchedule, Detail: string(newMessage("job.due", text(run.Due.Time().Format(time.DateTime))))}
 }
 
-// KeepHandled tells a tree from a snapshot which due times and numbers of runs were used up in the tree
-// that it replaces.
+// KeepHandled copies the due times and run numbers that present has already used into t, a tree from a
+// snapshot that replaces present. So none of them is used twice.
 func (t *Tree) KeepHandled(present *Tree) {
 	for _, p := range present.jobs {
 		if n := t.byPath[p.path]; n != nil && n.job != nil {
-			t.outdate(n)
+			t.invalidateDigest(n)
 			n.job.Runs = max(n.job.Runs, p.job.Runs)
 			for _, s := range p.job.Timer.Handled {
-				n.job.Timer.Handled = withSpan(n.job.Timer.Handled, s)
+				n.job.Timer.Handled = addSpan(n.job.Timer.Handled, s)
 			}
 		}
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// Job reads the state of a job. It is valid until the next Step, and so is all that it returns.
+// Job reads the state of a job. A Job, and everything that its methods return, is valid until the next
+// Step.
 type Job struct{ n *node }
 
 // Job returns the job at a path; false if there is none.
@@ -33,25 +34,28 @@ func (t *Tree) Jobs() iter.Seq[Job] {
 // Path returns the path of the job.
 func (j Job) Path() string { return j.n.path }
 
-// Spec returns its spec. Do not change it.
+// Spec returns the spec of the job. Do not change it.
 func (j Job) Spec() *tree.ChildSpec { return j.n.spec }
 
-// Timer returns its times. Do not change them.
+// Timer returns the due times of the job. Do not change the result.
 func (j Job) Timer() *tree.Timer { return &j.n.job.Timer }
 
-// Skipped counts the due times that started no run because of another one.
+// Skipped counts the due times that started no run because of another run.
 func (j Job) Skipped() int { return j.n.job.Skipped }
 
 // Active reports whether runs may start: the job is not stopped, paused or down with its supervisor.
-func (j Job) Active() bool { return j.n.life.onSchedule() && j.n.pausedPath() == nil }
+func (j Job) Active() bool { return j.n.life.isOnSchedule() && j.n.nearestPathPause() == nil }
 
-// NeedsTick reports whether, at a cluster time, a run has timed out or one from the queue can start.
-func (j Job) NeedsTick(now time.Duration) bool { return j.n.timedOut(now) || j.n.mayDequeue() }
+// NeedsTick reports whether, at the cluster time now, a run has timed out or a queued run can start.
+func (j Job) NeedsTick(now time.Duration) bool {
+	return j.n.hasRunTimedOut(now) || j.n.mayStartQueuedRun()
+}
 
-// Runs returns the runs that wait or are in progress and at most this many results, newest first.
+// Runs returns the runs that are queued or in progress, and at most the given number of ended runs,
+// newest first.
 func (j Job) Runs(results int) []tree.JobRun {
 	state := j.n.job
-	runs := slices.Concat(newest(state.Done, results), state.Queue)
+	runs := slices.Concat(lastN(state.Done, results), state.Queue)
 	if state.Run != nil {
 		runs = append(runs, *state.Run)
 	}

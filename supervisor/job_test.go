@@ -138,12 +138,12 @@ func (w jobWalk) random(rt *rapid.T) {
 func (w jobWalk) check(n *node) {
 	j, l := n.job, &n.life
 	switch runs := (Job{n}).Runs(tree.MaxKeep); {
-	case j.Run == nil && !l.atRest(), j.Run != nil && l.atRest() && !l.held():
+	case j.Run == nil && !l.isAtRest(), j.Run != nil && l.isAtRest() && !l.mayHaveProcess():
 		w.Fatalf("%s has the life %+v and the run %+v", n.path, *l, j.Run)
 	case len(runs) != j.Runs:
 		w.Fatalf("%s has had %d runs, and lists %+v", n.path, j.Runs, runs)
-	case l.onSchedule() && n.belowDown(), !l.onSchedule() && !l.stopped() && !n.belowDown(), !l.onSchedule() && len(j.Queue) > 0:
-		w.Fatalf("%s has the life %+v and %d in its queue; a supervisor is down: %v", n.path, *l, len(j.Queue), n.belowDown())
+	case l.isOnSchedule() && n.hasDownAncestor(), !l.isOnSchedule() && !l.isStoppedByOperator() && !n.hasDownAncestor(), !l.isOnSchedule() && len(j.Queue) > 0:
+		w.Fatalf("%s has the life %+v and %d in its queue; a supervisor is down: %v", n.path, *l, len(j.Queue), n.hasDownAncestor())
 	case j.Run == nil:
 		return
 	}
@@ -202,9 +202,9 @@ func TestJobLimits(t *testing.T) {
 	}
 	var spans []tree.Span
 	for i := range tree.WallTime(maxSpans + 1) {
-		spans = withSpan(spans, tree.Span{From: i * i, To: i * i})
+		spans = addSpan(spans, tree.Span{From: i * i, To: i * i})
 	}
-	if len(j.Done) != minDone || len(spans) != maxSpans || spans[0] != (tree.Span{To: 1}) {
+	if len(j.Done) != minStoredResults || len(spans) != maxSpans || spans[0] != (tree.Span{To: 1}) {
 		t.Errorf("%d results; handled: %v", len(j.Done), spans)
 	}
 }

@@ -6,23 +6,25 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Rung is one of the restart budgets through which the failures of a child escalate.
+// Rung is one of the restart limits through which the failures of a child escalate.
 type Rung struct {
 	Path string
-	// Budget is as of the time that was asked for. Its oldest charge counts until Frees.
+	// Budget is the restart window at the time that was passed to Ladder. Its oldest restart counts
+	// until Frees.
 	Budget tree.Budget
 	Frees  time.Duration
 	// Delay is the back-off of the next restart, and Workers the size of the group that restarts.
 	Delay   time.Duration
 	Workers int
-	// Ends is what stops when this budget is spent; empty if the next rung is charged instead.
-	// It starts again after RetryAfter, unless that is 0.
+	// Ends is the path that stops when this limit is exceeded. It is empty if the failure escalates to
+	// the next rung instead. The path starts again after RetryAfter, unless that is 0.
 	Ends       string
 	RetryAfter time.Duration
 }
 
-// Ladder returns the budgets that stand between a child and its end at the cluster time now, its
-// own first. It follows fail and giveUp. What is never restarted has none.
+// Ladder returns the restart limits that a child's failures must exceed until it stays down, as of the
+// cluster time now. The child's own limit comes first. Ladder mirrors handleFailure and giveUp. The
+// root, jobs and temporary children have no rungs.
 func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
 	n := t.byPath[path]
 	if n == nil || n.parent == nil || n.spec == nil || n.job != nil || n.spec.RestartType == tree.Temporary {
@@ -30,13 +32,13 @@ func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
 	}
 	for ; ; n = n.parent {
 		r := Rung{Path: n.path, Budget: Inspected{n}.Budget(now)}
-		if charges := n.charged(); r.Budget.Used > 0 {
+		if charges := n.restartWindow(); r.Budget.Used > 0 {
 			r.Frees = charges[len(charges)-r.Budget.Used] + r.Budget.Period
 		}
 		r.Delay = n.parent.policy.Backoff.Duration(r.Budget.Used)
-		for _, y := range group(n.parent, n.pos) {
+		for _, y := range restartGroupOf(n.parent, n.pos) {
 			y.walk(func(n *node) {
-				if n.worker() {
+				if n.isWorker() {
 					r.Workers++
 				}
 			})
@@ -51,27 +53,31 @@ func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
 		case s.spec.RestartType != tree.Permanent:
 			r.Ends = s.path
 		}
-		if rungs = append(rungs, r); r.Ends != "" {
+		rungs = append(rungs, r)
+		if r.Ends != "" {
 			return rungs
 		}
 	}
 }
 
-// Outline is the status of a child with its budget as of a given time, and the way to what is below it.
+// Outline is the status of a child, with its restart window at a given time. Below gives access to its
+// children.
 type Outline struct {
 	tree.Status
 	Strategy tree.Strategy // of a supervisor
 	Below    Inspected
 }
 
-// Outline returns that of a child at the cluster time now.
+// Outline returns the outline of the child at path at the cluster time now, or false if there is no such
+// child.
 func (t *Tree) Outline(path string, now time.Duration) (Outline, bool) {
 	n := t.byPath[path]
 	if n == nil {
 		return Outline{}, false
 	}
-	o := Outline{Status: t.status(n), Below: Inspected{n}}
-	if o.Budget = o.Below.Budget(now); !n.worker() {
+	o := Outline{Status: t.statusOf(n), Below: Inspected{n}}
+	o.Budget = o.Below.Budget(now)
+	if !n.isWorker() {
 		o.Strategy = n.strategy
 	}
 	return o, true

@@ -7,106 +7,110 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Only this file changes a life. It also updates the counters, the indexes and the list of
-// waiting children.
+// Changes of a life go through this file, which also updates the counters, the indexes and the queue of
+// children that wait for an order.
 //
-// It keeps the order of a group without a coordinator. All children that one decision concerns
-// share an epoch: they are a batch. In a one_for_all or rest_for_one supervisor, a child starts
-// only when all siblings before it are settled and no life of its batch below another sibling is
-// still ending. It stops only when no sibling after it is still ending. The functions mayStart
-// and mayStop check this on the state. So the order is that of OTP, even over many machines, and
-// survives the loss of the leader half-way. The children of a one_for_one supervisor are
-// independent: they wait neither to start nor to stop. But when the supervisor itself restarts,
-// all of it ends before any of it starts.
+// It keeps the start and stop order of a group without a coordinator. All children that one decision
+// affects share an epoch: they are a batch. In a one_for_all or rest_for_one supervisor, a child starts
+// only when all earlier siblings are settled and no life of its batch below another sibling is still
+// stopping. A child stops only when no later sibling is still stopping. mayStart and mayStop check this
+// on the state. So the order is the same as in OTP, even across many machines, and it survives the loss
+// of the leader half-way.
+//
+// The children of a one_for_one supervisor are independent: they wait neither to start nor to stop. But
+// when the supervisor itself restarts, all its children stop before any of them starts.
 
-// become replaces n's life and updates every counter above it.
-func (t *Tree) become(n *node, l life) {
+// setLife replaces n's life, and updates the counters and indexes that depend on it.
+func (t *Tree) setLife(n *node, l life) {
 	old := n.life
 	if t.host != "" && l.Phase == tree.PhasePending && l.Node == "" {
 		l.Phase, l.Node = tree.PhaseStarting, t.host
 	}
-	l.Away = l.Phase == tree.PhasePending && t.away(n)
+	l.Away = l.Phase == tree.PhasePending && t.isHomeNodeAway(n)
 	if old.Phase != l.Phase {
 		l.Since = t.at.Time
 	}
 	n.life = l
-	if !l.lasts() { // a pause kept its former spec only for as long as the life lasted
-		t.catchUp(n)
+	if !l.isActive() { // a paused child keeps its previous spec only while its life is active
+		t.applyPostponedSpec(n)
 	}
-	t.count(n, bool2int(n.holdsUp(&l))-bool2int(n.holdsUp(&old)),
-		bool2int(l.Phase == tree.PhaseStopping)-bool2int(old.Phase == tree.PhaseStopping), bool2int(n.notUp(&l))-bool2int(n.notUp(&old)))
-	t.countBatch(n, &old, -1)
-	t.countBatch(n, &l, +1)
-	t.countLeased(&old, -1)
-	t.countLeased(&l, +1)
+	t.addToCounters(n, boolToInt(n.blocksLaterSiblings(&l))-boolToInt(n.blocksLaterSiblings(&old)),
+		boolToInt(l.Phase == tree.PhaseStopping)-boolToInt(old.Phase == tree.PhaseStopping), boolToInt(n.isDownForDependents(&l))-boolToInt(n.isDownForDependents(&old)))
+	t.addToBatchCount(n, &old, -1)
+	t.addToBatchCount(n, &l, +1)
+	t.addToLeaseCount(&old, -1)
+	t.addToLeaseCount(&l, +1)
 	if old.Node != l.Node && t.host == "" {
-		t.index(n, old.Node, l.Node)
+		t.updateHostIndex(n, old.Node, l.Node)
 	}
 	if n.job != nil {
-		t.followLife(n)
+		t.syncJobWithLife(n)
 	}
-	t.wait(n)
-	t.touch(n)
+	t.queueForOrder(n)
+	t.markChanged(n)
 }
 
-// wait puts n on the list that release checks, if its order has not been given yet.
-func (t *Tree) wait(n *node) {
-	if !n.toCheck && n.waits() {
-		n.toCheck = true
-		t.waiting = append(t.waiting, n)
+// queueForOrder adds n to the queue that releaseOrders checks, if n's order has not been given yet.
+func (t *Tree) queueForOrder(n *node) {
+	if !n.inOrderQueue && n.awaitsOrder() {
+		n.inOrderQueue = true
+		t.orderQueue = append(t.orderQueue, n)
 	}
 }
 
-func bool2int(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-func (t *Tree) count(n *node, unsettled, ending, amiss int) {
-	if unsettled == 0 && ending == 0 && amiss == 0 {
+func (t *Tree) addToCounters(n *node, unsettled, ending, notUp int) {
+	if unsettled == 0 && ending == 0 && notUp == 0 {
 		return
 	}
 	for x := n; x != nil; x = x.parent {
 		x.unsettled += unsettled
 		x.ending += ending
-		x.amiss += amiss
-		t.followCount(x, unsettled, ending)
-		t.touch(x) // the status of a supervisor is the sum of these
+		x.notUp += notUp
+		t.onCountersChanged(x, unsettled, ending)
+		t.markChanged(x) // the status of a supervisor follows from these counters
 	}
 }
 
-// batch names the lives of one batch below a supervisor.
+// batch identifies the lives with one epoch below one supervisor.
 type batch struct {
 	under *node
 	epoch tree.Epoch
 }
 
-func (t *Tree) countBatch(n *node, l *life, d int) {
+// addToBatchCount adds delta to t.stopping for each supervisor above n, if the life l is stopping.
+func (t *Tree) addToBatchCount(n *node, l *life, delta int) {
 	if l.Phase != tree.PhaseStopping {
 		return
 	}
 	for x := n.parent; x != nil; x = x.parent {
 		b := batch{x, l.Next}
-		if t.stopping[b] += d; t.stopping[b] == 0 {
+		t.stopping[b] += delta
+		if t.stopping[b] == 0 {
 			delete(t.stopping, b)
-			t.unblock(byBatch, b)
+			t.unblockWaiters(byBatch, b)
 		}
 	}
 }
 
-// countLeased counts, per node, the exclusive lives that may have a process.
-func (t *Tree) countLeased(l *life, d int) {
-	if !l.Exclusive || !l.held() {
+// addToLeaseCount adds delta to t.leased for l's node, if l is exclusive and may have a process.
+func (t *Tree) addToLeaseCount(l *life, delta int) {
+	if !l.Exclusive || !l.mayHaveProcess() {
 		return
 	}
-	if t.leased[l.Node] += d; t.leased[l.Node] == 0 {
+	t.leased[l.Node] += delta
+	if t.leased[l.Node] == 0 {
 		delete(t.leased, l.Node)
 	}
 }
 
-func (t *Tree) index(n *node, from, to string) {
+func (t *Tree) updateHostIndex(n *node, from, to string) {
 	if from != "" {
 		delete(t.onNode[from], n)
 		if len(t.onNode[from]) == 0 {
@@ -121,13 +125,14 @@ func (t *Tree) index(n *node, from, to string) {
 	}
 }
 
-// touch notes that n's order, request or status may have changed.
-func (t *Tree) touch(n *node) {
+// markChanged notes that n's order, placement request or status may have changed.
+func (t *Tree) markChanged(n *node) {
 	if n.parent == nil && n != t.root {
 		n = cmp.Or(t.byPath[n.path], n) // its path may belong to a supervisor now
 	}
-	if t.outdate(n); n.parent != nil && n.parent.policy.Shared() {
-		t.outdate(n.parent) // it has the window of n
+	t.invalidateDigest(n)
+	if n.parent != nil && n.parent.policy.Shared() {
+		t.invalidateDigest(n.parent) // the parent has n's restart window
 	}
 	if !n.dirty {
 		n.dirty = true
@@ -135,24 +140,24 @@ func (t *Tree) touch(n *node) {
 	}
 }
 
-// renewal says how the next life of a child starts.
-type renewal struct {
-	// stay starts it on the node of the present life, if there is one. anywhere says that it may
-	// also come back there; it only matters for the decision's text.
+// startOptions says how the next life of a child starts.
+type startOptions struct {
+	// stay starts the next life on the node of the current life, if it has one. anywhere says that
+	// placement may also choose that node again; it only affects the text of the decision.
 	stay      bool
 	anywhere  bool
-	avoid     []string
-	only      string
-	notBefore time.Duration
-	start     string
+	avoid     []string      // nodes that placement should not choose
+	only      string        // the node that an operator named
+	notBefore time.Duration // cluster time
+	reason    string        // the value of SELFWARE_START_REASON
 }
 
-// due returns the life that follows l: on the same node, or waiting for one.
-func (t *Tree) due(l life, r renewal) life {
+// nextLife returns the life that follows l. It starts on the same node, or waits for a node.
+func (t *Tree) nextLife(l life, r startOptions) life {
 	next := life{
 		Phase: tree.PhasePending, Epoch: t.epoch, Last: l.Last,
 		Avoid: r.avoid, Only: r.only, NotBefore: r.notBefore, Delayed: r.notBefore > t.at.Time,
-		Start: r.start, Restarts: l.Restarts, Moves: l.Moves, Crashes: l.Crashes, Reason: l.Reason,
+		Start: r.reason, Restarts: l.Restarts, Moves: l.Moves, Crashes: l.Crashes, Reason: l.Reason,
 	}
 	if l.Node != "" {
 		next.Last = l.Node
@@ -163,64 +168,64 @@ func (t *Tree) due(l life, r renewal) life {
 	return next
 }
 
-// renew gives n a new life in this Step's batch: at once if no process of the old one can exist,
-// otherwise after that has stopped.
-func (t *Tree) renew(n *node, r renewal) {
+// startNextLife gives n a new life in the current batch. It does so at once if the old life cannot have
+// a process, and otherwise after that process has stopped.
+func (t *Tree) startNextLife(n *node, r startOptions) {
 	if n.watch != nil {
 		n.watch.Since = t.at.Time
 	}
 	l := n.life
 	leaving := l.Phase == tree.PhaseStopping && !l.Stay
 	if (leaving || l.Phase == tree.PhasePending && l.Node == "") && r.only == "" && r.avoid == nil {
-		// It was on its way to another node, and still is: its old node may be draining.
+		// n was on its way to another node. Keep that plan, since its old node may be draining.
 		r.stay, r.only, r.avoid = false, l.Only, l.Avoid
 	}
-	if l.held() {
-		t.end(n, tree.PhasePending, r)
+	if l.mayHaveProcess() {
+		t.stopLife(n, tree.PhasePending, r)
 		return
 	}
-	next := t.due(l, r)
+	next := t.nextLife(l, r)
 	next.Exclusive = n.exclusive
-	t.become(n, next)
+	t.setLife(n, next)
 }
 
-// end orders n's life to end, and says what follows. A life that is already ending joins this
-// Step's batch.
-func (t *Tree) end(n *node, then tree.Phase, r renewal) {
+// stopLife orders n's life to stop, and sets the phase that follows. A life that is already stopping
+// joins the current batch.
+func (t *Tree) stopLife(n *node, then tree.Phase, r startOptions) {
 	l := n.life
-	if !l.held() {
-		t.rest(n, then)
+	if !l.mayHaveProcess() {
+		t.setIdlePhase(n, then)
 		return
 	}
-	next := t.due(l, r)
+	next := t.nextLife(l, r)
 	if then != tree.PhasePaused {
 		l.Bound = nil
 	}
 	l.Phase, l.Next, l.Then, l.Stay = tree.PhaseStopping, t.epoch, then, r.stay
 	l.Avoid, l.Only, l.NotBefore, l.Delayed, l.Start = next.Avoid, next.Only, next.NotBefore, next.Delayed, next.Start
-	t.become(n, l)
+	t.setLife(n, l)
 }
 
-// redirect changes what follows a stop that is under way. Unlike with end, the life stays in its
-// batch: whatever an operator wants, the group that it stops with waits for its end.
-func (t *Tree) redirect(n *node, then tree.Phase, r renewal) {
+// setPhaseAfterStop changes what follows a stop that is under way. Unlike stopLife, it leaves the life
+// in its batch: whatever an operator asks for, the group that is stopping with n still waits for n.
+func (t *Tree) setPhaseAfterStop(n *node, then tree.Phase, r startOptions) {
 	l := n.life
 	if then != tree.PhasePaused {
 		l.Bound = nil
 	}
-	l.Then, l.Stay, l.Only, l.Avoid, l.Start = then, r.stay, r.only, r.avoid, r.start
-	t.become(n, l)
+	l.Then, l.Stay, l.Only, l.Avoid, l.Start = then, r.stay, r.only, r.avoid, r.reason
+	t.setLife(n, l)
 }
 
-// ended handles the end of a life that was stopping. lost says that its node is gone too, or
-// perhaps cannot run the next life.
-func (t *Tree) ended(n *node, lost bool) {
+// finishStop handles the end of a life that was stopping. nodeLost says that its node is gone too, or
+// may be unable to run the next life.
+func (t *Tree) finishStop(n *node, nodeLost bool) {
 	l := n.life
-	if lost && n.watch != nil {
+	if nodeLost && n.watch != nil {
 		n.watch.Since = t.at.Time
 	}
 	if l.Then != tree.PhasePending {
-		t.rest(n, l.Then)
+		t.setIdlePhase(n, l.Then)
 		return
 	}
 	next := life{
@@ -228,14 +233,14 @@ func (t *Tree) ended(n *node, lost bool) {
 		Avoid: l.Avoid, Only: l.Only, NotBefore: l.NotBefore, Delayed: l.Delayed, Start: l.Start,
 		Restarts: l.Restarts, Moves: l.Moves, Crashes: l.Crashes, Reason: l.Reason, Exclusive: n.exclusive,
 	}
-	if l.Stay && !lost {
+	if l.Stay && !nodeLost {
 		next.Phase, next.Node = tree.PhaseStarting, l.Node
 	}
-	t.become(n, next)
+	t.setLife(n, next)
 }
 
-// rest leaves n without a life, and none is about to start.
-func (t *Tree) rest(n *node, phase tree.Phase) {
+// setIdlePhase puts n into a phase in which it has no process and is not about to start one.
+func (t *Tree) setIdlePhase(n *node, phase tree.Phase) {
 	l := n.life
 	last := l.Last
 	if l.Node != "" {
@@ -245,112 +250,118 @@ func (t *Tree) rest(n *node, phase tree.Phase) {
 		Phase: phase, Epoch: l.Epoch, Generation: l.Generation, Last: last, Start: l.Start,
 		Restarts: l.Restarts, Moves: l.Moves, Reason: l.Reason,
 	}
-	if phase == tree.PhasePaused { // another life follows, as planned before
+	if phase == tree.PhasePaused { // keep the plan for the life that follows on resume
 		next.Avoid, next.Only, next.Crashes, next.Owed, next.Bound = l.Avoid, l.Only, l.Crashes, l.Owed, l.Bound
 	}
-	t.become(n, next)
+	t.setLife(n, next)
 	if phase == phaseRemoved && n.parent == nil {
-		t.setLoans(n, nil)
-		t.left(n)
+		t.setReservedRestarts(n, nil)
+		t.forgetRemovedWorker(n)
 	}
 }
 
-// release gives the orders for which the time has come. It runs once per Step. Children that must
-// still wait go to t.blocked.
-func (t *Tree) release() {
-	if t.unblock(byNextStep, batch{}); t.filed > 2*len(t.byPath) {
-		t.unblockAll() // which drops the outdated entries
+// releaseOrders gives the start and stop orders that no longer have to wait. It runs once per Step.
+// Children that must still wait go to t.blocked.
+func (t *Tree) releaseOrders() {
+	t.unblockWaiters(byNextStep, batch{})
+	if t.blockedEntries > 2*len(t.byPath) {
+		t.unblockAll() // this also drops the outdated entries
 	}
-	for _, n := range t.waiting {
-		n.toCheck = false
+	for _, n := range t.orderQueue {
+		n.inOrderQueue = false
 		switch l := &n.life; {
-		case !n.waits():
+		case !n.awaitsOrder():
 		case l.Phase == tree.PhaseStarting && t.mayStart(n):
 			l.Released, l.Generation = true, t.at.Generation
-			t.countLeased(l, +1)
-			t.touch(n)
+			t.addToLeaseCount(l, +1)
+			t.markChanged(n)
 		case l.Phase == tree.PhaseStopping && t.mayStop(n):
 			l.Halted = true
-			t.touch(n)
+			t.markChanged(n)
 		}
 	}
-	clear(t.waiting)
-	t.waiting = t.waiting[:0]
+	clear(t.orderQueue)
+	t.orderQueue = t.orderQueue[:0]
 }
 
-// mayStart reports whether n may start now. In each supervisor above that orders its children,
-// every sibling started before n must be settled, and no life of n's batch below another sibling
-// may still be ending. If a supervisor above restarted in this batch, all of it must have ended.
-// The paths that the tree comes after must be up, and the trees that come after this one must
-// have ended. Like mayStop, it files n under what blocks it.
+// mayStart reports whether n may start now. If not, it lists n under its blocker. These conditions must
+// hold:
+//
+//   - The paths that the tree comes after are up, and the trees that come after n have stopped.
+//   - The workers of n's old form have stopped.
+//   - If a supervisor above n restarted in this batch, all its children have stopped.
+//   - In each supervisor above n that orders its children, every earlier sibling is settled, and no life
+//     of n's batch below another sibling is still stopping.
 func (t *Tree) mayStart(n *node) bool {
-	if t.shut || t.obstructed(n, n.life.Epoch) {
-		return t.block(n, byTree, batch{})
+	if t.startsBlocked || t.waitsForDependents(n, n.life.Epoch) {
+		return t.blockOn(n, byTree, batch{})
 	}
-	if t.formerEnds(n) {
-		return t.block(n, byTree, batch{})
+	if t.waitsForOldForm(n) {
+		return t.blockOn(n, byTree, batch{})
 	}
 	for x := n; x.parent != nil; x = x.parent {
 		s, e := x.parent, n.life.Epoch
-		if s.restarts().begun == e && t.stopping[batch{s, e}] > 0 {
-			return t.block(n, byBatch, batch{s, e})
+		if s.readRestartState().begun == e && t.stopping[batch{s, e}] > 0 {
+			return t.blockOn(n, byBatch, batch{s, e})
 		}
 		if !s.strategy.Ordered() {
 			continue
 		}
-		if y := x.unsettledBefore(); y != nil {
-			return t.block(n, byUnsettled, batch{under: y})
+		if y := x.unsettledSiblingBefore(); y != nil {
+			return t.blockOn(n, byUnsettled, batch{under: y})
 		}
 		switch all, own := t.stopping[batch{s, e}], t.stopping[batch{x, e}]; {
 		case all > own && own > 0:
-			return t.block(n, byNextStep, batch{})
+			return t.blockOn(n, byNextStep, batch{})
 		case all > own:
-			return t.block(n, byBatch, batch{s, e})
+			return t.blockOn(n, byBatch, batch{s, e})
 		}
 	}
 	return true
 }
 
-// mayStop reports whether n may stop now. In each supervisor above that orders its children, no
-// sibling started after n may still be ending. Neither may trees that come after a path which
-// restarts together with n.
+// mayStop reports whether n may stop now. If not, it lists n under its blocker. In each supervisor above
+// n that orders its children, all later siblings must have finished stopping. So must the trees that
+// come after a path which restarts together with n.
 func (t *Tree) mayStop(n *node) bool {
-	if t.obstructed(n, n.life.Next) {
-		return t.block(n, byTree, batch{})
+	if t.waitsForDependents(n, n.life.Next) {
+		return t.blockOn(n, byTree, batch{})
 	}
 	for x := n; x.parent != nil; x = x.parent {
 		if !x.parent.strategy.Ordered() {
 			continue
 		}
-		if y := x.endingAfter(); y != nil {
-			return t.block(n, byEnding, batch{under: y})
+		if y := x.endingSiblingAfter(); y != nil {
+			return t.blockOn(n, byEnding, batch{under: y})
 		}
 	}
 	return true
 }
 
-// recount computes every counter again after the shape of the tree changed.
-func (t *Tree) recount() {
+// recomputeCounters computes every counter again after the shape of the tree changed.
+func (t *Tree) recomputeCounters() {
 	var sum func(n *node)
 	sum = func(n *node) {
-		n.unsettled, n.ending, n.amiss = 0, 0, 0
-		if n.worker() {
-			n.unsettled, n.ending, n.amiss = bool2int(n.holdsUp(&n.life)), bool2int(n.life.Phase == tree.PhaseStopping), bool2int(n.notUp(&n.life))
+		n.unsettled, n.ending, n.notUp = 0, 0, 0
+		if n.isWorker() {
+			n.unsettled, n.ending, n.notUp = boolToInt(n.blocksLaterSiblings(&n.life)), boolToInt(n.life.Phase == tree.PhaseStopping), boolToInt(n.isDownForDependents(&n.life))
 		}
-		if n.rules != nil {
+		if n.supervisorRules != nil {
 			n.firstUnready, n.lastEnding = 0, len(n.children)-1
 		}
 		for _, c := range n.children {
 			sum(c)
-			n.unsettled, n.ending, n.amiss = n.unsettled+c.unsettled, n.ending+c.ending, n.amiss+c.amiss
+			n.unsettled += c.unsettled
+			n.ending += c.ending
+			n.notUp += c.notUp
 		}
 	}
 	sum(t.root)
-	t.countFormer()
-	t.sumChildren()
+	t.countOldFormWorkers()
+	t.sumChildDigests()
 	clear(t.stopping)
 	for _, n := range t.byPath { // order-free: sums
-		t.countBatch(n, &n.life, +1)
+		t.addToBatchCount(n, &n.life, +1)
 	}
 	t.unblockAll()
 }

@@ -7,14 +7,14 @@ import (
 	"sync"
 )
 
-// This file takes components that were written for other libraries.
+// This file adapts components that were written for other libraries.
 
-// Service is a component with another name for its method: any type that suture can supervise.
+// Service is a component whose method is called Serve: any type that suture can supervise.
 type Service interface {
 	Serve(ctx context.Context) error
 }
 
-// AddService adds a permanent child of a type with a method Serve, as AddChild does of one with Run.
+// AddService is like AddChild, for a type with a method Serve instead of Run.
 func (b *Builder) AddService(id string, s Service) *Builder {
 	return b.AddChild(id, OfService(s))
 }
@@ -26,21 +26,22 @@ type service struct{ Service }
 
 func (s service) Run(ctx context.Context) error { return s.Serve(ctx) }
 
-func (s service) lacks() string { return lacks(s.Service) }
+func (s service) describeNil() string { return describeNilComponent(s.Service) }
 
-// OfFunc makes a Component of a function without a context, as errgroup.Group has them. Nothing can
-// tell it to stop, so a supervisor that ends waits until it returns. It suits short work, and
-// functions that something else ends.
+// OfFunc makes a Component of a function without a context, like those that errgroup.Group runs. Nothing
+// can stop such a function, so a supervisor that ends waits until it returns. It suits short work, and
+// functions that are stopped by other means.
 func OfFunc(f func() error) Component { return untold(f) }
 
+// untold is a component that takes no context, so it cannot be asked to stop.
 type untold func() error
 
 func (f untold) Run(context.Context) error { return f() }
 
-// OfActor makes a Component of the two functions of an actor of oklog/run. As there, interrupt is
-// called once for each call of execute: when the component is told to stop, with the reason, or
-// after execute has returned, with its error. For a restart execute is called again, so it must make
-// anew what interrupt closes.
+// OfActor makes a Component of the two functions of an actor of oklog/run. As in that library, interrupt
+// is called once for each call of execute: with the reason when the component must stop, or with the
+// error of execute after execute has returned. A restart calls execute again, so execute must recreate
+// whatever interrupt closes.
 func OfActor(execute func() error, interrupt func(error)) Component { return actor{execute, interrupt} }
 
 type actor struct {
@@ -48,19 +49,19 @@ type actor struct {
 	interrupt func(error)
 }
 
-func (a actor) lacks() string {
+func (a actor) describeNil() string {
 	if a.execute == nil || a.interrupt == nil {
 		return "one of its two functions is nil"
 	}
 	return ""
 }
 
-// Run calls execute in a goroutine of its own, so that interrupt can be called meanwhile. A panic of
-// either is the component's.
+// Run calls execute in a separate goroutine, so that it can call interrupt while execute runs. A panic
+// in either function is a panic of the component.
 func (a actor) Run(ctx context.Context) error {
 	ended := make(chan End, 1)
 	var g sync.WaitGroup
-	defer g.Wait() // also if interrupt panics, so that execute never runs twice
+	defer g.Wait() // even if interrupt panics, so that two calls of execute never overlap
 	g.Go(func() { Attend(ctx, untold(a.execute), func(end End) { ended <- end }) })
 	select {
 	case end := <-ended:
@@ -72,26 +73,32 @@ func (a actor) Run(ctx context.Context) error {
 	return (<-ended).Err
 }
 
-// lacks says why a component could only panic; "" if it may run. A nil pointer may well have a
-// method that works, unless that is a method of the value that it should point to.
-func lacks(c any) string {
+// nilChecker is an adapter that can check the functions or values that it wraps.
+type nilChecker interface {
+	// describeNil says what is nil, or returns "" if the component may run.
+	describeNil() string
+}
+
+// describeNilComponent explains why running c would certainly panic, or returns "" if c may run. A nil
+// pointer is accepted, since its method may work, unless the method has a value receiver.
+func describeNilComponent(c any) string {
 	if c == nil {
 		return "it has no component"
 	}
-	if own, ok := c.(interface{ lacks() string }); ok {
-		return own.lacks()
+	if own, ok := c.(nilChecker); ok {
+		return own.describeNil()
 	}
 	v := reflect.ValueOf(c)
 	switch {
 	case v.Kind() == reflect.Func && v.IsNil():
 		return "its function is nil"
-	case v.Kind() == reflect.Pointer && v.IsNil() && runs(v.Type().Elem()):
+	case v.Kind() == reflect.Pointer && v.IsNil() && isComponentType(v.Type().Elem()):
 		return fmt.Sprintf("its component is a nil %T", c)
 	}
 	return ""
 }
 
-// runs reports whether values of a type are components.
-func runs(t reflect.Type) bool {
+// isComponentType reports whether t implements Component or Service.
+func isComponentType(t reflect.Type) bool {
 	return t.Implements(reflect.TypeFor[Component]()) || t.Implements(reflect.TypeFor[Service]())
 }

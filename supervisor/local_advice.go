@@ -9,45 +9,45 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file looks for settings that are allowed and cannot do what they say. Build does not refuse
-// them, since programs run with them.
+// This file warns about settings that are valid but cannot have the intended effect. Build does not
+// refuse them, since existing programs run with them.
 
-// advise logs them, the first time that a supervisor starts.
-func (l *local) advise() {
-	if !l.sup.advised.CompareAndSwap(false, true) || !l.speaker.hears(slog.LevelWarn) {
+// warnAboutSettings logs the warnings, the first time that a supervisor starts.
+func (l *eventLoop) warnAboutSettings() {
+	if !l.sup.warned.CompareAndSwap(false, true) || !l.logger.isEnabled(slog.LevelWarn) {
 		return
 	}
 	s := l.sup.spec
 	if s.RetryAfter > 0 && s.RetryAfter < time.Microsecond {
-		l.odd(s.Name, "RetryAfter", s.RetryAfter)
+		l.warnMissingUnit(s.Name, "RetryAfter", s.RetryAfter)
 	}
-	l.adviseOn(s.Name, s.RestartPolicy, s.Children)
+	l.warnAboutPolicy(s.Name, s.RestartPolicy, s.Children)
 	for _, c := range l.children {
 		if c != nil && c.grace < time.Microsecond {
-			l.odd(c.node.path, "Grace", c.grace)
+			l.warnMissingUnit(c.node.path, "Grace", c.grace)
 		}
 	}
 }
 
-func (l *local) adviseOn(path string, p tree.RestartPolicy, children []tree.ChildSpec) {
+func (l *eventLoop) warnAboutPolicy(path string, p tree.RestartPolicy, children []tree.ChildSpec) {
 	if base := p.Backoff.Base; base > 0 && base < time.Microsecond {
-		l.odd(path, "Backoff.Base", base)
+		l.warnMissingUnit(path, "Backoff.Base", base)
 	}
 	if b := p.Backoff; b.Kind == tree.Exponential && b.Max < b.Base {
-		l.speaker.say(slog.LevelWarn, fmt.Sprintf("%s: Backoff.Max is %s, less than the Base of %s: each restart comes after %s, without a back-off; set Max to the longest wait, such as time.Minute",
-			path, short(b.Max), short(b.Base), short(b.Max)))
+		l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s: Backoff.Max is %s, less than the Base of %s: each restart comes after %s, without a back-off; set Max to the longest wait, such as time.Minute",
+			path, formatDuration(b.Max), formatDuration(b.Base), formatDuration(b.Max)))
 	}
-	told := false // of the budget that all children have who have no own one
+	told := false // the limit of the policy has been checked, for all children without their own limit
 	for i := range children {
 		c := &children[i]
 		if c.Supervisor != nil {
-			l.adviseOn(path+"/"+c.ID, c.Supervisor.RestartPolicy, c.Children)
+			l.warnAboutPolicy(path+"/"+c.ID, c.Supervisor.RestartPolicy, c.Children)
 		}
 		if x := c.OnExhausted; x != nil && x.RetryAfter > 0 && x.RetryAfter < time.Microsecond {
-			l.odd(path+"/"+c.ID, "RetryAfter", x.RetryAfter)
+			l.warnMissingUnit(path+"/"+c.ID, "RetryAfter", x.RetryAfter)
 		}
 		if c.RestartType == tree.Temporary || p.Shared() && len(children) > 1 {
-			continue // it never restarts, or others spend its budget too
+			continue // it never restarts, or its siblings use up the limit too
 		}
 		most := p.MaxRestarts
 		if c.MaxRestarts != nil {
@@ -56,29 +56,30 @@ func (l *local) adviseOn(path string, p tree.RestartPolicy, children []tree.Chil
 			continue
 		}
 		told = told || c.MaxRestarts == nil
-		if waits, sum := waitsFor(p, most); sum > p.MaxSeconds {
-			l.speaker.say(slog.LevelWarn, fmt.Sprintf("%s/%s may restart %d times in %s and can never use that up, since it waits before each restart: %s = %s. If it always fails, it restarts for ever; allow fewer restarts, or a longer MaxSeconds",
-				path, c.ID, most, short(p.MaxSeconds), waits, short(sum)))
+		if waits, sum := describeBackoffs(p, most); sum > p.MaxSeconds {
+			l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s/%s may restart %d times in %s and can never use that up, since it waits before each restart: %s = %s. If it always fails, it restarts for ever; allow fewer restarts, or a longer MaxSeconds",
+				path, c.ID, most, formatDuration(p.MaxSeconds), waits, formatDuration(sum)))
 		}
 	}
 }
 
-// waitsFor returns the waits before so many restarts in a row, in words, and their sum. It stops
-// when that is longer than the period of the budget.
-func waitsFor(p tree.RestartPolicy, restarts int) (string, time.Duration) {
+// describeBackoffs lists the back-offs before the given number of restarts in a row, and returns their
+// sum. It stops as soon as the sum exceeds the period of the policy.
+func describeBackoffs(p tree.RestartPolicy, restarts int) (string, time.Duration) {
 	var words []string
 	sum := time.Duration(0)
 	for i := 0; i < restarts && sum <= p.MaxSeconds; i++ {
 		wait := p.Backoff.Duration(i)
 		sum += wait
-		if words = append(words, short(wait)); len(words) > 8 {
-			words = append(words[:4], "...", short(wait))
+		words = append(words, formatDuration(wait))
+		if len(words) > 8 {
+			words = append(words[:4], "...", formatDuration(wait))
 		}
 	}
 	return strings.Join(words, " + "), sum
 }
 
-// odd says that a duration was probably meant to have a unit.
-func (l *local) odd(path, field string, d time.Duration) {
-	l.speaker.say(slog.LevelWarn, fmt.Sprintf("%s: %s is %v; if it is meant to be %d seconds, write %d * time.Second", path, field, d, d, d))
+// warnMissingUnit logs that a duration was probably meant to have a unit.
+func (l *eventLoop) warnMissingUnit(path, field string, d time.Duration) {
+	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s: %s is %v; if it is meant to be %d seconds, write %d * time.Second", path, field, d, d, d))
 }

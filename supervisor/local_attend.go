@@ -14,27 +14,28 @@ import (
 // This file runs a component in its goroutine: for a Supervisor in this process, and for a node
 // that runs functions of its program.
 
-// Signs receives what a component reports while it runs. A function may be nil.
+// Signs has the callbacks that Ready and Beat call for a running component. Either may be nil.
 type Signs struct{ Ready, Beat func() }
 
-// lifeKey is the context key for signs.
+// lifeKey is the context key for a reporter.
 type lifeKey struct{}
 
-// signs receives the reports of a component: a *localLife, or heard.
-type signs interface {
-	sayReady()
-	sayBeat()
+// reporter receives a component's calls of Ready and Beat. It is a *localLife or a *heard.
+type reporter interface {
+	reportReady()
+	reportHeartbeat()
 }
 
+// heard adapts Signs to the interface reporter.
 type heard Signs
 
-func (h *heard) sayReady() {
+func (h *heard) reportReady() {
 	if h.Ready != nil {
 		h.Ready()
 	}
 }
 
-func (h *heard) sayBeat() {
+func (h *heard) reportHeartbeat() {
 	if h.Beat != nil {
 		h.Beat()
 	}
@@ -44,22 +45,22 @@ func (h *heard) sayBeat() {
 // components without a Supervisor.
 func WithSigns(ctx context.Context, s Signs) context.Context {
 	h := heard(s)
-	return context.WithValue(ctx, lifeKey{}, signs(&h))
+	return context.WithValue(ctx, lifeKey{}, reporter(&h))
 }
 
 // Ready reports that the component with this context is up; see Child.Ready. One call is enough.
 // With any other context it does nothing.
 func Ready(ctx context.Context) {
-	if s, ok := ctx.Value(lifeKey{}).(signs); ok {
-		s.sayReady()
+	if s, ok := ctx.Value(lifeKey{}).(reporter); ok {
+		s.reportReady()
 	}
 }
 
 // Beat sends a heartbeat of the component with this context; see Child.Heartbeat. It only reads
 // the clock. With any other context it does nothing.
 func Beat(ctx context.Context) {
-	if s, ok := ctx.Value(lifeKey{}).(signs); ok {
-		s.sayBeat()
+	if s, ok := ctx.Value(lifeKey{}).(reporter); ok {
+		s.reportHeartbeat()
 	}
 }
 
@@ -69,14 +70,14 @@ type End struct {
 	// runtime.Goexit ended the goroutine. Its methods may be code of the component: they may
 	// panic or block.
 	Err error
-	// Detail and Word were taken from Err in the component's goroutine: its text, and what should
-	// follow from it.
+	// Detail is the text of Err, and Word is the exit request in Err, if any. Both were computed in the
+	// component's goroutine, so they are safe to use.
 	Detail string
 	Word   tree.Verdict
 }
 
-// Attend runs a component in this goroutine. However it ends, ended is called last. If the Error
-// method of the returned error panics, that is a panic of the component.
+// Attend runs a component in the calling goroutine. However the component ends, Attend finally calls
+// ended. If the Error method of the returned error panics, that counts as a panic of the component.
 func Attend(ctx context.Context, c Component, ended func(End)) {
 	end := End{Err: errGoexit, Detail: errGoexit.Error()}
 	defer func() { ended(end) }()
@@ -86,15 +87,15 @@ func Attend(ctx context.Context, c Component, ended func(End)) {
 			end.Detail = message.Clip(end.Err.Error(), maxDetail)
 		}
 	}()
-	end = endOf(c.Run(ctx))
+	end = endFromError(c.Run(ctx))
 }
 
-// endOf takes all that is needed from an error.
-func endOf(err error) End {
+// endFromError builds the End of a component that returned err. It calls methods of err.
+func endFromError(err error) End {
 	if err == nil {
 		return End{Detail: "returned nil"}
 	}
-	return End{Err: err, Detail: message.Clip(err.Error(), maxDetail), Word: wordOf(err)}
+	return End{Err: err, Detail: message.Clip(err.Error(), maxDetail), Word: exitRequestOf(err)}
 }
 
 // errGoexit says that a component neither returned nor panicked.
@@ -121,7 +122,8 @@ func (e *PanicError) Unwrap() error {
 	return err
 }
 
-// Place returns where it panicked, as "file:line"; "" if the stack does not say.
+// Place returns where the component panicked, as "file:line". It returns "" if the stack does not show
+// that.
 func (e *PanicError) Place() string {
 	_, below, _ := strings.Cut(string(e.Stack), "\npanic(")
 	lines := strings.Split(below, "\n")
@@ -135,11 +137,11 @@ func (e *PanicError) Place() string {
 	return ""
 }
 
-// maxDetail is the most bytes of a component's error that an event has.
+// maxDetail limits the length in bytes of a component's error text in an event.
 const maxDetail = 1024
 
-// Event makes an event of the end: nil is a normal exit, an error an abnormal one, and everything
-// else a crash. The caller sets the path and the epoch.
+// Event converts the end to an event: a nil error is a normal exit, a panic or runtime.Goexit is a
+// crash, and any other error is an abnormal exit. The caller sets the path and the epoch.
 func (e End) Event() tree.ChildEvent {
 	if e.Err == nil {
 		return tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitNormal, Detail: e.Detail}

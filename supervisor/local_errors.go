@@ -10,17 +10,17 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file makes the errors that say why a component must stop (context.Cause), and why a
-// supervisor has ended (Handle.Wait). The errors that components returned are found in both.
+// This file builds the errors that say why a component must stop (context.Cause), and why a supervisor
+// has ended (Handle.Wait). Both wrap the errors that components returned.
 
-// chain is an error with words of its own. errors.Is and errors.As find each of the others through
-// it; errors.Unwrap returns the first.
+// chain is an error with its own text that wraps several errors. errors.Is and errors.As find all of
+// them, and errors.Unwrap returns the first.
 type chain struct {
-	words string
-	errs  []error
+	text string
+	errs []error
 }
 
-func (c *chain) Error() string { return c.words }
+func (c *chain) Error() string { return c.text }
 
 func (c *chain) Unwrap() error {
 	if len(c.errs) == 0 {
@@ -29,7 +29,7 @@ func (c *chain) Unwrap() error {
 	return c.errs[0]
 }
 
-// Is looks in those that Unwrap does not return.
+// Is searches the wrapped errors that Unwrap does not return.
 func (c *chain) Is(target error) bool {
 	for _, err := range c.errs[min(1, len(c.errs)):] {
 		if errors.Is(err, target) {
@@ -39,7 +39,7 @@ func (c *chain) Is(target error) bool {
 	return false
 }
 
-// As looks in those that Unwrap does not return.
+// As searches the wrapped errors that Unwrap does not return.
 func (c *chain) As(target any) bool {
 	for _, err := range c.errs[min(1, len(c.errs)):] {
 		if errors.As(err, target) {
@@ -49,38 +49,41 @@ func (c *chain) As(target any) bool {
 	return false
 }
 
-// fault is what a component returned, with its text, which was taken in the component's goroutine.
-type fault struct {
+// componentError is an error that a component returned. Its text was computed in the component's
+// goroutine.
+type componentError struct {
 	err  error
 	text string
 }
 
-// wrap puts a name in front of the text.
-func (f fault) wrap(name string) error { return &chain{name + ": " + f.text, []error{f.err}} }
-
-// fault returns what went wrong in a component that has ended; nothing if its error only says that
-// it was told to stop.
-func (f *localLife) fault() fault {
-	if f.left != nil {
-		return *f.left
-	}
-	return fault{f.how.Err, f.how.Detail}
+// withPrefix returns the error with name in front of its text.
+func (f componentError) withPrefix(name string) error {
+	return &chain{name + ": " + f.text, []error{f.err}}
 }
 
-// leftOf returns what a component says that returned err, besides that its context, or that of its
-// supervisor, has ended.
-func leftOf(err, cause, outer error) *fault {
-	left, _ := besides(err, cause, outer)
+// realError returns the error of a component that has ended. The result is empty if that error only says
+// that the component was stopped.
+func (f *localLife) realError() componentError {
+	if f.filteredErr != nil {
+		return *f.filteredErr
+	}
+	return componentError{f.result.Err, f.result.Detail}
+}
+
+// filterComponentError returns the part of a component's error that says more than that its context, or
+// its supervisor's context, has ended.
+func filterComponentError(err, cause, outer error) *componentError {
+	left, _ := stripCancellation(err, cause, outer)
 	if left == nil {
-		return new(fault)
+		return new(componentError)
 	}
-	return &fault{left, message.Clip(left.Error(), maxDetail)}
+	return &componentError{left, message.Clip(left.Error(), maxDetail)}
 }
 
-// besides returns an error without the parts that only say that a context has ended, with one of
-// these two errors, or that a server was closed because of that. whole is false if there were such
-// parts.
-func besides(err, cause, outer error) (left error, whole bool) {
+// stripCancellation removes the parts of err that only say that a context has ended, or that a server
+// was closed because of that. cause and outer are the errors of the component's context and the
+// supervisor's context. unchanged is false if any part was removed.
+func stripCancellation(err, cause, outer error) (left error, unchanged bool) {
 	if err == cause || err == outer || err == context.Canceled {
 		return nil, false
 	}
@@ -91,38 +94,40 @@ func besides(err, cause, outer error) (left error, whole bool) {
 		}
 	case interface{ Unwrap() []error }:
 		var some []error
-		whole = true
+		unchanged = true
 		for _, part := range e.Unwrap() {
-			left, all := besides(part, cause, outer)
-			if whole = whole && all; left != nil {
+			left, all := stripCancellation(part, cause, outer)
+			unchanged = unchanged && all
+			if left != nil {
 				some = append(some, left)
 			}
 		}
-		if whole {
+		if unchanged {
 			return err, true
 		}
 		return errors.Join(some...), false
 	}
 	if inner := errors.Unwrap(err); inner != nil {
-		if left, whole = besides(inner, cause, outer); !whole {
+		left, unchanged = stripCancellation(inner, cause, outer)
+		if !unchanged {
 			return left, false
 		}
 		return err, true
 	}
-	if errors.Is(err, context.Canceled) || isClosed(err.Error()) {
+	if errors.Is(err, context.Canceled) || isClosedErrorText(err.Error()) {
 		return nil, false
 	}
 	return err, true
 }
 
-// isClosed knows http.ErrServerClosed and net.ErrClosed by their words, since their packages would
-// add a web server to each program.
-func isClosed(words string) bool {
-	return words == "http: Server closed" || words == "use of closed network connection"
+// isClosedErrorText recognizes http.ErrServerClosed and net.ErrClosed by their text, since importing
+// their packages would add a web server to every program.
+func isClosedErrorText(errText string) bool {
+	return errText == "http: Server closed" || errText == "use of closed network connection"
 }
 
-// gaveUp is the error of a supervisor that gave up.
-func (l *local) gaveUp(d *tree.Decision) error {
+// exhaustedError returns the error of a supervisor that gave up.
+func (l *eventLoop) exhaustedError(d *tree.Decision) error {
 	c := &chain{ErrExhausted.Error() + ": " + d.InWords().Sentence, []error{ErrExhausted}}
 	if l.origin.err != nil {
 		c.errs = append(c.errs, l.origin.err)
@@ -130,73 +135,74 @@ func (l *local) gaveUp(d *tree.Decision) error {
 	return c
 }
 
-// outcome returns why the supervisor ends, as far as that is an error, and what went wrong while it
-// stopped its components.
-func (l *local) outcome() error {
-	if len(l.unclean) == 0 {
-		return l.exhausted
+// finalError returns the error for Handle.Wait: why the supervisor gave up, if it did, and the errors of
+// components that failed while they stopped.
+func (l *eventLoop) finalError() error {
+	if len(l.stopErrors) == 0 {
+		return l.exhaustedErr
 	}
-	c := &chain{words: l.name + " has stopped, but not well: "}
-	if l.exhausted != nil {
-		c.words, c.errs = l.exhausted.Error()+"; while they stopped: ", []error{l.exhausted}
+	c := &chain{text: l.name + " has stopped, but not well: "}
+	if l.exhaustedErr != nil {
+		c.text, c.errs = l.exhaustedErr.Error()+"; while they stopped: ", []error{l.exhaustedErr}
 	}
 	var words []string
-	for _, err := range l.unclean {
+	for _, err := range l.stopErrors {
 		words = append(words, err.Error())
 	}
-	c.words += strings.Join(words, "; ")
-	c.errs = append(c.errs, l.unclean...)
+	c.text += strings.Join(words, "; ")
+	c.errs = append(c.errs, l.stopErrors...)
 	return c
 }
 
-// cleanUp notes what went wrong in a component that has ended as the tree wanted it to, or while it
-// was to be told so.
-func (l *local) cleanUp(f *localLife, wrong fault) {
-	toStop := f.ordered || f.end == nil && !f.told && f.child.node.life.Phase == tree.PhaseStopping
-	word := f.how.Word
-	if !toStop || wrong.err == nil || word == tree.VerdictFinish || word == tree.VerdictFail { // these two concern nobody else
+// noteStopError logs the error of a component that was ordered to stop, or was waiting for that order.
+// If the supervisor is ending, it also saves the error for Handle.Wait.
+func (l *eventLoop) noteStopError(f *localLife, failure componentError) {
+	toStop := f.ordered || f.forcedEnd == nil && !f.endReported && f.child.node.life.Phase == tree.PhaseStopping
+	word := f.result.Word
+	if !toStop || failure.err == nil || word == tree.VerdictFinish || word == tree.VerdictFail { // Finish and DoNotRestart affect only the child itself
 		return
 	}
 	path := f.child.node.path
-	l.speaker.say(slog.LevelWarn, path+" failed while it stopped: "+wrong.text, "child", path)
+	l.logger.logLine(slog.LevelWarn, path+" failed while it stopped: "+failure.text, "child", path)
 	if l.closing {
-		l.unclean = append(l.unclean, wrong.wrap(path))
+		l.stopErrors = append(l.stopErrors, failure.withPrefix(path))
 	}
 }
 
-// origin is why the tree gets an input: what happened to the child at path, or who asked.
-type origin struct {
+// inputOrigin is the reason for an input of the tree: what happened to the child at path, or who asked.
+type inputOrigin struct {
 	path, why string
 	err       error // what the component returned, or why its supervisor ends; may be nil
 }
 
-func (o *origin) String() string {
+func (o *inputOrigin) String() string {
 	if o.path == "" {
 		return o.why
 	}
 	return o.path + " has ended: " + o.why
 }
 
-// remember notes why components must stop, if the last step has ordered any to. Some are told later.
-func (l *local) remember(e tree.Epoch) {
+// saveStopCause saves the context.Cause for the components that the step with epoch e has ordered to
+// stop, since some of them are cancelled later. It also drops the causes that are no longer needed.
+func (l *eventLoop) saveStopCause(e tree.Epoch) {
 	if l.tree.root.ending == 0 {
-		clear(l.reasons)
+		clear(l.stopCauses)
 		return
 	}
 	if l.tree.stopping[batch{l.tree.root, e}] == 0 {
 		return
 	}
-	for old := range l.reasons { // order-free: it only deletes
+	for old := range l.stopCauses { // order-free: it only deletes
 		if l.tree.stopping[batch{l.tree.root, old}] == 0 {
-			delete(l.reasons, old)
+			delete(l.stopCauses, old)
 		}
 	}
-	if l.reasons == nil {
-		l.reasons = make(map[tree.Epoch]error)
+	if l.stopCauses == nil {
+		l.stopCauses = make(map[tree.Epoch]error)
 	}
 	c := &chain{l.origin.String(), []error{context.Canceled}}
 	if l.origin.err != nil {
 		c.errs = append(c.errs, l.origin.err)
 	}
-	l.reasons[e] = c
+	l.stopCauses[e] = c
 }

@@ -103,8 +103,8 @@ func TestEventsOfNested(t *testing.T) {
 		var all, inner []string
 		note := func(paths *[]string) func(Entry) {
 			return func(e Entry) {
-				if !slices.Contains(*paths, e.path()) {
-					*paths = append(*paths, e.path())
+				if !slices.Contains(*paths, e.childPath()) {
+					*paths = append(*paths, e.childPath())
 				}
 			}
 		}

@@ -10,7 +10,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// SendLimit is how many events can wait for a supervisor in a process. After that, Send waits.
+// SendLimit is the number of events from Handle.Send that can be queued. When the queue is full, Send
+// blocks.
 const SendLimit = 100
 
 // Handle is a running supervisor. All its methods can be called from any goroutine. But
@@ -18,79 +19,80 @@ const SendLimit = 100
 //
 // The path of a child may omit the name of the supervisor: web is the same as shop/web.
 type Handle struct {
-	local *local
-	owner sync.WaitGroup
+	loop     *eventLoop
+	loopDone sync.WaitGroup
 }
 
 // Name returns the first part of every path.
-func (h *Handle) Name() string { return h.local.name }
+func (h *Handle) Name() string { return h.loop.name }
 
-// Send reports something about a child: EventCrashed, EventExited and EventHeartbeat, as Crashed,
-// Exited and Heartbeat make them, or EventStarted. A child that is reported to have ended is told
-// to stop, and has ended for that reason once it has returned.
+// Send reports an event about a child: EventStarted, or an event made by Crashed, Exited or Heartbeat. A
+// child that is reported to have ended is stopped. Once its component has returned, it counts as ended
+// for the reported reason.
 //
-// The path may omit the name of the supervisor. Epoch 0 means the present life; an event about
-// any other life changes nothing. PID, Restarts and Ages are ignored: only nodes of a cluster
-// count them.
+// The path may omit the name of the supervisor. Epoch 0 means the current life; an event about any other
+// life changes nothing. PID, Restarts and Ages are ignored, since only nodes of a cluster set them.
 //
-// ErrUnknown: there is no such child. ErrRefused: this event cannot be sent. ErrStopped: the
-// supervisor has ended.
+// Send returns ErrUnknown if there is no such child, ErrRefused for other types of event, and ErrStopped
+// if the supervisor has ended.
 func (h *Handle) Send(ev tree.ChildEvent) error {
 	switch ev.Type {
 	case tree.EventCrashed, tree.EventExited, EventHeartbeat, tree.EventStarted:
 	default:
 		return fmt.Errorf("%w: cannot send event type %q", tree.ErrRefused, ev.Type)
 	}
-	c := h.local.child(ev.Path)
+	c := h.loop.findWorker(ev.Path)
 	if c == nil {
 		return fmt.Errorf("%w: %s has no component %q", tree.ErrUnknown, h.Name(), ev.Path)
 	}
 	ev.Path = c.node.path
 	ev.PID, ev.Restarts, ev.Ages = 0, 0, nil
-	if h.ended() {
+	if h.hasEnded() {
 		return ErrStopped
 	}
 	select {
-	case h.local.sent <- struct{}{}:
-		h.local.ask(func() {
-			<-h.local.sent
-			h.local.believe(ev)
+	case h.loop.sent <- struct{}{}:
+		h.loop.enqueueCall(func() {
+			<-h.loop.sent
+			h.loop.handleReportedEvent(ev)
 		})
 		return nil
-	case <-h.local.done:
+	case <-h.loop.done:
 		return ErrStopped
 	}
 }
 
-// Do carries out a command of an operator on any path of the tree: Start, Stop, Restart, Pause,
-// Resume or Reset. It returns what was decided, and does not wait for what follows. A child that
-// is stopped stays stopped until it is started. ErrRefused: the input is another one, or not
-// possible now. ErrStopped: the supervisor has ended, or is about to.
+// Do carries out an operator's command on any path of the tree: Start, Stop, Restart, Pause, Resume or
+// Reset. It returns the decisions, and does not wait until they are carried out. A child that is stopped
+// stays stopped until it is started.
+//
+// Do returns ErrRefused for any other input, and for a command that is not possible now. It returns
+// ErrStopped if the supervisor has ended or is about to end.
 func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
-	in, by := h.local.command(in)
+	in, by := h.loop.normalizeCommand(in)
 	if in == nil {
 		return nil, fmt.Errorf("%w: cannot do %T in a process", tree.ErrRefused, in)
 	}
 	err = ErrStopped
-	h.ask(func() {
-		if !h.local.closing {
-			h.local.tree.terse = false
-			h.local.origin = origin{why: "asked by " + by}
-			ds, err = h.local.step(in)
+	h.runInLoop(func() {
+		if !h.loop.closing {
+			h.loop.tree.rootDecisionsOnly = false
+			h.loop.origin = inputOrigin{why: "asked by " + by}
+			ds, err = h.loop.stepTree(in)
 			for i := range ds {
 				ds[i] = ds[i].InWords()
 			}
-			h.local.sayNormal(ds)
+			h.loop.logNormalDecisions(ds)
 		}
 	})
 	return ds, err
 }
 
-// command returns what an operator may ask for with its whole path, and who asks; nil for any other
-// input.
-func (l *local) command(in tree.Input) (tree.Input, string) {
+// normalizeCommand fills in the full path and the default author of an operator's command, and returns
+// the command and its author. It returns nil for any other input.
+func (l *eventLoop) normalizeCommand(in tree.Input) (tree.Input, string) {
 	with := func(path, by *string) string {
-		*path, *by = l.path(*path), cmp.Or(*by, "the program")
+		*path, *by = l.fullPath(*path), cmp.Or(*by, "the program")
 		return *by
 	}
 	switch in := in.(type) {
@@ -113,74 +115,74 @@ func (l *local) command(in tree.Input) (tree.Input, string) {
 // Children returns the status of every child, including supervisors, in start order. If a child
 // cannot start because a component is stuck, its Reason names that component.
 func (h *Handle) Children() (all []tree.Status) {
-	h.read(func() { all = h.local.statuses() })
+	h.readInLoop(func() { all = h.loop.childStatuses() })
 	return all
 }
 
 // Child returns the status of one child; false if there is none at this path.
 func (h *Handle) Child(path string) (s tree.Status, ok bool) {
-	h.read(func() { s, ok = h.local.status(h.local.path(path)) })
+	h.readInLoop(func() { s, ok = h.loop.childStatus(h.loop.fullPath(path)) })
 	return s, ok
 }
 
-// Why returns the decisions that led to a child's present state, oldest first, at most
-// HistoryLimit. If the child waits for a component that is stuck, a last one says for which.
+// Why returns the decisions that led to a child's current state, oldest first, at most HistoryLimit. If
+// the child waits for a stuck component, an extra decision at the end names that component.
 func (h *Handle) Why(path string) (ds []tree.Decision) {
-	h.read(func() { ds = h.local.why(h.local.path(path)) })
+	h.readInLoop(func() { ds = h.loop.childHistory(h.loop.fullPath(path)) })
 	return ds
 }
 
-// Alive lists the children whose component has not returned yet, in start order. It includes
-// stuck ones, although their phase may be another.
+// Alive lists the children whose component has not returned yet, in start order. It includes stuck
+// components, whatever the phase of their child.
 func (h *Handle) Alive() (paths []string) {
-	h.read(func() { paths = h.local.running() })
+	h.readInLoop(func() { paths = h.loop.runningPaths() })
 	return paths
 }
 
 // Done returns a channel that is closed when the supervisor has ended and every component has
 // returned.
-func (h *Handle) Done() <-chan struct{} { return h.local.done }
+func (h *Handle) Done() <-chan struct{} { return h.loop.done }
 
-// Wait waits until the supervisor has ended and every component has returned, or until the time of
-// Builder.WithStopTimeout is over. It returns nil if the supervisor was stopped or has finished
+// Wait waits until the supervisor has ended and every component has returned, or until the timeout of
+// Builder.WithStopTimeout has passed. It returns nil if the supervisor was stopped or has finished
 // (Builder.WithAutoShutdown), and an ErrExhausted with the reason if it gave up.
 //
-// errors.Is and errors.As find in it what the component returned, or the *PanicError, that made the
-// supervisor give up; and what components returned when they were told to stop, if that is more than
-// the error of their context. http.ErrServerClosed and net.ErrClosed count as such.
+// The result wraps the error or *PanicError of the component that made the supervisor give up. It also
+// wraps the errors that components returned while they stopped, except for the error of their context,
+// http.ErrServerClosed and net.ErrClosed. Use errors.Is and errors.As to find them.
 func (h *Handle) Wait() error {
 	select {
-	case <-h.local.done:
-	case <-h.local.expired:
-		if !h.ended() {
-			return h.local.expiry
+	case <-h.loop.done:
+	case <-h.loop.timedOut:
+		if !h.hasEnded() {
+			return h.loop.timeoutErr
 		}
 	}
-	h.owner.Wait()
-	return h.local.err
+	h.loopDone.Wait()
+	return h.loop.err
 }
 
-// Stop stops all children, the last one first, and then waits and returns like Wait. If ctx ends
-// before that, it returns an error that names the children which still run. The supervisor goes
-// on waiting for them.
+// Stop stops all children, the last child first, and then waits and returns like Wait. If ctx ends
+// before that, Stop returns an error that names the children which still run. The supervisor keeps
+// waiting for them.
 //
-// By then all have been told to stop: in order, until a quarter of the time is left that ctx had,
-// and then the rest at once.
+// By then, the contexts of all components have been cancelled: in order until a quarter of the time
+// until ctx's deadline is left, and then all the remaining ones at once.
 func (h *Handle) Stop(ctx context.Context) error {
-	h.ask(func() {
-		h.local.stop("Handle.Stop", nil)
+	h.runInLoop(func() {
+		h.loop.stopSupervisor("Handle.Stop", nil)
 		if deadline, ok := ctx.Deadline(); ok {
-			h.local.within(time.Until(deadline))
+			h.loop.limitShutdownTime(time.Until(deadline))
 		}
 	})
 	select {
-	case <-h.local.done:
-	case <-h.local.expired:
+	case <-h.loop.done:
+	case <-h.loop.timedOut:
 	case <-ctx.Done():
 		err := context.Cause(ctx)
-		if h.ask(func() {
-			h.local.tellAll()
-			err = h.local.notInTime("cannot stop "+h.Name()+": "+err.Error(), err)
+		if h.runInLoop(func() {
+			h.loop.cancelAllComponents()
+			err = h.loop.stopTimeoutError("cannot stop "+h.Name()+": "+err.Error(), err)
 		}) {
 			return err
 		}
@@ -188,42 +190,42 @@ func (h *Handle) Stop(ctx context.Context) error {
 	return h.Wait()
 }
 
-// ended reports whether the owner has ended. Nobody reads the mailbox any more then, so nothing
+// hasEnded reports whether the event loop has ended. Nothing reads the mailbox after that, so nothing
 // must be put there.
-func (h *Handle) ended() bool {
+func (h *Handle) hasEnded() bool {
 	select {
-	case <-h.local.done:
+	case <-h.loop.done:
 		return true
 	default:
 		return false
 	}
 }
 
-// ask lets the owner of the tree run f, and waits for that. It returns false if the owner has
-// ended.
-func (h *Handle) ask(f func()) bool {
-	if h.ended() {
+// runInLoop runs f in the event loop, and waits until f has returned. It returns false if the loop has
+// ended without running f.
+func (h *Handle) runInLoop(f func()) bool {
+	if h.hasEnded() {
 		return false
 	}
 	ran := make(chan struct{})
-	h.local.ask(func() { f(); close(ran) })
+	h.loop.enqueueCall(func() { f(); close(ran) })
 	select {
 	case <-ran:
 		return true
-	case <-h.local.done:
+	case <-h.loop.done:
 	}
 	select {
-	case <-ran: // it was the last thing that the owner did
+	case <-ran: // f was the last thing that the loop ran
 		return true
 	default:
 		return false
 	}
 }
 
-// read is like ask, for functions that change nothing: when the owner has ended, any goroutine
-// may run them.
-func (h *Handle) read(f func()) {
-	if !h.ask(f) {
+// readInLoop is like runInLoop, for functions that change nothing. If the loop has ended, it runs f in
+// the calling goroutine.
+func (h *Handle) readInLoop(f func()) {
+	if !h.runInLoop(f) {
 		f()
 	}
 }

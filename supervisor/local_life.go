@@ -8,23 +8,24 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// localChild is a worker in a process: its node in the tree, which says what it should do, and
-// the goroutine that may still run. Only the owner uses it, except for the fields that never
-// change.
+// localChild is a worker of an in-process supervisor. It links the node of the tree, which says what the
+// worker should do, with the goroutine that may still run. Only the event loop uses it, except for the
+// fields that never change.
 type localChild struct {
-	*work
+	*workerSettings
 	node *node
 
-	// begun is the last life that was started here, or whose start was cancelled.
-	begun tree.Epoch
-	// life is set while a goroutine of this child may run. No other one starts then.
+	// lastStarted is the epoch of the last life that was started, or whose start was cancelled.
+	lastStarted tree.Epoch
+	// life is set while a goroutine of this child may run. No other goroutine of the child starts during
+	// that time.
 	life  *localLife
-	alarm *time.Timer // for the end of the back-off
+	timer *time.Timer // for the end of the back-off
 }
 
-func (c *localChild) disarm() {
-	if c.alarm != nil {
-		c.alarm.Stop()
+func (c *localChild) stopTimer() {
+	if c.timer != nil {
+		c.timer.Stop()
 	}
 }
 
@@ -34,30 +35,32 @@ type localLife struct {
 	context.Context
 	child  *localChild
 	epoch  tree.Epoch
-	owner  *local
+	loop   *eventLoop
 	ctx    context.Context // the component's
 	cancel context.CancelCauseFunc
-	// beat is the time of the last heartbeat.
-	beat atomic.Int64
-	// up: it has reported that it is up.
+	// lastBeat is the time of the last heartbeat.
+	lastBeat atomic.Int64
+	// up is set once the life has reported that it is up.
 	up atomic.Bool
 
-	// ends is the time when its grace is over; 0 until it is told to stop.
-	ends atomic.Int64
-	// how it ended, once it has. left is set if the component returned an error after its context,
-	// or that of its supervisor, had ended: what the error says besides.
-	how  End
-	left *fault
+	// graceEnd is the time at which the grace period ends. It is 0 until the life is cancelled.
+	graceEnd atomic.Int64
+	// result says how the component ended, once it has. filteredErr is set if the component returned an
+	// error after its own or its supervisor's context had ended. It is that error without the
+	// cancellation.
+	result      End
+	filteredErr *componentError
 
-	// Only the owner uses these. toldToStop is set when the life was told to stop, and ordered if
-	// the tree wanted that. If end is set, that is how it counts as ended, because of cause. told is
-	// set when the tree knows of its end.
-	toldToStop, ordered, told bool
-	since                     time.Duration // when it was told
-	end                       *tree.ChildEvent
-	cause                     error
-	alarm                     *time.Timer // for the heartbeat or the grace
-	slow                      *time.Timer // for a component that is not ready yet
+	// Only the event loop uses the following fields. cancelled is set when the life was asked to stop,
+	// and ordered if the tree wanted that. endReported is set when the tree already counts the life as
+	// ended. If forcedEnd is set, it is reported instead of the component's own result, and cause is the
+	// reason.
+	cancelled, ordered, endReported bool
+	cancelledAt                     time.Duration // when the life was cancelled
+	forcedEnd                       *tree.ChildEvent
+	cause                           error
+	timer                           *time.Timer // for the heartbeat or the grace
+	readyTimer                      *time.Timer // for a component that is not ready yet
 }
 
 // Value returns the life for lifeKey.
@@ -68,17 +71,17 @@ func (f *localLife) Value(key any) any {
 	return f.Context.Value(key)
 }
 
-// Deadline returns when the grace of the component is over, once it has been told to stop.
+// Deadline returns the end of the component's grace period, once the component has been asked to stop.
 func (f *localLife) Deadline() (time.Time, bool) {
-	if ends := f.ends.Load(); ends > 0 {
-		return f.owner.began.Add(time.Duration(ends)), true
+	if ends := f.graceEnd.Load(); ends > 0 {
+		return f.loop.began.Add(time.Duration(ends)), true
 	}
 	return f.Context.Deadline()
 }
 
-func (f *localLife) sayReady() {
+func (f *localLife) reportReady() {
 	if f.up.CompareAndSwap(false, true) {
-		f.owner.box.put(mail{kind: hasStarted, life: f})
+		f.loop.box.put(mail{kind: mailStarted, life: f})
 	}
 }
 
@@ -86,59 +89,60 @@ func (f *localLife) sayReady() {
 // Child.Replicas. With any other context it returns "".
 func Instance(ctx context.Context) string {
 	if f, ok := ctx.Value(lifeKey{}).(*localLife); ok {
-		return f.child.node.instance()
+		return f.child.node.instanceName()
 	}
 	return ""
 }
 
-func (f *localLife) sayBeat() { f.beat.Store(int64(f.owner.now())) }
+func (f *localLife) reportHeartbeat() { f.lastBeat.Store(int64(f.loop.now())) }
 
-// run is the goroutine of the life. However the component ends, even with Goexit, the owner
-// learns of it last. The goroutine itself reports its start, so the component does not wait while
-// the owner records it.
+// run is the goroutine of the life. However the component ends, even with Goexit, the goroutine finally
+// notifies the event loop. It reports its start through the mailbox, so the component does not wait
+// while the loop records the start.
 func (f *localLife) run() {
 	if !f.child.ready {
-		f.sayReady()
+		f.reportReady()
 	}
 	Attend(f.ctx, f.child.Component, func(end End) {
-		f.how = end
-		defer f.ended()
-		f.look()
+		f.result = end
+		defer f.reportEnd()
+		f.filterError()
 	})
 }
 
-// ended tells the owner that the component has returned.
-func (f *localLife) ended() {
-	_ = recover() // from a method of its error; then the whole error counts
+// reportEnd notifies the event loop that the component has returned.
+func (f *localLife) reportEnd() {
+	_ = recover() // a method of the component's error panicked; the unfiltered error then applies
 	f.cancel(nil)
-	f.owner.box.put(mail{kind: hasEnded, life: f})
-	f.owner.lives.Done()
+	f.loop.box.put(mail{kind: mailEnded, life: f})
+	f.loop.lives.Done()
 }
 
-// look finds out what its error says besides the end of a context. This runs code of the component.
-func (f *localLife) look() {
-	err := f.how.Err
+// filterError sets f.filteredErr if a context has ended. It calls methods of the component's error, so
+// it must run in the component's goroutine.
+func (f *localLife) filterError() {
+	err := f.result.Err
 	if _, panicked := err.(*PanicError); err == nil || panicked || err == errGoexit {
 		return
 	}
-	if outer := f.owner.ctx.Err(); outer != nil || f.ctx.Err() != nil { // it may have watched either
-		f.left = leftOf(err, context.Cause(f.ctx), outer)
+	if outer := f.loop.ctx.Err(); outer != nil || f.ctx.Err() != nil { // the component may have watched either context
+		f.filteredErr = filterComponentError(err, context.Cause(f.ctx), outer)
 	}
 }
 
-// after reminds the owner of the life when a time has passed.
-func (f *localLife) after(d time.Duration, kind mailKind) {
-	f.disarm()
-	f.alarm = time.AfterFunc(d, func() { f.owner.box.put(mail{kind: kind, life: f}) })
+// setTimer sends a message of the given kind to the event loop after d. It replaces any earlier timer.
+func (f *localLife) setTimer(d time.Duration, kind mailKind) {
+	f.stopTimer()
+	f.timer = time.AfterFunc(d, func() { f.loop.box.put(mail{kind: kind, life: f}) })
 }
 
-func (f *localLife) disarm() {
-	if f.alarm != nil {
-		f.alarm.Stop()
+func (f *localLife) stopTimer() {
+	if f.timer != nil {
+		f.timer.Stop()
 	}
 }
 
-// watch reminds the owner if the component takes long to say that it is ready.
-func (f *localLife) watch() {
-	f.slow = time.AfterFunc(slowStart, func() { f.owner.box.put(mail{kind: isSlow, life: f}) })
+// startReadyTimer notifies the event loop when the component should have called Ready.
+func (f *localLife) startReadyTimer() {
+	f.readyTimer = time.AfterFunc(slowStart, func() { f.loop.box.put(mail{kind: mailReadyDue, life: f}) })
 }

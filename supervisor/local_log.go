@@ -11,11 +11,11 @@ import (
 // Entry is an entry of a supervisor's log: an event, or a decision that followed from one.
 type Entry struct {
 	Time time.Time
-	// Event is what happened to a child; nil for a decision. Its field Ordered says that the child
-	// had been told to stop, so that its end is no failure.
+	// Event is what happened to a child, or nil for a decision. Its field Ordered says that the child
+	// had been asked to stop, so that its end is not a failure.
 	Event *tree.ChildEvent
-	// Err, for an event, is what the component returned; a *PanicError has the stack. ErrStale:
-	// somebody sent the event, and it is not about a present life.
+	// Err, for an event, is what the component returned; a *PanicError has the stack. It is ErrStale for
+	// an event from Handle.Send that is not about a current life.
 	Err error
 	// Decision is what was decided, and why; nil for an event.
 	Decision *tree.Decision
@@ -48,34 +48,37 @@ func (e Entry) String() string {
 	return what
 }
 
-// path returns the child that the entry is about.
-func (e Entry) path() string {
+// childPath returns the child that the entry is about.
+func (e Entry) childPath() string {
 	if e.Decision != nil {
 		return e.Decision.Path
 	}
 	return e.Event.Path
 }
 
-// WithLog sends events and decisions to a channel while the supervisor runs. It never waits for a
-// reader: what does not fit is dropped and counted (Entry.Dropped). For a channel without a buffer,
-// up to EntryLimit entries wait for a reader; when the supervisor has ended, they do so until
-// nobody has taken one for a second. The supervisor does not close the channel; you may, after
-// Handle.Wait. Only the log of the outermost supervisor is used. WithEvents loses no entry.
+// WithLog sends events and decisions to a channel while the supervisor runs. The supervisor never waits
+// for a reader: entries that do not fit are dropped and counted (Entry.Dropped). Use WithEvents if no
+// entry may be lost.
+//
+// For an unbuffered channel, up to EntryLimit entries are queued. When the supervisor has ended, the
+// queued entries are dropped once nobody has received one for a second. The supervisor does not close
+// the channel; you may close it after Handle.Wait. Only the channel of the outermost supervisor is used.
 func (b *Builder) WithLog(log chan<- Entry) *Builder {
 	b.log = log
 	return b
 }
 
-// WithEvents adds a function that is called with every entry, in order and one at a time: every
-// event and every decision about a child of this supervisor, also if it is a child of another one.
-// No entry is lost.
+// WithEvents adds a function that is called with every entry, in order and one at a time. It gets every
+// event and every decision about a child of this supervisor, even if this supervisor is nested in
+// another. No entry is lost.
 //
-// The function has a goroutine of its own. It may call the methods of a Handle, except for Wait,
-// Stop and Ready. If it is slow, the supervisor goes on; once EntryLimit entries wait for it, no
-// component starts until it has caught up. Handle.Wait returns when the function has had the last
-// entry. If it panics, that is logged, and it is called with the next entry.
+// The function runs in a separate goroutine. It may call the methods of a Handle, except for Wait, Stop
+// and Ready. If it is slow, the supervisor continues; but once EntryLimit entries are queued, no
+// component starts until the function has caught up. Handle.Wait returns after the function has handled
+// the last entry. If the function panics, the panic is logged, and the function is called with the next
+// entry.
 func (b *Builder) WithEvents(f func(Entry)) *Builder {
-	b.listeners = append(b.listeners, listener{hear: f})
+	b.listeners = append(b.listeners, listener{handle: f})
 	return b
 }
 
@@ -85,105 +88,105 @@ const EntryLimit = 1000
 
 // listener is a function that gets the entries about a child and everything below it.
 type listener struct {
-	below string // path of the child, without the name of the outermost supervisor; "" is all
-	hear  func(Entry)
+	below  string // path of the child, without the name of the outermost supervisor; "" is all
+	handle func(Entry)
 }
 
-// within returns the listener for a supervisor that has the former one as a child.
-func (n listener) within(id string) listener {
+// nestedUnder returns the listener as seen from the parent supervisor, in which the listener's own
+// supervisor is the child id.
+func (n listener) nestedUnder(id string) listener {
 	if n.below != "" {
 		id += "/" + n.below
 	}
-	return listener{id, n.hear}
+	return listener{id, n.handle}
 }
 
-// wants reports whether an entry is about a child of the listener. The name is that of the
+// wantsEntry reports whether e is about a child that the listener follows. rootName is the name of the
 // outermost supervisor.
-func (n listener) wants(e Entry, name string) bool {
+func (n listener) wantsEntry(e Entry, rootName string) bool {
 	if n.below == "" {
 		return true
 	}
-	rest, ok := strings.CutPrefix(e.path(), name+"/"+n.below)
+	rest, ok := strings.CutPrefix(e.childPath(), rootName+"/"+n.below)
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// readerPatience is how long the end of a supervisor waits for a reader that takes nothing.
-const readerPatience = time.Second
+// flushTimeout is how long an ending supervisor waits for a log reader that makes no progress.
+const flushTimeout = time.Second
 
-// logbook passes entries to the log channel and to functions.
-type logbook struct {
+// eventLog passes entries to the channel of WithLog and to the functions of WithEvents.
+type eventLog struct {
 	name      string // of the supervisor
 	out       chan<- Entry
 	dropped   int
 	listeners []listener
 
-	heard outlet[call]  // for the listeners
-	slow  outlet[Entry] // for a channel without a buffer
-	over  chan struct{} // is closed when nothing may be sent to it any more
+	listenerQueue deliveryQueue[listenerCall] // for the listeners
+	channelQueue  deliveryQueue[Entry]        // for a channel without a buffer
+	closed        chan struct{}               // closed when nothing more may be sent to the channel
 }
 
-// call is one call of a listener.
-type call struct {
+// listenerCall is one call of a listener.
+type listenerCall struct {
 	listener
 	Entry
 }
 
-func newLogbook(s *Supervisor, panicked func(*PanicError)) *logbook {
-	b := &logbook{name: s.spec.Name, out: s.log, listeners: s.listeners}
-	b.heard.panicked = panicked
-	b.heard.pass = func(c call) { c.hear(c.Entry) }
+func newEventLog(s *Supervisor, panicked func(*PanicError)) *eventLog {
+	b := &eventLog{name: s.spec.Name, out: s.log, listeners: s.listeners}
+	b.listenerQueue.onPanic = panicked
+	b.listenerQueue.deliver = func(c listenerCall) { c.handle(c.Entry) }
 	if b.out != nil && cap(b.out) == 0 {
-		b.over = make(chan struct{})
-		b.slow.panicked = panicked // somebody has closed the channel
-		b.slow.pass = func(e Entry) {
+		b.closed = make(chan struct{})
+		b.channelQueue.onPanic = panicked // somebody has closed the channel
+		b.channelQueue.deliver = func(e Entry) {
 			select {
 			case b.out <- e:
-			case <-b.over:
+			case <-b.closed:
 			}
 		}
 	}
 	return b
 }
 
-// read reports whether anybody reads the entries.
-func (b *logbook) read() bool { return b.out != nil || len(b.listeners) > 0 }
+func (b *eventLog) hasReaders() bool { return b.out != nil || len(b.listeners) > 0 }
 
-func (b *logbook) event(ev tree.ChildEvent, err error) {
-	if b.read() {
+func (b *eventLog) logEvent(ev tree.ChildEvent, err error) {
+	if b.hasReaders() {
 		seen := ev // a copy, so that the event is on the heap only if it is logged
-		b.write(Entry{Event: &seen, Err: err})
+		b.writeEntry(Entry{Event: &seen, Err: err})
 	}
 }
 
-func (b *logbook) decision(d *tree.Decision) {
-	if b.read() {
+func (b *eventLog) logDecision(d *tree.Decision) {
+	if b.hasReaders() {
 		worded := d.InWords()
-		b.write(Entry{Decision: &worded})
+		b.writeEntry(Entry{Decision: &worded})
 	}
 }
 
-func (b *logbook) write(e Entry) {
+func (b *eventLog) writeEntry(e Entry) {
 	e.Time = time.Now()
 	for _, n := range b.listeners {
-		if n.wants(e, b.name) {
-			b.heard.put(call{n, e}, 0) // this is bounded, since nothing starts while many wait
+		if n.wantsEntry(e, b.name) {
+			b.listenerQueue.put(listenerCall{n, e}, 0) // the queue is bounded, since no component starts while it is long
 		}
 	}
 	if b.out == nil {
 		return
 	}
 	e.Dropped = b.dropped
-	if b.send(e) {
+	if b.trySend(e) {
 		b.dropped = 0
 	} else {
 		b.dropped++
 	}
 }
 
-// send passes an entry to the channel if there is room.
-func (b *logbook) send(e Entry) bool {
-	if b.over != nil {
-		return b.slow.put(e, EntryLimit)
+// trySend passes an entry to the channel if there is room.
+func (b *eventLog) trySend(e Entry) bool {
+	if b.closed != nil {
+		return b.channelQueue.put(e, EntryLimit)
 	}
 	select {
 	case b.out <- e:
@@ -193,21 +196,22 @@ func (b *logbook) send(e Entry) bool {
 	}
 }
 
-// behind reports whether so many entries wait for the functions that nothing may start for now.
-// caughtUp is called when that is over.
-func (b *logbook) behind(caughtUp func()) bool {
-	return len(b.listeners) > 0 && b.heard.behind(EntryLimit, caughtUp)
+// isBacklogged reports whether so many entries are queued for the listeners that no component may start.
+// If so, caughtUp is called when the queue is empty.
+func (b *eventLog) isBacklogged(caughtUp func()) bool {
+	return len(b.listeners) > 0 && b.listenerQueue.isBacklogged(EntryLimit, caughtUp)
 }
 
-// close waits until all entries have been read. remind is called if the functions take long.
-func (b *logbook) close(remind func()) {
-	if !b.heard.flush(tree.DefaultGrace) {
-		remind()
-		b.heard.flush(0)
+// close waits until all entries have been read. It calls onSlow if the listeners make no progress for
+// DefaultGrace.
+func (b *eventLog) close(onSlow func()) {
+	if !b.listenerQueue.flush(tree.DefaultGrace) {
+		onSlow()
+		b.listenerQueue.flush(0)
 	}
-	if b.over != nil {
-		b.slow.flush(readerPatience)
-		close(b.over)
-		b.slow.flush(0) // what is left is dropped at once
+	if b.closed != nil {
+		b.channelQueue.flush(flushTimeout)
+		close(b.closed)
+		b.channelQueue.flush(0) // what is left is dropped at once
 	}
 }

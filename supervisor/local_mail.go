@@ -4,41 +4,41 @@ import (
 	"sync"
 )
 
-// mailKind is the kind of a message to the owner.
+// mailKind is the kind of a message to the event loop.
 type mailKind uint8
 
 const (
-	hasStarted mailKind = iota // life runs, or is ready
-	hasEnded                   // life has ended
-	isSilent                   // the heartbeat of life may be late
-	isOverdue                  // the grace of life is over
-	isSlow                     // life should be up by now
-	isAsked                    // the owner must call do
+	mailStarted      mailKind = iota // the life runs, or is ready
+	mailEnded                        // the life has ended
+	mailHeartbeatDue                 // the life's heartbeat may be late
+	mailGraceOver                    // the life's grace period is over
+	mailReadyDue                     // the life should be up by now
+	mailCall                         // the event loop must call do
 )
 
-// mail is a message from a goroutine or a timer to the owner.
+// mail is a message from a goroutine or a timer to the event loop.
 type mail struct {
 	kind mailKind
 	life *localLife
 	do   func()
 }
 
-// mailbox has all messages to the owner. Senders never wait. It only ever has a few messages per
-// child (a life starts and ends once, and has two timers), one for each caller of a Handle that
-// waits for its answer, and SendLimit events.
+// mailbox queues the messages to the event loop. Senders never block. Its size is still bounded: there
+// are a few messages per child (a life starts and ends once, and has two timers), one message for each
+// caller of a Handle that waits for a result, and SendLimit events.
 type mailbox struct {
 	mu    sync.Mutex
 	items []mail
-	wake  chan struct{} // has room for one element: "look again"
+	wake  chan struct{} // has capacity 1, and signals that there are messages
 }
 
 func (b *mailbox) put(m mail) {
 	b.mu.Lock()
 	first := len(b.items) == 0
-	b.items = push(b.items, m)
+	b.items = appendDoubling(b.items, m)
 	b.mu.Unlock()
 	if !first {
-		return // the owner knows already that there are messages
+		return // the event loop has been woken already
 	}
 	select {
 	case b.wake <- struct{}{}:
@@ -46,8 +46,8 @@ func (b *mailbox) put(m mail) {
 	}
 }
 
-// take empties the mailbox; spare is used for the next messages.
-func (b *mailbox) take(spare []mail) []mail {
+// takeAll returns all messages and empties the mailbox. spare becomes the buffer for the next messages.
+func (b *mailbox) takeAll(spare []mail) []mail {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	items := b.items
@@ -55,9 +55,9 @@ func (b *mailbox) take(spare []mail) []mail {
 	return items
 }
 
-// push is append for slices that may become long. It doubles the capacity, where append adds a
-// quarter and so leaves four times as much garbage.
-func push[T any](all []T, next T) []T {
+// appendDoubling is append for slices that may become long. It doubles the capacity, whereas append adds
+// a quarter and so leaves four times as much garbage.
+func appendDoubling[T any](all []T, next T) []T {
 	if len(all) == cap(all) {
 		all = append(make([]T, 0, max(4, 2*len(all))), all...)
 	}

@@ -6,58 +6,58 @@ import (
 	"time"
 )
 
-// outlet passes items to code of the program, which may be slow, panic or never return: a
-// function, a log handler, the reader of a channel. It does so in a goroutine of its own, one item
-// after the other and in order. That goroutine ends when no item waits, so an outlet that is not
-// used costs nothing.
-type outlet[T any] struct {
-	pass func(T)
-	// panicked is called when pass has panicked. The next item is passed all the same.
-	panicked func(*PanicError)
+// deliveryQueue passes items to user code that may be slow, panic or never return: a function, a log
+// handler, or the reader of a channel. A separate goroutine delivers the items one at a time, in order.
+// That goroutine ends when the queue is empty, so an unused queue costs nothing.
+type deliveryQueue[T any] struct {
+	deliver func(T)
+	// onPanic is called when deliver has panicked. The next item is still delivered.
+	onPanic func(*PanicError)
 
-	mu      sync.Mutex
-	waiting []T
-	passed  int           // how many have been passed
-	idle    chan struct{} // is closed when none waits any more; nil if none does
-	then    func()        // is called then
+	mu        sync.Mutex
+	waiting   []T
+	delivered int           // the number of items delivered so far
+	idle      chan struct{} // closed when the queue becomes empty; nil while it is empty
+	onEmpty   func()        // called when the queue becomes empty
 }
 
-// put adds an item, unless most are waiting already. It never blocks. 0 is no limit.
-func (o *outlet[T]) put(item T, most int) bool {
+// put adds an item and returns true, unless limit items are queued already. A limit of 0 means no limit.
+// put never blocks.
+func (o *deliveryQueue[T]) put(item T, limit int) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if most > 0 && len(o.waiting) >= most {
+	if limit > 0 && len(o.waiting) >= limit {
 		return false
 	}
 	o.waiting = append(o.waiting, item)
 	if o.idle == nil {
 		o.idle = make(chan struct{})
-		o.start()
+		o.startGoroutine()
 	}
 	return true
 }
 
-func (o *outlet[T]) start() { go o.run() }
+func (o *deliveryQueue[T]) startGoroutine() { go o.run() }
 
-// run passes the items. If pass ends the goroutine with runtime.Goexit, another one goes on.
-func (o *outlet[T]) run() {
+// run delivers the items. If deliver ends the goroutine with runtime.Goexit, a new goroutine continues.
+func (o *deliveryQueue[T]) run() {
 	empty := false
 	defer func() {
 		if !empty {
-			o.start()
+			o.startGoroutine()
 		}
 	}()
-	for o.next() {
+	for o.deliverNext() {
 	}
 	empty = true
 }
 
-// next passes one item. It returns false if there was none.
-func (o *outlet[T]) next() (some bool) {
+// deliverNext delivers one item. It returns false if the queue was empty.
+func (o *deliveryQueue[T]) deliverNext() (delivered bool) {
 	o.mu.Lock()
 	if len(o.waiting) == 0 {
-		idle, then := o.idle, o.then
-		o.waiting, o.idle, o.then = nil, nil, nil
+		idle, then := o.idle, o.onEmpty
+		o.waiting, o.idle, o.onEmpty = nil, nil, nil
 		o.mu.Unlock()
 		close(idle)
 		if then != nil {
@@ -68,57 +68,57 @@ func (o *outlet[T]) next() (some bool) {
 	item := o.waiting[0]
 	o.waiting = o.waiting[1:]
 	o.mu.Unlock()
-	some = true // also if pass panics
+	delivered = true // even if deliver panics
 	defer func() {
 		o.mu.Lock()
-		o.passed++
+		o.delivered++
 		o.mu.Unlock()
 		if v := recover(); v != nil {
-			o.panicked(&PanicError{Value: v, Stack: debug.Stack()})
+			o.onPanic(&PanicError{Value: v, Stack: debug.Stack()})
 		}
 	}()
-	o.pass(item)
-	return some
+	o.deliver(item)
+	return delivered
 }
 
-// behind reports whether so many items or more are waiting. If so, then is called once when none
-// is any more.
-func (o *outlet[T]) behind(many int, then func()) bool {
+// isBacklogged reports whether at least limit items are queued. If so, onEmpty is called once when the
+// queue becomes empty.
+func (o *deliveryQueue[T]) isBacklogged(limit int, onEmpty func()) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.waiting) < many {
+	if len(o.waiting) < limit {
 		return false
 	}
-	o.then = then
+	o.onEmpty = onEmpty
 	return true
 }
 
-// state returns how many items were passed, and the channel that is closed when none waits; nil if
-// none does.
-func (o *outlet[T]) state() (int, <-chan struct{}) {
+// readProgress returns the number of delivered items, and the channel that is closed when the queue
+// becomes empty. The channel is nil if the queue is empty.
+func (o *deliveryQueue[T]) readProgress() (int, <-chan struct{}) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.passed, o.idle
+	return o.delivered, o.idle
 }
 
-// flush waits until no item waits. It returns false if none was passed for this long; with 0 it
-// waits for ever.
-func (o *outlet[T]) flush(patience time.Duration) bool {
+// flush waits until the queue is empty. It gives up and returns false if no item is delivered for
+// stallTimeout. With 0 it waits forever.
+func (o *deliveryQueue[T]) flush(stallTimeout time.Duration) bool {
 	for {
-		before, idle := o.state()
+		before, idle := o.readProgress()
 		if idle == nil {
 			return true
 		}
-		if patience == 0 {
+		if stallTimeout == 0 {
 			<-idle
 			continue
 		}
-		alarm := time.NewTimer(patience)
+		alarm := time.NewTimer(stallTimeout)
 		select {
 		case <-idle:
 			alarm.Stop()
 		case <-alarm.C:
-			if now, _ := o.state(); now == before {
+			if now, _ := o.readProgress(); now == before {
 				return false
 			}
 		}

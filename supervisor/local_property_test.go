@@ -99,7 +99,7 @@ type due struct {
 // witness watches what runs, and what the tree ordered.
 type witness struct {
 	mu      sync.Mutex
-	l       *local
+	l       *eventLoop
 	story   story
 	lives   map[string]int // how often it began
 	running map[string]int // how many goroutines are in Run
@@ -188,7 +188,7 @@ func (w *witness) step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	if s, ok := in.(tree.Start); ok && s.By == tree.RetryBy && (err != nil || at.Time < due) {
 		w.fault("it began again at %v, not at %v: %v", at.Time, due, err)
 	}
-	if known, ok := in.(*seen); ok { // the twin has children of its own
+	if known, ok := in.(*resolvedEvent); ok { // the twin has children of its own
 		in = known.ChildEvent
 	}
 	same, sameErr := w.twin.Step(in, at)
@@ -251,14 +251,14 @@ func (w *witness) live(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w.l, w.twin = newLocal(ctx, s), localTree(s)
-	w.twin.openings = nil // it remembers each decision as a whole
+	w.l, w.twin = newEventLoop(ctx, s), newLocalTree(s)
+	w.twin.compactHistories = nil // it remembers each decision as a whole
 	w.l.decide = w.step
-	h := &Handle{local: w.l}
-	h.owner.Go(w.l.run)
+	h := &Handle{loop: w.l}
+	h.loopDone.Go(w.l.run)
 	for _, d := range w.story.deeds {
 		time.Sleep(d.pause)
-		h.read(w.overdue)
+		h.readInLoop(w.overdue)
 		do(h, d)
 	}
 	if w.story.cancels {

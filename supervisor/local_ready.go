@@ -12,44 +12,46 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Ready waits until all children are up: each component runs, and has called Ready if its child
-// needs that (Child.Ready). A child that has finished counts as up. It returns an error that names
-// those that are not up, and why, if ctx ends before that, or if a child is down and stays down. If
-// the supervisor ends meanwhile, that is ErrStopped or, if it gave up, what Wait returns.
+// Ready waits until all children are up: each component runs, and has called Ready if Child.Ready is
+// set. A child that has finished counts as up.
+//
+// If ctx ends first, or if a child is down and stays down, Ready returns an error that names the
+// children that are not up, with the reasons. If the supervisor ends first, Ready returns ErrStopped or,
+// if the supervisor gave up, the error of Wait.
 func (h *Handle) Ready(ctx context.Context) error {
 	up := make(chan error, 1)
-	h.ask(func() {
-		h.local.waiters = append(h.local.waiters, up)
-		h.local.answerReady()
+	h.runInLoop(func() {
+		h.loop.waiters = append(h.loop.waiters, up)
+		h.loop.answerReadyWaiters()
 	})
 	select {
 	case err := <-up:
 		return err
-	case <-h.local.done:
-		return cmp.Or(h.local.err, ErrStopped)
+	case <-h.loop.done:
+		return cmp.Or(h.loop.err, ErrStopped)
 	case <-ctx.Done():
 	}
 	err := context.Cause(ctx)
-	h.read(func() {
-		h.local.waiters = slices.DeleteFunc(h.local.waiters, func(w chan<- error) bool { return w == up })
-		err = h.local.notUp(err)
+	h.readInLoop(func() {
+		h.loop.waiters = slices.DeleteFunc(h.loop.waiters, func(w chan<- error) bool { return w == up })
+		err = h.loop.notUpError(err)
 	})
 	return err
 }
 
-// answerReady answers those who wait until all are up, if that can be said now.
-func (l *local) answerReady() {
+// answerReadyWaiters answers the callers of Handle.Ready, if the result is known by now.
+func (l *eventLoop) answerReadyWaiters() {
 	if len(l.waiters) == 0 {
 		return
 	}
 	var answer error
 	switch _, again := l.tree.RetryAt(); {
 	case l.closing:
-		answer = cmp.Or(l.outcome(), ErrStopped)
+		answer = cmp.Or(l.finalError(), ErrStopped)
 	case l.tree.root.unsettled > 0 || again:
 		return
-	case len(l.down()) > 0:
-		answer = l.notUp(nil)
+	case len(l.workersNotUp()) > 0:
+		answer = l.notUpError(nil)
 	}
 	for _, w := range l.waiters {
 		w <- answer
@@ -57,8 +59,8 @@ func (l *local) answerReady() {
 	l.waiters = nil
 }
 
-// down lists the workers that are not up, or about to be.
-func (l *local) down() (down []*localChild) {
+// workersNotUp lists the workers that neither run nor have finished.
+func (l *eventLoop) workersNotUp() (down []*localChild) {
 	for _, c := range l.children {
 		if c != nil && c.node.life.Phase != tree.PhaseRunning && c.node.life.Phase != tree.PhaseFinished {
 			down = append(down, c)
@@ -67,11 +69,11 @@ func (l *local) down() (down []*localChild) {
 	return down
 }
 
-// notUp names the workers that are not up. why may be nil.
-func (l *local) notUp(why error) error {
+// notUpError returns an error that names the workers that are not up. It wraps why, which may be nil.
+func (l *eventLoop) notUpError(why error) error {
 	var names []string
-	for _, c := range l.down() {
-		s, _ := l.status(c.node.path)
+	for _, c := range l.workersNotUp() {
+		s, _ := l.childStatus(c.node.path)
 		names = append(names, fmt.Sprintf("%s is %s (%s)", s.Path, s.Phase, s.Reason))
 	}
 	what := l.name + " is not up: "
@@ -81,24 +83,24 @@ func (l *local) notUp(why error) error {
 	return errors.New(what + strings.Join(names, "; "))
 }
 
-// slowStart is how long a component may take to call Ready until the log says that it has not.
+// slowStart is how long a component may take to call Ready before a warning is logged.
 const slowStart = tree.DefaultGrace
 
-// slow says that a component has yet to call Ready. Others may wait for it.
-func (l *local) slow(f *localLife) {
-	if !f.current() || f.toldToStop || f.up.Load() {
+// warnNotReady logs that a component has not called Ready yet, since other children may wait for it.
+func (l *eventLoop) warnNotReady(f *localLife) {
+	if !f.isCurrent() || f.cancelled || f.up.Load() {
 		return
 	}
 	path := f.child.node.path
-	l.speaker.say(slog.LevelWarn, fmt.Sprintf("%s is not up after %s: it has not called supervisor.Ready%s",
-		path, short(slowStart), l.waitingFor(f.child.node)), "child", path)
+	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s is not up after %s: it has not called supervisor.Ready%s",
+		path, formatDuration(slowStart), l.describeWaitingChildren(f.child.node)), "child", path)
 }
 
-// waitingFor says how many children start only when n is up.
-func (l *local) waitingFor(n *node) string {
+// describeWaitingChildren says how many children cannot start until n is up.
+func (l *eventLoop) describeWaitingChildren(n *node) string {
 	waiting := 0
-	for _, x := range l.tree.root.workers() {
-		if x.waits() && n.precedes(x) {
+	for _, x := range l.tree.root.workersInSubtree() {
+		if x.awaitsOrder() && n.mustBeUpBefore(x) {
 			waiting++
 		}
 	}

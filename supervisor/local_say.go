@@ -11,14 +11,14 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// WithLogger sets the logger of the supervisor; without it, or with nil, that is slog.Default(). It is told
-// what somebody may have to look at: failures and restarts (warn), children that are given up
-// (error), components that do not return when they are told to, or do not get ready (warn), and a
-// configuration that cannot do what it says (warn). At level debug it is also told of each normal
-// start and stop. slog.New(slog.DiscardHandler) is told nothing.
+// WithLogger sets the logger of the supervisor. Without it, or with nil, the supervisor uses
+// slog.Default(). It logs what may need attention: failures and restarts (warn), children that are given
+// up (error), components that do not stop or do not get ready in time (warn), and settings that cannot
+// have the intended effect (warn). At level debug it also logs each normal start and stop. To log
+// nothing, pass slog.New(slog.DiscardHandler).
 //
-// The handler has a goroutine of its own, so a slow one delays nobody. Once LineLimit lines wait
-// for it, more are dropped and counted. Only the logger of the outermost supervisor is used.
+// The handler runs in a separate goroutine, so a slow handler delays nothing. Once LineLimit lines are
+// queued, further lines are dropped and counted. Only the logger of the outermost supervisor is used.
 func (b *Builder) WithLogger(l *slog.Logger) *Builder {
 	b.logger = l
 	return b
@@ -27,43 +27,43 @@ func (b *Builder) WithLogger(l *slog.Logger) *Builder {
 // LineLimit is how many lines may wait for the logger of a supervisor.
 const LineLimit = 1000
 
-// speaker tells a logger what happens, in lines for people.
-type speaker struct {
-	set     *slog.Logger // nil: slog.Default()
-	out     outlet[slog.Record]
-	dropped int
+// asyncLogger writes lines to a slog.Logger without ever blocking the caller.
+type asyncLogger struct {
+	configured *slog.Logger // nil: slog.Default()
+	out        deliveryQueue[slog.Record]
+	dropped    int
 }
 
-func newSpeaker(l *slog.Logger) *speaker {
-	s := &speaker{set: l}
-	s.out.pass = func(r slog.Record) {
-		if err := s.logger().Handler().Handle(context.Background(), r); err != nil {
-			s.broken(err)
+func newAsyncLogger(l *slog.Logger) *asyncLogger {
+	s := &asyncLogger{configured: l}
+	s.out.deliver = func(r slog.Record) {
+		if err := s.slogLogger().Handler().Handle(context.Background(), r); err != nil {
+			s.reportLoggerError(err)
 		}
 	}
-	s.out.panicked = func(p *PanicError) { s.broken(p) }
+	s.out.onPanic = func(p *PanicError) { s.reportLoggerError(p) }
 	return s
 }
 
-// broken says that the logger does not work. It cannot be told that itself.
-func (s *speaker) broken(err error) {
+// reportLoggerError prints an error of the logger to stderr, since it cannot be logged.
+func (s *asyncLogger) reportLoggerError(err error) {
 	fmt.Fprintln(os.Stderr, "supervisor: cannot log:", err)
 }
 
-func (s *speaker) logger() *slog.Logger {
-	if s.set != nil {
-		return s.set
+func (s *asyncLogger) slogLogger() *slog.Logger {
+	if s.configured != nil {
+		return s.configured
 	}
 	return slog.Default()
 }
 
-func (s *speaker) hears(level slog.Level) bool {
-	return s.logger().Enabled(context.Background(), level)
+func (s *asyncLogger) isEnabled(level slog.Level) bool {
+	return s.slogLogger().Enabled(context.Background(), level)
 }
 
-// say logs a line, if there is room for it.
-func (s *speaker) say(level slog.Level, line string, args ...any) {
-	if !s.hears(level) {
+// logLine logs a line, or drops and counts it if the queue is full.
+func (s *asyncLogger) logLine(level slog.Level, line string, args ...any) {
+	if !s.isEnabled(level) {
 		return
 	}
 	if s.dropped > 0 {
@@ -78,12 +78,13 @@ func (s *speaker) say(level slog.Level, line string, args ...any) {
 	}
 }
 
-// close waits until the handler has had all lines, unless it takes none for a while.
-func (s *speaker) close() { s.out.flush(readerPatience) }
+// close waits until the handler has taken all lines, or has made no progress for flushTimeout.
+func (s *asyncLogger) close() { s.out.flush(flushTimeout) }
 
-// sayEnd says how a component ended and what follows. Its end had not been ordered.
-func (l *local) sayEnd(ev *tree.ChildEvent, err error, ds []tree.Decision) {
-	if !l.speaker.hears(slog.LevelWarn) {
+// logUnexpectedEnd logs the end of a component that was not ordered to stop, and the decisions that
+// follow from it.
+func (l *eventLoop) logUnexpectedEnd(ev *tree.ChildEvent, err error, ds []tree.Decision) {
+	if !l.logger.isEnabled(slog.LevelWarn) {
 		return
 	}
 	how := "failed: " + ev.Detail
@@ -97,36 +98,36 @@ func (l *local) sayEnd(ev *tree.ChildEvent, err error, ds []tree.Decision) {
 	}
 	for i := range ds {
 		d := ds[i].InWords()
-		switch level, then := l.follows(&d); {
+		switch level, then := l.describeConsequence(&d); {
 		case d.Path == ev.Path:
 			if level == slog.LevelWarn && how[0] == 'e' && d.Verdict != tree.VerdictRestart {
-				level = slog.LevelDebug // it is over, as it should be
+				level = slog.LevelDebug // it has finished normally
 			}
-			l.speaker.say(level, ev.Path+" "+how+"; "+then, args...)
+			l.logger.logLine(level, ev.Path+" "+how+"; "+then, args...)
 		case level == slog.LevelDebug:
-			l.speaker.say(level, then, "child", d.Path)
+			l.logger.logLine(level, then, "child", d.Path)
 		case d.Cause.Kind == tree.CauseShutdown:
-			l.speaker.say(level, d.Path+" has ended; "+then, "child", d.Path)
+			l.logger.logLine(level, d.Path+" has ended; "+then, "child", d.Path)
 		default:
-			l.speaker.say(level, d.Path+" gave up; "+then, "child", d.Path)
+			l.logger.logLine(level, d.Path+" gave up; "+then, "child", d.Path)
 		}
 	}
 }
 
-// sayNormal says at level debug what was decided, and was no failure.
-func (l *local) sayNormal(ds []tree.Decision) {
-	if len(ds) == 0 || !l.speaker.hears(slog.LevelDebug) {
+// logNormalDecisions logs, at level debug, decisions that do not follow from a failure.
+func (l *eventLoop) logNormalDecisions(ds []tree.Decision) {
+	if len(ds) == 0 || !l.logger.isEnabled(slog.LevelDebug) {
 		return
 	}
 	for i := range ds {
 		d := ds[i].InWords()
-		l.speaker.say(slog.LevelDebug, inShort(&d), "child", d.Path)
+		l.logger.logLine(slog.LevelDebug, formatDecision(&d), "child", d.Path)
 	}
 }
 
-// inShort returns the sentence of a decision without the node and the process, which are always the
-// same here.
-func inShort(d *tree.Decision) string {
+// formatDecision returns the sentence of a decision. For starts and stops it omits the node and the pid,
+// which never vary in one process.
+func formatDecision(d *tree.Decision) string {
 	switch d.Verdict {
 	case tree.VerdictUp:
 		return d.Path + " is up"
@@ -136,30 +137,31 @@ func inShort(d *tree.Decision) string {
 	return d.Sentence
 }
 
-// follows says what a decision means for its child, and how loud that is to be said.
-func (l *local) follows(d *tree.Decision) (slog.Level, string) {
+// describeConsequence returns the log level for a decision, and says what the decision means for its
+// child.
+func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 	n := l.tree.byPath[d.Path]
 	switch d.Verdict {
 	case tree.VerdictRestart:
-		if d.Cause.Kind == tree.CauseGroup || d.Cause.Path != d.Path && n.worker() {
-			break // it restarts because of another one, which is said
+		if d.Cause.Kind == tree.CauseGroup || d.Cause.Path != d.Path && n.isWorker() {
+			break // it restarts because of another child, whose failure is logged
 		}
 		if d.After == d.Before && d.Before.Max == 0 {
-			return slog.LevelError, "next attempt in " + short(d.Delay)
+			return slog.LevelError, "next attempt in " + formatDuration(d.Delay)
 		}
 		if d.After == d.Before {
-			return slog.LevelError, fmt.Sprintf("%s: next attempt in %s", usedUp(d.Before), short(d.Delay))
+			return slog.LevelError, fmt.Sprintf("%s: next attempt in %s", describeLimitReached(d.Before), formatDuration(d.Delay))
 		}
 		when := "restart now"
 		if d.Delay > 0 {
-			when = "restart in " + short(d.Delay)
+			when = "restart in " + formatDuration(d.Delay)
 		}
-		return slog.LevelWarn, fmt.Sprintf("%s%s (%d of %d in %s)", when, n.company(), d.After.Used, d.After.Max, short(d.After.Period))
+		return slog.LevelWarn, fmt.Sprintf("%s%s (%d of %d in %s)", when, n.describeRestartGroup(), d.After.Used, d.After.Max, formatDuration(d.After.Period))
 	case tree.VerdictEscalate:
 		if d.Cause.Kind == tree.CauseFatal {
 			return slog.LevelError, n.parent.path + " gives up"
 		}
-		return slog.LevelError, fmt.Sprintf("%s, so %s gives up", usedUp(d.Before), n.parent.path)
+		return slog.LevelError, fmt.Sprintf("%s, so %s gives up", describeLimitReached(d.Before), n.parent.path)
 	case tree.VerdictFail:
 		switch {
 		case n.parent != nil && n.spec.RestartType == tree.Temporary:
@@ -167,7 +169,7 @@ func (l *local) follows(d *tree.Decision) (slog.Level, string) {
 		case n.parent != nil:
 			return slog.LevelError, "it is not restarted"
 		case l.tree.spec.RetryAfter > 0:
-			return slog.LevelError, "all its children stop, and start again in " + short(l.tree.spec.RetryAfter)
+			return slog.LevelError, "all its children stop, and start again in " + formatDuration(l.tree.spec.RetryAfter)
 		}
 		return slog.LevelError, "all its children stop"
 	case tree.VerdictFinish:
@@ -177,11 +179,11 @@ func (l *local) follows(d *tree.Decision) (slog.Level, string) {
 	case tree.VerdictWait:
 		return slog.LevelWarn, "it is paused, and restarts when it is resumed"
 	}
-	return slog.LevelDebug, inShort(d)
+	return slog.LevelDebug, formatDecision(d)
 }
 
-// company says who restarts together with n.
-func (n *node) company() string {
+// describeRestartGroup says which siblings restart together with n.
+func (n *node) describeRestartGroup() string {
 	switch s := n.parent; {
 	case s.strategy == tree.OneForAll && len(s.children) > 1:
 		return " with all its siblings"
@@ -191,19 +193,19 @@ func (n *node) company() string {
 	return ""
 }
 
-// usedUp says that a budget is spent.
-func usedUp(b tree.Budget) string {
+// describeLimitReached says that a restart limit is reached.
+func describeLimitReached(b tree.Budget) string {
 	switch b.Max {
 	case 0:
 		return "it may not restart"
 	case 1:
-		return fmt.Sprintf("its one restart in %s is used up", short(b.Period))
+		return fmt.Sprintf("its one restart in %s is used up", formatDuration(b.Period))
 	}
-	return fmt.Sprintf("its %d restarts in %s are used up", b.Max, short(b.Period))
+	return fmt.Sprintf("its %d restarts in %s are used up", b.Max, formatDuration(b.Period))
 }
 
-// short returns a duration without zeros at its end: 1m instead of 1m0s.
-func short(d time.Duration) string {
+// formatDuration formats d without trailing zero units: 1m instead of 1m0s.
+func formatDuration(d time.Duration) string {
 	s := d.String()
 	if strings.HasSuffix(s, "m0s") {
 		s = strings.TrimSuffix(s, "0s")

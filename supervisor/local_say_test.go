@@ -164,7 +164,7 @@ func TestLogHandlerMayHang(t *testing.T) {
 		h := start(t, New("t").WithLogger(slog.New(&l)).WithRestartPolicy(tree.RestartPolicy{MaxRestarts: 2 * LineLimit, MaxSeconds: time.Minute}).
 			AddChild("a", ComponentFunc(func(context.Context) error { runs++; return errBroken })))
 		began := time.Now()
-		if err := h.Wait(); !errors.Is(err, ErrExhausted) || runs != 2*LineLimit+1 || time.Since(began) > 2*readerPatience {
+		if err := h.Wait(); !errors.Is(err, ErrExhausted) || runs != 2*LineLimit+1 || time.Since(began) > 2*flushTimeout {
 			t.Errorf("after %v and %d runs: %v", time.Since(began), runs, err)
 		}
 		close(free)

@@ -7,12 +7,11 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// These are other names of the same types, for programs that know the Rust library.
-// Supervisor::builder() is New(name) here, with_strategy is WithStrategy and so on,
-// handle.tx.send(event) is Handle.Send, and SelfwareError is one of ErrExhausted, ErrStopped,
-// ErrRefused, ErrUnknown and ErrStale. Health checks and circuit breakers have their own
-// packages, with the same names. All these types can be stored as JSON; times are in nanoseconds
-// there, also that of max_seconds.
+// These aliases are for programmers who know the Rust library. Supervisor::builder() is New(name) here,
+// with_strategy is WithStrategy and so on, handle.tx.send(event) is Handle.Send, and SelfwareError is
+// one of ErrExhausted, ErrStopped, ErrRefused, ErrUnknown and ErrStale. Health checks and circuit
+// breakers have their own packages, with the same names as in Rust. All these types can be stored as
+// JSON, where all durations are in nanoseconds, including max_seconds.
 type (
 	// BackoffStrategy is the wait before a restart.
 	BackoffStrategy = tree.Backoff
@@ -24,13 +23,13 @@ type (
 	SupervisorHandle = Handle
 )
 
-// Events that only a supervisor in a process has. They never reach a tree.
+// These events exist only in an in-process supervisor. They never reach a Tree.
 const (
 	// EventHeartbeat is a heartbeat of a component.
 	EventHeartbeat tree.EventType = "heartbeat"
-	// EventStuck: a component was told to stop and did not return within its grace.
+	// EventStuck means that a component was asked to stop and did not return within its grace period.
 	EventStuck tree.EventType = "stuck"
-	// EventReturned: a component that was stuck has returned.
+	// EventReturned means that a stuck component has returned.
 	EventReturned tree.EventType = "returned"
 )
 

@@ -12,6 +12,6 @@ func (b *Builder) WithAutoShutdown(a tree.AutoShutdown) *Builder {
 	return b
 }
 
-// finished handles that the outermost supervisor ends with its significant children. The tree
-// stops all others, and then the supervisor ends.
-func (l *local) finished() { l.closing = true }
+// onTreeFinished is called when the outermost supervisor ends with its significant children. The tree
+// stops all other children, and then the supervisor ends.
+func (l *eventLoop) onTreeFinished() { l.closing = true }

@@ -7,18 +7,18 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file makes the spec and the tree of a supervisor in a process. The time to start many children
-// goes with the memory that they take, so in a row of children without settings, the later ones
-// borrow the spec of the one before.
+// This file builds the spec and the tree of an in-process supervisor. The time to start many children
+// grows with the memory that they take. So in a sequence of children without settings, the later
+// children share the spec of the previous child.
 
-// added is a child as a Builder has it.
-type added struct {
+// addedChild is a child as a Builder stores it.
+type addedChild struct {
 	id string
 	Component
 	settings *Child // nil if it has none
 }
 
-func (a added) child() (c Child) {
+func (a addedChild) toChild() (c Child) {
 	if a.settings != nil {
 		c = *a.settings
 	}
@@ -26,45 +26,45 @@ func (a added) child() (c Child) {
 	return c
 }
 
-func (a added) plain() bool {
+func (a addedChild) isPlainWorker() bool {
 	_, nested := a.Component.(*Supervisor)
 	return a.settings == nil && !nested
 }
 
-// borrows reports whether a child has the spec of the one before. The second never has, since advise
-// asks whether a child has siblings.
-func (s *Supervisor) borrows(i int) bool {
-	return i > 1 && s.children[i].plain() && s.children[i-1].plain()
+// sharesPreviousSpec reports whether child i uses the spec of the child before it. The second child
+// never does, since warnAboutSettings uses the number of specs to see whether a child has siblings.
+func (s *Supervisor) sharesPreviousSpec(i int) bool {
+	return i > 1 && s.children[i].isPlainWorker() && s.children[i-1].isPlainWorker()
 }
 
-func (s *Supervisor) addAll(children []added) error {
+func (s *Supervisor) addChildren(children []addedChild) error {
 	s.children, s.spec.Children = children, []tree.ChildSpec{}
 	for i, a := range children {
-		if s.borrows(i) && lacks(a.Component) == "" {
-			s.workers = append(s.workers, work{Component: a.Component, grace: tree.DefaultGrace})
-		} else if err := s.add(a.child()); err != nil {
+		if s.sharesPreviousSpec(i) && describeNilComponent(a.Component) == "" {
+			s.workers = append(s.workers, workerSettings{Component: a.Component, grace: tree.DefaultGrace})
+		} else if err := s.addChild(a.toChild()); err != nil {
 			return err
 		}
 	}
 	if len(s.spec.Children) < len(children) {
-		s.whole = sync.OnceValue(s.wholeSpec)
+		s.fullSpec = sync.OnceValue(s.buildFullSpec)
 	}
 	return nil
 }
 
-// eachSpec visits the children, each with its own of the specs or the one that it borrows.
-func (s *Supervisor) eachSpec(specs []tree.ChildSpec, visit func(id string, c *tree.ChildSpec)) {
+// eachChildSpec visits each child with its spec from specs, which it may share with other children.
+func (s *Supervisor) eachChildSpec(specs []tree.ChildSpec, visit func(id string, c *tree.ChildSpec)) {
 	own := -1
 	for i, a := range s.children {
-		own += bool2int(!s.borrows(i))
+		own += boolToInt(!s.sharesPreviousSpec(i))
 		visit(a.id, &specs[own])
 	}
 }
 
-func (s *Supervisor) wholeSpec() tree.Spec {
+func (s *Supervisor) buildFullSpec() tree.Spec {
 	whole := s.spec
 	whole.Children = make([]tree.ChildSpec, 0, len(s.children))
-	s.eachSpec(s.spec.Children, func(id string, c *tree.ChildSpec) {
+	s.eachChildSpec(s.spec.Children, func(id string, c *tree.ChildSpec) {
 		own := *c
 		own.ID = id
 		whole.Children = append(whole.Children, own)
@@ -72,30 +72,33 @@ func (s *Supervisor) wholeSpec() tree.Spec {
 	return whole
 }
 
-// size is Spec().Size().
-func (s *Supervisor) size() int { return s.spec.Size() + len(s.children) - len(s.spec.Children) }
+// countChildren returns the same as Spec().Size(), without building the full spec.
+func (s *Supervisor) countChildren() int {
+	return s.spec.Size() + len(s.children) - len(s.spec.Children)
+}
 
-// validate is Spec().Validate(), which is needed only to word an error.
+// validate returns the same as Spec().Validate(). It builds the full spec only if it needs it for an
+// error message.
 func (s *Supervisor) validate() error {
 	seen := make(map[string]struct{}, len(s.children))
-	badID := slices.ContainsFunc(s.children, func(a added) bool {
+	badID := slices.ContainsFunc(s.children, func(a addedChild) bool {
 		seen[a.id] = struct{}{}
 		return !tree.ValidID(a.id)
 	})
-	if badID || len(seen) < len(s.children) || s.size() > tree.MaxChildren {
+	if badID || len(seen) < len(s.children) || s.countChildren() > tree.MaxChildren {
 		return s.Spec().Validate()
 	}
 	return s.spec.Validate()
 }
 
-// localTree makes the tree of a supervisor in a process.
-func localTree(s *Supervisor) *Tree {
-	t, size := empty(s.spec), 1+s.size()
-	t.host, t.unused, t.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
-	t.openings, t.waiting, t.changed = make([]opening, size), make([]*node, 0, size), make([]*node, 0, size)
-	root := t.build(s.spec.Name, nil, nil, nil)
+// newLocalTree makes the tree of a supervisor in a process.
+func newLocalTree(s *Supervisor) *Tree {
+	t, size := newEmptyTree(s.spec), 1+s.countChildren()
+	t.host, t.preallocated, t.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
+	t.compactHistories, t.orderQueue, t.changed = make([]compactHistory, size), make([]*node, 0, size), make([]*node, 0, size)
+	root := t.buildSubtree(s.spec.Name, nil, nil, nil)
 	root.children = make([]*node, 0, len(s.children))
-	s.eachSpec(tree.Shape{}.Outline(s.spec).Children, func(id string, c *tree.ChildSpec) { t.buildChild(root, root.path+"/"+id, c) })
+	s.eachChildSpec(tree.Shape{}.Outline(s.spec).Children, func(id string, c *tree.ChildSpec) { t.buildChild(root, root.path+"/"+id, c) })
 	t.setRoot(root)
 	return t
 }

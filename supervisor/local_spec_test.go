@@ -50,7 +50,7 @@ func outcomeOf(b *Builder) []any {
 	if err != nil {
 		return []any{err.Error()}
 	}
-	core := localTree(s)
+	core := newLocalTree(s)
 	ds, err := core.Step(tree.Start{Path: "shop"}, tree.Stamp{Index: 1})
 	return []any{s.Spec(), len(s.workers), core.Children(), ds, err}
 }

@@ -12,182 +12,190 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file tells components to stop. The tree says when each may be told, so that they stop in
-// order. When a supervisor ends and its time is limited, the order counts for three quarters of
-// it. Then all are told, so that each has some time to clean up even if one before it hangs.
+// This file stops components by cancelling their contexts. The tree says when each component may be
+// cancelled, so that they stop in order. When a supervisor ends with a time limit, the order is kept for
+// three quarters of that time. Then all remaining components are cancelled, so that each has some time
+// to clean up even if another one hangs.
 
-// WithStopTimeout limits how long the supervisor may take to end, whatever the reason: its context
-// has ended, Handle.Stop, or it gave up. After this time, Run and Handle.Wait return an error that
-// names the components which still run; errors.Is finds context.DeadlineExceeded in it. All have
-// been told to stop by then: in order, until a quarter of the time is left, and then the rest at
-// once. Without it, Run and Wait return only when every component has. Only the time of the
+// WithStopTimeout limits how long the supervisor may take to end, whatever the reason: its context has
+// ended, Handle.Stop was called, or it gave up. After this time, Run and Handle.Wait return an error
+// that names the components which still run, and wraps context.DeadlineExceeded. By then, the contexts
+// of all components have been cancelled: in order until a quarter of the time is left, and then all the
+// remaining ones at once.
+//
+// Without a timeout, Run and Wait return only when every component has returned. Only the timeout of the
 // outermost supervisor is used.
 func (b *Builder) WithStopTimeout(d time.Duration) *Builder {
 	b.stopTimeout = d
 	return b
 }
 
-// GraceLeft returns how long the component with this context may still take to return. Before it is
-// told to stop, that is its whole grace (Child.Grace). With any other context it is DefaultGrace.
-// From the moment when ctx is done, ctx.Deadline says the same as a time.
+// GraceLeft returns how long the component with this context may still take to return. Until the
+// component is asked to stop, that is its whole grace period (Child.Grace). With any other context
+// GraceLeft returns DefaultGrace. Once ctx is done, ctx.Deadline returns the same limit as a point in
+// time.
 func GraceLeft(ctx context.Context) time.Duration {
 	f, ok := ctx.Value(lifeKey{}).(*localLife)
 	if !ok {
 		return tree.DefaultGrace
 	}
-	if ends := time.Duration(f.ends.Load()); ends > 0 {
-		return max(0, ends-f.owner.now())
+	if ends := time.Duration(f.graceEnd.Load()); ends > 0 {
+		return max(0, ends-f.loop.now())
 	}
 	return f.child.grace
 }
 
-// WithGrace returns a context to clean up with, for a component whose own context has ended: it has
-// the same values, and ends shortly before the grace of the component does.
+// WithGrace returns a context to clean up with, for a component whose own context has ended. The new
+// context has the same values, and ends shortly before the component's grace period does.
 func WithGrace(ctx context.Context) (context.Context, context.CancelFunc) {
 	left := GraceLeft(ctx)
 	return context.WithTimeout(context.WithoutCancel(ctx), left-left/20)
 }
 
-// stop stops everything for good.
-func (l *local) stop(by string, err error) {
+// stopSupervisor stops all children and ends the supervisor. by names who asked.
+func (l *eventLoop) stopSupervisor(by string, err error) {
 	if l.closing {
 		return
 	}
-	l.end()
-	l.origin = origin{why: "asked by " + by, err: err}
-	l.must(tree.Stop{Path: l.name, By: by})
+	l.beginShutdown()
+	l.origin = inputOrigin{why: "asked by " + by, err: err}
+	l.mustStep(tree.Stop{Path: l.name, By: by})
 }
 
-// end notes that the supervisor is ending. From now on nothing starts.
-func (l *local) end() {
+// beginShutdown marks the supervisor as ending, and starts the stop timeout. From now on no child
+// starts.
+func (l *eventLoop) beginShutdown() {
 	l.closing = true
 	if limit := l.sup.stopTimeout; limit > 0 {
-		l.within(limit)
-		l.timers = append(l.timers, time.AfterFunc(limit, func() { l.ask(l.abandon) }))
+		l.limitShutdownTime(limit)
+		l.timers = append(l.timers, time.AfterFunc(limit, func() { l.enqueueCall(l.onStopTimeout) }))
 	}
 }
 
-// within limits the time for the end of a supervisor.
-func (l *local) within(left time.Duration) {
+// limitShutdownTime makes the shutdown end within the given time, unless it already has an earlier
+// deadline.
+func (l *eventLoop) limitShutdownTime(left time.Duration) {
 	over := l.now() + max(1, left)
-	if l.over > 0 && l.over <= over {
+	if l.stopDeadline > 0 && l.stopDeadline <= over {
 		return
 	}
-	l.over = over
+	l.stopDeadline = over
 	for _, c := range l.children {
-		if c != nil && c.life != nil && c.life.toldToStop && c.life.current() {
-			l.limit(c.life, time.Duration(c.life.ends.Load()))
+		if c != nil && c.life != nil && c.life.cancelled && c.life.isCurrent() {
+			l.setGraceEnd(c.life, time.Duration(c.life.graceEnd.Load()))
 		}
 	}
-	l.timers = append(l.timers, time.AfterFunc(left-left/4, func() { l.ask(l.tellAll) }))
+	l.timers = append(l.timers, time.AfterFunc(left-left/4, func() { l.enqueueCall(l.cancelAllComponents) }))
 }
 
-// tellAll tells every component to stop that has not been told yet, the last one first.
-func (l *local) tellAll() {
+// cancelAllComponents cancels every component that is not cancelled yet, the last child first.
+func (l *eventLoop) cancelAllComponents() {
 	for _, c := range slices.Backward(l.children) {
 		if c != nil && c.life != nil {
-			l.order(c.life)
+			l.cancelAsOrdered(c.life)
 		}
 	}
 }
 
-// abandon ends the wait for components that do not return. Their goroutines go on.
-func (l *local) abandon() {
-	l.tellAll()
-	l.expiry = l.notInTime(fmt.Sprintf("%s did not stop within %s", l.name, short(l.sup.stopTimeout)), context.DeadlineExceeded)
-	close(l.expired)
+// onStopTimeout makes Handle.Wait return although components still run. Their goroutines continue.
+func (l *eventLoop) onStopTimeout() {
+	l.cancelAllComponents()
+	l.timeoutErr = l.stopTimeoutError(fmt.Sprintf("%s did not stop within %s", l.name, formatDuration(l.sup.stopTimeout)), context.DeadlineExceeded)
+	close(l.timedOut)
 }
 
-// notInTime returns the error for a stop whose time is over.
-func (l *local) notInTime(words string, why error) error {
+// stopTimeoutError returns the error for a stop that took too long.
+func (l *eventLoop) stopTimeoutError(prefix string, why error) error {
 	late := "all components have returned, but the log has not been read to its end"
-	if running := l.running(); len(running) > 0 {
+	if running := l.runningPaths(); len(running) > 0 {
 		late = "these have not returned: " + strings.Join(running, ", ")
 	}
-	c := &chain{words + ": " + late, []error{why}}
-	if err := l.outcome(); err != nil {
-		c.words += "; " + err.Error()
+	c := &chain{prefix + ": " + late, []error{why}}
+	if err := l.finalError(); err != nil {
+		c.text += "; " + err.Error()
 		c.errs = append(c.errs, err)
 	}
 	return c
 }
 
-// halt ends a life that must stop.
-func (l *local) halt(c *localChild) {
+// stopIfOrdered stops c's life if the tree has ordered that.
+func (l *eventLoop) stopIfOrdered(c *localChild) {
 	switch over := &c.node.life; {
-	case over.action() != tree.Halt:
-	case over.Epoch != c.begun:
-		c.disarm()
-		c.begun = over.Epoch
-		l.tell(c, over.Epoch, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
+	case over.orderedAction() != tree.Halt:
+	case over.Epoch != c.lastStarted:
+		c.stopTimer()
+		c.lastStarted = over.Epoch
+		l.applyEvent(c, over.Epoch, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
 	case c.life != nil:
-		l.order(c.life)
+		l.cancelAsOrdered(c.life)
 	}
 }
 
-// order tells a life to stop because the tree wants it to. Its end is no failure then.
-func (l *local) order(f *localLife) {
-	if f.current() {
+// cancelAsOrdered cancels a life because the tree wants it to stop. Its end is then not a failure.
+func (l *eventLoop) cancelAsOrdered(f *localLife) {
+	if f.isCurrent() {
 		f.ordered = true
-		l.tellToStop(f, nil, l.reasons[f.child.node.life.Next])
+		l.cancelLife(f, nil, l.stopCauses[f.child.node.life.Next])
 	}
 }
 
-// tellToStop tells a life to stop. If end is nil, what the component returns says how it ended.
-func (l *local) tellToStop(f *localLife, end *tree.ChildEvent, cause error) {
-	if f.toldToStop {
+// cancelLife cancels the context of a life, and starts its grace period. If end is not nil, it is
+// reported instead of the component's own result.
+func (l *eventLoop) cancelLife(f *localLife, end *tree.ChildEvent, cause error) {
+	if f.cancelled {
 		return
 	}
-	f.toldToStop, f.end, f.cause, f.since = true, end, cause, l.now()
-	l.limit(f, f.since+f.child.grace)
+	f.cancelled, f.forcedEnd, f.cause, f.cancelledAt = true, end, cause, l.now()
+	l.setGraceEnd(f, f.cancelledAt+f.child.grace)
 	f.cancel(cause)
 }
 
-// limit sets when the grace of a life is over.
-func (l *local) limit(f *localLife, ends time.Duration) {
-	if l.over > 0 {
-		ends = min(ends, l.over)
+// setGraceEnd sets the time at which the grace period of a life ends. The supervisor's stop deadline may
+// shorten it.
+func (l *eventLoop) setGraceEnd(f *localLife, ends time.Duration) {
+	if l.stopDeadline > 0 {
+		ends = min(ends, l.stopDeadline)
 	}
-	f.ends.Store(int64(max(1, ends)))
-	f.after(l.until(ends), isOverdue)
+	f.graceEnd.Store(int64(max(1, ends)))
+	f.setTimer(l.timeUntil(ends), mailGraceOver)
 }
 
-// silent checks whether a heartbeat is late.
-func (l *local) silent(f *localLife) {
-	if !f.current() || f.toldToStop {
+// checkHeartbeat cancels a life whose heartbeat is late. Otherwise it sets the timer again.
+func (l *eventLoop) checkHeartbeat(f *localLife) {
+	if !f.isCurrent() || f.cancelled {
 		return
 	}
-	idle := l.now() - time.Duration(f.beat.Load())
+	idle := l.now() - time.Duration(f.lastBeat.Load())
 	if left := f.child.heartbeat - idle; left > 0 {
-		f.after(left, isSilent)
+		f.setTimer(left, mailHeartbeatDue)
 		return
 	}
 	detail := fmt.Sprintf("no heartbeat for %v", idle)
-	l.tellToStop(f, &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitTimeout, Detail: detail}, errors.New(detail))
+	l.cancelLife(f, &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitTimeout, Detail: detail}, errors.New(detail))
 }
 
-// overdue handles a component that did not return within its grace. The tree continues as if it
-// had ended, as after a SIGKILL. But a goroutine cannot be killed, so the child's next life waits
-// for it, and so do the children that start after that (local_stuck.go).
-func (l *local) overdue(f *localLife) {
-	if !f.current() {
+// onGraceOver handles a component that did not return within its grace period. The tree continues as if
+// the component had ended, as after a SIGKILL. But a goroutine cannot be killed, so the child's next
+// life waits for it, and so do the children that start after that life (local_stuck.go).
+func (l *eventLoop) onGraceOver(f *localLife) {
+	if !f.isCurrent() {
 		return
 	}
-	f.told = true
-	l.late++
+	f.endReported = true
+	l.stuckCount++
 	took := f.child.grace
-	if l.over > 0 && l.now() >= l.over { // the end of the supervisor left it less
-		took = l.now() - f.since
+	if l.stopDeadline > 0 && l.now() >= l.stopDeadline { // the supervisor's stop deadline shortened the grace period
+		took = l.now() - f.cancelledAt
 	}
 	detail := fmt.Sprintf("it did not return within its grace of %v", took)
-	l.log.event(tree.ChildEvent{Path: f.child.node.path, Epoch: f.epoch, Type: EventStuck,
+	l.log.logEvent(tree.ChildEvent{Path: f.child.node.path, Epoch: f.epoch, Type: EventStuck,
 		Detail: detail + "; its next life, and what starts after that, waits until it has"}, nil)
-	l.speaker.say(slog.LevelWarn, fmt.Sprintf("%s was told to stop and has not returned after %s: waiting for it",
-		f.child.node.path, short(took)), "child", f.child.node.path)
-	end := f.end
+	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s was told to stop and has not returned after %s: waiting for it",
+		f.child.node.path, formatDuration(took)), "child", f.child.node.path)
+	end := f.forcedEnd
 	if end == nil {
 		end = &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: detail, Ordered: f.ordered}
 	}
-	l.origin = origin{path: f.child.node.path, why: end.Detail, err: f.cause}
-	l.tell(f.child, f.epoch, *end, nil)
+	l.origin = inputOrigin{path: f.child.node.path, why: end.Detail, err: f.cause}
+	l.applyEvent(f.child, f.epoch, *end, nil)
 }

@@ -7,31 +7,31 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file says who waits for a stuck component. The next life of its child must not run beside
-// it, and siblings that start after this life must wait until it is up.
+// This file reports which children wait for a stuck component. The next life of the stuck child must not
+// run at the same time as the component, and later siblings must wait until that life is up.
 
-// stuck lists the children whose next life is ordered although an earlier one has not returned
-// yet.
-func (l *local) stuck() (all []*localChild) {
-	if l.late == 0 {
+// stuckChildren lists the children whose next life is ordered although the component of an earlier life
+// has not returned yet.
+func (l *eventLoop) stuckChildren() (all []*localChild) {
+	if l.stuckCount == 0 {
 		return nil
 	}
 	for _, c := range l.children {
-		if c != nil && c.life != nil && c.life.told && c.node.life.Phase == tree.PhaseStarting {
+		if c != nil && c.life != nil && c.life.endReported && c.node.life.Phase == tree.PhaseStarting {
 			all = append(all, c)
 		}
 	}
 	return all
 }
 
-// waitsFor says which of the stuck children n waits for; "" if none.
-func (n *node) waitsFor(stuck []*localChild) string {
+// describeWaitForStuck says which of the stuck children n waits for. It returns "" if n waits for none.
+func (n *node) describeWaitForStuck(stuck []*localChild) string {
 	for _, c := range stuck {
 		who := c.node.path
 		switch {
 		case c.node == n:
 			who = "its former life"
-		case !n.waits() || n.life.Phase != tree.PhaseStarting || !c.node.precedes(n):
+		case !n.awaitsOrder() || n.life.Phase != tree.PhaseStarting || !c.node.mustBeUpBefore(n):
 			continue
 		}
 		return fmt.Sprintf("%s waits until %s has returned, which it did not within its grace of %v", n.path, who, c.grace)
@@ -39,8 +39,8 @@ func (n *node) waitsFor(stuck []*localChild) string {
 	return ""
 }
 
-// precedes reports whether m must wait until n is up.
-func (n *node) precedes(m *node) bool {
+// mustBeUpBefore reports whether m must wait until n is up.
+func (n *node) mustBeUpBefore(m *node) bool {
 	for ; m.parent != nil; m = m.parent {
 		if m.parent.ord < n.ord { // this supervisor is above both
 			return n.ord < m.ord && m.parent.strategy.Ordered()
@@ -49,33 +49,34 @@ func (n *node) precedes(m *node) bool {
 	return false
 }
 
-// statuses returns the status of every child, and says whom it waits for.
-func (l *local) statuses() []tree.Status {
-	all, stuck := l.tree.Children(), l.stuck()
+// childStatuses returns the status of every child. If a child waits for a stuck component, its Reason
+// says so.
+func (l *eventLoop) childStatuses() []tree.Status {
+	all, stuck := l.tree.Children(), l.stuckChildren()
 	for i := range all {
-		all[i].Reason = cmp.Or(l.tree.byPath[all[i].Path].waitsFor(stuck), all[i].Reason)
+		all[i].Reason = cmp.Or(l.tree.byPath[all[i].Path].describeWaitForStuck(stuck), all[i].Reason)
 	}
 	return all
 }
 
-// status returns the status of one child.
-func (l *local) status(path string) (tree.Status, bool) {
+// childStatus is like childStatuses, for one child.
+func (l *eventLoop) childStatus(path string) (tree.Status, bool) {
 	s, ok := l.tree.Child(path)
 	if ok {
-		s.Reason = cmp.Or(l.tree.byPath[path].waitsFor(l.stuck()), s.Reason)
+		s.Reason = cmp.Or(l.tree.byPath[path].describeWaitForStuck(l.stuckChildren()), s.Reason)
 	}
 	return s, ok
 }
 
-// why returns the history of a child. If the child waits for a stuck component now, the last
+// childHistory returns the history of a child. If the child waits for a stuck component now, the last
 // decision says so.
-func (l *local) why(path string) []tree.Decision {
+func (l *eventLoop) childHistory(path string) []tree.Decision {
 	ds := l.tree.History(path)
 	if n := l.tree.byPath[path]; n != nil {
-		if why := n.waitsFor(l.stuck()); why != "" {
+		if why := n.describeWaitForStuck(l.stuckChildren()); why != "" {
 			ds = append(ds, tree.Decision{
-				Stamp: tree.Stamp{Index: l.index, Time: l.turn}, Path: path, Verdict: tree.VerdictWait, Epoch: n.life.Epoch, Node: LocalNode,
-				Before: n.budget(), After: n.budget(), Sentence: why,
+				Stamp: tree.Stamp{Index: l.index, Time: l.messageTime}, Path: path, Verdict: tree.VerdictWait, Epoch: n.life.Epoch, Node: LocalNode,
+				Before: n.restartBudget(), After: n.restartBudget(), Sentence: why,
 			})
 		}
 	}

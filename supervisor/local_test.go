@@ -790,8 +790,8 @@ func TestLocalSendWaits(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		l := newLocal(t.Context(), s) // that nobody runs
-		h, sent, last := &Handle{local: l}, 0, make(chan error)
+		l := newEventLoop(t.Context(), s) // that nobody runs
+		h, sent, last := &Handle{loop: l}, 0, make(chan error)
 		go func() {
 			var err error
 			for ; err == nil; sent++ {
@@ -811,7 +811,7 @@ func TestLocalSendWaits(t *testing.T) {
 }
 
 func TestLocalDetail(t *testing.T) {
-	ev := endOf(errors.New(strings.Repeat("x", 2*maxDetail))).Event()
+	ev := endFromError(errors.New(strings.Repeat("x", 2*maxDetail))).Event()
 	if len(ev.Detail) != maxDetail+len("...") || ev.Type != tree.EventExited || ev.Reason != tree.ExitError {
 		t.Errorf("%+v", ev)
 	}
@@ -885,7 +885,7 @@ func TestLocalAfterItsEnd(t *testing.T) {
 		if _, err := h.Do(tree.Start{Path: "t"}); !errors.Is(err, ErrStopped) {
 			t.Error(err)
 		}
-		if left := h.local.box.take(nil); len(left) > 0 {
+		if left := h.loop.box.takeAll(nil); len(left) > 0 {
 			t.Errorf("%d messages that nobody reads", len(left))
 		}
 	})

@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// verdictError is an error that says what should follow from it.
+// verdictError is a component's error that carries an exit request.
 type verdictError struct {
 	verdict tree.Verdict
 	err     error // nil if there is no other error
@@ -25,17 +25,17 @@ func (e *verdictError) Unwrap() error { return e.err }
 // whatever its restart type. err may be nil, or say how it ended.
 func Finish(err error) error { return &verdictError{tree.VerdictFinish, err} }
 
-// DoNotRestart makes an error for a component to return when a restart would not help: the child
-// has failed, nothing is charged, and it stays down until it is started again or its supervisor
+// DoNotRestart makes an error for a component to return when a restart would not help. The child has
+// failed, no restart is counted, and the child stays down until it is started again or its supervisor
 // restarts. err may be nil.
 func DoNotRestart(err error) error { return &verdictError{tree.VerdictFail, err} }
 
-// Escalate makes an error for a component to return when its supervisor should give up at once,
-// whatever is left of the budget. err may be nil.
+// Escalate makes an error for a component to return when its supervisor should give up at once, even if
+// the restart limit is not reached. err may be nil.
 func Escalate(err error) error { return &verdictError{tree.VerdictEscalate, err} }
 
-// wordOf returns the exit request in an error, however deep it is wrapped; "" if there is none.
-func wordOf(err error) tree.Verdict {
+// exitRequestOf returns the exit request in an error, however deep it is wrapped; "" if there is none.
+func exitRequestOf(err error) tree.Verdict {
 	if v, ok := errors.AsType[*verdictError](err); ok {
 		return v.verdict
 	}

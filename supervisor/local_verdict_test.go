@@ -71,7 +71,7 @@ func TestComponentEscalates(t *testing.T) {
 			t.Errorf("after %v: %v", time.Since(began), err)
 		}
 	})
-	if ev := endOf(&PanicError{Value: Finish(nil)}).Event(); ev.Type != tree.EventCrashed || ev.Word != "" {
+	if ev := endFromError(&PanicError{Value: Finish(nil)}).Event(); ev.Type != tree.EventCrashed || ev.Word != "" {
 		t.Errorf("a panic: %+v", ev)
 	}
 }

@@ -2,8 +2,8 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// These names are those of package tree. Programs that supervise goroutines need no other package
-// than this one; what runs a cluster uses tree itself.
+// These are aliases of the types of package tree, so that a program that supervises goroutines needs to
+// import only this package. The code that runs a cluster imports tree directly.
 type (
 	Action         = tree.Action
 	Advance        = tree.Advance
@@ -213,26 +213,26 @@ var (
 	ErrUnknown = tree.ErrUnknown
 )
 
-// Asked is that of package tree.
+// Asked calls tree.Asked.
 func Asked(by string, why string) string { return tree.Asked(by, why) }
 
-// DefaultRestartPolicy is that of package tree.
+// DefaultRestartPolicy calls tree.DefaultRestartPolicy.
 func DefaultRestartPolicy() RestartPolicy { return tree.DefaultRestartPolicy() }
 
-// ExitSignals is that of package tree.
+// ExitSignals calls tree.ExitSignals.
 func ExitSignals() []string { return tree.ExitSignals() }
 
-// FuncLabel is that of package tree.
+// FuncLabel calls tree.FuncLabel.
 func FuncLabel(name string) string { return tree.FuncLabel(name) }
 
-// LabelFunc is that of package tree.
+// LabelFunc calls tree.LabelFunc.
 func LabelFunc(label string) (name string, ok bool) { return tree.LabelFunc(label) }
 
-// ParseExit is that of package tree.
+// ParseExit calls tree.ParseExit.
 func ParseExit(text string) (Exit, error) { return tree.ParseExit(text) }
 
-// TreeName is that of package tree.
+// TreeName calls tree.TreeName.
 func TreeName(path string) string { return tree.TreeName(path) }
 
-// ValidFunc is that of package tree.
+// ValidFunc calls tree.ValidFunc.
 func ValidFunc(name string) error { return tree.ValidFunc(name) }

@@ -11,25 +11,26 @@ import (
 
 // This file is about nodes that are lost, fenced or drained.
 //
-// Of an exclusive child at most one life may run in the whole cluster. But a lost node may go on
-// running one until its lease has run out. So such a node is lost in two steps:
+// At most one life of an exclusive child may run in the whole cluster. But a lost node may keep running
+// such a life until its lease has run out. So a node with exclusive lives is lost in two steps:
 //
-//  1. NodeLost with Leased replaces all other lives. An exclusive life that may have a process
-//     stays as it is, and what needs it gone waits for it, as for any life that is stopping.
-//  2. NodeLost without Leased ends it. A report of the agent itself (EventExited, EventFenced)
-//     does so too, and then the next life is placed on another node (LastWord).
+//  1. NodeLost with Leased replaces all other lives. An exclusive life that may have a process stays as
+//     it is. Children that need it to end wait for it, as for any life that is stopping.
+//  2. NodeLost without Leased ends the exclusive life. A report from the agent itself (EventExited,
+//     EventFenced) also ends it, and the next life is then placed on another node (LastWord).
 //
-// If the node comes back in between, it goes on with its exclusive lives.
+// If the node comes back between the two steps, it keeps running its exclusive lives.
 //
-// A life is exclusive from its beginning or not at all. One that began before its child became
-// exclusive has no lease. If its node is disconnected before this life has stopped, it may
-// overlap with the first exclusive one.
+// A life is exclusive from its start or not at all. A life that started before its child became
+// exclusive has no lease. If its node is disconnected before this life has stopped, it may overlap with
+// the first exclusive life.
 
-// onNodeLost handles the loss of a node. Every life there is over, except for those in Keep and,
-// while the lease of the node may still hold, exclusive ones that may have a process: these stay
-// as they are, and whatever needs them gone waits. The children are not to blame, so nothing is
-// charged. Each supervisor acts once, however many of its children were there. A node that is
-// only fenced loses only its exclusive lives.
+// onNodeLost handles the loss of a node. Every life on the node ends, with two exceptions: the lives in
+// in.Keep and, while the node's lease may still be valid, exclusive lives that may have a process. These
+// stay as they are, and children that need them to end wait.
+//
+// The loss is not the children's fault, so no restart is counted. Each supervisor acts once, however
+// many of its children were on the node. A node that is only fenced loses only its exclusive lives.
 func (t *Tree) onNodeLost(in tree.NodeLost) error {
 	keep := make(map[tree.Ref]bool, len(in.Keep))
 	for _, ref := range in.Keep {
@@ -37,73 +38,73 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost []*node
-	for _, n := range t.livesOn(in.Node) {
+	for _, n := range t.workersOnHost(in.Node) {
 		l := n.life
-		if in.Apart && l.held() {
-			t.reserve(n, in.Node, in.Restarted)
+		if in.Apart && l.mayHaveProcess() {
+			t.reserveRestarts(n, in.Node, in.Restarted)
 		}
 		if in.Restarted && l.Alone > 0 { // a restarted agent counts from 0 again
 			l.Alone = 0
-			t.become(n, l)
+			t.setLife(n, l)
 		}
 		switch {
-		case in.Fenced && !(l.Exclusive && l.held()):
-		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.held():
-		case in.Leased && l.Exclusive && l.held():
-			t.decideOn(n, in.Node, tree.VerdictWait, cause, say("awaits-lease"))
-		case l.Phase != tree.PhaseStopping && n.paused() != nil:
-			n.remember(l)
-			t.lostPaused(n, cause)
+		case in.Fenced && !(l.Exclusive && l.mayHaveProcess()):
+		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess():
+		case in.Leased && l.Exclusive && l.mayHaveProcess():
+			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
+		case l.Phase != tree.PhaseStopping && n.effectivePause() != nil:
+			n.saveRestartTally(l)
+			t.onLostWhilePaused(n, cause)
 		case l.Phase == tree.PhaseStopping:
-			n.remember(l)
-			t.ended(n, !in.Restarted)
-			t.decideOn(n, in.Node, tree.VerdictStopped, cause, say("ended-with-node"))
+			n.saveRestartTally(l)
+			t.finishStop(n, !in.Restarted)
+			t.recordDecisionOn(n, in.Node, tree.VerdictStopped, cause, newMessage("ended-with-node"))
 		default:
-			n.remember(l)
-			l.Phase = tree.PhasePending // it is over, and what follows is not decided yet
-			t.become(n, l)
+			n.saveRestartTally(l)
+			l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
+			t.setLife(n, l)
 			lost = append(lost, n)
 		}
 	}
-	t.restartDisplaced(lost, renewal{stay: in.Restarted, start: "failover:" + in.Node}, cause)
+	t.restartDisplaced(lost, startOptions{stay: in.Restarted, reason: "failover:" + in.Node}, cause)
 	return nil
 }
 
-// refusedDelay is how long the next life waits if a life never started for want of a lease. Its
-// node can be chosen again at once and may still have no lease; without the wait, the log would
-// fill up.
-const refusedDelay = time.Second
+// noLeaseDelay is how long the next life waits if a life never started because its node had no lease.
+// Placement can choose the same node again at once, and it may still have no lease. Without the delay,
+// the log would fill up.
+const noLeaseDelay = time.Second
 
-// onFenced handles an exclusive life that was ended, or never started, because its node's lease
-// ran out. It is like a node loss for this child only. But the node may have a lease again by
+// onFenced handles an exclusive life that was killed, or never started, because its node's lease ran
+// out. This is like the loss of the node, but only for this child. The node may have a lease again by
 // now, so placement may choose it again.
 func (t *Tree) onFenced(n *node, ev tree.ChildEvent) {
 	l := n.life
 	if l.Phase == tree.PhaseStopping {
-		t.stopped(n, ev, false)
+		t.onStopConfirmed(n, ev, false)
 		return
 	}
-	if n.paused() != nil {
-		t.lostPaused(n, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describe(ev))})
+	if n.effectivePause() != nil {
+		t.onLostWhilePaused(n, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
 		return
 	}
-	r := renewal{anywhere: true, start: "failover:" + l.Node}
+	r := startOptions{anywhere: true, reason: "failover:" + l.Node}
 	if !l.Spawned {
-		r.notBefore = t.at.Time + refusedDelay
+		r.notBefore = t.at.Time + noLeaseDelay
 	}
-	l.Phase = tree.PhasePending // it is over, and what follows is not decided yet
-	t.become(n, l)
-	t.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describe(ev))})
+	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
+	t.setLife(n, l)
+	t.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
 }
 
 // onDrain moves every life off the node: it stops there and starts elsewhere.
 func (t *Tree) onDrain(in tree.Drain) error {
-	cause := tree.Cause{Kind: tree.CauseDrain, Path: in.Node, Detail: cmp.Or(in.Why, string(say("draining")))}
+	cause := tree.Cause{Kind: tree.CauseDrain, Path: in.Node, Detail: cmp.Or(in.Why, string(newMessage("draining")))}
 	var leaving []*node
-	for _, n := range t.livesOn(in.Node) {
-		switch p := n.paused(); {
+	for _, n := range t.workersOnHost(in.Node) {
+		switch p := n.effectivePause(); {
 		case p != nil && n.life.Phase != tree.PhaseStopping:
-			t.decide(n, tree.VerdictWait, cause, say("stays.drained", p.Text()))
+			t.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))
 			continue
 		case n.life.Phase != tree.PhaseStopping:
 			leaving = append(leaving, n)
@@ -111,13 +112,13 @@ func (t *Tree) onDrain(in tree.Drain) error {
 		}
 		l := n.life
 		l.Stay = false
-		t.become(n, l)
+		t.setLife(n, l)
 	}
 	start := string(tree.CauseDrain)
-	if in.Why != "" { // as when the node is lost a moment later
+	if in.Why != "" { // use the same reason as if the node were lost a moment later
 		start = "failover:" + in.Node
 	}
-	t.restartDisplaced(leaving, renewal{start: start}, cause)
+	t.restartDisplaced(leaving, startOptions{reason: start}, cause)
 	return nil
 }
 
@@ -125,73 +126,75 @@ func (t *Tree) onDrain(in tree.Drain) error {
 func (t *Tree) onEvict(in tree.Evict) error {
 	var leaving []*node
 	for _, life := range in.Lives {
-		if n := t.byPath[life.Path]; n != nil && n.life.Epoch == life.Epoch && n.life.Node == in.Node && n.evictable() && n.paused() == nil {
+		if n := t.byPath[life.Path]; n != nil && n.life.Epoch == life.Epoch && n.life.Node == in.Node && n.isEvictable() && n.effectivePause() == nil {
 			leaving = append(leaving, n)
 		}
 	}
 	if len(leaving) == 0 {
 		return tree.ErrStale
 	}
-	slices.SortFunc(leaving, byOrd)
-	cause := tree.Cause{Kind: tree.CauseNodes, Path: in.Node, Detail: string(outside(in.Why))}
-	t.restartDisplaced(leaving, renewal{start: string(tree.CauseNodes)}, cause)
+	slices.SortFunc(leaving, compareStartOrder)
+	cause := tree.Cause{Kind: tree.CauseNodes, Path: in.Node, Detail: string(plainText(in.Why))}
+	t.restartDisplaced(leaving, startOptions{reason: string(tree.CauseNodes)}, cause)
 	return nil
 }
 
-// evictable reports whether n has a life that another node may take over, unless it is paused.
-func (n *node) evictable() bool {
-	return n.worker() && n.home == "" && n.job == nil && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning)
+// isEvictable reports whether n is a starting or running worker that another node could take over. It
+// does not check for a pause.
+func (n *node) isEvictable() bool {
+	return n.isWorker() && n.home == "" && n.job == nil && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning)
 }
 
-// restartDisplaced restarts the children in gone, which lost their place or must leave it, by the
-// strategy of each supervisor and once per supervisor. Supervisors act in start order. So if an
-// outer group has already restarted the children of a supervisor, nothing is left to do for it.
-func (t *Tree) restartDisplaced(gone []*node, r renewal, cause tree.Cause) {
-	gone = t.displaceJobs(gone, cause)
-	among := make(map[*node]bool, len(gone))
-	of := make(map[*node][]*node) // supervisor -> those of its children that are in gone, in start order
-	for _, n := range gone {
+// restartDisplaced restarts children that lost their node or must leave it. Each supervisor applies its
+// strategy once. Supervisors act in start order, so an outer group may already have restarted all
+// children of a supervisor; its strategy is then not applied again.
+func (t *Tree) restartDisplaced(displaced []*node, r startOptions, cause tree.Cause) {
+	displaced = t.handleDisplacedJobs(displaced, cause)
+	among := make(map[*node]bool, len(displaced))
+	of := make(map[*node][]*node) // for each supervisor, its displaced children in start order
+	for _, n := range displaced {
 		among[n] = true
 		of[n.parent] = append(of[n.parent], n)
 	}
-	for _, s := range slices.SortedFunc(maps.Keys(of), byOrd) {
+	for _, s := range slices.SortedFunc(maps.Keys(of), compareStartOrder) {
 		members := of[s]
 		switch {
 		case s.down != "":
 			continue // an outer group has ended s for good
-		case t.renewed(members[0]): // an outer group has restarted all of s
+		case t.isRenewedInThisStep(members[0]): // an outer group has restarted all of s
 			for _, n := range members {
-				t.renew(n, r)
+				t.startNextLife(n, r)
 			}
 			continue
 		}
 		if s.strategy.Ordered() {
-			members = group(s, members[0].pos)
+			members = restartGroupOf(s, members[0].pos)
 		}
 		for _, y := range members {
 			if among[y] {
 				t.restartOneDisplaced(y, r, cause)
 			} else {
-				t.restartInGroup(y, false, renewal{stay: true, start: string(tree.CauseGroup)}, cause)
+				t.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
 			}
 		}
 	}
 }
 
-// renewed reports whether this Step has already decided on a worker.
-func (t *Tree) renewed(n *node) bool {
-	return n.worker() && (n.life.Epoch == t.epoch || n.life.Phase == tree.PhaseStopping && n.life.Next == t.epoch)
+// isRenewedInThisStep reports whether n is a worker that the current Step has already restarted or
+// ordered to stop.
+func (t *Tree) isRenewedInThisStep(n *node) bool {
+	return n.isWorker() && (n.life.Epoch == t.epoch || n.life.Phase == tree.PhaseStopping && n.life.Next == t.epoch)
 }
 
-// restartOneDisplaced gives a child that lost its place, or must leave it, a new life.
-func (t *Tree) restartOneDisplaced(n *node, r renewal, cause tree.Cause) {
+// restartOneDisplaced gives a new life to a child that lost its node or must leave it.
+func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	host := n.life.Node
 	if n.spec.RestartType == tree.Temporary && cause.Kind == tree.CauseNodeLost {
-		t.rest(n, tree.PhaseFailed)
-		t.decideOn(n, host, tree.VerdictFail, cause, say("lost.temporary"))
+		t.setIdlePhase(n, tree.PhaseFailed)
+		t.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
 		return
 	}
-	t.renew(n, r)
+	t.startNextLife(n, r)
 	verdict, what := tree.VerdictMove, "uprooted.moves"
 	switch {
 	case n.home != "" && !r.stay:
@@ -201,5 +204,5 @@ func (t *Tree) restartOneDisplaced(n *node, r renewal, cause tree.Cause) {
 	case r.anywhere:
 		verdict, what = tree.VerdictRestart, "uprooted"
 	}
-	t.decideOn(n, host, verdict, cause, say(what))
+	t.recordDecisionOn(n, host, verdict, cause, newMessage(what))
 }

@@ -11,53 +11,56 @@ import (
 // This file has what a tree knows about the nodes of the cluster. Only each_node needs it;
 // without such a child the tree knows nothing about nodes.
 
-func countEach(children []tree.ChildSpec) (n int) {
+func countEachNodeChildren(children []tree.ChildSpec) (n int) {
 	for i := range children {
-		n += bool2int(children[i].EachNode) + countEach(children[i].Children)
+		n += boolToInt(children[i].EachNode) + countEachNodeChildren(children[i].Children)
 	}
 	return n
 }
 
 // EachNode counts the children with each_node.
-func (t *Tree) EachNode() int { return t.each }
+func (t *Tree) EachNode() int { return t.eachNodeChildren }
 
-// NewTreeOn is like NewTree, for a cluster with these nodes.
+// NewTreeOn is like NewTree, for a cluster with the given nodes.
 func NewTreeOn(spec tree.Spec, members []tree.Member) (*Tree, error) {
 	return NewTreeIn(spec, members, nil)
 }
 
-// NewTreeIn is like NewTreeOn, for a cluster that has these secrets of the tree.
+// NewTreeIn is like NewTreeOn, but also takes the versions of the tree's secrets.
 func NewTreeIn(spec tree.Spec, members []tree.Member, secrets []tree.Secret) (*Tree, error) {
 	if !spec.EachNode() {
 		return newTree(spec, tree.Shape{Secrets: secrets})
 	}
-	if err := fitsOn(&spec, len(members)); err != nil {
+	if err := checkSizeOnNodes(&spec, len(members)); err != nil {
 		return nil, err
 	}
-	return newTree(spec, tree.Shape{Members: sorted(members), Secrets: secrets})
+	return newTree(spec, tree.Shape{Members: sortedMembers(members), Secrets: secrets})
 }
 
-// fitsOn refuses a spec that would have too many children on this number of nodes.
-func fitsOn(spec *tree.Spec, nodes int) error {
+// checkSizeOnNodes returns an error if the spec would have too many children in a cluster with this
+// number of nodes.
+func checkSizeOnNodes(spec *tree.Spec, nodes int) error {
 	if most := spec.SizeOn(nodes); most > tree.MaxChildren {
-		return unfit("spec.children.nodes", text(spec.Name), num(most), num(nodes), num(tree.MaxChildren))
+		return specError("spec.children.nodes", text(spec.Name), numberText(most), numberText(nodes), numberText(tree.MaxChildren))
 	}
 	return nil
 }
 
-// FollowsNodes reports whether the tree must be told about the nodes of the cluster.
-func (t *Tree) FollowsNodes() bool { return t.each > 0 || t.members != nil }
+// FollowsNodes reports whether the tree needs a Nodes input when the nodes of the cluster change.
+func (t *Tree) FollowsNodes() bool { return t.eachNodeChildren > 0 || t.members != nil }
 
-// known returns the members if a spec needs them, or if the tree may go back to a spec that does.
-func (t *Tree) known(spec *tree.Spec) []tree.Member {
-	if spec.EachNode() || t.each > 0 || t.rollout.active() && t.rollout.Base != nil && t.rollout.Base.EachNode() {
+// membersIfNeeded returns t.members if each_node is used by spec, by the current spec, or by the spec
+// that a revert would restore. Otherwise it returns nil.
+func (t *Tree) membersIfNeeded(spec *tree.Spec) []tree.Member {
+	if spec.EachNode() || t.eachNodeChildren > 0 || t.rollout.isActive() && t.rollout.Base != nil && t.rollout.Base.EachNode() {
 		return t.members
 	}
 	return nil
 }
 
-// away reports whether n belongs to a node that is not here. Then it waits where it is.
-func (t *Tree) away(n *node) bool {
+// isHomeNodeAway reports whether n is an each_node instance whose node cannot run children now. Such an
+// instance waits for its node.
+func (t *Tree) isHomeNodeAway(n *node) bool {
 	if n.home == "" {
 		return false
 	}
@@ -65,35 +68,35 @@ func (t *Tree) away(n *node) bool {
 	return !found || !t.members[i].Here
 }
 
-// sorted returns the members sorted by id, as a tree stores them.
-func sorted(members []tree.Member) []tree.Member {
+// sortedMembers returns the members sorted by id, as a tree stores them.
+func sortedMembers(members []tree.Member) []tree.Member {
 	members = slices.Clone(members)
 	slices.SortFunc(members, func(a, b tree.Member) int { return cmp.Compare(a.ID, b.ID) })
 	return members
 }
 
-// onNodes takes the new list of nodes. It is stale if nothing changed that concerns the tree.
-func (t *Tree) onNodes(in tree.Nodes) error {
-	members := sorted(in.Members)
-	if t.deleting || !t.FollowsNodes() || same(t.members, members) {
+// onMembersChanged stores the new list of nodes. The input is stale if nothing changed that concerns the tree.
+func (t *Tree) onMembersChanged(in tree.Nodes) error {
+	members := sortedMembers(in.Members)
+	if t.deleting || !t.FollowsNodes() || equalJSON(t.members, members) {
 		return tree.ErrStale
 	}
-	if err := fitsOn(&t.spec, len(members)); err != nil {
-		return refuse("spec", message.Of(err))
+	if err := checkSizeOnNodes(&t.spec, len(members)); err != nil {
+		return refusalError("spec", message.Of(err))
 	}
-	sh := t.shaping(&t.spec)
+	sh := t.shapeForSpec(&t.spec)
 	sh.Members = members
-	t.reshape(t.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(say("nodes-changed"))}, nil).begin(false)
-	t.regroup()
-	t.awaitNodes()
+	t.rebuildNodes(t.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(newMessage("nodes-changed"))}, nil).startAddedAndChanged(false)
+	t.recountRollout()
+	t.updateAwayFlags()
 	return nil
 }
 
-// awaitNodes updates which children wait for a node that is not here.
-func (t *Tree) awaitNodes() {
+// updateAwayFlags updates life.Away for the each_node instances that wait for their node.
+func (t *Tree) updateAwayFlags() {
 	t.root.walk(func(n *node) {
-		if n.home != "" && n.life.Phase == tree.PhasePending && n.life.Away != t.away(n) {
-			t.become(n, n.life)
+		if n.home != "" && n.life.Phase == tree.PhasePending && n.life.Away != t.isHomeNodeAway(n) {
+			t.setLife(n, n.life)
 		}
 	})
 }

@@ -60,7 +60,7 @@ func (r *rig) obey(nodes []string) (bool, string) {
 
 // alone is how often the child's node says that it restarted the present life while disconnected.
 func (r *rig) alone(path string) int {
-	if n := r.tree.holder(path); n != nil {
+	if n := r.tree.nodeWithLife(path); n != nil {
 		return n.life.Alone
 	}
 	return 0

@@ -6,32 +6,34 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about children that the kernel has killed for lack of memory. At its own limit, that
-// is a crash with a cause of its own. If the machine was full, the child may only have been the
-// largest one there: it restarts with its group as after a crash, and nothing is charged.
+// This file is about children that the kernel has killed for lack of memory. If the child reached its
+// own memory limit, that is a crash with the cause CauseOOM. If the machine ran out of memory, the child
+// may only have been the largest process there. It then restarts with its group as after a crash, but
+// the restart does not count.
 
-// leastOOMWait keeps restarts that no budget bounds from becoming a busy loop.
-const leastOOMWait = time.Second
+// minOOMDelay keeps these restarts, which have no restart limit, from becoming a busy loop.
+const minOOMDelay = time.Second
 
-// restartUncharged restarts or moves n, whose machine was out of memory. Such ends are not in its
-// window, so for its back-off and for move_after they are counted in its history.
-func (t *Tree) restartUncharged(n *node, cause tree.Cause, elsewhere bool) {
+// restartAfterMachineOOM restarts or moves n, whose machine was out of memory. Such restarts are not in
+// n's window, so the back-off and move_after use the count from n's history instead.
+func (t *Tree) restartAfterMachineOOM(n *node, cause tree.Cause, elsewhere bool) {
 	policy := n.parent.policy
 	earlier, here := 0, 0
-	for _, d := range t.decisions(n, nil) {
+	for _, d := range t.appendHistory(n, nil) {
 		if d.Cause.Kind != tree.CauseOOM || d.Time+d.Delay < t.at.Time-policy.MaxSeconds {
 			continue
 		}
-		if earlier += d.Times(); d.Node == n.life.Node {
+		earlier += d.Times()
+		if d.Node == n.life.Node {
 			here += d.Times()
 		}
 	}
 	elsewhere = elsewhere || n.spec.MoveAfter > 0 && here+1 >= n.spec.MoveAfter
-	t.restart(n, cause, t.prune(n), max(policy.Backoff.Duration(earlier), leastOOMWait), elsewhere, say("oom.uncharged"))
+	t.restartAfterDelay(n, cause, t.pruneWindow(n), max(policy.Backoff.Duration(earlier), minOOMDelay), elsewhere, newMessage("oom.uncharged"))
 }
 
-// startReason is why the next life of n starts. Only a child whose spec speaks of lack of memory
-// hears of it: other programs may count on the usual reason.
+// startReason returns SELFWARE_START_REASON for the next life of n. Only a child with limits or an exit
+// rule for oom gets the reason "oom", since other programs may rely on the usual reason.
 func (n *node) startReason(cause tree.Cause, usual string) string {
 	if cause.Kind == tree.CauseOOM && n.spec.KnowsOOM() {
 		return string(tree.CauseOOM)

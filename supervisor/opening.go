@@ -6,47 +6,50 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// opening is a short form of the first two decisions about a child in one process: it was to
-// start, and it was up. Most children have no other history, and two full decisions would take
-// ten times the memory. So they are made from this when somebody asks. A tree of the cluster has
-// no openings, since its State must have everything.
-type opening struct {
-	start, up moment
+// compactHistory is the history of a child in an in-process supervisor. It has a short form of the first
+// two decisions: the child starts, and the child is up. Most children have no other history, and two
+// full decisions would take ten times the memory. So the full decisions are built on request. A tree in
+// a cluster does not use this type, since its State must have everything.
+type compactHistory struct {
+	start, up shortStamp
 	pid       int
-	later     *ring
+	later     *decisionRing
 }
 
-// moment is a stamp in one process, where only these fields are used.
-type moment struct {
+// shortStamp has the only fields of a tree.Stamp that an in-process supervisor uses.
+type shortStamp struct {
 	index uint64
 	time  time.Duration
 }
 
-// ring has the decisions after the opening. They are not packed, which keeps a restart cheap.
-type ring struct {
-	kept   []variant
+// decisionRing holds the decisions after the first two. They are not packed, which keeps a restart
+// cheap.
+type decisionRing struct {
+	kept   []compactDecision
 	oldest int
-	first  [4]variant // room for kept
+	first  [4]compactDecision // the initial backing array of kept
 }
 
-// variant is a decision as a template, which children share, and what differs from time to time.
-type variant struct {
+// compactDecision is a decision, split into a template that children share and the fields that differ
+// each time.
+type compactDecision struct {
 	template      *tree.Decision
-	at            moment
+	at            shortStamp
 	epoch         tree.Epoch
-	before, after int32 // used of the budget
+	before, after int32 // Before.Used and After.Used
 }
 
-// itself stands for the child in the cause of a template.
-const itself = "."
+// ownPath stands for the child's own path in the cause of a template.
+const ownPath = "."
 
-// maxTemplates is how many recent ones are looked at before a new one is made.
+// maxTemplates is the number of recent templates that are searched for a match before a new template is
+// made.
 const maxTemplates = 8
 
-func (t *Tree) variantOf(d tree.Decision) variant {
-	v := variant{nil, moment{d.Index, d.Time}, d.Epoch, int32(d.Before.Used), int32(d.After.Used)}
+func (t *Tree) toCompactDecision(d tree.Decision) compactDecision {
+	v := compactDecision{nil, shortStamp{d.Index, d.Time}, d.Epoch, int32(d.Before.Used), int32(d.After.Used)}
 	if d.Cause.Path == d.Path {
-		d.Cause.Path = itself
+		d.Cause.Path = ownPath
 	}
 	d.Path, d.Index, d.Time, d.Epoch, d.Before.Used, d.After.Used = "", 0, 0, 0, 0, 0
 	for _, v.template = range t.templates {
@@ -54,23 +57,23 @@ func (t *Tree) variantOf(d tree.Decision) variant {
 			return v
 		}
 	}
-	v.template = copyOf(&d)
-	t.templates = newest(append(t.templates, v.template), maxTemplates)
+	v.template = shallowCopy(&d)
+	t.templates = lastN(append(t.templates, v.template), maxTemplates)
 	return v
 }
 
-func (v *variant) decision(path string) tree.Decision {
+func (v *compactDecision) toDecision(path string) tree.Decision {
 	d := *v.template
-	if d.Cause.Path == itself {
+	if d.Cause.Path == ownPath {
 		d.Cause.Path = path
 	}
 	d.Path, d.Index, d.Time, d.Epoch, d.Before.Used, d.After.Used = path, v.at.index, v.at.time, v.epoch, int(v.before), int(v.after)
 	return d
 }
 
-func (o *opening) add(v variant) {
+func (o *compactHistory) add(v compactDecision) {
 	if o.later == nil {
-		o.later = new(ring)
+		o.later = new(decisionRing)
 		o.later.kept = o.later.first[:0]
 	}
 	if r := o.later; len(r.kept) < HistoryLimit {
@@ -81,12 +84,13 @@ func (o *opening) add(v variant) {
 	}
 }
 
-// opens records that n starts for the first time, or is up, if its opening can hold that.
-func (t *Tree) opens(n *node, v tree.Verdict) bool {
-	if t.openings == nil || len(n.charged()) > 0 {
+// recordFirstStartCompactly records the first start of n, or its confirmation, in n's compactHistory. It
+// returns false if that is not possible, and the caller must then record a full decision.
+func (t *Tree) recordFirstStartCompactly(n *node, v tree.Verdict) bool {
+	if t.compactHistories == nil || len(n.restartWindow()) > 0 {
 		return false
 	}
-	switch o, now := &t.openings[n.ord], (moment{t.at.Index, t.at.Time}); {
+	switch o, now := &t.compactHistories[n.ord], (shortStamp{t.at.Index, t.at.Time}); {
 	case o.later != nil:
 		return false
 	case v == tree.VerdictStart && o.start.index == 0:
@@ -96,34 +100,35 @@ func (t *Tree) opens(n *node, v tree.Verdict) bool {
 	default:
 		return false
 	}
-	if !t.terse {
+	if !t.rootDecisionsOnly {
 		t.out = append(t.out, t.lastDecision(n))
 	}
 	return true
 }
 
-// opening returns the history of a child in one process.
-func (t *Tree) opening(n *node) (ds []tree.Decision) {
-	if t.openings == nil {
+// expandCompactHistory returns the decisions about a child of an in-process supervisor. It returns nil
+// for a tree in a cluster.
+func (t *Tree) expandCompactHistory(n *node) (ds []tree.Decision) {
+	if t.compactHistories == nil {
 		return nil
 	}
-	o, b := t.openings[n.ord], n.budget()
+	o, b := t.compactHistories[n.ord], n.restartBudget()
 	b.Used = 0
 	d := tree.Decision{Path: n.path, Node: t.host, Before: b, After: b}
 	if o.start.index != 0 {
 		d.Index, d.Time, d.Verdict, d.Cause.Kind = o.start.index, o.start.time, tree.VerdictStart, tree.CauseInitial
-		d.Epoch, d.Sentence = d.Stamp.Epoch(), string(say("starts"))
+		d.Epoch, d.Sentence = d.Stamp.Epoch(), string(newMessage("starts"))
 		ds = append(ds, d)
 	}
 	if o.up.index != 0 {
 		d.Index, d.Time, d.Verdict, d.Cause.Kind = o.up.index, o.up.time, tree.VerdictUp, tree.CauseConfirmed
-		d.Sentence = string(say("runs", num(o.pid)))
+		d.Sentence = string(newMessage("runs", numberText(o.pid)))
 		ds = append(ds, d)
 	}
 	if r := o.later; r != nil {
 		for i := range r.kept {
-			ds = append(ds, r.kept[(r.oldest+i)%len(r.kept)].decision(n.path))
+			ds = append(ds, r.kept[(r.oldest+i)%len(r.kept)].toDecision(n.path))
 		}
 	}
-	return newest(ds, HistoryLimit)
+	return lastN(ds, HistoryLimit)
 }

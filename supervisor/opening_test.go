@@ -18,8 +18,8 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	short, whole := localTree(sup), localTree(sup)
-	whole.openings = nil
+	short, whole := newLocalTree(sup), newLocalTree(sup)
+	whole.compactHistories = nil
 	index := uint64(0)
 	step := func(in tree.Input) {
 		t.Helper()
@@ -51,7 +51,7 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 		up("shop/fails")
 	}
 	up("shop/late") // with a budget that others have spent from
-	if o := short.openings[short.byPath["shop/quiet"].ord]; o.later != nil {
+	if o := short.compactHistories[short.byPath["shop/quiet"].ord]; o.later != nil {
 		t.Errorf("a child that only began remembers %d decisions as a whole", len(o.later.kept))
 	}
 }

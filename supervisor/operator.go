@@ -7,45 +7,48 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// member returns a child that an operator may name. Children that are leaving are refused.
-func (t *Tree) member(path string) (*node, error) {
-	n, err := t.find(path)
+// findInSpec returns the node at a path that an operator named. It refuses a child that is leaving the
+// tree.
+func (t *Tree) findInSpec(path string) (*node, error) {
+	n, err := t.findNode(path)
 	if err == nil && n.parent == nil && n != t.root {
-		return nil, refuse("leaving", text(path))
+		return nil, refusalError("leaving", text(path))
 	}
 	return n, err
 }
 
-// standing is member, where every supervisor above runs.
-func (t *Tree) standing(path string) (*node, error) {
-	n, err := t.member(path)
+// findBelowRunningSupervisors is like findInSpec, but also refuses if a supervisor above the child is
+// down, or if the tree is being deleted.
+func (t *Tree) findBelowRunningSupervisors(path string) (*node, error) {
+	n, err := t.findInSpec(path)
 	if err != nil {
 		return nil, err
 	}
 	if t.deleting {
-		return nil, refuse("deleting", text(t.spec.Name))
+		return nil, refusalError("deleting", text(t.spec.Name))
 	}
 	for s := n.parent; s != nil; s = s.parent {
 		if s.down != "" {
-			return nil, refuse("supervisor-down", text(s.path), text(s.down))
+			return nil, refusalError("supervisor-down", text(s.path), text(s.down))
 		}
 	}
 	return n, nil
 }
 
-// startable is standing, where nothing is paused.
-func (t *Tree) startable(path string) (*node, error) {
-	n, err := t.standing(path)
+// findStartable is like findBelowRunningSupervisors, but also refuses a paused child.
+func (t *Tree) findStartable(path string) (*node, error) {
+	n, err := t.findBelowRunningSupervisors(path)
 	if err == nil {
-		err = n.refusePaused()
+		err = n.refuseIfPaused()
 	}
 	return n, err
 }
 
-// onStart starts what does not run. A supervisor that had failed or was stopped starts as new,
-// with empty windows. In one that runs, the stopped children start.
+// onStart starts the children at and below a path that do not run. A supervisor that had failed or was
+// stopped starts as new, with empty restart windows. In a supervisor that runs, the stopped and failed
+// children start.
 func (t *Tree) onStart(in tree.Start) error {
-	n, err := t.startable(in.Path)
+	n, err := t.findStartable(in.Path)
 	if err != nil {
 		return err
 	}
@@ -53,30 +56,30 @@ func (t *Tree) onStart(in tree.Start) error {
 	switch {
 	case cause.Kind == tree.CauseRetry && (n.parent != nil || !t.failed):
 		return tree.ErrStale // somebody has started or stopped the tree since
-	case n.worker():
+	case n.isWorker():
 		t.startWorker(n, cause)
 		return nil
 	case n.parent == nil:
 		t.failed = false
 	}
-	t.startAll(n, false, cause)
+	t.startSubtree(n, false, cause)
 	return nil
 }
 
-// startAll starts what does not run at and below n. asNew says that a supervisor above starts as
-// new. A retry does not start what an operator stopped.
-func (t *Tree) startAll(n *node, asNew bool, cause tree.Cause) {
-	if cause.Kind == tree.CauseRetry && (n.down == tree.PhaseStopped || n.worker() && n.life.stopped()) {
-		t.rejoin(n)
+// startSubtree starts the children at and below n that do not run. asNew says that a supervisor above
+// starts as new. A retry (retry_after) does not start children that an operator stopped.
+func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
+	if cause.Kind == tree.CauseRetry && (n.down == tree.PhaseStopped || n.isWorker() && n.life.isStoppedByOperator()) {
+		t.joinStopsToBatch(n)
 		return
 	}
-	if n.worker() {
+	if n.isWorker() {
 		if asNew {
-			n.forget()
-			t.outdate(n)
+			n.clearRestartWindows()
+			t.invalidateDigest(n)
 		}
 		phase := n.life.Phase
-		if phase == tree.PhaseStopping { // the phase that it will have: what is finished then is not started now
+		if phase == tree.PhaseStopping { // use the phase after the stop: a child that will be finished does not start
 			phase = n.life.Then
 		}
 		if asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed {
@@ -85,16 +88,16 @@ func (t *Tree) startAll(n *node, asNew bool, cause tree.Cause) {
 		return
 	}
 	if n.down != "" {
-		n.forget()
+		n.clearRestartWindows()
 		n.down, asNew = "", true
 	}
 	if asNew || cause.Kind == tree.CauseInitial {
-		n.born = t.epoch
+		n.startedIn = t.epoch
 		t.unblockAll()
 	}
-	t.touch(n)
+	t.markChanged(n)
 	for _, c := range n.children {
-		t.startAll(c, asNew, cause)
+		t.startSubtree(c, asNew, cause)
 	}
 }
 
@@ -103,9 +106,9 @@ func startCause(by string) tree.Cause {
 	case "":
 		return tree.Cause{Kind: tree.CauseInitial}
 	case tree.RetryBy:
-		return tree.Cause{Kind: tree.CauseRetry, Detail: string(say("retry"))}
+		return tree.Cause{Kind: tree.CauseRetry, Detail: string(newMessage("retry"))}
 	}
-	return askedBy(by)
+	return operatorCause(by)
 }
 
 func (t *Tree) startWorker(n *node, cause tree.Cause) {
@@ -113,85 +116,85 @@ func (t *Tree) startWorker(n *node, cause tree.Cause) {
 	case n.job != nil:
 		t.startJob(n, cause)
 		return
-	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting, l.Phase == tree.PhaseRunning, l.returning():
+	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting, l.Phase == tree.PhaseRunning, l.isRestarting():
 		return // it runs, or is about to
 	}
-	if n.paused() != nil {
-		t.postpone(n, cause)
+	if n.effectivePause() != nil {
+		t.postponeStart(n, cause)
 		return
 	}
-	t.renew(n, renewal{stay: true, start: string(cause.Kind)})
-	if cause.Kind != tree.CauseInitial || !t.opens(n, tree.VerdictStart) {
-		t.decide(n, tree.VerdictStart, cause, say("starts"))
+	t.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
+	if cause.Kind != tree.CauseInitial || !t.recordFirstStartCompactly(n, tree.VerdictStart) {
+		t.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
 	}
 }
 
 // onStop ends every life at and below the path. They stay stopped until a Start.
 func (t *Tree) onStop(in tree.Stop) error {
-	n, err := t.member(in.Path)
+	n, err := t.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
 	if t.deleting {
-		return refuse("deleting", text(t.spec.Name))
+		return refusalError("deleting", text(t.spec.Name))
 	}
 	if n.parent == nil {
 		t.failed = false
 	}
-	t.stopAll(n, askedBy(in.By))
+	t.stopSubtree(n, operatorCause(in.By))
 	return nil
 }
 
-func (t *Tree) stopAll(n *node, cause tree.Cause) {
+func (t *Tree) stopSubtree(n *node, cause tree.Cause) {
 	n.walk(func(x *node) {
-		if !x.worker() {
+		if !x.isWorker() {
 			x.down = tree.PhaseStopped
-			t.touch(x)
+			t.markChanged(x)
 			return
 		}
 		if x.life.Phase == tree.PhaseStopped || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhaseStopped {
 			return
 		}
-		if x.life.returning() || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhasePaused {
-			t.redirect(x, tree.PhaseStopped, renewal{})
+		if x.life.isRestarting() || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhasePaused {
+			t.setPhaseAfterStop(x, tree.PhaseStopped, startOptions{})
 		} else {
-			t.end(x, tree.PhaseStopped, renewal{})
+			t.stopLife(x, tree.PhaseStopped, startOptions{})
 		}
-		t.decide(x, tree.VerdictStop, cause, say("stops"))
+		t.recordDecision(x, tree.VerdictStop, cause, newMessage("stops"))
 	})
 }
 
 // onDelete stops the tree for good.
 func (t *Tree) onDelete(in tree.Delete) error {
 	t.failed, t.deleting = false, true
-	t.stopAll(t.root, askedBy(in.By))
+	t.stopSubtree(t.root, operatorCause(in.By))
 	return nil
 }
 
-// onRestart restarts a worker alone (restart_child in OTP), or everything below a supervisor; with
-// Group, also their siblings, by the strategy. Nothing is charged.
+// onRestart restarts one worker (restart_child in OTP), or everything below a supervisor. With in.Group
+// it also restarts the siblings that the strategy names. These restarts do not count.
 func (t *Tree) onRestart(in tree.Restart) error {
-	n, err := t.startable(in.Path)
+	n, err := t.findStartable(in.Path)
 	if err != nil {
 		return err
 	}
-	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(outside(in.By))}
+	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(plainText(in.By))}
 	switch {
 	case n.life.Phase == tree.PhaseScheduled:
-		return refuse("job.idle", text(n.path))
-	case n.job.inProgress() && !n.life.held():
+		return refusalError("job.idle", text(n.path))
+	case n.job.hasRunInProgress() && !n.life.mayHaveProcess():
 		t.stopRun(n, tree.RunCancelled, cause)
 	case n.job != nil:
-		t.restartJob(n, renewal{stay: true, start: string(tree.CauseOperator)}, cause)
-	case n.down != "" || n.worker() && !n.life.held() && n.life.settled():
+		t.restartJob(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
+	case n.down != "" || n.isWorker() && !n.life.mayHaveProcess() && n.life.isSettled():
 		err = t.onStart(tree.Start{Path: in.Path, By: in.By})
-	case n.worker():
-		if !n.life.returning() { // otherwise it already restarts, and its group waits for it
-			t.renew(n, renewal{stay: true, start: string(tree.CauseOperator)})
+	case n.isWorker():
+		if !n.life.isRestarting() { // otherwise it already restarts, and its group waits for it
+			t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
 		}
-		t.decide(n, tree.VerdictRestart, cause, say("restarts"))
+		t.recordDecision(n, tree.VerdictRestart, cause, newMessage("restarts"))
 	default:
-		t.restartSupervisor(n, renewal{stay: true, start: string(tree.CauseOperator)}, cause)
+		t.restartSupervisor(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
 	}
 	if err == nil && in.Group {
 		t.restartSiblings(n)
@@ -199,19 +202,19 @@ func (t *Tree) onRestart(in tree.Restart) error {
 	return err
 }
 
-// restartSiblings restarts those that a crash of n would restart with it.
+// restartSiblings restarts the siblings that a crash of n would restart.
 func (t *Tree) restartSiblings(n *node) {
-	for _, y := range n.siblings() {
-		t.restartInGroup(y, false, renewal{stay: true, start: string(tree.CauseGroup)}, tree.Cause{Kind: tree.CauseGroup, Path: n.path})
+	for _, y := range n.groupSiblings() {
+		t.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, tree.Cause{Kind: tree.CauseGroup, Path: n.path})
 	}
 }
 
-// siblings returns those that restart with n, by the strategy of its supervisor.
-func (n *node) siblings() []*node {
+// groupSiblings returns the siblings that restart with n under the strategy of its supervisor.
+func (n *node) groupSiblings() []*node {
 	if n.parent == nil || n.job != nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(group(n.parent, n.pos)), func(y *node) bool { return y == n })
+	return slices.DeleteFunc(slices.Clone(restartGroupOf(n.parent, n.pos)), func(y *node) bool { return y == n })
 }
 
 // Siblings lists the siblings that a crash of a child would restart with it now.
@@ -220,8 +223,8 @@ func (t *Tree) Siblings(path string) (paths []string) {
 	if n == nil {
 		return nil
 	}
-	for _, y := range n.siblings() {
-		if y.goesOn() && y.spec.RestartType != tree.Temporary && y.paused() == nil {
+	for _, y := range n.groupSiblings() {
+		if y.isRunningOrDue() && y.spec.RestartType != tree.Temporary && y.effectivePause() == nil {
 			paths = append(paths, y.path)
 		}
 	}
@@ -230,26 +233,26 @@ func (t *Tree) Siblings(path string) (paths []string) {
 
 // onMove moves a worker, or every worker below a supervisor, to another node.
 func (t *Tree) onMove(in tree.Move) error {
-	n, err := t.standing(in.Path)
+	n, err := t.findBelowRunningSupervisors(in.Path)
 	if err != nil {
 		return err
 	}
-	if n.pausedPath() != nil { // a paused node may be left
-		return n.refusePaused()
+	if n.nearestPathPause() != nil { // a child may move off a paused node, but not while its path is paused
+		return n.refuseIfPaused()
 	}
 	if n.home != "" || n.spec != nil && n.spec.EachNode {
-		return refuse("move.each", text(in.Path))
+		return refusalError("move.each", text(in.Path))
 	}
 	if n.job != nil {
-		return refuse("job.move", text(in.Path))
+		return refusalError("job.move", text(in.Path))
 	}
-	all := n.workers()
-	if !slices.ContainsFunc(all, func(x *node) bool { return x.movable(in.To) }) {
-		return refuse("move.none", text(in.Path))
+	all := n.workersInSubtree()
+	if !slices.ContainsFunc(all, func(x *node) bool { return x.canMoveTo(in.To) }) {
+		return refusalError("move.none", text(in.Path))
 	}
 	for _, x := range all {
-		if x.movable(in.To) {
-			t.move(x, in.To, askedBy(in.By))
+		if x.canMoveTo(in.To) {
+			t.moveWorker(x, in.To, operatorCause(in.By))
 		}
 	}
 	if in.Group {
@@ -258,21 +261,21 @@ func (t *Tree) onMove(in tree.Move) error {
 	return nil
 }
 
-// movable reports whether a worker can be moved to a node; "" is any node but its own.
-func (n *node) movable(to string) bool {
-	return n.home == "" && n.job == nil && !n.life.atRest() && n.pausedPath() == nil && !(to != "" && n.life.Node == to)
+// canMoveTo reports whether the worker n can move to a node. "" means any node but its current one.
+func (n *node) canMoveTo(to string) bool {
+	return n.home == "" && n.job == nil && !n.life.isAtRest() && n.nearestPathPause() == nil && !(to != "" && n.life.Node == to)
 }
 
-// move moves a worker to a node; "" is any node but its own.
-func (t *Tree) move(n *node, to string, cause tree.Cause) {
-	r := renewal{start: "move", only: to}
-	if to == "" { // anywhere but here; not nil, which would keep an earlier To
+// moveWorker moves a worker to a node. "" means any node but its current one.
+func (t *Tree) moveWorker(n *node, to string, cause tree.Cause) {
+	r := startOptions{reason: "move", only: to}
+	if to == "" { // avoid must not be nil, or startNextLife would keep the target of an earlier Move
 		r.avoid = slices.DeleteFunc([]string{cmp.Or(n.life.Node, n.life.Last)}, func(s string) bool { return s == "" })
 	}
-	if n.life.returning() {
-		t.redirect(n, tree.PhasePending, r)
+	if n.life.isRestarting() {
+		t.setPhaseAfterStop(n, tree.PhasePending, r)
 	} else {
-		t.renew(n, r)
+		t.startNextLife(n, r)
 	}
-	t.decide(n, tree.VerdictMove, cause, say("moves"))
+	t.recordDecision(n, tree.VerdictMove, cause, newMessage("moves"))
 }

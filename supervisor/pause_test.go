@@ -149,13 +149,13 @@ func (c calm) has(path string) bool {
 func calmed(t *Tree) calm {
 	c := calm{make(map[string]life), make(map[string]int)}
 	for path, n := range t.byPath {
-		if n.paused() == nil {
+		if n.effectivePause() == nil {
 			continue
 		}
-		if n.parent != nil && !(n.parent.policy.Shared() && n.parent.paused() == nil) { // else siblings spend it
-			c.used[path] = len(n.charged())
+		if n.parent != nil && !(n.parent.policy.Shared() && n.parent.effectivePause() == nil) { // else siblings spend it
+			c.used[path] = len(n.restartWindow())
 		}
-		if n.worker() {
+		if n.isWorker() {
 			c.lives[path] = n.life
 		}
 	}
@@ -176,11 +176,11 @@ func (r *rig) checkPaused(before calm, ds []tree.Decision) {
 		}
 		_, o, ordered := r.tree.Order(path)
 		switch {
-		case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting && !l.Released, l.returning():
+		case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting && !l.Released, l.isRestarting():
 			r.Fatalf("%s is paused and %s: it is to begin", path, l.Phase)
-		case l.held() && l.Epoch != was.Epoch, l.held() && !was.held():
+		case l.mayHaveProcess() && l.Epoch != was.Epoch, l.mayHaveProcess() && !was.mayHaveProcess():
 			r.Fatalf("%s is paused, and a life of it began: %+v, before %+v", path, l, was)
-		case l.held() && l.Node != was.Node:
+		case l.mayHaveProcess() && l.Node != was.Node:
 			r.Fatalf("%s is paused, and went from %s to %s", path, was.Node, l.Node)
 		case ordered && o.Local != nil:
 			r.Fatalf("%s is paused, and its node is lent %+v", path, *o.Local)
@@ -198,7 +198,7 @@ func (r *rig) checkPaused(before calm, ds []tree.Decision) {
 		}
 	}
 	for _, d := range ds {
-		if _, known := before.used[d.Path]; known && now.used[d.Path] >= 0 && d.Verdict == tree.VerdictEscalate && r.tree.byPath[d.Path].paused() != nil {
+		if _, known := before.used[d.Path]; known && now.used[d.Path] >= 0 && d.Verdict == tree.VerdictEscalate && r.tree.byPath[d.Path].effectivePause() != nil {
 			r.Fatalf("%s is paused, and escalates: %+v", d.Path, d)
 		}
 	}
@@ -207,7 +207,7 @@ func (r *rig) checkPaused(before calm, ds []tree.Decision) {
 // programs are those that the workers have.
 func programs(t *Tree) map[string]*tree.Program {
 	all := make(map[string]*tree.Program)
-	for _, n := range t.root.workers() {
+	for _, n := range t.root.workersInSubtree() {
 		all[n.path] = n.spec.Program
 	}
 	return all
@@ -224,7 +224,7 @@ func (r *rig) checkMended(before map[string]*tree.Program) {
 			over = n.life.Then
 		}
 		was := before[path]
-		if was != nil && !same(was, now) && (over == tree.PhaseFinished || over == tree.PhaseFailed) && n.parent.down == "" {
+		if was != nil && !equalJSON(was, now) && (over == tree.PhaseFinished || over == tree.PhaseFailed) && n.parent.down == "" {
 			r.Fatalf("%s has another program and is %s", path, over)
 		}
 	}
@@ -242,7 +242,7 @@ func (r *rig) checkResting(before map[string]view, in tree.Input) {
 	}
 	for path, n := range r.tree.byPath {
 		l, was := n.life, before[path].status
-		if n.parent == nil || !n.worker() {
+		if n.parent == nil || !n.isWorker() {
 			continue
 		}
 		if bound := l.Bound != nil; bound && (!r.resting[l.Bound.Node] || l.Node != "" && l.Node != l.Bound.Node || l.Phase == tree.PhasePending) {
@@ -271,7 +271,7 @@ func (w *walk) goOn() {
 		}
 	}
 	for path, n := range w.tree.byPath {
-		if n.paused() != nil || n.life.Unheeded || n.life.Phase == tree.PhasePaused || n.life.Phase == tree.PhaseStopping && n.life.Then == tree.PhasePaused {
+		if n.effectivePause() != nil || n.life.Unheeded || n.life.Phase == tree.PhasePaused || n.life.Phase == tree.PhaseStopping && n.life.Then == tree.PhasePaused {
 			w.Fatalf("%s is left %s after every resume", path, n.life.Phase)
 		}
 	}

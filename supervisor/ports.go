@@ -2,21 +2,23 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// This file tells what is behind the addresses of a tree. No decision of the tree depends on them.
+// This file reports the addresses of a tree and the workers behind them. No decision of the tree depends
+// on addresses.
 
-// Addresses returns those of the spec. Do not change them.
+// Addresses returns the addresses of the current spec. Do not change them.
 func (t *Tree) Addresses() []tree.Address { return t.addresses }
 
-// FormerAddresses returns those of the spec that an update which is under way may go back to.
+// FormerAddresses returns the addresses of the spec that the current rollout would restore in a revert,
+// or nil if there is no such spec.
 func (t *Tree) FormerAddresses() []tree.Address {
-	if !t.rollout.active() || t.rollout.Base == nil {
+	if !t.rollout.isActive() || t.rollout.Base == nil {
 		return nil
 	}
 	return t.rollout.Base.Addresses()
 }
 
-// Backends returns the runs at and below a path that have a node. wanted is false if none runs, and none
-// will before something else happens.
+// Backends returns the workers at and below a path that have a node. wanted is false if no worker runs
+// there, and none is on its way to start.
 func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 	top := t.byPath[path]
 	if top == nil {
@@ -24,11 +26,11 @@ func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 	}
 	top.walk(func(n *node) {
 		l := &n.life
-		if !n.worker() {
+		if !n.isWorker() {
 			return
 		}
-		// A run that waits for its turn to stop still serves those that stop before it.
-		wanted = wanted || l.Phase == tree.PhasePending || l.Phase == tree.PhaseStarting || l.returning() || l.action() == tree.Run
+		// A worker that waits for its turn to stop still serves the workers that stop before it.
+		wanted = wanted || l.Phase == tree.PhasePending || l.Phase == tree.PhaseStarting || l.isRestarting() || l.orderedAction() == tree.Run
 		if l.Node == "" {
 			return
 		}
@@ -43,7 +45,7 @@ func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 
 // Program returns what a worker runs now; nil if there is no such worker.
 func (t *Tree) Program(path string) *tree.Program {
-	if n := t.holder(path); n != nil && n.worker() {
+	if n := t.nodeWithLife(path); n != nil && n.isWorker() {
 		return n.spec.Program
 	}
 	return nil

@@ -31,7 +31,7 @@ func overByWord(n *node) bool {
 	if x := n.spec.OnExhausted; x != nil && x.RetryAfter == 0 && n.life.Phase == tree.PhaseFailed {
 		return true
 	}
-	for _, d := range slices.Backward(n.history.list(n.path)) {
+	for _, d := range slices.Backward(n.history.toStateFormat(n.path)) {
 		switch d.Verdict {
 		case tree.VerdictPause, tree.VerdictResume, tree.VerdictReset:
 			continue
@@ -90,7 +90,7 @@ func (w *walk) try(in tree.Input) error {
 	w.Helper()
 	wasDown := make(map[string]bool)
 	for path, n := range w.tree.byPath {
-		wasDown[path] = n.worker() || n.down != ""
+		wasDown[path] = n.isWorker() || n.down != ""
 	}
 	before, lives := leased(w.tree), w.presentLives()
 	ds, err := w.step(in)
@@ -145,11 +145,11 @@ func (w *walk) checkLeft(before map[tree.Ref]string, in tree.Input, ds []tree.De
 		return
 	}
 	for _, path := range on {
-		l := &w.tree.holder(path).life
-		if leased && l.Exclusive && l.held() {
+		l := &w.tree.nodeWithLife(path).life
+		if leased && l.Exclusive && l.mayHaveProcess() {
 			continue // until the lease has run out
 		}
-		if !lost && w.tree.holder(path).paused() != nil {
+		if !lost && w.tree.nodeWithLife(path).effectivePause() != nil {
 			continue // a drain moves nothing that is paused
 		}
 		if leaves := l.Phase == tree.PhaseStopping && !(l.Then == tree.PhasePending && l.Stay); lost || !leaves {
@@ -179,7 +179,7 @@ func (w *walk) follow(in tree.Input, wasDown map[string]bool) {
 	switch in := in.(type) {
 	case tree.Stop:
 		for path, n := range w.tree.byPath {
-			if n.worker() && n.parent != nil && underPath(path, in.Path) {
+			if n.isWorker() && n.parent != nil && underPath(path, in.Path) {
 				w.stopped[path] = true
 			}
 		}
@@ -209,7 +209,7 @@ func (w *walk) checkStopped() {
 		switch n := w.tree.byPath[path]; {
 		case n == nil || n.parent == nil: // many an input may take an edit back
 			delete(w.stopped, path)
-		case !n.life.stopped():
+		case !n.life.isStoppedByOperator():
 			w.Fatalf("%s was stopped and is %s, then %q (P11)", path, n.life.Phase, n.life.Then)
 		}
 	}
@@ -248,10 +248,10 @@ func turnToStart(n *node) bool {
 	for x := n; x.parent != nil; x = x.parent {
 		s, e := x.parent, n.life.Epoch
 		for i, y := range s.children {
-			for _, w := range y.workers() {
+			for _, w := range y.workersInSubtree() {
 				ends := w.life.Phase == tree.PhaseStopping && w.life.Next == e
 				ordered := s.strategy != tree.OneForOne && y != x
-				if ends && (ordered || s.restarts().begun == e) || ordered && i < x.pos && !w.life.settled() {
+				if ends && (ordered || s.readRestartState().begun == e) || ordered && i < x.pos && !w.life.isSettled() {
 					return false
 				}
 			}
@@ -268,7 +268,7 @@ func turnToStop(n *node) bool {
 			continue
 		}
 		for _, y := range x.parent.children[x.pos+1:] {
-			for _, w := range y.workers() {
+			for _, w := range y.workersInSubtree() {
 				if w.life.Phase == tree.PhaseStopping {
 					return false
 				}
@@ -296,7 +296,7 @@ func (w *walk) heal() {
 		w.mustTry(tree.Start{Path: w.tree.Name(), By: "ann"})
 	}
 	bound := 10*len(w.tree.byPath) + 20
-	if w.tree.rollout.moves() {
+	if w.tree.rollout.isProgressing() {
 		bound += 20 * len(w.tree.byPath) // there, and back
 	}
 	for did := true; did; bound-- {
@@ -311,14 +311,14 @@ func (w *walk) heal() {
 	for path, n := range w.tree.byPath {
 		l := &n.life
 		switch {
-		case !n.worker():
-		case !l.settled():
+		case !n.isWorker():
+		case !l.isSettled():
 			w.Fatalf("%s is left %s (P5)", path, l.Phase)
-		case l.stopped() || n.parent.down != "":
+		case l.isStoppedByOperator() || n.parent.down != "":
 		case n.spec.RestartType == tree.Permanent && l.Phase != tree.PhaseRunning && !overByWord(n):
 			w.Fatalf("%s is permanent and left %s (P5)", path, l.Phase)
 		}
-		if moves := w.tree.rollout.moves(); n.watch != nil && moves && !n.updateBlocked() || n.next != nil && moves && !n.updateBlocked() {
+		if moves := w.tree.rollout.isProgressing(); n.watch != nil && moves && !n.isUpdateBlocked() || n.nextSpec != nil && moves && !n.isUpdateBlocked() {
 			w.Fatalf("%s is left in a rollout that is %s", path, w.tree.rollout.Phase)
 		}
 	}

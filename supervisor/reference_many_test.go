@@ -216,7 +216,7 @@ func scaleMany(rt *rapid.T, w *walk, model *manyModel) {
 	}
 	for _, p := range after[min(len(after), len(before)):] {
 		n := w.tree.byPath[p]
-		if len(n.history.list(n.path)) < 2 || n.restarts().window == nil {
+		if len(n.history.toStateFormat(n.path)) < 2 || n.readRestartState().window == nil {
 			delete(model.charge, p)
 		}
 		if model.up[p] = !model.failed; model.failed {
@@ -250,7 +250,7 @@ func compareMany(rt *rapid.T, w *walk, model *manyModel) {
 		return
 	}
 	path := rapid.SampledFrom(model.paths(model.spec.Children[pos])).Draw(rt, "process")
-	if l := w.tree.byPath[path].life; !l.held() || l.Phase == tree.PhaseStopping {
+	if l := w.tree.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
 		return
 	}
 	normal := rapid.IntRange(0, 3).Draw(rt, "normal") == 0
@@ -270,7 +270,7 @@ func compareMany(rt *rapid.T, w *walk, model *manyModel) {
 	}
 	for _, path := range slices.Sorted(maps.Keys(model.up)) {
 		l := w.tree.byPath[path].life
-		if is := !l.settled() && !(l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending) || l.Phase == tree.PhaseRunning; is != model.up[path] && !model.failed {
+		if is := !l.isSettled() && !(l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending) || l.Phase == tree.PhaseRunning; is != model.up[path] && !model.failed {
 			rt.Fatalf("%s is %s, the model says up: %v", path, l.Phase, model.up[path])
 		}
 	}

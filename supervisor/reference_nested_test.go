@@ -355,7 +355,7 @@ func (w *walk) happen(rt *rapid.T, c *chronicle) {
 		f.stop, in = true, tree.Stop{Path: f.path, By: "ann"}
 	case do <= 2 || w.tree.failed:
 		f.start, in = true, tree.Start{Path: f.path, By: "ann"}
-	case !n.worker() || !n.life.held() || n.life.Phase == tree.PhaseStopping:
+	case !n.isWorker() || !n.life.mayHaveProcess() || n.life.Phase == tree.PhaseStopping:
 		return
 	default:
 		f.normal, f.fatal = do == 3, do == 4

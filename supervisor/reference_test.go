@@ -238,7 +238,7 @@ func compare(rt *rapid.T, w *walk, model *naive) {
 	}
 	pos := rapid.IntRange(0, len(model.spec.Children)-1).Draw(rt, "child")
 	path := model.path(model.spec.Children[pos])
-	if l := w.tree.byPath[path].life; !l.held() || l.Phase == tree.PhaseStopping {
+	if l := w.tree.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
 		return
 	}
 	ev := tree.ChildEvent{Path: path, Epoch: w.tree.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError}

@@ -42,8 +42,8 @@ func TestReorder(t *testing.T) {
 // heldBack: a rollout or a pause lets children keep their former specs, or a supervisor gave up and
 // starts again with any Edit.
 func (w *walk) heldBack() bool {
-	held := w.tree.rollout.active()
-	w.tree.root.walk(func(n *node) { held = held || n.kept() != nil || n.parent != nil && n.gaveUp() })
+	held := w.tree.rollout.isActive()
+	w.tree.root.walk(func(n *node) { held = held || n.previousSpec() != nil || n.parent != nil && n.hasGivenUp() })
 	return held
 }
 
@@ -63,7 +63,7 @@ func (w *walk) permute(rt *rapid.T) {
 	w.Helper()
 	spec := w.tree.Spec()
 	spec.Children = shuffled(rt, spec.Children)
-	before, waited := views(w.tree), slices.ContainsFunc(everyone(w.tree), (*node).waits)
+	before, waited := views(w.tree), slices.ContainsFunc(everyone(w.tree), (*node).awaitsOrder)
 	ds, err := w.step(tree.Edit{Spec: spec, By: "ann", Members: w.members})
 	if err != nil || len(ds) > 0 {
 		w.Fatalf("a new order of children: %v, decided %+v", err, ds)
@@ -87,7 +87,7 @@ func (w *walk) crashInOrder(rt *rapid.T) (tried int) {
 	w.Helper()
 	var running []*node
 	w.tree.root.walk(func(n *node) {
-		if n.worker() && n.life.Phase == tree.PhaseRunning && n.spec.RestartType == tree.Permanent && n.spec.Exits == nil && n.spec.OnExhausted == nil && n.parent.strategy == tree.RestForOne && n.parent.down == "" {
+		if n.isWorker() && n.life.Phase == tree.PhaseRunning && n.spec.RestartType == tree.Permanent && n.spec.Exits == nil && n.spec.OnExhausted == nil && n.parent.strategy == tree.RestForOne && n.parent.down == "" {
 			running = append(running, n)
 		}
 	})
@@ -116,7 +116,7 @@ func (w *walk) crashInOrder(rt *rapid.T) (tried int) {
 	}
 	for _, c := range siblings[i:] {
 		path := n.parent.path + "/" + c.ID
-		if y := w.tree.byPath[path]; y.worker() && y.life.Phase == tree.PhaseRunning {
+		if y := w.tree.byPath[path]; y.isWorker() && y.life.Phase == tree.PhaseRunning {
 			w.Fatalf("%s crashed, and %s, started after it, runs on", n.path, path)
 		}
 	}

@@ -7,18 +7,18 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// onReset empties windows. Loans and tallies stay as they are; alone.go says why no window is
-// exceeded.
+// onReset empties the restart windows at and below a path. It does not change loans and tallies;
+// alone.go explains why no restart limit is exceeded.
 func (t *Tree) onReset(in tree.Reset) error {
-	n, err := t.member(in.Path)
+	n, err := t.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := t.changeable(in.Why); err != nil {
+	if err := t.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
-	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(asked(in.By, in.Why))}
-	spent := make(map[*node]tree.Budget) // of children with charges, before any charge is dropped
+	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(describeRequester(in.By, in.Why))}
+	spent := make(map[*node]tree.Budget) // the windows that are not empty, before any is cleared
 	n.walk(func(x *node) {
 		if x.parent == nil {
 			return
@@ -27,26 +27,26 @@ func (t *Tree) onReset(in tree.Reset) error {
 			spent[x] = b
 		}
 	})
-	n.walk(t.unspend)
+	n.walk(t.resetRestartCounts)
 	if _, told := spent[n]; !told {
 		spent[n] = t.budgetNow(n)
 	}
-	for _, x := range slices.SortedFunc(maps.Keys(spent), byOrd) {
-		t.record(x, tree.Decision{
+	for _, x := range slices.SortedFunc(maps.Keys(spent), compareStartOrder) {
+		t.storeDecision(x, tree.Decision{
 			Stamp: t.at, Path: x.path, Verdict: tree.VerdictReset, Epoch: x.life.Epoch, Node: x.life.Node,
-			Cause: cause, Before: spent[x], After: x.budget(), Sentence: string(t.resetSentence(x, x == n)),
+			Cause: cause, Before: spent[x], After: x.restartBudget(), Sentence: string(t.describeReset(x, x == n)),
 		})
 	}
 	return nil
 }
 
-// budgetNow returns x's budget without the charges that have left its window.
+// budgetNow is like restartBudget, but leaves out the restarts that have expired by now.
 func (t *Tree) budgetNow(x *node) tree.Budget {
-	b := x.budget()
+	b := x.restartBudget()
 	if x.parent == nil {
 		return b
 	}
-	for _, at := range x.charged() {
+	for _, at := range x.restartWindow() {
 		if at < t.at.Time-b.Period {
 			b.Used--
 		}
@@ -54,33 +54,34 @@ func (t *Tree) budgetNow(x *node) tree.Budget {
 	return b
 }
 
-// unspend empties the window that x is charged to, and its count of crashes in a row.
-func (t *Tree) unspend(x *node) {
-	t.touch(x)
+// resetRestartCounts empties the window that x's restarts are added to, and x's count of crashes in a
+// row.
+func (t *Tree) resetRestartCounts(x *node) {
+	t.markChanged(x)
 	if x.parent == nil {
 		return
 	}
-	*x.editCharges() = nil
+	*x.mutableWindow() = nil
 	if l := x.life; l.Crashes > 0 {
 		l.Crashes = 0
-		t.become(x, l)
+		t.setLife(x, l)
 	}
 }
 
-// changeable refuses a change by an operator if the tree is being deleted, or if the reason is
+// validateOperatorChange returns an error if the tree is being deleted, or if the operator's reason is
 // too long.
-func (t *Tree) changeable(why string) error {
+func (t *Tree) validateOperatorChange(why string) error {
 	switch {
 	case t.deleting:
-		return refuse("deleting", text(t.spec.Name))
+		return refusalError("deleting", text(t.spec.Name))
 	case len(why) > tree.MaxWhy:
-		return refuse("long-reason", num(len(why)), num(tree.MaxWhy))
+		return refusalError("long-reason", numberText(len(why)), numberText(tree.MaxWhy))
 	}
 	return nil
 }
 
-// resetSentence describes the reset of x. top says that the operator named x itself.
-func (t *Tree) resetSentence(x *node, top bool) text {
+// describeReset returns the message for the reset of x.
+func (t *Tree) describeReset(x *node, namedByOperator bool) text {
 	id, with, held, still := "reset", text(""), text(""), text("")
 	switch {
 	case x.parent == nil:
@@ -88,23 +89,24 @@ func (t *Tree) resetSentence(x *node, top bool) text {
 	case x.parent.policy.Shared():
 		with = text(x.parent.path)
 	}
-	if x.budget().Held > 0 {
-		held = say("reset.held")
+	if x.restartBudget().Held > 0 {
+		held = newMessage("reset.held")
 	}
-	if phase, at := t.overAt(x); top && phase != "" {
-		still = say("reset.still", text(at), text(phase))
+	if phase, at := t.findDownPath(x); namedByOperator && phase != "" {
+		still = newMessage("reset.still", text(at), text(phase))
 	}
-	return say(id, with, held, still)
+	return newMessage(id, with, held, still)
 }
 
-// overAt returns the phase of x if it does not run and will not without an operator: it failed or
-// was stopped, alone or with a supervisor above. path is what the operator must start.
-func (t *Tree) overAt(x *node) (phase tree.Phase, path string) {
+// findDownPath checks whether x has failed or was stopped, alone or with a supervisor above, so that it
+// will not run without an operator. If so, it returns that phase and the path that the operator must
+// start.
+func (t *Tree) findDownPath(x *node) (phase tree.Phase, path string) {
 	p := x.life.Phase
-	if p == tree.PhaseStopping { // or will be
+	if p == tree.PhaseStopping { // use the phase after the stop
 		p = x.life.Then
 	}
-	if x.worker() && (p == tree.PhaseFailed || p == tree.PhaseStopped) {
+	if x.isWorker() && (p == tree.PhaseFailed || p == tree.PhaseStopped) {
 		phase, path = p, x.path
 	}
 	for s := x; s != nil; s = s.parent {

@@ -26,7 +26,7 @@ func (r *rig) forgotten(in tree.Reset, ds []tree.Decision, held map[string]int) 
 		if n.parent == nil {
 			continue
 		}
-		b := n.budget()
+		b := n.restartBudget()
 		if underPath(path, in.Path) && (b.Used > 0 || n.life.Crashes > 0) {
 			r.Fatalf("%s has %v and %d crashes in a row after its reset", path, b, n.life.Crashes)
 		}
@@ -48,7 +48,7 @@ func (r *rig) forgotten(in tree.Reset, ds []tree.Decision, held map[string]int) 
 func heldBack(t *Tree) map[string]int {
 	held := make(map[string]int)
 	for path, n := range t.byPath {
-		held[path] = n.budget().Held
+		held[path] = n.restartBudget().Held
 	}
 	return held
 }

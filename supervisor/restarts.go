@@ -6,11 +6,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// restartState is the part of a node that is empty until it restarts or moves. Most never do, so it
-// is allocated at the first change.
+// restartState is the part of a node that is empty until the child restarts or moves. Most children
+// never do, so it is allocated at the first change.
 type restartState struct {
-	// window has the times of the restarts charged to this child, oldest first. Old ones are
-	// dropped when the next one is charged.
+	// window has the times of the child's counted restarts, oldest first. Expired times are dropped when
+	// the next restart is counted.
 	window []time.Duration
 	// shared is the common window of a supervisor's children, if the scope of its policy says so.
 	shared []time.Duration
@@ -18,48 +18,49 @@ type restartState struct {
 	// alone.go.
 	loans   []loan
 	tallies []tally
-	// askedUntil is the time before which another request to be moved is not granted; 0 if it
-	// never asked.
+	// askedUntil is the time until which another request to be moved is refused. It is 0 if the child
+	// has never asked.
 	askedUntil time.Duration
 	// begun is the batch in which a supervisor was last restarted as a whole.
 	begun tree.Epoch
 }
 
-// restarts returns that part of n, to read it.
-func (n *node) restarts() restartState {
-	if n.restarted == nil {
+// readRestartState returns n's restartState without allocating it. Do not change the result.
+func (n *node) readRestartState() restartState {
+	if n.restarts == nil {
 		return restartState{}
 	}
-	return *n.restarted
+	return *n.restarts
 }
 
-// editRestarts returns that part of n, to change it.
-func (n *node) editRestarts() *restartState {
-	if n.restarted == nil {
-		n.restarted = new(restartState)
+// mutableRestartState returns n's restartState, and allocates it if needed.
+func (n *node) mutableRestartState() *restartState {
+	if n.restarts == nil {
+		n.restarts = new(restartState)
 	}
-	return n.restarted
+	return n.restarts
 }
 
-// editCharges returns the window that n's restarts are charged to, to change it.
-func (n *node) editCharges() *[]time.Duration {
+// mutableWindow is like restartWindow, but the caller may change the result.
+func (n *node) mutableWindow() *[]time.Duration {
 	if n.parent.policy.Shared() {
-		return &n.parent.editRestarts().shared
+		return &n.parent.mutableRestartState().shared
 	}
-	return &n.editRestarts().window
+	return &n.mutableRestartState().window
 }
 
-// charged returns the same window, to read it.
-func (n *node) charged() []time.Duration {
+// restartWindow returns the window in which n's restarts are counted: its own, or the one that it shares
+// with its siblings. Do not change the result.
+func (n *node) restartWindow() []time.Duration {
 	if n.parent.policy.Shared() {
-		return n.parent.restarts().shared
+		return n.parent.readRestartState().shared
 	}
-	return n.restarts().window
+	return n.readRestartState().window
 }
 
-// forget empties n's own window and the one that its children share.
-func (n *node) forget() {
-	if r := n.restarted; r != nil {
+// clearRestartWindows empties n's own window and the one that its children share.
+func (n *node) clearRestartWindows() {
+	if r := n.restarts; r != nil {
 		r.window, r.shared = nil, nil
 	}
 }

@@ -265,7 +265,7 @@ func (r *rig) forgetCounts(in tree.Input) {
 	if !ok || !lost.Restarted {
 		return
 	}
-	for _, n := range r.tree.livesOn(lost.Node) {
+	for _, n := range r.tree.workersOnHost(lost.Node) {
 		delete(r.counts, tree.Ref{Path: n.path, Epoch: n.life.Epoch})
 	}
 }
@@ -274,7 +274,7 @@ func (r *rig) forgetCounts(in tree.Input) {
 func leased(t *Tree) map[tree.Ref]string {
 	lives := make(map[tree.Ref]string)
 	for _, n := range everyone(t) {
-		if n.life.Exclusive && n.life.held() {
+		if n.life.Exclusive && n.life.mayHaveProcess() {
 			lives[tree.Ref{Path: n.path, Epoch: n.life.Epoch}] = n.life.Node
 		}
 	}
@@ -387,7 +387,7 @@ func (r *rig) checkDecisions(ds []tree.Decision, at tree.Stamp) {
 	}
 	_, edited := r.last.(tree.Edit)
 	for path, n := range r.tree.byPath {
-		for account, window := range map[string][]time.Duration{path: n.restarts().window, path + shares: n.restarts().shared} {
+		for account, window := range map[string][]time.Duration{path: n.readRestartState().window, path + shares: n.readRestartState().shared} {
 			if window == nil || edited || r.wasReset(path) { // an edit may change what counts together
 				r.charges[account] = slices.Clone(window)
 			}
@@ -475,7 +475,7 @@ func (r *rig) checkMerged(d tree.Decision, ev tree.ChildEvent) {
 	slices.Sort(window)
 	window = window[max(0, len(window)-d.Before.Max):]
 	r.charges[account] = window
-	if got := r.tree.byPath[d.Path].charged(); !slices.Equal(got, window) || d.After.Used != len(window) {
+	if got := r.tree.byPath[d.Path].restartWindow(); !slices.Equal(got, window) || d.After.Used != len(window) {
 		r.Fatalf("%s: the window is %v, should be %v: %+v", d.Path, got, window, d)
 	}
 }
@@ -497,14 +497,14 @@ func (r *rig) checkTree() {
 		if n.parent == nil && n != t.root && n.life.Phase != tree.PhaseStopping {
 			r.Fatalf("%s left the tree, has no life that ends and is still there", path)
 		}
-		if c := counts[n]; (n == t.root || n.parent != nil) && c != [3]int{n.unsettled, n.ending, n.amiss} {
-			r.Fatalf("%s counts %d unsettled, %d ending and %d amiss; a recount gives %v", path, n.unsettled, n.ending, n.amiss, c)
+		if c := counts[n]; (n == t.root || n.parent != nil) && c != [3]int{n.unsettled, n.ending, n.notUp} {
+			r.Fatalf("%s counts %d unsettled, %d ending and %d amiss; a recount gives %v", path, n.unsettled, n.ending, n.notUp, c)
 		}
-		if n.worker() {
+		if n.isWorker() {
 			r.checkLife(n)
 		}
-		if (len(n.restarts().loans) > 0) != t.reserving[n] || len(n.restarts().tallies) > maxTallies || len(n.restarts().window) > tree.MaxRestarts {
-			r.Fatalf("%s: %d loans, in the list: %v; %d tallies; %d charges", path, len(n.restarts().loans), t.reserving[n], len(n.restarts().tallies), len(n.restarts().window))
+		if (len(n.readRestartState().loans) > 0) != t.reserving[n] || len(n.readRestartState().tallies) > maxTallies || len(n.readRestartState().window) > tree.MaxRestarts {
+			r.Fatalf("%s: %d loans, in the list: %v; %d tallies; %d charges", path, len(n.readRestartState().loans), t.reserving[n], len(n.readRestartState().tallies), len(n.readRestartState().window))
 		}
 		if n.life.Node != "" {
 			onNode[n.life.Node] = append(onNode[n.life.Node], path)
@@ -523,13 +523,13 @@ func everyone(t *Tree) []*node {
 func recounted(t *Tree) map[*node][3]int {
 	counts := make(map[*node][3]int)
 	t.root.walk(func(n *node) {
-		if !n.worker() {
+		if !n.isWorker() {
 			return
 		}
 		for x := n; x != nil; x = x.parent {
 			c, p := counts[x], n.life.Phase
 			amiss := p == tree.PhaseStopped || p == tree.PhasePaused || p == tree.PhaseFailed && n.spec.RestartType != tree.Temporary
-			counts[x] = [3]int{c[0] + bool2int(!n.life.settled() && n.spec.Job == nil), c[1] + bool2int(p == tree.PhaseStopping), c[2] + bool2int(amiss)}
+			counts[x] = [3]int{c[0] + boolToInt(!n.life.isSettled() && n.spec.Job == nil), c[1] + boolToInt(p == tree.PhaseStopping), c[2] + boolToInt(amiss)}
 		}
 	})
 	return counts
@@ -546,18 +546,18 @@ func (r *rig) checkLife(n *node) {
 	default:
 		r.lives[n.path] = append(seen, l.Epoch)
 	}
-	if l.held() && l.Node == "" || l.Phase == tree.PhasePending && l.Node != "" {
+	if l.mayHaveProcess() && l.Node == "" || l.Phase == tree.PhasePending && l.Node != "" {
 		r.Fatalf("%s is %s on node %q", n.path, l.Phase, l.Node)
 	}
 	if l.Phase == phaseRemoved {
 		r.Fatalf("%s was removed and is still there", n.path)
 	}
-	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released; n.next != nil && !r.tree.governed(n) && (!runs || n.paused() == nil) {
+	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released; n.nextSpec != nil && !r.tree.isInRollout(n) && (!runs || n.effectivePause() == nil) {
 		r.Fatalf("%s is %s, has no place in a rollout, and keeps its former spec", n.path, l.Phase)
 	}
 	filed := slices.Concat(slices.Collect(maps.Values(r.tree.blocked))...)
-	if n.waits() && !slices.Contains(append(filed, r.tree.waiting...), n) || len(filed) != r.tree.filed {
-		r.Fatalf("%s waits: %v; %d are filed as blocked, %d counted", n.path, n.waits(), len(filed), r.tree.filed)
+	if n.awaitsOrder() && !slices.Contains(append(filed, r.tree.orderQueue...), n) || len(filed) != r.tree.blockedEntries {
+		r.Fatalf("%s waits: %v; %d are filed as blocked, %d counted", n.path, n.awaitsOrder(), len(filed), r.tree.blockedEntries)
 	}
 }
 

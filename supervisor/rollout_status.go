@@ -9,9 +9,9 @@ func (t *Tree) Rollout() (tree.RolloutStatus, bool) {
 	if r == nil {
 		return tree.RolloutStatus{}, false
 	}
-	s := tree.RolloutStatus{Phase: r.Phase, By: r.By, Why: inWords(text(r.Why)), Done: r.Done, Total: r.Total}
-	for _, w := range t.waves {
-		for _, n := range w.watched {
+	s := tree.RolloutStatus{Phase: r.Phase, By: r.By, Why: renderText(text(r.Why)), Done: r.Done, Total: r.Total}
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.updating {
 			s.Trying = append(s.Trying, n.path)
 		}
 	}
@@ -19,9 +19,9 @@ func (t *Tree) Rollout() (tree.RolloutStatus, bool) {
 	return s, true
 }
 
-func (n *node) turn() tree.Turn {
+func (n *node) rolloutTurn() tree.Turn {
 	switch {
-	case n.next != nil:
+	case n.nextSpec != nil:
 		return tree.TurnWaits
 	case n.watch != nil:
 		return tree.TurnTries

@@ -183,8 +183,8 @@ func (m *plain) compare(w *walk) {
 		if got := n.spec.Program.Argv[0]; got != m.version[path] || o.Program != nil && o.Program.Argv[0] != got {
 			w.Fatalf("%s has %s, the model says %s", path, got, m.version[path])
 		}
-		if (n.next != nil) != m.waits[path] || (n.watch != nil) != m.tries[path] {
-			w.Fatalf("%s waits: %v, has its turn: %v; the model says %v, %v", path, n.next != nil, n.watch != nil, m.waits[path], m.tries[path])
+		if (n.nextSpec != nil) != m.waits[path] || (n.watch != nil) != m.tries[path] {
+			w.Fatalf("%s waits: %v, has its turn: %v; the model says %v, %v", path, n.nextSpec != nil, n.watch != nil, m.waits[path], m.tries[path])
 		}
 	}
 	if len(m.tries) > m.policy.Parallel {
@@ -269,7 +269,7 @@ func stepRolling(rt *rapid.T, w *walk, m *plain) error {
 		in = tree.Restart{Path: rapid.SampledFrom(m.order).Draw(rt, "child"), By: "ann"}
 	case 6:
 		path := rapid.SampledFrom(m.order).Draw(rt, "child")
-		if l := w.tree.byPath[path].life; l.held() && l.Phase != tree.PhaseStopping {
+		if l := w.tree.byPath[path].life; l.mayHaveProcess() && l.Phase != tree.PhaseStopping {
 			in = tree.ChildEvent{Path: path, Epoch: l.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1}
 			break
 		}

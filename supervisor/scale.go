@@ -16,16 +16,17 @@ func (t *Tree) Scaled() []tree.Scaled {
 	return all
 }
 
-// Shape returns the spec as it is supervised: each child that stands for many is a supervisor of
-// its present instances. Do not change the result.
-func (t *Tree) Shape() tree.Spec { return t.shape().Expand(t.spec) }
+// Shape returns the spec as it is supervised: each child with instances is a supervisor of its current
+// instances. Do not change the result.
+func (t *Tree) Shape() tree.Spec { return t.currentShape().Expand(t.spec) }
 
-func (t *Tree) shape() tree.Shape {
+func (t *Tree) currentShape() tree.Shape {
 	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets}
 }
 
-// shaping returns what determines the instances of the tree with a spec.
-func (t *Tree) shaping(spec *tree.Spec) tree.Shape {
+// shapeForSpec returns the shape that the tree would have with spec. It keeps the pool sizes set by
+// operators that still apply.
+func (t *Tree) shapeForSpec(spec *tree.Spec) tree.Shape {
 	kept := make(map[string]tree.Scaled)
 	for path, s := range t.scaled { // order-free: each is kept or not
 		if size, holds := s.Holds(spec); holds {
@@ -33,54 +34,55 @@ func (t *Tree) shaping(spec *tree.Spec) tree.Shape {
 			kept[path] = s
 		}
 	}
-	return tree.Shape{Scaled: kept, Members: t.known(spec), Secrets: t.secrets}
+	return tree.Shape{Scaled: kept, Members: t.membersIfNeeded(spec), Secrets: t.secrets}
 }
 
 // onScale changes the size of a pool, whether it runs or not.
 func (t *Tree) onScale(in tree.Scale) error {
-	n, err := t.member(in.Path)
+	n, err := t.findInSpec(in.Path)
 	switch {
 	case err != nil:
 		return err
 	case t.deleting:
-		return refuse("deleting", text(t.spec.Name))
+		return refusalError("deleting", text(t.spec.Name))
 	case n.spec == nil || n.spec.Pool == nil:
-		return refuse("scale.no-pool", text(in.Path))
+		return refusalError("scale.no-pool", text(in.Path))
 	case in.Size < 0 || in.Size > n.spec.Pool.Max:
-		return refuse("scale.size", text(in.Path), num(n.spec.Pool.Max), num(in.Size))
+		return refusalError("scale.size", text(in.Path), numberText(n.spec.Pool.Max), numberText(in.Size))
 	}
 	was := len(n.children)
 	if was == in.Size {
 		return nil
 	}
-	cause := askedBy(in.By)
-	sh := t.shaping(&t.spec)
+	cause := operatorCause(in.By)
+	sh := t.shapeForSpec(&t.spec)
 	delete(sh.Scaled, in.Path)
 	if file := n.spec.Pool.Size; in.Size != file {
 		sh.Scaled[in.Path] = tree.Scaled{Path: in.Path, Size: in.Size, File: file, By: in.By}
 	}
-	t.decide(n, tree.VerdictScale, cause, say("scaled", num(was), num(in.Size)))
-	t.reshape(t.spec, sh, cause, nil).begin(false)
-	t.regroup()
+	t.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
+	t.rebuildNodes(t.spec, sh, cause, nil).startAddedAndChanged(false)
+	t.recountRollout()
 	return nil
 }
 
-// regroup updates the rollout after instances have come or gone: new ones have the new spec, and
-// nobody waits for those that left.
-func (t *Tree) regroup() {
+// recountRollout updates the rollout after instances were added or removed. New instances have the new
+// spec, and the rollout does not wait for removed instances.
+func (t *Tree) recountRollout() {
 	r := t.rollout
-	if !r.active() {
+	if !r.isActive() {
 		return
 	}
-	t.gather()
-	r.Total = r.Done + t.queued
-	for _, w := range t.waves {
-		r.Total += len(w.watched)
+	t.collectRolloutGroups()
+	r.Total = r.Done + t.queuedUpdates
+	for _, w := range t.rolloutGroups {
+		r.Total += len(w.updating)
 	}
-	switch t.touch(t.root); {
-	case r.moves():
-		t.proceed()
-	case len(t.waves) == 0: // the children that it was halted for have left
-		t.complete()
+	t.markChanged(t.root)
+	switch {
+	case r.isProgressing():
+		t.advanceRollout()
+	case len(t.rolloutGroups) == 0: // the rollout was halted, and its remaining children were removed
+		t.completeRollout()
 	}
 }

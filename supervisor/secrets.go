@@ -6,15 +6,16 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about secrets with new values. The tree knows their versions, never a value. Each
-// program has the newest version that it must restart for (Shape.Expand), so a new value is a new
-// program: its worker restarts like one that an Edit has changed, by the same UpdatePolicy.
+// This file is about secrets that get new values. The tree knows their versions, never their values.
+// Shape.Expand gives each program the newest version of the secrets that it restarts for. So a new value
+// makes a new program, and its worker restarts as if an Edit had changed it, by the same UpdatePolicy.
 //
-// Former values are not kept. So such a rollout cannot go back: if the update of a worker fails, it
-// halts, whatever AutoRevert says, and a new value continues it. A worker that starts for another
-// reason before its turn gets the new value then.
+// Previous values are not kept, so such a rollout cannot be reverted. If the update of a worker fails,
+// the rollout halts, whatever AutoRevert says, and another new value continues it. A worker that
+// restarts for another reason before its turn gets the new value at that start.
 
-// onSecrets takes the present versions of the secrets of the tree.
+// onSecrets stores the current versions of the tree's secrets, and updates the workers that use a
+// changed secret.
 func (t *Tree) onSecrets(in tree.Secrets) error {
 	if t.deleting || slices.Equal(in.List, t.secrets) {
 		return tree.ErrStale
@@ -22,43 +23,43 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 	was, restarts := t.secrets, false
 	t.secrets = slices.Clone(in.List)
 	t.root.walk(func(n *node) {
-		if !n.worker() {
+		if !n.isWorker() {
 			return
 		}
 		next := n.spec.Program
-		if n.next != nil {
-			next = n.next.Program
+		if n.nextSpec != nil {
+			next = n.nextSpec.Program
 		}
 		restarts = restarts || next.Restarting(t.secrets) != next.SecretVersion
-		if slices.ContainsFunc(next.UsesSecrets(), func(name string) bool { return versionOf(was, name) != versionOf(t.secrets, name) }) {
-			t.touch(n) // its order has the values
+		if slices.ContainsFunc(next.UsesSecrets(), func(name string) bool { return secretVersion(was, name) != secretVersion(t.secrets, name) }) {
+			t.markChanged(n) // its order carries the values of the secrets
 		}
 	})
 	if !restarts {
 		return nil
 	}
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Policies: updatePolicies(t.spec.Expand())}
-	if t.rollout.active() {
+	if t.rollout.isActive() {
 		r.Base, r.Stopped = t.rollout.Base, t.rollout.Stopped
 	}
-	t.edit(t.spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(outside(in.By))}, r)
+	t.applySpec(t.spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }
 
-// ofSecrets reports whether nothing but secrets has changed in the rollout.
-func (r *rollout) ofSecrets() bool {
+// onlySecretsChanged reports whether nothing but secrets has changed in the rollout.
+func (r *rollout) onlySecretsChanged() bool {
 	return r != nil && r.Base == nil && (r.Phase == tree.RolloutUpdating || r.Phase == tree.RolloutHalted)
 }
 
-// says chooses between two messages: the second is for a rollout in which only secrets have changed.
-func (r *rollout) says(changed, secrets string) string {
-	if r.ofSecrets() {
-		return secrets
+// chooseMessageID returns secretsID if only secrets have changed in the rollout, and specID otherwise.
+func (r *rollout) chooseMessageID(specID, secretsID string) string {
+	if r.onlySecretsChanged() {
+		return secretsID
 	}
-	return changed
+	return specID
 }
 
-func versionOf(secrets []tree.Secret, name string) uint64 {
+func secretVersion(secrets []tree.Secret, name string) uint64 {
 	if i := slices.IndexFunc(secrets, func(s tree.Secret) bool { return s.Name == name }); i >= 0 {
 		return secrets[i].Version
 	}
@@ -68,11 +69,11 @@ func versionOf(secrets []tree.Secret, name string) uint64 {
 // LacksSecret returns a secret that a worker needs and that does not exist; empty if there is none.
 func (t *Tree) LacksSecret(path string) string {
 	n := t.byPath[path]
-	if n == nil || !n.worker() {
+	if n == nil || !n.isWorker() {
 		return ""
 	}
 	for _, name := range n.spec.Program.UsesSecrets() {
-		if versionOf(t.secrets, name) == 0 {
+		if secretVersion(t.secrets, name) == 0 {
 			return name
 		}
 	}
@@ -86,11 +87,11 @@ func (t *Tree) SecretUsers(name string) (paths []string) {
 		return c != nil && c.Program != nil && slices.Contains(c.Program.UsesSecrets(), name)
 	}
 	t.root.walk(func(n *node) {
-		if uses(n.spec) || uses(n.next) {
+		if uses(n.spec) || uses(n.nextSpec) {
 			paths = append(paths, n.path)
 		}
 	})
-	if len(paths) == 0 && t.rollout.active() && t.rollout.Base != nil {
+	if len(paths) == 0 && t.rollout.isActive() && t.rollout.Base != nil {
 		t.rollout.Base.EachProgram(func(path string, p *tree.Program) {
 			if slices.Contains(p.UsesSecrets(), name) {
 				paths = append(paths, path)

@@ -2,65 +2,65 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// This file ends a supervisor when its work is done (ChildSpec.Significant, AutoShutdown). That
-// is when a significant child has ended by itself and for good. For its own supervisor, it is
-// then a child that ended with reason shutdown, like one that gave up: only a permanent one is
-// restarted. If the root ends like this, the tree is finished until a Start.
+// This file ends a supervisor when its work is done (ChildSpec.Significant, AutoShutdown), which is when
+// a significant child has ended by itself and for good. For its own supervisor, the ended supervisor is
+// then a child that ended with reason shutdown, like a supervisor that gave up: it is restarted only if
+// it is permanent. If the root ends like this, the tree is finished until a Start.
 
-// conclude handles the end of a worker by itself and for good. During a pause its supervisor does
-// not end: a significant child stays bound to the pause, also if that is of its node, and its
-// supervisor ends on resume.
-func (t *Tree) conclude(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
-	paused, bound, phase := n.paused() != nil, n.life.Bound, tree.PhaseFinished
+// endWorkerForGood handles a worker that ended by itself and is not restarted. During a pause its
+// supervisor does not end yet: a significant child stays bound to the pause, even to the pause of its
+// node, and its supervisor ends on resume.
+func (t *Tree) endWorkerForGood(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
+	paused, bound, phase := n.effectivePause() != nil, n.life.Bound, tree.PhaseFinished
 	if v == tree.VerdictFail {
 		phase = tree.PhaseFailed
 	}
-	t.rest(n, phase)
+	t.setIdlePhase(n, phase)
 	if !paused {
-		t.endedForGood(n, v, cause, sentence)
+		t.recordFinalEnd(n, v, cause, sentence)
 		return
 	}
 	if n.spec.Significant {
 		l := n.life
 		l.Unheeded, l.Bound = true, bound
-		t.become(n, l)
+		t.setLife(n, l)
 	}
-	t.decide(n, v, cause, sentence)
+	t.recordDecision(n, v, cause, sentence)
 }
 
-// endedForGood records that n has ended by itself and for good. It ends n's supervisor if that
-// follows.
-func (t *Tree) endedForGood(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
-	if !n.shutsParent() {
-		t.decide(n, v, cause, sentence)
+// recordFinalEnd records that n has ended by itself and for good. It also ends n's supervisor if
+// auto_shutdown says so.
+func (t *Tree) recordFinalEnd(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
+	if !n.triggersAutoShutdown() {
+		t.recordDecision(n, v, cause, sentence)
 		return
 	}
-	t.shutParent(n, cause, sentence)
+	t.shutDownParent(n, cause, sentence)
 }
 
-// shutParent ends n's supervisor because n has ended.
-func (t *Tree) shutParent(n *node, cause tree.Cause, sentence text) {
+// shutDownParent ends n's supervisor because n has ended.
+func (t *Tree) shutDownParent(n *node, cause tree.Cause, sentence text) {
 	s := n.parent
 	shuts, shut := "shuts", "shut"
-	if s.auto == tree.AutoAll {
+	if s.autoShutdown == tree.AutoAll {
 		shuts, shut = "shuts.last", "shut.last"
 	}
-	t.decide(n, tree.VerdictShutdown, cause, say(shuts, sentence, text(s.path), text(s.auto)))
-	t.shutDown(s, tree.Cause{Kind: tree.CauseShutdown, Path: n.path, Detail: string(say(shut, text(n.path)))})
+	t.recordDecision(n, tree.VerdictShutdown, cause, newMessage(shuts, sentence, text(s.path), text(s.autoShutdown)))
+	t.autoShutDown(s, tree.Cause{Kind: tree.CauseShutdown, Path: n.path, Detail: string(newMessage(shut, text(n.path)))})
 }
 
-// shutsParent reports whether n's supervisor must end with it.
-func (n *node) shutsParent() bool {
+// triggersAutoShutdown reports whether n's supervisor must end with it.
+func (n *node) triggersAutoShutdown() bool {
 	s := n.parent
 	if !n.spec.Significant {
 		return false
 	}
-	switch s.auto {
+	switch s.autoShutdown {
 	case tree.AutoAny:
 		return true
 	case tree.AutoAll:
 		for _, c := range s.children {
-			if c != n && c.spec.Significant && c.goesOn() {
+			if c != n && c.spec.Significant && c.isRunningOrDue() {
 				return false
 			}
 		}
@@ -69,26 +69,26 @@ func (n *node) shutsParent() bool {
 	return false
 }
 
-// goesOn reports whether n runs or is about to. A supervisor does until it has ended or was
-// stopped as a whole.
-func (n *node) goesOn() bool {
-	if n.worker() {
-		return !n.life.atRest()
+// isRunningOrDue reports whether n runs or is about to start. For a supervisor this is true until it has
+// ended or was stopped as a whole.
+func (n *node) isRunningOrDue() bool {
+	if n.isWorker() {
+		return !n.life.isAtRest()
 	}
 	return n.down == ""
 }
 
-// shutDown ends s because of its significant children. For its own supervisor it is a child that
-// ended with reason shutdown, so only a permanent one is restarted.
-func (t *Tree) shutDown(s *node, cause tree.Cause) {
+// autoShutDown ends the supervisor s because of its significant children. For its own supervisor, s is a
+// child that ended with reason shutdown, so s is restarted only if it is permanent.
+func (t *Tree) autoShutDown(s *node, cause tree.Cause) {
 	switch {
 	case s.parent == nil:
-		t.endAll(s, tree.PhaseFinished)
-		t.decide(s, tree.VerdictFinish, cause, say("finishes"))
+		t.endSubtree(s, tree.PhaseFinished)
+		t.recordDecision(s, tree.VerdictFinish, cause, newMessage("finishes"))
 	case s.spec.RestartType == tree.Permanent:
-		t.fail(s, cause, false)
+		t.handleFailure(s, cause, false)
 	default:
-		t.endAll(s, tree.PhaseFinished)
-		t.endedForGood(s, tree.VerdictFinish, cause, say("finishes", text(s.spec.RestartType)))
+		t.endSubtree(s, tree.PhaseFinished)
+		t.recordFinalEnd(s, tree.VerdictFinish, cause, newMessage("finishes", text(s.spec.RestartType)))
 	}
 }

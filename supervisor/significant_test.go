@@ -34,7 +34,7 @@ func (w *walk) significantEnds(rt *rapid.T) {
 	}
 	var ends []tree.Input
 	w.tree.root.walk(func(n *node) {
-		if l := n.life; n.worker() && n.spec.Significant && l.Phase == tree.PhaseRunning {
+		if l := n.life; n.isWorker() && n.spec.Significant && l.Phase == tree.PhaseRunning {
 			ends = append(ends, tree.ChildEvent{Path: n.path, Epoch: l.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal, Restarts: l.Alone})
 		}
 	})
@@ -48,7 +48,7 @@ func standing(t *Tree) map[string]bool {
 	all := make(map[string]bool)
 	for path, n := range t.byPath {
 		switch l := n.life; {
-		case !n.worker():
+		case !n.isWorker():
 			all[path] = n.down == ""
 		case l.Phase == tree.PhaseStopping:
 			all[path] = l.Then == tree.PhasePending || l.Then == tree.PhasePaused
@@ -81,7 +81,7 @@ func (r *rig) checkShutdowns(ds []tree.Decision, before map[string]bool, paused 
 	}
 	for _, n := range r.tree.byPath {
 		for s := n.parent; s != nil; s = s.parent {
-			if s.down != "" && n.worker() && !n.life.atRest() {
+			if s.down != "" && n.isWorker() && !n.life.isAtRest() {
 				r.Fatalf("%s is %s, and %s is %s", n.path, n.life.Phase, s.path, s.down)
 			}
 		}
@@ -94,19 +94,19 @@ func means(n *node, before map[string]bool) bool {
 		return false
 	}
 	for _, other := range n.parent.children {
-		if other != n && other.spec.Significant && n.parent.auto == tree.AutoAll && before[other.path] {
+		if other != n && other.spec.Significant && n.parent.autoShutdown == tree.AutoAll && before[other.path] {
 			return false
 		}
 	}
-	return n.parent.auto == tree.AutoAny || n.parent.auto == tree.AutoAll
+	return n.parent.autoShutdown == tree.AutoAny || n.parent.autoShutdown == tree.AutoAll
 }
 
 // checkShut: s has ended or restarted in this step. Nothing of it simply continues, except for
 // what is paused, which a restarting supervisor skips.
 func (r *rig) checkShut(s *node) {
 	r.Helper()
-	for _, n := range s.workers() {
-		if l := n.life; n.paused() != nil && s.down == "" {
+	for _, n := range s.workersInSubtree() {
+		if l := n.life; n.effectivePause() != nil && s.down == "" {
 			continue
 		} else if l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Epoch != r.tree.epoch {
 			r.Fatalf("%s has shut down, and %s is %s", s.path, n.path, l.Phase)
@@ -145,7 +145,7 @@ func TestSignificantIsDrawn(t *testing.T) {
 // noteShutdowns counts what was decided on n since an index because significant children
 // had ended, and under which auto_shutdown.
 func (w *walk) noteShutdowns(n *node, since uint64, seen map[string]int) {
-	for _, d := range n.history.list(n.path) {
+	for _, d := range n.history.toStateFormat(n.path) {
 		switch {
 		case d.Index <= since:
 		case d.Cause.Kind == tree.CauseShutdown && n == w.tree.root:
@@ -154,7 +154,7 @@ func (w *walk) noteShutdowns(n *node, since uint64, seen map[string]int) {
 			seen[string(d.Verdict)]++
 		}
 		if d.Index > since && d.Verdict == tree.VerdictShutdown && n.parent != nil {
-			seen[string(n.parent.auto)]++
+			seen[string(n.parent.autoShutdown)]++
 		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 // State is a whole Tree as plain data, as a snapshot stores it. Everything else in a Tree is
 // derived from it.
 //
-// The names of its types and fields are part of the digest by which replicas compare their
-// states, so they never change. Some are not the words that the comments use: life is a run of a
-// child, loan a number of reserved restarts, watch an update of a child.
+// The names of its types and fields are part of the digest by which replicas compare their states, so
+// they never change. Some names need a translation: a life is one run of a child, a loan is a number of
+// reserved restarts, and a watch marks a child that is being updated.
 type State struct {
 	Spec     tree.Spec         `json:"spec"`
 	Failed   bool              `json:"failed,omitempty"`
@@ -38,8 +38,8 @@ type State struct {
 	// Members are the nodes of the cluster, by id, if a child uses each_node.
 	Members []tree.Member `json:"members,omitempty"`
 	Secrets []tree.Secret `json:"secrets,omitempty"`
-	// Nodes are all children in start order. Leaving are those that left the spec but whose life
-	// is still ending.
+	// Nodes are all children in start order. Leaving are the children that were removed from the spec
+	// but are still stopping.
 	Nodes   []NodeState `json:"nodes"`
 	Leaving []NodeState `json:"leaving,omitempty"`
 }
@@ -67,44 +67,45 @@ type NodeState struct {
 // State returns the state of the tree. The result shares memory with the tree: encode it before
 // the next Step.
 func (t *Tree) State() State {
-	s := t.stateOfRoot()
+	s := t.stateWithoutNodes()
 	t.root.walk(func(n *node) {
 		if n.parent != nil {
-			ns := n.state()
-			ns.History = n.history.list(n.path)
+			ns := n.stateWithoutHistory()
+			ns.History = n.history.toStateFormat(n.path)
 			s.Nodes = append(s.Nodes, ns)
 		}
 	})
 	return s
 }
 
-// stateOfRoot returns the State without its Nodes.
-func (t *Tree) stateOfRoot() State {
+// stateWithoutNodes returns the State without its Nodes.
+func (t *Tree) stateWithoutNodes() State {
 	s := State{
 		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
-		Down: t.root.down, Pause: t.root.pause, Begun: t.root.restarts().begun, Shared: t.root.restarts().shared, History: t.root.history.list(t.root.path), Scaled: t.Scaled(), Members: t.members,
-		Born: t.root.born, Deps: t.deps, Follows: t.follows, Unbegun: t.unbegun,
+		Down: t.root.down, Pause: t.root.pause, Begun: t.root.readRestartState().begun, Shared: t.root.readRestartState().shared, History: t.root.history.toStateFormat(t.root.path), Scaled: t.Scaled(), Members: t.members,
+		Born: t.root.startedIn, Deps: t.deps, Follows: t.follows, Unbegun: t.nothingStarted,
 		Versions: t.versions, Edits: t.edits, Secrets: t.secrets,
 	}
-	for _, n := range t.leaving() {
-		ns := n.state()
-		ns.Spec, ns.History = n.spec, n.history.list(n.path)
+	for _, n := range t.leavingNodes() {
+		ns := n.stateWithoutHistory()
+		ns.Spec, ns.History = n.spec, n.history.toStateFormat(n.path)
 		s.Leaving = append(s.Leaving, ns)
 	}
 	return s
 }
 
-// state returns n without its History.
-func (n *node) state() NodeState {
-	r := n.restarts()
+// stateWithoutHistory returns the NodeState of n, with History left empty.
+func (n *node) stateWithoutHistory() NodeState {
+	r := n.readRestartState()
 	return NodeState{
-		Path: n.path, Down: n.down, Begun: r.begun, Born: n.born, Window: r.window, Shared: r.shared, Loans: r.loans, Tallies: r.tallies,
-		Asked: r.askedUntil, Life: n.life, Held: n.kept(), Watch: n.watch, Pause: n.pause, Job: n.job,
+		Path: n.path, Down: n.down, Begun: r.begun, Born: n.startedIn, Window: r.window, Shared: r.shared, Loans: r.loans, Tallies: r.tallies,
+		Asked: r.askedUntil, Life: n.life, Held: n.previousSpec(), Watch: n.watch, Pause: n.pause, Job: n.job,
 	}
 }
 
-// leaving lists the children that left the spec but whose life is still ending, by path.
-func (t *Tree) leaving() []*node {
+// leavingNodes lists the children that were removed from the spec but are still stopping, sorted by
+// path.
+func (t *Tree) leavingNodes() []*node {
 	if len(t.byPath) == t.size && len(t.outgoing) == 0 {
 		return nil
 	}
@@ -134,44 +135,44 @@ func FromState(s State) (*Tree, error) {
 	}
 	t.failed, t.failedAt, t.deleting = s.Failed, s.FailedAt, s.Deleting
 	t.root.pause = s.Pause
-	t.root.down, t.root.restarted, t.root.history = s.Down, &restartState{begun: s.Begun, shared: s.Shared}, recall(s.History)
-	t.root.born, t.deps, t.follows = s.Born, s.Deps, s.Follows
-	t.gate()
-	t.unbegun = s.Unbegun
+	t.root.down, t.root.restarts, t.root.history = s.Down, &restartState{begun: s.Begun, shared: s.Shared}, packHistory(s.History)
+	t.root.startedIn, t.deps, t.follows = s.Born, s.Deps, s.Follows
+	t.updateStartsBlocked()
+	t.nothingStarted = s.Unbegun
 	t.versions, t.edits = s.Versions, s.Edits
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life
-		intern(known, (*string)(&l.Phase), &l.Node, &l.Last, &l.Start)
+		internStrings(known, (*string)(&l.Phase), &l.Node, &l.Last, &l.Start)
 		n := t.byPath[ns.Path]
 		if n == nil {
 			return nil, fmt.Errorf("cannot restore tree %s: its spec has no %q", s.Spec.Name, ns.Path)
 		}
-		t.adopt(n, ns)
+		t.restoreNode(n, ns)
 	}
 	for _, ns := range s.Leaving {
 		heir := t.byPath[ns.Path]
-		if ns.Spec == nil || heir != nil && heir.worker() {
+		if ns.Spec == nil || heir != nil && heir.isWorker() {
 			return nil, fmt.Errorf("cannot restore tree %s: bad leaving child %q", s.Spec.Name, ns.Path)
 		}
 		n := &node{path: ns.Path, spec: ns.Spec, ord: t.size}
 		if heir == nil {
 			t.byPath[ns.Path] = n
 		} else {
-			t.replace(n)
+			t.markOutgoing(n)
 		}
-		t.adopt(n, ns)
+		t.restoreNode(n, ns)
 	}
-	t.recount()
-	t.root.walk(t.touch)
-	if err := t.goOn(s); err != nil {
+	t.recomputeCounters()
+	t.root.walk(t.markChanged)
+	if err := t.restoreRollout(s); err != nil {
 		return nil, err
 	}
 	return t, nil
 }
 
-// goOn restores the rollout that was under way when the State was saved.
-func (t *Tree) goOn(s State) error {
+// restoreRollout restores the rollout that was under way when the State was saved.
+func (t *Tree) restoreRollout(s State) error {
 	if s.Rollout != nil {
 		r := *s.Rollout
 		t.rollout = &r
@@ -181,46 +182,47 @@ func (t *Tree) goOn(s State) error {
 		if ns.Held == nil && ns.Watch == nil {
 			continue
 		}
-		if ns.Watch == nil && n.worker() && !t.governed(n) { // it keeps its former spec because of a pause now, or one when its life began
-			if n.life.lasts() {
-				n.hold(*ns.Held)
+		if ns.Watch == nil && n.isWorker() && !t.isInRollout(n) { // a pause, now or when its life began, makes n keep its previous spec
+			if n.life.isActive() {
+				n.keepPreviousSpec(*ns.Held)
 			}
 			continue
 		}
-		if !t.rollout.active() || !n.worker() || t.rollout.governor(n) == nil {
+		if !t.rollout.isActive() || !n.isWorker() || t.rollout.policyOwner(n) == nil {
 			return fmt.Errorf("cannot restore tree %s: %q has a place in a rollout that is not there", s.Spec.Name, ns.Path)
 		}
-		if n.watch = ns.Watch; ns.Held != nil {
-			n.hold(*ns.Held)
+		n.watch = ns.Watch
+		if ns.Held != nil {
+			n.keepPreviousSpec(*ns.Held)
 		}
 	}
 	if t.rollout != nil {
-		t.gather()
+		t.collectRolloutGroups()
 	}
 	return nil
 }
 
-// adopt gives a node its saved state, and adds it to the indexes.
-func (t *Tree) adopt(n *node, ns NodeState) {
-	n.down, n.born, n.life, n.history = ns.Down, ns.Born, ns.Life, recall(ns.History)
+// restoreNode gives a node its saved state, and adds it to the indexes.
+func (t *Tree) restoreNode(n *node, ns NodeState) {
+	n.down, n.startedIn, n.life, n.history = ns.Down, ns.Born, ns.Life, packHistory(ns.History)
 	if len(ns.Window)+len(ns.Shared)+len(ns.Loans)+len(ns.Tallies) > 0 || ns.Asked != 0 || ns.Begun != 0 {
-		n.restarted = &restartState{ns.Window, ns.Shared, ns.Loans, ns.Tallies, ns.Asked, ns.Begun}
+		n.restarts = &restartState{ns.Window, ns.Shared, ns.Loans, ns.Tallies, ns.Asked, ns.Begun}
 	}
 	n.pause = ns.Pause
-	if n.worker() && n.spec.Job != nil {
+	if n.isWorker() && n.spec.Job != nil {
 		n.job = cmp.Or(ns.Job, n.job)
 	}
 	if len(ns.Loans) > 0 {
 		t.reserving[n] = true
 	}
-	t.index(n, "", n.life.Node)
-	t.countLeased(&n.life, +1)
-	t.wait(n)
-	t.touch(n)
+	t.updateHostIndex(n, "", n.life.Node)
+	t.addToLeaseCount(&n.life, +1)
+	t.queueForOrder(n)
+	t.markChanged(n)
 }
 
-// intern replaces strings by equal ones that are known, so that they are in memory once.
-func intern(known map[string]string, all ...*string) {
+// internStrings replaces each string by an equal string in known, so that equal strings share memory.
+func internStrings(known map[string]string, all ...*string) {
 	for _, s := range all {
 		if first, ok := known[*s]; ok {
 			*s = first

@@ -9,48 +9,49 @@ import (
 // Name returns the tree's name, the first part of every path.
 func (t *Tree) Name() string { return t.spec.Name }
 
-// Size returns the number of children in the spec, workers and supervisors. leaving is the number
-// of those that left it but whose life is still ending.
+// Size returns the number of children in the spec, both workers and supervisors. leaving is the number
+// of children that were removed from the spec but are still stopping.
 func (t *Tree) Size() (size, leaving int) {
 	return t.size - 1, len(t.byPath) - t.size + len(t.outgoing)
 }
 
-// Most returns the most children that the tree can have: a pool counts with its Max.
-func (t *Tree) Most() int { return t.most }
+// Most returns the maximum number of children that the tree can have. A pool counts with its Max.
+func (t *Tree) Most() int { return t.maxChildren }
 
 // Spec returns the spec of the tree. Do not change it.
 func (t *Tree) Spec() tree.Spec { return t.spec }
 
-// order returns the node that has n's life, and what the node must do for it. Attempt is that of
-// the life's beginning; the node itself adds the restarts that it makes.
-func (t *Tree) order(n *node) (string, tree.Order, bool) {
+// orderFor returns the node that has n's life, and what that node must do. Order.Attempt is the count at
+// the start of the life; the node adds the restarts that it makes itself.
+func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 	l := &n.life
-	action := l.action()
+	action := l.orderedAction()
 	if action == "" {
 		return "", tree.Order{}, false
 	}
 	o := tree.Order{
 		Action: action,
-		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.program(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
-		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instance(), Reloads: t.reloads(n),
+		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.currentProgram(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
+		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.reloadsOnFileChange(n),
 	}
 	if l.Phase == tree.PhaseStarting {
 		o.NotBefore = l.NotBefore
 	}
-	if l.Phase != tree.PhaseStopping && n.paused() == nil {
-		if o.Local = n.delegated(); o.Local != nil {
+	if l.Phase != tree.PhaseStopping && n.effectivePause() == nil {
+		o.Local = n.localBudget()
+		if o.Local != nil {
 			o.Exits = n.spec.Exits
 		}
 	}
 	return l.Node, o, true
 }
 
-// action returns what the node of a life must do about it; "" if nothing.
-func (l *life) action() tree.Action {
+// orderedAction returns what the node of a life must do about it, or "" if there is nothing to do.
+func (l *life) orderedAction() tree.Action {
 	switch {
 	case l.Phase == tree.PhaseStopping && l.Halted:
 		return tree.Halt
-	case l.held():
+	case l.mayHaveProcess():
 		return tree.Run
 	}
 	return ""
@@ -58,8 +59,8 @@ func (l *life) action() tree.Action {
 
 // Order returns the node that must act for a child, and what it must do; false if there is none.
 func (t *Tree) Order(path string) (string, tree.Order, bool) {
-	if n := t.holder(path); n != nil && n.worker() {
-		return t.order(n)
+	if n := t.nodeWithLife(path); n != nil && n.isWorker() {
+		return t.orderFor(n)
 	}
 	return "", tree.Order{}, false
 }
@@ -67,30 +68,31 @@ func (t *Tree) Order(path string) (string, tree.Order, bool) {
 // Orders returns everything that a node must do for this tree, in start order.
 func (t *Tree) Orders(host string) []tree.Order {
 	var orders []tree.Order
-	for _, n := range t.livesOn(host) {
-		if _, o, ok := t.order(n); ok {
+	for _, n := range t.workersOnHost(host) {
+		if _, o, ok := t.orderFor(n); ok {
 			orders = append(orders, o)
 		}
 	}
 	return orders
 }
 
-// request returns the placement that n waits for.
-func (n *node) request() (tree.Request, bool) {
-	if !n.worker() || n.life.Phase != tree.PhasePending {
+// pendingRequest returns n's placement request, or false if n does not wait for a node.
+func (n *node) pendingRequest() (tree.Request, bool) {
+	if !n.isWorker() || n.life.Phase != tree.PhasePending {
 		return tree.Request{}, false
 	}
-	return n.placement(), true
+	return n.placementRequest(), true
 }
 
-// placement returns what n asks for when it needs a node.
-func (n *node) placement() tree.Request {
+// placementRequest returns what n asks for when it needs a node.
+func (n *node) placementRequest() tree.Request {
 	l := &n.life
 	r := tree.Request{
-		Ref: tree.Ref{Path: n.path, Epoch: l.Epoch}, Placement: n.spec.Placement, Func: funcOf(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.kin(), Home: n.home,
+		Ref: tree.Ref{Path: n.path, Epoch: l.Epoch}, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
 	}
 	r.Listens, r.Uses = n.spec.Program.Listens(), n.spec.Program.Used()
-	if r.Stays = n.spec.Stays; r.Stays && l.Node != "" {
+	r.Stays = n.spec.Stays
+	if r.Stays && l.Node != "" {
 		r.Last = l.Node
 	}
 	if n.home != "" {
@@ -100,13 +102,13 @@ func (n *node) placement() tree.Request {
 	return r
 }
 
-// Displaced returns what the children on a node would ask for if they had to leave it, in start
-// order. Jobs, and those that belong to the node or are paused, would not leave it.
+// Displaced returns the placement requests that the children on a node would make if they had to leave
+// it, in start order. It omits jobs, each_node instances and paused children, which would not leave.
 func (t *Tree) Displaced(host string) []tree.Request {
 	var reqs []tree.Request
-	for _, n := range t.livesOn(host) {
-		if n.home == "" && n.job == nil && n.paused() == nil {
-			r := n.placement()
+	for _, n := range t.workersOnHost(host) {
+		if n.home == "" && n.job == nil && n.effectivePause() == nil {
+			r := n.placementRequest()
 			r.Only = ""
 			reqs = append(reqs, r)
 		}
@@ -117,7 +119,7 @@ func (t *Tree) Displaced(host string) []tree.Request {
 // Request returns the placement that a child waits for; false if it waits for none.
 func (t *Tree) Request(path string) (tree.Request, bool) {
 	if n := t.byPath[path]; n != nil {
-		return n.request()
+		return n.pendingRequest()
 	}
 	return tree.Request{}, false
 }
@@ -126,29 +128,31 @@ func (t *Tree) Request(path string) (tree.Request, bool) {
 func (t *Tree) Unplaced() []tree.Request {
 	var reqs []tree.Request
 	t.root.walk(func(n *node) {
-		if r, ok := n.request(); ok {
+		if r, ok := n.pendingRequest(); ok {
 			reqs = append(reqs, r)
 		}
 	})
 	return reqs
 }
 
-// Unfit is a child whose node has not all labels that it needs: they have changed.
+// Unfit is a child whose node no longer has all the labels that the child needs.
 type Unfit struct {
 	Node string
-	// Request is what it asks for to leave; Paused why it stays all the same.
+	// Request is the child's request for another node. Paused, if set, is the pause that keeps the child
+	// where it is.
 	tree.Request
 	Paused *tree.PauseStatus
 }
 
-// Unfit returns these children, in start order. labels are those of each node.
+// Unfit returns the children whose node lacks a label that they need, in start order. labels has the
+// labels of each node.
 func (t *Tree) Unfit(labels map[string]map[string]string) (all []Unfit) {
 	t.root.walk(func(n *node) {
-		if !n.evictable() || len(n.spec.Placement.Needs) == 0 {
+		if !n.isEvictable() || len(n.spec.Placement.Needs) == 0 {
 			return
 		}
 		if has, known := labels[n.life.Node]; known && !n.spec.Placement.NeedsAreMet(has) {
-			u := Unfit{Node: n.life.Node, Request: n.placement(), Paused: n.paused()}
+			u := Unfit{Node: n.life.Node, Request: n.placementRequest(), Paused: n.effectivePause()}
 			u.Only, u.Last = "", n.life.Node
 			all = append(all, u)
 		}
@@ -158,8 +162,8 @@ func (t *Tree) Unfit(labels map[string]map[string]string) (all []Unfit) {
 
 // Placed returns the node where a child runs or is about to, and the placement that it asked for.
 func (t *Tree) Placed(path string) (host string, p tree.Placement, ok bool) {
-	n := t.holder(path)
-	if n == nil || !n.worker() || n.life.Node == "" {
+	n := t.nodeWithLife(path)
+	if n == nil || !n.isWorker() || n.life.Node == "" {
 		return "", tree.Placement{}, false
 	}
 	return n.life.Node, n.spec.Placement, true
@@ -168,7 +172,7 @@ func (t *Tree) Placed(path string) (host string, p tree.Placement, ok bool) {
 // On lists the paths of the children that run on a node or are about to.
 func (t *Tree) On(host string) []string {
 	var paths []string
-	for _, n := range t.livesOn(host) {
+	for _, n := range t.workersOnHost(host) {
 		paths = append(paths, n.path)
 	}
 	return paths
@@ -177,8 +181,8 @@ func (t *Tree) On(host string) []string {
 // Leased reports whether a node may have a process of an exclusive life.
 func (t *Tree) Leased(host string) bool { return t.leased[host] > 0 }
 
-// Changed lists the paths whose order, request or status may have changed since the last call. If
-// siblings share a budget, it names only the child that was charged.
+// Changed lists the paths whose order, placement request or status may have changed since the last call.
+// If siblings share a restart limit, it lists only the child whose restart was counted.
 func (t *Tree) Changed() []string {
 	changed := t.takeChanged()
 	paths := make([]string, len(changed))
@@ -212,27 +216,27 @@ func (t *Tree) Children() []tree.Status {
 // Child returns the status of one child.
 func (t *Tree) Child(path string) (tree.Status, bool) {
 	if n := t.byPath[path]; n != nil {
-		return t.status(n), true
+		return t.statusOf(n), true
 	}
 	return tree.Status{}, false
 }
 
-// History returns the decisions that led to a child's present state, oldest first, at most
-// HistoryLimit. From level 1 on, those that repeat are folded (Decision.Count).
+// History returns the decisions that led to a child's current state, oldest first, at most HistoryLimit.
+// From level 1 on, repeated decisions are merged (Decision.Count).
 func (t *Tree) History(path string) []tree.Decision {
 	n := t.byPath[path]
 	if n == nil {
 		return nil
 	}
-	ds := t.decisions(n, nil)
+	ds := t.appendHistory(n, nil)
 	for i := range ds {
 		ds[i] = ds[i].InWords()
 	}
 	return ds
 }
 
-// reason returns the last decision about n in words. Only at level 0, the life has a copy of it.
-func (t *Tree) reason(n *node) string {
+// lastReason returns the sentence of the last decision about n. At level 0 it is stored in n's life.
+func (t *Tree) lastReason(n *node) string {
 	last := t.lastDecision(n)
 	if !text(last.Sentence).IsMessage() {
 		return n.life.Reason
@@ -240,17 +244,17 @@ func (t *Tree) reason(n *node) string {
 	return last.InWords().Sentence
 }
 
-func (t *Tree) status(n *node) tree.Status { return t.statusWith(n, t.reason(n)) }
+func (t *Tree) statusOf(n *node) tree.Status { return t.statusWithReason(n, t.lastReason(n)) }
 
-func (t *Tree) statusWith(n *node, reason string) tree.Status {
+func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	l := &n.life
 	s := tree.Status{
 		Path: n.path, Phase: l.Phase, Node: l.Node, Epoch: l.Epoch, Restarts: l.Restarts, Moves: l.Moves,
-		Since: l.Since, Budget: n.budget(), Reason: reason,
-		Exclusive: n.exclusive || l.Exclusive, Generation: l.Generation, Turn: n.turn(), Paused: n.paused(),
+		Since: l.Since, Budget: n.restartBudget(), Reason: reason,
+		Exclusive: n.exclusive || l.Exclusive, Generation: l.Generation, Turn: n.rolloutTurn(), Paused: n.effectivePause(),
 	}
-	if !n.worker() {
-		s.Supervisor, s.Phase = true, n.phase()
+	if !n.isWorker() {
+		s.Supervisor, s.Phase = true, n.supervisorPhase()
 		if t.outgoing[n.path] != nil {
 			s.Phase = tree.PhaseStopping
 		}
@@ -268,8 +272,8 @@ func (t *Tree) statusWith(n *node, reason string) tree.Status {
 	return s
 }
 
-// phase returns the phase of a supervisor, which follows from its children.
-func (n *node) phase() tree.Phase {
+// supervisorPhase returns the phase of a supervisor, which follows from its children.
+func (n *node) supervisorPhase() tree.Phase {
 	switch {
 	case n.ending > 0:
 		return tree.PhaseStopping
@@ -304,8 +308,8 @@ func (t *Tree) Status() tree.TreeStatus {
 	return status
 }
 
-// RetryAt returns the cluster time at which a failed tree must start again (on_exhausted:
-// retry_after); false if it must not.
+// RetryAt returns the cluster time at which a failed tree must start again (on_exhausted: retry_after).
+// It returns false if no such start is planned.
 func (t *Tree) RetryAt() (time.Duration, bool) {
 	return t.failedAt + t.spec.RetryAfter, t.failed && t.spec.RetryAfter > 0 && t.root.pause == nil
 }

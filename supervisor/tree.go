@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// HistoryLimit is the number of decisions that a child remembers, for the command `why`.
+// HistoryLimit is the number of decisions that are stored for a child, for the command `why`.
 const HistoryLimit = 32
 
 // Tree is one supervision tree: its spec, and the life of each child. It has no locks; one
@@ -20,11 +20,11 @@ type Tree struct {
 	root *node
 	// byPath has every child, including those that are leaving.
 	byPath map[string]*node
-	// outgoing and former are about children that change their form; see forms.go.
-	outgoing map[string]*node
-	former   map[string]int // derived
-	most     int            // the most children that it can have
-	each     int            // children with each_node
+	// outgoing and oldFormWorkers are for children that change their form; see forms.go.
+	outgoing         map[string]*node
+	oldFormWorkers   map[string]int // derived: how many workers of the old form are stopping, by path
+	maxChildren      int            // the maximum number of children
+	eachNodeChildren int            // the number of children with each_node
 
 	addresses []tree.Address // of spec
 
@@ -32,29 +32,29 @@ type Tree struct {
 	members []tree.Member          // of the cluster, by id; none if there is no each_node
 	scaled  map[string]tree.Scaled // pools whose size an operator has set, by path
 	secrets []tree.Secret          // by name; see secrets.go
-	// onNode lists the lives by the node that has them. It is not used if host is set.
+	// onNode indexes the workers by the cluster node that has their life. It is not used if host is set.
 	onNode map[string]map[*node]bool
 	// leased counts, per node, the exclusive lives that may have a process there.
 	leased map[string]int
-	// reserving are the children whose budget has restarts reserved for a node.
+	// reserving is the set of children that have restarts reserved for a node.
 	reserving map[*node]bool
-	// stopping counts, per batch and subtree, the lives that are still ending (see mayStart).
+	// stopping counts, per batch and subtree, the lives that are still stopping (see mayStart).
 	stopping map[batch]int
-	// waiting are the children whose order may be due. Those that must wait for others are in
-	// blocked, which has filed entries, some of them outdated. See blocked.go.
-	waiting []*node
-	blocked map[blocker][]*node
-	filed   int
-	changed []*node
-	digests digests
+	// orderQueue has the children whose order may be due. Children that must wait for others are in
+	// blocked. blockedEntries counts the entries there, some of which are outdated. See blocked.go.
+	orderQueue     []*node
+	blocked        map[blocker][]*node
+	blockedEntries int
+	changed        []*node
+	digests        digests
 
-	// deps is the state of the paths that the tree comes after, and follows are its own paths
-	// that others come after, both as it was last told. While shut is set, nothing starts.
-	// unbegun says that nothing has started since the whole tree had to wait. See after.go.
-	deps    []tree.Dependency
-	follows []tree.Followed
-	shut    bool
-	unbegun bool
+	// deps is the last known state of the paths that the tree comes after. follows lists the tree's own
+	// paths that other trees come after. While startsBlocked is set, no child starts. nothingStarted
+	// says that no child has started since the whole tree had to wait. See after.go.
+	deps           []tree.Dependency
+	follows        []tree.Followed
+	startsBlocked  bool
+	nothingStarted bool
 
 	jobs []*node       // in start order; derived
 	wall tree.WallTime // see SetWall
@@ -62,60 +62,63 @@ type Tree struct {
 	pace tree.Pace
 	// level is the level of the cluster's rules; see SetLevel.
 	level int
-	// host is the only node, if the tree is in one process. Lives start there at once, and need
-	// no Assign.
+	// host is set for the tree of an in-process supervisor, and names its only node. Lives start there
+	// at once, and need no Assign.
 	host string
-	// unused are nodes that were allocated together, which is cheaper. Each keeps all others in
-	// memory, so this is only for trees that no child ever leaves.
-	unused []node
-	// openings are the decisions about the children, by their place; nil if their histories have
-	// these.
-	openings  []opening
-	templates []*tree.Decision // of recent decisions there
-	failedAt  time.Duration
-	failed    bool
-	deleting  bool
-	// versions are former specs; edits is how many there have been. See versions.go.
+	// preallocated are nodes that were allocated together, which is cheaper. Each of them keeps all
+	// others in memory, so this is only for trees that no child ever leaves.
+	preallocated []node
+	// compactHistories replaces node.history in an in-process supervisor, and is indexed by node.ord. It
+	// is nil in a cluster.
+	compactHistories []compactHistory
+	templates        []*tree.Decision // the recent templates of compactHistories
+	failedAt         time.Duration
+	failed           bool
+	deleting         bool
+	// versions are the previous specs that are kept, and edits counts all previous specs. See
+	// versions.go.
 	versions []Version
 	edits    int
 	// rollout is the Edit that is being carried out child by child, or the last one if it was
 	// reverted.
 	rollout *rollout
-	// waves are the parts of the rollout, in the start order of their supervisors. queued counts
-	// the children that wait for their update. Both are derived.
-	waves  []*wave
-	queued int
+	// rolloutGroups are the parts of the rollout, in the start order of their supervisors. queuedUpdates
+	// counts the children that wait for their update. Both are derived.
+	rolloutGroups []*rolloutGroup
+	queuedUpdates int
 
 	// These are valid during one Step.
 	at    tree.Stamp
 	epoch tree.Epoch
 	out   []tree.Decision
-	// terse: the caller of Step only needs decisions about the tree itself.
-	terse bool
-	// nowhere, if set, is the event that is being handled: no other node can start the child.
+	// rootDecisionsOnly makes Step return only the decisions about the root.
+	rootDecisionsOnly bool
+	// nowhere is set while Step handles a failed start that would fail on every other node too.
 	nowhere  *tree.Nowhere
-	room     []byte          // a buffer for words and histories
+	buf      []byte          // a buffer for sentences and packed histories
 	unpacked []tree.Decision // a buffer for one history
 }
 
-// node is one child, a worker or a supervisor. The root has no spec. Instances share one, without an ID.
+// node is the root or one child of the tree, either a worker or a supervisor. It is not a machine of the
+// cluster; variables for those are called host. The root has no spec. The instances of a child share one
+// spec, which has no ID.
 type node struct {
-	path     string
-	spec     *tree.ChildSpec
-	parent   *node
-	children []*node // of a supervisor, in start order
-	*rules           // of a supervisor
-	home     string  // id of the node of the cluster that an instance belongs to
-	pos, ord int     // index among its siblings, and in the whole tree
+	path             string
+	spec             *tree.ChildSpec
+	parent           *node
+	children         []*node // of a supervisor, in start order
+	*supervisorRules         // of a supervisor
+	home             string  // id of the node of the cluster that an instance belongs to
+	pos, ord         int     // index among its siblings, and in the whole tree
 
-	restarted *restartState // nil while it is empty
-	// unsettled counts the workers at or below this node that are starting or stopping; ending
-	// counts those whose life is still ending.
+	restarts *restartState // nil while it is empty
+	// unsettled counts the workers at or below this node that are starting or stopping, except for jobs.
+	// ending counts the workers that are stopping.
 	unsettled, ending int
-	// amiss counts the settled workers that neither run nor have finished (notUp).
-	amiss int
-	// born is the batch in which a supervisor last started: first, after a stop, or as a restart.
-	born tree.Epoch
+	// notUp counts the workers at or below this node for which isDownForDependents is true.
+	notUp int
+	// startedIn is the batch in which a supervisor last started: first, after a stop, or as a restart.
+	startedIn tree.Epoch
 	// down is set while a supervisor does not run: it failed, was stopped or has finished.
 	down tree.Phase
 	// pause is set while an operator has paused this node.
@@ -124,37 +127,39 @@ type node struct {
 	life    life
 	history history
 	digest  Digest
-	job     *jobState // nil unless it is one; see job.go
-	// exclusive: by its own spec, or by that of a supervisor above.
-	exclusive bool
-	dirty     bool // in Tree.changed
-	toCheck   bool // in Tree.waiting
-	outdated  bool // in Tree.digests
+	job     *jobState // nil unless the node is a job; see job.go
+	// exclusive is set by the node's own spec, or by the spec of a supervisor above.
+	exclusive    bool
+	dirty        bool // in Tree.changed
+	inOrderQueue bool // in Tree.orderQueue
+	outdated     bool // in Tree.digests
 
-	// next is the spec that n gets when it is updated. Until then, spec has the parts of the
-	// former one that n keeps. watch is set while n is being updated.
-	next  *tree.ChildSpec
-	watch *watch
+	// nextSpec is the spec that the node gets when it is updated. Until then, spec has the parts of the
+	// previous spec that the node keeps. watch is set while the node is being updated.
+	nextSpec *tree.ChildSpec
+	watch    *watch
 }
 
-// rules are what a supervisor decides by. Workers have none; most nodes are workers.
-type rules struct {
-	strategy tree.Strategy
-	policy   tree.RestartPolicy
-	auto     tree.AutoShutdown
+// supervisorRules holds the fields that only a supervisor needs. They are separate because most nodes
+// are workers.
+type supervisorRules struct {
+	strategy     tree.Strategy
+	policy       tree.RestartPolicy
+	autoShutdown tree.AutoShutdown
 
-	// If it orders its children: none before firstUnready is unsettled, and none after lastEnding
-	// is still ending.
+	// These bounds apply if the supervisor orders its children: no child before firstUnready is
+	// unsettled, and no child after lastEnding is stopping.
 	firstUnready, lastEnding int
 }
 
-// life is a worker's present life, or the one that is about to start.
+// life is one run of a worker, from the decision to start it to its end. A node holds the current life,
+// or the life that is about to start.
 type life struct {
 	Phase tree.Phase `json:"phase"`
-	// Epoch of the life that starts, runs or ends, or that must start.
+	// Epoch identifies the life.
 	Epoch tree.Epoch `json:"epoch,omitempty"`
 	Node  string     `json:"node,omitempty"`
-	// Last is the node of the life before.
+	// Last is the node of the previous life. Avoid and Only restrict placement, as in tree.Request.
 	Last  string   `json:"last,omitempty"`
 	Avoid []string `json:"avoid,omitempty"`
 	Only  string   `json:"only,omitempty"`
@@ -165,12 +170,12 @@ type life struct {
 	Since     time.Duration `json:"since,omitempty"`
 	Reason    string        `json:"reason,omitempty"`
 
-	// These are set while stopping. Next is the batch that ordered the stop, and the epoch of the
-	// next life if Then is pending.
+	// These are set while the life is stopping. Then is the phase after the stop. Next is the batch that
+	// ordered the stop, and also the epoch of the next life if Then is pending.
 	Next tree.Epoch `json:"next,omitempty"`
 	Then tree.Phase `json:"then,omitempty"`
 
-	// Generation of the cluster when the order to start was given; 0 before that.
+	// Generation is the generation of the cluster when the order to start was given, and 0 before that.
 	Generation uint64 `json:"generation,omitempty"`
 
 	Restarts int `json:"restarts,omitempty"`
@@ -183,14 +188,14 @@ type life struct {
 	// Bound is the pause of the node that the child stays on or waits for.
 	Bound *tree.PauseStatus `json:"bound,omitempty"`
 
-	// The flags stand together, which saves padding.
+	// The flags are grouped, which saves padding.
 
 	Spawned bool `json:"spawned,omitempty"`
 	Delayed bool `json:"delayed,omitempty"`
-	// Away, for a pending life: it belongs to a node that is not here, and waits for it.
+	// Away is set for a pending each_node instance whose node cannot run children now.
 	Away bool `json:"away,omitempty"`
-	// Released: the order to start was given. Halted: the order to stop was given. Neither is
-	// taken back, whatever happens to siblings.
+	// Released is set once the order to start is given, and Halted once the order to stop is given.
+	// Neither order is withdrawn, whatever happens to siblings.
 	Released bool `json:"released,omitempty"`
 	Halted   bool `json:"halted,omitempty"`
 	// Stay, while stopping, keeps the next life on Node.
@@ -198,28 +203,29 @@ type life struct {
 	// Exclusive lives start and run under a lease. This belongs to the life and not to the child:
 	// a new spec does not change what already runs.
 	Exclusive bool `json:"exclusive,omitempty"`
-	// Asked: it has already asked to be moved.
+	// Asked is set once the life has asked to be moved.
 	Asked bool `json:"asked,omitempty"`
-	// Owed, while it waits for a resume: a life of it ended during the pause.
+	// Owed is set for a child that waits for a resume if its life ended during the pause.
 	Owed bool `json:"owed,omitempty"`
-	// Unheeded, for a significant child: it ended for good during a pause, so its supervisor ends
+	// Unheeded is set for a significant child that ended for good during a pause. Its supervisor may end
 	// on resume.
 	Unheeded bool `json:"unheeded,omitempty"`
 }
 
-// phaseRemoved is what follows the life of a child that left the spec.
+// phaseRemoved is the phase after the last life of a child that was removed from the spec.
 const phaseRemoved tree.Phase = "removed"
 
-// held reports whether a process of this life may exist on a node.
-func (l *life) held() bool {
+// mayHaveProcess reports whether a process of this life may exist on a node.
+func (l *life) mayHaveProcess() bool {
 	return l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStopping || l.Phase == tree.PhaseStarting && l.Released
 }
 
-// lasts reports whether a process of this life may exist and is not to end.
-func (l *life) lasts() bool { return l.held() && l.Phase != tree.PhaseStopping }
+// isActive reports whether a process of this life may exist and is not meant to stop.
+func (l *life) isActive() bool { return l.mayHaveProcess() && l.Phase != tree.PhaseStopping }
 
-// settled reports whether the child stays as it is until something happens.
-func (l *life) settled() bool {
+// isSettled reports whether the life is neither starting nor stopping, so that it stays as it is until
+// the next input. An each_node instance that waits for its node counts as settled.
+func (l *life) isSettled() bool {
 	switch l.Phase {
 	case tree.PhaseRunning, tree.PhaseFinished, tree.PhaseFailed, tree.PhaseStopped, tree.PhasePaused, tree.PhaseScheduled, phaseRemoved:
 		return true
@@ -229,19 +235,21 @@ func (l *life) settled() bool {
 	return false
 }
 
-// atRest reports whether no life runs or is about to start.
-func (l *life) atRest() bool {
+// isAtRest reports whether the child has no life that should keep running, and no new life is planned.
+func (l *life) isAtRest() bool {
 	if l.Phase == tree.PhasePaused || l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused {
 		return false // a life starts on resume
 	}
-	return l.settled() && !l.held() || l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending
+	return l.isSettled() && !l.mayHaveProcess() || l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending
 }
 
-// returning reports whether the life is being stopped and another one follows.
-func (l *life) returning() bool { return l.Phase == tree.PhaseStopping && l.Then == tree.PhasePending }
+// isRestarting reports whether the life is stopping and another life follows.
+func (l *life) isRestarting() bool {
+	return l.Phase == tree.PhaseStopping && l.Then == tree.PhasePending
+}
 
-// stopped reports whether an operator stopped it, or it is ending because of that.
-func (l *life) stopped() bool {
+// isStoppedByOperator reports whether an operator has stopped the life. It may still be stopping.
+func (l *life) isStoppedByOperator() bool {
 	return l.Phase == tree.PhaseStopped || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseStopped
 }
 
@@ -255,9 +263,9 @@ func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
 	if err := spec.Validate(); err != nil {
 		return nil, err
 	}
-	t := empty(spec)
+	t := newEmptyTree(spec)
 	t.scaled, t.members, t.secrets = sh.Scaled, sh.Members, sh.Secrets
-	t.setRoot(t.build(spec.Name, nil, nil, sh.Outline(spec).Children))
+	t.setRoot(t.buildSubtree(spec.Name, nil, nil, sh.Outline(spec).Children))
 	return t, nil
 }
 
@@ -265,14 +273,14 @@ func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
 func (t *Tree) setRoot(root *node) {
 	spec := &t.spec
 	t.root = root
-	t.root.rules = &rules{strategy: spec.Strategy, policy: spec.RestartPolicy, auto: spec.AutoShutdown}
-	t.root.inherit(spec.Exclusive)
-	t.number()
-	t.gate()
-	t.unbegun = t.shut
+	t.root.supervisorRules = &supervisorRules{strategy: spec.Strategy, policy: spec.RestartPolicy, autoShutdown: spec.AutoShutdown}
+	t.root.inheritExclusive(spec.Exclusive)
+	t.renumberNodes()
+	t.updateStartsBlocked()
+	t.nothingStarted = t.startsBlocked
 }
 
-func empty(spec tree.Spec) *Tree {
+func newEmptyTree(spec tree.Spec) *Tree {
 	return &Tree{
 		spec:      spec,
 		byPath:    make(map[string]*node, len(spec.Children)),
@@ -283,32 +291,32 @@ func empty(spec tree.Spec) *Tree {
 	}
 }
 
-// newNode takes one of the nodes that were allocated together, if there are any left.
+// newNode returns a preallocated node if one is left, and otherwise allocates one.
 func (t *Tree) newNode() *node {
-	if len(t.unused) == 0 {
+	if len(t.preallocated) == 0 {
 		return new(node)
 	}
-	n := &t.unused[0]
-	t.unused = t.unused[1:]
+	n := &t.preallocated[0]
+	t.preallocated = t.preallocated[1:]
 	return n
 }
 
-// build makes the nodes of a subtree. All are stopped.
-func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children []tree.ChildSpec) *node {
+// buildSubtree makes the nodes of a subtree. All are stopped.
+func (t *Tree) buildSubtree(path string, parent *node, spec *tree.ChildSpec, children []tree.ChildSpec) *node {
 	n := t.newNode()
 	n.path, n.parent, n.spec = path, parent, spec
 	n.life.Phase = tree.PhaseStopped
 	t.byPath[path] = n
-	t.outdate(n)
+	t.invalidateDigest(n)
 	if spec != nil && spec.Supervisor != nil {
-		n.rules = &rules{strategy: spec.Supervisor.Strategy, policy: spec.Supervisor.RestartPolicy, auto: spec.Supervisor.AutoShutdown}
+		n.supervisorRules = &supervisorRules{strategy: spec.Supervisor.Strategy, policy: spec.Supervisor.RestartPolicy, autoShutdown: spec.Supervisor.AutoShutdown}
 	}
 	if len(children) > 0 {
 		n.children = make([]*node, 0, len(children))
 		t.eachChild(n, children, func(path, home string, c *tree.ChildSpec) { t.buildChild(n, path, c).home = home })
 	}
-	if n.worker() {
-		n.amiss = 1
+	if n.isWorker() {
+		n.notUp = 1
 		if spec.Job != nil {
 			n.job = t.newJob()
 		}
@@ -318,22 +326,24 @@ func (t *Tree) build(path string, parent *node, spec *tree.ChildSpec, children [
 
 // buildChild adds a subtree to s.
 func (t *Tree) buildChild(s *node, path string, c *tree.ChildSpec) *node {
-	n := t.build(path, s, c, c.Children)
+	n := t.buildSubtree(path, s, c, c.Children)
 	s.children = append(s.children, n)
-	s.amiss += n.amiss
+	s.notUp += n.notUp
 	return n
 }
 
-// inherit makes n and everything below it exclusive if n itself or a supervisor above is.
-func (n *node) inherit(above bool) {
-	n.exclusive = above || n.spec != nil && n.spec.Exclusive
+// inheritExclusive sets the field exclusive of n and of all nodes below it. A node is exclusive if its
+// own spec or a supervisor above says so.
+func (n *node) inheritExclusive(parentExclusive bool) {
+	n.exclusive = parentExclusive || n.spec != nil && n.spec.Exclusive
 	for _, c := range n.children {
-		c.inherit(n.exclusive)
+		c.inheritExclusive(n.exclusive)
 	}
 }
 
-// number sets every node's index among its siblings and in start order.
-func (t *Tree) number() {
+// renumberNodes sets every node's index among its siblings and in start order, and recomputes the fields
+// of t that depend on the shape.
+func (t *Tree) renumberNodes() {
 	ord := 0
 	t.jobs = nil
 	t.root.walk(func(n *node) {
@@ -346,12 +356,12 @@ func (t *Tree) number() {
 			c.pos = i
 		}
 	})
-	t.size, t.most, t.each = ord, t.spec.SizeOn(len(t.members)), countEach(t.spec.Children)
+	t.size, t.maxChildren, t.eachNodeChildren = ord, t.spec.SizeOn(len(t.members)), countEachNodeChildren(t.spec.Children)
 	t.addresses = t.spec.Addresses()
 }
 
-// worker reports whether n has a process of its own.
-func (n *node) worker() bool { return n.spec != nil && n.spec.Program != nil }
+// isWorker reports whether n runs a program, and so is not a supervisor.
+func (n *node) isWorker() bool { return n.spec != nil && n.spec.Program != nil }
 
 // walk visits n and everything below it in start order.
 func (n *node) walk(visit func(*node)) {
@@ -361,11 +371,11 @@ func (n *node) walk(visit func(*node)) {
 	}
 }
 
-// workers returns the workers at and below n in start order.
-func (n *node) workers() []*node {
+// workersInSubtree returns the workers at and below n in start order.
+func (n *node) workersInSubtree() []*node {
 	var ws []*node
 	n.walk(func(x *node) {
-		if x.worker() {
+		if x.isWorker() {
 			ws = append(ws, x)
 		}
 	})
@@ -377,29 +387,29 @@ func (n *node) workers() []*node {
 func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	t.at, t.epoch, t.out = at, at.Epoch(), nil
 	t.digests.rest = Digest{}
-	if err := t.dispatch(in); err != nil {
+	if err := t.dispatchInput(in); err != nil {
 		return nil, err
 	}
-	t.release()
+	t.releaseOrders()
 	return t.out, nil
 }
 
-func (t *Tree) dispatch(in tree.Input) error {
+func (t *Tree) dispatchInput(in tree.Input) error {
 	switch in := in.(type) {
 	case tree.ChildEvent:
 		return t.onEvent(in, true)
-	case *seen:
-		return t.onEventOf(in.child, in.ChildEvent, true)
+	case *resolvedEvent:
+		return t.onWorkerEvent(in.child, in.ChildEvent, true)
 	case tree.LastWord:
 		return t.onEvent(tree.ChildEvent(in), false)
 	case tree.Nowhere:
-		return t.onNowhere(in)
+		return t.onNoNodeCanStart(in)
 	case tree.Assign:
 		return t.onAssign(in)
 	case tree.NodeLost:
 		return t.onNodeLost(in)
 	case tree.Returned:
-		return t.onReturned(in)
+		return t.onNodeReturned(in)
 	case tree.Drain:
 		return t.onDrain(in)
 	case tree.Evict:
@@ -417,7 +427,7 @@ func (t *Tree) dispatch(in tree.Input) error {
 	case tree.Scale:
 		return t.onScale(in)
 	case tree.Nodes:
-		return t.onNodes(in)
+		return t.onMembersChanged(in)
 	case tree.Delete:
 		return t.onDelete(in)
 	case tree.Secrets:
@@ -427,15 +437,15 @@ func (t *Tree) dispatch(in tree.Input) error {
 	case tree.RunJob:
 		return t.onRunJob(in)
 	case tree.Advance:
-		return t.onAdvance()
+		return t.onRolloutAdvance()
 	case tree.Rollout:
-		return t.onRollout(in)
+		return t.onRolloutCommand(in)
 	case tree.Reset:
 		return t.onReset(in)
 	case tree.Depend:
-		return t.onDepend(in)
+		return t.onDependencyStates(in)
 	case tree.Follow:
-		return t.onFollow(in)
+		return t.onDependentsChanged(in)
 	case tree.Pause:
 		return t.onPause(in)
 	case tree.Resume:
@@ -448,23 +458,23 @@ func (t *Tree) dispatch(in tree.Input) error {
 	panic(fmt.Sprintf("supervisor: unknown input %T", in))
 }
 
-// find returns the node at a path.
-func (t *Tree) find(path string) (*node, error) {
+// findNode returns the node at a path.
+func (t *Tree) findNode(path string) (*node, error) {
 	if n := t.byPath[path]; n != nil {
 		return n, nil
 	}
-	return nil, message.Refuse(tree.ErrUnknown, "no-child", text(t.spec.Name), outside(path))
+	return nil, message.Refuse(tree.ErrUnknown, "no-child", text(t.spec.Name), plainText(path))
 }
 
-// byOrd sorts nodes by start order. Those that are leaving come last, by path.
-func byOrd(a, b *node) int {
+// compareStartOrder sorts nodes by start order. Leaving nodes come last, sorted by path.
+func compareStartOrder(a, b *node) int {
 	return cmp.Or(cmp.Compare(a.ord, b.ord), cmp.Compare(a.path, b.path))
 }
 
-// livesOn lists the children whose life is on a node or about to start there, in start order.
-func (t *Tree) livesOn(host string) []*node {
+// workersOnHost lists the children whose life is on a node or about to start there, in start order.
+func (t *Tree) workersOnHost(host string) []*node {
 	lives := make([]*node, 0, len(t.onNode[host]))
-	if t.host != "" { // an index would have all children
+	if t.host != "" { // an in-process tree has no index, since all lives are on one node
 		t.root.walk(func(n *node) {
 			if n.life.Node == host {
 				lives = append(lives, n)
@@ -475,6 +485,6 @@ func (t *Tree) livesOn(host string) []*node {
 	for n := range t.onNode[host] { // order-free: sorted below
 		lives = append(lives, n)
 	}
-	slices.SortFunc(lives, byOrd)
+	slices.SortFunc(lives, compareStartOrder)
 	return lives
 }

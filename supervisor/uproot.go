@@ -7,21 +7,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Uproot returns the state of a tree that is to go on in another cluster. Nothing in it speaks of a
-// node of the old one any more, except for the history: no reserved restarts, and no node that a
-// child prefers, avoids or waits for. All lives are on the node host now. So when that is lost, all
-// of them end at once, and every supervisor acts once. at is the cluster time there.
+// Uproot returns a copy of the state for use in another cluster. Apart from the history, the copy
+// mentions no node of the old cluster: it has no reserved restarts, and no node that a child prefers,
+// avoids or waits for. All lives that had a node are on host instead. So when host is declared lost,
+// they all end at once, and every supervisor acts once. at is the cluster time in the new cluster.
 func (s State) Uproot(host string, at time.Duration) State {
 	s.Nodes, s.Leaving = slices.Clone(s.Nodes), slices.Clone(s.Leaving)
 	for _, nodes := range [][]NodeState{s.Nodes, s.Leaving} {
 		for i := range nodes {
-			nodes[i].uproot(host, at)
+			nodes[i].moveToHost(host, at)
 		}
 	}
 	return s
 }
 
-func (ns *NodeState) uproot(host string, at time.Duration) {
+func (ns *NodeState) moveToHost(host string, at time.Duration) {
 	ns.Loans, ns.Tallies = nil, nil
 	l := &ns.Life
 	l.Last, l.Avoid, l.Only, l.Away = "", nil, "", false
@@ -31,7 +31,7 @@ func (ns *NodeState) uproot(host string, at time.Duration) {
 	if l.Bound != nil {
 		l.Bound = &tree.PauseStatus{Node: host, By: l.Bound.By, Why: l.Bound.Why, Since: l.Bound.Since}
 	}
-	if ns.Watch != nil { // its time begins anew
+	if ns.Watch != nil { // its update deadline starts again
 		w := *ns.Watch
 		w.Since = at
 		ns.Watch = &w

@@ -2,67 +2,70 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// This file is about exit requests and exit rules. A child may know best what should follow from
-// its end. It can ask for it before (Word of the event; for a process, package runner reads
-// X_SELFWARE=), or end with a code or signal that has a rule (ExitRules). The first of these that
-// applies decides:
+// This file is about exit requests and exit rules. A child may know best what should follow from its
+// end. It can send an exit request before it ends (ChildEvent.Word; for a process, package runner reads
+// X_SELFWARE=). Or it can exit with a code or signal that has a rule (ExitRules). The first of these
+// that applies decides:
 //
-//  1. If the end was ordered, the child's wishes do not count.
-//  2. If the node caused the end (not up in time, unhealthy, fenced) or found it to be fatal,
-//     neither the exit request nor the exit code counts.
+//  1. If the child was ordered to stop, its request and its rules are ignored.
+//  2. If the node caused the end (not up in time, unhealthy, fenced) or found it to be fatal, the exit
+//     request and the exit code are ignored.
 //  3. The exit request.
 //  4. The exit rules.
 //  5. The restart type.
 //
-// What can follow:
+// The possible results are:
 //
-//   - finish: the child is finished, like a transient child with a normal exit. fail: it has
-//     failed, like a temporary child. Both hold for any restart type, and nothing is charged. A
-//     finished child comes back when its group restarts, a failed one does not. Both come back
-//     when their supervisor restarts as a whole, when an operator starts them, and when an Edit
-//     changes their program or their exit rules or makes them permanent.
-//   - move: a crash, which is charged, and the next life starts on another node. A temporary
-//     child has no next life.
-//   - escalate: like a fatal failure.
+//   - finish: the child is finished, like a transient child with a normal exit.
+//   - fail: the child has failed, like a temporary child.
+//   - move: the end is a crash that counts as a restart, and the next life starts on another node. A
+//     temporary child has no next life.
+//   - escalate: the end is treated as a fatal failure.
 //
-// A disconnected node does not answer these ends; it reports them when there is a leader.
+// finish and fail apply to any restart type, and no restart is counted. A finished child starts again
+// when its group restarts, but a failed child does not. Both start again when their supervisor restarts
+// as a whole, when an operator starts them, and when an Edit changes their program or their exit rules
+// or makes them permanent.
 //
-// A running child may ask to be moved (EventAsked). It did not fail, so nothing is charged, and
-// it moves alone, as if an operator had moved it. So that no child moves for ever, this works
-// once in the period of its supervisor's policy, counted in cluster time. Otherwise the child
-// stays, and `why` says so. A life asks once; repeats are stale.
+// A disconnected node does not restart a child after these ends. It reports them when there is a leader.
 //
-// An Edit of exit rules restarts nothing. It reaches a disconnected node when that is back.
+// A running child may ask to be moved (EventAsked). It has not failed, so the move does not count as a
+// restart, and no sibling restarts, as if an operator had moved it. To keep a child from moving forever,
+// the request is granted once per period of its supervisor's policy, in cluster time. Otherwise the
+// child stays, and `why` says so. Each life can ask once; repeated requests are stale.
+//
+// An Edit of exit rules restarts nothing. A disconnected node gets the new rules when it is back.
 
-// onAsked handles the request of a running child to be moved.
-func (t *Tree) onAsked(n *node, ev tree.ChildEvent, fit bool) error {
+// onChildRequest handles the request of a running child to be moved, or to be restarted because a watched file
+// has changed.
+func (t *Tree) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) error {
 	if ev.Word == tree.VerdictRestart && len(n.spec.Program.WatchFiles) > 0 {
-		return t.onFilesChanged(n, ev, fit)
+		return t.onFilesChanged(n, ev, nodeUsable)
 	}
 	l := n.life
-	if l.Phase == tree.PhaseStopping || l.Asked || !fit || n.job != nil {
+	if l.Phase == tree.PhaseStopping || l.Asked || !nodeUsable || n.job != nil {
 		return tree.ErrStale
 	}
 	if ev.Word != tree.VerdictMove {
-		return refuse("asks.word", text(n.path), outside(ev.Word))
+		return refusalError("asks.word", text(n.path), plainText(ev.Word))
 	}
 	if n.home != "" {
-		return refuse("asks.each", text(n.path))
+		return refusalError("asks.each", text(n.path))
 	}
 	l.Asked = true
-	t.become(n, l)
+	t.setLife(n, l)
 	cause := tree.Cause{Kind: tree.CauseWord, Path: n.path, Detail: string(ev.Said())}
-	if p := n.paused(); p != nil {
-		t.decide(n, tree.VerdictStay, cause, say("asks.paused", p.Text()))
+	if p := n.effectivePause(); p != nil {
+		t.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.paused", p.Text()))
 		return nil
 	}
 	period := n.parent.policy.MaxSeconds
-	if n.restarts().askedUntil > 0 && t.at.Time <= n.restarts().askedUntil {
-		t.decide(n, tree.VerdictStay, cause, say("asks.again", span(period)))
+	if n.readRestartState().askedUntil > 0 && t.at.Time <= n.readRestartState().askedUntil {
+		t.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.again", durationText(period)))
 		return nil
 	}
-	n.editRestarts().askedUntil = t.at.Time + period
-	t.renew(n, renewal{avoid: []string{l.Node}, start: "move"})
-	t.decideOn(n, l.Node, tree.VerdictMove, cause, say("asks"))
+	n.mutableRestartState().askedUntil = t.at.Time + period
+	t.startNextLife(n, startOptions{avoid: []string{l.Node}, reason: "move"})
+	t.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("asks"))
 	return nil
 }

@@ -24,7 +24,7 @@ func (r *rig) checkWord(d tree.Decision) {
 	if ev.Type != tree.EventAsked {
 		return
 	}
-	if n := r.tree.byPath[d.Path]; n.paused() != nil {
+	if n := r.tree.byPath[d.Path]; n.effectivePause() != nil {
 		if d.Verdict != tree.VerdictStay {
 			r.Fatalf("%s is paused, and this is decided: %+v", d.Path, d)
 		}

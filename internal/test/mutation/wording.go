@@ -8,10 +8,11 @@ import (
 
 // wording are the functions that only put into words what was decided elsewhere.
 var wording = []string{
-	"Asked", "Budget.String", "Cause.ended", "Decision.InWords", "Decision.Word", "Epoch.String", "PauseStatus.String",
-	"PauseStatus.Text", "Tree.NotUp", "Tree.overAt", "Tree.resetSentence", "Tree.resumeSentence", "aloneSentence", "asked",
-	"askedBy", "Cause.Because", "budgetSaid.Fill", "budgetSaid.in", "describe", "edit.renewed", "inWords", "notRestarted", "origin",
-	"said.Fill", "ChildEvent.Said", "sentence",
+	"Asked", "Budget.String", "Cause.Because", "Cause.endedOrFailed", "ChildEvent.Said", "Decision.InWords", "Decision.Word",
+	"Epoch.String", "PauseStatus.String", "PauseStatus.Text", "Tree.NotUp", "Tree.describeReset", "Tree.describeResume",
+	"Tree.findDownPath", "budgetPlaceholders.Fill", "budgetPlaceholders.appendDescription", "decisionPlaceholders.Fill",
+	"describeEnd", "describeGroupCause", "describeLocalRestarts", "describeNotRestarted", "describeRequester",
+	"describeRestartOrMove", "edit.describeRestart", "operatorCause", "renderText",
 }
 
 // words are the variables and fields that hold such words.
