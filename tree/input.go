@@ -3,8 +3,12 @@ package tree
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/internal/cronstep"
+	"github.com/selfware/selfware/tree/rtsignal"
 )
 
 // Errors of Tree.Step. They leave the tree unchanged.
@@ -252,6 +256,21 @@ type Delete struct {
 
 func (Delete) isInput() {}
 
+// MaxWhy is the longest reason that an operator can give, in bytes.
+const MaxWhy = 512
+
+// Reset forgets the restarts that were counted at and below a path. It empties the restart windows, and
+// sets the count of crashes in a row for move_after to 0. If siblings share a restart limit, the shared
+// window is emptied. Restarts that are reserved for disconnected nodes stay reserved. Nothing starts: a
+// child that has failed stays failed.
+type Reset struct {
+	Path string `json:"path"`
+	By   string `json:"by,omitempty"`
+	Why  string `json:"why,omitempty"`
+}
+
+func (Reset) isInput() {}
+
 // Advance says that the time for the next step of a rollout has come (Tree.NextAt). The leader
 // proposes it.
 type Advance struct{}
@@ -282,4 +301,30 @@ const RetryBy = "on_exhausted"
 func TreeName(path string) string {
 	name, _, _ := strings.Cut(path, "/")
 	return name
+}
+
+// Need is a part of a command that older nodes may not understand.
+type Need struct {
+	What  string // as users know it: a key of a tree file, a value, or a request
+	Level int
+}
+
+// NeedsLevel returns the level that the exit needs, or the zero Need if level 0 supports it.
+func (x Exit) NeedsLevel() Need {
+	if x == ExitOOM || rtsignal.Number(string(x)) != 0 {
+		return Need{What: strconv.Quote(string(x)), Level: 1}
+	}
+	return Need{}
+}
+
+// NeedsLevel returns the level that the stop signal needs, or the zero Need if level 0 supports it.
+func (p Program) NeedsLevel() Need { return Exit(p.StopSignal).NeedsLevel() }
+
+// NeedsLevel returns the level that the schedule needs, or the zero Need if a leader at level 1 can
+// parse it.
+func (j Job) NeedsLevel() Need {
+	if cronstep.HasLargeStep(j.Schedule) {
+		return Need{What: "a step as large as its range in the schedule " + strconv.Quote(j.Schedule), Level: 2}
+	}
+	return Need{}
 }

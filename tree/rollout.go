@@ -1,8 +1,50 @@
 package tree
 
-import (
-	"time"
+import "time"
+
+// Limits and defaults of an UpdatePolicy.
+const (
+	MaxUpdateWait     = 24 * time.Hour
+	DefaultParallel   = 1
+	DefaultMinReady   = 10 * time.Second
+	DefaultUpdateTime = 5 * time.Minute
 )
+
+// UpdatePolicy says how an Edit updates the workers below a supervisor, if it gives them another
+// program or placement.
+type UpdatePolicy struct {
+	// Parallel is how many workers are updated at the same time, in start order.
+	Parallel int `json:"parallel"`
+	// MinReady is how long an updated child must keep running before the next child is updated, in
+	// cluster time.
+	MinReady time.Duration `json:"min_ready"`
+	// Deadline is how long an updated child may take until its start is confirmed. The time
+	// starts again when its node is lost.
+	Deadline time.Duration `json:"deadline"`
+	// AutoRevert rolls the tree back to its previous spec if an updated child fails. Otherwise the
+	// rollout halts.
+	AutoRevert bool `json:"auto_revert,omitempty"`
+	// How says what a worker does when one of its Program.WatchFiles changes. If it is empty, the next
+	// policy above applies; if no policy sets it, the worker restarts. In the policy of a single worker,
+	// it is the only field that has an effect.
+	How UpdateHow `json:"how,omitempty" level:"1"`
+}
+
+// validateUpdatePolicy checks the limits of an update policy.
+func validateUpdatePolicy(path string, p *UpdatePolicy) error {
+	switch {
+	case p == nil:
+	case p.How != "" && p.How != UpdateByRestart && p.How != UpdateByReload:
+		return specError("spec.update.how", text(path), plainText(p.How))
+	case p.Parallel < 1 || p.Parallel > MaxChildren:
+		return specError("spec.update.parallel", text(path), numberText(MaxChildren))
+	case p.MinReady < 0 || p.MinReady > MaxUpdateWait:
+		return specError("spec.update.min_ready", text(path), text(MaxUpdateWait.String()))
+	case p.Deadline <= 0 || p.Deadline > MaxUpdateWait:
+		return specError("spec.update.deadline", text(path), text(MaxUpdateWait.String()))
+	}
+	return nil
+}
 
 // RolloutPhase is the phase of a rollout.
 type RolloutPhase string

@@ -79,6 +79,12 @@ var messagesWithoutArgs = func() map[string]Text {
 // IsMessage reports whether the text is a message, and not plain text.
 func (t Text) IsMessage() bool { return strings.HasPrefix(string(t), mark) }
 
+// ID returns the id of a message; empty for plain text.
+func (t Text) ID() string {
+	id, _, _ := t.parseMessage()
+	return id
+}
+
 // parseMessage splits a message into its id and arguments; ok is false if it is not a valid message.
 func (t Text) parseMessage() (id string, args arguments, ok bool) {
 	rest, ok := strings.CutPrefix(string(t), mark)
@@ -120,4 +126,29 @@ func (a arguments) atIndex(i int) Text {
 	}
 	first, _, _ := a.cutFirst()
 	return first
+}
+
+// Error is an error that can be stored as a message. Kind is the error that programs test for
+// with errors.Is; nil if there is none.
+type Error struct {
+	Kind error
+	Text Text
+}
+
+// Refuse returns an *Error with the message that New makes of id and args. kind may be nil.
+func Refuse(kind error, id string, args ...Text) error {
+	return &Error{Kind: kind, Text: New(id, args...)}
+}
+
+// Error renders the message in the current wording.
+func (e *Error) Error() string { return Today.Words(e.Text) }
+
+func (e *Error) Unwrap() error { return e.Kind }
+
+// Of returns the text of an error. If the error is an *Error, that is its message.
+func Of(err error) Text {
+	if e, ok := err.(*Error); ok { // not errors.As, which would lose the text of a wrapping error
+		return e.Text
+	}
+	return Plain(err.Error())
 }
