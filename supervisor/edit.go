@@ -271,6 +271,19 @@ func (t *Tree) sameProgram(before, after *tree.Program) bool {
 	return equalJSON(before, &rest)
 }
 
+// funcName returns p.Func. It returns "" if p is nil or runs a process.
+func funcName(p *tree.Program) string {
+	if p == nil {
+		return ""
+	}
+	return p.Func
+}
+
+// samePlacement reports whether two specs of a worker ask for the same kind of node.
+func samePlacement(a, b *tree.ChildSpec) bool {
+	return equalJSON(a.Placement, b.Placement) && funcName(a.Program) == funcName(b.Program)
+}
+
 // equalJSON compares the JSON encodings of two values. So omitted nil and empty values are equal, and a
 // restored tree sees the same children as changed as the original tree does.
 func equalJSON(a, b any) bool {

@@ -5,6 +5,13 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
+// resolvedEvent is a ChildEvent from within this package. It carries the child, which saves a lookup by
+// path.
+type resolvedEvent struct {
+	tree.ChildEvent
+	child *node
+}
+
 // onEvent handles an event that an agent reported about a life. If the child has another life by now,
 // the event is stale; this discards duplicate, late and reordered reports. nodeUsable says whether the
 // node can run the next life.

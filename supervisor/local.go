@@ -125,6 +125,16 @@ func (b *Builder) WithRetryAfter(d time.Duration) *Builder {
 	return b
 }
 
+// WithAutoShutdown ends the supervisor when significant children (Child.Significant) have ended
+// by themselves and for good: AutoAny with the first of them, AutoAll with the last. The other
+// children are stopped. Handle.Wait of the outermost supervisor returns nil then. A nested
+// supervisor has ended normally: it is finished if it is transient or temporary, and restarts if
+// it is permanent, which is the default.
+func (b *Builder) WithAutoShutdown(a tree.AutoShutdown) *Builder {
+	b.spec.AutoShutdown = a
+	return b
+}
+
 // AddChild adds a permanent child. Children start in the order in which they are added.
 func (b *Builder) AddChild(id string, c Component) *Builder {
 	b.children = appendDoubling(b.children, addedChild{id: id, Component: c})

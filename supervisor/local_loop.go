@@ -290,6 +290,10 @@ func (l *eventLoop) onTreeFailed(d tree.Decision) {
 	}
 }
 
+// onTreeFinished is called when the outermost supervisor ends with its significant children. The tree
+// stops all other children, and then the supervisor ends.
+func (l *eventLoop) onTreeFinished() { l.closing = true }
+
 // scheduleRetry starts a tree that gave up again, or sets a timer for that. It runs after each message,
 // since the tree may have been started, stopped, paused or resumed in the meantime.
 func (l *eventLoop) scheduleRetry() {

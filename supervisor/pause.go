@@ -41,7 +41,7 @@ import (
 //     run them when it is back.
 //   - No restarts are delegated to nodes (LocalBudget). A disconnected node learns of the pause late.
 //     Until then it may make the restarts that were delegated earlier. They are counted when it reports
-//     them, and reserved if the child has left the node in the meantime. Points 3 and 4 in alone.go
+//     them, and reserved if the child has left the node in the meantime. Points 3 and 4 in disconnected.go
 //     still hold: the log treats the end of a paused life as an end after which it does not restart the
 //     child on the same node.
 //

@@ -8,7 +8,7 @@ import (
 )
 
 // onReset empties the restart windows at and below a path. It does not change loans and tallies;
-// alone.go explains why no restart limit is exceeded.
+// disconnected.go explains why no restart limit is exceeded.
 func (t *Tree) onReset(in tree.Reset) error {
 	n, err := t.findInSpec(in.Path)
 	if err != nil {

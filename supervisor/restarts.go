@@ -15,7 +15,7 @@ type restartState struct {
 	// shared is the common window of a supervisor's children, if the scope of its policy says so.
 	shared []time.Duration
 	// loans and tallies are about restarts that nodes may have made while disconnected; see
-	// alone.go.
+	// disconnected.go.
 	loans   []loan
 	tallies []tally
 	// askedUntil is the time until which another request to be moved is refused. It is 0 if the child

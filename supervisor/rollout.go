@@ -110,6 +110,27 @@ func (r *rollout) isProgressing() bool {
 	return r != nil && (r.Phase == tree.RolloutUpdating || r.Phase == tree.RolloutReverting)
 }
 
+// updatePolicies returns the update policies of an expanded tree, by path.
+func updatePolicies(s tree.Spec) map[string]tree.UpdatePolicy {
+	all := make(map[string]tree.UpdatePolicy)
+	if s.Update != nil {
+		all[s.Name] = *s.Update
+	}
+	collectUpdatePolicies(s.Name, s.Children, all)
+	return all
+}
+
+func collectUpdatePolicies(parent string, children []tree.ChildSpec, into map[string]tree.UpdatePolicy) {
+	for i := range children {
+		c := &children[i]
+		path := parent + "/" + c.ID
+		if c.Supervisor != nil && c.Supervisor.Update != nil {
+			into[path] = *c.Supervisor.Update
+		}
+		collectUpdatePolicies(path, c.Children, into)
+	}
+}
+
 // policyOwner returns the nearest supervisor above n that has an update policy, or nil if there is none.
 func (r *rollout) policyOwner(n *node) *node {
 	for x := n.parent; x != nil; x = x.parent {
@@ -442,57 +463,4 @@ func childAt(s tree.Spec, path string) *tree.ChildSpec {
 		children = found.Children
 	}
 	return found
-}
-
-// onRolloutCommand handles a command of an operator about the rollout.
-func (t *Tree) onRolloutCommand(in tree.Rollout) error {
-	n, err := t.findInSpec(in.Path)
-	r, cause := t.rollout, operatorCause(in.By)
-	switch {
-	case err != nil:
-		return err
-	case n != t.root:
-		return refusalError("update.tree", text(t.spec.Name))
-	case t.deleting:
-		return refusalError("deleting", text(t.spec.Name))
-	case !r.isActive() && in.Verb == tree.RolloutRevert && t.level > 0:
-		return refusalError("update.none.revert", text(t.spec.Name))
-	case !r.isActive():
-		return refusalError("update.none", text(t.spec.Name))
-	case r.Phase == tree.RolloutReverting:
-		return refusalError("update.reverting", text(t.spec.Name))
-	case r.onlySecretsChanged() && in.Verb == tree.RolloutRevert:
-		return refusalError("update.secrets", text(t.spec.Name))
-	}
-	switch in.Verb {
-	case tree.RolloutPause:
-		if r.Phase == tree.RolloutHalted {
-			return refusalError("update.halted", text(t.spec.Name))
-		}
-		t.haltRollout(cause, cause.Because())
-	case tree.RolloutResume:
-		if r.Phase != tree.RolloutHalted {
-			return refusalError("update.runs", text(t.spec.Name))
-		}
-		t.resumeRollout(cause)
-	case tree.RolloutRevert:
-		t.revertRollout(nil, cause, cause.Because())
-	default:
-		return refusalError("verb", plainText(in.Verb))
-	}
-	return nil
-}
-
-// resumeRollout continues a halted rollout. The Deadline of the children that are being updated starts
-// again.
-func (t *Tree) resumeRollout(cause tree.Cause) {
-	r := t.rollout
-	r.Phase, r.Why = tree.RolloutUpdating, ""
-	for _, w := range t.rolloutGroups {
-		for _, n := range w.updating {
-			n.watch = &watch{Since: t.at.Time, New: n.watch.New}
-			t.invalidateDigest(n)
-		}
-	}
-	t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("update-resumes"))
 }

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -181,6 +182,32 @@ func (t *Tree) On(host string) []string {
 // Leased reports whether a node may have a process of an exclusive life.
 func (t *Tree) Leased(host string) bool { return t.leased[host] > 0 }
 
+// EachLeased visits the nodes for which Leased is true, in no particular order.
+func (t *Tree) EachLeased(visit func(host string)) {
+	for host := range t.leased { // order-free: as documented
+		visit(host)
+	}
+}
+
+// EachPlaced visits the children of a tree in a cluster for which Placed is true, in no particular order.
+func (t *Tree) EachPlaced(visit func(path, host string)) {
+	for host, lives := range t.onNode { // order-free: as documented
+		for n := range lives { // order-free: as documented
+			visit(n.path, host)
+		}
+	}
+}
+
+// InOrder reports whether a supervisor above path starts its children one after the other.
+func (t *Tree) InOrder(path string) bool {
+	for n := t.byPath[path]; n != nil && n.parent != nil; n = n.parent {
+		if n.parent.strategy.Ordered() {
+			return true
+		}
+	}
+	return false
+}
+
 // Changed lists the paths whose order, placement request or status may have changed since the last call.
 // If siblings share a restart limit, it lists only the child whose restart was counted.
 func (t *Tree) Changed() []string {
@@ -209,6 +236,65 @@ func (t *Tree) Children() []tree.Status {
 	t.EachStatus(func(s tree.Status, r Reason) {
 		s.Reason = r.String()
 		all = append(all, s)
+	})
+	return all
+}
+
+// Reason is Status.Reason before it is rendered as a sentence, which is the most expensive part of a
+// status. A Reason does not change when the tree changes, so a reader can call String without holding a
+// lock.
+type Reason struct {
+	path, stored string
+	history      history
+}
+
+func (r Reason) String() string {
+	var f decisionFields
+	for h := r.history; h != ""; {
+		h = f.readDelta(h)
+	}
+	if last := f.toDecision(r.path); text(last.Sentence).IsMessage() {
+		return last.InWords().Sentence
+	}
+	return r.stored
+}
+
+// EachStatus visits the statuses that Children returns, but passes each reason separately and does not
+// render it.
+func (t *Tree) EachStatus(visit func(tree.Status, Reason)) {
+	one := func(n *node) {
+		r := Reason{n.path, n.life.Reason, n.history}
+		if t.compactHistories != nil {
+			r = Reason{stored: t.lastReason(n)}
+		}
+		visit(t.statusWithReason(n, ""), r)
+	}
+	for _, c := range t.root.children {
+		c.walk(one)
+	}
+	for _, n := range t.leavingNodes() {
+		if t.outgoing[n.path] == nil { // the supervisor that has its path is stopping
+			one(n)
+		}
+	}
+}
+
+// Troubled returns the workers that should run and do not, in start order: they have failed, or wait for
+// a restart, a node or a resume. It lists only workers whose current or last node is host. With an empty
+// host it lists the workers that never ran.
+func (t *Tree) Troubled(host string) (all []tree.Status) {
+	t.root.walk(func(n *node) {
+		if !n.isWorker() || cmp.Or(n.life.Node, n.life.Last) != host {
+			return
+		}
+		switch n.life.Phase {
+		case tree.PhaseFailed, tree.PhasePaused, tree.PhasePending:
+			all = append(all, t.statusOf(n))
+		case tree.PhaseStarting:
+			if n.life.Delayed && !n.life.Spawned {
+				all = append(all, t.statusOf(n))
+			}
+		}
 	})
 	return all
 }
