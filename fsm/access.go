@@ -8,36 +8,38 @@ import (
 	"github.com/selfware/selfware/access"
 )
 
-// MaxGrants is how many people and programs may have access to the API.
+// MaxGrants is the maximum number of people and programs that have access to the API.
 const MaxGrants = 1_000
 
-// Access says who may use the API. A cluster that begins at level 1 is closed from the start.
+// Access says who may use the API. A cluster that is created at level 1 or later is closed from the
+// start.
 type Access struct {
-	// Closed: requests from other machines need a credential.
+	// Closed is true if requests from other machines need a credential.
 	Closed bool `cbor:"1,keyasint,omitempty"`
 	// Grants are sorted by name.
 	Grants       []access.Grant `cbor:"2,keyasint,omitempty"`
 	WorkerTokens []WorkerToken  `cbor:"3,keyasint,omitempty"`
 }
 
-// AccessChange changes who may use the API. One of its fields is set.
+// AccessChange changes who may use the API. It describes exactly one change.
 type AccessChange struct {
 	Close bool `cbor:"1,keyasint,omitempty"`
-	// Put adds a grant, or replaces that of the same name.
+	// Put adds a grant, or replaces the grant with the same name.
 	Put *access.Grant `cbor:"2,keyasint,omitempty"`
-	// Remove is the name of a grant.
+	// Remove is the name of a grant to remove.
 	Remove string `cbor:"3,keyasint,omitempty"`
-	// Accept is the hash of an invitation, and Hash that of the credential that it becomes.
+	// Accept is the hash of an invitation to accept. Hash is the hash of the credential that replaces
+	// the invitation.
 	Accept []byte `cbor:"4,keyasint,omitempty"`
 	Hash   []byte `cbor:"5,keyasint,omitempty"`
-	// Used are the names of grants that were used since this was last noted.
+	// Used lists the names of the grants that were used since their use was last recorded.
 	Used []string `cbor:"6,keyasint,omitempty"`
-	// WorkerToken adds one, and Enroll uses one.
+	// WorkerToken adds a token for worker nodes. Enroll uses such a token to add a worker node.
 	WorkerToken *WorkerToken `cbor:"7,keyasint,omitempty"`
 	Enroll      *Enrollment  `cbor:"8,keyasint,omitempty"`
 }
 
-// Access returns who may use the API. Do not change it.
+// Access returns who may use the API. The caller must not change the result.
 func (v View) Access() *Access { return &v.s.access }
 
 func (s *state) changeAccess(c *AccessChange, by string) Result {
@@ -45,75 +47,79 @@ func (s *state) changeAccess(c *AccessChange, by string) Result {
 	case c.Close:
 		return s.closeAPI(by)
 	case c.Put != nil:
-		return s.grant(*c.Put, by)
+		return s.putGrant(*c.Put, by)
 	case c.Accept != nil:
-		return s.accept(c.Accept, c.Hash)
+		return s.acceptInvitation(c.Accept, c.Hash)
 	case len(c.Used) > 0:
-		return s.noteUse(c.Used)
+		return s.markGrantsUsed(c.Used)
 	case c.WorkerToken != nil:
 		return s.addWorkerToken(*c.WorkerToken, by)
 	case c.Enroll != nil:
-		return s.enroll(c.Enroll)
+		return s.enrollWorkerNode(c.Enroll)
 	}
-	i, found := s.grantOf(c.Remove)
+	i, found := s.findGrant(c.Remove)
 	if !found {
-		return Result{Err: refuse("access.unknown", outside(c.Remove))}
+		return Result{Err: refusalError("access.unknown", plainText(c.Remove))}
 	}
 	s.access.Grants = slices.Delete(slices.Clone(s.access.Grants), i, i+1)
-	s.record(Record{Kind: KindNode, Sentence: s.keep(say("access.removed", outside(c.Remove), outside(by)))})
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("access.removed", plainText(c.Remove), plainText(by)))})
 	return Result{}
 }
 
 func (s *state) closeAPI(by string) Result {
 	if !s.access.Closed {
 		s.access.Closed = true
-		s.record(Record{Kind: KindNode, Sentence: s.keep(say("access.closed", outside(by)))})
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("access.closed", plainText(by)))})
 	}
 	return Result{}
 }
 
-func (s *state) grantOf(name string) (int, bool) {
+func (s *state) findGrant(name string) (int, bool) {
 	return slices.BinarySearchFunc(s.access.Grants, name, func(g access.Grant, name string) int { return cmp.Compare(g.Name, name) })
 }
 
-func (s *state) grant(g access.Grant, by string) Result {
+func (s *state) putGrant(g access.Grant, by string) Result {
 	if err := g.Validate(); err != nil {
-		return Result{Err: refuse("access.bad", outside(err.Error()))}
+		return Result{Err: refusalError("access.bad", plainText(err.Error()))}
 	}
 	g.By, g.Used = by, s.clock
-	i, found := s.grantOf(g.Name)
-	grants := slices.Clone(s.access.Grants) // readers may have the old ones
+	i, found := s.findGrant(g.Name)
+	grants := slices.Clone(s.access.Grants) // readers may still hold the old slice
 	switch {
 	case found:
 		grants[i] = g
 	case len(grants) >= MaxGrants:
-		return Result{Err: refuse("access.many", num(MaxGrants))}
+		return Result{Err: refusalError("access.many", numberText(MaxGrants))}
 	default:
 		grants = slices.Insert(grants, i, g)
 	}
 	s.access.Grants = grants
-	s.record(Record{Kind: KindNode, Sentence: s.keep(say("access.granted", outside(g.Name), text(g.Role.String()), outside(g.Tree), outside(by)))})
+	granted := newMessage("access.granted", plainText(g.Name), text(g.Role.String()), plainText(g.Tree), plainText(by))
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(granted)})
 	return Result{}
 }
 
-// accept turns an invitation into a credential. It can be done once.
-func (s *state) accept(invitation, hash []byte) Result {
+// acceptInvitation turns an invitation into a credential. An invitation can be accepted only once.
+func (s *state) acceptInvitation(invitation, hash []byte) Result {
 	i := slices.IndexFunc(s.access.Grants, func(g access.Grant) bool { return access.Same(g.Invitation, invitation) })
 	if i < 0 || s.clock >= s.access.Grants[i].Invited || s.access.Grants[i].Ended(s.clock) || len(hash) != sha256.Size {
-		return Result{Err: refuse("access.invitation")}
+		return Result{Err: refusalError("access.invitation")}
 	}
 	grants := slices.Clone(s.access.Grants)
 	g := &grants[i]
-	g.Hash, g.Invitation, g.Invited, g.Used = hash, nil, 0, s.clock
+	g.Hash = hash
+	g.Invitation = nil
+	g.Invited = 0
+	g.Used = s.clock
 	s.access.Grants = grants
-	s.record(Record{Kind: KindNode, Sentence: s.keep(say("access.accepted", outside(g.Name)))})
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("access.accepted", plainText(g.Name)))})
 	return Result{}
 }
 
-func (s *state) noteUse(names []string) Result {
+func (s *state) markGrantsUsed(names []string) Result {
 	grants := slices.Clone(s.access.Grants)
 	for _, name := range names {
-		if i, found := s.grantOf(name); found {
+		if i, found := s.findGrant(name); found {
 			grants[i].Used = s.clock
 		}
 	}
@@ -121,14 +127,15 @@ func (s *state) noteUse(names []string) Result {
 	return Result{}
 }
 
-// closeNew closes a cluster that no node has joined yet: it begins at this level.
-func (s *state) closeNew() {
+// closeAPIOfNewCluster closes the API if no node has joined yet, which means that the cluster is created
+// at the current level.
+func (s *state) closeAPIOfNewCluster() {
 	if len(s.nodes) == 0 {
 		s.access.Closed = true
 	}
 }
 
-func (c *AccessChange) wellFormed() bool {
+func (c *AccessChange) hasExactlyOneChange() bool {
 	set := 0
 	for _, is := range []bool{c.Close, c.Put != nil, c.Remove != "", c.Accept != nil, len(c.Used) > 0, c.WorkerToken != nil, c.Enroll != nil} {
 		if is {

@@ -9,35 +9,36 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about trees that come after other trees (tree.Spec.After). At the end of an entry,
-// every tree whose neighbours have changed is told their state: first the state of the paths that
-// it comes after, in the order of the graph; then, for its own paths, whether the trees that come
-// after them have ended. Both inputs carry the complete state and are sent if it differs from
-// what was sent last. So nothing must be remembered, and a new leader has nothing to take over.
+// This file handles dependencies between trees (tree.Spec.After). At the end of an entry, every tree
+// whose neighbours in the graph have changed receives two inputs. First, in dependency order, it
+// receives the state of the paths that it comes after (tree.Depend). Then it receives, for its own
+// paths, whether the trees that come after them have stopped (tree.Follow). Both inputs carry the
+// complete state, and are sent only if that differs from what the tree last received. So nothing needs
+// to be remembered, and a new leader has nothing to take over.
 //
-// What one entry carries happens at the same time: a start that it orders may be based on what
+// All commands in one entry happen at the same time: a start that the entry orders may be based on what
 // was up when the entry began.
 
-// graph says which trees come after which. It is derived from their specs. It has no cycles: an
-// apply that would make one is refused.
-type graph struct {
-	// after has, for each tree, the trees that it comes after. followers has, for each tree and
-	// each of its paths, the trees that come after the path. Both are sorted.
+// dependencyGraph says which trees come after which. It is derived from their specs. It has no cycles,
+// because an apply that would create a cycle is refused.
+type dependencyGraph struct {
+	// after maps each tree to the trees that it comes after. followers maps each tree, and each path in
+	// it, to the trees that come after that path. All lists are sorted.
 	after     map[string][]string
 	followers map[string]map[string][]string
-	// rank is greater for a tree than for all trees that it comes after.
+	// rank orders the trees: a tree has a greater rank than every tree that it comes after.
 	rank map[string]int
 }
 
-// has reports whether a tree comes after another one, or another one after it.
-func (g *graph) has(name string) bool {
+// hasTree reports whether the tree has a dependency or a dependent.
+func (g *dependencyGraph) hasTree(name string) bool {
 	_, ok := g.rank[name]
 	return ok
 }
 
-// graphOf makes the graph of some trees. Trees without such relations are not in it.
-func graphOf(trees map[string]*supervisor.Tree) graph {
-	g := graph{after: make(map[string][]string), followers: make(map[string]map[string][]string), rank: make(map[string]int)}
+// newDependencyGraph builds the graph of trees. Trees without dependencies or dependents are left out.
+func newDependencyGraph(trees map[string]*supervisor.Tree) dependencyGraph {
+	g := dependencyGraph{after: make(map[string][]string), followers: make(map[string]map[string][]string), rank: make(map[string]int)}
 	for _, name := range slices.Sorted(maps.Keys(trees)) {
 		for _, path := range trees[name].Spec().After {
 			of := tree.TreeName(path)
@@ -53,109 +54,109 @@ func graphOf(trees map[string]*supervisor.Tree) graph {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(g.after)) {
-		g.ranked(name)
+		g.computeRank(name)
 	}
 	return g
 }
 
-// ranked computes the rank of a tree, after those that it comes after.
-func (g *graph) ranked(name string) int {
-	if rank, ok := g.rank[name]; ok {
+// computeRank computes and stores the rank of a tree, and first the ranks of its dependencies.
+func (g *dependencyGraph) computeRank(treeName string) int {
+	if rank, ok := g.rank[treeName]; ok {
 		return rank
 	}
 	rank := 0
-	g.rank[name] = 0 // if there were a cycle, the recursion would end here
-	for _, of := range g.after[name] {
-		rank = max(rank, g.ranked(of)+1)
+	g.rank[treeName] = 0 // if there were a cycle, the recursion would end here
+	for _, of := range g.after[treeName] {
+		rank = max(rank, g.computeRank(of)+1)
 	}
-	g.rank[name] = rank
+	g.rank[treeName] = rank
 	return rank
 }
 
-// next returns the trees that come after a tree, sorted.
-func (g *graph) next(name string) []string {
+// dependentsOf returns the trees that come directly after a tree, sorted.
+func (g *dependencyGraph) dependentsOf(treeName string) []string {
 	var all []string
-	for _, path := range slices.Sorted(maps.Keys(g.followers[name])) {
-		all = append(all, g.followers[name][path]...)
+	for _, path := range slices.Sorted(maps.Keys(g.followers[treeName])) {
+		all = append(all, g.followers[treeName][path]...)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// refuseCycle refuses a spec that would come after itself by way of other trees. next are the specs
-// that these are to have at the same time; nil if none changes.
-func (s *state) refuseCycle(spec *tree.Spec, next specs) error {
+// checkNoCycle returns an error if spec would come after itself through other trees. next holds the
+// specs that the same command applies to other trees, or is nil.
+func (s *state) checkNoCycle(spec *tree.Spec, next specsByName) error {
 	seen := make(map[string]bool)
 	var back func(name string, after []string) text
 	back = func(name string, after []string) text {
 		for _, path := range after {
 			of := tree.TreeName(path)
 			if of == spec.Name {
-				return say("circle", text(name), text(path))
+				return newMessage("circle", text(name), text(path))
 			}
 			if seen[of] {
 				continue
 			}
 			seen[of] = true
-			if rest := back(of, s.afterOf(of, next)); rest != "" {
-				return say("circle", text(name), text(path), rest)
+			if rest := back(of, s.afterPathsOf(of, next)); rest != "" {
+				return newMessage("circle", text(name), text(path), rest)
 			}
 		}
 		return ""
 	}
 	if steps := back(spec.Name, spec.After); steps != "" {
-		return refuse("tree.circle", steps)
+		return refusalError("tree.circle", steps)
 	}
 	return nil
 }
 
-// afterOf returns what a tree comes after, or will.
-func (s *state) afterOf(name string, next specs) []string {
-	if spec := next[name]; spec != nil {
+// afterPathsOf returns the After list of a tree. A spec in next takes priority over the current spec.
+func (s *state) afterPathsOf(treeName string, next specsByName) []string {
+	if spec := next[treeName]; spec != nil {
 		return spec.After
 	}
-	if t := s.trees[name]; t != nil {
+	if t := s.trees[treeName]; t != nil {
 		return t.Spec().After
 	}
 	return nil
 }
 
-// noteNeighbours notes that the neighbours of a tree may have to be told about it.
-func (s *state) noteNeighbours(name string) {
-	if s.graph.has(name) {
-		s.affected[name] = true
+// markAffected records that a tree has changed, so its neighbours in the graph may need an update.
+func (s *state) markAffected(treeName string) {
+	if s.graph.hasTree(treeName) {
+		s.affected[treeName] = true
 	}
 }
 
-// rebuildGraph updates the graph after a change of what trees come after. All trees in the old
-// and in the new graph may have to be told.
+// rebuildGraph rebuilds the graph after the dependencies of a tree have changed. It marks all trees in
+// the old and the new graph as affected.
 func (s *state) rebuildGraph() {
 	old := s.graph
-	s.graph = graphOf(s.trees)
-	for _, g := range []graph{old, s.graph} {
+	s.graph = newDependencyGraph(s.trees)
+	for _, g := range []dependencyGraph{old, s.graph} {
 		for name := range g.rank { // order-free: a set
 			s.affected[name] = true
 		}
 	}
 }
 
-// propagate tells the affected trees and their neighbours the state of the others. Each of the
-// two inputs takes one position of the entry for all trees together, since no tree gets either
-// twice. If the entry has no positions left, the next entry does it.
-func (s *state) propagate(e *Entry) {
-	if len(s.affected) == 0 || e.inputs() > tree.MaxInputs-2 {
+// propagateDependencies sends the affected trees and their neighbours each other's state. Each of the
+// two inputs takes a single position in the entry for all trees together, because no tree receives the
+// same input twice. If the entry has no positions left, the work is left to the next entry.
+func (s *state) propagateDependencies(e *Entry) {
+	if len(s.affected) == 0 || e.countInputs() > tree.MaxInputs-2 {
 		return
 	}
-	s.dependAll()
+	s.sendDependInputs()
 	s.pos++
-	s.followAll()
+	s.sendFollowInputs()
 	s.pos++
 	clear(s.affected)
 }
 
-// dependAll tells each tree the state of what it comes after. It goes in the order of the graph,
-// since a tree that restarts makes those after it restart too.
-func (s *state) dependAll() {
+// sendDependInputs sends each tree the state of the paths that it comes after. It works in dependency
+// order, because a tree that restarts makes its dependents restart too.
+func (s *state) sendDependInputs() {
 	var todo []string
 	byRank := func(a, b string) int { return cmp.Or(cmp.Compare(s.graph.rank[a], s.graph.rank[b]), cmp.Compare(a, b)) }
 	add := func(name string) {
@@ -165,7 +166,7 @@ func (s *state) dependAll() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.affected)) {
 		add(name)
-		for _, next := range s.graph.next(name) {
+		for _, next := range s.graph.dependentsOf(name) {
 			add(next)
 		}
 	}
@@ -176,17 +177,17 @@ func (s *state) dependAll() {
 		if t == nil || len(s.graph.after[name]) == 0 {
 			continue
 		}
-		if on := s.dependencies(t); !slices.Equal(on, t.Dependencies()) {
-			_, _ = s.stepHere(t, tree.Depend{On: on}) // the only error is ErrStale
-			for _, next := range s.graph.next(name) {
+		if on := s.dependencyStates(t); !slices.Equal(on, t.Dependencies()) {
+			_, _ = s.stepTreeSamePos(t, tree.Depend{On: on}) // the only error is ErrStale
+			for _, next := range s.graph.dependentsOf(name) {
 				add(next)
 			}
 		}
 	}
 }
 
-// dependencies returns the state of everything that a tree comes after.
-func (s *state) dependencies(t *supervisor.Tree) []tree.Dependency {
+// dependencyStates returns the state of every path that t comes after.
+func (s *state) dependencyStates(t *supervisor.Tree) []tree.Dependency {
 	var on []tree.Dependency
 	for _, path := range t.Spec().After {
 		d := tree.Dependency{Path: path}
@@ -198,9 +199,9 @@ func (s *state) dependencies(t *supervisor.Tree) []tree.Dependency {
 	return on
 }
 
-// followAll tells each tree which of its paths others come after, and whether those trees have
-// ended, with all that come after them in turn.
-func (s *state) followAll() {
+// sendFollowInputs sends each tree the list of its paths that other trees come after, and whether those
+// trees and their own dependents have stopped.
+func (s *state) sendFollowInputs() {
 	todo, ending := make(map[string]bool), make(map[string]bool)
 	var add func(name string)
 	add = func(name string) {
@@ -219,20 +220,20 @@ func (s *state) followAll() {
 		if t == nil {
 			continue
 		}
-		if paths := s.followed(t, ending); !slices.Equal(paths, t.Follows()) {
-			_, _ = s.stepHere(t, tree.Follow{Paths: paths}) // the only error is ErrStale
+		if paths := s.followedPaths(t, ending); !slices.Equal(paths, t.Follows()) {
+			_, _ = s.stepTreeSamePos(t, tree.Follow{Paths: paths}) // the only error is ErrStale
 		}
 	}
 }
 
-// followed lists the paths of a tree that others come after. While such another tree is still
-// ending, Clear stays as it was.
-func (s *state) followed(t *supervisor.Tree, ending map[string]bool) []tree.Followed {
+// followedPaths lists the paths of t that other trees come after. While such a tree is still stopping,
+// Clear keeps its previous value.
+func (s *state) followedPaths(t *supervisor.Tree, endingCache map[string]bool) []tree.Followed {
 	var paths []tree.Followed
 	followers := s.graph.followers[t.Name()]
 	for _, path := range slices.Sorted(maps.Keys(followers)) {
 		f := tree.Followed{Path: path, Clear: t.Dependency(path).Begun}
-		if slices.ContainsFunc(followers[path], func(name string) bool { return s.ending(name, ending) }) {
+		if slices.ContainsFunc(followers[path], func(name string) bool { return s.isTreeOrDependentEnding(name, endingCache) }) {
 			f.Clear = 0
 			if i := slices.IndexFunc(t.Follows(), func(was tree.Followed) bool { return was.Path == path }); i >= 0 {
 				f.Clear = t.Follows()[i].Clear
@@ -243,25 +244,28 @@ func (s *state) followed(t *supervisor.Tree, ending map[string]bool) []tree.Foll
 	return paths
 }
 
-// ending reports whether a tree, or one that comes after it, has lives that are still ending.
-// known has earlier answers.
-func (s *state) ending(name string, known map[string]bool) bool {
-	if ends, ok := known[name]; ok {
+// isTreeOrDependentEnding reports whether a tree, or a tree that comes after it, has lives that are
+// still ending. cache holds earlier results.
+func (s *state) isTreeOrDependentEnding(name string, cache map[string]bool) bool {
+	if ends, ok := cache[name]; ok {
 		return ends
 	}
-	known[name] = false // if there were a cycle, the recursion would end here
-	known[name] = s.trees[name].Ending() || slices.ContainsFunc(s.graph.next(name), func(next string) bool { return s.ending(next, known) })
-	return known[name]
+	cache[name] = false // if there were a cycle, the recursion would end here
+	cache[name] = s.trees[name].Ending() || slices.ContainsFunc(s.graph.dependentsOf(name), func(next string) bool {
+		return s.isTreeOrDependentEnding(next, cache)
+	})
+	return cache[name]
 }
 
 // Awaited is a path that a tree waits for, and the reason why it is not up.
 type Awaited struct {
 	Path, Why string
-	// Missing: there is no such path.
+	// Missing is true if the path does not exist.
 	Missing bool
 }
 
-// Awaits lists what keeps all of a tree from starting; empty if nothing does.
+// Awaits lists the paths that keep a whole tree from starting. The list is empty if the tree waits for
+// nothing.
 func (v View) Awaits(name string) []Awaited {
 	t := v.s.trees[name]
 	if t == nil {
@@ -301,15 +305,15 @@ func (v View) HeldUpBy(path string) []string {
 		if v.s.trees[name].Ending() {
 			stopping = append(stopping, name)
 		}
-		todo = append(todo, v.s.graph.next(name)...)
+		todo = append(todo, v.s.graph.dependentsOf(name)...)
 	}
 	slices.Sort(stopping)
 	return stopping
 }
 
-// Circle returns the error that an apply of the spec would get because it comes after itself by
-// way of other trees; nil if it does not.
-func (v View) Circle(spec *tree.Spec) error { return v.s.refuseCycle(spec, nil) }
+// Circle returns the error that applying spec would get because the tree comes after itself through
+// other trees. It returns nil if there is no such cycle.
+func (v View) Circle(spec *tree.Spec) error { return v.s.checkNoCycle(spec, nil) }
 
-// Dependents returns the trees that come after a tree or a path of it, sorted.
-func (v View) Dependents(name string) []string { return v.s.graph.next(name) }
+// Dependents returns the trees that come after the named tree or after a path in it, sorted.
+func (v View) Dependents(name string) []string { return v.s.graph.dependentsOf(name) }

@@ -313,7 +313,7 @@ type neighbourhood struct {
 func (w *walk) edited(f failer) map[string]bool {
 	f.Helper()
 	names := make(map[string]bool)
-	e, err := decode(w.log[len(w.log)-1].data)
+	e, err := decodeEntry(w.log[len(w.log)-1].data)
 	if err != nil {
 		f.Fatalf("%v", err)
 	}

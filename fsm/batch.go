@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file changes several trees with one command: all of them, or none. First every part is
-// checked against what the others leave; after that, none can fail.
+// This file changes several trees with one command, atomically. Every part of the batch is first checked
+// against the state that the other parts will leave. After these checks, no part can fail.
 
 // NeedsLevel implements Leveled.
 func (t Type) NeedsLevel() Need {
@@ -35,31 +35,31 @@ func (t Type) NeedsLevel() Need {
 	return Need{}
 }
 
-// knownBatch refuses a batch with anything else than applies and deletes.
-func (c *Command) knownBatch() error {
+// validateBatch returns an error if the batch contains anything but well-formed applies and deletes.
+func (c *Command) validateBatch() error {
 	for i := range c.Batch {
 		one := &c.Batch[i]
 		if one.Type != TypeApplyTree && one.Type != TypeDeleteTree {
 			return fmt.Errorf("cannot apply a command of type %d in a batch; run a newer selfware-node", one.Type)
 		}
-		if err := one.known(); err != nil {
+		if err := one.validate(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *state) batch(c *Command) Result {
-	next, err := s.expectAll(c.Batch)
+func (s *state) applyBatch(c *Command) Result {
+	next, err := s.checkBatchConditions(c.Batch)
 	if err == nil {
-		err = s.refuseAll(c.Batch, next)
+		err = s.checkBatchSpecs(c.Batch, next)
 	}
 	if err != nil {
 		return Result{Err: err}
 	}
 	var all Result
 	for i := range c.Batch {
-		res := s.part(&c.Batch[i], c.By)
+		res := s.applyBatchPart(&c.Batch[i], c.By)
 		all.Decisions = append(all.Decisions, res.Decisions...)
 		if res.Err != nil && all.Err == nil {
 			all.Err = res.Err
@@ -68,23 +68,22 @@ func (s *state) batch(c *Command) Result {
 	return all
 }
 
-// part carries out one part of a batch.
-func (s *state) part(c *Command, by string) Result {
+func (s *state) applyBatchPart(c *Command, by string) Result {
 	if c.Type == TypeDeleteTree {
-		ds, err := s.step(s.trees[c.Name], tree.Delete{By: by})
+		ds, err := s.stepTree(s.trees[c.Name], tree.Delete{By: by})
 		return Result{Err: err, Decisions: ds}
 	}
 	members := s.membersFor(c.Tree)
 	if t := s.trees[c.Tree.Name]; t != nil {
 		return s.editTree(t, tree.Edit{Spec: *c.Tree, By: by, Members: members})
 	}
-	return s.newTree(c.Tree, by, members)
+	return s.createTree(c.Tree, by, members)
 }
 
-// expectAll checks that each tree is there once and as its part of the batch expects, and returns
-// the new specs.
-func (s *state) expectAll(batch []Command) (specs, error) {
-	next, seen := make(specs), make(map[string]bool)
+// checkBatchConditions checks that the batch names each tree only once, and that each tree is in the
+// state that its command expects. It returns the new specs.
+func (s *state) checkBatchConditions(batch []Command) (specsByName, error) {
+	next, seen := make(specsByName), make(map[string]bool)
 	for i := range batch {
 		c := &batch[i]
 		name := c.Name
@@ -92,34 +91,34 @@ func (s *state) expectAll(batch []Command) (specs, error) {
 			name = c.Tree.Name
 			next[name] = c.Tree
 		} else if s.trees[name] == nil {
-			return nil, unknownTree(name)
+			return nil, unknownTreeError(name)
 		}
 		if seen[name] {
-			return nil, refuse("tree.twice", outside(name))
+			return nil, refusalError("tree.twice", plainText(name))
 		}
 		seen[name] = true
-		if err := s.expect(name, c.If); err != nil {
+		if err := s.checkTreeTag(name, c.If); err != nil {
 			return nil, err
 		}
 	}
 	return next, nil
 }
 
-// Refusal returns the error that an apply of a tree would get, whoever asks for it; nil if there is
-// none. others are the trees that are applied with it, by name.
+// Refusal returns the error that applying spec would get, whoever asks for it, or nil. others holds the
+// specs that are applied together with spec, by tree name.
 func (v View) Refusal(spec *tree.Spec, others map[string]*tree.Spec) error {
 	one := []Command{{Type: TypeApplyTree, Tree: spec}}
 	if need := one[0].Needs(); need.Level > v.s.level {
-		return refuse("level.needs", text(need.What), num(need.Level), num(v.s.level))
+		return refusalError("level.needs", text(need.What), numberText(need.Level), numberText(v.s.level))
 	}
-	next := specs{spec.Name: spec}
+	next := specsByName{spec.Name: spec}
 	maps.Copy(next, others)
-	return v.s.refuseAll(one, next)
+	return v.s.checkBatchSpecs(one, next)
 }
 
-// refuseAll refuses specs that cannot all be applied.
-func (s *state) refuseAll(batch []Command, next specs) error {
-	if err := s.refuseSize(next); err != nil {
+// checkBatchSpecs returns an error unless all specs of the batch can be applied together.
+func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
+	if err := s.checkChildLimit(next); err != nil {
 		return err
 	}
 	trees := len(s.trees)
@@ -128,13 +127,13 @@ func (s *state) refuseAll(batch []Command, next specs) error {
 		if spec == nil {
 			continue
 		}
-		if err := s.refuseCycle(spec, next); err != nil {
+		if err := s.checkNoCycle(spec, next); err != nil {
 			return err
 		}
-		if err := s.refusePorts(spec, next); err != nil {
+		if err := s.checkPortsFree(spec, next); err != nil {
 			return err
 		}
-		if err := s.refuseSecrets(spec); err != nil {
+		if err := s.checkSecretsExist(spec); err != nil {
 			return err
 		}
 		t := s.trees[spec.Name]
@@ -144,11 +143,12 @@ func (s *state) refuseAll(batch []Command, next specs) error {
 			}
 			continue
 		}
-		if trees++; trees > MaxTrees {
-			return refuse("cluster.trees", num(MaxTrees))
+		trees++
+		if trees > MaxTrees {
+			return refusalError("cluster.trees", numberText(MaxTrees))
 		}
 		if _, err := supervisor.NewTreeOn(*spec, s.membersFor(spec)); err != nil {
-			return refuse("spec", message.Of(err))
+			return refusalError("spec", message.Of(err))
 		}
 	}
 	return nil

@@ -12,20 +12,20 @@ import (
 
 // recounted is what is derived from the trees, computed again.
 type recounted struct {
-	places  map[string]place
+	places  map[string]reservation
 	where   map[string]string
 	apart   map[string][]string
 	used    map[string]Used
 	pending map[string]tree.Epoch
 	against map[string]map[string]bool
-	graph   graph
+	graph   dependencyGraph
 }
 
 func recount(s *state) recounted {
 	r := recounted{
-		places: make(map[string]place), where: make(map[string]string), apart: make(map[string][]string),
+		places: make(map[string]reservation), where: make(map[string]string), apart: make(map[string][]string),
 		used: make(map[string]Used), pending: make(map[string]tree.Epoch), against: make(map[string]map[string]bool),
-		graph: graphOf(s.trees),
+		graph: newDependencyGraph(s.trees),
 	}
 	for path, f := range s.faults {
 		if !f.Roams && r.against[f.Node] == nil {
@@ -45,7 +45,7 @@ func recount(s *state) recounted {
 				continue
 			}
 			if r.where[c.Path] = node; p.CPU != 0 || p.Memory != 0 {
-				r.places[c.Path] = place{p.CPU, p.Memory}
+				r.places[c.Path] = reservation{p.CPU, p.Memory}
 			}
 			if len(p.ApartFrom) > 0 {
 				r.apart[c.Path] = p.ApartFrom
@@ -62,7 +62,7 @@ func checkDerived(f failer, m *Machine) {
 	f.Helper()
 	s := &m.s
 	checkIndexes(f, m)
-	got := recounted{s.places, s.where, s.apart, s.used, s.pending, s.against, s.graph}
+	got := recounted{s.reservations, s.where, s.apart, s.used, s.pending, s.faultsByNode, s.graph}
 	if want := recount(s); !reflect.DeepEqual(got, want) {
 		f.Fatalf("index %d: the derived state is\n%+v, recounted it is\n%+v", s.index, got, want)
 	}

@@ -8,29 +8,30 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// This file finds replicas that differ. A checksum entry makes every replica remember the hash of
-// its state right after that entry. It may also carry the hash that a majority of the voters had
-// for an earlier checksum entry. A replica with another hash for that entry has diverged: it must
-// decide nothing before it has taken over the state of the others (P9). The hashes are not part
-// of the state: they are in no snapshot, and a restore drops them.
+// This file detects replicas whose state differs. A checksum entry makes every replica store the hash of
+// its state right after that entry. The entry may also carry the hash that a majority of the voters had
+// for an earlier checksum entry. A replica with a different hash for that earlier entry has diverged: it
+// must not decide anything until it has copied the state of the others (P9). The hashes are not part of
+// the state: they are in no snapshot, and a restore drops them.
 
-// maxSums is how many hashes a replica remembers. The leader compares each one before it asks for
-// the next, so only two are needed.
+// maxSums is how many hashes a replica keeps. The leader compares each hash before it asks for the next,
+// so only two are needed.
 const maxSums = 8
 
-// sums are the hashes that a replica remembers, oldest first, and the results of comparing them.
-type sums struct {
-	last   []link.Sum
-	agreed uint64    // index of the newest hash that a majority and this replica had
-	odd    *Diverged // nil as long as this replica is not known to differ from the majority
-	split  uint64    // index of the newest one if no hash had a majority; 0 if one had
+// checksumHistory holds the recent hashes of a replica, oldest first, and the results of comparing them
+// with the majority's.
+type checksumHistory struct {
+	recent      []link.Sum
+	agreedIndex uint64    // index of the newest hash that this replica shared with a majority
+	diverged    *Diverged // nil unless this replica is known to differ from the majority
+	splitIndex  uint64    // index of the last compared entry if no hash had a majority there; otherwise 0
 }
 
-// Diverged says that this replica differs from the majority.
+// Diverged is the error for a replica whose state differs from the majority's.
 type Diverged struct {
 	Index        uint64
 	Ours, Theirs string
-	// Told is the entry at which this replica learned of it.
+	// Told is the log index at which this replica learned that it differs.
 	Told uint64
 }
 
@@ -39,8 +40,8 @@ func (e *Diverged) Error() string {
 		e.Index, e.Ours, e.Theirs)
 }
 
-// Differ returns an error if ours is not the hash that a majority has; nil if they are equal or
-// cannot be compared.
+// Differ returns a *Diverged if ours differs from theirs, the hash of the majority. It returns nil if
+// the hashes are equal or cannot be compared.
 func Differ(ours, theirs link.Sum) error {
 	if ours.Index != theirs.Index || ours.Form != theirs.Form || ours.Hash == theirs.Hash {
 		return nil
@@ -48,53 +49,53 @@ func Differ(ours, theirs link.Sum) error {
 	return &Diverged{Index: ours.Index, Ours: ours.Hash, Theirs: theirs.Hash}
 }
 
-// formSplit is the form of a sum which says that no hash has a majority. Builds that do not know
-// it take it for an unknown encoding, and compare nothing.
+// formSplit is the Form of a sum that says that no hash has a majority. Older builds treat it as an
+// unknown encoding, and compare nothing.
 const formSplit = "none"
 
-// Split returns what a checksum entry carries if no hash has a majority.
+// Split returns the sum that a checksum entry carries if no hash has a majority.
 func Split(index uint64) *link.Sum { return &link.Sum{Index: index, Form: formSplit} }
 
-// compare compares the hashes of the majority in an entry with our own.
-func (s *sums) compare(index uint64, cmds []Command) (err error) {
+// compareCommands compares the majority's hashes in the commands of an entry with this replica's hashes.
+func (s *checksumHistory) compareCommands(index uint64, cmds []Command) (err error) {
 	for i := range cmds {
 		if theirs := cmds[i].Sum; cmds[i].Type == TypeChecksum && theirs != nil {
-			err = errors.Join(err, s.judge(index, *theirs))
+			err = errors.Join(err, s.compareWithMajority(index, *theirs))
 		}
 	}
 	return err
 }
 
-func (s *sums) judge(index uint64, theirs link.Sum) error {
+func (s *checksumHistory) compareWithMajority(index uint64, theirs link.Sum) error {
 	if theirs.Form == formSplit {
-		s.split = theirs.Index
+		s.splitIndex = theirs.Index
 		return nil
 	}
-	s.split = 0
-	ours, ok := s.at(theirs.Index)
+	s.splitIndex = 0
+	ours, ok := s.sumAtIndex(theirs.Index)
 	if !ok || ours.Form != theirs.Form {
 		return nil
 	}
 	if err := Differ(ours, theirs); err != nil {
-		return s.convict(index, err.(*Diverged))
+		return s.markDiverged(index, err.(*Diverged))
 	}
-	s.agreed = max(s.agreed, ours.Index)
-	if s.odd != nil && s.odd.Index < ours.Index {
-		s.odd = nil // the majority's hash is ours again: by now, all run another build
+	s.agreedIndex = max(s.agreedIndex, ours.Index)
+	if s.diverged != nil && s.diverged.Index < ours.Index {
+		s.diverged = nil // this replica matches the majority again, because all nodes now run another build
 	}
 	return nil
 }
 
-func (s *sums) convict(index uint64, d *Diverged) error {
+func (s *checksumHistory) markDiverged(index uint64, d *Diverged) error {
 	d.Told = index
-	if s.odd == nil {
-		s.odd = d
+	if s.diverged == nil {
+		s.diverged = d
 	}
 	return d
 }
 
-func (s *sums) at(index uint64) (link.Sum, bool) {
-	for _, sum := range s.last {
+func (s *checksumHistory) sumAtIndex(index uint64) (link.Sum, bool) {
+	for _, sum := range s.recent {
 		if sum.Index == index {
 			return sum, true
 		}
@@ -102,68 +103,68 @@ func (s *sums) at(index uint64) (link.Sum, bool) {
 	return link.Sum{}, false
 }
 
-// remember notes the hash of the state if one of the commands asks for it.
-func (m *Machine) remember(cmds []Command) error {
+// storeChecksum stores the hash of the state if cmds includes a checksum command.
+func (m *Machine) storeChecksum(cmds []Command) error {
 	if !slices.ContainsFunc(cmds, func(c Command) bool { return c.Type == TypeChecksum }) {
 		return nil
 	}
-	hash, err := m.s.checksum()
+	hash, err := m.s.computeChecksum()
 	if err != nil {
 		return fmt.Errorf("cannot hash the state after log index %d: %w", m.s.index, err)
 	}
-	if len(m.sums.last) >= maxSums {
-		m.sums.last = slices.Delete(m.sums.last, 0, len(m.sums.last)-maxSums+1)
+	if len(m.sums.recent) >= maxSums {
+		m.sums.recent = slices.Delete(m.sums.recent, 0, len(m.sums.recent)-maxSums+1)
 	}
-	m.sums.last = append(m.sums.last, link.Sum{Index: m.s.index, Hash: hash, Form: forms[m.s.level]})
+	m.sums.recent = append(m.sums.recent, link.Sum{Index: m.s.index, Hash: hash, Form: forms[m.s.level]})
 	return nil
 }
 
-// Sum returns the last hash that this replica remembered; false if it has none.
+// Sum returns the last hash that this replica stored. It returns false if there is none.
 func (m *Machine) Sum() (link.Sum, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	if k := len(m.sums.last); k > 0 {
-		return m.sums.last[k-1], true
+	if k := len(m.sums.recent); k > 0 {
+		return m.sums.recent[k-1], true
 	}
 	return link.Sum{}, false
 }
 
-// Agreed returns the newest checksum entry after which this replica was equal to a majority; 0 if
-// there was none since the last restore.
+// Agreed returns the index of the newest checksum entry at which this replica matched a majority. It
+// returns 0 if there has been no such entry since the last restore.
 func (m *Machine) Agreed() uint64 {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.sums.agreed
+	return m.sums.agreedIndex
 }
 
-// Odd says how this replica differs from the majority; nil if it does not, or has taken over
-// their state by now.
+// Odd says how this replica differs from the majority. It returns nil if the replica does not differ, or
+// has since adopted the majority's state.
 func (m *Machine) Odd() *Diverged {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.sums.odd
+	return m.sums.diverged
 }
 
-// Convict notes that the leader found its own replica to differ.
+// Convict records that the leader found its own replica to differ from the majority.
 func (m *Machine) Convict(d *Diverged) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	_ = m.sums.convict(m.s.index, d)
+	_ = m.sums.markDiverged(m.s.index, d)
 }
 
-// Split returns the checksum entry after which replicas differed and no hash had a majority of
-// the voters; 0 if one had at the newest that was compared.
+// Split returns the index of the last compared checksum entry if no hash had a majority of the voters
+// there. Otherwise it returns 0.
 func (m *Machine) Split() uint64 {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.sums.split
+	return m.sums.splitIndex
 }
 
-// Adopt replaces a state that has diverged by the one of from, which must be at the same entry.
-// from cannot be used afterwards.
+// Adopt replaces a state that has diverged with the state of from, which must be at the same log index.
+// from must not be used afterwards.
 func (m *Machine) Adopt(from *Machine) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.s, m.sums = from.s, from.sums
-	m.publish()
+	m.updateIndexes()
 }

@@ -140,7 +140,7 @@ func TestDifferences(t *testing.T) {
 		t.Errorf("%d differences are told, the last is %q", len(got), got[len(got)-1])
 	}
 	for _, d := range got {
-		if len(d) > maxDifference {
+		if len(d) > maxDifferenceLen {
 			t.Errorf("one has %d bytes: %s", len(d), d)
 		}
 	}
@@ -164,8 +164,8 @@ func TestChecksumSaysNothing(t *testing.T) {
 	for range 2 * maxSums {
 		h.must(checksum(nil))
 	}
-	if len(h.m.sums.last) != maxSums {
-		t.Errorf("%d hashes are remembered", len(h.m.sums.last))
+	if len(h.m.sums.recent) != maxSums {
+		t.Errorf("%d hashes are remembered", len(h.m.sums.recent))
 	}
 	if err := h.m.Restore(h.snapshot()); err != nil {
 		t.Fatal(err)
@@ -181,7 +181,7 @@ func TestChecksumSaysNothing(t *testing.T) {
 func TestChecksumIsNoState(t *testing.T) {
 	h := running(t)
 	h.must(checksum(nil))
-	if other := h.restored(); !bytes.Equal(other.snapshot(), h.snapshot()) || len(other.m.sums.last) != 0 {
+	if other := h.restored(); !bytes.Equal(other.snapshot(), h.snapshot()) || len(other.m.sums.recent) != 0 {
 		t.Error("what is remembered is in the snapshot")
 	}
 }

@@ -119,7 +119,7 @@ func TestBadNode(t *testing.T) {
 	if got := h.circuits(); !slices.Equal(got, want) {
 		t.Errorf("the stream tells\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if len(h.m.s.circuits)+len(h.m.s.faults)+len(h.m.s.against) != 0 {
+	if len(h.m.s.circuits)+len(h.m.s.faults)+len(h.m.s.faultsByNode) != 0 {
 		t.Errorf("of the past remain %+v %+v", h.m.s.circuits, h.m.s.faults)
 	}
 	h.crashes(0) // one failure, not one more
@@ -437,7 +437,7 @@ func (h *harness) crashRandom(past *[]failure, trials map[tree.Ref]trial, path s
 	h.Helper()
 	host, now, life := h.m.s.where[path], time.Duration(h.index+1)*time.Second, h.ref(path)
 	was := h.circuitAt(host, now)
-	if ds := h.apply(event(life, tree.EventExited))[0].Decisions; !crashed(ds, path) {
+	if ds := h.apply(event(life, tree.EventExited))[0].Decisions; !hasCrashDecision(ds, path) {
 		return
 	}
 	*past = append(*past, failure{path: path, node: host, at: now})

@@ -10,11 +10,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Schema is the version of the format of entries and snapshots that this build writes. It can
-// read only this one; a node stops if it gets another.
+// Schema is the format version of the entries and snapshots that this build writes. The build reads no
+// other version: a node that receives another version stops.
 const Schema = 1
 
-// Type is the type of a command. Numbers are never used again.
+// Type is the type of a command. Its numbers are never reused.
 type Type uint8
 
 const (
@@ -34,8 +34,8 @@ const (
 	TypeScale
 	TypeNodeHealth
 	TypePauseNode
-	// TypeLevel raises the level. The new level is in Scale.Size. Builds of level 0 know this
-	// field, so they can say that they are too old, and not that the entry is damaged.
+	// TypeLevel raises the level. The new level is in Scale.Size, a field that builds of level 0 know.
+	// So these builds report that they are too old, rather than that the entry is damaged.
 	TypeLevel
 	TypeBatch
 	TypeEvict
@@ -53,7 +53,7 @@ const (
 // Command is one change. Only the field that belongs to its Type is set.
 type Command struct {
 	Type Type `cbor:"1,keyasint"`
-	// Request is the id of a user's request. A repeated request gets the first answer.
+	// Request is the id of a user's request. A repeated request gets the same answer as the first.
 	Request string `cbor:"2,keyasint,omitempty"`
 
 	Init   *Init             `cbor:"10,keyasint,omitempty"`
@@ -65,22 +65,22 @@ type Command struct {
 	Name   string            `cbor:"16,keyasint,omitempty"` // of the tree to delete
 	Verb   *Verb             `cbor:"17,keyasint,omitempty"`
 	By     string            `cbor:"18,keyasint,omitempty"`
-	// Sum, for a checksum, is the hash that a majority of the voters has for an earlier checksum
-	// entry; nil if none is known.
+	// Sum, in a checksum command, is the hash that a majority of the voters had at an earlier checksum
+	// entry. It is nil if no such hash is known.
 	Sum *link.Sum `cbor:"19,keyasint,omitempty"`
-	// If, for apply, delete and a run, is the Tag that the tree must have, or TagNone if there must be
-	// none. Empty: no condition.
+	// If is a condition for applying a tree, deleting a tree or running a job. It is the Tag that the
+	// tree must have, or TagNone if the tree must not exist. If it is empty, there is no condition.
 	If string `cbor:"20,keyasint,omitempty"`
 
-	// Worker, for events, is the id of their node if that is a worker node.
+	// Worker is the id of the node that reported Events, if that node is a worker node.
 	Worker string `cbor:"22,keyasint,omitempty" level:"1"`
 
 	Scale *Scale `cbor:"21,keyasint,omitempty"`
 
 	Health *link.Health `cbor:"25,keyasint,omitempty"` // together with Node
 	Pause  *PauseNode   `cbor:"26,keyasint,omitempty"`
-	// Batch has applies and deletes of different trees: all are done, or none. Who asks is in By of
-	// the batch.
+	// Batch holds applies and deletes of different trees. Either all are done, or none. The requester is
+	// in By of the enclosing command.
 	Batch []Command `cbor:"27,keyasint,omitempty"`
 	Evict *Evict    `cbor:"28,keyasint,omitempty"`
 
@@ -100,67 +100,74 @@ type Init struct {
 	Generation uint64 `cbor:"2,keyasint"`
 }
 
-// NodeUp says that a session of a node began, and which lives the node has.
+// NodeUp says that a node has opened a session, and which lives the node has.
 type NodeUp struct {
 	Node  link.Node  `cbor:"1,keyasint"`
 	Lives []tree.Ref `cbor:"2,keyasint"`
-	// Apart, if the agent was restarted: the agent before may have restarted children while
+	// Apart is true if the previous agent of a restarted node may have restarted children while it was
 	// disconnected.
 	Apart bool `cbor:"3,keyasint,omitempty"`
-	// Follows is the start (its Boot) that the node's data dir has had before this one. If another
-	// start was accepted meanwhile, one of the two is of a copy, and this one is refused.
+	// Follows is the Boot of the previous start of the node's data dir. If the cluster has accepted a
+	// different start in the meantime, one of the two starts runs on a copy of the data dir, and this
+	// command is refused.
 	Follows string `cbor:"4,keyasint,omitempty" level:"1"`
-	// Key, Ephemeral and Envelope are those of Node. StateKey is the version of what the envelope has.
+	// Key, Ephemeral and Envelope set the fields of the same names in Node. StateKey is the version of
+	// the state key in Envelope.
 	Key       []byte `cbor:"5,keyasint,omitempty" level:"1"`
 	Envelope  []byte `cbor:"6,keyasint,omitempty" level:"1"`
 	StateKey  uint64 `cbor:"7,keyasint,omitempty" level:"1"`
 	Ephemeral []byte `cbor:"8,keyasint,omitempty" level:"1"`
-	// Worker: it is a worker node.
+	// Worker is true for a worker node.
 	Worker bool `cbor:"9,keyasint,omitempty" level:"1"`
-	// Reported: the agent of the start in Follows has ended, and every restart that it made while
-	// disconnected is in the log. No restarts need to be reserved for it, whatever Apart says.
+	// Reported is true if the agent of the start in Follows has exited, and every restart that it made
+	// while disconnected is in the log. No restarts need to be reserved for that agent, whatever Apart
+	// says.
 	Reported bool `cbor:"10,keyasint,omitempty" level:"2"`
 }
 
-// NodeRef names a node since one of its starts. It is for lost, fenced, left, drain and returned
-// (the node has obeyed its orders, and reported everything that it did while disconnected). For
-// drain, On is whether to drain or to stop draining.
+// NodeRef identifies a node and one of its starts. It is the body of commands such as TypeNodeLost,
+// TypeNodeFenced, TypeNodeLeft, TypeDrain and TypeReturned. TypeReturned says that the node has carried
+// out its orders and reported everything that it did while disconnected. For TypeDrain, On says whether
+// to begin or to stop draining.
 type NodeRef struct {
 	ID     string `cbor:"1,keyasint"`
 	Boot   string `cbor:"2,keyasint,omitempty"`
 	Reason string `cbor:"3,keyasint,omitempty"`
 	On     bool   `cbor:"4,keyasint,omitempty"`
-	// Leased, for lost and left: the lease of the node may not have run out yet. So its exclusive
-	// lives are not over before the node is fenced.
+	// Leased, for TypeNodeLost and TypeNodeLeft, is true if the node's lease may not have expired yet.
+	// Its exclusive lives then do not end until the node is fenced.
 	Leased bool `cbor:"5,keyasint,omitempty"`
-	// Apart, for lost and left: the agent may still run and restart children.
+	// Apart, for TypeNodeLost and TypeNodeLeft, is true if the agent may still be running and restarting
+	// children.
 	Apart bool `cbor:"6,keyasint,omitempty"`
 }
 
-// Verb is a command of an operator: start, stop, restart, move, pause, resume or reset, or one
-// about a rollout.
+// Verb is an operator's command: start, stop, restart, move, pause, resume, reset, or a command about a
+// rollout.
 type Verb struct {
 	Verb string `cbor:"1,keyasint"`
 	Path string `cbor:"2,keyasint"`
 	To   string `cbor:"3,keyasint,omitempty"` // node name or id
-	Why  string `cbor:"4,keyasint,omitempty"` // for pause, resume and reset, for the record
+	Why  string `cbor:"4,keyasint,omitempty"` // the reason to record for pause, resume and reset
 	// Group, for restart and move, also restarts the siblings that a crash would restart.
 	Group bool `cbor:"5,keyasint,omitempty" json:"group" level:"1"`
-	// Version, for the revert of a rollout, is the spec to go back to, also if none is under way.
+	// Version is the version of the spec that a revert rolls back to. It works even if no rollout is
+	// under way.
 	Version int `cbor:"6,keyasint,omitempty" json:"version" level:"1"`
 }
 
 // PauseNode pauses a node, changes how long its pause lasts, or ends it.
 type PauseNode struct {
 	Node string `cbor:"1,keyasint"` // name or id
-	// For is the longest time that it lasts; 0 ends it.
+	// For is the maximum length of the pause. 0 ends the pause.
 	For time.Duration `cbor:"2,keyasint,omitempty"`
 	Why string        `cbor:"3,keyasint,omitempty"`
-	// Due, for an end, says that the leader proposes it: it only counts if the time is over.
+	// Due marks the end of a pause as proposed by the leader. The command then takes effect only if the
+	// pause has expired.
 	Due bool `cbor:"4,keyasint,omitempty"`
 }
 
-// Evict moves children off a node that does not fit them any more.
+// Evict moves children off a node that no longer fits them.
 type Evict struct {
 	Node  string     `cbor:"1,keyasint"` // id
 	Why   string     `cbor:"2,keyasint"`
@@ -183,9 +190,9 @@ type Entry struct {
 
 var (
 	encMode = must(cbor.CoreDetEncOptions().EncMode())
-	// Unknown fields are refused, like unknown types: if a build ignored them, replicas could
-	// differ. Text need not be valid UTF-8, since it may contain what a program printed, and an
-	// entry that is refused stops all nodes.
+	// Unknown fields are refused, like unknown types: if a build ignored them, replicas could differ.
+	// Text need not be valid UTF-8, because it may contain a program's output, and a refused entry stops
+	// all nodes.
 	decMode = must(cbor.DecOptions{
 		MaxArrayElements: 4 << 20, MaxMapPairs: 4 << 20, MaxNestedLevels: 512,
 		ExtraReturnErrors: cbor.ExtraDecErrorUnknownField, UTF8: cbor.UTF8DecodeInvalid,
@@ -207,34 +214,35 @@ func (e Entry) Encode() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode a log entry: %w", err)
 	}
-	if _, err := decode(data); err != nil {
+	if _, err := decodeEntry(data); err != nil {
 		return nil, err
 	}
 	return data, nil
 }
 
-// fits checks that every input has its own position in the entry, so that no epoch is used twice
-// (P1). Each event, each assign and each part of a batch is an input; any other command is one.
-func (e Entry) fits() error {
-	if inputs := e.inputs(); inputs > tree.MaxInputs {
+// checkInputLimit checks that every input can have its own position in the entry, so that no epoch is
+// used twice (P1). Each event, each assignment and each part of a batch is an input. Any other command
+// counts as one input.
+func (e Entry) checkInputLimit() error {
+	if inputs := e.countInputs(); inputs > tree.MaxInputs {
 		return fmt.Errorf("cannot put %d inputs into one log entry: the limit is %d", inputs, tree.MaxInputs)
 	}
 	return nil
 }
 
-// inputs returns how many positions the commands of the entry can need.
-func (e *Entry) inputs() (n int) {
+// countInputs returns the maximum number of positions that the commands of the entry need.
+func (e *Entry) countInputs() (n int) {
 	for i := range e.Commands {
 		n += e.Commands[i].Inputs()
 	}
 	return n
 }
 
-// Inputs returns how many positions of an entry the command can need.
+// Inputs returns the maximum number of positions that the command needs in an entry.
 func (c *Command) Inputs() int { return max(1, len(c.Events)+len(c.Assign)+len(c.Batch)) }
 
-// decode reads an entry. After an error, this build must stop.
-func decode(data []byte) (Entry, error) {
+// decodeEntry decodes and validates an entry. After an error, the node must stop.
+func decodeEntry(data []byte) (Entry, error) {
 	var e Entry
 	if err := decMode.Unmarshal(data, &e); err != nil {
 		return e, fmt.Errorf("cannot decode a log entry: %w", err)
@@ -242,19 +250,19 @@ func decode(data []byte) (Entry, error) {
 	if e.Schema != Schema {
 		return e, fmt.Errorf("cannot apply a log entry of schema %d: this build knows %d; run a newer selfware-node", e.Schema, Schema)
 	}
-	if err := e.fits(); err != nil {
+	if err := e.checkInputLimit(); err != nil {
 		return e, err
 	}
 	for i := range e.Commands {
-		if err := e.Commands[i].known(); err != nil {
+		if err := e.Commands[i].validate(); err != nil {
 			return e, err
 		}
 	}
 	return e, nil
 }
 
-// known refuses a command that this build cannot apply correctly.
-func (c *Command) known() error {
+// validate returns an error for a command that this build cannot apply correctly.
+func (c *Command) validate() error {
 	ok := true
 	switch c.Type {
 	case TypeInit:
@@ -270,7 +278,8 @@ func (c *Command) known() error {
 	case TypeScale:
 		ok = c.Scale != nil
 	case TypeLevel:
-		if ok = c.Scale != nil; ok && c.Scale.Size > MaxLevel {
+		ok = c.Scale != nil
+		if ok && c.Scale.Size > MaxLevel {
 			return fmt.Errorf("cannot go on at level %d: this build knows %d at most; run a newer selfware-node", c.Scale.Size, MaxLevel)
 		}
 	case TypeNodeHealth:
@@ -278,11 +287,11 @@ func (c *Command) known() error {
 	case TypePauseNode:
 		ok = c.Pause != nil
 	case TypeBatch:
-		return c.knownBatch()
+		return c.validateBatch()
 	case TypeEvict:
 		ok = c.Evict != nil
 	case TypeAccess:
-		ok = c.Access != nil && c.Access.wellFormed()
+		ok = c.Access != nil && c.Access.hasExactlyOneChange()
 	case TypeKeys:
 		ok = c.Keys != nil
 	case TypeSecret:

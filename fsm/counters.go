@@ -19,17 +19,18 @@ type treeCounters struct {
 	Counts []Count `cbor:"2,keyasint"` // in the order in which they were first counted
 }
 
-// Count is how often something was decided in a tree: a restart, a move or an escalation.
+// Count is the number of restarts, moves or escalations that were decided in a tree.
 type Count struct {
 	Verdict tree.Verdict `cbor:"1,keyasint"`
 	Cause   string       `cbor:"2,keyasint,omitempty"`
 	Total   uint64       `cbor:"3,keyasint"`
-	// Index and Wall are those of the last entry that has added to it.
+	// Index and Wall are the log index and the wall clock of the last entry that increased Total.
 	Index uint64 `cbor:"4,keyasint"`
 	Wall  int64  `cbor:"5,keyasint"`
 }
 
-// The causes by which restarts and moves are counted. A move counts as a restart too. Escalations have none.
+// The causes by which restarts and moves are counted. A move also counts as a restart. Escalations are
+// counted without a cause.
 var (
 	RestartCauses = []string{"crash", "oom", "probe", "liveness", "group", "escalation", "update", "operator", "node"}
 	MoveCauses    = []string{"crash", "oom", "operator", "node"}
@@ -37,7 +38,7 @@ var (
 
 // Count returns a counter of a tree.
 func (v View) Count(name string, verdict tree.Verdict, cause string) Count {
-	if i, found := v.s.monitoring.find(name); found {
+	if i, found := v.s.monitoring.findTreeCounters(name); found {
 		for _, c := range v.s.monitoring.Counters[i].Counts {
 			if c.Verdict == verdict && c.Cause == cause {
 				return c
@@ -47,38 +48,38 @@ func (v View) Count(name string, verdict tree.Verdict, cause string) Count {
 	return Count{}
 }
 
-func (m *monitoring) find(name string) (int, bool) {
-	return slices.BinarySearchFunc(m.Counters, name, func(c treeCounters, name string) int { return cmp.Compare(c.Tree, name) })
+func (m *monitoring) findTreeCounters(treeName string) (int, bool) {
+	return slices.BinarySearchFunc(m.Counters, treeName, func(c treeCounters, treeName string) int { return cmp.Compare(c.Tree, treeName) })
 }
 
-// countedStep is Step, and counts its decisions.
-func (s *state) countedStep(t *supervisor.Tree, in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
+// stepAndCount calls t.Step and adds its decisions to the counters.
+func (s *state) stepAndCount(t *supervisor.Tree, in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	if s.level == 0 {
 		return t.Step(in, at)
 	}
-	ev := eventOf(in)
+	ev := childEventOf(in)
 	before := reportedRestarts(t, &ev)
 	ds, err := t.Step(in, at)
 	for i := range ds {
 		switch d := &ds[i]; {
 		case d.Verdict == tree.VerdictEscalate:
-			s.count(t.Name(), d.Verdict, "", 1)
+			s.addToCounter(t.Name(), d.Verdict, "", 1)
 		case d.Verdict != tree.VerdictRestart && d.Verdict != tree.VerdictMove:
-		case t.Program(d.Path) != nil: // the workers of a supervisor have decisions of their own
-			cause := causeOf(d.Cause.Kind)
+		case t.Program(d.Path) != nil: // skip supervisors: their workers have decisions of their own
+			cause := causeLabel(d.Cause.Kind)
 			if d.Verdict == tree.VerdictMove {
-				s.count(t.Name(), d.Verdict, cause, 1)
+				s.addToCounter(t.Name(), d.Verdict, cause, 1)
 			}
 			if cause == "crash" {
-				cause = crashOf(&ev, t.Program(d.Path))
+				cause = crashLabel(&ev, t.Program(d.Path))
 			}
-			s.count(t.Name(), tree.VerdictRestart, cause, max(1, reportedRestarts(t, &ev)-before))
+			s.addToCounter(t.Name(), tree.VerdictRestart, cause, max(1, reportedRestarts(t, &ev)-before))
 		}
 	}
 	return ds, err
 }
 
-func eventOf(in tree.Input) tree.ChildEvent {
+func childEventOf(in tree.Input) tree.ChildEvent {
 	if last, is := in.(tree.LastWord); is {
 		return tree.ChildEvent(last)
 	}
@@ -86,8 +87,8 @@ func eventOf(in tree.Input) tree.ChildEvent {
 	return ev
 }
 
-// reportedRestarts returns the restarts of a child whose node tells of those that it made while it was
-// disconnected: one decision stands for all of them.
+// reportedRestarts returns the restart count of the child if ev reports restarts that a disconnected
+// node made, and 0 otherwise. A single decision stands for all of these restarts.
 func reportedRestarts(t *supervisor.Tree, ev *tree.ChildEvent) int {
 	if ev.Type != tree.EventRestarted {
 		return 0
@@ -96,7 +97,7 @@ func reportedRestarts(t *supervisor.Tree, ev *tree.ChildEvent) int {
 	return st.Restarts
 }
 
-func causeOf(kind tree.CauseKind) string {
+func causeLabel(kind tree.CauseKind) string {
 	switch kind {
 	case tree.CauseOOM:
 		return "oom"
@@ -114,8 +115,9 @@ func causeOf(kind tree.CauseKind) string {
 	return "crash"
 }
 
-// crashOf tells failed checks from other crashes.
-func crashOf(ev *tree.ChildEvent, p *tree.Program) string {
+// crashLabel returns the counted cause of a crash. It distinguishes failed health checks from other
+// crashes.
+func crashLabel(ev *tree.ChildEvent, p *tree.Program) string {
 	switch {
 	case ev.Reason == tree.ExitTimeout:
 		return "liveness"
@@ -125,22 +127,23 @@ func crashOf(ev *tree.ChildEvent, p *tree.Program) string {
 	return "crash"
 }
 
-func (s *state) count(name string, verdict tree.Verdict, cause string, n int) {
-	at, found := s.monitoring.find(name)
+func (s *state) addToCounter(treeName string, verdict tree.Verdict, cause string, n int) {
+	at, found := s.monitoring.findTreeCounters(treeName)
 	if !found {
-		s.monitoring.Counters = slices.Insert(s.monitoring.Counters, at, treeCounters{Tree: name})
+		s.monitoring.Counters = slices.Insert(s.monitoring.Counters, at, treeCounters{Tree: treeName})
 	}
 	own := &s.monitoring.Counters[at]
 	i := slices.IndexFunc(own.Counts, func(c Count) bool { return c.Verdict == verdict && c.Cause == cause })
 	if i < 0 {
-		i, own.Counts = len(own.Counts), append(own.Counts, Count{})
+		i = len(own.Counts)
+		own.Counts = append(own.Counts, Count{})
 	}
 	own.Counts[i] = Count{verdict, cause, own.Counts[i].Total + uint64(n), s.index, s.wall}
 }
 
-// of returns a copy of m without the counters of other trees than these.
-func (m monitoring) of(trees map[string]*supervisor.Tree) monitoring {
-	kept := monitoring{Notify: m.Notify} // nil if there are none, as after a snapshot
+// filteredTo returns a copy of m that has only the counters of the given trees.
+func (m monitoring) filteredTo(trees map[string]*supervisor.Tree) monitoring {
+	kept := monitoring{Notify: m.Notify} // Counters stays nil if there are none, as it is after a restore
 	for _, c := range m.Counters {
 		if trees[c.Tree] != nil {
 			kept.Counters = append(kept.Counters, treeCounters{c.Tree, slices.Clone(c.Counts)})

@@ -13,46 +13,46 @@ import (
 
 // Limits for the description of two states that differ.
 const (
-	maxDifferences = 8
-	maxDifference  = 200 // bytes of one
+	maxDifferences   = 8
+	maxDifferenceLen = 200 // bytes per difference
 )
 
-// Differences names the parts in which two encoded states differ, ours first, and at most a few
-// of them. It helps to find the cause.
+// Differences describes the first few places where two encoded states differ, with our value first. It
+// helps to find out why a replica has diverged.
 func Differences(ours, theirs []byte) []string {
 	var a, b snapshot
 	if err := decMode.Unmarshal(ours, &a); err != nil {
-		return []string{clip("our state cannot be decoded: " + err.Error())}
+		return []string{truncateDifference("our state cannot be decoded: " + err.Error())}
 	}
 	if err := decMode.Unmarshal(theirs, &b); err != nil {
-		return []string{clip("their state cannot be decoded: " + err.Error())}
+		return []string{truncateDifference("their state cannot be decoded: " + err.Error())}
 	}
 	var d differ
-	d.values("", reflect.ValueOf(a), reflect.ValueOf(b))
-	if d.more > 0 {
-		d.found = append(d.found, fmt.Sprintf("and %d more", d.more))
+	d.compareValues("", reflect.ValueOf(a), reflect.ValueOf(b))
+	if d.omitted > 0 {
+		d.found = append(d.found, fmt.Sprintf("and %d more", d.omitted))
 	}
 	return d.found
 }
 
 // differ collects differences in the order of the state's fields.
 type differ struct {
-	found []string
-	more  int
+	found   []string
+	omitted int
 }
 
-func (d *differ) add(where, ours, theirs string) {
+func (d *differ) addDifference(where, ours, theirs string) {
 	if len(d.found) == maxDifferences {
-		d.more++
+		d.omitted++
 		return
 	}
-	ours, theirs = fork(ours, theirs)
-	half := (maxDifference - len(where) - len(":  here,  there")) / 2
-	d.found = append(d.found, clip(fmt.Sprintf("%s: %s here, %s there", where, cut(ours, half), cut(theirs, half))))
+	ours, theirs = trimCommonPrefix(ours, theirs)
+	half := (maxDifferenceLen - len(where) - len(":  here,  there")) / 2
+	d.found = append(d.found, truncateDifference(fmt.Sprintf("%s: %s here, %s there", where, truncateTo(ours, half), truncateTo(theirs, half))))
 }
 
-// fork leaves out most of the common beginning of two long texts.
-func fork(a, b string) (string, string) {
+// trimCommonPrefix removes most of a long prefix that a and b share.
+func trimCommonPrefix(a, b string) (string, string) {
 	const lead = 12
 	same := 0
 	for same < min(len(a), len(b)) && a[same] == b[same] {
@@ -65,37 +65,38 @@ func fork(a, b string) (string, string) {
 	return "..." + strings.ToValidUTF8(a[same:], ""), "..." + strings.ToValidUTF8(b[same:], "")
 }
 
-func clip(s string) string { return cut(s, maxDifference) }
+func truncateDifference(s string) string { return truncateTo(s, maxDifferenceLen) }
 
-func cut(s string, limit int) string {
-	if limit = max(limit, 16); len(s) > limit {
+func truncateTo(s string, limit int) string {
+	limit = max(limit, 16)
+	if len(s) > limit {
 		return strings.ToValidUTF8(s[:limit-3], "") + "..."
 	}
 	return s
 }
 
-// values compares two values of one type part by part.
-func (d *differ) values(where string, a, b reflect.Value) {
+// compareValues compares two values of the same type recursively.
+func (d *differ) compareValues(where string, a, b reflect.Value) {
 	if a.CanInterface() && reflect.DeepEqual(a.Interface(), b.Interface()) {
 		return
 	}
 	switch {
 	case a.Kind() == reflect.Pointer && !a.IsNil() && !b.IsNil():
-		d.values(where, a.Elem(), b.Elem())
+		d.compareValues(where, a.Elem(), b.Elem())
 	case a.Kind() == reflect.Struct:
-		d.fields(where, a, b)
-	case a.Kind() == reflect.Slice && structs(a.Type()):
-		d.named(where, a, b)
+		d.compareFields(where, a, b)
+	case a.Kind() == reflect.Slice && isListOfStructs(a.Type()):
+		d.compareByName(where, a, b)
 	case a.Kind() == reflect.Slice && a.Len() == b.Len():
 		for i := range a.Len() {
-			d.values(fmt.Sprintf("%s[%d]", where, i), a.Index(i), b.Index(i))
+			d.compareValues(fmt.Sprintf("%s[%d]", where, i), a.Index(i), b.Index(i))
 		}
 	default:
-		d.add(where, shown(a), shown(b))
+		d.addDifference(where, formatValue(a), formatValue(b))
 	}
 }
 
-func (d *differ) fields(where string, a, b reflect.Value) {
+func (d *differ) compareFields(where string, a, b reflect.Value) {
 	for i := range a.NumField() {
 		f := a.Type().Field(i)
 		at := where
@@ -105,14 +106,14 @@ func (d *differ) fields(where string, a, b reflect.Value) {
 		if !f.Anonymous {
 			at = strings.TrimPrefix(where+"."+strings.ToLower(f.Name), ".")
 		}
-		d.values(at, a.Field(i), b.Field(i))
+		d.compareValues(at, a.Field(i), b.Field(i))
 	}
 }
 
-// named compares lists whose items have names. So an item that only one side has does not shift
-// the others.
-func (d *differ) named(where string, a, b reflect.Value) {
-	ours, theirs := byName(a), byName(b)
+// compareByName compares two lists by the names of their items, so an item that only one list has does
+// not shift the others.
+func (d *differ) compareByName(where string, a, b reflect.Value) {
+	ours, theirs := itemsByName(a), itemsByName(b)
 	all := append(slices.Sorted(maps.Keys(ours)), slices.Sorted(maps.Keys(theirs))...)
 	slices.Sort(all)
 	for _, k := range slices.Compact(all) {
@@ -121,17 +122,17 @@ func (d *differ) named(where string, a, b reflect.Value) {
 		at := fmt.Sprintf("%s[%s]", where, k)
 		switch {
 		case !there:
-			d.add(at, shown(x), "nothing")
+			d.addDifference(at, formatValue(x), "nothing")
 		case !here:
-			d.add(at, "nothing", shown(y))
+			d.addDifference(at, "nothing", formatValue(y))
 		default:
-			d.values(at, x, y)
+			d.compareValues(at, x, y)
 		}
 	}
 }
 
-// byName returns the items of a list by their name. Items with the same name get a number.
-func byName(list reflect.Value) map[string]reflect.Value {
+// itemsByName returns the items of a list by name. A number is appended to repeated names.
+func itemsByName(list reflect.Value) map[string]reflect.Value {
 	items := make(map[string]reflect.Value, list.Len())
 	seen := make(map[string]int)
 	for i := range list.Len() {
@@ -139,8 +140,9 @@ func byName(list reflect.Value) map[string]reflect.Value {
 		if !item.IsValid() {
 			continue
 		}
-		k := name(item)
-		if seen[k]++; seen[k] > 1 {
+		k := itemName(item)
+		seen[k]++
+		if seen[k] > 1 {
 			k = fmt.Sprintf("%s#%d", k, seen[k])
 		}
 		items[k] = item
@@ -148,14 +150,15 @@ func byName(list reflect.Value) map[string]reflect.Value {
 	return items
 }
 
-// titles are the fields that name the items of a list. The first group that an item has is used.
-var titles = [][]string{{"Index", "N"}, {"Index", "Pos"}, {"Path"}, {"ID"}, {"Name"}, {"Node"}}
+// nameFields lists the groups of fields that can name an item of a list. The first group whose fields
+// the item has is used.
+var nameFields = [][]string{{"Index", "N"}, {"Index", "Pos"}, {"Path"}, {"ID"}, {"Name"}, {"Node"}}
 
-func name(item reflect.Value) string {
+func itemName(item reflect.Value) string {
 	if t, ok := item.Interface().(supervisor.State); ok {
 		return t.Spec.Name
 	}
-	for _, fields := range titles {
+	for _, fields := range nameFields {
 		var parts []string
 		for _, f := range fields {
 			if v := item.FieldByName(f); v.IsValid() {
@@ -169,12 +172,12 @@ func name(item reflect.Value) string {
 	return ""
 }
 
-// structs reports whether the items of a list are structs or pointers to structs.
-func structs(list reflect.Type) bool {
+// isListOfStructs reports whether the items of a list are structs or pointers to structs.
+func isListOfStructs(list reflect.Type) bool {
 	e := list.Elem()
 	return e.Kind() == reflect.Struct || e.Kind() == reflect.Pointer && e.Elem().Kind() == reflect.Struct
 }
 
-func shown(v reflect.Value) string {
+func formatValue(v reflect.Value) string {
 	return cmp.Or(fmt.Sprintf("%+v", reflect.Indirect(v)), "nothing")
 }

@@ -12,26 +12,27 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// This file computes the hash for a checksum entry. From level 1 on it costs what has changed: each
-// child and each record has a digest, and these are added up. At level 0 it is the SHA-256 of the
-// whole snapshot, as builds of that level expect.
+// This file computes the hash for a checksum entry. From level 1 on, the cost is proportional to what
+// has changed: each child and each record has a digest, and the hash is their sum. At level 0 the hash
+// is the SHA-256 of the whole snapshot, as builds of that level expect.
 
 const (
-	// maxUnhashed is how many changes of children may wait for the next checksum. Beyond it, the entry
-	// that made them hashes them.
+	// maxUnhashed is how many changes of children may wait for the next checksum. An entry that exceeds
+	// this number hashes them itself.
 	maxUnhashed = 2048
-	// Each checksum also reads so much of the trees and of the records again, in turn. So it finds
+	// Each checksum also rehashes this much of the trees and of the records, in rotation. That finds
 	// changes that no entry has made.
 	recheckBytes   = 512 << 10
 	recheckRecords = 256
 )
 
-// digests is what a replica keeps from one checksum to the next, besides what its trees keep.
-type digests struct {
+// digestCache is what a replica keeps from one checksum to the next, in addition to the digests that its
+// trees keep.
+type digestCache struct {
 	hasher
-	unhashed   int                 // changes of children
-	records    []supervisor.Digest // of those that were kept at the last checksum
-	newRecords int                 // since then
+	unhashed   int                 // number of changes of children that are not hashed yet
+	records    []supervisor.Digest // digests of the records that were retained at the last checksum
+	newRecords int                 // number of records added since the last checksum
 
 	// Where the next recheck begins.
 	tree         string
@@ -40,35 +41,36 @@ type digests struct {
 
 // hasher implements supervisor.Hasher.
 type hasher struct {
-	buf  bytes.Buffer
-	read int   // bytes so far
-	err  error // the first one
+	buf         bytes.Buffer
+	bytesHashed int   // bytes hashed so far
+	err         error // the first error
 }
 
 func (h *hasher) Hash(v any, more string) supervisor.Digest {
 	h.buf.Reset()
 	h.err = cmp.Or(h.err, bufferMode.MarshalToBuffer(v, &h.buf))
 	h.buf.WriteString(more)
-	h.read += h.buf.Len()
+	h.bytesHashed += h.buf.Len()
 	sum := sha256.Sum256(h.buf.Bytes())
-	if h.buf.Cap() > recheckBytes { // of large specs or secrets
+	if h.buf.Cap() > recheckBytes { // after a large spec or secret
 		h.buf = bytes.Buffer{}
 	}
 	return supervisor.Digest{binary.BigEndian.Uint64(sum[:]), binary.BigEndian.Uint64(sum[8:])}
 }
 
-// checksum returns a hash that depends on nothing but the state.
-func (s *state) checksum() (string, error) {
+// computeChecksum returns a hash that depends only on the state.
+func (s *state) computeChecksum() (string, error) {
 	if s.level == 0 {
-		return s.image().hash()
+		return s.newImage().sha256Hex()
 	}
 	s.recheckTrees()
-	sum := s.digestTrees().Plus(s.digestRecords()).Plus(s.digests.Hash(s.rest(), ""))
+	sum := s.digestTrees().Plus(s.digestRecords()).Plus(s.digests.Hash(s.baseSnapshot(), ""))
 	return hex.EncodeToString(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, sum[0]), sum[1])), s.digests.err
 }
 
-// hashAhead keeps the work that is left for the next checksum small.
-func (s *state) hashAhead() {
+// hashIfManyChanges hashes the changed children early, so that little work is left for the next
+// checksum.
+func (s *state) hashIfManyChanges() {
 	if s.digests.unhashed > maxUnhashed {
 		s.digestTrees()
 	}
@@ -82,18 +84,21 @@ func (s *state) digestTrees() (sum supervisor.Digest) {
 	return sum
 }
 
-// recheckTrees goes on where it stopped last time, to the end of the last tree at most.
+// recheckTrees rehashes about recheckBytes of the trees. It continues where the last call stopped, and
+// goes no further than the end of the last tree.
 func (s *state) recheckTrees() {
-	s.digestTrees() // what has changed does not count
+	s.digestTrees() // first, so that changed children do not count towards recheckBytes
 	d, names := &s.digests, slices.Sorted(maps.Keys(s.trees))
 	from, found := slices.BinarySearch(names, d.tree)
-	if d.read = 0; !found {
+	d.bytesHashed = 0
+	if !found {
 		d.part = 0
 	}
 	for _, d.tree = range names[from:] {
 		for t := s.trees[d.tree]; t.Recheck(d.part); {
 			t.Digest(d)
-			if d.part++; d.read >= recheckBytes {
+			d.part++
+			if d.bytesHashed >= recheckBytes {
 				return
 			}
 		}
@@ -103,7 +108,7 @@ func (s *state) recheckTrees() {
 }
 
 func (s *state) digestRecords() (sum supervisor.Digest) {
-	d, kept := &s.digests, s.kept()
+	d, kept := &s.digests, s.retainedRecords()
 	known := min(len(d.records), max(0, len(kept)-d.newRecords))
 	d.record = max(0, d.record-(len(d.records)-known))
 	d.records, d.newRecords = slices.Delete(d.records, 0, len(d.records)-known), 0

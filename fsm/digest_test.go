@@ -24,8 +24,8 @@ func checkDigests(f failer, m, restored *Machine) {
 
 // encodedAtOnce returns the snapshot as the library of CBOR makes it.
 func encodedAtOnce(m *Machine) []byte {
-	snap := m.s.rest()
-	snap.Records = m.s.kept()
+	snap := m.s.baseSnapshot()
+	snap.Records = m.s.retainedRecords()
 	for _, name := range slices.Sorted(maps.Keys(m.s.trees)) {
 		snap.Trees = append(snap.Trees, m.s.trees[name].State())
 	}
@@ -41,7 +41,7 @@ func TestImageKeepsItsState(t *testing.T) {
 			apply(t, m, e)
 		}
 		for image, then := range want {
-			if got := must(image.bytes()); !bytes.Equal(got, then) {
+			if got := must(image.encodeToBytes()); !bytes.Equal(got, then) {
 				t.Fatalf("seed %d, index %d: %q", seed, image.index, Differences(got, then))
 			}
 		}
@@ -58,7 +58,7 @@ func TestApplyGoesOnWhileASnapshotIsWritten(t *testing.T) {
 	r, w := io.Pipe()
 	go func() { w.CloseWithError(image.Encode(w)) }()
 	var got bytes.Buffer
-	for err := error(nil); err == nil; _, err = io.CopyN(&got, r, chunk) {
+	for err := error(nil); err == nil; _, err = io.CopyN(&got, r, writeChunkSize) {
 		h.must(verb("restart", "t0", ""), verb("restart", "t9", ""), checksum(nil))
 	}
 	if !bytes.Equal(got.Bytes(), want) {
@@ -93,7 +93,7 @@ func TestSilentChangeIsFound(t *testing.T) {
 		"nothing":  func(*state) {},
 		"a child":  func(s *state) { last(s).Nodes[400].Window[0]++ },
 		"a spec":   func(s *state) { last(s).Spec.Children[0].Program.Argv[0] = "other" },
-		"a record": func(s *state) { s.kept()[MaxRecords-100].Wall++ },
+		"a record": func(s *state) { s.retainedRecords()[MaxRecords-100].Wall++ },
 		"a node":   func(s *state) { s.nodes[poolNode(1)].Since++ },
 	} {
 		other := h.restored()
@@ -115,9 +115,9 @@ func TestSilentChangeIsFound(t *testing.T) {
 func TestNoBacklogForTheChecksum(t *testing.T) {
 	h := pools(t, 10_000)
 	for _, s := range []*state{&h.m.s, &h.restored().m.s} {
-		s.digests.read = 0
-		if s.digestTrees(); s.digests.read > 2*recheckBytes {
-			t.Errorf("%d bytes were left to hash", s.digests.read)
+		s.digests.bytesHashed = 0
+		if s.digestTrees(); s.digests.bytesHashed > 2*recheckBytes {
+			t.Errorf("%d bytes were left to hash", s.digests.bytesHashed)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 package fsm
 
-// DecodeEntry reads an entry of the log, for tools that look at a log from outside. After an
-// error, this build must not go on.
-func DecodeEntry(data []byte) (Entry, error) { return decode(data) }
+// DecodeEntry decodes a log entry, for tools that inspect a log. After an error, the caller must not
+// continue with later entries.
+func DecodeEntry(data []byte) (Entry, error) { return decodeEntry(data) }

@@ -241,7 +241,7 @@ func TestNameOfAnUnfencedNode(t *testing.T) {
 	h.must(leased(lost("m1", 1)), nodeAs("k1", "n1", 1)) // m1 has nothing: it makes room
 	h.held(store)
 	h.m.View(func(v View) {
-		if n := v.s.named("n1"); n == nil || n.ID != "k1" || len(v.Nodes()) != 3 {
+		if n := v.s.nodeByName("n1"); n == nil || n.ID != "k1" || len(v.Nodes()) != 3 {
 			t.Errorf("the name belongs to %+v, nodes %v", n, v.s.nodeIDs())
 		}
 	})

@@ -12,34 +12,41 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file restores a state that was saved in another cluster, such as one whose machines are all
-// lost. The leader computes the new state once, and all replicas take it over as it is.
+// This file restores a state that was saved in another cluster, for example a cluster whose machines
+// were all lost. The leader computes the new state once, and all replicas adopt it unchanged.
 
-// uproot removes what speaks of nodes of the snapshot's cluster, and puts all lives on a single node,
-// which has the id of that cluster. clock is the cluster time at which the trees go on. Nobody here has
-// the key to the secrets of the other cluster; secrets are those that are here.
-func (snap *snapshot) uproot(clock time.Duration, secrets []Sealed) {
-	snap.Nodes, snap.Faults, snap.Circuits = nil, nil, nil
-	snap.Quarantine, snap.Storm, snap.Secrets = 0, 0, secrets
+// detachFromCluster removes everything that refers to the nodes of the snapshot's cluster, and puts all
+// lives on a single placeholder node that has the id of that cluster. clock is the cluster time at which
+// the trees continue. This cluster has no key for the other cluster's secrets, so they are replaced with
+// secrets, which are this cluster's own.
+func (snap *snapshot) detachFromCluster(clock time.Duration, secrets []Sealed) {
+	snap.Nodes = nil
+	snap.Faults = nil
+	snap.Circuits = nil
+	snap.Quarantine = 0
+	snap.Storm = 0
+	snap.Secrets = secrets
 	for i := range snap.Trees {
 		snap.Trees[i] = snap.Trees[i].Uproot(snap.ClusterID, clock)
-		snap.Trees[i].Secrets = secretsOf(secrets, snap.Trees[i].Spec.Name)
+		snap.Trees[i].Secrets = secretsOfTree(secrets, snap.Trees[i].Spec.Name)
 	}
 }
 
-// moveIn gives the trees of another cluster, which were uprooted, to this one. It keeps its id, its
-// nodes, its events and the answers to its requests. All lives of the other cluster are over, as if
-// it had lost every node at once: nothing is charged, what had been stopped stays so, and all else
-// is placed on nodes that are here. None of these has a life of these trees yet, so they need not be
-// asked for any.
-func (s *state) moveIn(here *state) {
+// adoptForeignTrees turns s, a detached state of another cluster, into the next state of this cluster.
+// The cluster id, the nodes, the events and the answers to requests are taken from current. All lives of
+// the other cluster end, as if it had lost every node at once: nothing counts as a restart, stopped
+// children stay stopped, and all other children are placed on this cluster's nodes. These nodes run no
+// life of the trees yet, so they need not report their lives.
+func (s *state) adoptForeignTrees(current *state) {
 	from := s.clusterID
-	s.clusterID, s.requests = here.clusterID, slices.Clone(here.requests)
-	s.records, s.lost = slices.Clone(here.kept()), here.forgotten()
-	// No epoch in the trees may be newer than those to come. So the log goes on after both.
-	s.index, s.pos, s.wall = max(s.index, here.index)+1, 0, max(s.wall, here.wall)
-	later := s.clock - here.clock
-	for _, n := range here.nodes { // order-free: each is copied alone
+	s.clusterID, s.requests = current.clusterID, slices.Clone(current.requests)
+	s.records, s.droppedPos = slices.Clone(current.retainedRecords()), current.lastDroppedPos()
+	// No epoch in the trees may be newer than future epochs, so continue after both log indexes.
+	s.index = max(s.index, current.index) + 1
+	s.pos = 0
+	s.wall = max(s.wall, current.wall)
+	later := s.clock - current.clock
+	for _, n := range current.nodes { // order-free: each is copied alone
 		next := *n
 		next.Since += later
 		if n.Paused != nil {
@@ -49,37 +56,37 @@ func (s *state) moveIn(here *state) {
 		}
 		s.putNode(&next)
 	}
-	for _, id := range slices.Sorted(maps.Keys(here.circuits)) { // what was tried there are other children
-		s.open(id, text(here.circuits[id].Why))
+	for _, id := range slices.Sorted(maps.Keys(current.circuits)) { // reopen them, because their trials were for other children
+		s.openCircuit(id, text(current.circuits[id].Why))
 	}
-	why := say("cluster.restored", outside(from))
+	why := newMessage("cluster.restored", plainText(from))
 	if s.level == 0 {
-		why = outside(message.Today.Words(why))
+		why = plainText(message.Today.Words(why))
 	}
-	s.record(Record{Kind: KindNode, Sentence: s.keep(why)})
-	s.eachTree(tree.ResumeNode{Node: from, By: string(say("by-cluster")), Why: string(why), Draining: s.draining()})
-	s.eachTree(tree.NodeLost{Node: from, Reason: string(why)})
-	s.tellNodes()
-	s.propagate(&Entry{})
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(why)})
+	s.stepAllTrees(tree.ResumeNode{Node: from, By: string(newMessage("by-cluster")), Why: string(why), Draining: s.drainingNodeIDs()})
+	s.stepAllTrees(tree.NodeLost{Node: from, Reason: string(why)})
+	s.sendMembersToTrees()
+	s.propagateDependencies(&Entry{})
 }
 
 // Saved describes a snapshot.
 type Saved struct {
 	ClusterID string
 	Level     int
-	// Index of the log, and the leader's wall clock, when it was saved.
+	// Index and At are the log index and the leader's wall clock when the snapshot was saved.
 	Index uint64
 	At    time.Time
 	Trees []string // by name
-	// Secrets are the names of the secrets. Recoverable: a recovery code opens them.
+	// Secrets lists the names of the secrets. Recoverable is true if a recovery code can decrypt them.
 	Secrets     []string
 	Recoverable bool
 }
 
-// lenient reads a part of a snapshot.
-var lenient = must(cbor.DecOptions{MaxArrayElements: 4 << 20, MaxMapPairs: 4 << 20, MaxNestedLevels: 512, UTF8: cbor.UTF8DecodeInvalid}.DecMode())
+// lenientDecMode ignores unknown fields, so it can decode a part of a snapshot.
+var lenientDecMode = must(cbor.DecOptions{MaxArrayElements: 4 << 20, MaxMapPairs: 4 << 20, MaxNestedLevels: 512, UTF8: cbor.UTF8DecodeInvalid}.DecMode())
 
-// Describe says what a snapshot holds, also one of a newer version.
+// Describe summarizes a snapshot. It also works for snapshots of newer versions.
 func Describe(data []byte) (Saved, error) {
 	var snap struct {
 		Schema    uint8  `cbor:"1,keyasint"`
@@ -94,7 +101,7 @@ func Describe(data []byte) (Saved, error) {
 		Keys    Keys     `cbor:"18,keyasint,omitzero"`
 		Secrets []Sealed `cbor:"19,keyasint,omitempty"`
 	}
-	if err := lenient.Unmarshal(data, &snap); err != nil {
+	if err := lenientDecMode.Unmarshal(data, &snap); err != nil {
 		return Saved{}, fmt.Errorf("cannot decode a snapshot: %w", err)
 	}
 	saved := Saved{ClusterID: snap.ClusterID, Level: int(snap.Schema) - Schema, Index: snap.Index, At: time.UnixMilli(snap.Wall)}
@@ -108,13 +115,13 @@ func Describe(data []byte) (Saved, error) {
 	return saved, nil
 }
 
-// SavedKeys returns the keys and secrets that a snapshot holds, as they are encrypted there.
+// SavedKeys returns the keys and secrets in a snapshot, still encrypted.
 func SavedKeys(data []byte) (Keys, []Sealed, error) {
 	var snap struct {
 		Keys    Keys     `cbor:"18,keyasint,omitzero"`
 		Secrets []Sealed `cbor:"19,keyasint,omitempty"`
 	}
-	if err := lenient.Unmarshal(data, &snap); err != nil {
+	if err := lenientDecMode.Unmarshal(data, &snap); err != nil {
 		return Keys{}, nil, fmt.Errorf("cannot decode a snapshot: %w", err)
 	}
 	return snap.Keys, snap.Secrets, nil

@@ -5,9 +5,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// nodeHealth handles a health report of a node. While the node is unhealthy, its circuit is open.
-// After that, the circuit closes as any other does, by trials.
-func (s *state) nodeHealth(in *NodeRef, h link.Health) Result {
+// applyNodeHealth handles a node's health report. While the node is unhealthy, its circuit is open.
+// Afterwards the circuit closes through trials, like any other circuit.
+func (s *state) applyNodeHealth(in *NodeRef, h link.Health) Result {
 	n := s.nodes[in.ID]
 	if n == nil || n.Boot != in.Boot || n.State != NodeAlive || n.Health == h {
 		return Result{Err: tree.ErrStale}
@@ -22,28 +22,28 @@ func (s *state) nodeHealth(in *NodeRef, h link.Health) Result {
 	}
 	switch {
 	case is == link.HealthUnhealthy:
-		s.open(n.ID, say("node.unhealthy", outside(h.Reason)))
+		s.openCircuit(n.ID, newMessage("node.unhealthy", plainText(h.Reason)))
 		if was != is {
-			s.recordNode(&next, "circuit.unhealthy")
+			s.appendNodeRecord(&next, "circuit.unhealthy")
 		}
 	case was == link.HealthUnhealthy:
-		s.open(n.ID, say("node.was-unhealthy", outside(n.Health.Reason)))
-		s.recordNode(&next, "circuit.was-unhealthy", span(circuitConfig.ResetTimeout))
+		s.openCircuit(n.ID, newMessage("node.was-unhealthy", plainText(n.Health.Reason)))
+		s.appendNodeRecord(&next, "circuit.was-unhealthy", durationText(circuitConfig.ResetTimeout))
 	}
 	return Result{}
 }
 
 func (s *state) recordHealth(n *Node) {
 	if n.Health.Level == link.HealthWell {
-		s.recordNode(n, "node.healthy")
+		s.appendNodeRecord(n, "node.healthy")
 		return
 	}
-	s.recordNode(n, "node.health", text(n.Health.Level.String()), outside(n.Health.Reason))
+	s.appendNodeRecord(n, "node.health", text(n.Health.Level.String()), plainText(n.Health.Reason))
 }
 
-// unhealthy reports whether the node is unhealthy. Its circuit then stays open, however much time
-// passes.
-func (s *state) unhealthy(id string) bool {
-	n := s.nodes[id]
+// isNodeUnhealthy reports whether the node's last report says unhealthy. Its circuit then stays open,
+// however much time passes.
+func (s *state) isNodeUnhealthy(nodeID string) bool {
+	n := s.nodes[nodeID]
 	return n != nil && n.Health.Level == link.HealthUnhealthy
 }

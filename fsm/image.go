@@ -12,35 +12,37 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// Image is the state at one log index, to be encoded while Apply goes on. A tree is copied when
-// its turn comes, or before an entry changes it. Apply waits for such copies, never for the encoding
-// of children or for the writer.
+// Image is the state at one log index, which can be encoded while Apply continues. A tree is copied when
+// the encoder reaches it, or before an entry changes it. Apply waits for these copies, but never for the
+// encoding of children or for the writer.
 type Image struct {
 	index   uint64
-	rest    []byte // state.rest, encoded
-	err     error  // of that
+	base    []byte // the encoded result of state.baseSnapshot
+	err     error  // the error from encoding base
 	records []Record
-	trees   []*supervisor.Tree // by name
+	trees   []*supervisor.Tree // sorted by name
 
 	mu sync.Mutex
-	// unwritten has the trees that are still needed, each with its copy once there is one.
+	// unwritten holds the trees that are not encoded yet. The value is the copy of the tree, or nil if
+	// it has not been copied.
 	unwritten map[*supervisor.Tree]*supervisor.Copy
 }
 
-// Image returns the present state. Call Encode or Release, or trees are copied for nothing.
+// Image returns an image of the current state. The caller must call Encode or Release; until then Apply
+// copies trees for the image.
 func (m *Machine) Image() *Image {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	i := m.s.image()
-	m.s.preserve(nil) // drops those that are done
+	i := m.s.newImage()
+	m.s.copyTreeForImages(nil) // drops the images that are finished
 	m.s.images = append(m.s.images, i)
 	return i
 }
 
-// image returns an image of which Apply knows nothing.
-func (s *state) image() *Image {
-	i := &Image{index: s.index, records: slices.Clone(s.kept()), unwritten: make(map[*supervisor.Tree]*supervisor.Copy, len(s.trees))}
-	i.rest, i.err = encMode.Marshal(s.rest())
+// newImage returns an image that is not registered in s.images, so Apply does not copy trees for it.
+func (s *state) newImage() *Image {
+	i := &Image{index: s.index, records: slices.Clone(s.retainedRecords()), unwritten: make(map[*supervisor.Tree]*supervisor.Copy, len(s.trees))}
+	i.base, i.err = encMode.Marshal(s.baseSnapshot())
 	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
 		i.trees = append(i.trees, s.trees[name])
 		i.unwritten[s.trees[name]] = nil
@@ -48,8 +50,8 @@ func (s *state) image() *Image {
 	return i
 }
 
-// preserve copies a tree that is about to change, for the images that need it.
-func (s *state) preserve(t *supervisor.Tree) {
+// copyTreeForImages copies a tree that is about to change, for each image that has not encoded it yet.
+func (s *state) copyTreeForImages(t *supervisor.Tree) {
 	s.images = slices.DeleteFunc(s.images, func(i *Image) bool {
 		i.mu.Lock()
 		defer i.mu.Unlock()
@@ -60,13 +62,14 @@ func (s *state) preserve(t *supervisor.Tree) {
 	})
 }
 
-// take returns a tree as it was. It needs no lock of the machine: no Step begins before preserve has
-// returned, and Digest writes nothing that Copy reads.
-func (i *Image) take(t *supervisor.Tree) *supervisor.Copy {
+// takeTreeCopy returns t as it was when the image was made. It does not need the machine's lock: no Step
+// begins before copyTreeForImages has returned, and Digest writes nothing that Copy reads.
+func (i *Image) takeTreeCopy(t *supervisor.Tree) *supervisor.Copy {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	c := i.unwritten[t]
-	if delete(i.unwritten, t); c == nil {
+	delete(i.unwritten, t)
+	if c == nil {
 		return t.Copy()
 	}
 	return c
@@ -76,44 +79,47 @@ func (i *Image) take(t *supervisor.Tree) *supervisor.Copy {
 func (i *Image) Release() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.unwritten, i.trees, i.records, i.rest = nil, nil, nil, nil
+	i.unwritten = nil
+	i.trees = nil
+	i.records = nil
+	i.base = nil
 }
 
 // Encode writes the snapshot, child by child, and releases the image.
 func (i *Image) Encode(w io.Writer) error {
 	defer i.Release()
-	e := &encoder{w: w, err: i.err}
-	e.fields(i.rest, map[any]func(){
+	e := &streamEncoder{w: w, err: i.err}
+	e.writeMapWithOverrides(i.base, map[any]func(){
 		keyTrees: func() {
-			e.list(len(i.trees))
+			e.beginArray(len(i.trees))
 			for _, t := range i.trees {
 				if e.err == nil {
-					encodeTree(e, i.take(t))
+					encodeTree(e, i.takeTreeCopy(t))
 				}
 			}
 		},
 		keyRecords: func() {
-			e.list(len(i.records))
+			e.beginArray(len(i.records))
 			for k := range i.records {
-				e.value(&i.records[k])
+				e.writeValue(&i.records[k])
 			}
 		},
 	})
 	return e.flush()
 }
 
-func encodeTree(e *encoder, c *supervisor.Copy) {
+func encodeTree(e *streamEncoder, c *supervisor.Copy) {
 	var root []byte
 	root, e.err = encMode.Marshal(&c.Root)
-	e.fields(root, map[any]func(){"nodes": func() {
-		e.list(c.Len())
+	e.writeMapWithOverrides(root, map[any]func(){"nodes": func() {
+		e.beginArray(c.Len())
 		for ns := range c.Nodes() {
-			e.value(ns)
+			e.writeValue(ns)
 		}
 	}})
 }
 
-func (i *Image) bytes() ([]byte, error) {
+func (i *Image) encodeToBytes() ([]byte, error) {
 	var b bytes.Buffer
 	if err := i.Encode(&b); err != nil {
 		return nil, err
@@ -121,7 +127,7 @@ func (i *Image) bytes() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-func (i *Image) hash() (string, error) {
+func (i *Image) sha256Hex() (string, error) {
 	h := sha256.New()
 	if err := i.Encode(h); err != nil {
 		return "", err

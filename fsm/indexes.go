@@ -8,21 +8,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// indexes let the leader look at what is due without a walk over all nodes, trees or children. They are
-// derived, and brought up to date at the end of each entry, at the cost of what it has changed.
+// indexes let the leader find what is due without walking all nodes, trees or children. They are derived
+// data. They are updated at the end of each entry, at a cost proportional to what the entry changed.
 type indexes struct {
-	roster *Roster  // nil from the change of a node to the end of its entry
-	names  []string // of all trees, sorted
-	timed  []string // of those for which something becomes due by time, sorted
-	// stepped is the log index of each tree's last input.
-	stepped map[string]uint64
-	queue   []tree.Ref // state.pending, by QueueOrder
-	// roomAt is the last log index after which a child may fit that did not before.
+	roster *Roster  // nil between a change of a node and the end of that entry
+	names  []string // names of all trees, sorted
+	timed  []string // names of the trees that have a timer, sorted
+	// lastInputAt is the log index of each tree's last input.
+	lastInputAt map[string]uint64
+	queue       []tree.Ref // state.pending, sorted by QueueOrder
+	// roomAt is the last log index after which a child that did not fit before may fit.
 	roomAt uint64
 
-	// What the present entry has touched.
-	trees []string
-	refs  []tree.Ref
+	// The trees and lives that the current entry has touched.
+	touchedTrees []string
+	touchedRefs  []tree.Ref
 }
 
 // QueueOrder is the order in which runs get a node: the oldest decision first.
@@ -30,29 +30,31 @@ func QueueOrder(a, b tree.Ref) int {
 	return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.Path, b.Path))
 }
 
-// publish ends each change of the state, under the lock.
-func (m *Machine) publish() {
+// updateIndexes updates the indexes and publishes the roster. It must end every change of the state. The
+// caller holds the lock.
+func (m *Machine) updateIndexes() {
 	s, x := &m.s, &m.s.indexes
 	if x.roster == nil {
 		x.roster, x.roomAt = newRoster(s.nodes), s.index
 	}
 	m.roster.Store(x.roster)
-	if x.stepped == nil {
-		x.stepped = make(map[string]uint64)
+	if x.lastInputAt == nil {
+		x.lastInputAt = make(map[string]uint64)
 	}
-	slices.Sort(x.trees)
-	for _, name := range slices.Compact(x.trees) {
+	slices.Sort(x.touchedTrees)
+	for _, name := range slices.Compact(x.touchedTrees) {
 		t := s.trees[name]
-		x.names, x.timed = listed(x.names, name, t != nil), listed(x.timed, name, t != nil && timed(t))
-		if x.stepped[name] = s.index; t == nil {
-			delete(x.stepped, name)
+		x.names, x.timed = setSortedMember(x.names, name, t != nil), setSortedMember(x.timed, name, t != nil && hasTimer(t))
+		x.lastInputAt[name] = s.index
+		if t == nil {
+			delete(x.lastInputAt, name)
 		}
 	}
-	x.requeue(s.pending)
-	x.trees, x.refs = nil, nil
+	x.updateQueue(s.pending)
+	x.touchedTrees, x.touchedRefs = nil, nil
 }
 
-func timed(t *supervisor.Tree) bool {
+func hasTimer(t *supervisor.Tree) bool {
 	for range t.Jobs() {
 		return true
 	}
@@ -61,64 +63,67 @@ func timed(t *supervisor.Tree) bool {
 	return retries || advances
 }
 
-// listed returns a sorted list with or without a name.
-func listed(list []string, name string, with bool) []string {
+// setSortedMember adds name to a sorted list if present is true, and removes it otherwise.
+func setSortedMember(list []string, name string, present bool) []string {
 	switch i, has := slices.BinarySearch(list, name); {
-	case with && !has:
+	case present && !has:
 		return slices.Insert(list, i, name)
-	case has && !with:
+	case has && !present:
 		return slices.Delete(list, i, i+1)
 	}
 	return list
 }
 
-// noteTree notes that a tree had an input.
-func (x *indexes) noteTree(name string) {
-	if n := len(x.trees); n == 0 || x.trees[n-1] != name {
-		x.trees = append(x.trees, name)
+// markTreeTouched records that a tree has received an input.
+func (x *indexes) markTreeTouched(treeName string) {
+	if n := len(x.touchedTrees); n == 0 || x.touchedTrees[n-1] != treeName {
+		x.touchedTrees = append(x.touchedTrees, treeName)
 	}
 }
 
-// noteCommand notes that a command may bring what a child waits for, such as a secret or a port. The
-// frequent ones do so only by way of notePath.
-func (s *state) noteCommand(c *Command) {
+// updateRoomAt records that a command may provide something that a child waits for, such as a secret or
+// a port. The frequent commands can do that only through updatePending.
+func (s *state) updateRoomAt(c *Command) {
 	if c.Type != TypeEvents && c.Type != TypeAssign && c.Type != TypeChecksum {
 		s.indexes.roomAt = s.index
 	}
 }
 
-// notePath notes whether a path that has changed waits for a node. freed: it had a node, and has left it.
-func (s *state) notePath(t *supervisor.Tree, path string, freed bool) {
+// updatePending records whether a changed path waits for a node. freed is true if the child had a node
+// and has left it.
+func (s *state) updatePending(t *supervisor.Tree, path string, freed bool) {
 	x := &s.indexes
 	if epoch, waited := s.pending[path]; waited {
 		delete(s.pending, path)
-		x.refs = append(x.refs, tree.Ref{Path: path, Epoch: epoch})
+		x.touchedRefs = append(x.touchedRefs, tree.Ref{Path: path, Epoch: epoch})
 	}
 	r, waits := t.Request(path)
 	if waits {
 		s.pending[path] = r.Epoch
-		x.refs = append(x.refs, r.Ref)
+		x.touchedRefs = append(x.touchedRefs, r.Ref)
 	}
 	if waits || freed {
 		x.roomAt = s.index
 	}
 }
 
-// requeue replaces the part of the queue that x.refs span.
-func (x *indexes) requeue(pending map[string]tree.Epoch) {
+// updateQueue rebuilds the part of the queue that x.touchedRefs spans.
+func (x *indexes) updateQueue(pending map[string]tree.Epoch) {
 	if len(pending) == 0 {
 		x.queue = nil
 	}
-	if len(pending) == 0 || len(x.refs) == 0 {
+	if len(pending) == 0 || len(x.touchedRefs) == 0 {
 		return
 	}
-	slices.SortFunc(x.refs, QueueOrder)
-	from, _ := slices.BinarySearchFunc(x.queue, x.refs[0], QueueOrder)
+	slices.SortFunc(x.touchedRefs, QueueOrder)
+	from, _ := slices.BinarySearchFunc(x.queue, x.touchedRefs[0], QueueOrder)
 	var part []tree.Ref
 	rest := x.queue[from:]
-	for _, ref := range slices.Compact(x.refs) {
+	for _, ref := range slices.Compact(x.touchedRefs) {
 		i, had := slices.BinarySearchFunc(rest, ref, QueueOrder)
-		if part, rest = append(part, rest[:i]...), rest[i:]; had {
+		part = append(part, rest[:i]...)
+		rest = rest[i:]
+		if had {
 			rest = rest[1:]
 		}
 		if epoch, waits := pending[ref.Path]; waits && epoch == ref.Epoch {
@@ -128,20 +133,21 @@ func (x *indexes) requeue(pending map[string]tree.Epoch) {
 	x.queue = slices.Replace(x.queue, from, len(x.queue)-len(rest), part...)
 }
 
-// Queue returns the runs that need a node, by QueueOrder. Do not change it.
+// Queue returns the runs that need a node, sorted by QueueOrder. The caller must not change the result.
 func (v View) Queue() []tree.Ref { return v.s.indexes.queue }
 
-// RoomAt returns the log index of the last entry after which a child may find a node that found none before.
+// RoomAt returns the log index of the last entry after which a child that did not fit on any node may
+// fit.
 func (v View) RoomAt() uint64 { return v.s.indexes.roomAt }
 
-// Timed returns the names of the trees that have jobs, a rollout under way or a retry to come, sorted. Do
-// not change it.
+// Timed returns the names of the trees that have jobs, a rollout under way or a pending retry, sorted.
+// The caller must not change the result.
 func (v View) Timed() []string { return v.s.indexes.timed }
 
 // ChangedSince returns the names of the trees that may have changed after a log index, sorted.
 func (v View) ChangedSince(index uint64) (names []string) {
 	for _, name := range v.s.indexes.names {
-		if v.s.indexes.stepped[name] > index {
+		if v.s.indexes.lastInputAt[name] > index {
 			names = append(names, name)
 		}
 	}

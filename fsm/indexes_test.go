@@ -19,7 +19,7 @@ func checkIndexes(f failer, m *Machine) {
 	if !slices.Equal(v.TreeNames(), names) {
 		f.Fatalf("index %d: the trees are %v, want %v", s.index, v.TreeNames(), names)
 	}
-	if names = slices.DeleteFunc(names, func(name string) bool { return !timed(s.trees[name]) }); !slices.Equal(v.Timed(), names) {
+	if names = slices.DeleteFunc(names, func(name string) bool { return !hasTimer(s.trees[name]) }); !slices.Equal(v.Timed(), names) {
 		f.Fatalf("index %d: timed trees are %v, want %v", s.index, v.Timed(), names)
 	}
 	var queue []tree.Ref

@@ -5,13 +5,13 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// jobTick passes on what the leader's clocks say about a job.
-func (s *state) jobTick(in *tree.JobTick) Result {
+// applyJobTick passes the leader's tick to the tree of the job.
+func (s *state) applyJobTick(in *tree.JobTick) Result {
 	t := s.trees[tree.TreeName(in.Path)]
 	if t == nil {
 		return Result{Err: tree.ErrStale}
 	}
-	ds, err := s.step(t, *in)
+	ds, err := s.stepTree(t, *in)
 	return Result{Err: err, Decisions: ds}
 }
 
@@ -20,15 +20,15 @@ func (s *state) runJob(c *Command) Result {
 	in, name := *c.Run, tree.TreeName(c.Run.Path)
 	t := s.trees[name]
 	if t == nil {
-		return Result{Err: unknownTree(name)}
+		return Result{Err: unknownTreeError(name)}
 	}
-	if err := s.expect(name, c.If); err != nil {
+	if err := s.checkTreeTag(name, c.If); err != nil {
 		return Result{Err: err}
 	}
 	in.By, in.Request = c.By, c.Request
-	ds, err := s.step(t, in)
+	ds, err := s.stepTree(t, in)
 	if err == nil {
-		s.tryAnew(t, in.Path)
+		s.clearStartFailures(t, in.Path)
 	}
 	return Result{Err: err, Decisions: ds}
 }
@@ -42,7 +42,7 @@ func (v View) EachJob(visit func(supervisor.Job)) {
 	}
 }
 
-// Job returns the job at a path; false if there is none.
+// Job returns the job at path. It returns false if there is no such job.
 func (v View) Job(path string) (supervisor.Job, bool) {
 	if t := v.s.trees[tree.TreeName(path)]; t != nil {
 		return t.Job(path)
@@ -50,10 +50,11 @@ func (v View) Job(path string) (supervisor.Job, bool) {
 	return supervisor.Job{}, false
 }
 
-// keepHandled keeps a restore from making a time due again that has had its run here.
-func (s *state) keepHandled(here *state) {
+// keepHandledJobTimes copies from the current state which due times have been handled, so that a restore
+// does not run a job again for the same time.
+func (s *state) keepHandledJobTimes(current *state) {
 	for name, t := range s.trees { // order-free: each is changed alone
-		if present := here.trees[name]; present != nil {
+		if present := current.trees[name]; present != nil {
 			t.KeepHandled(present)
 		}
 	}

@@ -7,11 +7,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps the keys of the cluster; secret.go has the secrets of its programs. All are encrypted
-// (package keys): the state has the key to them only in envelopes, one for each node, which nobody but
-// that node can open. So a snapshot or a copy of the log gives nothing away.
+// This file stores the keys of the cluster; secret.go stores the secrets of its programs. Both are
+// encrypted with the state key (package keys). The state holds the state key only in envelopes, one for
+// each node, which only that node can open. So a snapshot or a copy of the log reveals nothing.
 
-// Sealed is something that is encrypted with a state key.
+// Sealed is a value that is encrypted with a state key.
 type Sealed struct {
 	Name string `cbor:"1,keyasint"`
 	// Version is the log index of its last change. Key is the version of the state key.
@@ -22,21 +22,23 @@ type Sealed struct {
 
 // Keys are the keys of the cluster.
 type Keys struct {
-	// Version grows with each change; 0: there are none yet. State is the version of the state key.
+	// Version grows with each change, and is 0 if there are no keys yet. State is the version of the
+	// state key.
 	Version uint64 `cbor:"1,keyasint,omitempty"`
 	State   uint64 `cbor:"6,keyasint,omitempty"`
 	// CA has the certificates of the cluster's CA in DER, the newest first.
 	CA [][]byte `cbor:"2,keyasint,omitempty"`
 	// Sealed has the private key of the CA, the join token, and earlier state keys.
 	Sealed []Sealed `cbor:"3,keyasint,omitempty"`
-	// Recovery is the public half of the recovery code, and Envelope the state key for it.
+	// Recovery is the public key of the recovery code. Envelope is the state key, encrypted to that
+	// public key.
 	Recovery []byte `cbor:"4,keyasint,omitempty"`
 	Envelope []byte `cbor:"5,keyasint,omitempty"`
-	// Locked: the envelopes of nodes are for keys that are on no disk.
+	// Locked is true if the envelopes of nodes are encrypted to keys that are stored on no disk.
 	Locked bool `cbor:"7,keyasint,omitempty"`
 }
 
-// Recipient returns the public key of a node that its envelope must be for.
+// Recipient returns the public key to which the node's envelope must be encrypted.
 func (k *Keys) Recipient(n *Node) []byte {
 	if k.Locked {
 		return n.Ephemeral
@@ -44,7 +46,7 @@ func (k *Keys) Recipient(n *Node) []byte {
 	return n.Key
 }
 
-// Has tells whether something of this name is among what is encrypted.
+// Has reports whether k.Sealed contains a value with this name.
 func (k *Keys) Has(name string) bool {
 	return slices.ContainsFunc(k.Sealed, func(s Sealed) bool { return s.Name == name })
 }
@@ -52,21 +54,22 @@ func (k *Keys) Has(name string) bool {
 // Envelope is the state key, encrypted for a node.
 type Envelope struct {
 	Node string `cbor:"1,keyasint"` // id
-	// Key and Ephemeral are those of the node. Data is for one of them; see Keys.Recipient.
+	// Key and Ephemeral are the node's public keys. Data is encrypted to the key that Keys.Recipient
+	// selects.
 	Key       []byte `cbor:"2,keyasint"`
 	Ephemeral []byte `cbor:"4,keyasint,omitempty"`
 	Data      []byte `cbor:"3,keyasint"`
 }
 
-// KeysChange replaces the keys, if they still have the version that it was made from, or adds
-// envelopes for the present state key.
+// KeysChange replaces the keys, or adds envelopes for the current state key. It takes effect only if the
+// keys still have the version From.
 type KeysChange struct {
 	From      uint64     `cbor:"1,keyasint"`
 	Next      *Keys      `cbor:"2,keyasint,omitempty"`
 	Envelopes []Envelope `cbor:"3,keyasint,omitempty"`
 }
 
-// Keys returns the keys of the cluster. Do not change them.
+// Keys returns the keys of the cluster. The caller must not change them.
 func (v View) Keys() *Keys { return &v.s.keys }
 
 func (s *state) changeKeys(c *KeysChange, by string) Result {
@@ -88,7 +91,7 @@ func (s *state) changeKeys(c *KeysChange, by string) Result {
 		}
 		s.keys = *c.Next
 		if by != "" {
-			s.record(Record{Kind: KindNode, Sentence: s.keep(say(what, outside(by)))})
+			s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage(what, plainText(by)))})
 		}
 	}
 	for _, e := range c.Envelopes {
@@ -97,26 +100,28 @@ func (s *state) changeKeys(c *KeysChange, by string) Result {
 	return Result{}
 }
 
-// addEnvelope gives a node its envelope, unless the node has lost the key for it by a restart meanwhile.
+// addEnvelope stores a node's envelope, unless the node has restarted in the meantime and lost the key
+// that opens it.
 func (s *state) addEnvelope(e Envelope) {
 	n := s.nodes[e.Node]
 	if n == nil || n.State == NodeGone || s.keys.Locked && !bytes.Equal(e.Ephemeral, n.Ephemeral) {
 		return
 	}
 	next := *n
-	if next.Envelope = e.Data; len(n.Key) == 0 { // its record is from a level that had no place for keys
+	next.Envelope = e.Data
+	if len(n.Key) == 0 { // the record was written at a level that stored no keys
 		next.Key, next.Ephemeral = e.Key, e.Ephemeral
 	}
 	s.putNode(&next)
 }
 
-// LockedOut tells whether a node cannot open the keys because they are locked.
+// LockedOut reports whether a node cannot decrypt the keys because they are locked.
 func (v View) LockedOut(id string) bool {
 	n := v.s.nodes[id]
 	return v.s.keys.Locked && n != nil && len(n.Envelope) == 0
 }
 
-// dropEnvelopes removes those of a former state key.
+// dropEnvelopes removes the envelopes of all nodes, which hold the previous state key.
 func (s *state) dropEnvelopes() {
 	for _, n := range s.nodes { // order-free: each is changed alone
 		next := *n

@@ -10,48 +10,52 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file keeps what nodes lack to start a child: its program, its user, its folder. From level
-// 1 on, a child that a node cannot start goes to another one, and nothing is charged.
+// This file tracks the prerequisites that a node lacks to start a child, such as its program, its user
+// or its directory. From level 1 on, a child that a node cannot start goes to another node, and this
+// does not count as a restart.
 //
-// The node remembers it for a while, and gets no child that needs the same. It is forgotten before
-// that when the node begins a new session, as it does when it has found something, and when an
-// operator applies, starts, restarts, moves, resumes or resets a child that needs it.
+// The lack is stored in the node's record for a while, and the node gets no child with the same
+// prerequisites. The lack is cleared early when the node opens a new session, which it does when a
+// missing prerequisite has appeared. It is also cleared when an operator applies, starts, restarts,
+// moves, resumes or resets a child with these prerequisites.
 //
-// As long as some other node may have what the child needs, the child waits for that one, also if
-// it is down or full. If all nodes lack it, the cause is most likely a wrong name, and the failed
-// start is charged like a crash.
+// As long as another node may have the prerequisites, the child waits for that node, even if the node is
+// down or full. If all nodes lack them, the cause is most likely a wrong name, and the failed start
+// counts like a crash.
 
 const (
-	// lackTime is how long a node is taken to lack something.
+	// lackTime is how long a Lack stays valid.
 	lackTime = 5 * time.Minute
-	// MaxLacks is how many such things are remembered of one node. What else it cannot start counts
-	// as a crash.
+	// MaxLacks is the maximum number of lacks that are stored for one node. Further failed starts on the
+	// node count as crashes.
 	MaxLacks = 64
-	// maxLackWhy bounds the reason that is kept, in bytes.
+	// maxLackWhy is the maximum length of a stored reason, in bytes.
 	maxLackWhy = 200
 )
 
-// Lack is something that a node lacks.
+// Lack records that a node lacks the prerequisites to start a child.
 type Lack struct {
 	Of   tree.Prerequisites `cbor:"of"`
-	Path string             `cbor:"path"` // of the child that found it out
+	Path string             `cbor:"path"` // the child whose start failed
 	Why  string             `cbor:"why"`
 	At   time.Duration      `cbor:"at"` // cluster time
 }
 
-func (l *Lack) holds(now time.Duration) bool { return now-l.At < lackTime }
+func (l *Lack) isValidAt(now time.Duration) bool { return now-l.At < lackTime }
 
-// Lacking returns what the node lacks at a cluster time. Do not change it.
+// Lacking returns the node's lacks that are still valid at a cluster time. The caller must not change
+// the result.
 func (n *Node) Lacking(now time.Duration) []Lack {
-	i := slices.IndexFunc(n.Lacks, func(l Lack) bool { return l.holds(now) }) // the oldest are first
+	i := slices.IndexFunc(n.Lacks, func(l Lack) bool { return l.isValidAt(now) }) // the oldest are first
 	if i < 0 {
 		return nil
 	}
 	return n.Lacks[i:]
 }
 
-// lacks returns why the node cannot start what has these prerequisites; empty if it may.
-func (n *Node) lacks(of tree.Prerequisites, now time.Duration) string {
+// lackReason returns why the node cannot start a child with these prerequisites, or "" if no reason is
+// known.
+func (n *Node) lackReason(of tree.Prerequisites, now time.Duration) string {
 	for _, l := range n.Lacking(now) {
 		if l.Of == of {
 			return l.Why
@@ -60,55 +64,57 @@ func (n *Node) lacks(of tree.Prerequisites, now time.Duration) string {
 	return ""
 }
 
-// unfit returns what the tree is told of a start that its node could not make.
-func (s *state) unfit(t *supervisor.Tree, ev tree.ChildEvent) tree.Input {
+// handleMissingPrerequisite records the lack that made a start fail, and returns the input to pass to
+// the tree.
+func (s *state) handleMissingPrerequisite(t *supervisor.Tree, ev tree.ChildEvent) tree.Input {
 	req, known := t.Asks(ev.Path)
 	n := s.nodes[s.where[ev.Path]]
 	if !known || req.Epoch != ev.Epoch || n == nil {
 		return ev // stale
 	}
-	if !s.noteLack(n, Lack{Of: req.Starts, Path: ev.Path, Why: message.Clip(ev.Detail, maxLackWhy), At: s.clock}) {
+	if !s.addLack(n, Lack{Of: req.Starts, Path: ev.Path, Why: message.Clip(ev.Detail, maxLackWhy), At: s.clock}) {
 		return tree.Nowhere{ChildEvent: ev}
 	}
 	if ev.Unenforced {
-		return ev // no name is wrong: it waits for a node that enforces its limits
+		return ev // not a wrong name: the child waits for a node that enforces its limits
 	}
-	var others []string // that lack something else
+	var others []string // other nodes that give a different reason
 	alone := true
 	for _, id := range s.nodeIDs() {
 		m := s.nodes[id]
-		if id == n.ID || !m.mayStart(&req) {
+		if id == n.ID || !m.isCandidateFor(&req) {
 			continue
 		}
-		why := m.lacks(req.Starts, s.clock)
+		why := m.lackReason(req.Starts, s.clock)
 		if why == "" {
 			return ev
 		}
-		if alone = false; why != message.Clip(ev.Detail, maxLackWhy) {
+		alone = false
+		if why != message.Clip(ev.Detail, maxLackWhy) {
 			others = append(others, m.Name+": "+why)
 		}
 	}
 	if alone {
 		return tree.Nowhere{ChildEvent: ev}
 	}
-	return tree.Nowhere{ChildEvent: ev, Others: string(say("lacks.others", outside(strings.Join(others[:min(len(others), shownLacks)], "; "))))}
+	return tree.Nowhere{ChildEvent: ev, Others: string(newMessage("lacks.others", plainText(strings.Join(others[:min(len(others), shownLacks)], "; "))))}
 }
 
-// shownLacks is how many other nodes are named, with what they lack.
+// shownLacks is how many other nodes a message names, each with its reason.
 const shownLacks = 2
 
-// mayStart reports whether the node is one of those on which the child may run, as far as its labels
-// say. It may be down for now.
-func (n *Node) mayStart(req *tree.Request) bool {
+// isCandidateFor reports whether the node's labels and name allow the child to run there. The node may
+// be down at the moment.
+func (n *Node) isCandidateFor(req *tree.Request) bool {
 	if n.State == NodeGone || n.Succeeded || n.Labels[tree.EmbeddedLabel] != "" || !req.Placement.NeedsAreMet(n.Labels) {
 		return false
 	}
-	only := req.Placement.Nodes // for instances that belong to nodes; for others, these are preferred
+	only := req.Placement.Nodes // binding only for an instance that belongs to a node; otherwise a preference
 	return req.Home == "" || len(only) == 0 || slices.Contains(only, n.Name) || slices.Contains(only, n.ID)
 }
 
-// noteLack remembers what a node lacks. It returns false if there is no room for it.
-func (s *state) noteLack(n *Node, l Lack) bool {
+// addLack stores a lack in the node's record. It returns false if the node already has MaxLacks.
+func (s *state) addLack(n *Node, l Lack) bool {
 	next := *n
 	next.Lacks = slices.DeleteFunc(slices.Clone(n.Lacking(s.clock)), func(old Lack) bool { return old.Of == l.Of })
 	if len(next.Lacks) >= MaxLacks {
@@ -119,8 +125,8 @@ func (s *state) noteLack(n *Node, l Lack) bool {
 	return true
 }
 
-// tryAnew forgets that nodes lack what the children at and below a path need.
-func (s *state) tryAnew(t *supervisor.Tree, path string) {
+// clearStartFailures removes from all nodes the lacks that concern the children at and below path.
+func (s *state) clearStartFailures(t *supervisor.Tree, path string) {
 	var needed map[tree.Prerequisites]bool
 	for _, id := range s.nodeIDs() {
 		n := s.nodes[id]
@@ -136,10 +142,10 @@ func (s *state) tryAnew(t *supervisor.Tree, path string) {
 	}
 }
 
-// Elsewhere reports whether a living node may have what a program needs to start.
+// Elsewhere reports whether some live node is not known to lack the prerequisites.
 func (v View) Elsewhere(of tree.Prerequisites) bool {
 	for _, n := range v.s.nodes { // order-free: any of them
-		if n.State == NodeAlive && n.lacks(of, v.s.clock) == "" {
+		if n.State == NodeAlive && n.lackReason(of, v.s.clock) == "" {
 			return true
 		}
 	}

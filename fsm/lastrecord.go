@@ -14,10 +14,10 @@ func (v View) LastRecord() int64 {
 	return 0
 }
 
-// LastOfNode returns the cluster time of the newest record about a node, or about any if id is empty,
-// whose sentence has a phrase. It is false if the records do not reach back to one.
+// LastOfNode returns the cluster time of the newest record about a node whose sentence contains phrase.
+// An empty id matches every node. It returns false if no retained record matches.
 func (v View) LastOfNode(id, phrase string) (time.Duration, bool) {
-	for _, r := range slices.Backward(v.s.kept()) {
+	for _, r := range slices.Backward(v.s.retainedRecords()) {
 		if r.Node != "" && (id == "" || r.Node == id) && strings.Contains(r.InWords().Sentence, phrase) {
 			return r.Time, true
 		}

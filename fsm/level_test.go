@@ -111,10 +111,10 @@ func (o newerOrder) NeedsLevel() Need {
 
 // TestWhatNeedsALevel is found at any depth, by the name that its author knows.
 func TestWhatNeedsALevel(t *testing.T) {
-	l := levelsOf(reflect.TypeFor[*newerChild]())
+	l := findLeveledTypes(reflect.TypeFor[*newerChild]())
 	c := &newerChild{Name: "a", Children: []newerChild{{Name: "b", Children: []newerChild{{Note: "x"}, {Order: "sideways"}}}}}
 	var needs []Need
-	l.walk(reflect.ValueOf(c), func(n Need, place reflect.Value) {
+	l.walkNeeds(reflect.ValueOf(c), func(n Need, place reflect.Value) {
 		needs = append(needs, n)
 		if place.IsValid() {
 			place.SetZero()

@@ -204,7 +204,7 @@ type replica struct{ *Machine }
 func (r replica) state(t *testing.T) []byte { t.Helper(); return snapshotOf(t, r.Machine) }
 
 func (r replica) apply(e zeroEntry, seen map[string]int) ([]string, error) {
-	entry, err := decode(e.Data)
+	entry, err := decodeEntry(e.Data)
 	if err != nil {
 		return nil, err
 	}
@@ -336,7 +336,7 @@ func answers(errs ...error) []string {
 	all, failed := make([]string, len(errs)), false
 	for i, err := range errs {
 		if err != nil {
-			all[i], failed = remember("", err).Code+": "+remembered(err), true
+			all[i], failed = newStoredRequest("", err).Code+": "+remembered(err), true
 		}
 	}
 	if !failed {

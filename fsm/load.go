@@ -9,50 +9,50 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// loader reads a snapshot. It builds each tree before it reads the next, so that never more than one
-// is in memory as bytes or as plain data.
-type loader struct {
-	decoder
-	trees []*supervisor.Tree
-	rest  map[uint64]cbor.RawMessage
+// snapshotLoader reads a snapshot. It builds each tree before it reads the next, so at most one tree is
+// in memory as bytes or as plain data.
+type snapshotLoader struct {
+	streamDecoder
+	trees       []*supervisor.Tree
+	otherFields map[uint64]cbor.RawMessage
 }
 
-func load(r io.Reader) (state, error) {
-	l := loader{decoder: decoder{r: r}, rest: make(map[uint64]cbor.RawMessage)}
-	if err := l.read(); err != nil {
-		if schema := 0; decMode.Unmarshal(l.rest[keySchema], &schema) == nil && schema > Schema+MaxLevel {
-			return state{}, unknownSchema(schema) // it has fields of its own
+func loadSnapshot(r io.Reader) (state, error) {
+	l := snapshotLoader{streamDecoder: streamDecoder{r: r}, otherFields: make(map[uint64]cbor.RawMessage)}
+	if err := l.readAllFields(); err != nil {
+		if schema := 0; decMode.Unmarshal(l.otherFields[keySchema], &schema) == nil && schema > Schema+MaxLevel {
+			return state{}, unknownSchemaError(schema) // a newer schema has fields that this build cannot decode
 		}
 		return state{}, fmt.Errorf("cannot decode a snapshot: %w", err)
 	}
-	var rest encoder
-	rest.head(majorMap, len(l.rest))
-	for key, value := range l.rest { // order-free: fields of a struct
+	var rest streamEncoder
+	rest.writeHead(majorMap, len(l.otherFields))
+	for key, value := range l.otherFields { // order-free: fields of a struct
 		rest.buf.Write(must(encMode.Marshal(key)))
 		rest.buf.Write(value)
 	}
-	snap, err := unpack(rest.buf.Bytes())
+	snap, err := decodeSnapshot(rest.buf.Bytes())
 	if err != nil {
 		return state{}, err
 	}
-	s, err := snap.state(l.trees...)
-	s.digestTrees() // now, while Apply does not wait
+	s, err := snap.buildState(l.trees...)
+	s.digestTrees() // hash now, while Apply does not have to wait for it
 	s.digestRecords()
 	return s, err
 }
 
-func (l *loader) read() error {
-	fields, err := l.head(majorMap)
+func (l *snapshotLoader) readAllFields() error {
+	fields, err := l.readLength(majorMap)
 	for ; err == nil && fields > 0; fields-- {
 		err = l.readField()
 	}
 	if err != nil {
 		return err
 	}
-	return l.end()
+	return l.expectEOF()
 }
 
-func (l *loader) readField() error {
+func (l *snapshotLoader) readField() error {
 	var key uint64
 	if err := l.items.Decode(&key); err != nil {
 		return err
@@ -62,12 +62,12 @@ func (l *loader) readField() error {
 	}
 	var value cbor.RawMessage
 	err := l.items.Decode(&value)
-	l.rest[key] = value
+	l.otherFields[key] = value
 	return err
 }
 
-func (l *loader) readTrees() error {
-	count, err := l.head(majorArray)
+func (l *snapshotLoader) readTrees() error {
+	count, err := l.readLength(majorArray)
 	if err != nil {
 		return err
 	}

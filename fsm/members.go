@@ -7,11 +7,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file tells trees about the nodes of the cluster, for children with each_node.
+// This file passes the list of nodes to the trees that have children with each_node.
 
-// members returns the nodes of the cluster. Lost nodes are included, since they may come back
+// clusterMembers returns the nodes of the cluster. Lost nodes are included, because they may come back
 // under their name.
-func (s *state) members() []tree.Member {
+func (s *state) clusterMembers() []tree.Member {
 	members := make([]tree.Member, 0, len(s.nodes))
 	for _, id := range s.nodeIDs() {
 		if n := s.nodes[id]; n.State != NodeGone && !n.Succeeded {
@@ -21,9 +21,9 @@ func (s *state) members() []tree.Member {
 	return members
 }
 
-// tellNodes tells the trees that need it about a change of the nodes. It takes a position in the
-// entry, as the command that changed them does, but only if there is such a tree.
-func (s *state) tellNodes() (all []tree.Decision) {
+// sendMembersToTrees sends the current list of nodes to the trees that need it. If there is such a tree,
+// it takes one position in the entry, as the command that changed the nodes does.
+func (s *state) sendMembersToTrees() (all []tree.Decision) {
 	var in *tree.Nodes
 	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
 		t := s.trees[name]
@@ -31,9 +31,9 @@ func (s *state) tellNodes() (all []tree.Decision) {
 			continue
 		}
 		if in == nil {
-			in = &tree.Nodes{Members: s.members()}
+			in = &tree.Nodes{Members: s.clusterMembers()}
 		}
-		ds, _ := s.stepHere(t, *in) // ErrStale if nothing changed for this tree
+		ds, _ := s.stepTreeSamePos(t, *in) // ErrStale if nothing changed for this tree
 		all = append(all, ds...)
 	}
 	if in != nil {
@@ -42,16 +42,18 @@ func (s *state) tellNodes() (all []tree.Decision) {
 	return all
 }
 
-// roomForNode refuses a new node if there would be too many children with its instances.
-func (s *state) roomForNode(old *Node) error {
+// checkRoomForNode refuses a new node if its each_node instances would exceed the limit on children. old
+// is the node's existing record, or nil if the node is new.
+func (s *state) checkRoomForNode(old *Node) error {
 	more := 0
 	for _, t := range s.trees { // order-free: a sum, and a check of each tree
-		if more += t.EachNode(); old == nil && t.EachNode() > 0 && t.Most()+t.EachNode() > tree.MaxChildren {
-			return refuse("node.instances", num(tree.MaxChildren))
+		more += t.EachNode()
+		if old == nil && t.EachNode() > 0 && t.Most()+t.EachNode() > tree.MaxChildren {
+			return refusalError("node.instances", numberText(tree.MaxChildren))
 		}
 	}
-	if n := s.others(nil) + more; old == nil && more > 0 && n > MaxLives {
-		return refuse("node.children", num(n), num(MaxLives))
+	if n := s.countChildrenExcept(nil) + more; old == nil && more > 0 && n > MaxLives {
+		return refusalError("node.children", numberText(n), numberText(MaxLives))
 	}
 	return nil
 }

@@ -27,35 +27,36 @@ type Node struct {
 	link.Node
 	State    NodeState `cbor:"state"`
 	Draining bool      `cbor:"draining,omitempty"`
-	// Stopping: the node has said that it stops. That ends with this start of the node.
+	// Stopping is true if the node has announced that it is shutting down. Its next start clears the
+	// flag.
 	Stopping bool          `cbor:"stopping,omitempty" level:"1"`
 	Since    time.Duration `cbor:"since"` // cluster time when State last changed
 	Reason   string        `cbor:"reason,omitempty"`
-	// Fenced: its lease has run out, and no exclusive life is left there. A living node that is
-	// fenced must first say again which lives it has.
+	// Fenced is true if the node's lease has expired, so no exclusive life is left there. A live node
+	// that is fenced must first report again which lives it has.
 	Fenced bool `cbor:"fenced,omitempty"`
-	// Succeeded: a node with a new data dir has its name now. The record is kept until this node
-	// is fenced.
+	// Succeeded is true if a node with a new data dir has taken over the name. The record is kept until
+	// this node is fenced.
 	Succeeded bool `cbor:"succeeded,omitempty"`
-	// Forgotten: it has left, and an operator does not want to see it any more. The record is kept, or
-	// the node could come back.
+	// Forgotten is true if the node has left and an operator has removed it from the lists. The record
+	// is kept, because otherwise the node could come back.
 	Forgotten bool `cbor:"forgotten,omitempty" level:"1"`
-	// Health is its last health report.
+	// Health is the node's last health report.
 	Health link.Health `cbor:"health,omitzero"`
-	// Lacks is what it could not start children for, the oldest first.
+	// Lacks lists the prerequisites that the node lacked to start children, the oldest first.
 	Lacks []Lack `cbor:"lacks,omitempty" level:"1"`
 	// Paused is set while an operator has paused the node, whatever its state.
 	Paused *NodePause `cbor:"paused,omitempty"`
-	// Worker: it is a worker node; see workers.go.
+	// Worker is true for a worker node; see workers.go.
 	Worker bool `cbor:"worker,omitempty" level:"1"`
-	// Key is the node's public key, and Ephemeral one that ends with this start. Envelope is the state key,
-	// encrypted to one of them.
+	// Key is the node's public key. Ephemeral is a public key that is valid only for this start of the
+	// node. Envelope is the state key, encrypted to the key that Keys.Recipient selects.
 	Ephemeral []byte `cbor:"ephemeral,omitempty" level:"1"`
 	Key       []byte `cbor:"key,omitempty" level:"1"`
 	Envelope  []byte `cbor:"envelope,omitempty" level:"1"`
 }
 
-// Eligible reports whether children can be placed there.
+// Eligible reports whether children can be placed on the node.
 func (n *Node) Eligible() bool {
 	return n.State == NodeAlive && !n.Draining && !n.Stopping && !n.Fenced && n.Paused == nil
 }
@@ -64,125 +65,130 @@ func (n *Node) Eligible() bool {
 // children until its lease has run out.
 func (n *Node) Unfenced() bool { return n.State != NodeAlive && !n.Fenced }
 
-// Used is what the children on a node use of it.
+// Used is the total that the children on a node have reserved, and their number.
 type Used struct {
 	CPU, Memory int64
 	Children    int
 }
 
-// place is what a path uses of its node. The state has none for paths that ask for nothing.
-type place struct {
+// reservation is what one child reserves on its node. The state stores no reservation for a child that
+// reserves nothing.
+type reservation struct {
 	cpu, memory int64
 }
 
-// nodeUp adds a node or brings it back. A node that comes back continues with the lives that it
-// was not fenced from yet. If its Boot is new, its agent was restarted: lives that it no longer
-// has are over, and nothing is charged.
-func (s *state) nodeUp(in *NodeUp) Result {
+// applyNodeUp adds a node or brings it back. A node that comes back continues with the lives that have
+// not been fenced yet. If its Boot is new, its agent was restarted: the lives that it no longer has end,
+// and do not count as restarts.
+func (s *state) applyNodeUp(in *NodeUp) Result {
 	old := s.nodes[in.Node.ID]
 	if in.Worker {
-		if in = asEnrolled(*in, old); in == nil {
+		in = withEnrolledIdentity(*in, old)
+		if in == nil {
 			return Result{Err: message.Refuse(ErrLeft, "worker.replaced")}
 		}
 	}
-	if err := s.admissible(old, in.Node); err != nil {
+	if err := s.checkAdmission(old, in.Node); err != nil {
 		return Result{Err: err}
 	}
 	if in.Follows != "" && old != nil && old.Boot != in.Follows && old.Boot != in.Node.Boot {
-		return Result{Err: refuse("node.copy", outside(old.Name), outside(old.Address))}
+		return Result{Err: refusalError("node.copy", plainText(old.Name), plainText(old.Address))}
 	}
 	var res Result
-	if other := s.named(in.Node.Name); other != nil && other.ID != in.Node.ID {
-		res.Decisions = s.succeed(other)
+	if other := s.nodeByName(in.Node.Name); other != nil && other.ID != in.Node.ID {
+		res.Decisions = s.reuseNodeName(other)
 	}
 	n := &Node{Node: in.Node, State: NodeAlive, Since: s.clock, Key: in.Key, Ephemeral: in.Ephemeral, Worker: in.Worker}
 	if old != nil {
-		n.Draining, n.Health, n.Paused = old.Draining, old.Health, old.Paused
+		n.Draining = old.Draining
+		n.Health = old.Health
+		n.Paused = old.Paused
 		if old.State == NodeAlive {
 			n.Since = old.Since
 			n.Stopping = old.Stopping && old.Boot == n.Boot
 		}
 	}
-	n.takeKeys(old, in, &s.keys)
+	n.restoreKeys(old, in, &s.keys)
 	s.putNode(n)
 	s.nodesChanged = true
 	switch {
 	case old == nil, old.NeverStarted():
-		s.recordNode(n, "node.joined")
+		s.appendNodeRecord(n, "node.joined")
 	case old.State != NodeAlive:
-		s.recordNode(n, "node.back")
+		s.appendNodeRecord(n, "node.back")
 	case old.Boot != n.Boot:
-		s.recordNode(n, "node.restarted")
+		s.appendNodeRecord(n, "node.restarted")
 	}
-	res.Decisions = append(res.Decisions, s.tellNodes()...)
+	res.Decisions = append(res.Decisions, s.sendMembersToTrees()...)
 	unreported := !in.Reported || s.level < 2 // the previous agent may have made restarts that the log lacks
 	if old != nil && old.Boot != n.Boot && (old.State == NodeAlive || old.Unfenced()) {
-		res.Decisions = append(res.Decisions, s.eachTree(tree.NodeLost{
-			Node: n.ID, Reason: string(say("agent-restarted")), Keep: in.Lives, Restarted: true,
+		res.Decisions = append(res.Decisions, s.stepAllTrees(tree.NodeLost{
+			Node: n.ID, Reason: string(newMessage("agent-restarted")), Keep: in.Lives, Restarted: true,
 			Apart: in.Apart && unreported && old.State == NodeAlive, // otherwise this has been known since the node was lost
 		})...)
 	}
 	if old != nil && old.Boot != n.Boot {
-		s.void(n.ID, unreported)
+		s.releaseReservedRestarts(n.ID, unreported)
 	}
 	return res
 }
 
-// takeKeys gives the record of a node that is back its key, and an envelope for the present state key. That
-// in the command may be for an earlier one, or the command may be older than the keys.
-func (n *Node) takeKeys(old *Node, in *NodeUp, k *Keys) {
+// restoreKeys fills in the key of a returning node, and an envelope for the current state key. It falls
+// back on the old record, because the envelope in the command may hold an earlier state key, or the
+// command may be older than the keys.
+func (n *Node) restoreKeys(old *Node, in *NodeUp, k *Keys) {
 	switch {
 	case in.StateKey == k.State && len(in.Envelope) > 0:
 		n.Envelope = in.Envelope
 	case old != nil && (len(in.Key) == 0 || bytes.Equal(in.Key, old.Key)):
-		if n.Key = old.Key; bytes.Equal(k.Recipient(n), k.Recipient(old)) {
+		n.Key = old.Key
+		if bytes.Equal(k.Recipient(n), k.Recipient(old)) {
 			n.Envelope = old.Envelope
 		}
 	}
 }
 
-// admissible refuses a node that looks like another one, or that is older than a newer start of
-// itself.
-func (s *state) admissible(old *Node, n link.Node) error {
+// checkAdmission refuses a node that has left, that conflicts with another node or with a newer start of
+// itself, or that would exceed a limit. old is the node's existing record, or nil.
+func (s *state) checkAdmission(old *Node, n link.Node) error {
 	if old != nil && old.State == NodeGone {
-		return message.Refuse(ErrLeft, "node.left", outside(n.Name))
+		return message.Refuse(ErrLeft, "node.left", plainText(n.Name))
 	}
 	if old != nil && n.BootSeq < old.BootSeq {
-		return message.Refuse(tree.ErrStale, "node.newer", outside(n.Name), text(strconv.FormatUint(old.BootSeq, 10)), text(strconv.FormatUint(n.BootSeq, 10)))
+		return message.Refuse(tree.ErrStale, "node.newer", plainText(n.Name), text(strconv.FormatUint(old.BootSeq, 10)), text(strconv.FormatUint(n.BootSeq, 10)))
 	}
 	if old != nil && n.BootSeq == old.BootSeq && n.Boot != old.Boot && old.Boot != "" {
-		return refuse("node.twice", outside(n.ID))
+		return refusalError("node.twice", plainText(n.ID))
 	}
-	other := s.named(n.Name)
+	other := s.nodeByName(n.Name)
 	if other != nil && other.ID == n.ID {
 		other = nil
 	}
 	if other != nil && other.State == NodeAlive {
-		return refuse("node.name", outside(n.Name), outside(other.ID))
+		return refusalError("node.name", plainText(n.Name), plainText(other.ID))
 	}
 	frees := other != nil && !other.Unfenced()
-	if old == nil && !frees && len(s.nodes) >= MaxNodes && !s.forgetLeft() {
-		return refuse("node.many", num(MaxNodes))
+	if old == nil && !frees && len(s.nodes) >= MaxNodes && !s.dropOldestLeftNode() {
+		return refusalError("node.many", numberText(MaxNodes))
 	}
-	return s.roomForNode(old)
+	return s.checkRoomForNode(old)
 }
 
-// succeed lets a node with a new disk take the name of one that is no longer in the cluster. As
-// long as the old one may run exclusive children, its record is kept under its id, since the new
-// node cannot answer for it. A pause of the old node ends: it was for the machine, and that is
-// back.
-func (s *state) succeed(old *Node) []tree.Decision {
+// reuseNodeName lets a node with a new disk take the name of old, which is no longer in the cluster. As
+// long as old may run exclusive children, its record is kept under its id, because the new node cannot
+// report on them. A pause of old ends, because it was meant for the machine, and the machine is back.
+func (s *state) reuseNodeName(old *Node) []tree.Decision {
 	next := *old
 	next.Succeeded = true
 	s.putNode(&next)
-	ds := s.endPause(&next, say("by-cluster"), say("pause.succeeded"))
-	s.drop(&next)
+	ds := s.endPause(&next, newMessage("by-cluster"), newMessage("pause.succeeded"))
+	s.dropIfReplaced(&next)
 	return ds
 }
 
-// forgetLeft makes room: it drops the node that left first, if one has left and nothing can run
-// there any more.
-func (s *state) forgetLeft() bool {
+// dropOldestLeftNode makes room for a new node. Among the nodes that have left and are fenced, it drops
+// the node that left first. It returns false if there is no such node.
+func (s *state) dropOldestLeftNode() bool {
 	var first *Node
 	for _, id := range s.nodeIDs() {
 		if n := s.nodes[id]; n.State == NodeGone && n.Fenced && (first == nil || n.Since < first.Since) {
@@ -196,27 +202,27 @@ func (s *state) forgetLeft() bool {
 	return true
 }
 
-// forget takes a node that has left off the lists.
-func (s *state) forget(key, by string) Result {
-	n, err := s.findNode(key)
+// forgetNode hides a node that has left from the lists.
+func (s *state) forgetNode(idOrName, by string) Result {
+	n, err := s.findNode(idOrName)
 	switch {
 	case err != nil:
 		return Result{Err: err}
 	case n.State != NodeGone:
-		return Result{Err: refuse("forget.member", outside(n.Name), text(n.State))}
+		return Result{Err: refusalError("forget.member", plainText(n.Name), text(n.State))}
 	case n.Forgotten:
 		return Result{}
 	}
 	next := *n
 	next.Forgotten = true
 	s.putNode(&next)
-	s.recordNode(&next, "node.forgotten", outside(by))
+	s.appendNodeRecord(&next, "node.forgotten", plainText(by))
 	return Result{}
 }
 
-// named returns the node with this name, or nil. Names are unique, except for nodes whose name
-// was taken over.
-func (s *state) named(name string) *Node {
+// nodeByName returns the node with this name, or nil. Names are unique, except for nodes whose name was
+// taken over, which are skipped.
+func (s *state) nodeByName(name string) *Node {
 	for _, n := range s.nodes { // order-free: names are unique
 		if n.Name == name && !n.Succeeded {
 			return n
@@ -225,93 +231,96 @@ func (s *state) named(name string) *Node {
 	return nil
 }
 
-func (s *state) nodeLost(in *NodeRef) Result {
+func (s *state) applyNodeLost(in *NodeRef) Result {
 	n := s.nodes[in.ID]
 	if n == nil || n.Boot != in.Boot || n.State != NodeAlive {
 		return Result{Err: tree.ErrStale}
 	}
-	return s.leave(n, NodeDown, in)
+	return s.markLostOrLeft(n, NodeDown, in)
 }
 
-func (s *state) nodeLeft(in *NodeRef) Result {
+func (s *state) applyNodeLeft(in *NodeRef) Result {
 	n := s.nodes[in.ID]
 	if n == nil {
-		return Result{Err: message.Refuse(ErrUnknownNode, "node.unknown", outside(in.ID))}
+		return Result{Err: message.Refuse(ErrUnknownNode, "node.unknown", plainText(in.ID))}
 	}
 	if n.State == NodeGone {
 		return Result{Err: tree.ErrStale}
 	}
-	return s.leave(n, NodeGone, in)
+	return s.markLostOrLeft(n, NodeGone, in)
 }
 
-// leave takes a node out of the cluster, for now or for good. While its lease may still hold, the
-// exclusive lives that it may have stay there. A node that has none is fenced at once.
-func (s *state) leave(n *Node, to NodeState, in *NodeRef) Result {
+// markLostOrLeft takes a node out of the cluster, temporarily or for good. While its lease may still be
+// valid, its exclusive lives stay assigned to it. A node without exclusive lives is fenced at once.
+func (s *state) markLostOrLeft(n *Node, to NodeState, in *NodeRef) Result {
 	next := *n
-	next.State, next.Since, next.Reason, next.Stopping = to, s.clock, in.Reason, false
+	next.State = to
+	next.Since = s.clock
+	next.Reason = in.Reason
+	next.Stopping = false
 	if to == NodeGone {
-		next.Envelope, s.left = nil, s.index
+		next.Envelope = nil
+		s.lastLeftIndex = s.index
 	}
 	s.putNode(&next)
 	s.nodesChanged = true
-	s.recordNode(&next, "node.gone", text(to), outside(in.Reason))
-	res := Result{Decisions: s.tellNodes()}
+	s.appendNodeRecord(&next, "node.gone", text(to), plainText(in.Reason))
+	res := Result{Decisions: s.sendMembersToTrees()}
 	if n.State == NodeAlive || n.Unfenced() && !in.Leased {
-		// A node that was fenced has got no lease since, so it runs nothing exclusive.
-		res.Decisions = append(res.Decisions, s.eachTree(tree.NodeLost{
-			Node: n.ID, Reason: string(outside(in.Reason)), Leased: in.Leased && !n.Fenced, Apart: in.Apart,
+		// A fenced node has received no lease since it was fenced, so it runs nothing exclusive.
+		res.Decisions = append(res.Decisions, s.stepAllTrees(tree.NodeLost{
+			Node: n.ID, Reason: string(plainText(in.Reason)), Leased: in.Leased && !n.Fenced, Apart: in.Apart,
 		})...)
 	}
 	if to == NodeGone {
-		res.Decisions = append(res.Decisions, s.endPause(&next, say("by-cluster"), say("pause.left"))...)
-		s.void(n.ID, true)
+		res.Decisions = append(res.Decisions, s.endPause(&next, newMessage("by-cluster"), newMessage("pause.left"))...)
+		s.releaseReservedRestarts(n.ID, true)
 	}
-	next.Fenced = n.Fenced || !s.leased(n.ID)
-	s.drop(&next)
+	next.Fenced = n.Fenced || !s.hasExclusiveLives(n.ID)
+	s.dropIfReplaced(&next)
 	return res
 }
 
-// leased reports whether exclusive lives may run on the node.
-func (s *state) leased(id string) bool {
+// hasExclusiveLives reports whether exclusive lives may be running on the node.
+func (s *state) hasExclusiveLives(nodeID string) bool {
 	for _, t := range s.trees { // order-free: any of them
-		if t.Leased(id) {
+		if t.Leased(nodeID) {
 			return true
 		}
 	}
 	return false
 }
 
-// drop removes the record of a node when its name was taken over and nothing can run there any
-// more.
-func (s *state) drop(n *Node) {
+// dropIfReplaced removes the record of a node if its name was taken over and it is no longer unfenced.
+func (s *state) dropIfReplaced(n *Node) {
 	if n.Succeeded && !n.Unfenced() {
-		s.void(n.ID, true)
+		s.releaseReservedRestarts(n.ID, true)
 		s.dropNode(n.ID)
 	}
 }
 
-// returned handles that a node which was lost has obeyed its present orders.
-func (s *state) returned(in *NodeRef) Result {
+// applyNodeReturned handles the news that a node which was lost has carried out its current orders.
+func (s *state) applyNodeReturned(in *NodeRef) Result {
 	n := s.nodes[in.ID]
-	if n == nil || n.Boot != in.Boot || n.State != NodeAlive || !s.void(n.ID, false) {
+	if n == nil || n.Boot != in.Boot || n.State != NodeAlive || !s.releaseReservedRestarts(n.ID, false) {
 		return Result{Err: tree.ErrStale}
 	}
 	return Result{}
 }
 
-// void ends the reservations of restarts for a node (tree.Returned). This makes no decisions and
-// no epochs, so it needs no stamp of its own.
-func (s *state) void(id string, unreported bool) (found bool) {
+// releaseReservedRestarts ends the reservations of restarts for a node (tree.Returned). This creates no
+// decisions and no epochs, so it needs no position of its own in the entry.
+func (s *state) releaseReservedRestarts(nodeID string, unreported bool) (found bool) {
 	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
-		_, err := s.stepHere(s.trees[name], tree.Returned{Node: id, Unreported: unreported})
+		_, err := s.stepTreeSamePos(s.trees[name], tree.Returned{Node: nodeID, Unreported: unreported})
 		found = found || err == nil
 	}
 	return found
 }
 
-// nodeFenced ends the exclusive lives of a node, since its lease has certainly run out. The node
-// itself may be alive.
-func (s *state) nodeFenced(in *NodeRef) Result {
+// applyNodeFenced ends the exclusive lives of a node whose lease has certainly expired. The node itself
+// may be alive.
+func (s *state) applyNodeFenced(in *NodeRef) Result {
 	n := s.nodes[in.ID]
 	if n == nil || n.Boot != in.Boot || n.Fenced {
 		return Result{Err: tree.ErrStale}
@@ -320,17 +329,17 @@ func (s *state) nodeFenced(in *NodeRef) Result {
 	next.Fenced = true
 	s.putNode(&next)
 	s.nodesChanged = true
-	reason := cmp.Or(outside(in.Reason), say("lease-over"))
-	s.recordNode(&next, "node.fenced", reason)
-	// If the node is not alive, everything on it is over: an exclusive life that ended there
-	// meanwhile may have been followed by one that is not exclusive.
-	res := Result{Decisions: s.tellNodes()}
-	res.Decisions = append(res.Decisions, s.eachTree(tree.NodeLost{Node: n.ID, Reason: string(reason), Fenced: n.State == NodeAlive})...)
-	s.drop(&next)
+	reason := cmp.Or(plainText(in.Reason), newMessage("lease-over"))
+	s.appendNodeRecord(&next, "node.fenced", reason)
+	// If the node is not alive, all its lives end: an exclusive life that ended there in the meantime
+	// may have been followed by a life that is not exclusive.
+	res := Result{Decisions: s.sendMembersToTrees()}
+	res.Decisions = append(res.Decisions, s.stepAllTrees(tree.NodeLost{Node: n.ID, Reason: string(reason), Fenced: n.State == NodeAlive})...)
+	s.dropIfReplaced(&next)
 	return res
 }
 
-func (s *state) drain(in *NodeRef, by string) Result {
+func (s *state) setDraining(in *NodeRef, by string) Result {
 	n, err := s.findNode(in.ID)
 	if err != nil {
 		return Result{Err: err}
@@ -343,17 +352,17 @@ func (s *state) drain(in *NodeRef, by string) Result {
 	s.putNode(&next)
 	s.nodesChanged = true
 	if !in.On {
-		s.recordNode(&next, "node.undrained", outside(by))
-		return Result{Decisions: s.tellNodes()}
+		s.appendNodeRecord(&next, "node.undrained", plainText(by))
+		return Result{Decisions: s.sendMembersToTrees()}
 	}
-	s.recordNode(&next, "node.draining", outside(by))
-	ds := s.tellNodes()
-	return Result{Decisions: append(ds, s.eachTree(tree.Drain{Node: n.ID})...)}
+	s.appendNodeRecord(&next, "node.draining", plainText(by))
+	ds := s.sendMembersToTrees()
+	return Result{Decisions: append(ds, s.stepAllTrees(tree.Drain{Node: n.ID})...)}
 }
 
-// nodeStops has each child of a node that stops start elsewhere as soon as it has ended. Children of
-// a paused node stay with it. If no other node takes children, all is as if it had said nothing.
-func (s *state) nodeStops(in *NodeRef) Result {
+// applyNodeStops lets each child of a stopping node start elsewhere as soon as it has exited. The
+// children of a paused node stay with the node. If no other node is eligible, the command has no effect.
+func (s *state) applyNodeStops(in *NodeRef) Result {
 	n := s.nodes[in.ID]
 	if n == nil || n.Boot != in.Boot || n.State != NodeAlive || n.Stopping || n.Paused != nil {
 		return Result{Err: tree.ErrStale}
@@ -364,20 +373,20 @@ func (s *state) nodeStops(in *NodeRef) Result {
 	next := *n
 	next.Stopping = true
 	s.putNode(&next)
-	s.recordNode(&next, "node.stops")
-	ds := s.tellNodes()
-	return Result{Decisions: append(ds, s.eachTree(tree.Drain{Node: n.ID, Why: string(say("stopping"))})...)}
+	s.appendNodeRecord(&next, "node.stops")
+	ds := s.sendMembersToTrees()
+	return Result{Decisions: append(ds, s.stepAllTrees(tree.Drain{Node: n.ID, Why: string(newMessage("stopping"))})...)}
 }
 
 // findNode finds a node by id or name.
-func (s *state) findNode(key string) (*Node, error) {
-	if n := s.nodes[key]; n != nil {
+func (s *state) findNode(idOrName string) (*Node, error) {
+	if n := s.nodes[idOrName]; n != nil {
 		return n, nil
 	}
-	if n := s.named(key); n != nil {
+	if n := s.nodeByName(idOrName); n != nil {
 		return n, nil
 	}
-	return nil, message.Refuse(ErrUnknownNode, "node.unknown.key", outside(key))
+	return nil, message.Refuse(ErrUnknownNode, "node.unknown.key", plainText(idOrName))
 }
 
 // nodeIDs returns the ids of all nodes, sorted.

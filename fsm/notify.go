@@ -2,17 +2,18 @@ package fsm
 
 import "github.com/selfware/selfware/tree"
 
-// Notify says where the cluster posts its problems. It is zero if nowhere.
+// Notify says where the cluster posts notifications about problems. It is zero if they are turned off.
 type Notify struct {
 	Format string `cbor:"1,keyasint,omitempty"`
 	URL    Sealed `cbor:"2,keyasint,omitzero"`
 	// Dashboard is the address to which messages link.
 	Dashboard string `cbor:"3,keyasint,omitempty"`
-	// Outbox is what was posted and what is still to be, as package notify writes it.
+	// Outbox holds the posted and the pending notifications, encoded by package notify.
 	Outbox string `cbor:"4,keyasint,omitempty"`
 }
 
-// NotifyChange replaces the setting, or else the outbox of the setting whose URL has this version.
+// NotifyChange replaces the setting with Set. If Set is nil it replaces only the outbox, provided that
+// the URL of the setting still has the given Version.
 type NotifyChange struct {
 	Set     *Notify `cbor:"1,keyasint,omitempty"`
 	Version uint64  `cbor:"2,keyasint,omitempty"`
@@ -32,10 +33,10 @@ func (s *state) changeNotify(c *NotifyChange, by string) Result {
 	case c.Set.Format != "":
 		*n = *c.Set
 		n.URL.Version = s.index
-		s.record(Record{Kind: KindNode, Sentence: s.keep(say("notify.set", outside(n.Format), outside(by)))})
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("notify.set", plainText(n.Format), plainText(by)))})
 	case n.Format != "":
 		*n = Notify{}
-		s.record(Record{Kind: KindNode, Sentence: s.keep(say("notify.off", outside(by)))})
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("notify.off", plainText(by)))})
 	}
 	return Result{}
 }

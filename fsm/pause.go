@@ -7,12 +7,12 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// MaxNodePause is the longest pause of a node, counted from the last request for it. So children
-// do not wait for ever if somebody forgets the pause.
+// MaxNodePause is the longest pause of a node, counted from the last request for it. The limit keeps
+// children from waiting for ever if somebody forgets the pause.
 const MaxNodePause = 7 * 24 * time.Hour
 
-// NodePause says that an operator works on a node. Nothing starts there, and its children stay
-// with it, even while it is down (tree.PauseNode).
+// NodePause says that an operator is working on a node. Nothing starts on the node, and its children
+// stay assigned to it, even while it is down (tree.PauseNode).
 type NodePause struct {
 	By    string        `cbor:"1,keyasint,omitempty"`
 	Why   string        `cbor:"2,keyasint,omitempty"`
@@ -27,13 +27,13 @@ func (s *state) pauseNode(in *PauseNode, by string) Result {
 	case err != nil:
 		return Result{Err: err}
 	case len(in.Why) > tree.MaxWhy:
-		return Result{Err: refuse("long-reason", num(len(in.Why)), num(tree.MaxWhy))}
+		return Result{Err: refusalError("long-reason", numberText(len(in.Why)), numberText(tree.MaxWhy))}
 	case in.For == 0:
 		return s.resumeNode(n, in, by)
 	case in.For < 0 || in.For > MaxNodePause:
-		return Result{Err: refuse("node.pause.long", span(MaxNodePause), span(in.For))}
+		return Result{Err: refusalError("node.pause.long", durationText(MaxNodePause), durationText(in.For))}
 	case n.State == NodeGone:
-		return Result{Err: refuse("node.pause.left", outside(n.Name))}
+		return Result{Err: refusalError("node.pause.left", plainText(n.Name))}
 	}
 	next := *n
 	next.Paused = &NodePause{By: by, Why: in.Why, Since: s.clock, Until: s.clock + in.For}
@@ -42,12 +42,12 @@ func (s *state) pauseNode(in *PauseNode, by string) Result {
 	}
 	s.putNode(&next)
 	s.nodesChanged = true
-	s.recordNode(&next, "node.paused", span(in.For), message.Asked(outside(by), outside(in.Why)))
+	s.appendNodeRecord(&next, "node.paused", durationText(in.For), message.Asked(plainText(by), plainText(in.Why)))
 	if n.Paused != nil {
 		return Result{}
 	}
-	ds := s.tellNodes()
-	return Result{Decisions: append(ds, s.eachTree(tree.PauseNode{Node: n.ID, By: by, Why: in.Why})...)}
+	ds := s.sendMembersToTrees()
+	return Result{Decisions: append(ds, s.stepAllTrees(tree.PauseNode{Node: n.ID, By: by, Why: in.Why})...)}
 }
 
 func (s *state) resumeNode(n *Node, in *PauseNode, by string) Result {
@@ -55,26 +55,26 @@ func (s *state) resumeNode(n *Node, in *PauseNode, by string) Result {
 	case in.Due && (n.Paused == nil || s.clock < n.Paused.Until):
 		return Result{Err: tree.ErrStale} // somebody has resumed it, or extended the pause
 	case n.Paused == nil:
-		return Result{Err: refuse("node.pause.not", outside(n.Name))}
+		return Result{Err: refusalError("node.pause.not", plainText(n.Name))}
 	}
-	who, why := outside(by), outside(in.Why)
+	who, why := plainText(by), plainText(in.Why)
 	if in.Due {
-		who, why = say("by-cluster"), say("pause.over")
+		who, why = newMessage("by-cluster"), newMessage("pause.over")
 	}
 	next := *n
 	s.putNode(&next)
 	return Result{Decisions: s.endPause(&next, who, why)}
 }
 
-// endPause starts what waited for the node, there or elsewhere. It changes n, so n must not be
-// shared.
+// endPause ends the pause of n and starts the children that waited for it, on n or elsewhere. It changes
+// n, so n must not be shared.
 func (s *state) endPause(n *Node, by, why text) []tree.Decision {
 	if n.Paused == nil {
 		return nil
 	}
 	n.Paused = nil
 	s.nodesChanged = true
-	s.recordNode(n, "node.resumed", message.Asked(by, why))
-	ds := s.tellNodes()
-	return append(ds, s.eachTree(tree.ResumeNode{Node: n.ID, By: string(by), Why: string(why), Draining: s.draining()})...)
+	s.appendNodeRecord(n, "node.resumed", message.Asked(by, why))
+	ds := s.sendMembersToTrees()
+	return append(ds, s.stepAllTrees(tree.ResumeNode{Node: n.ID, By: string(by), Why: string(why), Draining: s.drainingNodeIDs()})...)
 }

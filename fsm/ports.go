@@ -8,11 +8,11 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file is about ports. All that it says follows from the trees: nothing is stored for them.
+// This file handles ports. Everything about them is derived from the trees; nothing else is stored.
 
-// refusePorts refuses a spec with a port number that has another owner. next are the specs that other
-// trees are to have at the same time; nil if none changes.
-func (s *state) refusePorts(spec *tree.Spec, next specs) error {
+// checkPortsFree refuses a spec that claims a port which has another owner. next holds the specs that
+// the same command applies to other trees, or is nil.
+func (s *state) checkPortsFree(spec *tree.Spec, next specsByName) error {
 	own := spec.Addresses()
 	if len(own) == 0 {
 		return nil
@@ -20,7 +20,8 @@ func (s *state) refusePorts(spec *tree.Spec, next specs) error {
 	var others, former []tree.Address
 	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
 		if name != spec.Name && next[name] == nil {
-			others, former = append(others, s.trees[name].Addresses()...), append(former, s.trees[name].FormerAddresses()...)
+			others = append(others, s.trees[name].Addresses()...)
+			former = append(former, s.trees[name].FormerAddresses()...)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(next)) {
@@ -29,7 +30,7 @@ func (s *state) refusePorts(spec *tree.Spec, next specs) error {
 		}
 	}
 	if len(own)+len(others) > tree.MaxAddresses {
-		return refuse("cluster.addresses", num(tree.MaxAddresses))
+		return refusalError("cluster.addresses", numberText(tree.MaxAddresses))
 	}
 	numbers := make(tree.Numbers)
 	for _, a := range append(others, former...) {
@@ -37,13 +38,14 @@ func (s *state) refusePorts(spec *tree.Spec, next specs) error {
 	}
 	for i := range own {
 		if number, owner := numbers.Claim(&own[i]); owner != nil {
-			return refuse("port.owned", outside(own[i].ID()), num(number), outside(owner.ID()))
+			return refusalError("port.owned", plainText(own[i].ID()), numberText(number), plainText(owner.ID()))
 		}
 	}
 	return nil
 }
 
-// Address returns the address that a value of Program.Uses means; nil if there is none.
+// Address returns the address that a value of Program.Uses refers to, or nil if there is no such
+// address.
 func (v View) Address(use string) *tree.Address {
 	if t := v.s.trees[tree.TreeName(use)]; t != nil {
 		return tree.FindAddress(t.Addresses(), use)
@@ -51,8 +53,8 @@ func (v View) Address(use string) *tree.Address {
 	return nil
 }
 
-// ResolveUses replaces what a request uses by the IDs of these addresses. It returns one that does not exist,
-// for which the child must wait; empty if all exist.
+// ResolveUses replaces each element of r.Uses with the ID of its address. It returns the first element
+// whose address does not exist, for which the child must wait, or "" if all addresses exist.
 func (v View) ResolveUses(r *tree.Request) (missing string) {
 	for i, use := range r.Uses {
 		a := v.Address(use)
@@ -64,18 +66,21 @@ func (v View) ResolveUses(r *tree.Request) (missing string) {
 	return ""
 }
 
-// Listens returns Program.Listens of the placed paths that have any. Do not change it.
+// Listens returns Program.Listens by path, for the placed children that listen on a port. The caller
+// must not change the result.
 func (v View) Listens() map[string][]string { return v.s.listens }
 
-// withPortLabels returns the labels of a worker node: those that it was given, and of those that it claims the
-// ones that say where it cannot listen, within the limits of what it may lack.
+// withPortLabels returns the labels of a worker node: the given labels from its token, plus those
+// claimed labels that say on which ports it cannot listen. The claimed labels are limited by MaxLacks
+// and maxLackWhy.
 func withPortLabels(given, claimed map[string]string) map[string]string {
 	labels, room := tree.WithoutPortLabels(given), MaxLacks
 	for _, label := range slices.Sorted(maps.Keys(claimed)) {
 		if _, is := tree.LabelAddress(label); !is || room == 0 || len(label) > maxLackWhy {
 			continue
 		}
-		if room--; labels == nil {
+		room--
+		if labels == nil {
 			labels = make(map[string]string)
 		}
 		labels[label] = message.Clip(claimed[label], maxLackWhy)

@@ -18,8 +18,8 @@ const (
 	KindTree     Kind = "tree"
 )
 
-// Record is one entry of the event stream, which is ordered by (Index, N). View.Records returns
-// them in words.
+// Record is one entry of the event stream, which is ordered by (Index, N). View.Records returns records
+// with readable sentences.
 type Record struct {
 	Index    uint64         `cbor:"1,keyasint" json:"index"`
 	N        int            `cbor:"2,keyasint" json:"n"`
@@ -31,93 +31,94 @@ type Record struct {
 	Sentence string         `cbor:"8,keyasint" json:"sentence"`
 }
 
-func (s *state) record(r Record) {
-	r.Index, r.Time, r.Wall, r.N = s.index, s.clock, s.wall, 0
+func (s *state) appendRecord(r Record) {
+	r.Index = s.index
+	r.Time = s.clock
+	r.Wall = s.wall
+	r.N = 0
 	if k := len(s.records); k > 0 && s.records[k-1].Index == r.Index {
 		r.N = s.records[k-1].N + 1
 	}
-	if len(s.records) >= 2*MaxRecords { // many at once, so that it is cheap on average
+	if len(s.records) >= 2*MaxRecords { // drop many at once, so that the average cost is low
 		s.records = slices.Delete(s.records, 0, len(s.records)-MaxRecords)
 	}
 	s.records = append(s.records, r)
 	s.digests.newRecords++
 }
 
-// recordDecision adds a decision to the stream. From level 1 on, its sentence is stored only
-// once.
+// recordDecision adds a decision to the stream. From level 1 on, its sentence is stored only in the
+// decision, and not again in the record.
 func (s *state) recordDecision(d *tree.Decision) {
 	r := Record{Kind: KindDecision, Decision: d}
 	if s.level == 0 {
 		r.Sentence = d.Sentence
 	}
-	s.record(r)
+	s.appendRecord(r)
 }
 
-// recordNode adds a record about a node. The node's name is the first argument of the message.
-func (s *state) recordNode(n *Node, id string, args ...text) {
-	args = append([]text{outside(n.Name)}, args...)
-	s.record(Record{Kind: KindNode, Node: n.ID, Sentence: s.keep(say(id, args...))})
+// appendNodeRecord adds a record about a node. The node's name is the first argument of the message.
+func (s *state) appendNodeRecord(n *Node, messageID string, args ...text) {
+	args = append([]text{plainText(n.Name)}, args...)
+	s.appendRecord(Record{Kind: KindNode, Node: n.ID, Sentence: s.storedText(newMessage(messageID, args...))})
 }
 
-func (s *state) recordTree(id, name, by string) {
-	s.record(Record{Kind: KindTree, Sentence: s.keep(say(id, text(name), outside(by)))})
+func (s *state) appendTreeRecord(messageID, treeName, by string) {
+	s.appendRecord(Record{Kind: KindTree, Sentence: s.storedText(newMessage(messageID, text(treeName), plainText(by)))})
 }
 
-// mark is a place in the event stream.
-type mark struct {
+// recordPos is a position in the event stream.
+type recordPos struct {
 	index uint64
 	n     int
 }
 
-// before reports whether m is before o.
-func (m mark) before(o mark) bool {
+func (m recordPos) isBefore(o recordPos) bool {
 	return m.index < o.index || m.index == o.index && m.n < o.n
 }
 
-func (r Record) mark() mark { return mark{r.Index, r.N} }
+func (r Record) position() recordPos { return recordPos{r.Index, r.N} }
 
-// forgotten returns the place of the last record that readers can no longer get; zero if none was
-// dropped.
-func (s *state) forgotten() mark {
+// lastDroppedPos returns the position of the last record that readers can no longer get. It is zero if
+// no record was dropped.
+func (s *state) lastDroppedPos() recordPos {
 	if k := len(s.records) - MaxRecords; k > 0 {
-		return s.records[k-1].mark()
+		return s.records[k-1].position()
 	}
-	return s.lost
+	return s.droppedPos
 }
 
-// kept returns the records that readers can get. More may still be in memory.
-func (s *state) kept() []Record {
+// retainedRecords returns the records that readers can get. More may still be in memory.
+func (s *state) retainedRecords() []Record {
 	return s.records[max(0, len(s.records)-MaxRecords):]
 }
 
-// codes are the errors that can be stored for a request.
-var codes = map[string]error{
+// errorsByCode lists the errors that can be stored for a request.
+var errorsByCode = map[string]error{
 	"stale": tree.ErrStale, "unknown": tree.ErrUnknown, "refused": tree.ErrRefused,
 	"unknown_node": ErrUnknownNode, "unknown_tree": ErrUnknownTree,
 	"left": ErrLeft, "changed": ErrChanged,
 }
 
-func remember(id string, err error) request {
+func newStoredRequest(id string, err error) request {
 	r := request{ID: id}
 	if err == nil {
 		return r
 	}
 	r.Code, r.Text = "refused", string(message.Of(err))
-	for code, kind := range codes { // order-free: at most one matches
+	for code, kind := range errorsByCode { // order-free: at most one matches
 		if errors.Is(err, kind) {
 			r.Code = code
 		}
 	}
-	if err == codes[r.Code] {
+	if err == errorsByCode[r.Code] {
 		r.Text = ""
 	}
 	return r
 }
 
-// err returns the stored answer.
-func (r request) err() error {
+func (r request) storedError() error {
 	if r.Text == "" {
-		return codes[r.Code]
+		return errorsByCode[r.Code]
 	}
-	return &message.Error{Kind: codes[r.Code], Text: text(r.Text)}
+	return &message.Error{Kind: errorsByCode[r.Code], Text: text(r.Text)}
 }

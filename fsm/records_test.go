@@ -23,10 +23,10 @@ func (h *harness) records(index uint64, n, limit int) (records []Record, complet
 	return records, complete
 }
 
-func marks(records []Record) []mark {
-	ms := make([]mark, len(records))
+func marks(records []Record) []recordPos {
+	ms := make([]recordPos, len(records))
 	for i, r := range records {
-		ms[i] = r.mark()
+		ms[i] = r.position()
 	}
 	return ms
 }
@@ -37,11 +37,11 @@ func TestRecords(t *testing.T) {
 	h.busy(3)
 	h.must(initial("c", 1)) // none at index 4
 	h.busy(2)
-	all := []mark{{2, 0}, {3, 0}, {3, 1}, {3, 2}, {5, 0}, {5, 1}}
+	all := []recordPos{{2, 0}, {3, 0}, {3, 1}, {3, 2}, {5, 0}, {5, 1}}
 	for _, c := range []struct {
 		index    uint64
 		n, limit int
-		want     []mark
+		want     []recordPos
 	}{
 		{0, -1, 9, all}, {0, 7, 9, all}, {1, 0, 9, all}, {2, -1, 2, all[:2]}, {2, 0, 9, all[1:]}, {2, 99, 1, all[1:2]},
 		{3, 1, 9, all[3:]}, {3, 2, 9, all[4:]}, {4, 0, 9, all[4:]}, {5, 0, 9, all[5:]}, {5, 1, 9, nil}, {9, 9, 9, nil},

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Roster has the records of all nodes as of one entry. It never changes: an entry that changes a record
-// makes a new one. Do not change what it returns.
+// Roster holds the records of all nodes as of one entry. It is immutable: an entry that changes a node's
+// record creates a new Roster. Callers must not change what its methods return.
 type Roster struct {
 	byID   map[string]*Node
 	sorted []*Node
@@ -40,7 +40,7 @@ func (m *Machine) Roster() *Roster {
 	return new(Roster)
 }
 
-// Roster returns the nodes. It stays valid after the View.
+// Roster returns the nodes. The result stays valid after the View has ended.
 func (v View) Roster() *Roster {
 	if r := v.s.indexes.roster; r != nil {
 		return r
@@ -51,17 +51,21 @@ func (v View) Roster() *Roster {
 // Node returns a node by id; nil if there is none.
 func (r *Roster) Node(id string) *Node { return r.byID[id] }
 
-// All returns all nodes, by name.
+// All returns all nodes, sorted by name.
 func (r *Roster) All() []*Node { return r.sorted }
 
-// Lost returns those that are lost, by name.
+// Lost returns the lost nodes, sorted by name.
 func (r *Roster) Lost() []*Node { return r.down }
 
-// Alive counts those that are alive.
+// Alive returns the number of nodes that are alive.
 func (r *Roster) Alive() int { return r.alive }
 
-// putNode adds or replaces the record of a node. A record does not change after the entry that made it.
-func (s *state) putNode(n *Node) { s.nodes[n.ID], s.indexes.roster = n, nil }
+// putNode adds or replaces the record of a node. A record must not change after the entry that
+// created it.
+func (s *state) putNode(n *Node) {
+	s.nodes[n.ID] = n
+	s.indexes.roster = nil
+}
 
 func (s *state) dropNode(id string) {
 	delete(s.nodes, id)

@@ -10,48 +10,48 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file keeps the secrets of programs. The state has their values only encrypted, and tells each
-// tree the versions of its own (supervisor/secrets.go). A tree cannot name a secret that does not
-// exist, and a secret that a tree uses cannot be removed. So a child lacks one only after a restore in
-// another cluster: then it waits.
+// This file stores the secrets of programs. The state holds their values only in encrypted form, and
+// passes each tree the versions of its own secrets (tree.Secrets). A tree cannot name a secret that does
+// not exist, and a secret that a tree uses cannot be removed. So a child can lack a secret only after a
+// restore in another cluster. The child then waits.
 
 // Limits of secrets.
 const (
-	// MaxSecrets is how many secrets there may be.
+	// MaxSecrets is the maximum number of secrets.
 	MaxSecrets = 1_000
-	// MaxSecret is the size of an encrypted secret, and MaxSecretBytes that of all together.
+	// MaxSecret is the maximum size of one encrypted secret. MaxSecretBytes is the maximum size of all
+	// secrets together.
 	MaxSecret      = 66 << 10
 	MaxSecretBytes = 8 << 20
 )
 
-// SecretChange sets a secret, or removes the one with this name if Data is empty.
+// SecretChange sets a secret, or removes it if Data is empty.
 type SecretChange struct {
 	Name string `cbor:"1,keyasint"`
 	Key  uint64 `cbor:"2,keyasint,omitempty"` // the version of the state key
 	Data []byte `cbor:"3,keyasint,omitempty"`
 }
 
-// Secrets returns the secrets of all programs, by name. Do not change them.
+// Secrets returns the secrets of all programs, sorted by name. The caller must not change them.
 func (v View) Secrets() []Sealed { return v.s.secrets }
 
 // Secret returns a secret by name.
 func (v View) Secret(name string) (Sealed, bool) {
-	i, found := v.s.secretOf(name)
+	i, found := v.s.findSecret(name)
 	if !found {
 		return Sealed{}, false
 	}
 	return v.s.secrets[i], true
 }
 
-func (s *state) secretOf(name string) (int, bool) {
+func (s *state) findSecret(name string) (int, bool) {
 	return slices.BinarySearchFunc(s.secrets, name, func(x Sealed, name string) int { return cmp.Compare(x.Name, name) })
 }
 
-// secretsOf lists the secrets of a tree.
-func secretsOf(all []Sealed, name string) (own []tree.Secret) {
-	i, _ := slices.BinarySearchFunc(all, name+"/", func(x Sealed, name string) int { return cmp.Compare(x.Name, name) })
+func secretsOfTree(all []Sealed, treeName string) (own []tree.Secret) {
+	i, _ := slices.BinarySearchFunc(all, treeName+"/", func(x Sealed, treeName string) int { return cmp.Compare(x.Name, treeName) })
 	for _, x := range all[i:] {
-		if !strings.HasPrefix(x.Name, name+"/") {
+		if !strings.HasPrefix(x.Name, treeName+"/") {
 			break
 		}
 		own = append(own, tree.Secret{Name: x.Name, Version: x.Version})
@@ -59,12 +59,12 @@ func secretsOf(all []Sealed, name string) (own []tree.Secret) {
 	return own
 }
 
-// refuseSecrets refuses a spec that needs a secret which does not exist.
-func (s *state) refuseSecrets(spec *tree.Spec) (err error) {
+// checkSecretsExist refuses a spec that needs a secret which does not exist.
+func (s *state) checkSecretsExist(spec *tree.Spec) (err error) {
 	spec.EachProgram(func(path string, p *tree.Program) {
 		for _, name := range p.UsesSecrets() {
-			if _, found := s.secretOf(name); !found && err == nil {
-				err = refuse("secret.missing", text(path), outside(name))
+			if _, found := s.findSecret(name); !found && err == nil {
+				err = refusalError("secret.missing", text(path), plainText(name))
 			}
 		}
 	})
@@ -75,7 +75,7 @@ func (s *state) changeSecret(c *SecretChange, by string) Result {
 	t := s.trees[tree.TreeName(c.Name)]
 	err := tree.CheckSecret(c.Name)
 	if err != nil {
-		err = refuse("spec", message.Of(err))
+		err = refusalError("spec", message.Of(err))
 	} else if len(c.Data) == 0 {
 		err = s.removeSecret(c.Name, by)
 	} else {
@@ -84,31 +84,31 @@ func (s *state) changeSecret(c *SecretChange, by string) Result {
 	if err != nil || t == nil {
 		return Result{Err: err}
 	}
-	ds, _ := s.step(t, tree.Secrets{List: secretsOf(s.secrets, t.Name()), By: by}) // ErrStale if the tree is being deleted
+	ds, _ := s.stepTree(t, tree.Secrets{List: secretsOfTree(s.secrets, t.Name()), By: by}) // ErrStale if the tree is being deleted
 	return Result{Decisions: ds}
 }
 
 func (s *state) removeSecret(name, by string) error {
-	i, found := s.secretOf(name)
+	i, found := s.findSecret(name)
 	if !found {
-		return refuse("secret.unknown", outside(name))
+		return refusalError("secret.unknown", plainText(name))
 	}
 	if t := s.trees[tree.TreeName(name)]; t != nil {
 		switch users := t.SecretUsers(name); len(users) {
 		case 0:
 		case 1:
-			return refuse("secret.used", outside(name), text(users[0]))
+			return refusalError("secret.used", plainText(name), text(users[0]))
 		default:
-			return refuse("secret.used", outside(name), text(users[0]), num(len(users)-1))
+			return refusalError("secret.used", plainText(name), text(users[0]), numberText(len(users)-1))
 		}
 	}
 	s.secrets = slices.Delete(slices.Clone(s.secrets), i, i+1)
-	s.record(Record{Kind: KindNode, Sentence: s.keep(say("secret.removed", outside(name), outside(by)))})
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("secret.removed", plainText(name), plainText(by)))})
 	return nil
 }
 
 func (s *state) setSecret(c *SecretChange, by string) error {
-	i, found := s.secretOf(c.Name)
+	i, found := s.findSecret(c.Name)
 	size := len(c.Data)
 	for _, x := range s.secrets {
 		if x.Name != c.Name {
@@ -119,7 +119,7 @@ func (s *state) setSecret(c *SecretChange, by string) error {
 	case c.Key != s.keys.State:
 		return tree.ErrStale
 	case len(c.Data) > MaxSecret || size > MaxSecretBytes || !found && len(s.secrets) >= MaxSecrets:
-		return refuse("secret.many", num(MaxSecrets), num(MaxSecretBytes>>20))
+		return refusalError("secret.many", numberText(MaxSecrets), numberText(MaxSecretBytes>>20))
 	}
 	next := Sealed{Name: c.Name, Version: s.index, Key: c.Key, Data: bytes.Clone(c.Data)}
 	secrets := slices.Clone(s.secrets)
@@ -129,6 +129,6 @@ func (s *state) setSecret(c *SecretChange, by string) error {
 		secrets = slices.Insert(secrets, i, next)
 	}
 	s.secrets = secrets
-	s.record(Record{Kind: KindNode, Sentence: s.keep(say("secret.set", outside(c.Name), outside(by)))})
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("secret.set", plainText(c.Name), plainText(by)))})
 	return nil
 }

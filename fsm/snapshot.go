@@ -12,11 +12,11 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// snapshot is the state as plain data, with everything in a fixed order. Names and numbers of its
-// fields are a format.
+// snapshot is the state as plain data, with everything in a fixed order. The names and numbers of its
+// fields are a stored format.
 type snapshot struct {
-	// Schema is the constant Schema plus the level. So a build that does not know the level says
-	// that it is too old.
+	// Schema is the constant Schema plus the level, so a build that does not know the level reports that
+	// it is too old.
 	Schema     uint8              `cbor:"1,keyasint"`
 	ClusterID  string             `cbor:"2,keyasint"`
 	Generation uint64             `cbor:"3,keyasint"`
@@ -27,7 +27,7 @@ type snapshot struct {
 	Trees      []supervisor.State `cbor:"8,keyasint"`
 	Records    []Record           `cbor:"9,keyasint"`
 	Requests   []request          `cbor:"10,keyasint"`
-	// The place of the last record that was dropped; 0 if none was.
+	// LostIndex and LostN are the position of the last dropped record, or 0 if no record was dropped.
 	LostIndex uint64 `cbor:"11,keyasint,omitempty"`
 	LostN     int    `cbor:"12,keyasint,omitempty"`
 	// Quarantine is View.Quarantine.
@@ -43,7 +43,7 @@ type snapshot struct {
 	Monitoring monitoring `cbor:"25,keyasint,omitzero"`
 }
 
-// Keys of the fields of snapshot that are written or read apart from the others.
+// The CBOR keys of the fields of snapshot that are written or read separately.
 const (
 	keySchema  uint64 = 1
 	keyTrees   uint64 = 8
@@ -51,24 +51,24 @@ const (
 )
 
 // Snapshot returns the whole encoded state. Image does the same without holding all bytes at once.
-func (m *Machine) Snapshot() ([]byte, error) { return m.Image().bytes() }
+func (m *Machine) Snapshot() ([]byte, error) { return m.Image().encodeToBytes() }
 
 // Hash returns the SHA-256 of the encoded state and its log index. Replicas at the same index
 // have the same hash (P9).
 func (m *Machine) Hash() (uint64, string, error) {
 	i := m.Image()
-	hash, err := i.hash()
+	hash, err := i.sha256Hex()
 	return i.index, hash, err
 }
 
-func (s *state) encode() ([]byte, error) { return s.image().bytes() }
+func (s *state) encode() ([]byte, error) { return s.newImage().encodeToBytes() }
 
-// rest returns the snapshot without trees and records.
-func (s *state) rest() *snapshot {
-	lost := s.forgotten()
+// baseSnapshot returns the snapshot without trees and records.
+func (s *state) baseSnapshot() *snapshot {
+	lost := s.lastDroppedPos()
 	snap := snapshot{
 		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
-		Wall: s.wall, Requests: s.requests, Storm: s.storm,
+		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
 		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring,
 	}
@@ -89,41 +89,50 @@ func (m *Machine) Restore(data []byte) error { return m.RestoreFrom(bytes.NewRea
 
 // RestoreFrom is Restore for a snapshot that is not in memory.
 func (m *Machine) RestoreFrom(data io.Reader) error {
-	s, err := load(data)
+	s, err := loadSnapshot(data)
 	if err != nil {
 		return err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.s, m.sums = s, sums{}
-	m.publish()
+	m.s, m.sums = s, checksumHistory{}
+	m.updateIndexes()
 	return nil
 }
 
-func unpack(data []byte) (snap snapshot, err error) {
+func decodeSnapshot(data []byte) (snap snapshot, err error) {
 	if err := decMode.Unmarshal(data, &snap); err != nil {
 		if newer, also := Describe(data); also == nil && newer.Level > MaxLevel {
-			return snap, unknownSchema(newer.Level + Schema) // it has fields of its own
+			return snap, unknownSchemaError(newer.Level + Schema) // a newer schema has fields that this build cannot decode
 		}
 		return snap, fmt.Errorf("cannot decode a snapshot: %w", err)
 	}
 	return snap, nil
 }
 
-func unknownSchema(schema int) error {
+func unknownSchemaError(schema int) error {
 	return fmt.Errorf("cannot restore a snapshot of schema %d: this build knows %d to %d; run a newer selfware-node", schema, Schema, Schema+MaxLevel)
 }
 
-// state builds the state. trees are those of the snapshot that are built already.
-func (snap *snapshot) state(trees ...*supervisor.Tree) (state, error) {
+// buildState builds the state from the snapshot. trees are trees of the snapshot that the caller has
+// already built, in addition to snap.Trees.
+func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s := newState()
-	if s.level = int(snap.Schema) - Schema; s.level < 0 || s.level > MaxLevel {
-		return s, unknownSchema(int(snap.Schema))
+	s.level = int(snap.Schema) - Schema
+	if s.level < 0 || s.level > MaxLevel {
+		return s, unknownSchemaError(int(snap.Schema))
 	}
-	s.clusterID, s.generation, s.index, s.clock = snap.ClusterID, snap.Generation, snap.Index, snap.Clock
+	s.clusterID = snap.ClusterID
+	s.generation = snap.Generation
+	s.index = snap.Index
+	s.clock = snap.Clock
 	s.wall, s.records, s.requests = snap.Wall, snap.Records, snap.Requests
-	s.lost, s.quarantine, s.storm = mark{snap.LostIndex, snap.LostN}, snap.Quarantine, snap.Storm
-	s.access, s.keys, s.secrets = snap.Access, snap.Keys, snap.Secrets
+	s.droppedPos = recordPos{snap.LostIndex, snap.LostN}
+	s.quarantine = snap.Quarantine
+	s.stormUntil = snap.Storm
+	s.access = snap.Access
+	s.keys = snap.Keys
+	s.secrets = snap.Secrets
 	for _, n := range snap.Nodes {
 		if n == nil {
 			return s, errors.New("cannot restore a snapshot: it holds an empty node record")
@@ -139,35 +148,37 @@ func (snap *snapshot) state(trees ...*supervisor.Tree) (state, error) {
 	}
 	for _, t := range trees {
 		s.trees[t.Name()] = t
-		s.follow(t)
+		s.updateDerivedState(t)
 	}
-	s.rebuildGraph() // the trees know what they were told, so this tells them nothing new
+	s.rebuildGraph() // the trees remember their last inputs, so this sends them nothing new
 	s.monitoring = snap.Monitoring
 	for _, f := range snap.Faults {
 		s.setFault(f)
 	}
 	for _, c := range snap.Circuits {
-		s.circuits[c.Node] = c.repaired()
+		s.circuits[c.Node] = c.withoutInvalidTrials()
 	}
-	s.nodesChanged, s.left = true, s.index
+	s.nodesChanged, s.lastLeftIndex = true, s.index
 	return s, nil
 }
 
-// Successor turns an older snapshot into one that can replace the present state. Its clock does
-// not go back and its generation is new. So epochs made after it never equal earlier ones (P1).
-// Each node must say which lives it has; lives that are gone restart, and nothing is charged. The
-// nodes may still run exclusive lives that started in the discarded time. These have ended, for
-// want of a lease, when wait has passed since now, which is cluster time. Until then no lease is
-// granted. The caller must grant none from now until the restore is done.
+// Successor turns an older snapshot into a snapshot that can replace the current state. Its clock does
+// not go back and its generation is new, so later epochs never equal earlier epochs (P1). Each node must
+// report which lives it has. Lives that are gone are restarted, which does not count against their
+// restart limit.
 //
-// A snapshot of another cluster gives its trees to this one; see moveIn.
+// The nodes may still run exclusive lives that started in the discarded period. These lives have lost
+// their lease and ended by the cluster time now + wait. Until then no lease is granted. The caller must
+// grant no lease from now until the restore is done.
+//
+// If the snapshot comes from another cluster, this cluster takes over its trees; see adoptForeignTrees.
 func (m *Machine) Successor(data []byte, now, wait time.Duration) ([]byte, error) {
 	return m.SuccessorBy("", data, now, wait)
 }
 
-// SuccessorBy is Successor with a record of who asked for it, if by is not empty.
+// SuccessorBy is like Successor, and also records who asked for the restore if by is not empty.
 func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) ([]byte, error) {
-	snap, err := unpack(data)
+	snap, err := decodeSnapshot(data)
 	if err != nil {
 		return nil, err
 	}
@@ -178,9 +189,9 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 		return nil, fmt.Errorf("cannot restore a snapshot of cluster %q: this is %q", from, m.s.clusterID)
 	}
 	if from != m.s.clusterID {
-		snap.uproot(clock, m.s.secrets)
+		snap.detachFromCluster(clock, m.s.secrets)
 	}
-	s, err := snap.state()
+	s, err := snap.buildState()
 	if err != nil {
 		return nil, err
 	}
@@ -188,50 +199,57 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 		return nil, fmt.Errorf("cannot restore a snapshot of level %d: the cluster is at level %d; finish its upgrade first", s.level, m.s.level)
 	}
 	s.level, s.clock = m.s.level, clock
-	s.keepOut(&m.s)
-	s.keepHandled(&m.s)
-	s.monitoring = m.s.monitoring.of(s.trees) // a counter that fell would look like many restarts
+	s.keepCurrentAccess(&m.s)
+	s.keepHandledJobTimes(&m.s)
+	s.monitoring = m.s.monitoring.filteredTo(s.trees) // keep the counters: a decrease would look like many restarts
 	s.quarantine = max(s.quarantine, m.s.quarantine)
-	s.begin(max(s.generation, m.s.generation)+1, wait)
+	s.beginGeneration(max(s.generation, m.s.generation)+1, wait)
 	if from != m.s.clusterID {
-		s.moveIn(&m.s)
+		s.adoptForeignTrees(&m.s)
 	} else {
-		s.askNodes()
+		s.clearNodeBoots()
 	}
 	if by != "" && s.level > 0 {
-		s.index, s.pos, s.wall = max(s.index, m.s.index)+1, 0, max(s.wall, m.s.wall)
-		s.record(Record{Kind: KindNode, Sentence: s.keep(say("state.restored", outside(by)))})
+		s.index = max(s.index, m.s.index) + 1
+		s.pos = 0
+		s.wall = max(s.wall, m.s.wall)
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("state.restored", plainText(by)))})
 	}
 	return s.encode()
 }
 
-// keepOut takes over who may do what from the present state. So what was withdrawn since the snapshot
-// does not come back: people, keys, and nodes that have left.
-func (s *state) keepOut(here *state) {
-	s.access, s.keys = here.access, here.keys
+// keepCurrentAccess copies grants and keys from the current state, so that a restore does not bring back
+// what was revoked since the snapshot: people, keys, and nodes that have left.
+func (s *state) keepCurrentAccess(current *state) {
+	s.access, s.keys = current.access, current.keys
 	for id, n := range s.nodes { // order-free: each is changed alone
 		next := *n
-		switch now := here.nodes[id]; {
+		switch now := current.nodes[id]; {
 		case now == nil: // it was replaced
-			next.Key, next.Envelope, next.Succeeded = nil, nil, n.Succeeded || n.Worker
+			next.Key = nil
+			next.Envelope = nil
+			next.Succeeded = n.Succeeded || n.Worker
 		case now.State == NodeGone:
 			next = *now
 		default:
-			next.Key, next.Ephemeral, next.Envelope = now.Key, now.Ephemeral, now.Envelope
+			next.Key = now.Key
+			next.Ephemeral = now.Ephemeral
+			next.Envelope = now.Envelope
 		}
 		s.putNode(&next)
 	}
-	for _, id := range here.nodeIDs() {
-		if n := here.nodes[id]; s.nodes[id] == nil && len(n.Key) > 0 {
-			s.keepNewcomer(*n)
+	for _, id := range current.nodeIDs() {
+		if n := current.nodes[id]; s.nodes[id] == nil && len(n.Key) > 0 {
+			s.keepNodeJoinedLater(*n)
 		}
 	}
 }
 
-// keepNewcomer keeps the record of a node that has joined since the snapshot, as one without children. It
-// has what the node cannot say itself: its key, its envelope, that it has left, the labels of a worker node.
-func (s *state) keepNewcomer(n Node) {
-	if other := s.named(n.Name); other != nil && !n.Succeeded {
+// keepNodeJoinedLater keeps the record of a node that joined after the snapshot, as a node without
+// children. The record holds what the node cannot report itself: its key, its envelope, whether it has
+// left, and the labels of a worker node.
+func (s *state) keepNodeJoinedLater(n Node) {
+	if other := s.nodeByName(n.Name); other != nil && !n.Succeeded {
 		replaced := *other
 		replaced.Succeeded = true
 		s.putNode(&replaced)
@@ -239,19 +257,22 @@ func (s *state) keepNewcomer(n Node) {
 	if n.State == NodeAlive {
 		n.State, n.Reason = NodeDown, "it has joined since the restored state was saved"
 	}
-	n.Fenced, n.Paused, n.Lacks, n.Stopping = true, nil, nil, false
+	n.Fenced = true
+	n.Paused = nil
+	n.Lacks = nil
+	n.Stopping = false
 	s.putNode(&n)
 }
 
-// Raise begins a new generation, for a forced recovery (P1). Like Successor for a restore, it
-// cannot know what the lost nodes decided last. Cluster time stands still until there is a
-// leader, so wait begins with the first one.
+// Raise begins a new generation for a forced recovery (P1). Like Successor in a restore, it cannot know
+// what the lost nodes decided last, so it starts a quarantine of length wait. Cluster time stands still
+// without a leader, so the quarantine begins to run when the first leader is elected.
 func (m *Machine) Raise(wait time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.s.askNodes()
-	m.s.begin(Recovered(m.s.generation), wait)
-	m.publish()
+	m.s.clearNodeBoots()
+	m.s.beginGeneration(Recovered(m.s.generation), wait)
+	m.updateIndexes()
 }
 
 // recoveryStep is the difference between the generations of two forced recoveries.
@@ -262,14 +283,14 @@ const recoveryStep = 1000
 // made.
 func Recovered(generation uint64) uint64 { return (generation/recoveryStep + 1) * recoveryStep }
 
-// begin begins a generation, and the quarantine of what ran before it.
-func (s *state) begin(generation uint64, wait time.Duration) {
+// beginGeneration begins a generation, and a quarantine for the lives that ran before it.
+func (s *state) beginGeneration(generation uint64, quarantine time.Duration) {
 	s.generation, s.nodesChanged = generation, true
-	s.quarantine = max(s.quarantine, s.clock+wait)
+	s.quarantine = max(s.quarantine, s.clock+quarantine)
 }
 
-// askNodes forgets every start of a node. So each must say again which lives it has.
-func (s *state) askNodes() {
+// clearNodeBoots clears the Boot of every node, so that each node must report again which lives it has.
+func (s *state) clearNodeBoots() {
 	for _, n := range s.nodes { // order-free: each is changed alone
 		next := *n
 		next.Boot = ""

@@ -1,5 +1,5 @@
 package fsm
 
-// StoredRecords returns all records that are kept, oldest first, without copying them or putting them
-// into words (Record.InWords). Do not change them.
-func (v View) StoredRecords() []Record { return v.s.kept() }
+// StoredRecords returns all retained records, oldest first, without copying them or making their
+// sentences readable (Record.InWords). The caller must not change them.
+func (v View) StoredRecords() []Record { return v.s.retainedRecords() }

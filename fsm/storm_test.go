@@ -57,7 +57,7 @@ func TestStorm(t *testing.T) {
 		t.Fatalf("%d decisions", len(ds))
 	}
 	for i, d := range ds {
-		want := max(0, time.Duration(i-stormBurst)*stormGap)
+		want := max(0, time.Duration(i-stormBurst)*stormInterval)
 		if d.Delay != want {
 			t.Fatalf("restart %d waits %v, want %v", i, d.Delay, want)
 		}
@@ -78,7 +78,7 @@ func TestStorm(t *testing.T) {
 	h.must(starts)
 	mid.must(starts)
 	a, b := h.crashAll(at+time.Second, paths[:10]), mid.crashAll(at+time.Second, paths[:10])
-	if a[9].Delay != b[9].Delay || a[9].Delay != 2000*stormGap-time.Second+9*stormGap {
+	if a[9].Delay != b[9].Delay || a[9].Delay != 2000*stormInterval-time.Second+9*stormInterval {
 		t.Errorf("a second later: %v and, restored, %v", a[9].Delay, b[9].Delay)
 	}
 	if calm := other.crashAll(2*at, paths[:1000]); calm[999].Delay != 0 {
@@ -91,14 +91,14 @@ func orderOf(h *harness, path string) (node string, o tree.Order, ok bool) {
 	return node, o, ok
 }
 
-// TestStormHasAnEnd: nobody waits longer than stormMost on top of its back-off.
+// TestStormHasAnEnd: nobody waits longer than stormMaxDelay on top of its back-off.
 func TestStormHasAnEnd(t *testing.T) {
 	s := newState()
 	var last time.Duration
 	for range 100_000 {
-		last, _ = s.pace("p", 1, 0)
+		last, _ = s.paceRestart("p", 1, 0)
 	}
-	if last != stormMost {
+	if last != stormMaxDelay {
 		t.Errorf("the last of 100,000 waits %v", last)
 	}
 }
@@ -109,9 +109,9 @@ func TestJitter(t *testing.T) {
 	seen := make(map[time.Duration]bool)
 	least, most := time.Hour, time.Duration(0)
 	for i := range 1000 {
-		j := jitter(fmt.Sprint("shop/c", i%10), tree.Epoch(i), 10*time.Second)
+		j := backoffJitter(fmt.Sprint("shop/c", i%10), tree.Epoch(i), 10*time.Second)
 		seen[j], least, most = true, min(least, j), max(most, j)
-		if j != jitter(fmt.Sprint("shop/c", i%10), tree.Epoch(i), 10*time.Second) {
+		if j != backoffJitter(fmt.Sprint("shop/c", i%10), tree.Epoch(i), 10*time.Second) {
 			t.Fatal("not the same again")
 		}
 	}
@@ -119,7 +119,7 @@ func TestJitter(t *testing.T) {
 		t.Errorf("from %v to %v, %d different ones", least, most, len(seen))
 	}
 	for _, d := range []time.Duration{0, 1, time.Millisecond, 9 * time.Millisecond} {
-		if j := jitter("p", 1, d); j != 0 {
+		if j := backoffJitter("p", 1, d); j != 0 {
 			t.Errorf("%v: %v", d, j)
 		}
 	}

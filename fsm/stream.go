@@ -11,29 +11,29 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// This file writes and reads large CBOR maps and arrays item by item. The bytes are those that
-// encMode makes of the whole. The head of a map or an array is its length as a number, with another
-// major type in the first three bits (RFC 8949, section 3).
+// This file writes and reads large CBOR maps and arrays item by item. The bytes are the same as encMode
+// produces for the whole value. The head of a map or an array is its length, encoded like a number but
+// with a different major type in the first three bits (RFC 8949, section 3).
 const (
 	majorMask  = 0xe0
 	majorArray = 0x80
 	majorMap   = 0xa0
 	cborNull   = 0xf6
 
-	chunk = 64 << 10 // bytes in one write
+	writeChunkSize = 64 << 10 // bytes in one write
 )
 
 var bufferMode = must(encMode.EncOptions().UserBufferEncMode())
 
-// encoder writes nothing after its first error.
-type encoder struct {
+// streamEncoder writes CBOR item by item. It writes nothing after its first error.
+type streamEncoder struct {
 	w   io.Writer
 	buf bytes.Buffer
 	err error
 }
 
-func (e *encoder) value(v any) {
-	if e.buf.Len() >= chunk {
+func (e *streamEncoder) writeValue(v any) {
+	if e.buf.Len() >= writeChunkSize {
 		e.err = e.flush()
 	}
 	if e.err == nil {
@@ -41,30 +41,31 @@ func (e *encoder) value(v any) {
 	}
 }
 
-func (e *encoder) flush() error {
+func (e *streamEncoder) flush() error {
 	if e.err == nil {
 		_, e.err = e.buf.WriteTo(e.w)
 	}
 	return e.err
 }
 
-func (e *encoder) head(major byte, length int) {
+func (e *streamEncoder) writeHead(major byte, length int) {
 	head := must(encMode.Marshal(length))
 	head[0] |= major
 	e.buf.Write(head)
 }
 
-// list begins an array. An empty one is written like a nil slice.
-func (e *encoder) list(length int) {
+// beginArray begins an array. An empty array is written as null, like a nil slice.
+func (e *streamEncoder) beginArray(length int) {
 	if length == 0 {
 		e.buf.WriteByte(cborNull)
 		return
 	}
-	e.head(majorArray, length)
+	e.writeHead(majorArray, length)
 }
 
-// fields writes an encoded map again. The values of some keys are written by functions instead.
-func (e *encoder) fields(encoded []byte, instead map[any]func()) {
+// writeMapWithOverrides writes out an encoded map. If a key has a function in overrides, that function
+// writes the key's value.
+func (e *streamEncoder) writeMapWithOverrides(encoded []byte, overrides map[any]func()) {
 	var values map[any]cbor.RawMessage
 	if e.err == nil {
 		e.err = decMode.Unmarshal(encoded, &values)
@@ -73,10 +74,10 @@ func (e *encoder) fields(encoded []byte, instead map[any]func()) {
 	for key := range values { // order-free: sorted below
 		keys[string(must(encMode.Marshal(key)))] = key
 	}
-	e.head(majorMap, len(keys))
+	e.writeHead(majorMap, len(keys))
 	for _, name := range slices.Sorted(maps.Keys(keys)) {
 		e.buf.WriteString(name)
-		if write := instead[keys[name]]; write != nil {
+		if write := overrides[keys[name]]; write != nil {
 			write()
 		} else {
 			e.buf.Write(values[keys[name]])
@@ -84,14 +85,14 @@ func (e *encoder) fields(encoded []byte, instead map[any]func()) {
 	}
 }
 
-// decoder reads items, and the heads between them.
-type decoder struct {
+// streamDecoder reads CBOR items, and the heads of the maps and arrays that contain them.
+type streamDecoder struct {
 	r     io.Reader
 	items *cbor.Decoder // it reads ahead
 }
 
-// Read fills p if it can, since items looks over all of an unfinished item after each read.
-func (d *decoder) Read(p []byte) (int, error) {
+// Read fills p if it can, because d.items rescans an unfinished item from its beginning after each read.
+func (d *streamDecoder) Read(p []byte) (int, error) {
 	n, err := io.ReadFull(d.r, p)
 	if n > 0 && errors.Is(err, io.ErrUnexpectedEOF) {
 		err = nil
@@ -99,8 +100,8 @@ func (d *decoder) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// head reads the length of a map or an array; that of null is 0.
-func (d *decoder) head(major byte) (length uint32, err error) {
+// readLength reads the head of a map or an array and returns its length. The length of null is 0.
+func (d *streamDecoder) readLength(major byte) (length uint32, err error) {
 	if d.items != nil {
 		d.r = io.MultiReader(d.items.Buffered(), d.r)
 	}
@@ -118,8 +119,8 @@ func (d *decoder) head(major byte) (length uint32, err error) {
 	return length, err
 }
 
-// end returns an error if anything is left.
-func (d *decoder) end() error {
+// expectEOF returns an error if any input is left.
+func (d *streamDecoder) expectEOF() error {
 	switch err := d.items.Skip(); {
 	case err == nil:
 		return errors.New("there is more behind its end")

@@ -16,7 +16,8 @@ import (
 // TagNone is the tag for a tree that does not exist.
 const TagNone = "none"
 
-// Tag returns a tag of a spec. Specs with the same tag are equal.
+// Tag returns a hash of a spec, for use as the condition of a request. Specs with the same tag are
+// equal.
 func Tag(spec tree.Spec) string {
 	data, err := encMode.Marshal(spec)
 	if err != nil {
@@ -26,112 +27,114 @@ func Tag(spec tree.Spec) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// expect refuses a request if somebody has changed the tree since the author of the request
-// looked at it (compare-and-set).
-func (s *state) expect(name, tag string) error {
+// checkTreeTag refuses a request if somebody has changed the tree since the author of the request read
+// it (compare-and-set).
+func (s *state) checkTreeTag(name, wantTag string) error {
 	now := TagNone
-	if t := s.trees[name]; tag != "" && t != nil {
+	if t := s.trees[name]; wantTag != "" && t != nil {
 		now = Tag(t.Spec())
 	}
 	switch {
-	case tag == "" || tag == now:
+	case wantTag == "" || wantTag == now:
 		return nil
 	case now == TagNone:
-		return message.Refuse(ErrChanged, "tree.changed.none", outside(name))
-	case tag == TagNone:
-		return message.Refuse(ErrChanged, "tree.changed.there", outside(name), text(now))
+		return message.Refuse(ErrChanged, "tree.changed.none", plainText(name))
+	case wantTag == TagNone:
+		return message.Refuse(ErrChanged, "tree.changed.there", plainText(name), text(now))
 	}
-	return message.Refuse(ErrChanged, "tree.changed", outside(name), text(now), outside(tag))
+	return message.Refuse(ErrChanged, "tree.changed", plainText(name), text(now), plainText(wantTag))
 }
 
-// applyTree makes a tree, or edits the one with this name.
+// applyTree creates a tree, or edits the existing tree with the same name.
 func (s *state) applyTree(c *Command) Result {
 	spec, by := c.Tree, c.By
-	if err := s.expect(spec.Name, c.If); err != nil {
+	if err := s.checkTreeTag(spec.Name, c.If); err != nil {
 		return Result{Err: err}
 	}
 	members := s.membersFor(spec)
-	if err := s.refuseSize(specs{spec.Name: spec}); err != nil {
+	if err := s.checkChildLimit(specsByName{spec.Name: spec}); err != nil {
 		return Result{Err: err}
 	}
-	if err := s.refuseCycle(spec, nil); err != nil {
+	if err := s.checkNoCycle(spec, nil); err != nil {
 		return Result{Err: err}
 	}
-	if err := s.refusePorts(spec, nil); err != nil {
+	if err := s.checkPortsFree(spec, nil); err != nil {
 		return Result{Err: err}
 	}
-	if err := s.refuseSecrets(spec); err != nil {
+	if err := s.checkSecretsExist(spec); err != nil {
 		return Result{Err: err}
 	}
 	if t := s.trees[spec.Name]; t != nil {
 		return s.editTree(t, tree.Edit{Spec: *spec, By: by, Members: members})
 	}
-	return s.newTree(spec, by, members)
+	return s.createTree(spec, by, members)
 }
 
-// specs are those that one command applies, by the name of the tree.
-type specs map[string]*tree.Spec
+// specsByName holds the specs that one command applies, by tree name.
+type specsByName map[string]*tree.Spec
 
-// membersFor returns what a tree must know of the nodes.
+// membersFor returns the nodes of the cluster if spec has children with each_node, and nil otherwise.
 func (s *state) membersFor(spec *tree.Spec) []tree.Member {
 	if spec.EachNode() {
-		return s.members()
+		return s.clusterMembers()
 	}
 	return nil
 }
 
-// refuseSize refuses specs with which there would be too many children.
-func (s *state) refuseSize(next specs) error {
-	n := s.others(next)
+// checkChildLimit refuses specs that would take the cluster above MaxLives children.
+func (s *state) checkChildLimit(next specsByName) error {
+	n := s.countChildrenExcept(next)
 	for _, spec := range next { // order-free: a sum
 		n += spec.SizeOn(len(s.membersFor(spec)))
 	}
 	if n > MaxLives {
-		return refuse("cluster.children", num(n), num(MaxLives))
+		return refusalError("cluster.children", numberText(n), numberText(MaxLives))
 	}
 	return nil
 }
 
 func (s *state) editTree(t *supervisor.Tree, edit tree.Edit) Result {
 	after := t.Spec().After
-	ds, err := s.step(t, edit)
+	ds, err := s.stepTree(t, edit)
 	if err == nil && !slices.Equal(after, edit.Spec.After) {
 		s.rebuildGraph()
 	}
 	if err == nil {
-		s.tryAnew(t, edit.Spec.Name)
-		s.recordTree("tree.applied", edit.Spec.Name, edit.By)
+		s.clearStartFailures(t, edit.Spec.Name)
+		s.appendTreeRecord("tree.applied", edit.Spec.Name, edit.By)
 	}
 	return Result{Err: err, Decisions: ds}
 }
 
-func (s *state) newTree(spec *tree.Spec, by string, members []tree.Member) Result {
+func (s *state) createTree(spec *tree.Spec, by string, members []tree.Member) Result {
 	if len(s.trees) >= MaxTrees {
-		return Result{Err: refuse("cluster.trees", num(MaxTrees))}
+		return Result{Err: refusalError("cluster.trees", numberText(MaxTrees))}
 	}
-	t, err := supervisor.NewTreeIn(*spec, members, secretsOf(s.secrets, spec.Name))
+	t, err := supervisor.NewTreeIn(*spec, members, secretsOfTree(s.secrets, spec.Name))
 	if err != nil {
-		return Result{Err: refuse("spec", message.Of(err))}
+		return Result{Err: refusalError("spec", message.Of(err))}
 	}
 	s.trees[spec.Name] = t
 	if len(spec.After) > 0 {
 		s.rebuildGraph()
 	}
-	s.tryAnew(t, spec.Name)
-	s.recordTree("tree.new", spec.Name, by)
-	ds, err := s.step(t, tree.Start{Path: spec.Name})
+	s.clearStartFailures(t, spec.Name)
+	s.appendTreeRecord("tree.new", spec.Name, by)
+	ds, err := s.stepTree(t, tree.Start{Path: spec.Name})
 	return Result{Err: err, Decisions: ds}
 }
 
-func unknownTree(name string) error {
-	return message.Refuse(ErrUnknownTree, "tree.unknown", outside(name))
+func unknownTreeError(name string) error {
+	return message.Refuse(ErrUnknownTree, "tree.unknown", plainText(name))
 }
 
-// others counts the children of all trees, except for those that the new specs replace.
-func (s *state) others(next specs) (n int) {
+// countChildrenExcept counts the children of all trees, except for the children that the new specs
+// replace.
+func (s *state) countChildrenExcept(next specsByName) (n int) {
 	for _, t := range s.trees { // order-free: a sum
 		_, leaving := t.Size()
-		if n += leaving; next[t.Name()] == nil {
+		n += leaving
+		if next[t.Name()] == nil {
 			n += t.Most()
 		}
 	}
@@ -141,38 +144,38 @@ func (s *state) others(next specs) (n int) {
 func (s *state) deleteTree(c *Command) Result {
 	t := s.trees[c.Name]
 	if t == nil {
-		return Result{Err: unknownTree(c.Name)}
+		return Result{Err: unknownTreeError(c.Name)}
 	}
-	if err := s.expect(c.Name, c.If); err != nil {
+	if err := s.checkTreeTag(c.Name, c.If); err != nil {
 		return Result{Err: err}
 	}
-	ds, err := s.step(t, tree.Delete{By: c.By})
+	ds, err := s.stepTree(t, tree.Delete{By: c.By})
 	return Result{Err: err, Decisions: ds}
 }
 
-func (s *state) verb(v *Verb, by string) Result {
+func (s *state) applyVerb(v *Verb, by string) Result {
 	t := s.trees[tree.TreeName(v.Path)]
 	if t == nil {
-		return Result{Err: unknownTree(tree.TreeName(v.Path))}
+		return Result{Err: unknownTreeError(tree.TreeName(v.Path))}
 	}
 	if v.Version > 0 {
-		return s.revertTo(t, v, by)
+		return s.revertToVersion(t, v, by)
 	}
-	in, err := s.input(v, by)
+	in, err := s.inputForVerb(v, by)
 	if err != nil {
 		return Result{Err: err}
 	}
 	if v.Verb != VerbAdvance {
-		s.tryAnew(t, v.Path)
+		s.clearStartFailures(t, v.Path)
 	}
-	ds, err := s.step(t, in)
+	ds, err := s.stepTree(t, in)
 	return Result{Err: err, Decisions: ds}
 }
 
-// revertTo applies a former spec of a tree again.
-func (s *state) revertTo(t *supervisor.Tree, v *Verb, by string) Result {
+// revertToVersion applies a previous revision of a tree's spec again.
+func (s *state) revertToVersion(t *supervisor.Tree, v *Verb, by string) Result {
 	if v.Verb != VerbRollout+string(tree.RolloutRevert) {
-		return Result{Err: refuse("verb", outside(v.Verb))}
+		return Result{Err: refusalError("verb", plainText(v.Verb))}
 	}
 	var kept []string
 	for _, old := range t.Versions() {
@@ -181,28 +184,28 @@ func (s *state) revertTo(t *supervisor.Tree, v *Verb, by string) Result {
 		}
 		kept = append(kept, strconv.Itoa(old.Number))
 	}
-	return Result{Err: refuse("version.unknown", num(v.Version), text(t.Name()), num(t.Version()), text(strings.Join(kept, ", ")))}
+	return Result{Err: refusalError("version.unknown", numberText(v.Version), text(t.Name()), numberText(t.Version()), text(strings.Join(kept, ", ")))}
 }
 
-// Commands about the rollout of a tree. VerbAdvance is the leader's. VerbRollout begins those of
-// an operator; a tree.RolloutVerb follows.
+// Verbs for the rollout of a tree. The leader proposes VerbAdvance. An operator's verb is VerbRollout
+// followed by a tree.RolloutVerb.
 const (
 	VerbAdvance = "advance"
 	VerbRollout = "rollout-"
 )
 
-// scale changes the size of a pool. It need not check the limit of lives: when the tree was
-// applied, the pool counted with its Max.
-func (s *state) scale(in *Scale, by string) Result {
+// scalePool changes the size of a pool. It need not check MaxLives, because the pool was counted with
+// its Max when the tree was applied.
+func (s *state) scalePool(in *Scale, by string) Result {
 	t := s.trees[tree.TreeName(in.Path)]
 	if t == nil {
-		return Result{Err: unknownTree(tree.TreeName(in.Path))}
+		return Result{Err: unknownTreeError(tree.TreeName(in.Path))}
 	}
-	ds, err := s.step(t, tree.Scale{Path: in.Path, Size: in.Size, By: by})
+	ds, err := s.stepTree(t, tree.Scale{Path: in.Path, Size: in.Size, By: by})
 	return Result{Err: err, Decisions: ds}
 }
 
-func (s *state) input(v *Verb, by string) (tree.Input, error) {
+func (s *state) inputForVerb(v *Verb, by string) (tree.Input, error) {
 	switch v.Verb {
 	case "start":
 		return tree.Start{Path: v.Path, By: by}, nil
@@ -211,11 +214,11 @@ func (s *state) input(v *Verb, by string) (tree.Input, error) {
 	case "restart":
 		return tree.Restart{Path: v.Path, By: by, Group: v.Group}, nil
 	case "move":
-		return s.move(v, by)
+		return s.inputForMove(v, by)
 	case "pause":
 		return tree.Pause{Path: v.Path, By: by, Why: v.Why}, nil
 	case "resume":
-		return tree.Resume{Path: v.Path, By: by, Why: v.Why, Draining: s.draining()}, nil
+		return tree.Resume{Path: v.Path, By: by, Why: v.Why, Draining: s.drainingNodeIDs()}, nil
 	case "reset":
 		return tree.Reset{Path: v.Path, By: by, Why: v.Why}, nil
 	case VerbAdvance:
@@ -224,10 +227,10 @@ func (s *state) input(v *Verb, by string) (tree.Input, error) {
 	if word, ok := strings.CutPrefix(v.Verb, VerbRollout); ok {
 		return tree.Rollout{Path: v.Path, Verb: tree.RolloutVerb(word), By: by}, nil
 	}
-	return nil, refuse("verb", outside(v.Verb))
+	return nil, refusalError("verb", plainText(v.Verb))
 }
 
-func (s *state) move(v *Verb, by string) (tree.Input, error) {
+func (s *state) inputForMove(v *Verb, by string) (tree.Input, error) {
 	if v.To == "" {
 		return tree.Move{Path: v.Path, By: by, Group: v.Group}, nil
 	}
@@ -236,19 +239,19 @@ func (s *state) move(v *Verb, by string) (tree.Input, error) {
 	case err != nil:
 		return nil, err
 	case n.State != NodeAlive:
-		return nil, refuse("move.down", outside(n.Name), text(n.State))
+		return nil, refusalError("move.down", plainText(n.Name), text(n.State))
 	case n.Draining:
-		return nil, refuse("move.draining", outside(n.Name))
+		return nil, refusalError("move.draining", plainText(n.Name))
 	case n.Stopping:
-		return nil, refuse("move.stopping", outside(n.Name))
+		return nil, refusalError("move.stopping", plainText(n.Name))
 	case n.Paused != nil:
-		return nil, refuse("move.paused", outside(n.Name))
+		return nil, refusalError("move.paused", plainText(n.Name))
 	}
 	return tree.Move{Path: v.Path, To: n.ID, By: by, Group: v.Group}, nil
 }
 
-// draining returns the ids of the nodes that are being drained, or stop.
-func (s *state) draining() (ids []string) {
+// drainingNodeIDs returns the ids of the nodes that are being drained or are shutting down.
+func (s *state) drainingNodeIDs() (ids []string) {
 	for _, id := range s.nodeIDs() {
 		if n := s.nodes[id]; n.Draining || n.Stopping {
 			ids = append(ids, id)

@@ -11,8 +11,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// View reads the state. It is only valid during the call of View that made it, and so is
-// everything that it returns.
+// View reads the state. A View, and everything that it returns, is valid only during the call of
+// Machine.View that created it.
 type View struct{ s *state }
 
 // View calls look with a consistent state. Apply waits meanwhile, so look must be quick.
@@ -32,10 +32,10 @@ func (v View) Clock() time.Duration { return v.s.clock }
 // display.
 func (v View) Wall() int64 { return v.s.wall }
 
-// WallAt returns about what the leader's wall clock showed at a cluster time. Cluster time stands
-// still without a leader, so it counts from the next record, not from the last entry.
+// WallAt estimates what the leader's wall clock showed at a cluster time. Cluster time stands still
+// without a leader, so the estimate starts from the next record rather than from the last entry.
 func (v View) WallAt(at time.Duration) int64 {
-	all, wall, clock := v.s.kept(), v.s.wall, v.s.clock
+	all, wall, clock := v.s.retainedRecords(), v.s.wall, v.s.clock
 	if i := sort.Search(len(all), func(i int) bool { return all[i].Time >= at }); i < len(all) {
 		wall, clock = all[i].Wall, all[i].Time
 	}
@@ -49,13 +49,12 @@ func (v View) ClusterID() string { return v.s.clusterID }
 // forced recovery goes to the next thousand (see Recovered).
 func (v View) Generation() uint64 { return v.s.generation }
 
-// Quarantine returns the cluster time before which no lease may be granted. Until then, an
-// exclusive life may still run that started in a time which a restore or a forced recovery has
-// discarded.
+// Quarantine returns the cluster time before which no lease may be granted. Until then, an exclusive
+// life may still be running that started in a period which a restore or a forced recovery has discarded.
 func (v View) Quarantine() time.Duration { return v.s.quarantine }
 
 // Leased reports whether exclusive lives may run on a node, as far as the state knows.
-func (v View) Leased(id string) bool { return v.s.leased(id) }
+func (v View) Leased(id string) bool { return v.s.hasExclusiveLives(id) }
 
 // AllLeased returns the ids of the nodes for which Leased is true.
 func (v View) AllLeased() map[string]bool {
@@ -66,8 +65,8 @@ func (v View) AllLeased() map[string]bool {
 	return ids
 }
 
-// Unfenced returns the nodes, by id, that are lost or have left but may run exclusive children
-// until their lease has run out.
+// Unfenced returns the nodes that are lost or have left but may run exclusive children until their lease
+// expires, sorted by id.
 func (v View) Unfenced() []*Node {
 	var nodes []*Node
 	for _, id := range v.s.nodeIDs() {
@@ -78,7 +77,7 @@ func (v View) Unfenced() []*Node {
 	return nodes
 }
 
-// Lent reports whether restarts are reserved for the node until it is back.
+// Lent reports whether restarts are reserved for the node, which it may make while it is disconnected.
 func (v View) Lent(id string) bool {
 	for _, t := range v.s.trees { // order-free: any of them
 		if t.Lent(id) {
@@ -88,13 +87,13 @@ func (v View) Lent(id string) bool {
 	return false
 }
 
-// Nodes returns all nodes, by name. Do not change them.
+// Nodes returns all nodes, sorted by name. The caller must not change them.
 func (v View) Nodes() []*Node { return append([]*Node{}, v.Roster().All()...) }
 
 // LastLeft returns a log index that changes whenever nodes have left the cluster for good.
-func (v View) LastLeft() uint64 { return v.s.left }
+func (v View) LastLeft() uint64 { return v.s.lastLeftIndex }
 
-// Gone returns the ids of the nodes that left last, at most limit.
+// Gone returns the ids of at most limit nodes that have left, the most recent first.
 func (v View) Gone(limit int) []string {
 	var gone []*Node
 	for _, id := range v.s.nodeIDs() {
@@ -113,14 +112,14 @@ func (v View) Gone(limit int) []string {
 // Node returns a node by id or name; ErrUnknownNode if there is none.
 func (v View) Node(key string) (*Node, error) { return v.s.findNode(key) }
 
-// Used returns what the children on a node use of it.
+// Used returns what the children on a node have reserved.
 func (v View) Used(id string) Used { return v.s.used[id] }
 
-// Where returns the node of every placed path, and Apart the paths that each of them is apart
-// from. Do not change them.
+// Where returns the node id of every placed path. The caller must not change the result.
 func (v View) Where() map[string]string { return v.s.where }
 
-// Apart belongs to Where.
+// Apart returns, for each placed path, the paths that it must not share a node with. The caller must not
+// change the result.
 func (v View) Apart() map[string][]string { return v.s.apart }
 
 // TreeNames returns the names of the trees, sorted.
@@ -129,8 +128,8 @@ func (v View) TreeNames() []string { return slices.Clone(v.s.indexes.names) }
 // Tree returns a tree to read during the View; nil if there is none.
 func (v View) Tree(name string) *supervisor.Tree { return v.s.trees[name] }
 
-// Pending returns the lives that need a node, the oldest decision first, at most limit. Those that lack
-// a secret or a port that they use are left out.
+// Pending returns at most limit lives that need a node, the oldest decision first. It leaves out lives
+// that wait for a secret or for a port that they use.
 func (v View) Pending(limit int) (reqs []tree.Request) {
 	for _, ref := range v.Queue() {
 		if len(reqs) >= limit {
@@ -143,7 +142,7 @@ func (v View) Pending(limit int) (reqs []tree.Request) {
 	return reqs
 }
 
-// Request returns what Pending has for one path.
+// Request returns the request that Pending would return for one path.
 func (v View) Request(path string) (r tree.Request, ok bool) {
 	if t := v.s.trees[tree.TreeName(path)]; t != nil {
 		r, ok = t.Request(path)
@@ -159,8 +158,8 @@ func (v View) Orders(node string) []tree.Order {
 		orders = append(orders, v.s.trees[name].Orders(node)...)
 	}
 	for i := range orders {
-		v.s.postpone(&orders[i])
-		orders[i].Awaited = v.s.awaited(orders[i].Path)
+		v.s.delayForQuarantine(&orders[i])
+		orders[i].Awaited = v.s.isAwaited(orders[i].Path)
 	}
 	return orders
 }
@@ -172,14 +171,14 @@ func (v View) Order(path string) (string, tree.Order, bool) {
 		return "", tree.Order{}, false
 	}
 	node, o, ok := t.Order(path)
-	v.s.postpone(&o)
-	o.Awaited = v.s.awaited(o.Path)
+	v.s.delayForQuarantine(&o)
+	o.Awaited = v.s.isAwaited(o.Path)
 	return node, o, ok
 }
 
-// postpone lets an exclusive life start only after the quarantine. Its node may still have a lease
-// from before, while another node has a life of the same child that the log does not know.
-func (s *state) postpone(o *tree.Order) {
+// delayForQuarantine delays the start of an exclusive life until the quarantine has ended. Its node may
+// still hold an earlier lease, while another node runs a life of the same child that is not in the log.
+func (s *state) delayForQuarantine(o *tree.Order) {
 	if o.Exclusive {
 		o.NotBefore = max(o.NotBefore, s.quarantine)
 	}
@@ -188,31 +187,33 @@ func (s *state) postpone(o *tree.Order) {
 // Records returns at most limit records after the given index and position. complete reports
 // whether no record in between was dropped.
 func (v View) Records(index uint64, n, limit int) (records []Record, complete bool) {
-	all, after, gone := v.s.kept(), mark{index, n}, v.s.forgotten()
-	i := sort.Search(len(all), func(i int) bool { return after.before(all[i].mark()) })
+	all, after, gone := v.s.retainedRecords(), recordPos{index, n}, v.s.lastDroppedPos()
+	i := sort.Search(len(all), func(i int) bool { return after.isBefore(all[i].position()) })
 	for _, r := range all[i:min(len(all), i+limit)] {
 		records = append(records, r.InWords())
 	}
-	return records, gone == mark{} || !after.before(gone)
+	return records, gone == recordPos{} || !after.isBefore(gone)
 }
 
-// fewChanged: a map that had more paths is not used again, since a walk costs as much as it has ever held.
-const fewChanged = 64
+// maxReusedChanged is the largest size at which the map of changed paths is reused. Iterating over a map
+// costs as much as the most entries that it has ever held.
+const maxReusedChanged = 64
 
-// ForgetChanged is TakeChanged for a caller that starts over.
+// ForgetChanged is like TakeChanged but discards the changes, for a caller that starts over.
 func (m *Machine) ForgetChanged() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.s.changed, m.s.nodesChanged = make(map[string]bool), false
 }
 
-// TakeChanged returns the paths whose order, request or status may have changed since the last
-// call, and whether the record of a node has. Only the leader calls it.
+// TakeChanged returns the paths whose order, request or status may have changed since the last call, and
+// whether a node's record has changed. Only the leader calls it.
 func (m *Machine) TakeChanged() (paths []string, nodes bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	paths, nodes = slices.Sorted(maps.Keys(m.s.changed)), m.s.nodesChanged
-	if clear(m.s.changed); len(paths) > fewChanged {
+	clear(m.s.changed)
+	if len(paths) > maxReusedChanged {
 		m.s.changed = make(map[string]bool)
 	}
 	m.s.nodesChanged = false

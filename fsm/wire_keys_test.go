@@ -13,7 +13,7 @@ import (
 func TestWireKeysAreUnique(t *testing.T) {
 	var types []reflect.Type
 	for _, root := range []any{Entry{}, snapshot{}, link.Up{}, link.Down{}} {
-		types = below(reflect.TypeOf(root), types)
+		types = appendReachableTypes(reflect.TypeOf(root), types)
 	}
 	for _, typ := range types {
 		if typ.Kind() != reflect.Struct {

@@ -8,32 +8,32 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file makes the texts in the state, as words.go of package supervisor does for trees: at
-// level 0 in the words of commit 042555e, from level 1 on as messages. Readers get the current
-// words.
+// This file builds the texts that are stored in the state, as package supervisor does for trees. At
+// level 0 they are stored as sentences in the wording of version 0.1. From level 1 on they are stored as
+// messages: an id and its arguments. Readers always get the current wording.
 
-// text is a message or plain text. Use outside for strings from outside.
+// text is a message or plain text. Use plainText for strings that come from outside this package.
 type text = message.Text
 
-func say(id string, args ...text) text { return message.New(id, args...) }
+func newMessage(id string, args ...text) text { return message.New(id, args...) }
 
-func outside[S ~string](s S) text { return message.Plain(s) }
+func plainText[S ~string](s S) text { return message.Plain(s) }
 
-func num(n int) text { return message.Number(n) }
+func numberText(n int) text { return message.Number(n) }
 
-func span(d time.Duration) text { return text(d.String()) }
+func durationText(d time.Duration) text { return text(d.String()) }
 
-func refuse(id string, args ...text) error { return message.Refuse(tree.ErrRefused, id, args...) }
+func refusalError(id string, args ...text) error { return message.Refuse(tree.ErrRefused, id, args...) }
 
-// keep returns a text as the state stores it.
-func (s *state) keep(what text) string {
+// storedText returns a text in the form that the state stores at its current level.
+func (s *state) storedText(what text) string {
 	if s.level == 0 {
 		return message.First.Words(what)
 	}
 	return string(what)
 }
 
-// InWords returns a record as people read it.
+// InWords returns the record with readable sentences.
 func (r Record) InWords() Record {
 	r.Sentence = message.Today.Words(text(r.Sentence))
 	if r.Decision != nil {
@@ -43,8 +43,8 @@ func (r Record) InWords() Record {
 	return r
 }
 
-// InWords returns the result with its decisions as people read them. Apply returns them as the
-// state stores them.
+// InWords returns the result with readable sentences in its decisions. Apply returns decisions in their
+// stored form.
 func (r Result) InWords() Result {
 	r.Decisions = slices.Clone(r.Decisions)
 	for i, d := range r.Decisions {

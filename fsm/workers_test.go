@@ -101,7 +101,7 @@ func TestRestoreKeepsWhatNodesAre(t *testing.T) {
 	}
 	h.refused(ErrLeft, workerUp("replaced"))
 	h.must(workerUp("new"))
-	if n := h.m.s.named("edge"); n.ID != "new" || n.Labels["zone"] != "dmz" {
+	if n := h.m.s.nodeByName("edge"); n.ID != "new" || n.Labels["zone"] != "dmz" {
 		t.Errorf("%+v", n)
 	}
 }
