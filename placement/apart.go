@@ -8,22 +8,21 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// apartness answers whether a child on a node and the child of a request must be on different
-// nodes. It is built once per call: to look at every placed child for every request would take
-// quadratic time.
-type apartness struct {
+// apartIndex finds the placed children that must not share a node with the child of a request. It is
+// built once per call, because checking every placed child for every request would take quadratic time.
+type apartIndex struct {
 	// inside maps each path that a request is apart from to the placed children at or below it.
 	// Other paths have no entry.
-	inside map[string]residents
+	inside map[string]pathsByNode
 	// avoiding maps each path that placed children are apart from to these children.
-	avoiding map[string]residents
+	avoiding map[string]pathsByNode
 }
 
-// residents are children by the index of their node. For each node it has only the two smallest
-// paths. That is enough to name one that is not the request itself.
-type residents map[int][2]string
+// pathsByNode holds the paths of children by the index of their node. It keeps only the two smallest
+// paths for each node, which is enough to name a child other than the request itself.
+type pathsByNode map[int][2]string
 
-func (r residents) add(node int, path string) {
+func (r pathsByNode) add(node int, path string) {
 	two, ok := r[node]
 	switch {
 	case !ok:
@@ -37,8 +36,8 @@ func (r residents) add(node int, path string) {
 	r[node] = two
 }
 
-// other returns a child on the node that is not path; "" if there is none.
-func (r residents) other(node int, path string) string {
+// pathOtherThan returns a child on the node other than path, or "" if there is no other child.
+func (r pathsByNode) pathOtherThan(node int, path string) string {
 	two := r[node]
 	if two[0] == path {
 		return two[1]
@@ -46,31 +45,31 @@ func (r residents) other(node int, path string) string {
 	return two[0]
 }
 
-func newApartness(reqs []tree.Request, in Input, index map[string]int) apartness {
-	a := apartness{inside: make(map[string]residents), avoiding: make(map[string]residents)}
+func newApartIndex(reqs []tree.Request, in Input, index map[string]int) apartIndex {
+	a := apartIndex{inside: make(map[string]pathsByNode), avoiding: make(map[string]pathsByNode)}
 	for _, req := range reqs {
 		for _, target := range req.Placement.ApartFrom {
 			if a.inside[target] == nil {
-				a.inside[target] = make(residents)
+				a.inside[target] = make(pathsByNode)
 			}
 		}
 	}
 	add := func(path, id string) {
 		if node, ok := index[id]; ok {
-			a.add(path, node, in.ApartFrom[path])
+			a.addChild(path, node, in.ApartFrom[path])
 		}
 	}
-	in.eachNear(slices.Sorted(maps.Keys(a.inside)), add)
-	for path := range in.ApartFrom { // order-free: residents keep the smallest paths in any order
+	in.visitPlacedInTreesOf(slices.Sorted(maps.Keys(a.inside)), add)
+	for path := range in.ApartFrom { // order-free: pathsByNode keeps the smallest paths in any order
 		add(path, in.Where[path])
 	}
 	return a
 }
 
-// add records that a child is on a node, and which paths it is apart from.
-func (a *apartness) add(path string, node int, apartFrom []string) {
+// addChild records that a child is on a node, and which paths it must be apart from.
+func (a *apartIndex) addChild(path string, node int, apartFrom []string) {
 	if len(a.inside) > 0 {
-		for prefix := range prefixes(path) {
+		for prefix := range pathPrefixes(path) {
 			if r, ok := a.inside[prefix]; ok {
 				r.add(node, path)
 			}
@@ -78,45 +77,45 @@ func (a *apartness) add(path string, node int, apartFrom []string) {
 	}
 	for _, target := range apartFrom {
 		if a.avoiding[target] == nil {
-			a.avoiding[target] = make(residents)
+			a.avoiding[target] = make(pathsByNode)
 		}
 		a.avoiding[target].add(node, path)
 	}
 }
 
-// apartRule is one path that a request must be apart from. If mutual is set, it is the other way
-// round: placed children are apart from the request. who are the placed children that matter, by
-// node.
+// apartRule says that a request must be apart from the path target. If reverse is set, the rule goes the
+// other way: placed children must be apart from target, which contains the request. children holds the
+// placed children that the rule concerns.
 type apartRule struct {
-	target string
-	mutual bool
-	who    residents
+	target   string
+	reverse  bool
+	children pathsByNode
 }
 
 // rulesFor returns the rules for a request, in a fixed order.
-func (a *apartness) rulesFor(req tree.Request) []apartRule {
+func (a *apartIndex) rulesFor(req tree.Request) []apartRule {
 	var rules []apartRule
 	for _, target := range req.Placement.ApartFrom {
-		rules = append(rules, apartRule{target: target, who: a.inside[target]})
+		rules = append(rules, apartRule{target: target, children: a.inside[target]})
 	}
 	if len(a.avoiding) == 0 {
 		return rules
 	}
-	for prefix := range prefixes(req.Path) {
+	for prefix := range pathPrefixes(req.Path) {
 		if who, ok := a.avoiding[prefix]; ok {
-			rules = append(rules, apartRule{target: prefix, mutual: true, who: who})
+			rules = append(rules, apartRule{target: prefix, reverse: true, children: who})
 		}
 	}
 	return rules
 }
 
-// refuse says why the rule keeps a child off a node; "" if it does not.
-func (r apartRule) refuse(node int, path string) string {
-	other := r.who.other(node, path)
+// refusalReason returns why the rule keeps a child off a node, or "" if the rule allows the node.
+func (r apartRule) refusalReason(node int, path string) string {
+	other := r.children.pathOtherThan(node, path)
 	switch {
 	case other == "":
 		return ""
-	case r.mutual:
+	case r.reverse:
 		return other + " is here and must be apart from " + r.target
 	case other == r.target:
 		return "must be apart from " + r.target + ", which is here"
@@ -124,8 +123,8 @@ func (r apartRule) refuse(node int, path string) string {
 	return "must be apart from " + r.target + ", and " + other + " is here"
 }
 
-// prefixes returns the paths of a child's ancestors, the tree first, and then its own.
-func prefixes(path string) iter.Seq[string] {
+// pathPrefixes yields the paths of a child's ancestors, the tree first, and then path itself.
+func pathPrefixes(path string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for i := range len(path) {
 			if path[i] == '/' && !yield(path[:i]) {

@@ -9,16 +9,16 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// choose picks one of the nodes that fit (there is at least one) by the preferences in the
-// package comment, and says which rule decided.
-func (p *planner) choose(req tree.Request, fit []int) (best int, why string) {
+// chooseNode picks one of the nodes in fit, which must not be empty, by the rules in the package
+// comment. It also says which rule decided.
+func (p *planner) chooseNode(req tree.Request, fit []int) (best int, why string) {
 	if req.Home != "" {
 		return fit[0], "its own node"
 	}
 	if req.Only != "" {
 		return fit[0], "the node that was asked for"
 	}
-	if i, rank := p.preferred(req.Placement.Nodes, fit); i >= 0 {
+	if i, rank := p.firstPreferredNode(req.Placement.Nodes, fit); i >= 0 {
 		return i, fmt.Sprintf("preferred node %d of %d", rank+1, len(req.Placement.Nodes))
 	}
 	if req.Last != "" && !slices.Contains(req.Avoid, req.Last) {
@@ -29,23 +29,23 @@ func (p *planner) choose(req tree.Request, fit []int) (best int, why string) {
 		}
 	}
 	if req.OutOfMemory && len(fit) > 1 {
-		return p.byMemory(req, fit), fmt.Sprintf("most free memory of %d nodes that fit", len(fit))
+		return p.chooseByMemory(req, fit), fmt.Sprintf("most free memory of %d nodes that fit", len(fit))
 	}
-	return p.byRoom(req, fit)
+	return p.chooseByLoad(req, fit)
 }
 
-// byMemory chooses the node with the most memory that is not reserved, then with the fewest children.
-func (p *planner) byMemory(req tree.Request, fit []int) int {
+// chooseByMemory chooses the node with the most unreserved memory, and then with the fewest children.
+func (p *planner) chooseByMemory(req tree.Request, fit []int) int {
 	return slices.MinFunc(fit, func(i, j int) int {
 		a, b := &p.nodes[i], &p.nodes[j]
-		return cmp.Or(cmp.Compare(free(b.Memory, b.Used.Memory), free(a.Memory, a.Used.Memory)),
-			cmp.Compare(a.Used.Children, b.Used.Children), compareTie(req.Path, a, b))
+		return cmp.Or(cmp.Compare(freeCapacity(b.Memory, b.Used.Memory), freeCapacity(a.Memory, a.Used.Memory)),
+			cmp.Compare(a.Used.Children, b.Used.Children), compareByTieHash(req.Path, a, b))
 	})
 }
 
-// preferred returns the first of the wanted nodes (ids or names) that fits, and its index among
-// the wanted; -1 if none does.
-func (p *planner) preferred(wanted []string, fit []int) (best, rank int) {
+// firstPreferredNode returns the first node in wanted (ids or names) that fits, and its index in wanted.
+// best is -1 if no wanted node fits.
+func (p *planner) firstPreferredNode(wanted []string, fit []int) (best, rank int) {
 	for rank, w := range wanted {
 		for _, i := range fit {
 			if n := &p.nodes[i]; n.ID == w || n.Name == w {
@@ -56,29 +56,33 @@ func (p *planner) preferred(wanted []string, fit []int) (best, rank int) {
 	return -1, 0
 }
 
-// byRoom chooses by spread or pack, then by free room, then by the hash.
-func (p *planner) byRoom(req tree.Request, fit []int) (best int, why string) {
-	var top rank
+// chooseByLoad chooses by the number of children (spread or pack), then by free room, then by the hash.
+func (p *planner) chooseByLoad(req tree.Request, fit []int) (best int, why string) {
+	var top loadRank
 	var hash uint64
 	seed, sameChildren, sameRoom := hashPath(req.Path), 0, 0
 	for k, i := range fit {
 		n := &p.nodes[i]
-		r := rank{children: n.Used.Children}
+		r := loadRank{children: n.Used.Children}
 		if req.Placement.Mode == tree.Pack {
 			r.children = -r.children
 		}
 		if k > 0 && r.children > top.children {
 			continue
 		}
-		if r.fill = -room(&req.Placement, n); req.Placement.Mode == tree.Pack {
+		r.fill = -freeShareAfterPlacing(&req.Placement, n)
+		if req.Placement.Mode == tree.Pack {
 			r.fill = -r.fill
 		}
 		if k == 0 || r.children < top.children {
-			top, sameChildren, sameRoom = r, 0, 0
+			top = r
+			sameChildren = 0
+			sameRoom = 0
 		} else if r.fill < top.fill {
 			top, sameRoom = r, 0
 		}
-		if sameChildren++; r != top {
+		sameChildren++
+		if r != top {
 			continue
 		}
 		if h := hashNode(seed, n.ID); sameRoom == 0 || h > hash || h == hash && n.ID < p.nodes[best].ID {
@@ -86,19 +90,20 @@ func (p *planner) byRoom(req tree.Request, fit []int) (best int, why string) {
 		}
 		sameRoom++
 	}
-	return best, explainRoom(req, &p.nodes[best], len(fit), sameChildren, sameRoom)
+	return best, explainLoadChoice(req, &p.nodes[best], len(fit), sameChildren, sameRoom)
 }
 
-// rank orders nodes for a request, the smallest first. Spread prefers the fewest children, then the most
-// free room; pack the reverse of both.
-type rank struct {
+// loadRank orders nodes for a request, the smallest first. Spread prefers the fewest children, and then
+// the most free room. Pack prefers the most children, and then the least free room.
+type loadRank struct {
 	children int
 	fill     int64
 }
 
-// explainRoom says which rules byRoom needed to find best, from how many nodes were left before each.
-func explainRoom(req tree.Request, best *Node, fit, sameChildren, sameRoom int) string {
-	if fit == 1 {
+// explainLoadChoice says which rules chooseByLoad needed to find best. fitting, sameChildren and sameRoom
+// are the numbers of nodes that were left before each rule.
+func explainLoadChoice(req tree.Request, best *Node, fitting, sameChildren, sameRoom int) string {
+	if fitting == 1 {
 		return "the only node that fits"
 	}
 	children, room := "fewest", "most"
@@ -109,24 +114,24 @@ func explainRoom(req tree.Request, best *Node, fit, sameChildren, sameRoom int) 
 	if sameChildren > 1 {
 		why += " and " + room + " room"
 	}
-	why += " of " + strconv.Itoa(fit) + " nodes that fit"
+	why += " of " + strconv.Itoa(fitting) + " nodes that fit"
 	if sameRoom > 1 {
 		why += ", by hash among " + strconv.Itoa(sameRoom)
 	}
 	return why
 }
 
-// room returns the share of cpu or memory that would stay free on a node, whichever is smaller,
-// in thousandths.
-func room(p *tree.Placement, n *Node) int64 {
+// freeShareAfterPlacing returns the share of CPU or memory that would stay free on a node, whichever is
+// smaller, in thousandths.
+func freeShareAfterPlacing(p *tree.Placement, n *Node) int64 {
 	return min(
-		share(n.CPU, addSaturating(n.Used.CPU, asked(p.CPU))),
-		share(n.Memory, addSaturating(n.Used.Memory, asked(p.Memory))))
+		freeThousandths(n.CPU, addSaturating(n.Used.CPU, nonNegative(p.CPU))),
+		freeThousandths(n.Memory, addSaturating(n.Used.Memory, nonNegative(p.Memory))))
 }
 
-func share(capacity, used int64) int64 {
+func freeThousandths(capacity, used int64) int64 {
 	const whole = 1000
-	left := free(capacity, used)
+	left := freeCapacity(capacity, used)
 	switch {
 	case capacity <= 0:
 		return whole
@@ -136,9 +141,9 @@ func share(capacity, used int64) int64 {
 	return left * whole / capacity
 }
 
-// compareTie orders nodes for one child by their hash, greater ones first, then by id. So two
-// nodes are never equal.
-func compareTie(path string, a, b *Node) int {
+// compareByTieHash orders nodes for one child by descending hash, and then by id. So two nodes are never
+// equal.
+func compareByTieHash(path string, a, b *Node) int {
 	return cmp.Or(cmp.Compare(tieHash(path, b.ID), tieHash(path, a.ID)), cmp.Compare(a.ID, b.ID))
 }
 
@@ -147,18 +152,18 @@ func compareTie(path string, a, b *Node) int {
 // change: children would move for no reason.
 func tieHash(path, id string) uint64 { return hashNode(hashPath(path), id) }
 
-func fnv(h uint64, s string) uint64 {
+func updateFNV(h uint64, s string) uint64 {
 	for i := range len(s) {
 		h = (h ^ uint64(s[i])) * 1099511628211
 	}
 	return h
 }
 
-// hashPath is the part of tieHash that all nodes share, and hashNode the rest.
-func hashPath(path string) uint64 { return fnv(fnv(14695981039346656037, path), "\x00") }
+// hashPath computes the part of tieHash that is the same for all nodes. hashNode computes the rest.
+func hashPath(path string) uint64 { return updateFNV(updateFNV(14695981039346656037, path), "\x00") }
 
 func hashNode(h uint64, id string) uint64 {
-	h = fnv(h, id)
+	h = updateFNV(h, id)
 	h = (h ^ h>>33) * 0xff51afd7ed558ccd
 	h = (h ^ h>>33) * 0xc4ceb9fe1a85ec53
 	return h ^ h>>33

@@ -10,9 +10,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// filter returns the nodes that fit, and the refusals of the others. The slice of nodes is reused
-// by the next call.
-func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
+// fittingNodes returns the indexes of the nodes that fit, and the refusals of the other nodes. The next
+// call reuses the slice of indexes.
+func (p *planner) fittingNodes(req tree.Request) ([]int, []Refusal) {
 	q := query{
 		Request: req,
 		rules:   p.apart.rulesFor(req),
@@ -21,10 +21,10 @@ func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
 		terse:   p.terse,
 	}
 	if req.Kin != "" && req.Placement.Instances == tree.ApartStrictly {
-		q.others = p.others(req)
+		q.otherInstances = p.otherInstanceCounter(req)
 	}
 	if req.Only != "" {
-		q.only = p.find(req.Only)
+		q.only = p.findNode(req.Only)
 	}
 	p.fit = p.fit[:0]
 	var refusals []Refusal
@@ -42,16 +42,17 @@ func (p *planner) filter(req tree.Request) ([]int, []Refusal) {
 	return p.fit, refusals
 }
 
-// find returns the index of the node with this id, or else with this name; -1 if there is none.
-func (p *planner) find(node string) int {
+// findNode returns the index of the node with this id, or else with this name. It returns -1 if there is
+// no such node.
+func (p *planner) findNode(node string) int {
 	if i, ok := p.index[node]; ok {
 		return i
 	}
 	return slices.IndexFunc(p.nodes, func(n Node) bool { return n.Name == node })
 }
 
-// dropAvoided leaves out the nodes in Avoid if another one fits, and returns refusals for them.
-// avoided reports whether only such nodes fit.
+// dropAvoided leaves out the nodes in Avoid if another node fits, and returns refusals for them. avoided
+// is true if only nodes in Avoid fit.
 func (p *planner) dropAvoided(req tree.Request, fit []int) (left []int, avoided bool, refused []Refusal) {
 	if len(req.Avoid) == 0 || req.Only != "" || len(fit) == 0 {
 		return fit, false, nil
@@ -77,8 +78,8 @@ func (p *planner) dropAvoided(req tree.Request, fit []int) (left []int, avoided 
 	return left, false, refused
 }
 
-// dropDegraded leaves out degraded nodes if another one fits that is not degraded. It keeps a
-// node that an operator named, that the child prefers, or where it ran last.
+// dropDegraded leaves out degraded nodes if a node that is not degraded fits. It keeps a node that an
+// operator named, that the child prefers, or where the child ran last.
 func (p *planner) dropDegraded(req tree.Request, fit []int) (left []int, refused []Refusal) {
 	degraded := func(i int) bool { return p.nodes[i].Degraded != "" }
 	if req.Only != "" || !slices.ContainsFunc(fit, degraded) {
@@ -101,14 +102,15 @@ func (p *planner) dropDegraded(req tree.Request, fit []int) (left []int, refused
 	return left, refused
 }
 
-// dropOpenCircuits leaves out the nodes whose circuit refuses children if another one fits, and
-// returns refusals for them. If there is no other, it keeps the least bad ones, and open is true.
+// dropOpenCircuits leaves out the nodes whose circuit refuses children if another node fits, and returns
+// refusals for them. If no other node fits, it keeps the least bad nodes, and open is true.
 func (p *planner) dropOpenCircuits(req tree.Request, fit []int) (left []int, open bool, refused []Refusal) {
-	if req.Only != "" || !slices.ContainsFunc(fit, func(i int) bool { return p.nodes[i].Circuit.refuses() }) {
+	if req.Only != "" || !slices.ContainsFunc(fit, func(i int) bool { return p.nodes[i].Circuit.refusesChildren() }) {
 		return fit, false, nil
 	}
-	keep := func(i int) bool { return !p.nodes[i].Circuit.refuses() }
-	if open = !slices.ContainsFunc(fit, keep); open {
+	keep := func(i int) bool { return !p.nodes[i].Circuit.refusesChildren() }
+	open = !slices.ContainsFunc(fit, keep)
+	if open {
 		least := p.nodes[slices.MinFunc(fit, func(a, b int) int {
 			return cmp.Compare(p.nodes[a].Circuit.Since, p.nodes[b].Circuit.Since)
 		})].Circuit.Since
@@ -129,23 +131,24 @@ func (p *planner) dropOpenCircuits(req tree.Request, fit []int) (left []int, ope
 	return left, open, refused
 }
 
-// query is a request, with everything that is the same for all nodes.
+// query is a request, with the precomputed data that is the same for all nodes.
 type query struct {
 	tree.Request
 	needs []string // keys of Needs, sorted
 	rules []apartRule
 	ports listeners
-	terse bool // the frequent reasons are not put into words
+	terse bool // do not format the frequent reasons
 	only  int  // index of the Only node; -1 if Only is not set, or there is no such node
-	// others counts the instances on a node that this one must not share it with; nil if it may.
-	others func(node int) int
+	// otherInstances counts the other instances of the child on a node. It is nil if instances may share
+	// a node.
+	otherInstances func(node int) int
 }
 
-// unsaid stands for a reason that nobody reads.
-const unsaid = "does not fit"
+// terseReason replaces a reason that nobody will read.
+const terseReason = "does not fit"
 
-// refuse says why node i does not fit; "" if it does.
-func (q *query) refuse(i int, n *Node) string {
+// refusalReason returns why node i does not fit, or "" if it fits.
+func (q *query) refusalReason(i int, n *Node) string {
 	switch {
 	case q.Home != "" && i != q.only && q.Stays:
 		return "it has run on another node, and has move_after: never"
@@ -158,51 +161,52 @@ func (q *query) refuse(i int, n *Node) string {
 	case !n.Eligible:
 		return n.Why
 	}
-	if reason := q.refuseLabels(n); reason != "" {
+	if reason := q.labelRefusalReason(n); reason != "" {
 		return reason
 	}
-	if reason := cmp.Or(q.refuseFunc(n), q.refusePorts(n)); reason != "" {
+	if reason := cmp.Or(q.functionRefusalReason(n), q.portRefusalReason(n)); reason != "" {
 		return reason
 	}
 	if why, lacks := n.Lacks[q.Starts]; lacks {
 		return why
 	}
-	if reason := q.refuseRoom(n); reason != "" {
+	if reason := q.capacityRefusalReason(n); reason != "" {
 		return reason
 	}
 	for _, r := range q.rules {
-		if reason := r.refuse(i, q.Path); reason != "" {
+		if reason := r.refusalReason(i, q.Path); reason != "" {
 			return reason
 		}
 	}
-	if q.others != nil && q.others(i) > 0 {
+	if q.otherInstances != nil && q.otherInstances(i) > 0 {
 		return "has an instance of " + q.Kin + ", and each must be on a node of its own"
 	}
 	return ""
 }
 
-func (q *query) refuseRoom(n *Node) string {
-	cpu, memory := asked(q.Placement.CPU), asked(q.Placement.Memory)
-	switch full, hasCPU := n.Used.Children >= MaxChildren, fits(cpu, n.CPU, n.Used.CPU); {
-	case !full && hasCPU && fits(memory, n.Memory, n.Used.Memory):
+func (q *query) capacityRefusalReason(n *Node) string {
+	cpu, memory := nonNegative(q.Placement.CPU), nonNegative(q.Placement.Memory)
+	switch full, hasCPU := n.Used.Children >= MaxChildren, fitsInCapacity(cpu, n.CPU, n.Used.CPU); {
+	case !full && hasCPU && fitsInCapacity(memory, n.Memory, n.Used.Memory):
 		return ""
 	case q.terse:
-		return unsaid
+		return terseReason
 	case full:
 		return fmt.Sprintf("has %d children, the limit of a node", n.Used.Children)
 	case !hasCPU:
-		return "asks " + cores(cpu) + ", " + thousandths(free(n.CPU, n.Used.CPU)) + " of " + thousandths(n.CPU) + " are free"
+		return "asks " + formatCores(cpu) + ", " + formatThousandths(freeCapacity(n.CPU, n.Used.CPU)) + " of " + formatThousandths(n.CPU) + " are free"
 	}
-	return "asks " + bytesUp(memory) + " memory, " + bytesDown(free(n.Memory, n.Used.Memory)) + " of " + bytesDown(n.Memory) + " are free"
+	return "asks " + formatBytesUp(memory) + " memory, " +
+		formatBytesDown(freeCapacity(n.Memory, n.Used.Memory)) + " of " + formatBytesDown(n.Memory) + " are free"
 }
 
-func (q *query) refuseLabels(n *Node) string {
+func (q *query) labelRefusalReason(n *Node) string {
 	for _, key := range q.needs {
 		want := q.Placement.Needs[key]
 		have, ok := n.Labels[key]
 		switch {
 		case q.terse && (!ok || have != want):
-			return unsaid
+			return terseReason
 		case !ok:
 			return "needs " + key + "=" + want + ", the node has no label " + key
 		case have != want:
@@ -212,9 +216,9 @@ func (q *query) refuseLabels(n *Node) string {
 	return ""
 }
 
-// refuseFunc keeps functions off nodes that have not registered them, and processes off nodes
-// that are embedded in a program, which run functions only.
-func (q *query) refuseFunc(n *Node) string {
+// functionRefusalReason keeps functions off nodes that have not registered them. It also keeps processes
+// off nodes that are embedded in a program, which run only functions.
+func (q *query) functionRefusalReason(n *Node) string {
 	switch {
 	case q.Func != "" && n.Labels[tree.FuncLabel(q.Func)] == "":
 		return "has not registered " + q.Func
@@ -224,42 +228,41 @@ func (q *query) refuseFunc(n *Node) string {
 	return ""
 }
 
-// unregistered reports whether the request is for a function that no node has registered.
-func (p *planner) unregistered(req tree.Request) bool {
+// isUnregisteredFunction reports whether the request is for a function that no node has registered.
+func (p *planner) isUnregisteredFunction(req tree.Request) bool {
 	return req.Func != "" && !slices.ContainsFunc(p.nodes, func(n Node) bool {
 		return n.Labels[tree.FuncLabel(req.Func)] != ""
 	})
 }
 
-// fits reports whether there is enough room. A capacity of 0 means no limit.
-func fits(ask, capacity, used int64) bool {
-	return ask == 0 || capacity <= 0 || ask <= free(capacity, used)
+// fitsInCapacity reports whether the requested amount is free. A capacity of 0 means no limit.
+func fitsInCapacity(requested, capacity, used int64) bool {
+	return requested == 0 || capacity <= 0 || requested <= freeCapacity(capacity, used)
 }
 
-// free returns the unused part of a capacity, never less than 0.
-func free(capacity, used int64) int64 { return max(capacity-max(used, 0), 0) }
+// freeCapacity returns the unused part of a capacity, never less than 0.
+func freeCapacity(capacity, used int64) int64 { return max(capacity-max(used, 0), 0) }
 
 // shownRefusals is how many refusals a sentence names.
 const shownRefusals = 3
 
-// noneFits explains why there is no node for a child.
-func (p *planner) noneFits(req tree.Request, refusals []Refusal) string {
+func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string {
 	if req.Home != "" {
-		i := p.find(req.Home)
+		i := p.findNode(req.Home)
 		if i < 0 {
 			return "its node " + req.Home + " is not there"
 		}
 		return "it waits for its node " + p.nodes[i].Name + ": " + refusals[i].Reason
 	}
 	if req.Only != "" {
-		i := p.find(req.Only)
+		i := p.findNode(req.Only)
 		if i < 0 {
 			return "there is no node " + req.Only + ", which was asked for"
 		}
 		// All nodes were refused, so refusals and nodes have the same indexes.
 		return "node " + p.nodes[i].Name + ", which was asked for, does not fit: " + refusals[i].Reason
 	}
-	if p.unregistered(req) {
+	if p.isUnregisteredFunction(req) {
 		return "no node has registered " + req.Func
 	}
 	var parts []string
@@ -269,19 +272,19 @@ func (p *planner) noneFits(req tree.Request, refusals []Refusal) string {
 	if more := len(refusals) - shownRefusals; more > 0 {
 		parts = append(parts, strconv.Itoa(more)+" more")
 	}
-	return fmt.Sprintf("none of %s fits (%s)", count(len(p.nodes), "node"), strings.Join(parts, "; "))
+	return fmt.Sprintf("none of %s fits (%s)", formatCount(len(p.nodes), "node"), strings.Join(parts, "; "))
 }
 
-// cores formats thousandths of a core: "2 cores", "1 core", "0.25 cores".
-func cores(milli int64) string {
+// formatCores formats thousandths of a core: "2 cores", "1 core", "0.25 cores".
+func formatCores(milli int64) string {
 	if milli == 1000 {
 		return "1 core"
 	}
-	return thousandths(milli) + " cores"
+	return formatThousandths(milli) + " cores"
 }
 
-// thousandths formats a number of thousandths without trailing zeros: 500 is "0.5".
-func thousandths(v int64) string {
+// formatThousandths formats a number of thousandths without trailing zeros: 500 is "0.5".
+func formatThousandths(v int64) string {
 	s := strconv.FormatInt(v/1000, 10)
 	if v%1000 == 0 {
 		return s
@@ -289,13 +292,13 @@ func thousandths(v int64) string {
 	return s + strings.TrimRight(fmt.Sprintf(".%03d", v%1000), "0")
 }
 
-// bytesUp and bytesDown format a size in the largest unit that it fills, with up to three
-// decimals: "512 MiB", "1.5 GiB". What is asked for is rounded up and what is there is rounded
-// down. So a refusal never shows two equal sizes.
-func bytesUp(v int64) string   { return bytes(v, true) }
-func bytesDown(v int64) string { return bytes(v, false) }
+// formatBytesUp and formatBytesDown format a size in the largest unit that it fills, with up to three
+// decimals: "512 MiB", "1.5 GiB". A requested size is rounded up and an available size is rounded down,
+// so a refusal never shows two equal sizes.
+func formatBytesUp(v int64) string   { return formatBytes(v, true) }
+func formatBytesDown(v int64) string { return formatBytes(v, false) }
 
-func bytes(v int64, up bool) string {
+func formatBytes(v int64, roundUp bool) string {
 	for k, unit := range []string{"TiB", "GiB", "MiB", "KiB"} {
 		size := int64(1) << (10 * (4 - k))
 		if v < size {
@@ -303,16 +306,16 @@ func bytes(v int64, up bool) string {
 		}
 		rest := v % size * 1000
 		milli := v/size*1000 + rest/size
-		if up && rest%size > 0 {
+		if roundUp && rest%size > 0 {
 			milli++
 		}
-		return thousandths(milli) + " " + unit
+		return formatThousandths(milli) + " " + unit
 	}
 	return strconv.FormatInt(v, 10) + " B"
 }
 
-// count formats a number with its noun.
-func count(n int, noun string) string {
+// formatCount formats a number with its noun.
+func formatCount(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}

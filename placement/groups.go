@@ -5,24 +5,25 @@ import (
 	"slices"
 )
 
-// Most requests of one call ask the same of a node. They form a group, for which each node is judged once,
-// and again only when it has got a child.
+// Most requests in one call have the same requirements. Such requests form a group. Each node is checked
+// once for the group, and again only after it has received a child.
 
 // maxGroups is how many groups a planner remembers.
 const maxGroups = 16
 
-// group is a query, and each node's reason to refuse it.
+// group is a query, with the reason why each node does not fit it.
 type group struct {
 	query
 	reasons []string
-	fitting int // nodes without one
+	fitting int // number of nodes whose reason is empty
 }
 
-// groupOf returns the group of a query. If it is alone in it, the next call overwrites it.
+// groupOf returns the group of a query. If the query cannot share a group, the next call overwrites the
+// result.
 func (p *planner) groupOf(q *query) *group {
 	g := &p.single
-	if q.common() {
-		if i := slices.IndexFunc(p.groups, func(g *group) bool { return g.asksAs(q) }); i >= 0 {
+	if q.canShareGroup() {
+		if i := slices.IndexFunc(p.groups, func(g *group) bool { return g.hasSameRequirements(q) }); i >= 0 {
 			return p.groups[i]
 		}
 		if len(p.groups) == maxGroups {
@@ -36,26 +37,28 @@ func (p *planner) groupOf(q *query) *group {
 	g.needs = slices.Sorted(maps.Keys(q.Placement.Needs))
 	g.reasons = append(g.reasons[:0], make([]string, len(p.nodes))...)
 	for i := range p.nodes {
-		g.judge(i, &p.nodes[i])
+		g.updateRefusalReason(i, &p.nodes[i])
 	}
 	return g
 }
 
-func (g *group) judge(i int, n *Node) {
+func (g *group) updateRefusalReason(i int, n *Node) {
 	if g.reasons[i] == "" {
 		g.fitting--
 	}
-	if g.reasons[i] = g.refuse(i, n); g.reasons[i] == "" {
+	g.reasons[i] = g.refusalReason(i, n)
+	if g.reasons[i] == "" {
 		g.fitting++
 	}
 }
 
-// common reports whether refuse depends on nothing but the node and what asksAs compares.
-func (q *query) common() bool {
-	return q.Only == "" && len(q.rules) == 0 && len(q.Listens) == 0 && q.others == nil
+// canShareGroup reports whether refusalReason depends only on the node and on the fields that
+// hasSameRequirements compares.
+func (q *query) canShareGroup() bool {
+	return q.Only == "" && len(q.rules) == 0 && len(q.Listens) == 0 && q.otherInstances == nil
 }
 
-func (q *query) asksAs(o *query) bool {
+func (q *query) hasSameRequirements(o *query) bool {
 	a, b := &q.Placement, &o.Placement
 	return q.Func == o.Func && a.CPU == b.CPU && a.Memory == b.Memory && q.Starts == o.Starts &&
 		maps.Equal(a.Needs, b.Needs) && slices.Equal(q.Uses, o.Uses)

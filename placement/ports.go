@@ -8,12 +8,14 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// listeners has the path of the child that listens on a port of a machine.
+// listeners maps a port of a machine to the path of the child that listens on it.
 type listeners map[machinePort]string
 
 type machinePort struct{ machine, port string }
 
-func (n *Node) port(port string) machinePort { return machinePort{cmp.Or(n.Machine, n.ID), port} }
+func (n *Node) machinePortFor(port string) machinePort {
+	return machinePort{cmp.Or(n.Machine, n.ID), port}
+}
 
 func (p *planner) newListeners(in Input) listeners {
 	l := make(listeners)
@@ -27,14 +29,15 @@ func (p *planner) newListeners(in Input) listeners {
 
 func (l listeners) add(path string, n *Node, ports []string) {
 	for _, port := range ports {
-		l[n.port(port)] = path
+		l[n.machinePortFor(port)] = path
 	}
 }
 
-// refusePorts keeps a child off the nodes where it could not listen, or would reach the wrong program.
-func (q *query) refusePorts(n *Node) string {
+// portRefusalReason keeps a child off the nodes where it could not listen, or would reach the wrong
+// program.
+func (q *query) portRefusalReason(n *Node) string {
 	for _, port := range q.Listens {
-		if other := q.ports[n.port(port)]; other != "" && other != q.Path {
+		if other := q.ports[n.machinePortFor(port)]; other != "" && other != q.Path {
 			return other + " listens on port " + port + " of its machine"
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// replicaCount is the number of instances on each node, by the path of their child and the index
-// of the node. It has the children of the requests only, and is built once per call.
+// replicaCount is the number of instances by the path of their child and the index of their node. It
+// covers only the children in the requests, and is built once per call.
 type replicaCount map[string]map[int]int
 
 func newReplicaCount(reqs []tree.Request, in Input, index map[string]int) replicaCount {
@@ -20,24 +20,24 @@ func newReplicaCount(reqs []tree.Request, in Input, index map[string]int) replic
 			c[req.Kin] = make(map[int]int)
 		}
 	}
-	in.eachNear(slices.Sorted(maps.Keys(c)), func(path, id string) {
+	in.visitPlacedInTreesOf(slices.Sorted(maps.Keys(c)), func(path, id string) {
 		if node, ok := index[id]; ok {
-			c.add(path, node)
+			c.addInstance(path, node)
 		}
 	})
 	return c
 }
 
-// add records that a child is on a node.
-func (c replicaCount) add(path string, node int) {
+// addInstance counts the instance at path on a node.
+func (c replicaCount) addInstance(path string, node int) {
 	if at := strings.LastIndexByte(path, '/'); at >= 0 && c[path[:at]] != nil {
 		c[path[:at]][node]++
 	}
 }
 
-// others returns a function that counts the instances on a node. It leaves out the request
-// itself, whose earlier life may be in Where.
-func (p *planner) others(req tree.Request) func(node int) int {
+// otherInstanceCounter returns a function that counts the instances of the requested child on a node. It
+// leaves out the request itself, whose earlier life may be in Where.
+func (p *planner) otherInstanceCounter(req tree.Request) func(node int) int {
 	own, counts := -1, p.replicas[req.Kin]
 	if i, ok := p.index[p.where[req.Path]]; ok {
 		own = i
@@ -51,13 +51,13 @@ func (p *planner) others(req tree.Request) func(node int) int {
 	}
 }
 
-// dropCrowded leaves out the nodes that have more instances of the child than another node that
+// dropNodesWithMoreInstances leaves out the nodes that have more instances of the child than another node that
 // fits. It does nothing if an operator named a node.
-func (p *planner) dropCrowded(req tree.Request, fit []int) (left []int, refused []Refusal) {
+func (p *planner) dropNodesWithMoreInstances(req tree.Request, fit []int) (left []int, refused []Refusal) {
 	if req.Kin == "" || req.Only != "" || len(fit) < 2 {
 		return fit, nil
 	}
-	here := p.others(req)
+	here := p.otherInstanceCounter(req)
 	least := here(fit[0])
 	for _, i := range fit {
 		least = min(least, here(i))
@@ -67,7 +67,7 @@ func (p *planner) dropCrowded(req tree.Request, fit []int) (left []int, refused 
 		if n := here(i); n == least {
 			left = append(left, i)
 		} else if !p.terse {
-			reason := fmt.Sprintf("has %s of %s, and another node that fits has fewer", count(n, "instance"), req.Kin)
+			reason := fmt.Sprintf("has %s of %s, and another node that fits has fewer", formatCount(n, "instance"), req.Kin)
 			refused = append(refused, Refusal{Node: p.nodes[i].Name, Reason: reason})
 		}
 	}
