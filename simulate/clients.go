@@ -10,11 +10,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file plays clients: on each node one connects to each port at every moment, from when the port has
-// first served one.
+// This file simulates clients. On each node, one client connects to each port at every moment, beginning
+// when the port first serves a connection.
 
-// silentTime is how long a relay may take to give up on an instance whose node does not answer.
-const silentTime = 5 * time.Second
+// relayGiveUpTime is how long a relay may take to give up on an instance whose node does not answer.
+const relayGiveUpTime = 5 * time.Second
 
 // PortSummary says what the clients of a port have seen.
 type PortSummary struct {
@@ -22,26 +22,29 @@ type PortSummary struct {
 	Hold time.Duration `json:"hold"`
 	// Served is false if no client ever reached a program.
 	Served bool `json:"served"`
-	// Clients are those on nodes that reach most voters. CutOff are the others, whose routes may be old.
+	// Clients covers the clients on nodes that reach a majority of the voters. CutOff covers the other
+	// clients, whose routes may be out of date.
 	Clients Waits `json:"clients"`
 	CutOff  Waits `json:"cut_off"`
 }
 
-// Waits says what became of new connections. Each figure is that of the node where it is worst.
+// Waits says what happened to new connections. Each figure comes from the node where it is worst.
 type Waits struct {
-	// Count is how often they began to be held, and Longest how long one of them waited.
+	// Count is the number of periods in which connections were held. Longest is the longest wait of a
+	// connection.
 	Count   int           `json:"count"`
 	Longest time.Duration `json:"longest"`
-	// Reset is the time in which those were made that waited in vain, Refused that in which nothing was to run.
+	// Reset is the total time in which new connections were held in vain and then reset. Refused is the
+	// total time in which connections were refused because nothing was meant to run.
 	Reset   time.Duration `json:"reset"`
 	Refused time.Duration `json:"refused"`
 }
 
-func (a Waits) worst(b Waits) Waits {
+func (a Waits) fieldwiseMax(b Waits) Waits {
 	return Waits{max(a.Count, b.Count), max(a.Longest, b.Longest), max(a.Reset, b.Reset), max(a.Refused, b.Refused)}
 }
 
-// outcome is what becomes of a connection that is made now.
+// outcome is what happens to a connection that is made now.
 type outcome int
 
 const (
@@ -51,7 +54,7 @@ const (
 	refused
 )
 
-// route is what a leader tells nodes about an address.
+// route is what the leader sends to the nodes about an address.
 type route struct {
 	backends         []backend
 	wanted, eachNode bool
@@ -62,52 +65,53 @@ type backend struct {
 	host *host
 }
 
-// port is an address that there is or was, with a client for each host.
+// port is a current or removed address, with a client for each host.
 type port struct {
 	PortSummary
-	route   *route // nil: it has been removed
+	route   *route // nil if the port has been removed
 	clients []client
 }
 
 type client struct {
-	route   *route // the last that its node has heard of
+	route   *route // the last route that the client's node received
 	outcome outcome
 	since   time.Duration
-	cutOff  bool // at any time since then
-	// near and apart become PortSummary.Clients and CutOff.
-	near, apart Waits
+	cutOff  bool // the node was cut off at some point in the current period
+	// connectedWaits and cutOffWaits become PortSummary.Clients and PortSummary.CutOff.
+	connectedWaits, cutOffWaits Waits
 }
 
-// playClients lets all clients connect, if anything has happened since they last did.
-func (w *world) playClients() {
-	if !w.stirred {
+// simulateClients lets all clients connect, if anything has changed since the last call.
+func (w *world) simulateClients() {
+	if !w.clientsStale {
 		return
 	}
-	w.stirred = false
-	w.machine.View(w.findRoutes)
+	w.clientsStale = false
+	w.machine.View(w.updateRoutes)
 	if len(w.ports) == 0 {
 		return
 	}
 	for i, h := range w.hosts {
-		told, cutOff := w.lead != nil && w.lead.near(h), h.on() && !w.mayLead(h)
+		told, cutOff := w.lead != nil && w.lead.canSendTo(h), h.hasPower() && !w.reachesMajority(h)
 		for _, p := range w.ports { // order-free: each by itself
 			c := &p.clients[i]
 			if told {
 				c.route = p.route
-			} else if !h.on() {
+			} else if !h.hasPower() {
 				c.route = nil
 			}
-			next := w.connect(h, c.route)
-			if p.Served = p.Served || next == served; p.Served && next != c.outcome {
-				c.turn(next, w.now, p.Hold)
+			next := w.connectionOutcome(h, c.route)
+			p.Served = p.Served || next == served
+			if p.Served && next != c.outcome {
+				c.changeOutcome(next, w.now, p.Hold)
 			}
 			c.cutOff = c.cutOff || cutOff
 		}
 	}
 }
 
-// findRoutes brings the ports up to date with the replicated state.
-func (w *world) findRoutes(v fsm.View) {
+// updateRoutes brings the ports up to date with the replicated state.
+func (w *world) updateRoutes(v fsm.View) {
 	for _, p := range w.ports { // order-free: each by itself
 		p.route = nil
 	}
@@ -122,15 +126,16 @@ func (w *world) findRoutes(v fsm.View) {
 			p.Hold, p.route = cmp.Or(a.Hold, tree.DefaultHold(w.cfg.Profile)), &route{wanted: wanted, eachNode: a.EachNode}
 			for _, b := range backends {
 				if n, err := v.Node(b.Node); err == nil && n.State == fsm.NodeAlive {
-					p.route.backends = append(p.route.backends, backend{b, w.host(b.Node)})
+					p.route.backends = append(p.route.backends, backend{b, w.hostByName(b.Node)})
 				}
 			}
 		}
 	}
 }
 
-// connect makes a connection on a node. It is unlucky: it tries a silent instance first.
-func (w *world) connect(from *host, r *route) outcome {
+// connectionOutcome simulates a connection from a node. It assumes the worst case, in which the relay
+// tries an unreachable instance first.
+func (w *world) connectionOutcome(from *host, r *route) outcome {
 	if r == nil {
 		return none
 	}
@@ -142,8 +147,8 @@ func (w *world) connect(from *host, r *route) outcome {
 		if r.eachNode && b.host != from {
 			continue
 		}
-		since, silent := w.severed[pair(from, b.host)]
-		if silent && w.now < since+silentTime {
+		since, silent := w.unreachableSince[orderedPair(from, b.host)]
+		if silent && w.now < since+relayGiveUpTime {
 			return held
 		}
 		if p := b.host.procs[b.Path]; !silent && p != nil && p.epoch >= b.Epoch {
@@ -153,45 +158,49 @@ func (w *world) connect(from *host, r *route) outcome {
 	return result
 }
 
-// turn books what the client has seen until now.
-func (c *client) turn(next outcome, now, hold time.Duration) {
-	waits, long := &c.near, now-c.since
+// changeOutcome adds the period that ends now to the client's figures, and begins a period with the
+// outcome next.
+func (c *client) changeOutcome(next outcome, now, hold time.Duration) {
+	waits, long := &c.connectedWaits, now-c.since
 	if c.cutOff {
-		waits = &c.apart
+		waits = &c.cutOffWaits
 	}
 	switch c.outcome {
 	case held:
 		waits.Count++
 		waits.Longest = max(waits.Longest, min(long, hold))
-		if next != refused { // which resets all that wait
+		if next != refused { // a change to refused resets all waiting connections
 			long = max(0, long-hold)
 		}
 		waits.Reset += long
 	case refused:
 		waits.Refused += long
 	}
-	c.outcome, c.since, c.cutOff = next, now, false
+	c.outcome = next
+	c.since = now
+	c.cutOff = false
 }
 
-// portSummaries ends the clients, and returns what they have seen.
-func (w *world) portSummaries() (all []PortSummary) {
+// finishPortSummaries ends the last period of each client, and returns what the clients have seen.
+func (w *world) finishPortSummaries() (all []PortSummary) {
 	for _, id := range slices.Sorted(maps.Keys(w.ports)) {
 		p := w.ports[id]
 		for _, c := range p.clients {
-			c.turn(none, w.now, p.Hold)
-			p.Clients, p.CutOff = p.Clients.worst(c.near), p.CutOff.worst(c.apart)
+			c.changeOutcome(none, w.now, p.Hold)
+			p.Clients, p.CutOff = p.Clients.fieldwiseMax(c.connectedWaits), p.CutOff.fieldwiseMax(c.cutOffWaits)
 		}
 		all = append(all, p.PortSummary)
 	}
 	return all
 }
 
-// withoutUses returns a copy of children that do not use the ports of absent paths.
-func withoutUses(children []tree.ChildSpec, absent func(path string) bool) []tree.ChildSpec {
+// withoutAbsentUses returns a copy of children in which no program uses the port of an absent path.
+func withoutAbsentUses(children []tree.ChildSpec, absent func(path string) bool) []tree.ChildSpec {
 	children = slices.Clone(children)
 	for i := range children {
 		c := &children[i]
-		if c.Children = withoutUses(c.Children, absent); c.Program == nil || len(c.Program.Uses) == 0 {
+		c.Children = withoutAbsentUses(c.Children, absent)
+		if c.Program == nil || len(c.Program.Uses) == 0 {
 			continue
 		}
 		p := *c.Program
@@ -199,7 +208,7 @@ func withoutUses(children []tree.ChildSpec, absent func(path string) bool) []tre
 		maps.Copy(p.Env, c.Program.Env)
 		for name, use := range c.Program.Uses { // order-free: maps are filled
 			if absent(use) {
-				p.Env[name] = use // so that a change of it is still a new version
+				p.Env[name] = use // so that changing the value still makes a new version
 			} else {
 				p.Uses[name] = use
 			}

@@ -35,8 +35,8 @@ type Config struct {
 	For     time.Duration
 	// Labels of the nodes, by name. All nodes have enough CPU and memory.
 	Labels map[string]map[string]string
-	// Start is the date and time at the start, and JobTime how long the program of a job takes. Zero
-	// stands for DefaultStart and DefaultJobTime.
+	// Start is the date and time at which the simulation begins. JobTime is how long the program of a
+	// job takes. Zero means DefaultStart and DefaultJobTime.
 	Start   time.Time
 	JobTime time.Duration
 }
@@ -95,13 +95,13 @@ func (c Config) WorkersOf(spec tree.Spec) (paths []string) {
 	for _, name := range NodeNames(c.Nodes) {
 		on = append(on, tree.Member{ID: name, Name: name, Labels: c.Labels[name], Here: true})
 	}
-	for _, m := range members(&spec, on) {
+	for _, m := range listWorkers(&spec, on) {
 		paths = append(paths, m.path)
 	}
 	return paths
 }
 
-// Assumed are the times from the profile that a simulation uses.
+// Assumed holds the times from the profile that a simulation uses.
 type Assumed struct {
 	Profile  string        `json:"profile"`
 	Delays   string        `json:"delays"` // worst or typical
@@ -114,8 +114,8 @@ type Assumed struct {
 	Lease    time.Duration `json:"lease"`
 }
 
-func (c Config) assumed() Assumed {
-	p, _ := gossip.ParseProfile(c.Profile) // Validate did
+func (c Config) assumedTimes() Assumed {
+	p, _ := gossip.ParseProfile(c.Profile) // Validate has checked the profile
 	t, d := decide.TimesOf(p), decide.DelaysOf(p, c.Typical)
 	a := Assumed{
 		Profile: string(p), Delays: "worst", Voters: decide.VotersOf(c.Nodes), Entry: d.Trip, Silence: t.Silence,

@@ -4,31 +4,30 @@
 //   - [Explain] shows what happens to a child that crashes immediately each time it starts:
 //     when it restarts, when it moves, which supervisor gives up, and what follows up to the
 //     root.
-//   - [Run] carries out a plan of faults on a number of nodes, and reports which children
-//     restart, move or fail, how long each child did not run, and how long the clients of
-//     its ports waited. A plan can also apply new
-//     versions of the trees, which are rolled out as their file says. [Draw] makes a random
-//     plan.
+//   - [Run] carries out a plan of faults on a number of nodes. It reports which children restart, move
+//     or fail, how long each child was down, and how long the clients of its ports waited. A plan can
+//     also apply new versions of the trees, which are rolled out as their file says. [Draw] makes a
+//     random plan.
 //
 // # What is real
 //
-// The decisions are made by the same code as in a cluster: supervisor.Tree.Step, for Run the
-// whole replicated state (fsm.Machine, which applies encoded entries), decide.Decider for what
-// a leader decides by itself, and tree.LocalBudget for what a node without a leader may
-// restart. This package simulates only the surroundings: power, connections, sessions,
-// elections, leases and processes. Their delays come from decide.TimesOf and decide.DelaysOf:
-// the worst ones that the profile is meant for, or typical ones of a quiet network.
+// The decisions are made by the same code as in a cluster. [Explain] uses supervisor.Tree.Step. [Run]
+// uses the whole replicated state (fsm.Machine, which applies encoded entries), decide.Decider for the
+// leader's own decisions, and tree.LocalBudget for the restarts of a node without a leader. This package
+// simulates only the surroundings: power, connections, sessions, elections, leases and processes. Their
+// delays come from decide.TimesOf and decide.DelaysOf. They are either the worst delays that the profile
+// is meant for, or the typical delays of a quiet network.
 //
 // # What differs from a cluster
 //
-//   - A program stops at once, and starts within its min_uptime; a probe succeeds at once. The
-//     time that a real program needs is added to every gap.
+//   - A program stops at once, and starts within its min_uptime. A health check succeeds at once. In a
+//     cluster, the time that the real program needs adds to every downtime.
 //   - The voters never change: they are the first 1, 3 or 5 nodes. In a cluster a lost voter is
 //     replaced.
 //   - Trees that are only named in after or uses, and not part of the simulation, count as up
 //     all the time.
 //   - The program of every job takes the same time, and succeeds unless a fault hits it.
-//   - Clients only connect: open connections and the limits of a relay are not played. A program
+//   - Clients only connect: open connections and the limits of a relay are not simulated. A program
 //     listens as soon as it runs, and every node follows the routes of all ports.
 //   - Every node has enough CPU and memory.
 //   - [Explain] uses the exact back-offs of the policy. Run shortens each by up to a tenth, as
@@ -38,17 +37,17 @@
 //
 // # Guarantees
 //
-// The same Config gives the same Report, byte for byte. The gaps of a child add up to the time,
-// after its first start, in which none of its processes ran.
+// The same Config gives the same Report, byte for byte. The gaps of a child add up to its downtime: the
+// time after its first start in which none of its processes ran.
 //
-// Errors say what to give instead: for a path that does not exist, for too many children for
-// schedules of each, and for a plan that continues after the end. A child that never gives up
-// is reported as such once its restart windows, and those of all supervisors above it, repeat
-// themselves.
+// Errors say what to do instead. There are errors for a path that does not exist, for too many children
+// to explain at once, and for a plan that continues after the end of the simulation. A child is reported
+// as never giving up once its restart window, and the windows of all supervisors above it, return to an
+// earlier state.
 //
-// The tests compare the printed output with golden files (package show) and check properties of
-// random trees and plans: every schedule uses up exactly the budgets in the file, and ends; the
-// gaps and runs of a child fill its time; no exclusive child runs twice at the same time; a
-// plan that was written and read again gives the same report. With the worst delays, no gap is
-// longer than decide.GapsOf allows.
+// The tests compare the printed output with golden files (package show), and check these properties of
+// random trees and plans. Every schedule ends, and uses exactly the restart limits in the file. The gaps
+// and runs of a child cover its whole time. No exclusive child runs twice at the same time. A plan that
+// was written and read again gives the same report. With the worst delays, no gap is longer than
+// decide.GapsOf allows.
 package simulate

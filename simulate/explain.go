@@ -27,20 +27,23 @@ type Schedule struct {
 	// Supervisor is the supervisor of the child, Strategy its strategy.
 	Supervisor string        `json:"supervisor"`
 	Strategy   tree.Strategy `json:"strategy"`
-	// Budget is the child's restart budget, still unused. Shared: its siblings use it, too.
+	// Budget is the child's restart limit, with no restarts counted yet. Shared is true if its siblings
+	// count against the same limit.
 	Budget    tree.Budget  `json:"budget"`
 	Shared    bool         `json:"shared,omitempty"`
 	Backoff   tree.Backoff `json:"backoff"`
 	MoveAfter int          `json:"move_after,omitempty"`
-	// Job: it has a schedule. The steps are those of one run, and Budget.Max limits its repeats.
+	// Job is true if the child is a job. Steps then covers one run, and Budget.Max limits how often the
+	// run is repeated.
 	Job bool `json:"job,omitempty"`
-	// Exits are its exit rules. The simulated crashes match none of them.
+	// Exits are the child's exit rules. The simulated crashes match none of the rules.
 	Exits *tree.ExitRules `json:"exits,omitempty"`
 	Steps []Step          `json:"steps"`
-	// Significant tells what follows if the child is significant and ends by itself for good.
+	// Significant describes what happens if the child is significant, exits by itself and is not
+	// restarted.
 	Significant string `json:"significant,omitempty"`
-	// Endless: it is restarted for ever, always in the same way. End tells how the schedule
-	// ends, why it does not, or after how many crashes Explain stopped.
+	// Endless is true if the child is restarted for ever, always in the same way. End says how the
+	// schedule ends, why it does not end, or after how many crashes Explain stopped.
 	Endless bool   `json:"endless,omitempty"`
 	End     string `json:"end"`
 }
@@ -48,7 +51,7 @@ type Schedule struct {
 // Step is one decision of a schedule.
 type Step struct {
 	At time.Duration `json:"at"`
-	// Crash is the number of the child's crash that led to it.
+	// Crash is the number of the child's crash that led to this step.
 	Crash   int           `json:"crash"`
 	Path    string        `json:"path"` // the child, or a supervisor above it
 	Verdict tree.Verdict  `json:"verdict"`
@@ -57,14 +60,14 @@ type Step struct {
 	Node    string        `json:"node,omitempty"`
 	// With lists the children that restart together with it.
 	With []string `json:"with,omitempty"`
-	// Then tells what follows if that is more than a restart.
+	// Then describes the consequence, if it is more than a restart.
 	Then string `json:"then,omitempty"`
 }
 
 // Explain returns the schedules of the workers at and below a path; of all workers if the path
 // is empty.
 func Explain(spec tree.Spec, path string) ([]Schedule, error) {
-	on := stage(spec.Children, nil)
+	on := appendRequiredNodes(spec.Children, nil)
 	workers, err := workersBelow(spec, on, path)
 	if err != nil {
 		return nil, err
@@ -74,16 +77,16 @@ func Explain(spec tree.Spec, path string) ([]Schedule, error) {
 	}
 	all := make([]Schedule, len(workers))
 	for i, w := range workers {
-		if all[i], err = explain(spec, on, w); err != nil {
+		if all[i], err = explainWorker(spec, on, w); err != nil {
 			return nil, err
 		}
 	}
 	return all, nil
 }
 
-// member is a worker with its specification and that of its supervisor. above lists all
+// worker is a worker of a tree, with its own spec and the spec of its supervisor. above lists all
 // supervisors above it, outermost first.
-type member struct {
+type worker struct {
 	path       string
 	child      *tree.ChildSpec
 	parent     string
@@ -91,28 +94,29 @@ type member struct {
 	above      []string
 }
 
-// members returns the workers of a tree on some nodes, in start order.
-func members(spec *tree.Spec, on []tree.Member) []member {
+// listWorkers returns the workers that a tree has on the given nodes, in start order.
+func listWorkers(spec *tree.Spec, nodes []tree.Member) []worker {
 	root := tree.SupervisorSpec{Strategy: spec.Strategy, RestartPolicy: spec.RestartPolicy, AutoShutdown: spec.AutoShutdown}
 	children := spec.Expand().Children
 	if spec.EachNode() {
-		if tree, err := supervisor.NewTreeOn(*spec, on); err == nil { // otherwise it has too many children, and is refused when it is applied
+		if tree, err := supervisor.NewTreeOn(*spec, nodes); err == nil { // otherwise it has too many children, and is refused when it is applied
 			children = tree.Shape().Children
 		}
 	}
-	return membersOf(spec.Name, root, nil, children)
+	return workersOfSupervisor(spec.Name, root, nil, children)
 }
 
-// stage returns nodes on which each child with each_node has an instance: a single node, unless
-// such children need different labels or names.
-func stage(children []tree.ChildSpec, on []tree.Member) []tree.Member {
+// appendRequiredNodes adds nodes until each child with each_node has an instance. A single node is
+// enough, unless such children need different labels or names.
+func appendRequiredNodes(children []tree.ChildSpec, nodes []tree.Member) []tree.Member {
 	for i := range children {
 		c := &children[i]
-		if on = stage(c.Children, on); !c.EachNode {
+		nodes = appendRequiredNodes(c.Children, nodes)
+		if !c.EachNode {
 			continue
 		}
 		need := &c.Placement
-		k := slices.IndexFunc(on, func(m tree.Member) bool {
+		k := slices.IndexFunc(nodes, func(m tree.Member) bool {
 			for key, value := range need.Needs { // order-free: all must agree
 				if has, ok := m.Labels[key]; ok && has != value {
 					return false
@@ -121,48 +125,49 @@ func stage(children []tree.ChildSpec, on []tree.Member) []tree.Member {
 			return len(need.Nodes) == 0 || slices.Contains(need.Nodes, m.Name)
 		})
 		if k < 0 {
-			name := fmt.Sprintf("n%d", len(on)+1)
+			name := fmt.Sprintf("n%d", len(nodes)+1)
 			if len(need.Nodes) > 0 {
 				name = need.Nodes[0]
 			}
-			k, on = len(on), append(on, tree.Member{ID: name, Name: name, Labels: make(map[string]string), Here: true})
+			k = len(nodes)
+			nodes = append(nodes, tree.Member{ID: name, Name: name, Labels: make(map[string]string), Here: true})
 		}
-		maps.Copy(on[k].Labels, need.Needs)
+		maps.Copy(nodes[k].Labels, need.Needs)
 	}
-	return on
+	return nodes
 }
 
-func membersOf(parent string, sup tree.SupervisorSpec, above []string, children []tree.ChildSpec) []member {
+func workersOfSupervisor(parent string, sup tree.SupervisorSpec, above []string, children []tree.ChildSpec) []worker {
 	above = append(slices.Clone(above), parent)
-	var all []member
+	var all []worker
 	for i := range children {
 		c := &children[i]
 		path := parent + "/" + c.ID
 		if c.Supervisor != nil {
-			all = append(all, membersOf(path, *c.Supervisor, above, c.Children)...)
+			all = append(all, workersOfSupervisor(path, *c.Supervisor, above, c.Children)...)
 		} else {
-			all = append(all, member{path, c, parent, sup, above})
+			all = append(all, worker{path, c, parent, sup, above})
 		}
 	}
 	return all
 }
 
-func workersBelow(spec tree.Spec, on []tree.Member, path string) ([]member, error) {
-	all := members(&spec, on)
-	var found []member
+func workersBelow(spec tree.Spec, nodes []tree.Member, path string) ([]worker, error) {
+	all := listWorkers(&spec, nodes)
+	var found []worker
 	for _, m := range all {
 		if path == "" || m.path == path || strings.HasPrefix(m.path, path+"/") {
 			found = append(found, m)
 		}
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("cannot explain %q: tree %s has no worker there; it has %s", path, spec.Name, some(all))
+		return nil, fmt.Errorf("cannot explain %q: tree %s has no worker there; it has %s", path, spec.Name, formatWorkerPaths(all))
 	}
 	return found, nil
 }
 
-// some returns the names of a few workers.
-func some(all []member) string {
+// formatWorkerPaths lists the paths of the first few workers.
+func formatWorkerPaths(all []worker) string {
 	var names []string
 	for _, m := range all[:min(len(all), 5)] {
 		names = append(names, m.path)
@@ -176,9 +181,9 @@ func some(all []member) string {
 	return strings.Join(names, ", ")
 }
 
-func explain(spec tree.Spec, on []tree.Member, m member) (Schedule, error) {
+func explainWorker(spec tree.Spec, nodes []tree.Member, m worker) (Schedule, error) {
 	spec.After = nil // there is no other tree
-	t, err := supervisor.NewTreeOn(spec, on)
+	t, err := supervisor.NewTreeOn(spec, nodes)
 	if err != nil {
 		return Schedule{}, err
 	}
@@ -186,58 +191,61 @@ func explain(spec tree.Spec, on []tree.Member, m member) (Schedule, error) {
 	s := Schedule{
 		Path: m.path, RestartType: m.child.RestartType, Supervisor: m.parent, Strategy: m.supervisor.Strategy,
 		Shared: policy.Scope == tree.ScopeSupervisor, Backoff: policy.Backoff, MoveAfter: m.child.MoveAfter, Exits: m.child.Exits,
-		Significant: significance(&spec, m), Job: m.child.Job != nil,
+		Significant: describeAutoShutdown(&spec, m), Job: m.child.Job != nil,
 	}
 	status, _ := t.Child(m.path)
 	s.Budget = status.Budget
-	l := &loop{tree: t, spec: spec, target: m, s: &s, charged: make(map[string][]time.Duration), seen: make(map[string]time.Duration)}
-	for _, w := range members(&spec, on) {
+	l := &crashLoop{
+		tree: t, spec: spec, target: m, schedule: &s,
+		countedRestarts: make(map[string][]time.Duration), seenAt: make(map[string]time.Duration),
+	}
+	for _, w := range listWorkers(&spec, nodes) {
 		l.workers = append(l.workers, w.path)
 	}
-	l.step(tree.Start{Path: spec.Name})
+	l.stepTree(tree.Start{Path: spec.Name})
 	if s.Job {
-		l.step(tree.RunJob{Path: m.path})
+		l.stepTree(tree.RunJob{Path: m.path})
 	}
 	for s.End == "" {
-		if !l.pass() && s.End == "" {
-			l.wait()
+		if !l.runDueActions() && s.End == "" {
+			l.advanceToNextStart()
 		}
 	}
 	return s, nil
 }
 
-// loop runs a tree in which one child keeps crashing.
-type loop struct {
-	tree    *supervisor.Tree
-	spec    tree.Spec
-	target  member
-	workers []string
-	s       *Schedule
+// crashLoop runs a tree in which one child keeps crashing.
+type crashLoop struct {
+	tree     *supervisor.Tree
+	spec     tree.Spec
+	target   worker
+	workers  []string
+	schedule *Schedule
 
 	now   time.Duration
 	index uint64
 	crash int
-	// charged has the times of the counted restarts by path, as long as they may be within the
+	// countedRestarts holds the times of the counted restarts by path, as long as they may be within the
 	// window.
-	charged map[string][]time.Duration
-	// seen has the time at which the windows had a certain state.
-	seen map[string]time.Duration
-	// ruled: it was restarted beyond its budget, by on_exhausted.
-	ruled bool
+	countedRestarts map[string][]time.Duration
+	// seenAt maps each result of windowStateKey to the time when it occurred.
+	seenAt map[string]time.Duration
+	// beyondLimit is true if on_exhausted has caused a restart beyond the restart limit.
+	beyondLimit bool
 }
 
-func (l *loop) step(in tree.Input) []tree.Decision {
+func (l *crashLoop) stepTree(in tree.Input) []tree.Decision {
 	l.index++
 	// An error does not matter: the orders are read again before the next input.
 	ds, _ := l.tree.Step(in, tree.Stamp{Index: l.index, Time: l.now, Generation: 1})
 	return ds
 }
 
-// pass carries out everything that is due now: placements, starts, stops and crashes. It
+// runDueActions carries out everything that is due now: placements, starts, stops and crashes. It
 // returns false if there was nothing to do.
-func (l *loop) pass() (busy bool) {
+func (l *crashLoop) runDueActions() (busy bool) {
 	for _, r := range l.tree.Unplaced() {
-		l.step(tree.Assign{Path: r.Path, Epoch: r.Epoch, Node: anyNode(r)})
+		l.stepTree(tree.Assign{Path: r.Path, Epoch: r.Epoch, Node: chooseNodeFor(r)})
 		busy = true
 	}
 	for _, path := range l.workers {
@@ -246,22 +254,22 @@ func (l *loop) pass() (busy bool) {
 		switch {
 		case !ok:
 		case o.Action == tree.Halt:
-			l.event(o, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGTERM", Ordered: true})
+			l.sendChildEvent(o, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGTERM", Ordered: true})
 			busy = true
 		case st.Phase != tree.PhaseStarting && st.Phase != tree.PhaseBackoff || o.NotBefore > l.now:
 		case path == l.target.path:
-			l.onCrash(o)
+			l.crashTarget(o)
 			return true
 		default:
-			l.event(o, tree.ChildEvent{Type: tree.EventStarted})
+			l.sendChildEvent(o, tree.ChildEvent{Type: tree.EventStarted})
 			busy = true
 		}
 	}
 	return busy
 }
 
-// anyNode chooses a node for a run: the previous one, unless the child must leave it.
-func anyNode(r tree.Request) string {
+// chooseNodeFor chooses a node for a run: its previous node, unless the child must leave that node.
+func chooseNodeFor(r tree.Request) string {
 	if r.Home != "" {
 		return r.Home
 	}
@@ -273,13 +281,14 @@ func anyNode(r tree.Request) string {
 	return "n3"
 }
 
-func (l *loop) event(o tree.Order, ev tree.ChildEvent) []tree.Decision {
+func (l *crashLoop) sendChildEvent(o tree.Order, ev tree.ChildEvent) []tree.Decision {
 	ev.Path, ev.Epoch = o.Path, o.Epoch
-	return l.step(ev)
+	return l.stepTree(ev)
 }
 
-// wait advances to the next start that is due, or ends the schedule.
-func (l *loop) wait() {
+// advanceToNextStart advances the time to the next start that is due. If there is none, it ends the
+// schedule.
+func (l *crashLoop) advanceToNextStart() {
 	next := time.Duration(-1)
 	for _, path := range l.workers {
 		if _, o, ok := l.tree.Order(path); ok && o.NotBefore > l.now && (next < 0 || o.NotBefore < next) {
@@ -292,45 +301,45 @@ func (l *loop) wait() {
 	}
 	switch st, _ := l.tree.Child(l.target.path); {
 	case l.tree.Status() == tree.TreeFailed && l.spec.RetryAfter > 0:
-		l.s.End = fmt.Sprintf("the tree has failed and is stopped; %v later it starts again with no restarts counted (on_exhausted), and the same follows", l.spec.RetryAfter)
+		l.schedule.End = fmt.Sprintf("the tree has failed and is stopped; %v later it starts again with no restarts counted (on_exhausted), and the same follows", l.spec.RetryAfter)
 	case l.tree.Status() == tree.TreeFailed:
-		l.s.End = "the tree has failed and stays stopped (on_exhausted: stop) until it is started by hand"
+		l.schedule.End = "the tree has failed and stays stopped (on_exhausted: stop) until it is started by hand"
 	case l.tree.Status() == tree.TreeFinished:
-		l.s.End = "the tree has finished and stays stopped until it is started by hand"
-	case l.s.Job:
-		l.s.End = "the run has failed; the job waits for its next one, and the rest of the tree keeps running"
+		l.schedule.End = "the tree has finished and stays stopped until it is started by hand"
+	case l.schedule.Job:
+		l.schedule.End = "the run has failed; the job waits for its next one, and the rest of the tree keeps running"
 	case st.Phase == tree.PhaseFailed:
-		l.s.End = "it stays down; the rest of the tree keeps running"
+		l.schedule.End = "it stays down; the rest of the tree keeps running"
 	default:
-		l.s.End = fmt.Sprintf("it is %s", st.Phase)
+		l.schedule.End = fmt.Sprintf("it is %s", st.Phase)
 	}
 }
 
-// onCrash starts the target and lets it crash.
-func (l *loop) onCrash(o tree.Order) {
+// crashTarget starts the target and lets it crash.
+func (l *crashLoop) crashTarget(o tree.Order) {
 	l.crash++
-	l.event(o, tree.ChildEvent{Type: tree.EventSpawned})
-	ds := l.event(o, plainExit(l.target.child.Exits))
+	l.sendChildEvent(o, tree.ChildEvent{Type: tree.EventSpawned})
+	ds := l.sendChildEvent(o, crashMatchingNoRule(l.target.child.Exits))
 	for _, d := range ds {
-		if d.Path == l.target.path && !withOthers(d) || slices.Contains(l.target.above, d.Path) {
-			if l.s.Job {
-				d.Before, d.After = tree.Budget{}, tree.Budget{} // it has no window
+		if d.Path == l.target.path && !isCausedByOthers(d) || slices.Contains(l.target.above, d.Path) {
+			if l.schedule.Job {
+				d.Before, d.After = tree.Budget{}, tree.Budget{} // a job has no restart window
 			}
-			l.note(d, ds)
+			l.appendStep(d, ds)
 		}
 	}
-	key := l.windows()
-	if at, again := l.seen[key]; again && !l.s.Job {
-		l.endless(l.now - at)
+	key := l.windowStateKey()
+	if at, again := l.seenAt[key]; again && !l.schedule.Job {
+		l.markEndless(l.now - at)
 	} else if l.crash >= maxCrashes {
-		l.s.End = fmt.Sprintf("the simulation stopped after %d crashes, %v: until then it neither gave up nor repeated itself", l.crash, l.now)
+		l.schedule.End = fmt.Sprintf("the simulation stopped after %d crashes, %v: until then it neither gave up nor repeated itself", l.crash, l.now)
 	}
-	l.seen[key] = l.now
+	l.seenAt[key] = l.now
 }
 
-// plainExit returns a crash that matches no exit rule: with the first exit code that no rule
-// names, or by SIGKILL if there is none.
-func plainExit(rules *tree.ExitRules) tree.ChildEvent {
+// crashMatchingNoRule returns a crash that matches no exit rule. It uses the first exit code that no
+// rule names, or SIGKILL if the rules name all codes.
+func crashMatchingNoRule(rules *tree.ExitRules) tree.ChildEvent {
 	ev := plainCrash
 	for ; ev.Code <= 255; ev.Code++ {
 		if said, _ := rules.Ruling(&ev); said == "" {
@@ -340,40 +349,40 @@ func plainExit(rules *tree.ExitRules) tree.ChildEvent {
 	return tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Signal: "SIGKILL"}
 }
 
-// note adds a decision about the target, or about a supervisor above it, to the schedule.
-func (l *loop) note(d tree.Decision, all []tree.Decision) {
+// appendStep adds a decision about the target, or about a supervisor above it, to the schedule.
+func (l *crashLoop) appendStep(d tree.Decision, all []tree.Decision) {
 	step := Step{At: l.now, Crash: l.crash, Path: d.Path, Verdict: d.Verdict, Wait: d.Delay, Window: d.After, Node: d.Node}
 	if d.After.Used > d.Before.Used {
-		l.charged[d.Path] = append(l.charged[d.Path], l.now)
+		l.countedRestarts[d.Path] = append(l.countedRestarts[d.Path], l.now)
 	}
 	switch d.Verdict {
 	case tree.VerdictRestart, tree.VerdictMove:
-		l.ruled = l.ruled || d.After == d.Before
+		l.beyondLimit = l.beyondLimit || d.After == d.Before
 		step.With = restartedWith(d.Path, l.target.path, all)
 		if d.Path != l.target.path {
-			l.clearBelow(d.Path)
+			l.clearRestartsBelow(d.Path)
 			step.Then = "everything below it starts over, with no restarts counted"
 		}
 	case tree.VerdictEscalate:
-		step.Then = parent(d.Path) + " gives up"
+		step.Then = parentPath(d.Path) + " gives up"
 	case tree.VerdictShutdown:
-		step.Then = parent(d.Path) + " ends (auto_shutdown)"
+		step.Then = parentPath(d.Path) + " ends (auto_shutdown)"
 	case tree.VerdictFinish:
-		step.Then = l.failure(d)
+		step.Then = l.describeNoRestart(d)
 	case tree.VerdictFail:
-		step.Then = l.failure(d)
+		step.Then = l.describeNoRestart(d)
 	}
-	l.s.Steps = append(l.s.Steps, step)
+	l.schedule.Steps = append(l.schedule.Steps, step)
 }
 
-// failure returns why something that failed is not restarted.
-func (l *loop) failure(d tree.Decision) string {
+// describeNoRestart says why the subject of d is not restarted, or what follows from that.
+func (l *crashLoop) describeNoRestart(d tree.Decision) string {
 	switch {
 	case d.Path == l.spec.Name:
 		return "everything stops"
-	case l.s.Job:
+	case l.schedule.Job:
 		return "no repeat follows"
-	case d.Path == l.target.path && l.s.RestartType == tree.Temporary:
+	case d.Path == l.target.path && l.schedule.RestartType == tree.Temporary:
 		return "temporary children are never restarted"
 	case d.Path == l.target.path:
 		return "it stays down (on_exhausted: give_up)"
@@ -381,8 +390,7 @@ func (l *loop) failure(d tree.Decision) string {
 	return "it is not restarted, and what is below it stops"
 }
 
-// restartedWith returns the children that restart because of path, without the one that
-// crashed.
+// restartedWith returns the children that restart because of path, except for the child that crashed.
 func restartedWith(path, crashed string, all []tree.Decision) (with []string) {
 	for _, d := range all {
 		if d.Verdict == tree.VerdictRestart && d.Cause.Path == path && d.Path != path && d.Path != crashed {
@@ -392,57 +400,58 @@ func restartedWith(path, crashed string, all []tree.Decision) (with []string) {
 	return with
 }
 
-// clearBelow clears the counted restarts below a supervisor that starts over.
-func (l *loop) clearBelow(path string) {
-	for p := range l.charged { // order-free: each by itself
+// clearRestartsBelow clears the counted restarts below a supervisor that starts over.
+func (l *crashLoop) clearRestartsBelow(path string) {
+	for p := range l.countedRestarts { // order-free: each by itself
 		if strings.HasPrefix(p, path+"/") {
-			delete(l.charged, p)
+			delete(l.countedRestarts, p)
 		}
 	}
 }
 
-func parent(path string) string {
+func parentPath(path string) string {
 	if i := strings.LastIndexByte(path, '/'); i >= 0 {
 		return path[:i]
 	}
 	return path
 }
 
-// windows describes everything that decides what follows: the ages of the counted restarts of
-// the target and the supervisors above it, and the number of crashes on the present node.
-func (l *loop) windows() string {
+// windowStateKey encodes everything that determines the next decisions: the ages of the counted restarts
+// of the target and of the supervisors above it, and the number of crashes on the current node.
+func (l *crashLoop) windowStateKey() string {
 	var b strings.Builder
 	for _, path := range append(slices.Clone(l.target.above), l.target.path) {
 		st, _ := l.tree.Child(path)
-		l.charged[path] = slices.DeleteFunc(l.charged[path], func(at time.Duration) bool { return l.now-at > st.Budget.Period })
+		l.countedRestarts[path] = slices.DeleteFunc(l.countedRestarts[path], func(at time.Duration) bool { return l.now-at > st.Budget.Period })
 		fmt.Fprint(&b, path, " ")
-		for _, at := range l.charged[path] {
+		for _, at := range l.countedRestarts[path] {
 			fmt.Fprint(&b, l.now-at, " ")
 		}
 	}
 	here := 0
-	for _, s := range slices.Backward(l.s.Steps) {
+	for _, s := range slices.Backward(l.schedule.Steps) {
 		if s.Verdict == tree.VerdictMove {
 			break
 		}
 		here++
 	}
-	if l.s.MoveAfter > 0 {
-		fmt.Fprint(&b, min(here, l.s.MoveAfter))
+	if l.schedule.MoveAfter > 0 {
+		fmt.Fprint(&b, min(here, l.schedule.MoveAfter))
 	}
 	return b.String()
 }
 
-// endless ends a schedule that repeats itself for ever: the topmost path with counted restarts
-// never exceeds its budget, because its window is too short.
-func (l *loop) endless(round time.Duration) {
-	l.s.Endless = true
-	if l.ruled {
-		l.s.End = fmt.Sprintf("it never ends: the same repeats every %v (on_exhausted)", round)
+// markEndless ends a schedule that repeats for ever with the given period. Either on_exhausted keeps
+// restarting, or the topmost path with counted restarts never exceeds its limit because its window is
+// too short.
+func (l *crashLoop) markEndless(period time.Duration) {
+	l.schedule.Endless = true
+	if l.beyondLimit {
+		l.schedule.End = fmt.Sprintf("it never ends: the same repeats every %v (on_exhausted)", period)
 		return
 	}
 	top, most := l.target.path, tree.Budget{}
-	for _, s := range l.s.Steps {
+	for _, s := range l.schedule.Steps {
 		switch {
 		case s.Verdict != tree.VerdictRestart && s.Verdict != tree.VerdictMove:
 		case len(s.Path) < len(top):
@@ -451,6 +460,6 @@ func (l *loop) endless(round time.Duration) {
 			most = s.Window
 		}
 	}
-	l.s.End = fmt.Sprintf("it never ends: the same repeats every %v, and %s never has more than %d of %d restarts in %v",
-		round, top, most.Used, most.Max, most.Period)
+	l.schedule.End = fmt.Sprintf("it never ends: the same repeats every %v, and %s never has more than %d of %d restarts in %v",
+		period, top, most.Used, most.Max, most.Period)
 }

@@ -244,7 +244,7 @@ children: [{id: api, run: api, finish_on: [0, 1, 2], escalate_on: 3}]
 			every.MoveOn = append(every.MoveOn, tree.Exit(fmt.Sprint(code)))
 		}
 	}
-	if ev := plainExit(every); ev.Signal != "SIGKILL" {
+	if ev := crashMatchingNoRule(every); ev.Signal != "SIGKILL" {
 		t.Errorf("with all codes named: %+v", ev)
 	}
 }

@@ -22,38 +22,39 @@ type JobSummary struct {
 	Started   int `json:"started"`
 	Succeeded int `json:"succeeded"`
 	Failed    int `json:"failed"`
-	// Skipped are the due times at which another run had not ended.
+	// Skipped counts the due times at which another run had not ended.
 	Skipped int `json:"skipped"`
-	// Next is its next due time at the end.
+	// Next is the job's next due time at the end of the simulation.
 	Next time.Time `json:"next,omitzero"`
 }
 
 // HasJobs reports whether one of the trees at the start has a job.
 func (c Config) HasJobs() bool {
 	return slices.ContainsFunc(c.Trees, func(t tree.Spec) bool {
-		return slices.ContainsFunc(members(&t, nil), func(m member) bool { return m.child.Job != nil })
+		return slices.ContainsFunc(listWorkers(&t, nil), func(m worker) bool { return m.child.Job != nil })
 	})
 }
 
-// wall returns what all wall clocks show.
-func (w *world) wall() time.Time { return cmp.Or(w.cfg.Start, defaultStart).Add(w.now) }
+// wallClock returns the simulated date and time, which is the same on all nodes.
+func (w *world) wallClock() time.Time { return cmp.Or(w.cfg.Start, defaultStart).Add(w.now) }
 
-// finishJob lets a new process exit with 0 after a while, if it is that of a job.
-func (h *host) finishJob(p *process) {
+// scheduleJobExit makes a new process exit with code 0 after Config.JobTime, if it belongs to a job.
+func (h *host) scheduleJobExit(p *process) {
 	h.w.machine.View(func(v fsm.View) { _, p.job = v.Job(p.path) })
 	if !p.job {
 		return
 	}
-	h.w.after(cmp.Or(h.w.cfg.JobTime, DefaultJobTime), func() {
+	h.w.scheduleAfter(cmp.Or(h.w.cfg.JobTime, DefaultJobTime), func() {
 		if h.procs[p.path] == p {
-			h.end(p, -1)
-			h.report(tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventExited, Reason: tree.ExitNormal})
+			h.endProcess(p, -1)
+			h.reportEvent(tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventExited, Reason: tree.ExitNormal})
 		}
 	})
 }
 
-// countRun counts a decision, in case it is about a job.
-func (w *world) countRun(d *tree.Decision) {
+// countJobDecision adds a decision to the JobSummary of its path. Only the summaries of jobs are read
+// later.
+func (w *world) countJobDecision(d *tree.Decision) {
 	s := w.runs[d.Path]
 	switch d.Verdict {
 	case tree.VerdictStart:
@@ -66,7 +67,7 @@ func (w *world) countRun(d *tree.Decision) {
 	w.runs[d.Path] = s
 }
 
-// jobSummary returns nil if the child is no job.
+// jobSummary returns the summary of the job at path, or nil if the child is not a job.
 func (w *world) jobSummary(v fsm.View, path string) *JobSummary {
 	j, ok := v.Job(path)
 	if !ok {

@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// Live is a simulation that goes on as far as its caller says, also beyond Config.For, and takes
-// commands on the way. Its methods may be called from any goroutine.
+// Live is a simulation that runs as far as its caller says, even beyond Config.For, and accepts commands
+// on the way. Its methods may be called from any goroutine.
 type Live struct {
 	mu sync.Mutex
 	w  *world
@@ -18,11 +18,11 @@ type Live struct {
 
 // Start returns a simulation at its beginning.
 func Start(cfg Config) (*Live, error) {
-	w, err := start(cfg)
+	w, err := startWorld(cfg)
 	return &Live{w: w}, err
 }
 
-// RunUntil plays all that happens up to a time since the beginning. Time never goes back.
+// RunUntil simulates everything up to the time at, counted from the beginning. Time never goes back.
 func (l *Live) RunUntil(at time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -34,32 +34,33 @@ func (l *Live) State() (m *fsm.Machine, now time.Duration, r view.Reports) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	w := l.w
-	w.machine.View(func(v fsm.View) { now = v.Clock() + w.wall().Sub(time.UnixMilli(v.Wall())) })
+	w.machine.View(func(v fsm.View) { now = v.Clock() + w.wallClock().Sub(time.UnixMilli(v.Wall())) })
 	asked := w.voters[0]
 	for _, h := range w.voters {
-		if r.Voters = append(r.Voters, h.id); !asked.on() {
+		r.Voters = append(r.Voters, h.id)
+		if !asked.hasPower() {
 			asked = h
 		}
 	}
 	if w.lead != nil {
 		asked, r.Leader = w.lead.host, w.lead.host.id
 	} else {
-		r.NoLeader, r.Age = true, w.now-w.silent
+		r.NoLeader, r.Age = true, w.now-w.leaderLostAt
 	}
 	r.Silent = make(map[string]bool)
 	for _, h := range w.hosts {
-		r.Silent[h.id] = !w.reach(asked, h)
+		r.Silent[h.id] = !w.canReach(asked, h)
 	}
 	return w.machine, now, r
 }
 
-// Submit has the leader commit a command, which takes a moment of simulated time.
+// Submit makes the leader commit a command, which takes a moment of simulated time.
 func (l *Live) Submit(cmd fsm.Command) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	lead, done := l.w.lead, false
 	if lead != nil {
-		lead.waiting = append(lead.waiting, proposal{cmd: cmd, then: func() { done = true }, refused: func(why error) { err = why }})
+		lead.waiting = append(lead.waiting, proposal{cmd: cmd, onApplied: func() { done = true }, onRefused: func(why error) { err = why }})
 		lead.proposeNext()
 	}
 	for !done {

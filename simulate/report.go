@@ -19,11 +19,11 @@ type Report struct {
 	Assumed Assumed       `json:"assumed"`
 	Faults  []spec.Fault  `json:"faults"`
 	Events  []Event       `json:"events"`
-	// Untold is the number of events beyond MaxEvents.
+	// Untold is the number of events that were left out because of MaxEvents.
 	Untold   int       `json:"untold,omitempty"`
 	Children []Summary `json:"children"`
 	ByFault  []Summary `json:"by_fault"`
-	// Lives lists the processes by their start, Gaps the times without one.
+	// Lives lists the processes in start order. Gaps lists the periods in which a child had no process.
 	Lives []Life `json:"lives"`
 	Gaps  []Gap  `json:"gaps"`
 	// Ports says what clients have seen.
@@ -54,16 +54,15 @@ type Event struct {
 
 // Summary summarizes the gaps of one child or of one fault.
 type Summary struct {
-	// For a child: its path, its place and phase at the end, and the number of restarts and
-	// moves.
+	// For a child: its path, its node and phase at the end, and the number of restarts and moves.
 	Path     string     `json:"path,omitempty"`
 	Phase    tree.Phase `json:"phase,omitempty"`
 	Node     string     `json:"node,omitempty"`
 	Restarts int        `json:"restarts,omitempty"`
 	Moves    int        `json:"moves,omitempty"`
-	// Why is the reason if it waits for a node at the end.
+	// Why is the reason why the child still waits for a node at the end, if it does.
 	Why string `json:"why,omitempty"`
-	// Twice is how long more than one process of it ran.
+	// Twice is how long more than one process of the child ran at the same time.
 	Twice time.Duration `json:"twice,omitempty"`
 	// Job is set for a job, which has no gaps.
 	Job *JobSummary `json:"job,omitempty"`
@@ -80,8 +79,8 @@ type Summary struct {
 	Max    time.Duration `json:"max"`
 }
 
-// say adds an event at the present time.
-func (w *world) say(e Event) {
+// addEvent adds an event to the report at the current time.
+func (w *world) addEvent(e Event) {
 	if len(w.report.Events) >= MaxEvents {
 		w.report.Untold++
 		return
@@ -90,38 +89,46 @@ func (w *world) say(e Event) {
 	w.report.Events = append(w.report.Events, e)
 }
 
-// tell adds the decisions of the last entry.
-func (w *world) tell() {
+// reportNewRecords adds the records of the last entry to the report.
+func (w *world) reportNewRecords() {
 	var records []fsm.Record
-	w.machine.View(func(v fsm.View) { records, _ = v.Records(w.told.index, w.told.n, math.MaxInt32) })
+	w.machine.View(func(v fsm.View) { records, _ = v.Records(w.lastReported.index, w.lastReported.n, math.MaxInt32) })
 	for _, r := range records {
-		w.told = place{r.Index, r.N}
+		w.lastReported = recordPos{r.Index, r.N}
 		e := Event{Kind: EventKind(r.Kind), Node: r.Node, Text: r.Sentence}
 		if d := r.Decision; d != nil {
-			e.Verdict, e.Path, e.Node = d.Verdict, d.Path, d.Node
-			w.countRun(d)
+			e.Verdict = d.Verdict
+			e.Path = d.Path
+			e.Node = d.Node
+			w.countJobDecision(d)
 			if fault, ok := w.blame[d.Cause.Path]; ok {
 				w.blame[d.Path] = fault
-			} else if fault, ok := w.changed[tree.TreeName(d.Path)]; ok && (d.Cause.Kind == tree.CauseUpdate || d.Cause.Kind == tree.CauseRevert) {
+			} else if fault, ok := w.appliedByFault[tree.TreeName(d.Path)]; ok && (d.Cause.Kind == tree.CauseUpdate || d.Cause.Kind == tree.CauseRevert) {
 				w.blame[d.Path] = fault
 			}
 		}
-		w.say(e)
+		w.addEvent(e)
 	}
 }
 
-// finish completes the report.
-func (w *world) finish() Report {
-	w.ledger.close(w.now)
+func (w *world) finishReport() Report {
+	w.ledger.finalize(w.now)
 	r := w.report
-	r.Lives, r.Gaps, r.Ports = w.ledger.lives, w.ledger.gaps, w.portSummaries()
+	r.Lives = w.ledger.lives
+	r.Gaps = w.ledger.gaps
+	r.Ports = w.finishPortSummaries()
 	w.machine.View(func(v fsm.View) {
-		for _, path := range w.lived(v) {
-			s := summarise(r.Gaps, func(g Gap) bool { return g.Path == path })
-			s.Path, s.Twice, s.Job = path, w.ledger.twice[path], w.jobSummary(v, path)
+		for _, path := range w.allWorkerPaths(v) {
+			s := summarizeGaps(r.Gaps, func(g Gap) bool { return g.Path == path })
+			s.Path = path
+			s.Twice = w.ledger.overlapTotal[path]
+			s.Job = w.jobSummary(v, path)
 			if t := v.Tree(tree.TreeName(path)); t != nil {
 				st, _ := t.Child(path)
-				s.Phase, s.Node, s.Restarts, s.Moves = st.Phase, st.Node, st.Restarts, st.Moves
+				s.Phase = st.Phase
+				s.Node = st.Node
+				s.Restarts = st.Restarts
+				s.Moves = st.Moves
 			}
 			if waits, ok := decide.Explain(v, path); ok {
 				s.Why = waits.Why
@@ -130,17 +137,18 @@ func (w *world) finish() Report {
 		}
 	})
 	for i := range len(r.Faults) + 1 {
-		s := summarise(r.Gaps, func(g Gap) bool { return g.Fault == i })
-		if s.Fault = i; i > 0 || s.Count > 0 {
+		s := summarizeGaps(r.Gaps, func(g Gap) bool { return g.Fault == i })
+		s.Fault = i
+		if i > 0 || s.Count > 0 {
 			r.ByFault = append(r.ByFault, s)
 		}
 	}
 	return *r
 }
 
-// lived returns the present workers, tree by tree in start order, followed by those that an
-// update has removed.
-func (w *world) lived(v fsm.View) (paths []string) {
+// allWorkerPaths returns the current workers, tree by tree in start order, followed by the workers that
+// an update has removed.
+func (w *world) allWorkerPaths(v fsm.View) (paths []string) {
 	known := make(map[string]bool)
 	for _, name := range v.TreeNames() {
 		for _, st := range v.Tree(name).Children() {
@@ -159,12 +167,11 @@ func (w *world) lived(v fsm.View) (paths []string) {
 	return paths
 }
 
-// summarise summarizes the selected gaps.
-func summarise(gaps []Gap, meant func(Gap) bool) (s Summary) {
+func summarizeGaps(gaps []Gap, include func(Gap) bool) (s Summary) {
 	var lengths []time.Duration
 	paths := make(map[string]bool)
 	for _, g := range gaps {
-		if !meant(g) {
+		if !include(g) {
 			continue
 		}
 		lengths = append(lengths, g.Length())
@@ -174,15 +181,18 @@ func summarise(gaps []Gap, meant func(Gap) bool) (s Summary) {
 			s.Open++
 		}
 	}
-	if s.Count, s.Children = len(lengths), len(paths); s.Count == 0 {
+	s.Count, s.Children = len(lengths), len(paths)
+	if s.Count == 0 {
 		return s
 	}
 	slices.Sort(lengths)
-	s.Median, s.P90, s.Max = quantile(lengths, 50), quantile(lengths, 90), lengths[len(lengths)-1]
+	s.Median = percentile(lengths, 50)
+	s.P90 = percentile(lengths, 90)
+	s.Max = lengths[len(lengths)-1]
 	return s
 }
 
-// quantile returns the smallest length that at least q percent do not exceed.
-func quantile(sorted []time.Duration, q int) time.Duration {
+// percentile returns the smallest length that at least q percent of the lengths do not exceed.
+func percentile(sorted []time.Duration, q int) time.Duration {
 	return sorted[(len(sorted)*q+99)/100-1]
 }

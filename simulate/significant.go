@@ -6,9 +6,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// significance tells what follows when a significant worker has ended by itself for good; empty
-// if it is not significant.
-func significance(spec *tree.Spec, m member) string {
+// describeAutoShutdown says what happens when a significant worker exits by itself and is not restarted.
+// It returns "" if the worker is not significant.
+func describeAutoShutdown(spec *tree.Spec, m worker) string {
 	if !m.child.Significant {
 		return ""
 	}
@@ -25,12 +25,13 @@ func significance(spec *tree.Spec, m member) string {
 	return fmt.Sprintf("%s, %s ends and all of it stops (auto_shutdown: %s)", when, m.parent, m.supervisor.AutoShutdown)
 }
 
-// withOthers: the child restarts together with others, not because of its own exit.
-func withOthers(d tree.Decision) bool {
+// isCausedByOthers reports whether the child restarts together with other children, rather than because
+// of its own exit.
+func isCausedByOthers(d tree.Decision) bool {
 	switch d.Cause.Kind {
 	case tree.CauseEscalation, tree.CauseGroup:
 		return true
-	case tree.CauseShutdown: // that of the supervisor above
+	case tree.CauseShutdown: // the shutdown of the supervisor above
 		return d.Verdict == tree.VerdictRestart
 	}
 	return false

@@ -24,84 +24,85 @@ type world struct {
 	agenda agenda
 	seq    int
 
-	machine *fsm.Machine
-	index   uint64
-	hosts   []*host
-	voters  []*host
-	cuts    []map[string]bool // present partitions: the nodes on one side
-	// severed has the times since when two nodes cannot reach each other.
-	severed  map[[2]*host]time.Duration
-	lead     *leadership // nil: nobody leads
-	former   *host
-	silent   time.Duration // when the former leader was last heard
-	electing bool
+	machine    *fsm.Machine
+	index      uint64
+	hosts      []*host
+	voters     []*host
+	partitions []map[string]bool // current partitions, each as the set of nodes on one side
+	// unreachableSince holds, for each pair of nodes that cannot reach each other, when that began.
+	unreachableSince map[[2]*host]time.Duration
+	lead             *leadership // nil if there is no leader
+	previousLeader   *host
+	leaderLostAt     time.Duration // when the previous leader was last heard from
+	electing         bool
 
-	ledger *ledger
-	report *Report
-	told   place // of the last record that was reported
-	// blame has the fault that led to the present state of a node or child.
+	ledger       *ledger
+	report       *Report
+	lastReported recordPos // position of the last record that was added to the report
+	// blame maps a node or a child to the fault that led to its current state.
 	blame map[string]int
-	// changed has the fault that last applied a tree.
-	changed map[string]int
+	// appliedByFault maps a tree to the fault that last applied it.
+	appliedByFault map[string]int
 	// crashes has the remaining crashes of children, by path.
-	crashes map[string]*crashes
+	crashes map[string]*pendingCrashes
 	runs    map[string]JobSummary // by path
 	ports   map[string]*port      // by PATH:NAME
-	// stirred: something has happened that clients may notice.
-	stirred bool
+	// clientsStale is true if something has happened that clients may notice.
+	clientsStale bool
 }
 
-// place is a position in the stream of records.
-type place struct {
+// recordPos is a position in the stream of records.
+type recordPos struct {
 	index uint64
 	n     int
 }
 
 // Run simulates trees and faults in virtual time. The same Config gives the same Report.
 func Run(cfg Config) (Report, error) {
-	w, err := start(cfg)
+	w, err := startWorld(cfg)
 	if err != nil {
 		return Report{}, err
 	}
 	w.runUntil(cfg.For)
-	return w.finish(), nil
+	return w.finishReport(), nil
 }
 
-// start returns a world at its beginning, with the faults on its agenda.
-func start(cfg Config) (*world, error) {
+// startWorld returns a world at its beginning, with the faults on its agenda.
+func startWorld(cfg Config) (*world, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	w := newWorld(cfg)
-	if err := w.begin(); err != nil {
+	if err := w.bootstrapCluster(); err != nil {
 		return nil, err
 	}
 	for i, f := range cfg.Faults {
-		w.at(f.At, func() { w.strike(i, f) })
+		w.scheduleAt(f.At, func() { w.injectFault(i, f) })
 	}
 	return w, nil
 }
 
 func (w *world) runUntil(end time.Duration) {
 	for len(w.agenda) > 0 && w.agenda[0].at <= end {
-		next := heap.Pop(&w.agenda).(entry)
+		next := heap.Pop(&w.agenda).(action)
 		w.now = next.at
 		next.do()
 		if len(w.agenda) == 0 || w.agenda[0].at > w.now {
-			w.playClients()
+			w.simulateClients()
 		}
 	}
 	w.now = end
 }
 
 func newWorld(cfg Config) *world {
-	p, _ := gossip.ParseProfile(cfg.Profile) // Validate did
+	p, _ := gossip.ParseProfile(cfg.Profile) // Validate has checked the profile
 	w := &world{
 		cfg: cfg, times: decide.TimesOf(p), delays: decide.DelaysOf(p, cfg.Typical),
-		machine: fsm.NewAt(fsm.MaxLevel), severed: make(map[[2]*host]time.Duration), ledger: newLedger(), blame: make(map[string]int), changed: make(map[string]int), crashes: make(map[string]*crashes),
+		machine: fsm.NewAt(fsm.MaxLevel), unreachableSince: make(map[[2]*host]time.Duration), ledger: newLedger(),
+		blame: make(map[string]int), appliedByFault: make(map[string]int), crashes: make(map[string]*pendingCrashes),
 		runs:   make(map[string]JobSummary),
 		ports:  make(map[string]*port),
-		report: &Report{Nodes: cfg.Nodes, For: cfg.For, Assumed: cfg.assumed(), Faults: cfg.Faults},
+		report: &Report{Nodes: cfg.Nodes, For: cfg.For, Assumed: cfg.assumedTimes(), Faults: cfg.Faults},
 	}
 	for _, name := range NodeNames(cfg.Nodes) {
 		w.hosts = append(w.hosts, newHost(w, name))
@@ -113,21 +114,21 @@ func newWorld(cfg Config) *world {
 	return w
 }
 
-// begin sets up a cluster with all nodes connected and the trees applied.
-func (w *world) begin() error {
+// bootstrapCluster sets up a cluster with all nodes connected and the trees applied.
+func (w *world) bootstrapCluster() error {
 	w.lead = newLeadership(w, w.hosts[0])
 	cmds := []fsm.Command{{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "simulation"}}}
 	for _, h := range w.hosts {
-		cmds = append(cmds, fsm.Command{Type: fsm.TypeNodeUp, Up: h.hello()})
-		w.lead.meet(h)
+		cmds = append(cmds, fsm.Command{Type: fsm.TypeNodeUp, Up: h.nodeUpCommand()})
+		w.lead.addContact(h)
 	}
-	for _, name := range w.secrets() {
+	for _, name := range w.secretNames() {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeSecret, By: "simulation", Secret: &fsm.SecretChange{Name: name, Data: []byte("any")}})
 	}
 	for _, tree := range w.cfg.Trees {
-		cmds = append(cmds, fsm.Command{Type: fsm.TypeApplyTree, Tree: w.played(tree), By: "simulation"})
+		cmds = append(cmds, fsm.Command{Type: fsm.TypeApplyTree, Tree: w.withoutAbsentTrees(tree), By: "simulation"})
 	}
-	results, err := w.apply(cmds)
+	results, err := w.applyEntry(cmds)
 	if err != nil {
 		return err
 	}
@@ -137,14 +138,14 @@ func (w *world) begin() error {
 		}
 	}
 	for _, h := range w.hosts {
-		w.lead.admit(h)
+		w.lead.admitNode(h)
 	}
-	w.lead.tick()
+	w.lead.tickPeriodically()
 	return nil
 }
 
-// secrets lists those that the trees name. In a simulation all of them exist.
-func (w *world) secrets() (names []string) {
+// secretNames lists the secrets that the trees use. In a simulation all of them exist.
+func (w *world) secretNames() (names []string) {
 	for _, t := range append(slices.Collect(maps.Values(w.cfg.Files)), w.cfg.Trees...) { // order-free: sorted below
 		t.EachProgram(func(_ string, p *tree.Program) { names = append(names, p.UsesSecrets()...) })
 	}
@@ -152,9 +153,9 @@ func (w *world) secrets() (names []string) {
 	return slices.Compact(names)
 }
 
-// played removes from after and uses of a tree what is not in this simulation, so that it
-// counts as up all the time.
-func (w *world) played(spec tree.Spec) *tree.Spec {
+// withoutAbsentTrees returns spec without the entries of after and uses that refer to trees outside this
+// simulation. So those trees count as always up.
+func (w *world) withoutAbsentTrees(spec tree.Spec) *tree.Spec {
 	here := make(map[string]bool)
 	for _, t := range w.cfg.Trees {
 		here[t.Name] = true
@@ -163,49 +164,49 @@ func (w *world) played(spec tree.Spec) *tree.Spec {
 		here[t.Name] = true
 	}
 	absent := func(path string) bool { return !here[tree.TreeName(path)] }
-	spec.After, spec.Children = slices.DeleteFunc(slices.Clone(spec.After), absent), withoutUses(spec.Children, absent)
+	spec.After, spec.Children = slices.DeleteFunc(slices.Clone(spec.After), absent), withoutAbsentUses(spec.Children, absent)
 	return &spec
 }
 
-// update applies a tree file of the plan, as an operator would.
-func (w *world) update(i int, file string) {
+// applyTreeFile applies a tree file of the plan, as an operator would.
+func (w *world) applyTreeFile(fault int, file string) {
 	if w.lead == nil {
-		w.say(Event{Kind: KindFault, Fault: i + 1, Text: "there is no leader: nothing is applied"})
+		w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: "there is no leader: nothing is applied"})
 		return
 	}
-	tree := w.played(w.cfg.Files[file])
-	w.changed[tree.Name] = i
-	w.lead.waiting = append(w.lead.waiting, proposal{cmd: fsm.Command{Type: fsm.TypeApplyTree, Tree: tree, By: "the plan"}, refused: func(err error) {
-		w.say(Event{Kind: KindFault, Fault: i + 1, Text: fmt.Sprintf("%s is refused: %v", file, err)})
+	tree := w.withoutAbsentTrees(w.cfg.Files[file])
+	w.appliedByFault[tree.Name] = fault
+	w.lead.waiting = append(w.lead.waiting, proposal{cmd: fsm.Command{Type: fsm.TypeApplyTree, Tree: tree, By: "the plan"}, onRefused: func(err error) {
+		w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: fmt.Sprintf("%s is refused: %v", file, err)})
 	}})
 	w.lead.proposeNext()
 }
 
-// apply commits and applies an entry.
-func (w *world) apply(cmds []fsm.Command) ([]fsm.Result, error) {
-	data, err := fsm.Entry{Time: w.lead.clock(), Wall: w.wall().UnixMilli(), Commands: cmds}.Encode()
+// applyEntry encodes the commands as one entry and applies it.
+func (w *world) applyEntry(cmds []fsm.Command) ([]fsm.Result, error) {
+	data, err := fsm.Entry{Time: w.lead.clusterTime(), Wall: w.wallClock().UnixMilli(), Commands: cmds}.Encode()
 	if err != nil {
 		return nil, err
 	}
 	w.index++
-	w.stirred = true
+	w.clientsStale = true
 	results, err := w.machine.Apply(w.index, data)
 	if err == nil {
-		w.tell()
+		w.reportNewRecords()
 	}
 	return results, err
 }
 
-// entry is an action at a time.
-type entry struct {
+// action is a function that is scheduled for a time.
+type action struct {
 	at  time.Duration
 	seq int
 	do  func()
 }
 
-// agenda is a heap: the earliest entry comes first, and of several at the same time the one
-// that was added first.
-type agenda []entry
+// agenda is a heap of actions. The earliest action comes first. Actions for the same time come in the
+// order in which they were added.
+type agenda []action
 
 func (a agenda) Len() int { return len(a) }
 func (a agenda) Less(i, j int) bool {
@@ -214,7 +215,7 @@ func (a agenda) Less(i, j int) bool {
 func (a agenda) Swap(i, j int) { a[i], a[j] = a[j], a[i] }
 
 // Push implements heap.Interface.
-func (a *agenda) Push(x any) { *a = append(*a, x.(entry)) }
+func (a *agenda) Push(x any) { *a = append(*a, x.(action)) }
 
 // Pop implements heap.Interface.
 func (a *agenda) Pop() any {
@@ -224,19 +225,19 @@ func (a *agenda) Pop() any {
 	return last
 }
 
-func (w *world) at(t time.Duration, do func()) {
+func (w *world) scheduleAt(t time.Duration, do func()) {
 	w.seq++
-	heap.Push(&w.agenda, entry{t, w.seq, do})
+	heap.Push(&w.agenda, action{t, w.seq, do})
 }
 
-func (w *world) after(d time.Duration, do func()) { w.at(w.now+d, do) }
+func (w *world) scheduleAfter(d time.Duration, do func()) { w.scheduleAt(w.now+d, do) }
 
-// reach is true if two nodes can communicate.
-func (w *world) reach(a, b *host) bool {
-	if !a.on() || !b.on() {
+// canReach reports whether two nodes can communicate.
+func (w *world) canReach(a, b *host) bool {
+	if !a.hasPower() || !b.hasPower() {
 		return false
 	}
-	for _, side := range w.cuts {
+	for _, side := range w.partitions {
 		if side[a.id] != side[b.id] {
 			return false
 		}
@@ -244,55 +245,55 @@ func (w *world) reach(a, b *host) bool {
 	return true
 }
 
-// pair returns two nodes in a fixed order.
-func pair(a, b *host) [2]*host {
+// orderedPair returns two nodes in a fixed order.
+func orderedPair(a, b *host) [2]*host {
 	if a.id > b.id {
 		a, b = b, a
 	}
 	return [2]*host{a, b}
 }
 
-// mayLead: the node can reach a majority of the voters.
-func (w *world) mayLead(h *host) bool {
+// reachesMajority reports whether the node can reach a majority of the voters.
+func (w *world) reachesMajority(h *host) bool {
 	near := 0
 	for _, v := range w.voters {
-		if w.reach(h, v) {
+		if w.canReach(h, v) {
 			near++
 		}
 	}
 	return 2*near > len(w.voters)
 }
 
-// strike carries out fault number i.
-func (w *world) strike(i int, f spec.Fault) {
-	w.say(Event{Kind: KindFault, Fault: i + 1, Text: f.String()})
+// injectFault carries out f, which is the fault with the given index in the plan.
+func (w *world) injectFault(fault int, f spec.Fault) {
+	w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: f.String()})
 	switch {
 	case f.Node != "":
-		w.power(i, w.host(f.Node), f.Down)
+		w.powerOff(fault, w.hostByName(f.Node), f.Down)
 	case f.Leader != "":
 		if w.lead == nil {
-			w.say(Event{Kind: KindFault, Fault: i + 1, Text: "there is no leader: nothing happens"})
+			w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: "there is no leader: nothing happens"})
 			return
 		}
-		w.power(i, w.lead.host, f.For)
+		w.powerOff(fault, w.lead.host, f.For)
 	case f.Drain != "":
-		w.drain(i, f.Drain, f.For)
+		w.drainNode(fault, f.Drain, f.For)
 	case f.Partition != nil:
-		w.cut(i, f)
+		w.partitionNetwork(fault, f)
 	case f.Apply != "":
-		w.update(i, f.Apply)
+		w.applyTreeFile(fault, f.Apply)
 	default:
 		hit := 0
 		for _, h := range w.hosts {
-			hit += h.strike(i, f)
+			hit += h.crashMatchingChildren(fault, f)
 		}
 		if hit == 0 {
-			w.say(Event{Kind: KindFault, Fault: i + 1, Text: "no such child runs: nothing happens"})
+			w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: "no such child runs: nothing happens"})
 		}
 	}
 }
 
-func (w *world) host(name string) *host {
+func (w *world) hostByName(name string) *host {
 	for _, h := range w.hosts {
 		if h.id == name {
 			return h
@@ -301,49 +302,50 @@ func (w *world) host(name string) *host {
 	panic("simulate: unknown node " + name) // ParseFaults and Draw name no other
 }
 
-// power switches off a node's power, for a while or for ever.
-func (w *world) power(i int, h *host, down time.Duration) {
+// powerOff switches off a node's power for the time down, or for ever if down is 0.
+func (w *world) powerOff(fault int, h *host, down time.Duration) {
 	h.off++
-	w.blame[h.id] = i
+	w.blame[h.id] = fault
 	if h.off == 1 {
-		h.losePower(i)
-		w.rewire(i)
+		h.losePower(fault)
+		w.updateConnectivity(fault)
 	}
 	if down == 0 {
 		return
 	}
-	w.after(down, func() {
-		if h.off--; h.off == 0 {
+	w.scheduleAfter(down, func() {
+		h.off--
+		if h.off == 0 {
 			h.boot++
-			w.say(Event{Kind: KindFault, Fault: i + 1, Node: h.id, Text: h.id + " has power again"})
-			w.rewire(i)
+			w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Node: h.id, Text: h.id + " has power again"})
+			w.updateConnectivity(fault)
 		}
 	})
 }
 
-func (w *world) cut(i int, f spec.Fault) {
+func (w *world) partitionNetwork(fault int, f spec.Fault) {
 	side := make(map[string]bool)
 	for _, name := range f.Partition {
 		side[name] = true
 	}
-	w.cuts = append(w.cuts, side)
-	w.rewire(i)
+	w.partitions = append(w.partitions, side)
+	w.updateConnectivity(fault)
 	if f.For == 0 {
 		return
 	}
-	w.after(f.For, func() {
-		for k := range w.cuts {
-			if sameSide(w.cuts[k], side) {
-				w.cuts = append(w.cuts[:k:k], w.cuts[k+1:]...)
+	w.scheduleAfter(f.For, func() {
+		for k := range w.partitions {
+			if isSameNodeSet(w.partitions[k], side) {
+				w.partitions = append(w.partitions[:k:k], w.partitions[k+1:]...)
 				break
 			}
 		}
-		w.say(Event{Kind: KindFault, Fault: i + 1, Text: "the partition has healed"})
-		w.rewire(i)
+		w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: "the partition has healed"})
+		w.updateConnectivity(fault)
 	})
 }
 
-func sameSide(a, b map[string]bool) bool {
+func isSameNodeSet(a, b map[string]bool) bool {
 	if len(a) != len(b) {
 		return false
 	}
@@ -355,118 +357,119 @@ func sameSide(a, b map[string]bool) bool {
 	return true
 }
 
-// drain asks the leader to drain a node, as an operator would.
-func (w *world) drain(i int, node string, long time.Duration) {
+// drainNode asks the leader to drain a node, as an operator would. A duration of 0 means for ever.
+func (w *world) drainNode(fault int, node string, duration time.Duration) {
 	ask := func(on bool) {
 		if w.lead == nil {
-			w.say(Event{Kind: KindFault, Fault: i + 1, Text: "there is no leader: nothing is drained"})
+			w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: "there is no leader: nothing is drained"})
 			return
 		}
 		w.lead.propose(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: node, On: on}, By: "the plan"}, nil)
 	}
-	w.blame[node] = i
+	w.blame[node] = fault
 	ask(true)
-	if long > 0 {
-		w.after(long, func() { ask(false) })
+	if duration > 0 {
+		w.scheduleAfter(duration, func() { ask(false) })
 	}
 }
 
-// rewire updates sessions and leadership after fault i has changed which nodes can reach each
-// other.
-func (w *world) rewire(i int) {
-	w.stirred = true
-	w.after(silentTime, func() { w.stirred = true })
+// updateConnectivity updates sessions and leadership after a fault has changed which nodes can reach
+// each other.
+func (w *world) updateConnectivity(fault int) {
+	w.clientsStale = true
+	w.scheduleAfter(relayGiveUpTime, func() { w.clientsStale = true })
 	for k, a := range w.hosts {
 		for _, b := range w.hosts[k+1:] {
-			p := pair(a, b)
-			if _, cut := w.severed[p]; w.reach(a, b) {
-				delete(w.severed, p)
+			p := orderedPair(a, b)
+			if _, cut := w.unreachableSince[p]; w.canReach(a, b) {
+				delete(w.unreachableSince, p)
 			} else if !cut {
-				w.severed[p] = w.now
+				w.unreachableSince[p] = w.now
 			}
 		}
 	}
-	if w.lead != nil && !w.mayLead(w.lead.host) {
-		w.endTerm(i)
+	if w.lead != nil && !w.reachesMajority(w.lead.host) {
+		w.endTerm(fault)
 	}
 	if w.lead == nil {
-		w.elect()
+		w.scheduleElection()
 		return
 	}
 	for _, h := range w.hosts {
-		near := w.reach(w.lead.host, h)
+		near := w.canReach(w.lead.host, h)
 		switch {
-		case h.linked && !near:
-			w.lead.miss(h)
-			h.disconnect(i)
-		case !h.linked && near:
-			w.dial(h, w.delays.Trip)
+		case h.hasSession && !near:
+			w.lead.markUnreachable(h)
+			h.disconnect(fault)
+		case !h.hasSession && near:
+			w.dialLeaderAfter(h, w.delays.Trip)
 		}
 	}
 }
 
 // endTerm ends the leadership: entries that were being committed are lost, and the nodes have
 // to find the next leader.
-func (w *world) endTerm(i int) {
-	w.say(Event{Kind: KindLeader, Node: w.lead.host.id, Text: w.lead.host.id + " no longer leads"})
-	w.former, w.silent = w.lead.host, w.now
+func (w *world) endTerm(fault int) {
+	w.addEvent(Event{Kind: KindLeader, Node: w.lead.host.id, Text: w.lead.host.id + " no longer leads"})
+	w.previousLeader, w.leaderLostAt = w.lead.host, w.now
 	w.lead = nil
 	for _, h := range w.hosts {
-		if h.linked {
-			h.disconnect(i)
+		if h.hasSession {
+			h.disconnect(fault)
 		}
 	}
 }
 
-// elect finds the next leader as soon as a voter can lead.
-func (w *world) elect() {
-	if w.electing || w.candidate() == nil {
+// scheduleElection schedules the election of the next leader, if a voter can lead.
+func (w *world) scheduleElection() {
+	if w.electing || w.firstElectableVoter() == nil {
 		return
 	}
 	w.electing = true
-	w.after(w.delays.Election, func() {
+	w.scheduleAfter(w.delays.Election, func() {
 		w.electing = false
-		if h := w.candidate(); h != nil && w.lead == nil {
-			w.takeOver(h)
+		if h := w.firstElectableVoter(); h != nil && w.lead == nil {
+			w.beginTerm(h)
 		}
 	})
 }
 
-func (w *world) candidate() *host {
+func (w *world) firstElectableVoter() *host {
 	for _, v := range w.voters {
-		if v.on() && w.mayLead(v) {
+		if v.hasPower() && w.reachesMajority(v) {
 			return v
 		}
 	}
 	return nil
 }
 
-// takeOver starts a new term.
-func (w *world) takeOver(h *host) {
+// beginTerm makes h the leader of a new term.
+func (w *world) beginTerm(h *host) {
 	w.lead = newLeadership(w, h)
-	w.say(Event{Kind: KindLeader, Node: h.id, Text: h.id + " leads"})
-	w.lead.inherit()
-	w.dial(h, 0)
+	w.addEvent(Event{Kind: KindLeader, Node: h.id, Text: h.id + " leads"})
+	w.lead.addContactsFromState()
+	w.dialLeaderAfter(h, 0)
 	for _, other := range w.hosts {
-		if other != h && w.reach(h, other) {
-			w.dial(other, w.delays.Dial)
+		if other != h && w.canReach(h, other) {
+			w.dialLeaderAfter(other, w.delays.Dial)
 		}
 	}
-	w.lead.tick()
+	w.lead.tickPeriodically()
 }
 
-// dial opens a node's session with the present leader after d, if that is still possible then.
-func (w *world) dial(h *host, d time.Duration) {
+// dialLeaderAfter opens a node's session with the current leader after d, if that is still possible
+// then.
+func (w *world) dialLeaderAfter(h *host, d time.Duration) {
 	lead := w.lead
-	w.after(d, func() {
-		if w.lead == lead && !h.linked && w.reach(lead.host, h) {
-			lead.join(h)
+	w.scheduleAfter(d, func() {
+		if w.lead == lead && !h.hasSession && w.canReach(lead.host, h) {
+			lead.openSession(h)
 		}
 	})
 }
 
-// node describes this node to the leader.
-func (h *host) node() link.Node {
+// nodeDescription describes this node to the leader.
+func (h *host) nodeDescription() link.Node {
 	return link.Node{
 		ID: h.id, Name: h.id, Boot: fmt.Sprintf("%s.%d", h.id, h.boot), BootSeq: uint64(h.boot), Profile: h.w.cfg.Profile,
 		Labels: h.w.cfg.Labels[h.id],
