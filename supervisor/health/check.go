@@ -6,27 +6,27 @@ import "context"
 type HealthCheck interface {
 	// Name says what is checked, for messages.
 	Name() string
-	// Check makes one check. ctx has a deadline; Check must return soon after it ends.
+	// Check runs the check once. ctx has a deadline; Check must return soon after ctx ends.
 	Check(ctx context.Context) HealthStatus
 }
 
-// Func makes a check of a name and a function. If the function returns an error, the result is
-// Unhealthy and Critical.
+// Func returns a HealthCheck with the given name that calls check. If check returns an error, the result
+// is Unhealthy and Critical.
 func Func(name string, check func(context.Context) error) HealthCheck {
-	return function{name, check}
+	return funcCheck{name, check}
 }
 
-type function struct {
+type funcCheck struct {
 	name  string
 	check func(context.Context) error
 }
 
-func (f function) Name() string { return f.name }
+func (f funcCheck) Name() string { return f.name }
 
-func (f function) Check(ctx context.Context) HealthStatus { return statusOf(f.check(ctx)) }
+func (f funcCheck) Check(ctx context.Context) HealthStatus { return statusFromError(f.check(ctx)) }
 
-// statusOf returns the status for an error.
-func statusOf(err error) HealthStatus {
+// statusFromError returns Healthy if err is nil, and otherwise Unhealthy and Critical.
+func statusFromError(err error) HealthStatus {
 	if err != nil {
 		return Unhealthy(err.Error(), Critical)
 	}

@@ -134,7 +134,7 @@ func TestResources(t *testing.T) {
 		9 << 20:  "Degraded: it: 90.0% of 10 MiB is in use",
 		10 << 20: "Unhealthy (Critical): it: 100.0% of 10 MiB is in use",
 	} {
-		if got := rate("it", used, 10<<20, 0, 0).String(); got != want {
+		if got := statusForUsage("it", used, 10<<20, 0, 0).String(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

@@ -9,12 +9,13 @@ import (
 	"time"
 )
 
-// Exec runs the program Argv, and passes if that exits with 0. The program has its own process
-// group. This is killed when the program or the check ends, so nothing that it started is left.
+// Exec runs the program Argv, and passes if the program exits with code 0. The program runs in its own
+// process group. The group is killed when the program exits or the check ends, so no process that the
+// program started is left behind.
 type Exec struct {
 	Argv []string
-	Dir  string   // "" means that of this process
-	Env  []string // nil means that of this process
+	Dir  string   // "" means the working directory of this process
+	Env  []string // nil means the environment of this process
 }
 
 // Name returns "exec" and the program.
@@ -25,38 +26,41 @@ func (c Exec) Name() string {
 	return "exec " + c.Argv[0]
 }
 
-// Check runs the program. The reason has the beginning of what it printed.
+// Check runs the program. If it fails, the reason includes the beginning of its output.
 func (c Exec) Check(ctx context.Context) HealthStatus {
 	if len(c.Argv) == 0 {
-		return statusOf(errors.New("cannot run a check: no program is given"))
+		return statusFromError(errors.New("cannot run a check: no program is given"))
 	}
-	var said head
+	var said prefixBuffer
 	cmd := exec.CommandContext(ctx, c.Argv[0], c.Argv[1:]...)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = c.Dir, c.Env, &said, &said
+	cmd.Dir = c.Dir
+	cmd.Env = c.Env
+	cmd.Stdout = &said
+	cmd.Stderr = &said
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	end := func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.Cancel = end
 	cmd.WaitDelay = 100 * time.Millisecond // for children of the program that keep the pipe open
 	err := cmd.Run()
 	if cmd.Process != nil {
-		_ = end() // children that it left behind; usually there are none
+		_ = end() // kill any children that it left behind; usually there are none
 	}
 	if errors.Is(err, exec.ErrWaitDelay) { // it exited with 0, and one of its children kept the pipe open
 		err = nil
 	}
 	if exit := new(exec.ExitError); errors.As(err, &exit) {
 		err = fmt.Errorf("%s: %s", c.Argv[0], exit)
-		if words := clip(string(said)); words != "" {
+		if words := truncateToOneLine(string(said)); words != "" {
 			err = fmt.Errorf("%w: %s", err, words)
 		}
 	}
-	return statusOf(err)
+	return statusFromError(err)
 }
 
-// head keeps the beginning of what is written: one byte more than clip shows.
-type head []byte
+// prefixBuffer keeps the beginning of what is written to it: one byte more than truncateToOneLine shows.
+type prefixBuffer []byte
 
-func (h *head) Write(b []byte) (int, error) {
-	*h = append(*h, b[:min(len(b), maxWords+1-len(*h))]...)
+func (h *prefixBuffer) Write(b []byte) (int, error) {
+	*h = append(*h, b[:min(len(b), maxQuotedBytes+1-len(*h))]...)
 	return len(b), nil
 }

@@ -17,8 +17,8 @@ import (
 // the health protocol of gRPC: https://github.com/grpc/grpc/blob/master/doc/health-checking.md.
 // An empty Service means the server as a whole.
 //
-// It uses HTTP/2 of net/http directly: two messages with one field each do not need a gRPC
-// library, nor a dependency.
+// It uses the HTTP/2 client of net/http directly, because two messages with one field each do not
+// justify a dependency on a gRPC library.
 type GRPC struct {
 	Address string
 	Service string
@@ -26,8 +26,8 @@ type GRPC struct {
 
 const grpcMethod = "/grpc.health.v1.Health/Check"
 
-// maxGRPC is the most bytes that it reads. Two would be enough.
-const maxGRPC = 4 << 10
+// maxGRPCResponse is the maximum size of a response, in bytes. The expected message has only two bytes.
+const maxGRPCResponse = 4 << 10
 
 // grpcClient uses HTTP/2 from the start, without TLS and without an upgrade, as gRPC does.
 var grpcClient = &http.Client{Transport: grpcTransport()}
@@ -38,8 +38,8 @@ func grpcTransport() *http.Transport {
 	return t
 }
 
-// servingStatus are the names of HealthCheckResponse.ServingStatus.
-var servingStatus = [...]string{"UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"}
+// servingStatusNames are the names of HealthCheckResponse.ServingStatus.
+var servingStatusNames = [...]string{"UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"}
 
 const serving = 1
 
@@ -53,23 +53,23 @@ func (c GRPC) Name() string {
 
 // Check calls grpc.health.v1.Health/Check.
 func (c GRPC) Check(ctx context.Context) HealthStatus {
-	status, err := c.call(ctx)
+	status, err := c.fetchServingStatus(ctx)
 	if err != nil {
-		return statusOf(fmt.Errorf("%s: %w", c.Name(), err))
+		return statusFromError(fmt.Errorf("%s: %w", c.Name(), err))
 	}
 	if status == serving {
 		return Healthy()
 	}
 	word := strconv.FormatUint(status, 10)
-	if status < uint64(len(servingStatus)) {
-		word = servingStatus[status]
+	if status < uint64(len(servingStatusNames)) {
+		word = servingStatusNames[status]
 	}
 	return Unhealthy(fmt.Sprintf("%s says %s", c.Name(), word), Critical)
 }
 
-func (c GRPC) call(ctx context.Context) (status uint64, err error) {
+func (c GRPC) fetchServingStatus(ctx context.Context) (status uint64, err error) {
 	target := url.URL{Scheme: "http", Host: c.Address, Path: grpcMethod}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), bytes.NewReader(c.request()))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), bytes.NewReader(c.encodeRequest()))
 	if err != nil {
 		return 0, err
 	}
@@ -86,12 +86,12 @@ func (c GRPC) call(ctx context.Context) (status uint64, err error) {
 	if resp.StatusCode != http.StatusOK {
 		return 0, fmt.Errorf("answers %s", resp.Status)
 	}
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxGRPC+1))
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxGRPCResponse+1))
 	if err != nil {
 		return 0, err
 	}
-	if len(body) > maxGRPC {
-		return 0, fmt.Errorf("answers more than %d bytes", maxGRPC)
+	if len(body) > maxGRPCResponse {
+		return 0, fmt.Errorf("answers more than %d bytes", maxGRPCResponse)
 	}
 	if err := grpcError(resp); err != nil {
 		return 0, err
@@ -99,9 +99,9 @@ func (c GRPC) call(ctx context.Context) (status uint64, err error) {
 	return parseResponse(body)
 }
 
-// request returns HealthCheckRequest{service = 1} in the frame of gRPC: a flag that it is not
+// encodeRequest returns HealthCheckRequest{service = 1} in a gRPC frame: a byte that says that it is not
 // compressed, four bytes for the length, and the message.
-func (c GRPC) request() []byte {
+func (c GRPC) encodeRequest() []byte {
 	var message []byte
 	if c.Service != "" {
 		message = binary.AppendUvarint([]byte{1<<3 | 2}, uint64(len(c.Service)))
@@ -111,8 +111,8 @@ func (c GRPC) request() []byte {
 	return append(frame, message...)
 }
 
-// grpcError returns the status of the call. It is in the trailer, or in the header if the answer
-// has no body.
+// grpcError returns the gRPC status of the call as an error, or nil for OK. The status is in the
+// trailer, or in the header if the response has no body.
 func grpcError(resp *http.Response) error {
 	from := resp.Trailer
 	if from.Get("Grpc-Status") == "" {
@@ -128,7 +128,7 @@ func grpcError(resp *http.Response) error {
 	case "12":
 		return errors.New("has no health service (UNIMPLEMENTED)")
 	default:
-		return fmt.Errorf("gRPC status %s: %s", clip(code), clip(from.Get("Grpc-Message")))
+		return fmt.Errorf("gRPC status %s: %s", truncateToOneLine(code), truncateToOneLine(from.Get("Grpc-Message")))
 	}
 }
 

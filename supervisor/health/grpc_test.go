@@ -83,7 +83,7 @@ func TestGRPC(t *testing.T) {
 		"group":    ok(frame(11, 1), "no HealthCheckResponse"),
 		"long":     ok(frame(26, 200, 1), "no HealthCheckResponse"),
 		"squeezed": ok([]byte{1, 0, 0, 0, 2, 8, 1}, "no HealthCheckResponse"),
-		"huge":     ok(make([]byte, maxGRPC+1), "more than"),
+		"huge":     ok(make([]byte, maxGRPCResponse+1), "more than"),
 		"nowhere":  {reply{status: "5", header: true}, "NOT_FOUND"},
 		"nothing":  {reply{status: "12"}, "UNIMPLEMENTED"},
 		"denied":   {reply{status: "7", message: "go away"}, "gRPC status 7: go away"},

@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-// Heartbeat is a check that asks nobody: the program that it watches must call Beat. It is
-// Degraded when the last beat is more than one timeout old, and Unhealthy after two, or if none
-// has come at all. Both are Critical.
+// Heartbeat is a passive check: the program that it watches must call Beat. The status is Degraded when
+// the last beat is more than one timeout old. It is Unhealthy and Critical after two timeouts, or if no
+// beat has come at all.
 type Heartbeat struct {
 	mu      sync.Mutex
 	timeout time.Duration
-	last    time.Time // zero if none has come
+	last    time.Time // zero if no beat has come
 }
 
 // NewHeartbeat returns a check that expects a beat within every timeout.
@@ -33,9 +33,10 @@ func (h *Heartbeat) SetTimeout(timeout time.Duration) {
 	h.timeout, h.last = timeout, time.Now()
 }
 
-// pardon subtracts the time by which a check came late. This process was suspended then, so
-// perhaps the watched program was too, or nobody received its beats.
-func (h *Heartbeat) pardon(late time.Duration) {
+// discountDelay reduces the age of the last beat by the time that a check was late. This process was
+// suspended during that time, so the watched program may have been suspended too, or its beats may not
+// have been received.
+func (h *Heartbeat) discountDelay(late time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !h.last.IsZero() {
@@ -55,13 +56,13 @@ func (h *Heartbeat) Check(context.Context) HealthStatus {
 	case h.last.IsZero():
 		return Unhealthy("no heartbeat came", Critical)
 	case age > 2*h.timeout:
-		return Unhealthy(h.late(age), Critical)
+		return Unhealthy(h.describeLateBeat(age), Critical)
 	case age > h.timeout:
-		return Degraded(h.late(age))
+		return Degraded(h.describeLateBeat(age))
 	}
 	return Healthy()
 }
 
-func (h *Heartbeat) late(age time.Duration) string {
+func (h *Heartbeat) describeLateBeat(age time.Duration) string {
 	return fmt.Sprintf("the last heartbeat came %s ago, one is due every %s", age.Round(time.Millisecond), h.timeout)
 }

@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// Memory checks how much memory is in use. For the machine, this is everything that a new program
-// could not get without swapping (MemAvailable of /proc/meminfo). For a container with a limit,
-// it is what counts against the limit, without inactive page cache. The fuller of the two counts.
-// Above the share Degraded the status is Degraded; above Unhealthy it is Unhealthy and Critical.
+// Memory checks how much memory is in use. For the machine, that is everything that a new program could
+// not get without swapping (see MemAvailable in /proc/meminfo). For a container with a limit, it is what
+// counts against the limit, without the inactive page cache. The higher of the two shares is used. Above
+// the share Degraded the status is Degraded. Above the share Unhealthy it is Unhealthy and Critical.
 type Memory struct {
 	Degraded, Unhealthy float64 // 0 to 1; 0 means the defaults
 }
@@ -23,21 +23,21 @@ type Memory struct {
 func (c Memory) Name() string { return "memory" }
 
 // Check reads /proc/meminfo and the figures of the container.
-func (c Memory) Check(context.Context) HealthStatus { return c.check("/") }
+func (c Memory) Check(context.Context) HealthStatus { return c.checkUnderRoot("/") }
 
-func (c Memory) check(root string) HealthStatus {
+func (c Memory) checkUnderRoot(root string) HealthStatus {
 	used, total, err := machineMemory(root)
 	if err != nil {
-		return statusOf(err)
+		return statusFromError(err)
 	}
 	if u, t, limited := containerMemory(root); limited && float64(u)/float64(t) > float64(used)/float64(total) {
 		used, total = u, t
 	}
-	return rate("memory", used, total, c.Degraded, c.Unhealthy)
+	return statusForUsage("memory", used, total, c.Degraded, c.Unhealthy)
 }
 
-// TotalMemory returns how many bytes the programs of this machine can use, or those of this
-// container if its limit is lower; 0 if it cannot find out.
+// TotalMemory returns how many bytes the programs on this machine can use, or the limit of this
+// container if that is lower. It returns 0 if it cannot find out.
 func TotalMemory() uint64 { return totalMemory("/") }
 
 func totalMemory(root string) uint64 {
@@ -45,7 +45,7 @@ func totalMemory(root string) uint64 {
 	return total
 }
 
-// UsedMemory returns TotalMemory, and how many of those bytes are in use.
+// UsedMemory returns how many bytes are in use, and TotalMemory.
 func UsedMemory() (used, total uint64) { return usedMemory("/") }
 
 func usedMemory(root string) (used, total uint64) {
@@ -65,7 +65,7 @@ func machineMemory(root string) (used, total uint64, err error) {
 	return parseMeminfo(f)
 }
 
-// parseMeminfo returns numbers of bytes.
+// parseMeminfo reads /proc/meminfo from r. The results are in bytes.
 func parseMeminfo(r io.Reader) (used, total uint64, err error) {
 	var available uint64
 	found := 0
@@ -88,17 +88,17 @@ func parseMeminfo(r io.Reader) (used, total uint64, err error) {
 	return total - available, total, nil
 }
 
-// accounts are the files where the kernel says how much memory a container may use, how much it
-// uses, and how much of that is inactive: for cgroups v2, and for v1, which has a number where v2
-// says "max".
-var accounts = [...]struct{ dir, limit, used, idle string }{
+// cgroupMemoryFiles says where the kernel reports how much memory a container may use, how much it uses,
+// and how much of that is inactive. The first row is for cgroups v2 and the second for v1. Without a
+// limit, v2 reports "max" and v1 reports a number.
+var cgroupMemoryFiles = [...]struct{ dir, limit, used, idle string }{
 	{"sys/fs/cgroup", "memory.max", "memory.current", "inactive_file"},
 	{"sys/fs/cgroup/memory", "memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file"},
 }
 
-// containerMemory returns what counts against the limit of this container, if it has one.
+// containerMemory returns the memory use and the limit of this container, if it has a limit.
 func containerMemory(root string) (used, limit uint64, limited bool) {
-	for _, a := range accounts {
+	for _, a := range cgroupMemoryFiles {
 		dir := filepath.Join(root, a.dir)
 		limit, ok := readNumber(filepath.Join(dir, a.limit), "")
 		if !ok || limit == 0 {
@@ -111,7 +111,8 @@ func containerMemory(root string) (used, limit uint64, limited bool) {
 	return 0, 0, false
 }
 
-// readNumber reads the number in a file, or the one after a key at the beginning of a line.
+// readNumber reads a number from a file. If key is not empty, it reads the number that follows key at
+// the beginning of a line.
 func readNumber(path, key string) (uint64, bool) {
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -41,7 +41,7 @@ func TestContainerMemory(t *testing.T) {
 			for path, text := range c.files {
 				write(t, root, path, text)
 			}
-			if got := (Memory{}).check(root).String(); got != c.want {
+			if got := (Memory{}).checkUnderRoot(root).String(); got != c.want {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
 			if got := totalMemory(root); got != c.total {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Defaults for zero values in Config. They are those of a Kubernetes liveness probe.
+// Defaults for zero values in Config. They are the same as for a Kubernetes liveness probe.
 const (
 	DefaultInterval         = 10 * time.Second
 	DefaultTimeout          = time.Second
@@ -26,14 +26,14 @@ type Config struct {
 	FailureThreshold int // failures in a row until it is Unhealthy; 0 means DefaultFailureThreshold
 	SuccessThreshold int // successes in a row until it is healthy again; 0 means DefaultSuccessThreshold
 
-	// Severity of all failures of this check. Empty: that of the check's result, or Critical if
-	// it has none.
+	// Severity is given to all failures of this check. If it is empty, the severity of the check's
+	// result is used, or Critical if the result has no severity.
 	Severity Severity
-	// Slots limits how many checks run at once in all monitors that share it. Each check puts a
-	// token in and takes it out when it ends, or when its time is over. Nil means no limit.
+	// Slots limits how many checks run at once in all monitors that share the channel. Each check sends
+	// a value when it starts, and receives a value when it ends or times out. Nil means no limit.
 	Slots chan struct{}
-	// OnChange gets each status whose kind or severity differs from the last one. Run calls it
-	// and waits for it. It may be nil.
+	// OnChange receives each status whose kind or severity differs from the previous status. Run calls
+	// it and waits for it to return. It may be nil.
 	OnChange func(HealthStatus)
 }
 
@@ -55,7 +55,7 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	c.Interval = cmp.Or(c.Interval, DefaultInterval)
 	c.Timeout = cmp.Or(c.Timeout, DefaultTimeout)
 	c.FailureThreshold = cmp.Or(c.FailureThreshold, DefaultFailureThreshold)
@@ -67,29 +67,29 @@ func (c *Config) fill() {
 
 // HealthMonitor repeats one check. See the package comment.
 type HealthMonitor struct {
-	cfg    Config
-	asked  chan HealthStatus // for a check that did not answer in time and still runs; otherwise nil
-	checks sync.WaitGroup
+	cfg          Config
+	overdueCheck chan HealthStatus // result channel of a check that timed out and is still running; otherwise nil
+	checks       sync.WaitGroup
 
-	mu    sync.Mutex
-	judge judge
+	mu      sync.Mutex
+	tracker statusTracker
 }
 
-// NewMonitor returns a monitor that is not running yet. What it checks counts as healthy until it
-// has failed.
+// NewMonitor returns a monitor that is not running yet. Its status is Healthy until checks have failed.
 func NewMonitor(c Config) (*HealthMonitor, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	c.fill()
-	return &HealthMonitor{cfg: c, judge: judge{failures: c.FailureThreshold, successes: c.SuccessThreshold}}, nil
+	c.setDefaults()
+	return &HealthMonitor{cfg: c, tracker: statusTracker{failureThreshold: c.FailureThreshold, successThreshold: c.SuccessThreshold}}, nil
 }
 
-// Status returns the present status, with the reason of the latest result that supports it.
+// Status returns the current status, with the reason from the latest result that agrees with that
+// status.
 func (m *HealthMonitor) Status() HealthStatus {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.judge.status
+	return m.tracker.status
 }
 
 // Run checks until ctx ends, and returns nil. Call it once.
@@ -102,48 +102,48 @@ func (m *HealthMonitor) Run(ctx context.Context) error {
 		case <-time.After(m.cfg.Interval):
 		}
 		if h, ok := m.cfg.Check.(*Heartbeat); ok {
-			h.pardon(time.Since(looked) - m.cfg.Interval)
+			h.discountDelay(time.Since(looked) - m.cfg.Interval)
 		}
 		looked = time.Now()
-		answer := m.attempt(ctx)
+		answer := m.runCheckWithTimeout(ctx)
 		if ctx.Err() != nil {
 			return nil // the result may be due to the end of ctx
 		}
-		m.take(answer)
+		m.recordResult(answer)
 	}
 }
 
-// take counts a result.
-func (m *HealthMonitor) take(answer HealthStatus) {
+// recordResult counts a result, and calls OnChange if the status has changed.
+func (m *HealthMonitor) recordResult(answer HealthStatus) {
 	if answer.Kind == KindUnhealthy {
 		answer.Severity = cmp.Or(m.cfg.Severity, answer.Severity, Critical)
 	}
 	m.mu.Lock()
-	changed := m.judge.take(answer)
+	changed := m.tracker.addResult(answer)
 	m.mu.Unlock()
 	if changed {
 		m.cfg.OnChange(answer)
 	}
 }
 
-// attempt makes one check. If the last check still runs, it does not start another one, and that
-// counts as a failure.
-func (m *HealthMonitor) attempt(ctx context.Context) HealthStatus {
-	if m.asked != nil {
+// runCheckWithTimeout runs one check. If the previous check is still running, it starts no new check and
+// returns a failure.
+func (m *HealthMonitor) runCheckWithTimeout(ctx context.Context) HealthStatus {
+	if m.overdueCheck != nil {
 		select {
-		case <-m.asked: // its answer is too late to count
-			m.asked = nil
+		case <-m.overdueCheck: // its answer is too late to count
+			m.overdueCheck = nil
 		default:
-			return m.silent()
+			return m.timeoutStatus()
 		}
 	}
-	if !m.enter(ctx) {
+	if !m.acquireSlot(ctx) {
 		return HealthStatus{}
 	}
 	asking, cancel := context.WithTimeout(ctx, m.cfg.Timeout)
 	answers := make(chan HealthStatus, 1)
-	m.checks.Go(func() { answers <- ask(asking, m.cfg.Check) })
-	defer m.leave() // even if there was no answer: a check that hangs must not keep others from running
+	m.checks.Go(func() { answers <- checkAndRecover(asking, m.cfg.Check) })
+	defer m.releaseSlot() // even without an answer: a hanging check must not keep other checks from running
 	defer cancel()
 	select {
 	case answer := <-answers:
@@ -151,17 +151,17 @@ func (m *HealthMonitor) attempt(ctx context.Context) HealthStatus {
 			return answer
 		}
 	case <-asking.Done():
-		m.asked = answers
+		m.overdueCheck = answers
 	}
-	return m.silent()
+	return m.timeoutStatus()
 }
 
-func (m *HealthMonitor) silent() HealthStatus {
+func (m *HealthMonitor) timeoutStatus() HealthStatus {
 	return Unhealthy(fmt.Sprintf("%s: no answer within %s", m.cfg.Check.Name(), m.cfg.Timeout), "")
 }
 
-// enter waits for a slot. It returns false if ctx ended before there was one.
-func (m *HealthMonitor) enter(ctx context.Context) bool {
+// acquireSlot waits for a slot. It returns false if ctx ends first.
+func (m *HealthMonitor) acquireSlot(ctx context.Context) bool {
 	if m.cfg.Slots == nil {
 		return true
 	}
@@ -173,39 +173,39 @@ func (m *HealthMonitor) enter(ctx context.Context) bool {
 	}
 }
 
-func (m *HealthMonitor) leave() {
+func (m *HealthMonitor) releaseSlot() {
 	if m.cfg.Slots != nil {
 		<-m.cfg.Slots
 	}
 }
 
-// ask runs a check, and makes a result of a panic.
-func ask(ctx context.Context, c HealthCheck) (answer HealthStatus) {
+// checkAndRecover runs a check, and turns a panic into an Unhealthy result.
+func checkAndRecover(ctx context.Context, c HealthCheck) (answer HealthStatus) {
 	defer func() {
 		if why := recover(); why != nil {
-			answer = Unhealthy(fmt.Sprintf("%s: the check panicked: %s", c.Name(), clip(fmt.Sprint(why))), "")
+			answer = Unhealthy(fmt.Sprintf("%s: the check panicked: %s", c.Name(), truncateToOneLine(fmt.Sprint(why))), "")
 		}
 	}()
 	return c.Check(ctx)
 }
 
-// judge turns results into a status.
-type judge struct {
-	failures, successes int // thresholds
-	failed, passed      int // in a row
-	status              HealthStatus
+// statusTracker turns results into a status by applying the thresholds.
+type statusTracker struct {
+	failureThreshold, successThreshold int
+	failed, passed                     int // in a row
+	status                             HealthStatus
 }
 
-// take counts a result, and reports whether the status has changed.
-func (j *judge) take(answer HealthStatus) bool {
+// addResult counts a result, and reports whether the status has changed.
+func (j *statusTracker) addResult(answer HealthStatus) bool {
 	if answer.Kind == KindUnhealthy {
 		j.failed, j.passed = j.failed+1, 0
-		if j.failed < j.failures {
+		if j.failed < j.failureThreshold {
 			return false
 		}
 	} else {
 		j.failed, j.passed = 0, j.passed+1
-		if j.status.Kind == KindUnhealthy && j.passed < j.successes {
+		if j.status.Kind == KindUnhealthy && j.passed < j.successThreshold {
 			return false
 		}
 	}

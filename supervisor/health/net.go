@@ -20,7 +20,7 @@ func (c TCP) Check(ctx context.Context) HealthStatus {
 	if err == nil {
 		err = conn.Close()
 	}
-	return statusOf(err)
+	return statusFromError(err)
 }
 
 // HTTP passes if a GET of URL is answered with a status from 200 to 399. It follows no redirects
@@ -34,10 +34,11 @@ var httpClient = &http.Client{
 }
 
 // Name returns "http" and the URL.
-func (c HTTP) Name() string { return "http " + c.redacted() }
+func (c HTTP) Name() string { return "http " + c.redactedURL() }
 
-// redacted is the URL without its password: the results of checks go to events and logs.
-func (c HTTP) redacted() string {
+// redactedURL returns the URL without its password, because the results of checks appear in events and
+// logs.
+func (c HTTP) redactedURL() string {
 	if u, err := url.Parse(c.URL); err == nil && u.User != nil {
 		return u.Redacted()
 	}
@@ -45,9 +46,9 @@ func (c HTTP) redacted() string {
 }
 
 // Check makes the request.
-func (c HTTP) Check(ctx context.Context) HealthStatus { return statusOf(c.get(ctx)) }
+func (c HTTP) Check(ctx context.Context) HealthStatus { return statusFromError(c.sendGet(ctx)) }
 
-func (c HTTP) get(ctx context.Context) error {
+func (c HTTP) sendGet(ctx context.Context) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.URL, nil)
 	if err != nil {
 		return err
@@ -58,7 +59,7 @@ func (c HTTP) get(ctx context.Context) error {
 	}
 	resp.Body.Close()
 	if resp.StatusCode < 200 || resp.StatusCode > 399 {
-		return fmt.Errorf("GET %s answers %s", c.redacted(), resp.Status)
+		return fmt.Errorf("GET %s answers %s", c.redactedURL(), resp.Status)
 	}
 	return nil
 }

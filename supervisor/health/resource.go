@@ -24,18 +24,18 @@ type Disk struct {
 // Name returns "disk" and the path.
 func (c Disk) Name() string { return "disk " + c.Path }
 
-// Check asks the file system.
+// Check reads the usage of the file system.
 func (c Disk) Check(context.Context) HealthStatus {
 	var fs syscall.Statfs_t
 	if err := syscall.Statfs(c.Path, &fs); err != nil {
-		return statusOf(fmt.Errorf("cannot look at the disk of %s: %w", c.Path, err))
+		return statusFromError(fmt.Errorf("cannot look at the disk of %s: %w", c.Path, err))
 	}
 	used := fs.Blocks - fs.Bfree
-	return rate(c.Name(), used*uint64(fs.Bsize), (used+fs.Bavail)*uint64(fs.Bsize), c.Degraded, c.Unhealthy)
+	return statusForUsage(c.Name(), used*uint64(fs.Bsize), (used+fs.Bavail)*uint64(fs.Bsize), c.Degraded, c.Unhealthy)
 }
 
-// rate returns the status for a share in use.
-func rate(what string, used, total uint64, degraded, unhealthy float64) HealthStatus {
+// statusForUsage returns the status for a resource of which used out of total bytes are in use.
+func statusForUsage(what string, used, total uint64, degraded, unhealthy float64) HealthStatus {
 	if total == 0 {
 		return Healthy() // a file system without blocks, such as /proc, is never full
 	}

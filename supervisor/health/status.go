@@ -10,7 +10,7 @@ import (
 // Kind is the kind of a HealthStatus.
 type Kind int
 
-// The zero Kind is healthy, as a nil error is no error.
+// The zero Kind is KindHealthy.
 const (
 	KindHealthy Kind = iota
 	KindDegraded
@@ -85,7 +85,7 @@ func (s HealthStatus) String() string {
 	return fmt.Sprintf("%s: %s", s.Kind, s.Reason)
 }
 
-// The fields in JSON. They are pointers, to see which are missing.
+// The fields of the JSON form. They are pointers, so that missing fields can be detected.
 type (
 	degradedJSON struct {
 		Reason *string `json:"reason"`
@@ -140,21 +140,22 @@ func (s *HealthStatus) UnmarshalJSON(text []byte) error {
 		*s = Unhealthy(*u.Reason, severity)
 		return err
 	}
-	return fmt.Errorf("cannot read a health status of %s", clip(string(text)))
+	return fmt.Errorf("cannot read a health status of %s", truncateToOneLine(string(text)))
 }
 
-// maxWords is the most bytes that a reason quotes of foreign text.
-const maxWords = 256
+// maxQuotedBytes is the maximum number of bytes of outside text that a reason quotes.
+const maxQuotedBytes = 256
 
-// clip prepares foreign text for a reason: one line, valid UTF-8, not too long.
-func clip(words string) string {
-	cut := len(words) > maxWords
+// truncateToOneLine prepares outside text for use in a reason: one line of valid UTF-8, cut after
+// maxQuotedBytes.
+func truncateToOneLine(text string) string {
+	cut := len(text) > maxQuotedBytes
 	if cut {
-		words = words[:maxWords]
+		text = text[:maxQuotedBytes]
 	}
-	words = strings.Join(strings.Fields(strings.ToValidUTF8(words, "")), " ")
+	text = strings.Join(strings.Fields(strings.ToValidUTF8(text, "")), " ")
 	if cut {
-		words += "..."
+		text += "..."
 	}
-	return words
+	return text
 }

@@ -57,7 +57,7 @@ func TestWords(t *testing.T) {
 	if s, err := ParseSeverity("critical"); s != Critical || err != nil {
 		t.Errorf("got %q, %v", s, err)
 	}
-	if got := clip("a\xff\n b" + strings.Repeat("c", 1000)); !strings.HasPrefix(got, "a bccc") || len(got) > maxWords+3 {
+	if got := truncateToOneLine("a\xff\n b" + strings.Repeat("c", 1000)); !strings.HasPrefix(got, "a bccc") || len(got) > maxQuotedBytes+3 {
 		t.Errorf("got %q", got)
 	}
 }
