@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// ErrCircuitOpen says that a call was not made: the circuit is open, or it is half-open and has
-// enough trials under way.
+// ErrCircuitOpen says that a call was not made, because the circuit is open, or is half-open and already
+// has the maximum number of trials under way.
 var ErrCircuitOpen = errors.New("circuit open")
 
 // CircuitBreaker protects calls within one process. Any goroutine may call its methods.
@@ -20,7 +20,7 @@ type CircuitBreaker struct {
 
 	mu      sync.Mutex
 	circuit Circuit
-	calls   uint64 // the number of ids given so far
+	calls   uint64 // the number of call ids assigned so far
 	metrics Metrics
 }
 
@@ -34,26 +34,26 @@ func New(cfg Config) (*CircuitBreaker, error) {
 }
 
 // Call calls fn and returns what fn returns. If the circuit does not allow the call, it returns
-// ErrCircuitOpen without calling fn. fn runs in the caller's goroutine. Its context ends with ctx
-// and, if the call is a trial, after TrialTimeout. An error, a deadline and a panic count as
-// failures; a cancelled ctx does not. If ctx has ended already, fn is not called: the call counts
-// as Abandoned, and the error is that of ctx.
+// ErrCircuitOpen without calling fn. fn runs in the caller's goroutine. Its context ends with ctx and,
+// if the call is a trial, after TrialTimeout. An error, an exceeded deadline and a panic count as
+// failures; a cancelled ctx does not. If ctx has already ended, fn is not called: the call counts as
+// Abandoned, and Call returns ctx.Err().
 func (b *CircuitBreaker) Call(ctx context.Context, fn func(context.Context) error) error {
-	c, err := b.begin()
+	c, err := b.beginCall()
 	if err != nil {
 		return err
 	}
 	if err := ctx.Err(); err != nil {
-		c.end(Abandoned)
+		c.reportOutcome(Abandoned)
 		return err
 	}
-	ctx, cancel := c.bound(ctx)
+	ctx, cancel := c.withTrialTimeout(ctx)
 	defer cancel()
-	stop := context.AfterFunc(ctx, func() { c.end(OutcomeOf(ctx, ctx.Err())) })
+	stop := context.AfterFunc(ctx, func() { c.reportOutcome(OutcomeOf(ctx, ctx.Err())) })
 	outcome := Panic
 	defer func() { // runs before cancel
 		stop()
-		c.end(outcome)
+		c.reportOutcome(outcome)
 	}()
 	err = fn(ctx)
 	outcome = OutcomeOf(ctx, err)
@@ -74,31 +74,32 @@ func OutcomeOf(ctx context.Context, err error) Outcome {
 	return Failure
 }
 
-// Begin is like Call, for calls that are not a function. Call done with the outcome; only the
-// first one counts. A trial for which done is not called fails after TrialTimeout.
+// Begin is like Call, for work that does not fit into one function. Call done with the outcome; only the
+// first call of done counts. A trial for which done is not called fails after TrialTimeout.
 func (b *CircuitBreaker) Begin() (done func(Outcome), err error) {
-	c, err := b.begin()
+	c, err := b.beginCall()
 	if err != nil {
 		return nil, err
 	}
-	return c.end, nil
+	return c.reportOutcome, nil
 }
 
 // Trip opens the circuit for ResetTimeout from now, whatever the outcome of earlier calls.
 func (b *CircuitBreaker) Trip() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.step(Tripped{})
+	b.applyEvent(Tripped{})
 }
 
-// State returns the present state.
+// State returns the current state.
 func (b *CircuitBreaker) State() State { return b.Circuit().State }
 
-// Circuit returns the present Circuit. Do not change it. Its times are relative to New.
+// Circuit returns the current Circuit, which the caller must not change. Its times are relative to the
+// call of New.
 func (b *CircuitBreaker) Circuit() Circuit {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.step(Passed{})
+	b.applyEvent(Passed{})
 	return b.circuit
 }
 
@@ -110,15 +111,15 @@ type call struct {
 	once   sync.Once
 }
 
-func (b *CircuitBreaker) begin() (*call, error) {
+func (b *CircuitBreaker) beginCall() (*call, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.calls++
-	a := b.step(Asked{ID: b.calls})
+	a := b.applyEvent(Asked{ID: b.calls})
 	if a.Admitted {
 		return &call{b: b, ticket: a.Ticket, state: b.circuit.State}, nil
 	}
-	b.metrics.of(b.circuit.State).Refused++
+	b.metrics.countsForState(b.circuit.State).Refused++
 	if b.circuit.State == HalfOpen {
 		return nil, fmt.Errorf("%w: it is half-open and %d trials are under way", ErrCircuitOpen, len(b.circuit.Trials))
 	}
@@ -126,27 +127,27 @@ func (b *CircuitBreaker) begin() (*call, error) {
 	return nil, fmt.Errorf("%w: it may be tried again in %v", ErrCircuitOpen, left.Round(time.Millisecond))
 }
 
-// step applies one event now. The caller holds the lock.
-func (b *CircuitBreaker) step(ev Event) Answer {
+// applyEvent applies one event at the current time. The caller holds the lock.
+func (b *CircuitBreaker) applyEvent(ev Event) Answer {
 	var a Answer
 	b.circuit, a = b.circuit.Step(b.cfg, ev, time.Since(b.began))
 	return a
 }
 
-// bound limits the time of a trial.
-func (c *call) bound(ctx context.Context) (context.Context, context.CancelFunc) {
+// withTrialTimeout returns the context for the call, which has a timeout if the call is a trial.
+func (c *call) withTrialTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if c.state == HalfOpen {
 		return context.WithTimeout(ctx, c.b.cfg.TrialTimeout)
 	}
 	return context.WithCancel(ctx)
 }
 
-// end reports the outcome once.
-func (c *call) end(o Outcome) {
+// reportOutcome reports how the call ended. Only the first report counts.
+func (c *call) reportOutcome(o Outcome) {
 	c.once.Do(func() {
 		c.b.mu.Lock()
 		defer c.b.mu.Unlock()
-		c.b.step(Ended{Ticket: c.ticket, Outcome: o})
-		c.b.metrics.of(c.state).count(o)
+		c.b.applyEvent(Ended{Ticket: c.ticket, Outcome: o})
+		c.b.metrics.countsForState(c.state).countOutcome(o)
 	})
 }

@@ -9,13 +9,13 @@ import (
 // no calls. Its owner chooses the origin of the times.
 type Circuit struct {
 	State State `json:"state"`
-	// Since is the time when it got its State.
+	// Since is the time when State last changed.
 	Since time.Duration `json:"since"`
 	// Turn counts the changes of State. Calls that began before the last change no longer count.
 	Turn uint64 `json:"turn,omitempty"`
-	// Failures in a row, while Closed.
+	// Failures counts consecutive failures while the circuit is Closed.
 	Failures int `json:"failures,omitempty"`
-	// Successes of trials while HalfOpen.
+	// Successes counts successful trials while the circuit is HalfOpen.
 	Successes int `json:"successes,omitempty"`
 	// Trials are the calls under way while HalfOpen, in the order in which they began.
 	Trials []Trial `json:"trials,omitempty"`
@@ -34,66 +34,68 @@ type Ticket struct {
 }
 
 // Event is something that happens to a circuit.
-type Event interface{ event() }
+type Event interface{ isEvent() }
 
 type (
-	// Asked: may the call with this ID begin? No trial under way may have the same ID.
+	// Asked requests permission to begin the call with this ID. No trial under way may have the same ID.
 	Asked struct{ ID uint64 }
-	// Ended: the call with this ticket has ended, or its caller no longer waits for it.
+	// Ended reports that the call with this ticket has ended, or that its caller no longer waits for it.
 	Ended struct {
 		Ticket  Ticket
 		Outcome Outcome
 	}
-	// Tripped opens the circuit, or restarts its time if it is open. The owner decides when.
+	// Tripped opens the circuit, or restarts its ResetTimeout if it is already open. The owner of the
+	// circuit decides when to send it.
 	Tripped struct{}
-	// Passed: only time has passed.
+	// Passed reports only that time has passed.
 	Passed struct{}
 )
 
-func (Asked) event()   {}
-func (Ended) event()   {}
-func (Tripped) event() {}
-func (Passed) event()  {}
+func (Asked) isEvent()   {}
+func (Ended) isEvent()   {}
+func (Tripped) isEvent() {}
+func (Passed) isEvent()  {}
 
 // Answer is the answer to an event.
 type Answer struct {
-	// Admitted: the call may begin. Report its end with Ticket.
+	// Admitted is true if the call may begin. Report its end with Ticket.
 	Admitted bool
 	Ticket   Ticket
-	// Counted: the outcome counted. It was the first one for its call, and the state had not
-	// changed since the call began.
+	// Counted is true if the outcome was counted: it was the first outcome for its call, and the state
+	// had not changed since the call began.
 	Counted bool
 }
 
 // Step returns the circuit after an event. It does not change c.
 func (c Circuit) Step(cfg Config, ev Event, now time.Duration) (Circuit, Answer) {
-	c = c.pass(cfg, now)
+	c = c.advanceTo(cfg, now)
 	switch ev := ev.(type) {
 	case Asked:
-		return c.ask(cfg, ev.ID, now)
+		return c.admitCall(cfg, ev.ID, now)
 	case Ended:
-		return c.end(cfg, ev, now)
+		return c.applyOutcome(cfg, ev, now)
 	case Tripped:
-		return c.become(Open, now), Answer{}
+		return c.enterState(Open, now), Answer{}
 	}
 	return c, Answer{}
 }
 
-// pass makes the changes that are due by now, each with the time when it was due.
-func (c Circuit) pass(cfg Config, now time.Duration) Circuit {
+// advanceTo makes the changes of state that are due by now. Each change gets the time at which it was
+// due.
+func (c Circuit) advanceTo(cfg Config, now time.Duration) Circuit {
 	for {
 		switch {
 		case c.State == Open && now-c.Since >= cfg.ResetTimeout:
-			c = c.become(HalfOpen, c.Since+cfg.ResetTimeout)
+			c = c.enterState(HalfOpen, c.Since+cfg.ResetTimeout)
 		case c.State == HalfOpen && cfg.TrialTimeout > 0 && len(c.Trials) > 0 && now-c.Trials[0].Since >= cfg.TrialTimeout:
-			c = c.become(Open, c.Trials[0].Since+cfg.TrialTimeout)
+			c = c.enterState(Open, c.Trials[0].Since+cfg.TrialTimeout)
 		default:
 			return c
 		}
 	}
 }
 
-func (c Circuit) ask(cfg Config, id uint64, now time.Duration) (Circuit, Answer) {
+func (c Circuit) admitCall(cfg Config, id uint64, now time.Duration) (Circuit, Answer) {
 	switch {
 	case c.State == Open, c.State == HalfOpen && len(c.Trials) >= cfg.HalfOpenMaxRequests:
 		return c, Answer{}
@@ -103,12 +105,12 @@ func (c Circuit) ask(cfg Config, id uint64, now time.Duration) (Circuit, Answer)
 	return c, Answer{Admitted: true, Ticket: Ticket{ID: id, Turn: c.Turn}}
 }
 
-func (c Circuit) end(cfg Config, ev Ended, now time.Duration) (Circuit, Answer) {
+func (c Circuit) applyOutcome(cfg Config, ev Ended, now time.Duration) (Circuit, Answer) {
 	if ev.Ticket.Turn != c.Turn || c.State == Open {
 		return c, Answer{}
 	}
 	if c.State == Closed {
-		return c.endCall(cfg, ev.Outcome, now), Answer{Counted: true}
+		return c.endClosedCall(cfg, ev.Outcome, now), Answer{Counted: true}
 	}
 	i := slices.IndexFunc(c.Trials, func(t Trial) bool { return t.ID == ev.Ticket.ID })
 	if i < 0 {
@@ -118,19 +120,20 @@ func (c Circuit) end(cfg Config, ev Ended, now time.Duration) (Circuit, Answer) 
 	return c.endTrial(cfg, ev.Outcome, now), Answer{Counted: true}
 }
 
-// endCall counts the end of a call through a closed circuit.
-func (c Circuit) endCall(cfg Config, o Outcome, now time.Duration) Circuit {
+// endClosedCall counts the end of a call through a closed circuit.
+func (c Circuit) endClosedCall(cfg Config, o Outcome, now time.Duration) Circuit {
 	switch {
 	case o == Abandoned:
 		return c
-	case !o.bad():
+	case !o.isFailure():
 		c.Failures = 0
 		return c
 	}
-	if c.Failures++; c.Failures < cfg.FailureThreshold {
+	c.Failures++
+	if c.Failures < cfg.FailureThreshold {
 		return c
 	}
-	return c.become(Open, now)
+	return c.enterState(Open, now)
 }
 
 // endTrial counts the end of a trial, which is no longer in Trials.
@@ -138,16 +141,17 @@ func (c Circuit) endTrial(cfg Config, o Outcome, now time.Duration) Circuit {
 	switch {
 	case o == Abandoned:
 		return c
-	case o.bad():
-		return c.become(Open, now)
+	case o.isFailure():
+		return c.enterState(Open, now)
 	}
-	if c.Successes++; c.Successes < cfg.SuccessThreshold {
+	c.Successes++
+	if c.Successes < cfg.SuccessThreshold {
 		return c
 	}
-	return c.become(Closed, now)
+	return c.enterState(Closed, now)
 }
 
-func (c Circuit) become(s State, at time.Duration) Circuit {
+func (c Circuit) enterState(s State, at time.Duration) Circuit {
 	return Circuit{State: s, Since: at, Turn: c.Turn + 1}
 }
 

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// Config says when a circuit opens and closes. Use the same one for every Step of a Circuit.
+// Config says when a circuit opens and closes. Use the same Config for every Step of a Circuit.
 type Config struct {
 	// FailureThreshold is how many failures in a row open a closed circuit.
 	FailureThreshold int `json:"failure_threshold"`
-	// SuccessThreshold is how many good trials close a half-open one.
+	// SuccessThreshold is how many successful trials close a half-open circuit.
 	SuccessThreshold int `json:"success_threshold"`
 	// ResetTimeout is how long an open circuit allows no calls.
 	ResetTimeout time.Duration `json:"reset_timeout"`
@@ -24,8 +24,8 @@ type Config struct {
 // DefaultTrialTimeout is the default of TrialTimeout for a CircuitBreaker.
 const DefaultTrialTimeout = 30 * time.Second
 
-// DefaultConfig returns the defaults: 5 failures open a circuit for 30 s. Then 3 good trials
-// close it, with at most 3 at the same time and at most 30 s for each.
+// DefaultConfig returns the defaults: 5 failures open a circuit for 30 s. Then 3 successful trials close
+// it. At most 3 trials run at the same time, each for at most 30 s.
 func DefaultConfig() Config {
 	return Config{
 		FailureThreshold: 5, SuccessThreshold: 3, ResetTimeout: 30 * time.Second,

@@ -2,9 +2,9 @@
 // a few of them through later to see whether it has recovered.
 //
 // A Circuit is the pure state machine: Step takes an event and the time, and returns the next
-// Circuit. It uses no clock, no lock and no randomness, so replicated state can contain one
-// (package fsm has one for each node). A CircuitBreaker is a Circuit with a clock and a lock, for
-// calls within one process.
+// Circuit. It uses no clock, no lock and no randomness, so it can be part of a replicated state (package
+// fsm has a Circuit for each node). A CircuitBreaker is a Circuit with a clock and a lock, for calls
+// within one process.
 //
 //	Closed    every call may begin. FailureThreshold failures in a row open it.
 //	Open      no call may begin, for ResetTimeout.
@@ -15,16 +15,15 @@
 //
 // # Guarantees
 //
-//   - A half-open circuit cannot stay so because of lost trials. Each trial ends when its call
-//     returns, panics or calls runtime.Goexit, or when its context ends. It ends at the latest
-//     TrialTimeout after it began: then it counts as a failure, even if its function never
-//     returns.
-//   - An outcome counts once, and only in the state in which its call began: a call that began
-//     before the circuit opened says nothing about the present.
-//   - The state does not depend on how often somebody looks at it: a change that is due by time
-//     gets the time when it was due.
-//   - A call is no failure if its caller cancelled it, or if the caller's time was over before it
-//     began (Abandoned).
+//   - Lost trials cannot keep a circuit half-open. Each trial ends when its call returns, panics or
+//     calls runtime.Goexit, or when its context ends. At the latest it ends TrialTimeout after it began,
+//     and then counts as a failure, even if its function never returns.
+//   - An outcome counts once, and only in the state in which its call began: a call that began before
+//     the circuit opened says nothing about the current situation.
+//   - The state does not depend on how often it is read: a change that is due to a timeout gets the time
+//     at which it was due.
+//   - A call is not a failure if its caller cancelled it, or if the caller's deadline had passed before
+//     it began (Abandoned).
 //
 // # Failures
 //
@@ -36,7 +35,7 @@
 //
 // # Tests
 //
-// A property test applies random events and compares with a naive reference, which keeps all of
-// them and computes everything from the beginning each time. Calls run in testing/synctest, and
-// many at once under the race detector.
+// A property test applies random events and compares the result with a naive reference implementation,
+// which keeps all events and recomputes everything each time. Calls are tested in testing/synctest, and
+// concurrently under the race detector.
 package breaker

@@ -3,19 +3,20 @@ package breaker
 // Metrics are the counters of a breaker since New, as plain values.
 type Metrics struct {
 	State State `json:"state"`
-	// Failures in a row, Successes of trials and Trials under way: see Circuit.
+	// Failures, Successes and Trials count consecutive failures, successful trials and trials under way;
+	// see Circuit.
 	Failures  int `json:"failures"`
 	Successes int `json:"successes"`
 	Trials    int `json:"trials"`
 	// Turns counts all changes of State.
 	Turns uint64 `json:"turns"`
-	// Calls by the state in which they began or were refused.
+	// Closed, Open and HalfOpen count the calls by the state in which they began or were refused.
 	Closed   Counts `json:"closed"`
 	Open     Counts `json:"open"`
 	HalfOpen Counts `json:"half_open"`
 }
 
-// Counts are the numbers of calls by outcome, without those that are still under way.
+// Counts are the numbers of calls by outcome. Calls that are still under way are not included.
 type Counts struct {
 	Success   uint64 `json:"success"`
 	Failure   uint64 `json:"failure"`
@@ -25,17 +26,21 @@ type Counts struct {
 	Refused   uint64 `json:"refused"` // not made: ErrCircuitOpen
 }
 
-// Metrics returns the present counters.
+// Metrics returns the current counters.
 func (b *CircuitBreaker) Metrics() Metrics {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.step(Passed{})
+	b.applyEvent(Passed{})
 	m, c := b.metrics, b.circuit
-	m.State, m.Turns, m.Failures, m.Successes, m.Trials = c.State, c.Turn, c.Failures, c.Successes, len(c.Trials)
+	m.State = c.State
+	m.Turns = c.Turn
+	m.Failures = c.Failures
+	m.Successes = c.Successes
+	m.Trials = len(c.Trials)
 	return m
 }
 
-func (m *Metrics) of(s State) *Counts {
+func (m *Metrics) countsForState(s State) *Counts {
 	switch s {
 	case Open:
 		return &m.Open
@@ -45,7 +50,7 @@ func (m *Metrics) of(s State) *Counts {
 	return &m.Closed
 }
 
-func (c *Counts) count(o Outcome) {
+func (c *Counts) countOutcome(o Outcome) {
 	switch o {
 	case Success:
 		c.Success++

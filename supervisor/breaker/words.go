@@ -16,13 +16,13 @@ const (
 
 var stateNames = []string{Closed: "closed", Open: "open", HalfOpen: "half_open"}
 
-func (s State) String() string { return name(stateNames, s) }
+func (s State) String() string { return enumName(stateNames, s) }
 
 // MarshalText returns the name.
-func (s State) MarshalText() ([]byte, error) { return text("state", stateNames, s) }
+func (s State) MarshalText() ([]byte, error) { return marshalEnum("state", stateNames, s) }
 
 // UnmarshalText reads a name as MarshalText returns it.
-func (s *State) UnmarshalText(t []byte) error { return read("state", stateNames, t, s) }
+func (s *State) UnmarshalText(t []byte) error { return unmarshalEnum("state", stateNames, t, s) }
 
 // Outcome says how a call ended.
 type Outcome uint8
@@ -39,35 +39,34 @@ var outcomeNames = []string{
 	Success: "success", Failure: "failure", Timeout: "timeout", Panic: "panic", Abandoned: "abandoned",
 }
 
-// bad reports whether the outcome counts as a failure.
-func (o Outcome) bad() bool { return o == Failure || o == Timeout || o == Panic }
+func (o Outcome) isFailure() bool { return o == Failure || o == Timeout || o == Panic }
 
-func (o Outcome) String() string { return name(outcomeNames, o) }
+func (o Outcome) String() string { return enumName(outcomeNames, o) }
 
 // MarshalText returns the name.
-func (o Outcome) MarshalText() ([]byte, error) { return text("outcome", outcomeNames, o) }
+func (o Outcome) MarshalText() ([]byte, error) { return marshalEnum("outcome", outcomeNames, o) }
 
 // UnmarshalText reads a name as MarshalText returns it.
-func (o *Outcome) UnmarshalText(t []byte) error { return read("outcome", outcomeNames, t, o) }
+func (o *Outcome) UnmarshalText(t []byte) error { return unmarshalEnum("outcome", outcomeNames, t, o) }
 
-func name[T ~uint8](names []string, v T) string {
+func enumName[T ~uint8](names []string, v T) string {
 	if int(v) < len(names) {
 		return names[v]
 	}
 	return fmt.Sprintf("unknown (%d)", uint8(v))
 }
 
-func text[T ~uint8](what string, names []string, v T) ([]byte, error) {
+func marshalEnum[T ~uint8](typeName string, names []string, v T) ([]byte, error) {
 	if int(v) >= len(names) {
-		return nil, fmt.Errorf("cannot write %s %d: there is no such", what, uint8(v))
+		return nil, fmt.Errorf("cannot write %s %d: there is no such", typeName, uint8(v))
 	}
 	return []byte(names[v]), nil
 }
 
-func read[T ~uint8](what string, names []string, t []byte, v *T) error {
+func unmarshalEnum[T ~uint8](typeName string, names []string, t []byte, v *T) error {
 	i := slices.Index(names, string(t))
 	if i < 0 {
-		return fmt.Errorf("cannot read %s %q: there is no such", what, t)
+		return fmt.Errorf("cannot read %s %q: there is no such", typeName, t)
 	}
 	*v = T(i)
 	return nil
