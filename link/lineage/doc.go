@@ -1,6 +1,6 @@
-// Package lineage tells a copy of a data dir from the original.
+// Package lineage distinguishes a copy of a data dir from the original.
 //
-// Both have the same id, key and log. But each start of a node is counted and gets a random id,
-// and from its first start on a copy has another list of these ids than the original. So if the
-// cluster knows one start, it can tell whether a data dir that appears is the one that had it.
+// The copy and the original have the same id, key and log. But each start of a node is numbered and gets
+// a random id, so from its first start on, a copy has a different list of start ids than the original. A
+// cluster that knows one start can therefore tell whether that start happened on a given data dir.
 package lineage

@@ -1,13 +1,14 @@
 package lineage
 
-// maxBoots bounds the list. The oldest ones are kept, since these tell copies apart.
+// maxBoots limits the length of Lineage.Boots. The oldest starts are kept, because they distinguish
+// copies.
 const maxBoots = 32
 
-// Lineage has the starts of a data dir since the last one that its cluster is known to have
-// accepted. The zero value is that of a data dir whose starts were not recorded.
+// Lineage lists the starts of a data dir since the last start that its cluster is known to have
+// accepted. The zero value describes a data dir whose starts were not recorded.
 type Lineage struct {
 	First uint64   `cbor:"1,keyasint" json:"first"`           // number of the first start in Boots
-	Last  uint64   `cbor:"2,keyasint" json:"last"`            // number of the present start
+	Last  uint64   `cbor:"2,keyasint" json:"last"`            // number of the current start
 	Boots []string `cbor:"3,keyasint,omitempty" json:"boots"` // ids of the starts from First on
 }
 
@@ -24,8 +25,8 @@ func (l Lineage) Next(seq uint64, boot string) Lineage {
 	return Lineage{First: l.First, Last: seq, Boots: boots}
 }
 
-// Has reports whether the data dir has had a start, as far as is known: starts before First are
-// taken for its own.
+// Has reports whether the start with this number and id happened on the data dir, as far as is known.
+// Starts before First are assumed to be its own.
 func (l Lineage) Has(seq uint64, boot string) bool {
 	if len(l.Boots) == 0 || seq < l.First {
 		return true
@@ -34,15 +35,15 @@ func (l Lineage) Has(seq uint64, boot string) bool {
 	return i < uint64(len(l.Boots)) && l.Boots[i] == boot
 }
 
-// Lacks reports whether the data dir has certainly not had a start. Unlike Has, it does not judge by
-// the end of a list that was cut: a node that ends again and again before its cluster has accepted it
-// has many starts.
+// Lacks reports whether the start with this number and id certainly did not happen on the data dir.
+// Unlike Has, it draws no conclusion about starts that were cut off the end of the list. A node that
+// exits again and again before its cluster has accepted it has many such starts.
 func (l Lineage) Lacks(seq uint64, boot string) bool {
 	cut := seq >= l.First+uint64(len(l.Boots)) && seq <= l.Last
 	return !cut && !l.Has(seq, boot)
 }
 
-// Short returns the lineage with at most n of its starts.
+// Short returns the lineage with at most its first n starts.
 func (l Lineage) Short(n int) Lineage {
 	l.Boots = l.Boots[:min(n, len(l.Boots))]
 	return l
