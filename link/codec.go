@@ -11,8 +11,8 @@ import (
 
 var (
 	encMode = must(cbor.CoreDetEncOptions().UserBufferEncMode())
-	// Text need not be UTF-8, because some of it comes from programs. A message that was refused
-	// would be sent again for ever.
+	// Text need not be valid UTF-8, because some text comes from programs. A refused message would be
+	// sent again for ever.
 	decMode = must(cbor.DecOptions{
 		MaxArrayElements: 1 << 20, MaxMapPairs: 1 << 16, MaxNestedLevels: 64, UTF8: cbor.UTF8DecodeInvalid,
 	}.DecMode())
@@ -25,8 +25,8 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// Stream sends and receives values over a connection. Each has 4 bytes of length, then CBOR. Any
-// goroutine may write, and one may read.
+// Stream sends and receives values over a connection. Each value is sent as a 4-byte length followed by
+// CBOR. Any number of goroutines may write, but only one may read.
 type Stream struct {
 	conn io.ReadWriteCloser
 	r    *bufio.Reader
@@ -36,7 +36,7 @@ type Stream struct {
 	buf  []byte
 }
 
-// NewStream makes a Stream of conn. Close closes it.
+// NewStream returns a Stream over conn. Closing the Stream closes conn.
 func NewStream(conn io.ReadWriteCloser) *Stream {
 	return &Stream{conn: conn, r: bufio.NewReaderSize(conn, 8<<10), lock: make(chan struct{}, 1)}
 }
@@ -71,7 +71,7 @@ func (s *Stream) Read(v any) error {
 	if n > MaxFrame {
 		return fmt.Errorf("cannot read a session message of %d bytes: the limit is %d", n, MaxFrame)
 	}
-	// The buffer grows with what arrives. The length may be wrong.
+	// The length may be wrong, so the buffer grows only as data arrives.
 	body, err := io.ReadAll(io.LimitReader(s.r, int64(n)))
 	if err != nil {
 		return err

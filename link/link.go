@@ -9,9 +9,9 @@ import (
 
 // Limits of a session.
 const (
-	// MaxFrame bounds one encoded Up or Down.
+	// MaxFrame is the maximum size of one encoded Up or Down.
 	MaxFrame = 64 << 20
-	// MaxEvents is how many events one Up may have. The next one has more.
+	// MaxEvents is the maximum number of events in one Up. Further events go into the next Up.
 	MaxEvents = 4096
 )
 
@@ -29,7 +29,7 @@ type Node struct {
 	// CPU in thousandths of a core, Memory in bytes.
 	CPU     int64  `cbor:"cpu" json:"cpu"`
 	Memory  int64  `cbor:"memory" json:"memory"`
-	Profile string `cbor:"profile" json:"profile"` // of its times; the same on all nodes
+	Profile string `cbor:"profile" json:"profile"` // profile of its timeouts; the same on all nodes
 	Version string `cbor:"version" json:"version"`
 }
 
@@ -44,65 +44,68 @@ type Life struct {
 type Hello struct {
 	Node  Node   `cbor:"node"`
 	Lives []Life `cbor:"lives"`
-	// Held are the digests of orders that the node has and need not get again.
+	// Held lists the digests of the orders that the node already has, which need not be sent again.
 	Held []uint64 `cbor:"held,omitempty"`
 	// Level is the newest level of the replicated state that the node's build knows (fsm.MaxLevel).
 	Level int `cbor:"level,omitempty"`
 	// Hold asks the leader to stay below this level until an operator allows it.
 	Hold int `cbor:"hold,omitempty"`
-	// Lineage tells a copy of the node's data dir from the original.
+	// Lineage distinguishes a copy of the node's data dir from the original.
 	Lineage lineage.Lineage `cbor:"lineage,omitzero"`
-	// Reported lists earlier starts of the node (Node.Boot) whose agent ended in order, after the leader
-	// had acknowledged every restart that the agent made while it was disconnected.
+	// Reported lists earlier starts of the node (Node.Boot) whose agent shut down cleanly, after the
+	// leader had acknowledged every restart that the agent made while it was disconnected.
 	Reported []string `cbor:"reported,omitempty"`
-	// Key is the node's public key. Ephemeral is one whose private half is only in the memory of this start.
+	// Key is the node's public key. Ephemeral is a public key whose private key exists only in the
+	// memory of this start of the node.
 	Key       []byte `cbor:"key,omitempty"`
 	Ephemeral []byte `cbor:"ephemeral,omitempty"`
 }
 
-// Keys is what a node gets of the cluster's keys (package keys). It has all that the node needs to
-// speak with others, and nothing that opens a secret. A worker node gets neither Tokens nor API.
+// Keys is the part of the cluster's keys that a node receives (package keys). It has everything that the
+// node needs to communicate with other nodes, and nothing that decrypts a secret. A worker node gets
+// neither Tokens nor API.
 type Keys struct {
 	Version uint64 `cbor:"version" json:"version"`
-	// Tokens are join tokens. The first is the present one. Gossip may still use the others.
+	// Tokens are the join tokens, the current token first. Gossip may still use the older tokens.
 	Tokens []string `cbor:"tokens" json:"tokens"`
-	// CA has the certificates of the cluster's CA, the newest first. Cert is the node's own for the
-	// cluster port, and API that for its API. All are in DER.
+	// CA has the certificates of the cluster's CA, the newest first. Cert is the node's certificate for
+	// the cluster port, and API is its certificate for the API. All are in DER.
 	CA   [][]byte `cbor:"ca" json:"ca"`
 	Cert []byte   `cbor:"cert" json:"cert"`
 	API  []byte   `cbor:"api" json:"api"`
 }
 
-// Up is one message from an agent to the leader. Hello is set on the first one.
+// Up is one message from an agent to the leader. Hello is set in the first message of a session.
 type Up struct {
 	Hello *Hello `cbor:"hello,omitempty"`
-	// Seq is the number of the last of Events. The events of an agent have numbers from 1 on, in
-	// the order in which they happened.
+	// Seq is the number of the last event in Events. An agent numbers its events from 1, in the order in
+	// which they happened.
 	Seq    uint64            `cbor:"seq"`
 	Events []tree.ChildEvent `cbor:"events,omitempty"`
-	// Obeyed: the agent has followed a Full Down, and has now sent all events from before it. So
-	// local budgets that it got earlier do not count any more.
+	// Obeyed is true if the agent has carried out a Full Down, and has now sent all events from before
+	// it. The local restart limits that the agent received earlier no longer apply.
 	Obeyed bool `cbor:"obeyed,omitempty"`
-	// Ports is nil if there is nothing new to say about them.
+	// Ports is nil if there is no news about ports.
 	Ports *PortsUp `cbor:"ports,omitempty"`
 	// Pong answers Down.Ping.
 	Pong uint64 `cbor:"pong,omitempty"`
 	// Applied is the last log entry that the node's replica has applied, 0 if it has no replica.
 	Applied uint64 `cbor:"applied,omitempty"`
-	// Campaigns: the raft of the node believes that the node is a voter. That may be wrong.
+	// Campaigns is true if the node's raft configuration lists the node as a voter. That configuration
+	// may be out of date.
 	Campaigns bool `cbor:"campaigns,omitempty"`
-	// Stops: the node stops, and its children are ending now. So nothing more is to start there, and
-	// each child may start elsewhere as soon as it has ended. Bye follows.
+	// Stops is true if the node is shutting down and is stopping its children. Nothing more may start
+	// there, and each child may start elsewhere as soon as it has exited. Bye follows.
 	Stops bool `cbor:"stops,omitempty"`
-	// Bye: the agent ends on purpose, and its children have ended.
+	// Bye is true if the agent is exiting on purpose, and its children have exited.
 	Bye bool `cbor:"bye,omitempty"`
-	// Holds, with Bye: some child could not be stopped, and may still run.
+	// Holds, with Bye, is true if some child could not be stopped and may still be running.
 	Holds bool `cbor:"holds,omitempty"`
-	// Returns, with Bye: another agent follows at once, and the children go on meanwhile. That is
-	// an upgrade.
+	// Returns, with Bye, is true in an upgrade: another agent follows at once, and the children keep
+	// running in the meantime.
 	Returns bool `cbor:"returns,omitempty"`
-	// Renew asks for the lease. It is the agent's clock when it sent this, in nanoseconds since its
-	// machine booted. The leader only sends it back, in Down.Grant.
+	// Renew asks to renew the lease. It is the agent's clock when it sent the message, in nanoseconds
+	// since its machine booted. The leader only sends the value back, in Down.Grant.
 	Renew int64 `cbor:"renew,omitempty"`
 	// Sum is the hash of the node's replica at the last checksum entry.
 	Sum *Sum `cbor:"sum,omitempty"`
@@ -110,18 +113,19 @@ type Up struct {
 	Health *Health `cbor:"health,omitempty"`
 	// Replica compares the node's replica with the majority. It is sent when it has changed.
 	Replica *Replica `cbor:"replica,omitempty"`
-	// Keys is the version of the cluster's keys that the node uses; 0: it wants them.
+	// Keys is the version of the cluster's keys that the node uses. 0 asks for the keys.
 	Keys uint64 `cbor:"keys,omitempty"`
 	// Envelope is the state key, for a leader that has started since the keys were locked.
 	Envelope []byte `cbor:"envelope,omitempty"`
 }
 
-// Order is a tree.Order for an agent. An agent does not know cluster time, so Delay is the rest of
-// the back-off when the leader sent the order.
+// Order is a tree.Order for an agent. An agent does not know cluster time, so Delay is the time that
+// remained of the back-off when the leader sent the order.
 type Order struct {
 	tree.Order
 	Delay time.Duration `cbor:"delay,omitempty"`
-	// Digest names this very order in Hello.Held; 0: it must be sent in each session.
+	// Digest identifies this exact order in Hello.Held. If it is 0, the order must be sent in each
+	// session.
 	Digest uint64 `cbor:"digest,omitempty"`
 }
 
@@ -135,39 +139,43 @@ type Secret struct {
 type Down struct {
 	Term  uint64 `cbor:"term"`
 	Index uint64 `cbor:"index"`
-	// Full: Orders has all orders of the node, and replaces earlier ones.
+	// Full is true if Orders, together with Kept, is the complete list for the node and replaces all
+	// earlier orders.
 	Full   bool       `cbor:"full,omitempty"`
 	Orders []Order    `cbor:"orders,omitempty"`
-	Drop   []tree.Ref `cbor:"drop,omitempty"` // orders that do not hold any more
-	// Kept, with Full, are those of Hello.Held that still hold. Orders leaves them out.
+	Drop   []tree.Ref `cbor:"drop,omitempty"` // orders that are withdrawn
+	// Kept, with Full, lists the digests in Hello.Held whose orders are still valid. Orders leaves them
+	// out.
 	Kept []uint64 `cbor:"kept,omitempty"`
-	// Secrets are those that Orders name, each once.
+	// Secrets holds each secret that Orders refers to, once.
 	Secrets []Secret `cbor:"secrets,omitempty"`
-	// Ports is nil if there is nothing new to say about them.
+	// Ports is nil if there is no news about ports.
 	Ports *PortsDown `cbor:"ports,omitempty"`
-	// Ack: events up to this Seq are committed.
+	// Ack says that the events up to this Seq are committed.
 	Ack  uint64 `cbor:"ack,omitempty"`
 	Ping uint64 `cbor:"ping,omitempty"`
-	// Grant answers Up.Renew, with the same value: the lease counts from that time. After it had
-	// received Renew, the leader has verified that it still leads.
+	// Grant answers Up.Renew with the same value, and the lease counts from that time. The leader sends
+	// it only if it has verified, after receiving Renew, that it is still the leader.
 	Grant int64 `cbor:"grant,omitempty"`
-	// Redirect: this node is not the leader. Leader is the address of the leader, if it is known.
+	// Redirect is true if the sender is not the leader. Leader is then the leader's address, if it is
+	// known.
 	Redirect bool   `cbor:"redirect,omitempty"`
 	Leader   string `cbor:"leader,omitempty"`
-	// Refused ends the session. It is the reason why the node may not join. Left: the node has left
-	// the cluster for good, and must stop. Copy: its data dir is a copy of another node's, which runs.
+	// Refused ends the session, and is the reason why the node may not join. Left is true if the node
+	// has left the cluster for good, and must stop. Copy is true if its data dir is a copy of the data
+	// dir of another running node.
 	Refused string `cbor:"refused,omitempty"`
 	Left    bool   `cbor:"left,omitempty"`
 	Copy    bool   `cbor:"copy,omitempty"`
-	// Keys are new keys for the node. Gone are the ids of nodes that have left the cluster, for a node
-	// without a replica.
+	// Keys are new keys for the node. Gone lists the ids of the nodes that have left the cluster; it is
+	// sent to nodes without a replica.
 	Keys *Keys    `cbor:"keys,omitempty"`
 	Gone []string `cbor:"gone,omitempty"`
-	// Servers are the cluster addresses of the nodes that may lead, by id, for a worker node.
+	// Servers is sent to worker nodes. It has the cluster addresses of the nodes that may lead, by id.
 	Servers map[string]string `cbor:"servers,omitempty"`
 }
 
-// Link is a session with the leader, for the agent. Recv blocks. After an error the agent dials
+// Link is the agent's side of a session with the leader. Recv blocks. After an error the agent dials
 // again.
 type Link interface {
 	Send(Up) error

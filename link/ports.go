@@ -2,40 +2,42 @@ package link
 
 import "github.com/selfware/selfware/tree"
 
-// Address is an address of the cluster. Unless it is Wanted, nothing is to run behind it.
+// Address is an address of the cluster. Wanted is false if nothing is meant to run behind it.
 type Address struct {
 	tree.Address
 	Wanted bool `cbor:"wanted,omitempty"`
 }
 
-// Addresses are all of a cluster. Equal lists have the same Sum; that of an empty one is empty.
+// Addresses lists all addresses of a cluster. Equal lists have the same Sum. The Sum of an empty list is
+// empty.
 type Addresses struct {
 	Sum  string    `cbor:"sum,omitempty"`
 	List []Address `cbor:"list,omitempty"`
 }
 
-// Backend is a run behind an address. Gate is the host:port of its node's relay; empty if the leader has not
-// heard it yet.
+// Backend is a run behind an address. Gate is the host:port of the relay on its node, or empty if that
+// node has not reported it to the leader yet.
 type Backend struct {
 	tree.Backend
 	Gate string `cbor:"gate,omitempty"`
 }
 
-// Absent has the ids of the nodes that are lost, and of those that have left for good.
+// Absent has the ids of the nodes that are lost, and of the nodes that have left for good.
 type Absent struct {
 	Lost []string `cbor:"lost,omitempty"`
 	Gone []string `cbor:"gone,omitempty"`
 }
 
-// PortsDown is what the leader tells a node about ports. Each part that is there replaces the former one.
+// PortsDown is what the leader sends a node about ports. Each part that is set replaces its previous
+// value.
 type PortsDown struct {
 	Addresses *Addresses `cbor:"addresses,omitempty"`
-	// Routes has what is behind the addresses that the node follows, by their IDs.
+	// Routes has the backends of the addresses that the node follows, by address ID.
 	Routes map[string][]Backend `cbor:"routes,omitempty"`
 	Absent *Absent              `cbor:"absent,omitempty"`
 }
 
-// Merge adds a later message.
+// Merge merges a later message into d.
 func (d *PortsDown) Merge(later PortsDown) {
 	if later.Addresses != nil {
 		d.Addresses = later.Addresses
@@ -51,14 +53,14 @@ func (d *PortsDown) Merge(later PortsDown) {
 	}
 }
 
-// PortsUp is what a node tells the leader about ports: with its Hello, and when it has changed.
+// PortsUp is what a node sends the leader about ports, with its Hello and after each change.
 type PortsUp struct {
-	// Seq grows within a session, so that one which is repeated does not undo a later one.
+	// Seq grows within a session, so that a repeated message does not undo a later message.
 	Seq uint64 `cbor:"seq,omitempty"`
-	// Sum is that of the addresses which it knows.
+	// Sum is the Addresses.Sum of the addresses that the node knows.
 	Sum string `cbor:"sum,omitempty"`
-	// Gate is the host:port of its relay.
+	// Gate is the host:port of the node's relay.
 	Gate string `cbor:"gate,omitempty"`
-	// Follow are the IDs of the addresses whose routes it wants.
+	// Follow lists the IDs of the addresses whose routes the node wants.
 	Follow []string `cbor:"follow,omitempty"`
 }

@@ -1,6 +1,6 @@
 package link
 
-// Sum is the hash of a replica's state after a certain log entry, a checksum entry.
+// Sum is the hash of a replica's state after a checksum entry in the log.
 type Sum struct {
 	Index uint64 `cbor:"1,keyasint"`
 	Hash  string `cbor:"2,keyasint"` // SHA-256, hex
@@ -9,11 +9,11 @@ type Sum struct {
 	Form string `cbor:"3,keyasint"`
 }
 
-// Replica tells whether the state of a node's replica is that of the majority. In the zero value,
-// it has never been different.
+// Replica says whether the state of a node's replica matches the majority. The zero value means that it
+// has never differed.
 type Replica struct {
-	// Odd: it differs. The replica is not used until it has a new copy of the state.
+	// Odd is true if the replica differs now. It is not used until it has a new copy of the state.
 	Odd bool `cbor:"odd,omitempty"`
-	// Says is when it has differed last, and where, for people.
+	// Says describes for people when and where the replica last differed.
 	Says string `cbor:"says,omitempty"`
 }
