@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Config is for New. NodeID, BootID, ClusterID, Key and BindAddr are mandatory.
+// Config holds the settings for New. NodeID, BootID, ClusterID, Key and BindAddr are required.
 type Config struct {
 	NodeID  string // durable random id of this node
 	BootID  string // random id of this process start
@@ -48,8 +48,8 @@ func (c Config) Validate() error {
 			errs = append(errs, fmt.Errorf("cannot start gossip: "+format, args...))
 		}
 	}
-	bad(!goodID(c.NodeID), "node id %q must have 1 to 64 letters, digits, '-' or '_'", c.NodeID)
-	bad(!goodID(c.BootID), "boot id %q must have 1 to 64 letters, digits, '-' or '_'", c.BootID)
+	bad(!isValidID(c.NodeID), "node id %q must have 1 to 64 letters, digits, '-' or '_'", c.NodeID)
+	bad(!isValidID(c.BootID), "boot id %q must have 1 to 64 letters, digits, '-' or '_'", c.BootID)
 	bad(c.ClusterID == "" || len(c.ClusterID) > 200, "cluster id %q must have 1 to 200 bytes", c.ClusterID)
 	bad(len(c.Key) != 32, "the key has %d bytes, not 32", len(c.Key))
 	bad(c.BindPort < 0 || c.BindPort > 65535, "port %d is not in 0..65535", c.BindPort)
@@ -64,24 +64,26 @@ func (c Config) Validate() error {
 	} else {
 		bad(err == nil && bind.IsUnspecified(), "bound to %s, it needs an address to advertise", c.BindAddr)
 	}
-	if _, err := c.withMeta(c.Meta); err != nil {
+	if _, err := c.encodeOwnMeta(c.Meta); err != nil {
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-// goodID allows no '.', which separates two ids in a name, and no '/', at which memberlist splits
-// names.
-func goodID(s string) bool {
+// isValidID reports whether s can be a node id or a boot id. It allows no '.', which separates the two
+// ids in a gossip name, and no '/', at which memberlist splits names.
+func isValidID(s string) bool {
 	return s != "" && len(s) <= 64 && strings.IndexFunc(s, func(r rune) bool {
 		return !(r == '-' || r == '_' || '0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z')
 	}) < 0
 }
 
-// withMeta fills empty ids of m from c and encodes m. Other ids than those of this node are an
-// error.
-func (c Config) withMeta(m Meta) (encoded []byte, err error) {
-	m.NodeID, m.BootID, m.BootSeq = cmp.Or(m.NodeID, c.NodeID), cmp.Or(m.BootID, c.BootID), cmp.Or(m.BootSeq, c.BootSeq)
+// encodeOwnMeta fills the empty ids of m from c and encodes m. It returns an error if m has the ids of
+// another node or start.
+func (c Config) encodeOwnMeta(m Meta) (encoded []byte, err error) {
+	m.NodeID = cmp.Or(m.NodeID, c.NodeID)
+	m.BootID = cmp.Or(m.BootID, c.BootID)
+	m.BootSeq = cmp.Or(m.BootSeq, c.BootSeq)
 	if m.NodeID != c.NodeID || m.BootID != c.BootID || m.BootSeq != c.BootSeq {
 		return nil, fmt.Errorf("cannot gossip about node %s (boot %s): this is node %s (boot %s)", m.NodeID, m.BootID, c.NodeID, c.BootID)
 	}
@@ -91,10 +93,9 @@ func (c Config) withMeta(m Meta) (encoded []byte, err error) {
 // protocolVersion changes when Meta or its use does. Nodes with another version are refused.
 const protocolVersion = 1
 
-// memberlist returns the configuration for memberlist.
-func (c Config) memberlist(d *delegate, ring *memberlist.Keyring, log *slog.Logger) *memberlist.Config {
+func (c Config) memberlistConfig(d *delegate, ring *memberlist.Keyring, log *slog.Logger) *memberlist.Config {
 	m := memberlist.DefaultLANConfig()
-	Timing(c.Profile).apply(m)
+	Timing(c.Profile).applyTo(m)
 	m.Name = gossipName(c.NodeID, c.BootID)
 	m.Label = c.ClusterID
 	m.Keyring = ring
@@ -105,13 +106,18 @@ func (c Config) memberlist(d *delegate, ring *memberlist.Keyring, log *slog.Logg
 	}
 	m.AdvertisePort = cmp.Or(c.AdvertisePort, c.BindPort)
 	m.Transport = c.Transport
-	m.RequireNodeNames = true     // a restarted process must not answer for the one before
+	m.RequireNodeNames = true     // a restarted process must not answer for its predecessor
 	m.EnableCompression = false   // costs more than it saves on our small messages
 	m.GossipVerifyIncoming = true // no plain text accepted
 	m.GossipVerifyOutgoing = true // none sent
 	m.MsgpackUseNewTimeFormat = true
-	m.DelegateProtocolMin, m.DelegateProtocolMax, m.DelegateProtocolVersion = protocolVersion, protocolVersion, protocolVersion
-	m.Delegate, m.Events, m.Alive, m.Conflict = d, d, d, d
+	m.DelegateProtocolMin = protocolVersion
+	m.DelegateProtocolMax = protocolVersion
+	m.DelegateProtocolVersion = protocolVersion
+	m.Delegate = d
+	m.Events = d
+	m.Alive = d
+	m.Conflict = d
 	m.LogOutput, m.Logger = nil, newMemberlistLogger(log)
 	return m
 }

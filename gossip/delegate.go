@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// delegate has the callbacks of memberlist. They run under its locks, so they must not call
-// memberlist. They may come after Shutdown, because memberlist does not wait for its goroutines;
-// then they do nothing.
+// delegate implements the callbacks of memberlist. They run under memberlist's locks, so they must not
+// call memberlist. They may be called after Shutdown, because memberlist does not wait for its
+// goroutines. They then do nothing.
 type delegate struct {
 	table   *table
 	changed chan struct{}
@@ -19,59 +21,55 @@ type delegate struct {
 	closed  atomic.Bool
 }
 
-// signal wakes the reader of Changed. It never blocks.
-func (d *delegate) signal() {
-	select {
-	case d.changed <- struct{}{}:
-	default:
-	}
-}
+// signalChange wakes the reader of Changed. It never blocks.
+func (d *delegate) signalChange() { wait.Wake(d.changed) }
 
 // NodeMeta returns the Meta of this node. Its size was checked before.
 func (d *delegate) NodeMeta(int) []byte { return *d.meta.Load() }
 
-// NotifyAlive refuses nodes whose Meta does not fit their name.
+// NotifyAlive refuses nodes whose Meta does not match their name.
 func (d *delegate) NotifyAlive(n *memberlist.Node) error {
 	_, err := decodeMeta(n.Name, n.Meta)
 	return err
 }
 
 // NotifyJoin is called when a process is alive, for the first time or again.
-func (d *delegate) NotifyJoin(n *memberlist.Node) { d.seen(n) }
+func (d *delegate) NotifyJoin(n *memberlist.Node) { d.recordAlive(n) }
 
 // NotifyUpdate is called when a process has a new Meta.
-func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.seen(n) }
+func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.recordAlive(n) }
 
-func (d *delegate) seen(n *memberlist.Node) {
+func (d *delegate) recordAlive(n *memberlist.Node) {
 	m, err := decodeMeta(n.Name, n.Meta)
 	if err != nil || d.closed.Load() {
 		return // NotifyAlive has refused it already
 	}
-	d.table.seen(m, n.Address(), time.Now())
-	d.signal()
+	d.table.markAlive(m, n.Address(), time.Now())
+	d.signalChange()
 }
 
-// NotifyLeave is called when memberlist declares a process dead, or when it has left. It is suspect
-// first. When it becomes dead, that is a change too.
+// NotifyLeave is called when memberlist declares a process dead, or when the process has left. The
+// member is Suspect at first. It becomes Dead after Timings.Confirm, which is signalled as another
+// change.
 func (d *delegate) NotifyLeave(n *memberlist.Node) {
 	if d.closed.Load() {
 		return
 	}
-	d.table.lost(n.Name, time.Now())
-	d.signal()
-	time.AfterFunc(d.table.confirm, d.signal)
+	d.table.markDown(n.Name, time.Now())
+	d.signalChange()
+	time.AfterFunc(d.table.confirm, d.signalChange)
 }
 
-// NotifyConflict is called when two processes use one gossip name. Boot ids are random, so one is a
-// copy of the other.
+// NotifyConflict is called when two processes use the same gossip name. Boot ids are random, so one
+// process must be a copy of the other.
 func (d *delegate) NotifyConflict(existing, other *memberlist.Node) {
 	m, err := decodeMeta(existing.Name, existing.Meta)
 	if err != nil || d.closed.Load() {
 		return
 	}
-	d.table.clash(m.NodeID, time.Now())
+	d.table.recordNameClash(m.NodeID, time.Now())
 	d.log.Error("gossip: two processes use one boot id", "node", m.NodeID, "addr", existing.Address(), "other", other.Address())
-	d.signal()
+	d.signalChange()
 }
 
 // The other callbacks of memberlist are not needed.

@@ -7,25 +7,26 @@ import (
 )
 
 var (
-	// ErrUnreachable: nobody answered at the address.
+	// ErrUnreachable means that nobody answered at the address.
 	ErrUnreachable = errors.New("nobody answers there")
-	// ErrWrongKey: the node there is of this cluster but has another gossip key.
+	// ErrWrongKey means that the other node belongs to this cluster but has a different gossip key.
 	ErrWrongKey = errors.New("the gossip keys differ")
-	// ErrWrongCluster: the other side has closed the connection after it got the cluster id.
-	// memberlist gives no reason, so this may also be another kind of program.
+	// ErrWrongCluster means that the other side closed the connection after it received the cluster id.
+	// memberlist gives no reason, so the other side may also be a different kind of program.
 	ErrWrongCluster = errors.New("it belongs to another cluster or is no selfware node")
-	// ErrIncompatible: the node there, or one that it knows, has another version of the protocol.
+	// ErrIncompatible means that the other node, or a node that it knows, has a different protocol
+	// version.
 	ErrIncompatible = errors.New("protocol versions do not match")
-	// ErrJoin: the exchange failed for another reason, which the message names.
+	// ErrJoin means that the exchange failed for another reason, which the message gives.
 	ErrJoin = errors.New("the exchange failed")
-	// ErrClosed: this node has left or shut down.
+	// ErrClosed means that this node has left or shut down.
 	ErrClosed = errors.New("gossip has ended")
 )
 
-// causes maps words in the messages of memberlist and of the kernel to errors. memberlist wraps
-// errors with %v, so there is nothing but their text. The first match counts. A test checks each
-// against real nodes.
-var causes = []struct {
+// joinErrorCauses maps phrases in the error messages of memberlist and of the kernel to errors.
+// memberlist wraps errors with %v, so only their text is available. The first match is used. A test
+// checks each phrase against real nodes.
+var joinErrorCauses = []struct {
 	words string
 	err   error
 }{
@@ -44,20 +45,20 @@ var causes = []struct {
 // joinError explains why a join with one address failed.
 func joinError(addr string, err error) error {
 	text := err.Error()
-	for _, c := range causes {
+	for _, c := range joinErrorCauses {
 		if strings.Contains(text, c.words) {
 			return fmt.Errorf("cannot join %s: %w", addr, c.err)
 		}
 	}
-	return fmt.Errorf("cannot join %s: %w: %s", addr, ErrJoin, oneLine(text))
+	return fmt.Errorf("cannot join %s: %w: %s", addr, ErrJoin, collapseWhitespace(text))
 }
 
-// oneLine puts the list that hashicorp/go-multierror prints into one line.
-func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+// collapseWhitespace puts the list that hashicorp/go-multierror prints on one line.
+func collapseWhitespace(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 // startError explains why memberlist could not start.
 func startError(c Config, err error) error {
-	text := oneLine(err.Error())
+	text := collapseWhitespace(err.Error())
 	switch {
 	case strings.Contains(text, "address already in use"):
 		return fmt.Errorf("cannot listen on %s (gossip): address already in use; is another node running there? "+

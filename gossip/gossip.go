@@ -10,29 +10,29 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// leaveTimeout is the default of Leave.
+// leaveTimeout is the default timeout of Leave.
 const leaveTimeout = 5 * time.Second
 
 // updateTimeout bounds how long UpdateMeta waits until the new Meta is sent.
 const updateTimeout = 5 * time.Second
 
-// Gossip is this node's member of the gossip. All methods may be called from any goroutine.
+// Gossip is this node's membership in the gossip. All methods may be called from any goroutine.
 type Gossip struct {
-	cfg     Config
-	timings Timings
-	log     *slog.Logger
-	table   *table
-	d       *delegate
-	list    *memberlist.Memberlist
-	ring    *memberlist.Keyring
-	addr    string        // the address that others use
-	lock    chan struct{} // held by UpdateMeta, Leave and Shutdown; a channel, since they wait under it
-	ended   chan struct{} // closed by end
+	cfg      Config
+	timings  Timings
+	log      *slog.Logger
+	table    *table
+	delegate *delegate
+	list     *memberlist.Memberlist
+	ring     *memberlist.Keyring
+	addr     string        // the address that others use
+	lock     chan struct{} // held by UpdateMeta, Leave and Shutdown; a channel, because they wait while holding it
+	ended    chan struct{} // closed by stopMemberlist
 }
 
-// New listens on the ports and answers others. It contacts nobody: Run and Join do. If the port is
-// taken, the address is not of this machine, or the configuration is wrong, the error can be shown
-// to users.
+// New listens on the ports and answers other nodes. It contacts nobody; Run and Join do that. If the
+// port is taken, the address does not belong to this machine, or the configuration is wrong, the error
+// is suitable for users.
 func New(c Config) (*Gossip, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func New(c Config) (*Gossip, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	meta, err := c.withMeta(c.Meta)
+	meta, err := c.encodeOwnMeta(c.Meta)
 	if err != nil {
 		return nil, err
 	}
@@ -48,34 +48,35 @@ func New(c Config) (*Gossip, error) {
 		cfg: c, timings: Timing(c.Profile), log: c.Logger, table: newTable(Timing(c.Profile)),
 		lock: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
-	g.d = &delegate{table: g.table, changed: make(chan struct{}, 1), log: c.Logger}
-	g.d.meta.Store(&meta)
+	g.delegate = &delegate{table: g.table, changed: make(chan struct{}, 1), log: c.Logger}
+	g.delegate.meta.Store(&meta)
 	if g.ring, err = memberlist.NewKeyring(nil, c.Key); err != nil {
 		return nil, err
 	}
-	if g.list, err = memberlist.Create(c.memberlist(g.d, g.ring, c.Logger)); err != nil {
+	if g.list, err = memberlist.Create(c.memberlistConfig(g.delegate, g.ring, c.Logger)); err != nil {
 		return nil, startError(c, err)
 	}
 	g.addr = g.list.LocalNode().Address()
 	return g, nil
 }
 
-// Members returns all known nodes with their newest boot, sorted by node id. This node is among
-// them. Do not change the list: it is shared.
-func (g *Gossip) Members() []Member { return g.table.members(time.Now()) }
+// Members returns all known nodes, including this node, with their newest boot, sorted by node id. The
+// list is shared, so the caller must not change it.
+func (g *Gossip) Members() []Member { return g.table.listMembers(time.Now()) }
 
-// Changed has a value when Members may have changed since it was last read. It is for one reader.
-func (g *Gossip) Changed() <-chan struct{} { return g.d.changed }
+// Changed returns a channel that receives a value when Members may have changed. Only one goroutine may
+// read from it.
+func (g *Gossip) Changed() <-chan struct{} { return g.delegate.changed }
 
 // Addr returns the gossip address of this node that others use.
 func (g *Gossip) Addr() string { return g.addr }
 
-// UseKeys replaces the keys. What this node sends is encrypted with key; what it receives may also be
-// with other, unless that is nil. So all nodes can change over one by one: first each accepts the new
-// key, then each uses it, then each drops the old one.
+// UseKeys replaces the keys. This node encrypts what it sends with key. It also accepts messages
+// encrypted with other, unless other is nil. So the nodes can change keys one by one: first each node
+// accepts the new key, then each node uses it, and then each node drops the old key.
 //
-// There are never more than two, and the one that is dropped is the last: memberlist's RemoveKey writes
-// into the list that others read, except there.
+// The keyring never has more than two keys, and only its last key is removed. For any other key,
+// memberlist's RemoveKey writes into a list that other goroutines read.
 func (g *Gossip) UseKeys(key, other []byte) error {
 	drop := func() error {
 		keys := g.ring.GetKeys()
@@ -90,11 +91,11 @@ func (g *Gossip) UseKeys(key, other []byte) error {
 	return g.ring.AddKey(other)
 }
 
-// UpdateMeta sends a new Meta to all others. Empty ids are filled in. It is refused if it has ids
-// of another node, or is too long. Any other error means that nobody has received it in time; then
-// it spreads with the next full exchange.
+// UpdateMeta sends a new Meta to all other nodes. Empty ids are filled in. The Meta is refused if it has
+// the ids of another node, or is too long, or if gossip has ended. Any other error means that no node
+// received it in time. It then spreads with the next full exchange.
 func (g *Gossip) UpdateMeta(m Meta) error {
-	encoded, err := g.cfg.withMeta(m)
+	encoded, err := g.cfg.encodeOwnMeta(m)
 	if err != nil {
 		return err
 	}
@@ -103,15 +104,15 @@ func (g *Gossip) UpdateMeta(m Meta) error {
 	if g.hasEnded() {
 		return fmt.Errorf("cannot update this node's description: %w", ErrClosed)
 	}
-	g.d.meta.Store(&encoded)
+	g.delegate.meta.Store(&encoded)
 	if err := g.list.UpdateNode(updateTimeout); err != nil {
 		return fmt.Errorf("cannot spread this node's description: %v", err)
 	}
 	return nil
 }
 
-// Leave tells the others that this node leaves, and ends gossip. Timeout 0 means 5 s. After an
-// error gossip has ended as well, but others may see this node as dead. Later calls do nothing.
+// Leave announces that this node is leaving, and ends gossip. A timeout of 0 means 5 s. Gossip also ends
+// after an error, but other nodes may then see this node as dead. Later calls do nothing.
 func (g *Gossip) Leave(timeout time.Duration) error {
 	if timeout <= 0 {
 		timeout = leaveTimeout
@@ -123,17 +124,17 @@ func (g *Gossip) Leave(timeout time.Duration) error {
 	}
 	err := errors.Join(g.announceLeave(timeout/2), g.list.Leave(timeout/2))
 	time.Sleep(2 * g.timings.GossipInterval) // the last packets must be sent before the sockets are closed
-	g.end()
+	g.stopMemberlist()
 	if err != nil {
 		return fmt.Errorf("cannot tell the others that this node leaves: %v", err)
 	}
 	return nil
 }
 
-// announceLeave sets Leaving in the Meta. Others need it, because memberlist does not tell its
-// delegates whether a node has left or is dead.
+// announceLeave sets Leaving in the Meta. Other nodes need the flag, because memberlist does not report
+// to its delegates whether a node has left or is dead.
 func (g *Gossip) announceLeave(timeout time.Duration) error {
-	m, err := decodeMeta(gossipName(g.cfg.NodeID, g.cfg.BootID), *g.d.meta.Load())
+	m, err := decodeMeta(gossipName(g.cfg.NodeID, g.cfg.BootID), *g.delegate.meta.Load())
 	if err != nil {
 		return err
 	}
@@ -142,7 +143,7 @@ func (g *Gossip) announceLeave(timeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	g.d.meta.Store(&encoded)
+	g.delegate.meta.Store(&encoded)
 	return g.list.UpdateNode(timeout)
 }
 
@@ -152,13 +153,13 @@ func (g *Gossip) Shutdown() {
 	g.lock <- struct{}{}
 	defer func() { <-g.lock }()
 	if !g.hasEnded() {
-		g.end()
+		g.stopMemberlist()
 	}
 }
 
-// end stops memberlist. The caller holds lock.
-func (g *Gossip) end() {
-	g.d.closed.Store(true)
+// stopMemberlist stops memberlist and marks gossip as ended. The caller holds lock.
+func (g *Gossip) stopMemberlist() {
+	g.delegate.closed.Store(true)
 	if err := g.list.Shutdown(); err != nil {
 		g.log.Warn("gossip: cannot shut down cleanly", "error", err)
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	logLines  = 50               // lines of memberlist per window; a node with another key causes one per packet
-	logWindow = 10 * time.Second // length of a window
+	maxLinesPerWindow = 50               // memberlist lines per window; a node with a different key causes a line per packet
+	logWindow         = 10 * time.Second // length of a window
 )
 
 // logBridge writes the lines of memberlist to slog, with the level that is in their prefix.
@@ -30,13 +30,13 @@ func newMemberlistLogger(l *slog.Logger) *log.Logger {
 	return log.New(&logBridge{log: l}, "", 0)
 }
 
-// Write gets one line: package log calls it once for each.
+// Write logs one line. Package log calls it once for each line.
 func (b *logBridge) Write(line []byte) (int, error) {
-	level, text := parseLine(string(line))
+	level, text := parseLogLine(string(line))
 	if !b.log.Enabled(context.Background(), level) {
 		return len(line), nil
 	}
-	pass, dropped := b.admit(time.Now())
+	pass, dropped := b.allowLine(time.Now())
 	if dropped > 0 {
 		b.log.Warn("gossip: log lines left out", "lines", dropped, "window", logWindow)
 	}
@@ -46,16 +46,18 @@ func (b *logBridge) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// admit tells whether a line may pass. At the beginning of a window it also returns how many were
-// dropped in the last one.
-func (b *logBridge) admit(now time.Time) (pass bool, dropped int) {
+// allowLine applies the rate limit and reports whether a line may be logged. At the beginning of a
+// window it also returns how many lines were dropped in the previous window.
+func (b *logBridge) allowLine(now time.Time) (pass bool, dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if now.Sub(b.since) >= logWindow {
 		dropped = b.dropped
-		b.since, b.lines, b.dropped = now, 0, 0
+		b.since = now
+		b.lines = 0
+		b.dropped = 0
 	}
-	if b.lines >= logLines {
+	if b.lines >= maxLinesPerWindow {
 		b.dropped++
 		return false, dropped
 	}
@@ -63,8 +65,8 @@ func (b *logBridge) admit(now time.Time) (pass bool, dropped int) {
 	return true, dropped
 }
 
-// parseLine splits "[WARN] memberlist: text" into level and "gossip: text".
-func parseLine(line string) (slog.Level, string) {
+// parseLogLine splits "[WARN] memberlist: text" into level and "gossip: text".
+func parseLogLine(line string) (slog.Level, string) {
 	level := slog.LevelInfo
 	line = strings.TrimSpace(line)
 	if rest, ok := strings.CutPrefix(line, "["); ok {
@@ -81,15 +83,15 @@ func parseLine(line string) (slog.Level, string) {
 		}
 	}
 	line = strings.TrimPrefix(line, "memberlist: ")
-	if isOrdinary(line) {
+	if isRoutineLogLine(line) {
 		level = slog.LevelDebug
 	}
 	return level, "gossip: " + line
 }
 
-// isOrdinary tells whether a line is only about a node that has just started or ended. The table of
-// members tells who is alive, and the leader decides who is lost.
-func isOrdinary(line string) bool {
+// isRoutineLogLine reports whether a line is only about a node that has just started or stopped. Such
+// lines are not needed: the table of members says who is alive, and the leader decides who is lost.
+func isRoutineLogLine(line string) bool {
 	for _, begin := range []string{"Got ping for unexpected node ", "Refuting a suspect message ", "Failed fallback TCP ping: "} {
 		if strings.HasPrefix(line, begin) {
 			return true

@@ -19,16 +19,17 @@ type Meta struct {
 	APIAddr     string `cbor:"6,keyasint,omitempty"` // host:port of the HTTP API (7402)
 	Version     string `cbor:"7,keyasint,omitempty"` // of the program
 	Leaving     bool   `cbor:"8,keyasint,omitempty"` // set by Leave
-	// Lineage tells a copy of a data dir from the original. Only its first starts are sent, or none
-	// if there is no room.
+	// Lineage distinguishes a copy of a data dir from the original. Only its first few starts are sent,
+	// and no starts if there is no room.
 	Lineage lineage.Lineage `cbor:"9,keyasint,omitzero"`
 }
 
-// sentBoots is how many starts of a lineage are sent. The second one tells copies apart.
+// sentBoots is how many starts of a lineage are sent. The second start distinguishes copies.
 const sentBoots = 3
 
-// related reports whether one of two starts of a node came after the other on the same data dir.
-func related(a, b Meta) bool {
+// mayShareDataDir reports whether two starts of a node can have happened one after the other on the same
+// data dir.
+func mayShareDataDir(a, b Meta) bool {
 	return !a.Lineage.Lacks(b.BootSeq, b.BootID) || !b.Lineage.Lacks(a.BootSeq, a.BootID)
 }
 
@@ -50,7 +51,7 @@ func (m Meta) encode() ([]byte, error) {
 	return encMode.Marshal(m)
 }
 
-// decodeMeta decodes the Meta of another node, and checks that it fits the node's gossip name.
+// decodeMeta decodes the Meta of another node, and checks that it matches the node's gossip name.
 func decodeMeta(name string, b []byte) (Meta, error) {
 	var m Meta
 	if len(b) > memberlist.MetaMaxSize {
@@ -68,18 +69,18 @@ func decodeMeta(name string, b []byte) (Meta, error) {
 // gossipName is the name that memberlist knows a node by. It is new for each start of the process,
 // for three reasons:
 //
-//   - A restart is always noticed. If a name is back within a second, memberlist reports nothing,
-//     but the process has lost its state.
-//   - A new address counts at once. With the old name, memberlist would wait until the old address
+//   - A restart is always noticed. If a name comes back within a second, memberlist reports nothing,
+//     although the process has lost its state.
+//   - A new address takes effect at once. With the old name, memberlist would wait until the old address
 //     is dead.
-//   - Suspicion of the old process cannot hit the new one.
+//   - Suspicion of the old process cannot affect the new process.
 func gossipName(nodeID, bootID string) string { return nodeID + "." + bootID }
 
-var encMode, decMode = cborModes()
+var encMode, decMode = newCBORModes()
 
-// cborModes returns a deterministic encoder, and a decoder with low limits, since its input comes
-// from others.
-func cborModes() (cbor.EncMode, cbor.DecMode) {
+// newCBORModes returns a deterministic encoder, and a decoder with low limits because its input comes
+// from other nodes.
+func newCBORModes() (cbor.EncMode, cbor.DecMode) {
 	enc, err := cbor.CoreDetEncOptions().EncMode()
 	if err != nil {
 		panic(err) // constant options

@@ -28,7 +28,7 @@ func TestManyStartsInARowAreNoCopies(t *testing.T) {
 	}
 	for _, a := range starts {
 		for _, b := range starts {
-			if !related(a, b) {
+			if !mayShareDataDir(a, b) {
 				t.Errorf("start %d and start %d are taken for different data dirs", a.BootSeq, b.BootSeq)
 			}
 		}

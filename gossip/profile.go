@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Profile is a set of times for a kind of network. The cluster uses the same names for the times of
-// raft.
+// Profile names a set of timeouts for a kind of network. The cluster uses the same names for the
+// timeouts of raft.
 type Profile string
 
 const (
@@ -38,22 +38,22 @@ type Timings struct {
 	PushPull       time.Duration // between two full exchanges with a random member
 	Confirm        time.Duration // a member is suspect this long before it is dead
 	Rejoin         time.Duration // between two rounds of Run, give or take a fifth
-	Conflict       time.Duration // if two processes of a node are alive for this long, they are two nodes with one id
-	// Detect is the longest time from a crash until all others see the node as dead, in a cluster
-	// of three (measured in 600 runs). With five or ten nodes, one in a hundred takes up to a third
-	// longer.
+	Conflict       time.Duration // two processes of a node that are both alive this long are two nodes with the same id
+	// Detect is the longest time from a crash until all other nodes see the node as dead, in a cluster
+	// of three (measured in 600 runs). With five or ten nodes, one detection in a hundred takes up to a
+	// third longer.
 	Detect time.Duration
 }
 
-// Timing returns the times of a profile; those of lan for an unknown one.
+// Timing returns the times of a profile. For an unknown profile it returns the times of lan.
 //
-// SuspicionMult is 3 in lan and fast. With 4, memberlist wants confirmations from more nodes than a
-// cluster of three has, and goes on without any.
+// SuspicionMult is 3 in lan and fast. With 4, memberlist would want confirmations from more nodes than a
+// cluster of three has, and would proceed without any confirmation.
 //
-// The bounds of lan follow from the probe interval p. A silent node is dead after 4p + Confirm (2.1
-// s) at the earliest, so a pause of 2 s does no harm. Among three nodes it is dead after 7p +
-// Confirm (3.45 s) at the latest: until it is probed 3p, the probe p, the suspicion 3p. In fast the
-// same sum is 1.36 s.
+// The bounds of lan follow from the probe interval p. An unreachable node is dead after 4p + Confirm
+// (2.1 s) at the earliest, so a pause of 2 s does no harm. Among three nodes it is dead after 7p +
+// Confirm (3.45 s) at the latest: 3p until it is probed, p for the probe, and 3p for the suspicion. In
+// fast the same sum is 1.36 s.
 func Timing(p Profile) Timings {
 	switch p {
 	case Fast:
@@ -79,8 +79,8 @@ func Timing(p Profile) Timings {
 	}
 }
 
-// apply writes the times to the configuration of memberlist.
-func (t Timings) apply(c *memberlist.Config) {
+// applyTo writes the times to the configuration of memberlist.
+func (t Timings) applyTo(c *memberlist.Config) {
 	c.ProbeInterval, c.ProbeTimeout = t.ProbeInterval, t.ProbeTimeout
 	c.SuspicionMult = t.SuspicionMult
 	c.GossipInterval = t.GossipInterval

@@ -56,11 +56,11 @@ func TestLargestMetaCanLeave(t *testing.T) {
 	c := Config{NodeID: "n1", BootID: "b1", BootSeq: 1}
 	k := 0
 	for ; ; k++ {
-		if _, err := c.withMeta(Meta{Name: strings.Repeat("x", k)}); err != nil {
+		if _, err := c.encodeOwnMeta(Meta{Name: strings.Repeat("x", k)}); err != nil {
 			break
 		}
 	}
-	encoded, err := c.withMeta(Meta{Name: strings.Repeat("x", k-1)})
+	encoded, err := c.encodeOwnMeta(Meta{Name: strings.Repeat("x", k-1)})
 	if err != nil || len(encoded) > 512 || len(encoded) < 500 {
 		t.Fatalf("the largest name makes %d bytes: %v", len(encoded), err)
 	}
@@ -120,14 +120,14 @@ func TestOtherProtocolIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.cfg.Transport = tr
-		later := n.cfg.memberlist(&delegate{table: newTable(n.timings), changed: make(chan struct{}, 1)}, n.ring, n.log)
-		later.Delegate, later.Events, later.Alive = n.d, nil, nil
+		later := n.cfg.memberlistConfig(&delegate{table: newTable(n.timings), changed: make(chan struct{}, 1)}, n.ring, n.log)
+		later.Delegate, later.Events, later.Alive = n.delegate, nil, nil
 		later.DelegateProtocolMin, later.DelegateProtocolMax, later.DelegateProtocolVersion = 2, 2, 2
 		if n.list, err = memberlist.Create(later); err != nil {
 			t.Fatal(err)
 		}
 		defer n.list.Shutdown()
-		if err := n.joinOne("10.0.0.1:7400"); !errors.Is(err, ErrIncompatible) {
+		if err := n.joinAddress("10.0.0.1:7400"); !errors.Is(err, ErrIncompatible) {
 			t.Errorf("join: %v", err)
 		}
 		pass(5 * time.Second)

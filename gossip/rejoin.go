@@ -15,37 +15,37 @@ import (
 )
 
 const (
-	maxSeeds      = 8               // seeds contacted per round
-	maxDead       = 8               // dead members contacted per round
-	maxIPs        = 8               // addresses used of one DNS name
-	aloneRetry    = time.Second     // between rounds while no other node is alive
-	lookupTimeout = 5 * time.Second // of resolving one DNS name
-	longAway      = time.Minute     // that others cannot be reached, until it is a warning
+	maxSeeds           = 8               // seeds contacted per round
+	maxDead            = 8               // dead members contacted per round
+	maxIPs             = 8               // addresses used per DNS name
+	aloneRetryInterval = time.Second     // between rounds while no other node is alive
+	lookupTimeout      = 5 * time.Second // for resolving one DNS name
+	warnAfter          = time.Minute     // how long other nodes may be unreachable before a warning is logged
 )
 
 // Run joins the cluster through the seeds. Then it contacts seeds and dead members about every 10
 // s, because memberlist alone never heals a partition that has lasted over 30 s. While no other
 // node is alive, it tries every second.
 //
-// Run returns nil after Leave or Shutdown, or when ctx ends. The end of ctx is like Shutdown: call
-// Leave first if others shall know that the node leaves. Joins that are under way end within two
-// TCPTimeouts.
+// Run returns nil after Leave or Shutdown, or when ctx ends. The end of ctx acts like Shutdown, so call
+// Leave first if other nodes should know that this node is leaving. Joins that are under way end within
+// two TCPTimeouts.
 func (g *Gossip) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer g.Shutdown()
-	var failed failure
+	var failed joinFailure
 	known := map[string]bool{}
 	for {
-		err := g.rejoin(ctx)
+		err := g.rejoinOnce(ctx)
 		if ctx.Err() == nil && !g.hasEnded() {
-			g.report(&failed, err)
+			g.logJoinResult(&failed, err)
 		}
 		g.reportConflicts(known)
 		pause := g.timings.Rejoin*4/5 + rand.N(g.timings.Rejoin*2/5)
-		if err != nil && g.alone() {
+		if err != nil && g.isAlone() {
 			// Nodes that start at the same time must not wait for the next round.
-			pause = aloneRetry/2 + rand.N(aloneRetry)
+			pause = aloneRetryInterval/2 + rand.N(aloneRetryInterval)
 		}
 		select {
 		case <-time.After(pause):
@@ -57,41 +57,42 @@ func (g *Gossip) Run(ctx context.Context) error {
 	}
 }
 
-// alone tells whether this node sees no other node alive.
-func (g *Gossip) alone() bool {
+// isAlone reports whether this node sees no other node alive.
+func (g *Gossip) isAlone() bool {
 	return !slices.ContainsFunc(g.Members(), func(m Member) bool {
 		return m.State == Alive && m.NodeID != g.cfg.NodeID
 	})
 }
 
-// failure is why some nodes cannot be reached at the moment; the zero value: all can.
-type failure struct {
+// joinFailure says why some nodes cannot be reached at the moment. The zero value means that all nodes
+// can be reached.
+type joinFailure struct {
 	text   string
 	since  time.Time
 	warned bool
 }
 
-// report logs a failure once, not in each round, and its end. It is a warning when it lasts: machines
-// that boot together do not find each other at once.
-func (g *Gossip) report(f *failure, err error) {
+// logJoinResult logs a failure once, not in each round, and logs when it is over. The failure becomes a
+// warning only if it lasts, because machines that boot together do not find each other at once.
+func (g *Gossip) logJoinResult(f *joinFailure, err error) {
 	if err == nil {
 		if f.text != "" {
 			g.log.Info("gossip: joined")
 		}
-		*f = failure{}
+		*f = joinFailure{}
 		return
 	}
 	if f.text == "" {
 		f.since = time.Now()
 	}
 	level := slog.LevelInfo
-	if !f.warned && time.Since(f.since) >= longAway {
+	if !f.warned && time.Since(f.since) >= warnAfter {
 		level, f.warned = slog.LevelWarn, true
 	} else if err.Error() == f.text {
 		return
 	}
 	f.text = err.Error()
-	g.log.Log(context.Background(), level, "gossip: cannot reach some nodes; trying on", "error", oneLine(f.text))
+	g.log.Log(context.Background(), level, "gossip: cannot reach some nodes; trying on", "error", collapseWhitespace(f.text))
 }
 
 // reportConflicts logs each new conflict, and wakes the reader of Changed.
@@ -100,14 +101,14 @@ func (g *Gossip) reportConflicts(known map[string]bool) {
 		if m.Conflict && !known[m.NodeID] {
 			g.log.Error("gossip: two live processes use one node id; stop one of them and give it a data directory of its own",
 				"node", m.NodeID, "newest", m.Addr, "boot", m.BootID)
-			g.d.signal()
+			g.delegate.signalChange()
 		}
 		known[m.NodeID] = m.Conflict
 	}
 }
 
-// rejoin is one round of Run. It contacts some seeds and some members that are not alive.
-func (g *Gossip) rejoin(ctx context.Context) error {
+// rejoinOnce is one round of Run. It contacts some seeds and some members that are not alive.
+func (g *Gossip) rejoinOnce(ctx context.Context) error {
 	alive := map[string]bool{g.addr: true}
 	var dead []string
 	for _, m := range g.Members() {
@@ -118,33 +119,33 @@ func (g *Gossip) rejoin(ctx context.Context) error {
 			dead = append(dead, m.Addr)
 		}
 	}
-	seeds, err := g.resolve(ctx, g.seeds())
+	seeds, err := g.resolveAddrs(ctx, g.seedAddrs())
 	in := func(a string) bool { return alive[a] }
-	targets := append(pick(slices.DeleteFunc(seeds, in), maxSeeds), pick(slices.DeleteFunc(dead, in), maxDead)...)
+	targets := append(pickRandom(slices.DeleteFunc(seeds, in), maxSeeds), pickRandom(slices.DeleteFunc(dead, in), maxDead)...)
 	slices.Sort(targets)
 	_, joinErr := g.joinAll(ctx, slices.Compact(targets))
 	return errors.Join(err, joinErr)
 }
 
-func (g *Gossip) seeds() []string {
+func (g *Gossip) seedAddrs() []string {
 	if g.cfg.Seeds == nil {
 		return nil
 	}
 	return g.cfg.Seeds()
 }
 
-// pick returns at most k random addresses.
-func pick(addrs []string, k int) []string {
+// pickRandom returns at most k random addresses.
+func pickRandom(addrs []string, k int) []string {
 	addrs = slices.Clone(addrs)
 	rand.Shuffle(len(addrs), func(i, j int) { addrs[i], addrs[j] = addrs[j], addrs[i] })
 	return addrs[:min(k, len(addrs))]
 }
 
-// Join contacts up to 16 addresses, "host:port", at the same time. It returns nil if one join
-// succeeds. Else the error has a reason for each address: ErrUnreachable, ErrWrongKey,
+// Join contacts up to 16 addresses of the form "host:port" at the same time. It returns nil if at least
+// one join succeeds. Otherwise the error has a reason for each address: ErrUnreachable, ErrWrongKey,
 // ErrWrongCluster, ErrIncompatible or ErrJoin.
 func (g *Gossip) Join(ctx context.Context, addrs ...string) error {
-	found, err := g.resolve(ctx, addrs)
+	found, err := g.resolveAddrs(ctx, addrs)
 	found = slices.DeleteFunc(found, func(a string) bool { return a == g.addr })
 	if len(found) == 0 && err == nil {
 		return fmt.Errorf("cannot join %v: %w: it names no other node", addrs, ErrJoin)
@@ -156,13 +157,13 @@ func (g *Gossip) Join(ctx context.Context, addrs ...string) error {
 	return errors.Join(err, joinErr)
 }
 
-// joinAll contacts addresses at the same time, because each silent one takes a full timeout.
+// joinAll contacts the addresses concurrently, because each unreachable address takes a full timeout.
 func (g *Gossip) joinAll(ctx context.Context, addrs []string) (joined int, err error) {
 	results := make(chan error, len(addrs))
 	for _, a := range addrs {
-		// When ctx ends, nobody waits for this: memberlist's dials cannot be cancelled, but end
-		// within their timeout.
-		go func() { results <- g.joinOne(a) }()
+		// When ctx ends, nobody waits for this goroutine. memberlist's dials cannot be cancelled, but
+		// they end within their timeout.
+		go func() { results <- g.joinAddress(a) }()
 	}
 	var errs []error
 	for range addrs {
@@ -183,20 +184,20 @@ func (g *Gossip) joinAll(ctx context.Context, addrs []string) (joined int, err e
 	return joined, errors.Join(errs...)
 }
 
-// joinOne exchanges states with the node at an address. memberlist demands a name for it, which is
-// unknown, but does not check it in this exchange.
-func (g *Gossip) joinOne(addr string) error {
+// joinAddress exchanges states with the node at an address. memberlist demands the node's name, which is
+// unknown, but does not check the name in this exchange.
+func (g *Gossip) joinAddress(addr string) error {
 	if _, err := g.list.Join([]string{"seed/" + addr}); err != nil {
 		return joinError(addr, err)
 	}
 	return nil
 }
 
-// resolve turns addresses into ip:port. It looks up names each time, because a node may have moved.
-func (g *Gossip) resolve(ctx context.Context, addrs []string) (found []string, err error) {
+// resolveAddrs turns addresses into ip:port. It looks up names each time, because a node may have moved.
+func (g *Gossip) resolveAddrs(ctx context.Context, addrs []string) (found []string, err error) {
 	var errs []error
 	for _, a := range addrs {
-		ips, port, err := g.lookup(ctx, a)
+		ips, port, err := g.lookupAddr(ctx, a)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("cannot join %s: %w: %v", a, ErrUnreachable, err))
 			continue
@@ -209,8 +210,8 @@ func (g *Gossip) resolve(ctx context.Context, addrs []string) (found []string, e
 	return slices.Compact(found), errors.Join(errs...)
 }
 
-// lookup returns the IPs and the port of an address. The default is the port of this node.
-func (g *Gossip) lookup(ctx context.Context, addr string) (ips []string, port string, err error) {
+// lookupAddr returns the IPs and the port of an address. The port defaults to the port of this node.
+func (g *Gossip) lookupAddr(ctx context.Context, addr string) (ips []string, port string, err error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		host, port = addr, strconv.Itoa(g.cfg.BindPort)

@@ -1,4 +1,5 @@
 package gossip
 
-// Score is how much this node doubts its own health, since its probes fail or others suspect it; 0: not at all.
+// Score returns memberlist's health score for this node. It rises when the node's probes fail or other
+// nodes suspect it. 0 means healthy.
 func (g *Gossip) Score() int { return g.list.GetHealthScore() }

@@ -8,16 +8,18 @@ import (
 	"time"
 )
 
-// maxDown is how many members are kept that are not alive. The oldest are forgotten first.
-const maxDown = 256
+// maxDownMembers is the maximum number of members that are kept although they are not alive. The oldest
+// are removed first.
+const maxDownMembers = 256
 
-// State of a member.
+// State is the state of a member.
 type State string
 
 const (
 	Alive State = "alive"
-	// Suspect: memberlist has declared the node dead less than Timings.Confirm ago. Sometimes it
-	// does so for a node that was only paused, and takes it back after three rounds of gossip.
+	// Suspect means that memberlist declared the node dead less than Timings.Confirm ago. memberlist
+	// sometimes declares a node dead that was only paused, and reverses that after three rounds of
+	// gossip.
 	Suspect State = "suspect"
 	Dead    State = "dead"
 	Left    State = "left"
@@ -28,7 +30,7 @@ type Member struct {
 	Meta
 	State    State
 	Addr     string    // gossip address, ip:port
-	Since    time.Time // when State began; of a dead node, when it was suspect first
+	Since    time.Time // when State began; for a dead node, when it became suspect
 	Conflict bool      // two processes use this node id: a data dir was copied
 }
 
@@ -37,18 +39,18 @@ type boot struct {
 	meta  Meta
 	addr  string
 	up    bool
-	since time.Time // of the last change of up
+	since time.Time // when up last changed
 }
 
-// table is what memberlist has reported. It has all boots that count.
+// table holds what memberlist has reported: all boots that are still relevant.
 type table struct {
 	confirm, conflict time.Duration
 
 	mu      sync.Mutex
 	boots   map[string]boot      // by gossip name
 	clashes map[string]time.Time // node id -> last time that two addresses claimed one gossip name
-	// cached is the last result of members, which raft needs for every message. It is valid until
-	// something is reported, or until cachedUntil if that is set.
+	// cached is the last result of listMembers, which raft needs for every message. It is valid until
+	// memberlist reports a change, or until cachedUntil if that is set.
 	cached      []Member
 	cachedUntil time.Time
 }
@@ -57,8 +59,8 @@ func newTable(t Timings) *table {
 	return &table{confirm: t.Confirm, conflict: t.Conflict, boots: map[string]boot{}, clashes: map[string]time.Time{}}
 }
 
-// seen records that a boot is alive, or has a new Meta.
-func (t *table) seen(m Meta, addr string, now time.Time) {
+// markAlive records that a boot is alive, or has a new Meta.
+func (t *table) markAlive(m Meta, addr string, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.cached = nil
@@ -67,13 +69,15 @@ func (t *table) seen(m Meta, addr string, now time.Time) {
 	if !known || !b.up {
 		b.since = now
 	}
-	b.meta, b.addr, b.up = m, addr, true
+	b.meta = m
+	b.addr = addr
+	b.up = true
 	t.boots[name] = b
-	t.forget()
+	t.pruneDownBoots()
 }
 
-// lost records that memberlist has declared a boot dead, or that it has left.
-func (t *table) lost(name string, now time.Time) {
+// markDown records that memberlist has declared a boot dead, or that the boot has left.
+func (t *table) markDown(name string, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	b, known := t.boots[name]
@@ -83,21 +87,21 @@ func (t *table) lost(name string, now time.Time) {
 	t.cached = nil
 	b.up, b.since = false, now
 	t.boots[name] = b
-	t.forget()
+	t.pruneDownBoots()
 }
 
-// clash records that two processes with different addresses use one gossip name.
-func (t *table) clash(nodeID string, now time.Time) {
+// recordNameClash records that two processes with different addresses use the same gossip name.
+func (t *table) recordNameClash(nodeID string, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.cached = nil
 	t.clashes[nodeID] = now
 }
 
-// forget removes boots that are down and have been replaced, and the oldest ones beyond maxDown.
-// The caller holds mu.
-func (t *table) forget() {
-	newest := t.newest()
+// pruneDownBoots removes the boots that are down and have been replaced, and the oldest boots beyond
+// maxDownMembers. The caller holds mu.
+func (t *table) pruneDownBoots() {
+	newest := t.currentBootNames()
 	var down []string
 	for _, name := range slices.Sorted(maps.Keys(t.boots)) {
 		switch b := t.boots[name]; {
@@ -108,72 +112,74 @@ func (t *table) forget() {
 			down = append(down, name)
 		}
 	}
-	if len(down) <= maxDown {
+	if len(down) <= maxDownMembers {
 		return
 	}
 	slices.SortStableFunc(down, func(a, b string) int { return t.boots[a].since.Compare(t.boots[b].since) })
-	for _, name := range down[:len(down)-maxDown] {
+	for _, name := range down[:len(down)-maxDownMembers] {
 		delete(t.clashes, t.boots[name].meta.NodeID)
 		delete(t.boots, name)
 	}
 }
 
-// newest maps each node id to the gossip name of its newest boot. A boot that is up counts before
-// those that are down: otherwise a copy of a data dir that ran for a moment would hide the node.
-// The caller holds mu.
-func (t *table) newest() map[string]string {
+// currentBootNames maps each node id to the gossip name of its newest boot. A boot that is up takes
+// priority over boots that are down. Otherwise a copy of a data dir that ran for a moment would hide the
+// node. The caller holds mu.
+func (t *table) currentBootNames() map[string]string {
 	best := map[string]string{}
 	for name, b := range t.boots {
 		old, known := best[b.meta.NodeID]
-		if !known || better(b, t.boots[old]) {
+		if !known || takesPriority(b, t.boots[old]) {
 			best[b.meta.NodeID] = name
 		}
 	}
 	return best
 }
 
-// better tells whether a counts for its node, and not b.
-func better(a, b boot) bool {
+// takesPriority reports whether a, rather than b, represents their node.
+func takesPriority(a, b boot) bool {
 	if a.up != b.up {
 		return a.up
 	}
-	return newer(a.meta, b.meta)
+	return isNewerBoot(a.meta, b.meta)
 }
 
-// newer tells whether a started after b. If that is equal, the boot id decides, so that all nodes
-// agree.
-func newer(a, b Meta) bool {
+// isNewerBoot reports whether a started after b. If their BootSeq is equal, the boot id decides, so that
+// all nodes agree.
+func isNewerBoot(a, b Meta) bool {
 	return cmp.Or(cmp.Compare(a.BootSeq, b.BootSeq), cmp.Compare(a.BootID, b.BootID)) > 0
 }
 
-// members returns the newest boot of each node, sorted by node id. The list is shared.
-func (t *table) members(now time.Time) []Member {
+// listMembers returns the newest boot of each node, sorted by node id. The list is shared.
+func (t *table) listMembers(now time.Time) []Member {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.cached != nil && (t.cachedUntil.IsZero() || now.Before(t.cachedUntil)) {
 		return t.cached
 	}
-	c := clock{now: now}
-	conflicts := t.conflicts(&c)
+	c := deadlineTracker{now: now}
+	conflicts := t.conflictingNodeIDs(&c)
 	var all []Member
-	for id, name := range t.newest() {
+	for id, name := range t.currentBootNames() {
 		b := t.boots[name]
-		all = append(all, Member{Meta: b.meta, State: b.state(&c, t.confirm), Addr: b.addr, Since: b.since, Conflict: conflicts[id]})
+		all = append(all, Member{Meta: b.meta, State: b.memberState(&c, t.confirm), Addr: b.addr, Since: b.since, Conflict: conflicts[id]})
 	}
 	slices.SortFunc(all, func(a, b Member) int { return cmp.Compare(a.NodeID, b.NodeID) })
 	t.cached, t.cachedUntil = all, c.next
 	return all
 }
 
-// strangers reports whether some of the boots cannot have had the same data dir.
-func strangers(boots []boot) bool {
-	return slices.ContainsFunc(boots[1:], func(b boot) bool { return !related(boots[0].meta, b.meta) })
+// haveDifferentDataDirs reports whether one of the boots cannot have run on the same data dir as the
+// first boot.
+func haveDifferentDataDirs(boots []boot) bool {
+	return slices.ContainsFunc(boots[1:], func(b boot) bool { return !mayShareDataDir(boots[0].meta, b.meta) })
 }
 
-// clock compares times with now. next is the first time at which one of its answers changes.
-type clock struct{ now, next time.Time }
+// deadlineTracker compares deadlines with now. next is the earliest time at which one of its answers
+// will change.
+type deadlineTracker struct{ now, next time.Time }
 
-func (c *clock) past(at time.Time) bool {
+func (c *deadlineTracker) hasPassed(at time.Time) bool {
 	if !c.now.Before(at) {
 		return true
 	}
@@ -183,22 +189,22 @@ func (c *clock) past(at time.Time) bool {
 	return false
 }
 
-// state returns the state of a boot.
-func (b boot) state(c *clock, confirm time.Duration) State {
+func (b boot) memberState(c *deadlineTracker, confirm time.Duration) State {
 	switch {
 	case b.up:
 		return Alive
 	case b.meta.Leaving:
 		return Left
-	case !c.past(b.since.Add(confirm)):
+	case !c.hasPassed(b.since.Add(confirm)):
 		return Suspect
 	}
 	return Dead
 }
 
-// conflicts returns the node ids of which two boots are up that have different data dirs, or have
-// both been up for the time conflict. The caller holds mu.
-func (t *table) conflicts(c *clock) map[string]bool {
+// conflictingNodeIDs returns the ids of the nodes that have two boots up, if these boots have different
+// data dirs or have both been up for t.conflict. It also includes nodes with a recent name clash. The
+// caller holds mu.
+func (t *table) conflictingNodeIDs(c *deadlineTracker) map[string]bool {
 	ups := map[string][]boot{}
 	for _, b := range t.boots {
 		if b.up {
@@ -208,10 +214,10 @@ func (t *table) conflicts(c *clock) map[string]bool {
 	found := map[string]bool{}
 	for id, all := range ups {
 		slices.SortFunc(all, func(a, b boot) int { return a.since.Compare(b.since) })
-		found[id] = len(all) > 1 && (strangers(all) || c.past(all[1].since.Add(t.conflict)))
+		found[id] = len(all) > 1 && (haveDifferentDataDirs(all) || c.hasPassed(all[1].since.Add(t.conflict)))
 	}
 	for id, last := range t.clashes {
-		found[id] = !c.past(last.Add(t.conflict)) || found[id]
+		found[id] = !c.hasPassed(last.Add(t.conflict)) || found[id]
 	}
 	return found
 }

@@ -18,7 +18,7 @@ func at(seconds float64) time.Time { return time.Unix(0, int64(seconds*1e9)) }
 func TestNewestBootCounts(t *testing.T) {
 	tb := newTable(Timing(LAN))
 	show := func(now float64) (s string) {
-		for _, m := range tb.members(at(now)) {
+		for _, m := range tb.listMembers(at(now)) {
 			s += fmt.Sprintf("%s.%s %s conflict=%v; ", m.NodeID, m.BootID, m.State, m.Conflict)
 		}
 		return s
@@ -29,26 +29,26 @@ func TestNewestBootCounts(t *testing.T) {
 			t.Errorf("at %v: got %q, want %q", now, got, want)
 		}
 	}
-	tb.seen(Meta{NodeID: "a", BootID: "1", BootSeq: 9}, "x", at(1))
-	tb.seen(Meta{NodeID: "a", BootID: "2", BootSeq: 10}, "y", at(2))
+	tb.markAlive(Meta{NodeID: "a", BootID: "1", BootSeq: 9}, "x", at(1))
+	tb.markAlive(Meta{NodeID: "a", BootID: "2", BootSeq: 10}, "y", at(2))
 	check(3, "a.2 alive conflict=false; ")
 	check(33, "a.2 alive conflict=true; ")
-	tb.lost("a.2", at(40)) // a copy that ran for a while: the node itself counts again
+	tb.markDown("a.2", at(40)) // a copy that ran for a while: the node itself counts again
 	check(40.1, "a.1 alive conflict=false; ")
-	tb.seen(Meta{NodeID: "a", BootID: "2", BootSeq: 10}, "y", at(40))
-	tb.lost("a.1", at(40))
+	tb.markAlive(Meta{NodeID: "a", BootID: "2", BootSeq: 10}, "y", at(40))
+	tb.markDown("a.1", at(40))
 	if len(tb.boots) != 1 {
 		t.Errorf("the old boot is kept: %v", tb.boots)
 	}
-	tb.lost("a.2", at(40))
+	tb.markDown("a.2", at(40))
 	check(40.1, "a.2 suspect conflict=false; ")
 	check(40.5, "a.2 dead conflict=false; ")
-	tb.seen(Meta{NodeID: "a", BootID: "2", BootSeq: 10, Leaving: true}, "y", at(42))
+	tb.markAlive(Meta{NodeID: "a", BootID: "2", BootSeq: 10, Leaving: true}, "y", at(42))
 	check(42, "a.2 alive conflict=false; ")
-	tb.lost("a.2", at(43))
+	tb.markDown("a.2", at(43))
 	check(43, "a.2 left conflict=false; ")
-	tb.seen(Meta{NodeID: "a", BootID: "0", BootSeq: 11}, "z", at(44))
-	tb.clash("a", at(45))
+	tb.markAlive(Meta{NodeID: "a", BootID: "0", BootSeq: 11}, "z", at(44))
+	tb.recordNameClash("a", at(45))
 	check(46, "a.0 alive conflict=true; ")
 	check(76, "a.0 alive conflict=false; ")
 }
@@ -64,18 +64,18 @@ func TestMembersAreCached(t *testing.T) {
 			m.BootID, m.Leaving = fmt.Sprint(m.BootSeq), rapid.IntRange(0, 5).Draw(rt, "leaving") == 0
 			switch rapid.IntRange(0, 9).Draw(rt, "told") {
 			case 0, 1, 2:
-				tb.seen(m, "x", now)
+				tb.markAlive(m, "x", now)
 			case 3, 4:
-				tb.lost(gossipName(m.NodeID, m.BootID), now)
+				tb.markDown(gossipName(m.NodeID, m.BootID), now)
 			case 5:
-				tb.clash(m.NodeID, now)
+				tb.recordNameClash(m.NodeID, now)
 			}
 			if tb.cached != nil {
 				again++
 			}
-			got := tb.members(now)
+			got := tb.listMembers(now)
 			tb.cached = nil
-			if want := tb.members(now); !reflect.DeepEqual(got, want) {
+			if want := tb.listMembers(now); !reflect.DeepEqual(got, want) {
 				rt.Fatalf("given\n%+v, and anew\n%+v", got, want)
 			}
 		}
@@ -87,13 +87,13 @@ func TestMembersAreCached(t *testing.T) {
 
 func TestDeadMembersAreLimited(t *testing.T) {
 	tb := newTable(Timing(LAN))
-	for i := range maxDown + 50 {
+	for i := range maxDownMembers + 50 {
 		id := fmt.Sprintf("n%04d", i)
-		tb.seen(Meta{NodeID: id, BootID: "b"}, "x", at(float64(i)))
-		tb.lost(gossipName(id, "b"), at(float64(i)))
+		tb.markAlive(Meta{NodeID: id, BootID: "b"}, "x", at(float64(i)))
+		tb.markDown(gossipName(id, "b"), at(float64(i)))
 	}
-	all := tb.members(at(1000))
-	if len(all) != maxDown || all[0].NodeID != "n0050" {
+	all := tb.listMembers(at(1000))
+	if len(all) != maxDownMembers || all[0].NodeID != "n0050" {
 		t.Errorf("%d members, the first is %s", len(all), all[0].NodeID)
 	}
 }
@@ -111,7 +111,7 @@ func TestLogLevelsAndLimit(t *testing.T) {
 		"[ERR] memberlist: Push/Pull with n2 failed: dial tcp 10.0.0.1:7400: connect: connection refused": "DEBUG gossip: Push/Pull with n2 failed: dial tcp 10.0.0.1:7400: connect: connection refused",
 		"Err: Could not set the deadline":                                                                 "INFO gossip: Err: Could not set the deadline",
 	} {
-		level, text := parseLine(line)
+		level, text := parseLogLine(line)
 		if got := level.String() + " " + text; got != want {
 			t.Errorf("%q became %q", line, got)
 		}
@@ -119,13 +119,13 @@ func TestLogLevelsAndLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
 		l := newMemberlistLogger(slog.New(slog.NewTextHandler(&out, nil)))
-		for range 3 * logLines {
+		for range 3 * maxLinesPerWindow {
 			l.Printf("[ERR] memberlist: flood")
 			l.Printf("[DEBUG] memberlist: not wanted")
 		}
 		time.Sleep(logWindow)
 		l.Printf("[ERR] memberlist: after")
-		if n := strings.Count(out.String(), "flood"); n != logLines {
+		if n := strings.Count(out.String(), "flood"); n != maxLinesPerWindow {
 			t.Errorf("%d lines of the flood passed", n)
 		}
 		if !strings.Contains(out.String(), "lines=100") || !strings.Contains(out.String(), "after") {
