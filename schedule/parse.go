@@ -33,8 +33,8 @@ var (
 	}
 )
 
-// Parse reads a schedule. zone is the name of its time zone. If that is empty, the text may begin with
-// CRON_TZ=NAME; otherwise the zone is UTC.
+// Parse parses a schedule. zone is the name of its time zone. The text may also name the zone with the
+// prefix CRON_TZ=NAME. If neither names a zone, it is UTC.
 func Parse(text, zone string) (*Schedule, error) {
 	words := strings.Fields(text)
 	if len(words) > 0 && (strings.HasPrefix(words[0], "CRON_TZ=") || strings.HasPrefix(words[0], "TZ=")) {
@@ -110,7 +110,7 @@ func (s *Schedule) parseFields(fields []string) error {
 		return err
 	}
 	wild := func(i int) bool { return fields[i][0] == '*' || fields[i][0] == '?' }
-	s.calendar, s.fixed = parsed.(*cron.SpecSchedule), !wild(0) && !wild(1)
+	s.calendar, s.hasFixedTime = parsed.(*cron.SpecSchedule), !wild(0) && !wild(1)
 	s.calendar.Location, s.calendar.DowOrDom = time.UTC, !wild(2) && !wild(4)
 	if s.calendar.Next(time.Unix(0, 0)).IsZero() {
 		return errors.New("there is no such date")

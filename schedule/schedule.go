@@ -9,17 +9,17 @@ import (
 
 // Schedule is a calendar, an interval, or neither if the job runs only on request.
 type Schedule struct {
-	zone     *time.Location
-	interval time.Duration
-	calendar *cron.SpecSchedule // in UTC, which stands for what the clocks of the zone show
-	fixed    bool               // it names its hours and minutes
+	zone         *time.Location
+	interval     time.Duration
+	calendar     *cron.SpecSchedule // in UTC, which stands for the local time of the zone
+	hasFixedTime bool               // the schedule has no wildcard in its hour or minute
 }
 
 // Interval returns the duration of "every"; 0 for other schedules.
 func (s *Schedule) Interval() time.Duration { return s.interval }
 
-// Next returns the first due time after a time, from which an interval counts; the zero time if there
-// is none.
+// Next returns the first due time after the given time, or the zero time if there is no such due time.
+// An interval counts from the given time.
 func (s *Schedule) Next(after time.Time) time.Time {
 	switch {
 	case s.interval > 0:
@@ -30,11 +30,11 @@ func (s *Schedule) Next(after time.Time) time.Time {
 	lastYear := after.Year() + searchYears
 	// Each round searches a period in which the zone has one offset.
 	for within := after; within.Year() <= lastYear; {
-		start, end := s.period(within)
-		offset := s.offset(within)
+		start, end := s.zoneBounds(within)
+		offset := s.zoneOffset(within)
 		from := after.Add(offset)
 		last := start.Add(-time.Second)
-		if shown := last.Add(s.offset(last)); s.fixed && shown.After(from) {
+		if shown := last.Add(s.zoneOffset(last)); s.hasFixedTime && shown.After(from) {
 			from = shown // the clocks were set back, and have shown these times before
 		}
 		match := s.calendar.Next(from)
@@ -43,16 +43,16 @@ func (s *Schedule) Next(after time.Time) time.Time {
 			return time.Time{}
 		case end.IsZero() || due.Before(end):
 			return due.In(s.zone)
-		case s.fixed && match.Before(end.Add(s.offset(end))):
-			return end.In(s.zone) // the clocks leave this time out
+		case s.hasFixedTime && match.Before(end.Add(s.zoneOffset(end))):
+			return end.In(s.zone) // the clocks skip this time
 		}
 		within, after = end, end.Add(-time.Second)
 	}
 	return time.Time{}
 }
 
-// period returns bounds around t between which the offset of the zone does not change.
-func (s *Schedule) period(t time.Time) (start, end time.Time) {
+// zoneBounds returns bounds around t between which the offset of the zone does not change.
+func (s *Schedule) zoneBounds(t time.Time) (start, end time.Time) {
 	start, end = t.In(s.zone).ZoneBounds()
 	if !end.IsZero() && !end.After(t) { // ZoneBounds ends a leap year a day early
 		end = end.Add(24 * time.Hour)
@@ -60,12 +60,12 @@ func (s *Schedule) period(t time.Time) (start, end time.Time) {
 	return start, end
 }
 
-func (s *Schedule) offset(t time.Time) time.Duration {
+func (s *Schedule) zoneOffset(t time.Time) time.Duration {
 	_, seconds := t.In(s.zone).Zone()
 	return time.Duration(seconds) * time.Second
 }
 
-// Latest returns the last due time that is not after now. first is a due time that is not.
+// Latest returns the last due time at or before now. first must be a due time at or before now.
 func (s *Schedule) Latest(first, now time.Time) time.Time {
 	if s.interval > 0 {
 		return now.Add(-(now.Sub(first) % s.interval)).In(s.zone)
