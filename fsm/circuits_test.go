@@ -374,7 +374,7 @@ func (h *harness) together(rt *rapid.T) {
 	case "drain": // some stop later, when they are told to crash
 		h.must(drain(node, true), drain(node, false))
 		h.stopped(func(path string) bool {
-			return h.m.s.where[path] == node && rapid.Bool().Draw(rt, "stops")
+			return h.m.s.placed.where[path] == node && rapid.Bool().Draw(rt, "stops")
 		})
 	case "loss":
 		h.must(lost(node, 1), nodeUp(node, 1))
@@ -435,7 +435,7 @@ func (h *harness) lookAhead() {
 // becomes of the node's circuit with a reading of the past.
 func (h *harness) crashRandom(past *[]failure, trials map[tree.Ref]trial, path string) {
 	h.Helper()
-	host, now, life := h.m.s.where[path], time.Duration(h.index+1)*time.Second, h.ref(path)
+	host, now, life := h.m.s.placed.where[path], time.Duration(h.index+1)*time.Second, h.ref(path)
 	was := h.circuitAt(host, now)
 	if ds := h.apply(event(life, tree.EventExited))[0].Decisions; !hasCrashDecision(ds, path) {
 		return

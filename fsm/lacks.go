@@ -68,7 +68,7 @@ func (n *Node) lackReason(of tree.Prerequisites, now time.Duration) string {
 // the tree.
 func (s *state) handleMissingPrerequisite(t *supervisor.Tree, ev tree.ChildEvent) tree.Input {
 	req, known := t.Asks(ev.Path)
-	n := s.nodes[s.where[ev.Path]]
+	n := s.nodes[s.placed.where[ev.Path]]
 	if !known || req.Epoch != ev.Epoch || n == nil {
 		return ev // stale
 	}

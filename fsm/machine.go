@@ -75,12 +75,8 @@ type state struct {
 	monitoring monitoring
 
 	// The following fields are derived from the replicated fields.
-	reservations map[string]reservation
-	where        map[string]string          // path -> node id
-	apart        map[string][]string        // path -> paths that it must not share a node with
-	listens      map[string][]string        // path -> Program.Listens
+	placed       placedChildren
 	faultsByNode map[string]map[string]bool // node id -> paths whose failures count against the node
-	used         map[string]Used
 	pending      map[string]tree.Epoch
 	indexes      indexes
 	changed      map[string]bool // paths that changed since TakeChanged
@@ -99,6 +95,15 @@ type state struct {
 	pos uint16 // position of the current input within the entry
 }
 
+// placedChildren indexes the children that have a node. Only state.updatePlacement changes it.
+type placedChildren struct {
+	where        map[string]string      // path -> node id
+	reservations map[string]reservation // by path
+	apart        map[string][]string    // path -> paths that it must not share a node with
+	listens      map[string][]string    // path -> Program.Listens
+	used         map[string]Used        // by node id
+}
+
 // request is the stored answer to a user's request.
 type request struct {
 	ID   string `cbor:"1,keyasint"`
@@ -112,8 +117,10 @@ func New() *Machine { return &Machine{s: newState()} }
 func newState() state {
 	return state{
 		nodes: make(map[string]*Node), trees: make(map[string]*supervisor.Tree),
-		reservations: make(map[string]reservation), used: make(map[string]Used),
-		where: make(map[string]string), apart: make(map[string][]string), listens: make(map[string][]string),
+		placed: placedChildren{
+			reservations: make(map[string]reservation), used: make(map[string]Used),
+			where: make(map[string]string), apart: make(map[string][]string), listens: make(map[string][]string),
+		},
 		pending: make(map[string]tree.Epoch), changed: make(map[string]bool),
 		faults: make(map[string]fault), circuits: make(map[string]circuit), faultsByNode: make(map[string]map[string]bool),
 		graph: newDependencyGraph(nil), affected: make(map[string]bool),
@@ -287,9 +294,9 @@ func (s *state) updateDerivedState(t *supervisor.Tree) {
 	s.indexes.markTreeTouched(t.Name())
 	for _, path := range t.Changed() {
 		s.digests.unhashed++
-		was := s.where[path]
+		was := s.placed.where[path]
 		s.updatePlacement(t, path)
-		s.updatePending(t, path, was != "" && was != s.where[path])
+		s.updatePending(t, path, was != "" && was != s.placed.where[path])
 		s.changed[path] = true
 	}
 	if t.Gone() {
@@ -304,40 +311,40 @@ func (s *state) updateDerivedState(t *supervisor.Tree) {
 
 // updatePlacement updates the node of one path, and the resources that are reserved there.
 func (s *state) updatePlacement(t *supervisor.Tree, path string) {
-	if host, ok := s.where[path]; ok {
-		s.adjustUsage(host, s.reservations[path], -1)
-		delete(s.reservations, path)
-		delete(s.where, path)
-		delete(s.apart, path)
-		delete(s.listens, path)
+	if host, ok := s.placed.where[path]; ok {
+		s.adjustUsage(host, s.placed.reservations[path], -1)
+		delete(s.placed.reservations, path)
+		delete(s.placed.where, path)
+		delete(s.placed.apart, path)
+		delete(s.placed.listens, path)
 	}
 	if host, p, ok := t.Placed(path); ok {
 		taken := reservation{cpu: p.CPU, memory: p.Memory}
 		s.adjustUsage(host, taken, +1)
-		s.where[path] = host
+		s.placed.where[path] = host
 		if taken != (reservation{}) {
-			s.reservations[path] = taken
+			s.placed.reservations[path] = taken
 		}
 		if ports := t.Program(path).Listens(); ports != nil {
-			s.listens[path] = ports
+			s.placed.listens[path] = ports
 		}
 		if len(p.ApartFrom) > 0 {
-			s.apart[path] = p.ApartFrom
+			s.placed.apart[path] = p.ApartFrom
 		}
 	}
 }
 
 // adjustUsage adds r to the resources reserved on a node if sign is +1, and subtracts it if sign is -1.
 func (s *state) adjustUsage(nodeID string, r reservation, sign int) {
-	u := s.used[nodeID]
+	u := s.placed.used[nodeID]
 	u.CPU += int64(sign) * r.cpu
 	u.Memory += int64(sign) * r.memory
 	u.Children += sign
 	if u.Children == 0 {
-		delete(s.used, nodeID)
+		delete(s.placed.used, nodeID)
 		return
 	}
-	s.used[nodeID] = u
+	s.placed.used[nodeID] = u
 }
 
 func (s *state) applyChildEvents(events []tree.ChildEvent) Result {
@@ -347,7 +354,7 @@ func (s *state) applyChildEvents(events []tree.ChildEvent) Result {
 		if t == nil {
 			continue // its tree was deleted
 		}
-		host, in := s.where[ev.Path], tree.Input(ev)
+		host, in := s.placed.where[ev.Path], tree.Input(ev)
 		if n := s.nodes[host]; host != "" && (n == nil || n.State != NodeAlive) {
 			in = tree.LastWord(ev)
 		} else if ev.Unfit {

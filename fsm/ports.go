@@ -68,7 +68,7 @@ func (v View) ResolveUses(r *tree.Request) (missing string) {
 
 // Listens returns Program.Listens by path, for the placed children that listen on a port. The caller
 // must not change the result.
-func (v View) Listens() map[string][]string { return v.s.listens }
+func (v View) Listens() map[string][]string { return v.s.placed.listens }
 
 // withPortLabels returns the labels of a worker node: the given labels from its token, plus those
 // claimed labels that say on which ports it cannot listen. The claimed labels are limited by MaxLacks

@@ -113,14 +113,14 @@ func (v View) Gone(limit int) []string {
 func (v View) Node(key string) (*Node, error) { return v.s.findNode(key) }
 
 // Used returns what the children on a node have reserved.
-func (v View) Used(id string) Used { return v.s.used[id] }
+func (v View) Used(id string) Used { return v.s.placed.used[id] }
 
 // Where returns the node id of every placed path. The caller must not change the result.
-func (v View) Where() map[string]string { return v.s.where }
+func (v View) Where() map[string]string { return v.s.placed.where }
 
 // Apart returns, for each placed path, the paths that it must not share a node with. The caller must not
 // change the result.
-func (v View) Apart() map[string][]string { return v.s.apart }
+func (v View) Apart() map[string][]string { return v.s.placed.apart }
 
 // TreeNames returns the names of the trees, sorted.
 func (v View) TreeNames() []string { return slices.Clone(v.s.indexes.names) }
