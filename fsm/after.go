@@ -317,3 +317,11 @@ func (v View) Circle(spec *tree.Spec) error { return v.s.checkNoCycle(spec, nil)
 
 // Dependents returns the trees that come after the named tree or after a path in it, sorted.
 func (v View) Dependents(name string) []string { return v.s.graph.dependentsOf(name) }
+
+// isAwaited reports whether other children may wait for the child at path to be up. These are its later
+// siblings, and the children of trees that come after its tree.
+func (s *state) isAwaited(childPath string) bool {
+	name := tree.TreeName(childPath)
+	t := s.trees[name]
+	return t != nil && (len(s.graph.followers[name]) > 0 || t.InOrder(childPath))
+}

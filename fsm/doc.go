@@ -16,9 +16,10 @@
 //   - batch.go: atomic changes of several trees
 //   - checksum.go, digest.go: how a replica detects that it differs from the others
 //   - circuits.go, health.go: how bad nodes are distinguished from bad children
-//   - foreign.go: restoring the state of another cluster
 //   - image.go, load.go: snapshots, which are written while Apply continues and read tree by tree
 //   - level.go, needs.go: how builds of different versions work together
+//   - prerequisites.go: nodes that cannot start a child
+//   - restore_other_cluster.go: restoring the state of another cluster
 //   - storm.go: the rate limit for restarts
 //   - text.go: how texts are stored in the state
 //

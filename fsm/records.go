@@ -3,6 +3,7 @@ package fsm
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -121,4 +122,27 @@ func (r request) storedError() error {
 		return errorsByCode[r.Code]
 	}
 	return &message.Error{Kind: errorsByCode[r.Code], Text: text(r.Text)}
+}
+
+// StoredRecords returns all retained records, oldest first, without copying them or making their
+// sentences readable (Record.InWords). The caller must not change them.
+func (v View) StoredRecords() []Record { return v.s.retainedRecords() }
+
+// LastRecord returns the leader's wall clock at the newest record, in Unix milliseconds; 0 if there is none.
+func (v View) LastRecord() int64 {
+	if n := len(v.s.records); n > 0 {
+		return v.s.records[n-1].Wall
+	}
+	return 0
+}
+
+// LastOfNode returns the cluster time of the newest record about a node whose sentence contains phrase.
+// An empty id matches every node. It returns false if no retained record matches.
+func (v View) LastOfNode(id, phrase string) (time.Duration, bool) {
+	for _, r := range slices.Backward(v.s.retainedRecords()) {
+		if r.Node != "" && (id == "" || r.Node == id) && strings.Contains(r.InWords().Sentence, phrase) {
+			return r.Time, true
+		}
+	}
+	return 0, false
 }

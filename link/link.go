@@ -182,3 +182,43 @@ type Link interface {
 	Recv() (Down, error)
 	Close() error
 }
+
+// Health is the result of a node's checks of its own memory, disk and clock. The zero value is healthy.
+type Health struct {
+	Level HealthLevel `cbor:"level" json:"level"`
+	// Reason says what is wrong. It is empty if the node is healthy.
+	Reason string `cbor:"reason" json:"reason"`
+}
+
+// HealthLevel is the health of a node.
+type HealthLevel uint8
+
+// A degraded node gets new children only if no other node fits. An unhealthy node has an open circuit,
+// which keeps new children off it.
+const (
+	HealthWell HealthLevel = iota
+	HealthDegraded
+	HealthUnhealthy
+)
+
+var healthNames = [...]string{"healthy", "degraded", "unhealthy"}
+
+func (l HealthLevel) String() string { return healthNames[min(int(l), len(healthNames)-1)] }
+
+// Sum is the hash of a replica's state after a checksum entry in the log.
+type Sum struct {
+	Index uint64 `cbor:"1,keyasint"`
+	Hash  string `cbor:"2,keyasint"` // SHA-256, hex
+	// Form names the encoding that was hashed. Hashes with different forms cannot be compared,
+	// because versions may encode the same state differently.
+	Form string `cbor:"3,keyasint"`
+}
+
+// Replica says whether the state of a node's replica matches the majority. The zero value means that it
+// has never differed.
+type Replica struct {
+	// Odd is true if the replica differs now. It is not used until it has a new copy of the state.
+	Odd bool `cbor:"odd,omitempty"`
+	// Says describes for people when and where the replica last differed.
+	Says string `cbor:"says,omitempty"`
+}
