@@ -211,3 +211,21 @@ func TestCauses(t *testing.T) {
 		})
 	}
 }
+
+// TestDoNamesAnInputThatItRefuses: the error said "cannot do <nil>" for every such input.
+func TestDoNamesAnInputThatItRefuses(t *testing.T) {
+	sup, err := New("t").AddChild("a", ComponentFunc(func(ctx context.Context) error { <-ctx.Done(); return nil })).Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := sup.Start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := h.Do(tree.ChildEvent{}); !errors.Is(err, tree.ErrRefused) || !strings.Contains(err.Error(), "tree.ChildEvent") {
+		t.Errorf("got %v", err)
+	}
+	if err := h.Stop(t.Context()); err != nil {
+		t.Error(err)
+	}
+}

@@ -69,8 +69,8 @@ func (h *Handle) Send(ev tree.ChildEvent) error {
 // Do returns ErrRefused for any other input, and for a command that is not possible now. It returns
 // ErrStopped if the supervisor has ended or is about to end.
 func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
-	in, by := h.loop.normalizeCommand(in)
-	if in == nil {
+	command, by := h.loop.normalizeCommand(in)
+	if command == nil {
 		return nil, fmt.Errorf("%w: cannot do %T in a process", tree.ErrRefused, in)
 	}
 	err = ErrStopped
@@ -78,7 +78,7 @@ func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
 		if !h.loop.closing {
 			h.loop.tree.rootDecisionsOnly = false
 			h.loop.origin = inputOrigin{why: "asked by " + by}
-			ds, err = h.loop.stepTree(in)
+			ds, err = h.loop.stepTree(command)
 			for i := range ds {
 				ds[i] = ds[i].InWords()
 			}
@@ -91,23 +91,26 @@ func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
 // normalizeCommand fills in the full path and the default author of an operator's command, and returns
 // the command and its author. It returns nil for any other input.
 func (l *eventLoop) normalizeCommand(in tree.Input) (tree.Input, string) {
-	with := func(path, by *string) string {
-		*path, *by = l.fullPath(*path), cmp.Or(*by, "the program")
-		return *by
-	}
+	complete := func(path, by string) (string, string) { return l.fullPath(path), cmp.Or(by, "the program") }
 	switch in := in.(type) {
 	case tree.Start:
-		return in, with(&in.Path, &in.By)
+		in.Path, in.By = complete(in.Path, in.By)
+		return in, in.By
 	case tree.Stop:
-		return in, with(&in.Path, &in.By)
+		in.Path, in.By = complete(in.Path, in.By)
+		return in, in.By
 	case tree.Restart:
-		return in, with(&in.Path, &in.By)
+		in.Path, in.By = complete(in.Path, in.By)
+		return in, in.By
 	case tree.Pause:
-		return in, with(&in.Path, &in.By)
+		in.Path, in.By = complete(in.Path, in.By)
+		return in, in.By
 	case tree.Resume:
-		return in, with(&in.Path, &in.By)
+		in.Path, in.By = complete(in.Path, in.By)
+		return in, in.By
 	case tree.Reset:
-		return in, with(&in.Path, &in.By)
+		in.Path, in.By = complete(in.Path, in.By)
+		return in, in.By
 	}
 	return nil, ""
 }
