@@ -3,8 +3,10 @@ package keeper_test
 import (
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -16,16 +18,22 @@ import (
 // takes a lease on the file.
 func hang(t *testing.T, path string) (free func()) {
 	t.Helper()
+	f := leaseFile(t, path)
+	return func() { f.Close() }
+}
+
+// leaseFile opens a file and takes a lease on it, until the file is closed or the test ends.
+func leaseFile(t *testing.T, path string) *os.File {
+	t.Helper()
 	f, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { f.Close() })
 	if _, err := unix.FcntlInt(f.Fd(), unix.F_SETLEASE, unix.F_WRLCK); err != nil {
 		t.Skip("this file system has no leases: ", err)
 	}
-	free = func() { f.Close() }
-	t.Cleanup(free)
-	return free
+	return f
 }
 
 func copyOf(t *testing.T, program, path string) {
@@ -85,5 +93,27 @@ func TestRegressionFenceWhileUpgradeHangs(t *testing.T) {
 	k.word("agent")
 	if got := k.word("exited"); got != "leased 9 true" {
 		t.Errorf("got %q", got)
+	}
+}
+
+// TestRegressionUpgradeWhileExecHangs: Upgrade panicked if the new binary took longer to start than the
+// 5 s in which it must answer.
+func TestRegressionUpgradeWhileExecHangs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("lets an exec hang for 6 s")
+	}
+	dir := t.TempDir()
+	stuck := filepath.Join(dir, "stuck")
+	copyOf(t, "/bin/sleep", stuck)
+	// Another process holds the lease, because a hanging exec can stop the timers of this process.
+	holder := exec.Command("/bin/sleep", "6")
+	holder.ExtraFiles = []*os.File{leaseFile(t, stuck)}
+	if err := holder.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer holder.Wait()
+	holder.ExtraFiles[0].Close()
+	if err := keeper.Upgrade(dir, stuck); err == nil || !strings.Contains(err.Error(), "is no selfware-node") {
+		t.Errorf("got %v", err)
 	}
 }
