@@ -40,7 +40,7 @@ func TestDeathIsSeenInTime(t *testing.T) {
 			for seed := range c.seeds {
 				bubble(t, seed, c.p, func(t *testing.T, w *world) {
 					w.grow(c.nodes)
-					pass(10*time.Second + rand.N(3*time.Second))
+					pass(10*time.Second + time.Duration(rand.New(rand.NewPCG(seed, 0)).Int64N(int64(3*time.Second))))
 					victim := fmt.Sprintf("n%d", 1+seed%uint64(c.nodes))
 					w.kill(victim)
 					d := w.within(time.Minute, "all see "+victim+" dead", w.allSee(victim, Dead))
@@ -156,8 +156,9 @@ func TestShortPauseKillsNobody(t *testing.T) {
 		for seed := range uint64(5) {
 			bubble(t, seed, LAN, func(t *testing.T, w *world) {
 				w.grow(k)
+				random := rand.New(rand.NewPCG(seed, 0))
 				for range 10 {
-					pass(10*time.Second + rand.N(2*time.Second))
+					pass(10*time.Second + time.Duration(random.Int64N(int64(2*time.Second))))
 					w.net.Pause("10.0.0.2")
 					time.AfterFunc(2*time.Second, func() { w.net.Resume("10.0.0.2") })
 					w.never(6*time.Second, "a 2 s pause was taken for a death", w.anyDead)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
 // unconverted is a store of version 0.2 with a vote, a snapshot, deleted entries and the gap of a restore.
@@ -305,9 +306,10 @@ func TestFaultAtEachCall(t *testing.T) {
 	}
 	const calls = "pwrite64,ftruncate,fallocate,fdatasync,fsync,?renameat,?renameat2,unlinkat"
 	trace, tried := straced(copyOf(t, dir), "trace="+calls), 0
+	random := seed.Rand(t)
 	for call := range strings.SplitSeq(strings.ReplaceAll(calls, "?", ""), ",") {
 		for _, fault := range []string{"signal=KILL", "error=EIO", "error=ENOSPC"} {
-			for n := 1 + rand.IntN(step); n <= strings.Count(trace, call+"("); n += step {
+			for n := 1 + random.IntN(step); n <= strings.Count(trace, call+"("); n += step {
 				to, inject := copyOf(t, dir), fmt.Sprintf("inject=%s:%s:when=%d", call, fault, n)
 				out := straced(to, "trace="+call, "-e", inject)
 				if !strings.Contains(out, "(INJECTED)") && !strings.Contains(out, "killed by SIGKILL") || strings.Contains(out, "panic") {

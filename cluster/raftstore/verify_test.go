@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
 // used makes a store that has seen everything: votes, a conflict, a snapshot and a
@@ -84,7 +86,7 @@ func bitflips(t *testing.T) {
 	if os.Getenv("SELFWARE_FLIPS") != "" {
 		step = 1
 	}
-	for i := rand.IntN(step); i < len(data); i += step {
+	for i := seed.Rand(t).IntN(step); i < len(data); i += step {
 		bit := byte(1) << (i % 8)
 		data[i] ^= bit
 		has, err := verifyBoltFile(bytes.NewReader(data))

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
 // formats are the two ways to open a store on disk.
@@ -128,7 +130,7 @@ func TestFlippedBitsInTheWAL(t *testing.T) {
 		must(t, err)
 		defer f.Close()
 		written := len(strings.TrimRight(data, "\x00"))
-		for bit := rand.IntN(step); bit < 8*len(data); bit += step {
+		for bit := seed.Rand(t).IntN(step); bit < 8*len(data); bit += step {
 			i := bit / 8
 			f.WriteAt([]byte{data[i] ^ 1<<(bit%8)}, int64(i))
 			if got, err := describeWAL(dir); !errors.Is(err, errDamaged) && (i < written || got != want) {
