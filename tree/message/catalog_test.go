@@ -26,7 +26,7 @@ var catalogs = []string{"first.go", "today.go"}
 // TestEveryMessageHasWords: what the core says by name has words, and enough arguments for them;
 // and no words are left over.
 func TestEveryMessageHasWords(t *testing.T) {
-	makers := map[string]int{"newMessage": 0, "refusalError": 0, "specError": 0, "say": 0, "refuse": 0, "Refuse": 1, "New": 0} // and the place of the id
+	makers := map[string]int{"newMessage": 0, "refusalError": 0, "specError": 0, "Refuse": 1, "New": 0} // and the place of the id
 	literals, places := make(map[string]bool), regexp.MustCompile(`\{(\d)[qa]?\}`)
 	for _, file := range sources(t) {
 		ast.Inspect(file, func(n ast.Node) bool {

@@ -61,7 +61,7 @@ func newMachine(s *sim, i int) *machine {
 		s: s, id: fmt.Sprintf("id%d", i+1), name: fmt.Sprintf("n%d", i+1), first: i == 0, cluster: clusterID, rate: 1,
 		rng: rand.New(rand.NewPCG(s.opt.seed, uint64(i)+100)), showed: time.Hour, shown: time.Now(),
 	}
-	if s.opt.drift { // the clocks of two machines differ by at most 5 % (A1 in cluster/doc.go)
+	if s.opt.drift { // the clocks of two machines differ by at most 5 % (A1 in cluster/lease.go)
 		m.rate = 0.976 + 0.048*m.rng.Float64()
 		m.showed = time.Duration(m.rng.Int64N(int64(1000 * time.Hour)))
 	}

@@ -49,7 +49,7 @@ func (s *sim) rollWhenBearable(m *machine, img image, until time.Time) {
 // bears: the cluster is whole, and the disks of a majority of the voters suffice without
 // this one, as they must for one that is wiped. One that is put back votes and counts
 // on, though, with all that it forgot, so each of that majority must know of it
-// (cluster/doc.go has what a node knows), or have all that it forgets.
+// (cluster/starts.go has what a node knows), or have all that it forgets.
 func (s *sim) bears(m *machine, img image) bool {
 	if len(s.machines) < 3 || img.id != m.id || !s.whole() || !img.lacks(m) {
 		return false
