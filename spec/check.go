@@ -8,62 +8,63 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// checker checks what concerns more than one value.
+// checker runs the checks that involve more than one value, after the whole file has been read.
 type checker struct {
 	*reader
 	tree  string
-	paths map[string]*draft // by path, of all children
-	total int               // children so far, instances counted
+	paths map[string]*draft // all children, by path
+	total int               // number of children checked so far, including instances
 }
 
-// checkTree checks the children and resolves apart_from.
+// checkTree runs all checks that involve more than one value. It also makes the paths in apart_from and
+// uses absolute.
 func checkTree(r *reader, root *node, t *treeDraft) {
-	if p, given := root.get("children"); given && p.value.is == listValue && len(p.value.items) == 0 {
-		r.fail(p.value, "add {id: api, run: ./api}", "a tree needs at least one child")
+	if p, given := root.get("children"); given && p.value.typ == listValue && len(p.value.items) == 0 {
+		r.addError(p.value, "add {id: api, run: ./api}", "a tree needs at least one child")
 	}
 	c := checker{reader: r, tree: t.spec.Name, paths: make(map[string]*draft)}
 	if c.tree == "" {
 		return
 	}
-	c.after(root, t)
-	c.register(c.tree, t.children)
-	c.siblings(c.tree, t.spec.RestartPolicy, t.children)
-	c.reloads(c.tree, t.spec.Update.HowOr(""), t.children)
-	c.ports(t.children)
-	c.significance(c.tree, t.spec.AutoShutdown, t.children)
+	c.checkAfterPaths(root, t)
+	c.registerPaths(c.tree, t.children)
+	c.checkChildren(c.tree, t.spec.RestartPolicy, t.children)
+	c.checkReloadConfigured(c.tree, t.spec.Update.HowOr(""), t.children)
+	c.checkPorts(t.children)
+	c.checkSignificant(c.tree, t.spec.AutoShutdown, t.children)
 	if t.spec.Exclusive {
-		c.allExclusive(c.tree, c.tree, t.children)
+		c.checkAllExclusive(c.tree, c.tree, t.children)
 	} else {
-		c.exclusive(c.tree, t.children)
+		c.checkExclusiveSupervisors(c.tree, t.children)
 	}
 }
 
-// exclusive searches for exclusive supervisors and checks what is below them.
-func (c *checker) exclusive(parent string, children []*draft) {
+// checkExclusiveSupervisors calls checkAllExclusive for each topmost exclusive child below parent.
+func (c *checker) checkExclusiveSupervisors(parent string, children []*draft) {
 	for _, d := range children {
 		path := parent + "/" + d.spec.ID
 		if d.spec.Exclusive {
-			c.allExclusive(path, path, d.children)
+			c.checkAllExclusive(path, path, d.children)
 		} else {
-			c.exclusive(path, d.children)
+			c.checkExclusiveSupervisors(path, d.children)
 		}
 	}
 }
 
-// allExclusive reports children below an exclusive supervisor that say they are not exclusive.
-func (c *checker) allExclusive(above, parent string, children []*draft) {
+// checkAllExclusive reports each child below an exclusive supervisor that has exclusive: false.
+func (c *checker) checkAllExclusive(supervisor, parent string, children []*draft) {
 	for _, d := range children {
 		c.path = parent + "/" + d.spec.ID
-		if at := d.place("exclusive"); at != d.node && !d.spec.Exclusive && at.text == "false" {
-			c.fail(at, "write exclusive: true at the children that need it instead",
-				"exclusive: false has no effect: everything below %s is exclusive", above)
+		if at := d.nodeFor("exclusive"); at != d.node && !d.spec.Exclusive && at.text == "false" {
+			c.addError(at, "write exclusive: true at the children that need it instead",
+				"exclusive: false has no effect: everything below %s is exclusive", supervisor)
 		}
-		c.allExclusive(above, parent+"/"+d.spec.ID, d.children)
+		c.checkAllExclusive(supervisor, parent+"/"+d.spec.ID, d.children)
 	}
 }
 
-// register records all paths and reports duplicate ids.
-func (c *checker) register(parent string, children []*draft) {
+// registerPaths adds all children below parent to c.paths and reports duplicate ids.
+func (c *checker) registerPaths(parent string, children []*draft) {
 	for _, d := range children {
 		if d.spec.ID == "" {
 			continue
@@ -71,16 +72,18 @@ func (c *checker) register(parent string, children []*draft) {
 		path := parent + "/" + d.spec.ID
 		if first := c.paths[path]; first != nil {
 			c.path = path
-			c.fail(d.place("id"), "ids are unique among siblings", "duplicate id %q in %s: it is also on line %d",
-				d.spec.ID, parent, first.place("id").line)
+			c.addError(d.nodeFor("id"), "ids are unique among siblings", "duplicate id %q in %s: it is also on line %d",
+				d.spec.ID, parent, first.nodeFor("id").line)
 			continue
 		}
 		c.paths[path] = d
-		c.register(path, d.children)
+		c.registerPaths(path, d.children)
 	}
 }
 
-func (c *checker) siblings(parent string, policy tree.RestartPolicy, children []*draft) {
+// checkChildren runs the checks for single children on every child below parent. policy is the restart
+// policy of parent.
+func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, children []*draft) {
 	for _, d := range children {
 		c.path = parent + "/" + d.spec.ID
 		budget, whose := policy, parent
@@ -90,41 +93,41 @@ func (c *checker) siblings(parent string, policy tree.RestartPolicy, children []
 		switch {
 		case d.spec.MaxRestarts == nil:
 		case budget.Scope == tree.ScopeSupervisor:
-			c.fail(d.place("max_restarts"), "leave it out, or set scope: child in the restart_policy of "+whose,
+			c.addError(d.nodeFor("max_restarts"), "leave it out, or set scope: child in the restart_policy of "+whose,
 				"max_restarts of a single child has no effect: all children of %s share one budget (scope: supervisor)", whose)
-		case !d.isJob(): // its repeats are counted by run
-			c.checkWindow(d.place("max_restarts"), budget, *d.spec.MaxRestarts)
+		case !d.isJob(): // a job counts its retries for each run, not in a window
+			c.checkRestartWindow(d.nodeFor("max_restarts"), budget, *d.spec.MaxRestarts)
 		}
-		c.exhausted(d)
-		c.many(d)
-		c.exits(d)
-		c.secrets(d)
-		c.apart(parent, d, children)
+		c.checkOnExhausted(d)
+		c.checkInstanceKeys(d)
+		c.checkDuplicateExits(d)
+		c.checkSecrets(d)
+		c.resolveApartFrom(parent, d, children)
 		if d.sup != nil {
-			c.siblings(parent+"/"+d.spec.ID, d.sup.RestartPolicy, d.children)
+			c.checkChildren(parent+"/"+d.spec.ID, d.sup.RestartPolicy, d.children)
 		}
 	}
 }
 
-// apart makes the paths in apart_from absolute.
-func (c *checker) apart(parent string, d *draft, siblings []*draft) {
-	at := d.place("apart_from")
+// resolveApartFrom checks the paths in the apart_from of d and makes them absolute.
+func (c *checker) resolveApartFrom(parent string, d *draft, siblings []*draft) {
+	at := d.nodeFor("apart_from")
 	var paths []string
 	for i, name := range d.spec.Placement.ApartFrom {
 		n := at
-		if at.is == listValue {
+		if at.typ == listValue {
 			n = at.items[i]
 		}
-		path, fault := c.resolve(parent, name)
+		path, fault := c.resolvePath(parent, name)
 		switch {
 		case fault != "":
-			c.fail(n, apartHint(d, siblings, name), "apart_from: %s", fault)
+			c.addError(n, suggestSibling(d, siblings, name), "apart_from: %s", fault)
 		case c.paths[path] == d:
 			hint := "leave it out: there is one of it at a time"
-			if d.many() {
+			if d.hasInstances() {
 				hint = "write spread: strict"
 			}
-			c.fail(n, hint, "apart_from: %q is this child itself", short(name))
+			c.addError(n, hint, "apart_from: %q is this child itself", truncateText(name))
 		}
 		if !slices.Contains(paths, path) {
 			paths = append(paths, path)
@@ -133,10 +136,12 @@ func (c *checker) apart(parent string, d *draft, siblings []*draft) {
 	d.spec.Placement.ApartFrom = paths
 }
 
-// resolve finds the child that a name in apart_from refers to. A path that begins with the name
-// of the tree and exists is absolute, so that absolute paths never change their meaning. Next
-// come siblings and what is below them, then paths from the root.
-func (c *checker) resolve(parent, name string) (path, fault string) {
+// resolvePath returns the absolute path of the child that a name in apart_from or uses refers to, or an
+// error message.
+//
+// The name is first tried as an absolute path, so that an absolute path never changes its meaning. Next
+// it is tried relative to parent, and then relative to the root of the tree.
+func (c *checker) resolvePath(parent, name string) (path, fault string) {
 	for _, path := range []string{name, parent + "/" + name, c.tree + "/" + name} {
 		if path == c.tree || c.paths[path] != nil {
 			return path, ""
@@ -144,23 +149,23 @@ func (c *checker) resolve(parent, name string) (path, fault string) {
 	}
 	first, rest, more := strings.Cut(name, "/")
 	for _, part := range strings.Split(name, "/") {
-		if !validID(part) {
-			return "", fmt.Sprintf("%q is not the path of a child", short(name))
+		if !isValidID(part) {
+			return "", fmt.Sprintf("%q is not the path of a child", truncateText(name))
 		}
 	}
 	switch {
 	case !more:
-		return "", fmt.Sprintf("there is no child %q in %s", short(name), parent)
+		return "", fmt.Sprintf("there is no child %q in %s", truncateText(name), parent)
 	case first == c.tree:
-		return "", fmt.Sprintf("there is no child %q in tree %s", short(rest), first)
+		return "", fmt.Sprintf("there is no child %q in tree %s", truncateText(rest), first)
 	case c.paths[parent+"/"+first] != nil || c.paths[c.tree+"/"+first] != nil:
-		return "", fmt.Sprintf("there is no child %q below %q", short(rest), first)
+		return "", fmt.Sprintf("there is no child %q below %q", truncateText(rest), first)
 	}
 	return name, "" // in another tree, which may not exist yet
 }
 
-// apartHint suggests the sibling that was probably meant.
-func apartHint(d *draft, siblings []*draft, name string) string {
+// suggestSibling suggests the sibling that was probably meant.
+func suggestSibling(d *draft, siblings []*draft, name string) string {
 	var near []string
 	for _, other := range siblings {
 		if other != d {

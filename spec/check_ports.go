@@ -16,92 +16,97 @@ type portChecker struct {
 	numbers   tree.Numbers
 }
 
-func (c *checker) ports(children []*draft) {
+func (c *checker) checkPorts(children []*draft) {
 	p := portChecker{checker: c, numbers: make(tree.Numbers)}
-	for _, check := range []func(parent string, d *draft){p.declared, p.used} {
-		if len(c.errs) == 0 { // a port with a mistake is missing, which is no second mistake
-			p.each(c.tree, children, check)
+	for _, check := range []func(parent string, d *draft){p.checkDeclaredPorts, p.checkPortVariables} {
+		if len(c.errs) == 0 { // a port with an error is left out, which must not cause a second error
+			p.forEachChild(c.tree, children, check)
 		}
 	}
 }
 
-func (c *portChecker) each(parent string, children []*draft, check func(parent string, d *draft)) {
+func (c *portChecker) forEachChild(parent string, children []*draft, check func(parent string, d *draft)) {
 	for _, d := range children {
 		c.path = parent + "/" + d.spec.ID
 		check(parent, d)
-		c.each(c.path, d.children, check)
+		c.forEachChild(c.path, d.children, check)
 	}
 }
 
-// declared checks the ports of a child, and notes their addresses.
-func (c *portChecker) declared(_ string, d *draft) {
+// checkDeclaredPorts checks the ports of a child and adds their addresses to c.addresses.
+func (c *portChecker) checkDeclaredPorts(_ string, d *draft) {
 	if len(d.program.Ports) == 0 || len(c.addresses) > tree.MaxAddresses {
 		return
 	}
-	at, child := d.place("ports"), d.build()
+	at, child := d.nodeFor("ports"), d.toSpec()
 	own := child.Addresses(c.path)
-	if c.addresses = append(c.addresses, own...); len(c.addresses) > tree.MaxAddresses || len(d.program.Ports) > tree.MaxPorts {
-		c.fail(at, "", "too many ports: a child has %d at most, and a cluster %d", tree.MaxPorts, tree.MaxAddresses)
+	c.addresses = append(c.addresses, own...)
+	if len(c.addresses) > tree.MaxAddresses || len(d.program.Ports) > tree.MaxPorts {
+		c.addError(at, "", "too many ports: a child has %d at most, and a cluster %d", tree.MaxPorts, tree.MaxAddresses)
 		return
 	}
 	for i, p := range d.program.Ports {
 		switch n := at.pairs[i].value; {
 		case p.Each && child.EachNode:
-			c.fail(n, "leave it out: the address leads to the instance on the client's own node", "ports.%s: each needs instances with numbers, and those of each_node have none", p.Name)
+			c.addError(n, "leave it out: the address leads to the instance on the client's own node", "ports.%s: each needs instances with numbers, and those of each_node have none", p.Name)
 		case p.Proxy && p.Protocol != "":
-			c.fail(n, "leave it out", "ports.%s: proxy is for TCP alone", p.Name)
+			c.addError(n, "leave it out", "ports.%s: proxy is for TCP alone", p.Name)
 		}
 	}
 	for i := range own {
-		if pair, _ := at.get(own[i].Name); !c.claim(pair.value, &own[i]) {
+		if pair, _ := at.get(own[i].Name); !c.claimPortNumbers(pair.value, &own[i]) {
 			return
 		}
 	}
 }
 
-func (c *portChecker) claim(n *node, a *tree.Address) bool {
+// claimPortNumbers reserves the port numbers of an address. If a number is too high or already taken, it
+// reports an error and returns false.
+func (c *portChecker) claimPortNumbers(n *node, a *tree.Address) bool {
 	switch number, owner := c.numbers.Claim(a); {
 	case max(a.At, a.Publish) > tree.MaxPort:
-		c.fail(n, "begin with a lower number", "ports.%s: %s would have a port above %d", a.Name, a.Path, tree.MaxPort)
+		c.addError(n, "begin with a lower number", "ports.%s: %s would have a port above %d", a.Name, a.Path, tree.MaxPort)
 	case owner == a:
-		c.fail(n, "give listen a number of its own, or leave it out and have the program listen on $(PORT)", "ports.%s: the program cannot listen on %d, since the node does", a.Name, number)
+		c.addError(n, "give listen a number of its own, or leave it out and have the program listen on $(PORT)", "ports.%s: the program cannot listen on %d, since the node does", a.Name, number)
 	case owner != nil:
-		c.fail(n, "take another number", "ports.%s: %d belongs to %s", a.Name, number, owner.ID())
+		c.addError(n, "take another number", "ports.%s: %d belongs to %s", a.Name, number, owner.ID())
 	default:
 		return true
 	}
 	return false
 }
 
-// used checks the variables of a child, and what they stand for.
-func (c *portChecker) used(parent string, d *draft) {
-	at, names := d.place("uses"), d.program.Variables()
+// checkPortVariables checks the variables that the ports and uses of a child set, and the health checks
+// that refer to them. It also makes the paths in uses absolute.
+func (c *portChecker) checkPortVariables(parent string, d *draft) {
+	at, names := d.nodeFor("uses"), d.program.Variables()
 	if len(d.program.Uses) > tree.MaxUses {
-		c.fail(at, "", "a child uses %d ports at most", tree.MaxUses)
+		c.addError(at, "", "a child uses %d ports at most", tree.MaxUses)
 		return
 	}
 	for i, name := range names {
 		if _, set := d.env[name]; set {
-			c.fail(d.place("env"), "leave it out; a program that must have a certain port says so with listen", "env has %s, which ports or uses set", name)
+			c.addError(d.nodeFor("env"), "leave it out; a program that must have a certain port says so with listen", "env has %s, which ports or uses set", name)
 		} else if slices.Contains(names[:i], name) {
-			c.fail(d.place("ports"), "rename one of them", "ports and uses set the variable %s twice", name)
+			c.addError(d.nodeFor("ports"), "rename one of them", "ports and uses set the variable %s twice", name)
 		}
 		if pair, is := at.get(name); is && d.program.Uses[name] != "" {
-			d.program.Uses[name] = c.use(parent, pair)
+			d.program.Uses[name] = c.resolveUse(parent, pair)
 		}
 	}
 	for _, key := range []string{"probe", "readiness", "liveness"} {
-		if check := d.place(key); check != d.node {
-			c.targets(key, check, d)
+		if check := d.nodeFor(key); check != d.node {
+			c.checkHealthTargets(key, check, d)
 		}
 	}
 }
 
-// use returns the value of an entry of uses, with an absolute path.
-func (c *portChecker) use(parent string, p pair) string {
+// resolveUse returns the value of one entry of uses with an absolute path. It reports an error if the
+// entry names no port.
+func (c *portChecker) resolveUse(parent string, p pair) string {
 	use := p.value.text
 	if !tree.ValidUse(use) {
-		c.fail(p.value, "such as store, store:redis or data/postgres", "uses.%s: %q names no child", p.key.text, short(use))
+		c.addError(p.value, "such as store, store:redis or data/postgres", "uses.%s: %q names no child", p.key.text, truncateText(use))
 		return use
 	}
 	for _, full := range []string{use, parent + "/" + use, c.tree + "/" + use} {
@@ -110,7 +115,7 @@ func (c *portChecker) use(parent string, p pair) string {
 		}
 	}
 	name, _, _ := strings.Cut(use, ":")
-	if path, fault := c.resolve(parent, name); fault == "" && tree.TreeName(path) != c.tree {
+	if path, fault := c.resolvePath(parent, name); fault == "" && tree.TreeName(path) != c.tree {
 		return use // in another tree, which may not exist yet
 	}
 	hint := "no child of this tree has ports"
@@ -119,14 +124,15 @@ func (c *portChecker) use(parent string, p pair) string {
 		ids = append(ids, strings.TrimPrefix(c.addresses[i].ID(), c.tree+"/"))
 	}
 	if ids != nil {
-		hint = "this tree has " + some(ids)
+		hint = "this tree has " + joinFirstThree(ids)
 	}
-	c.fail(p.value, hint, "uses.%s: there is no port %q", p.key.text, short(use))
+	c.addError(p.value, hint, "uses.%s: there is no port %q", p.key.text, truncateText(use))
 	return use
 }
 
-// targets checks where a check connects.
-func (c *portChecker) targets(key string, check *node, d *draft) {
+// checkHealthTargets reports a health check whose address has a variable that nothing sets, or that
+// would connect to the node's listener instead of the program.
+func (c *portChecker) checkHealthTargets(key string, check *node, d *draft) {
 	for _, p := range check.pairs {
 		if !slices.Contains([]string{"tcp", "http", "grpc"}, p.key.text) {
 			continue
@@ -134,30 +140,31 @@ func (c *portChecker) targets(key string, check *node, d *draft) {
 		host, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(p.value.text, "http://"), "https://"), "/")
 		if m := endsInVariable.FindStringSubmatch(host); m != nil && !slices.Contains(d.program.Variables(), m[2]) {
 			if _, err := url.Parse("//" + host); err != nil || p.key.text != "http" {
-				c.fail(p.value, "add ports: {http: 8080}, or uses", "%s.%s: nothing sets $(%s)", key, p.key.text, short(m[2]))
+				c.addError(p.value, "add ports: {http: 8080}, or uses", "%s.%s: nothing sets $(%s)", key, p.key.text, truncateText(m[2]))
 			}
 		}
 		for _, port := range d.program.Ports {
 			if strings.Replace(host, "localhost", tree.Localhost, 1) == port.HostPort() {
-				c.fail(p.value, "write 127.0.0.1:$("+port.Variable()+")", "%s.%s: the node listens on %s, not the program", key, p.key.text, host)
+				c.addError(p.value, "write 127.0.0.1:$("+port.Variable()+")", "%s.%s: the node listens on %s, not the program", key, p.key.text, host)
 			}
 		}
 	}
 }
 
 var (
-	// endsInVariable matches a host:port whose port is a variable, or that is one as a whole.
+	// endsInVariable matches an address whose port is a variable, or that consists of one variable.
 	endsInVariable = regexp.MustCompile(`(^|:)\$\((\w+)\)$`)
 	portVariable   = regexp.MustCompile(`:\$\(\w+\)(/|$)`)
 	hostVariable   = regexp.MustCompile(`^\$\(\w+\)$`)
 )
 
-// withAnyPort returns an address or a URL with examples in the places of variables, to check its form.
-func withAnyPort(s string) string {
+// withPlaceholderPorts replaces the variables in an address or URL with example values, so that its
+// syntax can be checked.
+func withPlaceholderPorts(s string) string {
 	return hostVariable.ReplaceAllString(portVariable.ReplaceAllString(s, ":1$1"), "localhost:1")
 }
 
-// orVariable is the schema of an address that has a pattern, or a variable.
-func orVariable(pattern string) map[string]any {
+// addressSchema returns the schema of an address that either matches pattern or contains a variable.
+func addressSchema(pattern string) map[string]any {
 	return map[string]any{"type": "string", "anyOf": []any{map[string]any{"pattern": pattern}, map[string]any{"pattern": `(^|:)\$\(\w+\)(/|$)`}}}
 }

@@ -22,47 +22,48 @@ const (
 	Starts   = "starts"
 	Stops    = "stops"
 	Restarts = "restarts"
-	// InTurn: like Restarts, but a few at a time (key update).
+	// InTurn is like Restarts, but only a few workers restart at a time (see the key update).
 	InTurn    = "restarts in turn"
 	NoRestart = "no restart"
-	// Grows and Shrinks: there will be more or fewer instances; the others keep running.
+	// Grows and Shrinks mean that the number of instances changes. The other instances keep running.
 	Grows   = "starts instances"
 	Shrinks = "stops instances"
-	// Reshapes: the instances are replaced by others, with other names.
+	// Reshapes means that the instances are replaced by new instances with different names.
 	Reshapes = "stops and starts instances"
-	// Scheduled: it becomes a job, and waits for its time. NextRun: a job changes, and a run in
-	// progress goes on.
+	// Scheduled means that the child becomes a job and waits until it is due. NextRun means that the
+	// change to a job applies from its next run; a run in progress continues.
 	Scheduled = "is scheduled"
 	NextRun   = "from its next run"
-	// Refused was the effect when a child changes between worker, supervisor and instances. It
-	// restarts now.
+	// Refused is no longer used. It was the effect of a change between worker, supervisor and instances.
+	// Such a change now restarts the child.
 	Refused = "refused"
 )
 
 // Change is one difference between two trees.
 type Change struct {
-	// Path of the child, or of the tree.
+	// Path is the path of the child, or the name of the tree.
 	Path string `json:"path"`
 	// Kind is add, remove, change or reorder.
 	Kind string `json:"kind"`
-	// Effect on the process of the child. For a supervisor, "starts" and "stops" also apply to
-	// its workers, which have a Change of their own.
+	// Effect says what happens to the process of the child. For a supervisor, "starts" and "stops" also
+	// apply to its workers, each of which has its own Change.
 	Effect string `json:"effect"`
-	// Fields that differ, in the order of the file. If children were reordered, it has their
-	// order.
+	// Fields lists the keys that differ, in the order of the file. If children were reordered, it holds
+	// their old and new order.
 	Fields []FieldChange `json:"fields,omitempty"`
 	// reason says why the process restarts, if it does; see Reasons.
 	reason string
 }
 
-// FieldChange is one key with its values as YAML; "" means that there is none.
+// FieldChange is one key with its old and new value as YAML. An empty value means that the key is not
+// set.
 type FieldChange struct {
 	Name string `json:"name"`
 	Old  string `json:"old"`
 	New  string `json:"new"`
 }
 
-// String prints name: old -> new.
+// String returns "name: old -> new".
 func (f FieldChange) String() string {
 	show := func(s string) string {
 		switch s {
@@ -76,12 +77,12 @@ func (f FieldChange) String() string {
 	return fmt.Sprintf("%s: %s -> %s", f.Name, show(f.Old), show(f.New))
 }
 
-// String prints a line for the change and one, indented, for each field.
+// String returns one line for the change, followed by an indented line for each field.
 func (c Change) String() string {
 	sign := map[string]string{Add: "+", Remove: "-", Changed: "~", Reorder: "~"}[c.Kind]
 	var b strings.Builder
 	effect := c.Effect
-	if c.Kind == Reorder { // no process restarts now; the new order counts from the next group restart
+	if c.Kind == Reorder { // no process restarts now; the new order applies from the next group restart
 		effect = "children reordered, " + effect
 	}
 	fmt.Fprintf(&b, "%s %s (%s)", sign, c.Path, effect)
@@ -91,30 +92,31 @@ func (c Change) String() string {
 	return b.String()
 }
 
-// Diff lists the differences between two trees: first the tree's own keys, then the children in
-// the order of the new tree, with removed children before their siblings. A nil tree means no
-// tree, so everything is added or removed. Trees with different names are two trees. Without a
-// difference the result is nil.
+// Diff lists the differences between two trees: first the tree's own keys, then the children in the
+// order of the new tree, with removed children before their siblings. If one tree is nil, everything in
+// the other is added or removed. If the names differ, the old tree is removed and the new tree is added.
+// The result is nil if there is no difference.
 func Diff(old, new *tree.Spec) []Change { return DiffAt(old, new, math.MaxInt) }
 
-// DiffAt is Diff with the effects that the changes have in a cluster at a level.
+// DiffAt is like Diff, but reports the effects that the changes have in a cluster at the given
+// compatibility level.
 func DiffAt(old, new *tree.Spec, level int) []Change {
 	d := differ{level: level}
 	switch {
 	case old == nil && new == nil:
 	case old == nil:
-		d.tree(draftTree(*new), Add, Starts)
+		d.addWholeTree(newTreeDraft(*new), Add, Starts)
 	case new == nil:
-		d.tree(draftTree(*old), Remove, Stops)
+		d.addWholeTree(newTreeDraft(*old), Remove, Stops)
 	case old.Name != new.Name:
-		d.tree(draftTree(*old), Remove, Stops)
-		d.tree(draftTree(*new), Add, Starts)
+		d.addWholeTree(newTreeDraft(*old), Remove, Stops)
+		d.addWholeTree(newTreeDraft(*new), Add, Starts)
 	default:
-		a, b := draftTree(*old), draftTree(*new)
-		if fields, _ := changed(treeTable.entries, a, b); len(fields) > 0 {
-			d.add(new.Name, Changed, NoRestart, fields)
+		a, b := newTreeDraft(*old), newTreeDraft(*new)
+		if fields, _ := diffFields(treeTable.entries, a, b); len(fields) > 0 {
+			d.addChange(new.Name, Changed, NoRestart, fields)
 		}
-		d.siblings(new.Name, a.children, b.children, above{a.spec.Exclusive, b.spec.Exclusive, b.spec.Update != nil})
+		d.diffChildren(new.Name, a.children, b.children, inherited{a.spec.Exclusive, b.spec.Exclusive, b.spec.Update != nil})
 	}
 	return d.changes
 }
@@ -124,100 +126,103 @@ type differ struct {
 	changes []Change
 }
 
-func (d *differ) add(path, kind, effect string, fields []FieldChange) {
+func (d *differ) addChange(path, kind, effect string, fields []FieldChange) {
 	d.changes = append(d.changes, Change{Path: path, Kind: kind, Effect: effect, Fields: fields})
 }
 
-// restart adds a change that the process of a child does not survive.
-func (d *differ) restart(path, effect, reason string, fields []FieldChange) {
+// addRestart adds a change that ends the running process of a child.
+func (d *differ) addRestart(path, effect, reason string, fields []FieldChange) {
 	d.changes = append(d.changes, Change{Path: path, Kind: Changed, Effect: effect, Fields: fields, reason: reason})
 }
 
-func (d *differ) tree(t *treeDraft, kind, effect string) {
-	d.add(t.spec.Name, kind, effect, nil)
+// addWholeTree records that a tree and all its children are added or removed.
+func (d *differ) addWholeTree(t *treeDraft, kind, effect string) {
+	d.addChange(t.spec.Name, kind, effect, nil)
 	for _, c := range t.children {
-		d.whole(t.spec.Name, c, kind, effect)
+		d.addSubtree(t.spec.Name, c, kind, effect)
 	}
 }
 
-// whole adds or removes a child and all below it.
-func (d *differ) whole(parent string, c *draft, kind, effect string) {
+// addSubtree records that a child and everything below it is added or removed.
+func (d *differ) addSubtree(parent string, c *draft, kind, effect string) {
 	path := parent + "/" + c.spec.ID
 	if c.isJob() && kind == Add {
 		effect = Scheduled
 	}
-	d.add(path, kind, effect, nil)
+	d.addChange(path, kind, effect, nil)
 	for _, child := range c.children {
-		d.whole(path, child, kind, effect)
+		d.addSubtree(path, child, kind, effect)
 	}
 }
 
-// above describes the supervisors above a child: whether one was exclusive, whether one is now,
-// and whether one has an update policy.
-type above struct{ was, is, rolls bool }
+// inherited holds what a child inherits from the supervisors above it: whether any of them is exclusive
+// in the old tree and in the new tree, and whether any has an update policy in the new tree.
+type inherited struct{ wasExclusive, isExclusive, hasRollingUpdate bool }
 
-func (d *differ) siblings(parent string, old, new []*draft, by above) {
-	before, after := byID(old), byID(new)
+func (d *differ) diffChildren(parent string, old, new []*draft, by inherited) {
+	before, after := indexByID(old), indexByID(new)
 	for _, c := range old {
 		if after[c.spec.ID] == nil {
-			d.whole(parent, c, Remove, Stops)
+			d.addSubtree(parent, c, Remove, Stops)
 		}
 	}
-	if was, is := common(old, after), common(new, before); !slices.Equal(was, is) {
-		d.add(parent, Reorder, NoRestart, []FieldChange{{Name: "children", Old: writeList(was), New: writeList(is)}})
+	if was, is := commonIDs(old, after), commonIDs(new, before); !slices.Equal(was, is) {
+		d.addChange(parent, Reorder, NoRestart, []FieldChange{{Name: "children", Old: formatList(was), New: formatList(is)}})
 	}
 	for _, c := range new {
 		if was := before[c.spec.ID]; was == nil {
-			d.whole(parent, c, Add, Starts)
+			d.addSubtree(parent, c, Add, Starts)
 		} else {
-			d.child(parent+"/"+c.spec.ID, was, c, by)
+			d.diffChild(parent+"/"+c.spec.ID, was, c, by)
 		}
 	}
 }
 
-func (d *differ) child(path string, old, new *draft, by above) {
-	fields, restarts := changed(childTable().entries, old, new)
-	if old.many() && new.many() {
-		fields, restarts = changedMany(old, new)
+func (d *differ) diffChild(path string, old, new *draft, by inherited) {
+	fields, restarts := diffFields(childTable().entries, old, new)
+	if old.hasInstances() && new.hasInstances() {
+		fields, restarts = diffInstanceFields(old, new)
 	}
 	for _, f := range fields {
 		if key := strings.TrimPrefix(f.Name, "pool.template."); d.level == 0 && (key == "stop_signal" || key == "grace") {
 			restarts = append(restarts, key)
 		}
 	}
-	by = above{by.was || old.worker().spec.Exclusive, by.is || new.worker().spec.Exclusive, by.rolls || new.rolls()}
-	if by.was != by.is && new.sup == nil {
-		restarts = append(restarts, "exclusive") // from now on it runs under a lease, or no longer does
-		if old.worker().spec.Exclusive == new.worker().spec.Exclusive {
-			fields = append(fields, FieldChange{Name: "exclusive (by a supervisor above)", Old: fmt.Sprint(by.was), New: fmt.Sprint(by.is)})
+	by = inherited{by.wasExclusive || old.templateOrSelf().spec.Exclusive, by.isExclusive || new.templateOrSelf().spec.Exclusive, by.hasRollingUpdate || new.hasRollingUpdate()}
+	if by.wasExclusive != by.isExclusive && new.sup == nil {
+		restarts = append(restarts, "exclusive") // the child starts or stops running under a lease
+		if old.templateOrSelf().spec.Exclusive == new.templateOrSelf().spec.Exclusive {
+			fields = append(fields, FieldChange{Name: "exclusive (by a supervisor above)", Old: fmt.Sprint(by.wasExclusive), New: fmt.Sprint(by.isExclusive)})
 		}
 	}
 	switch {
 	case new.isJob() && !old.isJob():
-		d.add(path, Changed, Stops+" and "+Scheduled, fields)
+		d.addChange(path, Changed, Stops+" and "+Scheduled, fields)
 	case new.isJob() && len(restarts) > 0:
-		d.add(path, Changed, NextRun, fields)
-	case old.form() != new.form():
-		d.restart(path, Restarts, old.form()+" cannot become "+new.form()+" while it runs", fields)
-	case len(fields) > 0 && len(restarts) > 0 && by.rolls:
-		d.restart(path, InTurn, held(restarts), fields)
+		d.addChange(path, Changed, NextRun, fields)
+	case old.describeChildType() != new.describeChildType():
+		d.addRestart(path, Restarts, old.describeChildType()+" cannot become "+new.describeChildType()+" while it runs", fields)
+	case len(fields) > 0 && len(restarts) > 0 && by.hasRollingUpdate:
+		d.addRestart(path, InTurn, describeRestartReason(restarts), fields)
 	case len(fields) > 0 && len(restarts) > 0:
-		d.restart(path, Restarts, held(restarts), fields)
+		d.addRestart(path, Restarts, describeRestartReason(restarts), fields)
 	case old.spec.EachNode != new.spec.EachNode:
-		d.restart(path, Reshapes, held([]string{"each_node"}), fields)
+		d.addRestart(path, Reshapes, describeRestartReason([]string{"each_node"}), fields)
 	case len(fields) > 0:
-		d.add(path, Changed, manyEffect(old, new), fields)
+		d.addChange(path, Changed, scalingEffect(old, new), fields)
 	}
-	d.siblings(path, old.children, new.children, by)
+	d.diffChildren(path, old.children, new.children, by)
 }
 
-// rolls is true if d or something below it is updated a few at a time.
-func (d *draft) rolls() bool {
-	return d.spec.Update != nil && d.many() || d.sup != nil && d.sup.Update != nil || d.pool != nil && d.pool.update != nil
+// hasRollingUpdate reports whether d has its own update policy, so that its instances or children are
+// updated a few at a time.
+func (d *draft) hasRollingUpdate() bool {
+	return d.spec.Update != nil && d.hasInstances() || d.sup != nil && d.sup.Update != nil || d.pool != nil && d.pool.update != nil
 }
 
-// changed compares all keys, and returns those of the changes that restart a worker.
-func changed[T any](entries []entry[T], old, new *T) (fields []FieldChange, restarts []string) {
+// diffFields returns the keys whose values differ, and the names of those among them that restart a
+// worker.
+func diffFields[T any](entries []entry[T], old, new *T) (fields []FieldChange, restarts []string) {
 	for _, e := range entries {
 		if was, is := e.write(old), e.write(new); was != is {
 			fields = append(fields, FieldChange{Name: e.name, Old: was, New: is})
@@ -229,7 +234,7 @@ func changed[T any](entries []entry[T], old, new *T) (fields []FieldChange, rest
 	return fields, restarts
 }
 
-func byID(children []*draft) map[string]*draft {
+func indexByID(children []*draft) map[string]*draft {
 	m := make(map[string]*draft, len(children))
 	for _, c := range children {
 		m[c.spec.ID] = c
@@ -237,8 +242,8 @@ func byID(children []*draft) map[string]*draft {
 	return m
 }
 
-// common returns the ids of the children that the other tree also has, in order.
-func common(children []*draft, other map[string]*draft) []string {
+// commonIDs returns the ids of the children that are also in other, in order.
+func commonIDs(children []*draft, other map[string]*draft) []string {
 	var ids []string
 	for _, c := range children {
 		if other[c.spec.ID] != nil {

@@ -1,20 +1,18 @@
 // Package spec reads and writes the YAML file that describes a supervision tree, and compares
 // two trees.
 //
-//   - [Parse] accepts a file, or reports up to 20 of its errors, each with line, column, the
-//     wrong text and, if possible, what was probably meant. It fills in all defaults, so adding
-//     a key with its default value is no change.
-//   - [Format] writes the canonical file. Parse(Format(s)) equals s for every s that Parse
-//     returned.
-//   - [Check] says what Parse would refuse in a tree that a program has made.
-//   - [Diff] lists what an apply would add, remove and change, and which processes it would
-//     restart.
+//   - [Parse] accepts a file, or reports up to 20 of its errors, each with line, column, the wrong text
+//     and, if possible, what was probably meant. It fills in all defaults, so adding a key with its
+//     default value does not change the tree.
+//   - [Format] writes the canonical file. Parse(Format(s)) equals s for every s that Parse returned.
+//   - [Check] applies the checks of Parse to a tree that was built in Go code.
+//   - [Diff] lists what an apply would add, remove and change, and which processes it would restart.
 //   - [Schema] returns the JSON Schema 2020-12 of the file, for editors.
-//   - [ParseFaults] and [FormatFaults] read and write the faults of a simulation, with a table
-//     of the same kind.
+//   - [ParseFaults] and [FormatFaults] read and write the fault plan of a simulation.
 //
-// The first four use the same tables (keys.go). An entry in a table is enough to have a key
-// read, written, compared and documented; any other key is refused.
+// Parse, Format, Diff and Schema all use the same tables of keys (keys.go). One entry in a table is
+// enough for a key to be read, written, compared and documented. A key without an entry is refused.
+// Fault plans have a similar table.
 //
 // # The file
 //
@@ -35,12 +33,12 @@
 //     aliases. Aliases are not copied.
 //   - Files that make the YAML library panic.
 //   - exclusive: false below an exclusive supervisor, where it would have no effect.
-//   - A restart budget that can never be used up because the back-off alone takes longer than
-//     the window. The error shows the calculation.
+//   - A restart limit that can never be reached, because the back-offs alone take longer than the
+//     window. The error shows the calculation.
 //
 // The package reads no files, no clock and no environment.
 //
-// Scripts in testdata have files with the exact errors. A fuzz test searches for panics and for
-// trees that do not survive Format. Other tests compare the schema, the tables and the types of
-// package tree.
+// The scripts in testdata contain tree files and the exact errors that they cause. A fuzz test searches
+// for panics and for trees that change when they are formatted and parsed again. Other tests compare the
+// schema, the tables and the types of package tree.
 package spec

@@ -6,21 +6,24 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// treeDraft is a tree as it is in the file. Its spec has no children.
+// treeDraft is a tree in the shape of the file. Its spec.Children is not set; the children are in
+// children.
 type treeDraft struct {
 	spec     tree.Spec
 	children []*draft
 }
 
-// draft is a child as it is in the file. It has the parts of a worker and those of a
-// supervisor, until it is known which of the two it is. Its spec has neither Program,
-// Supervisor nor Children; sup is nil for a worker. For a pool that was read, the worker is a
-// copy of the template; a pool that is to be written has the template only in pool.
+// draft is a child in the shape of the file. It has the fields of both a worker and a supervisor, since
+// the reader does not know at first which of the two it is. In spec, Program, Supervisor and Children
+// are not set. sup is nil for a worker.
+//
+// For a pool that was read from a file, the worker fields are a copy of the template. For a pool that
+// was converted from a tree.ChildSpec, the template is only in pool.
 type draft struct {
 	node     *node
 	spec     tree.ChildSpec
-	program  tree.Program // without its variables
-	env      map[string]variable
+	program  tree.Program // without environment variables and env files, which are in env and envFiles
+	env      map[string]envValue
 	envFiles []string
 	exits    tree.ExitRules
 	job      tree.Job
@@ -29,9 +32,9 @@ type draft struct {
 	children []*draft
 }
 
-// place returns the position to report for a key: its value if there is one, otherwise the
-// child.
-func (d *draft) place(key string) *node {
+// nodeFor returns the node at which to report an error about a key: the key's value, or d.node if the
+// child does not have the key. For a pool it looks in the template first.
+func (d *draft) nodeFor(key string) *node {
 	if d.pool != nil && d.pool.template.node != nil {
 		if p, ok := d.pool.template.node.get(key); ok {
 			return p.value
@@ -43,13 +46,13 @@ func (d *draft) place(key string) *node {
 	return d.node
 }
 
-// build puts the parts together.
-func (d *draft) build() tree.ChildSpec {
+// toSpec converts the draft and its children into a tree.ChildSpec.
+func (d *draft) toSpec() tree.ChildSpec {
 	c := d.spec
 	if d.sup != nil {
 		sup := *d.sup
 		c.Supervisor, c.Placement = &sup, tree.Placement{}
-		c.Children = buildAll(d.children)
+		c.Children = toChildSpecs(d.children)
 		return c
 	}
 	program := d.program
@@ -65,42 +68,43 @@ func (d *draft) build() tree.ChildSpec {
 	return c
 }
 
-func buildAll(drafts []*draft) []tree.ChildSpec {
+func toChildSpecs(drafts []*draft) []tree.ChildSpec {
 	var children []tree.ChildSpec
 	for _, d := range drafts {
-		children = append(children, d.build())
+		children = append(children, d.toSpec())
 	}
 	return children
 }
 
-// draftTree is the reverse of build, for writing and comparing. It fills in the defaults, which
-// a spec that was not made by Parse may lack.
-func draftTree(s tree.Spec) *treeDraft {
+// newTreeDraft converts a spec into a draft, for Format and Diff. It fills in the defaults, which may be
+// missing from a spec that did not come from Parse.
+func newTreeDraft(s tree.Spec) *treeDraft {
 	t := &treeDraft{spec: s}
 	t.spec.Strategy = cmp.Or(s.Strategy, tree.OneForOne)
-	t.spec.RestartPolicy = fullPolicy(s.RestartPolicy)
+	t.spec.RestartPolicy = policyWithDefaults(s.RestartPolicy)
 	t.spec.Children = nil
 	for _, c := range s.Children {
-		t.children = append(t.children, draftChild(c))
+		t.children = append(t.children, newChildDraft(c))
 	}
 	return t
 }
 
-func draftChild(c tree.ChildSpec) *draft {
+func newChildDraft(c tree.ChildSpec) *draft {
 	d := &draft{spec: c}
-	childTable().reset(d)
+	childTable().setDefaults(d)
 	if c.Pool != nil {
 		template := c
 		template.Pool, template.Update = nil, nil
 		d.spec.ID, d.spec.Program, d.spec.Pool, d.spec.Exits = c.ID, nil, nil, nil
-		d.pool = &poolDraft{template: draftChild(template), size: c.Pool.Size, max: c.Pool.Max, policy: fullPolicy(c.Pool.RestartPolicy), update: c.Update}
+		d.pool = &poolDraft{template: newChildDraft(template), size: c.Pool.Size, max: c.Pool.Max, policy: policyWithDefaults(c.Pool.RestartPolicy), update: c.Update}
 		return d
 	}
 	d.spec = c
 	d.spec.Program, d.spec.Supervisor, d.spec.Children = nil, nil, nil
 	d.spec.RestartType = cmp.Or(c.RestartType, tree.Permanent)
 	d.spec.Placement.Mode = cmp.Or(c.Placement.Mode, tree.SpreadOut)
-	if d.spec.Exits = nil; c.Exits != nil {
+	d.spec.Exits = nil
+	if c.Exits != nil {
 		d.exits = *c.Exits
 	}
 	if c.Job != nil {
@@ -111,27 +115,27 @@ func draftChild(c tree.ChildSpec) *draft {
 		d.program.StopSignal = cmp.Or(d.program.StopSignal, defaultSignal)
 		d.program.Grace = cmp.Or(d.program.Grace, tree.DefaultGrace)
 	}
-	d.program.Readiness = fullReadiness(d.program.Readiness)
-	d.program.Probe, d.program.Liveness = fullProbe(d.program.Probe), fullLiveness(d.program.Liveness)
+	d.program.Readiness = readinessWithDefaults(d.program.Readiness)
+	d.program.Probe, d.program.Liveness = probeWithDefaults(d.program.Probe), livenessWithDefaults(d.program.Liveness)
 	if c.Supervisor != nil {
 		sup := *c.Supervisor
 		sup.Strategy = cmp.Or(sup.Strategy, tree.OneForOne)
-		sup.RestartPolicy = fullPolicy(sup.RestartPolicy)
+		sup.RestartPolicy = policyWithDefaults(sup.RestartPolicy)
 		d.sup = &sup
 		for _, child := range c.Children {
-			d.children = append(d.children, draftChild(child))
+			d.children = append(d.children, newChildDraft(child))
 		}
 	}
 	return d
 }
 
-func fullPolicy(p tree.RestartPolicy) tree.RestartPolicy {
+func policyWithDefaults(p tree.RestartPolicy) tree.RestartPolicy {
 	p.Scope = cmp.Or(p.Scope, tree.ScopeChild)
 	return p
 }
 
-// fullProbe is a copy of p with its defaults; nil stays nil.
-func fullProbe(p *tree.Probe) *tree.Probe {
+// probeWithDefaults returns a copy of p with the defaults filled in, or nil if p is nil.
+func probeWithDefaults(p *tree.Probe) *tree.Probe {
 	if p == nil {
 		return nil
 	}
@@ -143,8 +147,8 @@ func fullProbe(p *tree.Probe) *tree.Probe {
 	return &full
 }
 
-// fullReadiness is a copy of q with its defaults; nil stays nil.
-func fullReadiness(q *tree.Readiness) *tree.Readiness {
+// readinessWithDefaults returns a copy of q with the defaults filled in, or nil if q is nil.
+func readinessWithDefaults(q *tree.Readiness) *tree.Readiness {
 	if q == nil {
 		return nil
 	}
@@ -156,8 +160,8 @@ func fullReadiness(q *tree.Readiness) *tree.Readiness {
 	return &full
 }
 
-// fullLiveness is a copy of l with its defaults; nil stays nil.
-func fullLiveness(l *tree.Liveness) *tree.Liveness {
+// livenessWithDefaults returns a copy of l with the defaults filled in, or nil if l is nil.
+func livenessWithDefaults(l *tree.Liveness) *tree.Liveness {
 	if l == nil {
 		return nil
 	}

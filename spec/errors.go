@@ -7,18 +7,19 @@ import (
 	"strings"
 )
 
-// MaxErrors is how many errors Parse reports; it keeps the first by position.
+// MaxErrors is the number of errors that Parse reports at most. It keeps those that come first in the
+// file.
 const MaxErrors = 20
 
-// manyErrors ends reading: more errors would not help anybody.
-const manyErrors = 1000
+// maxCollectedErrors is the number of errors after which the reader stops. More would not help anybody.
+const maxCollectedErrors = 1000
 
 // Error is one mistake in a file.
 type Error struct {
 	File string
 	// Line and Column count from 1; Column counts characters. They are 0 if there is no file.
 	Line, Column int
-	// Path of the child with the mistake ("shop/web/api"), as far as known.
+	// Path is the path of the child with the mistake ("shop/web/api"), as far as it is known.
 	Path string
 	// Text is the wrong text as written, shortened; "" if something is missing.
 	Text string
@@ -26,7 +27,7 @@ type Error struct {
 	Msg, Hint string
 }
 
-// Error prints file:line:column: message; hint. Without a file it names the path instead.
+// Error returns "file:line:column: message; hint". If there is no position, it names the path instead.
 func (e Error) Error() string {
 	s := fmt.Sprintf("%s:%d:%d: %s", e.File, e.Line, e.Column, e.Msg)
 	if e.Line == 0 {
@@ -38,7 +39,7 @@ func (e Error) Error() string {
 	return s
 }
 
-// Errors are the mistakes in a file, by position, from 1 to MaxErrors of them.
+// Errors lists the mistakes in a file, sorted by position. It has from 1 to MaxErrors elements.
 type Errors []Error
 
 // Error prints one error per line.
@@ -53,9 +54,9 @@ func (e Errors) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// inOrder sorts errors by position, removes duplicates (the value of an alias is read once for
-// each use) and keeps the first MaxErrors.
-func inOrder(errs []Error) Errors {
+// sortAndLimitErrors sorts errors by position, removes duplicates and keeps the first MaxErrors.
+// Duplicates arise because the value of an alias is read once for each use.
+func sortAndLimitErrors(errs []Error) Errors {
 	slices.SortStableFunc(errs, func(a, b Error) int {
 		return cmp.Or(a.Line-b.Line, a.Column-b.Column)
 	})
@@ -65,8 +66,8 @@ func inOrder(errs []Error) Errors {
 	return Errors(errs[:min(len(errs), MaxErrors)])
 }
 
-// short shortens a text for a message.
-func short(s string) string {
+// truncateText shortens s to 60 characters, for use in a message.
+func truncateText(s string) string {
 	const most = 60
 	runes := []rune(s)
 	if len(runes) <= most {

@@ -16,23 +16,23 @@ const MaxFaults = 10_000
 // Partition, Leader, Drain and Apply is set.
 type Fault struct {
 	At time.Duration `json:"at"`
-	// Node loses power and gets it back after Down; 0 means never.
+	// Node is the node that loses power. The power returns after Down, or never if Down is 0.
 	Node string        `json:"node,omitempty"`
 	Down time.Duration `json:"down,omitempty"`
-	// Crash is a pattern of paths: * stands for any part of a name, /** at the end for
-	// everything below. Each matching child crashes Times times: now, and then whenever it has
-	// run for Every again.
+	// Crash is a pattern of paths: * stands for any part of a name, and /** at the end for everything
+	// below. Each matching child crashes Times times: first at At, and then each time it has run for
+	// Every.
 	Crash string        `json:"crash,omitempty"`
 	Times int           `json:"times,omitempty"`
 	Every time.Duration `json:"every,omitempty"`
-	// Partition disconnects the named nodes from the others, for the time For.
+	// Partition disconnects the named nodes from the others for the duration For.
 	Partition []string `json:"partition,omitempty"`
-	// Leader is "down": the leader loses power, for the time For.
+	// Leader is "down" if the leader loses power for the duration For.
 	Leader string `json:"leader,omitempty"`
 	// Drain moves all children off a node, which accepts children again after For.
 	Drain string `json:"drain,omitempty"`
-	// Apply is not a fault itself, but can lead to some: this tree file is applied, a new
-	// version of a tree or another tree.
+	// Apply names a tree file to apply: a new version of a tree, or another tree. This is not a fault in
+	// itself, but it can cause faults.
 	Apply string `json:"apply,omitempty"`
 	// For is the duration; 0 means for ever.
 	For time.Duration `json:"for,omitempty"`
@@ -44,10 +44,10 @@ const LeaderDown = "down"
 // String returns the fault as one line of a plan.
 func (f Fault) String() string {
 	f.Times = max(1, f.Times)
-	return faultTable.write(&f)
+	return faultTable.formatInline(&f)
 }
 
-// Hits is true if Crash matches a child.
+// Hits reports whether the pattern in Crash matches the path of a child.
 func (f Fault) Hits(child string) bool {
 	if above, all := strings.CutSuffix(f.Crash, "/**"); all {
 		for at := path.Dir(child); at != "."; at = path.Dir(at) {
@@ -61,8 +61,8 @@ func (f Fault) Hits(child string) bool {
 	return ok
 }
 
-// kinds returns the keys that determine the kind of the fault.
-func (f Fault) kinds() (given []string) {
+// kindKeys returns which of the keys node, crash, partition, leader, drain and apply are set.
+func (f Fault) kindKeys() (given []string) {
 	for _, k := range []struct {
 		key string
 		has bool
@@ -77,8 +77,8 @@ func (f Fault) kinds() (given []string) {
 	return given
 }
 
-// allowedWith lists the kinds of fault with which a key is allowed.
-var allowedWith = map[string][]string{
+// faultKindsByKey lists, for each optional key, the kinds of fault that may have it.
+var faultKindsByKey = map[string][]string{
 	"down": {"node"}, "times": {"crash"}, "every": {"crash"}, "for": {"partition", "leader", "drain"},
 }
 
@@ -89,11 +89,11 @@ var faultTable = table[Fault]{name: "a fault", doc: "What goes wrong, and when."
 		bind(entry[Fault]{name: "node", doc: "The node that loses power."},
 			idKind(), "", func(f *Fault) *string { return &f.Node }),
 		bind(entry[Fault]{name: "down", doc: "How long the power is off. Without it, for ever."},
-			unset(durationKind(time.Millisecond, maxDuration)), 0, func(f *Fault) *time.Duration { return &f.Down }),
+			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(f *Fault) *time.Duration { return &f.Down }),
 		bind(entry[Fault]{name: "crash", doc: "The children that crash: a path, in which * stands for any part of a name, and /** at the end for everything below."},
 			textKind(), "", func(f *Fault) *string { return &f.Crash }),
 		bind(entry[Fault]{name: "times", doc: "How often each of them crashes."},
-			wholeKind(1, 10_000), 1, func(f *Fault) *int { return &f.Times }),
+			intKind(1, 10_000), 1, func(f *Fault) *int { return &f.Times }),
 		bind(entry[Fault]{name: "every", doc: "How long each of them runs before it crashes again."},
 			durationKind(0, maxDuration), 0, func(f *Fault) *time.Duration { return &f.Every }),
 		bind(entry[Fault]{name: "partition", doc: "The nodes that are disconnected from all others."},
@@ -105,15 +105,17 @@ var faultTable = table[Fault]{name: "a fault", doc: "What goes wrong, and when."
 		bind(entry[Fault]{name: "apply", doc: "The tree file that is applied: a new version of a tree, or another tree. A relative path starts at the folder of the plan."},
 			textKind(), "", func(f *Fault) *string { return &f.Apply }),
 		bind(entry[Fault]{name: "for", doc: "How long it lasts. Without it, for ever."},
-			unset(durationKind(time.Millisecond, maxDuration)), 0, func(f *Fault) *time.Duration { return &f.For }),
+			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(f *Fault) *time.Duration { return &f.For }),
 	}}
 
-// ParseFaults reads a plan of faults: a list of maps. nodes and paths are those that exist; a
-// fault that matches none of them is a mistake. open returns the paths of the workers in a tree
-// file that is applied; if it is nil, none can be. name is the file name in errors, which are
-// of type [Errors]. The faults are returned in order of their times.
+// ParseFaults reads a fault plan, which is a list of maps, and returns the faults sorted by time. name
+// is the file name in errors, which are of type [Errors].
+//
+// nodes and paths list the nodes and workers that exist. A fault that matches none of them is an error.
+// For a fault that applies a tree file, open returns the paths of the workers in that file. If open is
+// nil, such faults are refused.
 func ParseFaults(name string, data []byte, nodes, paths []string, open func(file string) ([]string, error)) ([]Fault, error) {
-	text, fault := clean(data)
+	text, fault := normalizeText(data)
 	var root *node
 	if fault == nil {
 		root, fault = readYAML(text)
@@ -125,10 +127,10 @@ func ParseFaults(name string, data []byte, nodes, paths []string, open func(file
 		fault.File = name
 		return nil, Errors{*fault}
 	}
-	r := &reader{unknownHint: didYouMean}
-	faults := readFaults(r, root, &names{nodes, slices.Clone(paths), open})
+	r := &reader{unknownKeyHint: didYouMean}
+	faults := readFaults(r, root, &faultTargets{nodes, slices.Clone(paths), open})
 	if len(r.errs) > 0 {
-		errs := inOrder(r.errs)
+		errs := sortAndLimitErrors(r.errs)
 		for i := range errs {
 			errs[i].File = name
 		}
@@ -147,31 +149,31 @@ func FormatFaults(faults []Fault) []byte {
 	return []byte(b.String())
 }
 
-// names are the nodes, paths and files that a plan can refer to.
-type names struct {
+// faultTargets holds the nodes, paths and files that a plan can refer to.
+type faultTargets struct {
 	nodes, paths []string
 	open         func(file string) ([]string, error)
 }
 
-func readFaults(r *reader, root *node, known *names) (faults []Fault) {
-	if root.is != listValue {
-		r.fail(root, "begin each with a dash: - {at: 10s, node: n2, down: 30s}", "a plan is a list of faults, not %s", root.describe())
+func readFaults(r *reader, root *node, known *faultTargets) (faults []Fault) {
+	if root.typ != listValue {
+		r.addError(root, "begin each with a dash: - {at: 10s, node: n2, down: 30s}", "a plan is a list of faults, not %s", root.describe())
 		return nil
 	}
 	for i, item := range root.items {
 		if i == MaxFaults {
-			r.fail(item, "", "a plan has at most %d faults", MaxFaults)
+			r.addError(item, "", "a plan has at most %d faults", MaxFaults)
 			return nil
 		}
-		if !r.count(item) {
+		if !r.countValue(item) {
 			return nil
 		}
 		var f Fault
-		r.key, r.in = "", fmt.Sprintf("fault %d", i+1)
-		if item.is != mapValue {
-			r.fail(item, "write {at: 10s, node: n2, down: 30s}", "%s must be a map, not %s", r.in, item.describe())
+		r.key, r.owner = "", fmt.Sprintf("fault %d", i+1)
+		if item.typ != mapValue {
+			r.addError(item, "write {at: 10s, node: n2, down: 30s}", "%s must be a map, not %s", r.owner, item.describe())
 		} else if faultTable.read(r, item, &f) {
-			known.check(r, item, f)
+			known.checkFault(r, item, f)
 		}
 		if f.Crash == "" {
 			f.Times = 0
@@ -181,20 +183,20 @@ func readFaults(r *reader, root *node, known *names) (faults []Fault) {
 	return faults
 }
 
-// check checks the combination of keys, and the names that the fault refers to.
-func (known *names) check(r *reader, n *node, f Fault) {
-	given := f.kinds()
+// checkFault checks the combination of keys in a fault, and the names that the fault refers to.
+func (known *faultTargets) checkFault(r *reader, n *node, f Fault) {
+	given := f.kindKeys()
 	if len(given) != 1 {
 		has := "none"
 		if len(given) > 0 {
 			has = strings.Join(given, " and ")
 		}
-		r.fail(n, "write each fault as an item of its own", "%s needs exactly one of node, crash, partition, leader, drain and apply; it has %s", r.in, has)
+		r.addError(n, "write each fault as an item of its own", "%s needs exactly one of node, crash, partition, leader, drain and apply; it has %s", r.owner, has)
 		return
 	}
 	for _, p := range n.pairs {
-		if maps := allowedWith[p.key.text]; maps != nil && !slices.Contains(maps, given[0]) {
-			r.fail(p.key, "", "%q in %s belongs to %s, not to %s", p.key.text, r.in, strings.Join(maps, ", "), given[0])
+		if maps := faultKindsByKey[p.key.text]; maps != nil && !slices.Contains(maps, given[0]) {
+			r.addError(p.key, "", "%q in %s belongs to %s, not to %s", p.key.text, r.owner, strings.Join(maps, ", "), given[0])
 		}
 	}
 	at, _ := n.get(given[0])
@@ -207,45 +209,46 @@ func (known *names) check(r *reader, n *node, f Fault) {
 		for i, name := range f.Partition {
 			known.checkNode(r, at.value, name)
 			if slices.Contains(f.Partition[:i], name) {
-				r.fail(at.value, "", "partition names %s twice", name)
+				r.addError(at.value, "", "partition names %s twice", name)
 			}
 		}
 		if len(f.Partition) >= len(known.nodes) {
-			r.fail(at.value, "leave out those of one side", "partition names every node, so that none is cut off from another")
+			r.addError(at.value, "leave out those of one side", "partition names every node, so that none is cut off from another")
 		}
 	case f.Leader == "":
 		known.checkNode(r, at.value, f.Node+f.Drain)
 	}
 }
 
-func (known *names) checkNode(r *reader, n *node, name string) {
+func (known *faultTargets) checkNode(r *reader, n *node, name string) {
 	if slices.Contains(known.nodes, name) {
 		return
 	}
 	hint := didYouMean(name, known.nodes)
 	if hint == "" {
-		hint = "there are " + few(known.nodes)
+		hint = "there are " + joinFirstFive(known.nodes)
 	}
-	r.fail(n, hint, "%s: there is no node %q", r.in, short(name))
+	r.addError(n, hint, "%s: there is no node %q", r.owner, truncateText(name))
 }
 
-// checkFile reads a tree file. Later faults may refer to its workers.
-func (known *names) checkFile(r *reader, n *node, file string) {
+// checkFile opens the tree file that a fault applies, and adds its workers to the paths that later
+// faults may refer to.
+func (known *faultTargets) checkFile(r *reader, n *node, file string) {
 	if known.open == nil {
-		r.fail(n, "", "%s: no file can be applied here", r.in)
+		r.addError(n, "", "%s: no file can be applied here", r.owner)
 		return
 	}
 	paths, err := known.open(file)
 	if err != nil {
-		r.fail(n, "", "%s: %v", r.in, err)
+		r.addError(n, "", "%s: %v", r.owner, err)
 		return
 	}
 	known.paths = append(known.paths, paths...)
 }
 
-func (known *names) checkPattern(r *reader, n *node, f Fault) {
+func (known *faultTargets) checkPattern(r *reader, n *node, f Fault) {
 	if _, err := path.Match(f.Crash, ""); err != nil {
-		r.fail(n, "write a path such as shop/web/api, or shop/web/*", "%s: %q is not a pattern of paths", r.in, short(f.Crash))
+		r.addError(n, "write a path such as shop/web/api, or shop/web/*", "%s: %q is not a pattern of paths", r.owner, truncateText(f.Crash))
 		return
 	}
 	if slices.ContainsFunc(known.paths, f.Hits) {
@@ -253,13 +256,12 @@ func (known *names) checkPattern(r *reader, n *node, f Fault) {
 	}
 	hint := didYouMean(f.Crash, known.paths)
 	if hint == "" {
-		hint = "there are " + few(known.paths)
+		hint = "there are " + joinFirstFive(known.paths)
 	}
-	r.fail(n, hint, "%s: %q matches no worker of the tree", r.in, short(f.Crash))
+	r.addError(n, hint, "%s: %q matches no worker of the tree", r.owner, truncateText(f.Crash))
 }
 
-// few returns the first of many names.
-func few(names []string) string {
+func joinFirstFive(names []string) string {
 	if len(names) > 5 {
 		return strings.Join(names[:5], ", ") + ", …"
 	}

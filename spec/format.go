@@ -12,16 +12,16 @@ import (
 // writes trees that Parse would refuse.
 func Format(s tree.Spec) []byte {
 	var b bytes.Buffer
-	t := draftTree(s)
+	t := newTreeDraft(s)
 	writeKeys(&b, "", "", treeTable.entries, t)
 	writeChildren(&b, "", t.children)
 	return b.Bytes()
 }
 
-// writeKeys writes the keys that do not have their default value. The first of them is indented
-// by first, the others by indent.
-func writeKeys[T any](b *bytes.Buffer, first, indent string, entries []entry[T], from *T) {
-	lead := first
+// writeKeys writes the keys that do not have their default value. The first line begins with
+// firstPrefix, and the other lines with indent.
+func writeKeys[T any](b *bytes.Buffer, firstPrefix, indent string, entries []entry[T], from *T) {
+	lead := firstPrefix
 	for _, e := range entries {
 		if e.name == "children" || e.isDefault(from) {
 			continue

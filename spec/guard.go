@@ -14,19 +14,19 @@ import (
 )
 
 const (
-	// MaxFile is the greatest length of a file, in bytes.
+	// MaxFile is the maximum size of a file, in bytes.
 	MaxFile = 4 << 20
-	// maxNesting limits the recursion of the YAML parser. Each level of the tree takes two, a
-	// list and a map; the rest is for the values in a child.
+	// maxNesting limits the recursion of the YAML parser. Each level of the tree needs two levels of
+	// nesting, a list and a map. The rest is for the values in a child.
 	maxNesting = 4 * tree.MaxDepth
-	// maxKeys limits the keys in one map: the YAML parser calls itself for each key and copies
-	// those before it, which takes quadratic time.
+	// maxKeys limits the number of keys in one map. The YAML parser recurses for each key and copies the
+	// keys before it, which takes quadratic time.
 	maxKeys = 1000
 )
 
-// clean checks the bytes of a file and returns them without a byte order mark
-// and with \n as the only line break, which is how YAML reads them anyway.
-func clean(data []byte) (string, *Error) {
+// normalizeText checks the size and the characters of a file. It returns the text without a byte order
+// mark and with \n as the only line break, which is how YAML reads it anyway.
+func normalizeText(data []byte) (string, *Error) {
 	if len(data) > MaxFile {
 		return "", &Error{Line: 1, Column: 1, Msg: fmt.Sprintf(
 			"the file has %d bytes; a tree file has at most %d (4 MiB)", len(data), MaxFile)}
@@ -51,134 +51,134 @@ func clean(data []byte) (string, *Error) {
 	return text, nil
 }
 
-// guard checks the tokens of a file for what must not reach the YAML parser, which is recursive
-// and has no limits.
-type guard struct {
-	flow  int // open [ and {
-	chain int // keys since the last [ { or , in flow style: "[a: b: c: …"
-	stack []indent
-	marks map[token.Type]bool // of the document: --- and ...
+// tokenGuard rejects files that must not reach the YAML parser, which is recursive and has no limits. It
+// looks only at the tokens.
+type tokenGuard struct {
+	flowDepth int // number of unclosed [ and {
+	flowKeys  int // keys since the last bracket or comma in flow style, as in "[a: b: c: …"
+	stack     []openBlock
+	markers   map[token.Type]bool // document markers seen so far: --- and ...
 }
 
-// indent is one open list or map in block style.
-type indent struct {
+// openBlock is a list or map in block style that has not ended yet.
+type openBlock struct {
 	column, keys int
 	list         bool
 }
 
-// tokenize splits a file into tokens and stops at the first offence.
-func (g *guard) tokenize(text string) (tokens token.Tokens, fault *Error) {
+// tokenize splits a file into tokens. It stops at the first token that is not allowed.
+func (g *tokenGuard) tokenize(text string) (tokens token.Tokens, fault *Error) {
 	var s scanner.Scanner
 	s.Init(text)
 	for {
 		next, err := s.Scan()
 		from := len(tokens)
 		tokens.Add(next...)
-		if fault := g.check(tokens, from); fault != nil {
+		if fault := g.checkTokens(tokens, from); fault != nil {
 			return nil, fault
 		}
 		if err == io.EOF {
 			return tokens, nil
 		}
-		if err != nil { // it comes as an invalid token too; make sure
-			return nil, &Error{Line: 1, Column: 1, Msg: "cannot read this as YAML: " + short(err.Error())}
+		if err != nil { // the scanner also returns an invalid token, so this is only a safeguard
+			return nil, &Error{Line: 1, Column: 1, Msg: "cannot read this as YAML: " + truncateText(err.Error())}
 		}
 	}
 }
 
-// check returns the first offence among the tokens from an index on.
-func (g *guard) check(tokens token.Tokens, from int) *Error {
+// checkTokens returns an error for the first token in tokens[from:] that is not allowed.
+func (g *tokenGuard) checkTokens(tokens token.Tokens, from int) *Error {
 	for i := from; i < len(tokens); i++ {
 		tk := tokens[i]
-		if err := g.refuse(tokens, i); err != nil {
+		if err := g.checkSupported(tokens, i); err != nil {
 			return err
 		}
-		g.follow(tokens, i)
-		if g.flow+len(g.stack) > maxNesting || g.chain > maxNesting {
-			return at(tk, fmt.Sprintf("lists and maps are nested deeper than %d", maxNesting),
+		g.trackNesting(tokens, i)
+		if g.flowDepth+len(g.stack) > maxNesting || g.flowKeys > maxNesting {
+			return errorAtToken(tk, fmt.Sprintf("lists and maps are nested deeper than %d", maxNesting),
 				fmt.Sprintf("a tree has at most %d levels", tree.MaxDepth))
 		}
-		if n := len(g.stack); n > 0 && g.stack[n-1].keys > maxKeys || g.flow > 0 && g.chain > maxKeys {
-			return at(tk, fmt.Sprintf("a map has at most %d keys", maxKeys), "")
+		if n := len(g.stack); n > 0 && g.stack[n-1].keys > maxKeys || g.flowDepth > 0 && g.flowKeys > maxKeys {
+			return errorAtToken(tk, fmt.Sprintf("a map has at most %d keys", maxKeys), "")
 		}
 	}
 	return nil
 }
 
-func at(tk *token.Token, msg, hint string) *Error {
-	return &Error{Line: tk.Position.Line, Column: tk.Position.Column, Text: short(tk.Value), Msg: msg, Hint: hint}
+func errorAtToken(tk *token.Token, msg, hint string) *Error {
+	return &Error{Line: tk.Position.Line, Column: tk.Position.Column, Text: truncateText(tk.Value), Msg: msg, Hint: hint}
 }
 
-// refuse reports YAML features that a tree file does not use.
-func (g *guard) refuse(tokens token.Tokens, i int) *Error {
+// checkSupported returns an error if token i is invalid or uses a YAML feature that tree files do not
+// support.
+func (g *tokenGuard) checkSupported(tokens token.Tokens, i int) *Error {
 	tk := tokens[i]
 	switch tk.Type {
 	case token.InvalidType:
-		return badYAML(tk, tk.Error)
+		return invalidYAMLError(tk, tk.Error)
 	case token.DocumentHeaderType, token.DocumentEndType:
-		if g.marks[tk.Type] {
-			return at(tk, "a second document begins here", "a file holds one tree")
+		if g.markers[tk.Type] {
+			return errorAtToken(tk, "a second document begins here", "a file holds one tree")
 		}
-		*g = guard{marks: map[token.Type]bool{tk.Type: true, token.DocumentHeaderType: true}}
+		*g = tokenGuard{markers: map[token.Type]bool{tk.Type: true, token.DocumentHeaderType: true}}
 	case token.TagType:
-		return at(tk, fmt.Sprintf("the tag %q is not supported", short(tk.Value)), `leave it out; put the value in quotes if it is a text`)
+		return errorAtToken(tk, fmt.Sprintf("the tag %q is not supported", truncateText(tk.Value)), `leave it out; put the value in quotes if it is a text`)
 	case token.DirectiveType:
-		return at(tk, "directives (%) are not supported", "")
+		return errorAtToken(tk, "directives (%) are not supported", "")
 	case token.MappingKeyType:
-		return at(tk, `a key after "?" is not supported`, "write key: value")
+		return errorAtToken(tk, `a key after "?" is not supported`, "write key: value")
 	case token.AnchorType:
 		if i >= 2 && tokens[i-2].Type == token.AnchorType {
-			return at(tk, "a value has at most one anchor", "")
+			return errorAtToken(tk, "a value has at most one anchor", "")
 		}
 	}
 	return nil
 }
 
-// follow tracks which lists and maps are open after token i.
-func (g *guard) follow(tokens token.Tokens, i int) {
+// trackNesting updates which lists and maps are open after token i.
+func (g *tokenGuard) trackNesting(tokens token.Tokens, i int) {
 	tk := tokens[i]
 	switch tk.Type {
 	case token.SequenceStartType, token.MappingStartType:
-		g.flow, g.chain = g.flow+1, 0
+		g.flowDepth, g.flowKeys = g.flowDepth+1, 0
 	case token.SequenceEndType, token.MappingEndType:
-		g.flow, g.chain = max(0, g.flow-1), 0
+		g.flowDepth, g.flowKeys = max(0, g.flowDepth-1), 0
 	case token.CollectEntryType:
-		g.chain = 0
+		g.flowKeys = 0
 	case token.SequenceEntryType:
-		g.enter(indent{column: tk.Position.Column, list: true})
+		g.addEntry(openBlock{column: tk.Position.Column, list: true})
 	case token.MappingValueType:
 		if i > 0 {
 			tk = tokens[i-1]
 		}
-		g.enter(indent{column: tk.Position.Column})
+		g.addEntry(openBlock{column: tk.Position.Column})
 	}
 }
 
-// enter records an entry of a list or map at a column, and closes everything further to the
-// right.
-func (g *guard) enter(in indent) {
-	if g.flow > 0 {
-		g.chain++
+// addEntry records an entry of a list or map, and closes all blocks that are indented further.
+func (g *tokenGuard) addEntry(block openBlock) {
+	if g.flowDepth > 0 {
+		g.flowKeys++
 		return
 	}
 	n := len(g.stack)
-	for n > 0 && (g.stack[n-1].column > in.column || g.stack[n-1].column == in.column && g.stack[n-1].list && !in.list) {
+	for n > 0 && (g.stack[n-1].column > block.column || g.stack[n-1].column == block.column && g.stack[n-1].list && !block.list) {
 		n--
 	}
 	g.stack = g.stack[:n]
-	if n > 0 && g.stack[n-1].column == in.column && g.stack[n-1].list == in.list {
-		if !in.list {
+	if n > 0 && g.stack[n-1].column == block.column && g.stack[n-1].list == block.list {
+		if !block.list {
 			g.stack[n-1].keys++
 		}
 		return
 	}
-	g.stack = append(g.stack, in)
+	g.stack = append(g.stack, block)
 }
 
-// badYAML returns an error of the YAML library, with a hint.
-func badYAML(tk *token.Token, msg string) *Error {
+// invalidYAMLError turns a message of the YAML library into an Error with a hint.
+func invalidYAMLError(tk *token.Token, msg string) *Error {
 	msg = strings.ReplaceAll(msg, "\t", `\t`)
-	return at(tk, "cannot read this as YAML: "+msg, yamlHint(msg))
+	return errorAtToken(tk, "cannot read this as YAML: "+msg, yamlHint(msg))
 }
 
 // yamlHint explains the most common mistakes in YAML.

@@ -8,8 +8,8 @@ import (
 
 const defaultSignal = "SIGTERM"
 
-// The tables are the file format. Parse, Format, Diff and Schema follow them,
-// so a key is added by adding an entry.
+// The tables of keys define the file format. Parse, Format, Diff and Schema all use them, so to add a
+// key, add an entry.
 
 var treeTable = table[treeDraft]{name: "the tree", doc: "A supervision tree: the root supervisor, its name and its children.",
 	entries: []entry[treeDraft]{
@@ -19,9 +19,9 @@ var treeTable = table[treeDraft]{name: "the tree", doc: "A supervision tree: the
 		bind(entry[treeDraft]{name: "strategy", field: "Spec.Strategy", doc: strategyDoc, examples: []any{"rest_for_one"}},
 			strategyKind(), tree.OneForOne, func(t *treeDraft) *tree.Strategy { return &t.spec.Strategy }),
 		bind(entry[treeDraft]{name: "restart_policy", field: "Spec.RestartPolicy", doc: policyDoc, examples: policyExamples()},
-			policyKind(), tree.DefaultRestartPolicy(), func(t *treeDraft) *tree.RestartPolicy { return &t.spec.RestartPolicy }),
+			restartPolicyKind(), tree.DefaultRestartPolicy(), func(t *treeDraft) *tree.RestartPolicy { return &t.spec.RestartPolicy }),
 		treeExhaustedEntry(),
-		autoEntry("Spec.AutoShutdown", func(t *treeDraft) *tree.AutoShutdown { return &t.spec.AutoShutdown }),
+		autoShutdownEntry("Spec.AutoShutdown", func(t *treeDraft) *tree.AutoShutdown { return &t.spec.AutoShutdown }),
 		bind(entry[treeDraft]{name: "update", field: "Spec.Update", doc: updateDoc, examples: updateExamples()},
 			updateKind(), nil, func(t *treeDraft) **tree.UpdatePolicy { return &t.spec.Update }),
 		bind(entry[treeDraft]{name: "exclusive", field: "Spec.Exclusive", examples: []any{true},
@@ -57,7 +57,7 @@ var policyTable = table[tree.RestartPolicy]{name: "restart_policy", doc: policyD
 	entries: []entry[tree.RestartPolicy]{
 		bind(entry[tree.RestartPolicy]{name: "max_restarts", field: "RestartPolicy.MaxRestarts", examples: []any{3},
 			doc: "Restarts allowed within max_seconds: of each child or, with `scope: supervisor`, of all children together. With 0 the first failure is one too many."},
-			wholeKind(0, tree.MaxRestarts), tree.DefaultMaxRestarts, func(p *tree.RestartPolicy) *int { return &p.MaxRestarts }),
+			intKind(0, tree.MaxRestarts), tree.DefaultMaxRestarts, func(p *tree.RestartPolicy) *int { return &p.MaxRestarts }),
 		bind(entry[tree.RestartPolicy]{name: "max_seconds", field: "RestartPolicy.MaxSeconds", examples: []any{60, "5m"},
 			doc: "Length of the sliding window: a number of seconds or a duration. The waits before max_restarts restarts must fit into it."},
 			secondsKind(), tree.DefaultMaxSeconds, func(p *tree.RestartPolicy) *time.Duration { return &p.MaxSeconds }),
@@ -70,7 +70,7 @@ var policyTable = table[tree.RestartPolicy]{name: "restart_policy", doc: policyD
 			backoffKind(), tree.DefaultRestartPolicy().Backoff, func(p *tree.RestartPolicy) *tree.Backoff { return &p.Backoff }),
 	}}
 
-// backoffDraft has exactly one of its fields.
+// backoffDraft is a back-off in the shape of the file. Exactly one of its fields must be set.
 type backoffDraft struct {
 	exponential *tree.Backoff
 	fixed       *time.Duration
@@ -80,17 +80,17 @@ var backoffTable = table[backoffDraft]{name: "backoff", doc: "The wait before a 
 	entries: []entry[backoffDraft]{
 		bind(entry[backoffDraft]{name: "exponential", field: "Backoff.Kind", examples: []any{map[string]any{"base": "1s", "max": "60s"}},
 			doc: "The wait is `base` before the first restart in the window, and doubles with each further one, up to `max`."},
-			optional(exponentialTable.kind()), nil, func(b *backoffDraft) **tree.Backoff { return &b.exponential }),
+			optionalKind(exponentialTable.asKind()), nil, func(b *backoffDraft) **tree.Backoff { return &b.exponential }),
 		bind(entry[backoffDraft]{name: "fixed", field: "Backoff.Kind", doc: "The wait before every restart. With 0s it restarts at once.", examples: []any{"0s", "2s"}},
-			optional(durationKind(0, maxWait)), nil, func(b *backoffDraft) **time.Duration { return &b.fixed }),
+			optionalKind(durationKind(0, maxBackoff)), nil, func(b *backoffDraft) **time.Duration { return &b.fixed }),
 	}}
 
 var exponentialTable = table[tree.Backoff]{name: "exponential", doc: "A wait that doubles.",
 	entries: []entry[tree.Backoff]{
 		bind(entry[tree.Backoff]{name: "base", field: "Backoff.Base", doc: "The first wait.", examples: []any{"100ms"}},
-			durationKind(time.Millisecond, maxWait), tree.DefaultBackoffBase, func(b *tree.Backoff) *time.Duration { return &b.Base }),
+			durationKind(time.Millisecond, maxBackoff), tree.DefaultBackoffBase, func(b *tree.Backoff) *time.Duration { return &b.Base }),
 		bind(entry[tree.Backoff]{name: "max", field: "Backoff.Max", doc: "The longest wait.", examples: []any{"10s"}},
-			durationKind(time.Millisecond, maxWait), tree.DefaultBackoffMax, func(b *tree.Backoff) *time.Duration { return &b.Max }),
+			durationKind(time.Millisecond, maxBackoff), tree.DefaultBackoffMax, func(b *tree.Backoff) *time.Duration { return &b.Max }),
 	}}
 
 var supervisorTable = table[tree.SupervisorSpec]{name: "supervisor", doc: "The settings of a supervisor below the root. `{}` takes the defaults.",
@@ -98,16 +98,16 @@ var supervisorTable = table[tree.SupervisorSpec]{name: "supervisor", doc: "The s
 		bind(entry[tree.SupervisorSpec]{name: "strategy", field: "SupervisorSpec.Strategy", doc: strategyDoc, examples: []any{"one_for_all"}},
 			strategyKind(), tree.OneForOne, func(s *tree.SupervisorSpec) *tree.Strategy { return &s.Strategy }),
 		bind(entry[tree.SupervisorSpec]{name: "restart_policy", field: "SupervisorSpec.RestartPolicy", doc: policyDoc, examples: policyExamples()},
-			policyKind(), tree.DefaultRestartPolicy(), func(s *tree.SupervisorSpec) *tree.RestartPolicy { return &s.RestartPolicy }),
-		autoEntry("SupervisorSpec.AutoShutdown", func(s *tree.SupervisorSpec) *tree.AutoShutdown { return &s.AutoShutdown }),
+			restartPolicyKind(), tree.DefaultRestartPolicy(), func(s *tree.SupervisorSpec) *tree.RestartPolicy { return &s.RestartPolicy }),
+		autoShutdownEntry("SupervisorSpec.AutoShutdown", func(s *tree.SupervisorSpec) *tree.AutoShutdown { return &s.AutoShutdown }),
 		bind(entry[tree.SupervisorSpec]{name: "update", field: "SupervisorSpec.Update", doc: updateDoc, examples: updateExamples()},
 			updateKind(), nil, func(s *tree.SupervisorSpec) **tree.UpdatePolicy { return &s.Update }),
 	}}
 
-var limitTable = table[tree.Limit]{name: "ulimits", doc: "A soft and a hard limit.",
+var ulimitTable = table[tree.Limit]{name: "ulimits", doc: "A soft and a hard limit.",
 	entries: []entry[tree.Limit]{
 		bind(entry[tree.Limit]{name: "soft", required: true, field: "Limit.Soft", doc: "The limit in force. The program may raise it up to `hard`.", examples: []any{1024}},
-			boundKind(), 0, func(l *tree.Limit) *int64 { return &l.Soft }),
+			ulimitValueKind(), 0, func(l *tree.Limit) *int64 { return &l.Soft }),
 		bind(entry[tree.Limit]{name: "hard", required: true, field: "Limit.Hard", doc: "The highest value that the program may set.", examples: []any{4096, "unlimited"}},
-			boundKind(), 0, func(l *tree.Limit) *int64 { return &l.Hard }),
+			ulimitValueKind(), 0, func(l *tree.Limit) *int64 { return &l.Hard }),
 	}}

@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// afterEntry is the list of what must be up before a tree starts.
+// afterEntry returns the key after, which lists what must be up before a tree starts.
 func afterEntry() entry[treeDraft] {
 	return bind(entry[treeDraft]{name: "after", field: "Spec.After", examples: []any{"shop", []any{"shop/db", "net"}},
 		doc: "Other trees, or workers and supervisors in them, that this tree depends on, as a child in rest_for_one depends on those before it: " +
@@ -16,38 +16,39 @@ func afterEntry() entry[treeDraft] {
 		listKind("a path of another tree or a list of them"), nil, func(t *treeDraft) *[]string { return &t.spec.After })
 }
 
-// after checks that list. Only the cluster knows whether these trees exist.
-func (c *checker) after(root *node, t *treeDraft) {
+// checkAfterPaths checks the paths in the key after. It does not check whether the trees exist, since
+// only the cluster knows that.
+func (c *checker) checkAfterPaths(root *node, t *treeDraft) {
 	at := root
 	if p, ok := root.get("after"); ok {
 		at = p.value
 	}
 	if len(t.spec.After) > tree.MaxAfter {
-		c.fail(at, "", "a tree comes after at most %d paths", tree.MaxAfter)
+		c.addError(at, "", "a tree comes after at most %d paths", tree.MaxAfter)
 		return
 	}
 	seen := make(map[string]bool)
 	for i, path := range t.spec.After {
 		n := at
-		if at.is == listValue {
+		if at.typ == listValue {
 			n = at.items[i]
 		}
 		switch first, _, _ := strings.Cut(path, "/"); {
-		case !validPath(path):
-			c.fail(n, "such as shop or shop/db", "after: %q is not the path of a tree or a child", short(path))
+		case !isValidPath(path):
+			c.addError(n, "such as shop or shop/db", "after: %q is not the path of a tree or a child", truncateText(path))
 		case first == c.tree:
-			c.fail(n, fmt.Sprintf("children of one tree wait for each other with strategy: %s", tree.RestForOne),
-				"after: %q is in this tree itself", short(path))
+			c.addError(n, fmt.Sprintf("children of one tree wait for each other with strategy: %s", tree.RestForOne),
+				"after: %q is in this tree itself", truncateText(path))
 		case seen[path]:
-			c.fail(n, "", "after: %q is listed twice", short(path))
+			c.addError(n, "", "after: %q is listed twice", truncateText(path))
 		}
 		seen[path] = true
 	}
 }
 
-func validPath(path string) bool {
+func isValidPath(path string) bool {
 	for part := range strings.SplitSeq(path, "/") {
-		if !validID(part) {
+		if !isValidID(part) {
 			return false
 		}
 	}

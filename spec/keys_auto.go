@@ -5,9 +5,9 @@ import "github.com/selfware/selfware/tree"
 const autoShutdownDoc = "Whether this supervisor shuts down when its significant children have ended by themselves and are not restarted: `never`, after the first of them (`any`), or " +
 	"after the last (`all`). For its own parent that is a normal exit. At the root, the tree has finished."
 
-// autoKind is never, any or all. In a spec, never is stored as an empty text, as in versions
-// that had no auto_shutdown.
-func autoKind() kind[tree.AutoShutdown] {
+// autoShutdownKind accepts never, any or all. In a spec, never is stored as an empty string, to match
+// versions that had no auto_shutdown.
+func autoShutdownKind() kind[tree.AutoShutdown] {
 	k := enumKind(tree.AutoNever, tree.AutoAny, tree.AutoAll)
 	read := k.read
 	k.read = func(r *reader, n *node) (tree.AutoShutdown, bool) {
@@ -26,9 +26,9 @@ func autoKind() kind[tree.AutoShutdown] {
 	return k
 }
 
-// autoEntry is auto_shutdown, in the tree or in a supervisor.
-func autoEntry[T any](field string, place func(*T) *tree.AutoShutdown) entry[T] {
-	return bind(entry[T]{name: "auto_shutdown", field: field, doc: autoShutdownDoc, examples: []any{"any"}}, autoKind(), "", place)
+// autoShutdownEntry returns the key auto_shutdown, for the tree or for a supervisor.
+func autoShutdownEntry[T any](field string, place func(*T) *tree.AutoShutdown) entry[T] {
+	return bind(entry[T]{name: "auto_shutdown", field: field, doc: autoShutdownDoc, examples: []any{"any"}}, autoShutdownKind(), "", place)
 }
 
 func significantEntry() entry[draft] {
@@ -38,11 +38,12 @@ func significantEntry() entry[draft] {
 		boolKind(), false, func(d *draft) *bool { return &d.spec.Significant })
 }
 
-// significance checks which children may be significant, at and below a supervisor.
-func (c *checker) significance(parent string, a tree.AutoShutdown, children []*draft) {
+// checkSignificant reports each child below parent that has significant: true but may not. a is the
+// auto_shutdown of parent.
+func (c *checker) checkSignificant(parent string, a tree.AutoShutdown, children []*draft) {
 	for _, d := range children {
 		c.path = parent + "/" + d.spec.ID
-		at := d.place("significant")
+		at := d.nodeFor("significant")
 		switch {
 		case !d.spec.Significant:
 		case !a.Shuts():
@@ -50,14 +51,14 @@ func (c *checker) significance(parent string, a tree.AutoShutdown, children []*d
 			if parent != c.tree {
 				hint = "write supervisor: {auto_shutdown: any}, or all, at " + parent
 			}
-			c.fail(at, hint, "significant has no effect here: auto_shutdown of %s is never", parent)
+			c.addError(at, hint, "significant has no effect here: auto_shutdown of %s is never", parent)
 		case d.spec.RestartType == tree.Permanent:
-			c.fail(at, "add restart_type: transient, or temporary", "a permanent child cannot be significant: it is always restarted, so it never ends by itself")
+			c.addError(at, "add restart_type: transient, or temporary", "a permanent child cannot be significant: it is always restarted, so it never ends by itself")
 		case d.spec.Many():
-			c.fail(at, "make it one worker, or leave it out", "a child with several instances cannot be significant")
+			c.addError(at, "make it one worker, or leave it out", "a child with several instances cannot be significant")
 		}
 		if d.sup != nil {
-			c.significance(parent+"/"+d.spec.ID, d.sup.AutoShutdown, d.children)
+			c.checkSignificant(parent+"/"+d.spec.ID, d.sup.AutoShutdown, d.children)
 		}
 	}
 }

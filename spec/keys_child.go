@@ -5,19 +5,23 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
-// childTable is a child, in the order in which Format writes the keys. Entries with worker are
-// refused for supervisors; those with restarts are part of tree.Program or tree.Placement.
-// It is made when first needed: keeper and relay read no tree file, and would pay half a MiB each.
+// childTable returns the keys of a child, in the order in which Format writes them. Entries with
+// workerOnly are refused for supervisors. Entries with restarts belong to tree.Program or
+// tree.Placement.
+//
+// The table is built on first use. The keeper and the relay read no tree file, and it would cost each of
+// them half a MiB.
 var childTable = sync.OnceValue(func() *table[draft] {
 	return &table[draft]{name: "child", doc: "A worker (run, or func), a supervisor (supervisor and children), or a pool.", entries: childEntries()}
 })
 
 func childEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{typeEntries(), {poolEntry()}, manyEntries(), jobEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{childTypeEntries(), {poolEntry()}, instanceEntries(), jobEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
 		all = append(all, group...)
 	}
 	return append(all, bind(entry[draft]{name: "children", field: "ChildSpec.Children",
@@ -26,96 +30,97 @@ func childEntries() []entry[draft] {
 		childrenKind(), nil, func(d *draft) *[]*draft { return &d.children }))
 }
 
-// typeEntries determine what the child is.
-func typeEntries() []entry[draft] {
+// childTypeEntries returns the keys that name a child and say whether it is a process, a function or a
+// supervisor.
+func childTypeEntries() []entry[draft] {
 	return []entry[draft]{
 		bind(entry[draft]{name: "id", required: true, field: "ChildSpec.ID", examples: []any{"api"},
 			doc: "Name of the child, unique among its siblings. 1 to 64 letters, digits, '-', '_' and '.'."},
 			idKind(), "", func(d *draft) *string { return &d.spec.ID }),
-		bind(entry[draft]{name: "run", worker: true, restarts: true, field: "Program.Argv", examples: []any{[]any{"redis-server", "--port", "6379"}, "./api --port 8080"},
+		bind(entry[draft]{name: "run", workerOnly: true, restarts: true, field: "Program.Argv", examples: []any{[]any{"redis-server", "--port", "6379"}, "./api --port 8080"},
 			doc: "The program and its arguments, as a list or as one text that is split as a shell would (quotes and backslashes; nothing is expanded, no shell runs). " +
 				"The program is a path, or is looked up in the PATH of the node. A relative path starts at `dir`."},
-			runKind(), nil, func(d *draft) *[]string { return &d.program.Argv }),
+			commandKind(), nil, func(d *draft) *[]string { return &d.program.Argv }),
 		funcEntry(),
 		bind(entry[draft]{name: "supervisor", field: "ChildSpec.Supervisor", examples: []any{map[string]any{"strategy": "one_for_one"}, map[string]any{}},
 			doc: "Makes this child a supervisor, with children, a strategy and a restart policy of its own. `{}` takes the defaults."},
-			optional(supervisorTable.kind()), nil, func(d *draft) **tree.SupervisorSpec { return &d.sup }),
+			optionalKind(supervisorTable.asKind()), nil, func(d *draft) **tree.SupervisorSpec { return &d.sup }),
 	}
 }
 
-// restartEntries determine when it is restarted or moved.
+// restartEntries returns the keys that say when a child is restarted or moved.
 func restartEntries() []entry[draft] {
 	return []entry[draft]{
 		restartTypeEntry(),
 		significantEntry(),
 		bind(entry[draft]{name: "max_restarts", field: "ChildSpec.MaxRestarts", examples: []any{10},
 			doc: "Restarts allowed to this child within the max_seconds of its supervisor, in place of the supervisor's max_restarts."},
-			optional(wholeKind(0, tree.MaxRestarts)), nil, func(d *draft) **int { return &d.spec.MaxRestarts }),
+			optionalKind(intKind(0, tree.MaxRestarts)), nil, func(d *draft) **int { return &d.spec.MaxRestarts }),
 		childExhaustedEntry(),
-		moveEntry(),
+		moveAfterEntry(),
 		bind(entry[draft]{name: "exclusive", field: "ChildSpec.Exclusive", examples: []any{true},
 			doc: exclusiveDoc + " On a supervisor it applies to everything below. A change restarts the children concerned."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.Exclusive }),
 	}
 }
 
-// checkEntries determine when it has started, is ready and is healthy.
-func checkEntries() []entry[draft] {
+// healthCheckEntries returns the keys that say when a worker has started, is ready and is healthy.
+func healthCheckEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "probe", worker: true, restarts: true, field: "Program.Probe", examples: []any{map[string]any{"tcp": "127.0.0.1:6379"}},
+		bind(entry[draft]{name: "probe", workerOnly: true, restarts: true, field: "Program.Probe", examples: []any{map[string]any{"tcp": "127.0.0.1:6379"}},
 			doc: "How to tell that the program has started. Without a probe it has started after min_uptime."},
 			probeKind(), nil, func(d *draft) **tree.Probe { return &d.program.Probe }),
-		bind(entry[draft]{name: "readiness", worker: true, restarts: true, field: "Program.Readiness",
+		bind(entry[draft]{name: "readiness", workerOnly: true, restarts: true, field: "Program.Readiness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/ready"}},
 			doc: "How to tell whether the program, once it has started by its probe or min_uptime, can do its work. It is up, and what waits for it goes on, only when this " +
 				"passes, however late. It is checked for as long as the program runs; later failures are shown, and restart nothing."},
 			readinessKind(), nil, func(d *draft) **tree.Readiness { return &d.program.Readiness }),
-		bind(entry[draft]{name: "liveness", worker: true, restarts: true, field: "Program.Liveness",
+		bind(entry[draft]{name: "liveness", workerOnly: true, restarts: true, field: "Program.Liveness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/healthz", "interval": "5s", "failure_threshold": 2}},
 			doc:      "How to tell that a program that is up has become unhealthy. That counts as a crash, unless `severity` says otherwise."},
 			livenessKind(), nil, func(d *draft) **tree.Liveness { return &d.program.Liveness }),
-		bind(entry[draft]{name: "notify", worker: true, restarts: true, field: "Program.Notify", examples: []any{true},
+		bind(entry[draft]{name: "notify", workerOnly: true, restarts: true, field: "Program.Notify", examples: []any{true},
 			doc: "Give the program a socket in NOTIFY_SOCKET (sd_notify(3)), to which it may send STATUS=, and what should follow from its exit: " +
 				"`X_SELFWARE=finish`, `fail`, `move` or `escalate`, with a reason after a colon if it likes. A probe with `notify` and a liveness check with `heartbeat` give it one anyway."},
 			boolKind(), false, func(d *draft) *bool { return &d.program.Notify }),
-		bind(entry[draft]{name: "notify_socket", worker: true, restarts: true, field: "Program.NotifySocket", examples: []any{"path"},
+		bind(entry[draft]{name: "notify_socket", workerOnly: true, restarts: true, field: "Program.NotifySocket", examples: []any{"path"},
 			doc: "The kind of socket in NOTIFY_SOCKET; implies `notify`. A `path` can be reached from another network namespace, an `abstract` one from a chroot. " +
 				"Without this key it is a path if the command or its script enters a network namespace, as `unshare --net` does."},
 			enumKind("path", "abstract"), "", func(d *draft) *string { return &d.program.NotifySocket }),
-		bind(entry[draft]{name: "min_uptime", worker: true, restarts: true, field: "Program.MinUptime", examples: []any{"2s"},
+		bind(entry[draft]{name: "min_uptime", workerOnly: true, restarts: true, field: "Program.MinUptime", examples: []any{"2s"},
 			doc: "The program has started once it has run this long. With 0s it has started as soon as it is executed."},
 			durationKind(0, maxDuration), 0, func(d *draft) *time.Duration { return &d.program.MinUptime }),
 	}
 }
 
-// processEntries determine how the process runs.
+// processEntries returns the keys that say how the process of a worker runs.
 func processEntries() []entry[draft] {
 	return append([]entry[draft]{
-		bind(entry[draft]{name: "stop_signal", worker: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
+		bind(entry[draft]{name: "stop_signal", workerOnly: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
 			doc: "Signal that asks the program to stop, with or without SIG. Real-time signals are named as by `kill -l`: `SIGRTMIN+3`."},
 			signalKind("such as SIGTERM, INT or QUIT"), defaultSignal, func(d *draft) *string { return &d.program.StopSignal }),
-		bind(entry[draft]{name: "grace", worker: true, field: "Program.Grace", examples: []any{"30s"},
+		bind(entry[draft]{name: "grace", workerOnly: true, field: "Program.Grace", examples: []any{"30s"},
 			doc: "How long all processes of the child have to end after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd waits for that; elsewhere " +
 				"it is 8 s at most, unless the node has `--stop-timeout`."},
 			durationKind(time.Millisecond, maxDuration), tree.DefaultGrace, func(d *draft) *time.Duration { return &d.program.Grace }),
-		bind(entry[draft]{name: "pid_file", worker: true, restarts: true, field: "Program.PIDFile", examples: []any{"/run/nginx.pid"},
+		bind(entry[draft]{name: "pid_file", workerOnly: true, restarts: true, field: "Program.PIDFile", examples: []any{"/run/nginx.pid"},
 			doc: "For a program that goes into the background: the file to which it writes the pid of its main process; a relative path starts at `dir`. " +
 				"The child has started when the file names one of its processes, and ends with that one."},
 			textKind(), "", func(d *draft) *string { return &d.program.PIDFile }),
 	}, slices.Concat(portEntries(), environmentEntries(), secretEntries(), sandboxEntries())...)
 }
 
-// sandboxEntries take rights from the process that its user has.
+// sandboxEntries returns the keys that restrict a process to fewer rights than its user has.
 func sandboxEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "no_new_privs", worker: true, restarts: true, field: "Program.NoNewPrivs", examples: []any{true},
+		bind(entry[draft]{name: "no_new_privs", workerOnly: true, restarts: true, field: "Program.NoNewPrivs", examples: []any{true},
 			doc: "Neither the program nor what it starts gets more rights than its user has: setuid programs such as sudo do not work in it (prctl(2), PR_SET_NO_NEW_PRIVS)."},
 			boolKind(), false, func(d *draft) *bool { return &d.program.NoNewPrivs }),
-		bind(entry[draft]{name: "capabilities", worker: true, restarts: true, field: "Program.Capabilities", examples: []any{[]any{"net_bind_service"}, []any{}},
+		bind(entry[draft]{name: "capabilities", workerOnly: true, restarts: true, field: "Program.Capabilities", examples: []any{[]any{"net_bind_service"}, []any{}},
 			doc: "All capabilities that the program has and can get, also as another user than root (capabilities(7)): with `net_bind_service` any user may listen on port 80. " +
 				"An empty list takes all. Needs a node that runs as root."},
 			capabilitiesKind(), nil, func(d *draft) **tree.Only { return &d.program.Capabilities }),
-		bind(entry[draft]{name: "writes", worker: true, restarts: true, field: "Program.Writes", examples: []any{[]any{"/var/lib/shop", "cache"}, []any{}},
+		bind(entry[draft]{name: "writes", workerOnly: true, restarts: true, field: "Program.Writes", examples: []any{[]any{"/var/lib/shop", "cache"}, []any{}},
 			doc: "Files and folders in which the program may change something, of those in which its user may; a relative path starts at `dir`. All of them must exist. " +
 				"Implies `no_new_privs`. Needs landlock(7), Linux 5.13; before Linux 6.2 other files can still be truncated by their path. " +
 				"It does not stop changes of mode, owner, extended attributes or times, so use it with a `user` other than root."},
@@ -125,14 +130,14 @@ func sandboxEntries() []entry[draft] {
 
 func environmentEntries() []entry[draft] {
 	text := func(name, field, doc, example string, place func(*draft) *string) entry[draft] {
-		return bind(entry[draft]{name: name, worker: true, restarts: true, field: field, doc: doc, examples: []any{example}}, textKind(), "", place)
+		return bind(entry[draft]{name: name, workerOnly: true, restarts: true, field: field, doc: doc, examples: []any{example}}, textKind(), "", place)
 	}
 	return []entry[draft]{
-		bind(entry[draft]{name: "env", worker: true, restarts: true, field: "Program.Env", examples: []any{map[string]any{"PORT": "8080"}},
+		bind(entry[draft]{name: "env", workerOnly: true, restarts: true, field: "Program.Env", examples: []any{map[string]any{"PORT": "8080"}},
 			doc: "Environment variables, over those of `env_file` and the five that the node passes on: PATH, HOME, LANG, TZ and USER (more with `env_inherit`). " +
 				"Numbers and booleans are passed as written. " +
 				"`{secret: shop/db}` stands for the value of a secret."},
-			envKind(), nil, func(d *draft) *map[string]variable { return &d.env }),
+			envKind(), nil, func(d *draft) *map[string]envValue { return &d.env }),
 		envFileEntry(),
 		envInheritEntry(),
 		text("dir", "Program.Dir", "Working directory. A relative path starts at the working directory of the node, "+
@@ -142,38 +147,38 @@ func environmentEntries() []entry[draft] {
 			func(d *draft) *string { return &d.program.User }),
 		text("group", "Program.Group", "Group to run as, by name or number. The default is the group of the user.", "www-data",
 			func(d *draft) *string { return &d.program.Group }),
-		bind(entry[draft]{name: "umask", worker: true, restarts: true, field: "Program.Umask", examples: []any{"022"},
+		bind(entry[draft]{name: "umask", workerOnly: true, restarts: true, field: "Program.Umask", examples: []any{"022"},
 			doc: "Permission bits that new files do not get, as octal digits, quoted or not. The default is the umask of the node."},
-			optional(umaskKind()), nil, func(d *draft) **int { return &d.program.Umask }),
+			optionalKind(umaskKind()), nil, func(d *draft) **int { return &d.program.Umask }),
 		logEntry(),
-		bind(entry[draft]{name: "ulimits", worker: true, restarts: true, field: "Program.Limits",
-			doc:      "Resource limits in the units of setrlimit(2): one number for the soft and the hard limit, `unlimited`, or a map of both. The names are " + andList(inQuotes(limitNames)) + ".",
+		bind(entry[draft]{name: "ulimits", workerOnly: true, restarts: true, field: "Program.Limits",
+			doc:      "Resource limits in the units of setrlimit(2): one number for the soft and the hard limit, `unlimited`, or a map of both. The names are " + textutil.AndList(inBackquotes(ulimitNames)) + ".",
 			examples: []any{map[string]any{"nofile": 1024, "core": "unlimited"}, map[string]any{"nofile": map[string]any{"soft": 1024, "hard": 4096}}}},
-			limitsKind(), nil, func(d *draft) *map[string]tree.Limit { return &d.program.Limits }),
+			ulimitsKind(), nil, func(d *draft) *map[string]tree.Limit { return &d.program.Limits }),
 		resourcesEntry(),
 	}
 }
 
-// placementEntries determine on which node it runs.
+// placementEntries returns the keys that say on which node a worker runs.
 func placementEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "needs", worker: true, restarts: true, field: "Placement.Needs", examples: []any{map[string]any{"disk": "ssd"}},
+		bind(entry[draft]{name: "needs", workerOnly: true, restarts: true, field: "Placement.Needs", examples: []any{map[string]any{"disk": "ssd"}},
 			doc: "Labels that a node must have to run the child, with exactly these values. If its node loses one, the child moves as soon as another node fits."},
 			needsKind(), nil, func(d *draft) *map[string]string { return &d.spec.Placement.Needs }),
-		bind(entry[draft]{name: "cpu", worker: true, restarts: true, field: "Placement.CPU", examples: []any{0.5, "500m", 2},
+		bind(entry[draft]{name: "cpu", workerOnly: true, restarts: true, field: "Placement.CPU", examples: []any{0.5, "500m", 2},
 			doc: "CPU cores to reserve on the node: a number, or thousandths with `m`. Placement counts them; only `limits` holds the program to them."},
 			cpuKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.CPU }),
-		bind(entry[draft]{name: "memory", worker: true, restarts: true, field: "Placement.Memory", examples: []any{"64MiB", "1GiB", "512MB", 1048576},
+		bind(entry[draft]{name: "memory", workerOnly: true, restarts: true, field: "Placement.Memory", examples: []any{"64MiB", "1GiB", "512MB", 1048576},
 			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB (1024) and kB, MB, GB, TB (1000). Placement counts it; only `limits` holds the program to it."},
 			memoryKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.Memory }),
-		bind(entry[draft]{name: "apart_from", worker: true, restarts: true, field: "Placement.ApartFrom", examples: []any{"store", []any{"shop/web/api", "worker"}},
+		bind(entry[draft]{name: "apart_from", workerOnly: true, restarts: true, field: "Placement.ApartFrom", examples: []any{"store", []any{"shop/web/api", "worker"}},
 			doc: "Children that must run on other nodes, one or a list: the id of a sibling, a path that begins at a sibling or at the root, or a full path " +
 				"that begins with the name of a tree. A supervisor stands for all workers below it."},
-			apartKind(), nil, func(d *draft) *[]string { return &d.spec.Placement.ApartFrom }),
-		bind(entry[draft]{name: "nodes", worker: true, restarts: true, field: "Placement.Nodes", examples: []any{[]any{"node1", "node2"}},
+			apartFromKind(), nil, func(d *draft) *[]string { return &d.spec.Placement.ApartFrom }),
+		bind(entry[draft]{name: "nodes", workerOnly: true, restarts: true, field: "Placement.Nodes", examples: []any{[]any{"node1", "node2"}},
 			doc: "Names of preferred nodes, best first. If none of them fits, another one is used."},
 			listKind("a list of names of nodes"), nil, func(d *draft) *[]string { return &d.spec.Placement.Nodes }),
-		bind(entry[draft]{name: "placement", worker: true, restarts: true, field: "Placement.Mode", examples: []any{"pack"},
+		bind(entry[draft]{name: "placement", workerOnly: true, restarts: true, field: "Placement.Mode", examples: []any{"pack"},
 			doc: "Which of the nodes that fit is chosen: `spread` takes the one with the fewest children, `pack` the fullest one."},
 			enumKind(tree.SpreadOut, tree.Pack), tree.SpreadOut, func(d *draft) *tree.Spread { return &d.spec.Placement.Mode }),
 	}

@@ -15,10 +15,10 @@ var retryTable = table[tree.Exhausted]{name: "on_exhausted", doc: "When what cou
 			durationKind(time.Millisecond, maxDuration), 0, func(x *tree.Exhausted) *time.Duration { return &x.RetryAfter }),
 	}}
 
-// exhaustedKind is {retry_after: d}, or one of some words. The last of them stands for staying
-// down; any other leaves the failure to the supervisor above, which is nil.
+// exhaustedKind accepts {retry_after: d} or one of words. The last word means that the child stays down.
+// Any other word is read as nil, which leaves the failure to the supervisor above.
 func exhaustedKind(words ...string) kind[*tree.Exhausted] {
-	retry, down := retryTable.kind(), words[len(words)-1]
+	retry, down := retryTable.asKind(), words[len(words)-1]
 	var forms []any
 	for _, w := range words {
 		forms = append(forms, map[string]any{"const": w})
@@ -27,15 +27,15 @@ func exhaustedKind(words ...string) kind[*tree.Exhausted] {
 		schema: map[string]any{"anyOf": append(forms, retry.schema)},
 		read: func(r *reader, n *node) (*tree.Exhausted, bool) {
 			switch {
-			case n.is == mapValue:
+			case n.typ == mapValue:
 				x, ok := retry.read(r, n)
 				return &x, ok
-			case n.is == textValue && n.text == down:
+			case n.typ == textValue && n.text == down:
 				return &tree.Exhausted{}, true
-			case n.is == textValue && slices.Contains(words, n.text):
+			case n.typ == textValue && slices.Contains(words, n.text):
 				return nil, true
 			}
-			r.want(n, strings.Join(words, ", ")+" or {retry_after: 5m}", didYouMean(n.text, words))
+			r.addMustBeError(n, strings.Join(words, ", ")+" or {retry_after: 5m}", didYouMean(n.text, words))
 			return nil, false
 		},
 		write: func(x *tree.Exhausted) string {
@@ -50,7 +50,8 @@ func exhaustedKind(words ...string) kind[*tree.Exhausted] {
 	}
 }
 
-// treeExhaustedEntry is on_exhausted of the tree, which has no supervisor above.
+// treeExhaustedEntry returns the key on_exhausted of the tree. The tree has no supervisor to escalate
+// to.
 func treeExhaustedEntry() entry[treeDraft] {
 	k := exhaustedKind("stop")
 	return bind(entry[treeDraft]{name: "on_exhausted", field: "Spec.RetryAfter",
@@ -77,9 +78,9 @@ func childExhaustedEntry() entry[draft] {
 		exhaustedKind("escalate", "give_up"), nil, func(d *draft) **tree.Exhausted { return &d.spec.OnExhausted })
 }
 
-// exhausted refuses on_exhausted where it has no effect.
-func (c *checker) exhausted(d *draft) {
-	if at := d.place("on_exhausted"); at != d.node && d.spec.RestartType == tree.Temporary && !d.isJob() {
-		c.fail(at, "leave it out, or make the child transient", "on_exhausted has no effect on a temporary child: it is never restarted")
+// checkOnExhausted reports on_exhausted on a temporary child, where it has no effect.
+func (c *checker) checkOnExhausted(d *draft) {
+	if at := d.nodeFor("on_exhausted"); at != d.node && d.spec.RestartType == tree.Temporary && !d.isJob() {
+		c.addError(at, "leave it out, or make the child transient", "on_exhausted has no effect on a temporary child: it is never restarted")
 	}
 }

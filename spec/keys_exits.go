@@ -9,10 +9,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// exitEntries are the exit rules of a worker: what follows from certain exit codes and signals.
+// exitEntries returns the keys for the exit rules of a worker, which say what happens after certain exit
+// codes and signals.
 func exitEntries() []entry[draft] {
 	list := func(name, field, doc string, example []any, place func(*tree.ExitRules) *[]tree.Exit) entry[draft] {
-		return bind(entry[draft]{name: name, worker: true, field: "ExitRules." + field, examples: []any{example, example[0]}, doc: doc + exitsDoc},
+		return bind(entry[draft]{name: name, workerOnly: true, field: "ExitRules." + field, examples: []any{example, example[0]}, doc: doc + exitsDoc},
 			exitsKind(), nil, func(d *draft) *[]tree.Exit { return place(&d.exits) })
 	}
 	return []entry[draft]{
@@ -27,18 +28,18 @@ func exitEntries() []entry[draft] {
 	}
 }
 
-// exitsDoc is the part of the text that all four have in common.
+// exitsDoc is the documentation that the four keys for exit rules share.
 const exitsDoc = " Give one or a list of exit codes (0 to 255) and names of signals, with or without SIG; `oom` is a kill for lack of memory. " +
 	"The rule does not apply to a child that was stopped, " +
 	"or killed because of a probe, a liveness check or a lease. What the child itself asked for (X_SELFWARE=) comes first."
 
-// exitsKind is one exit or a list of them.
+// exitsKind accepts an exit code or signal, or a list of them.
 func exitsKind() kind[[]tree.Exit] {
 	item := exitSchema()
 	return kind[[]tree.Exit]{
 		schema: map[string]any{"anyOf": []any{item, map[string]any{"type": "array", "items": item}}},
 		read: func(r *reader, n *node) ([]tree.Exit, bool) {
-			if n.is == listValue {
+			if n.typ == listValue {
 				return readList(r, n, "", readExit)
 			}
 			x, ok := readExit(r, n)
@@ -63,20 +64,20 @@ func exitSchema() map[string]any {
 		names = append(names, full, strings.TrimPrefix(full, "SIG"))
 	}
 	return map[string]any{"anyOf": []any{
-		map[string]any{"type": "integer", "minimum": 0, "maximum": 255}, map[string]any{"enum": names}, realTimeSchema(),
+		map[string]any{"type": "integer", "minimum": 0, "maximum": 255}, map[string]any{"enum": names}, realTimeSignalSchema(),
 	}}
 }
 
-// readExit reads a code, without quotes, or the name of a signal.
+// readExit reads an unquoted exit code or the name of a signal.
 func readExit(r *reader, n *node) (tree.Exit, bool) {
 	const what = "an exit code from 0 to 255 or the name of a signal that ends a program"
 	x, err := tree.ParseExit(n.text)
 	_, number := strconv.Atoi(n.text)
 	switch {
-	case n.is == textValue && number == nil:
-		r.want(n, what, "leave out the quotes")
-	case n.is != textValue && n.is != bareValue, err != nil, n.is == bareValue && string(x) != n.text:
-		r.want(n, what, exitHint(n))
+	case n.typ == textValue && number == nil:
+		r.addMustBeError(n, what, "leave out the quotes")
+	case n.typ != textValue && n.typ != bareValue, err != nil, n.typ == bareValue && string(x) != n.text:
+		r.addMustBeError(n, what, exitHint(n))
 	default:
 		return x, true
 	}
@@ -93,24 +94,24 @@ func exitHint(n *node) string {
 	if strings.HasPrefix(strings.ToUpper(n.text), "SIG") {
 		names = full
 	}
-	if hint := cmp.Or(realTimeHint(n), didYouMean(n.text, append(names, string(tree.ExitOOM)))); n.is == textValue && hint != "" {
+	if hint := cmp.Or(realTimeSignalHint(n), didYouMean(n.text, append(names, string(tree.ExitOOM)))); n.typ == textValue && hint != "" {
 		return hint
 	}
 	return "such as 3 or SIGTERM"
 }
 
-// exits reports exits that are listed more than once in the rules of a child.
-func (c *checker) exits(d *draft) {
+// checkDuplicateExits reports exits that are listed more than once in the rules of a child.
+func (c *checker) checkDuplicateExits(d *draft) {
 	type place struct {
 		list string
 		line int
 	}
 	seen := make(map[tree.Exit]place)
 	for _, l := range d.exits.Lists() {
-		at := d.place(l.Name)
+		at := d.nodeFor(l.Name)
 		for i, x := range l.Exits {
 			n := at
-			if at.is == listValue {
+			if at.typ == listValue {
 				n = at.items[i]
 			}
 			first, twice := seen[x]
@@ -118,17 +119,17 @@ func (c *checker) exits(d *draft) {
 			case !twice:
 				seen[x] = place{l.Name, n.line}
 			case first.list == l.Name && first.line == n.line:
-				c.fail(n, "", "%s: %s is listed twice", l.Name, x)
+				c.addError(n, "", "%s: %s is listed twice", l.Name, x)
 			case first.list == l.Name:
-				c.fail(n, "", "%s: %s is listed twice, also on line %d", l.Name, x, first.line)
+				c.addError(n, "", "%s: %s is listed twice, also on line %d", l.Name, x, first.line)
 			default:
-				c.fail(n, "an exit can have only one meaning: remove it from one of them", "%s: %s is also in %s, on line %d", l.Name, x, first.list, first.line)
+				c.addError(n, "an exit can have only one meaning: remove it from one of them", "%s: %s is also in %s, on line %d", l.Name, x, first.list, first.line)
 			}
 		}
 	}
 }
 
-// exitRules are the rules of a draft; nil if there are none.
+// exitRules returns a copy of the child's exit rules, or nil if it has none.
 func (d *draft) exitRules() *tree.ExitRules {
 	if !slices.ContainsFunc(d.exits.Lists(), func(l tree.ExitList) bool { return len(l.Exits) > 0 }) {
 		return nil

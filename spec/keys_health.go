@@ -3,6 +3,7 @@ package spec
 import (
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -13,7 +14,7 @@ const (
 	DefaultStartTimeout  = 60 * time.Second
 )
 
-// Defaults of a liveness check that Parse fills in: those of Kubernetes.
+// Defaults of a liveness check that Parse fills in. They are the same as in Kubernetes.
 const (
 	DefaultLivenessInterval = 10 * time.Second
 	DefaultLivenessTimeout  = time.Second
@@ -27,8 +28,8 @@ const DefaultReadinessInterval = time.Second
 // maxThreshold limits the number of results in a row that a check can require.
 const maxThreshold = 1000
 
-var probeTable = table[tree.Probe]{name: "probe", doc: "How to tell that a program has started. Give exactly one of " + andList(inQuotes(probeKinds)) + ".",
-	entries: append(kindEntries("Probe", kindFields[tree.Probe]{
+var probeTable = table[tree.Probe]{name: "probe", doc: "How to tell that a program has started. Give exactly one of " + textutil.AndList(inBackquotes(probeTypeKeys)) + ".",
+	entries: append(checkTypeEntries("Probe", checkTypeFields[tree.Probe]{
 		tcp: func(p *tree.Probe) *string { return &p.TCP }, http: func(p *tree.Probe) *string { return &p.HTTP },
 		grpc: func(p *tree.Probe) *string { return &p.GRPC }, exec: func(p *tree.Probe) *[]string { return &p.Exec },
 	}),
@@ -43,28 +44,28 @@ var probeTable = table[tree.Probe]{name: "probe", doc: "How to tell that a progr
 		bind(entry[tree.Probe]{name: "start_timeout", field: "Probe.StartTimeout", doc: "A program that has not started after this long is killed, which counts as a crash.", examples: []any{"30s"}},
 			durationKind(time.Millisecond, maxDuration), DefaultStartTimeout, func(p *tree.Probe) *time.Duration { return &p.StartTimeout }),
 		bind(entry[tree.Probe]{name: "success_threshold", field: "Probe.SuccessThreshold", doc: "Successes in a row after which the program has started.", examples: []any{2}},
-			wholeKind(1, maxThreshold), DefaultSuccessThreshold, func(p *tree.Probe) *int { return &p.SuccessThreshold }),
+			intKind(1, maxThreshold), DefaultSuccessThreshold, func(p *tree.Probe) *int { return &p.SuccessThreshold }),
 	)}
 
 var livenessTable = table[tree.Liveness]{name: "liveness",
-	doc: "How to tell that a program that is up has become unhealthy. Give exactly one of " + andList(inQuotes(livenessKinds)) + ".",
-	entries: append(kindEntries("Liveness", kindFields[tree.Liveness]{
+	doc: "How to tell that a program that is up has become unhealthy. Give exactly one of " + textutil.AndList(inBackquotes(livenessTypeKeys)) + ".",
+	entries: append(checkTypeEntries("Liveness", checkTypeFields[tree.Liveness]{
 		tcp: func(l *tree.Liveness) *string { return &l.TCP }, http: func(l *tree.Liveness) *string { return &l.HTTP },
 		grpc: func(l *tree.Liveness) *string { return &l.GRPC }, exec: func(l *tree.Liveness) *[]string { return &l.Exec },
 	}),
 		bind(entry[tree.Liveness]{name: "heartbeat", field: "Liveness.Heartbeat", examples: []any{"30s"},
 			doc: "The program itself reports that it is healthy, at least this often, as to systemd: WATCHDOG=1 to the socket in NOTIFY_SOCKET. WATCHDOG_USEC " +
 				"tells it how often (sd_notify(3), WatchdogSec). It is unhealthy after twice that time without a report, or when it sends WATCHDOG=trigger."},
-			unset(durationKind(time.Millisecond, maxDuration)), 0, func(l *tree.Liveness) *time.Duration { return &l.Heartbeat }),
+			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(l *tree.Liveness) *time.Duration { return &l.Heartbeat }),
 		bind(entry[tree.Liveness]{name: "interval", field: "Liveness.Interval", doc: "Time between two checks. The first comes this long after the program is up.", examples: []any{"5s"}},
 			durationKind(time.Millisecond, maxDuration), DefaultLivenessInterval, func(l *tree.Liveness) *time.Duration { return &l.Interval }),
 		bind(entry[tree.Liveness]{name: "timeout", field: "Liveness.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
 			durationKind(time.Millisecond, maxDuration), DefaultLivenessTimeout, func(l *tree.Liveness) *time.Duration { return &l.Timeout }),
 		bind(entry[tree.Liveness]{name: "failure_threshold", field: "Liveness.FailureThreshold", doc: "Failures in a row after which the program is unhealthy.", examples: []any{1}},
-			wholeKind(1, maxThreshold), DefaultFailureThreshold, func(l *tree.Liveness) *int { return &l.FailureThreshold }),
+			intKind(1, maxThreshold), DefaultFailureThreshold, func(l *tree.Liveness) *int { return &l.FailureThreshold }),
 		bind(entry[tree.Liveness]{name: "success_threshold", field: "Liveness.SuccessThreshold", examples: []any{2},
 			doc: "Successes in a row after which a program with a warning is healthy again."},
-			wholeKind(1, maxThreshold), DefaultSuccessThreshold, func(l *tree.Liveness) *int { return &l.SuccessThreshold }),
+			intKind(1, maxThreshold), DefaultSuccessThreshold, func(l *tree.Liveness) *int { return &l.SuccessThreshold }),
 		bind(entry[tree.Liveness]{name: "severity", field: "Liveness.Severity", examples: []any{"fatal"},
 			doc: "What happens when the program is unhealthy: `warning` is shown and no more; `critical` is a crash, so it is stopped, and " +
 				"restarted as `restart_type` and the restart policy say; `fatal` makes its supervisor give up at once, without a restart."},
@@ -73,8 +74,8 @@ var livenessTable = table[tree.Liveness]{name: "liveness",
 	)}
 
 var readinessTable = table[tree.Readiness]{name: "readiness",
-	doc: "How to tell whether a program that has started can do its work. Give exactly one of " + andList(inQuotes(readinessKinds)) + ".",
-	entries: append(kindEntries("Readiness", kindFields[tree.Readiness]{
+	doc: "How to tell whether a program that has started can do its work. Give exactly one of " + textutil.AndList(inBackquotes(readinessTypeKeys)) + ".",
+	entries: append(checkTypeEntries("Readiness", checkTypeFields[tree.Readiness]{
 		tcp: func(q *tree.Readiness) *string { return &q.TCP }, http: func(q *tree.Readiness) *string { return &q.HTTP },
 		grpc: func(q *tree.Readiness) *string { return &q.GRPC }, exec: func(q *tree.Readiness) *[]string { return &q.Exec },
 	}),
@@ -83,39 +84,41 @@ var readinessTable = table[tree.Readiness]{name: "readiness",
 		bind(entry[tree.Readiness]{name: "timeout", field: "Readiness.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
 			durationKind(time.Millisecond, maxDuration), DefaultProbeTimeout, func(q *tree.Readiness) *time.Duration { return &q.Timeout }),
 		bind(entry[tree.Readiness]{name: "failure_threshold", field: "Readiness.FailureThreshold", doc: "Failures in a row after which the program is no longer ready.", examples: []any{1}},
-			wholeKind(1, maxThreshold), DefaultFailureThreshold, func(q *tree.Readiness) *int { return &q.FailureThreshold }),
+			intKind(1, maxThreshold), DefaultFailureThreshold, func(q *tree.Readiness) *int { return &q.FailureThreshold }),
 		bind(entry[tree.Readiness]{name: "success_threshold", field: "Readiness.SuccessThreshold", doc: "Successes in a row after which the program is ready.", examples: []any{2}},
-			wholeKind(1, maxThreshold), DefaultSuccessThreshold, func(q *tree.Readiness) *int { return &q.SuccessThreshold }),
+			intKind(1, maxThreshold), DefaultSuccessThreshold, func(q *tree.Readiness) *int { return &q.SuccessThreshold }),
 	)}
 
-// The kinds of check. A probe, a readiness check and a liveness check have exactly one of them.
+// The keys that select the type of a health check. A startup, readiness or liveness check must have
+// exactly one key from its list.
 var (
-	probeKinds     = []string{"tcp", "http", "grpc", "exec", "notify"}
-	readinessKinds = []string{"tcp", "http", "grpc", "exec"}
-	livenessKinds  = []string{"tcp", "http", "grpc", "exec", "heartbeat"}
+	probeTypeKeys     = []string{"tcp", "http", "grpc", "exec", "notify"}
+	readinessTypeKeys = []string{"tcp", "http", "grpc", "exec"}
+	livenessTypeKeys  = []string{"tcp", "http", "grpc", "exec", "heartbeat"}
 )
 
 // intervalKeys control how a program is checked. They have no effect with notify and heartbeat,
 // since the program then reports by itself.
 var intervalKeys = []string{"interval", "timeout", "failure_threshold", "success_threshold"}
 
-// kindFields are the fields for the kinds of check that all three have.
-type kindFields[T any] struct {
+// checkTypeFields points to the fields for the types of check that startup, readiness and liveness
+// checks share.
+type checkTypeFields[T any] struct {
 	tcp, http, grpc func(*T) *string
 	exec            func(*T) *[]string
 }
 
-// kindEntries are their keys, for the type typ of package tree.
-func kindEntries[T any](typ string, at kindFields[T]) []entry[T] {
+// checkTypeEntries returns the keys tcp, http, grpc and exec. typeName is the name of T in package tree.
+func checkTypeEntries[T any](typeName string, at checkTypeFields[T]) []entry[T] {
 	return []entry[T]{
-		bind(entry[T]{name: "tcp", field: typ + ".TCP", doc: "host:port that must accept a TCP connection from the node of the worker.", examples: []any{"127.0.0.1:6379"}},
+		bind(entry[T]{name: "tcp", field: typeName + ".TCP", doc: "host:port that must accept a TCP connection from the node of the worker.", examples: []any{"127.0.0.1:6379"}},
 			hostPortKind(), "", at.tcp),
-		bind(entry[T]{name: "http", field: typ + ".HTTP", doc: "URL that must answer a GET from the node of the worker with a status from 200 to 399.", examples: []any{"http://127.0.0.1:8080/healthz"}},
+		bind(entry[T]{name: "http", field: typeName + ".HTTP", doc: "URL that must answer a GET from the node of the worker with a status from 200 to 399.", examples: []any{"http://127.0.0.1:8080/healthz"}},
 			urlKind(), "", at.http),
-		bind(entry[T]{name: "grpc", field: typ + ".GRPC", examples: []any{"127.0.0.1:9090", "127.0.0.1:9090/shop.Cart"},
+		bind(entry[T]{name: "grpc", field: typeName + ".GRPC", examples: []any{"127.0.0.1:9090", "127.0.0.1:9090/shop.Cart"},
 			doc: "host:port, or host:port/service, of a gRPC server without TLS. Its health service (grpc.health.v1) must answer the node of the worker with SERVING."},
 			grpcKind(), "", at.grpc),
-		bind(entry[T]{name: "exec", field: typ + ".Exec", doc: "Command that must exit with 0, written like `run`. It runs with the environment, directory and user of the worker.", examples: []any{"redis-cli -p 6379 ping"}},
-			runKind(), nil, at.exec),
+		bind(entry[T]{name: "exec", field: typeName + ".Exec", doc: "Command that must exit with 0, written like `run`. It runs with the environment, directory and user of the worker.", examples: []any{"redis-cli -p 6379 ping"}},
+			commandKind(), nil, at.exec),
 	}
 }

@@ -9,34 +9,36 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// jobEntries make a worker a job. The first one is needed for the others.
+// jobEntries returns the keys of a job. The key schedule makes a worker a job, and the other keys
+// require it.
 func jobEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "schedule", worker: true, field: "Job.Schedule", examples: []any{"15 3 * * *", "@hourly", "every 10m", "manual"},
+		bind(entry[draft]{name: "schedule", workerOnly: true, field: "Job.Schedule", examples: []any{"15 3 * * *", "@hourly", "every 10m", "manual"},
 			doc: "Makes the worker a job, which runs once in the whole cluster at each due time: a cron expression of five fields, `@hourly`, `@daily`, `@weekly`, " +
 				"`@monthly`, `@yearly`, `every` and a duration, or `manual` if only `selfware-node run-job PATH` starts it."},
-			unset(textKind()), "", func(d *draft) *string { return &d.job.Schedule }),
-		bind(entry[draft]{name: "time_zone", worker: true, field: "Job.TimeZone", examples: []any{"Europe/Berlin"},
+			omitZero(textKind()), "", func(d *draft) *string { return &d.job.Schedule }),
+		bind(entry[draft]{name: "time_zone", workerOnly: true, field: "Job.TimeZone", examples: []any{"Europe/Berlin"},
 			doc: "Time zone of the schedule, which may begin with `CRON_TZ=Europe/Berlin` instead. The default is UTC, whatever zone the nodes have."},
-			unset(textKind()), "", func(d *draft) *string { return &d.job.TimeZone }),
-		bind(entry[draft]{name: "overlap", worker: true, field: "Job.Overlap", examples: []any{"queue"},
+			omitZero(textKind()), "", func(d *draft) *string { return &d.job.TimeZone }),
+		bind(entry[draft]{name: "overlap", workerOnly: true, field: "Job.Overlap", examples: []any{"queue"},
 			doc: "What happens when a job is due while it still runs: `skip` starts no run, `queue` starts it afterwards, `replace` stops the present run first."},
 			enumKind(tree.OverlapSkip, tree.OverlapQueue, tree.OverlapReplace), tree.OverlapSkip, func(d *draft) *tree.Overlap { return &d.job.Overlap }),
-		bind(entry[draft]{name: "missed", worker: true, field: "Job.Missed", examples: []any{"skip"},
+		bind(entry[draft]{name: "missed", workerOnly: true, field: "Job.Missed", examples: []any{"skip"},
 			doc: "What happens about due times that passed while the cluster was down or the job paused: `run_once` starts one run for all of them, `skip` none."},
 			enumKind(tree.MissedRunOnce, tree.MissedSkip), tree.MissedRunOnce, func(d *draft) *tree.Missed { return &d.job.Missed }),
-		bind(entry[draft]{name: "timeout", worker: true, field: "Job.Timeout", examples: []any{"30m"},
+		bind(entry[draft]{name: "timeout", workerOnly: true, field: "Job.Timeout", examples: []any{"30m"},
 			doc: "How long the program of a job may run. After that it is stopped, with its `grace`, and has failed. The default is no limit."},
-			unset(durationKind(time.Millisecond, maxDuration)), 0, func(d *draft) *time.Duration { return &d.job.Timeout }),
-		bind(entry[draft]{name: "keep", worker: true, field: "Job.Keep", examples: []any{100},
+			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(d *draft) *time.Duration { return &d.job.Timeout }),
+		bind(entry[draft]{name: "keep", workerOnly: true, field: "Job.Keep", examples: []any{100},
 			doc: "How many results of a job are kept."},
-			wholeKind(1, tree.MaxKeep), tree.DefaultKeep, func(d *draft) *int { return &d.job.Keep }),
+			intKind(1, tree.MaxKeep), tree.DefaultKeep, func(d *draft) *int { return &d.job.Keep }),
 	}
 }
 
 func (d *draft) isJob() bool { return d.job.Schedule != "" }
 
-// restartTypeEntry is the one key whose default is different for a job.
+// restartTypeEntry returns the key restart_type. It is the only key that has a different default for a
+// job.
 func restartTypeEntry() entry[draft] {
 	e := bind(entry[draft]{name: "restart_type", field: "ChildSpec.RestartType", examples: []any{"transient"},
 		doc: "When a child that has ended is restarted: `permanent` always, `transient` only after a failure, `temporary` never. " +
@@ -54,7 +56,7 @@ func (d *draft) defaultRestartType() tree.RestartType {
 	return tree.Permanent
 }
 
-// jobKeys need a schedule.
+// jobKeys are the keys that require a schedule.
 var jobKeys = []string{"time_zone", "overlap", "missed", "timeout", "keep"}
 
 // notForJobs are keys that a job cannot have, with the reason.
@@ -68,12 +70,12 @@ var notForJobs = [][2]string{
 	{"watch_files", "each run reads its files anew"},
 }
 
-// checkJob checks the keys of a worker that concern jobs, and completes their defaults.
+// checkJob checks the job keys of a worker, and sets the default restart_type of a job.
 func checkJob(r *reader, n *node, d *draft) {
 	_, scheduled := n.get("schedule")
 	for _, key := range jobKeys {
 		if p, given := n.get(key); given && !scheduled {
-			r.fail(p.key, `add one, such as schedule: "@daily", or schedule: manual`, "%q is for jobs, and %s has no schedule", key, r.in)
+			r.addError(p.key, `add one, such as schedule: "@daily", or schedule: manual`, "%q is for jobs, and %s has no schedule", key, r.owner)
 		}
 	}
 	if !d.isJob() {
@@ -81,25 +83,26 @@ func checkJob(r *reader, n *node, d *draft) {
 	}
 	for _, no := range notForJobs {
 		if p, given := n.get(no[0]); given {
-			r.fail(p.key, "leave it out", "a job cannot have %s: %s", no[0], no[1])
+			r.addError(p.key, "leave it out", "a job cannot have %s: %s", no[0], no[1])
 		}
 	}
 	if _, given := n.get("restart_type"); !given {
 		d.spec.RestartType = d.defaultRestartType()
 	}
 	if _, err := schedule.Zone(d.job.TimeZone); err != nil {
-		r.fail(d.place("time_zone"), "", "time_zone: %v", err)
+		r.addError(d.nodeFor("time_zone"), "", "time_zone: %v", err)
 	} else if len(d.job.Schedule) > tree.MaxSchedule {
-		r.fail(d.place("schedule"), "", "schedule is longer than %d bytes", tree.MaxSchedule)
+		r.addError(d.nodeFor("schedule"), "", "schedule is longer than %d bytes", tree.MaxSchedule)
 	} else if _, err := schedule.Parse(d.job.Schedule, d.job.TimeZone); err != nil {
-		r.fail(d.place("schedule"), "", "cannot use schedule %q: %v", short(d.job.Schedule), err)
+		r.addError(d.nodeFor("schedule"), "", "cannot use schedule %q: %v", truncateText(d.job.Schedule), err)
 	}
 }
 
 var unquotedSchedule = regexp.MustCompile(`\bschedule:\s+[*@]`)
 
-// adviseQuotes gives a YAML error the right hint if its line has a schedule that needs quotes.
-func adviseQuotes(text string, fault *Error) {
+// addScheduleQuoteHint replaces the hint of a YAML error if the error's line has a schedule that needs
+// quotes.
+func addScheduleQuoteHint(text string, fault *Error) {
 	if lines := strings.Split(text, "\n"); fault.Line >= 1 && fault.Line <= len(lines) && unquotedSchedule.MatchString(lines[fault.Line-1]) {
 		fault.Hint = `a schedule that begins with * or @ needs quotes: schedule: "*/5 * * * *"`
 	}

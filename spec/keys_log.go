@@ -17,7 +17,8 @@ const (
 	maxLogAge  = 10 * 365 * 24 * time.Hour
 )
 
-// logDraft is `log` as it is written: the path of a file may stand in `to`, or beside it.
+// logDraft is the key log in the shape of the file, where the path of a log file may be given either
+// inside the key to or as the key file.
 type logDraft struct {
 	tree.Log
 	to logTarget
@@ -45,38 +46,38 @@ var logTable = table[logDraft]{name: "log", doc: "Where the output of a program 
 		boolKind(), false, func(l *logDraft) *bool { return &l.Merge }),
 	bind(entry[logDraft]{name: "max_size", field: "Log.MaxSize", examples: []any{"50MiB"},
 		doc: "Size at which the node rotates and compresses its file of a stream, from 1KiB to 1GiB. The default is 8MiB."},
-		unset(memoryKind()), 0, func(l *logDraft) *int64 { return &l.MaxSize }),
+		omitZero(memoryKind()), 0, func(l *logDraft) *int64 { return &l.MaxSize }),
 	bind(entry[logDraft]{name: "keep", field: "Log.Keep", examples: []any{10}, doc: "Rotated files that the node keeps of each stream. The default is 3."},
-		unset(wholeKind(1, maxLogKeep)), 0, func(l *logDraft) *int { return &l.Keep }),
+		omitZero(intKind(1, maxLogKeep)), 0, func(l *logDraft) *int { return &l.Keep }),
 	bind(entry[logDraft]{name: "max_age", field: "Log.MaxAge", examples: []any{"168h"},
 		doc: "The node deletes a file this long after its last line. By default, files are not deleted for their age."},
-		unset(durationKind(time.Hour, maxLogAge)), 0, func(l *logDraft) *time.Duration { return &l.MaxAge }),
+		omitZero(durationKind(time.Hour, maxLogAge)), 0, func(l *logDraft) *time.Duration { return &l.MaxAge }),
 }}
 
 func logEntry() entry[draft] {
-	return bind(entry[draft]{name: "log", worker: true, restarts: true, field: "Program.Log",
+	return bind(entry[draft]{name: "log", workerOnly: true, restarts: true, field: "Program.Log",
 		examples: []any{map[string]any{"to": "journal"}, map[string]any{"max_size": "50MiB", "keep": 10}},
 		doc:      "Where the output of the program goes, and how much of it the node keeps (docs/logs.md)."},
-		optional(logKind()), nil, func(d *draft) **tree.Log { return &d.program.Log })
+		optionalKind(logKind()), nil, func(d *draft) **tree.Log { return &d.program.Log })
 }
 
-// logTargetKind is a word, {file: PATH}, or the latter as one text.
+// logTargetKind accepts the name of a target, {file: PATH}, or the string "file:PATH".
 func logTargetKind() kind[logTarget] {
-	file, words := logFileTable.kind(), []string{"journal", "syslog", "none", "file"}
+	file, words := logFileTable.asKind(), []string{"journal", "syslog", "none", "file"}
 	return kind[logTarget]{
 		schema: map[string]any{"anyOf": []any{enumKind(words...).schema, map[string]any{"type": "string", "pattern": "^file:.+"}, file.schema}},
 		read: func(r *reader, n *node) (logTarget, bool) {
 			switch {
-			case n.is == mapValue:
+			case n.typ == mapValue:
 				t, ok := file.read(r, n)
 				return logTarget{"file", t.file}, ok
-			case n.is == textValue && strings.HasPrefix(n.text, "file:"):
+			case n.typ == textValue && strings.HasPrefix(n.text, "file:"):
 				text, ok := readText(r, n)
 				return logTarget{"file", strings.TrimSpace(strings.TrimPrefix(text, "file:"))}, ok
-			case n.is == textValue && slices.Contains(words, n.text):
+			case n.typ == textValue && slices.Contains(words, n.text):
 				return logTarget{name: n.text}, true
 			}
-			r.want(n, "journal, syslog, none or {file: PATH}", didYouMean(n.text, words))
+			r.addMustBeError(n, "journal, syslog, none or {file: PATH}", didYouMean(n.text, words))
 			return logTarget{}, false
 		},
 		write: func(t logTarget) string {
@@ -89,13 +90,15 @@ func logTargetKind() kind[logTarget] {
 }
 
 func logKind() kind[tree.Log] {
-	k := logTable.kind()
+	k := logTable.asKind()
 	return kind[tree.Log]{
 		schema: k.schema,
 		read: func(r *reader, n *node) (tree.Log, bool) {
 			d, ok := k.read(r, n)
-			ok = ok && d.check(r, n)
-			if d.To, d.File = d.to.name, cmp.Or(d.to.file, d.File); d.File != "" {
+			ok = ok && d.checkKeys(r, n)
+			d.To = d.to.name
+			d.File = cmp.Or(d.to.file, d.File)
+			if d.File != "" {
 				d.To = "file"
 			}
 			return d.Log, ok
@@ -108,20 +111,20 @@ func logKind() kind[tree.Log] {
 	}
 }
 
-// check refuses keys that do not fit together.
-func (d *logDraft) check(r *reader, n *node) bool {
+// checkKeys reports keys that conflict or have an invalid value, and returns false if there are any.
+func (d *logDraft) checkKeys(r *reader, n *node) bool {
 	size, sized := n.get("max_size")
 	switch to := d.to.name; {
 	case d.File != "" && (d.to.file != "" || to != "" && to != "file"):
-		r.fail(n, "leave one of them out", "log has both to and file")
+		r.addError(n, "leave one of them out", "log has both to and file")
 	case to == "file" && d.File == "" && d.to.file == "":
-		r.fail(n, "write to: {file: /var/log/api.log}", "log does not say to which file")
+		r.addError(n, "write to: {file: /var/log/api.log}", "log does not say to which file")
 	case d.Socket != "" && to != "journal" && to != "syslog":
-		r.fail(n, "add to: journal or to: syslog", "log.socket is for the journal and for syslog")
+		r.addError(n, "add to: journal or to: syslog", "log.socket is for the journal and for syslog")
 	case d.Socket != "" && !path.IsAbs(d.Socket):
-		r.fail(n, "such as /dev/log", "log.socket must be the absolute path of a Unix socket")
+		r.addError(n, "such as /dev/log", "log.socket must be the absolute path of a Unix socket")
 	case sized && (d.MaxSize < minLogSize || d.MaxSize > maxLogSize):
-		r.fail(size.value, "such as 50MiB", "log.max_size must be from 1KiB to 1GiB")
+		r.addError(size.value, "such as 50MiB", "log.max_size must be from 1KiB to 1GiB")
 	default:
 		return true
 	}

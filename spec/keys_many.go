@@ -2,29 +2,29 @@ package spec
 
 import "github.com/selfware/selfware/tree"
 
-// manyEntries determine how many instances of a worker run, and on how many nodes.
-func manyEntries() []entry[draft] {
+// instanceEntries returns the keys that say how many instances of a worker run, and on how many nodes.
+func instanceEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "replicas", worker: true, field: "ChildSpec.Replicas", examples: []any{3},
+		bind(entry[draft]{name: "replicas", workerOnly: true, field: "ChildSpec.Replicas", examples: []any{3},
 			doc: "How many instances of this worker run: children 1, 2 and so on below it, which are restarted and moved one by one. " +
 				"For its supervisor they are one child. Each finds its number in SELFWARE_INSTANCE."},
-			unset(wholeKind(1, tree.MaxChildren)), 0, func(d *draft) *int { return &d.spec.Replicas }),
-		bind(entry[draft]{name: "spread", worker: true, restarts: true, field: "Placement.Instances", examples: []any{"strict"},
+			omitZero(intKind(1, tree.MaxChildren)), 0, func(d *draft) *int { return &d.spec.Replicas }),
+		bind(entry[draft]{name: "spread", workerOnly: true, restarts: true, field: "Placement.Instances", examples: []any{"strict"},
 			doc: "Whether instances of this worker may share a node: with `node` they do only when no other node fits, " +
 				"with `strict` never, so that an instance may have to wait for a node."},
-			apartnessKind(), "", func(d *draft) *tree.Apartness { return &d.spec.Placement.Instances }),
-		bind(entry[draft]{name: "each_node", worker: true, field: "ChildSpec.EachNode", examples: []any{true},
+			spreadKind(), "", func(d *draft) *tree.Apartness { return &d.spec.Placement.Instances }),
+		bind(entry[draft]{name: "each_node", workerOnly: true, field: "ChildSpec.EachNode", examples: []any{true},
 			doc: "Runs one instance of this worker on every node that has the labels of `needs` and, if `nodes` is given, is listed there. The instance has the name of " +
 				"its node and never moves: it waits while the node is lost or drained, and goes when the node leaves the cluster. A node that joins gets one."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.EachNode }),
-		bind(entry[draft]{name: "update", worker: true, field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
+		bind(entry[draft]{name: "update", workerOnly: true, field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
 			updateKind(), nil, func(d *draft) **tree.UpdatePolicy { return &d.spec.Update }),
 	}
 }
 
-// apartnessKind is node or strict. In a spec, node is stored as an empty text, as in versions
+// spreadKind accepts node or strict. In a spec, node is stored as an empty string, to match versions
 // that had no instances.
-func apartnessKind() kind[tree.Apartness] {
+func spreadKind() kind[tree.Apartness] {
 	k := enumKind(tree.ApartSoftly, tree.ApartStrictly)
 	read := k.read
 	k.read = func(r *reader, n *node) (tree.Apartness, bool) {
@@ -43,43 +43,44 @@ func apartnessKind() kind[tree.Apartness] {
 	return k
 }
 
-// many checks the keys about instances, and counts the instances.
-func (c *checker) many(d *draft) {
-	if at := d.place("spread"); at != d.node && !d.many() && !d.spec.EachNode {
-		c.fail(at, "add replicas, or leave it out", "spread keeps the instances of one child apart, and this one has none")
+// checkInstanceKeys checks the keys about instances, and adds the child and its instances to c.total.
+func (c *checker) checkInstanceKeys(d *draft) {
+	if at := d.nodeFor("spread"); at != d.node && !d.hasInstances() && !d.spec.EachNode {
+		c.addError(at, "add replicas, or leave it out", "spread keeps the instances of one child apart, and this one has none")
 	}
-	if at := d.place("update"); at != d.node && !d.many() && !onlyHow(at) {
-		c.fail(at, "add replicas, or give it to the tree or a supervisor above", "update is for the instances of one child, and this one has none")
+	if at := d.nodeFor("update"); at != d.node && !d.hasInstances() && !hasOnlyHowKey(at) {
+		c.addError(at, "add replicas, or give it to the tree or a supervisor above", "update is for the instances of one child, and this one has none")
 	}
-	c.eachNode(d)
+	c.checkEachNodeKeys(d)
 	before := c.total
-	if c.total += 1 + d.most(); c.total > tree.MaxChildren && before <= tree.MaxChildren && d.many() {
-		at := d.place("replicas")
+	c.total += 1 + d.maxInstances()
+	if c.total > tree.MaxChildren && before <= tree.MaxChildren && d.hasInstances() {
+		at := d.nodeFor("replicas")
 		if d.pool != nil {
-			at = d.place("pool")
+			at = d.nodeFor("pool")
 		}
-		c.fail(at, "", "a tree has at most %d children, instances counted", tree.MaxChildren)
+		c.addError(at, "", "a tree has at most %d children, instances counted", tree.MaxChildren)
 	}
 }
 
-// eachNode refuses keys that have no effect if each node has one instance.
-func (c *checker) eachNode(d *draft) {
+// checkEachNodeKeys reports keys that have no effect together with each_node.
+func (c *checker) checkEachNodeKeys(d *draft) {
 	if !d.spec.EachNode {
 		return
 	}
 	for _, key := range []string{"replicas", "spread", "move_after", "move_on", "placement"} {
-		if at := d.place(key); at != d.node {
-			c.fail(at, "leave it out", "%s has no effect with each_node: each node that fits has one instance, which never leaves it", key)
+		if at := d.nodeFor(key); at != d.node {
+			c.addError(at, "leave it out", "%s has no effect with each_node: each node that fits has one instance, which never leaves it", key)
 		}
 	}
 }
 
-// manyEffect is the effect of a change in the number of instances.
-func manyEffect(old, new *draft) string {
+// scalingEffect returns the effect of a change in the number of instances.
+func scalingEffect(old, new *draft) string {
 	switch {
-	case new.count() > old.count():
+	case new.instanceCount() > old.instanceCount():
 		return Grows
-	case new.count() < old.count():
+	case new.instanceCount() < old.instanceCount():
 		return Shrinks
 	}
 	return NoRestart

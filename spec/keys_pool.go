@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// poolDraft is a pool as it is in the file. Its template is a worker without a name.
+// poolDraft is a pool in the shape of the file. Its template is a worker without an id.
 type poolDraft struct {
 	template  *draft
 	size, max int
@@ -19,10 +19,11 @@ var templateTable = sync.OnceValue(func() *table[draft] {
 	return &table[draft]{name: "template", doc: "The worker of which a pool runs instances: a child without id.", entries: templateEntries()}
 })
 
-// templateEntries are the keys of a worker, except those for the number of instances.
+// templateEntries returns the keys of a pool's template: those of a worker, without the keys for its id,
+// for jobs, and for the number and update of instances.
 func templateEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{typeEntries(), manyEntries(), restartEntries(), exitEntries(), checkEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{childTypeEntries(), instanceEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
 		for _, e := range group {
 			switch e.name {
 			case "id", "supervisor", "replicas", "each_node", "update":
@@ -42,11 +43,11 @@ var poolTable = sync.OnceValue(func() *table[poolDraft] {
 				templateKind(), nil, func(p *poolDraft) **draft { return &p.template }),
 			bind(entry[poolDraft]{name: "size", field: "Pool.Size", examples: []any{2},
 				doc: "How many instances run, until `selfware-node scale PATH SIZE` sets another number. That one holds until this one changes in the file."},
-				wholeKind(0, tree.MaxChildren), 1, func(p *poolDraft) *int { return &p.size }),
+				intKind(0, tree.MaxChildren), 1, func(p *poolDraft) *int { return &p.size }),
 			bind(entry[poolDraft]{name: "max", field: "Pool.Max", examples: []any{10}, doc: "The highest number of instances that can be set."},
-				wholeKind(1, tree.MaxChildren), tree.DefaultPoolMax, func(p *poolDraft) *int { return &p.max }),
+				intKind(1, tree.MaxChildren), tree.DefaultPoolMax, func(p *poolDraft) *int { return &p.max }),
 			bind(entry[poolDraft]{name: "restart_policy", field: "Pool.RestartPolicy", doc: policyDoc, examples: policyExamples()},
-				policyKind(), tree.DefaultRestartPolicy(), func(p *poolDraft) *tree.RestartPolicy { return &p.policy }),
+				restartPolicyKind(), tree.DefaultRestartPolicy(), func(p *poolDraft) *tree.RestartPolicy { return &p.policy }),
 			bind(entry[poolDraft]{name: "update", field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
 				updateKind(), nil, func(p *poolDraft) **tree.UpdatePolicy { return &p.update }),
 		}}
@@ -61,7 +62,7 @@ func poolEntry() entry[draft] {
 }
 
 func poolKind() kind[*poolDraft] {
-	k := optional(poolTable().kind())
+	k := optionalKind(poolTable().asKind())
 	read := k.read
 	k.read = func(r *reader, n *node) (*poolDraft, bool) {
 		p, ok := read(r, n)
@@ -70,7 +71,7 @@ func poolKind() kind[*poolDraft] {
 			if given {
 				at = size.value
 			}
-			r.fail(at, "raise max, or lower size", "%s: size %d is more than max %d", r.key, p.size, p.max)
+			r.addError(at, "raise max, or lower size", "%s: size %d is more than max %d", r.key, p.size, p.max)
 			return p, false
 		}
 		return p, ok
@@ -78,9 +79,10 @@ func poolKind() kind[*poolDraft] {
 	return k
 }
 
-// templateKind also stores the node of the template, for the position of errors.
+// templateKind accepts the template of a pool. It also stores the template's node, for the position of
+// errors.
 func templateKind() kind[*draft] {
-	k := optional(templateTable().kind())
+	k := optionalKind(templateTable().asKind())
 	k.schema = maps.Clone(k.schema)
 	k.schema["oneOf"] = workerSchemas()
 	read := k.read
@@ -88,21 +90,21 @@ func templateKind() kind[*draft] {
 		d, ok := read(r, n)
 		d.node = n
 		_, run := n.get("run")
-		if _, is := n.get("func"); n.is == mapValue && !run && !is {
-			r.fail(n, "", "template of %s has no run", r.in)
+		if _, is := n.get("func"); n.typ == mapValue && !run && !is {
+			r.addError(n, "", "template of %s has no run", r.owner)
 			return d, false
 		}
 		before := len(r.errs)
-		checkFunc(r, n, d)
+		checkFuncKeys(r, n, d)
 		return d, ok && len(r.errs) == before
 	}
 	return k
 }
 
-// adopt copies the template into the child.
-func (d *draft) adopt() {
+// copyPoolTemplate copies the worker fields of the pool's template into d, if d is a pool.
+func (d *draft) copyPoolTemplate() {
 	if d.pool == nil || d.pool.template == nil {
-		d.pool = nil // it has mistakes, which have been reported
+		d.pool = nil // not a pool, or a pool with errors that have been reported
 		return
 	}
 	id := d.spec.ID
@@ -111,46 +113,43 @@ func (d *draft) adopt() {
 	d.spec.ID, d.spec.Update = id, d.pool.update
 }
 
-// worker returns the worker that each instance runs, or the child itself.
-func (d *draft) worker() *draft {
+// templateOrSelf returns the template if d is a pool, and otherwise d itself.
+func (d *draft) templateOrSelf() *draft {
 	if d.pool != nil {
 		return d.pool.template
 	}
 	return d
 }
 
-// many is true if the child has instances.
-func (d *draft) many() bool { return d.spec.Replicas > 0 || d.pool != nil || d.spec.EachNode }
+func (d *draft) hasInstances() bool { return d.spec.Replicas > 0 || d.pool != nil || d.spec.EachNode }
 
-// count returns the number of instances.
-func (d *draft) count() int {
+func (d *draft) instanceCount() int {
 	if d.pool != nil {
 		return d.pool.size
 	}
 	return d.spec.Replicas
 }
 
-// most returns the highest number of instances.
-func (d *draft) most() int {
+func (d *draft) maxInstances() int {
 	if d.pool != nil {
 		return d.pool.max
 	}
 	return d.spec.Replicas
 }
 
-// changedMany compares two children with instances. A change that restarts one instance
-// restarts all.
-func changedMany(old, new *draft) (fields []FieldChange, restarts []string) {
-	template, restarts := changed(templateTable().entries, old.worker(), new.worker())
+// diffInstanceFields is like diffFields for two children with instances. A change that restarts one
+// instance restarts all of them.
+func diffInstanceFields(old, new *draft) (fields []FieldChange, restarts []string) {
+	template, restarts := diffFields(templateTable().entries, old.templateOrSelf(), new.templateOrSelf())
 	if old.pool == nil || new.pool == nil {
-		fields, _ = changed(childTable().entries, old, new)
+		fields, _ = diffFields(childTable().entries, old, new)
 		return fields, restarts
 	}
 	for _, f := range template {
 		f.Name = "pool.template." + f.Name
 		fields = append(fields, f)
 	}
-	numbers, _ := changed(poolTable().entries[1:], old.pool, new.pool) // all but the template
+	numbers, _ := diffFields(poolTable().entries[1:], old.pool, new.pool) // all but the template
 	for _, f := range numbers {
 		f.Name = "pool." + f.Name
 		fields = append(fields, f)

@@ -10,7 +10,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// portDraft is a port as it is written: its IP address and its number are one value.
+// portDraft is a port in the shape of the file, where the IP address and the port number are a single
+// value.
 type portDraft struct {
 	tree.Port
 	at portAddress
@@ -24,16 +25,16 @@ type portAddress struct {
 var portTable = table[portDraft]{name: "port", doc: "A place where a program takes connections.", entries: []entry[portDraft]{
 	bind(entry[portDraft]{name: "at", required: true, field: "Port.At", examples: []any{6379, "127.0.1.2:5432"},
 		doc: "Where all programs reach it, on every node: a number for 127.0.0.1, or another loopback address with a number."},
-		atKind(), portAddress{}, func(p *portDraft) *portAddress { return &p.at }),
+		portAddressKind(), portAddress{}, func(p *portDraft) *portAddress { return &p.at }),
 	bind(entry[portDraft]{name: "each", field: "Port.Each", examples: []any{true},
 		doc: "Gives each instance an address of its own: the first has the numbers of `at` and `publish`, the second the next ones, and so on."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Each }),
 	bind(entry[portDraft]{name: "listen", field: "Port.Listen", examples: []any{3000},
 		doc: "The port on which the program itself listens, if it cannot be told one. Two programs with the same one never share a machine."},
-		unset(wholeKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Listen }),
+		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Listen }),
 	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
 		doc: "Port on which every node takes connections from other machines. The program sees them come from 127.66.0.1."},
-		unset(wholeKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
+		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
 	bind(entry[portDraft]{name: "proxy", field: "Port.Proxy", examples: []any{true},
 		doc: "Begins every connection with a header of the PROXY protocol, version 2, which has the address of the client."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Proxy }),
@@ -42,35 +43,35 @@ var portTable = table[portDraft]{name: "port", doc: "A place where a program tak
 		enumKind(protocolTCP, tree.ProtocolUDP, tree.ProtocolBoth), protocolTCP, func(p *portDraft) *tree.Protocol { return &p.Protocol }),
 	bind(entry[portDraft]{name: "hold", field: "Port.Hold", examples: []any{"1m"},
 		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profile `wan` 45s."},
-		unset(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
+		omitZero(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
 }}
 
-// protocolTCP is stored as an empty text.
+// protocolTCP is the default protocol. In a spec it is stored as an empty string.
 const protocolTCP tree.Protocol = "tcp"
 
-// portEntries let programs find each other.
+// portEntries returns the keys ports and uses, through which programs find each other.
 func portEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "ports", worker: true, restarts: true, field: "Program.Ports",
+		bind(entry[draft]{name: "ports", workerOnly: true, restarts: true, field: "Program.Ports",
 			examples: []any{map[string]any{"redis": 6379}, map[string]any{"http": map[string]any{"at": 8080, "publish": 80}}},
 			doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/network.md). The program itself listens on the port " +
 				"in the variable PORT_NAME; PORT is that of the first. `$(PORT)` stands for it in `run`, `env`, checks and hooks. Without a probe the program has started once it listens."},
 			portsKind(), nil, func(d *draft) *[]tree.Port { return &d.program.Ports }),
-		bind(entry[draft]{name: "uses", worker: true, restarts: true, field: "Program.Uses", examples: []any{map[string]any{"DB": "data/postgres:sql"}},
+		bind(entry[draft]{name: "uses", workerOnly: true, restarts: true, field: "Program.Uses", examples: []any{map[string]any{"DB": "data/postgres:sql"}},
 			doc: "Variables with the addresses of other children, such as DB=127.0.0.1:5432; `$(DB)` stands for it too. A child is named as in `apart_from`; " +
 				"without `:NAME` its first port is meant. The program waits until there is such a port."},
 			dictKind("a map of variables and children, such as {REDIS: store}", textKind(), func(name string) string {
 				if !tree.ValidVariable(name) {
-					return fmt.Sprintf("%q cannot be the name of the variable: use letters, digits and '_', such as REDIS", short(name))
+					return fmt.Sprintf("%q cannot be the name of the variable: use letters, digits and '_', such as REDIS", truncateText(name))
 				}
 				return ""
 			}), nil, func(d *draft) *map[string]string { return &d.program.Uses }),
 	}
 }
 
-func atKind() kind[portAddress] {
+func portAddressKind() kind[portAddress] {
 	return kind[portAddress]{
-		schema: map[string]any{"anyOf": []any{wholeKind(1, tree.MaxPort).schema, map[string]any{"type": "string", "pattern": `^(127(\.[0-9]+){3}:)?[0-9]+$`}}},
+		schema: map[string]any{"anyOf": []any{intKind(1, tree.MaxPort).schema, map[string]any{"type": "string", "pattern": `^(127(\.[0-9]+){3}:)?[0-9]+$`}}},
 		read: func(r *reader, n *node) (portAddress, bool) {
 			ip, digits, named := strings.Cut(n.text, ":")
 			if !named {
@@ -78,7 +79,7 @@ func atKind() kind[portAddress] {
 			}
 			number, err := strconv.ParseUint(digits, 10, 16)
 			if err != nil || number == 0 || !tree.ValidLoopback(ip) {
-				r.want(n, "a number from 1 to 65535, or a loopback address with one", "such as 6379 or 127.0.1.2:5432; for other machines write {at: 8080, publish: 80}")
+				r.addMustBeError(n, "a number from 1 to 65535, or a loopback address with one", "such as 6379 or 127.0.1.2:5432; for other machines write {at: 8080, publish: 80}")
 				return portAddress{}, false
 			}
 			if ip == tree.Localhost {
@@ -89,7 +90,7 @@ func atKind() kind[portAddress] {
 		write: func(a portAddress) string {
 			switch {
 			case a.ip != "":
-				return quote(a.ip + ":" + strconv.Itoa(a.number))
+				return quoteYAML(a.ip + ":" + strconv.Itoa(a.number))
 			case a.number == 0:
 				return ""
 			}
@@ -98,19 +99,21 @@ func atKind() kind[portAddress] {
 	}
 }
 
-// portKind is a port without its name: a map, or just the value of at.
+// portKind accepts a port without its name: a map, or only the value of the key at.
 func portKind() kind[tree.Port] {
-	long, at := portTable.kind(), atKind()
+	long, at := portTable.asKind(), portAddressKind()
 	return kind[tree.Port]{
 		schema: map[string]any{"anyOf": append(at.schema["anyOf"].([]any), long.schema)},
 		read: func(r *reader, n *node) (_ tree.Port, ok bool) {
 			var d portDraft
-			if n.is == mapValue {
+			if n.typ == mapValue {
 				d, ok = long.read(r, n)
 			} else {
 				d.at, ok = at.read(r, n)
 			}
-			if d.IP, d.At = d.at.ip, d.at.number; d.Protocol == protocolTCP {
+			d.IP = d.at.ip
+			d.At = d.at.number
+			if d.Protocol == protocolTCP {
 				d.Protocol = ""
 			}
 			return d.Port, ok
@@ -126,14 +129,14 @@ func portKind() kind[tree.Port] {
 	}
 }
 
-// portsKind is a map whose order counts.
+// portsKind accepts a map of ports by name, and keeps their order.
 func portsKind() kind[[]tree.Port] {
 	one := portKind()
 	dict := dictKind("a map of ports by name, such as {http: 8080}", one, func(name string) string {
 		if !tree.ValidPortName(name) {
-			return fmt.Sprintf("%q cannot be the name of a port: use 1 to 32 letters, digits, '-' and '_'", short(name))
+			return fmt.Sprintf("%q cannot be the name of a port: use 1 to 32 letters, digits, '-' and '_'", truncateText(name))
 		}
-		if _, key := portTable.find(name); key && name != "proxy" {
+		if _, key := portTable.findEntry(name); key && name != "proxy" {
 			return fmt.Sprintf("%q is a key of a port, which needs a name first: write {http: {at: 8080, publish: 80}}", name)
 		}
 		return ""
@@ -152,7 +155,7 @@ func portsKind() kind[[]tree.Port] {
 		write: func(ports []tree.Port) string {
 			var parts []string
 			for _, p := range ports {
-				parts = append(parts, quote(p.Name)+": "+one.write(p))
+				parts = append(parts, quoteYAML(p.Name)+": "+one.write(p))
 			}
 			if parts == nil {
 				return ""

@@ -2,11 +2,12 @@ package spec
 
 import "github.com/selfware/selfware/tree"
 
-// Bounds of the limits: below leastMemory hardly any program can be loaded, and the others are the kernel's.
+// Bounds for resource limits. Hardly any program can be loaded with less than minMemoryLimit. The other
+// two bounds come from the kernel.
 const (
-	leastMemory  = 1 << 20
-	maxProcesses = 4_000_000
-	maxWeight    = 10_000
+	minMemoryLimit = 1 << 20
+	maxProcesses   = 4_000_000
+	maxWeight      = 10_000
 )
 
 const resourcesDoc = "Limits that the kernel enforces on all processes of the child together, with cgroup v2 (docs/resources.md). " +
@@ -22,33 +23,33 @@ var resourcesTable = table[tree.Resources]{name: "limits", doc: resourcesDoc,
 			memoryLimitKind(), 0, func(l *tree.Resources) *int64 { return &l.MemoryHigh }),
 		bind(entry[tree.Resources]{name: "processes", field: "Resources.Processes", examples: []any{200},
 			doc: "How many processes and threads the child may have (pids.max)."},
-			unset(wholeKind(1, maxProcesses)), 0, func(l *tree.Resources) *int { return &l.Processes }),
+			omitZero(intKind(1, maxProcesses)), 0, func(l *tree.Resources) *int { return &l.Processes }),
 		bind(entry[tree.Resources]{name: "cpu", field: "Resources.CPU", examples: []any{"500m", 2},
 			doc: "CPU cores that the child may use, also on an idle machine (cpu.max). A quota delays short bursts too: prefer `cpu_weight`."},
-			atLeast(cpuKind(), 1, "for no limit, leave it out"), 0, func(l *tree.Resources) *int64 { return &l.CPU }),
+			withMinimum(cpuKind(), 1, "for no limit, leave it out"), 0, func(l *tree.Resources) *int64 { return &l.CPU }),
 		bind(entry[tree.Resources]{name: "cpu_weight", field: "Resources.CPUWeight", examples: []any{50},
 			doc: "Its share of CPU time when the children of a node compete for it (cpu.weight). A child without one has 100."},
-			unset(wholeKind(1, maxWeight)), 0, func(l *tree.Resources) *int { return &l.CPUWeight }),
+			omitZero(intKind(1, maxWeight)), 0, func(l *tree.Resources) *int { return &l.CPUWeight }),
 		bind(entry[tree.Resources]{name: "io_weight", field: "Resources.IOWeight", examples: []any{50},
 			doc: "Its share of a disk's time when the children of a node compete for it (io.weight). A child without one has 100."},
-			unset(wholeKind(1, maxWeight)), 0, func(l *tree.Resources) *int { return &l.IOWeight }),
+			omitZero(intKind(1, maxWeight)), 0, func(l *tree.Resources) *int { return &l.IOWeight }),
 		bind(entry[tree.Resources]{name: "required", field: "Resources.Required", examples: []any{true},
 			doc: "Run the child only on a node that enforces all these limits. If there is none, it waits."},
 			boolKind(), false, func(l *tree.Resources) *bool { return &l.Required }),
 	}}
 
 func resourcesEntry() entry[draft] {
-	return bind(entry[draft]{name: "limits", worker: true, restarts: true, field: "Program.Resources", doc: resourcesDoc,
+	return bind(entry[draft]{name: "limits", workerOnly: true, restarts: true, field: "Program.Resources", doc: resourcesDoc,
 		examples: []any{map[string]any{"memory": "256MiB", "processes": 200}}},
 		resourcesKind(), nil, func(d *draft) **tree.Resources { return &d.program.Resources })
 }
 
-// resourcesKind is limits of which each has an effect.
+// resourcesKind accepts a map of resource limits, and refuses combinations in which a key has no effect.
 func resourcesKind() kind[*tree.Resources] {
-	k := optional(resourcesTable.kind())
+	k := optionalKind(resourcesTable.asKind())
 	read := k.read
 	k.read = func(r *reader, n *node) (*tree.Resources, bool) {
-		if !r.rejectsUlimits(n) {
+		if !r.checkNoUlimitKeys(n) {
 			return nil, false
 		}
 		l, ok := read(r, n)
@@ -56,10 +57,10 @@ func resourcesKind() kind[*tree.Resources] {
 		case !ok, *l == tree.Resources{}:
 			return nil, ok
 		case *l == tree.Resources{Required: true}:
-			r.fail(n, "add one, such as memory: 256MiB", "%s: required has no effect without a limit", r.key)
+			r.addError(n, "add one, such as memory: 256MiB", "%s: required has no effect without a limit", r.key)
 		case l.Memory != 0 && l.MemoryHigh > l.Memory:
 			size := memoryKind().write
-			r.fail(n, "the child would be killed before it is throttled", "%s: memory_high %s is more than memory %s", r.key, size(l.MemoryHigh), size(l.Memory))
+			r.addError(n, "the child would be killed before it is throttled", "%s: memory_high %s is more than memory %s", r.key, size(l.MemoryHigh), size(l.Memory))
 		default:
 			return l, true
 		}
@@ -68,11 +69,11 @@ func resourcesKind() kind[*tree.Resources] {
 	return k
 }
 
-// rejectsUlimits refuses the names of the other kind of limits, and says where they belong.
-func (r *reader) rejectsUlimits(n *node) bool {
-	for _, name := range limitNames {
+// checkNoUlimitKeys reports a key in limits that belongs in ulimits, and returns false if there is one.
+func (r *reader) checkNoUlimitKeys(n *node) bool {
+	for _, name := range ulimitNames {
 		if p, given := n.get(name); given && name != "cpu" {
-			r.fail(p.key, `did you mean "ulimits"?`, "unknown key %q in %s: that is a limit of each single process", name, r.key)
+			r.addError(p.key, `did you mean "ulimits"?`, "unknown key %q in %s: that is a limit of each single process", name, r.key)
 			return false
 		}
 	}
@@ -80,18 +81,18 @@ func (r *reader) rejectsUlimits(n *node) bool {
 }
 
 func memoryLimitKind() kind[int64] {
-	return atLeast(memoryKind(), leastMemory, "a number without a unit is bytes; for no limit, leave it out")
+	return withMinimum(memoryKind(), minMemoryLimit, "a number without a unit is bytes; for no limit, leave it out")
 }
 
-// atLeast is an amount that may be absent, and has a lower bound.
-func atLeast(k kind[int64], least int64, hint string) kind[int64] {
+// withMinimum returns k with a lower bound. The value 0 means that the key is not set.
+func withMinimum(k kind[int64], least int64, hint string) kind[int64] {
 	read := k.read
 	k.read = func(r *reader, n *node) (int64, bool) {
 		v, ok := read(r, n)
 		if ok && v < least {
-			r.want(n, "at least "+k.write(least), hint)
+			r.addMustBeError(n, "at least "+k.write(least), hint)
 		}
 		return v, ok && v >= least
 	}
-	return unset(k)
+	return omitZero(k)
 }

@@ -8,41 +8,41 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// variable is the value of an environment variable: a text, or the name of a secret.
-type variable struct{ text, secret string }
+// envValue is the value of an environment variable: a literal text, or the name of a secret.
+type envValue struct{ text, secret string }
 
-var secretTable = table[variable]{name: "the value", doc: "The value of a secret. Others of the same user can read the environment of a program: prefer `secrets`.",
-	entries: []entry[variable]{
-		bind(entry[variable]{name: "secret", required: true, field: "Program.SecretEnv", doc: "Name of the secret. It begins with the name of the tree.", examples: []any{"shop/db"}},
-			secretKind(), "", func(v *variable) *string { return &v.secret }),
+var secretTable = table[envValue]{name: "the value", doc: "The value of a secret. Others of the same user can read the environment of a program: prefer `secrets`.",
+	entries: []entry[envValue]{
+		bind(entry[envValue]{name: "secret", required: true, field: "Program.SecretEnv", doc: "Name of the secret. It begins with the name of the tree.", examples: []any{"shop/db"}},
+			secretKind(), "", func(v *envValue) *string { return &v.secret }),
 	}}
 
-// secretEntries give a program secrets as files.
+// secretEntries returns the keys that give a program secrets as files.
 func secretEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "secrets", worker: true, restarts: true, field: "Program.Secrets", examples: []any{map[string]any{"db": "shop/db"}},
+		bind(entry[draft]{name: "secrets", workerOnly: true, restarts: true, field: "Program.Secrets", examples: []any{map[string]any{"db": "shop/db"}},
 			doc: "Files with secrets, and the name of the secret for each. The program finds them in the folder CREDENTIALS_DIRECTORY, as from systemd; only its user can read them. " +
 				"They are in memory (tmpfs), on no disk. Set them with `selfware-node secret set NAME`."},
 			dictKind("a map of files, such as {db: shop/db}", secretKind(), func(name string) string {
-				if !validID(name) {
-					return "\"" + short(name) + "\" cannot be the name of the file"
+				if !isValidID(name) {
+					return "\"" + truncateText(name) + "\" cannot be the name of the file"
 				}
 				return ""
 			}), nil, func(d *draft) *map[string]string { return &d.program.Secrets }),
-		bind(entry[draft]{name: "on_secret", worker: true, restarts: true, field: "Program.OnSecret", examples: []any{"SIGHUP"},
+		bind(entry[draft]{name: "on_secret", workerOnly: true, restarts: true, field: "Program.OnSecret", examples: []any{"SIGHUP"},
 			doc: "Signal that tells the program that a file of `secrets` has a new value. Without it the program restarts, as after a change of the tree file."},
-			unset(signalKind("such as SIGHUP or USR1")), "", func(d *draft) *string { return &d.program.OnSecret }),
+			omitZero(signalKind("such as SIGHUP or USR1")), "", func(d *draft) *string { return &d.program.OnSecret }),
 	}
 }
 
-// secretKind is the name of a secret.
+// secretKind accepts the name of a secret.
 func secretKind() kind[string] {
 	k := textKind()
 	k.schema = map[string]any{"type": "string", "maxLength": tree.MaxSecretName, "pattern": `^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)+$`}
 	k.read = func(r *reader, n *node) (string, bool) {
 		s, ok := readText(r, n)
 		if ok && tree.CheckSecret(s) != nil {
-			r.want(n, "the name of a secret", "begin with the name of the tree, such as shop/db")
+			r.addMustBeError(n, "the name of a secret", "begin with the name of the tree, such as shop/db")
 			return "", false
 		}
 		return s, ok
@@ -50,20 +50,20 @@ func secretKind() kind[string] {
 	return k
 }
 
-func envKind() kind[map[string]variable] {
-	text, secret := scalarKind(), secretTable.kind()
+func envKind() kind[map[string]envValue] {
+	text, secret := scalarKind(), secretTable.asKind()
 	schema := maps.Clone(secret.schema)
 	schema["type"] = append(slices.Clone(text.schema["type"].([]any)), "object")
-	return dictKind("a map of variables, such as {PORT: 8080}", kind[variable]{
+	return dictKind("a map of variables, such as {PORT: 8080}", kind[envValue]{
 		schema: schema,
-		read: func(r *reader, n *node) (variable, bool) {
-			if n.is == mapValue {
+		read: func(r *reader, n *node) (envValue, bool) {
+			if n.typ == mapValue {
 				return secret.read(r, n)
 			}
 			s, ok := text.read(r, n)
-			return variable{text: s}, ok
+			return envValue{text: s}, ok
 		},
-		write: func(v variable) string {
+		write: func(v envValue) string {
 			if v.secret != "" {
 				return secret.write(v)
 			}
@@ -71,14 +71,14 @@ func envKind() kind[map[string]variable] {
 		},
 	}, func(name string) string {
 		if name == "" || strings.ContainsAny(name, "=\x00") {
-			return "\"" + short(name) + "\" cannot be the name of a variable"
+			return "\"" + truncateText(name) + "\" cannot be the name of a variable"
 		}
 		return ""
 	})
 }
 
-// setEnv gives a program its variables; envOf is the reverse.
-func setEnv(p *tree.Program, env map[string]variable) {
+// setEnv splits env into p.Env and p.SecretEnv. envOf does the reverse.
+func setEnv(p *tree.Program, env map[string]envValue) {
 	p.Env, p.SecretEnv = nil, nil
 	for name, v := range env { // order-free: each by itself
 		into := &p.Env
@@ -93,35 +93,36 @@ func setEnv(p *tree.Program, env map[string]variable) {
 	}
 }
 
-func envOf(p *tree.Program) map[string]variable {
-	env := make(map[string]variable, len(p.Env)+len(p.SecretEnv))
+func envOf(p *tree.Program) map[string]envValue {
+	env := make(map[string]envValue, len(p.Env)+len(p.SecretEnv))
 	for name, text := range p.Env { // order-free: a copy
-		env[name] = variable{text: text}
+		env[name] = envValue{text: text}
 	}
 	for name, secret := range p.SecretEnv { // order-free: a copy
-		env[name] = variable{secret: secret}
+		env[name] = envValue{secret: secret}
 	}
 	return env
 }
 
-// secrets checks that the secrets of a program are of its tree.
-func (c *checker) secrets(d *draft) {
+// checkSecrets checks that a program uses only secrets of its own tree, and has on_secret only together
+// with secrets.
+func (c *checker) checkSecrets(d *draft) {
 	p := d.program
 	setEnv(&p, d.env)
 	for _, key := range []string{"secrets", "env"} {
-		at := d.place(key)
+		at := d.nodeFor(key)
 		for _, pair := range at.pairs {
 			value, name := pair.value, p.Secrets[pair.key.text]
 			if key == "env" {
 				name = p.SecretEnv[pair.key.text]
 			}
 			if name != "" && tree.TreeName(name) != c.tree {
-				c.fail(value, "write "+c.tree+"/"+name[strings.LastIndexByte(name, '/')+1:], "%s.%s: %q is a secret of tree %s, not of %s",
-					key, short(pair.key.text), short(name), short(tree.TreeName(name)), c.tree)
+				c.addError(value, "write "+c.tree+"/"+name[strings.LastIndexByte(name, '/')+1:], "%s.%s: %q is a secret of tree %s, not of %s",
+					key, truncateText(pair.key.text), truncateText(name), truncateText(tree.TreeName(name)), c.tree)
 			}
 		}
 	}
 	if p.OnSecret != "" && len(p.Secrets) == 0 {
-		c.fail(d.place("on_secret"), "leave it out: a program restarts when a variable changes", "on_secret has no effect without secrets")
+		c.addError(d.nodeFor("on_secret"), "leave it out: a program restarts when a variable changes", "on_secret has no effect without secrets")
 	}
 }

@@ -12,7 +12,7 @@ const updateDoc = "Rolls out a new version of the tree file: workers whose progr
 var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 	entries: []entry[tree.UpdatePolicy]{
 		bind(entry[tree.UpdatePolicy]{name: "parallel", field: "UpdatePolicy.Parallel", doc: "How many workers are updated at a time.", examples: []any{2}},
-			wholeKind(1, tree.MaxChildren), tree.DefaultParallel, func(p *tree.UpdatePolicy) *int { return &p.Parallel }),
+			intKind(1, tree.MaxChildren), tree.DefaultParallel, func(p *tree.UpdatePolicy) *int { return &p.Parallel }),
 		bind(entry[tree.UpdatePolicy]{name: "min_ready", field: "UpdatePolicy.MinReady", examples: []any{"30s"},
 			doc: "How long an updated worker must run without exiting, once it is up, before the next one is updated. With 0s being up is enough."},
 			durationKind(0, tree.MaxUpdateWait), tree.DefaultMinReady, func(p *tree.UpdatePolicy) *time.Duration { return &p.MinReady }),
@@ -32,4 +32,4 @@ func updateExamples() []any {
 	return []any{map[string]any{"parallel": 2, "min_ready": "30s", "auto_revert": true}}
 }
 
-func updateKind() kind[*tree.UpdatePolicy] { return optional(updateTable.kind()) }
+func updateKind() kind[*tree.UpdatePolicy] { return optionalKind(updateTable.asKind()) }

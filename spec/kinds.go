@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"
 )
@@ -17,22 +18,22 @@ import (
 var signals = []string{"TERM", "INT", "QUIT", "HUP", "KILL", "ABRT", "USR1", "USR2", "ALRM", "PIPE", "PWR", "WINCH",
 	"IO", "PROF", "VTALRM", "SYS", "TRAP", "XCPU", "XFSZ", "STKFLT"}
 
-// capabilityNames are those of capabilities(7), without CAP_.
+// capabilityNames are the names in capabilities(7), in lower case and without CAP_.
 var capabilityNames = []string{"audit_control", "audit_read", "audit_write", "block_suspend", "bpf", "checkpoint_restore", "chown", "dac_override",
 	"dac_read_search", "fowner", "fsetid", "ipc_lock", "ipc_owner", "kill", "lease", "linux_immutable", "mac_admin", "mac_override", "mknod",
 	"net_admin", "net_bind_service", "net_broadcast", "net_raw", "perfmon", "setfcap", "setgid", "setpcap", "setuid", "sys_admin", "sys_boot",
 	"sys_chroot", "sys_module", "sys_nice", "sys_pacct", "sys_ptrace", "sys_rawio", "sys_resource", "sys_time", "sys_tty_config", "syslog", "wake_alarm"}
 
-// capabilitiesKind is a list of them; it may be empty.
+// capabilitiesKind accepts a list of capabilities, which may be empty.
 func capabilitiesKind() kind[*tree.Only] {
-	return onlyKind("a list of capabilities", enumKind(capabilityNames...))
+	return allowListKind("a list of capabilities", enumKind(capabilityNames...))
 }
 
-// pathsKind is a list of files and folders; it may be empty.
-func pathsKind() kind[*tree.Only] { return onlyKind("a list of files and folders", textKind()) }
+// pathsKind accepts a list of files and folders, which may be empty.
+func pathsKind() kind[*tree.Only] { return allowListKind("a list of files and folders", textKind()) }
 
-// onlyKind is a list that says something even when it is empty.
-func onlyKind(what string, item kind[string]) kind[*tree.Only] {
+// allowListKind accepts a list for which being empty is different from being absent.
+func allowListKind(what string, item kind[string]) kind[*tree.Only] {
 	return kind[*tree.Only]{
 		schema: map[string]any{"type": "array", "items": item.schema},
 		read: func(r *reader, n *node) (*tree.Only, bool) {
@@ -43,17 +44,18 @@ func onlyKind(what string, item kind[string]) kind[*tree.Only] {
 			if o == nil {
 				return ""
 			}
-			return cmp.Or(writeList(o.List), "[]")
+			return cmp.Or(formatList(o.List), "[]")
 		},
 	}
 }
 
-// limitNames are the resources of setrlimit(2), as ulimit names them.
-var limitNames = []string{"as", "core", "cpu", "data", "fsize", "memlock", "msgqueue", "nice", "nofile", "nproc",
+// ulimitNames are the resources of setrlimit(2), in lower case and without RLIMIT_.
+var ulimitNames = []string{"as", "core", "cpu", "data", "fsize", "memlock", "msgqueue", "nice", "nofile", "nproc",
 	"rss", "rtprio", "rttime", "sigpending", "stack"}
 
-// signalKind accepts TERM and SIGTERM and stores the latter. such is a hint with examples.
-func signalKind(such string) kind[string] {
+// signalKind accepts a signal with or without SIG, and stores it with SIG. exampleHint is the hint for a
+// value that resembles no signal.
+func signalKind(exampleHint string) kind[string] {
 	var long []string
 	for _, s := range signals {
 		long = append(long, "SIG"+s)
@@ -63,10 +65,10 @@ func signalKind(such string) kind[string] {
 		words = append(words, s)
 	}
 	return kind[string]{
-		schema: map[string]any{"anyOf": []any{map[string]any{"enum": words}, realTimeSchema()}},
+		schema: map[string]any{"anyOf": []any{map[string]any{"enum": words}, realTimeSignalSchema()}},
 		read: func(r *reader, n *node) (string, bool) {
 			name := strings.TrimPrefix(n.text, "SIG")
-			if n.is == textValue && slices.Contains(signals, name) {
+			if n.typ == textValue && slices.Contains(signals, name) {
 				return "SIG" + name, true
 			}
 			if name := rtsignal.Canonical(n.text); name != "" {
@@ -76,20 +78,21 @@ func signalKind(such string) kind[string] {
 			if strings.HasPrefix(strings.ToUpper(n.text), "SIG") {
 				candidates = long
 			}
-			hint := cmp.Or(realTimeHint(n), didYouMean(n.text, candidates), such)
-			r.want(n, "the name of a signal that ends a program", hint)
+			hint := cmp.Or(realTimeSignalHint(n), didYouMean(n.text, candidates), exampleHint)
+			r.addMustBeError(n, "the name of a signal that ends a program", hint)
 			return "", false
 		},
-		write: quote,
+		write: quoteYAML,
 	}
 }
 
-func realTimeSchema() map[string]any {
+func realTimeSignalSchema() map[string]any {
 	return map[string]any{"type": "string", "pattern": rtsignal.Pattern}
 }
 
-// realTimeHint helps with what is meant to be a real-time signal; it is empty for anything else.
-func realTimeHint(n *node) string {
+// realTimeSignalHint returns a hint if n looks like an attempt to name a real-time signal, and otherwise
+// "".
+func realTimeSignalHint(n *node) string {
 	if number, _ := strconv.Atoi(n.text); rtsignal.Name(number) != "" {
 		return "write " + rtsignal.Name(number)
 	}
@@ -108,27 +111,28 @@ func needsKind() kind[map[string]string] {
 	})
 }
 
-func limitsKind() kind[map[string]tree.Limit] {
-	k := dictKind("a map of limits, such as {nofile: 1024}", limitKind(), func(name string) string {
-		if slices.Contains(limitNames, name) {
+func ulimitsKind() kind[map[string]tree.Limit] {
+	k := dictKind("a map of limits, such as {nofile: 1024}", ulimitKind(), func(name string) string {
+		if slices.Contains(ulimitNames, name) {
 			return ""
 		}
-		hint := didYouMean(name, limitNames)
+		hint := didYouMean(name, ulimitNames)
 		if hint == "" {
-			hint = "use one of " + strings.Join(limitNames, ", ")
+			hint = "use one of " + strings.Join(ulimitNames, ", ")
 		}
-		return fmt.Sprintf("unknown limit %q; %s", short(name), hint)
+		return fmt.Sprintf("unknown limit %q; %s", truncateText(name), hint)
 	})
-	k.schema["propertyNames"] = map[string]any{"enum": limitNames}
+	k.schema["propertyNames"] = map[string]any{"enum": ulimitNames}
 	return k
 }
 
-// apartKind is a list of children; resolve makes the paths absolute.
-func apartKind() kind[[]string] { return listKind("a child or a list of children") }
+// apartFromKind accepts a child or a list of children. checker.resolveApartFrom makes the paths absolute
+// later.
+func apartFromKind() kind[[]string] { return listKind("a child or a list of children") }
 
-// backoffKind is a map with exactly one of exponential and fixed.
+// backoffKind accepts a map with exactly one of the keys exponential and fixed.
 func backoffKind() kind[tree.Backoff] {
-	k := backoffTable.kind()
+	k := backoffTable.asKind()
 	k.schema["minProperties"], k.schema["maxProperties"] = 1, 1
 	return kind[tree.Backoff]{
 		schema: k.schema,
@@ -137,11 +141,11 @@ func backoffKind() kind[tree.Backoff] {
 			switch {
 			case !ok:
 			case (b.exponential == nil) == (b.fixed == nil):
-				r.fail(n, "write {fixed: 1s} or {exponential: {base: 1s, max: 60s}}", "%s needs exactly one of exponential and fixed", r.key)
+				r.addError(n, "write {fixed: 1s} or {exponential: {base: 1s, max: 60s}}", "%s needs exactly one of exponential and fixed", r.key)
 			case b.fixed != nil:
 				return tree.Backoff{Kind: tree.Fixed, Base: *b.fixed}, true
 			case b.exponential.Base > b.exponential.Max:
-				r.fail(n, "", "%s: base %s is longer than max %s", r.key, duration(b.exponential.Base), duration(b.exponential.Max))
+				r.addError(n, "", "%s: base %s is longer than max %s", r.key, formatDuration(b.exponential.Base), formatDuration(b.exponential.Max))
 			default:
 				b.exponential.Kind = tree.Exponential
 				return *b.exponential, true
@@ -157,9 +161,9 @@ func backoffKind() kind[tree.Backoff] {
 	}
 }
 
-// policyKind is a restart policy whose budget can be used up.
-func policyKind() kind[tree.RestartPolicy] {
-	k := policyTable.kind()
+// restartPolicyKind accepts a restart policy whose restart limit can be reached.
+func restartPolicyKind() kind[tree.RestartPolicy] {
+	k := policyTable.asKind()
 	read := k.read
 	k.read = func(r *reader, n *node) (tree.RestartPolicy, bool) {
 		p, ok := read(r, n)
@@ -171,43 +175,43 @@ func policyKind() kind[tree.RestartPolicy] {
 				n = named.value
 			}
 		}
-		return p, r.checkWindow(n, p, p.MaxRestarts)
+		return p, r.checkRestartWindow(n, p, p.MaxRestarts)
 	}
 	return k
 }
 
-// oneOfKind is a map that has exactly one of some of its keys.
-func oneOfKind[V any](k kind[*V], sorts []string) kind[*V] {
+// oneOfKind restricts k to maps that have exactly one of keys.
+func oneOfKind[V any](k kind[*V], keys []string) kind[*V] {
 	read := k.read
 	var choices []any
-	for _, s := range sorts {
+	for _, s := range keys {
 		choices = append(choices, map[string]any{"required": []any{s}})
 	}
 	k.schema["oneOf"] = choices
 	k.read = func(r *reader, n *node) (*V, bool) {
 		v, ok := read(r, n)
 		var given []string
-		for _, s := range sorts {
+		for _, s := range keys {
 			if _, has := n.get(s); has {
 				given = append(given, s)
 			}
 		}
-		if n.is == mapValue && len(given) != 1 {
+		if n.typ == mapValue && len(given) != 1 {
 			has := "none"
 			if len(given) > 0 {
 				has = strings.Join(given, " and ")
 			}
-			r.fail(n, "", "%s needs exactly one of %s; it has %s", r.key, andList(sorts), has)
+			r.addError(n, "", "%s needs exactly one of %s; it has %s", r.key, textutil.AndList(keys), has)
 			return nil, false
 		}
-		return v, ok && r.rejectsIntervals(n)
+		return v, ok && r.checkNoIntervalKeys(n)
 	}
 	return k
 }
 
-// rejectsIntervals refuses the keys that control how a program is checked if it reports by
-// itself.
-func (r *reader) rejectsIntervals(n *node) bool {
+// checkNoIntervalKeys reports intervalKeys in a health check with notify or heartbeat, where the program
+// reports by itself. It returns false if there are any.
+func (r *reader) checkNoIntervalKeys(n *node) bool {
 	before := len(r.errs)
 	for _, told := range []string{"notify", "heartbeat"} {
 		if _, has := n.get(told); !has {
@@ -215,15 +219,15 @@ func (r *reader) rejectsIntervals(n *node) bool {
 		}
 		for _, key := range intervalKeys {
 			if p, has := n.get(key); has {
-				r.fail(p.key, "leave it out", "%s has no effect with %s: the program is not checked, it reports by itself", key, told)
+				r.addError(p.key, "leave it out", "%s has no effect with %s: the program is not checked, it reports by itself", key, told)
 			}
 		}
 	}
 	return len(r.errs) == before
 }
 
-// unset is a kind whose zero value means that there is none.
-func unset[V comparable](k kind[V]) kind[V] {
+// omitZero returns k changed to write the zero value as "", which means that the key is not set.
+func omitZero[V comparable](k kind[V]) kind[V] {
 	write := k.write
 	k.write = func(v V) string {
 		if v == *new(V) {
@@ -234,24 +238,24 @@ func unset[V comparable](k kind[V]) kind[V] {
 	return k
 }
 
-// trueKind is true: the key says it all.
+// trueKind accepts only true. To turn the setting off, the user leaves out the key.
 func trueKind() kind[bool] {
 	k := boolKind()
 	read := k.read
-	k = unset(k)
+	k = omitZero(k)
 	k.schema = map[string]any{"const": true}
 	k.read = func(r *reader, n *node) (bool, bool) {
 		v, ok := read(r, n)
 		if ok && !v {
-			r.want(n, "true", "or leave it out")
+			r.addMustBeError(n, "true", "or leave it out")
 		}
 		return v, ok && v
 	}
 	return k
 }
 
-// inQuotes puts names between backquotes, for texts.
-func inQuotes(names []string) []string {
+// inBackquotes puts each name between backquotes, for documentation.
+func inBackquotes(names []string) []string {
 	quoted := make([]string, len(names))
 	for i, name := range names {
 		quoted[i] = "`" + name + "`"
@@ -259,34 +263,30 @@ func inQuotes(names []string) []string {
 	return quoted
 }
 
-// andList lists names: "a, b and c".
-func andList(names []string) string {
-	last := len(names) - 1
-	return strings.Join(names[:last], ", ") + " and " + names[last]
+func probeKind() kind[*tree.Probe] {
+	return oneOfKind(optionalKind(probeTable.asKind()), probeTypeKeys)
 }
 
-func probeKind() kind[*tree.Probe] { return oneOfKind(optional(probeTable.kind()), probeKinds) }
-
 func readinessKind() kind[*tree.Readiness] {
-	return oneOfKind(optional(readinessTable.kind()), readinessKinds)
+	return oneOfKind(optionalKind(readinessTable.asKind()), readinessTypeKeys)
 }
 
 func livenessKind() kind[*tree.Liveness] {
-	return oneOfKind(optional(livenessTable.kind()), livenessKinds)
+	return oneOfKind(optionalKind(livenessTable.asKind()), livenessTypeKeys)
 }
 
-// grpcKind is host:port or host:port/service.
+// grpcKind accepts host:port or host:port/service.
 func grpcKind() kind[string] {
 	k := textKind()
-	k.schema = orVariable("^[^/]+:[0-9]+(/.+)?$")
+	k.schema = addressSchema("^[^/]+:[0-9]+(/.+)?$")
 	k.read = func(r *reader, n *node) (string, bool) {
 		s, ok := readText(r, n)
 		if !ok {
 			return "", false
 		}
 		address, service, named := strings.Cut(s, "/")
-		if !validHostPort(address) || named && service == "" {
-			r.want(n, "host:port or host:port/service, with a port from 1 to 65535", "such as 127.0.0.1:9090/shop.Cart")
+		if !isValidHostPort(address) || named && service == "" {
+			r.addMustBeError(n, "host:port or host:port/service, with a port from 1 to 65535", "such as 127.0.0.1:9090/shop.Cart")
 			return "", false
 		}
 		return s, true
@@ -294,23 +294,23 @@ func grpcKind() kind[string] {
 	return k
 }
 
-// validHostPort tells whether s names a host and a port.
-func validHostPort(s string) bool {
-	host, port, err := net.SplitHostPort(withAnyPort(s))
+// isValidHostPort reports whether s has a host and a port from 1 to 65535. Variables are allowed.
+func isValidHostPort(s string) bool {
+	host, port, err := net.SplitHostPort(withPlaceholderPorts(s))
 	number, notNumber := strconv.ParseUint(port, 10, 16)
 	return err == nil && notNumber == nil && number != 0 && host != ""
 }
 
 func hostPortKind() kind[string] {
 	k := textKind()
-	k.schema = orVariable("^.+:[0-9]+$")
+	k.schema = addressSchema("^.+:[0-9]+$")
 	k.read = func(r *reader, n *node) (string, bool) {
 		s, ok := readText(r, n)
 		if !ok {
 			return "", false
 		}
-		if !validHostPort(s) {
-			r.want(n, "host:port with a port from 1 to 65535", "such as 127.0.0.1:6379")
+		if !isValidHostPort(s) {
+			r.addMustBeError(n, "host:port with a port from 1 to 65535", "such as 127.0.0.1:6379")
 			return "", false
 		}
 		return s, true
@@ -326,9 +326,9 @@ func urlKind() kind[string] {
 		if !ok {
 			return "", false
 		}
-		u, err := url.Parse(withAnyPort(s))
+		u, err := url.Parse(withPlaceholderPorts(s))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
-			r.want(n, "a URL that begins with http:// or https:// and a host", "such as http://127.0.0.1:8080/healthz")
+			r.addMustBeError(n, "a URL that begins with http:// or https:// and a host", "such as http://127.0.0.1:8080/healthz")
 			return "", false
 		}
 		return s, true

@@ -128,7 +128,7 @@ func TestWindow(t *testing.T) {
 		for restarts := range 12 {
 			for period := time.Second; period <= 40*time.Second; period += time.Second {
 				p := tree.RestartPolicy{MaxRestarts: restarts, MaxSeconds: period, Backoff: b}
-				got := new(reader).checkWindow(&node{}, p, restarts)
+				got := new(reader).checkRestartWindow(&node{}, p, restarts)
 				if want := canTrip(p); got != want {
 					t.Errorf("%+v: said %v, is %v", p, got, want)
 				}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // synonyms maps keys and values of other tools to ours.
@@ -21,24 +23,24 @@ var synonyms = map[string]string{
 	"stop": "give_up", "give_up": "stop", "always": "permanent", "on-failure": "transient", "on_failure": "transient", "never": "temporary",
 }
 
-// nearest returns the candidate closest to word, or "" if more than a third of the letters
-// would have to change.
-func nearest(word string, candidates []string) string {
+// closestWord returns the candidate closest to word, or "" if more than a third of the letters would
+// have to change.
+func closestWord(word string, candidates []string) string {
 	best, least := "", max(1, len(word)/3)+1
 	if len(word) < 3 || len(word) > 40 {
 		return ""
 	}
 	for _, c := range candidates {
-		if d := distance(strings.ToLower(word), strings.ToLower(c)); d < least {
+		if d := textutil.EditDistance(strings.ToLower(word), strings.ToLower(c)); d < least {
 			best, least = c, d
 		}
 	}
 	return best
 }
 
-// didYouMean returns a hint; empty if no candidate is close.
+// didYouMean returns a hint that suggests the closest candidate, or "" if no candidate is close.
 func didYouMean(word string, candidates []string) string {
-	n := nearest(word, candidates)
+	n := closestWord(word, candidates)
 	if meant := synonyms[word]; slices.Contains(candidates, meant) {
 		n = meant
 	}
@@ -46,29 +48,4 @@ func didYouMean(word string, candidates []string) string {
 		return fmt.Sprintf("did you mean %q?", n)
 	}
 	return ""
-}
-
-// distance counts insertions, deletions, replacements and swaps of neighbours
-// (optimal string alignment).
-func distance(a, b string) int {
-	before, above := []int(nil), make([]int, len(b)+1)
-	for j := range above {
-		above[j] = j
-	}
-	for i := range len(a) {
-		row := make([]int, len(b)+1)
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := 1
-			if a[i] == b[j] {
-				cost = 0
-			}
-			row[j+1] = min(above[j+1]+1, row[j]+1, above[j]+cost)
-			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] {
-				row[j+1] = min(row[j+1], before[j-1]+1)
-			}
-		}
-		before, above = above, row
-	}
-	return above[len(b)]
 }

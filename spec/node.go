@@ -11,29 +11,29 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// shapeOf is the kind of a YAML value.
-type shapeOf int
+// valueType is the type of a YAML value.
+type valueType int
 
 const (
-	nullValue shapeOf = iota
-	textValue         // a quoted or plain text
-	bareValue         // a plain number or boolean
+	nullValue valueType = iota
+	textValue           // a quoted or plain text
+	bareValue           // a plain number or boolean
 	listValue
 	mapValue
 )
 
 // node is a YAML value with its position. An alias is a second pointer to the same node.
 type node struct {
-	is        shapeOf
+	typ       valueType
 	line, col int
-	text      string // of a scalar, as written but without quotes
+	text      string // a scalar as written, but without quotes
 	items     []*node
 	pairs     []pair
 }
 
 type pair struct{ key, value *node }
 
-// get returns the pair of a key; the last one if the key is there twice.
+// get returns the pair with the given key. If the key occurs twice, it returns the last pair.
 func (n *node) get(key string) (pair, bool) {
 	for i := len(n.pairs) - 1; i >= 0; i-- {
 		if n.pairs[i].key.text == key {
@@ -43,9 +43,9 @@ func (n *node) get(key string) (pair, bool) {
 	return pair{}, false
 }
 
-// describe names a value in a message.
+// describe returns a short description of the value for an error message.
 func (n *node) describe() string {
-	switch n.is {
+	switch n.typ {
 	case nullValue:
 		return "nothing"
 	case listValue:
@@ -53,9 +53,9 @@ func (n *node) describe() string {
 	case mapValue:
 		return "a map"
 	case bareValue:
-		return short(n.text)
+		return truncateText(n.text)
 	}
-	return fmt.Sprintf("%q", short(n.text))
+	return fmt.Sprintf("%q", truncateText(n.text))
 }
 
 // readYAML converts a file into nodes. A panic of the YAML library is reported as an error of
@@ -66,7 +66,7 @@ func readYAML(text string) (root *node, fault *Error) {
 			root, fault = nil, &Error{Line: 1, Column: 1, Msg: fmt.Sprintf("cannot read this as YAML: %v", r)}
 		}
 	}()
-	tokens, fault := new(guard).tokenize(text)
+	tokens, fault := new(tokenGuard).tokenize(text)
 	if fault != nil {
 		return nil, fault
 	}
@@ -74,10 +74,10 @@ func readYAML(text string) (root *node, fault *Error) {
 	if err != nil {
 		return nil, syntaxError(err)
 	}
-	return onlyDocument(file)
+	return convertSingleDocument(file)
 }
 
-func onlyDocument(file *ast.File) (*node, *Error) {
+func convertSingleDocument(file *ast.File) (*node, *Error) {
 	var body ast.Node
 	for _, doc := range file.Docs {
 		switch {
@@ -85,7 +85,7 @@ func onlyDocument(file *ast.File) (*node, *Error) {
 		case body == nil:
 			body = doc.Body
 		default:
-			line, col := place(doc.Body)
+			line, col := startPosition(doc.Body)
 			return nil, &Error{Line: line, Column: col, Msg: "a second document begins here", Hint: "a file holds one tree"}
 		}
 	}
@@ -100,22 +100,22 @@ func onlyDocument(file *ast.File) (*node, *Error) {
 func syntaxError(err error) *Error {
 	var y yaml.Error
 	if !errors.As(err, &y) || y.GetToken() == nil {
-		return &Error{Line: 1, Column: 1, Msg: "cannot read this as YAML: " + short(err.Error())}
+		return &Error{Line: 1, Column: 1, Msg: "cannot read this as YAML: " + truncateText(err.Error())}
 	}
-	return badYAML(y.GetToken(), y.GetMessage())
+	return invalidYAMLError(y.GetToken(), y.GetMessage())
 }
 
-// converter converts the library's values into nodes. Its recursion is limited by guard, and
-// does not follow aliases.
+// converter converts the syntax tree of the YAML library into nodes. Its recursion is limited by
+// tokenGuard, and does not follow aliases.
 type converter struct {
 	anchors map[string]*node // nil while the anchor's value is being read
 	merged  int
-	fault   *Error // the first
+	fault   *Error // the first error
 }
 
-func (c *converter) fail(n *node, msg, hint string) *node {
+func (c *converter) recordError(n *node, msg, hint string) *node {
 	if c.fault == nil {
-		c.fault = &Error{Line: n.line, Column: n.col, Text: short(n.text), Msg: msg, Hint: hint}
+		c.fault = &Error{Line: n.line, Column: n.col, Text: truncateText(n.text), Msg: msg, Hint: hint}
 	}
 	return n
 }
@@ -125,36 +125,36 @@ func (c *converter) convert(from ast.Node) *node {
 	if from == nil || c.fault != nil {
 		return n
 	}
-	n.line, n.col = place(from)
+	n.line, n.col = startPosition(from)
 	switch v := from.(type) {
 	case *ast.NullNode:
 	case *ast.StringNode:
-		n.is, n.text = textValue, v.Value
+		n.typ, n.text = textValue, v.Value
 	case *ast.LiteralNode:
-		n.is, n.text = textValue, v.Value.Value
+		n.typ, n.text = textValue, v.Value.Value
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
-		n.is, n.text = bareValue, from.GetToken().Value
+		n.typ, n.text = bareValue, from.GetToken().Value
 	case *ast.SequenceNode:
-		n.is = listValue
+		n.typ = listValue
 		for _, item := range v.Values {
 			n.items = append(n.items, c.convert(item))
 		}
 	case *ast.MappingNode:
-		return c.mapping(n, v.Values)
+		return c.convertMapping(n, v.Values)
 	case *ast.MappingValueNode:
-		return c.mapping(n, []*ast.MappingValueNode{v})
+		return c.convertMapping(n, []*ast.MappingValueNode{v})
 	case *ast.AnchorNode:
-		return c.anchor(n, v)
+		return c.convertAnchor(n, v)
 	case *ast.AliasNode:
-		return c.alias(n, v)
+		return c.resolveAlias(n, v)
 	default:
-		c.fail(n, fmt.Sprintf("%s is not supported here", strings.ToLower(from.Type().String())), "")
+		c.recordError(n, fmt.Sprintf("%s is not supported here", strings.ToLower(from.Type().String())), "")
 	}
 	return n
 }
 
-func (c *converter) mapping(n *node, values []*ast.MappingValueNode) *node {
-	n.is = mapValue
+func (c *converter) convertMapping(n *node, values []*ast.MappingValueNode) *node {
+	n.typ = mapValue
 	var merges []*node
 	own := make(map[string]bool, len(values))
 	for _, v := range values {
@@ -164,46 +164,48 @@ func (c *converter) mapping(n *node, values []*ast.MappingValueNode) *node {
 			continue
 		}
 		key := c.convert(v.Key)
-		if key.is != textValue && key.is != bareValue {
-			return c.fail(key, "a key must be a text", "")
+		if key.typ != textValue && key.typ != bareValue {
+			return c.recordError(key, "a key must be a text", "")
 		}
 		own[key.text] = true
 		n.pairs = append(n.pairs, pair{key, value})
 	}
 	for _, m := range merges {
-		c.merge(n, m, own)
+		c.mergePairs(n, m, own)
 	}
 	return n
 }
 
-// merge adds the pairs of a map, or of each map of a list, that n does not have.
-func (c *converter) merge(n, from *node, own map[string]bool) {
-	if from.is == listValue {
+// mergePairs implements the merge key (<<). from is a map or a list of maps. Each of its pairs is added
+// to n, unless n already has the key.
+func (c *converter) mergePairs(n, from *node, hasKey map[string]bool) {
+	if from.typ == listValue {
 		for _, item := range from.items {
-			if item.is == mapValue {
-				c.merge(n, item, own)
+			if item.typ == mapValue {
+				c.mergePairs(n, item, hasKey)
 			} else {
-				c.fail(item, "<< takes a map or a list of maps, not "+item.describe(), "")
+				c.recordError(item, "<< takes a map or a list of maps, not "+item.describe(), "")
 			}
 		}
 		return
 	}
-	if from.is != mapValue {
-		c.fail(from, "<< takes a map or a list of maps, not "+from.describe(), "")
+	if from.typ != mapValue {
+		c.recordError(from, "<< takes a map or a list of maps, not "+from.describe(), "")
 	}
 	for _, p := range from.pairs {
-		if c.merged++; c.merged > maxValues {
-			c.fail(n, fmt.Sprintf("merge keys add more than %d values", maxValues), "")
+		c.merged++
+		if c.merged > maxValues {
+			c.recordError(n, fmt.Sprintf("merge keys add more than %d values", maxValues), "")
 			return
 		}
-		if !own[p.key.text] {
-			own[p.key.text] = true
+		if !hasKey[p.key.text] {
+			hasKey[p.key.text] = true
 			n.pairs = append(n.pairs, p)
 		}
 	}
 }
 
-func (c *converter) anchor(n *node, v *ast.AnchorNode) *node {
+func (c *converter) convertAnchor(n *node, v *ast.AnchorNode) *node {
 	name := v.Name.GetToken().Value
 	c.anchors[name] = nil
 	value := c.convert(v.Value)
@@ -211,25 +213,25 @@ func (c *converter) anchor(n *node, v *ast.AnchorNode) *node {
 	return value
 }
 
-func (c *converter) alias(n *node, v *ast.AliasNode) *node {
+func (c *converter) resolveAlias(n *node, v *ast.AliasNode) *node {
 	n.text = v.Value.GetToken().Value
 	value, known := c.anchors[n.text]
 	switch {
 	case !known:
-		return c.fail(n, fmt.Sprintf("the alias *%s has no anchor before it", short(n.text)), "write &"+short(n.text)+" before the value it stands for")
+		return c.recordError(n, fmt.Sprintf("the alias *%s has no anchor before it", truncateText(n.text)), "write &"+truncateText(n.text)+" before the value it stands for")
 	case value == nil:
-		return c.fail(n, fmt.Sprintf("the alias *%s is inside its own anchor: the value would contain itself", short(n.text)), "")
+		return c.recordError(n, fmt.Sprintf("the alias *%s is inside its own anchor: the value would contain itself", truncateText(n.text)), "")
 	}
 	return value
 }
 
-// place returns where a value begins: for a map, its bracket or first key.
-func place(n ast.Node) (line, col int) {
+// startPosition returns where a value begins. For a map, that is its bracket or its first key.
+func startPosition(n ast.Node) (line, col int) {
 	tk := n.GetToken()
 	switch v := n.(type) {
 	case *ast.MappingNode:
 		if !v.IsFlowStyle && len(v.Values) > 0 {
-			return place(v.Values[0])
+			return startPosition(v.Values[0])
 		}
 		tk = v.Start
 	case *ast.MappingValueNode:
@@ -239,10 +241,10 @@ func place(n ast.Node) (line, col int) {
 	case *ast.AnchorNode:
 		tk = v.Start
 	}
-	return position(tk)
+	return tokenPosition(tk)
 }
 
-func position(tk *token.Token) (line, col int) {
+func tokenPosition(tk *token.Token) (line, col int) {
 	if tk == nil || tk.Position == nil {
 		return 1, 1
 	}

@@ -12,47 +12,47 @@ import (
 
 const (
 	maxDuration = 365 * 24 * time.Hour
-	// maxWait is the longest back-off. Even tree.MaxRestarts of them do not overflow.
-	maxWait   = 24 * time.Hour
-	maxCPU    = 1_000_000 * 1000 // thousandths of a core
-	maxMemory = 1 << 60
+	// maxBackoff is the longest back-off. The sum of tree.MaxRestarts such back-offs does not overflow.
+	maxBackoff = 24 * time.Hour
+	maxCPU     = 1_000_000 * 1000 // thousandths of a core
+	maxMemory  = 1 << 60
 )
 
 const durationHint = "write a number with a unit, such as 500ms, 10s, 1m30s or 2h"
 
-// durationKind is a duration with a unit, within limits.
+// durationKind accepts a duration with a unit, from least to most.
 func durationKind(least, most time.Duration) kind[time.Duration] {
 	return kind[time.Duration]{
 		schema: map[string]any{"type": "string", "pattern": `^([0-9]*\.?[0-9]+(ns|us|µs|μs|ms|s|m|h))+$`},
 		read: func(r *reader, n *node) (time.Duration, bool) {
 			d, hint := parseDuration(n)
 			if hint != "" {
-				r.want(n, "a duration", hint)
+				r.addMustBeError(n, "a duration", hint)
 				return 0, false
 			}
-			return d, r.within(n, d, least, most)
+			return d, r.checkDurationRange(n, d, least, most)
 		},
-		write: duration,
+		write: formatDuration,
 	}
 }
 
-// within reports a duration outside of its limits.
-func (r *reader) within(n *node, d, least, most time.Duration) bool {
+// checkDurationRange reports an error and returns false if d is not between least and most.
+func (r *reader) checkDurationRange(n *node, d, least, most time.Duration) bool {
 	if d < least {
-		r.want(n, "at least "+duration(least), "")
+		r.addMustBeError(n, "at least "+formatDuration(least), "")
 	} else if d > most {
-		r.want(n, "at most "+duration(most), "")
+		r.addMustBeError(n, "at most "+formatDuration(most), "")
 	}
 	return d >= least && d <= most
 }
 
-// parseDuration returns a hint if n is no duration.
+// parseDuration returns the duration in n, or a hint if n is not a duration.
 func parseDuration(n *node) (time.Duration, string) {
-	if n.is != textValue && n.is != bareValue {
+	if n.typ != textValue && n.typ != bareValue {
 		return 0, durationHint
 	}
-	if n.is == bareValue || n.text == "0" { // a number; time.ParseDuration takes 0
-		return 0, fmt.Sprintf("write %ss for seconds", short(n.text))
+	if n.typ == bareValue || n.text == "0" { // a number without a unit; time.ParseDuration would accept "0"
+		return 0, fmt.Sprintf("write %ss for seconds", truncateText(n.text))
 	}
 	if d, err := time.ParseDuration(n.text); err == nil {
 		return d, ""
@@ -60,8 +60,8 @@ func parseDuration(n *node) (time.Duration, string) {
 	return 0, durationHint
 }
 
-// duration prints 90s and 1h, where time.Duration prints 1m30s and 1h0m0s.
-func duration(d time.Duration) string {
+// formatDuration returns 90s and 1h where Duration.String returns 1m30s and 1h0m0s.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d == 0:
 		return "0s"
@@ -70,47 +70,49 @@ func duration(d time.Duration) string {
 	case d%time.Minute == 0 && d > time.Minute:
 		return strconv.FormatInt(int64(d/time.Minute), 10) + "m"
 	case d%time.Second == 0:
-		return seconds(d) + "s"
+		return formatSecondsNumber(d) + "s"
 	}
 	return d.String()
 }
 
-// seconds prints a duration as a number of seconds.
-func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) }
+// formatSecondsNumber formats d as a number of seconds, without a unit.
+func formatSecondsNumber(d time.Duration) string {
+	return strconv.FormatFloat(d.Seconds(), 'f', -1, 64)
+}
 
-// secondsKind is max_seconds: a number of seconds, or a duration with a unit.
+// secondsKind accepts the value of max_seconds: a number of seconds, or a duration with a unit.
 func secondsKind() kind[time.Duration] {
 	k := durationKind(time.Millisecond, maxDuration)
 	withUnit := k.read
 	k.schema = map[string]any{"anyOf": []any{map[string]any{"type": "number", "exclusiveMinimum": 0}, k.schema}}
 	k.read = func(r *reader, n *node) (time.Duration, bool) {
-		if n.is != bareValue {
+		if n.typ != bareValue {
 			return withUnit(r, n)
 		}
 		const most = int64(maxDuration)
 		number, negative := strings.CutPrefix(n.text, "-")
-		v, ok := scaled(number, int64(time.Second), most)
+		v, ok := parseScaledDecimal(number, int64(time.Second), most)
 		switch {
 		case ok && !negative:
-			return time.Duration(v), r.within(n, time.Duration(v), time.Millisecond, maxDuration)
+			return time.Duration(v), r.checkDurationRange(n, time.Duration(v), time.Millisecond, maxDuration)
 		case ok:
-			return 0, r.within(n, -time.Duration(v), time.Millisecond, maxDuration)
+			return 0, r.checkDurationRange(n, -time.Duration(v), time.Millisecond, maxDuration)
 		}
-		r.want(n, "a number of seconds or a duration of at most a year", durationHint)
+		r.addMustBeError(n, "a number of seconds or a duration of at most a year", durationHint)
 		return 0, false
 	}
 	k.write = func(d time.Duration) string {
 		if d%time.Second == 0 {
-			return seconds(d)
+			return formatSecondsNumber(d)
 		}
-		return duration(d)
+		return formatDuration(d)
 	}
 	return k
 }
 
-// scaled returns a decimal number times scale, if that is a whole number: 0.5 × 1000 is 500,
-// but 0.0001 × 1000 fails.
-func scaled(text string, scale, most int64) (int64, bool) {
+// parseScaledDecimal parses a decimal number and multiplies it by scale. It returns false unless the
+// result is a whole number of at most limit: 0.5 × 1000 is 500, but 0.0001 × 1000 fails.
+func parseScaledDecimal(text string, scale, limit int64) (int64, bool) {
 	whole, fraction, _ := strings.Cut(text, ".")
 	fraction = strings.TrimRight(fraction, "0")
 	digits := whole + fraction
@@ -128,7 +130,7 @@ func scaled(text string, scale, most int64) (int64, bool) {
 		}
 		v /= 10
 	}
-	return v, v <= most
+	return v, v <= limit
 }
 
 // unit is a suffix of an amount and its factor.
@@ -137,29 +139,29 @@ type unit struct {
 	scale  int64
 }
 
-// amountKind is a number with a unit. The first unit whose suffix matches is used, so longer
-// suffixes come first. Amounts are stored without a unit.
+// amountKind accepts a number with a unit. The first unit whose suffix matches is used, so longer
+// suffixes must come first. Amounts are stored without a unit.
 func amountKind(what string, most int64, units []unit, pattern string, write func(int64) string) kind[int64] {
 	return kind[int64]{
 		schema: map[string]any{"type": []any{"number", "string"}, "minimum": 0, "pattern": pattern},
 		read: func(r *reader, n *node) (int64, bool) {
 			for _, u := range units {
 				number, found := strings.CutSuffix(n.text, u.suffix)
-				if !found || n.is != textValue && n.is != bareValue {
+				if !found || n.typ != textValue && n.typ != bareValue {
 					continue
 				}
-				if v, ok := scaled(strings.TrimSpace(number), u.scale, most); ok {
+				if v, ok := parseScaledDecimal(strings.TrimSpace(number), u.scale, most); ok {
 					return v, true
 				}
 			}
-			r.want(n, what, "")
+			r.addMustBeError(n, what, "")
 			return 0, false
 		},
 		write: write,
 	}
 }
 
-// cpuKind is a number of cores, stored in thousandths.
+// cpuKind accepts a number of cores, and stores it in thousandths.
 func cpuKind() kind[int64] {
 	return amountKind(`a number of cores such as 2, 0.5 or 500m, in steps of 0.001`, maxCPU,
 		[]unit{{"m", 1}, {"", 1000}}, `^[0-9]+(\.[0-9]+)?m?$`,
@@ -176,7 +178,7 @@ var memoryUnits = []unit{
 	{"TB", 1e12}, {"GB", 1e9}, {"MB", 1e6}, {"KB", 1e3}, {"kB", 1e3}, {"B", 1}, {"", 1},
 }
 
-// memoryKind is bytes.
+// memoryKind accepts an amount of memory, and stores it in bytes.
 func memoryKind() kind[int64] {
 	return amountKind(`an amount of memory such as 64MiB, 1GiB, 512MB or a number of bytes`, maxMemory,
 		memoryUnits, `^[0-9]+(\.[0-9]+)? ?([KMGT]i?B|kB|B)?$`,
@@ -196,8 +198,8 @@ func umaskKind() kind[int] {
 		schema: map[string]any{"type": []any{"string", "integer"}, "pattern": "^0?[0-7]{1,3}$"},
 		read: func(r *reader, n *node) (int, bool) {
 			v, err := strconv.ParseInt(n.text, 8, 32)
-			if n.is != textValue && n.is != bareValue || err != nil || v < 0 || v > 0o777 {
-				r.want(n, "octal digits from 000 to 777", `such as "022"`)
+			if n.typ != textValue && n.typ != bareValue || err != nil || v < 0 || v > 0o777 {
+				r.addMustBeError(n, "octal digits from 000 to 777", `such as "022"`)
 				return 0, false
 			}
 			return int(v), true
@@ -212,17 +214,17 @@ const (
 	noLimit   int64 = -1
 )
 
-// boundKind is one number of a ulimit.
-func boundKind() kind[int64] {
+// ulimitValueKind accepts a single soft or hard limit: a number or "unlimited".
+func ulimitValueKind() kind[int64] {
 	return kind[int64]{
 		schema: map[string]any{"anyOf": []any{map[string]any{"type": "integer", "minimum": 0}, map[string]any{"const": unlimited}}},
 		read: func(r *reader, n *node) (int64, bool) {
-			if n.is == textValue && n.text == unlimited {
+			if n.typ == textValue && n.text == unlimited {
 				return noLimit, true
 			}
 			v, err := strconv.ParseInt(n.text, 10, 64)
-			if n.is != bareValue || err != nil || v < 0 {
-				r.want(n, `a whole number from 0 or "unlimited"`, "")
+			if n.typ != bareValue || err != nil || v < 0 {
+				r.addMustBeError(n, `a whole number from 0 or "unlimited"`, "")
 				return 0, false
 			}
 			return v, true
@@ -236,19 +238,19 @@ func boundKind() kind[int64] {
 	}
 }
 
-// limitKind is one number for both limits, or a map with soft and hard.
-func limitKind() kind[tree.Limit] {
-	bound, both := boundKind(), limitTable.kind()
+// ulimitKind accepts one value for both limits, or a map with soft and hard.
+func ulimitKind() kind[tree.Limit] {
+	bound, both := ulimitValueKind(), ulimitTable.asKind()
 	return kind[tree.Limit]{
 		schema: map[string]any{"anyOf": []any{bound.schema, both.schema}},
 		read: func(r *reader, n *node) (tree.Limit, bool) {
-			if n.is != mapValue {
+			if n.typ != mapValue {
 				v, ok := bound.read(r, n)
 				return tree.Limit{Soft: v, Hard: v}, ok
 			}
 			v, ok := both.read(r, n)
 			if ok && v.Hard != noLimit && (v.Soft == noLimit || v.Soft > v.Hard) {
-				r.fail(n, "", "%s: the soft limit %s is greater than the hard limit %s", r.key, bound.write(v.Soft), bound.write(v.Hard))
+				r.addError(n, "", "%s: the soft limit %s is greater than the hard limit %s", r.key, bound.write(v.Soft), bound.write(v.Hard))
 				return v, false
 			}
 			return v, ok

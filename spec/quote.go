@@ -8,17 +8,17 @@ import (
 	"unicode"
 )
 
-// plain matches texts that YAML reads unchanged without quotes, also in flow style. It excludes
+// plainScalar matches strings that YAML reads unchanged without quotes, also in flow style. It excludes
 // colons and everything that could be a number.
-var plain = regexp.MustCompile(`^(--?)?[A-Za-z/.][A-Za-z0-9/._@%+=-]*$`)
+var plainScalar = regexp.MustCompile(`^(--?)?[A-Za-z/.][A-Za-z0-9/._@%+=-]*$`)
 
-// yamlWords are words that some YAML reader, in any spelling, does not read as a text.
+// yamlWords are the words that some YAML readers, in upper or lower case, read as a boolean or null.
 var yamlWords = map[string]bool{"true": true, "false": true, "null": true, "yes": true, "no": true, "on": true, "off": true, "y": true, "n": true}
 
-// quote writes a text as YAML on one line.
-func quote(s string) string {
+// quoteYAML returns s as a YAML string on one line, in quotes if necessary.
+func quoteYAML(s string) string {
 	_, notNumber := strconv.ParseFloat(s, 64)
-	if plain.MatchString(s) && !yamlWords[strings.ToLower(s)] && notNumber != nil && !strings.HasPrefix(strings.TrimLeft(s, "-"), ".") || plainPath(s) {
+	if plainScalar.MatchString(s) && !yamlWords[strings.ToLower(s)] && notNumber != nil && !strings.HasPrefix(strings.TrimLeft(s, "-"), ".") || isPlainRelativePath(s) {
 		return s
 	}
 	var b strings.Builder
@@ -44,7 +44,7 @@ func quote(s string) string {
 	return b.String()
 }
 
-// plainPath tells whether s is a path such as ./api or ../api.
-func plainPath(s string) bool {
-	return (strings.HasPrefix(s, "./") || strings.HasPrefix(s, "../")) && plain.MatchString(s)
+// isPlainRelativePath reports whether s is a path such as ./api or ../api that needs no quotes.
+func isPlainRelativePath(s string) bool {
+	return (strings.HasPrefix(s, "./") || strings.HasPrefix(s, "../")) && plainScalar.MatchString(s)
 }

@@ -7,52 +7,54 @@ import (
 	"strings"
 )
 
-// maxValues limits the number of values, including each use of an alias. The largest tree with
-// 10 keys for each child stays below it.
+// maxValues limits the number of values in a file, counting each use of an alias. A tree with the
+// maximum number of children and 10 keys for each child stays below this limit.
 const maxValues = 1_000_000
 
 // reader converts nodes into values and collects the errors.
 type reader struct {
-	errs   []Error
-	values int  // read so far
-	kids   int  // children read so far
-	depth  int  // of the list of children being read; the root's is 1
-	ended  bool // nothing more is read
-	// key, in and path describe the current position: "probe.interval", `child "api"`,
-	// "shop/web/api".
-	key, in, path string
-	// children is readChildren. It is a field because the tables refer to the reader, which
-	// would otherwise be an initialization cycle.
-	children func(r *reader, n *node) []*draft
-	// unknownHint is a field for the same reason.
-	unknownHint func(name string, valid []string) string
+	errs       []Error
+	valueCount int  // number of values read so far
+	childCount int  // number of children read so far
+	depth      int  // depth of the list of children being read; 1 for the children of the root
+	stopped    bool // a limit was reached, so nothing more is read
+	// key, owner and path describe the current position, for error messages. Examples are
+	// "probe.interval", `child "api"` and "shop/web/api".
+	key, owner, path string
+	// readChildren holds the function readChildren. If the tables called that function directly, there
+	// would be an initialization cycle.
+	readChildren func(r *reader, n *node) []*draft
+	// unknownKeyHint returns the hint for an unknown key. It is also a field to avoid an initialization
+	// cycle.
+	unknownKeyHint func(name string, valid []string) string
 }
 
-// fail records an error at n.
-func (r *reader) fail(n *node, hint, format string, args ...any) {
-	if len(r.errs) >= manyErrors {
-		r.ended = true
+// addError records an error at the position of n.
+func (r *reader) addError(n *node, hint, format string, args ...any) {
+	if len(r.errs) >= maxCollectedErrors {
+		r.stopped = true
 		return
 	}
 	e := Error{Line: n.line, Column: n.col, Path: r.path, Msg: fmt.Sprintf(format, args...), Hint: hint}
-	if n.is == textValue || n.is == bareValue {
-		e.Text = short(n.text)
+	if n.typ == textValue || n.typ == bareValue {
+		e.Text = truncateText(n.text)
 	}
 	r.errs = append(r.errs, e)
 }
 
-// want records that the value of the current key should be something else.
-func (r *reader) want(n *node, what, hint string) {
-	r.fail(n, hint, "%s must be %s, not %s", r.key, what, n.describe())
+// addMustBeError records the error "KEY must be <expected>, not <n>" for the current key.
+func (r *reader) addMustBeError(n *node, expected, hint string) {
+	r.addError(n, hint, "%s must be %s, not %s", r.key, expected, n.describe())
 }
 
-// count counts a value, and returns false if reading must end.
-func (r *reader) count(n *node) bool {
-	if r.values++; r.values > maxValues && !r.ended {
-		r.ended = true
-		r.fail(n, "", "the file has more than %d values, with those behind aliases", maxValues)
+// countValue counts n towards maxValues. It returns false if reading must stop.
+func (r *reader) countValue(n *node) bool {
+	r.valueCount++
+	if r.valueCount > maxValues && !r.stopped {
+		r.stopped = true
+		r.addError(n, "", "the file has more than %d values, with those behind aliases", maxValues)
 	}
-	return !r.ended
+	return !r.stopped
 }
 
 // kind is a type of value in the file: how it is read, written and documented.
@@ -60,19 +62,19 @@ type kind[V any] struct {
 	schema map[string]any
 	// read returns false after it has recorded an error.
 	read func(*reader, *node) (V, bool)
-	// write is the value as YAML on one line; "" if there is none.
+	// write returns the value as YAML on one line, or "" if the value is not set.
 	write func(V) string
 }
 
-// entry is one key of a map in the file, where T holds what is read.
+// entry is one key of a map in the file. T is the Go type that the map is read into.
 type entry[T any] struct {
-	name     string
-	doc      string
-	examples []any
-	required bool
-	worker   bool   // in a child: not allowed for supervisors
-	restarts bool   // in a child: a change restarts the process
-	field    string // the field of package tree that it sets, for a test
+	name       string
+	doc        string
+	examples   []any
+	required   bool
+	workerOnly bool   // for a key of a child: supervisors may not have it
+	restarts   bool   // for a key of a child: a change restarts the process
+	field      string // the field in package tree that the key sets; a test checks it
 
 	schema    map[string]any
 	read      func(*reader, *node, *T)
@@ -81,11 +83,12 @@ type entry[T any] struct {
 	reset     func(*T)        // sets the default value
 }
 
-// bind completes an entry with its kind, its default value and its place in T.
-func bind[T, V any](e entry[T], k kind[V], def V, place func(*T) *V) entry[T] {
+// bind completes an entry with its kind and its default value. fieldOf returns the field of T that holds
+// the value.
+func bind[T, V any](e entry[T], k kind[V], def V, fieldOf func(*T) *V) entry[T] {
 	e.schema = maps.Clone(k.schema)
 	e.schema["description"] = e.doc
-	if v := defaultOf(k.write(def)); v != nil {
+	if v := schemaDefault(k.write(def)); v != nil {
 		e.schema["default"] = v
 	}
 	if len(e.examples) > 0 {
@@ -93,23 +96,23 @@ func bind[T, V any](e entry[T], k kind[V], def V, place func(*T) *V) entry[T] {
 	}
 	e.read = func(r *reader, n *node, t *T) {
 		if v, ok := k.read(r, n); ok {
-			*place(t) = v
+			*fieldOf(t) = v
 		}
 	}
-	e.write = func(t *T) string { return k.write(*place(t)) }
+	e.write = func(t *T) string { return k.write(*fieldOf(t)) }
 	e.isDefault = func(t *T) bool { return e.write(t) == k.write(def) }
-	e.reset = func(t *T) { *place(t) = def }
+	e.reset = func(t *T) { *fieldOf(t) = def }
 	return e
 }
 
 // table describes a map in the file: its entries in canonical order.
 type table[T any] struct {
-	name    string // in messages
+	name    string // used in error messages
 	doc     string
 	entries []entry[T]
 }
 
-func (t *table[T]) names() []string {
+func (t *table[T]) keyNames() []string {
 	names := make([]string, len(t.entries))
 	for i, e := range t.entries {
 		names[i] = e.name
@@ -117,7 +120,7 @@ func (t *table[T]) names() []string {
 	return names
 }
 
-func (t *table[T]) find(name string) (entry[T], bool) {
+func (t *table[T]) findEntry(name string) (entry[T], bool) {
 	i := slices.IndexFunc(t.entries, func(e entry[T]) bool { return e.name == name })
 	if i < 0 {
 		return entry[T]{}, false
@@ -125,31 +128,31 @@ func (t *table[T]) find(name string) (entry[T], bool) {
 	return t.entries[i], true
 }
 
-// reset sets all default values.
-func (t *table[T]) reset(into *T) {
+// setDefaults sets every key to its default value.
+func (t *table[T]) setDefaults(into *T) {
 	for _, e := range t.entries {
 		e.reset(into)
 	}
 }
 
-// read reads a map into T, after a reset. It returns false if n is not a map or has mistakes.
+// read sets the defaults and then reads the map n. It returns false if n is not a map or has errors.
 func (t *table[T]) read(r *reader, n *node, into *T) bool {
-	t.reset(into)
-	if n.is != mapValue {
-		r.want(n, "a map with "+some(t.names()), "")
+	t.setDefaults(into)
+	if n.typ != mapValue {
+		r.addMustBeError(n, "a map with "+joinFirstThree(t.keyNames()), "")
 		return false
 	}
 	before := len(r.errs)
 	seen := make(map[string]*node, len(n.pairs))
 	for _, p := range n.pairs {
-		if !r.count(p.key) {
+		if !r.countValue(p.key) {
 			return false
 		}
 		t.readPair(r, p, seen, into)
 	}
 	for _, e := range t.entries {
 		if e.required && seen[e.name] == nil {
-			r.fail(n, "", "%s has no %s", r.in, e.name)
+			r.addError(n, "", "%s has no %s", r.owner, e.name)
 		}
 	}
 	return len(r.errs) == before
@@ -157,16 +160,16 @@ func (t *table[T]) read(r *reader, n *node, into *T) bool {
 
 func (t *table[T]) readPair(r *reader, p pair, seen map[string]*node, into *T) {
 	name := p.key.text
-	e, known := t.find(name)
+	e, known := t.findEntry(name)
 	first := seen[name]
 	seen[name] = p.key
 	switch {
 	case !known:
-		r.fail(p.key, r.unknownHint(name, t.names()), "unknown key %q in %s", short(name), r.in)
+		r.addError(p.key, r.unknownKeyHint(name, t.keyNames()), "unknown key %q in %s", truncateText(name), r.owner)
 	case first != nil:
-		r.fail(p.key, "", "duplicate key %q in %s: it is also on line %d", name, r.in, first.line)
-	case p.value.is == nullValue:
-		r.fail(p.key, "", "%s in %s has no value", name, r.in)
+		r.addError(p.key, "", "duplicate key %q in %s: it is also on line %d", name, r.owner, first.line)
+	case p.value.typ == nullValue:
+		r.addError(p.key, "", "%s in %s has no value", name, r.owner)
 	default:
 		outer := r.key
 		if r.key != "" {
@@ -178,8 +181,8 @@ func (t *table[T]) readPair(r *reader, p pair, seen map[string]*node, into *T) {
 	}
 }
 
-// write returns the map on one line, without default values.
-func (t *table[T]) write(from *T) string {
+// formatInline returns the map as YAML on one line, without the keys that have their default value.
+func (t *table[T]) formatInline(from *T) string {
 	var parts []string
 	for _, e := range t.entries {
 		if !e.isDefault(from) {
@@ -189,23 +192,22 @@ func (t *table[T]) write(from *T) string {
 	return "{" + strings.Join(parts, ", ") + "}"
 }
 
-// kind returns the table as a kind of value.
-func (t *table[T]) kind() kind[T] {
+// asKind returns a kind that reads and writes the map that the table describes.
+func (t *table[T]) asKind() kind[T] {
 	return kind[T]{
-		schema: t.schema(),
+		schema: t.jsonSchema(),
 		read: func(r *reader, n *node) (v T, ok bool) {
-			outer := r.in
-			r.in = t.name + " of " + r.in
+			outer := r.owner
+			r.owner = t.name + " of " + r.owner
 			ok = t.read(r, n, &v)
-			r.in = outer
+			r.owner = outer
 			return v, ok
 		},
-		write: func(v T) string { return t.write(&v) },
+		write: func(v T) string { return t.formatInline(&v) },
 	}
 }
 
-// some returns a few names.
-func some(names []string) string {
+func joinFirstThree(names []string) string {
 	if len(names) > 3 {
 		return strings.Join(names[:3], ", ") + ", …"
 	}

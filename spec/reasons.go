@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
-// form says what a child is. A process survives no change of that.
-func (d *draft) form() string {
+// describeChildType returns the type of the child in words. A change of type always ends the child's
+// processes.
+func (d *draft) describeChildType() string {
 	switch {
-	case d.many():
+	case d.hasInstances():
 		return "instances"
 	case d.isJob():
 		return "a job"
@@ -19,15 +22,13 @@ func (d *draft) form() string {
 	return "one worker"
 }
 
-// held is the reason for a restart because of some keys.
-func held(keys []string) string {
-	if len(keys) == 1 {
-		return keys[0] + " cannot change while a program runs"
-	}
-	return andList(keys) + " cannot change while a program runs"
+// describeRestartReason returns the reason for a restart that is caused by a change to keys.
+func describeRestartReason(keys []string) string {
+	return textutil.AndList(keys) + " cannot change while a program runs"
 }
 
-// Reasons says in a sentence for each reason which children restart, and what happens then.
+// Reasons returns one sentence for each distinct reason for a restart. The sentence names the children,
+// the reason and what happens to them.
 func Reasons(changes []Change) []string {
 	var reasons []string
 	paths := make(map[string][]string)

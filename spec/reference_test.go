@@ -39,12 +39,12 @@ func TestReference(t *testing.T) {
 		title, text string
 		entries     []entry[draft]
 	}{
-		{"Kind", "What the child is.", slices.Concat(typeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
-		{"Instances", "How many of one worker run.", manyEntries()},
+		{"Kind", "What the child is.", slices.Concat(childTypeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
+		{"Instances", "How many of one worker run.", instanceEntries()},
 		{"Jobs", "A worker that runs at certain times: see [jobs.md](../jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
 		{"Exits", "What certain exits of a worker mean." + exitsDoc, exitEntries()},
-		{"Checks", "How to tell how a worker is. It is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", checkEntries()},
+		{"Checks", "How to tell how a worker is. It is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", healthCheckEntries()},
 		{"Process", "How the program of a worker runs.", processEntries()},
 		{"Hooks", "Commands that run beside the program, with its user, folder, environment and limits. Each is written like `run`, as a [map](#hook), or as a list of maps.", hookEntries()},
 		{"Placement", "On which node a worker runs.", placementEntries()},
@@ -70,7 +70,7 @@ func TestReference(t *testing.T) {
 	inner(p, probeTable)
 	inner(p, readinessTable)
 	inner(p, livenessTable)
-	inner(p, limitTable)
+	inner(p, ulimitTable)
 	inner(p, resourcesTable)
 	section(p, "## Plan of faults", "The file for `selfware-node simulate --faults` is a list of maps with these keys. "+
 		"Each has `at`, and exactly one of `node`, `crash`, `partition`, `leader`, `drain` and `apply`.", faultTable.entries)
@@ -110,9 +110,9 @@ func section[T any](p *reference.Page, title, text string, entries []entry[T]) {
 
 // valueOf is what a key takes, in the words of the error for a value of another type.
 func valueOf[T any](e entry[T]) string {
-	r, into := &reader{key: "it", unknownHint: didYouMean}, new(T)
-	r.children = func(r *reader, n *node) []*draft { r.want(n, "a list of [children](#child)", ""); return nil }
-	e.read(r, &node{is: nullValue}, into)
+	r, into := &reader{key: "it", unknownKeyHint: didYouMean}, new(T)
+	r.readChildren = func(r *reader, n *node) []*draft { r.addMustBeError(n, "a list of [children](#child)", ""); return nil }
+	e.read(r, &node{typ: nullValue}, into)
 	what := strings.TrimPrefix(strings.TrimSuffix(r.errs[0].Msg, ", not nothing"), "it must be ")
 	what = strings.TrimPrefix(strings.TrimPrefix(what, "a "), "an ")
 	what, _, example := strings.Cut(strings.ReplaceAll(what, ", such as", " such as"), " such as")

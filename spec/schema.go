@@ -8,10 +8,10 @@ import (
 // as Parse. Checks that need more than one value (duplicate ids, apart_from, windows) are only
 // in Parse.
 func Schema() []byte {
-	root := treeTable.schema()
+	root := treeTable.jsonSchema()
 	root["$schema"] = "https://json-schema.org/draft/2020-12/schema"
 	root["title"] = "selfware tree"
-	child := childTable().schema()
+	child := childTable().jsonSchema()
 	child["oneOf"] = childSchemas()
 	root["$defs"] = map[string]any{"child": child}
 	out, err := json.MarshalIndent(root, "", "  ")
@@ -21,20 +21,20 @@ func Schema() []byte {
 	return append(out, '\n')
 }
 
-// workerKeys are the keys that a supervisor cannot have.
-func workerKeys() []any {
+// workerKeySchemas returns one schema for each key that a supervisor cannot have.
+func workerKeySchemas() []any {
 	var keys []any
 	for _, e := range childTable().entries {
-		if e.worker {
+		if e.workerOnly {
 			keys = append(keys, map[string]any{"required": []any{e.name}})
 		}
 	}
 	return keys
 }
 
-// keysBesidePool are the keys that cannot be next to a pool. Some of them belong in its
-// template.
-func keysBesidePool() []any {
+// nonPoolKeySchemas returns one schema for each key that a child with a pool cannot have. Some of these
+// keys belong in the pool's template.
+func nonPoolKeySchemas() []any {
 	var keys []any
 	for _, e := range childTable().entries {
 		if e.name != "id" && e.name != "pool" {
@@ -44,8 +44,8 @@ func keysBesidePool() []any {
 	return keys
 }
 
-// schema describes the map. Other keys are refused.
-func (t *table[T]) schema() map[string]any {
+// jsonSchema returns the JSON Schema of the map. It allows only the keys in the table.
+func (t *table[T]) jsonSchema() map[string]any {
 	properties := make(map[string]any, len(t.entries))
 	var required []any
 	for _, e := range t.entries {
@@ -61,18 +61,19 @@ func (t *table[T]) schema() map[string]any {
 	return s
 }
 
-// defaultOf converts a default value from YAML to JSON; nil if there is none.
-func defaultOf(written string) any {
-	n, fault := readYAML(written)
-	if fault != nil || n.is == textValue && n.text == "" {
+// schemaDefault converts a default value from YAML into a value for the schema. It returns nil if there
+// is no default.
+func schemaDefault(yamlText string) any {
+	n, fault := readYAML(yamlText)
+	if fault != nil || n.typ == textValue && n.text == "" {
 		return nil
 	}
-	return n.json()
+	return n.toJSONValue()
 }
 
-// json returns the value as encoding/json would decode it.
-func (n *node) json() any {
-	switch n.is {
+// toJSONValue returns the value as encoding/json would decode it.
+func (n *node) toJSONValue() any {
+	switch n.typ {
 	case textValue:
 		return n.text
 	case bareValue:
@@ -84,13 +85,13 @@ func (n *node) json() any {
 	case listValue:
 		list := []any{}
 		for _, item := range n.items {
-			list = append(list, item.json())
+			list = append(list, item.toJSONValue())
 		}
 		return list
 	case mapValue:
 		m := make(map[string]any)
 		for _, p := range n.pairs {
-			m[p.key.text] = p.value.json()
+			m[p.key.text] = p.value.toJSONValue()
 		}
 		return m
 	}

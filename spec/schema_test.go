@@ -34,7 +34,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, probeTable)
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)
-	collect(byKeys, limitTable)
+	collect(byKeys, ulimitTable)
 	collect(byKeys, resourcesTable)
 	byKeys["Program.MoreEnvFiles"] = true // env_file sets it too
 	collect(byKeys, updateTable)
@@ -83,8 +83,8 @@ func TestRestartKeys(t *testing.T) {
 	for _, e := range childTable().entries {
 		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.")
 		ofStop := e.name == "stop_signal" || e.name == "grace" // they count for the process that runs
-		if e.restarts != (part && !ofStop) || part && !e.worker {
-			t.Errorf("%s sets %s: restarts %v, worker %v", e.name, e.field, e.restarts, e.worker)
+		if e.restarts != (part && !ofStop) || part && !e.workerOnly {
+			t.Errorf("%s sets %s: restarts %v, worker %v", e.name, e.field, e.restarts, e.workerOnly)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func TestSchemaAgrees(t *testing.T) {
 				return d.Expected
 			}
 			_, err := Parse("shop.yaml", []byte(d.Input))
-			if refused := v.check(root, n.json()); refused != "" && err == nil {
+			if refused := v.check(root, n.toJSONValue()); refused != "" && err == nil {
 				t.Errorf("%s: the schema refuses what Parse accepts: %s", d.Pos, refused)
 			} else {
 				agreed[refused == ""]++

@@ -8,30 +8,30 @@ import (
 	"strings"
 )
 
-// textKind is any scalar, as written, but not empty.
+// textKind accepts any scalar that is not empty, and stores it as written.
 func textKind() kind[string] {
 	return kind[string]{
 		schema: map[string]any{"type": []any{"string", "number", "boolean"}},
 		read:   readText,
-		write:  quote,
+		write:  quoteYAML,
 	}
 }
 
 func readText(r *reader, n *node) (string, bool) {
 	switch {
-	case n.is != textValue && n.is != bareValue:
-		r.want(n, "a text", "")
+	case n.typ != textValue && n.typ != bareValue:
+		r.addMustBeError(n, "a text", "")
 	case n.text == "":
-		r.fail(n, "", "%s is empty", r.key)
+		r.addError(n, "", "%s is empty", r.key)
 	case strings.ContainsRune(n.text, 0):
-		r.fail(n, "", "%s contains a NUL character, which cannot be passed to a program", r.key)
+		r.addError(n, "", "%s contains a NUL character, which cannot be passed to a program", r.key)
 	default:
 		return n.text, true
 	}
 	return "", false
 }
 
-// idKind is a name that is safe in a path, a folder name and a URL.
+// idKind accepts a name that is safe in a path, a folder name and a URL.
 func idKind() kind[string] {
 	const allowed = "1 to 64 letters, digits, '-', '_' and '.'"
 	return kind[string]{
@@ -39,25 +39,25 @@ func idKind() kind[string] {
 			"pattern": `^[A-Za-z0-9._-]+$`, "not": map[string]any{"enum": []any{".", ".."}}},
 		read: func(r *reader, n *node) (string, bool) {
 			s, ok := readText(r, n)
-			if ok && !validID(s) {
-				r.want(n, allowed, "")
+			if ok && !isValidID(s) {
+				r.addMustBeError(n, allowed, "")
 				return "", false
 			}
 			return s, ok
 		},
-		write: quote,
+		write: quoteYAML,
 	}
 }
 
-// validID applies the same rules as tree.Spec.Validate.
-func validID(id string) bool {
+// isValidID applies the same rules as tree.Spec.Validate.
+func isValidID(id string) bool {
 	bad := strings.ContainsFunc(id, func(c rune) bool {
 		return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.'
 	})
 	return id != "" && len(id) <= 64 && id != "." && id != ".." && !bad
 }
 
-// enumKind is one of some words.
+// enumKind accepts one of words.
 func enumKind[E ~string](words ...E) kind[E] {
 	var names []string
 	var values []any
@@ -67,28 +67,28 @@ func enumKind[E ~string](words ...E) kind[E] {
 	return kind[E]{
 		schema: map[string]any{"enum": values},
 		read: func(r *reader, n *node) (E, bool) {
-			if n.is == textValue && slices.Contains(names, n.text) {
+			if n.typ == textValue && slices.Contains(names, n.text) {
 				return E(n.text), true
 			}
-			r.want(n, "one of "+strings.Join(names, ", "), didYouMean(n.text, names))
+			r.addMustBeError(n, "one of "+strings.Join(names, ", "), didYouMean(n.text, names))
 			return "", false
 		},
 		write: func(e E) string { return string(e) },
 	}
 }
 
-// wholeKind is a whole number of a range.
-func wholeKind(least, most int) kind[int] {
+// intKind accepts a whole number from least to most.
+func intKind(least, most int) kind[int] {
 	return kind[int]{
 		schema: map[string]any{"type": "integer", "minimum": least, "maximum": most},
 		read: func(r *reader, n *node) (int, bool) {
 			v, err := strconv.Atoi(n.text)
 			hint := ""
-			if n.is == textValue && err == nil {
+			if n.typ == textValue && err == nil {
 				hint = "leave out the quotes"
 			}
-			if n.is != bareValue || err != nil || v < least || v > most {
-				r.want(n, fmt.Sprintf("a whole number from %d to %d", least, most), hint)
+			if n.typ != bareValue || err != nil || v < least || v > most {
+				r.addMustBeError(n, fmt.Sprintf("a whole number from %d to %d", least, most), hint)
 				return 0, false
 			}
 			return v, true
@@ -97,17 +97,17 @@ func wholeKind(least, most int) kind[int] {
 	}
 }
 
-// boolKind is true or false.
+// boolKind accepts true or false.
 func boolKind() kind[bool] {
 	return kind[bool]{
 		schema: map[string]any{"type": "boolean"},
 		read: func(r *reader, n *node) (bool, bool) {
-			if n.is == bareValue && (n.text == "true" || n.text == "false") {
+			if n.typ == bareValue && (n.text == "true" || n.text == "false") {
 				return n.text == "true", true
 			}
 			hint := ""
 			switch word := strings.ToLower(n.text); {
-			case n.is == textValue && (n.text == "true" || n.text == "false"):
+			case n.typ == textValue && (n.text == "true" || n.text == "false"):
 				hint = "leave out the quotes"
 			case slices.Contains([]string{"yes", "on", "y", "1"}, word):
 				hint = "write true"
@@ -116,15 +116,16 @@ func boolKind() kind[bool] {
 			default:
 				hint = didYouMean(word, []string{"true", "false"})
 			}
-			r.want(n, "true or false", hint)
+			r.addMustBeError(n, "true or false", hint)
 			return false, false
 		},
 		write: strconv.FormatBool,
 	}
 }
 
-// optional is a kind of value that may be absent.
-func optional[V any](k kind[V]) kind[*V] {
+// optionalKind returns a kind that stores the value of k as a pointer, so that nil means that the key is
+// not set.
+func optionalKind[V any](k kind[V]) kind[*V] {
 	return kind[*V]{
 		schema: k.schema,
 		read: func(r *reader, n *node) (*V, bool) {
@@ -140,31 +141,31 @@ func optional[V any](k kind[V]) kind[*V] {
 	}
 }
 
-// listKind is a list of texts, or one text for a list of one.
+// listKind accepts a list of strings, or a single string as a list with one item.
 func listKind(what string) kind[[]string] {
 	item := textKind()
 	return kind[[]string]{
 		schema: map[string]any{"anyOf": []any{item.schema, map[string]any{"type": "array", "items": item.schema}}},
 		read: func(r *reader, n *node) ([]string, bool) {
-			if n.is == textValue || n.is == bareValue {
+			if n.typ == textValue || n.typ == bareValue {
 				s, ok := readText(r, n)
 				return []string{s}, ok
 			}
 			return readList(r, n, what, readText)
 		},
-		write: writeList,
+		write: formatList,
 	}
 }
 
-// readList reads the items of a list; nil if it is empty.
+// readList reads each item of a list with read. It returns nil for an empty list.
 func readList[V any](r *reader, n *node, what string, read func(*reader, *node) (V, bool)) (list []V, ok bool) {
-	if n.is != listValue {
-		r.want(n, what, "")
+	if n.typ != listValue {
+		r.addMustBeError(n, what, "")
 		return nil, false
 	}
 	ok = true
 	for _, item := range n.items {
-		if !r.count(item) {
+		if !r.countValue(item) {
 			return nil, false
 		}
 		v, good := read(r, item)
@@ -173,24 +174,25 @@ func readList[V any](r *reader, n *node, what string, read func(*reader, *node) 
 	return list, ok
 }
 
-func writeList(list []string) string {
+func formatList(list []string) string {
 	if len(list) == 0 {
 		return ""
 	}
 	quoted := make([]string, len(list))
 	for i, s := range list {
-		quoted[i] = quote(s)
+		quoted[i] = quoteYAML(s)
 	}
 	return "[" + strings.Join(quoted, ", ") + "]"
 }
 
-// dictKind is a map of values by name.
+// dictKind accepts a map whose keys the user chooses. checkName returns an error message for an invalid
+// key, and otherwise "".
 func dictKind[V any](what string, each kind[V], checkName func(string) string) kind[map[string]V] {
 	return kind[map[string]V]{
 		schema: map[string]any{"type": "object", "additionalProperties": each.schema},
 		read: func(r *reader, n *node) (map[string]V, bool) {
-			if n.is != mapValue {
-				r.want(n, what, "")
+			if n.typ != mapValue {
+				r.addMustBeError(n, what, "")
 				return nil, false
 			}
 			return readDict(r, n, each, checkName)
@@ -201,7 +203,7 @@ func dictKind[V any](what string, each kind[V], checkName func(string) string) k
 			}
 			var parts []string
 			for _, name := range slices.Sorted(maps.Keys(m)) {
-				parts = append(parts, quote(name)+": "+each.write(m[name]))
+				parts = append(parts, quoteYAML(name)+": "+each.write(m[name]))
 			}
 			return "{" + strings.Join(parts, ", ") + "}"
 		},
@@ -211,17 +213,17 @@ func dictKind[V any](what string, each kind[V], checkName func(string) string) k
 func readDict[V any](r *reader, n *node, each kind[V], checkName func(string) string) (map[string]V, bool) {
 	values, places, before := make(map[string]V), make(map[string]*node), len(r.errs)
 	for _, p := range n.pairs {
-		if !r.count(p.key) {
+		if !r.countValue(p.key) {
 			return nil, false
 		}
 		name := p.key.text
 		if fault := checkName(name); fault != "" {
-			r.fail(p.key, "", "%s: %s", r.key, fault)
+			r.addError(p.key, "", "%s: %s", r.key, fault)
 		} else if first := places[name]; first != nil {
-			r.fail(p.key, "", "duplicate key %q in %s: it is also on line %d", short(name), r.key, first.line)
+			r.addError(p.key, "", "duplicate key %q in %s: it is also on line %d", truncateText(name), r.key, first.line)
 		} else {
 			outer := r.key
-			r.key += "." + short(name)
+			r.key += "." + truncateText(name)
 			if v, ok := each.read(r, p.value); ok {
 				values[name] = v
 			}
@@ -235,15 +237,15 @@ func readDict[V any](r *reader, n *node, each kind[V], checkName func(string) st
 	return values, len(r.errs) == before
 }
 
-// scalarKind is a text that may be empty: the value of a variable or label.
+// scalarKind accepts a string that may be empty, such as the value of a variable or label.
 func scalarKind() kind[string] {
 	k := textKind()
 	k.read = func(r *reader, n *node) (string, bool) {
-		if n.is == textValue && n.text == "" {
+		if n.typ == textValue && n.text == "" {
 			return "", true
 		}
-		if n.is == nullValue {
-			r.fail(n, `write "" for an empty text`, "%s has no value", r.key)
+		if n.typ == nullValue {
+			r.addError(n, `write "" for an empty text`, "%s has no value", r.key)
 			return "", false
 		}
 		return readText(r, n)

@@ -8,30 +8,30 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// checkWindow refuses a restart budget that can never be used up. The first and the last of
-// restarts+1 failures are at least as far apart as the back-offs between them. If that is
-// longer than the window, the first failure no longer counts when the last one happens, and the
-// supervisor never gives up.
-func (r *reader) checkWindow(n *node, p tree.RestartPolicy, restarts int) bool {
-	total, sum := waits(p.Backoff, restarts)
+// checkRestartWindow reports a restart limit that can never be reached, and then returns false. The
+// first and the last of restarts+1 failures are at least as far apart as the sum of the back-offs
+// between them. If that sum is longer than the window, the first failure no longer counts when the last
+// one happens, and the supervisor never gives up.
+func (r *reader) checkRestartWindow(n *node, p tree.RestartPolicy, restarts int) bool {
+	total, sum := sumBackoffs(p.Backoff, restarts)
 	if total <= p.MaxSeconds {
 		return true
 	}
-	what := "fixed back-off " + secs(p.Backoff.Base)
+	what := "fixed back-off " + formatSeconds(p.Backoff.Base)
 	if p.Backoff.Kind == tree.Exponential {
-		what = fmt.Sprintf("exponential back-off %s to %s", secs(p.Backoff.Base), secs(p.Backoff.Max))
+		what = fmt.Sprintf("exponential back-off %s to %s", formatSeconds(p.Backoff.Base), formatSeconds(p.Backoff.Max))
 	}
-	r.fail(n, "lower the back-off or max_restarts, or raise max_seconds to "+seconds(total)+" or more",
+	r.addError(n, "lower the back-off or max_restarts, or raise max_seconds to "+formatSecondsNumber(total)+" or more",
 		"max_restarts %d with %s needs %s = %s, longer than max_seconds %s: the budget can never be spent",
-		restarts, what, sum, secs(total), secs(p.MaxSeconds))
+		restarts, what, sum, formatSeconds(total), formatSeconds(p.MaxSeconds))
 	return false
 }
 
-func secs(d time.Duration) string { return seconds(d) + "s" }
+func formatSeconds(d time.Duration) string { return formatSecondsNumber(d) + "s" }
 
-// waits adds up the back-offs before a number of restarts, and returns the sum also as text:
-// each back-off until the longest is reached, then how often that one follows.
-func waits(b tree.Backoff, restarts int) (total time.Duration, sum string) {
+// sumBackoffs adds up the back-offs before a number of restarts. It also returns the sum as text, which
+// lists each back-off until the maximum is reached, and then how often the maximum repeats.
+func sumBackoffs(b tree.Backoff, restarts int) (total time.Duration, sum string) {
 	var terms []string
 	for i := 0; i < restarts; i++ {
 		wait, n := b.Duration(i), 1
@@ -40,10 +40,10 @@ func waits(b tree.Backoff, restarts int) (total time.Duration, sum string) {
 		}
 		total += wait * time.Duration(n)
 		if n > 1 {
-			terms = append(terms, fmt.Sprintf("%d × %s", n, secs(wait)))
+			terms = append(terms, fmt.Sprintf("%d × %s", n, formatSeconds(wait)))
 			break
 		}
-		terms = append(terms, secs(wait))
+		terms = append(terms, formatSeconds(wait))
 	}
 	const shown = 8
 	if n := len(terms); n > shown {

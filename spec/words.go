@@ -6,109 +6,110 @@ import (
 	"strings"
 )
 
-// operators are words that only a shell understands. Passed to a program as arguments, they
-// would silently do something else than the user meant.
-var operators = []string{"|", "||", "&", "&&", ";", ";;", "<", ">", ">>", "<<", "2>", "2>>", "2>&1", "&>", ">&2"}
+// shellOperators are words that only a shell understands. If they were passed to a program as arguments,
+// the command would silently do something that the user did not intend.
+var shellOperators = []string{"|", "||", "&", "&&", ";", ";;", "<", ">", ">>", "<<", "2>", "2>>", "2>&1", "&>", ">&2"}
 
-// splitWords splits a command as a POSIX shell does, without any expansion: in
-// single quotes everything stands for itself; in double quotes a backslash
-// escapes \ " $ ` and a line break; elsewhere it escapes any character.
+// splitWords splits a command as a POSIX shell does, without any expansion. In single quotes, every
+// character is literal. In double quotes, a backslash escapes \ " $ ` and a line break. Outside quotes,
+// a backslash escapes any character.
 func splitWords(line string) ([]string, error) {
-	var s splitter
+	var s wordSplitter
 	for rest := line; rest != ""; {
 		var err error
-		if rest, err = s.next(rest); err != nil {
+		if rest, err = s.consumeNext(rest); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.end(); err != nil {
+	if err := s.endWord(); err != nil {
 		return nil, err
 	}
 	return s.words, nil
 }
 
-type splitter struct {
-	words []string
-	word  strings.Builder
-	open  bool // a word has begun; it may be ""
-	plain bool // no character of it was quoted
+type wordSplitter struct {
+	words    []string
+	word     strings.Builder
+	inWord   bool // a word has begun; it may still be empty
+	unquoted bool // no character of the current word was quoted
 }
 
-func (s *splitter) begin(quoted bool) {
-	if !s.open {
-		s.open, s.plain = true, true
+func (s *wordSplitter) beginWord(quoted bool) {
+	if !s.inWord {
+		s.inWord, s.unquoted = true, true
 	}
-	s.plain = s.plain && !quoted
+	s.unquoted = s.unquoted && !quoted
 }
 
-func (s *splitter) end() error {
-	if !s.open {
+func (s *wordSplitter) endWord() error {
+	if !s.inWord {
 		return nil
 	}
 	w := s.word.String()
-	if s.plain && slices.Contains(operators, w) {
+	if s.unquoted && slices.Contains(shellOperators, w) {
 		return fmt.Errorf("%q is shell syntax, and no shell runs this", w)
 	}
 	s.words = append(s.words, w)
 	s.word.Reset()
-	s.open = false
+	s.inWord = false
 	return nil
 }
 
-// next reads one character, or one quoted part, from the line.
-func (s *splitter) next(line string) (rest string, err error) {
+// consumeNext consumes one character or one quoted string from the start of line.
+func (s *wordSplitter) consumeNext(line string) (rest string, err error) {
 	switch c := line[0]; c {
 	case ' ', '\t', '\n':
-		return line[1:], s.end()
+		return line[1:], s.endWord()
 	case '\'':
-		s.begin(true)
+		s.beginWord(true)
 		text, rest, closed := strings.Cut(line[1:], "'")
 		if !closed {
-			return "", fmt.Errorf("the single quote before %q is never closed", short(line[1:]))
+			return "", fmt.Errorf("the single quote before %q is never closed", truncateText(line[1:]))
 		}
 		s.word.WriteString(text)
 		return rest, nil
 	case '"':
-		s.begin(true)
-		return s.double(line[1:])
+		s.beginWord(true)
+		return s.consumeDoubleQuoted(line[1:])
 	case '\\':
 		if len(line) == 1 {
 			return "", fmt.Errorf("nothing follows the last backslash")
 		}
 		if line[1] != '\n' {
-			s.begin(true)
+			s.beginWord(true)
 			s.word.WriteByte(line[1])
 		}
 		return line[2:], nil
 	default:
-		s.begin(false)
+		s.beginWord(false)
 		s.word.WriteByte(c)
 		return line[1:], nil
 	}
 }
 
-func (s *splitter) double(line string) (rest string, err error) {
+func (s *wordSplitter) consumeDoubleQuoted(line string) (rest string, err error) {
 	for i := 0; i < len(line); i++ {
 		switch c := line[i]; {
 		case c == '"':
 			return line[i+1:], nil
 		case c == '\\' && i+1 < len(line) && strings.IndexByte("\\\"$`\n", line[i+1]) >= 0:
-			if i++; line[i] != '\n' {
+			i++
+			if line[i] != '\n' {
 				s.word.WriteByte(line[i])
 			}
 		default:
 			s.word.WriteByte(c)
 		}
 	}
-	return "", fmt.Errorf("the double quote before %q is never closed", short(line))
+	return "", fmt.Errorf("the double quote before %q is never closed", truncateText(line))
 }
 
-// runKind is a command: a list of words, or one text that is split.
-func runKind() kind[[]string] {
+// commandKind accepts a command: a list of words, or one string that is split into words.
+func commandKind() kind[[]string] {
 	k := listKind(`a list of words or one text, such as [redis-server, --port, "6379"]`)
 	one := k.read
 	k.read = func(r *reader, n *node) ([]string, bool) {
-		if n.is == listValue {
+		if n.typ == listValue {
 			return readArgv(r, n)
 		}
 		if _, ok := one(r, n); !ok {
@@ -117,9 +118,9 @@ func runKind() kind[[]string] {
 		words, err := splitWords(n.text)
 		switch {
 		case err != nil:
-			r.fail(n, `quote it, or run a shell: [sh, -c, "…"]`, "%s: cannot split %q into words: %v", r.key, short(n.text), err)
+			r.addError(n, `quote it, or run a shell: [sh, -c, "…"]`, "%s: cannot split %q into words: %v", r.key, truncateText(n.text), err)
 		case len(words) == 0 || words[0] == "":
-			r.fail(n, "", "%s is empty", r.key)
+			r.addError(n, "", "%s is empty", r.key)
 		default:
 			return words, true
 		}
@@ -131,7 +132,7 @@ func runKind() kind[[]string] {
 func readArgv(r *reader, n *node) ([]string, bool) {
 	words, ok := readList(r, n, "", scalarKind().read)
 	if ok && (len(words) == 0 || words[0] == "") {
-		r.fail(n, `write the program and its arguments, such as [redis-server, --port, "6379"]`, "%s is empty", r.key)
+		r.addError(n, `write the program and its arguments, such as [redis-server, --port, "6379"]`, "%s is empty", r.key)
 		return nil, false
 	}
 	return words, ok
