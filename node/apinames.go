@@ -9,23 +9,24 @@ import (
 	"strings"
 )
 
-// apiNamesFile has further host names of the API, one a line. They are not in node.json, which
-// earlier versions could not read then. The API looks here when it is called by a name that it does
-// not know, so a new line needs no restart.
+// apiNamesFile lists additional host names of the API, one on each line. They are not in node.json,
+// because earlier versions would then refuse that file. The API reads this file when a request has an
+// unknown host name, so a new line needs no restart.
 const apiNamesFile = "api-names"
 
 // maxHostName is the length of the longest name in the DNS.
 const maxHostName = 253
 
-// CheckAPIName returns an error if a text is no host name.
+// CheckAPIName returns an error if name is not a host name.
 func CheckAPIName(name string) error {
-	if !wordy(name) || len(name) > maxHostName {
+	if !isValidName(name) || len(name) > maxHostName {
 		return fmt.Errorf("cannot use --api-name %.64q: write a host name without a scheme or a port, such as n1.example.com", name)
 	}
 	return nil
 }
 
-// AddAPINames lets browsers and other clients call the node of a data dir by more host names.
+// AddAPINames adds host names under which browsers and other clients may call the API of the node in
+// dir.
 func AddAPINames(dir string, names ...string) error {
 	_, err := Load(dir)
 	for _, name := range names {
@@ -34,12 +35,12 @@ func AddAPINames(dir string, names ...string) error {
 	if err != nil {
 		return err
 	}
-	all := append(apiNames(dir), names...)
+	all := append(readAPINames(dir), names...)
 	slices.Sort(all)
-	return writeFile(filepath.Join(dir, apiNamesFile), []byte(strings.Join(slices.Compact(all), "\n")+"\n"), 0o600)
+	return writeFileAtomic(filepath.Join(dir, apiNamesFile), []byte(strings.Join(slices.Compact(all), "\n")+"\n"), 0o600)
 }
 
-func apiNames(dir string) []string {
-	text, _ := os.ReadFile(filepath.Join(dir, apiNamesFile)) // most nodes have none
+func readAPINames(dir string) []string {
+	text, _ := os.ReadFile(filepath.Join(dir, apiNamesFile)) // most nodes have no such file
 	return strings.Fields(string(text))
 }

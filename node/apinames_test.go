@@ -18,7 +18,7 @@ func TestAPINamesOutliveACorrection(t *testing.T) {
 	if err := AddAPINames(dir, "n1.lan:7402"); err == nil {
 		t.Error("a name with a port is accepted")
 	}
-	if got := apiNames(dir); !slices.Equal(got, []string{"all.lan", "n1.lan", "typo.lan"}) {
+	if got := readAPINames(dir); !slices.Equal(got, []string{"all.lan", "n1.lan", "typo.lan"}) {
 		t.Errorf("the names are %q", got)
 	}
 }

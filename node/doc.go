@@ -1,9 +1,9 @@
-// Package node puts one node together from its data dir: gossip, the cluster, the processes, the
-// agent and the API. It decides nothing itself.
+// Package node assembles one node from its data dir: gossip, the cluster, the processes, the agent and
+// the API. It makes no decisions itself.
 //
-// selfware-node runs it in a process that is called the agent, under a keeper (package keeper).
-// Start runs a node within another program instead. Such a node has no keeper and no processes: its
-// children are functions of the program (package function).
+// selfware-node runs a node in a process that is called the agent, under a keeper (package keeper).
+// Start runs a node within another program instead. Such an embedded node has no keeper and no
+// processes: its children are functions of the program (package function).
 //
 // # The data dir
 //
@@ -22,24 +22,26 @@
 //	keeper.sock socket for `selfware-node upgrade`
 //	api.sock    socket of the API
 //
-// Init and Join prepare a data dir. One that is prepared already they use as it is. If the options
-// differ, they correct it, unless the node was in a cluster before. A data dir of another version or
-// node, or without its raft log, is refused.
+// Init and Join prepare a data dir. They use an already prepared data dir as it is. If the options
+// differ from its settings, they rewrite it, unless the node has been in a cluster before. A data dir is
+// refused if it belongs to another version or node, or if its raft log is missing.
 //
 // # Faults and their outcome
 //
 //   - A port is taken, the disk is full, or the data dir is in use: Open fails, and its error says
 //     what to do.
-//   - The disk becomes full: the node goes on, and says so (health.go). What its children write is
-//     dropped. If there is no room before the reserve of package raftstore is used up, the process
-//     ends, and so do the next ones until there is room.
-//   - A part fails: Run stops the others and returns the error. The children go on, and the keeper
-//     starts another agent.
-//   - The process is killed: the same. The keeper has a copy of the cluster port, so who connects
-//     meanwhile is answered late, by the next agent.
+//   - The disk becomes full: the node keeps running and reports the problem (health.go). The output of
+//     its children is dropped. If no space is freed before the reserve of package raftstore is used up,
+//     the process exits, and so does each new agent until there is space.
+//   - A part fails: Run stops the other parts and returns the error. The children keep running, and the
+//     keeper starts another agent.
+//   - The process is killed: the children keep running, and the keeper starts another agent. The keeper
+//     holds a copy of the cluster port, so a connection that arrives in between is answered late, by the
+//     next agent.
 //   - The keeper is killed: the whole node dies at once.
 //
 // # How it is tested
 //
-// Embedded nodes here, three in one process. Nodes with real processes in internal/test/e2e.
+// The tests in this package run three embedded nodes in one process. internal/test/e2e tests nodes
+// with real processes.
 package node

@@ -21,45 +21,48 @@ import (
 	"github.com/selfware/selfware/keys"
 )
 
-// Machine describes this machine for package doctor, as a process outside the node of dir sees it.
+// Machine describes this machine for package doctor, as seen from a process other than the node in dir.
 func Machine(dir string) doctor.Machine {
 	m := doctor.Machine{Dir: dir}
 	m.Cgroup, m.Delegated = keeper.Home()
 	return m
 }
 
-// examine is this node's part of `selfware-node doctor`.
-func (n *Node) examine(ctx context.Context) doctor.Report {
+// runDoctorChecks returns this node's report for `selfware-node doctor`.
+func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 	m := Machine(n.dir)
 	m.InNode = true
-	r := m.Examine(ctx, n.prober(), n.toProbe())
-	n.describe(&r)
+	r := m.Examine(ctx, n.newProber(), n.peersToProbe())
+	n.addNodeInfo(&r)
 	for _, other := range n.gossip.Members() {
 		if other.Conflict {
-			r.Findings = append(r.Findings, copied(other.Name))
+			r.Findings = append(r.Findings, copiedDataDirFinding(other.Name))
 		}
 	}
 	return r
 }
 
-func copied(name string) doctor.Finding {
+func copiedDataDirFinding(name string) doctor.Finding {
 	return doctor.Found(doctor.Act, "data dir", "that of %s was copied, and is in use elsewhere", name).
 		Mend("on the copy: stop the node, move the data dir away, and join with another --name")
 }
 
-func (n *Node) describe(r *doctor.Report) {
+// addNodeInfo adds the node's name and version to a report, and whether its relay listens on the usual
+// port.
+func (n *Node) addNodeInfo(r *doctor.Report) {
 	r.Node, r.Version = n.self.Name, n.self.Version
 	if n.ports == nil {
 		return
 	}
 	gate, usual := n.ports.Gate(), n.settings.Port+3
-	if r.Relay = gate == usual; !r.Relay && gate != 0 {
+	r.Relay = gate == usual
+	if !r.Relay && gate != 0 {
 		r.Findings = append(r.Findings, doctor.Found(doctor.Watch, "ports", "%d is taken, so the relay listens on %d, which was not probed", usual, gate).
 			Mend("free it for the next start of the node; ss -ltnp sport = :%d shows who has it", usual))
 	}
 }
 
-func (n *Node) prober() (p doctor.Prober) {
+func (n *Node) newProber() (p doctor.Prober) {
 	if ip := net.ParseIP(n.settings.Bind); !ip.IsUnspecified() {
 		p.From = ip
 	}
@@ -69,20 +72,22 @@ func (n *Node) prober() (p doctor.Prober) {
 	return p
 }
 
-// toProbe lists the nodes that this one knows, from the next name on: so in a large cluster each is probed by some.
-func (n *Node) toProbe() []doctor.Peer {
+// peersToProbe lists the other nodes that this node knows, sorted by name and starting after its own
+// name. A node probes only the first doctor.MaxNodes peers, so this order makes sure that in a large
+// cluster every node is probed by some others.
+func (n *Node) peersToProbe() []doctor.Peer {
 	byID := make(map[string]doctor.Peer)
 	add := func(id, name, addr string) {
 		if at, err := netip.ParseAddrPort(addr); err == nil && id != n.self.ID {
 			byID[id] = doctor.Peer{Name: name, Cluster: at, NoGossip: keys.IsWorker(id) || n.settings.Worker()}
 		}
 	}
-	if n.settings.Worker() { // it knows no names
-		for _, addr := range n.others.addresses(func(p peer) string { return p.Cluster }) {
+	if n.settings.Worker() { // a worker node knows only the addresses of other nodes
+		for _, addr := range n.peers.collectAddresses(func(p peer) string { return p.Cluster }) {
 			add(addr, addr, addr)
 		}
 	}
-	if hasCopy := slices.ContainsFunc(n.peers(), func(s api.RaftServer) bool { return s.ID == n.self.ID }); hasCopy {
+	if hasCopy := slices.ContainsFunc(n.raftServers(), func(s api.RaftServer) bool { return s.ID == n.self.ID }); hasCopy {
 		n.cluster.Machine().View(func(v fsm.View) {
 			for _, other := range v.Nodes() {
 				if other.State != fsm.NodeGone {
@@ -101,24 +106,26 @@ func (n *Node) toProbe() []doctor.Peer {
 	return slices.Concat(all[next:], all[:next])
 }
 
-// callBack probes a machine that has the join token and asks for it, and returns a doctor.Callback in JSON.
-func (n *Node) callBack(ctx context.Context, at netip.AddrPort) string {
-	p := n.prober()
+// probeJoiningMachine probes the ports of a machine that has the join token and has asked to be probed.
+// It returns a doctor.Callback as JSON.
+func (n *Node) probeJoiningMachine(ctx context.Context, at netip.AddrPort) string {
+	p := n.newProber()
 	if p.Ping == nil {
 		return ""
 	}
 	c := doctor.Callback{Report: doctor.Machine{}.Begin(), Small: p.Ping(0), Large: p.Ping(doctor.Datagram), Greeting: p.Greeting}
 	c.Probes = p.Probe(ctx, []doctor.Peer{{Cluster: at}})
 	c.Ended = time.Now()
-	n.describe(&c.Report)
+	n.addNodeInfo(&c.Report)
 	text, _ := json.Marshal(c) // plain data
 	return string(text)
 }
 
-// WhyStopped returns what would keep the stopped node of a data dir from starting; zero if nothing does.
+// WhyStopped returns what would keep the stopped node in dir from starting. It returns the zero Finding
+// if there is no obstacle.
 func WhyStopped(ctx context.Context, dir string, s Settings) doctor.Finding {
-	if runsElsewhere(ctx, dir, s) {
-		return copied(s.Name)
+	if isRunningElsewhere(ctx, dir, s) {
+		return copiedDataDirFinding(s.Name)
 	}
 	if err := Obstacle(dir); err != nil {
 		return doctor.Found(doctor.Act, "node", "it does not answer, and could not start: %v", err)
@@ -126,11 +133,12 @@ func WhyStopped(ctx context.Context, dir string, s Settings) doctor.Finding {
 	return doctor.Finding{}
 }
 
-func runsElsewhere(ctx context.Context, dir string, s Settings) bool {
+// isRunningElsewhere reports whether a node with the same id answers at the address of the last start.
+func isRunningElsewhere(ctx context.Context, dir string, s Settings) bool {
 	text, _ := Token(dir)
 	t, badToken := mux.ParseToken(text)
 	tls, badKeys := PortKeys(dir)
-	last, _ := lastBoot(dir)
+	last, _ := readLastBoot(dir)
 	if badToken != nil || badKeys != nil || last.addr == "" {
 		return false
 	}
@@ -139,8 +147,8 @@ func runsElsewhere(ctx context.Context, dir string, s Settings) bool {
 	return err == nil && conn.Close() == nil
 }
 
-// details is this node's part of `selfware-node bundle`.
-func (n *Node) details(ctx context.Context) doctor.NodeDetails {
+// bundleDetails returns this node's part of `selfware-node bundle`.
+func (n *Node) bundleDetails(ctx context.Context) doctor.NodeDetails {
 	m := Machine(n.dir)
 	m.InNode = true
 	d := doctor.NodeDetails{Goroutines: doctor.Goroutines(), System: m.System()}
@@ -153,11 +161,12 @@ func (n *Node) details(ctx context.Context) doctor.NodeDetails {
 	return d
 }
 
-// ExamineDir checks the machine of a node that does not tell, and the TCP ports of the nodes that it knew.
+// ExamineDir checks the machine of a node that does not answer, and probes the TCP ports of the other
+// nodes that its data dir lists.
 func ExamineDir(ctx context.Context, dir string, s Settings) doctor.Report {
-	addrs := openPeers(dir, slog.New(slog.DiscardHandler)).addresses(func(p peer) string { return p.Cluster })
+	addrs := loadPeerList(dir, slog.New(slog.DiscardHandler)).collectAddresses(func(p peer) string { return p.Cluster })
 	if len(addrs) == 0 && len(s.Seeds) > 0 {
-		addrs = []string{portAfter(s.Seeds[0], 1)}
+		addrs = []string{addPortOffset(s.Seeds[0], 1)}
 	}
 	var others []doctor.Peer
 	for _, addr := range addrs {

@@ -27,24 +27,24 @@ import (
 type Embed struct {
 	// Dir is the data dir of this node. It is prepared if that is necessary.
 	Dir string
-	// Options are for a new node. For a node that has run before, they must be the same as then. By
-	// default the first node listens on 127.0.0.1, at the ports 7400 to 7402.
+	// Options configure a new node. For a node that has run before, they must be the same as in that
+	// run. By default the first node listens on 127.0.0.1, at the ports 7400 to 7402.
 	Options
 	// Join is a node of the cluster to join, as host or host:port with its cluster port (7401).
 	// Token is the token of the cluster. If both are empty, the node begins a new cluster. If nodes on
 	// other machines are to join it, set Options.Bind to an address that they can reach.
 	Join, Token string
-	// Functions are registered before the node connects, so children that are assigned to it can
+	// Functions are registered before the node connects, so children that are assigned to the node can
 	// start at once. Register adds more.
 	Functions map[string]cluster.Func
-	// Version of this program, for others to see. Empty: "embedded".
+	// Version is the version of this program that other nodes see. The default is "embedded".
 	Version string
-	// Logger may be nil: discard. It must not block: see Fatal.
+	// Logger receives the node's log. If it is nil, the log is discarded. It must not block: see Fatal.
 	Logger *slog.Logger
-	// Fatal is called when the program must end: an exclusive function has not returned although
-	// the lease of its node is over, or the storage or state of the node has failed. Fatal must end
-	// the process at once. If it does not, exclusive children may run twice. Nil: it logs, and
-	// exits with 1 within 20 ms.
+	// Fatal is called when the program must exit: an exclusive function has not returned although the
+	// lease of its node has expired, or the storage or state of the node has failed. Fatal must end the
+	// process at once, or exclusive children may run twice. The default logs the error and exits with
+	// code 1 within 20 ms.
 	Fatal func(error)
 
 	// wrap, if set, wraps each connection with other nodes. Tests use it to cut nodes off.
@@ -62,8 +62,8 @@ func (e *Embed) Validate() error {
 	return nil
 }
 
-// host is what an embedded node has instead of a keeper.
-type host struct {
+// embedHost is what an embedded node has instead of a keeper.
+type embedHost struct {
 	functions function.Registry
 	table     *table.Table
 	record    *leftover.Record // the lock of the data dir
@@ -71,38 +71,38 @@ type host struct {
 	wrap   func(net.Conn) (net.Conn, error)
 	cancel context.CancelFunc
 	done   chan struct{}
-	err    error // of Run; valid when done is closed
+	err    error // the result of Run; valid once done is closed
 }
 
-// Start starts a node within this program. It returns when it has the data dir and the ports, and
-// finds the other nodes in the background. The node runs until ctx ends, Close is called, or a part
-// of it fails. Then Done is closed.
+// Start starts a node within this program. It returns once the node has locked the data dir and opened
+// its ports. The node finds the other nodes in the background. It runs until ctx ends, Close is called,
+// or one of its parts fails. Then Done is closed.
 func Start(ctx context.Context, e Embed) (*Node, error) {
-	n, err := start(ctx, e)
-	return n, inFields(err)
+	n, err := startEmbedded(ctx, e)
+	return n, withFieldNames(err)
 }
 
-func start(ctx context.Context, e Embed) (*Node, error) {
+func startEmbedded(ctx context.Context, e Embed) (*Node, error) {
 	if err := e.Validate(); err != nil {
 		return nil, err
 	}
-	h := &host{wrap: e.wrap, done: make(chan struct{})}
+	h := &embedHost{wrap: e.wrap, done: make(chan struct{})}
 	for _, name := range slices.Sorted(maps.Keys(e.Functions)) {
 		if err := h.functions.Register(name, e.Functions[name]); err != nil {
 			return nil, err
 		}
 	}
-	if err := e.prepare(); err != nil {
+	if err := e.prepareDataDir(); err != nil {
 		return nil, err
 	}
-	if err := h.lock(&e); err != nil {
+	if err := h.lockDataDir(&e); err != nil {
 		return nil, err
 	}
 	if e.Version == "" {
 		e.Version = "embedded"
 	}
 	if e.Fatal == nil {
-		e.Fatal = e.exit
+		e.Fatal = e.logAndExit
 	}
 	n, err := Open(e.Dir, Config{Logger: e.Logger, Version: e.Version, Fatal: e.Fatal, host: h})
 	if err != nil {
@@ -114,13 +114,14 @@ func start(ctx context.Context, e Embed) (*Node, error) {
 		defer close(h.done)
 		defer h.cancel()
 		h.err = n.Run(ctx)
-		h.unlock()
+		h.unlockDataDir()
 	}()
 	return n, nil
 }
 
-// fields maps the flags of selfware-node to the fields that a program sets instead.
-var fields = strings.NewReplacer(
+// flagsToFields replaces the flags of selfware-node with the fields of Embed that a program sets
+// instead.
+var flagsToFields = strings.NewReplacer(
 	"--advertise", "Options.Advertise", "--bind", "Options.Bind", "--data", "Dir", "--label", "Options.Labels",
 	"--name", "Options.Name", "--port", "Options.Port", "--profile", "Options.Profile",
 )
@@ -128,18 +129,17 @@ var fields = strings.NewReplacer(
 // fieldError is an error that names fields instead of flags.
 type fieldError struct{ error }
 
-func (e fieldError) Error() string { return fields.Replace(e.error.Error()) }
+func (e fieldError) Error() string { return flagsToFields.Replace(e.error.Error()) }
 func (e fieldError) Unwrap() error { return e.error }
 
-func inFields(err error) error {
+func withFieldNames(err error) error {
 	if err == nil {
 		return nil
 	}
 	return fieldError{err}
 }
 
-// prepare makes the data dir.
-func (e *Embed) prepare() (err error) {
+func (e *Embed) prepareDataDir() (err error) {
 	if e.Join == "" {
 		_, err = Init(e.Dir, e.Options)
 		return err
@@ -148,8 +148,8 @@ func (e *Embed) prepare() (err error) {
 	return err
 }
 
-// exit ends the process, even if the logger blocks.
-func (e *Embed) exit(err error) {
+// logAndExit is the default for Fatal. It ends the process even if the logger blocks.
+func (e *Embed) logAndExit(err error) {
 	time.AfterFunc(20*time.Millisecond, func() { os.Exit(1) })
 	if e.Logger != nil {
 		e.Logger.Error("the program must end", "why", err)
@@ -158,8 +158,8 @@ func (e *Embed) exit(err error) {
 	os.Exit(1)
 }
 
-// lock locks the data dir, as a keeper does.
-func (h *host) lock(e *Embed) (err error) {
+// lockDataDir takes the same lock that a keeper takes.
+func (h *embedHost) lockDataDir(e *Embed) (err error) {
 	log := e.Logger
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -172,9 +172,9 @@ func (h *host) lock(e *Embed) (err error) {
 	return err
 }
 
-// unlock releases the data dir when no function of the node runs any more. If one hangs, another
-// node on the same data dir must not start it again.
-func (h *host) unlock() {
+// unlockDataDir releases the data dir once all functions of the node have returned. While a function
+// hangs, another node on the same data dir must not start it a second time.
+func (h *embedHost) unlockDataDir() {
 	if h.table == nil || len(h.table.Running()) == 0 {
 		h.record.Close()
 		return
@@ -185,9 +185,10 @@ func (h *host) unlock() {
 	}()
 }
 
-// open makes the table of functions. The node has its ports, so it first kills processes that a
-// keeper has left behind, if one used the data dir before.
-func (h *host) open(n *Node, fatal func(error)) (agent.Processes, error) {
+// openFunctionTable creates the table of running functions. First it kills any processes that a keeper
+// left behind in this data dir. That is safe because the node already holds its ports (see
+// Node.openParts).
+func (h *embedHost) openFunctionTable(n *Node, fatal func(error)) (agent.Processes, error) {
 	if _, err := h.record.Sweep(); err != nil {
 		return nil, err
 	}
@@ -198,65 +199,67 @@ func (h *host) open(n *Node, fatal func(error)) (agent.Processes, error) {
 	return h.table, err
 }
 
-// conn passes a connection through wrap, if there is one. h may be nil.
-func (h *host) conn(c net.Conn, err error) (net.Conn, error) {
+// wrapConn passes the result of a dial through h.wrap, if that is set. h may be nil.
+func (h *embedHost) wrapConn(c net.Conn, err error) (net.Conn, error) {
 	if err != nil || h == nil || h.wrap == nil {
 		return c, err
 	}
 	return h.wrap(c)
 }
 
-// port passes what a listener accepts through wrap.
-func (h *host) port(lis net.Listener) net.Listener {
+// wrapListener returns a listener that passes each connection through h.wrap, if that is set. h may be
+// nil.
+func (h *embedHost) wrapListener(lis net.Listener) net.Listener {
 	if h == nil || h.wrap == nil {
 		return lis
 	}
-	return wrapped{lis, h}
+	return wrappingListener{lis, h}
 }
 
-type wrapped struct {
+type wrappingListener struct {
 	net.Listener
-	host *host
+	host *embedHost
 }
 
-func (w wrapped) Accept() (net.Conn, error) {
+func (w wrappingListener) Accept() (net.Conn, error) {
 	for {
 		c, err := w.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		if c, err = w.host.conn(c, nil); err == nil {
+		if c, err = w.host.wrapConn(c, nil); err == nil {
 			return c, nil
 		}
 	}
 }
 
-// functions returns the functions of the program; nil if the node is not embedded.
-func (n *Node) functions() *function.Registry {
+// functionRegistry returns the registered functions, or nil if the node is not embedded.
+func (n *Node) functionRegistry() *function.Registry {
 	if n.host == nil {
 		return nil
 	}
 	return &n.host.functions
 }
 
-// labels returns the labels with the names of the functions. It is nil if the node is not embedded,
-// since its labels do not change.
-func (n *Node) labels() func() map[string]string {
+// labelsFunc returns a function that gives the node's current labels: those in the settings, plus those
+// of the relay or, on an embedded node, of the registered functions.
+func (n *Node) labelsFunc() func() map[string]string {
 	if n.host == nil {
 		return func() map[string]string { return n.ports.Labels(n.settings.Labels) }
 	}
 	return func() map[string]string { return n.host.functions.Labels(n.settings.Labels) }
 }
 
-// introduceFunctions makes the agent send the labels again when a function is registered.
-func (n *Node) introduceFunctions() {
+// resendLabelsOnRegister makes the agent send the labels again whenever a function is registered.
+func (n *Node) resendLabelsOnRegister() {
 	if n.host != nil {
 		n.host.functions.Notify(func(string) { n.agent.Introduce() })
 	}
 }
 
-// began tells the keeper that the node runs. yield is closed when the keeper wants another agent.
-func (n *Node) began() (yield <-chan struct{}) {
+// reportRunningToKeeper tells the keeper that the node is running. yield is closed when the keeper wants
+// to replace this agent.
+func (n *Node) reportRunningToKeeper() (yield <-chan struct{}) {
 	if n.keeper == nil {
 		return nil
 	}
@@ -264,37 +267,39 @@ func (n *Node) began() (yield <-chan struct{}) {
 	return n.runner.Yield()
 }
 
-func (n *Node) runTable(ctx context.Context) error {
+func (n *Node) runChildTable(ctx context.Context) error {
 	if n.host != nil {
 		return n.host.table.Run(ctx)
 	}
 	return n.runner.Run(ctx)
 }
 
-func (n *Node) logs() api.LogReader {
+func (n *Node) logReader() api.LogReader {
 	if n.host != nil {
 		return noLogs{}
 	}
 	return n.runner
 }
 
-// live returns the processes of the node, or its functions.
-func (n *Node) live() func() []runner.Process {
+// listProcessesFunc returns a function that lists the node's processes or, on an embedded node, its
+// running functions.
+func (n *Node) listProcessesFunc() func() []runner.Process {
 	if n.host != nil {
 		return n.host.table.Processes
 	}
 	return n.runner.Live
 }
 
-// reload is nil for an embedded node: functions do not reload.
-func (n *Node) reload() func(context.Context, string) (string, error) {
+// reloadFunc returns the function that reloads a child. It returns nil for an embedded node, since
+// functions cannot reload.
+func (n *Node) reloadFunc() func(context.Context, string) (string, error) {
 	if n.host != nil {
 		return nil
 	}
 	return n.runner.Reload
 }
 
-// noLogs is for an embedded node, whose functions have no logs of their own.
+// noLogs is the api.LogReader of an embedded node, whose functions have no logs of their own.
 type noLogs struct{}
 
 func (noLogs) Logs(context.Context, string, logs.Options, func(logs.Line) error) error {
@@ -305,12 +310,13 @@ func (noLogs) Logs(context.Context, string, logs.Options, func(logs.Line) error)
 // cluster.Node.Register.
 func (n *Node) Register(name string, f cluster.Func) error { return n.cluster.Register(name, f) }
 
-// Cluster returns the node's member of the cluster.
+// Cluster returns the part of the node that takes part in the cluster.
 func (n *Node) Cluster() *cluster.Node { return n.cluster }
 
-// Close ends an embedded node: it stops its functions and tells the other nodes. It waits for that,
-// at most about 15 seconds. Started again, the node is back in the cluster. If functions have not
-// returned, the error is table.ErrStuck, and the data dir stays locked until they have.
+// Close stops an embedded node: it stops the node's functions and tells the other nodes. It waits for
+// that, for at most about 15 seconds. When the node is started again, it is back in the cluster. If some
+// functions have not returned, the error is table.ErrStuck, and the data dir stays locked until they
+// return.
 func (n *Node) Close() error {
 	if n.host == nil {
 		return errors.New("cannot close a node that is not embedded: end the context of Run")
@@ -320,5 +326,6 @@ func (n *Node) Close() error {
 	return n.host.err
 }
 
-// Done is closed when an embedded node has ended, by Close or by itself. Then Close returns why.
+// Done returns a channel that is closed when an embedded node has stopped, by Close or by itself. Close
+// then returns the reason.
 func (n *Node) Done() <-chan struct{} { return n.host.done }

@@ -226,7 +226,7 @@ func (l *lab) untilWhole() {
 		if n == nil || len(l.alive()) != up {
 			return false
 		}
-		for _, p := range n.peers() { // one that is closed must have lost its vote, too
+		for _, p := range n.raftServers() { // one that is closed must have lost its vote, too
 			i := slices.IndexFunc(l.nodes, func(n *Node) bool { return n.Self().ID == p.ID })
 			if !p.Voter || l.nodes[i].closed() {
 				return false

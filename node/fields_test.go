@@ -26,7 +26,7 @@ func TestErrorsNameFields(t *testing.T) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
-	if err := inFields(syscall.EADDRINUSE); !errors.Is(err, syscall.EADDRINUSE) || inFields(nil) != nil {
+	if err := withFieldNames(syscall.EADDRINUSE); !errors.Is(err, syscall.EADDRINUSE) || withFieldNames(nil) != nil {
 		t.Errorf("got %v", err)
 	}
 }

@@ -19,14 +19,14 @@ func TestStartOnAFullDisk(t *testing.T) {
 	defer syscall.Unmount(dir, syscall.MNT_DETACH)
 	start := func(seq uint64, id string, apart bool) {
 		t.Helper()
-		b := boot{seq: seq, addr: "10.0.0.1:7401", apart: apart}
+		b := bootRecord{seq: seq, addr: "10.0.0.1:7401", notJoined: apart}
 		if err := writeLineage(dir, lineage.Lineage{}.Next(seq, id)); err != nil {
 			t.Fatal(err)
 		}
 		if err := b.write(dir); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := lastBoot(dir); err != nil || got != b {
+		if got, err := readLastBoot(dir); err != nil || got != b {
 			t.Errorf("start %d is counted as %+v, %v", seq, got, err)
 		}
 		if l, err := readLineage(dir); err != nil || !l.Has(seq, id) {
@@ -39,7 +39,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 	}
 	start(10, "a longer name", true)
 	start(11, "short", false)
-	if err := writeFile(filepath.Join(dir, "token"), []byte("x"), 0o600); err == nil {
+	if err := writeFileAtomic(filepath.Join(dir, "token"), []byte("x"), 0o600); err == nil {
 		t.Error("there was room for one more file")
 	}
 }

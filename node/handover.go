@@ -22,10 +22,10 @@ import (
 
 const (
 	agentPart = "agent"
-	// prepareTime bounds the time before the agent ends. The keeper kills the process after 10 s.
-	prepareTime = 4 * time.Second
-	// leasePoll is how often a handover checks whether the lease was renewed.
-	leasePoll = 10 * time.Millisecond
+	// prepareTimeout limits the time before the agent ends. The keeper kills the process after 10 s.
+	prepareTimeout = 4 * time.Second
+	// leasePollInterval is how often a handover checks whether the lease was renewed.
+	leasePollInterval = 10 * time.Millisecond
 )
 
 // handover ends the parts of a node for the next agent.
@@ -40,28 +40,29 @@ func (n *Node) newHandover() handover {
 	return handover{times: decide.TimesOf(n.settings.Profile), log: n.log, leaseAge: n.agent.LeaseAge, close: n.close}
 }
 
-// run ends the parts, and returns why any of them failed.
-func (h handover) run(all *running) error {
-	if all.err() == nil { // after a failure, the agent may be unable to renew the lease
-		h.prepare(all)
+// run ends the parts, and returns the errors of those that failed.
+func (h handover) run(all *partGroup) error {
+	if all.joinedErrors() == nil { // after a failure, the agent may be unable to renew the lease
+		h.endEarlyParts(all)
 	}
 	agent := all.parts[slices.IndexFunc(all.parts, func(p startedPart) bool { return p.name == agentPart })]
 	agent.cancel()
 	<-agent.done // it waits at most a second for the leader
-	h.finish(all)
-	return all.err()
+	h.endRemainingParts(all)
+	return all.joinedErrors()
 }
 
-// prepare ends the early parts and waits for a fresh lease, for at most prepareTime.
-func (h handover) prepare(all *running) {
-	ctx, cancel := context.WithTimeout(context.Background(), prepareTime)
+// endEarlyParts ends the early parts and then waits for a fresh lease, for at most prepareTimeout in
+// all.
+func (h handover) endEarlyParts(all *partGroup) {
+	ctx, cancel := context.WithTimeout(context.Background(), prepareTimeout)
 	defer cancel()
-	for _, p := range all.cancelEarly() {
-		p.await(ctx) // finish logs a part that is still running
+	for _, p := range all.cancelEarlyParts() {
+		p.waitUntilDone(ctx) // endRemainingParts logs a part that is still running
 	}
-	poll := time.NewTicker(leasePoll)
+	poll := time.NewTicker(leasePollInterval)
 	defer poll.Stop()
-	for !h.leaseIsFresh() && all.err() == nil {
+	for !h.leaseIsFresh() && all.joinedErrors() == nil {
 		select {
 		case <-poll.C:
 		case <-ctx.Done():
@@ -78,29 +79,30 @@ func (h handover) leaseIsFresh() bool {
 	return !needed || age <= h.times.Renew*3/2
 }
 
-// finishTime is how long the process may go on after its agent has ended. The next agent needs most
-// of the lease to start and to find a leader. Without exclusive children, it only has to be back before
-// the leader declares the node lost.
-func (h handover) finishTime() time.Duration {
+// finishTimeout returns how long the process may keep running after its agent has ended. The next agent
+// needs most of the lease to start and to find a leader. Without exclusive children, it only has to be
+// back before the leader declares the node lost.
+func (h handover) finishTimeout() time.Duration {
 	if _, needed := h.leaseAge(); needed {
 		return h.times.Fence / 4
 	}
 	return h.times.Return / 2
 }
 
-// finish ends the remaining parts and closes the node's files and ports, for at most finishTime.
-func (h handover) finish(all *running) {
-	limit := h.finishTime()
+// endRemainingParts ends all parts that still run and closes the node's files and ports. It waits for at
+// most finishTimeout.
+func (h handover) endRemainingParts(all *partGroup) {
+	limit := h.finishTimeout()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	early := all.cancelEarly()
+	early := all.cancelEarlyParts()
 	// A slow early part must not keep the leadership from being transferred, so those are awaited last.
 	order := slices.DeleteFunc(slices.Clone(all.parts), func(p startedPart) bool { return p.early })
 	slices.Reverse(order)
 	var slow []string
 	for _, p := range append(order, early...) {
 		p.cancel()
-		if !p.await(ctx) {
+		if !p.waitUntilDone(ctx) {
 			slow = append(slow, p.name)
 		}
 	}
@@ -108,15 +110,15 @@ func (h handover) finish(all *running) {
 		h.log.Warn("handing over without waiting for parts that have not ended", "parts", slow, "waited", limit)
 		return
 	}
-	closing := all.start(ctx, part{name: "close", run: func(context.Context) error { return h.close() }})
+	closing := all.startPart(ctx, part{name: "close", run: func(context.Context) error { return h.close() }})
 	defer closing.cancel()
-	if !closing.await(ctx) {
+	if !closing.waitUntilDone(ctx) {
 		h.log.Warn("handing over without waiting for the node's files to be closed", "waited", limit)
 	}
 }
 
-// cancelEarly asks all early parts to end, and returns them.
-func (all *running) cancelEarly() (early []startedPart) {
+// cancelEarlyParts asks all early parts to end, and returns them.
+func (all *partGroup) cancelEarlyParts() (early []startedPart) {
 	for _, p := range all.parts {
 		if p.early {
 			p.cancel()
@@ -126,8 +128,8 @@ func (all *running) cancelEarly() (early []startedPart) {
 	return early
 }
 
-// await waits until the part or ctx has ended, and reports whether the part has.
-func (p startedPart) await(ctx context.Context) bool {
+// waitUntilDone waits until the part or ctx has ended, and reports whether the part has ended.
+func (p startedPart) waitUntilDone(ctx context.Context) bool {
 	select {
 	case <-p.done:
 	case <-ctx.Done():

@@ -40,7 +40,7 @@ func (s *slowNode) handOver(t *testing.T, times decide.Times) (agent, all time.D
 		defer s.mu.Unlock()
 		s.ended[name] = time.Since(began)
 	}
-	parts := (&Node{gossip: noGossip{}}).parts()
+	parts := (&Node{gossip: noGossip{}}).partsInStartOrder()
 	for i, p := range parts {
 		parts[i].run = func(ctx context.Context) error {
 			if p.name == s.fails {
@@ -70,7 +70,7 @@ func (s *slowNode) endOf(name string) (at time.Duration, ended bool) {
 // keeper need not kill this process.
 func TestHandoverIsBounded(t *testing.T) {
 	names := []string{"close"}
-	for _, p := range (&Node{gossip: noGossip{}}).parts() {
+	for _, p := range (&Node{gossip: noGossip{}}).partsInStartOrder() {
 		if p.name != agentPart {
 			names = append(names, p.name)
 		}
@@ -110,7 +110,7 @@ func TestHandoverWaitsForAFreshLease(t *testing.T) {
 		renewed, want time.Duration
 	}{
 		{name: "renewed after an election", needed: true, renewed: time.Second, want: time.Second},
-		{name: "no leader", needed: true, renewed: time.Hour, want: prepareTime},
+		{name: "no leader", needed: true, renewed: time.Hour, want: prepareTimeout},
 		{name: "no exclusive child", renewed: time.Hour},
 		{name: "a part has failed", fails: "cluster", needed: true, renewed: time.Hour},
 	} {

@@ -10,40 +10,41 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// For the checks that the node makes of itself. A server normally uses most of its memory, so the
-// shares are higher than the defaults of health.Memory.
+// Settings for the health checks that the node runs on its own machine. A server normally uses most of
+// its memory, so the thresholds are higher than the defaults of health.Memory.
 const (
-	lookInterval = 5 * time.Second
-	lookTimeout  = 2 * time.Second
-	lookTwice    = 2 // how often in a row a result must come to count
-	fullish      = 0.90
-	full         = 0.97
+	checkInterval  = 5 * time.Second
+	checkTimeout   = 2 * time.Second
+	checkThreshold = 2 // how often in a row a result must occur before it counts
+	degradedUsage  = 0.90
+	unhealthyUsage = 0.97
 )
 
-// ownChecks returns the checks of the machine: memory, the disk of the data dir, and the clock.
-func ownChecks(dir string) []health.HealthCheck {
+// machineChecks returns the health checks of the machine: memory, the disk of the data dir, and the
+// clock.
+func machineChecks(dir string) []health.HealthCheck {
 	return []health.HealthCheck{
-		health.Memory{Degraded: fullish, Unhealthy: full},
-		health.Disk{Path: dir, Degraded: fullish, Unhealthy: full},
+		health.Memory{Degraded: degradedUsage, Unhealthy: unhealthyUsage},
+		health.Disk{Path: dir, Degraded: degradedUsage, Unhealthy: unhealthyUsage},
 		&health.Clock{},
 	}
 }
 
-// watch makes the checks every 5 s and sends the worst result to the agent: first when two rounds
-// agree, and then each time that the level changes.
-type watch struct {
-	log      *slog.Logger
-	unwell   bool // as the log says
-	monitors []*health.HealthMonitor
-	out      chan link.Health // capacity 1; a newer value replaces the old one
+// healthWatcher runs the machine's health checks every 5 s and sends the worst result to the agent. It
+// sends the first result once two rounds agree, and after that each change of the level.
+type healthWatcher struct {
+	log             *slog.Logger
+	loggedUnhealthy bool // the last result that was logged was not healthy
+	monitors        []*health.HealthMonitor
+	out             chan link.Health // capacity 1; a newer value replaces the old one
 }
 
-func newWatch(checks []health.HealthCheck, log *slog.Logger) (*watch, error) {
-	w := &watch{log: log, out: make(chan link.Health, 1)}
+func newHealthWatcher(checks []health.HealthCheck, log *slog.Logger) (*healthWatcher, error) {
+	w := &healthWatcher{log: log, out: make(chan link.Health, 1)}
 	for _, c := range checks {
 		m, err := health.NewMonitor(health.Config{
-			Check: c, Interval: lookInterval, Timeout: lookTimeout,
-			FailureThreshold: lookTwice, SuccessThreshold: lookTwice,
+			Check: c, Interval: checkInterval, Timeout: checkTimeout,
+			FailureThreshold: checkThreshold, SuccessThreshold: checkThreshold,
 		})
 		if err != nil {
 			return nil, err
@@ -53,8 +54,8 @@ func newWatch(checks []health.HealthCheck, log *slog.Logger) (*watch, error) {
 	return w, nil
 }
 
-// Run watches until ctx ends.
-func (w *watch) Run(ctx context.Context) error {
+// Run runs the checks until ctx ends.
+func (w *healthWatcher) Run(ctx context.Context) error {
 	var asking sync.WaitGroup
 	defer asking.Wait()
 	for _, m := range w.monitors {
@@ -62,36 +63,37 @@ func (w *watch) Run(ctx context.Context) error {
 	}
 	var last link.Health
 	told, looks := link.HealthLevel(255), 0
-	next := lookInterval * 3 / 2 // half-way between two checks, to see each result
-	for ; ; next = lookInterval {
+	next := checkInterval * 3 / 2 // half-way between two checks, to see each result
+	for ; ; next = checkInterval {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(next):
 		}
-		is := w.worst()
-		if looks++; is.Level != last.Level {
+		is := w.worstHealth()
+		looks++
+		if is.Level != last.Level {
 			looks = 1
 		}
-		if last = is; looks >= lookTwice && is.Level != told {
+		last = is
+		if looks >= checkThreshold && is.Level != told {
 			told = is.Level
-			w.tell(is)
+			w.publishHealth(is)
 		}
 	}
 }
 
-// worst returns the worst result of the monitors.
-func (w *watch) worst() (worst link.Health) {
+func (w *healthWatcher) worstHealth() (worst link.Health) {
 	for _, m := range w.monitors {
 		s := m.Status()
-		if level := levelOf(s); level > worst.Level {
+		if level := toHealthLevel(s); level > worst.Level {
 			worst = link.Health{Level: level, Reason: s.Reason}
 		}
 	}
 	return worst
 }
 
-func levelOf(s health.HealthStatus) link.HealthLevel {
+func toHealthLevel(s health.HealthStatus) link.HealthLevel {
 	switch s.Kind {
 	case health.KindDegraded:
 		return link.HealthDegraded
@@ -101,14 +103,15 @@ func levelOf(s health.HealthStatus) link.HealthLevel {
 	return link.HealthWell
 }
 
-func (w *watch) tell(h link.Health) {
+// publishHealth logs a change of the health level and sends it to the agent.
+func (w *healthWatcher) publishHealth(h link.Health) {
 	unwell := h.Level != link.HealthWell
 	if unwell {
 		w.log.Warn("this node is "+h.Level.String(), "why", h.Reason)
-	} else if w.unwell {
+	} else if w.loggedUnhealthy {
 		w.log.Info("this node is well again")
 	}
-	w.unwell = unwell
+	w.loggedUnhealthy = unwell
 	select {
 	case <-w.out:
 	default:

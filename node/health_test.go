@@ -26,7 +26,7 @@ func TestWatch(t *testing.T) {
 		var disk, memory atomic.Value
 		disk.Store(health.Healthy())
 		memory.Store(health.Healthy())
-		w, err := newWatch([]health.HealthCheck{says{&disk}, says{&memory}}, slog.New(slog.DiscardHandler))
+		w, err := newHealthWatcher([]health.HealthCheck{says{&disk}, says{&memory}}, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,9 +47,9 @@ func TestWatch(t *testing.T) {
 				}
 			}
 		}
-		pass := func(looks int) { time.Sleep(time.Duration(looks) * lookInterval) }
+		pass := func(looks int) { time.Sleep(time.Duration(looks) * checkInterval) }
 
-		time.Sleep(lookInterval * 3 / 4) // from here on between two looks, and before the next answer
+		time.Sleep(checkInterval * 3 / 4) // from here on between two looks, and before the next answer
 		expect("at once", nil)
 		pass(2)
 		expect("after two looks", &link.Health{})
@@ -80,7 +80,7 @@ func TestWatch(t *testing.T) {
 
 // TestOwnChecks: the checks of a node work on this machine.
 func TestOwnChecks(t *testing.T) {
-	for _, c := range ownChecks(t.TempDir()) {
+	for _, c := range machineChecks(t.TempDir()) {
 		if s := c.Check(t.Context()); s.Reason != "" && s.Kind == health.KindHealthy || s.Kind == health.KindUnhealthy && s.Severity == "" {
 			t.Errorf("%s: %+v", c.Name(), s)
 		}

@@ -12,17 +12,17 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// holdFile has the level that the cluster must not reach yet. Older versions do not read it.
+// holdFile contains the level that the cluster must not reach yet. Older versions do not read it.
 const holdFile = "hold-level"
 
-// HoldLevel makes the next version that runs on a data dir hold the cluster below its newest level,
+// HoldLevel makes the next version that runs in dir keep the cluster below that version's newest level,
 // until an operator finishes the upgrade.
-func HoldLevel(dir string) error { return writeFile(filepath.Join(dir, holdFile), nil, 0o600) }
+func HoldLevel(dir string) error { return writeFileAtomic(filepath.Join(dir, holdFile), nil, 0o600) }
 
-// heldLevel returns the level that the cluster must not reach because of this node; 0: none. If the
-// file is empty, the newest level of this version is written to it, so that it does not hold the
-// next upgrade as well.
-func heldLevel(dir string) (int, error) {
+// readHeldLevel returns the level that this node keeps the cluster from reaching, or 0 if there is no
+// hold. If the file is empty, it writes the newest level of this version into the file, so that the hold
+// does not apply to the next upgrade as well.
+func readHeldLevel(dir string) (int, error) {
 	path := filepath.Join(dir, holdFile)
 	data, err := os.ReadFile(path)
 	switch text := strings.TrimSpace(string(data)); {
@@ -31,7 +31,7 @@ func heldLevel(dir string) (int, error) {
 	case err != nil:
 		return 0, fmt.Errorf("cannot tell whether the level is held: %w", err)
 	case text == "":
-		return fsm.MaxLevel, writeFile(path, fmt.Appendln(nil, fsm.MaxLevel), 0o600)
+		return fsm.MaxLevel, writeFileAtomic(path, fmt.Appendln(nil, fsm.MaxLevel), 0o600)
 	default:
 		level, err := strconv.Atoi(text)
 		if err != nil {

@@ -53,14 +53,14 @@ func ran(dir string, log bool) error {
 			return err
 		}
 	}
-	return boot{seq: 1, addr: "127.0.0.1:7401"}.write(dir)
+	return bootRecord{seq: 1, addr: "127.0.0.1:7401"}.write(dir)
 }
 
 // TestIDs: two nodes of one name are two nodes.
 func TestIDs(t *testing.T) {
 	seen := make(map[string]bool)
 	for range 100 {
-		s, err := Options{Name: "n1"}.settings()
+		s, err := Options{Name: "n1"}.newSettings()
 		if err != nil || seen[s.ID] {
 			t.Fatalf("%s: %v", s.ID, err)
 		}
@@ -71,7 +71,7 @@ func TestIDs(t *testing.T) {
 // TestHostNames: a node may have the full name of its host, and gossip takes its id.
 func TestHostNames(t *testing.T) {
 	for name, good := range map[string]bool{"n1": true, "web1.example.com": true, ".": false, "..": false, "a b": false, "ä": false} {
-		s, err := Options{Name: name}.settings()
+		s, err := Options{Name: name}.newSettings()
 		if (err == nil) != good {
 			t.Errorf("the name %q: %v", name, err)
 		}
@@ -86,7 +86,7 @@ func TestHeldLevel(t *testing.T) {
 	dir := t.TempDir()
 	held := func(want int) {
 		t.Helper()
-		if level, err := heldLevel(dir); err != nil || level != want {
+		if level, err := readHeldLevel(dir); err != nil || level != want {
 			t.Errorf("held is %d, %v, not %d", level, err, want)
 		}
 	}
@@ -102,7 +102,7 @@ func TestHeldLevel(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, holdFile), []byte("soon"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := heldLevel(dir); err == nil {
+	if _, err := readHeldLevel(dir); err == nil {
 		t.Error("a broken file is no hold")
 	}
 }

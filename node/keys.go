@@ -25,31 +25,31 @@ const (
 	keysFile    = "keys.json" // a link.Keys
 )
 
-// renewAPI is the age at which a node wants another certificate for its API. Those between nodes do not
-// end.
-const renewAPI = 30 * 24 * time.Hour
+// apiCertRenewalAge is the age at which a node asks for a new certificate for its API. The certificates
+// for connections between nodes do not expire.
+const apiCertRenewalAge = 30 * 24 * time.Hour
 
-// keyring has the keys of this node: its own, and its part of those of the cluster. It implements
+// keyring holds the node's private key and the keys that the leader has given to the node. It implements
 // cluster.Keyring.
 type keyring struct {
-	dir   string
-	log   *slog.Logger
-	own   *keys.NodeKey
-	first mux.Token // with which the node was started
-	port  *mux.TLS
+	dir        string
+	log        *slog.Logger
+	own        *keys.NodeKey
+	startToken mux.Token // the join token with which the node was started
+	port       *mux.TLS
 
-	mu     sync.Mutex
-	part   link.Keys // of the cluster's keys; the zero value: the node has none yet
-	taken  time.Time // when it got them
-	api    *tls.Certificate
-	gossip *gossip.Gossip // nil until it runs
+	mu          sync.Mutex
+	clusterKeys link.Keys // from the leader; the zero value if the node has none yet
+	receivedAt  time.Time // when the node received clusterKeys
+	api         *tls.Certificate
+	gossip      *gossip.Gossip // nil until gossip runs
 }
 
-// openKeyring reads the keys in the data dir, and has the cluster port use them.
+// openKeyring reads the keys in the data dir and sets them on the cluster port.
 func openKeyring(dir string, token mux.Token, port *mux.TLS, log *slog.Logger) (*keyring, error) {
-	r := &keyring{dir: dir, first: token, port: port, log: log}
+	r := &keyring{dir: dir, startToken: token, port: port, log: log}
 	var err error
-	if r.own, err = ownKey(filepath.Join(dir, nodeKeyFile)); err != nil {
+	if r.own, err = loadOrCreateNodeKey(filepath.Join(dir, nodeKeyFile)); err != nil {
 		return nil, err
 	}
 	path := filepath.Join(dir, keysFile)
@@ -59,11 +59,11 @@ func openKeyring(dir string, token mux.Token, port *mux.TLS, log *slog.Logger) (
 		err = json.Unmarshal(data, &part)
 	}
 	if err == nil {
-		err = r.use(part)
+		err = r.applyKeys(part)
 	}
 	if err == nil {
 		if info, err := os.Stat(path); err == nil {
-			r.taken = info.ModTime() // by this machine's clock, which may be wrong, like that of the leader
+			r.receivedAt = info.ModTime() // by this machine's clock, which may be wrong, as may the leader's
 		}
 		return r, nil
 	}
@@ -73,8 +73,8 @@ func openKeyring(dir string, token mux.Token, port *mux.TLS, log *slog.Logger) (
 	return r, port.SetKeys(mux.Keys{Node: r.own})
 }
 
-// ownKey reads the key of the node, or makes it at its first start.
-func ownKey(path string) (*keys.NodeKey, error) {
+// loadOrCreateNodeKey reads the node's private key, or creates it at the first start.
+func loadOrCreateNodeKey(path string) (*keys.NodeKey, error) {
 	data, err := os.ReadFile(path)
 	if err == nil {
 		key, err := keys.ParseNodeKey(data)
@@ -94,72 +94,72 @@ func ownKey(path string) (*keys.NodeKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	return key, writeFile(path, text, 0o600)
+	return key, writeFileAtomic(path, text, 0o600)
 }
 
-// Own is the node's key.
+// Own returns the node's private key.
 func (r *keyring) Own() *keys.NodeKey { return r.own }
 
-// Version is that of the keys that the node has; 0 if its certificate for the API is old.
+// Version returns the version of the node's cluster keys. It returns 0 if the certificate for the API is
+// due for renewal, so that the leader sends new keys.
 func (r *keyring) Version() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if time.Since(r.taken) > renewAPI {
+	if time.Since(r.receivedAt) > apiCertRenewalAge {
 		return 0
 	}
-	return r.part.Version
+	return r.clusterKeys.Version
 }
 
-// inForce tells whether the node has keys of its cluster.
-func (r *keyring) inForce() bool {
+func (r *keyring) hasClusterKeys() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.part.Version > 0
+	return r.clusterKeys.Version > 0
 }
 
-// Token is the present join token.
+// Token returns the current join token.
 func (r *keyring) Token() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.part.Tokens) > 0 {
-		return r.part.Tokens[0]
+	if len(r.clusterKeys.Tokens) > 0 {
+		return r.clusterKeys.Tokens[0]
 	}
-	return r.first.Encode()
+	return r.startToken.Encode()
 }
 
-// API is the certificate for the node's API; nil if it has none yet.
+// API returns the certificate for the node's API, or nil if the node has none yet.
 func (r *keyring) API() *tls.Certificate {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.api
 }
 
-// Take puts new keys to use, and keeps them on the disk.
+// Take starts using new keys and saves them in the data dir.
 func (r *keyring) Take(part link.Keys) error {
 	before := r.Token()
-	if err := r.use(part); err != nil {
+	if err := r.applyKeys(part); err != nil {
 		return err
 	}
 	r.mu.Lock()
-	r.taken = time.Now()
+	r.receivedAt = time.Now()
 	r.mu.Unlock()
 	data, err := json.Marshal(part)
 	if err == nil {
-		err = writeFile(filepath.Join(r.dir, keysFile), append(data, '\n'), 0o600)
+		err = writeFileAtomic(filepath.Join(r.dir, keysFile), append(data, '\n'), 0o600)
 	}
 	if now := r.Token(); err == nil && now != before {
-		err = writeFile(filepath.Join(r.dir, "token"), []byte(now+"\n"), 0o600)
+		err = writeFileAtomic(filepath.Join(r.dir, "token"), []byte(now+"\n"), 0o600)
 	}
 	return err
 }
 
-// use has all that speaks with others use these keys from now on.
-func (r *keyring) use(part link.Keys) (err error) {
+// applyKeys makes the cluster port, the API and gossip use these keys from now on.
+func (r *keyring) applyKeys(part link.Keys) (err error) {
 	if len(part.Cert) == 0 || len(part.CA) == 0 {
 		return errors.New("some of the keys are missing")
 	}
-	token := r.first
-	if len(part.Tokens) > 0 { // a worker node gets none
+	token := r.startToken
+	if len(part.Tokens) > 0 { // a worker node gets no join token
 		if token, err = mux.ParseToken(part.Tokens[0]); err != nil {
 			return err
 		}
@@ -169,38 +169,40 @@ func (r *keyring) use(part link.Keys) (err error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.part = part
-	// The certificate of the present CA is sent too, since a login knows only its hash. It comes last: OpenSSL takes
-	// the first issuer that fits, and a self-signed one would not lead to the earlier CA that a client may have.
+	r.clusterKeys = part
+	// The chain includes the certificate of the current CA, since a login knows only its hash. That
+	// certificate comes last: OpenSSL takes the first issuer that fits, and a self-signed issuer would
+	// not lead to the earlier CA that a client may trust.
 	r.api = &tls.Certificate{Certificate: slices.Concat([][]byte{part.API}, part.CA[1:], part.CA[:1]), PrivateKey: r.own.Signer()}
-	return r.useGossip()
+	return r.applyGossipKeys()
 }
 
-// join has gossip use the keys, too.
-func (r *keyring) join(g *gossip.Gossip) error {
+// attachGossip makes g use the current keys and all later keys.
+func (r *keyring) attachGossip(g *gossip.Gossip) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.gossip = g
-	return r.useGossip()
+	return r.applyGossipKeys()
 }
 
-func (r *keyring) useGossip() error {
-	if r.gossip == nil || len(r.part.Tokens) == 0 {
+func (r *keyring) applyGossipKeys() error {
+	if r.gossip == nil || len(r.clusterKeys.Tokens) == 0 {
 		return nil
 	}
 	var use [2][]byte
-	for i, text := range r.part.Tokens[:min(len(r.part.Tokens), len(use))] {
+	for i, text := range r.clusterKeys.Tokens[:min(len(r.clusterKeys.Tokens), len(use))] {
 		t, err := mux.ParseToken(text)
 		if err != nil {
 			return err
 		}
-		use[i] = gossipKey(t)
+		use[i] = deriveGossipKey(t)
 	}
 	return r.gossip.UseKeys(use[0], use[1])
 }
 
-// recoveryCode returns the code that systemd has given to the node as a credential; empty if there is none.
-func recoveryCode() string {
+// readRecoveryCode returns the recovery code that systemd has passed to the node as a credential, or ""
+// if there is none.
+func readRecoveryCode() string {
 	dir := os.Getenv("CREDENTIALS_DIRECTORY")
 	if dir == "" {
 		return ""

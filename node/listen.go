@@ -13,25 +13,25 @@ import (
 	"github.com/selfware/selfware/runner"
 )
 
-// listen listens on the ports of the cluster and of the API. The keeper gets a copy of the cluster
-// port. So who connects while no agent runs waits for the next one.
-func (n *Node) listen() (err error) {
-	addr := n.settings.addr(n.settings.Bind, 1)
+// openListeners listens on the cluster port and the API port. The keeper gets a copy of the cluster
+// port, so that a connection that arrives while no agent runs waits for the next agent.
+func (n *Node) openListeners() (err error) {
+	addr := n.settings.addrAtPortOffset(n.settings.Bind, 1)
 	if n.keeper != nil {
-		n.clusterPort = inherited(n.keeper, addr)
+		n.clusterPort = inheritedListener(n.keeper, addr)
 	}
 	if n.clusterPort == nil {
-		if n.clusterPort, err = listen(addr, "cluster"); err != nil {
+		if n.clusterPort, err = listenTCP(addr, "cluster"); err != nil {
 			return err
 		}
 	}
 	n.closers = append(n.closers, n.clusterPort.Close)
 	if n.keeper != nil {
-		if err := handOver(n.keeper, n.clusterPort); err != nil {
+		if err := storeListenerInKeeper(n.keeper, n.clusterPort); err != nil {
 			return err
 		}
 	}
-	tcp, err := listen(n.settings.addr(n.settings.Bind, 2), "API")
+	tcp, err := listenTCP(n.settings.addrAtPortOffset(n.settings.Bind, 2), "API")
 	if err != nil {
 		return err
 	}
@@ -43,13 +43,13 @@ func (n *Node) listen() (err error) {
 // SharedGroup is the group whose members may use the API at Config.Shared.
 const SharedGroup = "selfware"
 
-// share serves the API also for the members of SharedGroup. Without that group only root can use the
-// socket. The node runs also if that fails.
-func (n *Node) share(path string) {
+// listenOnSharedSocket adds a unix socket for the API that members of SharedGroup may use. If that group
+// does not exist, only root can use the socket. A failure is logged and does not stop the node.
+func (n *Node) listenOnSharedSocket(path string) {
 	if path == "" {
 		return
 	}
-	err := n.serveAt(path, 0o660)
+	err := n.listenOnUnixSocket(path, 0o660)
 	var missing user.UnknownGroupError
 	if g, gerr := user.LookupGroup(SharedGroup); err == nil && !errors.As(gerr, &missing) {
 		if err = gerr; err == nil {
@@ -62,9 +62,9 @@ func (n *Node) share(path string) {
 	}
 }
 
-// serveAt serves the API at a unix socket too.
-func (n *Node) serveAt(path string, mode os.FileMode) error {
-	os.Remove(path) // the keeper has the lock of the data dir, so nobody else serves it
+// listenOnUnixSocket adds a unix socket to the listeners of the API.
+func (n *Node) listenOnUnixSocket(path string, mode os.FileMode) error {
+	os.Remove(path) // the keeper holds the lock of the data dir, so no other node uses this socket
 	unix, err := net.Listen("unix", path)
 	if err != nil {
 		return fmt.Errorf("cannot listen on %s: %w", path, err)
@@ -77,12 +77,13 @@ func (n *Node) serveAt(path string, mode os.FileMode) error {
 	return nil
 }
 
-// clusterName is the name under which the keeper stores the cluster port.
-const clusterName = "cluster port"
+// clusterPortName is the name under which the keeper stores the cluster port.
+const clusterPortName = "cluster port"
 
-// inherited returns the cluster port of the last agent, if its address is addr.
-func inherited(k *runner.Keeper, addr string) net.Listener {
-	f := k.Stored(clusterName)
+// inheritedListener returns the cluster port that the previous agent stored in the keeper. It returns
+// nil if there is none or its address is not addr.
+func inheritedListener(k *runner.Keeper, addr string) net.Listener {
+	f := k.Stored(clusterPortName)
 	if f == nil {
 		return nil
 	}
@@ -91,16 +92,16 @@ func inherited(k *runner.Keeper, addr string) net.Listener {
 	if err != nil {
 		return nil
 	}
-	if !listensAt(lis, addr) { // the settings have changed
+	if !isListeningAt(lis, addr) { // the settings have changed
 		lis.Close()
 		return nil
 	}
 	return lis
 }
 
-// listensAt tells whether a listener has an address. A listener for all addresses of IPv4 is also
-// for those of IPv6, and its address is [::].
-func listensAt(lis net.Listener, addr string) bool {
+// isListeningAt reports whether lis has the address addr. It treats 0.0.0.0 and [::] as equal, because a
+// listener on all IPv4 addresses also listens on IPv6 and reports its address as [::].
+func isListeningAt(lis net.Listener, addr string) bool {
 	has, err := netip.ParseAddrPort(lis.Addr().String())
 	if err != nil {
 		return false
@@ -112,14 +113,14 @@ func listensAt(lis net.Listener, addr string) bool {
 	return has.Addr().Unmap() == want.Addr().Unmap() || has.Addr().IsUnspecified() && want.Addr().IsUnspecified()
 }
 
-// handOver gives the keeper a copy of the cluster port.
-func handOver(k *runner.Keeper, lis net.Listener) error {
+// storeListenerInKeeper gives the keeper a copy of the cluster port.
+func storeListenerInKeeper(k *runner.Keeper, lis net.Listener) error {
 	raw, err := lis.(*net.TCPListener).SyscallConn()
 	if err != nil {
 		return err
 	}
 	var sent error
-	if err := raw.Control(func(fd uintptr) { sent = k.Store(clusterName, int(fd)) }); err != nil {
+	if err := raw.Control(func(fd uintptr) { sent = k.Store(clusterPortName, int(fd)) }); err != nil {
 		return err
 	}
 	return sent
@@ -134,13 +135,13 @@ type portError struct {
 func (e *portError) Error() string { return e.text }
 func (e *portError) Unwrap() error { return e.cause }
 
-func listen(addr, what string) (net.Listener, error) {
+func listenTCP(addr, what string) (net.Listener, error) {
 	lis, err := net.Listen("tcp", addr)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return nil, &portError{fmt.Sprintf("cannot listen on %s (%s): address already in use; is another node running there? Stop it, or give another --bind", addr, what), err}
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return nil, &portError{fmt.Sprintf("cannot listen on %s (%s): this machine has no such address; give another --bind%s", addr, what, suchAs()), err}
+		return nil, &portError{fmt.Sprintf("cannot listen on %s (%s): this machine has no such address; give another --bind%s", addr, what, exampleAddressHint()), err}
 	case err != nil:
 		return nil, fmt.Errorf("cannot listen on %s (%s): %w", addr, what, err)
 	}

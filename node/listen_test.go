@@ -26,10 +26,10 @@ func TestAgentFindsPortOfAllAddresses(t *testing.T) {
 			t.Fatal(err)
 		}
 		port := lis.Addr().(*net.TCPAddr).Port
-		if got := listensAt(lis, fmt.Sprintf("%s:%d", tt.asked, port)); got != tt.want {
+		if got := isListeningAt(lis, fmt.Sprintf("%s:%d", tt.asked, port)); got != tt.want {
 			t.Errorf("bound to %s, asked for %s: %v (it calls itself %v)", tt.listen, tt.asked, got, lis.Addr())
 		}
-		if listensAt(lis, fmt.Sprintf("%s:%d", tt.asked, port+1)) {
+		if isListeningAt(lis, fmt.Sprintf("%s:%d", tt.asked, port+1)) {
 			t.Errorf("bound to %s: found at another port", tt.listen)
 		}
 		lis.Close()

@@ -10,9 +10,9 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// capacity returns the thousandths of cores and the bytes of memory of the machine, or less if the
-// settings or a container limit them.
-func capacity(s Settings) (cpu, memory int64) {
+// machineCapacity returns the CPU, in thousandths of a core, and the memory, in bytes, that children can
+// reserve. These come from the settings, or else from the machine or its container.
+func machineCapacity(s Settings) (cpu, memory int64) {
 	cpu, memory = s.CPU, s.Memory
 	if cpu == 0 {
 		cpu = int64(runtime.NumCPU()) * 1000
@@ -23,18 +23,18 @@ func capacity(s Settings) (cpu, memory int64) {
 	return cpu, memory
 }
 
-// Address returns the address at which other nodes connect to this one: host:port, the port being
-// that of the cluster. If neither Bind nor Advertise is an IP, it may change with each start.
+// Address returns the host and cluster port at which other nodes connect to this node. If neither Bind
+// nor Advertise is a specific IP, the address may change with each start.
 func (s Settings) Address() (string, error) {
-	host, err := s.advertised()
-	return s.addr(host, 1), err
+	host, err := s.advertisedIP()
+	return s.addrAtPortOffset(host, 1), err
 }
 
-// advertised returns the IP at which others reach this node. It may change with each start, as in
-// containers.
-func (s Settings) advertised() (string, error) {
+// advertisedIP returns the IP at which other nodes reach this node. It may change with each start, for
+// example in a container.
+func (s Settings) advertisedIP() (string, error) {
 	bind := net.ParseIP(s.Bind)
-	var loopback net.IP // what the name in Advertise means here
+	var loopback net.IP // set if the name in Advertise resolves only to loopback addresses
 	if s.Advertise != "" {
 		if ip := net.ParseIP(s.Advertise); ip != nil {
 			return s.Advertise, nil
@@ -55,7 +55,7 @@ func (s Settings) advertised() (string, error) {
 		return s.Bind, nil
 	}
 	for _, seed := range s.Seeds {
-		if ip := towards(seed); ip != nil {
+		if ip := sourceIPFor(seed); ip != nil {
 			return ip.String(), nil
 		}
 	}
@@ -71,9 +71,10 @@ func (s Settings) advertised() (string, error) {
 	return "", errors.New("cannot find an address to advertise: this machine has none but loopback; give --advertise")
 }
 
-// towards returns the address of this machine from which it reaches addr, or nil.
-func towards(addr string) net.IP {
-	// No packet is sent. The kernel only chooses the local address for the way there.
+// sourceIPFor returns the local IP from which this machine would reach addr, or nil if there is no
+// route.
+func sourceIPFor(addr string) net.IP {
+	// No packet is sent. The kernel only chooses the local address for the route.
 	conn, err := net.Dial("udp", addr)
 	if err != nil {
 		return nil
@@ -82,7 +83,8 @@ func towards(addr string) net.IP {
 	return conn.LocalAddr().(*net.UDPAddr).IP
 }
 
-// OwnAddresses returns the addresses of this machine that are not only its own.
+// OwnAddresses returns the global unicast addresses of this machine, which excludes loopback and
+// link-local addresses.
 func OwnAddresses() (ips []net.IP, err error) {
 	addrs, err := net.InterfaceAddrs()
 	for _, a := range addrs {
@@ -93,22 +95,24 @@ func OwnAddresses() (ips []net.IP, err error) {
 	return ips, err
 }
 
-// suchAs names an address of this machine, for errors about another one.
-func suchAs() string {
+// exampleAddressHint returns ", such as IP" with an address of this machine, for error messages. It
+// returns "" if there is no such address.
+func exampleAddressHint() string {
 	if ips, _ := OwnAddresses(); len(ips) > 0 {
 		return fmt.Sprintf(", such as %v", ips[0])
 	}
 	return ""
 }
 
-// warnOfName says that others do not get the address that the name in Advertise has here.
-func (n *Node) warnOfName(gets string) {
+// warnIfAdvertiseDiffers logs a warning if the name in Advertise does not resolve to advertisedIP on
+// this machine.
+func (n *Node) warnIfAdvertiseDiffers(advertisedIP string) {
 	name := n.settings.Advertise
 	if name == "" || net.ParseIP(name) != nil {
 		return
 	}
 	ips, _ := net.LookupIP(name)
-	if len(ips) > 0 && !slices.ContainsFunc(ips, net.ParseIP(gets).Equal) {
-		n.log.Warn(fmt.Sprintf("--advertise %s is %v here, which only this machine reaches; other nodes get %s. If that is wrong, give --advertise an IP", name, ips[0], gets))
+	if len(ips) > 0 && !slices.ContainsFunc(ips, net.ParseIP(advertisedIP).Equal) {
+		n.log.Warn(fmt.Sprintf("--advertise %s is %v here, which only this machine reaches; other nodes get %s. If that is wrong, give --advertise an IP", name, ips[0], advertisedIP))
 	}
 }

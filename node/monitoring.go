@@ -21,24 +21,24 @@ import (
 
 var processStart = time.Now()
 
-// figures are what a node counts of itself.
-type figures struct {
+// nodeMetrics holds the metrics that the node collects about itself.
+type nodeMetrics struct {
 	diskWrites metrics.Histogram
 	connects   atomic.Int64
 }
 
-// monitoring is what the API needs for usage, metrics and notifications.
-func (n *Node) monitoring() api.Monitoring {
-	meter := usage.NewMeter(n.runs)
+// newMonitoring returns what the API needs for usage, metrics and notifications.
+func (n *Node) newMonitoring() api.Monitoring {
+	meter := usage.NewMeter(n.listUsageRuns)
 	n.cluster.ObserveLogWrites(func(took time.Duration) {
 		meter.Writes.Observe(took)
-		n.figures.diskWrites.Observe(took)
+		n.metrics.diskWrites.Observe(took)
 	})
 	return api.Monitoring{Usage: meter.Read, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
 }
 
-// runs lists the children that have processes; the functions of an embedded node have none.
-func (n *Node) runs() (runs []usage.Run) {
+// listUsageRuns lists the children that have a process. The functions of an embedded node have none.
+func (n *Node) listUsageRuns() (runs []usage.Run) {
 	if n.runner == nil {
 		return nil
 	}
@@ -50,36 +50,36 @@ func (n *Node) runs() (runs []usage.Run) {
 	return runs
 }
 
-// connect opens a connection of the agent, and counts it.
-func (n *Node) connect(ctx context.Context) (link.Link, error) {
+// connectToLeader opens the agent's connection to the leader, and counts it for the metrics.
+func (n *Node) connectToLeader(ctx context.Context) (link.Link, error) {
 	l, err := n.cluster.Connect(ctx)
 	if err == nil {
-		n.figures.connects.Add(1)
+		n.metrics.connects.Add(1)
 	}
 	return l, err
 }
 
 func (n *Node) writeMetrics(w *metrics.Writer) {
-	writeProcess(w)
+	writeProcessMetrics(w)
 	if keeper, ok := usage.OfProcess(os.Getppid()); ok && n.keeper != nil {
 		w.Put(metrics.KeeperResident, float64(keeper.Resident))
 	}
-	for i, check := range ownChecks(n.dir) {
+	for i, check := range machineChecks(n.dir) {
 		name, _, _ := strings.Cut(check.Name(), " ")
-		w.Put(metrics.MachineState, float64(levelOf(n.health.monitors[i].Status())), name)
+		w.Put(metrics.MachineState, float64(toHealthLevel(n.health.monitors[i].Status())), name)
 	}
 	w.Histogram(metrics.Commit, n.cluster.CommitTimes())
-	w.Histogram(metrics.DiskWrite, &n.figures.diskWrites)
+	w.Histogram(metrics.DiskWrite, &n.metrics.diskWrites)
 	syncs, bytes := n.cluster.LogWritten()
 	w.Put(metrics.LogSyncs, float64(syncs))
 	w.Put(metrics.LogBytes, float64(bytes))
-	w.Put(metrics.Reconnects, float64(max(0, n.figures.connects.Load()-1)))
+	w.Put(metrics.Reconnects, float64(max(0, n.metrics.connects.Load()-1)))
 	if g, takesPart := n.gossip.(*gossip.Gossip); takesPart {
 		w.Put(metrics.GossipScore, float64(g.Score()))
 	}
 }
 
-func writeProcess(w *metrics.Writer) {
+func writeProcessMetrics(w *metrics.Writer) {
 	w.Put(metrics.ProcessStart, float64(processStart.Unix()))
 	if p, ok := usage.OfProcess(os.Getpid()); ok {
 		w.Put(metrics.ProcessCPU, p.CPUSeconds)
@@ -99,9 +99,9 @@ func writeProcess(w *metrics.Writer) {
 	}
 }
 
-// notify posts problems, while that is the duty of this node.
-func (n *Node) notify(ctx context.Context) error {
+// runNotifier posts notifications about problems whenever this node is responsible for them.
+func (n *Node) runNotifier(ctx context.Context) error {
 	file := filepath.Join(n.dir, "notified")
-	saved, _ := os.ReadFile(file) // most nodes never have one
-	return n.api.RunNotifier(ctx, notify.Open(string(saved), func(text string) error { return writeFile(file, []byte(text), 0o600) }))
+	saved, _ := os.ReadFile(file) // most nodes have no such file
+	return n.api.RunNotifier(ctx, notify.Open(string(saved), func(text string) error { return writeFileAtomic(file, []byte(text), 0o600) }))
 }

@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// addressTime is the time between two looks whether others still reach the node at its address.
-const addressTime = 10 * time.Second
+// addressCheckInterval is how often the node checks whether its advertised address is still valid.
+const addressCheckInterval = 10 * time.Second
 
-// watchAddress fails when the address that others use is not this node's any more: the name in
-// Advertise has another one, or the address that was found at the start is gone from the machine. It
-// must be so twice in a row. Then the keeper starts another agent, which uses the new address. An
-// embedded node has no keeper, and stays.
+// watchAddress returns an error when the advertised address no longer belongs to this node in two checks
+// in a row. That happens if the name in Advertise resolves to another address, or if the address that
+// was found at the start is gone from the machine. The keeper then starts another agent, which uses the
+// new address. On an embedded node, which has no keeper, watchAddress never fails.
 func (n *Node) watchAddress(ctx context.Context) error {
 	host, _, _ := net.SplitHostPort(n.self.Address)
-	tick := time.NewTicker(addressTime)
+	tick := time.NewTicker(addressCheckInterval)
 	defer tick.Stop()
 	for gone := 0; gone < 2; {
 		select {
@@ -25,7 +25,7 @@ func (n *Node) watchAddress(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		}
-		if n.keeper == nil || n.settings.stillAt(host) {
+		if n.keeper == nil || n.settings.isStillReachableAt(host) {
 			gone = 0
 		} else {
 			gone++
@@ -34,10 +34,11 @@ func (n *Node) watchAddress(ctx context.Context) error {
 	return fmt.Errorf("others do not reach this node at %s any more: it starts again with its new address", host)
 }
 
-// stillAt reports whether others may still use host. If that cannot be found out, they may.
-func (s Settings) stillAt(host string) bool {
+// isStillReachableAt reports whether other nodes can still reach this node at host. If that cannot be
+// determined, it returns true.
+func (s Settings) isStillReachableAt(host string) bool {
 	ip := net.ParseIP(host)
-	if now, err := s.advertised(); err != nil || now == host {
+	if now, err := s.advertisedIP(); err != nil || now == host {
 		return true
 	}
 	if s.Advertise != "" {

@@ -21,7 +21,7 @@ func TestStillAt(t *testing.T) {
 		{Settings{Bind: "192.0.2.7"}, "192.0.2.7", true},
 		{Settings{Bind: "127.0.0.1", Advertise: "no-such-name.invalid"}, "192.0.2.7", true},
 	} {
-		if tt.s.stillAt(tt.host) != tt.want {
+		if tt.s.isStillReachableAt(tt.host) != tt.want {
 			t.Errorf("bound to %s, advertising %q: still at %s: %v", tt.s.Bind, tt.s.Advertise, tt.host, !tt.want)
 		}
 	}
@@ -37,7 +37,7 @@ func TestANodeThatHasMovedStartsAgain(t *testing.T) {
 			go func() { err <- n.watchAddress(t.Context()) }()
 			select {
 			case why := <-err:
-				if keeper == nil || why == nil || time.Since(began) != 2*addressTime {
+				if keeper == nil || why == nil || time.Since(began) != 2*addressCheckInterval {
 					t.Errorf("after %v: %v (a keeper: %v)", time.Since(began), why, keeper != nil)
 				}
 			case <-time.After(time.Hour):

@@ -28,18 +28,19 @@ import (
 	"github.com/selfware/selfware/runner"
 )
 
-// Config is for Open.
+// Config configures Open.
 type Config struct {
-	// Logger may be nil: discard.
+	// Logger receives the node's log. If it is nil, the log is discarded.
 	Logger  *slog.Logger
 	Version string
 	// Keeper is the connection to the keeper. Required, except for an embedded node (Start).
 	Keeper *runner.Keeper
-	host   *host // of an embedded node
-	// Shared is the path of a second unix socket for the API, which members of SharedGroup may use.
-	// Its folder exists. Empty: there is none.
+	host   *embedHost // set for an embedded node
+	// Shared is the path of a second unix socket for the API, which members of SharedGroup may use. Its
+	// folder must exist. If Shared is empty, there is no second socket.
 	Shared string
-	// Fatal is called when the node must not go on. Nil: it logs, and exits with 1.
+	// Fatal is called when the node must not keep running. The default logs the error and exits with
+	// code 1.
 	Fatal func(error)
 }
 
@@ -49,37 +50,38 @@ type Node struct {
 	settings Settings
 	log      *slog.Logger
 	self     link.Node
-	start    boot
-	lineage  lineage.Lineage // with this start
+	boot     bootRecord
+	lineage  lineage.Lineage // includes this start
 	accepted atomic.Bool     // the cluster has accepted this start
-	// systemdWaits is how long children may take to end, as far as systemd decides that; 0: unknown.
-	systemdWaits atomic.Int64
+	// systemdStopTime is how long systemd lets the children take to stop, as a time.Duration. It is 0 if
+	// unknown.
+	systemdStopTime atomic.Int64
 
-	tls     mux.TLS
-	keys    *keyring
-	store   *raftstore.Store
-	gossip  membership
-	cluster *cluster.Node
-	keeper  *runner.Keeper // nil if it is embedded, and then there is no runner
-	runner  *runner.Runner
-	host    *host // nil if it is not embedded
-	table   agent.Processes
-	ports   *control.Controller // nil if it is embedded
-	agent   *agent.Agent
-	health  *watch
-	figures figures
-	stops   atomic.Bool // and its children with it
-	api     *api.Server
+	tls      mux.TLS
+	keys     *keyring
+	store    *raftstore.Store
+	gossip   membership
+	cluster  *cluster.Node
+	keeper   *runner.Keeper // nil for an embedded node, which has no runner either
+	runner   *runner.Runner
+	host     *embedHost // nil unless the node is embedded
+	table    agent.Processes
+	ports    *control.Controller // nil for an embedded node
+	agent    *agent.Agent
+	health   *healthWatcher
+	metrics  nodeMetrics
+	stopping atomic.Bool // the node is stopping together with its children
+	api      *api.Server
 
-	others *peers
+	peers *peerList
 
 	clusterPort  net.Listener
 	apiListeners []net.Listener
 	closers      []func() error
 }
 
-// Open takes the data dir and the ports, and makes all parts. After an error, everything is free
-// again.
+// Open loads the data dir, opens the ports and creates all parts of the node. If it fails, it releases
+// everything again.
 func Open(dir string, c Config) (*Node, error) {
 	s, err := Load(dir)
 	if err != nil {
@@ -92,31 +94,31 @@ func Open(dir string, c Config) (*Node, error) {
 		c.Fatal = func(err error) {
 			c.Logger.Error("the node must stop", "why", err)
 			if c.Keeper != nil {
-				c.Keeper.LastWord(err) // who upgrades to this version is told
+				c.Keeper.LastWord(err) // the keeper passes it on to the user who is upgrading to this version
 			}
 			os.Exit(1)
 		}
 	}
-	removePoison(dir, c.Logger)
+	removePoisonFile(dir, c.Logger)
 	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name)}
-	if err := n.open(dir, c); err != nil {
+	if err := n.openParts(dir, c); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
 	return n, nil
 }
 
-func (n *Node) open(dir string, c Config) error {
-	token, err := n.identify(dir, c.Version)
+func (n *Node) openParts(dir string, c Config) error {
+	token, err := n.loadIdentity(dir, c.Version)
 	if err != nil {
 		return err
 	}
 	// The ports come before the runner, which kills processes that an earlier start has left
 	// behind. If the ports are taken, this data dir may be a copy, and the processes may belong to
 	// the original node.
-	if err := n.listen(); err != nil {
+	if err := n.openListeners(); err != nil {
 		return err
 	}
-	if err := n.openTable(dir, c); err != nil {
+	if err := n.openChildTable(dir, c); err != nil {
 		return err
 	}
 	n.store, err = raftstore.Open(raftstore.Config{
@@ -127,18 +129,19 @@ func (n *Node) open(dir string, c Config) error {
 		return err
 	}
 	n.closers = append(n.closers, n.store.Close)
-	// Not before there is a raft log: a start without one means that the log was lost.
-	if err := n.countStart(dir); err != nil {
+	// Count the start only once the raft log exists: a counted start without a log means that the log
+	// was lost.
+	if err := n.recordStart(dir); err != nil {
 		return err
 	}
-	n.others = openPeers(dir, n.log)
+	n.peers = loadPeerList(dir, n.log)
 	if err := n.openGossip(token); err != nil {
 		return err
 	}
 	if err := n.openCluster(dir, token, c.Fatal); err != nil {
 		return err
 	}
-	if n.health, err = newWatch(ownChecks(dir), n.log); err != nil {
+	if n.health, err = newHealthWatcher(machineChecks(dir), n.log); err != nil {
 		return err
 	}
 	if err := n.openAgent(); err != nil {
@@ -147,10 +150,10 @@ func (n *Node) open(dir string, c Config) error {
 	return n.openAPI(dir, c)
 }
 
-// openTable makes the table of children: processes, or functions of this program.
-func (n *Node) openTable(dir string, c Config) (err error) {
+// openChildTable creates the table of running children: processes or, on an embedded node, functions.
+func (n *Node) openChildTable(dir string, c Config) (err error) {
 	if n.host != nil {
-		n.table, err = n.host.open(n, c.Fatal)
+		n.table, err = n.host.openFunctionTable(n, c.Fatal)
 		return err
 	}
 	n.runner, err = runner.New(runner.Config{Dir: dir, Keeper: n.keeper, Logger: n.log.With("part", "runner")})
@@ -161,41 +164,41 @@ func (n *Node) openTable(dir string, c Config) (err error) {
 	return nil
 }
 
-// identify fills in n.self and n.start.
-func (n *Node) identify(dir, version string) (t mux.Token, err error) {
-	if t, err = n.token(dir); err != nil {
+// loadIdentity loads the node's keys and fills in n.self and n.boot. It returns the join token.
+func (n *Node) loadIdentity(dir, version string) (t mux.Token, err error) {
+	if t, err = n.readAndCheckToken(dir); err != nil {
 		return t, err
 	}
 	if n.keys, err = openKeyring(dir, t, &n.tls, n.log); err != nil {
 		return t, err
 	}
-	last, err := lastBoot(dir)
+	last, err := readLastBoot(dir)
 	if err != nil {
 		return t, err
 	}
-	host, err := n.settings.advertised()
+	host, err := n.settings.advertisedIP()
 	if err != nil {
 		return t, err
 	}
-	n.warnOfName(host)
-	start := boot{
-		seq: last.seq + 1, addr: n.settings.addr(host, 1), apart: !n.settings.Bootstrap && (last.seq == 0 || last.apart),
+	n.warnIfAdvertiseDiffers(host)
+	start := bootRecord{
+		seq: last.seq + 1, addr: n.settings.addrAtPortOffset(host, 1), notJoined: !n.settings.Bootstrap && (last.seq == 0 || last.notJoined),
 	}
-	if err := n.checkCopy(last, start, t); err != nil {
+	if err := n.checkNotCopied(last, start, t); err != nil {
 		return t, err
 	}
-	n.start = start
+	n.boot = start
 	s := n.settings
-	cpu, memory := capacity(s)
+	cpu, memory := machineCapacity(s)
 	n.self = link.Node{
 		ID: s.ID, Name: s.Name, Boot: randomHex(8), BootSeq: start.seq,
-		Address: start.addr, API: s.addr(host, 2), Gossip: s.addr(host, 0),
+		Address: start.addr, API: s.addrAtPortOffset(host, 2), Gossip: s.addrAtPortOffset(host, 0),
 		Labels: s.Labels, CPU: cpu, Memory: memory, Profile: string(s.Profile), Version: version,
 	}
 	return t, nil
 }
 
-func (n *Node) token(dir string) (mux.Token, error) {
+func (n *Node) readAndCheckToken(dir string) (mux.Token, error) {
 	text, err := Token(dir)
 	if err != nil {
 		return mux.Token{}, err
@@ -210,15 +213,15 @@ func (n *Node) token(dir string) (mux.Token, error) {
 	return t, nil
 }
 
-// checkCopy returns an error if the node's last start still runs at another address. That happens
+// checkNotCopied returns an error if the node's last start still runs at another address. That happens
 // when a data dir is copied. Two processes with one id could vote twice.
-func (n *Node) checkCopy(last, now boot, t mux.Token) error {
+func (n *Node) checkNotCopied(last, now bootRecord, t mux.Token) error {
 	if last.addr == "" || last.addr == now.addr {
-		return nil // if it runs at the same address, the port is taken
+		return nil // if the last start still runs at the same address, listening will fail
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	d := mux.Dialer{Self: mux.Identity{ClusterID: t.ClusterID, NodeID: n.settings.ID, Key: t.Key}, Dial: n.dial, TLS: &n.tls}
+	d := mux.Dialer{Self: mux.Identity{ClusterID: t.ClusterID, NodeID: n.settings.ID, Key: t.Key}, Dial: n.dialFromBindAddress, TLS: &n.tls}
 	conn, err := d.DialNode(ctx, n.settings.ID, last.addr, mux.Join)
 	if err != nil {
 		return nil // nobody answers, or another node does
@@ -235,29 +238,29 @@ func (n *Node) openGossip(t mux.Token) error {
 	host, _, _ := net.SplitHostPort(n.self.Gossip)
 	g, err := gossip.New(gossip.Config{
 		NodeID: n.self.ID, BootID: n.self.Boot, BootSeq: n.self.BootSeq,
-		ClusterID: t.ClusterID, Key: gossipKey(t),
+		ClusterID: t.ClusterID, Key: deriveGossipKey(t),
 		BindAddr: n.settings.Bind, BindPort: n.settings.Port, AdvertiseAddr: host, AdvertisePort: n.settings.Port,
 		Meta:    gossip.Meta{Name: n.self.Name, ClusterAddr: n.self.Address, APIAddr: n.self.API, Version: n.self.Version, Lineage: n.lineage},
-		Profile: n.settings.Profile, Seeds: n.seeds, Logger: n.log.With("part", "gossip"),
+		Profile: n.settings.Profile, Seeds: n.gossipSeeds, Logger: n.log.With("part", "gossip"),
 	})
 	if err != nil {
 		return err
 	}
 	n.gossip, n.closers = g, append(n.closers, func() error { g.Shutdown(); return nil })
-	return n.keys.join(g)
+	return n.keys.attachGossip(g)
 }
 
-// gossipKey derives the key of gossip from that in a join token, since the cluster port uses the latter
-// itself.
-func gossipKey(t mux.Token) []byte {
+// deriveGossipKey derives the gossip key from the key in a join token. Gossip needs its own key, since
+// the cluster port uses the token's key directly.
+func deriveGossipKey(t mux.Token) []byte {
 	key := sha256.Sum256(append([]byte("selfware gossip "), t.Key...))
 	return key[:]
 }
 
-// seeds returns the addresses in the settings, those of nodes that this one knew, and those of all
-// nodes in the replicated state. Any may be outdated, hardly all.
-func (n *Node) seeds() []string {
-	seeds := append(n.others.addresses(func(p peer) string { return p.Gossip }), n.settings.Seeds...)
+// gossipSeeds returns the gossip addresses from the peers file, the settings and the replicated state.
+// Any of them may be outdated, but hardly all of them.
+func (n *Node) gossipSeeds() []string {
+	seeds := append(n.peers.collectAddresses(func(p peer) string { return p.Gossip }), n.settings.Seeds...)
 	if n.cluster == nil {
 		return seeds
 	}
@@ -272,68 +275,68 @@ func (n *Node) seeds() []string {
 }
 
 func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
-	hold, err := heldLevel(dir)
+	hold, err := readHeldLevel(dir)
 	if err != nil {
 		return err
 	}
 	cfg := cluster.Config{
 		Self: n.self, ClusterID: t.ClusterID, Key: t.Key, Profile: n.settings.Profile,
-		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.port(n.clusterPort), Dial: n.dial, Gossip: n.gossip,
-		State: n.stateOf, Functions: n.functions(), Hold: hold, Fatal: fatal, Logger: n.log,
-		RecoveryCode: recoveryCode(), Lineage: n.lineage, Known: n.known, NoteServers: n.others.replace, Probe: n.callBack,
+		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.wrapListener(n.clusterPort), Dial: n.dialFromBindAddress, Gossip: n.gossip,
+		State: n.fetchLeaderSnapshot, Functions: n.functionRegistry(), Hold: hold, Fatal: fatal, Logger: n.log,
+		RecoveryCode: readRecoveryCode(), Lineage: n.lineage, Known: n.knownClusterAddrs, NoteServers: n.peers.replaceAll, Probe: n.probeJoiningMachine,
 		Accepted: func() { n.onAccepted(dir, fatal) },
 	}
-	if err := n.encrypt(&cfg); err != nil {
+	if err := n.configureTLS(&cfg); err != nil {
 		return err
 	}
 	n.cluster, err = cluster.New(cfg)
 	return err
 }
 
-// dial opens a connection from the node's own address. On a machine with several networks or nodes,
-// routes and firewall rules depend on it.
-func (n *Node) dial(ctx context.Context, addr string) (net.Conn, error) {
+// dialFromBindAddress opens a connection whose source is the node's bind address. On a machine with
+// several networks or nodes, routes and firewall rules depend on the source address.
+func (n *Node) dialFromBindAddress(ctx context.Context, addr string) (net.Conn, error) {
 	var d net.Dialer
 	if ip := net.ParseIP(n.settings.Bind); !ip.IsUnspecified() {
 		d.LocalAddr = &net.TCPAddr{IP: ip}
 	}
-	return n.host.conn(d.DialContext(ctx, "tcp", addr))
+	return n.host.wrapConn(d.DialContext(ctx, "tcp", addr))
 }
 
 func (n *Node) openAgent() (err error) {
 	times := decide.TimesOf(n.settings.Profile)
 	n.agent, err = agent.New(agent.Config{
-		Node: n.self, Labels: n.labels(), Runner: n.table, Ports: n.openPorts(), Placed: n.placed, Dial: n.connect,
+		Node: n.self, Labels: n.labelsFunc(), Runner: n.table, Ports: n.openRelayController(), Placed: n.isPlacedHere, Dial: n.connectToLeader,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
-		Reported: readReported(n.dir), Seed: n.self.BootSeq, End: n.endChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
+		Reported: readReportedStarts(n.dir), Seed: n.self.BootSeq, End: n.stopAllChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})
 	if err != nil {
 		return err
 	}
-	n.introduceFunctions()
+	n.resendLabelsOnRegister()
 	return nil
 }
 
 func (n *Node) openAPI(dir string, c Config) error {
-	if err := n.serveAt(Socket(dir), 0o600); err != nil {
+	if err := n.listenOnUnixSocket(Socket(dir), 0o600); err != nil {
 		return err
 	}
-	n.share(c.Shared)
+	n.listenOnSharedSocket(c.Shared)
 	host, _ := os.Hostname()
 	var err error
 	n.api, err = api.New(api.Config{
-		Doctor:  &api.Doctor{Examine: n.examine, Details: n.details},
-		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logs(), Live: n.live(), Self: n.self, Peers: n.peers, Suspects: n.suspects,
-		LastKnown: n.lastKnown, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reload(), Relay: n.relay(),
-		Certificate: n.keys.API, HasKeys: n.keys.inForce, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
-		MoreHosts: func() []string { return apiNames(dir) },
-		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.monitoring(),
+		Doctor:  &api.Doctor{Examine: n.runDoctorChecks, Details: n.bundleDetails},
+		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logReader(), Live: n.listProcessesFunc(), Self: n.self, Peers: n.raftServers, Suspects: n.suspectNodes,
+		LastKnown: n.lastKnownState, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reloadFunc(), Relay: n.relayForAPI(),
+		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
+		MoreHosts: func() []string { return readAPINames(dir) },
+		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})
 	return err
 }
 
-// peers returns the configuration of raft for the API.
-func (n *Node) peers() []api.RaftServer {
+// raftServers returns the raft configuration for the API.
+func (n *Node) raftServers() []api.RaftServer {
 	var peers []api.RaftServer
 	progress := n.cluster.Progress()
 	for _, s := range n.cluster.Servers() {
@@ -346,8 +349,8 @@ func (n *Node) peers() []api.RaftServer {
 	return peers
 }
 
-// suspects returns the nodes that gossip does not see as alive, with their states.
-func (n *Node) suspects() map[string]string {
+// suspectNodes returns the gossip state of each node that gossip does not see as alive, by node id.
+func (n *Node) suspectNodes() map[string]string {
 	words := make(map[string]string)
 	for _, m := range n.gossip.Members() {
 		if m.State != gossip.Alive {
@@ -357,8 +360,8 @@ func (n *Node) suspects() map[string]string {
 	return words
 }
 
-// lastKnown is what the API shows while no leader is known.
-func (n *Node) lastKnown() api.LastKnown {
+// lastKnownState returns what the API shows while no leader is known.
+func (n *Node) lastKnownState() api.LastKnown {
 	k := api.LastKnown{Alive: map[string]bool{n.self.ID: true}}
 	for _, m := range n.gossip.Members() {
 		if m.State == gossip.Alive {

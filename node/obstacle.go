@@ -6,22 +6,22 @@ import (
 	"syscall"
 )
 
-// fewBytes is what a disk must have free for a node to start.
-const fewBytes = 1 << 20
+// minFreeBytes is the free disk space that a node needs to start.
+const minFreeBytes = 1 << 20
 
-// Obstacle returns what keeps the node of a data dir from starting now but may pass by itself: this
-// machine does not have its address yet, a port is in use, or the disk is full. While the node runs,
-// its own ports are such an obstacle.
+// Obstacle returns a possibly temporary reason why the node in dir cannot start now: this machine does
+// not have its address yet, a port is in use, or the disk is full. While the node runs, its own ports
+// count as in use.
 func Obstacle(dir string) error {
 	s, err := Load(dir)
 	if err != nil {
-		return nil // that does not pass: the start says what it is
+		return nil // not temporary; the start will report this error
 	}
 	if _, err := s.Address(); err != nil {
 		return err
 	}
 	for i, what := range []string{"gossip", "cluster", "API"} {
-		lis, err := listen(s.addr(s.Bind, i), what)
+		lis, err := listenTCP(s.addrAtPortOffset(s.Bind, i), what)
 		if err != nil {
 			return err
 		}
@@ -33,7 +33,7 @@ func Obstacle(dir string) error {
 	if os.Geteuid() == 0 {
 		blocks = disk.Bfree
 	}
-	if err == nil && blocks*uint64(disk.Bsize) < fewBytes {
+	if err == nil && blocks*uint64(disk.Bsize) < minFreeBytes {
 		return fmt.Errorf("the disk of %s is full", dir)
 	}
 	return nil

@@ -17,20 +17,21 @@ import (
 )
 
 const (
-	maxPeers  = 64
-	peersTime = 5 * time.Second // between two looks whether the list has changed
+	maxPeers           = 64
+	peerUpdateInterval = 5 * time.Second // how often the list is updated from gossip
 )
 
-// peer is another node that this one knows, at the address where it was last.
+// peer is another node with its last known addresses.
 type peer struct {
 	ID      string `json:"id"`
 	Gossip  string `json:"gossip"`
 	Cluster string `json:"cluster"`
 }
 
-// peers is the list of other nodes in the data dir. With it a node finds the others again, whose
-// addresses may all have changed but one, and though it has no replica yet that could tell.
-type peers struct {
+// peerList is the list of other nodes that is saved in the data dir. It lets a node find the cluster
+// again as long as one of these addresses is still valid, even if the node has no replica of the state
+// yet.
+type peerList struct {
 	path string
 	log  *slog.Logger
 
@@ -38,8 +39,8 @@ type peers struct {
 	all map[string]peer
 }
 
-func openPeers(dir string, log *slog.Logger) *peers {
-	p := &peers{path: filepath.Join(dir, "peers"), log: log, all: make(map[string]peer)}
+func loadPeerList(dir string, log *slog.Logger) *peerList {
+	p := &peerList{path: filepath.Join(dir, "peers"), log: log, all: make(map[string]peer)}
 	data, err := os.ReadFile(p.path)
 	var list []peer
 	if err == nil {
@@ -54,49 +55,49 @@ func openPeers(dir string, log *slog.Logger) *peers {
 	return p
 }
 
-// addresses returns one address of each peer.
-func (p *peers) addresses(of func(peer) string) (addrs []string) {
+// collectAddresses returns addressOf(peer) for each peer, sorted by node id.
+func (p *peerList) collectAddresses(addressOf func(peer) string) (addrs []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(p.all)) {
-		addrs = append(addrs, of(p.all[id]))
+		addrs = append(addrs, addressOf(p.all[id]))
 	}
 	return addrs
 }
 
-// run keeps the list up to date with what gossip knows.
-func (p *peers) run(ctx context.Context, self string, members func() []gossip.Member) error {
-	tick := time.NewTicker(peersTime)
+// followGossip updates the list from gossip until ctx ends.
+func (p *peerList) followGossip(ctx context.Context, self string, members func() []gossip.Member) error {
+	tick := time.NewTicker(peerUpdateInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
-			p.update(self, members())
+			p.addAliveMembers(self, members())
 		case <-ctx.Done():
-			p.update(self, members())
+			p.addAliveMembers(self, members())
 			return nil
 		}
 	}
 }
 
-// update adds new members, and removes those that have left for good. Others stay: they may only be
-// down.
-func (p *peers) update(self string, members []gossip.Member) {
+// addAliveMembers adds the alive members to the list and updates their addresses. Other peers stay in
+// the list unless it is full, since they may only be down.
+func (p *peerList) addAliveMembers(self string, members []gossip.Member) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before := maps.Clone(p.all)
 	for _, m := range members {
 		now := peer{m.NodeID, m.Addr, m.ClusterAddr}
 		_, known := p.all[m.NodeID]
-		if m.NodeID != self && m.State == gossip.Alive && (known || p.room(members)) {
+		if m.NodeID != self && m.State == gossip.Alive && (known || p.makeRoom(members)) {
 			p.all[m.NodeID] = now
 		}
 	}
-	p.save(before)
+	p.saveIfChanged(before)
 }
 
-// replace makes the list that of the leader: cluster addresses by id.
-func (p *peers) replace(servers map[string]string) {
+// replaceAll replaces the list with the one from the leader. servers maps node ids to cluster addresses.
+func (p *peerList) replaceAll(servers map[string]string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before := p.all
@@ -104,11 +105,11 @@ func (p *peers) replace(servers map[string]string) {
 	for id, addr := range servers {
 		p.all[id] = peer{ID: id, Cluster: addr}
 	}
-	p.save(before)
+	p.saveIfChanged(before)
 }
 
-// save writes the list down if it has changed.
-func (p *peers) save(before map[string]peer) {
+// saveIfChanged writes the list to the data dir if it differs from before.
+func (p *peerList) saveIfChanged(before map[string]peer) {
 	if maps.Equal(before, p.all) {
 		return
 	}
@@ -118,17 +119,17 @@ func (p *peers) save(before map[string]peer) {
 	}
 	data, err := json.Marshal(list)
 	if err == nil {
-		err = writeFile(p.path, append(data, '\n'), 0o600)
+		err = writeFileAtomic(p.path, append(data, '\n'), 0o600)
 	}
 	if err != nil {
-		p.all = before // it is tried again
+		p.all = before // so that the next update tries again
 		p.log.Warn("cannot write down the list of other nodes", "why", err)
 	}
 }
 
-// room reports whether there is room for another peer. If the list is full, one that is not alive
-// gives way.
-func (p *peers) room(members []gossip.Member) bool {
+// makeRoom reports whether another peer fits into the list. If the list is full, it first removes a peer
+// that is not alive.
+func (p *peerList) makeRoom(members []gossip.Member) bool {
 	if len(p.all) < maxPeers {
 		return true
 	}

@@ -16,11 +16,11 @@ func member(id string, state gossip.State, host string) gossip.Member {
 // TestPeersAreRemembered over a restart, with their newest address, also while they are down.
 func TestPeersAreRemembered(t *testing.T) {
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
-	p := openPeers(dir, log)
-	p.update("n1", []gossip.Member{member("n1", gossip.Alive, "a"), member("n2", gossip.Alive, "b"), member("n3", gossip.Alive, "c")})
-	p.update("n1", []gossip.Member{member("n2", gossip.Alive, "z"), member("n3", gossip.Dead, "c")})
-	p.update("n1", nil)
-	got := openPeers(dir, log).addresses(func(p peer) string { return p.Cluster })
+	p := loadPeerList(dir, log)
+	p.addAliveMembers("n1", []gossip.Member{member("n1", gossip.Alive, "a"), member("n2", gossip.Alive, "b"), member("n3", gossip.Alive, "c")})
+	p.addAliveMembers("n1", []gossip.Member{member("n2", gossip.Alive, "z"), member("n3", gossip.Dead, "c")})
+	p.addAliveMembers("n1", nil)
+	got := loadPeerList(dir, log).collectAddresses(func(p peer) string { return p.Cluster })
 	if want := []string{"z:7401", "c:7401"}; !slices.Equal(got, want) {
 		t.Errorf("after a restart: %v, want %v", got, want)
 	}
@@ -28,14 +28,14 @@ func TestPeersAreRemembered(t *testing.T) {
 
 // TestPeersAreLimited: if the list is full, a node that is down gives way to one that is alive.
 func TestPeersAreLimited(t *testing.T) {
-	p := openPeers(t.TempDir(), slog.New(slog.DiscardHandler))
+	p := loadPeerList(t.TempDir(), slog.New(slog.DiscardHandler))
 	var all []gossip.Member
 	for i := range maxPeers {
 		all = append(all, member(fmt.Sprint("n", i), gossip.Alive, "a"))
 	}
-	p.update("", all)
+	p.addAliveMembers("", all)
 	all[7].State = gossip.Dead
-	p.update("", append(all, member("new", gossip.Alive, "b"), member("newer", gossip.Alive, "b")))
+	p.addAliveMembers("", append(all, member("new", gossip.Alive, "b"), member("newer", gossip.Alive, "b")))
 	if _, ok := p.all["new"]; !ok || len(p.all) != maxPeers {
 		t.Errorf("%d are remembered, the new one among them: %v", len(p.all), ok)
 	}

@@ -5,8 +5,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// placed tells whether the replica has a child on this node. It is false on a node without one.
-func (n *Node) placed(path string) (here bool) {
+// isPlacedHere reports whether the local replica says that a child is placed on this node. It returns
+// false if the node has no replica.
+func (n *Node) isPlacedHere(path string) (here bool) {
 	n.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			host, _, _ := t.Placed(path)

@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 )
 
-// PortKeys returns the keys with which the node of a data dir speaks to others, as far as it has any. It
-// writes nothing, so the node may run.
+// PortKeys returns the keys that the node in dir uses for its cluster port, as far as it has any.
+// PortKeys writes nothing, so the node may be running.
 func PortKeys(dir string) (*mux.TLS, error) {
 	port := new(mux.TLS)
 	if _, err := os.Stat(filepath.Join(dir, nodeKeyFile)); errors.Is(err, fs.ErrNotExist) {

@@ -19,75 +19,77 @@ import (
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
-// Init prepares a data dir for the first node of a new cluster. A prepared one is used as it is,
-// unless o says something else. Then it is corrected if the node has not run yet; afterwards only
-// Bind, Advertise and Port can change.
+// Init prepares a data dir for the first node of a new cluster. An already prepared data dir is used as
+// it is, unless o differs from its settings. In that case it is rewritten if the node has not run yet.
+// After the node has run, only Bind, Advertise and Port can change.
 func Init(dir string, o Options) (Settings, error) {
-	o = o.bare()
-	old, found, err := prepared(dir)
+	o = o.withoutIPv6Brackets()
+	old, found, err := loadIfPrepared(dir)
 	if err != nil {
 		return old, err
 	}
-	ran, err := accepted(dir)
+	ran, err := wasAccepted(dir)
 	switch {
 	case err != nil:
 		return old, err
 	case found && !old.Bootstrap && ran:
 		return old, fmt.Errorf("cannot init %s: it belongs to node %s, which joined cluster %s; use `selfware-node run --data %s`, or another --data", dir, old.Name, old.ClusterID, dir)
 	case !found || !old.Bootstrap:
-		s, err := o.settings()
+		s, err := o.newSettings()
 		if err != nil {
 			return s, err
 		}
 		s.Bootstrap, s.ClusterID = true, "c-"+randomHex(6)
-		return s, prepare(dir, s, mux.Token{ClusterID: s.ClusterID, Key: mux.NewKey()})
-	case old.differences(o) == nil:
+		return s, writeDataDir(dir, s, mux.Token{ClusterID: s.ClusterID, Key: mux.NewKey()})
+	case old.checkOptionsMatch(o) == nil:
 		return old, nil
 	case ran:
-		return old.readdress(dir, o)
+		return old.changeAddresses(dir, o)
 	}
-	t, err := tokenOf(dir)
+	t, err := readToken(dir)
 	if err != nil {
 		return old, err
 	}
-	s, err := o.over(old).settings()
+	s, err := o.withDefaultsFrom(old).newSettings()
 	if err != nil {
 		return s, err
 	}
 	s.Bootstrap, s.ClusterID = true, old.ClusterID
-	return s, prepare(dir, s, t)
+	return s, writeDataDir(dir, s, t)
 }
 
-// Join prepares a data dir for a node that joins a cluster through the node at addr: host or
-// host:port, the port being that of the cluster (7401). A prepared one is used as it is, unless the
-// cluster has never accepted its node and the arguments say something else. Then it is corrected.
-// Afterwards only Bind, Advertise and Port can change.
+// Join prepares a data dir for a node that joins a cluster through the node at addr. addr is a host, or
+// host:port with the cluster port (7401).
+//
+// An already prepared data dir is used as it is. It is rewritten only if the arguments differ from its
+// settings and the cluster has never accepted the node. After the node has been accepted, only Bind,
+// Advertise and Port can change.
 func Join(dir, addr, token string, o Options) (Settings, error) {
-	o = o.bare()
+	o = o.withoutIPv6Brackets()
 	s, fresh, err := Plan(dir, addr, token, o)
 	if err != nil {
 		return s, err
 	}
 	if !fresh {
-		if s, err = s.through(dir, addr); err != nil || s.differences(o) == nil {
+		if s, err = s.saveSeed(dir, addr); err != nil || s.checkOptionsMatch(o) == nil {
 			return s, err
 		}
-		return s.readdress(dir, o)
+		return s.changeAddresses(dir, o)
 	}
-	if s.alone() && towards(s.Seeds[0]) == nil && !isLocal(s.Seeds[0]) {
-		return s, boundHere(addr, s)
+	if s.isLoopbackOnly() && sourceIPFor(s.Seeds[0]) == nil && !isLoopbackAddr(s.Seeds[0]) {
+		return s, loopbackBindError(addr, s)
 	}
 	t, err := mux.ParseToken(token)
 	if err != nil {
 		return s, err
 	}
-	return s, prepare(dir, s, t)
+	return s, writeDataDir(dir, s, t)
 }
 
-// through adds the node at addr to those through which this one finds its cluster. So it is found
-// again if all addresses have changed.
-func (s Settings) through(dir, addr string) (Settings, error) {
-	seed, err := seedOf(addr)
+// saveSeed adds the node at addr to the seeds and saves the settings. This lets the node find its
+// cluster again if all addresses have changed.
+func (s Settings) saveSeed(dir, addr string) (Settings, error) {
+	seed, err := gossipAddrOf(addr)
 	if err != nil || slices.Contains(s.Seeds, seed) {
 		return s, err
 	}
@@ -95,72 +97,72 @@ func (s Settings) through(dir, addr string) (Settings, error) {
 	return s, s.write(dir)
 }
 
-// Plan returns the settings that Join would give the node, but for the id, and whether it would write
-// them. If not, it would use the data dir as it is. While the name in addr cannot be resolved, the
-// address to listen on may be missing.
+// Plan returns the settings that Join would give the node, except for the id. fresh reports whether Join
+// would write these settings rather than use the data dir as it is. While the name in addr cannot be
+// resolved, the address to listen on may be missing.
 func Plan(dir, addr, token string, o Options) (s Settings, fresh bool, err error) {
-	o = o.bare()
+	o = o.withoutIPv6Brackets()
 	t, err := mux.ParseToken(token)
 	if err != nil {
 		return s, false, fmt.Errorf("cannot join: %w", err)
 	}
-	old, found, err := prepared(dir)
+	old, found, err := loadIfPrepared(dir)
 	if err != nil {
 		return old, false, err
 	}
 	if found {
-		as, err := old.settled(dir, addr, t, o)
+		as, err := old.canReuseDataDir(dir, addr, t, o)
 		if err != nil || as {
 			return old, false, err
 		}
 	}
 	if found && !old.Bootstrap && old.ClusterID == t.ClusterID {
-		o = o.over(old)
+		o = o.withDefaultsFrom(old)
 	}
-	seed, err := seedOf(addr)
+	seed, err := gossipAddrOf(addr)
 	if err != nil {
 		return s, false, err
 	}
-	from := towards(seed)
+	from := sourceIPFor(seed)
 	if o.Bind == "" && from != nil && !from.Equal(net.IPv4(127, 0, 0, 1)) {
 		o.Bind = from.String()
 	}
-	s, err = o.settings()
+	s, err = o.newSettings()
 	if err != nil {
 		return s, false, err
 	}
-	if s.alone() && from != nil && !from.IsLoopback() {
-		return s, false, boundHere(addr, s)
+	if s.isLoopbackOnly() && from != nil && !from.IsLoopback() {
+		return s, false, loopbackBindError(addr, s)
 	}
 	s.ClusterID, s.Seeds = t.ClusterID, []string{seed}
 	return s, true, nil
 }
 
-// settled reports whether a prepared data dir can be used as it is. It returns an error if it
-// cannot, and must not be changed either.
-func (s Settings) settled(dir, addr string, t mux.Token, o Options) (bool, error) {
-	ran, err := accepted(dir)
-	ran = ran || s.Worker() // the cluster has its key already
+// canReuseDataDir reports whether Join can use a prepared data dir as it is. It returns an error if Join
+// can neither use nor rewrite the data dir.
+func (s Settings) canReuseDataDir(dir, addr string, t mux.Token, o Options) (bool, error) {
+	ran, err := wasAccepted(dir)
+	ran = ran || s.Worker() // the cluster already has a worker node's key
 	switch {
 	case err != nil:
 		return false, err
-	case ran && mux.FirstID(s.ClusterID) != mux.FirstID(t.ClusterID): // if it was recovered, the node learns that at its start
+	case ran && mux.FirstID(s.ClusterID) != mux.FirstID(t.ClusterID): // if the cluster was recovered, the node learns the new id at its start
 		return false, fmt.Errorf("cannot join cluster %s: %s belongs to node %s of cluster %s; use another --data", t.ClusterID, dir, s.Name, s.ClusterID)
 	case ran || s.Bootstrap && s.ClusterID == t.ClusterID:
-		return true, s.at(o).differences(o)
+		return true, s.withAddressesFrom(o).checkOptionsMatch(o)
 	}
-	has, err := tokenOf(dir)
-	seed, _ := seedOf(addr)
-	return err == nil && has.Encode() == t.Encode() && slices.Contains(s.Seeds, seed) && s.differences(o) == nil, nil
+	has, err := readToken(dir)
+	seed, _ := gossipAddrOf(addr)
+	return err == nil && has.Encode() == t.Encode() && slices.Contains(s.Seeds, seed) && s.checkOptionsMatch(o) == nil, nil
 }
 
-// accepted reports whether the node of a data dir has ever been in its cluster.
-func accepted(dir string) (bool, error) {
-	last, err := lastBoot(dir)
-	return last.seq > 0 && !last.apart, err
+// wasAccepted reports whether the cluster has ever accepted the node in dir.
+func wasAccepted(dir string) (bool, error) {
+	last, err := readLastBoot(dir)
+	return last.seq > 0 && !last.notJoined, err
 }
 
-func tokenOf(dir string) (mux.Token, error) {
+func readToken(dir string) (mux.Token, error) {
 	text, err := Token(dir)
 	if err != nil {
 		return mux.Token{}, err
@@ -172,8 +174,8 @@ func tokenOf(dir string) (mux.Token, error) {
 	return t, nil
 }
 
-// seedOf returns the gossip address of the node at addr.
-func seedOf(addr string) (string, error) {
+// gossipAddrOf returns the gossip address of the node with the given host or cluster address.
+func gossipAddrOf(addr string) (string, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		host, port = strings.Trim(addr, "[]"), strconv.Itoa(ClusterPort)
@@ -185,27 +187,27 @@ func seedOf(addr string) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(p-1)), nil
 }
 
-// alone tells whether only this machine can reach the node.
-func (s Settings) alone() bool { return net.ParseIP(s.Bind).IsLoopback() && s.Advertise == "" }
+// isLoopbackOnly reports whether only this machine can reach the node.
+func (s Settings) isLoopbackOnly() bool { return net.ParseIP(s.Bind).IsLoopback() && s.Advertise == "" }
 
-func boundHere(addr string, s Settings) error {
+func loopbackBindError(addr string, s Settings) error {
 	return fmt.Errorf("cannot join %s while bound to %s: other machines cannot reach it; give --bind with an address of this machine", addr, s.Bind)
 }
 
-// isLocal tells whether an address means this machine on each machine.
-func isLocal(addr string) bool {
+// isLoopbackAddr reports whether the host in addr is localhost or a loopback IP.
+func isLoopbackAddr(addr string) bool {
 	host, _, _ := net.SplitHostPort(addr)
 	return host == "localhost" || net.ParseIP(host).IsLoopback()
 }
 
-// bare returns o without the brackets that an IPv6 address has before a port.
-func (o Options) bare() Options {
+// withoutIPv6Brackets returns o with the brackets removed from IPv6 addresses.
+func (o Options) withoutIPv6Brackets() Options {
 	o.Bind, o.Advertise = strings.Trim(o.Bind, "[]"), strings.Trim(o.Advertise, "[]")
 	return o
 }
 
-// over returns o with what it leaves out from the settings of a prepared data dir.
-func (o Options) over(old Settings) Options {
+// withDefaultsFrom returns o with its unset options taken from the settings of a prepared data dir.
+func (o Options) withDefaultsFrom(old Settings) Options {
 	o.Name, o.Bind = cmp.Or(o.Name, old.Name), cmp.Or(o.Bind, old.Bind)
 	o.Advertise, o.Profile = cmp.Or(o.Advertise, old.Advertise), cmp.Or(o.Profile, string(old.Profile))
 	o.CPU, o.Memory, o.Port = cmp.Or(o.CPU, old.CPU), cmp.Or(o.Memory, old.Memory), cmp.Or(o.Port, old.Port)
@@ -215,9 +217,9 @@ func (o Options) over(old Settings) Options {
 	return o
 }
 
-// differences returns an error with each option that differs from the settings. Those of a node
-// that has run are not changed, and else the options would be ignored.
-func (s Settings) differences(o Options) error {
+// checkOptionsMatch returns an error for each option that differs from the settings. The settings of a
+// node that has run are not changed, so without this error the options would be silently ignored.
+func (s Settings) checkOptionsMatch(o Options) error {
 	differ := func(what, asked, has string) error {
 		if asked == "" || asked == has {
 			return nil
@@ -237,19 +239,19 @@ func (s Settings) differences(o Options) error {
 	return errors.Join(errs...)
 }
 
-// at returns the settings with the addresses of o.
-func (s Settings) at(o Options) Settings {
+// withAddressesFrom returns s with the Bind, Advertise and Port of o, where those are set.
+func (s Settings) withAddressesFrom(o Options) Settings {
 	s.Bind, s.Advertise, s.Port = cmp.Or(o.Bind, s.Bind), cmp.Or(o.Advertise, s.Advertise), cmp.Or(o.Port, s.Port)
 	return s
 }
 
-// readdress changes the addresses of a node that has run.
-func (s Settings) readdress(dir string, o Options) (Settings, error) {
-	next := s.at(o)
-	if err := errors.Join(next.differences(o), next.check()); err != nil {
+// changeAddresses saves new addresses for a node that has already run.
+func (s Settings) changeAddresses(dir string, o Options) (Settings, error) {
+	next := s.withAddressesFrom(o)
+	if err := errors.Join(next.checkOptionsMatch(o), next.validate()); err != nil {
 		return s, err
 	}
-	free, err := lock(dir)
+	free, err := lockDataDir(dir)
 	if err != nil {
 		return s, err
 	}
@@ -257,24 +259,26 @@ func (s Settings) readdress(dir string, o Options) (Settings, error) {
 	return next, next.write(dir)
 }
 
-// prepared loads the settings of a dir, if it has any.
-func prepared(dir string) (Settings, bool, error) {
+// loadIfPrepared loads the settings in dir, and reports whether there are any. It returns an error if
+// dir has no settings and is not empty.
+func loadIfPrepared(dir string) (Settings, bool, error) {
 	s, err := Load(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return s, false, empty(dir)
+		return s, false, checkDirEmpty(dir)
 	}
 	return s, err == nil, err
 }
 
-// empty refuses a dir with other files than those that an attempt to prepare it may leave behind.
-func empty(dir string) error {
+// checkDirEmpty returns an error if dir has any files besides those that an interrupted attempt to
+// prepare it may leave behind.
+func checkDirEmpty(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if name == "raft" && unused(filepath.Join(dir, name)) || slices.Contains([]string{"lost+found", "token", nodeKeyFile, keysFile, apiNamesFile}, name) || strings.HasSuffix(name, ".new") {
+		if name == "raft" && isUnusedRaftDir(filepath.Join(dir, name)) || slices.Contains([]string{"lost+found", "token", nodeKeyFile, keysFile, apiNamesFile}, name) || strings.HasSuffix(name, ".new") {
 			continue
 		}
 		return fmt.Errorf("cannot use %s as a data dir: it holds %q but no node.json; give an empty one", dir, name)
@@ -282,8 +286,8 @@ func empty(dir string) error {
 	return err
 }
 
-// unused tells whether a folder has been prepared for a raft log, and has none.
-func unused(dir string) bool {
+// isUnusedRaftDir reports whether dir has been prepared for a raft log but does not contain a log.
+func isUnusedRaftDir(dir string) bool {
 	entries, err := os.ReadDir(dir)
 	return err == nil && !slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
 		return strings.TrimSuffix(e.Name(), ".new") != "node-id"
@@ -296,14 +300,15 @@ type keyFile struct {
 	data []byte
 }
 
-// prepare writes the data dir, in place of what a node has left there that was never accepted.
-// node.json comes last, so that an incomplete data dir does not count as prepared.
-func prepare(dir string, s Settings, t mux.Token, more ...keyFile) error {
-	free, err := lock(dir)
+// writeDataDir writes the files of a new data dir. It first removes the files of an earlier node that
+// was never accepted. node.json is written last, so that an incomplete data dir does not count as
+// prepared.
+func writeDataDir(dir string, s Settings, t mux.Token, more ...keyFile) error {
+	free, err := lockDataDir(dir)
 	if err != nil {
 		return err
 	}
-	err = clear(dir)
+	err = removeNodeFiles(dir)
 	free()
 	if err != nil {
 		return fmt.Errorf("cannot prepare %s anew: %w", dir, err)
@@ -312,11 +317,11 @@ func prepare(dir string, s Settings, t mux.Token, more ...keyFile) error {
 		return fmt.Errorf("cannot make the data dir: %w", err)
 	}
 	for _, f := range append(more, keyFile{"token", []byte(t.Encode() + "\n")}) {
-		if err := writeFile(filepath.Join(dir, f.name), f.data, 0o600); err != nil {
+		if err := writeFileAtomic(filepath.Join(dir, f.name), f.data, 0o600); err != nil {
 			return err
 		}
 	}
-	if err := writeFile(filepath.Join(dir, "raft", "node-id"), []byte(s.ID+"\n"), 0o600); err != nil {
+	if err := writeFileAtomic(filepath.Join(dir, "raft", "node-id"), []byte(s.ID+"\n"), 0o600); err != nil {
 		return err
 	}
 	return s.write(dir)
@@ -327,22 +332,23 @@ func (s Settings) write(dir string) error {
 	if err != nil {
 		return err
 	}
-	return writeFile(filepath.Join(dir, "node.json"), append(data, '\n'), 0o644)
+	return writeFileAtomic(filepath.Join(dir, "node.json"), append(data, '\n'), 0o644)
 }
 
-// maxSeeds limits the nodes through which a node finds its cluster.
+// maxSeeds limits the number of addresses in Settings.Seeds.
 const maxSeeds = 8
 
-// ownFiles are what a node makes in its data dir, in the order in which clear removes them: wherever
-// that is interrupted, the dir counts as prepared and never used, or as not prepared.
-var ownFiles = []string{
+// nodeFiles lists the files that a node creates in its data dir, in the order in which removeNodeFiles
+// removes them. Wherever the removal is interrupted, the dir counts either as prepared and never used,
+// or as not prepared.
+var nodeFiles = []string{
 	"boot", "starts", "peers", "notified", "run", "logs", "api.sock", "keeper.sock",
 	holdFile, poisonFile, removedFile, keysFile, nodeKeyFile, "raft/wal", "raft/wal.new", "raft/raft.db", "raft/snapshots", "node.json",
 }
 
-// clear removes what a node that was never accepted has left in its data dir.
-func clear(dir string) error {
-	for _, name := range ownFiles {
+// removeNodeFiles removes the files of a node that was never accepted.
+func removeNodeFiles(dir string) error {
+	for _, name := range nodeFiles {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}
@@ -350,11 +356,11 @@ func clear(dir string) error {
 	return nil
 }
 
-// lock keeps a node from running on the data dir. It fails if one does.
-func lock(dir string) (free func(), err error) {
+// lockDataDir keeps any node from running in dir until unlock is called. It fails if a node is running.
+func lockDataDir(dir string) (unlock func(), err error) {
 	run := filepath.Join(dir, "run")
 	if _, err := os.Stat(run); errors.Is(err, fs.ErrNotExist) {
-		return func() {}, nil // none ever has
+		return func() {}, nil // no node has ever run here
 	}
 	r, err := leftover.Open(run, "", slog.New(slog.DiscardHandler))
 	if err != nil {

@@ -17,7 +17,7 @@ func tokenFor(cluster string) string {
 }
 
 // started makes a prepared dir look as after some starts.
-func started(t *testing.T, dir string, last boot) {
+func started(t *testing.T, dir string, last bootRecord) {
 	t.Helper()
 	for name, text := range map[string]string{"raft/raft.db": "", "run/lives": "", "api.sock": ""} {
 		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700); err != nil {
@@ -37,18 +37,18 @@ func started(t *testing.T, dir string, last boot) {
 func TestCorrectedJoin(t *testing.T) {
 	first := Options{Name: "web1", Bind: "127.0.0.2", Labels: map[string]string{"disk": "sdd"}}
 	for name, tt := range map[string]struct {
-		last          boot // seq 0: it never started
+		last          bootRecord // seq 0: it never started
 		addr, cluster string
 		o             Options
 		want          string // name, bind, disk, seed, cluster
 	}{
-		"the same again":       {boot{}, "127.0.0.1", "c-1", first, "web1 127.0.0.2 sdd 127.0.0.1:7400 c-1"},
-		"nothing but the rest": {boot{seq: 2, addr: "127.0.0.2:7401", apart: true}, "127.0.0.1", "c-1", Options{}, "web1 127.0.0.2 sdd 127.0.0.1:7400 c-1"},
-		"a name that is free":  {boot{seq: 2, addr: "127.0.0.2:7401", apart: true}, "127.0.0.1", "c-1", Options{Name: "web2"}, "web2 127.0.0.2 sdd 127.0.0.1:7400 c-1"},
-		"its own address":      {boot{}, "127.0.0.1", "c-1", Options{Bind: "127.0.0.3"}, "web1 127.0.0.3 sdd 127.0.0.1:7400 c-1"},
-		"the right label":      {boot{}, "127.0.0.1", "c-1", Options{Labels: map[string]string{"disk": "ssd"}}, "web1 127.0.0.2 ssd 127.0.0.1:7400 c-1"},
-		"another door":         {boot{}, "127.0.0.9:7501", "c-1", Options{}, "web1 127.0.0.2 sdd 127.0.0.9:7500 c-1"},
-		"another cluster":      {boot{seq: 1, addr: "127.0.0.2:7401", apart: true}, "127.0.0.1", "c-2", Options{Name: "db1"}, "db1 127.0.0.1  127.0.0.1:7400 c-2"},
+		"the same again":       {bootRecord{}, "127.0.0.1", "c-1", first, "web1 127.0.0.2 sdd 127.0.0.1:7400 c-1"},
+		"nothing but the rest": {bootRecord{seq: 2, addr: "127.0.0.2:7401", notJoined: true}, "127.0.0.1", "c-1", Options{}, "web1 127.0.0.2 sdd 127.0.0.1:7400 c-1"},
+		"a name that is free":  {bootRecord{seq: 2, addr: "127.0.0.2:7401", notJoined: true}, "127.0.0.1", "c-1", Options{Name: "web2"}, "web2 127.0.0.2 sdd 127.0.0.1:7400 c-1"},
+		"its own address":      {bootRecord{}, "127.0.0.1", "c-1", Options{Bind: "127.0.0.3"}, "web1 127.0.0.3 sdd 127.0.0.1:7400 c-1"},
+		"the right label":      {bootRecord{}, "127.0.0.1", "c-1", Options{Labels: map[string]string{"disk": "ssd"}}, "web1 127.0.0.2 ssd 127.0.0.1:7400 c-1"},
+		"another door":         {bootRecord{}, "127.0.0.9:7501", "c-1", Options{}, "web1 127.0.0.2 sdd 127.0.0.9:7500 c-1"},
+		"another cluster":      {bootRecord{seq: 1, addr: "127.0.0.2:7401", notJoined: true}, "127.0.0.1", "c-2", Options{Name: "db1"}, "db1 127.0.0.1  127.0.0.1:7400 c-2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -76,7 +76,7 @@ func TestCorrectedJoin(t *testing.T) {
 			if now, err := Load(dir); err != nil || now.ID != s.ID {
 				t.Errorf("the data dir has %+v, %v", now, err)
 			}
-			if last, err := lastBoot(dir); err != nil || fresh && last.seq != 0 {
+			if last, err := readLastBoot(dir); err != nil || fresh && last.seq != 0 {
 				t.Errorf("a new id goes on with the starts of the old one: %+v, %v", last, err)
 			}
 		})
@@ -90,7 +90,7 @@ func TestMembersAreNotPreparedAnew(t *testing.T) {
 	if _, err := Join(dir, "127.0.0.1", tokenFor("c-1"), Options{Name: "n2", Bind: "127.0.0.2"}); err != nil {
 		t.Fatal(err)
 	}
-	started(t, dir, boot{seq: 1, addr: "127.0.0.2:7401"})
+	started(t, dir, bootRecord{seq: 1, addr: "127.0.0.2:7401"})
 	before, _ := os.ReadFile(filepath.Join(dir, "node.json"))
 	for what, again := range map[string]func() (Settings, error){
 		"another name":    func() (Settings, error) { return Join(dir, "127.0.0.1", tokenFor("c-1"), Options{Name: "n3"}) },
@@ -124,7 +124,7 @@ func TestFirstNodeIsCorrected(t *testing.T) {
 	if now, _ := Token(dir); err != nil || s.Name != "web1" || s.ClusterID != first.ClusterID || now != token {
 		t.Fatalf("got %+v, %v", s, err)
 	}
-	started(t, dir, boot{seq: 3, addr: "127.0.0.1:7401"})
+	started(t, dir, bootRecord{seq: 3, addr: "127.0.0.1:7401"})
 	moved, err := Init(dir, Options{Bind: "127.0.0.8", Port: 7500})
 	if err != nil || moved.ID != s.ID || moved.Bind != "127.0.0.8" || moved.Port != 7500 || moved.Name != "web1" {
 		t.Fatalf("got %+v, %v", moved, err)
@@ -139,19 +139,19 @@ func TestFirstNodeIsCorrected(t *testing.T) {
 
 // TestInterruptedPreparation: wherever a crash or a full disk ends it, the next attempt succeeds.
 func TestInterruptedPreparation(t *testing.T) {
-	for gone := range len(ownFiles) + 1 {
+	for gone := range len(nodeFiles) + 1 {
 		for _, leaves := range [][]string{{"token", "raft/node-id"}, {"token"}, {"token.new"}, nil} {
 			dir := t.TempDir()
 			if _, err := Join(dir, "127.0.0.1", tokenFor("c-1"), Options{Name: "n2"}); err != nil {
 				t.Fatal(err)
 			}
-			started(t, dir, boot{seq: 1, addr: "127.0.0.1:7401", apart: true})
-			for _, name := range ownFiles[:gone] {
+			started(t, dir, bootRecord{seq: 1, addr: "127.0.0.1:7401", notJoined: true})
+			for _, name := range nodeFiles[:gone] {
 				if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if gone == len(ownFiles) {
+			if gone == len(nodeFiles) {
 				os.Remove(filepath.Join(dir, "token"))
 				os.Remove(filepath.Join(dir, "raft", "node-id"))
 				for _, name := range leaves {
@@ -161,7 +161,7 @@ func TestInterruptedPreparation(t *testing.T) {
 				}
 			}
 			if s, err := Join(dir, "127.0.0.1", tokenFor("c-1"), Options{Name: "n3"}); err != nil || s.Name != "n3" {
-				t.Errorf("without %v, with %v: %v", ownFiles[:gone], leaves, err)
+				t.Errorf("without %v, with %v: %v", nodeFiles[:gone], leaves, err)
 			}
 		}
 	}
@@ -187,7 +187,7 @@ func TestNameTaken(t *testing.T) {
 	}
 	left, err := os.ReadDir(dir)
 	for _, f := range left {
-		if name := f.Name(); name != "raft" && name != "token" && !slices.Contains(ownFiles, name) {
+		if name := f.Name(); name != "raft" && name != "token" && !slices.Contains(nodeFiles, name) {
 			t.Errorf("it has %s, which would stay if the data dir is prepared anew (%v)", name, err)
 		}
 	}
@@ -196,7 +196,7 @@ func TestNameTaken(t *testing.T) {
 	}
 	l.nodes = append(l.nodes, n)
 	l.until("it has joined", func() bool { return len(l.alive()) == 2 })
-	l.until("its data dir says so", func() bool { in, _ := accepted(dir); return in })
+	l.until("its data dir says so", func() bool { in, _ := wasAccepted(dir); return in })
 }
 
 // TestRemovedNodeStartedAgain: the program that holds it is told why it ends.

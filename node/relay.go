@@ -16,15 +16,16 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// openPorts makes what controls the relay. An embedded node has none.
-func (n *Node) openPorts() agent.Ports {
+// openRelayController creates the controller of the relay. It returns nil for an embedded node, which
+// has no relay.
+func (n *Node) openRelayController() agent.Ports {
 	if n.runner == nil {
 		return nil
 	}
 	host, _, _ := net.SplitHostPort(n.self.Address)
 	n.ports = control.New(control.Config{
 		Machine: system.Machine{Runner: n.runner, Key: agent.Key, Dir: filepath.Join(n.dir, "run", "relay")},
-		Node:    n.forRelay, Host: host, Relabel: func() { n.agent.Introduce() }, Seed: rand.Uint64(), Logger: n.log.With("part", "relay"),
+		Node:    n.relayNodeInfo, Host: host, Relabel: func() { n.agent.Introduce() }, Seed: rand.Uint64(), Logger: n.log.With("part", "relay"),
 	})
 	for _, p := range n.runner.Live() {
 		n.ports.Adopt(p.Memo, p.Stopping)
@@ -32,26 +33,27 @@ func (n *Node) openPorts() agent.Ports {
 	return n.ports
 }
 
-// forRelay describes the node as it is now.
-func (n *Node) forRelay() relay.Node {
+// relayNodeInfo returns the node's current addresses and keys for the relay.
+func (n *Node) relayNodeInfo() relay.Node {
 	s, k := &n.settings, n.tls.Keys()
 	bind, _ := netip.ParseAddr(s.Bind)
-	key, _ := n.keys.Own().PEM() // it was read or written like this before
+	key, _ := n.keys.Own().PEM() // cannot fail: the key has been read or written as PEM before
 	if len(k.Token) == 0 {
-		k.Token = n.keys.first.Key
+		k.Token = n.keys.startToken.Key
 	}
 	return relay.Node{
-		Cluster: s.ClusterID, ID: s.ID, Bind: bind.Unmap(), Gate: n.gatePort(bind), Reserved: []int{s.Port, s.Port + 1, s.Port + 2},
+		Cluster: s.ClusterID, ID: s.ID, Bind: bind.Unmap(), Gate: n.relayGatePort(bind), Reserved: []int{s.Port, s.Port + 1, s.Port + 2},
 		Hold: tree.DefaultHold(string(s.Profile)), Key: key, Certificate: k.Certificate, CA: k.CA, Token: k.Token,
 	}
 }
 
-// gatePort is the port after those of the node; 0 if there is none, or if another node of this machine needs it,
-// which may be down at the moment.
-func (n *Node) gatePort(bind netip.Addr) int {
+// relayGatePort returns the port on which the relay accepts connections from other relays: the port
+// after the node's three. It returns 0 if that number is too high, or if it is the gossip port of
+// another node on this machine, which may be down at the moment.
+func (n *Node) relayGatePort(bind netip.Addr) int {
 	port := n.settings.Port + 3
 	own, _ := netip.ParseAddrPort(n.self.Address)
-	needed := slices.ContainsFunc(n.seeds(), func(gossip string) bool {
+	needed := slices.ContainsFunc(n.gossipSeeds(), func(gossip string) bool {
 		other, _ := netip.ParseAddrPort(gossip)
 		return int(other.Port()) == port && (bind.IsUnspecified() || other.Addr() == own.Addr())
 	})
@@ -68,16 +70,17 @@ func (n *Node) relayPart() part {
 	return part{name: "relay", run: n.ports.Run, leave: n.ports.Leave}
 }
 
-// relay is for the API; nil if the node has none.
-func (n *Node) relay() api.Relay {
+// relayForAPI returns the relay as the API sees it, or nil if the node has no relay.
+func (n *Node) relayForAPI() api.Relay {
 	if n.ports == nil {
 		return nil
 	}
 	return n.ports
 }
 
-// endChild stops a child because the node stops, once no connection is on its way to it.
-func (n *Node) endChild(ref tree.Ref) {
+// stopChild stops a child because the node stops. The child is stopped only once no connection is on its
+// way to it.
+func (n *Node) stopChild(ref tree.Ref) {
 	stop := func() { n.table.Stop(ref, "the node stops") }
 	if n.ports == nil {
 		stop()
@@ -85,6 +88,6 @@ func (n *Node) endChild(ref tree.Ref) {
 	}
 	n.ports.Shut(ref, func() {
 		stop()
-		n.runner.Hurry(agent.Key(ref), n.timeToStop())
+		n.runner.Hurry(agent.Key(ref), n.childStopTimeout())
 	})
 }

@@ -6,21 +6,23 @@ import (
 	"path/filepath"
 )
 
-// RemovedError is why a node ends at each start: the cluster does not let it in any more.
+// RemovedError means that the cluster no longer accepts this node, so that every start of the node
+// fails.
 type RemovedError struct {
 	Why string `json:"why"`
-	// Copy: the data dir is a copy of that of a node which runs.
+	// Copy is true if the data dir is a copy of the data dir of a running node.
 	Copy bool `json:"copy,omitempty"`
-	// Member is the address of a node through which a new one can join.
+	// Member is the address of a node through which a new node can join.
 	Member string `json:"member,omitempty"`
 }
 
 func (e *RemovedError) Error() string { return "this node is not in its cluster any more: " + e.Why }
 
-// removedFile is the note by which commands know that it is of no use to start the node of a data dir.
+// removedFile contains a RemovedError. It tells commands that starting the node is pointless.
 const removedFile = "removed"
 
-// Removed returns why the node of a data dir is not in its cluster any more, if it knows that; else nil.
+// Removed returns why the node in dir is no longer in its cluster. It returns nil if no removal is
+// recorded.
 func Removed(dir string) *RemovedError {
 	e := &RemovedError{}
 	data, err := os.ReadFile(filepath.Join(dir, removedFile))
@@ -30,10 +32,10 @@ func Removed(dir string) *RemovedError {
 	return e
 }
 
-// removed notes that the node has been removed, if it has, and returns a *RemovedError if the cluster
-// has not let this start of it in. A node that leaves while it runs has done what it was asked to,
-// which is no error.
-func (n *Node) removed() error {
+// recordRemoval writes removedFile if the node has been removed from the cluster. It returns a
+// *RemovedError only if the cluster never accepted this start. A node that leaves while it runs has done
+// what it was asked to do, which is not an error.
+func (n *Node) recordRemoval() error {
 	select {
 	case <-n.cluster.Left():
 	default:

@@ -16,8 +16,9 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-// stateOf gets the whole state from the leader, with the route by which users save snapshots.
-func (n *Node) stateOf(ctx context.Context, leader, addr string) ([]byte, error) {
+// fetchLeaderSnapshot downloads the whole state from the leader, through the route that users call to
+// save a snapshot.
+func (n *Node) fetchLeaderSnapshot(ctx context.Context, leader, addr string) ([]byte, error) {
 	once := &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -48,12 +49,11 @@ func (n *Node) stateOf(ctx context.Context, leader, addr string) ([]byte, error)
 	return api.OpenSnapshot(sealed)
 }
 
-// poisonFile marks a data dir whose state differed from the majority. Earlier versions wrote it,
-// and refused such a data dir. This version copies the state again instead.
+// poisonFile marks a data dir whose state differed from the majority. Earlier versions wrote this file
+// and refused to start with it. This version copies the state again instead.
 const poisonFile = "poison"
 
-// removePoison removes the mark.
-func removePoison(dir string, log *slog.Logger) {
+func removePoisonFile(dir string, log *slog.Logger) {
 	err := os.Remove(filepath.Join(dir, poisonFile))
 	switch {
 	case err == nil:

@@ -23,7 +23,7 @@ func TestMarkedDirIsUsed(t *testing.T) {
 	if got, err := Load(dir); err != nil || got.ID != s.ID {
 		t.Errorf("a marked dir: %v", err)
 	}
-	removePoison(dir, slog.New(slog.DiscardHandler))
+	removePoisonFile(dir, slog.New(slog.DiscardHandler))
 	if _, err := os.Stat(mark); err == nil {
 		t.Error("the mark is still there, and the earlier version would refuse the dir")
 	}
@@ -38,7 +38,7 @@ func TestReplicaIsCopied(t *testing.T) {
 		leader.cluster.Machine().View(func(v fsm.View) { closed = v.Access().Closed })
 		return closed
 	})
-	if state, err := other.stateOf(t.Context(), leader.self.ID, leader.self.Address); err != nil || len(state) == 0 {
+	if state, err := other.fetchLeaderSnapshot(t.Context(), leader.self.ID, leader.self.Address); err != nil || len(state) == 0 {
 		t.Errorf("%d bytes, %v", len(state), err)
 	}
 }

@@ -7,11 +7,12 @@ import (
 	"strings"
 )
 
-// The file run/reported lists the starts of this node whose agent ended with no unreported restart,
-// one id a line. The cluster reserves no restarts for them (link.Hello.Reported).
+// The file run/reported lists the starts of this node whose agent ended with no unreported restart, one
+// id on each line. The cluster reserves no restarts for them (link.Hello.Reported).
 //
 // What a line says stays true for ever, so an old or copied file does no harm. If a line is lost, the
-// cluster reserves restarts as it does after a crash. So the file is not synced, and errors are not fatal.
+// cluster reserves restarts as it does after a crash. So the file is not synced, and errors are not
+// fatal.
 
 // maxReported is how many starts the file keeps. The leader looks for the last start that it has
 // accepted, and later ones may have ended before they reached a leader.
@@ -19,21 +20,21 @@ const maxReported = 64
 
 func reportedPath(dir string) string { return filepath.Join(dir, "run", "reported") }
 
-// readReported returns the newest starts in the file, oldest first.
-func readReported(dir string) []string {
-	data, _ := os.ReadFile(reportedPath(dir)) // there is none before the first orderly end
-	return newestReported(strings.Fields(string(data)))
+// readReportedStarts returns the newest starts in the file, oldest first.
+func readReportedStarts(dir string) []string {
+	data, _ := os.ReadFile(reportedPath(dir)) // the file does not exist before the first clean exit
+	return keepNewestStarts(strings.Fields(string(data)))
 }
 
-func newestReported(boots []string) []string { return boots[max(0, len(boots)-maxReported):] }
+func keepNewestStarts(boots []string) []string { return boots[max(0, len(boots)-maxReported):] }
 
-// addReported adds a start to the file.
-func addReported(dir, boot string) error {
+// addReportedStart adds a start to the file.
+func addReportedStart(dir, boot string) error {
 	path := reportedPath(dir)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	boots := newestReported(append(readReported(dir), boot))
+	boots := keepNewestStarts(append(readReportedStarts(dir), boot))
 	return os.WriteFile(path, []byte(strings.Join(boots, "\n")+"\n"), 0o600)
 }
 
@@ -43,7 +44,7 @@ func (n *Node) runAgent(ctx context.Context) error {
 	if !n.agent.AllReported() {
 		return err
 	}
-	if err := addReported(n.dir, n.self.Boot); err != nil {
+	if err := addReportedStart(n.dir, n.self.Boot); err != nil {
 		n.log.Warn("cannot record that all restarts are reported; the cluster may reserve some for one max_seconds", "why", err)
 	}
 	return err

@@ -8,17 +8,17 @@ import (
 
 func TestReportedKeepsTheNewestStarts(t *testing.T) {
 	dir := t.TempDir()
-	if got := readReported(dir); len(got) != 0 {
+	if got := readReportedStarts(dir); len(got) != 0 {
 		t.Fatalf("a new data dir has %q", got)
 	}
 	var all []string
 	for i := range maxReported + 3 {
 		all = append(all, fmt.Sprint("boot", i))
-		if err := addReported(dir, all[i]); err != nil {
+		if err := addReportedStart(dir, all[i]); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := readReported(dir); !slices.Equal(got, all[3:]) {
+	if got := readReportedStarts(dir); !slices.Equal(got, all[3:]) {
 		t.Errorf("got %q, want %q", got, all[3:])
 	}
 }

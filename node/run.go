@@ -7,76 +7,80 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// part is one of the things that run for as long as the node does.
+// part is a component that runs for as long as the node runs.
 type part struct {
 	name string
 	run  func(context.Context) error
-	// leave is called just before the part ends, if the node leaves the others; nil: nothing.
+	// leave, if not nil, is called just before the part ends. It is not called in a handover.
 	leave func()
-	// early: in a handover the part ends before the agent, whatever its place in the order.
+	// early makes the part end before the agent in a handover, whatever its place in the order.
 	early bool
 }
 
-// parts lists the parts in the order in which they start. They end in the opposite order, each
-// when all below it have ended, because these need it until then. In a handover to another
-// agent, the early ones end first (handover.go).
-func (n *Node) parts() []part {
+// partsInStartOrder lists the parts of the node. They end one by one in reverse order, since each part
+// needs the parts that are listed before it. In a handover to another agent, the early parts end first
+// (handover.go).
+func (n *Node) partsInStartOrder() []part {
 	return []part{
-		// The others are told that the node goes when there is nothing left on it.
+		// Gossip announces that the node is leaving only when nothing is left on the node.
 		{name: "gossip", run: n.gossip.Run, leave: func() { _ = n.gossip.Leave(0) }},
-		// The agent's last report, of how the children ended, goes through the cluster.
+		// The agent sends its last report, on how the children exited, through the cluster.
 		{name: "cluster", run: n.cluster.Run},
-		{name: "peers", early: true, run: func(ctx context.Context) error { return n.others.run(ctx, n.self.ID, n.gossip.Members) }},
-		// Whoever stops the node may ask it for status and logs until the last child has ended.
+		{name: "peers", early: true, run: func(ctx context.Context) error { return n.peers.followGossip(ctx, n.self.ID, n.gossip.Members) }},
+		// The user who stops the node can ask it for status and logs until the last child has exited.
 		{name: "api", early: true, run: func(ctx context.Context) error { return n.api.Run(ctx, n.apiListeners...) }},
-		{name: "status", early: true, run: n.showStatus}, // also of children that are ending
-		// The agent stops the children through it. What is left when it ends itself, it kills.
-		{name: "runner", run: n.runTable, leave: n.dropPort},
+		{name: "status", early: true, run: n.publishStatusLine}, // also shows the children that are stopping
+		// The agent stops the children through the runner. When the runner ends, it kills those that are
+		// left.
+		{name: "runner", run: n.runChildTable, leave: n.dropStoredClusterPort},
 		n.relayPart(),
 		{name: agentPart, run: n.runAgent},
-		// The agent passes on what it finds.
+		// The agent passes the results of the health checks on to the leader.
 		{name: "health", early: true, run: n.health.Run},
-		{name: "notify", early: true, run: n.notify},
+		{name: "notify", early: true, run: n.runNotifier},
 		{name: "address", early: true, run: n.watchAddress},
-		{name: "stop time", early: true, run: func(ctx context.Context) error { n.learnStopTime(ctx); <-ctx.Done(); return nil }},
+		{name: "stop time", early: true, run: func(ctx context.Context) error { n.refreshStopTime(ctx); <-ctx.Done(); return nil }},
 	}
 }
 
-// Run runs the node until ctx ends, a part fails, or the keeper wants another agent.
+// Run runs the node until ctx ends, a part fails, or the keeper wants to replace the agent.
 //
 // If ctx ends, the children stop first, then the agent tells the leader, and then the node leaves
-// the others. Otherwise the children go on, and the leader is told that the next agent follows at
-// once. In that case the process must exit when Run returns: parts that were too slow to end may
-// still run.
+// gossip. Otherwise the children keep running, and the agent tells the leader that the next agent
+// follows at once. In that case the process must exit when Run returns, because parts that were too slow
+// to end may still be running.
 func (n *Node) Run(ctx context.Context) error {
 	n.log.Info("node runs", "id", n.self.ID, "cluster", n.settings.ClusterID, "gossip", n.self.Gossip,
 		"cluster_port", n.self.Address, "api", n.self.API)
-	yield := n.began()
-	all := startParts(ctx, n.parts())
-	stay := n.wait(ctx, all.ended, yield)
+	yield := n.reportRunningToKeeper()
+	all := startParts(ctx, n.partsInStartOrder())
+	stay := n.waitForShutdown(ctx, all.ended, yield)
 	if stay {
 		n.agent.Return()
 		n.runner.Detach()
 	}
-	n.stops.Store(!stay)
+	n.stopping.Store(!stay)
 	n.log.Info("node stops", "children_stay", stay, "children", len(n.table.Live()))
-	removed := n.removed()
+	removed := n.recordRemoval()
 	if stay {
 		return errors.Join(removed, n.newHandover().run(all))
 	}
-	all.stop()
-	return errors.Join(removed, all.err(), n.close())
+	all.stopAll()
+	return errors.Join(removed, all.joinedErrors(), n.close())
 }
 
-// wait returns when the node must end, and tells whether its children stay for another agent.
-func (n *Node) wait(ctx context.Context, ended, yield <-chan struct{}) (stay bool) {
+// waitForShutdown returns when the node must stop. It reports whether the children keep running for
+// another agent.
+func (n *Node) waitForShutdown(ctx context.Context, ended, yield <-chan struct{}) (stay bool) {
 	select {
 	case <-ctx.Done():
 		return false
 	case <-ended:
-		return ctx.Err() == nil && n.keeper != nil // it starts another agent
+		return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
 	case <-n.cluster.Left():
 		n.log.Error("this node is not in the cluster any more; its data dir is of no more use", "why", n.cluster.Departure().Why)
 		return false
@@ -85,36 +89,36 @@ func (n *Node) wait(ctx context.Context, ended, yield <-chan struct{}) (stay boo
 	}
 }
 
-// dropPort has the keeper close the cluster port if no child is left: from now on a refused
-// connection says what is true.
-func (n *Node) dropPort() {
+// dropStoredClusterPort makes the keeper close its copy of the cluster port if no child is left. From
+// then on, a refused connection correctly tells other nodes that nothing runs here.
+func (n *Node) dropStoredClusterPort() {
 	if n.keeper != nil && len(n.runner.Live()) == 0 {
-		_ = n.keeper.Drop(clusterName)
+		_ = n.keeper.Drop(clusterPortName)
 	}
 }
 
-// endChildren stops all children, and returns when they have ended, each within its grace, or when
-// timeToStop is over. The runner kills the rest.
-func (n *Node) endChildren() {
+// stopAllChildren stops all children, each with its grace period. It returns when they have exited or
+// when childStopTimeout has passed. The runner kills the rest.
+func (n *Node) stopAllChildren() {
 	began := time.Now()
 	for _, l := range n.table.Live() {
-		n.endChild(l.Ref)
+		n.stopChild(l.Ref)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var asking sync.WaitGroup
-	asking.Go(func() { n.learnStopTime(ctx) }) // the unit may have changed since the node began
+	asking.Go(func() { n.refreshStopTime(ctx) }) // the unit may have changed since the node started
 	defer asking.Wait()
 	defer cancel()
 	look := time.NewTicker(10 * time.Millisecond)
 	defer look.Stop()
-	for len(n.table.Live()) > 0 && time.Since(began) < n.timeToStop() {
+	for len(n.table.Live()) > 0 && time.Since(began) < n.childStopTimeout() {
 		<-look.C
 	}
 }
 
-// running are the parts that have been started.
-type running struct {
-	ended chan struct{} // capacity 1: one of them has ended
+// partGroup holds the parts that have been started.
+type partGroup struct {
+	ended chan struct{} // capacity 1; signals that a part has ended
 	parts []startedPart
 
 	mu   sync.Mutex
@@ -128,39 +132,37 @@ type startedPart struct {
 	done   chan struct{} // closed when it has ended
 }
 
-func startParts(ctx context.Context, parts []part) *running {
-	all := &running{ended: make(chan struct{}, 1)}
+func startParts(ctx context.Context, parts []part) *partGroup {
+	all := &partGroup{ended: make(chan struct{}, 1)}
 	for _, p := range parts {
-		all.parts = append(all.parts, all.start(ctx, p))
+		all.parts = append(all.parts, all.startPart(ctx, p))
 	}
 	return all
 }
 
-// start starts one part. It does not end with ctx: stop ends the parts one by one.
-func (all *running) start(ctx context.Context, p part) startedPart {
+// startPart starts one part. The part does not end with ctx, because stopAll must end the parts one by
+// one.
+func (all *partGroup) startPart(ctx context.Context, p part) startedPart {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		all.end(p, p.run(ctx))
+		all.recordPartExit(p, p.run(ctx))
 	}()
 	return startedPart{p, cancel, done}
 }
 
-func (all *running) end(p part, err error) {
+func (all *partGroup) recordPartExit(p part, err error) {
 	if err != nil {
 		all.mu.Lock()
 		all.errs = append(all.errs, fmt.Errorf("%s: %w", p.name, err))
 		all.mu.Unlock()
 	}
-	select {
-	case all.ended <- struct{}{}:
-	default:
-	}
+	wait.Wake(all.ended)
 }
 
-// stop ends the parts of a node that leaves the others, the last one first.
-func (all *running) stop() {
+// stopAll ends the parts in reverse order, when the node stops without a handover.
+func (all *partGroup) stopAll() {
 	for _, p := range slices.Backward(all.parts) {
 		if p.leave != nil {
 			p.leave()
@@ -170,8 +172,8 @@ func (all *running) stop() {
 	}
 }
 
-// err returns why parts have failed so far.
-func (all *running) err() error {
+// joinedErrors returns the errors of the parts that have failed so far.
+func (all *partGroup) joinedErrors() error {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	return errors.Join(all.errs...)

@@ -16,6 +16,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/linux"
 )
 
 // Format is the version of the data dir that this build reads and writes.
@@ -28,24 +29,28 @@ const (
 	APIPort     = 7402
 )
 
-// Options are what Init and Join ask of a new node. Zero values are defaults.
+// Options configure a new node in Init and Join. A zero value selects the default.
 type Options struct {
-	// Name is what people call the node; empty is the host's name.
+	// Name is the name of the node. The default is the host name.
 	Name string
-	// Bind is the IP to listen on. Empty is 127.0.0.1 or, for Join, the address from which this
-	// machine reaches the other node. Advertise is the IP or DNS name that others use; empty is
-	// Bind, or, if that is 0.0.0.0 or ::, the address found at each start.
+	// Bind is the IP to listen on. The default is 127.0.0.1 or, for Join, the address from which this
+	// machine reaches the other node.
+	//
+	// Advertise is the IP or DNS name that other nodes use. The default is Bind or, if Bind is 0.0.0.0
+	// or ::, an address that is determined at each start.
 	Bind, Advertise string
 	Profile         string
 	Labels          map[string]string
-	// CPU in thousandths of a core, Memory in bytes; 0 is what the machine has.
+	// CPU, in thousandths of a core, and Memory, in bytes, are what children can reserve. The default is
+	// the capacity of the machine.
 	CPU, Memory int64
-	// Port is that of gossip, 0 is 7400; the cluster's and the API's are the
-	// next two.
+	// Port is the gossip port. The default is 7400. The next two ports are the cluster port and the API
+	// port.
 	Port int
 }
 
-// Settings are what node.json holds. docs/reference/settings.md has them with these comments.
+// Settings is the content of node.json. docs/reference/settings.md is generated from the comments on its
+// fields.
 type Settings struct {
 	Format    int    `json:"format"`    // version of the data dir
 	ID        string `json:"id"`        // id of the node, unique for ever
@@ -68,14 +73,16 @@ type Settings struct {
 	Seeds []string `json:"seeds,omitempty"`
 }
 
-// Socket is the path of the API's unix socket in a data dir.
+// Socket returns the path of the API's unix socket in a data dir.
 func Socket(dir string) string { return filepath.Join(dir, "api.sock") }
 
-func (s Settings) addr(host string, offset int) string {
+// addrAtPortOffset returns host:port for the gossip port (offset 0), the cluster port (1) or the API
+// port (2).
+func (s Settings) addrAtPortOffset(host string, offset int) string {
 	return net.JoinHostPort(host, strconv.Itoa(s.Port+offset))
 }
 
-func (o Options) settings() (Settings, error) {
+func (o Options) newSettings() (Settings, error) {
 	s := Settings{
 		Format: Format, Name: o.Name, Bind: o.Bind, Advertise: o.Advertise, Port: o.Port,
 		Labels: o.Labels, CPU: o.CPU, Memory: o.Memory,
@@ -91,29 +98,31 @@ func (o Options) settings() (Settings, error) {
 	}
 	profile, err := gossip.ParseProfile(o.Profile)
 	s.Profile = profile
-	// A host may be called web1.example.com, and gossip joins its names with dots.
+	// A host may be called web1.example.com, but gossip uses dots to separate the parts of its member
+	// names.
 	s.ID = strings.ReplaceAll(s.Name, ".", "-") + "-" + randomHex(4)
-	return s, errors.Join(err, s.check())
+	return s, errors.Join(err, s.validate())
 }
 
-func (s Settings) check() error {
+func (s Settings) validate() error {
 	switch {
-	case !wordy(s.Name) || strings.Trim(s.Name, ".") == "" || len(s.Name) > 48:
+	case !isValidName(s.Name) || strings.Trim(s.Name, ".") == "" || len(s.Name) > 48:
 		return fmt.Errorf("cannot use the name %q: 1 to 48 letters, digits, '-', '_' and '.', not dots alone; give --name", s.Name)
 	case net.ParseIP(s.Bind) == nil:
-		return fmt.Errorf("cannot bind to %q: give an IP address of this machine%s", s.Bind, suchAs())
+		return fmt.Errorf("cannot bind to %q: give an IP address of this machine%s", s.Bind, exampleAddressHint())
 	case s.Port < 1 || s.Port > 65533:
 		return fmt.Errorf("cannot use port %d: 1 to 65533", s.Port)
 	}
 	for k := range s.Labels {
-		if !wordy(k) {
+		if !isValidName(k) {
 			return fmt.Errorf("cannot use the label %q: letters, digits, '-', '_' and '.'", k)
 		}
 	}
 	return nil
 }
 
-func wordy(s string) bool {
+// isValidName reports whether s is not empty and has only ASCII letters, digits, '-', '_' and '.'.
+func isValidName(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(r rune) bool {
 		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_.", r))
 	})
@@ -149,14 +158,14 @@ func Load(dir string) (Settings, error) {
 	if err := dec.Decode(&s); err != nil {
 		return s, fmt.Errorf("cannot read %s: %w", path, err)
 	}
-	if err := s.check(); err != nil {
+	if err := s.validate(); err != nil {
 		return s, fmt.Errorf("%s: %w", path, err)
 	}
-	return s, s.owned(dir)
+	return s, s.checkRaftLog(dir)
 }
 
-// owned refuses a data dir whose raft log belongs to another node, or is missing.
-func (s Settings) owned(dir string) error {
+// checkRaftLog returns an error if the raft log in dir is missing or belongs to another node.
+func (s Settings) checkRaftLog(dir string) error {
 	id, err := os.ReadFile(filepath.Join(dir, "raft", "node-id"))
 	if err != nil {
 		return fmt.Errorf("cannot use %s: its raft log is gone (%v); a wiped disk is a new node: join again with an empty data dir", dir, err)
@@ -164,7 +173,7 @@ func (s Settings) owned(dir string) error {
 	if got := strings.TrimSpace(string(id)); got != s.ID {
 		return fmt.Errorf("cannot use %s: its raft log belongs to node %s, its settings to %s", dir, got, s.ID)
 	}
-	seq, err := bootSeq(dir)
+	seq, err := readBootCount(dir)
 	if err != nil || seq == 0 {
 		return err
 	}
@@ -183,32 +192,32 @@ func Token(dir string) (string, error) {
 	return strings.TrimSpace(string(data)), nil
 }
 
-// bootSeq returns how often the node has started.
-func bootSeq(dir string) (uint64, error) {
-	b, err := lastBoot(dir)
+// readBootCount returns how often the node has started.
+func readBootCount(dir string) (uint64, error) {
+	b, err := readLastBoot(dir)
 	return b.seq, err
 }
 
-// boot is the content of the file boot: the number of the last start, its cluster address, and
-// whether the node has yet to be accepted by its cluster. Earlier versions do not write the last
-// one: a node that they have run counts as accepted.
-type boot struct {
-	seq   uint64
-	addr  string
-	apart bool
+// bootRecord is the content of the file boot: the number of the last start, its cluster address, and
+// whether the cluster has yet to accept the node. Earlier versions do not write notJoined, so a node
+// that has run with such a version counts as accepted.
+type bootRecord struct {
+	seq       uint64
+	addr      string
+	notJoined bool
 }
 
-const apartWord = "not-joined"
+const notJoinedMarker = "not-joined"
 
-func (b boot) write(dir string) error {
+func (b bootRecord) write(dir string) error {
 	line := fmt.Sprint(b.seq, " ", b.addr)
-	if b.apart {
-		line += " " + apartWord
+	if b.notJoined {
+		line += " " + notJoinedMarker
 	}
-	return writeFile(filepath.Join(dir, "boot"), []byte(line+"\n"), 0o600)
+	return writeFileAtomic(filepath.Join(dir, "boot"), []byte(line+"\n"), 0o600)
 }
 
-func lastBoot(dir string) (b boot, err error) {
+func readLastBoot(dir string) (b bootRecord, err error) {
 	path := filepath.Join(dir, "boot")
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -218,18 +227,19 @@ func lastBoot(dir string) (b boot, err error) {
 		return b, fmt.Errorf("cannot read the boot counter: %w", err)
 	}
 	seq, addr, _ := strings.Cut(strings.TrimSpace(string(data)), " ")
-	b.addr, b.apart = strings.CutSuffix(addr, " "+apartWord)
+	b.addr, b.notJoined = strings.CutSuffix(addr, " "+notJoinedMarker)
 	if b.seq, err = strconv.ParseUint(seq, 10, 64); err != nil {
 		return b, fmt.Errorf("cannot read the boot counter %s: %w", path, err)
 	}
 	return b, nil
 }
 
-// oneSector is what a disk writes completely or not at all.
-const oneSector = 512
+// sectorSize is the number of bytes that a disk writes completely or not at all.
+const sectorSize = 512
 
-// overwrite changes a small text in its place, for which a full disk has room.
-func overwrite(path string, text []byte) error {
+// overwriteInPlace replaces the content of a file of at most one sector. It works even if the disk is
+// full. Shorter content is padded with line breaks.
+func overwriteInPlace(path string, text []byte) error {
 	old, err := os.ReadFile(path)
 	if err != nil {
 		return err
@@ -237,7 +247,7 @@ func overwrite(path string, text []byte) error {
 	for len(text) < len(old) {
 		text = append(text, '\n')
 	}
-	if len(text) > oneSector {
+	if len(text) > sectorSize {
 		return syscall.ENOSPC
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
@@ -248,8 +258,8 @@ func overwrite(path string, text []byte) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// writeFile replaces a file, completely or not at all, and syncs it.
-func writeFile(path string, data []byte, mode os.FileMode) error {
+// writeFileAtomic replaces a file, completely or not at all, and syncs it.
+func writeFileAtomic(path string, data []byte, mode os.FileMode) error {
 	tmp := path + ".new"
 	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
 	if err != nil {
@@ -262,14 +272,10 @@ func writeFile(path string, data []byte, mode os.FileMode) error {
 	}
 	if err != nil {
 		os.Remove(tmp)
-		if errors.Is(err, syscall.ENOSPC) && overwrite(path, data) == nil {
+		if errors.Is(err, syscall.ENOSPC) && overwriteInPlace(path, data) == nil {
 			return nil
 		}
 		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
-	dir, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return linux.SyncDir(filepath.Dir(path))
 }

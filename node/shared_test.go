@@ -16,8 +16,8 @@ func TestShare(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := &Node{log: slog.New(slog.DiscardHandler)}
-	n.share("")
-	n.share(path)
+	n.listenOnSharedSocket("")
+	n.listenOnSharedSocket(path)
 	st, err := os.Stat(path)
 	if err != nil || st.Mode() != os.ModeSocket|0o660 || len(n.apiListeners) != 1 {
 		t.Fatalf("%v, %v, %d listeners", st, err, len(n.apiListeners))
@@ -33,5 +33,5 @@ func TestShare(t *testing.T) {
 	if _, err := os.Stat(path); err == nil {
 		t.Error("it is still there")
 	}
-	n.share(filepath.Join(path, "no-such-folder", "api.sock")) // only a line in the log
+	n.listenOnSharedSocket(filepath.Join(path, "no-such-folder", "api.sock")) // only a line in the log
 }

@@ -11,28 +11,28 @@ import (
 	"github.com/selfware/selfware/link/lineage"
 )
 
-// countStart writes down the number and the id of this start, before anybody hears of it.
-func (n *Node) countStart(dir string) error {
+// recordStart saves the number and the id of this start, before any other node learns of it.
+func (n *Node) recordStart(dir string) error {
 	before, err := readLineage(dir)
 	if err != nil {
 		return err
 	}
-	n.lineage = before.Next(n.start.seq, n.self.Boot)
+	n.lineage = before.Next(n.boot.seq, n.self.Boot)
 	if err := writeLineage(dir, n.lineage); err != nil {
 		return err
 	}
-	return n.start.write(dir)
+	return n.boot.write(dir)
 }
 
 // onAccepted records that the cluster has accepted this start, before the agent gets its orders. From
-// then on no command may prepare the data dir anew. The starts before this one are dropped; if that
-// fails, the list is longer than it need be.
+// then on no command may prepare the data dir again. onAccepted also drops the earlier starts from the
+// lineage. If that fails, the list only stays longer than necessary.
 func (n *Node) onAccepted(dir string, fatal func(error)) {
 	n.accepted.Store(true)
 	os.Remove(filepath.Join(dir, removedFile))
-	if n.start.apart {
-		n.start.apart = false
-		if err := n.start.write(dir); err != nil {
+	if n.boot.notJoined {
+		n.boot.notJoined = false
+		if err := n.boot.write(dir); err != nil {
 			fatal(err)
 			return
 		}
@@ -62,5 +62,5 @@ func writeLineage(dir string, l lineage.Lineage) error {
 	if err != nil {
 		return err
 	}
-	return writeFile(filepath.Join(dir, "starts"), append(data, '\n'), 0o600)
+	return writeFileAtomic(filepath.Join(dir, "starts"), append(data, '\n'), 0o600)
 }

@@ -16,40 +16,41 @@ import (
 )
 
 const (
-	// statusPause is the least time between two status lines.
-	statusPause = time.Second
-	// statusAge is how long a line may stay without another look, if the replicated state does not
-	// change.
-	statusAge = 10 * time.Second
-	// maxWhy bounds the reason in a status line, in bytes.
-	maxWhy = 200
+	// minStatusInterval is the shortest time between two status lines.
+	minStatusInterval = time.Second
+	// maxStatusAge is the time after which the status line is computed again even if the replicated
+	// state has not changed.
+	maxStatusAge = 10 * time.Second
+	// maxReasonBytes limits the length of a reason in a status line.
+	maxReasonBytes = 200
 )
 
-// summary is what the status line of a node says.
-type summary struct {
-	run    int // children
-	ending []runner.Process
-	stops  bool // the node itself
-	// failed, waiting and paused are children that should run here and do not: how many, and why the
-	// first of them does not.
-	failed, waiting, paused trouble
-	notes                   []string // what else is wrong
-	leader                  string   // name; empty if there is none
+// statusSummary holds the facts for the status line of a node.
+type statusSummary struct {
+	running      int // number of running children
+	stopping     []runner.Process
+	nodeStopping bool // the node itself is stopping
+	// failed, waiting and paused count the children that should run here but do not.
+	failed, waiting, paused problemCount
+	notes                   []string // other problems
+	leader                  string   // name of the leader; empty if there is none
 }
 
-type trouble struct {
-	number int
-	why    string
+// problemCount counts the children with one kind of problem, and keeps the reason of the first.
+type problemCount struct {
+	number      int
+	firstReason string
 }
 
-func (t *trouble) add(why func() string) {
-	if t.number++; t.number == 1 {
-		t.why = why()
+func (t *problemCount) add(why func() string) {
+	t.number++
+	if t.number == 1 {
+		t.firstReason = why()
 	}
 }
 
-// showStatus keeps the line up to date that `systemctl status` shows.
-func (n *Node) showStatus(ctx context.Context) error {
+// publishStatusLine keeps the line that `systemctl status` shows up to date, until ctx ends.
+func (n *Node) publishStatusLine(ctx context.Context) error {
 	if n.keeper == nil {
 		<-ctx.Done() // nobody would see it
 		return nil
@@ -57,25 +58,25 @@ func (n *Node) showStatus(ctx context.Context) error {
 	for shown := ""; ctx.Err() == nil; {
 		changed := n.cluster.Watch()
 		leader, _ := n.cluster.Leader()
-		if is := n.summary().String(); is != shown {
+		if is := n.summarizeStatus().String(); is != shown {
 			n.keeper.Status(is)
 			shown = is
 		}
-		n.awaitNews(ctx, changed, leader)
+		n.waitForStatusChange(ctx, changed, leader)
 	}
 	return nil
 }
 
-// awaitNews waits until the status line may be out of date.
-func (n *Node) awaitNews(ctx context.Context, changed <-chan struct{}, leader string) {
-	old := time.After(statusAge)
+// waitForStatusChange waits until the status line may be out of date.
+func (n *Node) waitForStatusChange(ctx context.Context, changed <-chan struct{}, leader string) {
+	old := time.After(maxStatusAge)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(statusPause):
+		case <-time.After(minStatusInterval):
 		}
-		if now, _ := n.cluster.Leader(); now != leader || n.stops.Load() {
+		if now, _ := n.cluster.Leader(); now != leader || n.stopping.Load() {
 			return
 		}
 		select {
@@ -88,19 +89,19 @@ func (n *Node) awaitNews(ctx context.Context, changed <-chan struct{}, leader st
 	}
 }
 
-func (n *Node) summary() summary {
-	s := summary{stops: n.stops.Load()}
+func (n *Node) summarizeStatus() statusSummary {
+	s := statusSummary{nodeStopping: n.stopping.Load()}
 	for _, p := range n.runner.Live() {
 		if p.Stopping {
-			s.ending = append(s.ending, p)
+			s.stopping = append(s.stopping, p)
 		} else {
-			s.run++
+			s.running++
 		}
 	}
-	if s.stops {
+	if s.nodeStopping {
 		return s
 	}
-	if is := n.health.worst(); is.Level != link.HealthWell {
+	if is := n.health.worstHealth(); is.Level != link.HealthWell {
 		s.notes = append(s.notes, "this node is "+is.Level.String()+": "+is.Reason)
 	}
 	if err := n.cluster.NoMajority(); err != nil {
@@ -110,40 +111,40 @@ func (n *Node) summary() summary {
 	n.cluster.Machine().View(func(v fsm.View) {
 		s.leader = api.Named(v, leader)
 		if self, err := v.Node(n.self.ID); err == nil {
-			s.ofNode(v, self)
+			s.addNodeNotes(v, self)
 		}
-		s.ofChildren(v, n.self.ID)
+		s.countTroubledChildren(v, n.self.ID)
 		if n.cluster.Leads() {
-			s.ofChildren(v, "") // those that have never found a node are at none
+			s.countTroubledChildren(v, "") // children that have never been placed have no node
 		}
 	})
 	return s
 }
 
-// ofNode notes what keeps children from being placed on the node.
-func (s *summary) ofNode(v fsm.View, n *fsm.Node) {
+// addNodeNotes adds a note if something keeps children from being placed on the node.
+func (s *statusSummary) addNodeNotes(v fsm.View, n *fsm.Node) {
 	switch c := v.Circuit(n.ID, v.Clock()); {
 	case n.Draining:
 		s.notes = append(s.notes, "this node is drained")
 	case n.Paused != nil:
-		s.notes = append(s.notes, because("this node is paused", n.Paused.Why))
+		s.notes = append(s.notes, withReason("this node is paused", n.Paused.Why))
 	case c.State == breaker.Open:
-		s.notes = append(s.notes, because("no child is placed here", api.Named(v, c.Why)))
+		s.notes = append(s.notes, withReason("no child is placed here", api.Named(v, c.Why)))
 	}
 }
 
-func because(what, why string) string {
+func withReason(what, why string) string {
 	if why == "" {
 		return what
 	}
 	return what + ": " + why
 }
 
-// ofChildren counts the children that ran last on a node, and should run.
-func (s *summary) ofChildren(v fsm.View, node string) {
+// countTroubledChildren counts the children that last ran on a node, and that should run but do not.
+func (s *statusSummary) countTroubledChildren(v fsm.View, node string) {
 	for _, name := range v.TreeNames() {
 		for _, c := range v.Tree(name).Troubled(node) {
-			why := func() string { return short(api.Named(v, c.Reason)) }
+			why := func() string { return shortenReason(api.Named(v, c.Reason)) }
 			switch c.Phase {
 			case tree.PhaseFailed:
 				s.failed.add(why)
@@ -153,7 +154,7 @@ func (s *summary) ofChildren(v fsm.View, node string) {
 				s.waiting.add(func() string {
 					r, _ := decide.Explain(v, c.Path)
 					none, _, _ := strings.Cut(r.Why, " (")
-					return short(c.Path + " waits for a node: " + api.Named(v, none))
+					return shortenReason(c.Path + " waits for a node: " + api.Named(v, none))
 				})
 			default:
 				s.waiting.add(why)
@@ -162,8 +163,8 @@ func (s *summary) ofChildren(v fsm.View, node string) {
 	}
 }
 
-// short returns a sentence up to its first semicolon outside of parentheses.
-func short(sentence string) string {
+// shortenReason cuts a sentence at its first semicolon outside parentheses, and to maxReasonBytes.
+func shortenReason(sentence string) string {
 	depth := 0
 	end := strings.IndexFunc(sentence, func(r rune) bool {
 		switch r {
@@ -177,31 +178,31 @@ func short(sentence string) string {
 	if end >= 0 {
 		sentence = sentence[:end]
 	}
-	if len(sentence) > maxWhy {
-		sentence = strings.ToValidUTF8(sentence[:maxWhy], "") + "…"
+	if len(sentence) > maxReasonBytes {
+		sentence = strings.ToValidUTF8(sentence[:maxReasonBytes], "") + "…"
 	}
 	return sentence
 }
 
-// String returns the line.
-func (s summary) String() string {
-	if s.stops {
-		return s.ends()
+// String returns the status line.
+func (s statusSummary) String() string {
+	if s.nodeStopping {
+		return s.formatStopping()
 	}
-	parts := []string{count(s.run, "child runs", "children run")}
-	if len(s.ending) > 0 {
-		parts[0] += ", " + count(len(s.ending), "ends", "end")
+	parts := []string{formatCount(s.running, "child runs", "children run")}
+	if len(s.stopping) > 0 {
+		parts[0] += ", " + formatCount(len(s.stopping), "ends", "end")
 	}
 	for _, t := range []struct {
-		trouble
+		problemCount
 		one, many string
 	}{{s.failed, "failed", "failed"}, {s.waiting, "waits", "wait"}, {s.paused, "is paused", "are paused"}} {
 		switch t.number {
 		case 0:
 		case 1:
-			parts = append(parts, count(1, t.one, t.many)+": "+t.why)
+			parts = append(parts, formatCount(1, t.one, t.many)+": "+t.firstReason)
 		default:
-			parts = append(parts, count(t.number, t.one, t.many)+", such as: "+t.why)
+			parts = append(parts, formatCount(t.number, t.one, t.many)+", such as: "+t.firstReason)
 		}
 	}
 	parts = append(parts, s.notes...)
@@ -211,15 +212,15 @@ func (s summary) String() string {
 	return strings.Join(append(parts, "leader "+s.leader), "; ")
 }
 
-// ends returns the line of a node that stops.
-func (s summary) ends() string {
-	left := len(s.ending) + s.run
+// formatStopping returns the status line of a node that is stopping.
+func (s statusSummary) formatStopping() string {
+	left := len(s.stopping) + s.running
 	if left == 0 {
 		return "stops: no children are left"
 	}
-	text := "stops: " + count(left, "child still ends", "children still end")
+	text := "stops: " + formatCount(left, "child still ends", "children still end")
 	slowest := runner.Process{}
-	for _, p := range s.ending {
+	for _, p := range s.stopping {
 		if p.KillAt.After(slowest.KillAt) {
 			slowest = p
 		}
@@ -230,7 +231,7 @@ func (s summary) ends() string {
 	return text
 }
 
-func count(n int, one, many string) string {
+func formatCount(n int, one, many string) string {
 	switch n {
 	case 0:
 		return "no " + many

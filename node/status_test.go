@@ -13,25 +13,25 @@ func TestStatusLine(t *testing.T) {
 	ending := []runner.Process{
 		{Name: "shop/api", Stopping: true, KillAt: at.Add(-time.Minute)}, {Name: "shop/db", Stopping: true, KillAt: at}, {Name: "new", Stopping: true},
 	}
-	for want, s := range map[string]summary{
+	for want, s := range map[string]statusSummary{
 		"no children run; leader n2": {leader: "n2"},
-		"1 child runs; no leader":    {run: 1},
+		"1 child runs; no leader":    {running: 1},
 		"12 children run; 1 waits: shop/api failed (exit code 3): restart it after 2s; leader n2": {
-			run: 12, leader: "n2", waiting: trouble{1, "shop/api failed (exit code 3): restart it after 2s"},
+			running: 12, leader: "n2", waiting: problemCount{1, "shop/api failed (exit code 3): restart it after 2s"},
 		},
 		"2 children run, 3 end; 2 failed, such as: a failed; 1 is paused: b is paused; this node is drained; leader n1": {
-			run: 2, ending: ending, leader: "n1", failed: trouble{2, "a failed"}, paused: trouble{1, "b is paused"}, notes: []string{"this node is drained"},
+			running: 2, stopping: ending, leader: "n1", failed: problemCount{2, "a failed"}, paused: problemCount{1, "b is paused"}, notes: []string{"this node is drained"},
 		},
-		"stops: 3 children still end; shop/db has until 14:03:20": {stops: true, ending: ending, leader: "n1"},
-		"stops: 1 child still ends":                               {stops: true, run: 1},
-		"stops: no children are left":                             {stops: true},
+		"stops: 3 children still end; shop/db has until 14:03:20": {nodeStopping: true, stopping: ending, leader: "n1"},
+		"stops: 1 child still ends":                               {nodeStopping: true, running: 1},
+		"stops: no children are left":                             {nodeStopping: true},
 	} {
 		if got := s.String(); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 	long := "shop/api failed on n1 (exit code 0: it left; stay (so)): restart it after 2s; budget 4 of 5 used"
-	if got := short(long); got != "shop/api failed on n1 (exit code 0: it left; stay (so)): restart it after 2s" {
+	if got := shortenReason(long); got != "shop/api failed on n1 (exit code 0: it left; stay (so)): restart it after 2s" {
 		t.Errorf("shortened: %s", got)
 	}
 }

@@ -23,7 +23,7 @@ func TestUnitOf(t *testing.T) {
 		"4:memory:/docker/4711\n1:name=systemd:/docker/4711\n0::/system.slice/containerd.scope": "",
 		"": "",
 	} {
-		got, ofUser := unitOf(cgroups)
+		got, ofUser := serviceFromCgroups(cgroups)
 		if ofUser {
 			got = "user " + got
 		}
@@ -52,7 +52,7 @@ func TestAskSystemd(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "systemctl"), []byte(script), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		got, err := askSystemd(t.Context(), "x.service", false, 7)
+		got, err := queryStopTimeout(t.Context(), "x.service", false, 7)
 		if got != want || (err == nil) != (want != 0) {
 			t.Errorf("%q: got %v, %v, want %v", said, got, err, want)
 		}

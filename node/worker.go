@@ -16,18 +16,18 @@ import (
 	"github.com/selfware/selfware/keys"
 )
 
-// Worker tells whether these are the settings of a worker node.
+// Worker reports whether these are the settings of a worker node.
 func (s Settings) Worker() bool { return keys.IsWorker(s.ID) }
 
-// Enroll asks the API at addr to take a worker node with this name and public key.
+// Enroll asks the API at addr to accept a worker node with this name and public key.
 type Enroll func(addr, name string, public []byte) (api.Enrolled, error)
 
-// JoinAsWorker is Join for a worker node of a cluster. It calls enroll unless the data dir is prepared already.
+// JoinAsWorker is like Join, for a worker node. It calls enroll unless the data dir is already prepared.
 func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings, error) {
 	if o.Labels != nil {
 		return Settings{}, errors.New("cannot use --label: the labels of a worker node are those of its token; give them to `selfware-node token --worker`")
 	}
-	// A worker node has no join token. In its place is one that nobody accepts.
+	// A worker node has no join token. It gets a random placeholder that no node accepts.
 	none := mux.Token{ClusterID: cluster, Key: mux.NewKey()}
 	s, fresh, err := Plan(dir, addr, none.Encode(), o)
 	switch {
@@ -38,14 +38,14 @@ func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings
 	case !fresh:
 		return s, fmt.Errorf("cannot join as a worker node: %s belongs to node %s, which is none; use another --data", dir, s.Name)
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil { // before a token is spent
+	if err := os.MkdirAll(dir, 0o700); err != nil { // fail before enroll uses up the token
 		return s, fmt.Errorf("cannot make the data dir: %w", err)
 	}
 	own, err := keys.NewNodeKey()
 	if err != nil {
 		return s, err
 	}
-	got, err := enroll(portAfter(s.Seeds[0], 2), s.Name, own.Public())
+	got, err := enroll(addPortOffset(s.Seeds[0], 2), s.Name, own.Public())
 	if err != nil {
 		return s, err
 	}
@@ -62,28 +62,29 @@ func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings
 	if err != nil {
 		return s, err
 	}
-	return s, prepare(dir, s, none, keyFile{nodeKeyFile, private}, keyFile{keysFile, part})
+	return s, writeDataDir(dir, s, none, keyFile{nodeKeyFile, private}, keyFile{keysFile, part})
 }
 
-// portAfter returns the address of another port of the node whose gossip is at seed.
-func portAfter(seed string, steps int) string {
-	host, port, _ := net.SplitHostPort(seed)
+// addPortOffset returns the address of another port of the node with the given gossip address.
+func addPortOffset(gossipAddr string, offset int) string {
+	host, port, _ := net.SplitHostPort(gossipAddr)
 	p, _ := strconv.Atoi(port)
-	return net.JoinHostPort(host, strconv.Itoa(p+steps))
+	return net.JoinHostPort(host, strconv.Itoa(p+offset))
 }
 
-// known returns the cluster addresses at which the node looks for its leader if gossip has none.
-func (n *Node) known() []string {
-	all := n.others.addresses(func(p peer) string { return p.Cluster })
+// knownClusterAddrs returns the cluster addresses at which the node looks for its leader if gossip knows
+// none.
+func (n *Node) knownClusterAddrs() []string {
+	all := n.peers.collectAddresses(func(p peer) string { return p.Cluster })
 	if n.settings.Worker() {
 		for _, seed := range n.settings.Seeds {
-			all = append(all, portAfter(seed, 1))
+			all = append(all, addPortOffset(seed, 1))
 		}
 	}
 	return all
 }
 
-// membership is what a node uses of gossip.
+// membership is the part of gossip.Gossip that a node uses.
 type membership interface {
 	Members() []gossip.Member
 	Changed() <-chan struct{}
