@@ -14,28 +14,30 @@ import (
 )
 
 const (
-	answerTime = 3500 * time.Millisecond
-	maxSkew    = 500 * time.Millisecond
+	answerTimeout = 3500 * time.Millisecond
+	maxSkew       = 500 * time.Millisecond
 )
 
-// ErrTooOld: the node has a version that cannot examine itself.
+// ErrTooOld means that a node runs a version that cannot produce a Report.
 var ErrTooOld = errors.New("its version is too old for this")
 
-// Collect asks nodes for their reports, all at once. The findings are about those that give none.
+// Collect asks the nodes for their reports, concurrently. missing has findings for the nodes that gave
+// no report.
 func Collect(ctx context.Context, nodes []string, ask func(ctx context.Context, node string) (Report, error)) (reports []Report, missing []Finding) {
 	if len(nodes) > MaxNodes {
-		missing = append(missing, Found(Note, "node", "only %d nodes were asked, and not %s", MaxNodes, some(nodes[MaxNodes:])).Mend("run this on them too"))
+		missing = append(missing, Found(Note, "node", "only %d nodes were asked, and not %s", MaxNodes, joinFirstNames(nodes[MaxNodes:])).Mend("run this on them too"))
 		nodes = nodes[:MaxNodes]
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	all, errs := make([]Report, len(nodes)), make([]error, len(nodes))
 	var asking sync.WaitGroup
 	for i, node := range nodes {
 		asking.Go(func() {
 			asked := time.Now()
-			if all[i], errs[i] = ask(ctx, node); errs[i] != nil && ctx.Err() != nil {
-				errs[i] = fmt.Errorf("no answer within %v", answerTime)
+			all[i], errs[i] = ask(ctx, node)
+			if errs[i] != nil && ctx.Err() != nil {
+				errs[i] = fmt.Errorf("no answer within %v", answerTimeout)
 			}
 			all[i].Node, all[i].Asked, all[i].Answered = node, asked, time.Now()
 		})
@@ -54,32 +56,35 @@ func Collect(ctx context.Context, nodes []string, ask func(ctx context.Context, 
 	return reports, missing
 }
 
-// Compare returns the findings of all reports, and what shows between them.
+// Compare returns the findings of all reports, plus the findings from comparing the reports with each
+// other.
 func Compare(reports []Report) (all []Finding) {
 	for _, r := range reports {
 		for _, f := range r.Findings {
 			all = append(all, f.On(r.Node))
 		}
 	}
-	if all = append(all, ports(reports)...); len(reports) > 1 {
-		all = slices.Concat(all, clocks(reports), versions(reports), clones(reports))
+	all = append(all, comparePortProbes(reports)...)
+	if len(reports) > 1 {
+		all = slices.Concat(all, compareClocks(reports), compareVersions(reports), findClonedMachines(reports))
 	}
 	return all
 }
 
-// offset bounds how far the node's clock is ahead of that of who has asked.
-func (r Report) offset() (least, most time.Duration) {
+// clockOffsetBounds returns bounds for how far the node's clock is ahead of the caller's clock.
+func (r Report) clockOffsetBounds() (least, most time.Duration) {
 	return r.Ended.Sub(r.Answered), r.Began.Sub(r.Asked)
 }
 
-// clocks compares each clock with the middle one. A slow answer widens the bounds, and so is no complaint.
-func clocks(reports []Report) (all []Finding) {
-	mean := func(r Report) time.Duration { least, most := r.offset(); return least/2 + most/2 }
+// compareClocks compares each node's clock with the median clock. A slow answer only widens the bounds,
+// so it causes no finding.
+func compareClocks(reports []Report) (all []Finding) {
+	mean := func(r Report) time.Duration { least, most := r.clockOffsetBounds(); return least/2 + most/2 }
 	middle := slices.SortedStableFunc(slices.Values(reports), func(a, b Report) int { return cmp.Compare(mean(a), mean(b)) })[len(reports)/2]
-	low, high := middle.offset()
+	low, high := middle.clockOffsetBounds()
 	var within time.Duration
 	for _, r := range reports {
-		least, most := r.offset()
+		least, most := r.clockOffsetBounds()
 		within = max(within, most-low, high-least)
 		skew, way := least-high, "ahead of"
 		if skew < low-most {
@@ -90,50 +95,53 @@ func clocks(reports []Report) (all []Finding) {
 				Mend("on both: timedatectl set-ntp true").On(r.Node))
 		}
 	}
-	return orElse(all, Found(OK, "clock", "all within %v", within.Truncate(time.Millisecond)+time.Millisecond))
+	return findingsOrOK(all, Found(OK, "clock", "all within %v", within.Truncate(time.Millisecond)+time.Millisecond))
 }
 
-func orElse(all []Finding, well Finding) []Finding {
+// findingsOrOK returns all, or only the finding ok if all is empty.
+func findingsOrOK(all []Finding, ok Finding) []Finding {
 	if len(all) == 0 {
-		return []Finding{well}
+		return []Finding{ok}
 	}
 	return all
 }
 
 var (
-	numbered = regexp.MustCompile(`^v?(\d+\.\d+\.\d+)(.*)`)
-	digits   = regexp.MustCompile(`\d+`)
+	versionPattern = regexp.MustCompile(`^v?(\d+\.\d+\.\d+)(.*)`)
+	digits         = regexp.MustCompile(`\d+`)
 )
 
-// sortable writes a version so that later ones sort later; empty for one without a number, such as a commit.
-func sortable(version string) string {
-	m := numbered.FindStringSubmatch(version)
+// versionSortKey returns a string that sorts in the order of versions. It returns "" for a version
+// without a number, such as a commit hash.
+func versionSortKey(version string) string {
+	m := versionPattern.FindStringSubmatch(version)
 	if m == nil {
 		return ""
 	}
 	if !strings.HasPrefix(m[2], "-") {
-		m[1] += "~" // after its pre-releases
+		m[1] += "~" // a release sorts after its pre-releases
 	}
 	return digits.ReplaceAllStringFunc(m[1]+m[2], func(n string) string { return fmt.Sprintf("%020s", n) })
 }
 
-func versions(reports []Report) (all []Finding) {
-	newest := slices.MaxFunc(reports, func(a, b Report) int { return cmp.Compare(sortable(a.Version), sortable(b.Version)) })
+func compareVersions(reports []Report) (all []Finding) {
+	newest := slices.MaxFunc(reports, func(a, b Report) int { return cmp.Compare(versionSortKey(a.Version), versionSortKey(b.Version)) })
 	for _, r := range reports {
 		f := Found(Watch, "version", "%s, while %s has %s", r.Version, newest.Node, newest.Version).On(r.Node)
 		switch {
 		case r.Version == newest.Version:
-		case sortable(r.Version) == "":
+		case versionSortKey(r.Version) == "":
 			all = append(all, f.Mend("install one version on all nodes"))
 		default:
 			all = append(all, f.Mend("it is behind: install %s there", newest.Version))
 		}
 	}
-	return orElse(all, Found(OK, "version", "%s", newest.Version))
+	return findingsOrOK(all, Found(OK, "version", "%s", newest.Version))
 }
 
-// clones finds one machine id under several running kernels. Nodes on one machine share both.
-func clones(reports []Report) (all []Finding) {
+// findClonedMachines finds nodes that have the same machine id but different boot ids. Nodes on the same
+// machine share both ids.
+func findClonedMachines(reports []Report) (all []Finding) {
 	byID := make(map[string][]Report)
 	for _, r := range reports {
 		byID[r.Machine] = append(byID[r.Machine], r)
@@ -147,5 +155,5 @@ func clones(reports []Report) (all []Finding) {
 			}
 		}
 	}
-	return orElse(all, Found(OK, "machine-id", "no machine is a clone of another"))
+	return findingsOrOK(all, Found(OK, "machine-id", "no machine is a clone of another"))
 }

@@ -17,7 +17,8 @@ type NodeDetails struct {
 	Metrics    string `json:"metrics,omitempty"`
 }
 
-// System returns some files of the kernel, which have figures and nothing of any program.
+// System returns the content of some files in /proc and in the node's cgroup. These files contain only
+// figures, and no data of any program.
 func (m Machine) System() string {
 	files := strings.Fields("/proc/sys/kernel/osrelease /proc/uptime /proc/loadavg /proc/meminfo /proc/pressure/cpu /proc/pressure/memory /proc/pressure/io")
 	if m.InNode {
@@ -31,15 +32,15 @@ func (m Machine) System() string {
 	}
 	var b strings.Builder
 	for _, file := range files {
-		if text := m.read(file); text != "" {
+		if text := m.readFile(file); text != "" {
 			fmt.Fprintf(&b, "== %s\n%s\n\n", file, text)
 		}
 	}
 	return b.String()
 }
 
-// Goroutines returns the stacks of this process, equal ones once. runtime.Stack would print arguments,
-// which can be parts of keys.
+// Goroutines returns the stacks of this process, with identical stacks listed once. It avoids
+// runtime.Stack, which prints function arguments that can be parts of keys.
 func Goroutines() string {
 	var records []runtime.StackRecord
 	n, fits := runtime.GoroutineProfile(nil)

@@ -1,6 +1,8 @@
-// Package doctor checks what a cluster needs from its machines and its network, and says how to mend it.
+// Package doctor checks what a cluster needs from its machines and its network, and says how to fix
+// problems.
 //
-// Each node checks its own machine (Machine) and probes the ports of the others (Prober): that is its Report.
-// Whoever asks gets the reports of all nodes at once (Collect), and finds what only shows between them (Compare):
-// blocked ports, clocks, versions, cloned machines. No leader takes part, and nothing is changed.
+// Each node checks its own machine (Machine) and probes the ports of the other nodes (Prober). The
+// result is its Report. The caller gets the reports of all nodes concurrently (Collect) and compares
+// them (Compare), to find blocked ports, clock skew, different versions and cloned machines. This needs
+// no leader and changes nothing.
 package doctor

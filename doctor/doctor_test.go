@@ -61,21 +61,21 @@ func TestMachine(t *testing.T) {
 				t.Fatal("cannot write ", path)
 			}
 		}
-		expect(t, test.want, append(m.service(), m.kernel(), m.cgroup(), m.files(), m.pids())...)
+		expect(t, test.want, append(m.checkSystemdService(), m.checkKernel(), m.checkCgroup(), m.checkOpenFileLimit(), m.checkProcessLimit())...)
 	}
-	expect(t, "watch cgroup no cgroup v2", Machine{}.cgroup())
-	expect(t, "watch cgroup its cgroup is not delegated", Machine{Cgroup: "/cg", InNode: true}.cgroup())
+	expect(t, "watch cgroup no cgroup v2", Machine{}.checkCgroup())
+	expect(t, "watch cgroup its cgroup is not delegated", Machine{Cgroup: "/cg", InNode: true}.checkCgroup())
 }
 
 func TestDisk(t *testing.T) {
-	expect(t, "", rateWrites(50, slow), space("/d", syscall.Statfs_t{Blocks: 100, Bfree: 10, Bavail: 10}))
-	expect(t, "watch fsync", rateWrites(50, slow+1))
-	expect(t, "act fsync", rateWrites(2, tooSlow+1))
-	expect(t, "watch space 95%", space("/d", syscall.Statfs_t{Blocks: 100, Bfree: 10, Bavail: 5}))
-	expect(t, "act space 0% of the disk and 98%", space("/d", syscall.Statfs_t{Files: 100, Ffree: 2}))
+	expect(t, "", rateWriteLatency(50, slowWrite), checkFreeSpace("/d", syscall.Statfs_t{Blocks: 100, Bfree: 10, Bavail: 10}))
+	expect(t, "watch fsync", rateWriteLatency(50, slowWrite+1))
+	expect(t, "act fsync", rateWriteLatency(2, tooSlowWrite+1))
+	expect(t, "watch space 95%", checkFreeSpace("/d", syscall.Statfs_t{Blocks: 100, Bfree: 10, Bavail: 5}))
+	expect(t, "act space 0% of the disk and 98%", checkFreeSpace("/d", syscall.Statfs_t{Files: 100, Ffree: 2}))
 	dir := t.TempDir()
-	expect(t, "act fsync cannot write", fsync(dir+"/gone"))
-	n, _, err := timeWrites(dir)
+	expect(t, "act fsync cannot write", checkFsync(dir+"/gone"))
+	n, _, err := timeSyncedWrites(dir)
 	if left, _ := os.ReadDir(dir); n == 0 || err != nil || len(left) > 0 {
 		t.Errorf("%d writes, %v; left: %v", n, err, left)
 	}
@@ -96,17 +96,17 @@ func TestCompare(t *testing.T) {
 		{func(r []Report) { r[1].Version = "v1.9.0" }, "watch version b v1.9.0"},
 		{func(r []Report) { r[0].Version = "v1.10.0-rc1" }, "watch version a"},
 		{func(r []Report) { r[2].Boot = "other" }, "watch machine-id c"},
-		{func(r []Report) { r[0].Probes[0].Result = silent }, "act ports b 7401/tcp (cluster) from a: no answer; the other direction works"},
-		{func(r []Report) { r[0].Probes[1].Result = refused }, ""},
-		{func(r []Report) { r[0].Probes[1].Result = silent }, "watch ports b 7403/tcp"},
-		{func(r []Report) { r[0].Probes[1].Result, r[1].Relay = refused, true }, "act ports b 7403/tcp"},
-		{func(r []Report) { r[0].Probes[0].Result, r[0].Probes[1].Result = silent, silent }, "act ports b none is open from a"},
+		{func(r []Report) { r[0].Probes[0].Result = resultNoAnswer }, "act ports b 7401/tcp (cluster) from a: no answer; the other direction works"},
+		{func(r []Report) { r[0].Probes[1].Result = resultRefused }, ""},
+		{func(r []Report) { r[0].Probes[1].Result = resultNoAnswer }, "watch ports b 7403/tcp"},
+		{func(r []Report) { r[0].Probes[1].Result, r[1].Relay = resultRefused, true }, "act ports b 7403/tcp"},
+		{func(r []Report) { r[0].Probes[0].Result, r[0].Probes[1].Result = resultNoAnswer, resultNoAnswer }, "act ports b none is open from a"},
 	} {
 		var reports []Report
 		now := time.Unix(1e9, 0)
 		for _, pair := range []string{"ab", "ba", "ca"} {
 			reports = append(reports, Report{Node: pair[:1], Version: "v1.10.0", Machine: "one", Asked: now, Began: now, Ended: now, Answered: now,
-				Probes: []PortProbe{{pair[1:], cluster, "tcp", 7401, open}, {pair[1:], relay, "tcp", 7403, open}}})
+				Probes: []PortProbe{{pair[1:], serviceCluster, "tcp", 7401, resultOpen}, {pair[1:], serviceRelay, "tcp", 7403, resultOpen}}})
 		}
 		test.change(reports)
 		expect(t, test.want, Compare(reports)...)
@@ -145,10 +145,10 @@ func TestLargeDatagramsAreLost(t *testing.T) {
 			}
 		}
 	}()
-	ctx, cancel := context.WithTimeout(t.Context(), probeTime)
+	ctx, cancel := context.WithTimeout(t.Context(), probeTimeout)
 	defer cancel()
 	p := Prober{Ping: func(size int) []byte { return make([]byte, max(size, 1)) }}
-	if got := p.one(ctx, PortProbe{Network: "udp"}, tunnel.LocalAddr().String()); got != tooLarge {
+	if got := p.probePort(ctx, PortProbe{Network: "udp"}, tunnel.LocalAddr().String()); got != resultTooLarge {
 		t.Error(got)
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Level says how bad a finding is. The words are those of the list of problems.
+// Level is the severity of a finding. It uses the same values as the list of problems (package view).
 type Level string
 
-// The levels, the worst first.
+// The levels, from worst to best.
 const (
 	Act   Level = "act"
 	Watch Level = "watch"
@@ -26,12 +26,12 @@ type Finding struct {
 	Remedy string `json:"remedy,omitempty"`
 }
 
-// Found makes a finding.
+// Found returns a finding with a formatted text.
 func Found(level Level, check, format string, args ...any) Finding {
 	return Finding{Level: level, Check: check, Text: fmt.Sprintf(format, args...)}
 }
 
-// Mend adds what to do, unless all is well.
+// Mend returns f with a formatted remedy. A finding at the level OK gets no remedy.
 func (f Finding) Mend(format string, args ...any) Finding {
 	if f.Level != OK {
 		f.Remedy = fmt.Sprintf(format, args...)
@@ -39,14 +39,14 @@ func (f Finding) Mend(format string, args ...any) Finding {
 	return f
 }
 
-// On adds the node that a finding is about.
+// On returns f with the node that it is about.
 func (f Finding) On(node string) Finding {
 	f.Node = node
 	return f
 }
 
-// levelOf rates a figure by two thresholds.
-func levelOf[T ~int64 | float64](value, watch, act T) Level {
+// levelForValue returns Act if value is above act, Watch if it is above watch, and otherwise OK.
+func levelForValue[T ~int64 | float64](value, watch, act T) Level {
 	switch {
 	case value > act:
 		return Act
@@ -66,15 +66,15 @@ type Report struct {
 
 	Began time.Time `json:"began" doc:"By the node's clock"`
 	Ended time.Time `json:"ended"`
-	// Asked and Answered are by the clock of who has asked.
+	// Asked and Answered are measured by the caller's clock.
 	Asked, Answered time.Time `json:"-"`
 
 	Findings []Finding   `json:"findings"`
 	Probes   []PortProbe `json:"probes"`
 }
 
-// some names the first of many.
-func some(names []string) string {
+// joinFirstNames lists up to five names, followed by the number of the remaining names.
+func joinFirstNames(names []string) string {
 	const most = 5
 	if len(names) > most {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)

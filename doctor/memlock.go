@@ -6,20 +6,20 @@ import (
 	"strings"
 )
 
-// memoryLock checks whether the keeper of this node has locked its memory. A keeper locks either its
-// whole binary or nothing, and then as much of its heap and stacks as its limit allows. There is no
+// checkMemoryLock checks whether the keeper of this node has locked its memory. A keeper locks either
+// its whole binary or nothing, and then as much of its heap and stacks as its limit allows. There is no
 // finding for a node that has no keeper.
-func (m Machine) memoryLock() []Finding {
+func (m Machine) checkMemoryLock() []Finding {
 	const remedy = "give the unit AmbientCapabilities=CAP_IPC_LOCK, as the shipped one has, or the container --cap-add IPC_LOCK, " +
 		"or raise the hard limit with ulimit -H -l unlimited; then restart the node"
-	keeper := statusNumber(m.read("/proc/self/status"), "PPid")
-	if m.read(filepath.Join(m.Dir, "run", "keeper.pid")) != fmt.Sprint(keeper) {
+	keeper := parseProcField(m.readFile("/proc/self/status"), "PPid")
+	if m.readFile(filepath.Join(m.Dir, "run", "keeper.pid")) != fmt.Sprint(keeper) {
 		return nil
 	}
-	status := m.read(fmt.Sprintf("/proc/%d/status", keeper))
-	locked := statusNumber(status, "VmLck")
-	needed := statusNumber(status, "VmExe") + statusNumber(status, "VmData")
-	hasSwap := statusNumber(m.read("/proc/meminfo"), "SwapTotal") > 0
+	status := m.readFile(fmt.Sprintf("/proc/%d/status", keeper))
+	locked := parseProcField(status, "VmLck")
+	needed := parseProcField(status, "VmExe") + parseProcField(status, "VmData")
+	hasSwap := parseProcField(m.readFile("/proc/meminfo"), "SwapTotal") > 0
 	f := Found(OK, "memlock", "the keeper's memory is locked")
 	switch {
 	case status == "":
@@ -32,8 +32,8 @@ func (m Machine) memoryLock() []Finding {
 	return []Finding{f.Mend(remedy)}
 }
 
-// statusNumber returns the number of a line "Name: number" in a file such as /proc/PID/status, or 0.
-func statusNumber(text, name string) (n int) {
+// parseProcField returns the number in the line "name: number" of a file such as /proc/PID/status, or 0.
+func parseProcField(text, name string) (n int) {
 	_, rest, _ := strings.Cut("\n"+text, "\n"+name+":")
 	_, _ = fmt.Sscan(rest, &n) // n stays 0
 	return n

@@ -26,6 +26,6 @@ func TestMemoryLock(t *testing.T) {
 				t.Fatal("cannot write ", path)
 			}
 		}
-		expect(t, test.want, m.memoryLock()...)
+		expect(t, test.want, m.checkMemoryLock()...)
 	}
 }

@@ -13,29 +13,29 @@ import (
 )
 
 const (
-	// MaxNodes is how many nodes are asked, and how many others each of them probes.
+	// MaxNodes limits how many nodes are asked, and how many other nodes each of them probes.
 	MaxNodes = 64
-	// Datagram is the size of the largest datagrams of gossip.
+	// Datagram is the size of the largest datagram that gossip sends.
 	Datagram = 1400
 
-	probeTime = 1500 * time.Millisecond
-	resend    = 300 * time.Millisecond
+	probeTimeout   = 1500 * time.Millisecond
+	resendInterval = 300 * time.Millisecond
 )
 
 // The services of a node, in the order of their ports.
 const (
-	gossip  = "gossip"
-	cluster = "cluster"
-	api     = "API"
-	relay   = "relay"
+	serviceGossip  = "gossip"
+	serviceCluster = "cluster"
+	serviceAPI     = "API"
+	serviceRelay   = "relay"
 )
 
-// Results of a probe; any other is an error in the system's words.
+// Results of a probe. Any other result is an error message of the operating system.
 const (
-	open     = "open"
-	refused  = "connection refused"
-	silent   = "no answer"
-	tooLarge = "small datagrams pass, 1400 bytes in one piece do not"
+	resultOpen     = "open"
+	resultRefused  = "connection refused"
+	resultNoAnswer = "no answer"
+	resultTooLarge = "small datagrams pass, 1400 bytes in one piece do not"
 )
 
 // PortProbe is one attempt to reach a port of another node.
@@ -50,24 +50,25 @@ type PortProbe struct {
 // Peer is a node to probe.
 type Peer struct {
 	Name    string
-	Cluster netip.AddrPort // the other ports are beside it
-	// NoGossip: one of the two is a worker node.
+	Cluster netip.AddrPort // the node's other ports are next to this one
+	// NoGossip is true if the peer or the probing node is a worker node, which takes no part in gossip.
 	NoGossip bool
 }
 
 // Prober probes the ports of other nodes.
 type Prober struct {
-	// From is the address to send from; nil is any.
+	// From is the source address of the probes. Nil means any address.
 	From net.IP
-	// Ping returns a datagram of at least a size that gossip answers. Nil: UDP is not probed.
+	// Ping returns a datagram of at least size bytes that gossip answers. If Ping is nil, UDP is not
+	// probed.
 	Ping func(size int) []byte
-	// Greeting is sent to the TCP port of gossip, which logs an error without it.
+	// Greeting is sent to the TCP port of gossip. Without it, gossip would log an error for each probe.
 	Greeting []byte
 }
 
-// Probe probes all ports of all peers at once.
+// Probe probes all ports of the first MaxNodes peers, concurrently.
 func (p Prober) Probe(ctx context.Context, peers []Peer) []PortProbe {
-	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	var all []PortProbe
 	var hosts []netip.Addr
@@ -77,50 +78,51 @@ func (p Prober) Probe(ctx context.Context, peers []Peer) []PortProbe {
 		}
 		first := peer.Cluster.Port() - 1
 		if !peer.NoGossip && p.Ping != nil {
-			add(gossip, "udp", first)
+			add(serviceGossip, "udp", first)
 		}
-		for i, service := range []string{gossip, cluster, api, relay} {
-			if service != gossip || !peer.NoGossip {
+		for i, service := range []string{serviceGossip, serviceCluster, serviceAPI, serviceRelay} {
+			if service != serviceGossip || !peer.NoGossip {
 				add(service, "tcp", first+uint16(i))
 			}
 		}
 	}
 	var probing sync.WaitGroup
 	for i := range all {
-		probing.Go(func() { all[i].Result = p.one(ctx, all[i], netip.AddrPortFrom(hosts[i], all[i].Port).String()) })
+		probing.Go(func() { all[i].Result = p.probePort(ctx, all[i], netip.AddrPortFrom(hosts[i], all[i].Port).String()) })
 	}
 	probing.Wait()
 	return all
 }
 
-func (p Prober) one(ctx context.Context, probe PortProbe, addr string) string {
+func (p Prober) probePort(ctx context.Context, probe PortProbe, addr string) string {
 	if probe.Network == "udp" {
 		var small error
 		var both sync.WaitGroup
-		both.Go(func() { small = p.ping(ctx, addr, 0) })
-		large := p.ping(ctx, addr, Datagram)
-		if both.Wait(); large == nil {
-			return open
+		both.Go(func() { small = p.pingUDP(ctx, addr, 0) })
+		large := p.pingUDP(ctx, addr, Datagram)
+		both.Wait()
+		if large == nil {
+			return resultOpen
 		} else if small == nil {
-			return tooLarge
+			return resultTooLarge
 		}
-		return resultOf(small)
+		return describeProbeError(small)
 	}
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: p.From}}
 	conn, err := d.DialContext(ctx, "tcp", addr)
 	if err != nil {
-		return resultOf(err)
+		return describeProbeError(err)
 	}
 	defer conn.Close()
-	if probe.Service == gossip {
+	if probe.Service == serviceGossip {
 		_, _ = conn.Write(p.Greeting)
 	}
-	return open
+	return resultOpen
 }
 
-// ping sends a datagram until something comes back, since single ones get lost.
-func (p Prober) ping(ctx context.Context, addr string, size int) error {
-	d := net.Dialer{LocalAddr: &net.UDPAddr{IP: p.From}, Control: dontFragment}
+// pingUDP sends a datagram repeatedly until it gets an answer, since a single datagram may be lost.
+func (p Prober) pingUDP(ctx context.Context, addr string, size int) error {
+	d := net.Dialer{LocalAddr: &net.UDPAddr{IP: p.From}, Control: setDontFragment}
 	conn, err := d.DialContext(ctx, "udp", addr)
 	if err != nil {
 		return err
@@ -130,7 +132,7 @@ func (p Prober) ping(ctx context.Context, addr string, size int) error {
 		if _, err := conn.Write(p.Ping(size)); err != nil {
 			return err
 		}
-		_ = conn.SetReadDeadline(time.Now().Add(resend))
+		_ = conn.SetReadDeadline(time.Now().Add(resendInterval))
 		if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
 			return err
 		}
@@ -138,7 +140,7 @@ func (p Prober) ping(ctx context.Context, addr string, size int) error {
 	return ctx.Err()
 }
 
-func dontFragment(network, _ string, c syscall.RawConn) error {
+func setDontFragment(network, _ string, c syscall.RawConn) error {
 	level, option := syscall.IPPROTO_IP, syscall.IP_MTU_DISCOVER
 	if network == "udp6" {
 		level, option = syscall.IPPROTO_IPV6, syscall.IPV6_MTU_DISCOVER
@@ -148,10 +150,10 @@ func dontFragment(network, _ string, c syscall.RawConn) error {
 	return cmp.Or(err, failed)
 }
 
-func resultOf(err error) string {
+func describeProbeError(err error) string {
 	var no syscall.Errno
 	if errors.As(err, &no) {
 		return no.Error()
 	}
-	return silent
+	return resultNoAnswer
 }

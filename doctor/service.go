@@ -9,11 +9,12 @@ import (
 	"github.com/selfware/selfware/deploy"
 )
 
-// unitFolders are where systemd looks, in its order.
+// unitFolders lists the folders in which systemd looks for units, highest priority first.
 var unitFolders = []string{"/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"}
 
-// lostWithout says what the most important settings of the shipped unit are for.
-var lostWithout = map[string]string{
+// effectIfChanged says, for the most important settings of the shipped unit, what goes wrong without
+// them.
+var effectIfChanged = map[string]string{
 	"Type":       "start returns before the node answers",
 	"ExecReload": "no upgrade under running children",
 	"Restart":    "the node may stay down",
@@ -22,10 +23,11 @@ var lostWithout = map[string]string{
 	"OOMPolicy":  "one child out of memory stops all",
 }
 
-// Unit returns the name of the shipped unit for the data dir; empty if there is none for it, or no systemd.
+// Unit returns the name of the shipped systemd unit that runs a node in the data dir. It returns "" if
+// there is no such unit or no systemd.
 func (m Machine) Unit() string {
 	switch further, ours := strings.CutPrefix(filepath.Clean(m.Dir), "/var/lib/selfware"); {
-	case !ours || !m.has("/run/systemd/system"):
+	case !ours || !m.hasFile("/run/systemd/system"):
 	case further == "":
 		return "selfware-node.service"
 	case further[0] == '-':
@@ -34,30 +36,30 @@ func (m Machine) Unit() string {
 	return ""
 }
 
-// service checks how systemd runs the node.
-func (m Machine) service() []Finding {
+// checkSystemdService checks how systemd runs the node.
+func (m Machine) checkSystemdService() []Finding {
 	name, file := m.Unit(), "selfware-node.service"
 	if name == "" {
 		return nil
 	} else if name != file {
 		file = "selfware-node@.service"
 	}
-	return []Finding{m.unit(name, file), m.needrestart()}
+	return []Finding{m.checkUnitFile(name, file), m.checkNeedrestart()}
 }
 
-func (m Machine) unit(name, file string) Finding {
-	at := slices.IndexFunc(unitFolders, func(folder string) bool { return m.has(folder + "/" + file) })
+func (m Machine) checkUnitFile(name, file string) Finding {
+	at := slices.IndexFunc(unitFolders, func(folder string) bool { return m.hasFile(folder + "/" + file) })
 	if at < 0 {
 		return Found(Watch, "unit", "there is no %s: nothing starts the node at boot", file).Mend("install the package, or: make install")
 	}
 	shipped, _ := deploy.Units.ReadFile(file) // both are embedded
-	want, got := unitSettings(string(shipped)), unitSettings(m.read(unitFolders[at]+"/"+file)+m.dropIns(name, file))
+	want, got := parseUnitSettings(string(shipped)), parseUnitSettings(m.readFile(unitFolders[at]+"/"+file)+m.readDropIns(name, file))
 	var differ []string
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		switch {
 		case got[key] == want[key]:
-		case lostWithout[key] != "":
-			differ = append(differ, key+" ("+lostWithout[key]+")")
+		case effectIfChanged[key] != "":
+			differ = append(differ, key+" ("+effectIfChanged[key]+")")
 		default:
 			differ = append(differ, key)
 		}
@@ -65,21 +67,22 @@ func (m Machine) unit(name, file string) Finding {
 	switch {
 	case len(differ) > 0:
 		return Found(Watch, "unit", "it differs from the shipped one in %s", strings.Join(differ, ", ")).
-			Mend("see systemctl cat %s; with the package installed, systemctl revert %[1]s drops all changes", quoted(name))
-	case m.InNode && !m.has("/etc/systemd/system/multi-user.target.wants/"+name):
-		return Found(Watch, "unit", "it is not enabled: nothing starts the node at boot").Mend("systemctl enable %s", quoted(name))
+			Mend("see systemctl cat %s; with the package installed, systemctl revert %[1]s drops all changes", shellQuotePath(name))
+	case m.InNode && !m.hasFile("/etc/systemd/system/multi-user.target.wants/"+name):
+		return Found(Watch, "unit", "it is not enabled: nothing starts the node at boot").Mend("systemctl enable %s", shellQuotePath(name))
 	}
 	return Found(OK, "unit", "as shipped")
 }
 
-// dropIns returns the text of all files that change a unit, in the order in which they count.
-func (m Machine) dropIns(names ...string) (text string) {
+// readDropIns returns the content of all drop-in files of the named units, in the order in which systemd
+// applies them.
+func (m Machine) readDropIns(names ...string) (text string) {
 	byName := make(map[string]string)
 	for _, folder := range slices.Backward(unitFolders) {
 		for _, name := range slices.Backward(names) {
 			files, _ := filepath.Glob(filepath.Join(m.Root, folder, name+".d", "*.conf"))
 			for _, file := range files {
-				byName[filepath.Base(file)] = m.read(strings.TrimPrefix(file, m.Root))
+				byName[filepath.Base(file)] = m.readFile(strings.TrimPrefix(file, m.Root))
 			}
 		}
 	}
@@ -89,9 +92,10 @@ func (m Machine) dropIns(names ...string) (text string) {
 	return text
 }
 
-// unitSettings reads a unit, without what an administrator is expected to change: the folder and the
-// flags of the program, further variables and dependencies.
-func unitSettings(text string) map[string]string {
+// parseUnitSettings returns the settings of a unit, for comparison with the shipped unit. It leaves out
+// the folder and the flags of the program, which an administrator is expected to change. Each variable
+// and dependency becomes its own key, so that additional ones are no difference.
+func parseUnitSettings(text string) map[string]string {
 	all := make(map[string]string)
 	for line := range strings.Lines(text) {
 		key, value, ok := strings.Cut(line, "=")
@@ -111,11 +115,11 @@ func unitSettings(text string) map[string]string {
 	return all
 }
 
-func (m Machine) needrestart() Finding {
+func (m Machine) checkNeedrestart() Finding {
 	switch {
-	case !m.has("/usr/sbin/needrestart"):
+	case !m.hasFile("/usr/sbin/needrestart"):
 		return Found(OK, "needrestart", "not installed")
-	case m.has("/etc/needrestart/restart.d/selfware-node.service") && m.has("/etc/needrestart/conf.d/selfware.conf"):
+	case m.hasFile("/etc/needrestart/restart.d/selfware-node.service") && m.hasFile("/etc/needrestart/conf.d/selfware.conf"):
 		return Found(OK, "needrestart", "it does not restart the node")
 	}
 	return Found(Watch, "needrestart", "an update of one library would restart the node with all children").

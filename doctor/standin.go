@@ -7,13 +7,13 @@ import (
 	"sync"
 )
 
-// StandIn holds the ports of a node that does not exist yet, so that others can probe them.
+// StandIn listens on the ports of a node that does not exist yet, so that other nodes can probe them.
 type StandIn struct {
 	sockets []io.Closer
 	answers sync.WaitGroup
 }
 
-// Listen opens the four ports that begin at an address.
+// Listen opens the four ports of a node, beginning with first.
 func Listen(first netip.AddrPort) (*StandIn, error) {
 	udp, err := net.ListenPacket("udp", first.String())
 	if err != nil {
@@ -29,11 +29,11 @@ func Listen(first netip.AddrPort) (*StandIn, error) {
 		}
 		s.sockets = append(s.sockets, tcp)
 	}
-	s.answers.Go(func() { s.answer(udp) })
+	s.answers.Go(func() { s.answerPings(udp) })
 	return s, nil
 }
 
-func (s *StandIn) answer(udp net.PacketConn) {
+func (s *StandIn) answerPings(udp net.PacketConn) {
 	for buf := make([]byte, Datagram); ; {
 		_, from, err := udp.ReadFrom(buf)
 		if err != nil {
@@ -54,11 +54,12 @@ func (s *StandIn) Close() {
 // Callback is the answer of a node that has probed a StandIn.
 type Callback struct {
 	Report
-	// Small and Large are pings for the other direction: a machine that has not joined lacks the key of gossip.
+	// Small and Large are pings for probing in the other direction. A machine that has not joined cannot
+	// create them, because it lacks the gossip key.
 	Small, Large, Greeting []byte
 }
 
-// Prober probes the node that has answered.
+// Prober returns a Prober for the node that has answered.
 func (c Callback) Prober(from net.IP) Prober {
 	return Prober{From: from, Greeting: c.Greeting, Ping: func(size int) []byte {
 		if size > len(c.Small) {
