@@ -12,9 +12,10 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// actions returns those for the subject of the screen and for the selected row, remedies first.
-func (m *model) actions() (list []view.Action) {
-	s := m.screen()
+// availableActions returns the actions for the subject of the screen and for the selected row, with the
+// remedies for their problems first.
+func (m *model) availableActions() (list []view.Action) {
+	s := m.currentScreen()
 	add := func(some ...view.Action) {
 		for _, a := range some {
 			if a.Operation != "" && !slices.Contains(list, a) {
@@ -22,9 +23,9 @@ func (m *model) actions() (list []view.Action) {
 			}
 		}
 	}
-	for _, of := range []subject{s.subject, m.selected().subject} {
+	for _, of := range []subject{s.subject, m.selectedRow().subject} {
 		for _, p := range m.overview.Problems {
-			for i := 0; of.concerns(p) && i < len(p.Remedies); i++ {
+			for i := 0; of.hasProblem(p) && i < len(p.Remedies); i++ {
 				add(view.Action{Operation: p.Remedies[i].Action, Target: p.Remedies[i].Target})
 			}
 		}
@@ -38,7 +39,7 @@ func (m *model) actions() (list []view.Action) {
 	return list
 }
 
-// childActions returns those that would change something.
+// childActions returns the actions that would have an effect on a child.
 func childActions(r *api.ChildRow) (list []view.Action) {
 	c, phase, rollout := &r.Child, tree.Phase(r.Child.Status), r.Rollout
 	offer := func(operation string, useful bool) {
@@ -68,7 +69,7 @@ func childActions(r *api.ChildRow) (list []view.Action) {
 }
 
 func nodeActions(n api.NodeStatus) (list []view.Action) {
-	operations := []string{"drain", "undrain", "pause-node"} // other states hide whether it is drained
+	operations := []string{"drain", "undrain", "pause-node"} // in other states it is unknown whether the node is drained
 	if n.Paused != nil {
 		operations[2] = "resume-node"
 	}
@@ -86,30 +87,33 @@ func nodeActions(n api.NodeStatus) (list []view.Action) {
 	return list
 }
 
-// outcome is the answer to what a dialog has asked.
-type outcome struct {
+// actionResult is the result of a dialog's request.
+type actionResult struct {
 	preview view.Preview
-	changed bool // nothing was done, since more would happen than was shown
+	changed bool // nothing was done, since more would happen than the dialog showed
 	done    *api.Done
 	err     error
 }
 
-// ask does the dry run of a dialog and, if that is confirmed and still holds, the action.
-func ask(ctx context.Context, cfg Config, d dialog) (o outcome) {
+// runDialogRequest does the dry run of a dialog's action. If the user has confirmed the action and the
+// dry run still matches what the user saw, it also sends the action.
+func runDialogRequest(ctx context.Context, cfg Config, d dialog) (o actionResult) {
 	if o.preview, o.err = cfg.Client.DryRun(ctx, d.action); o.err != nil || d.stage != sending {
 		return o
 	}
-	if o.changed = o.preview.Stops > d.preview.Stops+d.preview.Stops/10 || needsNumber(o.preview) && !needsNumber(d.preview); o.changed {
+	o.changed = o.preview.Stops > d.preview.Stops+d.preview.Stops/10 || needsTypedCount(o.preview) && !needsTypedCount(d.preview)
+	if o.changed {
 		return o
 	}
-	done, err := carryOut(ctx, cfg.Client.Once(d.key), d.action, cfg.By+", top", strings.TrimSpace(d.why))
-	if o.err = err; err == nil {
+	done, err := sendAction(ctx, cfg.Client.Once(d.key), d.action, cfg.By+", top", strings.TrimSpace(d.why))
+	o.err = err
+	if err == nil {
 		o.done = &done
 	}
 	return o
 }
 
-func carryOut(ctx context.Context, cl *client.Client, a view.Action, by, why string) (api.Done, error) {
+func sendAction(ctx context.Context, cl *client.Client, a view.Action, by, why string) (api.Done, error) {
 	r := action.Request{Operation: a.Operation, Target: a.Target, To: a.To, For: a.For, Size: a.Size, Group: a.Group}
 	switch {
 	case action.Find(a.Operation).TakesReason:

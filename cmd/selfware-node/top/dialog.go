@@ -10,20 +10,22 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// needsNumber: so many children stop that their number has to be typed, as in the dashboard.
-func needsNumber(p view.Preview) bool { return p.Stops > 10 }
+// needsTypedCount reports whether so many children would stop that the user must confirm by typing their
+// number, as in the dashboard.
+func needsTypedCount(p view.Preview) bool { return p.Stops > 10 }
 
 type stage int
 
 const (
-	choosing   stage = iota // from the menu
-	entering                // the argument of the action
-	rehearsing              // waits for the dry run
+	choosing stage = iota // the user chooses an action from the menu
+	entering              // the user enters the argument of the action
+	awaitingDryRun
 	confirming
 	sending
 )
 
-// dialog leads from a menu to an action. Its targets are fixed when it opens, however the lists change.
+// dialog leads the user from a menu to a confirmed action. Its targets are fixed when it opens, even if
+// the lists change afterwards.
 type dialog struct {
 	stage
 	menu    []view.Action
@@ -34,47 +36,50 @@ type dialog struct {
 
 	argument, number, why string
 
-	key  string // of the request, so that a second attempt does nothing twice
-	busy bool   // its request is under way
+	key  string // idempotency key, so that a second attempt does not repeat the action
+	busy bool   // a request is in progress
 }
 
 func (m *model) whyNoActions() string {
 	switch {
 	case m.readOnly:
 		return "Actions are off: top runs with --readonly."
-	case m.lost != "":
+	case m.connectionError != "":
 		return "Actions are off until the node answers."
-	case m.leaderless():
+	case m.isLeaderless():
 		return "Actions are off until the node hears from a leader."
 	}
 	return ""
 }
 
 func (m *model) openMenu() {
-	if m.notice = m.whyNoActions(); m.notice != "" {
+	m.notice = m.whyNoActions()
+	if m.notice != "" {
 		return
 	}
-	if menu := m.actions(); menu != nil {
+	if menu := m.availableActions(); menu != nil {
 		m.dialog = &dialog{menu: menu}
 	} else {
 		m.notice = "There are no actions here: open a child or a node."
 	}
 }
 
-// prompt asks for the argument of an action; it is empty if there is none.
-func prompt(a view.Action) string {
+// argumentPrompt returns the prompt for the argument of an action, or "" if the action takes no
+// argument.
+func argumentPrompt(a view.Action) string {
 	return action.Find(a.Operation).Argument.Prompt()
 }
 
-// title is the command without an argument that is still to be entered.
-func title(a view.Action) string {
-	if prompt(a) != "" {
+// actionTitle returns the command line of an action, with "…" for an argument that has yet to be
+// entered.
+func actionTitle(a view.Action) string {
+	if argumentPrompt(a) != "" {
 		return a.Operation + " " + a.Target + " …"
 	}
 	return strings.TrimPrefix(a.CommandLine(), "selfware-node ")
 }
 
-// control is a choice or, with a text, a field.
+// control is a line of a dialog that the cursor can be on: a choice or, if text is set, an input field.
 type control struct {
 	label string
 	text  *string
@@ -84,13 +89,13 @@ func (d *dialog) controls() (list []control) {
 	switch d.stage {
 	case choosing:
 		for _, a := range d.menu {
-			list = append(list, control{label: title(a)})
+			list = append(list, control{label: actionTitle(a)})
 		}
 	case entering:
-		list = []control{{prompt(d.action), &d.argument}}
+		list = []control{{argumentPrompt(d.action), &d.argument}}
 	case confirming:
 		list = []control{{label: "No"}, {"Reason (optional): ", &d.why}}
-		if needsNumber(d.preview) {
+		if needsTypedCount(d.preview) {
 			list = append(list, control{"Type the number of children that stop: ", &d.number})
 		}
 		list = append(list, control{label: d.preview.Confirm})
@@ -98,17 +103,17 @@ func (d *dialog) controls() (list []control) {
 	return list
 }
 
-func (m *model) pressInDialog(k key) {
+func (m *model) handleDialogKey(k key) {
 	d := m.dialog
 	switch all := d.controls(); {
-	case d.stage == sending: // it cannot be taken back, and its answer has to be seen
+	case d.stage == sending: // the request cannot be canceled, and the user must see its answer
 	case k.name == "esc":
 		m.dialog = nil
-	case d.stage == rehearsing:
+	case d.stage == awaitingDryRun:
 	case k.name == "enter":
-		m.enter(d, d.cursor == len(all)-1)
+		m.handleDialogEnter(d, d.cursor == len(all)-1)
 	case all[d.cursor].text != nil && (k.text != "" || k.name == "backspace" || k.name == "ctrl-u"):
-		*all[d.cursor].text = edit(*all[d.cursor].text, k)
+		*all[d.cursor].text = editField(*all[d.cursor].text, k)
 	case k.name == "down" || k.name == "j" || k.name == "tab":
 		d.cursor = min(d.cursor+1, len(all)-1)
 	case k.name == "up" || k.name == "k" || k.name == "shift-tab":
@@ -118,28 +123,33 @@ func (m *model) pressInDialog(k key) {
 	}
 }
 
-func (m *model) enter(d *dialog, last bool) {
-	switch d.notice = ""; {
+func (m *model) handleDialogEnter(d *dialog, onLastControl bool) {
+	d.notice = ""
+	switch {
 	case d.stage == choosing:
-		if d.action, d.cursor, d.stage = d.menu[d.cursor], 0, rehearsing; prompt(d.action) != "" {
+		d.action = d.menu[d.cursor]
+		d.cursor = 0
+		d.stage = awaitingDryRun
+		if argumentPrompt(d.action) != "" {
 			d.stage = entering
 		}
 	case d.stage == entering:
-		d.takeArgument(strings.TrimSpace(d.argument))
+		d.setArgument(strings.TrimSpace(d.argument))
 	case d.cursor == 0:
 		m.dialog = nil
-	case !last:
+	case !onLastControl:
 		d.cursor++
-	case needsNumber(d.preview) && strings.ReplaceAll(strings.TrimSpace(d.number), ",", "") != strconv.Itoa(d.preview.Stops):
+	case needsTypedCount(d.preview) && strings.ReplaceAll(strings.TrimSpace(d.number), ",", "") != strconv.Itoa(d.preview.Stops):
 		d.notice, d.cursor = "Nothing was done: type the number of children that stop.", d.cursor-1
 	default:
-		if d.notice = m.whyNoActions(); d.notice == "" {
+		d.notice = m.whyNoActions()
+		if d.notice == "" {
 			d.stage = sending
 		}
 	}
 }
 
-func (d *dialog) takeArgument(text string) {
+func (d *dialog) setArgument(text string) {
 	switch action.Find(d.action.Operation).Argument {
 	case action.To:
 		d.action.To = text
@@ -152,21 +162,27 @@ func (d *dialog) takeArgument(text string) {
 			return
 		}
 	}
-	d.stage = rehearsing
+	d.stage = awaitingDryRun
 }
 
-// answered goes on with a dialog. Whenever it asks, the cursor is on "No".
-func (m *model) answered(d *dialog, o outcome) {
-	switch d.busy, d.cursor = false, 0; {
+// applyActionResult advances a dialog when its request has finished. It resets the cursor, so that a
+// confirmation always starts on "No".
+func (m *model) applyActionResult(d *dialog, o actionResult) {
+	d.busy = false
+	d.cursor = 0
+	switch {
 	case o.done != nil:
 		m.dialog, m.notice = nil, o.done.Message
 	case o.changed:
-		d.stage, d.preview, d.number, d.notice = confirming, o.preview, "", "Nothing was done: this is not what was shown before. Read it again."
+		d.stage = confirming
+		d.preview = o.preview
+		d.number = ""
+		d.notice = "Nothing was done: this is not what was shown before. Read it again."
 	case o.err == nil:
 		d.stage, d.preview = confirming, o.preview
 	case d.stage == sending:
 		d.stage, d.notice = confirming, o.err.Error()
-	case prompt(d.action) != "":
+	case argumentPrompt(d.action) != "":
 		d.stage, d.notice = entering, o.err.Error()
 	default:
 		d.stage, d.notice = choosing, o.err.Error()
@@ -177,34 +193,35 @@ func (m *model) drawDialog() []line {
 	d := m.dialog
 	var notice, controls []line
 	if d.notice != "" {
-		notice = window(m.say(red, d.notice), 0, 4)
+		notice = clampedSlice(m.wrapText(red, d.notice), 0, 4)
 	}
 	for i, c := range d.controls() {
 		if c.text != nil {
-			c.label += suffix(*c.text+"_", m.width-width(c.label)-2)
+			c.label += truncateLeft(*c.text+"_", m.width-textWidth(c.label)-2)
 		}
-		controls = append(controls, marked(line{margin, {c.label, plain}}, i == d.cursor))
+		controls = append(controls, withCursorColumn(line{margin, {c.label, plain}}, i == d.cursor))
 	}
 	var text []line
 	switch d.stage {
 	case choosing:
-		room := m.room() - 3 - len(notice)
-		text, controls = m.say(bold, "Actions; each shows its dry run first"), window(controls, d.cursor-room+1, room)
+		room := m.bodyHeight() - 3 - len(notice)
+		text, controls = m.wrapText(bold, "Actions; each shows its dry run first"), clampedSlice(controls, d.cursor-room+1, room)
 	case entering:
-		text = m.say(bold, title(d.action))
-	case rehearsing:
-		text = m.say(plain, "Waiting for the dry run of "+d.action.CommandLine())
+		text = m.wrapText(bold, actionTitle(d.action))
+	case awaitingDryRun:
+		text = m.wrapText(plain, "Waiting for the dry run of "+d.action.CommandLine())
 	case sending:
-		text = m.say(plain, "Waiting for the answer to "+d.action.CommandLine())
+		text = m.wrapText(plain, "Waiting for the answer to "+d.action.CommandLine())
 	case confirming:
-		text = m.preview(d.preview, m.room()-2-len(notice)-len(controls))
+		text = m.drawPreview(d.preview, m.bodyHeight()-2-len(notice)-len(controls))
 	}
 	return slices.Concat([]line{nil}, text, []line{nil}, notice, controls)
 }
 
-// preview shows as many steps as fit: the first ones, and the last, where those that wait are.
-func (m *model) preview(p view.Preview, room int) []line {
-	lines := slices.Concat(m.say(bold, p.Question), m.say(plain, p.Sentence), m.say(plain, "$ "+p.Command), []line{nil})
+// drawPreview draws the result of a dry run in at most room lines. If not all steps fit, it shows the
+// first and the last steps. The children that would wait are among the last.
+func (m *model) drawPreview(p view.Preview, room int) []line {
+	lines := slices.Concat(m.wrapText(bold, p.Question), m.wrapText(plain, p.Sentence), m.wrapText(plain, "$ "+p.Command), []line{nil})
 	var steps []line
 	for _, s := range p.Steps {
 		text := strings.TrimSuffix(strings.TrimSuffix(s.Path+" on "+s.Node, " on ")+": "+s.Why, ": ")
@@ -217,5 +234,5 @@ func (m *model) preview(p view.Preview, room int) []line {
 		n := max(0, min(left-1, len(steps)))
 		steps = slices.Replace(steps, n-n/2, len(steps)-n/2, line{{fmt.Sprintf("      … %d more", all-n), dim}})
 	}
-	return window(append(lines, steps...), 0, room)
+	return clampedSlice(append(lines, steps...), 0, room)
 }

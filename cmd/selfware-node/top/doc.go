@@ -1,8 +1,9 @@
-// Package top is `selfware-node top`.
+// Package top implements `selfware-node top`.
 //
-// A model holds all that is shown. Keys and answers change it, and draw turns it into lines; none of
-// these has a clock or does I/O. Run owns the model and sends the requests beside it, so a node that
-// hangs holds up no key.
+// A model holds everything that is shown. Key presses and answers from the node change the model, and
+// model.draw turns it into lines. None of this reads a clock or does I/O. Run owns the model and sends
+// requests in the background, so keys still work while a node hangs.
 //
-// All text passes line.fit on its way out, which escapes what could control a terminal.
+// All text passes through line.escapeAndTruncate before it is printed, which escapes characters that
+// could control a terminal.
 package top

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-const leastWidth, leastHeight = 50, 16
+const minWidth, minHeight = 50, 16
 
 const help = `↑ ↓  j k       move; also PgUp, PgDn, Home or g, End or G
 Enter  →       open: why above, and below the log or the children
@@ -29,10 +29,10 @@ CPU is in cores. BUDGET is the restart window: ▮ used, ▯ left.`
 
 var margin = span{" ", plain}
 
-func (m *model) tooSmall() bool { return m.width < leastWidth || m.height < leastHeight }
+func (m *model) isTerminalTooSmall() bool { return m.width < minWidth || m.height < minHeight }
 
-// frame returns the lines of the terminal.
-func (m *model) frame(color bool) (texts []string) {
+// renderFrame returns the text of each line of the terminal.
+func (m *model) renderFrame(color bool) (texts []string) {
 	for _, l := range m.draw() {
 		texts = append(texts, l.render(m.width, color))
 	}
@@ -42,29 +42,32 @@ func (m *model) frame(color bool) (texts []string) {
 func (m *model) draw() []line {
 	switch {
 	case m.once:
-		return append(m.header(), m.body()...)
-	case m.tooSmall():
-		return filled(m.say(plain, fmt.Sprintf("top needs %d columns and %d lines; q quits", leastWidth, leastHeight)), m.height)
+		return append(m.drawHeader(), m.drawBody()...)
+	case m.isTerminalTooSmall():
+		return padOrCutLines(m.wrapText(plain, fmt.Sprintf("top needs %d columns and %d lines; q quits", minWidth, minHeight)), m.height)
 	}
-	return slices.Concat(m.header(), filled(m.body(), m.room()), m.footer())
+	return slices.Concat(m.drawHeader(), padOrCutLines(m.drawBody(), m.bodyHeight()), m.drawFooter())
 }
 
-func (m *model) say(s style, text string) []line { return wrap(margin, span{text, s}, m.width) }
-
-// room is the number of lines between header and footer.
-func (m *model) room() int { return m.height - len(m.header()) - len(m.footer()) }
-
-func (m *model) textRoom() int {
-	if s := m.screen(); s.kind == detailScreen && s.path+s.node != "" {
-		return min(len(m.text()), m.room()*3/5)
-	}
-	return m.room()
+func (m *model) wrapText(s style, text string) []line {
+	return wrapWithLabel(margin, span{text, s}, m.width)
 }
 
-// tableRoom is the number of rows below the rule and the heading.
-func (m *model) tableRoom() int { return max(1, m.room()-len(m.upper())-2) }
+// bodyHeight returns the number of lines between header and footer.
+func (m *model) bodyHeight() int { return m.height - len(m.drawHeader()) - len(m.drawFooter()) }
 
-func (m *model) header() []line {
+// textHeight returns the number of lines for the text about the subject of the screen.
+func (m *model) textHeight() int {
+	if s := m.currentScreen(); s.kind == detailScreen && s.path+s.node != "" {
+		return min(len(m.drawSubjectText()), m.bodyHeight()*3/5)
+	}
+	return m.bodyHeight()
+}
+
+// tableHeight returns the number of table rows that fit below the divider and the column headings.
+func (m *model) tableHeight() int { return max(1, m.bodyHeight()-len(m.drawUpperPane())-2) }
+
+func (m *model) drawHeader() []line {
 	o, top := &m.overview, line{{" selfware", bold}}
 	if o.Act > 0 {
 		top = append(top, span{fmt.Sprint("  ✖ ", o.Act), red})
@@ -79,18 +82,18 @@ func (m *model) header() []line {
 	facts := fmt.Sprintf("  %s leads, %d of %d voters  %d of %d up  %s", cmp.Or(o.Leader, "nobody"), o.VotersAlive, o.Voters, o.Running, o.Children, clock)
 	lines := []line{append(top, span{facts, plain})}
 	if !m.once {
-		lines = append(lines, m.tabLine())
+		lines = append(lines, m.drawTabLine())
 	}
-	if m.lost != "" {
-		return append(lines, window(m.say(red, "NOT LIVE since "+clock+", trying again: "+strings.ReplaceAll(m.lost, "\n", "; ")), 0, 3)...)
+	if m.connectionError != "" {
+		return append(lines, clampedSlice(m.wrapText(red, "NOT LIVE since "+clock+", trying again: "+strings.ReplaceAll(m.connectionError, "\n", "; ")), 0, 3)...)
 	}
-	if m.leaderless() {
-		return append(lines, m.say(red, "NO LEADER: as of "+view.Span(o.Age)+" ago; nothing can be decided")...)
+	if m.isLeaderless() {
+		return append(lines, m.wrapText(red, "NO LEADER: as of "+view.Span(o.Age)+" ago; nothing can be decided")...)
 	}
 	return lines
 }
 
-func (m *model) tabLine() line {
+func (m *model) drawTabLine() line {
 	l := line{margin}
 	for i, name := range tabNames {
 		if i == m.tab {
@@ -99,21 +102,21 @@ func (m *model) tabLine() line {
 			l = append(l, span{" " + name + " ", dim})
 		}
 	}
-	if s := m.screen(); s.path+s.node != "" {
+	if s := m.currentScreen(); s.path+s.node != "" {
 		l = append(l, span{" › " + s.path + s.node, bold})
 	}
 	return l
 }
 
-func (m *model) footer() []line {
-	s, keys := m.screen(), "Enter open  Tab next  l log  / filter  s sort"
+func (m *model) drawFooter() []line {
+	s, keys := m.currentScreen(), "Enter open  Tab next  l log  / filter  s sort"
 	switch {
 	case m.notice != "":
-		return window(m.say(bold, m.notice), 0, 3)
+		return clampedSlice(m.wrapText(bold, m.notice), 0, 3)
 	case m.dialog != nil:
 		return []line{{{" ↑ ↓ choose  Enter go on  Esc close", dim}}}
 	case m.typing:
-		return []line{{{" /" + suffix(s.filter, m.width-3) + "_", bold}}}
+		return []line{{{" /" + truncateLeft(s.filter, m.width-3) + "_", bold}}}
 	case s.kind > timeTab:
 		keys = "Esc back  ↑ ↓ move  w why  l log  / filter"
 	}
@@ -123,56 +126,57 @@ func (m *model) footer() []line {
 	return []line{{{" ? help  q quit  " + keys, dim}}}
 }
 
-func (m *model) body() []line {
+func (m *model) drawBody() []line {
 	if m.dialog != nil {
 		return m.drawDialog()
 	}
-	s, lines := m.screen(), m.upper()
+	s, lines := m.currentScreen(), m.drawUpperPane()
 	switch {
 	case s.missing != "":
-		return append(lines, m.say(yellow, s.missing)...)
+		return append(lines, m.wrapText(yellow, s.missing)...)
 	case s.showsLog():
-		title, all, room, back := "log", m.logLines(), m.room()-len(lines)-1, 0
+		title, all, room, back := "log", m.drawLogLines(), m.bodyHeight()-len(lines)-1, 0
 		if s.kind == logScreen && s.cursor > 0 {
 			title, back = "log, held until End", s.cursor
 		}
-		return slices.Concat(lines, []line{m.rule(title)}, window(all, len(all)-room-back, room))
+		return slices.Concat(lines, []line{m.drawDivider(title)}, clampedSlice(all, len(all)-room-back, room))
 	case s.showsTable() && s.loaded:
-		return append(lines, m.table()...)
+		return append(lines, m.drawTable()...)
 	}
 	return lines
 }
 
-func (m *model) rule(title string) line {
-	if filter := m.screen().filter; filter != "" {
+func (m *model) drawDivider(title string) line {
+	if filter := m.currentScreen().filter; filter != "" {
 		title += ", with \"" + filter + "\""
 	}
-	return line{{"── " + title + " " + strings.Repeat("─", max(0, m.width-width(title)-4)), dim}}
+	return line{{"── " + title + " " + strings.Repeat("─", max(0, m.width-textWidth(title)-4)), dim}}
 }
 
-// upper returns what stands above the table or the log.
-func (m *model) upper() []line {
-	switch s := m.screen(); {
+// drawUpperPane draws what is shown above the table or the log.
+func (m *model) drawUpperPane() []line {
+	switch s := m.currentScreen(); {
 	case s.kind == problemsTab:
-		return m.problemList()
+		return m.drawProblemList()
 	case s.kind <= timeTab || s.kind == logScreen:
 		return nil
 	case s.showsTable():
-		return window(m.text(), 0, m.textRoom())
+		return clampedSlice(m.drawSubjectText(), 0, m.textHeight())
 	default:
-		return window(m.text(), s.cursor, m.textRoom())
+		return clampedSlice(m.drawSubjectText(), s.cursor, m.textHeight())
 	}
 }
 
-// problemList has a line for each problem, and the details of the selected one, or else of the first.
-func (m *model) problemList() (lines []line) {
-	list, cursor, room := m.problems(), m.screen().cursor, m.room()*3/5
+// drawProblemList draws one line for each problem. It expands the selected problem, or the first if none
+// is selected.
+func (m *model) drawProblemList() (lines []line) {
+	list, cursor, room := m.listedProblems(), m.currentScreen().cursor, m.bodyHeight()*3/5
 	if m.overview.Act+m.overview.Watch == 0 {
-		lines = m.say(bold, m.overview.Sentence)
+		lines = m.wrapText(bold, m.overview.Sentence)
 	}
 	if m.once {
 		for _, p := range list {
-			lines = append(lines, m.problem(p)...)
+			lines = append(lines, m.drawProblem(p)...)
 		}
 		return lines
 	}
@@ -183,15 +187,15 @@ func (m *model) problemList() (lines []line) {
 	if cursor >= len(list) {
 		open = 0
 	}
-	whole := window(m.problem(list[open]), 0, max(1, room-min(len(list)-1, 3)))
-	whole[0] = marked(whole[0][1:], open == cursor)
+	whole := clampedSlice(m.drawProblem(list[open]), 0, max(1, room-min(len(list)-1, 3)))
+	whole[0] = withCursorColumn(whole[0][1:], open == cursor)
 	n := max(1, room-len(whole))
 	from := max(0, open-n+1)
-	for i, p := range window(list, from, n) {
+	for i, p := range clampedSlice(list, from, n) {
 		if from+i == open {
 			lines = append(lines, whole...)
 		} else {
-			lines = append(lines, line{margin, shape(p.Severity), {p.Headline, plain}})
+			lines = append(lines, line{margin, severitySymbol(p.Severity), {p.Headline, plain}})
 		}
 	}
 	if len(list) > n {
@@ -200,7 +204,7 @@ func (m *model) problemList() (lines []line) {
 	return lines
 }
 
-func shape(s view.Severity) span {
+func severitySymbol(s view.Severity) span {
 	switch s {
 	case view.Act:
 		return span{"✖ ", red}
@@ -212,16 +216,16 @@ func shape(s view.Severity) span {
 	return span{"  ", plain}
 }
 
-func (m *model) problem(p view.Problem) (lines []line) {
+func (m *model) drawProblem(p view.Problem) (lines []line) {
 	if !p.Since.IsZero() {
-		p.Headline += " (for " + m.age(p.Since) + ")"
+		p.Headline += " (for " + m.formatAge(p.Since) + ")"
 	}
-	for _, l := range wrap(shape(p.Severity), span{p.Headline, bold}, m.width-1) {
-		lines = append(lines, marked(l, false))
+	for _, l := range wrapWithLabel(severitySymbol(p.Severity), span{p.Headline, bold}, m.width-1) {
+		lines = append(lines, withCursorColumn(l, false))
 	}
 	add := func(label, text string) {
 		if text != "" {
-			lines = append(lines, wrap(span{fmt.Sprintf("   %-8s", label), dim}, span{text, plain}, m.width)...)
+			lines = append(lines, wrapWithLabel(span{fmt.Sprintf("   %-8s", label), dim}, span{text, plain}, m.width)...)
 		}
 	}
 	add("cause:", p.Cause)
@@ -234,20 +238,20 @@ func (m *model) problem(p view.Problem) (lines []line) {
 	return lines
 }
 
-// concerns tells whether a problem is about the subject.
-func (of subject) concerns(p view.Problem) bool {
+// hasProblem reports whether p is about the subject.
+func (of subject) hasProblem(p view.Problem) bool {
 	return p.ID == of.problem || of.path != "" && (p.Path == of.path || p.Culprit == of.path) || of.node != "" && p.Node == of.node && p.Path == ""
 }
 
-// text says all that is known of the subject of the screen.
-func (m *model) text() (lines []line) {
-	s := m.screen()
+// drawSubjectText draws the problems and the explanation of the screen's subject, or the help text.
+func (m *model) drawSubjectText() (lines []line) {
+	s := m.currentScreen()
 	for _, p := range m.overview.Problems {
 		if s.kind == detailScreen && s.path != "" {
-			p.Output, p.Remedies = nil, window(p.Remedies, 0, 1) // room for the decisions
+			p.Output, p.Remedies = nil, clampedSlice(p.Remedies, 0, 1) // leave room for the decisions
 		}
-		if s.concerns(p) {
-			lines = append(lines, m.problem(p)...)
+		if s.hasProblem(p) {
+			lines = append(lines, m.drawProblem(p)...)
 		}
 	}
 	var b strings.Builder
@@ -257,39 +261,39 @@ func (m *model) text() (lines []line) {
 	case s.why.Child.Path != "":
 		show.Why(&b, s.why, show.Style{Now: m.overview.Now, Person: true, Dates: show.DatesFirst})
 	case s.node != "":
-		b.WriteString(m.nodeFacts())
+		b.WriteString(m.describeNode())
 	case s.path == "" && lines == nil:
 		b.WriteString("This problem has ended.")
 	}
 	for text := range strings.Lines(b.String()) {
 		indent := len(text) - len(strings.TrimLeft(text, " "))
 		if text != "\n" || s.kind != detailScreen {
-			lines = append(lines, wrap(span{" " + text[:indent], plain}, span{strings.TrimSpace(text), plain}, m.width)...)
+			lines = append(lines, wrapWithLabel(span{" " + text[:indent], plain}, span{strings.TrimSpace(text), plain}, m.width)...)
 		}
 	}
 	return lines
 }
 
-func (m *model) logLines() (lines []line) {
-	log := m.screen().log
+func (m *model) drawLogLines() (lines []line) {
+	log := m.currentScreen().log
 	for _, l := range log.lines {
 		text := span{l.Text, plain}
 		if l.Event != "" {
 			text = span{"── " + l.Text, dim}
 		}
-		lines = append(lines, wrap(span{" " + m.clock(l.Time) + " ", dim}, text, m.width)...)
+		lines = append(lines, wrapWithLabel(span{" " + m.formatTime(l.Time) + " ", dim}, text, m.width)...)
 	}
 	if log.err != nil {
-		return append(lines, m.say(yellow, log.err.Error())...)
+		return append(lines, m.wrapText(yellow, log.err.Error())...)
 	}
 	if lines == nil && log.asked.path != "" {
-		return m.say(dim, "No lines.")
+		return m.wrapText(dim, "No lines.")
 	}
 	return lines
 }
 
-// clock writes a time, with its date unless it is near.
-func (m *model) clock(at time.Time) string {
+// formatTime formats a time of day. It adds the date if the time is more than 12 hours from now.
+func (m *model) formatTime(at time.Time) string {
 	switch {
 	case at.IsZero():
 		return ""
@@ -299,7 +303,7 @@ func (m *model) clock(at time.Time) string {
 	return at.Local().Format(time.TimeOnly)
 }
 
-func (m *model) age(since time.Time) string {
+func (m *model) formatAge(since time.Time) string {
 	if since.IsZero() {
 		return "-"
 	}

@@ -15,18 +15,19 @@ import (
 )
 
 const (
-	// readTimeout is how long a node may take before it counts as gone.
+	// readTimeout is how long a node may take to answer before it counts as unreachable.
 	readTimeout = 5 * time.Second
-	// spareRows are loaded before and after the visible ones, so that scrolling waits for nothing.
+	// spareRows is the number of rows that are loaded before and after the visible rows, so that
+	// scrolling does not wait.
 	spareRows = 10
 
 	maxRows, maxEvents      = 1000, 1000
 	maxLogLines, maxLogText = 1000, 2000
 )
 
-// query is what a screen needs of the node.
+// query says which data a screen needs from the node.
 type query struct {
-	children      api.ChildQuery // none without a limit
+	children      api.ChildQuery // not requested if Limit is 0
 	why           string
 	nodes, events bool
 }
@@ -35,7 +36,7 @@ type query struct {
 type content struct {
 	asked   query
 	loaded  bool
-	missing string // why there is none
+	missing string // the error message if the subject was not found
 
 	page     api.ChildPage
 	offset   int
@@ -45,15 +46,15 @@ type content struct {
 	events   []api.Event // oldest first
 }
 
-func (m *model) query() query {
-	s := m.screen()
+func (m *model) currentQuery() query {
+	s := m.currentScreen()
 	q := query{nodes: s.kind == nodesTab || s.node != "", events: s.kind == timeTab}
 	if s.kind != logScreen {
 		q.why = s.path
 	}
 	if s.showsChildren() {
 		q.children = api.ChildQuery{
-			Path: s.path, Node: s.node, Filter: s.filter, Sort: s.order(), Supervisors: s.kind == treesTab,
+			Path: s.path, Node: s.node, Filter: s.filter, Sort: s.sortOrder(), Supervisors: s.kind == treesTab,
 			Offset: max(0, s.top/spareRows-1) * spareRows, Limit: min(m.height+2*spareRows, maxRows),
 		}
 	} else if s.path != "" {
@@ -62,8 +63,9 @@ func (m *model) query() query {
 	return q
 }
 
-// fetch asks the node's own replica. had are the events that the screen has already.
-func fetch(ctx context.Context, cl *client.Client, q query, had []api.Event) (o view.Overview, c content, err error) {
+// fetchContent answers a query from the node's own replica. oldEvents are the events that the screen
+// already has.
+func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []api.Event) (o view.Overview, c content, err error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	c, cl = content{asked: q, loaded: true, offset: q.children.Offset}, cl.Stale()
@@ -83,12 +85,12 @@ func fetch(ctx context.Context, cl *client.Client, q query, had []api.Event) (o 
 		c.why, err = cl.Why(ctx, q.why)
 	}
 	if q.events && err == nil {
-		c.events, err = newEvents(ctx, cl, had, o.Index)
+		c.events, err = fetchEvents(ctx, cl, oldEvents, o.Index)
 	}
 	if o.Leader == "" {
-		c.doubt(&c.why.Child)
+		c.markUncertain(&c.why.Child)
 		for i := range c.page.Rows {
-			c.doubt(&c.page.Rows[i].Child)
+			c.markUncertain(&c.page.Rows[i].Child)
 		}
 	}
 	if hasStatus(err, http.StatusNotFound) {
@@ -102,59 +104,61 @@ func hasStatus(err error, status int) bool {
 	return ok && p.Status == status
 }
 
-// doubt takes back what nobody can know without a leader.
-func (c *content) doubt(child *api.ChildStatus) {
+// markUncertain sets the status of a child to "unknown" if it cannot be known without a leader.
+func (c *content) markUncertain(child *api.ChildStatus) {
 	one := []api.ChildStatus{*child}
 	show.Doubt(c.nodeList, []api.TreeStatus{{Children: one}})
 	*child = one[0]
 }
 
-// newEvents asks only for what has happened since, unless that is too much or the index has gone back.
-func newEvents(ctx context.Context, cl *client.Client, had []api.Event, index uint64) ([]api.Event, error) {
-	if n := len(had); n > 0 && had[n-1].Index <= index {
-		more, err := cl.Events(ctx, position(&had[n-1]), maxEvents)
+// fetchEvents returns the latest events. It fetches only the events after oldEvents, unless there are
+// too many or the log index has gone back.
+func fetchEvents(ctx context.Context, cl *client.Client, oldEvents []api.Event, index uint64) ([]api.Event, error) {
+	if n := len(oldEvents); n > 0 && oldEvents[n-1].Index <= index {
+		more, err := cl.Events(ctx, eventPosition(&oldEvents[n-1]), maxEvents)
 		if len(more) < maxEvents && !hasStatus(err, http.StatusGone) {
-			return slices.Concat(had[max(0, n+len(more)-maxEvents):], more), err
+			return slices.Concat(oldEvents[max(0, n+len(more)-maxEvents):], more), err
 		}
 	}
 	return cl.Events(ctx, "", maxEvents)
 }
 
-// take keeps an answer. After an error the last one stays on the screen.
-func (m *model) take(s *screen, o view.Overview, c content, err error) {
+// applyContent stores an answer in the model. After an error, the previous answer stays on the screen.
+func (m *model) applyContent(s *screen, o view.Overview, c content, err error) {
 	if err != nil {
-		m.lost, s.asked = err.Error(), c.asked
+		m.connectionError, s.asked = err.Error(), c.asked
 		return
 	}
-	m.lost, m.overview, s.content = "", o, c
+	m.connectionError, m.overview, s.content = "", o, c
 }
 
-// logQuery asks for the end of a log. It is not followed, so a program that writes much costs no more than
-// another. While the reader has scrolled back it is whole, and is not asked again.
+// logQuery asks for the last lines of a log. The log is polled and not streamed, so a program that
+// writes a lot costs no more than any other. While the user has scrolled back, whole is set: the maximum
+// number of lines is fetched once and not refreshed.
 type logQuery struct {
 	path, text string
 	lines      int
 	whole      bool
 }
 
-type output struct {
+type logResult struct {
 	asked logQuery
 	lines []api.LogLine
 	err   error
 }
 
-func (m *model) logQuery() logQuery {
-	s := m.screen()
+func (m *model) currentLogQuery() logQuery {
+	s := m.currentScreen()
 	if s.kind == logScreen && s.cursor > 0 {
 		return logQuery{s.path, s.filter, maxLogLines, true}
 	}
 	return logQuery{s.path, s.filter, m.height, false}
 }
 
-func fetchLog(ctx context.Context, cl *client.Client, q logQuery) output {
+func fetchLog(ctx context.Context, cl *client.Client, q logQuery) logResult {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	out, opt := output{asked: q}, client.LogOptions{Last: q.lines, Details: true}
+	out, opt := logResult{asked: q}, client.LogOptions{Last: q.lines, Details: true}
 	if q.text != "" {
 		opt.Grep = "(?i)" + regexp.QuoteMeta(q.text)
 	}
@@ -168,8 +172,9 @@ func fetchLog(ctx context.Context, cl *client.Client, q logQuery) output {
 	return out
 }
 
-// takeLog keeps the last lines if their node is gone, since they may tell why.
-func (s *screen) takeLog(out output) {
+// applyLog stores the lines of a log. If the request failed, it keeps the previous lines, since they may
+// show why the child's node is unreachable.
+func (s *screen) applyLog(out logResult) {
 	if out.err != nil && out.lines == nil {
 		out.lines = s.log.lines
 	}

@@ -7,70 +7,75 @@ import (
 	"unicode/utf8"
 )
 
-// maxTyped is the length of a field, in bytes.
-const maxTyped = 160
+// maxFieldBytes limits the length of an input field.
+const maxFieldBytes = 160
 
-// key is a key by its name, and the text that it would type. What is pasted has no name.
+// key is a key press, with the name of the key and the text that it types. Pasted text has no name.
 type key struct{ name, text string }
 
-// edit returns the text of a field after a key.
-func edit(text string, k key) string {
+// editField returns the text of an input field after a key press.
+func editField(text string, k key) string {
 	switch {
 	case k.name == "backspace":
 		_, n := utf8.DecodeLastRuneInString(text)
 		return text[:len(text)-n]
 	case k.name == "ctrl-u":
 		return ""
-	case len(text)+len(k.text) > maxTyped:
+	case len(text)+len(k.text) > maxFieldBytes:
 		return text
 	}
 	return text + k.text
 }
 
-func (m *model) press(k key) {
-	s := m.screen()
-	switch m.notice = ""; {
+func (m *model) handleKey(k key) {
+	s := m.currentScreen()
+	m.notice = ""
+	switch {
 	case k.name == "ctrl-c":
 		m.quit = true
-	case m.tooSmall(): // nobody answers a question that cannot be read
+	case m.isTerminalTooSmall(): // the user must not confirm a question that cannot be read
 		m.quit = k.name == "q"
 	case m.dialog != nil:
-		m.pressInDialog(k)
+		m.handleDialogKey(k)
 	case m.typing:
-		if s.filter = edit(s.filter, k); k.name == "esc" {
+		s.filter = editField(s.filter, k)
+		if k.name == "esc" {
 			s.filter = ""
 		}
-		s.cursor, s.held, m.typing = 0, "", k.name != "esc" && k.name != "enter"
-	case m.distance(k.name) != 0:
-		m.move(m.distance(k.name))
+		s.cursor = 0
+		s.followedRow = ""
+		m.typing = k.name != "esc" && k.name != "enter"
+	case m.cursorDelta(k.name) != 0:
+		m.moveCursor(m.cursorDelta(k.name))
 	default:
-		m.command(k.name)
+		m.handleCommandKey(k.name)
 	}
-	m.settle()
+	m.clampCursor()
 }
 
-func (m *model) distance(name string) int {
-	page := m.textRoom() - 1
-	if m.screen().showsTable() {
-		page = m.tableRoom()
+func (m *model) cursorDelta(keyName string) int {
+	page := m.textHeight() - 1
+	if m.currentScreen().showsTable() {
+		page = m.tableHeight()
 	}
 	const all = math.MaxInt32 / 2
-	return map[string]int{"up": -1, "k": -1, "down": 1, "j": 1, "pgup": -page, "pgdn": page, "home": -all, "g": -all, "end": all, "G": all}[name]
+	return map[string]int{"up": -1, "k": -1, "down": 1, "j": 1, "pgup": -page, "pgdn": page, "home": -all, "g": -all, "end": all, "G": all}[keyName]
 }
 
-func (m *model) move(by int) {
-	s := m.screen()
+func (m *model) moveCursor(by int) {
+	s := m.currentScreen()
 	if s.kind == logScreen {
 		by = -by
 	}
-	s.cursor, s.held = s.cursor+by, ""
-	if m.settle(); s.cursor > 0 {
-		s.held = m.selected().key
+	s.cursor, s.followedRow = s.cursor+by, ""
+	m.clampCursor()
+	if s.cursor > 0 {
+		s.followedRow = m.selectedRow().key
 	}
 }
 
-func (m *model) command(name string) {
-	switch s := m.screen(); name {
+func (m *model) handleCommandKey(keyName string) {
+	switch s := m.currentScreen(); keyName {
 	case "q":
 		m.quit = true
 	case "tab":
@@ -79,32 +84,32 @@ func (m *model) command(name string) {
 		m.opened, m.tab = nil, (m.tab+len(m.tabs)-1)%len(m.tabs)
 	case "esc", "left":
 		if s.filter == "" {
-			m.opened = window(m.opened, 0, len(m.opened)-1)
+			m.opened = clampedSlice(m.opened, 0, len(m.opened)-1)
 		}
 		s.filter = ""
 	case "enter", "right":
-		m.open(detailScreen, m.selected().subject)
+		m.openScreen(detailScreen, m.selectedRow().subject)
 	case "w":
 		if s.kind <= timeTab {
-			m.open(whyScreen, m.selected().subject)
+			m.openScreen(whyScreen, m.selectedRow().subject)
 		} else {
-			m.open(whyScreen, s.subject)
+			m.openScreen(whyScreen, s.subject)
 		}
 	case "l":
-		m.open(logScreen, subject{path: m.selected().path})
+		m.openScreen(logScreen, subject{path: m.selectedRow().path})
 	case "?":
-		m.open(helpScreen, subject{})
+		m.openScreen(helpScreen, subject{})
 	case "/":
 		m.typing = s.showsTable() || s.showsLog()
 	case "s":
-		s.sort, s.cursor, s.held = s.sort+1, 0, ""
+		s.sort, s.cursor, s.followedRow = s.sort+1, 0, ""
 	case ".":
 		m.openMenu()
 	}
 }
 
-// open shows a screen, or goes back to it if it is open already.
-func (m *model) open(k kind, of subject) {
+// openScreen shows a screen, or returns to it if it is already open.
+func (m *model) openScreen(k kind, of subject) {
 	if of == (subject{}) && k != helpScreen {
 		m.notice = "There is nothing to open for this row."
 		return
@@ -118,7 +123,8 @@ func (m *model) open(k kind, of subject) {
 	m.opened = append(m.opened, &screen{kind: k, subject: of})
 }
 
-// keyNames are by what a terminal sends; of an escape sequence, without ESC and the byte after it.
+// keyNames returns the names of keys by the input that a terminal sends. Escape sequences are listed
+// without ESC and the byte after it.
 func keyNames() (controls map[rune]string, sequences map[string]string) {
 	controls = map[rune]string{'\r': "enter", '\n': "enter", '\t': "tab", 0x1b: "esc", 0x7f: "backspace", 8: "backspace", 3: "ctrl-c", 12: "ctrl-l", 21: "ctrl-u", 26: "ctrl-z"}
 	return controls, map[string]string{
@@ -127,17 +133,18 @@ func keyNames() (controls map[rune]string, sequences map[string]string) {
 	}
 }
 
-// decoder makes keys of bytes, which may come in any pieces.
-type decoder struct {
+// keyDecoder turns terminal input into key presses. The input may be split at any byte.
+type keyDecoder struct {
 	rest    string
 	pasting bool
 }
 
-// maxSequence is how much is kept of an escape sequence that has not ended.
-const maxSequence = 64
+// maxSequenceBytes limits how much of an unfinished escape sequence is kept.
+const maxSequenceBytes = 64
 
-// feed takes more bytes. None mean that nothing has come for a while, so a lone ESC is that key.
-func (d *decoder) feed(data string) (keys []key) {
+// decodeInput decodes more input. Empty data means that nothing has arrived for a while, so a pending
+// ESC is the Escape key and not the start of a sequence.
+func (d *keyDecoder) decodeInput(data string) (keys []key) {
 	controls, sequences := keyNames()
 	for d.rest += data; d.rest != ""; {
 		r, n := utf8.DecodeRuneInString(d.rest)
@@ -148,7 +155,7 @@ func (d *decoder) feed(data string) (keys []key) {
 		case strings.HasPrefix(d.rest, "\x1b[") || strings.HasPrefix(d.rest, "\x1bO"):
 			end := strings.IndexFunc(d.rest[2:], func(r rune) bool { return r < ' ' || r >= '@' }) + 1
 			if end == 0 {
-				d.rest = d.rest[:min(len(d.rest), maxSequence)]
+				d.rest = d.rest[:min(len(d.rest), maxSequenceBytes)]
 				return keys
 			}
 			body := d.rest[2 : 2+end]
@@ -159,7 +166,8 @@ func (d *decoder) feed(data string) (keys []key) {
 		if d.pasting && k.name != "ctrl-c" {
 			k.name = ""
 		}
-		if d.rest = d.rest[n:]; k != (key{}) {
+		d.rest = d.rest[n:]
+		if k != (key{}) {
 			keys = append(keys, k)
 		}
 	}

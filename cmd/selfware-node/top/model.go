@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// kind is a sort of screen. The first four are the tabs.
+// kind is the type of a screen. The first four are the tabs.
 type kind int
 
 const (
@@ -18,32 +18,32 @@ const (
 	treesTab
 	nodesTab
 	timeTab
-	detailScreen // text above; below, the log of a worker or the workers of anything else
-	whyScreen    // that text alone
+	detailScreen // text at the top; below it the log of a worker, or else the subject's workers
+	whyScreen    // only the text of detailScreen
 	logScreen
 	helpScreen
 )
 
 var tabNames = [...]string{"problems", "trees", "nodes", "time line"}
 
-// subject is what a row or a screen is about: a path or a node, or the problem that led there, or both.
+// subject is what a row or a screen is about: a path or a node, a problem, or both.
 type subject struct{ path, node, problem string }
 
-// screen is one tab, or something that was opened.
+// screen is a tab, or a view that the user has opened from a tab.
 type screen struct {
 	kind
 	subject
 	filter string
 	sort   int
 
-	// cursor counts the rows of a list, in which problems come before children. In a text it is the
-	// first line, and in a log the distance from the end.
-	cursor int
-	top    int    // the first row of the table that is visible
-	held   string // the key of the row that the cursor follows; empty until it is moved
+	// cursor is the index of the selected row in a list, where problems come before children. In a text
+	// it is the first visible line, and in a log it is the distance from the end.
+	cursor      int
+	top         int    // the first row of the table that is visible
+	followedRow string // the key of the row that the cursor follows; empty until the user moves the cursor
 
 	content
-	log output
+	log logResult
 }
 
 type model struct {
@@ -54,12 +54,12 @@ type model struct {
 	tab    int
 	opened []*screen
 
-	overview view.Overview
-	lost     string // why the node does not answer; empty if it does
+	overview        view.Overview
+	connectionError string // why the node does not answer; empty if it does
 
-	typing bool // the filter
+	typing bool // the user is typing the filter
 	dialog *dialog
-	notice string // until the next key
+	notice string // shown until the next key press
 	quit   bool
 }
 
@@ -71,30 +71,31 @@ func newModel(readOnly bool) *model {
 	return m
 }
 
-func (m *model) screen() *screen {
+func (m *model) currentScreen() *screen {
 	if n := len(m.opened); n > 0 {
 		return m.opened[n-1]
 	}
 	return &m.tabs[m.tab]
 }
 
-// leaderless: what the node knows may be out of date, and nothing can be changed through it.
-func (m *model) leaderless() bool { return m.overview.Leader == "" || m.overview.Age > 2*time.Second }
+// isLeaderless reports whether the node has no recent contact with a leader. Then its data may be out of
+// date, and it cannot perform actions.
+func (m *model) isLeaderless() bool { return m.overview.Leader == "" || m.overview.Age > 2*time.Second }
 
-func (s *screen) ofWorker() bool { return s.page.Of != nil && !s.page.Of.Child.Supervisor }
+func (s *screen) isAboutWorker() bool { return s.page.Of != nil && !s.page.Of.Child.Supervisor }
 
 func (s *screen) showsLog() bool {
-	return s.kind == logScreen || s.kind == detailScreen && s.ofWorker()
+	return s.kind == logScreen || s.kind == detailScreen && s.isAboutWorker()
 }
 
 func (s *screen) showsChildren() bool {
-	return s.kind <= treesTab || s.kind == detailScreen && s.path+s.node != "" && !s.ofWorker()
+	return s.kind <= treesTab || s.kind == detailScreen && s.path+s.node != "" && !s.isAboutWorker()
 }
 
 func (s *screen) showsTable() bool { return s.kind <= timeTab || s.showsChildren() }
 
-// order is what the table is sorted by; empty if it cannot be sorted.
-func (s *screen) order() string {
+// sortOrder returns what the table is sorted by, or "" if it cannot be sorted.
+func (s *screen) sortOrder() string {
 	orders := []string{""}
 	if s.kind == nodesTab {
 		orders = []string{"worst", "name", "cpu", "memory", "children"}
@@ -104,11 +105,11 @@ func (s *screen) order() string {
 	return orders[s.sort%len(orders)]
 }
 
-// problems returns those that are rows of this screen.
-func (m *model) problems() (list []view.Problem) {
-	s := m.screen()
+// listedProblems returns the problems that are rows of the current screen.
+func (m *model) listedProblems() (list []view.Problem) {
+	s := m.currentScreen()
 	for _, p := range m.overview.Problems {
-		if s.kind == problemsTab && matches(s.filter, p.Headline, p.Cause, p.Path, p.Node) {
+		if s.kind == problemsTab && matchesFilter(s.filter, p.Headline, p.Cause, p.Path, p.Node) {
 			list = append(list, p)
 		}
 	}
@@ -119,18 +120,18 @@ func (m *model) problems() (list []view.Problem) {
 type row struct {
 	subject
 	key   string
-	place int
-	cells func() line // only visible rows are drawn
+	index int
+	cells func() line // a function, so that only visible rows are drawn
 }
 
-// rows returns those that are loaded, and the number of all.
-func (m *model) rows() (rows []row, total int) {
-	s, place := m.screen(), 0
+// loadedRows returns the rows that are loaded, and the total number of rows.
+func (m *model) loadedRows() (rows []row, total int) {
+	s, place := m.currentScreen(), 0
 	add := func(key string, of subject, cells func() line) {
 		rows = append(rows, row{of, key, place, cells})
 		place++
 	}
-	for _, p := range m.problems() {
+	for _, p := range m.listedProblems() {
 		of := subject{path: cmp.Or(p.Culprit, p.Path), problem: p.ID}
 		if of.path == "" {
 			of.node = p.Node
@@ -146,56 +147,58 @@ func (m *model) rows() (rows []row, total int) {
 		}
 		return rows, total
 	case s.kind == nodesTab:
-		for _, n := range m.nodes() {
+		for _, n := range m.sortedNodeRows() {
 			add(n.ID, subject{node: n.Name}, n.cells)
 		}
 	case s.kind == timeTab:
 		for i := range slices.Backward(s.events) {
-			if e := &s.events[i]; matches(s.filter, e.Sentence, e.Path, e.Node, e.Verdict) {
-				add(position(e), subjectOf(e), func() line { return m.eventCells(e) })
+			if e := &s.events[i]; matchesFilter(s.filter, e.Sentence, e.Path, e.Node, e.Verdict) {
+				add(eventPosition(e), eventSubject(e), func() line { return m.eventCells(e) })
 			}
 		}
 	}
 	return rows, place
 }
 
-func position(e *api.Event) string { return fmt.Sprint(e.Index, ".", e.N) }
+func eventPosition(e *api.Event) string { return fmt.Sprint(e.Index, ".", e.N) }
 
-func subjectOf(e *api.Event) subject {
+func eventSubject(e *api.Event) subject {
 	if e.Path != "" {
 		return subject{path: e.Path}
 	}
 	return subject{node: e.Node}
 }
 
-// selected returns the row under the cursor; without one, the subject of the screen.
-func (m *model) selected() row {
-	s := m.screen()
-	rows, _ := m.rows()
-	if i := slices.IndexFunc(rows, func(r row) bool { return r.place == s.cursor }); i >= 0 {
+// selectedRow returns the row under the cursor. If there is none, it returns a row for the subject of
+// the screen.
+func (m *model) selectedRow() row {
+	s := m.currentScreen()
+	rows, _ := m.loadedRows()
+	if i := slices.IndexFunc(rows, func(r row) bool { return r.index == s.cursor }); i >= 0 {
 		return rows[i]
 	}
 	return row{subject: s.subject}
 }
 
-// settle keeps the cursor on its row and in sight, after anything has changed.
-func (m *model) settle() {
-	s := m.screen()
+// clampCursor keeps the cursor on its row and scrolls it into view. It must be called after every
+// change.
+func (m *model) clampCursor() {
+	s := m.currentScreen()
 	switch {
 	case s.kind == logScreen:
 		s.cursor = max(0, min(s.cursor, maxLogLines))
 		if s.log.asked.whole {
-			s.cursor = max(0, min(s.cursor, len(m.logLines())-m.room()+1))
+			s.cursor = max(0, min(s.cursor, len(m.drawLogLines())-m.bodyHeight()+1))
 		}
 	case !s.showsTable():
-		s.cursor = max(0, min(s.cursor, len(m.text())-m.textRoom()))
+		s.cursor = max(0, min(s.cursor, len(m.drawSubjectText())-m.textHeight()))
 	default:
-		rows, total := m.rows()
-		if i := slices.IndexFunc(rows, func(r row) bool { return r.key == s.held }); i >= 0 {
-			s.cursor = rows[i].place
+		rows, total := m.loadedRows()
+		if i := slices.IndexFunc(rows, func(r row) bool { return r.key == s.followedRow }); i >= 0 {
+			s.cursor = rows[i].index
 		}
 		s.cursor = max(0, min(s.cursor, total-1))
-		skip, room := len(m.problems()), m.tableRoom()
+		skip, room := len(m.listedProblems()), m.tableHeight()
 		s.top = max(0, min(s.top, s.cursor-skip, total-skip-room), s.cursor-skip-room+1)
 	}
 }

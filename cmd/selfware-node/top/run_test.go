@@ -29,7 +29,7 @@ type mockNode struct {
 func newMockNode(t *testing.T) *mockNode {
 	n, s := &mockNode{changes: make(chan string, 10)}, newScene("no such file")
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		answer, known := map[string]any{"/v1/problems": s.list, "/v1/children": s.screen().page, "/v1/dry-run": view.Preview{Question: "Really?", Stops: int(n.stops.Load())}}[r.URL.Path]
+		answer, known := map[string]any{"/v1/problems": s.list, "/v1/children": s.currentScreen().page, "/v1/dry-run": view.Preview{Question: "Really?", Stops: int(n.stops.Load())}}[r.URL.Path]
 		switch body, _ := io.ReadAll(r.Body); {
 		case n.gone.Load():
 			panic(http.ErrAbortHandler)
@@ -113,7 +113,7 @@ func TestEachOperationHasItsRouteAndKeepsTheReason(t *testing.T) {
 		if a.OnNode() {
 			route = "nodes/x/" + strings.TrimSuffix(operation, "-node")
 		}
-		if o := ask(t.Context(), n.Config, dialog{stage: sending, action: a, key: "k", why: "mended"}); o.done == nil {
+		if o := runDialogRequest(t.Context(), n.Config, dialog{stage: sending, action: a, key: "k", why: "mended"}); o.done == nil {
 			t.Fatal(o.err)
 		}
 		if got := <-n.changes; !strings.HasPrefix(got, "/v1/"+route+" ") || strings.Count(got, "mended") != 1 {

@@ -49,13 +49,13 @@ func newScene(said string) *scene {
 }
 
 func (s *scene) answer() {
-	q, shop := s.query(), api.ChildRow{Child: api.ChildStatus{Path: "shop", Supervisor: true, Status: "running"}, Running: 468, Wanted: 468, Pool: true}
+	q, shop := s.currentQuery(), api.ChildRow{Child: api.ChildStatus{Path: "shop", Supervisor: true, Status: "running"}, Running: 468, Wanted: 468, Pool: true}
 	c := content{asked: q, loaded: true, offset: q.children.Offset}
-	all := slices.DeleteFunc(slices.Clone(s.children), func(r api.ChildRow) bool { return !matches(q.children.Filter+" "+q.children.Path, r.Child.Path) })
+	all := slices.DeleteFunc(slices.Clone(s.children), func(r api.ChildRow) bool { return !matchesFilter(q.children.Filter+" "+q.children.Path, r.Child.Path) })
 	if q.children.Supervisors {
 		all = []api.ChildRow{shop}
 	}
-	c.page = api.ChildPage{Total: len(all), Rows: window(all, c.offset, q.children.Limit)}
+	c.page = api.ChildPage{Total: len(all), Rows: clampedSlice(all, c.offset, q.children.Limit)}
 	for _, r := range append(all, shop) {
 		if r.Child.Path == q.children.Path {
 			c.page.Of = new(r)
@@ -64,20 +64,20 @@ func (s *scene) answer() {
 	}
 	c.nodeList = []api.NodeStatus{{ID: "1", Name: "n1", Status: "alive", Leader: true}, {ID: "3", Name: "n3", Status: "lost", Voter: true, Address: "10.0.0.3:7400", Version: "1.0", Reason: s.said}}
 	c.events = []api.Event{{Index: 1, At: now.Add(-24 * time.Hour), Node: "n3", Sentence: "node n3 is lost"}, {Index: 2, At: now, Path: "pay/worker", Sentence: s.said}}
-	s.take(s.screen(), s.list, c, s.err)
-	s.screen().takeLog(output{asked: s.logQuery(), lines: []api.LogLine{{Time: now, Text: s.said}, {Time: now, Text: "run 3 ends", Event: "end"}}})
+	s.applyContent(s.currentScreen(), s.list, c, s.err)
+	s.currentScreen().applyLog(logResult{asked: s.currentLogQuery(), lines: []api.LogLine{{Time: now, Text: s.said}, {Time: now, Text: "run 3 ends", Event: "end"}}})
 	switch d := s.dialog; {
-	case d != nil && d.stage == rehearsing:
+	case d != nil && d.stage == awaitingDryRun:
 		p := view.Preview{Question: "Go on?", Sentence: "40 children stop.", Confirm: "Stop 40 children", Command: d.action.CommandLine(), Stops: 40}
 		for i, r := range s.children[:p.Stops] {
 			p.Steps = append(p.Steps, view.Step{Round: i + 1, Does: "stop", Path: r.Child.Path, Node: r.Child.Node, Why: r.Child.Reason})
 		}
-		s.answered(d, outcome{preview: p})
+		s.applyActionResult(d, actionResult{preview: p})
 	case d != nil && d.stage == sending:
 		s.sent++
-		s.answered(d, outcome{done: &api.Done{Message: "Accepted: " + d.action.CommandLine()}})
+		s.applyActionResult(d, actionResult{done: &api.Done{Message: "Accepted: " + d.action.CommandLine()}})
 	}
-	s.settle()
+	s.clampCursor()
 }
 
 func (s *scene) keys(names string) {
@@ -86,8 +86,8 @@ func (s *scene) keys(names string) {
 		if len(name) == 1 {
 			k.text = name
 		}
-		s.press(k)
-		s.frame(true) // before the answer, too
+		s.handleKey(k)
+		s.renderFrame(true) // before the answer, too
 		s.answer()
 	}
 }
@@ -107,7 +107,7 @@ func TestScreens(t *testing.T) {
 		}
 		s.answer()
 		s.keys(d.Input)
-		return "|" + strings.Join(slices.Compact(s.frame(false)), "\n|")
+		return "|" + strings.Join(slices.Compact(s.renderFrame(false)), "\n|")
 	})
 }
 
@@ -119,9 +119,9 @@ func TestAnyKeysAtAnySizeWithHostileText(t *testing.T) {
 			s.width, s.height = 1+r.IntN(200), 1+r.IntN(60)
 		}
 		s.keys(names[r.IntN(len(names))])
-		lines := s.frame(false)
+		lines := s.renderFrame(false)
 		if len(lines) != s.height || slices.ContainsFunc(lines, func(l string) bool {
-			return width(l) > s.width || strings.ToValidUTF8(l, "") != l || strings.ContainsFunc(l, func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Cf) })
+			return textWidth(l) > s.width || strings.ToValidUTF8(l, "") != l || strings.ContainsFunc(l, func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Cf) })
 		}) {
 			t.Fatalf("at %d×%d: %q", s.width, s.height, lines)
 		}
@@ -134,11 +134,11 @@ func TestAnyKeysAtAnySizeWithHostileText(t *testing.T) {
 func TestCursorFollowsItsRow(t *testing.T) {
 	s := newScene("")
 	s.keys("j j j j")
-	was := s.selected().path
+	was := s.selectedRow().path
 	s.list.Problems = nil
 	slices.Reverse(s.children[:12])
-	if s.answer(); s.selected().path != was {
-		t.Errorf("from %s to %s", was, s.selected().path)
+	if s.answer(); s.selectedRow().path != was {
+		t.Errorf("from %s to %s", was, s.selectedRow().path)
 	}
 }
 
@@ -146,8 +146,8 @@ func TestKeysInAnyPieces(t *testing.T) {
 	const input = "ä\x1b[A\x1bOB\x1b[1;5X\x1b[200~.\r\x1b[B\x1b[201~\r\x1b"
 	want := []key{{"ä", "ä"}, {name: "up"}, {name: "down"}, {text: "."}, {name: "enter"}, {name: "esc"}}
 	for cut := range len(input) {
-		var d decoder
-		if got := slices.Concat(d.feed(input[:cut]), d.feed(input[cut:]), d.feed("")); !slices.Equal(got, want) {
+		var d keyDecoder
+		if got := slices.Concat(d.decodeInput(input[:cut]), d.decodeInput(input[cut:]), d.decodeInput("")); !slices.Equal(got, want) {
 			t.Errorf("cut at %d: %q", cut, got)
 		}
 	}

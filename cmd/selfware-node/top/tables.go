@@ -12,9 +12,9 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// table draws the visible rows, below a rule and their heading.
-func (m *model) table() []line {
-	s, skip, room := m.screen(), len(m.problems()), m.tableRoom()
+// drawTable draws a divider, the column headings and the visible rows.
+func (m *model) drawTable() []line {
+	s, skip, room := m.currentScreen(), len(m.listedProblems()), m.tableHeight()
 	if m.once {
 		room = onceRows
 	}
@@ -27,38 +27,40 @@ func (m *model) table() []line {
 	case timeTab:
 		what, names = "events", "TIME WHAT"
 	}
-	grid, selected := []line{{shape("")}}, -1
+	grid, selected := []line{{severitySymbol("")}}, -1
 	for name := range strings.FieldsSeq(names) {
 		grid[0] = append(grid[0], span{name, bold})
 	}
-	rows, total := m.rows()
+	rows, total := m.loadedRows()
 	for _, r := range rows {
-		if at := r.place - skip - s.top; at >= 0 && at < room {
-			if r.place == s.cursor && !m.once {
+		if at := r.index - skip - s.top; at >= 0 && at < room {
+			if r.index == s.cursor && !m.once {
 				selected = len(grid)
 			}
 			grid = append(grid, r.cells())
 		}
 	}
-	if total -= skip; total == 0 {
-		return []line{m.rule("no " + what)}
+	total -= skip
+	if total == 0 {
+		return []line{m.drawDivider("no " + what)}
 	}
-	lines := []line{m.rule(fmt.Sprintf("%s %d to %d of %d, by %s", what, s.top+1, min(total, s.top+room), total, cmp.Or(s.order(), "newest")))}
-	for i, l := range aligned(grid, m.width-1) {
-		lines = append(lines, marked(l, i == selected))
+	lines := []line{m.drawDivider(fmt.Sprintf("%s %d to %d of %d, by %s", what, s.top+1, min(total, s.top+room), total, cmp.Or(s.sortOrder(), "newest")))}
+	for i, l := range alignColumns(grid, m.width-1) {
+		lines = append(lines, withCursorColumn(l, i == selected))
 	}
 	return lines
 }
 
-// aligned pads rows of a shape, a name, figures and a remark. If room is short the remark goes first, then
-// the name is cut to a third of the line, and then the last figures go.
-func aligned(grid []line, room int) []line {
+// alignColumns pads the cells of a table to fit into room columns. Each row has a symbol, a name,
+// figures and a remark. If the table is too wide, the remark is dropped first. Then the name is cut to a
+// third of the line, and then the last figures are dropped.
+func alignColumns(grid []line, room int) []line {
 	const gap, leastRemark, longestFigure = 2, 8, 16
 	last := len(grid[0]) - 1
 	widths, used := make([]int, last+1), 0
 	for i := range last {
 		for _, cells := range grid {
-			widths[i] = max(widths[i], width(cells[i].text)+gap*min(i, 1))
+			widths[i] = max(widths[i], textWidth(cells[i].text)+gap*min(i, 1))
 		}
 		if i > 1 {
 			widths[i] = min(widths[i], longestFigure+gap)
@@ -72,8 +74,9 @@ func aligned(grid []line, room int) []line {
 	}
 	for k, cells := range grid {
 		for i := 1; i < min(shown, last); i++ {
-			if cells[i].text = suffix(cells[i].text, widths[i]-gap); i < shown-1 {
-				cells[i].text += strings.Repeat(" ", max(0, widths[i]-width(cells[i].text)))
+			cells[i].text = truncateLeft(cells[i].text, widths[i]-gap)
+			if i < shown-1 {
+				cells[i].text += strings.Repeat(" ", max(0, widths[i]-textWidth(cells[i].text)))
 			}
 		}
 		grid[k] = cells[:shown]
@@ -81,9 +84,10 @@ func aligned(grid []line, room int) []line {
 	return grid
 }
 
-// cellsOf puts a dash for what is not known. Only trouble has a color.
-func cellsOf(s view.Severity, name, state string, figures []string, remark string) line {
-	l := line{shape(s), {name, plain}, {state, shape(s).style}}
+// rowCells returns the cells of a table row, with a dash for each unknown figure. Only a row with a
+// problem gets a color.
+func rowCells(s view.Severity, name, state string, figures []string, remark string) line {
+	l := line{severitySymbol(s), {name, plain}, {state, severitySymbol(s).style}}
 	for _, text := range figures {
 		l = append(l, span{cmp.Or(text, "-"), plain})
 	}
@@ -92,24 +96,25 @@ func cellsOf(s view.Severity, name, state string, figures []string, remark strin
 
 func (m *model) childCells(r *api.ChildRow) line {
 	c, remark := &r.Child, ""
-	figures := []string{c.Node, "", "", meter(c.Budget), fmt.Sprint(r.Restarts)}
+	figures := []string{c.Node, "", "", formatRestartMeter(c.Budget), fmt.Sprint(r.Restarts)}
 	if r.Memory > 0 {
-		figures[1], figures[2] = fmt.Sprintf("%.2f", r.CPU), memory(r.Memory, r.MemoryLimit)
+		figures[1], figures[2] = fmt.Sprintf("%.2f", r.CPU), formatMemory(r.Memory, r.MemoryLimit)
 	}
 	switch {
 	case c.Supervisor:
 		figures[0] = fmt.Sprint(r.Running, "/", r.Wanted)
-		return cellsOf(r.Severity, c.Path, c.Status, figures, r.Rollout)
+		return rowCells(r.Severity, c.Path, c.Status, figures, r.Rollout)
 	case c.Status != string(tree.PhaseRunning):
 		remark = strings.TrimPrefix(c.Reason, c.Path+" ")
 	case c.Paused != nil:
 		remark = "paused by " + c.Paused.By
 	}
-	return cellsOf(r.Severity, c.Path, c.Status, append(figures, m.age(c.Since)), remark)
+	return rowCells(r.Severity, c.Path, c.Status, append(figures, m.formatAge(c.Since)), remark)
 }
 
-// meter has a box for each restart of a budget, or numbers if they are many.
-func meter(b tree.Budget) string {
+// formatRestartMeter shows a restart limit as one box for each restart, or as numbers if there are too
+// many for boxes.
+func formatRestartMeter(b tree.Budget) string {
 	const boxes = 6
 	if max(b.Max, b.Used) > boxes {
 		return fmt.Sprint(b.Used, "/", b.Max)
@@ -117,7 +122,7 @@ func meter(b tree.Budget) string {
 	return strings.Repeat("▮", max(0, b.Used)) + strings.Repeat("▯", max(0, b.Max-b.Used))
 }
 
-func memory(used, limit int64) string {
+func formatMemory(used, limit int64) string {
 	unit, name, digits := float64(1<<20), "M", 0
 	if max(used, limit) >= 4<<30 {
 		unit, name, digits = 1<<30, "G", 1
@@ -140,7 +145,7 @@ func (m *model) eventCells(e *api.Event) line {
 	case d.After.Used > d.Before.Used:
 		s = view.Watch
 	}
-	return line{shape(s), {m.clock(e.At), dim}, {e.Sentence, plain}}
+	return line{severitySymbol(s), {m.formatTime(e.At), dim}, {e.Sentence, plain}}
 }
 
 type nodeRow struct {
@@ -149,24 +154,24 @@ type nodeRow struct {
 	severity view.Severity
 }
 
-// nodes returns those of the tab, filtered and sorted.
-func (m *model) nodes() (list []*nodeRow) {
-	s := m.screen()
+// sortedNodeRows returns the rows of the nodes tab, filtered and sorted.
+func (m *model) sortedNodeRows() (list []*nodeRow) {
+	s := m.currentScreen()
 	for _, n := range s.nodeList {
-		if matches(s.filter, n.Name, n.Status, role(n)) {
-			list = append(list, m.nodeRow(n))
+		if matchesFilter(s.filter, n.Name, n.Status, nodeRole(n)) {
+			list = append(list, m.newNodeRow(n))
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *nodeRow) int { return cmp.Compare(b.weight(s.order()), a.weight(s.order())) })
+	slices.SortStableFunc(list, func(a, b *nodeRow) int { return cmp.Compare(b.sortKey(s.sortOrder()), a.sortKey(s.sortOrder())) })
 	return list
 }
 
-func (m *model) nodeRow(n api.NodeStatus) *nodeRow {
-	r, all := &nodeRow{NodeStatus: n}, m.screen().usage
+func (m *model) newNodeRow(n api.NodeStatus) *nodeRow {
+	r, all := &nodeRow{NodeStatus: n}, m.currentScreen().usage
 	if i := slices.IndexFunc(all, func(u api.NodeUsage) bool { return u.ID == n.ID }); i >= 0 {
 		r.usage = all[i]
 	}
-	if i := slices.IndexFunc(m.overview.Problems, subject{node: n.Name}.concerns); i >= 0 {
+	if i := slices.IndexFunc(m.overview.Problems, subject{node: n.Name}.hasProblem); i >= 0 {
 		r.severity = m.overview.Problems[i].Severity
 	} else if n.Status == "lost" || n.Status == "suspect" {
 		r.severity = view.Watch
@@ -174,7 +179,7 @@ func (m *model) nodeRow(n api.NodeStatus) *nodeRow {
 	return r
 }
 
-func (n *nodeRow) weight(order string) float64 {
+func (n *nodeRow) sortKey(order string) float64 {
 	switch order {
 	case "worst":
 		return float64(slices.Index([]view.Severity{view.Note, view.Watch, view.Act}, n.severity))
@@ -188,7 +193,7 @@ func (n *nodeRow) weight(order string) float64 {
 	return 0
 }
 
-func role(n api.NodeStatus) string {
+func nodeRole(n api.NodeStatus) string {
 	switch {
 	case n.Leader:
 		return "leader"
@@ -201,17 +206,18 @@ func role(n api.NodeStatus) string {
 }
 
 func (n *nodeRow) cells() line {
-	u, figures := n.usage.Machine, []string{role(n.NodeStatus), fmt.Sprint(n.Children), "", "", "", ""}
+	u, figures := n.usage.Machine, []string{nodeRole(n.NodeStatus), fmt.Sprint(n.Children), "", "", "", ""}
 	if u.Cores > 0 {
-		figures[2], figures[3], figures[4] = fmt.Sprintf("%.1f/%d", u.CPU, u.Cores), memory(u.Memory, u.MemoryTotal), fmt.Sprintf("%.0f %%", 100*u.Pressure)
+		figures[2], figures[3], figures[4] = fmt.Sprintf("%.1f/%d", u.CPU, u.Cores), formatMemory(u.Memory, u.MemoryTotal), fmt.Sprintf("%.0f %%", 100*u.Pressure)
 	}
 	if u.DiskWrites > 0 {
 		figures[5] = fmt.Sprintf("%.0f ms", 1000*u.DiskP99)
 	}
-	return cellsOf(n.severity, n.Name, n.Status, figures, n.Reason)
+	return rowCells(n.severity, n.Name, n.Status, figures, n.Reason)
 }
 
-// findNode prefers a node that is there to one of the same name that has left.
+// findNode returns the node with a name. It prefers a current member to a node of the same name that has
+// left.
 func (s *screen) findNode(name string) (found api.NodeStatus) {
 	for _, n := range s.nodeList {
 		if n.Name == name && (found.Name == "" || n.Status != "left") {
@@ -221,17 +227,17 @@ func (s *screen) findNode(name string) (found api.NodeStatus) {
 	return found
 }
 
-func (m *model) nodeFacts() string {
-	n := m.screen().findNode(m.screen().node)
+func (m *model) describeNode() string {
+	n := m.currentScreen().findNode(m.currentScreen().node)
 	if n.Name == "" {
 		return ""
 	}
-	facts := []string{n.Name + ": " + n.Status, role(n), "at " + n.Address, "version " + n.Version}
+	facts := []string{n.Name + ": " + n.Status, nodeRole(n), "at " + n.Address, "version " + n.Version}
 	for _, name := range slices.Sorted(maps.Keys(n.Labels)) {
 		facts = append(facts, name+"="+n.Labels[name])
 	}
 	if n.Paused != nil {
 		facts = append(facts, strings.TrimSuffix("paused by "+n.Paused.By+": "+n.Paused.Why, ": "))
 	}
-	return visible(strings.Join(facts, ", ")) + "\n" + visible(n.Reason)
+	return escapeInvisible(strings.Join(facts, ", ")) + "\n" + escapeInvisible(n.Reason)
 }

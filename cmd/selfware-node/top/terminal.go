@@ -13,12 +13,12 @@ import (
 	"golang.org/x/term"
 )
 
-// The modes are the alternate screen, the cursor, wrapping and bracketed paste.
+// enterModes and leaveModes switch the alternate screen, the cursor, line wrapping and bracketed paste.
 const (
 	enterModes = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?2004h"
 	leaveModes = "\x1b[m\x1b[H\x1b[J\x1b[?2004l\x1b[?7h\x1b[?25h\x1b[?1049l"
-	// escapeWait is how many milliseconds the rest of an escape sequence may take.
-	escapeWait = 50
+	// escapeWaitMillis is how long to wait for the rest of an escape sequence.
+	escapeWaitMillis = 50
 )
 
 type terminal struct {
@@ -27,21 +27,23 @@ type terminal struct {
 	shown   []string
 }
 
-// enter takes over the terminal, also again.
-func (t *terminal) enter() error {
+// enterRawMode puts the terminal into raw mode and switches to the alternate screen. It may be called
+// again, and then causes a full repaint.
+func (t *terminal) enterRawMode() error {
 	was, err := term.MakeRaw(int(t.in.Fd()))
 	if err != nil {
 		return fmt.Errorf("cannot set up the terminal: %w", err)
 	}
-	if t.shown = nil; t.saved == nil {
+	t.shown = nil
+	if t.saved == nil {
 		t.saved = was
 		_, err = t.out.WriteString(enterModes)
 	}
 	return err
 }
 
-// leave restores it. That fails only if it is gone.
-func (t *terminal) leave() {
+// restore undoes enterRawMode. It ignores errors, which occur only if the terminal is gone.
+func (t *terminal) restore() {
 	if t.saved != nil {
 		_, _ = t.out.WriteString(leaveModes)
 		_ = term.Restore(int(t.in.Fd()), t.saved)
@@ -49,39 +51,42 @@ func (t *terminal) leave() {
 	}
 }
 
-// suspend does what Ctrl-Z does outside raw mode. A signal to the own thread stops it before the call returns.
-func (t *terminal) suspend() error {
-	t.leave()
+// suspendProcess does what Ctrl-Z does outside raw mode. It sends the signal to the calling thread, so
+// that the process stops before the call returns.
+func (t *terminal) suspendProcess() error {
+	t.restore()
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	return errors.Join(unix.Tgkill(os.Getpid(), unix.Gettid(), unix.SIGTSTP), t.enter())
+	return errors.Join(unix.Tgkill(os.Getpid(), unix.Gettid(), unix.SIGTSTP), t.enterRawMode())
 }
 
-// size returns that of a terminal, or the given one if it has none.
-func size(f *os.File, width, height int) (int, int) {
+// terminalSizeOr returns the size of the terminal f, or the given size if f has none.
+func terminalSizeOr(f *os.File, width, height int) (int, int) {
 	if w, h, err := term.GetSize(int(f.Fd())); err == nil && w > 0 && h > 0 {
 		return w, h
 	}
 	return width, height
 }
 
-// paint sends the lines that have changed.
-func (t *terminal) paint(lines []string) (err error) {
+// paintChangedLines writes the lines that differ from those on the screen.
+func (t *terminal) paintChangedLines(lines []string) (err error) {
 	var b strings.Builder
 	for i, text := range lines {
 		if i >= len(t.shown) || t.shown[i] != text {
 			fmt.Fprintf(&b, "\x1b[%dH\x1b[K%s", i+1, text)
 		}
 	}
-	if t.shown = lines; b.Len() > 0 {
+	t.shown = lines
+	if b.Len() > 0 {
 		_, err = t.out.WriteString(b.String())
 	}
 	return err
 }
 
-// readKeys blocks until ctx ends or the terminal is gone. It polls: a read could not be interrupted, and
-// the shell shares the flags of the file.
-func (t *terminal) readKeys(ctx context.Context, take func([]key)) error {
+// readKeys passes key presses to onKeys until ctx ends or the terminal is gone. It uses poll(2), because
+// a blocking read could not be interrupted, and non-blocking mode would also affect the shell, which
+// shares the file's flags.
+func (t *terminal) readKeys(ctx context.Context, onKeys func([]key)) error {
 	woken, wake, err := os.Pipe()
 	if err != nil {
 		return err
@@ -89,11 +94,11 @@ func (t *terminal) readKeys(ctx context.Context, take func([]key)) error {
 	defer woken.Close()
 	context.AfterFunc(ctx, func() { wake.Close() })
 	fds := []unix.PollFd{{Fd: int32(t.in.Fd()), Events: unix.POLLIN}, {Fd: int32(woken.Fd()), Events: unix.POLLIN}}
-	var d decoder
+	var d keyDecoder
 	for buf := make([]byte, 4096); ; {
 		wait := -1
 		if d.rest == "\x1b" && !d.pasting {
-			wait = escapeWait
+			wait = escapeWaitMillis
 		}
 		n, err := unix.Poll(fds, wait)
 		switch {
@@ -107,6 +112,6 @@ func (t *terminal) readKeys(ctx context.Context, take func([]key)) error {
 		if err != nil {
 			return err
 		}
-		take(d.feed(string(buf[:n])))
+		onKeys(d.decodeInput(string(buf[:n])))
 	}
 }

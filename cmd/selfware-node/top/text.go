@@ -25,8 +25,8 @@ type span struct {
 
 type line []span
 
-// visible escapes control characters, and those that hide or reorder text.
-func visible(text string) string {
+// escapeInvisible escapes control characters, and characters that hide or reorder text.
+func escapeInvisible(text string) string {
 	var b strings.Builder
 	b.Grow(len(text))
 	for _, r := range text {
@@ -42,9 +42,9 @@ func visible(text string) string {
 	return b.String()
 }
 
-// cells estimates the width of a character. Terminals disagree on it; since they are told not to wrap,
-// an error spoils no other line.
-func cells(r rune) int {
+// runeWidth estimates how many columns a character takes. Terminals disagree on this. Since line
+// wrapping is off, a wrong estimate affects no other line.
+func runeWidth(r rune) int {
 	switch {
 	case r < 0x300:
 		return 1
@@ -56,42 +56,43 @@ func cells(r rune) int {
 	return 1
 }
 
-func width(text string) (n int) {
+func textWidth(text string) (n int) {
 	for _, r := range text {
-		n += cells(r)
+		n += runeWidth(r)
 	}
 	return n
 }
 
-// prefix returns as much of a text as fits.
-func prefix(text string, room int) string {
+// prefixThatFits returns the longest prefix of text that fits into room columns.
+func prefixThatFits(text string, room int) string {
 	for i, r := range text {
-		if room -= cells(r); room < 0 {
+		room -= runeWidth(r)
+		if room < 0 {
 			return text[:i]
 		}
 	}
 	return text
 }
 
-// suffix keeps the end of a text, which tells paths apart.
-func suffix(text string, room int) string {
-	if over := width(text) - room; over > 0 {
-		return "…" + text[len(prefix(text, over+1)):]
+// truncateLeft shortens text to room columns. It keeps the end, which is where paths differ.
+func truncateLeft(text string, room int) string {
+	if over := textWidth(text) - room; over > 0 {
+		return "…" + text[len(prefixThatFits(text, over+1)):]
 	}
 	return text
 }
 
-// fit makes a line harmless, and cuts it to a width.
-func (l line) fit(room int) line {
+// escapeAndTruncate escapes the control characters in a line and cuts it to room columns.
+func (l line) escapeAndTruncate(room int) line {
 	out, total := make(line, len(l)), 0
 	for i, s := range l {
-		out[i] = span{visible(s.text), s.style}
-		total += width(out[i].text)
+		out[i] = span{escapeInvisible(s.text), s.style}
+		total += textWidth(out[i].text)
 	}
 	for i := 0; total > room; i++ {
-		n := width(out[i].text)
+		n := textWidth(out[i].text)
 		if n >= room {
-			out[i].text = prefix(out[i].text, room-1) + "…"
+			out[i].text = prefixThatFits(out[i].text, room-1) + "…"
 			return out[:i+1]
 		}
 		total, room = total-n, room-n
@@ -99,10 +100,10 @@ func (l line) fit(room int) line {
 	return out
 }
 
-// render returns what is sent to the terminal.
+// render returns the line as it is sent to the terminal.
 func (l line) render(room int, color bool) string {
 	var b strings.Builder
-	for _, s := range l.fit(room) {
+	for _, s := range l.escapeAndTruncate(room) {
 		if color && s.style != plain && s.text != "" {
 			s.text = "\x1b[" + string(s.style) + "m" + s.text + "\x1b[m"
 		}
@@ -111,35 +112,39 @@ func (l line) render(room int, color bool) string {
 	return strings.TrimRight(b.String(), " ")
 }
 
-// wrap breaks a text at spaces. It hangs behind its label.
-func wrap(label, text span, room int) (lines []line) {
-	room = max(2, room-width(label.text))
-	for rest := visible(text.text); ; label.text = strings.Repeat(" ", width(label.text)) {
-		part := prefix(rest, room)
+// wrapWithLabel breaks text into lines at spaces. The first line begins with label, and the other lines
+// are indented by the label's width.
+func wrapWithLabel(label, text span, room int) (lines []line) {
+	room = max(2, room-textWidth(label.text))
+	for rest := escapeInvisible(text.text); ; label.text = strings.Repeat(" ", textWidth(label.text)) {
+		part := prefixThatFits(rest, room)
 		if i := strings.LastIndexByte(part, ' '); part != rest && i > room/2 {
 			part = part[:i+1]
 		}
 		lines = append(lines, line{label, {part, text.style}})
-		if rest = rest[len(part):]; rest == "" {
+		rest = rest[len(part):]
+		if rest == "" {
 			return lines
 		}
 	}
 }
 
-// window returns at most n items from a place on.
-func window[T any](all []T, from, n int) []T {
+// clampedSlice returns up to n items, beginning at the index from. Both are clamped to the bounds of
+// all.
+func clampedSlice[T any](all []T, from, n int) []T {
 	all = all[max(0, min(from, len(all))):]
 	n = max(0, min(n, len(all)))
 	return all[:n:n]
 }
 
-// filled returns exactly n lines.
-func filled(lines []line, n int) []line {
-	return append(window(lines, 0, n), make([]line, max(0, n-len(lines)))...)
+// padOrCutLines returns exactly n lines.
+func padOrCutLines(lines []line, n int) []line {
+	return append(clampedSlice(lines, 0, n), make([]line, max(0, n-len(lines)))...)
 }
 
-// marked puts the cursor before a line, or the room for it. It shows without colors, too.
-func marked(l line, selected bool) line {
+// withCursorColumn puts ">" before a selected line and a space before any other, so that the selection
+// is visible without colors too.
+func withCursorColumn(l line, selected bool) line {
 	out := append(line{{" ", plain}}, l...)
 	if selected {
 		out[0].text = ">"
@@ -150,8 +155,8 @@ func marked(l line, selected bool) line {
 	return out
 }
 
-// matches tells whether each word of a filter is part of some text, in any case.
-func matches(filter string, texts ...string) bool {
+// matchesFilter reports whether each word of filter occurs in one of the texts, ignoring case.
+func matchesFilter(filter string, texts ...string) bool {
 	for word := range strings.FieldsSeq(strings.ToLower(filter)) {
 		if !strings.Contains(strings.ToLower(strings.Join(texts, " ")), word) {
 			return false
