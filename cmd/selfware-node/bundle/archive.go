@@ -14,14 +14,14 @@ import (
 	"time"
 )
 
-const policy = `Never in a bundle: keys, tokens, credentials, values of secrets, snapshots, the raft log, the content of env files.
+const privacyPolicy = `Never in a bundle: keys, tokens, credentials, values of secrets, snapshots, the raft log, the content of env files.
 Only as its length in bytes, such as ‹12›: values of env, arguments, URLs, output of programs, and each word in
 reasons and logs of nodes that is not one of selfware's own, a number, or a name.
 In it: names of nodes, children, programs, files, users, variables and secrets; labels; addresses.
 The folder logs is there only on request, and is NOT filtered.
 `
 
-// Bundle is the files of an archive.
+// Bundle holds the files of a support bundle.
 type Bundle struct {
 	made time.Time
 
@@ -30,7 +30,7 @@ type Bundle struct {
 	missing []string
 }
 
-func (b *Bundle) add(name, text string) {
+func (b *Bundle) addFile(name, text string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if text != "" {
@@ -40,35 +40,36 @@ func (b *Bundle) add(name, text string) {
 
 func (b *Bundle) addJSON(name string, v any) {
 	text, _ := json.MarshalIndent(v, "", " ") // these types are made for JSON
-	b.add(name, string(text)+"\n")
+	b.addFile(name, string(text)+"\n")
 }
 
-// miss notes why something is left out, and tells whether it is.
-func (b *Bundle) miss(what string, why error) bool {
+// noteIfMissing records that something is missing from the bundle if err is not nil. It reports whether
+// err is not nil.
+func (b *Bundle) noteIfMissing(what string, err error) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if why != nil {
-		b.missing = append(b.missing, what+": "+why.Error())
+	if err != nil {
+		b.missing = append(b.missing, what+": "+err.Error())
 	}
-	return why != nil
+	return err != nil
 }
 
-// Missing says what could not be had, and why.
+// Missing lists what could not be collected, and why.
 func (b *Bundle) Missing() []string { return slices.Sorted(slices.Values(b.missing)) }
 
-func (b *Bundle) manifest() string {
+func (b *Bundle) formatManifest() string {
 	var m strings.Builder
-	fmt.Fprintf(&m, "%s\nMissing:\n  %s\n\nFiles:\n", policy, cmp.Or(strings.Join(b.Missing(), "\n  "), "nothing"))
+	fmt.Fprintf(&m, "%s\nMissing:\n  %s\n\nFiles:\n", privacyPolicy, cmp.Or(strings.Join(b.Missing(), "\n  "), "nothing"))
 	for _, name := range slices.Sorted(maps.Keys(b.files)) {
 		fmt.Fprintf(&m, "%10d  %s\n", len(b.files[name]), name)
 	}
 	return m.String()
 }
 
-// Name is that of the one folder in the archive.
+// Name returns the name of the top-level folder in the archive.
 func (b *Bundle) Name() string { return "selfware-bundle-" + b.made.UTC().Format("20060102-150405") }
 
-// Pack writes the archive, a .tar.gz.
+// Pack writes the bundle as a .tar.gz archive.
 func (b *Bundle) Pack(w io.Writer) error {
 	zipped, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
 	archive := tar.NewWriter(zipped)

@@ -16,8 +16,8 @@ import (
 
 func TestFilter(t *testing.T) {
 	f := newFilter()
-	f.allow("zoo/yak", "yakd")
-	f.withhold("pin=918273")
+	f.allowNames("zoo/yak", "yakd")
+	f.redactValue("pin=918273")
 	for text, want := range map[string]string{
 		"zoo/yak failed (exit code 3): restart it after 1m2.5s":                   "",
 		`cannot start "yakd": permission denied`:                                  "",
@@ -29,7 +29,7 @@ func TestFilter(t *testing.T) {
 		if want == "" {
 			want = text
 		}
-		if got := f.text(text); got != want {
+		if got := f.redactText(text); got != want {
 			t.Errorf("%q\n got %q\nwant %q", text, got, want)
 		}
 	}
@@ -38,7 +38,7 @@ func TestFilter(t *testing.T) {
 		`{"msg":"child ended","pid":7,"why":"hunter2"}`:                     `{"msg":"child ended","pid":7,"why":"‹7›"}`,
 		`cannot use "admin"`: `cannot use ‹5›`,
 	} {
-		if got := f.log(line + "\n"); got != want+"\n" {
+		if got := f.redactLog(line + "\n"); got != want+"\n" {
 			t.Errorf("%s\n got %swant %s", line, got, want)
 		}
 	}
@@ -75,7 +75,7 @@ func TestLimits(t *testing.T) {
 			return err
 		}
 		b := Collect(t.Context(), cfg)
-		if took := time.Since(b.made); took != nodeTime || !strings.HasPrefix(progress.String(), "1s: waiting for node hangs (1 of 67 left)\n") {
+		if took := time.Since(b.made); took != nodeTimeout || !strings.HasPrefix(progress.String(), "1s: waiting for node hangs (1 of 67 left)\n") {
 			t.Errorf("it takes %v, and says %q", took, progress.String())
 		}
 		for _, want := range []string{"node hangs: no answer within 2s", "nodes n64: only 64", "the state: damaged", "cut after 16 MiB", "node-n63/log.txt", "logs/..+loud.txt"} {

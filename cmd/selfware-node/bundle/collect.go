@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	nodeTime  = 2 * time.Second // for one answer of a node
-	stateTime = 5 * time.Second
+	nodeTimeout  = 2 * time.Second // for one answer of a node
+	stateTimeout = 5 * time.Second
 	// metricsGap is the time between the two samples of metrics.
-	metricsGap = 500 * time.Millisecond
-	maxEvents  = 1000
-	maxLog     = 16 << 20 // bytes of the output of one child
+	metricsGap  = 500 * time.Millisecond
+	maxEvents   = 1000
+	maxLogBytes = 16 << 20 // bytes of the output of one child
 )
 
-// State is where the replicated state comes from: a client of the API, or api.Stored.
+// State gives access to the replicated state. It is a client of the API, or an api.Stored.
 type State interface {
 	Status(ctx context.Context) (api.Status, error)
 	Problems(ctx context.Context) (view.Overview, error)
@@ -36,21 +36,22 @@ type State interface {
 // Config says where the parts of a bundle come from.
 type Config struct {
 	Origin   string   // a sentence for the top of README.txt
-	Names    []string // may stand in the bundle, besides those in the state
+	Names    []string // names that may appear in the bundle, besides those in the state
 	State    func() (State, error)
 	Nodes    []string
 	Details  func(ctx context.Context, node string, brief bool) (doctor.NodeDetails, error)
 	Doctor   func(ctx context.Context) []doctor.Finding
-	Children []string // whose output is wanted
+	Children []string // paths of the children whose output is included
 	Logs     func(ctx context.Context, path string, each func(api.LogLine) error) error
 	Progress io.Writer
 }
 
-// collector holds what is not filtered yet: that needs all names.
+// collector holds the answers that are not filtered yet. Filtering can begin only when all names are
+// known.
 type collector struct {
 	Config
 	*Bundle
-	f        *filter
+	filter   *filter
 	status   api.Status
 	overview view.Overview
 	events   []api.Event
@@ -58,142 +59,146 @@ type collector struct {
 	findings []doctor.Finding
 }
 
-// Collect asks for all parts at once.
+// Collect fetches all parts of a bundle concurrently, and then filters them.
 func Collect(ctx context.Context, cfg Config) *Bundle {
-	c := &collector{Config: cfg, Bundle: &Bundle{made: time.Now(), files: make(map[string][]byte)}, f: newFilter(), whys: make(map[string]api.Why)}
-	c.f.allow(cfg.Names...)
-	c.f.allow(cfg.Nodes...)
-	c.f.allow(cfg.Children...)
-	asks := []step{{"the state", func() { c.askState(ctx) }}, {"doctor", func() { c.findings = c.Doctor(ctx) }}}
-	writes := []step{{"filtering the state", c.writeState}}
+	c := &collector{Config: cfg, Bundle: &Bundle{made: time.Now(), files: make(map[string][]byte)}, filter: newFilter(), whys: make(map[string]api.Why)}
+	c.filter.allowNames(cfg.Names...)
+	c.filter.allowNames(cfg.Nodes...)
+	c.filter.allowNames(cfg.Children...)
+	asks := []step{{"the state", func() { c.fetchState(ctx) }}, {"doctor", func() { c.findings = c.Doctor(ctx) }}}
+	writes := []step{{"filtering the state", c.writeStateFiles}}
 	for i, node := range cfg.Nodes {
 		if i == doctor.MaxNodes {
-			c.miss("nodes "+strings.Join(cfg.Nodes[i:], ", "), fmt.Errorf("only %d are asked", i))
+			c.noteIfMissing("nodes "+strings.Join(cfg.Nodes[i:], ", "), fmt.Errorf("only %d are asked", i))
 			break
 		}
 		var log string
-		asks = append(asks, step{"node " + node, func() { log = c.askNode(ctx, node) }})
-		writes = append(writes, step{"filtering the log of " + node, func() { c.add(folderOf(node)+"log.txt", c.f.log(log)) }})
+		asks = append(asks, step{"node " + node, func() { log = c.fetchNodeDetails(ctx, node) }})
+		writes = append(writes, step{"filtering the log of " + node, func() { c.addFile(nodeFolder(node)+"log.txt", c.filter.redactLog(log)) }})
 	}
 	for _, path := range cfg.Children {
-		asks = append(asks, step{"the output of " + path, func() { c.askOutput(ctx, path) }})
+		asks = append(asks, step{"the output of " + path, func() { c.fetchChildOutput(ctx, path) }})
 	}
 	runSteps(cfg.Progress, c.made, asks)
 	runSteps(cfg.Progress, c.made, writes)
-	c.missing = filtered(c.f, c.missing)
-	c.add("MANIFEST", c.manifest())
+	c.missing = redactedCopy(c.filter, c.missing)
+	c.addFile("MANIFEST", c.formatManifest())
 	return c.Bundle
 }
 
-// fileName makes one name of a path.
-func fileName(path string) string { return url.PathEscape(strings.ReplaceAll(path, "/", "+")) }
+// pathToFileName turns the path of a child into a single file name.
+func pathToFileName(path string) string { return url.PathEscape(strings.ReplaceAll(path, "/", "+")) }
 
-func folderOf(node string) string { return "node-" + fileName(node) + "/" }
+func nodeFolder(node string) string { return "node-" + pathToFileName(node) + "/" }
 
-func (c *collector) askState(ctx context.Context) {
+func (c *collector) fetchState(ctx context.Context) {
 	state, err := c.State()
-	if c.miss("the state", err) {
+	if c.noteIfMissing("the state", err) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, stateTime)
+	ctx, cancel := context.WithTimeout(ctx, stateTimeout)
 	defer cancel()
 	c.status, err = state.Status(ctx)
-	c.miss("status", err)
+	c.noteIfMissing("status", err)
 	c.overview, err = state.Problems(ctx)
-	c.miss("problems", err)
+	c.noteIfMissing("problems", err)
 	c.events, err = state.Events(ctx, "", maxEvents)
-	c.miss("events", err)
-	c.allowNames()
+	c.noteIfMissing("events", err)
+	c.allowClusterNames()
 	for _, p := range c.overview.Problems {
 		if p.Path == "" {
 			continue
 		}
-		if y, err := state.Why(ctx, p.Path); !c.miss("why "+p.Path, err) {
+		if y, err := state.Why(ctx, p.Path); !c.noteIfMissing("why "+p.Path, err) {
 			c.whys[p.Path] = y
 		}
 	}
 	for _, t := range c.status.Trees {
 		text, err := state.Spec(ctx, t.Name)
-		if c.miss("tree "+t.Name, err) {
+		if c.noteIfMissing("tree "+t.Name, err) {
 			continue
 		}
-		clean, ok := c.f.treeFile(t.Name, text)
-		if c.add("trees/"+fileName(t.Name)+".yaml", string(clean)); !ok {
-			c.miss("tree "+t.Name, errors.New("this version cannot read its file"))
+		clean, ok := c.filter.redactTreeFile(t.Name, text)
+		c.addFile("trees/"+pathToFileName(t.Name)+".yaml", string(clean))
+		if !ok {
+			c.noteIfMissing("tree "+t.Name, errors.New("this version cannot read its file"))
 		}
 	}
 }
 
-func (c *collector) allowNames() {
-	c.f.allow(c.status.Cluster.ID)
+func (c *collector) allowClusterNames() {
+	c.filter.allowNames(c.status.Cluster.ID)
 	for _, n := range c.status.Nodes {
-		c.f.allow(n.ID, n.Name, n.Version)
+		c.filter.allowNames(n.ID, n.Name, n.Version)
 		for key, value := range n.Labels {
-			c.f.allow(key, value)
+			c.filter.allowNames(key, value)
 		}
 	}
 	for _, t := range c.status.Trees {
 		for _, child := range t.Children {
-			c.f.allow(child.Path)
+			c.filter.allowNames(child.Path)
 		}
 	}
-	for _, e := range c.events { // also of what is gone
-		c.f.allow(e.Path, e.Node)
+	for _, e := range c.events { // includes children and nodes that no longer exist
+		c.filter.allowNames(e.Path, e.Node)
 	}
 }
 
-// askNode adds the files of a node that have no free text, and returns its log.
-func (c *collector) askNode(ctx context.Context, node string) (log string) {
+// fetchNodeDetails adds those files of a node that contain no free text, and returns the node's
+// unfiltered log.
+func (c *collector) fetchNodeDetails(ctx context.Context, node string) (log string) {
 	ask := func(brief bool) (doctor.NodeDetails, error) {
-		ctx, cancel := context.WithTimeout(ctx, nodeTime)
+		ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 		defer cancel()
 		d, err := c.Details(ctx, node, brief)
 		if err != nil && ctx.Err() != nil {
-			err = fmt.Errorf("no answer within %v", nodeTime)
+			err = fmt.Errorf("no answer within %v", nodeTimeout)
 		}
 		return d, err
 	}
 	d, err := ask(false)
-	if c.miss("node "+node, err) {
+	if c.noteIfMissing("node "+node, err) {
 		return ""
 	}
 	if d.LogError != "" {
-		c.miss("the log of "+node, errors.New(d.LogError))
+		c.noteIfMissing("the log of "+node, errors.New(d.LogError))
 	}
-	c.add(folderOf(node)+"goroutines.txt", d.Goroutines)
-	c.add(folderOf(node)+"system.txt", d.System)
-	if c.add(folderOf(node)+"metrics-1.txt", d.Metrics); d.Metrics != "" {
+	c.addFile(nodeFolder(node)+"goroutines.txt", d.Goroutines)
+	c.addFile(nodeFolder(node)+"system.txt", d.System)
+	c.addFile(nodeFolder(node)+"metrics-1.txt", d.Metrics)
+	if d.Metrics != "" {
 		<-time.After(metricsGap)
 		again, err := ask(true)
-		c.miss("the second metrics of "+node, err)
-		c.add(folderOf(node)+"metrics-2.txt", again.Metrics)
+		c.noteIfMissing("the second metrics of "+node, err)
+		c.addFile(nodeFolder(node)+"metrics-2.txt", again.Metrics)
 	}
 	return d.Log
 }
 
-func (c *collector) askOutput(ctx context.Context, path string) {
-	ctx, cancel := context.WithTimeout(ctx, stateTime)
+func (c *collector) fetchChildOutput(ctx context.Context, path string) {
+	ctx, cancel := context.WithTimeout(ctx, stateTimeout)
 	defer cancel()
 	var text strings.Builder
-	c.miss("the output of "+path, c.Logs(ctx, path, func(line api.LogLine) error {
-		if text.Len() > maxLog {
-			return fmt.Errorf("it is cut after %d MiB", maxLog>>20)
+	c.noteIfMissing("the output of "+path, c.Logs(ctx, path, func(line api.LogLine) error {
+		if text.Len() > maxLogBytes {
+			return fmt.Errorf("it is cut after %d MiB", maxLogBytes>>20)
 		}
 		fmt.Fprintln(&text, line.Text)
 		return nil
 	}))
-	c.add("logs/"+fileName(path)+".txt", text.String())
+	c.addFile("logs/"+pathToFileName(path)+".txt", text.String())
 }
 
-// writeState prints filtered answers as the commands do.
-func (c *collector) writeState() {
+// writeStateFiles filters the collected state and adds it to the bundle, formatted as the commands print
+// it.
+func (c *collector) writeStateFiles() {
 	style := show.Style{Now: c.made, Person: true, Dates: show.DatesFirst}
 	file := func(name string, write func(io.Writer)) {
 		var text strings.Builder
 		write(&text)
-		c.add(name, text.String())
+		c.addFile(name, text.String())
 	}
-	status, overview := filtered(c.f, c.status), filtered(c.f, c.overview)
+	status, overview := redactedCopy(c.filter, c.status), redactedCopy(c.filter, c.overview)
 	file("README.txt", func(w io.Writer) {
 		fmt.Fprintf(w, "%s\nMade at %s. MANIFEST says what is left out.\n\n", c.Origin, c.made.Format(time.RFC3339))
 		if status.Cluster.ID != "" {
@@ -204,18 +209,18 @@ func (c *collector) writeState() {
 			c.addJSON("problems.json", overview)
 		}
 	})
-	file("doctor.txt", func(w io.Writer) { show.Findings(w, filtered(c.f, c.findings)) })
+	file("doctor.txt", func(w io.Writer) { show.Findings(w, redactedCopy(c.filter, c.findings)) })
 	file("versions.txt", func(w io.Writer) {
 		for _, n := range status.Nodes {
 			fmt.Fprintln(w, n.Name, show.Clean(n.Version))
 		}
 	})
 	file("events.txt", func(w io.Writer) {
-		for _, e := range filtered(c.f, c.events) {
+		for _, e := range redactedCopy(c.filter, c.events) {
 			show.Event(w, e, style)
 		}
 	})
 	for path, y := range c.whys {
-		file("why/"+fileName(path)+".txt", func(w io.Writer) { show.Why(w, filtered(c.f, y), style) })
+		file("why/"+pathToFileName(path)+".txt", func(w io.Writer) { show.Why(w, redactedCopy(c.filter, y), style) })
 	}
 }

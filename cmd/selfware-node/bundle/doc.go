@@ -1,8 +1,10 @@
-// Package bundle collects what somebody needs who helps with a cluster, into one archive that can be sent.
+// Package bundle collects a support bundle: one archive with what somebody needs to help with a cluster,
+// which is safe to send.
 //
-// Nothing searches for secrets. What gets in is listed, on three levels: the files (collect.go), the fields of a
-// tree file (internal/fields), and the words of free text (filter.go), since reasons and log lines quote programs, URLs
-// and people. Of all else only the length stays. So a field or a message that is added later leaks nothing.
+// The package does not search for secrets. Instead it has allow lists on three levels: the files
+// (collect.go), the fields of a tree file (internal/fields), and the words of free text (filter.go).
+// Free text needs a filter because reasons and log lines quote programs, URLs and people. Everything
+// else is replaced by its length, so a field or message that is added later leaks nothing.
 //
-// A part that cannot be had in time is left out, and named in MANIFEST.
+// A part that cannot be collected in time is left out, and is listed in MANIFEST.
 package bundle

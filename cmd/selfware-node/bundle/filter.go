@@ -16,29 +16,30 @@ import (
 //go:embed words.txt
 var vocabulary string
 
-// filter lets through the vocabulary, figures, and the names in a cluster. Once it knows these, many goroutines
-// may use it.
+// filter redacts all text except the vocabulary, numbers, and the names in a cluster. Once all names
+// have been added, it is safe for concurrent use.
 type filter struct {
-	words    map[string]bool
-	names    map[string]bool // whole, and their parts
-	withheld map[string]bool // numbers that a tree file has in arguments and variables
-	figure   *regexp.Regexp
-	quote    *regexp.Regexp
+	words         map[string]bool
+	names         map[string]bool // allowed names, and the parts of those names
+	withheld      map[string]bool // numbers from the arguments and variables in a tree file; true if they must be redacted
+	numberPattern *regexp.Regexp
+	quotePattern  *regexp.Regexp
 }
 
-// Text is split at gaps into tokens. A token passes if all its parts do.
+// Text is split into tokens at tokenSeparators, and a token into parts at partSeparators. A token is
+// allowed if all its parts are allowed.
 const (
-	gaps   = " \t\n=,;()[]{}`'\""
-	joints = "/.:-_+×%#<>*"
-	// Numbers with more digits are no ports, sizes or exit codes.
-	shortNumber = 5
+	tokenSeparators = " \t\n=,;()[]{}`'\""
+	partSeparators  = "/.:-_+×%#<>*"
+	// A number with more digits than this is not a port, size or exit code.
+	maxHarmlessDigits = 5
 )
 
 func newFilter() *filter {
 	f := &filter{
 		words: make(map[string]bool), names: make(map[string]bool), withheld: make(map[string]bool),
-		figure: regexp.MustCompile(`^(\d{1,12}(ns|µs|ms|s|m|h|d|[KMGT]i?B|[TZ])?|(\d{1,5}[hmT]){1,2}\d{1,2}s?)$`),
-		quote:  regexp.MustCompile(`"(\\.|[^"\\])*"?|\b\w+://[^\s"]*`),
+		numberPattern: regexp.MustCompile(`^(\d{1,12}(ns|µs|ms|s|m|h|d|[KMGT]i?B|[TZ])?|(\d{1,5}[hmT]){1,2}\d{1,2}s?)$`),
+		quotePattern:  regexp.MustCompile(`"(\\.|[^"\\])*"?|\b\w+://[^\s"]*`),
 	}
 	for word := range strings.FieldsSeq(vocabulary) {
 		f.words[word] = true
@@ -46,48 +47,51 @@ func newFilter() *filter {
 	return f
 }
 
-func isGap(r rune) bool   { return strings.ContainsRune(gaps, r) }
-func isJoint(r rune) bool { return strings.ContainsRune(joints, r) }
+func isTokenSeparator(r rune) bool { return strings.ContainsRune(tokenSeparators, r) }
+func isPartSeparator(r rune) bool  { return strings.ContainsRune(partSeparators, r) }
 
-// lengthOf stands for a text that is left out.
-func lengthOf(text string) string { return fmt.Sprintf("‹%d›", len(text)) }
+// lengthPlaceholder returns the replacement for a redacted text, which shows only its length.
+func lengthPlaceholder(text string) string { return fmt.Sprintf("‹%d›", len(text)) }
 
-// allow adds names.
-func (f *filter) allow(names ...string) {
+// allowNames lets the names, and their parts, appear in the bundle.
+func (f *filter) allowNames(names ...string) {
 	for _, name := range names {
 		f.names[name] = true
-		for part := range strings.FieldsFuncSeq(name, isJoint) {
+		for part := range strings.FieldsFuncSeq(name, isPartSeparator) {
 			f.names[part] = true
 		}
 	}
 }
 
-// withhold returns the length of a value, and keeps a PIN in it from passing elsewhere as a figure.
-func (f *filter) withhold(value string) string {
+// redactValue returns the placeholder for a value. It also remembers long numbers in the value, such as
+// a PIN, so that they are redacted elsewhere too.
+func (f *filter) redactValue(value string) string {
 	for number := range strings.FieldsFuncSeq(value, func(r rune) bool { return r < '0' || r > '9' }) {
-		f.withheld[number] = len(number) > shortNumber
+		f.withheld[number] = len(number) > maxHarmlessDigits
 	}
-	return lengthOf(value)
+	return lengthPlaceholder(value)
 }
 
-// text filters a sentence. Quotations and URLs in it are somebody else's words, even if they are ours too.
-func (f *filter) text(text string) string {
+// redactText redacts a sentence. Quotations and URLs come from outside selfware, so they are redacted
+// even if their words are in the vocabulary.
+func (f *filter) redactText(text string) string {
 	if f.names[text] {
 		return text
 	}
 	if !strings.Contains(text, `"`) && !strings.Contains(text, "://") {
-		return f.tokens(text)
+		return f.redactTokens(text)
 	}
-	return around(f.quote, text, f.tokens, func(quoted string) string {
+	return replaceMatchesAndRest(f.quotePattern, text, f.redactTokens, func(quoted string) string {
 		if inner := strings.Trim(quoted, `"`); !f.names[inner] {
-			return lengthOf(inner)
+			return lengthPlaceholder(inner)
 		}
 		return quoted
 	})
 }
 
-// around changes the matches of a pattern in one way, and what is between them in another.
-func around(pattern *regexp.Regexp, text string, between, match func(string) string) string {
+// replaceMatchesAndRest returns text with match applied to each match of pattern, and between applied to
+// the text around the matches.
+func replaceMatchesAndRest(pattern *regexp.Regexp, text string, between, match func(string) string) string {
 	var b strings.Builder
 	last := 0
 	for _, at := range pattern.FindAllStringIndex(text, -1) {
@@ -98,13 +102,14 @@ func around(pattern *regexp.Regexp, text string, between, match func(string) str
 	return b.String() + between(text[last:])
 }
 
-func (f *filter) tokens(text string) string {
+func (f *filter) redactTokens(text string) string {
 	var b strings.Builder
 	b.Grow(len(text))
-	for token := range strings.FieldsFuncSeq(text, isGap) {
+	for token := range strings.FieldsFuncSeq(text, isTokenSeparator) {
 		before, after, _ := strings.Cut(text, token)
-		if text = after; !f.passes(token) {
-			token = lengthOf(token)
+		text = after
+		if !f.isAllowedToken(token) {
+			token = lengthPlaceholder(token)
 		}
 		b.WriteString(before)
 		b.WriteString(token)
@@ -112,12 +117,12 @@ func (f *filter) tokens(text string) string {
 	return b.String() + text
 }
 
-func (f *filter) passes(token string) bool {
+func (f *filter) isAllowedToken(token string) bool {
 	if f.words[token] || f.names[token] {
 		return true
 	}
-	for part := range strings.FieldsFuncSeq(token, isJoint) {
-		if !f.names[part] && !f.words[strings.ToLower(part)] && (f.withheld[part] || !f.figure.MatchString(part)) {
+	for part := range strings.FieldsFuncSeq(token, isPartSeparator) {
+		if !f.names[part] && !f.words[strings.ToLower(part)] && (f.withheld[part] || !f.numberPattern.MatchString(part)) {
 			addr, err := netip.ParseAddr(token)
 			return err == nil && addr.Zone() == ""
 		}
@@ -125,8 +130,9 @@ func (f *filter) passes(token string) bool {
 	return true
 }
 
-// log filters a log as text or JSON. Its outer quotes are syntax: what is in them is a sentence.
-func (f *filter) log(log string) string {
+// redactLog redacts a log in text or JSON format. The quotes around a value are only syntax, so the
+// value is redacted as a sentence and not as a quotation.
+func (f *filter) redactLog(log string) string {
 	var b strings.Builder
 	for line := range strings.Lines(log) {
 		for {
@@ -136,43 +142,43 @@ func (f *filter) log(log string) string {
 				break
 			}
 			value, _ := strconv.Unquote(quoted)
-			b.WriteString(f.text(line[:at]))
-			b.WriteString(strconv.Quote(f.text(value)))
+			b.WriteString(f.redactText(line[:at]))
+			b.WriteString(strconv.Quote(f.redactText(value)))
 			line = line[at+len(quoted):]
 		}
-		b.WriteString(f.text(strings.TrimSuffix(line, "\n")))
+		b.WriteString(f.redactText(strings.TrimSuffix(line, "\n")))
 		b.WriteByte('\n')
 	}
 	return b.String()
 }
 
-// filtered returns a copy of an answer of the API, with each text in it filtered.
-func filtered[T any](f *filter, answer T) (clean T) {
+// redactedCopy returns a copy of an answer of the API in which every string is redacted.
+func redactedCopy[T any](f *filter, answer T) (clean T) {
 	var generic any
 	data, _ := json.Marshal(answer) // these types are made for JSON
 	in := json.NewDecoder(bytes.NewReader(data))
 	in.UseNumber()
 	_ = in.Decode(&generic)
-	data, _ = json.Marshal(f.walk("", generic))
-	_ = json.Unmarshal(data, &clean) // what does not fit its type any more stays out
+	data, _ = json.Marshal(f.redactJSONValue("", generic))
+	_ = json.Unmarshal(data, &clean) // a value that no longer fits its type is left out
 	return clean
 }
 
-func (f *filter) walk(key string, value any) any {
+func (f *filter) redactJSONValue(key string, value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		for key := range v {
-			v[key] = f.walk(key, v[key])
+			v[key] = f.redactJSONValue(key, v[key])
 		}
 	case []any:
 		for i := range v {
-			v[i] = f.walk(key, v[i])
+			v[i] = f.redactJSONValue(key, v[i])
 		}
 	case string:
-		if key == "output" || key == "args" { // of a program
-			return lengthOf(v)
+		if key == "output" || key == "args" { // the output or arguments of a program
+			return lengthPlaceholder(v)
 		}
-		return f.text(v)
+		return f.redactText(v)
 	}
 	return value
 }

@@ -9,13 +9,14 @@ import (
 	"time"
 )
 
-// step is a part of the work, with what to call it while it is waited for.
+// step is one piece of work, with its name for progress messages.
 type step struct {
 	name string
 	do   func()
 }
 
-// runSteps runs steps at once, and writes a line each second about those that are not done.
+// runSteps runs the steps concurrently. Once a second, it writes a line that names the steps that are
+// not done.
 func runSteps(progress io.Writer, began time.Time, steps []step) {
 	const named = 4
 	done := make(chan string)

@@ -8,61 +8,62 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-// treeFile returns a tree file with the text that package fields allows, and only the lengths of all other
-// text. It allows the names in the file for the rest of the bundle.
-func (f *filter) treeFile(name, text string) (clean []byte, ok bool) {
+// redactTreeFile returns a tree file in which all text that package fields does not allow is replaced by
+// its length. It also allows the names in the file for the rest of the bundle.
+func (f *filter) redactTreeFile(name, text string) (clean []byte, ok bool) {
 	s, err := spec.Parse(name, []byte(text))
-	if err != nil { // it would quote the file
+	if err != nil { // the error would quote the file, so it is dropped
 		return nil, false
 	}
-	f.field(fields.Hidden, reflect.ValueOf(&s).Elem())
+	f.redactField(fields.Hidden, reflect.ValueOf(&s).Elem())
 	return spec.Format(s), true
 }
 
-func (f *filter) field(visibility fields.Visibility, v reflect.Value) {
+func (f *filter) redactField(visibility fields.Visibility, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
-		f.field(visibility, v.Elem())
+		f.redactField(visibility, v.Elem())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			f.field(fields.InBundle(v.Type().Name()+"."+v.Type().Field(i).Name), v.Field(i))
+			f.redactField(fields.InBundle(v.Type().Name()+"."+v.Type().Field(i).Name), v.Field(i))
 		}
 	case reflect.Slice:
 		if visibility == fields.CommandLine {
-			f.command(v.Interface().([]string))
+			f.redactCommand(v.Interface().([]string))
 			return
 		}
 		for i := range v.Len() {
-			f.field(visibility, v.Index(i))
+			f.redactField(visibility, v.Index(i))
 		}
 	case reflect.Map:
 		for _, key := range v.MapKeys() {
 			value := reflect.New(v.Type().Elem()).Elem()
 			value.Set(v.MapIndex(key))
-			f.field(visibility, value)
-			f.allow(key.String())
+			f.redactField(visibility, value)
+			f.allowNames(key.String())
 			v.SetMapIndex(key, value)
 		}
 	case reflect.String:
 		if choice := v.Type() != reflect.TypeFor[string](); choice || v.Len() == 0 || visibility == fields.Shown {
-			f.allow(v.String())
+			f.allowNames(v.String())
 		} else {
-			v.SetString(f.withhold(v.String()))
+			v.SetString(f.redactValue(v.String()))
 		}
 	}
 }
 
-// command keeps the program and the names of long flags. A variable in the place of the program is a common mistake.
-func (f *filter) command(argv []string) {
+// redactCommand redacts argv in place, except for the program and the names of long flags. A first word
+// that does not look like a program is redacted too, since putting a variable there is a common mistake.
+func (f *filter) redactCommand(argv []string) {
 	for i, word := range argv {
 		flag, value, joined := strings.Cut(word, "=")
 		switch {
-		case i == 0 && !strings.ContainsAny(word, gaps+":@"):
-			f.allow(word)
+		case i == 0 && !strings.ContainsAny(word, tokenSeparators+":@"):
+			f.allowNames(word)
 		case !strings.HasPrefix(flag, "--") || strings.Trim(flag, "abcdefghijklmnopqrstuvwxyz-.") != "":
-			argv[i] = f.withhold(word)
+			argv[i] = f.redactValue(word)
 		case joined:
-			argv[i] = flag + "=" + f.withhold(value)
+			argv[i] = flag + "=" + f.redactValue(value)
 		}
 	}
 }
