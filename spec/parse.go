@@ -1,8 +1,10 @@
 package spec
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -200,4 +202,21 @@ func keysOfAllMaps() []mapKeys {
 		{"liveness", livenessTable.keyNames()}, {"readiness", readinessTable.keyNames()}, {"supervisor", supervisorTable.keyNames()}, {"pool", poolTable().keyNames()}, {"on_exhausted", retryTable.keyNames()},
 		{"the tree", treeTable.keyNames()},
 	}
+}
+
+// Check applies the checks of Parse to a tree that was built in Go code. It returns nil if a tree file
+// could describe the tree. Check is stricter than tree.Spec.Validate, which accepts everything that a
+// cluster has ever stored. The error is either of type [Errors], without positions, or the error of
+// Validate.
+func Check(s tree.Spec) error {
+	_, err := Parse("", Format(s))
+	var errs Errors
+	if !errors.As(err, &errs) {
+		return s.Validate() // Format fills in defaults that a file may leave out but a Spec may not
+	}
+	for i := range errs {
+		errs[i].Line, errs[i].Column = 0, 0
+		errs[i].Msg, _, _ = strings.Cut(errs[i].Msg, ": it is also on line ")
+	}
+	return errs
 }
