@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
@@ -209,4 +210,34 @@ func readRecoveryCode() string {
 	}
 	code, _ := os.ReadFile(filepath.Join(dir, "recovery-code"))
 	return string(code)
+}
+
+// PortKeys returns the keys that the node in dir uses for its cluster port, as far as it has any.
+// PortKeys writes nothing, so the node may be running.
+func PortKeys(dir string) (*mux.TLS, error) {
+	port := new(mux.TLS)
+	if _, err := os.Stat(filepath.Join(dir, nodeKeyFile)); errors.Is(err, fs.ErrNotExist) {
+		return port, nil
+	}
+	_, err := openKeyring(dir, mux.Token{}, port, slog.New(slog.DiscardHandler))
+	return port, err
+}
+
+// noTLSFile marks the data dir of a node that runs without TLS and keys.
+const noTLSFile = "benchmark-without-tls"
+
+// WithoutTLS makes the node in a new data dir communicate without encryption, so that a benchmark can
+// measure the cost of TLS. Such a node runs only on a loopback address, and no cluster with keys talks
+// to it.
+func WithoutTLS(dir string) error { return writeFileAtomic(filepath.Join(dir, noTLSFile), nil, 0o600) }
+
+// configureTLS sets the keys for the cluster port in c, unless the data dir is marked by WithoutTLS.
+func (n *Node) configureTLS(c *cluster.Config) error {
+	mark := filepath.Join(n.dir, noTLSFile)
+	if _, err := os.Stat(mark); err != nil {
+		c.TLS, c.Keys = &n.tls, n.keys
+	} else if !n.settings.isLoopbackOnly() {
+		return fmt.Errorf("cannot run without TLS where other machines can reach the node: remove %s", mark)
+	}
+	return nil
 }

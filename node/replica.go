@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
 )
 
 // fetchLeaderSnapshot downloads the whole state from the leader, through the route that users call to
@@ -61,4 +63,16 @@ func removePoisonFile(dir string, log *slog.Logger) {
 	case !errors.Is(err, fs.ErrNotExist):
 		log.Warn("cannot remove the mark of a data dir whose state differed", "why", err)
 	}
+}
+
+// isPlacedHere reports whether the local replica says that a child is placed on this node. It returns
+// false if the node has no replica.
+func (n *Node) isPlacedHere(path string) (here bool) {
+	n.cluster.Machine().View(func(v fsm.View) {
+		if t := v.Tree(tree.TreeName(path)); t != nil {
+			host, _, _ := t.Placed(path)
+			here = host == n.self.ID
+		}
+	})
+	return here
 }
