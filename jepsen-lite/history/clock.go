@@ -6,14 +6,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Now is the time.
+// Now returns the current time of CLOCK_MONOTONIC.
 func Now() Time {
 	var ts unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts) // fails for unknown clocks only
 	return Time(ts.Nano())
 }
 
-// At is the stamp of a time that this process took with time.Now; 0 for none.
+// At converts a time that this process got from time.Now. It returns 0 for the zero time.
 func At(t time.Time) Time {
 	if t.IsZero() {
 		return 0

@@ -1,13 +1,14 @@
 package history
 
-// Request is what a client asks of the register behind a port, as a line of JSON: a Read, or a Write of a value
-// that nobody else writes.
+// Request is a client's request to the register behind a port, sent as a line of JSON. It is a Read, or
+// a Write of a value that no other client writes.
 type Request struct {
 	Kind  Kind   `json:"kind"`
 	Value string `json:"value,omitempty"`
 }
 
-// Reply is the answer: the value, which process says so, and when.
+// Reply is the response to a Request: the register's value, the process that responded, and the time at
+// which it responded.
 type Reply struct {
 	Value      string `json:"value"`
 	Generation uint64 `json:"generation"`
@@ -15,7 +16,7 @@ type Reply struct {
 	Said       Time   `json:"said"`
 }
 
-// Before tells whether r is from an older process than other.
+// Before reports whether r is from an older process than other.
 func (r Reply) Before(other Reply) bool {
 	return r.Generation < other.Generation || r.Generation == other.Generation && r.Epoch < other.Epoch
 }
@@ -23,10 +24,10 @@ func (r Reply) Before(other Reply) bool {
 // Exchange is one request through a relay, with its reply or an error.
 type Exchange struct {
 	Request
-	Node  string `json:"node"` // of the client
+	Node  string `json:"node"` // the node that the client ran on
 	Began Time   `json:"began"`
 	Ended Time   `json:"ended"`
-	// Fresh: it is the first of its connection, and began with the dial.
+	// Fresh is set on the first request of a connection. Began is then the time of the dial.
 	Fresh bool   `json:"fresh,omitempty"`
 	Reply Reply  `json:"reply,omitzero"`
 	Error string `json:"error,omitempty"`

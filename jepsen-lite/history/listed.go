@@ -1,6 +1,7 @@
 package history
 
-// Listed is a problem of a node, or of the whole cluster, that the node By had on its list for a time.
+// Listed records that the node By listed a problem for some time. The problem concerns one node or the
+// whole cluster.
 type Listed struct {
 	By   string `json:"by"`
 	Kind string `json:"kind"`

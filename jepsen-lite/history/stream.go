@@ -26,11 +26,11 @@ const (
 	FileLog       = "log.json"
 )
 
-// maxLine bounds a line: a List of all elements is the longest.
+// maxLine is the length limit of a line. The longest line is a List of all elements.
 const maxLine = 16 << 20
 
-// Stream writes values of one type, a line each. It may be used from any
-// goroutine; Close tells the first error.
+// Stream writes values of one type, one on each line. It is safe for concurrent use. Write errors are
+// returned by Close.
 type Stream[T any] struct {
 	mu   sync.Mutex
 	file *os.File
@@ -39,7 +39,7 @@ type Stream[T any] struct {
 	err  error
 }
 
-// Create begins a stream in a folder.
+// Create creates the file of a stream in dir.
 func Create[T any](dir, name string) (*Stream[T], error) {
 	f, err := os.Create(filepath.Join(dir, name))
 	if err != nil {
@@ -60,14 +60,14 @@ func (s *Stream[T]) Put(v T) {
 	s.err = errors.Join(s.err, err)
 }
 
-// Len is how many values were put.
+// Len returns how many values were put.
 func (s *Stream[T]) Len() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.n
 }
 
-// Close ends the stream.
+// Close flushes and closes the stream.
 func (s *Stream[T]) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,7 +77,7 @@ func (s *Stream[T]) Close() error {
 	return nil
 }
 
-// Load reads a stream whole. One that is not there is empty.
+// Load reads all values of a stream. A missing file counts as an empty stream.
 func Load[T any](dir, name string) ([]T, error) {
 	f, err := os.Open(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -87,10 +87,10 @@ func Load[T any](dir, name string) ([]T, error) {
 		return nil, fmt.Errorf("cannot read %s: %w", name, err)
 	}
 	defer f.Close()
-	return decode[T](f, name)
+	return decodeLines[T](f, name)
 }
 
-func decode[T any](r io.Reader, name string) ([]T, error) {
+func decodeLines[T any](r io.Reader, name string) ([]T, error) {
 	var all []T
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, maxLine)

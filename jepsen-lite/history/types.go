@@ -7,19 +7,19 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Time is a moment: nanoseconds of the machine's CLOCK_MONOTONIC.
+// Time is a point in time, in nanoseconds of the machine's CLOCK_MONOTONIC.
 type Time int64
 
-// Sub is the time from u to t.
+// Sub returns the duration from u to t.
 func (t Time) Sub(u Time) time.Duration { return time.Duration(t - u) }
 
-// Add is the moment d after t.
+// Add returns the time d after t.
 func (t Time) Add(d time.Duration) Time { return t + Time(d) }
 
-// Never is after everything.
+// Never is later than every other Time.
 const Never = Time(1<<63 - 1)
 
-// Run is what a run was, and when its phases began.
+// Run describes a run: its options, and when its phases began.
 type Run struct {
 	Workload string        `json:"workload"`
 	Nemeses  []string      `json:"nemeses"`
@@ -27,35 +27,37 @@ type Run struct {
 	Profile  string        `json:"profile"`
 	Seed     uint64        `json:"seed"`
 	Length   time.Duration `json:"length"`
-	Binary   string        `json:"binary,omitempty"` // version that the nodes said
+	Binary   string        `json:"binary,omitempty"` // the version that the nodes reported
 	Nodes    []string      `json:"nodes"`
 	Checkers []string      `json:"checkers"`
 	Children []Child       `json:"children"`
 
-	Began  Time `json:"began"`  // clients began
-	Faults Time `json:"faults"` // the first fault may come
+	Began  Time `json:"began"`  // the clients started
+	Faults Time `json:"faults"` // the earliest time for a fault
 	Healed Time `json:"healed"` // all faults were healed
-	Ended  Time `json:"ended"`  // clients ended; final reads follow
-	Killed Time `json:"killed"` // the nodes were ended, to read their disks
-	// Settled is when after Healed all that shall run did; 0 if it never did.
+	Ended  Time `json:"ended"`  // the clients stopped; the final reads follow
+	Killed Time `json:"killed"` // the nodes were killed, so that their disks can be read
+	// Settled is the time after Healed at which all expected children ran again. It is 0 if they never
+	// did.
 	Settled Time `json:"settled"`
 
-	// Listed is what the lists of problems had, and Uncured what they still had in the end.
+	// Listed holds the problems that nodes listed during the run, and Uncured the problems that they
+	// still listed at the end.
 	Listed  []Listed `json:"listed,omitempty"`
 	Uncured []string `json:"uncured,omitempty"`
 }
 
-// Child is a worker that the workload has, and what is expected of it.
+// Child describes a worker of the workload, and what the checkers expect of it.
 type Child struct {
 	Path      string `json:"path"`
 	Exclusive bool   `json:"exclusive,omitempty"`
-	// Permanent: it must run whenever no fault keeps it from it.
+	// Permanent means that the child must run unless a fault prevents it.
 	Permanent bool `json:"permanent,omitempty"`
-	// Group is the supervisor whose strategy ties it to others, Place its place in
-	// the start order there.
+	// Group is the supervisor whose strategy ties the child to its siblings. Place is the child's
+	// position in that supervisor's start order.
 	Group string `json:"group,omitempty"`
 	Place int    `json:"place,omitempty"`
-	// Restarts in Period are its budget; Period 0 is not judged.
+	// Restarts and Period are the restart limit. The limit is not checked if Period is 0.
 	Restarts int           `json:"restarts,omitempty"`
 	Period   time.Duration `json:"period,omitempty"`
 }
@@ -66,8 +68,8 @@ type OpType string
 // Conflict is the error of a Swap that failed because the register had another value.
 const Conflict = "conflict"
 
-// An operation begins with invoke, and ends at most once: ok, fail (surely not
-// done) or info (may be done at any later time).
+// An operation begins with Invoke and has at most one outcome: OK, Fail (it certainly had no effect) or
+// Info (it may take effect at any later time).
 const (
 	Invoke OpType = "invoke"
 	OK     OpType = "ok"
@@ -80,93 +82,93 @@ type Kind string
 
 // Kinds of operations.
 const (
-	Write  Kind = "write"  // a register gets Value
-	Read   Kind = "read"   // of a register; "" is that there is none
-	Delete Kind = "delete" // of a register
-	Swap   Kind = "swap"   // a register gets Value if it has Expect
-	Add    Kind = "add"    // of an element to the set
-	List   Kind = "list"   // of the set
-	Start  Kind = "start"  // of a child, by an operator
+	Write  Kind = "write"  // sets a register to Value
+	Read   Kind = "read"   // reads a register; "" means that it does not exist
+	Delete Kind = "delete" // deletes a register
+	Swap   Kind = "swap"   // sets a register to Value if it holds Expect
+	Add    Kind = "add"    // adds an element to the set
+	List   Kind = "list"   // lists the set
+	Start  Kind = "start"  // starts a child, as an operator would
 	Stop   Kind = "stop"
-	Pause  Kind = "pause" // of a child: nothing of it begins until the Resume
+	Pause  Kind = "pause" // pauses a child: no process of it starts until the Resume
 	Resume Kind = "resume"
-	Reset  Kind = "reset" // of a child's window
-	Look   Kind = "look"  // at anything, to see whether it is answered
+	Reset  Kind = "reset" // resets a child's restart window
+	Look   Kind = "look"  // any request, only to see whether it is answered
 )
 
-// Limits are the answers that say that a documented limit was reached, and that
-// nothing was done.
+// Limits are the error codes that mean that a documented limit was reached and the request had no
+// effect.
 var Limits = map[string]bool{"busy": true, "too_large": true, "refused": true}
 
-// Op is one step of an operation of a client.
+// Op is the invocation or the outcome of a client's operation.
 type Op struct {
 	Time    Time     `json:"time"`
 	Type    OpType   `json:"type"`
-	Process int      `json:"process"` // a new one after each info
-	ID      string   `json:"id"`      // of the operation; stands in the log as who asked
-	Node    string   `json:"node"`    // whom it was asked of
+	Process int      `json:"process"` // a client takes a new number after each Info
+	ID      string   `json:"id"`      // identifies the operation; the log has it as the command's author
+	Node    string   `json:"node"`    // the node that received the request
 	Kind    Kind     `json:"kind"`
 	Key     string   `json:"key,omitempty"`
 	Value   string   `json:"value,omitempty"`
-	Expect  string   `json:"expect,omitempty"` // of Swap
-	Values  []string `json:"values,omitempty"` // of List
-	Index   uint64   `json:"index,omitempty"`  // of the log, as answered
+	Expect  string   `json:"expect,omitempty"` // only for Swap
+	Values  []string `json:"values,omitempty"` // only for List
+	Index   uint64   `json:"index,omitempty"`  // the log index in the response
 	Error   string   `json:"error,omitempty"`
-	Final   bool     `json:"final,omitempty"` // a read after everything
+	Final   bool     `json:"final,omitempty"` // a read at the end of the run
 }
 
 // Fault is one fault, from its first effect to its last.
 type Fault struct {
 	Nemesis string `json:"nemesis"`
-	// With names the faults that were done at once, "partition-one+kill-agent", of
-	// which this is one; "" if it came alone. Each is a Fault of its own.
+	// With names the combination that this fault was part of, such as "partition-one+kill-agent". It is
+	// empty if the fault came alone. Each part of a combination is a separate Fault.
 	With     string            `json:"with,omitempty"`
 	What     string            `json:"what"`
 	Nodes    []string          `json:"nodes"`
 	Start    Time              `json:"start"`
 	End      Time              `json:"end"`
 	Evidence map[string]uint64 `json:"evidence"`
-	// Benign, Clock, Quorum, Down and Planned are traits as in package nemesis.
+	// Benign, Clock, Quorum, Down and Planned are explained at Traits in package nemesis.
 	Benign  bool `json:"benign,omitempty"`
 	Clock   bool `json:"clock,omitempty"`
 	Quorum  bool `json:"quorum,omitempty"`
 	Down    bool `json:"down,omitempty"`
 	Planned bool `json:"planned,omitempty"`
-	// Effects are what it surely did to nodes, as it was seen, whatever the nemesis
-	// is called.
+	// Effects are what the fault was observed to do to nodes. They do not depend on the name of the
+	// nemesis.
 	Effects []Effect `json:"effects,omitempty"`
-	// Exits are the ends of nodes that must not run: copies, and those that a recovery
-	// has left behind.
+	// Exits record how nodes exited that must not run: copies of nodes, and nodes that a recovery left
+	// behind.
 	Exits []Exit `json:"exits,omitempty"`
 }
 
-// Exit is how a node ended by itself.
+// Exit records how a node exited by itself.
 type Exit struct {
 	Node string `json:"node"` // "copy of n3"
-	Code int    `json:"code"` // Endless if it went on
-	// Met: its original runs where it was when it was copied. The copy may find it there, and
-	// then it does not start, with exit code 1.
+	Code int    `json:"code"` // Endless if it kept running
+	// Met means that the original node still runs at the address that it had when it was copied. The
+	// copy may find it there, and then refuses to start with exit code 1.
 	Met bool `json:"met,omitempty"`
 }
 
-// Endless is the code of a node that did not end.
+// Endless is the Code of a node that did not exit.
 const Endless = -2
 
-// EffectKind says what an effect is.
+// EffectKind is the kind of an Effect.
 type EffectKind string
 
-// What a fault can do to a node that changes what is promised of it.
+// The effects of a fault that change what is guaranteed for a node.
 const (
-	// Frozen: every process of each of the nodes, children too, stood still.
+	// Frozen means that all processes of the nodes were stopped, including the children.
 	Frozen EffectKind = "frozen"
-	// CutOff: packets of the nodes could not reach a majority of voters.
+	// CutOff means that packets of the nodes could not reach a majority of voters.
 	CutOff EffectKind = "cut off"
-	// Recovered: all nodes were down, and the one named here was made the only voter of
-	// the cluster. What it did not have is lost.
+	// Recovered means that all nodes were down, and the named node was made the only voter of the
+	// cluster. Log entries that it did not have are lost.
 	Recovered EffectKind = "recovered"
 )
 
-// Effect is what was surely so for some nodes from one moment to another.
+// Effect is a condition that certainly held for some nodes between From and To.
 type Effect struct {
 	Kind  EffectKind `json:"kind"`
 	Nodes []string   `json:"nodes"`
@@ -176,10 +178,10 @@ type Effect struct {
 	Index uint64 `json:"index,omitempty"`
 }
 
-// Name is the nemesis, with those at once.
+// Name returns the name of the combination that the fault was part of, or else of its nemesis.
 func (f Fault) Name() string { return cmp.Or(f.With, f.Nemesis) }
 
-// Real tells whether the fault left any trace.
+// Real reports whether there is any evidence that the fault took effect.
 func (f Fault) Real() bool {
 	for _, n := range f.Evidence {
 		if n > 0 {
@@ -189,33 +191,34 @@ func (f Fault) Real() bool {
 	return false
 }
 
-// BeatType is what a child tells of itself.
+// BeatType is the type of a Beat.
 type BeatType string
 
-// A life begins with born and ends with gone: the kernel closed its socket.
+// A life is one process of a child. It begins with Born and ends with Gone, which means that the kernel
+// closed its socket.
 const (
 	Born BeatType = "born"
 	Here BeatType = "here" // it runs
 	Term BeatType = "term" // it was asked to stop
-	Ends BeatType = "ends" // it is about to end by itself
+	Ends BeatType = "ends" // it is about to exit by itself
 	Gone BeatType = "gone"
 )
 
-// Beat is what a child told, or that it is gone.
+// Beat is a message from a child, or the record that its process is gone.
 type Beat struct {
-	Time Time     `json:"time"` // at the child; of gone at the tester
+	Time Time     `json:"time"` // taken by the child; for Gone, by the tester
 	Type BeatType `json:"type"`
 	Life int      `json:"life"` // number of the process in this run
 
-	// Of born alone.
+	// The remaining fields are set only for Born.
 	Child      string `json:"child,omitempty"`
 	Generation uint64 `json:"generation,omitempty"`
 	Epoch      uint64 `json:"epoch,omitempty"`
 	Node       string `json:"node,omitempty"`
-	Boot       string `json:"boot,omitempty"` // of the machine
+	Boot       string `json:"boot,omitempty"` // the machine's boot ID
 	PID        int    `json:"pid,omitempty"`
 	Reason     string `json:"reason,omitempty"`
-	// Every, at birth, is the time between its beats, if that is longer than usual.
+	// Every is the interval between the child's beats, if it is longer than the default.
 	Every time.Duration `json:"every,omitempty"`
 }
 
@@ -227,14 +230,14 @@ type Attempt struct {
 	Generation uint64 `json:"generation"`
 	Epoch      uint64 `json:"epoch"`
 	Accepted   bool   `json:"accepted"`
-	Value      uint64 `json:"value"` // after it
+	Value      uint64 `json:"value"` // the register's value after the attempt
 }
 
-// Seen is one event that a subscriber got.
+// Seen is one event that a subscriber received.
 type Seen struct {
 	Time       Time   `json:"time"`
 	Subscriber int    `json:"subscriber"`
-	Node       string `json:"node"` // whom it was connected to
+	Node       string `json:"node"` // the node that the subscriber was connected to
 	Index      uint64 `json:"index"`
 	N          int    `json:"n"`
 	Kind       string `json:"kind"`
@@ -243,20 +246,20 @@ type Seen struct {
 	Sentence   string `json:"sentence"`
 }
 
-// Probe is what a node said when it was asked how it is.
+// Probe is a node's response to a health request.
 type Probe struct {
 	Time     Time   `json:"time"`
 	Answered Time   `json:"answered"`
 	Node     string `json:"node"`
-	Status   int    `json:"status"` // of HTTP; 0 if there was no answer
-	Says     string `json:"says"`   // its word, or why there is none
+	Status   int    `json:"status"` // the HTTP status; 0 if there was no response
+	Says     string `json:"says"`   // the health status in the response, or the error
 	Leader   string `json:"leader,omitempty"`
 }
 
-// Ready tells whether the node said that it can serve.
+// Ready reports whether the node responded that it can serve.
 func (p Probe) Ready() bool { return p.Status == 200 && p.Says == "ok" && p.Leader != "" }
 
-// Sample is what the agent process of a node uses at a moment.
+// Sample is the resource usage of a node's agent at one point in time.
 type Sample struct {
 	Time    Time   `json:"time"`
 	Node    string `json:"node"`
@@ -264,24 +267,24 @@ type Sample struct {
 	Files   int    `json:"files"`
 	Threads int    `json:"threads"`
 	Memory  int64  `json:"memory"` // resident bytes
-	// Waited is for how long in all its threads were ready and had no processor.
+	// Waited is the total time for which the agent's threads waited for a processor.
 	Waited time.Duration `json:"waited"`
-	// Children run on its node.
+	// Children is the number of children that run on the node.
 	Children int `json:"children,omitempty"`
 }
 
 // Log is what the data dirs hold after the run.
 type Log struct {
 	Disks []Disk `json:"disks"`
-	// Common is the index at which the states of the disks are compared. Commands, and all
-	// that follows from them, are told up to the last index that a majority of disks reaches.
+	// Common is the index at which the states of the disks are compared. Commands and their results are
+	// recorded up to the last index that a majority of the disks has.
 	Common    uint64            `json:"common"`
-	Names     map[string]string `json:"names"` // of nodes by id
+	Names     map[string]string `json:"names"` // node names by ID
 	Commands  []Command         `json:"commands"`
 	Ends      []End             `json:"ends"`
 	Decisions []tree.Decision   `json:"decisions"`
 	Records   []Record          `json:"records"`
-	// Complete: the log began at its first entry, so nothing is missing.
+	// Complete means that the log was read from its first entry, so nothing is missing.
 	Complete bool `json:"complete"`
 }
 
@@ -293,7 +296,7 @@ type Disk struct {
 	Entries []Entry `json:"entries"`
 	// State is the hash of the state at Log.Common; "" if the disk is behind.
 	State string `json:"state"`
-	Error string `json:"error,omitempty"` // it could not be read
+	Error string `json:"error,omitempty"` // why the disk could not be read
 }
 
 // Entry is one entry of a raft log.
@@ -303,18 +306,18 @@ type Entry struct {
 	Hash  string `json:"h"` // of type and data
 }
 
-// Command is a user's command in the log; or, of the type "lost", that the node By
-// was lost, and Request why.
+// Command is a user's command in the log. If Type is "lost", it instead records that the node By was
+// declared lost, and Request is the reason.
 type Command struct {
 	Index   uint64 `json:"index"`
 	Type    string `json:"type"`
 	By      string `json:"by"`
 	Request string `json:"request"`
-	Error   string `json:"error,omitempty"` // it was refused
+	Error   string `json:"error,omitempty"` // why the command was refused
 }
 
-// End is an event of the log that says that a life ended, and whether it led to
-// decisions: repeats do not.
+// End is an event in the log that reports the end of a life. Decided says whether it led to a decision.
+// A repeated report does not.
 type End struct {
 	Index   uint64     `json:"index"`
 	Path    string     `json:"path"`
