@@ -24,23 +24,23 @@ func TestNeverBack(t *testing.T) {
 	defer p.Close()
 	now, last := int64(1e12), int64(0)
 	show := func() int64 {
-		s := p.at.slots[0]
-		if p.at.slot == 2 {
-			s = p.at.slots[1]
+		s := p.layout.slots[0]
+		if p.layout.slot == 2 {
+			s = p.layout.slots[1]
 		}
-		if p.at.slot == 0 {
+		if p.layout.slot == 0 {
 			return now
 		}
-		return now + s.mono + shift(s, now)
+		return now + s.mono + accumulatedDrift(s, now)
 	}
-	p.set(Fault{}, now)
-	if p.at.slot != 0 {
+	p.setFaultAt(Fault{}, now)
+	if p.layout.slot != 0 {
 		t.Error("a clock that was never wrong is set")
 	}
 	for i, f := range []Fault{
 		{Wall: -time.Hour}, {Rate: 50000}, {Rate: -50000}, {Mono: time.Second, Rate: -50000}, {}, {Rate: 1000000}, {Mono: time.Minute}, {},
 	} {
-		p.set(f, now)
+		p.setFaultAt(f, now)
 		for range 10 {
 			now += int64(100 * time.Millisecond)
 			if at := show(); at <= last {
@@ -51,7 +51,7 @@ func TestNeverBack(t *testing.T) {
 		}
 	}
 	// 1 s at +5 %, 2 s at -5 %, 1 s at twice the rate, 61 s of jumps, 5 changes of rate.
-	want := int64(50*time.Millisecond) - int64(100*time.Millisecond) + int64(time.Second) + int64(61*time.Second) + 5*step
+	want := int64(50*time.Millisecond) - int64(100*time.Millisecond) + int64(time.Second) + int64(61*time.Second) + 5*rateChangeMargin
 	if ahead := show() - now; ahead != want {
 		t.Errorf("the clock is %v ahead, want %v", time.Duration(ahead), time.Duration(want))
 	}
@@ -59,8 +59,8 @@ func TestNeverBack(t *testing.T) {
 
 // TestLayout: the page is what the overlay's source says.
 func TestLayout(t *testing.T) {
-	if size := unsafe.Sizeof(layout{}); size != 80 || unsafe.Offsetof(layout{}.slots) != 16 {
-		t.Errorf("the layout has %d bytes, slots at %d", size, unsafe.Offsetof(layout{}.slots))
+	if size := unsafe.Sizeof(pageLayout{}); size != 80 || unsafe.Offsetof(pageLayout{}.slots) != 16 {
+		t.Errorf("the layout has %d bytes, slots at %d", size, unsafe.Offsetof(pageLayout{}.slots))
 	}
 }
 

@@ -1,22 +1,20 @@
-// Package clock makes builds of a Go program whose clocks can be set wrong while
-// they run, and sets them.
+// Package clock builds Go programs whose clocks can be skewed while they run, and skews them.
 //
-// The build is the ordinary one with an overlay (go build -overlay) that is made
-// from the Go of this machine: the functions by which the runtime reads the time
-// of day and the monotonic clock, and the system calls clock_gettime and
-// timerfd_settime, look into one page of memory that is shared with the tester.
-// Nothing of Go's source is kept here: [Overlay] patches what is installed and
-// refuses if a place that it patches is not as it knows it.
+// The build is an ordinary one with an overlay (go build -overlay) that is generated from the installed
+// Go. The overlay patches the functions with which the runtime reads the wall clock and the monotonic
+// clock, and the system calls clock_gettime and timerfd_settime. They then consult one page of memory
+// that is shared with the tester. This package holds no copy of Go's source: [Overlay] patches the
+// installed files, and fails if they do not contain the text that it expects.
 //
 // # Guarantees
 //
-//   - Until the page says otherwise, all clocks are right.
-//   - Setting a clock takes effect at the next time that it is read, in all
-//     threads, also in a process that is stopped meanwhile.
-//   - The monotonic clock and the boot time clock are wrong alike, and never go
-//     back, whatever follows on whatever.
-//   - Absolute timers of the kernel are set for the true moment. One that is set
-//     already is not moved by what happens to the clock later; nor is a sleep of
-//     the kernel, so a clock that jumps is noticed when the process next wakes.
-//   - What was read while wrong is counted.
+//   - All clocks are correct until a skew is written to the page.
+//   - A skew takes effect the next time that the clock is read, in all threads,
+//     even in a process that was stopped when the skew was set.
+//   - The monotonic clock and the boot time clock have the same skew. They never go
+//     back, whatever the sequence of skews.
+//   - Absolute kernel timers are converted to true time when they are set. A later
+//     skew moves neither such a timer nor a sleep in the kernel, so a process notices
+//     a jump of the clock only when it next wakes.
+//   - Reads of a skewed clock are counted.
 package clock

@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/internal/test/patch"
 )
 
-// Variable is the environment variable that names a program's page. Without it
-// the page is DefaultPage.
+// Variable is the environment variable that holds the path of a program's page. If it is not set, the
+// program uses DefaultPage.
 const (
 	Variable    = "SELFWARE_CLOCK"
 	DefaultPage = "/tmp/selfware-clock"
@@ -23,9 +23,9 @@ var patches = []patch.Patch{
 		"\tlabClockBefore(trap, a2, a3)\n\tr1, r2, errno = linux.Syscall6(trap, a1, a2, a3, a4, a5, a6)\n\tlabClockAfter(trap, a1, a2, a3, errno)\n"),
 }
 
-// runtimePart reads the page. All of it may run on any stack and in any state of
-// a goroutine, so it allocates, locks and grows nothing.
-const runtimePart = `package runtime
+// runtimeSource is added to package runtime, and reads the page. It may run on any stack and in any
+// state of a goroutine, so it must not allocate, lock or grow the stack.
+const runtimeSource = `package runtime
 
 import (
 	"internal/runtime/atomic"
@@ -93,8 +93,9 @@ func labClockShift() (wall, mono int64) {
 }
 `
 
-// syscallPart puts clock_gettime wrong and absolute timers right.
-const syscallPart = `package syscall
+// syscallSource is added to package syscall. It skews the result of clock_gettime, and converts absolute
+// timers back to true time.
+const syscallSource = `package syscall
 
 import "unsafe"
 
@@ -154,8 +155,8 @@ func labClockAfter(trap, clock, out, _ uintptr, errno uintptr) {
 }
 `
 
-// mainPart maps the page before anything else of the program's own runs.
-const mainPart = `package main
+// mainSource is added to package main. It maps the page before the program's own code runs.
+const mainSource = `package main
 
 import (
 	"os"
@@ -192,8 +193,8 @@ func labClockOpen() bool {
 }
 `
 
-// Overlay writes the overlay for the main package in a folder of source, and
-// gives the file to build with: go build -overlay FILE.
+// Overlay writes into dir the overlay for the main package in mainFolder. It returns the file to pass to
+// go build -overlay.
 func Overlay(dir, mainFolder string) (string, error) {
 	out, err := exec.Command("go", "env", "GOROOT", "GOOS", "GOARCH").Output()
 	if err != nil {
@@ -203,11 +204,11 @@ func Overlay(dir, mainFolder string) (string, error) {
 	if len(env) != 3 || env[1] != "linux" || env[2] != "amd64" && env[2] != "arm64" {
 		return "", fmt.Errorf("cannot set clocks wrong on %v: only on linux, amd64 or arm64", env)
 	}
-	timer := map[string]string{"amd64": "286", "arm64": "86"}[env[2]] // x/sys has it; syscall has not
+	timer := map[string]string{"amd64": "286", "arm64": "86"}[env[2]] // SYS_TIMERFD_SETTIME, which package syscall lacks
 	overlay, err := patch.Write(filepath.Join(env[0], "src"), dir, patches, map[string]string{
-		"runtime/zz_labclock.go":                    runtimePart,
-		"syscall/zz_labclock.go":                    strings.Replace(syscallPart, "LABTIMERSETTIME", timer, 1),
-		filepath.Join(mainFolder, "aa_labclock.go"): mainPart,
+		"runtime/zz_labclock.go":                    runtimeSource,
+		"syscall/zz_labclock.go":                    strings.Replace(syscallSource, "LABTIMERSETTIME", timer, 1),
+		filepath.Join(mainFolder, "aa_labclock.go"): mainSource,
 	})
 	if err != nil {
 		return "", fmt.Errorf("cannot set clocks wrong with this release of Go: %w", err)
