@@ -4,73 +4,72 @@ import (
 	"container/heap"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
-// delays sends packets when they are due, all from one goroutine, so that two
-// that are due in some order leave in that order.
-type delays struct {
-	mu    sync.Mutex
-	queue queue
-	next  uint64
-	wake  chan struct{}
-	done  chan struct{}
-	once  sync.Once
+// delayQueue sends packets when they are due. One goroutine sends all of them, so that they leave in the
+// order of their due times.
+type delayQueue struct {
+	mu      sync.Mutex
+	queue   packetHeap
+	lastSeq uint64
+	wake    chan struct{}
+	done    chan struct{}
+	once    sync.Once
 }
 
-type waiting struct {
+type delayedPacket struct {
 	due    time.Time
 	seq    uint64
 	send   func([]byte)
 	packet []byte
 }
 
-type queue []waiting
+type packetHeap []delayedPacket
 
-func (q queue) Len() int { return len(q) }
-func (q queue) Less(i, j int) bool {
+func (q packetHeap) Len() int { return len(q) }
+func (q packetHeap) Less(i, j int) bool {
 	if q[i].due.Equal(q[j].due) {
 		return q[i].seq < q[j].seq
 	}
 	return q[i].due.Before(q[j].due)
 }
-func (q queue) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *queue) Push(x any)   { *q = append(*q, x.(waiting)) }
-func (q *queue) Pop() any {
+func (q packetHeap) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
+func (q *packetHeap) Push(x any)   { *q = append(*q, x.(delayedPacket)) }
+func (q *packetHeap) Pop() any {
 	last := len(*q) - 1
 	w := (*q)[last]
-	(*q)[last] = waiting{}
+	(*q)[last] = delayedPacket{}
 	*q = (*q)[:last]
 	return w
 }
 
-func newDelays() *delays {
-	return &delays{wake: make(chan struct{}, 1), done: make(chan struct{})}
+func newDelayQueue() *delayQueue {
+	return &delayQueue{wake: make(chan struct{}, 1), done: make(chan struct{})}
 }
 
-func (d *delays) add(due time.Time, send func([]byte), packet []byte) {
+func (d *delayQueue) schedule(due time.Time, send func([]byte), packet []byte) {
 	d.mu.Lock()
-	d.next++
+	d.lastSeq++
 	first := len(d.queue) == 0 || due.Before(d.queue[0].due)
-	heap.Push(&d.queue, waiting{due, d.next, send, packet})
+	heap.Push(&d.queue, delayedPacket{due, d.lastSeq, send, packet})
 	d.mu.Unlock()
 	if first {
-		select {
-		case d.wake <- struct{}{}:
-		default:
-		}
+		wait.Wake(d.wake)
 	}
 }
 
-func (d *delays) run() {
+func (d *delayQueue) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
-		w, wait := d.take(time.Now())
+		w, untilDue := d.popDue(time.Now())
 		if w.send != nil {
 			w.send(w.packet)
 			continue
 		}
-		timer.Reset(wait)
+		timer.Reset(untilDue)
 		select {
 		case <-timer.C:
 		case <-d.wake:
@@ -80,17 +79,17 @@ func (d *delays) run() {
 	}
 }
 
-// take gives a packet that is due, or how long there is none.
-func (d *delays) take(now time.Time) (waiting, time.Duration) {
+// popDue removes and returns a packet that is due. If there is none, it returns how long to wait.
+func (d *delayQueue) popDue(now time.Time) (delayedPacket, time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if len(d.queue) == 0 {
-		return waiting{}, time.Hour
+		return delayedPacket{}, time.Hour
 	}
-	if wait := d.queue[0].due.Sub(now); wait > 0 {
-		return waiting{}, wait
+	if untilDue := d.queue[0].due.Sub(now); untilDue > 0 {
+		return delayedPacket{}, untilDue
 	}
-	return heap.Pop(&d.queue).(waiting), 0
+	return heap.Pop(&d.queue).(delayedPacket), 0
 }
 
-func (d *delays) close() { d.once.Do(func() { close(d.done) }) }
+func (d *delayQueue) close() { d.once.Do(func() { close(d.done) }) }

@@ -1,20 +1,19 @@
-// Package vswitch is a network between network namespaces, in userspace: each
-// namespace has one TUN device, the switch reads what leaves it and writes it to
-// the device of the namespace that it is for. On the way it may be dropped,
-// delayed, doubled or held back, by rules per directed link and class of port.
-// Nothing of the kernel's traffic control is used, which many kernels lack.
+// Package vswitch is a userspace switch between network namespaces. Each namespace has one TUN device.
+// The switch reads packets from each device and writes them to the device of their destination. Rules
+// for each directed link and class of port can drop, delay, duplicate or reorder packets. The switch
+// does not use the kernel's traffic control, which many kernels lack.
 //
 // # Guarantees
 //
-//   - A packet is judged by the rule in force when it leaves its namespace; one
-//     that is being delayed arrives although the link is cut meanwhile, as on a
-//     real wire.
+//   - The rule that applies to a packet is the one in force when the packet leaves
+//     its namespace. A delayed packet arrives even if the link is cut meanwhile, as
+//     on a real wire.
 //   - Without jitter and reordering, packets of one link keep their order.
-//   - Dice are seeded per directed link. Real traffic is never twice the same, so
-//     a seed repeats the odds and not the packets.
-//   - Every packet is counted, by what became of it.
-//   - What is on its way is bounded: beyond 4096 packets per link, packets are
-//     lost and counted so.
-//   - A namespace here has no name. It ends with the last process in it and the
-//     [Namespace] itself, so a killed tester leaves nothing behind.
+//   - Each directed link has its own seeded random numbers. Real traffic differs from
+//     run to run, so a seed repeats the odds but not the packets.
+//   - Every packet is counted according to what happened to it.
+//   - A link delays at most 4096 packets at a time. Further packets are dropped and
+//     counted as lost.
+//   - The namespaces have no names. Each disappears once its last process has exited
+//     and its [Namespace] is closed, so a killed tester leaves nothing behind.
 package vswitch

@@ -10,17 +10,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// device is the name of the only device in a namespace beside lo.
-const device = "lab0"
+// deviceName is the name of the only device in a namespace besides lo.
+const deviceName = "lab0"
 
-// Namespace is a network namespace. It lives while it is open or a process is
-// in it.
+// Namespace is a network namespace. It exists as long as it is open or has a process in it.
 type Namespace struct{ file *os.File }
 
 // NewNamespace makes a namespace in which only lo is up. It needs root.
 func NewNamespace() (*Namespace, error) {
 	var ns *Namespace
-	err := onLostThread(func() error {
+	err := runOnDisposableThread(func() error {
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 			return fmt.Errorf("cannot make a network namespace: %w", err)
 		}
@@ -28,7 +27,7 @@ func NewNamespace() (*Namespace, error) {
 		if err != nil {
 			return fmt.Errorf("cannot hold a network namespace: %w", err)
 		}
-		if err := up("lo", netip.Prefix{}, 0); err != nil {
+		if err := bringUpDevice("lo", netip.Prefix{}, 0); err != nil {
 			f.Close()
 			return err
 		}
@@ -47,7 +46,7 @@ func OpenNamespace(pid int) (*Namespace, error) {
 	return &Namespace{f}, nil
 }
 
-// Enter moves the calling thread into the namespace. The caller has locked it.
+// Enter moves the calling thread into the namespace. The caller must have called runtime.LockOSThread.
 func (n *Namespace) Enter() error {
 	if err := unix.Setns(int(n.file.Fd()), unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("cannot enter the network namespace: %w", err)
@@ -55,10 +54,10 @@ func (n *Namespace) Enter() error {
 	return nil
 }
 
-// Do calls f on a thread in the namespace, which ends with it: f must not start
-// processes that are to be told of the death of their parent's thread.
+// Do calls f on a thread in the namespace. The thread exits when f returns, so f must not start
+// processes that have a parent-death signal.
 func (n *Namespace) Do(f func() error) error {
-	return onLostThread(func() error {
+	return runOnDisposableThread(func() error {
 		if err := n.Enter(); err != nil {
 			return err
 		}
@@ -66,7 +65,7 @@ func (n *Namespace) Do(f func() error) error {
 	})
 }
 
-// Tun makes the namespace's device with its address and opens it.
+// Tun creates the namespace's TUN device with the given address, and opens it.
 func (n *Namespace) Tun(addr netip.Prefix, mtu int) (Device, error) {
 	var dev *os.File
 	err := n.Do(func() error {
@@ -74,13 +73,13 @@ func (n *Namespace) Tun(addr netip.Prefix, mtu int) (Device, error) {
 		if err != nil {
 			return fmt.Errorf("cannot open /dev/net/tun: %w", err)
 		}
-		req, err := unix.NewIfreq(device)
+		req, err := unix.NewIfreq(deviceName)
 		if err == nil {
 			req.SetUint16(unix.IFF_TUN | unix.IFF_NO_PI)
 			err = unix.IoctlIfreq(fd, unix.TUNSETIFF, req)
 		}
 		if err == nil {
-			err = up(device, addr, mtu)
+			err = bringUpDevice(deviceName, addr, mtu)
 		}
 		if err != nil {
 			unix.Close(fd)
@@ -97,14 +96,15 @@ func (n *Namespace) Tun(addr netip.Prefix, mtu int) (Device, error) {
 
 // SetAddress gives the namespace's device another address.
 func (n *Namespace) SetAddress(addr netip.Prefix, mtu int) error {
-	return n.Do(func() error { return up(device, addr, mtu) })
+	return n.Do(func() error { return bringUpDevice(deviceName, addr, mtu) })
 }
 
-// Close lets go of the namespace.
+// Close releases the namespace.
 func (n *Namespace) Close() error { return n.file.Close() }
 
-// up gives a device of the thread's namespace its address, and turns it on.
-func up(name string, addr netip.Prefix, mtu int) error {
+// bringUpDevice brings up a device in the calling thread's namespace. If addr is valid, it first sets
+// the address and the MTU.
+func bringUpDevice(name string, addr netip.Prefix, mtu int) error {
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return fmt.Errorf("cannot set up %s: %w", name, err)
@@ -135,12 +135,12 @@ func up(name string, addr netip.Prefix, mtu int) error {
 	return nil
 }
 
-// onLostThread calls f on a thread of its own that ends with it, so that
-// whatever f does to the thread concerns nobody else.
-func onLostThread(f func() error) error {
+// runOnDisposableThread calls f on a thread that exits afterwards, so that changes to the thread affect
+// no other goroutine.
+func runOnDisposableThread(f func() error) error {
 	done := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: the runtime ends the thread
+		runtime.LockOSThread() // never unlocked, so the runtime terminates the thread
 		done <- f()
 	}()
 	return <-done

@@ -10,20 +10,20 @@ import (
 	"time"
 )
 
-// maxQueue bounds the packets that one link holds back.
-const maxQueue = 4096
+// maxDelayedPackets is how many packets one link may delay at a time.
+const maxDelayedPackets = 4096
 
-// Device is what packets of one namespace come out of and go into, whole.
+// Device is the network device of a namespace. Each Read and Write transfers one whole packet.
 type Device io.ReadWriteCloser
 
-// Rule is what happens to packets. The zero Rule is a healthy link.
+// Rule says what happens to the packets of a link. The zero Rule is a healthy link.
 type Rule struct {
 	Cut       bool
 	Delay     time.Duration
-	Jitter    time.Duration // up to so much more, evenly spread
+	Jitter    time.Duration // the maximum extra delay, uniformly distributed
 	Loss      float64       // 0 to 1
 	Duplicate float64       // 0 to 1
-	Reorder   float64       // share that is held back by Delay+Jitter+5 ms more
+	Reorder   float64       // the share of packets that is delayed by a further Delay+Jitter+5 ms
 	Rate      int64         // bytes per second; 0 is no limit
 }
 
@@ -37,14 +37,13 @@ type Traffic struct {
 	Reordered  uint64
 }
 
-// classes is how many classes of port there are: bits of a mask.
-const classes = 8
+// numClasses is the number of port classes. Each class is one bit of a mask.
+const numClasses = 8
 
 // Config says how to make a switch.
 type Config struct {
 	Seed uint64
-	// Ports says which class, as one bit, the traffic of a port is of. All other
-	// traffic is of class Other.
+	// Ports maps a port to its class, which is a single bit. All other traffic has the class Other.
 	Ports map[uint16]uint8
 	Other uint8
 }
@@ -52,65 +51,65 @@ type Config struct {
 // Switch forwards packets between the devices attached to it. All methods may
 // be called from any goroutine.
 type Switch struct {
-	cfg   Config
-	late  *delays
-	wg    sync.WaitGroup
-	mu    sync.Mutex // guards what is below, but for reading
-	ports atomic.Pointer[table]
+	cfg     Config
+	delayed *delayQueue
+	wg      sync.WaitGroup
+	mu      sync.Mutex // held while the table is replaced; readers do not need it
+	ports   atomic.Pointer[forwardingTable]
 }
 
-// table is the state of the switch as forwarding sees it; it is never changed.
-type table struct {
-	ports []*port
-	index map[netip.Addr]int
-	names map[string]int
+// forwardingTable is an immutable snapshot of the switch's ports.
+type forwardingTable struct {
+	ports       []*port
+	indexByAddr map[netip.Addr]int
+	indexByName map[string]int
 }
 
 type port struct {
 	name string
 	dev  Device
-	to   []*link // by index of the port; nil to itself
+	to   []*link // indexed by destination port; nil for the port itself
 }
 
 // link is one direction between two ports.
 type link struct {
-	rules  [classes]atomic.Pointer[Rule]
-	rng    *rand.Rand // of the goroutine that reads the device
-	free   time.Time  // when a limited rate lets the next packet go; likewise
-	queued atomic.Int64
+	rules    [numClasses]atomic.Pointer[Rule]
+	rng      *rand.Rand // used only by the goroutine that reads the source device
+	nextSend time.Time  // when the rate limit allows the next packet; same goroutine
+	queued   atomic.Int64
 
 	passed, cut, lost, delayed, duplicated, reordered atomic.Uint64
 }
 
-// New makes a switch without ports. Close ends it.
+// New returns a switch without ports. The caller must close it.
 func New(cfg Config) *Switch {
-	s := &Switch{cfg: cfg, late: newDelays()}
-	s.ports.Store(&table{index: map[netip.Addr]int{}, names: map[string]int{}})
-	s.wg.Go(s.late.run)
+	s := &Switch{cfg: cfg, delayed: newDelayQueue()}
+	s.ports.Store(&forwardingTable{indexByAddr: map[netip.Addr]int{}, indexByName: map[string]int{}})
+	s.wg.Go(s.delayed.run)
 	return s
 }
 
-// Attach adds a port and forwards from now on. The device is closed by Close.
+// Attach adds a port and starts to forward its packets. Close closes the device.
 func (s *Switch) Attach(name string, ip netip.Addr, dev Device) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	old := s.ports.Load()
-	if _, twice := old.names[name]; twice {
+	if _, twice := old.indexByName[name]; twice {
 		return fmt.Errorf("cannot attach %s twice", name)
 	}
-	if _, twice := old.index[ip]; twice {
+	if _, twice := old.indexByAddr[ip]; twice {
 		return fmt.Errorf("cannot attach %s: another port has the address %s", name, ip)
 	}
 	me := len(old.ports)
-	next := &table{index: map[netip.Addr]int{ip: me}, names: map[string]int{name: me}}
+	next := &forwardingTable{indexByAddr: map[netip.Addr]int{ip: me}, indexByName: map[string]int{name: me}}
 	for i, p := range old.ports {
 		grown := &port{p.name, p.dev, append(p.to[:i:i], p.to[i:]...)}
 		grown.to = append(grown.to, s.newLink(i, me))
 		next.ports = append(next.ports, grown)
-		next.names[p.name] = i
+		next.indexByName[p.name] = i
 	}
-	for addr, i := range old.index {
-		next.index[addr] = i
+	for addr, i := range old.indexByAddr {
+		next.indexByAddr[addr] = i
 	}
 	mine := &port{name: name, dev: dev}
 	for i := range old.ports {
@@ -119,27 +118,27 @@ func (s *Switch) Attach(name string, ip netip.Addr, dev Device) error {
 	mine.to = append(mine.to, nil)
 	next.ports = append(next.ports, mine)
 	s.ports.Store(next)
-	s.wg.Go(func() { s.forward(me, dev) })
+	s.wg.Go(func() { s.forwardPackets(me, dev) })
 	return nil
 }
 
-// Readdress gives ports other addresses, all at one instant.
+// Readdress changes the addresses of several ports atomically.
 func (s *Switch) Readdress(to map[string]netip.Addr) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	old := s.ports.Load()
-	next := &table{ports: old.ports, names: old.names, index: make(map[netip.Addr]int)}
-	for addr, i := range old.index {
+	next := &forwardingTable{ports: old.ports, indexByName: old.indexByName, indexByAddr: make(map[netip.Addr]int)}
+	for addr, i := range old.indexByAddr {
 		if _, moves := to[old.ports[i].name]; !moves {
-			next.index[addr] = i
+			next.indexByAddr[addr] = i
 		}
 	}
 	for name, addr := range to {
-		i, ok := old.names[name]
-		if _, twice := next.index[addr]; !ok || twice {
+		i, ok := old.indexByName[name]
+		if _, twice := next.indexByAddr[addr]; !ok || twice {
 			return fmt.Errorf("cannot give %s to %s: there is no such port, or another one has the address", addr, name)
 		}
-		next.index[addr] = i
+		next.indexByAddr[addr] = i
 	}
 	s.ports.Store(next)
 	return nil
@@ -149,27 +148,27 @@ func (s *Switch) newLink(from, to int) *link {
 	return &link{rng: rand.New(rand.NewPCG(s.cfg.Seed, uint64(from)<<32|uint64(to)))}
 }
 
-// forward reads a device until it is closed.
-func (s *Switch) forward(from int, dev Device) {
+// forwardPackets forwards the packets of one device until it is closed.
+func (s *Switch) forwardPackets(from int, dev Device) {
 	buf := make([]byte, 1<<16)
 	for {
 		n, err := dev.Read(buf)
 		if err != nil {
 			return
 		}
-		h, ok := parse(buf[:n])
+		h, ok := parseIPv4Header(buf[:n])
 		if !ok {
 			continue
 		}
 		t := s.ports.Load()
-		if to, known := t.index[h.dst]; known && to != from {
-			s.pass(t.ports[from].to[to], t.ports[to].dev, s.class(h), buf[:n])
+		if to, known := t.indexByAddr[h.dst]; known && to != from {
+			s.applyRule(t.ports[from].to[to], t.ports[to].dev, s.classIndexOf(h), buf[:n])
 		}
 	}
 }
 
-// class is the index of the bit for a packet's ports.
-func (s *Switch) class(h header) int {
+// classIndexOf returns the bit index of the class of a packet's ports.
+func (s *Switch) classIndexOf(h packetHeader) int {
 	for _, p := range h.ports {
 		if bit, known := s.cfg.Ports[p]; known && p != 0 {
 			return bitIndex(bit)
@@ -179,7 +178,7 @@ func (s *Switch) class(h header) int {
 }
 
 func bitIndex(bit uint8) int {
-	for i := range classes {
+	for i := range numClasses {
 		if bit&(1<<i) != 0 {
 			return i
 		}
@@ -187,9 +186,9 @@ func bitIndex(bit uint8) int {
 	return 0
 }
 
-// pass does to a packet what its rule says. A device that does not take it has
-// lost it, as a full queue would.
-func (s *Switch) pass(l *link, dev Device, class int, packet []byte) {
+// applyRule drops, duplicates or sends a packet, as the link's rule says. If the device refuses the
+// packet, it is lost, as with a full queue.
+func (s *Switch) applyRule(l *link, dev Device, class int, packet []byte) {
 	r := l.rules[class].Load()
 	if r == nil {
 		l.passed.Add(1)
@@ -210,12 +209,12 @@ func (s *Switch) pass(l *link, dev Device, class int, packet []byte) {
 		copies = 2
 	}
 	for range copies {
-		s.send(l, dev, r, packet)
+		s.sendOrDelay(l, dev, r, packet)
 	}
 }
 
-// send delays a packet by its rule, or not at all.
-func (s *Switch) send(l *link, dev Device, r *Rule, packet []byte) {
+// sendOrDelay writes a packet to dev, after the delay that the rule requires, if any.
+func (s *Switch) sendOrDelay(l *link, dev Device, r *Rule, packet []byte) {
 	now := time.Now()
 	due := now.Add(r.Delay)
 	if r.Jitter > 0 {
@@ -226,37 +225,37 @@ func (s *Switch) send(l *link, dev Device, r *Rule, packet []byte) {
 		due = due.Add(r.Delay + r.Jitter + 5*time.Millisecond)
 	}
 	if r.Rate > 0 {
-		if l.free.Before(now) {
-			l.free = now
+		if l.nextSend.Before(now) {
+			l.nextSend = now
 		}
-		l.free = l.free.Add(time.Duration(int64(len(packet)) * int64(time.Second) / r.Rate))
-		due = due.Add(l.free.Sub(now))
+		l.nextSend = l.nextSend.Add(time.Duration(int64(len(packet)) * int64(time.Second) / r.Rate))
+		due = due.Add(l.nextSend.Sub(now))
 	}
 	if !due.After(now) && l.queued.Load() == 0 {
 		l.passed.Add(1)
 		_, _ = dev.Write(packet)
 		return
 	}
-	if l.queued.Add(1) > maxQueue {
+	if l.queued.Add(1) > maxDelayedPackets {
 		l.queued.Add(-1)
 		l.lost.Add(1)
 		return
 	}
 	l.delayed.Add(1)
-	s.late.add(due, func(p []byte) {
+	s.delayed.schedule(due, func(p []byte) {
 		l.queued.Add(-1)
 		l.passed.Add(1)
 		_, _ = dev.Write(p)
 	}, append([]byte(nil), packet...))
 }
 
-// Set makes rule the rule of a directed link for the classes in mask.
+// Set sets the rule of a directed link for the classes in mask.
 func (s *Switch) Set(from, to string, mask uint8, rule Rule) error {
-	l, err := s.link(from, to)
+	l, err := s.findLink(from, to)
 	if err != nil {
 		return err
 	}
-	for i := range classes {
+	for i := range numClasses {
 		if mask&(1<<i) == 0 {
 			continue
 		}
@@ -269,26 +268,26 @@ func (s *Switch) Set(from, to string, mask uint8, rule Rule) error {
 	return nil
 }
 
-func (s *Switch) link(from, to string) (*link, error) {
+func (s *Switch) findLink(from, to string) (*link, error) {
 	t := s.ports.Load()
-	i, ok := t.names[from]
-	j, ok2 := t.names[to]
+	i, ok := t.indexByName[from]
+	j, ok2 := t.indexByName[to]
 	if !ok || !ok2 || i == j {
 		return nil, fmt.Errorf("there is no link from %q to %q", from, to)
 	}
 	return t.ports[i].to[j], nil
 }
 
-// Heal takes all rules away.
+// Heal removes all rules.
 func (s *Switch) Heal() {
-	for _, l := range s.links() {
-		for i := range classes {
+	for _, l := range s.allLinks() {
+		for i := range numClasses {
 			l.rules[i].Store(nil)
 		}
 	}
 }
 
-func (s *Switch) links() []*link {
+func (s *Switch) allLinks() []*link {
 	var all []*link
 	for _, p := range s.ports.Load().ports {
 		for _, l := range p.to {
@@ -300,12 +299,11 @@ func (s *Switch) links() []*link {
 	return all
 }
 
-// Traffic is what was counted on a directed link, or on all of them together if
-// both names are empty.
+// Traffic returns the counters of a directed link, or the sum over all links if both names are empty.
 func (s *Switch) Traffic(from, to string) (Traffic, error) {
-	links := s.links()
+	links := s.allLinks()
 	if from != "" || to != "" {
-		l, err := s.link(from, to)
+		l, err := s.findLink(from, to)
 		if err != nil {
 			return Traffic{}, err
 		}
@@ -323,14 +321,13 @@ func (s *Switch) Traffic(from, to string) (Traffic, error) {
 	return sum, nil
 }
 
-// Close closes all devices and ends when nothing is forwarded any more. What was
-// on its way is gone.
+// Close closes all devices and waits until forwarding has stopped. Delayed packets are discarded.
 func (s *Switch) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range s.ports.Load().ports {
 		p.dev.Close()
 	}
-	s.late.close()
+	s.delayed.close()
 	s.wg.Wait()
 }

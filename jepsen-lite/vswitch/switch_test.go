@@ -218,7 +218,7 @@ func TestDice(t *testing.T) {
 func TestRate(t *testing.T) {
 	bubble(t, func(s *Switch, a, b, _ *wire) {
 		set(t, s, "a", "b", classOther, Rule{Rate: 100_000}) // 1000 packets per second
-		for i := range maxQueue + 500 {
+		for i := range maxDelayedPackets + 500 {
 			a.out <- packet(ipB, 1, 2, uint32(i))
 		}
 		time.Sleep(time.Second + time.Millisecond/2)
@@ -226,7 +226,7 @@ func TestRate(t *testing.T) {
 			t.Errorf("%d packets in a second", len(got))
 		}
 		time.Sleep(10 * time.Second)
-		if sum := traffic(t, s, "a", "b"); sum.Lost != 500 || sum.Passed != maxQueue {
+		if sum := traffic(t, s, "a", "b"); sum.Lost != 500 || sum.Passed != maxDelayedPackets {
 			t.Errorf("counted %+v", sum)
 		}
 	})
