@@ -20,27 +20,28 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// Pace is the time between two beats.
+// Pace is the default interval between two heartbeats.
 const Pace = 20 * time.Millisecond
 
-// Script is how a witness behaves.
+// Script says how a witness behaves.
 type Script struct {
 	Socket string
-	// Crash is the mean time after which it crashes; 0 never. Exit is its code then.
+	// Crash is the mean time until the witness crashes, or 0 if it never does. Exit is the exit code of
+	// a crash.
 	Crash time.Duration
 	Exit  int
-	// Deaf ignores SIGTERM, Linger is how long it takes to obey it.
+	// Deaf makes the witness ignore SIGTERM. Otherwise it exits Linger after the signal.
 	Deaf   bool
 	Linger time.Duration
-	// Count is the time between two attempts at the register; 0 makes none.
+	// Count is the interval between attempts to increment the collector's register. 0 means no attempts.
 	Count time.Duration
-	// Serve has it serve a register on its port.
+	// Serve makes the witness serve a register on its port.
 	Serve bool
-	// Every is used instead of Pace, where a machine has thousands of witnesses.
+	// Every replaces Pace. It is for machines with thousands of witnesses.
 	Every time.Duration
 }
 
-// Args are the arguments that give a witness this script.
+// Args returns the command-line arguments for a witness with this script.
 func (s Script) Args() []string {
 	args := []string{"witness", "-socket", s.Socket}
 	for name, d := range map[string]time.Duration{"-crash": s.Crash, "-linger": s.Linger, "-count": s.Count, "-every": s.Every} {
@@ -60,7 +61,7 @@ func (s Script) Args() []string {
 	return args
 }
 
-// Main is `jepsen-lite witness`: it plays the script and gives the exit code.
+// Main implements `jepsen-lite witness`. It runs the script in args and returns the exit code.
 func Main(args []string) int {
 	var s Script
 	flags := flag.NewFlagSet("witness", flag.ContinueOnError)
@@ -75,70 +76,71 @@ func Main(args []string) int {
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
-	code, err := play(s)
+	code, err := runScript(s)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "witness:", err)
 	}
 	return code
 }
 
-// lost is the exit code of a witness that has no tester.
-const lost = 3
+// exitNoTester is the exit code of a witness that cannot reach the tester.
+const exitNoTester = 3
 
-// child is a witness at work; one goroutine owns it.
+// child is a running witness. One goroutine owns it.
 type child struct {
 	Script
-	conn  net.Conn
-	heard chan string // lines of the tester
-	end   *time.Timer // the crash, or the end of Linger
-	code  int         // when end comes
-	calm  bool
+	conn            net.Conn
+	testerLines     chan string // lines received from the tester
+	exitTimer       *time.Timer // fires at the crash, or at the end of Linger
+	exitCode        int         // used when exitTimer fires
+	crashesDisabled bool
 }
 
-func play(s Script) (code int, err error) {
-	asked := make(chan os.Signal, 4)
-	signal.Notify(asked, syscall.SIGTERM)
+func runScript(s Script) (code int, err error) {
+	sigterm := make(chan os.Signal, 4)
+	signal.Notify(sigterm, syscall.SIGTERM)
 	conn, err := net.Dial("unix", s.Socket)
 	if err != nil {
-		return lost, fmt.Errorf("cannot reach the tester: %w", err)
+		return exitNoTester, fmt.Errorf("cannot reach the tester: %w", err)
 	}
 	defer conn.Close()
-	c := &child{Script: s, conn: conn, heard: make(chan string, 8), end: time.NewTimer(time.Hour), code: s.Exit}
-	me := self()
+	c := &child{Script: s, conn: conn, testerLines: make(chan string, 8), exitTimer: time.NewTimer(time.Hour), exitCode: s.Exit}
+	me := newBornBeat()
 	me.Every = s.Every
 	if s.Crash > 0 {
-		c.end.Reset(drawn(me, s.Crash))
+		c.exitTimer.Reset(randomCrashDelay(me, s.Crash))
 	}
 	if err := json.NewEncoder(conn).Encode(me); err != nil {
-		return lost, err
+		return exitNoTester, err
 	}
 	if s.Serve {
-		if err := serve(filepath.Join(filepath.Dir(s.Socket), valuesDir), me); err != nil {
+		if err := startRegisterServer(filepath.Join(filepath.Dir(s.Socket), valuesDir), me); err != nil {
 			return 1, fmt.Errorf("cannot serve the register: %w", err)
 		}
 	}
-	go listen(conn, c.heard)
-	return c.run(asked)
+	go readTesterLines(conn, c.testerLines)
+	return c.run(sigterm)
 }
 
-// drawn is when a life crashes: exponential, and the same for the same life.
-func drawn(me history.Beat, mean time.Duration) time.Duration {
+// randomCrashDelay returns an exponentially distributed time until the crash. The same child and epoch
+// always get the same time.
+func randomCrashDelay(born history.Beat, mean time.Duration) time.Duration {
 	h := fnv.New64a()
-	io.WriteString(h, me.Child)
-	rng := rand.New(rand.NewPCG(h.Sum64(), me.Epoch))
+	io.WriteString(h, born.Child)
+	rng := rand.New(rand.NewPCG(h.Sum64(), born.Epoch))
 	return max(Pace, time.Duration(rng.ExpFloat64()*float64(mean)))
 }
 
-// listen hands on what the tester says, and its silence.
-func listen(conn net.Conn, heard chan<- string) {
-	defer close(heard)
-	lines := bufio.NewScanner(conn)
-	for lines.Scan() {
-		heard <- lines.Text()
+// readTesterLines sends each line from conn to lines, and closes lines when the connection ends.
+func readTesterLines(conn net.Conn, lines chan<- string) {
+	defer close(lines)
+	scanner := bufio.NewScanner(conn)
+	for scanner.Scan() {
+		lines <- scanner.Text()
 	}
 }
 
-func (c *child) run(asked <-chan os.Signal) (int, error) {
+func (c *child) run(sigterm <-chan os.Signal) (int, error) {
 	beat := time.NewTicker(max(Pace, c.Every))
 	defer beat.Stop()
 	var count <-chan time.Time
@@ -151,62 +153,65 @@ func (c *child) run(asked <-chan os.Signal) (int, error) {
 		var err error
 		select {
 		case <-beat.C:
-			err = c.say("here")
+			err = c.sendToTester("here")
 		case <-count:
-			err = c.say("add")
-		case line, ok := <-c.heard:
-			if err = errLost; ok {
-				err = c.hear(line)
+			err = c.sendToTester("add")
+		case line, ok := <-c.testerLines:
+			err = errTesterGone
+			if ok {
+				err = c.handleTesterCommand(line)
 			}
-		case <-asked:
-			if err = c.say("term"); c.Deaf {
+		case <-sigterm:
+			err = c.sendToTester("term")
+			if c.Deaf {
 				break
 			}
-			c.code = 0
-			c.end.Reset(c.Linger)
+			c.exitCode = 0
+			c.exitTimer.Reset(c.Linger)
 			count = nil
-		case <-c.end.C:
-			return c.code, c.say("ends")
+		case <-c.exitTimer.C:
+			return c.exitCode, c.sendToTester("ends")
 		}
 		if err != nil {
-			return lost, err
+			return exitNoTester, err
 		}
 	}
 }
 
-var errLost = errors.New("the tester is gone")
+var errTesterGone = errors.New("the tester is gone")
 
-// hear obeys the tester: "calm" ends all crashes.
-func (c *child) hear(line string) error {
-	if word, _, _ := strings.Cut(line, " "); word == "calm" && !c.calm {
-		c.calm = true
-		if c.code != 0 {
-			c.end.Stop()
+// handleTesterCommand handles one line from the tester. The only command is "calm", which cancels the
+// scripted crash.
+func (c *child) handleTesterCommand(line string) error {
+	if word, _, _ := strings.Cut(line, " "); word == "calm" && !c.crashesDisabled {
+		c.crashesDisabled = true
+		if c.exitCode != 0 {
+			c.exitTimer.Stop()
 		}
 	}
 	return nil
 }
 
-func (c *child) say(what string) error {
+func (c *child) sendToTester(what string) error {
 	_, err := fmt.Fprintf(c.conn, "%s %d\n", what, history.Now())
 	return err
 }
 
-// self is who this process is, as the cluster told it.
-func self() history.Beat {
+// newBornBeat returns the Born beat of this process, from the environment that the node gave it.
+func newBornBeat() history.Beat {
 	b := history.Beat{
 		Time: history.Now(), Type: history.Born, PID: os.Getpid(),
 		Child: os.Getenv("SELFWARE_CHILD"), Node: os.Getenv("SELFWARE_NODE"), Reason: os.Getenv("SELFWARE_START_REASON"),
 	}
-	b.Generation, b.Epoch = epoch(os.Getenv("SELFWARE_EPOCH"))
-	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // says less without it
+	b.Generation, b.Epoch = parseEpoch(os.Getenv("SELFWARE_EPOCH"))
+	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // the boot ID is optional
 	b.Boot = strings.TrimSpace(string(boot))
 	return b
 }
 
-// epoch reads an epoch as children get it: alone, or after its generation; the
-// epoch itself is one number, or log index and position.
-func epoch(text string) (generation, number uint64) {
+// parseEpoch parses SELFWARE_EPOCH, which is an epoch with or without a generation before it. The epoch
+// is either one number, or a log index and a position.
+func parseEpoch(text string) (generation, number uint64) {
 	parts := strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' })
 	n := make([]uint64, len(parts))
 	for i, p := range parts {

@@ -15,43 +15,43 @@ import (
 )
 
 const (
-	// rest is how often a life that goes on as it did is written down.
-	rest = 200 * time.Millisecond
-	// stall is the time between two beats that is written down with both its ends.
-	stall = 5 * Pace
-	// trusted is how late a beat may arrive for its own stamp to be believed.
-	trusted = time.Minute
+	// recordInterval is how often the heartbeats of a steadily running life are recorded.
+	recordInterval = 200 * time.Millisecond
+	// stallThreshold is the pause between two heartbeats above which both are recorded.
+	stallThreshold = 5 * Pace
+	// maxBeatAge is how late a heartbeat may arrive for its own timestamp to be used.
+	maxBeatAge = time.Minute
 )
 
-// Collector listens to the witnesses and writes down what they tell.
+// Collector listens for witnesses and records their messages.
 type Collector struct {
 	lis      *net.UnixListener
 	beats    *history.Stream[history.Beat]
 	attempts *history.Stream[history.Attempt]
 	readers  sync.WaitGroup
 
-	mu        sync.Mutex
-	lives     int
-	now       map[int]*life // that run
-	registers map[string]*register
-	calm      bool
-	closed    bool
+	mu              sync.Mutex
+	lives           int
+	running         map[int]*life // the lives that run now, by number
+	registers       map[string]*register
+	crashesDisabled bool
+	closed          bool
 }
 
 // life is a witness that is connected.
 type life struct {
-	history.Beat // born
+	history.Beat // the Born beat
 	conn         net.Conn
-	last         history.Time // it was here
-	written      history.Time // the last of those that was written down
+	lastBeat     history.Time // its latest heartbeat
+	lastRecorded history.Time // its latest heartbeat that was recorded
 }
 
-// register counts, for the newest epoch that it has seen.
+// register is a counter that remembers the newest epoch that incremented it.
 type register struct{ generation, epoch, value uint64 }
 
-// Collect listens on a socket in folder place, and records into folder dir.
+// Collect listens on the socket name in the folder place, and records into the folder dir.
 func Collect(place, name, dir string) (*Collector, error) {
-	c := &Collector{now: make(map[int]*life), registers: make(map[string]*register)}
+	c := &Collector{running: make(map[int]*life), registers: make(map[string]*register)}
 	err := makeValuesDir(place)
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a folder for witnesses: %w", err)
@@ -69,44 +69,44 @@ func Collect(place, name, dir string) (*Collector, error) {
 	if c.attempts, err = history.Create[history.Attempt](dir, history.FileAttempts); err != nil {
 		return nil, err
 	}
-	c.readers.Go(c.accept)
+	c.readers.Go(c.acceptWitnesses)
 	return c, nil
 }
 
-func (c *Collector) accept() {
+func (c *Collector) acceptWitnesses() {
 	for {
 		conn, err := c.lis.Accept()
 		if err != nil {
 			return // closed
 		}
-		c.readers.Go(func() { c.read(conn) })
+		c.readers.Go(func() { c.serveWitness(conn) })
 	}
 }
 
-// read follows one life to its end.
-func (c *Collector) read(conn net.Conn) {
+// serveWitness records the messages of one witness until its connection closes.
+func (c *Collector) serveWitness(conn net.Conn) {
 	defer conn.Close()
 	lines := bufio.NewScanner(conn)
 	if !lines.Scan() {
 		return
 	}
 	l := &life{conn: conn}
-	if json.Unmarshal(lines.Bytes(), &l.Beat) != nil || !c.born(l) {
+	if json.Unmarshal(lines.Bytes(), &l.Beat) != nil || !c.recordStart(l) {
 		return
 	}
 	for lines.Scan() {
 		word, stamp, _ := strings.Cut(lines.Text(), " ")
 		at, now := history.Time(0), history.Now()
 		fmt.Sscan(stamp, &at)
-		if at > now || now.Sub(at) > trusted {
+		if at > now || now.Sub(at) > maxBeatAge {
 			at = now
 		}
-		c.heard(l, word, at)
+		c.recordMessage(l, word, at)
 	}
-	c.gone(l)
+	c.recordDisconnect(l)
 }
 
-func (c *Collector) born(l *life) bool {
+func (c *Collector) recordStart(l *life) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -114,48 +114,49 @@ func (c *Collector) born(l *life) bool {
 	}
 	c.lives++
 	l.Life = c.lives
-	l.last, l.written = l.Time, l.Time
-	c.now[l.Life] = l
+	l.lastBeat, l.lastRecorded = l.Time, l.Time
+	c.running[l.Life] = l
 	c.beats.Put(l.Beat)
-	if c.calm {
+	if c.crashesDisabled {
 		fmt.Fprintln(l.conn, "calm")
 	}
 	return true
 }
 
-func (c *Collector) heard(l *life, word string, at history.Time) {
+func (c *Collector) recordMessage(l *life, word string, at history.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch word {
 	case "add":
-		c.attempt(l, at)
+		c.tryIncrement(l, at)
 		fallthrough
 	case "here":
-		if at.Sub(l.last) > stall {
-			c.catchUp(l)
+		if at.Sub(l.lastBeat) > stallThreshold {
+			c.recordLastBeat(l)
 		}
-		stalled := at.Sub(l.last) > stall
-		l.last = at
-		if stalled || at.Sub(l.written) >= rest {
-			c.catchUp(l)
+		stalled := at.Sub(l.lastBeat) > stallThreshold
+		l.lastBeat = at
+		if stalled || at.Sub(l.lastRecorded) >= recordInterval {
+			c.recordLastBeat(l)
 		}
 	case "term", "ends":
-		c.catchUp(l)
-		l.last, l.written = at, at
+		c.recordLastBeat(l)
+		l.lastBeat, l.lastRecorded = at, at
 		c.beats.Put(history.Beat{Time: at, Type: map[string]history.BeatType{"term": history.Term, "ends": history.Ends}[word], Life: l.Life})
 	}
 }
 
-// catchUp writes down when the life was last here.
-func (c *Collector) catchUp(l *life) {
-	if l.last > l.written {
-		c.beats.Put(history.Beat{Time: l.last, Type: history.Here, Life: l.Life})
-		l.written = l.last
+// recordLastBeat records the latest heartbeat of l, unless it is already recorded.
+func (c *Collector) recordLastBeat(l *life) {
+	if l.lastBeat > l.lastRecorded {
+		c.beats.Put(history.Beat{Time: l.lastBeat, Type: history.Here, Life: l.Life})
+		l.lastRecorded = l.lastBeat
 	}
 }
 
-// attempt adds one to the register of the life's child, unless its epoch is old.
-func (c *Collector) attempt(l *life, at history.Time) {
+// tryIncrement adds one to the register of the life's child, unless the life's epoch is outdated. It
+// records the attempt either way.
+func (c *Collector) tryIncrement(l *life, at history.Time) {
 	r := c.registers[l.Child]
 	if r == nil {
 		r = &register{}
@@ -171,40 +172,40 @@ func (c *Collector) attempt(l *life, at history.Time) {
 	})
 }
 
-func (c *Collector) gone(l *life) {
+func (c *Collector) recordDisconnect(l *life) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.catchUp(l)
-	delete(c.now, l.Life)
+	c.recordLastBeat(l)
+	delete(c.running, l.Life)
 	c.beats.Put(history.Beat{Time: history.Now(), Type: history.Gone, Life: l.Life})
 }
 
-// Calm ends all crashes by script, for good.
+// Calm disables the scripted crashes of all current and future witnesses.
 func (c *Collector) Calm() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.calm = true
-	for _, l := range c.now {
+	c.crashesDisabled = true
+	for _, l := range c.running {
 		fmt.Fprintln(l.conn, "calm")
 	}
 }
 
-// Running counts the lives of each child that run now.
+// Running returns the number of running lives of each child.
 func (c *Collector) Running() map[string]int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	n := make(map[string]int)
-	for _, l := range c.now {
+	for _, l := range c.running {
 		n[l.Child]++
 	}
 	return n
 }
 
-// On counts the lives that run on a node now.
+// On returns the number of running lives on a node.
 func (c *Collector) On(node string) (n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, l := range c.now {
+	for _, l := range c.running {
 		if l.Node == node {
 			n++
 		}
@@ -212,18 +213,18 @@ func (c *Collector) On(node string) (n int) {
 	return n
 }
 
-// Lives is how many lives there were.
+// Lives returns how many lives have started so far.
 func (c *Collector) Lives() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.lives
 }
 
-// Close ends the collection. Witnesses that still run end by themselves.
+// Close stops collecting. Witnesses that still run then exit by themselves.
 func (c *Collector) Close() error {
 	c.mu.Lock()
 	c.closed = true
-	for _, l := range c.now {
+	for _, l := range c.running {
 		l.conn.Close()
 	}
 	c.mu.Unlock()

@@ -13,26 +13,27 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// valuesDir is beside the tester's socket. It stands for a directory that all nodes share.
+// valuesDir is a folder next to the tester's socket. It plays the part of storage that all nodes share.
 const valuesDir = "values"
 
-// serviceTime is how long a request takes, so that faults meet some.
+// serviceTime is how long a request takes, so that faults hit some requests in flight.
 const serviceTime = 5 * time.Millisecond
 
-// server is a register on $PORT. Each process begins with the value that the latest one has saved, and answers from
-// memory. It refuses nobody: only the relays keep clients from one that has been replaced.
-type server struct {
+// registerServer serves a register on $PORT. Each process starts with the value that the newest process
+// saved, and answers from memory. It refuses no request: only the relays keep clients away from a
+// process that has been replaced.
+type registerServer struct {
 	file string
 
 	mu    sync.Mutex
 	state history.Reply
 }
 
-// serve starts one, which lasts as long as the process.
-func serve(dir string, me history.Beat) error {
-	s := &server{
-		file:  filepath.Join(dir, fmt.Sprintf("%020d-%020d.value", me.Generation, me.Epoch)),
-		state: history.Reply{Generation: me.Generation, Epoch: me.Epoch},
+// startRegisterServer starts a server that runs until the process exits.
+func startRegisterServer(dir string, born history.Beat) error {
+	s := &registerServer{
+		file:  filepath.Join(dir, fmt.Sprintf("%020d-%020d.value", born.Generation, born.Epoch)),
+		state: history.Reply{Generation: born.Generation, Epoch: born.Epoch},
 	}
 	var value []byte
 	earlier, err := filepath.Glob(filepath.Join(dir, "*.value"))
@@ -42,7 +43,7 @@ func serve(dir string, me history.Beat) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.do(history.Request{Kind: history.Write, Value: string(value)}); err != nil {
+	if _, err := s.handleRequest(history.Request{Kind: history.Write, Value: string(value)}); err != nil {
 		return err
 	}
 	lis, err := net.Listen("tcp", "127.0.0.1:"+os.Getenv("PORT"))
@@ -51,13 +52,13 @@ func serve(dir string, me history.Beat) error {
 	}
 	go func() {
 		for conn, err := lis.Accept(); err == nil; conn, err = lis.Accept() {
-			go s.answer(conn)
+			go s.serveConn(conn)
 		}
 	}()
 	return nil
 }
 
-func (s *server) answer(conn net.Conn) {
+func (s *registerServer) serveConn(conn net.Conn) {
 	defer conn.Close()
 	for requests := json.NewDecoder(conn); ; {
 		var q history.Request
@@ -65,14 +66,14 @@ func (s *server) answer(conn net.Conn) {
 			return
 		}
 		time.Sleep(serviceTime)
-		reply, err := s.do(q)
+		reply, err := s.handleRequest(q)
 		if err != nil || json.NewEncoder(conn).Encode(reply) != nil {
 			return
 		}
 	}
 }
 
-func (s *server) do(q history.Request) (history.Reply, error) {
+func (s *registerServer) handleRequest(q history.Request) (history.Reply, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if q.Kind == history.Write {
@@ -88,7 +89,7 @@ func (s *server) do(q history.Request) (history.Reply, error) {
 	return s.state, nil
 }
 
-// makeValuesDir makes an empty one, in which children of any user may write.
+// makeValuesDir creates an empty valuesDir in place, in which children of any user may write.
 func makeValuesDir(place string) error {
 	dir := filepath.Join(place, valuesDir)
 	return errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o777), os.Chmod(dir, 0o777))

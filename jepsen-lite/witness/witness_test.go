@@ -168,7 +168,7 @@ func TestRegister(t *testing.T) {
 
 func TestEpochs(t *testing.T) {
 	for text, want := range map[string][2]uint64{"": {}, "7": {0, 7}, "3:7": {3, 7}, "3.7.1": {3, 7<<16 | 1}} {
-		if g, e := epoch(text); g != want[0] || e != want[1] {
+		if g, e := parseEpoch(text); g != want[0] || e != want[1] {
 			t.Errorf("%q is %d, %d; want %v", text, g, e, want)
 		}
 	}
