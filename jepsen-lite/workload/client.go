@@ -20,53 +20,53 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-// patience is how long a client waits for an answer. It is shorter than a node
-// holds a request, so that clients go on while nobody leads.
-const patience = 4 * time.Second
+// requestTimeout is how long a client waits for a response. It is shorter than the time for which a node
+// holds a request, so that clients continue while there is no leader.
+const requestTimeout = 4 * time.Second
 
-// elements are the trees of the set: this and a value.
-const elements = "set-"
+// elementPrefix begins the name of each tree that is an element of the set. The element's value follows.
+const elementPrefix = "set-"
 
-// asker asks nodes and writes down what it was answered.
-type asker struct {
-	lab     lab.Lab
-	ops     *history.Stream[history.Op]
-	last    atomic.Int64 // number of the last operation
-	process atomic.Int64
+// recordingClient sends operations to nodes and records them with their outcomes.
+type recordingClient struct {
+	lab          lab.Lab
+	ops          *history.Stream[history.Op]
+	lastOpNumber atomic.Int64 // number of the last operation
+	lastProcess  atomic.Int64
 }
 
-// do does one operation and gives its outcome.
-func (a *asker) do(ctx context.Context, n lab.Node, process int, op history.Op) history.Op {
+// runOperation records the invocation of op, sends it to n, and records and returns its outcome.
+func (a *recordingClient) runOperation(ctx context.Context, n lab.Node, process int, op history.Op) history.Op {
 	op.Process, op.Node, op.Type = process, n.Name(), history.Invoke
-	op.ID = fmt.Sprintf("jl-%d", a.last.Add(1))
+	op.ID = fmt.Sprintf("jl-%d", a.lastOpNumber.Add(1))
 	if op.Kind == history.Write || op.Kind == history.Swap || op.Kind == history.Add {
 		op.Value = strings.TrimPrefix(op.ID, "jl-")
 	}
 	op.Time = history.Now()
 	a.ops.Put(op)
-	answer, err := a.ask(ctx, n, op)
+	answer, err := a.sendRequest(ctx, n, op)
 	answer.Time = history.Now()
-	answer.Type, answer.Error = outcome(op.Kind, err)
+	answer.Type, answer.Error = classifyOutcome(op.Kind, err)
 	a.ops.Put(answer)
 	return answer
 }
 
-func (a *asker) ask(ctx context.Context, n lab.Node, op history.Op) (history.Op, error) {
-	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: patience, By: op.ID})
+func (a *recordingClient) sendRequest(ctx context.Context, n lab.Node, op history.Op) (history.Op, error) {
+	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: requestTimeout, By: op.ID})
 	if err != nil {
 		return op, err
 	}
 	var done api.Done
 	switch op.Kind {
 	case history.Write:
-		done, err = c.Apply(ctx, op.Key, waiting(op.Key, op.Value), op.ID)
+		done, err = c.Apply(ctx, op.Key, registerTreeFile(op.Key, op.Value), op.ID)
 	case history.Swap:
 		var tag string
-		if tag, err = tagOf(op.Key, op.Expect); err == nil {
-			done, err = c.If(tag).Apply(ctx, op.Key, waiting(op.Key, op.Value), op.ID)
+		if tag, err = registerTag(op.Key, op.Expect); err == nil {
+			done, err = c.If(tag).Apply(ctx, op.Key, registerTreeFile(op.Key, op.Value), op.ID)
 		}
 	case history.Add:
-		done, err = c.Apply(ctx, elements+op.Value, waiting(elements+op.Value, "1"), op.ID)
+		done, err = c.Apply(ctx, elementPrefix+op.Value, registerTreeFile(elementPrefix+op.Value, "1"), op.ID)
 	case history.Delete:
 		done, err = c.Delete(ctx, op.Key)
 	case history.Start, history.Stop:
@@ -80,11 +80,11 @@ func (a *asker) ask(ctx context.Context, n lab.Node, op history.Op) (history.Op,
 	case history.Read:
 		var text string
 		text, err = c.Spec(ctx, op.Key)
-		if op.Value, err = valueOf(text, err); err != nil {
+		if op.Value, err = parseRegisterValue(text, err); err != nil {
 			return op, err
 		}
 	case history.List:
-		op.Values, err = list(ctx, c)
+		op.Values, err = listSetElements(ctx, c)
 	case history.Look:
 		var s api.Status
 		s, err = c.Status(ctx)
@@ -94,25 +94,26 @@ func (a *asker) ask(ctx context.Context, n lab.Node, op history.Op) (history.Op,
 	return op, err
 }
 
-// waiting is the file of a tree that costs nothing: its child needs a node that
-// there is not. Its value is a time that never comes.
-func waiting(name, value string) string {
+// registerTreeFile returns the file of a tree that stores a value. The tree starts no process, because
+// its child fits on no node. The value is stored as a retry_after that never applies.
+func registerTreeFile(name, value string) string {
 	return fmt.Sprintf("name: %s\non_exhausted: {retry_after: %ss}\nchildren: [{id: x, run: [\"true\"], needs: {never: \"yes\"}}]\n", name, value)
 }
 
-// tagOf is the tag of a register that has a value.
-func tagOf(key, value string) (string, error) {
+// registerTag returns the tag that a register's tree has when it holds value.
+func registerTag(key, value string) (string, error) {
 	if value == "" {
 		return api.TagNone, nil
 	}
-	tree, err := spec.Parse(key, []byte(waiting(key, value)))
+	tree, err := spec.Parse(key, []byte(registerTreeFile(key, value)))
 	return fsm.Tag(tree), err
 }
 
 var retryAfter = regexp.MustCompile(`retry_after:\s*"?([0-9a-zµ.]+)`)
 
-// valueOf reads the value back; "" if there is no such tree.
-func valueOf(text string, err error) (string, error) {
+// parseRegisterValue extracts the value from a tree file. It returns "" if err says that the tree does
+// not exist.
+func parseRegisterValue(text string, err error) (string, error) {
 	var p *api.Problem
 	if errors.As(err, &p) && p.Code == api.CodeNotFound {
 		return "", nil
@@ -128,11 +129,11 @@ func valueOf(text string, err error) (string, error) {
 	return fmt.Sprintf("%d", int(d.Seconds())), err
 }
 
-func list(ctx context.Context, c *client.Client) ([]string, error) {
+func listSetElements(ctx context.Context, c *client.Client) ([]string, error) {
 	trees, err := c.Trees(ctx)
 	values := []string{}
 	for _, t := range trees {
-		if value, ok := strings.CutPrefix(t.Name, elements); ok {
+		if value, ok := strings.CutPrefix(t.Name, elementPrefix); ok {
 			values = append(values, value)
 		}
 	}
@@ -140,8 +141,8 @@ func list(ctx context.Context, c *client.Client) ([]string, error) {
 	return values, err
 }
 
-// outcome says what an error means for an operation.
-func outcome(kind history.Kind, err error) (history.OpType, string) {
+// classifyOutcome returns the outcome of an operation that returned err, and the error text to record.
+func classifyOutcome(kind history.Kind, err error) (history.OpType, string) {
 	if err == nil {
 		return history.OK, ""
 	}

@@ -72,7 +72,7 @@ func TestCrowd(t *testing.T) {
 		if rest := ops.Len()/2 - w.Crowd; rest <= 0 || rest%(w.Crowd*3/2) != 0 {
 			t.Errorf("%d requests are not one burst of %d and others of %d", ops.Len()/2, w.Crowd, w.Crowd*3/2)
 		}
-		if c.used["set"] == 0 {
+		if c.opCounts["set"] == 0 {
 			t.Error("nobody reads the set at the end")
 		}
 		if err := ops.Close(); err != nil {

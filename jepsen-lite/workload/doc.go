@@ -1,17 +1,16 @@
-// Package workload gives a cluster something to do that tells whether it keeps
-// its promises: trees of witnesses, clients that ask and write down what they
-// were answered, and subscribers of the event stream.
+// Package workload gives a cluster work that shows whether it keeps its promises: trees of witnesses,
+// clients that record their requests and the responses, and subscribers of the event stream.
 //
 // # What clients do
 //
-// A client has one operation open at a time, on any node. Values are unique. An
-// operation whose outcome is not known ends its process: the client goes on under
-// a new number. Registers are trees whose one child waits for a node that does not
-// exist, so they cost no process; their value is a time in their file.
+// A client has one operation open at a time, on any node. Values are unique. After an operation with an
+// unknown outcome, the client continues under a new process number. A register is a tree whose only
+// child waits for a node that does not exist, so it starts no process. The register's value is a
+// duration in the tree file.
 //
 // # Outcomes
 //
-// ok is an answer. fail is an answer that says that nothing was done, or a
-// connection that was never made. All else is info: it may be done at any later
-// time. The log says which, by the name under which each operation asks.
+// "ok" is a successful response. "fail" is a response that says that nothing was done, or a connection
+// that was never made. Everything else is "info": the operation may take effect at any later time. Each
+// operation is sent under a unique name, so the log shows whether it took effect.
 package workload

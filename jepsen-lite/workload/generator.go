@@ -7,99 +7,97 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
-	"time"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// Limits of what one register may see, for the search to end in time.
+// Limits on the operations, so that the search for a linearization finishes in time.
 const (
-	registers   = 5
-	perRegister = 1_400
-	maxElements = 600 // the cluster takes 1,000 trees
+	numRegisters      = 5
+	maxOpsPerRegister = 1_400
+	maxElements       = 600 // a cluster holds at most 1,000 trees
 )
 
 // Clients are the clients of a run. Run runs them until its context ends.
 type Clients struct {
-	w     Workload
-	seed  uint64
-	asker *asker
+	workload Workload
+	seed     uint64
+	recorder *recordingClient
 
-	mu    sync.Mutex
-	used  map[string]int    // operations by key
-	seen  map[string]string // the value of each register that some client saw last
-	awake bool              // all is to run: nobody halts anything any more
+	mu            sync.Mutex
+	opCounts      map[string]int    // operations by key
+	lastValues    map[string]string // the value of each register that some client saw last
+	haltsDisabled bool              // set by Awaken: clients no longer stop or pause children
 
-	halting sync.WaitGroup // operations that keep children from running
+	halting sync.WaitGroup // stop and pause operations in flight
 }
 
 // NewClients makes the clients of a workload.
 func NewClients(w Workload, l lab.Lab, seed uint64, ops *history.Stream[history.Op]) *Clients {
-	return &Clients{w: w, seed: seed, asker: &asker{lab: l, ops: ops}, used: make(map[string]int), seen: make(map[string]string)}
+	return &Clients{workload: w, seed: seed, recorder: &recordingClient{lab: l, ops: ops}, opCounts: make(map[string]int), lastValues: make(map[string]string)}
 }
 
-// Run asks until ctx ends, and then lets every operation end.
+// Run sends operations until ctx ends, and then waits for those in flight.
 func (c *Clients) Run(ctx context.Context) {
 	var all sync.WaitGroup
-	for i := range c.w.Clients {
-		all.Go(func() { c.client(ctx, i) })
+	for i := range c.workload.Clients {
+		all.Go(func() { c.runClient(ctx, i) })
 	}
 	all.Wait()
 }
 
-// client is one client: it draws, asks, waits, and is born again after an
-// operation of which it does not know the outcome.
-func (c *Clients) client(ctx context.Context, number int) {
+// runClient sends random operations with pauses between them. It takes a new process number after an
+// operation with an unknown outcome.
+func (c *Clients) runClient(ctx context.Context, number int) {
 	rng := rand.New(rand.NewPCG(c.seed, uint64(number)))
-	process := int(c.asker.process.Add(1))
+	process := int(c.recorder.lastProcess.Add(1))
 	for {
-		pause := time.NewTimer(c.w.Pace/2 + rand.N(c.w.Pace))
-		select {
-		case <-pause.C:
-		case <-ctx.Done():
-			pause.Stop()
+		if !wait.Sleep(ctx, c.workload.Pace/2+rand.N(c.workload.Pace)) {
 			return
 		}
-		op, ok := c.draw(rng)
-		n := c.node(rng)
+		op, ok := c.randomOperation(rng)
+		n := c.randomNode(rng)
 		if !ok || n == nil {
 			continue
 		}
-		// An operation that has begun ends by its own time, not by the run's.
-		got := c.do(context.WithoutCancel(ctx), n, process, op)
+		// An operation in flight ends by its own timeout, not with the run.
+		got := c.runOperation(context.WithoutCancel(ctx), n, process, op)
 		if got.Type == history.Info {
-			process = int(c.asker.process.Add(1))
+			process = int(c.recorder.lastProcess.Add(1))
 		}
-		c.see(got)
+		c.rememberRegisterValue(got)
 	}
 }
 
-// wakes is what undoes an operation that keeps a child from running.
-var wakes = map[history.Kind]history.Kind{history.Stop: history.Start, history.Pause: history.Resume}
+// undoKinds maps each operation that keeps a child from running to the operation that undoes it.
+var undoKinds = map[history.Kind]history.Kind{history.Stop: history.Start, history.Pause: history.Resume}
 
-// do does an operation, or what undoes it if all is to run.
-func (c *Clients) do(ctx context.Context, n lab.Node, process int, op history.Op) history.Op {
-	if undo, halts := wakes[op.Kind]; halts && c.halt() {
+// runOperation runs op. After Awaken, it runs a start in place of a stop, and a resume in place of a
+// pause.
+func (c *Clients) runOperation(ctx context.Context, n lab.Node, process int, op history.Op) history.Op {
+	if undo, halts := undoKinds[op.Kind]; halts && c.tryBeginHalt() {
 		defer c.halting.Done()
 	} else if halts {
 		op.Kind = undo
 	}
-	return c.asker.do(ctx, n, process, op)
+	return c.recorder.runOperation(ctx, n, process, op)
 }
 
-// halt begins an operation that keeps a child from running, unless all is to run.
-func (c *Clients) halt() bool {
+// tryBeginHalt registers a stop or pause as in flight. After Awaken it does nothing and returns false.
+func (c *Clients) tryBeginHalt() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.awake {
+	if !c.haltsDisabled {
 		c.halting.Add(1)
 	}
-	return !c.awake
+	return !c.haltsDisabled
 }
 
-// see notes the value that a register had.
-func (c *Clients) see(op history.Op) {
+// rememberRegisterValue stores the value that a successful operation read or wrote, for later swaps to
+// expect.
+func (c *Clients) rememberRegisterValue(op history.Op) {
 	if op.Type != history.OK {
 		return
 	}
@@ -107,29 +105,30 @@ func (c *Clients) see(op history.Op) {
 	defer c.mu.Unlock()
 	switch op.Kind {
 	case history.Write, history.Read, history.Delete, history.Swap:
-		c.seen[op.Key] = op.Value
+		c.lastValues[op.Key] = op.Value
 	}
 }
 
-// node is any node that has not left.
-func (c *Clients) node(rng *rand.Rand) lab.Node {
-	nodes := slices.DeleteFunc(slices.Clone(c.asker.lab.Nodes()), lab.Node.Left)
+// randomNode returns a node that has not left, or nil if there is none.
+func (c *Clients) randomNode(rng *rand.Rand) lab.Node {
+	nodes := slices.DeleteFunc(slices.Clone(c.recorder.lab.Nodes()), lab.Node.Left)
 	if len(nodes) == 0 {
 		return nil
 	}
 	return nodes[rng.IntN(len(nodes))]
 }
 
-// draw is the next operation; false if its key has seen enough.
-func (c *Clients) draw(rng *rand.Rand) (history.Op, bool) {
+// randomOperation returns the next operation, and false if its key has reached its limit of operations.
+func (c *Clients) randomOperation(rng *rand.Rand) (history.Op, bool) {
 	total := 0
-	for _, n := range c.w.Mix {
+	for _, n := range c.workload.Mix {
 		total += n
 	}
 	pick := rng.IntN(total)
 	var op history.Op
-	for _, kind := range slices.Sorted(maps.Keys(c.w.Mix)) {
-		if pick -= c.w.Mix[kind]; pick < 0 {
+	for _, kind := range slices.Sorted(maps.Keys(c.workload.Mix)) {
+		pick -= c.workload.Mix[kind]
+		if pick < 0 {
 			op.Kind = kind
 			break
 		}
@@ -137,34 +136,34 @@ func (c *Clients) draw(rng *rand.Rand) (history.Op, bool) {
 	limit := 1 << 30
 	switch op.Kind {
 	case history.Write, history.Read, history.Delete, history.Swap:
-		op.Key, limit = fmt.Sprintf("reg-%d", rng.IntN(registers)), perRegister
+		op.Key, limit = fmt.Sprintf("reg-%d", rng.IntN(numRegisters)), maxOpsPerRegister
 	case history.Add:
 		op.Key, limit = "set", maxElements
 	case history.List:
 		op.Key = "set"
 	case history.Start, history.Stop:
-		paths := c.w.those(func(t Tree) bool { return t.Toggled })
+		paths := c.workload.childPathsWhere(func(t Tree) bool { return t.Toggled })
 		op.Key = paths[rng.IntN(len(paths))]
 	case history.Pause, history.Resume:
-		paths := c.w.those(func(t Tree) bool { return t.Held })
+		paths := c.workload.childPathsWhere(func(t Tree) bool { return t.Held })
 		op.Key = paths[rng.IntN(len(paths))]
-	case history.Reset: // one alone: the others must spend their budgets
-		op.Key = c.w.those(func(t Tree) bool { return t.Period > 0 })[0]
+	case history.Reset: // always the same child, so that the others reach their restart limits
+		op.Key = c.workload.childPathsWhere(func(t Tree) bool { return t.Period > 0 })[0]
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.used[string(op.Key)]++
+	c.opCounts[string(op.Key)]++
 	if op.Kind == history.Swap {
-		op.Expect = c.seen[op.Key]
+		op.Expect = c.lastValues[op.Key]
 	}
-	return op, c.used[op.Key] <= limit
+	return op, c.opCounts[op.Key] <= limit
 }
 
-// those are the children of the trees that are meant.
-func (w Workload) those(meant func(Tree) bool) (paths []string) {
+// childPathsWhere returns the paths of the children of all trees that match.
+func (w Workload) childPathsWhere(match func(Tree) bool) (paths []string) {
 	for _, t := range w.Trees {
 		for _, m := range t.Children {
-			if meant(t) {
+			if match(t) {
 				paths = append(paths, t.Name+"/"+m.ID)
 			}
 		}
@@ -172,14 +171,14 @@ func (w Workload) those(meant func(Tree) bool) (paths []string) {
 	return paths
 }
 
-// Awaken starts and resumes what operators may have stopped and paused, so that all runs at
-// the end. From now on they do neither; what they have begun of it ends first.
+// Awaken starts and resumes all children that clients may have stopped or paused, so that everything
+// runs at the end. It first waits for stops and pauses in flight, and clients send no more of them.
 func (c *Clients) Awaken(ctx context.Context) error {
 	c.mu.Lock()
-	c.awake = true
+	c.haltsDisabled = true
 	c.mu.Unlock()
 	c.halting.Wait()
-	for _, t := range c.w.Trees {
+	for _, t := range c.workload.Trees {
 		for _, m := range t.Children {
 			op := history.Op{Kind: history.Start, Key: t.Name + "/" + m.ID}
 			switch {
@@ -188,7 +187,7 @@ func (c *Clients) Awaken(ctx context.Context) error {
 			case !t.Toggled:
 				continue
 			}
-			if err := c.surely(ctx, op); err != nil {
+			if err := c.retryOnAllNodes(ctx, op); err != nil {
 				return err
 			}
 		}
@@ -196,9 +195,9 @@ func (c *Clients) Awaken(ctx context.Context) error {
 	return nil
 }
 
-// Final reads everything once more, at every node.
+// Final reads each register and the set once more, from the first node that responds.
 func (c *Clients) Final(ctx context.Context) error {
-	for key := range c.used {
+	for key := range c.opCounts {
 		op := history.Op{Kind: history.Read, Key: key, Final: true}
 		switch {
 		case key == "set":
@@ -206,28 +205,29 @@ func (c *Clients) Final(ctx context.Context) error {
 		case len(key) < 4 || key[:4] != "reg-":
 			continue
 		}
-		if err := c.surely(ctx, op); err != nil {
+		if err := c.retryOnAllNodes(ctx, op); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// surely does an operation at one node after the other until it is ok, or surely
-// will not be.
-func (c *Clients) surely(ctx context.Context, op history.Op) error {
-	process := int(c.asker.process.Add(1))
+// retryOnAllNodes sends op to one node after another, for up to three rounds, until it succeeds or is
+// refused.
+func (c *Clients) retryOnAllNodes(ctx context.Context, op history.Op) error {
+	process := int(c.recorder.lastProcess.Add(1))
 	var last history.Op
 	for range 3 {
-		for _, n := range c.asker.lab.Nodes() {
+		for _, n := range c.recorder.lab.Nodes() {
 			if n.Left() {
 				continue
 			}
-			if last = c.asker.do(ctx, n, process, op); last.Type == history.OK || last.Error == "refused" {
+			last = c.recorder.runOperation(ctx, n, process, op)
+			if last.Type == history.OK || last.Error == "refused" {
 				return nil
 			}
 			if last.Type == history.Info {
-				process = int(c.asker.process.Add(1))
+				process = int(c.recorder.lastProcess.Add(1))
 			}
 		}
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/witness"
 )
 
-// largeSize is the number of children of the workload large.
+// largeSize is the number of children in the workload "large".
 const largeSize = 2000
 
-// large has the trees, operations and checkers of the others at once, and quiet children up to largeSize.
-// Left out are those that change the cluster or fill it with trees.
-func large(others []Workload) Workload {
+// largeWorkload combines the trees, operations and checkers of others, and adds idle children up to
+// largeSize. It leaves out workloads that change the cluster's membership or fill it with trees.
+func largeWorkload(others []Workload) Workload {
 	w := Workload{
 		Name: "large", Line: "2,000 children, among them those of the other workloads",
 		Mix: make(map[history.Kind]int), Restless: true, Clients: 7, Pace: 400 * time.Millisecond,
@@ -37,8 +37,8 @@ func large(others []Workload) Workload {
 	w.Checkers = slices.Compact(slices.Sorted(slices.Values(w.Checkers)))
 	var quiet []Tree
 	for children < largeSize {
-		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generous}
-		t.Children = members(min(25, largeSize-children), witness.Script{Every: 5 * time.Second})
+		t := Tree{Name: fmt.Sprint("quiet", len(quiet)), Policy: generousPolicy}
+		t.Children = membersWithScript(min(25, largeSize-children), witness.Script{Every: 5 * time.Second})
 		quiet, children = append(quiet, t), children+len(t.Children)
 	}
 	w.Trees = append(quiet, w.Trees...)

@@ -16,32 +16,33 @@ import (
 )
 
 const (
-	// address is that of the register on every node.
-	address = "127.0.74.1:7474"
-	// portPace is the mean pause of its clients.
+	// registerAddress is the address of the register's port on every node.
+	registerAddress = "127.0.74.1:7474"
+	// portPace is the mean pause between two requests of a portClient.
 	portPace = 50 * time.Millisecond
-	// portPatience is longer than any hold, so that clients see what a fault has held up.
-	portPatience = time.Minute
+	// portTimeout is longer than any fault lasts, so that clients receive the replies that a fault
+	// delayed.
+	portTimeout = time.Minute
 )
 
-// HasPorts tells whether a child serves the register on a port.
+// HasPorts reports whether a child of the workload serves a register on a port.
 func (w Workload) HasPorts() bool {
 	return slices.ContainsFunc(w.Trees, func(t Tree) bool {
 		return slices.ContainsFunc(t.Children, func(m Member) bool { return m.Script.Serve })
 	})
 }
 
-// UsePorts reads and writes that register until ctx ends. Each node has two clients: one keeps its connection for
-// as long as that lasts, the other opens one for each request.
+// UsePorts reads and writes the register behind the port until ctx ends. Each node has two clients. One
+// reuses its connection for as long as possible, and the other opens a connection for each request.
 func (c *Clients) UsePorts(ctx context.Context, out *history.Stream[history.Exchange]) {
-	if !c.w.HasPorts() {
+	if !c.workload.HasPorts() {
 		return
 	}
 	var all sync.WaitGroup
 	var values atomic.Int64
-	for i, n := range c.asker.lab.Nodes() {
+	for i, n := range c.recorder.lab.Nodes() {
 		for j, keeps := range []bool{false, true} {
-			p := &portClient{node: n, keeps: keeps, values: &values, rng: rand.New(rand.NewPCG(^c.seed, uint64(2*i+j)))}
+			p := &portClient{node: n, reusesConn: keeps, lastValue: &values, rng: rand.New(rand.NewPCG(^c.seed, uint64(2*i+j)))}
 			all.Go(func() { p.run(ctx, out) })
 		}
 	}
@@ -49,15 +50,15 @@ func (c *Clients) UsePorts(ctx context.Context, out *history.Stream[history.Exch
 }
 
 type portClient struct {
-	node   lab.Node
-	keeps  bool
-	values *atomic.Int64 // the last that anybody has written
-	rng    *rand.Rand
-	conn   net.Conn // nil between two
+	node       lab.Node
+	reusesConn bool
+	lastValue  *atomic.Int64 // the last value written, shared by all clients
+	rng        *rand.Rand
+	conn       net.Conn // nil while not connected
 }
 
 func (p *portClient) run(ctx context.Context, out *history.Stream[history.Exchange]) {
-	defer p.hangUp()
+	defer p.closeConn()
 	for {
 		select {
 		case <-time.After(time.Duration(p.rng.Int64N(int64(2 * portPace)))):
@@ -66,28 +67,31 @@ func (p *portClient) run(ctx context.Context, out *history.Stream[history.Exchan
 		}
 		x := history.Exchange{Request: history.Request{Kind: history.Read}, Node: p.node.Name(), Began: history.Now(), Fresh: p.conn == nil}
 		if p.rng.IntN(3) == 0 {
-			x.Kind, x.Value = history.Write, strconv.FormatInt(p.values.Add(1), 10)
+			x.Kind, x.Value = history.Write, strconv.FormatInt(p.lastValue.Add(1), 10)
 		}
-		err := p.ask(ctx, &x)
-		if x.Ended = history.Now(); err != nil {
+		err := p.sendRequest(ctx, &x)
+		x.Ended = history.Now()
+		if err != nil {
 			x.Error = err.Error()
 		}
-		if out.Put(x); err != nil || !p.keeps {
-			p.hangUp()
+		out.Put(x)
+		if err != nil || !p.reusesConn {
+			p.closeConn()
 		}
 	}
 }
 
-func (p *portClient) ask(ctx context.Context, x *history.Exchange) (err error) {
+func (p *portClient) sendRequest(ctx context.Context, x *history.Exchange) (err error) {
 	if p.conn == nil {
-		if p.conn, err = lab.Dial(p.node, address); err != nil {
+		if p.conn, err = lab.Dial(p.node, registerAddress); err != nil {
 			return err
 		}
 	}
 	conn := p.conn.(*net.TCPConn)
-	_ = conn.SetDeadline(time.Now().Add(portPatience))
-	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now().Add(patience)) })()
-	if err = json.NewEncoder(conn).Encode(x.Request); err == nil && !p.keeps {
+	_ = conn.SetDeadline(time.Now().Add(portTimeout))
+	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now().Add(requestTimeout)) })()
+	err = json.NewEncoder(conn).Encode(x.Request)
+	if err == nil && !p.reusesConn {
 		err = conn.CloseWrite()
 	}
 	if err != nil {
@@ -96,7 +100,7 @@ func (p *portClient) ask(ctx context.Context, x *history.Exchange) (err error) {
 	return json.NewDecoder(conn).Decode(&x.Reply)
 }
 
-func (p *portClient) hangUp() {
+func (p *portClient) closeConn() {
 	if p.conn != nil {
 		p.conn.Close()
 		p.conn = nil

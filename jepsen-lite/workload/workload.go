@@ -9,26 +9,26 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/witness"
 )
 
-// Workload is something to do.
+// Workload describes the trees and clients of a run.
 type Workload struct {
 	Name, Line string
-	// Checkers judge it, besides those that judge every run.
+	// Checkers are used in addition to those that check every run.
 	Checkers []string
-	// Trees are what runs.
+	// Trees are applied at the start of the run.
 	Trees []Tree
-	// Mix is what clients do, by weight; Clients is how many there are, Pace how
-	// long each waits between two operations on average.
+	// Mix gives the weight of each kind of operation. Clients is the number of clients, and Pace is each
+	// client's mean pause between two operations.
 	Mix     map[history.Kind]int
 	Clients int
 	Pace    time.Duration
-	// Subscribers follow the event stream.
+	// Subscribers is the number of clients that follow the event stream.
 	Subscribers int
-	// Churn takes nodes into the cluster and out of it, between faults.
+	// Churn adds and removes nodes between faults.
 	Churn bool
-	// Crowd is how many requests come at once, again and again, in the middle of the
-	// run: more than a node serves.
+	// Crowd is the initial size of the bursts of requests in the middle of the run. It is meant to
+	// exceed what a node serves.
 	Crowd int
-	// Restless: so many children crash by script that they hardly ever run all at once.
+	// Restless means that so many children crash by script that they hardly ever all run at once.
 	Restless bool
 }
 
@@ -38,44 +38,45 @@ type Tree struct {
 	Strategy string // "" is one_for_one
 	Policy   string // restart_policy, in YAML
 	Retry    time.Duration
-	// Exclusive makes it so for all children.
+	// Exclusive makes all children exclusive.
 	Exclusive bool
 	// MinUptime is how long a child must live before the next one may start.
 	MinUptime time.Duration
-	// Toggled: operators stop and start the children.
+	// Toggled means that clients stop and start the children.
 	Toggled bool
-	// Held: operators pause and resume them.
+	// Held means that clients pause and resume the children.
 	Held     bool
 	Children []Member
-	// Restarts in Period are the budget of each; Period 0 is not judged.
+	// Restarts and Period are the restart limit of each child. The limit is not checked if Period is 0.
 	Restarts int
 	Period   time.Duration
 }
 
-// Member is a child and how it behaves.
+// Member is a child of a Tree, with its script.
 type Member struct {
 	ID     string
 	Script witness.Script
 }
 
-// What the history calls a node that joins or leaves, and a crowd.
+// The nemesis names under which the history records a node that joins or leaves, and the bursts of
+// Clients.Crowd.
 const (
 	Churn   = "churn"
 	Crowded = "crowd"
 )
 
-// always are the checkers of every run.
-var always = []string{"evidence", "linearizable", "durability", "liveness", "once", "equality", "availability", "health", "resources", "logs"}
+// commonCheckers check every run.
+var commonCheckers = []string{"evidence", "linearizable", "durability", "liveness", "once", "equality", "availability", "health", "resources", "logs"}
 
-const generous = "{max_restarts: 1000, max_seconds: 600, backoff: {fixed: 50ms}}"
+const generousPolicy = "{max_restarts: 1000, max_seconds: 600, backoff: {fixed: 50ms}}"
 
-// Workloads are all there are.
-func Workloads() []Workload { return append(small(), large(small())) }
+// Workloads returns all workloads.
+func Workloads() []Workload { return append(smallWorkloads(), largeWorkload(smallWorkloads())) }
 
-func small() []Workload {
+func smallWorkloads() []Workload {
 	calm := map[history.Kind]int{history.Write: 4, history.Read: 5, history.Look: 1}
-	steady := Tree{Name: "steady", Policy: generous, Children: members(3, witness.Script{})}
-	solo := Tree{Name: "solo", Policy: generous, Exclusive: true, Children: members(6, witness.Script{Linger: 30 * time.Millisecond})}
+	steady := Tree{Name: "steady", Policy: generousPolicy, Children: membersWithScript(3, witness.Script{})}
+	solo := Tree{Name: "solo", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(6, witness.Script{Linger: 30 * time.Millisecond})}
 	solo.Children[5].Script.Deaf = true // only SIGKILL ends it
 	return []Workload{
 		{
@@ -95,25 +96,26 @@ func small() []Workload {
 				history.Write: 3, history.Read: 3, history.Stop: 2, history.Start: 3, history.Pause: 2, history.Resume: 2, history.Reset: 1,
 			},
 			Trees: []Tree{
-				steady, storm(), {Name: "toggled", Policy: generous, Toggled: true, Children: members(2, witness.Script{})},
-				// Of its budget, half of the rest is held back for each node that it is lost with: it may give up.
-				{Name: "held", Policy: generous, Retry: time.Second, Held: true, Children: members(2, witness.Script{Crash: time.Second})},
+				steady, stormTree(), {Name: "toggled", Policy: generousPolicy, Toggled: true, Children: membersWithScript(2, witness.Script{})},
+				// Half of the remaining restarts are held back for each node that a child is lost with,
+				// so this tree may give up.
+				{Name: "held", Policy: generousPolicy, Retry: time.Second, Held: true, Children: membersWithScript(2, witness.Script{Crash: time.Second})},
 			},
 		},
 		{
 			Name: "fenced", Line: "children count in registers that refuse old epochs; some are exclusive, some are not",
 			Checkers: []string{"fence", "overlap"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
-			Trees: []Tree{counters("solo", true), counters("loose", false)},
+			Trees: []Tree{counterTree("solo", true), counterTree("loose", false)},
 		},
 		{
 			Name: "watch", Line: "subscribers follow the event stream from node to node",
 			Checkers: []string{"watch"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Subscribers: 5,
-			Trees: []Tree{steady, {Name: "noise", Policy: generous, Children: members(4, witness.Script{Crash: 2 * time.Second})}},
+			Trees: []Tree{steady, {Name: "noise", Policy: generousPolicy, Children: membersWithScript(4, witness.Script{Crash: 2 * time.Second})}},
 		},
 		{
 			Name: "group", Line: "groups that stop in reverse and start in order, over many nodes",
 			Checkers: []string{"order", "overlap"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
-			Trees: []Tree{steady, group("chain", "rest_for_one"), group("band", "one_for_all")},
+			Trees: []Tree{steady, groupTree("chain", "rest_for_one"), groupTree("band", "one_for_all")},
 		},
 		{
 			Name: "exclusive", Line: "children of which one life may run, whatever happens",
@@ -123,7 +125,7 @@ func small() []Workload {
 		{
 			Name: "ports", Line: "clients on every node use a register behind an exclusive child, through relays only",
 			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
-			Trees: []Tree{{Name: "served", Policy: generous, Exclusive: true, Children: members(1, witness.Script{Serve: true})}, steady},
+			Trees: []Tree{{Name: "served", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, witness.Script{Serve: true})}, steady},
 		},
 		{
 			Name: "churn", Line: "nodes join and leave between faults",
@@ -136,7 +138,7 @@ func small() []Workload {
 	}
 }
 
-func members(n int, s witness.Script) []Member {
+func membersWithScript(n int, s witness.Script) []Member {
 	all := make([]Member, n)
 	for i := range all {
 		all[i] = Member{string(rune('a' + i)), s}
@@ -144,27 +146,27 @@ func members(n int, s witness.Script) []Member {
 	return all
 }
 
-func storm() Tree {
+func stormTree() Tree {
 	return Tree{
 		Name: "storm", Policy: "{max_restarts: 3, max_seconds: 4, backoff: {fixed: 100ms}}", Retry: 3 * time.Second,
-		Children: members(5, witness.Script{Crash: 1500 * time.Millisecond, Exit: 7}), Restarts: 3, Period: 4 * time.Second,
+		Children: membersWithScript(5, witness.Script{Crash: 1500 * time.Millisecond, Exit: 7}), Restarts: 3, Period: 4 * time.Second,
 	}
 }
 
-func counters(name string, exclusive bool) Tree {
-	return Tree{Name: name, Policy: generous, Exclusive: exclusive, Children: members(3, witness.Script{Count: 50 * time.Millisecond})}
+func counterTree(name string, exclusive bool) Tree {
+	return Tree{Name: name, Policy: generousPolicy, Exclusive: exclusive, Children: membersWithScript(3, witness.Script{Count: 50 * time.Millisecond})}
 }
 
-// group is of children that wait for each other. A program is at its first line,
-// and a witness born, some time after the system has begun it: a child counts as
-// up only when that is surely over, or two in order would seem to be out of it.
-func group(name, strategy string) Tree {
-	children := members(4, witness.Script{Linger: 40 * time.Millisecond})
+// groupTree returns a tree whose children start in order. A witness reports its start some time after
+// the node has started it. MinUptime covers that delay; without it, two children that started in order
+// could appear out of order.
+func groupTree(name, strategy string) Tree {
+	children := membersWithScript(4, witness.Script{Linger: 40 * time.Millisecond})
 	children[1].Script.Crash = 5 * time.Second
-	return Tree{Name: name, Strategy: strategy, Policy: generous, Exclusive: true, MinUptime: 150 * time.Millisecond, Children: children}
+	return Tree{Name: name, Strategy: strategy, Policy: generousPolicy, Exclusive: true, MinUptime: 150 * time.Millisecond, Children: children}
 }
 
-// Find is a workload by its name.
+// Find returns the workload with the given name.
 func Find(name string) (Workload, bool) {
 	all := Workloads()
 	i := slices.IndexFunc(all, func(w Workload) bool { return w.Name == name })
@@ -174,10 +176,10 @@ func Find(name string) (Workload, bool) {
 	return all[i], true
 }
 
-// AllCheckers are the names of those that judge it.
-func (w Workload) AllCheckers() []string { return slices.Concat(always, w.Checkers) }
+// AllCheckers returns the names of all checkers for the workload.
+func (w Workload) AllCheckers() []string { return slices.Concat(commonCheckers, w.Checkers) }
 
-// Expect is what checkers must know of its children.
+// Expect describes the workload's children for the checkers.
 func (w Workload) Expect() []history.Child {
 	var all []history.Child
 	for _, t := range w.Trees {
@@ -195,7 +197,8 @@ func (w Workload) Expect() []history.Child {
 	return all
 }
 
-// File is the tree file, with the witness and its socket as nodes name them.
+// File returns the tree file. program and socket are the paths of the witness and of the tester's
+// socket, as the nodes see them.
 func (t Tree) File(program, socket string) string {
 	text := fmt.Sprintf("name: %s\nrestart_policy: %s\n", t.Name, t.Policy)
 	if t.Strategy != "" {
@@ -216,7 +219,7 @@ func (t Tree) File(program, socket string) string {
 		}
 		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: 2s\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime)
 		if m.Script.Serve {
-			text += fmt.Sprintf("    ports: {register: {at: %q}}\n", address)
+			text += fmt.Sprintf("    ports: {register: {at: %q}}\n", registerAddress)
 		}
 	}
 	return text

@@ -57,22 +57,22 @@ func TestFiles(t *testing.T) {
 // A register's value goes into a file and comes back as it was.
 func TestValues(t *testing.T) {
 	for _, value := range []string{"1", "59", "60", "3601", "99999"} {
-		s, err := spec.Parse("reg-1.yaml", []byte(waiting("reg-1", value)))
+		s, err := spec.Parse("reg-1.yaml", []byte(registerTreeFile("reg-1", value)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		text := spec.Format(s)
-		if got, err := valueOf(string(text), nil); err != nil || got != value {
+		if got, err := parseRegisterValue(string(text), nil); err != nil || got != value {
 			t.Errorf("%s comes back as %q, %v from\n%s", value, got, err, text)
 		}
-		if tag, err := tagOf("reg-1", value); err != nil || tag != fsm.Tag(s) {
+		if tag, err := registerTag("reg-1", value); err != nil || tag != fsm.Tag(s) {
 			t.Errorf("the tag of %s is %s, %v", value, tag, err)
 		}
 	}
-	if got, err := valueOf("", &api.Problem{Code: api.CodeNotFound}); got != "" || err != nil {
+	if got, err := parseRegisterValue("", &api.Problem{Code: api.CodeNotFound}); got != "" || err != nil {
 		t.Errorf("no tree is %q, %v", got, err)
 	}
-	if _, err := valueOf("nonsense", nil); err == nil {
+	if _, err := parseRegisterValue("nonsense", nil); err == nil {
 		t.Error("nonsense has a value")
 	}
 }
@@ -96,7 +96,7 @@ func TestOutcomes(t *testing.T) {
 		{history.Delete, context.DeadlineExceeded, history.Info},
 		{history.Read, context.DeadlineExceeded, history.Fail},
 	} {
-		if got, _ := outcome(tt.kind, tt.err); got != tt.want {
+		if got, _ := classifyOutcome(tt.kind, tt.err); got != tt.want {
 			t.Errorf("%s with %v is %s, want %s", tt.kind, tt.err, got, tt.want)
 		}
 	}
@@ -110,7 +110,7 @@ func TestDraw(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	kinds, refused := make(map[history.Kind]int), 0
 	for range 40_000 {
-		op, ok := c.draw(rng)
+		op, ok := c.randomOperation(rng)
 		if !ok {
 			refused++
 			continue
@@ -135,7 +135,7 @@ func TestDraw(t *testing.T) {
 			}
 		}
 	}
-	if len(kinds) != len(w.Mix) || kinds[history.Write]+kinds[history.Read] > registers*perRegister || refused == 0 {
+	if len(kinds) != len(w.Mix) || kinds[history.Write]+kinds[history.Read] > numRegisters*maxOpsPerRegister || refused == 0 {
 		t.Errorf("%v, %d refused", kinds, refused)
 	}
 }
@@ -177,7 +177,7 @@ func TestAwaken(t *testing.T) {
 		}
 		for i, op := range asked {
 			awakening = awakening || !clientOf[op.Process]
-			switch _, halt := wakes[op.Kind]; {
+			switch _, halt := undoKinds[op.Kind]; {
 			case halt && (awakening || i >= before && op.Type == history.Invoke):
 				t.Fatalf("%+v, and all was to run", op)
 			case halt:
