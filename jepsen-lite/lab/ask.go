@@ -14,12 +14,13 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// URL is the base of a node's API, to be used with [Node.HTTP]. It is no address: errors name the node by it.
+// URL returns the base URL of a node's API, for use with [Node.HTTP]. Its host is not an address but the
+// node's name, so that errors name the node.
 func URL(n Node) string { return "http://" + n.Name() }
 
-// atHome asks a node by the socket in its data dir, which allows everything. To look for the
-// keeper first has a container that was started again cut off again.
-func atHome(n Node) *http.Client {
+// newSocketClient returns a client for the unix socket in a node's data dir, which has all permissions.
+// Each dial first calls Keeper, which reapplies the network cuts to a container that has restarted.
+func newSocketClient(n Node) *http.Client {
 	return &http.Client{Transport: &http.Transport{
 		MaxIdleConnsPerHost: 64, DisableCompression: true,
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -30,12 +31,12 @@ func atHome(n Node) *http.Client {
 	}}
 }
 
-// askTime bounds one question to a node.
-const askTime = 3 * time.Second
+// requestTimeout limits one request to a node.
+const requestTimeout = 3 * time.Second
 
-// Ask gets a path of a node's API, such as "/v1/status", into a value.
+// Ask gets a path of a node's API, such as "/v1/status", and decodes the response into a value.
 func Ask(ctx context.Context, n Node, path string, into any) error {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, URL(n)+path, nil)
 	if err != nil {
@@ -55,13 +56,14 @@ func Ask(ctx context.Context, n Node, path string, into any) error {
 
 // Status asks nodes in turn until one answers for the whole cluster.
 func Status(ctx context.Context, l Lab) (api.Status, error) {
-	var last error = unable("no node runs")
+	var last error = newUnableError("no node runs")
 	for _, n := range l.Nodes() {
 		if _, err := n.Keeper(); err != nil || n.Left() {
 			continue
 		}
 		var s api.Status
-		if last = Ask(ctx, n, "/v1/status", &s); last == nil {
+		last = Ask(ctx, n, "/v1/status", &s)
+		if last == nil {
 			return s, nil
 		}
 		if ctx.Err() != nil {
@@ -71,7 +73,7 @@ func Status(ctx context.Context, l Lab) (api.Status, error) {
 	return api.Status{}, last
 }
 
-// Leader is the node that leads, as one that is in touch with a majority says.
+// Leader returns the current leader, according to a node that reaches a majority.
 func Leader(ctx context.Context, l Lab) (Node, error) {
 	s, err := Status(ctx, l)
 	if err != nil {
@@ -85,8 +87,9 @@ func Leader(ctx context.Context, l Lab) (Node, error) {
 	return nil, fmt.Errorf("cannot find the leader %q", s.Cluster.Leader)
 }
 
-// await polls until check has nothing to say.
-func await(ctx context.Context, limit time.Duration, what string, check func() string) error {
+// pollUntil calls check until it returns "". Any other result says what is still missing, and becomes
+// part of the error on timeout.
+func pollUntil(ctx context.Context, limit time.Duration, what string, check func() string) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	tick := time.NewTicker(50 * time.Millisecond)
@@ -104,13 +107,13 @@ func await(ctx context.Context, limit time.Duration, what string, check func() s
 	}
 }
 
-// Settle waits until all nodes that have not left have their agents and are alive,
-// and enough of them vote. A cluster may hold a node for alive whose agent has ended
-// and is not back yet.
+// Settle waits until all nodes that have not left have an agent and are alive, and enough of them vote.
+// It checks the agents itself, because the cluster may still consider a node alive whose agent has
+// exited and not yet restarted.
 func Settle(ctx context.Context, l Lab, limit time.Duration) error {
 	here := Here(l)
 	want := len(here)
-	return await(ctx, limit, "all nodes are alive", func() string {
+	return pollUntil(ctx, limit, "all nodes are alive", func() string {
 		if missing := WithoutAgent(here); missing != "" {
 			return missing
 		}
@@ -130,15 +133,15 @@ func Settle(ctx context.Context, l Lab, limit time.Duration) error {
 		if alive < want || voters < Voters(want) || s.Cluster.Leader == "" {
 			return fmt.Sprintf("%d of %d alive, %d of %d vote, leader %q", alive, want, voters, Voters(want), s.Cluster.Leader)
 		}
-		return unaware(ctx, here, s)
+		return describeOutdatedVoter(ctx, here, s)
 	})
 }
 
-// unaware says which voter does not know yet that all the others vote. It would refuse them its vote if
-// the leader were cut off now.
-func unaware(ctx context.Context, here []Node, s api.Status) string {
+// describeOutdatedVoter names a voter that does not know all voters yet, or returns "". Such a node
+// would refuse to vote for the others if the leader were cut off now.
+func describeOutdatedVoter(ctx context.Context, nodes []Node, s api.Status) string {
 	all := votersIn(s)
-	for _, n := range here {
+	for _, n := range nodes {
 		if !slices.Contains(all, n.Name()) {
 			continue
 		}
@@ -164,12 +167,12 @@ func votersIn(s api.Status) (names []string) {
 	return names
 }
 
-// Here are the nodes that have not left.
+// Here returns the nodes that have not left.
 func Here(l Lab) []Node {
 	return slices.DeleteFunc(slices.Clone(l.Nodes()), Node.Left)
 }
 
-// WithoutAgent says which of some nodes has no agent now, or nothing if all have one.
+// WithoutAgent describes the first of nodes that has no agent now. It returns "" if all have one.
 func WithoutAgent(nodes []Node) string {
 	for _, n := range nodes {
 		if _, err := n.Agent(); err != nil {
@@ -179,7 +182,7 @@ func WithoutAgent(nodes []Node) string {
 	return ""
 }
 
-// Voters is how many of so many nodes vote.
+// Voters returns how many nodes vote in a cluster of the given size.
 func Voters(nodes int) int {
 	switch {
 	case nodes >= 5:

@@ -10,37 +10,37 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// prefix is of the folders that labs keep their disks in.
-const prefix = "jepsen-lite-"
+// labDirPrefix begins the name of each lab's temporary folder.
+const labDirPrefix = "jepsen-lite-"
 
-// base is the folder of one lab: witness, disks and binaries. As root it is a
-// tmpfs of its own, so that fsync costs what it costs in memory.
-type base struct {
-	dir  string
-	root bool
-	lock *os.File // held as long as the lab lives
+// labDir is the folder that holds a lab's witness, disks and binaries. For root it is a separate tmpfs,
+// so that fsync is cheap.
+type labDir struct {
+	path   string
+	isRoot bool
+	lock   *os.File // locked as long as the lab exists
 }
 
-func newBase(root bool) (*base, error) {
-	sweep()
-	dir, err := os.MkdirTemp("", prefix)
+func newLabDir(root bool) (*labDir, error) {
+	removeAbandonedLabs()
+	dir, err := os.MkdirTemp("", labDirPrefix)
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a folder for the lab: %w", err)
 	}
-	b := &base{dir: dir, root: root}
-	if err := b.fill(); err != nil {
+	b := &labDir{path: dir, isRoot: root}
+	if err := b.mountAndLock(); err != nil {
 		return nil, errors.Join(err, b.remove())
 	}
 	return b, nil
 }
 
-func (b *base) fill() error {
-	if b.root {
-		if err := unix.Mount("tmpfs", b.dir, "tmpfs", 0, "mode=0755"); err != nil {
-			return unable("no tmpfs can be mounted: %v", err)
+func (b *labDir) mountAndLock() error {
+	if b.isRoot {
+		if err := unix.Mount("tmpfs", b.path, "tmpfs", 0, "mode=0755"); err != nil {
+			return newUnableError("no tmpfs can be mounted: %v", err)
 		}
 	}
-	lock, err := os.Create(filepath.Join(b.dir, "lock"))
+	lock, err := os.Create(filepath.Join(b.path, "lock"))
 	if err != nil {
 		return fmt.Errorf("cannot make a folder for the lab: %w", err)
 	}
@@ -48,21 +48,21 @@ func (b *base) fill() error {
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		return fmt.Errorf("cannot lock the folder of the lab: %w", err)
 	}
-	return os.Mkdir(b.witness(), 0o755)
+	return os.Mkdir(b.witnessDir(), 0o755)
 }
 
-func (b *base) witness() string { return filepath.Join(b.dir, "witness") }
+func (b *labDir) witnessDir() string { return filepath.Join(b.path, "witness") }
 
-// remove takes all mounts and files away.
-func (b *base) remove() error {
+// remove deletes the folder with all its mounts and files.
+func (b *labDir) remove() error {
 	if b.lock != nil {
 		b.lock.Close()
 	}
-	return wipe(b.dir)
+	return removeLabDir(b.path)
 }
 
-// wipe removes the folder of a lab, with its cgroups and all that is mounted in it.
-func wipe(dir string) error {
+// removeLabDir removes the folder of a lab, with its cgroups and all mounts in it.
+func removeLabDir(dir string) error {
 	cgroupErr := removeCgroups(dir)
 	mounts, err := mountsBelow(dir)
 	if err != nil {
@@ -95,17 +95,17 @@ func mountsBelow(dir string) ([]string, error) {
 	return found, nil
 }
 
-// sweep removes what testers have left that were killed: folders whose lock
-// nobody holds. That it may fail harms nobody.
-func sweep() {
-	locks, _ := filepath.Glob(filepath.Join(os.TempDir(), prefix+"*", "lock"))
+// removeAbandonedLabs removes the folders that killed testers left behind, which are those whose lock
+// nobody holds. Failures are harmless and ignored.
+func removeAbandonedLabs() {
+	locks, _ := filepath.Glob(filepath.Join(os.TempDir(), labDirPrefix+"*", "lock"))
 	for _, name := range locks {
 		f, err := os.Open(name)
 		if err != nil {
 			continue
 		}
 		if unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil {
-			_ = wipe(filepath.Dir(name))
+			_ = removeLabDir(filepath.Dir(name))
 		}
 		f.Close()
 	}

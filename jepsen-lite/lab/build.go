@@ -11,32 +11,31 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/clock"
 )
 
-// Module is the root of this module's source, which binaries are built from: the
-// tester runs somewhere inside of it.
+// Module returns the root of this module's source, from which binaries are built. The tester's working
+// directory must be inside the module.
 func Module() (string, error) {
 	out, err := exec.Command("go", "env", "GOMOD").Output()
 	if err != nil {
-		return "", unable("nodes are built with go, which does not run here: %v", err)
+		return "", newUnableError("nodes are built with go, which does not run here: %v", err)
 	}
 	file := strings.TrimSpace(string(out))
 	root := filepath.Dir(file)
 	if _, err := os.Stat(filepath.Join(root, "cmd", "selfware-node")); file == "" || file == os.DevNull || err != nil {
-		return "", unable("this is not inside of selfware's module, so there is nothing to build nodes from; give a binary")
+		return "", newUnableError("this is not inside of selfware's module, so there is nothing to build nodes from; give a binary")
 	}
 	return root, nil
 }
 
-// Clocks says why no clock can be set wrong here: Config.Clocks would fail. What is
-// released has no such clocks, so that no other binary helps.
+// Clocks returns an error if Config.Clocks cannot work here. Skewing clocks needs a special build from
+// source, so no released binary can stand in for it.
 func Clocks() error {
 	if _, err := Module(); err != nil {
-		return unable("clock-* need a selfware-node whose clocks can be set, which no --binary is: it is built from source for them; run jepsen-lite with go in its PATH and selfware's module as its working directory")
+		return newUnableError("clock-* need a selfware-node whose clocks can be set, which no --binary is: it is built from source for them; run jepsen-lite with go in its PATH and selfware's module as its working directory")
 	}
 	return nil
 }
 
-// Build builds the selfware-node of this module, as it is released but for the
-// tags and flags given.
+// Build builds this module's selfware-node as for a release, with the given tags and additional flags.
 func Build(ctx context.Context, out, tags string, flags ...string) error {
 	root, err := Module()
 	if err != nil {
@@ -52,40 +51,40 @@ func Build(ctx context.Context, out, tags string, flags ...string) error {
 	return nil
 }
 
-// BuildClocks builds the same with clocks that can be set wrong.
+// BuildClocks builds a selfware-node whose clocks can be skewed.
 func BuildClocks(ctx context.Context, out, tags string) error {
 	root, err := Module()
 	if err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", prefix+"overlay-")
+	dir, err := os.MkdirTemp("", labDirPrefix+"overlay-")
 	if err != nil {
 		return fmt.Errorf("cannot build with an overlay: %w", err)
 	}
 	defer os.RemoveAll(dir)
 	overlay, err := clock.Overlay(dir, filepath.Join(root, "cmd", "selfware-node"))
 	if err != nil {
-		return unable("%v", err)
+		return newUnableError("%v", err)
 	}
 	return Build(ctx, out, tags, "-overlay", overlay)
 }
 
-// paged is a node's clock, set by a page of memory.
-type paged struct {
+// pageClock is a Clock that is controlled through a shared page of memory.
+type pageClock struct {
 	path string
 	page *clock.Page
 }
 
-func openClock(path string) (*paged, error) {
+func openClock(path string) (*pageClock, error) {
 	page, err := clock.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	return &paged{path, page}, nil
+	return &pageClock{path, page}, nil
 }
 
 // Set implements Clock.
-func (c *paged) Set(f ClockFault) error { c.page.Set(clock.Fault(f)); return nil }
+func (c *pageClock) Set(f ClockFault) error { c.page.Set(clock.Fault(f)); return nil }
 
 // Reads implements Clock.
-func (c *paged) Reads() (uint64, error) { return c.page.Reads(), nil }
+func (c *pageClock) Reads() (uint64, error) { return c.page.Reads(), nil }

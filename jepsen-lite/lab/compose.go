@@ -16,42 +16,42 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/clock"
 )
 
-// buildTime is for the image, which is built where it is missing.
-const buildTime = 15 * time.Minute
+// imageBuildTimeout limits the build of the image, which happens only if it is missing.
+const imageBuildTimeout = 15 * time.Minute
 
-// composed is a lab of containers: the project's docker-compose.yml, with an
-// override that puts the data dirs on the lab's own disks.
-type composed struct {
+// composeLab is a lab of containers. It uses the project's docker-compose.yml, with an override that
+// puts the data dirs on the lab's own disks.
+type composeLab struct {
 	cfg     Config
 	can     Caps
 	name    string // of the project
-	docker  *docker
-	project *project
-	base    *base
-	net     *tables
-	nodes   []*composedNode
+	docker  *dockerClient
+	project *composeProject
+	dir     *labDir
+	net     *iptablesNetwork
+	nodes   []*composeNode
 	closed  bool
 }
 
-// composeNodes are the services of docker-compose.yml.
-const composeNodes = 3
+// numComposeNodes is the number of services in docker-compose.yml.
+const numComposeNodes = 3
 
-func newComposed(cfg Config) (Lab, error) {
-	if cfg.Nodes != composeNodes {
-		return nil, unable("docker-compose.yml has %d nodes, and %d are asked for", composeNodes, cfg.Nodes)
+func newComposeLab(cfg Config) (Lab, error) {
+	if cfg.Nodes != numComposeNodes {
+		return nil, newUnableError("docker-compose.yml has %d nodes, and %d are asked for", numComposeNodes, cfg.Nodes)
 	}
 	if cfg.Project != "" {
-		return nil, unable("a project that runs already keeps its data in volumes of its own, which a test would have to replace; leave --project out, and the lab makes one of its own")
+		return nil, newUnableError("a project that runs already keeps its data in volumes of its own, which a test would have to replace; leave --project out, and the lab makes one of its own")
 	}
 	if os.Getuid() != 0 {
-		return nil, unable("entering the network of containers needs root")
+		return nil, newUnableError("entering the network of containers needs root")
 	}
-	l := &composed{
+	l := &composeLab{
 		cfg: cfg, name: fmt.Sprintf("selfware-lab-%d", os.Getpid()),
 		can: CanKill | CanPause | CanFreeze | CanDiskFull,
 	}
 	var err error
-	if l.docker, err = newDocker(); err != nil {
+	if l.docker, err = newDockerClient(); err != nil {
 		return nil, err
 	}
 	if canTrace() {
@@ -59,7 +59,7 @@ func newComposed(cfg Config) (Lab, error) {
 	}
 	if _, err := exec.LookPath("iptables"); err == nil {
 		l.can |= CanCut
-		l.net = newTables(l)
+		l.net = newIptablesNetwork(l)
 	}
 	if cfg.Clocks {
 		l.can |= CanClock
@@ -67,26 +67,26 @@ func newComposed(cfg Config) (Lab, error) {
 	if cfg.PowerCuts {
 		l.can |= CanPowerCut
 	}
-	if l.base, err = newBase(true); err != nil {
+	if l.dir, err = newLabDir(true); err != nil {
 		return nil, err
 	}
 	return l, nil
 }
 
 // Backend implements Lab.
-func (l *composed) Backend() string { return "compose" }
+func (l *composeLab) Backend() string { return "compose" }
 
 // Can implements Lab.
-func (l *composed) Can() Caps { return l.can }
+func (l *composeLab) Can() Caps { return l.can }
 
 // Witness implements Lab.
-func (l *composed) Witness() Place { return Place{l.base.witness(), "/run/jepsen-lite"} }
+func (l *composeLab) Witness() Place { return Place{l.dir.witnessDir(), "/run/jepsen-lite"} }
 
-// Machines implements Lab: addresses are the engine's.
-func (l *composed) Machines() Machines { return nil }
+// Machines implements Lab. It returns nil, because Docker assigns the addresses.
+func (l *composeLab) Machines() Machines { return nil }
 
 // Network implements Lab.
-func (l *composed) Network() Network {
+func (l *composeLab) Network() Network {
 	if l.net == nil {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (l *composed) Network() Network {
 }
 
 // Nodes implements Lab.
-func (l *composed) Nodes() []Node {
+func (l *composeLab) Nodes() []Node {
 	all := make([]Node, len(l.nodes))
 	for i, n := range l.nodes {
 		all[i] = n
@@ -103,28 +103,28 @@ func (l *composed) Nodes() []Node {
 }
 
 // Start implements Lab.
-func (l *composed) Start(ctx context.Context) error {
+func (l *composeLab) Start(ctx context.Context) error {
 	root, err := Module()
 	if err != nil {
 		return err
 	}
-	for i := range composeNodes {
-		if err := l.prepare("node" + strconv.Itoa(i+1)); err != nil {
+	for i := range numComposeNodes {
+		if err := l.prepareNode("node" + strconv.Itoa(i+1)); err != nil {
 			return err
 		}
 	}
-	override := filepath.Join(l.base.dir, "override.yml")
-	if err := l.write(ctx, override); err != nil {
+	override := filepath.Join(l.dir.path, "override.yml")
+	if err := l.writeOverride(ctx, override); err != nil {
 		return err
 	}
-	if l.project, err = newProject(l.name, root, filepath.Join(root, "docker-compose.yml"), override); err != nil {
+	if l.project, err = newComposeProject(l.name, root, filepath.Join(root, "docker-compose.yml"), override); err != nil {
 		return err
 	}
-	if err := l.up(ctx); err != nil {
+	if err := l.startContainers(ctx); err != nil {
 		return err
 	}
 	for _, n := range l.nodes {
-		id, err := l.project.run(ctx, startLimit, "ps", "-q", n.name)
+		id, err := l.project.runCompose(ctx, startLimit, "ps", "-q", n.name)
 		if err != nil {
 			return err
 		}
@@ -133,28 +133,28 @@ func (l *composed) Start(ctx context.Context) error {
 	return Settle(ctx, l, startLimit)
 }
 
-// up starts the containers, and builds their image if there is none.
-func (l *composed) up(ctx context.Context) error {
-	for i := range composeNodes {
+// startContainers starts the containers, and first builds their image if it is missing.
+func (l *composeLab) startContainers(ctx context.Context) error {
+	for i := range numComposeNodes {
 		port, err := freePort()
 		if err != nil {
 			return err
 		}
 		l.project.env = append(l.project.env, fmt.Sprintf("API_PORT%d=%d", i+1, port))
 	}
-	if exec.CommandContext(ctx, "docker", "image", "inspect", l.image()).Run() != nil {
-		if _, err := l.project.run(ctx, buildTime, "build", "node1"); err != nil {
+	if exec.CommandContext(ctx, "docker", "image", "inspect", l.imageName()).Run() != nil {
+		if _, err := l.project.runCompose(ctx, imageBuildTimeout, "build", "node1"); err != nil {
 			return fmt.Errorf("cannot build the image (scripts/build-base-images.sh makes its base where no registry can be reached): %w", err)
 		}
 	}
-	if _, err := l.project.run(ctx, startLimit, "up", "-d"); err != nil {
+	if _, err := l.project.runCompose(ctx, startLimit, "up", "-d"); err != nil {
 		return fmt.Errorf("cannot start the containers: %w", err)
 	}
 	return nil
 }
 
-// image is the image as docker-compose.yml has it.
-func (l *composed) image() string {
+// imageName returns the image that docker-compose.yml uses.
+func (l *composeLab) imageName() string {
 	if name := os.Getenv("SELFWARE_IMAGE"); name != "" {
 		return name
 	}
@@ -170,28 +170,28 @@ func freePort() (int, error) {
 	return lis.Addr().(*net.TCPAddr).Port, nil
 }
 
-func (l *composed) prepare(name string) (err error) {
-	n := &composedNode{lab: l, name: name, log: filepath.Join(l.cfg.Dir, name+".log")}
-	n.http = atHome(n)
-	if n.disk, err = l.base.disk(name, l.cfg.PowerCuts); err != nil {
+func (l *composeLab) prepareNode(name string) (err error) {
+	n := &composeNode{lab: l, name: name, log: filepath.Join(l.cfg.Dir, name+".log")}
+	n.http = newSocketClient(n)
+	if n.disk, err = l.dir.makeDisk(name, l.cfg.PowerCuts); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(n.DataDir(), 0o755); err != nil {
 		return fmt.Errorf("cannot make a data dir: %w", err)
 	}
 	if l.cfg.Clocks {
-		n.clock, err = openClock(filepath.Join(l.base.dir, name+".clock"))
+		n.clock, err = openClock(filepath.Join(l.dir.path, name+".clock"))
 	}
 	l.nodes = append(l.nodes, n)
 	return err
 }
 
-// write writes what differs from docker-compose.yml: where data is, the folder of
-// the witness, and the binary and the clock where they were asked for.
-func (l *composed) write(ctx context.Context, file string) error {
+// writeOverride writes the override file for docker-compose.yml. It mounts the data dirs and the witness
+// folder, and also the binary and the clock's page if they are configured.
+func (l *composeLab) writeOverride(ctx context.Context, file string) error {
 	binary := l.cfg.Binary
 	if l.cfg.Clocks {
-		binary = filepath.Join(l.base.dir, "selfware-node")
+		binary = filepath.Join(l.dir.path, "selfware-node")
 		if err := BuildClocks(ctx, binary, l.cfg.Tags); err != nil {
 			return err
 		}
@@ -199,7 +199,7 @@ func (l *composed) write(ctx context.Context, file string) error {
 	var out bytes.Buffer
 	fmt.Fprintln(&out, "services:")
 	for i, n := range l.nodes {
-		fmt.Fprintf(&out, "  %s:\n    image: %q\n    volumes:\n", n.name, l.image())
+		fmt.Fprintf(&out, "  %s:\n    image: %q\n    volumes:\n", n.name, l.imageName())
 		bind := func(here, there string) { fmt.Fprintf(&out, "      - %q\n", here+":"+there) }
 		bind(n.DataDir(), "/var/lib/selfware")
 		place := l.Witness()
@@ -215,7 +215,7 @@ func (l *composed) write(ctx context.Context, file string) error {
 			bind(n.clock.path, clock.DefaultPage)
 		}
 		if l.cfg.Profile != "" && l.cfg.Profile != "lan" {
-			fmt.Fprintf(&out, "    command: %s\n", command(i, n.name, l.cfg.Profile))
+			fmt.Fprintf(&out, "    command: %s\n", formatComposeCommand(i, n.name, l.cfg.Profile))
 		}
 	}
 	if err := os.WriteFile(file, out.Bytes(), 0o644); err != nil {
@@ -224,44 +224,45 @@ func (l *composed) write(ctx context.Context, file string) error {
 	return nil
 }
 
-// command is that of docker-compose.yml with a profile.
-func command(i int, name, profile string) string {
+// formatComposeCommand returns the command of the node with the given index in docker-compose.yml, with
+// a profile added.
+func formatComposeCommand(index int, name, profile string) string {
 	first := "init"
-	if i > 0 {
+	if index > 0 {
 		first = "join, node1"
 	}
 	return fmt.Sprintf("[%s, --name, %s, --bind, 0.0.0.0, --token-file, /run/selfware/token, --profile, %s]", first, name, profile)
 }
 
 // Join implements Lab.
-func (l *composed) Join(context.Context) (Node, error) {
-	return nil, unable("docker-compose.yml has %d nodes and no more", composeNodes)
+func (l *composeLab) Join(context.Context) (Node, error) {
+	return nil, newUnableError("docker-compose.yml has %d nodes and no more", numComposeNodes)
 }
 
 // Leave implements Lab.
-func (l *composed) Leave(context.Context, Node) error {
-	return unable("docker-compose.yml has %d nodes and no less", composeNodes)
+func (l *composeLab) Leave(context.Context, Node) error {
+	return newUnableError("docker-compose.yml has %d nodes and no less", numComposeNodes)
 }
 
 // Upgrade implements Lab.
-func (l *composed) Upgrade(context.Context, Node) error {
-	return unable("the binary of a container is its image's")
+func (l *composeLab) Upgrade(context.Context, Node) error {
+	return newUnableError("the binary of a container is its image's")
 }
 
 // PowerCut implements Lab.
-func (l *composed) PowerCut(_ context.Context, nodes ...Node) (Lost, error) {
+func (l *composeLab) PowerCut(_ context.Context, nodes ...Node) (Lost, error) {
 	if !l.can.Has(CanPowerCut) {
-		return Lost{}, unable("disks are no images of their own: Config.PowerCuts")
+		return Lost{}, newUnableError("disks are no images of their own: Config.PowerCuts")
 	}
 	disks := make([]*disk, len(nodes))
 	for i, n := range nodes {
-		disks[i] = n.(*composedNode).disk
+		disks[i] = n.(*composeNode).disk
 	}
-	return cutAll(nodes, disks)
+	return cutPowerOfNodes(nodes, disks)
 }
 
 // Close implements Lab.
-func (l *composed) Close() error {
+func (l *composeLab) Close() error {
 	if l.closed {
 		return nil
 	}
@@ -277,8 +278,8 @@ func (l *composed) Close() error {
 		}
 	}
 	if l.project != nil {
-		_, err := l.project.run(context.Background(), 2*time.Minute, "down", "-v", "--remove-orphans", "-t", "1")
+		_, err := l.project.runCompose(context.Background(), 2*time.Minute, "down", "-v", "--remove-orphans", "-t", "1")
 		errs = append(errs, err)
 	}
-	return errors.Join(append(errs, l.base.remove())...)
+	return errors.Join(append(errs, l.dir.remove())...)
 }

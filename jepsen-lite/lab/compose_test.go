@@ -11,10 +11,10 @@ import (
 // TestRules: what is dropped is dropped by either end's port, and all of it if all
 // ports are meant.
 func TestRules(t *testing.T) {
-	if rules := rulesOf("10.0.0.1", "node1", AllPorts); len(rules) != 1 || slices.Contains(rules[0], "-p") {
+	if rules := dropRules("10.0.0.1", "node1", AllPorts); len(rules) != 1 || slices.Contains(rules[0], "-p") {
 		t.Errorf("all ports: %v", rules)
 	}
-	rules := rulesOf("10.0.0.1", "node1", Cluster|Gossip)
+	rules := dropRules("10.0.0.1", "node1", Cluster|Gossip)
 	var text []string
 	for _, r := range rules {
 		text = append(text, strings.Join(r, " "))
@@ -40,7 +40,7 @@ func TestCounters(t *testing.T) {
 // TestCompose: containers of the project's own docker-compose.yml can be cut,
 // killed, frozen, and run out of disk.
 func TestCompose(t *testing.T) {
-	image := (&composed{}).image()
+	image := (&composeLab{}).imageName()
 	if exec.Command("docker", "image", "inspect", image).Run() != nil {
 		t.Skipf("no image %s: docker-compose build makes it", image)
 	}
@@ -53,7 +53,7 @@ func TestCompose(t *testing.T) {
 		must(t, l.Network().Set(leader.Name(), n.Name(), AllPorts, Rule{Cut: true}))
 		must(t, l.Network().Set(n.Name(), leader.Name(), AllPorts, Rule{Cut: true}))
 	}
-	must(t, await(t.Context(), 30*time.Second, "another leads", func() string {
+	must(t, pollUntil(t.Context(), 30*time.Second, "another leads", func() string {
 		var s struct{ Cluster struct{ Leader string } }
 		if err := Ask(t.Context(), others[0], "/v1/status", &s); err != nil {
 			return err.Error()

@@ -12,14 +12,14 @@ import (
 	"time"
 )
 
-// composedNode is one container.
-type composedNode struct {
-	lab       *composed
+// composeNode is one container of a composeLab.
+type composeNode struct {
+	lab       *composeLab
 	name, log string
 	id        string // of the container
 	http      *http.Client
 	disk      *disk
-	clock     *paged // nil without CanClock
+	clock     *pageClock // nil without CanClock
 
 	mu     sync.Mutex
 	keeper Proc
@@ -28,36 +28,36 @@ type composedNode struct {
 }
 
 // Name implements Node.
-func (n *composedNode) Name() string { return n.name }
+func (n *composeNode) Name() string { return n.name }
 
 // HTTP implements Node.
-func (n *composedNode) HTTP() *http.Client { return n.http }
+func (n *composeNode) HTTP() *http.Client { return n.http }
 
 // DataDir implements Node.
-func (n *composedNode) DataDir() string { return filepath.Join(n.disk.mount(), "data") }
+func (n *composeNode) DataDir() string { return filepath.Join(n.disk.mountPoint(), "data") }
 
 // Log implements Node.
-func (n *composedNode) Log() string { return n.log }
+func (n *composeNode) Log() string { return n.log }
 
 // Boot implements Node.
-func (n *composedNode) Boot() int { n.mu.Lock(); defer n.mu.Unlock(); return n.boot }
+func (n *composeNode) Boot() int { n.mu.Lock(); defer n.mu.Unlock(); return n.boot }
 
 // Left implements Node.
-func (n *composedNode) Left() bool { return false }
+func (n *composeNode) Left() bool { return false }
 
 // Disk implements Node.
-func (n *composedNode) Disk() Disk { return n.disk }
+func (n *composeNode) Disk() Disk { return n.disk }
 
 // Clock implements Node.
-func (n *composedNode) Clock() Clock {
+func (n *composeNode) Clock() Clock {
 	if n.clock == nil {
 		return nil
 	}
 	return n.clock
 }
 
-// IP implements Node: the engine may give another one at each start.
-func (n *composedNode) IP() string {
+// IP implements Node. Docker may assign a different address at each start.
+func (n *composeNode) IP() string {
 	if _, err := n.Keeper(); err != nil {
 		return ""
 	}
@@ -66,11 +66,10 @@ func (n *composedNode) IP() string {
 	return n.ip
 }
 
-// Keeper implements Node: process 1 of the container, by the pid that the tester
-// sees. The engine starts a container again by itself when its process ends, so
-// the pid may be another at any time; the network is then a fresh one, and what
-// is cut is cut again.
-func (n *composedNode) Keeper() (Proc, error) {
+// Keeper implements Node. It returns process 1 of the container, with the pid that the tester sees.
+// Docker restarts a container when its process exits, so the pid may change at any time. The container
+// then has a new network namespace, and Keeper reapplies the cuts.
+func (n *composeNode) Keeper() (Proc, error) {
 	n.mu.Lock()
 	last := n.keeper
 	n.mu.Unlock()
@@ -79,7 +78,7 @@ func (n *composedNode) Keeper() (Proc, error) {
 			return last, nil
 		}
 	}
-	c, err := n.lab.docker.inspect(n.id)
+	c, err := n.lab.docker.inspectContainer(n.id)
 	if err != nil {
 		return Proc{}, err
 	}
@@ -97,32 +96,32 @@ func (n *composedNode) Keeper() (Proc, error) {
 	}
 	n.mu.Unlock()
 	if last.PID != 0 && n.lab.net != nil {
-		return k, n.lab.net.again()
+		return k, n.lab.net.rewriteAllRules()
 	}
 	return k, nil
 }
 
 // Agent implements Node.
-func (n *composedNode) Agent() (Proc, error) {
+func (n *composeNode) Agent() (Proc, error) {
 	k, err := n.Keeper()
 	if err != nil {
 		return Proc{}, err
 	}
-	return agentOf(k)
+	return findAgent(k)
 }
 
 // Children implements Node.
-func (n *composedNode) Children() ([]Proc, error) {
+func (n *composeNode) Children() ([]Proc, error) {
 	k, err := n.Keeper()
 	if err != nil {
 		return nil, err
 	}
-	return childrenOf(k)
+	return findChildren(k)
 }
 
 // Start implements Node.
-func (n *composedNode) Start(context.Context) error {
-	if err := n.lab.docker.do(n.id, "start"); err != nil {
+func (n *composeNode) Start(context.Context) error {
+	if err := n.lab.docker.postContainerAction(n.id, "start"); err != nil {
 		return fmt.Errorf("cannot start %s: %w", n.name, err)
 	}
 	n.mu.Lock()
@@ -133,20 +132,20 @@ func (n *composedNode) Start(context.Context) error {
 }
 
 // Kill implements Node.
-func (n *composedNode) Kill() error {
+func (n *composeNode) Kill() error {
 	k, err := n.Keeper()
 	if err != nil {
 		return nil
 	}
-	if err := n.lab.docker.do(n.id, "kill"); err != nil {
+	if err := n.lab.docker.postContainerAction(n.id, "kill"); err != nil {
 		return fmt.Errorf("cannot kill %s: %w", n.name, err)
 	}
 	if err := Await(k, "", killLimit); err != nil {
 		return err
 	}
-	// The engine is done with a container a little after its process has ended.
-	return await(context.Background(), killLimit, n.name+" is down", func() string {
-		c, err := n.lab.docker.inspect(n.id)
+	// Docker marks a container as stopped shortly after its process has exited.
+	return pollUntil(context.Background(), killLimit, n.name+" is down", func() string {
+		c, err := n.lab.docker.inspectContainer(n.id)
 		if err != nil || c.State.Running {
 			return fmt.Sprintf("it runs (%v)", err)
 		}
@@ -155,16 +154,16 @@ func (n *composedNode) Kill() error {
 }
 
 // Stop implements Node.
-func (n *composedNode) Stop(context.Context) error {
-	return n.lab.docker.do(n.id, "stop?t="+strconv.Itoa(int(stopLimit/time.Second)))
+func (n *composeNode) Stop(context.Context) error {
+	return n.lab.docker.postContainerAction(n.id, "stop?t="+strconv.Itoa(int(stopLimit/time.Second)))
 }
 
-// Freeze implements Node: the engine freezes the container's cgroup.
-func (n *composedNode) Freeze() error {
-	if err := n.lab.docker.do(n.id, "pause"); err != nil {
+// Freeze implements Node. Docker freezes the container's cgroup.
+func (n *composeNode) Freeze() error {
+	if err := n.lab.docker.postContainerAction(n.id, "pause"); err != nil {
 		return fmt.Errorf("cannot freeze %s: %w", n.name, err)
 	}
-	c, err := n.lab.docker.inspect(n.id)
+	c, err := n.lab.docker.inspectContainer(n.id)
 	if err == nil && !c.State.Paused {
 		err = fmt.Errorf("cannot freeze %s: it still runs", n.name)
 	}
@@ -172,24 +171,24 @@ func (n *composedNode) Freeze() error {
 }
 
 // Thaw implements Node.
-func (n *composedNode) Thaw() error {
-	c, err := n.lab.docker.inspect(n.id)
+func (n *composeNode) Thaw() error {
+	c, err := n.lab.docker.inspectContainer(n.id)
 	if err != nil {
 		return err
 	}
 	if c.State.Paused {
-		if err := n.lab.docker.do(n.id, "unpause"); err != nil {
+		if err := n.lab.docker.postContainerAction(n.id, "unpause"); err != nil {
 			return err
 		}
 	}
 	if k, err := n.Keeper(); err == nil {
-		return thaw(k) // single processes that were stopped
+		return thawProcessTree(k) // for processes that were stopped individually
 	}
 	return nil
 }
 
-// saveLog keeps what the container printed over all its starts.
-func (n *composedNode) saveLog() error {
+// saveLog writes the container's output from all its starts to the node's log file.
+func (n *composeNode) saveLog() error {
 	f, err := os.Create(n.log)
 	if err != nil {
 		return fmt.Errorf("cannot keep the log of %s: %w", n.name, err)

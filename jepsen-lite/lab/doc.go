@@ -1,24 +1,21 @@
-// Package lab is the laboratory that jepsen-lite works in: a cluster of real
-// processes of the release binary, and every fault that can be done to it. It
-// knows nothing of workloads and judges nothing.
+// Package lab runs a cluster of real processes of the release binary for jepsen-lite, and provides the
+// means to inject faults into it. It knows nothing about workloads and checks nothing.
 //
-// A back-end is one way to have such a cluster: network namespaces joined by a
-// switch of ours (netns), plain processes on loopback addresses (loopback), and
-// the project's docker-compose file (compose). They differ in what they can do,
-// which [Lab.Can] says; a nemesis that needs more is not run there.
+// There are three back-ends: network namespaces joined by a userspace switch (netns), plain processes on
+// loopback addresses (loopback), and the project's docker-compose file (compose). [Lab.Can] says which
+// faults a back-end supports. A nemesis that needs more is not run on it.
 //
 // # Guarantees
 //
-//   - What reaches a node's API through [Node.HTTP] passes no network fault: the
-//     tester asks by the unix socket in the data dir. An answer that does not come
-//     is the node's doing.
-//   - The folder of [Lab.Witness] is on the tester's file system and on every
-//     node's. A unix socket in it is touched by no network fault.
-//   - Processes are found in /proc by parentage, from the process that the lab
-//     itself started; a pid is never trusted without its start time.
-//   - Nodes get other addresses, are copied and are recovered as the manual says, by
-//     their settings and commands ([Machines]).
-//   - Close ends all that the lab started and removes all that it made, whatever
-//     faults are still in force. It may be called at any time, and twice.
-//   - A fault that could not be done is an error, never a shrug.
+//   - Network faults do not affect requests through [Node.HTTP], which use the unix
+//     socket in the data dir. A missing response is therefore caused by the node.
+//   - The folder of [Lab.Witness] is shared between the tester and all nodes. Network
+//     faults do not affect a unix socket in it.
+//   - Processes are found in /proc as descendants of the process that the lab
+//     started. A pid is never trusted without its start time.
+//   - Nodes change their address, are copied and are recovered as the manual says,
+//     through their settings and commands ([Machines]).
+//   - Close stops everything that the lab started and removes everything that it
+//     created, even while faults are active. It may be called at any time, and twice.
+//   - A fault that could not be injected is always reported as an error.
 package lab

@@ -15,36 +15,37 @@ import (
 	"time"
 )
 
-// docker speaks to the Docker engine over its socket: a program started for each
-// question would take longer than many a fault.
-type docker struct{ http *http.Client }
+// dockerClient talks to the Docker engine over its socket. Starting the docker command for each request
+// would take longer than many faults last.
+type dockerClient struct{ http *http.Client }
 
-func newDocker() (*docker, error) {
+func newDockerClient() (*dockerClient, error) {
 	path := "/var/run/docker.sock"
 	if host := os.Getenv("DOCKER_HOST"); host != "" {
 		var ok bool
-		if path, ok = strings.CutPrefix(host, "unix://"); !ok {
-			return nil, unable("Docker must run on this machine, and DOCKER_HOST is %s", host)
+		path, ok = strings.CutPrefix(host, "unix://")
+		if !ok {
+			return nil, newUnableError("Docker must run on this machine, and DOCKER_HOST is %s", host)
 		}
 	}
-	d := &docker{&http.Client{Transport: &http.Transport{
+	d := &dockerClient{&http.Client{Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 			var dialer net.Dialer
 			return dialer.DialContext(ctx, "unix", path)
 		},
 	}}}
-	if err := d.call(http.MethodGet, "/version", nil); err != nil {
-		return nil, unable("Docker does not answer: %v", err)
+	if err := d.sendRequest(http.MethodGet, "/version", nil); err != nil {
+		return nil, newUnableError("Docker does not answer: %v", err)
 	}
 	return d, nil
 }
 
-// dockerTime bounds one request: a stop may take the whole grace.
-const dockerTime = 60 * time.Second
+// dockerTimeout limits one request. A stop may take the whole grace period.
+const dockerTimeout = 60 * time.Second
 
-// call does a request; into gets the answer if it is not nil.
-func (d *docker) call(method, path string, into any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), dockerTime)
+// sendRequest sends a request to Docker, and decodes the response unless into is nil.
+func (d *dockerClient) sendRequest(method, path string, into any) error {
+	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, "http://docker"+path, nil)
 	if err != nil {
@@ -65,8 +66,8 @@ func (d *docker) call(method, path string, into any) error {
 	return json.NewDecoder(res.Body).Decode(into)
 }
 
-// container is what we use of an inspection.
-type container struct {
+// containerInfo holds the fields of a container inspection that the lab uses.
+type containerInfo struct {
 	State struct {
 		PID     int `json:"Pid"`
 		Paused  bool
@@ -78,40 +79,40 @@ type container struct {
 	Mounts []struct{ Source, Destination string }
 }
 
-func (d *docker) inspect(id string) (c container, err error) {
-	return c, d.call(http.MethodGet, "/containers/"+url.PathEscape(id)+"/json", &c)
+func (d *dockerClient) inspectContainer(id string) (c containerInfo, err error) {
+	return c, d.sendRequest(http.MethodGet, "/containers/"+url.PathEscape(id)+"/json", &c)
 }
 
-// do does a verb to a container: start, stop, kill, pause, unpause.
-func (d *docker) do(id, verb string) error {
-	return d.call(http.MethodPost, "/containers/"+url.PathEscape(id)+"/"+verb, nil)
+// postContainerAction applies start, stop, kill, pause or unpause to a container.
+func (d *dockerClient) postContainerAction(id, verb string) error {
+	return d.sendRequest(http.MethodPost, "/containers/"+url.PathEscape(id)+"/"+verb, nil)
 }
 
-// project is one compose project, worked by docker-compose 1.29 or by docker
-// compose v2, whichever is there.
-type project struct {
+// composeProject is a compose project. It uses docker compose v2 or docker-compose 1.29, whichever is
+// installed.
+type composeProject struct {
 	tool  []string
 	root  string // of the module, where docker-compose.yml is
 	env   []string
 	files []string
 }
 
-func newProject(name, root string, files ...string) (*project, error) {
-	p := &project{root: root, files: files, env: os.Environ()}
+func newComposeProject(name, root string, files ...string) (*composeProject, error) {
+	p := &composeProject{root: root, files: files, env: os.Environ()}
 	switch {
 	case exec.Command("docker", "compose", "version").Run() == nil:
 		p.tool = []string{"docker", "compose"}
 	case exec.Command("docker-compose", "version").Run() == nil:
 		p.tool = []string{"docker-compose"}
 	default:
-		return nil, unable("docker-compose is missing")
+		return nil, newUnableError("docker-compose is missing")
 	}
 	p.env = append(p.env, "COMPOSE_PROJECT_NAME="+name)
 	return p, nil
 }
 
-// run runs docker-compose.
-func (p *project) run(ctx context.Context, limit time.Duration, args ...string) (string, error) {
+// runCompose runs the compose tool with args, and returns its standard output.
+func (p *composeProject) runCompose(ctx context.Context, limit time.Duration, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	line := append([]string(nil), p.tool...)

@@ -22,8 +22,8 @@ const cgroupLinks = "*.cgroup"
 
 var throttleFiles = []string{"blkio.throttle.read_bps_device", "blkio.throttle.write_bps_device"}
 
-// hangable is what a node needs for HangDisk.
-type hangable struct {
+// hangSetup is what a node needs for HangDisk.
+type hangSetup struct {
 	binary        string // the copy on its disk
 	memory, blkio string // the folders of its cgroups
 }
@@ -39,7 +39,7 @@ func ownCgroup(controller string) (string, error) {
 			return dir, nil
 		}
 	}
-	return "", unable("hanging disks need root and a writable %s controller of cgroup v1 in /sys/fs/cgroup", controller)
+	return "", newUnableError("hanging disks need root and a writable %s controller of cgroup v1 in /sys/fs/cgroup", controller)
 }
 
 // HungDisks returns an *Unable that says why disks cannot hang on this machine, or nil if they can.
@@ -52,48 +52,49 @@ func HungDisks() error {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(blkio, throttleFiles[0])); err != nil {
-		return unable("hanging disks need a kernel with CONFIG_BLK_DEV_THROTTLING")
+		return newUnableError("hanging disks need a kernel with CONFIG_BLK_DEV_THROTTLING")
 	}
 	if unix.Access("/dev/loop-control", unix.W_OK) != nil {
-		return unable("hanging disks need loop devices")
+		return newUnableError("hanging disks need loop devices")
 	}
 	return nil
 }
 
 // makeCgroup makes a cgroup for a node, which is removed with the lab.
-func (b *base) makeCgroup(controller, node string) (string, error) {
+func (b *labDir) makeCgroup(controller, node string) (string, error) {
 	parent, err := ownCgroup(controller)
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(parent, filepath.Base(b.dir)+"-"+node)
-	if err := os.Symlink(dir, filepath.Join(b.dir, node+"."+controller+".cgroup")); err != nil {
+	dir := filepath.Join(parent, filepath.Base(b.path)+"-"+node)
+	if err := os.Symlink(dir, filepath.Join(b.path, node+"."+controller+".cgroup")); err != nil {
 		return "", fmt.Errorf("cannot record a cgroup: %w", err)
 	}
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		return "", unable("cannot make a cgroup: %v", err)
+		return "", newUnableError("cannot make a cgroup: %v", err)
 	}
 	return dir, nil
 }
 
 // prepareHang makes the cgroups of a node, and copies the binary to its disk.
 func (n *procNode) prepareHang() (err error) {
-	h := &hangable{binary: filepath.Join(n.disk.mount(), "selfware-node")}
-	if h.memory, err = n.lab.base.makeCgroup("memory", n.name); err != nil {
+	h := &hangSetup{binary: filepath.Join(n.disk.mountPoint(), "selfware-node")}
+	if h.memory, err = n.lab.dir.makeCgroup("memory", n.name); err != nil {
 		return err
 	}
-	if h.blkio, err = n.lab.base.makeCgroup("blkio", n.name); err != nil {
+	if h.blkio, err = n.lab.dir.makeCgroup("blkio", n.name); err != nil {
 		return err
 	}
-	if err := copyOnce(n.lab.cfg.Binary, h.binary); err != nil {
+	if err := copyBinaryIfMissing(n.lab.cfg.Binary, h.binary); err != nil {
 		return err
 	}
 	n.hang = h
-	return evict(h.binary)
+	return evictFromPageCache(h.binary)
 }
 
-// evict drops a file from the page cache, so that its pages count for the cgroup that reads them next.
-func evict(path string) error {
+// evictFromPageCache drops a file from the page cache, so that its pages count for the cgroup that reads
+// them next.
+func evictFromPageCache(path string) error {
 	f, err := os.Open(path)
 	if err == nil {
 		err = errors.Join(f.Sync(), unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED), f.Close())
@@ -104,14 +105,14 @@ func evict(path string) error {
 	return nil
 }
 
-// launcher returns the beginning of a command line that enters the cgroups and executes the binary.
-func (h *hangable) launcher() []string {
+// launcherArgs returns the beginning of a command line that enters the cgroups and executes the binary.
+func (h *hangSetup) launcherArgs() []string {
 	const script = `echo $$ >"$1/cgroup.procs" && echo $$ >"$2/cgroup.procs" && shift 2 && exec "$@"`
 	return []string{"/bin/sh", "-c", script, "sh", h.memory, h.blkio, h.binary}
 }
 
 // memoryUsage returns the bytes that count for the memory cgroup.
-func (h *hangable) memoryUsage() uint64 {
+func (h *hangSetup) memoryUsage() uint64 {
 	text, _ := os.ReadFile(filepath.Join(h.memory, "memory.usage_in_bytes"))
 	n, _ := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64) // 0 shows as a lack of evidence
 	return n
@@ -123,10 +124,10 @@ func (h *hangable) memoryUsage() uint64 {
 func HangDisk(node Node) (reclaimed uint64, err error) {
 	n, ok := node.(*procNode)
 	if !ok || n.hang == nil {
-		return 0, unable("the disk of %s cannot hang: Config.HungDisks", node.Name())
+		return 0, newUnableError("the disk of %s cannot hang: Config.HungDisks", node.Name())
 	}
 	var info unix.Stat_t
-	if err := unix.Stat(n.disk.mount(), &info); err != nil {
+	if err := unix.Stat(n.disk.mountPoint(), &info); err != nil {
 		return 0, fmt.Errorf("cannot find the disk of %s: %w", n.name, err)
 	}
 	before := n.hang.memoryUsage()
@@ -149,11 +150,11 @@ func ResumeDisk(node Node) error {
 	if !ok || n.hang == nil {
 		return nil
 	}
-	return unthrottle(n.hang.blkio)
+	return unthrottleCgroup(n.hang.blkio)
 }
 
-// unthrottle removes all limits of a blkio cgroup. It does nothing to other cgroups.
-func unthrottle(cgroup string) error {
+// unthrottleCgroup removes all limits of a blkio cgroup. It does nothing to other cgroups.
+func unthrottleCgroup(cgroup string) error {
 	for _, file := range throttleFiles {
 		path := filepath.Join(cgroup, file)
 		rules, _ := os.ReadFile(path) // another controller has no such file
@@ -178,10 +179,10 @@ func removeCgroups(dir string) error {
 			strings.HasPrefix(filepath.Base(cgroup), filepath.Base(dir)+"-")
 		if ours {
 			cgroups = append(cgroups, cgroup)
-			errs = append(errs, unthrottle(cgroup)) // processes cannot end while they wait for the disk
+			errs = append(errs, unthrottleCgroup(cgroup)) // processes cannot end while they wait for the disk
 		}
 	}
-	deadline := time.Now().Add(dyingTime)
+	deadline := time.Now().Add(diskReleaseTimeout)
 	for _, cgroup := range cgroups {
 		err := unix.Rmdir(cgroup)
 		for errors.Is(err, unix.EBUSY) && time.Now().Before(deadline) {

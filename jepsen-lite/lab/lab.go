@@ -9,46 +9,46 @@ import (
 	"time"
 )
 
-// Lab is a cluster of real nodes. One goroutine works the faults; Nodes and the
-// methods of a Node that only look may be called from any.
+// Lab is a cluster of real nodes. Only one goroutine may inject faults. Nodes and the read-only methods
+// of Node may be called from any goroutine.
 type Lab interface {
 	// Backend is "netns", "loopback" or "compose".
 	Backend() string
-	// Can says what faults this lab can do. It is known before Start.
+	// Can returns the faults that this lab supports. It may be called before Start.
 	Can() Caps
-	// Start makes Config.Nodes nodes and returns once all are alive and a
-	// majority of those that may vote do.
+	// Start creates Config.Nodes nodes, and returns once all are alive and enough of them vote (see
+	// Settle).
 	Start(ctx context.Context) error
 	// Close heals, kills and removes everything. Logs stay, see Node.Log.
 	Close() error
-	// Nodes are all nodes ever, in the order in which they came; those that have
-	// left too, as their processes may go on: see Node.Left.
+	// Nodes returns all nodes in the order in which they joined. It includes nodes that have left,
+	// because their processes may still run (see Node.Left).
 	Nodes() []Node
 	// Join adds a node and returns once it is alive.
 	Join(ctx context.Context) (Node, error)
-	// Leave takes a node out of the cluster for good, asking through another. The
-	// process is left as it is.
+	// Leave removes a node from the cluster permanently, through another node. It does not stop the
+	// node's process.
 	Leave(ctx context.Context, n Node) error
-	// Network works the faults of the network; nil without CanCut.
+	// Network controls network faults. It is nil without CanCut.
 	Network() Network
-	// PowerCut takes the power from nodes at one instant: all that they did not
-	// sync is lost. They are down after it, on disks as a reboot would find them;
-	// Node.Start starts them. It says what was lost. It needs CanPowerCut.
+	// PowerCut simulates a simultaneous loss of power on nodes: all data that they did not sync is lost.
+	// Afterwards the nodes are down, their disks are as after a reboot, and Node.Start starts them. It
+	// needs CanPowerCut.
 	PowerCut(ctx context.Context, nodes ...Node) (Lost, error)
 	// Upgrade replaces the binary of a running node without touching its
 	// children. It needs CanUpgrade.
 	Upgrade(ctx context.Context, n Node) error
-	// Machines works on addresses and data dirs of nodes; nil without CanMove.
+	// Machines changes the addresses and data dirs of nodes. It is nil without CanMove.
 	Machines() Machines
-	// Witness is the folder shared with all nodes, as each side names it. Put a
-	// program that children shall run there, and listen there.
+	// Witness returns the folder that the tester shares with all nodes. It is the place for the
+	// children's program and for the tester's socket.
 	Witness() Place
 }
 
-// Place is one folder by two names.
+// Place is a shared folder with its two paths.
 type Place struct {
-	Here  string // as the tester names it
-	There string // as children name it
+	Here  string // the path for the tester
+	There string // the path for children
 }
 
 // Node is one node of a lab.
@@ -57,51 +57,51 @@ type Node interface {
 	// IP is the node's address in the cluster's network. It may not be reachable
 	// from the tester: use HTTP.
 	IP() string
-	// HTTP reaches the node's API at URL past all network faults. It has no timeout of its own.
+	// HTTP returns a client for the node's API at URL. Network faults do not affect the client, and it
+	// has no timeout.
 	HTTP() *http.Client
 	// DataDir is the node's data dir as the tester can read it.
 	DataDir() string
-	// Log is the file with all that the node printed, over all its boots.
+	// Log returns the path of the file with the node's output from all its starts.
 	Log() string
 
-	// Start starts the node if it is down. Two faults at once may both want that, from
-	// goroutines of their own: one that runs is left as it is.
+	// Start starts the node if it is down, and otherwise does nothing. Overlapping faults may call it
+	// concurrently.
 	Start(ctx context.Context) error
-	// Kill kills the whole node at once, as loss of power does, but for its disk:
-	// keeper, agent and children.
+	// Kill kills the keeper, the agent and the children at once. Unlike a power cut, it leaves the disk
+	// intact.
 	Kill() error
-	// Stop ends the node in good order.
+	// Stop shuts the node down gracefully.
 	Stop(ctx context.Context) error
-	// Freeze stops every process of the node, Thaw lets them go on: the keeper
-	// first, then the agent, then children.
+	// Freeze stops every process of the node. Thaw resumes them: first the keeper, then the agent, then
+	// the children.
 	Freeze() error
 	Thaw() error
 
-	// Boot counts the starts: 0 before the first.
+	// Boot returns how often the node has been started.
 	Boot() int
-	// Left tells whether the node was taken out of the cluster.
+	// Left reports whether the node was removed from the cluster.
 	Left() bool
-	// Keeper is the process that was started, Agent the one below it that is the
-	// node's voice. An error says that there is none now.
+	// Keeper returns the process that the lab started, and Agent the keeper's child that talks to the
+	// cluster. Both return an error if there is no such process now.
 	Keeper() (Proc, error)
 	Agent() (Proc, error)
 	// Children are all processes below the keeper that are not the agent.
 	Children() ([]Proc, error)
 
-	// Disk works faults of the data dir's disk; nil without CanDiskFull.
+	// Disk controls faults of the data dir's disk. It is nil without CanDiskFull.
 	Disk() Disk
-	// Clock works the node's clock; nil without CanClock.
+	// Clock controls the node's clock. It is nil without CanClock.
 	Clock() Clock
 }
 
-// Proc names a process for ever: pids are used again, pairs of pid and start
-// are not.
+// Proc identifies a process. Pids are reused, but pairs of pid and start time are not.
 type Proc struct {
 	PID   int    `json:"pid"`
 	Start uint64 `json:"start"` // clock ticks since the machine's boot
 }
 
-// Ports is a set of what a node listens on; a packet counts by either end.
+// Ports is a set of a node's ports. A packet matches if its source or destination port is in the set.
 type Ports uint8
 
 // The ports of a node, and sets of them. Other is all further traffic.
@@ -128,15 +128,14 @@ func (p Ports) String() string {
 	return strings.Join(names, "+")
 }
 
-// Rule is what happens to packets of one directed link. The zero Rule is a
-// healthy link.
+// Rule says what happens to the packets of one directed link. The zero Rule is a healthy link.
 type Rule struct {
 	Cut       bool          `json:"cut,omitempty"`
 	Delay     time.Duration `json:"delay,omitempty"`
-	Jitter    time.Duration `json:"jitter,omitempty"`    // up to so much more; packets may overtake
+	Jitter    time.Duration `json:"jitter,omitempty"`    // the maximum extra delay; may reorder packets
 	Loss      float64       `json:"loss,omitempty"`      // 0 to 1
 	Duplicate float64       `json:"duplicate,omitempty"` // 0 to 1
-	Reorder   float64       `json:"reorder,omitempty"`   // share that is held back by Delay+Jitter+5 ms more
+	Reorder   float64       `json:"reorder,omitempty"`   // the share of packets that is delayed by a further Delay+Jitter+5 ms
 	Rate      int64         `json:"rate,omitempty"`      // bytes per second; 0 is no limit
 }
 
@@ -152,49 +151,49 @@ type Traffic struct {
 
 // Network is the network between nodes. Names are those of nodes.
 type Network interface {
-	// Set makes rule the rule for packets from one node to another on these
-	// ports, in place of whatever was. Without CanShape only Cut may be set.
+	// Set replaces the rule for packets from one node to another on the given ports. Without CanShape,
+	// only Cut may be set.
 	Set(from, to string, ports Ports, rule Rule) error
 	// Heal makes every link healthy.
 	Heal() error
-	// Traffic is what was counted from one node to another; over all links, if
-	// both are empty.
+	// Traffic returns the counters for packets from one node to another, or the sum over all links if
+	// both names are empty.
 	Traffic(from, to string) (Traffic, error)
 }
 
 // Disk is the disk that holds a node's data dir.
 type Disk interface {
-	// Fill leaves no space, and says how many bytes that took.
+	// Fill uses up all free space, and returns how many bytes that took.
 	Fill() (int64, error)
 	// Free gives the space back.
 	Free() error
 }
 
-// ClockFault is how a clock is wrong. The zero value is right.
+// ClockFault describes how a clock is skewed. The zero value is a correct clock.
 type ClockFault struct {
 	Wall time.Duration `json:"wall,omitempty"` // added to the time of day
 	Mono time.Duration `json:"mono,omitempty"` // added to the monotonic and boot time clocks
-	Rate int64         `json:"rate,omitempty"` // parts per million that those run faster; negative slower
+	Rate int64         `json:"rate,omitempty"` // how much faster those two clocks run, in parts per million; may be negative
 }
 
 // Clock is the clock that the processes of a node (not its children) see.
 type Clock interface {
-	// Set makes the clock wrong from now on, in place of how it was. What Mono and
-	// Rate have added so far stays, as a monotonic clock does not go back: the zero
-	// ClockFault sets the time of day right and the rate, and no more.
+	// Set replaces the current skew with f. What Mono and Rate have added so far stays, because a
+	// monotonic clock must not go back. So the zero ClockFault corrects only the time of day and the
+	// rate.
 	Set(f ClockFault) error
-	// Reads counts how often the processes read a clock that was wrong.
+	// Reads returns how often the processes read a skewed clock.
 	Reads() (uint64, error)
 }
 
-// Lost says what a power cut took, by what was written for the purpose right
-// before it: what had been synced must be there, what had not must be gone.
+// Lost is the evidence of a power cut. Two marker files are written to each disk just before the cut.
+// The synced file must survive, and the unsynced file must be lost.
 type Lost struct {
 	Kept uint64 `json:"kept"` // disks on which the synced mark is there
 	Gone uint64 `json:"gone"` // disks on which the mark that was not synced is gone
 }
 
-// Caps is a set of faults that a lab can do.
+// Caps is a set of faults that a lab supports.
 type Caps uint32
 
 // Faults.
@@ -216,7 +215,7 @@ const (
 
 var capNames = []string{"kill", "pause", "freeze", "cut", "shape", "disk-error", "disk-full", "power-cut", "clock", "join", "upgrade", "move", "disk-hang"}
 
-// Has tells whether all of want are there.
+// Has reports whether c includes all of want.
 func (c Caps) Has(want Caps) bool { return c&want == want }
 
 // String names the faults.
@@ -237,40 +236,40 @@ func (c Caps) String() string {
 type Config struct {
 	// Backend is "netns" (default), "loopback" or "compose".
 	Backend string
-	// Nodes is how many; 0 is 5 (3 for compose, where the file says so).
+	// Nodes is the number of nodes. The default is 5, or 3 for compose, as in docker-compose.yml.
 	Nodes   int
-	Profile string // as of selfware-node; "" is its default
+	Profile string // selfware-node's --profile; "" is its default
 	// Binary is the selfware-node to run. If empty it is built from this module
 	// into Dir.
 	Binary string
 	// Dir is where logs are kept (Dir/NAME.log). It must exist. Data dirs are
 	// elsewhere: on tmpfs, loop images or volumes.
 	Dir string
-	// Seed is of the switch's dice.
+	// Seed seeds the random numbers of the switch.
 	Seed uint64
-	// Clocks asks for CanClock: nodes run a build whose clocks can be set wrong,
-	// made from this module whatever Binary says: see the function Clocks.
+	// Clocks asks for CanClock. The nodes then run a build of this module whose clocks can be skewed,
+	// and Binary is ignored. See the function Clocks.
 	Clocks bool
 	// PowerCuts asks for CanPowerCut: each data dir is on a disk image of its own.
 	PowerCuts bool
 	// Tags are build tags for a binary that the lab builds.
 	Tags     string
 	LogLevel string // of the nodes; "" is debug
-	// Project is the compose project to work in, if it runs already; it is then
-	// left running. Empty makes one of the lab's own.
+	// Project names a compose project that is already running. The compose back-end refuses that, so
+	// leave it empty, and the lab creates its own project.
 	Project string
 	// HungDisks asks for CanDiskHang: each node has its binary and data dir on a disk image of its own.
 	HungDisks bool
 }
 
-// Random is the source of dice that faults are drawn from.
+// Random is the source of random numbers for faults.
 type Random = rand.Rand
 
-// Unable is the error of a lab that cannot be made on this machine, or of a
-// fault that it cannot do: the tester exits with 2, not with 1.
+// Unable is the error for a lab or a fault that is not possible on this machine. The tester then exits
+// with code 2, not 1.
 type Unable struct{ Why string }
 
 // Error says why.
 func (u *Unable) Error() string { return "cannot test here: " + u.Why }
 
-func unable(format string, args ...any) error { return &Unable{fmt.Sprintf(format, args...)} }
+func newUnableError(format string, args ...any) error { return &Unable{fmt.Sprintf(format, args...)} }

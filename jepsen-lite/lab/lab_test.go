@@ -100,7 +100,7 @@ func TestNetns(t *testing.T) {
 			}
 		}
 		var last string
-		must(t, await(t.Context(), 20*time.Second, "another leads", func() string {
+		must(t, pollUntil(t.Context(), 20*time.Second, "another leads", func() string {
 			for _, n := range l.Nodes() {
 				var s struct{ Cluster struct{ Leader string } }
 				if n.Name() != leader.Name() && Ask(t.Context(), n, "/v1/status", &s) == nil && s.Cluster.Leader != leader.Name() {
@@ -222,7 +222,7 @@ type housed struct {
 func (n housed) Name() string          { return "n1" }
 func (n housed) DataDir() string       { return n.dir }
 func (n housed) Keeper() (Proc, error) { return Proc{}, errDown }
-func (n housed) HTTP() *http.Client    { return atHome(n) }
+func (n housed) HTTP() *http.Client    { return newSocketClient(n) }
 
 // TestAsksAtHome: nodes are asked by their sockets, which no network is needed for and no credential.
 func TestAsksAtHome(t *testing.T) {

@@ -11,52 +11,50 @@ import (
 	"time"
 )
 
-// Machines does to nodes what their operators do: they give machines other addresses, copy
-// their disks, and recover clusters. Nodes must be down for it, but for those that others
-// join through.
+// Machines performs an operator's tasks: it changes the addresses of machines, copies their disks and
+// recovers clusters. The affected nodes must be down, except for a node through which others join.
 type Machines interface {
 	// Swap gives two nodes each other's address.
 	Swap(a, b Node) error
-	// Move gives a node an address that no other one has.
+	// Move gives a node an unused address.
 	Move(n Node) error
-	// Through tells a node where another one of its cluster is.
+	// Through gives n the address of other, so that n can find its cluster.
 	Through(ctx context.Context, n, other Node) error
-	// Copy copies the data dir of a node to a machine with an address of its own. There
-	// is one such machine, called "copy"; Lab.Nodes does not have it.
+	// Copy copies the data dir of a node to a spare machine with its own address. There is one such
+	// machine, named "copy", and Lab.Nodes does not include it.
 	Copy(n Node) (Node, error)
-	// Passed tells whether the cluster has accepted a start of the node that is newer than
-	// its copy, which has not been started yet.
+	// Passed reports whether the cluster has accepted a start of n that happened after the copy was
+	// made. The copy must not have been started yet.
 	Passed(n, copied Node) bool
-	// Exit waits for a node to end by itself, and gives its exit code.
+	// Exit waits for a node to exit by itself, and returns its exit code.
 	Exit(n Node, limit time.Duration) (code int, err error)
-	// Recover makes the one of the nodes whose log reaches furthest the only voter of the
-	// cluster, and says what its last entry is.
+	// Recover makes the node with the most advanced log the only voter of the cluster. It returns that
+	// node and the index of its last entry.
 	Recover(ctx context.Context, left []Node) (n Node, last uint64, err error)
-	// Earlier are copies of the raft folders that were recovered, as they were before, the
-	// first one first.
+	// Earlier returns copies of the raft folders from before each recovery, oldest first.
 	Earlier() []string
 	// Renew empties the data dir of a node and lets it join through another one.
 	Renew(ctx context.Context, n, through Node) error
 }
 
 // Machines implements Lab.
-func (l *procs) Machines() Machines { return operator{l} }
+func (l *procLab) Machines() Machines { return procMachines{l} }
 
-// operator is procs as Machines.
-type operator struct{ l *procs }
+// procMachines implements Machines for a procLab.
+type procMachines struct{ l *procLab }
 
 // Swap implements Machines.
-func (o operator) Swap(a, b Node) error {
-	return o.l.readdress(map[*procNode]string{a.(*procNode): b.IP(), b.(*procNode): a.IP()})
+func (o procMachines) Swap(a, b Node) error {
+	return o.l.changeAddresses(map[*procNode]string{a.(*procNode): b.IP(), b.(*procNode): a.IP()})
 }
 
 // Move implements Machines.
-func (o operator) Move(n Node) error {
-	return o.l.readdress(map[*procNode]string{n.(*procNode): o.l.address()})
+func (o procMachines) Move(n Node) error {
+	return o.l.changeAddresses(map[*procNode]string{n.(*procNode): o.l.nextFreeAddress()})
 }
 
-// readdress gives nodes other addresses, all at once.
-func (l *procs) readdress(to map[*procNode]string) error {
+// changeAddresses gives nodes new addresses, all at once.
+func (l *procLab) changeAddresses(to map[*procNode]string) error {
 	ports := make(map[string]netip.Addr)
 	for n, ip := range to {
 		if _, err := n.Keeper(); err == nil {
@@ -77,13 +75,13 @@ func (l *procs) readdress(to map[*procNode]string) error {
 		n.mu.Lock()
 		n.ip = ip
 		n.mu.Unlock()
-		errs = append(errs, n.bind())
+		errs = append(errs, n.writeBindAddress())
 	}
 	return errors.Join(errs...)
 }
 
-// bind writes the address of a node into its settings.
-func (n *procNode) bind() error {
+// writeBindAddress writes the node's address into its node.json.
+func (n *procNode) writeBindAddress() error {
 	path := filepath.Join(n.dir, "node.json")
 	text, err := os.ReadFile(path)
 	settings := make(map[string]json.RawMessage)
@@ -104,20 +102,20 @@ func (n *procNode) bind() error {
 }
 
 // Through implements Machines.
-func (o operator) Through(ctx context.Context, n, other Node) error {
+func (o procMachines) Through(ctx context.Context, n, other Node) error {
 	node := n.(*procNode)
-	_, err := node.cli(ctx, "join", other.IP(), "--token", o.l.token, "--data", node.dir, "--no-run")
+	_, err := node.runCLI(ctx, "join", other.IP(), "--token", o.l.token, "--data", node.dir, "--no-run")
 	return err
 }
 
 // Copy implements Machines.
-func (o operator) Copy(n Node) (Node, error) {
+func (o procMachines) Copy(n Node) (Node, error) {
 	from := n.(*procNode)
 	if _, err := from.Keeper(); err == nil {
 		return nil, fmt.Errorf("cannot copy %s while it runs", from.name)
 	}
 	if o.l.spare == nil {
-		spare, err := o.l.prepare("copy")
+		spare, err := o.l.prepareNode("copy")
 		if err != nil {
 			return nil, err
 		}
@@ -128,30 +126,30 @@ func (o operator) Copy(n Node) (Node, error) {
 	to := o.l.spare
 	err := errors.Join(to.Kill(), os.RemoveAll(to.dir))
 	if err == nil {
-		err = tool("cp", "-a", from.dir, to.dir)
+		err = runTool("cp", "-a", from.dir, to.dir)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot copy %s: %w", from.name, err)
 	}
-	program := from.program()
+	program := from.binaryPath()
 	to.mu.Lock()
-	to.runs = program
+	to.upgradedBinary = program
 	to.mu.Unlock()
-	return to, to.bind()
+	return to, to.writeBindAddress()
 }
 
-// Passed implements Machines. A node writes its starts down, and drops the older ones once
-// the cluster has accepted it.
-func (o operator) Passed(n, copied Node) bool {
-	now, err := startsOf(n)
-	before, err2 := startsOf(copied)
+// Passed implements Machines. A node records its starts, and drops the older ones once the cluster has
+// accepted it.
+func (o procMachines) Passed(n, copied Node) bool {
+	now, err := readStartRange(n)
+	before, err2 := readStartRange(copied)
 	return err == nil && err2 == nil && now.First > before.Last
 }
 
-// starts are the numbers of the starts that a data dir has on its list.
-type starts struct{ First, Last uint64 }
+// startRange holds the numbers of the first and last start that a data dir has recorded.
+type startRange struct{ First, Last uint64 }
 
-func startsOf(n Node) (s starts, err error) {
+func readStartRange(n Node) (s startRange, err error) {
 	text, err := os.ReadFile(filepath.Join(n.DataDir(), "starts"))
 	if err == nil {
 		err = json.Unmarshal(text, &s)
@@ -160,24 +158,24 @@ func startsOf(n Node) (s starts, err error) {
 }
 
 // Exit implements Machines.
-func (o operator) Exit(n Node, limit time.Duration) (code int, err error) {
+func (o procMachines) Exit(n Node, limit time.Duration) (code int, err error) {
 	node := n.(*procNode)
-	if err := node.ended(limit); err != nil {
+	if err := node.waitForExit(limit); err != nil {
 		return 0, err
 	}
 	node.mu.Lock()
 	defer node.mu.Unlock()
-	return node.exit, nil
+	return node.exitCode, nil
 }
 
 // Recover implements Machines.
-func (o operator) Recover(ctx context.Context, left []Node) (Node, uint64, error) {
-	best, last, err := furthest(ctx, left)
+func (o procMachines) Recover(ctx context.Context, left []Node) (Node, uint64, error) {
+	best, last, err := findMostAdvancedNode(ctx, left)
 	if err != nil {
 		return nil, 0, err
 	}
-	earlier := filepath.Join(o.l.base.dir, fmt.Sprintf("recovered-%d", len(o.l.earlier)+1))
-	if err := tool("cp", "-a", filepath.Join(best.dir, "raft"), earlier); err != nil {
+	earlier := filepath.Join(o.l.dir.path, fmt.Sprintf("recovered-%d", len(o.l.earlier)+1))
+	if err := runTool("cp", "-a", filepath.Join(best.dir, "raft"), earlier); err != nil {
 		return nil, 0, err
 	}
 	args := []string{"recover", "--yes", "--data", best.dir}
@@ -186,15 +184,15 @@ func (o operator) Recover(ctx context.Context, left []Node) (Node, uint64, error
 			args = append(args, n.DataDir())
 		}
 	}
-	if _, err := best.cli(ctx, args...); err != nil {
+	if _, err := best.runCLI(ctx, args...); err != nil {
 		return nil, 0, err
 	}
 	o.l.earlier = append(o.l.earlier, earlier)
 	return best, last, o.l.readToken(ctx, best)
 }
 
-// furthest is the node whose log reaches furthest, and its last entry.
-func furthest(ctx context.Context, nodes []Node) (*procNode, uint64, error) {
+// findMostAdvancedNode returns the node whose log reaches furthest, and the index of its last entry.
+func findMostAdvancedNode(ctx context.Context, nodes []Node) (*procNode, uint64, error) {
 	if len(nodes) == 0 {
 		return nil, 0, errors.New("cannot recover a cluster of which no node is left")
 	}
@@ -202,7 +200,7 @@ func furthest(ctx context.Context, nodes []Node) (*procNode, uint64, error) {
 	for _, n := range nodes {
 		args = append(args, "--data", n.DataDir())
 	}
-	text, err := nodes[0].(*procNode).cli(ctx, args...)
+	text, err := nodes[0].(*procNode).runCLI(ctx, args...)
 	var report struct {
 		Furthest string
 		Dirs     []struct {
@@ -222,13 +220,13 @@ func furthest(ctx context.Context, nodes []Node) (*procNode, uint64, error) {
 }
 
 // Earlier implements Machines.
-func (o operator) Earlier() []string { return o.l.earlier }
+func (o procMachines) Earlier() []string { return o.l.earlier }
 
 // Renew implements Machines.
-func (o operator) Renew(ctx context.Context, n, through Node) error {
+func (o procMachines) Renew(ctx context.Context, n, through Node) error {
 	node := n.(*procNode)
 	if err := os.RemoveAll(node.dir); err != nil {
 		return fmt.Errorf("cannot empty the data dir of %s: %w", node.name, err)
 	}
-	return node.join(ctx, through.IP())
+	return node.prepareJoin(ctx, through.IP())
 }

@@ -6,7 +6,7 @@ import (
 	"os"
 )
 
-// Validate says what is wrong, and fills in the defaults.
+// Validate fills in the defaults, and returns an error if c is invalid.
 func (c *Config) Validate() error {
 	if c.Backend == "" {
 		c.Backend = "netns"
@@ -34,17 +34,17 @@ func (c *Config) Validate() error {
 
 const maxNodes = 20
 
-// New makes a lab; Start brings it to life. The error is an *Unable if this
-// machine cannot have such a lab.
+// New returns a lab that is not started yet. The error is an *Unable if this machine does not support
+// such a lab.
 func New(cfg Config) (Lab, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	switch cfg.Backend {
 	case "netns", "loopback":
-		return newProcs(cfg)
+		return newProcLab(cfg)
 	case "compose":
-		return newComposed(cfg)
+		return newComposeLab(cfg)
 	}
-	return nil, unable("there is no back-end %q", cfg.Backend)
+	return nil, newUnableError("there is no back-end %q", cfg.Backend)
 }

@@ -21,7 +21,7 @@ func Dial(n Node, addr string) (conn net.Conn, err error) {
 		return nil, err
 	}
 	dial := func() (err error) {
-		conn, err = net.DialTimeout("tcp", addr, askTime)
+		conn, err = net.DialTimeout("tcp", addr, requestTimeout)
 		return err
 	}
 	if os.Getuid() != 0 { // then nodes have no namespaces
@@ -37,7 +37,7 @@ func Dial(n Node, addr string) (conn net.Conn, err error) {
 	return conn, err
 }
 
-// isRelay tells that by the command line of a process of the node's binary.
+// isRelay reports whether a command line of the node's binary is that of a relay.
 func isRelay(line string) bool {
 	_, args, _ := strings.Cut(line, "\x00")
 	return strings.HasPrefix(args, "relay\x00")
@@ -49,7 +49,7 @@ func Relay(n Node) (Proc, error) {
 	if err != nil {
 		return Proc{}, err
 	}
-	all, err := below(keeper.PID)
+	all, err := listDescendants(keeper.PID)
 	for _, s := range all {
 		if s.parent == keeper.PID && isRelay(commandLine(s.PID)) {
 			return s.Proc, nil
@@ -58,12 +58,12 @@ func Relay(n Node) (Proc, error) {
 	return Proc{}, errors.Join(fmt.Errorf("%s has no relay now", n.Name()), err)
 }
 
-// serverTime is how long the child behind a port may be between two nodes.
-const serverTime = time.Minute
+// serverTimeout is how long the child behind a port may take to move to another node.
+const serverTimeout = time.Minute
 
 // Server waits for the child behind the cluster's first port, and returns it with its node.
 func Server(ctx context.Context, l Lab) (path string, on Node, err error) {
-	err = await(ctx, serverTime, "a child behind the port", func() string {
+	err = pollUntil(ctx, serverTimeout, "a child behind the port", func() string {
 		var ports []api.Port
 		nodes := Here(l)
 		answered := slices.ContainsFunc(nodes, func(n Node) bool {

@@ -11,39 +11,39 @@ import (
 	"time"
 )
 
-// stat is what we use of /proc/PID/stat.
-type stat struct {
+// procStat holds the fields of /proc/PID/stat that the lab uses.
+type procStat struct {
 	Proc
 	parent int
 	state  byte // R, S, D, T, Z, ...
 }
 
-// readStat reads the stat of a process; os.ErrNotExist if there is none.
-func readStat(pid int) (stat, error) {
+// readStat reads /proc/PID/stat. It returns os.ErrNotExist if there is no such process.
+func readStat(pid int) (procStat, error) {
 	line, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 	if errors.Is(err, syscall.ESRCH) {
 		err = os.ErrNotExist
 	}
 	if err != nil {
-		return stat{}, err
+		return procStat{}, err
 	}
 	return parseStat(pid, line)
 }
 
-func parseStat(pid int, line []byte) (stat, error) {
-	// The program's name stands in parentheses and may hold anything.
+func parseStat(pid int, line []byte) (procStat, error) {
+	// The program's name is in parentheses and may contain any character.
 	f := strings.Fields(string(line[bytes.LastIndexByte(line, ')')+1:]))
 	if len(f) < 20 {
-		return stat{}, fmt.Errorf("cannot read the stat of pid %d: %q", pid, line)
+		return procStat{}, fmt.Errorf("cannot read the stat of pid %d: %q", pid, line)
 	}
-	s := stat{Proc: Proc{PID: pid}, state: f[0][0]}
+	s := procStat{Proc: Proc{PID: pid}, state: f[0][0]}
 	var errs [2]error
 	s.parent, errs[0] = strconv.Atoi(f[1])
 	s.Start, errs[1] = strconv.ParseUint(f[19], 10, 64)
 	return s, errors.Join(errs[:]...)
 }
 
-// procOf names the process that has a pid now.
+// procOf identifies the process that has the pid now.
 func procOf(pid int) (Proc, error) {
 	s, err := readStat(pid)
 	if err == nil && s.state == 'Z' {
@@ -52,8 +52,7 @@ func procOf(pid int) (Proc, error) {
 	return s.Proc, err
 }
 
-// State gives the state letter of a process (T is stopped), or an error if it
-// has ended.
+// State returns the state letter of a process (T is stopped), or an error if the process has exited.
 func State(p Proc) (byte, error) {
 	s, err := readStat(p.PID)
 	if err != nil || s.Start != p.Start || s.state == 'Z' || s.state == 'X' {
@@ -62,10 +61,10 @@ func State(p Proc) (byte, error) {
 	return s.state, nil
 }
 
-// Signal sends a signal to this very process.
+// Signal sends a signal to p, but not to a later process with the same pid.
 func Signal(p Proc, sig syscall.Signal) error {
-	// The check and the signal are two steps; in between the pid would have to end,
-	// be reaped and be given out anew, and pids go round in tens of thousands.
+	// The check and the signal are not atomic. But the pid would have to be reused between them, which
+	// takes tens of thousands of new processes.
 	if _, err := State(p); err != nil {
 		return err
 	}
@@ -75,8 +74,8 @@ func Signal(p Proc, sig syscall.Signal) error {
 	return nil
 }
 
-// Await polls a process until it is in one of the states, or has ended if states
-// is empty.
+// Await polls a process until it is in one of the states. If states is empty, it waits for the process
+// to exit.
 func Await(p Proc, states string, limit time.Duration) error {
 	deadline := time.Now().Add(limit)
 	for {
@@ -97,8 +96,8 @@ func Await(p Proc, states string, limit time.Duration) error {
 	}
 }
 
-// below lists the processes under a root, parents before their children.
-func below(root int) ([]stat, error) {
+// listDescendants lists the processes below rootPID, parents before their children.
+func listDescendants(rootPID int) ([]procStat, error) {
 	dir, err := os.Open("/proc")
 	if err != nil {
 		return nil, err
@@ -108,7 +107,7 @@ func below(root int) ([]stat, error) {
 	if err != nil {
 		return nil, err
 	}
-	children := make(map[int][]stat)
+	children := make(map[int][]procStat)
 	for _, name := range names {
 		pid, err := strconv.Atoi(name)
 		if err != nil {
@@ -118,43 +117,43 @@ func below(root int) ([]stat, error) {
 			children[s.parent] = append(children[s.parent], s)
 		}
 	}
-	var found []stat
-	for next := children[root]; len(next) > 0; next = next[1:] {
+	var found []procStat
+	for next := children[rootPID]; len(next) > 0; next = next[1:] {
 		found = append(found, next[0])
 		next = append(next, children[next[0].PID]...)
 	}
 	return found, nil
 }
 
-// program is the file that a process runs, also if that has been replaced.
-func program(pid int) string {
+// executablePath returns the file that a process runs, even if the file has been replaced.
+func executablePath(pid int) string {
 	exe, _ := os.Readlink("/proc/" + strconv.Itoa(pid) + "/exe")
 	return strings.TrimSuffix(exe, " (deleted)")
 }
 
-// commandLine is what a process was called with.
+// commandLine returns the arguments of a process, separated by NUL bytes.
 func commandLine(pid int) string {
 	args, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cmdline")
 	return string(args)
 }
 
-// watcherWord is an argument of the process that a keeper starts to outlive it.
-const watcherWord = "__selfware_keeper_watcher"
+// watcherArg identifies the watcher, which is the process that outlives a keeper.
+const watcherArg = "__selfware_keeper_watcher"
 
-// agentOf finds the agent of a keeper: the oldest child of it that runs the keeper's
-// own program by another command line. One with the keeper's command line has not been
-// executed yet: it is the keeper, in the middle of a fork, and whoever stops it or
-// traces it holds up the keeper too. An error says that there is no agent now.
-func agentOf(keeper Proc) (Proc, error) {
-	all, err := below(keeper.PID)
+// findAgent returns the keeper's oldest child that runs the keeper's program with a different command
+// line, and is neither the watcher nor the relay. A child with the keeper's own command line is between
+// fork and exec, and stopping or tracing it would block the keeper too. An error means that there is no
+// agent now.
+func findAgent(keeper Proc) (Proc, error) {
+	all, err := listDescendants(keeper.PID)
 	if err != nil {
 		return Proc{}, err
 	}
-	own, called := program(keeper.PID), commandLine(keeper.PID)
+	own, called := executablePath(keeper.PID), commandLine(keeper.PID)
 	agent := Proc{}
 	for _, s := range all {
 		line := commandLine(s.PID)
-		if s.parent != keeper.PID || program(s.PID) != own || line == called || strings.Contains(line, watcherWord) || isRelay(line) {
+		if s.parent != keeper.PID || executablePath(s.PID) != own || line == called || strings.Contains(line, watcherArg) || isRelay(line) {
 			continue
 		}
 		if agent.PID == 0 || s.Start < agent.Start {
@@ -167,30 +166,29 @@ func agentOf(keeper Proc) (Proc, error) {
 	return agent, nil
 }
 
-// childrenOf are the processes below a keeper but for what runs its own program: the
-// agent, and what is still being forked. Those below the agent are children too, as
-// far as the agent forks any.
-func childrenOf(keeper Proc) ([]Proc, error) {
-	all, err := below(keeper.PID)
+// findChildren returns the keeper's descendants, except for its direct children that run its own
+// program, such as the agent and unfinished forks. Processes that the agent has forked are included.
+func findChildren(keeper Proc) ([]Proc, error) {
+	all, err := listDescendants(keeper.PID)
 	if err != nil {
 		return nil, err
 	}
-	own := program(keeper.PID)
+	own := executablePath(keeper.PID)
 	var found []Proc
 	for _, s := range all {
-		if s.parent != keeper.PID || program(s.PID) != own {
+		if s.parent != keeper.PID || executablePath(s.PID) != own {
 			found = append(found, s.Proc)
 		}
 	}
 	return found, nil
 }
 
-// freeze stops processes until a look at all of them finds none running: one
-// that was being forked meanwhile is found by the next look.
-func freeze(keeper Proc) error {
+// freezeProcessTree stops the keeper and its descendants. It repeats until a scan finds none running, so
+// that it also catches processes that were being forked.
+func freezeProcessTree(keeper Proc) error {
 	deadline := time.Now().Add(5 * time.Second)
 	for {
-		all, err := below(keeper.PID)
+		all, err := listDescendants(keeper.PID)
 		if err != nil {
 			return err
 		}
@@ -199,10 +197,10 @@ func freeze(keeper Proc) error {
 			return err
 		}
 		running := 0
-		for _, s := range append([]stat{root}, all...) {
+		for _, s := range append([]procStat{root}, all...) {
 			if s.state != 'T' && s.state != 't' {
 				running++
-				_ = syscall.Kill(s.PID, syscall.SIGSTOP) // it may have ended: the next look tells
+				_ = syscall.Kill(s.PID, syscall.SIGSTOP) // it may have exited; the next scan shows that
 			}
 		}
 		if running == 0 {
@@ -215,12 +213,12 @@ func freeze(keeper Proc) error {
 	}
 }
 
-// thaw lets all go on, from the root down.
-func thaw(keeper Proc) error {
+// thawProcessTree resumes the keeper and its descendants, parents first.
+func thawProcessTree(keeper Proc) error {
 	if err := Signal(keeper, syscall.SIGCONT); err != nil {
 		return err
 	}
-	all, err := below(keeper.PID)
+	all, err := listDescendants(keeper.PID)
 	for _, s := range all {
 		_ = syscall.Kill(s.PID, syscall.SIGCONT) // it may have been killed meanwhile
 	}

@@ -40,18 +40,18 @@ func TestAgentOf(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() {
-				left, _ := below(keeper.PID)
+				left, _ := listDescendants(keeper.PID)
 				in.Close()
 				_ = cmd.Wait()
 				for _, s := range left {
 					_ = Signal(s.Proc, 9)
 				}
 			}()
-			agent, err := agentOf(keeper.Proc)
+			agent, err := findAgent(keeper.Proc)
 			if err == nil != tt.agent || tt.agent && agent == keeper.Proc {
 				t.Errorf("agent %+v, %v", agent, err)
 			}
-			children, err := childrenOf(keeper.Proc)
+			children, err := findChildren(keeper.Proc)
 			for _, c := range children {
 				if c == agent {
 					t.Error("the agent is among the children")

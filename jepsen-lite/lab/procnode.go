@@ -16,27 +16,27 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/vswitch"
 )
 
-// procNode is one node of procs.
+// procNode is one node of a procLab.
 type procNode struct {
-	lab       *procs
+	lab       *procLab
 	name, log string
 	dir       string
 	ns        *vswitch.Namespace // nil on loopback
 	http      *http.Client
 	disk      *disk
-	clock     *paged    // nil without CanClock
-	hang      *hangable // nil without CanDiskHang
+	clock     *pageClock // nil without CanClock
+	hang      *hangSetup // nil without CanDiskHang
 
-	starts sync.Mutex // held while the node is started
+	startMu sync.Mutex // held while the node is started
 
-	mu     sync.Mutex
-	ip     string
-	keeper Proc
-	done   chan struct{} // closed when the keeper has ended; nil before the first start
-	exit   int           // its exit code then; -1 after a signal
-	boot   int
-	left   bool
-	runs   string // the binary after an upgrade; empty is that of the lab
+	mu             sync.Mutex
+	ip             string
+	keeper         Proc
+	done           chan struct{} // closed when the keeper has exited; nil before the first start
+	exitCode       int           // the keeper's exit code; -1 after a signal
+	boot           int
+	left           bool
+	upgradedBinary string // empty if the node runs the lab's binary
 }
 
 var errDown = errors.New("it is down")
@@ -78,18 +78,18 @@ func (n *procNode) Clock() Clock {
 	return n.clock
 }
 
-// program is the binary that the node runs.
-func (n *procNode) program() string {
+// binaryPath returns the binary that the node runs.
+func (n *procNode) binaryPath() string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return cmp.Or(n.runs, n.lab.cfg.Binary)
+	return cmp.Or(n.upgradedBinary, n.lab.cfg.Binary)
 }
 
-// command runs the node, and writes its output to log.
-func (n *procNode) command(log *os.File) *exec.Cmd {
-	argv := []string{n.program()}
+// newRunCommand returns the command that runs the node with its output going to log.
+func (n *procNode) newRunCommand(log *os.File) *exec.Cmd {
+	argv := []string{n.binaryPath()}
 	if n.hang != nil {
-		argv = n.hang.launcher()
+		argv = n.hang.launcherArgs()
 	}
 	argv = append(argv, "run", "--data", n.dir, "--log-level", n.lab.cfg.LogLevel)
 	cmd := exec.Command(argv[0], argv[1:]...)
@@ -104,13 +104,13 @@ func (n *procNode) command(log *os.File) *exec.Cmd {
 
 // Start implements Node.
 func (n *procNode) Start(context.Context) error {
-	n.starts.Lock()
-	defer n.starts.Unlock()
+	n.startMu.Lock()
+	defer n.startMu.Unlock()
 	if _, err := n.Keeper(); err == nil {
 		return nil
 	}
 	if n.Boot() > 0 {
-		if err := n.ended(killLimit); err != nil {
+		if err := n.waitForExit(killLimit); err != nil {
 			return err
 		}
 	}
@@ -119,13 +119,13 @@ func (n *procNode) Start(context.Context) error {
 		return fmt.Errorf("cannot start %s: %w", n.name, err)
 	}
 	defer log.Close()
-	cmd := n.command(log)
-	if err := n.lab.thread.start(cmd, n.ns); err != nil {
+	cmd := n.newRunCommand(log)
+	if err := n.lab.thread.startCommand(cmd, n.ns); err != nil {
 		return fmt.Errorf("cannot start %s: %w", n.name, err)
 	}
 	p, err := procOf(cmd.Process.Pid)
 	if err != nil {
-		p = Proc{PID: cmd.Process.Pid} // it has ended already; nothing will match it
+		p = Proc{PID: cmd.Process.Pid} // it has already exited; no process will match this
 	}
 	done := make(chan struct{})
 	n.mu.Lock()
@@ -133,9 +133,9 @@ func (n *procNode) Start(context.Context) error {
 	n.boot++
 	n.mu.Unlock()
 	go func() {
-		_ = cmd.Wait() // why it ended is in its log
+		_ = cmd.Wait() // the node's log says why it exited
 		n.mu.Lock()
-		n.exit = cmd.ProcessState.ExitCode()
+		n.exitCode = cmd.ProcessState.ExitCode()
 		n.mu.Unlock()
 		close(done)
 	}()
@@ -149,7 +149,7 @@ func (n *procNode) Keeper() (Proc, error) {
 	if n.done == nil {
 		return Proc{}, errDown
 	}
-	if _, err := State(n.keeper); err != nil { // sooner than done, by the reaping
+	if _, err := State(n.keeper); err != nil { // fails before done is closed, which waits for the reaping
 		return Proc{}, errDown
 	}
 	return n.keeper, nil
@@ -161,7 +161,7 @@ func (n *procNode) Agent() (Proc, error) {
 	if err != nil {
 		return Proc{}, err
 	}
-	return agentOf(k)
+	return findAgent(k)
 }
 
 // Children implements Node.
@@ -170,24 +170,24 @@ func (n *procNode) Children() ([]Proc, error) {
 	if err != nil {
 		return nil, err
 	}
-	return childrenOf(k)
+	return findChildren(k)
 }
 
 // Kill implements Node.
 func (n *procNode) Kill() error {
 	k, err := n.Keeper()
 	if err != nil {
-		return nil // it is down, as it should be
+		return nil // already down
 	}
-	all, err := below(k.PID)
+	all, err := listDescendants(k.PID)
 	if err != nil {
 		return fmt.Errorf("cannot kill %s: %w", n.name, err)
 	}
-	_ = syscall.Kill(k.PID, syscall.SIGKILL) // not reaped before done is closed: it is our child
+	_ = syscall.Kill(k.PID, syscall.SIGKILL) // the pid is safe to use: it is our child, and is reaped only just before done is closed
 	for _, s := range all {
-		_ = Signal(s.Proc, syscall.SIGKILL) // most have ended with the keeper
+		_ = Signal(s.Proc, syscall.SIGKILL) // most have already died with the keeper
 	}
-	if err := n.ended(killLimit); err != nil {
+	if err := n.waitForExit(killLimit); err != nil {
 		return err
 	}
 	for _, s := range all {
@@ -205,12 +205,12 @@ func (n *procNode) Stop(context.Context) error {
 		return nil
 	}
 	if err := Signal(k, syscall.SIGTERM); err != nil {
-		return nil // it has ended by itself
+		return nil // it has exited by itself
 	}
-	return n.ended(stopLimit)
+	return n.waitForExit(stopLimit)
 }
 
-func (n *procNode) ended(limit time.Duration) error {
+func (n *procNode) waitForExit(limit time.Duration) error {
 	n.mu.Lock()
 	done := n.done
 	n.mu.Unlock()
@@ -230,7 +230,7 @@ func (n *procNode) Freeze() error {
 	if err != nil {
 		return fmt.Errorf("cannot freeze %s: %w", n.name, err)
 	}
-	return freeze(k)
+	return freezeProcessTree(k)
 }
 
 // Thaw implements Node.
@@ -239,5 +239,5 @@ func (n *procNode) Thaw() error {
 	if err != nil {
 		return nil // killed while frozen
 	}
-	return thaw(k)
+	return thawProcessTree(k)
 }

@@ -22,21 +22,21 @@ const (
 	gossipPort, clusterPort, apiPort = 7400, 7401, 7402
 
 	startLimit = 60 * time.Second // for all nodes to find each other
-	stopLimit  = 30 * time.Second // for one to end in good order
+	stopLimit  = 30 * time.Second // for a node to shut down gracefully
 	killLimit  = 10 * time.Second // for processes to be gone after SIGKILL
 
 	mtu = 1500
 )
 
-// procs is a lab of processes that the tester starts itself: each in a network
-// namespace of its own (netns), or on a loopback address of its own (loopback).
-type procs struct {
+// procLab is a lab of processes that the tester starts itself. Each node has its own network namespace
+// (netns) or its own loopback address (loopback).
+type procLab struct {
 	cfg    Config
 	can    Caps
-	thread *thread
+	thread *forkThread
 	sw     *vswitch.Switch // nil on loopback
 	block  int             // third byte of all addresses
-	base   *base
+	dir    *labDir
 
 	mu    sync.Mutex
 	nodes []*procNode
@@ -50,24 +50,24 @@ type procs struct {
 }
 
 // Backend implements Lab.
-func (l *procs) Backend() string { return l.cfg.Backend }
+func (l *procLab) Backend() string { return l.cfg.Backend }
 
 // Can implements Lab.
-func (l *procs) Can() Caps { return l.can }
+func (l *procLab) Can() Caps { return l.can }
 
-// Witness implements Lab: the folder has one name.
-func (l *procs) Witness() Place { return Place{l.base.witness(), l.base.witness()} }
+// Witness implements Lab. The folder has the same path for the tester and for children.
+func (l *procLab) Witness() Place { return Place{l.dir.witnessDir(), l.dir.witnessDir()} }
 
 // Network implements Lab.
-func (l *procs) Network() Network {
+func (l *procLab) Network() Network {
 	if l.sw == nil {
 		return nil
 	}
-	return switched{l.sw}
+	return switchNetwork{l.sw}
 }
 
 // Nodes implements Lab.
-func (l *procs) Nodes() []Node {
+func (l *procLab) Nodes() []Node {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	all := make([]Node, len(l.nodes))
@@ -78,45 +78,46 @@ func (l *procs) Nodes() []Node {
 }
 
 // Start implements Lab.
-func (l *procs) Start(ctx context.Context) error {
-	if err := l.binary(ctx); err != nil {
+func (l *procLab) Start(ctx context.Context) error {
+	if err := l.ensureBinary(ctx); err != nil {
 		return err
 	}
 	for range l.cfg.Nodes {
-		if _, err := l.add(ctx); err != nil {
+		if _, err := l.addNode(ctx); err != nil {
 			return err
 		}
 	}
 	return Settle(ctx, l, startLimit)
 }
 
-// binary builds what nodes run, if it was not given.
-func (l *procs) binary(ctx context.Context) error {
+// ensureBinary builds the nodes' binary, unless a usable one was configured.
+func (l *procLab) ensureBinary(ctx context.Context) error {
 	if l.cfg.Binary != "" && !l.cfg.Clocks {
 		path, err := filepath.Abs(l.cfg.Binary)
 		l.cfg.Binary = path
 		return err
 	}
-	l.cfg.Binary = filepath.Join(l.base.dir, "selfware-node")
+	l.cfg.Binary = filepath.Join(l.dir.path, "selfware-node")
 	if l.cfg.Clocks {
 		return BuildClocks(ctx, l.cfg.Binary, l.cfg.Tags)
 	}
 	return Build(ctx, l.cfg.Binary, l.cfg.Tags)
 }
 
-// add prepares a node and starts it; all but the first join the first that runs.
-func (l *procs) add(ctx context.Context) (*procNode, error) {
-	n, err := l.prepare("n" + strconv.Itoa(len(l.nodes)+1))
+// addNode creates and starts a node. It joins the first running node, or initializes the cluster if no
+// node runs.
+func (l *procLab) addNode(ctx context.Context) (*procNode, error) {
+	n, err := l.prepareNode("n" + strconv.Itoa(len(l.nodes)+1))
 	if err != nil {
 		return nil, err
 	}
 	l.mu.Lock()
-	door := l.door()
+	joinAddr := l.joinAddress()
 	l.nodes = append(l.nodes, n)
 	l.mu.Unlock()
-	if door != "" {
-		err = n.join(ctx, door)
-	} else if _, err = n.cli(ctx, append([]string{"init"}, n.settings()...)...); err == nil {
+	if joinAddr != "" {
+		err = n.prepareJoin(ctx, joinAddr)
+	} else if _, err = n.runCLI(ctx, append([]string{"init"}, n.setupFlags()...)...); err == nil {
 		err = l.readToken(ctx, n)
 	}
 	if err != nil {
@@ -125,8 +126,8 @@ func (l *procs) add(ctx context.Context) (*procNode, error) {
 	return n, n.Start(ctx)
 }
 
-// settings are the flags that prepare a data dir.
-func (n *procNode) settings() []string {
+// setupFlags returns the flags with which init and join prepare the node's data dir.
+func (n *procNode) setupFlags() []string {
 	args := []string{"--data", n.dir, "--name", n.name, "--bind", n.IP(), "--no-run"}
 	if p := n.lab.cfg.Profile; p != "" {
 		args = append(args, "--profile", p)
@@ -134,21 +135,21 @@ func (n *procNode) settings() []string {
 	return args
 }
 
-// join prepares an empty data dir for a node that joins through the one at an address.
-func (n *procNode) join(ctx context.Context, door string) error {
-	_, err := n.cli(ctx, append([]string{"join", door, "--token", n.lab.token}, n.settings()...)...)
+// prepareJoin prepares the node's empty data dir for joining through joinAddr.
+func (n *procNode) prepareJoin(ctx context.Context, joinAddr string) error {
+	_, err := n.runCLI(ctx, append([]string{"join", joinAddr, "--token", n.lab.token}, n.setupFlags()...)...)
 	return err
 }
 
-// readToken asks a node's data dir for what others join with.
-func (l *procs) readToken(ctx context.Context, n *procNode) error {
-	token, err := n.cli(ctx, "token", "--data", n.dir)
+// readToken reads the cluster's join token from the data dir of n.
+func (l *procLab) readToken(ctx context.Context, n *procNode) error {
+	token, err := n.runCLI(ctx, "token", "--data", n.dir)
 	l.token = strings.TrimSpace(token)
 	return err
 }
 
-// door is the address of a node that others can join.
-func (l *procs) door() string {
+// joinAddress returns the address of a running node, or "" if there is none.
+func (l *procLab) joinAddress() string {
 	for _, n := range l.nodes {
 		if _, err := n.Keeper(); err == nil && !n.Left() {
 			return n.IP()
@@ -157,16 +158,16 @@ func (l *procs) door() string {
 	return ""
 }
 
-// prepare gives a node its place: network, disk and clock.
-func (l *procs) prepare(name string) (*procNode, error) {
-	n := &procNode{lab: l, name: name, ip: l.address(), log: filepath.Join(l.cfg.Dir, name+".log")}
+// prepareNode creates a node with its network, disk and clock.
+func (l *procLab) prepareNode(name string) (*procNode, error) {
+	n := &procNode{lab: l, name: name, ip: l.nextFreeAddress(), log: filepath.Join(l.cfg.Dir, name+".log")}
 	var err error
 	if l.sw != nil {
-		if n.ns, err = l.wire(n.name, n.ip); err != nil {
+		if n.ns, err = l.attachNewNamespace(n.name, n.ip); err != nil {
 			return nil, err
 		}
 	}
-	if n.disk, err = l.base.disk(n.name, l.cfg.PowerCuts || l.cfg.HungDisks); err != nil {
+	if n.disk, err = l.dir.makeDisk(n.name, l.cfg.PowerCuts || l.cfg.HungDisks); err != nil {
 		return nil, err
 	}
 	if l.cfg.HungDisks {
@@ -174,16 +175,16 @@ func (l *procs) prepare(name string) (*procNode, error) {
 			return nil, err
 		}
 	}
-	n.dir = filepath.Join(n.disk.mount(), "data")
-	n.http = atHome(n)
+	n.dir = filepath.Join(n.disk.mountPoint(), "data")
+	n.http = newSocketClient(n)
 	if l.cfg.Clocks {
-		n.clock, err = openClock(filepath.Join(l.base.dir, n.name+".clock"))
+		n.clock, err = openClock(filepath.Join(l.dir.path, n.name+".clock"))
 	}
 	return n, err
 }
 
-// address is the next one that no node has: 1, 2 and so on, and again from 1 after the last.
-func (l *procs) address() string {
+// nextFreeAddress returns an address that no node has. The last byte counts up from 1 and wraps around.
+func (l *procLab) nextFreeAddress() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for {
@@ -192,25 +193,25 @@ func (l *procs) address() string {
 		if l.sw != nil {
 			ip = fmt.Sprintf("10.98.%d.%d", l.block, l.host)
 		}
-		if !slices.ContainsFunc(l.machines(), func(n *procNode) bool { return n.IP() == ip }) {
+		if !slices.ContainsFunc(l.nodesWithSpare(), func(n *procNode) bool { return n.IP() == ip }) {
 			return ip
 		}
 	}
 }
 
-// machines are all nodes and the spare one. The caller holds mu.
-func (l *procs) machines() []*procNode {
+// nodesWithSpare returns all nodes and the spare machine. The caller must hold mu.
+func (l *procLab) nodesWithSpare() []*procNode {
 	if l.spare == nil {
 		return slices.Clone(l.nodes)
 	}
 	return append(slices.Clone(l.nodes), l.spare)
 }
 
-// wire makes a namespace and plugs it into the switch.
-func (l *procs) wire(name, ip string) (*vswitch.Namespace, error) {
+// attachNewNamespace creates a network namespace and attaches it to the switch.
+func (l *procLab) attachNewNamespace(name, ip string) (*vswitch.Namespace, error) {
 	ns, err := vswitch.NewNamespace()
 	if err != nil {
-		return nil, unable("%v", err)
+		return nil, newUnableError("%v", err)
 	}
 	addr := netip.MustParseAddr(ip)
 	dev, err := ns.Tun(netip.PrefixFrom(addr, 24), mtu)
@@ -219,18 +220,18 @@ func (l *procs) wire(name, ip string) (*vswitch.Namespace, error) {
 	}
 	if err != nil {
 		ns.Close()
-		return nil, unable("%v", err)
+		return nil, newUnableError("%v", err)
 	}
 	return ns, nil
 }
 
 // Join implements Lab.
-func (l *procs) Join(ctx context.Context) (Node, error) {
-	n, err := l.add(ctx)
+func (l *procLab) Join(ctx context.Context) (Node, error) {
+	n, err := l.addNode(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot join a node: %w", err)
 	}
-	return n, await(ctx, startLimit, n.name+" is alive", func() string {
+	return n, pollUntil(ctx, startLimit, n.name+" is alive", func() string {
 		s, err := Status(ctx, l)
 		if err != nil {
 			return err.Error()
@@ -245,12 +246,12 @@ func (l *procs) Join(ctx context.Context) (Node, error) {
 }
 
 // Leave implements Lab.
-func (l *procs) Leave(ctx context.Context, node Node) error {
+func (l *procLab) Leave(ctx context.Context, node Node) error {
 	for _, n := range l.nodes {
 		if _, err := n.Keeper(); err != nil || n.name == node.Name() || n.Left() {
 			continue
 		}
-		if _, err := n.cli(ctx, "leave", node.Name(), "--data", n.dir); err != nil {
+		if _, err := n.runCLI(ctx, "leave", node.Name(), "--data", n.dir); err != nil {
 			return fmt.Errorf("cannot take %s out: %w", node.Name(), err)
 		}
 		gone := node.(*procNode)
@@ -263,21 +264,21 @@ func (l *procs) Leave(ctx context.Context, node Node) error {
 }
 
 // PowerCut implements Lab.
-func (l *procs) PowerCut(_ context.Context, nodes ...Node) (Lost, error) {
+func (l *procLab) PowerCut(_ context.Context, nodes ...Node) (Lost, error) {
 	if !l.can.Has(CanPowerCut) {
-		return Lost{}, unable("disks are no images of their own: Config.PowerCuts")
+		return Lost{}, newUnableError("disks are no images of their own: Config.PowerCuts")
 	}
 	disks := make([]*disk, len(nodes))
 	for i, n := range nodes {
 		disks[i] = n.(*procNode).disk
 	}
-	return cutAll(nodes, disks)
+	return cutPowerOfNodes(nodes, disks)
 }
 
 // Close implements Lab.
-func (l *procs) Close() error {
+func (l *procLab) Close() error {
 	l.mu.Lock()
-	nodes := l.machines()
+	nodes := l.nodesWithSpare()
 	again := l.closed
 	l.closed = true
 	l.mu.Unlock()
@@ -304,17 +305,17 @@ func (l *procs) Close() error {
 			errs = append(errs, n.ns.Close())
 		}
 	}
-	return errors.Join(append(errs, l.base.remove())...)
+	return errors.Join(append(errs, l.dir.remove())...)
 }
 
-// cli runs the binary to its end in the node's network.
-func (n *procNode) cli(ctx context.Context, args ...string) (string, error) {
+// runCLI runs a selfware-node command in the node's network, and returns its standard output.
+func (n *procNode) runCLI(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, n.program(), args...)
+	cmd := exec.CommandContext(ctx, n.binaryPath(), args...)
 	var out, errOut bytes.Buffer
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &out, &errOut, time.Second
-	if err := n.lab.thread.start(cmd, n.ns); err != nil {
+	if err := n.lab.thread.startCommand(cmd, n.ns); err != nil {
 		return "", fmt.Errorf("cannot run selfware-node: %w", err)
 	}
 	if err := cmd.Wait(); err != nil {
@@ -323,43 +324,43 @@ func (n *procNode) cli(ctx context.Context, args ...string) (string, error) {
 	return out.String(), nil
 }
 
-// switched is a switch as a Network.
-type switched struct{ sw *vswitch.Switch }
+// switchNetwork implements Network with a vswitch.Switch.
+type switchNetwork struct{ sw *vswitch.Switch }
 
 // Set implements Network.
-func (s switched) Set(from, to string, ports Ports, rule Rule) error {
+func (s switchNetwork) Set(from, to string, ports Ports, rule Rule) error {
 	return s.sw.Set(from, to, uint8(ports), vswitch.Rule(rule))
 }
 
 // Heal implements Network.
-func (s switched) Heal() error { s.sw.Heal(); return nil }
+func (s switchNetwork) Heal() error { s.sw.Heal(); return nil }
 
 // Traffic implements Network.
-func (s switched) Traffic(from, to string) (Traffic, error) {
+func (s switchNetwork) Traffic(from, to string) (Traffic, error) {
 	t, err := s.sw.Traffic(from, to)
 	return Traffic(t), err
 }
 
-// newSwitch knows the ports of a node.
+// newSwitch returns a switch with one class for each port of a node.
 func newSwitch(seed uint64) *vswitch.Switch {
 	return vswitch.New(vswitch.Config{Seed: seed, Other: uint8(Other), Ports: map[uint16]uint8{
 		gossipPort: uint8(Gossip), clusterPort: uint8(Cluster), apiPort: uint8(API),
 	}})
 }
 
-// newProcs makes the netns or the loopback lab, as far as this machine goes.
-func newProcs(cfg Config) (Lab, error) {
-	l := &procs{cfg: cfg, can: CanKill | CanPause | CanFreeze | CanJoin | CanUpgrade | CanMove, block: os.Getpid()%250 + 1}
+// newProcLab returns the netns or loopback lab, with all capabilities that this machine allows.
+func newProcLab(cfg Config) (Lab, error) {
+	l := &procLab{cfg: cfg, can: CanKill | CanPause | CanFreeze | CanJoin | CanUpgrade | CanMove, block: os.Getpid()%250 + 1}
 	root := os.Getuid() == 0
 	if cfg.Backend == "netns" {
 		if !root {
-			return nil, unable("network namespaces need root; --backend loopback does not")
+			return nil, newUnableError("network namespaces need root; --backend loopback does not")
 		}
 		l.sw = newSwitch(cfg.Seed)
 		l.can |= CanCut | CanShape
 	}
 	if cfg.PowerCuts && !root {
-		return nil, unable("disk images need root")
+		return nil, newUnableError("disk images need root")
 	}
 	if cfg.HungDisks {
 		if err := HungDisks(); err != nil {
@@ -368,7 +369,7 @@ func newProcs(cfg Config) (Lab, error) {
 		l.can |= CanDiskHang
 	}
 	var err error
-	if l.base, err = newBase(root); err != nil {
+	if l.dir, err = newLabDir(root); err != nil {
 		return nil, err
 	}
 	if root {
@@ -383,36 +384,36 @@ func newProcs(cfg Config) (Lab, error) {
 	if canTrace() {
 		l.can |= CanDiskError
 	}
-	l.thread = newThread()
+	l.thread = newForkThread()
 	return l, nil
 }
 
-// canTrace tells whether strace is there to inject errors.
+// canTrace reports whether strace, which injects errors, is installed.
 func canTrace() bool {
 	_, err := exec.LookPath("strace")
 	return err == nil
 }
 
-// Upgrade implements Lab: to a copy of the binary, and back at the next time.
-func (l *procs) Upgrade(ctx context.Context, node Node) error {
+// Upgrade implements Lab. It alternates between the lab's binary and a copy of it.
+func (l *procLab) Upgrade(ctx context.Context, node Node) error {
 	n := node.(*procNode)
 	next := l.cfg.Binary
-	if n.program() == next {
-		next = filepath.Join(l.base.dir, "selfware-node.other")
-		if err := copyOnce(l.cfg.Binary, next); err != nil {
+	if n.binaryPath() == next {
+		next = filepath.Join(l.dir.path, "selfware-node.other")
+		if err := copyBinaryIfMissing(l.cfg.Binary, next); err != nil {
 			return err
 		}
 	}
-	if _, err := n.cli(ctx, "upgrade", "--data", n.dir, "--binary", next); err != nil {
+	if _, err := n.runCLI(ctx, "upgrade", "--data", n.dir, "--binary", next); err != nil {
 		return fmt.Errorf("cannot upgrade %s: %w", n.name, err)
 	}
 	n.mu.Lock()
-	n.runs = next
+	n.upgradedBinary = next
 	n.mu.Unlock()
 	return nil
 }
 
-func copyOnce(from, to string) error {
+func copyBinaryIfMissing(from, to string) error {
 	if _, err := os.Stat(to); err == nil {
 		return nil
 	}

@@ -10,37 +10,37 @@ import (
 	"sync"
 )
 
-// tables is the network between containers: cuts are rules of iptables in the
-// namespace of the container that shall not hear.
-type tables struct {
-	lab *composed
+// iptablesNetwork is the network between containers. A cut is an iptables rule in the namespace of the
+// receiving container.
+type iptablesNetwork struct {
+	lab *composeLab
 
 	mu   sync.Mutex
 	cuts map[[2]string]Ports   // from, to
-	past map[[2]string]Traffic // of rules that are gone
+	past map[[2]string]Traffic // the counters of rules that were removed
 }
 
-// chain is ours; INPUT jumps to it.
-const chain = "JEPSEN-LITE"
+// iptablesChain holds the lab's rules. INPUT jumps to it.
+const iptablesChain = "JEPSEN-LITE"
 
-func newTables(l *composed) *tables {
-	return &tables{lab: l, cuts: make(map[[2]string]Ports), past: make(map[[2]string]Traffic)}
+func newIptablesNetwork(l *composeLab) *iptablesNetwork {
+	return &iptablesNetwork{lab: l, cuts: make(map[[2]string]Ports), past: make(map[[2]string]Traffic)}
 }
 
 // Set implements Network.
-func (t *tables) Set(from, to string, ports Ports, rule Rule) error {
+func (t *iptablesNetwork) Set(from, to string, ports Ports, rule Rule) error {
 	if rule != (Rule{}) && rule != (Rule{Cut: true}) {
-		return unable("containers' links can be cut, and no more")
+		return newUnableError("containers' links can be cut, and no more")
 	}
-	n, err := t.node(to)
+	n, err := t.findNode(to)
 	if err != nil {
 		return err
 	}
-	m, err := t.node(from)
+	m, err := t.findNode(from)
 	if err != nil {
 		return err
 	}
-	// Who is down has no rules, and gets them when it is seen to run again.
+	// A node that is down has no rules. Keeper writes them when it finds the node running again.
 	_, _ = n.Keeper()
 	_, _ = m.Keeper()
 	t.mu.Lock()
@@ -51,30 +51,30 @@ func (t *tables) Set(from, to string, ports Ports, rule Rule) error {
 	} else {
 		t.cuts[link] &^= ports
 	}
-	return t.write(n)
+	return t.writeRules(n)
 }
 
 // Heal implements Network.
-func (t *tables) Heal() error {
+func (t *iptablesNetwork) Heal() error {
 	t.mu.Lock()
 	clear(t.cuts)
 	t.mu.Unlock()
-	return t.again()
+	return t.rewriteAllRules()
 }
 
-// again writes the rules of all containers that run, as addresses and namespaces
-// may be new.
-func (t *tables) again() error {
+// rewriteAllRules writes the rules of all running containers, whose addresses and namespaces may have
+// changed.
+func (t *iptablesNetwork) rewriteAllRules() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var errs []error
 	for _, n := range t.lab.nodes {
-		errs = append(errs, t.write(n))
+		errs = append(errs, t.writeRules(n))
 	}
 	return errors.Join(errs...)
 }
 
-func (t *tables) node(name string) (*composedNode, error) {
+func (t *iptablesNetwork) findNode(name string) (*composeNode, error) {
 	for _, n := range t.lab.nodes {
 		if n.name == name {
 			return n, nil
@@ -83,9 +83,9 @@ func (t *tables) node(name string) (*composedNode, error) {
 	return nil, fmt.Errorf("there is no node %q", name)
 }
 
-// pidAndIP are those of a node as last seen; asking the engine here would come
-// back to write the rules.
-func (n *composedNode) pidAndIP() (pid int, ip string) {
+// pidAndIP returns the node's last known pid and address. It does not call Keeper, which might write the
+// rules and so deadlock.
+func (n *composeNode) pidAndIP() (pid int, ip string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if _, err := State(n.keeper); err != nil {
@@ -94,36 +94,36 @@ func (n *composedNode) pidAndIP() (pid int, ip string) {
 	return n.keeper.PID, n.ip
 }
 
-// write makes the rules of one container what cuts says. One that is down has
-// no network; it gets its rules when it is seen to run again.
-func (t *tables) write(to *composedNode) error {
+// writeRules makes the rules of one container match t.cuts. A container that is down has no network, and
+// gets its rules when it is found running again.
+func (t *iptablesNetwork) writeRules(to *composeNode) error {
 	pid, _ := to.pidAndIP()
 	if pid == 0 {
 		return nil
 	}
-	if err := t.remember(to, pid); err != nil {
+	if err := t.saveDropCounters(to, pid); err != nil {
 		return err
 	}
-	_, _ = inNet(pid, "-N", chain) // it may be there
-	if _, err := inNet(pid, "-C", "INPUT", "-j", chain); err != nil {
-		if _, err := inNet(pid, "-I", "INPUT", "-j", chain); err != nil {
+	_, _ = runIptables(pid, "-N", iptablesChain) // the chain may already exist
+	if _, err := runIptables(pid, "-C", "INPUT", "-j", iptablesChain); err != nil {
+		if _, err := runIptables(pid, "-I", "INPUT", "-j", iptablesChain); err != nil {
 			return err
 		}
 	}
-	if _, err := inNet(pid, "-F", chain); err != nil {
+	if _, err := runIptables(pid, "-F", iptablesChain); err != nil {
 		return err
 	}
 	for link, ports := range t.cuts {
 		if link[1] != to.name || ports == 0 {
 			continue
 		}
-		from, err := t.node(link[0])
+		from, err := t.findNode(link[0])
 		if err != nil {
 			return err
 		}
 		if _, ip := from.pidAndIP(); ip != "" {
-			for _, rule := range rulesOf(ip, link[0], ports) {
-				if _, err := inNet(pid, append([]string{"-A", chain}, rule...)...); err != nil {
+			for _, rule := range dropRules(ip, link[0], ports) {
+				if _, err := runIptables(pid, append([]string{"-A", iptablesChain}, rule...)...); err != nil {
 					return err
 				}
 			}
@@ -132,9 +132,9 @@ func (t *tables) write(to *composedNode) error {
 	return nil
 }
 
-// rulesOf are the rules that drop what comes from an address on these ports, by
-// either end's port. The comment says whose address it was.
-func rulesOf(ip, name string, ports Ports) (rules [][]string) {
+// dropRules returns the rules that drop packets from ip whose source or destination port is in ports.
+// Each rule has a comment with the name of the sending node.
+func dropRules(ip, name string, ports Ports) (rules [][]string) {
 	end := []string{"-m", "comment", "--comment", "from=" + name, "-j", "DROP"}
 	from := []string{"-s", ip}
 	if ports == AllPorts {
@@ -157,8 +157,8 @@ func rulesOf(ip, name string, ports Ports) (rules [][]string) {
 	return rules
 }
 
-// inNet runs iptables in the network of a process.
-func inNet(pid int, args ...string) (string, error) {
+// runIptables runs iptables in the network namespace of a process.
+func runIptables(pid int, args ...string) (string, error) {
 	line := append([]string{"-t", strconv.Itoa(pid), "-n", "iptables", "-w", "5"}, args...)
 	var out, errOut bytes.Buffer
 	cmd := exec.Command("nsenter", line...)
@@ -169,9 +169,9 @@ func inNet(pid int, args ...string) (string, error) {
 	return out.String(), nil
 }
 
-// remember adds what the rules of a container have dropped to what is past.
-func (t *tables) remember(to *composedNode, pid int) error {
-	now, err := dropped(pid)
+// saveDropCounters adds the counters of a container's current rules to t.past.
+func (t *iptablesNetwork) saveDropCounters(to *composeNode, pid int) error {
+	now, err := readDropCounters(pid)
 	for from, n := range now {
 		link := [2]string{from, to.name}
 		sum := t.past[link]
@@ -181,9 +181,9 @@ func (t *tables) remember(to *composedNode, pid int) error {
 	return err
 }
 
-// dropped reads the counters of our rules, by the node that they are about.
-func dropped(pid int) (map[string]uint64, error) {
-	text, err := inNet(pid, "-L", chain, "-n", "-v", "-x")
+// readDropCounters returns how many packets the lab's rules have dropped, by sending node.
+func readDropCounters(pid int) (map[string]uint64, error) {
+	text, err := runIptables(pid, "-L", iptablesChain, "-n", "-v", "-x")
 	if err != nil {
 		return nil, nil // the chain is not there yet
 	}
@@ -208,13 +208,13 @@ func parseCounters(text string) (map[string]uint64, error) {
 }
 
 // Traffic implements Network: only what was cut is counted.
-func (t *tables) Traffic(from, to string) (sum Traffic, err error) {
+func (t *iptablesNetwork) Traffic(from, to string) (sum Traffic, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, n := range t.lab.nodes {
 		var now map[string]uint64
 		if pid, _ := n.pidAndIP(); pid != 0 {
-			if now, err = dropped(pid); err != nil {
+			if now, err = readDropCounters(pid); err != nil {
 				return sum, err
 			}
 		}

@@ -8,21 +8,21 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/vswitch"
 )
 
-// thread is one thread of the kernel that starts all processes of a lab: the
-// death signal of a process comes when the thread that forked it ends, so a
-// tester that is killed takes its nodes along, and nothing else does.
-type thread struct {
+// forkThread is the one OS thread that starts all processes of a lab. The kernel sends the parent-death
+// signal when the thread that forked a process exits. With this thread, the nodes die when the tester is
+// killed, and not when some other thread exits.
+type forkThread struct {
 	calls chan func()
 	home  *vswitch.Namespace // nil without root
 }
 
-func newThread() *thread {
-	t := &thread{calls: make(chan func())}
+func newForkThread() *forkThread {
+	t := &forkThread{calls: make(chan func())}
 	if os.Getuid() == 0 {
 		t.home, _ = vswitch.OpenNamespace(os.Getpid())
 	}
 	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
+		runtime.LockOSThread() // never unlocked, so the thread exits with the goroutine
 		for f := range t.calls {
 			f()
 		}
@@ -30,8 +30,8 @@ func newThread() *thread {
 	return t
 }
 
-// start starts a command in a namespace, or where the tester is if ns is nil.
-func (t *thread) start(cmd *exec.Cmd, ns *vswitch.Namespace) (err error) {
+// startCommand starts cmd in ns, or in the tester's namespace if ns is nil.
+func (t *forkThread) startCommand(cmd *exec.Cmd, ns *vswitch.Namespace) (err error) {
 	done := make(chan struct{})
 	t.calls <- func() {
 		defer close(done)
@@ -51,8 +51,8 @@ func (t *thread) start(cmd *exec.Cmd, ns *vswitch.Namespace) (err error) {
 	return err
 }
 
-// close ends the thread and with it all that it started.
-func (t *thread) close() {
+// close makes the thread exit, which kills all nodes that it started.
+func (t *forkThread) close() {
 	close(t.calls)
 	if t.home != nil {
 		t.home.Close()
