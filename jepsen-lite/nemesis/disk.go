@@ -9,99 +9,99 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-var disks = []kind{
-	{name: "disk-error-fsync", line: "every fsync of a node's agent fails with EIO", needs: lab.CanDiskError, target: One, uses: theDisk | theRunning, strike: badDisk("fsync,fdatasync:error=EIO", "every fsync fails")},
-	{name: "disk-error-write", line: "every pwrite of a node's agent fails with EIO", needs: lab.CanDiskError, target: One, uses: theDisk | theRunning, strike: badDisk("pwrite64:error=EIO", "every pwrite fails")},
-	{name: "disk-error-leader", line: "every fsync of the leader's agent fails with EIO", needs: lab.CanDiskError, target: Leader, uses: theDisk | theRunning, strike: badDisk("fsync,fdatasync:error=EIO", "every fsync fails")},
-	{name: "disk-slow", line: "every fsync of a node's agent takes 200 ms more", needs: lab.CanDiskError, target: One, uses: theDisk | theRunning, strike: badDisk("fsync,fdatasync:delay_enter=200000", "every fsync takes 200 ms more")},
-	{name: "disk-stall", line: "every fsync of the leader's agent hangs for 30 s (raft#503)", needs: lab.CanDiskError, target: Leader, uses: theDisk | theRunning, strike: badDisk("fsync,fdatasync:delay_enter=30000000", "every fsync hangs for 30 s")},
-	{name: "disk-no-space", line: "every write that would grow a file of a node's agent fails with ENOSPC", needs: lab.CanDiskError, target: One, uses: theDisk | theRunning, strike: badDisk("pwrite64,ftruncate,fallocate:error=ENOSPC", "the disk says that it is full")},
-	{name: "disk-full", line: "a node's disk is filled to the last block", needs: lab.CanDiskFull, target: One, uses: theDisk, strike: fullDisk},
-	{name: "power-cut", line: "one node loses power: what was not synced is gone", needs: lab.CanPowerCut, target: One, uses: theDisk | theLives, strike: powerCut},
-	{name: "power-cut-majority", line: "a majority loses power at one instant", needs: lab.CanPowerCut, target: Majority, uses: theDisk | theLives, strike: powerCut, big: true},
-	{name: "power-cut-all", line: "all nodes lose power at one instant", needs: lab.CanPowerCut, target: All, uses: theDisk | theLives, strike: powerCut, big: true},
+var diskFaults = []faultKind{
+	{name: "disk-error-fsync", line: "every fsync of a node's agent fails with EIO", needs: lab.CanDiskError, target: One, uses: usesDisk | usesProcessState, inject: syscallFault("fsync,fdatasync:error=EIO", "every fsync fails")},
+	{name: "disk-error-write", line: "every pwrite of a node's agent fails with EIO", needs: lab.CanDiskError, target: One, uses: usesDisk | usesProcessState, inject: syscallFault("pwrite64:error=EIO", "every pwrite fails")},
+	{name: "disk-error-leader", line: "every fsync of the leader's agent fails with EIO", needs: lab.CanDiskError, target: Leader, uses: usesDisk | usesProcessState, inject: syscallFault("fsync,fdatasync:error=EIO", "every fsync fails")},
+	{name: "disk-slow", line: "every fsync of a node's agent takes 200 ms more", needs: lab.CanDiskError, target: One, uses: usesDisk | usesProcessState, inject: syscallFault("fsync,fdatasync:delay_enter=200000", "every fsync takes 200 ms more")},
+	{name: "disk-stall", line: "every fsync of the leader's agent hangs for 30 s (raft#503)", needs: lab.CanDiskError, target: Leader, uses: usesDisk | usesProcessState, inject: syscallFault("fsync,fdatasync:delay_enter=30000000", "every fsync hangs for 30 s")},
+	{name: "disk-no-space", line: "every write that would grow a file of a node's agent fails with ENOSPC", needs: lab.CanDiskError, target: One, uses: usesDisk | usesProcessState, inject: syscallFault("pwrite64,ftruncate,fallocate:error=ENOSPC", "the disk says that it is full")},
+	{name: "disk-full", line: "a node's disk is filled to the last block", needs: lab.CanDiskFull, target: One, uses: usesDisk, inject: fillDisk},
+	{name: "power-cut", line: "one node loses power: what was not synced is gone", needs: lab.CanPowerCut, target: One, uses: usesDisk | usesProcessLifetime, inject: cutPower},
+	{name: "power-cut-majority", line: "a majority loses power at one instant", needs: lab.CanPowerCut, target: Majority, uses: usesDisk | usesProcessLifetime, inject: cutPower, severe: true},
+	{name: "power-cut-all", line: "all nodes lose power at one instant", needs: lab.CanPowerCut, target: All, uses: usesDisk | usesProcessLifetime, inject: cutPower, severe: true},
 }
 
-// hungDisk is not among disks, and its name does not begin like theirs: few machines can do it, and the
-// names "disk" and "mixed" must work on the others. It comes alone, because the processes of its node can
-// be neither stopped nor killed while they wait for the disk.
-var hungDisk = kind{
+// hungDisk is not in diskFaults, and its name does not begin with "disk": few machines support it, and
+// the names "disk" and "mixed" must work on the others. It cannot be combined with other faults, because
+// the processes of its node can be neither stopped nor killed while they wait for the disk.
+var hungDisk = faultKind{
 	name: "hung-disk", line: "a node's page cache is reclaimed, then the disk with its binary and data dir hangs",
-	needs: lab.CanDiskHang, target: One, strike: hangDisk,
+	needs: lab.CanDiskHang, target: One, inject: hangDisk,
 }
 
-func hangDisk(_ context.Context, s *strike) error {
-	s.says("page cache of %s reclaimed, and its disk hangs", list(s.nodes))
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
+func hangDisk(_ context.Context, s *injection) error {
+	s.setDescription("page cache of %s reclaimed, and its disk hangs", formatNodeNames(s.nodes))
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
 	for _, n := range s.nodes {
-		s.undo(func(context.Context) error { return lab.ResumeDisk(n) })
+		s.onHeal(func(context.Context) error { return lab.ResumeDisk(n) })
 		reclaimed, err := lab.HangDisk(n)
 		if err != nil {
 			return err
 		}
-		s.saw("bytes reclaimed", reclaimed)
+		s.addEvidence("bytes reclaimed", reclaimed)
 	}
 	return nil
 }
 
-// badDisk makes system calls of agents fail or last, also those of the agents
-// that are started anew, until healing.
-func badDisk(inject, what string) func(context.Context, *strike) error {
-	return func(_ context.Context, s *strike) error {
-		s.says("%s on %s", what, list(s.nodes))
-		s.traits(func(t *Traits) { t.Down = true })
-		s.revive()
+// syscallFault returns a fault that makes system calls of agents fail or take longer until it is healed.
+// It also affects agents that restart meanwhile. straceInject is as for startTracer.
+func syscallFault(straceInject, what string) func(context.Context, *injection) error {
+	return func(_ context.Context, s *injection) error {
+		s.setDescription("%s on %s", what, formatNodeNames(s.nodes))
+		s.updateTraits(func(t *Traits) { t.Down = true })
+		s.restartNodesOnHeal()
 		tracers := make(map[string]*tracer)
-		s.undo(func(context.Context) error {
+		s.onHeal(func(context.Context) error {
 			for _, t := range tracers {
-				if t.ended() {
-					s.saw("agents that ended", 1)
+				if t.hasExited() {
+					s.addEvidence("agents that ended", 1)
 				}
 				t.stop()
-				s.saw("calls failed or delayed", t.hits.Swap(0))
+				s.addEvidence("calls failed or delayed", t.injections.Swap(0))
 			}
 			return nil
 		})
 		for _, n := range s.nodes {
-			if _, err := agentOf(n); err != nil {
+			if _, err := waitForAgent(n); err != nil {
 				return fmt.Errorf("%s: %w", n.Name(), err)
 			}
-			if err := s.follow(n, tracers, inject); err != nil {
+			if err := s.ensureAgentTraced(n, tracers, straceInject); err != nil {
 				return err
 			}
 		}
 		s.loop.start(func(quit <-chan struct{}) (bool, error) {
 			for _, n := range s.nodes {
-				// An agent that ends while strace comes to it is followed by the next.
-				_ = s.follow(n, tracers, inject)
+				// If the agent exits while strace attaches, the next round traces its successor.
+				_ = s.ensureAgentTraced(n, tracers, straceInject)
 			}
-			return !rest(quit, 20*time.Millisecond), nil
+			return !sleepOrQuit(quit, 20*time.Millisecond), nil
 		})
 		return nil
 	}
 }
 
-// follow sees to it that the agent that a node has now is traced, and counts what
-// was done.
-func (s *strike) follow(n lab.Node, tracers map[string]*tracer, inject string) error {
+// ensureAgentTraced attaches strace to the node's current agent if needed, and counts the injections so
+// far as evidence.
+func (s *injection) ensureAgentTraced(n lab.Node, tracers map[string]*tracer, inject string) error {
 	old := tracers[n.Name()]
 	if old != nil {
-		s.saw("calls failed or delayed", old.hits.Swap(0))
+		s.addEvidence("calls failed or delayed", old.injections.Swap(0))
 	}
-	agent, err := n.Agent() // if there is none, the next look may find one
+	agent, err := n.Agent() // if there is none, the next call may find one
 	if err != nil {
 		return fmt.Errorf("%s: %w", n.Name(), err)
 	}
-	if old != nil && old.of == agent && !old.ended() {
+	if old != nil && old.target == agent && !old.hasExited() {
 		return nil
 	}
 	if old != nil {
-		s.saw("agents that ended", 1)
+		s.addEvidence("agents that ended", 1)
 		old.stop()
 	}
 	delete(tracers, n.Name())
-	t, err := trace(agent, inject)
+	t, err := startTracer(agent, inject)
 	if err != nil {
 		return err
 	}
@@ -109,34 +109,34 @@ func (s *strike) follow(n lab.Node, tracers map[string]*tracer, inject string) e
 	return nil
 }
 
-func fullDisk(_ context.Context, s *strike) error {
-	s.says("disk of %s full", list(s.nodes))
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
+func fillDisk(_ context.Context, s *injection) error {
+	s.setDescription("disk of %s full", formatNodeNames(s.nodes))
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
 	for _, n := range s.nodes {
 		d := n.Disk()
 		if d == nil {
 			return fmt.Errorf("%s has no disk of its own", n.Name())
 		}
-		s.undo(func(context.Context) error { return d.Free() })
+		s.onHeal(func(context.Context) error { return d.Free() })
 		bytes, err := d.Fill()
 		if err != nil {
 			return err
 		}
-		s.saw("bytes filled", uint64(bytes))
+		s.addEvidence("bytes filled", uint64(bytes))
 	}
 	return nil
 }
 
-func powerCut(ctx context.Context, s *strike) error {
-	s.says("power of %s cut", list(s.nodes))
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
+func cutPower(ctx context.Context, s *injection) error {
+	s.setDescription("power of %s cut", formatNodeNames(s.nodes))
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
 	lost, err := s.lab.PowerCut(ctx, s.nodes...)
 	if err != nil {
 		return err
 	}
-	s.saw("disks that lost what was not synced", lost.Gone)
+	s.addEvidence("disks that lost what was not synced", lost.Gone)
 	if n := uint64(len(s.nodes)); lost.Kept != n {
 		return errors.New("a disk of the lab lost what was synced: this is no power cut")
 	}

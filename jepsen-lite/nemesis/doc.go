@@ -1,14 +1,14 @@
-// Package nemesis does faults to a [lab.Lab], each with its evidence: a fault
-// that left no trace was none, and a run whose faults were none proves nothing.
+// Package nemesis injects faults into a [lab.Lab], and collects evidence that each fault took effect. A
+// run whose faults had no effect proves nothing.
 //
 // # Guarantees
 //
-//   - All that is random in a fault is drawn from the rng given to Inject, so a
-//     seed makes the same faults at the same nodes (if the same node leads).
-//   - Heal undoes a fault whatever has become of its nodes meanwhile, and starts
-//     those again that the fault brought down. After Heal of the last fault the
-//     whole cluster is up and well connected.
-//   - Evidence counts what was seen outside the cluster: packets dropped by the
-//     switch, states in /proc, calls that strace failed. It does not ask the
-//     nodes.
+//   - All random choices of a fault come from the rng given to Inject. So a seed
+//     gives the same faults on the same nodes, provided that the same node leads.
+//   - Heal undoes a fault whatever has happened to its nodes meanwhile, and restarts
+//     the nodes that the fault brought down. After the last fault is healed, the
+//     whole cluster is up and connected.
+//   - Evidence counts what was observed outside the cluster: packets that the switch
+//     dropped, states in /proc, and calls that strace made fail. It does not rely on
+//     what the nodes report.
 package nemesis

@@ -20,7 +20,7 @@ type fake struct {
 	nodes  []lab.Node
 	leader string
 	mu     sync.Mutex // holds rules and packet while faults go on by themselves
-	rules  map[way]map[lab.Ports]lab.Rule
+	rules  map[link]map[lab.Ports]lab.Rule
 	packet uint64
 }
 
@@ -34,7 +34,7 @@ type fakeNode struct {
 }
 
 func newFake(n int) *fake {
-	l := &fake{leader: "n2", rules: make(map[way]map[lab.Ports]lab.Rule)}
+	l := &fake{leader: "n2", rules: make(map[link]map[lab.Ports]lab.Rule)}
 	for i := range n {
 		l.nodes = append(l.nodes, &fakeNode{l: l, name: fmt.Sprintf("n%d", i+1)})
 	}
@@ -48,7 +48,7 @@ func (l *fake) Network() lab.Network { return l }
 func (l *fake) Set(from, to string, ports lab.Ports, rule lab.Rule) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	w := way{from, to}
+	w := link{from, to}
 	if l.rules[w] == nil {
 		l.rules[w] = make(map[lab.Ports]lab.Rule)
 	}
@@ -72,7 +72,7 @@ func (l *fake) Traffic(from, to string) (t lab.Traffic, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.packet++
-	for _, r := range l.rules[way{from, to}] {
+	for _, r := range l.rules[link{from, to}] {
 		switch {
 		case r.Cut:
 			t.Cut = l.packet
@@ -89,7 +89,7 @@ func (l *fake) Traffic(from, to string) (t lab.Traffic, err error) {
 
 // sees tells whether packets get from one node to another on a port.
 func (l *fake) sees(from, to lab.Node, port lab.Ports) bool {
-	for ports, r := range l.rules[way{from.Name(), to.Name()}] {
+	for ports, r := range l.rules[link{from.Name(), to.Name()}] {
 		if ports&port != 0 && r.Cut {
 			return false
 		}

@@ -10,33 +10,33 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-var none = kind{
+var noFault = faultKind{
 	name: "none", line: "control: no fault at all; what fails now is not the fault's doing", target: All,
-	strike: func(_ context.Context, s *strike) error {
+	inject: func(_ context.Context, s *injection) error {
 		s.nodes = nil
-		s.says("nothing")
-		s.traits(func(t *Traits) { t.Benign = true })
-		s.saw("controls", 1)
+		s.setDescription("nothing")
+		s.updateTraits(func(t *Traits) { t.Benign = true })
+		s.addEvidence("controls", 1)
 		return nil
 	},
 }
 
-// kinds are all but mixed, which draws from them.
-func kinds() []kind {
-	return slices.Concat([]kind{none}, kills, pauses, partitions, slows, disks, []kind{hungDisk}, clocks, restarts, machines, ports)
+// allKinds returns all nemeses except mixed, which chooses among them.
+func allKinds() []faultKind {
+	return slices.Concat([]faultKind{noFault}, killFaults, pauseFaults, partitionFaults, slowNetworkFaults, diskFaults, []faultKind{hungDisk}, clockFaults, restartFaults, machineFaults, portFaults)
 }
 
-// List gives every nemesis there is, by name.
+// List returns all nemeses, sorted by name.
 func List() []Nemesis {
 	all := []Nemesis{mixed{}}
-	for _, k := range kinds() {
+	for _, k := range allKinds() {
 		all = append(all, k)
 	}
 	slices.SortFunc(all, func(a, b Nemesis) int { return strings.Compare(a.Name(), b.Name()) })
 	return all
 }
 
-// Find gives the nemesis of a name.
+// Find returns the nemesis with the given name.
 func Find(name string) (Nemesis, error) {
 	for _, n := range List() {
 		if n.Name() == name {
@@ -46,8 +46,8 @@ func Find(name string) (Nemesis, error) {
 	return nil, fmt.Errorf("there is no nemesis %q", name)
 }
 
-// Restore ends whatever may be in force in a lab, and starts what is down. It
-// says which nodes were, for those that no fault had brought down.
+// Restore removes all faults from a lab and starts the nodes that are down. It returns their names, so
+// that the caller can notice nodes that no fault brought down.
 func Restore(ctx context.Context, l lab.Lab) (started []string, err error) {
 	var errs []error
 	if net := l.Network(); net != nil {

@@ -11,22 +11,22 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// machines are what operators do to machines. They use all that there is, so that none comes
-// with another fault at once.
-var machines = []kind{
-	{name: "clone", line: "a node is ended, copied and started again, perhaps at another address; its copy is started beside it three times, and the leader's agent killed meanwhile", needs: lab.CanMove, target: One, strike: clone, big: true},
-	{name: "swap", line: "two nodes come back with each other's address", needs: lab.CanMove, target: One, strike: swap, big: true},
-	{name: "move", line: "all nodes come back with new addresses", needs: lab.CanMove, target: All, strike: move, big: true},
-	{name: "recover", line: "a majority is killed, the cluster recovered without it, and then the majority started", needs: lab.CanMove, target: Majority, strike: recovery, big: true},
+// machineFaults are what operators do to machines. They declare no resources, which keeps Together from
+// combining them with other faults.
+var machineFaults = []faultKind{
+	{name: "clone", line: "a node is ended, copied and started again, perhaps at another address; its copy is started beside it three times, and the leader's agent killed meanwhile", needs: lab.CanMove, target: One, inject: cloneNode, severe: true},
+	{name: "swap", line: "two nodes come back with each other's address", needs: lab.CanMove, target: One, inject: swapAddresses, severe: true},
+	{name: "move", line: "all nodes come back with new addresses", needs: lab.CanMove, target: All, inject: changeAllAddresses, severe: true},
+	{name: "recover", line: "a majority is killed, the cluster recovered without it, and then the majority started", needs: lab.CanMove, target: Majority, inject: recoverWithoutMajority, severe: true},
 }
 
-// enough is how long a node may take to find out that it must not run, and how long the
-// cluster may take to accept one that may.
-const enough = 20 * time.Second
+// membershipTimeout is how long a node may take to find out that it must not run, and how long the
+// cluster may take to accept a node that may run.
+const membershipTimeout = 20 * time.Second
 
-// until polls, and tells whether it became so.
-func until(limit time.Duration, is func() bool) bool {
-	for late := time.Now().Add(limit); !is(); time.Sleep(20 * time.Millisecond) {
+// pollUntil reports whether condition became true within limit.
+func pollUntil(limit time.Duration, condition func() bool) bool {
+	for late := time.Now().Add(limit); !condition(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(late) {
 			return false
 		}
@@ -34,16 +34,16 @@ func until(limit time.Duration, is func() bool) bool {
 	return true
 }
 
-func clone(ctx context.Context, s *strike) error {
+func cloneNode(ctx context.Context, s *injection) error {
 	m, n := s.lab.Machines(), s.nodes[0]
 	place := "at its address"
-	moves := s.rng.IntN(4) > 0 // else the copy finds the node, and asks no other one
+	moves := s.rng.IntN(4) > 0 // otherwise the copy finds the original, and asks no other node
 	if moves {
 		place = "at another address"
 	}
-	s.says("%s copied, and started again %s; the copy started beside it", n.Name(), place)
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
+	s.setDescription("%s copied, and started again %s; the copy started beside it", n.Name(), place)
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
 	if err := n.Stop(ctx); err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func clone(ctx context.Context, s *strike) error {
 	if err != nil {
 		return err
 	}
-	s.undo(func(context.Context) error { return copied.Kill() })
+	s.onHeal(func(context.Context) error { return copied.Kill() })
 	if moves {
 		if err := m.Move(n); err != nil {
 			return err
@@ -60,40 +60,41 @@ func clone(ctx context.Context, s *strike) error {
 	if err := n.Start(ctx); err != nil {
 		return err
 	}
-	starts, pause := 0, s.between(0, 2*time.Second)
+	starts, pause := 0, s.randomDuration(0, 2*time.Second)
 	s.loop.start(func(quit <-chan struct{}) (bool, error) {
-		if starts == 0 && !until(enough, func() bool { return m.Passed(n, copied) }) {
-			return false, nil // without a trace, the fault was none
+		if starts == 0 && !pollUntil(membershipTimeout, func() bool { return m.Passed(n, copied) }) {
+			return false, nil // the fault then has no evidence, and does not count
 		}
 		if err := copied.Start(context.WithoutCancel(ctx)); err != nil {
 			return false, err
 		}
-		if starts++; starts > 1 {
-			s.elect(context.WithoutCancel(ctx))
+		starts++
+		if starts > 1 {
+			s.forceElection(context.WithoutCancel(ctx))
 		}
-		s.saw("copies started", 1)
-		s.outsider(copied, history.Exit{Node: "copy of " + n.Name(), Met: !moves})
-		return !rest(quit, pause) && starts < 3, copied.Kill()
+		s.addEvidence("copies started", 1)
+		s.recordOutsiderExit(copied, history.Exit{Node: "copy of " + n.Name(), Met: !moves})
+		return !sleepOrQuit(quit, pause) && starts < 3, copied.Kill()
 	})
 	return nil
 }
 
-// elect kills the agent of the leader, so that others vote: a copy among them would have a vote too
-// many. Without a leader they do so anyway.
-func (s *strike) elect(ctx context.Context) {
+// forceElection kills the leader's agent, so that the other nodes vote. A running copy could then cast
+// one vote too many. If there is no leader, an election is due anyway.
+func (s *injection) forceElection(ctx context.Context) {
 	leader, err := lab.Leader(ctx, s.lab)
 	if err != nil {
 		return
 	}
-	if agent, err := leader.Agent(); err == nil && s.kill(agent) == nil {
-		s.saw("leaders killed beside a copy", 1)
+	if agent, err := leader.Agent(); err == nil && s.killProcess(agent) == nil {
+		s.addEvidence("leaders killed beside a copy", 1)
 	}
 }
 
-// outsider waits for the end of a node that must not run, and writes it down.
-func (s *strike) outsider(n lab.Node, e history.Exit) {
+// recordOutsiderExit waits for the exit of a node that must not run, and records it.
+func (s *injection) recordOutsiderExit(n lab.Node, e history.Exit) {
 	var err error
-	if e.Code, err = s.lab.Machines().Exit(n, enough); err != nil {
+	if e.Code, err = s.lab.Machines().Exit(n, membershipTimeout); err != nil {
 		e.Code = history.Endless
 	}
 	s.mu.Lock()
@@ -101,45 +102,45 @@ func (s *strike) outsider(n lab.Node, e history.Exit) {
 	s.record.Exits = append(s.record.Exits, e)
 }
 
-func swap(ctx context.Context, s *strike) error {
+func swapAddresses(ctx context.Context, s *injection) error {
 	others := slices.DeleteFunc(slices.Clone(s.all), func(n lab.Node) bool { return n == s.nodes[0] })
 	if len(s.nodes) != 1 || len(others) == 0 {
 		return errors.New("it takes two nodes")
 	}
 	s.nodes = append(s.nodes, others[s.rng.IntN(len(others))])
-	s.says("%s started again with each other's address", list(s.nodes))
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
-	if err := atOnce(s.nodes, func(n lab.Node) error { return n.Stop(ctx) }); err != nil {
+	s.setDescription("%s started again with each other's address", formatNodeNames(s.nodes))
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
+	if err := forEachConcurrently(s.nodes, func(n lab.Node) error { return n.Stop(ctx) }); err != nil {
 		return err
 	}
 	if err := s.lab.Machines().Swap(s.nodes[0], s.nodes[1]); err != nil {
 		return err
 	}
-	s.saw("addresses changed", 2)
-	return atOnce(s.nodes, func(n lab.Node) error { return n.Start(ctx) })
+	s.addEvidence("addresses changed", 2)
+	return forEachConcurrently(s.nodes, func(n lab.Node) error { return n.Start(ctx) })
 }
 
-func move(ctx context.Context, s *strike) error {
+func changeAllAddresses(ctx context.Context, s *injection) error {
 	m := s.lab.Machines()
-	s.says("%s started again with new addresses", list(s.nodes))
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
-	if err := atOnce(s.nodes, lab.Node.Kill); err != nil {
+	s.setDescription("%s started again with new addresses", formatNodeNames(s.nodes))
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
+	if err := forEachConcurrently(s.nodes, lab.Node.Kill); err != nil {
 		return err
 	}
 	for _, n := range s.nodes {
 		if err := m.Move(n); err != nil {
 			return err
 		}
-		s.saw("addresses changed", 1)
+		s.addEvidence("addresses changed", 1)
 	}
 	first, others := s.nodes[0], s.nodes[1:]
 	if err := first.Start(ctx); err != nil {
 		return err
 	}
 	for _, n := range others {
-		if len(s.nodes) == len(s.all) { // else some are where they were
+		if len(s.nodes) == len(s.all) { // otherwise some nodes still have their old address
 			if err := m.Through(ctx, n, first); err != nil {
 				return err
 			}
@@ -151,17 +152,17 @@ func move(ctx context.Context, s *strike) error {
 	return nil
 }
 
-func recovery(ctx context.Context, s *strike) error {
+func recoverWithoutMajority(ctx context.Context, s *injection) error {
 	m, lost := s.lab.Machines(), s.nodes
 	left := slices.DeleteFunc(slices.Clone(s.all), func(n lab.Node) bool { return slices.Contains(lost, n) })
 	s.nodes = s.all
-	s.says("%s killed, the cluster recovered without them, and they started", list(lost))
-	s.traits(func(t *Traits) { t.Down = true })
-	s.revive()
-	if err := atOnce(lost, lab.Node.Kill); err != nil {
+	s.setDescription("%s killed, the cluster recovered without them, and they started", formatNodeNames(lost))
+	s.updateTraits(func(t *Traits) { t.Down = true })
+	s.restartNodesOnHeal()
+	if err := forEachConcurrently(lost, lab.Node.Kill); err != nil {
 		return err
 	}
-	if err := atOnce(left, func(n lab.Node) error { return n.Stop(ctx) }); err != nil {
+	if err := forEachConcurrently(left, func(n lab.Node) error { return n.Stop(ctx) }); err != nil {
 		return err
 	}
 	down := time.Now()
@@ -174,37 +175,37 @@ func recovery(ctx context.Context, s *strike) error {
 		Kind: history.Recovered, Nodes: []string{survivor.Name()}, From: down, To: time.Now(), Index: last,
 	})
 	s.mu.Unlock()
-	s.saw("clusters recovered", 1)
+	s.addEvidence("clusters recovered", 1)
 	if err := survivor.Start(ctx); err != nil {
 		return err
 	}
 	behind := slices.DeleteFunc(slices.Clone(s.all), func(n lab.Node) bool { return n == survivor })
-	alone := s.between(2*time.Second, 4*time.Second)
+	alone := s.randomDuration(2*time.Second, 4*time.Second)
 	s.loop.start(func(quit <-chan struct{}) (bool, error) {
 		ctx := context.WithoutCancel(ctx)
-		if !until(enough, func() bool { return s.leads(ctx, survivor) }) {
+		if !pollUntil(membershipTimeout, func() bool { return s.isLeader(ctx, survivor) }) {
 			return false, fmt.Errorf("%s does not lead after its recovery", survivor.Name())
 		}
-		rest(quit, alone) // it is written to
-		return false, s.comeBack(ctx, behind, survivor)
+		sleepOrQuit(quit, alone) // let clients write to the survivor
+		return false, s.rejoinLeftBehind(ctx, behind, survivor)
 	})
 	return nil
 }
 
-// leads tells whether a node says that it leads.
-func (s *strike) leads(ctx context.Context, n lab.Node) bool {
+// isLeader reports whether n is the current leader.
+func (s *injection) isLeader(ctx context.Context, n lab.Node) bool {
 	leader, err := lab.Leader(ctx, s.lab)
 	return err == nil && leader == n
 }
 
-// comeBack starts the nodes that a recovery has left behind, all at once, and then lets them
-// join anew.
-func (s *strike) comeBack(ctx context.Context, behind []lab.Node, survivor lab.Node) error {
-	err := atOnce(behind, func(n lab.Node) error {
+// rejoinLeftBehind starts the nodes that a recovery left behind, all at once, and records how they exit.
+// Then it lets them join again with empty data dirs.
+func (s *injection) rejoinLeftBehind(ctx context.Context, behind []lab.Node, survivor lab.Node) error {
+	err := forEachConcurrently(behind, func(n lab.Node) error {
 		if err := n.Start(ctx); err != nil {
 			return err
 		}
-		s.outsider(n, history.Exit{Node: n.Name() + ", left behind"})
+		s.recordOutsiderExit(n, history.Exit{Node: n.Name() + ", left behind"})
 		return n.Kill()
 	})
 	if err != nil {

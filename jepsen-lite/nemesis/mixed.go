@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// mixed does two or three faults at once, of different families: those that take
-// the quorum by themselves are left out, but together they may.
+// mixed injects two or three faults of different families at once. It leaves out faults that break the
+// quorum by themselves, but the combination may break it.
 type mixed struct{}
 
 // Name implements Nemesis.
@@ -20,16 +20,17 @@ func (mixed) Name() string { return "mixed" }
 // Line implements Nemesis.
 func (mixed) Line() string { return "two or three faults of different families at once" }
 
-// Needs implements Nemesis: it takes what the lab can do.
+// Needs implements Nemesis. Beyond this minimum, mixed uses whatever the lab supports.
 func (mixed) Needs() lab.Caps { return lab.CanKill | lab.CanPause }
 
-// families are the kinds that mixed draws from.
-func families(can lab.Caps) [][]kind {
-	var found [][]kind
-	for _, f := range [][]kind{kills, pauses, slices.Concat(partitions, slows), disks, clocks, restarts} {
-		var able []kind
+// mixableFamilies returns the kinds that mixed may choose in a lab with the given capabilities, by
+// family.
+func mixableFamilies(can lab.Caps) [][]faultKind {
+	var found [][]faultKind
+	for _, f := range [][]faultKind{killFaults, pauseFaults, slices.Concat(partitionFaults, slowNetworkFaults), diskFaults, clockFaults, restartFaults} {
+		var able []faultKind
 		for _, k := range f {
-			if !k.big && can.Has(k.needs) {
+			if !k.severe && can.Has(k.needs) {
 				able = append(able, k)
 			}
 		}
@@ -40,12 +41,12 @@ func families(can lab.Caps) [][]kind {
 	return found
 }
 
-// Inject implements Nemesis. A fault that cannot be done just now, or not beside
-// those drawn before, is left out, as long as there is another.
+// Inject implements Nemesis. It skips a fault that is impossible right now or conflicts with one chosen
+// before. It fails only if all faults are skipped.
 func (mixed) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, _ Target) (Fault, error) {
-	all := families(l.Can())
+	all := mixableFamilies(l.Can())
 	rng.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	m := several{name: "mixed"}
+	m := combinedFault{name: "mixed"}
 	var drawn []Nemesis
 	var errs []error
 	for _, family := range all[:min(len(all), 2+rng.IntN(2))] {

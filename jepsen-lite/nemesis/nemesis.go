@@ -9,10 +9,10 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// Target says whom a fault is done to.
+// Target selects the nodes that a fault affects.
 type Target string
 
-// Targets. The zero value lets the nemesis draw what suits it.
+// Targets. With the zero value, the nemesis uses its default target.
 const (
 	Any      Target = ""
 	One      Target = "one"    // any single node
@@ -30,26 +30,25 @@ type Nemesis interface {
 	Name() string
 	// Line says in one line what it does.
 	Line() string
-	// Needs is what a lab must be able to do.
+	// Needs returns the capabilities that the lab must have.
 	Needs() lab.Caps
-	// Inject does the fault once. An error means that nothing is in force; the
-	// error is a *lab.Unable if the fault cannot be done here at all.
+	// Inject injects the fault once. After an error, no part of the fault is active. The error is a
+	// *lab.Unable if the fault is never possible in this lab.
 	Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, target Target) (Fault, error)
 }
 
-// Fault is one fault in force, from Inject until Heal.
+// Fault is one injected fault. It is active from Inject until Heal.
 type Fault interface {
 	// Record is what to write to the history. Its End is zero until Heal.
 	Record() Record
-	// Heal ends the fault. Called again it does nothing. After a kill it starts
-	// what was killed; it does not wait until that takes part again.
+	// Heal ends the fault. A second call does nothing. After a kill it starts the killed nodes, but does
+	// not wait for them to rejoin the cluster.
 	Heal(ctx context.Context) error
-	// Evidence counts the traces that the fault has left so far; call it after
-	// Heal for the whole of them.
+	// Evidence returns the evidence of the fault so far. It is complete only after Heal.
 	Evidence() Evidence
 }
 
-// Record says what was done to whom and when. Times are of the tester's clock.
+// Record says what was done to which nodes, and when. Times are from the tester's clock.
 type Record struct {
 	Nemesis string    `json:"nemesis"`
 	What    string    `json:"what"` // "n1 and n2 cut off from n3, n4 and n5"
@@ -57,41 +56,39 @@ type Record struct {
 	Start   time.Time `json:"start"`           // before the first effect
 	End     time.Time `json:"end,omitzero"`    // after the last one
 	Traits  Traits    `json:"traits,omitzero"` // what checkers must know of it
-	// Effects are what was seen to be so. Their times are those of the effect, not
-	// of the fault; To is zero while it lasts.
+	// Effects are the conditions that were observed. Each has its own times, which may differ from the
+	// fault's. To is zero while an effect lasts.
 	Effects []Effect `json:"effects,omitempty"`
-	// Exits are the ends of nodes that must not run.
+	// Exits record how nodes exited that must not run.
 	Exits []history.Exit `json:"exits,omitempty"`
 }
 
-// Effect is something that is surely so for nodes for a time.
+// Effect is a condition that certainly held for some nodes between From and To.
 type Effect struct {
 	Kind     history.EffectKind `json:"kind"`
 	Nodes    []string           `json:"nodes"`
 	From, To time.Time
-	Index    uint64 // of a recovery: the last entry of the log
+	Index    uint64 // for a recovery, the last entry of the log
 }
 
-// Traits are what the judgement of a run depends on.
+// Traits are the properties of a fault that checkers depend on.
 type Traits struct {
-	// Benign: nothing may move because of it (P16).
+	// Benign means that no child may move because of the fault (P16).
 	Benign bool `json:"benign,omitempty"`
-	// Clock: a clock's rate or monotonic time was beyond what leases assume.
+	// Clock means that a clock's rate or monotonic time was outside what leases assume.
 	Clock bool `json:"clock,omitempty"`
-	// Quorum: a majority was down or cut off from each other; commands may
-	// rightly find no leader.
+	// Quorum means that a majority was down or disconnected, so commands may correctly find no leader.
 	Quorum bool `json:"quorum,omitempty"`
-	// Down: processes of nodes were ended, so children on them ended as well.
+	// Down means that processes of nodes were terminated, and so were the children on them.
 	Down bool `json:"down,omitempty"`
-	// Planned: an operator asked for it, so it may cost no new connection (P18).
+	// Planned means that an operator asked for it, so no new connection may fail (P18).
 	Planned bool `json:"planned,omitempty"`
 }
 
-// Evidence counts traces of a fault, by their kind: "packets cut", "processes
-// stopped", "calls failed".
+// Evidence counts the observed effects of a fault by kind, such as "packets cut" or "nodes killed".
 type Evidence map[string]uint64
 
-// Real tells whether the fault left any trace at all.
+// Real reports whether there is any evidence that the fault took effect.
 func (e Evidence) Real() bool {
 	for _, n := range e {
 		if n > 0 {

@@ -189,8 +189,8 @@ func (unarmed) Can() lab.Caps { return lab.CanKill }
 // TestFailedStrikeIsUndone: of a fault that fails half-way nothing stays.
 func TestFailedStrikeIsUndone(t *testing.T) {
 	l := newFake(3)
-	k := kind{name: "half", target: One, strike: func(_ context.Context, s *strike) error {
-		return errors.Join(s.apply(both(s.nodes, s.all), lab.AllPorts, lab.Rule{Cut: true}), errors.New("the other half failed"))
+	k := faultKind{name: "half", target: One, inject: func(_ context.Context, s *injection) error {
+		return errors.Join(s.applyRule(linksBetween(s.nodes, s.all), lab.AllPorts, lab.Rule{Cut: true}), errors.New("the other half failed"))
 	}}
 	if _, err := k.Inject(background, l, dice(1), Any); err == nil || cuts(l) != 0 {
 		t.Errorf("got %v with %v", err, l.rules)
@@ -199,7 +199,7 @@ func TestFailedStrikeIsUndone(t *testing.T) {
 
 // TestSlow: the network's benign faults are within what P16 promises, and say so.
 func TestSlow(t *testing.T) {
-	for _, k := range slows {
+	for _, k := range slowNetworkFaults {
 		for seed := range uint64(20) {
 			l, f := inject(t, k.name, 5, seed, Any)
 			benign := f.Record().Traits.Benign
@@ -241,15 +241,15 @@ func TestList(t *testing.T) {
 // was given no channel then, once, and went on for ever.
 func TestLoopEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var l loop
+		var l backgroundLoop
 		steps := 0
 		l.start(func(quit <-chan struct{}) (bool, error) {
 			time.Sleep(time.Second)
 			steps++
-			return steps == 1 || !rest(quit, time.Hour), nil
+			return steps == 1 || !sleepOrQuit(quit, time.Hour), nil
 		})
 		time.Sleep(time.Millisecond)
-		if err := l.end(); err != nil || steps != 2 {
+		if err := l.stop(); err != nil || steps != 2 {
 			t.Errorf("ended after %d steps: %v", steps, err)
 		}
 	})
@@ -286,7 +286,7 @@ func testMixed(t *testing.T) {
 	if several == 0 {
 		t.Log("no seed drew two faults that a fake can do")
 	}
-	traced, untraced := &strike{traces: Evidence{"x": 1}}, &strike{traces: Evidence{}, record: Record{Nemesis: "y"}}
+	traced, untraced := &injection{evidence: Evidence{"x": 1}}, &injection{evidence: Evidence{}, record: Record{Nemesis: "y"}}
 	if !(severalOf(traced).Evidence().Real()) || severalOf(traced, untraced).Evidence().Real() {
 		t.Error("evidence of one part does for another")
 	}
@@ -324,7 +324,7 @@ func TestDownByAnother(t *testing.T) {
 	})
 }
 
-func severalOf(parts ...Fault) several { return several{parts: parts} }
+func severalOf(parts ...Fault) combinedFault { return combinedFault{parts: parts} }
 
 // TestEffects: who is cut off is told by what was cut, not by the name.
 func TestEffects(t *testing.T) {
@@ -369,7 +369,7 @@ func TestAlone(t *testing.T) {
 	for n, want := range map[int]int{3: 1, 4: 0, 5: 2, 6: 0, 7: 0} {
 		l := newFake(n)
 		half := l.nodes[:n/2]
-		if got := alone(l.nodes, both(half, l.nodes[n/2:])); len(got) != want {
+		if got := nodesWithoutMajority(l.nodes, linksBetween(half, l.nodes[n/2:])); len(got) != want {
 			t.Errorf("%d of %d nodes cut off: alone are %v", len(half), n, namesOf(got))
 		}
 	}

@@ -9,28 +9,28 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-var ports = []kind{
-	{name: "kill-relay", line: "SIGKILL to the relay of a node (workload ports)", needs: lab.CanKill, target: One, uses: theLives, strike: killRelay},
-	{name: "move-child", line: "an operator moves the child behind the port, again and again (workload ports)", target: Server, strike: moveChild},
+var portFaults = []faultKind{
+	{name: "kill-relay", line: "SIGKILL to the relay of a node (workload ports)", needs: lab.CanKill, target: One, uses: usesProcessLifetime, inject: killRelay},
+	{name: "move-child", line: "an operator moves the child behind the port, again and again (workload ports)", target: Server, inject: moveChild},
 }
 
-// NeedsPorts tells whether a nemesis can strike only where a child has a port.
+// NeedsPorts reports whether a nemesis needs a workload in which a child has a port.
 func NeedsPorts(name string) bool {
-	return slices.ContainsFunc(ports, func(k kind) bool { return k.name == name })
+	return slices.ContainsFunc(portFaults, func(k faultKind) bool { return k.name == name })
 }
 
-func killRelay(_ context.Context, s *strike) error {
-	s.says("relay of %s killed", list(s.nodes))
-	s.traits(func(t *Traits) { t.Quorum = false })
+func killRelay(_ context.Context, s *injection) error {
+	s.setDescription("relay of %s killed", formatNodeNames(s.nodes))
+	s.updateTraits(func(t *Traits) { t.Quorum = false })
 	for _, n := range s.nodes {
 		relay, err := lab.Relay(n)
 		if err == nil {
-			err = s.kill(relay)
+			err = s.killProcess(relay)
 		}
 		if err != nil {
 			return err
 		}
-		s.saw("relays killed", 1)
+		s.addEvidence("relays killed", 1)
 	}
 	return nil
 }
@@ -38,22 +38,22 @@ func killRelay(_ context.Context, s *strike) error {
 // moveStep is the pause between two moves.
 const moveStep = 400 * time.Millisecond
 
-func moveChild(ctx context.Context, s *strike) error {
+func moveChild(ctx context.Context, s *injection) error {
 	path, n, err := lab.Server(ctx, s.lab)
 	if err != nil {
 		return err
 	}
-	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: gone})
+	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: exitTimeout})
 	if err != nil {
 		return err
 	}
-	s.says("%s moved, again and again", path)
-	s.traits(func(t *Traits) { t.Planned, t.Quorum = true, false })
+	s.setDescription("%s moved, again and again", path)
+	s.updateTraits(func(t *Traits) { t.Planned, t.Quorum = true, false })
 	s.loop.start(func(quit <-chan struct{}) (bool, error) {
 		if _, err := c.Verb(ctx, "move", path, ""); err == nil {
-			s.saw("moves", 1)
+			s.addEvidence("moves", 1)
 		}
-		return !rest(quit, moveStep), nil
+		return !sleepOrQuit(quit, moveStep), nil
 	})
 	return nil
 }

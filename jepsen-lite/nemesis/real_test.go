@@ -108,7 +108,7 @@ func write(t *testing.T, l lab.Lab) {
 			if apply(ctx, l.Nodes()[i%len(l.Nodes())], i) == nil {
 				acked++
 			}
-			rest(ctx.Done(), 20*time.Millisecond)
+			sleepOrQuit(ctx.Done(), 20*time.Millisecond)
 		}
 		done <- acked
 	}()

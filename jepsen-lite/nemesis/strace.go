@@ -16,21 +16,21 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// tracer is one strace that is attached to a process and does to its system
-// calls what the kernel's own fault injection would, had it any.
+// tracer is an strace process that is attached to another process and injects faults into its system
+// calls. It stands in for the kernel's fault injection, which may be missing.
 type tracer struct {
-	of   lab.Proc
-	cmd  *exec.Cmd
-	done chan struct{}
-	hits atomic.Uint64
-	said atomic.Pointer[string] // its last line that was no call
+	target      lab.Proc
+	cmd         *exec.Cmd
+	done        chan struct{}
+	injections  atomic.Uint64
+	lastMessage atomic.Pointer[string] // strace's latest message of its own
 }
 
-// trace attaches to a process. inject is as strace -e inject has it, such as
+// startTracer attaches strace to a process. inject is the argument of strace -e inject, such as
 // "fsync,fdatasync:error=EIO".
-func trace(p lab.Proc, inject string) (*tracer, error) {
+func startTracer(p lab.Proc, inject string) (*tracer, error) {
 	calls, _, _ := strings.Cut(inject, ":")
-	t := &tracer{of: p, done: make(chan struct{})}
+	t := &tracer{target: p, done: make(chan struct{})}
 	t.cmd = exec.Command("strace", "-f", "-qq", "-p", strconv.Itoa(p.PID), "-e", "trace="+calls, "-e", "signal=none", "-e", "inject="+inject)
 	t.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	out, err := t.cmd.StderrPipe()
@@ -45,52 +45,52 @@ func trace(p lab.Proc, inject string) (*tracer, error) {
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {
 			line := lines.Text()
-			if done(line, strings.Split(calls, ","), strings.Contains(inject, ":delay")) {
-				t.hits.Add(1)
+			if isInjectionLine(line, strings.Split(calls, ","), strings.Contains(inject, ":delay")) {
+				t.injections.Add(1)
 			} else if strings.HasPrefix(line, "strace:") {
-				t.said.Store(&line)
+				t.lastMessage.Store(&line)
 			}
 		}
-		_ = t.cmd.Wait() // what it has done is in the lines
+		_ = t.cmd.Wait() // its output has already told us all we need
 	}()
-	return t, t.attached(5 * time.Second)
+	return t, t.waitUntilAttached(5 * time.Second)
 }
 
-// done tells whether a line is of a call to which something was done. One that
-// failed says so; of those that are delayed, which are all, each is counted when
-// it begins, as the process may well end before it is over.
-func done(line string, calls []string, delayed bool) bool {
+// isInjectionLine reports whether a line of strace's output shows an injected fault. strace marks the
+// calls that it makes fail. With a delay, every traced call is affected. Such a call counts when it
+// begins, because the process may exit before the call returns.
+func isInjectionLine(line string, calls []string, delayed bool) bool {
 	if !delayed {
 		return strings.Contains(line, "(INJECTED")
 	}
 	return slices.ContainsFunc(calls, func(call string) bool { return strings.Contains(line, call+"(") })
 }
 
-// attached waits until the kernel names a tracer of the process.
-func (t *tracer) attached(limit time.Duration) error {
+// waitUntilAttached waits until /proc shows that the process has a tracer.
+func (t *tracer) waitUntilAttached(limit time.Duration) error {
 	deadline := time.Now().Add(limit)
 	for {
-		status, err := os.ReadFile("/proc/" + strconv.Itoa(t.of.PID) + "/status")
+		status, err := os.ReadFile("/proc/" + strconv.Itoa(t.target.PID) + "/status")
 		if err == nil && !strings.Contains(string(status), "TracerPid:\t0\n") {
 			return nil
 		}
-		if errors.Is(err, os.ErrNotExist) || t.ended() {
+		if errors.Is(err, os.ErrNotExist) || t.hasExited() {
 			t.stop()
 			why := "the process or strace ended"
-			if said := t.said.Load(); said != nil {
+			if said := t.lastMessage.Load(); said != nil {
 				why = *said
 			}
-			return fmt.Errorf("cannot trace pid %d: %s", t.of.PID, why)
+			return fmt.Errorf("cannot trace pid %d: %s", t.target.PID, why)
 		}
 		if time.Now().After(deadline) {
 			t.stop()
-			return fmt.Errorf("cannot trace pid %d: not attached within %v", t.of.PID, limit)
+			return fmt.Errorf("cannot trace pid %d: not attached within %v", t.target.PID, limit)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
 }
 
-func (t *tracer) ended() bool {
+func (t *tracer) hasExited() bool {
 	select {
 	case <-t.done:
 		return true
@@ -99,7 +99,7 @@ func (t *tracer) ended() bool {
 	}
 }
 
-// stop detaches. Killed, strace lets go as well: the kernel sees to that.
+// stop detaches strace. If strace has to be killed, the kernel detaches it.
 func (t *tracer) stop() {
 	_ = t.cmd.Process.Signal(syscall.SIGTERM)
 	select {
@@ -108,5 +108,5 @@ func (t *tracer) stop() {
 		_ = t.cmd.Process.Kill()
 		<-t.done
 	}
-	_ = lab.Signal(t.of, syscall.SIGCONT) // in case that it was left stopped
+	_ = lab.Signal(t.target, syscall.SIGCONT) // in case it was left stopped
 }

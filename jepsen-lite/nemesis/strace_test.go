@@ -18,7 +18,7 @@ func TestStraceLines(t *testing.T) {
 		{"[pid 42] <... fdatasync resumed>)    = ?", true, false},
 	}
 	for _, tt := range tests {
-		if got := done(tt.line, []string{"fsync", "fdatasync"}, tt.delayed); got != tt.want {
+		if got := isInjectionLine(tt.line, []string{"fsync", "fdatasync"}, tt.delayed); got != tt.want {
 			t.Errorf("%q, delayed %v: got %v", tt.line, tt.delayed, got)
 		}
 	}

@@ -11,72 +11,73 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// kind is a Nemesis made of one function.
-type kind struct {
+// faultKind is a Nemesis that is defined by one function.
+type faultKind struct {
 	name, line string
 	needs      lab.Caps
-	target     Target // whom it is done to if nobody says
-	uses       uses
-	strike     func(ctx context.Context, s *strike) error
-	// big faults take the quorum or the whole cluster: mixed leaves them out.
-	big bool
+	target     Target // the default target
+	uses       resourceSet
+	inject     func(ctx context.Context, s *injection) error
+	// severe faults break the quorum or stop the whole cluster, so mixed leaves them out.
+	severe bool
 }
 
 // Name implements Nemesis.
-func (k kind) Name() string { return k.name }
+func (k faultKind) Name() string { return k.name }
 
 // Line implements Nemesis.
-func (k kind) Line() string { return k.line }
+func (k faultKind) Line() string { return k.line }
 
 // Needs implements Nemesis.
-func (k kind) Needs() lab.Caps { return k.needs }
+func (k faultKind) Needs() lab.Caps { return k.needs }
 
 // Inject implements Nemesis.
-func (k kind) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, target Target) (Fault, error) {
+func (k faultKind) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, target Target) (Fault, error) {
 	if !l.Can().Has(k.needs) {
 		return nil, &lab.Unable{Why: fmt.Sprintf("%s needs %v; the lab can %v", k.name, k.needs, l.Can())}
 	}
 	if target == Any {
 		target = k.target
 	}
-	s := &strike{lab: l, rng: rng, target: target, traces: Evidence{}, record: Record{Nemesis: k.name}}
-	if err := s.aim(ctx); err != nil {
+	s := &injection{lab: l, rng: rng, target: target, evidence: Evidence{}, record: Record{Nemesis: k.name}}
+	if err := s.chooseNodes(ctx); err != nil {
 		return nil, err
 	}
 	s.record.Start = time.Now()
-	if err := k.strike(ctx, s); err != nil {
+	if err := k.inject(ctx, s); err != nil {
 		s.failed = true
 		return nil, errors.Join(fmt.Errorf("cannot do %s: %w", k.name, err), s.Heal(context.WithoutCancel(ctx)))
 	}
 	return s, nil
 }
 
-// strike is one fault as it is done, and then the Fault.
-type strike struct {
+// injection is one fault while it is being injected. Afterwards it serves as the Fault.
+type injection struct {
 	lab    lab.Lab
 	rng    *rand.Rand
 	target Target
-	all    []lab.Node // that have not left
-	nodes  []lab.Node // those it is done to
+	all    []lab.Node // all nodes that have not left
+	nodes  []lab.Node // the nodes that the fault affects
 	leader lab.Node   // nil if nobody leads
 
-	loop loop
+	loop backgroundLoop
 
-	mu     sync.Mutex
-	record Record
-	traces Evidence
-	late   []func(Evidence) // traces that are counted when asked for
-	heals  []func(context.Context) error
-	healed bool
-	failed bool // it could not be done: healing takes back what there is of it
+	mu         sync.Mutex
+	record     Record
+	evidence   Evidence
+	collectors []func(Evidence) // update the evidence when it is read
+	healSteps  []func(context.Context) error
+	healed     bool
+	failed     bool // the injection failed, and healing undoes the part that was done
 }
 
-// aim chooses the nodes.
-func (s *strike) aim(ctx context.Context) error {
+// chooseNodes sets s.nodes according to the target.
+func (s *injection) chooseNodes(ctx context.Context) error {
 	for _, n := range s.lab.Nodes() {
 		if !n.Left() {
 			s.all = append(s.all, n)
@@ -122,8 +123,9 @@ func (s *strike) aim(ctx context.Context) error {
 	return nil
 }
 
-// says describes the fault, with the nodes that it is done to.
-func (s *strike) says(format string, args ...any) {
+// setDescription records the description of the fault and the affected nodes. It sets Traits.Quorum if
+// the other nodes are no majority.
+func (s *injection) setDescription(format string, args ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.record.What = fmt.Sprintf(format, args...)
@@ -131,14 +133,14 @@ func (s *strike) says(format string, args ...any) {
 	s.record.Traits.Quorum = s.record.Traits.Quorum || len(s.nodes) > (len(s.all)-1)/2
 }
 
-func (s *strike) traits(f func(*Traits)) {
+func (s *injection) updateTraits(f func(*Traits)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f(&s.record.Traits)
 }
 
-// effect says what is so for nodes from now until the function it gives is called.
-func (s *strike) effect(kind history.EffectKind, nodes []lab.Node) (over func()) {
+// beginEffect records an effect on nodes that lasts until the returned function is called.
+func (s *injection) beginEffect(kind history.EffectKind, nodes []lab.Node) (over func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	i := len(s.record.Effects)
@@ -150,29 +152,30 @@ func (s *strike) effect(kind history.EffectKind, nodes []lab.Node) (over func())
 	}
 }
 
-// saw counts a trace.
-func (s *strike) saw(what string, n uint64) {
+// addEvidence adds n to the evidence counter what.
+func (s *injection) addEvidence(what string, n uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.traces[what] += n
+	s.evidence[what] += n
 }
 
-// later counts traces when they are asked for, and for the last time at Heal.
-func (s *strike) later(f func(Evidence)) { s.late = append(s.late, f) }
+// addEvidenceCollector registers f to update the evidence whenever it is read, and for the last time in
+// Heal.
+func (s *injection) addEvidenceCollector(f func(Evidence)) { s.collectors = append(s.collectors, f) }
 
-// undo adds a step of healing; steps are done last first.
-func (s *strike) undo(f func(context.Context) error) { s.heals = append(s.heals, f) }
+// onHeal adds a step to Heal. The steps run in reverse order.
+func (s *injection) onHeal(f func(context.Context) error) { s.healSteps = append(s.healSteps, f) }
 
-// revive lets healing start those of the nodes that are down by then. One that was
-// down before is another fault's, which may still be in force when this one could
-// not be done.
-func (s *strike) revive() {
+// restartNodesOnHeal makes Heal start the affected nodes that are down by then. If the injection fails,
+// Heal skips the nodes that were already down, because they belong to another fault that may still be
+// active.
+func (s *injection) restartNodesOnHeal() {
 	down := make(map[string]bool)
 	for _, n := range s.nodes {
 		_, err := n.Keeper()
 		down[n.Name()] = err != nil
 	}
-	s.undo(func(ctx context.Context) error {
+	s.onHeal(func(ctx context.Context) error {
 		var errs []error
 		for _, n := range s.nodes {
 			if s.failed && down[n.Name()] {
@@ -187,7 +190,7 @@ func (s *strike) revive() {
 }
 
 // Record implements Fault.
-func (s *strike) Record() Record {
+func (s *injection) Record() Record {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.record
@@ -195,19 +198,18 @@ func (s *strike) Record() Record {
 	return r
 }
 
-// Heal implements Fault. Steps that failed are tried again when it is called
-// again.
-func (s *strike) Heal(ctx context.Context) error {
+// Heal implements Fault. A later call retries the steps that failed.
+func (s *injection) Heal(ctx context.Context) error {
 	if s.healed {
 		return nil
 	}
-	errs := []error{s.loop.end()}
-	s.count()
-	for i := len(s.heals) - 1; i >= 0; i-- {
-		if err := s.heals[i](ctx); err != nil {
+	errs := []error{s.loop.stop()}
+	s.collectEvidence()
+	for i := len(s.healSteps) - 1; i >= 0; i-- {
+		if err := s.healSteps[i](ctx); err != nil {
 			errs = append(errs, err)
 		} else {
-			s.heals = slices.Delete(s.heals, i, i+1)
+			s.healSteps = slices.Delete(s.healSteps, i, i+1)
 		}
 	}
 	err := errors.Join(errs...)
@@ -218,33 +220,32 @@ func (s *strike) Heal(ctx context.Context) error {
 	return err
 }
 
-func (s *strike) count() {
+func (s *injection) collectEvidence() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, f := range s.late {
-		f(s.traces)
+	for _, f := range s.collectors {
+		f(s.evidence)
 	}
 }
 
 // Evidence implements Fault.
-func (s *strike) Evidence() Evidence {
+func (s *injection) Evidence() Evidence {
 	if !s.healed {
-		s.count()
+		s.collectEvidence()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return maps.Clone(s.traces)
+	return maps.Clone(s.evidence)
 }
 
-// loop is a goroutine that does something again and again until the end.
-type loop struct {
+// backgroundLoop repeats a step in a goroutine until it is stopped.
+type backgroundLoop struct {
 	quit chan struct{}
 	done chan error
 }
 
-// start calls step with a channel that is closed at the end, until it says that
-// it is over.
-func (l *loop) start(step func(quit <-chan struct{}) (more bool, err error)) {
+// start calls step repeatedly until it returns false or an error. The channel quit is closed by stop.
+func (l *backgroundLoop) start(step func(quit <-chan struct{}) (more bool, err error)) {
 	quit, done := make(chan struct{}), make(chan error, 1)
 	l.quit, l.done = quit, done
 	go func() {
@@ -258,7 +259,7 @@ func (l *loop) start(step func(quit <-chan struct{}) (more bool, err error)) {
 	}()
 }
 
-func (l *loop) end() error {
+func (l *backgroundLoop) stop() error {
 	if l.quit == nil {
 		return nil
 	}
@@ -267,8 +268,8 @@ func (l *loop) end() error {
 	return <-l.done
 }
 
-// rest waits, and tells whether the end came first.
-func rest(quit <-chan struct{}, d time.Duration) (over bool) {
+// sleepOrQuit sleeps for d, and reports whether quit was closed first.
+func sleepOrQuit(quit <-chan struct{}, d time.Duration) (over bool) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -287,17 +288,9 @@ func namesOf(nodes []lab.Node) []string {
 	return names
 }
 
-// list is names as one says them.
-func list(nodes []lab.Node) string {
-	names := namesOf(nodes)
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	last := len(names) - 1
-	return strings.Join(names[:last], ", ") + " and " + names[last]
-}
+// formatNodeNames returns "n1", "n1 and n2" or "n1, n2 and n3".
+func formatNodeNames(nodes []lab.Node) string { return textutil.AndList(namesOf(nodes)) }
 
-// between draws a duration.
-func (s *strike) between(low, high time.Duration) time.Duration {
+func (s *injection) randomDuration(low, high time.Duration) time.Duration {
 	return low + time.Duration(s.rng.Int64N(int64(high-low)+1))
 }

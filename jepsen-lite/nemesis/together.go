@@ -13,24 +13,24 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// uses are what a nemesis holds in its hands while its fault is in force. Two that
-// use the same would undo each other's work when they heal.
-type uses uint8
+// resourceSet is what a nemesis controls while its fault is active. Two faults that share a resource
+// would undo each other's work when they heal.
+type resourceSet uint8
 
 const (
-	theLinks   uses = 1 << iota // the switch's rules
-	theLives                    // whether processes of nodes are there
-	theRunning                  // whether processes of nodes are stopped
-	theDisk
-	theClock
+	usesLinks           resourceSet = 1 << iota // the switch's rules
+	usesProcessLifetime                         // whether processes of nodes exist
+	usesProcessState                            // whether processes of nodes are stopped
+	usesDisk
+	usesClock
 )
 
-var useNames = []string{"set the rules of links", "end and start processes of nodes", "stop processes of nodes or need them running", "work on disks", "set clocks"}
+var resourceDescriptions = []string{"set the rules of links", "end and start processes of nodes", "stop processes of nodes or need them running", "work on disks", "set clocks"}
 
 // String names what two faults have in common.
-func (u uses) String() string {
+func (u resourceSet) String() string {
 	var names []string
-	for i, name := range useNames {
+	for i, name := range resourceDescriptions {
 		if u&(1<<i) != 0 {
 			names = append(names, name)
 		}
@@ -38,12 +38,12 @@ func (u uses) String() string {
 	return strings.Join(names, ", ")
 }
 
-// Together is the nemesis of faults at once, each with its target. The error says
-// why some of them cannot be.
+// Together returns a nemesis that injects all faults at once, each with its target. It returns an error
+// if some of them cannot be combined.
 func Together(all []Nemesis, targets []Target) (Nemesis, error) {
-	var t together
+	var t combinedNemesis
 	for i, n := range all {
-		k, ok := n.(kind)
+		k, ok := n.(faultKind)
 		if !ok || k.uses == 0 {
 			return nil, fmt.Errorf("cannot do %s with another at once", n.Name())
 		}
@@ -51,7 +51,7 @@ func Together(all []Nemesis, targets []Target) (Nemesis, error) {
 			if both := k.uses & other.uses; both != 0 {
 				return nil, fmt.Errorf("cannot do %s and %s at once: both %v", other.name, k.name, both)
 			}
-			if why := forbidden(other.name, k.name); why != "" {
+			if why := whyIncompatible(other.name, k.name); why != "" {
 				return nil, fmt.Errorf("cannot do %s and %s at once: %s", other.name, k.name, why)
 			}
 		}
@@ -60,27 +60,27 @@ func Together(all []Nemesis, targets []Target) (Nemesis, error) {
 	return t, nil
 }
 
-// forbidden says why two may not meet although their hands are free: what they do
-// together is outside of what is promised.
-func forbidden(a, b string) string {
-	if a != "pause-keeper" {
-		a, b = b, a
+// whyIncompatible returns why two faults that share no resource must still not overlap, or "" if they
+// may. The guarantees do not cover such a combination.
+func whyIncompatible(nameA, nameB string) string {
+	if nameA != "pause-keeper" {
+		nameA, nameB = nameB, nameA
 	}
-	ends := []string{"kill-agent", "kill-leader-agent", "disk-full"} // the agent alone
-	if a == "pause-keeper" && slices.Contains(ends, b) {
+	killsOnlyAgent := []string{"kill-agent", "kill-leader-agent", "disk-full"}
+	if nameA == "pause-keeper" && slices.Contains(killsOnlyAgent, nameB) {
 		return "with the agent dead and the keeper stopped nobody is left who could end a child (the limit of P13)"
 	}
 	return ""
 }
 
-// together does each kind once, one soon after the other, so that they overlap.
-type together struct {
-	kinds   []kind
+// combinedNemesis injects each of its kinds once, in quick succession, so that they overlap.
+type combinedNemesis struct {
+	kinds   []faultKind
 	targets []Target
 }
 
 // Name implements Nemesis.
-func (t together) Name() string {
+func (t combinedNemesis) Name() string {
 	names := make([]string, len(t.kinds))
 	for i, k := range t.kinds {
 		names[i] = k.name
@@ -89,10 +89,10 @@ func (t together) Name() string {
 }
 
 // Line implements Nemesis.
-func (t together) Line() string { return "faults that overlap" }
+func (t combinedNemesis) Line() string { return "faults that overlap" }
 
 // Needs implements Nemesis.
-func (t together) Needs() (needs lab.Caps) {
+func (t combinedNemesis) Needs() (needs lab.Caps) {
 	for _, k := range t.kinds {
 		needs |= k.needs
 	}
@@ -100,20 +100,20 @@ func (t together) Needs() (needs lab.Caps) {
 }
 
 const (
-	// stagger is how long after one fault the next one comes at most: less than
-	// any lease, or the cluster would be done with the first.
-	stagger = time.Second
-	// draws is how often a part is tried: the node drawn may be one that the part
-	// before has brought down.
-	draws = 4
+	// maxStagger is the longest time between two overlapping faults. It is shorter than any lease, or
+	// the cluster would already have dealt with the first fault.
+	maxStagger = time.Second
+	// maxInjectAttempts is how often a part is tried, since it may choose a node that the previous part
+	// brought down.
+	maxInjectAttempts = 4
 )
 
-// Inject implements Nemesis: all of them, or none.
-func (t together) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, _ Target) (Fault, error) {
-	s := several{name: t.Name()}
+// Inject implements Nemesis. It injects all faults or none.
+func (t combinedNemesis) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, _ Target) (Fault, error) {
+	s := combinedFault{name: t.Name()}
 	for i, k := range t.kinds {
 		f, err := k.Inject(ctx, l, rng, t.targets[i])
-		for n := 1; err != nil && n < draws && ctx.Err() == nil; n++ {
+		for n := 1; err != nil && n < maxInjectAttempts && ctx.Err() == nil; n++ {
 			f, err = k.Inject(ctx, l, rng, t.targets[i])
 		}
 		if err != nil {
@@ -121,25 +121,25 @@ func (t together) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, _ Targe
 		}
 		s.parts = append(s.parts, f)
 		if i < len(t.kinds)-1 {
-			rest(ctx.Done(), time.Duration(rng.Int64N(int64(stagger))))
+			sleepOrQuit(ctx.Done(), time.Duration(rng.Int64N(int64(maxStagger))))
 		}
 	}
-	s.shuffle(rng)
+	s.shuffleHealOrder(rng)
 	return s, nil
 }
 
-// several are faults as one.
-type several struct {
+// combinedFault is a Fault that consists of several faults.
+type combinedFault struct {
 	name  string
 	parts []Fault
-	order []int // in which they heal
+	order []int // the order in which the parts heal
 }
 
-// shuffle draws which heals first: what one hides may come to light by either.
-func (s *several) shuffle(rng *rand.Rand) { s.order = rng.Perm(len(s.parts)) }
+// shuffleHealOrder randomizes which part heals first, because each order may expose different bugs.
+func (s *combinedFault) shuffleHealOrder(rng *rand.Rand) { s.order = rng.Perm(len(s.parts)) }
 
-// Record implements Fault: what is said of all. Each has more to say: see Parts.
-func (s several) Record() Record {
+// Record implements Fault. It summarizes the parts; Parts returns their details.
+func (s combinedFault) Record() Record {
 	sum := Record{Nemesis: s.name}
 	var what []string
 	for i, f := range s.parts {
@@ -158,7 +158,7 @@ func (s several) Record() Record {
 }
 
 // Heal implements Fault.
-func (s several) Heal(ctx context.Context) error {
+func (s combinedFault) Heal(ctx context.Context) error {
 	var errs []error
 	for i := range s.parts {
 		if s.order != nil {
@@ -169,9 +169,9 @@ func (s several) Heal(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// Evidence implements Fault. A part that left no trace is named, and makes all of
-// it unreal.
-func (s several) Evidence() Evidence {
+// Evidence implements Fault. If a part has no evidence, the result only names that part, and is not
+// Real.
+func (s combinedFault) Evidence() Evidence {
 	sum := Evidence{}
 	for _, f := range s.parts {
 		e := f.Evidence()
@@ -189,11 +189,10 @@ type Part struct {
 	Evidence Evidence
 }
 
-// Parts takes a fault apart: what came alone is one part. In company nothing is
-// benign, and nodes of which each part leaves a majority alone may be too many
-// together.
+// Parts splits a fault into its parts. A single fault is one part. No part of a combination is benign,
+// and a combination may break the quorum even if none of its parts does.
 func Parts(f Fault, nodes int) []Part {
-	s, ok := f.(several)
+	s, ok := f.(combinedFault)
 	if !ok || len(s.parts) == 1 {
 		if ok {
 			f = s.parts[0]
