@@ -10,9 +10,8 @@ type call struct {
 	answer     history.Op // the outcome, if there is one
 }
 
-// calls pairs invocations with outcomes. An operation that never ended may have
-// been done.
-func (in *Input) calls() []call {
+// pairCalls pairs each invocation with its outcome. An operation that never ended may have taken effect.
+func (in *Input) pairCalls() []call {
 	var all []call
 	open := make(map[string]int)
 	for _, op := range in.Ops {
@@ -34,8 +33,8 @@ func (in *Input) calls() []call {
 	return all
 }
 
-// changes tells whether an operation changes anything.
-func changes(k history.Kind) bool {
+// isMutation reports whether an operation of kind k changes the cluster's state.
+func isMutation(k history.Kind) bool {
 	switch k {
 	case history.Write, history.Delete, history.Swap, history.Add, history.Start, history.Stop, history.Pause, history.Resume,
 		history.Reset:
@@ -44,9 +43,9 @@ func changes(k history.Kind) bool {
 	return false
 }
 
-// written are the users' commands in the log that were carried out, by who asked:
-// the operation.
-func (in *Input) written() map[string][]history.Command {
+// appliedCommandsByOp returns the commands in the log that were not refused, by the ID of the operation
+// that sent them.
+func (in *Input) appliedCommandsByOp() map[string][]history.Command {
 	byOp := make(map[string][]history.Command)
 	for _, c := range in.Log.Commands {
 		if c.Error == "" {

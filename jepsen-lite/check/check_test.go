@@ -103,7 +103,7 @@ func (in *Input) op(at int, node string, kind history.Kind, key, value string, e
 	in.Ops = append(in.Ops, op)
 	op.Time, op.Type = ms(at+10), end
 	in.Ops = append(in.Ops, op)
-	if changes(kind) && end == history.OK {
+	if isMutation(kind) && end == history.OK {
 		in.Log.Commands = append(in.Log.Commands, history.Command{Index: uint64(at / 100), By: id, Request: id, Type: "apply"})
 	}
 	return &in.Ops[len(in.Ops)-1]
@@ -551,8 +551,8 @@ func TestCheckers(t *testing.T) {
 		}, ""},
 		{"health", "nobody asked at all", func(in *Input) { in.Probes = nil }, "vacuous"},
 
-		{"logs", "a panic", func(in *Input) { in.line("n1", "panic: runtime error: index out of range") }, "n1: panic"},
-		{"logs", "a race", func(in *Input) { in.line("n1", "WARNING: DATA RACE") }, "DATA RACE"},
+		{"logs", "a panic", func(in *Input) { in.scanLogLine("n1", "panic: runtime error: index out of range") }, "n1: panic"},
+		{"logs", "a race", func(in *Input) { in.scanLogLine("n1", "WARNING: DATA RACE") }, "DATA RACE"},
 		{"logs", "no logs", func(in *Input) { in.Read = 0 }, "vacuous"},
 	} {
 		t.Run(tt.checker+"/"+tt.name, func(t *testing.T) {

@@ -7,16 +7,16 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// durability is P2, by the log and by lists: what was acknowledged is there for
-// ever, what was refused is not.
-func durability(in *Input, v *Verdict) {
-	calls := in.calls()
-	acked, lists := in.logged(calls, v), 0
-	written, lost := in.written(), 0
+// checkDurability checks P2 against the log and against lists of the set: an acknowledged command is
+// never lost, and a refused command has no effect.
+func checkDurability(in *Input, v *Verdict) {
+	calls := in.pairCalls()
+	acked, lists := in.checkCallsAgainstLog(calls, v), 0
+	written, lost := in.appliedCommandsByOp(), 0
 	added := make(map[string]history.Time) // since when an element must be there
 	possible := make(map[string]bool)
 	for _, c := range calls {
-		if c.outcome == history.OK && changes(c.Kind) && in.lost(c, written) {
+		if c.outcome == history.OK && isMutation(c.Kind) && in.wasLostInRecovery(c, written) {
 			lost++
 			possible[c.Value] = possible[c.Value] || c.Kind == history.Add
 			continue
@@ -36,37 +36,37 @@ func durability(in *Input, v *Verdict) {
 		}
 		lists++
 		final = final || c.Final
-		in.list(c, added, possible, v)
+		in.checkListResult(c, added, possible, v)
 	}
-	v.need(acked > 0, "no command was acknowledged")
+	v.requireCoverage(acked > 0, "no command was acknowledged")
 	if len(possible) > 0 {
-		v.need(final, "the set was not read at the end")
+		v.requireCoverage(final, "the set was not read at the end")
 	}
-	v.count("acknowledged commands", acked)
-	v.count("elements", len(added))
-	v.count("lists", lists)
-	v.count("lost in a recovery", lost)
+	v.addCount("acknowledged commands", acked)
+	v.addCount("elements", len(added))
+	v.addCount("lists", lists)
+	v.addCount("lost in a recovery", lost)
 }
 
-// logged compares commands with the log: those acknowledged are in it, those
-// refused are not, and none is in it twice.
-func (in *Input) logged(calls []call, v *Verdict) (acked int) {
+// checkCallsAgainstLog checks that acknowledged commands are in the log, that refused commands are not,
+// and that no command is in it twice.
+func (in *Input) checkCallsAgainstLog(calls []call, v *Verdict) (acked int) {
 	if !in.Log.Complete {
-		v.bad("vacuous: no disk has the whole log")
+		v.addFinding("vacuous: no disk has the whole log")
 		return 0
 	}
-	written := in.written()
+	written := in.appliedCommandsByOp()
 	for _, c := range calls {
-		n := distinct(written[c.ID])
+		n := countDistinctRequests(written[c.ID])
 		switch {
-		case !changes(c.Kind):
+		case !isMutation(c.Kind):
 		case n > 1:
-			v.bad("%s %s %s (%s) was carried out %d times", c.Kind, c.Key, c.Value, c.ID, n)
-		case c.outcome == history.OK && n == 0 && in.lost(c, written):
+			v.addFinding("%s %s %s (%s) was carried out %d times", c.Kind, c.Key, c.Value, c.ID, n)
+		case c.outcome == history.OK && n == 0 && in.wasLostInRecovery(c, written):
 		case c.outcome == history.OK && n == 0:
-			v.bad("%s %s %s (%s) was acknowledged by %s and is not in the log", c.Kind, c.Key, c.Value, c.ID, c.Node)
+			v.addFinding("%s %s %s (%s) was acknowledged by %s and is not in the log", c.Kind, c.Key, c.Value, c.ID, c.Node)
 		case c.outcome == history.Fail && n > 0:
-			v.bad("%s %s %s (%s) was refused by %s (%s) and carried out", c.Kind, c.Key, c.Value, c.ID, c.Node, c.answer.Error)
+			v.addFinding("%s %s %s (%s) was refused by %s (%s) and carried out", c.Kind, c.Key, c.Value, c.ID, c.Node, c.answer.Error)
 		case c.outcome == history.OK:
 			acked++
 		}
@@ -74,9 +74,9 @@ func (in *Input) logged(calls []call, v *Verdict) (acked int) {
 	return acked
 }
 
-// distinct counts commands by their request: a repeat of one is answered from
-// memory.
-func distinct(commands []history.Command) int {
+// countDistinctRequests counts each request once, because a repeated request is answered from memory and
+// not applied again.
+func countDistinctRequests(commands []history.Command) int {
 	requests := make(map[string]bool)
 	for _, c := range commands {
 		requests[c.Request] = true
@@ -84,34 +84,33 @@ func distinct(commands []history.Command) int {
 	return len(requests)
 }
 
-func (in *Input) list(c call, added map[string]history.Time, possible map[string]bool, v *Verdict) {
+func (in *Input) checkListResult(c call, added map[string]history.Time, possible map[string]bool, v *Verdict) {
 	has := make(map[string]bool)
 	for _, value := range c.answer.Values {
 		has[value] = true
 		if !possible[value] {
-			v.bad("a list of %s (%s) has %s, which was refused or never added", c.Node, c.ID, value)
+			v.addFinding("a list of %s (%s) has %s, which was refused or never added", c.Node, c.ID, value)
 		}
 	}
 	for value, since := range added {
 		if since < c.Time && !has[value] {
-			v.bad("a list of %s (%s) lacks %s, which was acknowledged before", c.Node, c.ID, value)
+			v.addFinding("a list of %s (%s) lacks %s, which was acknowledged before", c.Node, c.ID, value)
 		}
 	}
 }
 
-// toggle is an operator's order to stop or start a child, or to pause or resume it, as the
-// log has it.
+// toggle is an operator's command in the log that stops, starts, pauses or resumes a child.
 type toggle struct {
 	index uint64
 	stop  bool
 }
 
-// orders are all of one child.
-type orders []toggle
+// toggleHistory holds the toggles of one child, in log order.
+type toggleHistory []toggle
 
-// stoppedAt tells whether the child was stopped for all of an entry of the log: by
-// an earlier one, and not started in it.
-func (o orders) stoppedAt(index uint64) (stopped bool) {
+// isStoppedAt reports whether an earlier log entry stopped the child, and the entry at index did not
+// start it.
+func (o toggleHistory) isStoppedAt(index uint64) (stopped bool) {
 	for _, order := range o {
 		switch {
 		case order.index < index:
@@ -123,18 +122,23 @@ func (o orders) stoppedAt(index uint64) (stopped bool) {
 	return stopped
 }
 
-// stopped is P11: after an operator's stop nothing of the child begins, until an
-// operator's start. Order and decisions are the log's, lives are the witnesses'.
-func stopped(in *Input, v *Verdict) { in.still(v, history.Stop, history.Start, "stopped") }
+// checkStopped checks P11: after an operator's stop, no process of the child starts until an operator's
+// start. It checks both the decisions in the log and the lives that witnesses reported.
+func checkStopped(in *Input, v *Verdict) {
+	in.checkNoStartsBetween(v, history.Stop, history.Start, "stopped")
+}
 
-// paused is the same of a pause: what runs goes on, and nothing follows its end until the
-// resume. Its children end by themselves, so that there is something to follow.
-func paused(in *Input, v *Verdict) { in.still(v, history.Pause, history.Resume, "paused") }
+// checkPaused checks P11 for a pause: a running process continues, but is not replaced until the resume.
+// The workload's paused children crash by script, so that there are exits to test this with.
+func checkPaused(in *Input, v *Verdict) {
+	in.checkNoStartsBetween(v, history.Pause, history.Resume, "paused")
+}
 
-// still: nothing of a child begins between two orders.
-func (in *Input) still(v *Verdict, from, to history.Kind, word string) {
-	byPath := in.orders(from, to)
-	lives := in.lives()
+// checkNoStartsBetween checks that no child starts between an operation of kind from and the next of
+// kind to. word names that state in findings.
+func (in *Input) checkNoStartsBetween(v *Verdict, from, to history.Kind, word string) {
+	byPath := in.togglesByChild(from, to)
+	lives := in.livesByChild()
 	stops, seen := 0, 0
 	for path, all := range byPath {
 		for _, o := range all {
@@ -143,31 +147,31 @@ func (in *Input) still(v *Verdict, from, to history.Kind, word string) {
 			}
 		}
 		for _, d := range in.Log.Decisions {
-			if d.Path == path && begins(d) && all.stoppedAt(d.Index) {
-				v.bad("%s was %s, and decided to begin at index %d: %s", path, word, d.Index, d.Sentence)
+			if d.Path == path && startsNewLife(d) && all.isStoppedAt(d.Index) {
+				v.addFinding("%s was %s, and decided to begin at index %d: %s", path, word, d.Index, d.Sentence)
 			}
 		}
 		for _, l := range lives[path] {
 			seen++
-			if index := tree.Epoch(l.Epoch).Index(); all.stoppedAt(index) && !in.undone(l.Time, index) {
-				v.bad("%s was %s, and began on %s by a decision after that (epoch %d)", path, word, l.Node, l.Epoch)
+			if index := tree.Epoch(l.Epoch).Index(); all.isStoppedAt(index) && !in.wasUndoneByRecovery(l.Time, index) {
+				v.addFinding("%s was %s, and began on %s by a decision after that (epoch %d)", path, word, l.Node, l.Epoch)
 			}
 		}
 	}
-	v.need(stops > 0, "nothing was %s", word)
-	v.count(string(from)+"s", stops)
-	v.count("lives of what was "+word, seen)
+	v.requireCoverage(stops > 0, "nothing was %s", word)
+	v.addCount(string(from)+"s", stops)
+	v.addCount("lives of what was "+word, seen)
 }
 
-// orders are those of two kinds, of every child, in the order of the log.
-func (in *Input) orders(stop, start history.Kind) map[string]orders {
+// togglesByChild returns the applied commands of the two kinds, by child and in log order.
+func (in *Input) togglesByChild(stop, start history.Kind) map[string]toggleHistory {
 	asked := make(map[string]call)
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		if c.Kind == stop || c.Kind == start {
 			asked[c.ID] = c
 		}
 	}
-	byPath := make(map[string]orders)
+	byPath := make(map[string]toggleHistory)
 	for _, cmd := range in.Log.Commands {
 		if c, ok := asked[cmd.By]; ok && cmd.Error == "" {
 			byPath[c.Key] = append(byPath[c.Key], toggle{cmd.Index, c.Kind == stop})
@@ -176,8 +180,8 @@ func (in *Input) orders(stop, start history.Kind) map[string]orders {
 	return byPath
 }
 
-// begins tells whether a decision makes a new life.
-func begins(d tree.Decision) bool {
+// startsNewLife reports whether a decision starts a new process.
+func startsNewLife(d tree.Decision) bool {
 	switch d.Verdict {
 	case tree.VerdictStart, tree.VerdictRestart, tree.VerdictMove:
 		return d.Epoch == d.Stamp.Epoch()
@@ -185,26 +189,26 @@ func begins(d tree.Decision) bool {
 	return false
 }
 
-// minority is P12: a node that surely reaches no majority acknowledges nothing.
-// What it was asked before the cut, or answers after it, does not count.
-func minority(in *Input, v *Verdict) {
-	tried, cuts := 0, in.effects(history.CutOff)
-	for _, c := range in.calls() {
+// checkMinority checks P12: a node that certainly reaches no majority acknowledges nothing. Requests
+// from before the cut and responses after it do not count.
+func checkMinority(in *Input, v *Verdict) {
+	tried, cuts := 0, in.effectsOfKind(history.CutOff)
+	for _, c := range in.pairCalls() {
 		for _, e := range cuts {
-			if !slices.Contains(e.Nodes, c.Node) || c.Time < e.From+afterCut || c.Time > e.To {
+			if !slices.Contains(e.Nodes, c.Node) || c.Time < e.From+inFlightTime || c.Time > e.To {
 				continue
 			}
 			tried++
 			if c.outcome == history.OK && c.returned < e.To {
-				v.bad("%s, cut off with %v, acknowledged %s %s %s (%s)", c.Node, e.Nodes, c.Kind, c.Key, c.Value, c.ID)
+				v.addFinding("%s, cut off with %v, acknowledged %s %s %s (%s)", c.Node, e.Nodes, c.Kind, c.Key, c.Value, c.ID)
 			}
 		}
 	}
-	v.need(len(cuts) > 0, "no node was cut off from the majority")
-	v.need(len(cuts) == 0 || tried > 0, "no node that was cut off was asked anything")
-	v.count("cuts", len(cuts))
-	v.count("operations asked of the cut off", tried)
+	v.requireCoverage(len(cuts) > 0, "no node was cut off from the majority")
+	v.requireCoverage(len(cuts) == 0 || tried > 0, "no node that was cut off was asked anything")
+	v.addCount("cuts", len(cuts))
+	v.addCount("operations asked of the cut off", tried)
 }
 
-// afterCut is when what was on its way at the cut has surely arrived.
-const afterCut = history.Time(500e6)
+// inFlightTime is the time after a cut by which all packets in flight have arrived.
+const inFlightTime = history.Time(500e6)

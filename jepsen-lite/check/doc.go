@@ -1,25 +1,22 @@
-// Package check judges runs. A checker is a pure function of what a run left
-// behind (package history): one verdict for one promise, with the counts that it
-// rests on.
+// Package check decides whether a run was valid. A checker is a pure function of the files of a run
+// (package history). It returns one verdict for one promise, with the counts that the verdict rests on.
 //
 // # Guarantees
 //
-//   - A checker that had nothing to look at says so and fails: a run without a
-//     fault that left a trace, without an operation that succeeded, or without a
-//     life, proves nothing (vacuity).
-//   - Verdicts depend on the files of the run alone, so an old run can be judged
-//     again, by a better checker too.
+//   - A checker that had nothing to check fails as "vacuous". A run proves nothing if
+//     no fault took effect, no operation succeeded or no child ran.
+//   - Verdicts depend only on the files of the run, so an old run can be checked
+//     again, even by an improved checker.
 //   - A finding names the operation, life, fault or log entry that it is about.
 //
 // # Limits
 //
-// Lives are seen to 20 ms (package witness). An operation without a clear outcome
-// is taken to have happened at any time after it was asked, or, where the whole
-// log is at hand, not at all if it is not in it. Whether the log itself is right
-// is for equality and linearizable to say: the one compares all disks, the other
-// trusts none.
+// Lives are observed with a resolution of 20 ms (package witness). An operation with an unknown outcome
+// may have taken effect at any time after its invocation. If the complete log is available and lacks the
+// operation, it is assumed to have had no effect. Two checkers cover the log itself: "equality" compares
+// all disks, and "linearizable" checks the responses that clients received.
 //
 // # Tests
 //
-// Each checker has histories made by hand, good ones and bad ones.
+// Each checker is tested with hand-written valid and invalid histories.
 package check

@@ -8,14 +8,14 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// evidence is about the run itself: it judged something only if each fault left
-// a trace, every nemesis struck, and operations succeeded.
-func evidence(in *Input, v *Verdict) {
+// checkEvidence checks that the run tested something: each fault took effect, each nemesis was used, and
+// operations succeeded.
+func checkEvidence(in *Input, v *Verdict) {
 	struck := make(map[string]int)
 	traces := uint64(0)
 	for _, f := range in.Faults {
 		struck[f.Name()]++
-		v.need(f.Real(), "%s (%s) left no trace", f.Nemesis, f.What)
+		v.requireCoverage(f.Real(), "%s (%s) left no trace", f.Nemesis, f.What)
 		for _, n := range f.Evidence {
 			traces += n
 		}
@@ -23,14 +23,14 @@ func evidence(in *Input, v *Verdict) {
 	for _, asked := range in.Run.Nemeses {
 		n := 0
 		for name, times := range struck { // order-free: a sum
-			if stands(asked, name) {
+			if matchesNemesisName(asked, name) {
 				n += times
 			}
 		}
-		v.need(n > 0, "%s never struck", asked)
+		v.requireCoverage(n > 0, "%s never struck", asked)
 	}
 	ok, failed, unknown := 0, 0, 0
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		switch c.outcome {
 		case history.OK:
 			ok++
@@ -40,26 +40,26 @@ func evidence(in *Input, v *Verdict) {
 			unknown++
 		}
 	}
-	v.need(ok >= 20, "%d operations succeeded", ok)
-	v.count("faults", len(in.Faults))
-	v.count("traces", int(traces))
-	v.count("operations ok", ok)
-	v.count("failed", failed)
-	v.count("unknown", unknown)
+	v.requireCoverage(ok >= 20, "%d operations succeeded", ok)
+	v.addCount("faults", len(in.Faults))
+	v.addCount("traces", int(traces))
+	v.addCount("operations ok", ok)
+	v.addCount("failed", failed)
+	v.addCount("unknown", unknown)
 }
 
-// stands tells whether a word stands for a nemesis: it is its name or the
-// beginning of it, or each part is of those that came at once.
-func stands(word, name string) bool {
+// matchesNemesisName reports whether a word of --nemesis selects name. The word is the name, or its
+// beginning up to a hyphen. Combinations are compared part by part.
+func matchesNemesisName(word, name string) bool {
 	words, names := strings.Split(word, "+"), strings.Split(name, "+")
 	return slices.EqualFunc(words, names, func(w, n string) bool { return n == w || strings.HasPrefix(n, w+"-") })
 }
 
-// availability: once all has settled, requests are answered as before.
-func availability(in *Input, v *Verdict) {
+// checkAvailability checks that requests succeed again once the cluster has settled.
+func checkAvailability(in *Input, v *Verdict) {
 	type phase struct{ ok, all int }
 	var before, during, after phase
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		if c.Final {
 			continue
 		}
@@ -71,26 +71,27 @@ func availability(in *Input, v *Verdict) {
 			p = &after
 		}
 		p.all++
-		if c.answered() {
+		if c.wasServed() {
 			p.ok++
 		}
 	}
-	v.need(before.ok > 0, "no operation succeeded before the faults")
-	v.need(after.all >= 5, "%d operations after all had settled", after.all)
+	v.requireCoverage(before.ok > 0, "no operation succeeded before the faults")
+	v.requireCoverage(after.all >= 5, "%d operations after all had settled", after.all)
 	if 100*after.ok < 95*after.all {
-		v.bad("%d of %d operations succeeded after all had settled", after.ok, after.all)
+		v.addFinding("%d of %d operations succeeded after all had settled", after.ok, after.all)
 	}
 	for _, p := range []struct {
 		name string
 		phase
 	}{{"before", before}, {"during", during}, {"after", after}} {
-		v.count("ok "+p.name, p.ok)
-		v.count("asked "+p.name, p.all)
+		v.addCount("ok "+p.name, p.ok)
+		v.addCount("asked "+p.name, p.all)
 	}
 }
 
-// answered: the cluster did what was asked, or said rightly that there is nothing to do.
-func (c *call) answered() bool {
+// wasServed reports whether the cluster did what was asked, or correctly responded that there was
+// nothing to do.
+func (c *call) wasServed() bool {
 	if c.outcome != history.Fail {
 		return c.outcome == history.OK
 	}
@@ -103,67 +104,67 @@ func (c *call) answered() bool {
 	return false
 }
 
-// Slack of resources: what may remain over what was used before the faults.
+// How much more an agent may use at the end than before the faults.
 const (
-	moreFiles   = 64
-	moreThreads = 32
-	moreMemory  = 96 << 20
-	// childFiles is what an agent has open for each child that has come to its node: two pipes.
-	childFiles = 2
+	extraFilesAllowed   = 64
+	extraThreadsAllowed = 32
+	extraMemoryAllowed  = 96 << 20
+	// filesPerChild is what an agent holds open for each child that has moved to its node: two pipes.
+	filesPerChild = 2
 )
 
-// resources compares what agents use at the end with what they used before the
-// faults, over all nodes: after a restart a node begins low.
-func resources(in *Input, v *Verdict) {
+// checkResources compares each agent's usage at the end with the highest usage of any agent before the
+// faults. It uses the highest because a node starts low after a restart.
+func checkResources(in *Input, v *Verdict) {
 	base, end := history.Sample{}, make(map[string]history.Sample)
 	most := history.Sample{}
 	for _, s := range in.Samples {
 		if s.Time < in.Run.Faults {
-			base = larger(base, s)
+			base = maxOfEachField(base, s)
 		}
 		if s.Time >= in.Run.Healed {
 			end[s.Node] = s // the last counts
 		}
-		most = larger(most, s)
+		most = maxOfEachField(most, s)
 	}
 	for node, s := range end {
-		if s.Files > base.Files+moreFiles+childFiles*max(0, s.Children-base.Children) {
-			v.bad("%s has %d files open at the end, before the faults there were up to %d", node, s.Files, base.Files)
+		if s.Files > base.Files+extraFilesAllowed+filesPerChild*max(0, s.Children-base.Children) {
+			v.addFinding("%s has %d files open at the end, before the faults there were up to %d", node, s.Files, base.Files)
 		}
-		if s.Threads > base.Threads+moreThreads {
-			v.bad("%s has %d threads at the end, before the faults there were up to %d", node, s.Threads, base.Threads)
+		if s.Threads > base.Threads+extraThreadsAllowed {
+			v.addFinding("%s has %d threads at the end, before the faults there were up to %d", node, s.Threads, base.Threads)
 		}
-		if s.Memory > 2*base.Memory+moreMemory {
-			v.bad("%s has %d MiB at the end, before the faults there were up to %d", node, s.Memory>>20, base.Memory>>20)
+		if s.Memory > 2*base.Memory+extraMemoryAllowed {
+			v.addFinding("%s has %d MiB at the end, before the faults there were up to %d", node, s.Memory>>20, base.Memory>>20)
 		}
 	}
-	v.need(base.Files > 0, "there is no sample from before the faults")
-	v.need(len(end) > 0, "there is no sample from the end")
-	v.count("samples", len(in.Samples))
-	v.count("most files", most.Files)
-	v.count("most threads", most.Threads)
-	v.count("most memory, MiB", int(most.Memory>>20))
+	v.requireCoverage(base.Files > 0, "there is no sample from before the faults")
+	v.requireCoverage(len(end) > 0, "there is no sample from the end")
+	v.addCount("samples", len(in.Samples))
+	v.addCount("most files", most.Files)
+	v.addCount("most threads", most.Threads)
+	v.addCount("most memory, MiB", int(most.Memory>>20))
 }
 
-func larger(a, b history.Sample) history.Sample {
+func maxOfEachField(a, b history.Sample) history.Sample {
 	return history.Sample{Files: max(a.Files, b.Files), Threads: max(a.Threads, b.Threads), Memory: max(a.Memory, b.Memory), Children: max(a.Children, b.Children)}
 }
 
-// logs looks for what no node may ever write.
-func logs(in *Input, v *Verdict) {
+// checkNodeLogs reports log lines that no node may ever write.
+func checkNodeLogs(in *Input, v *Verdict) {
 	for _, l := range in.Lines {
-		v.bad("%s: %s", l.Node, l.Text[:min(len(l.Text), 300)])
+		v.addFinding("%s: %s", l.Node, l.Text[:min(len(l.Text), 300)])
 	}
-	v.need(in.Read > 0, "the nodes wrote no logs")
-	v.count("lines", in.Read)
-	v.count("alarming", len(in.Lines))
+	v.requireCoverage(in.Read > 0, "the nodes wrote no logs")
+	v.addCount("lines", in.Read)
+	v.addCount("alarming", len(in.Lines))
 }
 
-// Rates counts operations by outcome in equal parts of the run, for the plot.
+// Rates counts operations by outcome for each interval of length step, for the plot.
 func (in *Input) Rates(step time.Duration) (ok, failed, unknown []int) {
 	n := int(in.Run.Ended.Sub(in.Run.Began)/step) + 1
 	ok, failed, unknown = make([]int, n), make([]int, n), make([]int, n)
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		i := int(c.Time.Sub(in.Run.Began) / step)
 		if i < 0 || i >= n {
 			continue
@@ -180,10 +181,9 @@ func (in *Input) Rates(step time.Duration) (ok, failed, unknown []int) {
 	return ok, failed, unknown
 }
 
-// Latencies are the operations that succeeded: when they were asked, and for how
-// long.
+// Latencies returns the start time and the duration of each successful operation.
 func (in *Input) Latencies() (at []history.Time, took []time.Duration) {
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		if c.outcome == history.OK {
 			at, took = append(at, c.Time), append(took, c.returned.Sub(c.Time))
 		}
@@ -198,10 +198,10 @@ type Lane struct {
 	From, To    history.Time
 }
 
-// Lanes are all lives, by child and birth.
+// Lanes returns all lives, sorted by child and start time.
 func (in *Input) Lanes() []Lane {
 	var all []Lane
-	byChild := in.lives()
+	byChild := in.livesByChild()
 	paths := make([]string, 0, len(byChild))
 	for path := range byChild { // order-free: sorted next
 		paths = append(paths, path)

@@ -25,11 +25,11 @@ type Input struct {
 	Probes    []history.Probe
 	Exchanges []history.Exchange
 	Log       history.Log
-	// Lines are those of the nodes' logs that a healthy node never writes.
+	// Lines are the lines in the nodes' logs that a healthy node never writes.
 	Lines []Line
-	// Leaders are the terms that nodes said to lead.
+	// Leaders are the elections that nodes logged as won.
 	Leaders []Leader
-	// Read is how many lines of the nodes' logs there were.
+	// Read is the total number of lines in the nodes' logs.
 	Read int
 }
 
@@ -61,14 +61,14 @@ func Load(dir string) (*Input, error) {
 }
 
 var (
-	alarming = regexp.MustCompile(`(?i)^panic:|panic: runtime|DATA RACE|^fatal error:|assert|diverge|SIGSEGV`)
-	leading  = regexp.MustCompile(`msg="election won".*\bterm=(\d+)`)
+	alarmingLinePattern = regexp.MustCompile(`(?i)^panic:|panic: runtime|DATA RACE|^fatal error:|assert|diverge|SIGSEGV`)
+	electionWonPattern  = regexp.MustCompile(`msg="election won".*\bterm=(\d+)`)
 )
 
 func (in *Input) readLogs(dir string) error {
 	nodes := in.Run.Nodes
 	if _, err := os.Stat(filepath.Join(dir, "copy.log")); err == nil {
-		nodes = append(slices.Clone(nodes), "copy") // what ran beside them
+		nodes = append(slices.Clone(nodes), "copy") // the copy of a node that the nemesis "clone" started
 	}
 	for _, node := range nodes {
 		f, err := os.Open(filepath.Join(dir, node+".log"))
@@ -78,7 +78,7 @@ func (in *Input) readLogs(dir string) error {
 		lines := bufio.NewScanner(f)
 		lines.Buffer(nil, 4<<20)
 		for lines.Scan() {
-			in.line(node, lines.Text())
+			in.scanLogLine(node, lines.Text())
 		}
 		err = errors.Join(lines.Err(), f.Close())
 		if err != nil {
@@ -88,12 +88,12 @@ func (in *Input) readLogs(dir string) error {
 	return nil
 }
 
-func (in *Input) line(node, text string) {
+func (in *Input) scanLogLine(node, text string) {
 	in.Read++
-	if alarming.MatchString(text) {
+	if alarmingLinePattern.MatchString(text) {
 		in.Lines = append(in.Lines, Line{node, text})
 	}
-	if m := leading.FindStringSubmatch(text); m != nil {
+	if m := electionWonPattern.FindStringSubmatch(text); m != nil {
 		term, _ := strconv.ParseUint(m[1], 10, 64) // digits, by the pattern
 		in.Leaders = append(in.Leaders, Leader{node, term})
 	}

@@ -9,27 +9,27 @@ import (
 
 // life is one process of a child.
 type life struct {
-	history.Beat              // born
-	last         history.Time // it surely ran
-	term         history.Time // it was asked to stop; 0 if never
-	gone         history.Time // Never if it was not seen
-	segments     []span       // in which it ran, without long stalls
+	history.Beat              // the Born beat
+	last         history.Time // the last time at which it certainly ran
+	term         history.Time // when it was asked to stop; 0 if never
+	gone         history.Time // Never if its exit was not seen
+	segments     []span       // the times in which it ran without a long stall
 }
 
-// span is a time from one moment to another.
+// span is an interval of time.
 type span struct{ from, to history.Time }
 
 func (s span) length() time.Duration { return s.to.Sub(s.from) }
 
-// meet is what two spans have in common; empty if to is before from.
-func (s span) meet(o span) span { return span{max(s.from, o.from), min(s.to, o.to)} }
+// intersect returns the common part of two spans. If there is none, its length is negative.
+func (s span) intersect(o span) span { return span{max(s.from, o.from), min(s.to, o.to)} }
 
-// stalled is how long a life must not have been heard of to be taken to have
-// stood still: lives that run are written down every 200 ms.
-const stalled = 400 * time.Millisecond
+// stallThreshold is how long a life must send no heartbeat to count as stalled. Running lives are
+// recorded every 200 ms.
+const stallThreshold = 400 * time.Millisecond
 
-// lives are all processes of a run by their child, in the order of their birth.
-func (in *Input) lives() map[string][]*life {
+// livesByChild returns all processes of a run by child, in the order in which they started.
+func (in *Input) livesByChild() map[string][]*life {
 	byID := make(map[int]*life)
 	byChild := make(map[string][]*life)
 	for _, b := range in.Beats {
@@ -40,7 +40,7 @@ func (in *Input) lives() map[string][]*life {
 			continue
 		}
 		if l := byID[b.Life]; l != nil {
-			l.take(b)
+			l.addBeat(b)
 		}
 	}
 	for _, lives := range byChild {
@@ -49,7 +49,7 @@ func (in *Input) lives() map[string][]*life {
 	return byChild
 }
 
-func (l *life) take(b history.Beat) {
+func (l *life) addBeat(b history.Beat) {
 	switch b.Type {
 	case history.Gone:
 		l.gone = b.Time
@@ -59,27 +59,27 @@ func (l *life) take(b history.Beat) {
 			l.term = b.Time
 		}
 	}
-	if b.Time.Sub(l.last) > stalled+l.Every {
+	if b.Time.Sub(l.last) > stallThreshold+l.Every {
 		l.segments = append(l.segments, span{b.Time, b.Time})
 	}
 	l.last = max(l.last, b.Time)
 	l.segments[len(l.segments)-1].to = l.last
 }
 
-// whole is the life with its stalls.
-func (l *life) whole() []span { return []span{{l.Time, l.last}} }
+// wholeLifetime returns one span from the start to the last heartbeat, including stalls.
+func (l *life) wholeLifetime() []span { return []span{{l.Time, l.last}} }
 
-// frozen gives the segments of a life whose node was frozen, and the whole of it
-// otherwise: no other fault excuses that a process stands still and goes on.
-func (in *Input) frozen(l *life) []span {
-	if in.frozenAs(l, func(history.Effect) bool { return true }) {
+// runningSpans returns the times in which l counts as running. Stalls are excluded only if its node was
+// frozen, because no other fault excuses a process that stalls and then continues.
+func (in *Input) runningSpans(l *life) []span {
+	if in.wasFrozenMatching(l, func(history.Effect) bool { return true }) {
 		return l.segments
 	}
-	return l.whole()
+	return l.wholeLifetime()
 }
 
-// child is what the workload says of a path.
-func (in *Input) child(path string) history.Child {
+// childByPath returns the workload's description of a child.
+func (in *Input) childByPath(path string) history.Child {
 	for _, c := range in.Run.Children {
 		if c.Path == path {
 			return c

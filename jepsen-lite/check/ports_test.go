@@ -56,8 +56,8 @@ func TestPortCheckers(t *testing.T) {
 	} {
 		in, v := portRun(), new(Verdict)
 		c.change(in)
-		connections(in, v)
-		succession(in, v)
+		checkConnections(in, v)
+		checkSuccession(in, v)
 		if got := strings.Join(v.Findings, "\n"); (got == "") != (c.says == "") || !strings.Contains(got, c.says) {
 			t.Errorf("%s: found %q, want %q", name, got, c.says)
 		}

@@ -8,32 +8,34 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// selfCheck is how long a node's checks of its clock and disk take to reach the list.
-const selfCheck = 25 * time.Second
+// selfCheckDelay is how long a node's checks of its clock and disk take to reach the list of problems.
+const selfCheckDelay = 25 * time.Second
 
-// problems: the list names each fault that keeps a node from serving for long, and each clock that is
-// set; in the end it is empty. A fault that the cluster rides out may be named or not.
-func problems(in *Input, v *Verdict) {
+// checkProblemList checks that the list of problems names each fault that keeps a node from serving for
+// long, and each jump of the wall clock. The list must be empty at the end. A fault that the cluster
+// tolerates need not be listed.
+func checkProblemList(in *Input, v *Verdict) {
 	named := 0
 	for _, f := range in.Faults {
 		switch {
-		case slices.ContainsFunc(in.Run.Listed, func(l history.Listed) bool { return namesFault(l, f) }):
+		case slices.ContainsFunc(in.Run.Listed, func(l history.Listed) bool { return problemMatchesFault(l, f) }):
 			named++
 		case f.Nemesis == "clock-wall" || longestOutage(in.Probes, f) > BoundsOf(in.Run.Profile).Ready:
-			v.bad("no list named %s: %s", f.Nemesis, f.What)
+			v.addFinding("no list named %s: %s", f.Nemesis, f.What)
 		}
 	}
 	for _, left := range in.Run.Uncured {
-		v.bad("after the cure, %s", left)
+		v.addFinding("after the cure, %s", left)
 	}
-	v.need(named > 0, "no list named any fault")
-	v.count("faults", len(in.Faults))
-	v.count("named", named)
-	v.count("listed after the cure", len(in.Run.Uncured))
+	v.requireCoverage(named > 0, "no list named any fault")
+	v.addCount("faults", len(in.Faults))
+	v.addCount("named", named)
+	v.addCount("listed after the cure", len(in.Run.Uncured))
 }
 
-// namesFault: the problem is of the fault's time, of one of its nodes, and of a kind that it can cause.
-func namesFault(l history.Listed, f history.Fault) bool {
+// problemMatchesFault reports whether a listed problem fits the fault's time and nodes, and is of a kind
+// that the fault can cause.
+func problemMatchesFault(l history.Listed, f history.Fault) bool {
 	clock, disk := strings.HasPrefix(f.Nemesis, "clock-"), strings.HasPrefix(f.Nemesis, "disk-")
 	node, late, fits := l.Node, time.Duration(0), false
 	switch l.Kind {
@@ -42,15 +44,15 @@ func namesFault(l history.Listed, f history.Fault) bool {
 	case "node_lost", "no_margin", "exclusive_waits", "drained":
 		fits = !clock
 	case "node_degraded":
-		late, fits = selfCheck, clock || disk
+		late, fits = selfCheckDelay, clock || disk
 	case "disk_slow":
 		fits = disk
 	}
 	return fits && (slices.Contains(f.Nodes, node) || f.Quorum) && l.To >= f.Start && l.From.Sub(f.End) <= late
 }
 
-// longestOutage is the longest time during a fault for which one of its nodes was not ready, while
-// another one answered.
+// longestOutage returns the longest time during a fault for which one of its nodes was not ready while
+// some node responded.
 func longestOutage(probes []history.Probe, f history.Fault) (longest time.Duration) {
 	probes = slices.DeleteFunc(slices.Clone(probes), func(p history.Probe) bool { return p.Time < f.Start || p.Time > f.End })
 	slices.SortFunc(probes, func(a, b history.Probe) int { return int(a.Time - b.Time) })

@@ -28,7 +28,7 @@ func TestProblemsMustNameTheFault(t *testing.T) {
 			Probes: []history.Probe{{Time: 11 * s, Node: "n2"}, {Time: 39 * s, Node: "n1", Status: 200, Says: "ok", Leader: "n1"}},
 		}
 		var v Verdict
-		problems(in, &v)
+		checkProblemList(in, &v)
 		if found := strings.Join(v.Findings, "; "); !strings.Contains(found, test.finds) || test.finds == "" && found != "" {
 			t.Errorf("%+v: %q, want %q", test.listed, found, test.finds)
 		}

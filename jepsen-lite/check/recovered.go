@@ -6,23 +6,24 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// A forced recovery goes back to what one node had. The log that is judged is that node's, as it
-// was, and what followed. So what was acknowledged before the recovery and is not in the log is
-// lost as promised, and what is in it must still be there. For the registers the recovery is a
-// write of what that node had.
+// A forced recovery resets the cluster to the log of one node. The log that is checked is that node's
+// log plus all later entries. So a command that was acknowledged before the recovery and is not in this
+// log is lost as documented, and a command that is in the log must still have its effect. For the
+// registers, the recovery counts as a write of the values that the node had.
 
-// recoveries are the forced ones, in their order.
-func (in *Input) recoveries() []history.Effect { return in.effects(history.Recovered) }
+// forcedRecoveries returns the forced recoveries in order.
+func (in *Input) forcedRecoveries() []history.Effect { return in.effectsOfKind(history.Recovered) }
 
-// lost tells whether a recovery excuses that a call is not in the log: it was made before.
-func (in *Input) lost(c call, written map[string][]history.Command) bool {
-	return len(written[c.ID]) == 0 && slices.ContainsFunc(in.recoveries(), func(r history.Effect) bool { return c.Time < r.To })
+// wasLostInRecovery reports whether c is missing from the log and was made before a recovery, which
+// excuses that.
+func (in *Input) wasLostInRecovery(c call, written map[string][]history.Command) bool {
+	return len(written[c.ID]) == 0 && slices.ContainsFunc(in.forcedRecoveries(), func(r history.Effect) bool { return c.Time < r.To })
 }
 
-// settled is when a call of unknown outcome was surely over: at the next recovery, unless it was
-// carried out after that.
-func (in *Input) settled(c call, written map[string][]history.Command) history.Time {
-	for _, r := range in.recoveries() {
+// latestEffectTime returns the time after which a call with an unknown outcome cannot take effect. That
+// is the next recovery, unless the call was applied after it.
+func (in *Input) latestEffectTime(c call, written map[string][]history.Command) history.Time {
+	for _, r := range in.forcedRecoveries() {
 		later := func(cmd history.Command) bool { return cmd.Index > r.Index }
 		if c.Time < r.To && !slices.ContainsFunc(written[c.ID], later) {
 			return r.To
@@ -31,20 +32,21 @@ func (in *Input) settled(c call, written map[string][]history.Command) history.T
 	return history.Never
 }
 
-// undone tells whether what was seen at a moment followed from an entry that a recovery took back.
-func (in *Input) undone(at history.Time, index uint64) bool {
-	return slices.ContainsFunc(in.recoveries(), func(r history.Effect) bool { return at < r.To && index > r.Index })
+// wasUndoneByRecovery reports whether the log entry at index, observed at the given time, was discarded
+// by a later recovery.
+func (in *Input) wasUndoneByRecovery(at history.Time, index uint64) bool {
+	return slices.ContainsFunc(in.forcedRecoveries(), func(r history.Effect) bool { return at < r.To && index > r.Index })
 }
 
-// recovered tells whether there was a recovery between two moments.
-func (in *Input) recovered(from, to history.Time) bool {
-	return slices.ContainsFunc(in.recoveries(), func(r history.Effect) bool { return from < r.To && r.To <= to })
+// hasRecoveryBetween reports whether there was a recovery between two times.
+func (in *Input) hasRecoveryBetween(from, to history.Time) bool {
+	return slices.ContainsFunc(in.forcedRecoveries(), func(r history.Effect) bool { return from < r.To && r.To <= to })
 }
 
-// valueAt is what a register had after an entry of the log.
-func (in *Input) valueAt(key string, index uint64) (value string) {
+// registerValueAt returns the value of a register after the log entry at index.
+func (in *Input) registerValueAt(key string, index uint64) (value string) {
 	asked := make(map[string]call)
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		asked[c.ID] = c
 	}
 	done := make(map[string]bool) // a repeat changes nothing

@@ -7,17 +7,17 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// Bounds of a profile: how long a permanent child may be away because of one
-// fault, and how long after the last fault all must run.
+// Bounds are the time limits of a profile. Exclusive and Other limit the downtime of a permanent child
+// after one fault. Final is how long after the last fault all children must run.
 type Bounds struct {
 	Exclusive, Other, Final time.Duration
-	// What a node says of itself may be as late as it takes to find out: one that is
-	// cut off gives up its leader and then its session (Unready); one that is healthy
-	// again needs an election at most (Ready).
+	// Unready and Ready limit how late a node's health response may change. A node that is cut off first
+	// gives up its leader and then its session (Unready). A node that is healthy again needs at most one
+	// election (Ready).
 	Unready, Ready time.Duration
 }
 
-// BoundsOf are the bounds that a profile promises.
+// BoundsOf returns the bounds that a profile promises.
 func BoundsOf(profile string) Bounds {
 	switch profile {
 	case "fast":
@@ -28,8 +28,7 @@ func BoundsOf(profile string) Bounds {
 	return Bounds{8 * time.Second, 12 * time.Second, 20 * time.Second, 4 * time.Second, 5 * time.Second}
 }
 
-// Recovery is what one kind of fault cost: times without a life of a child that
-// must run.
+// Recovery summarizes the downtimes of permanent children that one kind of fault caused.
 type Recovery struct {
 	Nemesis   string        `json:"nemesis"`
 	Exclusive bool          `json:"exclusive"`
@@ -38,21 +37,22 @@ type Recovery struct {
 	Max       time.Duration `json:"max"`
 }
 
-// gap is a time in which a child had no life that ran.
-type gap struct {
+// downtime is a span in which no process of a child ran.
+type downtime struct {
 	span
 	child history.Child
-	fault *history.Fault // what it is because of; nil if it is not known
+	fault *history.Fault // the cause; nil if it is not known
 }
 
-// notice is the least gap that is told: shorter ones are restarts in place or a
-// busy machine.
-const notice = 100 * time.Millisecond
+// minDowntime is the shortest downtime that counts. Shorter ones come from restarts in place or a busy
+// machine.
+const minDowntime = 100 * time.Millisecond
 
-// gaps are the times without a permanent child, from its first life to the end.
-func (in *Input) gaps() []gap {
-	var all []gap
-	byChild := in.lives()
+// findDowntimes returns the downtimes of all permanent children, from each child's first life to the end
+// of the run.
+func (in *Input) findDowntimes() []downtime {
+	var all []downtime
+	byChild := in.livesByChild()
 	for _, c := range in.Run.Children {
 		if !c.Permanent {
 			continue
@@ -67,8 +67,8 @@ func (in *Input) gaps() []gap {
 		}
 		end := ran[0].to
 		for _, s := range append(ran[1:], span{in.Run.Ended, in.Run.Ended}) {
-			if g := (span{end, s.from}); g.length() > notice {
-				all = append(all, gap{g, c, in.blame(g)})
+			if g := (span{end, s.from}); g.length() > minDowntime {
+				all = append(all, downtime{g, c, in.faultCausing(g)})
 			}
 			end = max(end, s.to)
 		}
@@ -76,9 +76,8 @@ func (in *Input) gaps() []gap {
 	return all
 }
 
-// blame is the fault that a gap is because of: the last that began before it and
-// was not long over.
-func (in *Input) blame(g span) *history.Fault {
+// faultCausing returns the last fault that began before the downtime and was not long over, or nil.
+func (in *Input) faultCausing(g span) *history.Fault {
 	var last *history.Fault
 	for i := range in.Faults {
 		f := &in.Faults[i]
@@ -89,13 +88,13 @@ func (in *Input) blame(g span) *history.Fault {
 	return last
 }
 
-// due is when a gap must be over: bound after it began, after each fault that
-// came in it, after the end of each fault that took away the majority, and after
-// the machine itself kept a node from running.
-func (in *Input) due(g gap, bound time.Duration) history.Time {
+// downtimeDeadline returns when a downtime must be over. That is bound after the latest of: its start,
+// the start of a fault during it, the end of a fault that broke the quorum (or, for an exclusive child,
+// skewed a clock), and the end of CPU starvation.
+func (in *Input) downtimeDeadline(g downtime, bound time.Duration) history.Time {
 	due := g.from.Add(bound)
 	for _, f := range in.Faults {
-		if f.Start > g.to || f.End.Add(settling) < g.from {
+		if f.Start > g.to || f.End.Add(faultAftermath) < g.from {
 			continue
 		}
 		due = max(due, f.Start.Add(bound))
@@ -103,7 +102,7 @@ func (in *Input) due(g gap, bound time.Duration) history.Time {
 			due = max(due, f.End.Add(bound))
 		}
 	}
-	for _, s := range in.starved() {
+	for _, s := range in.cpuStarvedSpans() {
 		if s.from < g.to && s.to > g.from {
 			due = max(due, s.to.Add(bound))
 		}
@@ -111,75 +110,75 @@ func (in *Input) due(g gap, bound time.Duration) history.Time {
 	return due
 }
 
-// hungry is the share of time for which an agent may wait for a processor before
-// its machine is taken to be too busy for any bound to hold: elections are lost
-// to pauses of 200 ms.
-const hungry = 0.25
+// maxCPUWaitShare is the share of time for which an agent may wait for a processor. Above it, the
+// machine counts as too busy for any bound to hold, since pauses of 200 ms are enough to lose an
+// election.
+const maxCPUWaitShare = 0.25
 
-// starved are the times in which an agent could not run because the machine did
-// other things.
-func (in *Input) starved() []span {
+// cpuStarvedSpans returns the times in which an agent could not run because the machine was busy.
+func (in *Input) cpuStarvedSpans() []span {
 	var all []span
 	last := make(map[string]history.Sample)
 	for _, s := range in.Samples {
 		l, ok := last[s.Node]
-		if last[s.Node] = s; !ok || l.PID != s.PID {
+		last[s.Node] = s
+		if !ok || l.PID != s.PID {
 			continue
 		}
-		if took := s.Time.Sub(l.Time); float64(s.Waited-l.Waited) > hungry*float64(took) {
+		if took := s.Time.Sub(l.Time); float64(s.Waited-l.Waited) > maxCPUWaitShare*float64(took) {
 			all = append(all, span{l.Time, s.Time})
 		}
 	}
 	return all
 }
 
-// liveness is P5.
-func liveness(in *Input, v *Verdict) {
+// checkLiveness checks P5: permanent children run again within the bounds.
+func checkLiveness(in *Input, v *Verdict) {
 	bounds := BoundsOf(in.Run.Profile)
 	permanent := 0
-	byChild := in.lives()
+	byChild := in.livesByChild()
 	for _, c := range in.Run.Children {
 		if c.Permanent {
 			permanent++
-			v.need(len(byChild[c.Path]) > 0, "%s never ran", c.Path)
+			v.requireCoverage(len(byChild[c.Path]) > 0, "%s never ran", c.Path)
 		}
 	}
 	var longest time.Duration
-	gaps := in.gaps()
+	gaps := in.findDowntimes()
 	for _, g := range gaps {
 		bound := bounds.Other
 		if g.child.Exclusive {
 			bound = bounds.Exclusive
 		}
 		longest = max(longest, g.length())
-		if late := g.to.Sub(in.due(g, bound)); late > 0 {
-			v.bad("%s did not run for %v from %d, %v more than is promised%s", g.child.Path, g.length(), g.from, late, g.because())
+		if late := g.to.Sub(in.downtimeDeadline(g, bound)); late > 0 {
+			v.addFinding("%s did not run for %v from %d, %v more than is promised%s", g.child.Path, g.length(), g.from, late, g.describeCause())
 		}
 	}
 	switch {
 	case in.Run.Settled == 0:
-		v.bad("not all ran again after the last fault")
+		v.addFinding("not all ran again after the last fault")
 	case in.Run.Settled.Sub(in.Run.Healed) > bounds.Final:
-		v.bad("all ran again only %v after the last fault, promised are %v", in.Run.Settled.Sub(in.Run.Healed), bounds.Final)
+		v.addFinding("all ran again only %v after the last fault, promised are %v", in.Run.Settled.Sub(in.Run.Healed), bounds.Final)
 	case in.Run.Ended.Sub(in.Run.Settled) < 2*time.Second:
-		v.bad("vacuous: nobody looked for 2 s whether all goes on")
+		v.addFinding("vacuous: nobody looked for 2 s whether all goes on")
 	}
-	v.need(permanent > 0, "the workload has no permanent child")
-	v.count("permanent children", permanent)
-	v.count("times away", len(gaps))
-	v.count("node seconds without a processor", len(in.starved()))
-	v.count("longest time away, ms", int(longest.Milliseconds()))
-	v.count("all again after the last fault, ms", int(in.Run.Settled.Sub(in.Run.Healed).Milliseconds()))
+	v.requireCoverage(permanent > 0, "the workload has no permanent child")
+	v.addCount("permanent children", permanent)
+	v.addCount("times away", len(gaps))
+	v.addCount("node seconds without a processor", len(in.cpuStarvedSpans()))
+	v.addCount("longest time away, ms", int(longest.Milliseconds()))
+	v.addCount("all again after the last fault, ms", int(in.Run.Settled.Sub(in.Run.Healed).Milliseconds()))
 }
 
-func (g gap) because() string {
+func (g downtime) describeCause() string {
 	if g.fault == nil {
 		return ", because of no fault"
 	}
 	return " (" + g.fault.Name() + ": " + g.fault.What + ")"
 }
 
-// Recoveries are the times away by kind of fault.
+// Recoveries summarizes the downtimes by kind of fault.
 func (in *Input) Recoveries() []Recovery {
 	type key struct {
 		nemesis   string
@@ -187,7 +186,7 @@ func (in *Input) Recoveries() []Recovery {
 	}
 	times := make(map[key][]time.Duration)
 	var keys []key
-	for _, g := range in.gaps() {
+	for _, g := range in.findDowntimes() {
 		if g.fault == nil {
 			continue
 		}

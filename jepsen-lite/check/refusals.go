@@ -6,13 +6,13 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// refusals is P15: who asks for more than a limit allows is told so, and told
-// nothing worse. That what was refused is not there, and what was acknowledged is,
-// durability and linearizable see; here is counted whether there was any.
-func refusals(in *Input, v *Verdict) {
+// checkRefusals checks P15: a request beyond a limit gets a clear refusal, and never an internal error.
+// checkDurability and checkLinearizable verify the effects of refused and acknowledged requests. This
+// checker makes sure that there were both.
+func checkRefusals(in *Input, v *Verdict) {
 	busy, added, refused, full := 0, 0, 0, 0
 	var longest time.Duration
-	for _, c := range in.calls() {
+	for _, c := range in.pairCalls() {
 		switch {
 		case c.outcome == history.OK && c.Kind == history.Add:
 			added++
@@ -27,15 +27,15 @@ func refusals(in *Input, v *Verdict) {
 				refused++
 			}
 		case c.answer.Error == "internal":
-			v.bad("%s %s %s (%s) was answered by %s with a fault of its own", c.Kind, c.Key, c.Value, c.ID, c.Node)
+			v.addFinding("%s %s %s (%s) was answered by %s with a fault of its own", c.Kind, c.Key, c.Value, c.ID, c.Node)
 		}
 	}
-	v.need(busy > 0, "nobody was told that a node is too busy")
-	v.need(refused > 0, "no addition to the set was refused")
-	v.need(added > 0, "no addition to the set was acknowledged")
-	v.count("told busy", busy)
-	v.count("told that all is full", full)
-	v.count("additions acknowledged", added)
-	v.count("additions refused", refused)
-	v.count("longest until refused, ms", int(longest.Milliseconds()))
+	v.requireCoverage(busy > 0, "nobody was told that a node is too busy")
+	v.requireCoverage(refused > 0, "no addition to the set was refused")
+	v.requireCoverage(added > 0, "no addition to the set was acknowledged")
+	v.addCount("told busy", busy)
+	v.addCount("told that all is full", full)
+	v.addCount("additions acknowledged", added)
+	v.addCount("additions refused", refused)
+	v.addCount("longest until refused, ms", int(longest.Milliseconds()))
 }
