@@ -1,15 +1,14 @@
-// Package offline reads what stopped nodes have on disk: the raft logs entry by
-// entry, the decisions that follow from them, and the hash of the state that each
-// disk leads to (stream L). It works on copies: a store that is opened is
-// changed.
+// Package offline reads the disks of stopped nodes: the entries of the raft logs, the decisions that
+// follow from them, and the hash of the state that each disk leads to (stream L). It works on copies of
+// the raft folders.
 //
 // # Guarantees
 //
-//   - The decisions are computed anew from the log by the state machine of this
-//     build; what nodes said while they ran plays no part.
-//   - Commands and decisions are of the entries that a majority of disks reaches:
-//     those are committed. Hashes are of an index that those just behind reach too. The entries themselves are told to each disk's
-//     end.
-//   - A disk that cannot be read is told as such, with the reason; the others
-//     are read.
+//   - The state machine of this build computes the decisions again from the log.
+//     What the nodes reported while they ran plays no part.
+//   - Commands and decisions come from the entries that a majority of disks has, which
+//     are committed. Hashes are taken at an index that slightly lagging disks have too.
+//     The entries themselves are listed up to the end of each disk.
+//   - A disk that cannot be read is reported with the reason, and the others are
+//     still read.
 package offline

@@ -15,8 +15,8 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
-// Read reads copies of raft folders, by name of their node. If the cluster was recovered by force,
-// earlier are copies of the folders from which it was, as they were then, the first one first.
+// Read reads copies of raft folders, given by node name. If the cluster was recovered by force, earlier
+// holds copies of the survivors' folders from before each recovery, oldest first.
 func Read(dirs map[string]string, earlier ...string) (history.Log, error) {
 	log := history.Log{Names: make(map[string]string)}
 	for _, name := range slices.Sorted(maps.Keys(dirs)) {
@@ -24,12 +24,12 @@ func Read(dirs map[string]string, earlier ...string) (history.Log, error) {
 		disk.Node = name
 		log.Disks = append(log.Disks, disk)
 	}
-	committed := majority(log.Disks)
-	log.Common = common(log.Disks, committed)
+	committed := lastMajorityIndex(log.Disks)
+	log.Common = stateComparisonIndex(log.Disks, committed)
 	if log.Common == 0 {
 		return log, errors.New("cannot read any raft log")
 	}
-	before, last := chain(earlier)
+	before, last := chainEarlierLogs(earlier)
 	traced := false
 	for i := range log.Disks {
 		d := &log.Disks[i]
@@ -37,10 +37,10 @@ func Read(dirs map[string]string, earlier ...string) (history.Log, error) {
 			continue
 		}
 		traceTo := uint64(0)
-		if !traced && whole(d, last, committed) {
+		if !traced && hasAllEntries(d, last, committed) {
 			traceTo = committed
 		}
-		if err := finish(&log, d, dirs[d.Node], before, traceTo); err != nil {
+		if err := replayDisk(&log, d, dirs[d.Node], before, traceTo); err != nil {
 			d.Error = err.Error()
 			continue
 		}
@@ -50,8 +50,8 @@ func Read(dirs map[string]string, earlier ...string) (history.Log, error) {
 	return log, nil
 }
 
-// majority is the last index that a majority of the disks reaches.
-func majority(disks []history.Disk) uint64 {
+// lastMajorityIndex returns the last index that a majority of the disks has.
+func lastMajorityIndex(disks []history.Disk) uint64 {
 	lasts := make([]uint64, len(disks))
 	for i, d := range disks {
 		lasts[i] = d.Last
@@ -60,16 +60,16 @@ func majority(disks []history.Disk) uint64 {
 	return lasts[(len(lasts)-1)/2]
 }
 
-// near is how far behind the majority a disk may be for the others to be read only
-// as far: nodes do not end at one instant.
-const near = 50
+// maxLag is how many entries a disk may be behind the majority and still be compared. Some lag is
+// normal, because the nodes are not killed at the same instant.
+const maxLag = 50
 
-// common is the index at which states are compared: the last one that the majority reaches, or, if
-// others are just behind, they.
-func common(disks []history.Disk, most uint64) uint64 {
-	least := most
+// stateComparisonIndex returns the index at which states are compared: majorityIndex, or the last index
+// of a disk that is at most maxLag behind it.
+func stateComparisonIndex(disks []history.Disk, majorityIndex uint64) uint64 {
+	least := majorityIndex
 	for _, d := range disks {
-		if d.Last > 0 && d.Last+near >= most {
+		if d.Last > 0 && d.Last+maxLag >= majorityIndex {
 			least = min(least, d.Last)
 		}
 	}
@@ -94,7 +94,7 @@ func readDisk(dir string) history.Disk {
 			if err != nil {
 				return fmt.Errorf("entry %d: %w", i, err)
 			}
-			d.Entries = append(d.Entries, history.Entry{Index: i, Term: l.Term, Hash: digest(&l)})
+			d.Entries = append(d.Entries, history.Entry{Index: i, Term: l.Term, Hash: hashEntry(&l)})
 		}
 		return nil
 	})
@@ -104,51 +104,52 @@ func readDisk(dir string) history.Disk {
 	return d
 }
 
-// whole: the disk has every entry from after one up to another one.
-func whole(d *history.Disk, after, upTo uint64) bool {
+// hasAllEntries reports whether the disk has the entries from after+1 to upTo.
+func hasAllEntries(d *history.Disk, after, upTo uint64) bool {
 	return d.First <= after+1 && d.First > 0 && d.Last >= upTo
 }
 
-// part is a log that goes on where another one ends.
-type part struct {
+// logSegment is a log that continues where the previous segment ends.
+type logSegment struct {
 	dir  string
 	last uint64
 }
 
-// chain gives the earlier logs and the last entry of them all. If one of them cannot be read or
-// entries are missing between two, no log is whole.
-func chain(earlier []string) (parts []part, last uint64) {
+// chainEarlierLogs returns the earlier logs as segments, and their last index. It returns nothing if a
+// log cannot be read or entries are missing between two logs.
+func chainEarlierLogs(earlier []string) (parts []logSegment, last uint64) {
 	for _, dir := range earlier {
 		d := readDisk(dir)
-		if d.Error != "" || !whole(&d, last, last) {
+		if d.Error != "" || !hasAllEntries(&d, last, last) {
 			return nil, 0
 		}
 		last = d.Last
-		parts = append(parts, part{dir, last})
+		parts = append(parts, logSegment{dir, last})
 	}
 	return parts, last
 }
 
-func digest(l *raft.Log) string {
+func hashEntry(l *raft.Log) string {
 	sum := sha256.Sum256(append([]byte{byte(l.Type)}, l.Data...))
 	return hex.EncodeToString(sum[:8])
 }
 
-// finish replays a disk up to the common index, and traces it up to another one unless that is 0.
-func finish(log *history.Log, d *history.Disk, dir string, before []part, traceTo uint64) error {
-	t, after := tracer{log: log}, uint64(0)
+// replayDisk sets d.State to the state hash at the common index. Unless traceTo is 0, it also records
+// the commands and decisions up to traceTo.
+func replayDisk(log *history.Log, d *history.Disk, dir string, before []logSegment, traceTo uint64) error {
+	t, after := logTracer{log: log}, uint64(0)
 	for _, p := range before {
 		if traceTo == 0 {
 			break
 		}
-		if err := withStore(p.dir, func(s *raftstore.Store) error { return t.run(s, after, p.last) }); err != nil {
+		if err := withStore(p.dir, func(s *raftstore.Store) error { return t.applyEntries(s, after, p.last) }); err != nil {
 			return err
 		}
 		after = p.last
 	}
 	return withStore(dir, func(s *raftstore.Store) error {
 		if traceTo > 0 {
-			if err := t.run(s, after, traceTo); err != nil {
+			if err := t.applyEntries(s, after, traceTo); err != nil {
 				return err
 			}
 		}
@@ -164,7 +165,8 @@ func finish(log *history.Log, d *history.Disk, dir string, before []part, traceT
 	})
 }
 
-// withStore reads a store that nobody else has, and leaves it as it is.
+// withStore calls use with the store in dir, which it does not change. No other process may have the
+// store open.
 func withStore(dir string, use func(*raftstore.Store) error) (err error) {
 	s, err := raftstore.Load(dir)
 	if err != nil {

@@ -58,7 +58,7 @@ func commands(t *testing.T) []fsm.Command {
 // majority has; a disk that is behind or torn hides nothing.
 func TestRead(t *testing.T) {
 	all := commands(t)
-	for i := range near {
+	for i := range maxLag {
 		all = append(all, fsm.Command{Type: fsm.TypeDeleteTree, Name: "none", By: "jl-4", Request: fmt.Sprint(i)})
 	}
 	last := uint64(len(all))

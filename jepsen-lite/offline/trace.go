@@ -14,23 +14,23 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// tracer applies a log and writes down what follows.
-type tracer struct {
-	log *history.Log
-	m   *fsm.Machine
+// logTracer applies a raft log, and records the resulting commands and decisions.
+type logTracer struct {
+	log     *history.Log
+	machine *fsm.Machine
 }
 
-// run applies the entries of a store from after one up to another one. What was before them is in
-// the snapshot that a recovery wrote.
-func (t *tracer) run(s *raftstore.Store, after, upTo uint64) error {
-	t.m = fsm.New()
+// applyEntries applies the entries from after+1 to upTo. Earlier entries are in the snapshot that a
+// recovery wrote.
+func (t *logTracer) applyEntries(s *raftstore.Store, after, upTo uint64) error {
+	t.machine = fsm.New()
 	if after > 0 {
 		metas, err := s.Snapshots().List()
 		if err == nil && (len(metas) == 0 || metas[0].Index != after) {
 			err = fmt.Errorf("the last snapshot is not that of the recovery, at index %d", after)
 		}
 		if err == nil {
-			err = cluster.ReadLog(s, t.m, upTo, t.entry)
+			err = cluster.ReadLog(s, t.machine, upTo, t.applyEntry)
 		}
 		if err != nil {
 			return err
@@ -44,11 +44,11 @@ func (t *tracer) run(s *raftstore.Store, after, upTo uint64) error {
 		if l.Type != raft.LogCommand {
 			continue
 		}
-		if err := t.entry(i, l.Data); err != nil {
+		if err := t.applyEntry(i, l.Data); err != nil {
 			return err
 		}
 	}
-	t.m.View(func(v fsm.View) {
+	t.machine.View(func(v fsm.View) {
 		for _, n := range v.Nodes() {
 			t.log.Names[n.ID] = n.Name
 		}
@@ -56,19 +56,19 @@ func (t *tracer) run(s *raftstore.Store, after, upTo uint64) error {
 	return nil
 }
 
-func (t *tracer) entry(index uint64, data []byte) error {
+func (t *logTracer) applyEntry(index uint64, data []byte) error {
 	e, err := fsm.DecodeEntry(data)
 	if err != nil {
 		return err
 	}
-	results, err := t.m.Apply(index, data)
+	results, err := t.machine.Apply(index, data)
 	if err != nil {
 		return err
 	}
 	for i := range e.Commands {
-		t.command(index, &e.Commands[i], results[i])
+		t.recordCommand(index, &e.Commands[i], results[i])
 	}
-	t.m.View(func(v fsm.View) {
+	t.machine.View(func(v fsm.View) {
 		records, _ := v.Records(index-1, math.MaxInt32, fsm.MaxRecords)
 		for _, r := range records {
 			t.log.Records = append(t.log.Records, history.Record{Index: r.Index, N: r.N, Sentence: r.Sentence})
@@ -80,10 +80,10 @@ func (t *tracer) entry(index uint64, data []byte) error {
 	return nil
 }
 
-func (t *tracer) command(index uint64, c *fsm.Command, r fsm.Result) {
+func (t *logTracer) recordCommand(index uint64, c *fsm.Command, r fsm.Result) {
 	switch c.Type {
 	case fsm.TypeEvents:
-		t.ends(index, c.Events, r.Decisions)
+		t.recordEnds(index, c.Events, r.Decisions)
 	case fsm.TypeNodeLost:
 		t.log.Commands = append(t.log.Commands, history.Command{
 			Index: index, Type: "lost", By: c.Node.ID, Request: c.Node.Reason,
@@ -98,12 +98,12 @@ func (t *tracer) command(index uint64, c *fsm.Command, r fsm.Result) {
 	}
 }
 
-// ends writes down which reports of an end led to a decision. Two reports of one
-// child in a command are told apart by the positions of what they led to.
-func (t *tracer) ends(index uint64, events []tree.ChildEvent, ds []tree.Decision) {
+// recordEnds records for each reported end of a life whether it led to a decision. If a command reports
+// one child twice, the positions of the decisions tell the reports apart.
+func (t *logTracer) recordEnds(index uint64, events []tree.ChildEvent, ds []tree.Decision) {
 	led := make(map[string][]uint16)
 	for _, d := range ds {
-		if final(d.Verdict) && d.Cause.Kind != tree.CauseAutonomy && !slices.Contains(led[d.Path], d.Pos) {
+		if isVerdictOnEndedLife(d.Verdict) && d.Cause.Kind != tree.CauseAutonomy && !slices.Contains(led[d.Path], d.Pos) {
 			led[d.Path] = append(led[d.Path], d.Pos)
 		}
 	}
@@ -121,8 +121,8 @@ func (t *tracer) ends(index uint64, events []tree.ChildEvent, ds []tree.Decision
 	}
 }
 
-// final: the verdict says what becomes of a child whose life has ended.
-func final(v tree.Verdict) bool {
+// isVerdictOnEndedLife reports whether v decides what happens to a child whose life has ended.
+func isVerdictOnEndedLife(v tree.Verdict) bool {
 	switch v {
 	case tree.VerdictRestart, tree.VerdictMove, tree.VerdictEscalate, tree.VerdictFinish,
 		tree.VerdictFail, tree.VerdictStopped, tree.VerdictShutdown:
