@@ -51,7 +51,7 @@ func TestPlot(t *testing.T) {
 
 func TestDecades(t *testing.T) {
 	for d, want := range map[time.Duration]float64{20 * time.Second: 0, 10 * time.Second: 0, time.Second: 1, 10 * time.Millisecond: 3, time.Microsecond: 4} {
-		if got := decades(d); got < want-.01 || got > want+.01 {
+		if got := decadesBelowTenSeconds(d); got < want-.01 || got > want+.01 {
 			t.Errorf("%v is at %.2f, want %.2f", d, got, want)
 		}
 	}
