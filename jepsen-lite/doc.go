@@ -1,5 +1,5 @@
-// Command jepsen-lite runs a cluster of real processes under faults and judges
-// whether it kept its promises.
+// Command jepsen-lite runs a cluster of real processes under faults, and checks whether it kept its
+// promises.
 //
 //	jepsen-lite run --workload exclusive --nemesis kill,pause-agent --time 60s --dir OUT
 //	jepsen-lite run --workload fenced --nemesis partition-one+pause-agent --dir OUT
@@ -11,46 +11,44 @@
 //
 // # A run
 //
-// A lab (package lab) brings up nodes of the release binary. Witnesses (package
-// witness) are the children; clients and subscribers (package workload) ask. For
-// Time, a nemesis (package nemesis) does one fault after the other, drawn from the
-// seed. Then all is healed, everything must run again, everything is read once
-// more, the nodes are killed and their disks read (package offline). What was
-// written down (package history) is judged (package check) and told (package
-// report).
+// A lab (package lab) starts nodes of the release binary. The children are witnesses (package witness),
+// and clients and subscribers (package workload) send requests. For the duration of --time, nemeses
+// (package nemesis) inject one fault after another, chosen by the seed. Then all faults are healed, all
+// children must run again, and all data is read once more. Finally the nodes are killed and their disks
+// are read (package offline). The records (package history) are checked (package check) and visualized
+// (package report).
 //
-// A+B does two faults that overlap: the second comes up to a second after the first,
-// which of them heals first is drawn, and each is judged by its own times and nodes.
-// Two that would undo each other's work are refused, as are a stopped keeper and a
-// dead agent, with which nobody is left who could end a child.
+// A+B injects two overlapping faults. The second comes up to a second after the first, they heal in
+// random order, and each is checked with its own times and nodes. Two faults that would undo each
+// other's work are refused. So is a stopped keeper together with a dead agent, because then no process
+// is left that could stop a child.
 //
-// A node that must not run beside the cluster, a copy or one that a forced recovery left
-// behind, must end with exit code 44, or with 1 if it finds its original at the address
-// that both know. A recovery excuses what its survivor did not have; what that had must
-// still be there.
+// A copy of a node, or a node that a forced recovery left behind, must not run beside the cluster. It
+// must exit with code 44, or with code 1 if it finds its original at the address that both know. A
+// recovery may lose what its survivor did not have, but must keep everything else.
 //
-// What is excused rests on what was seen, not on names: nemesis.jsonl says which
-// nodes stood still as a whole and which could reach no majority, and when.
+// Checkers base their exceptions on observed effects, not on the names of faults. nemesis.jsonl says
+// which nodes were frozen or could reach no majority, and when.
 //
-// The workload ports has a register behind an exclusive child, which clients in the network
-// of every node reach through its relay. Only it takes the nemeses move-child and
-// kill-relay, and the target server: freeze-node:server strikes that child's node.
+// The workload "ports" has a register behind an exclusive child. Clients in each node's network reach it
+// through that node's relay. Only this workload supports the nemeses move-child and kill-relay, and the
+// target "server": freeze-node:server freezes the node of that child.
 //
-// A clock can be set wrong only in a build for that purpose: for clock-* nodes are built
-// from the module that jepsen-lite stands in, whatever --binary says; outside of it they
-// are refused, and a matrix says so before its first cell.
+// Clocks can be skewed only in a special build. For clock-* faults, the nodes are built from the module
+// that contains the working directory, and --binary is ignored. Outside the module these faults are
+// refused, and a matrix says so before its first cell.
 //
 // # A matrix
 //
-// Each workload under each nemesis, a run each: matrix.json for programs, matrix.md
-// for people, both written after each cell. A cell takes its time of faults, about
-// half a minute more, and never over four minutes more; --limit ends the whole.
+// A matrix does one run, called a cell, for each pair of workload and nemesis. After each cell it writes
+// matrix.json for programs and matrix.md for people. A cell usually takes half a minute longer than
+// --time, and at most four minutes longer. No cell starts after --limit.
 //
 // # What OUT holds
 //
-// results.json with `valid` and a row per checker, the streams, the log of each
-// node, timeline.html, registers.html and plot.svg, and, if the run was not valid, what
-// the nodes had on disk.
+// OUT holds results.json with `valid` and a row for each checker, the streams, the log of each node,
+// timeline.html, registers.html and plot.svg. If the run was not valid, it also holds the nodes' raft
+// folders.
 //
 // # Limits
 //

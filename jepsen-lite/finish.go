@@ -13,24 +13,24 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/offline"
 )
 
-// dataDir is where copies of the nodes' disks are, in the folder of a run.
+// dataDir is the subfolder of a run that holds the copies of the nodes' disks.
 const dataDir = "data"
 
-// finish reads everything once more, ends the nodes and reads their disks.
-func (t *tester) finish(ctx context.Context) error {
+// collectResults does the final reads, kills the nodes, reads their disks and closes the run's files.
+func (t *tester) collectResults(ctx context.Context) error {
 	if err := t.clients.Final(ctx); err != nil {
-		t.say("%v", err) // what was not read is missing, and found so
+		t.logf("%v", err) // the checkers report the missing reads
 	}
-	t.converge(ctx)
-	voters := t.voters(ctx)
+	t.waitForEqualHashes(ctx)
+	voters := t.fetchVoters(ctx)
 	for _, n := range t.lab.Nodes() {
 		t.run.Nodes = append(t.run.Nodes, n.Name())
 	}
 	t.run.Killed = history.Now()
-	if err := t.killAll(); err != nil {
+	if err := t.killAllNodes(); err != nil {
 		return err
 	}
-	log, err := t.disks(voters)
+	log, err := t.copyAndReadDisks(voters)
 	if err != nil {
 		return err
 	}
@@ -40,8 +40,8 @@ func (t *tester) finish(ctx context.Context) error {
 	)
 }
 
-// killAll ends all nodes at once, or those that are left would go on writing.
-func (t *tester) killAll() error {
+// killAllNodes kills the nodes concurrently, because any that still ran would keep writing.
+func (t *tester) killAllNodes() error {
 	nodes := t.lab.Nodes()
 	errs := make([]error, len(nodes))
 	var all sync.WaitGroup
@@ -54,12 +54,12 @@ func (t *tester) killAll() error {
 	return errors.Join(errs...)
 }
 
-// voters are the nodes that have the log: the others run children only. Nil if
-// nobody says.
-func (t *tester) voters(ctx context.Context) map[string]bool {
+// fetchVoters returns the nodes that store the log; the others only run children. It returns nil if no
+// node responds.
+func (t *tester) fetchVoters(ctx context.Context) map[string]bool {
 	s, err := lab.Status(ctx, t.lab)
 	if err != nil {
-		t.say("%v", err)
+		t.logf("%v", err)
 		return nil
 	}
 	voters := make(map[string]bool)
@@ -71,8 +71,8 @@ func (t *tester) voters(ctx context.Context) map[string]bool {
 	return voters
 }
 
-// disks copies the raft folders of the voters and reads the copies.
-func (t *tester) disks(voters map[string]bool) (history.Log, error) {
+// copyAndReadDisks copies the raft folders of the voters and reads the copies.
+func (t *tester) copyAndReadDisks(voters map[string]bool) (history.Log, error) {
 	dirs := make(map[string]string)
 	for _, n := range t.lab.Nodes() {
 		if n.Left() || voters != nil && !voters[n.Name()] {

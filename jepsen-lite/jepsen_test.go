@@ -96,7 +96,7 @@ func here(t *testing.T, args []string) []string {
 		}
 		return args
 	}
-	o, parsed := parse(args)
+	o, parsed := parseRunOptions(args)
 	if parsed != nil {
 		t.Fatal(parsed)
 	}
@@ -107,10 +107,10 @@ func here(t *testing.T, args []string) []string {
 	defer loop.Close()
 	var can, cannot []string
 	for _, s := range o.nemeses {
-		if loop.Can().Has(s.needs()) {
-			can = append(can, s.asked)
+		if loop.Can().Has(s.requiredCaps()) {
+			can = append(can, s.name)
 		} else {
-			cannot = append(cannot, s.asked)
+			cannot = append(cannot, s.name)
 		}
 	}
 	if len(can) == 0 {

@@ -34,12 +34,12 @@ func main() {
 		os.Exit(witness.Main(os.Args[2:]))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	code := command(ctx, os.Args[1:])
+	code := dispatchCommand(ctx, os.Args[1:])
 	stop()
 	os.Exit(code)
 }
 
-func command(ctx context.Context, args []string) int {
+func dispatchCommand(ctx context.Context, args []string) int {
 	if len(args) == 0 {
 		fmt.Fprint(os.Stderr, usage)
 		return exitUntested
@@ -54,13 +54,13 @@ func command(ctx context.Context, args []string) int {
 	case "check":
 		valid, err = checkCommand(args[1:])
 	case "list":
-		list(os.Stdout)
+		printCatalog(os.Stdout)
 		return exitValid
 	case "help", "-h", "--help":
 		fmt.Print(usage)
 		return exitValid
 	default:
-		err = fmt.Errorf("there is no command %q%s", word, nearest(word, []string{"run", "matrix", "check", "list"}))
+		err = fmt.Errorf("there is no command %q%s", word, formatSuggestion(word, []string{"run", "matrix", "check", "list"}))
 	}
 	switch {
 	case errors.Is(err, errHelp):

@@ -19,27 +19,27 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/workload"
 )
 
-// What a matrix leaves behind: the same in both, for programs and for people.
+// The files that a matrix writes. They have the same content, for programs and for people.
 const (
 	fileMatrix = "matrix.json"
 	fileTable  = "matrix.md"
 )
 
-// cellTime bounds what a cell takes beside its faults: a start of up to 90 s, as
-// much for a recovery that does not come, and the reading of disks.
-const cellTime = 4 * time.Minute
+// maxCellOverhead limits the time that a cell takes besides its faults: up to 90 s to start, as long
+// again for a recovery that fails, and the time to read the disks.
+const maxCellOverhead = 4 * time.Minute
 
-// matrix is what was asked for.
+// matrix holds the options of the matrix command.
 type matrix struct {
-	works, nemeses           []string
-	every                    bool // nemesis that suits a workload
+	workloads, nemeses       []string
+	allNemeses               bool // --nemesis all: skip nemeses that do not suit a workload
 	length, limit            time.Duration
 	seed                     uint64
 	backend, profile, binary string
 	dir                      string
 }
 
-// cell is one run of the matrix, and what came of it.
+// cell is one run of the matrix, with its result.
 type cell struct {
 	Workload string        `json:"workload"`
 	Nemesis  string        `json:"nemesis"`
@@ -50,10 +50,10 @@ type cell struct {
 	Faults   int64         `json:"faults"`
 	// NotValid are the checkers that found something.
 	NotValid []string `json:"not_valid,omitempty"`
-	// Recovery is how long children that must run were away, by fault.
+	// Recovery is the downtime of permanent children, by fault.
 	Recovery []check.Recovery `json:"recovery"`
-	// Overlap is the longest time for which two lives of an exclusive child ran, and
-	// Thaw the longest that a freeze excuses; -1 if the workload has none.
+	// Overlap is the longest time for which two lives of an exclusive child ran, and Thaw is the longest
+	// such time that a freeze excuses. Both are -1 if the workload has no exclusive child.
 	Overlap time.Duration `json:"overlap"`
 	Thaw    time.Duration `json:"thaw"`
 }
@@ -74,32 +74,33 @@ func matrixCommand(ctx context.Context, args []string) (bool, error) {
 			return false, err
 		}
 	}
-	cells := m.cells()
-	if err := m.mark(os.Stderr, cells); err != nil {
+	cells := m.listCells()
+	if err := m.markUntestableCells(os.Stderr, cells); err != nil {
 		return false, err
 	}
 	fmt.Fprintf(os.Stderr, "%d cells, each about %v\n", len(cells), m.length+30*time.Second)
 	end := time.Now().Add(m.limit)
 	for i := range cells {
 		switch c := &cells[i]; {
-		case c.Error != "": // known before
+		case c.Error != "": // marked as untestable before
 		case m.limit > 0 && time.Now().After(end):
 			c.Error = "not run: the time is over"
 		default:
-			m.run(ctx, c)
+			m.runCell(ctx, c)
 		}
 		if ctx.Err() != nil {
 			return false, ctx.Err()
 		}
-		// What is there stays, should the next cell be the last.
-		if err := write(m.dir, cells[:i+1]); err != nil {
+		// Save the results so far, in case the matrix is interrupted.
+		if err := writeMatrixFiles(m.dir, cells[:i+1]); err != nil {
 			return false, err
 		}
 	}
-	return verdictOf(os.Stdout, cells)
+	return printMatrixVerdict(os.Stdout, cells)
 }
 
-// parseMatrix reads what is asked for, and refuses now what would fail hours later.
+// parseMatrix parses the flags. It validates every cell now, so that none fails on its options hours
+// later.
 func parseMatrix(args []string) (m matrix, err error) {
 	flags := flag.NewFlagSet("jepsen-lite matrix", flag.ContinueOnError)
 	works := flags.String("workload", "exclusive", "`NAMES` of workloads, with commas between; all are all")
@@ -119,27 +120,30 @@ func parseMatrix(args []string) (m matrix, err error) {
 	case m.dir == "":
 		return m, errors.New("say with --dir where to put what is found")
 	}
-	if m.works = strings.Split(*works, ","); *works == "all" {
-		m.works = workloadNames()
+	m.workloads = strings.Split(*works, ",")
+	if *works == "all" {
+		m.workloads = workloadNames()
 	}
-	if m.nemeses, m.every = strings.Split(*only, ","), *only == "all"; m.every {
-		if m.nemeses, err = doable(m.backend); err != nil {
+	m.nemeses = strings.Split(*only, ",")
+	m.allNemeses = *only == "all"
+	if m.allNemeses {
+		if m.nemeses, err = supportedNemeses(m.backend); err != nil {
 			return m, err
 		}
 	}
-	for _, c := range m.cells() {
-		if _, err := parse(m.args(c)); err != nil {
+	for _, c := range m.listCells() {
+		if _, err := parseRunOptions(m.cellArgs(c)); err != nil {
 			return m, err
 		}
 	}
 	return m, nil
 }
 
-// cells are all of them, in order.
-func (m matrix) cells() (all []cell) {
-	for _, work := range m.works {
+// listCells returns all cells in the order in which they run.
+func (m matrix) listCells() (all []cell) {
+	for _, work := range m.workloads {
 		for _, name := range m.nemeses {
-			if w, _ := workload.Find(work); m.every && needsPorts(name) && !w.HasPorts() {
+			if w, _ := workload.Find(work); m.allNemeses && needsPorts(name) && !w.HasPorts() {
 				continue
 			}
 			all = append(all, cell{Workload: work, Nemesis: name, Seed: m.seed + uint64(len(all)), Overlap: -1, Thaw: -1})
@@ -148,16 +152,16 @@ func (m matrix) cells() (all []cell) {
 	return all
 }
 
-// mark finds the cells that cannot be tested here, and tells of them before hours go
-// by with the others.
-func (m matrix) mark(w io.Writer, cells []cell) error {
+// markUntestableCells sets the error of the cells that cannot be tested here, and prints them before
+// hours are spent on the others.
+func (m matrix) markUntestableCells(w io.Writer, cells []cell) error {
 	for i := range cells {
 		c := &cells[i]
-		o, err := parse(m.args(*c))
+		o, err := parseRunOptions(m.cellArgs(*c))
 		if err != nil {
 			return err
 		}
-		if err := o.buildable(); err != nil {
+		if err := o.checkClockBuildPossible(); err != nil {
 			c.Error = err.Error()
 			fmt.Fprintf(w, "%s under %s will not be tested: %v\n", c.Workload, c.Nemesis, err)
 		}
@@ -165,20 +169,20 @@ func (m matrix) mark(w io.Writer, cells []cell) error {
 	return nil
 }
 
-// args are the flags of a cell's run.
-func (m matrix) args(c cell) []string {
+// cellArgs returns the flags for the run of a cell.
+func (m matrix) cellArgs(c cell) []string {
 	return []string{
 		"--workload", c.Workload, "--nemesis", c.Nemesis, "--time", m.length.String(), "--seed", fmt.Sprint(c.Seed),
 		"--backend", m.backend, "--profile", m.profile, "--binary", m.binary, "--dir", filepath.Join(m.dir, c.Workload+"-"+c.Nemesis),
 	}
 }
 
-// run does the run of a cell.
-func (m matrix) run(ctx context.Context, c *cell) {
-	ctx, cancel := context.WithTimeout(ctx, m.length+cellTime)
+// runCell runs c and stores its result in it.
+func (m matrix) runCell(ctx context.Context, c *cell) {
+	ctx, cancel := context.WithTimeout(ctx, m.length+maxCellOverhead)
 	defer cancel()
 	began := time.Now()
-	_, err := runCommand(ctx, m.args(*c))
+	_, err := runCommand(ctx, m.cellArgs(*c))
 	c.Took, c.Error = time.Since(began).Round(time.Second), ""
 	var r results
 	if err == nil {
@@ -188,11 +192,11 @@ func (m matrix) run(ctx context.Context, c *cell) {
 		c.Error = strings.ReplaceAll(err.Error(), "\n", "; ")
 		return
 	}
-	c.take(r)
+	c.setResults(r)
 }
 
-// take takes from a run's results what the matrix tells.
-func (c *cell) take(r results) {
+// setResults copies the figures that the matrix shows from a run's results.
+func (c *cell) setResults(r results) {
 	c.Valid, c.Recovery = r.Valid, r.Recovery
 	for _, v := range r.Checkers {
 		switch v.Checker {
@@ -208,8 +212,8 @@ func (c *cell) take(r results) {
 	}
 }
 
-// doable are the names of nemeses that a back-end can do here.
-func doable(backend string) ([]string, error) {
+// supportedNemeses returns the names of the nemeses that a back-end supports on this machine.
+func supportedNemeses(backend string) ([]string, error) {
 	dir, err := os.MkdirTemp("", "jepsen-lite-")
 	if err != nil {
 		return nil, err
@@ -233,21 +237,21 @@ func doable(backend string) ([]string, error) {
 	return names, nil
 }
 
-// write writes the cells so far, as values and as a table.
-func write(dir string, cells []cell) error {
+// writeMatrixFiles writes the cells as JSON and as a Markdown table.
+func writeMatrixFiles(dir string, cells []cell) error {
 	if err := history.Save(dir, fileMatrix, cells); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(dir, fileTable), []byte(table(cells)), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, fileTable), []byte(formatTable(cells)), 0o644); err != nil {
 		return fmt.Errorf("cannot write the table: %w", err)
 	}
 	return nil
 }
 
-// verdictOf tells the table. The matrix is valid if every cell is; one that could
-// not be tested is worse than one that is not valid.
-func verdictOf(w io.Writer, cells []cell) (valid bool, err error) {
-	fmt.Fprint(w, "\n", table(cells))
+// printMatrixVerdict prints the table. The matrix is valid if every cell is valid. A cell that could not
+// be tested is an error, which outranks an invalid cell.
+func printMatrixVerdict(w io.Writer, cells []cell) (valid bool, err error) {
+	fmt.Fprint(w, "\n", formatTable(cells))
 	valid = true
 	for _, c := range cells {
 		if c.Error != "" {
@@ -258,18 +262,18 @@ func verdictOf(w io.Writer, cells []cell) (valid bool, err error) {
 	return valid, err
 }
 
-// table is the cells in Markdown.
-func table(cells []cell) string {
+// formatTable returns the cells as a Markdown table.
+func formatTable(cells []cell) string {
 	var b strings.Builder
 	b.WriteString("| workload | nemesis | verdict | faults | exclusive: median away, longest | others: median away, longest | overlap | after a thaw | not valid |\n" +
 		"|---|---|---|---|---|---|---|---|---|\n")
 	for _, c := range cells {
-		b.WriteString(c.row())
+		b.WriteString(c.formatRow())
 	}
 	return b.String()
 }
 
-func (c cell) row() string {
+func (c cell) formatRow() string {
 	word, why := "valid", strings.Join(c.NotValid, " ")
 	switch {
 	case c.Error != "":
@@ -278,12 +282,12 @@ func (c cell) row() string {
 		word = "**not valid**"
 	}
 	return fmt.Sprintf("| %s | %s | %s | %d | %s | %s | %s | %s | %s |\n", c.Workload, c.Nemesis, word, c.Faults,
-		away(c.Recovery, true), away(c.Recovery, false), span(c.Overlap), span(c.Thaw), why)
+		formatWorstDowntime(c.Recovery, true), formatWorstDowntime(c.Recovery, false), formatOverlap(c.Overlap), formatOverlap(c.Thaw), why)
 }
 
-// away is how long children of a kind were away, by the worst of the faults that
-// came in a cell.
-func away(all []check.Recovery, exclusive bool) string {
+// formatWorstDowntime returns the median and longest downtime of the exclusive or the other children,
+// under the worst fault of a cell.
+func formatWorstDowntime(all []check.Recovery, exclusive bool) string {
 	of := slices.DeleteFunc(slices.Clone(all), func(r check.Recovery) bool { return r.Exclusive != exclusive })
 	if len(of) == 0 {
 		return "-"
@@ -292,8 +296,8 @@ func away(all []check.Recovery, exclusive bool) string {
 	return fmt.Sprintf("%v, %v", worst.Median.Round(10*time.Millisecond), worst.Max.Round(10*time.Millisecond))
 }
 
-// span is a time of lives that overlap.
-func span(d time.Duration) string {
+// formatOverlap returns "-" for a negative d, which means that no overlap was measured.
+func formatOverlap(d time.Duration) string {
 	if d < 0 {
 		return "-"
 	}

@@ -20,7 +20,7 @@ func TestMatrixPlan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cells := m.cells()
+	cells := m.listCells()
 	if len(cells) != 6 || cells[0].Seed != 7 || cells[5].Seed != 12 || cells[5].Workload != "fenced" || cells[5].Nemesis != "partition+pause" {
 		t.Errorf("%+v", cells)
 	}
@@ -36,8 +36,8 @@ func TestMatrixPlan(t *testing.T) {
 			t.Errorf("%q: %v, want %s", args, err, want)
 		}
 	}
-	if m, err := parseMatrix([]string{"--dir", "x", "--workload", "all", "--nemesis", "none"}); err != nil || len(m.cells()) != len(workloadNames()) {
-		t.Errorf("all workloads: %v, %v", m.works, err)
+	if m, err := parseMatrix([]string{"--dir", "x", "--workload", "all", "--nemesis", "none"}); err != nil || len(m.listCells()) != len(workloadNames()) {
+		t.Errorf("all workloads: %v, %v", m.workloads, err)
 	}
 }
 
@@ -52,8 +52,8 @@ func TestMatrixClocks(t *testing.T) {
 	}
 	marked := func() (errs, told string) {
 		var b bytes.Buffer
-		cells := m.cells()
-		if err := m.mark(&b, cells); err != nil {
+		cells := m.listCells()
+		if err := m.markUntestableCells(&b, cells); err != nil {
 			t.Fatal(err)
 		}
 		for _, c := range cells {
@@ -73,7 +73,7 @@ func TestMatrixClocks(t *testing.T) {
 	if errs != fmt.Sprintf("%v;;%v;;", why, why) || strings.Count(told, "will not be tested") != 2 || !strings.Contains(told, "exclusive under clock-drift") {
 		t.Errorf("outside: %s\n%s", errs, told)
 	}
-	if valid, err := runCommand(t.Context(), m.args(m.cells()[0])); valid || err == nil || err.Error() != why.Error() {
+	if valid, err := runCommand(t.Context(), m.cellArgs(m.listCells()[0])); valid || err == nil || err.Error() != why.Error() {
 		t.Errorf("a run: %v, %v", valid, err)
 	}
 	if valid, err := matrixCommand(t.Context(), append(args, "--limit", "1ns")); valid || err == nil {
@@ -89,7 +89,7 @@ func TestMatrixClocks(t *testing.T) {
 // one that is not valid or was not tested makes the whole so.
 func TestMatrixTable(t *testing.T) {
 	c := cell{Workload: "exclusive", Nemesis: "freeze-node", Overlap: -1, Thaw: -1}
-	c.take(results{
+	c.setResults(results{
 		Valid: true,
 		Checkers: []check.Verdict{
 			{Checker: "evidence", Valid: true, Counts: []check.Count{{Name: "faults", N: 3}}},
@@ -101,7 +101,7 @@ func TestMatrixTable(t *testing.T) {
 		},
 	})
 	want := "| exclusive | freeze-node | valid | 3 | 4.74s, 6s | 1s, 2s | 0s | 1.07ms |  |\n"
-	if got := c.row(); got != want {
+	if got := c.formatRow(); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	bad := c
@@ -111,22 +111,22 @@ func TestMatrixTable(t *testing.T) {
 		"| **not valid** | 3 | 4.74s, 6s | 1s, 2s | 0s | 1.07ms | overlap liveness |": bad,
 		"| churn | none | not tested | 0 | - | - | - | - | cannot a/b |":              untested,
 	} {
-		if !strings.Contains(cell.row(), row) {
-			t.Errorf("got %s, want %s", cell.row(), row)
+		if !strings.Contains(cell.formatRow(), row) {
+			t.Errorf("got %s, want %s", cell.formatRow(), row)
 		}
 	}
 	var b bytes.Buffer
-	if valid, err := verdictOf(&b, []cell{c}); !valid || err != nil || !strings.Contains(b.String(), want) {
+	if valid, err := printMatrixVerdict(&b, []cell{c}); !valid || err != nil || !strings.Contains(b.String(), want) {
 		t.Errorf("%v, %v:\n%s", valid, err, b.String())
 	}
-	if valid, err := verdictOf(&b, []cell{c, bad}); valid || err != nil {
+	if valid, err := printMatrixVerdict(&b, []cell{c, bad}); valid || err != nil {
 		t.Errorf("one that is not valid: %v, %v", valid, err)
 	}
-	if _, err := verdictOf(&b, []cell{c, untested}); err == nil {
+	if _, err := printMatrixVerdict(&b, []cell{c, untested}); err == nil {
 		t.Error("one was not tested, and nobody said so")
 	}
 	dir := t.TempDir()
-	if err := write(dir, []cell{c, bad}); err != nil {
+	if err := writeMatrixFiles(dir, []cell{c, bad}); err != nil {
 		t.Fatal(err)
 	}
 	read, err := history.LoadOne[[]cell](dir, fileMatrix)

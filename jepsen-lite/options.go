@@ -16,45 +16,45 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/workload"
 )
 
-// errHelp: help was asked for and given.
+// errHelp means that help was requested and printed.
 var errHelp = flag.ErrHelp
 
-// options are what a run is asked for.
+// options holds the options of the run command.
 type options struct {
 	program string // of the witnesses
 
-	work    workload.Workload
-	nemeses []strike
-	nodes   int
-	length  time.Duration
-	seed    uint64
-	backend string
-	profile string
-	binary  string
-	tags    string
-	project string
-	dir     string
-	keep    bool
-	lists   bool
+	work          workload.Workload
+	nemeses       []nemesisChoice
+	nodes         int
+	length        time.Duration
+	seed          uint64
+	backend       string
+	profile       string
+	binary        string
+	tags          string
+	project       string
+	dir           string
+	keep          bool
+	checkProblems bool
 }
 
-// strike is what one word of --nemesis stands for: a nemesis, all whose names begin
-// so, or what can be at once of two such words; one is drawn each time.
-type strike struct {
-	asked   string
+// nemesisChoice is what one word of --nemesis selects: one nemesis, all nemeses with that prefix, or the
+// possible combinations of several such words. Each fault is picked at random from choices.
+type nemesisChoice struct {
+	name    string
 	choices []nemesis.Nemesis
 	target  nemesis.Target
 }
 
-// needs is what a lab must be able to do for any of the choices.
-func (s strike) needs() (needs lab.Caps) {
+// requiredCaps returns the capabilities that a lab needs for all choices.
+func (s nemesisChoice) requiredCaps() (needs lab.Caps) {
 	for _, n := range s.choices {
 		needs |= n.Needs()
 	}
 	return needs
 }
 
-func parse(args []string) (options, error) {
+func parseRunOptions(args []string) (options, error) {
 	var o options
 	var work, nemeses string
 	flags := flag.NewFlagSet("jepsen-lite run", flag.ContinueOnError)
@@ -71,7 +71,7 @@ func parse(args []string) (options, error) {
 	flags.StringVar(&o.project, "project", "", "compose `PROJECT` that runs already (default: one of its own)")
 	flags.StringVar(&o.dir, "dir", "", "`FOLDER` for what is found")
 	flags.BoolVar(&o.keep, "keep", false, "keep the nodes' disks of a valid run too")
-	flags.BoolVar(&o.lists, "problems", false, "also check the list of problems, and wait until it is empty")
+	flags.BoolVar(&o.checkProblems, "problems", false, "also check the list of problems, and wait until it is empty")
 	flags.SetOutput(io.Discard)
 	switch err := flags.Parse(args); {
 	case errors.Is(err, flag.ErrHelp):
@@ -86,21 +86,22 @@ func parse(args []string) (options, error) {
 	if o.seed == 0 {
 		o.seed = uint64(time.Now().UnixNano())
 	}
-	return o, o.resolve(work, nemeses)
+	return o, o.resolveAndValidate(work, nemeses)
 }
 
-// resolve finds what names stand for.
-func (o *options) resolve(work, nemeses string) error {
+// resolveAndValidate looks up the workload and the nemeses by name, and validates the other options.
+func (o *options) resolveAndValidate(work, nemeses string) error {
 	var ok bool
-	if o.work, ok = workload.Find(work); !ok {
-		return fmt.Errorf("there is no workload %q%s", work, nearest(work, workloadNames()))
+	o.work, ok = workload.Find(work)
+	if !ok {
+		return fmt.Errorf("there is no workload %q%s", work, formatSuggestion(work, workloadNames()))
 	}
 	if o.dir == "" {
 		return errors.New("say with --dir where to put what is found")
 	}
 	for _, p := range [][]string{{"backend", o.backend, "netns", "loopback", "compose"}, {"profile", o.profile, "lan", "fast", "wan"}} {
 		if !slices.Contains(p[2:], p[1]) {
-			return fmt.Errorf("there is no %s %q%s", p[0], p[1], nearest(p[1], p[2:]))
+			return fmt.Errorf("there is no %s %q%s", p[0], p[1], formatSuggestion(p[1], p[2:]))
 		}
 	}
 	if o.length < 10*time.Second {
@@ -110,7 +111,7 @@ func (o *options) resolve(work, nemeses string) error {
 		return errors.New(`say with --nemesis which faults to do; "none" does none`)
 	}
 	for _, name := range strings.Split(nemeses, ",") {
-		s, err := strikeOf(strings.TrimSpace(name))
+		s, err := parseNemesisChoice(strings.TrimSpace(name))
 		if err != nil {
 			return err
 		}
@@ -119,13 +120,13 @@ func (o *options) resolve(work, nemeses string) error {
 		}
 		o.nemeses = append(o.nemeses, s)
 	}
-	if least := rhythmOf(o.profile).least(len(o.nemeses)); o.length < least {
+	if least := faultTimingForProfile(o.profile).minRunLength(len(o.nemeses)); o.length < least {
 		return fmt.Errorf("%v is too short for %d kinds of faults in profile %s: %v is the least", o.length, len(o.nemeses), o.profile, least)
 	}
 	return nil
 }
 
-// needsPorts tells whether a word of --nemesis has a fault or a target that needs a child with a port.
+// needsPorts reports whether a word of --nemesis has a fault or a target that needs a child with a port.
 func needsPorts(word string) bool {
 	return slices.ContainsFunc(strings.Split(strings.TrimSpace(word), "+"), func(part string) bool {
 		name, target, _ := strings.Cut(part, ":")
@@ -133,21 +134,21 @@ func needsPorts(word string) bool {
 	})
 }
 
-// strikeOf finds what a word of --nemesis stands for.
-func strikeOf(word string) (strike, error) {
+// parseNemesisChoice parses one word of --nemesis.
+func parseNemesisChoice(word string) (nemesisChoice, error) {
 	parts := strings.Split(word, "+")
 	if len(parts) == 1 {
-		return single(word)
+		return parseSingleNemesis(word)
 	}
 	var names []string
 	var targets []nemesis.Target
 	combined := [][]nemesis.Nemesis{nil}
 	for _, part := range parts {
-		one, err := single(part)
+		one, err := parseSingleNemesis(part)
 		if err != nil {
 			return one, err
 		}
-		names, targets = append(names, one.asked), append(targets, one.target)
+		names, targets = append(names, one.name), append(targets, one.target)
 		var longer [][]nemesis.Nemesis
 		for _, c := range combined {
 			for _, n := range one.choices {
@@ -156,12 +157,13 @@ func strikeOf(word string) (strike, error) {
 		}
 		combined = longer
 	}
-	return pairs(strings.Join(names, "+"), combined, targets)
+	return keepCompatibleCombinations(strings.Join(names, "+"), combined, targets)
 }
 
-// pairs are those of the combinations that can be at once.
-func pairs(asked string, combined [][]nemesis.Nemesis, targets []nemesis.Target) (strike, error) {
-	s := strike{asked: asked}
+// keepCompatibleCombinations returns a choice of the combinations whose faults can overlap. If there is
+// none, it returns the error of the first combination.
+func keepCompatibleCombinations(name string, combined [][]nemesis.Nemesis, targets []nemesis.Target) (nemesisChoice, error) {
+	s := nemesisChoice{name: name}
 	var why error
 	for _, c := range combined {
 		if n, err := nemesis.Together(c, targets); err == nil {
@@ -176,14 +178,14 @@ func pairs(asked string, combined [][]nemesis.Nemesis, targets []nemesis.Target)
 	return s, nil
 }
 
-// single finds what a word without "+" stands for.
-func single(word string) (strike, error) {
+// parseSingleNemesis parses a word of --nemesis that has no "+".
+func parseSingleNemesis(word string) (nemesisChoice, error) {
 	name, target, _ := strings.Cut(word, ":")
 	targets := []string{"", "one", "leader", "follower", "minority", "majority", "all", "server"}
 	if !slices.Contains(targets, target) {
-		return strike{}, fmt.Errorf("there is no target %q%s", target, nearest(target, targets[1:]))
+		return nemesisChoice{}, fmt.Errorf("there is no target %q%s", target, formatSuggestion(target, targets[1:]))
 	}
-	s := strike{asked: name, target: nemesis.Target(target)}
+	s := nemesisChoice{name: name, target: nemesis.Target(target)}
 	for _, n := range nemesis.List() {
 		if n.Name() == name {
 			s.choices = []nemesis.Nemesis{n}
@@ -194,16 +196,16 @@ func single(word string) (strike, error) {
 		}
 	}
 	if len(s.choices) == 0 {
-		return s, fmt.Errorf("there is no nemesis %q%s", name, nearest(name, nemesisNames()))
+		return s, fmt.Errorf("there is no nemesis %q%s", name, formatSuggestion(name, nemesisNames()))
 	}
 	return s, nil
 }
 
-// labConfig is the lab that the options ask for.
+// labConfig returns the configuration of the lab that the options need.
 func (o options) labConfig() lab.Config {
 	needs := lab.Caps(0)
 	for _, n := range o.nemeses {
-		needs |= n.needs()
+		needs |= n.requiredCaps()
 	}
 	return lab.Config{
 		Backend: o.backend, Nodes: o.nodes, Profile: o.profile, Binary: o.binary, Tags: o.tags, Dir: o.dir, Seed: o.seed,
@@ -212,8 +214,9 @@ func (o options) labConfig() lab.Config {
 	}
 }
 
-// buildable says why no nodes can be built for faults that need a build of their own.
-func (o options) buildable() error {
+// checkClockBuildPossible returns an error if the faults need nodes with skewable clocks and these
+// cannot be built here.
+func (o options) checkClockBuildPossible() error {
 	if !o.labConfig().Clocks {
 		return nil
 	}
@@ -234,8 +237,8 @@ func nemesisNames() (names []string) {
 	return names
 }
 
-// list tells what there is.
-func list(w io.Writer) {
+// printCatalog prints all workloads, nemeses and checkers.
+func printCatalog(w io.Writer) {
 	fmt.Fprintln(w, "Workloads:")
 	for _, x := range workload.Workloads() {
 		fmt.Fprintf(w, "  %-22s %s\n", x.Name, x.Line)
@@ -267,11 +270,12 @@ other's work are refused: of each group below at most one.
 clone, swap, move, move-child, recover and hung-disk come alone.
 `
 
-// nearest suggests the name that a word was perhaps meant to be.
-func nearest(word string, names []string) string {
+// formatSuggestion returns the end of an error message for a mistyped word: the nearest name, or all
+// names if none is near.
+func formatSuggestion(word string, names []string) string {
 	best, least := "", 1+len(word)/2
 	for _, name := range names {
-		if d := distance(word, name); d < least {
+		if d := levenshteinDistance(word, name); d < least {
 			best, least = name, d
 		}
 	}
@@ -281,8 +285,9 @@ func nearest(word string, names []string) string {
 	return fmt.Sprintf("; do you mean %q?", best)
 }
 
-// distance is how many letters must change to make one word of the other.
-func distance(a, b string) int {
+// levenshteinDistance returns how many bytes must be added, removed or replaced to turn a into b. Unlike
+// textutil.EditDistance, it counts a swap of neighbours as two changes.
+func levenshteinDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

@@ -34,18 +34,18 @@ func TestMistakes(t *testing.T) {
 		{all("more"), `"more" is no flag`},
 		{all("--nonsense"), "nonsense"},
 	} {
-		if _, err := parse(tt.args); err == nil || !strings.Contains(err.Error(), tt.want) {
+		if _, err := parseRunOptions(tt.args); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%q: %v, want %s", tt.args, err, tt.want)
 		}
 	}
-	if _, err := parse([]string{"-h"}); !errors.Is(err, errHelp) {
+	if _, err := parseRunOptions([]string{"-h"}); !errors.Is(err, errHelp) {
 		t.Errorf("-h: %v", err)
 	}
 }
 
 // TestWords: a word is one nemesis, or the beginning of several.
 func TestWords(t *testing.T) {
-	o, err := parse([]string{"--workload", "storm", "--nemesis", "kill-node:leader,partition", "--dir", "x", "--seed", "7"})
+	o, err := parseRunOptions([]string{"--workload", "storm", "--nemesis", "kill-node:leader,partition", "--dir", "x", "--seed", "7"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func TestWords(t *testing.T) {
 
 // TestPairs: of two words with + between, those combinations are drawn that can be.
 func TestPairs(t *testing.T) {
-	s, err := strikeOf("kill:leader+pause")
+	s, err := parseNemesisChoice("kill:leader+pause")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,17 +64,17 @@ func TestPairs(t *testing.T) {
 	for _, n := range s.choices {
 		names[n.Name()] = true
 	}
-	if s.asked != "kill+pause" || !names["kill-node+pause-agent"] || !names["kill-node+pause-keeper"] || names["kill-agent+pause-keeper"] {
-		t.Errorf("%q stands for %v", s.asked, names)
+	if s.name != "kill+pause" || !names["kill-node+pause-agent"] || !names["kill-node+pause-keeper"] || names["kill-agent+pause-keeper"] {
+		t.Errorf("%q stands for %v", s.name, names)
 	}
-	if needs := s.needs(); !needs.Has(lab.CanKill | lab.CanPause) {
+	if needs := s.requiredCaps(); !needs.Has(lab.CanKill | lab.CanPause) {
 		t.Errorf("it needs %v", needs)
 	}
 }
 
 func TestList(t *testing.T) {
 	var b bytes.Buffer
-	list(&b)
+	printCatalog(&b)
 	for _, want := range []string{"exclusive ", "partition-halves ", "A+B", "overlap ", "(P13)"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the list lacks %q:\n%s", want, b.String())
@@ -85,19 +85,19 @@ func TestList(t *testing.T) {
 func TestFaultsThatNeedPorts(t *testing.T) {
 	for _, word := range []string{"kill-relay", "move-child", "freeze-node:server", "partition-one+kill-relay"} {
 		for work, fits := range map[string]bool{"ports": true, "exclusive": false} {
-			if _, err := parse([]string{"--workload", work, "--nemesis", word, "--dir", "out"}); (err == nil) != fits {
+			if _, err := parseRunOptions([]string{"--workload", work, "--nemesis", word, "--dir", "out"}); (err == nil) != fits {
 				t.Errorf("%s under %s: %v", work, word, err)
 			}
 		}
 	}
-	kills, _ := single("kill")
+	kills, _ := parseSingleNemesis("kill")
 	for _, n := range kills.choices {
 		if needsPorts(n.Name()) {
 			t.Errorf("kill stands for %s, which most workloads cannot have", n.Name())
 		}
 	}
-	m := matrix{works: []string{"exclusive", "ports"}, nemeses: []string{"kill-relay"}, every: true}
-	if cells := m.cells(); len(cells) != 1 || cells[0].Workload != "ports" {
+	m := matrix{workloads: []string{"exclusive", "ports"}, nemeses: []string{"kill-relay"}, allNemeses: true}
+	if cells := m.listCells(); len(cells) != 1 || cells[0].Workload != "ports" {
 		t.Errorf("a matrix of all faults has %+v", cells)
 	}
 }

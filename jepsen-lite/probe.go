@@ -15,38 +15,37 @@ import (
 )
 
 const (
-	probeEvery = 250 * time.Millisecond
-	// probeTime is how long a node may take to say how it is: one that stands still
-	// says nothing.
-	probeTime = time.Second
+	probeInterval = 250 * time.Millisecond
+	// probeTimeout is how long a node may take to respond. A stopped node never responds.
+	probeTimeout = time.Second
 )
 
-// probe asks every node how it is, again and again, as a load balancer does. One that
-// says nothing keeps nobody waiting.
-func (t *tester) probe(ctx context.Context) {
+// probeHealthLoop polls the health of every node, as a load balancer does. A node that does not respond
+// does not delay the others.
+func (t *tester) probeHealthLoop(ctx context.Context) {
 	var all sync.WaitGroup
 	defer all.Wait()
-	for pause(ctx, probeEvery) == nil {
-		for _, n := range t.here() {
-			all.Go(func() { t.probes.Put(probeOf(n)) })
+	for sleepOrCancel(ctx, probeInterval) == nil {
+		for _, n := range t.memberNodes() {
+			all.Go(func() { t.probes.Put(probeNodeHealth(n)) })
 		}
 	}
 }
 
-// probeOf asks one node. A question that was asked ends by its own time, not by the
-// run's: one that is broken off would look like a node that says nothing.
-func probeOf(n lab.Node) history.Probe {
-	ctx, cancel := context.WithTimeout(context.Background(), probeTime)
+// probeNodeHealth probes one node. The request ends by its own timeout, not with the run, because a
+// cancelled request would look like a node that does not respond.
+func probeNodeHealth(n lab.Node) history.Probe {
+	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
 	p := history.Probe{Time: history.Now(), Node: n.Name()}
-	p.Status, p.Says, p.Leader = healthOf(ctx, n)
+	p.Status, p.Says, p.Leader = fetchHealth(ctx, n)
 	p.Answered = history.Now()
 	return p
 }
 
-// healthOf is what a node's health says: the HTTP status, 0 if there is none, and
-// the word for it.
-func healthOf(ctx context.Context, n lab.Node) (status int, says, leader string) {
+// fetchHealth returns the HTTP status (0 if there is no response), the health status or error, and the
+// leader that the node reports.
+func fetchHealth(ctx context.Context, n lab.Node) (status int, says, leader string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, lab.URL(n)+"/v1/health", nil)
 	if err != nil {
 		return 0, err.Error(), ""

@@ -53,7 +53,7 @@ func TestProbe(t *testing.T) {
 			}
 			answer(w)
 		}))
-		p := probeOf(said{server: s})
+		p := probeNodeHealth(said{server: s})
 		if p.Ready() != (word == "ok") || word != "nonsense" && p.Says != word || p.Status == 0 || p.Node != "n1" || p.Answered < p.Time {
 			t.Errorf("%s: %+v", word, p)
 		}
@@ -63,7 +63,7 @@ func TestProbe(t *testing.T) {
 	defer silent.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
-	if status, says, _ := healthOf(ctx, said{server: silent}); status != 0 || says == "" {
+	if status, says, _ := fetchHealth(ctx, said{server: silent}); status != 0 || says == "" {
 		t.Errorf("silence: %d %q", status, says)
 	}
 }
@@ -85,7 +85,7 @@ func TestWatch(t *testing.T) {
 	}
 	tt := &tester{lab: ours{}, samples: samples, witness: new(witness.Collector)}
 	at := history.Now()
-	tt.watch(t.Context())()
+	tt.startSampling(t.Context())()
 	if err := samples.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -14,12 +14,12 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// cureTime is how long the list may take to become empty. A clock that has jumped counts for a minute,
-// and the node's circuit is open for a while after that.
-const cureTime = 3 * time.Minute
+// problemsClearTimeout is how long the list of problems may take to become empty. A jump of the clock
+// stays listed for a minute, and the node's circuit is open for a while after that.
+const problemsClearTimeout = 3 * time.Minute
 
-func problemsOf(ctx context.Context, n lab.Node) ([]view.Problem, error) {
-	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: probeTime})
+func fetchProblems(ctx context.Context, n lab.Node) ([]view.Problem, error) {
+	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: probeTimeout})
 	if err != nil {
 		return nil, err
 	}
@@ -27,14 +27,14 @@ func problemsOf(ctx context.Context, n lab.Node) ([]view.Problem, error) {
 	return o.Problems, err
 }
 
-// readLists notes what each node lists, until stop is called.
-func (t *tester) readLists(ctx context.Context) (stop func()) {
+// startRecordingProblems records the problems that each node lists, until stop is called.
+func (t *tester) startRecordingProblems(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
-	nodes := t.here()
+	nodes := t.memberNodes()
 	lists := make([][]history.Listed, len(nodes))
 	for i, n := range nodes {
-		all.Go(func() { lists[i] = readList(ctx, n) })
+		all.Go(func() { lists[i] = recordProblemsOfNode(ctx, n) })
 	}
 	return func() {
 		cancel()
@@ -45,13 +45,13 @@ func (t *tester) readLists(ctx context.Context) (stop func()) {
 	}
 }
 
-func readList(ctx context.Context, n lab.Node) (all []history.Listed) {
+func recordProblemsOfNode(ctx context.Context, n lab.Node) (all []history.Listed) {
 	var open map[string]int // by the id of a problem
-	for pause(ctx, probeEvery) == nil {
-		problems, _ := problemsOf(ctx, n) // a node that is down lists nothing
+	for sleepOrCancel(ctx, probeInterval) == nil {
+		problems, _ := fetchProblems(ctx, n) // a node that is down lists nothing
 		still := make(map[string]int)
 		for _, p := range problems {
-			if p.Path != "" { // faults are done to nodes
+			if p.Path != "" { // faults affect nodes, not children
 				continue
 			}
 			i, known := open[p.ID]
@@ -65,57 +65,59 @@ func readList(ctx context.Context, n lab.Node) (all []history.Listed) {
 	return all
 }
 
-// listedTrial is trial, with the lists read meanwhile and until they are empty.
-func (t *tester) listedTrial(ctx context.Context) error {
-	defer t.readLists(ctx)()
-	if err := t.trial(ctx); err != nil {
+// runTrialWithProblemLists calls runTrial while it records the lists of problems, and then waits for the
+// lists to become empty.
+func (t *tester) runTrialWithProblemLists(ctx context.Context) error {
+	defer t.startRecordingProblems(ctx)()
+	if err := t.runTrial(ctx); err != nil {
 		return err
 	}
 	t.run.Checkers = append(t.run.Checkers, "problems")
-	for end := time.Now().Add(cureTime); ; {
-		if t.run.Uncured = t.uncured(ctx); t.run.Uncured == nil || time.Now().After(end) {
+	for end := time.Now().Add(problemsClearTimeout); ; {
+		t.run.Uncured = t.pollRemainingProblems(ctx)
+		if t.run.Uncured == nil || time.Now().After(end) {
 			return nil
 		}
-		if err := pause(ctx, time.Second); err != nil {
+		if err := sleepOrCancel(ctx, time.Second); err != nil {
 			return err
 		}
 	}
 }
 
-// uncured returns what the nodes still list. Crashes that are over would stay for up to an hour, so it
-// resets those children, as the list advises.
-func (t *tester) uncured(ctx context.Context) (left []string) {
-	for _, n := range t.here() {
-		problems, err := problemsOf(ctx, n)
+// pollRemainingProblems returns the problems that the nodes still list. Past crashes would stay listed
+// for up to an hour, so it resets those children, as the list advises.
+func (t *tester) pollRemainingProblems(ctx context.Context) (left []string) {
+	for _, n := range t.memberNodes() {
+		problems, err := fetchProblems(ctx, n)
 		if err != nil {
 			left = append(left, fmt.Sprintf("%s has no list: %v", n.Name(), err))
 		}
 		for _, p := range problems {
-			if t.curable(p) {
+			if t.isExpectedToClear(p) {
 				left = append(left, fmt.Sprintf("%s lists: %s (%s)", n.Name(), p.Headline, p.Cause))
 			}
 			if last := p.Remedies[len(p.Remedies)-1]; last.Action == "reset" {
-				t.reset(ctx, n, last.Target)
+				t.resetChild(ctx, n, last.Target)
 			}
 		}
 	}
 	return left
 }
 
-// curable is false for the speed of this machine's disk, and for the trees in which clients store their
-// values: those are made to fit on no node.
-func (t *tester) curable(p view.Problem) bool {
+// isExpectedToClear is false for the speed of this machine's disk, and for the trees in which clients
+// store their values, which are designed to fit on no node.
+func (t *tester) isExpectedToClear(p view.Problem) bool {
 	name, _, _ := strings.Cut(p.Path, "/")
 	shouldRun := slices.ContainsFunc(t.run.Children, func(c history.Child) bool { return strings.HasPrefix(c.Path, name+"/") })
 	return p.Kind != view.DiskSlow && (p.Kind != view.NoNodeFits || shouldRun)
 }
 
-func (t *tester) reset(ctx context.Context, n lab.Node, path string) {
+func (t *tester) resetChild(ctx context.Context, n lab.Node, path string) {
 	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP()})
 	if err == nil {
 		_, err = c.Reset(ctx, path, "the faults are over")
 	}
 	if err != nil {
-		t.say("cannot reset %s: %v", path, err)
+		t.logf("cannot reset %s: %v", path, err)
 	}
 }

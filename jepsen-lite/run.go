@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/jepsen-lite/check"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
@@ -18,52 +19,52 @@ import (
 )
 
 const (
-	startTime = 90 * time.Second
-	// buildTime comes on top where the lab may first build its nodes, with nothing in Go's cache.
-	buildTime = 5 * time.Minute
-	// warm is the time before the first fault, calm the least after all has
-	// settled.
-	warm = 5 * time.Second
-	calm = 4 * time.Second
+	startTimeout = 90 * time.Second
+	// buildTimeout is added to startTimeout if the lab may have to build the binary, possibly with an
+	// empty Go cache.
+	buildTimeout = 5 * time.Minute
+	// warmUpTime passes before the first fault, and coolDownTime after the cluster has settled.
+	warmUpTime   = 5 * time.Second
+	coolDownTime = 4 * time.Second
 )
 
-// tester is one run.
+// tester holds the state of one run.
 type tester struct {
 	options
-	lab     lab.Lab
-	run     history.Run
-	ops     *history.Stream[history.Op]
-	faults  *history.Stream[history.Fault]
-	seen    *history.Stream[history.Seen]
-	samples *history.Stream[history.Sample]
-	probes  *history.Stream[history.Probe]
-	ports   *history.Stream[history.Exchange]
-	witness *witness.Collector
-	clients *workload.Clients
-	first   int    // nodes at the beginning
-	unwatch func() // ends the sampling of what agents use
+	lab          lab.Lab
+	run          history.Run
+	ops          *history.Stream[history.Op]
+	faults       *history.Stream[history.Fault]
+	seen         *history.Stream[history.Seen]
+	samples      *history.Stream[history.Sample]
+	probes       *history.Stream[history.Probe]
+	ports        *history.Stream[history.Exchange]
+	witness      *witness.Collector
+	clients      *workload.Clients
+	initialNodes int    // the number of nodes at the start
+	stopSampling func() // stops sampling the agents' resource usage
 }
 
 func runCommand(ctx context.Context, args []string) (valid bool, err error) {
-	o, err := parse(args)
+	o, err := parseRunOptions(args)
 	if err != nil {
 		return false, err
 	}
-	if err := o.buildable(); err != nil {
+	if err := o.checkClockBuildPossible(); err != nil {
 		return false, err
 	}
-	if err := o.makeDir(); err != nil {
+	if err := o.makeOutputDir(); err != nil {
 		return false, err
 	}
 	t := &tester{options: o}
-	if err := t.test(ctx); err != nil {
+	if err := t.runInNewLab(ctx); err != nil {
 		return false, err
 	}
-	return judge(o.dir, o.keep)
+	return checkAndReportRun(o.dir, o.keep)
 }
 
-// makeDir makes the folder for what is found, in place of one with an older run.
-func (o *options) makeDir() (err error) {
+// makeOutputDir creates the output folder. It replaces a folder that holds an older run.
+func (o *options) makeOutputDir() (err error) {
 	if o.dir, err = filepath.Abs(o.dir); err != nil {
 		return err
 	}
@@ -82,66 +83,66 @@ func (o *options) makeDir() (err error) {
 	return nil
 }
 
-// test makes a lab, runs in it, and takes it down.
-func (t *tester) test(ctx context.Context) (err error) {
+// runInNewLab creates a lab, does the run in it, and closes it.
+func (t *tester) runInNewLab(ctx context.Context) (err error) {
 	if t.lab, err = lab.New(t.labConfig()); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, t.lab.Close()) }()
 	for _, n := range t.nemeses {
-		if !t.lab.Can().Has(n.needs()) {
-			return fmt.Errorf("cannot do %s on %s: it needs %v, there is %v", n.asked, t.backend, n.needs(), t.lab.Can())
+		if !t.lab.Can().Has(n.requiredCaps()) {
+			return fmt.Errorf("cannot do %s on %s: it needs %v, there is %v", n.name, t.backend, n.requiredCaps(), t.lab.Can())
 		}
 	}
-	t.say("seed %d: %s under %s on %s, %v", t.seed, t.work.Name, t.names(), t.backend, t.length)
+	t.logf("seed %d: %s under %s on %s, %v", t.seed, t.work.Name, t.requestedNemesisNames(), t.backend, t.length)
 	if t.binary != "" && t.labConfig().Clocks {
-		t.say("nodes run a build of this module whose clocks can be set, not %s", t.binary)
+		t.logf("nodes run a build of this module whose clocks can be set, not %s", t.binary)
 	}
-	t.unwatch = func() {}
-	defer func() { t.unwatch() }()
-	if err := t.begin(ctx); err != nil {
+	t.stopSampling = func() {}
+	defer func() { t.stopSampling() }()
+	if err := t.startClusterAndTrees(ctx); err != nil {
 		return err
 	}
-	trial := t.trial
-	if t.lists {
-		trial = t.listedTrial
+	trial := t.runTrial
+	if t.checkProblems {
+		trial = t.runTrialWithProblemLists
 	}
 	if err := trial(ctx); err != nil {
 		return err
 	}
-	return t.finish(ctx)
+	return t.collectResults(ctx)
 }
 
-func (t *tester) say(format string, args ...any) {
+func (t *tester) logf(format string, args ...any) {
 	fmt.Fprintf(os.Stderr, time.Now().Format("15:04:05 ")+format+"\n", args...)
 }
 
-func (t *tester) names() (names []string) {
+func (t *tester) requestedNemesisNames() (names []string) {
 	for _, n := range t.nemeses {
-		names = append(names, n.asked)
+		names = append(names, n.name)
 	}
 	return names
 }
 
-// begin brings up nodes, streams and trees.
-func (t *tester) begin(whole context.Context) (err error) {
-	limit := startTime
+// startClusterAndTrees starts the nodes, opens the streams, and applies the trees.
+func (t *tester) startClusterAndTrees(whole context.Context) (err error) {
+	limit := startTimeout
 	if cfg := t.labConfig(); cfg.Clocks || cfg.Binary == "" {
-		limit += buildTime
+		limit += buildTimeout
 	}
 	ctx, cancel := context.WithTimeout(whole, limit)
 	defer cancel()
 	if err := t.lab.Start(ctx); err != nil {
 		return fmt.Errorf("cannot bring up the cluster: %w", err)
 	}
-	t.first = len(t.lab.Nodes())
-	if err := t.record(); err != nil {
+	t.initialNodes = len(t.lab.Nodes())
+	if err := t.openStreams(); err != nil {
 		return err
 	}
-	t.unwatch = t.watch(whole)
+	t.stopSampling = t.startSampling(whole)
 	t.run = history.Run{
 		Workload: t.work.Name, Backend: t.backend, Profile: t.profile, Seed: t.seed, Length: t.length,
-		Nemeses: t.names(), Checkers: t.checkers(), Children: t.work.Expect(),
+		Nemeses: t.requestedNemesisNames(), Checkers: t.checkerNames(), Children: t.work.Expect(),
 	}
 	if t.work.Churn {
 		t.run.Nemeses = append(t.run.Nemeses, workload.Churn)
@@ -149,17 +150,17 @@ func (t *tester) begin(whole context.Context) (err error) {
 	if t.work.Crowd > 0 {
 		t.run.Nemeses = append(t.run.Nemeses, workload.Crowded)
 	}
-	if err := t.plant(ctx); err != nil {
+	if err := t.deployWitnesses(ctx); err != nil {
 		return err
 	}
-	if missing := t.started(ctx); missing != "" {
+	if missing := t.waitForChildrenToStart(ctx); missing != "" {
 		return fmt.Errorf("cannot test: the trees do not run at the beginning: %s", missing)
 	}
 	return nil
 }
 
-// record opens the streams and the witnesses' socket.
-func (t *tester) record() (err error) {
+// openStreams opens the streams and the witnesses' socket.
+func (t *tester) openStreams() (err error) {
 	if t.ops, err = history.Create[history.Op](t.dir, history.FileOps); err != nil {
 		return err
 	}
@@ -189,8 +190,8 @@ const (
 	witnessName = "witness"
 )
 
-// plant puts the witness program where nodes find it, and applies the trees.
-func (t *tester) plant(ctx context.Context) error {
+// deployWitnesses copies the witness program to the shared folder, and applies the trees.
+func (t *tester) deployWitnesses(ctx context.Context) error {
 	place := t.lab.Witness()
 	me, err := os.ReadFile(t.program)
 	if err == nil {
@@ -216,37 +217,38 @@ func (t *tester) plant(ctx context.Context) error {
 	return nil
 }
 
-// trial is the run proper: clients ask, faults come and are healed, all settles.
-func (t *tester) trial(ctx context.Context) error {
+// runTrial is the main phase: clients send requests while faults are injected and healed, and then the
+// cluster settles.
+func (t *tester) runTrial(ctx context.Context) error {
 	asking, quiet := context.WithCancel(ctx)
 	defer quiet()
 	var all sync.WaitGroup
 	t.run.Began = history.Now()
 	all.Go(func() { t.clients.Run(asking) })
 	all.Go(func() { t.clients.UsePorts(asking, t.ports) })
-	all.Go(func() { t.probe(asking) })
+	all.Go(func() { t.probeHealthLoop(asking) })
 	all.Go(func() { workload.Subscribe(asking, t.work.Subscribers, t.lab, t.seen) })
-	all.Go(func() { t.crowd(asking) })
-	err := t.strikeAll(ctx)
+	all.Go(func() { t.runCrowd(asking) })
+	err := t.injectFaults(ctx)
 	t.run.Healed = history.Now()
 	t.witness.Calm()
 	for _, n := range t.lab.Nodes() {
-		n.HTTP().CloseIdleConnections() // the crowd's; nodes count them
+		n.HTTP().CloseIdleConnections() // left by the crowd; they count as open files of the nodes
 	}
 	if err == nil {
-		err = t.recover(ctx)
+		err = t.waitForRecovery(ctx)
 	}
 	t.run.Ended = history.Now()
-	t.unwatch()
+	t.stopSampling()
 	quiet()
 	all.Wait()
 	return err
 }
 
-// crowd lets the crowd in for the middle third of the run. It is a fault among the
-// others: if nothing was refused it left no trace.
-func (t *tester) crowd(ctx context.Context) {
-	if t.work.Crowd == 0 || pause(ctx, warm+t.length/3) != nil {
+// runCrowd sends bursts of requests during the middle third of the run. They are recorded as a fault,
+// whose evidence is the number of refused requests.
+func (t *tester) runCrowd(ctx context.Context) {
+	if t.work.Crowd == 0 || sleepOrCancel(ctx, warmUpTime+t.length/3) != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, t.length/3)
@@ -257,40 +259,35 @@ func (t *tester) crowd(ctx context.Context) {
 	t.faults.Put(f)
 }
 
-// recover waits until everything runs again and every node is alive, and a while
-// longer.
-func (t *tester) recover(ctx context.Context) error {
+// waitForRecovery waits until all children run and all nodes are alive, and then for coolDownTime.
+func (t *tester) waitForRecovery(ctx context.Context) error {
 	late, cancel := context.WithTimeout(ctx, 3*check.BoundsOf(t.profile).Final)
 	defer cancel()
 	if err := t.clients.Awaken(late); err != nil {
-		t.say("%v", err) // it will be missing, and found so
+		t.logf("%v", err) // the child will be reported as missing
 	}
-	missing := t.settle(late)
+	missing := t.waitForStableChildren(late)
 	if missing == "" {
-		missing = t.agents(late)
+		missing = t.waitForAgents(late)
 	}
 	if missing == "" {
-		if err := t.allAlive(late, len(t.here())); err != nil {
+		if err := t.waitForAliveNodes(late, len(t.memberNodes())); err != nil {
 			missing = err.Error()
 		}
 	}
 	if missing == "" {
 		t.run.Settled = history.Now()
-		t.say("all runs again %v after the last fault", t.run.Settled.Sub(t.run.Healed).Round(time.Millisecond))
+		t.logf("all runs again %v after the last fault", t.run.Settled.Sub(t.run.Healed).Round(time.Millisecond))
 	} else {
-		t.say("not all runs again: %s", missing)
+		t.logf("not all runs again: %s", missing)
 	}
-	return pause(ctx, calm)
+	return sleepOrCancel(ctx, coolDownTime)
 }
 
-// pause waits; the error is the context's.
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
+// sleepOrCancel sleeps for d. It returns the error of ctx if ctx ends first.
+func sleepOrCancel(ctx context.Context, d time.Duration) error {
+	if !wait.Sleep(ctx, d) {
 		return ctx.Err()
 	}
+	return nil
 }

@@ -16,18 +16,19 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// settle waits until every child has exactly one life and keeps it for two
-// seconds, and says what is missing if ctx ends before.
-func (t *tester) settle(ctx context.Context) (missing string) {
+// waitForStableChildren waits until every child has had exactly one life for stableTime. If ctx ends
+// first, it returns what is missing.
+func (t *tester) waitForStableChildren(ctx context.Context) (missing string) {
 	since, lives := time.Now(), -1
 	for {
-		if missing = t.missing(); missing != "" || t.witness.Lives() != lives {
+		missing = t.describeMissingChild()
+		if missing != "" || t.witness.Lives() != lives {
 			since, lives = time.Now(), t.witness.Lives()
 		}
-		if missing == "" && time.Since(since) >= settled {
+		if missing == "" && time.Since(since) >= stableTime {
 			return ""
 		}
-		if pause(ctx, 20*time.Millisecond) != nil {
+		if sleepOrCancel(ctx, 20*time.Millisecond) != nil {
 			if missing == "" {
 				missing = "lives come and go"
 			}
@@ -36,16 +37,16 @@ func (t *tester) settle(ctx context.Context) (missing string) {
 	}
 }
 
-const settled = 500 * time.Millisecond
+const stableTime = 500 * time.Millisecond
 
-// started is settle at the beginning, while scripts still crash children. Of a restless workload it is
-// enough that each has been seen to run.
-func (t *tester) started(ctx context.Context) (missing string) {
+// waitForChildrenToStart is waitForStableChildren for the start of a run, when scripts still crash
+// children. For a restless workload, it is enough that each child has been seen running.
+func (t *tester) waitForChildrenToStart(ctx context.Context) (missing string) {
 	if !t.work.Restless {
-		return t.settle(ctx)
+		return t.waitForStableChildren(ctx)
 	}
 	for unseen := slices.Clone(t.run.Children); len(unseen) > 0; {
-		if pause(ctx, 100*time.Millisecond) != nil {
+		if sleepOrCancel(ctx, 100*time.Millisecond) != nil {
 			return unseen[0].Path + " has not run"
 		}
 		running := t.witness.Running()
@@ -54,19 +55,18 @@ func (t *tester) started(ctx context.Context) (missing string) {
 	return ""
 }
 
-// agents waits until every node has its agent: one that ended with the last fault is
-// started again within its keeper's back-off, and the cluster may hold the node for
-// alive meanwhile.
-func (t *tester) agents(ctx context.Context) (missing string) {
+// waitForAgents waits until every node has an agent. An agent that exited during the last fault restarts
+// after its keeper's back-off, and the cluster may consider the node alive meanwhile.
+func (t *tester) waitForAgents(ctx context.Context) (missing string) {
 	for {
-		missing = lab.WithoutAgent(t.here())
-		if missing == "" || pause(ctx, 20*time.Millisecond) != nil {
+		missing = lab.WithoutAgent(t.memberNodes())
+		if missing == "" || sleepOrCancel(ctx, 20*time.Millisecond) != nil {
 			return missing
 		}
 	}
 }
 
-func (t *tester) missing() string {
+func (t *tester) describeMissingChild() string {
 	running := t.witness.Running()
 	for _, c := range t.run.Children {
 		if n := running[c.Path]; n != 1 {
@@ -76,12 +76,12 @@ func (t *tester) missing() string {
 	return ""
 }
 
-// converge waits until the replicas of all nodes say the same of the same index,
-// for the disks to be worth a comparison. It is no judgement.
-func (t *tester) converge(ctx context.Context) {
+// waitForEqualHashes waits up to 15 s until all nodes report the same hash at the same index, so that
+// their disks are worth comparing. A timeout is not a failure.
+func (t *tester) waitForEqualHashes(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
-	for pause(ctx, 200*time.Millisecond) == nil {
+	for sleepOrCancel(ctx, 200*time.Millisecond) == nil {
 		seen := make(map[string]bool)
 		for _, n := range t.lab.Nodes() {
 			if n.Left() {
@@ -99,21 +99,22 @@ func (t *tester) converge(ctx context.Context) {
 	}
 }
 
-// watch samples from now on, until stop is called. A cluster that comes up on a busy
-// machine has elections that reach into the trial: the reason for them is to be known.
-func (t *tester) watch(ctx context.Context) (stop func()) {
+// startSampling samples the agents' resource usage until stop is called. It starts before the trial,
+// because a cluster that starts on a busy machine has elections that last into the trial, and the
+// samples explain them.
+func (t *tester) startSampling(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
-	all.Go(func() { t.sample(ctx) })
+	all.Go(func() { t.sampleAgentsLoop(ctx) })
 	return func() { cancel(); all.Wait() }
 }
 
-// sample writes down at once, and then each second, what agents use.
-func (t *tester) sample(ctx context.Context) {
-	for first := true; first || pause(ctx, time.Second) == nil; first = false {
+// sampleAgentsLoop records the agents' resource usage now and then every second.
+func (t *tester) sampleAgentsLoop(ctx context.Context) {
+	for first := true; first || sleepOrCancel(ctx, time.Second) == nil; first = false {
 		for _, n := range t.lab.Nodes() {
 			if p, err := n.Agent(); err == nil {
-				if s, ok := sampleOf(n, p); ok {
+				if s, ok := readResourceUsage(n, p); ok {
 					s.Children = t.witness.On(n.Name())
 					t.samples.Put(s)
 				}
@@ -122,15 +123,15 @@ func (t *tester) sample(ctx context.Context) {
 	}
 }
 
-// sampleOf reads /proc; false if the process is gone.
-func sampleOf(n lab.Node, p lab.Proc) (history.Sample, bool) {
+// readResourceUsage reads a process's usage from /proc. It returns false if the process is gone.
+func readResourceUsage(n lab.Node, p lab.Proc) (history.Sample, bool) {
 	s := history.Sample{Time: history.Now(), Node: n.Name(), PID: p.PID}
 	files, err := os.ReadDir(fmt.Sprintf("/proc/%d/fd", p.PID))
 	if err != nil {
 		return s, false
 	}
 	s.Files = len(files)
-	s.Waited = waited(p.PID)
+	s.Waited = readCPUWaitTime(p.PID)
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID))
 	for line := range strings.Lines(string(status)) {
 		name, value, _ := strings.Cut(line, ":")
@@ -146,8 +147,8 @@ func sampleOf(n lab.Node, p lab.Proc) (history.Sample, bool) {
 	return s, err == nil && s.Memory > 0
 }
 
-// waited is for how long the threads of a process had to wait for a processor.
-func waited(pid int) (sum time.Duration) {
+// readCPUWaitTime returns how long the threads of a process have waited for a processor.
+func readCPUWaitTime(pid int) (sum time.Duration) {
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) // the pattern is sound
 	for _, file := range threads {
 		var ran, waited time.Duration

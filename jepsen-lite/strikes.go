@@ -14,39 +14,39 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/workload"
 )
 
-// rhythm is how long a fault lasts and how long the cluster has after it, at
-// least; up to half as much again is drawn. A fault must outlast a lease.
-type rhythm struct{ hold, rest time.Duration }
+// faultTiming holds the minimum duration of a fault, and the minimum pause after it. Up to half of each
+// is added at random. A fault must outlast a lease.
+type faultTiming struct{ hold, rest time.Duration }
 
-// least is the time in which each of so many kinds surely strikes.
-func (r rhythm) least(kinds int) time.Duration {
+// minRunLength returns the time in which the given number of kinds of faults are all certainly injected.
+func (r faultTiming) minRunLength(kinds int) time.Duration {
 	return (time.Duration(kinds)*(r.hold+r.rest)*3/2 - r.rest).Truncate(time.Second)
 }
 
-func rhythmOf(profile string) rhythm {
+func faultTimingForProfile(profile string) faultTiming {
 	switch profile {
 	case "fast":
-		return rhythm{3500 * time.Millisecond, 2500 * time.Millisecond}
+		return faultTiming{3500 * time.Millisecond, 2500 * time.Millisecond}
 	case "wan":
-		return rhythm{45 * time.Second, 30 * time.Second}
+		return faultTiming{45 * time.Second, 30 * time.Second}
 	}
-	return rhythm{8 * time.Second, 5 * time.Second}
+	return faultTiming{8 * time.Second, 5 * time.Second}
 }
 
-// healTime bounds the end of a fault.
-const healTime = 30 * time.Second
+// healTimeout limits the healing of a fault.
+const healTimeout = 30 * time.Second
 
-// strikeAll does one fault after the other until the time is over. Each nemesis
-// comes once, even if that takes longer, before any comes again.
-func (t *tester) strikeAll(ctx context.Context) error {
-	if err := pause(ctx, warm); err != nil {
+// injectFaults injects one fault after another until the time is over. Every nemesis is used once before
+// any is repeated, even if that takes longer.
+func (t *tester) injectFaults(ctx context.Context) error {
+	if err := sleepOrCancel(ctx, warmUpTime); err != nil {
 		return err
 	}
 	rng := rand.New(rand.NewPCG(t.seed, 0xfa0175))
 	end := time.Now().Add(t.length)
 	t.run.Faults = history.Now()
-	r := rhythmOf(t.profile)
-	var bag []strike
+	r := faultTimingForProfile(t.profile)
+	var bag []nemesisChoice
 	for turn := 0; time.Now().Before(end) || turn < len(t.nemeses); turn++ {
 		if len(bag) == 0 {
 			bag = slices.Clone(t.nemeses)
@@ -54,25 +54,25 @@ func (t *tester) strikeAll(ctx context.Context) error {
 		}
 		hold := r.hold + time.Duration(rng.Int64N(int64(r.hold/2)))
 		if len(bag) > 0 {
-			if err := t.strike(ctx, bag[0], rng, hold); err != nil {
+			if err := t.injectAndHeal(ctx, bag[0], rng, hold); err != nil {
 				return err
 			}
 			bag = bag[1:]
 		}
-		if err := t.churn(ctx, rng); err != nil {
+		if err := t.addOrRemoveNode(ctx, rng); err != nil {
 			return err
 		}
-		if err := pause(ctx, min(time.Until(end), r.rest+time.Duration(rng.Int64N(int64(r.rest/2))))); err != nil {
+		if err := sleepOrCancel(ctx, min(time.Until(end), r.rest+time.Duration(rng.Int64N(int64(r.rest/2))))); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// strike does one fault, holds it, heals it, and writes it down. A fault that
-// cannot be done now, as nobody leads for example, is left out; one that can
-// never be done here is an error.
-func (t *tester) strike(ctx context.Context, s strike, rng *rand.Rand, hold time.Duration) error {
+// injectAndHeal injects one fault, waits for hold, heals the fault and records it. It skips a fault that
+// is impossible right now, for example because there is no leader. A fault that is never possible in
+// this lab is an error.
+func (t *tester) injectAndHeal(ctx context.Context, s nemesisChoice, rng *rand.Rand, hold time.Duration) error {
 	n := s.choices[rng.IntN(len(s.choices))]
 	fault, err := n.Inject(ctx, t.lab, rng, s.target)
 	var unable *lab.Unable
@@ -80,16 +80,16 @@ func (t *tester) strike(ctx context.Context, s strike, rng *rand.Rand, hold time
 	case errors.As(err, &unable):
 		return fmt.Errorf("cannot do %s: %w", n.Name(), err)
 	case err != nil:
-		t.say("cannot do %s now: %v", n.Name(), err)
+		t.logf("cannot do %s now: %v", n.Name(), err)
 		return nil
 	}
-	t.say("%s: %s", n.Name(), fault.Record().What)
-	held := pause(ctx, hold)
-	heal, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTime)
+	t.logf("%s: %s", n.Name(), fault.Record().What)
+	held := sleepOrCancel(ctx, hold)
+	heal, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
 	defer cancel()
 	err = fault.Heal(heal)
-	for _, p := range nemesis.Parts(fault, len(t.here())) {
-		t.wrote(told(p, fault.Record().Nemesis))
+	for _, p := range nemesis.Parts(fault, len(t.memberNodes())) {
+		t.recordFault(toHistoryFault(p, fault.Record().Nemesis))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot heal %s: %w", n.Name(), err)
@@ -97,63 +97,64 @@ func (t *tester) strike(ctx context.Context, s strike, rng *rand.Rand, hold time
 	return held
 }
 
-// long is how long nodes must be cut off for somebody to have surely asked them.
-const long = 2 * time.Second
+// minCutToCheck is how long nodes must be cut off for some client to have certainly sent them a request.
+const minCutToCheck = 2 * time.Second
 
-// wrote writes a fault down. What it did calls for its checker.
-func (t *tester) wrote(f history.Fault) {
+// recordFault records a fault, and enables the checkers that its effects need.
+func (t *tester) recordFault(f history.Fault) {
 	t.faults.Put(f)
 	if len(f.Exits) > 0 {
-		t.run.Checkers = unique(append(t.run.Checkers, "outsiders"))
+		t.run.Checkers = removeDuplicates(append(t.run.Checkers, "outsiders"))
 	}
 	for _, e := range f.Effects {
-		if e.Kind == history.CutOff && e.To.Sub(e.From) > long {
-			t.run.Checkers = unique(append(t.run.Checkers, "minority"))
+		if e.Kind == history.CutOff && e.To.Sub(e.From) > minCutToCheck {
+			t.run.Checkers = removeDuplicates(append(t.run.Checkers, "minority"))
 		}
 	}
 }
 
-// told is a part of a fault as the history has it.
-func told(p nemesis.Part, whole string) history.Fault {
+// toHistoryFault converts one part of the fault named whole.
+func toHistoryFault(p nemesis.Part, whole string) history.Fault {
 	f := history.Fault{
-		Nemesis: p.Nemesis, What: p.What, Nodes: p.Nodes, Start: history.At(p.Start), End: ended(p.End), Evidence: p.Evidence,
+		Nemesis: p.Nemesis, What: p.What, Nodes: p.Nodes, Start: history.At(p.Start), End: endTimeOrNow(p.End), Evidence: p.Evidence,
 		Exits: p.Exits, Benign: p.Traits.Benign, Clock: p.Traits.Clock, Quorum: p.Traits.Quorum, Down: p.Traits.Down, Planned: p.Traits.Planned,
 	}
 	if whole != p.Nemesis {
 		f.With = whole
 	}
 	for _, e := range p.Effects {
-		f.Effects = append(f.Effects, history.Effect{Kind: e.Kind, Nodes: e.Nodes, From: history.At(e.From), To: ended(e.To), Index: e.Index})
+		f.Effects = append(f.Effects, history.Effect{Kind: e.Kind, Nodes: e.Nodes, From: history.At(e.From), To: endTimeOrNow(e.To), Index: e.Index})
 	}
 	return f
 }
 
-// ended is when something ended: now, if it has not.
-func ended(t time.Time) history.Time {
+// endTimeOrNow converts t, or returns the current time if t is zero.
+func endTimeOrNow(t time.Time) history.Time {
 	if t.IsZero() {
 		return history.Now()
 	}
 	return history.At(t)
 }
 
-// here are the nodes that have not left.
-func (t *tester) here() []lab.Node {
+// memberNodes returns the nodes that have not left.
+func (t *tester) memberNodes() []lab.Node {
 	return lab.Here(t.lab)
 }
 
-// churn takes a new node in, or one of those out, once all are well.
-func (t *tester) churn(ctx context.Context, rng *rand.Rand) error {
+// addOrRemoveNode waits until all nodes are alive. Then it removes a random node if the cluster has
+// grown, and otherwise adds one. It does nothing unless the workload has Churn.
+func (t *tester) addOrRemoveNode(ctx context.Context, rng *rand.Rand) error {
 	if !t.work.Churn {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, startTime)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	here := t.here()
-	if err := t.allAlive(ctx, len(here)); err != nil {
+	here := t.memberNodes()
+	if err := t.waitForAliveNodes(ctx, len(here)); err != nil {
 		return err
 	}
 	f := history.Fault{Nemesis: workload.Churn, Start: history.Now()}
-	if len(here) > t.first {
+	if len(here) > t.initialNodes {
 		n := here[rng.IntN(len(here))]
 		if err := t.lab.Leave(ctx, n); err != nil {
 			return err
@@ -166,14 +167,14 @@ func (t *tester) churn(ctx context.Context, rng *rand.Rand) error {
 		}
 		f.Nodes, f.What, f.Evidence = []string{n.Name()}, n.Name()+" has joined", map[string]uint64{"nodes joined": 1}
 	}
-	t.say("%s", f.What)
+	t.logf("%s", f.What)
 	f.End = history.Now()
 	t.faults.Put(f)
 	return nil
 }
 
-// allAlive waits until so many nodes are alive.
-func (t *tester) allAlive(ctx context.Context, n int) error {
+// waitForAliveNodes waits until exactly n nodes are alive.
+func (t *tester) waitForAliveNodes(ctx context.Context, n int) error {
 	for {
 		alive := 0
 		s, err := lab.Status(ctx, t.lab)
@@ -185,7 +186,7 @@ func (t *tester) allAlive(ctx context.Context, n int) error {
 		if alive == n {
 			return nil
 		}
-		if pause(ctx, 200*time.Millisecond) != nil {
+		if sleepOrCancel(ctx, 200*time.Millisecond) != nil {
 			return fmt.Errorf("%d of %d nodes are alive (%v)", alive, n, err)
 		}
 	}

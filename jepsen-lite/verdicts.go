@@ -29,11 +29,12 @@ func checkCommand(args []string) (bool, error) {
 	if len(args) != 1 {
 		return false, errors.New("say which folder to judge: jepsen-lite check DIR")
 	}
-	return judge(args[0], true)
+	return checkAndReportRun(args[0], true)
 }
 
-// judge judges what a folder holds, and tells it there and on the terminal.
-func judge(dir string, keep bool) (bool, error) {
+// checkAndReportRun checks the run in dir, writes the results there and prints them. It removes the disk
+// copies of a valid run unless keep is set.
+func checkAndReportRun(dir string, keep bool) (bool, error) {
 	in, err := check.Load(dir)
 	if err != nil {
 		return false, fmt.Errorf("cannot judge %s: %w", dir, err)
@@ -49,15 +50,15 @@ func judge(dir string, keep bool) (bool, error) {
 	if err := errors.Join(history.Save(dir, fileResults, r), report.Write(dir, in, verdicts)); err != nil {
 		return false, err
 	}
-	tell(os.Stdout, dir, r)
+	printResults(os.Stdout, dir, r)
 	if r.Valid && !keep {
 		return true, os.RemoveAll(filepath.Join(dir, dataDir))
 	}
 	return r.Valid, nil
 }
 
-// tell prints the table of verdicts.
-func tell(w io.Writer, dir string, r results) {
+// printResults prints the table of verdicts.
+func printResults(w io.Writer, dir string, r results) {
 	fmt.Fprintf(w, "\n%s under %s on %s, profile %s, seed %d\n\n", r.Run.Workload, strings.Join(r.Run.Nemeses, ", "), r.Run.Backend, r.Run.Profile, r.Run.Seed)
 	for _, v := range r.Checkers {
 		word := "ok"
@@ -90,28 +91,28 @@ func tell(w io.Writer, dir string, r results) {
 	fmt.Fprintf(w, "\n%s: %s\n", word, dir)
 }
 
-// checkers are those that the workload and the faults call for.
-func (t *tester) checkers() []string {
+// checkerNames returns the checkers that the workload and the faults need.
+func (t *tester) checkerNames() []string {
 	names := t.work.AllCheckers()
 	benign := !t.work.Churn && t.work.Crowd == 0
-	for _, n := range t.choices() {
+	for _, n := range t.possibleNemeses() {
 		benign = benign && strings.HasPrefix(n.Line(), "benign:")
 	}
 	if benign {
 		names = append(names, "nofalsedeath")
 	}
-	return unique(names)
+	return removeDuplicates(names)
 }
 
-// choices are all nemeses that may strike.
-func (t *tester) choices() (all []nemesis.Nemesis) {
+// possibleNemeses returns all nemeses that the run may use.
+func (t *tester) possibleNemeses() (all []nemesis.Nemesis) {
 	for _, s := range t.nemeses {
 		all = append(all, s.choices...)
 	}
 	return all
 }
 
-func unique(names []string) (all []string) {
+func removeDuplicates(names []string) (all []string) {
 	seen := make(map[string]bool)
 	for _, n := range names {
 		if !seen[n] {

@@ -7,5 +7,5 @@ import (
 )
 
 func main() {
-	os.Exit(witness.Main(os.Args[min(2, len(os.Args)):])) // after the word witness
+	os.Exit(witness.Main(os.Args[min(2, len(os.Args)):])) // skip the subcommand "witness"
 }
