@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/selfware/selfware/tree"
 )
 
@@ -18,6 +20,21 @@ func (t Time) Add(d time.Duration) Time { return t + Time(d) }
 
 // Never is later than every other Time.
 const Never = Time(1<<63 - 1)
+
+// Now returns the current time of CLOCK_MONOTONIC.
+func Now() Time {
+	var ts unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts) // fails for unknown clocks only
+	return Time(ts.Nano())
+}
+
+// At converts a time that this process got from time.Now. It returns 0 for the zero time.
+func At(t time.Time) Time {
+	if t.IsZero() {
+		return 0
+	}
+	return Now().Add(-time.Since(t))
+}
 
 // Run describes a run: its options, and when its phases began.
 type Run struct {
@@ -45,6 +62,16 @@ type Run struct {
 	// still listed at the end.
 	Listed  []Listed `json:"listed,omitempty"`
 	Uncured []string `json:"uncured,omitempty"`
+}
+
+// Listed records that the node By listed a problem for some time. The problem concerns one node or the
+// whole cluster.
+type Listed struct {
+	By   string `json:"by"`
+	Kind string `json:"kind"`
+	Node string `json:"node,omitempty"`
+	From Time   `json:"from"`
+	To   Time   `json:"to"`
 }
 
 // Child describes a worker of the workload, and what the checkers expect of it.
@@ -231,6 +258,39 @@ type Attempt struct {
 	Epoch      uint64 `json:"epoch"`
 	Accepted   bool   `json:"accepted"`
 	Value      uint64 `json:"value"` // the register's value after the attempt
+}
+
+// Request is a client's request to the register behind a port, sent as a line of JSON. It is a Read, or
+// a Write of a value that no other client writes.
+type Request struct {
+	Kind  Kind   `json:"kind"`
+	Value string `json:"value,omitempty"`
+}
+
+// Reply is the response to a Request: the register's value, the process that responded, and the time at
+// which it responded.
+type Reply struct {
+	Value      string `json:"value"`
+	Generation uint64 `json:"generation"`
+	Epoch      uint64 `json:"epoch"`
+	Said       Time   `json:"said"`
+}
+
+// Before reports whether r is from an older process than other.
+func (r Reply) Before(other Reply) bool {
+	return r.Generation < other.Generation || r.Generation == other.Generation && r.Epoch < other.Epoch
+}
+
+// Exchange is one request through a relay, with its reply or an error.
+type Exchange struct {
+	Request
+	Node  string `json:"node"` // the node that the client ran on
+	Began Time   `json:"began"`
+	Ended Time   `json:"ended"`
+	// Fresh is set on the first request of a connection. Began is then the time of the dial.
+	Fresh bool   `json:"fresh,omitempty"`
+	Reply Reply  `json:"reply,omitzero"`
+	Error string `json:"error,omitempty"`
 }
 
 // Seen is one event that a subscriber received.
