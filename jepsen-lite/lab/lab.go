@@ -240,7 +240,7 @@ type Config struct {
 	Nodes   int
 	Profile string // selfware-node's --profile; "" is its default
 	// Binary is the selfware-node to run. If empty it is built from this module
-	// into Dir.
+	// into the temporary folder of the lab.
 	Binary string
 	// Dir is where logs are kept (Dir/NAME.log). It must exist. Data dirs are
 	// elsewhere: on tmpfs, loop images or volumes.
