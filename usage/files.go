@@ -8,14 +8,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// files reads files of the kernel, with plain system calls and one buffer.
-type files struct {
+// fileReader reads files of the kernel, with plain system calls and one buffer.
+type fileReader struct {
 	root string // for tests
 	buf  []byte
 }
 
-// read returns a file, valid until the next call; nothing if it cannot be read.
-func (f *files) read(path string) []byte {
+// readFile returns the content of a file, or nothing if it cannot be read. The result is valid until the
+// next call.
+func (f *fileReader) readFile(path string) []byte {
 	fd, err := unix.Open(f.root+path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return nil
@@ -31,27 +32,29 @@ func (f *files) read(path string) []byte {
 	}
 }
 
-// numbers reads the first words of a text. What is no number, such as "max", is 0.
-func numbers(text []byte, into []int64) {
+// parseNumbers fills into from the first words of text. It skips a word that is not a number, such as
+// "max", which leaves its element 0.
+func parseNumbers(text []byte, into []int64) {
 	i := 0
 	for word := range bytes.FieldsSeq(text) {
 		if word[0] >= '0' && word[0] <= '9' {
 			into[i], _ = strconv.ParseInt(string(word), 10, 64)
 		}
-		if i++; i == len(into) {
+		i++
+		if i == len(into) {
 			return
 		}
 	}
 }
 
-func number(text []byte) int64 {
+func parseFirstNumber(text []byte) int64 {
 	var first [1]int64
-	numbers(text, first[:])
+	parseNumbers(text, first[:])
 	return first[0]
 }
 
-// after returns the rest of the first line that begins with key.
-func after(text []byte, key string) []byte {
+// valueAfterKey returns the rest of the first line that begins with key.
+func valueAfterKey(text []byte, key string) []byte {
 	for line := range bytes.Lines(text) {
 		if rest, found := bytes.CutPrefix(line, []byte(key)); found {
 			return bytes.TrimSpace(rest)

@@ -8,17 +8,17 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// ticks is the time of all processors since the machine has started.
-type ticks struct {
+// cpuTicks is the time of all processors since the machine started.
+type cpuTicks struct {
 	busy, all int64
 	cores     int
 }
 
-func (f *files) ticks() (t ticks) {
+func (f *fileReader) readCPUTicks() (t cpuTicks) {
 	const idle, iowait = 3, 4
 	var columns [8]int64
-	text := f.read("/proc/stat")
-	numbers(after(text, "cpu "), columns[:])
+	text := f.readFile("/proc/stat")
+	parseNumbers(valueAfterKey(text, "cpu "), columns[:])
 	for _, n := range columns {
 		t.all += n
 	}
@@ -26,8 +26,8 @@ func (f *files) ticks() (t ticks) {
 	return t
 }
 
-func (m *Meter) machine(now time.Time) MachineUsage {
-	t := m.files.ticks()
+func (m *Meter) measureMachine(now time.Time) MachineUsage {
+	t := m.files.readCPUTicks()
 	used, total := health.UsedMemory()
 	u := MachineUsage{Cores: t.cores, Memory: int64(used), MemoryTotal: int64(total)}
 	if t.all > m.ticks.all {
@@ -35,11 +35,11 @@ func (m *Meter) machine(now time.Time) MachineUsage {
 	}
 	m.ticks = t
 	for _, resource := range []string{"cpu", "memory", "io"} {
-		word, _, _ := bytes.Cut(after(m.files.read("/proc/pressure/"+resource), "some avg10="), []byte(" "))
+		word, _, _ := bytes.Cut(valueAfterKey(m.files.readFile("/proc/pressure/"+resource), "some avg10="), []byte(" "))
 		if percent, _ := strconv.ParseFloat(string(word), 64); percent/100 > u.Pressure {
 			u.Pressure, u.PressureOn = percent/100, resource
 		}
 	}
-	u.DiskP99, u.DiskWrites = m.Writes.p99(now)
+	u.DiskP99, u.DiskWrites = m.Writes.recentP99(now)
 	return u
 }

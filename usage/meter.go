@@ -20,23 +20,23 @@ const (
 
 // Meter measures one node. It is safe for concurrent use.
 type Meter struct {
-	// Writes must be told of the writes to the raft log.
+	// Writes measures the disk. Call its Observe after each write to the raft log.
 	Writes Writes
 
 	runs func() []Run
 
 	mu      sync.Mutex
-	files   files
+	files   fileReader
 	last    *Sample
-	cgroups []string // of last.Children; "" = none
-	ticks   ticks
+	cgroups []string // parallel to last.Children; "" if a child has none
+	ticks   cpuTicks
 	expires time.Time
 }
 
 // NewMeter returns a meter for the children that runs lists.
 func NewMeter(runs func() []Run) *Meter {
 	m := &Meter{runs: runs, last: new(Sample)}
-	m.ticks = m.files.ticks()
+	m.ticks = m.files.readCPUTicks()
 	return m
 }
 
@@ -45,13 +45,13 @@ func (m *Meter) Read() *Sample {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if now := time.Now(); !now.Before(m.expires) {
-		cost := cpuTime(func() { m.measure(now) })
+		cost := measureCPUTime(func() { m.takeSample(now) })
 		m.expires = time.Now().Add(max(minAge, restFactor*cost))
 	}
 	return m.last
 }
 
-func cpuTime(work func()) time.Duration {
+func measureCPUTime(work func()) time.Duration {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var before, after unix.Timespec
@@ -61,21 +61,22 @@ func cpuTime(work func()) time.Duration {
 	return time.Duration(after.Nano() - before.Nano())
 }
 
-func (m *Meter) measure(now time.Time) {
-	runs, pass := newest(m.runs()), newPass(&m.files)
-	next := &Sample{At: now, Machine: m.machine(now), Children: make([]ChildUsage, 0, len(runs))}
+func (m *Meter) takeSample(now time.Time) {
+	runs, pass := newestRunPerPath(m.runs()), newChildScan(&m.files)
+	next := &Sample{At: now, Machine: m.measureMachine(now), Children: make([]ChildUsage, 0, len(runs))}
 	cgroups := make([]string, 0, len(runs))
 	for _, r := range runs {
-		c, cgroup, since := m.previous(r)
+		c, cgroup, since := m.previousUsage(r)
 		if since.Sub(r.Started) < settleTime {
 			cgroup = pass.cgroupOf(r.PID)
-			pass.limits(&c, cgroup)
+			pass.readLimits(&c, cgroup)
 		}
 		before := c.CPUSeconds
-		if pass.child(&c, r.PID, cgroup); c.Processes == 0 {
-			continue // it has just ended
+		pass.readChildUsage(&c, r.PID, cgroup)
+		if c.Processes == 0 {
+			continue // it has just exited
 		}
-		// In /proc the time of an orphan is lost with it, but a counter must not fall.
+		// /proc forgets the CPU time of an orphan that exits, but a counter must not decrease.
 		c.CPUSeconds = max(c.CPUSeconds, before)
 		c.copyFacts(r)
 		c.CPU = (c.CPUSeconds - before) / max(now.Sub(since).Seconds(), 0.1)
@@ -85,8 +86,9 @@ func (m *Meter) measure(now time.Time) {
 	m.last, m.cgroups = next, cgroups
 }
 
-// previous returns the last figures of a run, and their time: its start, if it was never read.
-func (m *Meter) previous(r Run) (c ChildUsage, cgroup string, at time.Time) {
+// previousUsage returns the last values of a run, and when they were read. For a run that was never
+// read, that time is its start.
+func (m *Meter) previousUsage(r Run) (c ChildUsage, cgroup string, at time.Time) {
 	i, found := slices.BinarySearchFunc(m.last.Children, r.Path, func(c ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
 	if found && m.last.Children[i].Started.Equal(r.Started) {
 		return m.last.Children[i], m.cgroups[i], m.last.At
@@ -94,8 +96,9 @@ func (m *Meter) previous(r Run) (c ChildUsage, cgroup string, at time.Time) {
 	return ChildUsage{Path: r.Path, Started: r.Started}, "", r.Started
 }
 
-// newest sorts by path. Of a child that runs twice while it is replaced, it keeps the later run.
-func newest(runs []Run) []Run {
+// newestRunPerPath sorts runs by path. If a child runs twice while it is being replaced, only the later
+// run is kept.
+func newestRunPerPath(runs []Run) []Run {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Or(cmp.Compare(a.Path, b.Path), b.Started.Compare(a.Started)) })
 	return slices.CompactFunc(runs, func(a, b Run) bool { return a.Path == b.Path })
 }

@@ -31,7 +31,7 @@ func stat(group, ticks, pages int) string {
 // meterOf has a child of the processes 10 and 11, beside a stranger and a child that has ended.
 func meterOf(t *testing.T, runs ...Run) *Meter {
 	runs = append(runs, Run{Path: "a", PID: 12}, Run{Path: "a", PID: 10, Started: began}, Run{Path: "b", PID: 99})
-	m := &Meter{runs: func() []Run { return slices.Clone(runs) }, last: new(Sample), files: files{root: t.TempDir()}}
+	m := &Meter{runs: func() []Run { return slices.Clone(runs) }, last: new(Sample), files: fileReader{root: t.TempDir()}}
 	kernel(t, m, map[string]string{
 		"/proc/self/cgroup": "0::/unit/node\n", "/proc/self/mounts": "x /cg cgroup2 rw\n", "/proc/10/cgroup": "1:cpu:/\n0::/unit/selfware-1-2-abc/7/sub\n",
 		"/proc/10/stat": stat(10, 100, 30), "/proc/11/stat": stat(10, 100, 5), "/proc/12/stat": stat(12, 900, 900),
@@ -60,7 +60,7 @@ func TestSources(t *testing.T) {
 		m := meterOf(t)
 		kernel(t, m, c.files)
 		c.want.Path, c.want.Started, c.want.Processes, c.want.CPU = "a", began, 2, c.want.CPUSeconds/10
-		if m.measure(began.Add(10 * time.Second)); !slices.Equal(m.last.Children, []ChildUsage{c.want}) {
+		if m.takeSample(began.Add(10 * time.Second)); !slices.Equal(m.last.Children, []ChildUsage{c.want}) {
 			t.Errorf("%s: %+v, want %+v", name, m.last.Children, c.want)
 		}
 	}
@@ -69,12 +69,12 @@ func TestSources(t *testing.T) {
 func TestSecondReading(t *testing.T) {
 	m := meterOf(t)
 	kernel(t, m, map[string]string{"/proc/stat": "cpu  10 0 0 10\ncpu0\ncpu1\n"})
-	m.measure(began.Add(time.Minute))
+	m.takeSample(began.Add(time.Minute))
 	kernel(t, m, map[string]string{
 		"/proc/stat": "cpu  30 0 5 80 5\ncpu0\ncpu1\n", "/proc/pressure/io": "some avg10=25.00 avg60=1\n", "/proc/pressure/cpu": "some avg10=2.00 avg60=1\n",
 		cgroup + "cpu.stat": "usage_usec 35000000\n", cgroup + "cgroup.procs": "10\n",
 	})
-	m.measure(began.Add(2 * time.Minute))
+	m.takeSample(began.Add(2 * time.Minute))
 	c, u := m.last.Children[0], m.last.Machine
 	if c.CPU != 0.5 || c.Memory != 30*pageSize || c.MemoryPeak != 35*pageSize || u.CPU != 0.5 || u.Pressure != 0.25 || u.PressureOn != "io" {
 		t.Errorf("%+v\n%+v", c, u)
@@ -94,7 +94,7 @@ func TestCostIsBounded(t *testing.T) {
 	}
 	m := meterOf(t, runs...)
 	before := heap()
-	cost := cpuTime(func() { m.Read() })
+	cost := measureCPUTime(func() { m.Read() })
 	each, rest := (heap()-before)/len(runs), m.expires.Sub(m.last.At)
 	t.Logf("%d bytes a child; %v, reused for %v", each, cost, rest)
 	if first := m.last; each > 1024 || rest < 100*cost || m.Read() != first && m.last.At.Sub(first.At) < rest {
@@ -107,11 +107,11 @@ func TestOneSlowWriteDoesNotCount(t *testing.T) {
 	w.Observe(time.Millisecond)
 	for _, want := range []float64{0.001, 1} {
 		w.Observe(time.Second)
-		if got, _ := w.p99(time.Now()); got != want {
+		if got, _ := w.recentP99(time.Now()); got != want {
 			t.Errorf("p99 %v, want %v", got, want)
 		}
 	}
-	if _, of := w.p99(time.Now().Add(writesWindow)); of != 0 {
+	if _, of := w.recentP99(time.Now().Add(writesWindow)); of != 0 {
 		t.Errorf("%d old writes count", of)
 	}
 }

@@ -2,7 +2,7 @@ package usage
 
 import "time"
 
-// Sample is one reading. It is shared, so nobody may change it.
+// Sample is one reading of a machine and its children. It is shared, and must not be modified.
 type Sample struct {
 	At       time.Time    `json:"at,omitzero" doc:"When it was read, by the clock of the node"`
 	Machine  MachineUsage `json:"machine,omitzero"`
@@ -58,7 +58,8 @@ func (c *ChildUsage) copyFacts(r Run) {
 	c.ReadyUntil = r.ReadyUntil
 }
 
-// Fullness is the larger of the shares that it uses of its limits of memory and tasks.
+// Fullness returns the fraction of its memory limit or of its task limit that the child uses, whichever
+// is larger.
 func (c *ChildUsage) Fullness() (share float64) {
 	if c.MemoryLimit > 0 {
 		share = float64(c.Memory) / float64(c.MemoryLimit)
@@ -69,10 +70,11 @@ func (c *ChildUsage) Fullness() (share float64) {
 	return share
 }
 
-// NoLongerReady tells whether its readiness check fails after it has passed in this run.
+// NoLongerReady reports whether the child's readiness check fails after it has passed in this run.
 func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
 
-// Notable tells whether it is close to a limit, has one that is not enforced, or is no longer ready.
+// Notable reports whether the child is close to a limit, has a limit that is not enforced, or is no
+// longer ready.
 func (c *ChildUsage) Notable() bool {
 	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady()
 }

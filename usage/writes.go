@@ -20,7 +20,7 @@ type write struct {
 	took time.Duration
 }
 
-// Observe notes a write that has just ended.
+// Observe records a write that has just ended.
 func (w *Writes) Observe(took time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -28,8 +28,9 @@ func (w *Writes) Observe(took time.Duration) {
 	w.next = (w.next + 1) % len(w.ring)
 }
 
-// p99 rounds its rank down, so that one slow write among few does not count.
-func (w *Writes) p99(now time.Time) (seconds float64, of int) {
+// recentP99 returns the 99th percentile of the recent writes, and their number. It rounds the rank down,
+// so that one slow write among few does not count.
+func (w *Writes) recentP99(now time.Time) (seconds float64, count int) {
 	var recent []time.Duration
 	w.mu.Lock()
 	for _, one := range &w.ring {
