@@ -16,7 +16,7 @@ import (
 // ErrAction is the error of an Action that makes no sense in any state.
 var ErrAction = errors.New("invalid action")
 
-// Operations are those that an Action can have.
+// Operations lists the valid values of Action.Operation.
 var Operations = action.Names()
 
 // Action is something that an operator does to a child, a tree or a node.
@@ -35,7 +35,7 @@ func (a Action) OnNode() bool {
 	return strings.HasSuffix(a.Operation, "drain") || strings.HasSuffix(a.Operation, "-node")
 }
 
-// CommandLine returns what to type for it.
+// CommandLine returns the shell command that performs the action.
 func (a Action) CommandLine() string {
 	command, args := a.Operation, []string{a.Target}
 	if verb, ok := strings.CutPrefix(a.Operation, fsm.VerbRollout); ok {
@@ -58,8 +58,9 @@ func (a Action) CommandLine() string {
 	return cmdline.FormatWithFlags(command, args, flags...)
 }
 
-// misplaced returns a field that the operation does not take; empty if there is none.
-func (a Action) misplaced() string {
+// unsupportedField returns the name of a field that is set although the operation does not take it, or
+// "".
+func (a Action) unsupportedField() string {
 	switch op := action.Find(a.Operation); {
 	case a.To != "" && op.Argument != action.To:
 		return "to"
@@ -77,7 +78,7 @@ func (a Action) misplaced() string {
 
 // Command returns what the action writes to the log.
 func (a Action) Command(v fsm.View) (fsm.Command, error) {
-	if field := a.misplaced(); field != "" {
+	if field := a.unsupportedField(); field != "" {
 		return fsm.Command{}, fmt.Errorf("%w: %s takes no %q", ErrAction, a.Operation, field)
 	}
 	if a.OnNode() {

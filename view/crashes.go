@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about children that crash and are started again.
+// This file finds children that crash and are restarted.
 
 const (
 	// A crash loop is loopCrashes or more in a row, each within shortRun of its start.
@@ -20,36 +20,37 @@ const (
 	flapRun  = 5 * time.Minute
 	longFlap = 10 * time.Minute
 
-	lowBudget = 60 // per cent used
+	nearRestartLimit = 60 // percent of the restart limit used
 )
 
-// series is a number of crashes in a row.
-type series struct {
+// crashSeries is a number of crashes in a row.
+type crashSeries struct {
 	n           int
 	first, last time.Duration
 }
 
-func (s series) span() time.Duration { return s.last - s.first }
+func (s crashSeries) duration() time.Duration { return s.last - s.first }
 
-func (s series) String() string {
+func (s crashSeries) String() string {
 	if s.n == 1 {
 		return "once"
 	}
-	return number(s.n) + " times in " + Span(max(time.Second, s.span()))
+	return formatNumber(s.n) + " times in " + Span(max(time.Second, s.duration()))
 }
 
-func (s *series) add(d *tree.Decision) {
+func (s *crashSeries) addCrash(d *tree.Decision) {
 	if s.n == 0 {
 		s.first, s.last = d.Time, d.Time
 	}
 	s.n, s.first = s.n+d.Times(), min(s.first, d.FirstTime())
 }
 
-// crashRecord is what a worker's history says of its crashes since an operator last saw to it.
+// crashRecord summarizes a worker's crashes since it was last started, restarted or reset by an operator
+// or an update.
 type crashRecord struct {
 	newest     tree.Decision
-	loop, flap series
-	oom, spent series // those that are recent
+	loop, flap crashSeries
+	oom, spent crashSeries // recent crashes: out of memory, and with the restart limit reached
 }
 
 func isCrash(d tree.Decision) bool {
@@ -60,7 +61,7 @@ func isCrash(d tree.Decision) bool {
 	return false
 }
 
-// isFreshStart reports whether the crashes before a decision are of no interest any more.
+// isFreshStart reports whether a decision makes the crashes before it irrelevant.
 func isFreshStart(d *tree.Decision) bool {
 	switch d.Cause.Kind {
 	case tree.CauseOperator, tree.CauseUpdate, tree.CauseRevert:
@@ -69,60 +70,63 @@ func isFreshStart(d *tree.Decision) bool {
 	return false
 }
 
-func (w *walk) crashesOf(c supervisor.Inspected, in scope) (r crashRecord) {
-	ds, from := w.decisions(c), in.reset
+func (w *treeWalk) summarizeCrashes(c supervisor.Inspected, in supervisorScope) (r crashRecord) {
+	ds, from := w.decisionHistory(c), in.reset
 	for i := range ds {
 		if isFreshStart(&ds[i]) {
 			from = max(from, ds[i].Time)
 		}
 	}
-	if ds = slices.DeleteFunc(ds, func(d tree.Decision) bool { return !isCrash(d) || d.Time < from }); len(ds) == 0 {
+	ds = slices.DeleteFunc(ds, func(d tree.Decision) bool { return !isCrash(d) || d.Time < from })
+	if len(ds) == 0 {
 		return r
 	}
 	slices.Reverse(ds)
 	for i := range ds {
 		d := &ds[i]
-		if d.FirstTime() < from { // it is folded with some from before
+		if d.FirstTime() < from { // the decision also stands for crashes before from
 			d.Count, d.First = 0, 0
 		}
 		if d.Verdict == tree.VerdictEscalate {
 			d.Delay = in.backoff
 		}
-		recent := w.now-d.Time-d.Delay < recently
+		recent := w.now-d.Time-d.Delay < recentWindow
 		if recent && d.Cause.Kind == tree.CauseOOM {
-			r.oom.add(d)
+			r.oom.addCrash(d)
 		}
 		if recent && (d.Verdict == tree.VerdictEscalate || d.Before.Spent() && d.Delay > 0) {
-			r.spent.add(d)
+			r.spent.addCrash(d)
 		}
 	}
-	r.newest, r.loop, r.flap = ds[0], inARow(ds, shortRun), inARow(ds, flapRun)
-	if exact, whole := charged(c, r.newest); exact.n > r.loop.n || whole && r.spent.n+r.oom.n == 0 {
+	r.newest, r.loop, r.flap = ds[0], consecutiveCrashes(ds, shortRun), consecutiveCrashes(ds, flapRun)
+	if exact, whole := crashesInRestartWindow(c, r.newest); exact.n > r.loop.n || whole && r.spent.n+r.oom.n == 0 {
 		r.loop = exact
 	}
 	return r
 }
 
-// inARow returns the newest crashes between which no run was longer than run. Of folded ones only the
-// average is known.
-func inARow(newestFirst []tree.Decision, run time.Duration) (s series) {
+// consecutiveCrashes returns the newest crashes between which no run was longer than maxRun. For
+// repeated crashes that are stored as one decision, only the average is known.
+func consecutiveCrashes(newestFirst []tree.Decision, maxRun time.Duration) (s crashSeries) {
 	var allowed time.Duration
-	var all series
+	var all crashSeries
 	for i := range newestFirst {
 		d := &newestFirst[i]
-		if i > 0 && all.first-d.Time > run+d.Delay {
+		if i > 0 && all.first-d.Time > maxRun+d.Delay {
 			break
 		}
-		all.add(d)
-		if allowed += time.Duration(d.Times()) * (run + d.Delay); all.span() <= allowed-run {
+		all.addCrash(d)
+		allowed += time.Duration(d.Times()) * (maxRun + d.Delay)
+		if all.duration() <= allowed-maxRun {
 			s = all
 		}
 	}
 	return s
 }
 
-// charged is inARow by the restart window, which has exact times. whole: the window shows how it began.
-func charged(c supervisor.Inspected, newest tree.Decision) (s series, whole bool) {
+// crashesInRestartWindow is like consecutiveCrashes, but uses the restart window, which has exact times.
+// whole is true if the window includes the start of the series.
+func crashesInRestartWindow(c supervisor.Inspected, newest tree.Decision) (s crashSeries, whole bool) {
 	gap := shortRun + newest.Delay
 	s.first, s.last = newest.Time, newest.Time
 	for _, at := range slices.Backward(c.Charges()) {
@@ -131,69 +135,74 @@ func charged(c supervisor.Inspected, newest tree.Decision) (s series, whole bool
 		}
 		s.n, s.first = s.n+1, min(s.first, at)
 	}
-	return s, s.n > 0 && s.span()+gap < newest.Before.Period
+	return s, s.n > 0 && s.duration()+gap < newest.Before.Period
 }
 
-// mayHaveCrashed spares most children a look at their history.
-func (w *walk) mayHaveCrashed(c supervisor.Inspected) bool {
-	if charges := c.Charges(); len(charges) > 0 && (w.now-charges[len(charges)-1] < recently || isLow(c.Budget(w.now))) {
+// mayHaveCrashed is a cheap test that avoids reading the history of most children.
+func (w *treeWalk) mayHaveCrashed(c supervisor.Inspected) bool {
+	if charges := c.Charges(); len(charges) > 0 && (w.now-charges[len(charges)-1] < recentWindow || isNearRestartLimit(c.Budget(w.now))) {
 		return true
 	}
 	switch c.StartReason() {
 	case tree.CauseCrash, tree.CauseOOM, tree.CauseEscalation, tree.CauseRetry, "move":
-		return c.Phase() != tree.PhaseRunning || w.now-c.Since() < recently
+		return c.Phase() != tree.PhaseRunning || w.now-c.Since() < recentWindow
 	}
 	return false
 }
 
-func isLow(b tree.Budget) bool { return b.Used > 0 && b.Used*100 >= b.Max*lowBudget }
+func isNearRestartLimit(b tree.Budget) bool {
+	return b.Used > 0 && b.Used*100 >= b.Max*nearRestartLimit
+}
 
-// crashes lists a worker under the worst that can be said of its crashes; nil if there is nothing to say.
-func (w *walk) crashes(c supervisor.Inspected, in scope) *finding {
+// checkCrashes adds a worker to the worst finding that describes its crashes. It returns nil if there is
+// nothing to report.
+func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *finding {
 	if !w.mayHaveCrashed(c) || c.Spec().Job != nil {
 		return nil
 	}
-	r, path := w.crashesOf(c, in), c.Path()
+	r, path := w.summarizeCrashes(c, in), c.Path()
 	if r.newest.Verdict == "" {
 		return nil
 	}
-	v := r.judge(w.now, c.Budget(w.now))
+	v := r.classify(w.now, c.Budget(w.now))
 	switch {
 	case v.kind == "":
 		return nil
 	case w.halted != nil && w.halted.Culprit == path:
 		return w.halted
-	case c.Phase() == tree.PhaseRunning && c.Pool() == path && w.crowdedOut(v.severity):
+	case c.Phase() == tree.PhaseRunning && c.Pool() == path && w.omitIfListFull(v.severity):
 		return nil
 	}
-	return w.find(v.kind, c.Pool(), v.severity, v.of.first, func(f *finding) {
+	return w.addFinding(v.kind, c.Pool(), v.severity, v.of.first, func(f *finding) {
 		d, budget := r.newest.InWords(), c.Budget(w.now)
-		f.Path, f.Culprit, f.Node, f.Budget, f.does, f.do = c.Pool(), path, d.Node, &budget, v.does, v.do
-		if f.Cause = d.Sentence; v.of.n > 1 {
+		f.Path, f.Culprit, f.Node, f.Budget, f.singular, f.plural = c.Pool(), path, d.Node, &budget, v.singular, v.plural
+		f.Cause = d.Sentence
+		if v.of.n > 1 {
 			f.Cause = fmt.Sprintf("%v; last: %s", v.of, d.Sentence)
 		}
 		if v.kind == OutOfMemory {
-			f.advise(editTree("Give it more memory", w.name))
+			f.addRemedies(editTreeRemedy("Give it more memory", w.name))
 		}
-		if f.advise(seeLogs(path)); v.kind == CrashLoop {
-			f.advise(offer("Stop it until it is mended", "stop", path))
+		f.addRemedies(seeLogsRemedy(path))
+		if v.kind == CrashLoop {
+			f.addRemedies(actionRemedy("Stop it until it is mended", "stop", path))
 		} else if v.severity != Note {
-			f.advise(dismiss(f.Path))
+			f.addRemedies(resetRemedy(f.Path))
 		}
-	}).has(path)
+	}).addSubject(path)
 }
 
 type crashVerdict struct {
-	kind     Kind
-	severity Severity
-	of       series
-	does, do string
+	kind             Kind
+	severity         Severity
+	of               crashSeries
+	singular, plural string
 }
 
-func (r *crashRecord) judge(now time.Duration, budget tree.Budget) crashVerdict {
-	quiet, last := now-r.newest.Time-r.newest.Delay, series{1, r.newest.Time, r.newest.Time}
+func (r *crashRecord) classify(now time.Duration, budget tree.Budget) crashVerdict {
+	quiet, last := now-r.newest.Time-r.newest.Delay, crashSeries{1, r.newest.Time, r.newest.Time}
 	loops, severity := r.loop.n >= loopCrashes && quiet <= shortRun, Watch
-	if loops && r.loop.span() >= longLoop {
+	if loops && r.loop.duration() >= longLoop {
 		severity = Act
 	}
 	switch {
@@ -203,9 +212,9 @@ func (r *crashRecord) judge(now time.Duration, budget tree.Budget) crashVerdict 
 		return crashVerdict{CrashLoop, severity, r.loop, "crashes soon after each start", "crash soon after each start"}
 	case r.spent.n > 0:
 		return crashVerdict{BudgetSpent, Watch, r.spent, "has spent its restart budget", "have spent their restart budget"}
-	case r.flap.span() >= longFlap && quiet <= flapRun:
+	case r.flap.duration() >= longFlap && quiet <= flapRun:
 		return crashVerdict{Flapping, Watch, r.flap, "keeps crashing, within its budget", "keep crashing, within their budget"}
-	case isLow(budget):
+	case isNearRestartLimit(budget):
 		return crashVerdict{BudgetLow, Watch, last, "has used most of its restart budget", "have used most of their restart budget"}
 	case quiet <= shortRun:
 		return crashVerdict{Restarted, Note, last, "has just ended, and is restarted", "have just ended, and are restarted"}
@@ -213,17 +222,18 @@ func (r *crashRecord) judge(now time.Duration, budget tree.Budget) crashVerdict 
 	return crashVerdict{}
 }
 
-// supervisorBudget lists a supervisor whose own window fills, although nothing is wrong below it now.
-func (w *walk) supervisorBudget(c supervisor.Inspected) {
-	if !isLow(c.Budget(w.now)) {
+// checkSupervisorRestarts reports a supervisor that is near its own restart limit, although nothing is
+// wrong below it now.
+func (w *treeWalk) checkSupervisorRestarts(c supervisor.Inspected) {
+	if !isNearRestartLimit(c.Budget(w.now)) {
 		return
 	}
-	budget, d := c.Budget(w.now), w.last(c, tree.VerdictRestart)
+	budget, d := c.Budget(w.now), w.lastDecision(c, tree.VerdictRestart)
 	if d.Verdict == "" || w.now-d.Time > budget.Period { // it shares the window of a sibling
 		return
 	}
-	w.find(BudgetLow, c.Path(), Watch, d.Time, func(f *finding) {
+	w.addFinding(BudgetLow, c.Path(), Watch, d.Time, func(f *finding) {
 		f.Path, f.Headline, f.Cause, f.Budget = c.Path(), c.Path()+" has used most of its restart budget", d.InWords().Sentence, &budget
-		f.advise(seeWhy(f.Path), dismiss(f.Path))
+		f.addRemedies(seeWhyRemedy(f.Path), resetRemedy(f.Path))
 	})
 }

@@ -13,7 +13,7 @@ import (
 // MaxSteps is how many steps, and how many decisions, a Preview names.
 const MaxSteps = 200
 
-// Preview is what an action would do, if every program stops and starts as it is told.
+// Preview is what an action would do, assuming that every program stops and starts as ordered.
 type Preview struct {
 	Question string `json:"question" example:"Restart shop/store, and 11 others with it?"`
 	Confirm  string `json:"confirm" doc:"Label of the button" example:"Restart 12 children"`
@@ -22,7 +22,8 @@ type Preview struct {
 	Stops    int    `json:"stops" doc:"Children whose process ends"`
 	Starts   int    `json:"starts"`
 	Waits    int    `json:"waits" doc:"Children that should run afterwards, and cannot"`
-	// Steps has those that wait last, and they are the last to be left out.
+	// Steps ends with the children that have to wait. If the list is too long, other steps are left out
+	// first.
 	Steps     []Step   `json:"steps" doc:"In order; not all, if there are many"`
 	Decisions []string `json:"decisions" doc:"What is decided at once; not all, if there are many"`
 	Partial   bool     `json:"partial,omitempty" doc:"It takes too many rounds to be followed to its end, so more may happen"`
@@ -37,8 +38,9 @@ type Step struct {
 	Why   string `json:"why,omitempty" doc:"What it waits for"`
 }
 
-// DryRun carries out an action on a copy of the state, at the cluster time now. Its errors are those that
-// the action would get. If only is set, the children of other trees are counted, but not named.
+// DryRun carries out an action on a copy of the state, at the cluster time now. It returns the same
+// errors as the real action would. If only names a tree, the children of other trees are counted, but
+// not named.
 func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, error) {
 	var cmd fsm.Command
 	var names Names
@@ -53,32 +55,32 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 		return Preview{}, err
 	}
 	cmd.By = "you"
-	r, err := rehearse(m, cmd, now)
+	r, err := simulateCommand(m, cmd, now)
 	if err != nil {
 		return Preview{}, err
 	}
 	p := Preview{Command: a.CommandLine(), Decisions: []string{}, Partial: r.partial}
 	for _, d := range r.decisions {
-		if len(p.Decisions) < MaxSteps && within(only, d.Path) {
+		if len(p.Decisions) < MaxSteps && isVisible(only, d.Path) {
 			p.Decisions = append(p.Decisions, names.Text(d.InWords().Sentence))
 		}
 	}
-	p.word(a, r.steps)
-	p.list(slices.DeleteFunc(r.steps, func(s step) bool { return !within(only, s.Path) }), names)
+	p.setCountsAndTexts(a, r.steps)
+	p.setSteps(slices.DeleteFunc(r.steps, func(s step) bool { return !isVisible(only, s.Path) }), names)
 	return p, nil
 }
 
-// within reports whether a reader who may see only that tree, or all, may see a path.
-func within(only, path string) bool { return only == "" || tree.TreeName(path) == only }
+// isVisible reports whether a reader who is restricted to onlyTree may see a path. "" means all trees.
+func isVisible(onlyTree, path string) bool { return onlyTree == "" || tree.TreeName(path) == onlyTree }
 
-// under reports whether path is top or below it.
-func under(top, path string) bool {
+// isAtOrBelow reports whether path is top or below it.
+func isAtOrBelow(top, path string) bool {
 	rest, ok := strings.CutPrefix(path, top)
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// list names the first steps, and numbers their rounds without gaps.
-func (p *Preview) list(steps []step, names Names) {
+// setSteps fills p.Steps with the first steps, and numbers their rounds consecutively.
+func (p *Preview) setSteps(steps []step, names Names) {
 	p.Steps = []Step{}
 	room, round, last := MaxSteps-min(p.Waits, maxExplained), 0, -1
 	for _, s := range steps {
@@ -92,24 +94,24 @@ func (p *Preview) list(steps []step, names Names) {
 	}
 }
 
-// word counts the steps, and writes the texts of the dialog.
-func (p *Preview) word(a Action, steps []step) {
+// setCountsAndTexts counts the steps, and writes the texts of the confirmation dialog.
+func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 	counts, touched, others := map[string]int{}, map[string]bool{}, 0
 	for _, s := range steps {
 		counts[s.Does]++
-		if !touched[s.Path] && !under(a.Target, s.Path) {
+		if !touched[s.Path] && !isAtOrBelow(a.Target, s.Path) {
 			others++
 		}
 		touched[s.Path] = true
 	}
 	p.Stops, p.Starts, p.Waits = counts[stops], counts[starts], counts[waits]
-	p.Sentence = p.effect()
+	p.Sentence = p.describeEffect()
 	verb, object := strings.TrimSuffix(a.Operation, "-node"), a.Target
 	if of, ok := strings.CutPrefix(verb, fsm.VerbRollout); ok {
 		verb, object = of, "the update of "+object
 	}
 	if verb == "scale" {
-		object += " to " + number(a.Size)
+		object += " to " + formatNumber(a.Size)
 	}
 	if a.To != "" {
 		object += " to " + a.To
@@ -119,18 +121,19 @@ func (p *Preview) word(a Action, steps []step) {
 	direct := slices.Contains([]string{"start", "stop", "restart"}, a.Operation)
 	switch {
 	case direct && others > 0:
-		p.Question += ", and " + count(others, "other", "others") + " with it"
+		p.Question += ", and " + formatCount(others, "other", "others") + " with it"
 	case direct && len(touched) > 1:
-		p.Question += ", with " + count(len(touched), "child", "children")
+		p.Question += ", with " + formatCount(len(touched), "child", "children")
 	case !direct && p.Stops > 0 && !(len(touched) == 1 && touched[a.Target]):
-		p.Question += ", which stops " + count(p.Stops, "child", "children")
+		p.Question += ", which stops " + formatCount(p.Stops, "child", "children")
 	}
-	if p.Question += "?"; direct && len(touched) > 1 {
-		p.Confirm = verb + " " + count(len(touched), "child", "children")
+	p.Question += "?"
+	if direct && len(touched) > 1 {
+		p.Confirm = verb + " " + formatCount(len(touched), "child", "children")
 	}
 }
 
-func (p *Preview) effect() string {
+func (p *Preview) describeEffect() string {
 	var parts []string
 	for _, c := range []struct {
 		n         int
@@ -140,7 +143,7 @@ func (p *Preview) effect() string {
 			c.one, c.many = "child "+c.one, "children "+c.many
 		}
 		if c.n > 0 {
-			parts = append(parts, count(c.n, c.one, c.many))
+			parts = append(parts, formatCount(c.n, c.one, c.many))
 		}
 	}
 	switch {

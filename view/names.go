@@ -33,9 +33,9 @@ func (n Names) Text(sentence string) string {
 	var b strings.Builder
 	changed := false
 	for rest := sentence; rest != ""; {
-		end := strings.IndexFunc(rest, func(r rune) bool { return !inWord(r) })
+		end := strings.IndexFunc(rest, func(r rune) bool { return !isWordChar(r) })
 		if end == 0 {
-			end = strings.IndexFunc(rest, inWord)
+			end = strings.IndexFunc(rest, isWordChar)
 			if end < 0 {
 				end = len(rest)
 			}
@@ -59,8 +59,8 @@ func (n Names) Text(sentence string) string {
 	return b.String()
 }
 
-// inWord: a character of ids and paths. A path counts as one word, so a child with the same
-// name as a node is not replaced.
-func inWord(r rune) bool {
+// isWordChar reports whether r can be part of an id or a path. A path counts as one word, so a child
+// with the same name as a node is not replaced.
+func isWordChar(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./", r)
 }

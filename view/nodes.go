@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/tree"
@@ -19,41 +20,41 @@ const (
 	nearLimit = 90 // per cent
 )
 
-// node finds what is wrong with one node.
-func (s *survey) node(n *fsm.Node) {
+// checkNode finds the problems of one node.
+func (s *survey) checkNode(n *fsm.Node) {
 	switch {
 	case (n.State == fsm.NodeGone || n.Succeeded) && !n.Unfenced(), n.NeverStarted():
 		return
 	case n.State != fsm.NodeAlive || s.r.Silent[n.ID]:
-		s.absent[n.ID] = s.lost(n)
+		s.absent[n.ID] = s.reportLostNode(n)
 		return
 	}
-	s.maintenance(n)
-	s.health(n)
-	s.ports(n)
+	s.checkMaintenance(n)
+	s.checkNodeHealth(n)
+	s.checkPorts(n)
 	for _, c := range s.r.Nodes[n.ID].Children {
-		if !within(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
+		if !isVisible(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
 			continue
 		}
 		s.addChildReport(n, c)
 	}
 	if how := s.r.Differed[n.ID]; how != "" && s.r.Undecided == "" {
-		s.find(ReplicasDiffer, n.ID, Watch, 0, func(f *finding) {
+		s.addFinding(ReplicasDiffer, n.ID, Watch, 0, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+" had another state than the majority", how
-			f.advise(Remedy{Text: "Check memory and disk of " + n.Name + ", then reload it", Command: "systemctl reload selfware-node"})
+			f.addRemedies(Remedy{Text: "Check memory and disk of " + n.Name + ", then reload it", Command: "systemctl reload selfware-node"})
 		})
 	}
 }
 
-// lost describes a node that does not answer, whether the leader has given it up yet or not.
-func (s *survey) lost(n *fsm.Node) *finding {
+// reportLostNode reports an unreachable node, whether or not the leader has declared it lost yet.
+func (s *survey) reportLostNode(n *fsm.Node) *finding {
 	votes := slices.Contains(s.r.Voters, n.ID)
 	if s.r.NoLeader && (votes || n.State == fsm.NodeAlive) {
 		return s.byKey[findingKey{kind: NoQuorum}]
 	}
-	return s.find(NodeLost, n.ID, Watch, n.Since, func(f *finding) {
+	return s.addFinding(NodeLost, n.ID, Watch, n.Since, func(f *finding) {
 		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is lost", n.Reason
-		if strings.HasSuffix(n.Reason, " ago") { // that may be days old
+		if strings.HasSuffix(n.Reason, " ago") { // the reason may be days old
 			f.Cause = strings.TrimSuffix(n.Reason, " ago") + " before it was declared lost"
 		}
 		switch {
@@ -61,51 +62,52 @@ func (s *survey) lost(n *fsm.Node) *finding {
 			f.since, f.Headline, f.Cause = 0, n.Name+" does not answer", "its children stay there until the leader declares it lost"
 		case n.State == fsm.NodeGone || n.Succeeded:
 			f.Severity, f.Headline = Note, n.Name+" has left, and its lease has yet to run out"
-			f.advise(advise("See how long that takes", "explain"))
+			f.addRemedies(commandRemedy("See how long that takes", "explain"))
 			return
 		}
 		if votes && s.Margin == 0 {
 			f.Kind, f.Headline = NoMargin, f.Headline+", and one more lost voter stops all decisions"
 		}
-		f.advise(startNode(n.Name), advise("If it is gone for good, remove it", "leave", n.Name))
+		f.addRemedies(startNodeRemedy(n.Name), commandRemedy("If it is gone for good, remove it", "leave", n.Name))
 	})
 }
 
-// maintenance lists a node that takes no children by somebody's will; nil if it is not such a node.
-func (s *survey) maintenance(n *fsm.Node) (found *finding) {
+// checkMaintenance reports a node that is drained, stopping or paused. It returns nil for other nodes.
+func (s *survey) checkMaintenance(n *fsm.Node) (found *finding) {
 	if n.Draining || n.Stopping {
-		found = s.find(Drained, n.ID, Note, s.now, func(f *finding) {
-			if f.Node = n.ID; !n.Draining {
+		found = s.addFinding(Drained, n.ID, Note, s.now, func(f *finding) {
+			f.Node = n.ID
+			if !n.Draining {
 				f.since, f.Headline = 0, n.Name+" stops"
-				f.advise(advise("Follow its children", "events --follow"))
+				f.addRemedies(commandRemedy("Follow its children", "events --follow"))
 				return
 			}
 			f.since, _ = s.v.LastOfNode(n.ID, " is draining")
-			f.Severity, f.Headline = s.after(f.since, forgotten, Note, Watch), n.Name+" is drained, and takes no children"
-			f.advise(offer("Undrain "+n.Name, "undrain", n.Name))
+			f.Severity, f.Headline = s.severityByAge(f.since, forgottenAfter, Note, Watch), n.Name+" is drained, and takes no children"
+			f.addRemedies(actionRemedy("Undrain "+n.Name, "undrain", n.Name))
 		})
 	}
 	if p := n.Paused; p != nil {
-		found = s.find(Paused, n.ID, s.after(p.Since, forgotten, Note, Watch), p.Since, func(f *finding) {
+		found = s.addFinding(Paused, n.ID, s.severityByAge(p.Since, forgottenAfter, Note, Watch), p.Since, func(f *finding) {
 			f.ID, f.Node, f.Headline = "paused_node:"+n.Name, n.ID, n.Name+" is paused, so nothing restarts there"
-			f.Cause = joined(pausedBy(p.By, p.Why), "it ends by itself after "+Span(p.Until-p.Since))
-			f.advise(offer("Resume "+n.Name, "resume-node", n.Name))
+			f.Cause = textutil.JoinClauses(describePause(p.By, p.Why), "it ends by itself after "+Span(p.Until-p.Since))
+			f.addRemedies(actionRemedy("Resume "+n.Name, "resume-node", n.Name))
 		})
 	}
 	return found
 }
 
-func pausedBy(by, why string) string {
+func describePause(by, why string) string {
 	return strings.TrimSuffix("paused by "+cmp.Or(by, "an operator")+": "+why, ": ")
 }
 
-func (s *survey) health(n *fsm.Node) {
+func (s *survey) checkNodeHealth(n *fsm.Node) {
 	list := func(kind Kind, since time.Duration, headline, cause string) {
-		s.find(kind, n.ID, Watch, since, func(f *finding) {
+		s.addFinding(kind, n.ID, Watch, since, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+headline, cause
-			f.advise(advise("Check the machine, on "+n.Name, "doctor"))
+			f.addRemedies(commandRemedy("Check the machine, on "+n.Name, "doctor"))
 			if kind != DiskSlow && !n.Draining && s.Nodes > 1 {
-				f.advise(offer("Drain "+n.Name, "drain", n.Name))
+				f.addRemedies(actionRemedy("Drain "+n.Name, "drain", n.Name))
 			}
 		})
 	}
@@ -124,26 +126,28 @@ func (s *survey) health(n *fsm.Node) {
 	}
 }
 
-// ports lists the addresses that a node cannot listen on, one line for all nodes.
-func (s *survey) ports(n *fsm.Node) {
+// checkPorts reports the addresses that a node cannot listen on. All nodes share one finding for each
+// address.
+func (s *survey) checkPorts(n *fsm.Node) {
 	if len(n.Labels) == 0 {
 		return
 	}
 	for _, label := range slices.Sorted(maps.Keys(n.Labels)) {
 		id, is := tree.LabelAddress(label)
-		if !is || !within(s.r.Tree, id) {
+		if !is || !isVisible(s.r.Tree, id) {
 			continue
 		}
-		f := s.find(PortTaken, label, Watch, 0, func(f *finding) {
+		f := s.addFinding(PortTaken, label, Watch, 0, func(f *finding) {
 			f.Path, f.Node, f.Cause = tree.TreeName(id), n.ID, n.Labels[label]
-			f.advise(advise("End the program that has the port, or choose another", "ports"))
+			f.addRemedies(commandRemedy("End the program that has the port, or choose another", "ports"))
 		})
-		if f.has(n.Name).Headline = id + " cannot be reached through " + f.first; f.subjects > 1 {
-			f.Headline += " and " + count(f.subjects-1, "other node", "other nodes")
+		f.addSubject(n.Name).Headline = id + " cannot be reached through " + f.first
+		if f.subjects > 1 {
+			f.Headline += " and " + formatCount(f.subjects-1, "other node", "other nodes")
 		}
 	}
 }
 
-func editTree(what, name string) Remedy {
-	return advise(what+" in the tree file, and apply it", "tree --file", name)
+func editTreeRemedy(what, name string) Remedy {
+	return commandRemedy(what+" in the tree file, and apply it", "tree --file", name)
 }

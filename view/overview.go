@@ -10,13 +10,14 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// MaxProblems is the length of the list at most. The least severe are left out.
+// MaxProblems is the maximum length of the list. The least severe problems are left out.
 const MaxProblems = 100
 
-// nodePlaces of the list are kept for nodes to watch, so that many failed trees do not hide a lost voter.
-const nodePlaces = 10
+// reservedNodeSlots is how many entries of the list are reserved for warnings about nodes, so that many
+// failed trees do not hide a lost voter.
+const reservedNodeSlots = 10
 
-// Overview is the first screen: one sentence, its figures, and the list.
+// Overview summarizes a cluster: one sentence, its counts, and the list of problems.
 type Overview struct {
 	Sentence string `json:"sentence" example:"All right. 469 of 469 children run on 3 nodes, and any one node may be lost."`
 	Act      int    `json:"act" doc:"Number of problems to act on, also those beyond the end of the list"`
@@ -46,30 +47,31 @@ func Problems(v fsm.View, r Reports, now time.Duration) []Problem {
 	return Summarize(v, r, now).Problems
 }
 
-// Summarize is Problems with the sentence and the figures that stand above the list.
+// Summarize is like Problems, but also returns the summary sentence and the counts.
 func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 	s := newSurvey(v, r, now)
-	s.quorum()
+	s.checkQuorum()
 	for _, n := range s.nodes {
-		s.node(n)
+		s.checkNode(n)
 	}
 	for _, name := range v.TreeNames() {
-		s.tree(name)
+		s.checkTree(name)
 	}
-	s.cluster()
-	s.finish()
+	s.checkCluster()
+	s.buildOverview()
 	return s.Overview
 }
 
-// finish sorts and counts. What concerns the whole cluster comes first, since it may explain the rest.
-func (s *survey) finish() {
+// buildOverview sorts and counts the findings. Within a severity, problems of the whole cluster come
+// first, because they may explain the others.
+func (s *survey) buildOverview() {
 	var by [3][]*finding
-	var kept [3]int // places that a severity leaves to the next
+	var kept [3]int // slots that each severity leaves for the next
 	for _, f := range s.findings {
 		rank := f.Severity.rank()
 		by[rank] = append(by[rank], f)
 		if f.Severity == Watch && f.Path == "" {
-			kept[0] = min(kept[0]+1, nodePlaces)
+			kept[0] = min(kept[0]+1, reservedNodeSlots)
 		}
 	}
 	s.Act, s.Watch, s.Notes = len(by[0])+s.omitted[0], len(by[1])+s.omitted[1], len(by[2])+s.omitted[2]
@@ -81,13 +83,13 @@ func (s *survey) finish() {
 			return cmp.Or(cmp.Compare(s.names.Of(a.Node), s.names.Of(b.Node)), cmp.Compare(a.ID, b.ID))
 		})
 		for _, f := range all[:min(len(all), MaxProblems-len(s.Problems)-kept[rank])] {
-			s.Problems = append(s.Problems, s.problem(f))
+			s.Problems = append(s.Problems, s.toProblem(f))
 		}
 	}
-	s.Sentence = s.sentence()
+	s.Sentence = s.summarySentence()
 }
 
-func (s *survey) sentence() string {
+func (s *survey) summarySentence() string {
 	var todo []string
 	if s.Act > 0 {
 		todo = append(todo, fmt.Sprint(s.Act, " to act on"))
@@ -96,14 +98,14 @@ func (s *survey) sentence() string {
 		todo = append(todo, fmt.Sprint(s.Watch, " to watch"))
 	}
 	verdict := cmp.Or(strings.Join(todo, ", "), "All right")
-	runs := fmt.Sprintf("%s of %s on %s", number(s.Running), count(s.Children, "child runs", "children run"), count(s.Nodes, "node", "nodes"))
+	runs := fmt.Sprintf("%s of %s on %s", formatNumber(s.Running), formatCount(s.Children, "child runs", "children run"), formatCount(s.Nodes, "node", "nodes"))
 	switch {
 	case s.r.NoLeader:
-		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), number(s.Running), count(s.Children, "child ran", "children ran"))
+		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), formatNumber(s.Running), formatCount(s.Children, "child ran", "children ran"))
 	case todo == nil && s.Running < s.Children:
 		verdict = "Nothing to act on"
 	case s.Children == 0:
-		runs = "Nothing has to run now, on " + count(s.Nodes, "node", "nodes")
+		runs = "Nothing has to run now, on " + formatCount(s.Nodes, "node", "nodes")
 	case todo == nil && s.Margin > 0 && s.FailoverRoom && !s.pinned:
 		runs += ", and any one node may be lost"
 	}

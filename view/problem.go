@@ -12,9 +12,9 @@ type Severity string
 
 // The severities, the worst first.
 const (
-	Act   Severity = "act"   // nothing will mend it
-	Watch Severity = "watch" // it will become one to act on
-	Note  Severity = "note"  // something is under way
+	Act   Severity = "act"   // critical: it will not fix itself
+	Watch Severity = "watch" // warning: it may become critical
+	Note  Severity = "note"  // info: something is in progress
 )
 
 func (s Severity) rank() int { return slices.Index([]Severity{Act, Watch, Note}, s) }

@@ -14,11 +14,11 @@ import (
 const (
 	// maxRounds is how many log entries a dry run follows.
 	maxRounds = 1000
-	// maxExplained is how often one answer asks placement why a child has no node.
+	// maxExplained limits how often one answer runs placement to explain why a child has no node.
 	maxExplained = 100
 )
 
-// What a Step does.
+// The values of Step.Does.
 const stops, starts, waits = "stop", "start", "wait"
 
 // step is a Step of one run of a child, with the id of its node.
@@ -27,15 +27,15 @@ type step struct {
 	epoch tree.Epoch
 }
 
-// key is equal for the same step in two rehearsals.
-func (s step) key() step { return step{Step{Does: s.Does, Path: s.Path}, s.epoch} }
+// comparisonKey returns a value that is equal for the same step in two simulations.
+func (s step) comparisonKey() step { return step{Step{Does: s.Does, Path: s.Path}, s.epoch} }
 
-// rehearsal plays leader and nodes for a copy of the state.
-type rehearsal struct {
+// simulation acts as the leader and the nodes for a copy of the state.
+type simulation struct {
 	m       *fsm.Machine
 	decider *decide.Decider
 	now     time.Duration
-	updates string // the tree for whose update time passes
+	updates string // the tree whose update timers are fast-forwarded
 	round   int
 
 	decisions []tree.Decision // of the command
@@ -43,57 +43,60 @@ type rehearsal struct {
 	partial   bool
 }
 
-// rehearse returns what follows from a command, without what is under way and would happen anyway.
-func rehearse(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*rehearsal, error) {
+// simulateCommand returns the effects of a command. It leaves out the steps that would happen without
+// the command.
+func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simulation, error) {
 	state, err := m.Snapshot()
 	if err != nil {
 		return nil, err
 	}
-	r, err := newRehearsal(state, now)
+	r, err := newSimulation(state, now)
 	if err == nil {
-		err = r.play()
+		err = r.runUntilSettled()
 	}
 	if err != nil {
 		return nil, err
 	}
 	anyway := make(map[step]bool)
 	for _, s := range r.steps {
-		anyway[s.key()] = true
+		anyway[s.comparisonKey()] = true
 	}
-	if r.steps = nil; r.round > 0 { // the copy has changed
-		if r, err = newRehearsal(state, now); err != nil {
+	r.steps = nil
+	if r.round > 0 { // the copy has changed
+		if r, err = newSimulation(state, now); err != nil {
 			return nil, err
 		}
 	}
-	if err := r.carryOut(cmd); err != nil {
+	if err := r.runCommand(cmd); err != nil {
 		return nil, err
 	}
-	r.steps = slices.DeleteFunc(r.steps, func(s step) bool { return anyway[s.key()] })
+	r.steps = slices.DeleteFunc(r.steps, func(s step) bool { return anyway[s.comparisonKey()] })
 	return r, nil
 }
 
-func newRehearsal(state []byte, now time.Duration) (*rehearsal, error) {
-	r := &rehearsal{m: fsm.New(), decider: decide.NewDecider(decide.TimesOf(gossip.LAN))}
+func newSimulation(state []byte, now time.Duration) (*simulation, error) {
+	r := &simulation{m: fsm.New(), decider: decide.NewDecider(decide.TimesOf(gossip.LAN))}
 	err := r.m.Restore(state)
 	r.m.View(func(v fsm.View) { r.now = max(now, v.Clock()) })
 	return r, err
 }
 
-func (r *rehearsal) carryOut(cmd fsm.Command) error {
+func (r *simulation) runCommand(cmd fsm.Command) error {
 	if cmd.Verb != nil && strings.HasPrefix(cmd.Verb.Verb, fsm.VerbRollout) {
 		r.updates = tree.TreeName(cmd.Verb.Path)
 	}
-	results, err := r.apply([]fsm.Command{cmd})
+	results, err := r.applyEntry([]fsm.Command{cmd})
 	if err != nil {
 		return err
 	}
-	if r.decisions = results[0].Decisions; results[0].Err != nil {
+	r.decisions = results[0].Decisions
+	if results[0].Err != nil {
 		return results[0].Err
 	}
-	return r.play()
+	return r.runUntilSettled()
 }
 
-func (r *rehearsal) apply(cmds []fsm.Command) ([]fsm.Result, error) {
+func (r *simulation) applyEntry(cmds []fsm.Command) ([]fsm.Result, error) {
 	e, index := fsm.Entry{Time: r.now, Commands: cmds}, uint64(0)
 	r.m.View(func(v fsm.View) { e.Wall, index = v.WallAt(r.now), v.Index()+1 })
 	data, err := e.Encode()
@@ -103,8 +106,8 @@ func (r *rehearsal) apply(cmds []fsm.Command) ([]fsm.Result, error) {
 	return r.m.Apply(index, data)
 }
 
-// play goes on until nothing more happens.
-func (r *rehearsal) play() error {
+// runUntilSettled simulates rounds until nothing more happens, or until maxRounds.
+func (r *simulation) runUntilSettled() error {
 	var changed []string
 	for r.round = 0; r.round < maxRounds; r.round++ {
 		if len(changed) == 0 {
@@ -113,24 +116,26 @@ func (r *rehearsal) play() error {
 		var cmds []fsm.Command
 		n := min(len(changed), tree.MaxInputs)
 		r.m.View(func(v fsm.View) {
-			if cmds = r.obey(v, changed[:n]); cmds == nil {
-				cmds = r.lead(v)
+			cmds = r.simulateNodes(v, changed[:n])
+			if cmds == nil {
+				cmds = r.simulateLeader(v)
 			}
 		})
-		if changed = changed[n:]; len(cmds)+len(changed) == 0 {
+		changed = changed[n:]
+		if len(cmds)+len(changed) == 0 {
 			break
 		}
-		if _, err := r.apply(cmds); err != nil {
+		if _, err := r.applyEntry(cmds); err != nil {
 			return err
 		}
 	}
 	r.partial = r.round == maxRounds
-	r.m.View(r.leftOver)
+	r.m.View(r.addUnsettledSteps)
 	return nil
 }
 
-// obey returns what the nodes report after they have followed the orders for these paths.
-func (r *rehearsal) obey(v fsm.View, paths []string) []fsm.Command {
+// simulateNodes returns what the nodes would report after following the orders for these paths.
+func (r *simulation) simulateNodes(v fsm.View, paths []string) []fsm.Command {
 	var events []tree.ChildEvent
 	for _, path := range paths {
 		node, o, ok := v.Order(path)
@@ -143,7 +148,8 @@ func (r *rehearsal) obey(v fsm.View, paths []string) []fsm.Command {
 		} else if c, _ := v.Tree(tree.TreeName(path)).Child(path); c.Phase != tree.PhaseStarting && c.Phase != tree.PhaseBackoff {
 			continue
 		}
-		if events = append(events, ev); does == stops || o.StartReason != string(tree.CauseRetry) {
+		events = append(events, ev)
+		if does == stops || o.StartReason != string(tree.CauseRetry) {
 			r.steps = append(r.steps, step{Step{Round: r.round, Does: does, Path: path, Node: node}, o.Epoch})
 		}
 	}
@@ -153,8 +159,8 @@ func (r *rehearsal) obey(v fsm.View, paths []string) []fsm.Command {
 	return []fsm.Command{{Type: fsm.TypeEvents, Events: events}}
 }
 
-// lead returns what a leader proposes that hears all living nodes.
-func (r *rehearsal) lead(v fsm.View) []fsm.Command {
+// simulateLeader returns what a leader would propose if it had contact with all nodes that are alive.
+func (r *simulation) simulateLeader(v fsm.View) []fsm.Command {
 	seen := make(map[string]decide.Seen)
 	for _, n := range v.Nodes() {
 		seen[n.ID] = decide.Seen{Session: n.State == fsm.NodeAlive}
@@ -169,8 +175,8 @@ func (r *rehearsal) lead(v fsm.View) []fsm.Command {
 	return cmds
 }
 
-// leftOver adds the children that have not come to rest.
-func (r *rehearsal) leftOver(v fsm.View) {
+// addUnsettledSteps adds a step for each child that is still waiting, starting or stopping.
+func (r *simulation) addUnsettledSteps(v fsm.View) {
 	explained := 0
 	for _, name := range v.TreeNames() {
 		t := v.Tree(name)
@@ -186,7 +192,7 @@ func (r *rehearsal) leftOver(v fsm.View) {
 			case r.partial:
 				s.Does = starts
 			case len(t.WaitsFor()) > 0:
-				s.Why = "it comes after " + listed(t.WaitsFor())
+				s.Why = "it comes after " + formatNameList(t.WaitsFor())
 			case phase == tree.PhaseStarting:
 				s.Why = "a child before it is not up"
 			case explained < maxExplained:

@@ -10,18 +10,20 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Reports is what the replicated state does not know. Nodes are given by id. The zero value has
-// nothing to complain of, which suits a simulated or a past state.
+// Reports holds information that is not in the replicated state. Nodes are given by id. The zero value
+// reports no problems, which suits a simulated or a past state.
 type Reports struct {
 	// Tree, if set, is the only tree that the reader may see.
 	Tree string
-	// Leader is the node that leads, if that is known. NoLeader: the reporting node finds none.
+	// Leader is the node that leads, if that is known. NoLeader is true if the reporting node finds no
+	// leader.
 	Leader   string
 	NoLeader bool
-	// Age is the time since the last word from a leader.
+	// Age is the time since the last contact with a leader.
 	Age    time.Duration
 	Voters []string
-	// Silent are the nodes that do not answer the reporting one, lost or not.
+	// Silent holds the nodes that the reporting node cannot reach, whether or not they are declared
+	// lost.
 	Silent map[string]bool
 	// Undecided is why nothing is decided, if no majority of the replicas has the same state.
 	Undecided string
@@ -34,7 +36,7 @@ type Reports struct {
 type NodeReport struct {
 	// DiskP99 is the 99th percentile of its recent writes to the raft log.
 	DiskP99 time.Duration
-	// Children need only have those with limits, and those that are no longer ready.
+	// Children only needs to include the children with limits, and those that are no longer ready.
 	Children []ChildReport
 }
 
@@ -50,23 +52,23 @@ type ChildReport struct {
 	NotReadyFor time.Duration
 }
 
-// addChildReport lists the problems that follow from what a node reports about one of its children. A child that
-// is not ready is only noted here, and listed by walk.readiness.
+// addChildReport finds the problems in what a node reports about one of its children. A child that is
+// not ready is only recorded here; treeWalk.checkReadiness reports it.
 func (s *survey) addChildReport(n *fsm.Node, c ChildReport) {
-	s.limits(n, c)
+	s.checkLimits(n, c)
 	if c.NotReady != "" {
 		s.unready[c.Path] = c
 	}
 }
 
-func (s *survey) limits(n *fsm.Node, c ChildReport) {
+func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 	if c.NotEnforced != "" {
-		f := s.find(LimitNotEnforced, n.ID, Watch, 0, func(f *finding) {
+		f := s.addFinding(LimitNotEnforced, n.ID, Watch, 0, func(f *finding) {
 			f.Node, f.Cause = n.ID, c.Path+": "+c.NotEnforced
-			f.advise(advise("See what it lacks, on "+n.Name, "doctor"))
+			f.addRemedies(commandRemedy("See what it lacks, on "+n.Name, "doctor"))
 		})
 		f.Affects = append(f.Affects, c.Path)
-		f.Headline = n.Name + " does not enforce the limits of " + count(len(f.Affects), "child", "children")
+		f.Headline = n.Name + " does not enforce the limits of " + formatCount(len(f.Affects), "child", "children")
 	}
 	var of, uses string
 	switch {
@@ -79,39 +81,41 @@ func (s *survey) limits(n *fsm.Node, c ChildReport) {
 	}
 	name := tree.TreeName(c.Path)
 	pool := cmp.Or(s.v.Tree(name).Kin(c.Path), c.Path)
-	f := s.find(NearLimit, pool, Watch, 0, func(f *finding) {
+	f := s.addFinding(NearLimit, pool, Watch, 0, func(f *finding) {
 		f.Path, f.Node, f.Cause = pool, n.ID, c.Path+" uses "+uses
-		f.does, f.do = "is near its limit of "+of, "are near their limit of "+of
-		f.advise(editTree("Raise limits."+of, name), offer("Restart "+c.Path, "restart", c.Path))
+		f.singular, f.plural = "is near its limit of "+of, "are near their limit of "+of
+		f.addRemedies(editTreeRemedy("Raise limits."+of, name), actionRemedy("Restart "+c.Path, "restart", c.Path))
 	})
-	f.has(c.Path).Affects = append(f.Affects, c.Path)
+	f.addSubject(c.Path).Affects = append(f.Affects, c.Path)
 }
 
-// readiness lists a worker that runs and is no longer ready. Nothing restarts it, and its ports take no connections.
-func (w *walk) readiness(c supervisor.Inspected) {
+// checkReadiness reports a worker that is running but no longer ready. Nothing restarts it, and its
+// ports get no connections.
+func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 	r, is := w.unready[c.Path()]
 	if !is {
 		return
 	}
-	f := w.find(NotReady, c.Pool(), Watch, w.readyUntil(c), func(f *finding) {
+	f := w.addFinding(NotReady, c.Pool(), Watch, w.lastReadyTime(c), func(f *finding) {
 		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), "the readiness check of "+c.Path()+" fails: "+r.NotReady
-		f.does, f.do = "runs, but is not ready", "run, but are not ready"
-		f.advise(seeLogs(c.Path()), offer("Restart "+c.Path(), "restart", c.Path()))
-		f.raise(w.after(w.anyReadyUntil(c.Pool()), patience, Watch, Act))
+		f.singular, f.plural = "runs, but is not ready", "run, but are not ready"
+		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Restart "+c.Path(), "restart", c.Path()))
+		f.raiseSeverity(w.severityByAge(w.lastReadyTimeInPool(c.Pool()), waitTolerance, Watch, Act))
 	})
-	f.has(c.Path()).Affects = append(f.Affects, c.Path())
+	f.addSubject(c.Path()).Affects = append(f.Affects, c.Path())
 }
 
-// readyUntil returns when a running worker was last ready. A report may be of the run before.
-func (w *walk) readyUntil(c supervisor.Inspected) time.Duration {
+// lastReadyTime returns when a running worker was last ready. The node's report may be about the
+// previous run.
+func (w *treeWalk) lastReadyTime(c supervisor.Inspected) time.Duration {
 	return max(c.Since(), w.now-w.unready[c.Path()].NotReadyFor)
 }
 
-func (w *walk) anyReadyUntil(pool string) (last time.Duration) {
+func (w *treeWalk) lastReadyTimeInPool(pool string) (last time.Duration) {
 	all, _ := w.t.Find(pool)
 	for c := range all.All() {
 		if c.Worker() && c.Phase() == tree.PhaseRunning {
-			last = max(last, w.readyUntil(c))
+			last = max(last, w.lastReadyTime(c))
 		}
 	}
 	return last

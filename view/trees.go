@@ -8,78 +8,81 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// walk is the part of a survey that is about one tree.
-type walk struct {
+// treeWalk is the part of a survey that covers one tree.
+type treeWalk struct {
 	*survey
 	t    *supervisor.Tree
 	name string
 	// causes are the findings that keep workers of this tree from running.
 	causes []*finding
-	// halted is its update, if a failure has halted that.
+	// halted is the finding for the tree's update, if a failure has halted the update.
 	halted *finding
-	// shut: it waits for other trees, because of awaited.
-	shut    bool
-	awaited *finding
-	// progress is when a worker here, or in a tree before this one, has last come up or to rest.
+	// waitsForTrees is true if the tree waits for other trees. awaited is the finding that explains why.
+	waitsForTrees bool
+	awaited       *finding
+	// progress is the last time that a worker came up or settled, in this tree or in a tree that it
+	// comes after.
 	progress time.Duration
-	// underWay are the workers that start or stop and have no fault of their own.
-	underWay []member
-	refusals map[ask]string
+	// underWay holds the workers that are starting or stopping and have no problem of their own.
+	underWay []groupMember
+	refusals map[placementKey]string
 }
 
-// scope is what holds for the children of a supervisor.
-type scope struct {
-	// reset is when an operator last reset it, or one above.
+// supervisorScope is what the children of a supervisor inherit during a walk.
+type supervisorScope struct {
+	// reset is when an operator last reset the supervisor or one above it.
 	reset time.Duration
-	// backoff is how long they waited when it was last restarted.
+	// backoff is how long the children waited when the supervisor was last restarted.
 	backoff time.Duration
-	// group is the topmost supervisor above whose children wait for each other, or restart together now.
-	group *group
+	// group stands for the topmost supervisor whose children wait for each other, or are restarting
+	// together now.
+	group *startGroup
 }
 
-// group has the worst reason why a worker holds up others.
-type group struct{ obstacle *finding }
+// startGroup holds the worst reason why one worker of a group delays the others.
+type startGroup struct{ obstacle *finding }
 
-func (g *group) heldUpBy(f *finding) {
+func (g *startGroup) recordObstacle(f *finding) {
 	if g != nil && (g.obstacle == nil || f.Severity.rank() < g.obstacle.Severity.rank()) {
 		g.obstacle = f
 	}
 }
 
-type member struct {
+type groupMember struct {
 	supervisor.Inspected
-	group *group
+	group *startGroup
 }
 
-// tree finds what is wrong with a tree, after those that it comes after. It returns nil if there is no such
-// tree for this reader.
-func (s *survey) tree(name string) *walk {
+// checkTree finds the problems of a tree, after checking the trees that it comes after. It returns nil
+// if the tree does not exist or the reader may not see it.
+func (s *survey) checkTree(name string) *treeWalk {
 	t := s.v.Tree(name)
-	if w := s.walks[name]; w != nil || t == nil || !within(s.r.Tree, name) {
+	if w := s.walks[name]; w != nil || t == nil || !isVisible(s.r.Tree, name) {
 		return w
 	}
-	w := &walk{survey: s, t: t, name: name, shut: len(t.WaitsFor()) > 0}
+	w := &treeWalk{survey: s, t: t, name: name, waitsForTrees: len(t.WaitsFor()) > 0}
 	s.walks[name] = w
 	for _, path := range t.Spec().After {
-		if before := s.tree(tree.TreeName(path)); before != nil {
+		if before := s.checkTree(tree.TreeName(path)); before != nil {
 			w.progress = max(w.progress, before.progress)
 		}
 	}
-	w.update()
-	w.supervisor(t.Root(), scope{backoff: t.Spec().RetryAfter})
+	w.checkRollout()
+	w.checkSupervisor(t.Root(), supervisorScope{backoff: t.Spec().RetryAfter})
 	w.explainUnderWay()
 	return w
 }
 
-// decisions returns the history of a child, until the next call.
-func (w *walk) decisions(c supervisor.Inspected) []tree.Decision {
+// decisionHistory returns the history of a child. The result is valid until the next call.
+func (w *treeWalk) decisionHistory(c supervisor.Inspected) []tree.Decision {
 	w.history = w.t.Decisions(c, w.history[:0])
 	return w.history
 }
 
-// last returns the newest decision about a child with one of these verdicts; it is zero if there is none.
-func (w *walk) last(c supervisor.Inspected, verdicts ...tree.Verdict) tree.Decision {
-	for _, d := range slices.Backward(w.decisions(c)) {
+// lastDecision returns the newest decision about a child with one of these verdicts, or the zero
+// Decision.
+func (w *treeWalk) lastDecision(c supervisor.Inspected, verdicts ...tree.Verdict) tree.Decision {
+	for _, d := range slices.Backward(w.decisionHistory(c)) {
 		if slices.Contains(verdicts, d.Verdict) {
 			return d
 		}
@@ -87,79 +90,81 @@ func (w *walk) last(c supervisor.Inspected, verdicts ...tree.Verdict) tree.Decis
 	return tree.Decision{}
 }
 
-func (w *walk) supervisor(c supervisor.Inspected, in scope) {
+func (w *treeWalk) checkSupervisor(c supervisor.Inspected, in supervisorScope) {
 	if p := c.OwnPause(); p != nil {
-		w.paused(p)
+		w.reportPause(p)
 	}
-	in.reset = max(in.reset, w.last(c, tree.VerdictReset).Time)
-	restart := w.last(c, tree.VerdictRestart)
+	in.reset = max(in.reset, w.lastDecision(c, tree.VerdictReset).Time)
+	restart := w.lastDecision(c, tree.VerdictRestart)
 	in.backoff = max(in.backoff, restart.Delay)
 	if c.Phase() == tree.PhaseFailed {
-		w.failedSupervisor(c, in)
+		w.reportFailedSupervisor(c, in)
 		return
 	}
 	if in.group == nil && (c.Ordered() || restart.Time > 0 && w.now <= restart.Time+restart.Delay+shortRun) {
-		in.group = new(group)
+		in.group = new(startGroup)
 	}
 	before := len(w.findings)
 	for i := range c.Len() {
 		if child := c.Child(i); child.Worker() {
-			w.worker(child, in)
+			w.checkWorker(child, in)
 		} else {
-			w.supervisor(child, in)
+			w.checkSupervisor(child, in)
 		}
 	}
 	if len(w.findings) == before && c.Phase() == "" {
-		w.supervisorBudget(c)
+		w.checkSupervisorRestarts(c)
 	}
 }
 
-func (w *walk) worker(c supervisor.Inspected, in scope) {
+func (w *treeWalk) checkWorker(c supervisor.Inspected, in supervisorScope) {
 	if p := c.OwnPause(); p != nil {
-		w.paused(p)
+		w.reportPause(p)
 	}
 	if c.Spec().Job != nil {
-		w.job(c, in)
+		w.checkJob(c, in)
 	}
 	if c.Wanted() {
 		w.Children++
 	}
 	switch c.Phase() {
 	case tree.PhasePending, tree.PhaseStarting, tree.PhaseStopping:
-		w.unsettled(c, in)
+		w.checkUnsettledWorker(c, in)
 		return
 	case tree.PhaseRunning:
-		w.running(c, in)
+		w.checkRunningWorker(c, in)
 	case tree.PhaseFailed:
-		w.down(c, w.failedWorker(c))
+		w.addDownWorker(c, w.reportFailedWorker(c))
 	case tree.PhasePaused:
-		f := w.pausedWorker(c)
-		f.raise(Watch)
-		w.down(c, f)
+		f := w.reportPausedWorker(c)
+		f.raiseSeverity(Watch)
+		w.addDownWorker(c, f)
 	}
 	w.progress = max(w.progress, c.Since())
 }
 
-func (w *walk) running(c supervisor.Inspected, in scope) {
-	w.reserve(c)
+func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope) {
+	w.recordReservation(c)
 	f := w.absent[c.Node()]
 	if f != nil && w.isLost(c.Node()) { // it is exclusive, and may not start elsewhere yet
-		w.down(c, w.waitsForLost(c, f))
+		w.addDownWorker(c, w.escalateLostNode(c, f))
 		return
 	}
 	w.Running++
-	w.readiness(c)
+	w.checkReadiness(c)
 	if f == nil {
-		f = w.crashes(c, in)
+		f = w.checkCrashes(c, in)
 	}
 	if f != nil {
 		f.Affects = append(f.Affects, c.Path())
 	}
 }
 
-// down counts a worker that does not run, if it should.
-func (w *walk) down(c supervisor.Inspected, f *finding) {
-	if f.Affects = append(f.Affects, c.Path()); c.Wanted() {
+// addDownWorker adds a worker that is not running to a finding. It counts as down only if it should be
+// running.
+func (w *treeWalk) addDownWorker(c supervisor.Inspected, f *finding) {
+	f.Affects = append(f.Affects, c.Path())
+	if c.Wanted() {
 		f.Down++
 	}
 	if n := len(w.causes); n == 0 || w.causes[n-1] != f {
@@ -167,22 +172,22 @@ func (w *walk) down(c supervisor.Inspected, f *finding) {
 	}
 }
 
-func (w *walk) paused(p *tree.PauseStatus) *finding {
-	return w.find(Paused, p.Path, w.after(p.Since, forgotten, Note, Watch), p.Since, func(f *finding) {
-		f.Path, f.Headline, f.Cause = p.Path, p.Path+" is paused, so nothing restarts there", pausedBy(p.By, p.Why)
-		f.advise(offer("Resume "+p.Path, "resume", p.Path))
+func (w *treeWalk) reportPause(p *tree.PauseStatus) *finding {
+	return w.addFinding(Paused, p.Path, w.severityByAge(p.Since, forgottenAfter, Note, Watch), p.Since, func(f *finding) {
+		f.Path, f.Headline, f.Cause = p.Path, p.Path+" is paused, so nothing restarts there", describePause(p.By, p.Why)
+		f.addRemedies(actionRemedy("Resume "+p.Path, "resume", p.Path))
 	})
 }
 
-func (w *walk) pausedWorker(c supervisor.Inspected) *finding {
+func (w *treeWalk) reportPausedWorker(c supervisor.Inspected) *finding {
 	switch p := c.Paused(); {
 	case p == nil:
 	case p.Node == "":
-		return w.paused(p)
+		return w.reportPause(p)
 	default:
 		if n, err := w.v.Node(p.Node); err == nil && n.Paused != nil {
-			return w.maintenance(n)
+			return w.checkMaintenance(n)
 		}
 	}
-	return w.starting(c)
+	return w.reportStarting(c)
 }

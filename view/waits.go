@@ -8,41 +8,44 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about workers that are to start or to stop, and what they wait for.
+// This file finds out what workers that are about to start or stop are waiting for.
 
-// unsettled counts a worker under its own obstacle, or leaves it for explainUnderWay.
-func (w *walk) unsettled(c supervisor.Inspected, in scope) {
-	f := w.obstacle(c)
+// checkUnsettledWorker adds a pending, starting or stopping worker to the finding that blocks it, or
+// leaves it for explainUnderWay.
+func (w *treeWalk) checkUnsettledWorker(c supervisor.Inspected, in supervisorScope) {
+	f := w.findObstacle(c)
 	if f == nil && c.Wanted() {
-		f = w.crashes(c, in)
-		if f != nil && w.now-c.Since() > patience && (w.shut || w.lateBy(member{c, in.group}) > 0) {
+		f = w.checkCrashes(c, in)
+		if f != nil && w.now-c.Since() > waitTolerance && (w.waitsForTrees || w.lateBy(groupMember{c, in.group}) > 0) {
 			f = nil // its crash does not explain so long a wait
 		}
 	}
 	if f == nil {
-		w.underWay = append(w.underWay, member{c, in.group})
+		w.underWay = append(w.underWay, groupMember{c, in.group})
 		return
 	}
-	if w.down(c, f); !c.PerNode() || c.Phase() != tree.PhasePending { // nobody waits for one that is away
-		in.group.heldUpBy(f)
+	w.addDownWorker(c, f)
+	if !c.PerNode() || c.Phase() != tree.PhasePending { // no sibling waits for a per-node instance that is away
+		in.group.recordObstacle(f)
 	}
 }
 
-func (w *walk) obstacle(c supervisor.Inspected) *finding {
+func (w *treeWalk) findObstacle(c supervisor.Inspected) *finding {
 	pending, absent := c.Phase() == tree.PhasePending, w.absent[c.Node()]
 	switch {
 	case pending:
-		return w.unplaced(c)
+		return w.checkUnplacedWorker(c)
 	case absent != nil && w.isLost(c.Node()):
-		return w.waitsForLost(c, absent)
+		return w.escalateLostNode(c, absent)
 	case absent != nil:
 		return absent
 	case c.Phase() == tree.PhaseStarting && !c.Spawned() && w.v.LockedOut(w.r.Leader) && len(c.Spec().Program.UsesSecrets()) > 0:
-		return w.locked(Act)
+		return w.reportLocked(Act)
 	}
 	return nil
 }
@@ -52,94 +55,97 @@ func (s *survey) isLost(id string) bool {
 	return err == nil && n.State != fsm.NodeAlive
 }
 
-// waitsForLost raises the finding about a lost node if a worker has waited for it too long.
-func (w *walk) waitsForLost(c supervisor.Inspected, f *finding) *finding {
+// escalateLostNode makes the finding about a lost node critical if a worker has waited too long for the
+// node.
+func (w *treeWalk) escalateLostNode(c supervisor.Inspected, f *finding) *finding {
 	switch waited := w.now - f.since; {
 	case f.Kind == NoQuorum || c.PerNode():
-	case c.Exclusive() && waited > w.promise():
+	case c.Exclusive() && waited > w.maxExclusiveDowntime():
 		f.Kind, f.Severity = ExclusiveWaits, Act
-	case waited >= patience:
+	case waited >= waitTolerance:
 		f.Severity = Act
 	}
 	return f
 }
 
-// unplaced returns why a worker has no node; nil if it is about to get one.
-func (w *walk) unplaced(c supervisor.Inspected) *finding {
+// checkUnplacedWorker returns the finding that explains why a worker has no node, or nil if it is about
+// to get one.
+func (w *treeWalk) checkUnplacedWorker(c supervisor.Inspected) *finding {
 	path := c.Path()
 	if secret := w.t.LacksSecret(path); secret != "" {
-		return w.find(SecretMissing, secret, Act, c.Since(), func(f *finding) {
-			f.Path, f.does, f.do, f.Cause = w.name, "waits for a secret", "wait for a secret", "there is no secret "+secret
-			f.advise(advise("Set it", "secret set", secret))
-		}).has(path)
+		return w.addFinding(SecretMissing, secret, Act, c.Since(), func(f *finding) {
+			f.Path, f.singular, f.plural, f.Cause = w.name, "waits for a secret", "wait for a secret", "there is no secret "+secret
+			f.addRemedies(commandRemedy("Set it", "secret set", secret))
+		}).addSubject(path)
 	}
-	if f := w.missingPort(c); f != nil {
+	if f := w.checkMissingPort(c); f != nil {
 		return f
 	}
 	var drained *finding
 	if n, err := w.v.Node(c.Node()); err == nil && n.State == fsm.NodeAlive {
-		drained = w.maintenance(n)
+		drained = w.checkMaintenance(n)
 	}
 	lost := w.absent[c.Node()]
 	if c.PerNode() && (lost != nil || drained != nil) {
 		return cmp.Or(lost, drained)
 	}
-	why := w.refusal(c)
+	why := w.whyNoNodeFits(c)
 	switch f := cmp.Or(lost, drained); {
 	case why == "":
 		return lost
 	case f == nil:
-		return w.noNodeFits(c, why)
+		return w.reportNoNodeFits(c, why)
 	case f.first == "":
-		f.first, f.Cause = path, joined(f.Cause, path+" can go nowhere else: "+why)
+		f.first, f.Cause = path, textutil.JoinClauses(f.Cause, path+" can go nowhere else: "+why)
 	}
 	if lost != nil && w.isLost(c.Node()) {
-		return w.waitsForLost(c, lost)
+		return w.escalateLostNode(c, lost)
 	}
 	f := cmp.Or(lost, drained)
-	f.raise(w.after(c.Since(), patience, Watch, Act))
+	f.raiseSeverity(w.severityByAge(c.Since(), waitTolerance, Watch, Act))
 	return f
 }
 
-// missingPort lists a worker that uses a port which no tree declares; nil if it uses none such.
-func (w *walk) missingPort(c supervisor.Inspected) *finding {
+// checkMissingPort reports a worker that uses a port that no tree declares. It returns nil for other
+// workers.
+func (w *treeWalk) checkMissingPort(c supervisor.Inspected) *finding {
 	use := w.v.ResolveUses(&tree.Request{Uses: c.Spec().Program.Used()})
 	if use == "" {
 		return nil
 	}
-	return w.find(WaitsForTree, w.name+":"+use, w.after(c.Since(), patience, Watch, Act), c.Since(), func(f *finding) {
-		f.Path, f.does, f.do, f.Cause = w.name, "waits for "+use, "wait for "+use, "no tree declares that port"
-		f.advise(editTree("Apply the tree "+tree.TreeName(use)+" with it, or take it out of uses", w.name))
-	}).has(c.Path())
+	return w.addFinding(WaitsForTree, w.name+":"+use, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
+		f.Path, f.singular, f.plural, f.Cause = w.name, "waits for "+use, "wait for "+use, "no tree declares that port"
+		f.addRemedies(editTreeRemedy("Apply the tree "+tree.TreeName(use)+" with it, or take it out of uses", w.name))
+	}).addSubject(c.Path())
 }
 
-func (w *walk) noNodeFits(c supervisor.Inspected, why string) *finding {
-	f := w.find(NoNodeFits, w.name+" "+why, w.after(c.Since(), patience, Watch, Act), c.Since(), func(f *finding) {
+func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding {
+	f := w.addFinding(NoNodeFits, w.name+" "+why, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
 		f.ID, f.Path, f.Cause = string(NoNodeFits)+":"+c.Pool(), c.Pool(), why
 		if c.PerNode() || c.Spec().Stays { // its siblings have reasons of their own
 			f.ID = string(NoNodeFits) + ":" + c.Path()
 		}
-		f.does, f.do = "fits on no node", "fit on no node"
-		f.advise(advise("See why each node refuses it", "why", c.Path()), editTree("Add a node, or ask for less", w.name))
+		f.singular, f.plural = "fits on no node", "fit on no node"
+		f.addRemedies(commandRemedy("See why each node refuses it", "why", c.Path()), editTreeRemedy("Add a node, or ask for less", w.name))
 	})
 	if f.Path != c.Pool() {
 		f.Path = w.name
 	}
-	return f.has(c.Path())
+	return f.addSubject(c.Path())
 }
 
-// ask is equal for workers that placement treats alike.
-type ask struct {
+// placementKey is equal for workers that placement treats alike.
+type placementKey struct {
 	size
 	starts     tree.Prerequisites
 	pool, node string
 }
 
-// refusal returns why no node fits a worker; empty if one does.
-func (w *walk) refusal(c supervisor.Inspected) string {
+// whyNoNodeFits returns the reason why a worker fits on no node, or "" if it fits somewhere.
+func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
 	spec := c.Spec()
-	key := ask{size: size{spec.Placement.CPU, spec.Placement.Memory}, pool: c.Pool()}
-	if key.pool == c.Path() && !pinned(spec) && len(spec.Program.Argv) > 0 {
+	key := placementKey{size: size{spec.Placement.CPU, spec.Placement.Memory}, pool: c.Pool()}
+	if key.pool == c.Path() && !hasPlacementRules(spec) && len(spec.Program.Argv) > 0 {
 		key.starts, key.pool = spec.Program.Prerequisites(), ""
 	}
 	if c.PerNode() || spec.Stays {
@@ -154,7 +160,7 @@ func (w *walk) refusal(c supervisor.Inspected) string {
 	case w.explained >= maxExplained:
 		return "too many wait to give the reason of each here"
 	case w.refusals == nil:
-		w.refusals = make(map[ask]string)
+		w.refusals = make(map[placementKey]string)
 	}
 	w.explained++
 	if r, _ := decide.Explain(w.v, c.Path()); r.Node == "" {
@@ -164,94 +170,97 @@ func (w *walk) refusal(c supervisor.Inspected) string {
 	return why
 }
 
-// explainUnderWay counts the workers that are late, and then the others under what holds them up.
-func (w *walk) explainUnderWay() {
-	inTime := slices.DeleteFunc(w.underWay, func(c member) bool {
-		f := w.late(c)
+// explainUnderWay reports the workers that are late, and then adds each other worker to the finding that
+// delays it.
+func (w *treeWalk) explainUnderWay() {
+	inTime := slices.DeleteFunc(w.underWay, func(c groupMember) bool {
+		f := w.checkLateWorker(c)
 		if f != nil {
-			w.down(c.Inspected, f)
-			c.group.heldUpBy(f)
+			w.addDownWorker(c.Inspected, f)
+			c.group.recordObstacle(f)
 		}
 		return f != nil
 	})
 	for _, c := range inTime {
 		switch {
 		case !c.Wanted():
-		case w.shut && (c.Queued() || c.Phase() != tree.PhaseStarting):
-			w.down(c.Inspected, w.otherTree(c.Inspected))
+		case w.waitsForTrees && (c.Queued() || c.Phase() != tree.PhaseStarting):
+			w.addDownWorker(c.Inspected, w.findAwaitedTreeCause(c.Inspected))
 		case c.group != nil && c.group.obstacle != nil:
-			w.down(c.Inspected, c.group.obstacle)
+			w.addDownWorker(c.Inspected, c.group.obstacle)
 		default:
-			w.down(c.Inspected, w.starting(c.Inspected))
+			w.addDownWorker(c.Inspected, w.reportStarting(c.Inspected))
 		}
 	}
 }
 
-func (w *walk) starting(c supervisor.Inspected) *finding {
+func (w *treeWalk) reportStarting(c supervisor.Inspected) *finding {
 	if f := w.byKey[findingKey{Updating, w.name}]; f != nil {
 		return f
 	}
-	return w.find(Starting, w.name, Note, c.Since(), func(f *finding) {
-		f.Path, f.does, f.do = w.name, "is starting", "are starting"
-		f.advise(seeWhy(c.Path()))
-	}).has(c.Path())
+	return w.addFinding(Starting, w.name, Note, c.Since(), func(f *finding) {
+		f.Path, f.singular, f.plural = w.name, "is starting", "are starting"
+		f.addRemedies(seeWhyRemedy(c.Path()))
+	}).addSubject(c.Path())
 }
 
-// otherTree returns why a tree that this one comes after is not up.
-func (w *walk) otherTree(c supervisor.Inspected) *finding {
+// findAwaitedTreeCause returns the finding that explains why a tree that this tree comes after is not
+// up.
+func (w *treeWalk) findAwaitedTreeCause(c supervisor.Inspected) *finding {
 	if w.awaited != nil {
 		return w.awaited
 	}
-	var worst group
+	var worst startGroup
 	for _, a := range w.v.Awaits(w.name) {
 		f := w.walks[tree.TreeName(a.Path)].causeBelow(a.Path)
 		if f == nil {
-			f = w.find(WaitsForTree, w.name, w.after(c.Since(), patience, Watch, Act), c.Since(), func(f *finding) {
+			f = w.addFinding(WaitsForTree, w.name, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
 				f.Path, f.Headline, f.Cause = w.name, w.name+" waits for "+a.Path, a.Why
 				if a.Missing || w.r.Tree != "" {
-					f.advise(editTree("Bring up "+a.Path+", or take it out of after", w.name))
+					f.addRemedies(editTreeRemedy("Bring up "+a.Path+", or take it out of after", w.name))
 				} else {
-					f.advise(offer("Start "+a.Path, "start", a.Path))
+					f.addRemedies(actionRemedy("Start "+a.Path, "start", a.Path))
 				}
 			})
 		}
-		worst.heldUpBy(f)
+		worst.recordObstacle(f)
 	}
 	w.awaited = worst.obstacle
 	return w.awaited
 }
 
 // causeBelow returns the worst finding that keeps a worker at or below a path from running; nil if none does.
-func (w *walk) causeBelow(path string) *finding {
-	var worst group
+func (w *treeWalk) causeBelow(path string) *finding {
+	var worst startGroup
 	for i := 0; w != nil && i < len(w.causes); i++ {
-		if f := w.causes[i]; slices.ContainsFunc(f.Affects, func(p string) bool { return under(path, p) }) {
-			worst.heldUpBy(f)
+		if f := w.causes[i]; slices.ContainsFunc(f.Affects, func(p string) bool { return isAtOrBelow(path, p) }) {
+			worst.recordObstacle(f)
 		}
 	}
 	return worst.obstacle
 }
 
-// lateBy returns by how much a worker has exceeded the time that its order may take.
-func (w *walk) lateBy(c member) time.Duration {
+// lateBy returns by how much a worker has exceeded the time that its start or stop may take.
+func (w *treeWalk) lateBy(c groupMember) time.Duration {
 	from := c.Since()
-	if c.Queued() || w.now-from <= w.promise() {
+	if c.Queued() || w.now-from <= w.maxExclusiveDowntime() {
 		return 0
 	}
-	if c.group != nil || len(w.t.Dependencies()) > 0 { // it may have got its order only then
+	if c.group != nil || len(w.t.Dependencies()) > 0 { // it may have received its order only after the others
 		from = max(from, w.progress)
 	}
 	_, o, _ := w.v.Order(c.Path())
-	p, allowed := c.Spec().Program, patience
+	p, allowed := c.Spec().Program, waitTolerance
 	switch {
 	case c.Phase() == tree.PhaseStopping:
 		allowed += p.Grace + hookTime(p.BeforeStop, p.AfterStop)
 	case c.Spawned():
-		if allowed += p.MinUptime + hookTime(p.BeforeStart, p.AfterStart); p.Probe != nil {
+		allowed += p.MinUptime + hookTime(p.BeforeStart, p.AfterStart)
+		if p.Probe != nil {
 			allowed += p.Probe.StartTimeout
 		}
 	case c.Exclusive():
-		allowed = w.promise()
+		allowed = w.maxExclusiveDowntime()
 	}
 	return w.now - max(from, o.NotBefore) - allowed
 }
@@ -263,22 +272,23 @@ func hookTime(before, after []tree.Hook) (sum time.Duration) {
 	return sum
 }
 
-// late lists a worker whose node should have reported by now; nil if it is in time.
-func (w *walk) late(c member) *finding {
+// checkLateWorker reports a worker whose start or stop should have finished by now. It returns nil if
+// the worker is on time.
+func (w *treeWalk) checkLateWorker(c groupMember) *finding {
 	by := w.lateBy(c)
 	if by <= 0 {
 		return nil
 	}
-	kind, severity, verb := SlowStart, w.after(w.now-by, longLoop, Watch, Act), "start"
+	kind, severity, verb := SlowStart, w.severityByAge(w.now-by, longLoop, Watch, Act), "start"
 	cause := "the time that its spec allows for that is over"
 	if c.Phase() == tree.PhaseStopping {
 		kind, verb = SlowStop, "stop"
 	} else if c.Exclusive() && !c.Spawned() {
 		kind, severity = ExclusiveWaits, Act
-		cause = fmt.Sprintf("it is exclusive and needs a lease of its node, which should take %s at most", Span(w.promise()))
+		cause = fmt.Sprintf("it is exclusive and needs a lease of its node, which should take %s at most", Span(w.maxExclusiveDowntime()))
 	}
-	return w.find(kind, c.Pool(), severity, c.Since(), func(f *finding) {
-		f.Path, f.Node, f.Cause, f.does, f.do = c.Pool(), c.Node(), cause, "takes too long to "+verb, "take too long to "+verb
-		f.advise(seeWhy(c.Path()), seeLogs(c.Path()))
-	}).has(c.Path())
+	return w.addFinding(kind, c.Pool(), severity, c.Since(), func(f *finding) {
+		f.Path, f.Node, f.Cause, f.singular, f.plural = c.Pool(), c.Node(), cause, "takes too long to "+verb, "take too long to "+verb
+		f.addRemedies(seeWhyRemedy(c.Path()), seeLogsRemedy(c.Path()))
+	}).addSubject(c.Path())
 }

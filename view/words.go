@@ -23,23 +23,23 @@ func Span(d time.Duration) string {
 	return fmt.Sprintf("%d days", d/(24*time.Hour))
 }
 
-// number writes a count with commas.
-func number(n int) string {
+// formatNumber formats a count with thousands separators.
+func formatNumber(n int) string {
 	if n < 1000 {
 		return strconv.Itoa(n)
 	}
-	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
+	return fmt.Sprintf("%s,%03d", formatNumber(n/1000), n%1000)
 }
 
-func count(n int, one, many string) string {
+func formatCount(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
 	}
-	return number(n) + " " + many
+	return formatNumber(n) + " " + many
 }
 
-// listed names the first few, and counts the others.
-func listed(names []string) string {
+// formatNameList joins the first few names, and counts the others.
+func formatNameList(names []string) string {
 	const shown = 4
 	switch n := len(names); {
 	case n <= 1:
@@ -47,32 +47,25 @@ func listed(names []string) string {
 	case n <= shown:
 		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 	}
-	return strings.Join(names[:shown-1], ", ") + " and " + number(len(names)-shown+1) + " more"
+	return strings.Join(names[:shown-1], ", ") + " and " + formatNumber(len(names)-shown+1) + " more"
 }
 
-// advise is a remedy that is only typed. command may include flags; args are names that users chose.
-func advise(text, command string, args ...string) Remedy {
+// commandRemedy returns a remedy that the user has to type. command may include flags; args are names
+// that users chose.
+func commandRemedy(text, command string, args ...string) Remedy {
 	return Remedy{Text: text, Command: cmdline.Format(command, args...)}
 }
 
-// offer is a remedy that a button can carry out, too.
-func offer(text, operation, target string) Remedy {
+// actionRemedy returns a remedy that a button can also carry out.
+func actionRemedy(text, operation, target string) Remedy {
 	return Remedy{Text: text, Command: Action{Operation: operation, Target: target}.CommandLine(), Action: operation, Target: target}
 }
 
-// joined joins two clauses, unless one is empty.
-func joined(a, b string) string {
-	if a == "" || b == "" {
-		return a + b
-	}
-	return a + "; " + b
-}
-
-// Budget writes the state of a restart window.
+// Budget formats the state of a restart window.
 func Budget(b tree.Budget) string {
 	return fmt.Sprintf("%d of %d in %s", b.Used, b.Max, Span(b.Period))
 }
 
-func seeWhy(path string) Remedy { return advise("See what led to it", "why", path) }
+func seeWhyRemedy(path string) Remedy { return commandRemedy("See what led to it", "why", path) }
 
-func seeLogs(path string) Remedy { return advise("Read its output", "logs", path) }
+func seeLogsRemedy(path string) Remedy { return commandRemedy("Read its output", "logs", path) }

@@ -41,7 +41,7 @@ func (w *world) must(err error) {
 
 func (w *world) apply(cmd fsm.Command) {
 	cmd.By = "ann"
-	results, err := (&rehearsal{m: w.M, now: w.Clock}).apply([]fsm.Command{cmd})
+	results, err := (&simulation{m: w.M, now: w.Clock}).applyEntry([]fsm.Command{cmd})
 	w.must(err)
 	w.must(results[0].Err)
 	w.settle()
@@ -49,7 +49,7 @@ func (w *world) apply(cmd fsm.Command) {
 
 func (w *world) settle() {
 	if !w.deaf {
-		w.must((&rehearsal{m: w.M, now: w.Clock, decider: decide.NewDecider(decide.TimesOf("lan"))}).play())
+		w.must((&simulation{m: w.M, now: w.Clock, decider: decide.NewDecider(decide.TimesOf("lan"))}).runUntilSettled())
 	}
 }
 
