@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-var errElsewhere = errors.New("the other end is not on this machine")
+var errNotLocal = errors.New("the other end is not on this machine")
 
 // UID returns the user id of the process that opened the other end of a connection.
 func UID(conn net.Conn) (int, error) {
@@ -23,34 +23,35 @@ func UID(conn net.Conn) (int, error) {
 		return 0, err
 	}
 	if conn.LocalAddr().Network() == "unix" {
-		cred, err := credentials(raw)
+		cred, err := peerCredentials(raw)
 		if err != nil {
 			return 0, err
 		}
 		return int(cred.Uid), nil
 	}
-	uid, err := ofTCP(conn)
+	uid, err := tcpPeerUID(conn)
 	if err != nil {
 		return 0, err
 	}
-	// If the other end has closed its socket, somebody else may have opened one with the same port by now.
-	return uid, control(raw, func(fd int) error {
+	// If the other end has closed its socket, another process may have opened a socket with the same
+	// port by now.
+	return uid, withFD(raw, func(fd int) error {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
-		if err == nil && info.State != established {
-			err = errElsewhere
+		if err == nil && info.State != tcpEstablished {
+			err = errNotLocal
 		}
 		return err
 	})
 }
 
-// LoginUID returns the user id with which somebody logged in to run the process at the other end of a unix
-// socket; sudo and su do not change it. ok is false for services, and over TCP, where the kernel names no process.
+// LoginUID returns the login user id of the process at the other end of a unix socket; sudo and su do
+// not change it. ok is false for services, and for TCP, where the kernel does not name the process.
 func LoginUID(conn net.Conn) (uid int, ok bool) {
 	raw, err := socketOf(conn)
 	if err != nil || conn.LocalAddr().Network() != "unix" {
 		return 0, false
 	}
-	cred, err := credentials(raw)
+	cred, err := peerCredentials(raw)
 	if err != nil {
 		return 0, false
 	}
@@ -66,18 +67,18 @@ func socketOf(conn net.Conn) (syscall.RawConn, error) {
 	case syscall.Conn:
 		return c.SyscallConn()
 	}
-	return nil, errElsewhere
+	return nil, errNotLocal
 }
 
-func credentials(raw syscall.RawConn) (cred *unix.Ucred, err error) {
-	err = control(raw, func(fd int) (err error) {
+func peerCredentials(raw syscall.RawConn) (cred *unix.Ucred, err error) {
+	err = withFD(raw, func(fd int) (err error) {
 		cred, err = unix.GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
 		return err
 	})
 	return cred, err
 }
 
-func ofTCP(conn net.Conn) (int, error) {
+func tcpPeerUID(conn net.Conn) (int, error) {
 	local, err := netip.ParseAddrPort(conn.LocalAddr().String())
 	if err != nil {
 		return 0, err
@@ -86,10 +87,10 @@ func ofTCP(conn net.Conn) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	return ask(remote, local)
+	return querySocketOwner(remote, local)
 }
 
-func control(raw syscall.RawConn, do func(fd int) error) error {
+func withFD(raw syscall.RawConn, do func(fd int) error) error {
 	var failed error
 	if err := raw.Control(func(fd uintptr) { failed = do(int(fd)) }); err != nil {
 		return err
@@ -97,59 +98,59 @@ func control(raw syscall.RawConn, do func(fd int) error) error {
 	return failed
 }
 
-const established = 1 // of TCP's states
+const tcpEstablished = 1 // the kernel's TCP_ESTABLISHED
 
-// Sizes and places in a question and its answer: linux/netlink.h, linux/inet_diag.h.
+// Sizes of a sock_diag request and its response; see linux/netlink.h and linux/inet_diag.h.
 const (
-	questionSize = unix.SizeofNlMsghdr + 56
-	answerSize   = unix.SizeofNlMsghdr + 72
-	idSize       = 48 // of the ports, addresses, interface and cookie
+	diagRequestSize  = unix.SizeofNlMsghdr + 56
+	diagResponseSize = unix.SizeofNlMsghdr + 72
+	idSize           = 48 // of the ports, addresses, interface and cookie
 )
 
-// ask returns the owner of the socket of this network namespace that has the address at and is
-// connected to to.
-func ask(at, to netip.AddrPort) (uid int, err error) {
+// querySocketOwner returns the owner of the TCP socket in this network namespace that has the address
+// local and is connected to remote.
+func querySocketOwner(local, remote netip.AddrPort) (uid int, err error) {
 	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
 	if err != nil {
 		return 0, err
 	}
 	defer unix.Close(fd)
-	if err := unix.Sendto(fd, question(at, to), 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil {
+	if err := unix.Sendto(fd, buildDiagRequest(local, remote), 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil {
 		return 0, err
 	}
 	answer := make([]byte, 4096)
-	n, _, err := unix.Recvfrom(fd, answer, unix.MSG_DONTWAIT) // the kernel answers while it is asked
+	n, _, err := unix.Recvfrom(fd, answer, unix.MSG_DONTWAIT) // the kernel has already answered during Sendto
 	if err != nil {
 		return 0, err
 	}
-	return owner(answer[:n], at, to)
+	return parseSocketOwner(answer[:n], local, remote)
 }
 
-func question(at, to netip.AddrPort) []byte {
+func buildDiagRequest(local, remote netip.AddrPort) []byte {
 	family := byte(unix.AF_INET6)
-	if at.Addr().Unmap().Is4() {
+	if local.Addr().Unmap().Is4() {
 		family = unix.AF_INET
 	}
-	q := binary.NativeEndian.AppendUint32(nil, questionSize)
+	q := binary.NativeEndian.AppendUint32(nil, diagRequestSize)
 	q = binary.NativeEndian.AppendUint16(q, unix.SOCK_DIAG_BY_FAMILY)
 	q = binary.NativeEndian.AppendUint16(q, unix.NLM_F_REQUEST)
 	q = append(q, 0, 0, 0, 0, 0, 0, 0, 0) // sequence number, port
 	q = append(q, family, unix.IPPROTO_TCP, 0, 0)
-	q = binary.NativeEndian.AppendUint32(q, 1<<established)
-	q = binary.BigEndian.AppendUint16(q, at.Port())
-	q = binary.BigEndian.AppendUint16(q, to.Port())
-	for _, a := range []netip.Addr{at.Addr().Unmap(), to.Addr().Unmap()} {
+	q = binary.NativeEndian.AppendUint32(q, 1<<tcpEstablished)
+	q = binary.BigEndian.AppendUint16(q, local.Port())
+	q = binary.BigEndian.AppendUint16(q, remote.Port())
+	for _, a := range []netip.Addr{local.Addr().Unmap(), remote.Addr().Unmap()} {
 		q = append(append(q, a.AsSlice()...), make([]byte, 16-a.BitLen()/8)...)
 	}
 	q = binary.NativeEndian.AppendUint32(q, 0)          // any interface
 	return binary.NativeEndian.AppendUint64(q, 1<<64-1) // any cookie
 }
 
-// owner reads an answer. The kernel also finds a socket that only listens there, and one that is
-// closed already, which has the user id 0.
-func owner(answer []byte, at, to netip.AddrPort) (int, error) {
-	if len(answer) < answerSize || binary.NativeEndian.Uint16(answer[4:]) != unix.SOCK_DIAG_BY_FAMILY {
-		return 0, errElsewhere
+// parseSocketOwner returns the user id in a sock_diag response. The kernel may also return a listening
+// socket, or a closed socket with the user id 0; both are rejected.
+func parseSocketOwner(answer []byte, local, remote netip.AddrPort) (int, error) {
+	if len(answer) < diagResponseSize || binary.NativeEndian.Uint16(answer[4:]) != unix.SOCK_DIAG_BY_FAMILY {
+		return 0, errNotLocal
 	}
 	a := answer[unix.SizeofNlMsghdr:]
 	family, state, id, rest := a[0], a[1], a[4:4+idSize], a[4+idSize:]
@@ -162,8 +163,8 @@ func owner(answer []byte, at, to netip.AddrPort) (int, error) {
 		return ok && found.Unmap() == want.Addr().Unmap().WithZone("") && binary.BigEndian.Uint16(port) == want.Port()
 	}
 	uid, inode := binary.NativeEndian.Uint32(rest[12:]), binary.NativeEndian.Uint32(rest[16:])
-	if state != established || inode == 0 || !is(id[0:], id[4:], at) || !is(id[2:], id[20:], to) {
-		return 0, errElsewhere
+	if state != tcpEstablished || inode == 0 || !is(id[0:], id[4:], local) || !is(id[2:], id[20:], remote) {
+		return 0, errNotLocal
 	}
 	return int(uid), nil
 }

@@ -109,7 +109,7 @@ func TestTheOtherEndIsGone(t *testing.T) {
 // TestListenersAreNobody: the kernel finds a socket that only listens at the address of the other end.
 func TestListenersAreNobody(t *testing.T) {
 	at := netip.MustParseAddrPort(listen(t, "tcp", "127.0.0.1:0").Addr().String())
-	if uid, err := ask(at, netip.MustParseAddrPort("127.0.0.1:9")); err == nil {
+	if uid, err := querySocketOwner(at, netip.MustParseAddrPort("127.0.0.1:9")); err == nil {
 		t.Errorf("it belongs to %d", uid)
 	}
 }
