@@ -20,28 +20,28 @@ import (
 
 // Access lists who may use the API.
 func (c *Client) Access(ctx context.Context) (api.Grants, error) {
-	return read[api.Grants](ctx, c, "/v1/access", nil)
+	return getJSON[api.Grants](ctx, c, "/v1/access", nil)
 }
 
-// Grant lets somebody use the API, or changes what they may do. The answer has a secret, which nobody
-// can ask for again.
+// Grant gives a person or a program access to the API, or changes their rights. The answer contains a
+// secret that cannot be retrieved again.
 func (c *Client) Grant(ctx context.Context, name string, ask api.Grant) (api.Granted, error) {
 	r := request{method: http.MethodPut, path: "/v1/access/" + url.PathEscape(name), keyless: true}
-	r.json(ask)
-	return call[api.Granted](ctx, c, r)
+	r.setJSONBody(ask)
+	return callJSON[api.Granted](ctx, c, r)
 }
 
-// Ungrant lets somebody use the API no more.
+// Ungrant revokes the access of a person or a program.
 func (c *Client) Ungrant(ctx context.Context, name string) (api.Done, error) {
-	return call[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/access/" + url.PathEscape(name)})
+	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/access/" + url.PathEscape(name)})
 }
 
-// Account is what somebody needs to use the API from another machine. It has a secret.
+// Account holds what a client needs to use the API from another machine. It contains a secret.
 type Account struct {
 	Cluster   string   `json:"cluster"` // its id
 	Addresses []string `json:"addresses"`
 	CA        string   `json:"ca"` // as Config.CA
-	// Credential is the secret, and Name, Role and Tree are what the cluster knows it as.
+	// Credential is the secret. Name, Role and Tree describe the grant that it belongs to.
 	Credential string `json:"credential"`
 	Name       string `json:"name"`
 	Role       string `json:"role"`
@@ -60,18 +60,18 @@ func (a Account) Config() Config {
 // maxLogins is how often a login is sent if the connection breaks.
 const maxLogins = 3
 
-// Login turns an invitation into an account. Nobody but the caller knows the credential: the cluster gets
-// its hash.
+// Login exchanges an invitation for an account. Only the caller knows the credential: the cluster
+// receives its hash.
 func Login(ctx context.Context, word access.Login) (Account, error) {
 	random := make([]byte, sha256.Size)
 	rand.Read(random)
 	a := Account{Addresses: word.Addresses, Credential: access.Credential(random)}
 	var err error
-	if a.CA, err = findCA(ctx, word); err != nil {
+	if a.CA, err = fetchCA(ctx, word); err != nil {
 		return a, err
 	}
 	cfg := a.Config()
-	cfg.Credential = "" // it is none yet
+	cfg.Credential = "" // the cluster does not know it yet
 	c, err := New(cfg)
 	if err != nil {
 		return a, err
@@ -80,7 +80,7 @@ func Login(ctx context.Context, word access.Login) (Account, error) {
 	ask := api.Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(a.Credential))}
 	var got api.LoggedIn
 	for range maxLogins {
-		if got, err = post[api.LoggedIn](ctx, c.Once(ask.Hash), "/v1/login", ask); !Uncertain(err) {
+		if got, err = postJSON[api.LoggedIn](ctx, c.Once(ask.Hash), "/v1/login", ask); !Uncertain(err) {
 			break
 		}
 	}
@@ -89,7 +89,7 @@ func Login(ctx context.Context, word access.Login) (Account, error) {
 	}
 	a.Cluster, a.Name, a.Role, a.Tree = got.Cluster, got.Name, got.Role, got.Tree
 	for _, addr := range got.Addresses {
-		known := func(other string) bool { return urlOf(other, true) == urlOf(addr, true) }
+		known := func(other string) bool { return apiURL(other, true) == apiURL(addr, true) }
 		if len(a.Addresses) < access.MaxAddresses && !slices.ContainsFunc(a.Addresses, known) {
 			a.Addresses = append(a.Addresses, addr)
 		}
@@ -97,8 +97,8 @@ func Login(ctx context.Context, word access.Login) (Account, error) {
 	return a, nil
 }
 
-// findCA asks the nodes for the certificate of the CA, which has to have the hash in the word.
-func findCA(ctx context.Context, word access.Login) (string, error) {
+// fetchCA asks the nodes for the CA certificate, which must match the hash in the login token.
+func fetchCA(ctx context.Context, token access.Login) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
 	defer cancel()
 	transport := &http.Transport{
@@ -108,8 +108,8 @@ func findCA(ctx context.Context, word access.Login) (string, error) {
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
 	}
 	var errs []error
-	for _, addr := range word.Addresses {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, urlOf(addr, true)+"/v1/health", nil)
+	for _, addr := range token.Addresses {
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, apiURL(addr, true)+"/v1/health", nil)
 		if err != nil {
 			return "", fmt.Errorf("cannot use %q as the address of a node", addr)
 		}
@@ -120,7 +120,7 @@ func findCA(ctx context.Context, word access.Login) (string, error) {
 		}
 		res.Body.Close()
 		for _, cert := range res.TLS.PeerCertificates {
-			if sha256.Sum256(cert.Raw) == word.CA {
+			if sha256.Sum256(cert.Raw) == token.CA {
 				return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})), nil
 			}
 		}
@@ -131,13 +131,13 @@ func findCA(ctx context.Context, word access.Login) (string, error) {
 
 // WorkerToken makes a token with which machines join as worker nodes.
 func (c *Client) WorkerToken(ctx context.Context, terms api.WorkerTerms) (api.WorkerToken, error) {
-	return post[api.WorkerToken](ctx, c, "/v1/worker-tokens", terms)
+	return postJSON[api.WorkerToken](ctx, c, "/v1/worker-tokens", terms)
 }
 
-// Enroll asks the API at addr to take a worker node with this name and public key. The secret of the token is
-// sent only to a node of the CA that the token names. It can be repeated.
+// Enroll asks the API at addr to add a worker node with this name and public key. The secret of the
+// token is sent only to a node whose CA the token names. It is safe to call Enroll again.
 func Enroll(ctx context.Context, addr string, token access.WorkerToken, name string, public []byte) (api.Enrolled, error) {
-	ca, err := findCA(ctx, access.Login{Addresses: []string{addr}, CA: token.CA})
+	ca, err := fetchCA(ctx, access.Login{Addresses: []string{addr}, CA: token.CA})
 	if err != nil {
 		return api.Enrolled{}, err
 	}
@@ -146,5 +146,5 @@ func Enroll(ctx context.Context, addr string, token access.WorkerToken, name str
 		return api.Enrolled{}, err
 	}
 	defer c.Close()
-	return post[api.Enrolled](ctx, c, "/v1/enroll", api.Enrollment{Secret: token.Secret[:], Name: name, Public: public})
+	return postJSON[api.Enrolled](ctx, c, "/v1/enroll", api.Enrollment{Secret: token.Secret[:], Name: name, Public: public})
 }

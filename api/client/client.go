@@ -20,7 +20,7 @@ import (
 // called from any goroutine. If the node answers with an error, that is an *api.Problem.
 type Client struct {
 	cfg   Config
-	nodes *nodes
+	nodes *nodeList
 	http  *http.Client
 	stale bool
 	tag   string
@@ -35,7 +35,7 @@ func (c *Client) Stale() *Client {
 	return &copy
 }
 
-// As returns a client whose requests are recorded as made by by.
+// As returns a client whose requests are recorded with by as their author.
 func (c *Client) As(by string) *Client {
 	copy := *c
 	copy.cfg.By = by
@@ -62,12 +62,12 @@ func (c *Client) Once(key string) *Client {
 
 // Status returns the state of the whole cluster.
 func (c *Client) Status(ctx context.Context) (api.Status, error) {
-	return read[api.Status](ctx, c, "/v1/status", nil)
+	return getJSON[api.Status](ctx, c, "/v1/status", nil)
 }
 
 // Nodes lists the nodes by name.
 func (c *Client) Nodes(ctx context.Context) ([]api.NodeStatus, error) {
-	return read[[]api.NodeStatus](ctx, c, "/v1/nodes", nil)
+	return getJSON[[]api.NodeStatus](ctx, c, "/v1/nodes", nil)
 }
 
 // Says returns what a worker reports about itself and the results of its health checks; with an
@@ -79,42 +79,42 @@ func (c *Client) Says(ctx context.Context, path, node string) ([]api.Says, error
 			q.Set(name, value)
 		}
 	}
-	return read[[]api.Says](ctx, c, "/v1/says", q)
+	return getJSON[[]api.Says](ctx, c, "/v1/says", q)
 }
 
 // Trees lists the trees by name, each with its workers.
 func (c *Client) Trees(ctx context.Context) ([]api.TreeStatus, error) {
-	return read[[]api.TreeStatus](ctx, c, "/v1/trees", nil)
+	return getJSON[[]api.TreeStatus](ctx, c, "/v1/trees", nil)
 }
 
 // Tree returns a tree with its supervisors and workers, each after its parent.
 func (c *Client) Tree(ctx context.Context, name string) (api.TreeStatus, error) {
-	return read[api.TreeStatus](ctx, c, "/v1/trees/"+url.PathEscape(name), nil)
+	return getJSON[api.TreeStatus](ctx, c, "/v1/trees/"+url.PathEscape(name), nil)
 }
 
 // Spec returns the file of a tree, in canonical YAML.
 func (c *Client) Spec(ctx context.Context, name string) (string, error) {
-	res, err := c.send(ctx, request{method: http.MethodGet, path: "/v1/trees/" + url.PathEscape(name) + "/spec", read: true})
+	res, err := c.sendRequest(ctx, request{method: http.MethodGet, path: "/v1/trees/" + url.PathEscape(name) + "/spec", read: true})
 	if err != nil {
 		return "", err
 	}
 	defer res.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
-	return string(text), c.broken(err)
+	return string(text), c.wrapReadError(err)
 }
 
 // Apply creates or changes the tree that the text of a tree file describes; name is its name.
 // by says who asks; if it is empty, Config.By counts.
 func (c *Client) Apply(ctx context.Context, name, text, by string) (api.Done, error) {
-	return call[api.Done](ctx, c, request{
+	return callJSON[api.Done](ctx, c, request{
 		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name),
-		body: []byte(text), contentType: "application/yaml", by: by, expects: true,
+		body: []byte(text), contentType: "application/yaml", by: by, conditional: true,
 	})
 }
 
 // Plan returns what applying the text of a tree file would change. It changes nothing.
 func (c *Client) Plan(ctx context.Context, text string) (api.Plan, error) {
-	return call[api.Plan](ctx, c, request{
+	return callJSON[api.Plan](ctx, c, request{
 		method: http.MethodPost, path: "/v1/plan", body: []byte(text), contentType: "application/yaml", read: true,
 	})
 }
@@ -122,83 +122,83 @@ func (c *Client) Plan(ctx context.Context, text string) (api.Plan, error) {
 // ApplyAll creates or changes the trees that the texts of tree files describe: all of them, or
 // none.
 func (c *Client) ApplyAll(ctx context.Context, files []string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/trees", api.Changes{Apply: files})
+	return postJSON[api.Done](ctx, c, "/v1/trees", api.Changes{Apply: files})
 }
 
 // DeleteAll stops and removes trees: all of them, or none.
 func (c *Client) DeleteAll(ctx context.Context, names []string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/trees", api.Changes{Delete: names})
+	return postJSON[api.Done](ctx, c, "/v1/trees", api.Changes{Delete: names})
 }
 
 // PlanAll returns what ApplyAll would change, for each file. It changes nothing.
 func (c *Client) PlanAll(ctx context.Context, files []string) ([]api.Plan, error) {
 	r := request{method: http.MethodPost, path: "/v1/plans", read: true}
-	r.json(api.Changes{Apply: files})
-	return call[[]api.Plan](ctx, c, r)
+	r.setJSONBody(api.Changes{Apply: files})
+	return callJSON[[]api.Plan](ctx, c, r)
 }
 
 // Delete stops and removes a tree.
 func (c *Client) Delete(ctx context.Context, name string) (api.Done, error) {
-	return call[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/trees/" + url.PathEscape(name), expects: true})
+	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/trees/" + url.PathEscape(name), conditional: true})
 }
 
 // Verb starts, stops, restarts or moves a worker, a supervisor or a tree. to is the node to
 // move to, by name or id; it may be empty.
 func (c *Client) Verb(ctx context.Context, verb, path, to string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to})
+	return postJSON[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to})
 }
 
 // VerbGroup is like Verb, for a restart or a move that also restarts the siblings which a crash of
 // the child would restart.
 func (c *Client) VerbGroup(ctx context.Context, verb, path, to string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to, Group: true})
+	return postJSON[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to, Group: true})
 }
 
 // Rollout pauses, resumes or reverts the update of a tree.
 func (c *Client) Rollout(ctx context.Context, verb tree.RolloutVerb, tree string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/rollout/"+url.PathEscape(string(verb)), api.Ask{Path: tree})
+	return postJSON[api.Done](ctx, c, "/v1/rollout/"+url.PathEscape(string(verb)), api.Ask{Path: tree})
 }
 
-// RevertTo gives a tree the file that it had in a former version, also if no update is under way.
+// RevertTo rolls a tree back to an earlier revision of its file, even if no update is in progress.
 func (c *Client) RevertTo(ctx context.Context, name string, version int) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/rollout/revert", api.Ask{Path: name, Version: version})
+	return postJSON[api.Done](ctx, c, "/v1/rollout/revert", api.Ask{Path: name, Version: version})
 }
 
-// Versions lists the files that are kept of a tree, the one in force first.
+// Versions lists the stored revisions of a tree file, the current revision first.
 func (c *Client) Versions(ctx context.Context, name string) ([]api.FileVersion, error) {
-	return read[[]api.FileVersion](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/versions", nil)
+	return getJSON[[]api.FileVersion](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/versions", nil)
 }
 
 // Pause suspends starts, restarts and moves at and below a path until Resume. What runs keeps
 // running. why is recorded.
 func (c *Client) Pause(ctx context.Context, path, why string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/pause", api.Ask{Path: path, Why: why})
+	return postJSON[api.Done](ctx, c, "/v1/pause", api.Ask{Path: path, Why: why})
 }
 
 // Resume ends a Pause of the same path and starts what should be running. why is recorded.
 func (c *Client) Resume(ctx context.Context, path, why string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/resume", api.Ask{Path: path, Why: why})
+	return postJSON[api.Done](ctx, c, "/v1/resume", api.Ask{Path: path, Why: why})
 }
 
 // Reset clears the counted restarts of a worker, or of a supervisor or tree and everything
 // below it. It starts nothing. why is recorded.
 func (c *Client) Reset(ctx context.Context, path, why string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/reset", api.Ask{Path: path, Why: why})
+	return postJSON[api.Done](ctx, c, "/v1/reset", api.Ask{Path: path, Why: why})
 }
 
 // Scale changes the number of instances of a pool.
 func (c *Client) Scale(ctx context.Context, path string, size int) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/scale", api.Scale{Path: path, Size: size})
+	return postJSON[api.Done](ctx, c, "/v1/scale", api.Scale{Path: path, Size: size})
 }
 
 // Why returns the decisions that led to the state of a worker, a supervisor or a tree.
 func (c *Client) Why(ctx context.Context, path string) (api.Why, error) {
-	return read[api.Why](ctx, c, "/v1/why", url.Values{"path": {path}})
+	return getJSON[api.Why](ctx, c, "/v1/why", url.Values{"path": {path}})
 }
 
 // Epoch returns the fencing token of a worker's present run.
 func (c *Client) Epoch(ctx context.Context, path string) (api.Epoch, error) {
-	return read[api.Epoch](ctx, c, "/v1/epoch/"+url.PathEscape(path), nil)
+	return getJSON[api.Epoch](ctx, c, "/v1/epoch/"+url.PathEscape(path), nil)
 }
 
 // Explain returns how long each kind of fault can keep the children at and below a path from
@@ -208,7 +208,7 @@ func (c *Client) Explain(ctx context.Context, path string) (api.Explanation, err
 	if path != "" {
 		q.Set("path", path)
 	}
-	return read[api.Explanation](ctx, c, "/v1/explain", q)
+	return getJSON[api.Explanation](ctx, c, "/v1/explain", q)
 }
 
 // Events returns at most limit events (0: 100) after the position since: "INDEX", "INDEX.N", or
@@ -218,7 +218,8 @@ func (c *Client) Events(ctx context.Context, since string, limit int) ([]api.Eve
 	return c.EventsOf(ctx, "", since, limit)
 }
 
-// EventsOf is like Events, for those of a worker, a supervisor or a tree, and of what is below it.
+// EventsOf is like Events, but returns only the events of a worker, a supervisor or a tree, and of
+// everything below it.
 func (c *Client) EventsOf(ctx context.Context, path, since string, limit int) ([]api.Event, error) {
 	q := url.Values{}
 	if path != "" {
@@ -230,22 +231,22 @@ func (c *Client) EventsOf(ctx context.Context, path, since string, limit int) ([
 	if limit > 0 {
 		q.Set("limit", strconv.Itoa(limit))
 	}
-	return read[[]api.Event](ctx, c, "/v1/events", q)
+	return getJSON[[]api.Event](ctx, c, "/v1/events", q)
 }
 
 // Drain moves all children off a node and places no more there.
 func (c *Client) Drain(ctx context.Context, node string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
 }
 
 // Leaving lists the children that a drain of a node would move, and those that fit nowhere else.
 func (c *Client) Leaving(ctx context.Context, node string) ([]api.Leaving, error) {
-	return read[[]api.Leaving](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
+	return getJSON[[]api.Leaving](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
 }
 
 // Undrain lets a node take children again.
 func (c *Client) Undrain(ctx context.Context, node string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/undrain", nil)
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/undrain", nil)
 }
 
 // PauseNode suspends starts, restarts and moves on a node for at most the given time (0: an
@@ -255,18 +256,18 @@ func (c *Client) PauseNode(ctx context.Context, node string, long time.Duration,
 	if long != 0 {
 		ask.For = long.String()
 	}
-	return post[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/pause", ask)
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/pause", ask)
 }
 
 // ResumeNode ends the pause of a node. What should be running starts, there or elsewhere.
 func (c *Client) ResumeNode(ctx context.Context, node, why string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/resume", api.ResumeNode{Why: why})
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/resume", api.ResumeNode{Why: why})
 }
 
 // FinishUpgrade raises the cluster to the newest level that all nodes know. After that no node
 // can go back to an older version.
 func (c *Client) FinishUpgrade(ctx context.Context) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/upgrade/finish", nil)
+	return postJSON[api.Done](ctx, c, "/v1/upgrade/finish", nil)
 }
 
 // Secure gives keys to a cluster of an earlier version. It also closes the API to requests without a
@@ -276,53 +277,53 @@ func (c *Client) Secure(ctx context.Context, keepOpen bool) (api.Done, error) {
 	if keepOpen {
 		path += "?keep-api-open=true"
 	}
-	return post[api.Done](ctx, c, path, nil)
+	return postJSON[api.Done](ctx, c, path, nil)
 }
 
-// Rotate makes all keys of the cluster new.
+// Rotate replaces all keys of the cluster.
 func (c *Client) Rotate(ctx context.Context) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/rotate", nil)
+	return postJSON[api.Done](ctx, c, "/v1/rotate", nil)
 }
 
 // SetRecovery sets the public half of the recovery code.
 func (c *Client) SetRecovery(ctx context.Context, public []byte) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/recovery", map[string][]byte{"public": public})
+	return postJSON[api.Done](ctx, c, "/v1/recovery", map[string][]byte{"public": public})
 }
 
 // Leave removes a node from the cluster for good.
 func (c *Client) Leave(ctx context.Context, node string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", nil)
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", nil)
 }
 
-// Forget takes a node that has left off the lists.
+// Forget removes a node that has left from the lists of nodes.
 func (c *Client) Forget(ctx context.Context, node string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/forget", nil)
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/forget", nil)
 }
 
 // Peers lists the servers of raft's configuration.
 func (c *Client) Peers(ctx context.Context) ([]api.Peer, error) {
-	return read[[]api.Peer](ctx, c, "/v1/raft/peers", nil)
+	return getJSON[[]api.Peer](ctx, c, "/v1/raft/peers", nil)
 }
 
 // Transfer transfers leadership to a voter, by name or id, or to the most advanced one if to is
 // empty.
 func (c *Client) Transfer(ctx context.Context, to string) (api.Done, error) {
 	r := request{method: http.MethodPost, path: "/v1/raft/transfer", keyless: true}
-	r.json(api.Transfer{To: to})
-	return call[api.Done](ctx, c, r)
+	r.setJSONBody(api.Transfer{To: to})
+	return callJSON[api.Done](ctx, c, r)
 }
 
 // SaveSnapshot writes the whole state to w, for RestoreSnapshot. If the snapshot arrived
 // damaged, nothing is written.
 func (c *Client) SaveSnapshot(ctx context.Context, w io.Writer) error {
-	res, err := c.send(ctx, request{method: http.MethodGet, path: "/v1/raft/snapshot", slow: true})
+	res, err := c.sendRequest(ctx, request{method: http.MethodGet, path: "/v1/raft/snapshot", slow: true})
 	if err != nil {
 		return err
 	}
 	defer res.Body.Close()
 	sealed, err := io.ReadAll(io.LimitReader(res.Body, api.MaxSnapshot+1))
 	if err != nil {
-		return c.broken(err)
+		return c.wrapReadError(err)
 	}
 	if _, err := api.OpenSnapshot(sealed); err != nil {
 		return err
@@ -334,16 +335,16 @@ func (c *Client) SaveSnapshot(ctx context.Context, w io.Writer) error {
 // RestoreSnapshot restores on all nodes what SaveSnapshot wrote. Everything that happened since
 // is lost. The state of another cluster is refused if there are trees in this one.
 func (c *Client) RestoreSnapshot(ctx context.Context, r io.Reader) (api.Done, error) {
-	return c.restore(ctx, r, nil)
+	return c.uploadSnapshot(ctx, r, nil)
 }
 
-// ReplaceSnapshot is like RestoreSnapshot, but the trees of another cluster replace those that
-// there are.
+// ReplaceSnapshot is like RestoreSnapshot, but also accepts the state of another cluster, whose trees
+// then replace the existing trees.
 func (c *Client) ReplaceSnapshot(ctx context.Context, r io.Reader) (api.Done, error) {
-	return c.restore(ctx, r, url.Values{"replace": {"true"}})
+	return c.uploadSnapshot(ctx, r, url.Values{"replace": {"true"}})
 }
 
-func (c *Client) restore(ctx context.Context, r io.Reader, q url.Values) (api.Done, error) {
+func (c *Client) uploadSnapshot(ctx context.Context, r io.Reader, q url.Values) (api.Done, error) {
 	sealed, err := io.ReadAll(io.LimitReader(r, api.MaxSnapshot+1))
 	if err != nil {
 		return api.Done{}, err
@@ -351,7 +352,7 @@ func (c *Client) restore(ctx context.Context, r io.Reader, q url.Values) (api.Do
 	if _, err := api.OpenSnapshot(sealed); err != nil {
 		return api.Done{}, err
 	}
-	return call[api.Done](ctx, c, request{
+	return callJSON[api.Done](ctx, c, request{
 		method: http.MethodPut, path: "/v1/raft/snapshot", query: q, body: sealed, contentType: "application/octet-stream", slow: true, keyless: true,
 	})
 }
@@ -359,33 +360,33 @@ func (c *Client) restore(ctx context.Context, r io.Reader, q url.Values) (api.Do
 // Health returns what the node itself reports; the node asks no other. A missing leader is no
 // error, but is shown in Status.
 func (c *Client) Health(ctx context.Context) (api.Health, error) {
-	return call[api.Health](ctx, c, request{method: http.MethodGet, path: "/v1/health"})
+	return callJSON[api.Health](ctx, c, request{method: http.MethodGet, path: "/v1/health"})
 }
 
 // Version returns the version of the node.
 func (c *Client) Version(ctx context.Context) (api.Version, error) {
-	return call[api.Version](ctx, c, request{method: http.MethodGet, path: "/v1/version"})
+	return callJSON[api.Version](ctx, c, request{method: http.MethodGet, path: "/v1/version"})
 }
 
 // Hash returns the index and the hash of the node's own replica.
 func (c *Client) Hash(ctx context.Context) (api.Hash, error) {
-	return call[api.Hash](ctx, c, request{method: http.MethodGet, path: "/v1/hash"})
+	return callJSON[api.Hash](ctx, c, request{method: http.MethodGet, path: "/v1/hash"})
 }
 
-func read[T any](ctx context.Context, c *Client, path string, q url.Values) (T, error) {
-	return call[T](ctx, c, request{method: http.MethodGet, path: path, query: q, read: true})
+func getJSON[T any](ctx context.Context, c *Client, path string, q url.Values) (T, error) {
+	return callJSON[T](ctx, c, request{method: http.MethodGet, path: path, query: q, read: true})
 }
 
-func post[T any](ctx context.Context, c *Client, path string, body any) (T, error) {
+func postJSON[T any](ctx context.Context, c *Client, path string, body any) (T, error) {
 	r := request{method: http.MethodPost, path: path}
 	if body != nil {
-		r.json(body)
+		r.setJSONBody(body)
 	}
-	return call[T](ctx, c, r)
+	return callJSON[T](ctx, c, r)
 }
 
-// urlOf returns the URL of an API. Without a scheme, the port may be left out.
-func urlOf(addr string, encrypt bool) string {
+// apiURL returns the URL of an API. Without a scheme, the port may be left out.
+func apiURL(addr string, encrypt bool) string {
 	if strings.Contains(addr, "://") {
 		return strings.TrimRight(addr, "/")
 	}
@@ -401,16 +402,16 @@ func urlOf(addr string, encrypt bool) string {
 	return scheme + net.JoinHostPort(host, cmp.Or(port, defaultPort))
 }
 
-// Reloadable lists the workers at and below a path that have the key reload, in start order. It fails if
-// there is none.
+// Reloadable lists the workers at and below a path that have the key "reload", in start order. It fails
+// if there are none.
 func (c *Client) Reloadable(ctx context.Context, path string) ([]api.Reloadable, error) {
-	return read[[]api.Reloadable](ctx, c, "/v1/reload", url.Values{"path": {path}})
+	return getJSON[[]api.Reloadable](ctx, c, "/v1/reload", url.Values{"path": {path}})
 }
 
-// Reload makes one worker read its configuration again, and waits until it has, whatever Config.Timeout is. If
-// the reload fails, the error has the code refused.
+// Reload makes one worker read its configuration again, and waits until it has done so. Config.Timeout
+// does not apply. If the reload fails, the error has the code refused.
 func (c *Client) Reload(ctx context.Context, path string) (api.Done, error) {
-	r := request{method: http.MethodPost, path: "/v1/reload", keyless: true, patient: true}
-	r.json(api.Reload{Path: path})
-	return call[api.Done](ctx, c, r)
+	r := request{method: http.MethodPost, path: "/v1/reload", keyless: true, noTimeout: true}
+	r.setJSONBody(api.Reload{Path: path})
+	return callJSON[api.Done](ctx, c, r)
 }

@@ -17,7 +17,8 @@ import (
 const (
 	// defaultPort is the port of a node's API.
 	defaultPort = "7402"
-	// dialTimeout is how long one of several nodes has to accept a connection, and as long to encrypt it.
+	// dialTimeout limits connecting, and separately the TLS handshake, when there are several nodes to
+	// try.
 	dialTimeout = 5 * time.Second
 )
 
@@ -28,14 +29,14 @@ type Config struct {
 	// Addresses are APIs of other nodes of the cluster. They are tried in turn when a node cannot be
 	// reached, and the one that answers is used from then on.
 	Addresses []string
-	// CA has the certificate of the cluster's CA, in PEM. With it, requests are encrypted, and only nodes
-	// with a certificate of this CA are accepted. What name and dates that certificate has does not
-	// matter: nodes get other addresses, and clocks are wrong. It must be a certificate for the API, which
-	// worker nodes never get.
+	// CA is the certificate of the cluster's CA, in PEM. With it, requests are encrypted, and only nodes
+	// with a certificate from this CA are accepted. The name and dates in a node's certificate are not
+	// checked, because addresses change and clocks can be wrong. It must be a certificate for the API,
+	// which worker nodes never get.
 	CA []byte
-	// NewCA, if set, is called with the certificate of another CA that follows from the known one, as after
-	// `selfware-node rotate`. Use it as CA next time: the one after it follows from this one alone. It may be
-	// called several times, from any goroutine.
+	// NewCA, if set, is called with the certificate of a new CA that succeeds the known CA, as after
+	// `selfware-node rotate`. Use it as CA next time, because the following CA can be verified only with
+	// this one. It may be called several times, from any goroutine.
 	NewCA func(ca []byte)
 	// Credential is what `selfware-node access add NAME --print` has printed. Without CA, it is sent to
 	// this machine only.
@@ -76,32 +77,32 @@ func (c Config) Validate() error {
 		return nil
 	}
 	for _, addr := range append([]string{c.API}, c.Addresses...) {
-		if err := c.validate(addr); err != nil {
+		if err := c.validateAddress(addr); err != nil {
 			return err
 		}
 	}
-	_, err := c.tls()
+	_, err := c.tlsConfig()
 	return err
 }
 
-func (c Config) validate(addr string) error {
-	u, err := url.Parse(urlOf(addr, c.CA != nil))
+func (c Config) validateAddress(addr string) error {
+	u, err := url.Parse(apiURL(addr, c.CA != nil))
 	switch {
 	case err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" || u.Path != "" || u.RawQuery != "":
 		return fmt.Errorf("cannot use %q as the address of a node: write host:port, such as 127.0.0.1:7402", addr)
 	case c.HTTP != nil:
-		return nil // it has its own way
+		return nil // the HTTP client handles encryption itself
 	case u.Scheme == "https" && c.CA == nil:
 		return fmt.Errorf("cannot encrypt to %s without the certificate of the cluster's CA", addr)
 	case u.Scheme == "http" && c.CA != nil:
 		return fmt.Errorf("cannot encrypt to %s: write the address without http://", addr)
-	case u.Scheme == "http" && c.Credential != "" && !isLocal(u.Hostname()):
+	case u.Scheme == "http" && c.Credential != "" && !isLoopbackHost(u.Hostname()):
 		return fmt.Errorf("cannot send a credential to %s in clear: give the certificate of the cluster's CA, too", addr)
 	}
 	return nil
 }
 
-func isLocal(host string) bool {
+func isLoopbackHost(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.IsLoopback()
 }
@@ -112,7 +113,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	cfg.Timeout = cmp.Or(cfg.Timeout, 30*time.Second)
-	c := &Client{cfg: cfg, nodes: nodesOf(cfg), http: cfg.HTTP}
+	c := &Client{cfg: cfg, nodes: newNodeList(cfg), http: cfg.HTTP}
 	if cfg.HTTP != nil {
 		return c, nil
 	}
@@ -120,7 +121,7 @@ func New(cfg Config) (*Client, error) {
 		MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
 		Proxy: http.ProxyFromEnvironment,
 	}
-	transport.TLSClientConfig, _ = cfg.tls() // Validate has checked it
+	transport.TLSClientConfig, _ = cfg.tlsConfig() // Validate has checked it
 	c.http = &http.Client{Transport: transport}
 	switch {
 	case cfg.Socket != "":

@@ -1,9 +1,9 @@
 // Package client uses the API of one node, over TCP or over the unix socket in the node's data
 // dir. The node answers for the whole cluster.
 //
-//   - From another machine, it takes a credential and the certificate of the cluster's CA:
-//     `selfware-node access add NAME --print` makes the one, `selfware-node access ca` prints the other.
-//     With Config.Addresses, the client needs no certain node.
+//   - From another machine, a client needs a credential and the certificate of the cluster's CA.
+//     `selfware-node access add NAME --print` creates the credential, and `selfware-node access ca`
+//     prints the certificate. With Config.Addresses, the client does not depend on one node.
 //   - Requests time out after Config.Timeout. While the cluster has no leader, the node itself
 //     waits some seconds before it answers, so callers need not handle elections.
 //   - Client.Follow, and Client.Logs with Follow, reconnect and continue where they were.

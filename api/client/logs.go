@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-// maxLogLine bounds a line that comes in parts. Nodes send half as much at most.
+// maxLogLine limits a line that arrives in parts. Nodes send at most half as much.
 const maxLogLine = 8 << 20
 
 // LogOptions selects the lines of a child's output.
@@ -31,7 +31,8 @@ type LogOptions struct {
 
 	Last int  // instead of Tail: lines of all streams together
 	All  bool // instead of Tail: all lines
-	// These select lines before the tail is taken. Nodes of 042555e refuse them, and All.
+	// The following fields select lines before the tail is taken. Nodes of version 0.1 refuse them, and
+	// refuse All.
 	Since time.Time
 	Run   int    // by its number on the node; -1 is the last one
 	Epoch uint64 // of a run
@@ -40,7 +41,7 @@ type LogOptions struct {
 	Details bool
 }
 
-func (o LogOptions) query(path string) url.Values {
+func (o LogOptions) toQuery(path string) url.Values {
 	q := url.Values{"path": {path}, "tail": {strconv.Itoa(max(o.Tail, 0))}}
 	if o.Tail == 0 {
 		q.Del("tail")
@@ -69,10 +70,10 @@ func (o LogOptions) query(path string) url.Values {
 func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(api.LogLine) error) error {
 	l := logFollower{c: c, path: path, opt: opt, fn: fn}
 	if !opt.Follow {
-		_, err := l.once(ctx)
-		return clean(err)
+		_, err := l.streamOnce(ctx)
+		return unwrapPermanent(err)
 	}
-	return c.retry(ctx, l.once)
+	return c.retryStream(ctx, l.streamOnce)
 }
 
 // logFollower is the state of one Logs.
@@ -82,7 +83,7 @@ type logFollower struct {
 	opt  LogOptions
 	fn   func(api.LogLine) error
 	node string // the node whose log was read last
-	text []byte // the parts of a line that have come
+	text []byte // the parts of the current line received so far
 }
 
 // logMessage is one line of the answer: a line of the log, or an error.
@@ -93,65 +94,66 @@ type logMessage struct {
 	More    bool         `json:"more"`
 }
 
-func (l *logFollower) once(ctx context.Context) (began bool, err error) {
+func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 	opt := l.opt
 	if l.node != "" {
 		opt.Tail, opt.Last, opt.All, l.text = -1, 0, false, nil
 	}
-	res, r, err := l.open(ctx, opt)
+	res, r, err := l.openLog(ctx, opt)
 	if err != nil {
 		return false, err
 	}
 	if node := res.Header.Get(api.HeaderNode); l.node != "" && node != l.node {
 		res.Body.Close() // the child has moved: begin with the tail again
-		if res, r, err = l.open(ctx, l.opt); err != nil {
+		if res, r, err = l.openLog(ctx, l.opt); err != nil {
 			return false, err
 		}
 	}
 	defer res.Body.Close()
 	l.node = res.Header.Get(api.HeaderNode)
-	return true, l.read(r)
+	return true, l.readLines(r)
 }
 
-// open asks a second time, for less, if a node on the way does not know all options.
-func (l *logFollower) open(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
-	res, r, err := l.c.stream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.query(l.path), read: true})
+// openLog opens the log stream. If a node on the way does not know all options, it tries again with the
+// basic options.
+func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
+	res, r, err := l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), read: true})
 	plain := LogOptions{Follow: opt.Follow, Tail: cmp.Or(opt.Last, opt.Tail), Stream: opt.Stream, Node: opt.Node}
 	var p *api.Problem
 	switch {
-	case opt == plain || !errors.As(err, &p) || !slices.ContainsFunc(p.Errors, unknownParameter):
+	case opt == plain || !errors.As(err, &p) || !slices.ContainsFunc(p.Errors, isUnknownParameter):
 		return res, r, err
 	case opt.All || !opt.Since.IsZero() || opt.Run != 0 || opt.Epoch != 0 || opt.Grep != "":
 		p.Detail = "cannot select lines of " + l.path + " by time, run or text: its node, the leader or the node that was asked " +
 			"has a version that cannot; upgrade it, or read the log without these"
 		return nil, nil, p
 	}
-	return l.open(ctx, plain)
+	return l.openLog(ctx, plain)
 }
 
-func unknownParameter(m api.Mistake) bool { return m.Message == "unknown query parameter" }
+func isUnknownParameter(m api.Mistake) bool { return m.Message == "unknown query parameter" }
 
-func (l *logFollower) read(r *bufio.Reader) error {
+func (l *logFollower) readLines(r *bufio.Reader) error {
 	for {
-		text, err := line(r)
+		text, err := readLine(r)
 		switch {
 		case errors.Is(err, io.EOF) && !l.opt.Follow:
 			return nil
 		case err != nil:
-			return l.c.broken(err)
+			return l.c.wrapReadError(err)
 		case text == "":
 			continue // keeps the connection alive
 		}
-		if err := l.take(text); err != nil {
+		if err := l.deliverLine(text); err != nil {
 			return err
 		}
 	}
 }
 
-func (l *logFollower) take(text string) error {
+func (l *logFollower) deliverLine(text string) error {
 	var m logMessage
 	if err := json.Unmarshal([]byte(text), &m); err != nil {
-		return endError{fmt.Errorf("cannot decode a log line: %w", err)}
+		return permanentError{fmt.Errorf("cannot decode a log line: %w", err)}
 	}
 	if m.Problem != nil {
 		return m.Problem
@@ -159,12 +161,13 @@ func (l *logFollower) take(text string) error {
 	if m.Raw != nil {
 		m.Text = string(m.Raw)
 	}
-	if l.text = append(l.text, m.Text...); m.More && len(l.text) < maxLogLine {
+	l.text = append(l.text, m.Text...)
+	if m.More && len(l.text) < maxLogLine {
 		return nil
 	}
 	m.Text, m.Partial, l.text = string(l.text), m.Partial || m.More, l.text[:0]
 	if err := l.fn(m.LogLine); err != nil {
-		return endError{err}
+		return permanentError{err}
 	}
 	return nil
 }

@@ -6,26 +6,26 @@ import (
 	"sync/atomic"
 )
 
-// nodes are the nodes that can be asked. All clients made from one share them.
-type nodes struct {
+// nodeList holds the nodes that a client can send requests to. Clients derived from it share the list.
+type nodeList struct {
 	names []string     // as in Config
 	urls  []string     // scheme://host:port
 	last  atomic.Int32 // index of the one that answered last
 }
 
-func nodesOf(cfg Config) *nodes {
-	n := &nodes{names: append([]string{cmp.Or(cfg.Socket, cfg.API)}, cfg.Addresses...)}
+func newNodeList(cfg Config) *nodeList {
+	n := &nodeList{names: append([]string{cmp.Or(cfg.Socket, cfg.API)}, cfg.Addresses...)}
 	for _, name := range n.names {
 		if cfg.Socket != "" {
 			name = "localhost"
 		}
-		n.urls = append(n.urls, urlOf(name, cfg.CA != nil))
+		n.urls = append(n.urls, apiURL(name, cfg.CA != nil))
 	}
 	return n
 }
 
-// inTurn begins with the node that answered last.
-func (n *nodes) inTurn() iter.Seq[int] {
+// inTryOrder yields the indexes of all nodes, beginning with the node that answered last.
+func (n *nodeList) inTryOrder() iter.Seq[int] {
 	first := int(n.last.Load())
 	return func(yield func(int) bool) {
 		for i := range n.urls {
@@ -36,5 +36,5 @@ func (n *nodes) inTurn() iter.Seq[int] {
 	}
 }
 
-// where describes the node that answered last, in messages.
-func (n *nodes) where() string { return n.names[n.last.Load()] }
+// lastUsedName returns the name of the node that answered last, for messages.
+func (n *nodeList) lastUsedName() string { return n.names[n.last.Load()] }

@@ -10,28 +10,29 @@ import (
 	"github.com/selfware/selfware/api"
 )
 
-// Ports lists all ports, with what is behind them.
+// Ports lists all ports, with the workers that serve them.
 func (c *Client) Ports(ctx context.Context) ([]api.Port, error) {
-	return read[[]api.Port](ctx, c, "/v1/ports", nil)
+	return getJSON[[]api.Port](ctx, c, "/v1/ports", nil)
 }
 
 // Connections counts the clients on the node that answers, for each port by PATH:NAME.
 func (c *Client) Connections(ctx context.Context) (map[string]api.PortClients, error) {
-	return read[map[string]api.PortClients](ctx, c, "/v1/connections", nil)
+	return getJSON[map[string]api.PortClients](ctx, c, "/v1/connections", nil)
 }
 
 // CheckConnect returns the port that Connect would connect to, or why it may not.
 func (c *Client) CheckConnect(ctx context.Context, port string) (api.PortAddress, error) {
-	return call[api.PortAddress](ctx, c, request{method: http.MethodGet, path: "/v1/connect", query: url.Values{"path": {port}}})
+	return callJSON[api.PortAddress](ctx, c, request{method: http.MethodGet, path: "/v1/connect", query: url.Values{"path": {port}}})
 }
 
-// Connect opens a connection to a port: PATH:NAME, or PATH for the first one of a child. ctx is for the opening alone.
+// Connect opens a connection to a port: PATH:NAME, or PATH for the first port of a child. ctx applies
+// only to opening the connection.
 func (c *Client) Connect(ctx context.Context, port string) (*api.Tunnel, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
 	defer cancel()
 	own := *c
 	own.stale = false
-	res, err := own.open(ctx, request{method: http.MethodPost, path: "/v1/connect", query: url.Values{"path": {port}}, read: true, upgrade: api.TunnelProtocol})
+	res, err := own.sendWithoutTimeout(ctx, request{method: http.MethodPost, path: "/v1/connect", query: url.Values{"path": {port}}, read: true, upgrade: api.TunnelProtocol})
 	if err != nil {
 		return nil, err
 	}

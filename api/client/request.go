@@ -37,85 +37,86 @@ type request struct {
 	upgrade      string // the protocol to switch to
 	read         bool   // may be answered by any replica, if the client is Stale
 	slow         bool   // may take longer than others
-	patient      bool   // has no timeout: the node limits it
-	expects      bool   // uses the condition of If
+	noTimeout    bool   // has no timeout: the node limits it
+	conditional  bool   // uses the condition of If
 	keyless      bool   // has no key, so it must not be sent twice
 }
 
-// changes: the request may change something, so it matters whether it was carried out.
-func (r *request) changes() bool { return !r.read && r.method != http.MethodGet }
+// isWrite reports whether the request may change something, so that it matters whether it was carried
+// out.
+func (r *request) isWrite() bool { return !r.read && r.method != http.MethodGet }
 
-func (r *request) json(v any) {
+func (r *request) setJSONBody(v any) {
 	r.body, _ = json.Marshal(v) // plain structs of strings
 	r.contentType = "application/json"
 }
 
-// send sends a request and returns the answer, unless it is an error. The timeout covers the
+// sendRequest sends a request and returns the answer, unless it is an error. The timeout covers the
 // reading of the body, and ends when the body is closed.
-func (c *Client) send(ctx context.Context, r request) (*http.Response, error) {
-	if r.patient {
-		return c.open(ctx, r)
+func (c *Client) sendRequest(ctx context.Context, r request) (*http.Response, error) {
+	if r.noTimeout {
+		return c.sendWithoutTimeout(ctx, r)
 	}
 	limit := c.cfg.Timeout
 	if r.slow {
 		limit = max(limit, slowTimeout)
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
-	res, err := c.open(ctx, r)
+	res, err := c.sendWithoutTimeout(ctx, r)
 	if err != nil {
 		cancel()
 		return nil, err
 	}
-	res.Body = &closer{res.Body, cancel}
+	res.Body = &cancelOnClose{res.Body, cancel}
 	return res, nil
 }
 
-// open is like send without a timeout: only ctx ends it.
-func (c *Client) open(ctx context.Context, r request) (*http.Response, error) {
+// sendWithoutTimeout is like sendRequest, but only ctx ends the request.
+func (c *Client) sendWithoutTimeout(ctx context.Context, r request) (*http.Response, error) {
 	var sent atomic.Int32 // net/http itself repeats requests that have a key
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Add(1) }})
-	res, err := c.ask(ctx, r, &sent)
+	res, err := c.sendToAnyNode(ctx, r, &sent)
 	if err != nil {
-		if r.changes() && sent.Load() > 0 {
+		if r.isWrite() && sent.Load() > 0 {
 			err = uncertainError{err}
 		}
 		return nil, err
 	}
-	if res.StatusCode >= 300 && !isHealth(res, r) {
+	if res.StatusCode >= 300 && !isHealthAnswer(res, r) {
 		defer res.Body.Close()
-		p := c.problem(res)
-		if r.changes() && sent.Load() > 1 && !p.Settles() {
-			p = resent()
+		p := c.decodeProblem(res)
+		if r.isWrite() && sent.Load() > 1 && !p.Settles() {
+			p = resentProblem()
 		}
 		return nil, p
 	}
 	return res, nil
 }
 
-// ask sends a request to the node that answered last, or else to the next one that can be reached. A
-// change that was sent is not sent to another node.
-func (c *Client) ask(ctx context.Context, r request, sent *atomic.Int32) (*http.Response, error) {
+// sendToAnyNode sends a request to the node that answered last, or else to the next node that can be
+// reached. Once a change has been sent, it is not sent to another node.
+func (c *Client) sendToAnyNode(ctx context.Context, r request, sent *atomic.Int32) (*http.Response, error) {
 	var errs []error
-	for i := range c.nodes.inTurn() {
-		req, err := c.prepare(ctx, c.nodes.urls[i], r)
+	for i := range c.nodes.inTryOrder() {
+		req, err := c.newHTTPRequest(ctx, c.nodes.urls[i], r)
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the node: %w", err)
 		}
-		res, err := c.do(req)
+		res, err := c.doWithBreaker(req)
 		if err == nil {
 			c.nodes.last.Store(int32(i))
 			return res, nil
 		}
-		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.detour(req)))
-		if ctx.Err() != nil || r.changes() && sent.Load() > 0 {
+		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.describeProxy(req)))
+		if ctx.Err() != nil || r.isWrite() && sent.Load() > 0 {
 			break
 		}
 	}
 	return nil, errors.Join(errs...)
 }
 
-// prepare returns the HTTP request for r to a node.
-func (c *Client) prepare(ctx context.Context, base string, r request) (*http.Request, error) {
+// newHTTPRequest builds the HTTP request for r, for the node with the URL base.
+func (c *Client) newHTTPRequest(ctx context.Context, base string, r request) (*http.Request, error) {
 	if c.stale && r.read {
 		if r.query == nil {
 			r.query = url.Values{}
@@ -148,9 +149,9 @@ func (c *Client) setHeader(h http.Header, r request) {
 		h.Set("Content-Type", r.contentType)
 	}
 	switch {
-	case c.tag == api.TagNone && r.expects:
+	case c.tag == api.TagNone && r.conditional:
 		h.Set("If-None-Match", "*")
-	case c.tag != "" && r.expects:
+	case c.tag != "" && r.conditional:
 		h.Set("If-Match", strconv.Quote(c.tag))
 	}
 	if c.cfg.Credential != "" {
@@ -159,31 +160,33 @@ func (c *Client) setHeader(h http.Header, r request) {
 	if !r.read {
 		h.Set(api.HeaderBy, cmp.Or(r.by, c.cfg.By, "api"))
 	}
-	if c.key != "" && r.changes() && !r.keyless {
+	if c.key != "" && r.isWrite() && !r.keyless {
 		h.Set(api.HeaderKey, c.key)
 	}
 }
 
-// do sends a request if the circuit breaker allows it, and tells the breaker whether the node
-// was reached. If the caller gave up, that says nothing about the node.
-func (c *Client) do(req *http.Request) (res *http.Response, err error) {
+// doWithBreaker sends a request if the circuit breaker allows it, and tells the breaker whether the node
+// was reached. A request that the caller cancels does not count.
+func (c *Client) doWithBreaker(req *http.Request) (res *http.Response, err error) {
 	if c.cfg.Breaker == nil {
 		return c.http.Do(req)
 	}
-	err = c.cfg.Breaker.Call(req.Context(), func(context.Context) error { // not with its context, which ends before the answer is read
+	err = c.cfg.Breaker.Call(req.Context(), func(context.Context) error { // the breaker's context would end before the answer is read
 		res, err = c.http.Do(req)
 		return err
 	})
 	return res, err
 }
 
-// isHealth: the health of a node without a leader has status 503, but is no error.
-func isHealth(res *http.Response, r request) bool {
+// isHealthAnswer reports whether res is an answer of /v1/health. A node without a leader sends it with
+// status 503, but it is not an error.
+func isHealthAnswer(res *http.Response, r request) bool {
 	return r.path == "/v1/health" && strings.HasPrefix(res.Header.Get("Content-Type"), "application/json")
 }
 
-// detour says that a request went to a proxy, and how to avoid that; empty if it did not.
-func (c *Client) detour(r *http.Request) string {
+// describeProxy returns a hint that a request went to a proxy, and how to avoid that. It returns "" if
+// no proxy was used.
+func (c *Client) describeProxy(r *http.Request) string {
 	if c.cfg.HTTP != nil || c.cfg.Socket != "" {
 		return ""
 	}
@@ -207,30 +210,30 @@ func unwrapURL(err error) error {
 	return err
 }
 
-// problem reads an error answer.
-func (c *Client) problem(res *http.Response) *api.Problem {
+// decodeProblem reads an error answer.
+func (c *Client) decodeProblem(res *http.Response) *api.Problem {
 	p := &api.Problem{}
 	text, _ := io.ReadAll(io.LimitReader(res.Body, 1<<20))
 	if err := json.Unmarshal(text, p); err != nil || p.Code == "" {
 		return &api.Problem{
 			Title: http.StatusText(res.StatusCode), Status: res.StatusCode, Code: api.CodeInternal,
-			Detail: fmt.Sprintf("cannot understand the answer (%s): is this a selfware API?%s", res.Status, c.detour(res.Request)),
+			Detail: fmt.Sprintf("cannot understand the answer (%s): is this a selfware API?%s", res.Status, c.describeProxy(res.Request)),
 		}
 	}
 	return p
 }
 
-// call sends a request and decodes its answer.
-func call[T any](ctx context.Context, c *Client, r request) (T, error) {
+// callJSON sends a request and decodes its answer.
+func callJSON[T any](ctx context.Context, c *Client, r request) (T, error) {
 	var v T
-	res, err := c.send(ctx, r)
+	res, err := c.sendRequest(ctx, r)
 	if err != nil {
 		return v, err
 	}
 	defer res.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(res.Body, maxAnswer)).Decode(&v); err != nil {
-		err = c.broken(err)
-		if r.changes() {
+		err = c.wrapReadError(err)
+		if r.isWrite() {
 			err = uncertainError{err}
 		}
 		return v, err
@@ -238,27 +241,27 @@ func call[T any](ctx context.Context, c *Client, r request) (T, error) {
 	return v, nil
 }
 
-// broken is the error for an incomplete answer.
-func (c *Client) broken(err error) error {
+// wrapReadError adds the node's name to an error from reading an answer. It returns nil for nil.
+func (c *Client) wrapReadError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("cannot read the answer of the node at %s: %w", c.nodes.where(), err)
+	return fmt.Errorf("cannot read the answer of the node at %s: %w", c.nodes.lastUsedName(), err)
 }
 
-// closer ends the timeout when the body is closed.
-type closer struct {
+// cancelOnClose is a response body that cancels its context when it is closed.
+type cancelOnClose struct {
 	io.ReadCloser
 	cancel context.CancelFunc
 }
 
 // Close closes the body.
-func (c *closer) Close() error {
+func (c *cancelOnClose) Close() error {
 	defer c.cancel()
 	return c.ReadCloser.Close()
 }
 
-const checkFirst = "; it may or may not have been done; check before you send it again"
+const checkFirstAdvice = "; it may or may not have been done; check before you send it again"
 
 // Uncertain is true if a change may have been carried out although it returned this error. To
 // repeat a change without doing it twice, use the same key for both attempts: see Once.
@@ -274,29 +277,31 @@ func Uncertain(err error) bool {
 // uncertainError is the error of a change that was sent but not answered.
 type uncertainError struct{ error }
 
-// Error adds what that means.
-func (d uncertainError) Error() string { return d.error.Error() + checkFirst }
+// Error adds the advice to check before trying again.
+func (d uncertainError) Error() string { return d.error.Error() + checkFirstAdvice }
 
 // Unwrap returns the cause.
 func (d uncertainError) Unwrap() error { return d.error }
 
-// resent replaces an answer that only tells about the last of several attempts.
-func resent() *api.Problem {
+// resentProblem returns the error for a change that was sent more than once. The actual answer describes
+// only the last attempt.
+func resentProblem() *api.Problem {
 	return &api.Problem{
 		Title: http.StatusText(http.StatusServiceUnavailable), Status: http.StatusServiceUnavailable,
-		Code: api.CodeUncertain, Detail: "the connection broke while the request was under way" + checkFirst,
+		Code: api.CodeUncertain, Detail: "the connection broke while the request was under way" + checkFirstAdvice,
 	}
 }
 
-// Page sends a browser's request for a page of the dashboard to the first node that can be reached,
-// with the credential of this client. The form of an action has its key, so it may be sent twice.
+// Page sends a browser's request for a dashboard page to the first node that can be reached, with the
+// credential of this client. The form of an action contains an idempotency key, so it is safe to send
+// twice.
 func (c *Client) Page(r *http.Request) (*http.Response, error) {
 	form, err := io.ReadAll(r.Body)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the request: %w", err)
 	}
 	var errs []error
-	for i := range c.nodes.inTurn() {
+	for i := range c.nodes.inTryOrder() {
 		req, err := http.NewRequestWithContext(r.Context(), r.Method, c.nodes.urls[i]+r.URL.RequestURI(), bytes.NewReader(form))
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the node: %w", err)
@@ -310,7 +315,7 @@ func (c *Client) Page(r *http.Request) (*http.Response, error) {
 			c.nodes.last.Store(int32(i))
 			return res, nil
 		}
-		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.detour(req)))
+		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.describeProxy(req)))
 	}
 	return nil, errors.Join(errs...)
 }

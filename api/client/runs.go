@@ -13,32 +13,33 @@ import (
 
 // RunJob starts a run of a job, with more arguments if there are any. It does not wait for its end.
 func (c *Client) RunJob(ctx context.Context, path string, args ...string) (api.JobRun, error) {
-	return post[api.JobRun](ctx, c, "/v1/runs", api.RunJob{Path: path, Args: args})
+	return postJSON[api.JobRun](ctx, c, "/v1/runs", api.RunJob{Path: path, Args: args})
 }
 
 // JobRun returns a run of a job by its number.
 func (c *Client) JobRun(ctx context.Context, path string, number int) (api.JobRun, error) {
-	return read[api.JobRun](ctx, c, "/v1/runs/"+strconv.Itoa(number), url.Values{"path": {path}})
+	return getJSON[api.JobRun](ctx, c, "/v1/runs/"+strconv.Itoa(number), url.Values{"path": {path}})
 }
 
-// AttemptLog calls fn for each line of an attempt, with details, and returns at its end. After a lost
-// connection it goes on where it was. If the node of the attempt is lost, it waits until ctx ends.
+// AttemptLog calls fn for each line of an attempt, with details, and returns when the attempt ends.
+// After a lost connection it resumes where it was. If the node of the attempt is lost, it waits until
+// ctx ends.
 func (c *Client) AttemptLog(ctx context.Context, path string, a api.JobAttempt, fn func(api.LogLine) error) error {
 	opt := LogOptions{Follow: true, All: true, Details: true, Node: a.Node, Epoch: a.Epoch}
 	given := make(logPositions)
-	err := c.retry(ctx, func(ctx context.Context) (bool, error) {
+	err := c.retryStream(ctx, func(ctx context.Context) (bool, error) {
 		before, at := maps.Clone(given), make(logPositions)
 		l := logFollower{c: c, path: path, opt: opt, fn: func(line api.LogLine) error {
 			switch {
 			case line.Event == "end":
 				return errAttemptOver
-			case !at.advance(&line, before):
+			case !at.advancePast(&line, before):
 				return nil
 			}
 			given[line.Source] = at[line.Source]
 			return fn(line)
 		}}
-		return l.once(ctx)
+		return l.streamOnce(ctx)
 	})
 	if errors.Is(err, errAttemptOver) {
 		return nil
@@ -48,23 +49,26 @@ func (c *Client) AttemptLog(ctx context.Context, path string, a api.JobAttempt, 
 
 var errAttemptOver = errors.New("the attempt has ended")
 
-// logPositions say how far each source of a log was read: so many bytes of the lines that began at a time.
-// Unlike an offset, that holds when older files have been removed.
+// logPositions records how far each source of a log was read, as a timestamp and the number of bytes
+// read from the lines with that timestamp. Unlike an offset, this stays valid when older files are
+// removed.
 type logPositions map[string]struct {
 	time    time.Time
 	bytes   int
 	partial bool
 }
 
-// advance moves over a line, and cuts off the part of it that was read before. It reports whether anything
-// is new.
-func (at logPositions) advance(line *api.LogLine, before logPositions) bool {
+// advancePast moves the position past a line, and removes the part of the line that was read before. It
+// reports whether anything is new.
+func (at logPositions) advancePast(line *api.LogLine, before logPositions) bool {
 	p, old := at[line.Source], before[line.Source]
 	if !p.partial && !p.time.Equal(line.Time) {
 		p.time, p.bytes = line.Time, 0
 	}
 	known := old.bytes - p.bytes
-	if p.bytes, p.partial = p.bytes+len(line.Text), line.Partial; !line.Partial {
+	p.bytes += len(line.Text)
+	p.partial = line.Partial
+	if !line.Partial {
 		p.bytes++
 	}
 	at[line.Source] = p

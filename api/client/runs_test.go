@@ -22,7 +22,7 @@ func TestLogIsResumed(t *testing.T) {
 	} {
 		at := make(logPositions)
 		for _, l := range lines {
-			if at.advance(&l, before) {
+			if at.advancePast(&l, before) {
 				got = append(got, l.Text)
 			}
 		}

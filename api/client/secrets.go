@@ -10,31 +10,31 @@ import (
 
 // Secrets lists the names of all secrets. No request returns their values.
 func (c *Client) Secrets(ctx context.Context) ([]api.Secret, error) {
-	return read[[]api.Secret](ctx, c, "/v1/secrets", nil)
+	return getJSON[[]api.Secret](ctx, c, "/v1/secrets", nil)
 }
 
 // SetSecret gives a secret a new value, of 64 KiB at most.
 func (c *Client) SetSecret(ctx context.Context, name string, value []byte) (api.Done, error) {
-	return call[api.Done](ctx, c, request{
+	return callJSON[api.Done](ctx, c, request{
 		method: http.MethodPut, path: "/v1/secrets/" + url.PathEscape(name), body: value, contentType: "application/octet-stream",
 	})
 }
 
 // RemoveSecret removes a secret that nobody uses.
 func (c *Client) RemoveSecret(ctx context.Context, name string) (api.Done, error) {
-	return call[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})
+	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})
 }
 
-// SetLock keeps the key to the secrets off all disks, or ends that.
+// SetLock turns the lock on or off. While it is on, the key to the secrets is kept off all disks.
 func (c *Client) SetLock(ctx context.Context, on bool) (api.Done, error) {
 	r := request{method: http.MethodDelete, path: "/v1/lock", keyless: true}
 	if on {
 		r.method = http.MethodPut
 	}
-	return call[api.Done](ctx, c, r)
+	return callJSON[api.Done](ctx, c, r)
 }
 
 // Unlock opens the locked keys with the recovery code.
 func (c *Client) Unlock(ctx context.Context, code string) (api.Done, error) {
-	return post[api.Done](ctx, c, "/v1/unlock", map[string]string{"code": code})
+	return postJSON[api.Done](ctx, c, "/v1/unlock", map[string]string{"code": code})
 }

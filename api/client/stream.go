@@ -19,15 +19,15 @@ import (
 const (
 	// maxSilence is how long a stream may be silent. The node sends something at least every
 	// api.KeepAlive.
-	maxSilence = 3 * api.KeepAlive
-	firstPause = 100 * time.Millisecond
-	lastPause  = 2 * time.Second
-	maxLine    = 1 << 20
+	maxSilence    = 3 * api.KeepAlive
+	minRetryDelay = 100 * time.Millisecond
+	maxRetryDelay = 2 * time.Second
+	maxLine       = 1 << 20
 )
 
-// endError ends a stream for good: the caller's function returned it, or another attempt would
-// fail in the same way.
-type endError struct{ error }
+// permanentError ends a stream without a retry: the caller's function returned it, or another attempt
+// would fail in the same way.
+type permanentError struct{ error }
 
 // Follow calls fn for each event after since ("INDEX" or "INDEX.N"; "0" is the beginning, ""
 // means from now on), in order, without gap or repetition, even if the leader changes or the
@@ -36,24 +36,24 @@ type endError struct{ error }
 // that position are no longer kept). If the node cannot be reached at the start, that is an
 // error; later Follow keeps trying.
 func (c *Client) Follow(ctx context.Context, since string, fn func(api.Event) error) error {
-	f := follower{c: c, at: since, fn: fn}
-	return c.retry(ctx, f.once)
+	f := eventFollower{c: c, at: since, fn: fn}
+	return c.retryStream(ctx, f.streamOnce)
 }
 
-// retry runs a stream again and again until it ends for good. once returns whether the stream
-// had begun; if the first attempt does not begin, there is no second.
-func (c *Client) retry(ctx context.Context, once func(context.Context) (began bool, err error)) error {
-	began, pause := false, firstPause
+// retryStream calls attempt until it fails permanently or ctx ends. attempt reports whether the stream
+// was opened. If the first attempt cannot open it, there is no retry.
+func (c *Client) retryStream(ctx context.Context, attempt func(context.Context) (began bool, err error)) error {
+	began, pause := false, minRetryDelay
 	for {
-		now, err := once(ctx)
+		now, err := attempt(ctx)
 		if now {
-			began, pause = true, firstPause
+			began, pause = true, minRetryDelay
 		}
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case err != nil && (!began || final(err)):
-			return clean(err)
+		case err != nil && (!began || isPermanent(err)):
+			return unwrapPermanent(err)
 		}
 		wait := time.NewTimer(pause/2 + rand.N(pause/2))
 		select {
@@ -62,14 +62,14 @@ func (c *Client) retry(ctx context.Context, once func(context.Context) (began bo
 			wait.Stop()
 			return ctx.Err()
 		}
-		pause = min(2*pause, lastPause)
+		pause = min(2*pause, maxRetryDelay)
 	}
 }
 
-// final: another attempt would fail in the same way.
-func final(err error) bool {
+// isPermanent reports whether another attempt would fail in the same way.
+func isPermanent(err error) bool {
 	var p *api.Problem
-	var end endError
+	var end permanentError
 	switch {
 	case errors.As(err, &end):
 		return true
@@ -79,28 +79,28 @@ func final(err error) bool {
 	return false
 }
 
-func clean(err error) error {
-	var end endError
+func unwrapPermanent(err error) error {
+	var end permanentError
 	if errors.As(err, &end) {
 		return end.error
 	}
 	return err
 }
 
-// stream opens a stream that is closed if it is silent for too long.
-func (c *Client) stream(ctx context.Context, r request) (*http.Response, *bufio.Reader, error) {
+// openStream opens a stream that is closed if nothing arrives for maxSilence.
+func (c *Client) openStream(ctx context.Context, r request) (*http.Response, *bufio.Reader, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	silent := time.AfterFunc(maxSilence, cancel)
 	end := func() {
 		silent.Stop()
 		cancel()
 	}
-	res, err := c.open(ctx, r)
+	res, err := c.sendWithoutTimeout(ctx, r)
 	if err != nil {
 		end()
 		return nil, nil, err
 	}
-	res.Body = &closer{res.Body, end}
+	res.Body = &cancelOnClose{res.Body, end}
 	return res, bufio.NewReaderSize(activityReader{res.Body, silent}, 32<<10), nil
 }
 
@@ -118,15 +118,15 @@ func (a activityReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// line reads one line of at most maxLine bytes, without its end.
-func line(r *bufio.Reader) (string, error) {
+// readLine reads one line of at most maxLine bytes, without its line ending.
+func readLine(r *bufio.Reader) (string, error) {
 	var b strings.Builder
 	for {
 		part, err := r.ReadSlice('\n')
 		b.Write(part)
 		switch {
 		case b.Len() > maxLine:
-			return "", endError{fmt.Errorf("cannot read the stream: a line has more than %d bytes", maxLine)}
+			return "", permanentError{fmt.Errorf("cannot read the stream: a line has more than %d bytes", maxLine)}
 		case err == nil:
 			return strings.TrimRight(b.String(), "\r\n"), nil
 		case !errors.Is(err, bufio.ErrBufferFull):
@@ -135,56 +135,56 @@ func line(r *bufio.Reader) (string, error) {
 	}
 }
 
-// follower is the state of one Follow.
-type follower struct {
+// eventFollower is the state of one call of Follow.
+type eventFollower struct {
 	c  *Client
 	at string // resume after this
 	fn func(api.Event) error
 }
 
-func (f *follower) once(ctx context.Context) (began bool, err error) {
+func (f *eventFollower) streamOnce(ctx context.Context) (began bool, err error) {
 	q := url.Values{}
 	if f.at != "" {
 		q.Set("since", f.at)
 	}
-	res, r, err := f.c.stream(ctx, request{method: http.MethodGet, path: "/v1/events/stream", query: q, read: true})
+	res, r, err := f.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/events/stream", query: q, read: true})
 	if err != nil {
 		return false, err
 	}
 	defer res.Body.Close()
-	var m message
+	var m sseMessage
 	for {
-		text, err := line(r)
+		text, err := readLine(r)
 		if err != nil {
-			return true, f.c.broken(err)
+			return true, f.c.wrapReadError(err)
 		}
 		if text != "" {
-			m.field(text)
+			m.parseField(text)
 			continue
 		}
-		if err := f.take(m); err != nil {
+		if err := f.deliverMessage(m); err != nil {
 			return true, err
 		}
-		m = message{}
+		m = sseMessage{}
 	}
 }
 
-// take passes on one message and remembers its position.
-func (f *follower) take(m message) error {
+// deliverMessage passes one message to the callback and remembers its position.
+func (f *eventFollower) deliverMessage(m sseMessage) error {
 	switch {
 	case m.event == "problem":
 		p := &api.Problem{}
 		if err := json.Unmarshal([]byte(m.data), p); err != nil {
-			return endError{fmt.Errorf("cannot decode an error of the stream: %w", err)}
+			return permanentError{fmt.Errorf("cannot decode an error of the stream: %w", err)}
 		}
 		return p
 	case m.data != "":
 		var ev api.Event
 		if err := json.Unmarshal([]byte(m.data), &ev); err != nil {
-			return endError{fmt.Errorf("cannot decode an event: %w", err)}
+			return permanentError{fmt.Errorf("cannot decode an event: %w", err)}
 		}
 		if err := f.fn(ev); err != nil {
-			return endError{err}
+			return permanentError{err}
 		}
 	}
 	if m.id != "" {
@@ -193,10 +193,10 @@ func (f *follower) take(m message) error {
 	return nil
 }
 
-// message is one server-sent event.
-type message struct{ id, event, data string }
+// sseMessage is one server-sent event.
+type sseMessage struct{ id, event, data string }
 
-func (m *message) field(text string) {
+func (m *sseMessage) parseField(text string) {
 	name, value, _ := strings.Cut(text, ":")
 	value = strings.TrimPrefix(value, " ")
 	switch name {

@@ -11,8 +11,8 @@ import (
 	"github.com/selfware/selfware/internal/certchain"
 )
 
-// tls returns how connections are encrypted; nil: not at all.
-func (c Config) tls() (*tls.Config, error) {
+// tlsConfig returns the TLS configuration, or nil if connections are not encrypted.
+func (c Config) tlsConfig() (*tls.Config, error) {
 	if c.CA == nil {
 		return nil, nil
 	}
@@ -31,7 +31,7 @@ func (c Config) tls() (*tls.Config, error) {
 	}
 	// The verification of the standard library would check the name, too.
 	return &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(state tls.ConnectionState) error {
-		if err := verify(state.PeerCertificates, roots); err != nil {
+		if err := verifyAPICertificate(state.PeerCertificates, roots); err != nil {
 			return err
 		}
 		if ca := signerOf(state.PeerCertificates); c.NewCA != nil && ca != nil && !known[string(ca.Raw)] {
@@ -41,7 +41,8 @@ func (c Config) tls() (*tls.Config, error) {
 	}}, nil
 }
 
-// signerOf returns the certificate of the CA that has signed the first one; nil if it is not there.
+// signerOf returns the self-signed certificate in chain that has signed chain[0], or nil if there is
+// none.
 func signerOf(chain []*x509.Certificate) *x509.Certificate {
 	i := slices.IndexFunc(chain, func(ca *x509.Certificate) bool {
 		return ca.CheckSignatureFrom(ca) == nil && chain[0].CheckSignatureFrom(ca) == nil
@@ -52,9 +53,9 @@ func signerOf(chain []*x509.Certificate) *x509.Certificate {
 	return chain[i]
 }
 
-// verify checks that the server shows a certificate for the API, and that one of the roots has signed it, directly
-// or through later CAs. Names and dates are not checked.
-func verify(chain []*x509.Certificate, roots *x509.CertPool) error {
+// verifyAPICertificate checks that the server shows a certificate for the API, and that one of the roots
+// has signed it, directly or through later CAs. Names and dates are not checked.
+func verifyAPICertificate(chain []*x509.Certificate, roots *x509.CertPool) error {
 	// Every node has a certificate for the cluster port, even a worker node, which must never see a credential.
 	// Those that version 0.2 has issued are valid for servers too, so only the usage for clients tells them apart.
 	if slices.Contains(chain[0].ExtKeyUsage, x509.ExtKeyUsageClientAuth) {
@@ -66,7 +67,7 @@ func verify(chain []*x509.Certificate, roots *x509.CertPool) error {
 	return nil
 }
 
-// ErrForeign: the node is not of the cluster whose CA is known.
+// ErrForeign is returned if a node's certificate is not from the known CA.
 var ErrForeign = errors.New("it is a node of another cluster, or all keys of the cluster are new: its certificate is not of the CA that is known here")
 
 // notAPIError is an ErrForeign with a text of its own.
