@@ -19,10 +19,12 @@ import (
 
 const (
 	actionPath = "/ui/do/"
-	// typedAbove is how many children may stop without their number being typed.
-	typedAbove = 10
-	maxWhy     = 160 // bytes
-	// A dialog names so many rounds of a dry run, and so many children of each.
+	// maxStopsWithoutTyping is how many children an action may stop before the user must type their
+	// number to confirm.
+	maxStopsWithoutTyping = 10
+	maxWhy                = 160 // bytes
+	// A dialog shows at most shownRounds rounds of a dry run, and names at most shownSteps children in
+	// each.
 	shownRounds, shownSteps = 12, 3
 )
 
@@ -30,24 +32,24 @@ func actionURL(operation, target string) string {
 	return withQuery(actionPath+operation, "target", target)
 }
 
-// dialog asks before an action, with its dry run.
+// dialog asks the user to confirm an action, and shows its dry run.
 type dialog struct {
 	Order
 	Preview  view.Preview
 	Rounds   [][2]string
 	Nodes    []string // to move to
 	Siblings int
-	// Refused is why the action cannot be done as it is, and Notice why the question is asked again.
+	// Refused is why the action cannot be done as requested. Notice is why the dialog is shown again.
 	Refused, Notice string
 }
 
-// Typed: the number of children that stop has to be typed.
-func (q dialog) Typed() bool { return q.Preview.Stops > typedAbove }
+// Typed reports whether the user must type the number of children that stop.
+func (q dialog) Typed() bool { return q.Preview.Stops > maxStopsWithoutTyping }
 
 // Argument is what the form asks for besides the reason.
 func (q dialog) Argument() action.Argument { return action.Find(q.Operation).Argument }
 
-// Back is the page of the target.
+// Back returns the URL of the target's page.
 func (q dialog) Back() string {
 	if q.OnNode() {
 		return nodeURL(q.Target)
@@ -55,15 +57,16 @@ func (q dialog) Back() string {
 	return pathURL(q.Target)
 }
 
-// prepare reads a form, and does the dry run. If the viewer may not act at all, it answers.
-func (d *Dashboard) prepare(w http.ResponseWriter, r *http.Request, who Viewer, operation string, form url.Values) (q dialog, ok bool) {
+// prepareDialog reads a form and does the dry run. If the viewer may not act at all, it writes the
+// refusal and returns false.
+func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Viewer, operation string, form url.Values) (q dialog, ok bool) {
 	q.Action = view.Action{Operation: operation, Target: form.Get("target"), To: form.Get("to"), Group: form.Has("group"), For: form.Get("for")}
 	m := d.source.Moment()
 	no := Refusal{Status: http.StatusForbidden, Headline: "This cannot be done here", Text: whyNoActions(who, m)}
 	switch only := who.Rights.Tree; {
 	case !slices.Contains(action.Names(), operation) || q.Target == "":
 		no.Status, no.Text = http.StatusNotFound, "An action has a target, and is one of "+strings.Join(action.Names(), ", ")
-	case only != "" && (q.OnNode() || !under(only, q.Target)):
+	case only != "" && (q.OnNode() || !isAtOrBelow(only, q.Target)):
 		no.Text = "Your rights are for the tree " + only
 	}
 	if no.Text != "" {
@@ -81,9 +84,9 @@ func (d *Dashboard) prepare(w http.ResponseWriter, r *http.Request, who Viewer, 
 		q.Preview, err = d.source.DryRun(r.Context(), who.Rights, q.Action)
 	}
 	if err != nil {
-		q.Refused, q.Preview.Question = sentence(err.Error()), "Cannot "+operation+" "+q.Target
+		q.Refused, q.Preview.Question = withFullStop(err.Error()), "Cannot "+operation+" "+q.Target
 	}
-	q.Rounds = roundsOf(q.Preview)
+	q.Rounds = summarizeRounds(q.Preview)
 	return q, true
 }
 
@@ -111,8 +114,8 @@ func (q *dialog) addChoices(v fsm.View) {
 	}
 }
 
-// roundsOf puts the steps that do the same at the same time on one line.
-func roundsOf(p view.Preview) (lines [][2]string) {
+// summarizeRounds returns one line for each group of steps that do the same thing in the same round.
+func summarizeRounds(p view.Preview) (lines [][2]string) {
 	for steps := p.Steps; len(steps) > 0; {
 		first := steps[0]
 		n := slices.IndexFunc(steps, func(s view.Step) bool { return s.Round != first.Round || s.Does != first.Does })
@@ -141,27 +144,29 @@ func roundsOf(p view.Preview) (lines [][2]string) {
 	return lines
 }
 
-// ask shows the dialog. Its key is made now, so a form that is sent twice is one request.
-func (d *Dashboard) ask(w http.ResponseWriter, r *http.Request, who Viewer, operation string) {
-	if q, ok := d.prepare(w, r, who, operation, r.URL.Query()); ok {
+// serveDialog shows the dialog. It creates the idempotency key now, so a form that is sent twice counts
+// as one request.
+func (d *Dashboard) serveDialog(w http.ResponseWriter, r *http.Request, who Viewer, operation string) {
+	if q, ok := d.prepareDialog(w, r, who, operation, r.URL.Query()); ok {
 		q.Key = rand.Text()
-		sendSheet(w, r, http.StatusOK, q.Preview.Question, "ask", q)
+		sendDialogPage(w, r, http.StatusOK, q.Preview.Question, "ask", q)
 	}
 }
 
-// act carries out what a dialog has shown. If more than that would happen, it asks again.
-func (d *Dashboard) act(w http.ResponseWriter, r *http.Request, who Viewer, operation string) {
+// performAction carries out the action that a dialog has shown. If it would now do more than was shown,
+// the dialog is shown again.
+func (d *Dashboard) performAction(w http.ResponseWriter, r *http.Request, who Viewer, operation string) {
 	r.Body = http.MaxBytesReader(w, r.Body, MaxForm)
 	if err := r.ParseForm(); err != nil || r.PostForm.Get("key") == "" {
 		Refuse(w, r, Refusal{Status: http.StatusBadRequest, Headline: "This is not the form of a dialog", Text: "Scripts use the API, which /openapi.json describes"})
 		return
 	}
 	form := r.PostForm
-	q, ok := d.prepare(w, r, who, operation, form)
+	q, ok := d.prepareDialog(w, r, who, operation, form)
 	if !ok {
 		return
 	}
-	q.Key, q.Why = form.Get("key"), clip(visible(strings.Join(strings.Fields(form.Get("why")), " ")), maxWhy)
+	q.Key, q.Why = form.Get("key"), truncateUTF8(escapeControlChars(strings.Join(strings.Fields(form.Get("why")), " ")), maxWhy)
 	shown, _ := strconv.Atoi(form.Get("stops"))
 	switch {
 	case form.Get("answer") != "yes":
@@ -175,10 +180,10 @@ func (d *Dashboard) act(w http.ResponseWriter, r *http.Request, who Viewer, oper
 	default:
 		done, err := d.source.Do(r.Context(), q.Order)
 		if err == nil {
-			sendSheet(w, r, http.StatusOK, "Accepted", "done", link{Text: sentence(done), URL: q.Back()})
+			sendDialogPage(w, r, http.StatusOK, "Accepted", "done", link{Text: withFullStop(done), URL: q.Back()})
 			return
 		}
-		q.Notice = sentence(err.Error())
+		q.Notice = withFullStop(err.Error())
 	}
-	sendSheet(w, r, http.StatusConflict, q.Preview.Question, "ask", q)
+	sendDialogPage(w, r, http.StatusConflict, q.Preview.Question, "ask", q)
 }

@@ -24,55 +24,56 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 		h.Links = append(h.Links, link{Text: "Node " + node, URL: nodeURL(node)})
 	}
 	h.Links = append(h.Links, link{Text: "Time line", URL: withQuery(timePath, "path", c.Path)})
-	facts := []string{"For " + p.age(c.Since)}
+	facts := []string{"For " + p.formatAge(c.Since)}
 	if c.PID != 0 {
 		facts = append(facts, fmt.Sprint("pid ", c.PID))
 	}
 	if u := p.usageOf(c.Status); u != nil {
-		facts = append(facts, fmt.Sprintf("cpu %.2f, memory %s MiB", u.CPU, memoryOf(u)))
+		facts = append(facts, fmt.Sprintf("cpu %.2f, memory %s MiB", u.CPU, formatMemoryUsage(u)))
 	}
-	h.Lines = append(h.Lines, fmt.Sprintf("%s. Restarts so far: %s, moves: %s.", strings.Join(facts, ", "), number(c.Restarts), number(c.Moves)))
+	h.Lines = append(h.Lines, fmt.Sprintf("%s. Restarts so far: %s, moves: %s.", strings.Join(facts, ", "), formatNumber(c.Restarts), formatNumber(c.Moves)))
 	if secret := t.LacksSecret(c.Path); secret != "" {
 		h.Lines = append(h.Lines, "It needs the secret "+secret+".")
 	} else if c.Phase == tree.PhasePending {
 		if r, waits := decide.Explain(p.v, c.Path); waits && r.Node == "" {
-			h.Lines = append(h.Lines, sentence("It waits for a node: "+p.text(r.Why)))
+			h.Lines = append(h.Lines, withFullStop("It waits for a node: "+p.sentenceForViewer(r.Why)))
 		}
 	}
 }
 
-func memoryOf(u *usage.ChildUsage) string {
+func formatMemoryUsage(u *usage.ChildUsage) string {
 	if u.MemoryLimit > 0 {
-		return mebibytes(u.Memory) + " of " + mebibytes(u.MemoryLimit)
+		return formatMiB(u.Memory) + " of " + formatMiB(u.MemoryLimit)
 	}
-	return mebibytes(u.Memory)
+	return formatMiB(u.Memory)
 }
 
-// ofWorker adds what is below the headline of a worker. The log follows after the View.
-func (p *page) ofWorker(t *supervisor.Tree, c supervisor.Outline) {
+// addWorkerBlocks adds the blocks below the headline of a worker's page. The log is added later, outside
+// the View.
+func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
 	history := t.History(c.Path)
-	p.add("lanes", p.lanes(c.Status, history))
-	b := p.budgets(t.Ladder(c.Path, p.moment.Now))
+	p.addBlock("lanes", p.workerRunsChart(c.Status, history))
+	b := p.describeRestartLimits(t.Ladder(c.Path, p.moment.Now))
 	if s := shapeOfPhase(c.Phase); s == shapeAct || s == shapeStopped {
 		b.Next = ""
 	}
-	b.Peak, b.Limit = proposeLimit(p.usageOf(c.Status), slices.ContainsFunc(p.list.Problems, func(q view.Problem) bool {
-		return q.Kind == view.OutOfMemory && concerns(&q, c.Path)
+	b.Peak, b.Limit = proposeMemoryLimit(p.usageOf(c.Status), slices.ContainsFunc(p.list.Problems, func(q view.Problem) bool {
+		return q.Kind == view.OutOfMemory && affectsPath(&q, c.Path)
 	}))
-	p.add("budgets", b)
-	var why story
+	p.addBlock("budgets", b)
+	var why workerHistory
 	for i, d := range slices.Backward(history) {
 		if d.Verdict == tree.VerdictUp && i < len(history)-1 {
 			continue // the lanes show it
 		}
-		e := event{Key: fmt.Sprint(d.Index, ".", d.Pos, d.Verdict), At: p.when(p.wall(d.Time)), Shape: shapeOfDecision(&d)}
-		e.Text = strings.TrimPrefix(p.text(d.Sentence), c.Path+" ")
+		e := event{Key: fmt.Sprint(d.Index, ".", d.Pos, d.Verdict), At: p.formatTime(p.wallTime(d.Time)), Shape: shapeOfDecision(&d)}
+		e.Text = strings.TrimPrefix(p.sentenceForViewer(d.Sentence), c.Path+" ")
 		if d.Times() > 1 {
-			e.More = link{Text: fmt.Sprintf("%s times in %s", number(d.Times()), view.Span(d.Time-d.FirstTime())), URL: withQuery(timePath, "path", c.Path)}
+			e.More = link{Text: fmt.Sprintf("%s times in %s", formatNumber(d.Times()), view.Span(d.Time-d.FirstTime())), URL: withQuery(timePath, "path", c.Path)}
 		}
 		why.Events = append(why.Events, e)
 	}
-	p.add("story", why)
+	p.addBlock("story", why)
 	p.logOf = []string{c.Path}
 	if parent, ok := t.Outline(parentOf(c.Path), p.moment.Now); ok && p.query.Get("log") == "siblings" {
 		for other := range parent.Below.All() {
@@ -83,65 +84,65 @@ func (p *page) ofWorker(t *supervisor.Tree, c supervisor.Outline) {
 	}
 }
 
-// budgets says what further crashes would do.
-type budgets struct {
+// restartLimits shows what further crashes would do.
+type restartLimits struct {
 	Next  string
-	Rungs []rung
-	// Peak is a sentence about its memory, and Limit the line for its tree file that follows from it.
+	Rungs []restartLimitRow
+	// Peak is a sentence about the worker's peak memory. Limit is a suggested line for its tree file.
 	Peak, Limit string
 }
 
-type rung struct {
+type restartLimitRow struct {
 	Path   string
-	Budget meter
+	Budget restartMeter
 	Frees  stamp
 	Then   string
 }
 
-func (p *page) budgets(ladder []supervisor.Rung) (b budgets) {
+func (p *page) describeRestartLimits(ladder []supervisor.Rung) (b restartLimits) {
 	if len(ladder) == 0 {
-		return budgets{Next: "It has no restart budget: its supervisor does not restart it after a crash."}
+		return restartLimits{Next: "It has no restart budget: its supervisor does not restart it after a crash."}
 	}
 	for i, r := range ladder {
-		row := rung{Path: r.Path, Budget: meter(r.Budget), Then: r.Ends + " stops, and stays down"}
+		row := restartLimitRow{Path: r.Path, Budget: restartMeter(r.Budget), Then: r.Ends + " stops, and stays down"}
 		switch {
 		case r.Ends == "":
-			row.Then = restarts(ladder[i+1])
+			row.Then = describeRestart(ladder[i+1])
 		case r.RetryAfter > 0:
-			row.Then = r.Ends + " stops, and starts again " + delay(r.RetryAfter)
+			row.Then = r.Ends + " stops, and starts again " + formatBackoff(r.RetryAfter)
 		}
 		if r.Budget.Used > 0 {
-			row.Frees = p.when(p.wall(r.Frees))
+			row.Frees = p.formatTime(p.wallTime(r.Frees))
 		}
 		b.Rungs = append(b.Rungs, row)
 	}
 	next := b.Rungs[len(ladder)-1].Then
 	if i := slices.IndexFunc(ladder, func(r supervisor.Rung) bool { return !r.Budget.Spent() }); i >= 0 {
-		next = restarts(ladder[i])
+		next = describeRestart(ladder[i])
 	}
 	b.Next = "At the next crash, " + next + "."
 	return b
 }
 
-func restarts(r supervisor.Rung) string {
-	text := r.Path + " restarts " + delay(r.Delay)
+func describeRestart(r supervisor.Rung) string {
+	text := r.Path + " restarts " + formatBackoff(r.Delay)
 	if r.Workers > 1 {
-		text += ", " + children(r.Workers) + " in all"
+		text += ", " + formatChildCount(r.Workers) + " in all"
 	}
 	return text
 }
 
-// proposeLimit leaves half of the peak as room above it. A child that was killed at its limit has
-// reached that, whatever its present run has.
-func proposeLimit(u *usage.ChildUsage, killed bool) (peak, limit string) {
+// proposeMemoryLimit suggests a limit 50 % above the peak. For a child that was killed at its limit, the
+// limit counts as the peak, whatever its current run uses.
+func proposeMemoryLimit(u *usage.ChildUsage, killed bool) (peak, limit string) {
 	const step = 16 << 20
 	if u == nil || u.MemoryPeak == 0 {
 		return "", ""
 	}
 	most := u.MemoryPeak
-	peak = "Its memory has peaked at " + mebibytes(most) + " MiB in this run."
+	peak = "Its memory has peaked at " + formatMiB(most) + " MiB in this run."
 	if killed && u.MemoryLimit > 0 {
-		most, peak = u.MemoryLimit, "Its memory has reached the limit of "+mebibytes(u.MemoryLimit)+" MiB."
+		most, peak = u.MemoryLimit, "Its memory has reached the limit of "+formatMiB(u.MemoryLimit)+" MiB."
 	}
 	proposed := (most + most/2 + step - 1) / step * step
 	if proposed <= u.MemoryLimit {

@@ -21,30 +21,31 @@ const (
 	maxLanes  = 12
 )
 
-// records lists the events that the viewer may see, from the newest back to a time. They are not in words.
-func (p *page) records(from time.Time) iter.Seq[*fsm.Record] {
+// recordsSince yields the events that the viewer may see, from the newest back to from. Their sentences
+// are still encoded; see fsm.Record.InWords.
+func (p *page) recordsSince(from time.Time) iter.Seq[*fsm.Record] {
 	return func(yield func(*fsm.Record) bool) {
 		all, oldest, scope := p.v.StoredRecords(), from.UnixMilli(), eventFilter{path: p.rights.Tree}
 		for i := len(all) - 1; i >= 0 && all[i].Wall >= oldest; i-- {
-			if scope.has(&all[i]) && !yield(&all[i]) {
+			if scope.matches(&all[i]) && !yield(&all[i]) {
 				return
 			}
 		}
 	}
 }
 
-// eventFilter selects the events of a path and of a node, by id; empty is any.
+// eventFilter selects events by path and by node id. An empty field matches everything.
 type eventFilter struct{ path, node string }
 
-func (f eventFilter) has(r *fsm.Record) bool {
+func (f eventFilter) matches(r *fsm.Record) bool {
 	if d := r.Decision; d != nil {
-		return (f.path == "" || under(f.path, d.Path)) && (f.node == "" || d.Node == f.node)
+		return (f.path == "" || isAtOrBelow(f.path, d.Path)) && (f.node == "" || d.Node == f.node)
 	}
 	return (f.node == "" || r.Node == f.node) &&
 		(f.path == "" || r.Kind == fsm.KindTree && strings.HasPrefix(r.InWords().Sentence, "tree "+f.path+" "))
 }
 
-func (p *page) filter(path, node string) eventFilter {
+func (p *page) newEventFilter(path, node string) eventFilter {
 	if n, err := p.v.Node(node); node != "" && err == nil {
 		node = n.ID
 	}
@@ -89,7 +90,7 @@ type event struct {
 	Key     string
 	At      stamp
 	Shape   shape
-	Subject link // with which the sentence begins
+	Subject link // the start of the sentence
 	Text    string
 	More    link
 	Current bool
@@ -100,17 +101,18 @@ type eventList struct {
 	Links  []link
 }
 
-// place is a position in the events.
-type place struct {
+// eventPosition is a position in the event history.
+type eventPosition struct {
 	index uint64
 	n     int
 }
 
-var newest = place{math.MaxUint64, math.MaxInt}
+var newest = eventPosition{math.MaxUint64, math.MaxInt}
 
-// parsePlace reads INDEX, which is the end of that entry, and INDEX.N.
-func parsePlace(text string) (at place, err error) {
-	if at = newest; text == "" {
+// parseEventPosition parses INDEX, which means the end of that log entry, or INDEX.N.
+func parseEventPosition(text string) (at eventPosition, err error) {
+	at = newest
+	if text == "" {
 		return at, nil
 	}
 	index, n, both := strings.Cut(text, ".")
@@ -120,73 +122,74 @@ func parsePlace(text string) (at place, err error) {
 	return at, err
 }
 
-// alike: one entry has decided the same for two children.
-func alike(a, b *fsm.Record) bool {
+// isSameDecision reports whether two records are the same decision for different children in one log
+// entry.
+func isSameDecision(a, b *fsm.Record) bool {
 	return a.Index == b.Index && a.Decision != nil && b.Decision != nil &&
 		a.Decision.Verdict == b.Decision.Verdict && a.Decision.Cause.Kind == b.Decision.Cause.Kind
 }
 
-// events lists some, from a place backwards, and returns the place of the next. Those that are alike
-// share a line, except in the entry that was asked for.
-func (p *page) events(f eventFilter, from place, most int) (list []event, next string) {
+// listEvents returns up to limit events, going back from a position, and the position of the next older
+// event. Equal decisions share a line, except in the log entry at from.
+func (p *page) listEvents(f eventFilter, from eventPosition, limit int) (list []event, next string) {
 	var shown []*fsm.Record
 	var more []int
-	for r := range p.records(time.Time{}) {
-		if r.Index > from.index || r.Index == from.index && r.N > from.n || !f.has(r) {
+	for r := range p.recordsSince(time.Time{}) {
+		if r.Index > from.index || r.Index == from.index && r.N > from.n || !f.matches(r) {
 			continue
 		}
-		if n := len(shown); n > 0 && r.Index != from.index && alike(shown[n-1], r) {
+		if n := len(shown); n > 0 && r.Index != from.index && isSameDecision(shown[n-1], r) {
 			more[n-1]++
 			continue
 		}
-		if len(shown) == most {
+		if len(shown) == limit {
 			next = fmt.Sprint(r.Index, ".", r.N)
 			break
 		}
 		shown, more = append(shown, r), append(more, 0)
 	}
 	for i, r := range shown {
-		e := event{Key: fmt.Sprint(r.Index, ".", r.N), At: p.when(time.UnixMilli(r.Wall)), Shape: p.shapeOfRecord(r), Text: p.text(r.InWords().Sentence)}
+		e := event{Key: fmt.Sprint(r.Index, ".", r.N), At: p.formatTime(time.UnixMilli(r.Wall)), Shape: p.shapeOfRecord(r), Text: p.sentenceForViewer(r.InWords().Sentence)}
 		e.Current = r.Index == from.index && from.n == newest.n
 		if d := r.Decision; d != nil && strings.HasPrefix(e.Text, d.Path+" ") {
 			e.Subject, e.Text = link{Text: d.Path, URL: pathURL(d.Path)}, e.Text[len(d.Path):]
 		}
 		if more[i] > 0 {
-			e.More = link{Text: number(more[i]) + " more like it", URL: withQuery(timePath, "at", fmt.Sprint(r.Index), "path", f.path, "node", f.node)}
+			e.More = link{Text: formatNumber(more[i]) + " more like it", URL: withQuery(timePath, "at", fmt.Sprint(r.Index), "path", f.path, "node", f.node)}
 		}
 		list = append(list, e)
 	}
 	return list, next
 }
 
-// latestEvents lists the last few of a "path" or a "node".
+// latestEvents lists the last few events of a path or a node. key is "path" or "node".
 func (p *page) latestEvents(key, name string) eventList {
-	f := p.filter(name, "")
+	f := p.newEventFilter(name, "")
 	if key == "node" {
-		f = p.filter("", name)
+		f = p.newEventFilter("", name)
 	}
-	list, _ := p.events(f, newest, fewEvents)
+	list, _ := p.listEvents(f, newest, fewEvents)
 	return eventList{Events: list, Links: []link{{Text: "The time line of " + name, URL: withQuery(timePath, key, name)}}}
 }
 
-// lastHour is the line at the foot of the first screen.
-func (p *page) lastHour() chart {
+// lastHourChart returns the chart at the bottom of the home page.
+func (p *page) lastHourChart() chart {
 	from := p.list.Now.Add(-time.Hour)
 	var l lane
-	for r := range p.records(from) {
+	for r := range p.recordsSince(from) {
 		m := mark{Shape: p.shapeOfRecord(r)}
 		switch {
-		case m.Shape.trouble() == 0:
+		case m.Shape.severity() == 0:
 			continue
 		case m.Shape == shapeAct && r.Decision == nil:
 			m.Text = p.names.Of(r.Node) + " lost"
 		case m.Shape == shapeAct:
 			m.Text = r.Decision.Path + " failed"
 		}
-		m.X = percent(time.UnixMilli(r.Wall).Sub(from), time.Hour, 99.5)
-		l.mark(m)
+		m.X = scaleToWidth(time.UnixMilli(r.Wall).Sub(from), time.Hour, 99.5)
+		l.addMark(m)
 	}
-	free := 100.0 // a label ends at its mark, and has room if it ends left of this
+	free := 100.0 // a label ends at its mark, and fits if it ends left of this position
 	for i := range l.Marks {
 		m := &l.Marks[i]
 		if begins := m.X - 0.7*float64(len(m.Text)); m.X > free || begins < 0 {
@@ -195,66 +198,68 @@ func (p *page) lastHour() chart {
 			free = begins - 1
 		}
 	}
-	return chart{Ticks: ticks(from, p.list.Now, 100), Lanes: []lane{l}}
+	return chart{Ticks: axisTicks(from, p.list.Now, 100), Lanes: []lane{l}}
 }
 
-// timeLine is the page of all events that are kept.
-func (p *page) timeLine() {
-	at, err := parsePlace(p.query.Get("at"))
+// buildTimelinePage builds the page of all stored events.
+func (p *page) buildTimelinePage() {
+	at, err := parseEventPosition(p.query.Get("at"))
 	if err != nil {
-		p.missing("There is no event " + p.query.Get("at") + ": give a log index, such as at=120")
+		p.showNotFound("There is no event " + p.query.Get("at") + ": give a log index, such as at=120")
 		return
 	}
-	f := p.filter(p.query.Get("path"), p.query.Get("node"))
+	f := p.newEventFilter(p.query.Get("path"), p.query.Get("node"))
 	from, total := p.list.Now, 0
-	for r := range p.records(time.Time{}) {
-		if f.has(r) {
+	for r := range p.recordsSince(time.Time{}) {
+		if f.matches(r) {
 			from, total = time.UnixMilli(r.Wall), total+1
 		}
 	}
 	p.Title = "time line"
 	h := head{Shape: shapeNote, Headline: "Time line of " + cmp.Or(f.path, p.names.Of(f.node), p.rights.Tree, "the cluster")}
-	h.Lines = []string{fmt.Sprintf("Events in the last %s: %s. The cluster keeps its newest %s.", view.Span(p.list.Now.Sub(from)), number(total), number(fsm.MaxRecords))}
+	h.Lines = []string{fmt.Sprintf("Events in the last %s: %s. The cluster keeps its newest %s.", view.Span(p.list.Now.Sub(from)), formatNumber(total), formatNumber(fsm.MaxRecords))}
 	long := max(time.Minute, p.list.Now.Sub(from))
 	for _, s := range [][2]string{{"10 min", "10m"}, {"1 h", "1h"}, {"24 h", "24h"}, {"all that is kept", ""}} {
 		current := p.query.Get("last") == s[1]
 		if d, err := time.ParseDuration(s[1]); current && err == nil {
 			long = d
 		}
-		h.Links = append(h.Links, link{Text: s[0], URL: p.varied("last", s[1]), Current: current})
+		h.Links = append(h.Links, link{Text: s[0], URL: p.urlWithParam("last", s[1]), Current: current})
 	}
-	p.add("head", h)
-	p.add("lanes", p.treeLanes(f, long))
+	p.addBlock("head", h)
+	p.addBlock("lanes", p.treeLanesChart(f, long))
 	var list eventList
 	var older string
-	if list.Events, older = p.events(f, at, pageSize); at != newest {
-		list.Links = append(list.Links, link{Text: "The newest", URL: p.varied("at", "")})
+	list.Events, older = p.listEvents(f, at, pageSize)
+	if at != newest {
+		list.Links = append(list.Links, link{Text: "The newest", URL: p.urlWithParam("at", "")})
 	}
 	if older != "" {
-		list.Links = append(list.Links, link{Text: "Older", URL: p.varied("at", older)})
+		list.Links = append(list.Links, link{Text: "Older", URL: p.urlWithParam("at", older)})
 	}
-	p.add("why", list)
+	p.addBlock("why", list)
 }
 
-// treeLanes has a lane for each of the trees and nodes that had events last.
-func (p *page) treeLanes(f eventFilter, long time.Duration) chart {
+// treeLanesChart returns a chart with a lane for each of the trees and nodes with the most recent
+// events.
+func (p *page) treeLanesChart(f eventFilter, long time.Duration) chart {
 	from := p.list.Now.Add(-long)
-	c := chart{Ticks: ticks(from, p.list.Now, 100)}
-	for r := range p.records(from) {
-		if !f.has(r) || r.Decision == nil && r.Node == "" {
+	c := chart{Ticks: axisTicks(from, p.list.Now, 100)}
+	for r := range p.recordsSince(from) {
+		if !f.matches(r) || r.Decision == nil && r.Node == "" {
 			continue
 		}
 		var l *lane
 		if r.Decision != nil {
-			l = c.lane(tree.TreeName(r.Decision.Path), func(name string) string { return withQuery(timePath, "path", name) })
+			l = c.findOrAddLane(tree.TreeName(r.Decision.Path), func(name string) string { return withQuery(timePath, "path", name) })
 		} else {
-			l = c.lane("node "+p.names.Of(r.Node), func(string) string { return withQuery(timePath, "node", p.names.Of(r.Node)) })
+			l = c.findOrAddLane("node "+p.names.Of(r.Node), func(string) string { return withQuery(timePath, "node", p.names.Of(r.Node)) })
 		}
-		l.mark(mark{X: percent(time.UnixMilli(r.Wall).Sub(from), long, 99.5), Shape: shapeNote.or(p.shapeOfRecord(r))})
+		l.addMark(mark{X: scaleToWidth(time.UnixMilli(r.Wall).Sub(from), long, 99.5), Shape: shapeNote.worseOf(p.shapeOfRecord(r))})
 		c.Lanes = c.Lanes[:min(len(c.Lanes), maxLanes)]
 	}
 	slices.SortFunc(c.Lanes, func(a, b lane) int { return cmp.Compare(a.URL, b.URL) })
-	c.explain(mark{Shape: shapeAct, Text: "given up, or lost"}, mark{Shape: shapeWatch, Text: "crash, or degraded"},
+	c.addLegend(mark{Shape: shapeAct, Text: "given up, or lost"}, mark{Shape: shapeWatch, Text: "crash, or degraded"},
 		mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeNote, Text: "other events"})
 	return c
 }

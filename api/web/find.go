@@ -12,8 +12,8 @@ const (
 	maxFound = 20
 )
 
-// found are the nodes, trees and children whose names have all the words of a search.
-type found struct {
+// searchResult holds the nodes, trees and children whose names contain all words of a search.
+type searchResult struct {
 	Query string
 	Hits  []hit
 	More  int
@@ -25,7 +25,7 @@ type hit struct {
 	What string
 }
 
-func (f *found) try(name, what string, url func(string) string) {
+func (f *searchResult) addIfMatches(name, what string, url func(string) string) {
 	lower := strings.ToLower(name)
 	for _, word := range f.words {
 		if !strings.Contains(lower, word) {
@@ -42,17 +42,17 @@ func (f *found) try(name, what string, url func(string) string) {
 	}
 }
 
-func (d *Dashboard) find(w http.ResponseWriter, r *http.Request, who Viewer) {
-	f := found{Query: clip(strings.TrimSpace(r.URL.Query().Get("q")), maxSearch)}
+func (d *Dashboard) serveSearch(w http.ResponseWriter, r *http.Request, who Viewer) {
+	f := searchResult{Query: truncateUTF8(strings.TrimSpace(r.URL.Query().Get("q")), maxSearch)}
 	f.words = strings.Fields(strings.ToLower(f.Query))
 	d.source.Moment().Machine.View(func(v fsm.View) {
 		trees := (&page{v: v, rights: who.Rights}).treeNames()
 		for _, name := range trees {
-			f.try(name, "tree", pathURL)
+			f.addIfMatches(name, "tree", pathURL)
 		}
 		for _, n := range v.Nodes() {
 			if !n.Forgotten && !n.Succeeded {
-				f.try(n.Name, "node", nodeURL)
+				f.addIfMatches(n.Name, "node", nodeURL)
 			}
 		}
 		for _, name := range trees {
@@ -60,9 +60,9 @@ func (d *Dashboard) find(w http.ResponseWriter, r *http.Request, who Viewer) {
 				switch {
 				case f.Query == "" || c.Path() == name:
 				case c.Worker():
-					f.try(c.Path(), string(c.Phase()), pathURL)
+					f.addIfMatches(c.Path(), string(c.Phase()), pathURL)
 				default:
-					f.try(c.Path(), "supervisor", pathURL)
+					f.addIfMatches(c.Path(), "supervisor", pathURL)
 				}
 			}
 		}
@@ -71,5 +71,5 @@ func (d *Dashboard) find(w http.ResponseWriter, r *http.Request, who Viewer) {
 		http.Redirect(w, r, f.Hits[0].URL, http.StatusSeeOther)
 		return
 	}
-	sendSheet(w, r, http.StatusOK, "Find", "find", f)
+	sendDialogPage(w, r, http.StatusOK, "Find", "find", f)
 }

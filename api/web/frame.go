@@ -12,8 +12,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// beat is how often a page is computed while the state changes; otherwise it is once a second, for
-// ages and figures. All streams keep the same beat, and so share the list of problems.
+// beat is how often a page is computed while the state changes. Otherwise it is computed once a second,
+// to update ages and usage. All streams are synchronized, so they share the cached list of problems.
 const (
 	beatsPerSecond = 3
 	beat           = time.Second / beatsPerSecond
@@ -26,7 +26,7 @@ type frameKey struct {
 	looksOnly string
 }
 
-// frame holds the newest rendering of a page for all who see it alike.
+// frame holds the newest rendering of a page, for all viewers who see the same content.
 type frame struct {
 	frameKey
 	source Source
@@ -40,7 +40,7 @@ type frame struct {
 	last *rendering
 }
 
-// rendering is a page at one moment. It does not change.
+// rendering is a page at one moment. It is immutable.
 type rendering struct {
 	Status     int
 	Title, Now string
@@ -48,11 +48,11 @@ type rendering struct {
 
 	index  uint64 // of the state
 	serial int
-	// change is the message for those who have the rendering before.
+	// change returns the stream message for viewers who have the previous rendering.
 	change func() []byte
 }
 
-func (d *Dashboard) open(u *url.URL, who Viewer) *frame {
+func (d *Dashboard) acquireFrame(u *url.URL, who Viewer) *frame {
 	key := frameKey{u.RequestURI(), access.Rights{Role: min(who.Rights.Role, access.Operate), Tree: who.Rights.Tree}, who.LooksOnly}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -63,24 +63,26 @@ func (d *Dashboard) open(u *url.URL, who Viewer) *frame {
 	return d.frames[key]
 }
 
-func (d *Dashboard) close(f *frame) {
+func (d *Dashboard) releaseFrame(f *frame) {
 	d.mu.Lock()
 	f.users--
 	last := f.users == 0
 	if last {
 		delete(d.frames, f.frameKey)
 	}
-	if d.mu.Unlock(); last {
+	d.mu.Unlock()
+	if last {
 		f.log.reader.Wait()
 	}
 }
 
-// latest returns the page as of this beat.
-func (f *frame) latest(ctx context.Context) *rendering {
+// currentRendering returns the page as of the current beat.
+func (f *frame) currentRendering(ctx context.Context) *rendering {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	before, first := f.beat, f.last.serial == 0
-	if f.beat = int64(time.Since(f.began) / beat); f.beat == before && !first {
+	f.beat = int64(time.Since(f.began) / beat)
+	if f.beat == before && !first {
 		return f.last
 	}
 	m, same := f.source.Moment(), false
@@ -88,17 +90,17 @@ func (f *frame) latest(ctx context.Context) *rendering {
 	if same && f.beat/beatsPerSecond == before/beatsPerSecond && !first {
 		return f.last
 	}
-	next, had := f.compose(ctx, m), f.last.Blocks
+	next, had := f.buildPage(ctx, m), f.last.Blocks
 	for i := range next.Blocks {
 		b := &next.Blocks[i]
 		if old := blockByID(had, b.ID); old.ID != "" && reflect.DeepEqual(old.Data, b.Data) {
 			b.HTML = old.HTML
 		} else {
-			b.HTML = render(b.ID, b.Data)
+			b.HTML = renderTemplate(b.ID, b.Data)
 		}
 	}
 	next.serial = f.last.serial + 1
-	next.change = sync.OnceValue(func() []byte { return next.message(f.uri, had) })
+	next.change = sync.OnceValue(func() []byte { return next.encodeUpdate(f.uri, had) })
 	f.last = next
 	return next
 }

@@ -20,7 +20,7 @@ const (
 // Policy is the Content-Security-Policy of all pages.
 const Policy = "default-src 'self'; img-src 'none'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-// MaxForm is the size of a form in bytes, at most.
+// MaxForm is the maximum size of a form, in bytes.
 const MaxForm = 64 << 10
 
 // Dashboard serves the pages of a Source.
@@ -28,7 +28,7 @@ type Dashboard struct {
 	source Source
 	began  time.Time
 	mu     sync.Mutex
-	frames map[frameKey]*frame // of the pages that somebody looks at
+	frames map[frameKey]*frame // the pages that currently have viewers
 }
 
 // New returns the dashboard of a source.
@@ -36,53 +36,55 @@ func New(source Source) *Dashboard {
 	return &Dashboard{source: source, began: time.Now(), frames: make(map[frameKey]*frame)}
 }
 
-// Wants tells whether a request is for the dashboard. A browser that asks for / is sent there.
+// Wants reports whether a request is for the dashboard. That includes a browser's request for /, which
+// is redirected.
 func Wants(r *http.Request) bool {
 	path := r.URL.Path
 	return strings.HasPrefix(path, Root) || path == "/ui" || path == "/" && strings.Contains(r.Header.Get("Accept"), "text/html")
 }
 
-// CrossSite tells whether another site makes a browser send a request. Such a site may link to a
-// page, as an alert does, and nothing else.
+// CrossSite reports whether another site has made the browser send a request. Other sites may only link
+// to a page, as an alert does.
 func CrossSite(r *http.Request) bool {
 	site := r.Header.Get("Sec-Fetch-Site")
 	embedded := (site == "cross-site" || site == "same-site") && r.Header.Get("Sec-Fetch-Dest") != "document"
 	return embedded || new(http.CrossOriginProtection).Check(r) != nil
 }
 
-// Serve answers a viewer. The caller has dealt with ServeStatic, the host name and CrossSite.
+// Serve answers a viewer's request. The caller must already have called ServeStatic, and checked the
+// host name and CrossSite.
 func (d *Dashboard) Serve(w http.ResponseWriter, r *http.Request, who Viewer) {
 	operation, acts := strings.CutPrefix(r.URL.Path, actionPath)
 	switch {
 	case acts && r.Method == http.MethodPost:
-		d.act(w, r, who, operation)
+		d.performAction(w, r, who, operation)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		w.Header().Set("Allow", "GET, HEAD")
 		Refuse(w, r, Refusal{Status: http.StatusMethodNotAllowed, Headline: "This page can only be read"})
 	case acts:
-		d.ask(w, r, who, operation)
+		d.serveDialog(w, r, who, operation)
 	case !strings.HasPrefix(r.URL.Path, Root):
 		http.Redirect(w, r, Root, http.StatusSeeOther)
 	case r.URL.Path == LivePath:
-		d.stream(w, r, who)
+		d.streamUpdates(w, r, who)
 	case r.URL.Path == findPath:
-		d.find(w, r, who)
+		d.serveSearch(w, r, who)
 	case r.URL.Path == "/ui/keys":
-		sendSheet(w, r, http.StatusOK, "Keys", "keys", nil)
+		sendDialogPage(w, r, http.StatusOK, "Keys", "keys", nil)
 	default:
-		f := d.open(r.URL, who)
-		defer d.close(f)
-		p := f.latest(r.Context())
+		f := d.acquireFrame(r.URL, who)
+		defer d.releaseFrame(f)
+		p := f.currentRendering(r.Context())
 		sendPage(w, r, p.Status, document{Live: r.URL.RequestURI(), Title: p.Title, Now: p.Now, Top: p.Blocks[0].HTML, Blocks: p.Blocks[1:]})
 	}
 }
 
-// Refusal is a page that says why there is no other, and what to do.
+// Refusal is an error page. It says why the request was refused, and what to do.
 type Refusal struct {
 	Status         int
 	Headline, Text string
 	Steps          []Step
-	// Login offers a field for a login word, and Again a link to a page.
+	// Login shows a field for a login token. Again, if set, is the URL of a link to try again.
 	Login bool
 	Again string
 }
@@ -92,19 +94,19 @@ type Step struct{ Text, Command string }
 
 // Refuse answers with a refusal.
 func Refuse(w http.ResponseWriter, r *http.Request, why Refusal) {
-	why.Text = sentence(why.Text)
-	sendSheet(w, r, why.Status, why.Headline, "refusal", why)
+	why.Text = withFullStop(why.Text)
+	sendDialogPage(w, r, why.Status, why.Headline, "refusal", why)
 }
 
-// sendSheet sends a page that the script shows as a dialog.
-func sendSheet(w http.ResponseWriter, r *http.Request, status int, title, template string, data any) {
-	sendPage(w, r, status, document{Title: title + " · selfware", Blocks: []block{{HTML: render(template, data)}}})
+// sendDialogPage sends a page that the script shows as a dialog.
+func sendDialogPage(w http.ResponseWriter, r *http.Request, status int, title, template string, data any) {
+	sendPage(w, r, status, document{Title: title + " · selfware", Blocks: []block{{HTML: renderTemplate(template, data)}}})
 }
 
 func sendPage(w http.ResponseWriter, r *http.Request, status int, doc document) {
 	doc.Version = staticVersion()
 	setHeaders(w.Header(), "text/html", "no-store")
-	send(w, r, status, string(render("document", doc)))
+	writeResponse(w, r, status, string(renderTemplate("document", doc)))
 }
 
 func setHeaders(h http.Header, contentType, cache string) {
@@ -116,13 +118,13 @@ func setHeaders(h http.Header, contentType, cache string) {
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 }
 
-// A compressor takes most of a megabyte, so all answers take turns at one.
+// A compressor needs almost a megabyte, so only one answer is compressed at a time.
 var (
 	compressing sync.Mutex
 	compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 )
 
-func compress(text string) string {
+func gzipString(text string) string {
 	compressing.Lock()
 	defer compressing.Unlock()
 	z := compressors.Get().(*gzip.Writer)
@@ -134,14 +136,14 @@ func compress(text string) string {
 	return out.String()
 }
 
-func send(w http.ResponseWriter, r *http.Request, status int, body string) {
+func writeResponse(w http.ResponseWriter, r *http.Request, status int, body string) {
 	w.Header().Set("Vary", "Accept-Encoding")
 	if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		w.Header().Set("Content-Encoding", "gzip")
-		body = compress(body)
+		body = gzipString(body)
 	}
 	w.WriteHeader(status)
-	_, _ = io.WriteString(w, body) // the browser is gone
+	_, _ = io.WriteString(w, body) // an error means that the browser is gone
 }
 
 // link is a link with its text.
@@ -160,7 +162,7 @@ func pathURL(path string) string {
 
 func nodeURL(name string) string { return "/ui/n/" + url.PathEscape(name) }
 
-// withQuery appends pairs of keys and values to a path, but for empty values.
+// withQuery appends pairs of keys and values to a path. It skips empty values.
 func withQuery(path string, pairs ...string) string {
 	q := url.Values{}
 	for i := 0; i < len(pairs); i += 2 {

@@ -12,17 +12,17 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// home is the first screen.
-func (p *page) home() {
-	list := p.problems(true, func(*view.Problem) bool { return true })
+func (p *page) buildHomePage() {
+	list := p.listProblems(true, func(*view.Problem) bool { return true })
 	o := &p.list
-	if list.More = o.Act + o.Watch + o.Notes - len(o.Problems); o.Act+o.Watch == 0 {
+	list.More = o.Act + o.Watch + o.Notes - len(o.Problems)
+	if o.Act+o.Watch == 0 {
 		list.Calm = o.Sentence
 		if !o.LastChange.IsZero() {
 			list.Changed = view.Span(o.Now.Sub(o.LastChange))
 		}
 	}
-	p.add("problems", list)
+	p.addBlock("problems", list)
 	var all inventory
 	all.Trees, all.TreePages = p.treeRows()
 	for _, n := range p.v.Nodes() {
@@ -30,11 +30,11 @@ func (p *page) home() {
 			all.Nodes = append(all.Nodes, p.nodeRow(n))
 		}
 	}
-	slices.SortStableFunc(all.Nodes, func(a, b nodeRow) int { return b.Shape.trouble() - a.Shape.trouble() })
-	from, to, nav := p.paged("nodes", len(all.Nodes))
+	slices.SortStableFunc(all.Nodes, func(a, b nodeRow) int { return b.Shape.severity() - a.Shape.severity() })
+	from, to, nav := p.paginate("nodes", len(all.Nodes))
 	all.Nodes, all.NodePages = all.Nodes[from:to], nav
-	p.add("inventory", all)
-	p.add("hour", p.lastHour())
+	p.addBlock("inventory", all)
+	p.addBlock("hour", p.lastHourChart())
 }
 
 type inventory struct {
@@ -46,19 +46,20 @@ type inventory struct {
 type treeRow struct {
 	Shape shape
 	Name  string
-	census
+	workerCounts
 	Restarts int
 	Bars     string // an SVG path
 }
 
-// census counts workers: those that run, that should run, that are down, and all.
-type census struct{ Up, Wanted, Down, All int }
+// workerCounts counts the workers that are running, that should run, that are down, and all workers.
+type workerCounts struct{ Up, Wanted, Down, All int }
 
-func (n *census) count(c supervisor.Inspected) {
+func (n *workerCounts) countWorker(c supervisor.Inspected) {
 	if !c.Worker() {
 		return
 	}
-	if n.All++; c.Wanted() {
+	n.All++
+	if c.Wanted() {
 		n.Wanted++
 	}
 	if c.Phase() == tree.PhaseRunning {
@@ -68,21 +69,22 @@ func (n *census) count(c supervisor.Inspected) {
 	}
 }
 
-func censusOf(top supervisor.Inspected) (n census) {
+func countWorkers(top supervisor.Inspected) (n workerCounts) {
 	for c := range top.All() {
-		n.count(c)
+		n.countWorker(c)
 	}
 	return n
 }
 
-// bars are the restarts of an hour, in steps of five minutes.
-type bars [12]int
+// restartBars counts the restarts of an hour, in steps of five minutes.
+type restartBars [12]int
 
-func (b *bars) path(most int) (d string, sum int) {
+func (b *restartBars) svgPath(most int) (d string, sum int) {
 	var out strings.Builder
 	for i, n := range b {
 		height := 1
-		if sum += n; n > 0 {
+		sum += n
+		if n > 0 {
 			height = 3 + 13*n/most
 		}
 		fmt.Fprintf(&out, "M%d 16h5v-%dh-5z", 7*i, height)
@@ -92,13 +94,13 @@ func (b *bars) path(most int) (d string, sum int) {
 
 func (p *page) treeRows() (rows []treeRow, nav pager) {
 	names := p.treeNames()
-	slices.SortStableFunc(names, func(a, b string) int { return p.worst[b].trouble() - p.worst[a].trouble() })
-	from, to, nav := p.paged("trees", len(names))
-	restarts, most := make(map[string]*bars), 1
+	slices.SortStableFunc(names, func(a, b string) int { return p.worst[b].severity() - p.worst[a].severity() })
+	from, to, nav := p.paginate("trees", len(names))
+	restarts, most := make(map[string]*restartBars), 1
 	for _, name := range names[from:to] {
-		restarts[name] = new(bars)
+		restarts[name] = new(restartBars)
 	}
-	for r := range p.records(p.list.Now.Add(-time.Hour)) {
+	for r := range p.recordsSince(p.list.Now.Add(-time.Hour)) {
 		if d := r.Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
 			if b := restarts[tree.TreeName(d.Path)]; b != nil {
 				ago := int(p.list.Now.Sub(time.UnixMilli(r.Wall)) / (5 * time.Minute))
@@ -110,8 +112,8 @@ func (p *page) treeRows() (rows []treeRow, nav pager) {
 	}
 	for _, name := range names[from:to] {
 		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
-		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, census: censusOf(root.Below)}
-		row.Bars, row.Restarts = restarts[name].path(most)
+		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, workerCounts: countWorkers(root.Below)}
+		row.Bars, row.Restarts = restarts[name].svgPath(most)
 		rows = append(rows, row)
 	}
 	return rows, nav

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// chart is a time line with lanes. Places are in percent of its width.
+// chart is a timeline with lanes. Positions are in percent of its width.
 type chart struct {
 	Ticks  []tick
 	Lanes  []lane
@@ -20,7 +20,7 @@ type chart struct {
 	Window string
 }
 
-// windowFrom is where the restart window begins; the template has it, too.
+// windowFrom is the position where the restart window begins. The template has the same number.
 const windowFrom = 60
 
 type tick struct {
@@ -46,13 +46,13 @@ type mark struct {
 	Text  string
 }
 
-// percent returns a share of a width, rounded so that a chart seldom changes.
-func percent(part, whole time.Duration, width float64) float64 {
+// scaleToWidth returns part/whole of a width, rounded so that a chart seldom changes.
+func scaleToWidth(part, whole time.Duration, width float64) float64 {
 	return math.Round(4*width*max(0, min(1, float64(part)/float64(whole)))) / 4
 }
 
-// lane returns the one with a name, which may be new.
-func (c *chart) lane(name string, url func(string) string) *lane {
+// findOrAddLane returns the lane with a name, and adds it if it does not exist.
+func (c *chart) findOrAddLane(name string, url func(string) string) *lane {
 	i := slices.IndexFunc(c.Lanes, func(l lane) bool { return l.Text == name })
 	if i < 0 {
 		i, c.Lanes = len(c.Lanes), append(c.Lanes, lane{link: link{Text: name, URL: url(name)}})
@@ -60,18 +60,18 @@ func (c *chart) lane(name string, url func(string) string) *lane {
 	return &c.Lanes[i]
 }
 
-// mark adds one. Of those that would cover each other, the worst is kept.
-func (l *lane) mark(m mark) {
+// addMark adds a mark. If two marks would overlap, the worse one is kept.
+func (l *lane) addMark(m mark) {
 	n := len(l.Marks)
 	switch {
 	case n == 0 || math.Abs(l.Marks[n-1].X-m.X) >= 1.25:
 		l.Marks = append(l.Marks, m)
-	case m.Shape.trouble() > l.Marks[n-1].Shape.trouble():
+	case m.Shape.severity() > l.Marks[n-1].Shape.severity():
 		l.Marks[n-1] = m
 	}
 }
 
-func (l *lane) span(s span) {
+func (l *lane) addSpan(s span) {
 	n := len(l.Spans)
 	switch {
 	case s.From == s.To:
@@ -82,9 +82,9 @@ func (l *lane) span(s span) {
 	}
 }
 
-// explain lists the shapes that the chart has.
-func (c *chart) explain(words ...mark) {
-	for _, word := range words {
+// addLegend adds those of the entries to the legend whose shape occurs in the chart.
+func (c *chart) addLegend(entries ...mark) {
+	for _, word := range entries {
 		has := func(l lane) bool {
 			return slices.ContainsFunc(l.Marks, func(m mark) bool { return m.Shape == word.Shape })
 		}
@@ -94,8 +94,8 @@ func (c *chart) explain(words ...mark) {
 	}
 }
 
-// ticks returns a few round times between two, which are drawn over a width.
-func ticks(from, to time.Time, width float64) (all []tick) {
+// axisTicks returns a few round times between from and to, spread over a width.
+func axisTicks(from, to time.Time, width float64) (all []tick) {
 	long, step, format := to.Sub(from), time.Minute, "minute"
 	for _, minutes := range []time.Duration{2, 5, 10, 15, 30, 60, 180, 360, 720, 1440} {
 		if long > step*time.Duration(width/20) {
@@ -109,18 +109,19 @@ func ticks(from, to time.Time, width float64) (all []tick) {
 		format = "day"
 	}
 	for t := from.Truncate(step).Add(step); t.Before(to); t = t.Add(step) {
-		if x := percent(t.Sub(from), long, width); x < width-8 {
+		if x := scaleToWidth(t.Sub(from), long, width); x < width-8 {
 			all = append(all, tick{X: x, At: stampOf(t, format), Minor: len(all)%2 == 1 || x > width-28})
 		}
 	}
 	return all
 }
 
-// decisionsOf returns the single decisions about a worker, oldest first. If its history is full or
-// folded, they are those of the events and, before these, those of the history back to a folded one.
+// decisionsOf returns the individual decisions about a worker, oldest first. If its history is full, or
+// has repeated decisions that are stored as one, the decisions come from the events. Older decisions are
+// added from the history, back to the first repeated one.
 func (p *page) decisionsOf(path string, history []tree.Decision) (all []*tree.Decision) {
 	if len(history) >= supervisor.HistoryLimit || slices.ContainsFunc(history, func(d tree.Decision) bool { return d.Times() > 1 }) {
-		for r := range p.records(time.Time{}) {
+		for r := range p.recordsSince(time.Time{}) {
 			if r.Decision != nil && r.Decision.Path == path {
 				all = append(all, r.Decision)
 			}
@@ -132,7 +133,8 @@ func (p *page) decisionsOf(path string, history []tree.Decision) (all []*tree.De
 	}
 	for i := len(history) - 1; i >= 0; i-- {
 		if d := &history[i]; d.Stamp.Epoch() < oldest {
-			if all = append(all, d); d.Times() > 1 {
+			all = append(all, d)
+			if d.Times() > 1 {
 				break
 			}
 		}
@@ -141,8 +143,8 @@ func (p *page) decisionsOf(path string, history []tree.Decision) (all []*tree.De
 	return all
 }
 
-// lanes draws the runs of a worker, with a lane for each node.
-func (p *page) lanes(st tree.Status, history []tree.Decision) chart {
+// workerRunsChart draws the runs of a worker, with a lane for each node.
+func (p *page) workerRunsChart(st tree.Status, history []tree.Decision) chart {
 	decisions, now, period := p.decisionsOf(st.Path, history), p.moment.Now, cmp.Or(st.Budget.Period, time.Minute)
 	if len(decisions) == 0 {
 		return chart{}
@@ -150,19 +152,20 @@ func (p *page) lanes(st tree.Status, history []tree.Decision) chart {
 	opens := now - period
 	begins := min(opens-2*period, max(decisions[0].Time, decisions[len(decisions)-1].Time-time.Hour))
 	x := func(at time.Duration) float64 {
-		return percent(at-begins, opens-begins, windowFrom) + percent(at-opens, period, 100-windowFrom)
+		return scaleToWidth(at-begins, opens-begins, windowFrom) + scaleToWidth(at-opens, period, 100-windowFrom)
 	}
-	c := chart{Window: view.Span(period), Ticks: ticks(p.wall(begins), p.wall(opens), windowFrom)}
+	c := chart{Window: view.Span(period), Ticks: axisTicks(p.wallTime(begins), p.wallTime(opens), windowFrom)}
 	node, runs, since := "", false, begins
-	on := func(id string) *lane { return c.lane(p.names.Of(id), nodeURL) }
+	on := func(id string) *lane { return c.findOrAddLane(p.names.Of(id), nodeURL) }
 	for _, d := range decisions {
 		if node != "" && d.Time > begins {
-			on(node).span(span{x(since), x(d.Time), runs})
+			on(node).addSpan(span{x(since), x(d.Time), runs})
 		}
-		if s, where := shapeOfDecision(d), cmp.Or(node, d.Node); where != "" && d.Time > begins && (s.trouble() > 0 || s == shapeLost || s == shapeStopped) {
-			on(where).mark(mark{X: x(d.Time), Shape: s})
+		if s, where := shapeOfDecision(d), cmp.Or(node, d.Node); where != "" && d.Time > begins && (s.severity() > 0 || s == shapeLost || s == shapeStopped) {
+			on(where).addMark(mark{X: x(d.Time), Shape: s})
 		}
-		switch since = d.Time; d.Verdict {
+		since = d.Time
+		switch d.Verdict {
 		case tree.VerdictUp:
 			node, runs = cmp.Or(d.Node, node), true
 		case tree.VerdictPlace, tree.VerdictRestart:
@@ -175,9 +178,9 @@ func (p *page) lanes(st tree.Status, history []tree.Decision) chart {
 		}
 	}
 	if st.Node != "" {
-		on(st.Node).span(span{x(since), 100, st.Phase == tree.PhaseRunning})
+		on(st.Node).addSpan(span{x(since), 100, st.Phase == tree.PhaseRunning})
 	}
-	c.explain(mark{Shape: shapeWatch, Text: "crash"}, mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeAct, Text: "given up"},
+	c.addLegend(mark{Shape: shapeWatch, Text: "crash"}, mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeAct, Text: "given up"},
 		mark{Shape: shapeLost, Text: "node lost"}, mark{Shape: shapeStopped, Text: "stopped"})
 	return c
 }

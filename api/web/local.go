@@ -13,19 +13,19 @@ import (
 	"github.com/selfware/selfware/api/peer"
 )
 
-// This file serves pages on the machine of their viewer: those of a cluster with the viewer's login,
-// or those of a state without nodes.
+// This file serves pages on the viewer's own machine: the pages of a cluster, fetched with the viewer's
+// login, or the pages of a state without nodes.
 
 type connKey struct{}
 
-// ServeLocal serves pages on a loopback listener until ctx ends. They have the rights of this process,
-// so only its account may have them, and no page of another site.
+// ServeLocal serves pages on a loopback listener until ctx ends. The pages have the rights of this
+// process, so it refuses other accounts and requests from other sites.
 func ServeLocal(ctx context.Context, lis net.Listener, pages http.Handler) error {
 	srv := &http.Server{
 		ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute,
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, connKey{}, c) },
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if why := notLocal(r); why != "" {
+			if why := localRefusalReason(r); why != "" {
 				if !ServeStatic(w, r) {
 					Refuse(w, r, Refusal{Status: http.StatusForbidden, Headline: why})
 				}
@@ -41,7 +41,7 @@ func ServeLocal(ctx context.Context, lis net.Listener, pages http.Handler) error
 	return nil
 }
 
-func notLocal(r *http.Request) (why string) {
+func localRefusalReason(r *http.Request) (why string) {
 	host := (&url.URL{Host: r.Host}).Hostname()
 	uid, err := peer.UID(r.Context().Value(connKey{}).(net.Conn))
 	passed := r.Header.Get("Forwarded")+r.Header.Get("X-Forwarded-For")+r.Header.Get("Via") != ""
@@ -67,7 +67,7 @@ func (d *Dashboard) For(who Viewer) http.Handler {
 	})
 }
 
-// Proxy returns the pages that ask gets from a node.
+// Proxy returns a handler that serves the pages that ask fetches from a node.
 func Proxy(ask func(*http.Request) (*http.Response, error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.RawQuery == staticVersion() && ServeStatic(w, r) { // a node of another version has its own
@@ -91,14 +91,14 @@ func Proxy(ask func(*http.Request) (*http.Response, error)) http.Handler {
 			}
 		}
 		w.WriteHeader(res.StatusCode)
-		_, _ = io.Copy(flushing{w}, res.Body) // one of the two is gone; the page notices
+		_, _ = io.Copy(flushingWriter{w}, res.Body) // if the node or the browser is gone, the page notices
 	})
 }
 
-// flushing passes each piece of a stream on at once.
-type flushing struct{ w http.ResponseWriter }
+// flushingWriter flushes after each write.
+type flushingWriter struct{ w http.ResponseWriter }
 
-func (f flushing) Write(p []byte) (int, error) {
+func (f flushingWriter) Write(p []byte) (int, error) {
 	n, err := f.w.Write(p)
 	return n, errors.Join(err, http.NewResponseController(f.w).Flush())
 }

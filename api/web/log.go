@@ -21,8 +21,8 @@ const (
 	logTimeout          = 2 * time.Second
 )
 
-// story is why a worker is as it is, beside its log.
-type story struct {
+// workerHistory shows the decisions about a worker next to its log.
+type workerHistory struct {
 	Events       []event
 	Tabs         []link
 	Show, Search string
@@ -38,8 +38,8 @@ type logRow struct {
 	Event bool
 }
 
-// logCache has the lines of a frame. Only the first look waits for them: a node that does not answer
-// must not hold up the rest of the page.
+// logCache holds the log lines of a frame. Only the first rendering waits for them, so that an
+// unreachable node does not delay the rest of the page.
 type logCache struct {
 	mu      sync.Mutex
 	asked   time.Time
@@ -49,7 +49,7 @@ type logCache struct {
 	err     error
 }
 
-func (c *logCache) get(read func() ([]LogLine, error)) ([]LogLine, error) {
+func (c *logCache) cachedLines(read func() ([]LogLine, error)) ([]LogLine, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -71,46 +71,48 @@ func (c *logCache) get(read func() ([]LogLine, error)) ([]LogLine, error) {
 // addLog completes the last block of a worker's page.
 func (p *page) addLog(ctx context.Context, f *frame) {
 	last := &p.Blocks[len(p.Blocks)-1]
-	s, path := last.Data.(story), p.logOf[0]
+	s, path := last.Data.(workerHistory), p.logOf[0]
 	defer func() { last.Data = s }()
 	if p.rights.Role < access.Operate {
 		s.Note = "The output of programs takes the role operate."
 		return
 	}
-	s.Show, s.Search, s.Command = p.query.Get("log"), clip(p.query.Get("q"), maxSearch), cmdline.Format("logs -f", path)
+	s.Show, s.Search, s.Command = p.query.Get("log"), truncateUTF8(p.query.Get("q"), maxSearch), cmdline.Format("logs -f", path)
 	for _, tab := range [][2]string{{"all runs", ""}, {"last run", "run"}, {"all of " + parentOf(path), "siblings"}} {
-		s.Tabs = append(s.Tabs, link{Text: tab[0], URL: p.varied("log", tab[1]) + "#log", Current: s.Show == tab[1]})
+		s.Tabs = append(s.Tabs, link{Text: tab[0], URL: p.urlWithParam("log", tab[1]) + "#log", Current: s.Show == tab[1]})
 	}
 	q, paths := LogQuery{Lines: fewLines, LastRun: s.Show == "run", Text: s.Search}, p.logOf[:min(len(p.logOf), maxLogs)]
 	if p.query.Has("more") {
 		q.Lines = manyLines
 	}
-	lines, err := f.log.get(func() ([]LogLine, error) { return readLogs(ctx, f.source, q, paths) })
+	lines, err := f.log.cachedLines(func() ([]LogLine, error) { return readLogs(ctx, f.source, q, paths) })
 	switch {
 	case err != nil:
-		s.Note = sentence("Not read: " + err.Error())
+		s.Note = withFullStop("Not read: " + err.Error())
 	case len(lines) == 0:
 		s.Note = "There are no lines."
 	case len(paths) < len(p.logOf):
 		s.Note = fmt.Sprintf("These are the lines of %d children; there are more.", maxLogs)
 	}
 	if len(lines) == fewLines {
-		s.More = p.varied("more", "1") + "#log"
+		s.More = p.urlWithParam("more", "1") + "#log"
 	}
 	equal := make(map[int64]int) // lines with the same time
 	for _, l := range lines {
 		at := l.Time.UnixMilli()
 		row := logRow{Key: fmt.Sprint(at, ".", equal[at]), Text: l.Text, Event: l.Event}
-		if equal[at]++; !l.Time.IsZero() {
-			row.At = p.when(l.Time)
+		equal[at]++
+		if !l.Time.IsZero() {
+			row.At = p.formatTime(l.Time)
 		}
 		s.Lines = append(s.Lines, row)
 	}
 }
 
-// readLogs merges the last lines of some workers by their times. It returns what it could read.
+// readLogs merges the last lines of some workers by time. After an error it still returns the lines that
+// it could read.
 func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([]LogLine, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), logTimeout) // other viewers get them, too
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), logTimeout) // other viewers share the result
 	defer cancel()
 	each, errs := make([][]LogLine, len(paths)), make([]error, len(paths))
 	var reading sync.WaitGroup
@@ -122,7 +124,7 @@ func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([
 			for k := range each[i] {
 				l := &each[i][k]
 				if over := len(l.Text) - maxLineBytes; over > 0 {
-					l.Text = fmt.Sprintf("%s [and %s more bytes]", clip(l.Text, maxLineBytes), number(over))
+					l.Text = fmt.Sprintf("%s [and %s more bytes]", truncateUTF8(l.Text, maxLineBytes), formatNumber(over))
 				}
 				if len(paths) > 1 {
 					l.Text = strings.TrimPrefix(path, parentOf(paths[0])+"/") + " | " + l.Text
@@ -136,4 +138,6 @@ func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([
 	return all[max(0, len(all)-q.Lines):], cmp.Or(errs...)
 }
 
-func clip(text string, most int) string { return strings.ToValidUTF8(text[:min(len(text), most)], "") }
+func truncateUTF8(text string, most int) string {
+	return strings.ToValidUTF8(text[:min(len(text), most)], "")
+}

@@ -12,8 +12,8 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// unknown stands for a figure that nobody has measured.
-const unknown = "–"
+// notMeasured is shown in place of a value that was not measured.
+const notMeasured = "–"
 
 type nodeRow struct {
 	Shape    shape
@@ -22,7 +22,7 @@ type nodeRow struct {
 	Away     bool
 	Since    stamp
 	Children int
-	// CPU and Memory are what is used, what children have asked for, and what it has.
+	// CPU and Memory each hold three values: used, reserved and capacity.
 	CPU, Memory   [3]string
 	Stalled, Disk string
 }
@@ -30,14 +30,14 @@ type nodeRow struct {
 func (p *page) nodeRow(n *fsm.Node) nodeRow {
 	asked := p.v.Used(n.ID)
 	row := nodeRow{
-		Shape: shapeUp, Name: n.Name, Children: asked.Children, Stalled: unknown, Disk: unknown,
-		CPU: [3]string{unknown, figure(float64(asked.CPU) / 1000), unknown}, Memory: [3]string{unknown, gibibytes(asked.Memory), unknown},
+		Shape: shapeUp, Name: n.Name, Children: asked.Children, Stalled: notMeasured, Disk: notMeasured,
+		CPU: [3]string{notMeasured, formatMeasurement(float64(asked.CPU) / 1000), notMeasured}, Memory: [3]string{notMeasured, formatGiB(asked.Memory), notMeasured},
 	}
 	switch {
 	case n.State == fsm.NodeGone:
 		row.Shape, row.State, row.Away = shapeStopped, "has left", true
 	case n.State == fsm.NodeDown:
-		row.Shape, row.State, row.Away, row.Since = shapeWatch, "does not answer", true, p.when(p.wall(n.Since))
+		row.Shape, row.State, row.Away, row.Since = shapeWatch, "does not answer", true, p.formatTime(p.wallTime(n.Since))
 	case p.moment.Reports.Silent[n.ID]:
 		row.Shape, row.State, row.Away = shapeWatch, "does not answer", true
 	case n.Draining || n.Stopping:
@@ -49,39 +49,39 @@ func (p *page) nodeRow(n *fsm.Node) nodeRow {
 	}
 	for i := range p.list.Problems {
 		if q := &p.list.Problems[i]; q.Node == n.Name && q.Path == "" {
-			row.Shape = row.Shape.or(shape(q.Severity))
+			row.Shape = row.Shape.worseOf(shape(q.Severity))
 		}
 	}
 	if n.CPU > 0 && n.Memory > 0 {
-		row.CPU[2], row.Memory[2] = figure(float64(n.CPU)/1000), gibibytes(n.Memory)
+		row.CPU[2], row.Memory[2] = formatMeasurement(float64(n.CPU)/1000), formatGiB(n.Memory)
 	}
 	if m := p.usage[n.ID].Machine; m.Cores > 0 {
-		row.CPU[0], row.Memory[0], row.Stalled = figure(m.CPU), gibibytes(m.Memory), fmt.Sprintf("%.0f %%", 100*m.Pressure)
+		row.CPU[0], row.Memory[0], row.Stalled = formatMeasurement(m.CPU), formatGiB(m.Memory), fmt.Sprintf("%.0f %%", 100*m.Pressure)
 		if m.DiskWrites > 0 {
-			row.Disk = figure(1000*m.DiskP99) + " ms"
+			row.Disk = formatMeasurement(1000*m.DiskP99) + " ms"
 		}
 	}
 	return row
 }
 
-// machine is what is known of a node.
-type machine struct {
+// nodeDetails is the block with the facts about a node.
+type nodeDetails struct {
 	Facts [][2]string
 	Nodes []nodeRow
 }
 
-func (p *page) ofNode(name string) {
+func (p *page) buildNodePage(name string) {
 	n, err := p.v.Node(name)
 	if err != nil {
-		p.missing("There is no node " + name)
+		p.showNotFound("There is no node " + name)
 		return
 	}
 	p.Title = n.Name
 	row := p.nodeRow(n)
-	p.add("head", p.nodeHead(n, row))
-	p.add("problems", p.problems(false, func(q *view.Problem) bool { return q.Node == n.Name }))
-	p.add("machine", machine{Facts: p.nodeFacts(n), Nodes: []nodeRow{row}})
-	p.add("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
+	p.addBlock("head", p.nodeHead(n, row))
+	p.addBlock("problems", p.listProblems(false, func(q *view.Problem) bool { return q.Node == n.Name }))
+	p.addBlock("machine", nodeDetails{Facts: p.nodeFacts(n), Nodes: []nodeRow{row}})
+	p.addBlock("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
 		for _, name := range p.treeNames() {
 			for c := range p.v.Tree(name).Inspect() {
 				if c.Node() == n.ID && (c.Phase() == tree.PhaseRunning || p.v.Where()[c.Path()] == n.ID) && !yield(c) {
@@ -90,44 +90,44 @@ func (p *page) ofNode(name string) {
 			}
 		}
 	}))
-	p.add("why", p.latestEvents("node", n.Name))
+	p.addBlock("why", p.latestEvents("node", n.Name))
 }
 
 func (p *page) nodeHead(n *fsm.Node, row nodeRow) head {
-	h := head{Shape: row.Shape, Headline: n.Name + " has " + children(row.Children)}
+	h := head{Shape: row.Shape, Headline: n.Name + " has " + formatChildCount(row.Children)}
 	switch {
 	case row.Away:
 		h.Headline = n.Name + " " + row.State
 	case row.State != "":
-		h.Headline = fmt.Sprintf("%s %s, and has %s", n.Name, row.State, children(row.Children))
+		h.Headline = fmt.Sprintf("%s %s, and has %s", n.Name, row.State, formatChildCount(row.Children))
 	}
 	switch {
 	case n.State != fsm.NodeAlive:
-		h.Lines = []string{fmt.Sprintf("For %s: %s", p.age(n.Since), sentence(p.text(n.Reason)))}
+		h.Lines = []string{fmt.Sprintf("For %s: %s", p.formatAge(n.Since), withFullStop(p.sentenceForViewer(n.Reason)))}
 	case !row.Away:
-		h.Lines = []string{"It has been up for " + p.age(n.Since) + "."}
+		h.Lines = []string{"It has been up for " + p.formatAge(n.Since) + "."}
 	}
 	if n.Paused != nil {
-		h.Lines = append(h.Lines, pausedBy(n.Paused.By, n.Paused.Why)+" That ends in "+view.Span(n.Paused.Until-p.moment.Now)+".")
+		h.Lines = append(h.Lines, describePause(n.Paused.By, n.Paused.Why)+" That ends in "+view.Span(n.Paused.Until-p.moment.Now)+".")
 	}
 	if n.State == fsm.NodeGone || !p.mayOffer("drain") {
 		return h
 	}
 	if n.Draining {
-		p.offer(&h, "Undrain", "undrain", n.Name)
+		p.offerAction(&h, "Undrain", "undrain", n.Name)
 	} else {
-		p.offer(&h, "Drain", "drain", n.Name)
+		p.offerAction(&h, "Drain", "drain", n.Name)
 	}
 	if n.Paused != nil {
-		p.offer(&h, "Resume", "resume-node", n.Name)
+		p.offerAction(&h, "Resume", "resume-node", n.Name)
 	} else {
-		p.offer(&h, "Pause", "pause-node", n.Name)
+		p.offerAction(&h, "Pause", "pause-node", n.Name)
 	}
 	return h
 }
 
-func pausedBy(by, why string) string {
-	return sentence(strings.TrimSuffix("Paused by "+by+": "+why, ": "))
+func describePause(by, why string) string {
+	return withFullStop(strings.TrimSuffix("Paused by "+by+": "+why, ": "))
 }
 
 func (p *page) nodeFacts(n *fsm.Node) [][2]string {

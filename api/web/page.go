@@ -21,14 +21,14 @@ import (
 )
 
 const (
-	// staleAfter is how long a node may have no word from a leader before its pages say so.
+	// staleAfter is how long a node may have no contact with a leader before its pages say so.
 	staleAfter = 2 * time.Second
-	// pageSize is the length of a list, at most.
+	// pageSize is the maximum length of a list.
 	pageSize = 100
 )
 
-// page collects the data of the blocks within a View. The data must not point into the state:
-// templates run later, so that they hold up no entry of the log.
+// page collects the data of the blocks within a View. The data must not point into the state, because
+// templates run after the View, so that they do not delay log entries.
 type page struct {
 	rendering
 	moment Moment
@@ -38,51 +38,51 @@ type page struct {
 	usage  map[string]usage.Sample
 	worst  map[string]shape // by path: the worst problem of it, or below it
 
-	rights access.Rights
-	off    string // why there are no actions
-	path   string // of the URL
-	query  url.Values
-	logOf  []string // the workers whose log is to be added
+	rights       access.Rights
+	whyNoActions string // why there are no actions
+	path         string // of the URL
+	query        url.Values
+	logOf        []string // the workers whose log is to be added
 }
 
-// compose computes the blocks of the frame's page.
-func (f *frame) compose(ctx context.Context, m Moment) *rendering {
+// buildPage computes the blocks of the frame's page.
+func (f *frame) buildPage(ctx context.Context, m Moment) *rendering {
 	kind, name, _ := strings.Cut(strings.TrimPrefix(f.url.Path, Root), "/")
 	p := &page{moment: m, list: f.source.Overview(ctx, f.rights), rights: f.rights, path: f.url.EscapedPath(), query: f.url.Query()}
 	p.Status, p.index, p.Now = http.StatusOK, p.list.Index, p.list.Now.Format(time.RFC3339)
-	p.off = whyNoActions(Viewer{Rights: f.rights, LooksOnly: f.looksOnly}, m)
+	p.whyNoActions = whyNoActions(Viewer{Rights: f.rights, LooksOnly: f.looksOnly}, m)
 	if kind != "time" {
 		p.usage = f.source.Usage(ctx, kind != "")
 	}
 	p.markProblems(func(path string) string {
-		if kind == "n" || name != "" && under(name, path) {
+		if kind == "n" || name != "" && isAtOrBelow(name, path) {
 			return path
 		}
 		return tree.TreeName(path)
 	})
 	m.Machine.View(func(v fsm.View) {
 		p.v, p.names, p.moment.Now = v, view.NamesOf(v), max(m.Now, v.Clock())
-		p.add("top", p.top())
+		p.addBlock("top", p.buildTopLine())
 		switch kind {
 		case "":
-			p.home()
+			p.buildHomePage()
 		case "t", "c":
-			p.ofPath(name)
+			p.buildPathPage(name)
 		case "n":
-			p.ofNode(name)
+			p.buildNodePage(name)
 		case "time":
-			p.timeLine()
+			p.buildTimelinePage()
 		default:
-			p.missing("There is no such page")
+			p.showNotFound("There is no such page")
 		}
 	})
 	if p.logOf != nil {
 		p.addLog(ctx, f)
 	}
-	return &rendering{Status: p.Status, Title: visible(p.title()), Now: p.Now, Blocks: p.Blocks, index: p.index}
+	return &rendering{Status: p.Status, Title: escapeControlChars(p.windowTitle()), Now: p.Now, Blocks: p.Blocks, index: p.index}
 }
 
-func (m Moment) stale() bool { return m.Reports.NoLeader || m.Reports.Age > staleAfter }
+func (m Moment) isStale() bool { return m.Reports.NoLeader || m.Reports.Age > staleAfter }
 
 func whyNoActions(who Viewer, m Moment) string {
 	switch {
@@ -90,21 +90,22 @@ func whyNoActions(who Viewer, m Moment) string {
 		return who.LooksOnly
 	case who.Rights.Role < access.Operate:
 		return "Actions take the role operate."
-	case m.stale():
+	case m.isStale():
 		return "Actions are off until this node hears from a leader."
 	}
 	return ""
 }
 
-func (p *page) add(id string, data any) { p.Blocks = append(p.Blocks, block{ID: id, Data: data}) }
+func (p *page) addBlock(id string, data any) { p.Blocks = append(p.Blocks, block{ID: id, Data: data}) }
 
-func (p *page) missing(headline string) {
+func (p *page) showNotFound(headline string) {
 	p.Status, p.Title = http.StatusNotFound, "not found"
-	p.add("head", head{Shape: shapeWaiting, Headline: headline, Links: []link{{Text: "All trees and nodes", URL: Root}}})
+	p.addBlock("head", head{Shape: shapeWaiting, Headline: headline, Links: []link{{Text: "All trees and nodes", URL: Root}}})
 }
 
-// title begins with the worst shape, for those who see only the tab.
-func (p *page) title() string {
+// windowTitle returns the title of the page. It begins with the symbol of the worst problem, so that it
+// shows in the browser tab.
+func (p *page) windowTitle() string {
 	worst := "●"
 	switch {
 	case p.list.Act > 0:
@@ -124,7 +125,7 @@ type topLine struct {
 	Stale      string // the age, if that matters
 }
 
-func (p *page) top() topLine {
+func (p *page) buildTopLine() topLine {
 	o := &p.list
 	t := topLine{Act: o.Act, Watch: o.Watch, Label: cmp.Or(p.moment.Label, "live"), At: stampOf(o.Now, "zone")}
 	if p.moment.Label != "" {
@@ -133,7 +134,7 @@ func (p *page) top() topLine {
 	if o.Voters > 0 {
 		t.Quorum = fmt.Sprintf("%s leads, %d of %d voters", cmp.Or(o.Leader, "nobody"), o.VotersAlive, o.Voters)
 	}
-	if p.moment.stale() {
+	if p.moment.isStale() {
 		t.At, t.Stale = stampOf(o.Now.Add(-o.Age), "exact"), view.Span(o.Age)
 	}
 	return t
@@ -150,9 +151,10 @@ type head struct {
 	Links    []link
 }
 
-// offer adds the button of an action, or why there is none.
-func (p *page) offer(h *head, label, operation, target string) {
-	if h.Off = p.off; p.off == "" {
+// offerAction adds the button of an action, or the reason why actions are off.
+func (p *page) offerAction(h *head, label, operation, target string) {
+	h.Off = p.whyNoActions
+	if p.whyNoActions == "" {
 		h.Actions = append(h.Actions, link{Text: label, URL: actionURL(operation, target)})
 	}
 }
@@ -160,33 +162,34 @@ func (p *page) offer(h *head, label, operation, target string) {
 // quotedOutput matches where a reason quotes what a program wrote, also if the quote was cut short.
 var quotedOutput = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`, and wrote "(\\.?|[^"\\])*"?`) })
 
-// text prepares a sentence of the state for this viewer.
-func (p *page) text(s string) string {
+// sentenceForViewer replaces the node ids in a sentence with names, and removes program output that the
+// viewer may not see.
+func (p *page) sentenceForViewer(s string) string {
 	if p.rights.Role < access.Operate {
 		s = quotedOutput().ReplaceAllString(s, "")
 	}
 	return p.names.Text(strings.TrimSuffix(s, " (pid 0)")) // a simulated child has none
 }
 
-func (p *page) shows(path string) bool { return under(p.rights.Tree, path) }
+func (p *page) mayShow(path string) bool { return isAtOrBelow(p.rights.Tree, path) }
 
 func (p *page) treeNames() []string {
-	return slices.DeleteFunc(p.v.TreeNames(), func(name string) bool { return !p.shows(name) })
+	return slices.DeleteFunc(p.v.TreeNames(), func(name string) bool { return !p.mayShow(name) })
 }
 
-func (p *page) wall(at time.Duration) time.Time { return time.UnixMilli(p.v.WallAt(at)) }
+func (p *page) wallTime(at time.Duration) time.Time { return time.UnixMilli(p.v.WallAt(at)) }
 
-// when stamps a time, with its date unless it is near.
-func (p *page) when(t time.Time) stamp {
+// formatTime returns a timestamp, which includes the date if t is more than 12 hours away.
+func (p *page) formatTime(t time.Time) stamp {
 	if p.list.Now.Sub(t).Abs() > 12*time.Hour {
 		return stampOf(t, "day")
 	}
 	return stampOf(t, "second")
 }
 
-func (p *page) age(since time.Duration) string { return view.Span(p.moment.Now - since) }
+func (p *page) formatAge(since time.Duration) string { return view.Span(p.moment.Now - since) }
 
-// usageOf returns the figures of a worker; nil if there are none.
+// usageOf returns the usage of a worker, or nil if it is not known.
 func (p *page) usageOf(st tree.Status) *usage.ChildUsage {
 	all := p.usage[st.Node].Children
 	i, found := slices.BinarySearchFunc(all, st.Path, func(c usage.ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
@@ -196,8 +199,8 @@ func (p *page) usageOf(st tree.Status) *usage.ChildUsage {
 	return &all[i]
 }
 
-// varied returns the address of this page with one parameter changed.
-func (p *page) varied(key, value string) string {
+// urlWithParam returns the URL of this page with one query parameter changed.
+func (p *page) urlWithParam(key, value string) string {
 	pairs := []string{key, value}
 	for k := range p.query {
 		if k != key {
@@ -207,22 +210,22 @@ func (p *page) varied(key, value string) string {
 	return withQuery(p.path, pairs...)
 }
 
-// pager leads through a list that is longer than a page.
+// pager holds the links for a list that is longer than a page.
 type pager struct{ Text, Previous, Next string }
 
-// paged returns the part of a list that the parameter key asks for.
-func (p *page) paged(key string, total int) (from, to int, nav pager) {
+// paginate returns the range of a list that the query parameter key selects.
+func (p *page) paginate(key string, total int) (from, to int, nav pager) {
 	n, _ := strconv.Atoi(p.query.Get(key))
 	n = max(1, min(n, (total+pageSize-1)/pageSize))
 	from, to = (n-1)*pageSize, min(total, n*pageSize)
 	if total > pageSize {
-		nav.Text = fmt.Sprintf("%s to %s of %s", number(from+1), number(to), number(total))
+		nav.Text = fmt.Sprintf("%s to %s of %s", formatNumber(from+1), formatNumber(to), formatNumber(total))
 	}
 	if from > 0 {
-		nav.Previous = p.varied(key, strconv.Itoa(n-1))
+		nav.Previous = p.urlWithParam(key, strconv.Itoa(n-1))
 	}
 	if to < total {
-		nav.Next = p.varied(key, strconv.Itoa(n+1))
+		nav.Next = p.urlWithParam(key, strconv.Itoa(n+1))
 	}
 	return from, to, nav
 }

@@ -29,7 +29,7 @@ type problem struct {
 	Subject     link
 	Rest, Cause string
 	Output      string
-	Budget      meter
+	Budget      restartMeter
 	Since       stamp
 	Age         string
 	Remedies    []remedy
@@ -40,15 +40,15 @@ type problem struct {
 // remedy is advice or, with a URL, a button.
 type remedy struct{ Text, URL, Command string }
 
-// markProblems notes the worst problem of each path that the page shows. as returns the path under
-// which it shows a worker: its own, or that of its tree.
-func (p *page) markProblems(as func(path string) string) {
+// markProblems records the worst problem of each path that the page shows. shownAs returns the path
+// under which the page shows a worker: its own, or its tree's.
+func (p *page) markProblems(shownAs func(path string) string) {
 	p.worst = make(map[string]shape)
 	for _, q := range p.list.Problems {
 		s := shape(q.Severity)
 		for _, paths := range [][]string{{q.Path, q.Culprit}, q.Affects} {
 			for _, path := range paths {
-				for path = as(path); path != "" && s.trouble() > p.worst[path].trouble(); path = parentOf(path) {
+				for path = shownAs(path); path != "" && s.severity() > p.worst[path].severity(); path = parentOf(path) {
 					p.worst[path] = s
 				}
 			}
@@ -56,19 +56,19 @@ func (p *page) markProblems(as func(path string) string) {
 	}
 }
 
-// concerns tells whether a problem is about a path, or anything below it.
-func concerns(q *view.Problem, top string) bool {
-	below := func(path string) bool { return under(top, path) }
+// affectsPath reports whether a problem concerns a path, or anything below it.
+func affectsPath(q *view.Problem, top string) bool {
+	below := func(path string) bool { return isAtOrBelow(top, path) }
 	return below(q.Path) || below(q.Culprit) || slices.ContainsFunc(q.Affects, below) ||
-		len(q.Affects) == 0 && q.Culprit == "" && q.Path != "" && under(q.Path, top)
+		len(q.Affects) == 0 && q.Culprit == "" && q.Path != "" && isAtOrBelow(q.Path, top)
 }
 
-// problems lists those that a page is about.
-func (p *page) problems(home bool, about func(*view.Problem) bool) problemList {
+// listProblems lists the problems that a page is about.
+func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemList {
 	list := problemList{Home: home}
 	for i := range p.list.Problems {
 		if q := &p.list.Problems[i]; about(q) || q.Kind == view.NoQuorum {
-			one := p.problem(q)
+			one := p.convertProblem(q)
 			one.Minor = !home || q.Severity != view.Act && i > 0 || q.Severity == view.Note
 			list.Problems = append(list.Problems, one)
 		}
@@ -76,9 +76,10 @@ func (p *page) problems(home bool, about func(*view.Problem) bool) problemList {
 	return list
 }
 
-func (p *page) problem(q *view.Problem) problem {
-	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: p.capitalized(q.Headline), Cause: p.capitalized(sentence(p.text(q.Cause)))}
-	if one.About = cmp.Or(tree.TreeName(q.Path), q.Node); q.Path == "" && q.Severity == view.Act || q.Kind == view.NoQuorum {
+func (p *page) convertProblem(q *view.Problem) problem {
+	one := problem{ID: q.ID, Shape: shape(q.Severity), Rest: p.capitalizeUnlessName(q.Headline), Cause: p.capitalizeUnlessName(withFullStop(p.sentenceForViewer(q.Cause)))}
+	one.About = cmp.Or(tree.TreeName(q.Path), q.Node)
+	if q.Path == "" && q.Severity == view.Act || q.Kind == view.NoQuorum {
 		one.About = "*"
 	}
 	subject := link{Text: q.Path, URL: pathURL(q.Path)}
@@ -97,23 +98,25 @@ func (p *page) problem(q *view.Problem) problem {
 		one.Links = []link{{Text: "Why", URL: subject.URL + "#why"}}
 	}
 	if p.rights.Role >= access.Operate {
-		if one.Output = strings.Join(q.Output, "\n"); q.Culprit != "" && one.Links != nil {
+		one.Output = strings.Join(q.Output, "\n")
+		if q.Culprit != "" && one.Links != nil {
 			one.Links = append(one.Links, link{Text: "Log", URL: subject.URL + "#log"})
 		}
 	}
 	if q.Budget != nil && q.Budget.Used > 0 {
-		one.Budget = meter(*q.Budget)
+		one.Budget = restartMeter(*q.Budget)
 	}
 	if !q.Since.IsZero() {
-		one.Since, one.Age = p.when(q.Since), view.Span(p.list.Now.Sub(q.Since))
+		one.Since, one.Age = p.formatTime(q.Since), view.Span(p.list.Now.Sub(q.Since))
 	}
 	for i, r := range q.Remedies {
 		if i > 0 && r.Command == cmdline.Format("logs", q.Culprit) {
 			continue // there is a link
 		}
-		step := remedy{Text: sentence(r.Text), Command: r.Command}
+		step := remedy{Text: withFullStop(r.Text), Command: r.Command}
 		if r.Action != "" && p.mayOffer(r.Action) {
-			if one.Off = p.off; p.off == "" {
+			one.Off = p.whyNoActions
+			if p.whyNoActions == "" {
 				step.Text, step.URL = r.Text, actionURL(r.Action, r.Target)
 			}
 		}
@@ -122,13 +125,14 @@ func (p *page) problem(q *view.Problem) problem {
 	return one
 }
 
-// mayOffer: rights for one tree do not reach to nodes.
+// mayOffer reports whether the viewer may be offered an operation. Rights for one tree do not cover
+// nodes.
 func (p *page) mayOffer(operation string) bool {
 	return p.rights.Tree == "" || !(view.Action{Operation: operation}).OnNode()
 }
 
-// capitalized begins a sentence with a capital, if its first word is no name.
-func (p *page) capitalized(text string) string {
+// capitalizeUnlessName capitalizes a sentence, unless its first word is a name.
+func (p *page) capitalizeUnlessName(text string) string {
 	word, _, _ := strings.Cut(text, " ")
 	if _, err := p.v.Node(word); err == nil || word == "" || p.v.Tree(word) != nil || strings.ContainsFunc(word, func(r rune) bool { return r < 'a' || r > 'z' }) {
 		return text

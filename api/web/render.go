@@ -21,10 +21,12 @@ var (
 	script string
 )
 
-// staticVersion is part of the addresses of style sheet and script, so browsers may keep them for ever.
+// staticVersion is part of the URLs of the style sheet and the script, so that browsers may cache them
+// forever.
 var staticVersion = sync.OnceValue(func() string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(styleSheet+script))) })
 
-// ServeStatic answers a request for the style sheet or the script, which anybody may have.
+// ServeStatic answers a request for the style sheet or the script, which need no rights. It returns
+// false for other requests.
 func ServeStatic(w http.ResponseWriter, r *http.Request) (served bool) {
 	contentType, body, cache := "text/css", styleSheet, "no-store"
 	if r.URL.Path == "/ui/app.js" {
@@ -36,7 +38,7 @@ func ServeStatic(w http.ResponseWriter, r *http.Request) (served bool) {
 		cache = "max-age=31536000, immutable"
 	}
 	setHeaders(w.Header(), contentType, cache)
-	send(w, r, http.StatusOK, body)
+	writeResponse(w, r, http.StatusOK, body)
 	return true
 }
 
@@ -64,9 +66,9 @@ var templates struct {
 
 var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-func render(name string, data any) template.HTML {
+func renderTemplate(name string, data any) template.HTML {
 	templates.once.Do(func() {
-		funcs := template.FuncMap{"row": renderRow, "number": number, "split": strings.Split, "pathURL": pathURL, "nodeURL": nodeURL}
+		funcs := template.FuncMap{"row": renderRow, "number": formatNumber, "split": strings.Split, "pathURL": pathURL, "nodeURL": nodeURL}
 		templates.all = template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "templates/*.html"))
 	})
 	out := buffers.Get().(*bytes.Buffer)
@@ -75,7 +77,7 @@ func render(name string, data any) template.HTML {
 	if err := templates.all.ExecuteTemplate(out, name, data); err != nil {
 		panic(fmt.Sprintf("web: a template does not fit its data: %v", err))
 	}
-	return template.HTML(visible(out.String()))
+	return template.HTML(escapeControlChars(out.String()))
 }
 
 // maxRowBytes limits the markup that renderRow remembers.
@@ -92,8 +94,8 @@ var renderedRows struct {
 	bytes int
 }
 
-// renderRow is render for comparable data. Templates are slow, and when a list changes, most of its
-// rows do not.
+// renderRow is renderTemplate with a cache; data must be comparable. Templates are slow, and when a list
+// changes, most of its rows do not.
 func renderRow(name string, data any) template.HTML {
 	key, c := rowKey{name, data}, &renderedRows
 	c.Lock()
@@ -102,18 +104,20 @@ func renderRow(name string, data any) template.HTML {
 	if known {
 		return html
 	}
-	html = render(name, data)
+	html = renderTemplate(name, data)
 	c.Lock()
 	defer c.Unlock()
-	if c.bytes += len(html); c.html == nil || c.bytes > maxRowBytes {
+	c.bytes += len(html)
+	if c.html == nil || c.bytes > maxRowBytes {
 		c.html, c.bytes = make(map[rowKey]template.HTML), len(html)
 	}
 	c.html[key] = html
 	return html
 }
 
-// visible writes control characters as their codes, and those that turn the direction of text.
-func visible(text string) string {
+// escapeControlChars replaces control characters, including those that change the direction of text,
+// with escape sequences.
+func escapeControlChars(text string) string {
 	hidden := func(r rune) bool {
 		return r < ' ' && r != '\n' && r != '\t' || r > '~' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r))
 	}

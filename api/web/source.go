@@ -16,7 +16,7 @@ import (
 type Source interface {
 	Moment() Moment
 	Overview(ctx context.Context, rights access.Rights) view.Overview
-	// Usage returns figures by node id, with those of all children if that is asked for.
+	// Usage returns the usage by node id. If children is true, it includes all children.
 	Usage(ctx context.Context, children bool) map[string]usage.Sample
 	Log(ctx context.Context, q LogQuery) ([]LogLine, error)
 	DryRun(ctx context.Context, rights access.Rights, a view.Action) (view.Preview, error)
@@ -29,7 +29,7 @@ type Moment struct {
 	Machine *fsm.Machine
 	Now     time.Duration
 	Reports view.Reports
-	// Label stands in the top line instead of "live".
+	// Label, if set, replaces "live" in the top line.
 	Label string
 }
 
@@ -38,7 +38,7 @@ type LogQuery struct {
 	Path    string
 	Lines   int
 	LastRun bool
-	Text    string // that they must contain
+	Text    string // only lines that contain this text
 }
 
 // LogLine is a line of output or, as an Event, the start or the end of a run.
@@ -54,19 +54,19 @@ type Order struct {
 	Key, Why string
 }
 
-// Viewer is who looks.
+// Viewer is the user who requests a page.
 type Viewer struct {
 	Rights access.Rights
 	// LooksOnly is why actions are off, whatever the rights; empty if they are not.
 	LooksOnly string
-	// Unchanged tells whether the viewer still has these rights. Nil: they do not change.
+	// Unchanged reports whether the viewer still has these rights. If it is nil, they never change.
 	Unchanged func() bool
 }
 
 // Offline is the Source of a state without nodes. It has neither logs nor usage.
 type Offline struct {
 	State func() Moment
-	// Submit applies a command. Nil: the state does not change.
+	// Submit applies a command. If it is nil, the state is read-only.
 	Submit func(fsm.Command) error
 }
 
@@ -109,8 +109,8 @@ func (o Offline) Do(_ context.Context, order Order) (_ string, err error) {
 	return order.Operation + " of " + order.Target + " is accepted", o.Submit(cmd)
 }
 
-// By returns what is recorded as the author of the order. It has the reason, since most commands have
-// no other place for one. name is what the caller says of itself, and may be empty.
+// By returns the text that is recorded as the author of the order. It includes the reason, because most
+// commands have no field for one. name is the name that the caller claims, and may be empty.
 func (o Order) By(name string) string {
 	by := "dashboard"
 	if name != "" {

@@ -19,8 +19,8 @@ const (
 	writeTimeout = 15 * time.Second
 )
 
-// Update is a message of the stream. There is one a second at least, by which a page knows that its
-// node is there.
+// Update is a message of the stream. At least one is sent each second, so that a page knows that its
+// node is reachable.
 type Update struct {
 	Page   string                   `json:"page"`
 	Index  uint64                   `json:"index"` // of the last log entry that the page has
@@ -30,10 +30,11 @@ type Update struct {
 	Blocks map[string]template.HTML `json:"blocks"` // those that have changed
 }
 
-func (p *rendering) message(page string, had []block) []byte {
+func (p *rendering) encodeUpdate(page string, previous []block) []byte {
 	u := Update{Page: page, Index: p.index, Now: p.Now, Title: p.Title, Blocks: make(map[string]template.HTML)}
 	for _, b := range p.Blocks {
-		if u.Order = append(u.Order, b.ID); b.HTML != blockByID(had, b.ID).HTML {
+		u.Order = append(u.Order, b.ID)
+		if b.HTML != blockByID(previous, b.ID).HTML {
 			u.Blocks[b.ID] = b.HTML
 		}
 	}
@@ -44,7 +45,7 @@ func (p *rendering) message(page string, had []block) []byte {
 	return append(out.Bytes(), '\n')
 }
 
-func pagesOf(r *http.Request) (pages []*url.URL, ok bool) {
+func requestedPages(r *http.Request) (pages []*url.URL, ok bool) {
 	for _, text := range r.URL.Query()["page"] {
 		u, err := url.ParseRequestURI(text)
 		if err != nil || !strings.HasPrefix(text, Root) {
@@ -55,17 +56,18 @@ func pagesOf(r *http.Request) (pages []*url.URL, ok bool) {
 	return pages, len(pages) > 0 && len(pages) <= maxPages
 }
 
-// stream sends the changes of some pages, until the browser leaves or the viewer's rights change.
-func (d *Dashboard) stream(w http.ResponseWriter, r *http.Request, who Viewer) {
-	pages, ok := pagesOf(r)
+// streamUpdates sends the changes of some pages, until the browser disconnects or the viewer's rights
+// change.
+func (d *Dashboard) streamUpdates(w http.ResponseWriter, r *http.Request, who Viewer) {
+	pages, ok := requestedPages(r)
 	if !ok {
 		Refuse(w, r, Refusal{Status: http.StatusBadRequest, Headline: fmt.Sprintf("A stream takes 1 to %d pages, such as ?page=/ui/", maxPages)})
 		return
 	}
 	frames, sent := make([]*frame, len(pages)), make([]*rendering, len(pages))
 	for i, u := range pages {
-		frames[i], sent[i] = d.open(u, who), &rendering{}
-		defer d.close(frames[i])
+		frames[i], sent[i] = d.acquireFrame(u, who), &rendering{}
+		defer d.releaseFrame(frames[i])
 	}
 	setHeaders(w.Header(), "text/event-stream", "no-store")
 	w.Header().Set("X-Accel-Buffering", "no")
@@ -74,13 +76,13 @@ func (d *Dashboard) stream(w http.ResponseWriter, r *http.Request, who Viewer) {
 	for who.Unchanged == nil || who.Unchanged() {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))
 		for i, f := range frames {
-			p := f.latest(r.Context())
+			p := f.currentRendering(r.Context())
 			switch p.serial {
 			case sent[i].serial:
 			case sent[i].serial + 1:
 				_, _ = w.Write(p.change()) // Flush has the error
 			default:
-				_, _ = w.Write(p.message(f.uri, sent[i].Blocks))
+				_, _ = w.Write(p.encodeUpdate(f.uri, sent[i].Blocks))
 			}
 			sent[i] = p
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// This file shows a large tree: never a row for each child, but a cell.
+// This file shows a large tree, with a small cell for each child instead of a row.
 
 // Letters of the cells, which the script draws.
 const (
@@ -29,16 +29,16 @@ type stripTable struct {
 // strip is the workers of one supervisor or node.
 type strip struct {
 	link
-	census
+	workerCounts
 	Shape  shape
-	Budget meter
+	Budget restartMeter
 
 	runs   []byte // a count and a letter for each run of equal cells before the last
 	letter byte
 	length int
 }
 
-func (s *strip) add(letter byte) {
+func (s *strip) addCell(letter byte) {
 	if letter != s.letter && s.length > 0 {
 		s.runs, s.length = append(strconv.AppendInt(s.runs, int64(s.length), 10), s.letter), 0
 	}
@@ -46,13 +46,13 @@ func (s *strip) add(letter byte) {
 	s.length++
 }
 
-// Cells returns all runs.
+// Cells returns the cells in run-length encoding.
 func (s strip) Cells() string {
 	return string(s.runs) + strconv.Itoa(s.length) + string(rune(s.letter))
 }
 
 func (p *page) cellOf(c supervisor.Inspected) (shape, byte) {
-	s := shapeOfPhase(c.Phase()).or(p.worst[c.Path()])
+	s := shapeOfPhase(c.Phase()).worseOf(p.worst[c.Path()])
 	switch s {
 	case shapeUp:
 		return s, cellUp
@@ -66,15 +66,15 @@ func (p *page) cellOf(c supervisor.Inspected) (shape, byte) {
 	return s, cellWaiting
 }
 
-func (p *page) largeTree(t *supervisor.Tree, top supervisor.Outline) {
+func (p *page) addLargeTreeBlocks(t *supervisor.Tree, top supervisor.Outline) {
 	show := p.query.Get("show")
 	var tabs []link
 	for _, tab := range [][2]string{{"by supervisor", ""}, {"by node", "nodes"}, {"all children", "all"}} {
 		tabs = append(tabs, link{Text: tab[0], URL: withQuery(p.path, "show", tab[1]), Current: show == tab[1]})
 	}
 	if show == "all" {
-		p.add("strips", stripSection{Tabs: tabs})
-		p.add("children", p.listChildren("", func(yield func(supervisor.Inspected) bool) {
+		p.addBlock("strips", stripSection{Tabs: tabs})
+		p.addBlock("children", p.listChildren("", func(yield func(supervisor.Inspected) bool) {
 			for c := range top.Below.All() {
 				if c.Worker() && !yield(c) {
 					return
@@ -83,9 +83,9 @@ func (p *page) largeTree(t *supervisor.Tree, top supervisor.Outline) {
 		}))
 		return
 	}
-	table, troubled := p.strips(t, top, show == "nodes")
-	p.add("strips", stripSection{Tabs: tabs, stripTable: table})
-	p.add("children", p.listChildren("In trouble, or not up yet", slices.Values(troubled)))
+	table, troubled := p.buildStrips(t, top, show == "nodes")
+	p.addBlock("strips", stripSection{Tabs: tabs, stripTable: table})
+	p.addBlock("children", p.listChildren("In trouble, or not up yet", slices.Values(troubled)))
 }
 
 type stripSection struct {
@@ -93,8 +93,9 @@ type stripSection struct {
 	stripTable
 }
 
-// strips sorts the workers into strips, and returns those in trouble, the worst first.
-func (p *page) strips(t *supervisor.Tree, top supervisor.Outline, byNode bool) (stripTable, []supervisor.Inspected) {
+// buildStrips groups the workers into strips. It also returns the workers that have a problem or are not
+// up yet, the worst first.
+func (p *page) buildStrips(t *supervisor.Tree, top supervisor.Outline, byNode bool) (stripTable, []supervisor.Inspected) {
 	var rows []strip
 	var troubled [3][]supervisor.Inspected
 	at, last := make(map[string]int), -1
@@ -113,11 +114,11 @@ func (p *page) strips(t *supervisor.Tree, top supervisor.Outline, byNode bool) (
 			last = at[name]
 		}
 		s, letter := p.cellOf(c)
-		rows[last].count(c)
-		rows[last].add(letter)
+		rows[last].countWorker(c)
+		rows[last].addCell(letter)
 		if letter != cellUp && letter != cellStopped {
-			rows[last].Shape = rows[last].Shape.or(s)
-			troubled[s.trouble()] = append(troubled[s.trouble()], c)
+			rows[last].Shape = rows[last].Shape.worseOf(s)
+			troubled[s.severity()] = append(troubled[s.severity()], c)
 		}
 	}
 	return p.labelStrips(t, rows, byNode), slices.Concat(troubled[2], troubled[1], troubled[0])
@@ -129,16 +130,17 @@ func (p *page) labelStrips(t *supervisor.Tree, rows []strip, byNode bool) stripT
 		table.By = "node"
 		slices.SortFunc(rows, func(a, b strip) int { return cmp.Compare(a.Text, b.Text) })
 	}
-	from, to, nav := p.paged("strips", len(rows))
+	from, to, nav := p.paginate("strips", len(rows))
 	table.Rows, table.Pages = rows[from:to], nav
 	for i := range table.Rows {
 		s := &table.Rows[i]
-		switch table.Most = max(table.Most, s.All); {
+		table.Most = max(table.Most, s.All)
+		switch {
 		case !byNode:
 			c, _ := t.Outline(s.Text, p.moment.Now)
-			s.URL, s.Budget, s.Shape = withQuery(pathURL(s.Text), "show", "all"), meter(c.Budget), p.shapeOf(c.Status).or(s.Shape)
+			s.URL, s.Budget, s.Shape = withQuery(pathURL(s.Text), "show", "all"), restartMeter(c.Budget), p.shapeOf(c.Status).worseOf(s.Shape)
 		case s.Text == "":
-			s.Text, s.Shape = "on no node", shapeWaiting.or(s.Shape)
+			s.Text, s.Shape = "on no node", shapeWaiting.worseOf(s.Shape)
 		default:
 			s.Text = p.names.Of(s.Text)
 			s.URL = nodeURL(s.Text)

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// shape names a symbol of the pages. Each has a word, and works in one colour.
+// shape names a status symbol. Each symbol has a text label, and can be recognized without colour.
 type shape string
 
 const (
@@ -27,7 +27,7 @@ const (
 	shapePaused   shape = "paused"
 )
 
-// Word is what is read aloud for it.
+// Word returns the label for screen readers.
 func (s shape) Word() string {
 	switch s {
 	case shapeAct:
@@ -42,8 +42,8 @@ func (s shape) Word() string {
 	return string(s)
 }
 
-// trouble orders shapes; it is 0 for those without a colour.
-func (s shape) trouble() int {
+// severity ranks shapes by how bad they are. It is 0 for shapes without a colour.
+func (s shape) severity() int {
 	switch s {
 	case shapeAct:
 		return 2
@@ -53,9 +53,9 @@ func (s shape) trouble() int {
 	return 0
 }
 
-// or returns the other shape if that is worse.
-func (s shape) or(other shape) shape {
-	if other.trouble() > s.trouble() {
+// worseOf returns other if it is worse than s, and otherwise s.
+func (s shape) worseOf(other shape) shape {
+	if other.severity() > s.severity() {
 		return other
 	}
 	return s
@@ -90,28 +90,29 @@ func stampOf(t time.Time, format string) stamp {
 	return stamp{t.Unix(), format}
 }
 
-// ISO is the time for programs.
+// ISO returns the time in RFC 3339.
 func (s stamp) ISO() string { return time.Unix(s.unix, 0).UTC().Format(time.RFC3339) }
 
-// Text is the time for those without the script.
+// Text returns the time as it is shown without the script.
 func (s stamp) Text() string {
 	layouts := map[string]string{"minute": "15:04", "second": "15:04:05", "day": "2 Jan, 15:04", "zone": "15:04 MST", "exact": "15:04:05 MST", "full": "2 Jan 2006, 15:04:05 MST"}
 	return time.Unix(s.unix, 0).UTC().Format(layouts[s.Format])
 }
 
-// meter draws a restart budget: a box for each restart or, of a large budget, for each tenth.
-type meter tree.Budget
+// restartMeter draws the use of a restart limit: a box for each restart or, if the limit is large, for
+// each tenth.
+type restartMeter tree.Budget
 
 const (
 	meterBoxes = 10
 	meterPitch = 9
 )
 
-// Width is that of the drawing.
-func (m meter) Width() int { return min(m.Max, meterBoxes) * meterPitch }
+// Width returns the width of the drawing.
+func (m restartMeter) Width() int { return min(m.Max, meterBoxes) * meterPitch }
 
 // Path returns the outline of the used boxes, or of the free ones.
-func (m meter) Path(used bool) string {
+func (m restartMeter) Path(used bool) string {
 	var d strings.Builder
 	boxes := min(m.Max, meterBoxes)
 	for i := range boxes {
@@ -122,17 +123,17 @@ func (m meter) Path(used bool) string {
 	return d.String()
 }
 
-// Text says the same in words.
-func (m meter) Text() string {
-	text := fmt.Sprintf("%s of %s in %s", number(m.Used), number(m.Max), view.Span(m.Period))
+// Text describes the meter in words.
+func (m restartMeter) Text() string {
+	text := fmt.Sprintf("%s of %s in %s", formatNumber(m.Used), formatNumber(m.Max), view.Span(m.Period))
 	if m.Held > 0 {
 		text += fmt.Sprintf(", %d reserved", m.Held)
 	}
 	return text
 }
 
-// number writes a count with commas.
-func number(n int) string {
+// formatNumber formats a count with thousands separators.
+func formatNumber(n int) string {
 	text := strconv.Itoa(n)
 	for i := len(text) - 3; i > 0; i -= 3 {
 		text = text[:i] + "," + text[i:]
@@ -140,26 +141,26 @@ func number(n int) string {
 	return text
 }
 
-func children(n int) string {
+func formatChildCount(n int) string {
 	if n == 1 {
 		return "1 child"
 	}
-	return number(n) + " children"
+	return formatNumber(n) + " children"
 }
 
-// figure writes a measurement with a decimal where that matters.
-func figure(v float64) string {
+// formatMeasurement formats a value with one decimal, unless it is whole or at least 10.
+func formatMeasurement(v float64) string {
 	if v >= 10 || v == math.Trunc(v) {
-		return number(int(math.Round(v)))
+		return formatNumber(int(math.Round(v)))
 	}
 	return strconv.FormatFloat(v, 'f', 1, 64)
 }
 
-func mebibytes(n int64) string { return figure(float64(n) / (1 << 20)) }
-func gibibytes(n int64) string { return figure(float64(n) / (1 << 30)) }
+func formatMiB(n int64) string { return formatMeasurement(float64(n) / (1 << 20)) }
+func formatGiB(n int64) string { return formatMeasurement(float64(n) / (1 << 30)) }
 
-// delay writes a back-off, which is often less than a second.
-func delay(d time.Duration) string {
+// formatBackoff formats a restart delay, which is often less than a second.
+func formatBackoff(d time.Duration) string {
 	switch {
 	case d == 0:
 		return "at once"
@@ -169,16 +170,16 @@ func delay(d time.Duration) string {
 	return "after " + view.Span(d)
 }
 
-// sentence ends a text with a full stop. Its first letter stays, since it may be that of a name.
-func sentence(text string) string {
+// withFullStop ends a text with a full stop. It does not capitalize the first word, which may be a name.
+func withFullStop(text string) string {
 	if text == "" || strings.HasSuffix(text, ".") {
 		return text
 	}
 	return text + "."
 }
 
-// under tells whether a path is top or below it. All are under the empty one.
-func under(top, path string) bool {
+// isAtOrBelow reports whether path is top or below it. Every path is below "".
+func isAtOrBelow(top, path string) bool {
 	return top == "" || strings.HasPrefix(path, top) && (len(path) == len(top) || path[len(top)] == '/')
 }
 
