@@ -13,10 +13,10 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// Times of a login.
+// Lifetimes of invitations and logins.
 const (
-	inviteFor = time.Hour           // an invitation that nobody uses
-	idleFor   = 30 * 24 * time.Hour // a login that is not used, unless it has an end
+	invitationLifetime = time.Hour           // until an unused invitation expires
+	idleLoginLifetime  = 30 * 24 * time.Hour // until an unused login expires, unless it has a fixed expiry
 )
 
 type grantInput struct {
@@ -35,15 +35,17 @@ type loginInput struct {
 	Body Login
 }
 
-func (s *Server) accessRoutes() {
-	add(s, read, access.Admin, get("access", "/v1/access", "access", "Who may use the API"), s.getAccess)
-	add(s, once, access.Admin, op(http.MethodPut, "grant", "/v1/access/{name}", "access", "Let somebody use the API, or change what they may do; the former credential ends"), s.grant)
-	add(s, write, access.Admin, op(http.MethodDelete, "ungrant", "/v1/access/{name}", "access", "Let somebody use the API no more"), s.ungrant)
-	add(s, write, access.None, op(http.MethodPost, "login", "/v1/login", "access", "Turn an invitation into a credential, over TLS or on the same machine"), s.login)
-	add(s, read, access.None, get("rights", "/v1/login", "access", "What the caller may do"), s.getRights)
+func (s *Server) addAccessRoutes() {
+	addRoute(s, read, access.Admin, newGetOperation("access", "/v1/access", "access", "Who may use the API"), s.getAccess)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "grant", "/v1/access/{name}", "access", "Let somebody use the API, or change what they may do; the former credential ends"), s.grantAccess)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "ungrant", "/v1/access/{name}", "access", "Let somebody use the API no more"), s.revokeAccess)
+	addRoute(s, write, access.None, newOperation(http.MethodPost, "login", "/v1/login", "access", "Turn an invitation into a credential, over TLS or on the same machine"), s.handleLogin)
+	addRoute(s, read, access.None, newGetOperation("rights", "/v1/login", "access", "What the caller may do"), s.getRights)
 }
 
-func (p *picture) addresses() []string {
+// apiAddresses returns the API address of each node, with the leader's first. It skips worker nodes and
+// nodes that have left.
+func (p *stateReader) apiAddresses() []string {
 	all := []string{}
 	for _, n := range p.v.Nodes() {
 		switch {
@@ -57,7 +59,7 @@ func (p *picture) addresses() []string {
 	return all
 }
 
-func (p *picture) ca() (text string) {
+func (p *stateReader) caCertificatesPEM() (text string) {
 	for _, der := range p.v.Keys().CA {
 		text += string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
 	}
@@ -65,16 +67,16 @@ func (p *picture) ca() (text string) {
 }
 
 func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], error) {
-	return look(ctx, s, *in, func(p *picture) (Grants, error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) (Grants, error) {
 		a := p.v.Access()
-		all := Grants{Closed: a.Closed, CA: p.ca(), Addresses: p.addresses(), Grants: []GrantStatus{}, Strangers: s.auth.strangers.all()}
+		all := Grants{Closed: a.Closed, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []GrantStatus{}, Strangers: s.auth.unauthenticated.snapshot()}
 		for _, g := range a.Grants {
 			st := GrantStatus{
 				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Local: g.Local, From: g.From, By: g.By,
-				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wall(g.Used),
+				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used),
 			}
 			if end := g.End(); end > 0 {
-				st.Until = p.wall(end)
+				st.Until = p.wallTime(end)
 			}
 			all.Grants = append(all.Grants, st)
 		}
@@ -82,14 +84,15 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], err
 	})
 }
 
-func (s *Server) now() (now time.Duration) {
+func (s *Server) lastKnownClusterTime() (now time.Duration) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { now = v.Clock() })
 	now = max(now, s.cfg.Now())
 	return now
 }
 
-// endAfter returns the cluster time after a duration; 0 if it is empty.
-func (s *Server) endAfter(duration string) (time.Duration, error) {
+// parseExpiry returns the cluster time at which the duration from now is over, or 0 if the duration is
+// empty.
+func (s *Server) parseExpiry(duration string) (time.Duration, error) {
 	if duration == "" {
 		return 0, nil
 	}
@@ -97,17 +100,17 @@ func (s *Server) endAfter(duration string) (time.Duration, error) {
 	if err != nil || long <= 0 {
 		return 0, badRequest("%q is not a valid time: write 8h or 2160h", duration)
 	}
-	return s.now() + long, nil
+	return s.lastKnownClusterTime() + long, nil
 }
 
-func (s *Server) grant(ctx context.Context, in *grantInput) (*answer[Granted], error) {
+func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Granted], error) {
 	role, err := access.ParseRole(in.Body.Role)
 	if err != nil {
 		return nil, badRequest("%v", err)
 	}
-	ask, now := in.Body, s.now()
+	ask, now := in.Body, s.lastKnownClusterTime()
 	g := access.Grant{Name: in.Name, Role: role, Tree: ask.Tree, As: ask.As, Local: ask.Local, From: ask.From}
-	if g.Until, err = s.endAfter(ask.For); err != nil {
+	if g.Until, err = s.parseExpiry(ask.For); err != nil {
 		return nil, err
 	}
 	random := make([]byte, 32)
@@ -118,29 +121,31 @@ func (s *Server) grant(ctx context.Context, in *grantInput) (*answer[Granted], e
 		out.Credential = access.Credential(random)
 		g.Hash = access.Hash(out.Credential)
 	case !ask.Local && ask.From == "":
-		out.Invitation, out.Within = hex.EncodeToString(random), inviteFor.String()
-		g.Invitation, g.Invited = access.Hash(out.Invitation), now+inviteFor
+		out.Invitation, out.Within = hex.EncodeToString(random), invitationLifetime.String()
+		g.Invitation, g.Invited = access.Hash(out.Invitation), now+invitationLifetime
 		if g.Until == 0 {
-			g.Idle = idleFor
+			g.Idle = idleLoginLifetime
 		}
 	}
 	if err := g.Validate(); err != nil {
 		return nil, badRequest("%v", err)
 	}
-	done, err := s.submit(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &g}}, out.Message)
+	done, err := s.submitCommand(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &g}}, out.Message)
 	if err != nil {
 		return nil, err
 	}
-	s.picture(func(p *picture) { out.Cluster, out.CA, out.Addresses = p.v.ClusterID(), p.ca(), p.addresses() })
+	s.readState(func(p *stateReader) {
+		out.Cluster, out.CA, out.Addresses = p.v.ClusterID(), p.caCertificatesPEM(), p.apiAddresses()
+	})
 	return &answer[Granted]{done.Index, out}, nil
 }
 
-func (s *Server) ungrant(ctx context.Context, in *ungrantInput) (*answer[Done], error) {
+func (s *Server) revokeAccess(ctx context.Context, in *ungrantInput) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Remove: in.Name}}
-	return s.submit(ctx, in.Written, cmd, in.Name+" may use the API no more")
+	return s.submitCommand(ctx, in.Written, cmd, in.Name+" may use the API no more")
 }
 
-func (s *Server) login(ctx context.Context, in *loginInput) (*answer[LoggedIn], error) {
+func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[LoggedIn], error) {
 	caller := callerOf(ctx)
 	if caller.Clear {
 		return nil, forbidden("an invitation must not be sent in clear: use https://")
@@ -155,44 +160,45 @@ func (s *Server) login(ctx context.Context, in *loginInput) (*answer[LoggedIn], 
 	invitation := access.Hash(in.Body.Invitation)
 	var a fsm.Access
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { a = *v.Access() })
-	now := s.now()
+	now := s.lastKnownClusterTime()
 	i := slices.IndexFunc(a.Grants, func(g access.Grant) bool {
 		return access.Same(g.Hash, hash) || access.Same(g.Invitation, invitation) && now < g.Invited
 	})
-	if i < 0 { // nobody may fill the log from outside
-		if p := s.wrong(caller, access.Rights{}, access.ErrUnknown); p.Status == http.StatusTooManyRequests {
+	if i < 0 { // refuse before submitting, so that unauthenticated clients cannot fill the log
+		if p := s.refuseCredential(caller, access.Rights{}, access.ErrUnknown); p.Status == http.StatusTooManyRequests {
 			return nil, p
 		}
-		return nil, forbidden("this invitation does not hold: it can be used once, within %v; ask for another (selfware-node access add NAME)", inviteFor)
+		return nil, forbidden("this invitation does not hold: it can be used once, within %v; ask for another (selfware-node access add NAME)", invitationLifetime)
 	}
 	g := a.Grants[i]
 	out := LoggedIn{Name: g.Name, Role: g.Role.String(), Tree: g.Tree}
-	index := s.index()
-	if !access.Same(g.Hash, hash) { // otherwise it is done, and only the answer was lost
+	index := s.replicaIndex()
+	if !access.Same(g.Hash, hash) { // an equal hash means that this login already succeeded, and its answer was lost
 		cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Accept: invitation, Hash: hash}}
-		done, err := s.submit(ctx, Written{Key: in.Key, By: g.Name}, cmd, "")
+		done, err := s.submitCommand(ctx, Written{Key: in.Key, By: g.Name}, cmd, "")
 		if err != nil {
 			return nil, err
 		}
 		index = done.Index
 	}
-	s.picture(func(p *picture) { out.Cluster, out.Addresses = p.v.ClusterID(), p.addresses() })
+	s.readState(func(p *stateReader) { out.Cluster, out.Addresses = p.v.ClusterID(), p.apiAddresses() })
 	return &answer[LoggedIn]{index, out}, nil
 }
 
-// getRights answers the caller, and nodes that have a stream open for one.
+// getRights returns the rights of the caller. Other nodes also call it, to check the callers that they
+// serve.
 func (s *Server) getRights(ctx context.Context, _ *struct{}) (*answer[access.Rights], error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	rights, err := s.judge(ctx, s.cfg.Cluster.Machine())
+	rights, err := s.rightsFromState(ctx, s.cfg.Cluster.Machine())
 	if err != nil {
 		rights = access.Rights{}
 	}
-	return &answer[access.Rights]{s.index(), rights}, nil
+	return &answer[access.Rights]{s.replicaIndex(), rights}, nil
 }
 
-// Grant is a request to let somebody use the API.
+// Grant is a request to give a person or a program access to the API.
 type Grant struct {
 	Role  string `json:"role" enum:"view,operate,admin" doc:"What it may do"`
 	Tree  string `json:"tree,omitempty" maxLength:"64" doc:"The only tree that it is for"`
@@ -203,12 +209,12 @@ type Grant struct {
 	Print bool   `json:"print,omitempty" doc:"For a program: answer with a credential instead of an invitation"`
 }
 
-// Granted is the answer to a Grant. Nobody can ask for its words again.
+// Granted is the answer to a Grant. Its invitation or credential cannot be retrieved again.
 type Granted struct {
 	Name    string `json:"name"`
 	Message string `json:"message"`
 	Cluster string `json:"cluster"`
-	// Invitation can be turned into a credential once, Within a time.
+	// Invitation can be exchanged for a credential once. It expires after the duration Within.
 	Invitation string   `json:"invitation,omitempty"`
 	Within     string   `json:"within,omitempty" example:"1h0m0s"`
 	Credential string   `json:"credential,omitempty"`
@@ -216,14 +222,14 @@ type Granted struct {
 	Addresses  []string `json:"addresses" doc:"The API of each node"`
 }
 
-// Grants are all who may use the API.
+// Grants lists everyone who may use the API.
 type Grants struct {
-	// Closed: requests from other machines need a credential.
+	// Closed is true if requests from other machines need a credential.
 	Closed    bool          `json:"closed"`
 	CA        string        `json:"ca,omitempty" doc:"Certificates of the cluster's CA, in PEM"`
 	Addresses []string      `json:"addresses" doc:"The API of each node"`
 	Grants    []GrantStatus `json:"grants"`
-	// Strangers used the open API from other machines without a credential, as far as the leader has seen.
+	// Strangers are the other machines that the leader has seen using the open API without a credential.
 	Strangers []Stranger `json:"strangers,omitempty"`
 }
 
@@ -235,7 +241,7 @@ type Stranger struct {
 	Changed string `json:"changed,omitempty" example:"PUT /v1/trees/shop"`
 }
 
-// GrantStatus is one of them.
+// GrantStatus describes one person or program that may use the API.
 type GrantStatus struct {
 	Name  string `json:"name"`
 	Role  string `json:"role"`
@@ -244,14 +250,16 @@ type GrantStatus struct {
 	Local bool   `json:"local,omitempty"`
 	From  string `json:"from,omitempty"`
 	By    string `json:"by,omitempty"`
-	// Invited: nobody has used the invitation yet.
+	// Invited is true while the invitation is valid and has not been used.
 	Invited bool `json:"invited,omitempty"`
-	// Until is about when it ends, if it is not used before; Used is its last use, to the day.
+	// Until is roughly when the grant expires; using it may postpone that. Used is its last use,
+	// accurate to a day.
 	Until time.Time `json:"until,omitzero"`
 	Used  time.Time `json:"used,omitzero"`
 }
 
-// Login turns an invitation into a credential that the caller has made.
+// Login is a request to exchange an invitation for a credential. The caller generates the credential and
+// sends only its hash.
 type Login struct {
 	Invitation string `json:"invitation" minLength:"1" maxLength:"256"`
 	Hash       string `json:"hash" minLength:"64" maxLength:"64" pattern:"^[0-9a-f]*$" doc:"SHA-256 of the credential, in hexadecimal"`

@@ -25,16 +25,16 @@ import (
 // maxRightsQueries is how many new requests may ask the leader for their rights at once. Others wait.
 const maxRightsQueries = 32
 
-// admit returns the share that serves a request. If the caller may not use the route, it writes the refusal
-// and returns nil.
-func (s *Server) admit(w http.ResponseWriter, r *http.Request, from shares) *share {
+// admitRequest returns the capacity share that serves a request. If the caller may not use the route, it
+// writes the refusal and returns nil.
+func (s *Server) admitRequest(w http.ResponseWriter, r *http.Request, from shares) *share {
 	_, pattern := s.mux.Handler(r)
 	if pattern == "" {
-		s.refuse(w, r, noSuchRoute(r))
+		s.refuseUnadmitted(w, r, noSuchRoute(r))
 		return nil
 	}
 	need := s.ruleOf(pattern)
-	rights, err := s.rightsOnArrival(r, need, !stale(r, need.kind))
+	rights, err := s.rightsOnArrival(r, need, !acceptsStale(r, need.kind))
 	if need.role == access.None {
 		return s.shareFor(r, from, rights, err)
 	}
@@ -48,12 +48,12 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, from shares) *sha
 	case p.Code == CodeNoLeader && pattern == "GET "+string(metrics.NodePage) && r.URL.RawQuery == "":
 		s.answerUnadmitted(w, r, s.leaderOnlyMetrics(r))
 	default:
-		s.refuse(w, r, p)
+		s.refuseUnadmitted(w, r, p)
 	}
 	return nil
 }
 
-// shareFor returns the share for the result of rightsOnArrival.
+// shareFor chooses the capacity share for a request. rights and err are the results of rightsOnArrival.
 func (s *Server) shareFor(r *http.Request, from shares, rights access.Rights, err error) *share {
 	switch {
 	case err != nil:
@@ -61,7 +61,7 @@ func (s *Server) shareFor(r *http.Request, from shares, rights access.Rights, er
 	case isLocalRoot(callerOf(r.Context())) && !isForwarded(r):
 		return s.capacity.fromRoot
 	}
-	return from.pick(rights)
+	return from.forRights(rights)
 }
 
 // isLocalRoot reports whether a caller has all rights because of its account on a node's machine.
@@ -75,21 +75,21 @@ func isForwarded(r *http.Request) bool {
 // rightsOnArrival returns the rights of a caller before its request is served or forwarded. The local replica
 // can admit a request for the leader, but only the leader can refuse it, because the replica may lack a new
 // grant. If wait is true and there is no leader, it waits for one.
-func (s *Server) rightsOnArrival(r *http.Request, need rule, wait bool) (access.Rights, error) {
+func (s *Server) rightsOnArrival(r *http.Request, need routeRule, wait bool) (access.Rights, error) {
 	ctx, c := r.Context(), callerOf(r.Context())
-	blind := (s.cfg.Worker || s.cfg.HasKeys()) && !s.hasCopy() // the API may be closed, and the grants are elsewhere
+	lacksGrants := (s.cfg.Worker || s.cfg.HasKeys()) && !s.hasReplica() // the API may be closed, and this node has no copy of the grants
 	answeredHere := need.kind == local || need.kind == tunnel
 	switch {
 	case isLocalRoot(c):
 		return access.Rights{Role: access.Admin, Name: c.Account}, nil
 	case need.role == access.None:
-		return s.presumedRights(ctx, blind)
-	case isForwarded(r), !blind && (answeredHere || stale(r, need.kind)):
-		return s.rights(r, need.kind)
-	case blind && answeredHere && !isRemote(c):
+		return s.locallyKnownRights(ctx, lacksGrants)
+	case isForwarded(r), !lacksGrants && (answeredHere || acceptsStale(r, need.kind)):
+		return s.callerRights(r, need.kind)
+	case lacksGrants && answeredHere && !isRemote(c):
 		return access.Of(nil, c, 0)
 	}
-	rights, err := s.presumedRights(ctx, blind)
+	rights, err := s.locallyKnownRights(ctx, lacksGrants)
 	enough := err == nil && rights.Role >= need.role && (rights.Tree == "" || !need.wholeCluster)
 	if enough {
 		return rights, nil
@@ -97,9 +97,9 @@ func (s *Server) rightsOnArrival(r *http.Request, need rule, wait bool) (access.
 	return s.waitForRights(ctx, wait)
 }
 
-// presumedRights returns the rights of a caller as far as this node knows them without asking the leader.
-func (s *Server) presumedRights(ctx context.Context, blind bool) (access.Rights, error) {
-	if !blind {
+// locallyKnownRights returns the rights of a caller as far as this node knows them without asking the leader.
+func (s *Server) locallyKnownRights(ctx context.Context, lacksGrants bool) (access.Rights, error) {
+	if !lacksGrants {
 		rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine())
 		replicaBehind := rights.Open && s.cfg.HasKeys() && !s.cfg.Cluster.Leads() // as just after a start
 		if !replicaBehind {
@@ -109,53 +109,55 @@ func (s *Server) presumedRights(ctx context.Context, blind bool) (access.Rights,
 	return access.Of(nil, callerOf(ctx), 0)
 }
 
-// waitForRights asks the leader for the rights of a caller. If wait is true, it tries for Config.HoldFor.
+// waitForRights asks the leader for the rights of a caller. If wait is true, it retries for up to
+// Config.HoldFor.
 func (s *Server) waitForRights(ctx context.Context, wait bool) (access.Rights, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.HoldFor)
 	defer cancel()
-	defer context.AfterFunc(s.ending, cancel)()
-	for pause := firstWait; ctx.Err() == nil; pause = min(2*pause, lastWait) {
+	defer context.AfterFunc(s.stopping, cancel)()
+	for pause := minRetryDelay; ctx.Err() == nil; pause = min(2*pause, maxRetryDelay) {
 		rights, err := s.queryRights(ctx)
 		switch {
 		case err == nil, errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrClear), errors.Is(err, errLeaderBusy):
 			return rights, err
 		case !wait:
-			return rights, noLeader("this node has no vote, so it has no copy of the state, and it cannot reach a leader; ask a node that votes")
+			return rights, noLeaderProblem("this node has no vote, so it has no copy of the state, and it cannot reach a leader; ask a node that votes")
 		}
 		select {
 		case <-time.After(pause/2 + rand.N(pause)):
 		case <-ctx.Done():
 		}
 	}
-	if s.ending.Err() != nil {
-		return access.Rights{}, noLeader("this node is stopping: ask another")
+	if s.stopping.Err() != nil {
+		return access.Rights{}, noLeaderProblem("this node is stopping: ask another")
 	}
 	metrics.LimitLeaderWait.Reached()
-	return access.Rights{}, noLeader(fmt.Sprintf("the cluster has no leader at the moment, or this node cannot reach it (waited %v)", s.cfg.HoldFor))
+	return access.Rights{}, noLeaderProblem(fmt.Sprintf("the cluster has no leader at the moment, or this node cannot reach it (waited %v)", s.cfg.HoldFor))
 }
 
-// queryRights is rightsNow for at most maxRightsQueries callers at once.
+// queryRights calls rightsFromLeader, for at most maxRightsQueries callers at once.
 func (s *Server) queryRights(ctx context.Context) (access.Rights, error) {
-	release, err := acquire(ctx, s.capacity.rightsQueries)
+	release, err := acquireSlot(ctx, s.capacity.rightsQueries)
 	if err != nil {
 		return access.Rights{}, err
 	}
 	defer release()
-	return s.rightsNow(ctx)
+	return s.rightsFromLeader(ctx)
 }
 
-// leaderOnlyMetrics is the node's page of metrics for a caller whose rights cannot be checked without a leader.
-// The alert about a missing leader needs this one series, and /v1/health tells everybody the same.
-func (s *Server) leaderOnlyMetrics(r *http.Request) *keptAnswer {
+// leaderOnlyMetrics returns a metrics page that only says whether a leader is known. It is for a caller
+// whose rights cannot be checked without a leader. The alert about a missing leader needs this series,
+// and /v1/health gives the same information to everyone.
+func (s *Server) leaderOnlyMetrics(r *http.Request) *bufferedAnswer {
 	leader, _ := s.cfg.Cluster.Leader()
 	scraped := Scraped{Accept: r.Header.Get("Accept")}
-	page := scraped.page(func(w *metrics.Writer) { w.Flag(metrics.LeaderKnown, leader != "") })
-	return &keptAnswer{status: http.StatusOK, header: http.Header{"Content-Type": {page.ContentType}}, body: page.Body}
+	page := scraped.renderPage(func(w *metrics.Writer) { w.Flag(metrics.LeaderKnown, leader != "") })
+	return &bufferedAnswer{status: http.StatusOK, header: http.Header{"Content-Type": {page.ContentType}}, body: page.Body}
 }
 
-// refuse answers a request that was not admitted with a problem.
-func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *Problem) {
-	answer := &keptAnswer{header: make(http.Header)}
+// refuseUnadmitted answers a request that was not admitted with a problem.
+func (s *Server) refuseUnadmitted(w http.ResponseWriter, r *http.Request, p *Problem) {
+	answer := &bufferedAnswer{header: make(http.Header)}
 	writeProblem(answer, p)
 	s.answerUnadmitted(w, r, answer)
 }
@@ -163,7 +165,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *Problem) {
 // answerUnadmitted answers a request whose body has not been read. It does not wait for the body before it answers.
 // Afterwards it discards the body for a short time, because a client that is still sending would otherwise
 // get a broken connection instead of the answer.
-func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer *keptAnswer) {
+func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer *bufferedAnswer) {
 	maps.Copy(w.Header(), answer.header)
 	s.setCommonHeaders(w.Header())
 	w.Header().Set("Content-Length", strconv.Itoa(len(answer.body)))
@@ -181,62 +183,62 @@ func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer
 	}
 }
 
-// Limits of wrong credentials.
+// Rate limits for wrong credentials.
 const (
-	maxFailures    = 10 // of one address at once; then one in failureTime
-	failureTime    = time.Second
-	maxFailureFrom = 10_000 // addresses that are remembered; all others count as one
+	maxFailures         = 10 // burst for one address; after that, one per failureInterval
+	failureInterval     = time.Second
+	maxFailureAddresses = 10_000 // addresses that are tracked; all others share one limit
 )
 
-// failures counts wrong credentials by address. The zero value is ready.
-type failures struct {
+// failureLimiter limits the rate of wrong credentials for each address. The zero value is ready to use.
+type failureLimiter struct {
 	mu sync.Mutex
-	// paid has, for each address, the time at which all of its failures are forgotten.
-	paid map[netip.Prefix]time.Time
+	// clearsAt holds, for each address, the time at which all of its failures are forgotten.
+	clearsAt map[netip.Prefix]time.Time
 }
 
-// allow counts a failure, and reports whether there were not too many before.
-func (f *failures) allow(from netip.Addr, now time.Time) bool {
+// allowFailure counts a failure and reports whether the address is still within its limit.
+func (f *failureLimiter) allowFailure(from netip.Addr, now time.Time) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.paid == nil {
-		f.paid = make(map[netip.Prefix]time.Time)
+	if f.clearsAt == nil {
+		f.clearsAt = make(map[netip.Prefix]time.Time)
 	}
-	who := sourceOf(from)
-	if _, known := f.paid[who]; !known && len(f.paid) >= maxFailureFrom {
-		for other, at := range f.paid {
+	who := clientPrefixOf(from)
+	if _, known := f.clearsAt[who]; !known && len(f.clearsAt) >= maxFailureAddresses {
+		for other, at := range f.clearsAt {
 			if !at.After(now) {
-				delete(f.paid, other)
+				delete(f.clearsAt, other)
 			}
 		}
-		if len(f.paid) >= maxFailureFrom {
+		if len(f.clearsAt) >= maxFailureAddresses {
 			who = netip.Prefix{}
 		}
 	}
-	at := f.paid[who]
+	at := f.clearsAt[who]
 	if at.Before(now) {
 		at = now
 	}
-	if at.Sub(now) > (maxFailures-1)*failureTime {
+	if at.Sub(now) > (maxFailures-1)*failureInterval {
 		return false
 	}
-	f.paid[who] = at.Add(failureTime)
+	f.clearsAt[who] = at.Add(failureInterval)
 	return true
 }
 
-// maxStrangers is how many addresses a node remembers that use an open API without a credential. The one
-// that was seen longest ago gives way.
-const maxStrangers = 64
+// maxUnauthenticatedClients is how many addresses an unauthenticatedClients list holds. When the list is
+// full, the least recently seen address is dropped.
+const maxUnauthenticatedClients = 64
 
-// strangers are the other machines whose requests would need a credential if the API were closed. Whoever
-// wants to close it sees from them what that would end.
-type strangers struct {
+// unauthenticatedClients lists the other machines whose requests would need a credential if the API were
+// closed. It shows an operator which clients would break if they closed the API.
+type unauthenticatedClients struct {
 	mu   sync.Mutex
 	seen map[netip.Addr]Stranger
 }
 
-// note remembers a request, unless its caller would also be let in by a closed API.
-func (s *strangers) note(r *http.Request, c access.Caller) {
+// recordRequest records the caller of a request, unless a closed API would also admit that caller.
+func (s *unauthenticatedClients) recordRequest(r *http.Request, c access.Caller) {
 	if c.Root || c.Account != "" || !c.Address.IsValid() {
 		return
 	}
@@ -250,14 +252,14 @@ func (s *strangers) note(r *http.Request, c access.Caller) {
 	if r.Method != http.MethodGet {
 		one.Changed = r.Method + " " + r.URL.Path
 	}
-	if _, known := s.seen[c.Address]; !known && len(s.seen) >= maxStrangers {
-		delete(s.seen, s.list()[0].addr())
+	if _, known := s.seen[c.Address]; !known && len(s.seen) >= maxUnauthenticatedClients {
+		delete(s.seen, s.sortedByLastSeen()[0].addr())
 	}
 	s.seen[c.Address] = one
 }
 
-// list returns them, the one seen first at the beginning.
-func (s *strangers) list() []Stranger {
+// sortedByLastSeen returns the clients, least recently seen first. The caller holds s.mu.
+func (s *unauthenticatedClients) sortedByLastSeen() []Stranger {
 	all := make([]Stranger, 0, len(s.seen))
 	for _, one := range s.seen {
 		all = append(all, one)
@@ -266,10 +268,10 @@ func (s *strangers) list() []Stranger {
 	return all
 }
 
-func (s *strangers) all() []Stranger {
+func (s *unauthenticatedClients) snapshot() []Stranger {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.list()
+	return s.sortedByLastSeen()
 }
 
 func (s Stranger) addr() netip.Addr {

@@ -13,10 +13,10 @@ import (
 
 // TestFailuresAreForgotten: ten at once, then one in a second; and a network of IPv6 counts as one address.
 func TestFailuresAreForgotten(t *testing.T) {
-	var f failures
+	var f failureLimiter
 	now := time.Now()
 	count := func(from string, at time.Duration) (n int) {
-		for f.allow(netip.MustParseAddr(from), now.Add(at)) {
+		for f.allowFailure(netip.MustParseAddr(from), now.Add(at)) {
 			n++
 		}
 		return n
@@ -37,25 +37,25 @@ func TestFailuresAreForgotten(t *testing.T) {
 
 // TestAddressesOfFailuresAreBounded: beyond the limit all others count as one address, until some are forgotten.
 func TestAddressesOfFailuresAreBounded(t *testing.T) {
-	var f failures
+	var f failureLimiter
 	now := time.Now()
 	addr := netip.MustParseAddr("10.0.0.0")
-	for range maxFailureFrom {
-		f.allow(addr, now)
+	for range maxFailureAddresses {
+		f.allowFailure(addr, now)
 		addr = addr.Next()
 	}
 	refused := 0
 	for range 2 * maxFailures {
-		if !f.allow(addr, now) {
+		if !f.allowFailure(addr, now) {
 			refused++
 		}
 		addr = addr.Next()
 	}
-	if refused != maxFailures || len(f.paid) != maxFailureFrom+1 {
-		t.Errorf("%d refused, %d remembered", refused, len(f.paid))
+	if refused != maxFailures || len(f.clearsAt) != maxFailureAddresses+1 {
+		t.Errorf("%d refused, %d remembered", refused, len(f.clearsAt))
 	}
-	if later := now.Add(time.Hour); !f.allow(addr, later) || len(f.paid) != 1 {
-		t.Errorf("%d remembered an hour later", len(f.paid))
+	if later := now.Add(time.Hour); !f.allowFailure(addr, later) || len(f.clearsAt) != 1 {
+		t.Errorf("%d remembered an hour later", len(f.clearsAt))
 	}
 }
 
@@ -63,25 +63,25 @@ func TestAddressesOfFailuresAreBounded(t *testing.T) {
 // changed last.
 func TestStrangers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var s strangers
+		var s unauthenticatedClients
 		read, write := httptest.NewRequest("GET", "/v1/status", nil), httptest.NewRequest("PUT", "/v1/trees/shop", nil)
 		from := func(i int) access.Caller {
 			return access.Caller{Address: netip.MustParseAddr(fmt.Sprint("10.0.0.", i))}
 		}
-		s.note(read, access.Caller{Address: from(1).Address, Root: true})
-		s.note(read, access.Caller{Address: from(1).Address, Account: "ann"})
-		if len(s.all()) != 0 {
-			t.Errorf("accounts of this machine are strangers: %+v", s.all())
+		s.recordRequest(read, access.Caller{Address: from(1).Address, Root: true})
+		s.recordRequest(read, access.Caller{Address: from(1).Address, Account: "ann"})
+		if len(s.snapshot()) != 0 {
+			t.Errorf("accounts of this machine are strangers: %+v", s.snapshot())
 		}
-		for i := range maxStrangers {
-			s.note(write, from(i))
+		for i := range maxUnauthenticatedClients {
+			s.recordRequest(write, from(i))
 			time.Sleep(time.Second)
 		}
-		s.note(read, from(0))
+		s.recordRequest(read, from(0))
 		time.Sleep(time.Second)
-		s.note(read, from(maxStrangers))
-		all := s.all()
-		if len(all) != maxStrangers || all[0].From != "10.0.0.2" {
+		s.recordRequest(read, from(maxUnauthenticatedClients))
+		all := s.snapshot()
+		if len(all) != maxUnauthenticatedClients || all[0].From != "10.0.0.2" {
 			t.Errorf("%d are remembered, first %+v", len(all), all[0])
 		}
 		if last := all[len(all)-2]; last.From != "10.0.0.0" || last.Changed != "PUT /v1/trees/shop" {

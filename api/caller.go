@@ -16,35 +16,39 @@ import (
 	"github.com/selfware/selfware/api/peer"
 )
 
-// This file finds out who sends a request. The node that the caller has reached knows it, and tells
-// the node that answers (headerCaller). Nobody looks before it matters.
+// This file finds out who sent a request. The node that the client connected to identifies the caller,
+// and passes the result to the node that answers in headerCaller. The lookup is done only when it is
+// needed.
 
-// peerKey is for the account at the other end of a connection, which is looked up once.
+// peerKey is the context key for a function that returns the user id at the other end of a connection.
+// The id is looked up once.
 type peerKey struct{}
 
-func withPeer(ctx context.Context, c net.Conn) context.Context {
+func withPeerUID(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, peerKey{}, sync.OnceValues(func() (int, error) { return peer.UID(c) }))
 }
 
-// callerKey is for the function that finds out who sent a request.
+// callerKey is the context key for the function that identifies the caller of a request.
 type callerKey struct{}
 
-// fromClient prepares a request for callerOf.
-func fromClient(r *http.Request) *http.Request {
-	return withCaller(r, sync.OnceValue(func() access.Caller { return identify(r) }))
+// withClientCaller returns a request for which callerOf identifies the client on the connection.
+func withClientCaller(r *http.Request) *http.Request {
+	return withCaller(r, sync.OnceValue(func() access.Caller { return identifyCaller(r) }))
 }
 
-// fromNode is fromClient for a request that a node forwards.
-func fromNode(r *http.Request) *http.Request {
+// withForwardedCaller returns a request for which callerOf returns the caller that the forwarding node
+// has named.
+func withForwardedCaller(r *http.Request) *http.Request {
 	return withCaller(r, func() (c access.Caller) {
 		if json.Unmarshal([]byte(r.Header.Get(headerCaller)), &c) != nil {
-			return access.Caller{} // nobody
+			return access.Caller{} // a caller without rights
 		}
 		return c
 	})
 }
 
-// ByNode marks a request that a node sends over the cluster port for itself, not for somebody else.
+// ByNode marks a request that a node sends over the cluster port on its own behalf, not on behalf of a
+// client.
 func ByNode(r *http.Request) { r.Header.Set(headerCaller, `{"root":true}`) }
 
 func withCaller(r *http.Request, who func() access.Caller) *http.Request {
@@ -58,7 +62,7 @@ func callerOf(ctx context.Context) access.Caller {
 	return access.Caller{}
 }
 
-func identify(r *http.Request) access.Caller {
+func identifyCaller(r *http.Request) access.Caller {
 	var c access.Caller
 	if at, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
 		c.Address = at.Addr().Unmap().WithZone("")
@@ -70,9 +74,9 @@ func identify(r *http.Request) access.Caller {
 		switch {
 		case !here:
 		case uid == 0, uid == os.Getuid():
-			c.Account, c.Root = loggedIn(r, uid), true
+			c.Account, c.Root = loginAccount(r, uid), true
 		default:
-			c.Account, c.Root = account(uid), overSocket(r)
+			c.Account, c.Root = accountName(uid), isOverUnixSocket(r)
 		}
 	}
 	for _, name := range []string{"Forwarded", "X-Forwarded-For", "Via"} {
@@ -85,24 +89,26 @@ func identify(r *http.Request) access.Caller {
 	return c
 }
 
-// loggedIn names the person behind a user id, as after sudo; empty if there is no other one.
-func loggedIn(r *http.Request, uid int) string {
+// loginAccount returns the account that the client process originally logged in with, for example before
+// sudo. It returns "" if that account is unknown or is uid itself.
+func loginAccount(r *http.Request, uid int) string {
 	if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
 		if login, ok := peer.LoginUID(conn); ok && login != uid {
-			return account(login)
+			return accountName(login)
 		}
 	}
 	return ""
 }
 
-// overSocket: the mode of the node's sockets says who may use them.
-func overSocket(r *http.Request) bool {
+// isOverUnixSocket reports whether a request arrived on a unix socket. The file mode of the socket
+// controls who may use it.
+func isOverUnixSocket(r *http.Request) bool {
 	addr, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
 	return ok && addr.Network() == "unix"
 }
 
-// account returns the name of an account of this machine, or its number if it has none.
-func account(uid int) string {
+// accountName returns the name of a local account, or its user id if it has no name.
+func accountName(uid int) string {
 	id := strconv.Itoa(uid)
 	if u, err := user.LookupId(id); err == nil {
 		return u.Username

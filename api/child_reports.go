@@ -25,8 +25,8 @@ type Says struct {
 	NotReady string `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
 	// NotEnforced says which of its limits its node does not enforce, and why.
 	NotEnforced string `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
-	// Health is the last result of its liveness check, or Unhealthy for a function that should
-	// have returned; absent if there is neither.
+	// Health is the last result of its liveness check, or Unhealthy for a function that was told to stop
+	// and has not returned. Otherwise it is absent.
 	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was told to end and does not return is Unhealthy too"`
 	Severity string `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Of Unhealthy"`
 	Reason   string `json:"reason,omitempty" doc:"Why it is not Healthy"`
@@ -34,11 +34,11 @@ type Says struct {
 	Hooks string `json:"hooks,omitempty" doc:"Which hook runs, and why the last reload has failed"`
 }
 
-func (s *Server) saysRoutes() {
-	route := get("says", "/v1/says", "children", "Status texts and health of workers, from the node where they run")
+func (s *Server) addChildReportRoutes() {
+	route := newGetOperation("says", "/v1/says", "children", "Status texts and health of workers, from the node where they run")
 	route.Description = "Of one worker, or of all on a node that report a status or have a liveness check. " +
 		"Empty if it does not run, or reports nothing. This is not replicated: if the node cannot be reached, the answer is an error."
-	add(s, read, access.View, route, s.says)
+	addRoute(s, read, access.View, route, s.getChildReports)
 }
 
 type saysInput struct {
@@ -47,32 +47,32 @@ type saysInput struct {
 	Node string `query:"node" maxLength:"256" doc:"Node to ask, by name or id; where the worker runs if absent"`
 }
 
-func (s *Server) says(ctx context.Context, in *saysInput) (*answer[[]Says], error) {
-	if !visitOf(ctx).here {
-		if err := s.fresh(ctx, in.Asked); err != nil {
+func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]Says], error) {
+	if !requestInfoOf(ctx).here {
+		if err := s.ensureFresh(ctx, in.Asked); err != nil {
 			return nil, err
 		}
-		n, err := s.speaker(in.Path, in.Node)
+		n, err := s.findReportingNode(in.Path, in.Node)
 		switch {
 		case err != nil:
 			return nil, err
 		case n == nil:
-			return &answer[[]Says]{s.index(), []Says{}}, nil
+			return &answer[[]Says]{s.replicaIndex(), []Says{}}, nil
 		case n.ID != s.cfg.Self.ID:
-			return nil, elsewhereOn(ctx, "the child", n)
+			return nil, redirectToNode(ctx, "the child", n)
 		}
 	}
 	list := []Says{}
 	for _, p := range s.cfg.Live() {
 		r := childreport.FromProcess(p)
-		if (in.Path == "" || r.Path == in.Path) && in.shows(r.Path) && r.HasText() {
+		if (in.Path == "" || r.Path == in.Path) && in.mayShow(r.Path) && r.HasText() {
 			list = append(list, saysOf(r, s.cfg.Self.Name))
 		}
 	}
-	return &answer[[]Says]{s.index(), list}, nil
+	return &answer[[]Says]{s.replicaIndex(), list}, nil
 }
 
-// saysOf returns a report in the form of the API.
+// saysOf converts a child's report to the type that the API returns.
 func saysOf(r childreport.Report, node string) Says {
 	return Says{
 		Path: r.Path, Node: node, PID: r.PID, Status: r.Status, NotReady: r.NotReady, NotEnforced: r.NotEnforced,
@@ -80,16 +80,16 @@ func saysOf(r childreport.Report, node string) Says {
 	}
 }
 
-// speaker returns the node to ask: the one given, or that of the worker; nil if the worker does
-// not run.
-func (s *Server) speaker(path, asked string) (n *fsm.Node, err error) {
-	s.picture(func(p *picture) {
-		key := asked
+// findReportingNode returns the node to ask for reports: the requested node, or else the node that runs
+// the worker at path. It returns nil if the worker is not running.
+func (s *Server) findReportingNode(path, requestedNode string) (n *fsm.Node, err error) {
+	s.readState(func(p *stateReader) {
+		key := requestedNode
 		switch {
 		case path != "":
-			t, st, fault := p.find(path)
+			t, st, fault := p.findChild(path)
 			if err = fault; err == nil && st.Supervisor {
-				err = badRequest("%s is a supervisor, and reports nothing; name one of its workers: %s", path, workersOf(t, path))
+				err = badRequest("%s is a supervisor, and reports nothing; name one of its workers: %s", path, formatFirstWorkers(t, path))
 			}
 			if err != nil {
 				return
@@ -105,7 +105,7 @@ func (s *Server) speaker(path, asked string) (n *fsm.Node, err error) {
 			return
 		}
 		if n, err = p.v.Node(key); err != nil {
-			err = notFound("there is no node %q", asked)
+			err = notFound("there is no node %q", requestedNode)
 			return
 		}
 		if n.State != fsm.NodeAlive {

@@ -14,8 +14,9 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// pageExplained is for how many rows of a page placement is asked why they wait.
-const pageExplained = 5
+// maxExplainedPerPage limits the rows of a page for which placement is run to explain why the child
+// waits.
+const maxExplainedPerPage = 5
 
 // ChildQuery selects a page of children.
 type ChildQuery struct {
@@ -35,7 +36,8 @@ type ChildPage struct {
 	Of    *ChildRow  `json:"of,omitempty" doc:"The row of the path that was asked for"`
 }
 
-// ChildRow is a child with its figures. Those of a supervisor are sums of all below it.
+// ChildRow is a child with its counts and resource usage. For a supervisor they are summed over all
+// children below it.
 type ChildRow struct {
 	Child       ChildStatus   `json:"child"`
 	Severity    view.Severity `json:"severity,omitempty" enum:"act,watch" doc:"Of the worst problem of it, or below it"`
@@ -54,21 +56,22 @@ type childrenInput struct {
 	ChildQuery
 }
 
-func (s *Server) childrenRoute() {
-	add(s, read, access.View, get("children", "/v1/children", "trees", "A sorted and filtered page of children, with what they use"), s.getChildren)
+func (s *Server) addChildrenRoute() {
+	addRoute(s, read, access.View, newGetOperation("children", "/v1/children", "trees", "A sorted and filtered page of children, with what they use"), s.getChildren)
 }
 
 func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ChildPage], error) {
-	if err := s.fresh(ctx, in.Asked); err != nil {
+	if err := s.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
 	l := childList{q: in.ChildQuery, words: strings.Fields(strings.ToLower(in.Filter)), usage: pageSource{s}.Usage(ctx, true)}
-	l.worst = worstByPath(s.overview(in.tree, s.Usage(ctx, false, nodeWait)).Problems)
-	return answerFrom(s, in.Asked, l.page)
+	l.worst = worstSeverityByPath(s.cachedOverview(in.tree, s.Usage(ctx, false, otherNodeTimeout)).Problems)
+	return answerFromState(s, in.Asked, l.buildPage)
 }
 
-// worstByPath marks what problems are about, and the supervisors above. The worst come first.
-func worstByPath(problems []view.Problem) map[string]view.Severity {
+// worstSeverityByPath returns the worst severity for each path that has a problem, and for the
+// supervisors above it. problems must be sorted worst first.
+func worstSeverityByPath(problems []view.Problem) map[string]view.Severity {
 	worst := make(map[string]view.Severity)
 	for _, q := range problems {
 		for _, path := range append([]string{q.Path, q.Culprit}, q.Affects...) {
@@ -80,9 +83,10 @@ func worstByPath(problems []view.Problem) map[string]view.Severity {
 	return worst
 }
 
-// childList computes one number for each child, and puts only those of the page into words.
+// childList builds one page of children. It computes only a sort weight for each child, and builds full
+// rows just for the children on the page.
 type childList struct {
-	*picture
+	*stateReader
 	q        ChildQuery
 	words    []string
 	usage    map[string]usage.Sample
@@ -90,8 +94,8 @@ type childList struct {
 	restarts map[string]int
 }
 
-func (l *childList) page(p *picture) (ChildPage, error) {
-	l.picture, l.restarts, p.explained = p, p.restartsOfTheHour(), maxExplained-pageExplained
+func (l *childList) buildPage(p *stateReader) (ChildPage, error) {
+	l.stateReader, l.restarts, p.explained = p, p.countRestartsInLastHour(), maxExplained-maxExplainedPerPage
 	page := ChildPage{Rows: []ChildRow{}}
 	if l.q.Node != "" {
 		n, err := p.v.Node(l.q.Node)
@@ -102,23 +106,23 @@ func (l *childList) page(p *picture) (ChildPage, error) {
 	}
 	tops := p.treeNames()
 	if l.q.Path != "" {
-		t, _, err := p.find(l.q.Path)
+		t, _, err := p.findChild(l.q.Path)
 		if err != nil {
 			return page, err
 		}
 		c, _ := t.Find(l.q.Path)
-		tops, page.Of = []string{l.q.Path}, new(l.row(c))
+		tops, page.Of = []string{l.q.Path}, new(l.buildRow(c))
 	}
-	all := l.sorted(tops)
+	all := l.sortedMatches(tops)
 	page.Total, all = len(all), all[min(l.q.Offset, len(all)):]
 	for _, c := range all[:min(l.q.Limit, len(all))] {
-		page.Rows = append(page.Rows, l.row(c))
+		page.Rows = append(page.Rows, l.buildRow(c))
 	}
 	return page, nil
 }
 
-func (p *picture) restartsOfTheHour() map[string]int {
-	count, all, from := make(map[string]int), p.v.StoredRecords(), p.wall(max(p.now, p.v.Clock())).Add(-time.Hour).UnixMilli()
+func (p *stateReader) countRestartsInLastHour() map[string]int {
+	count, all, from := make(map[string]int), p.v.StoredRecords(), p.wallTime(max(p.now, p.v.Clock())).Add(-time.Hour).UnixMilli()
 	for i := len(all) - 1; i >= 0 && all[i].Wall >= from; i-- {
 		if d := all[i].Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
 			count[d.Path]++
@@ -127,8 +131,9 @@ func (p *picture) restartsOfTheHour() map[string]int {
 	return count
 }
 
-// sorted lists what matches below some paths. Most children have no weight, and need no sorting.
-func (l *childList) sorted(tops []string) []supervisor.Inspected {
+// sortedMatches returns the matching children at or below the given paths, in sort order. Most children
+// have the weight 0, and need no sorting.
+func (l *childList) sortedMatches(rootPaths []string) []supervisor.Inspected {
 	type weighed struct {
 		child  supervisor.Inspected
 		weight float64
@@ -136,14 +141,14 @@ func (l *childList) sorted(tops []string) []supervisor.Inspected {
 	}
 	var first []weighed
 	var rest []supervisor.Inspected
-	for _, path := range tops {
+	for _, path := range rootPaths {
 		t := l.v.Tree(tree.TreeName(path))
 		top, _ := t.Find(path)
 		for c := range top.All() {
-			if !l.matches(t, c) {
+			if !l.matchesQuery(t, c) {
 				continue
 			}
-			if w := l.weight(c); w > 0 {
+			if w := l.sortWeight(c); w > 0 {
 				first = append(first, weighed{c, w, len(first)})
 			} else {
 				rest = append(rest, c)
@@ -158,7 +163,7 @@ func (l *childList) sorted(tops []string) []supervisor.Inspected {
 	return append(all, rest...)
 }
 
-func (l *childList) matches(t *supervisor.Tree, c supervisor.Inspected) bool {
+func (l *childList) matchesQuery(t *supervisor.Tree, c supervisor.Inspected) bool {
 	if c.Worker() == l.q.Supervisors || l.q.Node != "" && l.v.Where()[c.Path()] != l.q.Node {
 		return false
 	}
@@ -169,24 +174,24 @@ func (l *childList) matches(t *supervisor.Tree, c supervisor.Inspected) bool {
 	if st.Phase != tree.PhaseRunning {
 		st, _ = t.Child(c.Path())
 	}
-	path, node := strings.ToLower(c.Path()), strings.ToLower(l.names.of(st.Node))
+	path, node := strings.ToLower(c.Path()), strings.ToLower(l.names.nameOf(st.Node))
 	return !slices.ContainsFunc(l.words, func(word string) bool {
 		return !strings.Contains(path, word) && !strings.Contains(node, word) && !strings.Contains(string(st.Phase), word)
 	})
 }
 
-func (l *childList) weight(c supervisor.Inspected) float64 {
+func (l *childList) sortWeight(c supervisor.Inspected) float64 {
 	switch l.q.Sort {
 	case "tree":
 		return 0
 	case "cpu":
-		return l.sum(c).cpu
+		return l.subtreeTotals(c).cpu
 	case "memory":
-		return float64(l.sum(c).memory)
+		return float64(l.subtreeTotals(c).memory)
 	case "restarts":
-		return float64(l.sum(c).restarts)
+		return float64(l.subtreeTotals(c).restarts)
 	case "newest":
-		return float64(l.sum(c).changed)
+		return float64(l.subtreeTotals(c).changed)
 	}
 	switch severity := l.worst[c.Path()]; {
 	case severity == view.Act, c.Phase() == tree.PhaseFailed:
@@ -199,21 +204,21 @@ func (l *childList) weight(c supervisor.Inspected) float64 {
 	return 0
 }
 
-type childSum struct {
+type childTotals struct {
 	running, wanted, restarts int
 	cpu                       float64
 	memory, limit             int64
 	changed                   time.Duration
 }
 
-func (l *childList) sum(c supervisor.Inspected) (sum childSum) {
-	l.addUp(c, &sum)
+func (l *childList) subtreeTotals(c supervisor.Inspected) (sum childTotals) {
+	l.addToTotals(c, &sum)
 	return sum
 }
 
-func (l *childList) addUp(c supervisor.Inspected, sum *childSum) {
+func (l *childList) addToTotals(c supervisor.Inspected, sum *childTotals) {
 	for i := range c.Len() {
-		l.addUp(c.Child(i), sum)
+		l.addToTotals(c.Child(i), sum)
 	}
 	sum.restarts, sum.changed = sum.restarts+l.restarts[c.Path()], max(sum.changed, c.Since())
 	if c.Wanted() {
@@ -230,10 +235,10 @@ func (l *childList) addUp(c supervisor.Inspected, sum *childSum) {
 	}
 }
 
-func (l *childList) row(c supervisor.Inspected) ChildRow {
-	t, st, _ := l.find(c.Path())
-	sum := l.sum(c)
-	row := ChildRow{Child: l.child(st), Severity: l.worst[st.Path], Running: sum.running, Wanted: sum.wanted, CPU: sum.cpu, Memory: sum.memory, Restarts: sum.restarts}
+func (l *childList) buildRow(c supervisor.Inspected) ChildRow {
+	t, st, _ := l.findChild(c.Path())
+	sum := l.subtreeTotals(c)
+	row := ChildRow{Child: l.childStatus(st), Severity: l.worst[st.Path], Running: sum.running, Wanted: sum.wanted, CPU: sum.cpu, Memory: sum.memory, Restarts: sum.restarts}
 	switch {
 	case c.Worker():
 		row.MemoryLimit = sum.limit

@@ -20,7 +20,8 @@ import (
 
 // Cluster is the part of package cluster that the API uses; *cluster.Node implements it.
 type Cluster interface {
-	// Machine is this node's replica; the channel of Watch is closed at its next change.
+	// Machine returns this node's replica. Watch returns a channel that is closed when the replica next
+	// changes.
 	Machine() *fsm.Machine
 	Watch() <-chan struct{}
 	// Leader returns the leader, as far as this node knows. Leads is true if this node leads
@@ -36,8 +37,8 @@ type Cluster interface {
 	SaveSnapshot(ctx context.Context) ([]byte, error)
 	RestoreSnapshot(ctx context.Context, data []byte) error
 
-	// HTTP is the listener for requests that other nodes forward, DialHTTP the way to forward
-	// them. Both ends have proven that they belong to this cluster.
+	// HTTP returns the listener for requests that other nodes forward, and DialHTTP connects to that
+	// listener on another node. Both ends have proven that they belong to this cluster.
 	HTTP() net.Listener
 	DialHTTP(ctx context.Context, node, addr string) (net.Conn, error)
 }
@@ -51,7 +52,7 @@ type LogReader interface {
 type RaftServer struct {
 	ID, Address string
 	Voter       bool
-	// Progress is how far it has copied the log; nil if this node does not know.
+	// Progress is how much of the log the server has copied, or nil if this node does not know.
 	Progress *cluster.Progress
 }
 
@@ -59,58 +60,64 @@ type RaftServer struct {
 type Config struct {
 	Cluster Cluster
 	Logs    LogReader
-	// Live lists the processes that this node runs; nil: there are none.
+	// Live lists the processes that this node runs. Nil means that there are none.
 	Live func() []runner.Process
-	// Reload reloads a worker of this node, and says what was done; nil: there is none that can.
+	// Reload reloads a worker on this node and describes what was done. Nil means that no worker can be
+	// reloaded.
 	Reload func(ctx context.Context, path string) (string, error)
 	Monitoring
 	// Relay is nil if this node serves no ports.
 	Relay Relay
-	// Doctor is nil if this node cannot look at its machine.
+	// Doctor is nil if this node cannot check its machine.
 	Doctor *Doctor
 	// Self is this node.
 	Self link.Node
 	// Peers lists raft's configuration as this node knows it. Required.
 	Peers func() []RaftServer
-	// Suspects returns the nodes that gossip does not consider alive: the node id with a word
-	// or two, such as "dead". Nil: none.
+	// Suspects returns the nodes that gossip does not consider alive. It maps the node id to a short
+	// state, such as "dead". Nil means that there are none.
 	Suspects func() map[string]string
-	// LastKnown returns what stale answers show while no leader is known. Nil: the replica.
+	// LastKnown returns the state that stale reads show while no leader is known. If it is nil, they
+	// show the replica.
 	LastKnown func() LastKnown
-	// Now returns the cluster time on the leader. Nil: that of the last entry.
+	// Now returns the cluster time on the leader. If it is nil, the time of the last log entry is used.
 	Now func() time.Duration
-	// Unheard returns the ids of the nodes that this one leads, and does not hear. Nil: none.
+	// Unheard returns the ids of the nodes that this node, as leader, has no contact with. Nil means
+	// that there are none.
 	Unheard func() []string
-	// Ages returns the time since the last entry, and since the last word from a leader. Nil: both are 0.
+	// Ages returns the time since the last log entry, and since the last contact with a leader. If it is
+	// nil, both are 0.
 	Ages func() (entry, leader time.Duration)
-	// SetSecret encrypts the new value of a secret and submits it with a command; *cluster.Node has it.
-	// Nil: this node cannot.
+	// SetSecret encrypts the new value of a secret and submits it with a command; *cluster.Node has such
+	// a method. If it is nil, this node cannot set secrets.
 	SetSecret func(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error)
-	// Levels informs about upgrades of the cluster. Nil: nothing is known about them.
+	// Levels provides information about upgrades of the cluster. It may be nil.
 	Levels Levels
-	// Keys changes the keys of the cluster. Nil: it has none.
+	// Keys changes the keys of the cluster. Nil means that the cluster has no keys.
 	Keys Keys
-	// Workers lets worker nodes in. Nil: none. Worker: this node is one.
+	// Workers enrolls worker nodes; if it is nil, none can join. Worker is true if this node is itself a
+	// worker node.
 	Workers Workers
 	Worker  bool
-	// Differed describes, by node id, the last difference of a replica from the majority's.
-	// Nil: there never was one.
+	// Differed describes, by node id, the last time that a replica differed from the majority. Nil means
+	// that no replica ever differed.
 	Differed func() map[string]string
-	// NoMajority returns an error while no decisions are made because the replicas differ. Nil:
-	// decisions are always made.
+	// NoMajority returns an error while no decisions are made because the replicas differ. Nil means
+	// that this never happens.
 	NoMajority func() error
 	// Version is the version of the program.
 	Version string
 	// Hosts are further names by which browsers and other clients may call this node, besides
 	// IP addresses, localhost and the node's own name.
 	Hosts []string
-	// MoreHosts is asked for a name that is not among them; it may be nil.
+	// MoreHosts returns additional names. It is called when a name is not in Hosts, and may be nil.
 	MoreHosts func() []string
-	// Certificate returns the certificate for clients that encrypt, followed by that of the CA, by which
-	// they know the cluster. Nil, or one that returns nil: such clients are refused. Those that do not
-	// encrypt use the same port.
+	// Certificate returns the certificate for TLS clients, followed by the CA certificate, which
+	// identifies the cluster. If it is nil or returns nil, TLS clients are refused. Clients without TLS
+	// use the same port.
 	Certificate func() *tls.Certificate
-	// HasKeys tells whether this node has keys of its cluster, so that the API may be closed. Nil: no.
+	// HasKeys reports whether this node has the keys of its cluster, in which case the API may be
+	// closed. Nil means false.
 	HasKeys func() bool
 	// HoldFor is how long a request waits for a leader; 0 is 10 s.
 	HoldFor time.Duration
@@ -123,19 +130,19 @@ type Config struct {
 
 // Limits of a Server, besides Config.MaxStreams.
 const (
-	maxRequests = 512       // of administrators at once, without streams; shares.go has the other callers
-	maxBody     = 5 << 20   // of a request, except a snapshot; a tree file has at most 4 MiB
-	maxBodies   = 512 << 20 // of all requests of administrators at once
+	maxRequests = 512       // simultaneous requests of administrators, without streams; see shares.go for other callers
+	maxBody     = 5 << 20   // request body, except for a snapshot; a tree file has at most 4 MiB
+	maxBodies   = 512 << 20 // total of all request bodies of administrators at once
 	maxHeader   = 64 << 10
 	maxConns    = 4096 // per kind of listener
 	maxKey      = 128  // length of an idempotency key
 )
 
-// Times of a Server.
+// Timeouts of a Server.
 const (
 	headerTimeout  = 5 * time.Second
 	bodyTimeout    = 30 * time.Second
-	answerTimeout  = 30 * time.Second // besides HoldFor
+	answerTimeout  = 30 * time.Second // in addition to HoldFor
 	restoreTimeout = 90 * time.Second
 	writeTimeout   = 15 * time.Second // for the client of a stream to read one piece
 	discardTimeout = 5 * time.Second  // for the body of a refused request

@@ -11,15 +11,16 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// maxSparePerWorker limits the spare connections that one worker node passes on. They count towards the
+// maxSparePerWorker limits the spare connections that one worker node proxies. They count towards the
 // 1,024 connections that the cluster port accepts from that node.
 const maxSparePerWorker = 128
 
 // connTable tracks the open connections of one listener, to limit their number and to close them when
 // the server stops.
 //
-// Nobody knows who is behind a new connection, so a full table does not refuse it. It closes a spare
-// connection instead: one that is not serving an admitted request, and that no administrator has used.
+// The caller behind a new connection is still unknown, so a full table does not refuse the connection.
+// It closes a spare connection instead: one that is not serving an admitted request, and that no
+// administrator has used.
 type connTable struct {
 	sparePerSource int // the most spare connections from one address
 
@@ -32,8 +33,8 @@ type connTable struct {
 type connEntry struct {
 	source netip.Prefix
 	state  http.ConnState
-	since  time.Time // of the last change of state
-	needed bool      // it is not spare
+	since  time.Time // when state last changed
+	needed bool      // false for a spare connection
 }
 
 // connTableKey is the context key for the table of a request's connection.
@@ -59,42 +60,43 @@ func (t *connTable) setNeeded(c net.Conn, needed bool) {
 	}
 }
 
-// track is the ConnState hook of an http.Server.
-func (t *connTable) track(c net.Conn, state http.ConnState) {
+// trackState is the ConnState hook of an http.Server.
+func (t *connTable) trackState(c net.Conn, state http.ConnState) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch e := t.open[c]; {
 	case state == http.StateNew:
-		t.add(c)
+		t.addConn(c)
 	case e == nil: // it was dropped
 	case state == http.StateClosed, state == http.StateHijacked:
 		delete(t.open, c)
 	case state == http.StateIdle && t.stopping:
-		t.drop(c)
+		t.dropConn(c)
 	default:
 		e.state, e.since = state, time.Now()
 	}
 }
 
-// add records a new connection, and closes a spare one if there are too many. The table is locked.
-func (t *connTable) add(c net.Conn) {
+// addConn records a new connection, and closes a spare connection if there are too many. The caller
+// holds t.mu.
+func (t *connTable) addConn(c net.Conn) {
 	if t.open == nil {
 		t.open = make(map[net.Conn]*connEntry)
 	}
 	from, _ := netip.ParseAddrPort(c.RemoteAddr().String()) // a unix socket has no address
-	t.open[c] = &connEntry{source: sourceOf(from.Addr().Unmap()), state: http.StateNew, since: time.Now()}
+	t.open[c] = &connEntry{source: clientPrefixOf(from.Addr().Unmap()), state: http.StateNew, since: time.Now()}
 	if len(t.open) <= t.sparePerSource {
 		return
 	}
 	oldest, spares := t.oldestSpare()
 	if len(t.open) > maxConns || spares > t.sparePerSource {
 		metrics.LimitAPIConns.Reached()
-		t.drop(oldest)
+		t.dropConn(oldest)
 	}
 }
 
-// oldestSpare finds the address with the most spare connections. It returns the one of them that has been
-// quiet longest, and their number. The table is locked.
+// oldestSpare finds the address with the most spare connections. It returns the longest idle of these
+// connections, and their number. The caller holds t.mu.
 func (t *connTable) oldestSpare() (oldest net.Conn, spares int) {
 	counts := make(map[netip.Prefix]int)
 	for _, e := range t.open {
@@ -112,8 +114,8 @@ func (t *connTable) oldestSpare() (oldest net.Conn, spares int) {
 	return oldest, spares
 }
 
-// drop closes a connection and forgets it. The table is locked.
-func (t *connTable) drop(c net.Conn) {
+// dropConn closes a connection and removes it from the table. The caller holds t.mu.
+func (t *connTable) dropConn(c net.Conn) {
 	delete(t.open, c)
 	closeSocket(c)
 }
@@ -127,7 +129,7 @@ func (t *connTable) closeIdle() int {
 	t.stopping = true
 	for c, e := range t.open {
 		if e.state == http.StateIdle || e.state == http.StateNew && time.Since(e.since) > firstRequestGrace {
-			t.drop(c)
+			t.dropConn(c)
 		}
 	}
 	return len(t.open)
@@ -138,7 +140,7 @@ func (t *connTable) closeAll() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for c := range t.open {
-		t.drop(c)
+		t.dropConn(c)
 	}
 }
 

@@ -36,12 +36,12 @@
 // port, checks of Host and Origin keep other web sites out (guard.go).
 //
 // Each route names the role that its caller must have. If the cluster's API is closed, each node checks
-// the caller before it reserves anything for a request (admit.go). The node that answers decides by the
-// replicated state (rights.go), and keeps a caller who may use one tree to that tree (scope.go,
-// internal/fields). The node that was asked says who the caller is (caller.go); it has no rights to lend.
-// Streams end when the rights of their caller change. A voter whose replica may be out of date refuses
-// remote callers (rights.go). If the API is open, as in clusters that an early
-// version formed, everybody who reaches the port may do everything.
+// the caller before it reserves anything for a request (admit.go). The node that answers decides from
+// the replicated state (rights.go), and restricts a caller with rights for one tree to that tree
+// (scope.go, internal/fields). A forwarding node passes on the identity of the caller (caller.go), never
+// rights of its own. Streams end when the rights of their caller change. A voter whose replica may be
+// out of date refuses remote callers (rights.go). If the API is open, as in clusters that an early
+// version created, anyone who can reach the port may do everything.
 //
 // # Faults
 //
@@ -58,6 +58,6 @@
 //   - The node stops: streams end, waiting requests get 503, others have 150 ms to finish
 //     (conns.go).
 //
-// The tests use three servers with real sockets and a log without raft. Slow clients, silence
-// and waiting are tested in simulated time.
+// The tests use three servers with real sockets and a log without raft. Slow clients, idle connections
+// and timeouts are tested in simulated time.
 package api

@@ -25,18 +25,18 @@ const (
 	eventBatch    = 256 // events written to a stream at once
 )
 
-func (s *Server) eventRoutes() {
-	add(s, read, access.View, get("events", "/v1/events", "events", "Events after a position, or the latest ones"), s.listEvents)
-	stream := get("follow-events", "/v1/events/stream", "events", "Events after a position, and those to come, as server-sent events")
+func (s *Server) addEventRoutes() {
+	addRoute(s, read, access.View, newGetOperation("events", "/v1/events", "events", "Events after a position, or the latest ones"), s.listEvents)
+	stream := newGetOperation("follow-events", "/v1/events/stream", "events", "Events after a position, and those to come, as server-sent events")
 	stream.Description = "Each event is a message whose id is INDEX.N and whose data is an Event in JSON. " +
 		"A client that connects again with Last-Event-ID misses none and gets none twice. " +
 		"A message of the type problem, with a Problem as its data, ends the stream."
-	stream.Responses = raw("text/event-stream", "Events, until the client ends it or the leader changes")
-	add(s, follow, access.View, stream, s.streamEvents)
+	stream.Responses = rawResponse("text/event-stream", "Events, until the client ends it or the leader changes")
+	addRoute(s, follow, access.View, stream, s.streamEvents)
 }
 
-// cursor is a position in the event stream: after record n of an entry.
-type cursor struct {
+// eventCursor is a position in the event stream: after record n of an entry.
+type eventCursor struct {
 	index uint64
 	n     int
 }
@@ -44,7 +44,7 @@ type cursor struct {
 // wholeEntry as n is the position after all records of an entry.
 const wholeEntry = math.MaxInt32
 
-func (c cursor) String() string {
+func (c eventCursor) String() string {
 	if c.n == wholeEntry {
 		return strconv.FormatUint(c.index, 10)
 	}
@@ -52,9 +52,9 @@ func (c cursor) String() string {
 }
 
 // parseCursor reads "INDEX" (after that entry) and "INDEX.N".
-func parseCursor(text string) (cursor, error) {
+func parseCursor(text string) (eventCursor, error) {
 	index, n, parts := strings.Cut(text, ".")
-	c := cursor{n: wholeEntry}
+	c := eventCursor{n: wholeEntry}
 	var err error
 	if c.index, err = strconv.ParseUint(index, 10, 64); err == nil && parts {
 		var pos uint64
@@ -67,25 +67,26 @@ func parseCursor(text string) (cursor, error) {
 	return c, nil
 }
 
-// records returns the events after a position. The error is a Problem if some of them are no
-// longer kept.
-func (s *Server) records(in Asked, at cursor, limit int) (events []Event, err error) {
-	s.pictureFor(in, func(p *picture) {
+// eventsAfter returns the events after a position. The error is a Problem if some of them are no longer
+// kept.
+func (s *Server) eventsAfter(in Asked, at eventCursor, limit int) (events []Event, err error) {
+	s.readStateFor(in, func(p *stateReader) {
 		records, complete := p.v.Records(at.index, at.n, limit)
 		if !complete {
-			err = gone(p.v, at)
+			err = eventsGoneProblem(p.v, at)
 			return
 		}
 		events = make([]Event, len(records))
 		for i, r := range records {
-			events[i] = p.event(r)
+			events[i] = p.convertEvent(r)
 		}
 	})
 	return events, err
 }
 
-// gone says where the history begins: at the first entry of which all records are kept.
-func gone(v fsm.View, at cursor) *Problem {
+// eventsGoneProblem returns the error for a position whose events are no longer kept. It names the start
+// of the history, which is the first log entry that still has all its records.
+func eventsGoneProblem(v fsm.View, at eventCursor) *Problem {
 	begins := v.Index()
 	if first, _ := v.Records(0, -1, 1); len(first) > 0 {
 		begins = first[0].Index
@@ -104,42 +105,42 @@ type eventsInput struct {
 	Path  string `query:"path" maxLength:"8192" doc:"List only events of this worker, supervisor or tree, and of what is below it"`
 }
 
-func (in *eventsInput) path() string { return cmp.Or(in.Path, in.tree) }
+func (in *eventsInput) filterPath() string { return cmp.Or(in.Path, in.tree) }
 
 func (s *Server) listEvents(ctx context.Context, in *eventsInput) (*answer[[]Event], error) {
-	if err := s.fresh(ctx, in.Asked); err != nil {
+	if err := s.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
-	index := s.index()
+	index := s.replicaIndex()
 	if in.Since == "" {
-		return &answer[[]Event]{index, s.latest(in)}, nil
+		return &answer[[]Event]{index, s.latestEvents(in)}, nil
 	}
 	at, err := parseCursor(in.Since)
 	if err != nil {
 		return nil, err
 	}
 	limit := in.Limit
-	if in.path() != "" {
+	if in.filterPath() != "" {
 		limit = fsm.MaxRecords
 	}
-	events, err := s.records(in.Asked, at, limit)
+	events, err := s.eventsAfter(in.Asked, at, limit)
 	if err != nil {
 		return nil, err
 	}
-	events = slices.DeleteFunc(events, func(e Event) bool { return !e.About(in.path()) })
+	events = slices.DeleteFunc(events, func(e Event) bool { return !e.About(in.filterPath()) })
 	return &answer[[]Event]{index, events[:min(len(events), in.Limit)]}, nil
 }
 
-// latest returns the last events of the stream, or of a path.
-func (s *Server) latest(in *eventsInput) []Event {
+// latestEvents returns the most recent events that match the input, oldest first.
+func (s *Server) latestEvents(in *eventsInput) []Event {
 	events := []Event{}
-	s.pictureFor(in.Asked, func(p *picture) {
+	s.readStateFor(in.Asked, func(p *stateReader) {
 		records, _ := p.v.Records(0, -1, fsm.MaxRecords)
 		for _, r := range slices.Backward(records) {
 			if len(events) == in.Limit {
 				break
 			}
-			if e := p.event(r); e.About(in.path()) {
+			if e := p.convertEvent(r); e.About(in.filterPath()) {
 				events = append(events, e)
 			}
 		}
@@ -148,8 +149,8 @@ func (s *Server) latest(in *eventsInput) []Event {
 	return events
 }
 
-// About reports whether the event is about a path or what is below it. Every event is about the
-// empty path.
+// About reports whether the event concerns a path or anything below it. Every event matches the empty
+// path.
 func (e Event) About(path string) bool {
 	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") ||
 		e.Kind == string(fsm.KindTree) && strings.HasPrefix(e.Sentence, "tree "+path+" ")
@@ -162,10 +163,10 @@ type streamInput struct {
 }
 
 func (s *Server) streamEvents(ctx context.Context, in *streamInput) (*huma.StreamResponse, error) {
-	if err := s.fresh(ctx, in.Asked); err != nil {
+	if err := s.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
-	at := cursor{s.index(), wholeEntry}
+	at := eventCursor{s.replicaIndex(), wholeEntry}
 	for _, text := range []string{in.Since, in.Last} {
 		if text == "" {
 			continue
@@ -175,42 +176,42 @@ func (s *Server) streamEvents(ctx context.Context, in *streamInput) (*huma.Strea
 			return nil, err
 		}
 	}
-	if _, err := s.records(Asked{}, at, 1); err != nil {
+	if _, err := s.eventsAfter(Asked{}, at, 1); err != nil {
 		return nil, err
 	}
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		r, w := humago.Unwrap(hc)
 		w.Header().Set("Content-Type", "text/event-stream")
-		f := &feed{s: s, w: w, rc: http.NewResponseController(w), at: at, stale: in.Stale, path: in.tree}
-		if err := f.run(r.Context()); err != nil {
+		f := &eventStream{s: s, w: w, rc: http.NewResponseController(w), at: at, stale: in.Stale, path: in.tree}
+		if err := f.sendEvents(r.Context()); err != nil {
 			s.log.Debug("an event stream broke off", "why", err)
 		}
 	}}, nil
 }
 
-// feed writes events to one client.
-type feed struct {
+// eventStream writes events to one client.
+type eventStream struct {
 	s     *Server
 	w     http.ResponseWriter
 	rc    *http.ResponseController
-	at    cursor
+	at    eventCursor
 	stale bool
-	path  string // that all events must be about
+	path  string // only events about this path are sent
 }
 
-// run writes the existing events and then each new one, until ctx ends, the client is too slow
+// sendEvents writes the existing events and then each new event, until ctx ends, the client is too slow
 // (writeTimeout), or this node no longer leads.
-func (f *feed) run(ctx context.Context) error {
+func (f *eventStream) sendEvents(ctx context.Context) error {
 	alive, leads := time.NewTicker(KeepAlive), time.NewTicker(time.Second)
 	defer alive.Stop()
 	defer leads.Stop()
 	// First send only the position, so that a client can resume even if it gets no event.
-	if err := f.put("id: " + f.at.String() + "\n\n"); err != nil {
+	if err := f.writeAndFlush("id: " + f.at.String() + "\n\n"); err != nil {
 		return err
 	}
 	for {
 		changed := f.s.cfg.Cluster.Watch() // before reading, so that no change is missed
-		more, err := f.batch()
+		more, err := f.sendBatch()
 		switch {
 		case err != nil:
 			return err
@@ -221,7 +222,7 @@ func (f *feed) run(ctx context.Context) error {
 		case <-changed:
 		case <-leads.C:
 		case <-alive.C:
-			if err := f.put(": alive\n\n"); err != nil {
+			if err := f.writeAndFlush(": alive\n\n"); err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -233,19 +234,19 @@ func (f *feed) run(ctx context.Context) error {
 	}
 }
 
-// batch writes the next events, and returns true if there may be more.
-func (f *feed) batch() (more bool, err error) {
-	events, err := f.s.records(Asked{}, f.at, eventBatch)
+// sendBatch writes the next events, and reports whether there may be more.
+func (f *eventStream) sendBatch() (more bool, err error) {
+	events, err := f.s.eventsAfter(Asked{}, f.at, eventBatch)
 	if err != nil { // the client is so slow that the next events are no longer kept
-		data, _ := json.Marshal(f.s.problem(err))
-		return false, f.last("event: problem\ndata: " + string(data) + "\n\n")
+		data, _ := json.Marshal(f.s.toProblem(err))
+		return false, f.sendFinalMessage("event: problem\ndata: " + string(data) + "\n\n")
 	}
 	if len(events) == 0 {
 		return false, nil
 	}
 	var b strings.Builder
 	for _, ev := range events {
-		f.at = cursor{ev.Index, ev.N}
+		f.at = eventCursor{ev.Index, ev.N}
 		if !ev.About(f.path) {
 			continue
 		}
@@ -255,23 +256,25 @@ func (f *feed) batch() (more bool, err error) {
 		}
 		fmt.Fprintf(&b, "id: %s\ndata: %s\n\n", f.at, data)
 	}
-	if more = len(events) == eventBatch; b.Len() == 0 {
+	more = len(events) == eventBatch
+	if b.Len() == 0 {
 		return more, nil
 	}
-	return more, f.put(b.String())
+	return more, f.writeAndFlush(b.String())
 }
 
-// last writes the last message of the stream.
-func (f *feed) last(text string) error {
-	if err := f.put(text); err != nil {
+// sendFinalMessage writes the last message of the stream. It always returns an error, which ends the
+// stream.
+func (f *eventStream) sendFinalMessage(text string) error {
+	if err := f.writeAndFlush(text); err != nil {
 		return err
 	}
-	return errFeedOver
+	return errClientTooSlow
 }
 
-var errFeedOver = fmt.Errorf("the client was too slow: the next events are no longer kept")
+var errClientTooSlow = fmt.Errorf("the client was too slow: the next events are no longer kept")
 
-func (f *feed) put(text string) error {
+func (f *eventStream) writeAndFlush(text string) error {
 	_ = f.rc.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if _, err := f.w.Write([]byte(text)); err != nil {
 		return err

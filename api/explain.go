@@ -10,17 +10,17 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
-// Explanation tells how long each kind of fault can keep children from running.
+// Explanation describes how much downtime each kind of fault can cause for children.
 type Explanation struct {
 	Profile  string      `json:"profile" enum:"lan,fast,wan"`
 	Children []Explained `json:"children"`
 }
 
-// Explained is one worker. Its gaps are in the order of the faults, which is the same for all
-// workers.
+// Explained is the explanation for one worker. Gaps lists the faults in the same order for all workers.
 type Explained struct {
 	Path      string `json:"path"`
 	Exclusive bool   `json:"exclusive"`
@@ -31,9 +31,8 @@ type Explained struct {
 	Clients []ClientWaits `json:"clients,omitempty"`
 }
 
-// Gap is the longest time for which no process of a child runs because of a fault, as long as a
-// majority of the voters is healthy. The time that the program itself takes to start is not
-// included.
+// Gap is the longest downtime of a child that a fault can cause, as long as a majority of the voters is
+// healthy. It does not include the time that the program itself takes to start.
 type Gap struct {
 	Fault   string        `json:"fault"`
 	Longest time.Duration `json:"longest" doc:"In nanoseconds"`
@@ -41,14 +40,14 @@ type Gap struct {
 	Note    string        `json:"note,omitempty"`
 }
 
-// GapTerm is one summand of a Gap.
+// GapTerm is one of the durations that add up to a Gap.
 type GapTerm struct {
 	Time time.Duration `json:"time" doc:"In nanoseconds; negative where it is taken off"`
 	What string        `json:"what"`
 }
 
-// Explain explains the workers of a tree at and below a path, with the times of a profile. It
-// fails if there is no such profile.
+// Explain computes the downtimes of the workers at and below a path in a tree, using the timings of a
+// profile. It fails if there is no such profile.
 func Explain(profile string, s tree.Spec, under string) (Explanation, error) {
 	e := explainer{under: under, profile: profile, addresses: s.Addresses()}
 	for _, exclusive := range []bool{false, true} {
@@ -57,23 +56,23 @@ func Explain(profile string, s tree.Spec, under string) (Explanation, error) {
 			return Explanation{}, err
 		}
 		for _, g := range gaps {
-			e.gaps[bit(exclusive)] = append(e.gaps[bit(exclusive)], gapOf(g))
+			e.gaps[boolToInt(exclusive)] = append(e.gaps[boolToInt(exclusive)], gapOf(g))
 		}
 	}
 	by := ""
 	if s.Exclusive {
 		by = s.Name
 	}
-	e.children(s.Name, by, s.Strategy, s.Expand().Children)
+	e.explainChildren(s.Name, by, s.Strategy, s.Expand().Children)
 	if len(s.After) > 0 {
 		for i := range e.found {
-			e.found[i].Note = joined(e.found[i].Note, "also stops with what its tree comes after ("+strings.Join(s.After, ", ")+"), and starts after it")
+			e.found[i].Note = textutil.JoinClauses(e.found[i].Note, "also stops with what its tree comes after ("+strings.Join(s.After, ", ")+"), and starts after it")
 		}
 	}
 	return Explanation{Profile: profile, Children: e.found}, nil
 }
 
-func bit(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
@@ -96,23 +95,23 @@ type explainer struct {
 	found          []Explained
 }
 
-// children explains the children of a supervisor. by is the ancestor that makes them exclusive,
-// if any.
-func (e *explainer) children(parent, by string, strategy tree.Strategy, children []tree.ChildSpec) {
-	held := strategy != tree.OneForOne && by == "" && slices.ContainsFunc(children, anyExclusive)
+// explainChildren explains the children of a supervisor. exclusiveBy is the ancestor that makes them
+// exclusive, if any.
+func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.Strategy, children []tree.ChildSpec) {
+	held := strategy != tree.OneForOne && exclusiveBy == "" && slices.ContainsFunc(children, anyExclusive)
 	for _, c := range children {
-		path, own := parent+"/"+c.ID, by
+		path, own := parent+"/"+c.ID, exclusiveBy
 		if own == "" && c.Exclusive {
 			own = path
 		}
 		if c.Supervisor != nil {
-			e.children(path, own, c.Supervisor.Strategy, c.Children)
+			e.explainChildren(path, own, c.Supervisor.Strategy, c.Children)
 			continue
 		}
 		if path != e.under && !strings.HasPrefix(path, e.under+"/") {
 			continue
 		}
-		x := Explained{Path: path, Exclusive: own != "", By: own, Gaps: e.gaps[bit(own != "")]}
+		x := Explained{Path: path, Exclusive: own != "", By: own, Gaps: e.gaps[boolToInt(own != "")]}
 		switch {
 		case c.Job != nil:
 			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"
@@ -138,12 +137,12 @@ type explainInput struct {
 	Path string `query:"path" maxLength:"8192" doc:"Path of a worker, a supervisor or a tree; all trees if empty" example:"shop/web"`
 }
 
-func (s *Server) explain(ctx context.Context, in *explainInput) (*answer[Explanation], error) {
-	return look(ctx, s, in.Asked, func(p *picture) (Explanation, error) {
-		all := Explanation{Profile: profileOf(s.cfg.Self.Profile), Children: []Explained{}}
+func (s *Server) getExplanation(ctx context.Context, in *explainInput) (*answer[Explanation], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (Explanation, error) {
+		all := Explanation{Profile: profileOrDefault(s.cfg.Self.Profile), Children: []Explained{}}
 		names := p.treeNames()
 		if in.Path != "" {
-			if _, _, err := p.find(in.Path); err != nil {
+			if _, _, err := p.findChild(in.Path); err != nil {
 				return all, err
 			}
 			names = []string{tree.TreeName(in.Path)}
@@ -161,23 +160,23 @@ func (s *Server) explain(ctx context.Context, in *explainInput) (*answer[Explana
 		}
 		if slices.ContainsFunc(p.v.Nodes(), func(n *fsm.Node) bool { return n.Worker && n.State != fsm.NodeGone }) {
 			for i := range all.Children {
-				all.Children[i].Note = joined(all.Children[i].Note, decide.WorkerNote(all.Profile))
+				all.Children[i].Note = textutil.JoinClauses(all.Children[i].Note, decide.WorkerNote(all.Profile))
 			}
 		}
 		return all, nil
 	})
 }
 
-// profileOf returns the profile of a node; lan if it has none.
-func profileOf(named string) string {
+// profileOrDefault returns the name of a profile, or "lan" if the name is empty.
+func profileOrDefault(named string) string {
 	if named == "" {
 		return "lan"
 	}
 	return named
 }
 
-// addHooks counts the time limits of a program's hooks. No process of it runs during before_start, so that
-// makes each gap longer.
+// addHooks adds the timeouts of a program's hooks to the explanation. The program is not running during
+// before_start, so that hook makes each downtime longer.
 func (x *Explained) addHooks(p *tree.Program) {
 	if limit := tree.HookTime(p.BeforeStart); limit > 0 {
 		x.Gaps = slices.Clone(x.Gaps)
@@ -187,12 +186,12 @@ func (x *Explained) addHooks(p *tree.Program) {
 				g.Terms = append(slices.Clip(g.Terms), GapTerm{limit, "for before_start of " + x.Path})
 			}
 		}
-		x.Note = joined(x.Note, fmt.Sprintf("with %s for before_start", limit))
+		x.Note = textutil.JoinClauses(x.Note, fmt.Sprintf("with %s for before_start", limit))
 	}
 	if limit := tree.HookTime(p.AfterStart); limit > 0 {
-		x.Note = joined(x.Note, fmt.Sprintf("after_start may take %s more", limit))
+		x.Note = textutil.JoinClauses(x.Note, fmt.Sprintf("after_start may take %s more", limit))
 	}
 	if limit := tree.HookTime(p.BeforeStop) + tree.HookTime(p.AfterStop); limit > 0 {
-		x.Note = joined(x.Note, fmt.Sprintf("a stop may take %s with its hooks", limit+cmp.Or(p.Grace, tree.DefaultGrace)))
+		x.Note = textutil.JoinClauses(x.Note, fmt.Sprintf("a stop may take %s with its hooks", limit+cmp.Or(p.Grace, tree.DefaultGrace)))
 	}
 }

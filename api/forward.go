@@ -19,39 +19,40 @@ import (
 )
 
 const (
-	firstWait       = 10 * time.Millisecond
-	lastWait        = 100 * time.Millisecond
-	leaderCheck     = 50 * time.Millisecond  // how often to check that the leader is still the same
-	leaderCheckSlow = 500 * time.Millisecond // the same, once a stream has begun
-	maxKept         = 64 << 10               // bytes to read of an answer that is not passed on
+	minRetryDelay             = 10 * time.Millisecond
+	maxRetryDelay             = 100 * time.Millisecond
+	leaderCheckInterval       = 50 * time.Millisecond  // how often to check that the leader is still the same
+	streamLeaderCheckInterval = 500 * time.Millisecond // the same, once a stream has begun
+	maxDiscardedBody          = 64 << 10               // bytes to read of an answer that is not passed on
 )
 
-// result is the result of one attempt to serve a request.
-type result struct {
+// attemptResult is the result of one attempt to serve a request.
+type attemptResult struct {
 	done bool // the answer has been written
-	// why is the answer if it is not done. retry: another attempt is safe and may succeed.
-	why   *Problem
-	retry bool
+	// problem is the error to report if done is false. retry is true if another attempt is safe and may
+	// succeed.
+	problem *Problem
+	retry   bool
 }
 
 // serveWithRetries tries a request until it is answered, for at most Config.HoldFor, so that
 // clients do not notice an election. The pauses are random, so that waiting requests do not all
 // come at once.
-func (s *Server) serveWithRetries(w http.ResponseWriter, j *job) {
+func (s *Server) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
 	ctx := j.r.Context()
 	late := time.NewTimer(s.cfg.HoldFor)
 	defer late.Stop()
-	for wait := firstWait; ; wait = min(2*wait, lastWait) {
-		v := s.attempt(w, j)
+	for wait := minRetryDelay; ; wait = min(2*wait, maxRetryDelay) {
+		v := s.attemptRequest(w, j)
 		if v.done {
 			return
 		}
-		v.why = j.rememberUncertain(v.why)
+		v.problem = j.rememberUncertain(v.problem)
 		if !v.retry {
-			writeProblem(w, v.why)
+			writeProblem(w, v.problem)
 			return
 		}
-		if j.goTo.id != "" {
+		if j.redirect.id != "" {
 			continue // now we know which node has the log
 		}
 		pause := time.NewTimer(wait/2 + rand.N(wait))
@@ -60,69 +61,70 @@ func (s *Server) serveWithRetries(w http.ResponseWriter, j *job) {
 			continue
 		case <-late.C:
 			metrics.LimitLeaderWait.Reached()
-			v.why.Detail = fmt.Sprintf("%s (waited %v)", v.why.Detail, s.cfg.HoldFor)
-		case <-s.ending.Done():
-			v.why.Detail += " (this node is stopping: ask another)"
+			v.problem.Detail = fmt.Sprintf("%s (waited %v)", v.problem.Detail, s.cfg.HoldFor)
+		case <-s.stopping.Done():
+			v.problem.Detail += " (this node is stopping: ask another)"
 		case <-ctx.Done():
 		}
 		pause.Stop()
-		writeProblem(w, v.why)
+		writeProblem(w, v.problem)
 		return
 	}
 }
 
-// attempt tries a request once, at the node that should answer it as far as this node knows.
-func (s *Server) attempt(w http.ResponseWriter, j *job) result {
-	to := j.goTo
+// attemptRequest tries a request once, at the node that should answer it as far as this node knows.
+func (s *Server) attemptRequest(w http.ResponseWriter, j *bufferedRequest) attemptResult {
+	to := j.redirect
 	switch {
 	case to.id != "" && to.id != s.cfg.Self.ID:
-		return s.forward(w, j, to)
-	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && s.hasCopy(), s.cfg.Cluster.Leads():
-		return s.here(w, j)
+		return s.forwardRequest(w, j, to)
+	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && s.hasReplica(), s.cfg.Cluster.Leads():
+		return s.attemptLocally(w, j)
 	}
 	to.id, to.addr = s.cfg.Cluster.Leader()
 	if to.id == "" || to.id == s.cfg.Self.ID {
 		if j.stale {
-			return result{why: newProblem(http.StatusServiceUnavailable, CodeNoLeader,
+			return attemptResult{problem: newProblem(http.StatusServiceUnavailable, CodeNoLeader,
 				"the cluster has no leader at the moment, and this node has no copy of the state, because it has no vote; ask a node that votes")}
 		}
-		return result{retry: true, why: noLeader("the cluster has no leader at the moment")}
+		return attemptResult{retry: true, problem: noLeaderProblem("the cluster has no leader at the moment")}
 	}
-	return s.forward(w, j, to)
+	return s.forwardRequest(w, j, to)
 }
 
-// hasCopy is true if this node receives the log. A node without a vote does not: its copy of
-// the state is empty, or dates from when it lost its vote.
-func (s *Server) hasCopy() bool {
+// hasReplica reports whether this node receives the log. A node without a vote does not: its copy of the
+// state is empty, or dates from when it lost its vote.
+func (s *Server) hasReplica() bool {
 	return slices.ContainsFunc(s.cfg.Peers(), func(p RaftServer) bool { return p.ID == s.cfg.Self.ID })
 }
 
-func noLeader(why string) *Problem {
+func noLeaderProblem(why string) *Problem {
 	return newProblem(http.StatusServiceUnavailable, CodeNoLeader,
 		why+"; nothing was done. If this persists, check that a majority of the voters is running: selfware-node status --stale")
 }
 
-// checkAnswer decides by the headers of an answer whether it may be passed on (nil) or not.
-func (s *Server) checkAnswer(j *job, h http.Header) *result {
+// checkAnswer inspects the headers of an answer. It returns nil if the answer may be sent to the client,
+// and otherwise the result of the attempt.
+func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
 	switch code := h.Get(headerCode); {
-	case j.goTo.id != "" && (h.Get(headerGoID) != "" || h.Get("Location") != ""):
-		return &result{why: s.unreachable(j.goTo.id, errors.New("it refers to another place, which only the leader may do"))}
-	case h.Get(headerGoID) != "":
-		j.goTo = place{h.Get(headerGoID), h.Get(headerGoAddr), cmp.Or(h.Get(headerGoRights), "true")}
-		return &result{retry: true, why: s.unreachable(j.goTo.id, errors.New("there was no time left to ask it"))}
+	case j.redirect.id != "" && (h.Get(headerRedirectID) != "" || h.Get("Location") != ""):
+		return &attemptResult{problem: s.unreachableProblem(j.redirect.id, errors.New("it refers to another place, which only the leader may do"))}
+	case h.Get(headerRedirectID) != "":
+		j.redirect = targetNode{h.Get(headerRedirectID), h.Get(headerRedirectAddr), cmp.Or(h.Get(headerRedirectRights), "true")}
+		return &attemptResult{retry: true, problem: s.unreachableProblem(j.redirect.id, errors.New("there was no time left to ask it"))}
 	case code == CodeNoLeader:
-		return &result{retry: true, why: noLeader("the leader has changed, and there is no new one yet")}
-	case code == CodeUncertain && j.kind.retry():
-		return &result{retry: true, why: uncertain(j, "the leader changed while the request was under way")}
-	case j.maybeDone != nil && !settles(code):
-		return &result{why: j.maybeDone}
+		return &attemptResult{retry: true, problem: noLeaderProblem("the leader has changed, and there is no new one yet")}
+	case code == CodeUncertain && j.kind.isRetryable():
+		return &attemptResult{retry: true, problem: uncertainProblem(j, "the leader changed while the request was under way")}
+	case j.maybeDone != nil && !isFinalCode(code):
+		return &attemptResult{problem: j.maybeDone}
 	}
 	return nil
 }
 
-// rememberUncertain returns the error to report for a write. Once an attempt may have carried
-// the write out, the answer stays uncertain: a later failure only tells about its own attempt.
-func (j *job) rememberUncertain(p *Problem) *Problem {
+// rememberUncertain returns the error to report for a write. Once an attempt may have carried out the
+// write, the error stays "uncertain", because a later failure says nothing about the earlier attempt.
+func (j *bufferedRequest) rememberUncertain(p *Problem) *Problem {
 	if j.kind == write && p.Code == CodeUncertain && j.maybeDone == nil {
 		j.maybeDone = p
 	}
@@ -132,35 +134,35 @@ func (j *job) rememberUncertain(p *Problem) *Problem {
 	return p
 }
 
-func uncertain(j *job, why string) *Problem {
+func uncertainProblem(j *bufferedRequest, why string) *Problem {
 	advice := "send it again"
 	switch {
 	case j.kind == write:
 		advice = "it may or may not have been done; check before you send it again, or send it with the same " + HeaderKey
-	case !j.kind.retry():
-		advice = checkFirst
+	case !j.kind.isRetryable():
+		advice = checkFirstAdvice
 	}
 	return newProblem(http.StatusServiceUnavailable, CodeUncertain, why+"; "+advice)
 }
 
-func (s *Server) unreachable(node string, err error) *Problem {
+func (s *Server) unreachableProblem(node string, err error) *Problem {
 	return newProblem(http.StatusBadGateway, CodeUnreachable,
-		fmt.Sprintf("cannot reach node %s: %v", s.names().of(node), err))
+		fmt.Sprintf("cannot reach node %s: %v", s.currentNodeNames().nameOf(node), err))
 }
 
-// here answers a request at this node, but withholds an answer that must not be passed on.
-func (s *Server) here(w http.ResponseWriter, j *job) result {
-	r := j.request(j.r.Context())
-	if j.goTo.id != "" {
-		r.Header.Set(headerHere, j.goTo.rights)
+// attemptLocally serves a request on this node, but withholds an answer that checkAnswer rejects.
+func (s *Server) attemptLocally(w http.ResponseWriter, j *bufferedRequest) attemptResult {
+	r := j.copyForLocal(j.r.Context())
+	if j.redirect.id != "" {
+		r.Header.Set(headerHere, j.redirect.rights)
 	}
-	t := &checkedWriter{w: w, header: make(http.Header), checkAnswer: func(h http.Header) *result { return s.checkAnswer(j, h) }}
+	t := &checkedWriter{w: w, header: make(http.Header), checkAnswer: func(h http.Header) *attemptResult { return s.checkAnswer(j, h) }}
 	s.inner.ServeHTTP(t, r)
-	t.WriteHeader(http.StatusOK) // of an answer without a body
+	t.WriteHeader(http.StatusOK) // in case the handler wrote nothing
 	if t.refused != nil {
 		return *t.refused
 	}
-	return result{done: true}
+	return attemptResult{done: true}
 }
 
 // checkedWriter is a ResponseWriter that passes an answer on only if checkAnswer accepts its
@@ -168,26 +170,27 @@ func (s *Server) here(w http.ResponseWriter, j *job) result {
 type checkedWriter struct {
 	w           http.ResponseWriter
 	header      http.Header
-	checkAnswer func(http.Header) *result
+	checkAnswer func(http.Header) *attemptResult
 	wrote       bool
-	refused     *result
+	refused     *attemptResult
 }
 
-// Header is http.ResponseWriter's.
+// Header implements http.ResponseWriter.
 func (t *checkedWriter) Header() http.Header { return t.header }
 
-// WriteHeader is http.ResponseWriter's.
+// WriteHeader implements http.ResponseWriter.
 func (t *checkedWriter) WriteHeader(status int) {
 	if t.wrote {
 		return
 	}
 	t.wrote = true
-	if t.refused = t.checkAnswer(t.header); t.refused == nil {
-		pass(t.w, status, t.header)
+	t.refused = t.checkAnswer(t.header)
+	if t.refused == nil {
+		writeAnswerHeader(t.w, status, t.header)
 	}
 }
 
-// Write is http.ResponseWriter's.
+// Write implements http.ResponseWriter.
 func (t *checkedWriter) Write(p []byte) (int, error) {
 	t.WriteHeader(http.StatusOK)
 	if t.refused != nil {
@@ -208,8 +211,9 @@ func (t *checkedWriter) FlushError() error {
 // Unwrap is for http.ResponseController.
 func (t *checkedWriter) Unwrap() http.ResponseWriter { return t.w }
 
-// pass writes the status and headers of an answer, without the headers that are only for nodes.
-func pass(w http.ResponseWriter, status int, from http.Header) {
+// writeAnswerHeader writes the status and headers of an answer, without the headers that are only for
+// nodes.
+func writeAnswerHeader(w http.ResponseWriter, status int, from http.Header) {
 	h := w.Header()
 	for name, values := range from {
 		switch name {
@@ -218,10 +222,10 @@ func pass(w http.ResponseWriter, status int, from http.Header) {
 			h[name] = values
 		}
 	}
-	h.Del(headerGoID)
-	h.Del(headerGoAddr)
-	h.Del(headerGoRights)
-	// Whatever another node has made of the answer, no browser runs it as a page of this one.
+	h.Del(headerRedirectID)
+	h.Del(headerRedirectAddr)
+	h.Del(headerRedirectRights)
+	// Whatever another node has put into the answer, a browser must not run it as a page of this node.
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Content-Security-Policy", "sandbox")
 	if status == http.StatusSwitchingProtocols {
@@ -231,8 +235,8 @@ func pass(w http.ResponseWriter, status int, from http.Header) {
 	w.WriteHeader(status)
 }
 
-// forward sends a request to another node and passes its answer on.
-func (s *Server) forward(w http.ResponseWriter, j *job, to place) result {
+// forwardRequest sends a request to another node and copies the answer to the client.
+func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to targetNode) attemptResult {
 	if to.addr != "" {
 		s.otherNodes.addrs.Store(to.id, to.addr)
 	}
@@ -240,52 +244,53 @@ func (s *Server) forward(w http.ResponseWriter, j *job, to place) result {
 	defer watch.Wait()
 	ctx, cancel := context.WithCancelCause(j.r.Context())
 	defer cancel(nil)
-	if rights := decidedRights(j.goTo.rights); rights.Granted {
+	if rights := parseRightsHeader(j.redirect.rights); rights.Granted {
 		var end context.CancelFunc
-		ctx, end = s.whileAllowed(ctx, rights)
+		ctx, end = s.cancelOnRightsChange(ctx, rights)
 		defer end()
 	}
 	var sent atomic.Int32 // net/http itself repeats requests that have a key
 	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Add(1) }})
-	r, err := j.remote(traced, s.cfg.Self.ID, to.id)
+	r, err := j.copyForNode(traced, s.cfg.Self.ID, to.id)
 	if err != nil {
-		return result{why: s.problem(err)}
+		return attemptResult{problem: s.toProblem(err)}
 	}
 	head := make(chan struct{})
-	if j.goTo.id == "" && j.kind.retry() {
+	if j.redirect.id == "" && j.kind.isRetryable() {
 		watch.Go(func() { s.watchLeader(ctx, cancel, to.id, head, j.kind == follow) })
 	}
 	res, err := s.otherNodes.transport.RoundTrip(r)
 	close(head)
 	if err != nil {
-		return s.failed(ctx, j, to, sent.Load() > 0, err)
+		return s.handleForwardError(ctx, j, to, sent.Load() > 0, err)
 	}
 	defer res.Body.Close()
 	if sent.Load() > 1 {
-		j.rememberUncertain(uncertain(j, fmt.Sprintf("the connection to the leader %s broke", s.names().of(to.id))))
+		j.rememberUncertain(uncertainProblem(j, fmt.Sprintf("the connection to the leader %s broke", s.currentNodeNames().nameOf(to.id))))
 	}
 	if v := s.checkAnswer(j, res.Header); v != nil {
-		_, _ = io.CopyN(io.Discard, res.Body, maxKept) // so that the connection can be reused
+		_, _ = io.CopyN(io.Discard, res.Body, maxDiscardedBody) // so that the connection can be reused
 		return *v
 	}
-	pass(w, res.StatusCode, res.Header)
-	if err := copyBody(w, res.Body, j.kind.long()); err != nil && j.kind != follow && j.r.Context().Err() == nil {
+	writeAnswerHeader(w, res.StatusCode, res.Header)
+	if err := copyBody(w, res.Body, j.kind.isLongLived()); err != nil && j.kind != follow && j.r.Context().Err() == nil {
 		s.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
 		panic(http.ErrAbortHandler) // the client must notice that the answer is incomplete
 	}
-	return result{done: true}
+	return attemptResult{done: true}
 }
 
-// failed handles a request that got no answer. sent: it may have arrived.
-func (s *Server) failed(ctx context.Context, j *job, to place, sent bool, err error) result {
-	if cause := context.Cause(ctx); errors.Is(cause, errMoved) {
+// handleForwardError returns the result for a forwarded request that got no answer. sent is true if the
+// request may have arrived.
+func (s *Server) handleForwardError(ctx context.Context, j *bufferedRequest, to targetNode, sent bool, err error) attemptResult {
+	if cause := context.Cause(ctx); errors.Is(cause, errLeaderChanged) {
 		err = cause
 	}
-	v := result{retry: !sent || j.kind.retry(), why: s.unreachable(to.id, err)}
-	if j.goTo.id != "" {
-		j.goTo = place{} // the child may have moved
+	v := attemptResult{retry: !sent || j.kind.isRetryable(), problem: s.unreachableProblem(to.id, err)}
+	if j.redirect.id != "" {
+		j.redirect = targetNode{} // the child may have moved
 	} else if sent {
-		v.why = uncertain(j, fmt.Sprintf("the leader %s did not answer (%v)", s.names().of(to.id), err))
+		v.problem = uncertainProblem(j, fmt.Sprintf("the leader %s did not answer (%v)", s.currentNodeNames().nameOf(to.id), err))
 	}
 	if j.r.Context().Err() != nil {
 		v.retry = false
@@ -293,26 +298,26 @@ func (s *Server) failed(ctx context.Context, j *job, to place, sent bool, err er
 	return v
 }
 
-var errMoved = errors.New("it no longer leads")
+var errLeaderChanged = errors.New("it no longer leads")
 
-// watchLeader cancels a request when the node that was asked no longer leads. A leader that has
-// vanished never answers, and a stream from it has ended though nobody says so. watchLeader
-// returns when ctx ends or, except for streams, when the headers of the answer have arrived.
+// watchLeader cancels a request when the node that it was sent to no longer leads. A leader that has
+// vanished never answers, and never closes its streams. watchLeader returns when ctx ends or, except for
+// streams, when head is closed because the headers of the answer have arrived.
 func (s *Server) watchLeader(ctx context.Context, cancel context.CancelCauseFunc, id string, head chan struct{}, stream bool) {
-	look := time.NewTicker(leaderCheck)
+	look := time.NewTicker(leaderCheckInterval)
 	defer look.Stop()
 	for {
 		select {
 		case <-look.C:
 			if now, _ := s.cfg.Cluster.Leader(); now != id {
-				cancel(errMoved)
+				cancel(errLeaderChanged)
 				return
 			}
 		case <-head:
 			if !stream {
 				return
 			}
-			look.Reset(leaderCheckSlow)
+			look.Reset(streamLeaderCheckInterval)
 			head = nil
 		case <-ctx.Done():
 			return
@@ -321,8 +326,8 @@ func (s *Server) watchLeader(ctx context.Context, cancel context.CancelCauseFunc
 }
 
 // copyBody copies a body; for a stream it flushes each piece at once.
-func copyBody(w http.ResponseWriter, body io.Reader, long bool) error {
-	if !long {
+func copyBody(w http.ResponseWriter, body io.Reader, isStream bool) error {
+	if !isStream {
 		_, err := io.Copy(w, body)
 		return err
 	}
@@ -348,8 +353,8 @@ func copyBody(w http.ResponseWriter, body io.Reader, long bool) error {
 	}
 }
 
-// dial connects to a node, whose id is in the place of the host in the URL.
-func (s *Server) dial(ctx context.Context, _, hostport string) (net.Conn, error) {
+// dialNode connects to another node. The host part of hostport is the node id.
+func (s *Server) dialNode(ctx context.Context, _, hostport string) (net.Conn, error) {
 	node, _, err := net.SplitHostPort(hostport)
 	if err != nil {
 		return nil, err

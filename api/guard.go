@@ -10,28 +10,29 @@ import (
 	"strings"
 )
 
-// guard keeps other web sites out. A browser lets any web page send requests to this API. Two
-// rules make them useless:
+// checkHostAndOrigin keeps other web sites out. A browser lets any web page send requests to this API.
+// Two rules stop such requests:
 //
 //   - The Host must be an IP address, localhost, the node's name or one of Config.Hosts. So a
 //     name that an attacker points at this address (DNS rebinding) is refused.
 //   - A request that comes from another site according to the browser (Origin, or
 //     Sec-Fetch-Site for requests that change something) is refused.
 //
-// The unix socket needs neither rule: no browser can reach it, and its file mode controls who
-// may use it. Both rules hold for root, too: a browser of root's is root for allowed.
-func (s *Server) guard(r *http.Request) *Problem {
+// The unix socket needs neither rule: no browser can reach it, and its file mode controls who may use
+// it. Both rules also apply to root, because authorizeRequest gives a browser that runs as root all
+// rights.
+func (s *Server) checkHostAndOrigin(r *http.Request) *Problem {
 	if addr, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && addr.Network() == "unix" {
 		return nil
 	}
 	// Load balancers send any host, or none.
-	if !s.knownHost(r.Host) && !isPortHealth(r.URL.Path) {
-		s.examinations.noteRefused(r.Host)
+	if !s.isKnownHost(r.Host) && !isPortHealth(r.URL.Path) {
+		s.examinations.recordRefusedHost(r.Host)
 		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
 			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API (--api-name)",
 			r.Host, s.cfg.Self.Name))
 	}
-	if origin := r.Header.Get("Origin"); origin != "" && !sameOrigin(origin, r.Host) {
+	if origin := r.Header.Get("Origin"); origin != "" && !isSameOrigin(origin, r.Host) {
 		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
 			"cannot serve a page of %s: only pages of this node may use its API", origin))
 	}
@@ -43,7 +44,7 @@ func (s *Server) guard(r *http.Request) *Problem {
 	return nil
 }
 
-func (s *Server) knownHost(hostport string) bool {
+func (s *Server) isKnownHost(hostport string) bool {
 	host, _, err := net.SplitHostPort(hostport)
 	if err != nil {
 		host = strings.TrimSuffix(strings.TrimPrefix(hostport, "["), "]")
@@ -56,16 +57,16 @@ func (s *Server) knownHost(hostport string) bool {
 	return s.hosts[host] || slices.ContainsFunc(s.cfg.MoreHosts(), is)
 }
 
-func sameOrigin(origin, host string) bool {
+func isSameOrigin(origin, host string) bool {
 	u, err := url.Parse(origin)
 	return err == nil && u.Host != "" && strings.EqualFold(u.Host, host)
 }
 
-// internal lists the headers that are only for nodes.
-var internal = []string{headerForwarded, headerCaller, headerHere, headerGoID, headerGoAddr, headerGoRights, headerCode}
+// internalHeaders lists the headers that are only for nodes.
+var internalHeaders = []string{headerForwarded, headerCaller, headerHere, headerRedirectID, headerRedirectAddr, headerRedirectRights, headerCode}
 
-func dropInternal(h http.Header) {
-	for _, name := range internal {
+func dropInternalHeaders(h http.Header) {
+	for _, name := range internalHeaders {
 		h.Del(name)
 	}
 }

@@ -26,18 +26,18 @@ import (
 )
 
 const (
-	lineDelay  = 20 * time.Millisecond  // lines that arrive within this time are sent together
-	childCheck = 100 * time.Millisecond // the shortest time between two checks that a child is still here
-	lineBatch  = 32 << 10
+	lineDelay          = 20 * time.Millisecond  // lines that arrive within this time are sent together
+	childCheckInterval = 100 * time.Millisecond // the shortest time between two checks that a child is still here
+	lineBatch          = 32 << 10
 )
 
-func (s *Server) logRoutes() {
-	route := get("logs", "/v1/logs", "children", "Output of a worker, from the node where it runs or last ran")
+func (s *Server) addLogRoutes() {
+	route := newGetOperation("logs", "/v1/logs", "children", "Output of a worker, from the node where it runs or last ran")
 	route.Description = "One LogLine in JSON per line; empty lines keep the connection alive. The last line may be {\"problem\": Problem}. " +
 		"With follow the answer goes on until the child moves to another node; ask again then. " +
 		"A very long line comes in parts, all but the last with `more`. With details, a text that is not UTF-8 is also in `raw`, in base64."
-	route.Responses = raw("application/x-ndjson", "Log lines")
-	add(s, readLogs, access.Operate, route, s.logs)
+	route.Responses = rawResponse("application/x-ndjson", "Log lines")
+	addRoute(s, readLogs, access.Operate, route, s.streamLogs)
 }
 
 type logsInput struct {
@@ -56,7 +56,7 @@ type logsInput struct {
 	Details bool      `query:"details" doc:"With time, source and run, with the starts and ends of runs, and with lines that have not ended yet"`
 }
 
-func (in *logsInput) options() (opt logs.Options, err error) {
+func (in *logsInput) toLogOptions() (opt logs.Options, err error) {
 	opt = logs.Options{
 		Follow: in.Follow, Tail: in.Tail, Stream: in.Stream,
 		Last: in.Last, All: in.All, Since: in.Since, Run: in.Run, Epoch: in.Epoch, Details: in.Details,
@@ -72,34 +72,34 @@ func (in *logsInput) options() (opt logs.Options, err error) {
 	return opt, nil
 }
 
-func (s *Server) logs(ctx context.Context, in *logsInput) (*huma.StreamResponse, error) {
-	opt, err := in.options()
+func (s *Server) streamLogs(ctx context.Context, in *logsInput) (*huma.StreamResponse, error) {
+	opt, err := in.toLogOptions()
 	if err != nil {
 		return nil, err
 	}
 	if !isLogPath(in.Path) {
 		return nil, badRequest("cannot read the logs of %.200q: this is not the path of a child; write one such as shop/web/api", in.Path)
 	}
-	if !visitOf(ctx).here {
-		if err := s.fresh(ctx, in.Asked); err != nil {
+	if !requestInfoOf(ctx).here {
+		if err := s.ensureFresh(ctx, in.Asked); err != nil {
 			return nil, err
 		}
-		n, err := s.holder(in)
+		n, err := s.findLogNode(in)
 		switch {
 		case err != nil:
 			return nil, err
 		case n.ID != s.cfg.Self.ID:
-			return nil, elsewhereOn(ctx, "the log", n)
+			return nil, redirectToNode(ctx, "the log", n)
 		}
 	}
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		r, w := humago.Unwrap(hc)
-		if in.Follow && !isClusterAdmin(visitOf(ctx).rights) {
+		if in.Follow && !isClusterAdmin(requestInfoOf(ctx).rights) {
 			followers := s.capacity.limitedFollowers.Add(1)
 			defer s.capacity.limitedFollowers.Add(-1)
 			if followers > maxLimitedFollowers {
 				metrics.LimitFollowers.Reached()
-				writeProblem(w, s.problem(logs.ErrTooManyFollowers))
+				writeProblem(w, s.toProblem(logs.ErrTooManyFollowers))
 				return
 			}
 		}
@@ -122,34 +122,36 @@ func isLogPath(path string) bool {
 	return len(path) <= maxLogPath && logs.CheckName(path) == nil && !slices.ContainsFunc(strings.Split(path, "/"), badName)
 }
 
-// elsewhere tells the forwarding node which node has the log.
-type elsewhere struct {
+// nodeRedirect is an error that tells the forwarding node which node can answer the request.
+type nodeRedirect struct {
 	*Problem
 	id, addr, rights string
 }
 
-func elsewhereOn(ctx context.Context, what string, n *fsm.Node) error {
-	rights, err := json.Marshal(visitOf(ctx).rights)
+// redirectToNode returns the error that sends a request on to node n. what names the thing that n has,
+// for the message.
+func redirectToNode(ctx context.Context, what string, n *fsm.Node) error {
+	rights, err := json.Marshal(requestInfoOf(ctx).rights)
 	if err != nil {
 		return err
 	}
-	return &elsewhere{newProblem(http.StatusMisdirectedRequest, CodeUnreachable, what+" is on node "+n.Name), n.ID, n.Address, string(rights)}
+	return &nodeRedirect{newProblem(http.StatusMisdirectedRequest, CodeUnreachable, what+" is on node "+n.Name), n.ID, n.Address, string(rights)}
 }
 
-// GetHeaders returns the headers that name that node.
-func (e *elsewhere) GetHeaders() http.Header {
-	return http.Header{headerGoID: {e.id}, headerGoAddr: {e.addr}, headerGoRights: {e.rights}}
+// GetHeaders returns the headers that name the target node.
+func (e *nodeRedirect) GetHeaders() http.Header {
+	return http.Header{headerRedirectID: {e.id}, headerRedirectAddr: {e.addr}, headerRedirectRights: {e.rights}}
 }
 
-// holder returns the node that has the log of a child: the one asked for, or the one where the
-// child runs or last ran.
-func (s *Server) holder(in *logsInput) (n *fsm.Node, err error) {
+// findLogNode returns the node that has the log of a child: the requested node, or else the node where
+// the child runs or last ran.
+func (s *Server) findLogNode(in *logsInput) (n *fsm.Node, err error) {
 	path := in.Path
-	s.picture(func(p *picture) {
+	s.readState(func(p *stateReader) {
 		key := in.Node
 		if key == "" {
-			if key, err = p.lastHost(path); err != nil && !in.Follow {
-				key = p.formerHost(path)
+			if key, err = p.lastNodeOfChild(path); err != nil && !in.Follow {
+				key = p.lastNodeOfRemovedChild(path)
 			}
 			if key == "" {
 				return
@@ -157,7 +159,7 @@ func (s *Server) holder(in *logsInput) (n *fsm.Node, err error) {
 			err = nil
 		}
 		if n, err = p.v.Node(key); err != nil {
-			err = notFound("there is no node %q any more, so its logs cannot be read", p.names.of(key))
+			err = notFound("there is no node %q any more, so its logs cannot be read", p.names.nameOf(key))
 			return
 		}
 		if n.State != fsm.NodeAlive {
@@ -168,13 +170,13 @@ func (s *Server) holder(in *logsInput) (n *fsm.Node, err error) {
 	return n, err
 }
 
-func (p *picture) lastHost(path string) (string, error) {
-	t, st, err := p.find(path)
+func (p *stateReader) lastNodeOfChild(path string) (string, error) {
+	t, st, err := p.findChild(path)
 	switch {
 	case err != nil:
 		return "", err
 	case st.Supervisor:
-		return "", badRequest("cannot read logs of %s: it is a supervisor; name one of its workers: %s", path, workersOf(t, path))
+		return "", badRequest("cannot read logs of %s: it is a supervisor; name one of its workers: %s", path, formatFirstWorkers(t, path))
 	case st.Node != "":
 		return st.Node, nil
 	}
@@ -186,10 +188,10 @@ func (p *picture) lastHost(path string) (string, error) {
 	return "", notFound("cannot read logs of %s: it has not run yet", path)
 }
 
-// formerHost returns the node where a child last ran that is in no tree any more, such as one whose
-// update was taken back; empty if the events do not reach back to it.
-func (p *picture) formerHost(path string) string {
-	if _, _, err := p.find(path); err == nil {
+// lastNodeOfRemovedChild returns the node where a child last ran that is no longer in any tree, for
+// example after a rollback. It returns "" if the events do not go back that far.
+func (p *stateReader) lastNodeOfRemovedChild(path string) string {
+	if _, _, err := p.findChild(path); err == nil {
 		return ""
 	}
 	records, _ := p.v.Records(0, -1, fsm.MaxRecords)
@@ -201,7 +203,7 @@ func (p *picture) formerHost(path string) string {
 	return ""
 }
 
-func workersOf(t *supervisor.Tree, path string) string {
+func formatFirstWorkers(t *supervisor.Tree, path string) string {
 	var paths []string
 	for _, c := range t.Children() {
 		if !c.Supervisor && strings.HasPrefix(c.Path, path+"/") {
@@ -214,8 +216,8 @@ func workersOf(t *supervisor.Tree, path string) string {
 	return strings.Join(paths, ", ")
 }
 
-// left is true if a child has a place on another node, as far as this node's replica knows.
-func (s *Server) left(path string) (gone bool) {
+// hasChildMovedAway reports whether a child is placed on another node, according to this node's replica.
+func (s *Server) hasChildMovedAway(path string) (gone bool) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			st, ok := t.Child(path)
@@ -225,23 +227,24 @@ func (s *Server) left(path string) (gone bool) {
 	return gone
 }
 
-// sendLogs writes the lines of a log to a client. An error can only be a normal error answer as
-// long as no line was sent.
-func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path string, stay bool, opt logs.Options) {
+// sendLogs writes the lines of a log to a client. An error is sent as a normal error answer if nothing
+// was sent yet, and otherwise as the last line. Unless stayOnNode is set, following stops when the child
+// moves.
+func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path string, stayOnNode bool, opt logs.Options) {
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	if opt.Follow && !stay {
-		watch.Go(func() { s.watchChild(ctx, cancel, path) })
+	if opt.Follow && !stayOnNode {
+		watch.Go(func() { s.cancelWhenChildMoves(ctx, cancel, path) })
 	}
-	out := newLines(w, cancel)
-	err := s.cfg.Logs.Logs(ctx, path, opt, out.add)
-	began := out.end()
+	out := newLineBatcher(w, cancel)
+	err := s.cfg.Logs.Logs(ctx, path, opt, out.addLine)
+	began := out.close()
 	if err == nil || ctx.Err() != nil {
 		return // the child has moved, or the client is gone
 	}
-	p := s.problem(err)
+	p := s.toProblem(err)
 	if !began {
 		writeProblem(w, p)
 		return
@@ -250,12 +253,12 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path strin
 	_, _ = w.Write(append(data, '\n'))
 }
 
-// watchChild ends a followed log when its child has moved to another node.
-func (s *Server) watchChild(ctx context.Context, cancel context.CancelCauseFunc, path string) {
+// cancelWhenChildMoves ends a followed log when its child has moved to another node.
+func (s *Server) cancelWhenChildMoves(ctx context.Context, cancel context.CancelCauseFunc, path string) {
 	for {
 		changed := s.cfg.Cluster.Watch()
-		if s.left(path) {
-			cancel(errLeft)
+		if s.hasChildMovedAway(path) {
+			cancel(errChildMoved)
 			return
 		}
 		select {
@@ -263,7 +266,7 @@ func (s *Server) watchChild(ctx context.Context, cancel context.CancelCauseFunc,
 		case <-ctx.Done():
 			return
 		}
-		pause := time.NewTimer(childCheck)
+		pause := time.NewTimer(childCheckInterval)
 		select {
 		case <-pause.C:
 		case <-ctx.Done():
@@ -273,73 +276,72 @@ func (s *Server) watchChild(ctx context.Context, cancel context.CancelCauseFunc,
 	}
 }
 
-var errLeft = errors.New("the child has left this node")
+var errChildMoved = errors.New("the child has left this node")
 
-// lines collects log lines and sends several at once, without much delay. It holds its lock
-// while it writes, so add waits for a slow client, but at most for writeTimeout.
-type lines struct {
-	w      http.ResponseWriter
-	rc     *http.ResponseController
-	broken func(error) // called when a write fails
+// lineBatcher collects log lines and sends them in batches, with little delay. It holds its lock while
+// it writes, so addLine waits for a slow client, but at most for writeTimeout.
+type lineBatcher struct {
+	w       http.ResponseWriter
+	rc      *http.ResponseController
+	onError func(error) // called when a write fails
 
-	lock  chan struct{} // one token; not a mutex, since synctest does not count waiting for one as blocked
-	buf   bytes.Buffer
-	timer *time.Timer
-	soon  bool // the timer fires within lineDelay
-	began bool // something was sent
-	over  bool
+	lock           chan struct{} // one token; not a mutex, since synctest does not count waiting for one as blocked
+	buf            bytes.Buffer
+	timer          *time.Timer
+	flushScheduled bool // the timer fires within lineDelay
+	sentAny        bool // something was sent
+	closed         bool
 }
 
-func newLines(w http.ResponseWriter, broken func(error)) *lines {
-	l := &lines{w: w, rc: http.NewResponseController(w), broken: broken, lock: make(chan struct{}, 1)}
-	defer l.locked()()
-	l.timer = time.AfterFunc(lineDelay, l.fire) // sends the headers even if there is no line
+func newLineBatcher(w http.ResponseWriter, onError func(error)) *lineBatcher {
+	l := &lineBatcher{w: w, rc: http.NewResponseController(w), onError: onError, lock: make(chan struct{}, 1)}
+	defer l.acquireLock()()
+	l.timer = time.AfterFunc(lineDelay, l.onTimer) // sends the headers even if there is no line
 	return l
 }
 
-// locked takes the lock and returns the function that releases it.
-func (l *lines) locked() (unlock func()) {
+// acquireLock takes the lock and returns the function that releases it.
+func (l *lineBatcher) acquireLock() (unlock func()) {
 	l.lock <- struct{}{}
 	return func() { <-l.lock }
 }
 
-// add adds a line.
-func (l *lines) add(line logs.Line) error {
+func (l *lineBatcher) addLine(line logs.Line) error {
 	data, err := encodeLine(line)
 	if err != nil {
 		return err
 	}
-	defer l.locked()()
+	defer l.acquireLock()()
 	l.buf.Write(data)
 	if l.buf.Len() >= lineBatch {
 		return l.flush()
 	}
-	if !l.soon {
-		l.soon = true
+	if !l.flushScheduled {
+		l.flushScheduled = true
 		l.timer.Reset(lineDelay)
 	}
 	return nil
 }
 
-// fire sends the collected lines, or an empty line to keep the connection alive.
-func (l *lines) fire() {
-	defer l.locked()()
-	if l.over {
+// onTimer sends the collected lines, or an empty line to keep the connection alive.
+func (l *lineBatcher) onTimer() {
+	defer l.acquireLock()()
+	if l.closed {
 		return
 	}
 	if l.buf.Len() == 0 {
 		l.buf.WriteByte('\n')
 	}
 	if err := l.flush(); err != nil {
-		l.broken(err)
+		l.onError(err)
 		return
 	}
-	l.soon = false
+	l.flushScheduled = false
 	l.timer.Reset(KeepAlive)
 }
 
-func (l *lines) flush() error {
-	l.began = true
+func (l *lineBatcher) flush() error {
+	l.sentAny = true
 	_ = l.rc.SetWriteDeadline(time.Now().Add(writeTimeout))
 	_, err := l.w.Write(l.buf.Bytes())
 	l.buf.Reset()
@@ -349,23 +351,23 @@ func (l *lines) flush() error {
 	return l.rc.Flush()
 }
 
-// end sends what is left, and nothing is sent after it. It returns whether anything was ever
-// sent.
-func (l *lines) end() (began bool) {
-	defer l.locked()()
-	l.over = true
+// close sends the remaining lines and stops the batcher. It reports whether anything was ever sent.
+func (l *lineBatcher) close() (began bool) {
+	defer l.acquireLock()()
+	l.closed = true
 	l.timer.Stop()
 	if l.buf.Len() > 0 {
 		_ = l.flush()
 	}
-	return l.began
+	return l.sentAny
 }
 
 const (
-	// maxLogMessage is the longest line of JSON that clients take, with its newline.
+	// maxLogMessage is the longest line of JSON that clients accept, including its newline.
 	maxLogMessage = 1 << 20
-	// logPiece is so much text that it fits there, however much of it has to be escaped.
-	logPiece = 128 << 10
+	// maxLogPartText is the amount of text that always fits into maxLogMessage, even if every byte must
+	// be escaped.
+	maxLogPartText = 128 << 10
 )
 
 // The values of LogLine.Event.
@@ -375,23 +377,24 @@ const (
 	LogEnd       = logs.EventEnd
 )
 
-// LogLine is one line of a child's output. All but Stream and Text is there only if details are
-// asked for, and as far as the node knows them.
+// LogLine is one line of a child's output. Fields other than Stream and Text are set only if details
+// were requested, and only if the node knows them.
 type LogLine struct {
-	// Stream is stdout for the output of hooks, and selfware for what the node says about runs.
+	// Stream is "stdout" for the output of hooks, and "selfware" for the node's own messages about runs.
 	Stream string    `json:"stream" enum:"stdout,stderr,selfware"`
 	Text   string    `json:"text"`
 	Time   time.Time `json:"time,omitzero"`    // by the clock of its node
 	Source string    `json:"source,omitempty"` // the stream, or the name of a hook
-	Run    int       `json:"run,omitempty"`    // counts the runs of the child on its node from 1, and those of a job in the cluster
+	Run    int       `json:"run,omitempty"`    // counts from 1: on its node for a worker, in the whole cluster for a job
 	Epoch  uint64    `json:"epoch,omitempty"`  // SELFWARE_EPOCH of that run
-	// Event is set if the line is no output: a run starts, sends its output elsewhere, or ends.
+	// Event is set if the line is not output, but marks that a run starts, sends its output elsewhere,
+	// or ends.
 	Event string `json:"event,omitempty" enum:"start,elsewhere,end"`
-	// Partial: the line has not ended, and the next one of this source continues it.
+	// Partial is true if the line is incomplete. The next line from the same source continues it.
 	Partial bool `json:"partial,omitempty"`
 }
 
-// logPart is a LogLine as it is sent. The client puts the line together again.
+// logPart is a LogLine, or a part of a long one, as it is sent. The client joins the parts.
 type logPart struct {
 	LogLine
 	Raw  []byte `json:"raw,omitempty"`  // the text, if it is not UTF-8
@@ -407,8 +410,8 @@ func encodeLine(l logs.Line) ([]byte, error) {
 	}
 	var all []byte
 	for text := l.Text; text != ""; {
-		n := min(len(text), logPiece)
-		for n < len(text) && n > logPiece-utf8.UTFMax && !utf8.RuneStart(text[n]) {
+		n := min(len(text), maxLogPartText)
+		for n < len(text) && n > maxLogPartText-utf8.UTFMax && !utf8.RuneStart(text[n]) {
 			n--
 		}
 		data, err := encodePart(l, text[:n], n < len(text))

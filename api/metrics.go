@@ -19,10 +19,11 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// clusterInstance is the label instance of the cluster's page, whichever node serves it. No node has this name.
+// clusterInstance is the value of the "instance" label for the cluster's metrics page, whichever node
+// serves it. No node can have this name.
 const clusterInstance = "(cluster)"
 
-// Scraped is the input of a page of metrics.
+// Scraped is the input of a request for a metrics page.
 type Scraped struct {
 	Accept string `header:"Accept" doc:"With application/openmetrics-text the answer is in that format, and has exemplars"`
 }
@@ -44,72 +45,73 @@ type ScrapeTarget struct {
 	Labels  map[string]string `json:"labels"`
 }
 
-func (s *Server) metricsRoutes() {
-	node := get("metrics", string(metrics.NodePage), "monitoring", "Metrics of this node and its children")
-	whole := get("cluster-metrics", string(metrics.ClusterPage), "monitoring", "Metrics of the cluster, from this node's copy of the state, also without a leader")
-	node.Responses, whole.Responses = raw("text/plain", "The metrics"), raw("text/plain", "The metrics")
-	add(s, local, access.View, node, s.nodeMetrics)
-	add(s, local, access.View, whole, s.clusterMetrics)
-	add(s, local, access.View, get("scrape", "/v1/scrape", "monitoring", "All pages of metrics, for http_sd_configs of Prometheus"), s.scrapeTargets)
+func (s *Server) addMetricsRoutes() {
+	node := newGetOperation("metrics", string(metrics.NodePage), "monitoring", "Metrics of this node and its children")
+	whole := newGetOperation("cluster-metrics", string(metrics.ClusterPage), "monitoring", "Metrics of the cluster, from this node's copy of the state, also without a leader")
+	node.Responses, whole.Responses = rawResponse("text/plain", "The metrics"), rawResponse("text/plain", "The metrics")
+	addRoute(s, local, access.View, node, s.getNodeMetrics)
+	addRoute(s, local, access.View, whole, s.getClusterMetrics)
+	addRoute(s, local, access.View, newGetOperation("scrape", "/v1/scrape", "monitoring", "All pages of metrics, for http_sd_configs of Prometheus"), s.getScrapeTargets)
 }
 
-func (in *Scraped) page(fill func(*metrics.Writer)) *metricsPage {
+func (in *Scraped) renderPage(fill func(*metrics.Writer)) *metricsPage {
 	w := metrics.NewWriter(in.Accept)
 	fill(w)
 	contentType, body := w.End()
 	return &metricsPage{contentType, body}
 }
 
-// needCopy refers a request to the leader if this node has no replica.
-func (s *Server) needCopy(ctx context.Context) error {
-	if s.hasCopy() {
+// redirectIfNoReplica returns a redirect to the leader if this node has no replica.
+func (s *Server) redirectIfNoReplica(ctx context.Context) error {
+	if s.hasReplica() {
 		return nil
 	}
 	leader := new(fsm.Node)
-	if leader.ID, leader.Address = s.cfg.Cluster.Leader(); leader.ID == "" {
+	leader.ID, leader.Address = s.cfg.Cluster.Leader()
+	if leader.ID == "" {
 		return newProblem(http.StatusBadGateway, CodeUnreachable, "this node has no copy of the state, and knows no leader; ask a node that votes")
 	}
-	return elsewhereOn(ctx, "the state", leader)
+	return redirectToNode(ctx, "the state", leader)
 }
 
-func (s *Server) clusterMetrics(ctx context.Context, in *Scraped) (*metricsPage, error) {
-	if err := s.needCopy(ctx); err != nil {
+func (s *Server) getClusterMetrics(ctx context.Context, in *Scraped) (*metricsPage, error) {
+	if err := s.redirectIfNoReplica(ctx); err != nil {
 		return nil, err
 	}
-	return in.page(func(w *metrics.Writer) { s.writeCluster(ctx, w) }), nil
+	return in.renderPage(func(w *metrics.Writer) { s.writeClusterMetrics(ctx, w) }), nil
 }
 
-func (s *Server) nodeMetrics(ctx context.Context, in *nodeMetricsInput) (*metricsPage, error) {
+func (s *Server) getNodeMetrics(ctx context.Context, in *nodeMetricsInput) (*metricsPage, error) {
 	switch {
 	case in.Node == "" && in.Via == viaWorker: // it would get the page of the leader
 		return nil, badRequest("a worker node passes encrypted requests on to the leader: ask for /metrics?node=NAME, as /v1/scrape does")
 	case in.Node == "", in.Node == s.cfg.Self.ID, in.Node == s.cfg.Self.Name:
-		return in.page(s.writeNode), nil
-	case !s.hasCopy():
+		return in.renderPage(s.writeOwnMetrics), nil
+	case !s.hasReplica():
 		return nil, badRequest("this node has no copy of the state, so it knows no other nodes; ask a node that votes")
 	}
 	var err error
-	s.pictureFor(Asked{Stale: true}, func(p *picture) {
+	s.readStateFor(Asked{Stale: true}, func(p *stateReader) {
 		switch n, unknown := p.v.Node(in.Node); {
 		case unknown != nil:
 			err = notFound("there is no node %q", in.Node)
 		case n.State != fsm.NodeAlive:
 			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it is %s", n.Name, n.State))
 		default:
-			err = elsewhereOn(ctx, "the page", n)
+			err = redirectToNode(ctx, "the page", n)
 		}
 	})
 	return nil, err
 }
 
-// scrapeTargets lists lost nodes too, so that their series up says 0. All nodes name the same voter, since
-// Prometheus merges only equal targets.
-func (s *Server) scrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]ScrapeTarget], error) {
-	if err := s.needCopy(ctx); err != nil {
+// getScrapeTargets lists the metrics pages for Prometheus. It includes lost nodes, so that their "up"
+// series is 0. All nodes name the same voter, because Prometheus merges only identical targets.
+func (s *Server) getScrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]ScrapeTarget], error) {
+	if err := s.redirectIfNoReplica(ctx); err != nil {
 		return nil, err
 	}
-	first := s.firstVoter()
-	return look(ctx, s, Asked{Stale: true}, func(p *picture) (list []ScrapeTarget, _ error) {
+	first := s.leaderOrFirstVoter()
+	return answerRead(ctx, s, Asked{Stale: true}, func(p *stateReader) (list []ScrapeTarget, _ error) {
 		voter, err := p.v.Node(first)
 		if err != nil { // after an error Prometheus keeps its list
 			return nil, newProblem(http.StatusBadGateway, CodeUnreachable, "this node does not know the cluster yet")
@@ -133,18 +135,18 @@ func (s *Server) scrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]Scra
 	})
 }
 
-// maxPathSeries is how many budgets, and how many pauses, have a series.
+// maxPathSeries limits the number of series for restart limits, and the number for pauses.
 const maxPathSeries = 1000
 
-func (s *Server) writeCluster(ctx context.Context, w *metrics.Writer) {
-	writeOverview(w, s.Overview(ctx, access.Rights{Role: access.View}))
+func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
+	writeOverviewMetrics(w, s.Overview(ctx, access.Rights{Role: access.View}))
 	now := s.ClusterTime()
 	var windows []supervisor.WindowUse
-	s.pictureFor(Asked{Stale: true}, func(p *picture) {
-		w.Put(metrics.ClusterInfo, 1, p.v.ClusterID(), profileOf(s.cfg.Self.Profile))
-		writeNodes(w, p)
-		windows = writeTrees(w, p.v, max(now, p.v.Clock()))
-		if p.v.Level() > 0 { // below it nothing is counted, and zeros would be untrue
+	s.readStateFor(Asked{Stale: true}, func(p *stateReader) {
+		w.Put(metrics.ClusterInfo, 1, p.v.ClusterID(), profileOrDefault(s.cfg.Self.Profile))
+		writeNodeStatusMetrics(w, p)
+		windows = writeTreeMetrics(w, p.v, max(now, p.v.Clock()))
+		if p.v.Level() > 0 { // level 0 has no counters, and zeros would be wrong
 			writeCounters(w, p.v, metrics.Restarts, tree.VerdictRestart, fsm.RestartCauses)
 			writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)
 			writeCounters(w, p.v, metrics.Escalations, tree.VerdictEscalate, []string{""})
@@ -156,7 +158,7 @@ func (s *Server) writeCluster(ctx context.Context, w *metrics.Writer) {
 	}
 }
 
-func writeOverview(w *metrics.Writer, o view.Overview) {
+func writeOverviewMetrics(w *metrics.Writer, o view.Overview) {
 	w.Put(metrics.QuorumMargin, float64(o.Margin))
 	w.Put(metrics.Voters, float64(o.Voters))
 	w.Flag(metrics.FailoverRoom, o.FailoverRoom)
@@ -164,7 +166,8 @@ func writeOverview(w *metrics.Writer, o view.Overview) {
 	counts := make(map[[3]string]float64)
 	for _, p := range o.Problems {
 		labels := [3]string{string(p.Severity), string(p.Kind), tree.TreeName(p.Path)}
-		if counts[labels]++; counts[labels] == 1 {
+		counts[labels]++
+		if counts[labels] == 1 {
 			order = append(order, labels)
 		}
 	}
@@ -173,10 +176,11 @@ func writeOverview(w *metrics.Writer, o view.Overview) {
 	}
 }
 
-func writeNodes(w *metrics.Writer, p *picture) {
+func writeNodeStatusMetrics(w *metrics.Writer, p *stateReader) {
 	counts := map[string]float64{"alive": 0, "suspect": 0, "draining": 0, "paused": 0, "lost": 0, "left": 0}
-	for _, n := range p.nodes() {
-		if counts[n.Status]++; n.Circuit != "" {
+	for _, n := range p.nodeStatuses() {
+		counts[n.Status]++
+		if n.Circuit != "" {
 			w.Flag(metrics.CircuitOpen, n.Circuit == breaker.Open.String(), n.Name)
 		}
 	}
@@ -185,8 +189,9 @@ func writeNodes(w *metrics.Writer, p *picture) {
 	}
 }
 
-// writeTrees returns the restart windows in use, which need no View to be sorted.
-func writeTrees(w *metrics.Writer, v fsm.View, now time.Duration) (windows []supervisor.WindowUse) {
+// writeTreeMetrics writes the metrics of all trees. It returns the restart windows in use, so that the
+// caller can sort them outside the View.
+func writeTreeMetrics(w *metrics.Writer, v fsm.View, now time.Duration) (windows []supervisor.WindowUse) {
 	names := v.TreeNames()
 	var pauses []*tree.PauseStatus
 	for _, name := range names {
@@ -213,12 +218,14 @@ func writeTrees(w *metrics.Writer, v fsm.View, now time.Duration) (windows []sup
 	return windows
 }
 
-// writeCounters writes zeros too, or increase() would miss the first of each.
+// writeCounters writes the counters of one verdict. It also writes zeros, because Prometheus' increase()
+// would otherwise miss the first event of each series.
 func writeCounters(w *metrics.Writer, v fsm.View, f *metrics.Family, verdict tree.Verdict, causes []string) {
 	for _, name := range v.TreeNames() {
 		for _, cause := range causes {
 			c := v.Count(name, verdict, cause)
-			if w.Put(f, float64(c.Total), name, cause); c.Total > 0 {
+			w.Put(f, float64(c.Total), name, cause)
+			if c.Total > 0 {
 				w.Exemplar(c.Index, c.Wall)
 			}
 		}
@@ -228,7 +235,7 @@ func writeCounters(w *metrics.Writer, v fsm.View, f *metrics.Family, verdict tre
 // maxChildSeries is how many children of a node have series of their own.
 const maxChildSeries = 2000
 
-func (s *Server) writeNode(w *metrics.Writer) {
+func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 	leader, _ := s.cfg.Cluster.Leader()
 	w.Put(metrics.BuildInfo, 1, s.cfg.Version)
 	w.Flag(metrics.LeaderKnown, leader != "")
@@ -240,10 +247,10 @@ func (s *Server) writeNode(w *metrics.Writer) {
 	w.Limits()
 	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
 	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
-	writeChildren(w, s.ownUsage(true).Children)
+	writeChildMetrics(w, s.ownUsage(true).Children)
 }
 
-// childSeries are the metrics of a child. A value may be absent.
+// childSeries lists the metrics of a child. value returns false if the child has no such value.
 var childSeries = []struct {
 	family *metrics.Family
 	summed bool
@@ -257,7 +264,7 @@ var childSeries = []struct {
 	{metrics.ChildStart, false, func(c *usage.ChildUsage) (float64, bool) { return float64(c.Started.Unix()), true }},
 }
 
-func writeChildren(w *metrics.Writer, all []usage.ChildUsage) {
+func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
 	for _, series := range childSeries {
 		sums := make(map[string]float64)
 		for i := range all {
@@ -274,7 +281,7 @@ func writeChildren(w *metrics.Writer, all []usage.ChildUsage) {
 	}
 	rest := all[min(len(all), maxChildSeries):]
 	w.Put(metrics.Unmeasured, float64(len(rest)))
-	cores := make(map[string]float64) // a sum of counters would fall whenever one of them ends
+	cores := make(map[string]float64) // a sum of counters would fall whenever one of the children exits
 	for i := range rest {
 		cores[tree.TreeName(rest[i].Path)] += rest[i].CPU
 	}
@@ -287,7 +294,7 @@ func writeChildren(w *metrics.Writer, all []usage.ChildUsage) {
 type Monitoring struct {
 	// Usage measures this node and its children.
 	Usage func() *usage.Sample
-	// Metrics writes those of this node that the API does not know itself.
+	// Metrics writes the metrics of this node that the API does not know itself.
 	Metrics func(*metrics.Writer)
 	// NotifyKeys is needed for notifications.
 	NotifyKeys NotifyKeys
@@ -299,22 +306,23 @@ type NotifyKeys interface {
 	NotifyURL(m *fsm.Machine, url fsm.Sealed) (string, error)
 }
 
-// monitoring is the part of Server for the same.
+// monitoring is the part of Server for usage, metrics and notifications.
 type monitoring struct {
 	usages       usageCache
 	requestTimes [write + 1]metrics.Histogram // by kind
 	notifier     notify.Notifier
 }
 
-func (s *Server) monitoringRoutes() {
-	s.usageRoutes()
-	s.metricsRoutes()
-	s.notifyRoutes()
+func (s *Server) addMonitoringRoutes() {
+	s.addUsageRoutes()
+	s.addMetricsRoutes()
+	s.addNotifyRoutes()
 }
 
-// timeRequest counts a request that has just ended. The short kinds after write are writes too.
-func (m *monitoring) timeRequest(k kind, began time.Time) {
-	if !k.long() {
+// recordRequestTime records the duration of a request that has just ended. Streams are skipped, and the
+// kinds once and restore count as writes.
+func (m *monitoring) recordRequestTime(k requestKind, began time.Time) {
+	if !k.isLongLived() {
 		m.requestTimes[min(k, write)].Observe(time.Since(began))
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestNamesInSentences(t *testing.T) {
-	n := names{"K7QID": "n1", "XYZ_2-a": "n2"}
+	n := nodeNames{"K7QID": "n1", "XYZ_2-a": "n2"}
 	for _, c := range []struct{ in, want string }{
 		{"", ""},
 		{"shop/a runs on K7QID (pid 3)", "shop/a runs on n1 (pid 3)"},
@@ -21,19 +21,19 @@ func TestNamesInSentences(t *testing.T) {
 		{"... ... .", "... ... ."},
 		{"nothing here", "nothing here"},
 	} {
-		if got := n.text(c.in); got != c.want {
+		if got := n.replaceIDs(c.in); got != c.want {
 			t.Errorf("%q became %q, want %q", c.in, got, c.want)
 		}
 	}
 }
 
 func TestNamesInDecisions(t *testing.T) {
-	n := names{"ID1": "n1", "ID2": "n2"}
+	n := nodeNames{"ID1": "n1", "ID2": "n2"}
 	history := []tree.Decision{{
 		Path: "shop/a", Node: "ID2", Sentence: "shop/a moves from ID1 to ID2",
 		Cause: tree.Cause{Kind: tree.CauseNodeLost, Path: "ID1", Detail: "ID1 was silent"},
 	}}
-	got := n.decisions(history)
+	got := n.inDecisions(history)
 	want := []tree.Decision{{
 		Path: "shop/a", Node: "n2", Sentence: "shop/a moves from n1 to n2",
 		Cause: tree.Cause{Kind: tree.CauseNodeLost, Path: "n1", Detail: "n1 was silent"},

@@ -23,8 +23,8 @@ type ResumeNode struct {
 	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason; it is recorded with the decision" example:"it is done"`
 }
 
-// nodePauseTime is how long the pause of a node lasts by default.
-const nodePauseTime = time.Hour
+// defaultNodePause is how long the pause of a node lasts by default.
+const defaultNodePause = time.Hour
 
 type pauseNodeInput struct {
 	Written
@@ -38,13 +38,13 @@ type resumeNodeInput struct {
 	Body ResumeNode
 }
 
-func (s *Server) pauseNodeRoutes() {
-	add(s, write, access.Operate, op(http.MethodPost, "pause-node", "/v1/nodes/{node}/pause", "nodes", "Suspend starts, restarts and moves on a node; what runs keeps running"), s.pauseNode)
-	add(s, write, access.Operate, op(http.MethodPost, "resume-node", "/v1/nodes/{node}/resume", "nodes", "End the pause of a node, and start what should be running"), s.resumeNode)
+func (s *Server) addPauseNodeRoutes() {
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "pause-node", "/v1/nodes/{node}/pause", "nodes", "Suspend starts, restarts and moves on a node; what runs keeps running"), s.pauseNode)
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "resume-node", "/v1/nodes/{node}/resume", "nodes", "End the pause of a node, and start what should be running"), s.resumeNode)
 }
 
 func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[Done], error) {
-	long := nodePauseTime
+	long := defaultNodePause
 	if in.Body.For != "" {
 		var err error
 		if long, err = time.ParseDuration(in.Body.For); err != nil || long <= 0 {
@@ -52,20 +52,21 @@ func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[Don
 		}
 	}
 	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), For: long, Why: in.Body.Why}}
-	return s.submitted(ctx, in.Written, cmd, func(r fsm.Result) string {
-		return fmt.Sprintf("node %s is paused for %v%s", in.Node, long, children(r, tree.VerdictPause, "stay with it"))
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		return fmt.Sprintf("node %s is paused for %v%s", in.Node, long, describeAffectedChildren(r, tree.VerdictPause, "stay with it"))
 	})
 }
 
 func (s *Server) resumeNode(ctx context.Context, in *resumeNodeInput) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), Why: in.Body.Why}}
-	return s.submitted(ctx, in.Written, cmd, func(r fsm.Result) string {
-		return "node " + in.Node + " is resumed" + children(r, tree.VerdictResume, "waited for it or ran on there")
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		return "node " + in.Node + " is resumed" + describeAffectedChildren(r, tree.VerdictResume, "waited for it or ran on there")
 	})
 }
 
-// children counts the decisions with a verdict and describes the children they are about.
-func children(r fsm.Result, v tree.Verdict, what string) string {
+// describeAffectedChildren returns a clause that counts the decisions with a verdict, or "" if there are
+// none.
+func describeAffectedChildren(r fsm.Result, v tree.Verdict, what string) string {
 	n := 0
 	for i := range r.Decisions {
 		if r.Decisions[i].Verdict == v {
@@ -78,19 +79,20 @@ func children(r fsm.Result, v tree.Verdict, what string) string {
 	return fmt.Sprintf("; children that %s: %d", what, n)
 }
 
-// pausedNode returns the pause of a node; nil if it is not paused.
-func (p *picture) pausedNode(n *fsm.Node) *Paused {
+// nodePause returns the pause of a node, or nil if the node is not paused.
+func (p *stateReader) nodePause(n *fsm.Node) *Paused {
 	if n.Paused == nil {
 		return nil
 	}
-	until := p.wall(n.Paused.Until)
-	return &Paused{Node: n.Name, By: n.Paused.By, Why: n.Paused.Why, Since: p.wall(n.Paused.Since), Until: &until}
+	until := p.wallTime(n.Paused.Until)
+	return &Paused{Node: n.Name, By: n.Paused.By, Why: n.Paused.Why, Since: p.wallTime(n.Paused.Since), Until: &until}
 }
 
-// Leaving is a child that would have to leave its node.
+// Leaving is a child that a drain would move off its node.
 type Leaving struct {
 	Path string `json:"path"`
-	// Nowhere is why no other node fits it at the moment; empty if one does.
+	// Nowhere is the reason why the child fits on no other node at the moment. It is empty if the child
+	// fits somewhere.
 	Nowhere string `json:"nowhere,omitempty"`
 }
 
@@ -99,25 +101,25 @@ type leavingInput struct {
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
 }
 
-func (s *Server) leavingRoute() {
-	route := get("leaving", "/v1/nodes/{node}/drain", "nodes", "The children that a drain would move, and those that fit nowhere else")
+func (s *Server) addDrainPreviewRoute() {
+	route := newGetOperation("leaving", "/v1/nodes/{node}/drain", "nodes", "The children that a drain would move, and those that fit nowhere else")
 	route.Description = "Instances that belong to the node, and children that are paused, are not among them."
-	add(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]Leaving], error) {
-		return look(ctx, s, in.Asked, func(p *picture) ([]Leaving, error) { return p.leaving(in.Node) })
+	addRoute(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]Leaving], error) {
+		return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Leaving, error) { return p.childrenMovedByDrain(in.Node) })
 	})
 }
 
-func (p *picture) leaving(key string) ([]Leaving, error) {
-	n, err := p.v.Node(key)
+func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]Leaving, error) {
+	n, err := p.v.Node(nameOrID)
 	if err != nil {
-		return nil, notFound("there is no node %q", key)
+		return nil, notFound("there is no node %q", nameOrID)
 	}
 	all := []Leaving{}
 	for _, l := range decide.Leavers(p.v, n.ID) {
-		if !p.shows(l.Path) {
+		if !p.mayShow(l.Path) {
 			continue
 		}
-		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.text(l.Nowhere)})
+		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere)})
 	}
 	return all, nil
 }

@@ -12,17 +12,18 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// notifyPath has a secret in its requests, as secretsPath has.
+// notifyPath is the route for notification settings. Its request bodies contain a secret, like those of
+// secretsPath.
 const notifyPath = "/v1/notify"
 
-// Notify says where to post when a problem to act on begins and ends.
+// Notify configures where notifications are posted when a critical problem begins or ends.
 type Notify struct {
 	URL       string `json:"url" doc:"A secret: nothing returns it. For alertmanager its path may be left out"`
 	Format    string `json:"format" enum:"alertmanager,slack,json"`
 	Dashboard string `json:"dashboard,omitempty" doc:"Address at which people open the dashboard, for links" example:"https://n1.example.com:7402"`
 }
 
-// NotifyStatus is that setting without its secret, and how it works.
+// NotifyStatus is the notification setting without its secret URL, and the state of delivery.
 type NotifyStatus struct {
 	Format    string `json:"format,omitempty" doc:"Absent if nothing is posted"`
 	Origin    string `json:"origin,omitempty" doc:"Scheme and host of the URL"`
@@ -36,11 +37,11 @@ type notifyInput struct {
 	Body Notify
 }
 
-func (s *Server) notifyRoutes() {
-	add(s, read, access.Admin, get("notify", notifyPath, "monitoring", "Where problems are posted, and whether that works"), s.getNotify)
-	add(s, write, access.Admin, op(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a problem to act on begins and ends"), s.setNotify)
-	add(s, write, access.Admin, op(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Post no more, and forget the URL"), s.removeNotify)
-	add(s, once, access.Admin, op(http.MethodPost, "test-notify", notifyPath+"/test", "monitoring", "Post a test message from the leader"), s.testNotify)
+func (s *Server) addNotifyRoutes() {
+	addRoute(s, read, access.Admin, newGetOperation("notify", notifyPath, "monitoring", "Where problems are posted, and whether that works"), s.getNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a problem to act on begins and ends"), s.setNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Post no more, and forget the URL"), s.removeNotify)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "test-notify", notifyPath+"/test", "monitoring", "Post a test message from the leader"), s.testNotify)
 }
 
 func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done], error) {
@@ -51,7 +52,7 @@ func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done],
 	if s.cfg.NotifyKeys == nil {
 		return nil, badRequest("this node cannot encrypt the URL")
 	}
-	r, err := s.cfg.NotifyKeys.SetNotify(ctx, fsm.Command{Request: in.Key, By: in.author(ctx)}, fsm.Notify{Format: to.Format, Dashboard: to.Dashboard}, to.URL)
+	r, err := s.cfg.NotifyKeys.SetNotify(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, fsm.Notify{Format: to.Format, Dashboard: to.Dashboard}, to.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -59,46 +60,48 @@ func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done],
 }
 
 func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[Done], error) {
-	return s.submit(ctx, *in, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Set: new(fsm.Notify)}}, "problems are no longer posted")
+	return s.submitCommand(ctx, *in, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Set: new(fsm.Notify)}}, "problems are no longer posted")
 }
 
 func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[NotifyStatus], error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	set, to, err := s.receiver()
+	set, to, err := s.notifyReceiver()
 	st := NotifyStatus{Format: set.Format, Origin: to.Origin(), Dashboard: set.Dashboard, Waiting: notify.Open(set.Outbox, nil).Waiting()}
 	if err != nil {
 		st.Error = err.Error()
 	} else if set.Outbox != "" {
 		st.Error = s.notifier.LastError()
 	}
-	return &answer[NotifyStatus]{s.index(), st}, nil
+	return &answer[NotifyStatus]{s.replicaIndex(), st}, nil
 }
 
 func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[Done], error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	set, to, err := s.receiver()
+	set, to, err := s.notifyReceiver()
 	if set.Format == "" {
 		return nil, notFound("there is no receiver; set one: selfware-node notify set --help")
 	}
 	if now := time.Now(); err == nil {
-		err = to.Post(ctx, []notify.Alert{notify.TestAlert(in.author(ctx), now)}, now)
+		err = to.Post(ctx, []notify.Alert{notify.TestAlert(in.recordedAuthor(ctx), now)}, now)
 	}
 	if err != nil {
 		return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("node %s %v", s.cfg.Self.Name, err))
 	}
-	index := s.index()
+	index := s.replicaIndex()
 	return &answer[Done]{index, Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + s.cfg.Self.Name}}, nil
 }
 
-// receiver returns the setting, and the same with its URL decrypted.
-func (s *Server) receiver() (set fsm.Notify, to notify.Receiver, err error) {
-	m := s.machine(s.known(Asked{Stale: true}))
+// notifyReceiver returns the stored notification setting, and a receiver with the decrypted URL.
+func (s *Server) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error) {
+	m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
 	m.View(func(v fsm.View) { set, to.Cluster = v.Notify(), v.ClusterID() })
-	if to.Format, to.Dashboard = set.Format, set.Dashboard; set.Format == "" || s.cfg.NotifyKeys == nil {
+	to.Format = set.Format
+	to.Dashboard = set.Dashboard
+	if set.Format == "" || s.cfg.NotifyKeys == nil {
 		return set, to, nil
 	}
 	if to.URL, err = s.cfg.NotifyKeys.NotifyURL(m, set.URL); err != nil {
@@ -109,14 +112,14 @@ func (s *Server) receiver() (set fsm.Notify, to notify.Receiver, err error) {
 
 // RunNotifier posts problems until ctx ends. own is the outbox on the disk of this node.
 func (s *Server) RunNotifier(ctx context.Context, own *notify.Outbox) error {
-	s.notifier.Cluster, s.notifier.Own, s.notifier.Log = forNotifier{s}, own, s.log
+	s.notifier.Cluster, s.notifier.Own, s.notifier.Log = notifierCluster{s}, own, s.log
 	return s.notifier.Run(ctx)
 }
 
-// forNotifier implements notify.Cluster.
-type forNotifier struct{ s *Server }
+// notifierCluster implements notify.Cluster.
+type notifierCluster struct{ s *Server }
 
-func (f forNotifier) Leader() (known bool, term uint64) {
+func (f notifierCluster) Leader() (known bool, term uint64) {
 	if f.s.cfg.Cluster.Leads() {
 		return true, f.s.cfg.Cluster.Term()
 	}
@@ -124,11 +127,14 @@ func (f forNotifier) Leader() (known bool, term uint64) {
 	return leader != "", 0
 }
 
-func (f forNotifier) StandsIn() bool { return f.s.hasCopy() && f.s.firstVoter() == f.s.cfg.Self.ID }
+func (f notifierCluster) StandsIn() bool {
+	return f.s.hasReplica() && f.s.leaderOrFirstVoter() == f.s.cfg.Self.ID
+}
 
-// firstVoter returns the id of the leader, or else the least of the voters that answer.
-func (s *Server) firstVoter() string {
-	f, k := s.gather(), s.known(Asked{Stale: true})
+// leaderOrFirstVoter returns the id of the leader. If there is no leader, it returns the lowest id among
+// the reachable voters.
+func (s *Server) leaderOrFirstVoter() string {
+	f, k := s.gatherFacts(), s.stateWithoutLeader(Asked{Stale: true})
 	for _, id := range sortedKeys(f.peers) {
 		if f.leader == "" && f.peers[id].Voter && (k == nil || k.Alive[id]) {
 			return id
@@ -137,8 +143,8 @@ func (s *Server) firstVoter() string {
 	return f.leader
 }
 
-func (f forNotifier) Setting() notify.Setting {
-	set, to, err := f.s.receiver()
+func (f notifierCluster) Setting() notify.Setting {
+	set, to, err := f.s.notifyReceiver()
 	post := to.Post
 	if err != nil {
 		post = func(context.Context, []notify.Alert, time.Time) error { return err }
@@ -146,7 +152,7 @@ func (f forNotifier) Setting() notify.Setting {
 	return notify.Setting{Version: set.URL.Version, Format: set.Format, Outbox: set.Outbox, Post: post}
 }
 
-func (f forNotifier) Overview(ctx context.Context) view.Overview {
+func (f notifierCluster) Overview(ctx context.Context) view.Overview {
 	o := f.s.Overview(ctx, access.Rights{Role: access.View})
 	all := o.Problems
 	o.Problems = nil
@@ -159,7 +165,7 @@ func (f forNotifier) Overview(ctx context.Context) view.Overview {
 	return o
 }
 
-func (f forNotifier) Save(ctx context.Context, version uint64, outbox string) error {
+func (f notifierCluster) Save(ctx context.Context, version uint64, outbox string) error {
 	_, err := f.s.cfg.Cluster.Submit(ctx, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Version: version, Outbox: outbox}})
 	return err
 }

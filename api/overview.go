@@ -27,16 +27,18 @@ import (
 const (
 	// problemsPath is the one read that is answered from the node's own replica by default.
 	problemsPath = "/v1/problems"
-	// overviewAge is how long a list of problems is used again.
-	overviewAge = 250 * time.Millisecond
-	// nodeWait is how long a list waits for what it asks of other nodes. What is late is in the next one.
-	nodeWait = 200 * time.Millisecond
-	// leastWrites is how many writes it takes to call a disk slow.
-	leastWrites = 10
+	// overviewMaxAge is how long a list of problems is cached.
+	overviewMaxAge = 250 * time.Millisecond
+	// otherNodeTimeout is how long a list of problems waits for answers from other nodes. Late answers
+	// appear in the next list.
+	otherNodeTimeout = 200 * time.Millisecond
+	// minDiskWrites is how many writes must have been measured before a disk can be reported as slow.
+	minDiskWrites = 10
 )
 
-// overviews are the lists that were computed last, by the tree that their readers are kept to.
-type overviews struct {
+// overviewCache holds the most recent lists of problems. The key is the tree that the reader is
+// restricted to, or "".
+type overviewCache struct {
 	mu     sync.Mutex
 	at     time.Time
 	byTree map[string]view.Overview
@@ -52,13 +54,13 @@ type dryRunInput struct {
 	Body view.Action
 }
 
-func (s *Server) overviewRoutes() {
-	add(s, read, access.View, get("problems", problemsPath, "cluster", "What is wrong, why, and what to do about it"), s.getProblems)
-	add(s, read, access.Operate, op(http.MethodPost, "dry-run", "/v1/dry-run", "children", "What an action would stop and start; nothing is done"), s.dryRun)
+func (s *Server) addOverviewRoutes() {
+	addRoute(s, read, access.View, newGetOperation("problems", problemsPath, "cluster", "What is wrong, why, and what to do about it"), s.getProblems)
+	addRoute(s, read, access.Operate, newOperation(http.MethodPost, "dry-run", "/v1/dry-run", "children", "What an action would stop and start; nothing is done"), s.dryRun)
 }
 
 func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[view.Overview], error) {
-	if err := s.fresh(ctx, Asked{Stale: !in.Fresh}); err != nil {
+	if err := s.ensureFresh(ctx, Asked{Stale: !in.Fresh}); err != nil {
 		return nil, err
 	}
 	if in.Fresh {
@@ -67,52 +69,54 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 		s.overviews.at = time.Time{}
 		s.overviews.mu.Unlock()
 	}
-	o := s.Overview(ctx, visitOf(ctx).rights)
+	o := s.Overview(ctx, requestInfoOf(ctx).rights)
 	return &answer[view.Overview]{o.Index, o}, nil
 }
 
-// Overview returns the list of problems from this node's replica, as a reader with these rights may see
-// it: of one tree or all, and with the output of programs from the role operate on. It is computed when it
-// is asked for, at most four times a second. Do not change the result, and do not call it within a View.
+// Overview returns the list of problems from this node's replica, filtered for a reader with these
+// rights. The list covers one tree or all trees, and includes program output for the role operate and
+// above. It is computed on demand, at most four times a second. Do not modify the result, and do not
+// call Overview within a View.
 func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overview {
-	o := s.overview(rights.Tree, s.Usage(ctx, false, nodeWait))
+	o := s.cachedOverview(rights.Tree, s.Usage(ctx, false, otherNodeTimeout))
 	o.Problems = slices.Clone(o.Problems)
 	if rights.Role >= access.Operate {
-		s.addOutput(ctx, o.Problems)
+		s.addProgramOutput(ctx, o.Problems)
 		return o
 	}
 	for i := range o.Problems {
-		o.Problems[i].Cause = withoutOutput(o.Problems[i].Cause)
+		o.Problems[i].Cause = redactOutput(o.Problems[i].Cause)
 	}
 	return o
 }
 
-func (s *Server) overview(only string, figures []NodeUsage) view.Overview {
+func (s *Server) cachedOverview(onlyTree string, usages []NodeUsage) view.Overview {
 	c := &s.overviews
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.at) >= overviewAge {
+	if time.Since(c.at) >= overviewMaxAge {
 		c.at, c.byTree = time.Now(), make(map[string]view.Overview)
 	}
-	o, ok := c.byTree[only]
+	o, ok := c.byTree[onlyTree]
 	if !ok {
-		k := s.known(Asked{Stale: true})
-		r, now := s.reports(k), s.ClusterTime()
-		r.Tree, r.Nodes = only, nodeReports(figures)
-		s.machine(k).View(func(v fsm.View) {
-			if k != nil { // it may be ahead of the replica
+		k := s.stateWithoutLeader(Asked{Stale: true})
+		r, now := s.collectReports(k), s.ClusterTime()
+		r.Tree, r.Nodes = onlyTree, nodeReports(usages)
+		s.machineFor(k).View(func(v fsm.View) {
+			if k != nil { // the last known state may be ahead of the replica
 				now = max(now, v.Clock()+r.Age)
 			}
 			o = view.Summarize(v, r, now)
 		})
-		c.byTree[only] = o
+		c.byTree[onlyTree] = o
 	}
 	return o
 }
 
-// ClusterTime returns the cluster time. A node that does not lead counts on from the last entry.
+// ClusterTime returns the cluster time. A node that does not lead adds the time since the last log
+// entry.
 func (s *Server) ClusterTime() time.Duration {
-	now := s.now()
+	now := s.lastKnownClusterTime()
 	if !s.cfg.Cluster.Leads() {
 		entry, _ := s.cfg.Ages()
 		now += entry
@@ -120,9 +124,9 @@ func (s *Server) ClusterTime() time.Duration {
 	return now
 }
 
-// reports collects what this node knows besides the state.
-func (s *Server) reports(k *known) view.Reports {
-	f := s.gather()
+// collectReports collects what this node knows in addition to the replicated state.
+func (s *Server) collectReports(k *leaderlessState) view.Reports {
+	f := s.gatherFacts()
 	r := view.Reports{Leader: f.leader, NoLeader: f.leader == "", Undecided: f.halted, Differed: f.differed, Silent: make(map[string]bool)}
 	for id := range f.suspects {
 		r.Silent[id] = id != f.leader
@@ -147,7 +151,7 @@ func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 	all := make(map[string]view.NodeReport, len(figures))
 	for _, u := range figures {
 		var r view.NodeReport
-		if u.Machine.DiskWrites >= leastWrites {
+		if u.Machine.DiskWrites >= minDiskWrites {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
 		}
 		for _, c := range u.Children {
@@ -159,14 +163,14 @@ func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 }
 
 func (s *Server) dryRun(ctx context.Context, in *dryRunInput) (*answer[view.Preview], error) {
-	if err := s.fresh(ctx, in.Asked); err != nil {
+	if err := s.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
-	p, err := s.DryRun(ctx, visitOf(ctx).rights, in.Body)
+	p, err := s.DryRun(ctx, requestInfoOf(ctx).rights, in.Body)
 	if err != nil {
 		return nil, err
 	}
-	return &answer[view.Preview]{s.index(), p}, nil
+	return &answer[view.Preview]{s.replicaIndex(), p}, nil
 }
 
 // DryRun is view.DryRun on this node's replica, for a caller with these rights. It copies the whole
@@ -176,22 +180,23 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	if a.OnNode() {
 		asks = &nodeInput{Node: a.Target}
 	}
-	if err := s.within(rights, asks); err != nil {
+	if err := s.checkTreeScope(rights, asks); err != nil {
 		return view.Preview{}, err
 	}
-	done, err := s.capacity.hashing.wait(ctx)
+	done, err := s.capacity.hashing.waitForTurn(ctx)
 	if err != nil {
 		return view.Preview{}, newProblem(http.StatusServiceUnavailable, CodeBusy, "other dry runs take too long; retry in a moment")
 	}
 	defer done()
-	p, err := view.DryRun(s.machine(s.known(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
+	p, err := view.DryRun(s.machineFor(s.stateWithoutLeader(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
 	if err != nil {
-		return p, s.problem(err)
+		return p, s.toProblem(err)
 	}
 	return p, nil
 }
 
-// schemaName tells a problem of the cluster from that of a request, in the OpenAPI document.
+// schemaName names the schemas of the OpenAPI document. It renames view.Problem, which would collide
+// with Problem.
 func schemaName(t reflect.Type, hint string) string {
 	if t == reflect.TypeFor[view.Problem]() {
 		return "ClusterProblem"
@@ -199,7 +204,8 @@ func schemaName(t reflect.Type, hint string) string {
 	return huma.DefaultSchemaNamer(t, hint)
 }
 
-// The code below adds the last output of failed programs to the list of problems. It stays on their nodes.
+// The code below adds the last output of failed programs to the list of problems. Output is not
+// replicated, so it is fetched from the node of each program.
 
 const (
 	maxOutputs    = 10 // problems with output
@@ -214,20 +220,21 @@ type outputCache struct {
 	entries map[outputKey]*outputEntry
 }
 
-// outputKey has the problem's start, so that the output of an earlier failure is not shown for a new one.
+// outputKey identifies cached output. It includes the start time of the problem, so that the output of
+// an earlier failure is not shown for a new failure.
 type outputKey struct {
 	path, node string
 	since      time.Time
 }
 
 type outputEntry struct {
-	lines  []string
-	asked  time.Time
-	asking chan struct{} // closed when the last request has ended
+	lines    []string
+	asked    time.Time
+	fetching chan struct{} // closed when the last request has ended
 }
 
-// addOutput fills in the Output of the first problems that have a culprit.
-func (s *Server) addOutput(ctx context.Context, problems []view.Problem) {
+// addProgramOutput fills in the Output of the first problems that have a culprit.
+func (s *Server) addProgramOutput(ctx context.Context, problems []view.Problem) {
 	c, entries := &s.overviews.output, make(map[int]*outputEntry)
 	var asking []chan struct{}
 	c.mu.Lock()
@@ -236,15 +243,16 @@ func (s *Server) addOutput(ctx context.Context, problems []view.Problem) {
 	}
 	maps.DeleteFunc(c.entries, func(_ outputKey, e *outputEntry) bool { return time.Since(e.asked) > 3*outputAge })
 	for i, p := range problems {
-		if p.Culprit == "" || p.Node == "" || len(entries) == maxOutputs || s.ending.Err() != nil {
+		if p.Culprit == "" || p.Node == "" || len(entries) == maxOutputs || s.stopping.Err() != nil {
 			continue
 		}
-		if entries[i] = s.renewOutput(outputKey{p.Culprit, p.Node, p.Since}); entries[i].lines == nil && time.Since(entries[i].asked) < nodeWait {
-			asking = append(asking, entries[i].asking)
+		entries[i] = s.refreshOutput(outputKey{p.Culprit, p.Node, p.Since})
+		if entries[i].lines == nil && time.Since(entries[i].asked) < otherNodeTimeout {
+			asking = append(asking, entries[i].fetching)
 		}
 	}
 	c.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, nodeWait)
+	ctx, cancel := context.WithTimeout(ctx, otherNodeTimeout)
 	defer cancel()
 	for _, done := range asking {
 		select {
@@ -259,8 +267,9 @@ func (s *Server) addOutput(ctx context.Context, problems []view.Problem) {
 	}
 }
 
-// renewOutput returns an entry, and asks again in the background if it is old. The cache is locked.
-func (s *Server) renewOutput(key outputKey) *outputEntry {
+// refreshOutput returns a cache entry, and fetches the output again in the background if the entry is
+// old. The caller holds the lock of the cache.
+func (s *Server) refreshOutput(key outputKey) *outputEntry {
 	c := &s.overviews.output
 	e := c.entries[key]
 	if e == nil {
@@ -271,10 +280,10 @@ func (s *Server) renewOutput(key outputKey) *outputEntry {
 		return e
 	}
 	done := make(chan struct{})
-	e.asked, e.asking = time.Now(), done
+	e.asked, e.fetching = time.Now(), done
 	s.wg.Go(func() {
 		defer close(done)
-		if lines := lastOutput(s.endOfLog(key.path, key.node)); lines != nil {
+		if lines := lastOutput(s.fetchLogTail(key.path, key.node)); lines != nil {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			e.lines = lines
@@ -283,12 +292,12 @@ func (s *Server) renewOutput(key outputKey) *outputEntry {
 	return e
 }
 
-// endOfLog returns the last lines of a log, as far as its node gives them in time.
-func (s *Server) endOfLog(path, node string) (lines []LogLine) {
-	ctx, cancel := context.WithTimeout(s.ending, outputAge)
+// fetchLogTail returns the last lines of a log, or as many of them as its node delivers in time.
+func (s *Server) fetchLogTail(path, node string) (lines []LogLine) {
+	ctx, cancel := context.WithTimeout(s.stopping, outputAge)
 	defer cancel()
 	var id string
-	s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) {
+	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) {
 		if n, err := v.Node(node); err == nil && n.State == fsm.NodeAlive {
 			id = n.ID
 			s.otherNodes.addrs.Store(id, n.Address)
@@ -302,14 +311,14 @@ func (s *Server) endOfLog(path, node string) (lines []LogLine) {
 			return nil
 		})
 	default:
-		lines = s.endOfLogOn(ctx, id, path)
+		lines = s.fetchRemoteLogTail(ctx, id, path)
 	}
 	return lines
 }
 
-func (s *Server) endOfLogOn(ctx context.Context, id, path string) (lines []LogLine) {
+func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string) (lines []LogLine) {
 	query := url.Values{"path": {path}, "last": {strconv.Itoa(outputScanned)}, "details": {"true"}}
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+id+"/v1/logs?"+query.Encode(), nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+nodeID+"/v1/logs?"+query.Encode(), nil)
 	if err != nil {
 		return nil
 	}
@@ -329,7 +338,7 @@ func (s *Server) endOfLogOn(ctx context.Context, id, path string) (lines []LogLi
 	return lines
 }
 
-// lastOutput picks the last lines of the last run that has ended: of stderr, or else of stdout.
+// lastOutput returns the last lines of the most recent run that has ended. It prefers stderr to stdout.
 func lastOutput(log []LogLine) []string {
 	ended, by := false, make(map[string][]string)
 	for _, l := range slices.Backward(log) {
@@ -351,23 +360,25 @@ func lastOutput(log []LogLine) []string {
 	return by["stdout"]
 }
 
-// withoutOutput does to one sentence what redactor does to an answer.
-func withoutOutput(sentence string) (redacted string) {
+// redactOutput removes quoted program output from one sentence, as outputRedactor does for a whole
+// answer.
+func redactOutput(sentence string) (redacted string) {
 	data, _ := json.Marshal(sentence) // a string never fails
 	_ = json.Unmarshal(quotedOutput().ReplaceAll(data, nil), &redacted)
 	return redacted
 }
 
-// quotedOutput matches, in JSON, where a reason quotes the output of a hook or of a failed update. A reason
-// that was cut short lacks the closing quote.
+// quotedOutput matches the part of a JSON-encoded reason that quotes the output of a hook or of a failed
+// update. A truncated reason has no closing quote.
 var quotedOutput = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`, and wrote \\"(\\\\(\\.)?|\\[^"\\]|[^"\\])*(\\")?`)
 })
 
-// redactor leaves such quotes out, for callers who may read no logs. Each Write must have whole JSON values.
-type redactor struct{ http.ResponseWriter }
+// outputRedactor removes quoted program output from an answer, for callers who may not read logs. Each
+// Write must contain whole JSON values.
+type outputRedactor struct{ http.ResponseWriter }
 
-func (r redactor) Write(data []byte) (int, error) {
+func (r outputRedactor) Write(data []byte) (int, error) {
 	if _, err := r.ResponseWriter.Write(quotedOutput().ReplaceAll(data, nil)); err != nil {
 		return 0, err
 	}
@@ -375,4 +386,4 @@ func (r redactor) Write(data []byte) (int, error) {
 }
 
 // Unwrap is for http.ResponseController.
-func (r redactor) Unwrap() http.ResponseWriter { return r.ResponseWriter }
+func (r outputRedactor) Unwrap() http.ResponseWriter { return r.ResponseWriter }

@@ -23,36 +23,38 @@ import (
 	"github.com/selfware/selfware/usage"
 )
 
-// This file lets browsers in to the dashboard, by the same guard and with the same rights as all
+// This file serves the dashboard to browsers, with the same host checks and the same rights as for all
 // other clients.
 
-// credentialCookie has the credential of a browser that has logged in. It counts for pages only.
+// credentialCookie holds the credential of a browser that has logged in. It is accepted only for
+// dashboard pages.
 const credentialCookie = "__Host-selfware"
 
-// servePage is serveClient for the dashboard.
+// servePage handles a client's request for a dashboard page.
 func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	if web.ServeStatic(w, r) {
 		return
 	}
-	switch p := s.guard(r); {
-	case p != nil && !s.knownHost(r.Host):
-		web.Refuse(w, r, unknownHost(r.Host))
+	switch p := s.checkHostAndOrigin(r); {
+	case p != nil && !s.isKnownHost(r.Host):
+		web.Refuse(w, r, unknownHostPage(r.Host))
 		return
 	case p != nil || web.CrossSite(r):
 		web.Refuse(w, r, web.Refusal{Status: http.StatusForbidden, Headline: "Only pages of this node may ask it"})
 		return
 	}
-	dropInternal(r.Header)
+	dropInternalHeaders(r.Header)
 	if c, err := r.Cookie(credentialCookie); err == nil && r.TLS != nil && r.Header.Get("Authorization") == "" {
 		r.Header.Set("Authorization", "Bearer "+c.Value)
 	}
-	s.admitPage(w, fromClient(r), s.capacity.fromClients)
+	s.admitPage(w, withClientCaller(r), s.capacity.fromClients)
 }
 
-// admitPage serves a page within the limits. A quarter of the streams is kept for the command line.
+// admitPage serves a page within the capacity limits. A quarter of the streams is reserved for the
+// command line.
 func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) {
 	// A caller without rights gets the anonymous share, and then a page that says how to log in.
-	rights, err := s.rightsOnArrival(r, rule{kind: local, role: access.View}, false)
+	rights, err := s.rightsOnArrival(r, routeRule{kind: local, role: access.View}, false)
 	sh, k := s.shareFor(r, from, rights, err), local
 	if r.URL.Path == web.LivePath {
 		k = follow
@@ -64,64 +66,66 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 			return
 		}
 	}
-	s.serve(w, r, k, sh, func(j *job) {
-		switch r := j.request(j.r.Context()); {
+	s.serveWithinLimits(w, r, k, sh, func(j *bufferedRequest) {
+		switch r := j.copyForLocal(j.r.Context()); {
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)
-		case r.URL.Path == web.LoginPath: // for who is let in already, with less rights
-			web.Refuse(w, r, notLetIn(r, &Problem{Status: http.StatusOK}))
-		case s.hasCopy():
-			s.pageHere(w, r)
+		case r.URL.Path == web.LoginPath: // for a viewer who already has access and wants more rights
+			web.Refuse(w, r, loginRequiredPage(r, &Problem{Status: http.StatusOK}))
+		case s.hasReplica():
+			s.servePageLocally(w, r)
 		default:
-			s.pageOfLeader(w, j)
+			s.forwardPageToLeader(w, j)
 		}
 	})
 }
 
-// pageHere answers from this node's replica, so also without a quorum.
-func (s *Server) pageHere(w http.ResponseWriter, r *http.Request) {
-	rights, p := s.allowed(r, rule{kind: local, role: access.View})
+// servePageLocally renders a page from this node's replica, so it also works without a quorum.
+func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
+	rights, p := s.authorizeRequest(r, routeRule{kind: local, role: access.View})
 	if p != nil {
-		web.Refuse(w, r, notLetIn(r, p))
+		web.Refuse(w, r, loginRequiredPage(r, p))
 		return
 	}
 	who := web.Viewer{Rights: rights, Unchanged: func() bool {
-		now, err := s.rights(r, local)
-		return err == nil && now == rights && s.hasCopy()
+		now, err := s.callerRights(r, local)
+		return err == nil && now == rights && s.hasReplica()
 	}}
 	if c := callerOf(r.Context()); rights.Open && (c.Passed || !c.Root && c.Account == "") {
 		who.LooksOnly = "This cluster does not ask who you are, so from another machine you can only look. To change that: selfware-node secure"
 	}
-	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), saysKey{}, r.Header.Get(HeaderBy))), who)
+	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(HeaderBy))), who)
 }
 
-// pageOfLeader is for a node without a replica.
-func (s *Server) pageOfLeader(w http.ResponseWriter, j *job) {
+// forwardPageToLeader gets a page from the leader. It is for a node without a replica.
+func (s *Server) forwardPageToLeader(w http.ResponseWriter, j *bufferedRequest) {
 	why := "This node has no vote, so it has no copy of the state, and it finds no leader. Open the page on a node that votes"
 	if id, addr := s.cfg.Cluster.Leader(); id != "" && j.r.Header.Get(headerForwarded) == "" {
-		v := s.forward(leadersPage{w}, j, place{id: id, addr: addr})
+		v := s.forwardRequest(leaderPageWriter{w}, j, targetNode{id: id, addr: addr})
 		if v.done {
 			return
 		}
-		why = v.why.Detail
+		why = v.problem.Detail
 	}
 	web.Refuse(w, j.r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: s.cfg.Self.Name + " cannot show the cluster now", Text: why})
 }
 
-// leadersPage lifts the sandbox that pass puts on answers of other nodes. That is against nodes that
-// only run children; the leader can run any program here anyway.
-type leadersPage struct{ http.ResponseWriter }
+// leaderPageWriter replaces the sandbox policy that writeAnswerHeader sets on answers of other nodes.
+// The sandbox protects against nodes that only run children. The leader can run any program on this node
+// anyway.
+type leaderPageWriter struct{ http.ResponseWriter }
 
-func (w leadersPage) WriteHeader(status int) {
+func (w leaderPageWriter) WriteHeader(status int) {
 	w.Header().Set("Content-Security-Policy", web.Policy)
 	w.ResponseWriter.WriteHeader(status)
 }
 
 // Unwrap is for http.ResponseController.
-func (w leadersPage) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w leaderPageWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// unknownHost says nothing about the node: a site that points its name here can read it.
-func unknownHost(hostport string) web.Refusal {
+// unknownHostPage returns the refusal for an unknown host name. It reveals nothing about the node,
+// because any site that points its name at this address can read it.
+func unknownHostPage(hostport string) web.Refusal {
 	name := (&url.URL{Host: hostport}).Hostname()
 	if !labelKey.MatchString(name) || strings.HasPrefix(name, "-") {
 		name = "NAME"
@@ -136,7 +140,7 @@ func unknownHost(hostport string) web.Refusal {
 	}
 }
 
-func notLetIn(r *http.Request, p *Problem) web.Refusal {
+func loginRequiredPage(r *http.Request, p *Problem) web.Refusal {
 	if p.Code == CodeNoLeader { // logging in again would not help
 		return web.Refusal{Status: p.Status, Headline: "This node cannot check your access now", Text: p.Detail}
 	}
@@ -145,11 +149,11 @@ func notLetIn(r *http.Request, p *Problem) web.Refusal {
 		{Text: "On your machine, with the login word that this prints:", Command: "selfware-node login WORD"},
 		{Text: "Then:", Command: "selfware-node dashboard"},
 	}}
-	if p.Detail != whoAreYou {
+	if p.Detail != loginRequiredText {
 		why.Text = p.Detail
 	}
 	why.Login = r.TLS != nil && r.Header.Get("Via") != viaWorker
-	if why.Login && r.Header.Get("Sec-Fetch-Site") == "cross-site" { // the link of an alert comes without the cookie
+	if why.Login && r.Header.Get("Sec-Fetch-Site") == "cross-site" { // a link from an alert is opened without the cookie
 		why.Again = r.URL.RequestURI()
 	}
 	return why
@@ -167,25 +171,25 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		ask := Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(credential))}
 		body, _ := json.Marshal(ask) // a plain struct
-		_, err = s.askAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, body)
+		_, err = s.callAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, body)
 	}
 	if err != nil {
-		web.Refuse(w, r, notLetIn(r, forbidden("%v", err)))
+		web.Refuse(w, r, loginRequiredPage(r, forbidden("%v", err)))
 		return
 	}
 	s.awaitCredential(r.Context(), credential)
 	http.SetCookie(w, &http.Cookie{
-		Name: credentialCookie, Value: credential, Path: "/", MaxAge: int(idleFor / time.Second),
+		Name: credentialCookie, Value: credential, Path: "/", MaxAge: int(idleLoginLifetime / time.Second),
 		Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
 	})
 	http.Redirect(w, r, web.Root, http.StatusSeeOther)
 }
 
-// awaitCredential waits until this node's replica has a new credential: it judges the next page, and
-// may be behind the leader.
+// awaitCredential waits until this node's replica has a new credential. The replica may be behind the
+// leader, and the next page is authorized from it.
 func (s *Server) awaitCredential(ctx context.Context, credential string) {
 	is := func(g access.Grant) bool { return access.Same(g.Hash, access.Hash(credential)) }
-	for s.hasCopy() && ctx.Err() == nil {
+	for s.hasReplica() && ctx.Err() == nil {
 		changed, known := s.cfg.Cluster.Watch(), false
 		s.cfg.Cluster.Machine().View(func(v fsm.View) { known = slices.ContainsFunc(v.Access().Grants, is) })
 		if known {
@@ -199,21 +203,22 @@ func (s *Server) awaitCredential(ctx context.Context, credential string) {
 }
 
 const (
-	// pageUsageWait is how long a page waits for the figures of other nodes; later ones come by its stream.
+	// pageUsageWait is how long a page waits for the usage of other nodes. Late answers reach the page
+	// through its stream.
 	pageUsageWait = 50 * time.Millisecond
-	// maxPageAnswer limits what the API may answer to a page.
+	// maxPageAnswer limits the size of an API answer that is buffered for a page.
 	maxPageAnswer = 4 << 20
 )
 
-// saysKey is for what the caller of a page says of itself (HeaderBy).
-type saysKey struct{}
+// claimedNameKey is the context key for the name that the viewer of a page gives in HeaderBy.
+type claimedNameKey struct{}
 
-// pageSource is this node as the source of the dashboard.
+// pageSource implements web.Source for this node.
 type pageSource struct{ *Server }
 
 func (s pageSource) Moment() web.Moment {
-	k := s.known(Asked{Stale: true})
-	return web.Moment{Machine: s.machine(k), Now: s.ClusterTime(), Reports: s.reports(k)}
+	k := s.stateWithoutLeader(Asked{Stale: true})
+	return web.Moment{Machine: s.machineFor(k), Now: s.ClusterTime(), Reports: s.collectReports(k)}
 }
 
 func (s pageSource) Usage(ctx context.Context, children bool) map[string]usage.Sample {
@@ -229,7 +234,7 @@ func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLin
 	if q.LastRun {
 		query.Set("run", "-1")
 	}
-	body, err := s.askAPI(ctx, http.MethodGet, "/v1/logs?"+query.Encode(), http.Header{}, nil)
+	body, err := s.callAPI(ctx, http.MethodGet, "/v1/logs?"+query.Encode(), http.Header{}, nil)
 	for dec := json.NewDecoder(bytes.NewReader(body)); ; {
 		var l struct {
 			LogLine
@@ -255,8 +260,8 @@ func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
 	if len(o.Key) > maxKey {
 		return "", badRequest("cannot use a key of more than %d characters", maxKey)
 	}
-	says, _ := ctx.Value(saysKey{}).(string)
-	body, err := s.askAPI(ctx, http.MethodPost, route, http.Header{HeaderKey: {o.Key}, HeaderBy: {o.By(says)}}, ask)
+	says, _ := ctx.Value(claimedNameKey{}).(string)
+	body, err := s.callAPI(ctx, http.MethodPost, route, http.Header{HeaderKey: {o.Key}, HeaderBy: {o.By(says)}}, ask)
 	var done Done
 	if err == nil {
 		err = json.Unmarshal(body, &done)
@@ -264,23 +269,24 @@ func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
 	return done.Message, err
 }
 
-// askAPI serves a request as if the caller of ctx had sent it, so its route decides what they may do.
-func (s *Server) askAPI(ctx context.Context, method, uri string, h http.Header, ask []byte) (body []byte, err error) {
+// callAPI serves an API request as if the caller of ctx had sent it, so the usual checks of the route
+// apply.
+func (s *Server) callAPI(ctx context.Context, method, uri string, h http.Header, requestBody []byte) (body []byte, err error) {
 	r, err := http.NewRequestWithContext(ctx, method, uri, nil)
 	if err != nil {
 		return nil, err
 	}
-	j := &job{kind: s.kind(r), r: r}
+	j := &bufferedRequest{kind: s.kindOf(r), r: r}
 	r.Header = h
-	j.stale = stale(r, j.kind)
-	if ask != nil {
+	j.stale = acceptsStale(r, j.kind)
+	if requestBody != nil {
 		h.Set("Content-Type", "application/json")
-		j.body = ask
+		j.body = requestBody
 	}
 	if j.kind == write {
-		j.name()
+		j.setRequestID()
 	}
-	out := &keptAnswer{header: make(http.Header)}
+	out := &bufferedAnswer{header: make(http.Header)}
 	defer func() { // as net/http does for a handler
 		if v := recover(); v != nil {
 			s.log.Debug("an answer to a page broke off", "path", r.URL.Path, "why", v)
@@ -290,30 +296,32 @@ func (s *Server) askAPI(ctx context.Context, method, uri string, h http.Header, 
 			err = errAnswerTooLong
 		}
 	}()
-	if s.serveWithRetries(out, j); out.status == http.StatusOK {
+	s.serveWithRetries(out, j)
+	if out.status == http.StatusOK {
 		return out.body, nil
 	}
 	p := &Problem{Detail: http.StatusText(out.status)}
-	_ = json.Unmarshal(out.body, p) // or the status is all that is known
+	_ = json.Unmarshal(out.body, p) // if this fails, p keeps the status text
 	return nil, p
 }
 
 var errAnswerTooLong = errors.New("the answer is too long for a page; use the command line")
 
-// keptAnswer is a ResponseWriter to memory.
-type keptAnswer struct {
+// bufferedAnswer is an http.ResponseWriter that writes to memory.
+type bufferedAnswer struct {
 	header http.Header
 	status int
 	body   []byte
 	full   bool
 }
 
-func (a *keptAnswer) Header() http.Header    { return a.header }
-func (a *keptAnswer) WriteHeader(status int) { a.status = status }
-func (a *keptAnswer) Flush()                 {}
+func (a *bufferedAnswer) Header() http.Header    { return a.header }
+func (a *bufferedAnswer) WriteHeader(status int) { a.status = status }
+func (a *bufferedAnswer) Flush()                 {}
 
-func (a *keptAnswer) Write(p []byte) (int, error) {
-	if a.full = a.full || len(a.body)+len(p) > maxPageAnswer; a.full {
+func (a *bufferedAnswer) Write(p []byte) (int, error) {
+	a.full = a.full || len(a.body)+len(p) > maxPageAnswer
+	if a.full {
 		return 0, errAnswerTooLong
 	}
 	a.body = append(a.body, p...)

@@ -16,13 +16,14 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
-// Relay is that of this node; *control.Controller implements it.
+// Relay is the relay of this node; *control.Controller implements it.
 type Relay interface {
 	Addresses() []link.Address
 	Labels(own map[string]string) map[string]string
@@ -37,7 +38,7 @@ type PortAddress struct {
 	Protocol string `json:"protocol" enum:"tcp,udp,both"`
 }
 
-// Port is a port with what is behind it.
+// Port is a port with the workers that serve it.
 type Port struct {
 	Path string `json:"path"`
 	PortAddress
@@ -72,10 +73,10 @@ type targetsInput struct {
 	Port string `query:"port" maxLength:"32" doc:"Only ports of this name" example:"metrics"`
 }
 
-func (s *Server) portRoutes() {
-	add(s, read, access.View, get("ports", "/v1/ports", "ports", "All ports, with their addresses and what is behind them"), s.getPorts)
-	add(s, read, access.View, get("targets", "/v1/targets", "ports", "The ports as targets for Prometheus (http_sd_configs)"), s.getTargets)
-	s.relayRoutes()
+func (s *Server) addPortRoutes() {
+	addRoute(s, read, access.View, newGetOperation("ports", "/v1/ports", "ports", "All ports, with their addresses and what is behind them"), s.getPorts)
+	addRoute(s, read, access.View, newGetOperation("targets", "/v1/targets", "ports", "The ports as targets for Prometheus (http_sd_configs)"), s.getTargets)
+	s.addRelayRoutes()
 }
 
 func portAddress(a *tree.Address) PortAddress {
@@ -83,9 +84,9 @@ func portAddress(a *tree.Address) PortAddress {
 }
 
 func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], error) {
-	a, err := look(ctx, s, *in, func(p *picture) ([]Port, error) {
+	a, err := answerRead(ctx, s, *in, func(p *stateReader) ([]Port, error) {
 		all, faults := []Port{}, p.portFaults()
-		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) { all = append(all, p.port(t, a, faults)) })
+		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) { all = append(all, p.portStatus(t, a, faults)) })
 		return all, nil
 	})
 	if err == nil {
@@ -94,7 +95,8 @@ func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], erro
 	return a, err
 }
 
-// markNotReady corrects ports by what only nodes know: a worker that is not ready gets no connections.
+// markNotReady updates ports with the readiness of their workers, which is not in the replicated state.
+// A worker that is not ready gets no connections.
 func (s *Server) markNotReady(ctx context.Context, ports []Port) {
 	if len(ports) == 0 {
 		return
@@ -119,7 +121,7 @@ func (s *Server) markNotReady(ctx context.Context, ports []Port) {
 	}
 }
 
-func (p *picture) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
+func (p *stateReader) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
 	for _, name := range p.treeNames() {
 		t := p.v.Tree(name)
 		for _, a := range t.Addresses() {
@@ -130,28 +132,29 @@ func (p *picture) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
 	}
 }
 
-func (p *picture) port(t *supervisor.Tree, a *tree.Address, faults map[string][]Refusal) Port {
+func (p *stateReader) portStatus(t *supervisor.Tree, a *tree.Address, faults map[string][]Refusal) Port {
 	port := Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []PortBackend{}, Faults: faults[a.ID()]}
 	backends, wanted := t.Backends(a.Path)
 	for _, b := range backends {
 		st, _ := t.Child(b.Path)
-		child := ChildStatus{Status: string(st.Phase), Node: p.names.of(b.Node)}
-		if p.known.correct(&child, st); child.Status == string(tree.PhaseRunning) {
+		child := ChildStatus{Status: string(st.Phase), Node: p.names.nameOf(b.Node)}
+		p.leaderless.correctLocalChild(&child, st)
+		if child.Status == string(tree.PhaseRunning) {
 			port.Status = "serving"
 		}
-		port.Backends = append(port.Backends, PortBackend{Path: b.Path, Node: p.names.of(b.Node), Status: child.Status})
+		port.Backends = append(port.Backends, PortBackend{Path: b.Path, Node: p.names.nameOf(b.Node), Status: child.Status})
 	}
 	if !wanted {
 		port.Status = "refusing"
 	}
-	if p.known != nil && !p.known.AsOf.IsZero() {
-		port.Age = max(0, time.Since(p.known.AsOf))
+	if p.leaderless != nil && !p.leaderless.AsOf.IsZero() {
+		port.Age = max(0, time.Since(p.leaderless.AsOf))
 	}
 	return port
 }
 
-// portFaults returns the nodes that cannot listen for an address, by its ID.
-func (p *picture) portFaults() map[string][]Refusal {
+// portFaults returns, by address ID, the nodes that cannot listen on the address.
+func (p *stateReader) portFaults() map[string][]Refusal {
 	faults := make(map[string][]Refusal)
 	for _, n := range p.v.Nodes() {
 		for _, label := range slices.Sorted(maps.Keys(n.Labels)) {
@@ -163,24 +166,26 @@ func (p *picture) portFaults() map[string][]Refusal {
 	return faults
 }
 
-// takenPorts makes a note of the labels with which a node says where it cannot listen.
-func (p *picture) takenPorts(st *NodeStatus) {
+// addListenFailures moves the labels in which a node reports that it cannot listen on a port from
+// st.Labels to st.Reason.
+func (p *stateReader) addListenFailures(st *NodeStatus) {
 	all, shown := st.Labels, 0
 	st.Labels = tree.WithoutPortLabels(all)
 	for _, label := range slices.Sorted(maps.Keys(all)) {
-		if id, is := tree.LabelAddress(label); is && p.shows(id) {
-			if shown++; shown <= shownLacks {
-				st.Reason = joined(st.Reason, id+": "+all[label])
+		if id, is := tree.LabelAddress(label); is && p.mayShow(id) {
+			shown++
+			if shown <= maxReasonItems {
+				st.Reason = textutil.JoinClauses(st.Reason, id+": "+all[label])
 			}
 		}
 	}
-	if shown > shownLacks {
-		st.Reason = joined(st.Reason, "`selfware-node ports` names more")
+	if shown > maxReasonItems {
+		st.Reason = textutil.JoinClauses(st.Reason, "`selfware-node ports` names more")
 	}
 }
 
 // addressesOf returns the addresses that lead to a child.
-func (p *picture) addressesOf(path string) *[]PortAddress {
+func (p *stateReader) addressesOf(path string) *[]PortAddress {
 	var all []PortAddress
 	t := p.v.Tree(tree.TreeName(path))
 	if program := t.Program(path); program == nil || len(program.Ports) == 0 {
@@ -198,13 +203,13 @@ func (p *picture) addressesOf(path string) *[]PortAddress {
 }
 
 // portsOf returns the ports that a child has, and those that it uses.
-func (p *picture) portsOf(t *supervisor.Tree, path string) (all []Port) {
+func (p *stateReader) portsOf(t *supervisor.Tree, path string) (all []Port) {
 	var faults map[string][]Refusal
 	add := func(a *tree.Address) {
 		if faults == nil {
 			faults = p.portFaults()
 		}
-		all = append(all, p.port(p.v.Tree(tree.TreeName(a.Path)), a, faults))
+		all = append(all, p.portStatus(p.v.Tree(tree.TreeName(a.Path)), a, faults))
 	}
 	for _, a := range t.Addresses() {
 		if a.Serves(path) {
@@ -213,7 +218,7 @@ func (p *picture) portsOf(t *supervisor.Tree, path string) (all []Port) {
 	}
 	if program := t.Program(path); program != nil {
 		for _, use := range program.Used() {
-			if a := p.v.Address(use); a != nil && p.shows(a.Path) && !a.Serves(path) {
+			if a := p.v.Address(use); a != nil && p.mayShow(a.Path) && !a.Serves(path) {
 				add(a)
 			}
 		}
@@ -222,19 +227,20 @@ func (p *picture) portsOf(t *supervisor.Tree, path string) (all []Port) {
 }
 
 func (s *Server) getTargets(ctx context.Context, in *targetsInput) (*answer[[]Target], error) {
-	return look(ctx, s, in.Asked, func(p *picture) ([]Target, error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Target, error) {
 		all := []Target{}
 		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) {
 			if backends, wanted := t.Backends(a.Path); wanted && a.Protocol != tree.ProtocolUDP && cmp.Or(in.Port, a.Name) == a.Name {
-				all = append(all, p.targets(a, backends)...)
+				all = append(all, p.prometheusTargets(a, backends)...)
 			}
 		})
 		return all, nil
 	})
 }
 
-// targets returns the address itself or, where each node publishes its own instance, those of the nodes.
-func (p *picture) targets(a *tree.Address, backends []tree.Backend) (all []Target) {
+// prometheusTargets returns the address as a target. If each node publishes its own instance, it returns
+// one target for each node instead.
+func (p *stateReader) prometheusTargets(a *tree.Address, backends []tree.Backend) (all []Target) {
 	target := func(addr, path string) Target {
 		const meta = "__meta_selfware_"
 		return Target{[]string{addr}, map[string]string{"instance": path + ":" + a.Name, meta + "tree": tree.TreeName(path), meta + "path": path, meta + "port": a.Name}}
@@ -251,12 +257,12 @@ func (p *picture) targets(a *tree.Address, backends []tree.Backend) (all []Targe
 	return all
 }
 
-// isPortHealth tells whether a URL has the path that load balancers ask.
+// isPortHealth reports whether a URL path is the health check for load balancers.
 func isPortHealth(path string) bool {
 	return strings.HasPrefix(path, "/v1/ports/") && strings.HasSuffix(path, "/health")
 }
 
-// The code below has what plan, apply and explain say of ports.
+// The code below produces the notes about ports for plan, apply and explain.
 
 const (
 	// firstEphemeral is the first port that Linux gives to outgoing connections.
@@ -265,7 +271,7 @@ const (
 	maxPortNotes = 10
 )
 
-// portNotes describes what follows from the ports in a file that has not been applied yet. others are the
+// portNotes describes the effects of the ports in a file that has not been applied yet. others are the
 // trees that are applied with it.
 func (s *Server) portNotes(v fsm.View, next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
@@ -291,14 +297,15 @@ func (s *Server) portNotes(v fsm.View, next *tree.Spec, others map[string]*tree.
 			}
 		}
 	}
-	if notes = append(notes, movedAddresses(v, next.Name, own)...); len(notes) > maxPortNotes {
+	notes = append(notes, movedAddressNotes(v, next.Name, own)...)
+	if len(notes) > maxPortNotes {
 		notes = append(notes[:maxPortNotes], fmt.Sprintf("%d more notes about ports", len(notes)-maxPortNotes))
 	}
 	return notes
 }
 
-// movedAddresses warns of the addresses of a tree that will not be there any more.
-func movedAddresses(v fsm.View, name string, next []tree.Address) (notes []string) {
+// movedAddressNotes warns about the ports of a tree whose address changes with a new file.
+func movedAddressNotes(v fsm.View, name string, next []tree.Address) (notes []string) {
 	t := v.Tree(name)
 	if t == nil {
 		return nil
@@ -315,8 +322,8 @@ func movedAddresses(v fsm.View, name string, next []tree.Address) (notes []strin
 	return notes
 }
 
-// ClientWaits says how long a new connection to a port may wait because of each fault, if no other instance
-// runs. The time that the program takes to start comes on top.
+// ClientWaits says how long each fault can make a new connection to a port wait, if no other instance is
+// running. It does not include the time that the program takes to start.
 type ClientWaits struct {
 	Port    string        `json:"port"`
 	Of      string        `json:"of" doc:"The child that has the address: this one, or the one that it is an instance of"`
@@ -334,10 +341,11 @@ func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []Gap) (a
 		}
 		for _, g := range gaps {
 			longest := g.Longest
-			if g.Fault == string(decide.Partition) { // it may run on, but not for the clients on the other side
+			if g.Fault == string(decide.Partition) { // the worker may keep running, but clients on the other side cannot reach it
 				longest = gaps[slices.Index(decide.Faults, decide.LeaderLost)].Longest
 			}
-			if w.Waits = append(w.Waits, Gap{Fault: g.Fault, Longest: longest}); longest > w.Hold && w.Warning == "" {
+			w.Waits = append(w.Waits, Gap{Fault: g.Fault, Longest: longest})
+			if longest > w.Hold && w.Warning == "" {
 				w.Warning = fmt.Sprintf("%s may take longer than hold: clients are reset then", g.Fault)
 			}
 		}

@@ -45,7 +45,7 @@ type Problem struct {
 	Code string `json:"code" enum:"bad_request,not_found,refused,conflict,busy,no_leader,uncertain,too_large,gone,forbidden,unauthorized,unreachable,internal" doc:"What went wrong, for programs"`
 	// Detail is what went wrong and what to do, for people.
 	Detail string `json:"detail" doc:"What went wrong and what to do, for people"`
-	// Errors are the single mistakes of a request or of a tree file.
+	// Errors lists the individual mistakes in a request or in a tree file.
 	Errors []Mistake `json:"errors,omitempty"`
 }
 
@@ -74,13 +74,12 @@ func (p *Problem) GetHeaders() http.Header {
 // ContentType returns the content type of RFC 9457.
 func (p *Problem) ContentType(string) string { return "application/problem+json" }
 
-// Settles is true if the answer to a write is final for all attempts with the same
-// Idempotency-Key. Only answers of the replicated state are, since it knows what it has done
-// for a key. All other errors arise before the state is reached, and only tell about one
-// attempt.
-func (p *Problem) Settles() bool { return settles(p.Code) }
+// Settles reports whether this answer to a write is final for all attempts with the same
+// Idempotency-Key. Only answers from the replicated state are final, because it knows what it has done
+// for a key. All other errors occur before the state is reached, and describe only one attempt.
+func (p *Problem) Settles() bool { return isFinalCode(p.Code) }
 
-func settles(code string) bool {
+func isFinalCode(code string) bool {
 	return code == "" || code == CodeNotFound || code == CodeRefused || code == CodeConflict
 }
 
@@ -88,20 +87,20 @@ func newProblem(status int, code, detail string) *Problem {
 	return &Problem{Title: http.StatusText(status), Status: status, Code: code, Detail: detail}
 }
 
-// checkFirst is the advice for requests that must not simply be sent again. For those that may
-// be, see uncertain.
-const checkFirst = "it may or may not have been done; check before you send it again"
+// checkFirstAdvice is the advice for requests that are not safe to send again. See uncertainProblem for
+// requests that are.
+const checkFirstAdvice = "it may or may not have been done; check before you send it again"
 
-// outcomes lists how errors are answered. The first match counts.
-var outcomes = []struct {
+// errorMappings maps errors to answers. The first match is used.
+var errorMappings = []struct {
 	err    error
 	status int
 	code   string
 	advice string
 }{
 	{cluster.ErrNotLeader, http.StatusMisdirectedRequest, CodeNoLeader, ""},
-	{cluster.ErrUncertain, http.StatusServiceUnavailable, CodeUncertain, checkFirst},
-	{cluster.ErrStopping, http.StatusServiceUnavailable, CodeUncertain, checkFirst},
+	{cluster.ErrUncertain, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
+	{cluster.ErrStopping, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
 	{cluster.ErrNoMajority, http.StatusServiceUnavailable, CodeRefused, ""},
 	{cluster.ErrBusy, http.StatusServiceUnavailable, CodeBusy, "nothing was done; retry in a moment"},
 	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
@@ -114,26 +113,26 @@ var outcomes = []struct {
 	{tree.ErrStale, http.StatusConflict, CodeConflict, "check the present state before you retry"},
 	{logs.ErrNone, http.StatusNotFound, CodeNotFound, "the child has not run there, or its files are gone"},
 	{logs.ErrTooManyFollowers, http.StatusServiceUnavailable, CodeBusy, "stop other `logs --follow` first"},
-	{context.DeadlineExceeded, http.StatusServiceUnavailable, CodeUncertain, "it took too long; " + checkFirst},
-	{context.Canceled, http.StatusServiceUnavailable, CodeUncertain, checkFirst},
+	{context.DeadlineExceeded, http.StatusServiceUnavailable, CodeUncertain, "it took too long; " + checkFirstAdvice},
+	{context.Canceled, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
 }
 
-// problem converts an error into an answer. This is the only place where that happens. Node ids
-// in the text become names. An unknown error is a bug of ours.
-func (s *Server) problem(err error) *Problem { return s.problemOr(err, CodeInternal) }
+// toProblem converts an error into an answer. This is the only place where that happens. Node ids in the
+// text become names. An unknown error is reported as a bug in selfware.
+func (s *Server) toProblem(err error) *Problem { return s.toProblemWithDefault(err, CodeInternal) }
 
-// problemOr is problem with another code for unknown errors.
-func (s *Server) problemOr(err error, unknown string) *Problem {
+// toProblemWithDefault is like toProblem, but uses defaultCode for unknown errors.
+func (s *Server) toProblemWithDefault(err error, defaultCode string) *Problem {
 	var p *Problem
 	if errors.As(err, &p) {
 		return p
 	}
 	var mistakes spec.Errors
 	if errors.As(err, &mistakes) {
-		return badFile(mistakes)
+		return invalidFileProblem(mistakes)
 	}
-	text := s.names().text(err.Error())
-	for _, o := range outcomes {
+	text := s.currentNodeNames().replaceIDs(err.Error())
+	for _, o := range errorMappings {
 		if errors.Is(err, o.err) {
 			if o.advice != "" {
 				text += "; " + o.advice
@@ -141,14 +140,14 @@ func (s *Server) problemOr(err error, unknown string) *Problem {
 			return newProblem(o.status, o.code, text)
 		}
 	}
-	if unknown == CodeInternal {
+	if defaultCode == CodeInternal {
 		return newProblem(http.StatusInternalServerError, CodeInternal, text)
 	}
-	return newProblem(http.StatusConflict, unknown, text)
+	return newProblem(http.StatusConflict, defaultCode, text)
 }
 
-// badFile converts the mistakes in a tree file into an answer.
-func badFile(mistakes spec.Errors) *Problem {
+// invalidFileProblem converts the mistakes in a tree file into an answer.
+func invalidFileProblem(mistakes spec.Errors) *Problem {
 	p := newProblem(http.StatusBadRequest, CodeBadRequest, mistakes.Error())
 	for _, m := range mistakes {
 		p.Errors = append(p.Errors, Mistake{
@@ -179,8 +178,8 @@ func writeProblem(w http.ResponseWriter, p *Problem) {
 	_ = json.NewEncoder(w).Encode(p) // if this fails, the client is gone or sees an incomplete answer
 }
 
-// newHuma returns huma's API on mux. Huma keeps its way to report errors and to encode empty
-// lists in package variables, which init sets below; no other package of ours uses huma.
+// newHuma returns a huma API on mux. Huma configures error reporting and the encoding of empty lists
+// through package variables, which init sets below. No other package of selfware uses huma.
 func newHuma(mux *http.ServeMux, c huma.Config) huma.API {
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	return humago.New(mux, c)
@@ -189,12 +188,12 @@ func newHuma(mux *http.ServeMux, c huma.Config) huma.API {
 func init() {
 	huma.DefaultArrayNullable = false
 	huma.NewError = func(status int, msg string, errs ...error) huma.StatusError {
-		return ofHuma(status, msg, errs)
+		return problemFromHuma(status, msg, errs)
 	}
 }
 
-// ofHuma converts what huma found wrong with a request.
-func ofHuma(status int, msg string, errs []error) *Problem {
+// problemFromHuma converts huma's validation errors into a Problem.
+func problemFromHuma(status int, msg string, errs []error) *Problem {
 	code := CodeBadRequest
 	switch {
 	case status == http.StatusRequestEntityTooLarge:

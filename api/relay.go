@@ -34,7 +34,7 @@ type PortInput struct {
 	Path string `query:"path" required:"true" maxLength:"8192" doc:"Path of a child, with :NAME for one of its ports; else its first one" example:"shop/store"`
 }
 
-func (in *PortInput) port() string { return in.Path }
+func (in *PortInput) portPath() string { return in.Path }
 
 type connectInput struct {
 	PortInput
@@ -44,51 +44,53 @@ type connectInput struct {
 // bareStatus is an answer without a body.
 type bareStatus struct{ Status int }
 
-func (s *Server) relayRoutes() {
-	const taken, told = "/v1/ports/{path...}", "/v1/ports/{path}/health"
-	health := get("port-health", taken, "ports", "Whether a connection to this node would find a program that is ready: 200 or 503, without a body")
+func (s *Server) addRelayRoutes() {
+	const muxPath, documentedPath = "/v1/ports/{path...}", "/v1/ports/{path}/health"
+	health := newGetOperation("port-health", muxPath, "ports", "Whether a connection to this node would find a program that is ready: 200 or 503, without a body")
 	health.Description, health.DefaultStatus = "For load balancers. A port without `publish` takes the role view.", http.StatusOK
-	add(s, local, access.None, health, s.portHealth)
-	s.tell(taken, told)
-	add(s, local, access.View, get("connections", "/v1/connections", "ports", "How many clients on this node are connected to each port, and how many wait"), s.connections)
-	add(s, local, access.Operate, get("check-connect", "/v1/connect", "ports", "The port that a POST would connect to, if the caller may"), s.checkConnect)
-	connect := op(http.MethodPost, "connect", "/v1/connect", "ports", "Turn this connection into one to a port")
+	addRoute(s, local, access.None, health, s.getPortHealth)
+	s.renameOpenAPIPath(muxPath, documentedPath)
+	addRoute(s, local, access.View, newGetOperation("connections", "/v1/connections", "ports", "How many clients on this node are connected to each port, and how many wait"), s.getConnections)
+	addRoute(s, local, access.Operate, newGetOperation("check-connect", "/v1/connect", "ports", "The port that a POST would connect to, if the caller may"), s.checkConnect)
+	connect := newOperation(http.MethodPost, "connect", "/v1/connect", "ports", "Turn this connection into one to a port")
 	connect.Description = "After the answer 101 each side sends chunks, as in the chunked coding of HTTP/1.1. A last chunk, without a trailer, ends its direction."
 	connect.DefaultStatus = http.StatusSwitchingProtocols
-	add(s, tunnel, access.Operate, connect, s.connect)
+	addRoute(s, tunnel, access.Operate, connect, s.openTunnel)
 }
 
-// address returns the first address that use may mean and that is preferred, or else the first at all.
-func (s *Server) address(use string, prefer func(*link.Address) bool) (found *link.Address, err error) {
+// findAddress returns the first address that matches portName and satisfies prefer, or else the first
+// address that matches portName.
+func (s *Server) findAddress(portName string, prefer func(*link.Address) bool) (found *link.Address, err error) {
 	if s.cfg.Relay == nil {
 		return nil, notFound("this node is embedded in a program, and serves no ports: ask another")
 	}
 	all := s.cfg.Relay.Addresses()
 	for i := range all {
-		if a := &all[i]; a.Is(use) && (found == nil || !prefer(found) && prefer(a)) {
+		if a := &all[i]; a.Is(portName) && (found == nil || !prefer(found) && prefer(a)) {
 			found = a
 		}
 	}
 	if found == nil {
-		return nil, notFound("there is no port %.200q; `selfware-node ports` lists them", use)
+		return nil, notFound("there is no port %.200q; `selfware-node ports` lists them", portName)
 	}
 	return found, nil
 }
 
-func (s *Server) portHealth(ctx context.Context, in *portHealthInput) (*bareStatus, error) {
+func (s *Server) getPortHealth(ctx context.Context, in *portHealthInput) (*bareStatus, error) {
 	use, is := strings.CutSuffix(in.Path, "/health")
 	if !is {
 		return nil, notFound("there is only /v1/ports/PATH/health")
 	}
-	a, err := s.address(use, func(a *link.Address) bool { return a.Publish != 0 })
+	a, err := s.findAddress(use, func(a *link.Address) bool { return a.Publish != 0 })
 	label := tree.UnpublishedLabel
 	if err != nil || a.Publish == 0 {
 		r := &http.Request{Method: http.MethodGet}
-		rights, p := s.allowed(r.WithContext(ctx), rule{kind: local, role: access.View})
-		if label = tree.TakenLabel; p != nil {
+		rights, p := s.authorizeRequest(r.WithContext(ctx), routeRule{kind: local, role: access.View})
+		label = tree.TakenLabel
+		if p != nil {
 			return nil, p
 		}
-		if err := s.within(rights, &PathInput{Path: use}); err != nil {
+		if err := s.checkTreeScope(rights, &PathInput{Path: use}); err != nil {
 			return nil, err
 		}
 	}
@@ -102,8 +104,8 @@ func (s *Server) portHealth(ctx context.Context, in *portHealthInput) (*bareStat
 	return &bareStatus{http.StatusOK}, nil
 }
 
-func (s *Server) connections(ctx context.Context, in *Asked) (*answer[map[string]PortClients], error) {
-	all := &answer[map[string]PortClients]{s.index(), map[string]PortClients{}}
+func (s *Server) getConnections(ctx context.Context, in *Asked) (*answer[map[string]PortClients], error) {
+	all := &answer[map[string]PortClients]{s.replicaIndex(), map[string]PortClients{}}
 	if s.cfg.Relay == nil || len(s.cfg.Relay.Addresses()) == 0 {
 		return all, nil
 	}
@@ -112,15 +114,15 @@ func (s *Server) connections(ctx context.Context, in *Asked) (*answer[map[string
 		return nil, newProblem(http.StatusBadGateway, CodeUnreachable, err.Error())
 	}
 	for id, u := range usage {
-		if in.shows(id) {
+		if in.mayShow(id) {
 			all.Body[id] = PortClients{Open: u.Open, Held: u.Held}
 		}
 	}
 	return all, nil
 }
 
-func (s *Server) tcpAddress(use string) (*link.Address, error) {
-	a, err := s.address(use, func(a *link.Address) bool { return a.Protocol != tree.ProtocolUDP })
+func (s *Server) findTCPAddress(portName string) (*link.Address, error) {
+	a, err := s.findAddress(portName, func(a *link.Address) bool { return a.Protocol != tree.ProtocolUDP })
 	if err == nil && a.Protocol == tree.ProtocolUDP {
 		err = badRequest("%s speaks UDP, which has no connections", a.ID())
 	}
@@ -128,16 +130,16 @@ func (s *Server) tcpAddress(use string) (*link.Address, error) {
 }
 
 func (s *Server) checkConnect(_ context.Context, in *PortInput) (*answer[PortAddress], error) {
-	a, err := s.tcpAddress(in.Path)
+	a, err := s.findTCPAddress(in.Path)
 	if err != nil {
 		return nil, err
 	}
-	return &answer[PortAddress]{s.index(), portAddress(&a.Address)}, nil
+	return &answer[PortAddress]{s.replicaIndex(), portAddress(&a.Address)}, nil
 }
 
 // dialPort connects to an address as any program of this node does.
-func (s *Server) dialPort(ctx context.Context, use string) (*net.TCPConn, error) {
-	a, err := s.tcpAddress(use)
+func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, error) {
+	a, err := s.findTCPAddress(portName)
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +149,7 @@ func (s *Server) dialPort(ctx context.Context, use string) (*net.TCPConn, error)
 		err = errors.New("it is not to run; see `" + cmdline.Format("why", a.Path) + "`")
 	case failed != nil:
 		err = failed
-	case usage[a.ID()].Listens != a.HostPort(): // whoever does would take the caller for the user of this node
+	case usage[a.ID()].Listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node
 		err = errors.New("node " + s.cfg.Self.Name + " does not listen for it; see `selfware-node ports`")
 	default:
 		conn, err = new(net.Dialer).DialContext(ctx, "tcp", a.HostPort())
@@ -158,12 +160,12 @@ func (s *Server) dialPort(ctx context.Context, use string) (*net.TCPConn, error)
 	return conn.(*net.TCPConn), nil
 }
 
-func (s *Server) connect(ctx context.Context, in *connectInput) (*huma.StreamResponse, error) {
+func (s *Server) openTunnel(ctx context.Context, in *connectInput) (*huma.StreamResponse, error) {
 	port, err := s.dialPort(ctx, in.Path)
 	if err != nil {
 		return nil, err
 	}
-	s.log.Info("a client of the API connects to a port", "port", in.Path, "by", visitOf(ctx).rights.Name, "from", callerOf(ctx).Address)
+	s.log.Info("a client of the API connects to a port", "port", in.Path, "by", requestInfoOf(ctx).rights.Name, "from", callerOf(ctx).Address)
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		defer port.Close()
 		_, w := humago.Unwrap(hc)
@@ -180,8 +182,9 @@ func (s *Server) connect(ctx context.Context, in *connectInput) (*huma.StreamRes
 // TunnelProtocol is the value of the header Upgrade with which a client asks for a Tunnel.
 const TunnelProtocol = "selfware-port"
 
-// Tunnel is a connection to a port through the API. Its bytes travel in chunks, so that each direction can end
-// by itself, and one that breaks off is not taken for one that has ended: Read then returns another error than io.EOF.
+// Tunnel is a connection to a port through the API. Its bytes travel in chunks, so that each direction
+// can be closed separately, and a broken connection can be told from a closed one: Read returns io.EOF
+// only after a clean close.
 type Tunnel struct {
 	io.Reader
 	io.Closer
@@ -189,7 +192,7 @@ type Tunnel struct {
 	chunks io.WriteCloser
 }
 
-// NewTunnel makes one of the two directions of a connection that has switched protocols.
+// NewTunnel returns a Tunnel over the two directions of a connection that has switched protocols.
 func NewTunnel(in io.Reader, out io.WriteCloser) *Tunnel {
 	w := bufio.NewWriter(out)
 	return &Tunnel{Reader: httputil.NewChunkedReader(in), Closer: out, out: w, chunks: httputil.NewChunkedWriter(w)}
@@ -201,14 +204,14 @@ func (t *Tunnel) Write(p []byte) (int, error) {
 	return n, t.out.Flush()
 }
 
-// CloseWrite says that nothing more comes.
+// CloseWrite tells the other end that no more data follows.
 func (t *Tunnel) CloseWrite() error {
 	_ = t.chunks.Close()
 	return t.out.Flush()
 }
 
-// lastWords is how long one direction of a tunnel may go on after the other has failed.
-const lastWords = 100 * time.Millisecond
+// halfCloseTimeout is how long one direction of a tunnel may continue after the other has failed.
+const halfCloseTimeout = 100 * time.Millisecond
 
 // Join passes bytes both ways until both directions have ended, and closes both connections. After an error, or
 // when ctx ends, conn is reset.
@@ -230,7 +233,7 @@ func (t *Tunnel) Join(ctx context.Context, conn *net.TCPConn) (err error) {
 	both.Go(func() { pump(t, conn, t.CloseWrite) })
 	both.Go(func() { pump(conn, t, conn.CloseWrite) })
 	if err = <-ended; err != nil {
-		defer time.AfterFunc(lastWords, end).Stop()
+		defer time.AfterFunc(halfCloseTimeout, end).Stop()
 		<-ended
 	} else if err = <-ended; err == nil {
 		_ = conn.SetLinger(-1)

@@ -11,9 +11,10 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file serves reloads. They change nothing in the replicated state: the node that runs the worker is asked.
+// This file serves reloads. A reload does not change the replicated state; the request goes to the node
+// that runs the worker.
 
-// Reloadable is a worker that has the key reload.
+// Reloadable is a worker that has the key "reload" in its tree file.
 type Reloadable struct {
 	Path string `json:"path" example:"shop/web/api"`
 	Runs bool   `json:"runs" doc:"Whether it has a process that could be reloaded"`
@@ -26,64 +27,65 @@ type Reload struct {
 
 type reloadInput struct{ Body Reload }
 
-func (s *Server) reloadRoutes() {
-	add(s, read, access.View, get("reloadable", "/v1/reload", "children", "The workers at and below a path that have `reload`, in start order"), s.reloadable)
-	route := op(http.MethodPost, "reload", "/v1/reload", "children", "Make one worker read its configuration again, and wait until it has")
+func (s *Server) addReloadRoutes() {
+	addRoute(s, read, access.View, newGetOperation("reloadable", "/v1/reload", "children", "The workers at and below a path that have `reload`, in start order"), s.getReloadable)
+	route := newOperation(http.MethodPost, "reload", "/v1/reload", "children", "Make one worker read its configuration again, and wait until it has")
 	route.Description = "A reload that fails is refused, with the reason. The request is never repeated, and lasts as long as the reload."
-	add(s, await, access.Operate, route, s.reload)
+	addRoute(s, await, access.Operate, route, s.reloadWorker)
 }
 
-func (s *Server) reloadable(ctx context.Context, in *PathInput) (*answer[[]Reloadable], error) {
-	return look(ctx, s, in.Asked, func(p *picture) ([]Reloadable, error) { return p.reloadable(in.Path) })
+func (s *Server) getReloadable(ctx context.Context, in *PathInput) (*answer[[]Reloadable], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Reloadable, error) { return p.listReloadable(in.Path) })
 }
 
-// reloadable lists the workers at and below a path that can reload. It is an error if there is none.
-func (p *picture) reloadable(under string) (list []Reloadable, err error) {
-	t, _, err := p.find(under)
+// listReloadable lists the workers at and below a path that can reload. It fails if there are none.
+func (p *stateReader) listReloadable(under string) (list []Reloadable, err error) {
+	t, _, err := p.findChild(under)
 	if err != nil {
 		return nil, err
 	}
 	shape := t.Shape()
 	shape.EachProgram(func(path string, program *tree.Program) {
 		if program.Reload != nil && (path == under || strings.HasPrefix(path, under+"/")) {
-			_, st, _ := p.find(path)
+			_, st, _ := p.findChild(path)
 			list = append(list, Reloadable{path, st.PID != 0 && st.Phase != tree.PhaseStopping})
 		}
 	})
 	if list == nil {
-		err = notReloaded(under, "its tree file does not say how; give a worker reload: SIGHUP or a command, or use: "+cmdline.Format("restart", under))
+		err = cannotReloadError(under, "its tree file does not say how; give a worker reload: SIGHUP or a command, or use: "+cmdline.Format("restart", under))
 	}
 	return list, err
 }
 
-func notReloaded(path, why string) error {
+func cannotReloadError(path, why string) error {
 	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot reload %s: %s", path, why))
 }
 
-func (s *Server) reload(ctx context.Context, in *reloadInput) (*answer[Done], error) {
+func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[Done], error) {
 	path := in.Body.Path
-	if !visitOf(ctx).here {
-		if err := s.reloadsHere(ctx, path); err != nil {
+	if !requestInfoOf(ctx).here {
+		if err := s.checkReloadsHere(ctx, path); err != nil {
 			return nil, err
 		}
 	}
 	if s.cfg.Reload == nil {
-		return nil, notReloaded(path, "its node runs no processes")
+		return nil, cannotReloadError(path, "its node runs no processes")
 	}
-	s.log.Info("reloading", "path", path, "by", visitOf(ctx).rights.Name)
+	s.log.Info("reloading", "path", path, "by", requestInfoOf(ctx).rights.Name)
 	did, err := s.cfg.Reload(ctx, path)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, notReloaded(path, strings.TrimPrefix(err.Error(), "reload failed: "))
+		return nil, cannotReloadError(path, strings.TrimPrefix(err.Error(), "reload failed: "))
 	}
-	return &answer[Done]{s.index(), Done{Index: s.index(), Message: fmt.Sprintf("%s is reloaded on %s: %s", path, s.cfg.Self.Name, did)}}, nil
+	return &answer[Done]{s.replicaIndex(), Done{Index: s.replicaIndex(), Message: fmt.Sprintf("%s is reloaded on %s: %s", path, s.cfg.Self.Name, did)}}, nil
 }
 
-// reloadsHere returns nil if path is a worker that can reload, and runs on this node.
-func (s *Server) reloadsHere(ctx context.Context, path string) error {
-	found, err := s.reloadable(ctx, &PathInput{Path: path})
+// checkReloadsHere returns nil if path is a worker that can reload and runs on this node. If it runs on
+// another node, the error is a redirect.
+func (s *Server) checkReloadsHere(ctx context.Context, path string) error {
+	found, err := s.getReloadable(ctx, &PathInput{Path: path})
 	if err != nil {
 		return err
 	}
@@ -91,14 +93,14 @@ func (s *Server) reloadsHere(ctx context.Context, path string) error {
 	if first.Path != path {
 		return badRequest("%s is a supervisor; reload its workers one by one, such as %s: GET /v1/reload lists them", path, first.Path)
 	}
-	n, err := s.speaker(path, "")
+	n, err := s.findReportingNode(path, "")
 	switch {
 	case err != nil:
 		return err
 	case n == nil || !first.Runs:
-		return notReloaded(path, "it does not run")
+		return cannotReloadError(path, "it does not run")
 	case n.ID != s.cfg.Self.ID:
-		return elsewhereOn(ctx, "the child", n)
+		return redirectToNode(ctx, "the child", n)
 	}
 	return nil
 }

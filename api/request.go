@@ -21,74 +21,76 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// job is a request with its body, so that it can be tried here and on other nodes as often as
-// necessary.
-type job struct {
-	kind  kind
-	r     *http.Request // without its body
-	body  []byte
-	stale bool
-	goTo  place // the node that has the log, once it is known
-	// maybeDone is the answer to a write that an attempt may have carried out; nil if none has.
+// bufferedRequest is a request with its body in memory, so that it can be tried here and on other nodes
+// as often as necessary.
+type bufferedRequest struct {
+	kind     requestKind
+	r        *http.Request // without its body
+	body     []byte
+	stale    bool
+	redirect targetNode // the node that must answer, once a redirect has named it
+	// maybeDone is the error to report once an attempt may have carried out a write. It is nil until
+	// then.
 	maybeDone *Problem
 }
 
-// place is another node.
-type place struct{ id, addr, rights string }
+// targetNode is a node that a request is sent to. rights is the value for headerHere.
+type targetNode struct{ id, addr, rights string }
 
 // serveClient serves requests that do not come from a node.
 func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
-	defer s.recover(w, r)
+	defer s.recoverPanic(w, r)
 	if web.Wants(r) {
 		s.servePage(w, r)
 		return
 	}
-	if p := s.guard(r); p != nil {
+	if p := s.checkHostAndOrigin(r); p != nil {
 		writeProblem(w, p)
 		return
 	}
-	dropInternal(r.Header)
-	r = fromClient(r)
-	k := s.kind(r)
-	defer s.timeRequest(k, time.Now())
-	sh := s.admit(w, r, s.capacity.fromClients)
+	dropInternalHeaders(r.Header)
+	r = withClientCaller(r)
+	k := s.kindOf(r)
+	defer s.recordRequestTime(k, time.Now())
+	sh := s.admitRequest(w, r, s.capacity.fromClients)
 	if sh == nil {
 		return
 	}
-	s.serve(w, r, k, sh, func(j *job) {
+	s.serveWithinLimits(w, r, k, sh, func(j *bufferedRequest) {
 		if j.kind == write {
-			j.name()
+			j.setRequestID()
 		}
 		s.serveWithRetries(w, j)
 	})
 }
 
-// serveNode serves requests that another node forwards. They are never forwarded again: a node
-// that cannot answer says so.
+// serveNode serves requests that another node forwards. They are never forwarded again: a node that
+// cannot answer returns an error.
 func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
-	defer s.recover(w, r)
-	r = fromNode(r)
+	defer s.recoverPanic(w, r)
+	r = withForwardedCaller(r)
 	if web.Wants(r) {
 		s.admitPage(w, r, s.capacity.fromNodes)
 		return
 	}
-	if sh := s.admit(w, r, s.capacity.fromNodes); sh != nil {
-		s.serve(w, r, s.kind(r), sh, func(j *job) { s.inner.ServeHTTP(w, j.request(j.r.Context())) })
+	if sh := s.admitRequest(w, r, s.capacity.fromNodes); sh != nil {
+		s.serveWithinLimits(w, r, s.kindOf(r), sh, func(j *bufferedRequest) { s.inner.ServeHTTP(w, j.copyForLocal(j.r.Context())) })
 	}
 }
 
-// serve runs a request within the time limits, and within its share's limits on number and size.
-func (s *Server) serve(w http.ResponseWriter, r *http.Request, k kind, sh *share, do func(*job)) {
-	release, p := sh.reserve(r, k)
+// serveWithinLimits runs a request within the time limits, and within its share's limits on number and
+// size.
+func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k requestKind, sh *share, do func(*bufferedRequest)) {
+	release, p := sh.reserveRequest(r, k)
 	if p != nil {
-		s.refuse(w, r, p)
+		s.refuseUnadmitted(w, r, p)
 		return
 	}
 	defer release()
 	defer keepConnection(r.Context(), sh.admin)()
-	ctx, cancel := s.bounds(w, r, k)
+	ctx, cancel := s.setTimeLimits(w, r, k)
 	defer cancel()
-	j := &job{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || stale(r, k)}
+	j := &bufferedRequest{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || acceptsStale(r, k)}
 	if p := j.readBody(w, sh.bodyLimit(k)); p != nil {
 		writeProblem(w, p)
 		return
@@ -96,27 +98,28 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request, k kind, sh *share
 	do(j)
 }
 
-// stale: the client accepts the answer of any replica.
-func stale(r *http.Request, k kind) bool {
+// acceptsStale reports whether the client accepts an answer from any replica.
+func acceptsStale(r *http.Request, k requestKind) bool {
 	if r.URL.Path == problemsPath {
 		return r.URL.Query().Get("fresh") != "true"
 	}
-	return r.URL.Query().Get("stale") == "true" && k.readable()
+	return r.URL.Query().Get("stale") == "true" && k.canBeStale()
 }
 
-// readable: any replica may answer it, if the client wants that.
-func (k kind) readable() bool { return k == read || k == follow || k == readLogs }
+// canBeStale reports whether any replica may answer this kind of request, if the client allows it.
+func (k requestKind) canBeStale() bool { return k == read || k == follow || k == readLogs }
 
-// bounds limits the time of a request. A stream ends with the server.
-func (s *Server) bounds(w http.ResponseWriter, r *http.Request, k kind) (context.Context, context.CancelFunc) {
+// setTimeLimits sets the deadlines of a request and returns its context. A stream ends when the server
+// stops.
+func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k requestKind) (context.Context, context.CancelFunc) {
 	rc := http.NewResponseController(w)
-	if k.long() {
+	if k.isLongLived() {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout)) // extended with each write
 		if k == await {
 			_ = rc.SetWriteDeadline(time.Time{}) // the answer is short, and comes at the end
 		}
 		ctx, cancel := context.WithCancel(r.Context())
-		stop := context.AfterFunc(s.ending, cancel)
+		stop := context.AfterFunc(s.stopping, cancel)
 		return ctx, func() { stop(); cancel() }
 	}
 	limit := s.cfg.HoldFor + answerTimeout
@@ -128,17 +131,17 @@ func (s *Server) bounds(w http.ResponseWriter, r *http.Request, k kind) (context
 }
 
 // readBody reads the whole body, since it may be needed more than once.
-func (j *job) readBody(w http.ResponseWriter, most int64) *Problem {
+func (j *bufferedRequest) readBody(w http.ResponseWriter, limit int64) *Problem {
 	if j.r.Body == nil || j.r.Body == http.NoBody {
 		return nil
 	}
 	rc := http.NewResponseController(w)
 	_ = rc.SetReadDeadline(time.Now().Add(bodyTimeout))
-	body, err := io.ReadAll(http.MaxBytesReader(w, j.r.Body, most))
+	body, err := io.ReadAll(http.MaxBytesReader(w, j.r.Body, limit))
 	var over *http.MaxBytesError
 	switch {
 	case errors.As(err, &over):
-		return bodyTooLarge(most)
+		return bodyTooLarge(limit)
 	case err != nil:
 		return badRequest("cannot read the request body: %v", err)
 	}
@@ -151,19 +154,19 @@ func (j *job) readBody(w http.ResponseWriter, most int64) *Problem {
 	return nil
 }
 
-func bodyTooLarge(most int64) *Problem {
+func bodyTooLarge(limit int64) *Problem {
 	metrics.LimitBody.Reached()
-	size := fmt.Sprintf("%d MiB", most>>20)
-	if most < 1<<20 {
-		size = fmt.Sprintf("%d KiB", most>>10)
+	size := fmt.Sprintf("%d MiB", limit>>20)
+	if limit < 1<<20 {
+		size = fmt.Sprintf("%d KiB", limit>>10)
 	}
 	return newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "cannot take a request body of more than "+size)
 }
 
-// name sets the request id of a write: the client's key, or a new one, followed by a hash of
-// the request. So the same key on two different requests makes two requests. The value of a secret is
-// not hashed: the state keeps these ids.
-func (j *job) name() {
+// setRequestID sets the request id of a write: the client's key, or a new key, followed by a hash of the
+// request. So two different requests with the same key get different ids. The value of a secret is not
+// hashed, because the state stores these ids.
+func (j *bufferedRequest) setRequestID() {
 	key := j.r.Header.Get(HeaderKey)
 	if key == "" {
 		key = rand.Text()
@@ -176,15 +179,15 @@ func (j *job) name() {
 	j.r.Header.Set(HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))
 }
 
-// request returns a new copy to serve at this node.
-func (j *job) request(ctx context.Context) *http.Request {
+// copyForLocal returns a new copy of the request to serve on this node.
+func (j *bufferedRequest) copyForLocal(ctx context.Context) *http.Request {
 	r := j.r.Clone(ctx)
 	r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(j.body)), int64(len(j.body))
 	return r
 }
 
-// remote returns a new copy to send to another node.
-func (j *job) remote(ctx context.Context, from, to string) (*http.Request, error) {
+// copyForNode returns a new copy of the request to send to another node.
+func (j *bufferedRequest) copyForNode(ctx context.Context, from, to string) (*http.Request, error) {
 	target := "http://" + to + j.r.URL.RequestURI()
 	r, err := http.NewRequestWithContext(ctx, j.r.Method, target, bytes.NewReader(j.body))
 	if err != nil {
@@ -204,14 +207,14 @@ func (j *job) remote(ctx context.Context, from, to string) (*http.Request, error
 		return nil, fmt.Errorf("cannot forward: %v", err)
 	}
 	r.Header.Set(headerCaller, string(who))
-	if j.goTo.id != "" {
-		r.Header.Set(headerHere, j.goTo.rights)
+	if j.redirect.id != "" {
+		r.Header.Set(headerHere, j.redirect.rights)
 	}
 	return r, nil
 }
 
-// recover limits the damage of a panic to one answer.
-func (s *Server) recover(w http.ResponseWriter, r *http.Request) {
+// recoverPanic limits the damage of a panic to one answer. It must be deferred.
+func (s *Server) recoverPanic(w http.ResponseWriter, r *http.Request) {
 	v := recover()
 	if v == nil {
 		return
@@ -226,7 +229,7 @@ func (s *Server) recover(w http.ResponseWriter, r *http.Request) {
 
 // setCommonHeaders sets the headers that every answer of this node's API has.
 func (s *Server) setCommonHeaders(h http.Header) {
-	h.Set(HeaderIndex, fmt.Sprint(s.index()))
+	h.Set(HeaderIndex, fmt.Sprint(s.replicaIndex()))
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 }
@@ -235,8 +238,8 @@ func noSuchRoute(r *http.Request) *Problem {
 	return notFound("there is no %s %s; /openapi.json lists what there is", r.Method, r.URL.Path)
 }
 
-// serveHere answers a request at this node.
-func (s *Server) serveHere(w http.ResponseWriter, r *http.Request) {
+// serveLocally answers a request at this node.
+func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 	s.setCommonHeaders(w.Header())
 	_, pattern := s.mux.Handler(r)
 	if pattern == "" {
@@ -244,34 +247,34 @@ func (s *Server) serveHere(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	need := s.ruleOf(pattern)
-	rights, p := s.allowed(r, need)
+	rights, p := s.authorizeRequest(r, need)
 	if p != nil {
 		writeProblem(w, p)
 		return
 	}
-	ctx := context.WithValue(r.Context(), visitKey{}, visit{here: r.Header.Get(headerHere) != "", rights: rights})
-	watched := visitOf(ctx).here && r.Header.Get(headerForwarded) != "" // by the node that forwards it
-	if need.kind.long() && rights.Granted && !watched {
+	ctx := context.WithValue(r.Context(), requestInfoKey{}, requestInfo{here: r.Header.Get(headerHere) != "", rights: rights})
+	watched := requestInfoOf(ctx).here && r.Header.Get(headerForwarded) != "" // by the node that forwards it
+	if need.kind.isLongLived() && rights.Granted && !watched {
 		var end context.CancelFunc
-		ctx, end = s.whileAllowed(ctx, rights)
+		ctx, end = s.cancelOnRightsChange(ctx, rights)
 		defer end()
 	}
 	if rights.Role == access.View {
-		w = redactor{w}
+		w = outputRedactor{w}
 	}
 	s.mux.ServeHTTP(w, r.WithContext(ctx))
 }
 
-// rule is what holds for the requests of a route.
-type rule struct {
-	kind kind
-	role access.Role // that the caller must have
-	// wholeCluster: a caller whose rights are for one tree may not use the route at all.
+// routeRule says how the requests of a route are served, and who may send them.
+type routeRule struct {
+	kind requestKind
+	role access.Role // the lowest role that may use the route
+	// wholeCluster is true if a caller with rights for only one tree may not use the route at all.
 	wholeCluster bool
 }
 
 // ruleOf returns the rule of a route. A route without one is for administrators only.
-func (s *Server) ruleOf(pattern string) rule {
+func (s *Server) ruleOf(pattern string) routeRule {
 	need, known := s.rules[pattern]
 	if !known {
 		need.role = access.Admin
@@ -279,12 +282,12 @@ func (s *Server) ruleOf(pattern string) rule {
 	return need
 }
 
-// kind tells which node answers a request, and whether the request may be repeated.
-type kind int
+// requestKind determines which node answers a request, and whether the request may be repeated.
+type requestKind int
 
 const (
 	// local requests are answered by the node that received them.
-	local kind = iota
+	local requestKind = iota
 	// read requests go to the leader; with stale=true they are answered here.
 	read
 	// write requests go to the leader with a request id. If one is repeated, it gets the answer
@@ -304,21 +307,23 @@ const (
 	tunnel
 )
 
-// long: the request lasts as long as its client wants.
-func (k kind) long() bool { return k == follow || k == readLogs || k == await || k == tunnel }
+// isLongLived reports whether a request of this kind has no overall time limit.
+func (k requestKind) isLongLived() bool {
+	return k == follow || k == readLogs || k == await || k == tunnel
+}
 
-// retry is true if a request may be repeated although it may have been carried out.
-func (k kind) retry() bool { return k != once && k != restore && k != await }
+// isRetryable reports whether a request may be repeated although it may have been carried out.
+func (k requestKind) isRetryable() bool { return k != once && k != restore && k != await }
 
-func (k kind) maxBody() int64 {
+func (k requestKind) maxBody() int64 {
 	if k == restore {
 		return MaxSnapshot
 	}
 	return maxBody
 }
 
-// kind returns the kind of a request by its route. Requests without a route are local.
-func (s *Server) kind(r *http.Request) kind {
+// kindOf returns the kind of a request by its route. Requests without a route are local.
+func (s *Server) kindOf(r *http.Request) requestKind {
 	_, pattern := s.mux.Handler(r)
 	return s.rules[pattern].kind
 }
@@ -347,14 +352,15 @@ const (
 	headerForwarded = "X-Selfware-Forwarded"
 	// headerCaller says who has sent a request to the node that forwards it: an access.Caller.
 	headerCaller = "X-Selfware-Caller"
-	// headerHere asks for what this very node has: its log, or what its children report. Its value
-	// are the access.Rights of the caller, or "true" if everybody has all.
+	// headerHere tells the receiving node to answer from its own data, such as its logs or its
+	// children's reports. Its value is the access.Rights of the caller, or "true" if everyone has all
+	// rights.
 	headerHere = "X-Selfware-Here"
-	// headerGoID and headerGoAddr name the node that has what was asked for, and headerGoRights what
-	// the caller may do there.
-	headerGoID     = "X-Selfware-Go-Id"
-	headerGoAddr   = "X-Selfware-Go-Addr"
-	headerGoRights = "X-Selfware-Go-Rights"
+	// headerRedirectID and headerRedirectAddr name the node that has the requested data.
+	// headerRedirectRights holds the rights of the caller, for that node.
+	headerRedirectID     = "X-Selfware-Go-Id"
+	headerRedirectAddr   = "X-Selfware-Go-Addr"
+	headerRedirectRights = "X-Selfware-Go-Rights"
 )
 
 // KeepAlive is how often a stream sends something if there is nothing to report.

@@ -17,59 +17,60 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// This file decides who may do what. The node that answers a request decides, by what the replicated
-// state says at that moment. Each node that the request passes has checked it before (admit.go).
+// This file decides who may do what. The node that answers a request decides, from the replicated state
+// at that moment. Each node that the request passes through has already checked it (admit.go).
 
 // authState is the part of Server that checks callers.
 type authState struct {
-	recency    recency
-	failures   failures
-	strangers  strangers
-	usedGrants chan string // names of grants whose use is still to be recorded
+	recency         replicaRecency
+	failures        failureLimiter
+	unauthenticated unauthenticatedClients
+	usedGrants      chan string // names of grants whose use is still to be recorded
 }
 
-// visit is what a handler knows of its request.
-type visit struct {
-	// here: what this very node has is asked for.
+// requestInfo is what a handler knows about its request besides the input.
+type requestInfo struct {
+	// here is true if this node must answer from its own data (headerHere).
 	here   bool
 	rights access.Rights
 }
 
-type visitKey struct{}
+type requestInfoKey struct{}
 
-func visitOf(ctx context.Context) visit {
-	v, _ := ctx.Value(visitKey{}).(visit)
+func requestInfoOf(ctx context.Context) requestInfo {
+	v, _ := ctx.Value(requestInfoKey{}).(requestInfo)
 	return v
 }
 
-// allowed returns the rights of a request's caller, or an answer if they are less than its route takes.
-func (s *Server) allowed(r *http.Request, need rule) (access.Rights, *Problem) {
+// authorizeRequest returns the rights of a request's caller, and a refusal if they are not enough for
+// the route.
+func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Rights, *Problem) {
 	if need.role == access.None {
 		return access.Rights{}, nil
 	}
-	rights, err := s.rights(r, need.kind)
+	rights, err := s.callerRights(r, need.kind)
 	if rights.Open {
-		s.auth.strangers.note(r, callerOf(r.Context()))
+		s.auth.unauthenticated.recordRequest(r, callerOf(r.Context()))
 	}
 	return rights, s.checkRights(r, need, rights, err)
 }
 
-// checkRights returns the refusal for a caller whose rights are less than a route takes, or could not be found
-// out (err). It returns nil if the caller may use the route.
-func (s *Server) checkRights(r *http.Request, need rule, rights access.Rights, err error) *Problem {
+// checkRights returns the refusal for a caller whose rights are not enough for a route, or could not be
+// determined (err). It returns nil if the caller may use the route.
+func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Rights, err error) *Problem {
 	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
 	switch {
 	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
-		return s.wrong(callerOf(r.Context()), rights, err)
+		return s.refuseCredential(callerOf(r.Context()), rights, err)
 	case err != nil && !wrongCredential:
-		return s.problem(err)
+		return s.toProblem(err)
 	case rights.Role >= need.role:
 		return nil
 	case rights.Role == access.None && (s.cfg.Worker || r.Header.Get("Via") == viaWorker):
 		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
 			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
 	case rights.Role == access.None:
-		return newProblem(http.StatusUnauthorized, CodeUnauthorized, whoAreYou)
+		return newProblem(http.StatusUnauthorized, CodeUnauthorized, loginRequiredText)
 	}
 	local := ""
 	if !rights.Granted { // an account of this machine
@@ -79,41 +80,43 @@ func (s *Server) checkRights(r *http.Request, need rule, rights access.Rights, e
 		rights.Name, rights.Role, need.role, local)
 }
 
-const whoAreYou = "this cluster wants to know who asks: on a node, as root, run `selfware-node access add NAME`, and here the `selfware-node login` that it prints; " +
+const loginRequiredText = "this cluster wants to know who asks: on a node, as root, run `selfware-node access add NAME`, and here the `selfware-node login` that it prints; " +
 	"a script sends a credential (`access add NAME --print`) in the header Authorization"
 
-// rights asks the state for the rights of a request's caller.
-func (s *Server) rights(r *http.Request, k kind) (rights access.Rights, err error) {
+// callerRights returns the rights of a request's caller, from the source that suits the kind of request.
+func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rights, err error) {
 	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
-		return decidedRights(given), nil
+		return parseRightsHeader(given), nil
 	}
 	if k == tunnel {
 		k = local
 	}
 	switch {
-	case k == local && s.cfg.HasKeys() && !s.hasCopy():
+	case k == local && s.cfg.HasKeys() && !s.hasReplica():
 		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
 			return access.Of(nil, c, 0)
 		}
-		return s.rightsNow(r.Context()) // an empty or old copy would let anybody in
-	case k == local || stale(r, k):
+		return s.rightsFromLeader(r.Context()) // an empty or old copy would let anybody in
+	case k == local || acceptsStale(r, k):
 		return s.rightsFromReplica(r.Context())
 	case s.cfg.Cluster.Leads():
-		return s.judge(r.Context(), s.cfg.Cluster.Machine())
+		return s.rightsFromState(r.Context(), s.cfg.Cluster.Machine())
 	}
 	return rights, cluster.ErrNotLeader
 }
 
-// decidedRights reads what the leader has decided for a request that it refers to another node.
-func decidedRights(header string) (rights access.Rights) {
+// parseRightsHeader decodes the rights that the leader has attached to a request that it redirects to
+// another node.
+func parseRightsHeader(header string) (rights access.Rights) {
 	if json.Unmarshal([]byte(header), &rights) != nil {
 		rights.Role = access.Admin // the API is open
 	}
 	return rights
 }
 
-// judge returns the rights that a state gives to a caller, and has the use of its grant noted.
-func (s *Server) judge(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
+// rightsFromState returns the rights that a state gives to a caller. On the leader it also queues the
+// use of the grant for recording.
+func (s *Server) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
 	rights, noteUse, err := s.lookUpRights(ctx, m)
 	if noteUse && s.cfg.Cluster.Leads() {
 		select {
@@ -124,8 +127,8 @@ func (s *Server) judge(ctx context.Context, m *fsm.Machine) (access.Rights, erro
 	return rights, err
 }
 
-// lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant is due to be
-// noted. Who the caller is matters only if the API is closed.
+// lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant
+// should be recorded now. The caller's identity matters only if the API is closed.
 func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
 	var a fsm.Access
 	var now time.Duration
@@ -135,40 +138,40 @@ func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights acces
 	}
 	now = max(now, s.cfg.Now())
 	rights, err = access.Of(a.Grants, callerOf(ctx), now)
-	return rights, rights.Granted && unnoted(a.Grants, rights.Name, now), err
+	return rights, rights.Granted && shouldRecordGrantUse(a.Grants, rights.Name, now), err
 }
 
-// usedEvery is how often the use of a grant is noted.
-const usedEvery = 24 * time.Hour
+// grantUseInterval is how often the use of a grant is recorded.
+const grantUseInterval = 24 * time.Hour
 
-func unnoted(grants []access.Grant, name string, now time.Duration) bool {
-	return slices.ContainsFunc(grants, func(g access.Grant) bool { return g.Name == name && now-g.Used >= usedEvery })
+func shouldRecordGrantUse(grants []access.Grant, name string, now time.Duration) bool {
+	return slices.ContainsFunc(grants, func(g access.Grant) bool { return g.Name == name && now-g.Used >= grantUseInterval })
 }
 
-// noteUses notes which grants are used, until the server ends.
-func (s *Server) noteUses() {
+// recordGrantUses writes the use of grants to the log, until the server stops.
+func (s *Server) recordGrantUses() {
 	for {
 		select {
 		case name := <-s.auth.usedGrants:
 			var grants []access.Grant
 			s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
-			if !unnoted(grants, name, s.now()) {
+			if !shouldRecordGrantUse(grants, name, s.lastKnownClusterTime()) {
 				continue
 			}
 			cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: []string{name}}}
-			if _, err := s.cfg.Cluster.Submit(s.ending, cmd); err != nil {
+			if _, err := s.cfg.Cluster.Submit(s.stopping, cmd); err != nil {
 				s.log.Debug("cannot note the use of a grant", "name", name, "why", err)
 			}
-		case <-s.ending.Done():
+		case <-s.stopping.Done():
 			return
 		}
 	}
 }
 
-// wrong answers a credential that does not count. Few of them are logged, and an address that sends many
-// gets another answer.
-func (s *Server) wrong(c access.Caller, rights access.Rights, why error) *Problem {
-	if !s.auth.failures.allow(c.Address, time.Now()) {
+// refuseCredential returns the answer to an invalid credential. An address that sends too many gets
+// status 429 instead, and those attempts are not logged.
+func (s *Server) refuseCredential(c access.Caller, rights access.Rights, why error) *Problem {
+	if !s.auth.failures.allowFailure(c.Address, time.Now()) {
 		metrics.LimitCredentials.Reached()
 		return newProblem(http.StatusTooManyRequests, CodeBusy, "too many credentials from this address were wrong: wait a second")
 	}
@@ -181,17 +184,17 @@ func (s *Server) wrong(c access.Caller, rights access.Rights, why error) *Proble
 		"this credential is not known here, or has ended: on a node, as root, run `selfware-node access add NAME` for a new one")
 }
 
-// recheck is how often the rights of a stream's caller are looked up again.
-const recheck = 400 * time.Millisecond
+// rightsRecheckInterval is how often the rights of a stream's caller are looked up again.
+const rightsRecheckInterval = 400 * time.Millisecond
 
-// whileAllowed ends the context of a stream when the rights of its caller change, or when those of a remote
-// caller can no longer be confirmed.
-func (s *Server) whileAllowed(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
+// cancelOnRightsChange returns a context for a stream. It ends when the rights of the caller change, or
+// when the rights of a remote caller can no longer be confirmed.
+func (s *Server) cancelOnRightsChange(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() {
 		defer cancel()
-		look := time.NewTicker(recheck)
+		look := time.NewTicker(rightsRecheckInterval)
 		defer look.Stop()
 		for confirmed := time.Now(); ; {
 			select {
@@ -205,7 +208,7 @@ func (s *Server) whileAllowed(ctx context.Context, had access.Rights) (context.C
 				confirmed = time.Now()
 			case err == nil, errors.Is(err, access.ErrUnknown):
 				return
-			case isRemote(callerOf(ctx)) && (s.hasCopy() || time.Since(confirmed) >= trustWithoutLeader):
+			case isRemote(callerOf(ctx)) && (s.hasReplica() || time.Since(confirmed) >= trustWithoutLeader):
 				return // a voter has already applied trustWithoutLeader to its replica
 			}
 		}
@@ -222,17 +225,17 @@ func (s *Server) recheckRights(ctx context.Context, deadline time.Time) (access.
 		query, cancel = context.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
-	rights, err := s.rightsNow(query)
-	if err == nil || errors.Is(err, access.ErrUnknown) || !s.hasCopy() {
+	rights, err := s.rightsFromLeader(query)
+	if err == nil || errors.Is(err, access.ErrUnknown) || !s.hasReplica() {
 		return rights, err
 	}
 	return s.rightsFromReplica(ctx)
 }
 
-// rightsNow returns the rights that the leader gives to the caller of ctx.
-func (s *Server) rightsNow(ctx context.Context) (access.Rights, error) {
+// rightsFromLeader returns the rights that the leader gives to the caller of ctx.
+func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
 	if s.cfg.Cluster.Leads() {
-		return s.judge(ctx, s.cfg.Cluster.Machine())
+		return s.rightsFromState(ctx, s.cfg.Cluster.Machine())
 	}
 	rights, _, err := s.askLeaderForRights(ctx)
 	switch c := callerOf(ctx); {
@@ -262,13 +265,13 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 	if err != nil {
 		return rights, 0, err
 	}
-	r, err = (&job{r: r}).remote(ctx, s.cfg.Self.ID, id)
+	r, err = (&bufferedRequest{r: r}).copyForNode(ctx, s.cfg.Self.ID, id)
 	if err != nil {
 		return rights, 0, err
 	}
 	res, err := s.otherNodes.transport.RoundTrip(r)
 	if err != nil {
-		return rights, 0, s.unreachable(id, err)
+		return rights, 0, s.unreachableProblem(id, err)
 	}
 	defer res.Body.Close()
 	if res.Header.Get(headerCode) == CodeBusy {
@@ -276,14 +279,15 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 	}
 	index, err = strconv.ParseUint(res.Header.Get(HeaderIndex), 10, 64)
 	if err != nil || res.StatusCode != http.StatusOK {
-		return rights, 0, s.unreachable(id, fmt.Errorf("it answers %s", res.Status))
+		return rights, 0, s.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
 	}
 	err = json.NewDecoder(res.Body).Decode(&rights)
 	return rights, index, err
 }
 
-// The code below decides whether a voter's replica is recent enough to judge remote callers. A voter that is cut
-// off, or has restarted with old state, does not know which grants were removed in the meantime.
+// The code below decides whether a voter's replica is recent enough to authorize remote callers. A voter
+// that is cut off, or has restarted with old state, does not know which grants were removed in the
+// meantime.
 
 const (
 	// trustWithoutLeader is how long a node accepts remote callers without a leader. It is longer than an
@@ -296,8 +300,8 @@ const (
 	compareTimeout = 2 * time.Second
 )
 
-// recency records when the replica was last known to have all that the leader had.
-type recency struct {
+// replicaRecency records when the replica was last known to be up to date with the leader.
+type replicaRecency struct {
 	started   time.Time
 	comparing chan struct{} // held during a comparison
 	compared  time.Time     // when the last comparison ended; guarded by comparing
@@ -307,19 +311,19 @@ type recency struct {
 	behind    bool // the replica did not catch up during the last comparison
 }
 
-func (r *recency) confirm(at time.Time) {
+func (r *replicaRecency) markUpToDate(at time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.confirmed, r.behind = at, false
 }
 
-func (r *recency) markBehind() {
+func (r *replicaRecency) markBehind() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.behind = true
 }
 
-func (r *recency) state() (age time.Duration, behind bool) {
+func (r *replicaRecency) ageAndBehind() (age time.Duration, behind bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return time.Since(r.confirmed), r.behind
@@ -333,7 +337,9 @@ func isRemote(c access.Caller) bool {
 // rightsFromReplica returns the rights that this node's replica gives to a caller. Remote callers get none
 // from a replica that may be out of date.
 func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
-	judge := func() (access.Rights, error) { return s.judge(ctx, s.machine(s.known(Asked{Stale: true}))) }
+	judge := func() (access.Rights, error) {
+		return s.rightsFromState(ctx, s.machineFor(s.stateWithoutLeader(Asked{Stale: true})))
+	}
 	rights, err := judge()
 	c := callerOf(ctx)
 	// A node with keys sees an open API only until it has replayed its log.
@@ -354,13 +360,13 @@ func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 // replicaIsRecent reports whether the replica was up to date within trustWithoutLeader.
 func (s *Server) replicaIsRecent(ctx context.Context) bool {
 	if s.cfg.Cluster.Leads() {
-		s.auth.recency.confirm(time.Now())
+		s.auth.recency.markUpToDate(time.Now())
 		return true
 	}
-	age, behind := s.auth.recency.state()
+	age, behind := s.auth.recency.ageAndBehind()
 	if age > compareAfter {
 		s.compareWithLeader(ctx)
-		age, behind = s.auth.recency.state()
+		age, behind = s.auth.recency.ageAndBehind()
 	}
 	switch {
 	case age < trustWithoutLeader:
@@ -379,7 +385,7 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 	if leader, _ := s.cfg.Cluster.Leader(); leader == "" {
 		return
 	}
-	release, err := acquire(ctx, s.auth.recency.comparing)
+	release, err := acquireSlot(ctx, s.auth.recency.comparing)
 	if err != nil {
 		return
 	}
@@ -388,7 +394,7 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 		return
 	}
 	defer func() { s.auth.recency.compared = time.Now() }()
-	ctx, cancel := context.WithTimeout(s.ending, compareTimeout)
+	ctx, cancel := context.WithTimeout(s.stopping, compareTimeout)
 	defer cancel()
 	asked := time.Now()
 	asNode := context.WithValue(ctx, callerKey{}, func() access.Caller { return access.Caller{Root: true} })
@@ -396,7 +402,7 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	for changed := s.cfg.Cluster.Watch(); s.index() < index; changed = s.cfg.Cluster.Watch() {
+	for changed := s.cfg.Cluster.Watch(); s.replicaIndex() < index; changed = s.cfg.Cluster.Watch() {
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -404,5 +410,5 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 			return
 		}
 	}
-	s.auth.recency.confirm(asked)
+	s.auth.recency.markUpToDate(asked)
 }

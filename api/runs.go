@@ -15,9 +15,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about workers with a schedule, and their runs.
+// This file serves jobs, which are workers with a schedule, and their runs.
 
-// listedResults is how many results a job has in a list of children.
+// listedResults is how many results of a job are shown in a list of children.
 const listedResults = 5
 
 // JobStatus is the schedule of a job, and its runs.
@@ -68,31 +68,32 @@ type runInput struct {
 	Number int `path:"number" minimum:"1" doc:"Number of the run"`
 }
 
-func (s *Server) runRoutes() {
-	add(s, write, access.Operate, op(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job now"), s.runJob)
-	add(s, read, access.Operate, get("run", "/v1/runs/{number}", "children", "One run of a job"), s.getRun)
+func (s *Server) addJobRunRoutes() {
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job now"), s.runJob)
+	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "One run of a job"), s.getRun)
 }
 
 func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun], err error) {
 	cmd := fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: in.Body.Path, Args: in.Body.Args}}
 	if len(in.Body.Args) > 0 {
-		if cmd.If, err = s.mayPassArgs(visitOf(ctx).rights, in.Body.Path); err != nil {
+		if cmd.If, err = s.checkJobArgsAllowed(requestInfoOf(ctx).rights, in.Body.Path); err != nil {
 			return nil, err
 		}
 	}
-	if _, err := s.submit(ctx, in.Written, cmd, ""); err != nil {
+	if _, err := s.submitCommand(ctx, in.Written, cmd, ""); err != nil {
 		return nil, err
 	}
 	var a answer[JobRun]
-	a.Index = s.picture(func(p *picture) {
+	a.Index = s.readState(func(p *stateReader) {
 		a.Body, err = p.findRun(in.Body.Path, func(r tree.JobRun) bool { return r.Request == in.Key })
 	})
 	return &a, err
 }
 
-// mayPassArgs refuses a caller who could not write the arguments into the tree file: they can make many a
-// program do anything. If the answer depends on the file, tag is that of the file.
-func (s *Server) mayPassArgs(rights access.Rights, path string) (tag string, err error) {
+// checkJobArgsAllowed refuses a caller who could not write the arguments into the tree file, because
+// arguments can make many programs do anything. If the result depends on the tree file, tag is the tag
+// of that file.
+func (s *Server) checkJobArgsAllowed(rights access.Rights, path string) (tag string, err error) {
 	if rights.Role < access.Admin {
 		return "", forbidden("%s has the role %s here, and arguments for a job take admin: run it without them", rights.Name, rights.Role)
 	}
@@ -110,14 +111,15 @@ func (s *Server) mayPassArgs(rights access.Rights, path string) (tag string, err
 }
 
 func (s *Server) getRun(ctx context.Context, in *runInput) (*answer[JobRun], error) {
-	return look(ctx, s, in.Asked, func(p *picture) (JobRun, error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (JobRun, error) {
 		return p.findRun(in.Path, func(r tree.JobRun) bool { return r.Number == in.Number })
 	})
 }
 
-// findRun returns a run with its arguments, and what keeps it from starting.
-func (p *picture) findRun(path string, meant func(tree.JobRun) bool) (JobRun, error) {
-	t, st, err := p.find(path)
+// findRun returns the first matching run of a job, with its arguments and the reason why it has not
+// started yet.
+func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (JobRun, error) {
+	t, st, err := p.findChild(path)
 	if err != nil {
 		return JobRun{}, err
 	}
@@ -126,22 +128,24 @@ func (p *picture) findRun(path string, meant func(tree.JobRun) bool) (JobRun, er
 		return JobRun{}, notFound("%s is not a job", path)
 	}
 	runs := j.Runs(math.MaxInt)
-	i := slices.IndexFunc(runs, meant)
+	i := slices.IndexFunc(runs, matches)
 	if i < 0 {
 		return JobRun{}, notFound("%s has no such run, or does not keep it any more", path)
 	}
-	run := p.run(runs[i])
-	switch run.Args = runs[i].Args; runs[i].Status {
+	run := p.convertJobRun(runs[i])
+	run.Args = runs[i].Args
+	switch runs[i].Status {
 	case tree.RunQueued:
 		run.Reason = "the runs before it have not ended"
 	case tree.RunStarting:
-		run.Reason = p.child(st).Reason
+		run.Reason = p.childStatus(st).Reason
 	}
 	return run, nil
 }
 
-// job returns the status of a job with at most this many results; nil if the child is no job.
-func (p *picture) job(path string, results int) *JobStatus {
+// jobStatus returns the status of a job with at most maxResults results, or nil if the child is not a
+// job.
+func (p *stateReader) jobStatus(path string, maxResults int) *JobStatus {
 	j, ok := p.v.Job(path)
 	if !ok {
 		return nil
@@ -151,24 +155,24 @@ func (p *picture) job(path string, results int) *JobStatus {
 	if j.Active() {
 		st.NextRun = j.Timer().Next.Time()
 	}
-	for _, r := range j.Runs(min(results, keys.Keep)) {
-		st.Runs = append(st.Runs, p.run(r))
+	for _, r := range j.Runs(min(maxResults, keys.Keep)) {
+		st.Runs = append(st.Runs, p.convertJobRun(r))
 	}
 	return st
 }
 
-func (p *picture) run(r tree.JobRun) JobRun {
+func (p *stateReader) convertJobRun(r tree.JobRun) JobRun {
 	run := JobRun{
 		Number: r.Number, Status: string(r.Status), Due: r.Due.Time(), By: r.By, Started: r.Started.Time(), Ended: r.Ended.Time(),
-		ExitCode: r.Code, Signal: r.Signal, Reason: p.names.text(r.Reason),
+		ExitCode: r.Code, Signal: r.Signal, Reason: p.names.replaceIDs(r.Reason),
 	}
 	for _, a := range r.Attempts {
-		run.Attempts = append(run.Attempts, JobAttempt{Number: a.Number, Node: p.names.of(a.Node), Epoch: uint64(a.Epoch)})
+		run.Attempts = append(run.Attempts, JobAttempt{Number: a.Number, Node: p.names.nameOf(a.Node), Epoch: uint64(a.Epoch)})
 	}
 	return run
 }
 
-// scheduleNotes says when the jobs are due that a new file adds, or gives another schedule.
+// scheduleNotes says when jobs are next due, for each job that a new file adds or reschedules.
 func scheduleNotes(next *tree.Spec, changes []spec.Change, now time.Time) (notes []string) {
 	changed := make(map[string]bool)
 	for _, c := range changes {
@@ -180,8 +184,9 @@ func scheduleNotes(next *tree.Spec, changes []spec.Change, now time.Time) (notes
 	walk = func(parent string, children []tree.ChildSpec) {
 		for _, c := range children {
 			path := parent + "/" + c.ID
-			if walk(path, c.Children); c.Job != nil && changed[path] {
-				notes = append(notes, path+" "+firstRuns(c.Job, now))
+			walk(path, c.Children)
+			if c.Job != nil && changed[path] {
+				notes = append(notes, path+" "+describeNextRuns(c.Job, now))
 			}
 		}
 	}
@@ -189,7 +194,7 @@ func scheduleNotes(next *tree.Spec, changes []spec.Change, now time.Time) (notes
 	return notes
 }
 
-func firstRuns(j *tree.Job, now time.Time) string {
+func describeNextRuns(j *tree.Job, now time.Time) string {
 	const layout = "Mon 2006-01-02 15:04:05 MST"
 	s, err := schedule.Parse(j.Schedule, j.TimeZone)
 	if err != nil || s.Next(now).IsZero() {

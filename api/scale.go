@@ -19,9 +19,9 @@ type scaleInput struct {
 	Body Scale
 }
 
-func (s *Server) scale(ctx context.Context, in *scaleInput) (*answer[Done], error) {
+func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
-	return s.submit(ctx, in.Written, cmd, fmt.Sprintf("%s has %d instances from now on", in.Body.Path, in.Body.Size))
+	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("%s has %d instances from now on", in.Body.Path, in.Body.Size))
 }
 
 func (s *Server) scaleNotes(next *tree.Spec) (notes []string) {

@@ -15,20 +15,20 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps a caller whose rights are for one tree to that tree. Package fields decides what
-// such a caller may write in a tree file.
+// This file restricts a caller with rights for one tree to that tree. Package fields decides what such a
+// caller may write in a tree file.
 
 func forbidden(format string, args ...any) *Problem {
 	return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(format, args...))
 }
 
-// within refuses a request that is about more than the tree that its caller may use. Lists show that tree
-// alone: they find its name in their input (Asked).
-func (s *Server) within(rights access.Rights, in any) error {
+// checkTreeScope refuses a request that goes beyond the one tree that its caller may use. For a list
+// request, it stores the name of that tree in the input (Asked), so that the list shows only that tree.
+func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 	if rights.Tree == "" {
 		return nil
 	}
-	paths, files, err := about(in)
+	paths, files, err := targetsOfInput(in)
 	if err != nil {
 		return err
 	}
@@ -40,23 +40,23 @@ func (s *Server) within(rights access.Rights, in any) error {
 			return forbidden("%s may use the tree %s alone, and %s is not in it", rights.Name, rights.Tree, path)
 		}
 	}
-	if list, ok := in.(interface{ only(string) }); ok {
-		list.only(rights.Tree)
+	if list, ok := in.(interface{ restrictToTree(string) }); ok {
+		list.restrictToTree(rights.Tree)
 	}
 	if rights.Role < access.Admin {
 		return nil
 	}
 	for i := range files {
-		if err := s.checkKeys(rights.As, &files[i]); err != nil {
+		if err := s.checkFileRights(rights.As, &files[i]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// about returns the paths and the tree files in a request; neither for a list. What is not here is about
-// the whole cluster.
-func about(in any) (paths []string, files []tree.Spec, err error) {
+// targetsOfInput returns the paths and the tree files that a request names. A request for a list may
+// name neither. An input type that is not listed here concerns the whole cluster, and gets an error.
+func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 	some := func(path string) []string {
 		if path == "" {
 			return nil
@@ -75,11 +75,11 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = some(in.Path)
 	case *usageInput:
 		paths = some(in.Path)
-	case *problemsInput, *dryRunInput: // Overview and DryRun look at the rights
-	case *named:
+	case *problemsInput, *dryRunInput: // Overview and DryRun check the rights themselves
+	case *treeNameInput:
 		paths = []string{in.Name}
-	case interface{ port() string }:
-		paths = []string{in.port()}
+	case interface{ portPath() string }:
+		paths = []string{in.portPath()}
 	case *PathInput:
 		paths = []string{in.Path}
 	case *logsInput:
@@ -102,14 +102,14 @@ func about(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Path}
 	case *applyInput:
 		paths = []string{in.Name}
-		files, err = parseAll([]string{string(in.RawBody)})
+		files, err = parseTreeFiles([]string{string(in.RawBody)})
 	case *planInput:
-		files, err = parseAll([]string{string(in.RawBody)})
+		files, err = parseTreeFiles([]string{string(in.RawBody)})
 	case *plansInput:
-		files, err = parseAll(in.Body.Apply)
+		files, err = parseTreeFiles(in.Body.Apply)
 	case *changesInput:
 		paths = in.Body.Delete
-		files, err = parseAll(in.Body.Apply)
+		files, err = parseTreeFiles(in.Body.Apply)
 	default:
 		err = wholeClusterRefusal()
 	}
@@ -120,35 +120,37 @@ func wholeClusterRefusal() *Problem {
 	return forbidden("this is about the whole cluster, and your rights are for one tree")
 }
 
-// isAboutWholeCluster reports whether within refuses every request with this type of input.
+// isAboutWholeCluster reports whether checkTreeScope refuses every request with this type of input.
 func isAboutWholeCluster[I any](empty *I) bool {
-	_, _, err := about(empty)
+	_, _, err := targetsOfInput(empty)
 	var p *Problem
 	return errors.As(err, &p) && p.Status == http.StatusForbidden
 }
 
-// mayRollout refuses to continue with, or to go back to, a file that the caller may not apply.
-func (s *Server) mayRollout(ctx context.Context, verb tree.RolloutVerb, ask Ask) (err error) {
-	user := visitOf(ctx).rights.As
+// checkRolloutAllowed refuses to resume an update, or to roll it back, if that would lead to a file that
+// the caller may not apply.
+func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb, ask Ask) (err error) {
+	user := requestInfoOf(ctx).rights.As
 	if user == "" || verb == tree.RolloutPause {
 		return nil
 	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		t := v.Tree(tree.TreeName(ask.Path))
 		if t == nil {
-			return // it is refused for that
+			return // the state machine refuses an unknown tree
 		}
 		next := t.Spec()
 		if verb == tree.RolloutRevert {
-			next = former(t, ask.Version)
+			next = previousRevision(t, ask.Version)
 		}
-		err = s.checkKeys(user, &next)
+		err = s.checkFileRights(user, &next)
 	})
 	return err
 }
 
-// former returns a file that a tree had: the last one if version is 0. It is empty if none is kept.
-func former(t *supervisor.Tree, version int) tree.Spec {
+// previousRevision returns an earlier file of a tree, or the most recent earlier file if version is 0.
+// It returns an empty Spec if that file is not stored.
+func previousRevision(t *supervisor.Tree, version int) tree.Spec {
 	all := t.Versions()
 	for i := len(all) - 1; i >= 0; i-- {
 		if version == 0 || all[i].Number == version {
@@ -158,13 +160,13 @@ func former(t *supervisor.Tree, version int) tree.Spec {
 	return tree.Spec{}
 }
 
-// checkKeys refuses a tree file that a caller with rights for one tree may not apply. The caller may run
-// programs as user.
-func (s *Server) checkKeys(user string, file *tree.Spec) error {
+// checkFileRights refuses a tree file that a caller with rights for one tree may not apply. The caller
+// may run programs as user.
+func (s *Server) checkFileRights(user string, file *tree.Spec) error {
 	return refusalError(s.scopedCaller(user).CheckFile(file))
 }
 
-// checkProgramRights refuses a tree file in which a program gets more than its user has.
+// checkProgramRights refuses a tree file that gives a program more privileges than its user has.
 func (s *Server) checkProgramRights(user string, file *tree.Spec) error {
 	return refusalError(s.scopedCaller(user).CheckProgramRights(file))
 }
@@ -187,9 +189,9 @@ var inheritedUlimits = map[string]int{
 	"nofile": unix.RLIMIT_NOFILE, "nproc": unix.RLIMIT_NPROC, "msgqueue": unix.RLIMIT_MSGQUEUE, "sigpending": unix.RLIMIT_SIGPENDING,
 }
 
-// highestUlimit returns the highest value of a ulimit that gives a program nothing that its user lacks. It is 0
-// for rtprio and nice, which outrank other processes, for memlock, which takes memory from them, and for any
-// name that is not known here.
+// highestUlimit returns the highest value of a ulimit that gives a program no more than its user already
+// has. It is 0 for rtprio and nice, which give priority over other processes, for memlock, which takes
+// memory from them, and for unknown names.
 func highestUlimit(name string) uint64 {
 	resource, inherited := inheritedUlimits[name]
 	if !inherited {

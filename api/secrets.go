@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Secret is a secret of a tree. Nothing returns its value.
+// Secret describes a secret of a tree. No request returns its value.
 type Secret struct {
 	Name    string   `json:"name"`
 	Version uint64   `json:"version" doc:"Log index of its last change"`
@@ -27,22 +27,22 @@ type secretValue struct {
 	RawBody []byte `contentType:"application/octet-stream" required:"true" doc:"The value, at most 64 KiB"`
 }
 
-func (s *Server) secretRoutes() {
-	add(s, read, access.View, get("secrets", "/v1/secrets", "secrets", "The names of all secrets, and who uses them"), s.getSecrets)
-	const taken, told = secretsPath + "{name...}", secretsPath + "{name}"
-	add(s, write, access.Admin, op(http.MethodPut, "set-secret", taken, "secrets", "Give a secret a new value; those that use it restart, or get their signal"), s.setSecret)
-	add(s, write, access.Admin, op(http.MethodDelete, "remove-secret", taken, "secrets", "Remove a secret that nobody uses"), s.removeSecret)
-	s.tell(taken, told)
+func (s *Server) addSecretRoutes() {
+	addRoute(s, read, access.View, newGetOperation("secrets", "/v1/secrets", "secrets", "The names of all secrets, and who uses them"), s.getSecrets)
+	const muxPath, documentedPath = secretsPath + "{name...}", secretsPath + "{name}"
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-secret", muxPath, "secrets", "Give a secret a new value; those that use it restart, or get their signal"), s.setSecret)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-secret", muxPath, "secrets", "Remove a secret that nobody uses"), s.removeSecret)
+	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
-// secretsPath begins the paths of requests whose bodies nobody else may see.
+// secretsPath is the path prefix of requests whose body is a secret.
 const secretsPath = "/v1/secrets/"
 
 func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], error) {
-	return look(ctx, s, *in, func(p *picture) ([]Secret, error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]Secret, error) {
 		all := []Secret{}
 		for _, x := range p.v.Secrets() {
-			if !in.shows(x.Name) {
+			if !in.mayShow(x.Name) {
 				continue
 			}
 			one := Secret{Name: x.Name, Version: x.Version, Users: []string{}}
@@ -56,14 +56,14 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 }
 
 func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done], error) {
-	r, err := s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.author(ctx)}, in.Name, in.RawBody)
+	r, err := s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, in.Name, in.RawBody)
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: s.message(r, "secret "+in.Name+" has a new value")}}, nil
+	return &answer[Done]{r.Index, Done{Index: r.Index, Message: s.describeResult(r, "secret "+in.Name+" has a new value")}}, nil
 }
 
 func (s *Server) removeSecret(ctx context.Context, in *SecretNamed) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: in.Name}}
-	return s.submit(ctx, in.Written, cmd, "secret "+in.Name+" is removed")
+	return s.submitCommand(ctx, in.Written, cmd, "secret "+in.Name+" is removed")
 }

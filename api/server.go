@@ -25,20 +25,20 @@ type Server struct {
 
 	mux   *http.ServeMux
 	huma  huma.API
-	rules map[string]rule // of routes, by pattern
-	inner http.Handler    // answers at this node, or says that another one should
+	rules map[string]routeRule // of routes, by pattern
+	inner http.Handler         // answers on this node, or redirects to another node
 
 	monitoring
 	capacity     capacity
 	auth         authState
 	otherNodes   otherNodes
 	pages        *web.Dashboard
-	overviews    overviews
+	overviews    overviewCache
 	examinations examinations
 
-	ending context.Context // streams end with it
-	end    context.CancelFunc
-	wg     sync.WaitGroup
+	stopping    context.Context // canceled when the server stops, which ends all streams
+	stopStreams context.CancelFunc
+	wg          sync.WaitGroup
 }
 
 // New returns a server. It serves nothing before Run.
@@ -48,35 +48,35 @@ func New(cfg Config) (*Server, error) {
 	}
 	cfg.setDefaults()
 	s := &Server{
-		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]rule),
+		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]routeRule),
 		capacity: newCapacity(cfg.MaxStreams),
 		auth: authState{
-			recency:    recency{started: time.Now(), comparing: make(chan struct{}, 1)},
+			recency:    replicaRecency{started: time.Now(), comparing: make(chan struct{}, 1)},
 			usedGrants: make(chan string, 16),
 		},
 	}
 	for _, name := range append([]string{"localhost", cfg.Self.Name}, cfg.Hosts...) {
 		s.hosts[strings.ToLower(name)] = true
 	}
-	s.ending, s.end = context.WithCancel(context.Background())
-	s.otherNodes.transport = newNodeTransport(s.dial)
+	s.stopping, s.stopStreams = context.WithCancel(context.Background())
+	s.otherNodes.transport = newNodeTransport(s.dialNode)
 	s.pages = web.New(pageSource{s})
-	s.openHuma()
-	s.routes()
-	s.inner = http.HandlerFunc(s.serveHere)
+	s.setUpHuma()
+	s.addAllRoutes()
+	s.inner = http.HandlerFunc(s.serveLocally)
 	return s, nil
 }
 
-// openHuma prepares the routes and their OpenAPI document. There is no documentation page: all
-// those that huma offers load scripts from other sites.
-func (s *Server) openHuma() {
+// setUpHuma prepares the router and its OpenAPI document. There is no documentation page, because all
+// pages that huma offers load scripts from other sites.
+func (s *Server) setUpHuma() {
 	c := huma.DefaultConfig("selfware", cmp.Or(s.cfg.Version, "dev"))
 	c.Info.Description = "Supervision trees over a cluster. Every node answers for the whole cluster."
 	c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", nil
 	c.RejectUnknownQueryParameters = true
 	s.huma = newHuma(s.mux, c)
 	for _, format := range []string{".json", ".yaml", "-3.0.json", "-3.0.yaml"} {
-		s.rules["GET "+c.OpenAPIPath+format] = rule{kind: local, role: access.View}
+		s.rules["GET "+c.OpenAPIPath+format] = routeRule{kind: local, role: access.View}
 	}
 }
 
@@ -101,15 +101,15 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 		servers.Go(func() { failed <- s.httpServer(requests, h, conns).Serve(lis) })
 	}
 	for _, lis := range listeners {
-		serve(tellTLS(s.serveClient), s.encrypts(lis), maxConns)
+		serve(withTLSState(s.serveClient), s.withOptionalTLS(lis), maxConns)
 	}
 	if lis := s.cfg.Cluster.HTTP(); lis != nil {
 		serve(s.serveNode, lis, maxConns)
 	}
 	if s.cfg.Workers != nil {
-		serve(tellTLS(s.servePassedOn), s.encrypts(s.cfg.Workers.PassedOn()), maxSparePerWorker)
+		serve(withTLSState(s.serveProxiedClient), s.withOptionalTLS(s.cfg.Workers.PassedOn()), maxSparePerWorker)
 	}
-	s.wg.Go(s.noteUses)
+	s.wg.Go(s.recordGrantUses)
 	var err error
 	select {
 	case <-ctx.Done():
@@ -117,7 +117,7 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 		err = fmt.Errorf("cannot serve the API: %w", err)
 	}
 	stopAccepting()
-	s.end()
+	s.stopStreams()
 	servers.Wait()
 	s.closeConnections(tables, cancelRequests)
 	s.otherNodes.transport.pool.CloseIdleConnections()
@@ -134,7 +134,7 @@ func (s *Server) httpServer(ctx context.Context, h http.HandlerFunc, conns *conn
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 			return context.WithValue(withConn(ctx, c), connTableKey{}, conns)
 		},
-		ConnState: conns.track,
+		ConnState: conns.trackState,
 	}
 }
 

@@ -11,11 +11,12 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-// This file divides the capacity of the server between classes of callers, so that no class can use up the
-// capacity of a higher one.
+// This file divides the capacity of the server between classes of callers, so that no class can use up
+// the capacity of a more privileged class.
 
-// Limits of the shares below the administrators'. Each forwarded request takes one of the 1,024 connections
-// that the leader accepts from a node, so the requests and streams of these two shares must stay well below that.
+// Limits of the two shares for callers who are not administrators. Each forwarded request takes one of
+// the 1,024 connections that the leader accepts from a node, so the requests and streams of these two
+// shares must stay well below that.
 const (
 	maxLimitedRequests = 256
 	maxLimitedBodies   = 128 << 20
@@ -38,13 +39,13 @@ type capacity struct {
 	fromRoot               *share        // root on this machine; other administrators may come from anywhere
 	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
 	rightsQueries          chan struct{} // see maxRightsQueries
-	hashing, listing       turns
+	hashing, listing       turnQueue
 }
 
 func newCapacity(maxStreams int) capacity {
 	return capacity{
 		fromClients: newShares(maxStreams), fromNodes: newShares(maxStreams), fromRoot: newAdminShare(maxStreams),
-		rightsQueries: make(chan struct{}, maxRightsQueries), hashing: newTurns(), listing: newTurns(),
+		rightsQueries: make(chan struct{}, maxRightsQueries), hashing: newTurnQueue(), listing: newTurnQueue(),
 	}
 }
 
@@ -61,8 +62,8 @@ func newShares(streams int) shares {
 	return shares{newAdminShare(streams), newShare(maxLimitedRequests, streams, maxLimitedBodies), anonymous}
 }
 
-// pick returns the share for a caller with these rights.
-func (s shares) pick(rights access.Rights) *share {
+// forRights returns the share for a caller with these rights.
+func (s shares) forRights(rights access.Rights) *share {
 	switch {
 	case isClusterAdmin(rights):
 		return s.admin
@@ -99,10 +100,10 @@ func newAdminShare(streams int) *share {
 }
 
 // bodyLimit returns the size of the largest body that a request may have.
-func (s *share) bodyLimit(k kind) int64 { return min(k.maxBody(), s.maxBody) }
+func (s *share) bodyLimit(k requestKind) int64 { return min(k.maxBody(), s.maxBody) }
 
-// reserve takes a slot for a request and memory for its body, until release is called.
-func (s *share) reserve(r *http.Request, k kind) (release func(), p *Problem) {
+// reserveRequest takes a slot for a request and memory for its body, until release is called.
+func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), p *Problem) {
 	size := r.ContentLength
 	switch most := s.bodyLimit(k); {
 	case size > most:
@@ -126,9 +127,9 @@ func (s *share) reserve(r *http.Request, k kind) (release func(), p *Problem) {
 }
 
 // takeSlot reserves a slot for a request from an address. ok is false if none is free.
-func (s *share) takeSlot(k kind, from netip.Addr) (release func(), ok bool) {
+func (s *share) takeSlot(k requestKind, from netip.Addr) (release func(), ok bool) {
 	slots, limit := s.requests, metrics.LimitRequests
-	if k.long() {
+	if k.isLongLived() {
 		slots, limit = s.streams, metrics.LimitStreams
 	}
 	if s.countAddress(from, 1) <= maxAnonymousPerAddress {
@@ -151,7 +152,7 @@ func (s *share) countAddress(from netip.Addr, change int) int {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	key := sourceOf(from)
+	key := clientPrefixOf(from)
 	s.byAddress[key] += change
 	if s.byAddress[key] == 0 {
 		delete(s.byAddress, key)
@@ -159,8 +160,8 @@ func (s *share) countAddress(from netip.Addr, change int) int {
 	return s.byAddress[key]
 }
 
-// sourceOf returns the addresses that count as one client. Whoever has one IPv6 address has its whole /64.
-func sourceOf(addr netip.Addr) netip.Prefix {
+// clientPrefixOf returns the addresses that count as one client. Whoever has one IPv6 address has its whole /64.
+func clientPrefixOf(addr netip.Addr) netip.Prefix {
 	bits := 64
 	if addr.Is4() {
 		bits = 32
@@ -172,27 +173,28 @@ func sourceOf(addr netip.Addr) netip.Prefix {
 // shareKey is the context key for the share that a request was admitted to.
 type shareKey struct{}
 
-// turns lets expensive requests run one at a time. Only one request of the lower shares stands in the line,
-// and the others wait behind it, so they cannot make an administrator wait long.
-type turns struct{ running, inLine chan struct{} }
+// turnQueue lets expensive requests run one at a time. Only one request of a non-administrator is queued
+// at a time, and the others wait to enter the queue, so they cannot make an administrator wait long.
+type turnQueue struct{ running, inLine chan struct{} }
 
-func newTurns() turns { return turns{make(chan struct{}, 1), make(chan struct{}, 1)} }
+func newTurnQueue() turnQueue { return turnQueue{make(chan struct{}, 1), make(chan struct{}, 1)} }
 
-// wait returns when it is the turn of the request that ctx belongs to. The caller must call done afterwards.
-func (t turns) wait(ctx context.Context) (done func(), err error) {
+// waitForTurn blocks until the request that ctx belongs to may run. The caller must call done
+// afterwards.
+func (t turnQueue) waitForTurn(ctx context.Context) (done func(), err error) {
 	sh, _ := ctx.Value(shareKey{}).(*share)
 	if sh == nil || !sh.admin {
-		leaveLine, err := acquire(ctx, t.inLine)
+		leaveLine, err := acquireSlot(ctx, t.inLine)
 		if err != nil {
 			return nil, err
 		}
 		defer leaveLine()
 	}
-	return acquire(ctx, t.running)
+	return acquireSlot(ctx, t.running)
 }
 
-// acquire waits for a free slot of a semaphore.
-func acquire(ctx context.Context, slots chan struct{}) (release func(), err error) {
+// acquireSlot waits for a free slot of a semaphore.
+func acquireSlot(ctx context.Context, slots chan struct{}) (release func(), err error) {
 	select {
 	case slots <- struct{}{}:
 		return func() { <-slots }, nil

@@ -63,10 +63,10 @@ func OpenSnapshot(sealed []byte) ([]byte, error) {
 // Saved describes a saved state.
 type Saved = fsm.Saved
 
-// DescribeSnapshot says what the state that OpenSnapshot returns holds.
+// DescribeSnapshot summarizes a state that OpenSnapshot has returned.
 func DescribeSnapshot(state []byte) (Saved, error) { return fsm.Describe(state) }
 
-// SavedSecrets returns the secrets of the state, opened with the recovery code of its cluster.
+// SavedSecrets returns the secrets in a saved state, decrypted with the recovery code of its cluster.
 func SavedSecrets(state []byte, code string) (map[string][]byte, error) {
 	return cluster.OpenSaved(state, code)
 }
@@ -86,7 +86,7 @@ func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answe
 		return nil, badRequest("%v", err)
 	}
 	what := "the snapshot is restored"
-	if here, trees := s.cluster(); here != saved.ClusterID {
+	if here, trees := s.clusterIDAndTrees(); here != saved.ClusterID {
 		if len(trees) > 0 && !in.Replace {
 			return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(
 				"cannot restore a snapshot of cluster %q: this is %q, and has trees (%s); add --replace if they are to stop and be replaced",
@@ -95,48 +95,50 @@ func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answe
 		what += "; this cluster keeps its nodes and has the trees of " + saved.ClusterID
 	}
 	if err := s.cfg.Cluster.RestoreSnapshot(ctx, state); err != nil {
-		return nil, s.problemOr(err, CodeRefused)
+		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
-	return s.done(what), nil
+	return s.doneAnswer(what), nil
 }
 
-// cluster returns the id of this cluster and the names of its trees.
-func (s *Server) cluster() (id string, trees []string) {
+func (s *Server) clusterIDAndTrees() (id string, trees []string) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { id, trees = v.ClusterID(), v.TreeNames() })
 	return id, trees
 }
 
-// Stored answers some reads of package client from a state that no node serves, such as that in a data dir.
+// Stored answers some of the reads of package client from a state that no node is serving, such as the
+// state in a data dir.
 type Stored struct{ Machine *fsm.Machine }
 
-func stored[T any](s Stored, see func(*picture) (T, error)) (body T, err error) {
-	s.Machine.View(func(v fsm.View) { body, err = see(&picture{v: v, names: namesOf(v)}) })
+func readStored[T any](s Stored, build func(*stateReader) (T, error)) (body T, err error) {
+	s.Machine.View(func(v fsm.View) { body, err = build(&stateReader{v: v, names: nodeNamesOf(v)}) })
 	return body, err
 }
 
-// Status is as of the last entry. It knows no leader and no voters.
+// Status returns the status as of the last log entry. It shows no leader and no voters.
 func (s Stored) Status(context.Context) (Status, error) {
-	return stored(s, func(p *picture) (Status, error) {
-		st := p.status()
+	return readStored(s, func(p *stateReader) (Status, error) {
+		st := p.clusterStatus()
 		st.Cluster.AsOf = time.UnixMilli(p.v.Wall()).UTC()
 		return st, nil
 	})
 }
 
-// Problems lists what was wrong then.
+// Problems lists what was wrong at the time of the last log entry.
 func (s Stored) Problems(context.Context) (view.Overview, error) {
-	return stored(s, func(p *picture) (view.Overview, error) { return view.Summarize(p.v, view.Reports{}, p.v.Clock()), nil })
+	return readStored(s, func(p *stateReader) (view.Overview, error) {
+		return view.Summarize(p.v, view.Reports{}, p.v.Clock()), nil
+	})
 }
 
 // Why returns the decisions about a path.
 func (s Stored) Why(_ context.Context, path string) (Why, error) {
-	return stored(s, func(p *picture) (Why, error) { return p.why(path) })
+	return readStored(s, func(p *stateReader) (Why, error) { return p.explainChildState(path) })
 }
 
 // Spec returns the file of a tree.
 func (s Stored) Spec(_ context.Context, name string) (string, error) {
-	return stored(s, func(p *picture) (string, error) {
-		t, _, err := p.find(name)
+	return readStored(s, func(p *stateReader) (string, error) {
+		t, _, err := p.findChild(name)
 		if err != nil {
 			return "", err
 		}
@@ -144,12 +146,12 @@ func (s Stored) Spec(_ context.Context, name string) (string, error) {
 	})
 }
 
-// Events returns the latest events, whatever the position is.
+// Events returns the latest events. It ignores the position argument.
 func (s Stored) Events(_ context.Context, _ string, limit int) ([]Event, error) {
-	return stored(s, func(p *picture) (events []Event, _ error) {
+	return readStored(s, func(p *stateReader) (events []Event, _ error) {
 		records, _ := p.v.Records(0, -1, fsm.MaxRecords)
 		for _, r := range records[max(0, len(records)-limit):] {
-			events = append(events, p.event(r))
+			events = append(events, p.convertEvent(r))
 		}
 		return events, nil
 	})

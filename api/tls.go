@@ -11,22 +11,23 @@ import (
 	"sync/atomic"
 )
 
-// tlsRecord is the first byte of a client that encrypts. No HTTP request begins with it.
-const tlsRecord = 0x16
+// tlsHandshakeByte is the first byte that a TLS client sends. No HTTP request begins with it.
+const tlsHandshakeByte = 0x16
 
-// tlsListener accepts clients that encrypt, and clients that do not.
+// tlsListener accepts both TLS and plain connections.
 type tlsListener struct {
 	net.Listener
 	cfg *tls.Config
-	// passOn, if set, gets the clients that encrypt.
-	passOn func(net.Conn)
+	// proxy, if set, takes over the TLS connections.
+	proxy func(net.Conn)
 }
 
-// encrypts lets clients of a listener choose whether they encrypt, if this node has a certificate.
-func (s *Server) encrypts(lis net.Listener) net.Listener {
+// withOptionalTLS wraps a listener so that clients may choose to use TLS, if this node has a
+// certificate. A worker node proxies TLS clients to the leader.
+func (s *Server) withOptionalTLS(lis net.Listener) net.Listener {
 	switch {
 	case s.cfg.Worker:
-		return tlsListener{Listener: lis, passOn: s.passOn}
+		return tlsListener{Listener: lis, proxy: s.proxyToLeader}
 	case s.cfg.Certificate == nil:
 		return lis
 	}
@@ -47,80 +48,81 @@ func (l tlsListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &clientConn{Conn: c, cfg: l.cfg, passOn: l.passOn}, nil
+	return &clientConn{Conn: c, cfg: l.cfg, proxy: l.proxy}, nil
 }
 
-// clientConn encrypts if its client does. The first read tells, and does the handshake. So the time and
-// the number of clients that say nothing, or half of something, have the same limits with TLS as without.
+// clientConn is a connection that uses TLS if its client does. The first Read detects TLS and does the
+// handshake. So clients that send nothing, or only part of a request, have the same limits on time and
+// number with TLS as without.
 type clientConn struct {
 	net.Conn
-	cfg    *tls.Config
-	passOn func(net.Conn)
-	begun  bool                     // something was read
-	tls    atomic.Pointer[tls.Conn] // nil: in clear
+	cfg   *tls.Config
+	proxy func(net.Conn)
+	begun bool                     // something was read
+	tls   atomic.Pointer[tls.Conn] // nil for a plain connection
 }
 
-// NetConn returns the connection below, as that of a tls.Conn does.
+// NetConn returns the underlying connection, like tls.Conn.NetConn.
 func (c *clientConn) NetConn() net.Conn { return c.Conn }
 
-func (c *clientConn) present() net.Conn {
+func (c *clientConn) activeConn() net.Conn {
 	if t := c.tls.Load(); t != nil {
 		return t
 	}
 	return c.Conn
 }
 
-// Read is net.Conn's.
+// Read implements net.Conn.
 func (c *clientConn) Read(p []byte) (int, error) {
-	n, err := c.present().Read(p)
+	n, err := c.activeConn().Read(p)
 	if c.begun || n == 0 {
 		return n, err
 	}
 	c.begun = true
-	if p[0] != tlsRecord {
+	if p[0] != tlsHandshakeByte {
 		return n, err
 	}
-	whole := replayed{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(p[:n])), c.Conn)}
-	if c.passOn != nil {
-		c.passOn(whole)
+	whole := replayedConn{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(p[:n])), c.Conn)}
+	if c.proxy != nil {
+		c.proxy(whole)
 		return 0, io.EOF
 	}
 	c.tls.Store(tls.Server(whole, c.cfg))
-	return c.present().Read(p)
+	return c.activeConn().Read(p)
 }
 
-// Write is net.Conn's.
-func (c *clientConn) Write(p []byte) (int, error) { return c.present().Write(p) }
+// Write implements net.Conn.
+func (c *clientConn) Write(p []byte) (int, error) { return c.activeConn().Write(p) }
 
-// Close is net.Conn's.
-func (c *clientConn) Close() error { return c.present().Close() }
+// Close implements net.Conn.
+func (c *clientConn) Close() error { return c.activeConn().Close() }
 
 // CloseWrite lets http.Server end an answer before the client has sent all of its request.
 func (c *clientConn) CloseWrite() error {
-	if half, ok := c.present().(interface{ CloseWrite() error }); ok {
+	if half, ok := c.activeConn().(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
 	return nil
 }
 
-// replayed is a connection from which something was read already.
-type replayed struct {
+// replayedConn is a connection whose Read first returns the bytes that were already read from it.
+type replayedConn struct {
 	net.Conn
 	all io.Reader
 }
 
-// Read is net.Conn's.
-func (r replayed) Read(p []byte) (int, error) { return r.all.Read(p) }
+// Read implements net.Conn.
+func (r replayedConn) Read(p []byte) (int, error) { return r.all.Read(p) }
 
 type connKey struct{}
 
 func withConn(ctx context.Context, c net.Conn) context.Context {
-	return withPeer(context.WithValue(ctx, connKey{}, c), c)
+	return withPeerUID(context.WithValue(ctx, connKey{}, c), c)
 }
 
-// tellTLS sets Request.TLS. http.Server does so only for connections that are known to be TLS when they
-// are accepted.
-func tellTLS(next http.HandlerFunc) http.HandlerFunc {
+// withTLSState returns a handler that sets Request.TLS. http.Server sets it only for connections that
+// are known to be TLS when they are accepted.
+func withTLSState(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if c, ok := r.Context().Value(connKey{}).(*clientConn); ok {
 			if t := c.tls.Load(); t != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Changes are changes of several trees.
+// Changes is a request to apply and delete several trees at once.
 type Changes struct {
 	Apply  []string `json:"apply,omitempty" doc:"Texts of tree files, in YAML or JSON, one for each tree to create or change"`
 	Delete []string `json:"delete,omitempty" doc:"Names of trees to stop and remove"`
@@ -24,16 +24,16 @@ type changesInput struct {
 	Body Changes
 }
 
-func (s *Server) severalRoutes() {
-	add(s, write, access.Admin, op("POST", "change-trees", "/v1/trees", "trees", "Create, change and delete several trees: all of them, or none"), s.changeTrees)
-	add(s, read, access.Operate, op("POST", "plan-trees", "/v1/plans", "trees", "What applying several tree files at once would change"), s.planTrees)
+func (s *Server) addMultiTreeRoutes() {
+	addRoute(s, write, access.Admin, newOperation("POST", "change-trees", "/v1/trees", "trees", "Create, change and delete several trees: all of them, or none"), s.changeTrees)
+	addRoute(s, read, access.Operate, newOperation("POST", "plan-trees", "/v1/plans", "trees", "What applying several tree files at once would change"), s.planTrees)
 }
 
 func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Done], error) {
 	if len(in.Body.Apply)+len(in.Body.Delete) == 0 {
 		return nil, badRequest("there is no tree to change: give apply, delete or both")
 	}
-	trees, err := parseAll(in.Body.Apply)
+	trees, err := parseTreeFiles(in.Body.Apply)
 	if err != nil {
 		return nil, err
 	}
@@ -41,19 +41,19 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 	var notes []string
 	for i := range trees {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})
-		notes = append(notes, s.notes(&trees[i], byName(trees))...)
+		notes = append(notes, s.applyNotes(&trees[i], indexByName(trees))...)
 	}
 	for _, name := range in.Body.Delete {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})
 	}
-	done, err := s.submit(ctx, in.Written, cmd, changed(trees, in.Body.Delete))
+	done, err := s.submitCommand(ctx, in.Written, cmd, describeTreeChanges(trees, in.Body.Delete))
 	if err == nil && len(notes) > 0 {
 		done.Body.Message += "; " + strings.Join(notes, "; ")
 	}
 	return done, err
 }
 
-func changed(applied []tree.Spec, deleted []string) string {
+func describeTreeChanges(applied []tree.Spec, deleted []string) string {
 	var names, what []string
 	for _, t := range applied {
 		names = append(names, t.Name)
@@ -73,8 +73,8 @@ func changed(applied []tree.Spec, deleted []string) string {
 	return strings.Join(what, "; ")
 }
 
-// parseAll reads the files of one request. An error says which of them has the mistake.
-func parseAll(files []string) ([]tree.Spec, error) {
+// parseTreeFiles parses the files of one request. An error says which file has the mistake.
+func parseTreeFiles(files []string) ([]tree.Spec, error) {
 	trees := make([]tree.Spec, len(files))
 	for i, file := range files {
 		var err error
@@ -85,7 +85,7 @@ func parseAll(files []string) ([]tree.Spec, error) {
 	return trees, nil
 }
 
-func byName(trees []tree.Spec) map[string]*tree.Spec {
+func indexByName(trees []tree.Spec) map[string]*tree.Spec {
 	named := make(map[string]*tree.Spec, len(trees))
 	for i := range trees {
 		named[trees[i].Name] = &trees[i]
@@ -102,13 +102,13 @@ func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]Plan]
 	if len(in.Body.Delete) > 0 {
 		return nil, badRequest("a plan is for files to apply, not for trees to delete")
 	}
-	trees, err := parseAll(in.Body.Apply)
+	trees, err := parseTreeFiles(in.Body.Apply)
 	if err != nil {
 		return nil, err
 	}
 	all := &answer[[]Plan]{Body: []Plan{}}
 	for i := range trees {
-		p, index, err := s.planOf(ctx, in.Asked, &trees[i], byName(trees))
+		p, index, err := s.computePlan(ctx, in.Asked, &trees[i], indexByName(trees))
 		if err != nil {
 			return nil, err
 		}
@@ -117,16 +117,16 @@ func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]Plan]
 	return all, nil
 }
 
-// Awaited is a path that a tree has in its after list and that is not up yet. Nothing of the
-// tree starts before it is.
+// Awaited is a path in the "after" list of a tree that is not up yet. No child of the tree starts until
+// it is up.
 type Awaited struct {
 	Path string `json:"path"`
 	Why  string `json:"why" doc:"What keeps it from being up"`
-	// Missing: there is no such tree or child yet.
+	// Missing is true if the tree or child does not exist yet.
 	Missing bool `json:"missing,omitempty"`
 }
 
-func (p *picture) awaits(tree string) []Awaited {
+func (p *stateReader) awaitedPaths(tree string) []Awaited {
 	var all []Awaited
 	for _, a := range p.v.Awaits(tree) {
 		all = append(all, Awaited(a))
@@ -134,9 +134,9 @@ func (p *picture) awaits(tree string) []Awaited {
 	return all
 }
 
-// waitingFor returns what a child has to wait for because of its tree's after list; empty if nothing.
-// A child that was already told to start does not wait.
-func (p *picture) waitingFor(c tree.Status) string {
+// describeAfterWait says what a child waits for because of its tree's "after" list, or returns "". A
+// child that was already ordered to start does not wait.
+func (p *stateReader) describeAfterWait(c tree.Status) string {
 	switch c.Phase {
 	case tree.PhasePending, tree.PhaseBackoff, tree.PhaseStarting:
 	default:
@@ -149,9 +149,9 @@ func (p *picture) waitingFor(c tree.Status) string {
 	return "waits for " + strings.Join(t.WaitsFor(), ", ")
 }
 
-// missing lists the paths that a tree will have to wait for because they do not exist; nil if
-// all exist, now or once the others are applied.
-func missing(v fsm.View, after []string, others map[string]*tree.Spec) []string {
+// missingAfterNotes returns a note for each path in an "after" list that does not exist, and will not
+// exist once the other trees are applied.
+func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec) []string {
 	var notes []string
 	for _, path := range after {
 		name := tree.TreeName(path)
@@ -171,25 +171,27 @@ func missing(v fsm.View, after []string, others map[string]*tree.Spec) []string 
 	return notes
 }
 
-// notes describes the effects of the after list and the ports in a file that has not been applied yet. others
-// are the trees that are applied with it; nil: it is applied alone.
-func (s *Server) notes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { notes = append(missing(v, next.After, others), s.portNotes(v, next, others)...) })
+// applyNotes describes the effects of the "after" list and the ports in a file that has not been applied
+// yet. others are the trees that are applied with it, or nil if it is applied alone.
+func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		notes = append(missingAfterNotes(v, next.After, others), s.portNotes(v, next, others)...)
+	})
 	return notes
 }
 
-// unfitNotes names the children of a tree that are still to leave their node, since it has not the
-// labels any more that they need.
-func (s *Server) unfitNotes(name string) (notes []string) {
+// labelMismatchNotes names the children of a tree that still have to move because their node no longer
+// has the labels that they need.
+func (s *Server) labelMismatchNotes(name string) (notes []string) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		names := namesOf(v)
+		names := nodeNamesOf(v)
 		for _, u := range decide.ListUnfit(v) {
 			if tree.TreeName(u.Path) != name {
 				continue
 			}
-			note := u.Path + " is to leave " + names.of(u.Node) + ": " + u.Why
+			note := u.Path + " is to leave " + names.nameOf(u.Node) + ": " + u.Why
 			if u.Stays != "" {
-				note += "; it stays for now: " + names.text(u.Stays)
+				note += "; it stays for now: " + names.replaceIDs(u.Stays)
 			}
 			notes = append(notes, note)
 		}

@@ -24,8 +24,8 @@ type ClusterStatus struct {
 	Generation uint64 `json:"generation"`
 	// Checksum compares the answering node's replica with the majority's.
 	Checksum Checksum `json:"checksum"`
-	// Paced is the reason if moves are rate-limited at the moment, after the loss of many nodes
-	// at once; otherwise empty.
+	// Paced is the reason why moves are rate-limited at the moment, which happens after many nodes are
+	// lost at once. Otherwise it is empty.
 	Paced string `json:"paced,omitempty"`
 	// Level is the version of the rules by which the replicas make decisions. Upgrade is the
 	// next one, if the leader knows one.
@@ -34,20 +34,20 @@ type ClusterStatus struct {
 	// Undecided says why no decisions are made at the moment, and what to do about it;
 	// otherwise empty.
 	Undecided string `json:"undecided,omitempty"`
-	// AsOf is set in a stale answer if no leader is known: the state is the last one that the
-	// answering node knows to be agreed on, and was up to date then.
+	// AsOf is set in a stale answer if no leader is known. The answer then shows the last state that the
+	// answering node knows to be committed, which was current at this time.
 	AsOf time.Time `json:"as_of,omitzero"`
-	// Open: whoever reaches the API may do everything; see `selfware-node secure`.
+	// Open is true if anyone who can reach the API may do everything; see `selfware-node secure`.
 	Open bool `json:"open,omitempty"`
-	// Lock is empty unless `selfware-node lock` was said. While it is Locked, no secret can be opened.
+	// Lock is empty unless `selfware-node lock` was run. While it is Locked, no secret can be decrypted.
 	Lock string `json:"lock,omitempty" enum:"locked,unlocked"`
 }
 
 // Checksum is the result of the comparison between replicas.
 type Checksum struct {
-	// Index is the log index of the last comparison that was requested. Agreed is that of the
-	// last one with a known result, in which the answering node matched a majority. 0: there
-	// was none since the node started or was restored.
+	// Index is the log index of the last comparison that was requested. Agreed is the log index of the
+	// last finished comparison in which the answering node matched a majority. 0 means that there was
+	// none since the node started or was restored.
 	Index  uint64 `json:"index"`
 	Agreed uint64 `json:"agreed"`
 	// Verdict is equal if Agreed is not 0, otherwise none. If a replica differs, see
@@ -63,12 +63,12 @@ type NodeStatus struct {
 	Status  string `json:"status" enum:"alive,suspect,lost,draining,paused,left"`
 	Voter   bool   `json:"voter"`
 	Leader  bool   `json:"leader"`
-	// Worker: it runs children, and is trusted with nothing else.
+	// Worker is true for a worker node, which runs children and is trusted with nothing else.
 	Worker bool `json:"worker,omitempty"`
 	// Health is the node's own judgement (memory, disk, clock); empty if it is not alive.
 	Health string `json:"health,omitempty" enum:"healthy,degraded,unhealthy"`
-	// Circuit tells whether children are placed there; empty if the node is not alive. Reason
-	// says why not.
+	// Circuit is the state of the circuit breaker that controls placement on the node. It is empty if
+	// the node is not alive. If the circuit is not closed, Reason says why.
 	Circuit string `json:"circuit,omitempty" enum:"closed,open,half_open"`
 	// Children is the number of children that run there or are about to.
 	Children int               `json:"children"`
@@ -79,7 +79,7 @@ type NodeStatus struct {
 	// Replica describes the last difference between the node's replica and the majority's;
 	// empty if there never was one, as far as the answering node knows.
 	Replica string `json:"replica,omitempty"`
-	// Paused: nothing starts there at the moment, and its children stay with it.
+	// Paused is set while the node is paused: nothing starts there, and its children are not moved.
 	Paused *Paused `json:"paused,omitempty"`
 	// Behind is the number of log entries that the node lacks, if it still has to catch up.
 	Behind uint64 `json:"behind,omitempty"`
@@ -87,22 +87,25 @@ type NodeStatus struct {
 	Copy *Copy `json:"copy,omitempty"`
 	// Upgrade is why this node prevents the cluster's next level.
 	Upgrade string `json:"upgrade,omitempty"`
-	// Lacks are children that the node could not start in the last minutes, while another node may.
+	// Lacks lists the children that failed to start on this node in the last minutes, but may start on
+	// another node.
 	Lacks []Lack `json:"lacks,omitempty"`
 }
 
-// Lack is what a node lacks to start a child: its program, user, group, folder or env_file.
+// Lack is something that a child needs and a node does not have: its program, user, group, folder or
+// env_file.
 type Lack struct {
-	Path string `json:"path" example:"shop/store"` // of the child that found it out
+	Path string `json:"path" example:"shop/store"` // the child that failed to start
 	Why  string `json:"why" example:"cannot start \"redis-server\": not found in PATH /usr/bin:/bin"`
 }
 
-// Copy is what a node without a vote has of the cluster's log.
+// Copy describes the replica on a node without a vote.
 type Copy struct {
-	// Lacks is the number of log entries that it is not known to have; missing if it has not answered
-	// the leader yet. If the voters are lost, `selfware-node recover` on this node loses no more.
+	// Lacks is the number of log entries that the node is not known to have. It is absent if the node
+	// has not answered the leader yet. If the voters are lost, `selfware-node recover` on this node
+	// loses at most that many entries.
 	Lacks *uint64 `json:"lacks,omitempty"`
-	// Silent is how long it has not answered; missing while it does.
+	// Silent is how long the node has been unreachable. It is absent while the node answers.
 	Silent time.Duration `json:"silent,omitempty" doc:"In nanoseconds"`
 }
 
@@ -111,13 +114,14 @@ type TreeStatus struct {
 	Name     string        `json:"name"`
 	Status   string        `json:"status" enum:"running,degraded,failed,stopped,finished"`
 	Children []ChildStatus `json:"children"`
-	// Paused is the pause of the whole tree. The pause of a part is in its children.
+	// Paused is set if the whole tree is paused. A pause of part of the tree is shown in the affected
+	// children.
 	Paused *Paused `json:"paused,omitempty"`
 	// Rollout is the update in progress, or the last one if it was reverted.
 	Rollout *Rollout `json:"rollout,omitempty"`
 	// After lists the other trees, or paths in them, that must be up before this one starts.
 	After []string `json:"after,omitempty"`
-	// WaitsFor lists those of them that are not up.
+	// WaitsFor lists the entries of After that are not up.
 	WaitsFor []Awaited `json:"waits_for,omitempty"`
 }
 
@@ -133,23 +137,24 @@ type ChildStatus struct {
 	PID        int       `json:"pid"`
 	Restarts   int       `json:"restarts"`
 	Moves      int       `json:"moves"`
-	Since      time.Time `json:"since,omitzero"` // about, by the leader's wall clock; absent for a supervisor
+	Since      time.Time `json:"since,omitzero"` // approximate, by the leader's wall clock; absent for a supervisor
 	Reason     string    `json:"reason"`
-	// Budget is its restart window now; absent while that is empty.
+	// Budget is the current restart window. It is absent while the window has no restarts.
 	Budget tree.Budget `json:"budget,omitzero"`
-	// Ports are the addresses that lead to it; nil if there are none. It is a pointer so that statuses can be compared.
+	// Ports lists the addresses that lead to the child, or is nil if there are none. It is a pointer so
+	// that statuses can be compared.
 	Ports *[]PortAddress `json:"ports,omitempty"`
 	// Job is set if the child has a schedule.
 	Job *JobStatus `json:"job,omitempty"`
-	// Nowhere: it waits for a node, and none fits at the moment.
+	// Nowhere is true if the child waits for a node, and fits on none at the moment.
 	Nowhere bool `json:"nowhere,omitempty"`
-	// Turn, during an update: the child waits to be updated and has its old program, or is
-	// being updated.
+	// Turn is set during an update: "waits" while the child still has its old program, and "tries" while
+	// it is being updated.
 	Turn string `json:"turn,omitempty" enum:"waits,tries"`
 	// Says is what the child reports. It is not replicated, and answers of the API leave it
 	// out: clients that want it ask for it separately (GET /v1/says), as the command line does.
 	Says *Says `json:"says,omitempty" doc:"Left out by the API, see /v1/says; the command line fills it in"`
-	// Paused: the child does not start or move at the moment because it, a supervisor above it,
+	// Paused is set if the child does not start or move at the moment because it, a supervisor above it,
 	// or its node is paused.
 	Paused *Paused `json:"paused,omitempty"`
 }
@@ -160,7 +165,7 @@ type Paused struct {
 	Node  string    `json:"node,omitempty"` // the name of the paused node
 	By    string    `json:"by,omitempty"`
 	Why   string    `json:"why,omitempty"`
-	Since time.Time `json:"since"` // about, by the leader's wall clock
+	Since time.Time `json:"since"` // approximate, by the leader's wall clock
 	// Until is when the pause of a node ends by itself. It is set only in the status of the
 	// node.
 	Until *time.Time `json:"until,omitempty"`
@@ -173,7 +178,7 @@ type Epoch struct {
 	Path       string `json:"path"`
 	Epoch      uint64 `json:"epoch"`      // SELFWARE_EPOCH of the present run
 	Generation uint64 `json:"generation"` // SELFWARE_GENERATION
-	// Fence is SELFWARE_FENCE: both as hexadecimal text of fixed width.
+	// Fence is SELFWARE_FENCE: the generation and the epoch as hexadecimal text of fixed width.
 	Fence     string `json:"fence" example:"00000001-00000000002a0003"`
 	Node      string `json:"node"` // its name
 	Status    string `json:"status" enum:"pending,away,starting,running,stopping,backoff,finished,failed,stopped,paused,scheduled"`
@@ -198,11 +203,12 @@ type Why struct {
 	Child     ChildStatus     `json:"child"`
 	Budget    tree.Budget     `json:"budget"`
 	Decisions []tree.Decision `json:"decisions"`
-	// DecidedAt has the time of each decision, about, by the leader's wall clock.
+	// DecidedAt holds the approximate time of each decision, by the leader's wall clock.
 	DecidedAt []time.Time `json:"decided_at,omitempty"`
-	// FirstAt has, for each decision, the time of the first of the equal ones that it stands for.
+	// FirstAt holds the time at which each decision first occurred. Repeated equal decisions are stored
+	// as one.
 	FirstAt []time.Time `json:"first_at,omitempty"`
-	// Ports are those that the child has, and those that it uses.
+	// Ports lists the ports that the child declares or uses.
 	Ports []Port `json:"ports,omitempty"`
 	// Waiting tells, for a child without a node, why each node refuses it.
 	Waiting *Waiting `json:"waiting,omitempty"`
@@ -244,7 +250,8 @@ type Done struct {
 	// Index is the log index at which the request was carried out.
 	Index   uint64 `json:"index"`
 	Message string `json:"message"`
-	// Siblings would have restarted too if the child had crashed. Ask.Group does that.
+	// Siblings lists the children that would also have restarted if the child had crashed. Set Ask.Group
+	// to restart them too.
 	Siblings []string `json:"siblings,omitempty" doc:"After a restart or a move: paths of the siblings that a crash would have restarted too, and that keep running"`
 }
 
@@ -268,7 +275,7 @@ type Ask struct {
 	To string `json:"to,omitempty" maxLength:"256" doc:"Node to move to, by name or id; any other node if empty"`
 	// Why is the recorded reason for a pause, a resume or a reset.
 	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason for a pause, a resume or a reset; it is recorded with the decision" example:"the disk is fixed"`
-	// Version, for the revert of a rollout, is the file to go back to; 0: the one before the update.
+	// Version is the revision of the tree file to roll back to. 0 means the revision before the update.
 	Version int `json:"version,omitempty" minimum:"1" doc:"For the revert of a rollout: the version of the tree file to go back to, also if no update is under way"`
 	// Group, for a restart or a move, also restarts the siblings that a crash would restart.
 	Group bool `json:"group,omitempty" doc:"For a restart or a move: also restart the siblings that a crash of the child would restart, by the strategy of its supervisor"`

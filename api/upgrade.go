@@ -15,7 +15,7 @@ import (
 // Levels describes the cluster's next level and can raise the level; *cluster.Node implements
 // it.
 type Levels interface {
-	// Upgrade is false on a node that does not lead.
+	// Upgrade returns false on a node that does not lead.
 	Upgrade() (cluster.Upgrade, bool)
 	FinishUpgrade(ctx context.Context, request string) (level int, err error)
 }
@@ -28,8 +28,8 @@ type Upgrade struct {
 	Level int `json:"level"`
 	// In is the time until the level rises by itself; empty if a node prevents that.
 	In string `json:"in,omitempty" example:"42m0s"`
-	// Blocked are nodes that must first be upgraded or come back. Held are those that wait for
-	// `selfware-node upgrade --finish`.
+	// Blocked lists the nodes that must first be upgraded or come back. Held lists the nodes that wait
+	// for `selfware-node upgrade --finish`.
 	Blocked []Blocker `json:"blocked,omitempty"`
 	Held    []Blocker `json:"held,omitempty"`
 }
@@ -40,26 +40,26 @@ type Blocker struct {
 	Why  string `json:"why"`
 }
 
-func upgradeOf(u cluster.Upgrade) *Upgrade {
+func convertUpgrade(u cluster.Upgrade) *Upgrade {
 	if u.Next == u.Level {
 		return nil
 	}
-	out := &Upgrade{Level: u.Next, Blocked: blockers(u.Blocked), Held: blockers(u.Held)}
+	out := &Upgrade{Level: u.Next, Blocked: convertBlockers(u.Blocked), Held: convertBlockers(u.Held)}
 	if u.Ready {
 		out.In = u.In.Round(time.Second).String()
 	}
 	return out
 }
 
-func blockers(all []cluster.Blocker) (out []Blocker) {
+func convertBlockers(all []cluster.Blocker) (out []Blocker) {
 	for _, b := range all {
 		out = append(out, Blocker{Node: b.Name, Why: b.Why})
 	}
 	return out
 }
 
-// keptBy returns why a node prevents the next level; "" if it does not.
-func (u *Upgrade) keptBy(node string) string {
+// blockReason returns why a node prevents the next level, or "" if it does not.
+func (u *Upgrade) blockReason(node string) string {
 	if u == nil {
 		return ""
 	}
@@ -71,8 +71,8 @@ func (u *Upgrade) keptBy(node string) string {
 	return ""
 }
 
-// upgrade returns the next level; nil if there is none, or if this node does not lead.
-func (s *Server) upgrade() *Upgrade {
+// pendingUpgrade returns the next level. It returns nil if there is none, or if this node does not lead.
+func (s *Server) pendingUpgrade() *Upgrade {
 	if s.cfg.Levels == nil {
 		return nil
 	}
@@ -80,11 +80,11 @@ func (s *Server) upgrade() *Upgrade {
 	if !leads {
 		return nil
 	}
-	return upgradeOf(u)
+	return convertUpgrade(u)
 }
 
-func (s *Server) upgradeRoutes() {
-	add(s, write, access.Admin, op(http.MethodPost, "finish-upgrade", "/v1/upgrade/finish", "cluster",
+func (s *Server) addUpgradeRoutes() {
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "finish-upgrade", "/v1/upgrade/finish", "cluster",
 		"Use what the newest version adds, on all nodes; none can go back to an older version after that"), s.finishUpgrade)
 }
 
@@ -96,7 +96,7 @@ func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[Done],
 	if err != nil {
 		return nil, err
 	}
-	index := s.index()
+	index := s.replicaIndex()
 	what := fmt.Sprintf("the upgrade is finished: the cluster is at level %d", level)
 	if level < fsm.MaxLevel {
 		what += fmt.Sprintf("; this version knows level %d", fsm.MaxLevel)

@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/usage"
 )
 
-// NodeUsage is what a node and its children use.
+// NodeUsage is the resource usage of a node and its children.
 type NodeUsage struct {
 	ID    string `json:"id"`
 	Node  string `json:"node" doc:"Its name"`
@@ -33,34 +33,33 @@ type usageInput struct {
 	All  bool   `query:"all" doc:"All children. Without all, path and node: those at 80 % of a limit or with one that is not enforced"`
 }
 
-func (s *Server) usageRoutes() {
-	route := get("usage", "/v1/usage", "monitoring", "Processor time and memory that nodes and their children use")
+func (s *Server) addUsageRoutes() {
+	route := newGetOperation("usage", "/v1/usage", "monitoring", "Processor time and memory that nodes and their children use")
 	route.Description = "The figures are not replicated: each node that is alive is asked, and its answer is reused for some seconds."
-	add(s, read, access.View, route, s.getUsage)
+	addRoute(s, read, access.View, route, s.getUsage)
 }
 
 func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUsage], error) {
-	if visitOf(ctx).here {
-		return &answer[[]NodeUsage]{s.index(), []NodeUsage{s.ownUsage(in.All)}}, nil
+	if requestInfoOf(ctx).here {
+		return &answer[[]NodeUsage]{s.replicaIndex(), []NodeUsage{s.ownUsage(in.All)}}, nil
 	}
-	nodes, err := look(ctx, s, in.Asked, in.nodes)
+	nodes, err := answerRead(ctx, s, in.Asked, in.nodesToQuery)
 	if err != nil {
 		return nil, err
 	}
-	list := s.usageOf(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
+	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
-		list[i].Children = childrenWith(list[i].Children, func(c *usage.ChildUsage) bool { return in.shows(c.Path) && in.covers(c.Path) })
+		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
 	return &answer[[]NodeUsage]{nodes.Index, list}, nil
 }
 
-func (in *usageInput) covers(path string) bool {
+func (in *usageInput) includesPath(path string) bool {
 	rest, found := strings.CutPrefix(path, in.Path)
 	return in.Path == "" || found && (rest == "" || rest[0] == '/')
 }
 
-// nodes returns the nodes to ask.
-func (in *usageInput) nodes(p *picture) ([]fsm.Node, error) {
+func (in *usageInput) nodesToQuery(p *stateReader) ([]fsm.Node, error) {
 	nodes := aliveNodes(p.v)
 	if in.Node != "" {
 		n, err := p.v.Node(in.Node)
@@ -72,17 +71,17 @@ func (in *usageInput) nodes(p *picture) ([]fsm.Node, error) {
 	if in.Path == "" {
 		return nodes, nil
 	}
-	if _, _, err := p.find(in.Path); err != nil {
+	if _, _, err := p.findChild(in.Path); err != nil {
 		return nil, err
 	}
 	hosts := make(map[string]bool)
 	for path, id := range p.v.Where() {
-		hosts[id] = hosts[id] || in.covers(path)
+		hosts[id] = hosts[id] || in.includesPath(path)
 	}
 	return slices.DeleteFunc(nodes, func(n fsm.Node) bool { return !hosts[n.ID] }), nil
 }
 
-// aliveNodes returns copies, which may be used after the View.
+// aliveNodes returns copies of the nodes that are alive, which may be used after the View.
 func aliveNodes(v fsm.View) (nodes []fsm.Node) {
 	for _, n := range v.Nodes() {
 		if n.State == fsm.NodeAlive {
@@ -92,7 +91,7 @@ func aliveNodes(v fsm.View) (nodes []fsm.Node) {
 	return nodes
 }
 
-func childrenWith(all []usage.ChildUsage, keep func(*usage.ChildUsage) bool) (kept []usage.ChildUsage) {
+func filterChildren(all []usage.ChildUsage, keep func(*usage.ChildUsage) bool) (kept []usage.ChildUsage) {
 	for i := range all {
 		if keep(&all[i]) {
 			kept = append(kept, all[i])
@@ -101,26 +100,27 @@ func childrenWith(all []usage.ChildUsage, keep func(*usage.ChildUsage) bool) (ke
 	return kept
 }
 
-// ownUsage returns the figures of this node, with all children or the notable ones.
+// ownUsage returns the usage of this node, with all children or only those that are Notable.
 func (s *Server) ownUsage(all bool) NodeUsage {
 	if s.cfg.Usage == nil {
 		return NodeUsage{Error: "it measures nothing"}
 	}
 	u := NodeUsage{Sample: *s.cfg.Usage()}
 	if !all {
-		u.Children = childrenWith(u.Children, (*usage.ChildUsage).Notable)
+		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)
 	}
 	return u
 }
 
-// The code below collects the usage of all nodes, when somebody wants it.
+// The code below collects the usage of all nodes on demand.
 
 const (
-	// An answer is reused for usageAge, and longer for each node that is asked and each child in it.
+	// An answer is cached for usageAge, plus extra time that grows with the number of nodes and of
+	// children.
 	usageAge      = 3 * time.Second
 	usagePerNode  = 100 * time.Millisecond
 	usagePerChild = time.Millisecond
-	// usageGrace is how long it is still shown after that, while the next is on its way.
+	// usageGrace is how long an expired answer is still shown while a new answer is being fetched.
 	usageGrace   = 30 * time.Second
 	usageTimeout = 2 * time.Second
 	maxUsageBody = 16 << 20
@@ -137,35 +137,37 @@ type usageKey struct {
 }
 
 type usageEntry struct {
-	usage   NodeUsage
-	expires time.Time
-	asking  chan struct{} // closed when the question under way is answered; nil if there is none
-	first   chan struct{} // closed when there is an answer, or an error
+	usage    NodeUsage
+	expires  time.Time
+	fetching chan struct{} // closed when the current fetch ends; nil if there is none
+	first    chan struct{} // closed when there is an answer, or an error
 }
 
-// Usage returns the figures of the nodes that are alive, by name: with all their children, or only with
-// those that are Notable. It answers from a cache, which it renews in the background; for nodes that are
-// not in it, it waits at most wait. Callers must not change the children, nor be within a View.
+// Usage returns the usage of the nodes that are alive, sorted by name. It includes all their children,
+// or only those that are Notable. It answers from a cache, which it refreshes in the background, and
+// waits at most wait for nodes that are not cached yet. Callers must not modify the children, and must
+// not call Usage within a View.
 func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []NodeUsage {
-	return s.usageOf(ctx, s.measuredNodes(), all, wait)
+	return s.collectUsage(ctx, s.measuredNodes(), all, wait)
 }
 
 func (s *Server) measuredNodes() (nodes []fsm.Node) {
 	if s.cfg.Usage != nil {
-		s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
+		s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
 	}
 	return nodes
 }
 
-// awaitUsage waits a moment until the figures that have expired are renewed. Who asks just once would
-// else get those of the last one who asked.
+// awaitUsage waits briefly until expired cache entries are refreshed. Otherwise a client that asks only
+// once would get the values that were fetched for the previous client.
 func (s *Server) awaitUsage(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, nodeWait)
+	ctx, cancel := context.WithTimeout(ctx, otherNodeTimeout)
 	defer cancel()
-	for _, e := range s.renewUsage(s.measuredNodes(), false) {
+	for _, e := range s.refreshUsage(s.measuredNodes(), false) {
 		s.usages.mu.Lock()
-		answered := e.asking
-		if s.usages.mu.Unlock(); answered == nil {
+		answered := e.fetching
+		s.usages.mu.Unlock()
+		if answered == nil {
 			continue
 		}
 		select {
@@ -175,11 +177,11 @@ func (s *Server) awaitUsage(ctx context.Context) {
 	}
 }
 
-func (s *Server) usageOf(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []NodeUsage {
+func (s *Server) collectUsage(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []NodeUsage {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	list := make([]NodeUsage, len(nodes))
-	for i, e := range s.renewUsage(nodes, all) {
+	for i, e := range s.refreshUsage(nodes, all) {
 		select {
 		case <-e.first:
 		case <-ctx.Done():
@@ -192,23 +194,24 @@ func (s *Server) usageOf(ctx context.Context, nodes []fsm.Node, all bool, wait t
 	return list
 }
 
-// renewUsage returns the entries of nodes, and asks for those that have expired.
-func (s *Server) renewUsage(nodes []fsm.Node, all bool) (entries []*usageEntry) {
+// refreshUsage returns the cache entries of the nodes, and starts fetching those that have expired.
+func (s *Server) refreshUsage(nodes []fsm.Node, all bool) (entries []*usageEntry) {
 	c, now := &s.usages, time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.entries == nil {
 		c.entries = make(map[usageKey]*usageEntry)
 	}
-	maps.DeleteFunc(c.entries, func(_ usageKey, e *usageEntry) bool { return e.asking == nil && now.Sub(e.expires) > usageGrace })
+	maps.DeleteFunc(c.entries, func(_ usageKey, e *usageEntry) bool { return e.fetching == nil && now.Sub(e.expires) > usageGrace })
 	for i := range nodes {
 		key := usageKey{nodes[i].ID, all}
 		if c.entries[key] == nil {
 			c.entries[key] = &usageEntry{usage: NodeUsage{Error: "it has not answered yet"}, first: make(chan struct{})}
 		}
 		e := c.entries[key]
-		if entries = append(entries, e); e.asking == nil && now.After(e.expires) && s.ending.Err() == nil {
-			e.asking = make(chan struct{})
+		entries = append(entries, e)
+		if e.fetching == nil && now.After(e.expires) && s.stopping.Err() == nil {
+			e.fetching = make(chan struct{})
 			s.wg.Go(func() { c.store(e, s.fetchUsage(&nodes[i], all), len(nodes)) })
 		}
 	}
@@ -221,8 +224,8 @@ func (c *usageCache) store(e *usageEntry, u NodeUsage, nodes int) {
 	if e.expires.IsZero() {
 		close(e.first)
 	}
-	close(e.asking)
-	e.usage, e.asking = u, nil
+	close(e.fetching)
+	e.usage, e.fetching = u, nil
 	e.expires = time.Now().Add(usageAge + time.Duration(nodes)*(usagePerNode+time.Duration(len(u.Children))*usagePerChild))
 }
 
@@ -235,15 +238,16 @@ func (s *Server) fetchUsage(n *fsm.Node, all bool) NodeUsage {
 		return NodeUsage{Error: "cannot ask it: " + err.Error()}
 	}
 	u := got[0]
-	s.machine(s.known(Asked{Stale: true})).View(func(v fsm.View) { // a node speaks for its own children only
-		u.Children = childrenWith(u.Children, func(c *usage.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
+	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { // a node may report only on its own children
+		u.Children = filterChildren(u.Children, func(c *usage.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
 	})
 	return u
 }
 
-// getFromNode asks another node for what it has itself.
+// getFromNode sends a GET request that another node answers from its own data, and decodes the JSON
+// answer.
 func (s *Server) getFromNode(n *fsm.Node, uri string, into any) error {
-	ctx, cancel := context.WithTimeout(s.ending, usageTimeout)
+	ctx, cancel := context.WithTimeout(s.stopping, usageTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.ID+uri, nil)
 	if err != nil {

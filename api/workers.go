@@ -19,22 +19,22 @@ import (
 
 // Workers is what the API does for worker nodes; *cluster.Node implements it.
 type Workers interface {
-	// Enroll adds one, if the hash is that of a valid token.
+	// Enroll adds a worker node, if token is the hash of a valid token.
 	Enroll(ctx context.Context, token []byte, name string, public []byte) (*link.Keys, error)
-	// PassedOn is the listener for the clients that they pass on.
+	// PassedOn returns the listener for the client connections that worker nodes proxy.
 	PassedOn() net.Listener
 	// ClusterID is the id by which nodes know their cluster.
 	ClusterID() string
 }
 
-// WorkerTerms are the terms of a token for worker nodes.
+// WorkerTerms are the options of a token for worker nodes.
 type WorkerTerms struct {
 	Labels map[string]string `json:"labels,omitempty" maxProperties:"32" doc:"Labels of the nodes that join with it"`
 	For    string            `json:"for,omitempty" maxLength:"32" doc:"When it ends; otherwise with the next rotate or lock" example:"1h"`
 	Once   bool              `json:"once,omitempty" doc:"Only one node can join with it"`
 }
 
-// WorkerToken is a token for worker nodes. Nobody can ask for it again.
+// WorkerToken is a token for worker nodes. It cannot be retrieved again.
 type WorkerToken struct {
 	Token string `json:"token"`
 }
@@ -63,23 +63,23 @@ type enrollInput struct {
 	Body Enrollment
 }
 
-func (s *Server) workerRoutes() {
-	add(s, once, access.Admin, op(http.MethodPost, "worker-token", "/v1/worker-tokens", "nodes", "Make a token with which machines join as worker nodes"), s.workerToken)
-	add(s, write, access.None, op(http.MethodPost, "enroll", "/v1/enroll", "nodes", "Join as a worker node with such a token, over TLS or on the same machine"), s.enroll)
+func (s *Server) addWorkerNodeRoutes() {
+	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "worker-token", "/v1/worker-tokens", "nodes", "Make a token with which machines join as worker nodes"), s.createWorkerToken)
+	addRoute(s, write, access.None, newOperation(http.MethodPost, "enroll", "/v1/enroll", "nodes", "Join as a worker node with such a token, over TLS or on the same machine"), s.enrollWorkerNode)
 }
 
 var labelKey = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
 
-// maxLabel is the length of a label in a token, key and value together.
+// maxLabel is the maximum length of a label in a token, key and value together.
 const maxLabel = 256
 
-func (s *Server) workerToken(ctx context.Context, in *workerTokenInput) (*answer[WorkerToken], error) {
+func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*answer[WorkerToken], error) {
 	for key, value := range in.Body.Labels {
 		if !labelKey.MatchString(key) || len(key)+len(value) > maxLabel {
 			return nil, badRequest("cannot use the label %.64q: letters, digits, '-', '_' and '.', and %d bytes at most with its value", key, maxLabel)
 		}
 	}
-	until, err := s.endAfter(in.Body.For)
+	until, err := s.parseExpiry(in.Body.For)
 	if err != nil {
 		return nil, err
 	}
@@ -88,23 +88,23 @@ func (s *Server) workerToken(ctx context.Context, in *workerTokenInput) (*answer
 	kept := &fsm.WorkerToken{Hash: access.Hash(string(token.Secret[:])), Labels: in.Body.Labels, Until: until, Once: in.Body.Once}
 	var hadKeys bool
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { hadKeys = len(v.Keys().CA) > 0 })
-	done, err := s.submit(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{WorkerToken: kept}}, "")
+	done, err := s.submitCommand(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{WorkerToken: kept}}, "")
 	if err != nil {
 		return nil, err
 	}
 	var ca [][]byte
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { token.Cluster, ca = v.ClusterID(), v.Keys().CA })
 	if len(ca) == 0 {
-		return nil, noLeader("the cluster is still making its keys")
+		return nil, noLeaderProblem("the cluster is still making its keys")
 	}
-	if !hadKeys { // the first keys may have come after the token, and ended it
-		return s.workerToken(ctx, in)
+	if !hadKeys { // the first keys may have been created after the token, which invalidates it
+		return s.createWorkerToken(ctx, in)
 	}
 	token.CA = sha256.Sum256(ca[0])
 	return &answer[WorkerToken]{done.Index, WorkerToken{token.Encode()}}, nil
 }
 
-func (s *Server) enroll(ctx context.Context, in *enrollInput) (*answer[Enrolled], error) {
+func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer[Enrolled], error) {
 	caller := callerOf(ctx)
 	switch {
 	case s.cfg.Workers == nil:
@@ -114,7 +114,7 @@ func (s *Server) enroll(ctx context.Context, in *enrollInput) (*answer[Enrolled]
 	}
 	part, err := s.cfg.Workers.Enroll(ctx, access.Hash(string(in.Body.Secret)), in.Body.Name, in.Body.Public)
 	if errors.Is(err, access.ErrUnknown) {
-		if p := s.wrong(caller, access.Rights{}, err); p.Status == http.StatusTooManyRequests {
+		if p := s.refuseCredential(caller, access.Rights{}, err); p.Status == http.StatusTooManyRequests {
 			return nil, p
 		}
 		return nil, forbidden("this token has ended, or was used; `selfware-node token --worker` makes another")
@@ -122,31 +122,32 @@ func (s *Server) enroll(ctx context.Context, in *enrollInput) (*answer[Enrolled]
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Enrolled]{s.index(), Enrolled{Cluster: s.cfg.Workers.ClusterID(), Profile: profileOf(s.cfg.Self.Profile), Keys: *part}}, nil
+	return &answer[Enrolled]{s.replicaIndex(), Enrolled{Cluster: s.cfg.Workers.ClusterID(), Profile: profileOrDefault(s.cfg.Self.Profile), Keys: *part}}, nil
 }
 
-// passOn connects a client that encrypts with the leader, until one of them is done. A worker node has no
-// certificate for the API, so it never sees a credential.
-func (s *Server) passOn(client net.Conn) {
+// proxyToLeader copies bytes between a TLS client and the leader, until one of them closes. A worker
+// node has no certificate for the API, so it never sees a credential.
+func (s *Server) proxyToLeader(client net.Conn) {
 	id, addr := s.cfg.Cluster.Leader()
-	leader, err := s.cfg.Cluster.DialHTTP(s.ending, id, addr)
+	leader, err := s.cfg.Cluster.DialHTTP(s.stopping, id, addr)
 	if err != nil {
 		s.log.Debug("cannot pass a client on to the leader", "why", err)
 		return
 	}
 	end := func() { leader.Close(); client.Close() }
-	defer context.AfterFunc(s.ending, end)()
-	_ = client.SetDeadline(time.Time{}) // the leader has the limits
+	defer context.AfterFunc(s.stopping, end)()
+	_ = client.SetDeadline(time.Time{}) // the leader enforces the timeouts
 	var both sync.WaitGroup
 	both.Go(func() { _, _ = io.Copy(leader, client); end() })
 	both.Go(func() { _, _ = io.Copy(client, leader); end() })
 	both.Wait()
 }
 
-// servePassedOn serves a client of a worker node. As behind any proxy, only a credential counts.
-func (s *Server) servePassedOn(w http.ResponseWriter, r *http.Request) {
+// serveProxiedClient serves a client that a worker node has proxied. As behind any proxy, only a
+// credential gives it rights.
+func (s *Server) serveProxiedClient(w http.ResponseWriter, r *http.Request) {
 	r.Header.Set("Via", viaWorker)
-	r.Host = "localhost" // it may know the worker node by any name
+	r.Host = "localhost" // the client may know the worker node by any name
 	s.serveClient(w, r)
 }
 
