@@ -6,45 +6,49 @@ import (
 	"time"
 )
 
-// Caller is who sends a request, as far as the node that it reached can tell.
+// Caller describes the sender of a request, as far as the receiving node can tell.
 type Caller struct {
-	// Account is the one on the machine of that node that opened the connection; empty: it is not known
-	// to come from there.
+	// Account is the local account that opened the connection. It is empty unless the connection is
+	// known to come from the node's own machine.
 	Account string `json:"account,omitempty"`
-	// Root is root there, the account of the node itself, or one that may open the node's socket.
+	// Root is true if the local account is root, is the account of the node itself, or may open the
+	// node's socket.
 	Root bool `json:"root,omitempty"`
-	// Address is where the connection comes from.
+	// Address is the source address of the connection.
 	Address netip.Addr `json:"address,omitzero"`
-	// Passed on by a proxy: nobody knows for whom.
+	// Passed is true if a proxy forwarded the request, so that the real sender is unknown.
 	Passed bool `json:"passed,omitempty"`
-	// Clear: the request came over a network without encryption.
+	// Clear is true if the request came over a network without encryption.
 	Clear bool `json:"clear,omitempty"`
-	// Credential is the hash of the one that it shows; nil: none.
+	// Credential is the hash of the credential in the request, or nil if the request has none.
 	Credential []byte `json:"credential,omitempty"`
 }
 
 // Rights are what a caller may do.
 type Rights struct {
 	Role Role `json:"role"`
-	// Tree is the only one that the rights are for; empty: all. As is the user that programs must have.
+	// Tree, if set, restricts the rights to that tree. As, if set, is the user that the tree's programs
+	// must run as.
 	Tree string `json:"tree,omitempty"`
 	As   string `json:"as,omitempty"`
-	// Name is that of the grant or the account; empty if nothing is known but what the caller says.
+	// Name is the name of the grant or of the local account. It is empty if the caller is not
+	// identified.
 	Name string `json:"name,omitempty"`
-	// Granted: a grant gives these rights, and can end.
+	// Granted is true if the rights come from a grant, which can expire or be revoked.
 	Granted bool `json:"granted,omitempty"`
-	// Open: the API is open, so everybody has them.
+	// Open is true if the API is open, so that everybody has these rights.
 	Open bool `json:"-"`
 }
 
-// Errors of a credential.
+// Errors that Of returns for a credential.
 var (
 	ErrUnknown = errors.New("the credential is not known, or has ended")
 	ErrClear   = errors.New("the credential was sent in clear")
 )
 
-// Of returns what a caller may do with a closed API at a cluster time. A credential decides alone; it may
-// give less than the caller would have without. With ErrClear, the rights have the name of its holder.
+// Of returns the rights of a caller at the cluster time now, for an API that is not open. If the caller
+// sends a credential, only the credential counts, even if it gives fewer rights than the caller would
+// have without it. When Of returns ErrClear, Rights.Name names the holder of the credential.
 func Of(grants []Grant, c Caller, now time.Duration) (Rights, error) {
 	found := func(is func(*Grant) bool) *Grant {
 		for i := range grants {
@@ -62,7 +66,7 @@ func Of(grants []Grant, c Caller, now time.Duration) (Rights, error) {
 		case c.Clear:
 			return Rights{Name: g.Name}, ErrClear
 		}
-		return g.rights(), nil
+		return g.toRights(), nil
 	}
 	switch {
 	case c.Passed:
@@ -70,29 +74,30 @@ func Of(grants []Grant, c Caller, now time.Duration) (Rights, error) {
 		return Rights{Role: Admin, Name: c.Account}, nil
 	case c.Account != "":
 		if g := found(func(g *Grant) bool { return g.Local && g.Name == c.Account }); g != nil {
-			return g.rights(), nil
+			return g.toRights(), nil
 		}
 		return Rights{Role: View, Name: c.Account}, nil
 	default:
 		if g := found(func(g *Grant) bool { return g.Covers(c.Address) }); g != nil {
-			return g.rights(), nil
+			return g.toRights(), nil
 		}
 	}
 	return Rights{}, nil
 }
 
-func (g *Grant) rights() Rights {
+func (g *Grant) toRights() Rights {
 	return Rights{Role: g.Role, Tree: g.Tree, As: g.As, Name: g.Name, Granted: true}
 }
 
-// Record returns the name under which a request is recorded: what is known of the caller, and in
-// brackets what it says of itself, if that is something else.
-func (r Rights) Record(says string) string {
+// Record returns the name under which a request is recorded. That is the verified name of the caller,
+// followed in parentheses by the name that the caller claims, if the two differ. Without a verified name
+// it is the claimed name.
+func (r Rights) Record(claimed string) string {
 	switch {
 	case r.Name == "":
-		return says
-	case says == "" || says == r.Name:
+		return claimed
+	case claimed == "" || claimed == r.Name:
 		return r.Name
 	}
-	return r.Name + " (" + says + ")"
+	return r.Name + " (" + claimed + ")"
 }

@@ -1,6 +1,6 @@
-// Package access says who may do what with the API of a cluster. The replicated state has a Grant for
-// each person and program (package fsm), and package api asks this one for every request.
+// Package access decides who may do what with the API of a cluster. The replicated state (package fsm)
+// holds a Grant for each person and program, and package api calls this package for every request.
 //
-// Nobody stores a credential but its holder. The state has its SHA-256, which is enough: a credential
-// has 32 random bytes, so there is nothing to guess.
+// Only the holder of a credential stores it. The state holds just its SHA-256. A plain hash is enough,
+// because a credential has 32 random bytes and cannot be guessed.
 package access

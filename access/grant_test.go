@@ -12,7 +12,7 @@ func TestGrants(t *testing.T) {
 	for name, g := range map[string]Grant{
 		"":                                {Name: "ann", Role: View},
 		"is no name":                      {Name: "a b", Role: View},
-		"letters, digits":                 {Name: strings.Repeat("a", maxName+1), Role: View},
+		"letters, digits":                 {Name: strings.Repeat("a", maxNameLength+1), Role: View},
 		"unknown role":                    {Name: "ann"},
 		"programs run as":                 {Name: "ci", Role: Admin, Tree: "shop"},
 		"needs a tree":                    {Name: "ci", Role: Admin, As: "shop"},

@@ -12,10 +12,10 @@ import (
 	"strings"
 )
 
-// Login is the word with which somebody logs in for the first time: where, to which cluster, and a secret
-// that can be used once.
+// Login is the content of a login token, which is used for the first login. It says where to connect and
+// to which cluster, and has a secret that can be used once.
 type Login struct {
-	// Addresses are APIs of nodes, as host or host:port.
+	// Addresses are the API addresses of nodes, as host or host:port.
 	Addresses []string
 	// CA is the SHA-256 of the cluster's CA certificate, in DER.
 	CA [sha256.Size]byte
@@ -26,23 +26,23 @@ type Login struct {
 const (
 	loginPrefix      = "swl1-"
 	credentialPrefix = "swc1-"
-	secretSize       = 32   // bytes: nobody guesses it
-	wordSum          = 4    // bytes of checksum: one typo in 4 billion goes unnoticed
-	maxWord          = 1024 // characters
-	// MaxAddresses is how many addresses a login word may have.
+	secretSize       = 32   // bytes; too many to guess
+	checksumSize     = 4    // bytes; one typo in 4 billion goes unnoticed
+	maxTokenLength   = 1024 // characters
+	// MaxAddresses is how many addresses a login token may have.
 	MaxAddresses = 5
 )
 
-// Lower-case base32 survives being read aloud, and a double click selects it whole.
-var wordCoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
+// tokenEncoding is lower-case base32, which can be read aloud, and which a double click selects in full.
+var tokenEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
 var errLoginDamaged = errors.New("the login word is damaged: copy all of it, from swl1- on")
 
-// Credential writes 32 random bytes as a credential.
-func Credential(random []byte) string { return credentialPrefix + wordCoding.EncodeToString(random) }
+// Credential encodes 32 random bytes as a credential.
+func Credential(random []byte) string { return credentialPrefix + tokenEncoding.EncodeToString(random) }
 
-// NewLogin makes a login of what the API says: addresses, the CA's certificates (PEM, the one in use
-// first), and the invitation.
+// NewLogin builds a Login from the API's response: the addresses, the CA certificates (PEM, the current
+// one first), and the invitation.
 func NewLogin(addresses []string, ca, invitation string) (l Login, err error) {
 	first, _ := pem.Decode([]byte(ca))
 	secret, err := hex.DecodeString(invitation)
@@ -54,30 +54,31 @@ func NewLogin(addresses []string, ca, invitation string) (l Login, err error) {
 	return l, nil
 }
 
-// Encode writes the login as one word, "swl1-" and base32 with a checksum.
+// Encode returns the login token: "swl1-" followed by base32 with a checksum.
 func (l Login) Encode() string {
-	return encodeWord(loginPrefix, slices.Concat(l.CA[:], l.Invitation[:], []byte(strings.Join(l.Addresses, " "))))
+	return encodeToken(loginPrefix, slices.Concat(l.CA[:], l.Invitation[:], []byte(strings.Join(l.Addresses, " "))))
 }
 
-func encodeWord(prefix string, body []byte) string {
+func encodeToken(prefix string, body []byte) string {
 	sum := sha256.Sum256(body)
-	return prefix + wordCoding.EncodeToString(append(body, sum[:wordSum]...))
+	return prefix + tokenEncoding.EncodeToString(append(body, sum[:checksumSize]...))
 }
 
-// decodeWord returns the body of a word without its prefix; nil if it is damaged.
-func decodeWord(word string) []byte {
-	raw, err := wordCoding.DecodeString(word)
-	if err != nil || len(raw) < wordSum {
+// decodeToken decodes a token whose prefix has been removed. It returns nil if the token is damaged.
+func decodeToken(token string) []byte {
+	raw, err := tokenEncoding.DecodeString(token)
+	if err != nil || len(raw) < checksumSize {
 		return nil
 	}
-	body, got := raw[:len(raw)-wordSum], raw[len(raw)-wordSum:]
-	if sum := sha256.Sum256(body); !bytes.Equal(sum[:wordSum], got) {
+	body, got := raw[:len(raw)-checksumSize], raw[len(raw)-checksumSize:]
+	if sum := sha256.Sum256(body); !bytes.Equal(sum[:checksumSize], got) {
 		return nil
 	}
 	return body
 }
 
-// ParseLogin reads what Encode wrote. Space around it is ignored. Errors never contain the word.
+// ParseLogin parses a token from Login.Encode, ignoring surrounding white space. Errors never contain
+// the token.
 func ParseLogin(text string) (l Login, err error) {
 	text = strings.TrimSpace(text)
 	word, ok := strings.CutPrefix(text, loginPrefix)
@@ -86,23 +87,24 @@ func ParseLogin(text string) (l Login, err error) {
 		return l, errors.New("this is a join token, for nodes: `selfware-node access add NAME` prints a login word, which begins with swl1-")
 	case !ok:
 		return l, fmt.Errorf("not a login word: it must begin with %s; `selfware-node access add NAME` prints one", loginPrefix)
-	case len(text) > maxWord:
+	case len(text) > maxTokenLength:
 		return l, fmt.Errorf("the login word is too long: %d characters", len(text))
 	}
-	body := decodeWord(word)
+	body := decodeToken(word)
 	if len(body) < len(l.CA)+secretSize {
 		return l, errLoginDamaged
 	}
 	rest := body[copy(l.CA[:], body):]
 	rest = rest[copy(l.Invitation[:], rest):]
-	if l.Addresses = strings.Fields(string(rest)); len(l.Addresses) == 0 || len(l.Addresses) > MaxAddresses {
+	l.Addresses = strings.Fields(string(rest))
+	if len(l.Addresses) == 0 || len(l.Addresses) > MaxAddresses {
 		return Login{}, errLoginDamaged
 	}
 	return l, nil
 }
 
-// InvitationText is the invitation as the API takes it.
+// InvitationText returns the invitation in hexadecimal, as the API expects it.
 func (l Login) InvitationText() string { return hex.EncodeToString(l.Invitation[:]) }
 
-// String hides the secret. Use Encode to show the word.
+// String hides the secret. Use Encode to show the token.
 func (l Login) String() string { return "login at " + strings.Join(l.Addresses, ", ") }

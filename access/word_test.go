@@ -37,8 +37,8 @@ func TestLoginWord(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "must begin with swl1-", "sw1-abc": "a join token, for nodes", "swl1-": "damaged", "swl1-A": "damaged",
 		word[:len(word)-1]: "damaged", word + "a": "damaged", strings.Replace(word, "l1-", "l1-a", 1): "damaged",
-		"swl1-" + strings.Repeat("a", maxWord): "too long",
-		Login{}.Encode():                       "damaged",
+		"swl1-" + strings.Repeat("a", maxTokenLength): "too long",
+		Login{}.Encode(): "damaged",
 		Login{Addresses: slices.Repeat([]string{"a"}, MaxAddresses+1)}.Encode(): "damaged",
 	} {
 		if _, err := ParseLogin(text); err == nil || !strings.Contains(err.Error(), want) || len(text) > 9 && strings.Contains(err.Error(), text[5:]) {

@@ -9,28 +9,29 @@ import (
 
 const workerPrefix = "sw2-"
 
-// WorkerToken lets a machine join as a worker node. It is no key of the cluster: the state has the hash of
-// its secret, with the labels that it gives.
+// WorkerToken lets a machine join as a worker node. It contains no key of the cluster. The replicated
+// state stores the hash of its secret, together with the labels that the node gets.
 type WorkerToken struct {
-	Cluster string // its id
+	Cluster string // the id of the cluster
 	// CA is the SHA-256 of the cluster's CA certificate, in DER.
 	CA     [sha256.Size]byte
 	Secret [secretSize]byte
 }
 
-// Encode writes the token as one word, "sw2-" and base32 with a checksum.
+// Encode returns the token as text: "sw2-" followed by base32 with a checksum.
 func (t WorkerToken) Encode() string {
-	return encodeWord(workerPrefix, slices.Concat(t.CA[:], t.Secret[:], []byte(t.Cluster)))
+	return encodeToken(workerPrefix, slices.Concat(t.CA[:], t.Secret[:], []byte(t.Cluster)))
 }
 
-// IsWorkerToken tells whether a text is meant as one.
+// IsWorkerToken reports whether text has the prefix of a worker token. It does not validate the token.
 func IsWorkerToken(text string) bool { return strings.HasPrefix(strings.TrimSpace(text), workerPrefix) }
 
-// ParseWorkerToken reads what Encode wrote. Space around it is ignored. Errors never contain the token.
+// ParseWorkerToken parses a token from WorkerToken.Encode, ignoring surrounding white space. Errors
+// never contain the token.
 func ParseWorkerToken(text string) (t WorkerToken, err error) {
 	word, ok := strings.CutPrefix(strings.TrimSpace(text), workerPrefix)
-	body := decodeWord(word)
-	if !ok || len(word) > maxWord || len(body) <= len(t.CA)+secretSize {
+	body := decodeToken(word)
+	if !ok || len(word) > maxTokenLength || len(body) <= len(t.CA)+secretSize {
 		return t, errors.New("the token is damaged: copy all of it, from sw2- on")
 	}
 	rest := body[copy(t.CA[:], body):]
