@@ -15,15 +15,17 @@ import (
 	"github.com/selfware/selfware/internal/certchain"
 )
 
-// apiDays is how long a certificate for the API is valid. Some browsers refuse more than 825 days.
-const apiDays = 800
+// apiCertDays is how long a certificate for the API is valid. Some browsers refuse more than 825 days.
+const apiCertDays = 800
 
 var (
-	// always and never bound certificates that have no dates (RFC 5280, section 4.1.2.5).
-	always = time.Unix(0, 0).UTC()
-	never  = time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)
-	// anyTime is when certificates of nodes are checked: nobody asks a clock.
-	anyTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	// earliestTime and noExpiry are the validity period of certificates that must always be valid (RFC
+	// 5280, section 4.1.2.5).
+	earliestTime = time.Unix(0, 0).UTC()
+	noExpiry     = time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)
+	// fixedVerifyTime replaces the current time when node certificates are verified, so that the result
+	// does not depend on a clock.
+	fixedVerifyTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
 // CA signs the certificates of a cluster.
@@ -32,7 +34,7 @@ type CA struct {
 	private *ecdsa.PrivateKey
 }
 
-// NewCA makes a CA with a new key.
+// NewCA creates a CA with a new key.
 func NewCA(cluster string) (*CA, error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -40,7 +42,7 @@ func NewCA(cluster string) (*CA, error) {
 	}
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: "selfware cluster " + cluster},
-		NotBefore: always, NotAfter: never,
+		NotBefore: earliestTime, NotAfter: noExpiry,
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
@@ -51,13 +53,13 @@ func NewCA(cluster string) (*CA, error) {
 	return &CA{cert: cert, private: private}, err
 }
 
-// ParseCA reads what Certificate (DER) and Private (PKCS#8) returned.
+// ParseCA parses the results of CA.Certificate (DER) and CA.Private (PKCS#8).
 func ParseCA(cert, private []byte) (*CA, error) {
 	c, err := x509.ParseCertificate(cert)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the certificate of the CA: %w", err)
 	}
-	k, err := parsePrivate(private)
+	k, err := parsePrivateKey(private)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the key of the CA: %w", err)
 	}
@@ -67,8 +69,9 @@ func ParseCA(cert, private []byte) (*CA, error) {
 	return &CA{cert: c, private: k}, nil
 }
 
-// Follow signs the certificate of the CA that comes after this one. A node that was away meanwhile knows
-// this one alone, and accepts what the next one signs if the other end shows this certificate too.
+// Follow signs the certificate of next, the CA that replaces ca. A node that was offline during the
+// rotation trusts only ca. It accepts certificates from next if its peer also presents the certificate
+// that Follow returns.
 func (ca *CA) Follow(next *CA) ([]byte, error) {
 	template := *next.cert
 	// Both CAs have the same name. Without the id of the signing key, OpenSSL takes the result for self-signed.
@@ -86,21 +89,21 @@ func (ca *CA) Certificate() []byte { return ca.cert.Raw }
 // Private returns the private key of the CA (PKCS#8).
 func (ca *CA) Private() ([]byte, error) { return x509.MarshalPKCS8PrivateKey(ca.private) }
 
-// ForNode makes the certificate with which a node shows its id to others. It never expires.
-// Both ends of the cluster port check it with NodeOf. It is not valid for a TLS server, so that no client of the
-// API accepts it.
+// ForNode creates the certificate with which a node proves its id to other nodes. It never expires. Both
+// ends of the cluster port verify it with NodeOf. It is not valid for a TLS server, so that no API
+// client accepts it.
 func (ca *CA) ForNode(public []byte, id string) ([]byte, error) {
-	return ca.sign(public, &x509.Certificate{
-		DNSNames: []string{id}, NotBefore: always, NotAfter: never,
+	return ca.signCertificate(public, &x509.Certificate{
+		DNSNames: []string{id}, NotBefore: earliestTime, NotAfter: noExpiry,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})
 }
 
-// ForAPI makes a certificate for the API at these names and addresses. It is valid from a day before
-// now, since clocks differ, until 800 days after.
+// ForAPI creates a certificate for the API at the given names and addresses. It is valid until 800 days
+// after now. It starts one day before now, to allow for clock skew.
 func (ca *CA) ForAPI(public []byte, names []string, ips []netip.Addr, now time.Time) ([]byte, error) {
 	template := &x509.Certificate{
-		DNSNames: names, NotBefore: now.AddDate(0, 0, -1), NotAfter: now.AddDate(0, 0, apiDays),
+		DNSNames: names, NotBefore: now.AddDate(0, 0, -1), NotAfter: now.AddDate(0, 0, apiCertDays),
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
 	for _, ip := range ips {
@@ -109,11 +112,11 @@ func (ca *CA) ForAPI(public []byte, names []string, ips []netip.Addr, now time.T
 		}
 		template.IPAddresses = append(template.IPAddresses, ip.Unmap().AsSlice())
 	}
-	return ca.sign(public, template)
+	return ca.signCertificate(public, template)
 }
 
-func (ca *CA) sign(public []byte, template *x509.Certificate) ([]byte, error) {
-	k, err := parsePublic(public)
+func (ca *CA) signCertificate(public []byte, template *x509.Certificate) ([]byte, error) {
+	k, err := parsePublicKey(public)
 	if err != nil {
 		return nil, err
 	}
@@ -128,9 +131,12 @@ func (ca *CA) sign(public []byte, template *x509.Certificate) ([]byte, error) {
 	return der, nil
 }
 
-// NodeOf returns the id of the node whose certificate is the first of chain. The present one of the CA
-// certificates, in DER, must have signed it, or another one of chain in between (CA.Follow), the newest first.
-// Those that only lead there from earlier ones vouch for nobody.
+// NodeOf verifies chain[0] and returns the id of the node that it belongs to. The current CA must have
+// signed it, either directly or through the other certificates in chain (see CA.Follow), which are
+// ordered newest first.
+//
+// cas holds CA certificates in DER. Only a self-signed certificate, which is the current CA, is trusted.
+// The others merely link earlier CAs to it, and are ignored.
 func NodeOf(chain []*x509.Certificate, cas [][]byte) (id string, err error) {
 	if len(chain) == 0 {
 		return "", errors.New("there is no certificate")
@@ -146,7 +152,7 @@ func NodeOf(chain []*x509.Certificate, cas [][]byte) (id string, err error) {
 		}
 	}
 	err = certchain.Verify(chain, x509.VerifyOptions{
-		Roots: roots, CurrentTime: anyTime,
+		Roots: roots, CurrentTime: fixedVerifyTime,
 		// A certificate for the API does not have this usage, whatever names it has.
 		KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})

@@ -152,7 +152,7 @@ func TestCertificates(t *testing.T) {
 		"another CA":       check(both[:1], a),
 		"no CA":            check(nil, a),
 		"no certificate":   check(both),
-		"the API's":        check(both, parse(ca.ForAPI(node.Public(), []string{"a"}, nil, anyTime))),
+		"the API's":        check(both, parse(ca.ForAPI(node.Public(), []string{"a"}, nil, fixedVerifyTime))),
 		"the CA's own":     check(both, ca.cert),
 		"damaged CA":       check([][]byte{{1}}, a),
 		"key of next":      second(ParseCA(ca.Certificate(), must(next.Private()))),
@@ -251,7 +251,7 @@ func TestRecoveryCode(t *testing.T) {
 			typo(code[:i-1] + string(code[i]) + string(code[i-1]) + code[i+1:])
 		}
 	}
-	for _, in := range []string{"", "sw1-abc", recoveryPrefix, recoveryPrefix + "aaaa", recoveryPrefix + recoveryCoding.EncodeToString(append(make([]byte, 32), checksum(make([]byte, 32))...))} {
+	for _, in := range []string{"", "sw1-abc", recoveryPrefix, recoveryPrefix + "aaaa", recoveryPrefix + recoveryEncoding.EncodeToString(append(make([]byte, 32), recoveryChecksum(make([]byte, 32))...))} {
 		typo(in)
 	}
 	other, _ := NewRecovery()

@@ -20,34 +20,34 @@ type NodeKey struct {
 	public  []byte // SPKI, DER
 }
 
-// NewNodeKey makes a random key.
+// NewNodeKey generates a random key.
 func NewNodeKey() (*NodeKey, error) {
 	k, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err
 	}
-	return nodeKey(k)
+	return wrapNodeKey(k)
 }
 
-// ParseNodeKey reads what NodeKey.PEM wrote.
+// ParseNodeKey parses the result of NodeKey.PEM.
 func ParseNodeKey(text []byte) (*NodeKey, error) {
 	block, _ := pem.Decode(text)
 	if block == nil || block.Type != pemType {
 		return nil, fmt.Errorf("cannot read the node's key: it must be PEM, and begin with -----BEGIN %s-----", pemType)
 	}
-	k, err := parsePrivate(block.Bytes)
+	k, err := parsePrivateKey(block.Bytes)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the node's key: %w", err)
 	}
-	return nodeKey(k)
+	return wrapNodeKey(k)
 }
 
-func nodeKey(k *ecdsa.PrivateKey) (*NodeKey, error) {
+func wrapNodeKey(k *ecdsa.PrivateKey) (*NodeKey, error) {
 	public, err := x509.MarshalPKIXPublicKey(k.Public())
 	return &NodeKey{private: k, public: public}, err
 }
 
-// PEM returns the key as a file has it (PKCS#8).
+// PEM returns the private key in its file format: PKCS#8 in PEM.
 func (k *NodeKey) PEM() ([]byte, error) {
 	der, err := x509.MarshalPKCS8PrivateKey(k.private)
 	if err != nil {
@@ -56,16 +56,16 @@ func (k *NodeKey) PEM() ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: pemType, Bytes: der}), nil
 }
 
-// Public returns the public half (SPKI, DER). Do not change it.
+// Public returns the public key (SPKI, DER). Do not change it.
 func (k *NodeKey) Public() []byte { return k.public }
 
-// Signer signs with the key, for TLS.
+// Signer returns the key as a crypto.Signer, for TLS.
 func (k *NodeKey) Signer() crypto.Signer { return k.private }
 
-// Open returns the state key from an envelope for this node.
-func (k *NodeKey) Open(envelope []byte) (StateKey, error) { return open(k.private, envelope) }
+// Open decrypts an envelope that was made for this node, and returns the state key.
+func (k *NodeKey) Open(envelope []byte) (StateKey, error) { return openEnvelope(k.private, envelope) }
 
-func open(k *ecdsa.PrivateKey, envelope []byte) (StateKey, error) {
+func openEnvelope(k *ecdsa.PrivateKey, envelope []byte) (StateKey, error) {
 	exchange, err := k.ECDH()
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func open(k *ecdsa.PrivateKey, envelope []byte) (StateKey, error) {
 	return StateKey(key), StateKey(key).validate()
 }
 
-func parsePrivate(der []byte) (*ecdsa.PrivateKey, error) {
+func parsePrivateKey(der []byte) (*ecdsa.PrivateKey, error) {
 	k, err := x509.ParsePKCS8PrivateKey(der)
 	if err != nil {
 		return nil, errors.New("it is damaged, or not PKCS#8")
@@ -93,7 +93,7 @@ func parsePrivate(der []byte) (*ecdsa.PrivateKey, error) {
 	return private, nil
 }
 
-func parsePublic(spki []byte) (*ecdsa.PublicKey, error) {
+func parsePublicKey(spki []byte) (*ecdsa.PublicKey, error) {
 	k, err := x509.ParsePKIXPublicKey(spki)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read a public key: %w", err)

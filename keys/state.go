@@ -14,13 +14,13 @@ const (
 	envelopeInfo = "selfware state key 1"
 )
 
-// StateKey encrypts what is secret in the replicated state.
+// StateKey encrypts the secret parts of the replicated state.
 type StateKey []byte
 
-// NewStateKey makes a random key.
+// NewStateKey generates a random key.
 func NewStateKey() StateKey {
 	s := make(StateKey, stateKeySize)
-	rand.Read(s) // never fails: crypto/rand ends the process instead
+	rand.Read(s) // never fails: crypto/rand crashes the process instead
 	return s
 }
 
@@ -29,7 +29,7 @@ func (s StateKey) EnvelopeFor(public []byte) ([]byte, error) {
 	if err := s.validate(); err != nil {
 		return nil, err
 	}
-	k, err := parsePublic(public)
+	k, err := parsePublicKey(public)
 	if err != nil {
 		return nil, err
 	}
@@ -44,18 +44,18 @@ func (s StateKey) EnvelopeFor(public []byte) ([]byte, error) {
 	return hpke.Seal(to, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte(envelopeInfo), s)
 }
 
-// Seal encrypts plain. It opens only with the same name.
+// Seal encrypts plain. Unseal decrypts the result only if it gets the same name.
 func (s StateKey) Seal(name string, plain []byte) ([]byte, error) {
-	aead, err := s.aead()
+	aead, err := s.newAEAD()
 	if err != nil {
 		return nil, err
 	}
 	return aead.Seal(nil, nil, plain, []byte(name)), nil
 }
 
-// Unseal returns what was sealed with this key and name.
+// Unseal decrypts data that was sealed with this key and name.
 func (s StateKey) Unseal(name string, data []byte) ([]byte, error) {
-	aead, err := s.aead()
+	aead, err := s.newAEAD()
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (s StateKey) Unseal(name string, data []byte) ([]byte, error) {
 	return plain, nil
 }
 
-func (s StateKey) aead() (cipher.AEAD, error) {
+func (s StateKey) newAEAD() (cipher.AEAD, error) {
 	if err := s.validate(); err != nil {
 		return nil, err
 	}

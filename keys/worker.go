@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// workerPrefix begins the id of a worker node; no other id has a dot. The role is a part of the id so that
-// whatever vouches for the one, a certificate or the state, vouches for the other.
+// workerPrefix begins the id of a worker node; no other id contains a dot. The role is part of the id so
+// that whatever authenticates the id, a certificate or the replicated state, also authenticates the
+// role.
 const workerPrefix = "worker."
 
 // WorkerID returns the id of the worker node with this public key (SPKI, DER).
@@ -16,5 +17,6 @@ func WorkerID(public []byte) string {
 	return workerPrefix + hex.EncodeToString(sum[:12])
 }
 
-// IsWorker tells whether an id is that of a worker node, which runs children and is trusted with nothing else.
+// IsWorker reports whether id belongs to a worker node, which runs children and is trusted with nothing
+// else.
 func IsWorker(id string) bool { return strings.HasPrefix(id, workerPrefix) }
