@@ -1,28 +1,28 @@
-// Package fence lets a resource refuse writes of an old run of a program, when a newer run has
-// taken over. It is for programs that selfware runs as exclusive children, and for the resources
-// that they write to. It needs only the standard library: copy it if you like.
+// Package fence lets a resource refuse writes from an old run of a program after a newer run has taken
+// over. It is for programs that selfware runs as exclusive children, and for the resources that they
+// write to. It needs only the standard library, so you can copy it.
 //
 // # Tokens
 //
-// Each run of a child, from its start to its end, gets a fencing token in SELFWARE_FENCE. A later
-// run of the same child has a greater token, even after the cluster was restored from a backup. A
-// token looks like gggggggg-eeeeeeeeeeeeeeee: the generation of the cluster and the epoch of the
-// run, in lower-case hexadecimal (SELFWARE_GENERATION and SELFWARE_EPOCH have them as decimal
-// numbers). Compared as text, tokens have the same order, so any database can compare them. Tokens
-// of different children cannot be compared.
+// Each run of a child, from its start to its exit, gets a fencing token in SELFWARE_FENCE. A later run
+// of the same child has a greater token, even after the cluster was restored from a backup. A token
+// looks like gggggggg-eeeeeeeeeeeeeeee: the generation of the cluster and the epoch of the run, in
+// lower-case hexadecimal (SELFWARE_GENERATION and SELFWARE_EPOCH have them as decimal numbers). Tokens
+// keep their order when compared as text, so any database can compare them. Tokens of different children
+// cannot be compared.
 //
 // # Why a lease is not enough
 //
-// The keeper on a node kills an exclusive child when the node's lease is over, and only then the
-// child starts elsewhere. But a whole machine can freeze: a paused VM, or a closed laptop. When it
-// goes on, the old run may go on as well, for less than 100 ms, until the keeper kills it. No
-// cluster can prevent that. The resource can: it remembers the greatest token that it has seen, and
-// refuses smaller ones.
+// The keeper on a node kills an exclusive child when the node's lease expires, and only then does the
+// child start elsewhere. But a whole machine can freeze, such as a paused VM or a closed laptop. When
+// the machine resumes, the old run may continue for less than 100 ms, until the keeper kills it. No
+// cluster can prevent that, but the resource can protect itself: it remembers the greatest token that it
+// has seen, and refuses smaller tokens.
 //
 // # Compare and write in one step
 //
-// A writer that is allowed to write, and then freezes, would write after its successor. So
-// comparison and write must be one step:
+// If a writer froze between the comparison and the write, it could write after its successor. So the
+// comparison and the write must be one atomic step:
 //
 //   - In a database, compare in the transaction that writes: UPDATE … SET …, fence = $t WHERE id =
 //     $id AND fence <= $t. Then look at the number of rows. In Redis, use one script:
@@ -32,7 +32,7 @@
 //   - A server checks the token of each request with [Guard.Check], under the lock under which it
 //     handles the request.
 //
-// A resource that cannot compare, such as a mail that is sent, is only protected by the lease.
+// A resource that cannot compare tokens, such as outgoing mail, is protected only by the lease.
 //
 // # Faults
 //

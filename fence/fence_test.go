@@ -153,7 +153,7 @@ func TestDoWaitsForTheHolder(t *testing.T) {
 		done <- f.Do(context.Background(), Token{1, 1}, func() error { in <- true; <-out; return nil })
 	}()
 	<-in
-	ctx, cancel := context.WithTimeout(t.Context(), 3*lockPause)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*lockRetryInterval)
 	defer cancel()
 	if err := f.Do(ctx, Token{1, 2}, func() error { t.Error("two at once"); return nil }); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("while it is held: %v", err)

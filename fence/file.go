@@ -12,13 +12,14 @@ import (
 	"time"
 )
 
-// lockPause is how long a process waits before it tries the lock again. The kernel has no lock that
-// ends with its holder and can be waited for with a deadline.
-const lockPause = 5 * time.Millisecond
+// lockRetryInterval is how long a process waits before it tries to take the lock again. Polling is
+// needed because the kernel has no lock that is released when its holder exits and that also supports a
+// timeout.
+const lockRetryInterval = 5 * time.Millisecond
 
-// File is a Store in a file, for processes on one machine. A new token is written to another file,
-// synced, and renamed. The lock is on path + ".lock", and ends with the process that has it. Do not
-// use it on a network file system, where such locks are not reliable.
+// File is a Store in a file, for processes on one machine. A new token is written to a temporary file,
+// which is synced and then renamed. File locks path + ".lock", and the lock is released when the process
+// that holds it exits. Do not use File on a network file system, where such locks are not reliable.
 type File struct{ path string }
 
 // NewFile returns a store in the file path. The file need not exist, but its folder must. It should
@@ -43,22 +44,21 @@ func (f *File) Load(context.Context) (Token, error) {
 
 // Swap implements Store.
 func (f *File) Swap(ctx context.Context, old, next Token) (swapped bool, err error) {
-	err = f.locked(ctx, func() error {
+	err = f.withLock(ctx, func() error {
 		kept, err := f.Load(ctx)
 		if err != nil || kept != old {
 			return err
 		}
 		swapped = true
-		return f.write(next)
+		return f.writeToken(next)
 	})
 	return swapped && err == nil, err
 }
 
-// Do checks the token and calls act, in one step: while act runs, every other Do on this file
-// waits, also in other processes. If the token is refused, it does not call act, and returns a
-// *StaleError.
+// Do checks the token and calls act in one atomic step: while act runs, every other Do on this file
+// waits, even in other processes. If the token is refused, Do returns a *StaleError without calling act.
 func (f *File) Do(ctx context.Context, t Token, act func() error) error {
-	return f.locked(ctx, func() error {
+	return f.withLock(ctx, func() error {
 		newest, err := f.Load(ctx)
 		switch {
 		case err != nil:
@@ -66,7 +66,7 @@ func (f *File) Do(ctx context.Context, t Token, act func() error) error {
 		case newest.Newer(t):
 			return &StaleError{Token: t, Newest: newest}
 		case newest != t:
-			if err := f.write(t); err != nil {
+			if err := f.writeToken(t); err != nil {
 				return fmt.Errorf("cannot remember a fencing token: %w", err)
 			}
 		}
@@ -74,13 +74,13 @@ func (f *File) Do(ctx context.Context, t Token, act func() error) error {
 	})
 }
 
-// locked calls do under the lock. If the process ends, the kernel releases the lock.
-func (f *File) locked(ctx context.Context, do func() error) error {
+// withLock calls do while holding the file lock. If the process exits, the kernel releases the lock.
+func (f *File) withLock(ctx context.Context, do func() error) error {
 	lock, err := os.OpenFile(f.path+".lock", os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
 		return err
 	}
-	defer lock.Close() // and with it the lock
+	defer lock.Close() // releases the lock
 	for {
 		err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 		switch {
@@ -90,17 +90,17 @@ func (f *File) locked(ctx context.Context, do func() error) error {
 			return fmt.Errorf("cannot lock %s: %w", lock.Name(), err)
 		}
 		select {
-		case <-time.After(lockPause):
+		case <-time.After(lockRetryInterval):
 		case <-ctx.Done():
 			return fmt.Errorf("cannot lock %s: %w", lock.Name(), ctx.Err())
 		}
 	}
 }
 
-// write stores the token durably: first the new file, then its name.
-func (f *File) write(t Token) error {
+// writeToken stores the token durably. It syncs a new file, renames it, and syncs the folder.
+func (f *File) writeToken(t Token) error {
 	temp := f.path + ".new"
-	if err := writeSynced(temp, t.String()+"\n"); err != nil {
+	if err := writeFileAndSync(temp, t.String()+"\n"); err != nil {
 		return err
 	}
 	if err := os.Rename(temp, f.path); err != nil {
@@ -114,7 +114,7 @@ func (f *File) write(t Token) error {
 	return dir.Sync()
 }
 
-func writeSynced(path, text string) error {
+func writeFileAndSync(path, text string) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o644)
 	if err != nil {
 		return err

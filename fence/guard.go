@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// ErrStale: a newer run of the child has taken over. A program that gets this must end, and not try
-// again.
+// ErrStale means that a newer run of the child has taken over. A program that gets this error must exit,
+// and must not retry.
 var ErrStale = errors.New("a newer run of the child has taken over")
 
 // StaleError says which tokens were compared. It wraps ErrStale.
@@ -23,12 +23,12 @@ func (e *StaleError) Error() string {
 // Unwrap returns ErrStale.
 func (e *StaleError) Unwrap() error { return ErrStale }
 
-// Store stores the greatest token that was seen. It should be where the data is that it protects.
+// Store stores the greatest token seen so far. Keep it in the same place as the data that it protects.
 type Store interface {
 	// Load returns the stored token, or the zero Token if there is none yet.
 	Load(ctx context.Context) (Token, error)
-	// Swap replaces old by next, if old is still the stored token, and tells whether it did. The
-	// new token must be durable when it returns.
+	// Swap replaces old with next if old is still the stored token, and reports whether it did. The new
+	// token must be durable when Swap returns.
 	Swap(ctx context.Context, old, next Token) (bool, error)
 }
 
@@ -36,12 +36,12 @@ type Store interface {
 // use, and several guards may use one store.
 type Guard struct{ store Store }
 
-// New returns a guard with a store.
+// New returns a guard that keeps the newest token in store.
 func New(store Store) *Guard { return &Guard{store: store} }
 
-// Check stores the token if it is the newest, and returns a *StaleError if there is a newer one.
-// After nil, write before any other token can be checked: see "Compare and write in one step" in
-// the package comment.
+// Check stores the token if it is the newest, and returns a *StaleError if there is a newer token. If
+// Check returns nil, the caller must finish its write before any other token can be checked: see
+// "Compare and write in one step" in the package comment.
 func (g *Guard) Check(ctx context.Context, t Token) error {
 	for ctx.Err() == nil {
 		newest, err := g.store.Load(ctx)
@@ -65,8 +65,8 @@ func (g *Guard) Check(ctx context.Context, t Token) error {
 	return ctx.Err()
 }
 
-// Memory is a Store in memory. The zero value can be used. It is enough for resources that end with
-// the process too, such as a server's open connections.
+// Memory is a Store in memory. The zero value is ready to use. Memory is enough for resources that do
+// not outlive the process, such as a server's open connections.
 type Memory struct {
 	mu     sync.Mutex
 	newest Token

@@ -8,7 +8,8 @@ import (
 	"strconv"
 )
 
-// Variables in a child's environment. docs/reference/settings.md has them with these comments.
+// Variables in a child's environment. docs/reference/settings.md is generated from the comments on these
+// lines.
 const (
 	Env           = "SELFWARE_FENCE"      // fencing token of this run: later runs of the child have greater ones, compared as text
 	EnvEpoch      = "SELFWARE_EPOCH"      // second part of the token, as a decimal number
@@ -18,23 +19,23 @@ const (
 // Width is the length of a token as text.
 const Width = 8 + 1 + 16
 
-// MaxGeneration is the greatest generation that fits into a token. No cluster gets there.
+// MaxGeneration is the greatest generation that fits into a token. No real cluster reaches it.
 const MaxGeneration = 1<<32 - 1
 
-// Token identifies a run of a child, and orders all runs of this child. The zero Token is older
-// than all of them.
+// Token identifies a run of a child, and orders all runs of that child. The zero Token is older than
+// every run.
 type Token struct {
 	Generation uint64
 	Epoch      uint64
 }
 
-// String returns the token as text, which has the same order.
+// String returns the token as text. The texts sort in the same order as the tokens.
 func (t Token) String() string {
 	return fmt.Sprintf("%08x-%016x", min(t.Generation, MaxGeneration), t.Epoch)
 }
 
-// Parse reads the text of a token. It accepts only what String writes, because other spellings
-// would have another order as text.
+// Parse parses the text of a token. It accepts only the form that String returns, because other
+// spellings would sort differently as text.
 func Parse(s string) (Token, error) {
 	bad := func(why string) (Token, error) {
 		return Token{}, fmt.Errorf("cannot use %.40q as a fencing token: %s", s, why)
@@ -55,8 +56,8 @@ func Parse(s string) (Token, error) {
 	return t, nil
 }
 
-// FromEnv returns the token of this process. Without one it returns an error: selfware has not
-// started this program, or its version is too old.
+// FromEnv returns the token of this process. It returns an error if there is no token, which means that
+// the program was not started by selfware, or by a version that is too old.
 func FromEnv() (Token, error) {
 	s := os.Getenv(Env)
 	if s == "" {
@@ -65,16 +66,16 @@ func FromEnv() (Token, error) {
 	return Parse(s)
 }
 
-// Compare returns -1 if t belongs to an older run than o, 0 if to the same, and +1 if to a newer
-// one.
+// Compare returns -1 if t belongs to an older run than o, 0 if both belong to the same run, and +1 if t
+// belongs to a newer run.
 func (t Token) Compare(o Token) int {
 	return cmp.Or(cmp.Compare(t.Generation, o.Generation), cmp.Compare(t.Epoch, o.Epoch))
 }
 
-// Newer tells whether t belongs to a newer run than o.
+// Newer reports whether t belongs to a newer run than o.
 func (t Token) Newer(o Token) bool { return t.Compare(o) > 0 }
 
-// MarshalText makes a token a string in JSON and other formats.
+// MarshalText encodes the token as a string, for JSON and other formats.
 func (t Token) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
 // UnmarshalText reads what MarshalText writes.
