@@ -13,36 +13,36 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Func is a function that runs as a child. It is called once for each run of the child, and
-// never before the previous call for the same child on this node has returned. Returning nil is
-// a normal exit, an error an abnormal one, and a panic a crash.
+// Func is a function that runs as a child. It is called once for each run of the child, and never before
+// the previous call for the same child on this node has returned. Returning nil is a normal exit,
+// returning an error is an abnormal exit, and a panic is a crash.
 //
-// It must return soon after ctx is done, since a goroutine cannot be ended from outside;
-// context.Cause(ctx) has the reason. If it does not return within the child's grace, the node
-// logs that and keeps waiting. If an exclusive function has not returned when the lease of its
-// node expires, the whole program must end: see node.Embed.Fatal.
+// The function must return soon after ctx is done, since a goroutine cannot be killed;
+// context.Cause(ctx) has the reason. If it does not return within the child's grace period, the node
+// logs that and keeps waiting. If an exclusive function has not returned when the lease of its node
+// expires, the whole program must exit: see node.Embed.Fatal.
 type Func func(ctx context.Context, life Life) error
 
 // Life is one run of a child, as its function sees it.
 type Life struct {
-	// Path is the path of the child, Node the name of the node that it runs on.
+	// Path is the path of the child. Node is the name of the node that it runs on.
 	Path, Node string
-	// Fence is the fencing token of this run: a later run of the same child has a greater one.
-	// Resources that compare the tokens can refuse an outdated run (package fence).
+	// Fence is the fencing token of this run. A later run of the same child has a greater token, so
+	// resources that compare tokens can refuse an outdated run (see package fence).
 	Fence fence.Token
 	// Reason is why this run started: initial, crash, group, move, failover:NODE, update,
 	// operator or autonomy. Attempt is the number of restarts in a row before it.
 	Reason  string
 	Attempt int
-	// Env is what a process would have in its environment in addition to that of its node: env
-	// of the tree file, and SELFWARE_*.
+	// Env has the variables that a process would get in addition to its node's environment: env from the
+	// tree file, and SELFWARE_*.
 	Env map[string]string
 
 	signs supervisor.Signs
 }
 
-// NewLife is for packages that call functions. It adds the functions behind Ready and
-// Heartbeat.
+// NewLife returns l with Ready and Heartbeat connected to the callbacks in s. It is for packages that
+// call a Func.
 func NewLife(l Life, s supervisor.Signs) Life {
 	l.signs = s
 	return l
@@ -64,26 +64,26 @@ func (l Life) Heartbeat() {
 	}
 }
 
-// Epoch is the number of this run: unique, and greater than that of any earlier run of the
-// child in the same generation.
+// Epoch returns the number of this run. It is unique, and greater than the epoch of every earlier run of
+// the child in the same generation.
 func (l Life) Epoch() uint64 { return l.Fence.Epoch }
 
-// Generation is the generation of the cluster. It rises with each restore and forced recovery.
+// Generation returns the generation of the cluster. It increases with each restore and forced recovery.
 func (l Life) Generation() uint64 { return l.Fence.Generation }
 
 // MaxFuncs is how many functions a program may register.
 const MaxFuncs = 1024
 
-// Registry has the functions of one node. The zero value is empty and ready to use.
+// Registry holds the functions of one node. The zero value is empty and ready to use.
 type Registry struct {
 	mu    sync.Mutex
 	funcs map[string]Func
 	hooks []func(name string)
 }
 
-// Register adds a function for as long as the node runs. The cluster learns about it at once
-// and may then place children with that name here. The name must have 1 to 64 letters, digits,
-// '-', '_' and '.', and must not be taken; the function must not be nil.
+// Register adds a function for as long as the node runs. The cluster learns about it at once, and may
+// then place children that use the function on this node. The name must consist of 1 to 64 letters,
+// digits, '-', '_' and '.', and must not be registered yet. The function must not be nil.
 func (r *Registry) Register(name string, f Func) error {
 	if err := tree.ValidFunc(name); err != nil {
 		return fmt.Errorf("cannot register a function: %w", err)
@@ -91,14 +91,15 @@ func (r *Registry) Register(name string, f Func) error {
 	if f == nil {
 		return fmt.Errorf("cannot register %s: the function is nil", name)
 	}
-	hooks, err := r.add(name, f)
+	hooks, err := r.addFunc(name, f)
 	for _, hook := range hooks {
 		hook(name)
 	}
 	return err
 }
 
-func (r *Registry) add(name string, f Func) ([]func(string), error) {
+// addFunc stores the function and returns the hooks, which the caller must call without holding mu.
+func (r *Registry) addFunc(name string, f Func) ([]func(string), error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
@@ -113,21 +114,21 @@ func (r *Registry) add(name string, f Func) ([]func(string), error) {
 	return slices.Clone(r.hooks), nil
 }
 
-// Lookup returns a function; nil if there is none with that name.
+// Lookup returns the function with the given name, or nil if there is none.
 func (r *Registry) Lookup(name string) Func {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.funcs[name]
 }
 
-// Notify makes each later registration call hook, on the goroutine that registers.
+// Notify adds a hook that is called after each later registration, on the goroutine that calls Register.
 func (r *Registry) Notify(hook func(name string)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.hooks = append(r.hooks, hook)
 }
 
-// Labels returns a node's own labels together with those for its functions.
+// Labels returns a copy of own, plus the labels that mark the node as embedded and name its functions.
 func (r *Registry) Labels(own map[string]string) map[string]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -142,5 +143,5 @@ func (r *Registry) Labels(own map[string]string) map[string]string {
 	return labels
 }
 
-// ErrNone: the node is not embedded in a program, so it cannot have functions.
+// ErrNone means that the node is not embedded in a program, so it cannot have functions.
 var ErrNone = errors.New("this node runs processes, and is not embedded in a program: see node.Start")
