@@ -25,78 +25,80 @@ type life struct {
 	key   string
 	grace time.Duration
 
-	begun     bool // its goroutine has been started
-	cancel    context.CancelCauseFunc
-	up        bool
-	ready     bool // it has called Ready
-	lived     bool // min_uptime has passed
-	stopping  bool
-	overdue   bool                // it has been reported to Fatal
-	failure   string              // why it was told to stop, if its end counts as Failed
-	unhealthy health.HealthStatus // the same, if it was found unhealthy
-	found     health.HealthStatus // the last result of its health check
-	told      time.Time           // when it was told to stop
-	stuck     bool                // it has not returned within its grace
-	timer     *time.Timer         // for the wait for its function, its start, or its grace
-	uptime    *time.Timer
-	beat      *health.Heartbeat // the heartbeat that it must send; nil if none is required
-	unwatch   context.CancelFunc
+	started         bool // its goroutine has been started
+	cancel          context.CancelCauseFunc
+	up              bool
+	ready           bool // it has called Ready, or does not need to
+	minUptimePassed bool
+	stopping        bool
+	overdue         bool                // it outlived the lease and has been reported to Fatal
+	failure         string              // why it was canceled, if its exit must count as Failed
+	unhealthy       health.HealthStatus // the failed health check for which it was canceled, if any
+	lastHealth      health.HealthStatus // the last result of its health check
+	canceledAt      time.Time           // when its context was canceled
+	stuck           bool                // it has not returned within its grace period
+	timer           *time.Timer         // the current timeout: for registration, startup or the grace period
+	minUptimeTimer  *time.Timer
+	heartbeat       *health.Heartbeat // the heartbeat that it must send; nil if none is required
+	stopMonitor     context.CancelFunc
 }
 
-// after calls do after d, under mu, unless the run has ended by then. It replaces the previous
-// timer.
-func (f *life) after(d time.Duration, do func()) {
-	f.disarm()
-	f.timer = f.once(d, do)
+// setTimeout calls do after d with Table.mu held, unless the run has ended by then. It replaces the
+// previous timeout.
+func (f *life) setTimeout(d time.Duration, do func()) {
+	f.clearTimeout()
+	f.timer = f.newGuardedTimer(d, do)
 }
 
-func (f *life) once(d time.Duration, do func()) *time.Timer {
+// newGuardedTimer calls do after d with Table.mu held. The call is skipped if the run has ended, or if
+// the returned timer is no longer stored in f.timer or f.minUptimeTimer.
+func (f *life) newGuardedTimer(d time.Duration, do func()) *time.Timer {
 	var timer *time.Timer
 	timer = time.AfterFunc(d, func() {
 		f.table.mu.Lock()
 		defer f.table.mu.Unlock()
-		if f.table.lives[f.key] == f && (timer == f.timer || timer == f.uptime) {
+		if f.table.lives[f.key] == f && (timer == f.timer || timer == f.minUptimeTimer) {
 			do()
 		}
 	})
 	return timer
 }
 
-func (f *life) disarm() {
+func (f *life) clearTimeout() {
 	if f.timer != nil {
 		f.timer.Stop()
 		f.timer = nil
 	}
 }
 
-// begin calls the function in a new goroutine. Call it with mu held.
-func (t *Table) begin(f *life, run function.Func) {
-	f.disarm()
-	if f.Exclusive && !t.held() {
-		t.finish(f, agent.Event{Kind: runner.Failed, Fenced: true,
+// startRun calls the function in a new goroutine. Call it with mu held.
+func (t *Table) startRun(f *life, run function.Func) {
+	f.clearTimeout()
+	if f.Exclusive && !t.hasValidLease() {
+		t.finishRun(f, agent.Event{Kind: runner.Failed, Fenced: true,
 			Err: "it is exclusive, and this node has no valid lease"})
 		return
 	}
-	signs := supervisor.Signs{Ready: func() { t.sayReady(f) }, Beat: func() { t.sayBeat(f) }}
+	signs := supervisor.Signs{Ready: func() { t.handleReady(f) }, Beat: func() { t.handleHeartbeat(f) }}
 	ctx, cancel := context.WithCancelCause(context.Background())
-	f.begun, f.cancel = true, cancel
-	t.emit(f, agent.Event{Kind: runner.Spawned})
-	t.watchStart(f)
-	life := function.NewLife(t.lifeOf(f), signs)
-	obeyed := false // it returned the error of its context
+	f.started, f.cancel = true, cancel
+	t.emitEvent(f, agent.Event{Kind: runner.Spawned})
+	t.startStartupTimers(f)
+	life := function.NewLife(t.buildLife(f), signs)
+	isContextErr := false // the function returned a context error
 	call := func(ctx context.Context) error {
 		err := run(ctx, life)
-		obeyed = errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+		isContextErr = errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 		return err
 	}
 	t.calls.Go(func() {
 		supervisor.Attend(supervisor.WithSigns(ctx, signs), supervisor.ComponentFunc(call),
-			func(end supervisor.End) { t.returned(f, end, obeyed) })
+			func(end supervisor.End) { t.handleReturn(f, end, isContextErr) })
 	})
 }
 
-// lifeOf returns the Life that is passed to the function.
-func (t *Table) lifeOf(f *life) function.Life {
+// buildLife returns the Life that is passed to the function.
+func (t *Table) buildLife(f *life) function.Life {
 	l := function.Life{Path: f.Path, Node: t.cfg.Node, Env: make(map[string]string, len(f.Env))}
 	for _, entry := range f.Env {
 		key, value, _ := strings.Cut(entry, "=")
@@ -108,56 +110,60 @@ func (t *Table) lifeOf(f *life) function.Life {
 	return l
 }
 
-// watchStart waits until the run counts as up. Call it with mu held.
-func (t *Table) watchStart(f *life) {
+// startStartupTimers starts the timers for min_uptime and for the startup timeout. A run that needs
+// neither is reported as up at once. Call it with mu held.
+func (t *Table) startStartupTimers(f *life) {
 	p := f.Program
-	if f.lived = p.MinUptime <= 0; !f.lived {
-		f.uptime = f.once(p.MinUptime, func() { f.lived = true; t.confirm(f) })
+	f.minUptimePassed = p.MinUptime <= 0
+	if !f.minUptimePassed {
+		f.minUptimeTimer = f.newGuardedTimer(p.MinUptime, func() { f.minUptimePassed = true; t.reportUpIfReady(f) })
 	}
-	if f.ready = p.Probe == nil; !f.ready {
+	f.ready = p.Probe == nil
+	if !f.ready {
 		limit := cmp.Or(p.Probe.StartTimeout, runner.DefaultStartTimeout)
-		f.after(limit, func() {
+		f.setTimeout(limit, func() {
 			f.failure = fmt.Sprintf("not ready within %s: it has not called Ready", limit)
-			t.tellToStop(f, errors.New(f.failure))
+			t.cancelRun(f, errors.New(f.failure))
 		})
 	}
-	t.confirm(f)
+	t.reportUpIfReady(f)
 }
 
-// confirm reports that a run is up, if it is. Call it with mu held.
-func (t *Table) confirm(f *life) {
-	if !f.lived || !f.ready || f.up || f.toldToStop() {
+// reportUpIfReady emits Up once the run is ready and min_uptime has passed. Call it with mu held.
+func (t *Table) reportUpIfReady(f *life) {
+	if !f.minUptimePassed || !f.ready || f.up || f.isCanceled() {
 		return
 	}
-	f.disarm()
+	f.clearTimeout()
 	f.up = true
-	t.emit(f, agent.Event{Kind: runner.Up})
-	t.watch(f)
+	t.emitEvent(f, agent.Event{Kind: runner.Up})
+	t.startHeartbeatMonitor(f)
 }
 
-// toldToStop is true if it was told to stop, for any reason.
-func (f *life) toldToStop() bool { return f.stopping || f.failure != "" || !f.unhealthy.IsHealthy() }
+// isCanceled reports whether the run has been asked to stop, for any reason.
+func (f *life) isCanceled() bool { return f.stopping || f.failure != "" || !f.unhealthy.IsHealthy() }
 
-func (t *Table) sayReady(f *life) {
+func (t *Table) handleReady(f *life) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if f.ready = true; t.lives[f.key] == f {
-		t.confirm(f)
+	f.ready = true
+	if t.lives[f.key] == f {
+		t.reportUpIfReady(f)
 	}
 }
 
-func (t *Table) sayBeat(f *life) {
+func (t *Table) handleHeartbeat(f *life) {
 	t.mu.Lock()
-	beat := f.beat
+	beat := f.heartbeat
 	t.mu.Unlock()
 	if beat != nil {
 		beat.Beat()
 	}
 }
 
-// watch starts to check the heartbeat of a run, if it must send one. The first is due from now.
-// Call it with mu held.
-func (t *Table) watch(f *life) {
+// startHeartbeatMonitor starts checking the heartbeat of a run, if it must send one. The first interval
+// begins now. Call it with mu held.
+func (t *Table) startHeartbeatMonitor(f *life) {
 	live := f.Program.Liveness
 	if live == nil || live.Heartbeat <= 0 {
 		return
@@ -166,93 +172,93 @@ func (t *Table) watch(f *life) {
 	if s, err := health.ParseSeverity(string(live.Severity)); err == nil {
 		severity = s
 	}
-	f.beat = health.NewHeartbeat(live.Heartbeat)
-	f.beat.Beat()
+	f.heartbeat = health.NewHeartbeat(live.Heartbeat)
+	f.heartbeat.Beat()
 	m, err := health.NewMonitor(health.Config{
-		Check: f.beat, Interval: max(time.Millisecond, live.Heartbeat/8), FailureThreshold: 1,
+		Check: f.heartbeat, Interval: max(time.Millisecond, live.Heartbeat/8), FailureThreshold: 1,
 		Severity: severity,
-		OnChange: func(found health.HealthStatus) { t.onHealth(f, found) },
+		OnChange: func(found health.HealthStatus) { t.onHealthChange(f, found) },
 	})
 	if err != nil {
 		t.log.Error("cannot watch a function", "path", f.Path, "err", err)
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	f.unwatch = cancel
+	f.stopMonitor = cancel
 	t.calls.Go(func() { _ = m.Run(ctx) })
 }
 
-// onHealth stops an unhealthy run, unless that is only a warning.
-func (t *Table) onHealth(f *life, found health.HealthStatus) {
+// onHealthChange records a health status. It cancels an unhealthy run, unless the severity is only a
+// warning.
+func (t *Table) onHealthChange(f *life, status health.HealthStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.lives[f.key] != f || f.toldToStop() {
+	if t.lives[f.key] != f || f.isCanceled() {
 		return
 	}
-	f.found = found
+	f.lastHealth = status
 	switch {
-	case found.Kind != health.KindUnhealthy:
-		t.log.Info("the health of a child has changed", "path", f.Path, "health", found)
-	case found.Severity == health.Warning:
-		t.log.Warn("child is unhealthy", "path", f.Path, "health", found)
+	case status.Kind != health.KindUnhealthy:
+		t.log.Info("the health of a child has changed", "path", f.Path, "health", status)
+	case status.Severity == health.Warning:
+		t.log.Warn("child is unhealthy", "path", f.Path, "health", status)
 	default:
-		t.log.Warn("child is unhealthy: stopping it", "path", f.Path, "health", found)
-		f.unhealthy = found
-		t.tellToStop(f, errors.New(found.Reason))
+		t.log.Warn("child is unhealthy: stopping it", "path", f.Path, "health", status)
+		f.unhealthy = status
+		t.cancelRun(f, errors.New(status.Reason))
 	}
 }
 
-// stop ends a run on request. Call it with mu held.
-func (t *Table) stop(f *life, reason string) {
+// stopRun stops a run on request. Call it with mu held.
+func (t *Table) stopRun(f *life, reason string) {
 	if f.stopping {
 		return
 	}
 	f.stopping = true
-	if !f.begun {
-		t.fail(f, "stopped before it was started")
+	if !f.started {
+		t.failUnstartedRun(f, "stopped before it was started")
 		return
 	}
-	t.tellToStop(f, errors.New(reason))
+	t.cancelRun(f, errors.New(reason))
 }
 
-// tellToStop cancels the context of a run. If that was done before, its grace continues. Call
-// it with mu held.
-func (t *Table) tellToStop(f *life, cause error) {
+// cancelRun cancels the context of a run and starts its grace period. Call it with mu held.
+func (t *Table) cancelRun(f *life, cause error) {
 	if f.cancel == nil {
 		return
 	}
 	f.cancel(cause)
 	f.cancel = func(error) {}
-	f.told = time.Now()
-	f.after(f.grace, func() { t.logStuck(f) })
+	f.canceledAt = time.Now()
+	f.setTimeout(f.grace, func() { t.logStuck(f) })
 }
 
-// logStuck reports a function that does not return, again and again. The run must not count as
-// ended, since another could then start elsewhere. Call it with mu held.
+// logStuck logs that a function has not returned, and repeats that every stuckInterval. The run must not
+// count as ended, since the next run could then start elsewhere. Call it with mu held.
 func (t *Table) logStuck(f *life) {
 	f.stuck = true
 	t.log.Error("a function is stuck: it was told to end and does not return; waiting for it",
-		"path", f.Path, "func", f.Program.Func, "epoch", f.Epoch, "for", time.Since(f.told).Round(time.Millisecond))
-	f.after(stuckInterval, func() { t.logStuck(f) })
+		"path", f.Path, "func", f.Program.Func, "epoch", f.Epoch, "for", time.Since(f.canceledAt).Round(time.Millisecond))
+	f.setTimeout(stuckInterval, func() { t.logStuck(f) })
 }
 
-// state returns the health of a run, for people. Call it with mu held.
-func (f *life) state() health.HealthStatus {
+// healthStatus returns the health of a run, for display. Call it with Table.mu held.
+func (f *life) healthStatus() health.HealthStatus {
 	if f.stuck {
 		return health.Unhealthy(fmt.Sprintf("it is stuck: it was told to end %s ago, has a grace of %s, and does not return; "+
-			"nothing can end a function from outside, so its child waits for it", time.Since(f.told).Round(time.Second), f.grace), health.Critical)
+			"nothing can end a function from outside, so its child waits for it", time.Since(f.canceledAt).Round(time.Second), f.grace), health.Critical)
 	}
-	return f.found
+	return f.lastHealth
 }
 
-// fail ends a run that was never started. Call it with mu held.
-func (t *Table) fail(f *life, why string) {
-	t.finish(f, agent.Event{Kind: runner.Failed, Err: why})
+// failUnstartedRun reports a run that was never started as Failed. Call it with mu held.
+func (t *Table) failUnstartedRun(f *life, why string) {
+	t.finishRun(f, agent.Event{Kind: runner.Failed, Err: why})
 }
 
-// returned handles the end of a run. It must not call methods of the function's error with mu
-// held, since that is foreign code.
-func (t *Table) returned(f *life, how supervisor.End, obeyed bool) {
+// handleReturn reports the end of a run whose function has returned. It must not call methods of the
+// function's error with mu held, since those are the program's code.
+func (t *Table) handleReturn(f *life, how supervisor.End, isContextErr bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f.cancel(nil)
@@ -261,7 +267,7 @@ func (t *Table) returned(f *life, how supervisor.End, obeyed bool) {
 	switch {
 	case f.failure != "":
 		e = agent.Event{Kind: runner.Failed, Err: f.failure}
-	case f.stopping && obeyed:
+	case f.stopping && isContextErr:
 		e.Code, e.Err = 0, "returned when told to"
 	case end.Type == tree.EventCrashed:
 		e.Kind = runner.Failed
@@ -272,34 +278,34 @@ func (t *Table) returned(f *life, how supervisor.End, obeyed bool) {
 			e.Err += " at " + place
 		}
 	}
-	t.finish(f, e)
+	t.finishRun(f, e)
 }
 
-// finish reports the end of a run and removes it. Call it with mu held.
-func (t *Table) finish(f *life, e agent.Event) {
-	f.disarm()
-	if f.uptime != nil {
-		f.uptime.Stop()
+// finishRun reports the end of a run and removes it from the table. Call it with mu held.
+func (t *Table) finishRun(f *life, e agent.Event) {
+	f.clearTimeout()
+	if f.minUptimeTimer != nil {
+		f.minUptimeTimer.Stop()
 	}
-	if f.unwatch != nil {
-		f.unwatch()
+	if f.stopMonitor != nil {
+		f.stopMonitor()
 	}
 	delete(t.lives, f.key)
 	e.Requested, e.BeforeUp = f.stopping, !f.up
 	if !f.unhealthy.IsHealthy() {
 		e.Kind, e.Requested, e.Unwell = runner.Exited, false, f.unhealthy
 	}
-	t.emit(f, e)
+	t.emitEvent(f, e)
 	if t.closed && len(t.lives) == 0 {
 		close(t.idle)
 	}
 }
 
-// emit sends an event with the fields that all events of a run have. mu must be held, so that
-// the events are in order.
-func (t *Table) emit(f *life, e agent.Event) {
+// emitEvent fills in the fields that all events of a run have, and sends the event. Call it with mu
+// held, so that the events stay in order.
+func (t *Table) emitEvent(f *life, e agent.Event) {
 	e.Key, e.At = f.key, time.Now()
-	if f.begun {
+	if f.started {
 		e.PID = t.pid
 	}
 	t.events.Put(e)

@@ -25,11 +25,11 @@ const (
 	registerWait = 10 * time.Second
 	// stuckInterval is how often a function that does not return is reported.
 	stuckInterval = 10 * time.Second
-	// maxWait limits how long Run waits for functions to return.
-	maxWait = 5 * time.Second
+	// shutdownTimeout limits how long Run waits for functions to return.
+	shutdownTimeout = 5 * time.Second
 )
 
-// ErrClosed: the table is ending, so it starts nothing more.
+// ErrClosed means that the table is shutting down and starts no more functions.
 var ErrClosed = errors.New("the node stops")
 
 // Config is the configuration of a Table.
@@ -38,13 +38,13 @@ type Config struct {
 	Node string
 	// Functions are the functions of the program. Required.
 	Functions *function.Registry
-	// Fatal must end the process: an exclusive function is still running after the lease of its
-	// node has expired. Required.
+	// Fatal is called when an exclusive function is still running after the lease of its node has
+	// expired. It must exit the process. Required.
 	Fatal func(error)
-	// Clock returns the time since the machine booted, including suspension. Nil =
+	// Clock returns the time since the machine booted, including time spent suspended. The default is
 	// CLOCK_BOOTTIME.
 	Clock func() time.Duration
-	// Logger; nil = discard.
+	// Logger receives the log. If it is nil, the log is discarded.
 	Logger *slog.Logger
 }
 
@@ -67,12 +67,12 @@ type Table struct {
 	pid    int
 	calls  sync.WaitGroup // functions and their health checks
 
-	mu     sync.Mutex
-	lives  map[string]*life // by key, all that have not ended
-	until  time.Duration    // from Hold
-	fence  *time.Timer      // fires at that time; nil before the first Hold
-	closed bool
-	idle   chan struct{} // closed when closed and lives is empty
+	mu            sync.Mutex
+	lives         map[string]*life // the runs that have not ended, by key
+	leaseDeadline time.Duration    // the deadline from the last Hold
+	leaseTimer    *time.Timer      // fires at leaseDeadline; nil before the first Hold
+	closed        bool
+	idle          chan struct{} // closed once the table is closed and lives is empty
 }
 
 // New returns an empty table.
@@ -90,12 +90,12 @@ func New(c Config) (*Table, error) {
 		cfg: c, log: c.Logger, events: runner.NewEvents(), pid: os.Getpid(),
 		lives: make(map[string]*life), idle: make(chan struct{}),
 	}
-	c.Functions.Notify(t.registered)
+	c.Functions.Notify(t.startWaitingRuns)
 	return t, nil
 }
 
-// Run passes on events until ctx ends. Then it tells all functions to end and waits for them,
-// for at most five seconds. An error says which have not returned by then.
+// Run delivers events until ctx is canceled. Then it cancels all functions and waits for them for at
+// most five seconds. If some have not returned by then, the error names them.
 func (t *Table) Run(ctx context.Context) error {
 	stop := make(chan struct{})
 	t.calls.Go(func() { t.events.Run(stop) })
@@ -103,13 +103,13 @@ func (t *Table) Run(ctx context.Context) error {
 	t.mu.Lock()
 	t.closed = true
 	for _, key := range slices.Sorted(maps.Keys(t.lives)) {
-		t.stop(t.lives[key], "the node stops")
+		t.stopRun(t.lives[key], "the node stops")
 	}
 	if len(t.lives) == 0 {
 		close(t.idle)
 	}
 	t.mu.Unlock()
-	late := time.NewTimer(maxWait)
+	late := time.NewTimer(shutdownTimeout)
 	defer late.Stop()
 	select {
 	case <-t.idle:
@@ -122,10 +122,11 @@ func (t *Table) Run(ctx context.Context) error {
 	}
 }
 
-// ErrStuck: functions have not returned although their contexts have ended.
+// ErrStuck means that functions have not returned although their contexts were canceled.
 var ErrStuck = errors.New("functions have not returned")
 
-// Idle returns a channel that is closed when Run has ended and no function runs any more.
+// Idle returns a channel that is closed once the context of Run is canceled and all functions have
+// returned.
 func (t *Table) Idle() <-chan struct{} { return t.idle }
 
 // Running returns the paths whose functions have not returned yet, sorted.
@@ -156,25 +157,25 @@ func (t *Table) Start(l agent.Launch) error {
 	f := &life{Launch: l, table: t, key: key, grace: cmp.Or(l.Program.Grace, tree.DefaultGrace)}
 	t.lives[key] = f
 	if run := t.cfg.Functions.Lookup(l.Program.Func); run != nil {
-		t.begin(f, run)
+		t.startRun(f, run)
 		return nil
 	}
 	t.log.Warn("waiting for a function to be registered", "path", l.Path, "func", l.Program.Func, "for", registerWait)
-	f.after(registerWait, func() {
-		t.finish(f, agent.Event{Kind: runner.Failed, Unfit: true,
+	f.setTimeout(registerWait, func() {
+		t.finishRun(f, agent.Event{Kind: runner.Failed, Unfit: true,
 			Err: fmt.Sprintf("this program has not registered %s, though it did before", l.Program.Func)})
 	})
 	return nil
 }
 
-// registered starts the runs that have waited for a function.
-func (t *Table) registered(name string) {
+// startWaitingRuns starts the runs that were waiting for the named function to be registered.
+func (t *Table) startWaitingRuns(name string) {
 	run := t.cfg.Functions.Lookup(name)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, key := range slices.Sorted(maps.Keys(t.lives)) {
-		if f := t.lives[key]; !f.begun && f.Program.Func == name {
-			t.begin(f, run)
+		if f := t.lives[key]; !f.started && f.Program.Func == name {
+			t.startRun(f, run)
 		}
 	}
 }
@@ -184,7 +185,7 @@ func (t *Table) Stop(ref tree.Ref, reason string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if f := t.lives[agent.Key(ref)]; f != nil {
-		t.stop(f, reason)
+		t.stopRun(f, reason)
 	}
 }
 
@@ -197,8 +198,8 @@ func (t *Table) SetStop(ref tree.Ref, p *tree.Program) {
 	}
 }
 
-// Settle implements agent.Processes. There is nothing to do: table and agent end together, so
-// no exit is reported twice.
+// Settle implements agent.Processes. It does nothing, because the table never outlives the agent, so no
+// exit is reported twice.
 func (t *Table) Settle(tree.Ref) {}
 
 // Live implements agent.Processes.
@@ -213,18 +214,18 @@ func (t *Table) Live() []link.Life {
 	return lives
 }
 
-// Processes describes all runs that have started, sorted by key. The pid is the program's.
+// Processes describes all runs that have started, sorted by key. Each has the pid of this program.
 func (t *Table) Processes() []runner.Process {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	list := make([]runner.Process, 0, len(t.lives))
 	for _, key := range slices.Sorted(maps.Keys(t.lives)) {
 		f := t.lives[key]
-		if !f.begun {
+		if !f.started {
 			continue
 		}
-		one := runner.Process{Key: key, Name: f.Path, PID: t.pid, Up: f.up, Stopping: f.toldToStop()}
-		if state := f.state(); f.beat != nil || !state.IsHealthy() {
+		one := runner.Process{Key: key, Name: f.Path, PID: t.pid, Up: f.up, Stopping: f.isCanceled()}
+		if state := f.healthStatus(); f.heartbeat != nil || !state.IsHealthy() {
 			one.Health, one.Severity, one.Reason = state.Kind.String(), string(state.Severity), state.Reason
 		}
 		list = append(list, one)
@@ -235,33 +236,32 @@ func (t *Table) Processes() []runner.Process {
 // Events implements agent.Processes.
 func (t *Table) Events() <-chan agent.Event { return t.events.C() }
 
-// Hold implements agent.Processes. If an exclusive function has not returned by then, Fatal is
+// Hold implements agent.Processes. If an exclusive function has not returned by the time until, Fatal is
 // called.
 func (t *Table) Hold(until time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.until = until
-	if left := until - t.cfg.Clock(); t.fence == nil {
-		t.fence = time.AfterFunc(left, t.enforce)
+	t.leaseDeadline = until
+	if left := until - t.cfg.Clock(); t.leaseTimer == nil {
+		t.leaseTimer = time.AfterFunc(left, t.enforceLease)
 	} else {
-		t.fence.Reset(left)
+		t.leaseTimer.Reset(left)
 	}
 }
 
-// enforce ends the program if an exclusive function is still running after the lease has
-// expired.
-func (t *Table) enforce() {
+// enforceLease calls Fatal if an exclusive function is still running after the lease has expired.
+func (t *Table) enforceLease() {
 	t.mu.Lock()
-	if left := t.until - t.cfg.Clock(); left > 0 {
-		t.fence.Reset(left) // a later Hold came
+	if left := t.leaseDeadline - t.cfg.Clock(); left > 0 {
+		t.leaseTimer.Reset(left) // Hold has extended the lease meanwhile
 		t.mu.Unlock()
 		return
 	}
 	var late []string
 	for _, f := range t.lives {
-		if f.Exclusive && f.begun && !f.overdue {
+		if f.Exclusive && f.started && !f.overdue {
 			f.overdue = true
-			f.cancel(errLease)
+			f.cancel(errLeaseExpired)
 			late = append(late, f.Path)
 		}
 	}
@@ -272,7 +272,7 @@ func (t *Table) enforce() {
 	}
 }
 
-var errLease = errors.New("the lease of this node has expired")
+var errLeaseExpired = errors.New("the lease of this node has expired")
 
-// held is true if exclusive functions may start. Call it with mu held.
-func (t *Table) held() bool { return t.fence != nil && t.cfg.Clock() < t.until }
+// hasValidLease reports whether exclusive functions may start. Call it with mu held.
+func (t *Table) hasValidLease() bool { return t.leaseTimer != nil && t.cfg.Clock() < t.leaseDeadline }
