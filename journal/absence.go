@@ -2,17 +2,19 @@ package journal
 
 import "strings"
 
-// absences are how errors end that say no more than that the other side has gone, or is not there yet.
-var absences = []string{
+// absenceSuffixes are the endings of error messages which only mean that the peer has gone or is not
+// there yet.
+var absenceSuffixes = []string{
 	"EOF", "use of closed network connection", "connection refused", "connection reset by peer", "broken pipe", "i/o timeout",
 	"no route to host", "network is unreachable", "transport shutdown", "operation was canceled", "context canceled", "is not served there", "in the handshake: is this a selfware port?",
 }
 
-// IsAbsence tells whether an error only says that the other side of a connection has gone, or is not there
-// yet. That is normal when nodes start and stop. What it means for the cluster is logged elsewhere.
+// IsAbsence reports whether an error message only means that the peer of a connection has gone or is not
+// there yet. That is normal while nodes start and stop. The consequences for the cluster are logged
+// elsewhere.
 func IsAbsence(err string) bool {
 	err = strings.TrimRight(err, ")")
-	for _, end := range absences {
+	for _, end := range absenceSuffixes {
 		if strings.HasSuffix(err, end) {
 			return true
 		}

@@ -13,37 +13,39 @@ import (
 	"unicode"
 )
 
-// Env is the variable in which systemd names the journal. A process that gets the stderr of this one
-// must get it too.
+// Env is the environment variable in which systemd identifies the journal. A process that inherits this
+// process's stderr must inherit the variable too.
 const Env = "JOURNAL_STREAM"
 
-// maxLine is the longest line that is written as one, in bytes. The journal itself cuts after 48 KiB,
-// and what follows would have no priority.
-const maxLine = 40 << 10
+// maxLineBytes is the length above which a line is split. The journal itself splits lines after 48 KiB,
+// and the remainder would have no priority.
+const maxLineBytes = 40 << 10
 
-// Connected tells whether stderr is the journal.
+// Connected reports whether stderr is the journal.
 func Connected() bool { return isJournal(syscall.Stderr, os.Getenv(Env)) }
 
-func isJournal(fd int, name string) bool {
+func isJournal(fd int, journalStream string) bool {
 	var s syscall.Stat_t
-	return name != "" && syscall.Fstat(fd, &s) == nil && name == fmt.Sprintf("%d:%d", s.Dev, s.Ino)
+	return journalStream != "" && syscall.Fstat(fd, &s) == nil && journalStream == fmt.Sprintf("%d:%d", s.Dev, s.Ino)
 }
 
 // NewHandler returns the handler for the log of a node on stderr.
 func NewHandler(level slog.Leveler) slog.Handler {
 	o := &slog.HandlerOptions{Level: level}
 	if Connected() {
-		return newHandler(os.Stderr, o)
+		return newJournalHandler(os.Stderr, o)
 	}
-	return formatter(stderr(), o)
+	return newTextOrJSONHandler(stderrWithTail(), o)
 }
 
-// Text returns a text for stderr that is not from a log.
+// Text formats a text that does not come from a logger, so that it can be written to stderr between log
+// lines.
 func Text(level slog.Level, text string) string {
-	if text = formatted(level, text); !Connected() {
+	text = formatAsJSONIfEnabled(level, text)
+	if !Connected() {
 		return text
 	}
-	return mark(level, strings.Map(func(r rune) rune {
+	return prefixWithPriority(level, strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) && r != '\n' && r != '\t' {
 			return '?'
 		}
@@ -51,19 +53,19 @@ func Text(level slog.Level, text string) string {
 	}, text))
 }
 
-// handler writes for the journal.
-type handler struct {
+// journalHandler is a slog.Handler that writes lines with a priority and without a timestamp.
+type journalHandler struct {
 	slog.Handler
-	out *output
+	out *priorityWriter
 }
 
-func newHandler(w io.Writer, o *slog.HandlerOptions) slog.Handler {
-	out := &output{w: w}
-	return &handler{Handler: formatter(out, o), out: out}
+func newJournalHandler(w io.Writer, o *slog.HandlerOptions) slog.Handler {
+	out := &priorityWriter{w: w}
+	return &journalHandler{Handler: newTextOrJSONHandler(out, o), out: out}
 }
 
 // Handle implements slog.Handler.
-func (h *handler) Handle(ctx context.Context, r slog.Record) error {
+func (h *journalHandler) Handle(ctx context.Context, r slog.Record) error {
 	h.out.mu.Lock()
 	defer h.out.mu.Unlock()
 	h.out.level = r.Level
@@ -72,42 +74,42 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 }
 
 // WithAttrs implements slog.Handler.
-func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &handler{Handler: h.Handler.WithAttrs(attrs), out: h.out}
+func (h *journalHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &journalHandler{Handler: h.Handler.WithAttrs(attrs), out: h.out}
 }
 
 // WithGroup implements slog.Handler.
-func (h *handler) WithGroup(name string) slog.Handler {
-	return &handler{Handler: h.Handler.WithGroup(name), out: h.out}
+func (h *journalHandler) WithGroup(name string) slog.Handler {
+	return &journalHandler{Handler: h.Handler.WithGroup(name), out: h.out}
 }
 
-// output marks what a formatter writes: one line for each record.
-type output struct {
+// priorityWriter puts the priority in front of each record that a slog handler writes.
+type priorityWriter struct {
 	w     io.Writer
 	mu    sync.Mutex
 	level slog.Level // of the record that is being written
 }
 
-func (o *output) Write(line []byte) (int, error) {
-	_, err := io.WriteString(o.w, mark(o.level, string(line)))
+func (o *priorityWriter) Write(line []byte) (int, error) {
+	_, err := io.WriteString(o.w, prefixWithPriority(o.level, string(line)))
 	return len(line), err
 }
 
-// mark puts the priority before each line of a text.
-func mark(level slog.Level, text string) string {
+// prefixWithPriority puts the priority before each line of a text, and splits lines that are longer than
+// maxLineBytes.
+func prefixWithPriority(level slog.Level, text string) string {
 	var b strings.Builder
 	for line := range strings.Lines(text) {
-		for len(line) > maxLine {
-			fmt.Fprintf(&b, "<%d>%s\n", priority(level), line[:maxLine])
-			line = line[maxLine:]
+		for len(line) > maxLineBytes {
+			fmt.Fprintf(&b, "<%d>%s\n", syslogPriority(level), line[:maxLineBytes])
+			line = line[maxLineBytes:]
 		}
-		fmt.Fprintf(&b, "<%d>%s", priority(level), line)
+		fmt.Fprintf(&b, "<%d>%s", syslogPriority(level), line)
 	}
 	return b.String()
 }
 
-// priority returns what syslog calls a level.
-func priority(l slog.Level) int {
+func syslogPriority(l slog.Level) int {
 	switch {
 	case l >= slog.LevelError:
 		return 3

@@ -15,7 +15,7 @@ import (
 // TestLines: each line has its priority, and no time. What values contain changes nothing.
 func TestLines(t *testing.T) {
 	var out bytes.Buffer
-	log := slog.New(newHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	log := slog.New(newJournalHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	part := log.With("part", "raft")
 	log.Debug("a")
 	log.Info("b", "why", "two\n<3>lines\x1b[31m\x00")
@@ -36,8 +36,8 @@ func TestLines(t *testing.T) {
 // TestTextOfManyLines: a text that is not from a log has its priority in each line, and in each part of a
 // long one.
 func TestTextOfManyLines(t *testing.T) {
-	got := mark(slog.LevelError, "a\n\n"+strings.Repeat("x", maxLine+1)+"\nend")
-	if want := "<3>a\n<3>\n<3>" + strings.Repeat("x", maxLine) + "\n<3>x\n<3>end"; got != want {
+	got := prefixWithPriority(slog.LevelError, "a\n\n"+strings.Repeat("x", maxLineBytes+1)+"\nend")
+	if want := "<3>a\n<3>\n<3>" + strings.Repeat("x", maxLineBytes) + "\n<3>x\n<3>end"; got != want {
 		t.Errorf("got %d bytes, %.20q", len(got), got)
 	}
 }
@@ -77,7 +77,7 @@ func TestTextElsewhere(t *testing.T) {
 	if got := Text(slog.LevelError, "a\x1b\nb"); got != "a\x1b\nb" {
 		t.Errorf("got %q", got)
 	}
-	if _, marked := NewHandler(slog.LevelInfo).(*handler); marked {
+	if _, marked := NewHandler(slog.LevelInfo).(*journalHandler); marked {
 		t.Error("the log on stderr has priorities", os.Getenv(Env))
 	}
 }

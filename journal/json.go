@@ -9,26 +9,27 @@ import (
 	"strings"
 )
 
-// FormatEnv is the variable that makes each line of the log an object of JSON, if it is "json". Unlike a flag,
-// it reaches all processes of a node, and does not bother an older version after a downgrade.
+// FormatEnv is the environment variable that selects the log format. If it is "json", each line is a
+// JSON object. Unlike a flag, a variable reaches all processes of a node, and an older version ignores
+// it after a downgrade.
 const FormatEnv = "SELFWARE_LOG_FORMAT"
 
 func wantsJSON() bool { return os.Getenv(FormatEnv) == "json" }
 
-// formatter returns the handler for the chosen format.
-func formatter(w io.Writer, o *slog.HandlerOptions) slog.Handler {
+// newTextOrJSONHandler returns a handler for the format that FormatEnv selects.
+func newTextOrJSONHandler(w io.Writer, o *slog.HandlerOptions) slog.Handler {
 	if !wantsJSON() {
 		return slog.NewTextHandler(w, o)
 	}
-	return uniqueKeys{slog.NewJSONHandler(w, &slog.HandlerOptions{Level: o.Level, ReplaceAttr: asInText})}
+	return uniqueKeysHandler{slog.NewJSONHandler(w, &slog.HandlerOptions{Level: o.Level, ReplaceAttr: replaceStringer})}
 }
 
-// uniqueKeys renames what a line says under a key that every line has, such as the node that it is about.
-// Readers of JSON would keep only one of the two.
-type uniqueKeys struct{ slog.Handler }
+// uniqueKeysHandler adds the prefix "about_" to attributes that collide with a key that every line has,
+// such as "node". JSON parsers would otherwise keep only one of the two values.
+type uniqueKeysHandler struct{ slog.Handler }
 
 // Handle implements slog.Handler.
-func (h uniqueKeys) Handle(ctx context.Context, r slog.Record) error {
+func (h uniqueKeysHandler) Handle(ctx context.Context, r slog.Record) error {
 	renamed := slog.NewRecord(r.Time, r.Level, r.Message, r.PC)
 	for a := range r.Attrs {
 		switch a.Key {
@@ -41,24 +42,26 @@ func (h uniqueKeys) Handle(ctx context.Context, r slog.Record) error {
 }
 
 // WithAttrs implements slog.Handler.
-func (h uniqueKeys) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return uniqueKeys{h.Handler.WithAttrs(attrs)}
+func (h uniqueKeysHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return uniqueKeysHandler{h.Handler.WithAttrs(attrs)}
 }
 
-// asInText keeps durations, epochs and the like from becoming bare numbers.
-func asInText(_ []string, a slog.Attr) slog.Attr {
+// replaceStringer logs a fmt.Stringer as its text, so that durations, epochs and the like do not become
+// bare numbers.
+func replaceStringer(_ []string, a slog.Attr) slog.Attr {
 	if _, is := a.Value.Any().(fmt.Stringer); is && a.Value.Kind() != slog.KindTime {
 		return slog.String(a.Key, a.Value.String())
 	}
 	return a
 }
 
-// formatted returns a text that is not from a log in the chosen format.
-func formatted(level slog.Level, text string) string {
+// formatAsJSONIfEnabled wraps a text that does not come from a logger in a JSON log line, if FormatEnv
+// selects JSON.
+func formatAsJSONIfEnabled(level slog.Level, text string) string {
 	if !wantsJSON() {
 		return text
 	}
 	var line strings.Builder
-	slog.NewLogLogger(formatter(&line, &slog.HandlerOptions{Level: level}), level).Print(text)
+	slog.NewLogLogger(newTextOrJSONHandler(&line, &slog.HandlerOptions{Level: level}), level).Print(text)
 	return line.String()
 }

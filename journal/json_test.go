@@ -11,7 +11,7 @@ import (
 func TestJSON(t *testing.T) {
 	t.Setenv(FormatEnv, "json")
 	var out strings.Builder
-	slog.New(newHandler(&out, &slog.HandlerOptions{})).With("node", "n1").Warn("late", "node", "n2", "index", 7, "after", time.Second, "why", errors.New("a\nb"))
+	slog.New(newJournalHandler(&out, &slog.HandlerOptions{})).With("node", "n1").Warn("late", "node", "n2", "index", 7, "after", time.Second, "why", errors.New("a\nb"))
 	if want := `<4>{"level":"WARN","msg":"late","node":"n1","about_node":"n2","index":7,"after":"1s","why":"a\nb"}` + "\n"; out.String() != want {
 		t.Error(out.String())
 	}

@@ -10,36 +10,39 @@ import (
 	"sync"
 )
 
-// The end of a log has so many lines and bytes at most.
+// The maximum size of the tail of a log.
 const (
 	tailLines = 10_000
 	tailBytes = 2 << 20
 )
 
-// recent has the end of a log that cannot be read back, as in a pipe or on a terminal.
-var recent ring
+// recentOutput holds the tail of the log if stderr cannot be read back, as with a pipe or a terminal.
+var recentOutput tailBuffer
 
-// ring keeps what was written last: between three quarters of tailBytes and all of it.
-type ring struct {
+// tailBuffer keeps the most recent output. When it exceeds tailBytes, it drops old lines until at most
+// three quarters of tailBytes remain.
+type tailBuffer struct {
 	mu   sync.Mutex
 	text []byte
 }
 
-func (r *ring) Write(line []byte) (int, error) {
+func (r *tailBuffer) Write(line []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.text = append(r.text, line...); len(r.text) > tailBytes {
+	r.text = append(r.text, line...)
+	if len(r.text) > tailBytes {
 		r.text = append(r.text[:0], lastLines(r.text, tailBytes/4*3)...)
 	}
 	return len(line), nil
 }
 
-// stderr is where a log goes that is not for the journal.
-func stderr() io.Writer {
+// stderrWithTail returns the writer for a log that does not go to the journal. Unless stderr is a
+// regular file, the writer also copies the log to recentOutput.
+func stderrWithTail() io.Writer {
 	if _, isFile := stderrSize(); isFile {
 		return os.Stderr
 	}
-	return io.MultiWriter(&recent, os.Stderr)
+	return io.MultiWriter(&recentOutput, os.Stderr)
 }
 
 func stderrSize() (size int64, isFile bool) {
@@ -50,16 +53,17 @@ func stderrSize() (size int64, isFile bool) {
 	return st.Size(), st.Mode().IsRegular()
 }
 
-// Tail returns the end of this process's log, wherever that goes. unit is as for OfUnit.
+// Tail returns the last lines of this process's log, wherever the log goes. If it goes to the journal,
+// unit is passed to OfUnit.
 func Tail(ctx context.Context, unit string) (string, error) {
 	if Connected() {
 		return OfUnit(ctx, unit)
 	}
 	size, isFile := stderrSize()
 	if !isFile {
-		recent.mu.Lock()
-		defer recent.mu.Unlock()
-		return string(lastLines(recent.text, tailBytes)), nil
+		recentOutput.mu.Lock()
+		defer recentOutput.mu.Unlock()
+		return string(lastLines(recentOutput.text, tailBytes)), nil
 	}
 	f, err := os.Open("/proc/self/fd/2")
 	if err != nil {
@@ -70,14 +74,14 @@ func Tail(ctx context.Context, unit string) (string, error) {
 	return string(lastLines(text, tailBytes)), err
 }
 
-// OfUnit returns the end of what the node of a unit has written to the journal, without what its children
-// have. If unit is empty, it is that of all nodes on this machine.
+// OfUnit returns the last lines that the node of a systemd unit has written to the journal, without the
+// output of its children. If unit is empty, it returns the lines of all nodes on this machine.
 func OfUnit(ctx context.Context, unit string) (string, error) {
 	args := []string{"-q", "-n", fmt.Sprint(tailLines), "-o", "short-iso-precise", "SYSLOG_IDENTIFIER=selfware-node"}
 	if unit != "" {
 		args = append(args, "_SYSTEMD_UNIT="+unit)
 	}
-	var out ring
+	var out tailBuffer
 	cmd := exec.CommandContext(ctx, "journalctl", args...)
 	cmd.Stdout = &out
 	if err := cmd.Run(); err != nil {
@@ -86,10 +90,11 @@ func OfUnit(ctx context.Context, unit string) (string, error) {
 	return string(out.text), nil
 }
 
-// lastLines cuts whole lines off the beginning of a text until it is short enough.
-func lastLines(text []byte, most int) []byte {
+// lastLines drops whole lines from the beginning of text until at most tailLines lines and maxBytes
+// bytes remain.
+func lastLines(text []byte, maxBytes int) []byte {
 	newline := []byte{'\n'}
-	for lines := bytes.Count(text, newline); lines > tailLines || len(text) > most; lines-- {
+	for lines := bytes.Count(text, newline); lines > tailLines || len(text) > maxBytes; lines-- {
 		_, text, _ = bytes.Cut(text, newline)
 	}
 	return text

@@ -8,7 +8,7 @@ import (
 
 func TestTailIsLimited(t *testing.T) {
 	for width, least := range map[int]int{100: tailLines, 1000: 1500} {
-		var r ring
+		var r tailBuffer
 		for i := range 30_000 {
 			fmt.Fprintf(&r, "line %*d\n", width, i)
 		}
