@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// buckets have their labels as OpenMetrics wants them, so that a series is the same in both formats.
+// buckets are the upper bounds of every histogram. Their labels use the spelling that OpenMetrics
+// requires, so that a series is the same in both formats.
 var buckets = [...]struct {
 	le    float64
 	label string
@@ -15,13 +16,13 @@ var buckets = [...]struct {
 	{0.1, "0.1"}, {0.25, "0.25"}, {1, "1.0"}, {2.5, "2.5"}, {10, "10.0"}, {math.Inf(1), "+Inf"},
 }
 
-// Histogram counts durations. The zero value is ready, and safe for concurrent use.
+// Histogram counts durations. The zero value is ready to use, and it is safe for concurrent use.
 type Histogram struct {
 	counts [len(buckets)]atomic.Uint64
 	sum    atomic.Int64
 }
 
-// Observe counts a duration. It never waits.
+// Observe counts a duration. It never blocks.
 func (h *Histogram) Observe(d time.Duration) {
 	i := 0
 	for d.Seconds() > buckets[i].le {
@@ -36,8 +37,8 @@ func (w *Writer) Histogram(f *Family, h *Histogram, labels ...string) {
 	var count float64
 	for i, b := range buckets {
 		count += float64(h.counts[i].Load())
-		w.sample(f, "_bucket", labels, b.label, count)
+		w.writeSample(f, "_bucket", labels, b.label, count)
 	}
-	w.sample(f, "_sum", labels, "", time.Duration(h.sum.Load()).Seconds())
-	w.sample(f, "_count", labels, "", count)
+	w.writeSample(f, "_sum", labels, "", time.Duration(h.sum.Load()).Seconds())
+	w.writeSample(f, "_count", labels, "", count)
 }

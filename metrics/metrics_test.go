@@ -16,13 +16,13 @@ func TestFormats(t *testing.T) {
 	}
 	text, open := head("selfware_escalations_total")+sample+"\n", head("selfware_escalations")+sample+" # {index=\"7\"} 1 1.5\n# EOF\n"
 	for accept, want := range map[string]string{
-		"": text, "*/*": text, openMetrics + ";q=0": text, openMetrics + "; q=0.2, text/plain": text,
-		openMetrics: open, openMetrics + ";version=1.0.0;q=0.6,text/plain;version=0.0.4;q=0.5,*/*;q=0.1": open,
+		"": text, "*/*": text, openMetricsType + ";q=0": text, openMetricsType + "; q=0.2, text/plain": text,
+		openMetricsType: open, openMetricsType + ";version=1.0.0;q=0.6,text/plain;version=0.0.4;q=0.5,*/*;q=0.1": open,
 	} {
 		w := NewWriter(accept)
 		w.Put(Escalations, 3, "a\"\\\n\xff")
 		w.Exemplar(7, 1500)
-		if kind, page := w.End(); string(page) != want || strings.HasPrefix(kind, openMetrics) != (want == open) {
+		if kind, page := w.End(); string(page) != want || strings.HasPrefix(kind, openMetricsType) != (want == open) {
 			t.Errorf("Accept %q: %s\n%s", accept, kind, page)
 		}
 	}

@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-// Writer writes one page. The samples of a metric must follow each other.
+// Writer writes one page of metrics. All samples of a metric must be written consecutively.
 type Writer struct {
-	open bool // the format is OpenMetrics
-	last *Family
-	buf  []byte
+	isOpenMetrics bool
+	lastFamily    *Family
+	buf           []byte
 }
 
-const openMetrics = "application/openmetrics-text"
+const openMetricsType = "application/openmetrics-text"
 
-// NewWriter chooses the format by the header Accept of a request.
+// NewWriter returns a Writer for the format that the Accept header of a request prefers.
 func NewWriter(accept string) *Writer {
 	quality := make(map[string]float64)
 	for offer := range strings.SplitSeq(strings.ReplaceAll(accept, " ", ""), ",") {
@@ -27,21 +27,23 @@ func NewWriter(accept string) *Writer {
 		}
 		quality[name] = max(quality[name], q)
 	}
-	return &Writer{open: quality[openMetrics] > 0 && quality[openMetrics] >= quality["text/plain"]}
+	return &Writer{isOpenMetrics: quality[openMetricsType] > 0 && quality[openMetricsType] >= quality["text/plain"]}
 }
 
-// End returns the page.
+// End finishes the page and returns it with its content type.
 func (w *Writer) End() (contentType string, page []byte) {
-	if w.open {
-		return openMetrics + "; version=1.0.0; charset=utf-8", append(w.buf, "# EOF\n"...)
+	if w.isOpenMetrics {
+		return openMetricsType + "; version=1.0.0; charset=utf-8", append(w.buf, "# EOF\n"...)
 	}
 	return "text/plain; version=0.0.4; charset=utf-8", w.buf
 }
 
-// Put writes a sample, with the values of its labels.
-func (w *Writer) Put(f *Family, value float64, labels ...string) { w.sample(f, "", labels, "", value) }
+// Put writes a sample. labels are the label values, in the order of f.Labels.
+func (w *Writer) Put(f *Family, value float64, labels ...string) {
+	w.writeSample(f, "", labels, "", value)
+}
 
-// Flag writes 1 or 0.
+// Flag writes a sample with the value 1 if set is true, and 0 otherwise.
 func (w *Writer) Flag(f *Family, set bool, labels ...string) {
 	if set {
 		w.Put(f, 1, labels...)
@@ -50,53 +52,57 @@ func (w *Writer) Flag(f *Family, set bool, labels ...string) {
 	}
 }
 
-// Exemplar adds to the last sample, a counter, the log entry that raised it last. Only OpenMetrics has those.
+// Exemplar attaches an exemplar to the previous sample, which must be a counter. The exemplar names the
+// log entry that last increased the counter. Only OpenMetrics supports exemplars; in the other format
+// Exemplar does nothing.
 func (w *Writer) Exemplar(index uint64, unixMilli int64) {
-	if w.open {
+	if w.isOpenMetrics {
 		w.buf = w.buf[:len(w.buf)-1]
-		w.add(` # {index="`, strconv.FormatUint(index, 10), `"} 1 `)
-		w.endWith(float64(unixMilli) / 1000)
+		w.writeStrings(` # {index="`, strconv.FormatUint(index, 10), `"} 1 `)
+		w.writeValueAndNewline(float64(unixMilli) / 1000)
 	}
 }
 
 var labelEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
-func (w *Writer) sample(f *Family, suffix string, labels []string, le string, value float64) {
-	if f != w.last {
-		w.begin(f)
+func (w *Writer) writeSample(f *Family, suffix string, labels []string, le string, value float64) {
+	if f != w.lastFamily {
+		w.writeFamilyHeader(f)
 	}
-	w.add(f.Name, suffix)
+	w.writeStrings(f.Name, suffix)
 	before := "{"
 	for i, name := range f.Labels {
-		w.add(before, name, `="`, labelEscapes.Replace(strings.ToValidUTF8(labels[i], "?")), `"`)
+		w.writeStrings(before, name, `="`, labelEscapes.Replace(strings.ToValidUTF8(labels[i], "?")), `"`)
 		before = ","
 	}
 	if le != "" {
-		w.add(before, `le="`, le, `"`)
+		w.writeStrings(before, `le="`, le, `"`)
 	}
 	if le != "" || len(f.Labels) > 0 {
-		w.add("}")
+		w.writeStrings("}")
 	}
-	w.add(" ")
-	w.endWith(value)
+	w.writeStrings(" ")
+	w.writeValueAndNewline(value)
 }
 
-func (w *Writer) begin(f *Family) {
+func (w *Writer) writeFamilyHeader(f *Family) {
 	name := f.Name
-	if w.last = f; w.open {
+	w.lastFamily = f
+	if w.isOpenMetrics {
 		name = strings.TrimSuffix(name, "_total")
 	}
-	w.add("# HELP ", name, " ", f.Help, "\n# TYPE ", name, " ", string(f.Type), "\n")
+	w.writeStrings("# HELP ", name, " ", f.Help, "\n# TYPE ", name, " ", string(f.Type), "\n")
 }
 
-func (w *Writer) add(texts ...string) {
+func (w *Writer) writeStrings(texts ...string) {
 	for _, text := range texts {
 		w.buf = append(w.buf, text...)
 	}
 }
 
-// endWith ends a line with a number. Nothing is measured more finely than in millionths.
-func (w *Writer) endWith(value float64) {
+// writeValueAndNewline ends a line with a number. It rounds to six decimal places, since nothing is
+// measured more precisely.
+func (w *Writer) writeValueAndNewline(value float64) {
 	if value != math.Trunc(value) {
 		value = math.Round(value*1e6) / 1e6
 	}
