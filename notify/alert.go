@@ -9,12 +9,12 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// maxText is the length of each text of an alert.
-const maxText = 512
+// maxTextLength limits each text in an alert.
+const maxTextLength = 512
 
-// Alert is what is told of a problem.
+// Alert is the description of a problem that is sent to a receiver.
 type Alert struct {
-	ID       string    `json:"id"` // the same at its beginning and its end
+	ID       string    `json:"id"` // the same in the firing and in the resolved message
 	Kind     string    `json:"kind"`
 	Path     string    `json:"path,omitempty"`
 	Node     string    `json:"node,omitempty"`
@@ -25,28 +25,28 @@ type Alert struct {
 	Ended    time.Time `json:"ended,omitzero"`
 }
 
-func idOf(p *view.Problem) string {
+func alertID(p *view.Problem) string {
 	sum := sha256.Sum256([]byte(p.ID))
 	return hex.EncodeToString(sum[:8])
 }
 
-func alertOf(p *view.Problem, now time.Time) Alert {
+func newAlert(p *view.Problem, now time.Time) Alert {
 	a := Alert{
-		ID: idOf(p), Kind: string(p.Kind), Path: message.Clip(p.Path, maxText), Node: p.Node,
-		Headline: message.Clip(p.Headline, maxText), Cause: message.Clip(p.Cause, maxText), Since: p.Since.UTC(),
+		ID: alertID(p), Kind: string(p.Kind), Path: message.Clip(p.Path, maxTextLength), Node: p.Node,
+		Headline: message.Clip(p.Headline, maxTextLength), Cause: message.Clip(p.Cause, maxTextLength), Since: p.Since.UTC(),
 	}
 	if a.Since.IsZero() || a.Since.After(now) {
 		a.Since = now.UTC()
 	}
 	for _, r := range p.Remedies {
-		if a.Command == "" && len(r.Command) <= maxText {
+		if a.Command == "" && len(r.Command) <= maxTextLength {
 			a.Command = r.Command
 		}
 	}
 	return a
 }
 
-// TestAlert is for trying a receiver. Nothing ends it; Alertmanager lets it expire.
+// TestAlert returns an alert for testing a receiver. It is never resolved; Alertmanager lets it expire.
 func TestAlert(by string, now time.Time) Alert {
-	return alertOf(&view.Problem{ID: now.String(), Kind: "test", Headline: "this is a test, nothing is wrong", Cause: "sent by " + by}, now)
+	return newAlert(&view.Problem{ID: now.String(), Kind: "test", Headline: "this is a test, nothing is wrong", Cause: "sent by " + by}, now)
 }

@@ -1,9 +1,10 @@
-// Package notify posts a message when a problem to act on begins, and when it ends.
+// Package notify posts a message when a critical problem begins, and another when it is resolved.
 //
-// A message is written to an outbox before it is posted, and marked there afterwards. The leader's outbox is
-// in the replicated state, so the next leader goes on with it: nothing is lost, and only a message that was
-// under way may come twice. That there is no leader is told by one of the voters that are left, from an
-// outbox on its disk.
+// A message is written to an outbox before it is posted, and is marked as sent afterwards. The leader's
+// outbox is in the replicated state, so the next leader continues with it. No message is lost, and only
+// a message that was in flight can arrive twice. If there is no leader, one of the remaining voters
+// reports that, using an outbox on its own disk.
 //
-// The URL of a receiver is a secret. Errors name at most its host, and nothing that it has answered.
+// The URL of a receiver is a secret. Errors name at most its host, and never quote the receiver's
+// response.
 package notify

@@ -11,25 +11,25 @@ import (
 )
 
 const (
-	// Alertmanager ends an alert that is not repeated within its validity.
-	repeatEvery = time.Minute
-	validity    = 5 * repeatEvery
-	// slackAlerts is how many alerts one message for Slack spells out.
-	slackAlerts = 15
+	// Alertmanager resolves an alert that is not repeated within alertValidity.
+	repeatEvery   = time.Minute
+	alertValidity = 5 * repeatEvery
+	// maxSlackAlerts is how many alerts one Slack message lists in full.
+	maxSlackAlerts = 15
 )
 
-func (r Receiver) message(alerts []Alert, now time.Time) any {
+func (r Receiver) buildPayload(alerts []Alert, now time.Time) any {
 	switch r.Format {
 	case Alertmanager:
-		return r.forAlertmanager(alerts, now)
+		return r.buildAlertmanagerPayload(alerts, now)
 	case Slack:
-		return r.forSlack(alerts)
+		return r.buildSlackPayload(alerts)
 	}
-	return r.forJSON(alerts)
+	return r.buildJSONPayload(alerts)
 }
 
-// link returns the page of the dashboard that an alert is about.
-func (r Receiver) link(a *Alert) string {
+// dashboardLink returns the URL of the dashboard page for an alert, or "" if no dashboard is configured.
+func (r Receiver) dashboardLink(a *Alert) string {
 	if r.Dashboard == "" {
 		return ""
 	}
@@ -43,7 +43,7 @@ func (r Receiver) link(a *Alert) string {
 	return link
 }
 
-func (r Receiver) forJSON(alerts []Alert) any {
+func (r Receiver) buildJSONPayload(alerts []Alert) any {
 	type entry struct {
 		Status string `json:"status"`
 		Alert
@@ -51,61 +51,62 @@ func (r Receiver) forJSON(alerts []Alert) any {
 	}
 	list := make([]entry, len(alerts))
 	for i, a := range alerts {
-		if list[i] = (entry{"firing", a, r.link(&a)}); !a.Ended.IsZero() {
+		list[i] = entry{"firing", a, r.dashboardLink(&a)}
+		if !a.Ended.IsZero() {
 			list[i].Status = "resolved"
 		}
 	}
 	return map[string]any{"cluster": r.Cluster, "problems": list}
 }
 
-func (r Receiver) forAlertmanager(alerts []Alert, now time.Time) (list []map[string]any) {
+func (r Receiver) buildAlertmanagerPayload(alerts []Alert, now time.Time) (list []map[string]any) {
 	for _, a := range alerts {
 		ends := a.Ended
 		if ends.IsZero() {
-			ends = now.Add(validity)
+			ends = now.Add(alertValidity)
 		}
-		if ends.Before(a.Since) { // by the clock of another leader; it would be refused
+		if ends.Before(a.Since) { // Since came from another leader's clock; Alertmanager would refuse the alert
 			a.Since = ends
 		}
 		one := map[string]any{
-			"labels": withoutEmpty(map[string]string{
+			"labels": deleteEmptyValues(map[string]string{
 				"alertname": "SelfwareProblem", "severity": "page", "cluster": r.Cluster, "id": a.ID, "kind": a.Kind,
 				"tree": tree.TreeName(a.Path), "path": a.Path, "node": a.Node,
 			}),
-			"annotations": withoutEmpty(map[string]string{"summary": a.Headline, "description": a.Cause, "command": a.Command}),
+			"annotations": deleteEmptyValues(map[string]string{"summary": a.Headline, "description": a.Cause, "command": a.Command}),
 			"startsAt":    a.Since, "endsAt": ends,
 		}
 		if r.Dashboard != "" {
-			one["generatorURL"] = r.link(&a)
+			one["generatorURL"] = r.dashboardLink(&a)
 		}
 		list = append(list, one)
 	}
 	return list
 }
 
-func withoutEmpty(m map[string]string) map[string]string {
+func deleteEmptyValues(m map[string]string) map[string]string {
 	maps.DeleteFunc(m, func(_, value string) bool { return value == "" })
 	return m
 }
 
-// slackEscapes keeps a text from becoming a mention, a link with another caption, or a line of its own.
+// slackEscapes prevents a text from injecting a mention, a disguised link or an extra line.
 var slackEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\n", " ")
 
-func (r Receiver) forSlack(alerts []Alert) any {
+func (r Receiver) buildSlackPayload(alerts []Alert) any {
 	lines := []string{"selfware cluster " + r.Cluster}
-	for _, a := range alerts[:min(len(alerts), slackAlerts)] {
+	for _, a := range alerts[:min(len(alerts), maxSlackAlerts)] {
 		if !a.Ended.IsZero() {
 			lines = append(lines, fmt.Sprintf("● Resolved after %v: %s", max(0, a.Ended.Sub(a.Since)).Round(time.Second), a.Headline))
 			continue
 		}
 		lines = append(lines, "✖ "+a.Headline)
-		for _, more := range []string{a.Cause, a.Command, r.link(&a)} {
+		for _, more := range []string{a.Cause, a.Command, r.dashboardLink(&a)} {
 			if more != "" {
 				lines = append(lines, "    "+more)
 			}
 		}
 	}
-	if rest := len(alerts) - slackAlerts; rest > 0 {
+	if rest := len(alerts) - maxSlackAlerts; rest > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more: selfware-node status", rest))
 	}
 	for i := range lines {

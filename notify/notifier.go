@@ -11,107 +11,114 @@ import (
 )
 
 const (
-	lookEvery = 2 * time.Second
-	// standInAfter is longer than an election takes, in every profile.
+	checkInterval = 2 * time.Second
+	// standInAfter is how long there must be no leader before a voter reports that. It is longer than an
+	// election takes in any profile.
 	standInAfter = 15 * time.Second
 )
 
-// Cluster is what one node knows.
+// Cluster is one node's view of the cluster.
 type Cluster interface {
-	// Leader tells whether it knows a leader. term is 0 unless it leads itself.
+	// Leader reports whether the node knows a leader. term is 0 unless the node is the leader itself.
 	Leader() (known bool, term uint64)
-	// StandsIn tells whether it is the voter that speaks for those that reach each other without a leader.
+	// StandsIn reports whether this node is the voter that posts on behalf of the voters that can reach
+	// each other but have no leader.
 	StandsIn() bool
 	Setting() Setting
-	// Overview has no output of programs.
+	// Overview returns the current problems, without any output of programs.
 	Overview(context.Context) view.Overview
-	// Save replicates the outbox of a setting.
+	// Save stores the outbox in the replicated state, for the given version of the Setting.
 	Save(ctx context.Context, version uint64, outbox string) error
 }
 
-// Setting is the receiver as the state has it.
+// Setting is the configured receiver, as stored in the replicated state.
 type Setting struct {
-	Version        uint64 // 0: there is none
+	Version        uint64 // 0 if no receiver is configured
 	Format, Outbox string
 	Post           func(context.Context, []Alert, time.Time) error
 }
 
-// Notifier runs on every node, and posts when that is the node's duty.
+// Notifier runs on every node. It posts alerts while its node is the leader, or stands in for a missing
+// leader.
 type Notifier struct {
 	Cluster Cluster
-	Own     *Outbox // on the disk of the node, for the lack of a leader
+	Own     *Outbox // stored on the node's disk; for the alert that there is no leader
 	Log     *slog.Logger
 
 	Sent, Failed atomic.Uint64
 	lastError    atomic.Value
 
-	led           time.Time // when a leader was last known
-	shared        *Outbox   // of the state, as of term and version
-	term, version uint64
+	leaderLastSeen time.Time
+	shared         *Outbox // the replicated outbox, as loaded for term and version
+	term, version  uint64
 }
 
-// LastError says why the last post has failed; empty if it has not.
+// LastError returns why the last post failed, or "" if it did not fail.
 func (n *Notifier) LastError() string {
 	why, _ := n.lastError.Load().(string)
 	return why
 }
 
-// Run works until ctx ends.
+// Run checks for problems and posts alerts until ctx is canceled.
 func (n *Notifier) Run(ctx context.Context) error {
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
-			n.look(ctx, time.Now())
+			n.checkAndPostAlerts(ctx, time.Now())
 		}
 	}
 }
 
-func (n *Notifier) look(ctx context.Context, now time.Time) {
+func (n *Notifier) checkAndPostAlerts(ctx context.Context, now time.Time) {
 	known, term := n.Cluster.Leader()
-	if known || n.led.IsZero() {
-		n.led = now
+	if known || n.leaderLastSeen.IsZero() {
+		n.leaderLastSeen = now
 	}
-	standsIn := now.Sub(n.led) >= standInAfter && n.Cluster.StandsIn()
+	standsIn := now.Sub(n.leaderLastSeen) >= standInAfter && n.Cluster.StandsIn()
 	if term == 0 && !standsIn {
-		if n.shared = nil; n.Own.Empty() {
+		n.shared = nil
+		if n.Own.Empty() {
 			return
 		}
 	}
 	set := n.Cluster.Setting()
 	if set.Version == 0 {
-		if known { // a later receiver is not told of an end that is long past
+		if known { // discard the alerts, so that a later receiver does not get a stale resolution
 			n.Own.Update(nil, true, now)
 			n.Own.Flush("", now, func([]Alert) error { return nil })
 		}
 		return
 	}
-	post := func(alerts []Alert) error { return n.note(set.Post(ctx, alerts, now)) }
+	post := func(alerts []Alert) error { return n.recordPostResult(set.Post(ctx, alerts, now)) }
 	if known {
 		n.Own.Update(nil, true, now)
 	} else if standsIn {
-		n.Own.Update(aboutQuorum(n.Cluster.Overview(ctx), true), true, now)
+		n.Own.Update(filterProblems(n.Cluster.Overview(ctx), true), true, now)
 	}
 	n.Own.Flush(set.Format, now, post)
 	switch {
 	case term != 0:
 		o := n.Cluster.Overview(ctx)
-		n.open(ctx, set, term).Update(aboutQuorum(o, false), o.Act <= len(o.Problems), now)
+		n.sharedOutbox(ctx, set, term).Update(filterProblems(o, false), o.Act <= len(o.Problems), now)
 		n.shared.Flush(set.Format, now, post)
-	case standsIn && set.Format == Alertmanager: // it would take silence for the end of all other problems
-		n.open(ctx, set, 0).Flush(set.Format, now, post)
+	case standsIn && set.Format == Alertmanager: // without repeats, Alertmanager would resolve all other alerts
+		n.sharedOutbox(ctx, set, 0).Flush(set.Format, now, post)
 	}
 }
 
-func aboutQuorum(o view.Overview, is bool) []view.Problem {
-	return slices.DeleteFunc(slices.Clone(o.Problems), func(p view.Problem) bool { return (p.Kind == view.NoQuorum) != is })
+// filterProblems returns only the NoQuorum problems if wantNoQuorum is true, and all other problems
+// otherwise.
+func filterProblems(o view.Overview, wantNoQuorum bool) []view.Problem {
+	return slices.DeleteFunc(slices.Clone(o.Problems), func(p view.Problem) bool { return (p.Kind == view.NoQuorum) != wantNoQuorum })
 }
 
-// open reads the outbox of the state once for each term and receiver.
-func (n *Notifier) open(ctx context.Context, set Setting, term uint64) *Outbox {
+// sharedOutbox returns the replicated outbox. It loads the outbox again when the term or the receiver
+// has changed.
+func (n *Notifier) sharedOutbox(ctx context.Context, set Setting, term uint64) *Outbox {
 	if n.shared == nil || n.term != term || n.version != set.Version {
 		n.shared = Open(set.Outbox, func(text string) error {
 			ctx, cancel := context.WithTimeout(ctx, postTimeout)
@@ -124,7 +131,7 @@ func (n *Notifier) open(ctx context.Context, set Setting, term uint64) *Outbox {
 	return n.shared
 }
 
-func (n *Notifier) note(err error) error {
+func (n *Notifier) recordPostResult(err error) error {
 	if err == nil {
 		n.Sent.Add(1)
 		n.lastError.Store("")

@@ -65,8 +65,8 @@ func (w *world) pass(d time.Duration, kinds, want string) {
 	for kind := range strings.FieldsSeq(kinds) {
 		w.list.Problems = append(w.list.Problems, view.Problem{ID: kind, Kind: view.Kind(kind), Severity: view.Act})
 	}
-	for end := w.now.Add(d); w.now.Before(end); w.now = w.now.Add(lookEvery) {
-		w.n.look(w.t.Context(), w.now)
+	for end := w.now.Add(d); w.now.Before(end); w.now = w.now.Add(checkInterval) {
+		w.n.checkAndPostAlerts(w.t.Context(), w.now)
 	}
 	if got := strings.Join(w.got, " "); got != want {
 		w.t.Errorf("posted %q, want %q", got, want)
@@ -75,10 +75,10 @@ func (w *world) pass(d time.Duration, kinds, want string) {
 
 func TestOnceOverLeaders(t *testing.T) {
 	w := newWorld(t, Slack)
-	w.pass(lookEvery, "blip", "")
+	w.pass(checkInterval, "blip", "")
 	w.pass(time.Hour, "a", "+a")
 	w.restart(2)
-	w.pass(endAfter/2, "", "")
+	w.pass(resolveAfter/2, "", "")
 	w.pass(time.Minute, "a b", "+b")
 	w.restart(0)
 	w.pass(time.Minute, "c", "")
@@ -106,11 +106,11 @@ func TestOutboxIsBounded(t *testing.T) {
 	w := newWorld(t, JSON)
 	w.down = true
 	w.pass(time.Minute, "a", "")
-	if w.pass(2*giveUp, "", ""); w.n.Failed.Load() > uint64(giveUp/lastRetry)+10 || w.state != "" {
+	if w.pass(2*giveUpAfter, "", ""); w.n.Failed.Load() > uint64(giveUpAfter/maxRetryDelay)+10 || w.state != "" {
 		t.Errorf("%d attempts, and the state has %q", w.n.Failed.Load(), w.state)
 	}
 	for i := range maxEntries + 20 {
-		w.pass(2*lookEvery, fmt.Sprint("k", i), "")
+		w.pass(2*checkInterval, fmt.Sprint("k", i), "")
 	}
 	if all := Open(w.state, nil).entries; len(all) != maxEntries || all[0].Kind != "k20" {
 		t.Errorf("%d entries, from %s on", len(all), all[0].Kind)

@@ -10,83 +10,89 @@ import (
 )
 
 const (
-	// A problem begins and ends when the list has said so for that long. A new leader may need a moment
-	// to know all that the last one knew.
-	beginAfter = time.Second
-	endAfter   = 10 * time.Second
-	// The pause after a failed post doubles. A message is given up after a day.
-	firstRetry = 2 * time.Second
-	lastRetry  = 2 * time.Minute
-	giveUp     = 24 * time.Hour
-	maxEntries = 200
+	// An alert fires after its problem has been listed for fireAfter, and is resolved after the problem
+	// has been absent for resolveAfter. A new leader may need a moment to learn everything that the
+	// previous leader knew.
+	fireAfter    = time.Second
+	resolveAfter = 10 * time.Second
+	// The delay after a failed post doubles from minRetryDelay to maxRetryDelay. A message is dropped
+	// after giveUpAfter.
+	minRetryDelay = 2 * time.Second
+	maxRetryDelay = 2 * time.Minute
+	giveUpAfter   = 24 * time.Hour
+	maxEntries    = 200
 )
 
-// entry is an alert that has not ended, or whose end is not posted yet.
+// entry is an alert that is still firing, or whose resolution has not been posted yet.
 type entry struct {
 	Alert
-	// Due is since when its beginning or its end waits to be posted; zero: nothing waits.
+	// Due is the time since which a firing or resolved message has been waiting to be posted. It is zero
+	// if no message is waiting.
 	Due time.Time `json:"due,omitzero"`
 }
 
-// Outbox has what one receiver was told, and what it is still to be told. One goroutine may use it.
+// Outbox tracks which alerts one receiver has received, and which must still be posted. It is not safe
+// for concurrent use.
 type Outbox struct {
 	entries []entry
 	save    func(string) error
 	saved   string
 
-	differs map[string]time.Time // by id: since when the list says otherwise than the entries
-	posted  time.Time
-	retryAt time.Time
-	pause   time.Duration
+	differsSince map[string]time.Time // by alert id: since when the list of problems has disagreed with entries
+	lastPosted   time.Time
+	retryAt      time.Time
+	retryDelay   time.Duration
 }
 
-// Open goes on with what save was given last, by this node or another.
+// Open restores an outbox from saved, the text that was last passed to save on this or another node.
 func Open(saved string, save func(string) error) *Outbox {
 	o := &Outbox{save: save, saved: saved}
 	if json.Unmarshal([]byte(saved), &o.entries) != nil {
-		o.entries = nil // what is wrong is then told anew
+		o.entries = nil // current problems are then posted again
 	}
 	return o
 }
 
-// Empty tells whether there is nothing to post or to end.
+// Empty reports whether the outbox has no firing alert and no message to post.
 func (o *Outbox) Empty() bool { return len(o.entries) == 0 }
 
 // Waiting returns the number of messages that are not posted yet.
-func (o *Outbox) Waiting() int { return len(o.alerts(false)) }
+func (o *Outbox) Waiting() int { return len(o.alertsToPost(false)) }
 
-// Update compares the outbox with the problems that there are now. None ends unless the list is complete.
+// Update fires and resolves alerts to match the current problems. It resolves no alert unless complete
+// is true, which means that problems lists every critical problem.
 func (o *Outbox) Update(problems []view.Problem, complete bool, now time.Time) {
-	before, present := o.differs, make(map[string]bool)
-	o.differs = make(map[string]time.Time)
+	before, present := o.differsSince, make(map[string]bool)
+	o.differsSince = make(map[string]time.Time)
 	lasted := func(id string, d time.Duration) bool {
 		since, known := before[id]
 		if !known {
 			since = now
 		}
 		if now.Sub(since) < d {
-			o.differs[id] = since
+			o.differsSince[id] = since
 		}
 		return now.Sub(since) >= d
 	}
 	for i := range problems {
 		if p := &problems[i]; p.Severity == view.Act {
-			id := idOf(p)
+			id := alertID(p)
 			present[id] = true
-			if !slices.ContainsFunc(o.entries, func(e entry) bool { return e.ID == id && e.Ended.IsZero() }) && lasted(id, beginAfter) {
-				o.begin(entry{alertOf(p, now), now})
+			if !slices.ContainsFunc(o.entries, func(e entry) bool { return e.ID == id && e.Ended.IsZero() }) && lasted(id, fireAfter) {
+				o.addEntry(entry{newAlert(p, now), now})
 			}
 		}
 	}
 	for i := range o.entries {
-		if e := &o.entries[i]; complete && e.Ended.IsZero() && !present[e.ID] && lasted(e.ID, endAfter) {
+		if e := &o.entries[i]; complete && e.Ended.IsZero() && !present[e.ID] && lasted(e.ID, resolveAfter) {
 			e.Ended, e.Due = before[e.ID].UTC(), now
 		}
 	}
 }
 
-// begin adds an entry. It replaces an earlier one of the same problem; in a full outbox, the oldest that has ended.
-func (o *Outbox) begin(next entry) {
+// addEntry adds an entry, replacing an earlier entry for the same problem. If the outbox is full, it
+// evicts the oldest resolved entry. If there is no resolved entry, the new entry is dropped.
+func (o *Outbox) addEntry(next entry) {
 	o.entries = slices.DeleteFunc(o.entries, func(e entry) bool { return e.ID == next.ID })
 	if i := slices.IndexFunc(o.entries, func(e entry) bool { return !e.Ended.IsZero() }); i >= 0 && len(o.entries) >= maxEntries {
 		o.entries = slices.Delete(o.entries, i, i+1)
@@ -96,39 +102,40 @@ func (o *Outbox) begin(next entry) {
 	}
 }
 
-// Flush calls post with what is due, if anything is.
+// Flush calls post with the alerts that are due, if there are any.
 func (o *Outbox) Flush(format string, now time.Time, post func([]Alert) error) {
-	o.settle(func(e *entry) bool { return now.Sub(e.Due) > giveUp })
+	o.markDoneAndSave(func(e *entry) bool { return now.Sub(e.Due) > giveUpAfter })
 	repeats := format == Alertmanager
-	if due := o.Waiting() > 0 || repeats && !o.Empty() && now.Sub(o.posted) >= repeatEvery; !due || now.Before(o.retryAt) {
+	if due := o.Waiting() > 0 || repeats && !o.Empty() && now.Sub(o.lastPosted) >= repeatEvery; !due || now.Before(o.retryAt) {
 		return
 	}
-	if err := post(o.alerts(repeats)); err != nil {
-		o.pause = min(max(2*o.pause, firstRetry), lastRetry)
-		o.retryAt = now.Add(o.pause)
+	if err := post(o.alertsToPost(repeats)); err != nil {
+		o.retryDelay = min(max(2*o.retryDelay, minRetryDelay), maxRetryDelay)
+		o.retryAt = now.Add(o.retryDelay)
 		if refused, is := errors.AsType[*refusedError](err); is {
-			o.retryAt = now.Add(max(o.pause, refused.retryAfter))
+			o.retryAt = now.Add(max(o.retryDelay, refused.retryAfter))
 		}
 		return
 	}
-	o.posted, o.pause = now, 0
-	o.settle(func(*entry) bool { return true })
+	o.lastPosted, o.retryDelay = now, 0
+	o.markDoneAndSave(func(*entry) bool { return true })
 }
 
-func (o *Outbox) alerts(all bool) (alerts []Alert) {
+func (o *Outbox) alertsToPost(includePosted bool) (alerts []Alert) {
 	for _, e := range o.entries {
-		if all || !e.Due.IsZero() {
+		if includePosted || !e.Due.IsZero() {
 			alerts = append(alerts, e.Alert)
 		}
 	}
 	return alerts
 }
 
-// settle ends the wait of entries, and saves the outbox. If that fails it is tried again, and posts go on
-// meanwhile: a cluster that cannot write has all the more to tell.
-func (o *Outbox) settle(done func(*entry) bool) {
+// markDoneAndSave marks the entries that match isDone as no longer due, removes those of them that are
+// resolved, and saves the outbox. If saving fails, the next call tries again. Posting continues
+// meanwhile, because alerts matter most when the cluster cannot write.
+func (o *Outbox) markDoneAndSave(isDone func(*entry) bool) {
 	for i := range o.entries {
-		if e := &o.entries[i]; done(e) {
+		if e := &o.entries[i]; isDone(e) {
 			e.Due = time.Time{}
 		}
 	}

@@ -22,20 +22,20 @@ const (
 )
 
 const (
-	maxURL      = 2048
-	postTimeout = 10 * time.Second
-	// maxRetryAfter bounds how long a receiver can put off the next post.
+	maxURLLength = 2048
+	postTimeout  = 10 * time.Second
+	// maxRetryAfter limits how long a receiver can delay the next post.
 	maxRetryAfter = 10 * time.Minute
 )
 
-// Receiver is where the messages of a cluster go.
+// Receiver is the endpoint to which a cluster posts its alerts.
 type Receiver struct {
 	URL, Format string
-	Dashboard   string // the address to which messages link; empty: no links
+	Dashboard   string // the address to which messages link; if empty, they have no links
 	Cluster     string
 }
 
-// CheckFormat refuses what is no format.
+// CheckFormat returns an error unless format is Alertmanager, Slack or JSON.
 func CheckFormat(format string) error {
 	if format != Alertmanager && format != Slack && format != JSON {
 		return fmt.Errorf("cannot use the format %.64q: alertmanager, slack or json", format)
@@ -43,7 +43,7 @@ func CheckFormat(format string) error {
 	return nil
 }
 
-// Validate returns the first fault of r.
+// Validate returns the first mistake in r.
 func (r Receiver) Validate() error {
 	if _, err := parseURL(r.URL); err != nil {
 		return fmt.Errorf("cannot use the URL: %w", err)
@@ -56,8 +56,8 @@ func (r Receiver) Validate() error {
 
 func parseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || len(text) > maxURL || strings.Contains(text, " ") {
-		return nil, fmt.Errorf("it must begin with http:// or https:// and a host, and be one word of at most %d bytes", maxURL)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || len(text) > maxURLLength || strings.Contains(text, " ") {
+		return nil, fmt.Errorf("it must begin with http:// or https:// and a host, and be one word of at most %d bytes", maxURLLength)
 	}
 	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {
 		return nil, errors.New("its port must be within 1 and 65535")
@@ -89,18 +89,18 @@ func (r Receiver) Post(ctx context.Context, alerts []Alert, now time.Time) error
 	if r.Format == Alertmanager && strings.Trim(u.Path, "/") == "" {
 		u.Path = "/api/v2/alerts"
 	}
-	body, err := json.Marshal(r.message(alerts, now))
+	body, err := json.Marshal(r.buildPayload(alerts, now))
 	if err != nil {
 		return err
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), bytes.NewReader(body))
 	if err != nil {
-		return r.failed(err)
+		return r.redactError(err)
 	}
 	req.Header = http.Header{"Content-Type": {"application/json"}, "User-Agent": {"selfware"}}
 	res, err := client.Do(req)
 	if err != nil {
-		return r.failed(err)
+		return r.redactError(err)
 	}
 	res.Body.Close()
 	switch res.StatusCode / 100 {
@@ -113,7 +113,8 @@ func (r Receiver) Post(ctx context.Context, alerts []Alert, now time.Time) error
 	return &refusedError{err, parseRetryAfter(res.Header.Get("Retry-After"), now)}
 }
 
-// refusedError is an answer with an error status. retryAfter is the pause that the receiver asks for, if any.
+// refusedError is a response with an error status. retryAfter is the delay that the receiver asks for,
+// if any.
 type refusedError struct {
 	error
 	retryAfter time.Duration
@@ -130,8 +131,9 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 	return 0
 }
 
-// failed words an error of net/http, which quotes the URL, and answers that it cannot parse.
-func (r Receiver) failed(err error) error {
+// redactError rewrites an error from net/http so that it is safe to show. Such errors quote the secret
+// URL, and responses that could not be parsed.
+func (r Receiver) redactError(err error) error {
 	if e, is := errors.AsType[net.Error](err); is && e.Timeout() {
 		return fmt.Errorf("cannot post to %s: no answer within %v", r.Origin(), postTimeout)
 	}

@@ -13,7 +13,7 @@ import (
 
 func TestBadReceivers(t *testing.T) {
 	bad := []Receiver{{URL: "http://a", Format: "xml"}, {URL: "http://a", Format: JSON, Dashboard: "n1"}, {URL: "http://a", Format: JSON, Dashboard: "http://u:s3cret@a"}}
-	for _, url := range []string{"", "a/", "ftp://a/", "http:///", "http://a:70000/", "http://a/\n", "http://a/ ", "http://a/" + strings.Repeat("x", maxURL)} {
+	for _, url := range []string{"", "a/", "ftp://a/", "http:///", "http://a:70000/", "http://a/\n", "http://a/ ", "http://a/" + strings.Repeat("x", maxURLLength)} {
 		bad = append(bad, Receiver{URL: url + "s3cret", Format: JSON})
 	}
 	for _, r := range bad {
@@ -68,7 +68,7 @@ func TestSlackGetsText(t *testing.T) {
 func TestRetryAfterIsRespected(t *testing.T) {
 	now := time.Now().Truncate(time.Second)
 	for header, want := range map[string]time.Duration{
-		"": firstRetry, "soon": firstRetry, "-5": firstRetry, "1": firstRetry, "30": 30 * time.Second, "86400": maxRetryAfter,
+		"": minRetryDelay, "soon": minRetryDelay, "-5": minRetryDelay, "1": minRetryDelay, "30": 30 * time.Second, "86400": maxRetryAfter,
 		now.Add(time.Minute).UTC().Format(http.TimeFormat): time.Minute,
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -76,7 +76,7 @@ func TestRetryAfterIsRespected(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}))
 		outbox := Open("", func(string) error { return nil })
-		outbox.begin(entry{Alert{ID: "a"}, now})
+		outbox.addEntry(entry{Alert{ID: "a"}, now})
 		var posts []time.Duration
 		for _, after := range []time.Duration{0, want - time.Millisecond, want} {
 			outbox.Flush(Slack, now.Add(after), func(alerts []Alert) error {
