@@ -3,7 +3,8 @@ package deploy
 
 import "embed"
 
-// Units are the units of systemd that go with this version; doctor compares the installed ones with them.
+// Units are the systemd units of this version. The doctor command compares the installed units with
+// them.
 //
 //go:embed *.service
 var Units embed.FS
