@@ -1,5 +1,5 @@
-// Command embedded is a cluster of three nodes in one process, and a function of it that
-// the cluster runs. It closes the node that the function runs on, and shows where it goes:
+// Command embedded starts a cluster of three nodes in one process, and lets the cluster run a Go
+// function. It then closes the node on which the function runs, and shows where the function moves:
 //
 //	go run ./examples/embedded
 package main

@@ -18,7 +18,7 @@ func TestMoves(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var out strings.Builder
-	if err := run(ctx, &out, [3]int{freePorts(t), freePorts(t), freePorts(t)}); err != nil {
+	if err := runDemo(ctx, &out, [3]int{freePorts(t), freePorts(t), freePorts(t)}); err != nil {
 		t.Fatalf("%v, after:\n%s", err, &out)
 	}
 	lines := strings.Split(strings.TrimSpace(out.String()), "\n")

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// tree has one child, of which at most one life may run at any time.
-const tree = `
+// treeFile has one exclusive child: at most one run of it exists at any time.
+const treeFile = `
 name: post
 children:
   - {id: mail, func: mailer, exclusive: true, probe: {notify: true}, env: {QUEUE: letters}}
@@ -28,21 +28,21 @@ func main() {
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := run(ctx, os.Stdout, [3]int{*port, *port + 3, *port + 6}); err != nil {
+	if err := runDemo(ctx, os.Stdout, [3]int{*port, *port + 3, *port + 6}); err != nil {
 		log.Fatal(err)
 	}
 }
 
-// run starts three nodes, closes the one that the function runs on, and waits for it to
-// run on another.
-func run(ctx context.Context, out io.Writer, ports [3]int) error {
+// runDemo starts three nodes, closes the node on which the function runs, and waits until the function
+// runs on another node.
+func runDemo(ctx context.Context, out io.Writer, ports [3]int) error {
 	dir, err := os.MkdirTemp("", "selfware-embedded-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
 	lives := make(chan cluster.Life)
-	nodes, err := start(ctx, dir, ports, mailer(lives))
+	nodes, err := startNodes(ctx, dir, ports, newMailer(lives))
 	defer func() {
 		for _, n := range nodes {
 			n.Close()
@@ -51,11 +51,11 @@ func run(ctx context.Context, out io.Writer, ports [3]int) error {
 	if err != nil {
 		return err
 	}
-	if err := apply(ctx, nodes["n1"]); err != nil {
+	if err := applyTree(ctx, nodes["n1"]); err != nil {
 		return err
 	}
 	fmt.Fprintln(out, "three nodes run in this process")
-	first, err := next(ctx, lives)
+	first, err := waitForNextRun(ctx, lives)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func run(ctx context.Context, out io.Writer, ports [3]int) error {
 		return err
 	}
 	delete(nodes, first.Node)
-	second, err := next(ctx, lives)
+	second, err := waitForNextRun(ctx, lives)
 	if err != nil {
 		return err
 	}
@@ -73,9 +73,9 @@ func run(ctx context.Context, out io.Writer, ports [3]int) error {
 	return nil
 }
 
-// start starts a node at each port. The first begins a cluster, and the others join it. After an
-// error it returns those that run.
-func start(ctx context.Context, dir string, ports [3]int, f cluster.Func) (map[string]*node.Node, error) {
+// startNodes starts a node at each port. The first node creates a cluster, and the others join it. After
+// an error it returns the nodes that are already running.
+func startNodes(ctx context.Context, dir string, ports [3]int, f cluster.Func) (map[string]*node.Node, error) {
 	nodes := make(map[string]*node.Node)
 	var first, token string
 	for i, port := range ports {
@@ -101,21 +101,22 @@ func start(ctx context.Context, dir string, ports [3]int, f cluster.Func) (map[s
 	return nodes, nil
 }
 
-// apply gives the cluster the tree, once all three nodes are there.
-func apply(ctx context.Context, n *node.Node) error {
+// applyTree applies treeFile once all three nodes have joined.
+func applyTree(ctx context.Context, n *node.Node) error {
 	api, err := client.New(client.Config{API: n.Self().API})
 	if err != nil {
 		return err
 	}
-	if err := settle(ctx, api); err != nil {
+	if err := waitForThreeVoters(ctx, api); err != nil {
 		return err
 	}
-	_, err = api.Apply(ctx, "post", tree, "")
+	_, err = api.Apply(ctx, "post", treeFile, "")
 	return err
 }
 
-// mailer is the function: it says which life has begun, and works until it is told to end.
-func mailer(lives chan<- cluster.Life) cluster.Func {
+// newMailer returns the function that the cluster runs. The function announces each run on lives, and
+// works until its context is canceled.
+func newMailer(lives chan<- cluster.Life) cluster.Func {
 	return func(ctx context.Context, life cluster.Life) error {
 		life.Ready()
 		select {
@@ -123,15 +124,15 @@ func mailer(lives chan<- cluster.Life) cluster.Func {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		// Here a mailer takes letters from life.Env["QUEUE"] and sends them, and gives
-		// life.Fence to whatever it writes to.
+		// A real mailer would send the letters in life.Env["QUEUE"] here, and pass life.Fence to every
+		// resource that it writes to.
 		<-ctx.Done()
 		return ctx.Err()
 	}
 }
 
-// next waits for the next life that begins.
-func next(ctx context.Context, lives <-chan cluster.Life) (cluster.Life, error) {
+// waitForNextRun waits until the function starts again.
+func waitForNextRun(ctx context.Context, lives <-chan cluster.Life) (cluster.Life, error) {
 	select {
 	case life := <-lives:
 		return life, nil
@@ -140,13 +141,14 @@ func next(ctx context.Context, lives <-chan cluster.Life) (cluster.Life, error) 
 	}
 }
 
-// settle waits until all three nodes vote, so that any one of them can go.
-func settle(ctx context.Context, api *client.Client) error {
+// waitForThreeVoters waits until all three nodes are voters, so that the cluster survives the loss of
+// any one of them.
+func waitForThreeVoters(ctx context.Context, api *client.Client) error {
 	look := time.NewTicker(50 * time.Millisecond)
 	defer look.Stop()
 	for {
 		voters := 0
-		peers, _ := api.Peers(ctx) // an error while there is no leader yet
+		peers, _ := api.Peers(ctx) // fails while there is no leader yet
 		for _, p := range peers {
 			if p.Voter {
 				voters++
