@@ -83,7 +83,7 @@ func TestGhost(t *testing.T) {
 func TestWithoutToken(t *testing.T) {
 	t.Setenv(fence.Env, "")
 	file := filepath.Join(t.TempDir(), "count")
-	err := run(t.Context(), []string{"--file", file, "--step"}, strings.NewReader("\n"), io.Discard)
+	err := runCounter(t.Context(), []string{"--file", file, "--step"}, strings.NewReader("\n"), io.Discard)
 	if err == nil || !strings.Contains(err.Error(), fence.Env) {
 		t.Errorf("%v", err)
 	}

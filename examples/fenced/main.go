@@ -19,13 +19,13 @@ import (
 	"github.com/selfware/selfware/fence"
 )
 
-// lockPatience is how long a step waits for another life that is in the middle of one.
-const lockPatience = 10 * time.Second
+// lockTimeout is how long a step waits for another run to finish its own step.
+const lockTimeout = 10 * time.Second
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	err := run(ctx, os.Args[1:], os.Stdin, os.Stdout)
+	err := runCounter(ctx, os.Args[1:], os.Stdin, os.Stdout)
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		return
 	}
@@ -36,7 +36,7 @@ func main() {
 	os.Exit(1)
 }
 
-func run(ctx context.Context, args []string, in io.Reader, out io.Writer) error {
+func runCounter(ctx context.Context, args []string, in io.Reader, out io.Writer) error {
 	flags := flag.NewFlagSet("fenced", flag.ContinueOnError)
 	file := flags.String("file", "", "count in this `file`")
 	every := flags.Duration("every", time.Second, "pause between two steps")
@@ -52,12 +52,12 @@ func run(ctx context.Context, args []string, in io.Reader, out io.Writer) error 
 		return err
 	}
 	c := counter{*file, fence.NewFile(*file + ".fence"), token}
-	next := ticks(ctx, *every)
+	next := newIntervalWaiter(ctx, *every)
 	if *step {
-		next = lines(in)
+		next = newLineWaiter(in)
 	}
 	for next() {
-		n, err := c.count(ctx)
+		n, err := c.increment(ctx)
 		if err != nil {
 			return err
 		}
@@ -66,11 +66,12 @@ func run(ctx context.Context, args []string, in io.Reader, out io.Writer) error 
 	return nil
 }
 
-// ticks gives a turn after each pause, until ctx ends.
-func ticks(ctx context.Context, pause time.Duration) func() bool {
+// newIntervalWaiter returns a function that waits for interval and returns true, or returns false when
+// ctx is canceled.
+func newIntervalWaiter(ctx context.Context, interval time.Duration) func() bool {
 	return func() bool {
 		select {
-		case <-time.After(pause):
+		case <-time.After(interval):
 			return true
 		case <-ctx.Done():
 			return false
@@ -78,20 +79,21 @@ func ticks(ctx context.Context, pause time.Duration) func() bool {
 	}
 }
 
-// lines gives a turn for each line.
-func lines(in io.Reader) func() bool { return bufio.NewScanner(in).Scan }
+// newLineWaiter returns a function that waits for the next line of in, and returns false at the end of
+// the input.
+func newLineWaiter(in io.Reader) func() bool { return bufio.NewScanner(in).Scan }
 
-// counter is a count in a file, as one life may change it.
+// counter is a count in a file, together with the fencing token of this run.
 type counter struct {
 	path  string
 	fence *fence.File
 	token fence.Token
 }
 
-// count adds one. No other life can come in between the check of the token and the
-// file's new content.
-func (c counter) count(ctx context.Context) (n int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, lockPatience)
+// increment adds one to the count. No other run can write between the check of the token and the update
+// of the file.
+func (c counter) increment(ctx context.Context) (n int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	err = c.fence.Do(ctx, c.token, func() error {
 		if n, err = c.read(); err != nil {
@@ -114,13 +116,13 @@ func (c counter) read() (int, error) {
 	return strconv.Atoi(strings.TrimSpace(string(data)))
 }
 
-// write replaces the file, so that a crash leaves either count.
+// write replaces the file atomically, so that a crash leaves either the old or the new count.
 func (c counter) write(n int) error {
 	temp, err := os.CreateTemp(filepath.Dir(c.path), filepath.Base(c.path)+".*")
 	if err != nil {
 		return err
 	}
-	defer os.Remove(temp.Name()) // if it still has that name
+	defer os.Remove(temp.Name()) // does nothing after the rename
 	_, err = fmt.Fprintln(temp, n)
 	if err = errors.Join(err, temp.Sync(), temp.Close()); err != nil {
 		return err
