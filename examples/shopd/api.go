@@ -9,11 +9,12 @@ import (
 	"time"
 )
 
-// client bounds every request between the parts. It waits longer than a node holds a connection.
+// client sends all requests between the parts of the shop. Its timeout is longer than a node holds a
+// connection while it waits for a child.
 var client = &http.Client{Timeout: 20 * time.Second}
 
-// ask sends a request to another part and gives its stats.
-func ask(method, url string) (stats, error) {
+// requestStats sends a request to another part of the shop and returns the stats in the response.
+func requestStats(method, url string) (stats, error) {
 	var s stats
 	req, err := http.NewRequest(method, url, nil)
 	if err != nil {
@@ -30,16 +31,16 @@ func ask(method, url string) (stats, error) {
 	return s, json.NewDecoder(io.LimitReader(resp.Body, 1<<16)).Decode(&s)
 }
 
-// api passes requests on to the store.
-func api(storeURL string) http.Handler {
+// newAPIHandler returns a handler that forwards requests to the store.
+func newAPIHandler(storeURL string) http.Handler {
 	pass := func(method, path string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
-			s, err := ask(method, storeURL+path)
+			s, err := requestStats(method, storeURL+path)
 			if err != nil {
 				http.Error(w, "the store is away: "+err.Error(), http.StatusBadGateway)
 				return
 			}
-			reply(w, s)
+			writeJSON(w, s)
 		}
 	}
 	mux := http.NewServeMux()
@@ -53,29 +54,29 @@ func api(storeURL string) http.Handler {
 func runAPI(flags *flag.FlagSet, args []string, out io.Writer) error {
 	addr := flags.String("listen", apiAddr, "address to listen on")
 	storeAt := flags.String("store", storeAddr, "address of the store")
-	if err := parse(flags, args); err != nil {
+	if err := parseFlags(flags, args); err != nil {
 		return err
 	}
-	l, err := listen(*addr)
+	l, err := listenWithRetry(*addr)
 	if err != nil {
 		return err
 	}
-	hello(out, "api", "http://"+l.Addr().String()+" over the store at "+*storeAt)
+	printStartLine(out, "api", "http://"+l.Addr().String()+" over the store at "+*storeAt)
 	ended := make(chan error, 1)
-	go func() { ended <- http.Serve(l, api("http://"+*storeAt)) }()
-	return watch("http://"+*storeAt+"/stats", patience, ended)
+	go func() { ended <- http.Serve(l, newAPIHandler("http://"+*storeAt)) }()
+	return watchStore("http://"+*storeAt+"/stats", dependencyTimeout, ended)
 }
 
-// watch returns once nothing has answered at url for so long, or the server has
-// ended; the process ends with it.
-func watch(url string, patience time.Duration, ended <-chan error) error {
-	tick := time.NewTicker(patience / 20)
+// watchStore polls url. It returns an error when url has not answered for the duration of timeout, or
+// when the server has stopped. The process then exits.
+func watchStore(url string, timeout time.Duration, ended <-chan error) error {
+	tick := time.NewTicker(timeout / 20)
 	defer tick.Stop()
 	for seen := time.Now(); ; {
-		_, err := ask("GET", url)
+		_, err := requestStats("GET", url)
 		if err == nil {
 			seen = time.Now()
-		} else if time.Since(seen) > patience {
+		} else if time.Since(seen) > timeout {
 			return fmt.Errorf("cannot go on without the store: %w", err)
 		}
 		select {

@@ -1,23 +1,23 @@
-// Command shopd is what the demo supervises: a shop of small, real servers.
+// Command shopd is the application that the demo supervises: a shop made of small, real servers.
 //
-//	shopd store  [--listen 127.0.0.1:7481]                     gives out jobs and counts them, in memory
-//	shopd api    [--listen 127.0.0.1:7482] [--store HOST:PORT] HTTP over the store
-//	shopd page   [--listen 127.0.0.1:7480] [--api HOST:PORT]   a web page over the api, which keeps loading itself
+//	shopd store  [--listen 127.0.0.1:7481]                     hands out jobs and counts them, in memory
+//	shopd api    [--listen 127.0.0.1:7482] [--store HOST:PORT] an HTTP API in front of the store
+//	shopd page   [--listen 127.0.0.1:7480] [--api HOST:PORT]   a self-refreshing web page that uses the api
 //	shopd worker [--api HOST:PORT]                             takes jobs from the api, one after another
-//	shopd tick   [--every 5s]                                  counts; needs nobody
+//	shopd tick   [--every 5s]                                  prints a counter; needs no other part
 //
 // # Faults
 //
-//   - The store dies: its count is gone. The api answers 502, and ends with exit
-//     code 1 once the store was away for [patience]. Under rest_for_one it never
-//     gets that far: it is restarted with the store.
-//   - The api dies: workers wait for it, and end with exit code 1 after [patience].
-//     The page asks again, and answers 502 after [attempts] failures.
-//   - A port is still held by the life before: listening is tried again for
-//     [listenPatience], then the exit code is 1.
-//   - SIGTERM: the page finishes its answers; the others end at once.
+//   - The store dies: its count is lost. The api answers 502, and exits with code 1 once the store has
+//     been unreachable for [dependencyTimeout]. Under rest_for_one that never happens, because the api
+//     is restarted together with the store.
+//   - The api dies: workers wait for it, and exit with code 1 after [dependencyTimeout]. The page
+//     retries, and answers 502 after [maxAttempts] failures.
+//   - The previous run still holds a port: the part retries for [listenTimeout], and then exits with
+//     code 1.
+//   - SIGTERM: the page finishes its open requests; the other parts exit at once.
 //
-// No part knows on which machine another runs: examples/shop.yaml declares their ports.
+// No part knows on which machine another part runs: examples/shop.yaml declares their ports.
 //
-// Tests run the servers in-process against each other.
+// The tests run the servers against each other in one process.
 package main

@@ -17,14 +17,15 @@ const (
 	storeAddr = "127.0.0.1:7481"
 	apiAddr   = "127.0.0.1:7482"
 
-	// patience is how long api and workers do without the part below them.
-	patience = 5 * time.Second
-	// listenPatience bounds the wait for a port that a former life still holds.
-	listenPatience = 2 * time.Second
+	// dependencyTimeout is how long the api and the workers keep running while the part that they need
+	// is unreachable.
+	dependencyTimeout = 5 * time.Second
+	// listenTimeout limits the wait for a port that a previous run still holds.
+	listenTimeout = 2 * time.Second
 )
 
 func main() {
-	err := run(os.Args[1:], os.Stdout)
+	err := runSubcommand(os.Args[1:], os.Stdout)
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		return
 	}
@@ -37,8 +38,8 @@ func main() {
 
 var errUsage = errors.New("usage: shopd store|api|page|worker|tick [--flags]")
 
-// run is one part of the shop, for as long as it lives.
-func run(args []string, out io.Writer) error {
+// runSubcommand runs the part of the shop that args[0] names, until that part exits.
+func runSubcommand(args []string, out io.Writer) error {
 	if len(args) == 0 {
 		return errUsage
 	}
@@ -52,8 +53,8 @@ func run(args []string, out io.Writer) error {
 	return part(flags, args[1:], out)
 }
 
-// parse reads flags, and refuses what is left over.
-func parse(flags *flag.FlagSet, args []string) error {
+// parseFlags parses the flags and refuses any other arguments.
+func parseFlags(flags *flag.FlagSet, args []string) error {
 	if err := flags.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return err
@@ -66,10 +67,10 @@ func parse(flags *flag.FlagSet, args []string) error {
 	return nil
 }
 
-// listen waits a little for a port that is in use: a child that was moved can
-// start while its former life is still being buried on another node.
-func listen(addr string) (net.Listener, error) {
-	for deadline := time.Now().Add(listenPatience); ; time.Sleep(20 * time.Millisecond) {
+// listenWithRetry retries for a short time if the port is in use. A child that was moved can start while
+// its previous run is still stopping on another node of the same machine.
+func listenWithRetry(addr string) (net.Listener, error) {
+	for deadline := time.Now().Add(listenTimeout); ; time.Sleep(20 * time.Millisecond) {
 		l, err := net.Listen("tcp", addr)
 		if err == nil {
 			return l, nil
@@ -80,20 +81,21 @@ func listen(addr string) (net.Listener, error) {
 	}
 }
 
-// name is the path of this child in its tree, or the part it plays where nobody
-// supervises it.
-func name(part string) string {
+// childName returns the path of this child in its tree, or the name of the part if selfware did not
+// start it.
+func childName(part string) string {
 	if path := os.Getenv("SELFWARE_CHILD"); path != "" {
 		return path
 	}
 	return part
 }
 
-// hello is the first line of every life. The reason tells a restart from a move.
-func hello(out io.Writer, part, what string) {
+// printStartLine prints the first line of every run. The start reason distinguishes a restart from a
+// move.
+func printStartLine(out io.Writer, part, what string) {
 	why := os.Getenv("SELFWARE_START_REASON")
 	if why == "" {
 		why = "by hand"
 	}
-	fmt.Fprintf(out, "%s: pid %d, %s (start: %s)\n", name(part), os.Getpid(), what, why)
+	fmt.Fprintf(out, "%s: pid %d, %s (start: %s)\n", childName(part), os.Getpid(), what, why)
 }

@@ -16,26 +16,26 @@ import (
 //go:embed page.html
 var pageHTML string
 
-// attempts is how often the page asks the api. A request that is under way ends with the program that
-// serves it; the next one waits for that program's successor.
-const attempts = 5
+// maxAttempts is how often the page tries a request to the api. A request in flight fails when the api
+// exits, but the next request waits for the api's replacement.
+const maxAttempts = 5
 
-// page shows what the api knows.
-func page(apiURL string) http.Handler {
+// newPageHandler returns a handler that shows the stats from the api.
+func newPageHandler(apiURL string) http.Handler {
 	view := template.Must(template.New("page").Parse(pageHTML))
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
-		s, err := ask("GET", apiURL)
-		for n := 1; err != nil && n < attempts && r.Context().Err() == nil; n++ {
-			s, err = ask("GET", apiURL)
+		s, err := requestStats("GET", apiURL)
+		for n := 1; err != nil && n < maxAttempts && r.Context().Err() == nil; n++ {
+			s, err = requestStats("GET", apiURL)
 		}
 		if err != nil {
 			http.Error(w, "the api is away: "+err.Error(), http.StatusBadGateway)
 			return
 		}
 		w.Header().Set("Cache-Control", "no-store")
-		_ = view.Execute(w, map[string]any{ // it fails only if the visitor has left
-			"Done": s.Done, "Child": name("page"), "Node": os.Getenv("SELFWARE_NODE"), "Visitor": r.Header.Get("X-Forwarded-For"),
+		_ = view.Execute(w, map[string]any{ // fails only if the visitor has disconnected
+			"Done": s.Done, "Child": childName("page"), "Node": os.Getenv("SELFWARE_NODE"), "Visitor": r.Header.Get("X-Forwarded-For"),
 		})
 	})
 	return mux
@@ -44,23 +44,23 @@ func page(apiURL string) http.Handler {
 func runPage(flags *flag.FlagSet, args []string, out io.Writer) error {
 	addr := flags.String("listen", pageAddr, "address to listen on")
 	apiAt := flags.String("api", apiAddr, "address of the api")
-	if err := parse(flags, args); err != nil {
+	if err := parseFlags(flags, args); err != nil {
 		return err
 	}
 	stopped, release := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer release()
-	l, err := listen(*addr)
+	l, err := listenWithRetry(*addr)
 	if err != nil {
 		return err
 	}
-	hello(out, "page", "http://"+l.Addr().String()+" over the api at "+*apiAt)
-	server := &http.Server{Handler: page("http://" + *apiAt), ReadHeaderTimeout: 10 * time.Second}
+	printStartLine(out, "page", "http://"+l.Addr().String()+" over the api at "+*apiAt)
+	server := &http.Server{Handler: newPageHandler("http://" + *apiAt), ReadHeaderTimeout: 10 * time.Second}
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(l) }()
 	select {
 	case err := <-ended:
 		return err
 	case <-stopped.Done():
-		return server.Shutdown(context.Background()) // the child's grace bounds it
+		return server.Shutdown(context.Background()) // limited by the child's grace period
 	}
 }

@@ -7,57 +7,57 @@ import (
 	"time"
 )
 
-// work is how long a job takes, and report how many jobs go into one line.
+// jobDuration is how long a job takes. A worker prints one line for every jobsPerReport jobs.
 const (
-	work   = 250 * time.Millisecond
-	report = 20
+	jobDuration   = 250 * time.Millisecond
+	jobsPerReport = 20
 )
 
 func runWorker(flags *flag.FlagSet, args []string, out io.Writer) error {
 	at := flags.String("api", apiAddr, "address of the api")
-	if err := parse(flags, args); err != nil {
+	if err := parseFlags(flags, args); err != nil {
 		return err
 	}
-	hello(out, "worker", "taking jobs from "+*at)
+	printStartLine(out, "worker", "taking jobs from "+*at)
 	seen := time.Now()
 	for jobs := 1; ; {
-		s, err := job("http://" + *at)
+		s, err := processJob("http://" + *at)
 		switch {
 		case err == nil:
 			seen = time.Now()
-			if jobs%report == 0 {
-				fmt.Fprintf(out, "%s: %d jobs by me, %d by all\n", name("worker"), jobs, s.Done)
+			if jobs%jobsPerReport == 0 {
+				fmt.Fprintf(out, "%s: %d jobs by me, %d by all\n", childName("worker"), jobs, s.Done)
 			}
 			jobs++
-		case time.Since(seen) > patience:
+		case time.Since(seen) > dependencyTimeout:
 			return fmt.Errorf("cannot go on without the api: %w", err)
 		default:
-			time.Sleep(work)
+			time.Sleep(jobDuration)
 		}
 	}
 }
 
-// job takes one, does it, and says so.
-func job(apiURL string) (stats, error) {
-	if s, err := ask("POST", apiURL+"/jobs/take"); err != nil {
+// processJob takes a job from the api, does it, and reports it as done.
+func processJob(apiURL string) (stats, error) {
+	if s, err := requestStats("POST", apiURL+"/jobs/take"); err != nil {
 		return s, err
 	}
-	time.Sleep(work)
-	return ask("POST", apiURL+"/jobs/done")
+	time.Sleep(jobDuration)
+	return requestStats("POST", apiURL+"/jobs/done")
 }
 
 func runTick(flags *flag.FlagSet, args []string, out io.Writer) error {
 	every := flags.Duration("every", 5*time.Second, "time between two lines")
-	if err := parse(flags, args); err != nil {
+	if err := parseFlags(flags, args); err != nil {
 		return err
 	}
 	if *every <= 0 {
 		return fmt.Errorf("--every %v: give a time above 0: %w", *every, errUsage)
 	}
-	hello(out, "tick", "a line every "+every.String())
+	printStartLine(out, "tick", "a line every "+every.String())
 	for i := 1; ; i++ {
 		time.Sleep(*every)
-		if _, err := fmt.Fprintf(out, "%s: %d\n", name("tick"), i); err != nil {
+		if _, err := fmt.Fprintf(out, "%s: %d\n", childName("tick"), i); err != nil {
 			return fmt.Errorf("cannot write: %w", err)
 		}
 	}
