@@ -9,7 +9,7 @@ import (
 // field describes the values of one field of a cron expression.
 type field struct {
 	min, max int
-	names    []string // of the values from min on
+	names    []string // names of the values, starting at min
 }
 
 // fields are minute, hour, day of the month, month and day of the week.
