@@ -39,14 +39,14 @@ func Lock() (future bool, err error) {
 	}
 	files, anonymous := parseMappings(string(maps))
 	for _, m := range files {
-		// ENOMEM is also the result for a file that a C library has unmapped meanwhile.
+		// mlock2 also returns ENOMEM for a file that a C library has unmapped meanwhile.
 		if err := m.lock(0); err != nil && isStillMapped(m) {
-			_ = syscall.Munlockall() // a part of the binary is of no use
+			_ = syscall.Munlockall() // locking only a part of the binary is useless
 			return false, err
 		}
 	}
 	for _, m := range anonymous {
-		_ = m.lock(mlockOnFault) // it matters only with swap, and `doctor` reports it then
+		_ = m.lock(mlockOnFault) // a failure matters only with swap, and then `doctor` reports it
 	}
 	return future, nil
 }
