@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Open returns the two ends of a new terminal: where a person types and reads, and what a program gets.
+// Open returns the two ends of a new pseudo-terminal. person is the master side, where the user's input
+// is written and the screen output is read. program is the slave side, to be passed to a program.
 func Open(width, height uint16) (person, program *os.File, err error) {
 	if person, err = os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
 		return nil, nil, fmt.Errorf("cannot open a terminal: %w", err)
