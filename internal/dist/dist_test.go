@@ -17,14 +17,14 @@ func TestManPage(t *testing.T) {
 		"| Nodes |  |\n|---|\n| a | b |": ".SS Nodes\n.TP\n\\&a\n\\&b\n",
 		"| Key | Value | Default | Meaning |\n|---|\n| k | a \\| b |  | Text. |": ".TP\n\\&k\n\\&Text.\n.br\n\\&Value: a | b\n.SH",
 	} {
-		if got := manPage(title{"selfware-tree", "5", "2026-01-01", "trees"}, markdown); !strings.Contains(got, want) {
+		if got := renderManPage(manTitle{"selfware-tree", "5", "2026-01-01", "trees"}, markdown); !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q:\n%s", markdown, want, got)
 		}
 	}
 }
 
 func TestSBOM(t *testing.T) {
-	doc := sbomOf(&debug.BuildInfo{GoVersion: "go1.26.8", Main: debug.Module{Path: "a.example/main"},
+	doc := buildSBOM(&debug.BuildInfo{GoVersion: "go1.26.8", Main: debug.Module{Path: "a.example/main"},
 		Deps: []*debug.Module{{Path: "a.example/Lib", Version: "v2.0.0+incompatible"}}}, "v1.0.0")
 	got := doc.Metadata.Component.URL
 	for _, c := range doc.Components {

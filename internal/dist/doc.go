@@ -1,5 +1,5 @@
-// Command dist makes the generated files of an installation. Both forms write to standard output, and the same
-// input gives the same bytes.
+// Command dist generates the man pages and the software bill of materials of an installation. Both
+// subcommands write to standard output, and the same input always gives the same bytes.
 //
 //	dist man NAME SECTION DATE SUMMARY < PAGE   a man page, from a page of docs/reference
 //	dist sbom BINARY VERSION                    the modules in a binary, as CycloneDX

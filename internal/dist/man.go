@@ -7,86 +7,88 @@ import (
 	"unicode"
 )
 
-// title is the head of a man page.
-type title struct{ name, section, date, summary string }
+// manTitle is the heading of a man page.
+type manTitle struct{ name, section, date, summary string }
 
-// roff converts the Markdown that package reference writes: headings, paragraphs, code and tables.
-type roff struct {
-	lines   []string
-	columns []string // of the table that is open
-	code    bool
-	gap     bool // the next text begins a paragraph
+// roffWriter converts the Markdown that package reference writes to roff. It handles headings,
+// paragraphs, code and tables.
+type roffWriter struct {
+	lines          []string
+	columns        []string // the headings of the current table
+	inCodeBlock    bool
+	afterBlankLine bool // the next text begins a paragraph
 }
 
-func manPage(t title, markdown string) string {
-	var r roff
-	r.add(fmt.Sprintf(".TH %s %s %s selfware", strings.ToUpper(t.name), t.section, t.date), ".ad l", ".nh", ".SH NAME", t.name+` \- `+t.summary)
+func renderManPage(t manTitle, markdown string) string {
+	var r roffWriter
+	r.addLines(fmt.Sprintf(".TH %s %s %s selfware", strings.ToUpper(t.name), t.section, t.date), ".ad l", ".nh", ".SH NAME", t.name+` \- `+t.summary)
 	if t.section == "1" {
-		r.add(".SH SYNOPSIS", ".B "+escape(t.name), `\fIcommand\fR [\fIflags\fR] [\fIarguments\fR]`)
+		r.addLines(".SH SYNOPSIS", ".B "+escapeRoff(t.name), `\fIcommand\fR [\fIflags\fR] [\fIarguments\fR]`)
 	}
 	for line := range strings.Lines(markdown) {
-		r.convert(strings.TrimRight(line, " \n"))
+		r.convertLine(strings.TrimRight(line, " \n"))
 	}
-	r.add(".SH SEE ALSO")
+	r.addLines(".SH SEE ALSO")
 	for _, other := range []string{"selfware-node (1)", "selfware-settings (5)", "selfware-tree (5)"} {
 		if !strings.HasPrefix(other, t.name+" ") {
-			r.add(".BR " + other + ",")
+			r.addLines(".BR " + other + ",")
 		}
 	}
-	r.add("and the manual in share/doc/selfware/docs.")
+	r.addLines("and the manual in share/doc/selfware/docs.")
 	return strings.Join(r.lines, "\n") + "\n"
 }
 
-func (r *roff) add(lines ...string) { r.lines = append(r.lines, lines...) }
+func (r *roffWriter) addLines(lines ...string) { r.lines = append(r.lines, lines...) }
 
-func (r *roff) convert(line string) {
+func (r *roffWriter) convertLine(line string) {
 	mark, rest, _ := strings.Cut(line, " ")
 	switch {
-	case strings.HasPrefix(line, "```") && r.code:
-		r.add(".EE", ".RE")
-		r.code = false
+	case strings.HasPrefix(line, "```") && r.inCodeBlock:
+		r.addLines(".EE", ".RE")
+		r.inCodeBlock = false
 	case strings.HasPrefix(line, "```"):
-		r.paragraph()
-		r.add(".RS 4", ".EX")
-		r.code = true
-	case r.code:
-		r.add(`\&` + escape(line))
+		r.startParagraphIfNeeded()
+		r.addLines(".RS 4", ".EX")
+		r.inCodeBlock = true
+	case r.inCodeBlock:
+		r.addLines(`\&` + escapeRoff(line))
 	case line == "":
-		r.gap, r.columns = true, nil
+		r.afterBlankLine, r.columns = true, nil
 	case mark == "<!--", strings.HasPrefix(line, "|---"):
 	case mark == "#":
-		r.add(".SH DESCRIPTION")
+		r.addLines(".SH DESCRIPTION")
 	case mark == "##":
-		r.add(".SH " + inline(strings.ToUpper(rest)))
+		r.addLines(".SH " + convertInlineMarkdown(strings.ToUpper(rest)))
 	case strings.HasPrefix(mark, "###"):
-		r.add(".SS " + inline(rest))
+		r.addLines(".SS " + convertInlineMarkdown(rest))
 	case mark == "|":
-		r.row(strings.Split(strings.TrimSuffix(rest, " |"), " | "))
+		r.writeTableRow(strings.Split(strings.TrimSuffix(rest, " |"), " | "))
 	case mark == "": // indented: an example
-		r.paragraph()
-		r.add(".EX", escape(line), ".EE")
+		r.startParagraphIfNeeded()
+		r.addLines(".EX", escapeRoff(line), ".EE")
 	default:
-		r.paragraph()
-		r.text(line)
+		r.startParagraphIfNeeded()
+		r.writeWrappedText(line)
 	}
 }
 
-func (r *roff) paragraph() {
-	if afterHeading := strings.HasPrefix(r.lines[len(r.lines)-1], ".S"); r.gap && !afterHeading {
-		r.add(".PP")
+func (r *roffWriter) startParagraphIfNeeded() {
+	if afterHeading := strings.HasPrefix(r.lines[len(r.lines)-1], ".S"); r.afterBlankLine && !afterHeading {
+		r.addLines(".PP")
 	}
-	r.gap = false
+	r.afterBlankLine = false
 }
 
-// row writes a row as an item of a list, since no terminal is as wide as these tables.
-func (r *roff) row(cells []string) {
+// writeTableRow writes a table row as a list item, since the tables are too wide for a terminal.
+func (r *roffWriter) writeTableRow(cells []string) {
 	if r.columns == nil {
-		if r.columns = cells; cells[len(cells)-1] == "" { // the first cell is a caption
-			r.add(".SS " + inline(cells[0]))
+		r.columns = cells
+		if cells[len(cells)-1] == "" { // the first cell is a caption
+			r.addLines(".SS " + convertInlineMarkdown(cells[0]))
 		}
 		return
 	}
-	r.add(".TP", `\&`+inline(cells[0]))
+	r.addLines(".TP", `\&`+convertInlineMarkdown(cells[0]))
 	var parts []string
 	for i := 1; i < min(len(cells), len(r.columns)); i++ {
 		switch {
@@ -99,34 +101,35 @@ func (r *roff) row(cells []string) {
 	}
 	for i, part := range parts {
 		if i > 0 {
-			r.add(".br")
+			r.addLines(".br")
 		}
-		r.text(part)
+		r.writeWrappedText(part)
 	}
 }
 
-// text writes running text in short lines, none of which can be taken for a request.
-func (r *roff) text(markdown string) {
+// writeWrappedText writes running text in short lines. Each line begins with \& so that roff cannot
+// mistake it for a request.
+func (r *roffWriter) writeWrappedText(markdown string) {
 	const width = 76
 	line := ""
-	for word := range strings.FieldsSeq(inline(markdown)) {
+	for word := range strings.FieldsSeq(convertInlineMarkdown(markdown)) {
 		if line != "" && len(line)+len(word) > width {
-			r.add(`\&` + line[1:])
+			r.addLines(`\&` + line[1:])
 			line = ""
 		}
 		line += " " + word
 	}
-	r.add(`\&` + strings.TrimSpace(line))
+	r.addLines(`\&` + strings.TrimSpace(line))
 }
 
 var (
-	link    = regexp.MustCompile(`\[([^\[\]]+)\]\([^() ]+\)`)
-	span    = regexp.MustCompile("`[^`]+`|\\*\\w[\\w ]*\\*")
-	escaped = strings.NewReplacer(`\|`, "|", `\*`, "*", `\<`, "<", "&lt;", "<", "&gt;", ">")
+	linkPattern           = regexp.MustCompile(`\[([^\[\]]+)\]\([^() ]+\)`)
+	codeOrEmphasisPattern = regexp.MustCompile("`[^`]+`|\\*\\w[\\w ]*\\*")
+	markdownUnescaper     = strings.NewReplacer(`\|`, "|", `\*`, "*", `\<`, "<", "&lt;", "<", "&gt;", ">")
 )
 
-func inline(markdown string) string {
-	return span.ReplaceAllStringFunc(escape(escaped.Replace(link.ReplaceAllString(markdown, "$1"))), func(s string) string {
+func convertInlineMarkdown(markdown string) string {
+	return codeOrEmphasisPattern.ReplaceAllStringFunc(escapeRoff(markdownUnescaper.Replace(linkPattern.ReplaceAllString(markdown, "$1"))), func(s string) string {
 		font := `\fB`
 		if s[0] == '*' {
 			font = `\fI`
@@ -135,15 +138,16 @@ func inline(markdown string) string {
 	})
 }
 
-// literal has the characters that roff would interpret, or print so that they cannot be pasted into a shell.
-var literal = map[rune]string{'\\': `\e`, '-': `\-`, '\'': `\(aq`, '"': `\(dq`, '~': `\(ti`, '^': `\(ha`}
+// roffEscapes maps the characters that roff would interpret, or would print in a form that cannot be
+// pasted into a shell.
+var roffEscapes = map[rune]string{'\\': `\e`, '-': `\-`, '\'': `\(aq`, '"': `\(dq`, '~': `\(ti`, '^': `\(ha`}
 
-func escape(text string) string {
+func escapeRoff(text string) string {
 	var b strings.Builder
 	for _, c := range text {
 		switch {
-		case literal[c] != "":
-			b.WriteString(literal[c])
+		case roffEscapes[c] != "":
+			b.WriteString(roffEscapes[c])
 		case c > unicode.MaxASCII:
 			fmt.Fprintf(&b, `\[u%04X]`, c)
 		default:

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// sbom is a document of CycloneDX 1.5. It has no serial number and no time, which would differ between builds.
+// sbom is a CycloneDX 1.5 document. It has no serial number and no timestamp, since those would differ
+// between builds.
 type sbom struct {
 	Format   string `json:"bomFormat"`
 	Spec     string `json:"specVersion"`
@@ -30,21 +31,22 @@ type property struct {
 	Value string `json:"value"`
 }
 
-func componentOf(kind, module, version string, more ...property) component {
+func newComponent(kind, module, version string, more ...property) component {
 	return component{kind, module, version, "pkg:golang/" + strings.ToLower(module) + "@" + url.QueryEscape(version), more}
 }
 
-// sbomOf lists what the linker has put into a binary; go.mod also has what only tests use.
-func sbomOf(info *debug.BuildInfo, version string) sbom {
+// buildSBOM lists the modules that the linker has put into a binary. It does not use go.mod, which also
+// lists modules that only tests need.
+func buildSBOM(info *debug.BuildInfo, version string) sbom {
 	doc := sbom{Format: "CycloneDX", Spec: "1.5", Version: 1}
 	var settings []property
 	for _, s := range info.Settings {
 		settings = append(settings, property{"go:build:" + s.Key, s.Value})
 	}
-	doc.Metadata.Component = componentOf("application", info.Main.Path, version, settings...)
-	doc.Components = []component{componentOf("library", "stdlib", strings.TrimPrefix(info.GoVersion, "go"))}
+	doc.Metadata.Component = newComponent("application", info.Main.Path, version, settings...)
+	doc.Components = []component{newComponent("library", "stdlib", strings.TrimPrefix(info.GoVersion, "go"))}
 	for _, m := range info.Deps {
-		doc.Components = append(doc.Components, componentOf("library", m.Path, m.Version, property{"go:sum", m.Sum}))
+		doc.Components = append(doc.Components, newComponent("library", m.Path, m.Version, property{"go:sum", m.Sum}))
 	}
 	return doc
 }
