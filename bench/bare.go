@@ -12,9 +12,9 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// bareCluster is a cluster of bare nodes, with a client.
+// bareCluster is a cluster of bare nodes (see bareNode), together with a client for them.
 type bareCluster struct {
-	self    string
+	binary  string
 	dir     string
 	profile gossip.Profile
 	ourLog  bool
@@ -23,34 +23,34 @@ type bareCluster struct {
 	client  *bareClient
 }
 
-func startBare(ctx context.Context, self, dir string, block int, profile gossip.Profile) (*bareCluster, error) {
-	c := &bareCluster{self: self, dir: dir, profile: profile}
-	return c, c.form(ctx, block)
+func startBareCluster(ctx context.Context, self, dir string, block int, profile gossip.Profile) (*bareCluster, error) {
+	c := &bareCluster{binary: self, dir: dir, profile: profile}
+	return c, c.startNodes(ctx, block)
 }
 
-// form starts all nodes, and waits for them.
-func (c *bareCluster) form(ctx context.Context, block int) error {
-	for i := range size {
-		c.hosts = append(c.hosts, addrOf(block, i))
+// startNodes starts all nodes on the given address block and waits until the cluster is healthy.
+func (c *bareCluster) startNodes(ctx context.Context, block int) error {
+	for i := range clusterSize {
+		c.hosts = append(c.hosts, nodeIP(block, i))
 	}
 	c.client = newBareClient(c.hosts)
-	c.nodes = make([]*proc, size)
-	for i := range size {
-		if err := c.start(i); err != nil {
+	c.nodes = make([]*proc, clusterSize)
+	for i := range clusterSize {
+		if err := c.startNode(i); err != nil {
 			return err
 		}
 	}
-	_, err := c.whole(ctx)
+	_, err := c.waitUntilHealthy(ctx)
 	return err
 }
 
-func (c *bareCluster) start(i int) error {
+func (c *bareCluster) startNode(i int) error {
 	dir := filepath.Join(c.dir, fmt.Sprint("bare", i))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	var err error
-	c.nodes[i], err = startPart(c.self, roleBareNode, bareConfig{Dir: dir, Hosts: c.hosts, Self: i, Profile: c.profile, OurLog: c.ourLog})
+	c.nodes[i], err = startPart(c.binary, roleBareNode, bareConfig{Dir: dir, Hosts: c.hosts, Self: i, Profile: c.profile, OurLog: c.ourLog})
 	return err
 }
 
@@ -63,78 +63,80 @@ func (c *bareCluster) stop() {
 	c.client.close()
 }
 
-// whole waits until all nodes see each other and one of them leads.
-func (c *bareCluster) whole(ctx context.Context) (leader int, err error) {
-	if err := c.client.untilAlive(ctx, -1, size); err != nil {
+// waitUntilHealthy waits until all nodes see each other and a leader accepts writes. It returns the
+// index of the leader.
+func (c *bareCluster) waitUntilHealthy(ctx context.Context) (leader int, err error) {
+	if err := c.client.waitForAliveCount(ctx, -1, clusterSize); err != nil {
 		return 0, err
 	}
-	return c.client.untilWrite(ctx, -1)
+	return c.client.waitForWrite(ctx, -1)
 }
 
-// bareSupervisor is the benchmark's connection to a bare supervisor process.
-type bareSupervisor struct {
+// bareSupervisorClient controls a bare supervisor process through its stdin and stdout.
+type bareSupervisorClient struct {
 	*proc
 	lines *bufio.Scanner
 }
 
-func startBareSupervisor(self string, cfg superConfig) (*bareSupervisor, error) {
+func startBareSupervisor(self string, cfg superConfig) (*bareSupervisorClient, error) {
 	p, err := startPart(self, roleSupervisor, cfg)
 	if err != nil {
 		return nil, err
 	}
-	return &bareSupervisor{p, bufio.NewScanner(p.out)}, nil
+	return &bareSupervisorClient{p, bufio.NewScanner(p.out)}, nil
 }
 
-// tell sends a command; answered waits until it has been carried out.
-func (s *bareSupervisor) tell(format string, args ...any) error {
+// sendCommand sends a command to the supervisor. Call waitForOK to wait until it has been carried out.
+func (s *bareSupervisorClient) sendCommand(format string, args ...any) error {
 	_, err := fmt.Fprintf(s.in, format+"\n", args...)
 	return err
 }
 
-func (s *bareSupervisor) answered() error {
+func (s *bareSupervisorClient) waitForOK() error {
 	if !s.lines.Scan() || s.lines.Text() != "ok" {
 		return fmt.Errorf("cannot go on: the bare supervisor ended")
 	}
 	return nil
 }
 
-// startAll starts n children and waits until all have started.
-func (l *lab) startAll(ctx context.Context, s *bareSupervisor, prefix string, n int) (took time.Duration, names []string, err error) {
+// startBareChildren makes the bare supervisor start n children, and returns the time until the last one
+// has started.
+func (l *lab) startBareChildren(ctx context.Context, s *bareSupervisorClient, prefix string, n int) (took time.Duration, names []string, err error) {
 	for i := range n {
 		names = append(names, fmt.Sprint(prefix, i))
 	}
-	w := l.childStarts.expect(names...)
-	t0 := now()
-	if err := s.tell("start %d", n); err != nil {
+	w := l.childStarts.expectStarts(names...)
+	t0 := monotonicNow()
+	if err := s.sendCommand("start %d", n); err != nil {
 		return 0, nil, err
 	}
-	got, err := w.wait(ctx, ready)
+	got, err := w.wait(ctx, readyTimeout)
 	if err != nil {
 		return 0, nil, err
 	}
-	return lastOf(got) - t0, names, s.answered()
+	return latestStartTime(got) - t0, names, s.waitForOK()
 }
 
-func (s *bareSupervisor) stopAll() error {
-	if err := s.tell("stop"); err != nil {
+func (s *bareSupervisorClient) stopChildren() error {
+	if err := s.sendCommand("stop"); err != nil {
 		return err
 	}
-	return s.answered()
+	return s.waitForOK()
 }
 
-// killAndWait kills the present process of each name and returns how long each took to come
-// back.
+// killAndWait kills the current process of each named child, and returns how long each child took to
+// restart.
 func (l *lab) killAndWait(ctx context.Context, names ...string) ([]time.Duration, error) {
-	w := l.childStarts.expect(names...)
+	w := l.childStarts.expectStarts(names...)
 	killed := make([]time.Duration, len(names))
 	for i, name := range names {
-		pid := l.childStarts.pid(name)
-		killed[i] = now()
+		pid := l.childStarts.latestPID(name)
+		killed[i] = monotonicNow()
 		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 			return nil, fmt.Errorf("cannot kill %s (%d): %w", name, pid, err)
 		}
 	}
-	got, err := w.wait(ctx, ready)
+	got, err := w.wait(ctx, readyTimeout)
 	if err != nil {
 		return nil, err
 	}

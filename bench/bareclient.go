@@ -21,21 +21,21 @@ func newBareClient(hosts []string) *bareClient {
 
 func (c *bareClient) close() {
 	for i := range c.conns {
-		c.drop(i)
+		c.closeConn(i)
 	}
 }
 
-func (c *bareClient) drop(i int) {
-	if c.conns[i] != nil {
-		c.conns[i].Close()
-		c.conns[i] = nil
+func (c *bareClient) closeConn(nodeIndex int) {
+	if c.conns[nodeIndex] != nil {
+		c.conns[nodeIndex].Close()
+		c.conns[nodeIndex] = nil
 	}
 }
 
-// ask sends one request to one node.
-func (c *bareClient) ask(i int, op byte) (byte, error) {
+// sendRequest sends a one-byte request to a node and returns its one-byte answer.
+func (c *bareClient) sendRequest(i int, op byte) (byte, error) {
 	if c.conns[i] == nil {
-		conn, err := net.DialTimeout("tcp", fmt.Sprintf("%s:%d", c.hosts[i], bareRPC), time.Second)
+		conn, err := net.DialTimeout("tcp", fmt.Sprintf("%s:%d", c.hosts[i], bareRPCPort), time.Second)
 		if err != nil {
 			return 0, err
 		}
@@ -49,36 +49,37 @@ func (c *bareClient) ask(i int, op byte) (byte, error) {
 		_, err = conn.Read(buf[:])
 	}
 	if err != nil {
-		c.drop(i)
+		c.closeConn(i)
 		return 0, err
 	}
 	return buf[0], nil
 }
 
-// writeLeader commits one entry through the leader, whichever node that is. An election on a
-// busy machine only costs time; it does not end the row.
-func (c *bareClient) writeLeader() error {
-	if ok, err := c.ask(c.leader, askWrite); err == nil && ok == 1 {
+// commitEntry commits one entry through the current leader. If a busy machine causes an election,
+// commitEntry waits for the new leader instead of failing the row.
+func (c *bareClient) commitEntry() error {
+	if ok, err := c.sendRequest(c.leader, askWrite); err == nil && ok == 1 {
 		return nil
 	}
 	var err error
-	c.leader, err = c.untilWrite(context.Background(), -1)
+	c.leader, err = c.waitForWrite(context.Background(), -1)
 	return err
 }
 
-// untilWrite asks all nodes except one for a write, until one of them has carried it out.
-func (c *bareClient) untilWrite(ctx context.Context, without int) (leader int, err error) {
-	return c.until(ctx, without, askWrite, func(answer byte) bool { return answer == 1 })
+// waitForWrite sends a write to each node in turn until one commits it, and returns the index of that
+// node. It leaves out skipNode; -1 leaves out no node.
+func (c *bareClient) waitForWrite(ctx context.Context, skipNode int) (leader int, err error) {
+	return c.pollUntilAnswer(ctx, skipNode, askWrite, func(answer byte) bool { return answer == 1 })
 }
 
-// untilAlive waits until every node except one sees a number of nodes alive.
-func (c *bareClient) untilAlive(ctx context.Context, without, count int) error {
+// waitForAliveCount waits until every node except skipNode sees exactly count nodes as alive.
+func (c *bareClient) waitForAliveCount(ctx context.Context, skipNode, count int) error {
 	for i := range c.hosts {
-		if i == without {
+		if i == skipNode {
 			continue
 		}
 		one := &bareClient{hosts: c.hosts[i : i+1], conns: make([]net.Conn, 1)}
-		_, err := one.until(ctx, -1, askAlive, func(answer byte) bool { return int(answer) == count })
+		_, err := one.pollUntilAnswer(ctx, -1, askAlive, func(answer byte) bool { return int(answer) == count })
 		one.close()
 		if err != nil {
 			return err
@@ -87,26 +88,26 @@ func (c *bareClient) untilAlive(ctx context.Context, without, count int) error {
 	return nil
 }
 
-func (c *bareClient) until(ctx context.Context, without int, op byte, good func(byte) bool) (int, error) {
+func (c *bareClient) pollUntilAnswer(ctx context.Context, skipNode int, op byte, isExpected func(byte) bool) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 60*time.Second)
 	defer cancel()
 	for {
 		for i := range c.hosts {
-			if i == without {
+			if i == skipNode {
 				continue
 			}
-			if answer, err := c.ask(i, op); err == nil && good(answer) {
+			if answer, err := c.sendRequest(i, op); err == nil && isExpected(answer) {
 				return i, nil
 			}
 		}
-		if err := pause(ctx, time.Millisecond); err != nil {
+		if err := sleepOrCancel(ctx, time.Millisecond); err != nil {
 			return 0, fmt.Errorf("cannot go on: the bare cluster did not come to answer %q: %w", op, err)
 		}
 	}
 }
 
-// pause waits, unless ctx ends before.
-func pause(ctx context.Context, d time.Duration) error {
+// sleepOrCancel sleeps for d. If ctx is canceled first, it returns the cause.
+func sleepOrCancel(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

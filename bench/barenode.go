@@ -24,18 +24,18 @@ import (
 
 // Ports of a bare node.
 const (
-	bareGossip = 7400
-	bareRaft   = 7401
-	bareRPC    = 7402
+	bareGossipPort = 7400
+	bareRaftPort   = 7401
+	bareRPCPort    = 7402
 )
 
-// entrySize is the size of a small event of ours in the log.
+// entrySize is the size in bytes of a typical small event in the log of a real node.
 const entrySize = 200
 
-// Requests to a bare node: one byte, answered by one byte.
+// Requests to a bare node. Each request and each answer is one byte.
 const (
-	askWrite = 'w' // commit an entry; 1 if it is committed
-	askAlive = 'a' // the number of members that are considered alive
+	askWrite = 'w' // commit an entry; the answer is 1 on success
+	askAlive = 'a' // the answer is the number of members that are considered alive
 )
 
 // bareConfig is the configuration of a bare node.
@@ -44,18 +44,18 @@ type bareConfig struct {
 	Hosts   []string
 	Self    int
 	Profile gossip.Profile
-	OurLog  bool // raft-boltdb with our checksums and guards, instead of raft-boltdb alone
+	OurLog  bool // wrap raft-boltdb in the checksums and guards of package raftstore
 }
 
-// bareNode has only the libraries that our nodes use: hashicorp/raft on bolt, and memberlist,
-// with our timeouts and none of our code, unless it is told to use our log.
+// bareNode runs only the libraries that a real node uses: hashicorp/raft on bolt, and memberlist. It has
+// the same timeouts as a real node, but runs no selfware code unless bareConfig.OurLog is set.
 type bareNode struct {
 	cfg     bareConfig
 	raft    *raft.Raft
 	members *memberlist.Memberlist
 }
 
-// runBareNode runs a bare node until its stdin ends.
+// runBareNode runs a bare node until its stdin is closed.
 func runBareNode(cfg bareConfig) error {
 	n := &bareNode{cfg: cfg}
 	if err := n.openRaft(); err != nil {
@@ -64,19 +64,19 @@ func runBareNode(cfg bareConfig) error {
 	if err := n.openGossip(); err != nil {
 		return err
 	}
-	lis, err := net.Listen("tcp", n.addr(n.cfg.Self, bareRPC))
+	lis, err := net.Listen("tcp", n.peerAddr(n.cfg.Self, bareRPCPort))
 	if err != nil {
 		return err
 	}
 	var accepting sync.WaitGroup
 	defer accepting.Wait()
 	defer lis.Close()
-	accepting.Go(func() { n.accept(lis) })
+	accepting.Go(func() { n.acceptConns(lis) })
 	_, err = io.Copy(io.Discard, os.Stdin)
 	return err
 }
 
-func (n *bareNode) addr(i, port int) string {
+func (n *bareNode) peerAddr(i, port int) string {
 	return fmt.Sprintf("%s:%d", n.cfg.Hosts[i], port)
 }
 
@@ -95,23 +95,23 @@ func (n *bareNode) openRaft() error {
 	if err != nil {
 		return err
 	}
-	trans, err := raft.NewTCPTransport(n.addr(n.cfg.Self, bareRaft), nil, 3, 10*time.Second, io.Discard)
+	trans, err := raft.NewTCPTransport(n.peerAddr(n.cfg.Self, bareRaftPort), nil, 3, 10*time.Second, io.Discard)
 	if err != nil {
 		return fmt.Errorf("cannot open a bare transport: %w", err)
 	}
 	snaps := raft.NewInmemSnapshotStore()
 	var all raft.Configuration
 	for i, host := range n.cfg.Hosts {
-		all.Servers = append(all.Servers, raft.Server{ID: raft.ServerID(host), Address: raft.ServerAddress(n.addr(i, bareRaft))})
+		all.Servers = append(all.Servers, raft.Server{ID: raft.ServerID(host), Address: raft.ServerAddress(n.peerAddr(i, bareRaftPort))})
 	}
 	if err := raft.BootstrapCluster(c, logs, store, snaps, trans, all); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
 		return fmt.Errorf("cannot begin a bare cluster: %w", err)
 	}
-	n.raft, err = raft.NewRaft(c, nothing{}, logs, store, snaps, trans)
+	n.raft, err = raft.NewRaft(c, emptyFSM{}, logs, store, snaps, trans)
 	return err
 }
 
-// bareStore has the log, term and vote of a bare node.
+// bareStore stores the log, term and vote of a bare node.
 type bareStore interface {
 	raft.LogStore
 	raft.StableStore
@@ -130,7 +130,7 @@ func (n *bareNode) openStore() (bareStore, error) {
 func (n *bareNode) openGossip() error {
 	t := gossip.Timing(n.cfg.Profile)
 	c := memberlist.DefaultLANConfig()
-	c.Name, c.BindAddr, c.BindPort, c.AdvertisePort = fmt.Sprintf("%s-%d", n.cfg.Hosts[n.cfg.Self], os.Getpid()), n.cfg.Hosts[n.cfg.Self], bareGossip, bareGossip
+	c.Name, c.BindAddr, c.BindPort, c.AdvertisePort = fmt.Sprintf("%s-%d", n.cfg.Hosts[n.cfg.Self], os.Getpid()), n.cfg.Hosts[n.cfg.Self], bareGossipPort, bareGossipPort
 	c.ProbeInterval, c.ProbeTimeout, c.SuspicionMult = t.ProbeInterval, t.ProbeTimeout, t.SuspicionMult
 	c.GossipInterval, c.TCPTimeout, c.PushPullInterval = t.GossipInterval, t.TCPTimeout, t.PushPull
 	c.LogOutput = io.Discard
@@ -140,23 +140,23 @@ func (n *bareNode) openGossip() error {
 	}
 	var others []string
 	for i := range n.cfg.Hosts {
-		others = append(others, n.addr(i, bareGossip))
+		others = append(others, n.peerAddr(i, bareGossipPort))
 	}
 	_, err = n.members.Join(others)
 	return err
 }
 
-func (n *bareNode) accept(lis net.Listener) {
+func (n *bareNode) acceptConns(lis net.Listener) {
 	for {
 		conn, err := lis.Accept()
 		if err != nil {
 			return
 		}
-		go n.serve(conn) // ends with the connection
+		go n.serveConn(conn) // ends with the connection
 	}
 }
 
-func (n *bareNode) serve(conn net.Conn) {
+func (n *bareNode) serveConn(conn net.Conn) {
 	defer conn.Close()
 	var op [1]byte
 	for {
@@ -178,20 +178,20 @@ func (n *bareNode) serve(conn net.Conn) {
 	}
 }
 
-// nothing is a raft.FSM without a state.
-type nothing struct{}
+// emptyFSM is a raft.FSM without any state.
+type emptyFSM struct{}
 
 // Apply does nothing.
-func (nothing) Apply(*raft.Log) any { return nil }
+func (emptyFSM) Apply(*raft.Log) any { return nil }
 
 // Snapshot has nothing to keep.
-func (nothing) Snapshot() (raft.FSMSnapshot, error) { return nothing{}, nil }
+func (emptyFSM) Snapshot() (raft.FSMSnapshot, error) { return emptyFSM{}, nil }
 
 // Restore has nothing to read.
-func (nothing) Restore(r io.ReadCloser) error { return r.Close() }
+func (emptyFSM) Restore(r io.ReadCloser) error { return r.Close() }
 
 // Persist writes nothing.
-func (nothing) Persist(sink raft.SnapshotSink) error { return sink.Close() }
+func (emptyFSM) Persist(sink raft.SnapshotSink) error { return sink.Close() }
 
 // Release has nothing to release.
-func (nothing) Release() {}
+func (emptyFSM) Release() {}

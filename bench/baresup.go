@@ -10,50 +10,52 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // superConfig is the configuration of a bare supervisor.
 type superConfig struct {
-	Argv   []string // of a child; its name is appended
-	Prefix string   // of the names of the children
-	// Hosts of the bare cluster. Each start is committed there first, and each restart also
-	// afterwards. If it is empty, nothing is committed.
+	Argv   []string // command line of a child; the child's name is appended
+	Prefix string   // prefix of the children's names
+	// Hosts are the addresses of the bare cluster. The supervisor commits an entry there before each
+	// start, and another entry after each restart. If Hosts is empty, nothing is committed.
 	Hosts []string
-	// Loop uses os/exec and a goroutine for each child, and commits nothing: the loop that most
-	// Go programs would begin with.
+	// Loop selects the loop that most Go programs would begin with: os/exec and one goroutine for each
+	// child. Restarts are not committed.
 	Loop bool
 }
 
-// bareSuper is the simplest possible supervisor: it forks, waits for any child to end, and
-// forks again.
-type bareSuper struct {
+// bareSupervisor is the simplest possible supervisor: it forks, waits for any child to exit, and forks
+// again.
+type bareSupervisor struct {
 	cfg    superConfig
-	commit *bareClient
+	client *bareClient
 
 	mu       sync.Mutex
 	names    map[int]string // by pid
 	stopping bool
-	idle     chan struct{} // signalled when the last child has ended
-	work     chan struct{} // signalled when there are children to wait for
+	idle     chan struct{} // signaled when the last child has exited
+	forked   chan struct{} // signaled when there are children to wait for
 }
 
-// runBareSuper reads commands from its stdin, "start N" and "stop", and answers each with "ok".
-// Its children die with it.
-func runBareSuper(cfg superConfig) error {
-	s := &bareSuper{cfg: cfg, names: make(map[int]string), idle: make(chan struct{}, 1), work: make(chan struct{}, 1)}
+// runBareSupervisor reads the commands "start N" and "stop" from stdin, and answers each with "ok". Its
+// children are killed when it exits.
+func runBareSupervisor(cfg superConfig) error {
+	s := &bareSupervisor{cfg: cfg, names: make(map[int]string), idle: make(chan struct{}, 1), forked: make(chan struct{}, 1)}
 	if len(cfg.Hosts) > 0 {
-		s.commit = newBareClient(cfg.Hosts)
+		s.client = newBareClient(cfg.Hosts)
 	}
-	// The parent-death signal depends on the thread that forks.
+	// The parent-death signal is sent when the forking thread exits, so that thread must stay alive.
 	runtime.LockOSThread()
 	if !cfg.Loop {
-		go s.reap() // ends with the process
+		go s.reapChildren() // ends with the process
 	}
 	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 		var n int
 		if _, err := fmt.Sscanf(in.Text(), "start %d", &n); err != nil {
-			s.stop()
-		} else if err := s.start(n); err != nil {
+			s.killChildren()
+		} else if err := s.startChildren(n); err != nil {
 			return err
 		}
 		fmt.Println("ok")
@@ -61,48 +63,48 @@ func runBareSuper(cfg superConfig) error {
 	return nil
 }
 
-func (s *bareSuper) start(n int) error {
+func (s *bareSupervisor) startChildren(n int) error {
 	s.mu.Lock()
 	s.stopping = false
 	s.mu.Unlock()
-	if err := s.decide(); err != nil {
+	if err := s.commitIfClustered(); err != nil {
 		return err
 	}
 	for i := range n {
 		name := fmt.Sprintf("%s%d", s.cfg.Prefix, i)
 		if s.cfg.Loop {
-			go s.keep(name) // ends with the process
-		} else if err := s.fork(name); err != nil {
+			go s.runExecLoop(name) // ends with the process
+		} else if err := s.forkChild(name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// keep starts a child whenever it has ended.
-func (s *bareSuper) keep(name string) {
+// runExecLoop runs a child with os/exec and restarts it whenever it exits.
+func (s *bareSupervisor) runExecLoop(name string) {
 	runtime.LockOSThread()
 	for {
 		cmd := exec.Command(s.cfg.Argv[0], append(s.cfg.Argv[1:len(s.cfg.Argv):len(s.cfg.Argv)], name)...)
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 		if cmd.Start() != nil {
-			return // the row ends because the child is missing
+			return // the row fails because the child does not start
 		}
 		_ = cmd.Wait() // it was killed
 	}
 }
 
-// decide commits the decision to start, if there is a cluster.
-func (s *bareSuper) decide() error {
-	if s.commit == nil {
+// commitIfClustered commits one entry to the bare cluster, if there is one.
+func (s *bareSupervisor) commitIfClustered() error {
+	if s.client == nil {
 		return nil
 	}
-	return s.commit.writeLeader()
+	return s.client.commitEntry()
 }
 
-func (s *bareSuper) fork(name string) error {
+func (s *bareSupervisor) forkChild(name string) error {
 	argv := append(s.cfg.Argv[:len(s.cfg.Argv):len(s.cfg.Argv)], name)
-	s.mu.Lock() // so that reap knows the child before it can end
+	s.mu.Lock() // so that reapChildren finds the name even if the child exits at once
 	defer s.mu.Unlock()
 	pid, err := syscall.ForkExec(argv[0], argv, &syscall.ProcAttr{
 		Env: os.Environ(), Files: []uintptr{0, 2, 2},
@@ -112,18 +114,18 @@ func (s *bareSuper) fork(name string) error {
 		return fmt.Errorf("cannot start %s: %w", strings.Join(argv, " "), err)
 	}
 	s.names[pid] = name
-	poke(s.work)
+	wait.Wake(s.forked)
 	return nil
 }
 
-func (s *bareSuper) reap() {
+func (s *bareSupervisor) reapChildren() {
 	runtime.LockOSThread()
 	for {
 		var ws syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &ws, 0, nil)
 		switch {
 		case errors.Is(err, syscall.ECHILD):
-			<-s.work
+			<-s.forked
 			continue
 		case err != nil:
 			continue
@@ -132,29 +134,29 @@ func (s *bareSuper) reap() {
 		name, again := s.names[pid], !s.stopping
 		delete(s.names, pid)
 		if len(s.names) == 0 && s.stopping {
-			poke(s.idle)
+			wait.Wake(s.idle)
 		}
 		s.mu.Unlock()
 		if again {
-			s.again(name)
+			s.restartChild(name)
 		}
 	}
 }
 
-func (s *bareSuper) again(name string) {
-	err := s.decide()
+func (s *bareSupervisor) restartChild(name string) {
+	err := s.commitIfClustered()
 	if err == nil {
-		err = s.fork(name)
+		err = s.forkChild(name)
 	}
 	if err == nil {
-		err = s.decide() // also commit that it runs, as our nodes do; nobody waits for this
+		err = s.commitIfClustered() // like a real node, also commit that the child runs; this is not timed
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, err) // the row ends because the child is missing
+		fmt.Fprintln(os.Stderr, err) // the row fails because the child does not start
 	}
 }
 
-func (s *bareSuper) stop() {
+func (s *bareSupervisor) killChildren() {
 	s.mu.Lock()
 	s.stopping = true
 	n := len(s.names)
@@ -164,12 +166,5 @@ func (s *bareSuper) stop() {
 	s.mu.Unlock()
 	if n > 0 {
 		<-s.idle
-	}
-}
-
-func poke(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
 	}
 }

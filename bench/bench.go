@@ -9,30 +9,30 @@ import (
 	"os"
 )
 
-// ErrRow: there is no such row.
+// ErrRow is wrapped by errors about an unknown row or an invalid size.
 var ErrRow = errors.New("cannot measure")
 
 // Config selects what to measure, and with what.
 type Config struct {
-	// Self is the selfware-node binary; empty is the running program.
+	// Self is the path of the selfware-node binary. The default is the running program.
 	Self string
-	// Rows are names of rows; none means all.
+	// Rows are the names of the rows to measure. The default is all rows.
 	Rows []string
-	// Child is a program to supervise instead of the built-in one. It is called with the path
-	// of a unix datagram socket and a name. The first thing it does is to send the seconds and
-	// nanoseconds of CLOCK_MONOTONIC and its pid, 8 bytes each in the machine's byte order,
-	// followed by the name. Then it waits for ever.
+	// Child is a program to supervise instead of the built-in one. Its arguments are the path of a unix
+	// datagram socket and a name. It must first send one datagram: the seconds and nanoseconds of
+	// CLOCK_MONOTONIC and its pid, 8 bytes each in the machine's byte order, followed by the name. Then
+	// it must wait forever.
 	Child string
-	// Percent is the size of the rows q and r, from 1 to 100; 0 means 100.
+	// Percent scales down the large clusters of rows p, q and r. It ranges from 1 to 100; 0 means 100.
 	Percent int
-	// Logs is a folder in which these rows keep the logs and exit codes of their nodes. If it is empty,
-	// they are kept only after an error.
+	// Logs is a folder in which rows p, q and r keep the logs and exit codes of the nodes of their large
+	// clusters. If Logs is empty, they are kept only after an error.
 	Logs string
-	// Progress gets a line for each step; nil discards.
+	// Progress receives a line for each step. If it is nil, progress is discarded.
 	Progress io.Writer
 }
 
-// Validate reports what is wrong; errors about rows wrap ErrRow.
+// Validate returns the first mistake in c. Errors about Rows or Percent wrap ErrRow.
 func (c Config) Validate() error {
 	if c.Child != "" {
 		if _, err := os.Stat(c.Child); err != nil {
@@ -45,14 +45,14 @@ func (c Config) Validate() error {
 	if info, err := os.Stat(c.Logs); c.Logs != "" && (err != nil || !info.IsDir()) {
 		return fmt.Errorf("cannot keep logs in %s: it is no folder; make it first", c.Logs)
 	}
-	_, err := choose(c.Rows)
+	_, err := selectRows(c.Rows)
 	return err
 }
 
-// Run takes the measurements. When it returns, everything that it started is gone, also after
-// an error or if ctx has ended.
+// Run takes the measurements. It stops every process that it started before it returns, even after an
+// error or if ctx is canceled.
 //
-// A row that fails does not cost the others: there is a report then, beside the error.
+// If a row fails, the other rows still run, and Run returns both a report and an error.
 func Run(ctx context.Context, cfg Config) (report *Report, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func Run(ctx context.Context, cfg Config) (report *Report, err error) {
 			return nil, fmt.Errorf("cannot find this program: %w", err)
 		}
 	}
-	chosen, err := choose(cfg.Rows)
+	chosen, err := selectRows(cfg.Rows)
 	if err != nil {
 		return nil, err
 	}
@@ -76,34 +76,34 @@ func Run(ctx context.Context, cfg Config) (report *Report, err error) {
 	defer func() { err = errors.Join(err, l.close()) }()
 	var failed error
 	for _, r := range chosen {
-		l.say("(%s) %s", r.id, r.title)
+		l.logProgress("(%s) %s", r.id, r.title)
 		if err := r.run(l, ctx); err != nil {
 			if ctx.Err() != nil {
 				return nil, fmt.Errorf("cannot measure row %s: %w", r.id, context.Cause(ctx))
 			}
-			l.reportNone(r.id, "failures that ended the row early", 1)
+			l.reportMustBeZero(r.id, "failures that ended the row early", 1)
 			failed = errors.Join(failed, fmt.Errorf("cannot measure row %s: %w", r.id, err))
 		}
 	}
 	return newReport(l.results), failed
 }
 
-// List writes the rows and what each measures.
+// List writes the name of each row and what the row measures.
 func List(w io.Writer) error {
 	for _, r := range rows {
 		if _, err := fmt.Fprintf(w, "%-4s %s\n", r.id, r.title); err != nil {
 			return err
 		}
 	}
-	_, err := fmt.Fprintf(w, "%-4s %s\n", all, "all of them")
+	_, err := fmt.Fprintf(w, "%-4s %s\n", allRows, "all of them")
 	return err
 }
 
-// Hidden is the name of the command that calls Part.
-const Hidden = hidden
+// Hidden is the name of the hidden subcommand that calls Part.
+const Hidden = partCommand
 
-// Part runs a part of a benchmark in its own process: a bare node, a bare supervisor, or the
-// child on machines without a smaller one.
+// Part runs a helper process of the benchmark, such as a bare node, a bare supervisor or a server.
+// args[0] names the role, and the remaining arguments configure it.
 func Part(args []string) error {
 	role, args := args[0], append(args[1:], "", "")
 	switch role {
@@ -112,23 +112,23 @@ func Part(args []string) error {
 	case roleBareNode:
 		return runPart(args[0], runBareNode)
 	case roleSupervisor:
-		return runPart(args[0], runBareSuper)
+		return runPart(args[0], runBareSupervisor)
 	case roleServer:
 		return runPart(args[0], runServer)
 	case roleHost:
 		return runPart(args[0], runHost)
 	case roleCopier:
-		return runCopier(args[0], args[1])
+		return runCopyingProxy(args[0], args[1])
 	case rolePort:
-		return runPart(args[0], runPort)
+		return runPart(args[0], runClusterPort)
 	}
 	return fmt.Errorf("cannot play %q: no such part", role)
 }
 
-// runPart runs a part with the configuration in its argument.
-func runPart[C any](arg string, part func(C) error) error {
+// runPart decodes the JSON configuration in configJSON and calls part with it.
+func runPart[C any](configJSON string, part func(C) error) error {
 	var cfg C
-	if err := json.Unmarshal([]byte(arg), &cfg); err != nil {
+	if err := json.Unmarshal([]byte(configJSON), &cfg); err != nil {
 		return fmt.Errorf("cannot read the part's settings: %w", err)
 	}
 	return part(cfg)

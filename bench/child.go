@@ -12,11 +12,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// maxSocket is the size of the path in sockaddr_un, including the final zero.
-const maxSocket = 108
+// maxSocketPath is the size of the path in sockaddr_un, including the final zero.
+const maxSocketPath = 108
 
-// childCode is the child for Linux on amd64. It must not depend on a compiler
-// at run time, nor cost a runtime's start: either would blur what is measured.
+// childCode is the machine code of the child for Linux on amd64. It is written by hand so that the
+// benchmark needs no compiler, and so that the start of a language runtime does not distort the
+// measurements.
 //
 //	clock_gettime(CLOCK_MONOTONIC, buf); buf[16:] = getpid(); buf[24:] = argv[1]
 //	fd = socket(AF_UNIX, SOCK_DGRAM); sendto(fd, buf, addr); close(fd)
@@ -62,11 +63,11 @@ var childCode = []byte{
 
 // childProgram returns the child as an ELF file that reports to the given socket.
 func childProgram(socket string) ([]byte, error) {
-	if len(socket) >= maxSocket {
-		return nil, fmt.Errorf("cannot use the path %s for a socket: it has %d bytes, %d at most; set TMPDIR to a shorter one", socket, len(socket), maxSocket-1)
+	if len(socket) >= maxSocketPath {
+		return nil, fmt.Errorf("cannot use the path %s for a socket: it has %d bytes, %d at most; set TMPDIR to a shorter one", socket, len(socket), maxSocketPath-1)
 	}
 	const base, headers = 0x400000, 64 + 56
-	size := uint64(headers + len(childCode) + 2 + maxSocket)
+	size := uint64(headers + len(childCode) + 2 + maxSocketPath)
 	le := binary.LittleEndian
 	elf := []byte{0x7f, 'E', 'L', 'F', 2, 1, 1, 15: 0}
 	elf = le.AppendUint16(elf, 2)                    // executable
@@ -87,19 +88,19 @@ func childProgram(socket string) ([]byte, error) {
 	elf = append(elf, childCode...)
 	elf = le.AppendUint16(elf, syscall.AF_UNIX)
 	elf = append(elf, socket...)
-	return append(elf, make([]byte, maxSocket-len(socket))...), nil
+	return append(elf, make([]byte, maxSocketPath-len(socket))...), nil
 }
 
-// childArgv writes the child into dir and returns its command line, to which the child's name
-// is appended. On other processors than amd64 the child is this binary, so all figures,
-// including those of the floors, contain the start of its runtime, some milliseconds. If the
-// user gives a program, it is called with the socket and the name.
-func childArgv(own, self, dir, socket string) ([]string, error) {
-	if own != "" {
-		return []string{own, socket}, nil
+// childArgv returns the command line of the child, to which the caller appends the child's name. If
+// customChild is set, that program is used, with the socket and the name as arguments. Otherwise, on
+// amd64, childArgv writes childProgram into dir. On other processors the child is this binary, so all
+// figures, including the floors, contain a few milliseconds for starting the Go runtime.
+func childArgv(customChild, self, dir, socket string) ([]string, error) {
+	if customChild != "" {
+		return []string{customChild, socket}, nil
 	}
 	if runtime.GOARCH != "amd64" {
-		return []string{self, hidden, roleChild, socket}, nil
+		return []string{self, partCommand, roleChild, socket}, nil
 	}
 	program, err := childProgram(socket)
 	if err != nil {
@@ -112,9 +113,9 @@ func childArgv(own, self, dir, socket string) ([]string, error) {
 	return []string{path}, nil
 }
 
-// runChild is the child in Go.
+// runChild does the same as childCode, for processors other than amd64.
 func runChild(socket, name string) error {
-	at := now()
+	at := monotonicNow()
 	conn, err := net.Dial("unixgram", socket)
 	if err != nil {
 		return err
@@ -128,6 +129,6 @@ func runChild(socket, name string) error {
 	}
 	conn.Close()
 	for {
-		_ = unix.Pause() // ends with each signal that has a handler
+		_ = unix.Pause() // returns after each signal that has a handler
 	}
 }

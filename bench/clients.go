@@ -9,18 +9,18 @@ import (
 	"time"
 )
 
-// This file has the clients of server.go.
+// This file has the clients of the server in server.go.
 
-// clientTime bounds the life of a connection.
-const clientTime = 20 * time.Second
+// clientTimeout limits how long a connection may last.
+const clientTimeout = 20 * time.Second
 
-// greeted connects, and waits for the server's first bytes.
-func greeted(addr string) (net.Conn, stamp, error) {
-	conn, err := (&net.Dialer{KeepAlive: -1, Timeout: clientTime}).Dial("tcp", addr)
+// dialAndReadGreeting connects to the server and waits for its first stamp.
+func dialAndReadGreeting(addr string) (net.Conn, stamp, error) {
+	conn, err := (&net.Dialer{KeepAlive: -1, Timeout: clientTimeout}).Dial("tcp", addr)
 	if err != nil {
 		return nil, stamp{}, err
 	}
-	_ = conn.SetDeadline(time.Now().Add(clientTime))
+	_ = conn.SetDeadline(time.Now().Add(clientTimeout))
 	s, err := readStamp(conn)
 	if err != nil {
 		conn.Close()
@@ -28,7 +28,7 @@ func greeted(addr string) (net.Conn, stamp, error) {
 	return conn, s, err
 }
 
-func echo(conn net.Conn) error {
+func echoOnce(conn net.Conn) error {
 	buf := bytes.Repeat([]byte{askEcho}, echoSize)
 	if _, err := conn.Write(buf); err != nil {
 		return err
@@ -37,33 +37,33 @@ func echo(conn net.Conn) error {
 	return err
 }
 
-// visit is a short connection: the greeting, and one request with its answer.
+// visit is the result of a short connection: the greeting, one request and its answer.
 type visit struct {
 	began, served time.Duration
-	by            stamp
+	server        stamp
 	err           error
 }
 
-func visitAt(addr string) visit {
-	began := now()
-	conn, s, err := greeted(addr)
-	v := visit{began: began, served: now(), by: s, err: err}
+func visitServer(addr string) visit {
+	began := monotonicNow()
+	conn, s, err := dialAndReadGreeting(addr)
+	v := visit{began: began, served: monotonicNow(), server: s, err: err}
 	if err == nil {
-		v.err = cmp.Or(echo(conn), conn.Close())
+		v.err = cmp.Or(echoOnce(conn), conn.Close())
 	}
 	return v
 }
 
-// withConns has n connections open during use. Each has carried a request.
+// withConns opens n connections, sends one request on each, and keeps them open while use runs.
 func withConns(addr string, n int, use func([]net.Conn) error) error {
 	var conns []net.Conn
 	for range n {
-		conn, _, err := greeted(addr)
+		conn, _, err := dialAndReadGreeting(addr)
 		if err != nil {
 			return err
 		}
 		defer conn.Close()
-		if err := echo(conn); err != nil {
+		if err := echoOnce(conn); err != nil {
 			return err
 		}
 		conns = append(conns, conn)
@@ -71,8 +71,8 @@ func withConns(addr string, n int, use func([]net.Conn) error) error {
 	return use(conns)
 }
 
-// download reads so many chunks.
-func download(conn net.Conn, chunks int, buf []byte) error {
+// downloadChunks requests the given number of chunks from the server and reads them into buf.
+func downloadChunks(conn net.Conn, chunks int, buf []byte) error {
 	_, err := conn.Write(bytes.Repeat([]byte{askStream}, chunks))
 	for left, n := chunks*streamChunk, 0; left > 0 && err == nil; left -= n {
 		n, err = conn.Read(buf)
@@ -80,22 +80,22 @@ func download(conn net.Conn, chunks int, buf []byte) error {
 	return err
 }
 
-// together makes n calls at once, and returns how long they took.
-func together(n int, do func(i int) error) (time.Duration, error) {
+// timeConcurrently makes n calls of do at once, and returns the time until all have returned.
+func timeConcurrently(n int, do func(i int) error) (time.Duration, error) {
 	var calls sync.WaitGroup
-	errs, began := make([]error, n), now()
+	errs, began := make([]error, n), monotonicNow()
 	for i := range n {
 		calls.Go(func() { errs[i] = do(i) })
 	}
 	calls.Wait()
-	return now() - began, cmp.Or(errs...)
+	return monotonicNow() - began, cmp.Or(errs...)
 }
 
-// gather is every for calls with a result.
-func gather[T any](step time.Duration, do func() T) (stop func() []T) {
+// collectEvery is like callEvery, but stop returns the results of all calls.
+func collectEvery[T any](interval time.Duration, do func() T) (stop func() []T) {
 	var mu sync.Mutex
 	var all []T
-	end := every(step, func() {
+	end := callEvery(interval, func() {
 		one := do()
 		mu.Lock()
 		defer mu.Unlock()

@@ -11,7 +11,7 @@ const (
 	byMax    stat = "worst"
 )
 
-func (s stat) of(sum *Summary) float64 {
+func (s stat) valueIn(sum *Summary) float64 {
 	switch s {
 	case byP99:
 		return sum.P99
@@ -21,56 +21,55 @@ func (s stat) of(sum *Summary) float64 {
 	return sum.Median
 }
 
-// goal is the target for a row. Exactly one of the limits is set.
+// goal is the target for a result. At most one of the limits is set; the zero goal has no target.
 type goal struct {
-	stat   stat
-	most   float64 // at most this
-	least  float64 // at least this
-	times  float64 // at most this many times the floor
-	beyond float64 // at most this much more than the floor
-	share  float64 // at least this many times the floor
-	none   bool    // every sample is 0
+	stat       stat
+	atMost     float64
+	atLeast    float64
+	maxRatio   float64 // at most this multiple of the floor
+	maxExcess  float64 // at most this much more than the floor
+	minRatio   float64 // at least this multiple of the floor
+	mustBeZero bool    // every sample must be 0
 
-	timesP99 float64 // beside times, the same for p99
+	maxRatioP99 float64 // like maxRatio, but for p99; only together with maxRatio
 }
 
-// text describes the goal in the unit of its row.
-func (g goal) text(unit string) string {
+// format describes the goal in the given unit.
+func (g goal) format(unit string) string {
 	switch {
-	case g.most > 0:
-		return fmt.Sprintf("%s ≤ %s %s", g.stat, number(g.most), unit)
-	case g.least > 0:
-		return fmt.Sprintf("%s ≥ %s %s", g.stat, number(g.least), unit)
-	case g.none:
+	case g.atMost > 0:
+		return fmt.Sprintf("%s ≤ %s %s", g.stat, formatNumber(g.atMost), unit)
+	case g.atLeast > 0:
+		return fmt.Sprintf("%s ≥ %s %s", g.stat, formatNumber(g.atLeast), unit)
+	case g.mustBeZero:
 		return "0"
-	case g.share > 0:
-		return fmt.Sprintf("%s ≥ %s × floor", g.stat, number(g.share))
-	case g.timesP99 > 0:
-		return fmt.Sprintf("%s ≤ %s ×, p99 ≤ %s × floor", g.stat, number(g.times), number(g.timesP99))
-	case g.times > 0:
-		return fmt.Sprintf("%s ≤ %s × floor", g.stat, number(g.times))
-	case g.beyond > 0:
-		return fmt.Sprintf("%s ≤ floor + %s %s", g.stat, number(g.beyond), unit)
+	case g.minRatio > 0:
+		return fmt.Sprintf("%s ≥ %s × floor", g.stat, formatNumber(g.minRatio))
+	case g.maxRatioP99 > 0:
+		return fmt.Sprintf("%s ≤ %s ×, p99 ≤ %s × floor", g.stat, formatNumber(g.maxRatio), formatNumber(g.maxRatioP99))
+	case g.maxRatio > 0:
+		return fmt.Sprintf("%s ≤ %s × floor", g.stat, formatNumber(g.maxRatio))
+	case g.maxExcess > 0:
+		return fmt.Sprintf("%s ≤ floor + %s %s", g.stat, formatNumber(g.maxExcess), unit)
 	}
 	return ""
 }
 
-// met tells whether the goal is met; ok is false if there is no goal, or no floor to compare
-// with.
-func (g goal) met(ours, floor *Summary) (met, ok bool) {
+// isMet reports whether the goal is met. ok is false if there is no goal, or no floor to compare with.
+func (g goal) isMet(ours, floor *Summary) (met, ok bool) {
 	switch {
-	case g.most > 0:
-		return g.stat.of(ours) <= g.most, true
-	case g.least > 0:
-		return g.stat.of(ours) >= g.least, true
-	case g.none:
+	case g.atMost > 0:
+		return g.stat.valueIn(ours) <= g.atMost, true
+	case g.atLeast > 0:
+		return g.stat.valueIn(ours) >= g.atLeast, true
+	case g.mustBeZero:
 		return ours.Max == 0, true
-	case g.share > 0 && floor != nil:
-		return g.stat.of(ours) >= g.share*g.stat.of(floor), true
-	case g.times > 0 && floor != nil:
-		return g.stat.of(ours) <= g.times*g.stat.of(floor) && (g.timesP99 == 0 || ours.P99 <= g.timesP99*floor.P99), true
-	case g.beyond > 0 && floor != nil:
-		return g.stat.of(ours) <= g.stat.of(floor)+g.beyond, true
+	case g.minRatio > 0 && floor != nil:
+		return g.stat.valueIn(ours) >= g.minRatio*g.stat.valueIn(floor), true
+	case g.maxRatio > 0 && floor != nil:
+		return g.stat.valueIn(ours) <= g.maxRatio*g.stat.valueIn(floor) && (g.maxRatioP99 == 0 || ours.P99 <= g.maxRatioP99*floor.P99), true
+	case g.maxExcess > 0 && floor != nil:
+		return g.stat.valueIn(ours) <= g.stat.valueIn(floor)+g.maxExcess, true
 	}
 	return false, false
 }

@@ -23,26 +23,28 @@ import (
 	trees "github.com/selfware/selfware/tree"
 )
 
-// A host is a process with embedded nodes, whose children are functions. So one machine has room for
-// more nodes and children than for processes; leader, log and agents are those of any cluster.
+// A host is a process with embedded nodes, whose children are functions. This lets one machine run more
+// nodes and children than it could with processes. The leader, the log and the agents are the same as in
+// any other cluster.
 
 const (
 	roleHost = "host"
-	// idleFunc is the function of all children. It reports its start, and waits.
+	// idleFunc is the name of the function that all children run (see newIdleFunc).
 	idleFunc = "idle"
 )
 
 // hostConfig describes a host.
 type hostConfig struct {
-	Dir    string // has the data dirs
+	Dir    string // parent folder of the data dirs
 	Socket string // where children report their starts
 	Nodes  []node.Options
-	// Join is empty for the first node. Workers: Token is one for worker nodes.
+	// Join is empty for the first node. If Workers is set, the nodes join as worker nodes, and Token
+	// must be a worker token.
 	Join, Token string
 	Workers     bool
 }
 
-// What a host is asked on stdin. Its first node does it.
+// Commands that a host reads from stdin. The host's first node carries them out.
 const (
 	askTerm     = "term"
 	askChecksum = "checksum"
@@ -50,7 +52,7 @@ const (
 	askToken    = "token"
 )
 
-// runHost runs until its stdin or one of its nodes ends.
+// runHost runs the nodes of a host until stdin is closed or one of the nodes stops.
 func runHost(cfg hostConfig) error {
 	report, err := net.Dial("unixgram", cfg.Socket)
 	if err != nil {
@@ -63,7 +65,7 @@ func runHost(cfg hostConfig) error {
 	over := make(chan struct{})
 	defer close(over)
 	for _, opt := range cfg.Nodes {
-		n, err := cfg.start(opt, idle(report))
+		n, err := cfg.startNode(opt, newIdleFunc(report))
 		if err != nil {
 			return err
 		}
@@ -76,25 +78,25 @@ func runHost(cfg hostConfig) error {
 			}
 		})
 	}
-	go func() { ended <- serveHost(nodes[0].Cluster()) }()
+	go func() { ended <- serveHostCommands(nodes[0].Cluster()) }()
 	return <-ended
 }
 
-func (cfg hostConfig) start(opt node.Options, f cluster.Func) (n *node.Node, err error) {
+func (cfg hostConfig) startNode(opt node.Options, f cluster.Func) (n *node.Node, err error) {
 	e := node.Embed{
 		Dir: filepath.Join(cfg.Dir, opt.Name), Options: opt, Join: cfg.Join, Token: cfg.Token,
 		Functions: map[string]cluster.Func{idleFunc: f}, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	}
 	if cfg.Workers {
-		if e.Token, err = enroll(e); err != nil {
+		if e.Token, err = enrollWorkerNode(e); err != nil {
 			return nil, err
 		}
 	}
 	return node.Start(context.Background(), e)
 }
 
-// enroll prepares the data dir of a worker node, and returns the token in it.
-func enroll(e node.Embed) (string, error) {
+// enrollWorkerNode prepares the data dir of a worker node, and returns the token that is stored there.
+func enrollWorkerNode(e node.Embed) (string, error) {
 	token, err := access.ParseWorkerToken(e.Token)
 	if err != nil {
 		return "", err
@@ -108,10 +110,11 @@ func enroll(e node.Embed) (string, error) {
 	return node.Token(e.Dir)
 }
 
-func idle(report net.Conn) cluster.Func {
+// newIdleFunc returns a function that reports its start and then waits until it is stopped.
+func newIdleFunc(report net.Conn) cluster.Func {
 	pid := int64(os.Getpid())
 	return func(ctx context.Context, life cluster.Life) error {
-		at := now().Nanoseconds()
+		at := monotonicNow().Nanoseconds()
 		var msg []byte
 		for _, word := range [...]int64{at / 1e9, at % 1e9, pid} {
 			msg = binary.NativeEndian.AppendUint64(msg, uint64(word))
@@ -124,13 +127,13 @@ func idle(report net.Conn) cluster.Func {
 	}
 }
 
-// hostAnswer is the answer of a host.
+// hostAnswer is a host's answer to a command.
 type hostAnswer struct {
 	Term       uint64
 	Token, Err string
 }
 
-func serveHost(n *cluster.Node) error {
+func serveHostCommands(n *cluster.Node) error {
 	in := bufio.NewScanner(os.Stdin)
 	for in.Scan() {
 		var a hostAnswer
@@ -141,9 +144,10 @@ func serveHost(n *cluster.Node) error {
 		case askSnapshot:
 			err = n.Compact()
 		case askToken:
-			a.Token, err = workerToken(n)
+			a.Token, err = createWorkerToken(n)
 		}
-		if a.Term = n.Term(); err != nil {
+		a.Term = n.Term()
+		if err != nil {
 			a.Err = err.Error()
 		}
 		if err := json.NewEncoder(os.Stdout).Encode(a); err != nil {
@@ -153,8 +157,9 @@ func serveHost(n *cluster.Node) error {
 	return in.Err()
 }
 
-// workerToken makes a token for worker nodes that have idleFunc. Those of the API are for nodes with processes.
-func workerToken(n *cluster.Node) (string, error) {
+// createWorkerToken creates a token for worker nodes that provide idleFunc. The API cannot be used for
+// this, because its tokens are for nodes that run processes.
+func createWorkerToken(n *cluster.Node) (string, error) {
 	var token access.WorkerToken
 	rand.Read(token.Secret[:])
 	n.Machine().View(func(v fsm.View) { token.Cluster, token.CA = v.ClusterID(), sha256.Sum256(v.Keys().CA[0]) })

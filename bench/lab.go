@@ -15,22 +15,22 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// lab has what the rows need: reports of starting children, a child program, and the clusters
-// of one profile at a time. Rows share running clusters.
+// lab holds what the rows share: the start reports of children, the child program, and the running
+// clusters. Clusters of only one profile run at a time.
 type lab struct {
-	self        string
+	binary      string
 	dir         string
 	log         io.Writer
 	childStarts *childStarts
-	argv        []string // of a child; its name is appended
+	argv        []string // command line of a child; the child's name is appended
 	percent     int
-	keepLogs    string
+	logDir      string
 
-	profile gossip.Profile
-	count   int // number of clusters started; each has its own folder
-	mine    *ours
-	base    *bareCluster
-	results []Result
+	profile      gossip.Profile
+	clusterCount int // number of clusters started; each has its own folder
+	cluster      *realCluster
+	baseline     *bareCluster
+	results      []Result
 }
 
 // newLab creates the temporary folder and listens for children.
@@ -39,11 +39,11 @@ func newLab(cfg Config) (*lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a temporary folder: %w", err)
 	}
-	l := &lab{self: cfg.Self, dir: dir, log: cfg.Progress, percent: cmp.Or(cfg.Percent, 100), keepLogs: cfg.Logs}
+	l := &lab{binary: cfg.Self, dir: dir, log: cfg.Progress, percent: cmp.Or(cfg.Percent, 100), logDir: cfg.Logs}
 	socket := filepath.Join(dir, "births")
 	l.argv, err = childArgv(cfg.Child, cfg.Self, dir, socket)
 	if err == nil {
-		l.childStarts, err = listenStarts(socket)
+		l.childStarts, err = listenForStarts(socket)
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
@@ -51,11 +51,11 @@ func newLab(cfg Config) (*lab, error) {
 	return l, nil
 }
 
-// close ends everything that was started and removes the folder.
+// close stops everything that was started and removes the temporary folder.
 func (l *lab) close() error {
 	l.stopClusters()
 	// All children died with their supervisors, except perhaps one that was just being forked.
-	for _, pid := range leftovers(l.dir) {
+	for _, pid := range findProcessesUnder(l.dir) {
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
 	l.childStarts.close()
@@ -63,70 +63,72 @@ func (l *lab) close() error {
 }
 
 func (l *lab) stopClusters() {
-	if l.mine != nil {
-		l.mine.stop()
+	if l.cluster != nil {
+		l.cluster.stop()
 	}
-	if l.base != nil {
-		l.base.stop()
+	if l.baseline != nil {
+		l.baseline.stop()
 	}
-	l.mine, l.base = nil, nil
+	l.cluster, l.baseline = nil, nil
 }
 
-// use starts clusters of a profile, unless they are running.
-func (l *lab) use(ctx context.Context, profile gossip.Profile) error {
-	if l.profile == profile && l.mine != nil {
+// ensureClusters starts a real and a bare cluster with the given profile, unless they are already
+// running.
+func (l *lab) ensureClusters(ctx context.Context, profile gossip.Profile) error {
+	if l.profile == profile && l.cluster != nil {
 		return nil
 	}
-	return l.fresh(ctx, profile)
+	return l.startFreshClusters(ctx, profile)
 }
 
-// fresh starts new clusters.
-func (l *lab) fresh(ctx context.Context, profile gossip.Profile) error {
+// startFreshClusters stops the running clusters and starts a new real and a new bare cluster.
+func (l *lab) startFreshClusters(ctx context.Context, profile gossip.Profile) error {
 	l.stopClusters()
 	l.profile = profile
-	l.count++
-	dir := filepath.Join(l.dir, fmt.Sprint(l.count))
+	l.clusterCount++
+	dir := filepath.Join(l.dir, fmt.Sprint(l.clusterCount))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	l.say("starting three nodes and three bare ones, profile %s", profile)
-	block, err := freeBlock()
+	l.logProgress("starting three nodes and three bare ones, profile %s", profile)
+	block, err := findFreeAddressBlock()
 	if err != nil {
 		return err
 	}
-	if l.base, err = startBare(ctx, l.self, dir, block+1, profile); err != nil {
+	if l.baseline, err = startBareCluster(ctx, l.binary, dir, block+1, profile); err != nil {
 		return err
 	}
-	l.mine = &ours{self: l.self, dir: dir, block: block, profile: profile}
-	return l.mine.grow(ctx, size)
+	l.cluster = &realCluster{binary: l.binary, dir: dir, block: block, profile: profile}
+	return l.cluster.growTo(ctx, clusterSize)
 }
 
-// withPair has two clusters without nodes measured, and nothing else runs meanwhile.
-func (l *lab) withPair(profile gossip.Profile, measure func(plain, closed *ours) error) error {
+// withPair stops the running clusters and calls measure with two empty clusters, one without TLS and one
+// with TLS. measure adds the nodes.
+func (l *lab) withPair(profile gossip.Profile, measure func(plain, closed *realCluster) error) error {
 	l.stopClusters()
-	block, err := freeBlock()
+	block, err := findFreeAddressBlock()
 	if err != nil {
 		return err
 	}
-	var pair [2]*ours
+	var pair [2]*realCluster
 	for i := range pair {
-		l.count++
-		pair[i] = &ours{self: l.self, dir: filepath.Join(l.dir, fmt.Sprint(l.count)), block: block + i, profile: profile, plain: i == 0}
+		l.clusterCount++
+		pair[i] = &realCluster{binary: l.binary, dir: filepath.Join(l.dir, fmt.Sprint(l.clusterCount)), block: block + i, profile: profile, withoutTLS: i == 0}
 		defer pair[i].stop()
 	}
 	return measure(pair[0], pair[1])
 }
 
-// addrOf returns the address of a node in a cluster.
-func addrOf(block, i int) string { return fmt.Sprintf("127.0.%d.%d", block, i+1) }
+// nodeIP returns the address of node i in an address block.
+func nodeIP(block, i int) string { return fmt.Sprintf("127.0.%d.%d", block, i+1) }
 
-// freeBlock finds loopback addresses for two clusters, so that two benchmarks
-// can run on one machine.
-func freeBlock() (block int, err error) {
+// findFreeAddressBlock finds two consecutive free blocks of loopback addresses and returns the first.
+// This lets two benchmarks run on one machine.
+func findFreeAddressBlock() (block int, err error) {
 	for block = 91; block < 111; block += 2 {
 		var errs []error
 		for _, b := range []int{block, block + 1} {
-			lis, err := net.Listen("tcp", fmt.Sprintf("%s:%d", addrOf(b, 0), node.ClusterPort))
+			lis, err := net.Listen("tcp", fmt.Sprintf("%s:%d", nodeIP(b, 0), node.ClusterPort))
 			if err == nil {
 				err = lis.Close()
 			}
@@ -139,12 +141,12 @@ func freeBlock() (block int, err error) {
 	return 0, fmt.Errorf("cannot find free loopback addresses: %w", err)
 }
 
-func (l *lab) say(format string, args ...any) {
+func (l *lab) logProgress(format string, args ...any) {
 	fmt.Fprintf(l.log, format+"\n", args...)
 }
 
-func (l *lab) report(r Result) {
-	r.judge()
+func (l *lab) addResult(r Result) {
+	r.evaluateGoal()
 	l.results = append(l.results, r)
-	l.say("  %s", r.line())
+	l.logProgress("  %s", r.formatProgressLine())
 }

@@ -12,40 +12,41 @@ import (
 
 const (
 	costBursts = 5
-	// costPause lets the last entry of a burst reach all voters.
+	// costPause gives the last entry of a burst time to reach all voters.
 	costPause = 100 * time.Millisecond
 )
 
-// logCost is what a node has done to its log so far.
+// logCost is the number of syncs and bytes that a node has written to its raft log so far.
 type logCost struct{ syncs, bytes float64 }
 
-// reportLogCost restarts a child some more, and takes a sample for each burst and voter.
+// reportLogCost restarts a child in several bursts and reports the log writes per restart. It takes one
+// sample for each burst and voter.
 func (l *lab) reportLogCost(ctx context.Context, child string) error {
 	var syncs, bytes []float64
-	before, err := l.mine.logCosts(ctx)
+	before, err := l.cluster.fetchLogCosts(ctx)
 	if err != nil {
 		return err
 	}
 	for range costBursts {
-		if err := l.burst(ctx, &contender{name: child}); err != nil {
+		if err := l.timeRestartBurst(ctx, &restartMethod{name: child}); err != nil {
 			return err
 		}
-		after, err := l.mine.logCosts(ctx)
+		after, err := l.cluster.fetchLogCosts(ctx)
 		if err != nil {
 			return err
 		}
 		for i, now := range after {
-			syncs, bytes = append(syncs, (now.syncs-before[i].syncs)/burst), append(bytes, (now.bytes-before[i].bytes)/burst)
+			syncs, bytes = append(syncs, (now.syncs-before[i].syncs)/burstSize), append(bytes, (now.bytes-before[i].bytes)/burstSize)
 		}
 		before = after
 	}
-	l.report(Result{Row: "a", What: "fdatasyncs for a restart, on each voter", Unit: "calls", Ours: summarize(syncs), goal: goal{stat: byMedian, most: 4}})
-	l.report(Result{Row: "a", What: "written to the log for a restart, on each voter", Unit: "bytes", Ours: summarize(bytes), goal: goal{stat: byMedian, most: 64 << 10}})
+	l.addResult(Result{Row: "a", What: "fdatasyncs for a restart, on each voter", Unit: "calls", Ours: summarize(syncs), goal: goal{stat: byMedian, atMost: 4}})
+	l.addResult(Result{Row: "a", What: "written to the log for a restart, on each voter", Unit: "bytes", Ours: summarize(bytes), goal: goal{stat: byMedian, atMost: 64 << 10}})
 	return nil
 }
 
-func (c *ours) logCosts(ctx context.Context) ([]logCost, error) {
-	if err := pause(ctx, costPause); err != nil {
+func (c *realCluster) fetchLogCosts(ctx context.Context) ([]logCost, error) {
+	if err := sleepOrCancel(ctx, costPause); err != nil {
 		return nil, err
 	}
 	all := make([]logCost, len(c.nodes))

@@ -45,7 +45,7 @@ func thisMachine() Machine {
 	return m
 }
 
-func (m Machine) markdown() string {
+func (m Machine) formatMarkdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %d cores, %s, %s, %s; load of the last minute %s. All processes share this machine.\n",
 		m.CPU, m.Cores, m.Kernel, m.Go, m.Date, m.Load)

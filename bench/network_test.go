@@ -14,26 +14,26 @@ import (
 func TestTally(t *testing.T) {
 	const m = time.Millisecond
 	next := stamp{PID: 2, Listened: 20 * m}
-	got := tallyOf([]visit{
-		{served: 90 * m, by: stamp{PID: 1}}, {began: 10 * m, served: 25 * m, by: next}, {began: 19 * m, served: 22 * m, by: next},
-		{err: syscall.ECONNREFUSED}, {err: syscall.ECONNRESET}, {by: next, err: io.EOF},
+	got := tallyVisits([]visit{
+		{served: 90 * m, server: stamp{PID: 1}}, {began: 10 * m, served: 25 * m, server: next}, {began: 19 * m, served: 22 * m, server: next},
+		{err: syscall.ECONNREFUSED}, {err: syscall.ECONNRESET}, {server: next, err: io.EOF},
 	}, 1)
-	if got.refused != 1 || got.reset != 2 || !slices.Equal(byProcess(got.wait), []float64{15}) || !slices.Equal(byProcess(got.lag), []float64{2}) {
+	if got.refused != 1 || got.reset != 2 || !slices.Equal(valuesInTimeOrder(got.wait), []float64{15}) || !slices.Equal(valuesInTimeOrder(got.lag), []float64{2}) {
 		t.Errorf("got %+v", got)
 	}
 }
 
 func TestFreezeCountsFaults(t *testing.T) {
-	next := talk{stamps: []stamp{{PID: 2, Sent: 20}}, served: 21}
-	f := freeze{pid: 1, leaseEnd: 10, talks: map[*machine][]talk{
+	next := stampExchange{stamps: []stamp{{PID: 2, Sent: 20}}, served: 21}
+	f := freezeResult{pid: 1, leaseEnd: 10, exchanges: map[*realNode][]stampExchange{
 		{name: "right"}: {{stamps: []stamp{{PID: 1, Sent: 9}}}, next, {}},
 		{name: "wrong"}: {{stamps: []stamp{{PID: 1, Sent: 9}, {PID: 1, Sent: 22}}}, next},
 	}}
 	heard, _ := binary.Append(nil, binary.NativeEndian, []stamp{{PID: 1, Sent: 9}, {PID: 1, Sent: 11}, {PID: 2, Sent: 30}})
-	if late, double := f.lateBytes(heard), f.doubleRelays(); late != 64 || double != 1 {
+	if late, double := f.countLateBytes(heard), f.countDoubleRelays(); late != 64 || double != 1 {
 		t.Errorf("%v late bytes and %v relays with two runs, want 64 and 1", late, double)
 	}
-	if _, err := f.resets(); err == nil {
+	if _, err := f.resetDelays(); err == nil {
 		t.Error("connections that were never reset pass")
 	}
 }
@@ -43,12 +43,12 @@ func TestCompare(t *testing.T) {
 		goal goal
 		want string
 	}{
-		{goal{times: 1.3, timesP99: 2}, "yes"}, {goal{times: 1.3, timesP99: 1.5}, "**no**"},
-		{goal{share: 0.9}, "yes"}, {goal{share: 1.3}, "**no**"}, {goal{none: true}, "**no**"},
+		{goal{maxRatio: 1.3, maxRatioP99: 2}, "yes"}, {goal{maxRatio: 1.3, maxRatioP99: 1.5}, "**no**"},
+		{goal{minRatio: 0.9}, "yes"}, {goal{minRatio: 1.3}, "**no**"}, {goal{mustBeZero: true}, "**no**"},
 	} {
 		l := &lab{log: io.Discard}
-		l.compare(Result{goal: c.goal}, samples{direct: {5}, oneRelay: {12, 20}, twoRelays: {30}, oneHAProxy: {10}})
-		if got := l.results[0].verdict(); got != c.want || !strings.Contains(newReport(l.results).markdown(), "ours 12 (20); direct 5 (5)") {
+		l.reportAgainstProxies(Result{goal: c.goal}, samplesByRoute{routeDirect: {5}, routeOneRelay: {12, 20}, routeTwoRelays: {30}, routeOneHAProxy: {10}})
+		if got := l.results[0].formatVerdict(); got != c.want || !strings.Contains(newReport(l.results).formatMarkdown(), "ours 12 (20); direct 5 (5)") {
 			t.Errorf("%+v: %q, want %q, and a line for the direct way", c.goal, got, c.want)
 		}
 	}
@@ -57,10 +57,10 @@ func TestCompare(t *testing.T) {
 func TestWithoutPeers(t *testing.T) {
 	var log bytes.Buffer
 	l := &lab{log: &log}
-	if path := l.installed("no-such-proxy", "its-package"); path != "" || !strings.Contains(log.String(), "apt-get install its-package") {
+	if path := l.findInstalledProgram("no-such-proxy", "its-package"); path != "" || !strings.Contains(log.String(), "apt-get install its-package") {
 		t.Errorf("found %q, and said %q", path, &log)
 	}
-	l.compare(Result{goal: goal{share: 0.9}}, samples{oneRelay: {1}, twoRelays: {2}})
+	l.reportAgainstProxies(Result{goal: goal{minRatio: 0.9}}, samplesByRoute{routeOneRelay: {1}, routeTwoRelays: {2}})
 	if len(l.results) != 2 || l.results[0].Met != nil || l.results[1].Floor != "" {
 		t.Errorf("want two lines without floor and verdict: %+v", l.results)
 	}

@@ -17,39 +17,38 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// size is the number of nodes in each cluster.
-const size = 3
+// clusterSize is the number of nodes in the standard real and bare clusters.
+const clusterSize = 3
 
-// ready limits the wait for a complete cluster.
-const ready = 60 * time.Second
+// readyTimeout limits most waits, such as the wait for a healthy cluster.
+const readyTimeout = 60 * time.Second
 
-// machine is one of our nodes.
-type machine struct {
+// realNode is a selfware-node that runs as a separate process.
+type realNode struct {
 	name, dir, ip string
-	proc          *proc // its keeper, which forks everything else
+	proc          *proc // the keeper, which forks all other processes of the node
 	client        *client.Client
 }
 
-// agent returns the pid of the node's agent.
-func (m *machine) agent() (int, error) { return m.pid("agent") }
+func (m *realNode) agentPID() (int, error) { return m.readPID("agent") }
 
-// pid returns the pid of a process of the node: keeper, watcher or agent.
-func (m *machine) pid(which string) (int, error) {
-	text, err := os.ReadFile(filepath.Join(m.dir, "run", which+".pid"))
+// readPID reads the pid file of the node's "keeper", "watcher" or "agent".
+func (m *realNode) readPID(processName string) (int, error) {
+	text, err := os.ReadFile(filepath.Join(m.dir, "run", processName+".pid"))
 	if err != nil {
-		return 0, fmt.Errorf("cannot find the %s of node %s: %w", which, m.name, err)
+		return 0, fmt.Errorf("cannot find the %s of node %s: %w", processName, m.name, err)
 	}
 	return strconv.Atoi(strings.TrimSpace(string(text)))
 }
 
-// memory returns that of a node, all its processes together, in KiB.
-func (m *machine) memory() (sum float64, err error) {
+// memoryKiB returns the total anonymous memory of the node's keeper, watcher and agent.
+func (m *realNode) memoryKiB() (sum float64, err error) {
 	for _, process := range []string{"keeper", "watcher", "agent"} {
-		pid, err := m.pid(process)
+		pid, err := m.readPID(process)
 		if err != nil {
 			return 0, err
 		}
-		kib, err := memory(pid)
+		kib, err := anonMemoryKiB(pid)
 		if err != nil {
 			return 0, err
 		}
@@ -58,37 +57,37 @@ func (m *machine) memory() (sum float64, err error) {
 	return sum, nil
 }
 
-// ours is a cluster of real node processes.
-type ours struct {
-	self, dir string
-	block     int // of its addresses
-	profile   gossip.Profile
-	plain     bool // without TLS
-	nodes     []*machine
+// realCluster is a cluster of real node processes. The report calls it "ours".
+type realCluster struct {
+	binary, dir string
+	block       int // address block, as for nodeIP
+	profile     gossip.Profile
+	withoutTLS  bool
+	nodes       []*realNode
 }
 
-// grow starts nodes until there are n, and waits for them.
-func (c *ours) grow(ctx context.Context, n int) error {
+// growTo starts nodes until there are n, and waits until the cluster is healthy.
+func (c *realCluster) growTo(ctx context.Context, n int) error {
 	for len(c.nodes) < n {
-		if err := c.add(); err != nil {
+		if err := c.addNode(); err != nil {
 			return err
 		}
 	}
-	_, err := c.whole(ctx)
+	_, err := c.waitUntilHealthy(ctx)
 	return err
 }
 
-// add prepares a data dir and starts a node on it.
-func (c *ours) add() (err error) {
+// addNode prepares a data dir and starts a node on it.
+func (c *realCluster) addNode() (err error) {
 	name := fmt.Sprintf("n%d", len(c.nodes)+1)
-	m := &machine{name: name, dir: filepath.Join(c.dir, name), ip: addrOf(c.block, len(c.nodes))}
+	m := &realNode{name: name, dir: filepath.Join(c.dir, name), ip: nodeIP(c.block, len(c.nodes))}
 	opt, token := node.Options{Name: name, Bind: m.ip, Profile: string(c.profile)}, ""
 	if len(c.nodes) == 0 {
 		_, err = node.Init(m.dir, opt)
 	} else if token, err = node.Token(c.nodes[0].dir); err == nil {
 		_, err = node.Join(m.dir, c.nodes[0].ip, token, opt)
 	}
-	if err == nil && c.plain {
+	if err == nil && c.withoutTLS {
 		err = node.WithoutTLS(m.dir)
 	}
 	if err != nil {
@@ -98,16 +97,16 @@ func (c *ours) add() (err error) {
 		return err
 	}
 	c.nodes = append(c.nodes, m)
-	return c.start(m)
+	return c.startNode(m)
 }
 
-func (c *ours) start(m *machine) error {
+func (c *realCluster) startNode(m *realNode) error {
 	var err error
-	m.proc, err = start(m.dir+".log", c.self, "run", "--data", m.dir)
+	m.proc, err = startProcess(m.dir+".log", c.binary, "run", "--data", m.dir)
 	return err
 }
 
-func (c *ours) stop() {
+func (c *realCluster) stop() {
 	for _, m := range c.nodes {
 		if m.proc != nil {
 			m.proc.kill()
@@ -116,9 +115,9 @@ func (c *ours) stop() {
 	}
 }
 
-// whole waits until all nodes are alive, enough of them vote, and some node leads.
-func (c *ours) whole(ctx context.Context) (api.Status, error) {
-	return c.until(ctx, "all nodes are alive and vote", func(s api.Status) bool {
+// waitUntilHealthy waits until all nodes are alive, there are enough voters, and there is a leader.
+func (c *realCluster) waitUntilHealthy(ctx context.Context) (api.Status, error) {
+	return c.waitForStatus(ctx, "all nodes are alive and vote", func(s api.Status) bool {
 		alive, voters := 0, 0
 		for _, n := range s.Nodes {
 			if n.Status == "alive" {
@@ -132,15 +131,16 @@ func (c *ours) whole(ctx context.Context) (api.Status, error) {
 	})
 }
 
-// until polls any node that answers until check is true.
-func (c *ours) until(ctx context.Context, what string, check func(api.Status) bool) (api.Status, error) {
-	ctx, cancel := context.WithTimeout(ctx, ready)
+// waitForStatus polls the nodes in turn until one returns a status that passes check. description names
+// the expected state in the error message.
+func (c *realCluster) waitForStatus(ctx context.Context, description string, check func(api.Status) bool) (api.Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	last := "no node answers"
 	for {
 		for _, m := range c.nodes {
-			if m.proc.ended() {
-				return api.Status{}, fmt.Errorf("cannot go on: node %s has ended: %s", m.name, tail(m.dir+".log"))
+			if m.proc.hasExited() {
+				return api.Status{}, fmt.Errorf("cannot go on: node %s has ended: %s", m.name, lastLogLines(m.dir+".log"))
 			}
 			one, end := context.WithTimeout(ctx, time.Second)
 			s, err := m.client.Status(one)
@@ -149,19 +149,19 @@ func (c *ours) until(ctx context.Context, what string, check func(api.Status) bo
 			case err == nil && check(s):
 				return s, nil
 			case err == nil:
-				last = brief(s)
+				last = formatStatus(s)
 			case ctx.Err() == nil:
 				last = err.Error()
 			}
 		}
-		if err := pause(ctx, 20*time.Millisecond); err != nil {
-			return api.Status{}, fmt.Errorf("cannot go on: %w; not so within %v: %s; %s", err, ready, what, last)
+		if err := sleepOrCancel(ctx, 20*time.Millisecond); err != nil {
+			return api.Status{}, fmt.Errorf("cannot go on: %w; not so within %v: %s; %s", err, readyTimeout, description, last)
 		}
 	}
 }
 
-// brief describes the state of a cluster in one line.
-func brief(s api.Status) string {
+// formatStatus describes the state of a cluster in one line.
+func formatStatus(s api.Status) string {
 	text := fmt.Sprintf("leader %q", s.Cluster.Leader)
 	for _, n := range s.Nodes {
 		text += fmt.Sprintf(", %s %s", n.Name, n.Status)
@@ -172,8 +172,8 @@ func brief(s api.Status) string {
 	return text
 }
 
-// tail returns the end of a log, for messages.
-func tail(path string) string {
+// lastLogLines returns the last five lines of a log file, for error messages.
+func lastLogLines(path string) string {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err.Error()
@@ -182,15 +182,14 @@ func tail(path string) string {
 	return strings.Join(lines[max(0, len(lines)-5):], "; ")
 }
 
-// machineOf returns a node by name.
-func (c *ours) machineOf(name string) *machine {
-	i := slices.IndexFunc(c.nodes, func(m *machine) bool { return m.name == name })
+// nodeByName returns the node with the given name, or the first node if there is no such node.
+func (c *realCluster) nodeByName(name string) *realNode {
+	i := slices.IndexFunc(c.nodes, func(m *realNode) bool { return m.name == name })
 	return c.nodes[max(0, i)]
 }
 
-// roles returns the leader and a follower.
-func (c *ours) roles(s api.Status) (leader, follower *machine) {
-	leader = c.machineOf(s.Cluster.Leader)
+func (c *realCluster) leaderAndFollower(s api.Status) (leader, follower *realNode) {
+	leader = c.nodeByName(s.Cluster.Leader)
 	for _, m := range c.nodes {
 		if m != leader {
 			return leader, m
@@ -199,9 +198,9 @@ func (c *ours) roles(s api.Status) (leader, follower *machine) {
 	return leader, nil
 }
 
-// tree returns a tree file with n equal children that restart at once and for ever. on is the
-// preferred node; if it is empty, the children are spread.
-func tree(name string, argv []string, n int, on string) (text string, paths []string) {
+// buildTreeFile returns a tree file with n identical children that restart immediately and without
+// limit. If preferredNode is empty, the children are spread over the nodes.
+func buildTreeFile(name string, argv []string, n int, preferredNode string) (text string, paths []string) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "name: %s\nrestart_policy: {max_restarts: 10000, max_seconds: 1, backoff: {fixed: 0s}}\nchildren:\n", name)
 	for i := range n {
@@ -212,17 +211,17 @@ func tree(name string, argv []string, n int, on string) (text string, paths []st
 			fmt.Fprintf(&b, "%q, ", word)
 		}
 		fmt.Fprintf(&b, "%q]", path)
-		if on != "" {
-			fmt.Fprintf(&b, ", nodes: [%s]", on)
+		if preferredNode != "" {
+			fmt.Fprintf(&b, ", nodes: [%s]", preferredNode)
 		}
 		b.WriteString("}\n")
 	}
 	return b.String(), paths
 }
 
-// forget deletes a tree and waits until it is gone.
-func (c *ours) forget(ctx context.Context, name string) error {
-	s, err := c.whole(ctx)
+// deleteTree deletes a tree and waits until it is gone.
+func (c *realCluster) deleteTree(ctx context.Context, name string) error {
+	s, err := c.waitUntilHealthy(ctx)
 	if err != nil {
 		return err
 	}
@@ -232,16 +231,17 @@ func (c *ours) forget(ctx context.Context, name string) error {
 	if !has(s) {
 		return nil
 	}
-	if _, err := c.machineOf(s.Cluster.Leader).client.Delete(ctx, name); err != nil {
+	if _, err := c.nodeByName(s.Cluster.Leader).client.Delete(ctx, name); err != nil {
 		return err
 	}
-	_, err = c.until(ctx, "tree "+name+" is gone", func(s api.Status) bool { return !has(s) })
+	_, err = c.waitForStatus(ctx, "tree "+name+" is gone", func(s api.Status) bool { return !has(s) })
 	return err
 }
 
-// running waits until every child of a tree runs, and returns the children by node.
-func (c *ours) running(ctx context.Context, name string) (where map[string][]string, err error) {
-	_, err = c.until(ctx, "tree "+name+" runs", func(s api.Status) bool {
+// waitUntilRunning waits until every child of a tree runs, and returns the children's paths by node
+// name.
+func (c *realCluster) waitUntilRunning(ctx context.Context, name string) (where map[string][]string, err error) {
+	_, err = c.waitForStatus(ctx, "tree "+name+" runs", func(s api.Status) bool {
 		where = make(map[string][]string)
 		for _, t := range s.Trees {
 			for _, child := range t.Children {

@@ -13,8 +13,8 @@ import (
 	"syscall"
 )
 
-// hidden is the command with which this binary runs a part of the benchmark.
-const hidden = "bench-part"
+// partCommand is the hidden subcommand that runs a helper process of the benchmark (see Part).
+const partCommand = "bench-part"
 
 // Roles for Part.
 const (
@@ -29,14 +29,14 @@ const (
 // proc is a process that the benchmark started.
 type proc struct {
 	cmd  *exec.Cmd
-	in   io.WriteCloser // of a part
-	out  io.Reader      // of a part
+	in   io.WriteCloser // stdin; set only by startLoggedPart
+	out  io.Reader      // stdout; set only by startLoggedPart
 	done chan struct{}
 }
 
-// start starts a process that dies with this one and gets no signals from the terminal. Its
-// output goes to the file log, if there is one.
-func start(log string, args ...string) (*proc, error) {
+// startProcess starts a process that dies with the benchmark and receives no signals from the terminal.
+// Its output is appended to logPath, unless logPath is empty.
+func startProcess(log string, args ...string) (*proc, error) {
 	p := &proc{cmd: exec.Command(args[0], args[1:]...), done: make(chan struct{})}
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	if log != "" {
@@ -47,10 +47,10 @@ func start(log string, args ...string) (*proc, error) {
 		defer f.Close()
 		p.cmd.Stdout, p.cmd.Stderr = f, f
 	}
-	return p, p.run()
+	return p, p.start()
 }
 
-// startPart starts this binary in one of the roles, with pipes to its stdin and from its
+// startPart starts this binary in the given role (see Part), with pipes to its stdin and from its
 // stdout.
 func startPart(self, role string, config any) (*proc, error) {
 	return startLoggedPart(os.Stderr, self, role, config)
@@ -62,37 +62,37 @@ func startLoggedPart(log *os.File, self, role string, config any) (*proc, error)
 	if err != nil {
 		return nil, err
 	}
-	p := &proc{cmd: exec.Command(self, hidden, role, string(arg)), done: make(chan struct{})}
+	p := &proc{cmd: exec.Command(self, partCommand, role, string(arg)), done: make(chan struct{})}
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	p.cmd.Stderr = log
 	if p.in, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
-	// Use our own pipe: Wait would close that of cmd before everything is read.
+	// Do not use StdoutPipe: Wait would close that pipe before everything is read.
 	r, w, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
 	defer w.Close()
 	p.cmd.Stdout, p.out = w, r
-	return p, p.run()
+	return p, p.start()
 }
 
-// run starts p and waits for its end in the background.
-func (p *proc) run() error {
+// start starts the process and closes p.done when it has exited.
+func (p *proc) start() error {
 	if err := p.cmd.Start(); err != nil {
 		return fmt.Errorf("cannot start a process: %w", err)
 	}
 	go func() {
 		defer close(p.done)
-		_ = p.cmd.Wait() // the caller knows how it ends
+		_ = p.cmd.Wait() // the exit status stays in cmd.ProcessState
 	}()
 	return nil
 }
 
 func (p *proc) pid() int { return p.cmd.Process.Pid }
 
-// kill kills p and waits for its end.
+// kill kills the process and waits until it has exited.
 func (p *proc) kill() {
 	_ = p.cmd.Process.Kill()
 	<-p.done
@@ -100,8 +100,7 @@ func (p *proc) kill() {
 
 func (p *proc) signal(sig syscall.Signal) error { return p.cmd.Process.Signal(sig) }
 
-// ended is true if p has ended.
-func (p *proc) ended() bool {
+func (p *proc) hasExited() bool {
 	select {
 	case <-p.done:
 		return true
@@ -110,8 +109,8 @@ func (p *proc) ended() bool {
 	}
 }
 
-// leftovers returns the processes whose program is in dir.
-func leftovers(dir string) []int {
+// findProcessesUnder returns the pids of all processes whose program is in dir.
+func findProcessesUnder(dir string) []int {
 	var pids []int
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range files {
@@ -126,9 +125,9 @@ func leftovers(dir string) []int {
 	return pids
 }
 
-// memory returns the anonymous memory of a process in KiB. Unlike RSS, it leaves out the pages of the
-// binary, which are in memory only once however many processes have mapped them.
-func memory(pid int) (float64, error) {
+// anonMemoryKiB returns the anonymous memory of a process. Unlike RSS, it leaves out the pages of the
+// binary, which all processes that map them share.
+func anonMemoryKiB(pid int) (float64, error) {
 	const which = "RssAnon:"
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {

@@ -23,7 +23,7 @@ import (
 func TestMain(m *testing.M) {
 	runner.MaybeExec()
 	keeper.MaybeAnswer()
-	parts := map[string]func() (int, error){hidden: part, "run": keep, "agent": serve}
+	parts := map[string]func() (int, error){partCommand: part, "run": keep, "agent": serve}
 	if len(os.Args) < 3 || parts[os.Args[1]] == nil {
 		os.Exit(m.Run())
 	}
@@ -77,7 +77,7 @@ func testLab(t *testing.T) *lab {
 		if err := l.close(); err != nil {
 			t.Error(err)
 		}
-		if pids := leftovers(l.dir); len(pids) > 0 {
+		if pids := findProcessesUnder(l.dir); len(pids) > 0 {
 			t.Errorf("left behind: %v", pids)
 		}
 		if _, err := os.Stat(l.dir); err == nil {
@@ -93,31 +93,31 @@ func TestBareSupervisor(t *testing.T) {
 	l := testLab(t)
 	for name, argv := range map[string][]string{
 		"machine code": l.argv,
-		"Go":           {l.self, hidden, roleChild, filepath.Join(l.dir, "births")},
+		"Go":           {l.binary, partCommand, roleChild, filepath.Join(l.dir, "births")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, err := startBareSupervisor(l.self, superConfig{Argv: argv, Prefix: "x"})
+			s, err := startBareSupervisor(l.binary, superConfig{Argv: argv, Prefix: "x"})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer s.kill()
-			took, names, err := l.startAll(t.Context(), s, "x", 3)
+			took, names, err := l.startBareChildren(t.Context(), s, "x", 3)
 			if err != nil || took <= 0 || !slices.Equal(names, []string{"x0", "x1", "x2"}) {
 				t.Fatal(took, names, err)
 			}
-			first := l.childStarts.pid("x1")
+			first := l.childStarts.latestPID("x1")
 			back, err := l.killAndWait(t.Context(), names...)
 			if err != nil || len(back) != 3 || slices.Min(back) <= 0 {
 				t.Fatal(back, err)
 			}
-			if again := l.childStarts.pid("x1"); again == first || syscall.Kill(again, 0) != nil {
+			if again := l.childStarts.latestPID("x1"); again == first || syscall.Kill(again, 0) != nil {
 				t.Errorf("x1 was %d and is %d", first, again)
 			}
-			if err := s.stopAll(); err != nil {
+			if err := s.stopChildren(); err != nil {
 				t.Fatal(err)
 			}
 			for _, n := range names {
-				if syscall.Kill(l.childStarts.pid(n), 0) == nil {
+				if syscall.Kill(l.childStarts.latestPID(n), 0) == nil {
 					t.Errorf("%s survives a stop", n)
 				}
 			}
@@ -128,27 +128,27 @@ func TestBareSupervisor(t *testing.T) {
 // TestChildrenDieWithSupervisor: a killed supervisor leaves nothing.
 func TestChildrenDieWithSupervisor(t *testing.T) {
 	l := testLab(t)
-	s, err := startBareSupervisor(l.self, superConfig{Argv: l.argv, Prefix: "x"})
+	s, err := startBareSupervisor(l.binary, superConfig{Argv: l.argv, Prefix: "x"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := l.startAll(t.Context(), s, "x", 5); err != nil {
+	if _, _, err := l.startBareChildren(t.Context(), s, "x", 5); err != nil {
 		s.kill()
 		t.Fatal(err)
 	}
 	s.kill()
 	gone, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	for len(leftovers(l.dir)) > 0 {
-		if err := pause(gone, time.Millisecond); err != nil {
-			t.Fatalf("children outlive their supervisor: %v", leftovers(l.dir))
+	for len(findProcessesUnder(l.dir)) > 0 {
+		if err := sleepOrCancel(gone, time.Millisecond); err != nil {
+			t.Fatalf("children outlive their supervisor: %v", findProcessesUnder(l.dir))
 		}
 	}
 }
 
 func TestBirthsThatDoNotCome(t *testing.T) {
 	l := testLab(t)
-	_, err := l.childStarts.expect("nobody", "none").wait(t.Context(), time.Millisecond)
+	_, err := l.childStarts.expectStarts("nobody", "none").wait(t.Context(), time.Millisecond)
 	if err == nil || !strings.Contains(err.Error(), "2 of 2 children did not start, such as nobody") && !strings.Contains(err.Error(), "such as none") {
 		t.Errorf("error %v", err)
 	}
@@ -160,11 +160,11 @@ func TestBirthsThatDoNotCome(t *testing.T) {
 }
 
 func TestChildSocketTooLong(t *testing.T) {
-	if _, err := childProgram("/" + strings.Repeat("x", maxSocket-1)); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
+	if _, err := childProgram("/" + strings.Repeat("x", maxSocketPath-1)); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
 		t.Errorf("error %v", err)
 	}
-	program, err := childProgram("/" + strings.Repeat("x", maxSocket-2))
-	if err != nil || len(program) != 64+56+len(childCode)+2+maxSocket {
+	program, err := childProgram("/" + strings.Repeat("x", maxSocketPath-2))
+	if err != nil || len(program) != 64+56+len(childCode)+2+maxSocketPath {
 		t.Errorf("%d bytes, %v", len(program), err)
 	}
 }

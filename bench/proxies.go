@@ -22,107 +22,109 @@ import (
 
 // This file starts the proxies that relays are compared with.
 
-// The ways from a client to the server.
+// Names of the routes from a client to the server.
 const (
-	direct     = "direct"
-	oneRelay   = "one relay"
-	twoRelays  = "two relays"
-	oneHAProxy = "one HAProxy"
-	twoClear   = "two HAProxies in clear"
-	twoTLS     = "two HAProxies with TLS"
-	proxyd     = "systemd-socket-proxyd"
-	copier     = "io.Copy both ways"
+	routeDirect          = "direct"
+	routeOneRelay        = "one relay"
+	routeTwoRelays       = "two relays"
+	routeOneHAProxy      = "one HAProxy"
+	routeTwoHAProxies    = "two HAProxies in clear"
+	routeTwoHAProxiesTLS = "two HAProxies with TLS"
+	routeProxyd          = "systemd-socket-proxyd"
+	routeCopier          = "io.Copy both ways"
 )
 
-// way is where a client connects, and the processes that carry its bytes.
-type way struct {
+// route is one way to reach the server: the address to which a client connects, and the proxy processes
+// that carry its bytes.
+type route struct {
 	name, addr string
 	pids       []int
 }
 
-// processorTime is what those processes have used.
-func (w way) processorTime() (sum time.Duration) {
+// processorTime returns the total CPU time that the processes of the route have used.
+func (w route) processorTime() (sum time.Duration) {
 	for _, pid := range w.pids {
 		var ts unix.Timespec
-		_ = unix.ClockGettime(int32(^pid<<3|2), &ts) // the id that clock_getcpuclockid gives
+		_ = unix.ClockGettime(int32(^pid<<3|2), &ts) // the clock id that clock_getcpuclockid returns
 		sum += time.Duration(ts.Nano())
 	}
 	return sum
 }
 
-// proxies are those in front of one server. After an error no more are started.
+// proxies are the proxies in front of one server. After the first error no more proxies are started.
 type proxies struct {
 	*service
-	ways  []way
-	procs []*proc
-	err   error
+	routes []route
+	procs  []*proc
+	err    error
 }
 
-// withWays measures the ways to a server on a new cluster. The first three are direct, oneRelay and twoRelays;
-// more adds others.
-func (s *service) withWays(ctx context.Context, more func(*proxies), measure func([]way) error) error {
-	server, err1 := answers(ctx, s.nodes[0].published())
-	near, err2 := s.nodes[0].relay()
-	far, err3 := s.nodes[1].relay()
-	p := &proxies{service: s, err: cmp.Or(err1, err2, err3), ways: []way{
-		{direct, server.addr(), nil}, {oneRelay, s.nodes[0].published(), []int{near}}, {twoRelays, s.nodes[1].published(), []int{far, near}},
+// withRoutes calls measure with the routes to the server. The first three are routeDirect, routeOneRelay
+// and routeTwoRelays. addProxies adds further routes.
+func (s *service) withRoutes(ctx context.Context, addProxies func(*proxies), measure func([]route) error) error {
+	server, err1 := waitForServer(ctx, s.nodes[0].publishedAddr())
+	near, err2 := s.nodes[0].relayPID()
+	far, err3 := s.nodes[1].relayPID()
+	p := &proxies{service: s, err: cmp.Or(err1, err2, err3), routes: []route{
+		{routeDirect, server.addr(), nil}, {routeOneRelay, s.nodes[0].publishedAddr(), []int{near}}, {routeTwoRelays, s.nodes[1].publishedAddr(), []int{far, near}},
 	}}
-	more(p)
+	addProxies(p)
 	for _, proc := range p.procs {
 		defer proc.kill()
 	}
 	if p.err != nil {
 		return p.err
 	}
-	for _, w := range p.ways {
-		if _, err := answers(ctx, w.addr); err != nil {
-			return fmt.Errorf("cannot use %s: %w; %s", w.name, err, tail(p.log()))
+	for _, w := range p.routes {
+		if _, err := waitForServer(ctx, w.addr); err != nil {
+			return fmt.Errorf("cannot use %s: %w; %s", w.name, err, lastLogLines(p.logPath()))
 		}
 	}
-	return measure(p.ways)
+	return measure(p.routes)
 }
 
-func (p *proxies) log() string { return filepath.Join(p.dir, "proxies.log") }
+func (p *proxies) logPath() string { return filepath.Join(p.dir, "proxies.log") }
 
-// nextAddr is where the next proxy is to listen.
+// nextAddr returns the address on which the next proxy must listen.
 func (p *proxies) nextAddr() string { return fmt.Sprint(p.spareIP(), ":", servicePort+1+len(p.procs)) }
 
-// before starts a proxy in front of a way.
-func (p *proxies) before(behind way, name string, argv ...string) way {
-	w := way{name: name, addr: p.nextAddr()}
+// startProxy starts a proxy in front of backend and returns the route through that proxy.
+func (p *proxies) startProxy(backend route, name string, argv ...string) route {
+	w := route{name: name, addr: p.nextAddr()}
 	if p.err != nil {
 		return w
 	}
 	var started *proc
-	if started, p.err = start(p.log(), argv...); p.err == nil {
-		p.procs, w.pids = append(p.procs, started), append([]int{started.pid()}, behind.pids...)
+	if started, p.err = startProcess(p.logPath(), argv...); p.err == nil {
+		p.procs, w.pids = append(p.procs, started), append([]int{started.pid()}, backend.pids...)
 	}
 	return w
 }
 
-// installed returns the path of a program; if there is none, it says so.
-func (l *lab) installed(name, debianPackage string) string {
+// findInstalledProgram returns the path of a program. If the program is not installed, it logs a hint
+// and returns "".
+func (l *lab) findInstalledProgram(name, debianPackage string) string {
 	for _, dir := range []string{"", "/usr/sbin", "/usr/lib/systemd", "/lib/systemd"} {
 		if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil {
 			return path
 		}
 	}
-	l.say("%s is not installed (apt-get install %s): going on without that comparison", name, debianPackage)
+	l.logProgress("%s is not installed (apt-get install %s): going on without that comparison", name, debianPackage)
 	return ""
 }
 
-// addPeers adds those that are installed.
-func (l *lab) addPeers(p *proxies) {
-	server := p.ways[0]
-	if program := l.installed("haproxy", "haproxy"); program != "" {
+// addInstalledProxies adds routes through HAProxy and systemd-socket-proxyd, if they are installed.
+func (l *lab) addInstalledProxies(p *proxies) {
+	server := p.routes[0]
+	if program := l.findInstalledProgram("haproxy", "haproxy"); program != "" {
 		cert := filepath.Join(p.dir, "haproxy.pem")
 		p.err = cmp.Or(p.err, writeCertificate(cert))
 		tls := fmt.Sprintf("ssl crt %q ca-file %[1]q verify required ssl-min-ver TLSv1.3 ciphersuites TLS_AES_128_GCM_SHA256", cert)
-		one, gate := p.haproxy(program, server, oneHAProxy, "", ""), p.haproxy(program, server, "", tls, "")
-		p.ways = append(p.ways, one, p.haproxy(program, one, twoClear, "", ""), p.haproxy(program, gate, twoTLS, "", tls))
+		one, gate := p.startHAProxy(program, server, routeOneHAProxy, "", ""), p.startHAProxy(program, server, "", tls, "")
+		p.routes = append(p.routes, one, p.startHAProxy(program, one, routeTwoHAProxies, "", ""), p.startHAProxy(program, gate, routeTwoHAProxiesTLS, "", tls))
 	}
-	if program, activate := l.installed(proxyd, "systemd"), l.installed("systemd-socket-activate", "systemd"); program != "" && activate != "" {
-		p.ways = append(p.ways, p.before(server, proxyd, activate, "--listen", p.nextAddr(), program, server.addr))
+	if program, activate := l.findInstalledProgram(routeProxyd, "systemd"), l.findInstalledProgram("systemd-socket-activate", "systemd"); program != "" && activate != "" {
+		p.routes = append(p.routes, p.startProxy(server, routeProxyd, activate, "--listen", p.nextAddr(), program, server.addr))
 	}
 }
 
@@ -138,13 +140,13 @@ listen bench
   server behind %s %s
 `
 
-func (p *proxies) haproxy(program string, behind way, name, bindOptions, serverOptions string) way {
+func (p *proxies) startHAProxy(program string, backend route, name, bindOptions, serverOptions string) route {
 	file := filepath.Join(p.dir, fmt.Sprintf("haproxy%d.cfg", len(p.procs)))
-	p.err = cmp.Or(p.err, os.WriteFile(file, fmt.Appendf(nil, haproxyConfig, p.nextAddr(), bindOptions, behind.addr, serverOptions), 0o600))
-	return p.before(behind, name, program, "-db", "-f", file)
+	p.err = cmp.Or(p.err, os.WriteFile(file, fmt.Appendf(nil, haproxyConfig, p.nextAddr(), bindOptions, backend.addr, serverOptions), 0o600))
+	return p.startProxy(backend, name, program, "-db", "-f", file)
 }
 
-// writeCertificate writes one that has signed itself, and its key.
+// writeCertificate writes a self-signed certificate and its private key to one file.
 func writeCertificate(path string) error {
 	public, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -157,18 +159,18 @@ func writeCertificate(path string) error {
 	return cmp.Or(err1, err2, os.WriteFile(path, text, 0o600))
 }
 
-func (p *proxies) addCopier() {
-	p.ways = append(p.ways, p.before(p.ways[0], copier, p.self, hidden, roleCopier, p.nextAddr(), p.ways[0].addr))
+func (p *proxies) addCopyingProxy() {
+	p.routes = append(p.routes, p.startProxy(p.routes[0], routeCopier, p.binary, partCommand, roleCopier, p.nextAddr(), p.routes[0].addr))
 }
 
-// runCopier is the shortest proxy that one would write in Go.
-func runCopier(listen, behind string) error {
-	lis, err := net.Listen("tcp", listen)
+// runCopyingProxy runs the simplest TCP proxy that one would write in Go: io.Copy in both directions.
+func runCopyingProxy(listenAddr, backendAddr string) error {
+	lis, err := net.Listen("tcp", listenAddr)
 	if err != nil {
 		return err
 	}
 	return acceptAll(lis, func(client net.Conn) {
-		server, err := net.Dial("tcp", behind)
+		server, err := net.Dial("tcp", backendAddr)
 		if err != nil {
 			return
 		}

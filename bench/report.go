@@ -40,14 +40,14 @@ func (r *Report) JSON(w io.Writer) error {
 
 var columns = []string{"row", "what", "unit", "floor: median", "p99", "ours: median", "p99", "worst", "ours / floor", "goal", "met", "n"}
 
-func (r *Result) cells() []string {
+func (r *Result) tableCells() []string {
 	floor := []string{"", ""}
 	if r.Bare != nil {
-		floor = []string{number(r.Bare.Median), number(r.Bare.P99)}
+		floor = []string{formatNumber(r.Bare.Median), formatNumber(r.Bare.P99)}
 	}
 	return []string{
-		r.Row, r.What, r.Unit, floor[0], floor[1], number(r.Ours.Median), number(r.Ours.P99), number(r.Ours.Max),
-		r.ratio(), r.Goal, r.verdict(), fmt.Sprint(r.Ours.N),
+		r.Row, r.What, r.Unit, floor[0], floor[1], formatNumber(r.Ours.Median), formatNumber(r.Ours.P99), formatNumber(r.Ours.Max),
+		r.formatRatio(), r.Goal, r.formatVerdict(), fmt.Sprint(r.Ours.N),
 	}
 }
 
@@ -56,14 +56,14 @@ func (r *Report) Text(w io.Writer) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, strings.ToUpper(strings.Join(columns, "\t")))
 	for _, res := range r.Results {
-		fmt.Fprintln(t, strings.ReplaceAll(strings.Join(res.cells(), "\t"), "**", ""))
+		fmt.Fprintln(t, strings.ReplaceAll(strings.Join(res.tableCells(), "\t"), "**", ""))
 	}
-	fmt.Fprint(t, r.others())
+	fmt.Fprint(t, r.formatOthers())
 	return t.Flush()
 }
 
-// others lists what has no column in the table.
-func (r *Report) others() string {
+// formatOthers lists the figures of Result.Others, which have no column in the table.
+func (r *Report) formatOthers() string {
 	var b strings.Builder
 	for _, res := range r.Results {
 		if len(res.Others) == 0 {
@@ -72,34 +72,34 @@ func (r *Report) others() string {
 		if b.Len() == 0 {
 			b.WriteString("\nIn the same turns, as median (p99):\n\n")
 		}
-		fmt.Fprintf(&b, "- (%s) %s, %s: ours %s (%s)", res.Row, res.What, res.Unit, number(res.Ours.Median), number(res.Ours.P99))
+		fmt.Fprintf(&b, "- (%s) %s, %s: ours %s (%s)", res.Row, res.What, res.Unit, formatNumber(res.Ours.Median), formatNumber(res.Ours.P99))
 		for _, o := range res.Others {
-			fmt.Fprintf(&b, "; %s %s (%s)", o.Name, number(o.Median), number(o.P99))
+			fmt.Fprintf(&b, "; %s %s (%s)", o.Name, formatNumber(o.Median), formatNumber(o.P99))
 		}
 		b.WriteString("\n")
 	}
 	return b.String()
 }
 
-// markdown returns the generated part of the document.
-func (r *Report) markdown() string {
+// formatMarkdown returns the generated part of the Markdown document.
+func (r *Report) formatMarkdown() string {
 	var b strings.Builder
-	b.WriteString(r.Machine.markdown())
+	b.WriteString(r.Machine.formatMarkdown())
 	fmt.Fprintf(&b, "\n| %s |\n|%s\n", strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
 	for _, res := range r.Results {
-		fmt.Fprintf(&b, "| %s |\n", strings.Join(res.cells(), " | "))
+		fmt.Fprintf(&b, "| %s |\n", strings.Join(res.tableCells(), " | "))
 	}
 	b.WriteString("\nThe floors:\n\n")
-	for _, line := range r.floors() {
+	for _, line := range r.describeFloors() {
 		b.WriteString(line)
 	}
-	b.WriteString(r.others())
-	b.WriteString(r.restartParts())
+	b.WriteString(r.formatOthers())
+	b.WriteString(r.describeRestartBreakdown())
 	return b.String()
 }
 
-// floors describes each floor, without repetitions within a row.
-func (r *Report) floors() []string {
+// describeFloors returns one line for each distinct floor of each row.
+func (r *Report) describeFloors() []string {
 	var lines []string
 	for _, res := range r.Results {
 		if line := fmt.Sprintf("- (%s) %s\n", res.Row, res.Floor); res.Floor != "" && !slices.Contains(lines, line) {
@@ -109,9 +109,10 @@ func (r *Report) floors() []string {
 	return lines
 }
 
-// restartParts splits the time of row (a) with the help of its two floors. Each contains the
-// one before, so the differences are what was added.
-func (r *Report) restartParts() string {
+// describeRestartBreakdown splits the time of row (a) into three parts. The first floor only restarts a
+// process, the last floor also commits an entry, and a real node does both and more. So the differences
+// show what each step adds.
+func (r *Report) describeRestartBreakdown() string {
 	var loop, commit, ours *Summary
 	for _, res := range r.Results {
 		switch {
@@ -126,7 +127,7 @@ func (r *Report) restartParts() string {
 	}
 	return fmt.Sprintf("\nWhere the time of (a) goes, by medians, for a child on a follower: %s ms are kill, wait, fork and exec; "+
 		"%s ms the request to the leader and one durable commit; %s ms all that is ours.\n",
-		number(loop.Median), number(commit.Median-loop.Median), number(ours.Median-commit.Median))
+		formatNumber(loop.Median), formatNumber(commit.Median-loop.Median), formatNumber(ours.Median-commit.Median))
 }
 
 // The generated part is between these lines; the text around it is written by hand and kept.
@@ -142,7 +143,7 @@ func (r *Report) WriteMarkdown(path string) error {
 	if err != nil && !os.IsNotExist(err) {
 		return fmt.Errorf("cannot write the report: %w", err)
 	}
-	text, err := splice(string(old), r.markdown())
+	text, err := replaceGeneratedSection(string(old), r.formatMarkdown())
 	if err != nil {
 		return fmt.Errorf("cannot write the report to %s: %w", path, err)
 	}
@@ -152,15 +153,15 @@ func (r *Report) WriteMarkdown(path string) error {
 	return nil
 }
 
-func splice(old, made string) (string, error) {
-	made = beginMark + "\n\n" + strings.TrimSpace(made) + "\n\n" + endMark
-	head, rest, has := strings.Cut(old, beginMark)
+func replaceGeneratedSection(document, generated string) (string, error) {
+	generated = beginMark + "\n\n" + strings.TrimSpace(generated) + "\n\n" + endMark
+	head, rest, has := strings.Cut(document, beginMark)
 	if !has {
-		return strings.TrimSpace(strings.TrimSpace(old)+"\n\n"+made) + "\n", nil
+		return strings.TrimSpace(strings.TrimSpace(document)+"\n\n"+generated) + "\n", nil
 	}
 	_, foot, ended := strings.Cut(rest, endMark)
 	if !ended {
 		return "", fmt.Errorf("it has the line %q and no %q", beginMark, endMark)
 	}
-	return head + made + foot, nil
+	return head + generated + foot, nil
 }

@@ -12,19 +12,19 @@ import (
 func sampleReport() *Report {
 	r := &Report{Machine: Machine{CPU: "A processor", Cores: 2, Kernel: "Linux 6.1", Go: "go1.26", Date: "2026-11-23", Load: "1.50"}}
 	for _, res := range []Result{
-		{Row: "a", What: "crash", Unit: "ms", Floor: "a loop", Bare: summarize([]float64{1, 1, 1}), Ours: summarize([]float64{3, 3, 9}), goal: goal{stat: byMedian, times: 4}},
+		{Row: "a", What: "crash", Unit: "ms", Floor: "a loop", Bare: summarize([]float64{1, 1, 1}), Ours: summarize([]float64{3, 3, 9}), goal: goal{stat: byMedian, maxRatio: 4}},
 		{Row: "a", What: "same", Unit: "ms", Floor: "a commit", Bare: summarize([]float64{2.5}), Ours: summarize([]float64{3})},
-		{Row: "c", What: "silence", Unit: "ms", Ours: summarize([]float64{5000}), goal: goal{stat: byP99, most: 4000}},
+		{Row: "c", What: "silence", Unit: "ms", Ours: summarize([]float64{5000}), goal: goal{stat: byP99, atMost: 4000}},
 		{Row: "f", What: "memory", Unit: "MiB", Ours: summarize([]float64{30})},
 	} {
-		res.judge()
+		res.evaluateGoal()
 		r.Results = append(r.Results, res)
 	}
 	return r
 }
 
 func TestMarkdown(t *testing.T) {
-	got := sampleReport().markdown()
+	got := sampleReport().formatMarkdown()
 	for _, want := range []string{
 		"A processor, 2 cores, Linux 6.1, go1.26, 2026-11-23; load of the last minute 1.50.",
 		"| row | what | unit | floor: median | p99 | ours: median | p99 | worst | ours / floor | goal | met | n |\n|---|---|",
@@ -71,11 +71,11 @@ func TestJSON(t *testing.T) {
 }
 
 func TestSplice(t *testing.T) {
-	first, err := splice("# Title\n\nBy hand.\n", "one")
+	first, err := replaceGeneratedSection("# Title\n\nBy hand.\n", "one")
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, err := splice(first+"\nAfter.\n", "two")
+	second, err := replaceGeneratedSection(first+"\nAfter.\n", "two")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,10 +83,10 @@ func TestSplice(t *testing.T) {
 	if second != want {
 		t.Errorf("got\n%s\nwant\n%s", second, want)
 	}
-	if alone, err := splice("", "x"); err != nil || alone != beginMark+"\n\nx\n\n"+endMark+"\n" {
+	if alone, err := replaceGeneratedSection("", "x"); err != nil || alone != beginMark+"\n\nx\n\n"+endMark+"\n" {
 		t.Errorf("a new document: %q, %v", alone, err)
 	}
-	if _, err := splice("text "+beginMark+" text", "x"); err == nil {
+	if _, err := replaceGeneratedSection("text "+beginMark+" text", "x"); err == nil {
 		t.Error("a document without an end mark was overwritten")
 	}
 }

@@ -12,40 +12,40 @@ type Result struct {
 	What  string `json:"what"`
 	Unit  string `json:"unit"`
 	Floor string `json:"floor_is,omitempty"` // what the floor does
-	// Bare has the figures of the floor, Ours those of our nodes.
+	// Bare has the figures of the floor. Ours has the figures of the real nodes.
 	Bare *Summary `json:"floor,omitempty"`
 	Ours *Summary `json:"ours"`
 	Goal string   `json:"goal,omitempty"`
-	// Met is nil where there is no goal.
+	// Met is nil if there is no goal.
 	Met *bool `json:"met,omitempty"`
-	// Others are measured for comparison, and have no part in the goal.
+	// Others are measured only for comparison, and do not affect the goal.
 	Others []Other `json:"others,omitempty"`
 
 	goal goal
 }
 
-// Other is the same figure of something that is neither ours nor the floor.
+// Other is the same measurement for a third alternative, such as another proxy.
 type Other struct {
 	Name string `json:"name"`
 	*Summary
 }
 
-// judge fills in Goal and Met.
-func (r *Result) judge() {
-	if met, ok := r.goal.met(r.Ours, r.Bare); ok {
-		r.Goal, r.Met = r.goal.text(r.Unit), &met
+// evaluateGoal fills in Goal and Met.
+func (r *Result) evaluateGoal() {
+	if met, ok := r.goal.isMet(r.Ours, r.Bare); ok {
+		r.Goal, r.Met = r.goal.format(r.Unit), &met
 	}
 }
 
-// ratio returns our median divided by that of the floor; empty without a floor.
-func (r *Result) ratio() string {
+// formatRatio returns the median of Ours divided by the median of the floor, or "" if there is no floor.
+func (r *Result) formatRatio() string {
 	if r.Bare == nil || r.Bare.Median == 0 {
 		return ""
 	}
-	return number(r.Ours.Median/r.Bare.Median) + "×"
+	return formatNumber(r.Ours.Median/r.Bare.Median) + "×"
 }
 
-func (r *Result) verdict() string {
+func (r *Result) formatVerdict() string {
 	switch {
 	case r.Met == nil:
 		return ""
@@ -55,11 +55,11 @@ func (r *Result) verdict() string {
 	return "**no**"
 }
 
-// line describes the result in one line, as progress.
-func (r *Result) line() string {
-	text := fmt.Sprintf("(%s) %s: median %s, p99 %s, worst %s %s", r.Row, r.What, number(r.Ours.Median), number(r.Ours.P99), number(r.Ours.Max), r.Unit)
+// formatProgressLine describes the result in one line.
+func (r *Result) formatProgressLine() string {
+	text := fmt.Sprintf("(%s) %s: median %s, p99 %s, worst %s %s", r.Row, r.What, formatNumber(r.Ours.Median), formatNumber(r.Ours.P99), formatNumber(r.Ours.Max), r.Unit)
 	if r.Bare != nil {
-		text += fmt.Sprintf("; floor %s, p99 %s", number(r.Bare.Median), number(r.Bare.P99))
+		text += fmt.Sprintf("; floor %s, p99 %s", formatNumber(r.Bare.Median), formatNumber(r.Bare.P99))
 	}
 	if r.Met != nil {
 		text += fmt.Sprintf("; goal %s: %s", r.Goal, map[bool]string{true: "met", false: "MISSED"}[*r.Met])
@@ -67,8 +67,8 @@ func (r *Result) line() string {
 	return text
 }
 
-// number formats a number with three significant digits.
-func number(v float64) string {
+// formatNumber formats a number with three significant digits.
+func formatNumber(v float64) string {
 	digits := 0
 	if v != 0 {
 		digits = max(0, 2-int(math.Floor(math.Log10(math.Abs(v)))))

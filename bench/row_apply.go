@@ -7,145 +7,146 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// aftermath is how long the kernel and the nodes may clean up after many children have ended, before the next
-// are timed.
-const aftermath = 500 * time.Millisecond
+// cleanupPause gives the kernel and the nodes time to clean up after many children have exited, before
+// the next children are timed.
+const cleanupPause = 500 * time.Millisecond
 
-// rowApply is row (d).
+// rowApply is row (d): how fast the children of a newly applied tree start.
 func (l *lab) rowApply(ctx context.Context) error {
-	if err := l.use(ctx, gossip.LAN); err != nil {
+	if err := l.ensureClusters(ctx, gossip.LAN); err != nil {
 		return err
 	}
-	if err := l.applyOne(ctx); err != nil {
+	if err := l.measureSingleApply(ctx); err != nil {
 		return err
 	}
-	if err := l.storm(ctx); err != nil {
+	if err := l.measureStorm(ctx); err != nil {
 		return err
 	}
-	return l.fillNode(ctx)
+	return l.measureFullNode(ctx)
 }
 
-// applyOne measures a tree with one child: from the request to the child's first instruction.
-func (l *lab) applyOne(ctx context.Context) error {
-	bare, err := startBareSupervisor(l.self, superConfig{Argv: l.argv, Prefix: "durable", Hosts: l.base.hosts})
+// measureSingleApply measures a tree with one child, from the apply request to the child's first
+// instruction.
+func (l *lab) measureSingleApply(ctx context.Context) error {
+	bare, err := startBareSupervisor(l.binary, superConfig{Argv: l.argv, Prefix: "durable", Hosts: l.baseline.hosts})
 	if err != nil {
 		return err
 	}
 	defer bare.kill()
 	var mine, floor []float64
-	for range applies {
-		took, _, err := l.startAll(ctx, bare, "durable", 1)
+	for range applyCount {
+		took, _, err := l.startBareChildren(ctx, bare, "durable", 1)
 		if err != nil {
 			return err
 		}
-		floor = append(floor, ms(took))
-		if err := bare.stopAll(); err != nil {
+		floor = append(floor, toMillis(took))
+		if err := bare.stopChildren(); err != nil {
 			return err
 		}
-		if took, _, err = l.apply(ctx, "one", 1); err != nil {
+		if took, _, err = l.timeApply(ctx, "one", 1); err != nil {
 			return err
 		}
-		mine = append(mine, ms(took))
-		if err := l.mine.forget(ctx, "one"); err != nil {
+		mine = append(mine, toMillis(took))
+		if err := l.cluster.deleteTree(ctx, "one"); err != nil {
 			return err
 		}
 	}
-	l.report(Result{
+	l.addResult(Result{
 		Row: "d", What: "apply → main(), 1 child", Unit: "ms", Floor: "request, one commit of bare raft, fork and exec",
-		Bare: summarize(floor), Ours: summarize(mine), goal: goal{stat: byMedian, most: 15},
+		Bare: summarize(floor), Ours: summarize(mine), goal: goal{stat: byMedian, atMost: 15},
 	})
 	return nil
 }
 
-// apply applies a tree and waits until all its children have started.
-func (l *lab) apply(ctx context.Context, name string, n int) (took time.Duration, paths []string, err error) {
-	return l.applyOn(ctx, name, n, "")
+// timeApply applies a tree with n children and returns the time until the last child has started.
+func (l *lab) timeApply(ctx context.Context, name string, n int) (took time.Duration, paths []string, err error) {
+	return l.timeApplyOn(ctx, name, n, "")
 }
 
-// applyOn is apply with a preferred node.
-func (l *lab) applyOn(ctx context.Context, name string, n int, on string) (took time.Duration, paths []string, err error) {
-	text, paths := tree(name, l.argv, n, on)
-	w := l.childStarts.expect(paths...)
-	t0 := now()
-	if _, err := l.mine.nodes[1%len(l.mine.nodes)].client.Apply(ctx, name, text, ""); err != nil {
+// timeApplyOn is like timeApply, but with a preferred node.
+func (l *lab) timeApplyOn(ctx context.Context, name string, n int, preferredNode string) (took time.Duration, paths []string, err error) {
+	text, paths := buildTreeFile(name, l.argv, n, preferredNode)
+	w := l.childStarts.expectStarts(paths...)
+	t0 := monotonicNow()
+	if _, err := l.cluster.nodes[1%len(l.cluster.nodes)].client.Apply(ctx, name, text, ""); err != nil {
 		return 0, nil, err
 	}
-	got, err := w.wait(ctx, ready)
+	got, err := w.wait(ctx, readyTimeout)
 	if err != nil {
 		return 0, nil, err
 	}
-	return lastOf(got) - t0, paths, nil
+	return latestStartTime(got) - t0, paths, nil
 }
 
-// storm measures many children: all started at once, then all killed at once.
-func (l *lab) storm(ctx context.Context) error {
+// measureStorm measures restart storms: many children are started at once, and then all killed at once.
+func (l *lab) measureStorm(ctx context.Context) error {
 	var rates, floorRates, back, floorBack []float64
-	for range storms {
-		rate, times, err := l.bareStorm(ctx)
+	for range stormCount {
+		rate, times, err := l.measureBareStorm(ctx)
 		if err != nil {
 			return err
 		}
 		floorRates, floorBack = append(floorRates, rate), append(floorBack, times...)
-		if rate, times, err = l.ourStorm(ctx); err != nil {
+		if rate, times, err = l.measureRealStorm(ctx); err != nil {
 			return err
 		}
 		rates, back = append(rates, rate), append(back, times...)
 	}
-	l.report(Result{
+	l.addResult(Result{
 		Row: "d", What: "apply of 500 children: started per second", Unit: "/s", Floor: "fork and exec in a loop",
-		Bare: summarize(floorRates), Ours: summarize(rates), goal: goal{stat: byMedian, share: 0.6},
+		Bare: summarize(floorRates), Ours: summarize(rates), goal: goal{stat: byMedian, minRatio: 0.6},
 	})
-	l.report(Result{
+	l.addResult(Result{
 		Row: "d", What: "500 children killed at once: each back after", Unit: "ms", Floor: "wait4(-1), fork and exec in a loop",
-		Bare: summarize(floorBack), Ours: summarize(back), goal: goal{stat: byMax, most: 1000},
+		Bare: summarize(floorBack), Ours: summarize(back), goal: goal{stat: byMax, atMost: 1000},
 	})
 	return nil
 }
 
-func (l *lab) bareStorm(ctx context.Context) (rate float64, back []float64, err error) {
-	bare, err := startBareSupervisor(l.self, superConfig{Argv: l.argv, Prefix: "bare"})
+func (l *lab) measureBareStorm(ctx context.Context) (rate float64, restartTimes []float64, err error) {
+	bare, err := startBareSupervisor(l.binary, superConfig{Argv: l.argv, Prefix: "bare"})
 	if err != nil {
 		return 0, nil, err
 	}
 	defer bare.kill()
-	if err := pause(ctx, aftermath); err != nil {
+	if err := sleepOrCancel(ctx, cleanupPause); err != nil {
 		return 0, nil, err
 	}
-	took, names, err := l.startAll(ctx, bare, "bare", stormSize)
+	took, names, err := l.startBareChildren(ctx, bare, "bare", stormSize)
 	if err != nil {
 		return 0, nil, err
 	}
 	times, err := l.killAndWait(ctx, names...)
-	return perSecond(took), inMS(times), err
+	return startsPerSecond(took), allToMillis(times), err
 }
 
-func (l *lab) ourStorm(ctx context.Context) (rate float64, back []float64, err error) {
-	if err := pause(ctx, aftermath); err != nil {
+func (l *lab) measureRealStorm(ctx context.Context) (rate float64, restartTimes []float64, err error) {
+	if err := sleepOrCancel(ctx, cleanupPause); err != nil {
 		return 0, nil, err
 	}
-	took, paths, err := l.apply(ctx, "storm", stormSize)
+	took, paths, err := l.timeApply(ctx, "storm", stormSize)
 	if err != nil {
 		return 0, nil, err
 	}
-	if _, err := l.mine.running(ctx, "storm"); err != nil {
+	if _, err := l.cluster.waitUntilRunning(ctx, "storm"); err != nil {
 		return 0, nil, err
 	}
 	times, err := l.killAndWait(ctx, paths...)
 	if err != nil {
 		return 0, nil, err
 	}
-	if _, err := l.mine.running(ctx, "storm"); err != nil {
+	if _, err := l.cluster.waitUntilRunning(ctx, "storm"); err != nil {
 		return 0, nil, err
 	}
-	return perSecond(took), inMS(times), l.mine.forget(ctx, "storm")
+	return startsPerSecond(took), allToMillis(times), l.cluster.deleteTree(ctx, "storm")
 }
 
-func perSecond(took time.Duration) float64 { return stormSize / took.Seconds() }
+func startsPerSecond(took time.Duration) float64 { return stormSize / took.Seconds() }
 
-func inMS(times []time.Duration) []float64 {
+func allToMillis(times []time.Duration) []float64 {
 	var all []float64
 	for _, t := range times {
-		all = append(all, ms(t))
+		all = append(all, toMillis(t))
 	}
 	return all
 }

@@ -12,51 +12,52 @@ import (
 // sparePIDs is how many pids a row leaves to the rest of the machine.
 const sparePIDs = 4000
 
-// rowCrowd is row (t).
+// rowCrowd is row (t): the memory per child with 20,000 processes.
 func (l *lab) rowCrowd(ctx context.Context) error {
-	return l.perChild(ctx, "t", 5, 20_000, 24, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
+	return l.measureMemoryPerChild(ctx, "t", 5, 20_000, 24, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
 }
 
-// perChild reports the memory for each child in a new cluster. most is the goal, in KiB.
-func (l *lab) perChild(ctx context.Context, row string, nodes, children int, most float64, what string) error {
+// measureMemoryPerChild starts a new cluster and reports how much memory its nodes need for each child.
+func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, children int, goalKiB float64, what string) error {
 	if free := freePIDs(); free < children+sparePIDs {
-		l.say("  not measured: %d children, since only %d pids are free; raise kernel.pid_max", children, free)
+		l.logProgress("  not measured: %d children, since only %d pids are free; raise kernel.pid_max", children, free)
 		return nil
 	}
-	return l.withPair(gossip.LAN, func(_, c *ours) error {
-		l.mine = c
-		defer func() { l.mine = nil }()
-		if err := c.grow(ctx, nodes); err != nil {
+	return l.withPair(gossip.LAN, func(_, c *realCluster) error {
+		l.cluster = c
+		defer func() { l.cluster = nil }()
+		if err := c.growTo(ctx, nodes); err != nil {
 			return err
 		}
-		before, err := c.settledMemory(ctx)
+		before, err := c.sampleSettledMemory(ctx)
 		if err != nil {
 			return err
 		}
-		if err := l.fill(ctx, "crowd", children, ""); err != nil {
+		if err := l.startManyChildren(ctx, "crowd", children, ""); err != nil {
 			return err
 		}
-		after, err := c.settledMemory(ctx)
+		after, err := c.sampleSettledMemory(ctx)
 		if err != nil {
 			return err
 		}
-		l.report(Result{
-			Row: row, What: what, Unit: "KiB", Ours: summarize(growth(before, after, children/nodes)), goal: goal{stat: byMedian, most: most},
+		l.addResult(Result{
+			Row: row, What: what, Unit: "KiB", Ours: summarize(growthPerChild(before, after, children/nodes)), goal: goal{stat: byMedian, atMost: goalKiB},
 		})
 		return nil
 	})
 }
 
-// settledMemory waits, and measures the own memory of all nodes several times: by node, then by time.
-func (c *ours) settledMemory(ctx context.Context) ([][]float64, error) {
-	all, wait := make([][]float64, len(c.nodes)), settle
-	for range polls {
-		if err := pause(ctx, wait); err != nil {
+// sampleSettledMemory waits for the nodes to settle and then measures their anonymous memory several
+// times. The result is indexed by node, then by time.
+func (c *realCluster) sampleSettledMemory(ctx context.Context) ([][]float64, error) {
+	all, wait := make([][]float64, len(c.nodes)), settleTime
+	for range memoryPolls {
+		if err := sleepOrCancel(ctx, wait); err != nil {
 			return nil, err
 		}
 		wait = pollInterval
 		for i, m := range c.nodes {
-			kib, err := m.memory()
+			kib, err := m.memoryKiB()
 			if err != nil {
 				return nil, err
 			}
@@ -66,17 +67,18 @@ func (c *ours) settledMemory(ctx context.Context) ([][]float64, error) {
 	return all, nil
 }
 
-// growth returns what each sample of after is above the least that its node had before, for one of n children.
-func growth(before, after [][]float64, n int) (each []float64) {
+// growthPerChild subtracts from each sample in after the lowest sample of the same node in before, and
+// divides the difference by the number of children.
+func growthPerChild(before, after [][]float64, children int) (each []float64) {
 	for i := range after {
 		for _, v := range after[i] {
-			each = append(each, (v-slices.Min(before[i]))/float64(n))
+			each = append(each, (v-slices.Min(before[i]))/float64(children))
 		}
 	}
 	return each
 }
 
-// freePIDs returns how many more processes and threads the machine can have; 0 if it does not say.
+// freePIDs returns how many more processes and threads the machine can run, or 0 if that is unknown.
 func freePIDs() int {
 	limit, _ := os.ReadFile("/proc/sys/kernel/pid_max")
 	load, _ := os.ReadFile("/proc/loadavg")

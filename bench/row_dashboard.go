@@ -28,91 +28,95 @@ const (
 	firstScreens   = 15
 )
 
-// rowDashboard is row (p).
+// rowDashboard is row (p): the cost and latency of the dashboard and of top.
 func (l *lab) rowDashboard(ctx context.Context) error {
-	if err := l.withPair(gossip.LAN, func(_, c *ours) error { return l.idleWithViewer(ctx, c) }); err != nil {
+	if err := l.withPair(gossip.LAN, func(_, c *realCluster) error { return l.measureIdleNodeWithViewer(ctx, c) }); err != nil {
 		return err
 	}
-	return l.withFleet(ctx, size, watchedFleet)
+	return l.withFleet(ctx, clusterSize, measureViewers)
 }
 
 func apiURL(ip string) string { return fmt.Sprintf("http://%s:%d", ip, node.APIPort) }
 
-// load gets some paths one after the other on a new connection, compressed, and returns the time in ms.
-func load(base string, paths ...string) (float64, error) {
-	c, began := &http.Client{Transport: new(http.Transport), Timeout: ready}, now()
+// timeGetRequests fetches the paths one after the other on a new connection, with compression. It
+// returns the total time in milliseconds.
+func timeGetRequests(baseURL string, paths ...string) (float64, error) {
+	c, began := &http.Client{Transport: new(http.Transport), Timeout: readyTimeout}, monotonicNow()
 	defer c.CloseIdleConnections()
 	for _, path := range paths {
-		res, err := c.Get(base + path)
+		res, err := c.Get(baseURL + path)
 		if err != nil {
 			return 0, err
 		}
 		_, err = io.Copy(io.Discard, res.Body)
-		if res.Body.Close(); err != nil || res.StatusCode != http.StatusOK {
+		res.Body.Close()
+		if err != nil || res.StatusCode != http.StatusOK {
 			return 0, fmt.Errorf("cannot get %s: %w", path, cmp.Or(err, errors.New(res.Status)))
 		}
 	}
-	return ms(now() - began), nil
+	return toMillis(monotonicNow() - began), nil
 }
 
 var firstScreen = []string{web.Root, "/ui/app.css", "/ui/app.js"}
 
-// timeFirstScreen leaves so much time between two loads that no list of problems is used again.
-func (l *lab) timeFirstScreen(ctx context.Context, base, of string, most float64) error {
+// timeFirstScreen measures how long the dashboard's first page takes to load. It pauses between loads so
+// that the cached list of problems expires.
+func (l *lab) timeFirstScreen(ctx context.Context, base, clusterLabel string, goalMillis float64) error {
 	var took, floor []float64
 	for range firstScreens {
-		a, err1 := load(base, firstScreen...)
-		b, err2 := load(base, "/v1/version", "/v1/version", "/v1/version")
-		if err := cmp.Or(err1, err2, pause(ctx, pollInterval)); err != nil {
+		a, err1 := timeGetRequests(base, firstScreen...)
+		b, err2 := timeGetRequests(base, "/v1/version", "/v1/version", "/v1/version")
+		if err := cmp.Or(err1, err2, sleepOrCancel(ctx, pollInterval)); err != nil {
 			return err
 		}
 		took, floor = append(took, a), append(floor, b)
 	}
-	l.report(Result{
-		Row: "p", What: "first screen of " + of + ", its three requests answered", Unit: "ms", Floor: "three requests for the version",
-		Bare: summarize(floor), Ours: summarize(took), goal: goal{stat: byMax, most: most},
+	l.addResult(Result{
+		Row: "p", What: "first screen of " + clusterLabel + ", its three requests answered", Unit: "ms", Floor: "three requests for the version",
+		Bare: summarize(floor), Ours: summarize(took), goal: goal{stat: byMax, atMost: goalMillis},
 	})
 	return nil
 }
 
-func (l *lab) idleWithViewer(ctx context.Context, c *ours) error {
-	if err := c.grow(ctx, size); err != nil {
+func (l *lab) measureIdleNodeWithViewer(ctx context.Context, c *realCluster) error {
+	if err := c.growTo(ctx, clusterSize); err != nil {
 		return err
 	}
 	viewed, base := c.nodes[1], apiURL(c.nodes[1].ip)
 	var with, without []float64
 	_, err := withViewers(ctx, base, []string{web.Root}, func() error {
-		_, err := load(base, append([]string{"/metrics", "/metrics/cluster"}, firstScreen...)...)
-		for err = cmp.Or(err, pause(ctx, settle)); err == nil && len(with) < polls; {
-			a, err1 := viewed.memory()
-			b, err2 := c.nodes[2].memory()
-			with, without, err = append(with, a/1024), append(without, b/1024), cmp.Or(err1, err2, pause(ctx, pollInterval))
+		_, err := timeGetRequests(base, append([]string{"/metrics", "/metrics/cluster"}, firstScreen...)...)
+		for err = cmp.Or(err, sleepOrCancel(ctx, settleTime)); err == nil && len(with) < memoryPolls; {
+			a, err1 := viewed.memoryKiB()
+			b, err2 := c.nodes[2].memoryKiB()
+			with, without, err = append(with, a/1024), append(without, b/1024), cmp.Or(err1, err2, sleepOrCancel(ctx, pollInterval))
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	l.report(Result{
+	l.addResult(Result{
 		Row: "p", What: "anonymous memory of an idle node that is scraped and has one viewer, all its processes", Unit: "MiB", Floor: "a node of the same cluster with neither",
-		Bare: summarize(without), Ours: summarize(with), goal: goal{stat: byMax, most: 40},
+		Bare: summarize(without), Ours: summarize(with), goal: goal{stat: byMax, atMost: 40},
 	})
 	return l.timeFirstScreen(ctx, apiURL(c.nodes[2].ip), "an idle cluster", 100)
 }
 
-// sighting is when a log index was asked for, or seen.
-type sighting struct {
+// timedIndex is a log index, with the time at which its change was requested or seen by a viewer.
+type timedIndex struct {
 	index uint64
 	at    time.Duration
 }
 
-// withViewers has a stream open for each page during a measurement, and returns what each has seen.
-func withViewers(ctx context.Context, base string, pages []string, measure func() error) ([][]sighting, error) {
+// withViewers keeps a live stream open for each page while measure runs. It returns the updates that
+// each stream received.
+func withViewers(ctx context.Context, base string, pages []string, measure func() error) ([][]timedIndex, error) {
 	var viewers sync.WaitGroup
 	defer viewers.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	seen := make([][]sighting, len(pages))
+	seen := make([][]timedIndex, len(pages))
 	for i, page := range pages {
 		r, _ := http.NewRequestWithContext(ctx, http.MethodGet, base+web.LivePath+"?page="+url.QueryEscape(page), nil)
 		res, err := http.DefaultClient.Do(r)
@@ -126,7 +130,7 @@ func withViewers(ctx context.Context, base string, pages []string, measure func(
 			defer res.Body.Close()
 			lines := bufio.NewScanner(res.Body)
 			for lines.Buffer(nil, 16<<20); lines.Scan(); {
-				s := sighting{at: now()}
+				s := timedIndex{at: monotonicNow()}
 				if _, err := fmt.Sscanf(lines.Text(), `data: {"page":"`+page+`","index":%d`, &s.index); err == nil {
 					seen[i] = append(seen[i], s)
 				}
@@ -136,47 +140,49 @@ func withViewers(ctx context.Context, base string, pages []string, measure func(
 	return seen, measure()
 }
 
-// churn is what a node uses while children are restarted.
+// churn records the CPU and memory use of a node while children are restarted.
 type churn struct {
-	asked []sighting
-	cpu   float64 // percent of a core
-	mib   []float64
+	requested []timedIndex
+	cpu       float64 // percent of a core
+	mib       []float64
 }
 
 func (c *churn) measure(ctx context.Context, leader, viewed *host, paths []string) error {
-	process := way{pids: []int{viewed.pid()}}
-	began, used := now(), process.processorTime()
+	process := route{pids: []int{viewed.pid()}}
+	began, used := monotonicNow(), process.processorTime()
 	for i := range viewedChanges {
-		at := now()
+		at := monotonicNow()
 		done, err1 := leader.client.Verb(ctx, "restart", paths[i*len(paths)/viewedChanges], "")
-		kib, err2 := memory(viewed.pid())
-		if err := cmp.Or(err1, err2, pause(ctx, began+time.Duration(i+1)*changeEvery-now())); err != nil {
+		kib, err2 := anonMemoryKiB(viewed.pid())
+		if err := cmp.Or(err1, err2, sleepOrCancel(ctx, began+time.Duration(i+1)*changeEvery-monotonicNow())); err != nil {
 			return err
 		}
-		c.asked, c.mib = append(c.asked, sighting{done.Index, at}), append(c.mib, kib/1024)
+		c.requested, c.mib = append(c.requested, timedIndex{done.Index, at}), append(c.mib, kib/1024)
 	}
-	c.cpu = 100 * float64(process.processorTime()-used) / float64(now()-began)
-	return pause(ctx, 2*time.Second) // for the last ones to be seen
+	c.cpu = 100 * float64(process.processorTime()-used) / float64(monotonicNow()-began)
+	return sleepOrCancel(ctx, 2*time.Second) // let the last changes reach the viewers
 }
 
-// warmUp does the restarts of some minutes at once. Until a node has made that much garbage, its heap
-// grows with or without viewers, and whichever is measured second would be charged for it.
+// warmUp performs several minutes' worth of restarts at once. Until a node has produced that much
+// garbage, its heap grows with or without viewers, and the growth would distort whichever case is
+// measured second.
 func warmUp(ctx context.Context, leader *host, paths []string) error {
-	for began, i := now(), 0; i < warmUpChanges && now()-began < 3*settle; i++ {
+	for began, i := monotonicNow(), 0; i < warmUpChanges && monotonicNow()-began < 3*settleTime; i++ {
 		if _, err := leader.client.Verb(ctx, "restart", paths[i%len(paths)], ""); err != nil {
 			return err
 		}
 	}
-	return pause(ctx, time.Second)
+	return sleepOrCancel(ctx, time.Second)
 }
 
-// watchedFleet has all viewers at one follower: most on the first screen, and five on each other kind of page.
-func watchedFleet(ctx context.Context, f *fleet) error {
-	voters, err := f.whole(ctx)
+// measureViewers connects all viewers to one follower and measures it. Most viewers show the first
+// screen, and five show each other kind of page.
+func measureViewers(ctx context.Context, f *fleet) error {
+	voters, err := f.waitUntilHealthy(ctx)
 	if err != nil {
 		return err
 	}
-	paths, err := f.run(ctx, voters[0], "big", 1, f.scaled(viewedChildren, 300), "")
+	paths, err := f.startTrees(ctx, voters[0], "big", 1, f.scaleSize(viewedChildren, 300), "")
 	if err = cmp.Or(err, warmUp(ctx, voters[0], paths)); err != nil {
 		return err
 	}
@@ -196,21 +202,21 @@ func watchedFleet(ctx context.Context, f *fleet) error {
 	}
 	var late []float64
 	for i, all := range seen {
-		for _, asked := range watched.asked {
-			k := slices.IndexFunc(all, func(s sighting) bool { return s.index >= asked.index })
+		for _, asked := range watched.requested {
+			k := slices.IndexFunc(all, func(s timedIndex) bool { return s.index >= asked.index })
 			if k < 0 {
 				return fmt.Errorf("a viewer of %s has never seen entry %d", pages[i], asked.index)
 			}
-			late = append(late, ms(all[k].at-asked.at))
+			late = append(late, toMillis(all[k].at-asked.at))
 		}
 	}
 	what, floor := fmt.Sprintf("%d viewers, %s, 10 restarts a second: ", manyViewers, of), "the same without viewers"
-	f.report(Result{Row: "p", What: what + "a command sent → its page has reached a viewer", Unit: "ms", Ours: summarize(late), goal: goal{stat: byP99, most: 500}})
-	f.report(Result{
+	f.addResult(Result{Row: "p", What: what + "a command sent → its page has reached a viewer", Unit: "ms", Ours: summarize(late), goal: goal{stat: byP99, atMost: 500}})
+	f.addResult(Result{
 		Row: "p", What: what + "processor time of their node", Unit: "% of a core", Floor: floor,
-		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}), goal: goal{stat: byMedian, beyond: 5},
+		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}), goal: goal{stat: byMedian, maxExcess: 5},
 	})
-	f.report(Result{Row: "p", What: what + "memory of their node", Unit: "MiB", Floor: floor, Bare: summarize(alone.mib), Ours: summarize(watched.mib), goal: goal{stat: byMedian, beyond: 10}})
+	f.addResult(Result{Row: "p", What: what + "memory of their node", Unit: "MiB", Floor: floor, Bare: summarize(alone.mib), Ours: summarize(watched.mib), goal: goal{stat: byMedian, maxExcess: 10}})
 	if err := f.watchWithTop(ctx, voters, paths, alone); err != nil {
 		return err
 	}

@@ -19,109 +19,114 @@ import (
 
 const (
 	freezes = 8
-	// talkStep is how often a new client comes to each node.
-	talkStep = 300 * time.Millisecond
+	// exchangeInterval is how often a new client connects to each node.
+	exchangeInterval = 300 * time.Millisecond
 )
 
-// talk is a connection on which both sides send without waiting for the other.
-type talk struct {
+// stampExchange records a connection on which both sides send stamps without waiting for each other.
+type stampExchange struct {
 	stamps []stamp
 	served time.Duration
-	reset  time.Time // zero if it ended otherwise
+	reset  time.Time // zero if the connection was not reset
 }
 
-func talkAt(ctx context.Context, addr string) talk {
-	conn, server, err := greeted(addr)
+func exchangeStamps(ctx context.Context, addr string) stampExchange {
+	conn, server, err := dialAndReadGreeting(addr)
 	if err != nil {
-		return talk{}
+		return stampExchange{}
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	t := talk{served: now()}
+	t := stampExchange{served: monotonicNow()}
 	_, err = conn.Write([]byte{askStamps})
-	stop := gather(stampStep, func() bool { return errors.Is(server.send(conn), syscall.ECONNRESET) })
+	stop := collectEvery(stampInterval, func() bool { return errors.Is(server.send(conn), syscall.ECONNRESET) })
 	for s := server; err == nil; s, err = readStamp(conn) {
 		t.stamps = append(t.stamps, s)
 	}
-	if ended := time.Now(); slices.Contains(stop(), true) || errors.Is(err, syscall.ECONNRESET) { // only one of them is told
+	ended := time.Now()
+	// The kernel reports a reset to either the writer or the reader, but not to both.
+	if slices.Contains(stop(), true) || errors.Is(err, syscall.ECONNRESET) {
 		t.reset = ended
 	}
 	return t
 }
 
-func (t talk) with(pid int64) bool { return len(t.stamps) > 0 && t.stamps[0].PID == pid }
-
-// freeze is what happened when the node of an exclusive server stood still.
-type freeze struct {
-	node     *machine
-	pid      int64         // of the server there
-	leaseEnd time.Duration // at the latest
-	lost     time.Time
-	talks    map[*machine][]talk
+func (t stampExchange) isWithServer(pid int64) bool {
+	return len(t.stamps) > 0 && t.stamps[0].PID == pid
 }
 
-// rowFreeze is row (o).
+// freezeResult records what happened while the node of an exclusive server was frozen.
+type freezeResult struct {
+	node      *realNode
+	pid       int64         // the server on that node
+	leaseEnd  time.Duration // the latest time at which the node's lease can expire
+	lost      time.Time
+	exchanges map[*realNode][]stampExchange
+}
+
+// rowFreeze is row (o): what happens to connections when the node of an exclusive child freezes.
 func (l *lab) rowFreeze(ctx context.Context) error {
 	return l.withService(ctx, gossip.Fast, true, func(s *service) error {
 		var resets, late, double []float64
 		for i := range freezes {
-			f, err1 := s.freeze(ctx, i%2 == 0)
-			heard, err2 := os.ReadFile(s.heard)
+			f, err1 := s.freezeServerNode(ctx, i%2 == 0)
+			heard, err2 := os.ReadFile(s.stampLog)
 			if err := cmp.Or(err1, err2); err != nil {
 				return err
 			}
-			took, err := f.resets()
+			took, err := f.resetDelays()
 			if err != nil {
 				return err
 			}
-			resets, late, double = append(resets, took...), append(late, f.lateBytes(heard)), append(double, f.doubleRelays())
+			resets, late, double = append(resets, took...), append(late, f.countLateBytes(heard)), append(double, f.countDoubleRelays())
 		}
-		l.report(Result{Row: "o", What: "loss proposed → committed, and connections to the silent node reset", Unit: "ms", Ours: summarize(resets), goal: goal{stat: byP99, most: 20}})
-		l.reportNone("o", "bytes to or from an exclusive child after its lease", late...)
-		l.reportNone("o", "relays that passed on two of its runs at once", double...)
+		l.addResult(Result{Row: "o", What: "loss proposed → committed, and connections to the silent node reset", Unit: "ms", Ours: summarize(resets), goal: goal{stat: byP99, atMost: 20}})
+		l.reportMustBeZero("o", "bytes to or from an exclusive child after its lease", late...)
+		l.reportMustBeZero("o", "relays that passed on two of its runs at once", double...)
 		return nil
 	})
 }
 
-// freeze stops a follower with the server until that runs elsewhere. Unless whole, its relay and the server go on.
-func (s *service) freeze(ctx context.Context, whole bool) (f freeze, err error) {
-	status, err := s.whole(ctx)
+// freezeServerNode moves the server to a follower and stops that node with SIGSTOP until the server runs
+// elsewhere. Unless wholeMachine is set, the node's relay and the server keep running.
+func (s *service) freezeServerNode(ctx context.Context, wholeMachine bool) (f freezeResult, err error) {
+	status, err := s.waitUntilHealthy(ctx)
 	if err != nil {
 		return f, err
 	}
-	leader, m := s.roles(status)
-	if err := s.moveTo(ctx, m); err != nil {
+	leader, m := s.leaderAndFollower(status)
+	if err := s.moveServerTo(ctx, m); err != nil {
 		return f, err
 	}
-	server, err1 := answers(ctx, m.published())
-	agent, err2 := m.agent()
-	relay, err3 := m.relay()
+	server, err1 := waitForServer(ctx, m.publishedAddr())
+	agent, err2 := m.agentPID()
+	relay, err3 := m.relayPID()
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return f, err
 	}
 	v := victim{proc: m.proc, pids: []int{agent}}
-	if whole {
+	if wholeMachine {
 		v.pids = append(v.pids, relay, int(server.PID))
 	}
-	f = freeze{node: m, pid: server.PID, talks: make(map[*machine][]talk)}
+	f = freezeResult{node: m, pid: server.PID, exchanges: make(map[*realNode][]stampExchange)}
 	talking, end := context.WithCancel(ctx)
 	for _, at := range s.nodes {
-		stop := gather(talkStep, func() talk { return talkAt(talking, at.published()) })
-		defer func() { f.talks[at] = stop() }()
+		stop := collectEvery(exchangeInterval, func() stampExchange { return exchangeStamps(talking, at.publishedAddr()) })
+		defer func() { f.exchanges[at] = stop() }()
 	}
 	defer end()
-	err = cmp.Or(pause(ctx, talkStep/2), v.hit(stopped))
+	err = cmp.Or(sleepOrCancel(ctx, exchangeInterval/2), v.injectFault(faultStop))
 	times, since := decide.TimesOf(s.profile), time.Now()
-	f.leaseEnd = now() + times.Fence
-	err = cmp.Or(err, pause(ctx, times.W()), visitAt(leader.published()).err, pause(ctx, talkStep/2), v.heal(stopped, nil), pause(ctx, talkStep))
+	f.leaseEnd = monotonicNow() + times.Fence
+	err = cmp.Or(err, sleepOrCancel(ctx, times.W()), visitServer(leader.publishedAddr()).err, sleepOrCancel(ctx, exchangeInterval/2), v.undoFault(faultStop, nil), sleepOrCancel(ctx, exchangeInterval))
 	if err == nil {
-		f.lost, err = lossOf(ctx, leader, m, since)
+		f.lost, err = findNodeLostTime(ctx, leader, m, since)
 	}
 	return f, err
 }
 
-// lossOf returns the time in the entry that has declared a node lost.
-func lossOf(ctx context.Context, leader, m *machine, since time.Time) (time.Time, error) {
+// findNodeLostTime returns the time of the log entry that declared node m lost.
+func findNodeLostTime(ctx context.Context, leader, m *realNode, since time.Time) (time.Time, error) {
 	events, err := leader.client.Events(ctx, "", 100)
 	i := slices.IndexFunc(events, func(e api.Event) bool { return e.Kind == "node" && e.Node == m.name && e.At.After(since) })
 	if i < 0 {
@@ -130,17 +135,18 @@ func lossOf(ctx context.Context, leader, m *machine, since time.Time) (time.Time
 	return events[i].At, nil
 }
 
-// resets returns how long after the loss each connection from another node was reset.
-func (f freeze) resets() (took []float64, err error) {
-	for at, talks := range f.talks {
+// resetDelays returns, for each connection through another node, how many milliseconds after the loss it
+// was reset.
+func (f freezeResult) resetDelays() (took []float64, err error) {
+	for at, talks := range f.exchanges {
 		for _, t := range talks {
-			if at == f.node || !t.with(f.pid) {
+			if at == f.node || !t.isWithServer(f.pid) {
 				continue
 			}
 			if t.reset.IsZero() {
 				return nil, errors.New("a connection to a lost node was not reset")
 			}
-			took = append(took, max(0, ms(t.reset.Sub(f.lost))))
+			took = append(took, max(0, toMillis(t.reset.Sub(f.lost))))
 		}
 	}
 	if len(took) == 0 {
@@ -149,38 +155,39 @@ func (f freeze) resets() (took []float64, err error) {
 	return took, nil
 }
 
-// lateBytes counts what the server or its clients have sent after its lease, and has arrived.
-func (f freeze) lateBytes(heard []byte) (n float64) {
+// countLateBytes counts the bytes that the frozen server or its clients sent after the lease expired and
+// that still arrived. serverLog is the content of serverConfig.Heard.
+func (f freezeResult) countLateBytes(serverLog []byte) (n float64) {
 	count := func(s stamp) {
 		if s.PID == f.pid && s.Sent > f.leaseEnd {
 			n += float64(binary.Size(s))
 		}
 	}
-	for _, talks := range f.talks {
+	for _, talks := range f.exchanges {
 		for _, t := range talks {
 			for _, s := range t.stamps {
 				count(s)
 			}
 		}
 	}
-	for r := bytes.NewReader(heard); r.Len() > 0; {
+	for r := bytes.NewReader(serverLog); r.Len() > 0; {
 		s, _ := readStamp(r)
 		count(s)
 	}
 	return n
 }
 
-// doubleRelays counts the nodes where a client got something that the server had sent after the next one was
-// heard there.
-func (f freeze) doubleRelays() (n float64) {
-	for _, talks := range f.talks {
+// countDoubleRelays counts the nodes whose relay passed on data from two runs at once: a client received
+// a stamp that the old server sent after another client of that node had reached the new server.
+func (f freezeResult) countDoubleRelays() (n float64) {
+	for _, talks := range f.exchanges {
 		var last time.Duration
 		for _, t := range talks {
-			if t.with(f.pid) {
+			if t.isWithServer(f.pid) {
 				last = max(last, t.stamps[len(t.stamps)-1].Sent)
 			}
 		}
-		if slices.ContainsFunc(talks, func(t talk) bool { return len(t.stamps) > 0 && !t.with(f.pid) && t.served < last }) {
+		if slices.ContainsFunc(talks, func(t stampExchange) bool { return len(t.stamps) > 0 && !t.isWithServer(f.pid) && t.served < last }) {
 			n++
 		}
 	}

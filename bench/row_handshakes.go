@@ -18,44 +18,46 @@ import (
 )
 
 const (
-	crowdNodes     = 1000
-	crowdStrangers = 500
-	crowds         = 5
+	handshakeNodes       = 1000
+	unauthenticatedConns = 500
+	handshakeRounds      = 5
 )
 
-// portConfig is for both ends of a cluster port. All nodes have the same key, which saves nobody any work.
+// portConfig configures both ends of a cluster port. All nodes share one key, which does not make a
+// handshake any cheaper.
 type portConfig struct {
 	Token, Key, Cert, CA []byte // without CA there is no TLS
 }
 
-// portUsage is what the process of the port has used so far.
+// portUsage is the resource usage of the port's process so far.
 type portUsage struct {
 	Addr   string
 	CPU    time.Duration
 	Memory uint64 // heap and stacks, without garbage
 }
 
-// crowdSamples are handshakes in a second of processor time, seconds for all, and KiB for a connection.
-type crowdSamples struct{ rate, time, memory []float64 }
+// handshakeSamples holds three figures: handshakes per second of CPU time, seconds until all nodes are
+// connected, and KiB per connection.
+type handshakeSamples struct{ rate, time, memory []float64 }
 
-// rowHandshakes is row (i).
+// rowHandshakes is row (i): 1,000 nodes connect to one cluster port at once.
 func (l *lab) rowHandshakes(ctx context.Context) error {
 	l.stopClusters()
 	cfg, err := newPortConfig()
-	var with, without crowdSamples
-	for i := 0; i < crowds && err == nil; i++ {
-		err = errors.Join(l.crowd(ctx, portConfig{Token: cfg.Token}, &without), l.crowd(ctx, cfg, &with))
+	var with, without handshakeSamples
+	for i := 0; i < handshakeRounds && err == nil; i++ {
+		err = errors.Join(l.measureHandshakes(ctx, portConfig{Token: cfg.Token}, &without), l.measureHandshakes(ctx, cfg, &with))
 	}
 	if err != nil {
 		return err
 	}
 	beside := func(what, unit string, floor, ours []float64, g goal) {
 		g.stat = byMedian
-		l.report(Result{Row: "i", What: what, Unit: unit, Floor: "the same port without TLS", Bare: summarize(floor), Ours: summarize(ours), goal: g})
+		l.addResult(Result{Row: "i", What: what, Unit: unit, Floor: "the same port without TLS", Bare: summarize(floor), Ours: summarize(ours), goal: g})
 	}
-	beside("handshakes accepted in a second of one core", "/s", without.rate, with.rate, goal{least: 1500})
-	beside("1,000 nodes connected, beside 500 silent strangers", "s", without.time, with.time, goal{most: 3})
-	beside("memory of an open connection", "KiB", without.memory, with.memory, goal{most: 40})
+	beside("handshakes accepted in a second of one core", "/s", without.rate, with.rate, goal{atLeast: 1500})
+	beside("1,000 nodes connected, beside 500 silent strangers", "s", without.time, with.time, goal{atMost: 3})
+	beside("memory of an open connection", "KiB", without.memory, with.memory, goal{atMost: 40})
 	return nil
 }
 
@@ -75,11 +77,11 @@ func newPortConfig() (c portConfig, err error) {
 	return c, err
 }
 
-func (c portConfig) identity(node string) mux.Identity {
+func (c portConfig) identityFor(node string) mux.Identity {
 	return mux.Identity{ClusterID: "bench", NodeID: node, Key: c.Token}
 }
 
-func (c portConfig) tls() (*mux.TLS, error) {
+func (c portConfig) newTLS() (*mux.TLS, error) {
 	if c.CA == nil {
 		return nil, nil
 	}
@@ -92,9 +94,10 @@ func (c portConfig) tls() (*mux.TLS, error) {
 	return t, t.SetKeys(mux.Keys{Node: key, Certificate: c.Cert, CA: [][]byte{c.CA}})
 }
 
-// crowd starts a port in a process of its own, and has all nodes connect to it.
-func (l *lab) crowd(ctx context.Context, cfg portConfig, s *crowdSamples) error {
-	port, err := startPart(l.self, rolePort, cfg)
+// measureHandshakes starts a cluster port in its own process, connects all nodes to it, and adds the
+// figures to s.
+func (l *lab) measureHandshakes(ctx context.Context, cfg portConfig, s *handshakeSamples) error {
+	port, err := startPart(l.binary, rolePort, cfg)
 	if err != nil {
 		return err
 	}
@@ -109,8 +112,8 @@ func (l *lab) crowd(ctx context.Context, cfg portConfig, s *crowdSamples) error 
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	idle, err := usage()
-	for i := 0; i < crowdStrangers && err == nil; i++ {
-		_, err = dialAs(ctx, crowdNodes+i, idle.Addr)
+	for i := 0; i < unauthenticatedConns && err == nil; i++ {
+		_, err = dialAs(ctx, handshakeNodes+i, idle.Addr)
 	}
 	if err != nil {
 		return err
@@ -120,22 +123,22 @@ func (l *lab) crowd(ctx context.Context, cfg portConfig, s *crowdSamples) error 
 	err = connectAll(ctx, cfg, idle.Addr)
 	took := time.Since(began)
 	after, err2 := usage()
-	s.rate, s.time = append(s.rate, crowdNodes/(after.CPU-before.CPU).Seconds()), append(s.time, took.Seconds())
-	s.memory = append(s.memory, float64(after.Memory-idle.Memory)/crowdNodes/1024) // with what is left of the strangers
+	s.rate, s.time = append(s.rate, handshakeNodes/(after.CPU-before.CPU).Seconds()), append(s.time, took.Seconds())
+	s.memory = append(s.memory, float64(after.Memory-idle.Memory)/handshakeNodes/1024) // includes what is left of the unauthenticated connections
 	return errors.Join(err, err1, err2)
 }
 
-// connectAll returns when each node has had an answer on a connection of its own.
+// connectAll opens one connection for each node, and returns when all of them have received an answer.
 func connectAll(ctx context.Context, cfg portConfig, addr string) error {
-	crypt, err := cfg.tls()
+	crypt, err := cfg.newTLS()
 	if err != nil {
 		return err
 	}
 	ended, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var all sync.WaitGroup
-	for i := range crowdNodes {
-		d := mux.Dialer{Self: cfg.identity(fmt.Sprint("n", i)), TLS: crypt, Dial: func(context.Context, string) (net.Conn, error) { return dialAs(ctx, i, addr) }}
+	for i := range handshakeNodes {
+		d := mux.Dialer{Self: cfg.identityFor(fmt.Sprint("n", i)), TLS: crypt, Dial: func(context.Context, string) (net.Conn, error) { return dialAs(ctx, i, addr) }}
 		all.Go(func() {
 			conn, err := d.DialPurpose(ended, addr, mux.Session)
 			if err == nil {
@@ -150,7 +153,8 @@ func connectAll(ctx context.Context, cfg portConfig, addr string) error {
 	return context.Cause(ended)
 }
 
-// dialAs connects from the loopback address of a numbered machine. The connection ends with ctx.
+// dialAs connects from a loopback address that is derived from the machine number. The connection is
+// closed when ctx is canceled.
 func dialAs(ctx context.Context, machine int, addr string) (net.Conn, error) {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 7, byte(machine>>7), byte(machine&127)+1)}}
 	conn, err := d.DialContext(ctx, "tcp", addr)
@@ -160,9 +164,9 @@ func dialAs(ctx context.Context, machine int, addr string) (net.Conn, error) {
 	return conn, err
 }
 
-// runPort is the process of the port. It answers each byte on its input with its usage.
-func runPort(cfg portConfig) error {
-	crypt, err := cfg.tls()
+// runClusterPort runs a cluster port. It answers each byte on stdin with its portUsage.
+func runClusterPort(cfg portConfig) error {
+	crypt, err := cfg.newTLS()
 	if err != nil {
 		return err
 	}
@@ -170,7 +174,7 @@ func runPort(cfg portConfig) error {
 	if err != nil {
 		return err
 	}
-	port, err := mux.New(mux.Config{Listener: lis, Backlog: mux.NodeBacklog, Self: cfg.identity("leader"), TLS: crypt})
+	port, err := mux.New(mux.Config{Listener: lis, Backlog: mux.NodeBacklog, Self: cfg.identityFor("leader"), TLS: crypt})
 	if err != nil {
 		return err
 	}
@@ -182,13 +186,13 @@ func runPort(cfg portConfig) error {
 	serving.Go(func() { _ = port.Run(context.Background()) })
 	for err == nil {
 		if _, err = io.CopyN(io.Discard, os.Stdin, 1); err == nil {
-			err = json.NewEncoder(os.Stdout).Encode(ownUsage(lis.Addr()))
+			err = json.NewEncoder(os.Stdout).Encode(readOwnUsage(lis.Addr()))
 		}
 	}
 	return err
 }
 
-// greetAll sends a byte on each connection, and then waits on it as a leader does.
+// greetAll sends one byte on each accepted connection, and then blocks in a read, as a leader does.
 func greetAll(lis net.Listener, serving *sync.WaitGroup) {
 	for {
 		conn, err := lis.Accept()
@@ -204,7 +208,7 @@ func greetAll(lis net.Listener, serving *sync.WaitGroup) {
 	}
 }
 
-func ownUsage(addr net.Addr) portUsage {
+func readOwnUsage(addr net.Addr) portUsage {
 	var cpu syscall.Rusage
 	var mem runtime.MemStats
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &cpu) // it fails only for wrong arguments

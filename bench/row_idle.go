@@ -13,22 +13,22 @@ import (
 
 const idleConns = 1000
 
-// rowIdle is row (m).
-func (l *lab) rowIdle(ctx context.Context) error {
+// rowIdleConns is row (m): the memory of a relay and of each idle connection.
+func (l *lab) rowIdleConns(ctx context.Context) error {
 	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
-		if err := cmp.Or(pause(ctx, settle), l.idleRelays(s)); err != nil {
+		if err := cmp.Or(sleepOrCancel(ctx, settleTime), l.reportIdleRelayMemory(s)); err != nil {
 			return err
 		}
-		return s.withWays(ctx, (*proxies).addCopier, func(ways []way) error {
-			kib, files := samples{}, samples{}
-			if err := inTurns(ctx, ways[1:], 0, func(w way) error { return idleCost(w, kib, files) }); err != nil {
+		return s.withRoutes(ctx, (*proxies).addCopyingProxy, func(ways []route) error {
+			kib, files := samplesByRoute{}, samplesByRoute{}
+			if err := measureInTurns(ctx, ways[1:], 0, func(w route) error { return measureIdleConnCost(w, kib, files) }); err != nil {
 				return err
 			}
-			for _, c := range [][2]string{{oneRelay, "one node"}, {twoRelays, "two nodes, in the client's relay"}} {
-				line := func(what, unit string, s samples, most float64) {
-					l.report(Result{
-						Row: "m", What: what + " of an idle connection, " + c[1], Unit: unit, Floor: copier,
-						Bare: summarize(s[copier]), Ours: summarize(s[c[0]]), goal: goal{stat: byMedian, most: most},
+			for _, c := range [][2]string{{routeOneRelay, "one node"}, {routeTwoRelays, "two nodes, in the client's relay"}} {
+				line := func(what, unit string, s samplesByRoute, most float64) {
+					l.addResult(Result{
+						Row: "m", What: what + " of an idle connection, " + c[1], Unit: unit, Floor: routeCopier,
+						Bare: summarize(s[routeCopier]), Ours: summarize(s[c[0]]), goal: goal{stat: byMedian, atMost: most},
 					})
 				}
 				line("memory", "KiB", kib, 10)
@@ -39,24 +39,25 @@ func (l *lab) rowIdle(ctx context.Context) error {
 	})
 }
 
-func (l *lab) idleRelays(s *service) error {
+func (l *lab) reportIdleRelayMemory(s *service) error {
 	var own []float64
 	for _, m := range s.nodes {
-		pid, err1 := m.relay()
-		anonymous, err2 := memory(pid)
+		pid, err1 := m.relayPID()
+		anonymous, err2 := anonMemoryKiB(pid)
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
 		own = append(own, anonymous/1024)
 	}
-	l.report(Result{Row: "m", What: "anonymous memory of a relay without traffic", Unit: "MiB", Ours: summarize(own), goal: goal{stat: byMax, most: 12}})
+	l.addResult(Result{Row: "m", What: "anonymous memory of a relay without traffic", Unit: "MiB", Ours: summarize(own), goal: goal{stat: byMax, atMost: 12}})
 	return nil
 }
 
-// idleCost measures the first process of a way, which must not have had many connections yet.
-func idleCost(w way, kib, files samples) error {
+// measureIdleConnCost measures the memory and descriptors per idle connection in the first process of a
+// route. That process must not have handled many connections yet.
+func measureIdleConnCost(w route, kib, files samplesByRoute) error {
 	look := func() (float64, float64, error) {
-		used, err1 := memory(w.pids[0])
+		used, err1 := anonMemoryKiB(w.pids[0])
 		open, err2 := os.ReadDir(fmt.Sprintf("/proc/%d/fd", w.pids[0]))
 		return used, float64(len(open)), cmp.Or(err1, err2)
 	}

@@ -11,27 +11,28 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// spreadOver is the total number of children in the rows about lost nodes.
-const spreadOver = 30
+// lossChildren is the total number of children in the rows about lost nodes.
+const lossChildren = 30
 
-// fault is what happens to a node.
+// fault is a way to make a node fail.
 type fault string
 
 const (
-	killed  fault = "kill -9"
-	stopped fault = "SIGSTOP of keeper, agent and children"
+	faultKill fault = "kill -9"
+	faultStop fault = "SIGSTOP of keeper, agent and children"
 )
 
-// loss describes how a node is lost.
-type loss struct {
+// lossScenario describes which node is lost, and how.
+type lossScenario struct {
 	profile gossip.Profile
 	fault   fault
 	leader  bool
-	// exclusive: its children are exclusive, so the other nodes wait for its lease to expire.
+	// exclusive makes the children exclusive, so the other nodes must wait for the lost node's lease to
+	// expire.
 	exclusive bool
 }
 
-func (k loss) what() string {
+func (k lossScenario) describe() string {
 	who := "follower"
 	if k.leader {
 		who = "leader"
@@ -43,21 +44,21 @@ func (k loss) what() string {
 	return fmt.Sprintf("%s: a %s → its %s elsewhere, profile %s", k.fault, who, children, k.profile)
 }
 
-// rowNodeKilled is row (b).
+// rowNodeKilled is row (b): failover after a node is killed.
 func (l *lab) rowNodeKilled(ctx context.Context) error {
-	return l.losses(ctx, loss{fault: killed}, func(r Result, _ loss) Result {
+	return l.measureLosses(ctx, lossScenario{fault: faultKill}, func(r Result, _ lossScenario) Result {
 		r.Row, r.Floor = "b", "bare raft: kill -9 of the leader → next commit"
-		r.goal = goal{stat: byP99, beyond: 500}
+		r.goal = goal{stat: byP99, maxExcess: 500}
 		return r
 	})
 }
 
-// rowNodeSilent is row (c).
-func (l *lab) rowNodeSilent(ctx context.Context) error {
+// rowNodeFrozen is row (c): failover after a node becomes unreachable.
+func (l *lab) rowNodeFrozen(ctx context.Context) error {
 	limits := map[gossip.Profile]float64{gossip.LAN: 4000, gossip.Fast: 1500}
-	return l.losses(ctx, loss{fault: stopped}, func(r Result, k loss) Result {
+	return l.measureLosses(ctx, lossScenario{fault: faultStop}, func(r Result, k lossScenario) Result {
 		r.Row, r.Floor = "c", "bare memberlist and raft, the same fault → dead in all views, and a commit"
-		r.goal = goal{stat: byP99, most: limits[k.profile]}
+		r.goal = goal{stat: byP99, atMost: limits[k.profile]}
 		return r
 	})
 }
@@ -65,10 +66,10 @@ func (l *lab) rowNodeSilent(ctx context.Context) error {
 // rowExclusive is row (g): the same as (b) and (c) for exclusive children.
 func (l *lab) rowExclusive(ctx context.Context) error {
 	limits := map[gossip.Profile]float64{gossip.LAN: 8000, gossip.Fast: 3000}
-	for _, f := range []fault{killed, stopped} {
-		err := l.losses(ctx, loss{fault: f, exclusive: true}, func(r Result, k loss) Result {
+	for _, f := range []fault{faultKill, faultStop} {
+		err := l.measureLosses(ctx, lossScenario{fault: f, exclusive: true}, func(r Result, k lossScenario) Result {
 			r.Row, r.Floor = "g", "bare memberlist and raft, the same fault → a commit"
-			r.goal = goal{stat: byMax, most: limits[k.profile]}
+			r.goal = goal{stat: byMax, atMost: limits[k.profile]}
 			return r
 		})
 		if err != nil {
@@ -78,19 +79,20 @@ func (l *lab) rowExclusive(ctx context.Context) error {
 	return nil
 }
 
-// losses measures one kind of loss in each profile, for a follower and for the leader.
-func (l *lab) losses(ctx context.Context, k loss, finish func(Result, loss) Result) error {
+// measureLosses measures one kind of loss in each profile, for a follower and for the leader. finish
+// adds the row, floor and goal to each result.
+func (l *lab) measureLosses(ctx context.Context, k lossScenario, finish func(Result, lossScenario) Result) error {
 	for _, profile := range profiles {
-		if err := l.use(ctx, profile); err != nil {
+		if err := l.ensureClusters(ctx, profile); err != nil {
 			return err
 		}
 		for _, leader := range []bool{false, true} {
 			k.profile, k.leader = profile, leader
 			r, err := l.measureLoss(ctx, k)
 			if err != nil {
-				return fmt.Errorf("%s: %w", k.what(), err)
+				return fmt.Errorf("%s: %w", k.describe(), err)
 			}
-			l.report(finish(r, k))
+			l.addResult(finish(r, k))
 		}
 	}
 	return nil
@@ -98,102 +100,101 @@ func (l *lab) losses(ctx context.Context, k loss, finish func(Result, loss) Resu
 
 // measureLoss repeatedly takes a node from each cluster. Both clusters are measured at the same
 // time, since they spend nearly all of it waiting for timers.
-func (l *lab) measureLoss(ctx context.Context, k loss) (Result, error) {
+func (l *lab) measureLoss(ctx context.Context, k lossScenario) (Result, error) {
 	var mine, bare []float64
-	for range lossReps[k.profile] {
+	for range lossRepetitions[k.profile] {
 		var wg sync.WaitGroup
 		var took, floor time.Duration
 		var err1, err2 error
-		wg.Go(func() { floor, err1 = l.loseBare(ctx, k) })
-		wg.Go(func() { took, err2 = l.loseOurs(ctx, k) })
+		wg.Go(func() { floor, err1 = l.timeBareFailover(ctx, k) })
+		wg.Go(func() { took, err2 = l.timeRealFailover(ctx, k) })
 		wg.Wait()
 		if err := errors.Join(err1, err2); err != nil {
 			return Result{}, err
 		}
-		mine, bare = append(mine, ms(took)), append(bare, ms(floor))
+		mine, bare = append(mine, toMillis(took)), append(bare, toMillis(floor))
 	}
-	return Result{What: k.what(), Unit: "ms", Bare: summarize(bare), Ours: summarize(mine)}, nil
+	return Result{What: k.describe(), Unit: "ms", Bare: summarize(bare), Ours: summarize(mine)}, nil
 }
 
-// victim is a node to lose, with the processes on it.
+// victim is a node that gets a fault, with its processes.
 type victim struct {
-	proc *proc // its keeper; everything else dies with it
-	pids []int // of its agent and its children
+	proc *proc // the keeper; killing it kills all other processes of the node
+	pids []int // the agent and the children
 }
 
-// hit causes the fault.
-func (v victim) hit(f fault) error {
-	if f == killed {
+func (v victim) injectFault(f fault) error {
+	if f == faultKill {
 		return v.proc.cmd.Process.Kill()
 	}
 	return v.signal(syscall.SIGSTOP)
 }
 
-// heal ends the fault; start restarts a node that was killed.
-func (v victim) heal(f fault, start func() error) error {
-	if f == killed {
+// undoFault resumes a stopped node, or calls start to restart a killed node.
+func (v victim) undoFault(f fault, start func() error) error {
+	if f == faultKill {
 		<-v.proc.done
 		return start()
 	}
 	return v.signal(syscall.SIGCONT)
 }
 
-// signal sends a signal to a node's keeper, agent and children, since a machine that stands
-// still stops all of them.
+// signal sends a signal to the node's keeper, agent and children, since a frozen machine stops all of
+// them.
 func (v victim) signal(sig syscall.Signal) error {
 	err := v.proc.signal(sig)
 	for _, pid := range v.pids {
-		_ = syscall.Kill(pid, sig) // it may have ended by itself
+		_ = syscall.Kill(pid, sig) // it may have exited already
 	}
 	return err
 }
 
-// loseOurs spreads new children, takes a node away, waits for its children on other nodes, and
-// brings the node back.
-func (l *lab) loseOurs(ctx context.Context, k loss) (time.Duration, error) {
-	text, _ := tree("spread", l.argv, spreadOver, "")
+// timeRealFailover spreads new children over the nodes and injects the fault into one node. It returns
+// the time until that node's children run elsewhere, and brings the node back.
+func (l *lab) timeRealFailover(ctx context.Context, k lossScenario) (time.Duration, error) {
+	text, _ := buildTreeFile("spread", l.argv, lossChildren, "")
 	if k.exclusive {
 		text = "exclusive: true\n" + text
 	}
-	if err := l.mine.settle(ctx, "spread", text); err != nil {
+	if err := l.cluster.applyAndWait(ctx, "spread", text); err != nil {
 		return 0, err
 	}
 	m, paths, err := l.chooseVictim(ctx, k.leader)
 	if err != nil {
 		return 0, err
 	}
-	agent, err := m.agent()
+	agent, err := m.agentPID()
 	if err != nil {
 		return 0, err
 	}
 	v := victim{proc: m.proc, pids: []int{agent}}
 	for _, path := range paths {
-		v.pids = append(v.pids, l.childStarts.pid(path))
+		v.pids = append(v.pids, l.childStarts.latestPID(path))
 	}
-	w := l.childStarts.expect(paths...)
-	t0 := now()
-	if err := v.hit(k.fault); err != nil {
+	w := l.childStarts.expectStarts(paths...)
+	t0 := monotonicNow()
+	if err := v.injectFault(k.fault); err != nil {
 		return 0, err
 	}
-	got, err := w.wait(ctx, ready)
-	if err := errors.Join(err, v.heal(k.fault, func() error { return l.mine.start(m) })); err != nil {
+	got, err := w.wait(ctx, readyTimeout)
+	if err := errors.Join(err, v.undoFault(k.fault, func() error { return l.cluster.startNode(m) })); err != nil {
 		return 0, err
 	}
-	return lastOf(got) - t0, l.mine.forget(ctx, "spread")
+	return latestStartTime(got) - t0, l.cluster.deleteTree(ctx, "spread")
 }
 
-// chooseVictim returns the node to take away, the leader or a follower, and the children that
-// run there.
-func (l *lab) chooseVictim(ctx context.Context, leader bool) (*machine, []string, error) {
-	where, err := l.mine.running(ctx, "spread")
+// chooseVictim returns the node that gets the fault, the leader or a follower, and the children that run
+// there.
+func (l *lab) chooseVictim(ctx context.Context, leader bool) (*realNode, []string, error) {
+	where, err := l.cluster.waitUntilRunning(ctx, "spread")
 	if err != nil {
 		return nil, nil, err
 	}
-	s, err := l.mine.whole(ctx)
+	s, err := l.cluster.waitUntilHealthy(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	m, follower := l.mine.roles(s)
+	m, follower := l.cluster.leaderAndFollower(s)
 	if !leader {
 		m = follower
 	}
@@ -204,28 +205,28 @@ func (l *lab) chooseVictim(ctx context.Context, leader bool) (*machine, []string
 	return m, paths, nil
 }
 
-// loseBare measures the floor. When a node is killed, the kernel closes its connections, so the
-// time is that of an election; a silent node must first be detected.
-func (l *lab) loseBare(ctx context.Context, k loss) (time.Duration, error) {
-	i, err := l.base.whole(ctx)
+// timeBareFailover measures the floor of timeRealFailover. When a node is killed, the kernel closes its
+// connections, so only an election is timed. A stopped node must first be detected as dead.
+func (l *lab) timeBareFailover(ctx context.Context, k lossScenario) (time.Duration, error) {
+	i, err := l.baseline.waitUntilHealthy(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if k.fault != killed && !k.leader {
-		i = (i + 1) % size
+	if k.fault != faultKill && !k.leader {
+		i = (i + 1) % clusterSize
 	}
-	v := victim{proc: l.base.nodes[i]}
-	t0 := now()
-	if err := v.hit(k.fault); err != nil {
+	v := victim{proc: l.baseline.nodes[i]}
+	t0 := monotonicNow()
+	if err := v.injectFault(k.fault); err != nil {
 		return 0, err
 	}
-	if k.fault != killed {
-		err = l.base.client.untilAlive(ctx, i, size-1)
+	if k.fault != faultKill {
+		err = l.baseline.client.waitForAliveCount(ctx, i, clusterSize-1)
 	}
 	if err == nil {
-		_, err = l.base.client.untilWrite(ctx, i)
+		_, err = l.baseline.client.waitForWrite(ctx, i)
 	}
-	took := now() - t0
-	l.base.client.drop(i)
-	return took, errors.Join(err, v.heal(k.fault, func() error { return l.base.start(i) }))
+	took := monotonicNow() - t0
+	l.baseline.client.closeConn(i)
+	return took, errors.Join(err, v.undoFault(k.fault, func() error { return l.baseline.startNode(i) }))
 }

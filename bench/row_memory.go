@@ -8,104 +8,104 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// Memory is measured several times: only what is permanently used counts.
+// Memory is measured several times after a pause, because only lasting use counts.
 const (
-	settle       = 5 * time.Second
-	polls        = 10
-	pollInterval = 300 * time.Millisecond
-	manyChild    = 600
-	perMachine   = manyChild / size
+	settleTime               = 5 * time.Second
+	memoryPolls              = 10
+	pollInterval             = 300 * time.Millisecond
+	memoryRowChildren        = 600
+	memoryRowChildrenPerNode = memoryRowChildren / clusterSize
 )
 
-// rowMemory is row (f).
+// rowMemory is row (f): the memory of a node, and how much each child adds to it.
 func (l *lab) rowMemory(ctx context.Context) error {
-	if err := l.fewChildren(ctx); err != nil {
+	if err := l.measureFreshNodeMemory(ctx); err != nil {
 		return err
 	}
-	if err := l.perChild(ctx, "f", size, 10*manyChild, 16, "the same for each of 2,000 (6,000 in the cluster)"); err != nil {
+	if err := l.measureMemoryPerChild(ctx, "f", clusterSize, 10*memoryRowChildren, 16, "the same for each of 2,000 (6,000 in the cluster)"); err != nil {
 		return err
 	}
-	return l.perChild(ctx, "f", 1, fullNode, 16, "the same for each of 5,000 on a single node")
+	return l.measureMemoryPerChild(ctx, "f", 1, fullNodeChildren, 16, "the same for each of 5,000 on a single node")
 }
 
-// fewChildren measures nodes that have just started: idle, and then with some children.
-func (l *lab) fewChildren(ctx context.Context) error {
-	if err := l.fresh(ctx, gossip.LAN); err != nil {
+// measureFreshNodeMemory measures newly started nodes, first idle and then with 600 children.
+func (l *lab) measureFreshNodeMemory(ctx context.Context) error {
+	if err := l.startFreshClusters(ctx, gossip.LAN); err != nil {
 		return err
 	}
-	bare, err := startBareSupervisor(l.self, superConfig{Argv: l.argv, Prefix: "bare"})
+	bare, err := startBareSupervisor(l.binary, superConfig{Argv: l.argv, Prefix: "bare"})
 	if err != nil {
 		return err
 	}
 	defer bare.kill()
-	if err := pause(ctx, settle); err != nil {
+	if err := sleepOrCancel(ctx, settleTime); err != nil {
 		return err
 	}
-	before, bareBefore, alone, err := l.look(ctx, bare)
+	before, bareBefore, alone, err := l.sampleMemory(ctx, bare)
 	if err != nil {
 		return err
 	}
-	if _, _, err := l.startAll(ctx, bare, "bare", perMachine); err != nil {
+	if _, _, err := l.startBareChildren(ctx, bare, "bare", memoryRowChildrenPerNode); err != nil {
 		return err
 	}
-	if _, _, err := l.apply(ctx, "many", manyChild); err != nil {
+	if _, _, err := l.timeApply(ctx, "many", memoryRowChildren); err != nil {
 		return err
 	}
-	if _, err := l.mine.running(ctx, "many"); err != nil {
+	if _, err := l.cluster.waitUntilRunning(ctx, "many"); err != nil {
 		return err
 	}
-	if err := pause(ctx, settle); err != nil {
+	if err := sleepOrCancel(ctx, settleTime); err != nil {
 		return err
 	}
-	after, _, busy, err := l.look(ctx, bare)
+	after, _, busy, err := l.sampleMemory(ctx, bare)
 	if err != nil {
 		return err
 	}
-	l.reportIdle("anonymous memory of an idle node, all its processes, three nodes", before, bareBefore, goal{stat: byMax, most: 30})
-	each := growth(before, after, perMachine)
-	l.report(Result{
+	l.reportIdleMemory("anonymous memory of an idle node, all its processes, three nodes", before, bareBefore, goal{stat: byMax, atMost: 30})
+	each := growthPerChild(before, after, memoryRowChildrenPerNode)
+	l.addResult(Result{
 		Row: "f", What: "memory of its own that a node needs for each of its 200 children (600 in the cluster)", Unit: "KiB",
 		Floor: "a bare supervisor with 200 children",
-		Bare:  summarize([]float64{(slices.Min(busy) - slices.Min(alone)) / perMachine}), Ours: summarize(each), goal: goal{stat: byMedian, most: 16},
+		Bare:  summarize([]float64{(slices.Min(busy) - slices.Min(alone)) / memoryRowChildrenPerNode}), Ours: summarize(each), goal: goal{stat: byMedian, atMost: 16},
 	})
 	return nil
 }
 
-func (l *lab) reportIdle(what string, idle, bareIdle [][]float64, want goal) {
+func (l *lab) reportIdleMemory(what string, idle, bareIdle [][]float64, want goal) {
 	var mib, bareMiB []float64
 	for i := range idle {
 		for k := range idle[i] {
 			mib, bareMiB = append(mib, idle[i][k]/1024), append(bareMiB, bareIdle[i][k]/1024)
 		}
 	}
-	l.report(Result{
+	l.addResult(Result{
 		Row: "f", What: what, Unit: "MiB", Floor: "bare raft, memberlist and bolt in one process",
 		Bare: summarize(bareMiB), Ours: summarize(mib), goal: want,
 	})
 }
 
-// look measures the memory of all nodes, all bare nodes and a bare supervisor, several times:
-// by process, then by time.
-func (l *lab) look(ctx context.Context, bare *bareSupervisor) (mine, base [][]float64, super []float64, err error) {
-	mine, base = make([][]float64, size), make([][]float64, size)
-	for range polls {
-		for i := range size {
-			a, err := l.mine.nodes[i].memory()
+// sampleMemory measures the memory of the real nodes, the bare nodes and a bare supervisor several
+// times. The results for nodes are indexed by node, then by time.
+func (l *lab) sampleMemory(ctx context.Context, bare *bareSupervisorClient) (mine, base [][]float64, super []float64, err error) {
+	mine, base = make([][]float64, clusterSize), make([][]float64, clusterSize)
+	for range memoryPolls {
+		for i := range clusterSize {
+			a, err := l.cluster.nodes[i].memoryKiB()
 			if err != nil {
 				return nil, nil, nil, err
 			}
-			b, err := memory(l.base.nodes[i].pid())
+			b, err := anonMemoryKiB(l.baseline.nodes[i].pid())
 			if err != nil {
 				return nil, nil, nil, err
 			}
 			mine[i], base[i] = append(mine[i], a), append(base[i], b)
 		}
-		v, err := memory(bare.pid())
+		v, err := anonMemoryKiB(bare.pid())
 		if err != nil {
 			return nil, nil, nil, err
 		}
 		super = append(super, v)
-		if err := pause(ctx, pollInterval); err != nil {
+		if err := sleepOrCancel(ctx, pollInterval); err != nil {
 			return nil, nil, nil, err
 		}
 	}

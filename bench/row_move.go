@@ -13,71 +13,75 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// moveTime is how long one move follows another: some 200 of them, so that p99 is not the worst.
-const moveTime = 30 * time.Second
+// moveDuration is how long the server is moved back to back. That gives about 200 moves, enough that p99
+// is not simply the worst sample.
+const moveDuration = 30 * time.Second
 
-// rowMove is row (n).
+// rowMove is row (n): what clients see while a child is moved.
 func (l *lab) rowMove(ctx context.Context) error {
 	for i, what := range []string{"move", "move of an exclusive child"} {
-		if err := l.withService(ctx, gossip.LAN, i == 1, func(s *service) error { return l.moveAround(ctx, s, what) }); err != nil {
+		if err := l.withService(ctx, gossip.LAN, i == 1, func(s *service) error { return l.measureMoves(ctx, s, what) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// moveAround moves the server from node to node, so to its clients, away from them, and between others.
-func (l *lab) moveAround(ctx context.Context, s *service, what string) error {
-	entry := s.nodes[0].published()
-	first, err := answers(ctx, entry)
-	began := now()
-	stop := gather(time.Millisecond, func() visit { return visitAt(entry) })
+// measureMoves moves the server from node to node. That covers moves to the clients' node, away from it,
+// and between two other nodes.
+func (l *lab) measureMoves(ctx context.Context, s *service, what string) error {
+	entry := s.nodes[0].publishedAddr()
+	first, err := waitForServer(ctx, entry)
+	began := monotonicNow()
+	stop := collectEvery(time.Millisecond, func() visit { return visitServer(entry) })
 	var floor, direct []float64
-	for i, end := 1, now()+moveTime; now() < end && err == nil; i++ {
-		took, lag, failed := s.bareRestart()
-		floor, direct = append(floor, ms(took)), append(direct, ms(lag))
-		err = cmp.Or(failed, s.moveTo(ctx, s.nodes[i%size]))
+	for i, end := 1, monotonicNow()+moveDuration; monotonicNow() < end && err == nil; i++ {
+		took, lag, failed := s.timeBareRestart()
+		floor, direct = append(floor, toMillis(took)), append(direct, toMillis(lag))
+		err = cmp.Or(failed, s.moveServerTo(ctx, s.nodes[i%clusterSize]))
 	}
-	long := now() - began
+	long := monotonicNow() - began
 	visits := stop()
-	t := tallyOf(visits, first.PID)
+	t := tallyVisits(visits, first.PID)
 	if err != nil {
 		return err
 	}
 	if len(t.wait) == 0 {
 		return errors.New("no connection was served after a move")
 	}
-	l.reportNone("n", fmt.Sprintf("%s, %d times under %.0f new connections/s: refused", what, len(floor), float64(len(visits))/long.Seconds()), t.refused)
-	l.reportNone("n", "the same: reset, or otherwise not answered", t.reset)
-	l.report(Result{
+	l.reportMustBeZero("n", fmt.Sprintf("%s, %d times under %.0f new connections/s: refused", what, len(floor), float64(len(visits))/long.Seconds()), t.refused)
+	l.reportMustBeZero("n", "the same: reset, or otherwise not answered", t.reset)
+	l.addResult(Result{
 		Row: "n", What: "the same: longest wait in each move", Unit: "ms", Floor: "SIGTERM, wait, fork and exec of the same server → it listens",
-		Bare: summarize(floor), Ours: summarize(byProcess(t.wait)), goal: goal{stat: byMax, beyond: 20},
+		Bare: summarize(floor), Ours: summarize(valuesInTimeOrder(t.wait)), goal: goal{stat: byMax, maxExcess: 20},
 	})
-	l.report(Result{
+	l.addResult(Result{
 		Row: "n", What: "the same: child listens → first waiting connection served", Unit: "ms", Floor: "the server tells a client that it listens → it has served it, without a relay",
-		Bare: summarize(direct), Ours: summarize(byProcess(t.lag)), goal: goal{stat: byP99, most: 5},
+		Bare: summarize(direct), Ours: summarize(valuesInTimeOrder(t.lag)), goal: goal{stat: byP99, atMost: 5},
 	})
 	return nil
 }
 
-// tally is what clients have seen of moves.
-type tally struct {
+// moveTally sums up what clients saw during the moves.
+type moveTally struct {
 	refused, reset float64
-	// By the time at which each new process listened: the longest wait for it, and when it first served one that had waited.
+	// Both maps have one entry for each new server process, keyed by the time at which it began to
+	// listen. wait is the longest time that a client waited for the process. lag is the time from
+	// listening until the process served the first waiting client. Both are in milliseconds.
 	wait, lag map[time.Duration]float64
 }
 
-func tallyOf(visits []visit, firstPID int64) tally {
-	t := tally{wait: map[time.Duration]float64{}, lag: map[time.Duration]float64{}}
+func tallyVisits(visits []visit, firstPID int64) moveTally {
+	t := moveTally{wait: map[time.Duration]float64{}, lag: map[time.Duration]float64{}}
 	for _, v := range visits {
-		switch at := v.by.Listened; {
+		switch at := v.server.Listened; {
 		case errors.Is(v.err, syscall.ECONNREFUSED):
 			t.refused++
 		case v.err != nil:
 			t.reset++
-		case v.by.PID != firstPID:
-			t.wait[at] = max(t.wait[at], ms(v.served-v.began))
-			if lag := ms(v.served - at); v.began < at {
+		case v.server.PID != firstPID:
+			t.wait[at] = max(t.wait[at], toMillis(v.served-v.began))
+			if lag := toMillis(v.served - at); v.began < at {
 				t.lag[at] = min(cmp.Or(t.lag[at], lag), lag)
 			}
 		}
@@ -85,17 +89,18 @@ func tallyOf(visits []visit, firstPID int64) tally {
 	return t
 }
 
-func byProcess(figures map[time.Duration]float64) (all []float64) {
+func valuesInTimeOrder(figures map[time.Duration]float64) (all []float64) {
 	for _, at := range slices.Sorted(maps.Keys(figures)) {
 		all = append(all, figures[at])
 	}
 	return all
 }
 
-// bareRestart returns how long the server itself takes to start and to stop, and from listening to its first answer.
-func (s *service) bareRestart() (took, lag time.Duration, err error) {
-	began := now()
-	p, err := startPart(s.self, roleServer, serverConfig{Listen: s.spareIP() + ":0", Heard: s.heard})
+// timeBareRestart runs the server without a node. It returns the time that the server needs to start and
+// to stop, and the time from listening to its first answer.
+func (s *service) timeBareRestart() (took, lag time.Duration, err error) {
+	began := monotonicNow()
+	p, err := startPart(s.binary, roleServer, serverConfig{Listen: s.spareIP() + ":0", Heard: s.stampLog})
 	if err != nil {
 		return 0, 0, err
 	}
@@ -105,11 +110,11 @@ func (s *service) bareRestart() (took, lag time.Duration, err error) {
 	if _, err := fmt.Fscan(p.out, &listened, &addr); err != nil {
 		return 0, 0, fmt.Errorf("cannot start the server: %w", err)
 	}
-	first := visitAt(addr)
-	signalled := now()
+	first := visitServer(addr)
+	signalled := monotonicNow()
 	if err := p.signal(syscall.SIGTERM); err != nil {
 		return 0, 0, err
 	}
 	<-p.done
-	return listened - began + now() - signalled, first.served - listened, first.err
+	return listened - began + monotonicNow() - signalled, first.served - listened, first.err
 }

@@ -8,78 +8,81 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// burst is how many restarts one method does before the next one's turn. rest is the pause
-// between two restarts. By then the consequences of a restart are over (its Started event, the
-// followers' commit), but the machine is not yet idle: threads that wake from a longer sleep
-// make all methods slower, the bare log most of all.
+// burstSize is how many restarts one method performs before it is the next method's turn.
+//
+// restartPause is the pause between two restarts. It is long enough for the previous restart to finish
+// (its Started event and the followers' commit), but too short for the machine to become idle. Threads
+// that wake from a longer sleep slow down all methods, the bare log most of all.
 const (
-	burst = 25
-	rest  = 3 * time.Millisecond
+	burstSize    = 25
+	restartPause = 3 * time.Millisecond
 )
 
-// contender is one method of restarting a child.
-type contender struct {
+// restartMethod is one way to restart a child: the name of a child that is restarted that way, and the
+// measured times.
+type restartMethod struct {
 	name    string
 	samples []float64
 }
 
-// rowRestart is row (a): five methods of restarting one child, in turns.
+// rowRestart is row (a): it compares five methods of restarting one child, in turns.
 func (l *lab) rowRestart(ctx context.Context) error {
-	if err := l.use(ctx, gossip.LAN); err != nil {
+	if err := l.ensureClusters(ctx, gossip.LAN); err != nil {
 		return err
 	}
-	block, err := freeBlock()
+	block, err := findFreeAddressBlock()
 	if err != nil {
 		return err
 	}
-	sameLog := &bareCluster{self: l.self, dir: filepath.Join(l.base.dir, "guarded"), profile: gossip.LAN, ourLog: true}
+	sameLog := &bareCluster{binary: l.binary, dir: filepath.Join(l.baseline.dir, "guarded"), profile: gossip.LAN, ourLog: true}
 	defer sameLog.stop()
-	if err := sameLog.form(ctx, block); err != nil {
+	if err := sameLog.startNodes(ctx, block); err != nil {
 		return err
 	}
-	for _, cfg := range []superConfig{{Prefix: "bare", Loop: true}, {Prefix: "bolt", Hosts: l.base.hosts}, {Prefix: "guarded", Hosts: sameLog.hosts}} {
+	for _, cfg := range []superConfig{{Prefix: "bare", Loop: true}, {Prefix: "bolt", Hosts: l.baseline.hosts}, {Prefix: "guarded", Hosts: sameLog.hosts}} {
 		cfg.Argv = l.argv
-		s, err := startBareSupervisor(l.self, cfg)
+		s, err := startBareSupervisor(l.binary, cfg)
 		if err != nil {
 			return err
 		}
 		defer s.kill()
-		if _, _, err := l.startAll(ctx, s, cfg.Prefix, 1); err != nil {
+		if _, _, err := l.startBareChildren(ctx, s, cfg.Prefix, 1); err != nil {
 			return err
 		}
 	}
-	if err := l.beginFarAndNear(ctx); err != nil {
+	if err := l.startFarAndNear(ctx); err != nil {
 		return err
 	}
-	far, near := &contender{name: "far/c0"}, &contender{name: "near/c0"}
-	loop, bolt, guarded := &contender{name: "bare0"}, &contender{name: "bolt0"}, &contender{name: "guarded0"}
-	if err := l.restarts(ctx, restarts, loop, bolt, guarded, far, near); err != nil {
+	far, near := &restartMethod{name: "far/c0"}, &restartMethod{name: "near/c0"}
+	loop, bolt, guarded := &restartMethod{name: "bare0"}, &restartMethod{name: "bolt0"}, &restartMethod{name: "guarded0"}
+	if err := l.timeRestartsInTurns(ctx, restartCount, loop, bolt, guarded, far, near); err != nil {
 		return err
 	}
 	l.reportRestarts(loop, bolt, guarded, far, near)
 	if err := l.reportLogCost(ctx, far.name); err != nil {
 		return err
 	}
-	return l.forgetAll(ctx, "far", "near")
+	return l.deleteTrees(ctx, "far", "near")
 }
 
-// beginFarAndNear starts one child on a follower and one on the leader.
-func (l *lab) beginFarAndNear(ctx context.Context) error {
-	s, err := l.mine.whole(ctx)
+// startFarAndNear starts the tree "far" on a follower and the tree "near" on the leader, each with one
+// child.
+func (l *lab) startFarAndNear(ctx context.Context) error {
+	s, err := l.cluster.waitUntilHealthy(ctx)
 	if err != nil {
 		return err
 	}
-	leader, follower := l.mine.roles(s)
-	if err := l.begin(ctx, "far", 1, follower.name); err != nil {
+	leader, follower := l.cluster.leaderAndFollower(s)
+	if err := l.startTree(ctx, "far", 1, follower.name); err != nil {
 		return err
 	}
-	return l.begin(ctx, "near", 1, leader.name)
+	return l.startTree(ctx, "near", 1, leader.name)
 }
 
-func (l *lab) restarts(ctx context.Context, n int, all ...*contender) error {
-	for range n / burst {
+func (l *lab) timeRestartsInTurns(ctx context.Context, n int, all ...*restartMethod) error {
+	for range n / burstSize {
 		for _, c := range all {
-			if err := l.burst(ctx, c); err != nil {
+			if err := l.timeRestartBurst(ctx, c); err != nil {
 				return err
 			}
 		}
@@ -87,58 +90,58 @@ func (l *lab) restarts(ctx context.Context, n int, all ...*contender) error {
 	return nil
 }
 
-func (l *lab) burst(ctx context.Context, c *contender) error {
-	for range burst {
-		if err := pause(ctx, rest); err != nil {
+func (l *lab) timeRestartBurst(ctx context.Context, c *restartMethod) error {
+	for range burstSize {
+		if err := sleepOrCancel(ctx, restartPause); err != nil {
 			return err
 		}
 		back, err := l.killAndWait(ctx, c.name)
 		if err != nil {
 			return err
 		}
-		c.samples = append(c.samples, ms(back[0]))
+		c.samples = append(c.samples, toMillis(back[0]))
 	}
 	return nil
 }
 
-func (l *lab) reportRestarts(loop, bolt, guarded, far, near *contender) {
+func (l *lab) reportRestarts(loop, bolt, guarded, far, near *restartMethod) {
 	const bareLoop = "a Go loop of kill, wait and start with os/exec"
-	l.report(Result{
+	l.addResult(Result{
 		Row: "a", What: "crash → main(), child on a follower", Unit: "ms", Floor: bareLoop,
-		Bare: summarize(loop.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 4},
+		Bare: summarize(loop.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, maxRatio: 4},
 	})
-	l.report(Result{
+	l.addResult(Result{
 		Row: "a", What: "crash → main(), child on the leader", Unit: "ms", Floor: bareLoop,
-		Bare: summarize(loop.samples), Ours: summarize(near.samples), goal: goal{stat: byMedian, times: 4},
+		Bare: summarize(loop.samples), Ours: summarize(near.samples), goal: goal{stat: byMedian, maxRatio: 4},
 	})
-	l.report(Result{
+	l.addResult(Result{
 		Row: "a", What: "child on a follower, beside a commit on bolt", Unit: "ms", Floor: "wait4, one commit of bare raft on bolt, fork and exec, and then a commit that it runs",
-		Bare: summarize(bolt.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
+		Bare: summarize(bolt.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, maxRatio: 1.2},
 	})
-	l.report(Result{
+	l.addResult(Result{
 		Row: "a", What: "child on a follower, beside a commit on our log", Unit: "ms", Floor: "the same with our checksums and guards around raft-boltdb",
-		Bare: summarize(guarded.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, times: 1.2},
+		Bare: summarize(guarded.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, maxRatio: 1.2},
 	})
 }
 
-// begin applies a tree with n children and waits until all run.
-func (l *lab) begin(ctx context.Context, name string, n int, on string) error {
-	text, _ := tree(name, l.argv, n, on)
-	return l.mine.settle(ctx, name, text)
+// startTree applies a tree with n children and waits until all of them run.
+func (l *lab) startTree(ctx context.Context, name string, n int, preferredNode string) error {
+	text, _ := buildTreeFile(name, l.argv, n, preferredNode)
+	return l.cluster.applyAndWait(ctx, name, text)
 }
 
-// settle applies a tree and waits until it runs.
-func (c *ours) settle(ctx context.Context, name, text string) error {
+// applyAndWait applies a tree file and waits until all its children run.
+func (c *realCluster) applyAndWait(ctx context.Context, name, text string) error {
 	if _, err := c.nodes[0].client.Apply(ctx, name, text, ""); err != nil {
 		return err
 	}
-	_, err := c.running(ctx, name)
+	_, err := c.waitUntilRunning(ctx, name)
 	return err
 }
 
-func (l *lab) forgetAll(ctx context.Context, names ...string) error {
+func (l *lab) deleteTrees(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		if err := l.mine.forget(ctx, name); err != nil {
+		if err := l.cluster.deleteTree(ctx, name); err != nil {
 			return err
 		}
 	}

@@ -18,23 +18,23 @@ const (
 	rotations   = 3
 )
 
-// rowRotate is row (j). It fails if a request does, or if a child restarts. The children are exclusive, so
-// a lost lease would show as well.
+// rowRotate is row (j): key rotation in a cluster of 100 nodes. It fails if a request fails or a child
+// restarts. The children are exclusive, so a lost lease would cause a restart too.
 func (l *lab) rowRotate(ctx context.Context) error {
-	return l.withPair(gossip.WAN, func(_, c *ours) error {
-		for n := 5; n <= rotateNodes; n += 5 { // they share one machine
-			if err := c.grow(ctx, n); err != nil {
+	return l.withPair(gossip.WAN, func(_, c *realCluster) error {
+		for n := 5; n <= rotateNodes; n += 5 { // a few at a time, since the nodes share one machine
+			if err := c.growTo(ctx, n); err != nil {
 				return err
 			}
 			if n%25 == 0 {
-				l.say("%d nodes run", n)
+				l.logProgress("%d nodes run", n)
 			}
 		}
-		text, _ := tree("kept", l.argv, rotateNodes, "")
-		if err := c.settle(ctx, "kept", text+"exclusive: true\n"); err != nil {
+		text, _ := buildTreeFile("kept", l.argv, rotateNodes, "")
+		if err := c.applyAndWait(ctx, "kept", text+"exclusive: true\n"); err != nil {
 			return err
 		}
-		before, err := c.whole(ctx)
+		before, err := c.waitUntilHealthy(ctx)
 		if err != nil {
 			return err
 		}
@@ -42,25 +42,26 @@ func (l *lab) rowRotate(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		after, err := c.whole(ctx)
+		after, err := c.waitUntilHealthy(ctx)
 		if err != nil {
 			return err
 		}
 		if !slices.EqualFunc(before.Trees[0].Children, after.Trees[0].Children, func(a, b api.ChildStatus) bool { return a.PID == b.PID }) {
 			return errors.New("rotate has restarted a child")
 		}
-		l.report(Result{Row: "j", What: "rotate, 100 nodes with 100 exclusive children, profile wan", Unit: "s", Ours: summarize(samples), goal: goal{stat: byMax, most: 30}})
+		l.addResult(Result{Row: "j", What: "rotate, 100 nodes with 100 exclusive children, profile wan", Unit: "s", Ours: summarize(samples), goal: goal{stat: byMax, atMost: 30}})
 		return nil
 	})
 }
 
-// rotateUnderWrites returns how long each rotation took, in seconds.
+// rotateUnderWrites rotates the keys several times while a client keeps writing. It returns how many
+// seconds each rotation took.
 func rotateUnderWrites(ctx context.Context, admin, writer *client.Client) (samples []float64, err error) {
 	writing, stop := context.WithCancel(ctx)
 	var writes sync.WaitGroup
 	var failed error
 	writes.Go(func() {
-		for i := 0; failed == nil && pause(writing, 50*time.Millisecond) == nil; i++ {
+		for i := 0; failed == nil && sleepOrCancel(writing, 50*time.Millisecond) == nil; i++ {
 			_, failed = writer.SetSecret(ctx, "other/count", fmt.Append(nil, i))
 		}
 	})

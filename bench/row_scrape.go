@@ -21,28 +21,29 @@ import (
 const (
 	scrapeTrees, scrapeChildren = 100, 100
 	scrapes                     = 30
-	// scrapeGap outlasts the cache of the list of problems, as a real interval does.
+	// scrapeGap is longer than the list of problems is cached, like a real scrape interval.
 	scrapeGap = 400 * time.Millisecond
 )
 
-// rowScrape is row (s). The page is a function of the state, so the real API serves one without processes.
+// rowScrape is row (s): scraping the metrics of 10,000 children. The metrics page depends only on the
+// replicated state, so the row serves it with the real API but starts no processes.
 func (l *lab) rowScrape(ctx context.Context) error {
 	for _, crashes := range []int{0, 1} {
-		floor, ours, size, err := scrapeTimes(ctx, crashes)
+		floor, ours, size, err := timeScrapes(ctx, crashes)
 		if err != nil {
 			return err
 		}
-		l.report(Result{
+		l.addResult(Result{
 			Row: "s", What: fmt.Sprintf("scrape of 10,000 children in 100 trees, %s: %d kB", []string{"calm", "each has just crashed"}[crashes], size/1000), Unit: "ms",
-			Floor: "the same bytes from memory", Bare: summarize(floor), Ours: summarize(ours), goal: goal{stat: byMedian, most: 20},
+			Floor: "the same bytes from memory", Bare: summarize(floor), Ours: summarize(ours), goal: goal{stat: byMedian, atMost: 20},
 		})
 	}
 	return nil
 }
 
-func scrapeTimes(ctx context.Context, crashes int) (floor, ours []float64, size int, err error) {
-	r := &stillReplica{m: fsm.NewAt(fsm.MaxLevel), self: link.Node{ID: "N1", Name: "n1", Boot: "b", BootSeq: 1}}
-	r.fill(crashes)
+func timeScrapes(ctx context.Context, crashes int) (floor, ours []float64, size int, err error) {
+	r := &staticReplica{m: fsm.NewAt(fsm.MaxLevel), self: link.Node{ID: "N1", Name: "n1", Boot: "b", BootSeq: 1}}
+	r.populateState(crashes)
 	s, err := api.New(api.Config{Cluster: r, Logs: r, Self: r.self, Peers: func() []api.RaftServer { return []api.RaftServer{{ID: r.self.ID, Voter: true}} }})
 	if err = errors.Join(err, r.err); err != nil {
 		return nil, nil, 0, err
@@ -69,38 +70,39 @@ func scrapeTimes(ctx context.Context, crashes int) (floor, ours []float64, size 
 }
 
 func scrapeOnce(ctx context.Context, url string, samples *[]float64) ([]byte, error) {
-	if err := pause(ctx, scrapeGap/2); err != nil {
+	if err := sleepOrCancel(ctx, scrapeGap/2); err != nil {
 		return nil, err
 	}
 	began := time.Now()
-	res, err := (&http.Client{Timeout: ready}).Get(url)
+	res, err := (&http.Client{Timeout: readyTimeout}).Get(url)
 	if err != nil {
 		return nil, err
 	}
 	defer res.Body.Close()
 	page, err := io.ReadAll(res.Body)
-	if *samples = append(*samples, ms(time.Since(began))); res.StatusCode != http.StatusOK {
+	*samples = append(*samples, toMillis(time.Since(began)))
+	if res.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("cannot scrape: %s", page)
 	}
 	return page, err
 }
 
-// stillReplica is a leader that only answers from its state.
-type stillReplica struct {
+// staticReplica is a fake leader that only answers from its state machine.
+type staticReplica struct {
 	api.Cluster
 	api.LogReader
 	m     *fsm.Machine
 	self  link.Node
 	index uint64
-	err   error // of fill
+	err   error // errors of populateState
 }
 
-func (r *stillReplica) Machine() *fsm.Machine     { return r.m }
-func (r *stillReplica) Leader() (id, addr string) { return r.self.ID, "" }
-func (r *stillReplica) Leads() bool               { return true }
-func (r *stillReplica) Term() uint64              { return 1 }
+func (r *staticReplica) Machine() *fsm.Machine     { return r.m }
+func (r *staticReplica) Leader() (id, addr string) { return r.self.ID, "" }
+func (r *staticReplica) Leads() bool               { return true }
+func (r *staticReplica) Term() uint64              { return 1 }
 
-func (r *stillReplica) apply(cmd fsm.Command) {
+func (r *staticReplica) applyCommand(cmd fsm.Command) {
 	r.index++
 	var results []fsm.Result
 	data, err := fsm.Entry{Commands: []fsm.Command{cmd}}.Encode()
@@ -113,15 +115,16 @@ func (r *stillReplica) apply(cmd fsm.Command) {
 	r.err = errors.Join(r.err, err)
 }
 
-// fill lets all children run, after a number of crashes.
-func (r *stillReplica) fill(crashes int) {
-	r.apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "bench"}})
-	r.apply(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: r.self}})
+// populateState builds a state in which all children run, after each has crashed the given number of
+// times.
+func (r *staticReplica) populateState(crashes int) {
+	r.applyCommand(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "bench"}})
+	r.applyCommand(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: r.self}})
 	for i := range scrapeTrees {
-		text, _ := tree(fmt.Sprint("service", i), []string{"true"}, scrapeChildren, "")
+		text, _ := buildTreeFile(fmt.Sprint("service", i), []string{"true"}, scrapeChildren, "")
 		s, err := spec.Parse("tree.yaml", []byte(text))
 		r.err = errors.Join(r.err, err)
-		r.apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &s})
+		r.applyCommand(fsm.Command{Type: fsm.TypeApplyTree, Tree: &s})
 	}
 	assign := fsm.Command{Type: fsm.TypeAssign}
 	r.m.View(func(v fsm.View) {
@@ -129,21 +132,22 @@ func (r *stillReplica) fill(crashes int) {
 			assign.Assign = append(assign.Assign, core.Assign{Path: p.Path, Epoch: p.Epoch, Node: r.self.ID})
 		}
 	})
-	r.apply(assign)
-	for r.tellAll(core.EventStarted); crashes > 0; crashes-- {
-		r.tellAll(core.EventCrashed)
-		r.tellAll(core.EventStarted)
+	r.applyCommand(assign)
+	for r.applyEventToAllChildren(core.EventStarted); crashes > 0; crashes-- {
+		r.applyEventToAllChildren(core.EventCrashed)
+		r.applyEventToAllChildren(core.EventStarted)
 	}
 }
 
-func (r *stillReplica) tellAll(what core.EventType) {
+func (r *staticReplica) applyEventToAllChildren(what core.EventType) {
 	cmd := fsm.Command{Type: fsm.TypeEvents}
 	r.m.View(func(v fsm.View) {
 		for _, o := range v.Orders(r.self.ID) {
 			cmd.Events = append(cmd.Events, core.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: what})
 		}
 	})
-	if r.apply(cmd); len(cmd.Events) != scrapeTrees*scrapeChildren {
+	r.applyCommand(cmd)
+	if len(cmd.Events) != scrapeTrees*scrapeChildren {
 		r.err = errors.Join(r.err, fmt.Errorf("cannot go on: only %d children run", len(cmd.Events)))
 	}
 }

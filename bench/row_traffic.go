@@ -12,28 +12,30 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// What each way does in one turn.
+// The amount of work that each route does in one turn.
 const (
 	turnEchoes   = 100
 	turnConnects = 10
 	turnChunks   = 128
 	turnVisitors = 16
-	turnVisits   = 30 // of each visitor
+	turnVisits   = 30 // per visitor
 )
 
-// turnsTime is how long the ways take turns for one figure: so long that no single turn decides a median or p99.
-const turnsTime = 15 * time.Second
+// turnsDuration is how long the routes take turns for one figure. It is long enough that no single turn
+// decides a median or p99.
+const turnsDuration = 15 * time.Second
 
-// samples are those of one figure, by the name of the way.
-type samples map[string][]float64
+// samplesByRoute holds the samples of one figure, by the name of the route.
+type samplesByRoute map[string][]float64
 
-func (s samples) add(w way, v float64) { s[w.name] = append(s[w.name], v) }
+func (s samplesByRoute) add(w route, v float64) { s[w.name] = append(s[w.name], v) }
 
-// inTurns measures each way once in each round, and begins rounds for so long, each with another way.
-func inTurns(ctx context.Context, ways []way, long time.Duration, measure func(way) error) error {
-	for round, end := 0, now()+long; round == 0 || now() < end; round++ {
-		for i := range ways {
-			w := ways[(round+i)%len(ways)]
+// measureInTurns measures each route once per round. It starts new rounds until duration has passed, and
+// begins each round with a different route.
+func measureInTurns(ctx context.Context, routes []route, duration time.Duration, measure func(route) error) error {
+	for round, end := 0, monotonicNow()+duration; round == 0 || monotonicNow() < end; round++ {
+		for i := range routes {
+			w := routes[(round+i)%len(routes)]
 			if err := cmp.Or(measure(w), ctx.Err()); err != nil {
 				return fmt.Errorf("%s: %w", w.name, err)
 			}
@@ -42,8 +44,8 @@ func inTurns(ctx context.Context, ways []way, long time.Duration, measure func(w
 	return nil
 }
 
-// compare reports a figure of the relays beside each of its floors.
-func (l *lab) compare(figure Result, s samples) {
+// reportAgainstProxies reports a figure of the relays next to each of its floors.
+func (l *lab) reportAgainstProxies(figure Result, s samplesByRoute) {
 	line := func(where, mine, floor string) Result {
 		r := figure
 		r.What, r.Ours, r.Bare = r.What+", "+where, summarize(s[mine]), summarize(s[floor])
@@ -52,95 +54,97 @@ func (l *lab) compare(figure Result, s samples) {
 		}
 		return r
 	}
-	local := line("one node", oneRelay, oneHAProxy)
-	for _, name := range []string{direct, proxyd} {
+	local := line("one node", routeOneRelay, routeOneHAProxy)
+	for _, name := range []string{routeDirect, routeProxyd} {
 		if sum := summarize(s[name]); sum != nil {
 			local.Others = append(local.Others, Other{name, sum})
 		}
 	}
-	l.report(local)
-	l.report(line("two nodes", twoRelays, twoTLS))
-	if r := line("two nodes, floor in clear", twoRelays, twoClear); r.Bare != nil {
-		l.report(r)
+	l.addResult(local)
+	l.addResult(line("two nodes", routeTwoRelays, routeTwoHAProxiesTLS))
+	if r := line("two nodes, floor in clear", routeTwoRelays, routeTwoHAProxies); r.Bare != nil {
+		l.addResult(r)
 	}
 }
 
-// rowLatency is row (k).
+// rowLatency is row (k): the latency of requests and new connections through relays.
 func (l *lab) rowLatency(ctx context.Context) error {
 	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
-		return s.withWays(ctx, l.addPeers, func(ways []way) error {
-			echoes, connects := samples{}, samples{}
-			if err := inTurns(ctx, ways, turnsTime, func(w way) error { return cmp.Or(timeEchoes(w, echoes), timeConnects(w, connects)) }); err != nil {
+		return s.withRoutes(ctx, l.addInstalledProxies, func(ways []route) error {
+			echoes, connects := samplesByRoute{}, samplesByRoute{}
+			if err := measureInTurns(ctx, ways, turnsDuration, func(w route) error { return cmp.Or(timeEchoes(w, echoes), timeConnects(w, connects)) }); err != nil {
 				return err
 			}
-			l.compare(Result{Row: "k", What: "64 bytes there and back", Unit: "µs", goal: goal{stat: byMedian, times: 1.3, timesP99: 1.5}}, echoes)
-			l.compare(Result{Row: "k", What: "connect → first byte", Unit: "µs", goal: goal{stat: byMedian, times: 1.3}}, connects)
+			l.reportAgainstProxies(Result{Row: "k", What: "64 bytes there and back", Unit: "µs", goal: goal{stat: byMedian, maxRatio: 1.3, maxRatioP99: 1.5}}, echoes)
+			l.reportAgainstProxies(Result{Row: "k", What: "connect → first byte", Unit: "µs", goal: goal{stat: byMedian, maxRatio: 1.3}}, connects)
 			return nil
 		})
 	})
 }
 
-func timeEchoes(w way, took samples) error {
+func timeEchoes(w route, took samplesByRoute) error {
 	return withConns(w.addr, 1, func(conns []net.Conn) (err error) {
 		for i := 0; i < turnEchoes && err == nil; i++ {
-			began := now()
-			err = echo(conns[0])
-			took.add(w, 1000*ms(now()-began))
+			began := monotonicNow()
+			err = echoOnce(conns[0])
+			took.add(w, 1000*toMillis(monotonicNow()-began))
 		}
 		return err
 	})
 }
 
-func timeConnects(w way, took samples) error {
+func timeConnects(w route, took samplesByRoute) error {
 	for range turnConnects {
-		v := visitAt(w.addr)
+		v := visitServer(w.addr)
 		if v.err != nil {
 			return v.err
 		}
-		took.add(w, 1000*ms(v.served-v.began))
+		took.add(w, 1000*toMillis(v.served-v.began))
 	}
 	return nil
 }
 
-// rowLoad is row (l). Exclusive children make each node renew a lease meanwhile.
+// rowLoad is row (l): the throughput of relays. Exclusive children force each node to renew its lease
+// under that load.
 func (l *lab) rowLoad(ctx context.Context) error {
 	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
-		text, _ := tree("leased", l.argv, 2*size, "")
-		if err := s.settle(ctx, "leased", text+"exclusive: true\n"); err != nil {
+		text, _ := buildTreeFile("leased", l.argv, 2*clusterSize, "")
+		if err := s.applyAndWait(ctx, "leased", text+"exclusive: true\n"); err != nil {
 			return err
 		}
-		return s.withWays(ctx, l.addPeers, func(ways []way) error {
-			return cmp.Or(l.streams(ctx, ways, 1, "1 stream"), l.streams(ctx, ways, 64, "64 streams"), l.visits(ctx, ways), l.lateLeases(s))
+		return s.withRoutes(ctx, l.addInstalledProxies, func(ways []route) error {
+			return cmp.Or(l.measureStreamThroughput(ctx, ways, 1, "1 stream"), l.measureStreamThroughput(ctx, ways, 64, "64 streams"), l.measureConnectionRate(ctx, ways), l.reportExpiredLeases(s))
 		})
 	})
 }
 
-func (l *lab) streams(ctx context.Context, ways []way, n int, what string) error {
+func (l *lab) measureStreamThroughput(ctx context.Context, routes []route, n int, what string) error {
 	const gigabytes = turnChunks * streamChunk / 1e9
-	rate, cost, bufs := samples{}, samples{}, make([][128 << 10]byte, n)
-	err := inTurns(ctx, ways, turnsTime, func(w way) error {
+	rate, cost, bufs := samplesByRoute{}, samplesByRoute{}, make([][128 << 10]byte, n)
+	err := measureInTurns(ctx, routes, turnsDuration, func(w route) error {
 		return withConns(w.addr, n, func(conns []net.Conn) error {
 			before := w.processorTime()
-			took, err := together(n, func(i int) error { return download(conns[i], turnChunks/n, bufs[i][:]) })
-			if rate.add(w, gigabytes/took.Seconds()); w.name != direct {
-				cost.add(w, ms(w.processorTime()-before)/gigabytes)
+			took, err := timeConcurrently(n, func(i int) error { return downloadChunks(conns[i], turnChunks/n, bufs[i][:]) })
+			rate.add(w, gigabytes/took.Seconds())
+			if w.name != routeDirect {
+				cost.add(w, toMillis(w.processorTime()-before)/gigabytes)
 			}
 			return err
 		})
 	})
 	if err == nil {
-		l.compare(Result{Row: "l", What: what, Unit: "GB/s", goal: goal{stat: byMedian, share: 0.9}}, rate)
-		l.compare(Result{Row: "l", What: what + ": processor time", Unit: "ms/GB", goal: goal{stat: byMedian, times: 1.2}}, cost)
+		l.reportAgainstProxies(Result{Row: "l", What: what, Unit: "GB/s", goal: goal{stat: byMedian, minRatio: 0.9}}, rate)
+		l.reportAgainstProxies(Result{Row: "l", What: what + ": processor time", Unit: "ms/GB", goal: goal{stat: byMedian, maxRatio: 1.2}}, cost)
 	}
 	return err
 }
 
-func (l *lab) visits(ctx context.Context, ways []way) error {
-	rate := samples{}
-	err := inTurns(ctx, ways, turnsTime, func(w way) error {
-		took, err := together(turnVisitors, func(int) (err error) {
+func (l *lab) measureConnectionRate(ctx context.Context, routes []route) error {
+	rate := samplesByRoute{}
+	err := measureInTurns(ctx, routes, turnsDuration, func(w route) error {
+		took, err := timeConcurrently(turnVisitors, func(int) (err error) {
 			for i := 0; i < turnVisits && err == nil; i++ {
-				err = visitAt(w.addr).err
+				err = visitServer(w.addr).err
 			}
 			return err
 		})
@@ -148,12 +152,12 @@ func (l *lab) visits(ctx context.Context, ways []way) error {
 		return err
 	})
 	if err == nil {
-		l.compare(Result{Row: "l", What: "new connections", Unit: "/s", goal: goal{stat: byMedian, share: 0.6}}, rate)
+		l.reportAgainstProxies(Result{Row: "l", What: "new connections", Unit: "/s", goal: goal{stat: byMedian, minRatio: 0.6}}, rate)
 	}
 	return err
 }
 
-func (l *lab) lateLeases(s *service) error {
+func (l *lab) reportExpiredLeases(s *service) error {
 	var late []float64
 	for _, m := range s.nodes {
 		log, err := os.ReadFile(m.dir + ".log")
@@ -162,6 +166,6 @@ func (l *lab) lateLeases(s *service) error {
 		}
 		late = append(late, float64(strings.Count(string(log), "the lease has expired")))
 	}
-	l.reportNone("l", "leases of a node that were renewed too late under this load", late...)
+	l.reportMustBeZero("l", "leases of a node that were renewed too late under this load", late...)
 	return nil
 }

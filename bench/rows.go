@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 )
 
-// row is a measurement, which may report several lines.
+// row is one benchmark. It may report several results.
 type row struct {
 	id    string
 	title string
@@ -18,7 +18,7 @@ type row struct {
 var rows = []row{
 	{"a", "a child killed, its replacement's first instruction running", (*lab).rowRestart},
 	{"b", "a node's processes killed, all its children running elsewhere", (*lab).rowNodeKilled},
-	{"c", "a node gone silent, all its children running elsewhere", (*lab).rowNodeSilent},
+	{"c", "a node gone silent, all its children running elsewhere", (*lab).rowNodeFrozen},
 	{"d", "a tree applied, its children running; 500 children at once", (*lab).rowApply},
 	{"e", "the leader killed, the next write done", (*lab).rowWrite},
 	{"g", "a node lost, killed or silent, its exclusive children running elsewhere", (*lab).rowExclusive},
@@ -28,7 +28,7 @@ var rows = []row{
 	{"j", "all keys of 100 nodes made new, under children and a writing client", (*lab).rowRotate},
 	{"k", "a request and a new connection through relays, beside other proxies", (*lab).rowLatency},
 	{"l", "bytes and new connections per second through relays, beside other proxies", (*lab).rowLoad},
-	{"m", "memory of a relay, and of each idle connection", (*lab).rowIdle},
+	{"m", "memory of a relay, and of each idle connection", (*lab).rowIdleConns},
 	{"n", "a child moved under 1,000 new connections a second", (*lab).rowMove},
 	{"o", "the node of an exclusive child gone silent, its connections reset", (*lab).rowFreeze},
 	{"p", "the dashboard: first screen, commit to seen, 50 viewers of 10,000 children", (*lab).rowDashboard},
@@ -38,30 +38,30 @@ var rows = []row{
 	{"t", "memory of each child, with 20,000 processes on five nodes", (*lab).rowCrowd},
 }
 
-// all selects all rows.
-const all = "all"
+// allRows is the name that selects all rows.
+const allRows = "all"
 
-// choose returns the rows with the given names: one or more letters, or all.
-func choose(names []string) ([]row, error) {
+// selectRows returns the rows with the given names. Each name is the letter of a row, or "all".
+func selectRows(names []string) ([]row, error) {
 	if len(names) == 0 {
-		names = []string{all}
+		names = []string{allRows}
 	}
 	var chosen []row
 	for _, name := range names {
 		found := false
 		for _, r := range rows {
-			if name == all || name == r.id {
+			if name == allRows || name == r.id {
 				chosen, found = append(chosen, r), true
 			}
 		}
 		if !found {
-			return nil, fmt.Errorf("%w: there is no row %q: give %s or %s", ErrRow, name, strings.Join(ids(), ", "), all)
+			return nil, fmt.Errorf("%w: there is no row %q: give %s or %s", ErrRow, name, strings.Join(rowIDs(), ", "), allRows)
 		}
 	}
 	return chosen, nil
 }
 
-func ids() []string {
+func rowIDs() []string {
 	var ids []string
 	for _, r := range rows {
 		ids = append(ids, r.id)
@@ -69,17 +69,17 @@ func ids() []string {
 	return ids
 }
 
-// How often each row measures.
+// Sample counts and sizes of rows (a) and (d).
 const (
-	restarts  = 400
-	applies   = 60
-	storms    = 5
-	stormSize = 500
+	restartCount = 400
+	applyCount   = 60
+	stormCount   = 5
+	stormSize    = 500
 )
 
-// lossReps is how often nodes are lost in a profile. Each time includes an election, a
-// detection and the node's return.
-var lossReps = map[gossip.Profile]int{gossip.LAN: 8, gossip.Fast: 12}
+// lossRepetitions is how often a node is lost in each profile. Each repetition includes an election, the
+// detection of the loss, and the node's return.
+var lossRepetitions = map[gossip.Profile]int{gossip.LAN: 8, gossip.Fast: 12}
 
-// profiles are the ones for which there are goals.
+// profiles are the timing profiles that have goals.
 var profiles = []gossip.Profile{gossip.LAN, gossip.Fast}

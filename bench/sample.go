@@ -27,9 +27,9 @@ func summarize(all []float64) *Summary {
 	}
 }
 
-// quantile returns the smallest sample that p percent do not exceed.
-func quantile(sorted []float64, p int) float64 {
-	return sorted[max(0, (len(sorted)*p+99)/100-1)]
+// quantile returns the smallest sample that the given percentage of the samples do not exceed.
+func quantile(sorted []float64, percent int) float64 {
+	return sorted[max(0, (len(sorted)*percent+99)/100-1)]
 }
 
-func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
+func toMillis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

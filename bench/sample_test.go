@@ -48,20 +48,20 @@ func TestGoal(t *testing.T) {
 		met, ok bool
 		text    string
 	}{
-		{goal{stat: byMedian, times: 4}, floor, true, true, "median ≤ 4 × floor"},
-		{goal{stat: byMedian, times: 3.9}, floor, false, true, "median ≤ 3.9 × floor"},
-		{goal{stat: byMedian, times: 4}, nil, false, false, "median ≤ 4 × floor"},
-		{goal{stat: byP99, beyond: 4}, floor, true, true, "p99 ≤ floor + 4 ms"},
-		{goal{stat: byP99, beyond: 3}, floor, false, true, "p99 ≤ floor + 3 ms"},
-		{goal{stat: byMax, most: 20}, floor, true, true, "worst ≤ 20 ms"},
-		{goal{stat: byMax, most: 19}, floor, false, true, "worst ≤ 19 ms"},
-		{goal{stat: byMedian, least: 4}, nil, true, true, "median ≥ 4 ms"},
-		{goal{stat: byMedian, least: 5}, nil, false, true, "median ≥ 5 ms"},
+		{goal{stat: byMedian, maxRatio: 4}, floor, true, true, "median ≤ 4 × floor"},
+		{goal{stat: byMedian, maxRatio: 3.9}, floor, false, true, "median ≤ 3.9 × floor"},
+		{goal{stat: byMedian, maxRatio: 4}, nil, false, false, "median ≤ 4 × floor"},
+		{goal{stat: byP99, maxExcess: 4}, floor, true, true, "p99 ≤ floor + 4 ms"},
+		{goal{stat: byP99, maxExcess: 3}, floor, false, true, "p99 ≤ floor + 3 ms"},
+		{goal{stat: byMax, atMost: 20}, floor, true, true, "worst ≤ 20 ms"},
+		{goal{stat: byMax, atMost: 19}, floor, false, true, "worst ≤ 19 ms"},
+		{goal{stat: byMedian, atLeast: 4}, nil, true, true, "median ≥ 4 ms"},
+		{goal{stat: byMedian, atLeast: 5}, nil, false, true, "median ≥ 5 ms"},
 		{goal{}, floor, false, false, ""},
 	} {
-		met, ok := c.goal.met(ours, c.floor)
-		if met != c.met || ok != c.ok || c.goal.text("ms") != c.text {
-			t.Errorf("%+v: %v %v %q, want %v %v %q", c.goal, met, ok, c.goal.text("ms"), c.met, c.ok, c.text)
+		met, ok := c.goal.isMet(ours, c.floor)
+		if met != c.met || ok != c.ok || c.goal.format("ms") != c.text {
+			t.Errorf("%+v: %v %v %q, want %v %v %q", c.goal, met, ok, c.goal.format("ms"), c.met, c.ok, c.text)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func TestNumber(t *testing.T) {
 		0: "0", 0.12345: "0.123", 0.0004: "0", 1: "1", 1.5: "1.5", 2.3456: "2.35", 12.34: "12.3", 100: "100",
 		999.6: "1000", 3210.4: "3210", 72: "72", 0.83: "0.83", 0.1: "0.1",
 	} {
-		if got := number(v); got != want {
+		if got := formatNumber(v); got != want {
 			t.Errorf("number(%v) = %q, want %q", v, got, want)
 		}
 	}
@@ -84,7 +84,7 @@ func TestChoose(t *testing.T) {
 	}{
 		{nil, "abcdegfhijklmnopqrst"}, {[]string{"all"}, "abcdegfhijklmnopqrst"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
 	} {
-		chosen, err := choose(c.names)
+		chosen, err := selectRows(c.names)
 		got := ""
 		for _, r := range chosen {
 			got += r.id
@@ -94,7 +94,7 @@ func TestChoose(t *testing.T) {
 		}
 	}
 	for _, names := range [][]string{{"z"}, {"a", ""}, {"list", "a"}, {"A"}} {
-		if _, err := choose(names); !errors.Is(err, ErrRow) {
+		if _, err := selectRows(names); !errors.Is(err, ErrRow) {
 			t.Errorf("choose(%q): %v, want ErrRow", names, err)
 		}
 		if err := (Config{Rows: names}).Validate(); !errors.Is(err, ErrRow) {

@@ -14,27 +14,27 @@ import (
 	"time"
 )
 
-// This file has the program behind the port of the network rows. It greets each client with a stamp, and then
-// does what the client's first byte asks for.
+// This file has the server that the network rows connect to. It greets each client with a stamp, and
+// then does what the client's first byte requests.
 
 const (
-	askEcho   = 'e' // send back what comes, this byte included
+	askEcho   = 'e' // send back all received bytes, including this one
 	askStream = 's' // send streamChunk bytes for each such byte
-	askStamps = 't' // send a stamp every stampStep, and note those of the client
+	askStamps = 't' // send a stamp every stampInterval, and record the client's stamps
 
-	echoSize    = 64
-	streamChunk = 1 << 20
-	stampStep   = 5 * time.Millisecond
+	echoSize      = 64
+	streamChunk   = 1 << 20
+	stampInterval = 5 * time.Millisecond
 )
 
-// stamp tells which process speaks, and when.
+// stamp identifies a server process and says when a message was sent.
 type stamp struct {
 	PID, Port      int64
 	Listened, Sent time.Duration
 }
 
 func (s stamp) send(w io.Writer) error {
-	s.Sent = now()
+	s.Sent = monotonicNow()
 	return binary.Write(w, binary.NativeEndian, s)
 }
 
@@ -47,14 +47,15 @@ func (s stamp) addr() string { return fmt.Sprint("127.0.0.1:", s.Port) }
 
 type serverConfig struct {
 	Listen string
-	// Heard is a file that gets the stamps of clients.
+	// Heard is the file to which the server appends the stamps that it receives from clients.
 	Heard string
 }
 
-// chunk is not made before it is needed: it would start a garbage collection just when the first clients come.
+// chunk is allocated on first use. Allocating it at startup would trigger a garbage collection just when
+// the first clients connect.
 var chunk = sync.OnceValue(func() []byte { return make([]byte, streamChunk) })
 
-// runServer serves until SIGTERM, and then until its clients have left.
+// runServer accepts clients until SIGTERM, and then serves the open connections until they are closed.
 func runServer(cfg serverConfig) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -65,14 +66,14 @@ func runServer(cfg serverConfig) error {
 	defer heard.Close()
 	plain := net.ListenConfig{KeepAlive: -1}
 	plain.SetMultipathTCP(false)
-	if err := serveItself(ctx, plain); err != nil {
+	if err := warmUpServer(ctx, plain); err != nil {
 		return err
 	}
 	lis, err := plain.Listen(ctx, "tcp", cfg.Listen)
 	if err != nil {
 		return err
 	}
-	self := stamp{PID: int64(os.Getpid()), Port: int64(lis.Addr().(*net.TCPAddr).Port), Listened: now()}
+	self := stamp{PID: int64(os.Getpid()), Port: int64(lis.Addr().(*net.TCPAddr).Port), Listened: monotonicNow()}
 	fmt.Println(int64(self.Listened), lis.Addr())
 	context.AfterFunc(ctx, func() { lis.Close() })
 	if err := acceptAll(lis, func(conn net.Conn) { serveClient(conn, self, heard) }); ctx.Err() == nil {
@@ -81,9 +82,9 @@ func runServer(cfg serverConfig) error {
 	return nil
 }
 
-// serveItself serves one client on another port. The page faults of that take milliseconds, and belong to the
-// server's start.
-func serveItself(ctx context.Context, plain net.ListenConfig) error {
+// warmUpServer serves one client on another port. The first connection causes page faults that take
+// milliseconds, and these should count as part of the server's start.
+func warmUpServer(ctx context.Context, plain net.ListenConfig) error {
 	lis, err := plain.Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -92,7 +93,7 @@ func serveItself(ctx context.Context, plain net.ListenConfig) error {
 	defer serving.Wait()
 	defer lis.Close()
 	serving.Go(func() { _ = acceptAll(lis, func(conn net.Conn) { serveClient(conn, stamp{}, io.Discard) }) })
-	return visitAt(lis.Addr().String()).err
+	return visitServer(lis.Addr().String()).err
 }
 
 func acceptAll(lis net.Listener, serve func(net.Conn)) error {
@@ -110,7 +111,7 @@ func acceptAll(lis net.Listener, serve func(net.Conn)) error {
 	}
 }
 
-func serveClient(conn net.Conn, self stamp, heard io.Writer) {
+func serveClient(conn net.Conn, self stamp, stampLog io.Writer) {
 	buf := make([]byte, echoSize)
 	for err := self.send(conn); err == nil; {
 		var n int
@@ -125,23 +126,23 @@ func serveClient(conn net.Conn, self stamp, heard io.Writer) {
 				_, err = conn.Write(chunk())
 			}
 		case askStamps:
-			defer every(stampStep, func() { _ = self.send(conn) })()
+			defer callEvery(stampInterval, func() { _ = self.send(conn) })()
 			in := io.MultiReader(bytes.NewReader(buf[1:n]), conn)
 			for s, err := readStamp(in); err == nil; s, err = readStamp(in) {
-				_ = binary.Write(heard, binary.NativeEndian, s)
+				_ = binary.Write(stampLog, binary.NativeEndian, s)
 			}
 			return
 		}
 	}
 }
 
-// every begins a call of do at each step, whether or not the last has ended, and makes up for those of the
-// last 100 steps that it has missed. stop waits for all calls.
-func every(step time.Duration, do func()) (stop func()) {
+// callEvery calls do in a new goroutine once per interval, whether or not the previous call has
+// returned. If it falls behind, it catches up on at most 100 missed calls. stop waits for all calls.
+func callEvery(interval time.Duration, do func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var calls sync.WaitGroup
 	calls.Go(func() {
-		for next := now(); pause(ctx, next-now()) == nil; next = max(next+step, now()-100*step) {
+		for next := monotonicNow(); sleepOrCancel(ctx, next-monotonicNow()) == nil; next = max(next+interval, monotonicNow()-100*interval) {
 			calls.Go(do)
 		}
 	})

@@ -16,35 +16,35 @@ import (
 const (
 	serviceTree = "service"
 	servicePath = serviceTree + "/server"
-	// servicePort is published. Nodes on one machine share the address of a port, so only there can a client
-	// choose its relay.
+	// servicePort is the published port. Nodes on one machine share the regular address of a port, so a
+	// client can choose its relay only through the published port.
 	servicePort = 7410
 )
 
-// service is a cluster with the program of server.go as a child.
+// service is a cluster that runs the server of server.go as a child.
 type service struct {
-	*ours
-	heard string // serverConfig.Heard
+	*realCluster
+	stampLog string // see serverConfig.Heard
 }
 
-// withService measures a new cluster, whose first node runs the server.
+// withService starts a new cluster whose first node runs the server, and calls measure.
 func (l *lab) withService(ctx context.Context, profile gossip.Profile, exclusive bool, measure func(*service) error) error {
-	return l.withPair(profile, func(_, c *ours) error {
-		if err := c.grow(ctx, size); err != nil {
+	return l.withPair(profile, func(_, c *realCluster) error {
+		if err := c.growTo(ctx, clusterSize); err != nil {
 			return err
 		}
-		s := &service{ours: c, heard: filepath.Join(c.dir, "heard")}
-		arg, _ := json.Marshal(serverConfig{Listen: "127.0.0.1:$(PORT)", Heard: s.heard})
+		s := &service{realCluster: c, stampLog: filepath.Join(c.dir, "heard")}
+		arg, _ := json.Marshal(serverConfig{Listen: "127.0.0.1:$(PORT)", Heard: s.stampLog})
 		text := fmt.Sprintf("name: %s\nchildren:\n  - {id: server, exclusive: %t, min_uptime: 0s, run: [%q, %s, %s, %q], ports: {main: {at: '%s:%d', publish: %d}}}\n",
-			serviceTree, exclusive, l.self, hidden, roleServer, arg, s.spareIP(), servicePort-1, servicePort)
-		if err := c.settle(ctx, serviceTree, text); err != nil {
+			serviceTree, exclusive, l.binary, partCommand, roleServer, arg, s.spareIP(), servicePort-1, servicePort)
+		if err := c.applyAndWait(ctx, serviceTree, text); err != nil {
 			return err
 		}
-		if err := s.moveTo(ctx, c.nodes[0]); err != nil {
+		if err := s.moveServerTo(ctx, c.nodes[0]); err != nil {
 			return err
 		}
 		for _, m := range c.nodes {
-			if _, err := answers(ctx, m.published()); err != nil {
+			if _, err := waitForServer(ctx, m.publishedAddr()); err != nil {
 				return err
 			}
 		}
@@ -52,15 +52,15 @@ func (l *lab) withService(ctx context.Context, profile gossip.Profile, exclusive
 	})
 }
 
-// spareIP is an address in the cluster's block that no node has.
-func (s *service) spareIP() string { return addrOf(s.block, size) }
+// spareIP returns an address in the cluster's block that no node uses.
+func (s *service) spareIP() string { return nodeIP(s.block, clusterSize) }
 
-// moveTo returns when the server runs on a node.
-func (s *service) moveTo(ctx context.Context, m *machine) error {
-	ctx, cancel := context.WithTimeout(ctx, ready)
+// moveServerTo moves the server to node m, and waits until it runs there.
+func (s *service) moveServerTo(ctx context.Context, m *realNode) error {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	for asked := false; ; asked = true {
-		where, err := s.running(ctx, serviceTree)
+		where, err := s.waitUntilRunning(ctx, serviceTree)
 		if err != nil || len(where[m.name]) > 0 {
 			return err
 		}
@@ -69,23 +69,22 @@ func (s *service) moveTo(ctx context.Context, m *machine) error {
 				return err
 			}
 		}
-		_ = pause(ctx, 100*time.Millisecond) // asking during the move would slow it down
+		_ = sleepOrCancel(ctx, 100*time.Millisecond) // polling during the move would slow it down
 	}
 }
 
-// answers waits until the server is reached at an address.
-func answers(ctx context.Context, addr string) (stamp, error) {
-	for deadline := now() + clientTime; ; {
-		if v := visitAt(addr); v.err == nil || now() > deadline || pause(ctx, 20*time.Millisecond) != nil {
-			return v.by, v.err
+// waitForServer waits until the server answers at addr, and returns its greeting.
+func waitForServer(ctx context.Context, addr string) (stamp, error) {
+	for deadline := monotonicNow() + clientTimeout; ; {
+		if v := visitServer(addr); v.err == nil || monotonicNow() > deadline || sleepOrCancel(ctx, 20*time.Millisecond) != nil {
+			return v.server, v.err
 		}
 	}
 }
 
-func (m *machine) published() string { return fmt.Sprint(m.ip, ":", servicePort) }
+func (m *realNode) publishedAddr() string { return fmt.Sprint(m.ip, ":", servicePort) }
 
-// relay returns the pid of the node's relay.
-func (m *machine) relay() (int, error) {
+func (m *realNode) relayPID() (int, error) {
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range files {
 		if text, _ := os.ReadFile(file); strings.Contains(string(text), "\x00relay\x00"+m.dir+"/") {
@@ -95,7 +94,7 @@ func (m *machine) relay() (int, error) {
 	return 0, fmt.Errorf("cannot find the relay of node %s", m.name)
 }
 
-// reportNone reports counts of what must not happen.
-func (l *lab) reportNone(row, what string, counts ...float64) {
-	l.report(Result{Row: row, What: what, Ours: summarize(counts), goal: goal{none: true}})
+// reportMustBeZero reports counts of events that must not happen.
+func (l *lab) reportMustBeZero(row, what string, counts ...float64) {
+	l.addResult(Result{Row: row, What: what, Ours: summarize(counts), goal: goal{mustBeZero: true}})
 }

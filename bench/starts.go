@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// now returns CLOCK_MONOTONIC, which is the same for all processes of a machine.
-func now() time.Duration {
+// monotonicNow returns CLOCK_MONOTONIC, which is the same for all processes of a machine.
+func monotonicNow() time.Duration {
 	var ts unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts) // fails only for unknown clocks
 	return time.Duration(ts.Nano())
@@ -35,26 +35,26 @@ type childStarts struct {
 
 	mu      sync.Mutex
 	last    map[string]childStart
-	waiters map[*waiter]bool
+	waiters map[*startWaiter]bool
 }
 
-// waiter waits until children with certain names have started.
-type waiter struct {
-	b       *childStarts
+// startWaiter waits until the children with certain names have started.
+type startWaiter struct {
+	starts  *childStarts
 	after   time.Duration
 	missing map[string]bool
 	got     map[string]childStart
 	done    chan struct{}
 }
 
-func listenStarts(path string) (*childStarts, error) {
+func listenForStarts(path string) (*childStarts, error) {
 	conn, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: path, Net: "unixgram"})
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for children: %w", err)
 	}
 	_ = conn.SetReadBuffer(4 << 20)
-	b := &childStarts{conn: conn, last: make(map[string]childStart), waiters: make(map[*waiter]bool)}
-	b.wg.Go(b.receive)
+	b := &childStarts{conn: conn, last: make(map[string]childStart), waiters: make(map[*startWaiter]bool)}
+	b.wg.Go(b.receiveReports)
 	return b, nil
 }
 
@@ -63,7 +63,7 @@ func (b *childStarts) close() {
 	b.wg.Wait()
 }
 
-func (b *childStarts) receive() {
+func (b *childStarts) receiveReports() {
 	buf := make([]byte, 1024)
 	for {
 		n, err := b.conn.Read(buf)
@@ -76,7 +76,7 @@ func (b *childStarts) receive() {
 	}
 }
 
-// parseStart reads seconds, nanoseconds, pid (8 bytes each) and a name.
+// parseStart parses a start report: seconds, nanoseconds and pid (8 bytes each), followed by a name.
 func parseStart(msg []byte) (childStart, bool) {
 	if len(msg) < 25 {
 		return childStart{}, false
@@ -94,51 +94,51 @@ func (b *childStarts) add(started childStart) {
 		if w.missing[started.name] && started.at > w.after {
 			delete(w.missing, started.name)
 			w.got[started.name] = started
-			w.finish()
+			w.finishIfComplete()
 		}
 	}
 }
 
-// pid returns the last process with a name.
-func (b *childStarts) pid(name string) int {
+// latestPID returns the pid that the named child reported last.
+func (b *childStarts) latestPID(name string) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.last[name].pid
 }
 
-// expect returns a waiter for the next start of each name.
-func (b *childStarts) expect(names ...string) *waiter {
-	w := &waiter{b: b, after: now(), missing: make(map[string]bool), got: make(map[string]childStart), done: make(chan struct{})}
+// expectStarts returns a waiter for the next start of each named child.
+func (b *childStarts) expectStarts(names ...string) *startWaiter {
+	w := &startWaiter{starts: b, after: monotonicNow(), missing: make(map[string]bool), got: make(map[string]childStart), done: make(chan struct{})}
 	for _, n := range names {
 		w.missing[n] = true
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.waiters[w] = true
-	w.finish()
+	w.finishIfComplete()
 	return w
 }
 
-// finish closes done once nothing is missing. Call it with mu held.
-func (w *waiter) finish() {
-	if len(w.missing) == 0 && w.b.waiters[w] {
-		delete(w.b.waiters, w)
+// finishIfComplete closes done if no start is missing. The caller must hold childStarts.mu.
+func (w *startWaiter) finishIfComplete() {
+	if len(w.missing) == 0 && w.starts.waiters[w] {
+		delete(w.starts.waiters, w)
 		close(w.done)
 	}
 }
 
-// wait returns the starts once all have happened, or fails after limit.
-func (w *waiter) wait(ctx context.Context, limit time.Duration) (map[string]childStart, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not within %v", limit))
+// wait returns the starts once all have happened, or fails after timeout.
+func (w *startWaiter) wait(ctx context.Context, timeout time.Duration) (map[string]childStart, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("not within %v", timeout))
 	defer cancel()
 	select {
 	case <-w.done:
 		return w.got, nil
 	case <-ctx.Done():
 	}
-	w.b.mu.Lock()
-	defer w.b.mu.Unlock()
-	delete(w.b.waiters, w)
+	w.starts.mu.Lock()
+	defer w.starts.mu.Unlock()
+	delete(w.starts.waiters, w)
 	if len(w.missing) == 0 {
 		return w.got, nil
 	}
@@ -149,8 +149,7 @@ func (w *waiter) wait(ctx context.Context, limit time.Duration) (map[string]chil
 	return nil, fmt.Errorf("%d of %d children did not start, such as %s: %w", len(w.missing), len(w.missing)+len(w.got), some, context.Cause(ctx))
 }
 
-// lastOf returns the time of the latest start.
-func lastOf(got map[string]childStart) time.Duration {
+func latestStartTime(got map[string]childStart) time.Duration {
 	var last time.Duration
 	for _, b := range got {
 		last = max(last, b.at)
