@@ -6,10 +6,13 @@ import (
 	"crypto/elliptic"
 	"crypto/hpke"
 	"crypto/rand"
+	"crypto/sha256"
 	"crypto/x509"
+	"encoding/hex"
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 const pemType = "PRIVATE KEY"
@@ -106,3 +109,18 @@ func parsePublicKey(spki []byte) (*ecdsa.PublicKey, error) {
 }
 
 var errNotP256 = errors.New("it must be an ECDSA key on P-256")
+
+// workerPrefix begins the id of a worker node; no other id contains a dot. The role is part of the id so
+// that whatever authenticates the id, a certificate or the replicated state, also authenticates the
+// role.
+const workerPrefix = "worker."
+
+// WorkerID returns the id of the worker node with this public key (SPKI, DER).
+func WorkerID(public []byte) string {
+	sum := sha256.Sum256(public)
+	return workerPrefix + hex.EncodeToString(sum[:12])
+}
+
+// IsWorker reports whether id belongs to a worker node, which runs children and is trusted with nothing
+// else.
+func IsWorker(id string) bool { return strings.HasPrefix(id, workerPrefix) }
