@@ -461,7 +461,8 @@ func TestKeeperRefuses(t *testing.T) {
 	refused := func(what string, m *wire.Message) {
 		t.Helper()
 		g.mu.Lock()
-		p := &proc{key: m.Key, status: -1, notify: -1, launch: &launch{path: "p", argv: []string{"p"}}}
+		p := newProc(m.Key, "", nil)
+		p.start.launch = &launch{path: "p", argv: []string{"p"}}
 		g.byKey[m.Key] = p
 		g.mu.Unlock()
 		g.send(m)

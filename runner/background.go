@@ -45,7 +45,7 @@ var foreground = []struct{ name, how string }{
 // its start, while others were left, which left names. The keeper kills those with the child, or they
 // would run twice after the next start.
 func (p *proc) leftForeground(left string) string {
-	if left == "" || p.stopping || p.main.PID != 0 || time.Since(p.since) > leaveTime {
+	if left == "" || p.stop.requested || p.main.PID != 0 || time.Since(p.start.forkedAt) > leaveTime {
 		return ""
 	}
 	for _, known := range foreground {

@@ -42,7 +42,7 @@ func testBackground(t *testing.T, g *rig) {
 	if e := g.wait("c", Exited); e.Code != 0 || e.Background != "" {
 		t.Errorf("it was stopped: %+v", e)
 	}
-	p := &proc{since: time.Now().Add(-time.Hour)}
+	p := &proc{start: startState{forkedAt: time.Now().Add(-time.Hour)}}
 	if said := p.leftForeground("gpg-agent"); said != "" {
 		t.Errorf("it has worked for an hour: %s", said)
 	}

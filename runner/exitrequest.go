@@ -68,11 +68,11 @@ func (r *Runner) notifyExitRequest(p *proc, value string) {
 		r.log.Warn("child makes an exit request that does not exist", "key", p.key, "request", sanitize(value, maxRequestReason), "requests", verdicts)
 		return
 	}
-	asks := w.Verdict == requestMove && !p.moveAsked && !p.leaving && !p.stopping && !p.reaped
-	if w == p.exitRequest && !asks {
+	asks := w.Verdict == requestMove && !p.notify.moveReported && !p.notify.leaving && !p.stop.requested && !p.reaped
+	if w == p.notify.exitRequest && !asks {
 		return
 	}
-	p.exitRequest, p.moveAsked = w, p.moveAsked || asks
+	p.notify.exitRequest, p.notify.moveReported = w, p.notify.moveReported || asks
 	r.log.Debug("child makes an exit request", "key", p.key, "verdict", w.Verdict, "because", w.Because)
 	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
 	if asks {
@@ -81,14 +81,14 @@ func (r *Runner) notifyExitRequest(p *proc, value string) {
 }
 
 func (r *Runner) emitMoveRequest(p *proc) {
-	r.emit(p, Event{Kind: Asked, Word: p.exitRequest.Verdict, Because: p.exitRequest.Because})
+	r.emit(p, Event{Kind: Asked, Word: p.notify.exitRequest.Verdict, Because: p.notify.exitRequest.Because})
 }
 
 // readLastNotifies reads what p wrote to its NOTIFY_SOCKET and nobody has read yet. It is called
 // when p has ended, and when a deadline of p is over. Under mu.
 func (r *Runner) readLastNotifies(p *proc) {
 	for range notifyAtEnd {
-		if p.notify < 0 || !r.readNotify(p) {
+		if p.notify.fd < 0 || !r.readNotify(p) {
 			return
 		}
 	}

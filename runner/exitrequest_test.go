@@ -119,7 +119,7 @@ func TestExitRequestOutlivesTheRunner(t *testing.T) {
 	eventually(t, "it is heard", func() bool {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		return g.byKey["before"].exitRequest.Verdict == "escalate"
+		return g.byKey["before"].notify.exitRequest.Verdict == "escalate"
 	})
 	h.crash(g)
 	touch(t, at("go"))

@@ -82,7 +82,7 @@ func (r *Runner) notifyStore(p *proc, lines []string, fds []int) (rest []int) {
 	}
 	r.dropStored(p.name, storedFile.hungUp)
 	for _, fd := range fds {
-		f := storedFile{fd: fd, Child: p.name, Store: p.store, Name: name, Keep: slices.Contains(lines, "FDPOLL=0"), At: BootTime()}
+		f := storedFile{fd: fd, Child: p.name, Store: p.notify.store, Name: name, Keep: slices.Contains(lines, "FDPOLL=0"), At: BootTime()}
 		if !r.addStored(f) {
 			rest = append(rest, fd)
 		}

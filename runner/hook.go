@@ -120,12 +120,12 @@ func (r *Runner) runOnce(p *proc, name hookName) bool {
 // holdsStart is called by the spawner. If it returns true, p is queued again when before_start is over.
 // digests are those of its WatchFiles.
 func (r *Runner) holdsStart(p *proc, digests []string) (bool, error) {
-	if p.spec.Hooks == nil {
+	if p.start.spec.Hooks == nil {
 		return false, nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.stopping {
+	if p.stop.requested {
 		return false, errCancelled
 	}
 	p.hooks.Files = digests
@@ -134,18 +134,18 @@ func (r *Runner) holdsStart(p *proc, digests []string) (bool, error) {
 
 // openHooks gives p its secrets, which its hooks share, and a hookState.
 func (r *Runner) openHooks(p *proc) error {
-	if err := errors.Join(p.spec.check(), fitsInNote(p.spec)); err != nil {
+	if err := errors.Join(p.start.spec.check(), fitsInNote(p.start.spec)); err != nil {
 		return err
 	}
 	var l launch
-	if l.setUser(p.spec.User, p.spec.Group, nil) == nil { // else prepare says what is wrong
+	if l.setUser(p.start.spec.User, p.start.spec.Group, nil) == nil { // else prepare says what is wrong
 		if err := r.giveSecrets(p, &l); err != nil {
 			return err
 		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	spec := *p.spec
+	spec := *p.start.spec
 	p.hooks = &hookState{Spec: &spec, Failures: make(map[hookName]string)}
 	r.settle(p.key) // the keeper must forget the last run of this key first
 	r.settleStandIn(p.key)
@@ -169,11 +169,9 @@ func (r *Runner) holdsStop(p *proc) bool {
 	if p.hooks == nil || !p.started || !p.hasMain() || !r.runOnce(p, beforeStop) {
 		return false
 	}
-	if p.stopChecks != nil {
-		p.stopChecks()
-	}
+	p.health.stopChecks()
 	// If the hook ends the main process, the keeper must leave the others to the stop signal.
-	r.send(&wire.Message{Op: wire.Follow, Key: p.key, PID: p.pid, Start: p.start})
+	r.send(&wire.Message{Op: wire.Follow, Key: p.key, PID: p.pid, Start: p.startTime})
 	r.interruptHook(p)
 	return true
 }
@@ -189,9 +187,7 @@ func (r *Runner) holdsEnd(p *proc, end Event) bool {
 		r.saveHooks(p)
 		return false
 	}
-	if p.stopChecks != nil {
-		p.stopChecks()
-	}
+	p.health.stopChecks()
 	if h.Name == reloadHook || h.Name == afterStart && end.Code != 0 { // a short job may be done before its hook is
 		r.abortHook(p, "the program has ended")
 	}
@@ -205,16 +201,16 @@ func (r *Runner) goOn(p *proc) {
 	switch {
 	case h.end != nil:
 		r.finish(p, *h.end)
-	case p.pid == 0 && (failed || p.stopping || p.failure != ""):
-		p.failure = cmp.Or(p.failure, h.startFailure(), errCancelled.Error())
+	case p.pid == 0 && (failed || p.stop.requested || p.end.failure != ""):
+		p.end.failure = cmp.Or(p.end.failure, h.startFailure(), errCancelled.Error())
 		r.finish(p, Event{})
 	case p.pid == 0:
 		p.forked = false
 		r.queue = append(r.queue, p)
 		poke(r.wakeSpawner)
-	case p.reaped || p.stopAt != 0 || h.ExitEnv != nil: // its end is on the way
-	case p.stopping || failed:
-		p.stopping = true
+	case p.reaped || p.stop.signalledAt != 0 || h.ExitEnv != nil: // its end is on the way
+	case p.stop.requested || failed:
+		p.stop.requested = true
 		r.beginStop(p)
 	default:
 		r.confirmUp(p)
@@ -277,7 +273,7 @@ func (p *proc) fillHooks(to *Process) {
 	runs := ""
 	if h.Name != "" {
 		runs = string(h.Name) + " runs: " + sanitize(h.commands(h.Name)[h.Index].Argv[0], maxStatus)
-		if p.stopping {
+		if p.stop.requested {
 			to.KillAt = time.Now().Add(p.stopsBy() - BootTime())
 		}
 	}
@@ -289,7 +285,7 @@ func (p *proc) stopsBy() time.Duration {
 	h := p.hooks
 	by := h.Deadline + hookTime(h.commands(h.Name)[h.Index+1:])
 	if h.Name == beforeStop {
-		by += p.grace
+		by += p.stop.grace
 	}
 	return by
 }

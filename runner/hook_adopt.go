@@ -54,8 +54,8 @@ func (r *Runner) saveHooks(p *proc) {
 // noteHooks adds the hooks to the note of a child, or the child to that of a command. Under mu.
 func (p *proc) noteHooks(n *note) {
 	if h := p.hooks; h != nil {
-		h.Stopping, n.Hooks = p.stopping, h
-		if h.hasBegun(beforeStop) && p.stopAt == 0 {
+		h.Stopping, n.Hooks = p.stop.requested, h
+		if h.hasBegun(beforeStop) && p.stop.signalledAt == 0 {
 			n.HookUntil = h.Deadline
 		}
 	}
@@ -78,7 +78,11 @@ func (r *Runner) adoptHooks(unforked []json.RawMessage) {
 			continue
 		}
 		r.nextID++
-		p := &proc{id: r.nextID, key: n.Hooks.Spec.Key, status: -1, notify: -1, forked: true, adopted: true, since: time.Now()}
+		p := newProc(n.Hooks.Spec.Key, n.Name, nil)
+		p.id = r.nextID
+		p.forked = true
+		p.start.adopted = true
+		p.start.forkedAt = time.Now()
 		p.restore(n)
 		r.byKey[p.key] = p
 	}
@@ -91,13 +95,13 @@ func (r *Runner) adoptHooks(unforked []json.RawMessage) {
 
 func (r *Runner) adoptCommand(p *proc) {
 	h := p.hooks
-	p.stopping = h.Stopping
-	if p.secret {
+	p.stop.requested = h.Stopping
+	if p.secrets.hasFolder {
 		h.Spec.Secrets.Env = r.recallSecrets(p)
 	}
 	if p.pid == 0 {
 		spec := *h.Spec
-		p.spec, r.byKey[hookKey(p.key, 0)].owner = &spec, p
+		p.start.spec, r.byKey[hookKey(p.key, 0)].owner = &spec, p
 	}
 	if c := r.byKey[hookKey(p.key, h.Number)]; c != nil && h.Name != "" {
 		c.owner, h.command = p, c
@@ -108,8 +112,8 @@ func (r *Runner) adoptCommand(p *proc) {
 // timers and checks of p are still to be resumed. Under mu.
 func (r *Runner) resumeHooks(p *proc) (done bool) {
 	if p.owner != nil {
-		if p.stopAt != 0 {
-			r.afterGrace(p, p.stopAt+p.grace-BootTime())
+		if p.stop.signalledAt != 0 {
+			r.afterGrace(p, p.stop.graceDeadline()-BootTime())
 		}
 		return true
 	}
@@ -117,11 +121,11 @@ func (r *Runner) resumeHooks(p *proc) (done bool) {
 	if h == nil {
 		return false
 	}
-	held := p.pid == 0 || h.ExitEnv != nil || p.stopAt == 0 && (p.stopping || !p.started && h.hasBegun(afterStart))
+	held := p.pid == 0 || h.ExitEnv != nil || p.stop.signalledAt == 0 && (p.stop.requested || !p.started && h.hasBegun(afterStart))
 	switch {
 	case h.command != nil:
 		r.limitCommand(p)
-		if why := h.Abort; why != "" && !h.command.stopping {
+		if why := h.Abort; why != "" && !h.command.stop.requested {
 			h.Abort = ""
 			r.abortHook(p, why)
 		}

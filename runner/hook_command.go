@@ -28,7 +28,9 @@ func (r *Runner) runCommand(p *proc, name hookName, index int) {
 	hook := h.commands(name)[index]
 	h.Name, h.Index, h.Abort, h.Deadline = name, index, "", BootTime()+hook.limit()
 	r.saveHooks(p)
-	h.command = &proc{key: hookKey(p.key, h.Number), name: p.name, owner: p, onEnd: func(Event) {}, spec: p.commandSpec(hook)}
+	h.command = newProc(hookKey(p.key, h.Number), p.name, p.commandSpec(hook))
+	h.command.owner = p
+	h.command.end.report = func(Event) {}
 	r.admit(h.command)
 	r.limitCommand(p)
 }
@@ -102,7 +104,7 @@ func (r *Runner) endCommand(c *proc, sig unix.Signal) {
 	if c.reaped {
 		return
 	}
-	c.stopping, c.stopSig = true, sig
+	c.stop.requested, c.stop.signal = true, sig
 	switch {
 	case !c.forked:
 		r.cancel(c)
@@ -154,10 +156,10 @@ func (r *Runner) judgeCommand(p *proc, end Event) (failed bool) {
 	}
 	h.Failures[h.Name] = why
 	if starts {
-		p.fenced = p.fenced || end.Fenced
+		p.end.fenced = p.end.fenced || end.Fenced
 	}
 	if end.Unfit && h.Name == beforeStart && h.Index == 0 { // nothing has run, so another node may try
-		p.lacks, p.lacksLimits = true, end.Unenforced
+		p.end.unfit, p.end.limitsUnenforced = true, end.Unenforced
 	}
 	return true
 }

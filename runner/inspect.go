@@ -45,10 +45,10 @@ func inspectionKey(s *Spec) string {
 // inspectOrPostpone returns the inspection for p. If that takes too long, it returns nil, and p is queued again
 // when its files have been read. Until then p can be stopped like any process in the queue.
 func (r *Runner) inspectOrPostpone(p *proc) (*inspection, error) {
-	spec, key := p.spec, inspectionKey(p.spec)
+	spec, key := p.start.spec, inspectionKey(p.start.spec)
 	r.mu.Lock()
-	found := p.inspected
-	p.inspected = nil
+	found := p.start.inspected
+	p.start.inspected = nil
 	if _, slow := r.postponed[key]; slow && found == nil { // a second reader would only block one more thread
 		defer r.mu.Unlock()
 		return nil, r.postpone(p, key)
@@ -81,11 +81,11 @@ func (r *Runner) inspectOrPostpone(p *proc) (*inspection, error) {
 
 // postpone makes p wait for the slow inspection with this key. Under mu.
 func (r *Runner) postpone(p *proc, key string) error {
-	if p.stopping {
+	if p.stop.requested {
 		return errCancelled
 	}
 	p.forked = false
-	waiting := slices.DeleteFunc(r.postponed[key], func(other *proc) bool { return other.stopping })
+	waiting := slices.DeleteFunc(r.postponed[key], func(other *proc) bool { return other.stop.requested })
 	r.postponed[key] = append(waiting, p)
 	return nil
 }
@@ -95,8 +95,8 @@ func (r *Runner) postpone(p *proc, key string) error {
 func (r *Runner) requeuePostponed(key string, first *proc, found *inspection) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !first.stopping {
-		first.inspected = found
+	if !first.stop.requested {
+		first.start.inspected = found
 	}
 	r.queue = append(r.queue, r.postponed[key]...)
 	delete(r.postponed, key)

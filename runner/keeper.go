@@ -171,17 +171,23 @@ type note struct {
 // note describes p as it is now. Under mu.
 func (p *proc) note() []byte {
 	n := note{
-		Ending: wire.Ending{Name: p.name, StopSig: p.stopSig, Grace: p.grace, StopAt: p.stopAt},
-		MinUp:  p.minUp, Started: p.started, Up: p.up || p.notedUp && !p.stopping, Failure: p.failure, Memo: p.memo,
-		Ready: p.ready, Leaving: p.leaving, Word: p.exitRequest, Asked: p.moveAsked, Says: p.statusText,
-		By: p.extended, Every: p.beatEvery, Secret: p.secret, Unenforced: p.unenforced, Log: p.output, Watchdog: p.watchdog,
+		Ending:     wire.Ending{Name: p.name, StopSig: p.stop.signal, Grace: p.stop.grace, StopAt: p.stop.signalledAt},
+		Memo:       p.memo,
+		MinUp:      p.start.minUptime,
+		Started:    p.started,
+		Up:         p.up || p.start.notedUp && !p.stop.requested,
+		Failure:    p.end.failure,
+		Main:       p.main.mainNote,
+		Unenforced: p.health.unenforced,
+		Log:        p.output.config,
+		Secret:     p.secrets.hasFolder,
 	}
-	n.Reload, n.Main, n.Errno, n.UID, n.Store = p.reloadNotice, p.main.mainNote, p.errno, p.uid, p.store
-	if !p.stopping {
-		n.Probe = p.checks
+	p.notify.addToNote(&n)
+	if !p.stop.requested {
+		n.Probe = p.health.checks
 	}
-	if !p.unhealthy.IsHealthy() {
-		n.Unwell = &p.unhealthy
+	if !p.stop.unhealthy.IsHealthy() {
+		n.Unwell = &p.stop.unhealthy
 	}
 	p.noteHooks(&n)
 	text, err := json.Marshal(n)
@@ -256,14 +262,18 @@ func (r *Runner) onMessage(m *wire.Message) {
 func (r *Runner) adopt() {
 	var unforked []json.RawMessage
 	for _, m := range r.keeper.procs {
-		p := &proc{key: m.Key, status: -1, notify: -1, forked: true, pid: m.PID, start: m.Start, adopted: true, exclusive: m.Exclusive}
-		p.since = time.Now().Add(time.Duration(m.Number) - BootTime())
+		p := newProc(m.Key, "", nil)
+		p.forked = true
+		p.pid, p.startTime = m.PID, m.Start
+		p.stop.exclusive = m.Exclusive
+		p.start.adopted = true
+		p.start.forkedAt = time.Now().Add(time.Duration(m.Number) - BootTime())
 		var n note
 		if err := json.Unmarshal(m.Note, &n); err != nil && !isProbe(m.Key) {
 			r.log.Warn("cannot read the note about a child", "key", m.Key, "err", err)
 		}
 		p.family = r.familyOf(m)
-		if p.restore(n); p.watchdog == withoutForGood {
+		if p.restore(n); p.notify.watchdog == withoutForGood {
 			r.noteWrapper(p, withoutForGood)
 		}
 		if n.Child != nil {
@@ -273,10 +283,10 @@ func (r *Runner) adopt() {
 			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
 		}
 		if isProbe(m.Key) {
-			p.onEnd = func(Event) {} // the runner that waited for it is gone
+			p.end.report = func(Event) {} // the runner that waited for it is gone
 		}
-		if p.secret && p.checks != nil {
-			p.checks.Secrets.Env = r.recallSecrets(p)
+		if p.secrets.hasFolder && p.health.checks != nil {
+			p.health.checks.Secrets.Env = r.recallSecrets(p)
 		}
 		r.adoptFiles(p, m.FDs)
 		r.nextID++
@@ -287,25 +297,67 @@ func (r *Runner) adopt() {
 	r.keeper.procs = nil
 }
 
-// restore fills in p from its note.
+// restore fills in p from the note that an earlier runner stored.
 func (p *proc) restore(n note) {
-	p.memo, p.watchdog = n.Memo, n.Watchdog
-	p.name, p.stopSig, p.grace, p.minUp, p.up = n.Name, n.StopSig, n.Grace, n.MinUp, n.Up
-	p.stopAt, p.stopping, p.failure, p.checks = n.StopAt, n.StopAt != 0, n.Failure, n.Probe
-	p.ready, p.leaving, p.changed = n.Ready, n.Leaving, make(chan struct{}, 1)
-	if p.started = n.Started || n.Up; p.started && !p.up { // runners of earlier versions noted Up alone
-		p.unready = notAsked
-	}
-	p.secret, p.unenforced, p.hooks = n.Secret, n.Unenforced, n.Hooks
-	p.output = cmp.Or(n.Log, &logs.Config{Since: p.since})
-	p.reloadNotice, p.main.mainNote, p.errno, p.uid, p.store = n.Reload, n.Main, n.Errno, n.UID, n.Store
+	p.name = n.Name
+	p.memo = n.Memo
+	p.hooks = n.Hooks
+	p.main.mainNote = n.Main
 	if n.Main.PID != 0 {
-		p.pid, p.start = n.Main.PID, n.Main.Start
+		p.pid, p.startTime = n.Main.PID, n.Main.Start
 	}
-	p.exitRequest, p.moveAsked, p.statusText, p.extended, p.beatEvery = n.Word, n.Asked, n.Says, n.By, n.Every
+	p.output.config = cmp.Or(n.Log, &logs.Config{Since: p.start.forkedAt})
+	p.secrets.hasFolder = n.Secret
+	p.start.minUptime = n.MinUp
+	p.health.checks = n.Probe
+	p.health.unenforced = n.Unenforced
+	p.up = n.Up
+	p.started = n.Started || n.Up // runners of earlier versions stored Up without Started
+	if n.Started && !n.Up {
+		p.health.unready = notAsked
+	}
+	p.notify.restore(n)
+	p.stop.signal = n.StopSig
+	p.stop.grace = n.Grace
+	p.stop.signalledAt = n.StopAt
+	p.stop.requested = n.StopAt != 0
 	if n.Unwell != nil {
-		p.unhealthy = *n.Unwell
+		p.stop.unhealthy = *n.Unwell
 	}
+	p.end.failure = n.Failure
+}
+
+// addToNote copies into n what the next runner needs of s.
+func (s *notifyState) addToNote(n *note) {
+	n.UID = s.uid
+	n.Store = s.store
+	n.Ready = s.ready
+	n.Leaving = s.leaving
+	n.Says = s.status
+	n.Errno = s.errno
+	n.By = s.extendedUntil
+	n.Reload = s.reload
+	n.Word = s.exitRequest
+	n.Asked = s.moveReported
+	n.Watchdog = s.watchdog
+	n.Every = s.heartbeatInterval
+}
+
+// restore is the reverse of addToNote.
+func (s *notifyState) restore(n note) {
+	s.changed = make(chan struct{}, 1)
+	s.uid = n.UID
+	s.store = n.Store
+	s.ready = n.Ready
+	s.leaving = n.Leaving
+	s.status = n.Says
+	s.errno = n.Errno
+	s.extendedUntil = n.By
+	s.reload = n.Reload
+	s.exitRequest = n.Word
+	s.moveReported = n.Asked
+	s.watchdog = n.Watchdog
+	s.heartbeatInterval = n.Every
 }
 
 // adoptFiles takes over the descriptors that the keeper stored with p: the pipes of stdout and
@@ -316,9 +368,9 @@ func (r *Runner) adoptFiles(p *proc, fds []int) {
 		case logs.CheckName(p.name) != nil || i > len(logs.Streams):
 			unix.Close(fd)
 		case i == len(logs.Streams):
-			p.notify = fd
+			p.notify.fd = fd
 		default:
-			p.streams = append(p.streams, r.readOutput(p, logs.Streams[i], fd, p.output.Source != ""))
+			p.output.streams = append(p.output.streams, r.readOutput(p, logs.Streams[i], fd, p.output.config.Source != ""))
 		}
 	}
 }
@@ -327,7 +379,7 @@ func (r *Runner) adoptFiles(p *proc, fds []int) {
 func (r *Runner) resume() {
 	r.mu.Lock()
 	for _, p := range r.byKey {
-		if p.adopted {
+		if p.start.adopted {
 			r.resumeProc(p)
 		}
 	}
@@ -344,18 +396,18 @@ func (r *Runner) resumeProc(p *proc) {
 	if p.pid != p.family.PID {
 		r.lookAtMain(p, mainStep)
 	}
-	if p.moveAsked && !p.stopping && p.onEnd == nil {
+	if p.notify.moveReported && !p.stop.requested && p.end.report == nil {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
 	}
 	switch {
 	case r.resumeHooks(p):
-	case p.onEnd != nil || p.stopping && p.stopSig == unix.SIGKILL || p.failure != "":
-		p.stopSig = unix.SIGKILL
+	case p.end.report != nil || p.stop.requested && p.stop.signal == unix.SIGKILL || p.end.failure != "":
+		p.stop.signal = unix.SIGKILL
 		r.killNow(p)
-	case p.stopping:
-		r.afterGrace(p, p.stopAt+p.grace-BootTime())
-	case p.leaving:
-		r.afterGrace(p, max(p.grace, p.extended-BootTime()))
+	case p.stop.requested:
+		r.afterGrace(p, p.stop.graceDeadline()-BootTime())
+	case p.notify.leaving:
+		r.afterGrace(p, max(p.stop.grace, p.notify.extendedUntil-BootTime()))
 	case p.started:
 		r.watchHealth(p)
 	default:

@@ -32,15 +32,15 @@ const heartbeatLooks = 8
 
 // watchOf returns the liveness check of p. A heartbeat counts from now. Under mu.
 func (r *Runner) watchOf(p *proc) health.Config {
-	l := p.checks.Liveness
+	l := p.health.checks.Liveness
 	if l.Heartbeat > 0 {
-		every := cmp.Or(p.beatEvery, l.Heartbeat)
-		p.beat = health.NewHeartbeat(every)
-		p.beat.Beat()
-		return health.Config{Check: p.beat, Interval: max(time.Millisecond, every/heartbeatLooks), FailureThreshold: 1}
+		every := cmp.Or(p.notify.heartbeatInterval, l.Heartbeat)
+		p.notify.heartbeat = health.NewHeartbeat(every)
+		p.notify.heartbeat.Beat()
+		return health.Config{Check: p.notify.heartbeat, Interval: max(time.Millisecond, every/heartbeatLooks), FailureThreshold: 1}
 	}
 	return health.Config{
-		Check:    r.checkOf(p.checks, target{l.TCP, l.HTTP, l.GRPC, l.Exec}),
+		Check:    r.checkOf(p.health.checks, target{l.TCP, l.HTTP, l.GRPC, l.Exec}),
 		Interval: l.Interval, Timeout: l.Timeout,
 		FailureThreshold: l.FailureThreshold, SuccessThreshold: l.SuccessThreshold,
 		Slots: r.probing,
@@ -77,20 +77,20 @@ func withoutProbe(s *Spec) *Spec {
 
 // watchHealth starts the readiness and liveness checks of p, when its start is over. Under mu.
 func (r *Runner) watchHealth(p *proc) {
-	if p.checks == nil || p.leaving || r.closed {
+	if p.health.checks == nil || p.notify.leaving || r.closed {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	p.stopChecks = cancel
-	if p.checks.Readiness != nil {
-		spec := p.checks
+	p.health.cancelChecks = cancel
+	if p.health.checks.Readiness != nil {
+		spec := p.health.checks
 		r.owners.Go(func() { r.askReady(ctx, p, spec) })
 	}
-	if p.checks.Liveness == nil {
+	if p.health.checks.Liveness == nil {
 		return
 	}
 	c := r.watchOf(p)
-	c.Severity = p.checks.Liveness.severity()
+	c.Severity = p.health.checks.Liveness.severity()
 	c.OnChange = func(found health.HealthStatus) { r.onHealth(p, found) }
 	m, err := health.NewMonitor(c)
 	if err != nil {
@@ -114,22 +114,22 @@ const maxReason = 512
 
 // fillHealth adds the results of the checks of p. Under mu.
 func (p *proc) fillHealth(to *Process) {
-	to.Unready, to.ReadyUntil, to.Unenforced = sanitize(p.unready, maxReason), p.readyUntil, p.unenforced
-	if !p.started || p.checks == nil || p.checks.Liveness == nil {
+	to.Unready, to.ReadyUntil, to.Unenforced = sanitize(p.health.unready, maxReason), p.health.readyUntil, p.health.unenforced
+	if !p.started || p.health.checks == nil || p.health.checks.Liveness == nil {
 		return
 	}
-	to.Health, to.Reason = p.health.Kind.String(), sanitize(p.health.Reason, maxReason)
-	if p.health.Kind == health.KindUnhealthy {
-		to.Severity = string(p.health.Severity)
+	to.Health, to.Reason = p.health.liveness.Kind.String(), sanitize(p.health.liveness.Reason, maxReason)
+	if p.health.liveness.Kind == health.KindUnhealthy {
+		to.Severity = string(p.health.liveness.Severity)
 	}
 }
 
 // setHealth notes the health of p, and stops p if it is unhealthy, as Stop does. Under mu.
 func (r *Runner) setHealth(p *proc, found health.HealthStatus) {
-	if p.reaped || p.stopping || p.leaving || p.failure != "" {
+	if p.reaped || p.stop.requested || p.notify.leaving || p.end.failure != "" {
 		return
 	}
-	p.health = found
+	p.health.liveness = found
 	switch {
 	case found.Kind != health.KindUnhealthy:
 		r.log.Info("health of a child has changed", "key", p.key, "pid", p.pid, "health", found)
@@ -137,7 +137,7 @@ func (r *Runner) setHealth(p *proc, found health.HealthStatus) {
 		r.log.Warn("child is unhealthy", "key", p.key, "pid", p.pid, "health", found)
 	default:
 		r.log.Warn("child is unhealthy: stopping it", "key", p.key, "pid", p.pid, "health", found)
-		p.stopping, p.unhealthy = true, found
+		p.stop.requested, p.stop.unhealthy = true, found
 		r.beginStop(p)
 	}
 }

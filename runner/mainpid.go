@@ -75,12 +75,12 @@ func (r *Runner) setMain(p *proc, pid int) bool {
 	if pid == p.pid && !awaited && !p.main.ended {
 		return true
 	}
-	p.pid, p.start = pid, stat.Start
+	p.pid, p.startTime = pid, stat.Start
 	p.main.PID, p.main.Start, p.main.missed, p.main.ended = pid, stat.Start, time.Time{}, false
 	r.send(&wire.Message{Op: wire.Follow, Key: p.key, PID: pid, Start: stat.Start})
 	r.saveNote(p)
 	switch {
-	case p.stopping:
+	case p.stop.requested:
 	case p.up:
 		r.emit(p, Event{Kind: NewMain})
 	case awaited:
@@ -94,7 +94,7 @@ func (r *Runner) setMain(p *proc, pid int) bool {
 func (r *Runner) onWaits(p *proc, m *wire.Message) {
 	p.family.PID = m.PID
 	p.main.ended, p.main.crashed = m.Number >= 0, m.Number > 0
-	if p.main.File != "" || p.notify >= 0 { // else the keeper needs no decision
+	if p.main.File != "" || p.notify.fd >= 0 { // else the keeper needs no decision
 		r.lookAtMain(p, 0)
 	}
 }
@@ -109,7 +109,7 @@ func (r *Runner) lookAtMain(p *proc, after time.Duration) {
 		named, err := readPIDFile(user, file) // without mu, since it may wait for a disk
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if !p.reaped && !p.stopping && p.failure == "" && !r.closed {
+		if !p.reaped && !p.stop.requested && p.end.failure == "" && !r.closed {
 			r.checkMain(p, named, err)
 		}
 	})
@@ -120,7 +120,7 @@ func (p *proc) hasMain() bool {
 	if p.main.PID == 0 {
 		return p.main.File == "" && !p.main.ended
 	}
-	return leftover.Runs(p.pid, p.start)
+	return leftover.Runs(p.pid, p.startTime)
 }
 
 // checkMain looks whether p has a main process, and ends p if none comes in time. named is what the pid
@@ -144,7 +144,7 @@ func (r *Runner) checkMain(p *proc, named int, err error) {
 	case time.Since(m.missed) < limit:
 		r.lookAtMain(p, pidFileStep)
 	case m.awaited() && !m.crashed:
-		p.failure = fmt.Sprintf("not started within %s: its pid_file %s %v", limit, m.File, cmp.Or(err, errNoPID))
+		p.end.failure = fmt.Sprintf("not started within %s: its pid_file %s %v", limit, m.File, cmp.Or(err, errNoPID))
 		r.killNow(p)
 	case m.ended:
 		r.killNow(p)
@@ -158,8 +158,8 @@ func (p *proc) timeToNameMain() time.Duration {
 	switch m := &p.main; {
 	case m.crashed, m.ended && m.File == "" && p.started:
 		return 0
-	case m.awaited() && p.checks != nil && p.checks.Probe != nil:
-		return cmp.Or(p.checks.Probe.StartTimeout, DefaultStartTimeout)
+	case m.awaited() && p.health.checks != nil && p.health.checks.Probe != nil:
+		return cmp.Or(p.health.checks.Probe.StartTimeout, DefaultStartTimeout)
 	case m.awaited():
 		return DefaultStartTimeout
 	case !m.ended:

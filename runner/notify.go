@@ -62,7 +62,7 @@ func (r *Runner) onNotifySocket(id uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byID[id]
-	if p == nil || p.notify < 0 {
+	if p == nil || p.notify.fd < 0 {
 		return // it has ended meanwhile
 	}
 	for range notifyBatch {
@@ -74,7 +74,7 @@ func (r *Runner) onNotifySocket(id uint64) {
 
 // readNotify handles one message. It returns false if there is none. Under mu.
 func (r *Runner) readNotify(p *proc) bool {
-	n, err := receiveNotify(p.notify)
+	n, err := receiveNotify(p.notify.fd)
 	switch {
 	case errors.Is(err, unix.EAGAIN):
 		return false
@@ -100,27 +100,27 @@ func (r *Runner) notifyMain(p *proc, value string) {
 
 // notifyErrno handles ERRNO=…; 0 takes it back. Under mu.
 func (r *Runner) notifyErrno(p *proc, value string) {
-	if no, err := strconv.ParseUint(value, 10, 12); err == nil && p.errno != unix.Errno(no) {
-		p.errno = unix.Errno(no)
+	if no, err := strconv.ParseUint(value, 10, 12); err == nil && p.notify.errno != unix.Errno(no) {
+		p.notify.errno = unix.Errno(no)
 		r.saveNote(p)
 	}
 }
 
-// errnoRemark tells the last ERRNO= of p; "" if there is none.
-func (p *proc) errnoRemark() string {
-	if p.errno == 0 {
+// describeErrno describes the last ERRNO=, or returns "" if there is none.
+func (s *notifyState) describeErrno() string {
+	if s.errno == 0 {
 		return ""
 	}
-	return fmt.Sprintf("ERRNO=%d (%s)", int(p.errno), strings.TrimPrefix(unix.ErrnoName(p.errno)+", "+p.errno.Error(), ", "))
+	return fmt.Sprintf("ERRNO=%d (%s)", int(s.errno), strings.TrimPrefix(unix.ErrnoName(s.errno)+", "+s.errno.Error(), ", "))
 }
 
-// says is what p has said of its state, for people. Under mu.
-func (p *proc) says() string {
+// describeStatus returns the text for Process.Status. Under mu.
+func (s *notifyState) describeStatus() string {
 	reloading := ""
-	if p.reloadNotice.underWay() {
+	if s.reload.underWay() {
 		reloading = "reloading"
 	}
-	return joinRemarks(reloading, p.statusText, p.errnoRemark())
+	return joinRemarks(reloading, s.status, s.describeErrno())
 }
 
 // joinRemarks joins those that are not empty.
@@ -169,26 +169,26 @@ func microseconds(text string) (time.Duration, bool) {
 
 // notifyReady handles READY=1, for which a probe with Notify waits. Under mu.
 func (r *Runner) notifyReady(p *proc, value string) {
-	if value != "1" || p.ready || p.started {
+	if value != "1" || p.notify.ready || p.started {
 		return
 	}
-	p.ready = true
-	if p.checks != nil && p.checks.Probe != nil && p.checks.Probe.Notify && time.Since(p.since) >= p.minUp && !p.main.awaited() {
+	p.notify.ready = true
+	if p.health.checks != nil && p.health.checks.Probe != nil && p.health.checks.Probe.Notify && time.Since(p.start.forkedAt) >= p.start.minUptime && !p.main.awaited() {
 		r.confirmUp(p) // at once, since the next line may only count for a child that is up
 		return
 	}
 	r.saveNote(p) // the child will not repeat it
-	poke(p.changed)
+	poke(p.notify.changed)
 }
 
 // notifyStatus handles STATUS=…. Under mu.
 func (r *Runner) notifyStatus(p *proc, value string) {
-	p.statusText = sanitize(value, maxStatus)
-	r.log.Debug("status of a child", "key", p.key, "status", p.statusText)
-	if p.statusUnsaved {
+	p.notify.status = sanitize(value, maxStatus)
+	r.log.Debug("status of a child", "key", p.key, "status", p.notify.status)
+	if p.notify.statusUnsaved {
 		return
 	}
-	p.statusUnsaved = true
+	p.notify.statusUnsaved = true
 	time.AfterFunc(statusDelay, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -198,26 +198,26 @@ func (r *Runner) notifyStatus(p *proc, value string) {
 
 // saveStatus stores the status text of p in the keeper, if it is new. Under mu.
 func (r *Runner) saveStatus(p *proc) {
-	if p.statusUnsaved && !p.reaped && r.byKey[p.key] == p {
+	if p.notify.statusUnsaved && !p.reaped && r.byKey[p.key] == p {
 		r.saveNote(p)
 	}
-	p.statusUnsaved = false
+	p.notify.statusUnsaved = false
 }
 
 // notifyStopping handles STOPPING=1: p is about to end by itself. Its checks stop, and it is killed
 // if it still runs after its grace. Under mu.
 func (r *Runner) notifyStopping(p *proc, value string) {
-	if value != "1" || !p.started && !p.ready || p.stopping || p.leaving || p.reaped {
+	if value != "1" || !p.started && !p.notify.ready || p.stop.requested || p.notify.leaving || p.reaped {
 		return
 	}
 	r.log.Debug("child is about to end by itself", "key", p.key)
-	p.leaving, p.extended = true, BootTime()+p.grace
-	if p.started && p.stopChecks != nil {
-		p.stopChecks()
+	p.notify.leaving, p.notify.extendedUntil = true, BootTime()+p.stop.grace
+	if p.started {
+		p.health.stopChecks()
 	}
 	r.saveNote(p)
 	r.stopTimer(p)
-	r.afterGrace(p, p.grace)
+	r.afterGrace(p, p.stop.grace)
 }
 
 // triggerReason is why a child that has sent WATCHDOG=trigger is unhealthy.
@@ -228,18 +228,18 @@ const triggerReason = "it says so itself (WATCHDOG=trigger)"
 func (r *Runner) notifyWatchdog(p *proc, value string) {
 	switch value {
 	case "1":
-		if p.beat != nil {
-			p.beat.Beat()
+		if p.notify.heartbeat != nil {
+			p.notify.heartbeat.Beat()
 			r.onHeartbeat(p)
 		}
 		// A child that is unhealthy and still runs has severity Warning.
-		if p.health.Kind == health.KindUnhealthy && (p.beat != nil || p.health.Reason == triggerReason) {
+		if p.health.liveness.Kind == health.KindUnhealthy && (p.notify.heartbeat != nil || p.health.liveness.Reason == triggerReason) {
 			r.setHealth(p, health.Healthy())
 		}
 	case "trigger":
 		severity := health.Critical
-		if p.checks != nil && p.checks.Liveness != nil {
-			severity = p.checks.Liveness.severity()
+		if p.health.checks != nil && p.health.checks.Liveness != nil {
+			severity = p.health.checks.Liveness.severity()
 		}
 		r.setHealth(p, health.Unhealthy(triggerReason, severity))
 	}
@@ -247,11 +247,11 @@ func (r *Runner) notifyWatchdog(p *proc, value string) {
 
 // notifyInterval handles WATCHDOG_USEC=…, which replaces the interval of Liveness. Under mu.
 func (r *Runner) notifyInterval(p *proc, every time.Duration) {
-	if p.beat != nil {
-		p.beat.SetTimeout(every)
+	if p.notify.heartbeat != nil {
+		p.notify.heartbeat.SetTimeout(every)
 	}
-	if p.beatEvery != every {
-		p.beatEvery = every
+	if p.notify.heartbeatInterval != every {
+		p.notify.heartbeatInterval = every
 		r.saveNote(p)
 	}
 }
@@ -263,20 +263,20 @@ func (r *Runner) extend(p *proc, by time.Duration) {
 	switch {
 	case p.reaped:
 		return
-	case p.stopAt != 0:
-		if now >= p.stopAt+p.grace || now+by <= p.stopAt+p.grace {
+	case p.stop.signalledAt != 0:
+		if now >= p.stop.graceDeadline() || now+by <= p.stop.graceDeadline() {
 			return
 		}
-		p.grace, p.extended = now+by-p.stopAt, now+by
-	case p.started && !p.leaving || now+by <= p.extended:
+		p.stop.grace, p.notify.extendedUntil = now+by-p.stop.signalledAt, now+by
+	case p.started && !p.notify.leaving || now+by <= p.notify.extendedUntil:
 		return
 	default:
-		p.extended = now + by
+		p.notify.extendedUntil = now + by
 	}
-	if p.stopAt != 0 || p.leaving {
+	if p.stop.signalledAt != 0 || p.notify.leaving {
 		r.stopTimer(p)
 		r.afterGrace(p, by)
 	}
 	r.saveNote(p) // the next runner must wait as long
-	poke(p.changed)
+	poke(p.notify.changed)
 }

@@ -35,8 +35,8 @@ type notifyPlan struct {
 
 // planNotify returns the plan for a launch of p, and adds to its environment.
 func (r *Runner) planNotify(p *proc, l *launch, script string) (plan notifyPlan) {
-	s := p.spec
-	if p.onEnd != nil {
+	s := p.start.spec
+	if p.end.report != nil {
 		return plan
 	}
 	if !s.needsNotify() {

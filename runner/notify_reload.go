@@ -37,21 +37,21 @@ func (n reloadNotice) underWay() bool {
 }
 
 // notifyReload handles RELOADING=1 and the READY=1 after it, in the lines of one message. Either
-// pokes p.changed. Under mu.
+// pokes p.notify.changed. Under mu.
 func (r *Runner) notifyReload(p *proc, lines []string) {
-	was := p.reloadNotice
+	was := p.notify.reload
 	if slices.Contains(lines, "RELOADING=1") {
-		p.reloadNotice = reloadNotice{Began: monotonic()}
+		p.notify.reload = reloadNotice{Began: monotonic()}
 		if at, ok := microseconds(valueOf(lines, "MONOTONIC_USEC")); ok && at > 0 {
-			p.reloadNotice.Began = min(at, p.reloadNotice.Began)
+			p.notify.reload.Began = min(at, p.notify.reload.Began)
 		}
 	}
-	if p.reloadNotice.underWay() && slices.Contains(lines, "READY=1") {
-		p.reloadNotice.Done = true
+	if p.notify.reload.underWay() && slices.Contains(lines, "READY=1") {
+		p.notify.reload.Done = true
 	}
-	if p.reloadNotice != was {
+	if p.notify.reload != was {
 		r.saveNote(p)
-		poke(p.changed)
+		poke(p.notify.changed)
 	}
 }
 

@@ -69,22 +69,22 @@ func unlinkSocket(fd int) {
 
 // closeNotify closes the socket of p. Its file stays for as long as p runs: the next runner goes on with it.
 func (r *Runner) closeNotify(p *proc) {
-	if p.notify < 0 {
+	if p.notify.fd < 0 {
 		return
 	}
-	if p.reaped || p.failure != "" {
-		unlinkSocket(p.notify)
+	if p.reaped || p.end.failure != "" {
+		unlinkSocket(p.notify.fd)
 	}
-	r.notices.Delete(p.notify)
-	unix.Close(p.notify)
-	p.notify = -1
+	r.notices.Delete(p.notify.fd)
+	unix.Close(p.notify.fd)
+	p.notify.fd = -1
 }
 
 // unreachable says so if a process of p cannot reach the socket; else it returns "". Under mu.
 func (p *proc) unreachable() string {
 	ours, _ := os.Readlink("/proc/self/ns/net")
 	for _, pid := range p.family.Members(func() []int { return nil }) {
-		if its, err := os.Readlink("/proc/" + strconv.Itoa(pid) + "/ns/net"); err == nil && its != ours && socketPath(p.notify) == "" {
+		if its, err := os.Readlink("/proc/" + strconv.Itoa(pid) + "/ns/net"); err == nil && its != ours && socketPath(p.notify.fd) == "" {
 			return "; it has a network namespace of its own, so set notify_socket: path"
 		}
 	}
@@ -148,7 +148,7 @@ func (p *proc) sent(n *notice) bool {
 	case n.pid == p.pid, n.pid == p.family.Keeper: // systemd-notify speaks in the name of its parent if it may
 		return true
 	}
-	family, trusted := p.family, n.uid == 0 || n.uid == p.uid || runsAs(p.pid, n.uid)
+	family, trusted := p.family, n.uid == 0 || n.uid == p.notify.uid || runsAs(p.pid, n.uid)
 	if !trusted {
 		family.Mark = 0 // every process can give itself one
 	}

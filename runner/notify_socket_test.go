@@ -37,7 +37,7 @@ func TestRegressionAnyProcessMaySpeak(t *testing.T) {
 // TestSenderThatIsGoneCountsByItsUser, where the kernel knows no more of it.
 func TestSenderThatIsGoneCountsByItsUser(t *testing.T) {
 	const noPID = 1 << 30
-	p := &proc{uid: 4001}
+	p := &proc{notify: notifyState{uid: 4001}}
 	for uid, want := range map[uint32]bool{0: true, 4001: true, 4002: false} {
 		if got := p.sent(&notice{pid: noPID, uid: uid}); got != want {
 			t.Errorf("user %d counts: %v", uid, got)
@@ -71,8 +71,8 @@ func TestReloadingAndErrno(t *testing.T) {
 	const full = "ERRNO=28 (ENOSPC, no space left on device)"
 	eventually(t, "its error", func() bool { return g.Live()[0].Status == full })
 	g.mu.Lock()
-	_, done := g.byKey["c"].reloadNotice.since(began)
-	later, _ := g.byKey["c"].reloadNotice.since(began + time.Microsecond)
+	_, done := g.byKey["c"].notify.reload.since(began)
+	later, _ := g.byKey["c"].notify.reload.since(began + time.Microsecond)
 	g.mu.Unlock()
 	touch(t, w.at("end"))
 	if e := g.wait("c", Exited); e.Remark != full || !done || later {

@@ -257,7 +257,7 @@ func TestNotifyOutlivesTheAgent(t *testing.T) {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		early, leaves := g.byKey["early"], g.byKey["leaves"]
-		return early != nil && early.ready && leaves != nil && leaves.leaving
+		return early != nil && early.notify.ready && leaves != nil && leaves.notify.leaving
 	})
 	h.crash(g)
 	touch(t, at("go"))
@@ -265,11 +265,11 @@ func TestNotifyOutlivesTheAgent(t *testing.T) {
 
 	// These times must not run out under the first runner, however slow the machine is.
 	r := h.attach()
-	if minUp, grace := r.byKey["early"].checks.MinUptime, r.byKey["leaves"].grace; minUp != time.Hour || grace != time.Hour {
+	if minUp, grace := r.byKey["early"].health.checks.MinUptime, r.byKey["leaves"].stop.grace; minUp != time.Hour || grace != time.Hour {
 		t.Errorf("adopted with min_uptime %v and grace %v", minUp, grace)
 	}
-	r.byKey["early"].checks.MinUptime, r.byKey["leaves"].grace = 500*time.Millisecond, time.Second
-	r.byKey["leaves"].extended = 0
+	r.byKey["early"].health.checks.MinUptime, r.byKey["leaves"].stop.grace = 500*time.Millisecond, time.Second
+	r.byKey["leaves"].notify.extendedUntil = 0
 	g = startRig(t, r)
 	g.wait("late", Up)
 	g.wait("early", Up)
@@ -291,7 +291,7 @@ func TestRegressionReadyInTimeAndReadLate(t *testing.T) {
 	g.start(s)
 	g.wait("c", Spawned)
 	g.mu.Lock()
-	g.notices.Delete(g.byKey["c"].notify) // nobody reads it until then
+	g.notices.Delete(g.byKey["c"].notify.fd) // nobody reads it until then
 	g.mu.Unlock()
 	touch(t, file)
 	g.wait("c", Up)
@@ -362,7 +362,7 @@ func TestRegressionExtensionOutlivesTheAgent(t *testing.T) {
 	eventually(t, "both are heard", func() bool {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		return min(g.byKey["slow"].extended, g.byKey["leaves"].extended) > BootTime()+10*limit
+		return min(g.byKey["slow"].notify.extendedUntil, g.byKey["leaves"].notify.extendedUntil) > BootTime()+10*limit
 	})
 	h.crash(g)
 	g = h.next()
@@ -386,7 +386,7 @@ func TestRegressionExtensionTakesNothing(t *testing.T) {
 	eventually(t, "it is heard", func() bool {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		return g.byKey["c"].leaving
+		return g.byKey["c"].notify.leaving
 	})
 	g.start(Spec{Key: "while", Argv: []string{"sleep", "0.2"}})
 	g.wait("while", Exited) // longer than the moment that it asked for

@@ -22,7 +22,7 @@ func logConfig(s *Spec) *logs.Config {
 
 // readOutput begins to copy a pipe of p into its log. kind is one of logs.Streams.
 func (r *Runner) readOutput(p *proc, kind string, fd int, tail bool) *logs.Stream {
-	s := r.logs.NewStream(p.name, kind, p.output, fd)
+	s := r.logs.NewStream(p.name, kind, p.output.config, fd)
 	if tail {
 		s.KeepTail()
 	}
@@ -34,7 +34,7 @@ func (r *Runner) readOutput(p *proc, kind string, fd int, tail bool) *logs.Strea
 
 // logEnd puts the end of a program between the lines of its log. Under mu.
 func (r *Runner) logEnd(p *proc, end Event) {
-	if p.onEnd != nil || logs.CheckName(p.name) != nil {
+	if p.end.report != nil || logs.CheckName(p.name) != nil {
 		return
 	}
 	how := fmt.Sprint("exit code ", end.Code)
@@ -51,5 +51,5 @@ func (r *Runner) logEnd(p *proc, end Event) {
 	case end.Requested:
 		how = "stopped (" + how + ")"
 	}
-	r.logs.Ended(p.name, *p.output, joinSome(how, end.Hooks))
+	r.logs.Ended(p.name, *p.output.config, joinSome(how, end.Hooks))
 }

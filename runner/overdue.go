@@ -51,19 +51,19 @@ func (r *Runner) killOverdue() {
 	orphans := sync.OnceValue(func() []int { return leftover.Children(r.keeper.pid) })
 	var late []*proc
 	for _, p := range r.byKey {
-		if !p.exclusive || p.pid == 0 || p.reaped || p.overdue {
+		if !p.stop.exclusive || p.pid == 0 || p.reaped || p.stop.killedByRunner {
 			continue
 		}
-		p.overdue = leftover.KillGroup(p.pid, p.start)
+		p.stop.killedByRunner = leftover.KillGroup(p.pid, p.startTime)
 		late = append(late, p)
 	}
 	for _, p := range late { // after all groups, because this is slower
 		for _, pid := range p.family.Members(orphans) {
 			if stat, err := leftover.ReadStat(pid); err == nil && leftover.Runs(pid, stat.Start) {
-				p.overdue = p.family.Signal(pid, unix.SIGKILL) || p.overdue
+				p.stop.killedByRunner = p.family.Signal(pid, unix.SIGKILL) || p.stop.killedByRunner
 			}
 		}
-		if p.overdue {
+		if p.stop.killedByRunner {
 			r.log.Warn("the keeper is late: the agent has killed an exclusive child", "key", p.key, "pid", p.pid)
 		}
 	}

@@ -19,7 +19,7 @@ const maxProbes = 32
 // ends when p ends or is to stop.
 func (r *Runner) probe(ctx context.Context, p *proc, s *Spec) {
 	r.mu.Lock()
-	born := p.since
+	born := p.start.forkedAt
 	r.mu.Unlock()
 	limit := cmp.Or(s.Probe.StartTimeout, DefaultStartTimeout)
 	// A child that was adopted after its deadline gets one more attempt.
@@ -65,8 +65,8 @@ func (r *Runner) untilReady(ctx context.Context, p *proc, deadline time.Time) er
 		if time.Until(deadline) <= 0 {
 			r.readLastNotifies(p) // this process may have been stopped, and p was in time
 		}
-		ready := p.ready
-		if by := time.Now().Add(p.extended - BootTime()); by.After(deadline) {
+		ready := p.notify.ready
+		if by := time.Now().Add(p.notify.extendedUntil - BootTime()); by.After(deadline) {
 			deadline = by
 		}
 		r.mu.Unlock()
@@ -80,7 +80,7 @@ func (r *Runner) untilReady(ctx context.Context, p *proc, deadline time.Time) er
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-p.changed:
+		case <-p.notify.changed:
 		case <-time.After(left):
 		}
 	}
@@ -90,12 +90,12 @@ func (r *Runner) untilReady(ctx context.Context, p *proc, deadline time.Time) er
 func (r *Runner) notReady(p *proc, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.reaped || p.stopping {
+	if p.reaped || p.stop.requested {
 		return
 	}
-	p.failure = why
-	if p.notify >= 0 {
-		p.failure += p.unreachable()
+	p.end.failure = why
+	if p.notify.fd >= 0 {
+		p.end.failure += p.unreachable()
 	}
 	r.killNow(p)
 }
@@ -183,14 +183,8 @@ func (r *Runner) checkOf(s *Spec, t target) health.HealthCheck {
 // without events. probeExec returns when the program has ended; if ctx ends earlier, it is killed.
 func (r *Runner) probeExec(ctx context.Context, s *Spec, argv []string) error {
 	ended := make(chan Event, 1)
-	probe := &proc{
-		key: probeMark + s.Key, name: s.Name, onEnd: func(e Event) { ended <- e },
-		spec: &Spec{
-			Name: s.Name, Argv: argv, Env: s.Env, EnvFile: s.EnvFile, Dir: s.Dir, User: s.User, Group: s.Group, Sandbox: s.Sandbox, Secrets: s.Secrets,
-			MoreEnvFiles: s.MoreEnvFiles, EnvInherit: s.EnvInherit,
-			Exclusive: s.Exclusive, // it may act for the child, so it must end with it
-		},
-	}
+	probe := newProc(probeMark+s.Key, s.Name, execProbeSpec(s, argv))
+	probe.end.report = func(e Event) { ended <- e }
 	if err := r.enqueueFreed(ctx, probe); err != nil {
 		return err
 	}
@@ -215,6 +209,15 @@ func (r *Runner) probeExec(ctx context.Context, s *Spec, argv []string) error {
 		return fmt.Errorf("%s exited with %d", argv[0], end.Code)
 	}
 	return nil
+}
+
+// execProbeSpec returns the Spec that runs argv as a check of the child with the Spec s.
+func execProbeSpec(s *Spec, argv []string) *Spec {
+	return &Spec{
+		Name: s.Name, Argv: argv, Dir: s.Dir, User: s.User, Group: s.Group, Sandbox: s.Sandbox, Secrets: s.Secrets,
+		Env: s.Env, EnvFile: s.EnvFile, MoreEnvFiles: s.MoreEnvFiles, EnvInherit: s.EnvInherit,
+		Exclusive: s.Exclusive, // the check may act for the child, so it must not outlive the lease either
+	}
 }
 
 // enqueueFreed is enqueue, but waits until the key of p is free. The last run of the same probe may

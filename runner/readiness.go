@@ -59,16 +59,16 @@ func (r *Runner) askReady(ctx context.Context, p *proc, s *Spec) {
 func (r *Runner) onReady(p *proc, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.reaped || p.stopping || p.leaving || p.failure != "" || p.up && why == p.unready {
+	if p.reaped || p.stop.requested || p.notify.leaving || p.end.failure != "" || p.up && why == p.health.unready {
 		return
 	}
-	if (why == "") != (p.unready == "") {
+	if (why == "") != (p.health.unready == "") {
 		r.log.Info("readiness of a child has changed", "key", p.key, "pid", p.pid, "not_ready", why)
-		if p.readyUntil = (time.Time{}); p.up && why != "" {
-			p.readyUntil = time.Now()
+		if p.health.readyUntil = (time.Time{}); p.up && why != "" {
+			p.health.readyUntil = time.Now()
 		}
 	}
-	p.unready = why
+	p.health.unready = why
 	if p.up || why != "" {
 		return
 	}

@@ -27,18 +27,18 @@ func (r *Runner) onHelper(id uint64) {
 // program runs. Under mu.
 func (r *Runner) readStatus(p *proc) {
 	var buf [1024]byte
-	for p.status >= 0 {
-		n, err := unix.Read(p.status, buf[:])
+	for p.start.helperPipe >= 0 {
+		n, err := unix.Read(p.start.helperPipe, buf[:])
 		switch {
 		case err == unix.EINTR:
 		case err == unix.EAGAIN:
 			return
-		case n > 0 && len(p.failure) < 4*len(buf):
-			p.failure, p.unexeced = p.failure+string(buf[:n]), true
+		case n > 0 && len(p.end.failure) < 4*len(buf):
+			p.end.failure, p.end.execFailed = p.end.failure+string(buf[:n]), true
 		case n > 0:
 		default:
 			r.closeStatus(p)
-			if p.failure == "" {
+			if p.end.failure == "" {
 				r.confirmExec(p)
 			}
 		}
@@ -46,10 +46,10 @@ func (r *Runner) readStatus(p *proc) {
 }
 
 func (r *Runner) closeStatus(p *proc) {
-	if p.status >= 0 {
-		r.helpers.Delete(p.status)
-		unix.Close(p.status)
-		p.status = -1
+	if p.start.helperPipe >= 0 {
+		r.helpers.Delete(p.start.helperPipe)
+		unix.Close(p.start.helperPipe)
+		p.start.helperPipe = -1
 	}
 }
 
@@ -60,25 +60,25 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	p.reaped = true
 	r.readLastNotifies(p)
 	r.closeNotify(p)
-	p.fenced = m.Fenced || p.overdue
+	p.end.fenced = m.Fenced || p.stop.killedByRunner
 	delete(r.byID, p.id)
 	left := sanitize(string(m.Note), maxStatus)
-	end := Event{Code: -1, Remark: joinRemarks(p.graceRemark(left), p.errnoRemark())}
+	end := Event{Code: -1, Remark: joinRemarks(p.stop.describeGraceOverrun(left), p.notify.describeErrno())}
 	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
 		end.Signal = wire.SignalName(ws.Signal())
 	} else {
 		end.Code = ws.ExitStatus()
-		end.Err = p.program.explainExit(end.Code, time.Since(p.since))
-		p.lacks = p.unexeced && end.Code == exitLack
+		end.Err = p.start.program.explainExit(end.Code, time.Since(p.start.forkedAt))
+		p.end.unfit = p.end.execFailed && end.Code == exitLack
 		if end.Code == 0 {
 			end.Background = p.leftForeground(left)
 		}
 	}
-	if m.OOM != nil && !p.fenced && (m.OOM.Limit > 0 || !p.stopping) { // else the SIGKILL may be ours
+	if m.OOM != nil && !p.end.fenced && (m.OOM.Limit > 0 || !p.stop.requested) { // else the SIGKILL may be ours
 		end.setOOM(m.OOM)
 	}
-	if end.Code == 0 && p.main.awaited() && !p.stopping && p.failure == "" {
-		p.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
+	if end.Code == 0 && p.main.awaited() && !p.stop.requested && p.end.failure == "" {
+		p.end.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
 	}
 	r.finish(p, end)
 }
@@ -94,16 +94,16 @@ func (r *Runner) finish(p *proc, end Event) {
 		return
 	}
 	delete(r.byKey, p.key)
-	end.Kind, end.Requested, end.BeforeUp, end.Fenced = Exited, p.stopping, !p.up, p.fenced
-	end.Word, end.Because = p.exitRequest.Verdict, p.exitRequest.Because
-	if !p.unhealthy.IsHealthy() {
-		end.Requested, end.Unwell = false, p.unhealthy
+	end.Kind, end.Requested, end.BeforeUp, end.Fenced = Exited, p.stop.requested, !p.up, p.end.fenced
+	end.Word, end.Because = p.notify.exitRequest.Verdict, p.notify.exitRequest.Because
+	if !p.stop.unhealthy.IsHealthy() {
+		end.Requested, end.Unwell = false, p.stop.unhealthy
 	}
-	if p.failure != "" {
-		end.Kind, end.Err, end.Unfit, end.Unenforced = Failed, p.failure, p.lacks, p.lacksLimits
+	if p.end.failure != "" {
+		end.Kind, end.Err, end.Unfit, end.Unenforced = Failed, p.end.failure, p.end.unfit, p.end.limitsUnenforced
 	}
 	p.addHooks(&end)
-	for _, s := range slices.Backward(p.streams) { // stderr first
+	for _, s := range slices.Backward(p.output.streams) { // stderr first
 		if end.Tail == "" && (!end.Requested || p.owner != nil) {
 			end.Tail = s.Tail()
 		}
@@ -112,18 +112,16 @@ func (r *Runner) finish(p *proc, end Event) {
 	if p.pid != 0 {
 		r.unsettled[p.key] = true
 	}
-	if p.onEnd != nil && p.owner == nil {
+	if p.end.report != nil && p.owner == nil {
 		r.settle(p.key)
 	}
 	r.takeSecrets(p)
 	r.emit(p, end)
-	if p.stopChecks != nil {
-		p.stopChecks()
-	}
-	for _, s := range p.streams {
+	p.health.stopChecks()
+	for _, s := range p.output.streams {
 		s.Drain()
 	}
-	p.spec, p.launch, p.checks, p.renewal, p.streams, p.reaped = nil, nil, nil, nil, nil, true
+	p.start.spec, p.start.launch, p.health.checks, p.secrets.renewal, p.output.streams, p.reaped = nil, nil, nil, nil, nil, true
 	if r.closed && !r.detached && len(r.byKey) == 0 {
 		close(r.idle)
 	}

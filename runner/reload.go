@@ -41,7 +41,7 @@ func (r *Runner) beginReload(ctx context.Context, name string) <-chan reloadResu
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.byKey {
-		if p.name == name && p.onEnd == nil && !r.closed {
+		if p.name == name && p.end.report == nil && !r.closed {
 			r.owners.Go(func() {
 				did, err := r.reload(ctx, p)
 				over <- reloadResult{did, err}
@@ -67,14 +67,14 @@ func (r *Runner) reload(ctx context.Context, p *proc) (did string, err error) {
 	if err := cmp.Or(r.waitWhile(p, func() bool { return ctx.Err() == nil && (h.reloading || h.Name != "") }), ctx.Err()); err != nil {
 		return "", err
 	}
-	h.reloading, p.errno = true, 0
+	h.reloading, p.notify.errno = true, 0
 	delete(h.Failures, reloadHook)
 	asked := monotonic()
 	if did, err = r.askToReload(p); err == nil {
 		err = r.awaitReloaded(p, asked)
 	}
-	if _, done := p.reloadNotice.since(asked); done {
-		did = joinSome(did+", and it has said READY=1", p.statusText)
+	if _, done := p.notify.reload.since(asked); done {
+		did = joinSome(did+", and it has said READY=1", p.notify.status)
 	}
 	h.reloading = false
 	return did, r.noteReload(p, did, err)
@@ -102,7 +102,7 @@ func (r *Runner) askToReload(p *proc) (did string, err error) {
 	if name := h.Spec.Hooks.ReloadSignal; name != "" {
 		sig, err := parseSignal(name)
 		if err == nil {
-			err = leftover.Signal(p.pid, p.start, sig)
+			err = leftover.Signal(p.pid, p.startTime, sig)
 		}
 		if err != nil {
 			return "", fmt.Errorf("cannot send %s: %w", name, err)
@@ -126,23 +126,23 @@ func (r *Runner) awaitReloaded(p *proc, asked time.Duration) error {
 	if probe := p.hooks.Spec.Probe; probe != nil {
 		limit = cmp.Or(probe.StartTimeout, limit)
 	}
-	if p.notify >= 0 {
+	if p.notify.fd >= 0 {
 		quiet = announceTime
 	}
 	from := time.Now()
 	err := r.waitWhile(p, func() bool {
 		r.readLastNotifies(p)
-		if p.reloadNotice.underWay() {
-			return p.errno == 0 && time.Since(from) < limit
+		if p.notify.reload.underWay() {
+			return p.notify.errno == 0 && time.Since(from) < limit
 		}
-		begun, _ := p.reloadNotice.since(asked)
+		begun, _ := p.notify.reload.since(asked)
 		return !begun && time.Since(from) < quiet
 	})
 	switch {
 	case err != nil:
-	case p.errno != 0:
-		return errors.New(joinSome("it has said "+p.errnoRemark(), p.statusText))
-	case p.reloadNotice.underWay():
+	case p.notify.errno != 0:
+		return errors.New(joinSome("it has said "+p.notify.describeErrno(), p.notify.status))
+	case p.notify.reload.underWay():
 		return fmt.Errorf("it has said RELOADING=1, and no READY=1 within %s", limit)
 	}
 	return err
@@ -156,7 +156,7 @@ var errHandedOver = errors.New("the agent of its node restarts; a reload that ha
 func (r *Runner) waitWhile(p *proc, is func() bool) error {
 	for {
 		switch end := p.hooks.end; {
-		case p.stopping || p.leaving:
+		case p.stop.requested || p.notify.leaving:
 			return errors.New("it is being stopped")
 		case r.ended():
 			return errHandedOver

@@ -53,7 +53,7 @@ func (r *Runner) watchLoop(p *proc) {
 		}
 		now := files.digests()
 		r.mu.Lock()
-		over := p.reaped || p.stopping
+		over := p.reaped || p.stop.requested
 		p.hooks.unwatched = files.unwatched()
 		if changed := p.hooks.changedFiles(now); !over && changed != "" && slices.Equal(now, last) && time.Now().After(remindAt) {
 			reported, remindAt = now, time.Now().Add(remindStep)

@@ -76,10 +76,10 @@ func (r *Resources) enterCgroup() (finish func() error, err error) {
 
 // noteUnenforced keeps what the keeper has said about the limits of a new process. Under mu.
 func (r *Runner) noteUnenforced(p *proc, why string) {
-	if why == "" || p.onEnd != nil {
+	if why == "" || p.end.report != nil {
 		return
 	}
-	p.unenforced = why
+	p.health.unenforced = why
 	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
 	r.log.Warn("limits of a child are not enforced", "path", p.name, "why", why)
 }

@@ -248,9 +248,7 @@ func (r *Runner) endProbes() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.byKey {
-		if p.stopChecks != nil {
-			p.stopChecks()
-		}
+		p.health.stopChecks()
 		r.closeNotify(p)
 		r.saveStatus(p)
 	}
@@ -262,7 +260,9 @@ func (r *Runner) Start(s Spec) error {
 	if s.Key == "" || isProbe(s.Key) || len(s.Key) > wire.MaxKey/2 {
 		return errors.New("cannot start: the key is empty or too long")
 	}
-	return r.enqueue(&proc{key: s.Key, name: s.Name, memo: s.Memo, spec: &s})
+	p := newProc(s.Key, s.Name, &s)
+	p.memo = s.Memo
+	return r.enqueue(p)
 }
 
 func (r *Runner) enqueue(p *proc) error {
@@ -281,8 +281,8 @@ func (r *Runner) enqueue(p *proc) error {
 // admit queues p, whose key is free. Under mu.
 func (r *Runner) admit(p *proc) {
 	r.nextID++
-	p.id, p.status, p.notify = r.nextID, -1, -1
-	p.output = logConfig(p.spec)
+	p.id = r.nextID
+	p.output.config = logConfig(p.start.spec)
 	r.byKey[p.key] = p
 	r.queue = append(r.queue, p)
 	poke(r.wakeSpawner)
@@ -301,15 +301,15 @@ func (r *Runner) Live() []Process {
 	list := make([]Process, 0, len(r.byKey))
 	for _, key := range slices.Sorted(maps.Keys(r.byKey)) {
 		p := r.byKey[key]
-		if p.onEnd != nil || isService(key) {
+		if p.end.report != nil || isService(key) {
 			continue // no child
 		}
 		one := Process{
-			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.start, Since: p.since, Up: p.up, Stopping: p.stopping,
-			Status: p.says(), Memo: p.memo,
+			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.startTime, Since: p.start.forkedAt, Up: p.up, Stopping: p.stop.requested,
+			Status: p.notify.describeStatus(), Memo: p.memo,
 		}
-		if p.stopAt != 0 {
-			one.KillAt = time.Now().Add(p.stopAt + p.grace - BootTime())
+		if p.stop.signalledAt != 0 {
+			one.KillAt = time.Now().Add(p.stop.graceDeadline() - BootTime())
 		}
 		p.fillHealth(&one)
 		p.fillHooks(&one)

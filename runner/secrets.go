@@ -61,12 +61,12 @@ func (r *Runner) secretsOf(key string) (string, error) {
 
 // giveSecrets writes the secrets of p, which is about to start, and tells it where.
 func (r *Runner) giveSecrets(p *proc, l *launch) error {
-	s := p.spec
-	if s.Secrets.isZero() || p.onEnd != nil || p.secret {
+	s := p.start.spec
+	if s.Secrets.isZero() || p.end.report != nil || p.secrets.hasFolder {
 		return nil
 	}
 	r.mu.Lock()
-	p.secret = true
+	p.secrets.hasFolder = true
 	r.mu.Unlock()
 	dir, err := r.secretsOf(p.key)
 	if err == nil {
@@ -123,7 +123,7 @@ func putSecret(dir, name string, value []byte, uid, gid int) error {
 
 // takeSecrets removes the secrets of p, which has ended. Under mu.
 func (r *Runner) takeSecrets(p *proc) {
-	if !p.secret {
+	if !p.secrets.hasFolder {
 		return
 	}
 	dir, err := r.secretsOf(p.key)
@@ -164,14 +164,14 @@ func (r *Runner) Renew(key string, files map[string][]byte, signal string) {
 	defer r.mu.Unlock()
 	sig, err := parseSignal(signal)
 	if p := r.byKey[key]; p != nil && err == nil {
-		p.renewal = &renewal{files, sig}
+		p.secrets.renewal = &renewal{files, sig}
 		r.renew(p)
 	}
 }
 
 // renew does what Renew has asked for, as far as p has got. Under mu.
 func (r *Runner) renew(p *proc) {
-	if p.renewal == nil || p.pid == 0 || p.reaped {
+	if p.secrets.renewal == nil || p.pid == 0 || p.reaped {
 		return
 	}
 	if err := r.tryRenew(p); err != nil {
@@ -182,18 +182,18 @@ func (r *Runner) renew(p *proc) {
 func (r *Runner) tryRenew(p *proc) error {
 	dir, err := r.secretsOf(p.key)
 	if err == nil {
-		err = replaceSecrets(dir, p.renewal.files)
+		err = replaceSecrets(dir, p.secrets.renewal.files)
 	}
 	if err != nil {
 		return err
 	}
-	if _, err := os.Lstat(filepath.Join(dir, untold)); err != nil || !p.started || p.stopping {
+	if _, err := os.Lstat(filepath.Join(dir, untold)); err != nil || !p.started || p.stop.requested {
 		return nil
 	}
-	if err := leftover.Signal(p.pid, p.start, p.renewal.signal); err != nil {
+	if err := leftover.Signal(p.pid, p.startTime, p.secrets.renewal.signal); err != nil {
 		return fmt.Errorf("cannot signal it: %w", err)
 	}
-	r.log.Info("told a child that it has new secrets", "key", p.key, "pid", p.pid, "signal", wire.SignalName(p.renewal.signal))
+	r.log.Info("told a child that it has new secrets", "key", p.key, "pid", p.pid, "signal", wire.SignalName(p.secrets.renewal.signal))
 	return os.Remove(filepath.Join(dir, untold))
 }
 

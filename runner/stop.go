@@ -23,11 +23,11 @@ func (r *Runner) Stop(key, reason string) {
 	defer r.mu.Unlock()
 	p := r.byKey[key]
 	defer r.interruptHook(p)
-	if p == nil || p.stopping || p.reaped {
+	if p == nil || p.stop.requested || p.reaped {
 		return
 	}
 	r.log.Debug("stopping", "key", key, "pid", p.pid, "reason", reason)
-	p.stopping = true
+	p.stop.requested = true
 	switch {
 	case !p.forked:
 		r.cancel(p)
@@ -43,24 +43,24 @@ func (r *Runner) SetStop(key, signal string, grace time.Duration) {
 	defer r.mu.Unlock()
 	p := r.byKey[key]
 	sig, err := parseSignal(signal)
-	if p == nil || p.reaped || p.late || p.failure != "" || err != nil {
+	if p == nil || p.reaped || p.stop.outOfTime || p.end.failure != "" || err != nil {
 		return
 	}
 	grace = cmp.Or(grace, DefaultGrace)
-	if p.stopping {
-		sig = p.stopSig
+	if p.stop.requested {
+		sig = p.stop.signal
 	}
-	if p.stopAt != 0 {
-		grace = max(grace, p.extended-p.stopAt)
+	if p.stop.signalledAt != 0 {
+		grace = max(grace, p.notify.extendedUntil-p.stop.signalledAt)
 	}
-	if sig == p.stopSig && grace == p.grace {
+	if sig == p.stop.signal && grace == p.stop.grace {
 		return
 	}
-	p.stopSig, p.grace = sig, grace
-	p.notedUp = false // the keeper ignores a note that comes before the fork
-	if p.stopAt != 0 {
+	p.stop.signal, p.stop.grace = sig, grace
+	p.start.notedUp = false // the keeper ignores a note that comes before the fork
+	if p.stop.signalledAt != 0 {
 		r.stopTimer(p)
-		r.afterGrace(p, p.stopAt+grace-BootTime())
+		r.afterGrace(p, p.stop.signalledAt+grace-BootTime())
 	}
 	r.saveNote(p)
 }
@@ -78,8 +78,8 @@ func (r *Runner) Kill(key string) {
 	if p == nil || p.reaped {
 		return
 	}
-	p.stopping = true
-	p.stopSig = unix.SIGKILL // if it is being forked, onSpawned sends this
+	p.stop.requested = true
+	p.stop.signal = unix.SIGKILL // if it is being forked, onSpawned sends this
 	switch {
 	case !p.forked:
 		r.cancel(p)
@@ -106,7 +106,7 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 		return
 	}
 	m := &wire.Message{Op: op, Key: p.key, Number: int64(sig)}
-	if p.onEnd == nil || p.owner != nil {
+	if p.end.report == nil || p.owner != nil {
 		m.Note = p.note()
 	}
 	r.send(m)
@@ -115,7 +115,7 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 // cancel ends p, which was never forked. Under mu.
 func (r *Runner) cancel(p *proc) {
 	r.queue = slices.DeleteFunc(r.queue, func(q *proc) bool { return q == p })
-	p.failure = errCancelled.Error()
+	p.end.failure = errCancelled.Error()
 	r.finish(p, Event{})
 }
 
@@ -124,17 +124,15 @@ func (r *Runner) beginStop(p *proc) {
 	if r.holdsStop(p) {
 		return
 	}
-	if p.stopSig == unix.SIGKILL {
+	if p.stop.signal == unix.SIGKILL {
 		r.killNow(p)
 		return
 	}
 	r.stopTimer(p)
-	if p.stopChecks != nil {
-		p.stopChecks()
-	}
-	p.stopAt, p.extended = BootTime(), 0
-	r.signalGroup(p, wire.Stop, p.stopSig)
-	r.afterGrace(p, p.grace)
+	p.health.stopChecks()
+	p.stop.signalledAt, p.notify.extendedUntil = BootTime(), 0
+	r.signalGroup(p, wire.Stop, p.stop.signal)
+	r.afterGrace(p, p.stop.grace)
 }
 
 // afterGrace kills p when the rest of its grace is over. Under mu.
@@ -142,22 +140,26 @@ func (r *Runner) afterGrace(p *proc, left time.Duration) {
 	p.timer = time.AfterFunc(left, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		p.ignored = p.stopSig
+		p.stop.ignoredSignal = p.stop.signal
 		r.killNow(p)
 	})
 }
 
-// graceRemark says who was killed when the grace of p ran out; "" if it did not. left names them.
-func (p *proc) graceRemark(left string) string {
-	switch grace := p.grace.Round(time.Millisecond); {
-	case p.ignored == 0:
-	case p.stopAt == 0:
+// describeGraceOverrun says which processes were killed when the grace period ran out, or returns "" if it did
+// not run out. killed has their names.
+func (s *stopState) describeGraceOverrun(killed string) string {
+	switch grace := s.grace.Round(time.Millisecond); {
+	case s.ignoredSignal == 0:
+	case s.signalledAt == 0:
 		return fmt.Sprintf("it said STOPPING=1 and did not end within its grace of %s", grace)
-	case left != "":
-		return fmt.Sprintf("%s did not end within the grace of %s after %s, and got SIGKILL", left, grace, wire.SignalName(p.ignored))
+	case killed != "":
+		return fmt.Sprintf("%s did not end within the grace of %s after %s, and got SIGKILL", killed, grace, wire.SignalName(s.ignoredSignal))
 	}
 	return ""
 }
+
+// graceDeadline returns the BootTime at which the grace period ends. The stop signal must have been sent.
+func (s *stopState) graceDeadline() time.Duration { return s.signalledAt + s.grace }
 
 // killNow sends SIGKILL to the group of p. A process in uninterruptible sleep ends only when the
 // kernel wakes it, so the log warns of p until it has ended. Under mu.
@@ -167,12 +169,12 @@ func (r *Runner) killNow(p *proc) {
 	}
 	r.stopTimer(p)
 	switch {
-	case !p.stopping:
-	case p.stopAt == 0: // it gets no time
-		p.stopAt, p.late = BootTime(), true
-	case !p.late:
-		p.late = true
-		r.log.Warn("killing a child that has not ended in time", "path", p.name, "grace", p.grace, "after", (BootTime() - p.stopAt).Round(time.Millisecond))
+	case !p.stop.requested:
+	case p.stop.signalledAt == 0: // it gets no time
+		p.stop.signalledAt, p.stop.outOfTime = BootTime(), true
+	case !p.stop.outOfTime:
+		p.stop.outOfTime = true
+		r.log.Warn("killing a child that has not ended in time", "path", p.name, "grace", p.stop.grace, "after", (BootTime() - p.stop.signalledAt).Round(time.Millisecond))
 	}
 	r.signalGroup(p, wire.Signal, unix.SIGKILL)
 	killed := time.Now()

@@ -84,16 +84,16 @@ func (r *Runner) noteWrapper(p *proc, next watchdogPID) {
 	if r.wrappers == nil || len(r.wrappers) >= maxWrappers {
 		r.wrappers = make(map[string]watchdogPID)
 	}
-	r.wrappers[p.name+p.store] = next
+	r.wrappers[p.name+p.notify.store] = next
 }
 
 // onHeartbeat ends the trial of p, if there is one. Under mu.
 func (r *Runner) onHeartbeat(p *proc) {
-	switch p.watchdog {
+	switch p.notify.watchdog {
 	case pidOnTrial:
-		p.watchdog = ""
+		p.notify.watchdog = ""
 	case withoutOnTrial:
-		p.watchdog = withoutForGood
+		p.notify.watchdog = withoutForGood
 		r.noteWrapper(p, withoutForGood)
 	default:
 		return
@@ -104,26 +104,26 @@ func (r *Runner) onHeartbeat(p *proc) {
 // excusesSilence tells whether p may be found unhealthy only because of its WATCHDOG_PID. It then asks for a
 // restart, and waits for that as long as for a heartbeat. Under mu.
 func (r *Runner) excusesSilence(p *proc, found health.HealthStatus) bool {
-	if found.Kind != health.KindUnhealthy || p.reaped || p.stopping || p.leaving {
+	if found.Kind != health.KindUnhealthy || p.reaped || p.stop.requested || p.notify.leaving {
 		return false
 	}
-	if p.watchdog == withoutOnTrial { // that was not the reason, and some libraries need the variable
+	if p.notify.watchdog == withoutOnTrial { // that was not the reason, and some libraries need the variable
 		r.noteWrapper(p, pidOnTrial)
 	}
-	if p.watchdog != pidOnTrial {
+	if p.notify.watchdog != pidOnTrial {
 		return false
 	}
 	members := p.family.Members(func() []int { return leftover.Children(r.keeper.pid) })
 	if !slices.ContainsFunc(members, func(pid int) bool { return pid != p.family.PID }) {
 		return false
 	}
-	p.watchdog = ""
+	p.notify.watchdog = ""
 	r.noteWrapper(p, withoutOnTrial)
 	if found.Severity == health.Warning { // which restarts nothing
 		return false
 	}
 	r.emit(p, Event{Kind: Silent})
-	p.stopChecks()
+	p.health.stopChecks()
 	r.watchHealth(p)
 	return true
 }

@@ -1,0 +1,132 @@
+package runner
+
+import (
+	"syscall"
+	"time"
+
+	"github.com/selfware/selfware/keeper/leftover"
+	"github.com/selfware/selfware/runner/logs"
+	"github.com/selfware/selfware/supervisor/health"
+)
+
+// proc is one run of a program, from the moment it is queued until its last event. Runner.mu guards everything
+// below name and memo, with one exception: see startState.
+type proc struct {
+	id   uint64 // identifies the proc in the pollers
+	key  string
+	name string
+	memo string
+
+	owner                       *proc // for the command of a hook: the child that it belongs to
+	forked, started, up, reaped bool
+
+	pid       int    // the main process; 0 until the keeper has forked it
+	startTime uint64 // of pid, in clock ticks, as in Process.StartTime
+	family    leftover.Family
+	main      mainProcess
+	hooks     *hookState  // nil if the Spec has no Hooks
+	timer     *time.Timer // first for min_uptime, then for the grace period, then for reportStuck
+
+	output  outputState
+	secrets secretsState
+	start   startState
+	health  healthState
+	notify  notifyState
+	stop    stopState
+	end     endState
+}
+
+// newProc returns a proc that has no descriptors yet.
+func newProc(key, name string, spec *Spec) *proc {
+	return &proc{key: key, name: name, start: startState{spec: spec, helperPipe: -1}, notify: notifyState{fd: -1}}
+}
+
+// outputState says where the stdout and stderr of a proc go.
+type outputState struct {
+	config  *logs.Config
+	streams []*logs.Stream
+}
+
+// secretsState describes the secrets that a proc was given.
+type secretsState struct {
+	hasFolder bool     // a folder with secrets exists, and must be removed at the end
+	renewal   *renewal // the last call of Renew; nil if there was none
+}
+
+// startState is what a proc needs until its start is complete.
+type startState struct {
+	spec       *Spec       // nil once the program is forked
+	inspected  *inspection // made while it was postponed, until it is taken from the queue
+	launch     *launch     // what the keeper was asked to fork, to explain a refusal; nil once it has answered
+	program    program     // set before the fork, to explain an early exit; empty if the proc was adopted
+	helperPipe int         // read end of the pipe on which the helper reports a failed exec, or -1
+	forkedAt   time.Time
+	minUptime  time.Duration
+	notedUp    bool // the first note already says Up, which saves sending a second note
+	adopted    bool // an earlier runner started the proc
+}
+
+// healthState holds the health checks of a proc and their results.
+type healthState struct {
+	checks       *Spec               // what the startup, readiness and liveness checks need; nil if none is left
+	cancelChecks func()              // nil if no check was started
+	liveness     health.HealthStatus // the last result of the liveness check
+	unready      string              // why the proc is not ready; "" if it is ready
+	readyUntil   time.Time           // when it stopped being ready; zero if it is ready or has never been ready
+	unenforced   string              // which of its Resources are not enforced, and why
+}
+
+// stopChecks cancels the health checks that are running, if any.
+func (h *healthState) stopChecks() {
+	if h.cancelChecks != nil {
+		h.cancelChecks()
+	}
+}
+
+// notifyState holds the NOTIFY_SOCKET of a proc and what the program has sent to it.
+type notifyState struct {
+	fd      int           // the socket, or -1
+	uid     uint32        // the user that the program was started as
+	store   string        // see storeName
+	changed chan struct{} // capacity 1: signals a change of this state; nil if nobody can wait for one
+
+	ready         bool          // READY=1
+	leaving       bool          // STOPPING=1
+	status        string        // STATUS=
+	statusUnsaved bool          // the keeper does not have status yet
+	errno         syscall.Errno // ERRNO=
+	extendedUntil time.Duration // EXTEND_TIMEOUT_USEC=: the BootTime until which the start or the exit may take
+	reload        reloadNotice
+	exitRequest   exitRequest
+	moveReported  bool // the event Asked was sent
+
+	watchdog          watchdogPID
+	heartbeat         *health.Heartbeat // receives WATCHDOG=1; nil if no heartbeat is expected
+	heartbeatInterval time.Duration     // WATCHDOG_USEC=; 0 = as Liveness says
+}
+
+// stopState says how a proc is to be stopped, and how far the stop has got.
+type stopState struct {
+	signal    syscall.Signal
+	grace     time.Duration
+	exclusive bool // the proc must not outlive the deadline set by Hold
+
+	// requested is set by Stop and Kill, by a failed liveness check and by a failed after_start. It is never
+	// cleared.
+	requested      bool
+	unhealthy      health.HealthStatus // the cause of the stop, if that is a failed liveness check
+	signalledAt    time.Duration       // the BootTime at which the stop signal was sent; 0 = not yet
+	outOfTime      bool                // the stop has gone on to SIGKILL; this is logged at most once
+	ignoredSignal  syscall.Signal      // the stop signal, if the grace period ran out
+	killedByRunner bool                // the lease was over and the keeper was late: see killOverdue
+}
+
+// endState collects what the last event of a proc will say.
+type endState struct {
+	report           func(Event) // for an exec probe: receives the last event
+	failure          string      // if set, the last event is Failed, with this reason
+	unfit            bool        // the start failed for lack of something that another node may have
+	limitsUnenforced bool        // with unfit: this node cannot enforce the required limits
+	execFailed       bool        // the helper has reported why it could not execute the program
+	fenced           bool        // the proc was killed or refused because the deadline set by Hold had passed
+}
