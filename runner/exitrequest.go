@@ -68,7 +68,7 @@ func (r *Runner) notifyExitRequest(p *proc, value string) {
 		r.log.Warn("child makes an exit request that does not exist", "key", p.key, "request", sanitize(value, maxRequestReason), "requests", verdicts)
 		return
 	}
-	asks := w.Verdict == requestMove && !p.notify.moveReported && !p.notify.leaving && !p.stop.requested && !p.reaped
+	asks := w.Verdict == requestMove && !p.notify.moveReported && !p.notify.leaving && !p.stop.requested && !p.hasEnded()
 	if w == p.notify.exitRequest && !asks {
 		return
 	}

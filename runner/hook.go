@@ -129,7 +129,11 @@ func (r *Runner) holdsStart(p *proc, digests []string) (bool, error) {
 		return false, errCancelled
 	}
 	p.hooks.Files = digests
-	return r.runOnce(p, beforeStart), nil
+	if !r.runOnce(p, beforeStart) {
+		return false, nil
+	}
+	p.setPhase(phaseWaiting)
+	return true, nil
 }
 
 // openHooks gives p its secrets, which its hooks share, and a hookState.
@@ -166,7 +170,7 @@ func (r *Runner) holdsUp(p *proc) bool {
 
 // holdsStop is called when p is to get its stop signal. Under mu.
 func (r *Runner) holdsStop(p *proc) bool {
-	if p.hooks == nil || !p.started || !p.hasMain() || !r.runOnce(p, beforeStop) {
+	if p.hooks == nil || !p.hasReached(phaseStarted) || !p.hasMain() || !r.runOnce(p, beforeStop) {
 		return false
 	}
 	p.health.stopChecks()
@@ -182,7 +186,9 @@ func (r *Runner) holdsEnd(p *proc, end Event) bool {
 	if h == nil || p.pid == 0 && h.Number == 0 {
 		return false
 	}
-	p.reaped, h.end, h.ExitEnv = true, &end, p.exitEnv(end)
+	p.setPhase(phaseEnded)
+	h.end = &end
+	h.ExitEnv = p.exitEnv(end)
 	if !r.runOnce(p, afterStop) {
 		r.saveHooks(p)
 		return false
@@ -205,10 +211,10 @@ func (r *Runner) goOn(p *proc) {
 		p.end.failure = cmp.Or(p.end.failure, h.startFailure(), errCancelled.Error())
 		r.finish(p, Event{})
 	case p.pid == 0:
-		p.forked = false
+		p.setPhase(phaseQueued)
 		r.queue = append(r.queue, p)
 		poke(r.wakeSpawner)
-	case p.reaped || p.stop.signalledAt != 0 || h.ExitEnv != nil: // its end is on the way
+	case p.hasEnded() || p.stop.signalledAt != 0 || h.ExitEnv != nil: // its end is on the way
 	case p.stop.requested || failed:
 		p.stop.requested = true
 		r.beginStop(p)

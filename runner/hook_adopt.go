@@ -23,7 +23,7 @@ func hookKey(child string, number int) string {
 
 // standsIn tells whether p is a command that carries the note of its child.
 func (p *proc) standsIn() bool {
-	return p.owner != nil && p.owner.pid == 0 && p.key == hookKey(p.owner.key, 0)
+	return p.kind == kindHook && p.owner.pid == 0 && p.key == hookKey(p.owner.key, 0)
 }
 
 // settleStandIn makes the keeper forget the first command of a child, if it has ended. Under mu.
@@ -47,7 +47,7 @@ func (r *Runner) saveHooks(p *proc) {
 	case c != nil && c.standsIn():
 		r.saveNote(c)
 	default:
-		r.saveNote(&proc{key: hookKey(p.key, 0), name: p.name, owner: p})
+		r.saveNote(&proc{key: hookKey(p.key, 0), name: p.name, kind: kindHook, owner: p})
 	}
 }
 
@@ -59,7 +59,7 @@ func (p *proc) noteHooks(n *note) {
 			n.HookUntil = h.Deadline
 		}
 	}
-	if p.owner == nil {
+	if p.kind != kindHook {
 		return
 	}
 	if p.standsIn() {
@@ -80,7 +80,7 @@ func (r *Runner) adoptHooks(unforked []json.RawMessage) {
 		r.nextID++
 		p := newProc(n.Hooks.Spec.Key, n.Name, nil)
 		p.id = r.nextID
-		p.forked = true
+		p.setPhase(phaseWaiting)
 		p.start.adopted = true
 		p.start.forkedAt = time.Now()
 		p.restore(n)
@@ -101,17 +101,19 @@ func (r *Runner) adoptCommand(p *proc) {
 	}
 	if p.pid == 0 {
 		spec := *h.Spec
-		p.start.spec, r.byKey[hookKey(p.key, 0)].owner = &spec, p
+		p.start.spec = &spec
+		r.byKey[hookKey(p.key, 0)].setOwner(p)
 	}
 	if c := r.byKey[hookKey(p.key, h.Number)]; c != nil && h.Name != "" {
-		c.owner, h.command = p, c
+		c.setOwner(p)
+		h.command = c
 	}
 }
 
 // resumeHooks goes on with an adopted command, or with the hooks of an adopted child. It returns false if the
 // timers and checks of p are still to be resumed. Under mu.
 func (r *Runner) resumeHooks(p *proc) (done bool) {
-	if p.owner != nil {
+	if p.kind == kindHook {
 		if p.stop.signalledAt != 0 {
 			r.afterGrace(p, p.stop.graceDeadline()-BootTime())
 		}
@@ -121,7 +123,7 @@ func (r *Runner) resumeHooks(p *proc) (done bool) {
 	if h == nil {
 		return false
 	}
-	held := p.pid == 0 || h.ExitEnv != nil || p.stop.signalledAt == 0 && (p.stop.requested || !p.started && h.hasBegun(afterStart))
+	held := p.pid == 0 || h.ExitEnv != nil || p.stop.signalledAt == 0 && (p.stop.requested || !p.hasReached(phaseStarted) && h.hasBegun(afterStart))
 	switch {
 	case h.command != nil:
 		r.limitCommand(p)
@@ -136,7 +138,7 @@ func (r *Runner) resumeHooks(p *proc) (done bool) {
 			r.goOn(p)
 		}
 	}
-	if p.started && !held {
+	if p.hasReached(phaseStarted) && !held {
 		r.watchFiles(p)
 	}
 	return held

@@ -29,8 +29,7 @@ func (r *Runner) runCommand(p *proc, name hookName, index int) {
 	h.Name, h.Index, h.Abort, h.Deadline = name, index, "", BootTime()+hook.limit()
 	r.saveHooks(p)
 	h.command = newProc(hookKey(p.key, h.Number), p.name, p.commandSpec(hook))
-	h.command.owner = p
-	h.command.end.report = func(Event) {}
+	h.command.setOwner(p)
 	r.admit(h.command)
 	r.limitCommand(p)
 }
@@ -47,7 +46,7 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 		s.privilegedFor = account{s.User, s.Group}
 		s.User, s.Group, s.Sandbox = "", "", Sandbox{}
 	}
-	if p.pid == 0 || p.reaped || h.ExitEnv != nil {
+	if p.pid == 0 || p.hasEnded() || h.ExitEnv != nil {
 		return &s
 	}
 	pid := strconv.Itoa(p.pid)
@@ -101,16 +100,15 @@ func (r *Runner) abortHook(p *proc, why string) {
 
 // endCommand stops a command with a signal, however far it has got. Under mu.
 func (r *Runner) endCommand(c *proc, sig unix.Signal) {
-	if c.reaped {
+	if c.hasEnded() {
 		return
 	}
 	c.stop.requested, c.stop.signal = true, sig
-	switch {
-	case !c.forked:
-		r.cancel(c)
-	case c.pid != 0:
-		r.beginStop(c)
+	if c.pid == 0 {
+		r.cancelStart(c)
+		return
 	}
+	r.beginStop(c)
 }
 
 // onCommandEnd goes on with the next command of the hook, or with the child. Under mu.

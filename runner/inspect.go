@@ -84,7 +84,7 @@ func (r *Runner) postpone(p *proc, key string) error {
 	if p.stop.requested {
 		return errCancelled
 	}
-	p.forked = false
+	p.setPhase(phaseWaiting)
 	waiting := slices.DeleteFunc(r.postponed[key], func(other *proc) bool { return other.stop.requested })
 	r.postponed[key] = append(waiting, p)
 	return nil
@@ -98,7 +98,10 @@ func (r *Runner) requeuePostponed(key string, first *proc, found *inspection) {
 	if !first.stop.requested {
 		first.start.inspected = found
 	}
-	r.queue = append(r.queue, r.postponed[key]...)
+	for _, p := range r.postponed[key] {
+		p.setPhase(phaseQueued)
+		r.queue = append(r.queue, p)
+	}
 	delete(r.postponed, key)
 	poke(r.wakeSpawner)
 }

@@ -174,8 +174,8 @@ func (p *proc) note() []byte {
 		Ending:     wire.Ending{Name: p.name, StopSig: p.stop.signal, Grace: p.stop.grace, StopAt: p.stop.signalledAt},
 		Memo:       p.memo,
 		MinUp:      p.start.minUptime,
-		Started:    p.started,
-		Up:         p.up || p.start.notedUp && !p.stop.requested,
+		Started:    p.hasReached(phaseStarted),
+		Up:         p.hasReached(phaseUp) || p.start.notedUp && !p.stop.requested,
 		Failure:    p.end.failure,
 		Main:       p.main.mainNote,
 		Unenforced: p.health.unenforced,
@@ -263,13 +263,13 @@ func (r *Runner) adopt() {
 	var unforked []json.RawMessage
 	for _, m := range r.keeper.procs {
 		p := newProc(m.Key, "", nil)
-		p.forked = true
+		p.setPhase(phaseStarting)
 		p.pid, p.startTime = m.PID, m.Start
 		p.stop.exclusive = m.Exclusive
 		p.start.adopted = true
 		p.start.forkedAt = time.Now().Add(time.Duration(m.Number) - BootTime())
 		var n note
-		if err := json.Unmarshal(m.Note, &n); err != nil && !isProbe(m.Key) {
+		if err := json.Unmarshal(m.Note, &n); err != nil && p.kind != kindProbe {
 			r.log.Warn("cannot read the note about a child", "key", m.Key, "err", err)
 		}
 		p.family = r.familyOf(m)
@@ -281,9 +281,6 @@ func (r *Runner) adopt() {
 		}
 		if n.Blind {
 			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
-		}
-		if isProbe(m.Key) {
-			p.end.report = func(Event) {} // the runner that waited for it is gone
 		}
 		if p.secrets.hasFolder && p.health.checks != nil {
 			p.health.checks.Secrets.Env = r.recallSecrets(p)
@@ -311,9 +308,11 @@ func (p *proc) restore(n note) {
 	p.start.minUptime = n.MinUp
 	p.health.checks = n.Probe
 	p.health.unenforced = n.Unenforced
-	p.up = n.Up
-	p.started = n.Started || n.Up // runners of earlier versions stored Up without Started
-	if n.Started && !n.Up {
+	switch {
+	case n.Up: // runners of earlier versions stored Up without Started
+		p.setPhase(phaseUp)
+	case n.Started:
+		p.setPhase(phaseStarted)
 		p.health.unready = notAsked
 	}
 	p.notify.restore(n)
@@ -396,19 +395,19 @@ func (r *Runner) resumeProc(p *proc) {
 	if p.pid != p.family.PID {
 		r.lookAtMain(p, mainStep)
 	}
-	if p.notify.moveReported && !p.stop.requested && p.end.report == nil {
+	if p.notify.moveReported && !p.stop.requested && !p.isProbeOrHook() {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
 	}
 	switch {
 	case r.resumeHooks(p):
-	case p.end.report != nil || p.stop.requested && p.stop.signal == unix.SIGKILL || p.end.failure != "":
+	case p.isProbeOrHook() || p.stop.requested && p.stop.signal == unix.SIGKILL || p.end.failure != "":
 		p.stop.signal = unix.SIGKILL
 		r.killNow(p)
 	case p.stop.requested:
 		r.afterGrace(p, p.stop.graceDeadline()-BootTime())
 	case p.notify.leaving:
 		r.afterGrace(p, max(p.stop.grace, p.notify.extendedUntil-BootTime()))
-	case p.started:
+	case p.hasReached(phaseStarted):
 		r.watchHealth(p)
 	default:
 		r.awaitUp(p)

@@ -49,5 +49,5 @@ func (r *Runner) Serves(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
-	return p != nil && p.up && p.health.unready == "" && !p.stop.requested && !p.notify.leaving
+	return p != nil && p.hasReached(phaseUp) && p.health.unready == "" && !p.stop.requested && !p.notify.leaving
 }

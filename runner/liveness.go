@@ -115,7 +115,7 @@ const maxReason = 512
 // fillHealth adds the results of the checks of p. Under mu.
 func (p *proc) fillHealth(to *Process) {
 	to.Unready, to.ReadyUntil, to.Unenforced = sanitize(p.health.unready, maxReason), p.health.readyUntil, p.health.unenforced
-	if !p.started || p.health.checks == nil || p.health.checks.Liveness == nil {
+	if !p.hasReached(phaseStarted) || p.health.checks == nil || p.health.checks.Liveness == nil {
 		return
 	}
 	to.Health, to.Reason = p.health.liveness.Kind.String(), sanitize(p.health.liveness.Reason, maxReason)
@@ -126,7 +126,7 @@ func (p *proc) fillHealth(to *Process) {
 
 // setHealth notes the health of p, and stops p if it is unhealthy, as Stop does. Under mu.
 func (r *Runner) setHealth(p *proc, found health.HealthStatus) {
-	if p.reaped || p.stop.requested || p.notify.leaving || p.end.failure != "" {
+	if p.hasEnded() || p.stop.requested || p.notify.leaving || p.end.failure != "" {
 		return
 	}
 	p.health.liveness = found

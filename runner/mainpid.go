@@ -68,7 +68,7 @@ func (r *Runner) familyOf(m *wire.Message) leftover.Family {
 // setMain makes a process the main one of p, if it belongs to p. Under mu.
 func (r *Runner) setMain(p *proc, pid int) bool {
 	stat, err := leftover.ReadStat(pid)
-	if err != nil || p.reaped || !leftover.Runs(pid, stat.Start) || !p.family.Has(pid) {
+	if err != nil || p.hasEnded() || !leftover.Runs(pid, stat.Start) || !p.family.Has(pid) {
 		return false
 	}
 	awaited := p.main.awaited()
@@ -81,7 +81,7 @@ func (r *Runner) setMain(p *proc, pid int) bool {
 	r.saveNote(p)
 	switch {
 	case p.stop.requested:
-	case p.up:
+	case p.hasReached(phaseUp):
 		r.emit(p, Event{Kind: NewMain})
 	case awaited:
 		r.awaitUp(p)
@@ -109,7 +109,7 @@ func (r *Runner) lookAtMain(p *proc, after time.Duration) {
 		named, err := readPIDFile(user, file) // without mu, since it may wait for a disk
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if !p.reaped && !p.stop.requested && p.end.failure == "" && !r.closed {
+		if !p.hasEnded() && !p.stop.requested && p.end.failure == "" && !r.closed {
 			r.checkMain(p, named, err)
 		}
 	})
@@ -156,7 +156,7 @@ func (r *Runner) checkMain(p *proc, named int, err error) {
 // timeToNameMain is how long p may be without a main process.
 func (p *proc) timeToNameMain() time.Duration {
 	switch m := &p.main; {
-	case m.crashed, m.ended && m.File == "" && p.started:
+	case m.crashed, m.ended && m.File == "" && p.hasReached(phaseStarted):
 		return 0
 	case m.awaited() && p.health.checks != nil && p.health.checks.Probe != nil:
 		return cmp.Or(p.health.checks.Probe.StartTimeout, DefaultStartTimeout)

@@ -93,7 +93,7 @@ func (r *Runner) readNotify(p *proc) bool {
 
 // notifyMain handles MAINPID=…. Under mu.
 func (r *Runner) notifyMain(p *proc, value string) {
-	if pid, _ := strconv.Atoi(value); value != "" && !r.setMain(p, pid) && !p.reaped {
+	if pid, _ := strconv.Atoi(value); value != "" && !r.setMain(p, pid) && !p.hasEnded() {
 		r.log.Warn("MAINPID of a child names none of its processes", "key", p.key, "value", sanitize(value, 20))
 	}
 }
@@ -169,7 +169,7 @@ func microseconds(text string) (time.Duration, bool) {
 
 // notifyReady handles READY=1, for which a probe with Notify waits. Under mu.
 func (r *Runner) notifyReady(p *proc, value string) {
-	if value != "1" || p.notify.ready || p.started {
+	if value != "1" || p.notify.ready || p.hasReached(phaseStarted) {
 		return
 	}
 	p.notify.ready = true
@@ -198,7 +198,7 @@ func (r *Runner) notifyStatus(p *proc, value string) {
 
 // saveStatus stores the status text of p in the keeper, if it is new. Under mu.
 func (r *Runner) saveStatus(p *proc) {
-	if p.notify.statusUnsaved && !p.reaped && r.byKey[p.key] == p {
+	if p.notify.statusUnsaved && !p.hasEnded() && r.byKey[p.key] == p {
 		r.saveNote(p)
 	}
 	p.notify.statusUnsaved = false
@@ -207,12 +207,12 @@ func (r *Runner) saveStatus(p *proc) {
 // notifyStopping handles STOPPING=1: p is about to end by itself. Its checks stop, and it is killed
 // if it still runs after its grace. Under mu.
 func (r *Runner) notifyStopping(p *proc, value string) {
-	if value != "1" || !p.started && !p.notify.ready || p.stop.requested || p.notify.leaving || p.reaped {
+	if value != "1" || !p.hasReached(phaseStarted) && !p.notify.ready || p.stop.requested || p.notify.leaving || p.hasEnded() {
 		return
 	}
 	r.log.Debug("child is about to end by itself", "key", p.key)
 	p.notify.leaving, p.notify.extendedUntil = true, BootTime()+p.stop.grace
-	if p.started {
+	if p.hasReached(phaseStarted) {
 		p.health.stopChecks()
 	}
 	r.saveNote(p)
@@ -261,14 +261,14 @@ func (r *Runner) notifyInterval(p *proc, every time.Duration) {
 func (r *Runner) extend(p *proc, by time.Duration) {
 	now := BootTime()
 	switch {
-	case p.reaped:
+	case p.hasEnded():
 		return
 	case p.stop.signalledAt != 0:
 		if now >= p.stop.graceDeadline() || now+by <= p.stop.graceDeadline() {
 			return
 		}
 		p.stop.grace, p.notify.extendedUntil = now+by-p.stop.signalledAt, now+by
-	case p.started && !p.notify.leaving || now+by <= p.notify.extendedUntil:
+	case p.hasReached(phaseStarted) && !p.notify.leaving || now+by <= p.notify.extendedUntil:
 		return
 	default:
 		p.notify.extendedUntil = now + by

@@ -36,7 +36,7 @@ type notifyPlan struct {
 // planNotify returns the plan for a launch of p, and adds to its environment.
 func (r *Runner) planNotify(p *proc, l *launch, script string) (plan notifyPlan) {
 	s := p.start.spec
-	if p.end.report != nil {
+	if p.isProbeOrHook() {
 		return plan
 	}
 	if !s.needsNotify() {

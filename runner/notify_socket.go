@@ -72,7 +72,7 @@ func (r *Runner) closeNotify(p *proc) {
 	if p.notify.fd < 0 {
 		return
 	}
-	if p.reaped || p.end.failure != "" {
+	if p.hasEnded() || p.end.failure != "" {
 		unlinkSocket(p.notify.fd)
 	}
 	r.notices.Delete(p.notify.fd)

@@ -34,7 +34,7 @@ func (r *Runner) readOutput(p *proc, kind string, fd int, tail bool) *logs.Strea
 
 // logEnd puts the end of a program between the lines of its log. Under mu.
 func (r *Runner) logEnd(p *proc, end Event) {
-	if p.end.report != nil || logs.CheckName(p.name) != nil {
+	if p.isProbeOrHook() || logs.CheckName(p.name) != nil {
 		return
 	}
 	how := fmt.Sprint("exit code ", end.Code)

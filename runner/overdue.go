@@ -51,7 +51,7 @@ func (r *Runner) killOverdue() {
 	orphans := sync.OnceValue(func() []int { return leftover.Children(r.keeper.pid) })
 	var late []*proc
 	for _, p := range r.byKey {
-		if !p.stop.exclusive || p.pid == 0 || p.reaped || p.stop.killedByRunner {
+		if !p.stop.exclusive || p.pid == 0 || p.hasEnded() || p.stop.killedByRunner {
 			continue
 		}
 		p.stop.killedByRunner = leftover.KillGroup(p.pid, p.startTime)

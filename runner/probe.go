@@ -90,7 +90,7 @@ func (r *Runner) untilReady(ctx context.Context, p *proc, deadline time.Time) er
 func (r *Runner) notReady(p *proc, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.reaped || p.stop.requested {
+	if p.hasEnded() || p.stop.requested {
 		return
 	}
 	p.end.failure = why
@@ -184,7 +184,7 @@ func (r *Runner) checkOf(s *Spec, t target) health.HealthCheck {
 func (r *Runner) probeExec(ctx context.Context, s *Spec, argv []string) error {
 	ended := make(chan Event, 1)
 	probe := newProc(probeMark+s.Key, s.Name, execProbeSpec(s, argv))
-	probe.end.report = func(e Event) { ended <- e }
+	probe.end.report = ended
 	if err := r.enqueueFreed(ctx, probe); err != nil {
 		return err
 	}

@@ -9,6 +9,46 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
+// procKind says what a proc is for.
+type procKind uint8
+
+const (
+	kindChild   procKind = iota // the program of a child; only this kind appears in Events and Live
+	kindService                 // see StartService
+	kindProbe                   // one run of an exec health check; also an adopted hook that no child waits for
+	kindHook                    // one command of a hook
+)
+
+// kindOfKey returns the kind of the proc with this key. The key of a hook looks like that of a probe: the proc
+// becomes a hook when setOwner is called.
+func kindOfKey(key string) procKind {
+	switch {
+	case isProbe(key):
+		return kindProbe
+	case isService(key):
+		return kindService
+	}
+	return kindChild
+}
+
+// phase says how far a proc has got. A proc passes through the phases in this order, except that it returns from
+// phaseWaiting to phaseQueued. It can end in any phase.
+//
+// Stopping is not a phase, because a stop can be requested in every phase, and what it does depends on the
+// phase: see stopState.
+type phase uint8
+
+const (
+	phaseQueued    phase = iota // in Runner.queue
+	phasePreparing              // spawnLoop is running the steps of its start
+	phaseWaiting                // a step of its start waits, and spawnLoop goes on with other procs
+	phaseForking                // the keeper has been asked to fork it, and has not answered yet
+	phaseStarting               // forked; the pid file, startup check, min_uptime or after_start is still outstanding
+	phaseStarted                // the start is complete, but the readiness check has not passed yet
+	phaseUp                     // Up has been reported
+	phaseEnded                  // it has no process, and will get none; after_stop may still delay its last event
+)
+
 // proc is one run of a program, from the moment it is queued until its last event. Runner.mu guards everything
 // below name and memo, with one exception: see startState.
 type proc struct {
@@ -17,8 +57,9 @@ type proc struct {
 	name string
 	memo string
 
-	owner                       *proc // for the command of a hook: the child that it belongs to
-	forked, started, up, reaped bool
+	kind  procKind
+	owner *proc // for kindHook: the child that the hook belongs to
+	phase phase // changed only by setPhase
 
 	pid       int    // the main process; 0 until the keeper has forked it
 	startTime uint64 // of pid, in clock ticks, as in Process.StartTime
@@ -38,8 +79,38 @@ type proc struct {
 
 // newProc returns a proc that has no descriptors yet.
 func newProc(key, name string, spec *Spec) *proc {
-	return &proc{key: key, name: name, start: startState{spec: spec, helperPipe: -1}, notify: notifyState{fd: -1}}
+	return &proc{key: key, name: name, kind: kindOfKey(key), start: startState{spec: spec, helperPipe: -1}, notify: notifyState{fd: -1}}
 }
+
+// setOwner makes p a command of a hook of child.
+func (p *proc) setOwner(child *proc) {
+	p.kind = kindHook
+	p.owner = child
+}
+
+// isProbeOrHook reports whether p runs on behalf of a child. Such a proc has no events.
+func (p *proc) isProbeOrHook() bool { return p.kind == kindProbe || p.kind == kindHook }
+
+// setPhase moves p to the next phase. A proc that has ended stays ended. Under mu.
+func (p *proc) setPhase(next phase) {
+	if p.phase == phaseEnded {
+		return
+	}
+	if next == phaseEnded {
+		p.end.lastPhase = p.phase
+	}
+	p.phase = next
+}
+
+// hasReached reports whether p got as far as the given phase, even if it has ended since.
+func (p *proc) hasReached(wanted phase) bool {
+	if p.hasEnded() {
+		return p.end.lastPhase >= wanted
+	}
+	return p.phase >= wanted
+}
+
+func (p *proc) hasEnded() bool { return p.phase == phaseEnded }
 
 // outputState says where the stdout and stderr of a proc go.
 type outputState struct {
@@ -123,10 +194,11 @@ type stopState struct {
 
 // endState collects what the last event of a proc will say.
 type endState struct {
-	report           func(Event) // for an exec probe: receives the last event
-	failure          string      // if set, the last event is Failed, with this reason
-	unfit            bool        // the start failed for lack of something that another node may have
-	limitsUnenforced bool        // with unfit: this node cannot enforce the required limits
-	execFailed       bool        // the helper has reported why it could not execute the program
-	fenced           bool        // the proc was killed or refused because the deadline set by Hold had passed
+	lastPhase        phase        // the phase in which the proc ended
+	report           chan<- Event // for kindProbe: receives the last event; nil if the probe was adopted
+	failure          string       // if set, the last event is Failed, with this reason
+	unfit            bool         // the start failed for lack of something that another node may have
+	limitsUnenforced bool         // with unfit: this node cannot enforce the required limits
+	execFailed       bool         // the helper has reported why it could not execute the program
+	fenced           bool         // the proc was killed or refused because the deadline set by Hold had passed
 }

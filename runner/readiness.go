@@ -59,20 +59,20 @@ func (r *Runner) askReady(ctx context.Context, p *proc, s *Spec) {
 func (r *Runner) onReady(p *proc, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.reaped || p.stop.requested || p.notify.leaving || p.end.failure != "" || p.up && why == p.health.unready {
+	if p.hasEnded() || p.stop.requested || p.notify.leaving || p.end.failure != "" || p.hasReached(phaseUp) && why == p.health.unready {
 		return
 	}
 	if (why == "") != (p.health.unready == "") {
 		r.log.Info("readiness of a child has changed", "key", p.key, "pid", p.pid, "not_ready", why)
-		if p.health.readyUntil = (time.Time{}); p.up && why != "" {
+		if p.health.readyUntil = (time.Time{}); p.hasReached(phaseUp) && why != "" {
 			p.health.readyUntil = time.Now()
 		}
 	}
 	p.health.unready = why
-	if p.up || why != "" {
+	if p.hasReached(phaseUp) || why != "" {
 		return
 	}
-	p.up = true
+	p.setPhase(phaseUp)
 	r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()})
 	r.emit(p, Event{Kind: Up})
 }

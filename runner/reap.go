@@ -57,7 +57,7 @@ func (r *Runner) closeStatus(p *proc) {
 func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.readStatus(p)
 	r.closeStatus(p) // still open if the helper was killed
-	p.reaped = true
+	p.setPhase(phaseEnded)
 	r.readLastNotifies(p)
 	r.closeNotify(p)
 	p.end.fenced = m.Fenced || p.stop.killedByRunner
@@ -94,7 +94,7 @@ func (r *Runner) finish(p *proc, end Event) {
 		return
 	}
 	delete(r.byKey, p.key)
-	end.Kind, end.Requested, end.BeforeUp, end.Fenced = Exited, p.stop.requested, !p.up, p.end.fenced
+	end.Kind, end.Requested, end.BeforeUp, end.Fenced = Exited, p.stop.requested, !p.hasReached(phaseUp), p.end.fenced
 	end.Word, end.Because = p.notify.exitRequest.Verdict, p.notify.exitRequest.Because
 	if !p.stop.unhealthy.IsHealthy() {
 		end.Requested, end.Unwell = false, p.stop.unhealthy
@@ -104,7 +104,7 @@ func (r *Runner) finish(p *proc, end Event) {
 	}
 	p.addHooks(&end)
 	for _, s := range slices.Backward(p.output.streams) { // stderr first
-		if end.Tail == "" && (!end.Requested || p.owner != nil) {
+		if end.Tail == "" && (!end.Requested || p.kind == kindHook) {
 			end.Tail = s.Tail()
 		}
 	}
@@ -112,7 +112,7 @@ func (r *Runner) finish(p *proc, end Event) {
 	if p.pid != 0 {
 		r.unsettled[p.key] = true
 	}
-	if p.end.report != nil && p.owner == nil {
+	if p.kind == kindProbe {
 		r.settle(p.key)
 	}
 	r.takeSecrets(p)
@@ -121,13 +121,23 @@ func (r *Runner) finish(p *proc, end Event) {
 	for _, s := range p.output.streams {
 		s.Drain()
 	}
-	p.start.spec, p.start.launch, p.health.checks, p.secrets.renewal, p.output.streams, p.reaped = nil, nil, nil, nil, nil, true
+	p.setPhase(phaseEnded)
+	p.releaseMemory()
 	if r.closed && !r.detached && len(r.byKey) == 0 {
 		close(r.idle)
 	}
-	if p.owner != nil && p.owner.hooks.command == p {
+	if p.kind == kindHook && p.owner.hooks.command == p {
 		r.onCommandEnd(p, end)
 	}
+}
+
+// releaseMemory drops what p needed only while it ran. Timers may keep p itself alive for a while.
+func (p *proc) releaseMemory() {
+	p.start.spec = nil
+	p.start.launch = nil
+	p.health.checks = nil
+	p.secrets.renewal = nil
+	p.output.streams = nil
 }
 
 // Settle makes the keeper forget the process of key, which has ended. Until then, each new runner

@@ -41,7 +41,7 @@ func (r *Runner) beginReload(ctx context.Context, name string) <-chan reloadResu
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.byKey {
-		if p.name == name && p.end.report == nil && !r.closed {
+		if p.name == name && !p.isProbeOrHook() && !r.closed {
 			r.owners.Go(func() {
 				did, err := r.reload(ctx, p)
 				over <- reloadResult{did, err}
@@ -59,7 +59,7 @@ func (r *Runner) reload(ctx context.Context, p *proc) (did string, err error) {
 	defer r.mu.Unlock()
 	h := p.hooks
 	switch {
-	case !p.started:
+	case !p.hasReached(phaseStarted):
 		return "", errors.New("it is still starting")
 	case h == nil || h.Spec.Hooks.ReloadSignal == "" && len(h.Spec.Hooks.Reload) == 0:
 		return "", errors.New("it was started without reload")
@@ -90,7 +90,7 @@ func (r *Runner) noteReload(p *proc, did string, err error) error {
 		err = fmt.Errorf("reload failed: %w", err)
 		failures[reloadHook] = err.Error()
 	}
-	if !p.reaped {
+	if !p.hasEnded() {
 		r.saveHooks(p)
 	}
 	return err
@@ -164,7 +164,7 @@ func (r *Runner) waitWhile(p *proc, is func() bool) error {
 			return errors.New("the program was killed by " + end.Signal)
 		case end != nil:
 			return fmt.Errorf("the program has ended with exit code %d", end.Code)
-		case !p.reaped && !is():
+		case !p.hasEnded() && !is():
 			return nil
 		}
 		r.mu.Unlock()

@@ -53,7 +53,7 @@ func (r *Runner) watchLoop(p *proc) {
 		}
 		now := files.digests()
 		r.mu.Lock()
-		over := p.reaped || p.stop.requested
+		over := p.hasEnded() || p.stop.requested
 		p.hooks.unwatched = files.unwatched()
 		if changed := p.hooks.changedFiles(now); !over && changed != "" && slices.Equal(now, last) && time.Now().After(remindAt) {
 			reported, remindAt = now, time.Now().Add(remindStep)
@@ -89,7 +89,7 @@ func (r *Runner) reloadFor(p *proc, files []string) {
 	_, err := r.reload(context.Background(), p)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !errors.Is(err, errHandedOver) && !p.reaped {
+	if !errors.Is(err, errHandedOver) && !p.hasEnded() {
 		p.hooks.Files = files
 		r.saveHooks(p)
 	}

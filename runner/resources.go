@@ -76,7 +76,7 @@ func (r *Resources) enterCgroup() (finish func() error, err error) {
 
 // noteUnenforced keeps what the keeper has said about the limits of a new process. Under mu.
 func (r *Runner) noteUnenforced(p *proc, why string) {
-	if why == "" || p.end.report != nil {
+	if why == "" || p.isProbeOrHook() {
 		return
 	}
 	p.health.unenforced = why

@@ -301,11 +301,11 @@ func (r *Runner) Live() []Process {
 	list := make([]Process, 0, len(r.byKey))
 	for _, key := range slices.Sorted(maps.Keys(r.byKey)) {
 		p := r.byKey[key]
-		if p.end.report != nil || isService(key) {
-			continue // no child
+		if p.kind != kindChild {
+			continue
 		}
 		one := Process{
-			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.startTime, Since: p.start.forkedAt, Up: p.up, Stopping: p.stop.requested,
+			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.startTime, Since: p.start.forkedAt, Up: p.hasReached(phaseUp), Stopping: p.stop.requested,
 			Status: p.notify.describeStatus(), Memo: p.memo,
 		}
 		if p.stop.signalledAt != 0 {

@@ -62,7 +62,7 @@ func (r *Runner) secretsOf(key string) (string, error) {
 // giveSecrets writes the secrets of p, which is about to start, and tells it where.
 func (r *Runner) giveSecrets(p *proc, l *launch) error {
 	s := p.start.spec
-	if s.Secrets.isZero() || p.end.report != nil || p.secrets.hasFolder {
+	if s.Secrets.isZero() || p.isProbeOrHook() || p.secrets.hasFolder {
 		return nil
 	}
 	r.mu.Lock()
@@ -171,7 +171,7 @@ func (r *Runner) Renew(key string, files map[string][]byte, signal string) {
 
 // renew does what Renew has asked for, as far as p has got. Under mu.
 func (r *Runner) renew(p *proc) {
-	if p.secrets.renewal == nil || p.pid == 0 || p.reaped {
+	if p.secrets.renewal == nil || p.pid == 0 || p.hasEnded() {
 		return
 	}
 	if err := r.tryRenew(p); err != nil {
@@ -187,7 +187,7 @@ func (r *Runner) tryRenew(p *proc) error {
 	if err != nil {
 		return err
 	}
-	if _, err := os.Lstat(filepath.Join(dir, untold)); err != nil || !p.started || p.stop.requested {
+	if _, err := os.Lstat(filepath.Join(dir, untold)); err != nil || !p.hasReached(phaseStarted) || p.stop.requested {
 		return nil
 	}
 	if err := leftover.Signal(p.pid, p.startTime, p.secrets.renewal.signal); err != nil {

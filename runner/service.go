@@ -24,7 +24,7 @@ func (r *Runner) Services() map[string]string {
 	defer r.mu.Unlock()
 	all := make(map[string]string)
 	for key, p := range r.byKey {
-		if isService(key) {
+		if p.kind == kindService {
 			all[key] = p.memo
 		}
 	}

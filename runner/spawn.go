@@ -29,7 +29,7 @@ func (r *Runner) spawnLoop() {
 			if err := r.spawn(p); err != nil {
 				r.mu.Lock()
 				p.end.failure, p.end.unfit = err.Error(), isLack(err)
-				if p.end.unfit && (p.end.report == nil || p.standsIn()) {
+				if p.end.unfit && (!p.isProbeOrHook() || p.standsIn()) {
 					r.lookFor(p.start.spec)
 				}
 				r.finish(p, Event{})
@@ -50,8 +50,8 @@ func (r *Runner) dequeue() *proc {
 		p := r.queue[0]
 		r.queue[0] = nil
 		r.queue = r.queue[1:]
-		if !p.stop.requested { // else it was cancelled, and has ended already
-			p.forked = true
+		if p.phase == phaseQueued {
+			p.setPhase(phasePreparing)
 			return p
 		}
 	}
@@ -154,9 +154,10 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 	if p.stop.signal == 0 { // else Kill or SetStop was called meanwhile
 		p.stop.signal, _ = parseSignal(p.start.spec.StopSignal) // prepare has checked it
 	}
+	p.setPhase(phaseForking)
 	r.forking++
 	r.settle(p.key) // the keeper must forget the last process of this key first
-	if p.end.report != nil && p.owner == nil {
+	if p.kind == kindProbe {
 		return nil
 	}
 	p.start.notedUp = p.isUpAtExec()
@@ -165,15 +166,20 @@ func (r *Runner) launched(p *proc, l *launch, files *childFiles) (note []byte) {
 
 // isUpAtExec tells whether nothing comes between the fork of p and its Up. Under mu.
 func (p *proc) isUpAtExec() bool {
-	return p.start.minUptime == 0 && p.health.checks == nil && p.hooks == nil && p.end.report == nil && p.start.helperPipe < 0 &&
+	return p.start.minUptime == 0 && p.health.checks == nil && p.hooks == nil && !p.isProbeOrHook() && p.start.helperPipe < 0 &&
 		p.main.File == "" && p.start.spec.Resources == nil
 }
 
 // onSpawned begins to read what the new process writes. If somebody called Stop or Kill while it
 // was being forked, that is done now. Under mu.
 func (r *Runner) onSpawned(p *proc, m *wire.Message) {
-	p.pid, p.startTime, p.start.forkedAt, p.start.launch, p.start.spec = m.PID, m.Start, time.Now(), nil, nil
-	r.byID[p.id], p.family = p, r.familyOf(m)
+	p.setPhase(phaseStarting)
+	p.pid, p.startTime = m.PID, m.Start
+	p.family = r.familyOf(m)
+	p.start.forkedAt = time.Now()
+	p.start.launch = nil
+	p.start.spec = nil
+	r.byID[p.id] = p
 	r.noteUnenforced(p, string(m.Note))
 	r.watch(p)
 	if p.hooks != nil {
@@ -228,7 +234,7 @@ func (r *Runner) confirmExec(p *proc) {
 	if p.standsIn() {
 		r.emit(p.owner, Event{Kind: Preparing})
 	}
-	if p.end.report != nil {
+	if p.isProbeOrHook() {
 		return
 	}
 	r.emit(p, Event{Kind: Spawned})
@@ -261,21 +267,22 @@ func (r *Runner) awaitUp(p *proc) {
 // confirmUp is called when probe and min_uptime are over. It reports that p is up, unless readiness
 // is still missing. Under mu.
 func (r *Runner) confirmUp(p *proc) {
-	if p.reaped || p.stop.requested || p.started || p.end.failure != "" || p.main.awaited() || r.holdsUp(p) {
+	if p.phase != phaseStarting || p.stop.requested || p.end.failure != "" || p.main.awaited() || r.holdsUp(p) {
 		return
 	}
-	p.started, p.health.checks = true, withoutProbe(p.health.checks)
+	p.setPhase(phaseStarted)
+	p.health.checks = withoutProbe(p.health.checks)
 	r.renew(p)
 	p.health.stopChecks()
 	if p.health.checks != nil && p.health.checks.Readiness != nil {
 		p.health.unready = notAsked
 	} else {
-		p.up = true
+		p.setPhase(phaseUp)
 	}
 	if !p.start.notedUp {
 		r.saveNote(p)
 	}
-	if p.up {
+	if p.phase == phaseUp {
 		r.emit(p, Event{Kind: Up})
 	}
 	r.watchHealth(p)
@@ -284,15 +291,17 @@ func (r *Runner) confirmUp(p *proc) {
 // emit fills in what all events of p have in common, and queues e. Under mu.
 func (r *Runner) emit(p *proc, e Event) {
 	e.Key, e.PID, e.At = p.key, p.pid, time.Now()
-	if p.end.report != nil {
-		p.end.report(e)
-		return
-	}
-	if isService(p.key) {
+	switch p.kind {
+	case kindChild:
+		r.events.put(e)
+	case kindService:
 		r.onServiceEvent(e)
-		return
+	case kindProbe:
+		if p.end.report != nil {
+			p.end.report <- e
+		}
+	case kindHook: // finish passes its end to onCommandEnd
 	}
-	r.events.put(e)
 }
 
 // childFiles are the descriptors around one fork: those that are sent to the keeper, and those
@@ -317,7 +326,7 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 	}
 	var kept []int // of these the keeper stores copies, for the next runner
 	var err error
-	if p.end.report == nil || p.start.spec.Log.Source != "" {
+	if p.kind != kindProbe {
 		if kept, err = f.openOutputs(p); err != nil {
 			return err
 		}

@@ -23,17 +23,16 @@ func (r *Runner) Stop(key, reason string) {
 	defer r.mu.Unlock()
 	p := r.byKey[key]
 	defer r.interruptHook(p)
-	if p == nil || p.stop.requested || p.reaped {
+	if p == nil || p.stop.requested || p.hasEnded() {
 		return
 	}
 	r.log.Debug("stopping", "key", key, "pid", p.pid, "reason", reason)
 	p.stop.requested = true
-	switch {
-	case !p.forked:
-		r.cancel(p)
-	case p.pid != 0: // else it is being forked, and onSpawned does it
-		r.beginStop(p)
+	if p.pid == 0 {
+		r.cancelStart(p)
+		return
 	}
+	r.beginStop(p)
 }
 
 // SetStop changes the stop signal and the grace of key, which mean the same as in a Spec. A stop that
@@ -43,7 +42,7 @@ func (r *Runner) SetStop(key, signal string, grace time.Duration) {
 	defer r.mu.Unlock()
 	p := r.byKey[key]
 	sig, err := parseSignal(signal)
-	if p == nil || p.reaped || p.stop.outOfTime || p.end.failure != "" || err != nil {
+	if p == nil || p.hasEnded() || p.stop.outOfTime || p.end.failure != "" || err != nil {
 		return
 	}
 	grace = cmp.Or(grace, DefaultGrace)
@@ -75,17 +74,16 @@ func (r *Runner) Kill(key string) {
 		p.hooks.Killed = true
 		defer r.interruptHook(p)
 	}
-	if p == nil || p.reaped {
+	if p == nil || p.hasEnded() {
 		return
 	}
 	p.stop.requested = true
 	p.stop.signal = unix.SIGKILL // if it is being forked, onSpawned sends this
-	switch {
-	case !p.forked:
-		r.cancel(p)
-	case p.pid != 0:
-		r.killNow(p)
+	if p.pid == 0 {
+		r.cancelStart(p)
+		return
 	}
+	r.killNow(p)
 }
 
 // Hold lets exclusive children run until a moment of BootTime. Then the keeper kills them and their
@@ -102,18 +100,22 @@ func (r *Runner) Hold(until time.Duration) {
 // signalGroup signals the process group of p, and stores the note from which the next runner goes
 // on. Under mu.
 func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
-	if p.pid == 0 || p.reaped {
+	if p.pid == 0 || p.hasEnded() {
 		return
 	}
 	m := &wire.Message{Op: op, Key: p.key, Number: int64(sig)}
-	if p.end.report == nil || p.owner != nil {
+	if p.kind != kindProbe {
 		m.Note = p.note()
 	}
 	r.send(m)
 }
 
-// cancel ends p, which was never forked. Under mu.
-func (r *Runner) cancel(p *proc) {
+// cancelStart handles the stop of a proc that has no process yet. Under mu.
+func (r *Runner) cancelStart(p *proc) {
+	waitsForFiles := p.phase == phaseWaiting && (p.hooks == nil || p.hooks.Name == "")
+	if p.phase != phaseQueued && !waitsForFiles {
+		return // onSpawned or goOn sees the request
+	}
 	r.queue = slices.DeleteFunc(r.queue, func(q *proc) bool { return q == p })
 	p.end.failure = errCancelled.Error()
 	r.finish(p, Event{})
@@ -164,7 +166,7 @@ func (s *stopState) graceDeadline() time.Duration { return s.signalledAt + s.gra
 // killNow sends SIGKILL to the group of p. A process in uninterruptible sleep ends only when the
 // kernel wakes it, so the log warns of p until it has ended. Under mu.
 func (r *Runner) killNow(p *proc) {
-	if p.reaped {
+	if p.hasEnded() {
 		return
 	}
 	r.stopTimer(p)
@@ -184,7 +186,7 @@ func (r *Runner) killNow(p *proc) {
 func (r *Runner) reportStuck(p *proc, killed time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.reaped {
+	if p.hasEnded() {
 		return
 	}
 	stat, err := leftover.ReadStat(p.pid)

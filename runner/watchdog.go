@@ -104,7 +104,7 @@ func (r *Runner) onHeartbeat(p *proc) {
 // excusesSilence tells whether p may be found unhealthy only because of its WATCHDOG_PID. It then asks for a
 // restart, and waits for that as long as for a heartbeat. Under mu.
 func (r *Runner) excusesSilence(p *proc, found health.HealthStatus) bool {
-	if found.Kind != health.KindUnhealthy || p.reaped || p.stop.requested || p.notify.leaving {
+	if found.Kind != health.KindUnhealthy || p.hasEnded() || p.stop.requested || p.notify.leaving {
 		return false
 	}
 	if p.notify.watchdog == withoutOnTrial { // that was not the reason, and some libraries need the variable
