@@ -11,7 +11,7 @@ import (
 )
 
 // This file says when the hooks of a child run, and what follows from their ends. At each of four points the
-// runner asks whether a hook holds the child back (holdsStart, holdsUp, holdsStop, holdsEnd). When that hook
+// runner asks whether a hook holds the child back (runBeforeStart, holdsUp, holdsStop, holdsEnd). When that hook
 // is over, goOn takes the same step again. A child has one command at a time: hook_command.go runs it, and
 // hook_adopt.go hands it to the next runner.
 
@@ -53,9 +53,6 @@ const (
 )
 
 func (n hookName) ofStop() bool { return n == beforeStop || n == afterStop }
-
-// errCancelled is the failure of a child that was never forked.
-var errCancelled = errors.New("stopped before it was started")
 
 // hookState is how far the hooks of a child have got. It changes under Runner.mu. The exported fields are
 // stored in a note, so their names stay.
@@ -117,33 +114,37 @@ func (r *Runner) runOnce(p *proc, name hookName) bool {
 	return h.Name != ""
 }
 
-// holdsStart is called by the spawner. If it returns true, p is queued again when before_start is over.
-// digests are those of its WatchFiles.
-func (r *Runner) holdsStart(p *proc, digests []string) (bool, error) {
-	if p.start.spec.Hooks == nil {
-		return false, nil
+// runBeforeStart is the start step that runs before_start. goOn resumes the start when the hook has finished.
+func (r *Runner) runBeforeStart(p *proc) error {
+	if p.hooks == nil {
+		return nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.stop.requested {
-		return false, errCancelled
+		return errCancelled
 	}
-	p.hooks.Files = digests
+	p.hooks.Files = p.start.inspection.digests
 	if !r.runOnce(p, beforeStart) {
-		return false, nil
+		return nil
 	}
-	p.setPhase(phaseWaiting)
-	return true, nil
+	p.start.inspection = nil
+	p.start.waitsForHook = true
+	return p.suspendStart()
 }
 
-// openHooks gives p its secrets, which its hooks share, and a hookState.
+// openHooks is the start step that sets up the hookState of a child with hooks. It also writes the child's
+// secrets, which the hooks share.
 func (r *Runner) openHooks(p *proc) error {
+	if p.start.spec.Hooks == nil || p.hooks != nil {
+		return nil
+	}
 	if err := errors.Join(p.start.spec.check(), fitsInNote(p.start.spec)); err != nil {
 		return err
 	}
 	var l launch
 	if l.setUser(p.start.spec.User, p.start.spec.Group, nil) == nil { // else prepare says what is wrong
-		if err := r.giveSecrets(p, &l); err != nil {
+		if err := r.giveSecretsTo(p, &l); err != nil {
 			return err
 		}
 	}
@@ -211,9 +212,7 @@ func (r *Runner) goOn(p *proc) {
 		p.end.failure = cmp.Or(p.end.failure, h.startFailure(), errCancelled.Error())
 		r.finish(p, Event{})
 	case p.pid == 0:
-		p.setPhase(phaseQueued)
-		r.queue = append(r.queue, p)
-		poke(r.wakeSpawner)
+		r.resumeStart(p, nil)
 	case p.hasEnded() || p.stop.signalledAt != 0 || h.ExitEnv != nil: // its end is on the way
 	case p.stop.requested || failed:
 		p.stop.requested = true

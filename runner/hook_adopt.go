@@ -81,6 +81,7 @@ func (r *Runner) adoptHooks(unforked []json.RawMessage) {
 		p := newProc(n.Hooks.Spec.Key, n.Name, nil)
 		p.id = r.nextID
 		p.setPhase(phaseWaiting)
+		p.start.waitsForHook = true
 		p.start.adopted = true
 		p.start.forkedAt = time.Now()
 		p.restore(n)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -42,66 +43,63 @@ func inspectionKey(s *Spec) string {
 	return fmt.Sprintf("%q %q %q %q %q %q %q", s.User, s.Dir, s.Argv, getEnv(s.Env, "PATH"), s.EnvFile, s.MoreEnvFiles, watched)
 }
 
-// inspectOrPostpone returns the inspection for p. If that takes too long, it returns nil, and p is queued again
-// when its files have been read. Until then p can be stopped like any process in the queue.
-func (r *Runner) inspectOrPostpone(p *proc) (*inspection, error) {
+// inspectFiles is the start step that reads the files of p, unless it has a current inspection. If that takes
+// too long, p waits, and so do later starts with the same files: a second reader would only block one more thread.
+func (r *Runner) inspectFiles(p *proc) error {
+	if p.start.inspection != nil {
+		return nil
+	}
 	spec, key := p.start.spec, inspectionKey(p.start.spec)
+	if err := r.waitBehindSlowInspection(p, key); err != nil {
+		return err
+	}
+	return r.runInBackground(p, backgroundWork{
+		run: func(context.Context) startStep {
+			found := r.inspect(spec)
+			return func(_ *Runner, p *proc) error {
+				p.start.inspection = found
+				return nil
+			}
+		},
+		patience: maxInspectWait,
+		onSlow: func() {
+			r.log.Warn("the files of a child are slow to read; other children start meanwhile", "path", p.name)
+			r.slowInspections[key] = nil
+		},
+		afterSlow: func() {
+			for _, other := range r.slowInspections[key] {
+				r.resumeStart(other, (*Runner).inspectFiles) // its environment differs, so it cannot use this result
+			}
+			delete(r.slowInspections, key)
+		},
+	})
+}
+
+// waitBehindSlowInspection suspends the start of p if a slow inspection with this key is running. Otherwise it
+// returns nil.
+func (r *Runner) waitBehindSlowInspection(p *proc, key string) error {
 	r.mu.Lock()
-	found := p.start.inspected
-	p.start.inspected = nil
-	if _, slow := r.postponed[key]; slow && found == nil { // a second reader would only block one more thread
+	defer r.mu.Unlock()
+	waiting, isSlow := r.slowInspections[key]
+	if !isSlow {
+		return nil
+	}
+	r.slowInspections[key] = append(slices.DeleteFunc(waiting, (*proc).hasEnded), p)
+	return p.suspendStart()
+}
+
+// chooseCommand is the start step that turns the final inspection into the launch of p. An error of an earlier
+// inspection does not count, because before_start may create the program.
+func (r *Runner) chooseCommand(p *proc) error {
+	found := p.start.inspection
+	if p.hooks != nil {
+		r.mu.Lock()
 		defer r.mu.Unlock()
-		return nil, r.postpone(p, key)
-	}
-	r.mu.Unlock()
-	if found != nil {
-		return found, nil
-	}
-	done, late := make(chan *inspection), make(chan struct{})
-	go func() { // Run does not wait for it: it may never return
-		found := r.inspect(spec)
-		select {
-		case done <- found:
-		case <-late:
-			r.requeuePostponed(key, p, found)
+		if p.stop.requested {
+			return errCancelled
 		}
-	}()
-	select {
-	case found := <-done:
-		return found, nil
-	case <-time.After(maxInspectWait):
+		p.hooks.Files = found.digests
 	}
-	r.log.Warn("the files of a child are slow to read; other children start meanwhile", "path", p.name)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.postponed[key] = nil
-	close(late)
-	return nil, r.postpone(p, key)
-}
-
-// postpone makes p wait for the slow inspection with this key. Under mu.
-func (r *Runner) postpone(p *proc, key string) error {
-	if p.stop.requested {
-		return errCancelled
-	}
-	p.setPhase(phaseWaiting)
-	waiting := slices.DeleteFunc(r.postponed[key], func(other *proc) bool { return other.stop.requested })
-	r.postponed[key] = append(waiting, p)
-	return nil
-}
-
-// requeuePostponed queues the starts that have waited for the inspection of first. The others read their files
-// themselves, since their environments differ.
-func (r *Runner) requeuePostponed(key string, first *proc, found *inspection) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !first.stop.requested {
-		first.start.inspected = found
-	}
-	for _, p := range r.postponed[key] {
-		p.setPhase(phaseQueued)
-		r.queue = append(r.queue, p)
-	}
-	delete(r.postponed, key)
-	poke(r.wakeSpawner)
+	p.start.launch = found.launch
+	return found.err
 }

@@ -91,13 +91,17 @@ func (p *proc) setOwner(child *proc) {
 // isProbeOrHook reports whether p runs on behalf of a child. Such a proc has no events.
 func (p *proc) isProbeOrHook() bool { return p.kind == kindProbe || p.kind == kindHook }
 
-// setPhase moves p to the next phase. A proc that has ended stays ended. Under mu.
+// setPhase moves p to the next phase. Leaving phaseWaiting cancels the work that p waited for.
+// A proc that has ended stays ended. Under mu.
 func (p *proc) setPhase(next phase) {
 	if p.phase == phaseEnded {
 		return
 	}
 	if next == phaseEnded {
 		p.end.lastPhase = p.phase
+	}
+	if next != phaseWaiting {
+		p.start.endWait()
 	}
 	p.phase = next
 }
@@ -124,17 +128,33 @@ type secretsState struct {
 	renewal   *renewal // the last call of Renew; nil if there was none
 }
 
-// startState is what a proc needs until its start is complete.
+// startState is what a proc needs until its start is complete. During phasePreparing, spawnLoop uses spec, the
+// progress of the steps, inspection, launch and program without holding mu.
 type startState struct {
-	spec       *Spec       // nil once the program is forked
-	inspected  *inspection // made while it was postponed, until it is taken from the queue
-	launch     *launch     // what the keeper was asked to fork, to explain a refusal; nil once it has answered
+	spec *Spec // nil once the program is forked
+
+	nextStep     int       // index in Runner.steps
+	restOfStep   startStep // to be called before nextStep: see resumeStart
+	cancelWork   func()    // cancels the context of the backgroundWork that the start waits for; nil if there is none
+	waitsForHook bool      // the start waits for a hook, so a stop has to wait for the hook's process too
+
+	inspection *inspection // nil if the files have yet to be read, and after the fork
+	launch     *launch     // what is to be forked; kept until the keeper answers, to explain a refusal
 	program    program     // set before the fork, to explain an early exit; empty if the proc was adopted
 	helperPipe int         // read end of the pipe on which the helper reports a failed exec, or -1
 	forkedAt   time.Time
 	minUptime  time.Duration
 	notedUp    bool // the first note already says Up, which saves sending a second note
 	adopted    bool // an earlier runner started the proc
+}
+
+// endWait cancels the work that the start waits for, if there is any.
+func (s *startState) endWait() {
+	if s.cancelWork != nil {
+		s.cancelWork()
+	}
+	s.cancelWork = nil
+	s.waitsForHook = false
 }
 
 // healthState holds the health checks of a proc and their results.

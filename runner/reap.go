@@ -134,6 +134,8 @@ func (r *Runner) finish(p *proc, end Event) {
 // releaseMemory drops what p needed only while it ran. Timers may keep p itself alive for a while.
 func (p *proc) releaseMemory() {
 	p.start.spec = nil
+	p.start.restOfStep = nil
+	p.start.inspection = nil
 	p.start.launch = nil
 	p.health.checks = nil
 	p.secrets.renewal = nil

@@ -76,13 +76,16 @@ type Runner struct {
 	logs    *logs.Store
 	probing chan struct{} // holds a token for each check that is being made
 
+	steps       []startStep     // startSteps, except in tests
+	stepContext context.Context // the parent of the contexts of backgroundWork; ends just before quit is closed
+	cancelSteps func()
 	wakeSpawner chan struct{}
 	quit        chan struct{} // closed when no child is left, or Run does not wait for them any more
 	owners      sync.WaitGroup
 
 	mu                sync.Mutex
 	queue             []*proc                 // accepted, not forked; in order
-	postponed         map[string][]*proc      // wait for their files, by inspectionKey
+	slowInspections   map[string][]*proc      // by inspectionKey: the starts that wait behind a slow inspection
 	byKey             map[string]*proc        // all that have not ended, exec probes too
 	byID              map[uint64]*proc        // those that were forked, by their id in the pollers
 	unsettled         map[string]bool         // ended, and Settle was not called yet
@@ -114,8 +117,9 @@ func New(c Config) (*Runner, error) {
 		keeper: c.Keeper, lost: make(chan struct{}), yield: make(chan struct{}),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
-		postponed: make(map[string][]*proc),
+		slowInspections: make(map[string][]*proc), steps: startSteps,
 	}
+	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
 	if err := r.open(); err != nil {
 		r.close()
 		return nil, err
@@ -232,6 +236,7 @@ func (r *Runner) shutdown() error {
 		err = fmt.Errorf("cannot end %d processes: still there %s after SIGKILL", len(r.byKey), maxWait)
 		r.mu.Unlock()
 	}
+	r.cancelSteps()
 	close(r.quit)
 	r.endProbes()
 	r.helpers.Close()
@@ -284,8 +289,7 @@ func (r *Runner) admit(p *proc) {
 	p.id = r.nextID
 	p.output.config = logConfig(p.start.spec)
 	r.byKey[p.key] = p
-	r.queue = append(r.queue, p)
-	poke(r.wakeSpawner)
+	r.pushToQueue(p)
 }
 
 // Logs calls emit for each line that the child called name wrote, whether it runs or not: see

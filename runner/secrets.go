@@ -59,8 +59,11 @@ func (r *Runner) secretsOf(key string) (string, error) {
 	return filepath.Join(dir, hex.EncodeToString(sum[:8])), err
 }
 
-// giveSecrets writes the secrets of p, which is about to start, and tells it where.
-func (r *Runner) giveSecrets(p *proc, l *launch) error {
+// giveSecrets is the start step that writes the secrets of p, unless openHooks has written them.
+func (r *Runner) giveSecrets(p *proc) error { return r.giveSecretsTo(p, p.start.launch) }
+
+// giveSecretsTo writes the secrets of p for the user of l, and adds their folder to the environment.
+func (r *Runner) giveSecretsTo(p *proc, l *launch) error {
 	s := p.start.spec
 	if s.Secrets.isZero() || p.isProbeOrHook() || p.secrets.hasFolder {
 		return nil

@@ -13,74 +13,17 @@ import (
 	"github.com/selfware/selfware/runner/logs"
 )
 
-// maxForking is how many starts the keeper gets at a time. Each brings four descriptors, which the forks
-// before it have to copy.
-const maxForking = 6
-
-// spawnLoop prepares all starts, in order, and passes them to the keeper.
-func (r *Runner) spawnLoop() {
-	for {
-		select {
-		case <-r.quit:
-			return
-		case <-r.wakeSpawner:
-		}
-		for p := r.dequeue(); p != nil; p = r.dequeue() {
-			if err := r.spawn(p); err != nil {
-				r.mu.Lock()
-				p.end.failure, p.end.unfit = err.Error(), isLack(err)
-				if p.end.unfit && (!p.isProbeOrHook() || p.standsIn()) {
-					r.lookFor(p.start.spec)
-				}
-				r.finish(p, Event{})
-				r.mu.Unlock()
-			}
-		}
-	}
-}
-
-// dequeue returns the next to start; nil if there is none, or the keeper has enough to do.
-func (r *Runner) dequeue() *proc {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.forking >= maxForking {
-		return nil
-	}
-	for len(r.queue) > 0 {
-		p := r.queue[0]
-		r.queue[0] = nil
-		r.queue = r.queue[1:]
-		if p.phase == phaseQueued {
-			p.setPhase(phasePreparing)
-			return p
-		}
-	}
-	r.queue = nil
-	return nil
-}
-
-// forkDone makes room for another start. They go in batches, so that the keeper is woken less often. Under mu.
-func (r *Runner) forkDone() {
-	if r.forking--; r.forking <= maxForking/2 && len(r.queue) > 0 {
-		poke(r.wakeSpawner)
-	}
-}
-
-// spawn asks the keeper to fork p. An error says why that is impossible.
-func (r *Runner) spawn(p *proc) error {
-	found, err := r.inspectForStart(p)
-	if found == nil {
-		return err
-	}
-	l := found.launch
-	if err := r.giveSecrets(p, l); err != nil {
-		return err
-	}
+// spawn asks the keeper to fork p, whose start steps have all run. It adds the descriptors and, if one is needed,
+// the helper that sets limits. These are not steps, since no wait may come between opening a descriptor and
+// sending it.
+func (r *Runner) spawn(p *proc) (err error) {
+	l, script := p.start.launch, p.start.inspection.script
+	p.start.inspection = nil
 	if len(l.skippedEnvFiles) > 0 {
 		r.log.Warn("a privileged hook runs without an env_file that the child's user can change", "path", p.name, "files", l.skippedEnvFiles)
 	}
 	p.start.program = program{l.path, l.dir, getEnv(l.env, "PATH"), l.cred}
-	plan := r.planNotify(p, l, found.script)
+	plan := r.planNotify(p, l, script)
 	files := childFiles{r: r, user: l.cred, plan: plan, theirs: plan.stored, status: -1, notify: -1}
 	defer files.close()
 	helper := l.needsHelper || len(p.start.spec.Limits) > 0 || !p.start.spec.Sandbox.isZero() || p.start.spec.Resources.needHelper() || len(plan.ownPID) > 0
@@ -113,27 +56,6 @@ func (r *Runner) spawn(p *proc) error {
 	}
 	files.status, files.streams, files.notify = -1, nil, -1
 	return nil
-}
-
-// inspectForStart reads the files of p and runs its before_start. It returns nil if p cannot start, or not yet:
-// without an error, p is queued again later.
-func (r *Runner) inspectForStart(p *proc) (*inspection, error) {
-	if p.start.spec.Hooks != nil && p.hooks == nil {
-		if err := r.openHooks(p); err != nil {
-			return nil, err
-		}
-	}
-	found, err := r.inspectOrPostpone(p)
-	if found == nil {
-		return nil, err
-	}
-	if held, err := r.holdsStart(p, found.digests); held || err != nil {
-		return nil, err
-	}
-	if found.err != nil {
-		return nil, found.err
-	}
-	return found, nil
 }
 
 // launched fills in p before the keeper can answer, and returns the note that the keeper stores

@@ -3,7 +3,6 @@ package runner
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -108,17 +107,6 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 		m.Note = p.note()
 	}
 	r.send(m)
-}
-
-// cancelStart handles the stop of a proc that has no process yet. Under mu.
-func (r *Runner) cancelStart(p *proc) {
-	waitsForFiles := p.phase == phaseWaiting && (p.hooks == nil || p.hooks.Name == "")
-	if p.phase != phaseQueued && !waitsForFiles {
-		return // onSpawned or goOn sees the request
-	}
-	r.queue = slices.DeleteFunc(r.queue, func(q *proc) bool { return q == p })
-	p.end.failure = errCancelled.Error()
-	r.finish(p, Event{})
 }
 
 // beginStop sends the stop signal and starts the timer for the grace. Under mu.
