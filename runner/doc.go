@@ -20,7 +20,7 @@
 //
 //   - The program, its folder, user, env_file or interpreter is missing, or pids, descriptors or
 //     memory have run out: Failed, and Err says what is wrong. If another node may have what is
-//     missing, it is Unfit, and Found follows when it is there (lacks.go).
+//     missing, it is Unfit, and Found follows when it is there (recheck.go).
 //   - The program goes into the background: it is killed, since the next start would find it in its
 //     place, and the last event says how it stays in the foreground (background.go).
 //   - The probe does not pass in its StartTimeout: the child is killed, and Failed has the last

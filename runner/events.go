@@ -120,3 +120,19 @@ func (e *Events) C() <-chan Event { return e.q.out }
 // Run passes on what did not fit into C at once, until stop is closed. Then the reader has a second
 // to take the rest.
 func (e *Events) Run(stop <-chan struct{}) { e.q.run(stop) }
+
+// emit fills in what all events of p have in common, and queues e. Under mu.
+func (r *Runner) emit(p *proc, e Event) {
+	e.Key, e.PID, e.At = p.key, p.pid, time.Now()
+	switch p.kind {
+	case kindChild:
+		r.events.put(e)
+	case kindService:
+		r.onServiceEvent(e)
+	case kindProbe:
+		if p.end.report != nil {
+			p.end.report <- e
+		}
+	case kindHook: // finish passes its end to onCommandEnd
+	}
+}

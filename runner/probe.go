@@ -235,3 +235,8 @@ func (r *Runner) enqueueFreed(ctx context.Context, p *proc) error {
 		}
 	}
 }
+
+// probeMark is the prefix of the keys of exec probes. No caller may use it.
+const probeMark = "\x00probe of "
+
+func isProbe(key string) bool { return strings.HasPrefix(key, probeMark) }

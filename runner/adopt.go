@@ -1,0 +1,101 @@
+package runner
+
+import (
+	"encoding/json"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/runner/logs"
+)
+
+// adopt takes over the processes that an earlier runner started.
+func (r *Runner) adopt() {
+	var unforked []json.RawMessage
+	for _, m := range r.keeper.procs {
+		p := newProc(m.Key, "", nil)
+		p.setPhase(phaseStarting)
+		p.pid, p.startTime = m.PID, m.Start
+		p.stop.exclusive = m.Exclusive
+		p.start.adopted = true
+		p.start.forkedAt = time.Now().Add(time.Duration(m.Number) - BootTime())
+		var n note
+		if err := json.Unmarshal(m.Note, &n); err != nil && p.kind != kindProbe {
+			r.log.Warn("cannot read the note about a child", "key", m.Key, "err", err)
+		}
+		p.family = r.familyOf(m)
+		if p.restore(n); p.notify.watchdog == withoutForGood {
+			r.noteWrapper(p, withoutForGood)
+		}
+		if n.Child != nil {
+			unforked = append(unforked, n.Child)
+		}
+		if n.Blind {
+			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
+		}
+		if p.secrets.hasFolder && p.health.checks != nil {
+			p.health.checks.Secrets.Env = r.recallSecrets(p)
+		}
+		r.adoptFiles(p, m.FDs)
+		r.nextID++
+		p.id = r.nextID
+		r.byKey[p.key], r.byID[p.id] = p, p
+	}
+	r.adoptHooks(unforked)
+	r.keeper.procs = nil
+}
+
+// adoptFiles takes over the descriptors that the keeper stored with p: the pipes of stdout and
+// stderr, and the NOTIFY_SOCKET if there is one.
+func (r *Runner) adoptFiles(p *proc, fds []int) {
+	for i, fd := range fds {
+		switch {
+		case logs.CheckName(p.name) != nil || i > len(logs.Streams):
+			unix.Close(fd)
+		case i == len(logs.Streams):
+			p.notify.fd = fd
+		default:
+			p.output.streams = append(p.output.streams, r.readOutput(p, logs.Streams[i], fd, p.output.config.Source != ""))
+		}
+	}
+}
+
+// resume goes on with all processes that were adopted, then handles the exits since.
+func (r *Runner) resume() {
+	r.mu.Lock()
+	for _, p := range r.byKey {
+		if p.start.adopted {
+			r.resumeProc(p)
+		}
+	}
+	r.mu.Unlock()
+	for _, m := range r.keeper.exits {
+		r.onMessage(m)
+	}
+	r.keeper.exits = nil
+}
+
+// resumeProc starts again what was under way for p: a timer or checks. Under mu.
+func (r *Runner) resumeProc(p *proc) {
+	r.watch(p)
+	if p.pid != p.family.PID {
+		r.lookAtMain(p, mainStep)
+	}
+	if p.notify.moveReported && !p.stop.requested && !p.isProbeOrHook() {
+		r.emitMoveRequest(p) // it may have been reported already, which does no harm
+	}
+	switch {
+	case r.resumeHooks(p):
+	case p.isProbeOrHook() || p.stop.requested && p.stop.signal == unix.SIGKILL || p.end.failure != "":
+		p.stop.signal = unix.SIGKILL
+		r.killNow(p)
+	case p.stop.requested:
+		r.afterGrace(p, p.stop.graceDeadline()-BootTime())
+	case p.notify.leaving:
+		r.afterGrace(p, max(p.stop.grace, p.notify.extendedUntil-BootTime()))
+	case p.hasReached(phaseStarted):
+		r.watchHealth(p)
+	default:
+		r.awaitUp(p)
+	}
+}

@@ -1,0 +1,145 @@
+package runner
+
+import (
+	"cmp"
+	"encoding/json"
+	"syscall"
+	"time"
+
+	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/runner/logs"
+	"github.com/selfware/selfware/supervisor/health"
+)
+
+// note is what the keeper stores of a process, so that the next runner can go on with it. Runners
+// of other versions read it too, so its names stay. All times are those of BootTime.
+type note struct {
+	wire.Ending
+	Memo    string        `json:",omitempty"`
+	MinUp   time.Duration `json:",omitempty"`
+	Started bool          `json:",omitempty"`
+	Up      bool          `json:",omitempty"`
+	Failure string        `json:",omitempty"`
+	Ready   bool          `json:",omitempty"` // READY=1
+	Leaving bool          `json:",omitempty"` // STOPPING=1
+	Word    exitRequest   `json:",omitzero"`  // X_SELFWARE=
+	Asked   bool          `json:",omitempty"` // the request to move it was reported
+	Says    string        `json:",omitempty"` // STATUS=
+	By      time.Duration `json:",omitempty"` // EXTEND_TIMEOUT_USEC=: until when it may take to start or to end
+	Every   time.Duration `json:",omitempty"` // WATCHDOG_USEC=
+	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
+	Main    mainNote      `json:",omitzero"`
+	// Unenforced says which of its limits are not enforced.
+	Unenforced string        `json:",omitempty"`
+	Errno      syscall.Errno `json:",omitempty"` // ERRNO=
+	UID        uint32        `json:",omitempty"`
+	Store      string        `json:",omitempty"` // see storeName
+	Watchdog   watchdogPID   `json:",omitempty"`
+	// Unwell is why it is stopped, if nobody asked for that.
+	Unwell *health.HealthStatus `json:",omitempty"`
+	Probe  *Spec                `json:",omitempty"` // what its checks need
+	Log    *logs.Config         `json:",omitempty"`
+	Secret bool                 `json:",omitempty"` // it has a folder with secrets
+	Blind  bool                 `json:",omitempty"` // Probe is missing, because the environment in it is too large
+
+	Hooks *hookState      `json:",omitempty"`
+	Child json.RawMessage `json:",omitempty"` // of a command that stands in: the note of its child
+}
+
+// note describes p as it is now. Under mu.
+func (p *proc) note() []byte {
+	n := note{
+		Ending:     wire.Ending{Name: p.name, StopSig: p.stop.signal, Grace: p.stop.grace, StopAt: p.stop.signalledAt},
+		Memo:       p.memo,
+		MinUp:      p.start.minUptime,
+		Started:    p.hasReached(phaseStarted),
+		Up:         p.hasReached(phaseUp) || p.start.notedUp && !p.stop.requested,
+		Failure:    p.end.failure,
+		Main:       p.main.mainNote,
+		Unenforced: p.health.unenforced,
+		Log:        p.output.config,
+		Secret:     p.secrets.hasFolder,
+	}
+	p.notify.addToNote(&n)
+	if !p.stop.requested {
+		n.Probe = p.health.checks
+	}
+	if !p.stop.unhealthy.IsHealthy() {
+		n.Unwell = &p.stop.unhealthy
+	}
+	p.noteHooks(&n)
+	text, err := json.Marshal(n)
+	if len(text) > wire.MaxNote || err != nil {
+		n.Probe, n.Blind = nil, true
+		text, _ = json.Marshal(n)
+	}
+	return text
+}
+
+// saveNote has the keeper store the note of p. Under mu.
+func (r *Runner) saveNote(p *proc) { r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()}) }
+
+// restore fills in p from the note that an earlier runner stored.
+func (p *proc) restore(n note) {
+	p.name = n.Name
+	p.memo = n.Memo
+	p.hooks = n.Hooks
+	p.main.mainNote = n.Main
+	if n.Main.PID != 0 {
+		p.pid, p.startTime = n.Main.PID, n.Main.Start
+	}
+	p.output.config = cmp.Or(n.Log, &logs.Config{Since: p.start.forkedAt})
+	p.secrets.hasFolder = n.Secret
+	p.start.minUptime = n.MinUp
+	p.health.checks = n.Probe
+	p.health.unenforced = n.Unenforced
+	switch {
+	case n.Up: // runners of earlier versions stored Up without Started
+		p.setPhase(phaseUp)
+	case n.Started:
+		p.setPhase(phaseStarted)
+		p.health.unready = notAsked
+	}
+	p.notify.restore(n)
+	p.stop.signal = n.StopSig
+	p.stop.grace = n.Grace
+	p.stop.signalledAt = n.StopAt
+	p.stop.requested = n.StopAt != 0
+	if n.Unwell != nil {
+		p.stop.unhealthy = *n.Unwell
+	}
+	p.end.failure = n.Failure
+}
+
+// addToNote copies into n what the next runner needs of s.
+func (s *notifyState) addToNote(n *note) {
+	n.UID = s.uid
+	n.Store = s.store
+	n.Ready = s.ready
+	n.Leaving = s.leaving
+	n.Says = s.status
+	n.Errno = s.errno
+	n.By = s.extendedUntil
+	n.Reload = s.reload
+	n.Word = s.exitRequest
+	n.Asked = s.moveReported
+	n.Watchdog = s.watchdog
+	n.Every = s.heartbeatInterval
+}
+
+// restore is the reverse of addToNote.
+func (s *notifyState) restore(n note) {
+	s.changed = make(chan struct{}, 1)
+	s.uid = n.UID
+	s.store = n.Store
+	s.ready = n.Ready
+	s.leaving = n.Leaving
+	s.status = n.Says
+	s.errno = n.Errno
+	s.extendedUntil = n.By
+	s.reload = n.Reload
+	s.exitRequest = n.Word
+	s.moveReported = n.Asked
+	s.watchdog = n.Watchdog
+	s.heartbeatInterval = n.Every
+}
