@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// Marks is the source of the lines that tell of runs. In its file each begins with its event.
+// Marks is the source of the lines that record the starts and ends of runs. In its file, each line
+// begins with the name of its event.
 const Marks = "selfware"
 
-// The events of marks.
+// The events that a line of Marks can record.
 const (
 	EventStart     = "start"
 	EventElsewhere = "elsewhere" // the output of the run does not go into this log
@@ -20,205 +21,211 @@ const (
 )
 
 const (
-	// maxMarks is the size at which the file of marks is rotated, in bytes.
-	maxMarks = 256 << 10
-	// maxRecent is how many runs a log remembers, for output that comes late.
-	maxRecent = 8
-	// maxClockStep is how far the clock may go back while the times in a log stand still. After a
-	// longer step true times matter more than the order across it.
+	// maxMarksFileSize is the size at which the file of marks is rotated, in bytes.
+	maxMarksFileSize = 256 << 10
+	// maxRecentRuns is how many runs a log remembers, so that late output can be attributed to its run.
+	maxRecentRuns = 8
+	// maxClockStep is the largest backward step of the clock during which a log keeps its timestamps
+	// increasing. After a larger step, correct times matter more than the order of the lines around the
+	// step.
 	maxClockStep = time.Minute
 )
 
-// childLog is one log, for as long as somebody writes or reads it.
+// childLog is the state of one log. It exists only while the log is being written or read.
 type childLog struct {
 	store *Store
 	name  string
 
-	// Under Store.mu, which nobody holds while waiting for a disk.
-	refs    int
-	streams []*Stream
-	ends    []runEnd // not written yet
+	// Guarded by Store.mu, which is never held while waiting for a disk.
+	refs        int
+	streams     []*Stream
+	pendingEnds []runEnd // ends of runs that are not written yet
 
-	mu      sync.Mutex // held while its pipes are read and its files change
-	files   map[string]*file
-	runs    []*knownRun // the oldest first
-	last    int64       // the latest stamp
-	maxSize int64
-	keep    int
-	maxAge  time.Duration // 0 = files are not deleted for their age
-	outbox  outbox
-	marking bool // more marks follow at once
+	mu            sync.Mutex // held while its pipes are read and its files change
+	files         map[string]*file
+	runs          []*knownRun // oldest first
+	lastTimestamp int64       // the latest timestamp given out
+	maxSize       int64
+	keep          int
+	maxAge        time.Duration // 0 = files are not deleted for their age
+	outbox        outbox
+	keepMarksOpen bool // more marks follow at once, so their file stays open
 }
 
 type knownRun struct {
 	run
-	ended int64 // the stamp of its end; 0 = it goes on
+	endedAt int64 // the timestamp of the run's end; 0 = it is still running
 }
 
 type runEnd struct {
 	cfg     Config
 	at      time.Time
 	how     string
-	streams []*Stream // of the log at that time
+	streams []*Stream // the streams that the log had when the run ended
 }
 
-// Ended notes that the program of a run has ended, and how. That is written a moment later, or
-// before anything else is written to the log or read from it: a restart has the disk to itself.
+// Ended records that the program of a run has exited, and how. The mark is written a moment later, so
+// that it does not compete with a restart for the disk, but always before anything else is written to
+// the log or read from it.
 func (ls *Store) Ended(name string, cfg Config, how string) {
-	l := ls.acquire(name)
+	l := ls.acquireLog(name)
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	if l.ends = append(l.ends, runEnd{cfg, time.Now(), how, slices.Clone(l.streams)}); len(ls.ended) == 0 {
-		time.AfterFunc(drainTime, ls.writeEnds)
+	l.pendingEnds = append(l.pendingEnds, runEnd{cfg, time.Now(), how, slices.Clone(l.streams)})
+	if len(ls.ended) == 0 {
+		time.AfterFunc(drainTime, ls.writePendingEnds)
 	}
 	ls.ended = append(ls.ended, l)
 }
 
-// writeEnds writes the ends that wait, one log after the other.
-func (ls *Store) writeEnds() {
-	ls.ending.Lock()
-	defer ls.ending.Unlock()
+// writePendingEnds writes the pending end marks of all logs, one log after the other.
+func (ls *Store) writePendingEnds() {
+	ls.endsMu.Lock()
+	defer ls.endsMu.Unlock()
 	ls.mu.Lock()
 	ended := ls.ended
 	ls.ended = nil
 	ls.mu.Unlock()
 	for _, l := range ended {
 		l.mu.Lock()
-		l.writeEnds()
+		l.writePendingEnds()
 		l.mu.Unlock()
 		l.release()
 	}
 }
 
-// writeEnds writes the ends that wait, each after what is left of its output. Under mu.
-func (l *childLog) writeEnds() {
+// writePendingEnds writes the pending end marks of l, each after the remaining output of its run. Under
+// mu.
+func (l *childLog) writePendingEnds() {
 	l.store.mu.Lock()
-	ends := l.ends
-	l.ends = nil
+	ends := l.pendingEnds
+	l.pendingEnds = nil
 	l.store.mu.Unlock()
 	if len(ends) == 0 {
 		return
 	}
-	l.marking = true
+	l.keepMarksOpen = true
 	defer func() {
-		l.marking = false
-		l.file(Marks).shut()
+		l.keepMarksOpen = false
+		l.fileForSource(Marks).close()
 	}()
 	for _, e := range ends {
 		for _, s := range e.streams {
-			s.empty(e.at)
+			s.copyAvailable(e.at)
 		}
-		if r := l.runOf(e.cfg); r.ended == 0 { // else an earlier runner has written it
-			r.ended = l.stamp(e.at)
-			l.mark(r.run, r.ended, markLine(EventEnd, "run %d ended: %s", r.number, e.how))
+		if r := l.findOrStartRun(e.cfg); r.endedAt == 0 { // otherwise an earlier runner has written the mark
+			r.endedAt = l.nextTimestamp(e.at)
+			l.writeMarks(r.run, r.endedAt, formatMark(EventEnd, "run %d ended: %s", r.number, e.how))
 		}
 	}
 }
 
-func (l *childLog) firstEnd() (e runEnd, waits bool) {
+func (l *childLog) firstPendingEnd() (e runEnd, waits bool) {
 	l.store.mu.Lock()
 	defer l.store.mu.Unlock()
-	if len(l.ends) == 0 {
+	if len(l.pendingEnds) == 0 {
 		return e, false
 	}
-	return l.ends[0], true
+	return l.pendingEnds[0], true
 }
 
-// catchUp writes all marks that are due, also the starts of silent runs. Under mu.
-func (l *childLog) catchUp() {
+// writePendingMarks writes all marks that are due, including the starts of runs that have no output yet.
+// Under mu.
+func (l *childLog) writePendingMarks() {
 	l.store.mu.Lock()
 	streams := slices.Clone(l.streams)
 	l.store.mu.Unlock()
-	l.writeEnds()
+	l.writePendingEnds()
 	for _, s := range streams {
-		s.identify()
+		s.resolveRun()
 	}
 }
 
-// runOf returns the run that cfg describes. A new one gets the next number, and its start is
-// written. Under mu.
-func (l *childLog) runOf(cfg Config) *knownRun {
+// findOrStartRun returns the run that cfg describes. A new run gets the next number, and its start mark
+// is written. Under mu.
+func (l *childLog) findOrStartRun(cfg Config) *knownRun {
 	next := &knownRun{run: run{cfg.Epoch, 1}}
 	for _, r := range l.recentRuns() {
-		// An epoch can come again, as when a node without a leader restarts a child.
-		again := r.ended != 0 && cfg.Since.UnixNano() > r.ended
+		// An epoch can be used again, for example when a node without a leader restarts a child.
+		again := r.endedAt != 0 && cfg.Since.UnixNano() > r.endedAt
 		if r.epoch == cfg.Epoch && !again {
 			return r
 		}
 		next.number = max(next.number, r.number+1)
 	}
 	next.number = cmp.Or(uint32(cfg.Number), next.number)
-	l.runs = append(l.runs[max(0, len(l.runs)-maxRecent):], next)
-	text := markLine(EventStart, "run %d started", next.number)
+	l.runs = append(l.runs[max(0, len(l.runs)-maxRecentRuns):], next)
+	text := formatMark(EventStart, "run %d started", next.number)
 	if cfg.To != "" {
-		text += markLine(EventElsewhere, "the output of run %d goes %s", next.number, cfg.destination())
+		text += formatMark(EventElsewhere, "the output of run %d goes %s", next.number, cfg.describeDestination())
 	}
-	l.mark(next.run, l.stamp(cfg.Since), text)
-	l.storeBounds(cfg.Settings)
+	l.writeMarks(next.run, l.nextTimestamp(cfg.Since), text)
+	l.saveBounds(cfg.Settings)
 	return next
 }
 
-// recentRuns returns the last runs. At first it reads them from the index of the marks, which has
-// one record for the start of each, and one for its end. Under mu.
+// recentRuns returns the last runs. The first call reads them from the index of the marks, which has one
+// record for the start of each run and one for its end. Under mu.
 func (l *childLog) recentRuns() []*knownRun {
 	if l.runs != nil {
 		return l.runs
 	}
-	seg, _ := l.file(Marks).openSegment(0) // without it, the numbers start over
+	seg, _ := l.fileForSource(Marks).openSegment(0) // if it is missing, the run numbers start over
 	if seg == nil {
 		return nil
 	}
 	defer seg.close()
 	n := int(seg.index.limit / recordSize)
-	for i := max(0, n-2*maxRecent); i < n; i++ {
+	for i := max(0, n-2*maxRecentRuns); i < n; i++ {
 		rec := recordAt(seg.index.file, i)
 		r := &knownRun{run: rec.run}
 		var event [len(EventEnd)]byte
 		if _, err := seg.data.file.ReadAt(event[:], rec.offset); err == nil && string(event[:]) == EventEnd {
-			r.ended = rec.stamp
+			r.endedAt = rec.stamp
 		}
 		l.runs = append(slices.DeleteFunc(l.runs, func(start *knownRun) bool { return start.run == r.run }), r)
 	}
 	return l.runs
 }
 
-func markLine(event, format string, args ...any) string {
+func formatMark(event, format string, args ...any) string {
 	return event + " " + strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", " ") + "\n"
 }
 
-// mark writes marks. Their file is rotated before a write, so that it always has the last run, and
-// is not kept open.
-func (l *childLog) mark(of run, stamp int64, text string) {
-	f := l.file(Marks)
-	if !l.marking {
-		defer f.shut()
+// writeMarks appends text to the file of marks. The file is rotated before a write, never after it, so
+// that the current file always has the last run. The file is not kept open.
+func (l *childLog) writeMarks(of run, stamp int64, text string) {
+	f := l.fileForSource(Marks)
+	if !l.keepMarksOpen {
+		defer f.close()
 	}
-	if f.ready() == nil && f.size >= maxMarks {
+	if f.ensureOpen() == nil && f.size >= maxMarksFileSize {
 		f.rotate()
 	}
-	if f.ready() == nil {
+	if f.ensureOpen() == nil {
 		f.run = of
-		f.putWhole(text, stamp)
-		l.store.wrote(l.name)
+		f.writeAllOrNothing(text, stamp)
+		l.store.wakeFollowers(l.name)
 	}
 }
 
-// stamp returns at, or a little more so that the stamps of a log grow.
-func (l *childLog) stamp(at time.Time) int64 {
-	if t := at.UnixNano(); t > l.last || t < l.last-int64(maxClockStep) {
-		l.last = t
+// nextTimestamp returns at in Unix nanoseconds, increased if necessary so that the timestamps of the log
+// keep growing.
+func (l *childLog) nextTimestamp(at time.Time) int64 {
+	if t := at.UnixNano(); t > l.lastTimestamp || t < l.lastTimestamp-int64(maxClockStep) {
+		l.lastTimestamp = t
 	} else {
-		l.last++
+		l.lastTimestamp++
 	}
-	return l.last
+	return l.lastTimestamp
 }
 
 func (l *childLog) setBounds(s Settings) {
-	l.maxSize, l.keep = cmp.Or(max(0, s.MaxSize), l.store.max), cmp.Or(max(0, s.Keep), l.store.keep)
+	l.maxSize, l.keep = cmp.Or(max(0, s.MaxSize), l.store.maxSize), cmp.Or(max(0, s.Keep), l.store.keep)
 	l.maxAge = max(0, s.MaxAge)
 }
 
-func (l *childLog) file(source string) *file {
+func (l *childLog) fileForSource(source string) *file {
 	if l.files == nil {
 		l.files = make(map[string]*file)
 	}
@@ -228,8 +235,8 @@ func (l *childLog) file(source string) *file {
 	return l.files[source]
 }
 
-// acquire returns the log of a name, until release.
-func (ls *Store) acquire(name string) *childLog {
+// acquireLog returns the log with this name. The caller must release it.
+func (ls *Store) acquireLog(name string) *childLog {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	l := ls.logs[name]
@@ -242,26 +249,28 @@ func (ls *Store) acquire(name string) *childLog {
 	return l
 }
 
-// release may be called with or without mu.
+// release drops a reference to l, and closes its files with the last reference. It may be called with or
+// without l.mu.
 func (l *childLog) release() {
 	ls := l.store
 	ls.mu.Lock()
-	if l.refs--; l.refs > 0 {
+	l.refs--
+	if l.refs > 0 {
 		ls.mu.Unlock()
 		return
 	}
 	delete(ls.logs, l.name)
 	for _, f := range l.files {
-		delete(ls.open, f)
+		delete(ls.openFiles, f)
 	}
 	ls.mu.Unlock()
-	for _, f := range l.files { // nobody else can reach them any more
-		f.shut()
+	for _, f := range l.files { // no other goroutine can reach the files any more
+		f.close()
 	}
 }
 
-// inUse is true if somebody besides the caller has acquired the log.
-func (l *childLog) inUse() bool {
+// hasOtherUsers reports whether somebody besides the caller has acquired the log.
+func (l *childLog) hasOtherUsers() bool {
 	l.store.mu.Lock()
 	defer l.store.mu.Unlock()
 	return l.refs > 1

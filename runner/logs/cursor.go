@@ -6,25 +6,26 @@ import (
 	"unicode/utf8"
 )
 
-// cursor reads the lines of one source, from file to newer file.
+// cursor reads the lines of one source, from its oldest file to its newest.
 type cursor struct {
-	file     *file
-	segments []*segment // the oldest first
-	at       int        // the one that is being read
-	scanner  *scanner   // of that one; nil before its first line
+	file         *file
+	segments     []*segment // oldest first
+	segmentIndex int        // index of the segment being read
+	scanner      *scanner   // reads that segment; nil before its first line
 
-	text    []byte    // of the present line, as far as it is read and not passed on
-	record  record    // of its first byte
-	order   int64     // its stamp, or the last one before it
-	begun   bool      // there is a present line
-	whole   bool      // its newline has come
-	since   time.Time // when it was found to lack its newline
-	skip    int       // wanted lines that are before the tail
-	trimmed bool      // the start of the first file has been looked at
+	text            []byte    // the part of the current line that has been read but not emitted
+	record          record    // the index record of the line's first byte
+	order           int64     // the line's timestamp or, if it has none, the last one before it
+	begun           bool      // there is a current line
+	complete        bool      // the line's newline has been read
+	incompleteSince time.Time // when the line was first found without its newline
+	skip            int       // how many matching lines to skip, because they come before the tail
+	trimmed         bool      // the start of the first file has been checked for a broken character
 }
 
-// open adds files, given by their numbers, that are newer than those it has. Under the lock of the log.
-func (c *cursor) open(numbers []int) error {
+// openNewerFiles opens the files with these numbers, except those that are not newer than c's newest
+// segment. Under the lock of the log.
+func (c *cursor) openNewerFiles(numbers []int) error {
 	for _, i := range numbers {
 		if n := len(c.segments); n > 0 && c.file.generation-i <= c.segments[n-1].generation {
 			continue
@@ -40,24 +41,28 @@ func (c *cursor) open(numbers []int) error {
 	return nil
 }
 
-// extend takes in what was written to the newest file, and closes those that are read. It returns
-// false if there may be newer files. Under the lock of the log.
-func (c *cursor) extend() (current bool) {
-	for _, seg := range c.segments[:c.at] {
+// refreshSegments closes the segments that have been read, and extends the newest segment to what has
+// been written since. It returns false if there may be newer files. Under the lock of the log.
+func (c *cursor) refreshSegments() (current bool) {
+	for _, seg := range c.segments[:c.segmentIndex] {
 		seg.close()
 	}
-	if c.segments, c.at = c.segments[c.at:], 0; len(c.segments) == 0 {
+	c.segments = c.segments[c.segmentIndex:]
+	c.segmentIndex = 0
+	if len(c.segments) == 0 {
 		return false
 	}
 	last := c.segments[len(c.segments)-1]
 	if !last.wasTruncated(c.file) {
-		last.extend(c.file)
+		last.refreshLimits(c.file)
 	}
 	return last.generation == c.file.generation
 }
 
-// rewind goes to the start of a segment.
-func (c *cursor) rewind(at int) { *c = cursor{file: c.file, segments: c.segments, at: at} }
+// rewindToSegment moves c to the start of the segment with this index.
+func (c *cursor) rewindToSegment(at int) {
+	*c = cursor{file: c.file, segments: c.segments, segmentIndex: at}
+}
 
 func (c *cursor) close() {
 	for _, seg := range c.segments {
@@ -65,19 +70,23 @@ func (c *cursor) close() {
 	}
 }
 
-// fill reads on. It returns true if the present line is whole, or too long to wait for its end.
-func (c *cursor) fill() bool {
-	for !c.whole && len(c.text) <= maxLine {
-		piece, of := c.nextPiece()
+// readLine reads more of the current line. It returns true if the line is complete, or too long to wait
+// for its end.
+func (c *cursor) readLine() bool {
+	for !c.complete && len(c.text) <= maxLine {
+		piece, of := c.readPiece()
 		if len(piece) == 0 {
 			return false
 		}
 		if !c.begun {
-			if c.begun, c.record = true, of; of.stamp != 0 {
+			c.begun = true
+			c.record = of
+			if of.stamp != 0 {
 				c.order = of.stamp
 			}
 		}
-		if c.whole = piece[len(piece)-1] == '\n'; c.whole {
+		c.complete = piece[len(piece)-1] == '\n'
+		if c.complete {
 			piece = piece[:len(piece)-1]
 		}
 		c.text = append(c.text, piece...)
@@ -85,58 +94,65 @@ func (c *cursor) fill() bool {
 	return true
 }
 
-// nextPiece returns nothing at the present end. A line stands for the rest of a damaged file.
-func (c *cursor) nextPiece() (piece []byte, of record) {
-	for c.at < len(c.segments) {
+// readPiece returns the next line or part of a line, and nothing at the current end of the log. For the
+// rest of a damaged file it returns one line that reports the error.
+func (c *cursor) readPiece() (piece []byte, of record) {
+	for c.segmentIndex < len(c.segments) {
 		var err error
-		seg := c.segments[c.at]
+		seg := c.segments[c.segmentIndex]
 		if c.scanner == nil {
 			c.scanner, err = newScanner(seg)
 		}
 		if err == nil {
-			piece, of, err = c.scanner.next()
+			piece, of, err = c.scanner.readPiece()
 		}
 		if err != nil {
 			c.scanner, _ = newScanner(&segment{})
 			return fmt.Appendf(nil, "[selfware: cannot read the rest of %s: %v]\n", seg.data.file.Name(), err), record{}
 		}
-		if !c.trimmed && c.at < len(c.segments)-1 {
-			piece = afterBrokenRune(piece) // the file before it, which is gone, may have ended in a character
+		if !c.trimmed && c.segmentIndex < len(c.segments)-1 {
+			piece = trimBrokenLeadingRune(piece) // the previous file, now deleted, may have ended inside a character
 		}
-		if c.trimmed = true; len(piece) > 0 || c.at == len(c.segments)-1 {
+		c.trimmed = true
+		if len(piece) > 0 || c.segmentIndex == len(c.segments)-1 {
 			break
 		}
-		c.at, c.scanner = c.at+1, nil
+		c.segmentIndex, c.scanner = c.segmentIndex+1, nil
 	}
 	return piece, of
 }
 
-// finish takes a last line that lacks its newline for whole, and returns whether there is one.
-func (c *cursor) finish() bool {
-	c.text = c.ready()
-	c.whole = c.begun
-	return c.whole
+// completeLastLine treats a last line without a newline as complete, and reports whether there is such a
+// line.
+func (c *cursor) completeLastLine() bool {
+	c.text = c.emittableText()
+	c.complete = c.begun
+	return c.complete
 }
 
-// ready returns what can be passed on of the present line.
-func (c *cursor) ready() []byte {
-	if c.whole {
+// emittableText returns the part of the current line that can be emitted: it never ends inside a
+// character.
+func (c *cursor) emittableText() []byte {
+	if c.complete {
 		return c.text
 	}
-	return c.text[:wholeRunes(c.text)]
+	return c.text[:lenOfWholeRunes(c.text)]
 }
 
-// advance drops what ready has returned.
-func (c *cursor) advance() {
-	rest := c.text[len(c.ready()):]
+// dropEmittedText removes what emittableText has returned.
+func (c *cursor) dropEmittedText() {
+	rest := c.text[len(c.emittableText()):]
 	if cap(c.text) > pipeSize {
 		c.text = nil
 	}
-	c.text, c.begun, c.whole, c.since = append(c.text[:0], rest...), !c.whole, false, time.Time{}
+	c.text = append(c.text[:0], rest...)
+	c.begun = !c.complete
+	c.complete = false
+	c.incompleteSince = time.Time{}
 }
 
-// wholeRunes returns the length of text without a character at its end that lacks bytes.
-func wholeRunes(text []byte) int {
+// lenOfWholeRunes returns the length of text without an incomplete UTF-8 character at its end.
+func lenOfWholeRunes(text []byte) int {
 	for i := len(text) - 1; i >= 0 && i > len(text)-utf8.UTFMax; i-- {
 		if utf8.RuneStart(text[i]) && !utf8.FullRune(text[i:]) {
 			return i
@@ -145,7 +161,7 @@ func wholeRunes(text []byte) int {
 	return len(text)
 }
 
-func afterBrokenRune(text []byte) []byte {
+func trimBrokenLeadingRune(text []byte) []byte {
 	for i := range min(len(text), utf8.UTFMax) {
 		if utf8.RuneStart(text[i]) {
 			return text[i:]

@@ -10,93 +10,95 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// overshoot is how far beyond its limit a log file may grow in the middle of a
-// line; then it is rotated there.
-const overshoot = 64 << 10
+// maxOvershoot is how far a log file may grow beyond its limit in the middle of a line. At that size the
+// file is rotated even though the line is incomplete.
+const maxOvershoot = 64 << 10
 
-// file is the writing side of one source of a log, under the lock of that log. A fault never
-// reaches who writes: what cannot be written is dropped and counted, and a line says so as soon as
-// writing works again.
+// file is the writing side of one source of a log. It is guarded by the lock of that log. Errors never
+// reach the program: output that cannot be written is dropped and counted, and a line reports the loss
+// as soon as writing works again.
 type file struct {
 	log    *childLog
 	source string
 
-	data, index *os.File // nil = open them when needed
+	data, index *os.File // nil = closed; they are opened on demand
 	size        int64
 	records     int
-	generation  int  // grows whenever a new file begins; followers find their place by it
-	run         run  // that wrote last
+	generation  int  // increases with each new file; followers use it to find their place
+	run         run  // the run that wrote last
 	midLine     bool // the last byte was not a newline
-	lost        int64
-	why         error // of the loss
+	lostBytes   int64
+	lossCause   error // why the lost bytes could not be written
 }
 
 // write appends chunk, or counts it as lost.
 func (f *file) write(chunk []byte, of run, stamp int64) {
-	defer f.log.store.wrote(f.log.name)
-	if err := f.ready(); err != nil {
-		f.lose(len(chunk), err)
+	defer f.log.store.wakeFollowers(f.log.name)
+	if err := f.ensureOpen(); err != nil {
+		f.countLostBytes(len(chunk), err)
 		return
 	}
 	if f.midLine && f.run != of {
-		f.put([]byte("\n"), stamp)
+		f.writePiece([]byte("\n"), stamp)
 	}
 	f.run = of
-	if f.lost > 0 && !f.notice(stamp) {
-		f.lost += int64(len(chunk))
+	if f.lostBytes > 0 && !f.writeLossNotice(stamp) {
+		f.lostBytes += int64(len(chunk))
 		return
 	}
 	for len(chunk) > 0 {
-		n := f.fit(chunk)
-		if !f.put(chunk[:n], stamp) {
-			f.lose(len(chunk)-n, f.why)
+		n := f.bytesThatFit(chunk)
+		if !f.writePiece(chunk[:n], stamp) {
+			f.countLostBytes(len(chunk)-n, f.lossCause)
 			return
 		}
 		chunk = chunk[n:]
-		if f.full() {
+		if f.needsRotation() {
 			f.rotate()
-			if err := f.ready(); err != nil {
-				f.lose(len(chunk), err)
+			if err := f.ensureOpen(); err != nil {
+				f.countLostBytes(len(chunk), err)
 				return
 			}
 		}
 	}
 }
 
-// full is also true if many tiny writes have made the index twice as large as the file may be.
-func (f *file) full() bool {
+// needsRotation reports whether the file has reached its size limit. It is also true if many tiny writes
+// have made the index twice as large as that limit.
+func (f *file) needsRotation() bool {
 	over := max(f.size, int64(f.records)*recordSize/2) - f.log.maxSize
-	return over >= overshoot || over >= 0 && !f.midLine
+	return over >= maxOvershoot || over >= 0 && !f.midLine
 }
 
-// fit returns how much of chunk goes into this file: all of it, or up to the
-// first line end at or after the limit, if there is one within overshoot.
-func (f *file) fit(chunk []byte) int {
+// bytesThatFit returns how much of chunk goes into the current file. That is all of it, unless chunk has
+// a line end at the size limit or less than maxOvershoot beyond it.
+func (f *file) bytesThatFit(chunk []byte) int {
 	room := f.log.maxSize - f.size
 	if int64(len(chunk)) < room {
 		return len(chunk)
 	}
 	from := int(max(room-1, 0))
-	if i := bytes.IndexByte(chunk[from:], '\n'); i >= 0 && i < overshoot {
+	if i := bytes.IndexByte(chunk[from:], '\n'); i >= 0 && i < maxOvershoot {
 		return from + i + 1
 	}
 	return len(chunk)
 }
 
-// put writes one piece and reports whether all of it is in the file.
-func (f *file) put(piece []byte, stamp int64) bool {
+// writePiece writes piece without rotating, and reports whether all of it is in the file.
+func (f *file) writePiece(piece []byte, stamp int64) bool {
 	n, err := f.data.Write(piece)
 	if n > 0 {
-		f.appended(piece[:n], stamp)
+		f.addToIndex(piece[:n], stamp)
 	}
 	if err != nil {
-		f.lose(len(piece)-n, err)
+		f.countLostBytes(len(piece)-n, err)
 	}
 	return err == nil
 }
 
-// putWhole writes all of a text, or nothing.
-func (f *file) putWhole(text string, stamp int64) bool {
+// writeAllOrNothing writes text on a line of its own. If that fails, it removes the part that was
+// written.
+func (f *file) writeAllOrNothing(text string, stamp int64) bool {
 	if f.midLine {
 		text = "\n" + text
 	}
@@ -104,83 +106,87 @@ func (f *file) putWhole(text string, stamp int64) bool {
 		f.data.Truncate(f.size)
 		return false
 	}
-	f.appended([]byte(text), stamp)
+	f.addToIndex([]byte(text), stamp)
 	return true
 }
 
-// appended enters a piece in the index. If that fails, its lines have no time.
-func (f *file) appended(piece []byte, stamp int64) {
-	r := record{offset: f.size, length: uint32(len(piece)), sum: checksum(piece), stamp: stamp, run: f.run}
+// addToIndex records a piece that was just appended to the file. If the index cannot be written, the
+// lines of the piece have no time.
+func (f *file) addToIndex(piece []byte, stamp int64) {
+	r := record{offset: f.size, length: uint32(len(piece)), sum: checksumChunkStart(piece), stamp: stamp, run: f.run}
 	if _, err := f.index.WriteAt(r.encode(), int64(f.records)*recordSize); err == nil {
 		f.records++
 	}
-	f.size, f.midLine = r.end(), piece[len(piece)-1] != '\n'
+	f.size, f.midLine = r.endOffset(), piece[len(piece)-1] != '\n'
 }
 
-// lose counts n bytes that could not be written.
-func (f *file) lose(n int, why error) {
-	if f.lost == 0 {
-		f.log.store.log.Warn("output of a child is lost", "child", f.log.name, "file", f.path(dataExt, 0), "err", why)
+// countLostBytes counts n bytes that could not be written.
+func (f *file) countLostBytes(n int, why error) {
+	if f.lostBytes == 0 {
+		f.log.store.log.Warn("output of a child is lost", "child", f.log.name, "file", f.rotatedPath(dataExt, 0), "err", why)
 	}
-	f.lost += int64(n)
-	f.why = why
+	f.lostBytes += int64(n)
+	f.lossCause = why
 }
 
-// notice says in the log how much is missing here.
-func (f *file) notice(stamp int64) bool {
-	if !f.putWhole(fmt.Sprintf("[selfware: %d bytes of output are missing here: %v]\n", f.lost, f.why), stamp) {
+// writeLossNotice writes a line that says how much output is missing, and reports whether that
+// succeeded.
+func (f *file) writeLossNotice(stamp int64) bool {
+	if !f.writeAllOrNothing(fmt.Sprintf("[selfware: %d bytes of output are missing here: %v]\n", f.lostBytes, f.lossCause), stamp) {
 		return false
 	}
-	f.lost, f.why = 0, nil
+	f.lostBytes, f.lossCause = 0, nil
 	return true
 }
 
-// endLine is called when a stream ends, so that its last line is complete, and so that a loss in
-// the end is told.
+// endLine is called when a stream ends. It completes the stream's last line, or reports output that was
+// lost at the end.
 func (f *file) endLine(of run) {
-	if (!f.midLine && f.lost == 0) || f.ready() != nil {
+	if (!f.midLine && f.lostBytes == 0) || f.ensureOpen() != nil {
 		return
 	}
-	if f.lost > 0 {
-		f.notice(f.log.last)
+	if f.lostBytes > 0 {
+		f.writeLossNotice(f.log.lastTimestamp)
 	} else if f.midLine && f.run == of {
-		f.put([]byte("\n"), f.log.last)
+		f.writePiece([]byte("\n"), f.log.lastTimestamp)
 	}
-	f.log.store.wrote(f.log.name)
+	f.log.store.wakeFollowers(f.log.name)
 }
 
-// ready opens the file. It does so again if somebody has deleted or truncated it to make room.
-func (f *file) ready() error {
+// ensureOpen opens the file and its index. It reopens them if somebody has deleted or truncated the file
+// to make room.
+func (f *file) ensureOpen() error {
 	if f.data != nil {
 		var st unix.Stat_t
 		if unix.Fstat(int(f.data.Fd()), &st) == nil && st.Nlink > 0 && st.Size == f.size {
 			return nil
 		}
-		f.shut()
+		f.close()
 	}
-	data, err := f.create(dataExt, os.O_APPEND)
+	data, err := f.openOrCreate(dataExt, os.O_APPEND)
 	if err != nil {
 		return err
 	}
-	index, err := f.create(indexExt, 0)
+	index, err := f.openOrCreate(indexExt, 0)
 	if err != nil {
 		data.Close()
 		return err
 	}
 	f.data, f.index = data, index
-	f.resume()
-	f.log.store.opened(f)
+	f.loadPosition()
+	f.log.store.trackOpenFile(f)
 	return nil
 }
 
-// resume finds out where the files that were just opened have left off.
-func (f *file) resume() {
-	size := sizeOf(f.data)
+// loadPosition reads the size, the number of records and the last run from the files that were just
+// opened.
+func (f *file) loadPosition() {
+	size := fileSize(f.data)
 	if size < f.size {
 		f.generation++
 	}
-	f.size, f.records = size, validRecords(f.index, f.data)
-	if valid := int64(f.records) * recordSize; valid < sizeOf(f.index) {
+	f.size, f.records = size, countValidRecords(f.index, f.data)
+	if valid := int64(f.records) * recordSize; valid < fileSize(f.index) {
 		f.index.Truncate(valid)
 	}
 	var last [1]byte
@@ -189,9 +195,9 @@ func (f *file) resume() {
 	}
 }
 
-// create opens the current file or its index, and makes the folder if need be.
-func (f *file) create(ext string, flags int) (*os.File, error) {
-	root, path := f.log.store.root, f.path(ext, 0)
+// openOrCreate opens the current file or its index, and creates the folder if necessary.
+func (f *file) openOrCreate(ext string, flags int) (*os.File, error) {
+	root, path := f.log.store.root, f.rotatedPath(ext, 0)
 	flags |= os.O_RDWR | os.O_CREATE
 	file, err := root.OpenFile(path, flags, 0o640)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -209,10 +215,10 @@ func (f *file) create(ext string, flags int) (*os.File, error) {
 	return file, nil
 }
 
-func (f *file) shut() {
+func (f *file) close() {
 	if f.data != nil {
 		f.closeDescriptors()
-		f.log.store.shutOne(f)
+		f.log.store.untrackOpenFile(f)
 	}
 }
 

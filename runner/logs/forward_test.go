@@ -205,7 +205,7 @@ func TestTargetsInASharedFolder(t *testing.T) {
 		{toSyslog, own + "/folder/socket", "is a link"},
 		{toSyslog, shared + "/pipe", "not a socket"},
 	} {
-		target, _, err := (&Settings{To: c.to, File: c.path, Socket: c.path}).open()
+		target, _, err := (&Settings{To: c.to, File: c.path, Socket: c.path}).openTarget()
 		if err == nil {
 			target.Close()
 		}
@@ -213,7 +213,7 @@ func TestTargetsInASharedFolder(t *testing.T) {
 			t.Errorf("%s at %s: got %v, want %q", c.to, c.path, err, c.refusal)
 		}
 	}
-	if _, err := os.Stat(own + "/secret"); !missing(err) {
+	if _, err := os.Stat(own + "/secret"); !isNotExist(err) {
 		t.Errorf("a link was followed: %v", err)
 	}
 }

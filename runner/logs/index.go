@@ -11,14 +11,14 @@ import (
 
 const (
 	recordSize = 36
-	// summed is how many bytes at the start of a chunk its checksum covers.
-	summed = 64
+	// checksumBytes is how many bytes at the start of a chunk the checksum covers.
+	checksumBytes = 64
 )
 
 // run identifies a run of a child.
 type run struct {
 	epoch  uint64
-	number uint32 // from 1, in one log; 0 = unknown
+	number uint32 // counts from 1 within one log; 0 = unknown
 }
 
 // record is an entry of an index. It describes a chunk: bytes that arrived together.
@@ -30,9 +30,9 @@ type record struct {
 	run
 }
 
-func (r record) end() int64 { return r.offset + int64(r.length) }
+func (r record) endOffset() int64 { return r.offset + int64(r.length) }
 
-func (r record) time() time.Time {
+func (r record) arrivalTime() time.Time {
 	if r.stamp == 0 {
 		return time.Time{}
 	}
@@ -55,9 +55,11 @@ func decodeRecord(b []byte) record {
 	}
 }
 
-func checksum(chunk []byte) uint32 { return crc32.ChecksumIEEE(chunk[:min(len(chunk), summed)]) }
+func checksumChunkStart(chunk []byte) uint32 {
+	return crc32.ChecksumIEEE(chunk[:min(len(chunk), checksumBytes)])
+}
 
-// recordAt returns the i-th record of an index; its length is 0 if there is none.
+// recordAt returns the i-th record of an index, or a record of length 0 if there is none.
 func recordAt(index io.ReaderAt, i int) record {
 	var b [recordSize]byte
 	if _, err := index.ReadAt(b[:], int64(i)*recordSize); err != nil {
@@ -66,28 +68,28 @@ func recordAt(index io.ReaderAt, i int) record {
 	return decodeRecord(b[:])
 }
 
-// validRecords returns how many records at the start of an index describe data. An index can be
-// ahead of its file after a power failure, and belong to another file after a version without
-// indexes has rotated the log.
-func validRecords(index, data *os.File) int {
-	size, n := sizeOf(data), int(sizeOf(index)/recordSize)
+// countValidRecords returns how many records at the start of index describe data. After a power failure
+// an index can be ahead of its file. After a version without indexes has rotated the log, the index can
+// belong to another file.
+func countValidRecords(index, data *os.File) int {
+	size, n := fileSize(data), int(fileSize(index)/recordSize)
 	beyond := func(i int) bool {
 		r := recordAt(index, i)
-		return r.length == 0 || r.end() > size
+		return r.length == 0 || r.endOffset() > size
 	}
 	if n > 0 && beyond(n-1) {
 		n = sort.Search(n, beyond)
 	}
 	last := recordAt(index, n-1)
-	head := make([]byte, min(last.length, summed))
-	if _, err := data.ReadAt(head, last.offset); err != nil || checksum(head) != last.sum {
+	head := make([]byte, min(last.length, checksumBytes))
+	if _, err := data.ReadAt(head, last.offset); err != nil || checksumChunkStart(head) != last.sum {
 		return 0
 	}
 	return n
 }
 
-// sizeOf takes a file that cannot be examined for an empty one.
-func sizeOf(f *os.File) int64 {
+// fileSize returns the size of f, or 0 if Stat fails.
+func fileSize(f *os.File) int64 {
 	info, err := f.Stat()
 	if err != nil {
 		return 0

@@ -102,11 +102,11 @@ func (g *rig) ended(name, kind string) {
 func (g *rig) lost(name, kind string, n int64) {
 	g.Helper()
 	g.eventually("the loss is counted", func() bool {
-		l := g.acquire(name)
+		l := g.acquireLog(name)
 		defer l.release()
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.file(kind).lost == n
+		return l.fileForSource(kind).lostBytes == n
 	})
 }
 
@@ -254,7 +254,7 @@ func TestLineWithoutEndIsRotated(t *testing.T) {
 	names, _ := filepath.Glob(filepath.Join(g.dir, "c/stdout.log*"))
 	for _, name := range names {
 		b := g.text("c/" + filepath.Base(name))
-		if total += len(b); len(b) > 1000+2*overshoot {
+		if total += len(b); len(b) > 1000+2*maxOvershoot {
 			t.Errorf("%s has %d bytes", name, len(b))
 		}
 	}
@@ -357,7 +357,7 @@ func TestStopWhileALineIsRead(t *testing.T) {
 func TestFollowersAreBounded(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
 	for range maxFollowers {
-		if _, err := g.follow("c"); err != nil {
+		if _, err := g.addFollower("c"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -385,7 +385,7 @@ func TestOpenFilesAreBounded(t *testing.T) {
 			})
 		}
 		g.mu.Lock()
-		n := len(g.open)
+		n := len(g.openFiles)
 		g.mu.Unlock()
 		if n > maxOpenLogs {
 			t.Errorf("%d log files are open", n)
@@ -481,15 +481,15 @@ func TestTailOfAProgram(t *testing.T) {
 		t.Error("nobody wants its tail")
 	}
 	s.KeepTail()
-	long := strings.Repeat("x", 3*maxKept) + "\n"
+	long := strings.Repeat("x", 3*maxTailBytes) + "\n"
 	g.say(w, long)
 	s.copyOnce()
 	g.say(w, "cannot read config\n") // nobody reads this yet
 	w.Close()
-	if got, want := s.Tail(), (long + "cannot read config\n")[len(long)+19-maxKept:]; got != want {
+	if got, want := s.Tail(), (long + "cannot read config\n")[len(long)+19-maxTailBytes:]; got != want {
 		t.Errorf("the tail has %d bytes, want %d: ...%s", len(got), len(want), got[max(0, len(got)-30):])
 	}
-	s.cut()
+	s.flushAndClose()
 	if s.Tail() == "" {
 		t.Error("the tail is gone with the pipe")
 	}

@@ -12,8 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file opens the paths that a tree file names. The node may be root, and a folder on the way may belong to
-// the program. Nothing that the program puts there may lead the node to another file, or make it wait.
+// This file opens the paths that a tree file names as log targets. The node may run as root, and a
+// folder in the path may belong to the program. Nothing that the program puts there may redirect the
+// node to another file, or make the node wait.
 
 // maxLinks is how many symbolic links one path may have, as in the kernel.
 const maxLinks = 40
@@ -21,18 +22,19 @@ const maxLinks = 40
 // folder is a directory on the way to a target.
 type folder struct {
 	fd int
-	// shared: a user other than root and the node's own can change its entries.
+	// shared is true if a user other than root and the node's own user can change the folder's entries.
 	shared bool
-	// proc: it is in /proc, where only the kernel can follow links such as that behind /dev/stdout.
+	// proc is true inside /proc, where only the kernel can follow links such as the one behind
+	// /dev/stdout.
 	proc bool
 }
 
-// enter replaces d by the directory of that name.
+// enter replaces d with its subdirectory called name.
 func (d *folder) enter(name string, create bool) error {
-	fd, err := d.open(name, unix.O_PATH|unix.O_DIRECTORY)
+	fd, err := d.openEntry(name, unix.O_PATH|unix.O_DIRECTORY)
 	if err == unix.ENOENT && create {
 		if err = unix.Mkdirat(d.fd, name, 0o755); err == nil || err == unix.EEXIST {
-			fd, err = d.open(name, unix.O_PATH|unix.O_DIRECTORY)
+			fd, err = d.openEntry(name, unix.O_PATH|unix.O_DIRECTORY)
 		}
 	}
 	if err != nil {
@@ -47,7 +49,7 @@ func (d *folder) enter(name string, create bool) error {
 	return nil
 }
 
-func (d *folder) open(name string, flags int) (int, error) {
+func (d *folder) openEntry(name string, flags int) (int, error) {
 	if !d.proc {
 		flags |= unix.O_NOFOLLOW
 	}
@@ -60,7 +62,7 @@ func (d *folder) close() {
 	}
 }
 
-// readLink returns where a symbolic link leads, or "" if there is no link of that name to follow.
+// readLink returns the target of the symbolic link called name, or "" if there is no link to follow.
 func (d *folder) readLink(name string) (string, error) {
 	buf := make([]byte, unix.PathMax)
 	n, err := unix.Readlinkat(d.fd, name, buf)
@@ -77,9 +79,9 @@ func errSharedLink(name string) error {
 	return fmt.Errorf("%s is a link in a folder that other users can change; name the file itself", name)
 }
 
-// walk moves d to the folder that holds a path, and returns the name in that folder. It follows links one name at
-// a time, so that the folders on the way to the target of a link are checked too.
-func (d *folder) walk(path string, create bool) (name string, err error) {
+// walkToParent moves d to the folder that contains path, and returns the last name of the path. It
+// follows links one name at a time, so that the folders on the way to a link's target are checked too.
+func (d *folder) walkToParent(path string, create bool) (name string, err error) {
 	if err := d.enter("/", false); err != nil {
 		return "", err
 	}
@@ -107,7 +109,8 @@ func (d *folder) walk(path string, create bool) (name string, err error) {
 	}
 }
 
-// checkEntry refuses what another user may have put in place of a target of this kind, S_IFREG or S_IFSOCK.
+// checkEntry refuses an entry that another user may have put in place of the target. kind is the
+// expected file type, S_IFREG or S_IFSOCK.
 func (d *folder) checkEntry(name string, st *unix.Stat_t, kind uint32) error {
 	switch {
 	case !d.shared:
@@ -122,11 +125,11 @@ func (d *folder) checkEntry(name string, st *unix.Stat_t, kind uint32) error {
 	return nil
 }
 
-// openTarget opens an absolute path. With O_CREAT it also makes the folders.
-func openTarget(path string, flags int, kind uint32) (*os.File, error) {
+// openCheckedPath opens an absolute path. With O_CREAT it also makes the folders.
+func openCheckedPath(path string, flags int, kind uint32) (*os.File, error) {
 	d := folder{fd: unix.AT_FDCWD}
 	defer d.close()
-	name, err := d.walk(path, flags&unix.O_CREAT != 0)
+	name, err := d.walkToParent(path, flags&unix.O_CREAT != 0)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +139,7 @@ func openTarget(path string, flags int, kind uint32) (*os.File, error) {
 			return nil, err
 		}
 	}
-	fd, err := d.open(name, flags)
+	fd, err := d.openEntry(name, flags)
 	if err != nil {
 		return nil, err
 	}
@@ -150,20 +153,20 @@ func openTarget(path string, flags int, kind uint32) (*os.File, error) {
 	return os.NewFile(uintptr(fd), path), nil
 }
 
-// openForAppend opens or makes a log file. It does not wait for the reader of a pipe.
+// openForAppend opens or creates a log file. If the file is a named pipe, it does not wait for a reader.
 func openForAppend(path string) (*os.File, error) {
-	return openTarget(path, unix.O_WRONLY|unix.O_APPEND|unix.O_CREAT|unix.O_NONBLOCK|unix.O_NOCTTY, unix.S_IFREG)
+	return openCheckedPath(path, unix.O_WRONLY|unix.O_APPEND|unix.O_CREAT|unix.O_NONBLOCK|unix.O_NOCTTY, unix.S_IFREG)
 }
 
 // dialSocket connects to the socket of a log daemon. network is "unixgram" or "unix".
 func dialSocket(network, path string) (net.Conn, error) {
-	socket, err := openTarget(path, unix.O_PATH, unix.S_IFSOCK)
+	socket, err := openCheckedPath(path, unix.O_PATH, unix.S_IFSOCK)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to %s: %w", path, err)
 	}
 	defer socket.Close()
 	conn, err := net.DialTimeout(network, fmt.Sprint("/proc/self/fd/", socket.Fd()), sendTimeout)
-	if failed, is := errors.AsType[*net.OpError](err); is { // it names the descriptor
+	if failed, is := errors.AsType[*net.OpError](err); is { // its text names the descriptor, not the path
 		err = fmt.Errorf("cannot connect to %s: %w", path, failed.Err)
 	}
 	return conn, err

@@ -8,15 +8,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Poller waits for many file descriptors with one goroutine and no thread: its epoll is itself
-// watched by Go's network poller. Package runner uses it for other pipes and sockets too.
+// Poller waits for many file descriptors with one goroutine and no thread, because Go's network poller
+// watches its epoll descriptor. Package runner also uses it for other pipes and sockets.
 type Poller struct {
 	file   *os.File
 	conn   syscall.RawConn
 	events [128]unix.EpollEvent
 }
 
-// NewPoller gives a poller that watches nothing yet. Its name is for error messages.
+// NewPoller returns a poller that watches nothing yet. The name appears in error messages.
 func NewPoller(name string) (*Poller, error) {
 	fd, err := unix.EpollCreate1(unix.EPOLL_CLOEXEC)
 	if err != nil {
@@ -38,21 +38,21 @@ func NewPoller(name string) (*Poller, error) {
 // Add watches fd for input until Delete; its events carry id.
 func (p *Poller) Add(fd int, id uint64) error {
 	ev := unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(uint32(id)), Pad: int32(uint32(id >> 32))}
-	return p.control(unix.EPOLL_CTL_ADD, fd, &ev)
+	return p.epollCtl(unix.EPOLL_CTL_ADD, fd, &ev)
 }
 
-// control fails after Close, when the number of the epoll may be that of another.
-func (p *Poller) control(op, fd int, ev *unix.EpollEvent) (err error) {
+// epollCtl calls epoll_ctl(2). It fails after Close, when the descriptor number may have been reused.
+func (p *Poller) epollCtl(op, fd int, ev *unix.EpollEvent) (err error) {
 	if closed := p.conn.Control(func(epoll uintptr) { err = unix.EpollCtl(int(epoll), op, fd, ev) }); closed != nil {
 		return closed
 	}
 	return err
 }
 
-// Delete must be called before fd is closed: a child that is being forked holds a
-// copy of fd, and while it does the kernel would go on reporting it.
+// Delete stops watching fd. It must be called before fd is closed: a child that is being forked holds a
+// copy of fd, and the kernel would keep reporting fd for as long as that copy exists.
 func (p *Poller) Delete(fd int) {
-	p.control(unix.EPOLL_CTL_DEL, fd, nil)
+	p.epollCtl(unix.EPOLL_CTL_DEL, fd, nil)
 }
 
 // Wait calls on with the id of each ready descriptor until Close.

@@ -21,8 +21,8 @@ func (l lineState) cutPriority(text []byte) (priority int, rest []byte) {
 	return priorityInfo, text
 }
 
-// after returns the state of what follows text.
-func (l lineState) after(text []byte) lineState {
+// stateAfter returns the state at the end of text.
+func (l lineState) stateAfter(text []byte) lineState {
 	if end := bytes.LastIndexByte(text, '\n'); end >= 0 {
 		l, text = lineState{}, text[end+1:]
 	}

@@ -17,35 +17,36 @@ import (
 const (
 	defaultTail  = 100
 	maxTail      = 100_000
-	maxLine      = 4 << 20 // a longer line is told in pieces
+	maxLine      = 4 << 20 // a longer line is emitted in pieces
 	maxFollowers = 256
 	// halfLineDelay is how long a follower waits for the end of a line.
 	halfLineDelay = 250 * time.Millisecond
 )
 
 var (
-	// ErrNone: there is no log of this name, or all of its files are gone.
+	// ErrNone means that there is no log with this name, or that all of its files are gone.
 	ErrNone = errors.New("no logs")
-	// ErrTooManyFollowers: as many readers follow logs as the store allows.
+	// ErrTooManyFollowers means that the limit of readers that follow logs is reached.
 	ErrTooManyFollowers = errors.New("too many log followers")
 )
 
-// Options says which lines to read. The filters come first, then the tail is taken.
+// Options selects the lines to read. The filters are applied first, and the tail is taken from the
+// result.
 type Options struct {
-	Follow bool   // go on with what is written from now on, until ctx ends
-	Tail   int    // lines of each source to begin with; 0 = 100, negative = none, at most 100,000
+	Follow bool   // keep emitting new lines until ctx ends
+	Tail   int    // how many existing lines of each source to emit; 0 = 100, negative = none, at most 100,000
 	Stream string // "stdout", "stderr" or "both", which includes hooks; "" = both
 
-	Last int  // instead of Tail: lines of all sources together
-	All  bool // instead of both: all lines
+	Last int  // replaces Tail: how many lines of all sources together
+	All  bool // replaces Tail and Last: emit all lines
 
-	Since time.Time      // only lines from then on
+	Since time.Time      // only lines from this time on
 	Run   int            // only the run with this number; -1 is the last one, -2 the one before
 	Epoch uint64         // only the run with this epoch
 	Grep  *regexp.Regexp // only lines that match
 
-	// Details fills in all fields of Line. Without Grep it adds, for a follower, lines whose end takes
-	// a while; and marks, unless Stream selects one stream.
+	// Details fills in all fields of Line. If Grep is nil, it also adds marks (unless Stream selects one
+	// stream) and, with Follow, incomplete lines whose end is slow to arrive.
 	Details bool
 }
 
@@ -55,19 +56,20 @@ type Line struct {
 	Text   string
 
 	Source  string    // Stream, or the name of a hook
-	Time    time.Time // when it began to arrive; zero if that is unknown, as are Run and Epoch then
+	Time    time.Time // when the line began to arrive; if that is unknown, Time, Run and Epoch are zero
 	Run     int
 	Epoch   uint64
-	Event   string // of a mark
+	Event   string // for a mark: EventStart, EventElsewhere or EventEnd
 	Partial bool   // the next Line of this source continues it
 }
 
-// Read calls emit for each line of the log called name, in the order of writing. Of files without
-// an index it gives stderr first, then stdout. With Follow it then gives new lines as they arrive,
-// over rotations and new streams, until ctx ends (its error is returned), the store is stopped
-// (nil), or emit fails (that error). A follower that is slower than the rotation misses the files
-// that are gone.
-// If there was no stream of that name since Open, and there is no file, it returns ErrNone.
+// Read calls emit for each line of the log called name, in the order of writing. For files without an
+// index it emits stderr first, then stdout. It returns ErrNone if the log has no file and has had no
+// stream since Open.
+//
+// With Follow, Read then emits new lines as they arrive, across rotations and new streams. It returns
+// ctx's error when ctx ends, nil when the store is stopped, and emit's error if emit fails. A follower
+// that is slower than the rotation misses the files that have been deleted.
 func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(Line) error) error {
 	if err := CheckName(name); err != nil {
 		return fmt.Errorf("cannot read logs: %v", err)
@@ -79,23 +81,23 @@ func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(L
 		return fmt.Errorf("cannot read logs of %s: stream %q is not stdout, stderr or both", name, opt.Stream)
 	}
 	var fresh chan struct{}
-	if opt.Follow { // before the tail is read, or a line could fall between
+	if opt.Follow { // register before reading the tail, or a line could be missed in between
 		var err error
-		if fresh, err = ls.follow(name); err != nil {
+		if fresh, err = ls.addFollower(name); err != nil {
 			return fmt.Errorf("cannot follow logs of %s: %w", name, err)
 		}
-		defer ls.unfollow(fresh)
+		defer ls.removeFollower(fresh)
 	}
-	r := &reader{log: ls.acquire(name), opt: opt, emit: emit}
+	r := &reader{log: ls.acquireLog(name), opt: opt, emit: emit}
 	defer r.close()
 	if err := r.open(); err != nil {
 		return fmt.Errorf("cannot read logs of %s: %w", name, err)
 	}
 	r.seekTail(ctx)
-	if err := r.merge(ctx); err != nil || !opt.Follow {
+	if err := r.emitMergedLines(ctx); err != nil || !opt.Follow {
 		return err
 	}
-	return r.follow(ctx, fresh)
+	return r.followNewLines(ctx, fresh)
 }
 
 // CheckName refuses names that could lead out of the folder of the store.
@@ -106,7 +108,7 @@ func CheckName(name string) error {
 	return nil
 }
 
-func (ls *Store) follow(name string) (chan struct{}, error) {
+func (ls *Store) addFollower(name string) (chan struct{}, error) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if len(ls.followers) >= maxFollowers {
@@ -115,33 +117,33 @@ func (ls *Store) follow(name string) (chan struct{}, error) {
 	}
 	c := make(chan struct{}, 1)
 	ls.followers[c] = name
-	ls.following.Add(1)
+	ls.followerCount.Add(1)
 	return c, nil
 }
 
-func (ls *Store) unfollow(c chan struct{}) {
+func (ls *Store) removeFollower(c chan struct{}) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	delete(ls.followers, c)
-	ls.following.Add(-1)
+	ls.followerCount.Add(-1)
 }
 
-// reader merges the sources of one log. It looks at all of their files at one moment, under the
-// lock of the log, so no line that it gets later is older than one it has.
+// reader merges the sources of one log. It takes the sizes of all their files at one moment, under the
+// lock of the log, so a line that it reads later is never older than a line that it has already read.
 type reader struct {
 	log       *childLog
 	opt       Options
 	emit      func(Line) error
 	cursors   []*cursor
-	marksFrom int64 // older marks are before the tail
+	marksFrom int64 // marks before this timestamp are older than the tail, and are left out
 }
 
 func (r *reader) open() error {
 	l := r.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.catchUp()
-	found, err := r.openFiles()
+	l.writePendingMarks()
+	found, err := r.openNewFiles()
 	if err != nil {
 		return err
 	}
@@ -151,7 +153,7 @@ func (r *reader) open() error {
 	if !found && !known {
 		return ErrNone
 	}
-	return r.findRun()
+	return r.resolveRunNumber()
 }
 
 func (r *reader) close() {
@@ -161,14 +163,14 @@ func (r *reader) close() {
 	r.log.release()
 }
 
-func (r *reader) reads(source string) bool {
+func (r *reader) wantsSource(source string) bool {
 	if r.opt.Stream != "" {
 		return source == r.opt.Stream
 	}
 	return source != Marks || r.opt.Details && r.opt.Grep == nil
 }
 
-func (r *reader) cursorOf(f *file) *cursor {
+func (r *reader) cursorForFile(f *file) *cursor {
 	i := slices.IndexFunc(r.cursors, func(c *cursor) bool { return c.file == f })
 	if i < 0 {
 		i, r.cursors = len(r.cursors), append(r.cursors, &cursor{file: f})
@@ -176,38 +178,39 @@ func (r *reader) cursorOf(f *file) *cursor {
 	return r.cursors[i]
 }
 
-// openFiles opens the files that are new to r, and returns whether the log has any. Under its lock.
-func (r *reader) openFiles() (bool, error) {
-	found, err := r.log.onDisk()
+// openNewFiles opens the files that r has not opened yet, and reports whether the log has any files.
+// Under the lock of the log.
+func (r *reader) openNewFiles() (bool, error) {
+	found, err := r.log.listFileNumbers()
 	for _, source := range slices.Sorted(maps.Keys(found)) {
-		if err == nil && r.reads(source) {
-			err = r.cursorOf(r.log.file(source)).open(found[source])
+		if err == nil && r.wantsSource(source) {
+			err = r.cursorForFile(r.log.fileForSource(source)).openNewerFiles(found[source])
 		}
 	}
 	return len(found) > 0, err
 }
 
-// refresh takes in what was written since the last look.
-func (r *reader) refresh() (err error) {
+// refreshCursors extends the cursors to what has been written since the last call.
+func (r *reader) refreshCursors() (err error) {
 	r.log.mu.Lock()
 	defer r.log.mu.Unlock()
-	r.log.catchUp()
+	r.log.writePendingMarks()
 	current := true
 	for source, f := range r.log.files {
-		if r.reads(source) && !r.cursorOf(f).extend() {
+		if r.wantsSource(source) && !r.cursorForFile(f).refreshSegments() {
 			current = false
 		}
 	}
 	if !current {
-		_, err = r.openFiles()
+		_, err = r.openNewFiles()
 	}
 	return err
 }
 
-func (r *reader) follow(ctx context.Context, fresh <-chan struct{}) error {
+func (r *reader) followNewLines(ctx context.Context, fresh <-chan struct{}) error {
 	for {
 		var due <-chan time.Time
-		if slices.ContainsFunc(r.cursors, func(c *cursor) bool { return !c.since.IsZero() }) {
+		if slices.ContainsFunc(r.cursors, func(c *cursor) bool { return !c.incompleteSince.IsZero() }) {
 			due = time.After(halfLineDelay)
 		}
 		select {
@@ -217,19 +220,19 @@ func (r *reader) follow(ctx context.Context, fresh <-chan struct{}) error {
 		case <-fresh:
 		case <-due:
 		}
-		if err := r.refresh(); r.log.store.isStopped() {
+		if err := r.refreshCursors(); r.log.store.isStopped() {
 			return nil
 		} else if err != nil {
 			return fmt.Errorf("cannot read logs of %s: %w", r.log.name, err)
 		}
-		if err := r.merge(ctx); err != nil {
+		if err := r.emitMergedLines(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// merge emits everything up to the present end, the oldest line first.
-func (r *reader) merge(ctx context.Context) error {
+// emitMergedLines emits all lines up to the current end of the log, oldest first.
+func (r *reader) emitMergedLines(ctx context.Context) error {
 	for ctx.Err() == nil {
 		var next *cursor
 		for _, c := range r.cursors {
@@ -241,43 +244,47 @@ func (r *reader) merge(ctx context.Context) error {
 			return nil
 		}
 		switch {
-		case !r.wanted(next):
+		case !r.matchesFilters(next):
 		case next.skip == 0:
-			if err := r.emit(r.line(next)); err != nil {
+			if err := r.emit(r.currentLine(next)); err != nil {
 				return err
 			}
-		case next.whole:
+		case next.complete:
 			next.skip--
 		}
-		next.advance()
+		next.dropEmittedText()
 	}
 	return ctx.Err()
 }
 
-// hasLine is true if c has something to pass on now.
+// hasLine reports whether c has something to emit now.
 func (r *reader) hasLine(c *cursor) bool {
 	switch {
-	case c.fill():
+	case c.readLine():
 		return true
 	case !r.opt.Follow:
-		return c.finish()
-	case !r.opt.Details || r.opt.Grep != nil || len(c.ready()) == 0:
+		return c.completeLastLine()
+	case !r.opt.Details || r.opt.Grep != nil || len(c.emittableText()) == 0:
 		return false
-	case c.since.IsZero():
-		c.since = time.Now()
+	case c.incompleteSince.IsZero():
+		c.incompleteSince = time.Now()
 	}
-	return time.Since(c.since) >= halfLineDelay
+	return time.Since(c.incompleteSince) >= halfLineDelay
 }
 
-func (r *reader) line(c *cursor) Line {
-	l := Line{Stream: c.file.source, Text: string(c.ready())}
+func (r *reader) currentLine(c *cursor) Line {
+	l := Line{Stream: c.file.source, Text: string(c.emittableText())}
 	if l.Stream == Marks {
 		l.Event, l.Text, _ = strings.Cut(l.Text, " ")
 	} else if !slices.Contains(Streams[:], l.Stream) {
 		l.Stream = Streams[0]
 	}
 	if r.opt.Details {
-		l.Source, l.Time, l.Run, l.Epoch, l.Partial = c.file.source, c.record.time(), int(c.record.number), c.record.epoch, !c.whole
+		l.Source = c.file.source
+		l.Time = c.record.arrivalTime()
+		l.Run = int(c.record.number)
+		l.Epoch = c.record.epoch
+		l.Partial = !c.complete
 	}
 	return l
 }

@@ -180,8 +180,8 @@ func TestFilesWithoutIndex(t *testing.T) {
 	g.expect(Options{Since: time.Unix(1, 0)}, "3|5")
 	g.put("c/stdout.log", "6\n7\n8\n9\n") // it has rotated the file, and left the index
 	g.expect(Options{Since: time.Unix(1, 0)}, "")
-	g.sweep(time.Now().Add(2 * month))
-	if g.compress("c"); g.text("c/stdout.log.1") != "1\n" {
+	g.expireAllLogs(time.Now().Add(2 * month))
+	if g.compressRotatedFiles("c"); g.text("c/stdout.log.1") != "1\n" {
 		t.Error("its file has changed")
 	}
 }
@@ -195,7 +195,7 @@ func TestLogsStayWithoutMaxAge(t *testing.T) {
 		g.runOnce(Config{Settings: settings}, count(1, 35))
 		g.stop()
 		g = newRig(t, g.dir, 1000, 5)
-		g.sweep(time.Now().Add(120 * month))
+		g.expireAllLogs(time.Now().Add(120 * month))
 		if got := g.read("c", Options{}); len(got) != 36 {
 			t.Errorf("%+v: %d lines are left", settings, len(got))
 		}
@@ -209,23 +209,23 @@ func TestOldFilesAreDeleted(t *testing.T) {
 	g = newRig(t, g.dir, 8<<20, 3)
 	w := g.programOf("other", "stdout", Config{Settings: Settings{MaxAge: month}})
 	g.tell(w, "old\n")
-	if g.sweep(time.Now().Add(time.Hour)); len(g.read("c", Options{})) != 15 {
+	if g.expireAllLogs(time.Now().Add(time.Hour)); len(g.read("c", Options{})) != 15 {
 		t.Errorf("left: %q", g.read("c", Options{}))
 	}
 	g.eventually("the log is gone", func() bool {
-		g.sweep(time.Now().Add(3 * time.Hour))
+		g.expireAllLogs(time.Now().Add(3 * time.Hour))
 		_, err := os.Stat(filepath.Join(g.dir, "c"))
-		return missing(err)
+		return isNotExist(err)
 	})
 	later := time.Now().Add(month + time.Hour)
 	if err := os.Chtimes(filepath.Join(g.dir, "other/stdout.log"), later, later); err != nil { // it is still written to
 		t.Fatal(err)
 	}
-	g.sweep(later)
+	g.expireAllLogs(later)
 	if g.compressed("other"); g.text("other/stdout.log.1.gz") != "old\n" {
 		t.Error("a file with an old first line is not rotated")
 	}
-	g.sweep(later.Add(2 * month))
+	g.expireAllLogs(later.Add(2 * month))
 	g.tell(w, "new\n")
 	if got := g.read("other", Options{Run: -1}); !slices.Equal(got, []string{"stdout:new"}) {
 		t.Errorf("got %q", got)
@@ -234,7 +234,7 @@ func TestOldFilesAreDeleted(t *testing.T) {
 
 // FuzzDamagedFiles: whatever an index and an older file hold, the lines of the current file are read.
 func FuzzDamagedFiles(f *testing.F) {
-	good := record{length: 2, sum: checksum([]byte("a\n")), stamp: 1}.encode()
+	good := record{length: 2, sum: checksumChunkStart([]byte("a\n")), stamp: 1}.encode()
 	f.Add(string(good)+strings.Repeat("\x00", 50), "")
 	f.Add(strings.Repeat("\xff", recordSize)+string(good), "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x03abc")
 	f.Add("", "no gzip")

@@ -7,11 +7,11 @@ import (
 	"slices"
 )
 
-// wanted applies the filters to the present line of c.
-func (r *reader) wanted(c *cursor) bool {
+// matchesFilters reports whether the current line of c passes the filters in r.opt.
+func (r *reader) matchesFilters(c *cursor) bool {
 	switch o := &r.opt; {
 	case c.file.source == Marks && c.order < r.marksFrom,
-		!o.Since.IsZero() && (c.record.stamp == 0 || c.record.time().Before(o.Since)),
+		!o.Since.IsZero() && (c.record.stamp == 0 || c.record.arrivalTime().Before(o.Since)),
 		o.Run != 0 && int(c.record.number) != o.Run,
 		o.Epoch != 0 && c.record.epoch != o.Epoch:
 		return false
@@ -19,8 +19,9 @@ func (r *reader) wanted(c *cursor) bool {
 	return r.opt.Grep == nil || r.opt.Grep.Match(c.text)
 }
 
-// findRun turns a run that is counted from the end into its number. Under the lock of the log.
-func (r *reader) findRun() error {
+// resolveRunNumber turns a negative Options.Run, which counts from the end, into a run number, and
+// checks that the run exists. Under the lock of the log.
+func (r *reader) resolveRunNumber() error {
 	if r.opt.Run == 0 {
 		return nil
 	}
@@ -37,8 +38,8 @@ func (r *reader) findRun() error {
 	return nil
 }
 
-// seekTail sets all cursors to the lines to begin with. Marks do not count as lines: those are
-// shown that are not older than a line which is left out.
+// seekTail moves each cursor to the first line to emit. Marks do not count as lines: a mark is emitted
+// unless it is older than a line that is left out.
 func (r *reader) seekTail(ctx context.Context) {
 	if r.opt.All {
 		return
@@ -50,13 +51,16 @@ func (r *reader) seekTail(ctx context.Context) {
 	}
 	var tail []place
 	var marks *cursor
-	leaveOut := func(p place) { p.of.skip, r.marksFrom = p.of.skip+1, max(r.marksFrom, p.order) }
+	leaveOut := func(p place) {
+		p.of.skip++
+		r.marksFrom = max(r.marksFrom, p.order)
+	}
 	for _, c := range r.cursors {
 		if c.file.source == Marks {
 			marks = c
 			continue
 		}
-		orders := r.seek(ctx, c, n+1)
+		orders := r.seekLastLines(ctx, c, n+1)
 		if len(orders) > n {
 			leaveOut(place{orders[0], c})
 			orders = orders[1:]
@@ -72,29 +76,31 @@ func (r *reader) seekTail(ctx context.Context) {
 		}
 	}
 	if marks != nil {
-		r.seek(ctx, marks, 3*n) // so many have n runs at most
+		r.seekLastLines(ctx, marks, 3*n) // a run has at most three marks
 	}
 }
 
-// seek sets c before its last n wanted lines, and returns their stamps. It reads only as many files
-// as it takes.
-func (r *reader) seek(ctx context.Context, c *cursor, n int) (orders []int64) {
+// seekLastLines moves c before its last n matching lines, and returns their timestamps. It reads no more
+// files than it needs.
+func (r *reader) seekLastLines(ctx context.Context, c *cursor, n int) (orders []int64) {
 	for back := 1; ; back *= 2 {
 		from, count := max(0, len(c.segments)-back), 0
 		orders = orders[:0]
-		for c.rewind(from); ctx.Err() == nil; c.advance() {
-			if !c.fill() && (r.opt.Follow || !c.finish()) {
+		for c.rewindToSegment(from); ctx.Err() == nil; c.dropEmittedText() {
+			if !c.readLine() && (r.opt.Follow || !c.completeLastLine()) {
 				break
 			}
-			if !c.whole || !r.wanted(c) {
+			if !c.complete || !r.matchesFilters(c) {
 				continue
 			}
-			if count, orders = count+1, append(orders, c.order); len(orders) > 2*n {
+			count++
+			orders = append(orders, c.order)
+			if len(orders) > 2*n {
 				orders = append(orders[:0], orders[len(orders)-n:]...)
 			}
 		}
 		if count >= n || from == 0 {
-			c.rewind(from)
+			c.rewindToSegment(from)
 			c.skip = max(0, count-n)
 			return orders[max(0, len(orders)-n):]
 		}

@@ -7,15 +7,15 @@ import (
 	"os"
 )
 
-// view reads a file as far as it was written when the log was last locked.
-type view struct {
-	file       *os.File // nil = there is none
-	packed     bool
+// fileView reads a file up to the size that it had when the log was last locked.
+type fileView struct {
+	file       *os.File // nil = the file does not exist
+	compressed bool
 	pos, limit int64
 }
 
-// Read implements io.Reader. After io.EOF it goes on if the limit has grown.
-func (v *view) Read(p []byte) (int, error) {
+// Read implements io.Reader. After io.EOF it can read more if the limit has grown.
+func (v *fileView) Read(p []byte) (int, error) {
 	if v.pos >= v.limit {
 		return 0, io.EOF
 	}
@@ -24,64 +24,67 @@ func (v *view) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// open leaves v empty if there is no such file, compressed or not.
-func (v *view) open(root *os.Root, path string) (err error) {
+// open opens the file at path, or else its compressed form. It leaves v empty if neither exists.
+func (v *fileView) open(root *os.Root, path string) (err error) {
 	v.file, err = root.Open(path)
-	if v.packed = missing(err); v.packed {
+	v.compressed = isNotExist(err)
+	if v.compressed {
 		v.file, err = root.Open(path + gzipExt)
 	}
-	if missing(err) {
+	if isNotExist(err) {
 		return nil
 	}
 	return err
 }
 
-// content returns a reader from the start of the file.
-func (v *view) content() (io.Reader, error) {
-	if v.pos = 0; v.packed && v.limit > 0 {
+// readFromStart returns a reader of the uncompressed content, from its beginning.
+func (v *fileView) readFromStart() (io.Reader, error) {
+	v.pos = 0
+	if v.compressed && v.limit > 0 {
 		return gzip.NewReader(v)
 	}
 	return v, nil
 }
 
-// segment is one file of a source, with its index. It stays readable whatever becomes of their names.
+// segment is one file of a source together with its index. It stays readable when the files are renamed
+// or deleted.
 type segment struct {
 	generation  int
-	data, index view
+	data, index fileView
 }
 
-// openSegment opens the i-th older file; nil if there is none. Under the lock of the log.
+// openSegment opens the i-th rotated file, or returns nil if there is none. Under the lock of the log.
 func (f *file) openSegment(i int) (*segment, error) {
 	seg := &segment{generation: f.generation - i}
-	if err := seg.data.open(f.log.store.root, f.path(dataExt, i)); seg.data.file == nil {
+	if err := seg.data.open(f.log.store.root, f.rotatedPath(dataExt, i)); seg.data.file == nil {
 		return nil, err
 	}
-	seg.extend(f)
+	seg.refreshLimits(f)
 	return seg, nil
 }
 
-// extend takes in what was written since. Under the lock of the log.
-func (seg *segment) extend(f *file) {
+// refreshLimits extends seg to what has been written since the last call. Under the lock of the log.
+func (seg *segment) refreshLimits(f *file) {
 	if seg.index.file == nil {
-		_ = seg.index.open(f.log.store.root, f.path(indexExt, f.generation-seg.generation)) // lines can do without
+		_ = seg.index.open(f.log.store.root, f.rotatedPath(indexExt, f.generation-seg.generation)) // lines can be read without an index
 	}
-	seg.data.limit = sizeOf(seg.data.file)
+	seg.data.limit = fileSize(seg.data.file)
 	switch {
 	case seg.index.file == nil:
-	case seg.data.packed:
-		seg.index.limit = sizeOf(seg.index.file)
-	case !seg.index.packed:
-		seg.index.limit = int64(validRecords(seg.index.file, seg.data.file)) * recordSize
+	case seg.data.compressed:
+		seg.index.limit = fileSize(seg.index.file)
+	case !seg.index.compressed:
+		seg.index.limit = int64(countValidRecords(seg.index.file, seg.data.file)) * recordSize
 	}
 }
 
-// wasTruncated is true if the file of seg has begun anew, as a later generation.
+// wasTruncated reports whether the file of seg was truncated, and now holds a later generation.
 func (seg *segment) wasTruncated(f *file) bool {
 	if seg.generation == f.generation {
 		return false
 	}
 	mine, _ := seg.data.file.Stat()
-	current, err := f.log.store.root.Stat(f.path(dataExt, 0))
+	current, err := f.log.store.root.Stat(f.rotatedPath(dataExt, 0))
 	return err == nil && os.SameFile(mine, current)
 }
 
@@ -96,29 +99,30 @@ func (seg *segment) close() {
 type scanner struct {
 	data, index *bufio.Reader
 	offset      int64
-	record      record // the first one that ends beyond offset, or the last one
+	record      record // the first record that ends beyond offset, or else the last record
 }
 
 func newScanner(seg *segment) (*scanner, error) {
-	data, err := seg.data.content()
+	data, err := seg.data.readFromStart()
 	if err != nil {
 		return nil, err
 	}
-	index, err := seg.index.content()
+	index, err := seg.index.readFromStart()
 	if err != nil {
-		index = &view{} // lines can do without
+		index = &fileView{} // lines can be read without an index
 	}
 	return &scanner{data: bufio.NewReaderSize(data, 32<<10), index: bufio.NewReader(index)}, nil
 }
 
-// next returns a line with its newline, or a part of one, and the record of its first byte: the zero
-// record if there is none. The bytes are valid until the next call; there are none at the end.
-func (s *scanner) next() (text []byte, of record, err error) {
+// readPiece returns a line with its newline, or part of a line, and the index record of its first byte
+// (zero if there is none). The text is valid until the next call, and is empty at the end of the
+// segment.
+func (s *scanner) readPiece() (text []byte, of record, err error) {
 	text, err = s.data.ReadSlice('\n')
 	if len(text) > 0 || err == io.EOF {
-		err = nil // any other comes again
+		err = nil // a real error is returned again by the next call
 	}
-	for s.record.end() <= s.offset {
+	for s.record.endOffset() <= s.offset {
 		b, short := s.index.Peek(recordSize)
 		if short != nil {
 			break
@@ -126,7 +130,7 @@ func (s *scanner) next() (text []byte, of record, err error) {
 		s.record = decodeRecord(b)
 		s.index.Discard(recordSize)
 	}
-	if s.record.offset <= s.offset && s.offset < s.record.end() {
+	if s.record.offset <= s.offset && s.offset < s.record.endOffset() {
 		of = s.record
 	}
 	s.offset += int64(len(text))

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // maxOpenLogs bounds the log files that are open at once.
@@ -16,36 +18,35 @@ const maxOpenLogs = 512
 // Streams are the names of the two streams of each log.
 var Streams = [2]string{"stdout", "stderr"}
 
-// Store writes what comes out of many pipes into files, all with one goroutine.
-// See the package comment.
+// Store copies the output of many pipes into files, with one goroutine. See the package comment.
 type Store struct {
-	root *os.Root
-	max  int64
-	keep int
-	log  *slog.Logger
-	pipe *Poller
-	done chan struct{} // closed by Stop
+	root    *os.Root
+	maxSize int64
+	keep    int
+	log     *slog.Logger
+	poller  *Poller
+	done    chan struct{} // closed by Stop
 
-	wakeTidy  chan struct{}
-	senders   sync.WaitGroup // to log systems
-	ending    sync.Mutex     // held while ends are written
-	following atomic.Int32
+	wakeTidy      chan struct{}
+	senders       sync.WaitGroup // the goroutines that send to log systems
+	endsMu        sync.Mutex     // held while end marks are written
+	followerCount atomic.Int32
 
-	mu        sync.Mutex
-	stopped   time.Time // zero until Stop
-	nextID    uint64
-	streams   map[uint64]*Stream
-	logs      map[string]*childLog // by name, those that are acquired
-	ended     []*childLog          // acquired for an end that waits
-	untidy    map[string]bool      // names with files to compress
-	open      map[*file]bool       // those that hold a descriptor
-	known     map[string]bool      // names that had a stream; files are made at the first byte only
-	followers map[chan struct{}]string
+	mu         sync.Mutex
+	stopped    time.Time // zero until Stop
+	nextID     uint64
+	streams    map[uint64]*Stream
+	logs       map[string]*childLog // the logs that are acquired, by name
+	ended      []*childLog          // logs with a pending end mark; each entry holds a reference
+	toCompress map[string]bool      // names of logs with files to compress
+	openFiles  map[*file]bool       // the files that hold descriptors
+	known      map[string]bool      // names that have had a stream; files are only created at the first byte
+	followers  map[chan struct{}]string
 }
 
-// Open opens the store in dir, which it makes if need be. A file is rotated at the first
-// line end beyond most bytes; keep rotated ones stay.
-func Open(dir string, most int64, keep int, log *slog.Logger) (*Store, error) {
+// Open opens the store in dir, and creates dir if necessary. A file is rotated at the first line end
+// beyond maxSize bytes, and keep rotated files are kept.
+func Open(dir string, maxSize int64, keep int, log *slog.Logger) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("cannot create the log folder: %v", err)
 	}
@@ -59,10 +60,10 @@ func Open(dir string, most int64, keep int, log *slog.Logger) (*Store, error) {
 		return nil, err
 	}
 	return &Store{
-		root: root, max: most, keep: keep, log: log, pipe: pipe, done: make(chan struct{}),
-		streams: make(map[uint64]*Stream), logs: make(map[string]*childLog), open: make(map[*file]bool),
+		root: root, maxSize: maxSize, keep: keep, log: log, poller: pipe, done: make(chan struct{}),
+		streams: make(map[uint64]*Stream), logs: make(map[string]*childLog), openFiles: make(map[*file]bool),
 		known: make(map[string]bool), followers: make(map[chan struct{}]string),
-		untidy: make(map[string]bool), wakeTidy: make(chan struct{}, 1),
+		toCompress: make(map[string]bool), wakeTidy: make(chan struct{}, 1),
 	}, nil
 }
 
@@ -71,7 +72,7 @@ func (ls *Store) Run() {
 	var tidy sync.WaitGroup
 	defer tidy.Wait()
 	tidy.Go(ls.tidyLoop)
-	ls.pipe.Wait(func(id uint64) {
+	ls.poller.Wait(func(id uint64) {
 		ls.mu.Lock()
 		s := ls.streams[id]
 		ls.mu.Unlock()
@@ -88,12 +89,11 @@ func (ls *Store) Stop() {
 	if ls.stopped.IsZero() {
 		ls.stopped = time.Now()
 		close(ls.done)
-		ls.pipe.Close()
+		ls.poller.Close()
 	}
 }
 
-// Close takes what is left in the pipes and closes the files. Call it after
-// Run has ended.
+// Close reads what is left in the pipes and closes the files. Call it after Run has returned.
 func (ls *Store) Close() {
 	ls.Stop()
 	ls.mu.Lock()
@@ -103,9 +103,9 @@ func (ls *Store) Close() {
 	}
 	ls.mu.Unlock()
 	for _, s := range left {
-		s.cut()
+		s.flushAndClose()
 	}
-	ls.writeEnds()
+	ls.writePendingEnds()
 	ls.senders.Wait()
 	ls.root.Close()
 }
@@ -116,55 +116,48 @@ func (ls *Store) isStopped() bool {
 	return !ls.stopped.IsZero()
 }
 
-// nowOrStop returns the time of Stop once that was called: deadlines do not move on from there.
-func (ls *Store) nowOrStop() time.Time {
+// nowOrStopTime returns the current time or, after Stop, the time of Stop. That keeps deadlines from
+// moving on during a shutdown.
+func (ls *Store) nowOrStopTime() time.Time {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	return cmp.Or(ls.stopped, time.Now())
 }
 
-// opened notes that f holds a descriptor, and makes room by closing another,
-// which will be opened again when it is needed.
-func (ls *Store) opened(f *file) {
+// trackOpenFile records that f holds descriptors. If too many files are open, it closes another file,
+// which will be reopened on demand.
+func (ls *Store) trackOpenFile(f *file) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	ls.open[f] = true
-	if len(ls.open) <= maxOpenLogs {
+	ls.openFiles[f] = true
+	if len(ls.openFiles) <= maxOpenLogs {
 		return
 	}
-	for other := range ls.open {
-		if other.log.mu.TryLock() { // never wait: others lock in the other order
+	for other := range ls.openFiles {
+		if other.log.mu.TryLock() { // never wait: other code takes the two locks in the opposite order
 			other.closeDescriptors()
-			delete(ls.open, other)
+			delete(ls.openFiles, other)
 			other.log.mu.Unlock()
 			return
 		}
 	}
 }
 
-func (ls *Store) shutOne(f *file) {
+func (ls *Store) untrackOpenFile(f *file) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	delete(ls.open, f)
+	delete(ls.openFiles, f)
 }
 
-// wrote wakes the followers of name.
-func (ls *Store) wrote(name string) {
-	if ls.following.Load() == 0 {
+func (ls *Store) wakeFollowers(name string) {
+	if ls.followerCount.Load() == 0 {
 		return
 	}
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	for c, of := range ls.followers {
 		if of == name {
-			poke(c)
+			wait.Wake(c)
 		}
-	}
-}
-
-func poke(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default: // it has been woken already, and will look again
 	}
 }

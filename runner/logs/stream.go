@@ -11,12 +11,11 @@ import (
 )
 
 const (
-	// drainTime is how long a stream is still read after Drain, if somebody holds the
-	// pipe open.
+	// drainTime is how long a stream is still read after Drain, if another process holds the pipe open.
 	drainTime = 100 * time.Millisecond
-	// maxDrain bounds what is read in the very end, in bytes.
+	// maxDrain is the most bytes that are read from a pipe when it is emptied.
 	maxDrain = 1 << 20
-	// pipeSize is what a pipe holds by default, in bytes.
+	// pipeSize is the default capacity of a pipe, in bytes.
 	pipeSize = 64 << 10
 )
 
@@ -28,69 +27,71 @@ type Stream struct {
 	id     uint64
 	source string
 	cfg    *Config
-	tail   *tail // nil: it is not wanted
+	tail   *tail // nil unless KeepTail was called
 	pid    atomic.Int32
 	closed atomic.Bool
 
-	// Under the lock of the log.
-	fd     int // -1 when closed
-	run    run
-	stored bool      // it has written to a file of the store
-	part   []byte    // for a log system: a line whose end has not come
-	line   lineState // at the start of part
+	// Guarded by the lock of the log.
+	fd          int // -1 when closed
+	run         run
+	stored      bool      // the stream has written to a file of the store
+	partialLine []byte    // for a log system: an incomplete line that is held back
+	line        lineState // the state at the start of partialLine
 }
 
-// NewStream returns a stream that owns fd, the read end of a pipe, which does not block. Its
-// log is that of name, and kind is one of Streams. cfg must not change any more.
+// NewStream returns a stream that writes to the log called name. The stream owns fd, which must be the
+// non-blocking read end of a pipe. kind is one of Streams. The caller must not change cfg afterwards.
 func (ls *Store) NewStream(name, kind string, cfg *Config, fd int) *Stream {
-	l := ls.acquire(name)
+	l := ls.acquireLog(name)
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	ls.nextID++
 	s := &Stream{log: l, id: ls.nextID, source: cmp.Or(cfg.Source, kind), cfg: cfg, fd: fd}
-	ls.streams[s.id], ls.known[name] = s, true
+	ls.streams[s.id] = s
+	ls.known[name] = true
 	return s
 }
 
-// Watch has Run read s from now on. Call it before the program starts: the order of its first
-// lines is that in which the kernel reports the pipes.
+// Watch makes Run read s from now on. Call it before the program starts, because the order of the
+// program's first lines is the order in which the kernel reports the pipes.
 func (ls *Store) Watch(s *Stream) error {
-	defer ls.wrote(s.log.name) // followers want to know of a silent run too
+	defer ls.wakeFollowers(s.log.name) // followers must see the start of a run even if it has no output
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	s.log.streams = append(s.log.streams, s)
-	return ls.pipe.Add(s.fd, s.id)
+	return ls.poller.Add(s.fd, s.id)
 }
 
-// SetPID names the process that writes to s, for log systems.
+// SetPID sets the pid that log systems receive with the lines of s.
 func (s *Stream) SetPID(pid int) { s.pid.Store(int32(pid)) }
 
-// copyOnce moves one read's worth, so that a loud child leaves room for others.
+// copyOnce copies the result of a single read, so that a child with much output does not starve the
+// others.
 func (s *Stream) copyOnce() {
 	s.log.mu.Lock()
 	defer s.log.mu.Unlock()
 	at := time.Now()
-	switch end, waits := s.log.firstEnd(); {
+	switch end, waits := s.log.firstPendingEnd(); {
 	case !waits:
 	case slices.Contains(end.streams, s):
 		at = end.at
-	case s.exhausted(): // nothing is written that they must come before, and a restart may be under way
+	case s.isAtEOF(): // there is no output that the end marks must precede, and a restart may be under way
 	default:
-		s.log.writeEnds()
+		s.log.writePendingEnds()
 	}
-	s.read(at)
+	s.copyChunk(at)
 }
 
-// exhausted tells whether the pipe is empty, and nobody can write to it any more.
-func (s *Stream) exhausted() bool {
+// isAtEOF reports whether the pipe is empty and has no writer left.
+func (s *Stream) isAtEOF() bool {
 	pipe := []unix.PollFd{{Fd: int32(s.fd), Events: unix.POLLIN}}
 	_, err := unix.Poll(pipe, 0)
 	return err == nil && pipe[0].Revents == unix.POLLHUP
 }
 
-// read returns how much it has moved: 0 if there is nothing now or, with the
-// stream closed, nothing ever.
-func (s *Stream) read(at time.Time) int {
+// copyChunk reads from the pipe once, and returns how many bytes it has copied. It returns 0 if there is
+// nothing to read now. At the end of the pipe it also closes the stream.
+func (s *Stream) copyChunk(at time.Time) int {
 	if s.fd < 0 {
 		return 0
 	}
@@ -105,35 +106,34 @@ func (s *Stream) read(at time.Time) int {
 		s.closeLocked()
 		return 0
 	}
-	s.identify()
+	s.resolveRun()
 	switch s.cfg.To {
 	case "":
-		s.store(buf[:n], at)
+		s.writeToFile(buf[:n], at)
 	case toNone:
 	default:
-		s.forward(buf[:n], at)
+		s.queueForLogSystem(buf[:n], at)
 	}
 	return n
 }
 
-// identify finds out of which run s is.
-func (s *Stream) identify() {
+// resolveRun finds out which run s belongs to.
+func (s *Stream) resolveRun() {
 	if s.run.number == 0 {
-		s.run = s.log.runOf(*s.cfg).run
+		s.run = s.log.findOrStartRun(*s.cfg).run
 	}
 }
 
-// store writes a chunk to the file of s.
-func (s *Stream) store(chunk []byte, at time.Time) {
+func (s *Stream) writeToFile(chunk []byte, at time.Time) {
 	s.stored = true
 	s.log.setBounds(s.cfg.Settings)
-	s.log.file(s.source).write(chunk, s.run, s.log.stamp(at))
+	s.log.fileForSource(s.source).write(chunk, s.run, s.log.nextTimestamp(at))
 }
 
-// empty takes what is in the pipe now.
-func (s *Stream) empty(at time.Time) {
+// copyAvailable copies what is in the pipe now, up to maxDrain bytes.
+func (s *Stream) copyAvailable(at time.Time) {
 	for moved := 0; moved < maxDrain; {
-		n := s.read(at)
+		n := s.copyChunk(at)
 		if n == 0 {
 			return
 		}
@@ -141,24 +141,25 @@ func (s *Stream) empty(at time.Time) {
 	}
 }
 
-// Drain gives the output of a program that has ended a short time to come to its end. It
-// takes no lock: whoever holds it may be waiting for a slow disk.
+// Drain closes the stream of a program that has exited, after a short time for its remaining output. It
+// takes no lock, because the holder of the lock may be waiting for a slow disk.
 func (s *Stream) Drain() {
 	if !s.closed.Load() {
-		time.AfterFunc(drainTime, s.cut)
+		time.AfterFunc(drainTime, s.flushAndClose)
 	}
 }
 
-// cut takes what is in the pipe now, and closes it. If the store has stopped, the program may run
-// on, and the next store gets the rest of its line.
-func (s *Stream) cut() {
+// flushAndClose copies what is in the pipe now, and closes it. If the store has stopped, the last line
+// is left incomplete: the program may still be running, and the next store gets the rest of the line.
+func (s *Stream) flushAndClose() {
 	s.log.mu.Lock()
 	defer s.log.mu.Unlock()
 	if s.fd < 0 {
 		return
 	}
-	s.log.writeEnds()
-	if s.empty(time.Now()); s.fd >= 0 && !s.log.store.isStopped() {
+	s.log.writePendingEnds()
+	s.copyAvailable(time.Now())
+	if s.fd >= 0 && !s.log.store.isStopped() {
 		s.endLine()
 	}
 	s.closeLocked()
@@ -167,7 +168,7 @@ func (s *Stream) cut() {
 // endLine completes the last line.
 func (s *Stream) endLine() {
 	if s.stored {
-		s.log.file(s.source).endLine(s.run)
+		s.log.fileForSource(s.source).endLine(s.run)
 	}
 }
 
@@ -175,11 +176,11 @@ func (s *Stream) closeLocked() {
 	if s.fd < 0 {
 		return
 	}
-	if len(s.part) > 0 {
-		s.forward([]byte("\n"), time.Now())
+	if len(s.partialLine) > 0 {
+		s.queueForLogSystem([]byte("\n"), time.Now())
 	}
 	l, ls := s.log, s.log.store
-	ls.pipe.Delete(s.fd)
+	ls.poller.Delete(s.fd)
 	s.tail.close()
 	unix.Close(s.fd)
 	s.fd = -1
@@ -191,7 +192,7 @@ func (s *Stream) closeLocked() {
 	l.release()
 }
 
-// Close closes the stream as it is.
+// Close closes the stream without reading what is left in the pipe.
 func (s *Stream) Close() {
 	s.log.mu.Lock()
 	defer s.log.mu.Unlock()

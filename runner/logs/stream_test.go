@@ -12,8 +12,8 @@ import (
 // in the middle of the restart.
 func TestRegressionSilentCrashWritesNothing(t *testing.T) {
 	g := newRig(t, t.TempDir(), 1<<20, 1)
-	g.ending.Lock() // their own time does not come
-	defer g.ending.Unlock()
+	g.endsMu.Lock() // their own time does not come
+	defer g.endsMu.Unlock()
 	g.Ended("c", Config{Epoch: 1, Since: time.Now()}, "exit code 1")
 	var p [2]int
 	if err := unix.Pipe2(p[:], unix.O_CLOEXEC|unix.O_NONBLOCK); err != nil {

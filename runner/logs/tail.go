@@ -6,18 +6,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// maxKept is how much a tail has at most, in bytes.
-const maxKept = 1 << 10
+// maxTailBytes is the most bytes that a tail keeps.
+const maxTailBytes = 1 << 10
 
-// tail is the end of what came out of a pipe. Its lock is never held while something is written, so
-// that nobody who wants the tail waits for a slow disk.
+// tail holds the last bytes read from a pipe. Its lock is never held during a write to a file, so Tail
+// never waits for a slow disk.
 type tail struct {
 	mu   sync.Mutex
-	fd   int // that of the stream; -1 when it is closed
+	fd   int // the descriptor of the stream; -1 once that is closed
 	text []byte
 }
 
-// KeepTail has s remember the end of what it reads. Call it before Watch.
+// KeepTail makes s remember the last bytes that it reads. Call it before Watch.
 func (s *Stream) KeepTail() { s.tail = &tail{fd: s.fd} }
 
 // readPipe reads from the pipe, under the lock of the log.
@@ -33,7 +33,7 @@ func (s *Stream) readPipe(buf []byte) (n int, err error) {
 	return n, err
 }
 
-// close must come before the descriptor is closed.
+// close must be called before the descriptor is closed.
 func (t *tail) close() {
 	if t != nil {
 		t.mu.Lock()
@@ -44,23 +44,23 @@ func (t *tail) close() {
 
 func (t *tail) add(text []byte) {
 	t.text = append(t.text, text...)
-	t.text = append(t.text[:0], t.text[max(0, len(t.text)-maxKept):]...)
+	t.text = append(t.text[:0], t.text[max(0, len(t.text)-maxTailBytes):]...)
 }
 
-// Tail returns the end of the output, also if it is still in the pipe. It is empty without
-// KeepTail. Call it once, when the program has ended.
+// Tail returns the last bytes of the output, including any that are still in the pipe. It returns ""
+// unless KeepTail was called. Call it once, after the program has exited.
 func (s *Stream) Tail() string {
 	if s.tail == nil {
 		return ""
 	}
 	s.tail.mu.Lock()
 	defer s.tail.mu.Unlock()
-	s.tail.add(peek(s.tail.fd))
+	s.tail.add(peekPipe(s.tail.fd))
 	return string(s.tail.text)
 }
 
-// peek returns what is in a pipe, and leaves it there: it still has to be written to the file.
-func peek(fd int) []byte {
+// peekPipe returns what is in a pipe without consuming it, since it still has to be written to the file.
+func peekPipe(fd int) []byte {
 	var pipe [2]int
 	if fd < 0 || unix.Pipe2(pipe[:], unix.O_CLOEXEC|unix.O_NONBLOCK) != nil {
 		return nil

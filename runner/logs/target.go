@@ -22,18 +22,20 @@ const (
 const (
 	journalSocket = "/run/systemd/journal/socket"
 	syslogSocket  = "/dev/log"
-	// A longer line becomes several messages: journald does the same, and rsyslog cuts at 8 kB.
+	// A longer line is split into several messages: journald does the same, and rsyslog truncates at 8
+	// kB.
 	maxJournalLine = 48 << 10
 	maxSyslogLine  = 7 << 10
 	// sendTimeout is how long a log system may take for one message.
 	sendTimeout = 2 * time.Second
-	// Facility and priority are those that systemd gives to both streams of a service, unless a line sets its priority.
+	// systemd gives this facility and priority to both streams of a service, unless a line sets its own
+	// priority.
 	facilityDaemon = 3
 	priorityInfo   = 6
 )
 
-// destination completes "the output goes".
-func (s *Settings) destination() string {
+// describeDestination returns words that complete the sentence "the output goes".
+func (s *Settings) describeDestination() string {
 	switch s.To {
 	case toJournal:
 		return "to the journal"
@@ -51,30 +53,30 @@ type target interface {
 	SetWriteDeadline(time.Time) error
 }
 
-// send delivers the first parcels that have one target, and returns the rest. It opens the target
-// each time, so a file may be rotated and a daemon restarted at any moment.
-func send(batch []parcel) (rest []parcel, err error) {
+// sendToFirstTarget delivers the leading parcels that share one target, and returns the rest. It opens
+// the target on each call, so a file can be rotated and a daemon restarted at any time.
+func sendToFirstTarget(batch []parcel) (rest []parcel, err error) {
 	settings, ls := batch[0].from.cfg.Settings, batch[0].from.log.store
-	t, end, err := settings.open()
+	t, end, err := settings.openTarget()
 	if err != nil {
 		return batch, err
 	}
 	defer t.Close()
 	for ; len(batch) > 0 && batch[0].from.cfg.Settings == settings; batch = batch[1:] {
 		for p := &batch[0]; len(p.text) > 0; {
-			message, used := p.firstMessage()
-			_ = t.SetWriteDeadline(ls.nowOrStop().Add(sendTimeout)) // a regular file has none
+			message, used := p.encodeFirstMessage()
+			_ = t.SetWriteDeadline(ls.nowOrStopTime().Add(sendTimeout)) // fails for a regular file, which has no deadline
 			if _, err := t.Write(append(message, end...)); err != nil {
 				return batch, err
 			}
-			p.line, p.text = p.line.after(p.text[:used]), p.text[used:]
+			p.line, p.text = p.line.stateAfter(p.text[:used]), p.text[used:]
 		}
 	}
 	return batch, nil
 }
 
-// open also returns what must follow each message.
-func (s *Settings) open() (t target, end string, err error) {
+// openTarget opens the file or socket that s names. end is the text that must follow each message.
+func (s *Settings) openTarget() (t target, end string, err error) {
 	switch s.To {
 	case toFile:
 		t, err = openForAppend(s.File)
@@ -92,8 +94,9 @@ func (s *Settings) open() (t target, end string, err error) {
 	return t, end, err
 }
 
-// firstMessage encodes the start of p for its target, and returns how much of the text that was.
-func (p *parcel) firstMessage() (message []byte, used int) {
+// encodeFirstMessage encodes the start of p for its target, and returns how many bytes of p.text it has
+// used.
+func (p *parcel) encodeFirstMessage() (message []byte, used int) {
 	s := p.from
 	priority, text := p.line.cutPriority(p.text)
 	prefix := len(p.text) - len(text)
@@ -113,17 +116,17 @@ func (p *parcel) firstMessage() (message []byte, used int) {
 		if pid != 0 {
 			tag += fmt.Sprintf("[%d]", pid)
 		}
-		line = bytes.ReplaceAll(line, []byte{0}, []byte(" ")) // it would end the message
+		line = bytes.ReplaceAll(line, []byte{0}, []byte(" ")) // a zero byte would end the message
 		return fmt.Appendf(nil, "<%d>%s %s: %s", facilityDaemon<<3|priority, p.at.Format(time.Stamp), tag, line), prefix + used
 	}
 	return p.text, len(p.text)
 }
 
 // firstLine returns the first line without its newline, or as many of its characters as fit.
-func firstLine(text []byte, most int) (line []byte, used int) {
+func firstLine(text []byte, maxBytes int) (line []byte, used int) {
 	line, rest, _ := bytes.Cut(text, []byte("\n"))
-	if len(line) > most {
-		used = wholeRunes(line[:most])
+	if len(line) > maxBytes {
+		used = lenOfWholeRunes(line[:maxBytes])
 		return line[:used], used
 	}
 	return line, len(text) - len(rest)

@@ -6,91 +6,94 @@ import (
 	"path"
 	"slices"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
-	// firstSweep leaves a node that starts the time to start its children.
-	firstSweep = 5 * time.Second
-	sweepEvery = time.Hour
-	// boundsFile has the bounds of a log unless they are the defaults: they outlast its child.
+	// firstSweepDelay gives a node that has just started the time to start its children first.
+	firstSweepDelay = 5 * time.Second
+	sweepInterval   = time.Hour
+	// boundsFile stores the size and age limits of a log, unless they are the defaults. The limits still
+	// apply when the child is gone.
 	boundsFile = "bounds.json"
 )
 
 // tidyLoop compresses what was rotated and deletes what is too old, until the store stops.
 func (ls *Store) tidyLoop() {
-	sweep := time.NewTimer(firstSweep)
+	sweep := time.NewTimer(firstSweepDelay)
 	defer sweep.Stop()
 	for {
 		select {
 		case <-ls.done:
 			return
 		case <-sweep.C:
-			ls.sweep(time.Now())
-			sweep.Reset(sweepEvery)
+			ls.expireAllLogs(time.Now())
+			sweep.Reset(sweepInterval)
 		case <-ls.wakeTidy:
 			ls.mu.Lock()
-			names := ls.untidy
-			ls.untidy = make(map[string]bool)
+			names := ls.toCompress
+			ls.toCompress = make(map[string]bool)
 			ls.mu.Unlock()
 			for name := range names {
-				ls.compress(name)
+				ls.compressRotatedFiles(name)
 			}
 		}
 	}
 }
 
-// tidySoon has the rotated files of a log compressed.
-func (ls *Store) tidySoon(name string) {
+// scheduleCompression asks tidyLoop to compress the rotated files of a log.
+func (ls *Store) scheduleCompression(name string) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	ls.untidy[name] = true
-	poke(ls.wakeTidy)
+	ls.toCompress[name] = true
+	wait.Wake(ls.wakeTidy)
 }
 
-func (ls *Store) compress(name string) {
-	l := ls.acquire(name)
+func (ls *Store) compressRotatedFiles(name string) {
+	l := ls.acquireLog(name)
 	defer l.release()
-	found, _ := l.onDisk() // the next sweep tries again
+	found, _ := l.listFileNumbers() // the next sweep tries again
 	for source, numbers := range found {
 		l.mu.Lock()
-		f := l.file(source)
+		f := l.fileForSource(source)
 		l.mu.Unlock()
 		for _, i := range numbers {
 			if i == 0 || ls.isStopped() {
 				break
 			}
-			if err := f.compress(i); err != nil && !ls.isStopped() {
-				ls.log.Warn("cannot compress log", "file", f.path(dataExt, i), "err", err)
+			if err := f.compressRotated(i); err != nil && !ls.isStopped() {
+				ls.log.Warn("cannot compress log", "file", f.rotatedPath(dataExt, i), "err", err)
 			}
 		}
 	}
 }
 
-// sweep goes through all logs, also those of children that are gone.
-func (ls *Store) sweep(now time.Time) {
+// expireAllLogs deletes old files from all logs, including the logs of children that are gone.
+func (ls *Store) expireAllLogs(now time.Time) {
 	_ = fs.WalkDir(ls.root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
 		if ls.isStopped() {
 			return fs.SkipAll
 		}
 		if err == nil && e.IsDir() && name != "." {
-			l := ls.acquire(name)
-			l.expire(now)
+			l := ls.acquireLog(name)
+			l.deleteExpiredFiles(now)
 			l.release()
 		}
 		return nil
 	})
 }
 
-// expire deletes the files that are older than max_age, if that is set. The current marks go last, with the
-// folder: the numbers of runs depend on them.
-func (l *childLog) expire(now time.Time) {
+// deleteExpiredFiles deletes the files that are older than max_age, if that is set. The current file of
+// marks is deleted last, together with the folder, because run numbers are derived from it.
+func (l *childLog) deleteExpiredFiles(now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.setBounds(l.storedBounds())
-	found, _ := l.onDisk() // the next sweep tries again
+	l.setBounds(l.loadBounds())
+	found, _ := l.listFileNumbers() // the next sweep tries again
 	for _, numbers := range found {
 		if slices.ContainsFunc(numbers, func(i int) bool { return i > 0 }) {
-			l.store.tidySoon(l.name) // the node may have stopped before it had compressed a rotated file
+			l.store.scheduleCompression(l.name) // the node may have stopped before it had compressed a rotated file
 		}
 	}
 	if l.maxAge == 0 {
@@ -101,31 +104,34 @@ func (l *childLog) expire(now time.Time) {
 	for source, numbers := range found {
 		for _, i := range numbers {
 			if source != Marks || i > 0 {
-				left = l.file(source).expire(i, oldest) || left
+				left = l.fileForSource(source).deleteIfExpired(i, oldest) || left
 			}
 		}
 	}
-	if left || l.inUse() || !l.file(Marks).olderThan(0, oldest) {
+	if left || l.hasOtherUsers() || !l.fileForSource(Marks).isOlderThan(0, oldest) {
 		return
 	}
-	l.file(Marks).remove(0)
+	l.fileForSource(Marks).removeRotated(0)
 	l.store.root.Remove(path.Join(l.name, boundsFile))
 	l.store.root.Remove(l.name)
 }
 
-// expire deletes the i-th older file if its last line is too old, and returns whether it stays. The
-// current file is rotated when its first line is, or a slow writer would keep that for ever.
-func (f *file) expire(i int, oldest time.Time) (stays bool) {
-	switch old := f.olderThan(i, oldest); {
+// deleteIfExpired deletes the i-th rotated file if its last line is older than oldest, and reports
+// whether the file stays. The current file is rotated when its first line is too old; otherwise a slow
+// writer would keep that line for ever.
+func (f *file) deleteIfExpired(i int, oldest time.Time) (stays bool) {
+	switch old := f.isOlderThan(i, oldest); {
 	case old && i == 0:
-		f.shut()
-		f.generation, f.size, f.midLine = f.generation+1, 0, false
+		f.close()
+		f.generation++
+		f.size = 0
+		f.midLine = false
 		fallthrough
 	case old:
-		f.remove(i)
+		f.removeRotated(i)
 		return false
 	case i == 0:
-		if index, err := f.log.store.root.Open(f.path(indexExt, 0)); err == nil {
+		if index, err := f.log.store.root.Open(f.rotatedPath(indexExt, 0)); err == nil {
 			defer index.Close()
 			if first := recordAt(index, 0); first.length > 0 && first.stamp < oldest.UnixNano() {
 				f.rotate()
@@ -135,8 +141,9 @@ func (f *file) expire(i int, oldest time.Time) (stays bool) {
 	return true
 }
 
-// olderThan is never true of a file without an index: the version that wrote it promised to keep it.
-func (f *file) olderThan(i int, t time.Time) bool {
+// isOlderThan reports whether the i-th rotated file was last written before t. It is false for a file
+// without an index, because the version that wrote such a file promised to keep it.
+func (f *file) isOlderThan(i int, t time.Time) bool {
 	seg, _ := f.openSegment(i)
 	if seg == nil {
 		return false
@@ -146,17 +153,17 @@ func (f *file) olderThan(i int, t time.Time) bool {
 	return err == nil && seg.index.file != nil && info.ModTime().Before(t)
 }
 
-// storedBounds returns no bounds, which stands for the defaults, if there are none to read.
-func (l *childLog) storedBounds() (s Settings) {
+// loadBounds reads boundsFile. If that fails it returns zero values, which stand for the defaults.
+func (l *childLog) loadBounds() (s Settings) {
 	if text, err := l.store.root.ReadFile(path.Join(l.name, boundsFile)); err == nil {
 		_ = json.Unmarshal(text, &s)
 	}
 	return s
 }
 
-func (l *childLog) storeBounds(s Settings) {
+func (l *childLog) saveBounds(s Settings) {
 	bounds := Settings{MaxSize: s.MaxSize, Keep: s.Keep, MaxAge: s.MaxAge}
-	if bounds == l.storedBounds() {
+	if bounds == l.loadBounds() {
 		return
 	}
 	text, _ := json.Marshal(bounds)
