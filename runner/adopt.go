@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/runner/logs"
 )
 
-// adopt takes over the processes that an earlier runner started.
-func (r *Runner) adopt() {
+// adoptProcs takes over the processes that an earlier runner started.
+func (r *Runner) adoptProcs() {
 	var unforked []json.RawMessage
 	for _, m := range r.keeper.procs {
 		p := newProc(m.Key, "", nil)
@@ -23,9 +23,10 @@ func (r *Runner) adopt() {
 		if err := json.Unmarshal(m.Note, &n); err != nil && p.kind != kindProbe {
 			r.log.Warn("cannot read the note about a child", "key", m.Key, "err", err)
 		}
-		p.family = r.familyOf(m)
-		if p.restore(n); p.notify.watchdog == withoutForGood {
-			r.noteWrapper(p, withoutForGood)
+		p.family = r.familyFromMessage(m)
+		p.restoreFromNote(n)
+		if p.notify.watchdog == withoutForGood {
+			r.rememberWatchdogChoice(p, withoutForGood)
 		}
 		if n.Child != nil {
 			unforked = append(unforked, n.Child)
@@ -34,7 +35,7 @@ func (r *Runner) adopt() {
 			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
 		}
 		if p.secrets.hasFolder && p.health.checks != nil {
-			p.health.checks.Secrets.Env = r.recallSecrets(p)
+			p.health.checks.Secrets.Env = r.loadSecretEnv(p)
 		}
 		r.adoptFiles(p, m.FDs)
 		r.nextID++
@@ -55,13 +56,14 @@ func (r *Runner) adoptFiles(p *proc, fds []int) {
 		case i == len(logs.Streams):
 			p.notify.fd = fd
 		default:
-			p.output.streams = append(p.output.streams, r.readOutput(p, logs.Streams[i], fd, p.output.config.Source != ""))
+			p.output.streams = append(p.output.streams, r.startOutputStream(p, logs.Streams[i], fd, p.output.config.Source != ""))
 		}
 	}
 }
 
-// resume goes on with all processes that were adopted, then handles the exits since.
-func (r *Runner) resume() {
+// resumeAdopted restarts the timers and checks of all adopted processes, and then handles the exits that
+// happened while there was no runner.
+func (r *Runner) resumeAdopted() {
 	r.mu.Lock()
 	for _, p := range r.byKey {
 		if p.start.adopted {
@@ -70,16 +72,16 @@ func (r *Runner) resume() {
 	}
 	r.mu.Unlock()
 	for _, m := range r.keeper.exits {
-		r.onMessage(m)
+		r.onKeeperMessage(m)
 	}
 	r.keeper.exits = nil
 }
 
-// resumeProc starts again what was under way for p: a timer or checks. Under mu.
+// resumeProc restarts the timer or the checks that the previous runner had running for p. Under mu.
 func (r *Runner) resumeProc(p *proc) {
-	r.watch(p)
+	r.watchDescriptors(p)
 	if p.pid != p.family.PID {
-		r.lookAtMain(p, mainStep)
+		r.scheduleMainCheck(p, mainPollInterval)
 	}
 	if p.notify.moveReported && !p.stop.requested && !p.isProbeOrHook() {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
@@ -90,12 +92,12 @@ func (r *Runner) resumeProc(p *proc) {
 		p.stop.signal = unix.SIGKILL
 		r.killNow(p)
 	case p.stop.requested:
-		r.afterGrace(p, p.stop.graceDeadline()-BootTime())
+		r.killAfterGrace(p, p.stop.graceDeadline()-BootTime())
 	case p.notify.leaving:
-		r.afterGrace(p, max(p.stop.grace, p.notify.extendedUntil-BootTime()))
+		r.killAfterGrace(p, max(p.stop.grace, p.notify.extendedUntil-BootTime()))
 	case p.hasReached(phaseStarted):
-		r.watchHealth(p)
+		r.startHealthChecks(p)
 	default:
-		r.awaitUp(p)
+		r.startWaitingForUp(p)
 	}
 }

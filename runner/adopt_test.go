@@ -58,7 +58,7 @@ func (h *heirs) attach() *Runner {
 func (h *heirs) crash(g *rig) {
 	h.Helper()
 	g.keeper.conn.Shut()
-	<-g.lost
+	<-g.keeperLost
 	if err := g.stop(); err == nil || !strings.Contains(err.Error(), "the keeper has ended") {
 		h.Fatalf("Run: %v", err)
 	}
@@ -185,7 +185,7 @@ func TestAdoptedClocksGoOn(t *testing.T) {
 	asking := func(r *Runner) bool {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		p := r.byKey[probeMark+"exec"]
+		p := r.byKey[probeKeyPrefix+"exec"]
 		return p != nil && p.pid != 0
 	}
 	eventually(t, "the probe runs", func() bool { return asking(g.Runner) })
@@ -465,7 +465,7 @@ func TestKeeperRefuses(t *testing.T) {
 		p.start.launch = &launch{path: "p", argv: []string{"p"}}
 		g.byKey[m.Key] = p
 		g.mu.Unlock()
-		g.send(m)
+		g.sendToKeeper(m)
 		if e := g.wait(m.Key, Failed); e.Err == "" {
 			t.Errorf("%s: %+v", what, e)
 		}
@@ -478,9 +478,9 @@ func TestKeeperRefuses(t *testing.T) {
 	s = spec()
 	s.Keep = 3
 	refused("keeps what is not there", &wire.Message{Op: wire.Spawn, Key: "3", Spec: s})
-	g.send(&wire.Message{Op: wire.Forget, Key: "c"}) // it lives
-	g.send(&wire.Message{Op: wire.Signal, Key: "nobody", Number: 9})
-	g.send(&wire.Message{Op: 200})
+	g.sendToKeeper(&wire.Message{Op: wire.Forget, Key: "c"}) // it lives
+	g.sendToKeeper(&wire.Message{Op: wire.Signal, Key: "nobody", Number: 9})
+	g.sendToKeeper(&wire.Message{Op: 200})
 	g.Stop("c", "test")
 	g.wait("c", Exited)
 }

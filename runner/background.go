@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// leaveTime is how long a program may take to go into the background. What ends later has done its work,
-// whatever it leaves behind.
-const leaveTime = time.Minute
+// maxDaemonizeTime is how long a program may take to go into the background. A program that exits later
+// is assumed to have finished its work, whatever processes it leaves behind.
+const maxDaemonizeTime = time.Minute
 
-// foreground says what makes a program stay in the foreground that leaves it by default, or by the
-// configuration that Debian ships.
-var foreground = []struct{ name, how string }{
+// foregroundHints says how to keep well-known programs in the foreground. They daemonize by default, or
+// with the configuration that Debian ships.
+var foregroundHints = []struct{ name, how string }{
 	{"redis-server", "redis-server --daemonize no"},
 	{"valkey-server", "valkey-server --daemonize no"},
 	{"nginx", "nginx -g 'daemon off;'"},
@@ -41,17 +41,17 @@ var foreground = []struct{ name, how string }{
 	{"mongod", "mongod without --fork"},
 }
 
-// leftForeground returns what to tell about a child whose first process has ended with code 0 soon after
-// its start, while others were left, which left names. The keeper kills those with the child, or they
-// would run twice after the next start.
-func (p *proc) leftForeground(left string) string {
-	if left == "" || p.stop.requested || p.main.PID != 0 || time.Since(p.start.forkedAt) > leaveTime {
+// describeDaemonizing returns advice for a child whose first process exited with code 0 soon after its
+// start and left other processes behind, or "" if that is not the case. leftoverNames lists those
+// processes. The keeper kills them with the child, because they would run twice after the next start.
+func (p *proc) describeDaemonizing(leftoverNames string) string {
+	if leftoverNames == "" || p.stop.requested || p.main.PID != 0 || time.Since(p.start.forkedAt) > maxDaemonizeTime {
 		return ""
 	}
-	for _, known := range foreground {
-		if strings.Contains(", "+left, ", "+known.name) {
+	for _, known := range foregroundHints {
+		if strings.Contains(", "+leftoverNames, ", "+known.name) {
 			return "it went into the background; run it in the foreground (" + known.how + "), or set pid_file"
 		}
 	}
-	return "it went into the background; run it in the foreground, or set pid_file: " + left + " got SIGKILL"
+	return "it went into the background; run it in the foreground, or set pid_file: " + leftoverNames + " got SIGKILL"
 }

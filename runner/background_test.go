@@ -43,7 +43,7 @@ func testBackground(t *testing.T, g *rig) {
 		t.Errorf("it was stopped: %+v", e)
 	}
 	p := &proc{start: startState{forkedAt: time.Now().Add(-time.Hour)}}
-	if said := p.leftForeground("gpg-agent"); said != "" {
+	if said := p.describeDaemonizing("gpg-agent"); said != "" {
 		t.Errorf("it has worked for an hour: %s", said)
 	}
 }

@@ -1,47 +1,52 @@
-// Package runner runs the processes of one node: it starts them, checks them, stops them, and
-// reports by events what became of them. It knows nothing of trees or of other nodes, and never
-// decides whether something is started again. Its caller does, and names each process by a key.
+// Package runner runs the processes of one node: it starts them, checks their health, stops them, and
+// reports what happens to them as events. It knows nothing about trees or other nodes, and never
+// decides whether to restart a process. The caller decides that, and identifies each process by a key.
 //
-// It does not fork itself. The keeper does (package keeper), which is the parent of all children
-// and outlives this process. The next runner takes the children over.
+// The runner does not fork. It asks the keeper (package keeper), which is the parent of all children
+// and outlives this process. With each child the keeper stores a note, from which the next runner
+// takes the child over.
+//
+// To read the code, begin with proc.go, which has the state of one process, and start.go, which has
+// the steps of a start.
 //
 // # Guarantees
 //
-//   - Each Start that is accepted ends with exactly one Exited or Failed. Spawned and Up come
-//     before it, if at all. No event is lost while Run runs.
-//   - A child is all processes that descend from its first one. Its end is reported when they are gone.
-//   - Children outlive the runner, unless ctx of Run ends: see New.
-//   - Exclusive children never outlive the moment that Hold names, whatever becomes of this
-//     process.
-//   - An idle child costs no goroutine and no thread: two file descriptors here, and two in the
-//     keeper. A liveness check or WatchFiles cost a goroutine, a NOTIFY_SOCKET one more descriptor on each side.
+//   - Each Start that is accepted ends with exactly one Exited or Failed event. Spawned and Up come
+//     before that event, if they come at all. No event is lost while Run runs.
+//   - A child consists of its first process and all descendants. Its exit is reported when they are all
+//     gone.
+//   - Children outlive the runner, unless the context of Run ends: see New.
+//   - Exclusive children never outlive the deadline set by Hold, whatever happens to this process.
+//   - An idle child costs no goroutine and no thread, only two file descriptors here and two in the
+//     keeper. A liveness check or WatchFiles costs a goroutine. A NOTIFY_SOCKET costs one more descriptor
+//     on each side.
 //
 // # Faults and their outcome
 //
 //   - The program, its folder, user, env_file or interpreter is missing, or pids, descriptors or
-//     memory have run out: Failed, and Err says what is wrong. If another node may have what is
-//     missing, it is Unfit, and Found follows when it is there (recheck.go).
-//   - The program goes into the background: it is killed, since the next start would find it in its
-//     place, and the last event says how it stays in the foreground (background.go).
-//   - The probe does not pass in its StartTimeout: the child is killed, and Failed has the last
-//     answer.
-//   - A hook fails, or takes too long: see Hooks. It runs once, also if runners change (hook_adopt.go).
-//   - A liveness check fails: the child is stopped, and its Exited has the reason in Unwell. If its
+//     memory have run out: the event is Failed, and Err says what is wrong. If another node may have what
+//     is missing, Unfit is set, and Found follows when it appears on this node (recheck.go).
+//   - The program goes into the background: it is killed, since it would be in the way of the next
+//     start. The last event says how to keep it in the foreground (background.go).
+//   - The startup check (Probe) does not pass within its StartTimeout: the child is killed, and Failed
+//     has the last result of the check.
+//   - A hook fails or takes too long: see Hooks. A hook runs once, even if the runner is replaced
+//     meanwhile (hook_adopt.go).
+//   - A liveness check fails: the child is stopped, and Exited has the reason in Unwell. If the child's
 //     WATCHDOG_PID may be the cause, Silent comes first (watchdog.go).
-//   - The stop signal is ignored: SIGKILL follows after the grace. If that has no effect, because
-//     the process sleeps in the kernel, the runner warns every ten seconds until it ends.
-//   - A file of a child is a pipe or a device, or a link that its user has made to a file that only
-//     root may read: it is not opened (paths.go, readfile.go).
+//   - The stop signal is ignored: SIGKILL follows after the grace period. If that has no effect, because
+//     the process sleeps in the kernel, the runner logs a warning every ten seconds until it exits.
+//   - A file of a child is a pipe, a device, or a link that the child's user has made to a file that only
+//     root may read: the file is not opened (paths.go, readfile.go).
 //   - A file system hangs while the files of a child are read: that start waits, and the others go on
 //     (inspect.go). If it begins to hang only at the exec, all starts wait, since one thread forks.
-//   - This process is killed, or hangs: the children go on. They block when their pipes are full,
-//     until the next runner reads them.
-//   - The keeper is killed: this process and all children are killed. If its watcher was killed too,
-//     New kills what is left.
+//   - This process is killed or hangs: the children keep running. They block when their pipes are full,
+//     until the next runner reads the pipes.
+//   - The keeper is killed: this process and all children are killed. If the keeper's watcher was killed
+//     too, New kills what is left.
 //
 // # How it is tested
 //
-// With real processes. Tests wait for events, never for time. Some kill agents and keepers with
-// SIGKILL, or run the keeper as process 1 of a pid namespace. SplitCommand is compared with a
-// shell.
+// With real processes. Tests wait for events, never for a fixed time. Some kill agents and keepers with
+// SIGKILL, or run the keeper as process 1 of a pid namespace. SplitCommand is compared with a shell.
 package runner

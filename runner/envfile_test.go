@@ -45,7 +45,7 @@ func TestEnvFileSyntax(t *testing.T) {
 func firstReleaseEnv(file string) (env []string, ok bool) {
 	escape := regexp.MustCompile("\\\\([\"\\\\$`])")
 	for line := range strings.Lines(file) {
-		if isComment(line) {
+		if isBlankOrComment(line) {
 			continue
 		}
 		key, value, found := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "=")
@@ -95,7 +95,7 @@ func TestSourcesOfVariablesOverrideEachOther(t *testing.T) {
 		t.Setenv(name, "node")
 	}
 	l := launch{dir: dir}
-	err := l.addEnv(&Spec{
+	err := l.buildEnv(&Spec{
 		EnvInherit: []string{"A", "B", "NOT_SET", "SELFWARE_TOKEN"}, Env: []string{"D=env"},
 		EnvFile: "a", MoreEnvFiles: []string{"-" + dir + "/b", "-missing", "-c"},
 	}, "M=1")
@@ -103,7 +103,7 @@ func TestSourcesOfVariablesOverrideEachOther(t *testing.T) {
 		t.Errorf("%s, %v", got, err)
 	}
 	for _, name := range []string{"missing", "-bad"} {
-		if l.addEnv(&Spec{EnvFile: "a", MoreEnvFiles: []string{name}}, "M=1") == nil {
+		if l.buildEnv(&Spec{EnvFile: "a", MoreEnvFiles: []string{name}}, "M=1") == nil {
 			t.Errorf("%s is no error", name)
 		}
 	}

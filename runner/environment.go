@@ -8,13 +8,13 @@ import (
 	"syscall"
 )
 
-// addEnv completes the environment of l, which has the base so far.
-func (l *launch) addEnv(s *Spec, marker string) error {
-	lists := [][]string{l.env, nodeEnv(s.EnvInherit...)}
+// buildEnv completes the environment of l, which must hold the base environment already.
+func (l *launch) buildEnv(s *Spec, marker string) error {
+	lists := [][]string{l.env, lookUpNodeEnv(s.EnvInherit...)}
 	for _, name := range append([]string{s.EnvFile}, s.MoreEnvFiles...) {
 		switch path := envFilePath(name, l.dir); {
 		case path == "":
-		case l.childCanChange(path):
+		case l.childUserCanChange(path):
 			l.skippedEnvFiles = append(l.skippedEnvFiles, path)
 		default:
 			env, err := readEnvFile(l.cred, path)
@@ -28,20 +28,20 @@ func (l *launch) addEnv(s *Spec, marker string) error {
 	return nil
 }
 
-// envFilePath returns the file that an entry of env_file stands for; "" if there is nothing to read.
-// A "-" before the name lets the file be missing, unless a file is really called like that.
+// envFilePath returns the path for an entry of env_file, or "" if there is nothing to read. A leading
+// "-" makes the file optional, unless a file with that exact name exists.
 func envFilePath(name, dir string) string {
 	if name == "" {
 		return ""
 	}
 	optional, marked := strings.CutPrefix(name, "-")
 	switch {
-	case !marked || !isMissing(inDir(dir, name)):
-		return inDir(dir, name)
-	case isMissing(inDir(dir, optional)):
+	case !marked || !isMissing(resolveInDir(dir, name)):
+		return resolveInDir(dir, name)
+	case isMissing(resolveInDir(dir, optional)):
 		return ""
 	}
-	return inDir(dir, optional)
+	return resolveInDir(dir, optional)
 }
 
 func isMissing(path string) bool {
@@ -49,17 +49,17 @@ func isMissing(path string) bool {
 	return errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ENOTDIR)
 }
 
-// inDir returns the path that a process in dir means.
-func inDir(dir, path string) string {
+// resolveInDir returns the file that path refers to for a process whose working directory is dir.
+func resolveInDir(dir, path string) string {
 	if filepath.IsAbs(path) {
 		return path
 	}
 	return filepath.Join(dir, path)
 }
 
-// nodeEnv returns those of the variables that the node has. Its settings, of which its token is one,
-// are for no child.
-func nodeEnv(names ...string) (env []string) {
+// lookUpNodeEnv returns KEY=VALUE for each of these variables that is set in the node's environment. The
+// node's own settings (SELFWARE_*) include its token, and are never passed to a child.
+func lookUpNodeEnv(names ...string) (env []string) {
 	for _, name := range names {
 		if value, ok := os.LookupEnv(name); ok && !strings.HasPrefix(name, "SELFWARE_") {
 			env = append(env, name+"="+value)
@@ -96,9 +96,9 @@ func getEnv(env []string, key string) string {
 	return ""
 }
 
-// baseEnv is what all children see of the node's own environment.
+// baseEnv returns the part of the node's environment that every child gets.
 func baseEnv() []string {
-	env := nodeEnv("PATH", "HOME", "LANG", "TZ", "USER")
+	env := lookUpNodeEnv("PATH", "HOME", "LANG", "TZ", "USER")
 	if getEnv(env, "PATH") == "" {
 		env = mergeEnv(env, []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"})
 	}

@@ -3,19 +3,21 @@ package runner
 import (
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // flushTime is how long the reader has to take the last events after Run has ended.
 const flushTime = time.Second
 
-// eventQueue passes events to one reader, in order. The writer never waits. There are few
-// events for each process, and the system limits processes.
+// eventQueue passes events to one reader, in order. The writer never waits. The queue needs no limit,
+// because each process has few events and the system limits the number of processes.
 type eventQueue struct {
 	out  chan Event
 	wake chan struct{}
 
 	mu      sync.Mutex
-	pending []Event // in order; the first one stays until out has taken it
+	pending []Event // in order; the first event stays here until it has been sent to out
 	closed  bool
 }
 
@@ -23,13 +25,13 @@ func newEventQueue() *eventQueue {
 	return &eventQueue{out: make(chan Event, 256), wake: make(chan struct{}, 1)}
 }
 
-// put adds e. If nothing is pending it goes into out at once: a detour through run would add
-// latency to every restart.
+// put adds e to the queue. If nothing is pending, e is sent to out directly, because a detour through
+// run would delay every restart.
 func (q *eventQueue) put(e Event) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
-		return // a process has ended for which Run did not wait any more
+		return // the exit of a process that Run no longer waited for
 	}
 	if len(q.pending) == 0 {
 		select {
@@ -39,10 +41,10 @@ func (q *eventQueue) put(e Event) {
 		}
 	}
 	q.pending = append(q.pending, e)
-	poke(q.wake)
+	wait.Wake(q.wake)
 }
 
-func (q *eventQueue) head() (Event, bool) {
+func (q *eventQueue) peekFirst() (Event, bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.pending) == 0 {
@@ -51,26 +53,27 @@ func (q *eventQueue) head() (Event, bool) {
 	return q.pending[0], true
 }
 
-func (q *eventQueue) pop() {
+func (q *eventQueue) dropFirst() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.pending = q.pending[1:]; len(q.pending) == 0 {
-		q.pending = nil // it may have grown large
+	q.pending = q.pending[1:]
+	if len(q.pending) == 0 {
+		q.pending = nil // free the array, which may have grown large
 	}
 }
 
-// run moves pending events into out. After stop the reader has flushTime to take the rest; then out
-// is closed.
+// run sends pending events to out. After stop is closed, the reader has flushTime to take the rest. Then
+// out is closed.
 func (q *eventQueue) run(stop <-chan struct{}) {
 	defer q.close()
 	var late <-chan time.Time
 	for {
-		e, ok := q.head()
+		e, ok := q.peekFirst()
 		switch {
 		case ok:
 			select {
 			case q.out <- e:
-				q.pop()
+				q.dropFirst()
 			case <-stop:
 				late, stop = time.After(flushTime), nil
 			case <-late:
@@ -95,34 +98,25 @@ func (q *eventQueue) close() {
 	close(q.out)
 }
 
-// poke wakes the receiver of c, a channel of capacity 1. One value is enough: it only means "look
-// again".
-func poke(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
-// Events is a queue of events for process tables other than Runner. Put never waits, and C is for
+// Events is an event queue for process tables other than Runner. Put never waits, and C must have only
 // one reader.
 type Events struct{ q *eventQueue }
 
-// NewEvents gives an empty queue.
+// NewEvents returns an empty queue.
 func NewEvents() *Events { return &Events{q: newEventQueue()} }
 
 // Put adds an event.
 func (e *Events) Put(ev Event) { e.q.put(ev) }
 
-// C is the channel of the reader. It is closed when Run ends.
+// C returns the channel that delivers the events. It is closed when Run returns.
 func (e *Events) C() <-chan Event { return e.q.out }
 
-// Run passes on what did not fit into C at once, until stop is closed. Then the reader has a second
-// to take the rest.
+// Run delivers the events that did not fit into C at once, until stop is closed. Then the reader has one
+// second to take the rest.
 func (e *Events) Run(stop <-chan struct{}) { e.q.run(stop) }
 
-// emit fills in what all events of p have in common, and queues e. Under mu.
-func (r *Runner) emit(p *proc, e Event) {
+// emitEvent fills in the key, pid and time of e, and delivers it according to the kind of p. Under mu.
+func (r *Runner) emitEvent(p *proc, e Event) {
 	e.Key, e.PID, e.At = p.key, p.pid, time.Now()
 	switch p.kind {
 	case kindChild:
@@ -133,6 +127,6 @@ func (r *Runner) emit(p *proc, e Event) {
 		if p.end.report != nil {
 			p.end.report <- e
 		}
-	case kindHook: // finish passes its end to onCommandEnd
+	case kindHook: // finishProc passes the last event to onHookCommandEnd
 	}
 }

@@ -15,21 +15,21 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file finds out why exec has refused a program: the kernel gives only a number, and that is
-// often about another file than the one that was named.
+// This file explains why exec refused a program. The kernel returns only an error number, and that
+// number is often about another file than the program, such as its interpreter.
 
 const (
 	// maxInterpreters is how deep Linux follows scripts whose interpreter is a script.
 	maxInterpreters = 4
-	// earlyExit is the time after its start in which an exit may be due to the first line of a script.
-	earlyExit = 10 * time.Second
+	// earlyExitTime is how soon after its start a script must exit for its #! line to be suspected.
+	earlyExitTime = 10 * time.Second
 
-	carriageReturn = `its first line ends with a carriage return (\r), as on Windows: convert the line ends, for example with dos2unix`
+	carriageReturnAdvice = `its first line ends with a carriage return (\r), as on Windows: convert the line ends, for example with dos2unix`
 )
 
-// refusals are the errors of exec that are about the files of this node, with what is said if the
-// files show nothing.
-var refusals = map[syscall.Errno]string{
+// execErrorMessages has the errors of exec that are caused by the files on this node. Each message is
+// used if looking at the files finds no more specific cause.
+var execErrorMessages = map[syscall.Errno]string{
 	syscall.ENOENT:  "%s exists, but the interpreter in its first line or its loader does not",
 	syscall.ENOTDIR: "the path of the interpreter of %s leads through a file",
 	syscall.ENOEXEC: "%s is not a program for this machine",
@@ -39,15 +39,15 @@ var refusals = map[syscall.Errno]string{
 	syscall.ELIBBAD: "the loader of %s is damaged, or is for another architecture",
 }
 
-// explainExec turns an error number of fork or exec into a sentence about l.
-func explainExec(l *launch, err error) error {
+// explainExecError turns an error of fork or exec into a readable error about l.
+func explainExecError(l *launch, err error) error {
 	say := func(why string) error { return fmt.Errorf("cannot start %q: %s", l.argv[0], why) }
-	number, _ := err.(syscall.Errno) // a wrapped one is of the connection to the keeper
+	number, _ := err.(syscall.Errno) // a wrapped Errno comes from the connection to the keeper, not from exec
 	switch {
-	case refusals[number] != "":
-		return lack{say(cmp.Or(l.whyRefused(l.path, number, 0), fmt.Sprintf(refusals[number], l.path)))}
+	case execErrorMessages[number] != "":
+		return unfitError{say(cmp.Or(l.describeExecRefusal(l.path, number, 0), fmt.Sprintf(execErrorMessages[number], l.path)))}
 	case number == syscall.EPERM:
-		return lack{say("this needs rights that the node does not have: " + err.Error())}
+		return unfitError{say("this needs rights that the node does not have: " + err.Error())}
 	case number == syscall.ETXTBSY:
 		return say(l.path + " is open for writing: copy a new program beside the old one, then rename it")
 	case errors.Is(err, syscall.E2BIG):
@@ -60,43 +60,44 @@ func explainExec(l *launch, err error) error {
 	return say(err.Error())
 }
 
-// whyRefused looks at a program and at its interpreters; "" if it finds nothing. It reads no file
-// that the child's user could not run.
-func (l *launch) whyRefused(path string, number syscall.Errno, depth int) string {
-	if number == syscall.EACCES {
-		if why := l.whyDenied(path); why != "" {
+// describeExecRefusal examines a program and its interpreters for the cause of errno, and returns "" if
+// it finds none. It reads no file that the child's user could not run.
+func (l *launch) describeExecRefusal(path string, errno syscall.Errno, depth int) string {
+	if errno == syscall.EACCES {
+		if why := l.describeAccessDenied(path); why != "" {
 			return why
 		}
 	}
-	head, ok := readHead(l.cred, path)
+	head, ok := readFileHead(l.cred, path)
 	if !ok || depth > maxInterpreters {
 		return ""
 	}
-	words, script := shebang(head)
+	words, script := parseShebang(head)
 	switch {
-	case !script && number == syscall.ENOEXEC:
-		return whyNoProgram(head)
+	case !script && errno == syscall.ENOEXEC:
+		return describeNonProgram(head)
 	case !script:
-		return whyNoLoader(head)
+		return describeMissingLoader(head)
 	case len(words) == 0:
 		return "its #! line names no interpreter"
 	case strings.Contains(words[0], "\r"):
-		return carriageReturn
+		return carriageReturnAdvice
 	case len(words[0]) >= maxShebang-len("#!"):
 		return fmt.Sprintf("its #! line is longer than the %d bytes that Linux reads", maxShebang-1)
 	}
-	interpreter := inDir(l.dir, words[0])
+	interpreter := resolveInDir(l.dir, words[0])
 	if isMissing(interpreter) {
 		return fmt.Sprintf("the interpreter in its first line, %q, does not exist: install it, or correct that line", words[0])
 	}
-	if why := l.whyRefused(interpreter, number, depth+1); why != "" {
+	if why := l.describeExecRefusal(interpreter, errno, depth+1); why != "" {
 		return fmt.Sprintf("its interpreter %q cannot run: %s", words[0], why)
 	}
 	return ""
 }
 
-// whyNoProgram says what a file is that is neither a script nor a program for this machine.
-func whyNoProgram(head []byte) string {
+// describeNonProgram says what kind of file head comes from, given that it is neither a script nor a
+// program for this machine.
+func describeNonProgram(head []byte) string {
 	begins := func(marks ...string) bool {
 		return slices.ContainsFunc(marks, func(m string) bool { return bytes.HasPrefix(head, []byte(m)) })
 	}
@@ -108,7 +109,7 @@ func whyNoProgram(head []byte) string {
 	case isUTF16(head):
 		return "it is in UTF-16: save it as UTF-8 without a byte-order mark (BOM)"
 	case begins(elfMagic):
-		return cmp.Or(wrongArchitecture(head), "it is an ELF file that is damaged, or is no program")
+		return cmp.Or(describeWrongArchitecture(head), "it is an ELF file that is damaged, or is no program")
 	case begins("MZ"):
 		return "it is a program for Windows: build it for Linux"
 	case begins("\xcf\xfa\xed\xfe", "\xca\xfe\xba\xbe\x00\x00\x00\x02"):
@@ -121,24 +122,24 @@ func whyNoProgram(head []byte) string {
 	return "it is not a program for this machine, and has no #! line: begin a script with one, such as #!/bin/sh"
 }
 
-func whyNoLoader(head []byte) string {
-	loader := loaderOf(head)
+func describeMissingLoader(head []byte) string {
+	loader := elfLoaderPath(head)
 	if loader == "" || !isMissing(loader) {
 		return ""
 	}
-	return cmp.Or(wrongArchitecture(head),
-		fmt.Sprintf("its loader (ELF interpreter) %q does not exist: it was built for another C library or distribution", clip(loader, maxShebang)))
+	return cmp.Or(describeWrongArchitecture(head),
+		fmt.Sprintf("its loader (ELF interpreter) %q does not exist: it was built for another C library or distribution", truncateText(loader, maxShebang)))
 }
 
-// whyDenied says what keeps the child's user from executing a file.
-func (l *launch) whyDenied(path string) string {
+// describeAccessDenied says what keeps the child's user from executing a file.
+func (l *launch) describeAccessDenied(path string) string {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
-	if closed := l.firstClosed(l.dir); closed != "" {
+	if closed := l.describeFirstDeniedPart(l.dir); closed != "" {
 		return fmt.Sprintf("the child's user may not enter its working dir: it has no execute permission for %s", closed)
 	}
-	if closed := l.firstClosed(path); closed != "" {
+	if closed := l.describeFirstDeniedPart(path); closed != "" {
 		return fmt.Sprintf("the child's user may not run it: it has no execute permission for %s", closed)
 	}
 	var mount unix.Statfs_t
@@ -151,10 +152,11 @@ func (l *launch) whyDenied(path string) string {
 	return ""
 }
 
-// firstClosed describes the first part of a path whose mode has no x for the child's user.
-func (l *launch) firstClosed(path string) string {
+// describeFirstDeniedPart describes the first part of path for which the child's user lacks execute
+// permission, or returns "" if there is none.
+func (l *launch) describeFirstDeniedPart(path string) string {
 	if parent := filepath.Dir(path); filepath.IsAbs(path) && parent != path {
-		if closed := l.firstClosed(parent); closed != "" {
+		if closed := l.describeFirstDeniedPart(parent); closed != "" {
 			return closed
 		}
 	}
@@ -164,7 +166,7 @@ func (l *launch) firstClosed(path string) string {
 	}
 	var may bool
 	switch c := l.cred; {
-	case c == nil || c.Uid == 0: // as this process
+	case c == nil || c.Uid == 0: // the child has the permissions of this process
 		may = st.Mode&0o001 != 0 || unix.Access(path, unix.X_OK) == nil || os.Getuid() == 0 && st.Mode&0o111 != 0
 	default:
 		may = modeAllows(c, &st, maySearch)
@@ -175,25 +177,26 @@ func (l *launch) firstClosed(path string) string {
 	return fmt.Sprintf("%q (mode %04o, owner %d:%d)", path, st.Mode&0o7777, st.Uid, st.Gid)
 }
 
-// program is what explainExit needs of a launch.
-type program struct {
+// programInfo is the part of a launch that explainExit needs.
+type programInfo struct {
 	path, dir, searchPath string
 	cred                  *syscall.Credential
 }
 
-// explainExit finds the mistakes in a #! line that exec lets pass, because they are in the argument
-// of the interpreter: env ends with 127 then, a shell with 2. It returns "" if there is none.
-func (p program) explainExit(code int, ran time.Duration) string {
-	if code != 2 && code != 127 || ran > earlyExit {
+// explainExit finds mistakes in a #! line that exec does not notice, because they are in the argument of
+// the interpreter. With such a mistake env exits with code 127, and a shell with code 2. It returns ""
+// if it finds no mistake.
+func (p programInfo) explainExit(code int, runTime time.Duration) string {
+	if code != 2 && code != 127 || runTime > earlyExitTime {
 		return ""
 	}
-	head, _ := readHead(p.cred, p.path)
-	words, _ := shebang(head)
+	head, _ := readFileHead(p.cred, p.path)
+	words, _ := parseShebang(head)
 	switch {
 	case len(words) < 2:
 		return ""
 	case strings.HasSuffix(words[len(words)-1], "\r"):
-		return fmt.Sprintf("exit code %d: %s", code, carriageReturn)
+		return fmt.Sprintf("exit code %d: %s", code, carriageReturnAdvice)
 	case code != 127 || filepath.Base(words[0]) != "env" || words[1][0] == '-':
 		return ""
 	case len(words) > 2:

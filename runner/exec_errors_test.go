@@ -93,18 +93,18 @@ func TestRealTimeSignalByName(t *testing.T) {
 }
 
 func FuzzHead(f *testing.F) {
-	head, _ := readHead(nil, "/bin/true")
+	head, _ := readFileHead(nil, "/bin/true")
 	f.Add(head)
-	f.Add(append([]byte(elfMagic), bytes.Repeat([]byte{0xff}, elfHeader)...))
+	f.Add(append([]byte(elfMagic), bytes.Repeat([]byte{0xff}, elfHeaderSize)...))
 	f.Add([]byte("#! /bin/sh\t-e\r\n"))
 	f.Fuzz(func(t *testing.T, head []byte) {
-		words, _ := shebang(head)
-		for _, found := range append(words, loaderOf(head)) {
+		words, _ := parseShebang(head)
+		for _, found := range append(words, elfLoaderPath(head)) {
 			if !bytes.Contains(head, []byte(found)) {
 				t.Fatalf("%q is not in the file", found)
 			}
 		}
-		if why := whyNoProgram(head); why == "" || strings.ContainsAny(why, "\x1b\r\n") {
+		if why := describeNonProgram(head); why == "" || strings.ContainsAny(why, "\x1b\r\n") {
 			t.Fatalf("%q", why)
 		}
 	})

@@ -62,10 +62,10 @@ func TestFDStoreDropsWhatIsOfNoUse(t *testing.T) {
 			t.Fatal(err)
 		}
 		g.mu.Lock()
-		rest := g.notifyStore(&proc{name: poll}, []string{"FDSTORE=1", poll}, []int{pair[0], pair[0]})
+		rest := g.handleFDStore(&proc{name: poll}, []string{"FDSTORE=1", poll}, []int{pair[0], pair[0]})
 		g.mu.Unlock()
 		unix.Close(pair[1])
-		lent := g.lendStored(poll, "", new(launch))
+		lent := g.copyStoredFiles(poll, "", new(launch))
 		closeAll(lent)
 		if len(rest) != 1 || len(lent) != want {
 			t.Errorf("%s: %d refused, %d passed on", poll, len(rest), len(lent))

@@ -17,8 +17,8 @@ import (
 // place for the environment either, because every user can read them and variables may hold secrets. The
 // helper therefore gets the environment in a file in memory, and passes it to exec without interpreting it.
 
-// packEnv returns a descriptor of a file in memory that holds env, with a zero byte after each entry.
-func packEnv(env []string) (int, error) {
+// writeEnvToMemfd returns a descriptor of a file in memory that holds env, with a zero byte after each entry.
+func writeEnvToMemfd(env []string) (int, error) {
 	var text []byte
 	for _, entry := range env {
 		text = append(append(text, entry...), 0)
@@ -41,8 +41,8 @@ func packEnv(env []string) (int, error) {
 	return fd, nil
 }
 
-// unpackEnv reads the file that packEnv has made, and closes it.
-func unpackEnv(fd int) ([]string, error) {
+// readEnvFromMemfd reads the file that writeEnvToMemfd has made, and closes it.
+func readEnvFromMemfd(fd int) ([]string, error) {
 	f := os.NewFile(uintptr(fd), "environment")
 	defer f.Close()
 	text, err := io.ReadAll(f)

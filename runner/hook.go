@@ -4,37 +4,39 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// This file says when the hooks of a child run, and what follows from their ends. At each of four points the
-// runner asks whether a hook holds the child back (runBeforeStart, holdsUp, holdsStop, holdsEnd). When that hook
-// is over, goOn takes the same step again. A child has one command at a time: hook_command.go runs it, and
-// hook_adopt.go hands it to the next runner.
+// This file decides when the hooks of a child run, and what follows when they finish. A hook can delay
+// the child at four points: runBeforeStart, waitsForAfterStart, waitsForBeforeStop and
+// waitsForAfterStop. When the hook has finished, continueAfterHook picks up from there. A child runs one
+// command at a time: hook_command.go runs the command, and hook_adopt.go hands it over to the next
+// runner.
 
-// DefaultHookTimeout is for a Hook without Timeout.
+// DefaultHookTimeout applies to a Hook without a Timeout.
 const DefaultHookTimeout = time.Minute
 
 // Hook is a command that runs with the user, folder, environment, secrets and limits of a child, and
-// writes into its log. What it leaves behind is killed when it ends.
+// writes to the child's log. When the command exits, any processes that it leaves behind are killed.
 type Hook struct {
 	Argv          []string
-	Timeout       time.Duration // then it is killed, and has failed; 0 = DefaultHookTimeout
+	Timeout       time.Duration // after this long the command is killed, and has failed; 0 = DefaultHookTimeout
 	IgnoreFailure bool
-	Privileged    bool // as the user of the node, without Sandbox
+	Privileged    bool // run as the user of the node, without Sandbox
 }
 
-// Hooks is what happens beside the program of a child. The commands of a list run in order, until one fails.
+// Hooks lists the commands that run around the program of a child. The commands of a list run in order,
+// until one fails.
 type Hooks struct {
 	BeforeStart []Hook // if it fails, the last event is Failed
 	AfterStart  []Hook // between Probe and Readiness; if it fails, the child is stopped, and its last event is Failed
-	BeforeStop  []Hook // before the stop signal, if the start was over
+	BeforeStop  []Hook // before the stop signal, if the start was complete
 	AfterStop   []Hook // before the last event, if any process has run
 
-	// Runner.Reload sends ReloadSignal to the main process, or else runs Reload.
+	// Runner.Reload sends ReloadSignal to the main process. If ReloadSignal is empty, it runs Reload.
 	ReloadSignal string
 	Reload       []Hook
 	// WatchFiles are files, folders and patterns, relative to Dir. See Changed.
@@ -52,36 +54,36 @@ const (
 	reloadHook  hookName = "reload"
 )
 
-func (n hookName) ofStop() bool { return n == beforeStop || n == afterStop }
+func (n hookName) isStopHook() bool { return n == beforeStop || n == afterStop }
 
-// hookState is how far the hooks of a child have got. It changes under Runner.mu. The exported fields are
-// stored in a note, so their names stay.
+// hookState says how far the hooks of a child have got. It is guarded by Runner.mu. The exported fields
+// are stored in a note, so their names must not change.
 type hookState struct {
-	Spec  *Spec      // of the child; it never changes
-	Begun []hookName `json:",omitempty"` // each of the four runs once
+	Spec  *Spec      // the Spec of the child; it never changes
+	Begun []hookName `json:",omitempty"` // the start and stop hooks that have begun; each runs once
 
-	// The command that runs.
+	// The command that is running.
 	Name     hookName      `json:",omitempty"` // "" = none
-	Index    int           `json:",omitempty"` // in its list
-	Number   int           `json:",omitempty"` // how many were forked before it
+	Index    int           `json:",omitempty"` // position in its hook's list
+	Number   int           `json:",omitempty"` // how many commands of this child were forked before it
 	Deadline time.Duration `json:",omitempty"` // a BootTime
-	Abort    string        `json:",omitempty"` // why it is ended early; then no other one of its list follows
+	Abort    string        `json:",omitempty"` // why it is ended early; if set, the rest of its list is skipped
 
-	Stopping bool                `json:",omitempty"` // the child is, though it may not have got its signal yet
-	Killed   bool                `json:",omitempty"` // no further command runs
-	ExitEnv  []string            `json:",omitempty"` // how the program has ended, for after_stop
-	Failures map[hookName]string // in words; of reload, that of the last one
-	Files    []string            `json:",omitempty"` // a digest for each of WatchFiles, as the program has read them
+	Stopping bool                `json:",omitempty"` // the child is being stopped, even if it has not got its signal yet
+	Killed   bool                `json:",omitempty"` // Kill was called, so no further command runs
+	ExitEnv  []string            `json:",omitempty"` // how the program exited, for after_stop
+	Failures map[hookName]string // why each hook failed; for reload, only the last run counts
+	Files    []string            `json:",omitempty"` // a digest for each entry of WatchFiles, from when the program last read them
 
 	command   *proc
 	timer     *time.Timer   // for Deadline
-	end       *Event        // the last event of the child, while it is held back
-	reloading bool          // from the request until the answer
+	end       *Event        // the last event of the child, while a hook delays it
+	reloading bool          // a reload has been requested, and has no result yet
 	mayReload chan struct{} // see ReloadFiles; nil until the files are watched
-	unwatched string        // which files are not watched, in words
+	unwatched string        // a message that says which files are not watched
 }
 
-func (h *hookState) commands(name hookName) []Hook {
+func (h *hookState) commandsOfHook(name hookName) []Hook {
 	switch all := h.Spec.Hooks; name {
 	case beforeStart:
 		return all.BeforeStart
@@ -98,23 +100,24 @@ func (h *hookState) commands(name hookName) []Hook {
 
 func (h *hookState) hasBegun(name hookName) bool { return slices.Contains(h.Begun, name) }
 
-// startFailure is why the start of the child has failed, if a hook is to blame.
+// startFailure returns why before_start or after_start failed, or "" if neither did.
 func (h *hookState) startFailure() string {
 	return cmp.Or(h.Failures[beforeStart], h.Failures[afterStart])
 }
 
-// runOnce begins a hook of p, unless it has run before or another one runs. It tells whether any runs now.
-// Under mu.
-func (r *Runner) runOnce(p *proc, name hookName) bool {
+// startHookOnce starts the named hook of p, unless it has run before or another hook is running. It
+// reports whether any hook is running now. Under mu.
+func (r *Runner) startHookOnce(p *proc, name hookName) bool {
 	h := p.hooks
-	if h.Name == "" && !h.Killed && !h.hasBegun(name) && len(h.commands(name)) > 0 {
+	if h.Name == "" && !h.Killed && !h.hasBegun(name) && len(h.commandsOfHook(name)) > 0 {
 		h.Begun = append(h.Begun, name)
-		r.runCommand(p, name, 0)
+		r.queueHookCommand(p, name, 0)
 	}
 	return h.Name != ""
 }
 
-// runBeforeStart is the start step that runs before_start. goOn resumes the start when the hook has finished.
+// runBeforeStart is the start step that runs before_start. continueAfterHook resumes the start when the hook has
+// finished.
 func (r *Runner) runBeforeStart(p *proc) error {
 	if p.hooks == nil {
 		return nil
@@ -125,7 +128,7 @@ func (r *Runner) runBeforeStart(p *proc) error {
 		return errCancelled
 	}
 	p.hooks.Files = p.start.inspection.digests
-	if !r.runOnce(p, beforeStart) {
+	if !r.startHookOnce(p, beforeStart) {
 		return nil
 	}
 	p.start.inspection = nil
@@ -133,17 +136,17 @@ func (r *Runner) runBeforeStart(p *proc) error {
 	return p.suspendStart()
 }
 
-// openHooks is the start step that sets up the hookState of a child with hooks. It also writes the child's
+// initHookState is the start step that sets up the hookState of a child with hooks. It also writes the child's
 // secrets, which the hooks share.
-func (r *Runner) openHooks(p *proc) error {
+func (r *Runner) initHookState(p *proc) error {
 	if p.start.spec.Hooks == nil || p.hooks != nil {
 		return nil
 	}
-	if err := errors.Join(p.start.spec.check(), fitsInNote(p.start.spec)); err != nil {
+	if err := errors.Join(p.start.spec.validate(), checkFitsInNote(p.start.spec)); err != nil {
 		return err
 	}
 	var l launch
-	if l.setUser(p.start.spec.User, p.start.spec.Group, nil) == nil { // else prepare says what is wrong
+	if l.setUser(p.start.spec.User, p.start.spec.Group, nil) == nil { // otherwise prepareLaunch reports the error
 		if err := r.giveSecretsTo(p, &l); err != nil {
 			return err
 		}
@@ -152,90 +155,97 @@ func (r *Runner) openHooks(p *proc) error {
 	defer r.mu.Unlock()
 	spec := *p.start.spec
 	p.hooks = &hookState{Spec: &spec, Failures: make(map[hookName]string)}
-	r.settle(p.key) // the keeper must forget the last run of this key first
-	r.settleStandIn(p.key)
+	r.forgetEndedProc(p.key) // the keeper must forget the last run of this key first
+	r.forgetStandIn(p.key)
 	return nil
 }
 
-// holdsUp is called when probe and min_uptime of p are over. Under mu.
-func (r *Runner) holdsUp(p *proc) bool {
+// waitsForAfterStart is called when the startup check and min_uptime of p have passed. It starts
+// after_start if that is due, and reports whether p has to wait for a hook. If not, it starts to watch
+// the files of p. Under mu.
+func (r *Runner) waitsForAfterStart(p *proc) bool {
 	if p.hooks == nil {
 		return false
 	}
-	if r.runOnce(p, afterStart) {
+	if r.startHookOnce(p, afterStart) {
 		return true
 	}
-	r.watchFiles(p)
+	r.startWatchingFiles(p)
 	return false
 }
 
-// holdsStop is called when p is to get its stop signal. Under mu.
-func (r *Runner) holdsStop(p *proc) bool {
-	if p.hooks == nil || !p.hasReached(phaseStarted) || !p.hasMain() || !r.runOnce(p, beforeStop) {
+// waitsForBeforeStop is called before p gets its stop signal. It starts before_stop if that is due, and
+// reports whether the signal has to wait for a hook. Under mu.
+func (r *Runner) waitsForBeforeStop(p *proc) bool {
+	if p.hooks == nil || !p.hasReached(phaseStarted) || !p.hasMainProcess() || !r.startHookOnce(p, beforeStop) {
 		return false
 	}
 	p.health.stopChecks()
-	// If the hook ends the main process, the keeper must leave the others to the stop signal.
-	r.send(&wire.Message{Op: wire.Follow, Key: p.key, PID: p.pid, Start: p.startTime})
-	r.interruptHook(p)
+	// If the hook makes the main process exit, the keeper must not kill the other processes: they get
+	// the stop signal first.
+	r.sendToKeeper(&wire.Message{Op: wire.Follow, Key: p.key, PID: p.pid, Start: p.startTime})
+	r.abortHookForStop(p)
 	return true
 }
 
-// holdsEnd is called when p has ended, or will never be forked. Under mu.
-func (r *Runner) holdsEnd(p *proc, end Event) bool {
+// waitsForAfterStop is called when p has exited, or will never be forked. It starts after_stop if that
+// is due, and reports whether the last event has to wait for a hook. Under mu.
+func (r *Runner) waitsForAfterStop(p *proc, end Event) bool {
 	h := p.hooks
 	if h == nil || p.pid == 0 && h.Number == 0 {
 		return false
 	}
 	p.setPhase(phaseEnded)
 	h.end = &end
-	h.ExitEnv = p.exitEnv(end)
-	if !r.runOnce(p, afterStop) {
-		r.saveHooks(p)
+	h.ExitEnv = p.exitStatusEnv(end)
+	if !r.startHookOnce(p, afterStop) {
+		r.saveHookState(p)
 		return false
 	}
 	p.health.stopChecks()
-	if h.Name == reloadHook || h.Name == afterStart && end.Code != 0 { // a short job may be done before its hook is
+	if h.Name == reloadHook || h.Name == afterStart && end.Code != 0 { // a short job may succeed before its after_start has finished
 		r.abortHook(p, "the program has ended")
 	}
 	return true
 }
 
-// goOn takes the step that a hook of p has held back, if there is one. Under mu.
-func (r *Runner) goOn(p *proc) {
+// continueAfterHook does whatever the hook of p has delayed, if anything. Under mu.
+func (r *Runner) continueAfterHook(p *proc) {
 	h := p.hooks
 	failed := h.startFailure() != ""
 	switch {
 	case h.end != nil:
-		r.finish(p, *h.end)
+		r.finishProc(p, *h.end)
 	case p.pid == 0 && (failed || p.stop.requested || p.end.failure != ""):
 		p.end.failure = cmp.Or(p.end.failure, h.startFailure(), errCancelled.Error())
-		r.finish(p, Event{})
+		r.finishProc(p, Event{})
 	case p.pid == 0:
 		r.resumeStart(p, nil)
-	case p.hasEnded() || p.stop.signalledAt != 0 || h.ExitEnv != nil: // its end is on the way
+	case p.hasEnded() || p.stop.signalledAt != 0 || h.ExitEnv != nil: // its exit is on the way
 	case p.stop.requested || failed:
 		p.stop.requested = true
 		r.beginStop(p)
 	default:
-		r.confirmUp(p)
+		r.completeStart(p)
 	}
 }
 
-// interruptHook ends a hook for which the stop of p does not wait. p may be nil. Under mu.
-func (r *Runner) interruptHook(p *proc) {
-	if p != nil && p.hooks != nil && (p.hooks.Killed || !p.hooks.Name.ofStop()) {
+// abortHookForStop aborts the running hook of p, unless the stop has to wait for that hook. p may be
+// nil. Under mu.
+func (r *Runner) abortHookForStop(p *proc) {
+	if p != nil && p.hooks != nil && (p.hooks.Killed || !p.hooks.Name.isStopHook()) {
 		r.abortHook(p, "the child is stopped")
 	}
 }
 
-// Hurry says that the process of key, which is being stopped, will be killed after so long, whatever its grace.
-// Its before_stop gets half of that, so that the stop signal comes in time.
+// Hurry announces that the process of key, which is being stopped, will be killed after the time left,
+// whatever its grace period. Its before_stop gets half of that time, so that the stop signal still
+// arrives in time.
 func (r *Runner) Hurry(key string, left time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
-	if p == nil || p.hooks == nil || left/2 >= hookTime(p.hooks.commands(beforeStop)) {
+	if p == nil || p.hooks == nil || left/2 >= sumOfTimeouts(p.hooks.commandsOfHook(beforeStop)) {
 		return
 	}
 	time.AfterFunc(left/2, func() {
@@ -247,18 +257,18 @@ func (r *Runner) Hurry(key string, left time.Duration) {
 	})
 }
 
-// hookTime is how long commands may take together.
-func hookTime(commands []Hook) (sum time.Duration) {
+// sumOfTimeouts returns how long the commands may take together.
+func sumOfTimeouts(commands []Hook) (sum time.Duration) {
 	for _, c := range commands {
-		sum += c.limit()
+		sum += c.timeoutOrDefault()
 	}
 	return sum
 }
 
-func (c Hook) limit() time.Duration { return cmp.Or(c.Timeout, DefaultHookTimeout) }
+func (c Hook) timeoutOrDefault() time.Duration { return cmp.Or(c.Timeout, DefaultHookTimeout) }
 
-// addHooks adds to the last event of p which hooks have failed. Under mu.
-func (p *proc) addHooks(end *Event) {
+// addHookFailures adds the failures of the hooks of p to its last event. Under mu.
+func (p *proc) addHookFailures(end *Event) {
 	h := p.hooks
 	if h == nil {
 		return
@@ -266,36 +276,32 @@ func (p *proc) addHooks(end *Event) {
 	if why := h.startFailure(); why != "" {
 		end.Kind, end.Err, end.Requested = Failed, why, false
 	}
-	end.Hooks = joinSome(h.Failures[beforeStop], h.Failures[afterStop])
+	end.Hooks = textutil.JoinClauses(h.Failures[beforeStop], h.Failures[afterStop])
 }
 
-// fillHooks adds what the hooks of p are doing. Under mu.
-func (p *proc) fillHooks(to *Process) {
+// fillHookStatus adds what the hooks of p are doing to a result of Live. Under mu.
+func (p *proc) fillHookStatus(to *Process) {
 	h := p.hooks
 	if h == nil {
 		return
 	}
 	runs := ""
 	if h.Name != "" {
-		runs = string(h.Name) + " runs: " + sanitize(h.commands(h.Name)[h.Index].Argv[0], maxStatus)
+		runs = string(h.Name) + " runs: " + sanitizeText(h.commandsOfHook(h.Name)[h.Index].Argv[0], maxStatusBytes)
 		if p.stop.requested {
-			to.KillAt = time.Now().Add(p.stopsBy() - BootTime())
+			to.KillAt = time.Now().Add(p.stopDeadlineWithHooks() - BootTime())
 		}
 	}
-	to.Hooks = joinSome(runs, h.Failures[reloadHook], h.unwatched)
+	to.Hooks = textutil.JoinClauses(runs, h.Failures[reloadHook], h.unwatched)
 }
 
-// stopsBy is the BootTime at which the hook of p is over at the latest and, after before_stop, its grace too.
-func (p *proc) stopsBy() time.Duration {
+// stopDeadlineWithHooks returns the latest BootTime at which the running hook of p ends. For before_stop
+// it adds the grace period that follows.
+func (p *proc) stopDeadlineWithHooks() time.Duration {
 	h := p.hooks
-	by := h.Deadline + hookTime(h.commands(h.Name)[h.Index+1:])
+	by := h.Deadline + sumOfTimeouts(h.commandsOfHook(h.Name)[h.Index+1:])
 	if h.Name == beforeStop {
 		by += p.stop.grace
 	}
 	return by
-}
-
-// joinSome joins the texts that are not empty.
-func joinSome(texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), "; ")
 }

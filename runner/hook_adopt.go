@@ -9,28 +9,34 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// This file lets the next runner go on with the hooks of a child, so that no command is lost or runs twice.
+// This file lets the next runner continue the hooks of a child, so that no command is lost or runs
+// twice.
 //
-// The note of the child names the command that is due. It is stored before that command is forked, and before
-// the keeper forgets the one before. So the next runner finds the command, running or ended, or else starts it.
-// Until the program is forked the keeper has no place for that note: the first command stands in, and carries it
-// inside its own.
+// The note of the child names the command that is due. The note is stored before that command is forked,
+// and before the keeper forgets the previous command. So the next runner either finds the command,
+// running or exited, or knows that it has to start it.
+//
+// Until the program itself is forked, the keeper has no place for the child's note. The first command
+// then acts as a stand-in: it carries the child's note inside its own.
 
-// hookKey is the key of a command of a child. One that nobody waits for is killed like an exec probe.
+// hookKey returns the key for a hook command of a child. It has the prefix of an exec probe, so that an
+// adopted command that no child waits for is killed like an adopted probe.
 func hookKey(child string, number int) string {
-	return probeMark + "hook " + strconv.Itoa(number) + " of " + child
+	return probeKeyPrefix + "hook " + strconv.Itoa(number) + " of " + child
 }
 
-// standsIn tells whether p is a command that carries the note of its child.
-func (p *proc) standsIn() bool {
+// isStandIn reports whether p is a hook command that carries the note of its child.
+func (p *proc) isStandIn() bool {
 	return p.kind == kindHook && p.owner.pid == 0 && p.key == hookKey(p.owner.key, 0)
 }
 
-// settleStandIn makes the keeper forget the first command of a child, if it has ended. Under mu.
-func (r *Runner) settleStandIn(child string) { r.settle(hookKey(child, 0)) }
+// forgetStandIn makes the keeper forget the first hook command of a child, if that command has exited.
+// Under mu.
+func (r *Runner) forgetStandIn(child string) { r.forgetEndedProc(hookKey(child, 0)) }
 
-// fitsInNote refuses a Spec that the next runner would not get. A note may have the environment twice.
-func fitsInNote(s *Spec) error {
+// checkFitsInNote refuses a Spec that is too large to be handed to the next runner. A note may contain
+// the environment twice.
+func checkFitsInNote(s *Spec) error {
 	const most = wire.MaxNote * 3 / 8
 	text, err := json.Marshal(s)
 	if len(text) > most {
@@ -39,22 +45,24 @@ func fitsInNote(s *Spec) error {
 	return err
 }
 
-// saveHooks stores how far the hooks of p have got. Under mu.
-func (r *Runner) saveHooks(p *proc) {
+// saveHookState stores how far the hooks of p have got, in the note of p or of its stand-in. Under mu.
+func (r *Runner) saveHookState(p *proc) {
 	switch c := p.hooks.command; {
 	case p.pid != 0:
 		r.saveNote(p)
-	case c != nil && c.standsIn():
+	case c != nil && c.isStandIn():
 		r.saveNote(c)
 	default:
 		r.saveNote(&proc{key: hookKey(p.key, 0), name: p.name, kind: kindHook, owner: p})
 	}
 }
 
-// noteHooks adds the hooks to the note of a child, or the child to that of a command. Under mu.
-func (p *proc) noteHooks(n *note) {
+// addHooksToNote adds the hookState to the note of a child, or the child's note to the note of its
+// stand-in. Under mu.
+func (p *proc) addHooksToNote(n *note) {
 	if h := p.hooks; h != nil {
-		h.Stopping, n.Hooks = p.stop.requested, h
+		h.Stopping = p.stop.requested
+		n.Hooks = h
 		if h.hasBegun(beforeStop) && p.stop.signalledAt == 0 {
 			n.HookUntil = h.Deadline
 		}
@@ -62,15 +70,16 @@ func (p *proc) noteHooks(n *note) {
 	if p.kind != kindHook {
 		return
 	}
-	if p.standsIn() {
-		n.Child = p.owner.note()
+	if p.isStandIn() {
+		n.Child = p.owner.encodeNote()
 	}
-	if h := p.owner.hooks; h.Name.ofStop() {
+	if h := p.owner.hooks; h.Name.isStopHook() {
 		n.HookUntil = h.Deadline
 	}
 }
 
-// adoptHooks takes over the children that only a stand-in knows of, by its note, and gives each child its command.
+// adoptHooks restores the children that are not forked yet, from the notes that their stand-ins carry.
+// Then it links each child with its running hook command.
 func (r *Runner) adoptHooks(unforked []json.RawMessage) {
 	for _, text := range unforked {
 		var n note
@@ -84,21 +93,21 @@ func (r *Runner) adoptHooks(unforked []json.RawMessage) {
 		p.start.waitsForHook = true
 		p.start.adopted = true
 		p.start.forkedAt = time.Now()
-		p.restore(n)
+		p.restoreFromNote(n)
 		r.byKey[p.key] = p
 	}
 	for _, p := range r.byKey {
 		if p.hooks != nil {
-			r.adoptCommand(p)
+			r.adoptHookCommand(p)
 		}
 	}
 }
 
-func (r *Runner) adoptCommand(p *proc) {
+func (r *Runner) adoptHookCommand(p *proc) {
 	h := p.hooks
 	p.stop.requested = h.Stopping
 	if p.secrets.hasFolder {
-		h.Spec.Secrets.Env = r.recallSecrets(p)
+		h.Spec.Secrets.Env = r.loadSecretEnv(p)
 	}
 	if p.pid == 0 {
 		spec := *h.Spec
@@ -111,12 +120,12 @@ func (r *Runner) adoptCommand(p *proc) {
 	}
 }
 
-// resumeHooks goes on with an adopted command, or with the hooks of an adopted child. It returns false if the
-// timers and checks of p are still to be resumed. Under mu.
+// resumeHooks continues an adopted hook command, or the hooks of an adopted child. It returns false if
+// the caller still has to resume the timers and checks of p. Under mu.
 func (r *Runner) resumeHooks(p *proc) (done bool) {
 	if p.kind == kindHook {
 		if p.stop.signalledAt != 0 {
-			r.afterGrace(p, p.stop.graceDeadline()-BootTime())
+			r.killAfterGrace(p, p.stop.graceDeadline()-BootTime())
 		}
 		return true
 	}
@@ -127,20 +136,21 @@ func (r *Runner) resumeHooks(p *proc) (done bool) {
 	held := p.pid == 0 || h.ExitEnv != nil || p.stop.signalledAt == 0 && (p.stop.requested || !p.hasReached(phaseStarted) && h.hasBegun(afterStart))
 	switch {
 	case h.command != nil:
-		r.limitCommand(p)
+		r.startHookTimer(p)
 		if why := h.Abort; why != "" && !h.command.stop.requested {
 			h.Abort = ""
 			r.abortHook(p, why)
 		}
 	case h.Name != "" && h.Abort == "":
-		r.runCommand(p, h.Name, h.Index)
+		r.queueHookCommand(p, h.Name, h.Index)
 	default:
-		if h.Name = ""; held {
-			r.goOn(p)
+		h.Name = ""
+		if held {
+			r.continueAfterHook(p)
 		}
 	}
 	if p.hasReached(phaseStarted) && !held {
-		r.watchFiles(p)
+		r.startWatchingFiles(p)
 	}
 	return held
 }

@@ -10,7 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file runs one command of a hook. It is a process of the keeper like any other, without events.
+// This file runs one command of a hook. The keeper forks it like any other process, but it produces no
+// events.
 
 // Variables in the environment of a hook. docs/reference/settings.md has them with these comments.
 const (
@@ -19,28 +20,33 @@ const (
 	envExitStatus = "EXIT_STATUS" // for `after_stop`: the exit code, or the signal without SIG
 )
 
-// maxLastLine bounds what the failure of a hook quotes of its output, in bytes.
-const maxLastLine = 200
+// maxQuotedBytes is how much of a command's name or output a message quotes.
+const maxQuotedBytes = 200
 
-// runCommand queues a command of a hook of p. Under mu.
-func (r *Runner) runCommand(p *proc, name hookName, index int) {
+// queueHookCommand queues the command with this index in the named hook of p. Under mu.
+func (r *Runner) queueHookCommand(p *proc, name hookName, index int) {
 	h := p.hooks
-	hook := h.commands(name)[index]
-	h.Name, h.Index, h.Abort, h.Deadline = name, index, "", BootTime()+hook.limit()
-	r.saveHooks(p)
+	hook := h.commandsOfHook(name)[index]
+	h.Name, h.Index = name, index
+	h.Abort = ""
+	h.Deadline = BootTime() + hook.timeoutOrDefault()
+	r.saveHookState(p)
 	h.command = newProc(hookKey(p.key, h.Number), p.name, p.commandSpec(hook))
 	h.command.setOwner(p)
-	r.admit(h.command)
-	r.limitCommand(p)
+	r.registerAndQueue(h.command)
+	r.startHookTimer(p)
 }
 
-// commandSpec is the Spec of p for another command, without what only the program itself can have.
+// commandSpec returns the Spec for a hook command of p. It is the child's Spec without the fields that
+// only apply to the program itself. TestHooksAndProbesInheritWhatIsListed checks each field.
 func (p *proc) commandSpec(hook Hook) *Spec {
 	h := p.hooks
 	s := *h.Spec
 	s.Hooks, s.Probe, s.Readiness, s.Liveness, s.MinUptime = nil, nil, nil, nil, 0
 	s.Notify, s.NotifySocket, s.PIDFile, s.StopSignal = false, "", "", ""
-	s.Argv, s.Log.Source, s.Tail = slices.Clone(hook.Argv), string(h.Name), true
+	s.Argv = slices.Clone(hook.Argv)
+	s.Log.Source = string(h.Name)
+	s.Tail = true
 	s.Env = slices.Concat(s.Env, h.ExitEnv)
 	if hook.Privileged {
 		s.privilegedFor = account{s.User, s.Group}
@@ -59,8 +65,9 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 	return &s
 }
 
-// exitEnv tells after_stop how the program has ended, as systemd does.
-func (p *proc) exitEnv(end Event) []string {
+// exitStatusEnv returns the variables that say how the program exited. after_stop gets them, as it would
+// from systemd.
+func (p *proc) exitStatusEnv(end Event) []string {
 	switch {
 	case p.pid == 0:
 		return nil
@@ -70,18 +77,19 @@ func (p *proc) exitEnv(end Event) []string {
 	return []string{envExitCode + "=exited", envExitStatus + "=" + strconv.Itoa(end.Code)}
 }
 
-// limitCommand kills the command of p at its deadline. Under mu.
-func (r *Runner) limitCommand(p *proc) {
+// startHookTimer kills the running hook command of p at its deadline. Under mu.
+func (r *Runner) startHookTimer(p *proc) {
 	c := p.hooks.command
 	p.hooks.timer = time.AfterFunc(p.hooks.Deadline-BootTime(), func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.endCommand(c, unix.SIGKILL)
+		r.stopHookCommand(c, unix.SIGKILL)
 	})
 }
 
-// abortHook ends the hook of p early, if one runs. before_start may be in the middle of a migration, and takes
-// the place of the program: it gets SIGTERM and the grace. Under mu.
+// abortHook ends the running hook of p early, if there is one. Most hooks get SIGKILL. before_start gets
+// SIGTERM and the grace period, as the program would, because it may be in the middle of a migration.
+// Under mu.
 func (r *Runner) abortHook(p *proc, why string) {
 	h := p.hooks
 	if h.Name == "" || h.Abort != "" && !h.Killed {
@@ -92,14 +100,14 @@ func (r *Runner) abortHook(p *proc, why string) {
 	if h.Name == beforeStart && !h.Killed {
 		sig = unix.SIGTERM
 	}
-	r.saveHooks(p)
-	if h.command != nil { // else it is adopted, and resumeHooks goes on
-		r.endCommand(h.command, sig)
+	r.saveHookState(p)
+	if h.command != nil { // otherwise p was just adopted, and resumeHooks takes over
+		r.stopHookCommand(h.command, sig)
 	}
 }
 
-// endCommand stops a command with a signal, however far it has got. Under mu.
-func (r *Runner) endCommand(c *proc, sig unix.Signal) {
+// stopHookCommand stops a hook command with a signal, or cancels it if it is not forked yet. Under mu.
+func (r *Runner) stopHookCommand(c *proc, sig unix.Signal) {
 	if c.hasEnded() {
 		return
 	}
@@ -111,43 +119,45 @@ func (r *Runner) endCommand(c *proc, sig unix.Signal) {
 	r.beginStop(c)
 }
 
-// onCommandEnd goes on with the next command of the hook, or with the child. Under mu.
-func (r *Runner) onCommandEnd(c *proc, end Event) {
+// onHookCommandEnd continues with the next command of the hook or, if the hook has finished, with the
+// child. Under mu.
+func (r *Runner) onHookCommandEnd(c *proc, end Event) {
 	p, h := c.owner, c.owner.hooks
 	if h.timer != nil {
 		h.timer.Stop()
 	}
-	if r.ended() {
-		return // the next runner gets this end again
+	if r.isDetachedOrLost() {
+		return // the keeper reports this exit to the next runner
 	}
 	h.command = nil
-	failed := r.judgeCommand(p, end)
+	failed := r.recordHookResult(p, end)
 	if c.pid != 0 {
 		h.Number++
 	}
-	if !failed && h.Abort == "" && h.Index+1 < len(h.commands(h.Name)) {
-		r.runCommand(p, h.Name, h.Index+1)
+	if !failed && h.Abort == "" && h.Index+1 < len(h.commandsOfHook(h.Name)) {
+		r.queueHookCommand(p, h.Name, h.Index+1)
 	} else {
 		h.Name = ""
-		r.saveHooks(p)
+		r.saveHookState(p)
 	}
-	if !c.standsIn() {
-		r.settle(c.key) // only now, or the next runner might run it again
+	if !c.isStandIn() {
+		r.forgetEndedProc(c.key) // not earlier, or the next runner might run the command again
 	}
 	if h.Name == "" {
-		r.goOn(p)
+		r.continueAfterHook(p)
 	}
 }
 
-// judgeCommand notes why the command of p has failed, and tells whether that ends its hook. Under mu.
-func (r *Runner) judgeCommand(p *proc, end Event) (failed bool) {
+// recordHookResult records why the hook command of p failed, if it did, and reports whether the whole
+// hook has failed. Under mu.
+func (r *Runner) recordHookResult(p *proc, end Event) (failed bool) {
 	h := p.hooks
-	hook := h.commands(h.Name)[h.Index]
+	hook := h.commandsOfHook(h.Name)[h.Index]
 	starts := h.Name == beforeStart || h.Name == afterStart
 	if end.Kind == Exited && end.Code == 0 || starts && h.Abort != "" {
 		return false
 	}
-	why := h.describe(hook, end)
+	why := h.describeFailure(hook, end)
 	r.log.Warn("a hook has failed", "path", p.name, "why", why, "ignored", hook.IgnoreFailure)
 	if hook.IgnoreFailure && !end.Fenced {
 		return false
@@ -162,17 +172,17 @@ func (r *Runner) judgeCommand(p *proc, end Event) (failed bool) {
 	return true
 }
 
-// describe says how a command has failed. It names the program alone: who may ask why need not be allowed to
-// read the tree file.
-func (h *hookState) describe(hook Hook, end Event) string {
-	how := sanitize(hook.Argv[0], maxLastLine)
+// describeFailure says how a hook command failed. It names the program but not its arguments, because a
+// user who may see the failure is not necessarily allowed to read the tree file.
+func (h *hookState) describeFailure(hook Hook, end Event) string {
+	how := sanitizeText(hook.Argv[0], maxQuotedBytes)
 	switch {
 	case end.Fenced:
 		how += " may not run without the lease of its node"
 	case h.Abort != "":
 		how += " was killed, since " + h.Abort
 	case end.Requested:
-		how += fmt.Sprintf(" did not end within its timeout of %s", hook.limit())
+		how += fmt.Sprintf(" did not end within its timeout of %s", hook.timeoutOrDefault())
 	case end.Kind == Failed:
 		how = end.Err
 	case end.Err != "":
@@ -183,9 +193,9 @@ func (h *hookState) describe(hook Hook, end Event) string {
 		how += fmt.Sprintf(" ended with exit code %d", end.Code)
 	}
 	if tail := strings.TrimSpace(end.Tail); tail != "" {
-		how += fmt.Sprintf(", and wrote %q", sanitize(tail[strings.LastIndexByte(tail, '\n')+1:], maxLastLine))
+		how += fmt.Sprintf(", and wrote %q", sanitizeText(tail[strings.LastIndexByte(tail, '\n')+1:], maxQuotedBytes))
 	}
-	if n := len(h.commands(h.Name)); n > 1 {
+	if n := len(h.commandsOfHook(h.Name)); n > 1 {
 		return fmt.Sprintf("%s failed at command %d of %d: %s", h.Name, h.Index+1, n, how)
 	}
 	return fmt.Sprintf("%s failed: %s", h.Name, how)

@@ -13,23 +13,23 @@ import (
 // maxInspectWait is how long other starts wait while the files of one child are read.
 const maxInspectWait = 250 * time.Millisecond
 
-// inspection is all that a start needs from the files of its child.
+// inspection holds everything that a start needs from the files of its child.
 type inspection struct {
 	digests []string // of WatchFiles
 	launch  *launch
-	err     error  // why there is no launch
-	script  string // see scriptOf
+	err     error  // why launch is nil
+	script  string // see readScriptHead
 }
 
-// inspect reads the files that s names. It may take any time.
-func (r *Runner) inspect(s *Spec) *inspection {
+// readSpecFiles reads the files that s names. It may block for any length of time.
+func (r *Runner) readSpecFiles(s *Spec) *inspection {
 	var found inspection
 	if s.Hooks != nil {
-		found.digests = newFileWatch(s).digests()
+		found.digests = newFileWatch(s).computeDigests()
 	}
-	found.launch, found.err = r.prepare(s)
-	if found.err == nil && s.needsNotify() {
-		found.script = scriptOf(s, found.launch)
+	found.launch, found.err = r.prepareLaunch(s)
+	if found.err == nil && s.needsNotifySocket() {
+		found.script = readScriptHead(s, found.launch)
 	}
 	return &found
 }
@@ -55,7 +55,7 @@ func (r *Runner) inspectFiles(p *proc) error {
 	}
 	return r.runInBackground(p, backgroundWork{
 		run: func(context.Context) startStep {
-			found := r.inspect(spec)
+			found := r.readSpecFiles(spec)
 			return func(_ *Runner, p *proc) error {
 				p.start.inspection = found
 				return nil

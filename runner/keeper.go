@@ -12,32 +12,35 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// Keeper is a connection to the keeper, and what the keeper had when the connection began.
+// Keeper is a connection to the keeper. It also holds the processes and descriptors that the keeper
+// reported when the connection began.
 type Keeper struct {
-	conn   *wire.Conn
-	pid    int             // of the keeper
-	marker string          // environment entry by which children are recognized
-	procs  []*wire.Message // wire.Life
-	exits  []*wire.Message // wire.Exited and wire.Waits
-	stored map[string]int  // descriptors by name
-	stop   time.Duration   // see StopTime
+	conn     *wire.Conn
+	pid      int             // of the keeper
+	marker   string          // environment entry by which children are recognized
+	procs    []*wire.Message // wire.Life
+	exits    []*wire.Message // wire.Exited and wire.Waits
+	stored   map[string]int  // descriptors by name
+	stopTime time.Duration   // see StopTime
 }
 
-// Attach connects to the keeper at the other end of fd, and asks what it has.
+// Attach connects to the keeper at the other end of fd, and asks for its processes and stored
+// descriptors.
 func Attach(fd int) (*Keeper, error) {
 	k := &Keeper{conn: wire.NewConn(fd), stored: make(map[string]int)}
 	if err := k.conn.Send(&wire.Message{Op: wire.Attach}); err != nil {
 		return nil, fmt.Errorf("cannot send to the keeper: %w", err)
 	}
-	if _, err := k.until(wire.Attached); err != nil {
+	if _, err := k.receiveUntil(wire.Attached); err != nil {
 		k.Close()
 		return nil, err
 	}
 	return k, nil
 }
 
-// until receives messages up to the answer op, and keeps what they bring.
-func (k *Keeper) until(op wire.Op) (*wire.Message, error) {
+// receiveUntil receives messages until one has the given op, and returns that message. It records the
+// contents of the others in k.
+func (k *Keeper) receiveUntil(op wire.Op) (*wire.Message, error) {
 	for {
 		m, err := k.conn.Recv()
 		if err != nil {
@@ -47,25 +50,26 @@ func (k *Keeper) until(op wire.Op) (*wire.Message, error) {
 		case op:
 			return m, nil
 		case wire.Welcome:
-			k.pid, k.marker, k.stop = m.PID, m.Key, time.Duration(m.Number)
-			k.exits = nil // those that came earlier come again now
+			k.pid, k.marker, k.stopTime = m.PID, m.Key, time.Duration(m.Number)
+			k.exits = nil // the keeper now repeats the exits that it has sent so far
 		case wire.Life:
 			k.procs = append(k.procs, m)
 		case wire.Exited, wire.Waits:
 			k.exits = append(k.exits, m)
 		case wire.Stored:
-			k.keep(m)
+			k.recordStoredFile(m)
 		}
 	}
 }
 
-func (k *Keeper) keep(m *wire.Message) {
+func (k *Keeper) recordStoredFile(m *wire.Message) {
 	for _, fd := range m.FDs {
 		k.stored[m.Key] = fd // at most one; none if this process has no descriptor left for it
 	}
 }
 
-// Stored returns a descriptor that an earlier agent has stored under name; the second time, nil.
+// Stored returns the descriptor that an earlier agent stored under name. It returns nil if there is
+// none, or if it has been returned before.
 func (k *Keeper) Stored(name string) *os.File {
 	fd, ok := k.stored[name]
 	if !ok {
@@ -85,32 +89,32 @@ func (k *Keeper) Drop(name string) error {
 	return k.conn.Send(&wire.Message{Op: wire.Store, Key: name})
 }
 
-// LastWord tells the keeper why this process is about to end. If somebody is upgrading to it, the
-// keeper passes that on.
+// LastWord tells the keeper why this process is about to exit. During an upgrade to this binary, the
+// keeper passes the reason on to whoever asked for the upgrade.
 func (k *Keeper) LastWord(why error) {
 	text := why.Error()
 	_ = k.conn.Send(&wire.Message{Op: wire.LastWord, Note: []byte(text[:min(len(text), wire.MaxNote)])})
 }
 
-// Status has the service manager of the node, if it has one, show a line of text: systemctl status
-// does. Only the keeper may tell it. A keeper of 042555e does not, and an embedded node (a nil Keeper)
-// has no manager.
+// Status sets the line of text that the node's service manager shows, for example in systemctl status.
+// It goes through the keeper, because the manager accepts it from no other process. It has no effect
+// with a keeper of version 0.1, without a service manager, or in an embedded node (a nil Keeper).
 func (k *Keeper) Status(text string) {
 	if k != nil {
 		_ = k.conn.Send(&wire.Message{Op: wire.Status, Note: []byte(text[:min(len(text), wire.MaxNote)])})
 	}
 }
 
-// StopTime is how long the children may take to end when the node stops, whatever their grace. 0: the
-// keeper does not know.
-func (k *Keeper) StopTime() time.Duration { return k.stop }
+// StopTime returns how long the children may take to exit when the node stops, whatever their grace
+// periods. It is 0 if the keeper does not know.
+func (k *Keeper) StopTime() time.Duration { return k.stopTime }
 
-// SetStopTime tells the keeper what it does not know, in case that it has to stop the children.
+// SetStopTime tells a keeper that has no StopTime which time to use if it has to stop the children.
 func (k *Keeper) SetStopTime(d time.Duration) {
 	_ = k.conn.Send(&wire.Message{Op: wire.StopTime, Number: int64(d)})
 }
 
-// Close ends the connection. Once there is a Runner, it does that.
+// Close ends the connection. Once a Runner uses k, the Runner closes it.
 func (k *Keeper) Close() {
 	for _, fd := range k.stored {
 		unix.Close(fd)
@@ -128,29 +132,30 @@ func closeAll(fds []int) {
 	}
 }
 
-// BootTime is the clock that Hold goes by: CLOCK_BOOTTIME.
+// BootTime returns the time of CLOCK_BOOTTIME, the clock that Hold uses.
 func BootTime() time.Duration { return wire.BootTime() }
 
-// send sends a message to the keeper. It reports no error if the keeper has ended: receive does.
-func (r *Runner) send(m *wire.Message) {
+// sendToKeeper sends m and logs any error, except that the keeper has exited: receiveFromKeeper detects
+// that.
+func (r *Runner) sendToKeeper(m *wire.Message) {
 	if err := r.keeper.conn.Send(m); err != nil && !errors.Is(err, wire.ErrClosed) {
 		r.log.Error("cannot send to the keeper", "key", m.Key, "err", err)
 	}
 }
 
-// receive handles the messages of the keeper until the connection ends.
-func (r *Runner) receive() {
+// receiveFromKeeper handles the messages of the keeper until the connection ends.
+func (r *Runner) receiveFromKeeper() {
 	for {
 		m, err := r.keeper.conn.Recv()
 		if err != nil {
 			break
 		}
-		r.onMessage(m)
+		r.onKeeperMessage(m)
 	}
-	close(r.lost)
+	close(r.keeperLost)
 }
 
-func (r *Runner) onMessage(m *wire.Message) {
+func (r *Runner) onKeeperMessage(m *wire.Message) {
 	closeAll(m.FDs) // none is expected
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -162,12 +167,12 @@ func (r *Runner) onMessage(m *wire.Message) {
 		return
 	}
 	if m.Op == wire.Spawned || m.Op == wire.Failed {
-		r.forkDone()
+		r.releaseForkSlot()
 	}
 	p := r.byKey[m.Key]
 	if p == nil {
 		if m.Op == wire.Exited {
-			r.send(&wire.Message{Op: wire.Forget, Key: m.Key})
+			r.sendToKeeper(&wire.Message{Op: wire.Forget, Key: m.Key})
 		}
 		return
 	}
@@ -175,11 +180,11 @@ func (r *Runner) onMessage(m *wire.Message) {
 	case wire.Spawned:
 		r.onSpawned(p, m)
 	case wire.Failed:
-		r.onRefused(p, m)
+		r.onForkRefused(p, m)
 	case wire.Exited:
 		r.onExited(p, m)
 	case wire.Waits:
-		r.onWaits(p, m)
+		r.onKeeperWaits(p, m)
 	case wire.Unsent:
 		r.log.Warn("cannot signal process group", "key", p.key, "pid", p.pid, "err", syscall.Errno(m.Number))
 	}

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Unlimited as a value of Limit lifts the limit.
+// Unlimited, as a value in a Limit, removes the limit.
 const Unlimited = ^uint64(0)
 
 // Limit is a resource limit, in the units of setrlimit(2).
@@ -58,47 +58,47 @@ func ParseLimit(s string) (Limit, error) {
 	return l, nil
 }
 
-// Limits, and a sandbox, must be set in the new process before its program runs, which Go's fork cannot
-// do. So a child with either starts as this binary, the helper, which sets them and then executes the
-// program. That costs a few milliseconds. So does a child whose exec a user could delay: see
-// usersCanDelayExec. helperArg marks such a start.
+// helperArg is the first argument of the helper. Limits and a sandbox must be set in the new process
+// before its program runs, which Go's fork cannot do. So a child with limits or a sandbox starts as this
+// binary, the helper, which sets them and then executes the program. That costs a few milliseconds. A
+// child whose exec a user could delay also starts as the helper: see usersCanDelayExec.
 const helperArg = "__selfware_exec"
 
-// The helper ends with these if it cannot execute the program. The second is for what another node
-// may have.
+// The exit codes of a helper that cannot execute the program. exitUnfit means that this node lacks
+// something that another node may have.
 const (
 	exitFailed = 253
-	exitLack   = 252
+	exitUnfit  = 252
 )
 
 // execStatusFD is the descriptor on which the helper reports why it failed. It is closed by exec.
-// The next descriptor holds the environment of the program: see packEnv.
+// The next descriptor holds the environment of the program: see writeEnvToMemfd.
 const execStatusFD = 3
 
 // execArgs is the second argument of the helper, as JSON.
 type execArgs struct {
-	Parent int                 // the keeper; if it is not the parent any more, the helper ends
-	Dir    string              // "" = stay
+	Parent int                 // pid of the keeper; the helper exits if that is no longer its parent
+	Dir    string              // "" = do not change the directory
 	Path   string              // of the program
 	Umask  *int                `json:",omitempty"`
 	Limits [][3]uint64         `json:",omitempty"` // resource, soft, hard
 	Cred   *syscall.Credential `json:",omitempty"`
-	Stored int                 `json:",omitempty"` // so many descriptors come before execStatusFD, and move it up
-	OwnPID []string            `json:",omitempty"` // variables that get the pid
+	Stored int                 `json:",omitempty"` // how many stored descriptors the child gets; execStatusFD is shifted by that number
+	OwnPID []string            `json:",omitempty"` // variables to set to the pid of the process
 	Sandbox
 	Resources *Resources `json:",omitempty"`
 }
 
-// mayExec is set when main has called MaybeExec. Without that call, a helper would be a second
-// node.
-var mayExec atomic.Bool
+// helperAvailable is set when main has called MaybeExec. Without that call, starting the helper would
+// start a second node.
+var helperAvailable atomic.Bool
 
-// MaybeExec must be the first call in main, and in TestMain of tests that set limits. If this
-// process was started to set the limits of a child, it does that, executes the child's program and
-// does not return. Else it returns at once.
+// MaybeExec must be the first call in main, and in TestMain of tests that set limits. If this process
+// was started to set the limits of a child, MaybeExec sets them, executes the child's program and does
+// not return. Otherwise it returns at once.
 func MaybeExec() {
 	if len(os.Args) < 4 || os.Args[1] != helperArg {
-		mayExec.Store(true)
+		helperAvailable.Store(true)
 		return
 	}
 	var a execArgs
@@ -108,18 +108,18 @@ func MaybeExec() {
 	if err != nil {
 		err = fmt.Errorf("cannot start %q: cannot read the arguments of the helper: %v", os.Args[3], err)
 	} else {
-		err = becomeChild(&a, os.Args[3:])
+		err = applyLimitsAndExec(&a, os.Args[3:])
 	}
 	unix.Write(status, []byte(err.Error()))
-	if isLack(err) {
-		os.Exit(exitLack)
+	if isUnfitError(err) {
+		os.Exit(exitUnfit)
 	}
 	os.Exit(exitFailed)
 }
 
-func becomeChild(a *execArgs, argv []string) error {
-	runtime.LockOSThread() // the death signal below is for the thread that asks for it
-	env, err := unpackEnv(execStatusFD + a.Stored + 1)
+func applyLimitsAndExec(a *execArgs, argv []string) error {
+	runtime.LockOSThread() // the death signal set below applies only to the calling thread
+	env, err := readEnvFromMemfd(execStatusFD + a.Stored + 1)
 	if err != nil {
 		return fmt.Errorf("cannot start %q: cannot read its environment: %v", argv[0], err)
 	}
@@ -128,10 +128,10 @@ func becomeChild(a *execArgs, argv []string) error {
 	}
 	limitProcesses, err := a.Resources.enterCgroup()
 	if err != nil {
-		return lack{fmt.Errorf("cannot start %q: cannot enter its cgroup: %v", argv[0], err)}
+		return unfitError{fmt.Errorf("cannot start %q: cannot enter its cgroup: %v", argv[0], err)}
 	}
 	for _, l := range a.Limits {
-		// Not unix.Setrlimit: only this one stops Go from restoring the limit of open files.
+		// Only syscall.Setrlimit, not unix.Setrlimit, stops Go from restoring the limit of open files.
 		if err := syscall.Setrlimit(int(l[0]), &syscall.Rlimit{Cur: l[1], Max: l[2]}); err != nil {
 			return fmt.Errorf("cannot start %q: cannot set its %s limit: %v", argv[0], limitName(int(l[0])), err)
 		}
@@ -140,36 +140,36 @@ func becomeChild(a *execArgs, argv []string) error {
 		unix.Umask(*a.Umask)
 	}
 	if err := a.limitCapabilities(); err != nil {
-		return lack{fmt.Errorf("cannot start %q: cannot limit its capabilities: %v", argv[0], err)}
+		return unfitError{fmt.Errorf("cannot start %q: cannot limit its capabilities: %v", argv[0], err)}
 	}
-	if err := setCred(a.Cred); err != nil {
-		return lack{fmt.Errorf("cannot start %q: cannot become its user: %v", argv[0], err)}
+	if err := switchUser(a.Cred); err != nil {
+		return unfitError{fmt.Errorf("cannot start %q: cannot become its user: %v", argv[0], err)}
 	}
 	if err := a.setCapabilities(); err != nil {
-		return lack{fmt.Errorf("cannot start %q: cannot give it its capabilities: %v", argv[0], err)}
+		return unfitError{fmt.Errorf("cannot start %q: cannot give it its capabilities: %v", argv[0], err)}
 	}
 	if a.Dir != "" {
 		if err := unix.Chdir(a.Dir); err != nil {
-			return lack{fmt.Errorf("cannot start %q: cannot enter its working dir: %v", argv[0], err)}
+			return unfitError{fmt.Errorf("cannot start %q: cannot enter its working dir: %v", argv[0], err)}
 		}
 	}
-	// The change of user has cleared the death signal. The parent may have ended meanwhile.
+	// Changing the user has cleared the death signal, and the parent may have exited meanwhile.
 	if err := unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0); err != nil {
 		return fmt.Errorf("cannot start %q: cannot set its death signal: %v", argv[0], err)
 	}
 	if os.Getppid() != a.Parent {
 		os.Exit(exitFailed)
 	}
-	if err := a.restrict(); err != nil {
-		return lack{fmt.Errorf("cannot start %q: cannot restrict what it may do: %v", argv[0], err)}
+	if err := a.restrictThread(); err != nil {
+		return unfitError{fmt.Errorf("cannot start %q: cannot restrict what it may do: %v", argv[0], err)}
 	}
 	if err := limitProcesses(); err != nil {
 		return fmt.Errorf("cannot start %q: cannot limit its processes: %v", argv[0], err)
 	}
-	return explainExec(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, env))
+	return explainExecError(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, env))
 }
 
-func setCred(c *syscall.Credential) error {
+func switchUser(c *syscall.Credential) error {
 	if c == nil {
 		return nil
 	}
@@ -195,16 +195,16 @@ func limitName(resource int) string {
 	return strconv.Itoa(resource)
 }
 
-// viaHelper returns a launch of the helper, which sets the limits of s and then executes l. The
-// environment of the helper is only the marker by which the processes of this keeper are found.
-func (r *Runner) viaHelper(l *launch, s *Spec, plan notifyPlan) (*launch, error) {
-	if !mayExec.Load() {
+// wrapInHelper returns a launch of the helper, which sets the limits of s and then executes l. The
+// helper's environment holds only the marker that identifies the processes of this keeper.
+func (r *Runner) wrapInHelper(l *launch, s *Spec, plan notifyPlan) (*launch, error) {
+	if !helperAvailable.Load() {
 		return nil, fmt.Errorf("cannot start %q: main did not call runner.MaybeExec, so limits cannot be set", l.argv[0])
 	}
 	a := execArgs{Parent: r.keeper.pid, Dir: l.dir, Path: l.path, Umask: s.Umask, Cred: l.cred, Sandbox: s.Sandbox, Resources: s.Resources}
 	a.Stored, a.OwnPID = len(plan.stored), plan.ownPID
 	if s.Capabilities != nil {
-		if _, err := capabilitySet(s.Capabilities.List); err != nil {
+		if _, err := capabilityMask(s.Capabilities.List); err != nil {
 			return nil, fmt.Errorf("cannot start %q: %v", l.argv[0], err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-func (l *Liveness) check() error {
+func (l *Liveness) validate() error {
 	if l == nil {
 		return nil
 	}
@@ -21,35 +21,35 @@ func (l *Liveness) check() error {
 			return err
 		}
 	}
-	return target{l.TCP, l.HTTP, l.GRPC, l.Exec}.check("a liveness check", "heartbeat", l.Heartbeat > 0)
+	return checkTarget{l.TCP, l.HTTP, l.GRPC, l.Exec}.validate("a liveness check", "heartbeat", l.Heartbeat > 0)
 }
 
-// severity of a failure.
-func (l *Liveness) severity() health.Severity { return cmp.Or(l.Severity, health.Critical) }
+func (l *Liveness) severityOrDefault() health.Severity { return cmp.Or(l.Severity, health.Critical) }
 
-// heartbeatLooks is how many times the clock is read between two heartbeats.
-const heartbeatLooks = 8
+// checksPerHeartbeat is how often per heartbeat interval the runner checks for a missing heartbeat.
+const checksPerHeartbeat = 8
 
-// watchOf returns the liveness check of p. A heartbeat counts from now. Under mu.
-func (r *Runner) watchOf(p *proc) health.Config {
+// newLivenessConfig returns the configuration for the liveness check of p. The wait for a heartbeat
+// starts now. Under mu.
+func (r *Runner) newLivenessConfig(p *proc) health.Config {
 	l := p.health.checks.Liveness
 	if l.Heartbeat > 0 {
 		every := cmp.Or(p.notify.heartbeatInterval, l.Heartbeat)
 		p.notify.heartbeat = health.NewHeartbeat(every)
 		p.notify.heartbeat.Beat()
-		return health.Config{Check: p.notify.heartbeat, Interval: max(time.Millisecond, every/heartbeatLooks), FailureThreshold: 1}
+		return health.Config{Check: p.notify.heartbeat, Interval: max(time.Millisecond, every/checksPerHeartbeat), FailureThreshold: 1}
 	}
 	return health.Config{
-		Check:    r.checkOf(p.health.checks, target{l.TCP, l.HTTP, l.GRPC, l.Exec}),
+		Check:    r.newHealthCheck(p.health.checks, checkTarget{l.TCP, l.HTTP, l.GRPC, l.Exec}),
 		Interval: l.Interval, Timeout: l.Timeout,
 		FailureThreshold: l.FailureThreshold, SuccessThreshold: l.SuccessThreshold,
-		Slots: r.probing,
+		Slots: r.checkSlots,
 	}
 }
 
-// checkSpec is the part of s that its probe, readiness and liveness checks need; nil if there are
-// none.
-func checkSpec(s *Spec) *Spec {
+// specForChecks returns the part of s that its startup, readiness and liveness checks need, or nil if it
+// has no checks.
+func specForChecks(s *Spec) *Spec {
 	if s.Probe == nil && s.Readiness == nil && s.Liveness == nil {
 		return nil
 	}
@@ -64,19 +64,19 @@ func checkSpec(s *Spec) *Spec {
 	return p
 }
 
-// withoutProbe is the part of a checkSpec that is needed once the probe has passed. The rest, which
-// may be a large environment, is not kept in memory.
-func withoutProbe(s *Spec) *Spec {
+// withoutStartupProbe returns the part of a result of specForChecks that is still needed once the
+// startup check has passed. That frees the rest, which may be a large environment.
+func withoutStartupProbe(s *Spec) *Spec {
 	if s == nil {
 		return nil
 	}
 	rest := *s
 	rest.Probe = nil
-	return checkSpec(&rest)
+	return specForChecks(&rest)
 }
 
-// watchHealth starts the readiness and liveness checks of p, when its start is over. Under mu.
-func (r *Runner) watchHealth(p *proc) {
+// startHealthChecks starts the readiness and liveness checks of p, whose start is complete. Under mu.
+func (r *Runner) startHealthChecks(p *proc) {
 	if p.health.checks == nil || p.notify.leaving || r.closed {
 		return
 	}
@@ -84,47 +84,50 @@ func (r *Runner) watchHealth(p *proc) {
 	p.health.cancelChecks = cancel
 	if p.health.checks.Readiness != nil {
 		spec := p.health.checks
-		r.owners.Go(func() { r.askReady(ctx, p, spec) })
+		r.goroutines.Go(func() { r.runReadinessChecks(ctx, p, spec) })
 	}
 	if p.health.checks.Liveness == nil {
 		return
 	}
-	c := r.watchOf(p)
-	c.Severity = p.health.checks.Liveness.severity()
-	c.OnChange = func(found health.HealthStatus) { r.onHealth(p, found) }
+	c := r.newLivenessConfig(p)
+	c.Severity = p.health.checks.Liveness.severityOrDefault()
+	c.OnChange = func(found health.HealthStatus) { r.onLivenessChange(p, found) }
 	m, err := health.NewMonitor(c)
 	if err != nil {
-		r.log.Error("cannot check the health of a child", "key", p.key, "err", err) // never: Spec.check has refused it
+		r.log.Error("cannot check the health of a child", "key", p.key, "err", err) // cannot happen: Spec.validate refuses such a check
 		return
 	}
-	r.owners.Go(func() { _ = m.Run(ctx) })
+	r.goroutines.Go(func() { _ = m.Run(ctx) })
 }
 
-// onHealth is called when the liveness check of p finds something else than before.
-func (r *Runner) onHealth(p *proc, found health.HealthStatus) {
+// onLivenessChange is called when the result of the liveness check of p changes.
+func (r *Runner) onLivenessChange(p *proc, found health.HealthStatus) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.excusesSilence(p, found) {
+	if !r.retryWithoutWatchdogPID(p, found) {
 		r.setHealth(p, found)
 	}
 }
 
-// maxReason bounds the reason why a child is unhealthy or not ready, in bytes.
-const maxReason = 512
+// maxHealthReason is the length limit, in bytes, of the reason why a child is unhealthy or not ready.
+const maxHealthReason = 512
 
-// fillHealth adds the results of the checks of p. Under mu.
-func (p *proc) fillHealth(to *Process) {
-	to.Unready, to.ReadyUntil, to.Unenforced = sanitize(p.health.unready, maxReason), p.health.readyUntil, p.health.unenforced
+// fillHealthStatus adds the results of the checks of p to a result of Live. Under mu.
+func (p *proc) fillHealthStatus(to *Process) {
+	to.Unready = sanitizeText(p.health.unready, maxHealthReason)
+	to.ReadyUntil = p.health.readyUntil
+	to.Unenforced = p.health.unenforced
 	if !p.hasReached(phaseStarted) || p.health.checks == nil || p.health.checks.Liveness == nil {
 		return
 	}
-	to.Health, to.Reason = p.health.liveness.Kind.String(), sanitize(p.health.liveness.Reason, maxReason)
+	to.Health, to.Reason = p.health.liveness.Kind.String(), sanitizeText(p.health.liveness.Reason, maxHealthReason)
 	if p.health.liveness.Kind == health.KindUnhealthy {
 		to.Severity = string(p.health.liveness.Severity)
 	}
 }
 
-// setHealth notes the health of p, and stops p if it is unhealthy, as Stop does. Under mu.
+// setHealth records the health of p. If p is unhealthy with a severity above Warning, it is stopped as
+// by Stop. Under mu.
 func (r *Runner) setHealth(p *proc, found health.HealthStatus) {
 	if p.hasEnded() || p.stop.requested || p.notify.leaving || p.end.failure != "" {
 		return

@@ -239,7 +239,7 @@ func TestWarningIsShown(t *testing.T) {
 	g := newRig(t, Config{})
 	p := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
 	defer p.Close()
-	s := speaker(t, "READY=1\nSTATUS=caf\xe9 \x1b[31m"+strings.Repeat("x", 2*maxStatus))
+	s := speaker(t, "READY=1\nSTATUS=caf\xe9 \x1b[31m"+strings.Repeat("x", 2*maxStatusBytes))
 	s.Liveness = &Liveness{HTTP: p.URL, Interval: probeOften, FailureThreshold: 1, Severity: health.Warning}
 	g.start(s)
 	g.start(Spec{Key: "plain", Argv: []string{"sleep", "1000"}})
@@ -250,7 +250,7 @@ func TestWarningIsShown(t *testing.T) {
 	if one := live[0]; one.Severity != "Warning" || !strings.Contains(one.Reason, "503") {
 		t.Errorf("shown: %+v", one)
 	}
-	if text := live[0].Status; !strings.HasPrefix(text, "caf?  [31mxx") || !utf8.ValidString(text) || len(text) > maxStatus+10 {
+	if text := live[0].Status; !strings.HasPrefix(text, "caf?  [31mxx") || !utf8.ValidString(text) || len(text) > maxStatusBytes+10 {
 		t.Errorf("it says %q", text)
 	}
 	if plain := live[1]; plain.Health+plain.Severity+plain.Reason+plain.Status != "" {

@@ -15,92 +15,97 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// A child ends with its main process, proc.pid. That is the one that was forked, until the child names
-// another of its own by MAINPID= or in its pid file.
+// A child ends when its main process, proc.pid, exits. The main process is the one that was forked,
+// until the child names another of its processes with MAINPID= or in its pid file.
 
 const (
-	// pidFileStep is how often the runner looks while it waits for a main process to be named.
-	pidFileStep = 20 * time.Millisecond
-	// mainStep is how often it looks at a main process for which the keeper does not wait.
-	mainStep = 250 * time.Millisecond
-	// successorTime is how long a child has, after the end of its main process, to name another one.
-	// wrapperTime is how long its first process has to end, if that is still there.
+	// pidFilePollInterval is how often the runner checks whether a main process has been named.
+	pidFilePollInterval = 20 * time.Millisecond
+	// mainPollInterval is how often the runner checks a main process that the keeper does not wait for.
+	mainPollInterval = 250 * time.Millisecond
+	// successorTime is how long a child has to name another main process after its main process has
+	// exited. If the child's first process is still running, wrapperTime applies instead, which gives
+	// that process time to exit.
 	successorTime = time.Second
 	wrapperTime   = 2 * time.Second
-	// maxPIDFile is how many bytes of a pid file are read.
-	maxPIDFile = 64
+	// maxPIDFileBytes is how many bytes of a pid file are read.
+	maxPIDFileBytes = 64
 )
 
-// mainNote is what a note has about the main process.
+// mainNote is the part of a note that describes the main process.
 type mainNote struct {
 	File  string `json:",omitempty"` // the pid file
 	PID   int    `json:",omitempty"` // 0 = none was named
 	Start uint64 `json:",omitempty"`
-	// User is the user for whom File is read; nil = the user of the node.
+	// User is the user with whose permissions File is read; nil = the user of the node.
 	User *syscall.Credential `json:",omitempty"`
 }
 
 // mainProcess is what the runner knows of the main process of a child.
 type mainProcess struct {
 	mainNote
-	ended   bool      // the keeper says so, and waits for the decision about the other processes
-	crashed bool      // ended, and not with exit code 0
-	missed  time.Time // since when there is none
-	timer   *time.Timer
+	ended        bool      // the keeper has reported its exit, and waits for a decision about the other processes
+	crashed      bool      // it has exited, and not with code 0
+	missingSince time.Time // since when the child has had no main process
+	timer        *time.Timer
 }
 
-// awaited tells whether the pid file has yet to name a process.
-func (m *mainProcess) awaited() bool { return m.File != "" && m.PID == 0 }
+// awaitsPIDFile reports whether the child has a pid file that has not named a process yet.
+func (m *mainProcess) awaitsPIDFile() bool { return m.File != "" && m.PID == 0 }
 
-// inDir returns the path of a file that the child names; "" for none.
-func (s *Spec) inDir(name string) string {
+// resolveInDir resolves a path relative to the child's working directory. It returns "" for an empty
+// name.
+func (s *Spec) resolveInDir(name string) string {
 	if name == "" || filepath.IsAbs(name) {
 		return name
 	}
 	return filepath.Join(s.Dir, name)
 }
 
-// familyOf returns the processes of a child, from the keeper's Spawned or Life.
-func (r *Runner) familyOf(m *wire.Message) leftover.Family {
+// familyFromMessage identifies the processes of a child, from the keeper's Spawned or Life message.
+func (r *Runner) familyFromMessage(m *wire.Message) leftover.Family {
 	return leftover.Family{Keeper: r.keeper.pid, First: m.PID, PID: m.PID, Cgroup: m.Cgroup, Mark: leftover.MarkOf(r.keeper.marker, m.Key)}
 }
 
-// setMain makes a process the main one of p, if it belongs to p. Under mu.
-func (r *Runner) setMain(p *proc, pid int) bool {
+// setMainProcess makes pid the main process of p. It returns false if pid is not a running process of p.
+// Under mu.
+func (r *Runner) setMainProcess(p *proc, pid int) bool {
 	stat, err := leftover.ReadStat(pid)
 	if err != nil || p.hasEnded() || !leftover.Runs(pid, stat.Start) || !p.family.Has(pid) {
 		return false
 	}
-	awaited := p.main.awaited()
+	awaited := p.main.awaitsPIDFile()
 	if pid == p.pid && !awaited && !p.main.ended {
 		return true
 	}
 	p.pid, p.startTime = pid, stat.Start
-	p.main.PID, p.main.Start, p.main.missed, p.main.ended = pid, stat.Start, time.Time{}, false
-	r.send(&wire.Message{Op: wire.Follow, Key: p.key, PID: pid, Start: stat.Start})
+	p.main.PID, p.main.Start = pid, stat.Start
+	p.main.missingSince = time.Time{}
+	p.main.ended = false
+	r.sendToKeeper(&wire.Message{Op: wire.Follow, Key: p.key, PID: pid, Start: stat.Start})
 	r.saveNote(p)
 	switch {
 	case p.stop.requested:
 	case p.hasReached(phaseUp):
-		r.emit(p, Event{Kind: NewMain})
+		r.emitEvent(p, Event{Kind: NewMain})
 	case awaited:
-		r.awaitUp(p)
+		r.startWaitingForUp(p)
 	}
-	r.lookAtMain(p, mainStep)
+	r.scheduleMainCheck(p, mainPollInterval)
 	return true
 }
 
-// onWaits notes that the keeper waits for another process of p. Under mu.
-func (r *Runner) onWaits(p *proc, m *wire.Message) {
+// onKeeperWaits records that the keeper now waits for another process of p. Under mu.
+func (r *Runner) onKeeperWaits(p *proc, m *wire.Message) {
 	p.family.PID = m.PID
 	p.main.ended, p.main.crashed = m.Number >= 0, m.Number > 0
-	if p.main.File != "" || p.notify.fd >= 0 { // else the keeper needs no decision
-		r.lookAtMain(p, 0)
+	if p.main.File != "" || p.notify.fd >= 0 { // otherwise the keeper needs no decision
+		r.scheduleMainCheck(p, 0)
 	}
 }
 
-// lookAtMain has checkMain called after some time. Under mu.
-func (r *Runner) lookAtMain(p *proc, after time.Duration) {
+// scheduleMainCheck calls checkMainProcess after a delay. Under mu.
+func (r *Runner) scheduleMainCheck(p *proc, after time.Duration) {
 	if p.main.timer != nil {
 		p.main.timer.Stop()
 	}
@@ -110,40 +115,40 @@ func (r *Runner) lookAtMain(p *proc, after time.Duration) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if !p.hasEnded() && !p.stop.requested && p.end.failure == "" && !r.closed {
-			r.checkMain(p, named, err)
+			r.checkMainProcess(p, named, err)
 		}
 	})
 }
 
-// hasMain tells whether the main process of p runs.
-func (p *proc) hasMain() bool {
+// hasMainProcess reports whether the main process of p is running.
+func (p *proc) hasMainProcess() bool {
 	if p.main.PID == 0 {
 		return p.main.File == "" && !p.main.ended
 	}
 	return leftover.Runs(p.pid, p.startTime)
 }
 
-// checkMain looks whether p has a main process, and ends p if none comes in time. named is what the pid
-// file says, unless err is set. Under mu.
-func (r *Runner) checkMain(p *proc, named int, err error) {
-	r.readLastNotifies(p)
+// checkMainProcess checks that p has a main process, and ends p if none is named in time. pidInFile is
+// the content of the pid file, unless err is set. Under mu.
+func (r *Runner) checkMainProcess(p *proc, pidInFile int, err error) {
+	r.readPendingNotifications(p)
 	m := &p.main
-	if p.hasMain() {
+	if p.hasMainProcess() {
 		if p.pid != p.family.PID {
-			r.lookAtMain(p, mainStep)
+			r.scheduleMainCheck(p, mainPollInterval)
 		}
 		return
 	}
-	if err == nil && !m.crashed && r.setMain(p, named) {
+	if err == nil && !m.crashed && r.setMainProcess(p, pidInFile) {
 		return
 	}
-	if m.missed.IsZero() {
-		m.missed = time.Now()
+	if m.missingSince.IsZero() {
+		m.missingSince = time.Now()
 	}
-	switch limit := p.timeToNameMain(); {
-	case time.Since(m.missed) < limit:
-		r.lookAtMain(p, pidFileStep)
-	case m.awaited() && !m.crashed:
+	switch limit := p.maxTimeWithoutMain(); {
+	case time.Since(m.missingSince) < limit:
+		r.scheduleMainCheck(p, pidFilePollInterval)
+	case m.awaitsPIDFile() && !m.crashed:
 		p.end.failure = fmt.Sprintf("not started within %s: its pid_file %s %v", limit, m.File, cmp.Or(err, errNoPID))
 		r.killNow(p)
 	case m.ended:
@@ -153,14 +158,14 @@ func (r *Runner) checkMain(p *proc, named int, err error) {
 	}
 }
 
-// timeToNameMain is how long p may be without a main process.
-func (p *proc) timeToNameMain() time.Duration {
+// maxTimeWithoutMain returns how long p may be without a main process.
+func (p *proc) maxTimeWithoutMain() time.Duration {
 	switch m := &p.main; {
 	case m.crashed, m.ended && m.File == "" && p.hasReached(phaseStarted):
 		return 0
-	case m.awaited() && p.health.checks != nil && p.health.checks.Probe != nil:
+	case m.awaitsPIDFile() && p.health.checks != nil && p.health.checks.Probe != nil:
 		return cmp.Or(p.health.checks.Probe.StartTimeout, DefaultStartTimeout)
-	case m.awaited():
+	case m.awaitsPIDFile():
 		return DefaultStartTimeout
 	case !m.ended:
 		return wrapperTime
@@ -170,10 +175,10 @@ func (p *proc) timeToNameMain() time.Duration {
 
 var errNoPID = errors.New("names no process of this child")
 
-// readPIDFile reads the number in the first line of a file. No error tells what is in it: the node may
-// have more rights than the child.
+// readPIDFile reads the number in the first line of a file. Its errors never quote the file, because the
+// node may have more permissions than the child.
 func readPIDFile(cred *syscall.Credential, path string) (int, error) {
-	text, _, err := readAsUser(cred, path, maxPIDFile)
+	text, _, err := readPrefixAsUser(cred, path, maxPIDFileBytes)
 	if err != nil {
 		return 0, fmt.Errorf("cannot be read: %w", errors.Unwrap(err))
 	}

@@ -11,8 +11,9 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// note is what the keeper stores of a process, so that the next runner can go on with it. Runners
-// of other versions read it too, so its names stay. All times are those of BootTime.
+// note is what the keeper stores with a process, so that the next runner can take the process over.
+// Runners of other versions read it too, so the field names must not change. All points in time are
+// values of BootTime.
 type note struct {
 	wire.Ending
 	Memo    string        `json:",omitempty"`
@@ -23,9 +24,9 @@ type note struct {
 	Ready   bool          `json:",omitempty"` // READY=1
 	Leaving bool          `json:",omitempty"` // STOPPING=1
 	Word    exitRequest   `json:",omitzero"`  // X_SELFWARE=
-	Asked   bool          `json:",omitempty"` // the request to move it was reported
+	Asked   bool          `json:",omitempty"` // its request to move has been reported
 	Says    string        `json:",omitempty"` // STATUS=
-	By      time.Duration `json:",omitempty"` // EXTEND_TIMEOUT_USEC=: until when it may take to start or to end
+	By      time.Duration `json:",omitempty"` // EXTEND_TIMEOUT_USEC=: until when the start or the exit may take
 	Every   time.Duration `json:",omitempty"` // WATCHDOG_USEC=
 	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
 	Main    mainNote      `json:",omitzero"`
@@ -33,21 +34,21 @@ type note struct {
 	Unenforced string        `json:",omitempty"`
 	Errno      syscall.Errno `json:",omitempty"` // ERRNO=
 	UID        uint32        `json:",omitempty"`
-	Store      string        `json:",omitempty"` // see storeName
+	Store      string        `json:",omitempty"` // see fdStoreID
 	Watchdog   watchdogPID   `json:",omitempty"`
-	// Unwell is why it is stopped, if nobody asked for that.
+	// Unwell is the cause of the stop, if that is a failed liveness check.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
 	Log    *logs.Config         `json:",omitempty"`
 	Secret bool                 `json:",omitempty"` // it has a folder with secrets
-	Blind  bool                 `json:",omitempty"` // Probe is missing, because the environment in it is too large
+	Blind  bool                 `json:",omitempty"` // Probe is left out, because the environment in it is too large
 
 	Hooks *hookState      `json:",omitempty"`
-	Child json.RawMessage `json:",omitempty"` // of a command that stands in: the note of its child
+	Child json.RawMessage `json:",omitempty"` // for a stand-in (see hook_adopt.go): the note of its child
 }
 
-// note describes p as it is now. Under mu.
-func (p *proc) note() []byte {
+// encodeNote returns the note for the current state of p. Under mu.
+func (p *proc) encodeNote() []byte {
 	n := note{
 		Ending:     wire.Ending{Name: p.name, StopSig: p.stop.signal, Grace: p.stop.grace, StopAt: p.stop.signalledAt},
 		Memo:       p.memo,
@@ -67,7 +68,7 @@ func (p *proc) note() []byte {
 	if !p.stop.unhealthy.IsHealthy() {
 		n.Unwell = &p.stop.unhealthy
 	}
-	p.noteHooks(&n)
+	p.addHooksToNote(&n)
 	text, err := json.Marshal(n)
 	if len(text) > wire.MaxNote || err != nil {
 		n.Probe, n.Blind = nil, true
@@ -76,11 +77,13 @@ func (p *proc) note() []byte {
 	return text
 }
 
-// saveNote has the keeper store the note of p. Under mu.
-func (r *Runner) saveNote(p *proc) { r.send(&wire.Message{Op: wire.Note, Key: p.key, Note: p.note()}) }
+// saveNote sends the note of p to the keeper. Under mu.
+func (r *Runner) saveNote(p *proc) {
+	r.sendToKeeper(&wire.Message{Op: wire.Note, Key: p.key, Note: p.encodeNote()})
+}
 
-// restore fills in p from the note that an earlier runner stored.
-func (p *proc) restore(n note) {
+// restoreFromNote fills in p from the note that an earlier runner stored.
+func (p *proc) restoreFromNote(n note) {
 	p.name = n.Name
 	p.memo = n.Memo
 	p.hooks = n.Hooks
@@ -98,9 +101,9 @@ func (p *proc) restore(n note) {
 		p.setPhase(phaseUp)
 	case n.Started:
 		p.setPhase(phaseStarted)
-		p.health.unready = notAsked
+		p.health.unready = notCheckedYet
 	}
-	p.notify.restore(n)
+	p.notify.restoreFromNote(n)
 	p.stop.signal = n.StopSig
 	p.stop.grace = n.Grace
 	p.stop.signalledAt = n.StopAt
@@ -127,8 +130,8 @@ func (s *notifyState) addToNote(n *note) {
 	n.Every = s.heartbeatInterval
 }
 
-// restore is the reverse of addToNote.
-func (s *notifyState) restore(n note) {
+// restoreFromNote is the reverse of addToNote.
+func (s *notifyState) restoreFromNote(n note) {
 	s.changed = make(chan struct{}, 1)
 	s.uid = n.UID
 	s.store = n.Store

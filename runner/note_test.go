@@ -21,8 +21,8 @@ func TestNotesKeepTheirBytes(t *testing.T) {
 			t.Fatal(err)
 		}
 		p := new(proc)
-		p.restore(n)
-		if got := string(p.note()); got != stored {
+		p.restoreFromNote(n)
+		if got := string(p.encodeNote()); got != stored {
 			t.Errorf("%s:\ngot  %s\nwant %s", name, got, stored)
 		}
 	}

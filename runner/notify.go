@@ -3,36 +3,37 @@ package runner
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// Children report their state as they would to systemd, with sd_notify(3): they find the name of a
-// datagram socket in NOTIFY_SOCKET. The keeper has a copy of the socket, so what a child writes
-// while there is no runner waits for the next one.
+// Children report their state with sd_notify(3), as they would to systemd: they find the name of a
+// datagram socket in NOTIFY_SOCKET. The keeper holds a copy of the socket, so messages that a child
+// sends while there is no runner are kept for the next runner.
 
 const (
-	// maxNotify bounds a message, in bytes; systemd's bound. Longer ones are dropped.
-	maxNotify = 4096
-	// notifyBatch is how many messages of a child are read before those of others.
+	// maxNotifyBytes is the size limit of a message, as in systemd. Longer messages are dropped.
+	maxNotifyBytes = 4096
+	// notifyBatch is how many messages of one child are read before other children get their turn.
 	notifyBatch = 16
-	// maxStatus bounds the text of a STATUS, in bytes.
-	maxStatus = 256
-	// statusDelay is how soon a new STATUS is stored in the keeper. A child may change it many
-	// times a second.
-	statusDelay = 5 * time.Second
-	// maxExtension bounds how far a child may put off a deadline with one message.
+	// maxStatusBytes is the length limit of a STATUS.
+	maxStatusBytes = 256
+	// statusSaveDelay is how long a new STATUS waits before it is stored in the keeper. A child may
+	// change its status many times a second.
+	statusSaveDelay = 5 * time.Second
+	// maxExtension is the longest extension of a deadline that a child can get with one message.
 	maxExtension = 24 * time.Hour
 )
 
-// needsNotify tells whether a process of s gets a NOTIFY_SOCKET.
-func (s *Spec) needsNotify() bool {
+// needsNotifySocket reports whether a process of s gets a NOTIFY_SOCKET.
+func (s *Spec) needsNotifySocket() bool {
 	return s.Notify || s.NotifySocket != "" || s.Probe != nil && s.Probe.Notify || s.Liveness != nil && s.Liveness.Heartbeat > 0
 }
 
@@ -48,8 +49,8 @@ const (
 	envListenPID   = "LISTEN_PID"     // the process that they are for
 )
 
-// notifyEnv tells a child its NOTIFY_SOCKET, and how often it must send a heartbeat.
-func notifyEnv(s *Spec, name string) []string {
+// notifySocketEnv returns the variables that give a child its NOTIFY_SOCKET and its heartbeat interval.
+func notifySocketEnv(s *Spec, name string) []string {
 	env := []string{envNotify + "=" + name, envStore + "=" + strconv.Itoa(maxStoredFiles)}
 	if s.Liveness != nil && s.Liveness.Heartbeat > 0 {
 		env = append(env, envWatchdog+"="+strconv.FormatInt(s.Liveness.Heartbeat.Microseconds(), 10))
@@ -57,8 +58,8 @@ func notifyEnv(s *Spec, name string) []string {
 	return env
 }
 
-// onNotifySocket reads messages of a child, whose socket is ready.
-func (r *Runner) onNotifySocket(id uint64) {
+// onNotifySocketReadable reads a batch of messages from the socket of the proc with this id.
+func (r *Runner) onNotifySocketReadable(id uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byID[id]
@@ -66,40 +67,40 @@ func (r *Runner) onNotifySocket(id uint64) {
 		return // it has ended meanwhile
 	}
 	for range notifyBatch {
-		if !r.readNotify(p) {
+		if !r.readNotification(p) {
 			return
 		}
 	}
 }
 
-// readNotify handles one message. It returns false if there is none. Under mu.
-func (r *Runner) readNotify(p *proc) bool {
-	n, err := receiveNotify(p.notify.fd)
+// readNotification reads and handles one message. It returns false if there is none. Under mu.
+func (r *Runner) readNotification(p *proc) bool {
+	n, err := receiveNotification(p.notify.fd)
 	switch {
 	case errors.Is(err, unix.EAGAIN):
 		return false
-	case err != nil || !p.sent(&n):
+	case err != nil || !p.isSenderOf(&n):
 		r.log.Debug("message to a child's NOTIFY_SOCKET does not count", "key", p.key, "sender", n.pid, "err", err)
 	default:
 		lines := strings.Split(n.text, "\n")
-		n.fds = r.notifyStore(p, lines, n.fds)
-		r.notifyMain(p, valueOf(lines, "MAINPID")) // first: a child that is up is reported with its pid
-		r.notifyReload(p, lines)
-		r.onNotify(p, lines)
+		n.fds = r.handleFDStore(p, lines, n.fds)
+		r.handleMainPID(p, notifyValue(lines, "MAINPID")) // before READY=1, so that Up has the new pid
+		r.handleReloading(p, lines)
+		r.handleNotifyLines(p, lines)
 	}
 	closeAll(n.fds)
 	return true
 }
 
-// notifyMain handles MAINPID=…. Under mu.
-func (r *Runner) notifyMain(p *proc, value string) {
-	if pid, _ := strconv.Atoi(value); value != "" && !r.setMain(p, pid) && !p.hasEnded() {
-		r.log.Warn("MAINPID of a child names none of its processes", "key", p.key, "value", sanitize(value, 20))
+// handleMainPID handles MAINPID=…. Under mu.
+func (r *Runner) handleMainPID(p *proc, value string) {
+	if pid, _ := strconv.Atoi(value); value != "" && !r.setMainProcess(p, pid) && !p.hasEnded() {
+		r.log.Warn("MAINPID of a child names none of its processes", "key", p.key, "value", sanitizeText(value, 20))
 	}
 }
 
-// notifyErrno handles ERRNO=…; 0 takes it back. Under mu.
-func (r *Runner) notifyErrno(p *proc, value string) {
+// handleErrno handles ERRNO=…. The value 0 clears the error. Under mu.
+func (r *Runner) handleErrno(p *proc, value string) {
 	if no, err := strconv.ParseUint(value, 10, 12); err == nil && p.notify.errno != unix.Errno(no) {
 		p.notify.errno = unix.Errno(no)
 		r.saveNote(p)
@@ -117,79 +118,75 @@ func (s *notifyState) describeErrno() string {
 // describeStatus returns the text for Process.Status. Under mu.
 func (s *notifyState) describeStatus() string {
 	reloading := ""
-	if s.reload.underWay() {
+	if s.reload.isInProgress() {
 		reloading = "reloading"
 	}
-	return joinRemarks(reloading, s.status, s.describeErrno())
+	return textutil.JoinClauses(reloading, s.status, s.describeErrno())
 }
 
-// joinRemarks joins those that are not empty.
-func joinRemarks(remarks ...string) string {
-	return strings.Join(slices.DeleteFunc(remarks, func(s string) bool { return s == "" }), "; ")
-}
-
-// onNotify handles a message: lines of NAME=value. Names that it does not know are ignored. Under
-// mu.
-func (r *Runner) onNotify(p *proc, lines []string) {
+// handleNotifyLines handles the NAME=value lines of a message. It ignores unknown names. Under mu.
+func (r *Runner) handleNotifyLines(p *proc, lines []string) {
 	request, requested := "", false
 	for _, line := range lines {
 		name, value, _ := strings.Cut(line, "=")
 		switch name {
 		case "READY":
-			r.notifyReady(p, value)
+			r.handleReady(p, value)
 		case "STATUS":
-			r.notifyStatus(p, value)
+			r.handleStatus(p, value)
 		case "ERRNO":
-			r.notifyErrno(p, value)
+			r.handleErrno(p, value)
 		case "STOPPING":
-			r.notifyStopping(p, value)
+			r.handleStopping(p, value)
 		case "WATCHDOG":
-			r.notifyWatchdog(p, value)
+			r.handleWatchdog(p, value)
 		case "WATCHDOG_USEC":
-			if every, ok := microseconds(value); ok && every > 0 {
-				r.notifyInterval(p, every)
+			if every, ok := parseMicroseconds(value); ok && every > 0 {
+				r.setHeartbeatInterval(p, every)
 			}
 		case "EXTEND_TIMEOUT_USEC":
-			if more, ok := microseconds(value); ok {
-				r.extend(p, min(more, maxExtension))
+			if more, ok := parseMicroseconds(value); ok {
+				r.extendTimeout(p, min(more, maxExtension))
 			}
 		case exitRequestName:
 			request, requested = value, true
 		}
 	}
-	if requested { // at last, because STOPPING=1 may stand below it
-		r.notifyExitRequest(p, request)
+	if requested { // last, because STOPPING=1 may come in a later line
+		r.handleExitRequest(p, request)
 	}
 }
 
-func microseconds(text string) (time.Duration, bool) {
+func parseMicroseconds(text string) (time.Duration, bool) {
 	n, err := strconv.ParseUint(text, 10, 53)
 	return time.Duration(n) * time.Microsecond, err == nil
 }
 
-// notifyReady handles READY=1, for which a probe with Notify waits. Under mu.
-func (r *Runner) notifyReady(p *proc, value string) {
+// handleReady handles READY=1, which a Probe with Notify waits for. Under mu.
+func (r *Runner) handleReady(p *proc, value string) {
 	if value != "1" || p.notify.ready || p.hasReached(phaseStarted) {
 		return
 	}
 	p.notify.ready = true
-	if p.health.checks != nil && p.health.checks.Probe != nil && p.health.checks.Probe.Notify && time.Since(p.start.forkedAt) >= p.start.minUptime && !p.main.awaited() {
-		r.confirmUp(p) // at once, since the next line may only count for a child that is up
+	checks := p.health.checks
+	awaitsReady := checks != nil && checks.Probe != nil && checks.Probe.Notify
+	if awaitsReady && time.Since(p.start.forkedAt) >= p.start.minUptime && !p.main.awaitsPIDFile() {
+		r.completeStart(p) // at once, because the next line may only apply to a child that is up
 		return
 	}
 	r.saveNote(p) // the child will not repeat it
-	poke(p.notify.changed)
+	wait.Wake(p.notify.changed)
 }
 
-// notifyStatus handles STATUS=…. Under mu.
-func (r *Runner) notifyStatus(p *proc, value string) {
-	p.notify.status = sanitize(value, maxStatus)
+// handleStatus handles STATUS=…. Under mu.
+func (r *Runner) handleStatus(p *proc, value string) {
+	p.notify.status = sanitizeText(value, maxStatusBytes)
 	r.log.Debug("status of a child", "key", p.key, "status", p.notify.status)
 	if p.notify.statusUnsaved {
 		return
 	}
 	p.notify.statusUnsaved = true
-	time.AfterFunc(statusDelay, func() {
+	time.AfterFunc(statusSaveDelay, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.saveStatus(p)
@@ -204,49 +201,52 @@ func (r *Runner) saveStatus(p *proc) {
 	p.notify.statusUnsaved = false
 }
 
-// notifyStopping handles STOPPING=1: p is about to end by itself. Its checks stop, and it is killed
-// if it still runs after its grace. Under mu.
-func (r *Runner) notifyStopping(p *proc, value string) {
+// handleStopping handles STOPPING=1, with which p announces its own exit. Its checks stop, and it is
+// killed if it is still running after its grace period. Under mu.
+func (r *Runner) handleStopping(p *proc, value string) {
 	if value != "1" || !p.hasReached(phaseStarted) && !p.notify.ready || p.stop.requested || p.notify.leaving || p.hasEnded() {
 		return
 	}
 	r.log.Debug("child is about to end by itself", "key", p.key)
-	p.notify.leaving, p.notify.extendedUntil = true, BootTime()+p.stop.grace
+	p.notify.leaving = true
+	p.notify.extendedUntil = BootTime() + p.stop.grace
 	if p.hasReached(phaseStarted) {
 		p.health.stopChecks()
 	}
 	r.saveNote(p)
 	r.stopTimer(p)
-	r.afterGrace(p, p.stop.grace)
+	r.killAfterGrace(p, p.stop.grace)
 }
 
 // triggerReason is why a child that has sent WATCHDOG=trigger is unhealthy.
 const triggerReason = "it says so itself (WATCHDOG=trigger)"
 
-// notifyWatchdog handles WATCHDOG=1, a heartbeat, and WATCHDOG=trigger: the child says that it is
-// unhealthy. A trigger counts with any liveness check or none, and also during the start. Under mu.
-func (r *Runner) notifyWatchdog(p *proc, value string) {
+// handleWatchdog handles WATCHDOG=1, a heartbeat, and WATCHDOG=trigger, with which the child reports
+// that it is unhealthy. A trigger counts with any kind of liveness check or without one, and also during
+// the start. Under mu.
+func (r *Runner) handleWatchdog(p *proc, value string) {
 	switch value {
 	case "1":
 		if p.notify.heartbeat != nil {
 			p.notify.heartbeat.Beat()
-			r.onHeartbeat(p)
+			r.endWatchdogTrial(p)
 		}
-		// A child that is unhealthy and still runs has severity Warning.
+		// A child can only be unhealthy and still running if its severity is Warning. A heartbeat makes
+		// it healthy again.
 		if p.health.liveness.Kind == health.KindUnhealthy && (p.notify.heartbeat != nil || p.health.liveness.Reason == triggerReason) {
 			r.setHealth(p, health.Healthy())
 		}
 	case "trigger":
 		severity := health.Critical
 		if p.health.checks != nil && p.health.checks.Liveness != nil {
-			severity = p.health.checks.Liveness.severity()
+			severity = p.health.checks.Liveness.severityOrDefault()
 		}
 		r.setHealth(p, health.Unhealthy(triggerReason, severity))
 	}
 }
 
-// notifyInterval handles WATCHDOG_USEC=…, which replaces the interval of Liveness. Under mu.
-func (r *Runner) notifyInterval(p *proc, every time.Duration) {
+// setHeartbeatInterval handles WATCHDOG_USEC=…, which replaces Liveness.Heartbeat. Under mu.
+func (r *Runner) setHeartbeatInterval(p *proc, every time.Duration) {
 	if p.notify.heartbeat != nil {
 		p.notify.heartbeat.SetTimeout(every)
 	}
@@ -256,9 +256,9 @@ func (r *Runner) notifyInterval(p *proc, every time.Duration) {
 	}
 }
 
-// extend handles EXTEND_TIMEOUT_USEC=…: p gets so much time from now on to start or to end,
-// whichever it is doing, if that is later than its deadline. Under mu.
-func (r *Runner) extend(p *proc, by time.Duration) {
+// extendTimeout handles EXTEND_TIMEOUT_USEC=…. If p is starting or stopping, its deadline moves to the
+// given time from now, unless the deadline is later already. Under mu.
+func (r *Runner) extendTimeout(p *proc, by time.Duration) {
 	now := BootTime()
 	switch {
 	case p.hasEnded():
@@ -267,7 +267,8 @@ func (r *Runner) extend(p *proc, by time.Duration) {
 		if now >= p.stop.graceDeadline() || now+by <= p.stop.graceDeadline() {
 			return
 		}
-		p.stop.grace, p.notify.extendedUntil = now+by-p.stop.signalledAt, now+by
+		p.stop.grace = now + by - p.stop.signalledAt
+		p.notify.extendedUntil = now + by
 	case p.hasReached(phaseStarted) && !p.notify.leaving || now+by <= p.notify.extendedUntil:
 		return
 	default:
@@ -275,8 +276,8 @@ func (r *Runner) extend(p *proc, by time.Duration) {
 	}
 	if p.stop.signalledAt != 0 || p.notify.leaving {
 		r.stopTimer(p)
-		r.afterGrace(p, by)
+		r.killAfterGrace(p, by)
 	}
-	r.saveNote(p) // the next runner must wait as long
-	poke(p.notify.changed)
+	r.saveNote(p) // the next runner must use the new deadline too
+	wait.Wake(p.notify.changed)
 }

@@ -14,16 +14,17 @@ import (
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
-// As a rule the NOTIFY_SOCKET has an abstract name (it begins with @), which works in a chroot and leaves
-// nothing behind. Such names belong to a network namespace, so a child with one of its own gets a path, in
-// the keeper's folder in memory. Anybody on the machine can write to either: a message counts only if its
-// sender, as the kernel names it, belongs to the child.
+// A NOTIFY_SOCKET normally has an abstract name (beginning with @), which works in a chroot and leaves
+// no file behind. Abstract names belong to a network namespace, so a child with its own namespace gets a
+// path instead, in the keeper's in-memory folder. Anybody on the machine can write to both kinds of
+// socket. A message therefore counts only if its sender, as identified by the kernel, belongs to the
+// child.
 
-// listenNotify makes a socket with a name that nobody can guess.
-func (r *Runner) listenNotify(path bool) (fd int, name string, err error) {
+// openNotifySocket creates a socket with a name that nobody can guess.
+func (r *Runner) openNotifySocket(asFile bool) (fd int, name string, err error) {
 	random := strings.ToLower(rand.Text())
 	name = "@selfware/notify/" + random
-	if path {
+	if asFile {
 		name, err = leftover.SecretsDir(r.keeper.marker)
 		name = filepath.Join(name, "notify-"+random)
 	}
@@ -31,7 +32,7 @@ func (r *Runner) listenNotify(path bool) (fd int, name string, err error) {
 		fd, err = unix.Socket(unix.AF_UNIX, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	}
 	if err == nil {
-		if err = bindNotify(fd, name); err != nil {
+		if err = bindNotifySocket(fd, name); err != nil {
 			unlinkSocket(fd)
 			unix.Close(fd)
 		}
@@ -42,7 +43,7 @@ func (r *Runner) listenNotify(path bool) (fd int, name string, err error) {
 	return fd, name, nil
 }
 
-func bindNotify(fd int, name string) error {
+func bindNotifySocket(fd int, name string) error {
 	if err := unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PASSCRED, 1); err != nil {
 		return err
 	}
@@ -52,7 +53,7 @@ func bindNotify(fd int, name string) error {
 	return os.Chmod(name, 0o666) // the child may change its user
 }
 
-// socketPath returns the file of a socket; "" if it has none, or fd is -1.
+// socketPath returns the file of a socket, or "" if it has none or fd is -1.
 func socketPath(fd int) string {
 	address, _ := unix.Getsockname(fd)
 	if local, ok := address.(*unix.SockaddrUnix); ok && filepath.IsAbs(local.Name) {
@@ -67,21 +68,23 @@ func unlinkSocket(fd int) {
 	}
 }
 
-// closeNotify closes the socket of p. Its file stays for as long as p runs: the next runner goes on with it.
-func (r *Runner) closeNotify(p *proc) {
+// closeNotifySocket closes the socket of p. The socket's file stays while p is running, because the next
+// runner will use it.
+func (r *Runner) closeNotifySocket(p *proc) {
 	if p.notify.fd < 0 {
 		return
 	}
 	if p.hasEnded() || p.end.failure != "" {
 		unlinkSocket(p.notify.fd)
 	}
-	r.notices.Delete(p.notify.fd)
+	r.notifyPoller.Delete(p.notify.fd)
 	unix.Close(p.notify.fd)
 	p.notify.fd = -1
 }
 
-// unreachable says so if a process of p cannot reach the socket; else it returns "". Under mu.
-func (p *proc) unreachable() string {
+// describeUnreachableSocket returns a hint if a process of p cannot reach the NOTIFY_SOCKET, and
+// otherwise "". Under mu.
+func (p *proc) describeUnreachableSocket() string {
 	ours, _ := os.Readlink("/proc/self/ns/net")
 	for _, pid := range p.family.Members(func() []int { return nil }) {
 		if its, err := os.Readlink("/proc/" + strconv.Itoa(pid) + "/ns/net"); err == nil && its != ours && socketPath(p.notify.fd) == "" {
@@ -91,20 +94,21 @@ func (p *proc) unreachable() string {
 	return ""
 }
 
-// notice is a message to a NOTIFY_SOCKET, and what the kernel says of its sender.
-type notice struct {
+// notification is a message to a NOTIFY_SOCKET, with the kernel's information about its sender.
+type notification struct {
 	text   string
-	fds    []int // the receiver closes them, which is also the answer that BARRIER=1 waits for
+	fds    []int // the receiver must close them, which is also the reply that BARRIER=1 waits for
 	pid    int
 	uid    uint32
-	cgroup uint64 // the inode of its cgroup; 0 = not known
+	cgroup uint64 // the inode of the sender's cgroup; 0 = unknown
 }
 
-// receiveNotify reads one message. There may be descriptors despite an error.
-func receiveNotify(fd int) (n notice, err error) {
-	var buf [maxNotify]byte
+// receiveNotification reads one message. It can return descriptors even with an error.
+func receiveNotification(fd int) (n notification, err error) {
+	var buf [maxNotifyBytes]byte
 	oob := make([]byte, unix.CmsgSpace(unix.SizeofUcred)+unix.CmsgSpace(4*maxStoredFiles)+unix.CmsgSpace(4))
-	// Only for this call: a runner of an earlier version may get the socket, and would not close the pidfds.
+	// Set the option only for this call: a runner of an earlier version may inherit the socket, and
+	// would not close the pidfds.
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PASSPIDFD, 1)
 	size, oobn, flags, _, err := unix.Recvmsg(fd, buf[:], oob, unix.MSG_CMSG_CLOEXEC|unix.MSG_DONTWAIT)
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PASSPIDFD, 0)
@@ -122,14 +126,14 @@ func receiveNotify(fd int) (n notice, err error) {
 		}
 	}
 	if flags&unix.MSG_TRUNC != 0 {
-		return n, fmt.Errorf("it has more than %d bytes", maxNotify)
+		return n, fmt.Errorf("it has more than %d bytes", maxNotifyBytes)
 	}
 	n.text = string(buf[:size])
 	return n, err
 }
 
-// cgroupOfPidfd closes a pidfd, and returns the inode of the cgroup of its process, or 0. Recent kernels
-// know it also when that has been reaped.
+// cgroupOfPidfd returns the inode of the cgroup of a pidfd's process, or 0, and closes the pidfd. Recent
+// kernels know the cgroup even after the process has been reaped.
 func cgroupOfPidfd(fd int) uint64 {
 	defer unix.Close(fd)
 	info := unix.PidfdInfo{Mask: unix.PIDFD_INFO_CGROUPID | unix.PIDFD_INFO_EXIT}
@@ -139,18 +143,18 @@ func cgroupOfPidfd(fd int) uint64 {
 	return info.Cgroupid
 }
 
-// sent tells whether a process of p has sent n. Of a sender that is gone, the kernel may know only the
-// user. Then it counts if that user could do with p what it likes anyway.
-func (p *proc) sent(n *notice) bool {
+// isSenderOf reports whether a process of p sent n. If the sender has exited, the kernel may know only
+// its user. The message then counts if that user has full control over p anyway.
+func (p *proc) isSenderOf(n *notification) bool {
 	switch {
-	case n.pid <= 0: // of another pid namespace
+	case n.pid <= 0: // a sender in another pid namespace
 		return false
-	case n.pid == p.pid, n.pid == p.family.Keeper: // systemd-notify speaks in the name of its parent if it may
+	case n.pid == p.pid, n.pid == p.family.Keeper: // systemd-notify sends in the name of its parent if it is allowed to
 		return true
 	}
-	family, trusted := p.family, n.uid == 0 || n.uid == p.notify.uid || runsAs(p.pid, n.uid)
+	family, trusted := p.family, n.uid == 0 || n.uid == p.notify.uid || runsAsUser(p.pid, n.uid)
 	if !trusted {
-		family.Mark = 0 // every process can give itself one
+		family.Mark = 0 // any process can put the mark into its own environment
 	}
 	var cgroup unix.Stat_t
 	switch {
@@ -162,7 +166,7 @@ func (p *proc) sent(n *notice) bool {
 	return trusted && unix.Kill(n.pid, 0) == unix.ESRCH
 }
 
-func runsAs(pid int, uid uint32) bool {
+func runsAsUser(pid int, uid uint32) bool {
 	status, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
 	return strings.Contains(string(status), fmt.Sprintf("\nUid:\t%d\t", uid))
 }

@@ -39,7 +39,7 @@ func TestSenderThatIsGoneCountsByItsUser(t *testing.T) {
 	const noPID = 1 << 30
 	p := &proc{notify: notifyState{uid: 4001}}
 	for uid, want := range map[uint32]bool{0: true, 4001: true, 4002: false} {
-		if got := p.sent(&notice{pid: noPID, uid: uid}); got != want {
+		if got := p.isSenderOf(&notification{pid: noPID, uid: uid}); got != want {
 			t.Errorf("user %d counts: %v", uid, got)
 		}
 	}
@@ -63,7 +63,7 @@ func TestMainPID(t *testing.T) {
 
 // TestReloadingAndErrno are shown. A reload that began before a request is no answer to it.
 func TestReloadingAndErrno(t *testing.T) {
-	g, began := newRig(t, Config{}), monotonic()
+	g, began := newRig(t, Config{}), monotonicNow()
 	w := speaking(t, fmt.Sprintf("say READY=1 'RELOADING=1\nMONOTONIC_USEC=%d' @go READY=1 ERRNO=28 ERRNO=-1 @end; exit 1", began.Microseconds()))
 	g.start(w.Spec)
 	eventually(t, "it reloads", func() bool { return g.Live()[0].Status == "reloading" })
@@ -71,8 +71,8 @@ func TestReloadingAndErrno(t *testing.T) {
 	const full = "ERRNO=28 (ENOSPC, no space left on device)"
 	eventually(t, "its error", func() bool { return g.Live()[0].Status == full })
 	g.mu.Lock()
-	_, done := g.byKey["c"].notify.reload.since(began)
-	later, _ := g.byKey["c"].notify.reload.since(began + time.Microsecond)
+	_, done := g.byKey["c"].notify.reload.progressSince(began)
+	later, _ := g.byKey["c"].notify.reload.progressSince(began + time.Microsecond)
 	g.mu.Unlock()
 	touch(t, w.at("end"))
 	if e := g.wait("c", Exited); e.Remark != full || !done || later {
@@ -124,7 +124,7 @@ func TestWhatACommandSeemsToDo(t *testing.T) {
 		{"unshare -rn server", "", false, true},
 		{"unshare --mount server", "", false, false},
 	} {
-		wrapper, network := isWrapper(strings.Fields(c.command), c.script), entersNetwork().MatchString(c.command+"\n"+c.script)
+		wrapper, network := looksLikeWrapper(strings.Fields(c.command), c.script), entersNetworkNamespace().MatchString(c.command+"\n"+c.script)
 		if wrapper != c.wrapper || network != c.network {
 			t.Errorf("%+v: wrapper %v, network %v", c, wrapper, network)
 		}

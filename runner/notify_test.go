@@ -176,7 +176,7 @@ func TestNotifySender(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	conn.Write(bytes.Repeat([]byte("STATUS=long\n"), maxNotify))
+	conn.Write(bytes.Repeat([]byte("STATUS=long\n"), maxNotifyBytes))
 	touch(t, file)
 	g.wait("c", Up)
 	if s := g.Live()[0].Status; s != "hello" {
@@ -291,7 +291,7 @@ func TestRegressionReadyInTimeAndReadLate(t *testing.T) {
 	g.start(s)
 	g.wait("c", Spawned)
 	g.mu.Lock()
-	g.notices.Delete(g.byKey["c"].notify.fd) // nobody reads it until then
+	g.notifyPoller.Delete(g.byKey["c"].notify.fd) // nobody reads it until then
 	g.mu.Unlock()
 	touch(t, file)
 	g.wait("c", Up)

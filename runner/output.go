@@ -5,11 +5,12 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
 )
 
-// logConfig describes the output of a process that is started now.
-func logConfig(s *Spec) *logs.Config {
+// newLogConfig returns the log configuration for a process that starts now.
+func newLogConfig(s *Spec) *logs.Config {
 	c := s.Log
 	c.Since = time.Now()
 	if c.File != "" && !filepath.IsAbs(c.File) {
@@ -20,10 +21,10 @@ func logConfig(s *Spec) *logs.Config {
 	return &c
 }
 
-// readOutput begins to copy a pipe of p into its log. kind is one of logs.Streams.
-func (r *Runner) readOutput(p *proc, kind string, fd int, tail bool) *logs.Stream {
+// startOutputStream starts to copy a pipe of p into its log. kind is one of logs.Streams.
+func (r *Runner) startOutputStream(p *proc, kind string, fd int, keepTail bool) *logs.Stream {
 	s := r.logs.NewStream(p.name, kind, p.output.config, fd)
-	if tail {
+	if keepTail {
 		s.KeepTail()
 	}
 	if err := r.logs.Watch(s); err != nil {
@@ -32,8 +33,8 @@ func (r *Runner) readOutput(p *proc, kind string, fd int, tail bool) *logs.Strea
 	return s
 }
 
-// logEnd puts the end of a program between the lines of its log. Under mu.
-func (r *Runner) logEnd(p *proc, end Event) {
+// writeEndToLog records in the child's log how its program ended. Under mu.
+func (r *Runner) writeEndToLog(p *proc, end Event) {
 	if p.isProbeOrHook() || logs.CheckName(p.name) != nil {
 		return
 	}
@@ -51,10 +52,11 @@ func (r *Runner) logEnd(p *proc, end Event) {
 	case end.Requested:
 		how = "stopped (" + how + ")"
 	}
-	r.logs.Ended(p.name, *p.output.config, joinSome(how, end.Hooks))
+	r.logs.Ended(p.name, *p.output.config, textutil.JoinClauses(how, end.Hooks))
 }
 
-// Earlier versions had logs in this package. Programs that use it find the old names here.
+// Earlier versions handled logs in this package. These aliases keep programs that use the old names
+// working.
 
 // LogOptions is logs.Options.
 type LogOptions = logs.Options

@@ -163,16 +163,16 @@ func TestOtherFilesAreReadWithRightsOfChild(t *testing.T) {
 		if pid, err := readPIDFile(childCred, s.at(name)); (pid == 123) != readable {
 			t.Errorf("%s as a pid file: %d, %v", name, pid, err)
 		}
-		if head, ok := readHead(childCred, s.at(name)); ok != readable || !ok && len(head) > 0 {
+		if head, ok := readFileHead(childCred, s.at(name)); ok != readable || !ok && len(head) > 0 {
 			t.Errorf("%s as a program: %q, %v", name, head, ok)
 		}
 	}
 	watched := []string{"../private", ".", "to-private", "to-closed", "to-closed/*", "*/public"}
 	w := newFileWatch(&Spec{User: childUser, Dir: s.at("app"), Hooks: &Hooks{WatchFiles: watched}})
-	before := w.digests()
+	before := w.computeDigests()
 	s.file("private", "changed", 0, 0o600)
 	s.file("closed/public", "changed", 0, 0o644)
-	for i, after := range w.digests() {
+	for i, after := range w.computeDigests() {
 		if changed := after != before[i]; changed != (i == 0) {
 			t.Errorf("watched %s has changed: %v", watched[i], changed)
 		}
@@ -188,7 +188,7 @@ func TestGlobMatchesLikeStandardLibrary(t *testing.T) {
 	t.Chdir(s.dir)
 	for _, pattern := range []string{"*.conf", "./*", "*/*.conf", "*/a.conf", `d\[1]/*`, "d//*", "*/", "d/", "[", "/e[t]c", s.dir + "/*/?.conf"} {
 		want, _ := filepath.Glob(pattern)
-		if got := glob(nil, pattern); !slices.Equal(got, want) {
+		if got := globAsUser(nil, pattern); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", pattern, got, want)
 		}
 	}
@@ -215,7 +215,7 @@ func TestSecretFileOfChildCannotBlockRenewal(t *testing.T) {
 	s.lease(dir + "/files/leased")
 	s.must(replaceSecrets(dir, map[string][]byte{"huge": []byte("new"), "leased": []byte("new")}))
 	for _, name := range []string{"huge", "leased"} {
-		if text, _, err := readBeginning(nil, dir+"/files/"+name, 10); text != "new" {
+		if text, _, err := readFilePrefix(nil, dir+"/files/"+name, 10); text != "new" {
 			t.Errorf("%s has %q, %v", name, text, err)
 		}
 	}

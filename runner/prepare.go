@@ -12,8 +12,8 @@ import (
 	"syscall"
 )
 
-// launch is a Spec made ready for fork and exec. All that can be checked has been checked, because
-// a failed exec returns only an error number.
+// launch is a Spec that is ready for fork and exec. Everything that can be checked has been checked,
+// because a failed exec returns only an error number.
 type launch struct {
 	path string // of the program, absolute
 	argv []string
@@ -22,18 +22,18 @@ type launch struct {
 	cred *syscall.Credential
 
 	needsHelper     bool                // see usersCanDelayExec
-	childCred       *syscall.Credential // of a privileged hook: the user of its child
-	skippedEnvFiles []string            // of a privileged hook: those that the user of its child can change
+	childCred       *syscall.Credential // for a privileged hook: the user of its child
+	skippedEnvFiles []string            // for a privileged hook: the env files that the child's user can change
 }
 
-// lack is the reason why this node cannot start a program that another node may start.
-type lack struct{ error }
+// unfitError is a reason why this node cannot start a program that another node may be able to start.
+type unfitError struct{ error }
 
-func isLack(err error) bool { return errors.As(err, new(lack)) }
+func isUnfitError(err error) bool { return errors.As(err, new(unfitError)) }
 
-// prepare looks up the program, folder, environment and user of s.
-func (r *Runner) prepare(s *Spec) (*launch, error) {
-	if err := s.check(); err != nil {
+// prepareLaunch looks up the program, folder, environment and user of s.
+func (r *Runner) prepareLaunch(s *Spec) (*launch, error) {
+	if err := s.validate(); err != nil {
 		return nil, err
 	}
 	err := checkEnv(s.Env)
@@ -43,16 +43,16 @@ func (r *Runner) prepare(s *Spec) (*launch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
 	}
-	l := &launch{argv: argvOf(s), childCred: s.privilegedFor.credential()}
+	l := &launch{argv: argvForSpec(s), childCred: s.privilegedFor.lookUpCredential()}
 	err = l.setDir(s.Dir)
 	if err == nil {
 		err = l.setUser(s.User, s.Group, r.baseEnv)
 	}
 	if err == nil {
-		err = l.addEnv(s, r.keeper.marker)
+		err = l.buildEnv(s, r.keeper.marker)
 	}
 	if err == nil && !s.Secrets.isZero() {
-		_, err = r.secretsOf(s.Key)
+		_, err = r.secretsFolder(s.Key)
 	}
 	if err == nil {
 		l.path, err = lookPath(s.Argv[0], getEnv(l.env, "PATH"), l.dir)
@@ -61,16 +61,16 @@ func (r *Runner) prepare(s *Spec) (*launch, error) {
 		err = l.checkPrivilegedProgram()
 	}
 	if err != nil {
-		return nil, lack{fmt.Errorf("cannot start %q: %v", s.Argv[0], err)}
+		return nil, unfitError{fmt.Errorf("cannot start %q: %v", s.Argv[0], err)}
 	}
-	l.needsHelper = mayExec.Load() && l.usersCanDelayExec()
+	l.needsHelper = helperAvailable.Load() && l.usersCanDelayExec()
 	return l, nil
 }
 
 func checkEnv(env []string) error {
 	for _, entry := range env {
 		if key, _, ok := strings.Cut(entry, "="); !ok || key == "" || strings.ContainsRune(entry, 0) {
-			return fmt.Errorf("environment entry %q is not KEY=VALUE", clip(entry, 60))
+			return fmt.Errorf("environment entry %q is not KEY=VALUE", truncateText(entry, 60))
 		}
 	}
 	return nil
@@ -110,7 +110,7 @@ func (l *launch) setUser(name, group string, base []string) error {
 		if err != nil {
 			return err
 		}
-		if err := fillUser(cred, u); err != nil {
+		if err := fillCredential(cred, u); err != nil {
 			return err
 		}
 		l.env = mergeEnv(base, []string{"HOME=" + u.HomeDir, "USER=" + u.Username})
@@ -136,7 +136,7 @@ func findUser(name string) (*user.User, error) {
 	u, err := user.Lookup(name)
 	if err != nil {
 		if _, isNumber := strconv.ParseUint(name, 10, 32); isNumber == nil {
-			if u, err = user.LookupId(name); err != nil { // a number needs no account
+			if u, err = user.LookupId(name); err != nil { // a numeric user needs no account
 				return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil
 			}
 			return u, nil
@@ -146,14 +146,14 @@ func findUser(name string) (*user.User, error) {
 	return u, nil
 }
 
-func fillUser(cred *syscall.Credential, u *user.User) error {
+func fillCredential(cred *syscall.Credential, u *user.User) error {
 	uid, err1 := strconv.ParseUint(u.Uid, 10, 32)
 	gid, err2 := strconv.ParseUint(u.Gid, 10, 32)
 	if err := errors.Join(err1, err2); err != nil {
 		return fmt.Errorf("user %q has no usable ids: %v", u.Username, err)
 	}
 	cred.Uid, cred.Gid = uint32(uid), uint32(gid)
-	ids, _ := u.GroupIds() // a number without account has none
+	ids, _ := u.GroupIds() // a numeric user without an account has no groups
 	for _, id := range ids {
 		// The primary group is left out: it is Gid, unless Spec.Group replaces it.
 		if n, err := strconv.ParseUint(id, 10, 32); err == nil && n != gid {
@@ -179,11 +179,11 @@ func findGroup(name string) (uint32, error) {
 // looked up in path, the PATH of the child.
 func lookPath(name, path, dir string) (string, error) {
 	if strings.Contains(name, "/") {
-		return absProgram(name, dir)
+		return resolveExecutable(name, dir)
 	}
 	var found error // why the first program of that name cannot be run
 	for _, folder := range filepath.SplitList(path) {
-		full, err := absProgram(filepath.Join(folder, name), dir)
+		full, err := resolveExecutable(filepath.Join(folder, name), dir)
 		if err == nil {
 			return full, nil
 		}
@@ -197,15 +197,15 @@ func lookPath(name, path, dir string) (string, error) {
 	return "", fmt.Errorf("not found in PATH %s", path)
 }
 
-func absProgram(name, dir string) (string, error) {
-	full, err := filepath.Abs(inDir(dir, name))
+func resolveExecutable(name, dir string) (string, error) {
+	full, err := filepath.Abs(resolveInDir(dir, name))
 	if err != nil {
 		return "", err
 	}
 	info, err := os.Stat(full)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", missingFile(full)
+		return "", missingFileError(full)
 	case err != nil:
 		return "", err
 	case info.IsDir():
@@ -216,8 +216,8 @@ func absProgram(name, dir string) (string, error) {
 	return full, nil
 }
 
-// missingFile is fs.ErrNotExist with a clearer text than that of fs.PathError.
-type missingFile string
+// missingFileError is fs.ErrNotExist with a clearer text than that of fs.PathError.
+type missingFileError string
 
-func (m missingFile) Error() string   { return "there is no file " + string(m) }
-func (m missingFile) Is(e error) bool { return e == fs.ErrNotExist }
+func (m missingFileError) Error() string   { return "there is no file " + string(m) }
+func (m missingFileError) Is(e error) bool { return e == fs.ErrNotExist }

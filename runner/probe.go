@@ -11,13 +11,13 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// maxProbes bounds the checks that are made at the same time.
-const maxProbes = 32
+// maxConcurrentChecks is how many health checks may run at the same time.
+const maxConcurrentChecks = 32
 
-// probe makes the probe of p until it passes. Then, when min_uptime is over too, it calls
-// confirmUp. If the probe does not pass in time, p is killed, and its last event is Failed. ctx
-// ends when p ends or is to stop.
-func (r *Runner) probe(ctx context.Context, p *proc, s *Spec) {
+// runStartupProbe repeats the startup check of p until it passes. When min_uptime has passed too, it
+// calls completeStart. If the check does not pass in time, p is killed, and its last event is Failed.
+// ctx ends when p exits or is stopped.
+func (r *Runner) runStartupProbe(ctx context.Context, p *proc, s *Spec) {
 	r.mu.Lock()
 	born := p.start.forkedAt
 	r.mu.Unlock()
@@ -28,12 +28,12 @@ func (r *Runner) probe(ctx context.Context, p *proc, s *Spec) {
 	if deadline.Before(last) {
 		deadline = last
 	}
-	err := r.untilUp(ctx, p, s, deadline)
+	err := r.waitForProbe(ctx, p, s, deadline)
 	switch {
 	case ctx.Err() != nil:
-		return // it ends, or another runner goes on
+		return // p is ending, or the next runner takes over
 	case err != nil:
-		r.notReady(p, fmt.Sprintf("not ready within %s: %v", limit, err))
+		r.failStartupProbe(p, fmt.Sprintf("not ready within %s: %v", limit, err))
 		return
 	}
 	select {
@@ -41,29 +41,30 @@ func (r *Runner) probe(ctx context.Context, p *proc, s *Spec) {
 	case <-time.After(s.MinUptime - time.Since(born)):
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.confirmUp(p)
+		r.completeStart(p)
 	}
 }
 
-// untilUp returns nil when the probe has passed, or an error when the deadline or ctx is over.
-func (r *Runner) untilUp(ctx context.Context, p *proc, s *Spec, deadline time.Time) error {
+// waitForProbe returns nil when the startup check has passed, or an error when the deadline passes or
+// ctx ends.
+func (r *Runner) waitForProbe(ctx context.Context, p *proc, s *Spec, deadline time.Time) error {
 	if s.Probe.Notify {
-		return r.untilReady(ctx, p, deadline)
+		return r.waitForReadyNotification(ctx, p, deadline)
 	}
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	if len(s.Probe.Listens) > 0 {
-		return r.untilListens(ctx, p, s.Probe.Listens)
+		return r.waitForListeners(ctx, p, s.Probe.Listens)
 	}
-	return r.untilPass(ctx, s)
+	return r.repeatCheckUntilPassed(ctx, s)
 }
 
-// untilReady returns nil when p has said READY=1. p may put off the deadline.
-func (r *Runner) untilReady(ctx context.Context, p *proc, deadline time.Time) error {
+// waitForReadyNotification returns nil when p has sent READY=1. p can extend the deadline.
+func (r *Runner) waitForReadyNotification(ctx context.Context, p *proc, deadline time.Time) error {
 	for {
 		r.mu.Lock()
 		if time.Until(deadline) <= 0 {
-			r.readLastNotifies(p) // this process may have been stopped, and p was in time
+			r.readPendingNotifications(p) // p may have been in time while this process was suspended
 		}
 		ready := p.notify.ready
 		if by := time.Now().Add(p.notify.extendedUntil - BootTime()); by.After(deadline) {
@@ -86,8 +87,8 @@ func (r *Runner) untilReady(ctx context.Context, p *proc, deadline time.Time) er
 	}
 }
 
-// notReady kills p, unless it has ended or is being stopped.
-func (r *Runner) notReady(p *proc, why string) {
+// failStartupProbe kills p so that its last event is Failed, unless p has ended or is being stopped.
+func (r *Runner) failStartupProbe(p *proc, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.hasEnded() || p.stop.requested {
@@ -95,22 +96,23 @@ func (r *Runner) notReady(p *proc, why string) {
 	}
 	p.end.failure = why
 	if p.notify.fd >= 0 {
-		p.end.failure += p.unreachable()
+		p.end.failure += p.describeUnreachableSocket()
 	}
 	r.killNow(p)
 }
 
-// untilPass returns nil when the probe has passed. At the deadline of ctx it returns the last
-// failure from before that.
-func (r *Runner) untilPass(ctx context.Context, s *Spec) error {
+// repeatCheckUntilPassed returns nil when the startup check has passed. At the deadline of ctx it
+// returns the last failure before that deadline.
+func (r *Runner) repeatCheckUntilPassed(ctx context.Context, s *Spec) error {
 	last := errors.New("no attempt has ended")
 	deadline, _ := ctx.Deadline()
-	check := r.checkOf(s, target{s.Probe.TCP, s.Probe.HTTP, s.Probe.GRPC, s.Probe.Exec})
+	check := r.newHealthCheck(s, checkTarget{s.Probe.TCP, s.Probe.HTTP, s.Probe.GRPC, s.Probe.Exec})
 	passed, need := 0, max(1, s.Probe.SuccessThreshold)
 	for {
-		err := r.attempt(ctx, cmp.Or(s.Probe.Timeout, DefaultProbeTimeout), check)
+		err := r.runCheckOnce(ctx, cmp.Or(s.Probe.Timeout, DefaultProbeTimeout), check)
 		if err == nil {
-			if passed++; passed >= need {
+			passed++
+			if passed >= need {
 				return nil
 			}
 			err = fmt.Errorf("it has passed %d of %d times in a row", passed, need)
@@ -128,11 +130,11 @@ func (r *Runner) untilPass(ctx context.Context, s *Spec) error {
 	}
 }
 
-// attempt makes a check once, as soon as fewer than maxProbes are under way.
-func (r *Runner) attempt(ctx context.Context, timeout time.Duration, check health.HealthCheck) error {
+// runCheckOnce runs a check, as soon as fewer than maxConcurrentChecks are running.
+func (r *Runner) runCheckOnce(ctx context.Context, timeout time.Duration, check health.HealthCheck) error {
 	select {
-	case r.probing <- struct{}{}:
-		defer func() { <-r.probing }()
+	case r.checkSlots <- struct{}{}:
+		defer func() { <-r.checkSlots }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -144,29 +146,30 @@ func (r *Runner) attempt(ctx context.Context, timeout time.Duration, check healt
 	return nil
 }
 
-// target is what a check asks. Exactly one field is set.
-type target struct {
+// checkTarget is what a health check connects to or runs. At most one field is set.
+type checkTarget struct {
 	tcp, http, grpc string
 	exec            []string
 }
 
-// check tests that exactly one field is set, or else the kind of check for which the child itself
-// sends notifications: it is called told, and notifies says whether it is chosen.
-func (t target) check(what, told string, notifies bool) error {
+// validate checks that exactly one kind of check is chosen: either a field of t, or the kind in which
+// the child itself sends notifications. notifyKey is the name of that kind, and usesNotify says whether
+// it is chosen.
+func (t checkTarget) validate(what, notifyKey string, usesNotify bool) error {
 	set := 0
-	for _, is := range []bool{t.tcp != "", t.http != "", t.grpc != "", len(t.exec) > 0, notifies} {
+	for _, is := range []bool{t.tcp != "", t.http != "", t.grpc != "", len(t.exec) > 0, usesNotify} {
 		if is {
 			set++
 		}
 	}
 	if set != 1 {
-		return fmt.Errorf("%s needs exactly one of tcp, http, grpc, exec and %s", what, told)
+		return fmt.Errorf("%s needs exactly one of tcp, http, grpc, exec and %s", what, notifyKey)
 	}
 	return nil
 }
 
-// checkOf returns the check of t for a process of s.
-func (r *Runner) checkOf(s *Spec, t target) health.HealthCheck {
+// newHealthCheck returns the check of t for a process of s.
+func (r *Runner) newHealthCheck(s *Spec, t checkTarget) health.HealthCheck {
 	switch {
 	case t.tcp != "":
 		return health.TCP{Address: t.tcp}
@@ -176,16 +179,17 @@ func (r *Runner) checkOf(s *Spec, t target) health.HealthCheck {
 		address, service, _ := strings.Cut(t.grpc, "/")
 		return health.GRPC{Address: address, Service: service}
 	}
-	return health.Func("exec "+t.exec[0], func(ctx context.Context) error { return r.probeExec(ctx, s, t.exec) })
+	return health.Func("exec "+t.exec[0], func(ctx context.Context) error { return r.runExecProbe(ctx, s, t.exec) })
 }
 
-// probeExec runs a program that checks a child. It is a process like any other, without output and
-// without events. probeExec returns when the program has ended; if ctx ends earlier, it is killed.
-func (r *Runner) probeExec(ctx context.Context, s *Spec, argv []string) error {
+// runExecProbe runs a program that checks a child, and returns when the program has exited. If ctx ends
+// first, the program is killed. The keeper forks it like any other process, but it has no log and
+// produces no events.
+func (r *Runner) runExecProbe(ctx context.Context, s *Spec, argv []string) error {
 	ended := make(chan Event, 1)
-	probe := newProc(probeMark+s.Key, s.Name, execProbeSpec(s, argv))
+	probe := newProc(probeKeyPrefix+s.Key, s.Name, execProbeSpec(s, argv))
 	probe.end.report = ended
-	if err := r.enqueueFreed(ctx, probe); err != nil {
+	if err := r.enqueueWhenKeyFree(ctx, probe); err != nil {
 		return err
 	}
 	var end Event
@@ -195,7 +199,7 @@ func (r *Runner) probeExec(ctx context.Context, s *Spec, argv []string) error {
 		r.Kill(probe.key)
 		select {
 		case end = <-ended:
-		case <-r.quit: // it sleeps in the kernel, and Run does not wait for it any more
+		case <-r.quit: // the program sleeps in the kernel, and Run no longer waits for it
 			return ctx.Err()
 		}
 		return fmt.Errorf("%s did not end in time", argv[0])
@@ -220,9 +224,9 @@ func execProbeSpec(s *Spec, argv []string) *Spec {
 	}
 }
 
-// enqueueFreed is enqueue, but waits until the key of p is free. The last run of the same probe may
-// be ending still, and that is not the child's fault.
-func (r *Runner) enqueueFreed(ctx context.Context, p *proc) error {
+// enqueueWhenKeyFree is like enqueue, but waits until the key of p is free. The previous run of the same
+// probe may still be exiting, and that is not the child's fault.
+func (r *Runner) enqueueWhenKeyFree(ctx context.Context, p *proc) error {
 	for {
 		err := r.enqueue(p)
 		if !errors.Is(err, ErrKeyInUse) {
@@ -231,12 +235,12 @@ func (r *Runner) enqueueFreed(ctx context.Context, p *proc) error {
 		select {
 		case <-ctx.Done():
 			return errors.New("the run before does not end")
-		case <-time.After(lingerStep):
+		case <-time.After(keyFreePollInterval):
 		}
 	}
 }
 
-// probeMark is the prefix of the keys of exec probes. No caller may use it.
-const probeMark = "\x00probe of "
+// probeKeyPrefix begins the keys of exec probes and hook commands. Callers of Start must not use it.
+const probeKeyPrefix = "\x00probe of "
 
-func isProbe(key string) bool { return strings.HasPrefix(key, probeMark) }
+func isProbeKey(key string) bool { return strings.HasPrefix(key, probeKeyPrefix) }

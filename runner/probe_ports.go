@@ -10,29 +10,29 @@ import (
 	"github.com/selfware/selfware/relay/sockets"
 )
 
-// listenStep is the least pause between two looks at the ports of a child that starts.
-const listenStep = 5 * time.Millisecond
+// minListenPollInterval is the shortest pause between two checks of the ports of a starting child.
+const minListenPollInterval = 5 * time.Millisecond
 
-// untilListens returns nil when there is a listener on each of the ports. When ctx ends before, it says where p
-// listens instead.
-func (r *Runner) untilListens(ctx context.Context, p *proc, ports []sockets.Port) error {
+// waitForListeners returns nil when each of the ports has a listener. If the deadline of ctx passes
+// first, the error says where p listens instead.
+func (r *Runner) waitForListeners(ctx context.Context, p *proc, ports []sockets.Port) error {
 	for began := time.Now(); ; {
 		i := slices.IndexFunc(ports, func(port sockets.Port) bool { return !sockets.Listens(port, began) })
 		if i < 0 {
 			return nil
 		}
 		select {
-		case <-time.After(listenStep + min(time.Since(began)/10, DefaultProbeInterval)):
+		case <-time.After(minListenPollInterval + min(time.Since(began)/10, DefaultProbeInterval)):
 		case <-ctx.Done():
 			if ctx.Err() == context.Canceled {
 				return ctx.Err()
 			}
-			return r.notListening(p, ports[i])
+			return r.explainNotListening(p, ports[i])
 		}
 	}
 }
 
-func (r *Runner) notListening(p *proc, port sockets.Port) error {
+func (r *Runner) explainNotListening(p *proc, port sockets.Port) error {
 	r.mu.Lock()
 	pid := p.pid
 	r.mu.Unlock()
@@ -44,7 +44,7 @@ func (r *Runner) notListening(p *proc, port sockets.Port) error {
 		port, strings.Join(others[:min(len(others), 4)], ", "))
 }
 
-// Serves tells whether a process is up and ready, and not about to end.
+// Serves reports whether a process is up and ready, and is not being stopped or about to exit.
 func (r *Runner) Serves(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -17,12 +17,12 @@ func TestProgramThatIgnoresItsPort(t *testing.T) {
 	}
 	defer lis.Close()
 	r, p := new(Runner), &proc{pid: os.Getpid()}
-	if err := r.untilListens(t.Context(), p, []sockets.Port{{Network: "tcp", Number: lis.Addr().(*net.TCPAddr).Port}}); err != nil {
+	if err := r.waitForListeners(t.Context(), p, []sockets.Port{{Network: "tcp", Number: lis.Addr().(*net.TCPAddr).Port}}); err != nil {
 		t.Error(err)
 	}
 	late, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
-	if err := r.untilListens(late, p, []sockets.Port{{Network: "tcp"}}); err == nil || !strings.Contains(err.Error(), "but on 127.0.0.1:") {
+	if err := r.waitForListeners(late, p, []sockets.Port{{Network: "tcp"}}); err == nil || !strings.Contains(err.Error(), "but on 127.0.0.1:") {
 		t.Error(err)
 	}
 }

@@ -137,19 +137,19 @@ func TestProbesAreBounded(t *testing.T) {
 		now.Add(-1)
 	}))
 	defer server.Close()
-	const children = maxProbes + 8
+	const children = maxConcurrentChecks + 8
 	for i := range children {
 		g.start(Spec{Key: fmt.Sprint(i), Argv: []string{"sleep", "1000"}, Probe: &Probe{HTTP: server.URL, Timeout: time.Hour}})
 	}
 	for i := range children {
 		g.wait(fmt.Sprint(i), Spawned)
 	}
-	eventually(t, "probes run", func() bool { return now.Load() == maxProbes })
+	eventually(t, "probes run", func() bool { return now.Load() == maxConcurrentChecks })
 	close(hold)
 	for i := range children {
 		g.wait(fmt.Sprint(i), Up)
 	}
-	if most.Load() > maxProbes {
+	if most.Load() > maxConcurrentChecks {
 		t.Fatalf("%d probes at once", most.Load())
 	}
 }

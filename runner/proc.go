@@ -23,9 +23,9 @@ const (
 // becomes a hook when setOwner is called.
 func kindOfKey(key string) procKind {
 	switch {
-	case isProbe(key):
+	case isProbeKey(key):
 		return kindProbe
-	case isService(key):
+	case isServiceKey(key):
 		return kindService
 	}
 	return kindChild
@@ -66,7 +66,7 @@ type proc struct {
 	family    leftover.Family
 	main      mainProcess
 	hooks     *hookState  // nil if the Spec has no Hooks
-	timer     *time.Timer // first for min_uptime, then for the grace period, then for reportStuck
+	timer     *time.Timer // first for min_uptime, then for the grace period, then for warnOfStuckProcess
 
 	output  outputState
 	secrets secretsState
@@ -140,7 +140,7 @@ type startState struct {
 
 	inspection *inspection // nil if the files have yet to be read, and after the fork
 	launch     *launch     // what is to be forked; kept until the keeper answers, to explain a refusal
-	program    program     // set before the fork, to explain an early exit; empty if the proc was adopted
+	program    programInfo // set before the fork, to explain an early exit; empty if the proc was adopted
 	helperPipe int         // read end of the pipe on which the helper reports a failed exec, or -1
 	forkedAt   time.Time
 	minUptime  time.Duration
@@ -178,7 +178,7 @@ func (h *healthState) stopChecks() {
 type notifyState struct {
 	fd      int           // the socket, or -1
 	uid     uint32        // the user that the program was started as
-	store   string        // see storeName
+	store   string        // see fdStoreID
 	changed chan struct{} // capacity 1: signals a change of this state; nil if nobody can wait for one
 
 	ready         bool          // READY=1
@@ -209,7 +209,7 @@ type stopState struct {
 	signalledAt    time.Duration       // the BootTime at which the stop signal was sent; 0 = not yet
 	outOfTime      bool                // the stop has gone on to SIGKILL; this is logged at most once
 	ignoredSignal  syscall.Signal      // the stop signal, if the grace period ran out
-	killedByRunner bool                // the lease was over and the keeper was late: see killOverdue
+	killedByRunner bool                // the lease was over and the keeper was late: see killOverdueChildren
 }
 
 // endState collects what the last event of a proc will say.

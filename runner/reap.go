@@ -8,24 +8,25 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// lingerStep is how often the runner looks whether a process that was killed has ended.
-const lingerStep = time.Millisecond
+// keyFreePollInterval is how often enqueueWhenKeyFree checks whether a killed probe has exited.
+const keyFreePollInterval = time.Millisecond
 
-// onHelper reads the pipe of a helper, which is ready.
-func (r *Runner) onHelper(id uint64) {
+// onHelperPipeReadable reads the helper's pipe of the proc with this id.
+func (r *Runner) onHelperPipeReadable(id uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p := r.byID[id]; p != nil { // else it has ended meanwhile
-		r.readStatus(p)
+	if p := r.byID[id]; p != nil { // otherwise it has ended meanwhile
+		r.readHelperPipe(p)
 	}
 }
 
-// readStatus reads why a helper could not start the program. If its pipe ends without a word, the
-// program runs. Under mu.
-func (r *Runner) readStatus(p *proc) {
+// readHelperPipe reads why the helper could not start the program. If the pipe is closed without a
+// message, the program is running. Under mu.
+func (r *Runner) readHelperPipe(p *proc) {
 	var buf [1024]byte
 	for p.start.helperPipe >= 0 {
 		n, err := unix.Read(p.start.helperPipe, buf[:])
@@ -34,89 +35,97 @@ func (r *Runner) readStatus(p *proc) {
 		case err == unix.EAGAIN:
 			return
 		case n > 0 && len(p.end.failure) < 4*len(buf):
-			p.end.failure, p.end.execFailed = p.end.failure+string(buf[:n]), true
+			p.end.failure += string(buf[:n])
+			p.end.execFailed = true
 		case n > 0:
 		default:
-			r.closeStatus(p)
+			r.closeHelperPipe(p)
 			if p.end.failure == "" {
-				r.confirmExec(p)
+				r.onExecSucceeded(p)
 			}
 		}
 	}
 }
 
-func (r *Runner) closeStatus(p *proc) {
+func (r *Runner) closeHelperPipe(p *proc) {
 	if p.start.helperPipe >= 0 {
-		r.helpers.Delete(p.start.helperPipe)
+		r.helperPoller.Delete(p.start.helperPipe)
 		unix.Close(p.start.helperPipe)
 		p.start.helperPipe = -1
 	}
 }
 
-// onExited takes the exit status of p. All of its processes have ended. Under mu.
+// onExited handles the exit status of p. All of its processes have exited. Under mu.
 func (r *Runner) onExited(p *proc, m *wire.Message) {
-	r.readStatus(p)
-	r.closeStatus(p) // still open if the helper was killed
+	r.readHelperPipe(p)
+	r.closeHelperPipe(p) // still open if the helper was killed
 	p.setPhase(phaseEnded)
-	r.readLastNotifies(p)
-	r.closeNotify(p)
+	r.readPendingNotifications(p)
+	r.closeNotifySocket(p)
 	p.end.fenced = m.Fenced || p.stop.killedByRunner
 	delete(r.byID, p.id)
-	left := sanitize(string(m.Note), maxStatus)
-	end := Event{Code: -1, Remark: joinRemarks(p.stop.describeGraceOverrun(left), p.notify.describeErrno())}
+	left := sanitizeText(string(m.Note), maxStatusBytes)
+	end := Event{Code: -1, Remark: textutil.JoinClauses(p.stop.describeGraceOverrun(left), p.notify.describeErrno())}
 	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
 		end.Signal = wire.SignalName(ws.Signal())
 	} else {
 		end.Code = ws.ExitStatus()
 		end.Err = p.start.program.explainExit(end.Code, time.Since(p.start.forkedAt))
-		p.end.unfit = p.end.execFailed && end.Code == exitLack
+		p.end.unfit = p.end.execFailed && end.Code == exitUnfit
 		if end.Code == 0 {
-			end.Background = p.leftForeground(left)
+			end.Background = p.describeDaemonizing(left)
 		}
 	}
-	if m.OOM != nil && !p.end.fenced && (m.OOM.Limit > 0 || !p.stop.requested) { // else the SIGKILL may be ours
-		end.setOOM(m.OOM)
+	if m.OOM != nil && !p.end.fenced && (m.OOM.Limit > 0 || !p.stop.requested) { // otherwise the SIGKILL may have come from us
+		end.markOutOfMemory(m.OOM)
 	}
-	if end.Code == 0 && p.main.awaited() && !p.stop.requested && p.end.failure == "" {
+	if end.Code == 0 && p.main.awaitsPIDFile() && !p.stop.requested && p.end.failure == "" {
 		p.end.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
 	}
-	r.finish(p, end)
+	r.finishProc(p, end)
 }
 
-// finish reports the end of p, and removes p. Under mu.
-func (r *Runner) finish(p *proc, end Event) {
+// finishProc sends the last event of p and removes p. If a hook has to run first, finishProc is called
+// again after the hook. Under mu.
+func (r *Runner) finishProc(p *proc, end Event) {
 	if r.byKey[p.key] != p {
 		return
 	}
 	r.stopTimer(p)
-	r.closeNotify(p)
-	if r.holdsEnd(p, end) {
+	r.closeNotifySocket(p)
+	if r.waitsForAfterStop(p, end) {
 		return
 	}
 	delete(r.byKey, p.key)
-	end.Kind, end.Requested, end.BeforeUp, end.Fenced = Exited, p.stop.requested, !p.hasReached(phaseUp), p.end.fenced
+	end.Kind = Exited
+	end.Requested = p.stop.requested
+	end.BeforeUp = !p.hasReached(phaseUp)
+	end.Fenced = p.end.fenced
 	end.Word, end.Because = p.notify.exitRequest.Verdict, p.notify.exitRequest.Because
 	if !p.stop.unhealthy.IsHealthy() {
 		end.Requested, end.Unwell = false, p.stop.unhealthy
 	}
 	if p.end.failure != "" {
-		end.Kind, end.Err, end.Unfit, end.Unenforced = Failed, p.end.failure, p.end.unfit, p.end.limitsUnenforced
+		end.Kind = Failed
+		end.Err = p.end.failure
+		end.Unfit = p.end.unfit
+		end.Unenforced = p.end.limitsUnenforced
 	}
-	p.addHooks(&end)
+	p.addHookFailures(&end)
 	for _, s := range slices.Backward(p.output.streams) { // stderr first
 		if end.Tail == "" && (!end.Requested || p.kind == kindHook) {
 			end.Tail = s.Tail()
 		}
 	}
-	r.logEnd(p, end)
+	r.writeEndToLog(p, end)
 	if p.pid != 0 {
 		r.unsettled[p.key] = true
 	}
 	if p.kind == kindProbe {
-		r.settle(p.key)
+		r.forgetEndedProc(p.key)
 	}
-	r.takeSecrets(p)
-	r.emit(p, end)
+	r.removeSecrets(p)
+	r.emitEvent(p, end)
 	p.health.stopChecks()
 	for _, s := range p.output.streams {
 		s.Drain()
@@ -127,7 +136,7 @@ func (r *Runner) finish(p *proc, end Event) {
 		close(r.idle)
 	}
 	if p.kind == kindHook && p.owner.hooks.command == p {
-		r.onCommandEnd(p, end)
+		r.onHookCommandEnd(p, end)
 	}
 }
 
@@ -143,20 +152,20 @@ func (p *proc) releaseMemory() {
 }
 
 // Settle makes the keeper forget the process of key, which has ended. Until then, each new runner
-// reports its end again. Nothing happens if key is unknown.
+// reports its exit again. Nothing happens if key is unknown.
 func (r *Runner) Settle(key string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.settle(key)
+	r.forgetEndedProc(key)
 	if r.byKey[key] == nil {
-		r.settleStandIn(key)
+		r.forgetStandIn(key)
 	}
 }
 
-func (r *Runner) settle(key string) {
+func (r *Runner) forgetEndedProc(key string) {
 	if r.unsettled[key] {
 		delete(r.unsettled, key)
-		r.send(&wire.Message{Op: wire.Forget, Key: key})
+		r.sendToKeeper(&wire.Message{Op: wire.Forget, Key: key})
 	}
 }
 

@@ -5,60 +5,61 @@ import (
 	"time"
 )
 
-// This file looks again for what this node lacked when it was to start a program: somebody may have
-// installed it.
+// This file retries the preparation of programs that could not start because this node lacked something.
+// Somebody may have installed it since.
 
 const (
-	// maxLacking is how many specs are looked at, the newest ones.
-	maxLacking = 64
-	// lookStep is the pause between two looks, and lookTime is how long each is looked at.
-	lookStep = 5 * time.Second
-	lookTime = 6 * time.Minute
+	// maxUnfitSpecs is how many Specs are rechecked. The newest are kept.
+	maxUnfitSpecs = 64
+	// Each Spec is rechecked every recheckInterval, for recheckDuration.
+	recheckInterval = 5 * time.Second
+	recheckDuration = 6 * time.Minute
 )
 
-// lacking is a spec that could not be started, since a time.
-type lacking struct {
+// unfitSpec is a Spec that could not be started, with the time of the attempt.
+type unfitSpec struct {
 	spec  *Spec
 	since time.Time
 }
 
-// lookFor has a spec looked at from now on. Under mu.
-func (r *Runner) lookFor(s *Spec) {
-	r.lacking = append(r.lacking, lacking{s, time.Now()})
-	if more := len(r.lacking) - maxLacking; more > 0 {
-		r.lacking = slices.Delete(r.lacking, 0, more)
+// recheckLater adds s to the Specs that are rechecked. Under mu.
+func (r *Runner) recheckLater(s *Spec) {
+	r.unfitSpecs = append(r.unfitSpecs, unfitSpec{s, time.Now()})
+	if more := len(r.unfitSpecs) - maxUnfitSpecs; more > 0 {
+		r.unfitSpecs = slices.Delete(r.unfitSpecs, 0, more)
 	}
 }
 
-// lookAgain looks for all of them, until the runner ends.
-func (r *Runner) lookAgain() {
-	tick := time.NewTicker(lookStep)
+// recheckLoop calls recheckUnfitSpecs at intervals, until the runner ends.
+func (r *Runner) recheckLoop() {
+	tick := time.NewTicker(recheckInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-r.quit:
 			return
 		case <-tick.C:
-			r.look()
+			r.recheckUnfitSpecs()
 		}
 	}
 }
 
-// look reports that something was found, once for all that could be started now.
-func (r *Runner) look() {
+// recheckUnfitSpecs sends one Found event if any of the Specs could be started now, and removes those
+// Specs.
+func (r *Runner) recheckUnfitSpecs() {
 	r.mu.Lock()
-	r.lacking = slices.DeleteFunc(r.lacking, func(l lacking) bool { return time.Since(l.since) > lookTime })
-	all := slices.Clone(r.lacking)
+	r.unfitSpecs = slices.DeleteFunc(r.unfitSpecs, func(l unfitSpec) bool { return time.Since(l.since) > recheckDuration })
+	all := slices.Clone(r.unfitSpecs)
 	r.mu.Unlock()
-	all = slices.DeleteFunc(all, func(l lacking) bool {
-		_, err := r.prepare(l.spec)
-		return isLack(err)
+	all = slices.DeleteFunc(all, func(l unfitSpec) bool {
+		_, err := r.prepareLaunch(l.spec)
+		return isUnfitError(err)
 	})
 	if len(all) == 0 {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.lacking = slices.DeleteFunc(r.lacking, func(l lacking) bool { return slices.Contains(all, l) })
+	r.unfitSpecs = slices.DeleteFunc(r.unfitSpecs, func(l unfitSpec) bool { return slices.Contains(all, l) })
 	r.events.put(Event{Key: all[0].spec.Key, Kind: Found, At: time.Now()})
 }

@@ -22,22 +22,22 @@ func TestFindsWhatWasLacking(t *testing.T) {
 	g.wait("late", Found)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.lacking) != 1 || g.lacking[0].spec.Key != "gone" {
-		t.Errorf("it goes on looking for %v", g.lacking)
+	if len(g.unfitSpecs) != 1 || g.unfitSpecs[0].spec.Key != "gone" {
+		t.Errorf("it goes on looking for %v", g.unfitSpecs)
 	}
 }
 
 // TestLimitOfLacking: the newest ones count.
 func TestLimitOfLacking(t *testing.T) {
 	g := newRig(t, Config{})
-	for i := range maxLacking + 5 {
+	for i := range maxUnfitSpecs + 5 {
 		key := fmt.Sprint("k", i)
 		g.start(Spec{Key: key, Argv: []string{"/no/such/program"}})
 		g.wait(key, Failed)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.lacking) != maxLacking || g.lacking[0].spec.Key != "k5" {
-		t.Errorf("%d, from %s", len(g.lacking), g.lacking[0].spec.Key)
+	if len(g.unfitSpecs) != maxUnfitSpecs || g.unfitSpecs[0].spec.Key != "k5" {
+		t.Errorf("%d, from %s", len(g.unfitSpecs), g.unfitSpecs[0].spec.Key)
 	}
 }

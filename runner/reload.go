@@ -7,21 +7,24 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
 const (
-	// reloadStep is the pause between two looks at a child that reloads.
-	reloadStep = 10 * time.Millisecond
-	// surviveTime is how long a program must go on after a reload, if it says nothing about it.
-	surviveTime = 300 * time.Millisecond
-	// announceTime is how long a program with a NOTIFY_SOCKET may take to say RELOADING=1.
-	announceTime = 2 * time.Second
+	// reloadPollInterval is the pause between two checks of a child that is reloading.
+	reloadPollInterval = 10 * time.Millisecond
+	// reloadSurviveTime is how long a program without a NOTIFY_SOCKET must keep running for its reload
+	// to count as successful.
+	reloadSurviveTime = 300 * time.Millisecond
+	// reloadAnnounceTime is how long a program with a NOTIFY_SOCKET may take to send RELOADING=1.
+	reloadAnnounceTime = 2 * time.Second
 )
 
-// Reload makes the child called name read its configuration again, after a reload that is under way. It
-// returns when the signal is sent or the commands have ended and, if the child says RELOADING=1, when
-// READY=1 has followed. did says that in words. If ctx ends, a reload that has begun goes on.
+// Reload makes the child called name read its configuration again. It first waits for any reload that is
+// in progress. It returns when the signal has been sent or the commands have exited and, if the child
+// sends RELOADING=1, when READY=1 has followed. did describes what happened. If ctx ends, a reload that
+// has begun continues.
 func (r *Runner) Reload(ctx context.Context, name string) (did string, err error) {
 	select {
 	case is := <-r.beginReload(ctx, name):
@@ -42,8 +45,8 @@ func (r *Runner) beginReload(ctx context.Context, name string) <-chan reloadResu
 	defer r.mu.Unlock()
 	for _, p := range r.byKey {
 		if p.name == name && !p.isProbeOrHook() && !r.closed {
-			r.owners.Go(func() {
-				did, err := r.reload(ctx, p)
+			r.goroutines.Go(func() {
+				did, err := r.reloadProc(ctx, p)
 				over <- reloadResult{did, err}
 			})
 			return over
@@ -53,8 +56,8 @@ func (r *Runner) beginReload(ctx context.Context, name string) <-chan reloadResu
 	return over
 }
 
-// reload reloads p and notes the outcome. ctx only bounds the wait for an earlier reload.
-func (r *Runner) reload(ctx context.Context, p *proc) (did string, err error) {
+// reloadProc reloads p and records the result. ctx only limits the wait for an earlier reload.
+func (r *Runner) reloadProc(ctx context.Context, p *proc) (did string, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	h := p.hooks
@@ -64,24 +67,27 @@ func (r *Runner) reload(ctx context.Context, p *proc) (did string, err error) {
 	case h == nil || h.Spec.Hooks.ReloadSignal == "" && len(h.Spec.Hooks.Reload) == 0:
 		return "", errors.New("it was started without reload")
 	}
-	if err := cmp.Or(r.waitWhile(p, func() bool { return ctx.Err() == nil && (h.reloading || h.Name != "") }), ctx.Err()); err != nil {
+	isBusy := func() bool { return ctx.Err() == nil && (h.reloading || h.Name != "") }
+	if err := cmp.Or(r.waitWhile(p, isBusy), ctx.Err()); err != nil {
 		return "", err
 	}
-	h.reloading, p.notify.errno = true, 0
+	h.reloading = true
+	p.notify.errno = 0
 	delete(h.Failures, reloadHook)
-	asked := monotonic()
-	if did, err = r.askToReload(p); err == nil {
-		err = r.awaitReloaded(p, asked)
+	asked := monotonicNow()
+	if did, err = r.triggerReload(p); err == nil {
+		err = r.waitForReloadResult(p, asked)
 	}
-	if _, done := p.notify.reload.since(asked); done {
-		did = joinSome(did+", and it has said READY=1", p.notify.status)
+	if _, done := p.notify.reload.progressSince(asked); done {
+		did = textutil.JoinClauses(did+", and it has said READY=1", p.notify.status)
 	}
 	h.reloading = false
-	return did, r.noteReload(p, did, err)
+	return did, r.recordReloadResult(p, did, err)
 }
 
-// noteReload keeps the outcome of a reload for Live, and returns why it has failed. Under mu.
-func (r *Runner) noteReload(p *proc, did string, err error) error {
+// recordReloadResult keeps the result of a reload for Live, and returns the error for the caller. Under
+// mu.
+func (r *Runner) recordReloadResult(p *proc, did string, err error) error {
 	switch failures := p.hooks.Failures; {
 	case err == nil:
 		r.log.Info("reloaded a child", "path", p.name, "how", did)
@@ -91,13 +97,14 @@ func (r *Runner) noteReload(p *proc, did string, err error) error {
 		failures[reloadHook] = err.Error()
 	}
 	if !p.hasEnded() {
-		r.saveHooks(p)
+		r.saveHookState(p)
 	}
 	return err
 }
 
-// askToReload sends the signal, or runs the commands. Under mu, which it releases to wait.
-func (r *Runner) askToReload(p *proc) (did string, err error) {
+// triggerReload sends the reload signal, or runs the reload commands. Under mu, which it releases while
+// it waits.
+func (r *Runner) triggerReload(p *proc) (did string, err error) {
 	h := p.hooks
 	if name := h.Spec.Hooks.ReloadSignal; name != "" {
 		sig, err := parseSignal(name)
@@ -109,7 +116,7 @@ func (r *Runner) askToReload(p *proc) (did string, err error) {
 		}
 		return fmt.Sprintf("pid %d has got %s", p.pid, name), nil
 	}
-	r.runCommand(p, reloadHook, 0)
+	r.queueHookCommand(p, reloadHook, 0)
 	if err := r.waitWhile(p, func() bool { return h.Name == reloadHook }); err != nil {
 		return "", err
 	}
@@ -119,56 +126,56 @@ func (r *Runner) askToReload(p *proc) (did string, err error) {
 	return "its command has succeeded", nil
 }
 
-// awaitReloaded waits for what p does about a reload that was asked for at a moment of monotonic. Under mu,
-// which it releases to wait.
-func (r *Runner) awaitReloaded(p *proc, asked time.Duration) error {
-	limit, quiet := DefaultStartTimeout, surviveTime
+// waitForReloadResult waits for the reaction of p to a reload that was triggered at requestedAt, a value
+// of monotonicNow. Under mu, which it releases while it waits.
+func (r *Runner) waitForReloadResult(p *proc, requestedAt time.Duration) error {
+	limit, quiet := DefaultStartTimeout, reloadSurviveTime
 	if probe := p.hooks.Spec.Probe; probe != nil {
 		limit = cmp.Or(probe.StartTimeout, limit)
 	}
 	if p.notify.fd >= 0 {
-		quiet = announceTime
+		quiet = reloadAnnounceTime
 	}
 	from := time.Now()
 	err := r.waitWhile(p, func() bool {
-		r.readLastNotifies(p)
-		if p.notify.reload.underWay() {
+		r.readPendingNotifications(p)
+		if p.notify.reload.isInProgress() {
 			return p.notify.errno == 0 && time.Since(from) < limit
 		}
-		begun, _ := p.notify.reload.since(asked)
+		begun, _ := p.notify.reload.progressSince(requestedAt)
 		return !begun && time.Since(from) < quiet
 	})
 	switch {
 	case err != nil:
 	case p.notify.errno != 0:
-		return errors.New(joinSome("it has said "+p.notify.describeErrno(), p.notify.status))
-	case p.notify.reload.underWay():
+		return errors.New(textutil.JoinClauses("it has said "+p.notify.describeErrno(), p.notify.status))
+	case p.notify.reload.isInProgress():
 		return fmt.Errorf("it has said RELOADING=1, and no READY=1 within %s", limit)
 	}
 	return err
 }
 
-// errHandedOver: the outcome of a reload is not known.
+// errHandedOver means that this runner ends before the result of a reload is known.
 var errHandedOver = errors.New("the agent of its node restarts; a reload that has begun goes on")
 
-// waitWhile waits for as long as something is true, and fails if p ends or is to stop. Under mu, which it
-// releases to wait.
-func (r *Runner) waitWhile(p *proc, is func() bool) error {
+// waitWhile waits for as long as condition returns true. It fails if p exits or is being stopped. Under
+// mu, which it releases while it waits.
+func (r *Runner) waitWhile(p *proc, condition func() bool) error {
 	for {
 		switch end := p.hooks.end; {
 		case p.stop.requested || p.notify.leaving:
 			return errors.New("it is being stopped")
-		case r.ended():
+		case r.isDetachedOrLost():
 			return errHandedOver
 		case end != nil && end.Signal != "":
 			return errors.New("the program was killed by " + end.Signal)
 		case end != nil:
 			return fmt.Errorf("the program has ended with exit code %d", end.Code)
-		case !p.hasEnded() && !is():
+		case !p.hasEnded() && !condition():
 			return nil
 		}
 		r.mu.Unlock()
-		<-time.After(reloadStep)
+		<-time.After(reloadPollInterval)
 		r.mu.Lock()
 	}
 }

@@ -12,27 +12,28 @@ import (
 	"time"
 )
 
-// Limits of one entry of WatchFiles.
+// Limits for one entry of WatchFiles.
 const (
-	maxWatched = 1000    // files and folders
-	maxHashed  = 4 << 20 // bytes; of files beyond that, size and time stand for the content
+	maxWatchedFiles = 1000    // files and folders
+	maxHashedBytes  = 4 << 20 // bytes; for files beyond that, size and modification time replace the content
 )
 
-// timeGrain is how coarse the times of files may be. Within it, a file can change and keep its time.
-const timeGrain = 2 * time.Second
+// fileTimeGranularity is how coarse file times may be. Within that time, a file can change and keep its
+// timestamps.
+const fileTimeGranularity = 2 * time.Second
 
-// fileWatch makes digests of the WatchFiles of a child. It is for one goroutine.
+// fileWatch computes digests of the WatchFiles of a child. It is not safe for concurrent use.
 type fileWatch []watchedEntry
 
 type watchedEntry struct {
 	name    string
 	pattern string
 	cred    *syscall.Credential // the user of the child
-	files   []fileStamp         // for which digest holds
+	files   []fileStamp         // the files from which digest was computed
 	digest  string
 }
 
-// fileStamp is what tells that a file may have another content.
+// fileStamp is the metadata that shows that the content of a file may have changed.
 type fileStamp struct {
 	path              string
 	regular           bool
@@ -47,7 +48,7 @@ func newFileWatch(s *Spec) (w fileWatch) {
 	if len(s.Hooks.WatchFiles) == 0 {
 		return nil
 	}
-	cred := account{s.User, s.Group}.credential()
+	cred := account{s.User, s.Group}.lookUpCredential()
 	for _, name := range s.Hooks.WatchFiles {
 		pattern := name
 		if !filepath.IsAbs(name) {
@@ -58,46 +59,49 @@ func newFileWatch(s *Spec) (w fileWatch) {
 	return w
 }
 
-// digests returns one for each entry; "" for a file or folder that is not there.
-func (w fileWatch) digests() (all []string) {
+// computeDigests returns a digest for each entry, or "" for a file or folder that does not exist.
+func (w fileWatch) computeDigests() (all []string) {
 	for i := range w {
 		e := &w[i]
-		files := e.list()
-		young := slices.ContainsFunc(files, func(f fileStamp) bool { return time.Since(time.Unix(0, f.changed)).Abs() < timeGrain })
+		files := e.listFiles()
+		young := slices.ContainsFunc(files, func(f fileStamp) bool { return time.Since(time.Unix(0, f.changed)).Abs() < fileTimeGranularity })
 		switch {
 		case len(files) == 0 && !strings.ContainsAny(e.name, "*?["):
 			e.digest = ""
 		case e.digest == "" || young || !slices.Equal(files, e.files):
-			e.digest = digestOf(e.cred, files)
+			e.digest = digestFiles(e.cred, files)
 		}
-		e.files, all = files, append(all, e.digest)
+		e.files = files
+		all = append(all, e.digest)
 	}
 	return all
 }
 
-// unwatched says which entry had too many files at the last look; "" if none had.
-func (w fileWatch) unwatched() string {
+// describeUnwatched names the first entry that had too many files in the last call of computeDigests, or
+// returns "" if there was none.
+func (w fileWatch) describeUnwatched() string {
 	for _, e := range w {
-		if len(e.files) == maxWatched {
-			return fmt.Sprintf("only the first %d files of %s are watched", maxWatched, sanitize(e.name, maxLastLine))
+		if len(e.files) == maxWatchedFiles {
+			return fmt.Sprintf("only the first %d files of %s are watched", maxWatchedFiles, sanitizeText(e.name, maxQuotedBytes))
 		}
 	}
 	return ""
 }
 
-// list returns what the pattern matches, and all below that.
-func (e *watchedEntry) list() (files []fileStamp) {
-	for _, path := range glob(e.cred, e.pattern) {
-		if !isScratch(filepath.Base(path)) || isScratch(filepath.Base(e.pattern)) {
-			files = appendFiles(e.cred, files, path)
+// listFiles returns the files and folders that the pattern matches, and everything below them.
+func (e *watchedEntry) listFiles() (files []fileStamp) {
+	for _, path := range globAsUser(e.cred, e.pattern) {
+		if !isHiddenOrBackup(filepath.Base(path)) || isHiddenOrBackup(filepath.Base(e.pattern)) {
+			files = appendFileStamps(e.cred, files, path)
 		}
 	}
 	return files
 }
 
-// glob returns what filepath.Glob would, and any path without wildcards. filepath.Glob opens whatever has taken
-// the place of a folder, even a pipe or a device, and links to "." can multiply its matches without bound.
-func glob(cred *syscall.Credential, pattern string) (matches []string) {
+// globAsUser is like filepath.Glob, but returns a path without wildcards even if it does not exist.
+// filepath.Glob is unsafe here: it opens whatever has replaced a folder, even a pipe or a device, and
+// links to "." can multiply its matches without limit.
+func globAsUser(cred *syscall.Credential, pattern string) (matches []string) {
 	if !strings.ContainsAny(pattern, `*?[\`) {
 		return []string{pattern}
 	}
@@ -105,8 +109,8 @@ func glob(cred *syscall.Credential, pattern string) (matches []string) {
 	if parent != "/" {
 		parent = cmp.Or(strings.TrimSuffix(parent, "/"), ".")
 	}
-	for _, folder := range glob(cred, parent) {
-		for _, name := range folderNames(cred, folder) {
+	for _, folder := range globAsUser(cred, parent) {
+		for _, name := range listFolder(cred, folder) {
 			if matched, _ := filepath.Match(last, name); matched { // a bad pattern matches nothing
 				matches = append(matches, filepath.Join(folder, name))
 			}
@@ -118,12 +122,15 @@ func glob(cred *syscall.Credential, pattern string) (matches []string) {
 	return matches
 }
 
-// isScratch tells whether a name is hidden, or that of an editor's backup.
-func isScratch(name string) bool { return strings.HasPrefix(name, ".") || strings.HasSuffix(name, "~") }
+// isHiddenOrBackup reports whether name belongs to a hidden file or an editor's backup.
+func isHiddenOrBackup(name string) bool {
+	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, "~")
+}
 
-// appendFiles appends path and all below it. It follows symbolic links; maxWatched ends a cycle of them.
-func appendFiles(cred *syscall.Credential, files []fileStamp, path string) []fileStamp {
-	if len(files) == maxWatched {
+// appendFileStamps appends path and everything below it. It follows symbolic links; maxWatchedFiles ends
+// a cycle of links.
+func appendFileStamps(cred *syscall.Credential, files []fileStamp, path string) []fileStamp {
+	if len(files) == maxWatchedFiles {
 		return files
 	}
 	info, err := statPath(cred, path)
@@ -135,24 +142,25 @@ func appendFiles(cred *syscall.Credential, files []fileStamp, path string) []fil
 	if !info.IsDir() {
 		return files
 	}
-	for _, name := range folderNames(cred, path) {
-		if !isScratch(name) {
-			files = appendFiles(cred, files, filepath.Join(path, name))
+	for _, name := range listFolder(cred, path) {
+		if !isHiddenOrBackup(name) {
+			files = appendFileStamps(cred, files, filepath.Join(path, name))
 		}
 	}
 	return files
 }
 
-// digestOf sums up the names and contents of files. Of an empty one the time counts: it is there to be touched.
-func digestOf(cred *syscall.Credential, files []fileStamp) string {
-	sum, left := sha256.New(), int64(maxHashed)
+// digestFiles hashes the names and contents of files. For an empty file it hashes the modification time,
+// because such a file exists to be touched.
+func digestFiles(cred *syscall.Credential, files []fileStamp) string {
+	sum, left := sha256.New(), int64(maxHashedBytes)
 	for _, f := range files {
 		if !f.regular {
 			continue
 		}
 		fmt.Fprintf(sum, "%q %d\n", f.path, f.size)
 		if f.size > 0 && f.size <= left {
-			if text, _, err := readBeginning(cred, f.path, f.size); err == nil {
+			if text, _, err := readFilePrefix(cred, f.path, f.size); err == nil {
 				left -= f.size
 				sum.Write([]byte(text))
 				continue

@@ -125,7 +125,7 @@ func TestWhatCountsAsChange(t *testing.T) {
 		{"file", func() { s.write("file", "FILE") }},
 		{"file", func() { s.write("new", "other"); s.must(os.Rename(in("new"), in("file"))) }},
 		{"", func() { s.write("file", "other"); touch("file") }},
-		{"file", func() { s.must(os.Truncate(in("file"), maxHashed+1)) }},
+		{"file", func() { s.must(os.Truncate(in("file"), maxHashedBytes+1)) }},
 		{"file", func() { touch("file") }},
 		{"empty", func() { touch("empty") }},
 		{"current/conf", func() { link("v2", "current") }},
@@ -137,15 +137,15 @@ func TestWhatCountsAsChange(t *testing.T) {
 		{"later", func() { s.write("later", "x") }},
 		{"dir", func() { link(".", "dir/x"); link(".", "dir/y") }},
 	} {
-		before := w.digests()
+		before := w.computeDigests()
 		c.do()
-		for at, after := range w.digests() {
+		for at, after := range w.computeDigests() {
 			if changed := after != before[at]; changed != (at == slices.Index(names, c.changes)) {
 				t.Errorf("step %d: %s has changed: %v", i, names[at], changed)
 			}
 		}
 	}
-	if got := w.unwatched(); got != "only the first 1000 files of dir are watched" {
+	if got := w.describeUnwatched(); got != "only the first 1000 files of dir are watched" {
 		t.Errorf("of a cycle: %q", got)
 	}
 }

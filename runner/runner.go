@@ -16,14 +16,14 @@ import (
 )
 
 var (
-	// ErrClosed: the runner has ended or is ending, so it starts nothing more.
+	// ErrClosed means that the runner has ended or is ending, and starts nothing more.
 	ErrClosed = errors.New("runner is closed")
-	// ErrKeyInUse: a process of this key has not ended yet.
+	// ErrKeyInUse means that a process with this key has not ended yet.
 	ErrKeyInUse = errors.New("key is in use")
 )
 
-// maxWait bounds how long Run waits for killed children before it returns.
-const maxWait = 5 * time.Second
+// maxShutdownWait is how long Run waits for killed children before it returns.
+const maxShutdownWait = 5 * time.Second
 
 // Config says where a Runner keeps its files. Dir and Keeper are required.
 type Config struct {
@@ -31,10 +31,10 @@ type Config struct {
 	Keeper      *Keeper      // the parent of the processes; the Runner closes it
 	Logger      *slog.Logger // nil = discard
 	LogMaxBytes int64        // a log file is rotated at the first line end beyond this; 0 = 8 MiB
-	LogKeep     int          // rotated files kept of each stream, besides the current one; 0 = 3
+	LogKeep     int          // rotated files to keep for each stream, besides the current file; 0 = 3
 }
 
-// Validate returns the first fault of c.
+// Validate returns the first problem in c.
 func (c *Config) Validate() error {
 	if c.Dir == "" {
 		return errors.New("cannot use runner config: Dir is empty")
@@ -48,7 +48,7 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -67,54 +67,54 @@ type Runner struct {
 	baseEnv   []string
 	leftovers int
 
-	keeper  *Keeper
-	lost    chan struct{} // closed when the connection to the keeper has ended
-	yield   chan struct{} // closed when the keeper wants this process to end
-	helpers *logs.Poller  // pipes on which helpers report that exec failed
-	notices *logs.Poller  // NOTIFY_SOCKETs
-	events  *eventQueue
-	logs    *logs.Store
-	probing chan struct{} // holds a token for each check that is being made
+	keeper       *Keeper
+	keeperLost   chan struct{} // closed when the connection to the keeper has ended
+	yield        chan struct{} // closed when the keeper wants this process to exit
+	helperPoller *logs.Poller  // pipes on which helpers report that exec failed
+	notifyPoller *logs.Poller  // NOTIFY_SOCKETs
+	events       *eventQueue
+	logs         *logs.Store
+	checkSlots   chan struct{} // holds a token for each health check that is running
 
 	steps       []startStep     // startSteps, except in tests
 	stepContext context.Context // the parent of the contexts of backgroundWork; ends just before quit is closed
 	cancelSteps func()
 	wakeSpawner chan struct{}
-	quit        chan struct{} // closed when no child is left, or Run does not wait for them any more
-	owners      sync.WaitGroup
+	quit        chan struct{} // closed when no child is left, or Run stops waiting for them
+	goroutines  sync.WaitGroup
 
 	mu                sync.Mutex
-	queue             []*proc                 // accepted, not forked; in order
+	queue             []*proc                 // the procs in phaseQueued, in order
 	slowInspections   map[string][]*proc      // by inspectionKey: the starts that wait behind a slow inspection
-	byKey             map[string]*proc        // all that have not ended, exec probes too
-	byID              map[uint64]*proc        // those that were forked, by their id in the pollers
-	unsettled         map[string]bool         // ended, and Settle was not called yet
-	lacking           []lacking               // could not be started, the oldest first
-	stored            map[string][]storedFile // by the names of children
-	wrappers          map[string]watchdogPID  // see noteWrapper
+	byKey             map[string]*proc        // all procs whose last event has not been sent, of every kind
+	byID              map[uint64]*proc        // the procs that were forked, by their id in the pollers
+	unsettled         map[string]bool         // keys of procs that have ended, and that the keeper has not been told to forget
+	unfitSpecs        []unfitSpec             // oldest first; see recheck.go
+	storedFiles       map[string][]storedFile // by the name of the child
+	wrappers          map[string]watchdogPID  // see rememberWatchdogChoice
 	forking           int                     // starts that the keeper has not answered yet
 	nextID            uint64
-	until             time.Duration // of Hold
-	overdue           *time.Timer   // calls killOverdue; nil before the first Hold
+	leaseDeadline     time.Duration // the deadline set by Hold
+	leaseTimer        *time.Timer   // calls killOverdueChildren; nil before the first Hold
 	closed            bool
 	ran               bool
 	yielded, detached bool
-	idle              chan struct{} // closed when closed and byKey is empty
+	idle              chan struct{} // closed when the field closed is set and byKey is empty
 }
 
-// New takes over the children that the keeper has. They keep their pids and start times, and what
-// was under way goes on: output, min_uptime, probes and stops. Liveness checks start over. For
-// those that ended meanwhile, and those whose end was reported but not settled (see Settle), there
-// will be an Exited. New also kills processes that an earlier keeper on the same folder left
-// behind.
+// New returns a Runner that takes over the keeper's children. They keep their pids and start times, and
+// whatever was in progress continues: output, min_uptime, startup checks and stops. Liveness checks
+// start over. There will be an Exited event for each child that has exited meanwhile, and for each exit
+// that was reported but not settled (see Settle). New also kills processes that an earlier keeper with
+// the same folder left behind.
 func New(c Config) (*Runner, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	c.fill()
+	c.setDefaults()
 	r := &Runner{
-		cfg: c, log: c.Logger, baseEnv: baseEnv(), events: newEventQueue(), probing: make(chan struct{}, maxProbes),
-		keeper: c.Keeper, lost: make(chan struct{}), yield: make(chan struct{}),
+		cfg: c, log: c.Logger, baseEnv: baseEnv(), events: newEventQueue(), checkSlots: make(chan struct{}, maxConcurrentChecks),
+		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
 		slowInspections: make(map[string][]*proc), steps: startSteps,
@@ -132,51 +132,50 @@ func (r *Runner) open() error {
 	if r.logs, err = logs.Open(filepath.Join(r.cfg.Dir, "logs"), r.cfg.LogMaxBytes, r.cfg.LogKeep, r.log); err != nil {
 		return err
 	}
-	if r.helpers, err = logs.NewPoller("helpers"); err != nil {
+	if r.helperPoller, err = logs.NewPoller("helpers"); err != nil {
 		return err
 	}
-	if r.notices, err = logs.NewPoller("notices"); err != nil {
+	if r.notifyPoller, err = logs.NewPoller("notices"); err != nil {
 		return err
 	}
-	r.adopt()
-	r.adoptStored()
-	r.send(&wire.Message{Op: wire.Sweep})
-	swept, err := r.keeper.until(wire.Swept)
+	r.adoptProcs()
+	r.adoptStoredFiles()
+	r.sendToKeeper(&wire.Message{Op: wire.Sweep})
+	swept, err := r.keeper.receiveUntil(wire.Swept)
 	if err == nil {
 		r.leftovers = int(swept.Number)
 	}
 	return err
 }
 
-// close frees what open has taken. Any part of it may be missing.
+// close releases what open has acquired, even if open failed halfway.
 func (r *Runner) close() {
-	if r.helpers != nil {
-		r.helpers.Close()
+	if r.helperPoller != nil {
+		r.helperPoller.Close()
 	}
-	if r.notices != nil {
-		r.notices.Close()
+	if r.notifyPoller != nil {
+		r.notifyPoller.Close()
 	}
 	if r.logs != nil {
 		r.logs.Close()
 	}
-	r.closeStored()
+	r.closeStoredFiles()
 	r.keeper.Close()
 }
 
 // Leftovers returns how many processes of an earlier keeper New has killed.
 func (r *Runner) Leftovers() int { return r.leftovers }
 
-// Events is the one stream of events, for one reader. It is closed when Run
-// returns. Nothing is dropped while Run runs; when it ends, the reader has one
-// second to take the rest.
+// Events returns the stream of events, which must have only one reader. It is closed when Run returns.
+// No event is dropped while Run runs. When Run ends, the reader has one second to take the rest.
 func (r *Runner) Events() <-chan Event { return r.events.out }
 
-// Running tells the keeper that the node has begun its work. If this process ends from now on,
-// the keeper starts it again.
-func (r *Runner) Running() { r.send(&wire.Message{Op: wire.Running}) }
+// Running tells the keeper that the node has begun its work. From now on, the keeper restarts this
+// process if it exits.
+func (r *Runner) Running() { r.sendToKeeper(&wire.Message{Op: wire.Running}) }
 
-// Yield is closed when the keeper wants this process to end without its children, to upgrade it.
-// See Detach.
+// Yield returns a channel that is closed when the keeper wants this process to exit for an upgrade, and
+// to leave its children running. See Detach.
 func (r *Runner) Yield() <-chan struct{} { return r.yield }
 
 // Detach makes Run leave the children as they are when it ends. The next runner takes them over.
@@ -187,8 +186,8 @@ func (r *Runner) Detach() {
 }
 
 // Run does the work until ctx ends. Then it kills all process groups, unless Detach was called, and
-// waits at most five seconds until they are gone; an error says how many are not. If the keeper
-// ends, Run returns an error as well. Run can be called once; Start may be called before it.
+// waits at most five seconds for them to exit. It returns an error if some are left, or if the keeper
+// has exited. Run can be called only once. Start may be called before Run.
 func (r *Runner) Run(ctx context.Context) error {
 	r.mu.Lock()
 	if r.ran {
@@ -197,18 +196,18 @@ func (r *Runner) Run(ctx context.Context) error {
 	}
 	r.ran = true
 	r.mu.Unlock()
-	r.owners.Go(r.spawnLoop)
-	r.owners.Go(r.lookAgain)
-	r.owners.Go(func() { r.helpers.Wait(r.onHelper) })
-	r.owners.Go(func() { r.notices.Wait(r.onNotifySocket) })
-	r.owners.Go(r.logs.Run)
-	r.owners.Go(func() { r.events.run(r.quit) })
-	r.resume()
-	r.owners.Go(r.receive)
+	r.goroutines.Go(r.spawnLoop)
+	r.goroutines.Go(r.recheckLoop)
+	r.goroutines.Go(func() { r.helperPoller.Wait(r.onHelperPipeReadable) })
+	r.goroutines.Go(func() { r.notifyPoller.Wait(r.onNotifySocketReadable) })
+	r.goroutines.Go(r.logs.Run)
+	r.goroutines.Go(func() { r.events.run(r.quit) })
+	r.resumeAdopted()
+	r.goroutines.Go(r.receiveFromKeeper)
 	select {
 	case <-ctx.Done():
 		return r.shutdown()
-	case <-r.lost:
+	case <-r.keeperLost:
 		return errors.Join(errors.New("cannot go on: the keeper has ended"), r.shutdown())
 	}
 }
@@ -230,39 +229,40 @@ func (r *Runner) shutdown() error {
 	var err error
 	select {
 	case <-r.idle:
-	case <-r.lost:
-	case <-time.After(maxWait):
+	case <-r.keeperLost:
+	case <-time.After(maxShutdownWait):
 		r.mu.Lock()
-		err = fmt.Errorf("cannot end %d processes: still there %s after SIGKILL", len(r.byKey), maxWait)
+		err = fmt.Errorf("cannot end %d processes: still there %s after SIGKILL", len(r.byKey), maxShutdownWait)
 		r.mu.Unlock()
 	}
 	r.cancelSteps()
 	close(r.quit)
-	r.endProbes()
-	r.helpers.Close()
-	r.notices.Close()
+	r.stopChecksAndNotifications()
+	r.helperPoller.Close()
+	r.notifyPoller.Close()
 	r.logs.Stop()
 	r.keeper.conn.Shut()
-	r.owners.Wait()
+	r.goroutines.Wait()
 	r.close()
 	return err
 }
 
-// endProbes ends all checks, and saves the status texts that the keeper does not have yet.
-func (r *Runner) endProbes() {
+// stopChecksAndNotifications stops all health checks, closes the NOTIFY_SOCKETs, and saves the status
+// texts that the keeper does not have yet.
+func (r *Runner) stopChecksAndNotifications() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.byKey {
 		p.health.stopChecks()
-		r.closeNotify(p)
+		r.closeNotifySocket(p)
 		r.saveStatus(p)
 	}
 }
 
-// Start queues s and returns at once; events tell what becomes of it. It returns ErrClosed,
-// ErrKeyInUse, or an error for an impossible key. If s cannot be started, that is a Failed event.
+// Start queues s and returns at once. Events report what happens next; if s cannot be started, that is a
+// Failed event. Start itself only returns ErrClosed, ErrKeyInUse, or an error for an invalid key.
 func (r *Runner) Start(s Spec) error {
-	if s.Key == "" || isProbe(s.Key) || len(s.Key) > wire.MaxKey/2 {
+	if s.Key == "" || isProbeKey(s.Key) || len(s.Key) > wire.MaxKey/2 {
 		return errors.New("cannot start: the key is empty or too long")
 	}
 	p := newProc(s.Key, s.Name, &s)
@@ -279,26 +279,27 @@ func (r *Runner) enqueue(p *proc) error {
 	if r.byKey[p.key] != nil {
 		return fmt.Errorf("cannot start %s: %w", p.key, ErrKeyInUse)
 	}
-	r.admit(p)
+	r.registerAndQueue(p)
 	return nil
 }
 
-// admit queues p, whose key is free. Under mu.
-func (r *Runner) admit(p *proc) {
+// registerAndQueue adds p, whose key must be free, to the runner and to the queue. Under mu.
+func (r *Runner) registerAndQueue(p *proc) {
 	r.nextID++
 	p.id = r.nextID
-	p.output.config = logConfig(p.start.spec)
+	p.output.config = newLogConfig(p.start.spec)
 	r.byKey[p.key] = p
 	r.pushToQueue(p)
 }
 
-// Logs calls emit for each line that the child called name wrote, whether it runs or not: see
-// logs.Store.Read. With Follow it goes on over restarts of the child, until the runner ends.
+// Logs calls emit for each line that the child called name has written, whether the child is running or
+// not: see logs.Store.Read. With Follow it continues across restarts of the child, until the runner
+// ends.
 func (r *Runner) Logs(ctx context.Context, name string, opt logs.Options, emit func(logs.Line) error) error {
 	return r.logs.Read(ctx, name, opt, emit)
 }
 
-// Live returns all processes that have not ended, and those that wait to be forked, sorted by key.
+// Live returns all children that have not ended, including those that wait to be forked, sorted by key.
 func (r *Runner) Live() []Process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -309,14 +310,14 @@ func (r *Runner) Live() []Process {
 			continue
 		}
 		one := Process{
-			Key: p.key, Name: p.name, PID: p.pid, StartTime: p.startTime, Since: p.start.forkedAt, Up: p.hasReached(phaseUp), Stopping: p.stop.requested,
-			Status: p.notify.describeStatus(), Memo: p.memo,
+			Key: p.key, Name: p.name, Memo: p.memo, PID: p.pid, StartTime: p.startTime, Since: p.start.forkedAt,
+			Up: p.hasReached(phaseUp), Stopping: p.stop.requested, Status: p.notify.describeStatus(),
 		}
 		if p.stop.signalledAt != 0 {
 			one.KillAt = time.Now().Add(p.stop.graceDeadline() - BootTime())
 		}
-		p.fillHealth(&one)
-		p.fillHooks(&one)
+		p.fillHealthStatus(&one)
+		p.fillHookStatus(&one)
 		list = append(list, one)
 	}
 	return list

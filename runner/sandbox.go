@@ -12,28 +12,29 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Sandbox takes rights from a child that its user has. The zero value takes none.
+// Sandbox takes away permissions that the child's user would otherwise have. The zero value restricts
+// nothing.
 type Sandbox struct {
-	// NoNewPrivs: neither setuid bits nor file capabilities give it more rights (prctl(2),
-	// PR_SET_NO_NEW_PRIVS).
+	// NoNewPrivs keeps setuid bits and file capabilities from giving the child more privileges
+	// (prctl(2), PR_SET_NO_NEW_PRIVS).
 	NoNewPrivs bool `json:",omitempty"`
-	// Capabilities are all that it has, in lower case and without CAP_; also as another user than root.
-	// Nil: those of its user.
+	// Capabilities lists all capabilities that the child has, in lower case and without CAP_, even if
+	// its user is not root. Nil means the capabilities of its user.
 	Capabilities *Only `json:",omitempty"`
-	// Writes are the files and folders in which it may change something, from its working dir if they
-	// are relative (landlock(7)). Nil: where its user may. A list implies NoNewPrivs. It does not restrict
-	// changes of mode, owner, extended attributes or times.
+	// Writes lists the files and folders in which the child may change something (landlock(7)). Relative
+	// paths start at its working directory. Nil means wherever its user may write. A list implies
+	// NoNewPrivs. It does not restrict changes of mode, owner, extended attributes or times.
 	Writes *Only `json:",omitempty"`
 }
 
-// Only is a list of all that is allowed; it may be empty.
+// Only is a list of everything that is allowed. It may be empty.
 type Only struct {
 	List []string `json:"list,omitempty"`
 }
 
 func (s Sandbox) isZero() bool { return !s.NoNewPrivs && s.Capabilities == nil && s.Writes == nil }
 
-// capabilityNames has them in the order of their numbers (capabilities(7)).
+// capabilityNames lists the capabilities in the order of their numbers (capabilities(7)).
 var capabilityNames = []string{
 	"chown", "dac_override", "dac_read_search", "fowner", "fsetid", "kill", "setgid", "setuid", "setpcap", "linux_immutable",
 	"net_bind_service", "net_broadcast", "net_admin", "net_raw", "ipc_lock", "ipc_owner", "sys_module", "sys_rawio", "sys_chroot",
@@ -45,8 +46,8 @@ var capabilityNames = []string{
 // CapabilityNames lists the names that Sandbox.Capabilities may have.
 func CapabilityNames() []string { return slices.Clone(capabilityNames) }
 
-// capabilitySet turns names into bits.
-func capabilitySet(names []string) (set uint64, err error) {
+// capabilityMask turns the names of capabilities into a bit mask.
+func capabilityMask(names []string) (set uint64, err error) {
 	for _, name := range names {
 		n := slices.Index(capabilityNames, name)
 		if n < 0 {
@@ -57,20 +58,21 @@ func capabilitySet(names []string) (set uint64, err error) {
 	return set, nil
 }
 
-// limitCapabilities is called before the child becomes its user. It bounds what any program can get
-// from here on, and has the kernel keep what this process has when the user changes.
+// limitCapabilities is called before the helper switches to the child's user. It drops all other
+// capabilities from the bounding set, and makes the kernel keep the current capabilities across the
+// change of user.
 func (s Sandbox) limitCapabilities() error {
 	if s.Capabilities == nil {
 		return nil
 	}
-	set, err := capabilitySet(s.Capabilities.List)
+	set, err := capabilityMask(s.Capabilities.List)
 	if err != nil {
 		return err
 	}
 	for n := uintptr(0); ; n++ {
 		has, err := unix.PrctlRetInt(unix.PR_CAPBSET_READ, n, 0, 0, 0)
 		if errors.Is(err, unix.EINVAL) {
-			break // the kernel has no more of them
+			break // n is beyond the kernel's last capability
 		}
 		if err != nil {
 			return err
@@ -85,12 +87,12 @@ func (s Sandbox) limitCapabilities() error {
 	return unix.Prctl(unix.PR_SET_KEEPCAPS, 1, 0, 0, 0)
 }
 
-// setCapabilities is called once the child is its user.
+// setCapabilities is called after the helper has switched to the child's user.
 func (s Sandbox) setCapabilities() error {
 	if s.Capabilities == nil {
 		return nil
 	}
-	set, err := capabilitySet(s.Capabilities.List)
+	set, err := capabilityMask(s.Capabilities.List)
 	if err != nil {
 		return err
 	}
@@ -100,7 +102,7 @@ func (s Sandbox) setCapabilities() error {
 	if err := unix.Capset(&head, &data[0]); err != nil {
 		return err
 	}
-	for n := range capabilityNames { // exec keeps them for another user than root only if they are ambient
+	for n := range capabilityNames { // for a user other than root, exec keeps only ambient capabilities
 		if set&(1<<n) == 0 {
 			continue
 		}
@@ -111,18 +113,18 @@ func (s Sandbox) setCapabilities() error {
 	return nil
 }
 
-// The rights of landlock that change a file, and those that change what is in a folder.
+// The landlock rights to change a file, and to change the entries of a folder.
 const (
 	changeFile   = fs.AccessFSWriteFile
 	changeFolder = fs.AccessFSRemoveDir | fs.AccessFSRemoveFile | fs.AccessFSMakeChar | fs.AccessFSMakeDir | fs.AccessFSMakeReg |
 		fs.AccessFSMakeSock | fs.AccessFSMakeFifo | fs.AccessFSMakeBlock | fs.AccessFSMakeSym
 )
 
-// writeRights returns which of them a kernel knows, by the version of its landlock. What it does not know
-// must not be asked for: the library would then restrict nothing at all.
-func writeRights(version int) (file, folder landlock.AccessFSSet) {
+// landlockWriteRights returns the write rights that this version of landlock knows. Unknown rights must
+// not be requested, because the library would then restrict nothing at all.
+func landlockWriteRights(version int) (file, folder landlock.AccessFSSet) {
 	file, folder = changeFile, changeFolder
-	if version >= 2 { // Linux 5.19; before, nothing can be moved to another folder
+	if version >= 2 { // Linux 5.19; earlier versions forbid every move to another folder
 		folder |= fs.AccessFSRefer
 	}
 	if version >= 3 { // Linux 6.2
@@ -131,12 +133,12 @@ func writeRights(version int) (file, folder landlock.AccessFSSet) {
 	return file, folder
 }
 
-// devices may be written by all.
-var devices = []string{"/dev/null", "/dev/zero", "/dev/full", "/dev/tty"}
+// writableDevices can be written in every sandbox.
+var writableDevices = []string{"/dev/null", "/dev/zero", "/dev/full", "/dev/tty"}
 
-// restrict is called last, in the working dir of the child. Like the exec that follows, it concerns this
-// thread alone.
-func (s Sandbox) restrict() error {
+// restrictThread applies NoNewPrivs and Writes. It is called last, in the working directory of the
+// child. Like the exec that follows, it acts on the calling thread.
+func (s Sandbox) restrictThread() error {
 	if s.NoNewPrivs || s.Writes != nil {
 		if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 			return err
@@ -149,8 +151,8 @@ func (s Sandbox) restrict() error {
 	if no != 0 {
 		return fmt.Errorf("the kernel has no landlock: %w", no)
 	}
-	file, folder := writeRights(int(version))
-	allowed := []landlock.Rule{landlock.PathAccess(file, devices...).IgnoreIfMissing()}
+	file, folder := landlockWriteRights(int(version))
+	allowed := []landlock.Rule{landlock.PathAccess(file, writableDevices...).IgnoreIfMissing()}
 	for _, path := range s.Writes.List {
 		rights := file
 		if info, err := os.Stat(path); err != nil {

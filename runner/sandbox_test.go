@@ -94,7 +94,7 @@ func TestWritesOfAFile(t *testing.T) {
 // TestOlderLandlock: every version from the first on restricts writes, with the rights that it knows.
 func TestOlderLandlock(t *testing.T) {
 	for version, want := range map[int]landlock.AccessFSSet{1: 1<<1 | 0x1ff<<4, 2: 1<<1 | 0x3ff<<4, 3: 1<<1 | 0x7ff<<4, 9: 1<<1 | 0x7ff<<4} {
-		if file, folder := writeRights(version); file|folder != want {
+		if file, folder := landlockWriteRights(version); file|folder != want {
 			t.Errorf("version %d: %v, want %v", version, file|folder, want)
 		}
 	}

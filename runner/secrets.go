@@ -17,32 +17,33 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// This file gives children their secrets: as files in memory (package keeper/leftover) that only the user
-// of the child can read, or as variables. Each process has a folder of its own, which is removed when the
-// process has ended:
+// This file gives children their secrets, either as variables or as in-memory files (package keeper/leftover)
+// that only the child's user can read. Each process has a folder of its own, which is removed when the process
+// has ended:
 //
-//	files/   CREDENTIALS_DIRECTORY of the child
-//	env      the variables, for the exec checks of the next runner; only for the node's own user
-//	untold   there is a new file, and the child has not got its signal yet
+//	files/   the CREDENTIALS_DIRECTORY of the child
+//	env      the variables, for the exec checks of the next runner; only the node's user can read it
+//	untold   exists while there is a new file for which the child has not got its signal yet
 //
-// Notes, logs, events and errors have no value of a secret.
+// Notes, logs, events and errors never contain the value of a secret.
 
-// Secrets are what a child gets and nobody else may see. JSON leaves them out.
+// Secrets are values that only the child may see. They are left out of the JSON of a Spec.
 type Secrets struct {
 	Files map[string][]byte // by name
 	Env   []string          // KEY=VALUE
 }
 
 const (
-	credentialsKey = "CREDENTIALS_DIRECTORY" // as from systemd
-	secretFiles    = "files"
-	secretEnv      = "env"
-	untold         = "untold"
+	credentialsKey    = "CREDENTIALS_DIRECTORY" // the name that systemd uses
+	secretFiles       = "files"
+	secretEnv         = "env"
+	signalPendingFile = "untold"
 )
 
 func (s *Secrets) isZero() bool { return len(s.Files)+len(s.Env) == 0 }
 
-// checkSecrets refuses variables that cannot be passed on, and names nothing but them.
+// checkSecrets refuses variables that cannot be passed to a process. Its error names the variable, never
+// the value.
 func checkSecrets(s *Secrets) error {
 	for _, entry := range s.Env {
 		if key, _, _ := strings.Cut(entry, "="); strings.ContainsRune(entry, 0) {
@@ -52,14 +53,14 @@ func checkSecrets(s *Secrets) error {
 	return nil
 }
 
-// secretsOf returns the folder of a process.
-func (r *Runner) secretsOf(key string) (string, error) {
+// secretsFolder returns the folder for the secrets of the process with this key.
+func (r *Runner) secretsFolder(key string) (string, error) {
 	dir, err := leftover.SecretsDir(r.keeper.marker)
 	sum := sha256.Sum256([]byte(key))
 	return filepath.Join(dir, hex.EncodeToString(sum[:8])), err
 }
 
-// giveSecrets is the start step that writes the secrets of p, unless openHooks has written them.
+// giveSecrets is the start step that writes the secrets of p, unless initHookState has written them.
 func (r *Runner) giveSecrets(p *proc) error { return r.giveSecretsTo(p, p.start.launch) }
 
 // giveSecretsTo writes the secrets of p for the user of l, and adds their folder to the environment.
@@ -71,28 +72,30 @@ func (r *Runner) giveSecretsTo(p *proc, l *launch) error {
 	r.mu.Lock()
 	p.secrets.hasFolder = true
 	r.mu.Unlock()
-	dir, err := r.secretsOf(p.key)
+	dir, err := r.secretsFolder(p.key)
 	if err == nil {
 		err = writeSecrets(dir, &s.Secrets, l.cred)
 	}
 	if err != nil {
-		return lack{fmt.Errorf("cannot start %q: cannot give it its secrets: %w", s.Argv[0], err)}
+		return unfitError{fmt.Errorf("cannot start %q: cannot give it its secrets: %w", s.Argv[0], err)}
 	}
 	if len(s.Secrets.Files) > 0 {
 		where := []string{credentialsKey + "=" + filepath.Join(dir, secretFiles)}
-		l.env, s.Env = mergeEnv(l.env, where), mergeEnv(s.Env, where)
+		l.env = mergeEnv(l.env, where)
+		s.Env = mergeEnv(s.Env, where)
 	}
 	return nil
 }
 
-// writeSecrets makes the folder of a process. cred is the user of the child; nil: the node's own.
+// writeSecrets creates and fills the folder of a process. cred is the user of the child; nil = the
+// node's own.
 func writeSecrets(dir string, s *Secrets, cred *syscall.Credential) error {
 	uid, gid := os.Geteuid(), os.Getegid()
 	if cred != nil {
 		uid, gid = int(cred.Uid), int(cred.Gid)
 	}
 	files := filepath.Join(dir, secretFiles)
-	err := os.RemoveAll(dir) // of the last process with this key
+	err := os.RemoveAll(dir) // left by the previous process with this key
 	for _, made := range []string{dir, files} {
 		if err == nil {
 			err = os.Mkdir(made, 0o700)
@@ -105,16 +108,16 @@ func writeSecrets(dir string, s *Secrets, cred *syscall.Credential) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
 		if err == nil {
-			err = putSecret(dir, name, s.Files[name], uid, gid)
+			err = writeSecretFile(dir, name, s.Files[name], uid, gid)
 		}
 	}
 	return err
 }
 
-// putSecret writes or replaces a file of the child, in one step.
-func putSecret(dir, name string, value []byte, uid, gid int) error {
+// writeSecretFile writes or replaces a file of the child atomically.
+func writeSecretFile(dir, name string, value []byte, uid, gid int) error {
 	next := filepath.Join(dir, "next")
-	os.Remove(next) // one that an earlier runner has left may belong to the child's user already
+	os.Remove(next) // a file left by an earlier runner may already belong to the child's user
 	if err := os.WriteFile(next, value, 0o600); err != nil {
 		return err
 	}
@@ -124,12 +127,12 @@ func putSecret(dir, name string, value []byte, uid, gid int) error {
 	return os.Rename(next, filepath.Join(dir, secretFiles, name))
 }
 
-// takeSecrets removes the secrets of p, which has ended. Under mu.
-func (r *Runner) takeSecrets(p *proc) {
+// removeSecrets removes the secrets of p, which has ended. Under mu.
+func (r *Runner) removeSecrets(p *proc) {
 	if !p.secrets.hasFolder {
 		return
 	}
-	dir, err := r.secretsOf(p.key)
+	dir, err := r.secretsFolder(p.key)
 	if err == nil {
 		err = os.RemoveAll(dir)
 	}
@@ -138,9 +141,9 @@ func (r *Runner) takeSecrets(p *proc) {
 	}
 }
 
-// recallSecrets returns the secret variables of p, which an earlier runner started, for its exec checks.
-func (r *Runner) recallSecrets(p *proc) (env []string) {
-	dir, err := r.secretsOf(p.key)
+// loadSecretEnv returns the secret variables of an adopted p, for its exec checks and hooks.
+func (r *Runner) loadSecretEnv(p *proc) (env []string) {
+	dir, err := r.secretsFolder(p.key)
 	var text []byte
 	if err == nil {
 		text, err = os.ReadFile(filepath.Join(dir, secretEnv))
@@ -154,50 +157,50 @@ func (r *Runner) recallSecrets(p *proc) (env []string) {
 	return strings.Split(string(text), "\x00")
 }
 
-// renewal is what Renew has asked for.
+// renewal holds the arguments of a call of Renew.
 type renewal struct {
 	files  map[string][]byte
 	signal syscall.Signal
 }
 
-// Renew gives the process of key new values in its secret files, and then sends it a signal, once it is
-// started. Values that it has already are no reason for a signal. Nothing happens if key is unknown.
+// Renew writes new values into the secret files of the process of key, and sends it a signal as soon as
+// its start is complete. No signal is sent if no value has changed. Nothing happens if key is unknown.
 func (r *Runner) Renew(key string, files map[string][]byte, signal string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	sig, err := parseSignal(signal)
 	if p := r.byKey[key]; p != nil && err == nil {
 		p.secrets.renewal = &renewal{files, sig}
-		r.renew(p)
+		r.renewSecrets(p)
 	}
 }
 
-// renew does what Renew has asked for, as far as p has got. Under mu.
-func (r *Runner) renew(p *proc) {
+// renewSecrets carries out the last call of Renew, as far as the phase of p allows. Under mu.
+func (r *Runner) renewSecrets(p *proc) {
 	if p.secrets.renewal == nil || p.pid == 0 || p.hasEnded() {
 		return
 	}
-	if err := r.tryRenew(p); err != nil {
+	if err := r.replaceSecretsAndSignal(p); err != nil {
 		r.log.Error("a child does not get the new values of its secrets", "key", p.key, "err", err)
 	}
 }
 
-func (r *Runner) tryRenew(p *proc) error {
-	dir, err := r.secretsOf(p.key)
+func (r *Runner) replaceSecretsAndSignal(p *proc) error {
+	dir, err := r.secretsFolder(p.key)
 	if err == nil {
 		err = replaceSecrets(dir, p.secrets.renewal.files)
 	}
 	if err != nil {
 		return err
 	}
-	if _, err := os.Lstat(filepath.Join(dir, untold)); err != nil || !p.hasReached(phaseStarted) || p.stop.requested {
+	if _, err := os.Lstat(filepath.Join(dir, signalPendingFile)); err != nil || !p.hasReached(phaseStarted) || p.stop.requested {
 		return nil
 	}
 	if err := leftover.Signal(p.pid, p.startTime, p.secrets.renewal.signal); err != nil {
 		return fmt.Errorf("cannot signal it: %w", err)
 	}
 	r.log.Info("told a child that it has new secrets", "key", p.key, "pid", p.pid, "signal", wire.SignalName(p.secrets.renewal.signal))
-	return os.Remove(filepath.Join(dir, untold))
+	return os.Remove(filepath.Join(dir, signalPendingFile))
 }
 
 // replaceSecrets replaces the files whose values differ. They keep their owners.
@@ -209,15 +212,15 @@ func replaceSecrets(dir string, files map[string][]byte) error {
 			return err
 		}
 		// The child's user owns the file, and may have made it huge or taken a lease on it.
-		was, _, err := readBeginning(nil, path, int64(len(files[name]))+1)
+		was, _, err := readFilePrefix(nil, path, int64(len(files[name]))+1)
 		if err == nil && was == string(files[name]) {
 			continue
 		}
-		if err := os.WriteFile(filepath.Join(dir, untold), nil, 0o600); err != nil { // first: this process may end at any time
+		if err := os.WriteFile(filepath.Join(dir, signalPendingFile), nil, 0o600); err != nil { // before the change, since this process may exit at any time
 			return err
 		}
 		owner := info.Sys().(*syscall.Stat_t)
-		if err := putSecret(dir, name, files[name], int(owner.Uid), int(owner.Gid)); err != nil {
+		if err := writeSecretFile(dir, name, files[name], int(owner.Uid), int(owner.Gid)); err != nil {
 			return err
 		}
 	}

@@ -125,7 +125,7 @@ func TestRenew(t *testing.T) {
 	g.output("c", "stdout", func(s string) bool { return s == "ready\ntwo\nthree\n" })
 	folders, _ := filepath.Glob(dir + "/*")
 	h.crash(g)
-	if err := os.WriteFile(filepath.Join(folders[0], untold), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(folders[0], signalPendingFile), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	g = h.next()
@@ -145,7 +145,7 @@ func TestSecretsOfAKilledNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the secrets are gone", func() bool { _, err := os.Stat(dir); return os.IsNotExist(err) })
-	<-g.lost
+	<-g.keeperLost
 	_ = g.stop()
 }
 

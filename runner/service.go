@@ -5,20 +5,20 @@ import (
 	"strings"
 )
 
-// A service is a process of the node's own binary that belongs to no tree. It outlives the agent as children
-// do, but Live and Events know nothing of it.
+// A service is a process that runs the node's own binary and belongs to no tree. Like a child it
+// outlives the agent, but it does not appear in Live or Events.
 
-// ServiceMark begins the keys of services. No path of a child begins with it.
+// ServiceMark is the prefix of the keys of services. No path of a child begins with it.
 const ServiceMark = "+"
 
-func isService(key string) bool { return strings.HasPrefix(key, ServiceMark) }
+func isServiceKey(key string) bool { return strings.HasPrefix(key, ServiceMark) }
 
-// StartService starts the binary of the keeper with some arguments. key begins with ServiceMark.
+// StartService starts the keeper's binary with these arguments. key must begin with ServiceMark.
 func (r *Runner) StartService(key, memo string, args ...string) error {
 	return r.Start(Spec{Key: key, Name: ServiceMark + args[0], Argv: append([]string{"/proc/self/exe"}, args...), Memo: memo, Tail: true})
 }
 
-// Services returns the memos of those that have not ended, by their keys.
+// Services returns the memos of the services that have not ended, by key.
 func (r *Runner) Services() map[string]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -31,20 +31,21 @@ func (r *Runner) Services() map[string]string {
 	return all
 }
 
-// argvOf is what ps shows of a process.
-func argvOf(s *Spec) []string {
-	if isService(s.Key) {
+// argvForSpec returns the arguments that the process gets, and that ps shows.
+func argvForSpec(s *Spec) []string {
+	if isServiceKey(s.Key) {
 		return append([]string{os.Args[0]}, s.Argv[1:]...)
 	}
 	return s.Argv
 }
 
-// onServiceEvent takes the place of the reader of Events. Under mu.
+// onServiceEvent handles an event of a service, since the reader of Events does not get those. Under mu.
 func (r *Runner) onServiceEvent(e Event) {
 	if e.Kind != Exited && e.Kind != Failed {
 		return
 	}
-	if r.settle(e.Key); !e.Requested && (e.Code != 0 || e.Err != "") {
+	r.forgetEndedProc(e.Key)
+	if !e.Requested && (e.Code != 0 || e.Err != "") {
 		r.log.Error("a process of the node has failed", "how", e, "wrote", e.Tail)
 	}
 }

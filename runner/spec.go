@@ -31,9 +31,9 @@ type Spec struct {
 	EnvFile string   // file of KEY=VALUE lines, relative to Dir; "" = none
 	Dir     string   // working directory; "" = the node's own
 
-	MoreEnvFiles []string   `json:",omitempty"` // read after EnvFile; with "-" before its path, any of them may be missing
-	EnvInherit   []string   `json:",omitempty"` // names of further variables of the node that it gets
-	Resources    *Resources `json:",omitempty"` // limits of all its processes together; nil = none
+	MoreEnvFiles []string   `json:",omitempty"` // read after EnvFile; a "-" before a path makes that file optional
+	EnvInherit   []string   `json:",omitempty"` // names of further variables to copy from the node's environment
+	Resources    *Resources `json:",omitempty"` // limits for all its processes together; nil = none
 
 	User   string           // name or number; "" = the node's own
 	Group  string           // name or number; "" = the primary group of User
@@ -42,58 +42,59 @@ type Spec struct {
 	Sandbox
 	Secrets Secrets `json:"-"`
 
-	// Log says what becomes of its output. A hook has the Name and the Log of its child, with Log.Source set.
+	// Log says where the output goes. A hook has the Name and the Log of its child, with Log.Source set.
 	Log logs.Config `json:",omitzero"`
 
 	StopSignal string        // "SIGTERM" if ""
 	Grace      time.Duration // from StopSignal to SIGKILL; 0 = DefaultGrace
 
 	PIDFile      string // names the main process of a program that goes into the background; relative to Dir
-	NotifySocket string // "path" or "abstract", which implies Notify; "" = as the command seems to need
+	NotifySocket string // "path" or "abstract", either of which implies Notify; "" = guessed from the command
 
-	// Memo is kept with the process, for the caller of the next runner.
+	// Memo is stored with the process, for the caller of the next runner.
 	Memo string `json:",omitempty"`
 
-	Exclusive bool // runs only until the moment that Hold names
-	Notify    bool // gets a NOTIFY_SOCKET, also if neither Probe nor Liveness needs one
-	Tail      bool // its last event has the end of its output, unless Stop or Kill was called
+	Exclusive bool // runs only until the deadline set by Hold
+	Notify    bool // gets a NOTIFY_SOCKET even if neither Probe nor Liveness needs one
+	Tail      bool // its last event has the last bytes of its output, unless Stop or Kill was called
 
 	MinUptime time.Duration // the child is up after this long; 0 = as soon as exec has succeeded
 	Probe     *Probe        // if set, it must pass too before the child is up
-	Readiness *Readiness    // if set, it is checked after those, and must pass as well before the child is up
-	Liveness  *Liveness     // if set, the child is stopped when its start is over and it is unhealthy
+	Readiness *Readiness    // if set, it is checked after MinUptime and Probe, and must also pass before the child is up
+	Liveness  *Liveness     // if set, it is checked once the start is complete, and an unhealthy child is stopped
 
 	Hooks *Hooks `json:",omitempty"` // nil = none
 
-	privilegedFor account // of a privileged hook: the user of its child
+	privilegedFor account // for a privileged hook: the user of its child
 }
 
-// Probe asks a starting child whether it is ready. Exactly one of TCP, HTTP, GRPC, Exec
-// and Notify is set. It is asked until it has passed, and never after that.
+// Probe is the startup check of a child. Exactly one of TCP, HTTP, GRPC, Exec and Notify is set. The
+// check is repeated until it has passed, and never runs after that.
 type Probe struct {
 	TCP  string   // host:port that accepts a connection
 	HTTP string   // URL that answers a GET with status 200 to 399; redirects are not followed
 	GRPC string   // host:port or host:port/service, whose gRPC health service says SERVING
 	Exec []string // program that exits with 0, run with the child's environment, folder and user
 
-	// Listens, in place of all of them, waits until there is a listener on each of these ports of localhost.
+	// Listens is an alternative to the other kinds of check. It waits until each of these ports of
+	// localhost has a listener.
 	Listens []sockets.Port `json:",omitempty"`
 
-	// Notify waits until the child says READY=1, as to systemd (sd_notify(3)). It may put off its
-	// StartTimeout with EXTEND_TIMEOUT_USEC.
+	// Notify waits until the child sends READY=1, as it would to systemd (sd_notify(3)). The child can
+	// extend its StartTimeout with EXTEND_TIMEOUT_USEC.
 	Notify bool
 
 	Interval     time.Duration // between two attempts; 0 = DefaultProbeInterval
 	Timeout      time.Duration // of one attempt; 0 = DefaultProbeTimeout
-	StartTimeout time.Duration // until it has passed, then the child is killed; 0 = DefaultStartTimeout
+	StartTimeout time.Duration // if the check has not passed by then, the child is killed; 0 = DefaultStartTimeout
 
-	SuccessThreshold int // passes in a row that count as one; 0 = 1
+	SuccessThreshold int // how many attempts in a row must pass; 0 = 1
 }
 
-// Readiness asks a child whose start is over whether it can do its work, until it ends. Exactly one
-// of the first four fields is set; they mean the same as in a Probe. The child is up when it passes
-// for the first time, however late. Later results are shown by Live and in the log, and have no
-// other effect.
+// Readiness checks whether a child can do its work, from the end of its start until it exits. Exactly
+// one of the first four fields is set; they mean the same as in a Probe. The child is up when the check
+// passes for the first time, however late that is. Later results appear in Live and in the log, and have
+// no other effect.
 type Readiness struct {
 	TCP, HTTP, GRPC string
 	Exec            []string
@@ -102,16 +103,17 @@ type Readiness struct {
 	FailureThreshold, SuccessThreshold int           // in a row; 0 = 3 and 1
 }
 
-// Liveness asks a child whose start is over whether it is still healthy, until it ends. Exactly one
-// of TCP, HTTP, GRPC, Exec and Heartbeat is set; the first four mean the same as in a Probe. A
-// child that is Unhealthy is stopped as by Stop, and its Exited has the reason. With severity
-// Warning it is only logged.
+// Liveness checks whether a child is still healthy, from the end of its start until it exits. Exactly
+// one of TCP, HTTP, GRPC, Exec and Heartbeat is set; the first four mean the same as in a Probe. An
+// Unhealthy child is stopped as by Stop, and its Exited event has the reason. With severity Warning the
+// failure is only logged.
 type Liveness struct {
 	TCP, HTTP, GRPC string
 	Exec            []string
 
-	// Heartbeat is how often the child must say WATCHDOG=1, as to systemd. It is Unhealthy when
-	// twice that time has passed since the last one. The child finds the interval in WATCHDOG_USEC.
+	// Heartbeat is how often the child must send WATCHDOG=1, as it would to systemd. The child is
+	// Unhealthy when twice that time has passed since its last heartbeat. It finds the interval in
+	// WATCHDOG_USEC.
 	Heartbeat time.Duration
 
 	// Zero values stand for the defaults of package health. With Heartbeat, only Severity counts.
@@ -123,20 +125,20 @@ type Liveness struct {
 // EventKind says what an Event reports.
 type EventKind int
 
-// The events of a process are Spawned, Up and then Exited or Failed. Spawned and Up are missing if
-// it ends earlier. After Exited or Failed its key is free. Asked may come once at any time before
+// The events of a process are Spawned, Up, and then Exited or Failed. Spawned and Up are missing if the
+// process ends earlier. After Exited or Failed its key is free. Asked can come once at any time before
 // that, and again from each runner that takes the process over.
 const (
 	Spawned   EventKind = iota + 1 // exec succeeded
 	Up                             // MinUptime passed, and so did the probe and then Readiness, if there are any
-	Asked                          // the child asks to be moved; Word says so
-	Exited                         // the process ended, and the rest of its group is killed
+	Asked                          // the child asks to be moved; Word is "move"
+	Exited                         // the process exited, and the rest of its group has been killed
 	Failed                         // it could not be started, or was killed because it was not ready in time
-	Found                          // something is there now for want of which an earlier process, that of Key, was Unfit
-	NewMain                        // it is up, and PID is its main process from now on
-	Changed                        // some of its WatchFiles have; Because names them. It is repeated until ReloadFiles or Stop is called
+	Found                          // the earlier process of Key was Unfit, and what it lacked is there now
+	NewMain                        // the child is up, and PID is its main process from now on
+	Changed                        // some of its WatchFiles changed; Because names them. Repeated until ReloadFiles or Stop is called
 	Preparing                      // its before_start has begun to run
-	Silent                         // it should be restarted: its WATCHDOG_PID may be why no heartbeat has come
+	Silent                         // it should be restarted, because its WATCHDOG_PID may be why no heartbeat has arrived
 )
 
 // String returns the kind in lower case.
@@ -175,26 +177,28 @@ type Event struct {
 	Code      int    // Exited: exit code, or -1 if a signal ended it
 	Signal    string // Exited: such as "SIGKILL", "" if it exited by itself
 	Requested bool   // Stop or Kill was called
-	Err       string // Failed: why, in words. Exited: the same, if more is known than Code and Signal
-	// Background, of Exited with code 0: it went into the background, and how it stays in the foreground.
+	Err       string // Failed: the reason. Exited: the reason, if more is known than Code and Signal
+	// Background is set on Exited with code 0 if the program went into the background. It says how to
+	// keep the program in the foreground.
 	Background string
-	// Remark, of Exited, is what else people should know about its end, such as who outlasted the grace.
+	// Remark has further details about an Exited, such as which processes outlasted the grace period.
 	Remark   string
 	BeforeUp bool // Exited, Failed: Up was never reported
-	Fenced   bool // Exited, Failed: it is exclusive, and the moment that Hold named was over
-	Unfit    bool // Failed: it was not started, because this node lacks what it needs; it is not to blame
-	// Unenforced, with Unfit: what it lacks is a way to enforce Resources that are required.
+	Fenced   bool // Exited, Failed: the child is exclusive, and the deadline set by Hold had passed
+	Unfit    bool // Failed: the child is not to blame; it was not started because this node lacks something it needs
+	// Unenforced is set with Unfit if the node cannot enforce Resources that are required.
 	Unenforced bool
-	// OutOfMemory, of Exited: that is why the kernel killed it. AtLimit: the limit was its own.
+	// OutOfMemory is set on Exited if the kernel killed the child for lack of memory. AtLimit is set too
+	// if the child had reached its own limit.
 	OutOfMemory, AtLimit bool
-	// Unwell, of Exited: it was stopped because Liveness found this. Otherwise it is Healthy.
+	// Unwell is the result of Liveness for which an Exited child was stopped. Otherwise it is Healthy.
 	Unwell health.HealthStatus
-	// Word, of Exited and Asked, is the last exit request of the child (X_SELFWARE=): finish, fail,
-	// move or escalate; "" = none. Because is its reason, at most 256 bytes of UTF-8.
+	// Word is the child's last exit request (X_SELFWARE=) on Exited and Asked: finish, fail, move or
+	// escalate; "" = none. Because is the reason that the child gave, at most 256 bytes of UTF-8.
 	Word, Because string
-	// Tail is the end of what it wrote to stderr or, if that is nothing, to stdout; see Spec.Tail.
+	// Tail is the last output on stderr or, if there was none, on stdout; see Spec.Tail.
 	Tail string
-	// Hooks says how before_stop and after_stop have failed; "" if they have not.
+	// Hooks says how before_stop and after_stop failed; "" if they did not.
 	Hooks string
 }
 
@@ -219,30 +223,30 @@ func (e Event) String() string {
 // Process is a process that has not ended.
 type Process struct {
 	Key, Name string
-	Memo      string    // of its Spec
+	Memo      string    // from its Spec
 	PID       int       // 0 while it waits to be forked
 	StartTime uint64    // kernel clock ticks since boot, field 22 of /proc/PID/stat
 	Since     time.Time // when it was forked
 	Up        bool      // Up was reported
 	Stopping  bool      // by Stop or Kill, or because it is unhealthy
-	KillAt    time.Time // Stopping: when its grace is over
+	KillAt    time.Time // if Stopping: when its grace period ends
 	Status    string    // its last STATUS= and ERRNO=, and whether it is reloading; "" = none of these
 	// Unenforced says which of its Resources are not enforced, and why; "" = all are.
 	Unenforced string
-	// Unready is why it is not ready; "" = it is, or has no readiness check.
+	// Unready is why the process is not ready; "" if it is ready or has no readiness check.
 	Unready string
-	// ReadyUntil is when it stopped being ready; zero if it is, or never was.
+	// ReadyUntil is when the process stopped being ready; zero if it is ready or has never been ready.
 	ReadyUntil time.Time
-	// Health is the last result of its liveness check, as package health names it; "" = it has
-	// none, or its start is not over. Severity belongs to Unhealthy, Reason to all that is not
-	// Healthy.
+	// Health is the last result of the liveness check, as package health names it; "" if there is no
+	// such check, or the start is not complete. Severity is set for Unhealthy, and Reason for every
+	// result except Healthy.
 	Health, Severity, Reason string
-	// Hooks says which hook runs, and why the last reload has failed.
+	// Hooks says which hook is running, and why the last reload failed.
 	Hooks string
 }
 
-// check returns the first fault of s that shows without looking at the system.
-func (s *Spec) check() error {
+// validate returns the first problem in s that can be found without looking at the system.
+func (s *Spec) validate() error {
 	if len(s.Argv) == 0 || s.Argv[0] == "" {
 		return errors.New("cannot start: no command is given")
 	}
@@ -258,12 +262,12 @@ func (s *Spec) check() error {
 	if s.Umask != nil && (*s.Umask < 0 || *s.Umask > 0o777) {
 		return fmt.Errorf("cannot start %q: umask %#o is not within 0 and 0777", s.Argv[0], *s.Umask)
 	}
-	err := s.Probe.check()
+	err := s.Probe.validate()
 	if err == nil {
-		err = s.Readiness.check()
+		err = s.Readiness.validate()
 	}
 	if err == nil {
-		err = s.Liveness.check()
+		err = s.Liveness.validate()
 	}
 	if err != nil {
 		return fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
@@ -271,11 +275,11 @@ func (s *Spec) check() error {
 	return nil
 }
 
-func (p *Probe) check() error {
+func (p *Probe) validate() error {
 	if p == nil {
 		return nil
 	}
-	return target{p.TCP, p.HTTP, p.GRPC, p.Exec}.check("a probe", "notify", p.Notify || len(p.Listens) > 0)
+	return checkTarget{p.TCP, p.HTTP, p.GRPC, p.Exec}.validate("a probe", "notify", p.Notify || len(p.Listens) > 0)
 }
 
 // parseSignal reads "SIGTERM", "TERM" or "" (SIGTERM).

@@ -14,7 +14,7 @@ const (
 	replaced  inheritance = "replaced" // it has a value of its own, or a part of the child's value
 )
 
-// specInheritance has a row for each field of Spec. commandSpec must follow the first column. checkSpec and
+// specInheritance has a row for each field of Spec. commandSpec must follow the first column. specForChecks and
 // execProbeSpec together must follow the second.
 var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"Key":           {inherited, cleared},
@@ -54,7 +54,7 @@ func TestHooksAndProbesInheritWhatIsListed(t *testing.T) {
 	setNonZero(reflect.ValueOf(&child).Elem())
 	p := &proc{hooks: &hookState{Spec: &child, Name: beforeStart}}
 	hook := p.commandSpec(Hook{Argv: []string{"hook"}})
-	probe := execProbeSpec(checkSpec(&child), []string{"probe"})
+	probe := execProbeSpec(specForChecks(&child), []string{"probe"})
 
 	fields := reflect.TypeFor[Spec]()
 	for field := range fields.Fields() {

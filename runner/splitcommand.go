@@ -5,16 +5,15 @@ import (
 	"strings"
 )
 
-// SplitCommand splits a command line into words as a POSIX shell would:
-// spaces, tabs and newlines part words; single quotes keep everything; double
-// quotes keep everything but \\ \" \$ \` and an escaped newline; outside of
-// quotes a backslash keeps the next character. Nothing is expanded: $HOME, *,
-// ; | and # are ordinary characters. The error of an unbalanced quote or a
-// backslash at the end names its place, counted in bytes from 1.
+// SplitCommand splits a command line into words as a POSIX shell would. Spaces, tabs and newlines
+// separate words. Single quotes keep everything literally. Double quotes keep everything except \\ \" \$
+// \` and an escaped newline. Outside of quotes, a backslash keeps the next character. Nothing is
+// expanded: $HOME, *, ; | and # are ordinary characters. The error for an unbalanced quote or a final
+// backslash gives its position, counted in bytes from 1.
 func SplitCommand(line string) ([]string, error) {
 	s := splitter{line: line}
 	for s.pos < len(line) {
-		if err := s.step(); err != nil {
+		if err := s.readNext(); err != nil {
 			return nil, err
 		}
 	}
@@ -27,19 +26,19 @@ type splitter struct {
 	pos    int
 	words  []string
 	word   strings.Builder
-	inWord bool // "" is a word too, so the length of word cannot tell
+	inWord bool // needed because "" is a word too
 }
 
-func (s *splitter) step() error {
+func (s *splitter) readNext() error {
 	c := s.line[s.pos]
 	switch c {
 	case ' ', '\t', '\n':
 		s.endWord()
 	case '\'', '"':
 		s.inWord = true
-		return s.quoted(c)
+		return s.readQuoted(c)
 	case '\\':
-		return s.escape()
+		return s.readEscape()
 	default:
 		s.inWord = true
 		s.word.WriteByte(c)
@@ -56,7 +55,7 @@ func (s *splitter) endWord() {
 	s.inWord = false
 }
 
-func (s *splitter) escape() error {
+func (s *splitter) readEscape() error {
 	if s.pos+1 >= len(s.line) {
 		return fmt.Errorf("cannot split command: nothing follows the backslash at position %d", s.pos+1)
 	}
@@ -68,7 +67,7 @@ func (s *splitter) escape() error {
 	return nil
 }
 
-func (s *splitter) quoted(quote byte) error {
+func (s *splitter) readQuoted(quote byte) error {
 	start := s.pos
 	for s.pos++; s.pos < len(s.line); s.pos++ {
 		c := s.line[s.pos]
@@ -78,7 +77,8 @@ func (s *splitter) quoted(quote byte) error {
 		}
 		if quote == '"' && c == '\\' && s.pos+1 < len(s.line) && strings.IndexByte("\\\"$`\n", s.line[s.pos+1]) >= 0 {
 			s.pos++
-			if c = s.line[s.pos]; c == '\n' {
+			c = s.line[s.pos]
+			if c == '\n' {
 				continue
 			}
 		}

@@ -25,12 +25,12 @@ import (
 // startStep is one step on the way to the fork. It runs in spawnLoop, without mu. It returns nil if the next step
 // may follow, errStepWaits if it has suspended the start, or the reason why the start fails.
 //
-// A step must leave nothing behind that finish does not clean up, because the proc can end before the next step.
+// A step must leave nothing behind that finishProc does not clean up, because the proc can end before the next step.
 type startStep func(r *Runner, p *proc) error
 
-// startSteps are run in order for every kind of proc. Runner.spawn follows them.
+// startSteps are run in order for every kind of proc. requestFork follows them.
 var startSteps = []startStep{
-	(*Runner).openHooks,
+	(*Runner).initHookState,
 	(*Runner).inspectFiles,
 	(*Runner).runBeforeStart,
 	(*Runner).inspectFiles, // again if before_start has run, since it may have changed the files
@@ -92,9 +92,9 @@ func (r *Runner) dequeue() *proc {
 	return nil
 }
 
-// forkDone makes room for another start. Starts are sent in batches, so that the keeper is woken less often.
+// releaseForkSlot makes room for another start. Starts are sent in batches, so that the keeper is woken less often.
 // Under mu.
-func (r *Runner) forkDone() {
+func (r *Runner) releaseForkSlot() {
 	r.forking--
 	if r.forking <= maxForking/2 && len(r.queue) > 0 {
 		wait.Wake(r.wakeSpawner)
@@ -117,7 +117,7 @@ func (r *Runner) runStartSteps(p *proc) error {
 			return err
 		}
 	}
-	return r.spawn(p)
+	return r.requestFork(p)
 }
 
 // failStart ends p, which could not be forked.
@@ -125,11 +125,11 @@ func (r *Runner) failStart(p *proc, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.end.failure = err.Error()
-	p.end.unfit = isLack(err)
-	if p.end.unfit && (!p.isProbeOrHook() || p.standsIn()) {
-		r.lookFor(p.start.spec)
+	p.end.unfit = isUnfitError(err)
+	if p.end.unfit && (!p.isProbeOrHook() || p.isStandIn()) {
+		r.recheckLater(p.start.spec)
 	}
-	r.finish(p, Event{})
+	r.finishProc(p, Event{})
 }
 
 // suspendStart makes p wait until resumeStart is called. The step must return the result at once, and must not
@@ -158,11 +158,11 @@ func (r *Runner) cancelStart(p *proc) {
 	case p.phase == phasePreparing, p.phase == phaseForking:
 		return // suspendStart or onSpawned will see the request
 	case p.start.waitsForHook:
-		return // the hook's process must end first: interruptHook ends it, and goOn then ends p
+		return // the hook's process must end first: abortHookForStop ends it, and continueAfterHook then ends p
 	}
 	r.queue = slices.DeleteFunc(r.queue, func(q *proc) bool { return q == p })
 	p.end.failure = errCancelled.Error()
-	r.finish(p, Event{})
+	r.finishProc(p, Event{})
 }
 
 // backgroundWork is the part of a step that may take any time.

@@ -109,7 +109,7 @@ func TestStopDuringWaitLeavesNothing(t *testing.T) {
 			s := newSlowStep(t)
 			ctx := s.startAndBlock(Spec{Secrets: Secrets{Env: []string{"A=b"}}})
 			defer s.release(nil)
-			secrets, _ := s.secretsOf("slow")
+			secrets, _ := s.secretsFolder("slow")
 			if _, err := os.Stat(secrets); err != nil {
 				t.Fatal(err)
 			}

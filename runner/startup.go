@@ -5,53 +5,54 @@ import (
 	"time"
 )
 
-// confirmExec reports that exec has succeeded, and begins to wait until the child is up. Under mu.
-func (r *Runner) confirmExec(p *proc) {
-	if p.standsIn() {
-		r.emit(p.owner, Event{Kind: Preparing})
+// onExecSucceeded reports that the program of p is running, and starts to wait until p is up. Under mu.
+func (r *Runner) onExecSucceeded(p *proc) {
+	if p.isStandIn() {
+		r.emitEvent(p.owner, Event{Kind: Preparing})
 	}
 	if p.isProbeOrHook() {
 		return
 	}
-	r.emit(p, Event{Kind: Spawned})
+	r.emitEvent(p, Event{Kind: Spawned})
 	if !p.stop.requested {
-		r.awaitUp(p)
+		r.startWaitingForUp(p)
 	}
 }
 
-// awaitUp starts what tells when p is up: its probe, or a timer for min_uptime. Under mu.
-func (r *Runner) awaitUp(p *proc) {
+// startWaitingForUp starts whatever p has to wait for next: its pid file, its startup check, or the
+// timer for min_uptime. Under mu.
+func (r *Runner) startWaitingForUp(p *proc) {
 	switch {
-	case p.main.awaited(): // setMain comes back here
-		r.lookAtMain(p, pidFileStep)
+	case p.main.awaitsPIDFile(): // setMainProcess calls this function again
+		r.scheduleMainCheck(p, pidFilePollInterval)
 	case p.health.checks != nil && p.health.checks.Probe != nil && !r.closed:
 		ctx, cancel := context.WithCancel(context.Background())
 		spec := p.health.checks
 		p.health.cancelChecks = cancel
-		r.owners.Go(func() { r.probe(ctx, p, spec) })
+		r.goroutines.Go(func() { r.runStartupProbe(ctx, p, spec) })
 	case p.start.minUptime > 0:
 		p.timer = time.AfterFunc(time.Until(p.start.forkedAt.Add(p.start.minUptime)), func() {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			r.confirmUp(p)
+			r.completeStart(p)
 		})
 	default:
-		r.confirmUp(p)
+		r.completeStart(p)
 	}
 }
 
-// confirmUp is called when probe and min_uptime are over. It reports that p is up, unless readiness
-// is still missing. Under mu.
-func (r *Runner) confirmUp(p *proc) {
-	if p.phase != phaseStarting || p.stop.requested || p.end.failure != "" || p.main.awaited() || r.holdsUp(p) {
+// completeStart is called when the startup check and min_uptime have passed. After after_start it
+// reports that p is up, unless a readiness check has to pass first. Under mu.
+func (r *Runner) completeStart(p *proc) {
+	if p.phase != phaseStarting || p.stop.requested || p.end.failure != "" || p.main.awaitsPIDFile() || r.waitsForAfterStart(p) {
 		return
 	}
 	p.setPhase(phaseStarted)
-	p.health.checks = withoutProbe(p.health.checks)
-	r.renew(p)
+	p.health.checks = withoutStartupProbe(p.health.checks)
+	r.renewSecrets(p)
 	p.health.stopChecks()
 	if p.health.checks != nil && p.health.checks.Readiness != nil {
-		p.health.unready = notAsked
+		p.health.unready = notCheckedYet
 	} else {
 		p.setPhase(phaseUp)
 	}
@@ -59,7 +60,7 @@ func (r *Runner) confirmUp(p *proc) {
 		r.saveNote(p)
 	}
 	if p.phase == phaseUp {
-		r.emit(p, Event{Kind: Up})
+		r.emitEvent(p, Event{Kind: Up})
 	}
-	r.watchHealth(p)
+	r.startHealthChecks(p)
 }

@@ -11,17 +11,17 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
-// stuckInterval is how often the log warns of a process that does not end after SIGKILL.
-const stuckInterval = 10 * time.Second
+// stuckWarningInterval is how often the log warns of a process that does not exit after SIGKILL.
+const stuckWarningInterval = 10 * time.Second
 
-// Stop sends the stop signal to the process group of key, and SIGKILL to what is left after its
-// grace. A process that is not forked yet is cancelled, with a Failed event. Nothing happens if key is
-// unknown or was stopped before. The reason is for the log.
+// Stop sends the stop signal to the process group of key, and SIGKILL to whatever is left after the
+// grace period. A process that is not forked yet is cancelled, with a Failed event. Nothing happens if
+// key is unknown or is being stopped already. The reason is only logged.
 func (r *Runner) Stop(key, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
-	defer r.interruptHook(p)
+	defer r.abortHookForStop(p)
 	if p == nil || p.stop.requested || p.hasEnded() {
 		return
 	}
@@ -34,8 +34,8 @@ func (r *Runner) Stop(key, reason string) {
 	r.beginStop(p)
 }
 
-// SetStop changes the stop signal and the grace of key, which mean the same as in a Spec. A stop that
-// is under way gets the new grace. Nothing happens if key or signal is unknown.
+// SetStop changes the stop signal and the grace period of key; they mean the same as in a Spec. A stop
+// that is in progress gets the new grace period. Nothing happens if key or signal is unknown.
 func (r *Runner) SetStop(key, signal string, grace time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -58,7 +58,7 @@ func (r *Runner) SetStop(key, signal string, grace time.Duration) {
 	p.start.notedUp = false // the keeper ignores a note that comes before the fork
 	if p.stop.signalledAt != 0 {
 		r.stopTimer(p)
-		r.afterGrace(p, p.stop.signalledAt+grace-BootTime())
+		r.killAfterGrace(p, p.stop.signalledAt+grace-BootTime())
 	}
 	r.saveNote(p)
 }
@@ -71,7 +71,7 @@ func (r *Runner) Kill(key string) {
 	p := r.byKey[key]
 	if p != nil && p.hooks != nil {
 		p.hooks.Killed = true
-		defer r.interruptHook(p)
+		defer r.abortHookForStop(p)
 	}
 	if p == nil || p.hasEnded() {
 		return
@@ -85,33 +85,35 @@ func (r *Runner) Kill(key string) {
 	r.killNow(p)
 }
 
-// Hold lets exclusive children run until a moment of BootTime. Then the keeper kills them and their
-// exec probes, whatever has become of this process, and their last event is Fenced. If the keeper
-// is late, this process kills them. The latest call counts, also over a change of runners. Before
-// the first call, and after the moment, an exclusive child does not start: its Failed is Fenced.
+// Hold lets exclusive children run until a deadline, given as a BootTime. At the deadline the keeper
+// kills them and their exec probes, whatever has happened to this process, and their last event has
+// Fenced set. If the keeper is late, this process kills them. The latest call counts, even across a
+// change of runners. Before the first call and after the deadline, an exclusive child does not start: it
+// gets a Failed event with Fenced set.
 func (r *Runner) Hold(until time.Duration) {
-	r.send(&wire.Message{Op: wire.Hold, Number: int64(until)})
+	r.sendToKeeper(&wire.Message{Op: wire.Hold, Number: int64(until)})
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.setDeadline(until)
+	r.setLeaseDeadline(until)
 }
 
-// signalGroup signals the process group of p, and stores the note from which the next runner goes
-// on. Under mu.
+// signalGroup asks the keeper to signal the process group of p, and to store the current note for the
+// next runner. Under mu.
 func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 	if p.pid == 0 || p.hasEnded() {
 		return
 	}
 	m := &wire.Message{Op: op, Key: p.key, Number: int64(sig)}
 	if p.kind != kindProbe {
-		m.Note = p.note()
+		m.Note = p.encodeNote()
 	}
-	r.send(m)
+	r.sendToKeeper(m)
 }
 
-// beginStop sends the stop signal and starts the timer for the grace. Under mu.
+// beginStop sends the stop signal and starts the grace period, unless before_stop has to run first.
+// Under mu.
 func (r *Runner) beginStop(p *proc) {
-	if r.holdsStop(p) {
+	if r.waitsForBeforeStop(p) {
 		return
 	}
 	if p.stop.signal == unix.SIGKILL {
@@ -120,13 +122,14 @@ func (r *Runner) beginStop(p *proc) {
 	}
 	r.stopTimer(p)
 	p.health.stopChecks()
-	p.stop.signalledAt, p.notify.extendedUntil = BootTime(), 0
+	p.stop.signalledAt = BootTime()
+	p.notify.extendedUntil = 0
 	r.signalGroup(p, wire.Stop, p.stop.signal)
-	r.afterGrace(p, p.stop.grace)
+	r.killAfterGrace(p, p.stop.grace)
 }
 
-// afterGrace kills p when the rest of its grace is over. Under mu.
-func (r *Runner) afterGrace(p *proc, left time.Duration) {
+// killAfterGrace kills p when the time left of its grace period has passed. Under mu.
+func (r *Runner) killAfterGrace(p *proc, left time.Duration) {
 	p.timer = time.AfterFunc(left, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -151,8 +154,8 @@ func (s *stopState) describeGraceOverrun(killed string) string {
 // graceDeadline returns the BootTime at which the grace period ends. The stop signal must have been sent.
 func (s *stopState) graceDeadline() time.Duration { return s.signalledAt + s.grace }
 
-// killNow sends SIGKILL to the group of p. A process in uninterruptible sleep ends only when the
-// kernel wakes it, so the log warns of p until it has ended. Under mu.
+// killNow sends SIGKILL to the process group of p. A process in uninterruptible sleep exits only when
+// the kernel wakes it, so the runner logs warnings until p has exited. Under mu.
 func (r *Runner) killNow(p *proc) {
 	if p.hasEnded() {
 		return
@@ -160,18 +163,19 @@ func (r *Runner) killNow(p *proc) {
 	r.stopTimer(p)
 	switch {
 	case !p.stop.requested:
-	case p.stop.signalledAt == 0: // it gets no time
-		p.stop.signalledAt, p.stop.outOfTime = BootTime(), true
+	case p.stop.signalledAt == 0: // killed without a grace period
+		p.stop.signalledAt = BootTime()
+		p.stop.outOfTime = true
 	case !p.stop.outOfTime:
 		p.stop.outOfTime = true
 		r.log.Warn("killing a child that has not ended in time", "path", p.name, "grace", p.stop.grace, "after", (BootTime() - p.stop.signalledAt).Round(time.Millisecond))
 	}
 	r.signalGroup(p, wire.Signal, unix.SIGKILL)
 	killed := time.Now()
-	p.timer = time.AfterFunc(stuckInterval, func() { r.reportStuck(p, killed) })
+	p.timer = time.AfterFunc(stuckWarningInterval, func() { r.warnOfStuckProcess(p, killed) })
 }
 
-func (r *Runner) reportStuck(p *proc, killed time.Time) {
+func (r *Runner) warnOfStuckProcess(p *proc, killed time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.hasEnded() {
@@ -183,5 +187,5 @@ func (r *Runner) reportStuck(p *proc, killed time.Time) {
 	}
 	r.log.Warn("child does not end after SIGKILL; waiting for it", "key", p.key, "pid", p.pid,
 		"state", string(stat.State), "for", time.Since(killed).Round(time.Second))
-	p.timer = time.AfterFunc(stuckInterval, func() { r.reportStuck(p, killed) })
+	p.timer = time.AfterFunc(stuckWarningInterval, func() { r.warnOfStuckProcess(p, killed) })
 }
