@@ -1,0 +1,44 @@
+package need
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+)
+
+// Root skips the test unless it runs as root.
+func Root(t testing.TB) {
+	t.Helper()
+	if os.Geteuid() != 0 {
+		t.Skip("needs root")
+	}
+}
+
+// Program skips the test unless all of these programs are in PATH.
+func Program(t testing.TB, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			t.Skip("needs " + name)
+		}
+	}
+}
+
+// NotShort skips the test under "go test -short".
+func NotShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("needs a run without -short")
+	}
+}
+
+// IsTestAll reports whether "make test-all" runs the test. That target sets SELFWARE_TEST_ALL.
+func IsTestAll() bool { return os.Getenv("SELFWARE_TEST_ALL") != "" }
+
+// TestAll skips the test unless "make test-all" runs it.
+func TestAll(t testing.TB) {
+	t.Helper()
+	if !IsTestAll() {
+		t.Skip("needs make test-all")
+	}
+}
