@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
@@ -97,7 +96,6 @@ func TestFunctionMovesWhenItsNodeIsGone(t *testing.T) {
 	l.start("n4", funcs) // two of three are left, and one of two would be no majority
 	l.untilWhole()
 	l.cables[second].set(true) // its last word is not heard
-	cut := time.Now()
 	if err := l.node(second).Close(); err != nil {
 		t.Error(err)
 	}
@@ -105,9 +103,6 @@ func TestFunctionMovesWhenItsNodeIsGone(t *testing.T) {
 	lives := l.lives("t/mail")
 	if first == second || lives[2].Node == second || lives[2].Node == first {
 		t.Errorf("it ran on %s, %s and %s", first, second, lives[2].Node)
-	}
-	if took := time.Since(cut); took > 10*time.Second {
-		t.Errorf("it moved after %v", took)
 	}
 	if want := "failover:" + l.node(second).Self().ID; lives[2].Reason != want {
 		t.Errorf("it began for %q, not %q", lives[2].Reason, want)

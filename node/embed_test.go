@@ -5,18 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -27,6 +28,8 @@ type lab struct {
 	token string
 	nodes []*Node
 	base  int // goroutines before
+	block loopback.Block
+	hosts int // addresses of the block that were given out
 
 	mu      sync.Mutex
 	inside  map[string][]string // by path: the nodes whose function has yet to return
@@ -95,11 +98,10 @@ func untilDone(ctx context.Context, _ cluster.Life) error {
 
 // address returns a different address of this machine for each node. On a shared address, another
 // connection could take a free port before the node listens on it.
-func address() string {
-	return fmt.Sprintf("127.66.%d.%d", os.Getpid()%256, addresses.Add(1))
+func (l *lab) address() string {
+	l.hosts++
+	return l.block.IP(l.hosts)
 }
-
-var addresses atomic.Int32
 
 // door returns the address of a node that runs; "" if there is none yet.
 func (l *lab) door() string {
@@ -115,7 +117,7 @@ func (l *lab) start(name string, funcs map[string]cluster.Func) *Node {
 	l.t.Helper()
 	e := Embed{
 		Dir:     filepath.Join(l.t.TempDir(), name),
-		Options: Options{Name: name, Profile: "fast", Bind: address()},
+		Options: Options{Name: name, Profile: "fast", Bind: l.address()},
 		Join:    l.door(), Token: l.token, Functions: funcs,
 		Fatal: func(err error) {
 			l.mu.Lock()
@@ -152,10 +154,8 @@ func newLab(t *testing.T, funcs ...map[string]cluster.Func) *lab {
 }
 
 func emptyLab(t *testing.T) *lab {
-	if testing.Short() {
-		t.Skip("a real cluster")
-	}
-	l := &lab{t: t, cables: make(map[string]*cable), base: runtime.NumGoroutine(), inside: make(map[string][]string), begun: make(map[string][]cluster.Life)}
+	need.NotShort(t)
+	l := &lab{t: t, block: loopback.Reserve(t), cables: make(map[string]*cable), base: runtime.NumGoroutine(), inside: make(map[string][]string), begun: make(map[string][]cluster.Life)}
 	t.TempDir() // so that the folders of the nodes are removed after the nodes have ended
 	t.Cleanup(l.end)
 	return l
@@ -183,24 +183,27 @@ func (l *lab) end() {
 	}
 	l.mu.Unlock()
 	// What the Go library keeps for a moment (closing connections, timers) may end late.
-	for deadline := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > l.base; runtime.Gosched() {
-		if time.Now().After(deadline) {
-			stacks := make([]byte, 1<<20)
-			l.t.Fatalf("%d goroutines more than before:\n%s", runtime.NumGoroutine()-l.base, stacks[:runtime.Stack(stacks, true)])
+	more := poll.Try(func() string {
+		if n := runtime.NumGoroutine() - l.base; n > 0 {
+			return fmt.Sprint(n, " goroutines more than before")
 		}
+		return ""
+	})
+	if more != "" {
+		stacks := make([]byte, 1<<20)
+		l.t.Fatalf("%s:\n%s", more, stacks[:runtime.Stack(stacks, true)])
 	}
 }
 
 // until waits for something that the cluster will do.
 func (l *lab) until(what string, ok func() bool) {
 	l.t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(30 * time.Second); !ok(); <-tick.C {
-		if time.Now().After(deadline) {
-			l.t.Fatalf("in vain: %s\n%s", what, l.state())
+	poll.Wait(l.t, what, func() string {
+		if ok() {
+			return ""
 		}
-	}
+		return "the state is\n" + l.state()
+	})
 }
 
 func (l *lab) leader() *Node {

@@ -1,23 +1,24 @@
 package node
 
 import (
-	"fmt"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/loopback"
 )
 
 // TestObstacle: what keeps a node from starting now is found before it starts, and so is that it is gone.
 func TestObstacle(t *testing.T) {
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=4m"); err != nil {
-		t.Skipf("cannot mount a tmpfs: %v", err)
+		t.Skipf("needs root, to mount a tmpfs: %v", err)
 	}
 	defer syscall.Unmount(dir, syscall.MNT_DETACH)
-	ip := fmt.Sprintf("127.6.%d.%d", os.Getpid()>>8&255, os.Getpid()&255)
+	ip := loopback.Reserve(t).IP(1)
 	if _, err := Init(dir, Options{Bind: ip}); err != nil {
 		t.Fatal(err)
 	}

@@ -172,7 +172,7 @@ func TestInterruptedPreparation(t *testing.T) {
 func TestNameTaken(t *testing.T) {
 	l := newLab(t, nil)
 	dir := t.TempDir()
-	e := Embed{Dir: dir, Options: Options{Name: "n1", Profile: "fast", Bind: address()}, Join: l.door(), Token: l.token}
+	e := Embed{Dir: dir, Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
 	n, err := Start(context.Background(), e)
 	if err != nil {
 		t.Fatal(err)
@@ -202,7 +202,7 @@ func TestNameTaken(t *testing.T) {
 // TestRemovedNodeStartedAgain: the program that holds it is told why it ends.
 func TestRemovedNodeStartedAgain(t *testing.T) {
 	l := newLab(t, nil)
-	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: address()}, Join: l.door(), Token: l.token}
+	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
 	for _, told := range []bool{false, true} {
 		n, err := Start(context.Background(), e)
 		if err != nil {

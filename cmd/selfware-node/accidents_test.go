@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // accident makes what a row of the table "After an accident" is about happen to n1, n2 and n3, on
@@ -27,25 +27,24 @@ type accident struct {
 var accidents = map[string]accident{
 	"machines are back after a power cut": {func(_ *testing.T, g *guide) { g.cutPower(0, 1, 2) }, 3},
 	"a machine or its disk is lost":       {func(t *testing.T, g *guide) { g.cutPower(2); g.wipe(t, 2) }, 3},
-	"a machine has another address":       {func(_ *testing.T, g *guide) { g.cutPower(2); g.Nodes[2].IP = g.address(13) }, 3},
+	"a machine has another address":       {func(_ *testing.T, g *guide) { g.cutPower(2); g.Nodes[2].IP = g.Block.IP(13) }, 3},
 	"all machines have other addresses": {func(_ *testing.T, g *guide) {
 		g.cutPower(0, 1, 2)
 		for i, n := range g.Nodes[:3] {
-			n.IP = g.address(11 + i)
+			n.IP = g.Block.IP(11 + i)
 		}
 	}, 3},
 	"a machine was copied": {func(t *testing.T, g *guide) {
-		g.stop(t, g.Nodes[2])
+		g.Stop(g.Nodes[2])
 		if out, err := exec.Command("cp", "-a", g.Nodes[2].Dir, g.Nodes[3].Dir).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 		g.Start(g.Nodes[2])
+		g.Settled()
 	}, 4},
-	"a node was removed by mistake": {func(t *testing.T, g *guide) {
+	"a node was removed by mistake": {func(_ *testing.T, g *guide) {
 		g.CLI("leave", "n3", "--data", g.Nodes[0].Dir)
-		if _, late := g.Nodes[2].Ended(20 * time.Second); late {
-			t.Fatal("the removed node runs on")
-		}
+		g.WaitForExit(g.Nodes[2])
 	}, 3},
 	"the majority is lost for good": {func(_ *testing.T, g *guide) { g.cutPower(1, 2) }, 1},
 	"all machines are lost": {func(t *testing.T, g *guide) {
@@ -57,7 +56,7 @@ var accidents = map[string]accident{
 
 func (g *guide) cutPower(nodes ...int) {
 	for _, i := range nodes {
-		g.Kill9(g.Nodes[i])
+		g.Kill(g.Nodes[i])
 	}
 }
 
@@ -68,25 +67,6 @@ func (g *guide) wipe(t *testing.T, nodes ...int) {
 			t.Fatal(err)
 		}
 	}
-}
-
-// answers waits until the API of a node answers.
-func (g *guide) answers(t *testing.T, name string) {
-	t.Helper()
-	i := slices.IndexFunc(g.Nodes, func(n *lab.Node) bool { return n.Name == name })
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(30 * time.Second); lab.Get(g.Nodes[i].API()+"/v1/version", new(any)) != nil; <-tick.C {
-		if time.Now().After(end) {
-			t.Fatalf("%s does not answer", name)
-		}
-	}
-}
-
-// address is an address of the cluster's network.
-func (g *guide) address(i int) string {
-	ip := g.Nodes[0].IP
-	return fmt.Sprint(ip[:strings.LastIndexByte(ip, '.')+1], i)
 }
 
 // step is what a row says to type on a node.
@@ -147,18 +127,18 @@ func TestAccidents(t *testing.T) {
 
 func after(t *testing.T, a accident, steps []step) {
 	g := &guide{bin: filepath.Dir(binary), unit: "\nExecReload=none\n", folder: t.TempDir()}
-	g.Cluster = lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan"})
-	base := filepath.Dir(g.Nodes[0].Dir)
-	g.Nodes = append(g.Nodes, &lab.Node{Name: "n4", Dir: filepath.Join(base, "n4"), IP: g.address(4)})
-	g.Put("name: shop\nchildren:\n  - {id: web, run: sleep 1000, exclusive: true, env: MARK}\n", "--wait")
+	g.Cluster = lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
+	g.Nodes = append(g.Nodes, g.NewNode("n4", 4))
+	g.Submit("name: shop\nchildren:\n  - {id: web, run: sleep 1000, exclusive: true, env: MARK}\n", "--wait")
 	a.happens(t, g)
 	for _, s := range steps {
 		g.call(t, block{page: first}, call{node: s.node, text: s.line})
 		if s.line == "systemctl start selfware-node" {
-			g.answers(t, s.node) // systemctl waits for it too
+			// systemctl also waits until the node answers.
+			poll.NoError(t, "the API of "+s.node, func() error { return lab.Get(g.Node(s.node).API()+"/v1/version", new(api.Version)) })
 		}
 	}
-	g.Until(60*time.Second, "all runs again", func(s api.Status) string {
+	g.Wait("all runs again", func(s api.Status) string {
 		alive := 0
 		for _, n := range s.Nodes {
 			if n.Status == "alive" {
@@ -168,6 +148,6 @@ func after(t *testing.T, a accident, steps []step) {
 		if alive != a.nodes {
 			return fmt.Sprintf("%d nodes are alive, not %d", alive, a.nodes)
 		}
-		return g.EveryChildRuns(s, []string{"shop/web"})
+		return g.MissingChildren(s, []string{"shop/web"})
 	})
 }

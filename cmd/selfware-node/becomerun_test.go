@@ -6,41 +6,27 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestTokenIsNotLeft: after a join no process of the node has the token in its arguments or its
 // environment, where others of the machine could read it.
 func TestTokenIsNotLeft(t *testing.T) {
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1})
+	need.Root(t) // a keeper shows its environment to nobody else
+	t.Parallel()
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 1})
 	first := c.Nodes[0]
 	token := strings.TrimSpace(c.CLI("token", "--data", first.Dir))
-	ip := first.IP + "0"
-	dir := filepath.Join(t.TempDir(), "n2")
-	cmd := exec.Command(binary, "join", first.IP, "--token", token, "--data", dir, "--name", "n2", "--bind", ip, "--log-level", "warn")
-	cmd.Env = append(os.Environ(), envToken+"="+token)
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ended := make(chan struct{})
-	go func() {
-		_ = cmd.Wait()
-		close(ended)
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Process.Signal(syscall.SIGTERM)
-		<-ended
-	})
-	for end := time.Now().Add(30 * time.Second); lab.Get("http://"+ip+":7402/v1/status", new(api.Status)) != nil; <-time.After(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the node does not answer within 30 s")
-		}
-	}
+	second := c.NewNode("n2", 2)
+	second.Env = []string{envToken + "=" + token}
+	c.Nodes = append(c.Nodes, second)
+	dir := second.Dir
+	cmd := exec.Command(binary, "join", first.IP, "--token", token, "--data", dir, "--name", second.Name, "--bind", second.IP, "--log-level", "warn")
+	c.StartCommand(second, cmd)
+	c.Settled()
 	for _, of := range []string{"keeper", "agent", "watcher"} {
 		pid, err := os.ReadFile(filepath.Join(dir, "run", of+".pid"))
 		if err != nil {

@@ -83,7 +83,7 @@ func plant(t *testing.T, c *lab.Cluster) (made []string) {
 func TestBundleHasNoSecrets(t *testing.T) {
 	t.Parallel()
 	env := []string{"OFNODE=ZqNode"}
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan", Env: map[string][]string{"n1": env, "n2": env, "n3": env}})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan", Env: map[string][]string{"n1": env, "n2": env, "n3": env}})
 	pattern := "Zq|qHookOutput"
 	for _, secret := range plant(t, c) {
 		pattern += "|" + regexp.QuoteMeta(secret[len(secret)-16:])
@@ -101,8 +101,8 @@ func TestBundleHasNoSecrets(t *testing.T) {
 	}
 	check("with all nodes", "Missing:\n  nothing", "/node-n3/metrics-2.txt", "/node-n2/goroutines.txt", `msg="child started"`)
 	eventuallyHas(t, func() string { return bundle("--logs", "vault/clerk") }, "ZqStdout postgres://ann:ZqEnv@db/x ZqEnvFile ZqStored")
-	c.Kill9(c.Nodes[1])
-	c.Kill9(c.Nodes[2])
+	c.Kill(c.Nodes[1])
+	c.Kill(c.Nodes[2])
 	check("without a leader", `"margin": -1`, "node n2: ", "/node-n1/log.txt")
 	c.Stop(c.Nodes[0])
 	check("from the data dir", "from the data dir of n1")

@@ -83,7 +83,7 @@ func TestCompletion(t *testing.T) {
 func TestCompletionInBash(t *testing.T) {
 	bash, err := exec.LookPath("bash")
 	if err != nil {
-		t.Skip("there is no bash here")
+		t.Skip("needs bash")
 	}
 	script := `source <("$1" completion bash)
 COMP_WORDS=("$1" raft snapshot sa); COMP_CWORD=3

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestFurtherUnit: the unit for a further node of a machine is that of the first one, but for its
@@ -28,6 +30,7 @@ func TestFurtherUnit(t *testing.T) {
 
 // TestInstall: the files have the places that packages of Debian give them, and name the program there.
 func TestInstall(t *testing.T) {
+	need.Program(t, "make")
 	dir := t.TempDir()
 	for init, files := range map[string][]string{
 		"systemd": {"usr/lib/systemd/system/selfware-node.service", "usr/lib/systemd/system/selfware-node@.service", "etc/needrestart/restart.d/selfware-node.service"},

@@ -1,36 +1,36 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// eventuallyHas asks until a text has all that is wanted: on a busy machine, nodes may answer too late.
-func eventuallyHas(t *testing.T, ask func() string, wants ...string) string {
+// eventuallyHas calls ask until its text contains all of wants: on a busy machine, nodes may answer too late.
+func eventuallyHas(t *testing.T, ask func() string, wants ...string) (text string) {
 	t.Helper()
-	for began := time.Now(); ; <-time.After(200 * time.Millisecond) {
-		text := ask()
-		at := slices.IndexFunc(wants, func(want string) bool { return !strings.Contains(text, want) })
-		if at < 0 {
-			return text
+	poll.Wait(t, "the output", func() string {
+		text = ask()
+		for _, want := range wants {
+			if !strings.Contains(text, want) {
+				return fmt.Sprintf("no %q in\n%s", want, text)
+			}
 		}
-		if time.Since(began) > 40*time.Second {
-			t.Fatalf("no %q in\n%s", wants[at], text)
-		}
-	}
+		return ""
+	})
+	return text
 }
 
 func TestDoctor(t *testing.T) {
 	t.Parallel()
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "lan"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
 	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
 	says := func(args string, wants ...string) {
 		t.Helper()
@@ -71,6 +71,7 @@ func TestDoctor(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Start(n3)
+	c.Settled()
 	says("--data "+clone, "that of n3 was copied")
 
 	c.Stop(n3)

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -18,7 +17,7 @@ import (
 // no time, after an upgrade too. A file takes the place of the journal here.
 func TestJournal(t *testing.T) {
 	t.Parallel()
-	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Nodes: 1, Profile: "fast"})
 	n := c.Nodes[0]
 	file := c.LogFile(n)
 	var s syscall.Stat_t
@@ -29,19 +28,16 @@ func TestJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.Env = []string{fmt.Sprintf("JOURNAL_STREAM=%d:%d", s.Dev, s.Ino)}
-	c.CLI("init", "--data", n.Dir, "--name", n.Name, "--bind", n.IP, "--profile", "fast", "--no-run")
-	c.Start(n)
-	up := func(s api.Status) string { return c.AllVote(s, 1) }
-	c.Until(20*time.Second, "it runs", up)
+	c.Form(1)
 	c.CLI("upgrade", "--data", n.Dir, "--binary", binary)
-	c.Until(20*time.Second, "it runs again", up)
-	c.Put("name: shop\nchildren:\n  - {id: stays, run: sleep 99}\n  - {id: fails, run: sh -c 'exit 3', restart_type: temporary}\n")
+	c.Settled()
+	c.Submit("name: shop\nchildren:\n  - {id: stays, run: sleep 99}\n  - {id: fails, run: sh -c 'exit 3', restart_type: temporary}\n")
 	wants := []string{
 		`(?m)^<6>level=INFO msg="node runs" node=n1 `, `(?m)^<6>level=INFO msg=upgrading part=keeper `, `(?m)^<6>level=INFO msg="child started" .* path=shop/stays pid=`,
 		`(?m)^<4>level=WARN msg="child ended" .* path=shop/fails `,
 	}
 	var log []byte
-	c.Until(20*time.Second, "all have logged", func(api.Status) string {
+	c.Wait("all have logged", func(api.Status) string {
 		log, _ = os.ReadFile(file)
 		for _, want := range wants {
 			if !regexp.MustCompile(want).Match(log) {
@@ -55,8 +51,9 @@ func TestJournal(t *testing.T) {
 			t.Errorf("this line is not for the journal: %s", line)
 		}
 	}
+	// Only root can read the environment of the watcher.
 	pid, _ := os.ReadFile(filepath.Join(n.Dir, "run", "watcher.pid"))
-	if env, err := os.ReadFile("/proc/" + strings.TrimSpace(string(pid)) + "/environ"); !strings.Contains(string(env), n.Env[0]) {
+	if env, err := os.ReadFile("/proc/" + strings.TrimSpace(string(pid)) + "/environ"); !strings.Contains(string(env), n.Env[0]) && !os.IsPermission(err) {
 		t.Errorf("the watcher does not know the journal: %q, %v", env, err)
 	}
 }

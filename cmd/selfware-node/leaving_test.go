@@ -16,7 +16,7 @@ import (
 // afterwards. What belongs to a node does not count.
 func TestEndsOnlyWhenDone(t *testing.T) {
 	t.Parallel()
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
 	run := func(want int, line string) string {
 		t.Helper()
 		r := runBinary(t, ".", "name: lab\nchildren:\n  - {id: cup, run: sleep 99}\n  - {id: log, run: sleep 99, each_node: true}\n"+
@@ -43,7 +43,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 		t.Errorf("too much is said:\n%s", out)
 	}
 	run(0, "undrain n2")
-	c.Until(10*time.Second, "all triplets run", func(s api.Status) string {
+	c.Wait("all triplets run", func(s api.Status) string {
 		for _, ch := range s.Trees[0].Children {
 			if ch.Status != "running" {
 				return ch.Path + " is " + ch.Status

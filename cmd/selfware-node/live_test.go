@@ -26,7 +26,7 @@ type live struct {
 // startLive starts the node, and writes files into the folder of its commands.
 func startLive(t *testing.T, files map[string]string) live {
 	t.Helper()
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 1, Profile: "lan"})
 	l := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}
 	for name, text := range files {
 		path := filepath.Join(l.dir, name)
@@ -225,10 +225,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	old.run(t, "raft snapshot save state")
 	l := startLive(t, map[string]string{"shop.yaml": "name: shop\nchildren: [{id: till, exclusive: true, run: sleep 98}]\n"})
 	l.run(t, "apply shop.yaml --wait")
-	before, err := l.Status()
-	if err != nil {
-		t.Fatal(err)
-	}
+	before := l.Status()
 	file := filepath.Join(old.dir, "state")
 	if r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--data", l.data); r.code != 1 || !strings.Contains(r.err, "has trees (shop); add --replace") {
 		t.Errorf("without --replace: exit code %d, %s", r.code, r.err)
@@ -239,7 +236,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	l.run(t, "raft snapshot restore --yes --replace --recovery-code-file "+filepath.Join(old.dir, "code")+" "+file)
 	running := func() {
 		t.Helper()
-		l.Until(30*time.Second, "wheel alone runs", func(s api.Status) string {
+		l.Wait("wheel alone runs", func(s api.Status) string {
 			if len(s.Trees) != 1 || s.Trees[0].Name != "mill" || s.Trees[0].Children[0].Status != "running" || s.Trees[0].Children[1].Status != "stopped" {
 				return fmt.Sprintf("%+v", s.Trees)
 			}
@@ -250,7 +247,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 		}
 	}
 	running()
-	l.Kill9(l.Nodes[0])
+	l.Kill(l.Nodes[0])
 	l.Start(l.Nodes[0])
 	running()
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -166,13 +167,11 @@ func TestAccessOfRealNodes(t *testing.T) {
 	// As curl does: with the address and the dates in the certificate.
 	program := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}}}
 	defer program.CloseIdleConnections()
-	res, err := program.Do(ask)
-	for late := time.Now().Add(20 * time.Second); err != nil && time.Now().Before(late); res, err = program.Do(ask) {
-		pause(t.Context(), 50*time.Millisecond) // until the node has its new certificate
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	var res *http.Response
+	poll.NoError(t, "the new certificate of the node", func() (err error) {
+		res, err = program.Do(ask)
+		return err
+	})
 	res.Body.Close()
 	if res.StatusCode != http.StatusOK {
 		t.Errorf("a program gets %s", res.Status)

@@ -65,7 +65,7 @@ children:
 func TestLogsOfRealPrograms(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, nil)
-	l.Put(strings.ReplaceAll(talkers, "DATA", l.data), "--wait", "--stable-for", "30s")
+	l.Submit(strings.ReplaceAll(talkers, "DATA", l.data), "--wait", "--stable-for", "30s")
 	stamp := regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\dT\S+ `)
 	first := "T -------- run 1 started\nT before_start | oiled\nT stderr | creaks 0\nT stdout | turns\nT -------- run 1 ended: exit code 1\n"
 	for line, want := range map[string]string{
@@ -103,10 +103,10 @@ func TestLogsOfRealPrograms(t *testing.T) {
 // TestLogsOfARunOfAJob: the number is that of the cluster, and leads to the node.
 func TestLogsOfARunOfAJob(t *testing.T) {
 	t.Parallel()
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 3, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
 	l := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}
 	for _, node := range []string{"n1", "n2"} {
-		l.Put("name: mill\nchildren: [{id: sweep, schedule: '@yearly', run: printenv SELFWARE_NODE, nodes: [" + node + "]}]")
+		l.Submit("name: mill\nchildren: [{id: sweep, schedule: '@yearly', run: printenv SELFWARE_NODE, nodes: [" + node + "]}]")
 		l.run(t, "run-job mill/sweep")
 	}
 	for run, want := range map[string]string{"1": "n1\n", "2": "n2\n", "-1": "n2\n", "-2": "n1\n"} {

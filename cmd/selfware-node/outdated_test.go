@@ -75,10 +75,7 @@ func TestRestartOutdated(t *testing.T) {
 
 func (l live) pids(t *testing.T) map[string]int {
 	t.Helper()
-	s, err := l.Status()
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := l.Status()
 	pids := make(map[string]int)
 	for _, ch := range s.Trees[0].Children {
 		if !ch.Supervisor {

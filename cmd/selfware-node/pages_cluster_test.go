@@ -4,19 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // first is the page that makes the cluster, by its own commands.
@@ -39,7 +37,7 @@ func TestPagesOnCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := &guide{bin: t.TempDir(), unit: string(unit)}
-	g.Cluster = lab.NewCluster(t, lab.Config{Bin: filepath.Join(g.bin, "selfware-node"), Block: freeBlock(t), Nodes: 3})
+	g.Cluster = lab.NewCluster(t, lab.Config{Bin: filepath.Join(g.bin, "selfware-node"), Nodes: 3})
 	texts := pages(t)
 	for _, page := range append([]string{first}, slices.Sorted(maps.Keys(texts))...) {
 		blocks, _ := blocksOf(page, texts[page])
@@ -48,23 +46,6 @@ func TestPagesOnCluster(t *testing.T) {
 			return // nothing of the rest can succeed
 		}
 	}
-}
-
-// blocks counts the addresses that were given out, since a cluster may not use its own at once.
-var blocks atomic.Int32
-
-// freeBlock finds addresses that nobody uses: others may run this test at the same time.
-func freeBlock(t *testing.T) int {
-	t.Helper()
-	for range 100 {
-		block := 100 + (os.Getpid()+int(blocks.Add(1)))%100
-		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.%d.1:7401", block)); err == nil {
-			l.Close()
-			return block
-		}
-	}
-	t.Fatal("no free addresses")
-	return 0
 }
 
 // follow does what a page says. Tree files that begin with their name are there.
@@ -93,11 +74,7 @@ func (g *guide) follow(t *testing.T, blocks []block) {
 	if !done {
 		return
 	}
-	s, err := g.Status()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, tree := range s.Trees {
+	for _, tree := range g.Status().Trees {
 		g.CLI("delete", tree.Name, "--wait", "--data", g.Nodes[0].Dir)
 	}
 }
@@ -118,33 +95,26 @@ func (g *guide) call(t *testing.T, b block, c call) {
 		g.Start(node) // as ExecStart does
 		return
 	case "systemctl stop selfware-node":
-		g.stop(t, node)
+		g.Stop(node)
 		return
 	}
 	began := time.Now()
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for {
+	wrong := ""
+	poll.Try(func() string {
 		printed, code := g.shell(t, node, c.text)
 		if code != 0 == c.fails() && c.shown().fits(masked(printed)) {
 			t.Logf("%v: %s (%v)\n%s", b, c.text, time.Since(began).Round(time.Millisecond), printed)
-			return
+			wrong = ""
+			return ""
 		}
-		if !looks.MatchString(c.text) || time.Since(began) > 30*time.Second {
-			t.Errorf("%v: %s: exit code %d, and it prints\n%s", b, c.text, code, printed)
-			return
+		wrong = fmt.Sprintf("%v: %s: exit code %d, and it prints\n%s", b, c.text, code, printed)
+		if !looks.MatchString(c.text) {
+			return "" // a command that changes something runs only once
 		}
-		<-tick.C
-	}
-}
-
-func (g *guide) stop(t *testing.T, node *lab.Node) {
-	t.Helper()
-	if err := syscall.Kill(node.PID(), syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	if _, late := node.Ended(20 * time.Second); late {
-		t.Fatalf("node %s did not stop", node.Name)
+		return wrong
+	})
+	if wrong != "" {
+		t.Error(wrong)
 	}
 }
 
@@ -157,7 +127,7 @@ func (g *guide) shell(t *testing.T, node *lab.Node, line string) (printed string
 	if strings.Contains(line, "sw1-…") {
 		line = strings.ReplaceAll(line, "sw1-…", strings.TrimSpace(g.CLI("token", "--data", g.Nodes[0].Dir)))
 	}
-	address := node.IP[:strings.LastIndexByte(node.IP, '.')+1]
+	address := g.Block.Prefix()
 	line = strings.NewReplacer("/var/lib/selfware", node.Dir, "/usr/local/bin", g.bin, "/etc/systemd/system", g.bin, "10.0.0.", address).Replace(line)
 	for _, ip := range regexp.MustCompile(`\b\d+\.\d+\.\d+\.\d+\b`).FindAllString(line, -1) {
 		if !strings.HasPrefix(ip, "127.") {

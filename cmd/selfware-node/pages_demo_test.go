@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -15,12 +14,15 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/loopback"
 )
 
 // TestPagesDemo: the output of "make demo" is the one in the README, if the suggested processes
 // are killed: first a child, then the leader.
 func TestPagesDemo(t *testing.T) {
 	t.Parallel()
+	loopback.ReserveFixed(t, "127.0.0.") // the command dev takes 127.0.0.11 and the following addresses
 	text, err := os.ReadFile(filepath.Join(checkout, "README.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -59,10 +61,11 @@ var (
 // what was printed.
 func demo(t *testing.T) string {
 	t.Helper()
+	dir := shop(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary, "dev", "shop.yaml")
-	cmd.Dir = shop(t)
+	cmd.Dir = dir
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGINT) }
 	cmd.WaitDelay = 30 * time.Second
 	out, err := cmd.StdoutPipe()
@@ -147,13 +150,9 @@ func shop(t *testing.T) string {
 		t.Fatal(err)
 	}
 	var free []string
-	for _, port := range []string{"7480", "7481", "7482"} {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		free = append(free, port, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+	block := loopback.Reserve(t)
+	for i, port := range []string{"7480", "7481", "7482"} {
+		free = append(free, port, strconv.Itoa(block.Port(i)))
 	}
 	if err := os.WriteFile(filepath.Join(dir, "shop.yaml"), []byte(strings.NewReplacer(free...).Replace(string(tree))), 0o644); err != nil {
 		t.Fatal(err)

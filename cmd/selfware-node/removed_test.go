@@ -8,9 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -22,32 +20,18 @@ func TestRemovedNode(t *testing.T) {
 	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitOver, exitUnfit)) {
 		t.Errorf("the unit would start a removed node again and again (%v)", err)
 	}
-	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 2, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 2})
 	first, second := c.Nodes[0], c.Nodes[1]
-	both := func(s api.Status) string {
-		for _, n := range s.Nodes {
-			if n.Name == second.Name && n.Status == "alive" {
-				return ""
-			}
-		}
-		return "the second node is missing"
-	}
-	c.CLI("init", "--data", first.Dir, "--name", first.Name, "--bind", first.IP, "--profile", "fast", "--no-run")
-	c.Start(first)
-	c.Join(second, "fast")
-	c.Start(second)
-	c.Until(20*time.Second, "two nodes", both)
-
 	c.CLI("leave", second.Name, "--data", first.Dir)
-	if code, late := second.Ended(20 * time.Second); late || code != exitDone {
-		t.Errorf("the removed node ended with %d, late: %v", code, late)
+	if code := c.WaitForExit(second); code != exitDone {
+		t.Errorf("the removed node ended with %d", code)
 	}
 	if r := runBinary(t, ".", "", "status", "--data", second.Dir); !strings.Contains(r.err, "selfware-node join ") || strings.Contains(r.err, "selfware-node run") {
 		t.Errorf("commands do not tell that the node is removed: %s", r.err)
 	}
 	c.Start(second)
-	if code, late := second.Ended(20 * time.Second); late || code != exitOver {
-		t.Fatalf("started again, it ended with %d, late: %v", code, late)
+	if code := c.WaitForExit(second); code != exitOver {
+		t.Fatalf("started again, it ended with %d", code)
 	}
 	log, err := os.ReadFile(c.LogFile(second))
 	if err != nil {
@@ -63,5 +47,5 @@ func TestRemovedNode(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	c.Start(second)
-	c.Until(20*time.Second, "it is back", both)
+	c.Settled()
 }

@@ -69,7 +69,7 @@ func TestFormerProgramComesBack(t *testing.T) {
 		}
 	}
 	install(binary)
-	c := lab.StartCluster(t, lab.Config{Bin: installed, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.StartCluster(t, lab.Config{Bin: installed, Nodes: 1, Profile: "fast"})
 	install("/bin/true")
 	r := runBinary(t, t.TempDir(), "", "upgrade", "--data", c.Nodes[0].Dir, "--binary", installed)
 	_, advice, ok := strings.Cut(r.err, "  install ")

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // signalled is a node of its own session, with a child that takes a moment to save something when it
@@ -24,8 +24,6 @@ type signalled struct {
 	*testing.T
 	cluster *lab.Cluster
 	dir     string
-	cmd     *exec.Cmd
-	ended   chan struct{}
 }
 
 // startSignalled starts one with the command line words before its own. Its output goes to out,
@@ -38,42 +36,19 @@ func startSignalled(t *testing.T, out *os.File, terminal bool, words ...string) 
 // startSaving starts one whose child takes some seconds to save.
 func startSaving(t *testing.T, seconds string, out *os.File, terminal bool, words ...string) *signalled {
 	t.Helper()
-	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1})
-	n := &signalled{T: t, cluster: c, dir: c.Nodes[0].Dir, ended: make(chan struct{})}
-	c.CLI("init", "--data", n.dir, "--name", "n1", "--bind", c.Nodes[0].IP, "--profile", "fast", "--no-run")
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Nodes: 1})
+	n := &signalled{T: t, cluster: c, dir: c.Nodes[0].Dir}
+	c.Init()
 	words = append(words, binary, "run", "--data", n.dir)
-	n.cmd = exec.Command(words[0], words[1:]...)
-	n.cmd.Stdout, n.cmd.Stderr = out, out
-	n.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: terminal, Ctty: 1}
-	if err := n.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	cmd := exec.Command(words[0], words[1:]...)
+	cmd.Stdout, cmd.Stderr = out, out
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: terminal, Ctty: 1}
+	c.StartCommand(c.Nodes[0], cmd)
 	out.Close()
-	go func() {
-		_ = n.cmd.Wait()
-		close(n.ended)
-	}()
-	t.Cleanup(func() {
-		_ = n.cmd.Process.Kill()
-		<-n.ended
-	})
-	file := filepath.Join(t.TempDir(), "a.yaml")
 	text := fmt.Sprintf("name: a\nchildren:\n  - {id: b, run: [sh, -c, 'trap \"sleep %s; echo > %s; exit\" TERM; while :; do sleep 0.02; done'], grace: 30s}\n", seconds, n.saved())
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	n.until("it answers", func() bool { return lab.Get(c.Nodes[0].API()+"/v1/status", new(api.Status)) == nil })
-	c.CLI("apply", file, "--wait", "--data", n.dir)
+	c.Settled()
+	c.Apply(text)
 	return n
-}
-
-func (n *signalled) until(what string, ok func() bool) {
-	n.Helper()
-	for end := time.Now().Add(30 * time.Second); !ok(); <-time.After(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			n.Fatalf("not within 30 s: %s", what)
-		}
-	}
 }
 
 func (n *signalled) saved() string { return filepath.Join(n.dir, "..", "saved") }
@@ -92,7 +67,7 @@ func (n *signalled) pid(of string) int {
 // child is the pid of the child.
 func (n *signalled) child() (pid int) {
 	n.Helper()
-	n.until("the child runs", func() bool {
+	poll.Until(n.T, "the child runs", func() bool {
 		var s api.Status
 		if lab.Get(n.cluster.Nodes[0].API()+"/v1/status", &s) != nil || len(s.Trees) == 0 {
 			return false
@@ -116,13 +91,9 @@ func (n *signalled) all(sig syscall.Signal) {
 // ends checks how the node ends, and whether its child could save.
 func (n *signalled) ends(code int, saved bool) {
 	n.Helper()
-	select {
-	case <-n.ended:
-	case <-time.After(30 * time.Second):
-		n.Fatal("the node does not end")
-	}
+	got := n.cluster.WaitForExit(n.cluster.Nodes[0])
 	_, err := os.Stat(n.saved())
-	if got := n.cmd.ProcessState.ExitCode(); got != code || (err == nil) != saved {
+	if got != code || (err == nil) != saved {
 		n.Errorf("exit code %d, the child could save: %v; want %d, %v", got, err == nil, code, saved)
 	}
 }
@@ -153,7 +124,8 @@ func TestSignalsOfService(t *testing.T) {
 	if err := syscall.Kill(agent, syscall.SIGKILL); err != nil { // the keeper logs that
 		t.Fatal(err)
 	}
-	n.until("there is another agent", func() bool { return n.pid("agent") != agent })
+	poll.Until(n.T, "there is another agent", func() bool { return n.pid("agent") != agent })
+	n.cluster.Settled()
 	if now := n.child(); now != child {
 		t.Errorf("the child was started again: %d, then %d", child, now)
 	}
@@ -189,17 +161,17 @@ func TestSignalsOfTerminal(t *testing.T) {
 			n.ends(0, true)
 		},
 		"Ctrl-C twice": func(t *testing.T, person, terminal *os.File) {
-			n := startSignalled(t, terminal, true)
+			n := startSaving(t, "20", terminal, true) // long enough for the second Ctrl-C on a busy machine
 			child := n.child()
 			person.WriteString("\x03")
-			n.until("the child stops", func() bool {
+			poll.Until(n.T, "the child stops", func() bool {
 				text, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/children", child, child))
 				f := strings.Fields(string(text))
 				if err != nil || len(f) != 1 {
 					return false
 				}
 				args, _ := os.ReadFile("/proc/" + f[0] + "/cmdline")
-				return string(args) == "sleep\x000.5\x00"
+				return string(args) == "sleep\x0020\x00"
 			})
 			person.WriteString("\x03")
 			n.ends(exitFailed, false)
@@ -218,7 +190,7 @@ func openTerminal(t *testing.T) (person, terminal *os.File) {
 	t.Helper()
 	person, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
-		t.Skip("no terminals here: ", err)
+		t.Skip("needs a pseudo-terminal: ", err)
 	}
 	t.Cleanup(func() { person.Close() })
 	if err := unix.IoctlSetPointerInt(int(person.Fd()), unix.TIOCSPTLCK, 0); err != nil {

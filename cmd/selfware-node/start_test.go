@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -12,6 +11,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // asService runs a node as the files in deploy/ do, and returns what it prints.
@@ -47,7 +48,7 @@ func (l *lines) Write(b []byte) (int, error) {
 
 func (l *lines) has(t *testing.T, text string) {
 	t.Helper()
-	late := time.After(30 * time.Second)
+	late := time.After(poll.Deadline)
 	for {
 		select {
 		case line := <-l.all:
@@ -64,7 +65,7 @@ func (l *lines) has(t *testing.T, text string) {
 // obstacle is gone, and a data dir that cannot be used has a code of its own.
 func TestServiceThatCannotStart(t *testing.T) {
 	t.Parallel()
-	dir, ip := filepath.Join(t.TempDir(), "d"), fmt.Sprintf("127.0.%d.1", freeBlock(t))
+	dir, ip := filepath.Join(t.TempDir(), "d"), loopback.Reserve(t).IP(1)
 	cmd, _ := asService(t, dir)
 	if cmd.Wait(); cmd.ProcessState.ExitCode() != exitUnfit {
 		t.Errorf("not prepared: exit code %d", cmd.ProcessState.ExitCode())

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // TestStatusForSystemd: the line that `systemctl status` shows follows what happens on the node, until the
@@ -30,7 +31,7 @@ func TestStatusForSystemd(t *testing.T) {
 	heard := "" // all that it was told since the last match
 	shows := func(want string) {
 		t.Helper()
-		manager.SetReadDeadline(time.Now().Add(30 * time.Second))
+		manager.SetReadDeadline(time.Now().Add(poll.Deadline))
 		for b := make([]byte, 4<<10); !regexp.MustCompile(`(?m)^STATUS=` + want + `$`).MatchString(heard); {
 			n, err := manager.Read(b)
 			if err != nil {
@@ -41,19 +42,18 @@ func TestStatusForSystemd(t *testing.T) {
 		heard = ""
 	}
 
-	c := lab.NewCluster(t, lab.Config{Bin: binary, Block: freeBlock(t), Nodes: 1, Profile: "fast"})
+	c := lab.NewCluster(t, lab.Config{Bin: binary, Nodes: 1, Profile: "fast"})
 	n := c.Nodes[0]
 	n.Env = []string{"NOTIFY_SOCKET=" + path}
-	c.CLI("init", "--data", n.Dir, "--name", n.Name, "--bind", n.IP, "--profile", "fast", "--no-run")
-	c.Start(n)
+	c.Form(1)
 	shows("no children run; leader n1")
-	c.Put(`{name: shop, children: [
+	c.Submit(`{name: shop, children: [
   {id: slow, run: "sh -c 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done'", grace: 20s},
   {id: fails, run: sh -c 'exit 3', restart_type: temporary}]}`)
 	shows(`1 child runs; 1 failed: shop/fails failed \(exit code 3\); leader n1`)
 	c.CLI("delete", "shop", "--yes", "--data", n.Dir)
 	shows("no children run; leader n1")
-	c.Put(`{name: shop, children: [{id: slow, run: "sh -c 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done'", grace: 20s}]}`)
+	c.Submit(`{name: shop, children: [{id: slow, run: "sh -c 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done'", grace: 20s}]}`)
 	shows("1 child runs; leader n1")
 	if err := syscall.Kill(n.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)

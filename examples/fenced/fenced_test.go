@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestMain lets the test's own binary be the program.
@@ -94,11 +95,7 @@ func TestWithoutToken(t *testing.T) {
 
 // TestRedis runs the script as its first lines say.
 func TestRedis(t *testing.T) {
-	for _, need := range []string{"redis-server", "redis-cli"} {
-		if _, err := exec.LookPath(need); err != nil {
-			t.Skipf("no %s here", need)
-		}
-	}
+	need.Program(t, "redis-server", "redis-cli")
 	sock := filepath.Join(t.TempDir(), "redis")
 	server := exec.Command("redis-server", "--port", "0", "--unixsocket", sock, "--save", "", "--dir", t.TempDir())
 	out, err := server.StdoutPipe()

@@ -9,18 +9,18 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/accessibility"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 const (
 	laptop, phone = 1280, 360
-	patience      = time.Minute
 	// plainHost is the loopback address by a name, with which a page is no secure context.
 	plainHost = "n1.test"
 )
@@ -110,10 +110,14 @@ func (b *tab) eval(expression string) string {
 
 func (b *tab) until(what string, holds func() bool) {
 	b.t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			b.t.Fatalf("not so: %s\n%.1200q", what, b.eval(`(document.querySelector('dialog[open]') ?? document.body).innerText`))
+	missing := poll.Try(func() string {
+		if holds() {
+			return ""
 		}
+		return what
+	})
+	if missing != "" {
+		b.t.Fatalf("not so: %s\n%.1200q", what, b.eval(`(document.querySelector('dialog[open]') ?? document.body).innerText`))
 	}
 }
 

@@ -39,15 +39,15 @@ func write(t *testing.T, file, text string) {
 // TestRealNodes is a night with three node processes, and the morning after.
 func TestRealNodes(t *testing.T) {
 	if _, err := os.Stat("/var/lib/selfware"); err == nil {
-		t.Skip("this machine has a node, which `dashboard` would prefer to the login of the test")
+		t.Skip("needs a machine without /var/lib/selfware: `dashboard` would prefer that node to the login of the test")
 	}
 	dir := t.TempDir()
 	bin, conf, file := filepath.Join(dir, "selfware-node"), filepath.Join(dir, "pay.conf"), filepath.Join(dir, "pay.yaml")
-	if err := lab.Build("../../..", bin, "-trimpath"); err != nil {
+	if err := lab.Install("../../..", bin); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("XDG_CONFIG_HOME", dir) // for the login
-	c := lab.StartCluster(t, lab.Config{Bin: bin, Block: 212, Nodes: 3, Profile: "lan"})
+	c := lab.StartCluster(t, lab.Config{Bin: bin, Nodes: 3, Profile: "lan"})
 	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
 	invite := func(name, role string) string {
 		return regexp.MustCompile(`swl1-\w+`).FindString(c.CLI("--data", n1.Dir, "access", "add", name, "--role", role))
@@ -83,9 +83,9 @@ func TestRealNodes(t *testing.T) {
 	ann.shows("#budgets", "limits: {memory:")
 	ann.inspect("real-child")
 
-	c.Kill9(n1) // the one that ann's login asks first
+	c.Kill(n1) // the one that ann's login asks first
 	ann.shows("#top", "2 of 3 voters")
-	c.Kill9(n3)
+	c.Kill(n3)
 	ann.shows("#top", "as of")
 	ann.shows("#head", "Actions are off")
 	// Only an account on the node's machine keeps its access without a leader.

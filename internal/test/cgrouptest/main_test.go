@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	flag.Parse()
 	switch os.Getenv("SELFWARE_UML") {
 	case "":
-		fmt.Println(`no kernel to test limits on: "make test-cgroup" boots one`)
+		fmt.Println("needs make test-cgroup")
 	case "guest":
 		m.Run()
 	default:
@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 // runGuest runs this binary again, in user-mode-linux.
 func runGuest() error {
 	if runtime.GOARCH != "amd64" {
-		fmt.Println("skipped: there is no user-mode-linux for", runtime.GOARCH)
+		fmt.Println("needs user-mode-linux, which does not exist for", runtime.GOARCH)
 		return nil
 	}
 	dir, err := os.MkdirTemp("", "selfware-uml-")
@@ -55,7 +55,7 @@ func runGuest() error {
 		os.Symlink(self, filepath.Join(dir, "tests")),
 		os.WriteFile(filepath.Join(dir, "init"), initScript, 0o755),
 		os.WriteFile(filepath.Join(dir, "arguments"), fmt.Appendf(nil, "-test.v\n-test.timeout=8m\n-test.run=%s\n", flag.Lookup("test.run").Value), 0o644),
-		lab.Build(lab.Root(), filepath.Join(dir, "selfware-node"), "-trimpath"))
+		lab.Install(lab.Root(), filepath.Join(dir, "selfware-node")))
 	if err != nil {
 		return err
 	}

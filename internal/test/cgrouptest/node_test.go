@@ -12,20 +12,19 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 const (
-	cgroups  = "/sys/fs/cgroup"
-	apiURL   = "http://127.0.0.1:7402/v1"
-	nobody   = 65534
-	patience = 90 * time.Second
+	cgroups = "/sys/fs/cgroup"
+	apiURL  = "http://127.0.0.1:7402/v1"
+	nobody  = 65534
 )
 
 // node is a cluster of one node, in a cgroup of its own as a service manager makes it.
@@ -95,10 +94,14 @@ func status() (s api.Status) {
 
 func (n *node) until(what string, ok func() bool) {
 	n.Helper()
-	for deadline := time.Now().Add(patience); !ok(); <-time.After(250 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			n.Fatalf("still not true: %s\n%s", what, n.cli("status"))
+	missing := poll.Try(func() string {
+		if ok() {
+			return ""
 		}
+		return what
+	})
+	if missing != "" {
+		n.Fatalf("still not true: %s\n%s", what, n.cli("status"))
 	}
 }
 

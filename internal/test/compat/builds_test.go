@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/patch"
 )
 
@@ -37,7 +38,7 @@ func compile(source, version, out string, args ...string) (build, error) {
 	return b, os.Rename(fresh, out)
 }
 
-// errNoHistory says why the released build is missing.
+// errNoHistory says what is needed to build a release.
 type errNoHistory struct{ why string }
 
 func (e errNoHistory) Error() string { return e.why }
@@ -70,7 +71,7 @@ func buildRelease(commit string) (build, error) {
 	}
 	if err := git.Run(); err != nil {
 		_ = unpack.Wait()
-		return build{}, errNoHistory{"commit " + commit + " is not in the history here (a shallow clone, or no git)"}
+		return build{}, errNoHistory{"git, and commit " + commit + " in the history (this may be a shallow clone or an archive)"}
 	}
 	if err := unpack.Wait(); err != nil {
 		return build{}, fmt.Errorf("cannot unpack commit %s: %w", commit, err)
@@ -103,9 +104,7 @@ func later(t *testing.T, version string, changes ...[]patch.Patch) build {
 func presentBuild(t *testing.T) build {
 	t.Helper()
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("real processes: not in -short")
-	}
+	need.NotShort(t)
 	now, err := present()
 	if err != nil {
 		t.Fatal(err)
@@ -116,10 +115,11 @@ func presentBuild(t *testing.T) build {
 // releaseAndPresent returns the builds of a release and of this tree, or skips the test.
 func releaseAndPresent(t *testing.T, commit string) (old, now build) {
 	t.Helper()
+	need.Program(t, "tar", "flock")
 	now = presentBuild(t)
 	old, err := releaseBuilds[commit]()
 	if missing, ok := err.(errNoHistory); ok {
-		t.Skipf("no two versions are run, only the tests of stored data remain: %v", missing)
+		t.Skipf("needs %v", missing)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -133,29 +133,29 @@ func both(t *testing.T) (old, now build) {
 	return releaseAndPresent(t, frozen.Version01)
 }
 
-// fromEachRelease runs a test with version 0.1 as the old build, and in the long form also with
-// version 0.2. The two runs have the address blocks block and block+150.
-func fromEachRelease(t *testing.T, block int, test func(t *testing.T, old, now build, block int)) {
+// fromEachRelease runs a test twice, with version 0.1 and with version 0.2 as the old build. Version 0.2
+// is only in the long form: TestUpgradeWithServices is its upgrade in the short form.
+func fromEachRelease(t *testing.T, test func(t *testing.T, old, now build)) {
 	t.Helper()
 	t.Parallel()
 	t.Run("0.1", func(t *testing.T) {
 		old, now := both(t)
-		test(t, old, now, block)
+		test(t, old, now)
 	})
 	t.Run("0.2", func(t *testing.T) {
 		needWhole(t)
 		old, now := releaseAndPresent(t, frozen.Version02)
-		test(t, old, now, block+150)
+		test(t, old, now)
 	})
 }
 
 // whole tells whether everything is to be tested, or the short form of it.
-func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" }
+func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" || need.IsTestAll() }
 
-// needWhole skips what is not part of the short form.
+// needWhole skips the test unless make compat or make test-all runs it.
 func needWhole(t *testing.T) {
 	t.Helper()
 	if !whole() {
-		t.Skip("not in the short form: make compat runs it")
+		t.Skip("needs make test-all")
 	}
 }

@@ -14,10 +14,8 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
-
-// patience is how long one request may be sent again and again.
-const patience = 60 * time.Second
 
 // mayPass are answers after which a client sends the same request, with the same id,
 // again: the leader has changed, or the node that was asked ends.
@@ -96,29 +94,30 @@ func (c *client) play(round int) bool {
 
 // do sends a request until it is answered, to one node after the other.
 func (c *client) do(a ask, n int) {
-	late, pause := time.After(patience), time.NewTicker(100*time.Millisecond)
-	defer pause.Stop()
-	for try := 0; ; try++ {
+	try := 0
+	late := poll.Try(func() string {
 		node := c.nodes[(n+try)%len(c.nodes)]
+		try++
 		code, err := c.try(node, a, fmt.Sprintf("compat-%d", n))
 		if err == nil {
 			c.count(func() { c.written++ })
-			return
+			return ""
 		}
-		why := fmt.Sprintf("%s %s %.80s, id %d, try %d, by %s: %v", a.method, a.path, a.body, n, try+1, node.Name, err)
+		why := fmt.Sprintf("%s %s %.80s, id %d, try %d, by %s: %v", a.method, a.path, a.body, n, try, node.Name, err)
 		if code != "" && !slices.Contains(mayPass, code) {
 			c.count(func() { c.refused = append(c.refused, why) })
-			return
+			return ""
 		}
 		c.count(func() { c.again++ })
 		select {
-		case <-pause.C:
 		case <-c.over:
-			return
-		case <-late:
-			c.count(func() { c.refused = append(c.refused, why+"; and so for "+patience.String()) })
-			return
+			return ""
+		default:
+			return why
 		}
+	})
+	if late != "" {
+		c.count(func() { c.refused = append(c.refused, late+"; and so for "+poll.Deadline.String()) })
 	}
 }
 

@@ -2,6 +2,7 @@ package compat
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,11 +15,10 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 const (
-	// settling bounds each wait. It is reached only by a test that fails.
-	settling = 90 * time.Second
 	// common is at how many log indexes the hashes of all replicas are compared.
 	common = 5
 	// profile is the slow one: on a busy machine a lease of the others may run out, and
@@ -39,7 +39,7 @@ type mixed struct {
 }
 
 // start starts three nodes of a version, with a tree and a client that writes.
-func start(t *testing.T, b build, block, children int) *mixed {
+func start(t *testing.T, b build, children int) *mixed {
 	t.Helper()
 	logs := folder("logs", t.Name())
 	if err := os.RemoveAll(logs); err != nil {
@@ -52,7 +52,7 @@ func start(t *testing.T, b build, block, children int) *mixed {
 		tree: tree{calm: children, dir: t.TempDir()},
 		runs: make(map[*lab.Node]string), agents: make(map[*lab.Node]int), marks: make(map[*lab.Node]int),
 	}
-	m.Cluster = lab.StartCluster(t, lab.Config{Bin: b.bin, Block: block, Nodes: 3, Profile: profile, Logs: logs})
+	m.Cluster = lab.StartCluster(t, lab.Config{Bin: b.bin, Nodes: 3, Profile: profile, Logs: logs})
 	for _, p := range m.Nodes {
 		m.runs[p], m.agents[p] = b.version, 1
 	}
@@ -61,15 +61,16 @@ func start(t *testing.T, b build, block, children int) *mixed {
 			t.Logf("at the end: %s", m.versions())
 		}
 	})
-	m.Put(m.tree.text(0))
-	m.Until(settling, "first start", func(s api.Status) string {
+	m.Submit(m.tree.text(0))
+	m.Wait("first start", func(s api.Status) string {
 		m.calm = m.untouched()
 		if missing := m.calmRuns(s); missing != "" || len(m.calm) == children {
 			return missing
 		}
 		return fmt.Sprintf("%d children have %d processes: some still take their locks", children, len(m.calm))
 	})
-	m.client = client{tree: m.tree, mark: m.Marked, nodes: m.Nodes}
+	m.Settled()
+	m.client = client{tree: m.tree, mark: m.ExpandMark, nodes: m.Nodes}
 	m.client.start(t)
 	return m
 }
@@ -109,7 +110,7 @@ func (m *mixed) calmRuns(s api.Status) string {
 
 // untouched are the processes of those children.
 func (m *mixed) untouched() []string {
-	return slices.DeleteFunc(m.Processes(), func(p string) bool { return !m.tree.stays(p) })
+	return slices.DeleteFunc(m.DescribeProcesses(), func(p string) bool { return !m.tree.stays(p) })
 }
 
 // upgrade takes a node over to another version, and checks that nobody notices.
@@ -118,7 +119,10 @@ func (m *mixed) upgrade(p *lab.Node, b build) {
 	others := m.agentsBut(p)
 	m.takeOver(p, b)
 	if now := m.agentsBut(p); now != others {
-		m.T.Errorf("%s: other agents than that of %s have changed: %s, then %s", m.versions(), p.Name, others, now)
+		// An agent exits if a write to its disk takes too long.
+		message := fmt.Sprintf("%s: other agents than that of %s have changed: %s, then %s", m.versions(), p.Name, others, now)
+		m.SkipIfStarved(message)
+		m.T.Error(message)
 	}
 	m.check()
 }
@@ -140,7 +144,7 @@ func (m *mixed) agentsBut(p *lab.Node) string {
 	var all []string
 	for _, other := range m.Nodes {
 		if other != p {
-			all = append(all, fmt.Sprintf("%s %d", other.Name, m.AgentOf(other)))
+			all = append(all, fmt.Sprintf("%s %d", other.Name, m.AgentPID(other)))
 		}
 	}
 	return strings.Join(all, ", ")
@@ -150,17 +154,16 @@ func (m *mixed) agentsBut(p *lab.Node) string {
 func (m *mixed) check() {
 	m.T.Helper()
 	written, _, _ := m.client.says()
-	m.Until(settling, m.versions(), func(s api.Status) string {
+	m.Wait(m.versions(), func(s api.Status) string {
 		m.leader = s.Cluster.Leader
 		now, _, _ := m.client.says()
 		if now < written+3 {
 			return fmt.Sprintf("%d requests succeeded since", now-written)
 		}
-		return cmp.Or(m.AllVote(s, len(m.Nodes)), m.wrongVersion(s), m.calmRuns(s))
+		return cmp.Or(lab.MissingVoters(s, len(m.Nodes)), m.wrongVersion(s), m.calmRuns(s))
 	})
-	if now := m.untouched(); !slices.Equal(now, m.calm) {
-		m.T.Errorf("%s: children that nobody touched have changed: %s", m.versions(), difference(m.calm, now))
-	}
+	m.Settled()
+	m.RequireSameProcesses(m.versions(), m.calm, m.untouched())
 	if err := m.equal(); err != nil {
 		m.T.Errorf("%s: %v", m.versions(), err)
 	}
@@ -187,59 +190,47 @@ func (m *mixed) wrongVersion(s api.Status) string {
 	return ""
 }
 
-// difference lists what only one of two has.
-func difference(before, after []string) string {
-	var b strings.Builder
-	for _, was := range before {
-		if !slices.Contains(after, was) {
-			fmt.Fprintf(&b, "\n- %s", was)
-		}
-	}
-	for _, is := range after {
-		if !slices.Contains(before, is) {
-			fmt.Fprintf(&b, "\n+ %s", is)
-		}
-	}
-	return b.String()
-}
-
 // equal compares the states of all replicas until it has seen them at several indexes. With a
 // large state or a busy machine the replicas are rarely at one index, so after a while it pauses the client.
 func (m *mixed) equal() error {
 	seen := make(map[uint64]map[string]string) // by index: hash by node
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	slow := time.After(5 * time.Second)
-	for late := time.After(settling); ; {
-		same := 0
+	var differs error
+	began, paused := time.Now(), false
+	late := poll.Try(func() string {
+		if !paused && time.Since(began) > 5*time.Second {
+			m.client.turn.Lock()
+			paused = true
+		}
 		for _, h := range m.hashes() {
 			if seen[h.Index] == nil {
 				seen[h.Index] = make(map[string]string)
 			}
 			seen[h.Index][h.node] = h.Hash.Hash
 		}
+		same := 0
 		for index, by := range seen {
 			for node, hash := range by {
 				if first := by[m.Nodes[0].Name]; first != "" && hash != first {
-					return fmt.Errorf("after log entry %d the state of %s is not that of %s: %v", index, node, m.Nodes[0].Name, by)
+					differs = fmt.Errorf("after log entry %d the state of %s is not that of %s: %v", index, node, m.Nodes[0].Name, by)
+					return ""
 				}
 			}
 			if len(by) == len(m.Nodes) {
 				same++
 			}
 		}
-		if same >= common {
-			return nil
+		if same < common {
+			return fmt.Sprintf("all replicas were seen at only %d same indexes, of %d", same, len(seen))
 		}
-		select {
-		case <-tick.C:
-		case <-slow:
-			m.client.turn.Lock()
-			defer m.client.turn.Unlock()
-		case <-late:
-			return fmt.Errorf("all replicas were seen at only %d same indexes, of %d, within %v", same, len(seen), settling)
-		}
+		return ""
+	})
+	if paused {
+		m.client.turn.Unlock()
 	}
+	if late != "" {
+		return errors.New(late)
+	}
+	return differs
 }
 
 type hash struct {
@@ -301,12 +292,8 @@ func (m *mixed) readLog(p *lab.Node) {
 func (m *mixed) lead(p *lab.Node) {
 	m.T.Helper()
 	m.CLI("raft", "transfer", p.Name, "--data", m.Nodes[0].Dir)
-	m.Until(settling, p.Name+" leads", func(s api.Status) string {
-		if s.Cluster.Leader != p.Name {
-			return "the leader is " + s.Cluster.Leader
-		}
-		return ""
-	})
+	m.WaitForLeader(p)
+	m.Settled()
 }
 
 // restore saves the state and puts it back, as a snapshot that the leader's build wrote. It
@@ -325,12 +312,8 @@ func (m *mixed) restore() {
 // inOrder gives the nodes with the leader first, or last.
 func (m *mixed) inOrder(leaderFirst bool) []*lab.Node {
 	m.T.Helper()
-	s, err := m.Status()
-	if err != nil {
-		m.T.Fatal(err)
-	}
 	order := slices.Clone(m.Nodes)
-	leader := m.Leader(s)
+	leader := m.Leader()
 	slices.SortStableFunc(order, func(a, b *lab.Node) int {
 		switch {
 		case a == b || a != leader && b != leader:

@@ -22,10 +22,10 @@ children:
 // differs, by a bug that is seeded into it, takes over the state of a released leader.
 func TestCopiedFromReleased(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, 47, testCopiedFromReleased)
+	fromEachRelease(t, testCopiedFromReleased)
 }
 
-func testCopiedFromReleased(t *testing.T, old, now build, block int) {
+func testCopiedFromReleased(t *testing.T, old, now build) {
 	overlay, err := bug.Overlay(lab.Root(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -34,29 +34,23 @@ func testCopiedFromReleased(t *testing.T, old, now build, block int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Block: block, Nodes: 3, Profile: "fast"})
-	s, err := c.Status()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := c.Nodes[0]
-	if p.Name == s.Cluster.Leader {
-		p = c.Nodes[1]
-	}
-	c.Kill9(p)
+	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 3, Profile: "lan"})
+	p := c.Follower()
+	c.Kill(p)
 	p.Bin, p.Env = odd.bin, []string{bug.Variable + "=charge-twice"}
 	c.Start(p)
-	c.Until(settling, "the odd node to be back", func(s api.Status) string {
+	c.Wait("the odd node to be back", func(s api.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == p.Name && n.Version != odd.version {
 				return "it runs " + n.Version
 			}
 		}
-		return c.AllVote(s, 3)
+		return lab.MissingVoters(s, 3)
 	})
-	agent := c.AgentOf(p)
-	c.Put(crashing)
-	c.Until(2*settling, "the replica to be copied", func(api.Status) string {
+	c.Settled()
+	agent := c.AgentPID(p)
+	c.Submit(crashing)
+	c.Wait("the replica to be copied", func(api.Status) string {
 		var s api.Status
 		if err := lab.Get(p.API()+"/v1/status?stale=true", &s); err != nil {
 			return err.Error()
@@ -68,7 +62,7 @@ func testCopiedFromReleased(t *testing.T, old, now build, block int) {
 		}
 		return "it has not differed yet"
 	})
-	if now := c.AgentOf(p); now != agent {
+	if now := c.AgentPID(p); now != agent {
 		t.Errorf("its agent was %d and is %d", agent, now)
 	}
 }

@@ -9,6 +9,6 @@
 // all replicas are equal and no child was restarted. services_test.go adds ports, secrets, jobs
 // and credentials to that. stored_test.go opens data that version 0.2 has written.
 //
-// `make compat` runs everything, `make test` the short form. The logs of the nodes stay
-// in bin/compat/logs.
+// `make test` runs one upgrade from each release, and the tests of stored data. `make compat` and
+// `make test-all` run everything. The logs of the nodes stay in bin/compat/logs.
 package compat

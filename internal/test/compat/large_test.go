@@ -23,18 +23,18 @@ func large(budget int) string {
 // does not know, and each release goes on with what is left of it.
 func TestLargeLog(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, 46, testLargeLog)
+	fromEachRelease(t, testLargeLog)
 }
 
-func testLargeLog(t *testing.T, old, now build, block int) {
-	m := start(t, old, block, 10)
+func testLargeLog(t *testing.T, old, now build) {
+	m := start(t, old, 10)
 	for i := range 25 {
-		m.Put(large(i + 1))
+		m.Submit(large(i + 1))
 	}
 	for _, p := range m.inOrder(true) {
 		m.upgrade(p, now)
 	}
-	m.Until(settling, "a snapshot on each node", func(api.Status) string {
+	m.Wait("a snapshot on each node", func(api.Status) string {
 		for _, p := range m.Nodes {
 			if all, _ := filepath.Glob(filepath.Join(p.Dir, "raft", "snapshots", "*", "meta.json")); len(all) == 0 {
 				return p.Name + " has none"

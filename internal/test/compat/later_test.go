@@ -88,12 +88,12 @@ var unnamedChange = []patch.Patch{patch.In("tree/message/first.go", `"node {0} h
 // nodes can, and then works.
 func TestVersionToCome(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, 42, testVersionToCome)
+	fromEachRelease(t, testVersionToCome)
 }
 
-func testVersionToCome(t *testing.T, old, now build, block int) {
+func testVersionToCome(t *testing.T, old, now build) {
 	coming := later(t, "to-come", newWords(), newLevel(), newFields(), newCommand())
-	m := start(t, old, block, 40)
+	m := start(t, old, 40)
 	order := m.inOrder(true)
 	m.upgrade(order[0], coming)
 	m.lead(order[0])
@@ -127,7 +127,7 @@ func testVersionToCome(t *testing.T, old, now build, block int) {
 func TestSnapshotOfAVersionToCome(t *testing.T) {
 	needWhole(t)
 	old, _ := both(t)
-	m := start(t, old, 45, 10)
+	m := start(t, old, 10)
 	p := m.inOrder(true)[0]
 	m.upgrade(p, later(t, "to-come", newLevel(), newCommand()))
 	m.lead(p)
@@ -144,7 +144,7 @@ func TestChangeWithoutALevel(t *testing.T) {
 	needWhole(t)
 	old, _ := both(t)
 	careless := later(t, "careless", unnamedChange)
-	m := start(t, old, 43, 5)
+	m := start(t, old, 5)
 	m.takeOver(m.inOrder(false)[0], careless)
 	if err := m.equal(); err == nil || !strings.Contains(err.Error(), "the state of") {
 		t.Errorf("found: %v", err)

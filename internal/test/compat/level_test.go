@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // finish has the cluster go over to what all nodes know, which must be this level, by a
@@ -19,7 +19,7 @@ func (m *mixed) finish(b build, level int) {
 	m.T.Helper()
 	m.Bin = b.bin
 	m.CLI("upgrade", "--finish", "--yes", "--data", m.Nodes[0].Dir)
-	m.Until(settling, fmt.Sprintf("level %d", level), func(s api.Status) string {
+	m.Wait(fmt.Sprintf("level %d", level), func(s api.Status) string {
 		if s.Cluster.Level != level {
 			return fmt.Sprintf("the cluster is at level %d", s.Cluster.Level)
 		}
@@ -38,7 +38,7 @@ func (m *mixed) notFinished(b build, says ...string) {
 func (m *mixed) refused(b build, tree string, says ...string) {
 	m.T.Helper()
 	file := filepath.Join(m.tree.dir, "refused.yaml")
-	if err := os.WriteFile(file, []byte(m.Marked(tree)), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte(m.ExpandMark(tree)), 0o644); err != nil {
 		m.T.Fatal(err)
 	}
 	for _, p := range m.Nodes {
@@ -73,23 +73,15 @@ func (m *mixed) staysBeside(p *lab.Node, b build) {
 // turnedAway: a new node of such a version is told why it may not join.
 func (m *mixed) turnedAway(b build, says string) {
 	m.T.Helper()
-	p := &lab.Node{Name: "n9", Dir: filepath.Join(m.T.TempDir(), "n9"), IP: strings.TrimSuffix(m.Nodes[0].IP, "1") + "9", Bin: b.bin}
-	m.Join(p, profile)
+	p := m.NewNode("n9", 9)
+	p.Bin = b.bin
+	m.Join(p)
 	m.Start(p)
-	defer m.Kill9(p)
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for late := time.After(settling); ; {
+	defer m.Kill(p)
+	poll.Until(m.T, fmt.Sprintf("%q in the log of a new node of %s", says, b.version), func() bool {
 		text, err := os.ReadFile(m.LogFile(p))
-		if err == nil && strings.Contains(string(text), says) {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-late:
-			m.T.Fatalf("a new node of %s is not told %q (%v)", b.version, says, err)
-		}
-	}
+		return err == nil && strings.Contains(string(text), says)
+	})
 }
 
 // secure gives keys to the cluster, closes its API, and makes all keys new. Nobody notices.
@@ -112,8 +104,9 @@ func (m *mixed) secure() {
 // TestLevelRises ends an upgrade: from then on version 0.1 is told that it is too
 // old, as a new node and as the former binary of one. Then the cluster can be closed.
 func TestLevelRises(t *testing.T) {
+	needWhole(t)
 	old, now := both(t)
-	m := start(t, old, 44, 20)
+	m := start(t, old, 20)
 	for _, p := range m.inOrder(true) {
 		m.upgrade(p, now)
 	}

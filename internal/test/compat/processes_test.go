@@ -7,27 +7,30 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestKeeperGoesBack with children that use what needs no new key: a main process other than the first, and a
 // stop that waits for a server behind its wrapper. The former keeper ends all of them, and none runs twice.
 func TestKeeperGoesBack(t *testing.T) {
-	fromEachRelease(t, 59, testKeeperGoesBack)
+	needWhole(t)
+	need.Program(t, "python3", "systemd-notify")
+	fromEachRelease(t, testKeeperGoesBack)
 }
 
-func testKeeperGoesBack(t *testing.T, old, now build, block int) {
-	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Block: block, Nodes: 1, Profile: profile})
+func testKeeperGoesBack(t *testing.T, old, now build) {
+	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: profile})
 	cli := func(args ...string) { c.CLI(append(args, "--data", c.Nodes[0].Dir)...) }
 	await := func(processes int, statuses ...string) {
 		t.Helper()
-		c.Until(settling, fmt.Sprint(processes, statuses), func(s api.Status) string {
+		c.Wait(fmt.Sprint(processes, statuses), func(s api.Status) string {
 			var got []string
 			for _, ch := range s.Trees[0].Children {
 				if !ch.Supervisor {
 					got = append(got, ch.Status)
 				}
 			}
-			if lives := c.Lives(); len(lives) != processes || !slices.Equal(got, statuses) {
+			if lives := c.Processes(); len(lives) != processes || !slices.Equal(got, statuses) {
 				return fmt.Sprintf("%v, %+v", got, lives)
 			}
 			return ""

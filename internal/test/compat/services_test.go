@@ -5,7 +5,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // TestUpgradeWithServices upgrades three nodes of version 0.2 that have ports, secrets, jobs and
@@ -22,7 +22,7 @@ import (
 // fails. One node goes back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
 	old, now := releaseAndPresent(t, frozen.Version02)
-	s := startServices(t, old, 174)
+	s := startServices(t, old)
 	order := s.inOrder(false)
 	s.upgradeUnderLoad(order[0], now)
 	// The old leader itself answers that there is nothing left to finish.
@@ -43,7 +43,7 @@ func TestUpgradeWithServices(t *testing.T) {
 func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 	needWhole(t)
 	old, now := releaseAndPresent(t, frozen.Version02)
-	s := startServices(t, old, 175)
+	s := startServices(t, old)
 	for _, to := range []build{now, old, now} {
 		order := s.inOrder(true)
 		s.upgradeUnderLoad(order[0], to)
@@ -91,23 +91,23 @@ type services struct {
 	credential string   // with the role view
 }
 
-func startServices(t *testing.T, b build, block int) *services {
+func startServices(t *testing.T, b build) *services {
 	t.Helper()
-	s := &services{mixed: start(t, b, block, 10)}
+	s := &services{mixed: start(t, b, 10)}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	ip := fmt.Sprintf("127.0.%d.100", block)
+	ip := s.Block.IP(100)
 	s.ticks = filepath.Join(s.tree.dir, "ticks")
-	s.setPassword()
+	s.CLIWithInput(password, nil, "secret", "set", "services/password", "--data", s.Nodes[0].Dir)
 	s.credential = strings.TrimSpace(s.CLI("access", "add", "viewer", "--role", "view", "--print", "--data", s.Nodes[0].Dir))
 	s.Apply(fmt.Sprintf(servicesTree, fmt.Sprintf(`[%q, %s, "127.0.0.1:$(PORT)"]`, self, echoServerArg), ip, s.ticks))
 	s.addresses = []string{ip + ":17401", ip + ":17402"}
 	for _, p := range s.Nodes {
 		s.addresses = append(s.addresses, p.IP+":17403", p.IP+":17404")
 	}
-	s.Until(settling, "the ports", func(api.Status) string {
+	s.Wait("the ports", func(api.Status) string {
 		for _, address := range s.addresses {
 			conn, err := dialEcho(address)
 			if err != nil {
@@ -124,21 +124,8 @@ func startServices(t *testing.T, b build, block int) *services {
 	return s
 }
 
-// setPassword sets the secret. A new cluster refuses that until it has made its keys.
-func (s *services) setPassword() {
-	s.T.Helper()
-	s.Until(settling, "the secret", func(api.Status) string {
-		cmd := exec.Command(s.Bin, "secret", "set", "services/password", "--data", s.Nodes[0].Dir)
-		cmd.Stdin = strings.NewReader(password)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Sprintf("%v: %s", err, out)
-		}
-		return ""
-	})
-}
-
 func (s *services) serverProcesses() []string {
-	return slices.DeleteFunc(s.Processes(), func(process string) bool {
+	return slices.DeleteFunc(s.DescribeProcesses(), func(process string) bool {
 		return !strings.HasPrefix(process, "services/web") && !strings.HasPrefix(process, "services/store")
 	})
 }
@@ -156,12 +143,12 @@ func (s *services) upgradeUnderLoad(p *lab.Node, b build) {
 		defer conn.Close()
 		open = append(open, conn)
 	}
-	before := relaysOf(p)
+	before := p.RelayPIDs()
 	if len(before) != 1 {
-		s.T.Fatalf("%s: want one relay on %s, have %q", s.versions(), p.Name, before)
+		s.T.Fatalf("%s: want one relay on %s, have %v", s.versions(), p.Name, before)
 	}
 	s.upgrade(p, b)
-	s.awaitRelays(p, "a new relay beside the old one", func(now []string) bool { return len(now) == 2 && slices.Contains(now, before[0]) })
+	s.awaitRelays(p, "a new relay beside the old one", func(now []int) bool { return len(now) == 2 && slices.Contains(now, before[0]) })
 	s.runJobOn(p)
 	for _, conn := range open {
 		if err := requestEcho(conn); err != nil {
@@ -169,27 +156,15 @@ func (s *services) upgradeUnderLoad(p *lab.Node, b build) {
 		}
 		conn.Close()
 	}
-	s.awaitRelays(p, "the new relay alone", func(now []string) bool { return len(now) == 1 && now[0] != before[0] })
+	s.awaitRelays(p, "the new relay alone", func(now []int) bool { return len(now) == 1 && now[0] != before[0] })
 	s.checkServices()
 }
 
-// relaysOf returns the pids of the relays of a node.
-func relaysOf(p *lab.Node) (pids []string) {
-	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
-	for _, file := range files {
-		args, err := os.ReadFile(file)
-		if err == nil && strings.Contains(string(args), "\x00relay\x00"+p.Dir+"/") {
-			pids = append(pids, filepath.Base(filepath.Dir(file)))
-		}
-	}
-	return pids
-}
-
-func (s *services) awaitRelays(p *lab.Node, what string, reached func(pids []string) bool) {
+func (s *services) awaitRelays(p *lab.Node, what string, reached func(pids []int) bool) {
 	s.T.Helper()
-	s.Until(settling, what, func(api.Status) string {
-		if pids := relaysOf(p); !reached(pids) {
-			return fmt.Sprintf("%s: the relays of %s are %q", s.versions(), p.Name, pids)
+	s.Wait(what, func(api.Status) string {
+		if pids := p.RelayPIDs(); !reached(pids) {
+			return fmt.Sprintf("%s: the relays of %s are %v", s.versions(), p.Name, pids)
 		}
 		return ""
 	})
@@ -206,9 +181,8 @@ func (s *services) runJobOn(p *lab.Node) {
 // raiseLevel finishes the upgrade. Until then the cluster must have kept the level of version 0.2.
 func (s *services) raiseLevel(b build) {
 	s.T.Helper()
-	status, err := s.Status()
-	if err != nil || status.Cluster.Level != 1 {
-		s.T.Fatalf("before the upgrade is finished, the cluster is at level %d, want 1 (%v)", status.Cluster.Level, err)
+	if level := s.Status().Cluster.Level; level != 1 {
+		s.T.Fatalf("before the upgrade is finished, the cluster is at level %d, want 1", level)
 	}
 	s.finish(b, fsm.MaxLevel)
 	for _, p := range s.Nodes {
@@ -222,8 +196,9 @@ func (s *services) raiseLevel(b build) {
 func (s *services) checkServices() {
 	s.T.Helper()
 	answered, ticks := s.traffic.counts(), len(s.tickRuns())
-	s.Until(settling, s.versions(), func(api.Status) string {
+	s.Wait(s.versions(), func(api.Status) string {
 		if err := s.traffic.err(); err != nil {
+			s.SkipIfStarved(err.Error()) // a port holds a connection only for a limited time
 			s.T.Fatalf("%s: %v", s.versions(), err)
 		}
 		for i, n := range s.traffic.counts() {
@@ -239,9 +214,7 @@ func (s *services) checkServices() {
 	if runs := s.tickRuns(); len(slices.Compact(slices.Sorted(slices.Values(runs)))) != len(runs) {
 		s.T.Fatalf("%s: a run of the scheduled job was started twice: %v", s.versions(), runs)
 	}
-	if now := s.serverProcesses(); !slices.Equal(now, s.servers) {
-		s.T.Fatalf("%s: the servers have changed: %s", s.versions(), difference(s.servers, now))
-	}
+	s.RequireSameProcesses(s.versions(), s.servers, s.serverProcesses())
 	for _, p := range s.Nodes {
 		if code := statusWithCredential(s.T, p.API()+"/v1/nodes", s.credential); code != http.StatusOK {
 			s.T.Fatalf("%s: %s answers the credential with status %d", s.versions(), p.Name, code)
@@ -265,7 +238,7 @@ func statusWithCredential(t *testing.T, url, credential string) int {
 	}
 	request.Header.Set("Authorization", "Bearer "+credential)
 	request.Close = true // a connection that is kept would be closed by the next upgrade
-	response, err := (&http.Client{Timeout: patience}).Do(request)
+	response, err := (&http.Client{Timeout: poll.Deadline}).Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,11 +15,13 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// storedBlock is the address block of the node in the stored data, and of its ports. Only one
-// test at a time can use it.
-const storedBlock = 173
+// storedPrefix begins the addresses of the node in the stored data, and of its ports.
+const storedPrefix = "127.0.173."
 
 // storedDataDirs are the data dirs in testdata, with the last log entry and the hash of the state
 // after it, as version 0.2 computes them.
@@ -47,6 +49,7 @@ func readStored(t *testing.T, name string) []byte {
 
 func unpackStored(t *testing.T, archive, dir string) {
 	t.Helper()
+	need.Program(t, "tar", "gzip")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -84,8 +87,9 @@ func TestStoredLogsReplay(t *testing.T) {
 // TestStoredClusterRuns: the secrets, ports, jobs and credentials that version 0.2 has stored work in
 // a node of this build.
 func TestStoredClusterRuns(t *testing.T) {
+	need.Program(t, "python3")
 	now := presentBuild(t)
-	config := lab.Config{Bin: now.bin, Block: storedBlock, Nodes: 1, Profile: "lan"}
+	config := lab.Config{Bin: now.bin, Block: loopback.ReserveFixed(t, storedPrefix), Nodes: 1, Profile: "lan"}
 	for _, stored := range storedDataDirs {
 		t.Run(stored.archive, func(t *testing.T) {
 			c := lab.NewCluster(t, config)
@@ -104,10 +108,6 @@ func TestStoredClusterRuns(t *testing.T) {
 	}
 	t.Run("saved state in a new cluster", func(t *testing.T) {
 		c := lab.StartCluster(t, config)
-		c.Until(settling, "the keys of the new cluster", func(api.Status) string {
-			_, errOut, _ := lab.Run(t, c.Bin, "access", "ca", "--data", c.Nodes[0].Dir)
-			return errOut
-		})
 		c.CLI("raft", "snapshot", "restore", storedFile("saved.state"), "--yes", "--recovery-code-file", storedFile("recovery-code.txt"), "--data", c.Nodes[0].Dir)
 		checkStoredTree(c, 2)
 	})
@@ -125,10 +125,11 @@ func TestStoredClusterRuns(t *testing.T) {
 // has so many earlier runs. It runs the job once more.
 func checkStoredTree(c *lab.Cluster, runs int) {
 	c.T.Helper()
+	c.Settled()
 	p := c.Nodes[0]
-	web := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
-	status := c.Until(settling, "the stored tree", func(api.Status) string {
-		for _, address := range []string{"127.0.173.100:17301", p.IP + ":17302"} {
+	web := http.Client{Timeout: poll.Deadline, Transport: &http.Transport{DisableKeepAlives: true}}
+	status := c.Wait("the stored tree", func(api.Status) string {
+		for _, address := range []string{storedPrefix + "100:17301", p.IP + ":17302"} {
 			response, err := web.Head("http://" + address)
 			if err != nil {
 				return err.Error()
@@ -149,9 +150,9 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 	if out := c.CLI("run-job", "shop/report", "--data", p.Dir); out != "report db-password\n" {
 		c.T.Errorf("the job printed %q, want its secret", out)
 	}
-	c.Until(settling, "the output of shop/api", func(api.Status) string {
+	c.Wait("the output of shop/api", func(api.Status) string {
 		out := c.CLI("logs", "shop/api", "-n", "1", "--data", p.Dir)
-		if out != "db-password signing-key 127.0.173.100:17301\n" {
+		if out != "db-password signing-key "+storedPrefix+"100:17301\n" {
 			return fmt.Sprintf("it is %q, want both secrets and the address of shop/web", out)
 		}
 		return ""
@@ -200,7 +201,7 @@ func checkJSONFields(c *lab.Cluster) {
 		for i := range args {
 			args[i] = strings.Replace(args[i], "shop.yaml", storedFile("shop.yaml"), 1)
 		}
-		c.Until(settling, "the fields of "+command+" --json", func(api.Status) string {
+		c.Wait("the fields of "+command+" --json", func(api.Status) string {
 			var value any
 			if err := json.Unmarshal([]byte(c.CLI(append([]string{"--data", c.Nodes[0].Dir}, args...)...)), &value); err != nil {
 				return err.Error()

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // echoServerArg, as the first argument, makes the test binary a program with a port. The program
@@ -41,7 +43,7 @@ func echoLines(conn net.Conn) {
 // requestEcho sends one request on a connection to an echo server, and checks the answer.
 func requestEcho(conn net.Conn) error {
 	request := fmt.Sprint(time.Now().UnixNano())
-	if err := conn.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(poll.Deadline)); err != nil {
 		return err
 	}
 	if _, err := fmt.Fprintln(conn, request); err != nil {
@@ -56,7 +58,7 @@ func requestEcho(conn net.Conn) error {
 
 // dialEcho returns a connection on which an echo server has answered once.
 func dialEcho(address string) (net.Conn, error) {
-	conn, err := net.DialTimeout("tcp", address, patience)
+	conn, err := net.DialTimeout("tcp", address, poll.Deadline)
 	if err != nil {
 		return nil, err
 	}

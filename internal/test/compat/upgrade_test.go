@@ -2,24 +2,25 @@ package compat
 
 import (
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // TestReleasedAndPresent takes a cluster of the released version over, node by node, and
 // back: with an old leader, which is last, and with a new one, which leads old followers.
 func TestReleasedAndPresent(t *testing.T) {
-	fromEachRelease(t, 41, testReleasedAndPresent)
+	fromEachRelease(t, testReleasedAndPresent)
 }
 
-func testReleasedAndPresent(t *testing.T, old, now build, block int) {
+func testReleasedAndPresent(t *testing.T, old, now build) {
 	children := 40
 	if whole() {
 		children = 200
 	}
-	m := start(t, old, block, children)
+	m := start(t, old, children)
 	m.check()
 	for _, p := range m.inOrder(false) {
 		m.upgrade(p, now)
@@ -50,11 +51,14 @@ func testReleasedAndPresent(t *testing.T, old, now build, block int) {
 // TestUpgradedKeeperLeavesNothing: what a node of the released version has started ends with its
 // keeper once that was upgraded, also programs that the kernel does not end.
 func TestUpgradedKeeperLeavesNothing(t *testing.T) {
-	fromEachRelease(t, 48, testUpgradedKeeperLeavesNothing)
+	needWhole(t)
+	need.Root(t)
+	need.Program(t, "setpriv", "setsid")
+	fromEachRelease(t, testUpgradedKeeperLeavesNothing)
 }
 
-func testUpgradedKeeperLeavesNothing(t *testing.T, old, now build, block int) {
-	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Block: block, Nodes: 1, Profile: profile})
+func testUpgradedKeeperLeavesNothing(t *testing.T, old, now build) {
+	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: profile})
 	c.Apply(`name: kept
 children:
   - {id: wrapped, env: MARK, run: [sh, -c, 'sleep 100000 & wait']}
@@ -63,21 +67,14 @@ children:
 `)
 	const processes = 5
 	missing := func(api.Status) string {
-		if n := len(c.Lives()); n != processes {
+		if n := len(c.Processes()); n != processes {
 			return "not all processes have begun"
 		}
 		return ""
 	}
-	c.Until(settling, "the children", missing)
+	c.Wait("the children", missing)
 	c.CLI("upgrade", "--data", c.Nodes[0].Dir, "--binary", now.bin)
-	c.Until(settling, "the children after the upgrade", missing)
-	c.Kill9(c.Nodes[0])
-	late := time.After(settling)
-	for look := time.NewTicker(5 * time.Millisecond); len(c.Lives()) > 0; {
-		select {
-		case <-look.C:
-		case <-late:
-			t.Fatalf("these have outlived their keeper: %+v", c.Lives())
-		}
-	}
+	c.Wait("the children after the upgrade", missing)
+	c.Kill(c.Nodes[0])
+	poll.Until(t, "the death of all children", func() bool { return len(c.Processes()) == 0 })
 }

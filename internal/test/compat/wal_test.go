@@ -17,7 +17,7 @@ import (
 // only in raft.db.
 func waitForLogFormat(c *lab.Cluster, p *lab.Node, wantWAL bool) {
 	c.T.Helper()
-	c.Until(settling, "the format of the log of "+p.Name, func(api.Status) string {
+	c.Wait("the format of the log of "+p.Name, func(api.Status) string {
 		found, err := filepath.Glob(filepath.Join(p.Dir, "raft", "wal*"))
 		if wantWAL && len(found) == 1 && filepath.Base(found[0]) == "wal" || !wantWAL && len(found) == 0 {
 			return ""
@@ -30,9 +30,9 @@ func waitForLogFormat(c *lab.Cluster, p *lab.Node, wantWAL bool) {
 // without restarting a child. A node that goes back moves its log again, and the next upgrade converts it
 // again.
 func TestLogIsConverted(t *testing.T) {
-	old, now := releaseAndPresent(t, frozen.Version02)
 	needWhole(t)
-	m := start(t, old, 118, 5)
+	old, now := releaseAndPresent(t, frozen.Version02)
+	m := start(t, old, 5)
 	for _, p := range m.inOrder(true) {
 		waitForLogFormat(m.Cluster, p, true)
 		m.upgrade(p, now)
@@ -77,15 +77,15 @@ func addConvertedFile(t *testing.T, dir string) {
 // TestVersion02OpensInterruptedConversion: a cluster of one node has no other copy of its log. Version 0.2
 // starts from each state of a conversion with every tree that was applied, and this version replays each.
 func TestVersion02OpensInterruptedConversion(t *testing.T) {
-	old, now := releaseAndPresent(t, frozen.Version02)
 	needWhole(t)
-	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Block: 117, Nodes: 1, Profile: "lan"})
+	old, now := releaseAndPresent(t, frozen.Version02)
+	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: "lan"})
 	p := c.Nodes[0]
 	dir := filepath.Join(p.Dir, "raft")
 	for i, state := range interruptedConversions {
 		waitForLogFormat(c, p, true)
-		c.Put(fmt.Sprintf("name: tree%d\nchildren:\n  - {id: a, run: [sleep, \"100000\"], env: MARK}\n", i))
-		c.Kill9(p)
+		c.Submit(fmt.Sprintf("name: tree%d\nchildren:\n  - {id: a, run: [sleep, \"100000\"], env: MARK}\n", i))
+		c.Kill(p)
 		addConvertedFile(t, dir)
 		for _, names := range state.renames {
 			if err := os.Rename(filepath.Join(dir, names[0]), filepath.Join(dir, names[1])); err != nil {
@@ -96,11 +96,11 @@ func TestVersion02OpensInterruptedConversion(t *testing.T) {
 			t.Errorf("replay after %s: exit %d:\n%s%s", state.name, code, out, errOut)
 		}
 		c.Start(p)
-		c.Until(settling, "the start after "+state.name, func(s api.Status) string {
+		c.Wait("the start after "+state.name, func(s api.Status) string {
 			if len(s.Trees) != i+1 {
 				return fmt.Sprintf("%d of %d trees", len(s.Trees), i+1)
 			}
-			return c.AllVote(s, 1)
+			return lab.MissingVoters(s, 1)
 		})
 	}
 }

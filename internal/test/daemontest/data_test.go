@@ -14,7 +14,7 @@ func TestPortsReplicated(t *testing.T) {
 	home, _ := s.find("replicated/etcd/1")
 	etcdctl := "on " + s.other(home) + " etcdctl --endpoints 127.0.0.1:2379 "
 	s.expect(etcdctl+"put colour green", "OK")
-	s.Kill9(home)
+	s.Kill(home)
 	s.expect(etcdctl+"get colour", "green")
 	s.expect(etcdctl+"put colour blue", "OK")
 	s.Start(home)
@@ -30,7 +30,7 @@ func TestPortsStays(t *testing.T) {
 	home, _ := s.find("stays/redis")
 	cli := "on " + s.other(home) + " redis-cli -p 6380 "
 	s.expect(cli+"set colour green", "OK")
-	s.Kill9(home)
+	s.Kill(home)
 	s.expect("sw why stays/redis", "never")
 	s.Start(home)
 	s.expect(cli+"get colour", "green")

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -19,7 +18,7 @@ const binaryVar = "SELFWARE_DAEMONS_BINARY"
 func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv("SELFWARE_DAEMONS") == "":
-		fmt.Println(`no daemons: "make test-daemons" and "make test-ports" install and run them`)
+		fmt.Println("needs make test-daemons or make test-ports")
 	case os.Getenv(binaryVar) != "" && os.Getpid() == 1:
 		m.Run()
 	default:
@@ -38,7 +37,7 @@ func runInNamespaces() error {
 	}
 	defer os.RemoveAll(dir)
 	binary := filepath.Join(dir, "selfware-node")
-	if err := lab.Build(lab.Root(), binary); err != nil {
+	if err := lab.Install(lab.Root(), binary); err != nil {
 		return err
 	}
 	if out, err := exec.Command("go", "build", "-C", lab.Root(), "-o", dir, "./examples/shopd").CombinedOutput(); err != nil {
@@ -59,7 +58,7 @@ type machine struct {
 }
 
 func newMachine(t *testing.T) *machine {
-	return &machine{Cluster: lab.StartCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Block: 1, Nodes: 1, Profile: "lan"})}
+	return &machine{Cluster: lab.StartCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 1, Profile: "lan"})}
 }
 
 // try runs a script, in which sw is the command for the node and get fetches a URL.
@@ -81,7 +80,7 @@ func (m *machine) sh(script string) string {
 // expect waits until a script prints a text.
 func (m *machine) expect(script, want string) {
 	m.T.Helper()
-	m.Until(2*time.Minute, script, func(api.Status) string {
+	m.Wait(script, func(api.Status) string {
 		if out, err := m.try(script); err != nil || !strings.Contains(out, want) {
 			return fmt.Sprintf("want %q, got %v\n%s", want, err, out)
 		}

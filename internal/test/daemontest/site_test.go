@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // visitor is the address of the test on the network of a site.
@@ -50,7 +50,7 @@ func newSite(t *testing.T) *site {
 		s.Start(n)
 		s.expect("sw nodes | grep -c alive", fmt.Sprint(i+1))
 	}
-	s.until(func() string { return s.AllVote(s.status(), len(s.Nodes)) })
+	s.until(func() string { return lab.MissingVoters(s.status(), len(s.Nodes)) })
 	return s
 }
 
@@ -60,7 +60,7 @@ func (s *site) end() {
 		s.T.Log(out)
 	}
 	for _, n := range s.Nodes {
-		if n.Runs() {
+		if n.IsRunning() {
 			s.Stop(n)
 		}
 	}
@@ -71,7 +71,7 @@ func (s *site) end() {
 // command for a node that runs, and get fetches a URL.
 func (s *site) try(script string) (string, error) {
 	asked := s.Nodes[0]
-	if !asked.Runs() {
+	if !asked.IsRunning() {
 		asked = s.Nodes[1]
 	}
 	prelude := fmt.Sprintf(`on() { at=$1; shift; nsenter --net=/run/netns/$at "$@"; }; sw() { on %s %q --data %q "$@"; }
@@ -94,14 +94,7 @@ func (s *site) sh(script string) string {
 // until waits until nothing is missing.
 func (s *site) until(missing func() string) {
 	s.T.Helper()
-	late, tick := time.After(time.Minute), time.Tick(20*time.Millisecond)
-	for what := missing(); what != ""; what = missing() {
-		select {
-		case <-late:
-			s.T.Fatal(what)
-		case <-tick:
-		}
-	}
+	poll.Wait(s.T, "the site", missing)
 }
 
 // expect waits until a script prints a text.

@@ -9,10 +9,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 const goodTree = `name: good
@@ -54,7 +56,7 @@ func cmd(args ...string) func(*testing.T, *cluster) (string, string, int) {
 	}
 }
 
-func badInput() []bad {
+func badInput(block loopback.Block) []bad {
 	deep := "name: deep\nchildren:\n"
 	for i := range 10_000 {
 		pad := strings.Repeat(" ", 2*i+2)
@@ -84,7 +86,7 @@ func badInput() []bad {
 		{"unknown node", cmd("drain", "n9", "--data", "DIR"), 1, []string{"n9"}},
 		{"move to an unknown node", cmd("move", "good/a", "--to", "n9", "--data", "DIR"), 1, []string{"n9"}},
 		{"no data dir", cmd("status", "--data", "FRESH"), 1, []string{"new"}},
-		{"damaged token", cmd("join", "IP", "--token", "sw1-abcdef", "--data", "FRESH", "--bind", "127.0.23.9", "--no-run"), 1, []string{"token"}},
+		{"damaged token", cmd("join", "IP", "--token", "sw1-abcdef", "--data", "FRESH", "--bind", block.IP(9), "--no-run"), 1, []string{"token"}},
 		{"init of a dir that joined", func(t *testing.T, c *cluster) (string, string, int) {
 			return lab.Run(t, c.Bin, "init", "--data", c.Nodes[1].Dir, "--no-run")
 		}, 1, []string{"cannot init", "joined"}},
@@ -92,11 +94,11 @@ func badInput() []bad {
 		{"data dir in use", cmd("run", "--data", "DIR"), 1, []string{"another node process uses it"}},
 		{"wrong cluster", wrongCluster, 1, []string{"cluster"}},
 		{"wrong token", wrongKey, 1, []string{"token"}},
-		{"port in use", portInUse, 1, []string{"already in use", "127.0.23.1"}},
+		{"port in use", portInUse, 1, []string{"already in use", block.IP(1)}},
 		{"data dir of another version", otherVersion, 1, []string{"format 99"}},
 		{"data dir of another node", otherNode, 1, []string{"belongs to node"}},
-		{"copied data dir", copied, 1, []string{"was its data dir copied", "127.0.23.2"}},
-		{"copied data dir, same address", copiedWhole, 1, []string{"already in use", "127.0.23.2"}},
+		{"copied data dir", copied, 1, []string{"was its data dir copied", block.IP(2)}},
+		{"copied data dir, same address", copiedWhole, 1, []string{"already in use", block.IP(2)}},
 		{"wiped raft log", wiped, 1, []string{"new node"}},
 	}
 }
@@ -104,7 +106,7 @@ func badInput() []bad {
 // otherToken gives a token of a cluster of its own.
 func otherToken(t *testing.T, c *cluster) string {
 	dir := filepath.Join(t.TempDir(), "other")
-	c.CLI("init", "--data", dir, "--name", "o1", "--bind", "127.0.23.8", "--no-run")
+	c.CLI("init", "--data", dir, "--name", "o1", "--bind", c.Block.IP(8), "--no-run")
 	return strings.TrimSpace(c.CLI("token", "--data", dir))
 }
 
@@ -121,7 +123,7 @@ func wrongKey(t *testing.T, c *cluster) (string, string, int) {
 // joinNothing tries a token and checks that nothing was written.
 func joinNothing(t *testing.T, c *cluster, token string) (string, string, int) {
 	dir := filepath.Join(t.TempDir(), "joiner")
-	out, errOut, code := lab.Run(t, c.Bin, "join", c.Nodes[0].IP, "--token", token, "--data", dir, "--bind", "127.0.23.9", "--no-run")
+	out, errOut, code := lab.Run(t, c.Bin, "join", c.Nodes[0].IP, "--token", token, "--data", dir, "--bind", c.Block.IP(9), "--no-run")
 	if _, err := os.Stat(filepath.Join(dir, "node.json")); err == nil {
 		t.Error("a data dir was prepared though joining failed")
 	}
@@ -137,7 +139,7 @@ func portInUse(t *testing.T, c *cluster) (string, string, int) {
 // edited prepares a data dir and then damages it.
 func edited(t *testing.T, c *cluster, damage func(dir string) error) (string, string, int) {
 	dir := filepath.Join(t.TempDir(), "edited")
-	c.CLI("init", "--data", dir, "--name", "e1", "--bind", "127.0.23.7", "--no-run")
+	c.CLI("init", "--data", dir, "--name", "e1", "--bind", c.Block.IP(7), "--no-run")
 	if err := damage(dir); err != nil {
 		t.Fatal(err)
 	}
@@ -182,7 +184,7 @@ func copied(t *testing.T, c *cluster) (string, string, int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	data = []byte(strings.Replace(string(data), c.Nodes[1].IP, "127.0.23.6", 1))
+	data = []byte(strings.Replace(string(data), c.Nodes[1].IP, c.Block.IP(6), 1))
 	if err := os.WriteFile(path, data, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -206,13 +208,13 @@ func wiped(t *testing.T, c *cluster) (string, string, int) {
 // TestBadInput: each gets a clear error and a non-zero exit, and the children
 // that run notice nothing.
 func TestBadInput(t *testing.T) {
-	c := startCluster(t, 23, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	c.Apply(goodTree)
-	before := c.Lives()
+	before := c.DescribeProcesses()
 	if len(before) != 2 {
 		t.Fatalf("want two lives, got %+v", before)
 	}
-	for _, b := range badInput() {
+	for _, b := range badInput(c.Block) {
 		t.Run(b.name, func(t *testing.T) {
 			out, errOut, code := b.do(t, c)
 			if code != b.code {
@@ -232,54 +234,50 @@ func TestBadInput(t *testing.T) {
 			t.Logf("%s", strings.TrimSpace(errOut))
 		})
 	}
-	if after := c.Lives(); fmt.Sprint(after) != fmt.Sprint(before) {
-		t.Errorf("the children were disturbed: %+v, then %+v", before, after)
-	}
+	c.RequireSameProcesses("after bad input", before, c.DescribeProcesses())
 }
 
 // TestMissingBinary: a program that is not there is a failed start, charged and
 // given up in the end; apply --wait says which and why. Others run on.
 func TestMissingBinary(t *testing.T) {
-	c := startCluster(t, 24, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	c.Apply(goodTree)
 	path := filepath.Join(t.TempDir(), "missing.yaml")
 	text := "name: missing\nrestart_policy: {max_restarts: 2, backoff: {fixed: 0s}}\nchildren:\n  - {id: x, run: [no-such-program-here]}\n"
 	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	_, errOut, code := lab.Run(t, c.Bin, "apply", path, "--data", c.Nodes[0].Dir, "--wait", "--timeout", "30s")
+	_, errOut, code := lab.Run(t, c.Bin, "apply", path, "--data", c.Nodes[0].Dir, "--wait", "--timeout", poll.Deadline.String())
 	if code != 1 || !strings.Contains(errOut, "missing/x") || !strings.Contains(errOut, "no-such-program-here") {
 		t.Errorf("exit %d:\n%s", code, errOut)
 	}
-	c.Until(5*time.Second, "the good tree", func(s api.Status) string { return c.EveryChildRuns(s, []string{"good/a", "good/b"}) })
+	c.Wait("the good tree", func(s api.Status) string { return c.MissingChildren(s, []string{"good/a", "good/b"}) })
 }
 
 // TestFullDisk fills a node's disk: its agent stops and says why, and so does each
 // that its keeper starts. Its children run elsewhere, nothing acknowledged is lost;
 // with room again the node comes back by itself, and gives up what it still ran.
 func TestFullDisk(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("mounting a small disk needs root")
-	}
-	needBinary(t)
+	need.Root(t)
+	need.NotShort(t)
 	disk := filepath.Join(t.TempDir(), "disk")
 	if err := os.Mkdir(disk, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=3m"); err != nil {
-		t.Skipf("cannot mount a small disk here: %v", err)
+		t.Skipf("needs the right to mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(disk, syscall.MNT_DETACH) })
-	c := startCluster(t, 25, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	c.Apply(goodTree)
-	small := &lab.Node{Name: "n4", Dir: filepath.Join(disk, "n4"), IP: "127.0.25.4"}
+	small := &lab.Node{Name: "n4", Dir: filepath.Join(disk, "n4"), IP: c.Block.IP(4)}
 	// n3 makes room for the node on the small disk, which then votes.
 	c.CLI("leave", "n3", "--data", c.Nodes[0].Dir)
-	c.Kill9(c.Nodes[2])
-	c.Join(small, "fast")
+	c.Kill(c.Nodes[2])
+	c.Join(small)
 	c.Nodes[2] = small
 	c.Start(small)
-	c.Until(20*time.Second, "n4 to vote", func(s api.Status) string {
+	c.Wait("n4 to vote", func(s api.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == "n4" && n.Voter && n.Status == "alive" {
 				return ""
@@ -295,8 +293,8 @@ func TestFullDisk(t *testing.T) {
 	if log, _ := os.ReadFile(c.LogFile(small)); !strings.Contains(string(log), "no space left") {
 		t.Errorf("the full node should say so; its log ends:\n%s", log[max(0, len(log)-2000):])
 	}
-	c.Until(20*time.Second, "children elsewhere", func(s api.Status) string {
-		for path, child := range workers(s) {
+	c.Wait("children elsewhere", func(s api.Status) string {
+		for path, child := range lab.Workers(s) {
 			if child.Status != "running" || child.Node == "n4" {
 				return fmt.Sprintf("%s is %s on %s", path, child.Status, child.Node)
 			}
@@ -306,10 +304,10 @@ func TestFullDisk(t *testing.T) {
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	c.Until(20*time.Second, "n4 back", func(s api.Status) string {
+	c.Wait("n4 back", func(s api.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == "n4" && n.Status == "alive" {
-				return c.EveryChildRuns(s, []string{"good/a", "good/b"})
+				return c.MissingChildren(s, []string{"good/a", "good/b"})
 			}
 		}
 		return "n4 is not alive"
@@ -334,9 +332,9 @@ func fill(t *testing.T, path string) {
 // untilAgentEnds gives the node work until its agent has ended by itself.
 func (c *cluster) untilAgentEnds(p *lab.Node, work func(i int)) {
 	c.T.Helper()
-	first := c.AgentOf(p)
+	first := c.AgentPID(p)
 	for i := range 200 {
-		if now := c.AgentOf(p); now != first || syscall.Kill(first, 0) != nil {
+		if now := c.AgentPID(p); now != first || syscall.Kill(first, 0) != nil {
 			return
 		}
 		work(i)

@@ -3,19 +3,21 @@ package e2e
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/binary"
 	"fmt"
+	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // edgeTree has a child for the worker node, and one for the others.
@@ -29,17 +31,10 @@ children:
   - {id: core, run: sleep 100000, nodes: [n2], env: MARK}
 `
 
-// piped runs a command with standard input and variables, and fails the test if it fails.
+// piped runs a command with standard input and variables, and returns its output without the last newline.
 func (c *cluster) piped(stdin string, env []string, args ...string) string {
 	c.T.Helper()
-	var errOut bytes.Buffer
-	cmd := exec.Command(c.Bin, args...)
-	cmd.Stdin, cmd.Stderr, cmd.Env = strings.NewReader(stdin), &errOut, append(os.Environ(), env...)
-	out, err := cmd.Output()
-	if err != nil {
-		c.T.Fatalf("%s: %v\n%s%s", args, err, out, &errOut)
-	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(c.CLIWithInput(stdin, env, args...))
 }
 
 func (c *cluster) refuses(why string, args ...string) {
@@ -49,18 +44,19 @@ func (c *cluster) refuses(why string, args ...string) {
 	}
 }
 
-// record captures the packets from and to 127.0.block.x, and no others. The function returns those so far.
-func record(t *testing.T, block uint32) func() []byte {
+// record captures the packets from and to the addresses of a block, and no others. The function returns those so far.
+func record(t *testing.T, block loopback.Block) func() []byte {
+	network := binary.BigEndian.Uint32(net.ParseIP(block.IP(1)).To4()) >> 8
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_DGRAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		t.Skipf("only root can record: %v", err)
+		t.Skipf("needs root, to capture packets: %v", err)
 	}
 	var filter []unix.SockFilter
 	for _, address := range []uint32{12, 16} { // places in the IP header
 		filter = append(filter,
 			unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: address},
 			unix.SockFilter{Code: unix.BPF_ALU | unix.BPF_RSH, K: 8},
-			unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ, K: 127<<16 | block, Jf: 1},
+			unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ, K: network, Jf: 1},
 			unix.SockFilter{Code: unix.BPF_RET, K: 1 << 17})
 	}
 	filter = append(filter, unix.SockFilter{Code: unix.BPF_RET})
@@ -93,14 +89,15 @@ func record(t *testing.T, block uint32) func() []byte {
 // orders, logs and rotate.
 func TestNothingReadablePasses(t *testing.T) {
 	t.Parallel()
-	c := &cluster{lab.NewCluster(t, lab.Config{Bin: needBinary(t), Block: 141, Nodes: 4})}
-	recorded := record(t, 141)
+	c := &cluster{lab.NewCluster(t, lab.Config{Nodes: 4})}
+	recorded := record(t, c.Block)
 	first, worker := c.Nodes[0], c.Nodes[3]
 	asRoot := func(args ...string) string { return c.piped("", nil, append(args, "--data", first.Dir)...) }
-	asRoot("init", "--name", first.Name, "--bind", first.IP, "--no-run")
+	// Form and Settled would ask the API in clear. The command line uses each node's Unix socket.
+	c.Init()
 	c.Start(first)
 	for _, p := range c.Nodes[1:3] {
-		c.Join(p, "lan")
+		c.Join(p)
 		c.Start(p)
 	}
 	token := asRoot("token", "--worker", "--label", "zone=dmz", "--once")
@@ -115,7 +112,7 @@ func TestNothingReadablePasses(t *testing.T) {
 	}
 	ci := []string{"SELFWARE_CA=" + ca, "SELFWARE_CREDENTIAL=" + asRoot("access", "add", "ci", "--role", "admin", "--print")}
 	c.piped("canaryvalue", ci, "secret", "set", "canarytree/key", "--api", first.IP)
-	c.piped(c.Marked(edgeTree), ci, "apply", "-", "--wait", "--api", first.IP)
+	c.piped(c.ExpandMark(edgeTree), ci, "apply", "-", "--wait", "--api", first.IP)
 	for _, through := range []*lab.Node{c.Nodes[1], worker} {
 		if got := c.piped("", ci, "logs", "canarytree/edge", "--api", through.IP); got != "canaryline 11" {
 			t.Errorf("the log through %s: %q", through.Name, got)
@@ -127,7 +124,7 @@ func TestNothingReadablePasses(t *testing.T) {
 		t.Error("the token is the same")
 	}
 	closed := recorded()
-	c.Until(20*time.Second, "root asks in clear on the same machine", func(api.Status) string {
+	c.Wait("root asks in clear on the same machine", func(api.Status) string {
 		if !bytes.Contains(recorded()[len(closed):], []byte("canarytree")) || len(closed) < 50<<10 {
 			return fmt.Sprintf("the recording does not have that, after %d bytes", len(closed))
 		}
@@ -170,7 +167,7 @@ ip address add 10.9.0.1/24 dev here; ip link set here up
 ip -n other address add 10.9.0.2/24 dev there; ip -n other link set there up
 "$0" init --data "$1" --name n1 --bind 0.0.0.0 --advertise 10.9.0.1 >&2 &
 shop='{name: shop, children: [{id: a, run: sleep 1000}]}'
-curl -sf --noproxy '*' --retry 30 --retry-delay 1 --retry-all-errors http://10.9.0.1:7402/v1/health >&2
+curl -sf --noproxy '*' --retry 120 --retry-delay 1 --retry-all-errors http://10.9.0.1:7402/v1/health >&2
 echo "$shop" | "$0" apply - --data "$1" >&2
 ask() { ip netns exec other curl -s --noproxy '*' -o /dev/null -w '%{http_code} ' "$@"; }
 for path in health version epoch/shop/a status trees/shop/spec hash raft/snapshot; do ask http://10.9.0.1:7402/v1/$path; done
@@ -180,10 +177,9 @@ kill $!; wait
 
 func TestNewClusterIsClosedToOtherMachines(t *testing.T) {
 	t.Parallel()
-	if os.Getuid() != 0 {
-		t.Skip("only root can make network namespaces")
-	}
-	out, log, _ := lab.Run(t, "unshare", "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", twoMachines, needBinary(t), t.TempDir())
+	need.Root(t)
+	need.Program(t, "unshare", "ip", "curl")
+	out, log, _ := lab.Run(t, "unshare", "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", twoMachines, lab.Binary(t), t.TempDir())
 	if out != "200 200 200 401 401 401 401 401 " {
 		t.Errorf("%q\n%s", out, log)
 	}
@@ -191,31 +187,31 @@ func TestNewClusterIsClosedToOtherMachines(t *testing.T) {
 
 // TestLock: after a power cut all runs but what needs secrets, until somebody has the code.
 func TestLock(t *testing.T) {
-	c := startCluster(t, 142, 1, "lan")
+	c := startCluster(t, 1, "lan")
 	p, both := c.Nodes[0], []string{"canarytree/core", "canarytree/edge"}
 	c.refuses("recovery-code", "lock", "--data", p.Dir)
 	code := c.CLI("recovery-code", "--data", p.Dir)
 	c.CLI("lock", "--data", p.Dir)
 	c.piped("canaryvalue", nil, "secret", "set", "canarytree/key", "--data", p.Dir)
-	c.Put(strings.Replace(edgeTree, "    needs: {zone: dmz}\n", "", 1))
-	allRun := func(s api.Status) string { return c.EveryChildRuns(s, both) }
-	c.Until(30*time.Second, "both run", allRun)
-	c.Kill9(p)
+	c.Submit(strings.Replace(edgeTree, "    needs: {zone: dmz}\n", "", 1))
+	allRun := func(s api.Status) string { return c.MissingChildren(s, both) }
+	c.Wait("both run", allRun)
+	c.Kill(p)
 	c.Start(p)
-	c.Until(30*time.Second, "one waits", func(s api.Status) string {
-		if why := workers(s)[both[1]].Reason; s.Cluster.Lock != api.Locked || !strings.Contains(why, "waits for unlock") {
+	c.Wait("one waits", func(s api.Status) string {
+		if why := lab.Workers(s)[both[1]].Reason; s.Cluster.Lock != api.Locked || !strings.Contains(why, "waits for unlock") {
 			return s.Cluster.Lock + ": " + why
 		}
-		return c.EveryChildRuns(s, both[:1])
+		return c.MissingChildren(s, both[:1])
 	})
 	c.piped(code, nil, "unlock", "--data", p.Dir)
-	c.Until(30*time.Second, "both run after unlock", allRun)
+	c.Wait("both run after unlock", allRun)
 	credentials := t.TempDir()
 	if err := os.WriteFile(filepath.Join(credentials, "recovery-code"), []byte(code), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c.Kill9(p)
+	c.Kill(p)
 	p.Env = []string{"CREDENTIALS_DIRECTORY=" + credentials}
 	c.Start(p)
-	c.Until(30*time.Second, "both run with the credential of systemd", allRun)
+	c.Wait("both run with the credential of systemd", allRun)
 }

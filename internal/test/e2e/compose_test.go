@@ -5,8 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"maps"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,60 +17,84 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
-// TestCompose runs what the README says about docker-compose: three nodes from
-// the Dockerfile, a tree, the chaos scripts, a restart of all, and new addresses.
+// TestCompose runs what the README says about docker-compose: three nodes from the Dockerfile, a tree,
+// and the chaos script that kills the leader. Under make test-all it goes on with the other chaos
+// scripts, a restart of all nodes, and new addresses.
 func TestCompose(t *testing.T) {
 	d := newCompose(t)
 	d.must(5*time.Minute, "scripts/build-base-images.sh")
 	d.must(15*time.Minute, d.compose("build", "node1")...) // the others have the same image
 
-	if os.Getuid() == 0 { // it enters the networks of its containers
-		t.Logf("chaos-disk-full:\n%s", d.must(5*time.Minute, "scripts/chaos-disk-full.sh", "--no-build", "--seed", "1"))
-	}
-
 	began := time.Now()
-	d.must(time.Minute, d.compose("up", "-d")...)
+	d.must(poll.Deadline, d.compose("up", "-d")...)
 	d.healthy()
 	t.Logf("three nodes are healthy after %v", time.Since(began).Round(time.Millisecond))
-	d.must(time.Minute, d.compose("exec", "-T", "node1", "selfware-node", "apply", "/examples/compose.yaml", "--wait")...)
+	d.must(poll.Deadline, d.compose("exec", "-T", "node1", "selfware-node", "apply", "/examples/compose.yaml", "--wait")...)
 	first := d.settled()
 
-	for _, script := range []string{"kill-child", "kill-node", "kill-leader", "rolling"} {
-		table := d.must(3*time.Minute, "scripts/chaos-"+script+".sh")
-		t.Logf("chaos-%s:\n%s", script, table)
-		checkTable(t, script, table)
+	d.runChaosScript("kill-leader")
+	checkHistory(t, first, d.settled())
+	t.Run("other faults", func(t *testing.T) {
+		need.TestAll(t)
+		checkOtherFaults(t, &composed{t, d.tool, d.env, d.ports})
+	})
+	checkPublished(t, d)
+	checkShop(t, d)
+	t.Run("full disks", func(t *testing.T) {
+		need.TestAll(t)
+		need.Root(t) // the script enters the networks of its containers
+		own := &composed{t, d.tool, d.env, d.ports}
+		own.must(poll.Deadline, d.compose("down", "-v")...) // the script makes a cluster of its own
+		t.Logf("chaos-disk-full:\n%s", own.must(5*time.Minute, "scripts/chaos-disk-full.sh", "--no-build", "--seed", fmt.Sprint(seed.For(t))))
+	})
+}
+
+func (d *composed) runChaosScript(name string) {
+	d.t.Helper()
+	table := d.must(3*time.Minute, "scripts/chaos-"+name+".sh")
+	d.t.Logf("chaos-%s:\n%s", name, table)
+	checkTable(d.t, name, table)
+}
+
+// checkOtherFaults runs the remaining chaos scripts, restarts all nodes, and gives them new addresses.
+func checkOtherFaults(t *testing.T, d *composed) {
+	first := d.settled()
+	for _, script := range []string{"kill-child", "kill-node", "rolling"} {
+		d.runChaosScript(script)
 	}
 	broken := d.settled()
 	checkHistory(t, first, broken)
 
-	d.must(2*time.Minute, d.compose("restart")...)
+	d.must(poll.Deadline, d.compose("restart")...)
 	d.healthy()
 	checkHistory(t, broken, d.settled())
 
 	before := d.addresses()
-	d.must(time.Minute, d.compose("down")...)
+	d.must(poll.Deadline, d.compose("down")...)
 	// Started in another order, every node but the second gets another address.
 	for _, node := range []string{"node3", "node2", "node1"} {
-		d.must(time.Minute, d.compose("up", "-d", "--no-deps", node)...)
+		d.must(poll.Deadline, d.compose("up", "-d", "--no-deps", node)...)
 	}
 	if after := d.addresses(); maps.Equal(before, after) {
 		t.Errorf("the addresses are the same, so nothing is shown: %v", after)
 	}
 	d.healthy()
 	checkHistory(t, broken, d.settled())
-	checkPublished(t, d)
-	checkShop(t, d)
 }
 
 // checkShop: the file of the demo runs in containers, and the host has its page from each of them.
 func checkShop(t *testing.T, d *composed) {
 	t.Helper()
-	d.must(2*time.Minute, d.compose("exec", "-T", "node1", "selfware-node", "apply", "/examples/shop.yaml", "--wait")...)
+	d.must(poll.Deadline, d.compose("exec", "-T", "node1", "selfware-node", "apply", "/examples/shop.yaml", "--wait")...)
 	for _, node := range []string{"node1", "node2", "node3"} {
-		address := strings.TrimSpace(d.must(time.Minute, d.compose("port", node, "7480")...))
-		if page := d.must(time.Minute, "curl", "-fsS", "--noproxy", "*", address); !strings.Contains(page, "The shop has done") {
+		address := strings.TrimSpace(d.must(poll.Deadline, d.compose("port", node, "7480")...))
+		if page := d.must(poll.Deadline, "curl", "-fsS", "--noproxy", "*", address); !strings.Contains(page, "The shop has done") {
 			t.Errorf("the page from %s:\n%s", node, page)
 		}
 	}
@@ -91,8 +115,8 @@ func checkHistory(t *testing.T, before, after api.Status) {
 	if before.Cluster.ID != after.Cluster.ID || before.Cluster.Index > after.Cluster.Index {
 		t.Errorf("the cluster was %+v and is %+v", before.Cluster, after.Cluster)
 	}
-	now := workers(after)
-	for path, was := range workers(before) {
+	now := lab.Workers(after)
+	for path, was := range lab.Workers(before) {
 		is, ok := now[path]
 		if !ok || is.Restarts < was.Restarts || is.Moves < was.Moves || is.Epoch < was.Epoch {
 			t.Errorf("%s was %+v and is %+v", path, was, is)
@@ -100,24 +124,12 @@ func checkHistory(t *testing.T, before, after api.Status) {
 	}
 }
 
-func workers(s api.Status) map[string]api.ChildStatus {
-	all := make(map[string]api.ChildStatus)
-	for _, tree := range s.Trees {
-		for _, c := range tree.Children {
-			if !c.Supervisor {
-				all[c.Path] = c
-			}
-		}
-	}
-	return all
-}
-
 // checkPublished: on the published ports the host is told how each node is, and more if it has a
 // credential, as docs/operate.md has it.
 func checkPublished(t *testing.T, d *composed) {
 	t.Helper()
 	access := func(args ...string) string {
-		return d.must(time.Minute, slices.Concat(d.compose("exec", "-T", "node1", "selfware-node", "access"), args)...)
+		return d.must(poll.Deadline, slices.Concat(d.compose("exec", "-T", "node1", "selfware-node", "access"), args)...)
 	}
 	ca, token := filepath.Join(t.TempDir(), "ca.pem"), strings.TrimSpace(access("add", "host", "--role", "view", "--print"))
 	if err := os.WriteFile(ca, []byte(access("ca")), 0o600); err != nil {
@@ -125,9 +137,9 @@ func checkPublished(t *testing.T, d *composed) {
 	}
 	for _, port := range d.ports {
 		host := fmt.Sprintf("127.0.0.1:%d", port)
-		d.must(time.Minute, "curl", "-fsS", host+"/v1/health")
-		d.must(time.Minute, "curl", "-fsS", "--cacert", ca, "-H", "Authorization: Bearer "+token, "https://"+host+"/v1/status")
-		if said, _, err := d.run(time.Minute, "curl", "-fsS", host+"/v1/status"); err == nil {
+		d.must(poll.Deadline, "curl", "-fsS", host+"/v1/health")
+		d.must(poll.Deadline, "curl", "-fsS", "--cacert", ca, "-H", "Authorization: Bearer "+token, "https://"+host+"/v1/status")
+		if said, _, err := d.run(poll.Deadline, "curl", "-fsS", host+"/v1/status"); err == nil {
 			t.Errorf("%s tells everybody: %s", host, said)
 		}
 	}
@@ -145,9 +157,7 @@ var composeNodes = []string{"node1", "node2", "node3"}
 
 func newCompose(t *testing.T) *composed {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("docker-compose: not in -short")
-	}
+	need.NotShort(t)
 	t.Parallel()
 	d := &composed{t: t, tool: []string{"docker-compose"}, env: os.Environ()}
 	if exec.Command("docker", "compose", "version").Run() == nil {
@@ -155,13 +165,17 @@ func newCompose(t *testing.T) *composed {
 	}
 	if err := errorsOf(exec.Command("docker", "info"), exec.Command(d.tool[0], "version"), exec.Command("jq", "--version")); err != nil {
 		if os.Getenv("CI") == "" {
-			t.Skipf("no docker here (scripts/test-deps.sh installs it): %v", err)
+			t.Skipf("needs Docker with compose, and jq: %v", err)
 		}
 		t.Fatalf("no docker here: %v", err)
 	}
-	d.env = append(d.env, fmt.Sprintf("COMPOSE_PROJECT_NAME=selfware-e2e-%d", os.Getpid()), "SELFWARE_IMAGE=selfware-e2e")
+	need.Program(t, "curl")
+	block := loopback.Reserve(t)
+	// Each checkout has its own image, or two that are tested at the same time would overwrite each other's.
+	image := fmt.Sprintf("selfware-e2e:%08x", crc32.ChecksumIEEE([]byte(lab.Root())))
+	d.env = append(d.env, fmt.Sprintf("COMPOSE_PROJECT_NAME=selfware-e2e-%d", os.Getpid()), "SELFWARE_IMAGE="+image)
 	for i := range composeNodes {
-		port := freePort(t)
+		port := block.Port(i)
 		d.ports = append(d.ports, port)
 		d.env = append(d.env, fmt.Sprintf("API_PORT%d=%d", i+1, port))
 	}
@@ -178,22 +192,12 @@ func errorsOf(commands ...*exec.Cmd) error {
 	return nil
 }
 
-func freePort(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port
-}
-
 func (d *composed) end() {
 	if d.t.Failed() {
-		out, _, err := d.run(time.Minute, d.compose("logs", "--no-color", "--tail=80")...)
+		out, _, err := d.run(poll.Deadline, d.compose("logs", "--no-color", "--tail=80")...)
 		d.t.Logf("logs of all nodes (%v):\n%s", err, out)
 	}
-	if _, stderr, err := d.run(2*time.Minute, d.compose("down", "-v", "--remove-orphans")...); err != nil {
+	if _, stderr, err := d.run(poll.Deadline, d.compose("down", "-v", "--remove-orphans")...); err != nil {
 		d.t.Errorf("cannot clean up: %v\n%s", err, stderr)
 	}
 }
@@ -224,28 +228,9 @@ func (d *composed) must(limit time.Duration, args ...string) string {
 	return stdout
 }
 
-// until asks again and again until check has nothing to say.
-func (d *composed) until(limit time.Duration, what string, check func() string) {
-	d.t.Helper()
-	deadline := time.After(limit)
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		wrong := check()
-		if wrong == "" {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			d.t.Fatalf("%s: not within %v: %s", what, limit, wrong)
-		}
-	}
-}
-
 func (d *composed) container(node string) string {
 	d.t.Helper()
-	return strings.TrimSpace(d.must(30*time.Second, d.compose("ps", "-q", node)...))
+	return strings.TrimSpace(d.must(poll.Deadline, d.compose("ps", "-q", node)...))
 }
 
 // healthy waits until docker calls every container healthy.
@@ -253,8 +238,8 @@ func (d *composed) healthy() {
 	d.t.Helper()
 	for _, node := range composeNodes {
 		id := d.container(node)
-		d.until(90*time.Second, node+" healthy", func() string {
-			out, _, err := d.run(10*time.Second, "docker", "inspect", "-f", "{{.State.Status}} {{.State.Health.Status}}", id)
+		poll.Wait(d.t, node+" healthy", func() string {
+			out, _, err := d.run(poll.Deadline, "docker", "inspect", "-f", "{{.State.Status}} {{.State.Health.Status}}", id)
 			if err == nil && strings.TrimSpace(out) == "running healthy" {
 				return ""
 			}
@@ -268,8 +253,8 @@ func (d *composed) healthy() {
 func (d *composed) settled() (s api.Status) {
 	d.t.Helper()
 	id := d.container("node1")
-	d.until(time.Minute, "everything runs", func() string {
-		out, stderr, err := d.run(20*time.Second, "docker", "exec", id, "selfware-node", "status", "--json")
+	poll.Wait(d.t, "everything runs", func() string {
+		out, stderr, err := d.run(poll.Deadline, "docker", "exec", id, "selfware-node", "status", "--json")
 		if err != nil {
 			return fmt.Sprint(err, stderr)
 		}
@@ -283,15 +268,15 @@ func (d *composed) settled() (s api.Status) {
 }
 
 func unsettled(s api.Status) string {
-	if len(s.Nodes) != len(composeNodes) || len(workers(s)) == 0 {
-		return fmt.Sprintf("%d nodes, %d workers", len(s.Nodes), len(workers(s)))
+	if len(s.Nodes) != len(composeNodes) || len(lab.Workers(s)) == 0 {
+		return fmt.Sprintf("%d nodes, %d workers", len(s.Nodes), len(lab.Workers(s)))
 	}
 	for _, n := range s.Nodes {
 		if n.Status != "alive" {
 			return n.Name + " is " + n.Status
 		}
 	}
-	for path, c := range workers(s) {
+	for path, c := range lab.Workers(s) {
 		if c.Status != "running" {
 			return fmt.Sprintf("%s is %s: %s", path, c.Status, c.Reason)
 		}
@@ -303,7 +288,7 @@ func (d *composed) addresses() map[string]string {
 	d.t.Helper()
 	all := make(map[string]string)
 	for _, node := range composeNodes {
-		out := d.must(10*time.Second, "docker", "inspect", "-f", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", d.container(node))
+		out := d.must(poll.Deadline, "docker", "inspect", "-f", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", d.container(node))
 		all[node] = strings.TrimSpace(out)
 	}
 	return all

@@ -6,12 +6,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // crashingTree crashes at once, and is restarted each time: the log grows by the two
@@ -30,39 +31,38 @@ children:
   - {id: one, run: [sleep, "3000"], env: MARK, exclusive: true}
 `
 
-// checksumTime bounds the wait for replicas to compare themselves, which they do after
-// 60 s if not before. It is reached only by a test that fails.
-const checksumTime = 150 * time.Second
-
 // TestDivergedReplicaIsCopied (P9): one node of three applies crashes otherwise than the
 // others do, by a bug that its binary alone has. It finds out by itself, says what differed
 // and has the others' state, again and again while there are crashes: as a follower, after
 // its agent was killed, and as the leader, which it is not for long then. Its children
 // notice nothing.
 func TestDivergedReplicaIsCopied(t *testing.T) {
-	c := startCluster(t, 30, 3, "lan") // on a busy machine a killed agent is back too late for fast
-	odd := c.follower()
-	c.Kill9(odd)
+	t.Parallel()
+	buggy := withBugs(t)
+	c := &cluster{lab.StartCluster(t, lab.Config{Nodes: 3})}
+	odd := c.Follower()
+	c.Kill(odd)
 	// Version 042555e marked such a data dir, and refused it for good.
 	if err := os.WriteFile(filepath.Join(odd.Dir, "poison"), []byte("this replica is not equal to the majority's\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	odd.Bin, odd.Env = withBugs(t), []string{bug.Variable + "=charge-twice"}
+	odd.Bin, odd.Env = buggy, []string{bug.Variable + "=charge-twice"}
 	c.Start(odd)
-	c.Until(20*time.Second, "all nodes vote again", func(s api.Status) string { return c.AllVote(s, 3) })
+	c.settledWithAllVoters()
 	c.Apply(steadyTree)
 	before := c.steady()
-	c.Put(crashingTree) // it never settles
+	c.Submit(crashingTree) // it never settles
 
 	said := c.differs(odd, "")
 	if !strings.Contains(said, "trees[crashing].nodes[crashing/") || !strings.Contains(said, ".window: ") {
 		t.Errorf("it does not say that the windows differed: %s", said)
 	}
-	kill9(t, c.AgentOf(odd))
+	c.KillAgent(odd)
 	said = c.differs(odd, said)
+	c.Settled()
 	c.CLI("raft", "transfer", odd.Name, "--data", c.Nodes[0].Dir)
 	c.differs(odd, said)
-	c.Until(20*time.Second, "another to lead", func(s api.Status) string {
+	c.Wait("another to lead", func(s api.Status) string {
 		if s.Cluster.Leader == odd.Name || s.Cluster.Leader == "" {
 			return "the leader is " + s.Cluster.Leader
 		}
@@ -70,35 +70,38 @@ func TestDivergedReplicaIsCopied(t *testing.T) {
 	})
 
 	c.CLI("delete", "crashing", "--data", c.Nodes[0].Dir)
-	c.Until(checksumTime, "all replicas to be equal", func(api.Status) string { return c.sameHash() })
-	if after := c.steady(); !slices.Equal(after, before) || len(before) != 4 {
-		t.Errorf("children were restarted:\n%s\nbefore:\n%s", strings.Join(after, "\n"), strings.Join(before, "\n"))
+	c.Wait("all replicas to be equal", func(api.Status) string { return c.sameHash() })
+	if len(before) != 4 {
+		t.Fatalf("want four processes, have %q", before)
 	}
+	c.RequireSameProcesses("after the repairs", before, c.steady())
 }
 
 // TestNoMajorityIsEndedByHand: of three nodes one is off, and the replicas of the others
 // differ. Whoever asks for something is told what to do, and it works.
 func TestNoMajorityIsEndedByHand(t *testing.T) {
-	c := startCluster(t, 39, 3, "fast")
-	odd := c.follower()
-	c.Kill9(odd)
-	odd.Bin, odd.Env = withBugs(t), []string{bug.Variable + "=charge-twice"}
+	t.Parallel()
+	buggy := withBugs(t)
+	c := &cluster{lab.StartCluster(t, lab.Config{Nodes: 3})}
+	odd := c.Follower()
+	c.Kill(odd)
+	odd.Bin, odd.Env = buggy, []string{bug.Variable + "=charge-twice"}
 	c.Start(odd)
-	c.Until(20*time.Second, "all nodes vote again", func(s api.Status) string { return c.AllVote(s, 3) })
+	c.settledWithAllVoters()
 	c.Apply(steadyTree)
-	leader := c.Leader(c.Until(20*time.Second, "a leader", func(s api.Status) string {
-		if s.Cluster.Leader == "" {
-			return "there is none"
-		}
-		return ""
-	}))
+	if c.Leader() == odd { // it was elected, so there would be no follower with the bug
+		other := c.Follower()
+		c.CLI("raft", "transfer", other.Name, "--data", other.Dir)
+		c.WaitForLeader(other)
+	}
+	leader := c.Leader()
 	for _, p := range c.Nodes {
 		if p != odd && p != leader {
-			c.Kill9(p)
+			c.Kill(p)
 		}
 	}
-	c.Put(crashingTree)
-	c.Until(checksumTime, "nothing to be decided", func(s api.Status) string {
+	c.Submit(crashingTree)
+	c.Wait("nothing to be decided", func(s api.Status) string {
 		if s.Cluster.Undecided == "" {
 			return "it is"
 		}
@@ -111,15 +114,10 @@ func TestNoMajorityIsEndedByHand(t *testing.T) {
 		}
 	}
 	state := filepath.Join(t.TempDir(), "state")
-	if s, err := c.Status(); err != nil || s.Cluster.Leader != odd.Name { // it may have been elected meanwhile
+	if c.Leader() != odd { // it may have been elected meanwhile
 		c.CLI("raft", "transfer", odd.Name, "--data", leader.Dir)
 	}
-	c.Until(20*time.Second, odd.Name+" to lead", func(s api.Status) string {
-		if s.Cluster.Leader != odd.Name {
-			return "the leader is " + s.Cluster.Leader
-		}
-		return ""
-	})
+	c.WaitForLeader(odd)
 	c.CLI("raft", "snapshot", "save", state, "--data", leader.Dir)
 	c.CLI("raft", "snapshot", "restore", state, "--yes", "--data", leader.Dir)
 	c.CLI("delete", "crashing", "--data", leader.Dir)
@@ -127,14 +125,14 @@ func TestNoMajorityIsEndedByHand(t *testing.T) {
 
 // steady are the processes of steadyTree.
 func (c *cluster) steady() []string {
-	return slices.DeleteFunc(c.Processes(), func(p string) bool { return !strings.HasPrefix(p, "steady/") })
+	return slices.DeleteFunc(c.DescribeProcesses(), func(p string) bool { return !strings.HasPrefix(p, "steady/") })
 }
 
 // differs waits until the cluster says of a node's replica in what it differed, other than
 // was said before.
 func (c *cluster) differs(odd *lab.Node, before string) (said string) {
 	c.T.Helper()
-	c.Until(checksumTime, odd.Name+" to say what differed", func(s api.Status) string {
+	c.Wait(odd.Name+" to say what differed", func(s api.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == odd.Name && strings.Contains(n.Replica, "replaced with the leader's: ") && n.Replica != before {
 				said = n.Replica
@@ -164,32 +162,27 @@ func (c *cluster) sameHash() string {
 	return ""
 }
 
-// follower is a node that does not lead.
-func (c *cluster) follower() *lab.Node {
-	c.T.Helper()
-	s, err := c.Status()
-	if err != nil {
-		c.T.Fatal(err)
-	}
-	for _, p := range c.Nodes {
-		if p.Name != s.Cluster.Leader {
-			return p
-		}
-	}
-	c.T.Fatal("every node leads")
-	return nil
-}
-
-// withBugs builds a node into which bugs are seeded, to be chosen by SELFWARE_BUG.
+// withBugs returns a binary with all seeded bugs. SELFWARE_BUG chooses the one that is active. Call it
+// before the cluster starts, or the build takes the processor from the nodes.
 func withBugs(t *testing.T) string {
 	t.Helper()
-	bin := filepath.Join(t.TempDir(), "selfware-node")
-	overlay, err := bug.Overlay(lab.Root(), t.TempDir())
-	if err == nil {
-		err = lab.Build(lab.Root(), bin, "-overlay", overlay)
-	}
+	need.NotShort(t)
+	bin, err := buildWithBugs()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return bin
 }
+
+var buildWithBugs = sync.OnceValues(func() (string, error) {
+	dir := lab.SharedFile("bugs")
+	if err := os.Mkdir(dir, 0o755); err != nil {
+		return "", err
+	}
+	overlay, err := bug.Overlay(lab.Root(), dir)
+	if err != nil {
+		return "", err
+	}
+	bin := filepath.Join(dir, "selfware-node")
+	return bin, lab.Build(lab.Root(), bin, "-trimpath", "-overlay", overlay)
+})

@@ -1,10 +1,7 @@
-// Package e2e tests the release binary as a user runs it: real processes, real
-// disks, real kill -9. It has no code of its own besides tests.
+// Package e2e tests the release binary as a user runs it, with real processes, real disks and real
+// kill -9. It has no code besides tests. Package lab starts the nodes, and each file tests one subject.
 //
-// What each file shows: kills_test.go, that killed nodes lose no child, no
-// restart window and leave no orphan; window_test.go, that a restart window
-// outlives its leader; bad_test.go, that bad input gets a clear error and loses
-// nothing; wiped_test.go, that a lost disk is a new node; redis_test.go, that
-// Debian's own servers run under it; compose_test.go, the docker-compose cluster
-// and the chaos scripts.
+// All tests run in parallel. A test that needs root, Docker or another program is skipped without it.
+// With SELFWARE_TEST_ALL=1, which `make test-all` sets, the tests also run all chaos scripts, more
+// rounds of kills, and slow variants of other tests.
 package e2e

@@ -4,22 +4,23 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestFullDiskUnderANode: the disk of a node is full while the cluster goes on deciding, and its agent
 // is killed, too. The node stays in the cluster, says what is wrong, and none of its children notices,
 // exclusive ones included.
 func TestFullDiskUnderANode(t *testing.T) {
-	c := startCluster(t, 49, 3, calm)
+	need.Root(t)
+	c := startCluster(t, 3, calm)
 	p := c.Nodes[2]
-	c.Kill9(p)
+	c.Kill(p)
 	if err := os.RemoveAll(p.Dir); err != nil {
 		t.Fatal(err)
 	}
@@ -27,12 +28,12 @@ func TestFullDiskUnderANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := syscall.Mount("tmpfs", p.Dir, "tmpfs", 0, "size=100m"); err != nil {
-		t.Skipf("cannot mount a tmpfs: %v", err)
+		t.Skipf("needs the right to mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(p.Dir, syscall.MNT_DETACH) })
-	c.Join(p, calm)
+	c.Join(p)
 	c.Start(p)
-	c.Until(60*time.Second, "the new n3 to vote", func(s api.Status) string { return c.AllVote(s, 3) })
+	c.settledWithAllVoters()
 	text, paths := keptTree()
 	c.Apply(text)
 	before := c.settledOn("first start", paths)
@@ -42,22 +43,20 @@ func TestFullDiskUnderANode(t *testing.T) {
 		t.Fatal("the disk is not full")
 	}
 	for i := range 10 { // each takes as much of the log as some hundred restarts
-		c.Put(fmt.Sprintf("name: large%d\nchildren: [{id: a, run: 'true', restart_type: temporary, env: {BIG: %s}}]\n", i, strings.Repeat("x", 90_000)))
+		c.Submit(fmt.Sprintf("name: large%d\nchildren: [{id: a, run: 'true', restart_type: temporary, env: {BIG: %s}}]\n", i, strings.Repeat("x", 90_000)))
 	}
-	kill9(t, c.AgentOf(p))
+	c.KillAgent(p)
 	isNow := func(health string) {
 		t.Helper()
-		c.Until(60*time.Second, "n3 is "+health, func(s api.Status) string {
+		c.Wait("n3 is "+health, func(s api.Status) string {
 			for _, n := range s.Nodes {
 				if n.Name == p.Name && n.Health != health {
 					return "it is " + n.Health
 				}
 			}
-			return c.AllVote(s, 3)
+			return lab.MissingVoters(s, 3)
 		})
-		if after := c.settledOn("the children", paths); !slices.Equal(before, after) {
-			t.Errorf("n3 is %s; the children were\n%s\nand are\n%s", health, strings.Join(before, "\n"), strings.Join(after, "\n"))
-		}
+		c.RequireSameProcesses("n3 is "+health, before, c.settledOn("the children", paths))
 	}
 	isNow("unhealthy")
 	if err := os.Remove(other); err != nil {

@@ -3,7 +3,6 @@ package e2e
 import (
 	"encoding/json"
 	"net"
-	"slices"
 	"testing"
 
 	"github.com/selfware/selfware/api"
@@ -14,7 +13,7 @@ import (
 // connections open, and is then stopped and started. The upgrades restart no child, and no restarts
 // are reserved at the end.
 func TestUpgradesCostChildrenNothing(t *testing.T) {
-	c := startCluster(t, 181, 1, calm)
+	c := startCluster(t, 1, calm)
 	node := c.Nodes[0]
 	text, paths := keptTree()
 	c.Apply(text)
@@ -24,9 +23,7 @@ func TestUpgradesCostChildrenNothing(t *testing.T) {
 		c.CLI("upgrade", "--data", node.Dir, "--binary", c.Bin)
 	}
 	c.CLI("restart", paths[0], "--data", node.Dir) // it runs again only when the last agent has its orders
-	if after := c.settledOn("three upgrades", paths); !slices.Equal(before[1:], after[1:]) {
-		t.Errorf("the children were %q, and are %q", before, after)
-	}
+	c.RequireSameProcesses("after three upgrades", before[1:], c.settledOn("three upgrades", paths)[1:])
 	c.Stop(node)
 	c.Start(node)
 	c.settledOn("stop and start", paths)

@@ -1,58 +1,39 @@
 package e2e
 
 import (
-	"os"
-	"path/filepath"
-	"sync"
 	"syscall"
 	"testing"
 
+	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
-// binary builds selfware-node once per test run.
-var binary = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "selfware-e2e-")
-	if err != nil {
-		return "", err
-	}
-	bin := filepath.Join(dir, "selfware-node")
-	return bin, lab.Build(lab.Root(), bin)
-})
+func TestMain(m *testing.M) { lab.Main(m) }
 
-func TestMain(m *testing.M) {
-	code := m.Run()
-	if bin, err := binary(); err == nil {
-		os.RemoveAll(filepath.Dir(bin))
-	}
-	os.Exit(code)
-}
-
-func needBinary(t *testing.T) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("real processes: not in -short")
-	}
-	bin, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return bin
-}
-
-// cluster is real nodes of the binary.
+// cluster is a lab.Cluster with the helpers of this package's tests.
 type cluster struct{ *lab.Cluster }
 
-// startCluster starts n nodes on 127.0.block.1 … and waits until all are alive
-// and vote. Nodes mostly wait, so tests run beside each other: each has a block of its own.
-func startCluster(t *testing.T, block, n int, profile string) *cluster {
+// startCluster marks the test as parallel, since nodes mostly wait, and starts a cluster.
+//
+// With the profile "fast", a busy machine causes elections and lost nodes. Use it only if the test
+// passes in spite of those.
+func startCluster(t *testing.T, nodes int, profile string) *cluster {
 	t.Helper()
 	t.Parallel()
-	return &cluster{lab.StartCluster(t, lab.Config{Bin: needBinary(t), Block: block, Nodes: n, Profile: profile})}
+	return &cluster{lab.StartCluster(t, lab.Config{Nodes: nodes, Profile: profile})}
+}
+
+// waitForChildren waits until each of the paths runs, with exactly one process.
+func (c *cluster) waitForChildren(what string, paths ...string) api.Status {
+	c.T.Helper()
+	return c.Wait(what, func(s api.Status) string { return c.MissingChildren(s, paths) })
 }
 
 func kill9(t *testing.T, pid int) {
 	t.Helper()
+	if pid <= 0 { // kill(2) would take it for a process group
+		t.Fatalf("cannot kill pid %d", pid)
+	}
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		t.Fatalf("kill %d: %v", pid, err)
 	}

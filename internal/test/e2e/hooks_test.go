@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 )
@@ -15,7 +14,7 @@ import (
 // TestWatchedFilesAndHooks: a changed file restarts a child for free, and reloads it once the tree says so, which
 // needs no restart. When its node stops, a before_stop that hangs leaves time for the signal and for after_stop.
 func TestWatchedFilesAndHooks(t *testing.T) {
-	c := startCluster(t, 71, 1, "fast")
+	c := startCluster(t, 1, "lan")
 	dir := t.TempDir()
 	file := fmt.Sprintf(`name: good
 restart_policy: {max_restarts: 0}
@@ -38,7 +37,7 @@ children:
 		if err := os.WriteFile(filepath.Join(dir, "conf"), []byte(conf), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		c.Until(30*time.Second, want, func(api.Status) string {
+		c.Wait(want, func(api.Status) string {
 			if got := trace(); !strings.HasSuffix(got, want) {
 				return "the trace is " + got
 			}
@@ -52,8 +51,8 @@ children:
 	if err := syscall.Kill(c.Nodes[0].PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code, late := c.Nodes[0].Ended(30 * time.Second); late || code != 0 {
-		t.Errorf("exit code %d, still runs: %v", code, late)
+	if code := c.WaitForExit(c.Nodes[0]); code != 0 {
+		t.Errorf("exit code %d", code)
 	}
 	if got := trace(); got != "initial drain term clean files hup drain term clean" {
 		t.Errorf("the trace is %s", got)

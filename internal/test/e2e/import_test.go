@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // putImported writes a file into dir, and applies what import makes of it as the tree of a name.
@@ -18,13 +18,13 @@ func (c *cluster) putImported(name, dir, file, text string) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		c.T.Fatal(err)
 	}
-	c.Put(c.CLI("import", "--name", name, path))
+	c.Submit(c.CLI("import", "--name", name, path))
 }
 
 // untilPrinted repeats a command until its output has a text.
 func (c *cluster) untilPrinted(want string, args ...string) {
 	c.T.Helper()
-	c.Until(time.Minute, want, func(api.Status) string {
+	c.Wait(want, func(api.Status) string {
 		if out, errs, _ := lab.Run(c.T, c.Bin, append(args, "--data", c.Nodes[0].Dir)...); !strings.Contains(out, want) {
 			return "it prints " + out + errs
 		}
@@ -34,7 +34,8 @@ func (c *cluster) untilPrinted(want string, args ...string) {
 
 // What the README says of programs written for systemd.
 func TestImportedUnitReportsAsToSystemd(t *testing.T) {
-	c, dir := startCluster(t, 171, 1, "lan"), t.TempDir()
+	need.Program(t, "systemd-notify")
+	c, dir := startCluster(t, 1, "lan"), t.TempDir()
 	touch := func(name string) {
 		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
 			t.Fatal(err)
@@ -43,7 +44,7 @@ func TestImportedUnitReportsAsToSystemd(t *testing.T) {
 	c.putImported("unit", dir, "app.service", `[Service]
 Type=notify
 NotifyAccess=all
-WatchdogSec=2
+WatchdogSec=5
 WorkingDirectory=%Y
 ExecStart=/bin/sh -c 'systemd-notify --status=loading; until [ -e loaded ]; do sleep 0.1; done; \
   systemd-notify --ready "--status=beats every $$WATCHDOG_USEC"; until [ -e hang ]; do systemd-notify WATCHDOG=1; sleep 0.1; done; exec sleep 1000'
@@ -51,7 +52,7 @@ ExecStart=/bin/sh -c 'systemd-notify --status=loading; until [ -e loaded ]; do s
 	c.untilPrinted("loading", "tree", "unit")
 	c.untilPrinted("starting", "tree", "unit")
 	touch("loaded")
-	c.untilPrinted("beats every 2000000", "tree", "unit")
+	c.untilPrinted("beats every 5000000", "tree", "unit")
 	c.untilPrinted("running", "tree", "unit")
 	touch("hang")
 	c.untilPrinted("heartbeat", "why", "unit/app")
@@ -59,7 +60,7 @@ ExecStart=/bin/sh -c 'systemd-notify --status=loading; until [ -e loaded ]; do s
 }
 
 func TestImportedProgramsRunInOrderAndOnDemand(t *testing.T) {
-	c, dir := startCluster(t, 172, 1, "lan"), t.TempDir()
+	c, dir := startCluster(t, 1, "lan"), t.TempDir()
 	c.putImported("heroku", dir, "Procfile", "web: cat released; exec sleep 1000\nrelease: sleep 0.5; echo version 2 > released")
 	c.putImported("compose", dir, "compose.yaml", `services:
   web: {command: "sh -c 'cat ready; exec sleep 1000'", depends_on: {db: {condition: service_healthy}}}

@@ -27,24 +27,25 @@ children:
 // TestJobs: run-job gives the output and the exit code of a run on another node. When the leader dies, its
 // run has failed, the schedule goes on with one process for each due time, and no sibling notices.
 func TestJobs(t *testing.T) {
-	c := startCluster(t, 87, 3, "lan")
-	s, _ := c.Status()
-	leader, other, ticks := c.Leader(s), c.follower(), filepath.Join(t.TempDir(), "ticks")
-	c.Put(fmt.Sprintf(jobTree, ticks, leader.Name, other.Name), "--wait")
+	c := startCluster(t, 3, "lan")
+	leader, other, ticks := c.Leader(), c.Follower(), filepath.Join(t.TempDir(), "ticks")
+	c.Submit(fmt.Sprintf(jobTree, ticks, leader.Name, other.Name), "--wait")
 	c.runJobs(other)
 	c.CLI("run-job", "--data", other.Dir, "--detach", "shop/sh", "exec sleep 1000")
-	last := func(s api.Status, path string) api.JobRun { return append(workers(s)[path].Job.Runs, api.JobRun{})[0] }
-	before := c.Until(30*time.Second, "the run has started", func(s api.Status) string {
+	last := func(s api.Status, path string) api.JobRun {
+		return append(lab.Workers(s)[path].Job.Runs, api.JobRun{})[0]
+	}
+	before := c.Wait("the run has started", func(s api.Status) string {
 		return strings.TrimPrefix(last(s, "shop/sh").Status, "running")
 	})
-	c.Kill9(leader)
-	s = c.Until(30*time.Second, "it has failed, and the schedule goes on", func(s api.Status) string {
+	c.Kill(leader)
+	s := c.Wait("it has failed, and the schedule goes on", func(s api.Status) string {
 		if lost, tick := last(s, "shop/sh"), last(s, "shop/tick"); lost.Status != "failed" || len(lost.Attempts) != 1 || !tick.Started.After(lost.Ended) || tick.ExitCode == nil {
 			return fmt.Sprintf("%+v, %+v", lost, tick)
 		}
 		return ""
 	})
-	if web := workers(s)["shop/web"]; web.Epoch != workers(before)["shop/web"].Epoch || web.Restarts != 0 || s.Trees[0].Status != "running" {
+	if web := lab.Workers(s)["shop/web"]; web.Epoch != lab.Workers(before)["shop/web"].Epoch || web.Restarts != 0 || s.Trees[0].Status != "running" {
 		t.Errorf("the tree is %s; %+v", s.Trees[0].Status, web)
 	}
 	c.oneProcessEach(other, ticks)
@@ -74,7 +75,7 @@ func (c *cluster) runJobs(at *lab.Node) {
 // of its own.
 func (c *cluster) oneProcessEach(at *lab.Node, file string) {
 	c.CLI("stop", "shop/tick", "--data", at.Dir)
-	c.Until(30*time.Second, "the job is stopped", func(s api.Status) string { return strings.TrimPrefix(workers(s)["shop/tick"].Status, "stopped") })
+	c.Wait("the job is stopped", func(s api.Status) string { return strings.TrimPrefix(lab.Workers(s)["shop/tick"].Status, "stopped") })
 	var why api.Why
 	if err := lab.Get(at.API()+"/v1/why?path=shop/tick", &why); err != nil {
 		c.T.Fatal(err)

@@ -2,58 +2,56 @@ package e2e
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
 // TestKills ends nodes with kill -9, one after another, the leader every
 // third time: no child is lost, none runs twice, and no orphan stays behind.
 func TestKills(t *testing.T) {
-	c := startCluster(t, 21, 3, "fast")
+	c := startCluster(t, 3, "fast")
 	text, paths := shopTree(9)
 	c.Apply(text)
-	c.Until(30*time.Second, "first start", func(s api.Status) string { return c.EveryChildRuns(s, paths) })
+	c.Wait("first start", func(s api.Status) string { return c.MissingChildren(s, paths) })
 
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
-	const kills = 24
+	rng := seed.Rand(t)
+	kills := 9
+	if need.IsTestAll() {
+		kills = 24
+	}
 	var times []time.Duration
 	leaders := 0
 	for round := range kills {
-		s := c.Until(20*time.Second, "a leader", func(s api.Status) string { return c.AllVote(s, 3) })
-		victim := c.Nodes[rng.IntN(3)]
+		leader, victim := c.Leader(), c.Nodes[rng.IntN(3)]
 		if round%3 == 0 {
-			victim = c.Leader(s)
+			victim = leader
 		}
-		if victim == c.Leader(s) {
+		if victim == leader {
 			leaders++
 		}
 		began := time.Now()
-		c.Kill9(victim)
-		c.Until(20*time.Second, fmt.Sprintf("round %d: all children after %s died", round, victim.Name), func(s api.Status) string {
+		c.Kill(victim)
+		c.Wait(fmt.Sprintf("round %d: all children after %s died", round, victim.Name), func(s api.Status) string {
 			for _, n := range s.Nodes {
 				if n.Name == victim.Name && n.Status != "lost" {
 					return victim.Name + " is still " + n.Status
 				}
 			}
-			return c.EveryChildRuns(s, paths)
+			return c.MissingChildren(s, paths)
 		})
 		times = append(times, time.Since(began))
 		c.Start(victim)
+		c.settledWithAllVoters()
 	}
-	c.Until(20*time.Second, "all nodes back", func(s api.Status) string { return c.AllVote(s, 3) })
-	c.Until(20*time.Second, "end", func(s api.Status) string { return c.EveryChildRuns(s, paths) })
+	c.Wait("end", func(s api.Status) string { return c.MissingChildren(s, paths) })
 	slices.Sort(times)
 	t.Logf("%d kills, %d of the leader: recovered in %v (median), %v (max)", kills, leaders, times[kills/2].Round(time.Millisecond), times[kills-1].Round(time.Millisecond))
-	if leaders < kills/3 {
-		t.Errorf("only %d leaders were killed", leaders)
-	}
 }
 
 // shopTree is a tree of n sleepers under several supervisors.

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -15,7 +14,6 @@ import (
 // TestMissingProgram: a program that one of three nodes lacks runs on another, at once and
 // uncharged. One that none has fails as any other that cannot start.
 func TestMissingProgram(t *testing.T) {
-	bin := needBinary(t)
 	t.Parallel()
 	first, others := t.TempDir(), t.TempDir()
 	install := func(dir string) {
@@ -25,17 +23,14 @@ func TestMissingProgram(t *testing.T) {
 	}
 	install(others)
 	path := func(dir string) []string { return []string{"PATH=" + dir + ":" + os.Getenv("PATH")} }
-	c := &cluster{lab.StartCluster(t, lab.Config{Bin: bin, Block: 61, Nodes: 3, Profile: "fast", Env: map[string][]string{"n1": path(first), "n2": path(others), "n3": path(others)}})}
+	c := &cluster{lab.StartCluster(t, lab.Config{Nodes: 3, Env: map[string][]string{"n1": path(first), "n2": path(others), "n3": path(others)}})}
 	c.Apply(`name: good
 restart_policy: {max_restarts: 0}
 children:
   - {id: a, run: [only-two, "100000"], nodes: [n1], env: MARK}
 `)
-	s, err := c.Status()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if bad := c.EveryChildRuns(s, []string{"good/a"}); bad != "" {
+	s := c.Status()
+	if bad := c.MissingChildren(s, []string{"good/a"}); bad != "" {
 		t.Error(bad)
 	}
 	if a := s.Trees[0].Children[0]; a.Node == "n1" || a.Restarts != 0 || a.Moves != 0 {
@@ -47,11 +42,11 @@ children:
 	if why := c.CLI("why", "good/a", "--data", c.Nodes[0].Dir); !strings.Contains(why, "it goes to another node, uncharged") {
 		t.Error(why)
 	}
-	c.Put(`name: each
+	c.Submit(`name: each
 children:
   - {id: a, run: [only-two, "100000"], each_node: true, env: MARK}
 `)
-	c.Until(20*time.Second, "two instances, and one that waits", func(s api.Status) string {
+	c.Wait("two instances, and one that waits", func(s api.Status) string {
 		one, two, three := s.Trees[0].Children[0], s.Trees[0].Children[1], s.Trees[0].Children[2]
 		if one.Status != "pending" || two.Status != "running" || three.Status != "running" {
 			return fmt.Sprintf("%+v", s.Trees[0].Children)
@@ -59,15 +54,15 @@ children:
 		return ""
 	})
 	install(first)
-	c.Until(30*time.Second, "the third instance", func(s api.Status) string {
-		return c.EveryChildRuns(s, []string{"each/a/n1", "each/a/n2", "each/a/n3"})
+	c.Wait("the third instance", func(s api.Status) string {
+		return c.MissingChildren(s, []string{"each/a/n1", "each/a/n2", "each/a/n3"})
 	})
-	c.Put(`name: typo
+	c.Submit(`name: typo
 restart_policy: {max_restarts: 2, backoff: {fixed: 0s}}
 children:
   - {id: a, run: [only-tow, "100000"]}
 `)
-	c.Until(20*time.Second, "the other tree to fail", func(s api.Status) string {
+	c.Wait("the other tree to fail", func(s api.Status) string {
 		tree := s.Trees[2]
 		if tree.Status != "failed" {
 			return tree.Status

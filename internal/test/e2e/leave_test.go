@@ -6,17 +6,18 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestThreeNodesBecomeOneAndTwo: each time the leader leaves, and what it ran goes on elsewhere, an
 // exclusive child never twice. The second of two nodes keeps a copy, with which it goes on when the
 // first one is lost.
 func TestThreeNodesBecomeOneAndTwo(t *testing.T) {
-	c := startCluster(t, 42, 3, "fast")
+	need.Program(t, "flock")
+	c := startCluster(t, 3, "lan")
 	twice := filepath.Join(t.TempDir(), "twice")
 	c.Apply(fmt.Sprintf(`name: good
 children:
@@ -28,31 +29,28 @@ children:
 `, twice))
 	all := []string{"good/a", "good/only"}
 	for left := 2; left > 0; left-- {
-		s, err := c.Status()
-		if err != nil {
-			t.Fatal(err)
-		}
-		leader := c.Leader(s)
+		c.Settled()
+		leader := c.Leader()
 		c.CLI("leave", "--data", leader.Dir)
-		if code, late := leader.Ended(15 * time.Second); late || code != 0 {
-			t.Fatalf("%s has left: exit code %d, still runs: %v", leader.Name, code, late)
+		if code := c.WaitForExit(leader); code != 0 {
+			t.Fatalf("%s has left with exit code %d", leader.Name, code)
 		}
-		c.Until(20*time.Second, "the rest to run everything with one voter", func(s api.Status) string {
-			if n := votersOf(s); len(n) != 1 {
+		c.Wait("the rest to run everything with one voter", func(s api.Status) string {
+			if n := lab.Voters(s); len(n) != 1 {
 				return fmt.Sprint("voters: ", n)
 			}
-			return c.EveryChildRuns(s, all)
+			return c.MissingChildren(s, all)
 		})
 	}
-	i := slices.IndexFunc(c.Nodes, (*lab.Node).Runs)
+	i := slices.IndexFunc(c.Nodes, (*lab.Node).IsRunning)
 	first, second := c.Nodes[i], c.Nodes[(i+1)%3]
 	c.Nodes = []*lab.Node{first, second}
 	if err := os.RemoveAll(second.Dir); err != nil {
 		t.Fatal(err)
 	}
-	c.Join(second, "fast")
+	c.Join(second)
 	c.Start(second)
-	c.Until(20*time.Second, "a copy of everything", func(s api.Status) string {
+	c.Wait("a copy of everything", func(s api.Status) string {
 		for _, n := range s.Nodes {
 			if n.Copy != nil && n.Copy.Lacks != nil && *n.Copy.Lacks == 0 {
 				return ""
@@ -60,26 +58,14 @@ children:
 		}
 		return fmt.Sprintf("%+v", s.Nodes)
 	})
-	c.Kill9(first)
+	c.Kill(first)
 	c.Stop(second)
 	c.CLI("recover", "--data", second.Dir, "--yes")
 	c.Start(second)
-	c.Until(20*time.Second, "the copy to run everything", func(s api.Status) string { return c.EveryChildRuns(s, all) })
+	c.Wait("the copy to run everything", func(s api.Status) string { return c.MissingChildren(s, all) })
 	c.Start(first)
-	if _, late := first.Ended(15 * time.Second); late {
-		t.Error("the lost voter is back, and goes on beside the recovered cluster")
-	}
+	c.WaitForExit(first) // the lost voter must not go on beside the recovered cluster
 	if text, err := os.ReadFile(twice); err == nil {
 		t.Errorf("good/only ran %s", text)
 	}
-}
-
-// votersOf lists the names of the voters.
-func votersOf(s api.Status) (names []string) {
-	for _, n := range s.Nodes {
-		if n.Voter {
-			names = append(names, n.Name)
-		}
-	}
-	return names
 }

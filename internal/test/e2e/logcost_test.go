@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 const costTree = `name: cost
@@ -26,7 +26,8 @@ children:
 // TestCostOfARestartOnDisk: a crash costs each voter two transactions of raft-boltdb, as strace counts them.
 // Each has two syncs and a few pages. The median leaves out what else the cluster writes now and then.
 func TestCostOfARestartOnDisk(t *testing.T) {
-	c := startCluster(t, 119, 3, "wan")
+	need.Program(t, "strace")
+	c := startCluster(t, 3, "wan")
 	c.Apply(costTree)
 	c.settledWithout(0)
 	var meters []func() (syncs, bytes int)
@@ -36,7 +37,7 @@ func TestCostOfARestartOnDisk(t *testing.T) {
 	const crashes = 9
 	syncs, bytes := make([][crashes]int, len(meters)), make([][crashes]int, len(meters))
 	for round := range crashes {
-		pid := c.Lives()[0].PID
+		pid := c.Processes()[0].PID
 		kill9(t, pid)
 		c.settledWithout(pid)
 		for i, read := range meters {
@@ -56,11 +57,11 @@ func TestCostOfARestartOnDisk(t *testing.T) {
 
 // settledWithout waits until the child runs as another process, and all nodes have applied that.
 func (c *cluster) settledWithout(pid int) {
-	c.Until(time.Minute, "the restart", func(s api.Status) string {
-		if runs := c.Lives(); len(runs) != 1 || runs[0].PID == pid {
+	c.Wait("the restart", func(s api.Status) string {
+		if runs := c.Processes(); len(runs) != 1 || runs[0].PID == pid {
 			return fmt.Sprint("processes: ", runs)
 		}
-		if why := c.EveryChildRuns(s, []string{"cost/a"}); why != "" {
+		if why := c.MissingChildren(s, []string{"cost/a"}); why != "" {
 			return why
 		}
 		at := make([]api.Hash, len(c.Nodes))
@@ -80,7 +81,7 @@ var raftWrite = regexp.MustCompile(`write(?:64)?\(\d+<[^>]*/raft/[^>]*>, ""\.*, 
 // wrote for raft, since the call before.
 func (c *cluster) meterDisk(p *lab.Node) func() (syncs, bytes int) {
 	file := filepath.Join(c.T.TempDir(), "trace")
-	cmd := exec.Command("strace", "-f", "-y", "-s0", "-o", file, "-e", "trace=write,pwrite64,fsync,fdatasync", "-p", strconv.Itoa(c.AgentOf(p)))
+	cmd := exec.Command("strace", "-f", "-y", "-s0", "-o", file, "-e", "trace=write,pwrite64,fsync,fdatasync", "-p", strconv.Itoa(c.AgentPID(p)))
 	stderr, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -93,7 +94,7 @@ func (c *cluster) meterDisk(p *lab.Node) func() (syncs, bytes int) {
 		_ = cmd.Wait()
 	})
 	if line, _ := bufio.NewReader(stderr).ReadString('\n'); !strings.Contains(line, " attached") {
-		c.T.Skipf("strace may not trace here: %s", line)
+		c.T.Skipf("needs the right to trace a process: %s", line)
 	}
 	seen := 0
 	return func() (syncs, bytes int) {

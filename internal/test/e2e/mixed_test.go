@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/function"
+	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/node"
 )
 
@@ -29,7 +29,7 @@ children:
 // Processes run on the ones and functions on the others, one tree orders them, the
 // program's end is a node loss like any other, and a function that does not return shows.
 func TestMixedCluster(t *testing.T) {
-	c := startCluster(t, 38, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	token := strings.TrimSpace(c.CLI("token", "--data", c.Nodes[0].Dir))
 	free := make(chan struct{})
 	functions := map[string]function.Func{
@@ -44,7 +44,7 @@ func TestMixedCluster(t *testing.T) {
 	for i, name := range []string{"p1", "p2"} {
 		n, err := node.Start(t.Context(), node.Embed{
 			Dir:     filepath.Join(t.TempDir(), name),
-			Options: node.Options{Name: name, Profile: "fast", Bind: fmt.Sprintf("127.0.38.%d", 11+i)},
+			Options: node.Options{Name: name, Profile: "lan", Bind: c.Block.IP(11 + i)},
 			Join:    c.Nodes[0].IP, Token: token, Functions: functions,
 		})
 		if err != nil {
@@ -53,10 +53,10 @@ func TestMixedCluster(t *testing.T) {
 		programs[name] = n
 		t.Cleanup(func() { n.Close() })
 	}
-	c.Until(30*time.Second, "all five vote", func(s api.Status) string { return c.AllVote(s, 5) })
+	c.Wait("all five vote", func(s api.Status) string { return lab.MissingVoters(s, 5) })
 	c.Apply(mixedTree)
 	before := c.mixed(nil)
-	if l := c.Lives(); len(l) != 1 || l[0].Path != "mixed/middle" {
+	if l := c.Processes(); len(l) != 1 || l[0].Path != "mixed/middle" {
 		t.Errorf("processes: %+v", l)
 	}
 
@@ -75,18 +75,12 @@ func TestMixedCluster(t *testing.T) {
 	c.CLI("stop", "deaf/one", "--data", c.Nodes[0].Dir)
 	stuck := func(args ...string) {
 		t.Helper()
-		var out string
-		for end := time.Now().Add(10 * time.Second); time.Now().Before(end); {
-			if out = c.CLI(append(args, "--data", c.Nodes[0].Dir)...); strings.Contains(out, "it is stuck: it was told to end") {
-				return
-			}
-		}
-		t.Errorf("%q does not show that the function is stuck:\n%s", args, out)
+		c.untilPrinted("it is stuck: it was told to end", args...)
 	}
 	stuck("status")
 	stuck("why", "deaf/one")
 	close(free)
-	c.Until(10*time.Second, "deaf/one has returned", func(s api.Status) string {
+	c.Wait("deaf/one has returned", func(s api.Status) string {
 		if st := s.Trees[0].Children[0]; st.Path != "deaf/one" || st.Status != "stopped" {
 			return fmt.Sprintf("%+v", st)
 		}
@@ -108,7 +102,7 @@ func TestMixedCluster(t *testing.T) {
 func (c *cluster) mixed(check func(map[string]api.ChildStatus) string) map[string]api.ChildStatus {
 	c.T.Helper()
 	var now map[string]api.ChildStatus
-	c.Until(30*time.Second, "all run where they can", func(s api.Status) string {
+	c.Wait("all run where they can", func(s api.Status) string {
 		now = make(map[string]api.ChildStatus)
 		for _, child := range s.Trees[len(s.Trees)-1].Children {
 			now[child.Path] = child

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,7 +14,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -24,6 +22,8 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // withPort is a cluster that runs the port server as net/echo. Its relays share at; published chooses one of them.
@@ -32,8 +32,9 @@ type withPort struct {
 	at string
 }
 
-func startWithPort(t *testing.T, block int, keys string) withPort {
-	c := withPort{startCluster(t, block, 3, "lan"), fmt.Sprintf("127.0.%d.100:17001", block)}
+func startWithPort(t *testing.T, keys string) withPort {
+	c := withPort{cluster: startCluster(t, 3, "lan")}
+	c.at = c.Block.IP(100) + ":17001"
 	self, _ := os.Executable()
 	c.Apply(fmt.Sprintf(`{name: net, children: [{id: echo, run: [%q, %s, "127.0.0.1:$(PORT)"], env: MARK, nodes: [n1], %s,
   ports: {main: {at: %q, publish: 17002, protocol: both, hold: 1m}}}]}`, self, portServerWord, keys, c.at))
@@ -48,20 +49,10 @@ func (c withPort) do(args ...string) string {
 	return c.CLI(append(args, "--data", c.Nodes[0].Dir)...)
 }
 
-func (c withPort) eventually(what string, check func() error) {
-	c.T.Helper()
-	c.Until(time.Minute, what, func(api.Status) string {
-		if err := check(); err != nil {
-			return err.Error()
-		}
-		return ""
-	})
-}
-
 func (c withPort) health(want int) {
 	c.T.Helper()
 	for _, p := range c.Nodes {
-		c.eventually("health at "+p.Name, func() error {
+		poll.NoError(c.T, "health at "+p.Name, func() error {
 			res, err := http.Get(p.API() + "/v1/ports/net/echo/health")
 			if err == nil && (res.Body.Close() != nil || res.StatusCode != want || res.ContentLength != 0) {
 				return errors.New(res.Status)
@@ -101,21 +92,10 @@ func (c withPort) crowd(through ...*lab.Node) (end func()) {
 	return func() { cancel(); clients.Wait() }
 }
 
-func relaysOf(p *lab.Node) (pids []int) {
-	all, _ := filepath.Glob("/proc/[0-9]*/cmdline")
-	for _, name := range all {
-		if words, _ := os.ReadFile(name); bytes.Contains(words, []byte("\x00relay\x00"+p.Dir+"/")) {
-			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(name)))
-			pids = append(pids, pid)
-		}
-	}
-	return pids
-}
-
 func (c withPort) hasRelays(p *lab.Node, want int) {
 	c.T.Helper()
-	c.eventually("relays of "+p.Name, func() error {
-		if pids := relaysOf(p); len(pids) != want {
+	poll.NoError(c.T, "relays of "+p.Name, func() error {
+		if pids := p.RelayPIDs(); len(pids) != want {
 			return fmt.Errorf("%v, not %d", pids, want)
 		}
 		return nil
@@ -124,11 +104,12 @@ func (c withPort) hasRelays(p *lab.Node, want int) {
 
 // TestPortFollowsItsChild is P18, by all the ways in which a child is stopped on purpose.
 func TestPortFollowsItsChild(t *testing.T) {
-	c := startWithPort(t, 161, "exclusive: true")
-	worker := &lab.Node{Name: "w", Dir: filepath.Join(c.Nodes[0].Dir, "..", "w"), IP: "127.0.161.4"}
+	c := startWithPort(t, "exclusive: true")
+	worker := c.NewNode("w", 4)
 	c.CLI("join", c.Nodes[0].IP, "--token", strings.TrimSpace(c.do("token", "--worker")), "--data", worker.Dir, "--name", worker.Name, "--bind", worker.IP, "--no-run")
 	c.Nodes = slices.Insert(c.Nodes, 2, worker)
 	c.Start(worker)
+	c.Settled()
 	c.health(http.StatusOK)
 	end := c.crowd(c.Nodes[:3]...)
 	c.do("rotate")
@@ -144,7 +125,7 @@ func TestPortFollowsItsChild(t *testing.T) {
 	c.greeted(published(c.Nodes[1]), "n1 127.66.0.1").Close()
 	end()
 	c.do("stop", "net/echo")
-	c.eventually("refusal", func() error {
+	poll.NoError(c.T, "refusal", func() error {
 		conn, err := net.Dial("tcp", c.at)
 		if errors.Is(err, syscall.ECONNREFUSED) {
 			return nil
@@ -160,22 +141,24 @@ func TestPortFollowsItsChild(t *testing.T) {
 
 // TestPortOutlivesAgentAndUpgrade: and a killed relay resets its own, and is replaced.
 func TestPortOutlivesAgentAndUpgrade(t *testing.T) {
-	c := startWithPort(t, 162, "grace: 1s")
+	c := startWithPort(t, "grace: 1s")
 	c.do("pause", "net") // a busy machine may take an agent's absence for the loss of its node
 	var open []net.Conn
 	for i := range 1000 {
 		open = append(open, c.greeted(published(c.Nodes[min(i%10, 2)%2]), "n1 127.66.0.1"))
 	}
 	end := c.crowd(c.Nodes...)
-	kill9(t, c.AgentOf(c.Nodes[1]))
+	c.KillAgent(c.Nodes[1])
+	c.Settled()
 	c.health(http.StatusOK)
 	next := filepath.Join(t.TempDir(), "next")
-	if out, err := exec.Command("cp", c.Bin, next).CombinedOutput(); err != nil {
-		t.Fatal(err, string(out))
+	if err := lab.CopyProgram(c.Bin, next); err != nil {
+		t.Fatal(err)
 	}
 	for _, p := range c.Nodes[:2] {
 		c.CLI("upgrade", "--data", p.Dir, "--binary", next)
 		c.hasRelays(p, 2)
+		c.Settled()
 	}
 	for _, conn := range open {
 		conn.Write([]byte{1})
@@ -188,7 +171,7 @@ func TestPortOutlivesAgentAndUpgrade(t *testing.T) {
 	c.hasRelays(c.Nodes[1], 1)
 	end()
 	conn := c.greeted(published(c.Nodes[0]), "n1 127.66.0.1")
-	kill9(t, relaysOf(c.Nodes[0])[0])
+	kill9(t, c.Nodes[0].RelayPIDs()[0])
 	if _, err := conn.Read([]byte{0}); !errors.Is(err, syscall.ECONNRESET) {
 		t.Error(err)
 	}
@@ -197,9 +180,13 @@ func TestPortOutlivesAgentAndUpgrade(t *testing.T) {
 }
 
 func TestWaysToAPort(t *testing.T) {
-	c := startWithPort(t, 163, "grace: 1s")
-	c.longStream(published(c.Nodes[0]), "n1 127.66.0.1", 1<<30)
-	c.longStream(published(c.Nodes[1]), "n1 127.66.0.1", 128<<20)
+	c := startWithPort(t, "grace: 1s")
+	size := 128 << 20 // far more than all buffers on the way
+	if need.IsTestAll() {
+		size = 1 << 30
+	}
+	c.longStream(published(c.Nodes[0]), "n1 127.66.0.1", size)
+	c.longStream(published(c.Nodes[1]), "n1 127.66.0.1", size/8)
 	c.commands()
 	c.takenNumber()
 	for addr, want := range map[string]string{c.at: "n2 127.0.0.1\n", published(c.Nodes[1]): "n3 127.66.0.1\n"} {
@@ -280,10 +267,10 @@ func (c withPort) takenNumber() {
 		c.T.Fatal(err)
 	}
 	defer other.Close()
-	c.Put(fmt.Sprintf(`{name: user, children: [{id: w, uses: {DB: db/sql}, run: [sh, -c, 'echo $DB $(DB) >%s; exec sleep 1000'], env: MARK}]}`, said))
-	c.Put(fmt.Sprintf(`{name: db, children: [{id: sql, run: sleep 1000, ports: {p: %q}, env: MARK}]}`, addr))
+	c.Submit(fmt.Sprintf(`{name: user, children: [{id: w, uses: {DB: db/sql}, run: [sh, -c, 'echo $DB $(DB) >%s; exec sleep 1000'], env: MARK}]}`, said))
+	c.Submit(fmt.Sprintf(`{name: db, children: [{id: sql, run: sleep 1000, ports: {p: %q}, env: MARK}]}`, addr))
 	for _, args := range [][]string{{"why", "user/w"}, {"nodes"}, {"ports"}} {
-		c.eventually("the owner", func() error {
+		poll.NoError(c.T, "the owner", func() error {
 			if out := c.do(args...); !strings.Contains(out, fmt.Sprintf("(pid %d)", os.Getpid())) {
 				return errors.New(out)
 			}
@@ -291,7 +278,7 @@ func (c withPort) takenNumber() {
 		})
 	}
 	other.Close()
-	c.eventually("the start", func() error {
+	poll.NoError(c.T, "the start", func() error {
 		if text, _ := os.ReadFile(said); string(text) != addr+" "+addr+"\n" {
 			return fmt.Errorf("it has said %q", text)
 		}
@@ -301,9 +288,9 @@ func (c withPort) takenNumber() {
 
 func TestChildThatIsNoLongerReadyIsAProblem(t *testing.T) {
 	broken := filepath.Join(t.TempDir(), "broken")
-	c := startWithPort(t, 164, fmt.Sprintf(`readiness: {exec: [test, "!", -e, %q], interval: 200ms}`, broken))
+	c := startWithPort(t, fmt.Sprintf(`readiness: {exec: [test, "!", -e, %q], interval: 200ms}`, broken))
 	await := func(port string, listed bool) {
-		c.eventually(port, func() error {
+		poll.NoError(c.T, port, func() error {
 			said := c.do("status") + c.do("ports") + c.do("why", "net/echo")
 			if strings.Count(said, port) != 2 || strings.Contains(said, "net/echo runs, but is not ready") != listed {
 				return errors.New(said)
@@ -322,16 +309,16 @@ func TestChildThatIsNoLongerReadyIsAProblem(t *testing.T) {
 }
 
 func TestOnlyARelayThatHangsIsReplaced(t *testing.T) {
-	c := startWithPort(t, 165, "grace: 1s")
+	c := startWithPort(t, "grace: 1s")
 	idle := c.greeted(published(c.Nodes[1]), "n1 127.66.0.1")
-	hung := relaysOf(c.Nodes[2])[0]
+	hung := c.Nodes[2].RelayPIDs()[0]
 	if err := syscall.Kill(hung, syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
 	c.health(http.StatusOK)
 	c.greeted(published(c.Nodes[2]), "n1 127.66.0.1")
 	idle.Write([]byte{1})
-	if _, err := idle.Read([]byte{0}); err != nil || slices.Contains(relaysOf(c.Nodes[2]), hung) {
-		t.Errorf("relays %v, of which %d hung; a connection through others: %v", relaysOf(c.Nodes[2]), hung, err)
+	if _, err := idle.Read([]byte{0}); err != nil || slices.Contains(c.Nodes[2].RelayPIDs(), hung) {
+		t.Errorf("relays %v, of which %d hung; a connection through others: %v", c.Nodes[2].RelayPIDs(), hung, err)
 	}
 }

@@ -6,9 +6,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // notifier sends heartbeats as libraries do, stores a descriptor, and notes how many it was given.
@@ -26,23 +27,24 @@ time.sleep(1000)
 
 // TestRegressionsOfOrdinaryPrograms are those in which the node and the leader both have a part.
 func TestRegressionsOfOrdinaryPrograms(t *testing.T) {
-	c, dir := startCluster(t, 88, 1, "lan"), t.TempDir()
+	need.Program(t, "python3", "setsid")
+	c, dir := startCluster(t, 1, "lan"), t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "notifier.py"), []byte(notifier), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	await := func(what, file, want string) api.Status {
 		t.Helper()
-		return c.Until(time.Minute, what, func(api.Status) string {
+		return c.Wait(what, func(api.Status) string {
 			if got, _ := os.ReadFile(filepath.Join(dir, file)); string(got) != want {
 				return fmt.Sprintf("%s has %q", file, got)
 			}
 			return ""
 		})
 	}
-	c.Put(fmt.Sprintf(`name: t
+	c.Submit(fmt.Sprintf(`name: t
 restart_policy: {max_restarts: 0}
 children:
-  - {id: wrapped, dir: %[1]s, run: setsid -fw python3 notifier.py wrapped, probe: {notify: true}, liveness: {heartbeat: 1s}}
+  - {id: wrapped, dir: %[1]s, run: setsid -fw python3 notifier.py wrapped, probe: {notify: true}, liveness: {heartbeat: 3s}}
   - {id: once, run: [sh, -c, "sleep 1000 &"], restart_type: transient}
   - id: group
     supervisor: {strategy: one_for_all}
@@ -54,7 +56,7 @@ children:
 	c.CLI("restart", "--group", "t/group/first", "--data", c.Nodes[0].Dir)
 	await("it has that after waiting for its sibling", "stores", "1")
 	s := await("an unknown wrapper is restarted uncharged, and heartbeats come", "wrapped", "1")
-	if once := workers(s)["t/once"]; once.Status != "finished" || !strings.Contains(once.Reason, "t/once ended before its other processes") {
+	if once := lab.Workers(s)["t/once"]; once.Status != "finished" || !strings.Contains(once.Reason, "t/once ended before its other processes") {
 		t.Errorf("in the background: %+v", once)
 	}
 }

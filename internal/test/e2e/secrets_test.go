@@ -11,13 +11,12 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // secretTree has children that say whether they have their secret, and never which.
@@ -38,27 +37,23 @@ children:
 // TestSecrets: a child has its secrets wherever and however it starts, and nothing else has them: no file of
 // a node, no log at level debug, no snapshot, no answer, no argument list.
 func TestSecrets(t *testing.T) {
-	c := startCluster(t, 63, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	first, dir := c.Nodes[0], t.TempDir()
 	set := func(value string) {
 		t.Helper()
-		cmd := exec.Command(c.Bin, "secret", "set", "shop/db", "--data", first.Dir)
-		cmd.Stdin = strings.NewReader(value + "\n")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
+		c.CLIWithInput(value+"\n", nil, "secret", "set", "shop/db", "--data", first.Dir)
 	}
 	starts := 0
 	has := func(why, child, value string, times int) {
 		t.Helper()
 		sum := sha256.Sum256([]byte(value))
-		c.Until(30*time.Second, why, func(s api.Status) string {
+		c.Wait(why, func(s api.Status) string {
 			text, _ := os.ReadFile(filepath.Join(dir, child))
 			lines := strings.Split(string(text), "\n")
 			if len(lines) != starts+1 || strings.Count(lines[len(lines)-2], hex.EncodeToString(sum[:])) != times {
 				return fmt.Sprintf("start %d of %s has said %q", starts, child, text)
 			}
-			return c.EveryChildRuns(s, []string{"shop/api", "shop/told"})
+			return c.MissingChildren(s, []string{"shop/api", "shop/told"})
 		})
 	}
 	apiRuns := func(why, value string) {
@@ -68,31 +63,33 @@ func TestSecrets(t *testing.T) {
 	}
 	const one, two = "canary-one-4f1c", "canary-two-83ad"
 	set(one)
-	c.Put(fmt.Sprintf(secretTree, dir))
+	c.Submit(fmt.Sprintf(secretTree, dir))
 	apiRuns("the first start", one)
-	s, _ := c.Status()
-	on := workers(s)["shop/api"]
+	s := c.Status()
+	on := lab.Workers(s)["shop/api"]
 	kill9(t, on.PID)
 	apiRuns("a restart in place", one)
 	c.CLI("move", "shop/api", "--data", first.Dir)
 	apiRuns("a move", one)
 	for _, p := range c.Nodes {
 		c.CLI("upgrade", "--data", p.Dir, "--binary", c.Bin)
+		c.Settled()
 	}
-	s = c.Until(20*time.Second, "all nodes are back", func(s api.Status) string { return c.AllVote(s, 3) })
-	kill9(t, workers(s)["shop/api"].PID)
+	s = c.Wait("all nodes are back", func(s api.Status) string { return lab.MissingVoters(s, 3) })
+	kill9(t, lab.Workers(s)["shop/api"].PID)
 	apiRuns("a restart after the upgrade of its node", one)
-	told := workers(s)["shop/told"]
+	told := lab.Workers(s)["shop/told"]
 	set(two)
 	apiRuns("a new value", two)
 	starts = 1
 	has("the signal", "told", two, 1)
-	s, _ = c.Status()
-	if now := workers(s)["shop/told"]; now.PID != told.PID || told.PID == 0 {
+	s = c.Status()
+	if now := lab.Workers(s)["shop/told"]; now.PID != told.PID || told.PID == 0 {
 		t.Errorf("the child with on_secret was pid %d, and is %d", told.PID, now.PID)
 	}
-	c.Kill9(c.Leader(s))
-	c.Until(20*time.Second, "another leader", func(s api.Status) string { return c.EveryChildRuns(s, []string{"shop/api", "shop/told"}) })
+	c.Kill(c.Leader())
+	c.Wait("another leader", func(s api.Status) string { return c.MissingChildren(s, []string{"shop/api", "shop/told"}) })
+	c.Settled()
 	c.searchFor(one, two)
 }
 
@@ -131,10 +128,7 @@ func (c *cluster) searchFor(secrets ...string) {
 		look(c.LogFile(p), log)
 	}
 	saved := filepath.Join(c.T.TempDir(), "snapshot")
-	running := c.Nodes[0]
-	if !running.Runs() {
-		running = c.Nodes[1]
-	}
+	running := c.RunningNodes()[0]
 	c.CLI("raft", "snapshot", "save", saved, "--data", running.Dir)
 	data, err := os.ReadFile(saved)
 	if err != nil || !bytes.Contains(data, []byte("shop/db")) {

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 )
@@ -14,7 +13,7 @@ import (
 // TestStopMovesEachChildAsItEnds: while one child of a node that stops takes its time, the other
 // runs elsewhere already.
 func TestStopMovesEachChildAsItEnds(t *testing.T) {
-	c := startCluster(t, 62, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	busy := filepath.Join(t.TempDir(), "busy")
 	if err := os.WriteFile(busy, nil, 0o644); err != nil {
 		t.Fatal(err)
@@ -22,13 +21,13 @@ func TestStopMovesEachChildAsItEnds(t *testing.T) {
 	c.Apply(fmt.Sprintf(`name: good
 children:
   - {id: fast, run: [sleep, "100000"], nodes: [n2], env: MARK}
-  - {id: slow, run: [sh, -c, "trap 'stops=1' TERM; until test -n \"$stops\" -a ! -e %s; do sleep 0.1; done"], nodes: [n2], env: MARK, grace: 60s, exclusive: true}
+  - {id: slow, run: [sh, -c, "trap 'stops=1' TERM; until test -n \"$stops\" -a ! -e %s; do sleep 0.1; done"], nodes: [n2], env: MARK, grace: 5m, exclusive: true}
 `, busy))
 	n2 := c.Nodes[1]
 	if err := syscall.Kill(n2.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	c.Until(30*time.Second, "one to run elsewhere while the other stops", func(s api.Status) string {
+	c.Wait("one to run elsewhere while the other stops", func(s api.Status) string {
 		fast, slow := s.Trees[0].Children[0], s.Trees[0].Children[1]
 		if fast.Status != "running" || fast.Node == "n2" {
 			return fmt.Sprintf("%+v", fast)
@@ -41,10 +40,10 @@ children:
 	if err := os.Remove(busy); err != nil {
 		t.Fatal(err)
 	}
-	if code, late := n2.Ended(30 * time.Second); late || code != 0 {
-		t.Errorf("n2: exit code %d, still runs: %v", code, late)
+	if code := c.WaitForExit(n2); code != 0 {
+		t.Errorf("n2: exit code %d", code)
 	}
-	c.Until(30*time.Second, "both to run elsewhere", func(s api.Status) string {
-		return c.EveryChildRuns(s, []string{"good/fast", "good/slow"})
+	c.Wait("both to run elsewhere", func(s api.Status) string {
+		return c.MissingChildren(s, []string{"good/fast", "good/slow"})
 	})
 }

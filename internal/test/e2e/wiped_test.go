@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -21,32 +20,29 @@ func TestRegressions(t *testing.T) {
 // same address is a new node, and takes the old one's vote. (What is left of a disk
 // that is half wiped is refused: TestHalfADataDir in package node.)
 func wipedDiskJoinsAnew(t *testing.T) {
-	c := startCluster(t, 31, 3, "fast")
+	c := startCluster(t, 3, "lan")
 	c.Apply(goodTree)
 	p := c.Nodes[2]
-	before, err := c.Status()
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.Kill9(p)
+	before := c.Status()
+	c.Kill(p)
 	if err := os.RemoveAll(p.Dir); err != nil {
 		t.Fatal(err)
 	}
-	c.Join(p, "fast")
+	c.Join(p)
 	c.Start(p)
-	c.Until(20*time.Second, "the new n3 to vote", func(s api.Status) string {
+	c.Wait("the new n3 to vote", func(s api.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == p.Name && (n.ID == before.Nodes[2].ID || !n.Voter) {
 				return fmt.Sprintf("%+v", n)
 			}
 		}
-		if missing := c.AllVote(s, 3); missing != "" {
+		if missing := lab.MissingVoters(s, 3); missing != "" {
 			return missing
 		}
-		return c.EveryChildRuns(s, []string{"good/a", "good/b"})
+		return c.MissingChildren(s, []string{"good/a", "good/b"})
 	})
 	var peers []api.Peer
-	if err := lab.Get("http://"+c.Nodes[0].IP+":7402/v1/raft/peers", &peers); err != nil {
+	if err := lab.Get(c.Nodes[0].API()+"/v1/raft/peers", &peers); err != nil {
 		t.Fatal(err)
 	}
 	if len(peers) != 3 {

@@ -2,196 +2,213 @@ package lab
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// Config says what cluster a test needs.
+// Config describes the cluster that a test needs.
 type Config struct {
-	// Bin is the selfware-node binary.
+	// Bin is the selfware-node binary. The default is Binary.
 	Bin string
-	// Block chooses the addresses, 127.0.Block.1 and so on: clusters that may run at
-	// the same time have blocks of their own.
-	Block, Nodes int
-	Profile      string
-	// Env is what the environment of a node has besides the test's, by the name of the node.
+	// Nodes is the number of nodes. They are named n1, n2 and so on.
+	Nodes int
+	// Profile is the timing profile. The default is "lan".
+	Profile string
+	// Env has additional environment variables for each node, by its name.
 	Env map[string][]string
-	// Logs is a folder for the logs of the nodes, which stay there; empty: they are
-	// printed if the test fails.
+	// Logs is a folder in which the nodes' logs are kept. If it is empty, a failed test prints them.
 	Logs string
+	// Block is only for a test that needs particular addresses. By default a free block is reserved.
+	Block loopback.Block
 }
 
-// Cluster is real nodes on loopback addresses of their own.
+// Cluster is a set of real nodes that stop when the test ends.
 type Cluster struct {
 	T     *testing.T
 	Bin   string
 	Nodes []*Node
+	// Block has the cluster's addresses. Node ni has host number i; a test may use the others.
+	Block loopback.Block
 
-	mark string // environment mark of this cluster's children
-	logs string
-	kept bool // the logs stay
+	profile    string
+	dir        string // contains the data dirs
+	mark       string // the environment variable, with its value, that marks this cluster's children
+	logDir     string
+	keepsLogs  bool
+	wasKilled  bool // Kill was called for some node
+	starvation starvationMeter
 }
 
-// NewCluster gives the nodes names, data dirs and addresses, and starts none. Those that
-// are started end with the test.
+// NewCluster gives the nodes their names, data dirs and addresses, but does not prepare or start them.
 func NewCluster(t *testing.T, cfg Config) *Cluster {
 	t.Helper()
-	base := t.TempDir()
-	c := &Cluster{
-		T: t, Bin: cfg.Bin, mark: fmt.Sprintf("E2E_MARK=%d-%d-%d", os.Getpid(), cfg.Block, time.Now().UnixNano()),
-		logs: cmp.Or(cfg.Logs, base), kept: cfg.Logs != "",
+	if cfg.Bin == "" {
+		cfg.Bin = Binary(t)
 	}
-	t.Cleanup(c.end)
-	for i := range cfg.Nodes {
-		name := fmt.Sprintf("n%d", i+1)
-		c.Nodes = append(c.Nodes, &Node{Name: name, Dir: filepath.Join(base, name), IP: fmt.Sprintf("127.0.%d.%d", cfg.Block, i+1), Env: cfg.Env[name]})
+	if cfg.Block == (loopback.Block{}) {
+		cfg.Block = loopback.Reserve(t)
+	}
+	dir := t.TempDir()
+	c := &Cluster{
+		T: t, Bin: cfg.Bin, Block: cfg.Block, profile: cmp.Or(cfg.Profile, "lan"), dir: dir,
+		mark:   fmt.Sprintf("E2E_MARK=%s%d", cfg.Block.Prefix(), time.Now().UnixNano()),
+		logDir: cmp.Or(cfg.Logs, dir), keepsLogs: cfg.Logs != "",
+	}
+	c.starvation.start(t)
+	t.Cleanup(c.shutDown)
+	for host := 1; host <= cfg.Nodes; host++ {
+		n := c.NewNode(fmt.Sprint("n", host), host)
+		n.Env = cfg.Env[n.Name]
+		c.Nodes = append(c.Nodes, n)
 	}
 	return c
 }
 
-// StartCluster starts the nodes and waits until all are alive and vote.
+// StartCluster is NewCluster followed by Form for all nodes.
 func StartCluster(t *testing.T, cfg Config) *Cluster {
 	t.Helper()
 	c := NewCluster(t, cfg)
-	first := c.Nodes[0]
-	c.CLI("init", "--data", first.Dir, "--name", first.Name, "--bind", first.IP, "--profile", cfg.Profile, "--no-run")
-	c.Start(first)
-	for _, p := range c.Nodes[1:] {
-		c.Join(p, cfg.Profile)
-		c.Start(p)
-	}
-	c.Until(30*time.Second, "all nodes alive and voting", func(s api.Status) string { return c.AllVote(s, cfg.Nodes) })
+	c.Form(len(c.Nodes))
 	return c
 }
 
-// Join prepares the data dir of a node that is to join by the first one.
-func (c *Cluster) Join(p *Node, profile string) {
+// Form starts the first count nodes as a new cluster. It returns when the cluster has its voters and
+// its keys, and has settled.
+func (c *Cluster) Form(count int) {
+	c.T.Helper()
+	c.Init()
+	c.Start(c.Nodes[0])
+	c.Settled()
+	for _, n := range c.Nodes[1:count] {
+		c.Join(n)
+		c.Start(n)
+	}
+	voters := count - (count+1)%2 // a cluster keeps the number of voters odd
+	c.Wait("the voters of the new cluster", func(s api.Status) string {
+		if names := Voters(s); len(names) != voters {
+			return fmt.Sprintf("want %d, have %q", voters, names)
+		}
+		return ""
+	})
+	c.waitForKeys()
+	c.Settled()
+}
+
+// waitForKeys waits until a new cluster has made its keys. Until then it refuses secrets and credentials.
+func (c *Cluster) waitForKeys() {
+	c.T.Helper()
+	first := c.Nodes[0]
+	var version api.Version
+	poll.NoError(c.T, "the version of "+first.Name, func() error { return Get(first.API()+"/v1/version", &version) })
+	if version.Level == 0 {
+		return // version 0.1 has no keys
+	}
+	poll.Wait(c.T, "the keys of the new cluster", func() string {
+		_, stderr, code := Run(c.T, c.Bin, "access", "ca", "--data", first.Dir)
+		if code != 0 {
+			return fmt.Sprintf("exit code %d: %s", code, stderr)
+		}
+		return ""
+	})
+}
+
+// NewNode returns a node with a host number in the cluster's block. The caller adds it to Nodes.
+func (c *Cluster) NewNode(name string, host int) *Node {
+	return &Node{Name: name, Dir: filepath.Join(c.dir, name), IP: c.Block.IP(host)}
+}
+
+// Init prepares the data dir of the first node for a new cluster.
+func (c *Cluster) Init() {
+	c.T.Helper()
+	n := c.Nodes[0]
+	c.CLI("init", "--data", n.Dir, "--name", n.Name, "--bind", n.IP, "--profile", c.profile, "--no-run")
+}
+
+// Join prepares the data dir of a node that joins through the first node.
+func (c *Cluster) Join(n *Node) {
 	c.T.Helper()
 	first := c.Nodes[0]
 	token := strings.TrimSpace(c.CLI("token", "--data", first.Dir))
-	c.CLI("join", first.IP, "--token", token, "--data", p.Dir, "--name", p.Name, "--bind", p.IP, "--profile", profile, "--no-run")
+	c.CLI("join", first.IP, "--token", token, "--data", n.Dir, "--name", n.Name, "--bind", n.IP, "--profile", c.profile, "--no-run")
 }
 
-// AllVote says what keeps n nodes from being alive and voting, with a leader.
-func (c *Cluster) AllVote(s api.Status, n int) string {
-	alive, voters := 0, 0
-	for _, node := range s.Nodes {
-		if node.Status == "alive" {
-			alive++
-		}
-		if node.Voter {
-			voters++
-		}
+// RunningNodes returns the nodes that were started and have not been stopped.
+func (c *Cluster) RunningNodes() []*Node {
+	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return !n.IsRunning() })
+}
+
+// CLI runs a command of the cluster's binary and returns its output. The test fails if the command does.
+func (c *Cluster) CLI(args ...string) string {
+	c.T.Helper()
+	return c.CLIWithInput("", nil, args...)
+}
+
+// CLIWithInput is CLI with standard input and additional environment variables.
+func (c *Cluster) CLIWithInput(stdin string, env []string, args ...string) string {
+	c.T.Helper()
+	stdout, stderr, code := runWithInput(c.T, stdin, env, c.Bin, args...)
+	if code == 0 {
+		return stdout
 	}
-	if alive != n || voters != n || s.Cluster.Leader == "" {
-		return fmt.Sprintf("%d alive, %d voters, leader %q", alive, voters, s.Cluster.Leader)
+	message := fmt.Sprintf("selfware-node %s: exit %d\n%s%s", strings.Join(args, " "), code, stdout, stderr)
+	if strings.Contains(stderr, "the cluster has no leader") { // a leader stays only while its heartbeats are in time
+		c.SkipIfStarved(message)
 	}
+	c.T.Fatal(message)
 	return ""
 }
 
-// CLI runs the binary and fails the test if it fails.
-func (c *Cluster) CLI(args ...string) string {
+// Apply applies the text of a tree file, and waits until the tree runs.
+func (c *Cluster) Apply(text string) {
 	c.T.Helper()
-	out, errOut, code := Run(c.T, c.Bin, args...)
-	if code != 0 {
-		c.T.Fatalf("selfware-node %s: exit %d\n%s%s", strings.Join(args, " "), code, out, errOut)
-	}
-	return out
+	c.Submit(text, "--wait", "--timeout", poll.Deadline.String())
 }
 
-// end ends all nodes and looks for what they left.
-func (c *Cluster) end() {
-	for _, p := range c.Nodes {
-		if p.Runs() {
-			c.Stop(p)
-		}
+// Submit runs the command apply with these flags on the text of a tree file. Without --wait, it returns
+// before the tree runs.
+func (c *Cluster) Submit(text string, flags ...string) {
+	c.T.Helper()
+	file := filepath.Join(c.T.TempDir(), "tree.yaml")
+	if err := os.WriteFile(file, []byte(c.ExpandMark(text)), 0o644); err != nil {
+		c.T.Fatal(err)
 	}
-	if c.T.Failed() {
-		c.showLogs()
+	c.CLI(append([]string{"apply", file, "--data", c.RunningNodes()[0].Dir}, flags...)...)
+}
+
+// shutDown stops all nodes, and checks that they have left no process behind.
+func (c *Cluster) shutDown() {
+	// Signal all nodes first. Stopped one by one, they would move their children to each other.
+	running := c.RunningNodes()
+	for _, n := range running {
+		_ = n.cmd.Process.Signal(syscall.SIGTERM) // it may have exited by itself
+	}
+	for _, n := range running {
+		c.waitForStop(n)
 	}
 	c.killOrphans()
+	if c.T.Failed() {
+		c.T.Log(c.starvation.describe())
+		c.printLogs()
+	}
 }
 
-func (c *Cluster) showLogs() {
-	if c.kept {
-		c.T.Logf("the logs of the nodes are in %s", c.logs)
+func (c *Cluster) printLogs() {
+	if c.keepsLogs {
+		c.T.Logf("the logs of the nodes are in %s", c.logDir)
 		return
 	}
-	for _, p := range c.Nodes {
-		data, _ := os.ReadFile(c.LogFile(p))
-		if len(data) > 12<<10 {
-			data = data[len(data)-12<<10:]
-		}
-		c.T.Logf("--- log of %s\n%s", p.Name, data)
+	for _, n := range c.Nodes {
+		data, _ := os.ReadFile(c.LogFile(n)) // a node that never started has no log
+		c.T.Logf("--- log of %s\n%s", n.Name, data[max(0, len(data)-12<<10):])
 	}
-}
-
-// Status asks any node that runs.
-func (c *Cluster) Status() (api.Status, error) {
-	var last error
-	for _, p := range c.Nodes {
-		if !p.Runs() {
-			continue
-		}
-		var s api.Status
-		if last = Get(p.API()+"/v1/status", &s); last == nil {
-			return s, nil
-		}
-	}
-	return api.Status{}, last
-}
-
-var httpClient = &http.Client{Timeout: 15 * time.Second}
-
-// Get decodes the answer of an API.
-func Get(url string, into any) error {
-	resp, err := httpClient.Get(url)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %s", url, resp.Status)
-	}
-	return json.NewDecoder(resp.Body).Decode(into)
-}
-
-// Until polls the status until check finds nothing missing.
-func (c *Cluster) Until(limit time.Duration, what string, check func(api.Status) string) api.Status {
-	c.T.Helper()
-	deadline := time.Now().Add(limit)
-	missing := "no answer"
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for time.Now().Before(deadline) {
-		s, err := c.Status()
-		if err != nil {
-			missing = err.Error()
-		} else if missing = check(s); missing == "" {
-			return s
-		}
-		<-tick.C
-	}
-	c.T.Fatalf("%s: not within %v: %s", what, limit, missing)
-	return api.Status{}
-}
-
-// Leader is the node that leads.
-func (c *Cluster) Leader(s api.Status) *Node {
-	c.T.Helper()
-	for _, p := range c.Nodes {
-		if p.Name == s.Cluster.Leader {
-			return p
-		}
-	}
-	c.T.Fatalf("unknown leader %q", s.Cluster.Leader)
-	return nil
 }

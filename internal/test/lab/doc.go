@@ -1,17 +1,20 @@
-// Package lab gives tests a cluster of real nodes: processes of a selfware-node
-// binary on loopback addresses, with data dirs, logs and children of their own.
+// Package lab starts real nodes for tests: processes of a selfware-node binary, each with its own
+// loopback address, data dir and log. Every test that needs such nodes uses it.
 //
-// StartCluster returns when all nodes are alive and vote. What the cluster says
-// (Status, Until) and what the machine shows (Lives, found in /proc by a mark in their
-// environment) are compared by EveryChildRuns.
+// StartCluster reserves a block of addresses, starts the nodes, and returns when the cluster has
+// settled. A test then acts, and waits for the state that it needs with Cluster.Wait. After it has
+// restarted a node or an agent, it calls Cluster.Settled. No wait has a deadline of its own: see
+// package poll.
+//
+// Cluster.Status is what the cluster reports. Cluster.Processes is what really runs, found in /proc
+// by a mark in the environment. Cluster.MissingChildren compares the two.
 //
 // # Faults
 //
-// A node that does not end within 20 s of SIGTERM, and a process of a child that is
-// there after all nodes have stopped, fail the test and are killed. The logs of a test
-// that failed are printed, or stay where Config.Logs says.
+// The test fails if a node ignores SIGTERM, or if a process of a child is left after all nodes have
+// stopped. Both are then killed. If the test process dies, the kernel kills its nodes. A failed test
+// prints the end of each node's log, unless Config.Logs keeps the logs.
 //
-// # Tests
-//
-// It is used by those of internal/test/e2e and internal/test/compat.
+// A cluster keeps some promises only if its agents get a processor in time. Before a test reports
+// such a promise as broken, it calls Cluster.SkipIfStarved.
 package lab

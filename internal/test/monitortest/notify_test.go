@@ -18,8 +18,8 @@ import (
 )
 
 func TestAlertmanager(t *testing.T) {
-	const addr = "127.13.0.20:9093"
-	l := newLab(t, 2)
+	l := newLab(t)
+	addr := l.Block.IP(100) + ":9093"
 	l.serve("prometheus-alertmanager", "--config.file", l.write("am.yml", "{route: {receiver: none}, receivers: [{name: none}]}"),
 		"--storage.path", "am", "--web.listen-address", addr, "--cluster.listen-address=")
 	active := func() string {
@@ -70,7 +70,7 @@ func webhook(t *testing.T) (url string, got func() string) {
 func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
 	const secret = "/services/T0PS3CR3T"
 	url, got := webhook(t)
-	l, want := newLab(t, 3), ""
+	l, want := newLab(t), ""
 	next := func(message string) {
 		t.Helper()
 		want += "[{" + message + "}]"
@@ -84,7 +84,7 @@ func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
 
 	// The one that is left has no replica but what it reads from its log.
 	for _, n := range l.Nodes[:3] {
-		l.Kill9(n)
+		l.Kill(n)
 	}
 	l.Start(l.Nodes[2])
 	next("firing no_quorum")
@@ -92,7 +92,7 @@ func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
 	l.Start(l.Nodes[2])
 	l.Start(l.Nodes[1])
 	next("resolved no_quorum")
-	l.Until(patience, "a leader", func(api.Status) string { return "" })
+	l.Wait("a leader", func(api.Status) string { return "" })
 	l.do("", "delete", "pay")
 	next("resolved tree_failed")
 

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/metrics"
 )
 
-const prometheus = "127.13.0.10:9090"
+func (l *stack) prometheusAddr() string { return l.Block.IP(100) + ":9090" }
 
 func TestRules(t *testing.T) { run(t, "", "promtool", "test", "rules", "testdata/rules.yaml") }
 
@@ -23,7 +23,7 @@ func (l *stack) startPrometheus() {
 	l.write("selfware.rules.yaml", l.read("../../../deploy/prometheus/selfware.rules.yaml"))
 	config := strings.NewReplacer("10.0.0.1", l.Nodes[0].IP, "10.0.0.2", l.Nodes[1].IP, "15s", "2s").Replace(l.read("../../../deploy/prometheus/prometheus.yml"))
 	l.serve("prometheus", "--config.file", l.write("prometheus.yml", config), "--storage.tsdb.path", "tsdb",
-		"--web.listen-address", prometheus, "--enable-feature", "exemplar-storage")
+		"--web.listen-address", l.prometheusAddr(), "--enable-feature", "exemplar-storage")
 }
 
 // has waits until a query has a result that is a number.
@@ -31,7 +31,7 @@ func (l *stack) has(query string) {
 	l.T.Helper()
 	l.await("data", func() string {
 		var answer struct{ Data struct{ Result []any } }
-		err := lab.Get("http://"+prometheus+"/api/v1/query?query="+url.QueryEscape("("+query+") > -Inf"), &answer)
+		err := lab.Get("http://"+l.prometheusAddr()+"/api/v1/query?query="+url.QueryEscape("("+query+") > -Inf"), &answer)
 		if len(answer.Data.Result) > 0 {
 			return "data"
 		}
@@ -54,7 +54,7 @@ func (l *stack) boardHasData(cluster string) {
 }
 
 func TestPrometheus(t *testing.T) {
-	l := newLab(t, 1)
+	l := newLab(t)
 	worker := l.Nodes[3]
 	l.CLI("join", l.Nodes[0].IP, "--token", l.do("", "token", "--worker"), "--data", worker.Dir, "--name", worker.Name, "--bind", worker.IP, "--no-run")
 	l.Start(worker)
@@ -65,7 +65,7 @@ func TestPrometheus(t *testing.T) {
 	l.has(`count(count by (instance) (selfware_child_memory_bytes{tree="shop"} > 0)) == 4 and sum(selfware_leads) == 1`)
 	l.do("", "pause", "shop")
 
-	status := l.Until(patience, "a status", func(api.Status) string { return "" })
+	status := l.Wait("a status", func(api.Status) string { return "" })
 	l.boardHasData(status.Cluster.ID)
 	for _, f := range metrics.All() {
 		if f != metrics.ChildThrottled && f != metrics.ChildMemoryLimit && f != metrics.UnmeasuredCPU { // these take limits, or 2,000 children
@@ -74,7 +74,7 @@ func TestPrometheus(t *testing.T) {
 	}
 	l.has(`ALERTS{alertname="SelfwareActNow",kind="tree_failed",tree="pay"}`)
 	var exemplars struct{ Data []any }
-	if err := lab.Get("http://"+prometheus+"/api/v1/query_exemplars?query=selfware_restarts_total", &exemplars); len(exemplars.Data) == 0 {
+	if err := lab.Get("http://"+l.prometheusAddr()+"/api/v1/query_exemplars?query=selfware_restarts_total", &exemplars); len(exemplars.Data) == 0 {
 		t.Error("no exemplar: ", err)
 	}
 	var used []api.NodeUsage
@@ -90,10 +90,10 @@ func TestPrometheus(t *testing.T) {
 	l.has(`sum(up) == 0`)
 	l.write("selfware.token", l.do("", "access", "add", "prometheus", "--role", "view", "--print"))
 
-	l.Kill9(l.Nodes[0])
+	l.Kill(l.Nodes[0])
 	l.has(`selfware_quorum_margin == 0`)
 	l.has(`sum(min_over_time(selfware_restarts_total{tree="pay",cause="crash"}[4s])) == 1 and sum(resets(selfware_restarts_total[1h])) == 0`)
-	l.Kill9(l.Nodes[2])
+	l.Kill(l.Nodes[2])
 	l.has(`selfware_quorum_margin == -1`)
 	l.has(`ALERTS{alertname="SelfwareUnwatched",reason="no_leader"}`)
 	for line := range strings.Lines(l.read(l.LogFile(l.Nodes[0]))) {

@@ -6,34 +6,24 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
-
-var bin string
 
 func TestMain(m *testing.M) {
 	if os.Getenv("SELFWARE_MONITORING") == "" {
-		fmt.Println("skipped: run make test-monitoring")
+		fmt.Println("needs make test-monitoring")
 		return
 	}
-	dir, err := os.MkdirTemp("", "monitortest")
-	if bin = filepath.Join(dir, "selfware-node"); err == nil {
-		defer os.RemoveAll(dir)
-		err = lab.Build(lab.Root(), bin)
-	}
-	if err != nil {
-		panic(err)
-	}
-	m.Run()
+	lab.Main(m)
 }
-
-const patience = 2 * time.Minute
 
 // The tree pay fails at once, and says something that must not be posted.
 const pay = `
@@ -43,45 +33,37 @@ children:
   - {id: worker, run: [sh, -c, "echo hunter$((1+1)) >&2; exit 3"]}
 `
 
-// lab is three voters, and a fourth node that has not joined.
+// stack is three voters, and a fourth node that has not joined.
 type stack struct {
 	*lab.Cluster
 	dir string
 }
 
-func newLab(t *testing.T, tens int) *stack {
+func newLab(t *testing.T) *stack {
 	t.Parallel()
-	l := &stack{lab.NewCluster(t, lab.Config{Bin: bin, Nodes: 4}), t.TempDir()}
-	for i, n := range l.Nodes {
-		n.IP, n.Env = fmt.Sprintf("127.13.0.%d%d", tens, i+1), []string{"SELFWARE_LOG_FORMAT=json"}
+	l := &stack{lab.NewCluster(t, lab.Config{Nodes: 4}), t.TempDir()}
+	for _, n := range l.Nodes {
+		n.Env = []string{"SELFWARE_LOG_FORMAT=json"}
 	}
-	l.CLI("init", "--data", l.Nodes[0].Dir, "--name", "n1", "--bind", l.Nodes[0].IP, "--no-run")
-	l.Start(l.Nodes[0])
-	for _, n := range l.Nodes[1:3] {
-		l.Join(n, "lan")
-		l.Start(n)
-	}
-	l.whole()
+	l.Form(3)
 	return l
 }
 
 // whole waits for three voters, and returns their leader.
 func (l *stack) whole() *lab.Node {
-	return l.Leader(l.Until(patience, "three voters", func(s api.Status) string { return l.AllVote(s, 3) }))
+	l.Wait("three voters", func(s api.Status) string { return lab.MissingVoters(s, 3) })
+	return l.Node(l.Settled().Cluster.Leader)
 }
 
 // do runs a command at the first node that runs.
 func (l *stack) do(stdin string, args ...string) string {
 	l.T.Helper()
-	i := 0
-	for !l.Nodes[i].Runs() {
-		i++
-	}
-	return run(l.T, stdin, bin, append([]string{"--data", l.Nodes[i].Dir}, args...)...)
+	return run(l.T, stdin, l.Bin, append([]string{"--data", l.RunningNodes()[0].Dir}, args...)...)
 }
 
 func run(t *testing.T, stdin, program string, args ...string) string {
 	t.Helper()
+	need.Program(t, program)
 	var stderr bytes.Buffer
 	cmd := exec.Command(program, args...)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr
@@ -94,6 +76,7 @@ func run(t *testing.T, stdin, program string, args ...string) string {
 
 // serve runs a server until the test ends.
 func (l *stack) serve(program string, args ...string) {
+	need.Program(l.T, program)
 	var log bytes.Buffer
 	cmd := exec.CommandContext(l.T.Context(), program, args...)
 	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = l.dir, &log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -126,11 +109,10 @@ func (l *stack) write(name, text string) string {
 // await waits until look returns want.
 func (l *stack) await(want string, look func() string) {
 	l.T.Helper()
-	for end, tick := time.Now().Add(patience), time.Tick(250*time.Millisecond); ; <-tick {
-		if got := look(); got == want {
-			return
-		} else if time.Now().After(end) {
-			l.T.Fatalf("got %q, want %q", got, want)
+	poll.Wait(l.T, strconv.Quote(want), func() string {
+		if got := look(); got != want {
+			return fmt.Sprintf("got %q", got)
 		}
-	}
+		return ""
+	})
 }

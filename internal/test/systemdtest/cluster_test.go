@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/bug"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // cluster is three machines whose nodes are in one cluster. A test has it for itself.
@@ -141,7 +142,7 @@ func (c *cluster) status() (s api.Status) {
 // until waits until check finds nothing missing in the status.
 func (c *cluster) until(what string, check func(api.Status) string) {
 	c.t.Helper()
-	wait(c.t, what, func() string {
+	poll.Wait(c.t, what, func() string {
 		missing := "no node answers"
 		for _, m := range c.machines {
 			var s api.Status
@@ -199,26 +200,6 @@ func (m *machine) elsewhere(path string) func(api.Status) string {
 	}
 }
 
-// wait asks again and again until there is nothing missing.
-func wait(t *testing.T, what string, missing func() string) {
-	t.Helper()
-	const limit = 90 * time.Second
-	late := time.After(limit)
-	tick := time.NewTicker(200 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		still := missing()
-		if still == "" {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-late:
-			t.Fatalf("%s: not within %v: %s", what, limit, still)
-		}
-	}
-}
-
 // try runs a command line as root. The error has its exit code, and what it printed.
 func (m *machine) try(line string) (out string, err error) { return m.input("", line) }
 
@@ -266,7 +247,7 @@ func (m *machine) write(file, text string) {
 // until waits until a command line succeeds.
 func (m *machine) until(what, line string) {
 	m.t.Helper()
-	wait(m.t, what, func() string {
+	poll.Wait(m.t, what, func() string {
 		if _, err := m.try(line); err != nil {
 			return err.Error()
 		}

@@ -21,7 +21,7 @@ var binary string
 
 func TestMain(m *testing.M) {
 	if os.Getenv("SELFWARE_SYSTEMD") == "" {
-		fmt.Println("no machines with systemd: \"make test-systemd\" boots them")
+		fmt.Println("needs make test-systemd")
 		return
 	}
 	dir, err := os.MkdirTemp("", "selfware-systemd-")
@@ -50,15 +50,14 @@ func TestMain(m *testing.M) {
 
 // build builds the binary, with all seeded bugs if some are hunted.
 func build() error {
-	args := []string{"-trimpath"}
-	if os.Getenv(bug.OfTests) != "" {
-		overlay, err := bug.Overlay(lab.Root(), filepath.Dir(binary))
-		if err != nil {
-			return err
-		}
-		args = append(args, "-overlay", overlay)
+	if os.Getenv(bug.OfTests) == "" {
+		return lab.Install(lab.Root(), binary)
 	}
-	return lab.Build(lab.Root(), binary, args...)
+	overlay, err := bug.Overlay(lab.Root(), filepath.Dir(binary))
+	if err != nil {
+		return err
+	}
+	return lab.Build(lab.Root(), binary, "-trimpath", "-overlay", overlay)
 }
 
 // script runs scripts/systemd-machine.sh.
