@@ -133,7 +133,9 @@ func (m *mixed) takeOver(p *lab.Node, b build) {
 	was, began := m.runs[p], time.Now()
 	out, errOut, code := lab.Run(m.T, b.bin, "upgrade", "--data", p.Dir, "--binary", b.bin)
 	if code != 0 {
-		m.T.Fatalf("%s: cannot upgrade %s from %s to %s: exit %d\n%s%s", m.versions(), p.Name, was, b.version, code, out, errOut)
+		message := fmt.Sprintf("%s: cannot upgrade %s from %s to %s: exit %d\n%s%s", m.versions(), p.Name, was, b.version, code, out, errOut)
+		m.SkipIfStarved(message) // the new agent has 10 s to start
+		m.T.Fatal(message)
 	}
 	m.runs[p] = b.version
 	m.agents[p]++

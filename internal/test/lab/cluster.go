@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -153,6 +154,10 @@ func (c *Cluster) CLI(args ...string) string {
 	return c.CLIWithInput("", nil, args...)
 }
 
+// missedDeadline matches the errors of commands that a starved machine causes: a leader that was too late
+// with its heartbeats, or a new agent that was too late for an upgrade.
+var missedDeadline = regexp.MustCompile(`no leader|did not run within`)
+
 // CLIWithInput is CLI with standard input and additional environment variables.
 func (c *Cluster) CLIWithInput(stdin string, env []string, args ...string) string {
 	c.T.Helper()
@@ -161,7 +166,7 @@ func (c *Cluster) CLIWithInput(stdin string, env []string, args ...string) strin
 		return stdout
 	}
 	message := fmt.Sprintf("selfware-node %s: exit %d\n%s%s", strings.Join(args, " "), code, stdout, stderr)
-	if strings.Contains(stderr, "the cluster has no leader") { // a leader stays only while its heartbeats are in time
+	if missedDeadline.MatchString(stderr) {
 		c.SkipIfStarved(message)
 	}
 	c.T.Fatal(message)
@@ -196,8 +201,8 @@ func (c *Cluster) shutDown() {
 		c.waitForStop(n)
 	}
 	c.killOrphans()
+	c.T.Log(c.starvation.describe())
 	if c.T.Failed() {
-		c.T.Log(c.starvation.describe())
 		c.printLogs()
 	}
 }

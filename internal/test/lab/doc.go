@@ -16,5 +16,5 @@
 // prints the end of each node's log, unless Config.Logs keeps the logs.
 //
 // A cluster keeps some promises only if its agents get a processor in time. Before a test reports
-// such a promise as broken, it calls Cluster.SkipIfStarved.
+// such a promise as broken, it calls Cluster.SkipIfStarved. Wait, CLI and RequireSameProcesses call it too.
 package lab

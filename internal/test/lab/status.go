@@ -28,16 +28,22 @@ func Get(url string, into any) error {
 }
 
 // Wait fetches the status until check returns "", and returns that status. Otherwise check describes
-// what is missing, for the message with which the test fails after poll.Deadline.
+// what is missing, for the message with which the test fails after poll.Deadline. On a starved
+// machine the test is skipped instead: there the cluster loses nodes and leaders, and takes another course.
 func (c *Cluster) Wait(what string, check func(api.Status) (missing string)) (s api.Status) {
 	c.T.Helper()
-	poll.Wait(c.T, what, func() string {
+	missing := poll.Try(func() string {
 		var err error
 		if s, err = c.fetchStatus(); err != nil {
 			return err.Error()
 		}
 		return check(s)
 	})
+	if missing != "" {
+		message := fmt.Sprintf("waited in vain for %s: %s", what, missing)
+		c.SkipIfStarved(message)
+		c.T.Fatal(message)
+	}
 	return s
 }
 
