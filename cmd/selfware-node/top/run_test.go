@@ -54,7 +54,7 @@ func newMockNode(t *testing.T) *mockNode {
 func (n *mockNode) atTerminal(ctx context.Context, t *testing.T, story func(step func(keys, want string))) (err error) {
 	person, program, err := pty.Open(80, 24)
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs a pseudo-terminal: ", err)
 	}
 	defer person.Close()
 	modes := func() unix.Termios { m, _ := unix.IoctlGetTermios(int(person.Fd()), unix.TCGETS); return *m }

@@ -55,7 +55,11 @@ func describeUnsettled(s api.Status, n *Node) string {
 	if err := Get(n.API()+"/v1/health", &health); err != nil {
 		return err.Error()
 	}
-	if health.Node != n.Name || health.Leader == "" || health.Leader != s.Cluster.Leader {
+	// A worker node knows its leader only by id.
+	isKnownLeader := func(listed api.NodeStatus) bool {
+		return listed.Name == s.Cluster.Leader && (health.Leader == listed.Name || health.Leader == listed.ID)
+	}
+	if health.Node != n.Name || !slices.ContainsFunc(s.Nodes, isKnownLeader) {
 		return fmt.Sprintf("the leader is %q, but %s reports %+v", s.Cluster.Leader, n.Name, health)
 	}
 	// The status may also list a former node of the same name.
