@@ -5,10 +5,10 @@ import (
 	"math"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/usage"
 )
 
@@ -22,9 +22,7 @@ func TestPageOfChildren(t *testing.T) {
 	must(cl.Apply(t.Context(), "pay", "name: pay\nchildren: [{id: a, run: x}, {id: b, run: x}]", "ann"))(t)
 	w.start("pay/a", w.nodes[0], 43)
 	w.start("pay/b", w.nodes[0], 44)
-	for tick := time.Tick(time.Millisecond); len(must(cl.Usage(t.Context(), ""))(t)[0].Children) == 0; {
-		<-tick
-	}
+	poll.Until(t, "the usage of the children", func() bool { return len(must(cl.Usage(t.Context(), ""))(t)[0].Children) > 0 })
 	for q, want := range map[api.ChildQuery]string{
 		{}:                                  "4 shop/web/api pay/a pay/b shop/store",
 		{Sort: "tree", Offset: 1, Limit: 2}: "4 pay/b shop/store",

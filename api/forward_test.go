@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // treesNamed counts the records of a new tree: how often it was really applied.
@@ -90,14 +91,7 @@ func held[T any](t *testing.T, letGo func(), ask func() (T, error)) T {
 // until polls for something that other goroutines do.
 func until(t *testing.T, what string, cond func() bool) {
 	t.Helper()
-	late := time.After(10 * time.Second)
-	for look := time.NewTicker(time.Millisecond); !cond(); {
-		select {
-		case <-look.C:
-		case <-late:
-			t.Fatalf("never: %s", what)
-		}
-	}
+	poll.Until(t, what, cond)
 }
 
 func TestRequestsWaitForALeader(t *testing.T) {

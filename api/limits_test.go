@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -60,14 +60,7 @@ func TestRequestsAreBounded(t *testing.T) {
 	for range 512 {
 		held = append(held, rawRequest(t, addr, ask))
 	}
-	for late := time.After(20 * time.Second); waiting.Load() < 512; {
-		select {
-		case <-late:
-			t.Fatalf("%d of 512 requests wait", waiting.Load())
-		default:
-			runtime.Gosched()
-		}
-	}
+	poll.Until(t, "512 requests that wait", func() bool { return waiting.Load() >= 512 })
 	if line := answered(rawRequest(t, addr, ask), 20*time.Second); !strings.Contains(line, "503") {
 		t.Errorf("the 513th got %q", line)
 	}

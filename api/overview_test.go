@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -46,12 +47,13 @@ func TestOutputOfProblems(t *testing.T) {
 	for _, m := range w.nodes {
 		ask := m.tls(t)
 		var output []string
-		for end, tick := time.Now().Add(20*time.Second), time.Tick(10*time.Millisecond); output == nil && time.Now().Before(end); <-tick {
+		poll.Until(t, "a problem with output", func() bool {
 			var o view.Overview
 			if _, body := ask("GET", "/v1/problems", "", operator); json.Unmarshal([]byte(body), &o) == nil && o.Act > 0 {
 				output = o.Problems[0].Output
 			}
-		}
+			return output != nil
+		})
 		if !slices.Equal(output, []string{"hunter2", strings.Repeat("x", 300) + "…", "4"}) {
 			t.Errorf("output %q", output)
 		}

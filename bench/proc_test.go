@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
 	"github.com/selfware/selfware/runner"
@@ -194,17 +195,7 @@ func TestSignalLeavesNothing(t *testing.T) {
 		t.Errorf("left behind: %v, %v", files, err)
 	}
 	// The watcher of a node ends after its keeper, once nothing else is left.
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(5 * time.Second); ; <-tick.C {
-		pids := processesOf(t, tmp)
-		if len(pids) == 0 {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("left behind: %v", pids)
-		}
-	}
+	poll.Wait(t, "the end of all processes", func() string { return strings.Join(processesOf(t, tmp), ", ") })
 }
 
 // processesOf finds whatever names dir in its command line.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
@@ -37,14 +38,7 @@ func TestHoldDoesNotRevive(t *testing.T) {
 	if err := agent.Send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + time.Hour)}); err != nil {
 		t.Fatal(err)
 	}
-	late := time.After(10 * time.Second)
-	for look := time.NewTicker(time.Millisecond); !l.holds(); {
-		select {
-		case <-look.C:
-		case <-late:
-			t.Fatal("Hold was not taken")
-		}
-	}
+	poll.Until(t, "the keeper to take Hold", l.holds)
 	agent.Close()
 	k.threads.Wait()
 	if !l.byKey["x"].fenced {

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/test/keepertest"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/keeper/leftover"
 )
@@ -256,11 +257,7 @@ func pipes(t testing.TB) (n int) {
 // eventually polls ok until it holds.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !ok(); <-time.After(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("still not true: %s", what)
-		}
-	}
+	poll.Until(t, what, ok)
 }
 
 // running says whether pid exists and is no zombie.

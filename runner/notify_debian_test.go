@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/loopback"
 )
 
 // TestNotifyOfOtherPrograms: what Debian ships, unmodified: READY, STATUS and STOPPING from
@@ -64,7 +66,7 @@ func knotSpeaks(t *testing.T) {
 	if err := unix.Mkfifo(zone, 0o600); err != nil { // it reads what is not there yet
 		t.Fatal(err)
 	}
-	address := fmt.Sprintf("127.68.%d.%d@5353", os.Getpid()>>8%256, os.Getpid()%256)
+	address := loopback.Reserve(t).IP(1) + "@5353"
 	writeFile(t, filepath.Join(dir, "knot.conf"), fmt.Sprintf(
 		"server:\n  rundir: %s\n  listen: %s\ndatabase:\n  storage: %s\nzone:\n  - domain: example.org\n    file: %s\n", dir, address, dir, zone), 0o600)
 	const limit = time.Second

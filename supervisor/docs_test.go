@@ -11,6 +11,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // blocks returns the Go code of docs/library.md that is about goroutines.
@@ -63,7 +66,7 @@ func TestDocsShowExamples(t *testing.T) {
 // TestProgramOfTheDocs: the program with which the page begins ends well on SIGTERM, with all its work
 // done, and at once on a second Ctrl-C.
 func TestProgramOfTheDocs(t *testing.T) {
-	const addr = "127.0.71.2:8080"
+	addr := loopback.Reserve(t).IP(1) + ":8080"
 	dir := t.TempDir()
 	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "program")
 	if err := os.WriteFile(source, []byte(strings.Replace(blocks(t)[0], "localhost:8080", addr, 1)), 0o600); err != nil {
@@ -79,13 +82,13 @@ func TestProgramOfTheDocs(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		for {
-			if r, err := http.Get("http://" + addr + "/ann"); err == nil {
-				r.Body.Close()
-				break
+		poll.NoError(t, "the program", func() error {
+			r, err := http.Get("http://" + addr + "/ann")
+			if err != nil {
+				return err
 			}
-			<-time.After(10 * time.Millisecond)
-		}
+			return r.Body.Close()
+		})
 		ended := make(chan error, 1)
 		go func() { ended <- cmd.Wait() }()
 		return cmd, &out, ended

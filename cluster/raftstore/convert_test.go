@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // unconverted is a store of version 0.2 with a vote, a snapshot, deleted entries and the gap of a restore.
@@ -226,13 +228,7 @@ func TestConversionWaitsForRoom(t *testing.T) {
 	defer s.Close()
 	want := contents(t, s)
 	must(t, os.Truncate(other, 30<<20))
-	poll := time.NewTicker(10 * time.Millisecond)
-	defer poll.Stop()
-	for deadline := time.Now().Add(time.Minute); s.wal() != nil; <-poll.C {
-		if time.Now().After(deadline) {
-			t.Fatal("the log is not converted")
-		}
-	}
+	poll.Until(t, "the conversion of the log", func() bool { return s.wal() == nil })
 	if got := contents(t, s); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
@@ -56,7 +57,7 @@ func strikeAll(t *testing.T, l lab.Lab, names ...string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			evidence(t, f, 20*time.Second)
+			evidence(t, f)
 			if err := f.Heal(context.WithoutCancel(t.Context())); err != nil {
 				t.Fatal(err)
 			}
@@ -73,18 +74,9 @@ func strikeAll(t *testing.T, l lab.Lab, names ...string) {
 }
 
 // evidence waits until a fault has left traces.
-func evidence(t *testing.T, f Fault, limit time.Duration) {
+func evidence(t *testing.T, f Fault) {
 	t.Helper()
-	deadline := time.After(limit)
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for !f.Evidence().Real() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("%s has left no trace within %v: %v", f.Record().What, limit, f.Evidence())
-		}
-	}
+	poll.Until(t, "a trace of "+f.Record().What, func() bool { return f.Evidence().Real() })
 }
 
 func TestRealFaults(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
@@ -33,15 +34,7 @@ func start(t *testing.T, s Script, child, epoch string) *exec.Cmd {
 
 func await(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for late := time.After(20 * time.Second); !is(); {
-		select {
-		case <-tick.C:
-		case <-late:
-			t.Fatalf("never came: %s", what)
-		}
-	}
+	poll.Until(t, what, is)
 }
 
 func collect(t *testing.T) (c *Collector, socket, dir string) {

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -212,17 +213,12 @@ func (n *realNode) tryUDP() error {
 // eventually repeats try until it returns the wanted error.
 func (n *realNode) eventually(try func() error, want error) {
 	n.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for began := time.Now(); ; <-tick.C {
-		err := try()
-		if errors.Is(err, want) {
-			return
+	poll.Wait(n, fmt.Sprint("the result ", want), func() string {
+		if err := try(); !errors.Is(err, want) {
+			return fmt.Sprint("got ", err)
 		}
-		if time.Since(began) > patience {
-			n.Fatalf("got %v, want %v", err, want)
-		}
-	}
+		return ""
+	})
 }
 
 // checkPort expects the first client to be served if the child runs, and to be refused otherwise.

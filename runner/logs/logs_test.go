@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // patience is the deadline of every wait. It is reached only by a test that fails.
@@ -112,11 +114,7 @@ func (g *rig) lost(name, kind string, n int64) {
 
 func (g *rig) eventually(what string, ok func() bool) {
 	g.Helper()
-	for deadline := time.Now().Add(patience); !ok(); <-time.After(time.Millisecond) {
-		if time.Now().After(deadline) {
-			g.Fatalf("still not true: %s", what)
-		}
-	}
+	poll.Until(g, what, ok)
 }
 
 // text is what a file of the store holds.

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // says asks once and compares; want is "" for healthy, else a part of the reason.
@@ -117,11 +119,7 @@ func gone(pid string) bool {
 // eventually polls ok until it holds.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !ok(); <-time.After(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("still not true: %s", what)
-		}
-	}
+	poll.Until(t, what, ok)
 }
 
 func TestResources(t *testing.T) {
