@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
 // unconverted is a store of version 0.2 with a vote, a snapshot, deleted entries and the gap of a restore.
@@ -57,7 +57,7 @@ func checkConverted(t *testing.T, dir string) {
 	if files, err := os.ReadDir(dir); len(files) != 2 {
 		t.Errorf("the folder holds %s (%v)", files, err)
 	}
-	has, err := verifyLocked(filepath.Join(dir, fileName))
+	has, err := lockAndVerify(filepath.Join(dir, fileName))
 	if _, moved := has.conf[keyMoved]; moved || err != nil {
 		t.Errorf("%s says that the log has moved: %t (%v)", fileName, moved, err)
 	}
@@ -66,7 +66,7 @@ func checkConverted(t *testing.T, dir string) {
 // writeUntilConverted stores entries and votes until the conversion in the background is done.
 func writeUntilConverted(t *testing.T, s *Store) {
 	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); s.wal() != nil; {
+	for deadline := time.Now().Add(2 * time.Minute); s.unconvertedWAL() != nil; {
 		last, err := s.LastIndex()
 		must(t, err, s.StoreLogs(entries(last+1, last+1, 2)), vote(s, last+1, "b"))
 		if time.Now().After(deadline) {
@@ -128,7 +128,7 @@ func TestDeletionDuringTheConversion(t *testing.T) {
 	}
 	c.cleanUp()
 	want := contents(t, s)
-	must(t, s.convert(t.Context()), s.Close())
+	must(t, s.convertToBolt(t.Context()), s.Close())
 	if got := recovers(t, dir); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -147,7 +147,7 @@ func TestRetryBetweenTheRenames(t *testing.T) {
 	c.cleanUp()
 	must(t, s.StoreLogs(entries(11, 30, 2)), s.StoreLogs(entries(31, 32, 2)))
 	want, crashed := contents(t, s), copyOf(t, dir)
-	must(t, s.convert(t.Context()), s.Close())
+	must(t, s.convertToBolt(t.Context()), s.Close())
 	checkConverted(t, dir)
 	for _, dir := range []string{dir, crashed} {
 		if got := recovers(t, dir); got != want {
@@ -167,14 +167,14 @@ func TestCloseDuringTheConversion(t *testing.T) {
 	s, err := Open(cfg)
 	must(t, err)
 	must(t, s.Close())
-	if exists(filepath.Join(dir, newName)) {
+	if pathExists(filepath.Join(dir, tempFileName)) {
 		t.Error("the unfinished copy was left")
 	}
 	s, err = Open(cfg)
 	must(t, err)
 	defer s.Close()
 	s.disk.converter.Wait()
-	if contents(t, s) != want || s.wal() != nil {
+	if contents(t, s) != want || s.unconvertedWAL() != nil {
 		t.Error("the log has changed, or is not converted")
 	}
 }
@@ -228,13 +228,13 @@ func TestConversionWaitsForRoom(t *testing.T) {
 	defer s.Close()
 	want := contents(t, s)
 	must(t, os.Truncate(other, 30<<20))
-	poll.Until(t, "the conversion of the log", func() bool { return s.wal() == nil })
+	poll.Until(t, "the conversion of the log", func() bool { return s.unconvertedWAL() == nil })
 	if got := contents(t, s); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	s.disk.converter.Wait() // until the segments are removed
 	fill(t, other)
-	must(t, s.StoreLogs(large(12, 20, reserve/20)))
+	must(t, s.StoreLogs(large(12, 20, reserveSize/20)))
 }
 
 // TestMoveLogDoesNothing: programs that were written for version 0.2 may still call it.
@@ -255,7 +255,7 @@ var convertAndWrite = []func(*Store) error{
 	func(s *Store) error { return s.DeleteRange(3, 10) },
 	func(s *Store) error { return s.StoreLogs(entries(9, 12, 3)) },
 	func(s *Store) error {
-		if s.wal() != nil && s.convert(context.Background()) != nil {
+		if s.unconvertedWAL() != nil && s.convertToBolt(context.Background()) != nil {
 			return s.Err() // after any failure that is not fatal, the segments must still work
 		}
 		return nil
@@ -271,7 +271,7 @@ func acknowledgeSteps(dir string) {
 	if err != nil {
 		return
 	}
-	s.wal().rotateAt = 1
+	s.unconvertedWAL().rotateAt = 1
 	for _, step := range convertAndWrite {
 		if step(s) != nil {
 			return
@@ -301,9 +301,10 @@ func TestFaultAtEachCall(t *testing.T) {
 	}
 	const calls = "pwrite64,ftruncate,fallocate,fdatasync,fsync,?renameat,?renameat2,unlinkat"
 	trace, tried := straced(copyOf(t, dir), "trace="+calls), 0
+	random := seed.Rand(t)
 	for call := range strings.SplitSeq(strings.ReplaceAll(calls, "?", ""), ",") {
 		for _, fault := range []string{"signal=KILL", "error=EIO", "error=ENOSPC"} {
-			for n := 1 + rand.IntN(step); n <= strings.Count(trace, call+"("); n += step {
+			for n := 1 + random.IntN(step); n <= strings.Count(trace, call+"("); n += step {
 				to, inject := copyOf(t, dir), fmt.Sprintf("inject=%s:%s:when=%d", call, fault, n)
 				out := straced(to, "trace="+call, "-e", inject)
 				if !strings.Contains(out, "(INJECTED)") && !strings.Contains(out, "killed by SIGKILL") || strings.Contains(out, "panic") {

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/test/seed"
 )
 
 // used makes a store that has seen everything: votes, a conflict, a snapshot and a
@@ -76,7 +78,7 @@ func bitflips(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, err := verify(bytes.NewReader(data))
+	before, err := verifyBoltFile(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,10 +86,10 @@ func bitflips(t *testing.T) {
 	if os.Getenv("SELFWARE_FLIPS") != "" {
 		step = 1
 	}
-	for i := rand.IntN(step); i < len(data); i += step {
+	for i := seed.Rand(t).IntN(step); i < len(data); i += step {
 		bit := byte(1) << (i % 8)
 		data[i] ^= bit
-		has, err := verify(bytes.NewReader(data))
+		has, err := verifyBoltFile(bytes.NewReader(data))
 		switch {
 		case err != nil && !errors.Is(err, errDamaged):
 			t.Errorf("byte %d: %v", i, err)
@@ -155,13 +157,13 @@ func TestTornFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, err := verify(bytes.NewReader(data))
+	before, err := verifyBoltFile(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
 	refused := 0
 	for n := 0; n < len(data); n += 61 {
-		has, err := verify(bytes.NewReader(data[:n]))
+		has, err := verifyBoltFile(bytes.NewReader(data[:n]))
 		if err != nil {
 			refused++
 		} else if fmt.Sprint(has) != fmt.Sprint(before) {
@@ -202,12 +204,12 @@ func TestHealthyFilesPass(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			has, err := verify(f)
+			has, err := verifyBoltFile(f)
 			f.Close()
 			first, _ := s.FirstIndex()
 			last, _ := s.LastIndex()
-			if err != nil || has.at.first != first || has.at.last != last {
-				t.Fatalf("seed %d, step %d: %v; verified %+v, the store has %d to %d", seed, step, err, has.at, first, last)
+			if err != nil || has.bounds.first != first || has.bounds.last != last {
+				t.Fatalf("seed %d, step %d: %v; verified %+v, the store has %d to %d", seed, step, err, has.bounds, first, last)
 			}
 		}
 		s.Close()

@@ -2,14 +2,9 @@ package main
 
 import (
 	"fmt"
-	"log/slog"
-	"slices"
 
 	"github.com/urfave/cli/v2"
 )
-
-// moreCommands are commands that other files add.
-var moreCommands []*cli.Command
 
 const (
 	catNode  = "Nodes"
@@ -19,7 +14,7 @@ const (
 	catOther = "Other"
 )
 
-const commandHelp = `{{.HelpName}} - {{.Usage}}
+const commandHelpTemplate = `{{.HelpName}} - {{.Usage}}
 
 USAGE:
    {{.HelpName}}{{if .VisibleFlags}} [flags]{{end}}{{if .ArgsUsage}} {{.ArgsUsage}}{{end}}
@@ -32,20 +27,43 @@ FLAGS:{{range .VisibleFlags}}
 Every command takes --data DIR or --api URL to say which node is meant.
 `
 
-// app is shared by the commands.
+// app holds the state that all commands share.
 type app struct {
-	sig *signals
+	signals *signalHandler
 }
 
-func newApp(sig *signals) *cli.App {
+// allCommands lists every command. Help shows the commands of each category in this order. Each command is
+// defined in the file cmd_NAME.go, or in the file of its family.
+func allCommands(a *app) []*cli.Command {
+	return []*cli.Command{
+		initCommand(a), joinCommand(a), runNodeCommand(a), agentCommand(a),
+		upgradeCommand(), tokenCommand(), leaveCommand(),
+		validateCommand(), planCommand(), applyCommand(), deleteCommand(),
+		rolloutCommand(), importCommand(), schemaCommand(), policyCommand(), simulateCommand(),
+		statusCommand(), treeCommand(), nodesCommand(),
+		eventsCommand(), whyCommand(), explainCommand(), logsCommand(), topCommand(a),
+		startCommand(), stopCommand(), restartCommand(), reloadCommand(), moveCommand(),
+		pauseCommand(), resumeCommand(), resetCommand(),
+		runJobCommand(), scaleCommand(),
+		drainCommand(), undrainCommand(), forgetCommand(), pauseNodeCommand(), resumeNodeCommand(),
+		raftCommand(), accessCommand(), loginCommand(), logoutCommand(),
+		replayCommand(), devCommand(a), recoverCommand(),
+		doctorCommand(), bundleCommand(),
+		completionCommand(), completeCommand(), versionCommand(),
+		benchCommand(), benchPartCommand(),
+		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
+		portsCommand(), connectCommand(), forwardCommand(),
+		secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
+	}
+}
+
+func newApp(sig *signalHandler) *cli.App {
 	cli.VersionFlag = &cli.BoolFlag{Name: "version", Usage: "print the version", DisableDefaultText: true}
 	cli.HelpFlag = &cli.BoolFlag{Name: "help", Aliases: []string{"h"}, Usage: "show help", DisableDefaultText: true}
 	cli.VersionPrinter = func(c *cli.Context) { fmt.Fprintln(c.App.Writer, version) }
-	a := &app{sig: sig}
-	commands := slices.Concat(a.nodeCommands(), a.treeCommands(), a.policyCommands(), a.simulateCommands(), a.lookCommands(), a.topCommands(),
-		a.changeCommands(), a.raftCommands(), a.accessCommands(), a.loginCommands(), a.replayCommands(), a.otherCommands(), moreCommands)
+	commands := allCommands(&app{signals: sig})
 	addDryRuns(commands, "")
-	prepare(commands)
+	applyCommandDefaults(commands)
 	return &cli.App{
 		Name: "selfware-node", HelpName: "selfware-node",
 		Usage:   "keeps programs running on a cluster, as Erlang's supervisors do with processes",
@@ -57,41 +75,22 @@ func newApp(sig *signals) *cli.App {
 		Commands:                  commands,
 		HideHelpCommand:           true,
 		DisableSliceFlagSeparator: true,
-		OnUsageError:              badUsage,
-		ExitErrHandler:            func(*cli.Context, error) {}, // report does it
+		OnUsageError:              wrapUsageError,
+		ExitErrHandler:            func(*cli.Context, error) {}, // reportError prints the error and chooses the exit code
 	}
 }
 
-// prepare sets on every command what cli does not inherit.
-func prepare(commands []*cli.Command) {
+// applyCommandDefaults sets on every command the options that package cli does not inherit from the app.
+func applyCommandDefaults(commands []*cli.Command) {
 	for _, c := range commands {
 		c.HideHelpCommand = true
-		c.OnUsageError = badUsage
+		c.OnUsageError = wrapUsageError
 		if len(c.Subcommands) == 0 {
-			c.CustomHelpTemplate = commandHelp
+			c.CustomHelpTemplate = commandHelpTemplate
 		}
-		prepare(c.Subcommands)
+		applyCommandDefaults(c.Subcommands)
 	}
 }
 
-// badUsage reports a value that its flag does not accept.
-func badUsage(_ *cli.Context, err error, _ bool) error { return usageError{err.Error()} }
-
-func jsonFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "json", Usage: "print JSON", DisableDefaultText: true}
-}
-
-func staleFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "stale", Usage: "answer at once from this node's copy of the state, which may be out of date", DisableDefaultText: true}
-}
-
-func waitFlag(usage string) cli.Flag {
-	return &cli.BoolFlag{Name: "wait", Usage: usage, DisableDefaultText: true}
-}
-
-func logLevelFlag() cli.Flag {
-	return &cli.StringFlag{Name: "log-level", Value: "info", Usage: "`LEVEL` of the log on stderr: debug, info, warn or error"}
-}
-
-// logger returns the log of a running node.
-func logger(c *cli.Context) (*slog.Logger, error) { return loggerOf(c.String("log-level")) }
+// wrapUsageError marks an error from parsing a flag's value as a usageError.
+func wrapUsageError(_ *cli.Context, err error, _ bool) error { return usageError{err.Error()} }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/view"
 )
 
@@ -23,23 +24,23 @@ func addDryRuns(commands []*cli.Command, prefix string) {
 			if !c.Bool("dry-run") {
 				return inEarnest(c)
 			}
-			return speak(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
+			return withClient(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
 		}
 	}
 }
 
 func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 	a := view.Action{Operation: operation, Target: c.Args().First(), Group: c.Bool("group")}
-	switch {
+	switch argument := action.Find(operation).Argument; {
 	case c.Bool("outdated"):
 		return usagef("cannot use --dry-run and --outdated at once")
-	case operation == "move":
+	case argument == action.To:
 		a.To = c.String("to")
-	case operation == "pause-node":
+	case argument == action.For:
 		a.For = c.Duration("for").String()
-	case operation == "scale":
+	case argument == action.Size:
 		a.Size, err = poolSize(c)
-	case operation == "rollout-revert":
+	case argument == action.Version:
 		a.Version, err = revertVersion(c)
 	}
 	if err != nil {
@@ -47,7 +48,7 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 	}
 	p, err := cl.DryRun(c.Context, a)
 	if err == nil {
-		show.Preview(c.App.Writer, p, style())
+		show.Preview(c.App.Writer, p, outputStyle())
 	}
 	return err
 }

@@ -17,7 +17,7 @@ import (
 func TestRemovedNode(t *testing.T) {
 	t.Parallel()
 	unit, err := os.ReadFile(filepath.Join(checkout, "deploy", "selfware-node.service"))
-	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitOver, exitUnfit)) {
+	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitRemoved, exitBadDataDir)) {
 		t.Errorf("the unit would start a removed node again and again (%v)", err)
 	}
 	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 2})
@@ -30,7 +30,7 @@ func TestRemovedNode(t *testing.T) {
 		t.Errorf("commands do not tell that the node is removed: %s", r.err)
 	}
 	c.Start(second)
-	if code := c.WaitForExit(second); code != exitOver {
+	if code := c.WaitForExit(second); code != exitRemoved {
 		t.Fatalf("started again, it ended with %d", code)
 	}
 	log, err := os.ReadFile(c.LogFile(second))

@@ -1,0 +1,123 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
+)
+
+// PauseNode is a request to pause a node.
+type PauseNode struct {
+	For string `json:"for,omitempty" maxLength:"32" doc:"After how long it ends by itself, at most 168h; 1h if empty" example:"30m"`
+	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason; it is recorded with the decision" example:"a new kernel"`
+}
+
+// ResumeNode is a request to end the pause of a node.
+type ResumeNode struct {
+	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason; it is recorded with the decision" example:"it is done"`
+}
+
+// nodePauseTime is how long the pause of a node lasts by default.
+const nodePauseTime = time.Hour
+
+type pauseNodeInput struct {
+	Written
+	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
+	Body PauseNode
+}
+
+type resumeNodeInput struct {
+	Written
+	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
+	Body ResumeNode
+}
+
+func (s *Server) pauseNodeRoutes() {
+	add(s, write, access.Operate, op(http.MethodPost, "pause-node", "/v1/nodes/{node}/pause", "nodes", "Suspend starts, restarts and moves on a node; what runs keeps running"), s.pauseNode)
+	add(s, write, access.Operate, op(http.MethodPost, "resume-node", "/v1/nodes/{node}/resume", "nodes", "End the pause of a node, and start what should be running"), s.resumeNode)
+}
+
+func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[Done], error) {
+	long := nodePauseTime
+	if in.Body.For != "" {
+		var err error
+		if long, err = time.ParseDuration(in.Body.For); err != nil || long <= 0 {
+			return nil, badRequest("%q is not a valid time for a pause; write 30m or 2h", in.Body.For)
+		}
+	}
+	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), For: long, Why: in.Body.Why}}
+	return s.submitted(ctx, in.Written, cmd, func(r fsm.Result) string {
+		return fmt.Sprintf("node %s is paused for %v%s", in.Node, long, children(r, tree.VerdictPause, "stay with it"))
+	})
+}
+
+func (s *Server) resumeNode(ctx context.Context, in *resumeNodeInput) (*answer[Done], error) {
+	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), Why: in.Body.Why}}
+	return s.submitted(ctx, in.Written, cmd, func(r fsm.Result) string {
+		return "node " + in.Node + " is resumed" + children(r, tree.VerdictResume, "waited for it or ran on there")
+	})
+}
+
+// children counts the decisions with a verdict and describes the children they are about.
+func children(r fsm.Result, v tree.Verdict, what string) string {
+	n := 0
+	for i := range r.Decisions {
+		if r.Decisions[i].Verdict == v {
+			n++
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; children that %s: %d", what, n)
+}
+
+// pausedNode returns the pause of a node; nil if it is not paused.
+func (p *picture) pausedNode(n *fsm.Node) *Paused {
+	if n.Paused == nil {
+		return nil
+	}
+	until := p.wall(n.Paused.Until)
+	return &Paused{Node: n.Name, By: n.Paused.By, Why: n.Paused.Why, Since: p.wall(n.Paused.Since), Until: &until}
+}
+
+// Leaving is a child that would have to leave its node.
+type Leaving struct {
+	Path string `json:"path"`
+	// Nowhere is why no other node fits it at the moment; empty if one does.
+	Nowhere string `json:"nowhere,omitempty"`
+}
+
+type leavingInput struct {
+	Asked
+	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
+}
+
+func (s *Server) leavingRoute() {
+	route := get("leaving", "/v1/nodes/{node}/drain", "nodes", "The children that a drain would move, and those that fit nowhere else")
+	route.Description = "Instances that belong to the node, and children that are paused, are not among them."
+	add(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]Leaving], error) {
+		return look(ctx, s, in.Asked, func(p *picture) ([]Leaving, error) { return p.leaving(in.Node) })
+	})
+}
+
+func (p *picture) leaving(key string) ([]Leaving, error) {
+	n, err := p.v.Node(key)
+	if err != nil {
+		return nil, notFound("there is no node %q", key)
+	}
+	all := []Leaving{}
+	for _, l := range decide.Leavers(p.v, n.ID) {
+		if !p.shows(l.Path) {
+			continue
+		}
+		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.text(l.Nowhere)})
+	}
+	return all, nil
+}

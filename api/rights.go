@@ -1,0 +1,408 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/metrics"
+)
+
+// This file decides who may do what. The node that answers a request decides, by what the replicated
+// state says at that moment. Each node that the request passes has checked it before (admit.go).
+
+// authState is the part of Server that checks callers.
+type authState struct {
+	recency    recency
+	failures   failures
+	strangers  strangers
+	usedGrants chan string // names of grants whose use is still to be recorded
+}
+
+// visit is what a handler knows of its request.
+type visit struct {
+	// here: what this very node has is asked for.
+	here   bool
+	rights access.Rights
+}
+
+type visitKey struct{}
+
+func visitOf(ctx context.Context) visit {
+	v, _ := ctx.Value(visitKey{}).(visit)
+	return v
+}
+
+// allowed returns the rights of a request's caller, or an answer if they are less than its route takes.
+func (s *Server) allowed(r *http.Request, need rule) (access.Rights, *Problem) {
+	if need.role == access.None {
+		return access.Rights{}, nil
+	}
+	rights, err := s.rights(r, need.kind)
+	if rights.Open {
+		s.auth.strangers.note(r, callerOf(r.Context()))
+	}
+	return rights, s.checkRights(r, need, rights, err)
+}
+
+// checkRights returns the refusal for a caller whose rights are less than a route takes, or could not be found
+// out (err). It returns nil if the caller may use the route.
+func (s *Server) checkRights(r *http.Request, need rule, rights access.Rights, err error) *Problem {
+	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
+	switch {
+	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
+		return s.wrong(callerOf(r.Context()), rights, err)
+	case err != nil && !wrongCredential:
+		return s.problem(err)
+	case rights.Role >= need.role:
+		return nil
+	case rights.Role == access.None && (s.cfg.Worker || r.Header.Get("Via") == viaWorker):
+		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
+			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
+	case rights.Role == access.None:
+		return newProblem(http.StatusUnauthorized, CodeUnauthorized, whoAreYou)
+	}
+	local := ""
+	if !rights.Granted { // an account of this machine
+		local = " --local"
+	}
+	return forbidden("%s has the role %s here, and this takes %s: become root on a node, or let somebody with the role admin run `selfware-node access add %[1]s --role %[3]s%s`",
+		rights.Name, rights.Role, need.role, local)
+}
+
+const whoAreYou = "this cluster wants to know who asks: on a node, as root, run `selfware-node access add NAME`, and here the `selfware-node login` that it prints; " +
+	"a script sends a credential (`access add NAME --print`) in the header Authorization"
+
+// rights asks the state for the rights of a request's caller.
+func (s *Server) rights(r *http.Request, k kind) (rights access.Rights, err error) {
+	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
+		return decidedRights(given), nil
+	}
+	if k == tunnel {
+		k = local
+	}
+	switch {
+	case k == local && s.cfg.HasKeys() && !s.hasCopy():
+		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
+			return access.Of(nil, c, 0)
+		}
+		return s.rightsNow(r.Context()) // an empty or old copy would let anybody in
+	case k == local || stale(r, k):
+		return s.rightsFromReplica(r.Context())
+	case s.cfg.Cluster.Leads():
+		return s.judge(r.Context(), s.cfg.Cluster.Machine())
+	}
+	return rights, cluster.ErrNotLeader
+}
+
+// decidedRights reads what the leader has decided for a request that it refers to another node.
+func decidedRights(header string) (rights access.Rights) {
+	if json.Unmarshal([]byte(header), &rights) != nil {
+		rights.Role = access.Admin // the API is open
+	}
+	return rights
+}
+
+// judge returns the rights that a state gives to a caller, and has the use of its grant noted.
+func (s *Server) judge(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
+	rights, noteUse, err := s.lookUpRights(ctx, m)
+	if noteUse && s.cfg.Cluster.Leads() {
+		select {
+		case s.auth.usedGrants <- rights.Name:
+		default: // the next request tries again
+		}
+	}
+	return rights, err
+}
+
+// lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant is due to be
+// noted. Who the caller is matters only if the API is closed.
+func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
+	var a fsm.Access
+	var now time.Duration
+	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
+	if !a.Closed {
+		return access.Rights{Role: access.Admin, Open: true}, false, nil
+	}
+	now = max(now, s.cfg.Now())
+	rights, err = access.Of(a.Grants, callerOf(ctx), now)
+	return rights, rights.Granted && unnoted(a.Grants, rights.Name, now), err
+}
+
+// usedEvery is how often the use of a grant is noted.
+const usedEvery = 24 * time.Hour
+
+func unnoted(grants []access.Grant, name string, now time.Duration) bool {
+	return slices.ContainsFunc(grants, func(g access.Grant) bool { return g.Name == name && now-g.Used >= usedEvery })
+}
+
+// noteUses notes which grants are used, until the server ends.
+func (s *Server) noteUses() {
+	for {
+		select {
+		case name := <-s.auth.usedGrants:
+			var grants []access.Grant
+			s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+			if !unnoted(grants, name, s.now()) {
+				continue
+			}
+			cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: []string{name}}}
+			if _, err := s.cfg.Cluster.Submit(s.ending, cmd); err != nil {
+				s.log.Debug("cannot note the use of a grant", "name", name, "why", err)
+			}
+		case <-s.ending.Done():
+			return
+		}
+	}
+}
+
+// wrong answers a credential that does not count. Few of them are logged, and an address that sends many
+// gets another answer.
+func (s *Server) wrong(c access.Caller, rights access.Rights, why error) *Problem {
+	if !s.auth.failures.allow(c.Address, time.Now()) {
+		metrics.LimitCredentials.Reached()
+		return newProblem(http.StatusTooManyRequests, CodeBusy, "too many credentials from this address were wrong: wait a second")
+	}
+	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
+	if errors.Is(why, access.ErrClear) {
+		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
+			"the credential came in clear, so others may have read it: replace it (`selfware-node access add NAME`), and use https://")
+	}
+	return newProblem(http.StatusUnauthorized, CodeUnauthorized,
+		"this credential is not known here, or has ended: on a node, as root, run `selfware-node access add NAME` for a new one")
+}
+
+// recheck is how often the rights of a stream's caller are looked up again.
+const recheck = 400 * time.Millisecond
+
+// whileAllowed ends the context of a stream when the rights of its caller change, or when those of a remote
+// caller can no longer be confirmed.
+func (s *Server) whileAllowed(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		defer cancel()
+		look := time.NewTicker(recheck)
+		defer look.Stop()
+		for confirmed := time.Now(); ; {
+			select {
+			case <-look.C:
+			case <-ctx.Done():
+				return
+			}
+			has, err := s.recheckRights(ctx, confirmed.Add(trustWithoutLeader))
+			switch {
+			case err == nil && has == had:
+				confirmed = time.Now()
+			case err == nil, errors.Is(err, access.ErrUnknown):
+				return
+			case isRemote(callerOf(ctx)) && (s.hasCopy() || time.Since(confirmed) >= trustWithoutLeader):
+				return // a voter has already applied trustWithoutLeader to its replica
+			}
+		}
+	})
+	return ctx, func() { cancel(); watch.Wait() }
+}
+
+// recheckRights returns the present rights of a stream's caller. A voter that gets no answer from the leader
+// uses its replica. A query about a remote caller ends at the deadline.
+func (s *Server) recheckRights(ctx context.Context, deadline time.Time) (access.Rights, error) {
+	query := ctx
+	if isRemote(callerOf(ctx)) {
+		var cancel context.CancelFunc
+		query, cancel = context.WithDeadline(ctx, deadline)
+		defer cancel()
+	}
+	rights, err := s.rightsNow(query)
+	if err == nil || errors.Is(err, access.ErrUnknown) || !s.hasCopy() {
+		return rights, err
+	}
+	return s.rightsFromReplica(ctx)
+}
+
+// rightsNow returns the rights that the leader gives to the caller of ctx.
+func (s *Server) rightsNow(ctx context.Context) (access.Rights, error) {
+	if s.cfg.Cluster.Leads() {
+		return s.judge(ctx, s.cfg.Cluster.Machine())
+	}
+	rights, _, err := s.askLeaderForRights(ctx)
+	switch c := callerOf(ctx); {
+	case err != nil, rights.Role != access.None, c.Credential == nil:
+		return rights, err
+	case c.Clear:
+		return rights, access.ErrClear
+	}
+	return rights, access.ErrUnknown
+}
+
+var errLeaderBusy = fmt.Errorf("cannot ask the leader for your rights: %w", cluster.ErrBusy)
+
+// askLeaderForRights asks the leader for the rights of the caller of ctx. It also returns the leader's log index.
+func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, index uint64, err error) {
+	id, addr := s.cfg.Cluster.Leader()
+	if id == "" || id == s.cfg.Self.ID {
+		return rights, 0, cluster.ErrNotLeader
+	}
+	s.otherNodes.addrs.Store(id, addr)
+	var watch sync.WaitGroup
+	defer watch.Wait()
+	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
+	defer cancel()
+	watch.Go(func() { s.watchLeader(ctx, func(error) { cancel() }, id, nil, false) })
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "/v1/login", nil)
+	if err != nil {
+		return rights, 0, err
+	}
+	r, err = (&job{r: r}).remote(ctx, s.cfg.Self.ID, id)
+	if err != nil {
+		return rights, 0, err
+	}
+	res, err := s.otherNodes.transport.RoundTrip(r)
+	if err != nil {
+		return rights, 0, s.unreachable(id, err)
+	}
+	defer res.Body.Close()
+	if res.Header.Get(headerCode) == CodeBusy {
+		return rights, 0, errLeaderBusy
+	}
+	index, err = strconv.ParseUint(res.Header.Get(HeaderIndex), 10, 64)
+	if err != nil || res.StatusCode != http.StatusOK {
+		return rights, 0, s.unreachable(id, fmt.Errorf("it answers %s", res.Status))
+	}
+	err = json.NewDecoder(res.Body).Decode(&rights)
+	return rights, index, err
+}
+
+// The code below decides whether a voter's replica is recent enough to judge remote callers. A voter that is cut
+// off, or has restarted with old state, does not know which grants were removed in the meantime.
+
+const (
+	// trustWithoutLeader is how long a node accepts remote callers without a leader. It is longer than an
+	// ordinary election in any profile.
+	trustWithoutLeader = 7 * time.Second
+	// compareAfter is the age of the last confirmation at which the replica is compared with the leader's
+	// again. Comparisons begin at least comparePause apart, and take at most compareTimeout.
+	compareAfter   = 3 * time.Second
+	comparePause   = 250 * time.Millisecond
+	compareTimeout = 2 * time.Second
+)
+
+// recency records when the replica was last known to have all that the leader had.
+type recency struct {
+	started   time.Time
+	comparing chan struct{} // held during a comparison
+	compared  time.Time     // when the last comparison ended; guarded by comparing
+
+	mu        sync.Mutex
+	confirmed time.Time
+	behind    bool // the replica did not catch up during the last comparison
+}
+
+func (r *recency) confirm(at time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.confirmed, r.behind = at, false
+}
+
+func (r *recency) markBehind() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.behind = true
+}
+
+func (r *recency) state() (age time.Duration, behind bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Since(r.confirmed), r.behind
+}
+
+// isRemote reports whether a caller is anything but a known account on the node's machine.
+func isRemote(c access.Caller) bool {
+	return c.Credential != nil || c.Passed || !c.Root && c.Account == ""
+}
+
+// rightsFromReplica returns the rights that this node's replica gives to a caller. Remote callers get none
+// from a replica that may be out of date.
+func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
+	judge := func() (access.Rights, error) { return s.judge(ctx, s.machine(s.known(Asked{Stale: true}))) }
+	rights, err := judge()
+	c := callerOf(ctx)
+	// A node with keys sees an open API only until it has replayed its log.
+	replaying := rights.Open && s.cfg.HasKeys() && !isLocalRoot(c)
+	switch {
+	case err != nil, !replaying && !(rights.Granted && isRemote(c)):
+		return rights, err
+	case s.replicaIsRecent(ctx):
+		return judge() // the replica may have caught up meanwhile
+	case !isRemote(c):
+		return access.Of(nil, c, 0)
+	}
+	return access.Rights{}, newProblem(http.StatusServiceUnavailable, CodeNoLeader, fmt.Sprintf(
+		"node %s has not been up to date with a leader in the last %v, so it cannot tell whether your access is still valid; "+
+			"ask another node, or run the command as root on this node's machine", s.cfg.Self.Name, trustWithoutLeader))
+}
+
+// replicaIsRecent reports whether the replica was up to date within trustWithoutLeader.
+func (s *Server) replicaIsRecent(ctx context.Context) bool {
+	if s.cfg.Cluster.Leads() {
+		s.auth.recency.confirm(time.Now())
+		return true
+	}
+	age, behind := s.auth.recency.state()
+	if age > compareAfter {
+		s.compareWithLeader(ctx)
+		age, behind = s.auth.recency.state()
+	}
+	switch {
+	case age < trustWithoutLeader:
+		return true
+	case behind, time.Since(s.auth.recency.started) < trustWithoutLeader:
+		return false
+	}
+	// Comparisons are only made on demand, so there may have been none before an election began.
+	_, sinceLeader := s.cfg.Ages()
+	return sinceLeader > 0 && sinceLeader < trustWithoutLeader
+}
+
+// compareWithLeader asks the leader for its log index, waits until the replica has reached it, and records
+// the result. Callers that arrive during a comparison share its result.
+func (s *Server) compareWithLeader(ctx context.Context) {
+	if leader, _ := s.cfg.Cluster.Leader(); leader == "" {
+		return
+	}
+	release, err := acquire(ctx, s.auth.recency.comparing)
+	if err != nil {
+		return
+	}
+	defer release()
+	if time.Since(s.auth.recency.compared) < comparePause {
+		return
+	}
+	defer func() { s.auth.recency.compared = time.Now() }()
+	ctx, cancel := context.WithTimeout(s.ending, compareTimeout)
+	defer cancel()
+	asked := time.Now()
+	asNode := context.WithValue(ctx, callerKey{}, func() access.Caller { return access.Caller{Root: true} })
+	_, index, err := s.askLeaderForRights(asNode)
+	if err != nil {
+		return
+	}
+	for changed := s.cfg.Cluster.Watch(); s.index() < index; changed = s.cfg.Cluster.Watch() {
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			s.auth.recency.markBehind()
+			return
+		}
+	}
+	s.auth.recency.confirm(asked)
+}

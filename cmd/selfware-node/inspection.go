@@ -1,0 +1,125 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/node"
+)
+
+// nodeListTimeout is how long doctor and bundle wait for the list of nodes.
+const nodeListTimeout = 3 * time.Second
+
+// inspectionTarget is what doctor and bundle examine. That is a cluster, through one of its nodes. If
+// the node does not answer, it is that node's machine and data dir.
+type inspectionTarget struct {
+	cl         *client.Client // nil if the node does not answer; connectErr has the reason
+	connectErr error
+	nodes      []string // this node first, then the nodes that are not alive, then the voters
+
+	dir      string
+	settings node.Settings
+}
+
+func findInspectionTarget(c *cli.Context) (s inspectionTarget, err error) {
+	t, err := findTarget(c)
+	if err != nil && c.String("api")+os.Getenv(envAPI) == "" && isDataDir(defaultDataDir) {
+		t, err = target{data: defaultDataDir}, nil // the data dir is damaged
+	}
+	if err != nil {
+		return s, err
+	}
+	s.dir = t.data
+	if s.dir != "" {
+		s.settings, _ = node.Load(s.dir) // newClient reports any error
+	}
+	s.connectErr = s.connectAndListNodes(c.Context, t)
+	if s.connectErr == nil {
+		return s, nil
+	}
+	if s.dir == "" || !isDataDir(s.dir) || errors.Is(s.connectErr, fs.ErrPermission) || c.Context.Err() != nil {
+		return s, explainError(c, s.connectErr)
+	}
+	s.nodes = []string{cmp.Or(s.settings.Name, "unknown")}
+	return s, nil
+}
+
+// isDataDir reports whether a folder is a data dir, even a damaged one.
+func isDataDir(dir string) bool {
+	_, noSettings := os.Stat(filepath.Join(dir, "node.json"))
+	_, noLog := os.Stat(filepath.Join(dir, "raft"))
+	return noSettings == nil || noLog == nil
+}
+
+func (s *inspectionTarget) connectAndListNodes(ctx context.Context, t target) error {
+	cl, err := newClient(t)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, nodeListTimeout)
+	defer cancel()
+	nodes, err := cl.Stale().Nodes(ctx)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return fmt.Errorf("the node gives no answer within %v", nodeListTimeout)
+	case err != nil:
+		return err
+	case len(nodes) == 0:
+		return errors.New("the node has not joined its cluster yet")
+	}
+	rank := func(n api.NodeStatus) int {
+		return slices.Index([]bool{n.ID == s.settings.ID, n.Status != "alive", n.Voter, true}, true)
+	}
+	slices.SortStableFunc(nodes, func(a, b api.NodeStatus) int { return rank(a) - rank(b) })
+	for _, n := range nodes {
+		if n.Status != "left" && !slices.Contains(s.nodes, n.Name) {
+			s.nodes = append(s.nodes, n.Name)
+		}
+	}
+	s.cl = cl.Stale()
+	return nil
+}
+
+// runChecks runs all checks of doctor. It fails only if the user is not allowed to request them.
+func (s inspectionTarget) runChecks(ctx context.Context) ([]doctor.Finding, error) {
+	if s.cl == nil {
+		return s.runLocalChecks(ctx), nil
+	}
+	var refused error
+	reports, missing := doctor.Collect(ctx, s.nodes, func(ctx context.Context, name string) (doctor.Report, error) {
+		r, err := s.cl.Examine(ctx, name)
+		if p := new(api.Problem); name == s.nodes[0] && errors.As(err, &p) && p.Code == api.CodeForbidden {
+			refused = problemToError(p)
+		}
+		return r, err
+	})
+	return append(missing, doctor.Compare(reports)...), refused
+}
+
+func (s inspectionTarget) runLocalChecks(ctx context.Context) []doctor.Finding {
+	r := node.ExamineDir(ctx, s.dir, s.settings)
+	r.Node = s.nodes[0]
+	switch p := new(api.Problem); {
+	case errors.As(s.connectErr, new(*net.OpError)):
+		stopped := doctor.Found(doctor.Act, "node", "%v", explainNotRunning(s.dir, errors.New("its socket is closed")))
+		r.Findings = append(r.Findings, cmp.Or(node.WhyStopped(ctx, s.dir, s.settings), stopped))
+	case s.settings.Worker() && errors.As(s.connectErr, &p) && p.Code == api.CodeUnauthorized:
+		r.Findings = append(r.Findings, doctor.Found(doctor.Note, "node", "a worker node tells nothing about the cluster").Mend("run this on a full node too"))
+	default:
+		r.Findings = append(r.Findings, doctor.Found(doctor.Act, "node", "%v", s.connectErr))
+	}
+	return doctor.Compare([]doctor.Report{r})
+}

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+const (
+	// maxBufferedBytes limits the memory of the lines that wait to be merged.
+	maxBufferedBytes = 256 << 20
+	// bufferedLineOverhead is about how many bytes a buffered line takes besides its text.
+	bufferedLineOverhead = 200
+)
+
+var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: ask for less with -n, --since or --grep, or for one child", maxBufferedBytes>>20)
+
+// pathLine is a log line with the path of its child. In JSON the path appears only if the command may
+// print several children.
+type pathLine struct {
+	Path string `json:"path,omitempty"`
+	api.LogLine
+}
+
+// logPrinter prints the lines of any number of logs, also from several goroutines.
+type logPrinter struct {
+	c *cli.Context
+
+	mu             sync.Mutex
+	text           show.Logs
+	notedElsewhere map[string]bool // paths for which the notice that their output goes elsewhere was printed
+	buffering      bool            // lines are buffered until flushMerged
+	buffered       []pathLine
+	bufferedBytes  int
+}
+
+func newLogPrinter(c *cli.Context) *logPrinter {
+	s := outputStyle()
+	timestamps := c.Bool("timestamps") || s.Person && !c.IsSet("timestamps")
+	return &logPrinter{c: c, text: show.Logs{W: c.App.Writer, Style: s, Timestamps: timestamps}, notedElsewhere: make(map[string]bool)}
+}
+
+func (p *logPrinter) printOrBuffer(l pathLine) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.buffering {
+		return p.printLine(l)
+	}
+	p.bufferedBytes += len(l.Text) + bufferedLineOverhead
+	if p.bufferedBytes > maxBufferedBytes {
+		return errTooMuchToMerge
+	}
+	p.buffered = append(p.buffered, l)
+	return nil
+}
+
+// flushMerged prints the buffered lines, merged by time, and turns buffering off. The lines of one child
+// keep their order, even if its clock jumped back.
+func (p *logPrinter) flushMerged() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	held := p.buffered
+	p.buffering, p.buffered = false, nil
+	order, times, latest := make([]int, len(held)), make([]int64, len(held)), make(map[string]int64)
+	for i, l := range held {
+		latest[l.Path] = max(latest[l.Path], l.Time.UnixMicro())
+		order[i], times[i] = i, latest[l.Path]
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(times[a], times[b]), a-b) })
+	for _, i := range order {
+		if err := p.printLine(held[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *logPrinter) printLine(l pathLine) error {
+	if p.c.Bool("json") {
+		if p.text.PathWidth == 0 {
+			l.Path = ""
+		}
+		return printJSONLine(p.c, l)
+	}
+	if l.Event == api.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
+		p.notedElsewhere[l.Path] = true
+		fmt.Fprintf(p.c.App.ErrWriter, "%s: %s, as its key `log` says\n", show.Clean(l.Path), show.Clean(l.Text))
+	}
+	return p.text.Print(l.Path, l.LogLine)
+}

@@ -1,0 +1,129 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+const (
+	pollInterval = 200 * time.Millisecond
+	// stablePolls is how many polls in a row must find the children unchanged, so that a child that
+	// crashes right after its start does not count as running.
+	stablePolls = 5
+)
+
+// movingChildren are the children that have to leave their node.
+type movingChildren struct {
+	before map[string]api.ChildStatus // status before the move, by path
+	to     string                     // name of the required destination node; empty means any other node
+}
+
+// selectRunningWorkers returns the running workers for which include returns true. Jobs are left out.
+func selectRunningWorkers(trees []api.TreeStatus, include func(api.ChildStatus) bool) movingChildren {
+	m := movingChildren{before: make(map[string]api.ChildStatus)}
+	for _, t := range trees {
+		for _, ch := range t.Children {
+			if !ch.Supervisor && ch.Job == nil && ch.PID != 0 && include(ch) {
+				m.before[ch.Path] = ch
+			}
+		}
+	}
+	return m
+}
+
+// waitUntilMoved waits until the children run elsewhere. It stops waiting when their state no longer
+// changes or ctx ends, and then returns an error that names each child that has not arrived.
+func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) error {
+	waiting := progress.Begin(ctx, "the children to run elsewhere")
+	defer waiting.End()
+	var f moveProgress
+	for calm := 0; len(m.before) > 0; {
+		trees, err := fetchTrees(ctx)
+		switch {
+		case err != nil && ctx.Err() == nil:
+			return err
+		case err == nil:
+			if f.fingerprint == "" {
+				m.dropUnaffected(trees)
+			}
+			last := f.fingerprint
+			f = m.checkProgress(trees)
+			if len(f.moving) > 0 {
+				waiting.For(progress.Left(f.moving, len(m.before), "children to run elsewhere"))
+			}
+			calm++
+			if f.fingerprint != last || len(f.moving) > 0 {
+				calm = 0
+			}
+		}
+		if calm >= stablePolls {
+			return f.misplacedError()
+		}
+		if !wait.Sleep(ctx, pollInterval) {
+			if cause := context.Cause(ctx); !errors.Is(cause, context.DeadlineExceeded) {
+				return cause
+			}
+			f.misplaced = append(f.misplaced, f.moving...)
+			return f.misplacedError()
+		}
+	}
+	return nil
+}
+
+// dropUnaffected drops the children that were not ordered to move, such as those that are bound to their
+// node.
+func (m movingChildren) dropUnaffected(trees []api.TreeStatus) {
+	for _, t := range trees {
+		for _, ch := range t.Children {
+			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && ch.PID == was.PID && ch.Status != "stopping" {
+				delete(m.before, ch.Path)
+			}
+		}
+	}
+}
+
+// moveProgress is the state of the moving children at one poll.
+type moveProgress struct {
+	fingerprint string   // unchanged as long as nothing happens to the children
+	moving      []string // a line for each child that is still moving
+	misplaced   []string // a line for each child that runs nowhere, or on the wrong node
+}
+
+// misplacedError returns an error if any child does not run where it should.
+func (f moveProgress) misplacedError() error {
+	if len(f.misplaced) == 0 {
+		return nil
+	}
+	return errors.New(strings.Join(f.misplaced, "\n"))
+}
+
+func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
+	for _, t := range trees {
+		for _, ch := range t.Children {
+			was, ours := m.before[ch.Path]
+			if !ours {
+				continue
+			}
+			f.fingerprint += fmt.Sprintln(ch.Path, ch.Epoch, ch.Status)
+			runs := ch.PID != 0
+			switch {
+			case ch.Status == "failed", ch.Nowhere:
+				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs nowhere: %s", ch.Path, ch.Reason)))
+			case ch.Status == "stopping", !runs && (ch.Status == "pending" || ch.Status == "backoff" || ch.Status == "starting"):
+				f.moving = append(f.moving, show.Clean(fmt.Sprintf("%s is %s: %s", ch.Path, ch.Status, ch.Reason)))
+			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
+				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s: `%s` says why", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))
+			}
+		}
+	}
+	return f
+}

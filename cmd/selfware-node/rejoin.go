@@ -1,0 +1,70 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/node"
+)
+
+// removedError makes a node exit with exitRemoved. The node is no longer in its cluster and must not be
+// restarted.
+type removedError struct{ error }
+
+func (e removedError) Unwrap() error { return e.error }
+
+// rejoinAdvice tells the user what to do with a node that its cluster no longer accepts.
+func rejoinAdvice(dir string, removed *node.RemovedError) string {
+	joinAddr := removed.Member
+	s, err := node.Load(dir)
+	if err != nil || joinAddr == "" || s.Worker() { // a worker node has no token to join with
+		return "\nDelete " + dir + ", and what starts the node."
+	}
+	if removed.Copy {
+		s.Name += "-2" // the original node still uses the name
+	}
+	old := strings.TrimRight(dir, "/") + ".left"
+	again := formatJoinCommand(s, joinAddr, dir, old)
+	if start, _ := nodeStartCommands("/", dir); !strings.HasPrefix(start, "selfware-node ") {
+		again += " --no-run\n  " + start
+	}
+	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nElse delete %s, and disable what starts the node.",
+		shellQuote(dir), shellQuote(old), again, shellQuote(dir))
+}
+
+// rejoinAdviceForAgent is rejoinAdvice for the agent, which can tell whether its node is the main
+// program of a container.
+func rejoinAdviceForAgent(dir string, removed *node.RemovedError) string {
+	if os.Getppid() == 1 { // the keeper is PID 1
+		return "\nThis container waits, so that it is not started again and again. Remove it together with its volume;\n" +
+			"a new one joins as a new node."
+	}
+	return rejoinAdvice(dir, removed)
+}
+
+// formatJoinCommand returns the command with which a node with the settings s joins again. The command
+// reads the token from the old data dir.
+func formatJoinCommand(s node.Settings, joinAddr, dir, oldDir string) string {
+	words := []string{"selfware-node", "join", joinAddr, "--token-file", oldDir + "/token", "--data", dir, "--name", s.Name, "--bind", s.Bind}
+	add := func(flag, value string, given bool) {
+		if given {
+			words = append(words, flag, value)
+		}
+	}
+	add("--advertise", s.Advertise, s.Advertise != "")
+	add("--profile", string(s.Profile), s.Profile != "lan")
+	add("--port", strconv.Itoa(s.Port), s.Port != node.GossipPort)
+	add("--cpu", fmt.Sprint(s.CPU, "m"), s.CPU > 0)
+	add("--memory", strconv.FormatInt(s.Memory, 10), s.Memory > 0)
+	for _, key := range slices.Sorted(maps.Keys(s.Labels)) {
+		add("--label", key+"="+s.Labels[key], true)
+	}
+	for i := range words {
+		words[i] = shellQuote(words[i])
+	}
+	return strings.Join(words, " ")
+}
