@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -53,7 +54,14 @@ func TestStatusForSystemd(t *testing.T) {
 	shows(`1 child runs; 1 failed: shop/fails failed \(exit code 3\); leader n1`)
 	c.CLI("delete", "shop", "--yes", "--data", n.Dir)
 	shows("no children run; leader n1")
-	c.Submit(`{name: shop, children: [{id: slow, run: "sh -c 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done'", grace: 20s}]}`)
+	// This child reports when its trap is set, and after SIGTERM goes on until the test lets it exit.
+	c.Submit(fmt.Sprintf(`{name: shop, children: [{id: slow, dir: %s, grace: 1m,
+  run: [sh, -c, "trap 'until [ -e exit ]; do sleep 0.1; done; exit' TERM; touch ready; while :; do sleep 0.1; done"]}]}`, dir))
+	defer os.WriteFile(filepath.Join(dir, "exit"), nil, 0o600)
+	poll.NoError(t, "the trap of the child", func() error {
+		_, err := os.Stat(filepath.Join(dir, "ready"))
+		return err
+	})
 	shows("1 child runs; leader n1")
 	if err := syscall.Kill(n.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
