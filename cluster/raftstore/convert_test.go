@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/test/seed"
 )
 
@@ -227,13 +228,7 @@ func TestConversionWaitsForRoom(t *testing.T) {
 	defer s.Close()
 	want := contents(t, s)
 	must(t, os.Truncate(other, 30<<20))
-	poll := time.NewTicker(10 * time.Millisecond)
-	defer poll.Stop()
-	for deadline := time.Now().Add(time.Minute); s.unconvertedWAL() != nil; <-poll.C {
-		if time.Now().After(deadline) {
-			t.Fatal("the log is not converted")
-		}
-	}
+	poll.Until(t, "the conversion of the log", func() bool { return s.unconvertedWAL() == nil })
 	if got := contents(t, s); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
