@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -117,7 +118,7 @@ func numbers(t *testing.T, path string, n int) []int {
 // group, one in the group without the marker in its environment, and one that
 // left group and session.
 func TestLeftoversAreKilled(t *testing.T) {
-	needProgram(t, "setsid")
+	need.Program(t, "setsid")
 	dir := t.TempDir()
 	n := startNode(t, dir, direct,
 		"sh -c 'sleep 1000 & echo $!; env -i /bin/sleep 1000 & echo $!; setsid sh -c \"echo \\$\\$; exec sleep 1000\" & wait'")
@@ -282,9 +283,9 @@ func onlyUs() error {
 }
 
 func TestOrphansAreReapedByPid1(t *testing.T) {
-	needRoot(t)
-	needProgram(t, "unshare")
-	needProgram(t, "setsid")
+	need.Root(t)
+	need.Program(t, "unshare")
+	need.Program(t, "setsid")
 	cmd := exec.Command("unshare", "--pid", "--fork", "--mount-proc", os.Args[0])
 	cmd.Env = append(os.Environ(), "RUNNER_TEST_MODE=pid1", "RUNNER_TEST_DIR="+t.TempDir())
 	out, err := cmd.CombinedOutput()

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func writeProgram(t *testing.T, path, text string, mode os.FileMode) string {
@@ -72,7 +74,7 @@ func TestRefusedProgramsAreExplained(t *testing.T) {
 }
 
 func TestDeniedProgramsAreExplained(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g, dir := newRig(t, Config{}), t.TempDir()
 	g.refuses(Spec{Argv: []string{writeProgram(t, dir+"/p", "#!/bin/sh\n", 0o755)}, User: "nobody"}, filepath.Dir(dir)+`" (mode 0700`)
 	if err := unix.Mount("tmpfs", dir, "tmpfs", unix.MS_NOEXEC, ""); err != nil {

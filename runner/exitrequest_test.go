@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestParseExitRequest: what a program may write.
@@ -145,7 +147,7 @@ func TestExitRequestOutlivesTheRunner(t *testing.T) {
 
 // TestExitRequestFromSystemdNotify: a shell script can use systemd-notify, as Debian ships it.
 func TestExitRequestFromSystemdNotify(t *testing.T) {
-	needProgram(t, "systemd-notify")
+	need.Program(t, "systemd-notify")
 	g := newRig(t, Config{})
 	g.start(Spec{Argv: []string{"sh", "-c", `systemd-notify X_SELFWARE="finish: all files are in" && exit 3; exit 1`}, Notify: true})
 	if e := g.wait("c", Exited); e.Word != "finish" || e.Because != "all files are in" || e.Code != 3 {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // stage is the folder of a child with hooks. Its commands write what they do into the file trace.
@@ -279,7 +281,7 @@ func TestFailedHookIsReportedUntilSettled(t *testing.T) {
 }
 
 func TestHookHasTheRightsOfItsChild(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g := newRig(t, Config{})
 	g.start(Spec{Argv: []string{"true"}, Dir: "/", User: "65534", Sandbox: Sandbox{NoNewPrivs: true}, Hooks: &Hooks{
 		BeforeStart: shellHooks("echo $(id -u; grep NoNewPrivs /proc/self/status); exit 1"),

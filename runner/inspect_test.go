@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // mountHanging mounts a FUSE file system that never answers. After release, the folder is an ordinary one
 // again, and the calls that were waiting fail.
 func mountHanging(t *testing.T) (dir string, release func()) {
-	needRoot(t)
+	need.Root(t)
 	dir = t.TempDir()
 	fd, err := unix.Open("/dev/fuse", unix.O_RDWR|unix.O_CLOEXEC, 0)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/runner/logs"
 )
 
@@ -49,7 +50,7 @@ func TestLogs(t *testing.T) {
 }
 
 func TestPipeHeldOpenDoesNotDelayTheEnd(t *testing.T) {
-	needProgram(t, "setsid")
+	need.Program(t, "setsid")
 	t.Setenv("RUNNER_TEST_GROUPS", "1") // in a cgroup, or with its limit of locks, the helper would end too
 	g := newRig(t, Config{})
 	before := pipes(t)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"strings"
@@ -264,22 +263,4 @@ func eventually(t testing.TB, what string, ok func() bool) {
 func running(pid int) bool {
 	stat, err := leftover.ReadStat(pid)
 	return err == nil && stat.State != 'Z'
-}
-
-func needRoot(t *testing.T) {
-	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("needs root")
-	}
-}
-
-func needProgram(t *testing.T, name string) {
-	t.Helper()
-	switch _, err := exec.LookPath(name); {
-	case err == nil:
-	case testing.Short():
-		t.Skip("needs", name)
-	default:
-		t.Fatalf("%s is not installed: scripts/test-deps.sh installs it", name)
-	}
 }

@@ -11,13 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestNotifyOfOtherPrograms: what Debian ships, unmodified: READY, STATUS and STOPPING from
 // all of them, EXTEND_TIMEOUT_USEC from knot, WATCHDOG from php-fpm.
 func TestNotifyOfOtherPrograms(t *testing.T) {
 	t.Run("systemd-notify", func(t *testing.T) {
-		needProgram(t, "systemd-notify")
+		need.Program(t, "systemd-notify")
 		g := newRig(t, Config{})
 		// It waits for the answer to BARRIER=1, five seconds at most, and fails without.
 		g.start(Spec{Argv: []string{"sh", "-c", "systemd-notify --ready --status=done && echo heard; exec sleep 1000"}, Probe: &Probe{Notify: true}})
@@ -28,7 +29,7 @@ func TestNotifyOfOtherPrograms(t *testing.T) {
 		}
 	})
 	t.Run("redis", func(t *testing.T) {
-		needProgram(t, "redis-server")
+		need.Program(t, "redis-server")
 		g := newRig(t, Config{})
 		dir := t.TempDir()
 		redis := []string{"redis-server", "--port", "0", "--unixsocket", "redis.sock", "--save", "", "--supervised", "systemd"}
@@ -44,8 +45,8 @@ func TestNotifyOfOtherPrograms(t *testing.T) {
 		}
 	})
 	t.Run("as another user", func(t *testing.T) {
-		needRoot(t)
-		needProgram(t, "systemd-notify")
+		need.Root(t)
+		need.Program(t, "systemd-notify")
 		g := newRig(t, Config{})
 		if err := os.Chmod(g.cfg.Dir, 0o700); err != nil {
 			t.Fatal(err)
@@ -59,7 +60,7 @@ func TestNotifyOfOtherPrograms(t *testing.T) {
 
 // knotSpeaks: knot needs longer to load its zone than a start may take, and asks for more time.
 func knotSpeaks(t *testing.T) {
-	needProgram(t, "knotd")
+	need.Program(t, "knotd")
 	g := newRig(t, Config{})
 	dir := t.TempDir()
 	zone := filepath.Join(dir, "zone")
@@ -94,7 +95,7 @@ func phpSpeaks(t *testing.T) {
 	}
 	found, _ := filepath.Glob("/usr/sbin/php-fpm*")
 	if len(found) == 0 {
-		needProgram(t, "php-fpm")
+		need.Program(t, "php-fpm")
 	}
 	g := newRig(t, Config{})
 	dir := t.TempDir()

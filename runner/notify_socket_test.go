@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // speaking is wrap for a child with a socket. "say WORDS" runs a speaker that ends at once.
@@ -82,7 +84,7 @@ func TestReloadingAndErrno(t *testing.T) {
 
 // TestBarrier: when systemd-notify returns, what it has said is known.
 func TestBarrier(t *testing.T) {
-	needProgram(t, "systemd-notify")
+	need.Program(t, "systemd-notify")
 	g, w := newRig(t, Config{}), speaking(t, "systemd-notify --status=first; echo $? > code; exec sleep 1000")
 	g.start(w.Spec)
 	if code, status := w.read("code"), g.Live()[0].Status; code != "0\n" || status != "first" {
@@ -133,7 +135,7 @@ func TestWhatACommandSeemsToDo(t *testing.T) {
 
 // TestRegressionNotifyFromANetworkNamespace: the socket is a file, for as long as the child runs.
 func TestRegressionNotifyFromANetworkNamespace(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	h := newHeirs(t, 2)
 	g, w := h.next(), speaking(t, "")
 	writeFile(t, w.at("script"), "echo $NOTIFY_SOCKET > name; exec unshare --net $SPEAKER @go READY=1", 0o600)

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // Users without an account: the user of the child, and one who deploys.
@@ -29,7 +31,7 @@ var (
 type userStage struct{ stage }
 
 func newUserStage(t *testing.T) userStage {
-	needRoot(t)
+	need.Root(t)
 	s := userStage{newStage(t)}
 	s.must(os.Chmod(filepath.Dir(s.dir), 0o755))
 	s.must(os.Chmod(s.dir, 0o755))

@@ -5,10 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func TestPrivilegedHookAloneRunsAsTheNode(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g, s := newRig(t, Config{}), newStage(t)
 	s.write("trace", "")
 	for _, path := range []string{filepath.Dir(s.dir), s.dir, filepath.Join(s.dir, "trace")} {

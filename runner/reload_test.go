@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func (g *rig) reloadSays(want string) {
@@ -63,7 +65,7 @@ func TestReloadByCommand(t *testing.T) {
 }
 
 func TestReloadWaitsForReady(t *testing.T) {
-	needProgram(t, "systemd-notify")
+	need.Program(t, "systemd-notify")
 	s, g := newStage(t), newRig(t, Config{})
 	spec := s.child(Hooks{Reload: shellHooks("rm -f told; kill -HUP $MAINPID; until [ -e told ]; do sleep 0.01; done")})
 	spec.Notify = true

@@ -9,6 +9,8 @@ import (
 
 	"github.com/landlock-lsm/go-landlock/landlock"
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // status returns a line of /proc/self/status of a child.
@@ -22,7 +24,7 @@ func (g *rig) status(s Spec, key string) string {
 // TestCapabilities: a child has exactly those that it was given, also as another user than root, and
 // cannot get others.
 func TestCapabilities(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g := newRig(t, Config{})
 	bind, none := &Only{List: []string{"net_bind_service"}}, &Only{}
 	for _, c := range []struct {

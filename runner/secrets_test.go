@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -35,7 +36,7 @@ func (g *rig) secretFolders() int {
 // TestSecrets: a child of another user finds its secrets, can change none, and nobody but it can read them.
 // They are gone when it has ended.
 func TestSecrets(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g := newRig(t, Config{})
 	dir := g.secretsDir()
 	secrets := Secrets{Files: map[string][]byte{"db": []byte(canary), "empty": nil}, Env: []string{"DB=" + canary}}

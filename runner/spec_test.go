@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func writeFile(t *testing.T, path, text string, mode os.FileMode) string {
@@ -116,7 +118,7 @@ func TestFileLimitIsInherited(t *testing.T) {
 }
 
 func TestUser(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g := newRig(t, Config{})
 	for name, limits := range map[string]map[string]Limit{"plain": nil, "helper": {"nofile": {Soft: 64, Hard: 64}}} {
 		got := g.run(Spec{Key: name, Argv: []string{"sh", "-c", "id -un; id -gn; echo $USER $HOME"}, User: "daemon", Limits: limits})
@@ -138,7 +140,7 @@ func TestUser(t *testing.T) {
 // TestRegressionOutputCanBeOpened: many programs open /dev/stdout to write their log, as the user
 // that they run as.
 func TestRegressionOutputCanBeOpened(t *testing.T) {
-	needRoot(t)
+	need.Root(t)
 	g := newRig(t, Config{})
 	for name, limits := range map[string]map[string]Limit{"plain": nil, "helper": {"nofile": {Soft: 64, Hard: 64}}} {
 		s := Spec{Key: name, Argv: []string{"sh", "-c", "echo out > /dev/stdout && echo err > /dev/stderr"}, User: "daemon", Limits: limits}
