@@ -145,7 +145,7 @@ bench: build
 
 # Everything under the race detector.
 race:
-	$(GO) test -short -race -timeout 20m $(OTHERS)
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -short -race -cpu 1 -timeout 30m $(OTHERS)
 
 $(JEPSEN): FORCE
 	CGO_ENABLED=0 $(GO) build -trimpath -o $@ ./jepsen-lite

@@ -58,7 +58,7 @@ func (h *heirs) attach() *Runner {
 func (h *heirs) crash(g *rig) {
 	h.Helper()
 	g.keeper.conn.Shut()
-	<-g.keeperLost
+	<-g.returned
 	if err := g.stop(); err == nil || !strings.Contains(err.Error(), "the keeper has ended") {
 		h.Fatalf("Run: %v", err)
 	}

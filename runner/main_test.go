@@ -119,8 +119,9 @@ func nodeMain(dir string, fd int, commands []string) {
 type rig struct {
 	testing.TB
 	*Runner
-	stop func() error // ends Run; once
-	seen []Event      // read, and not asked for yet
+	returned chan struct{} // closed when Run has returned
+	stop     func() error  // ends Run; once
+	seen     []Event       // read, and not asked for yet
 }
 
 func newRig(t testing.TB, c Config) *rig {
@@ -139,8 +140,11 @@ func newRig(t testing.TB, c Config) *rig {
 func startRig(t testing.TB, r *Runner) *rig {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- r.Run(ctx) }()
-	g := &rig{TB: t, Runner: r}
+	g := &rig{TB: t, Runner: r, returned: make(chan struct{})}
+	go func() {
+		ended <- r.Run(ctx)
+		close(g.returned)
+	}()
 	g.stop = func() error {
 		cancel()
 		g.stop = func() error { return nil }

@@ -18,15 +18,31 @@ export SELFWARE_TEST_BIN=$tools/selfware-node
 # Packages whose tests start processes or depend on real time.
 real_time='^\./(runner|keeper|node|relay|bench|cmd/selfware-node|examples|cluster/raftnet|cluster/raftstore|api)(/|$)'
 
-# product_packages [TEMPLATE] lists the packages with tests, without the test tools. With a template of
-# "go list", it lists only those for which the template prints "yes".
+# product_packages lists the packages that have tests, without the test tools.
 product_packages() {
-	$go list -f "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} ${1-yes}{{end}}" ./... |
-		sed -n 's|^github.com/selfware/selfware\([^ ]*\) yes.*|.\1|p' | grep -v -E '^\./(internal/test|jepsen-lite)(/|$)'
+	$go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... |
+		sed 's|^github.com/selfware/selfware|.|' | grep -v -E '^\./(internal/test|jepsen-lite)(/|$)'
 }
 
-# go_test ARGUMENTS... is "go test" with a summary of failed and skipped tests. Lint has run vet.
-go_test() { "$tools/gotestsum" --format pkgname --format-icons text -- -vet=off -count=1 -timeout 20m "$@"; }
+# packages_with_locks lists the product packages whose own code has a mutex.
+packages_with_locks() {
+	local package
+	for package in $(product_packages); do
+		if grep -q -E --exclude='*_test.go' 'sync\.(RW)?Mutex' "$package"/*.go; then echo "$package"; fi
+	done
+}
+
+# go_test ARGUMENTS... is "go test" with a summary of failed and skipped tests. Lint has run vet. The time
+# of each test is in a file beside the group's log: see "bin/tools/gotestsum tool slowest".
+go_test() {
+	"$tools/gotestsum" --format pkgname --format-icons text --hide-summary "${hidden-none}" \
+		--jsonfile "${log%.log}.json" -- -vet=off -count=1 -timeout 20m "$@"
+}
+
+# race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
+# groups. docs/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
+# second before it exits.
+race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped go_test -race -short -cpu 1 "$@"; }
 
 build() {
 	$go build -o "$SELFWARE_TEST_BIN" ./cmd/selfware-node && GOBIN=$tools $go install gotest.tools/gotestsum@v1.13.0
@@ -42,6 +58,7 @@ explore() (
 		"$tools/explore" -quiet alone && "$tools/explore" -quiet -limit 1000
 )
 
+has_c_compiler() { has "$($go env CC)"; }
 has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 
 # Half of the time for the image is disk and network, so it is built early. The end-to-end tests
@@ -50,6 +67,7 @@ build_image() { timeout 10m scripts/build-base-images.sh && timeout 10m docker b
 
 waiting_groups() {
 	group 'packages with processes' real_time_packages
+	if has_c_compiler; then group 'race detector, processes' race -p 3 $(packages_with_locks | grep -E "$real_time"); fi
 	group 'three nodes, docker-compose' go_test -parallel 6 ./internal/test/e2e
 	group 'two versions in one cluster' go_test ./internal/test/compat
 	if is_root; then
@@ -63,6 +81,11 @@ computing_groups() {
 	renice -n 19 "$BASHPID" >/dev/null
 	group 'lint' make --no-print-directory lint
 	group 'other packages' other_packages
+	if has_c_compiler; then
+		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time")
+	else
+		skip_group 'race detector' 'needs a C compiler'
+	fi
 	group 'simulation' scripts/test-simulation.sh
 	group 'exploration' explore
 	if has erlc; then

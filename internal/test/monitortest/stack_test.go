@@ -11,7 +11,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -47,12 +46,6 @@ func newLab(t *testing.T) *stack {
 	}
 	l.Form(3)
 	return l
-}
-
-// whole waits for three voters, and returns their leader.
-func (l *stack) whole() *lab.Node {
-	l.Wait("three voters", func(s api.Status) string { return lab.MissingVoters(s, 3) })
-	return l.Node(l.Settled().Cluster.Leader)
 }
 
 // do runs a command at the first node that runs.
