@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // write puts one entry into the log and tells how long it took until one went through.
@@ -30,6 +31,7 @@ func (l *lab) write(nodes ...*Node) time.Duration {
 // TestVoterCountsOnceItIsBack: however long a voter was away, one second after its return the
 // cluster can lose another one and continues without a pause.
 func TestVoterCountsOnceItIsBack(t *testing.T) {
+	need.NotShort(t)
 	for _, away := range []time.Duration{3 * time.Second, 43 * time.Second, 10 * time.Minute} {
 		t.Run("stopped for "+away.String(), func(t *testing.T) {
 			inLab(t, func(l *lab) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/link"
 )
 
@@ -171,6 +172,7 @@ func (x *trio) submit(cmd fsm.Command) {
 }
 
 func TestChecksumsAgree(t *testing.T) {
+	need.NotShort(t)
 	inLab(t, func(l *lab) {
 		x := newTrio(l)
 		for range 3 {

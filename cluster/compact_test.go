@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/cluster/raftstore"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 )
@@ -28,6 +29,7 @@ func treeOf(i, bytes int) *tree.Spec {
 // TestLogIsBoundedInBytes: however many large trees are applied, the log stays small enough to
 // be read at a start. When entries are small again, the usual number is kept.
 func TestLogIsBoundedInBytes(t *testing.T) {
+	need.NotShort(t)
 	const tail = 100
 	inLab(t, func(l *lab) {
 		l.config = func(c *Config) { c.SnapshotEvery = tail }
@@ -63,6 +65,7 @@ func TestLogIsBoundedInBytes(t *testing.T) {
 // TestSnapshotsStayRare: if the entries kept behind the snapshot nearly fill the limit by
 // themselves, that does not cause one snapshot after the other.
 func TestSnapshotsStayRare(t *testing.T) {
+	need.NotShort(t)
 	const tail = 100
 	inLab(t, func(l *lab) {
 		l.config = func(c *Config) { c.SnapshotEvery = tail }
@@ -88,6 +91,7 @@ func TestSnapshotsStayRare(t *testing.T) {
 // TestLargeEntriesComeInPortions: a voter that was away while large trees were applied gets
 // them as entries, a few at a time. Small entries are sent in the usual number.
 func TestLargeEntriesComeInPortions(t *testing.T) {
+	need.NotShort(t)
 	inLab(t, func(l *lab) {
 		n := l.whole()
 		l.ends["n3"]()
