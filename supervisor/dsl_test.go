@@ -100,6 +100,8 @@ func (p *parsed) word(word string) error {
 		c.EachNode = true
 	case word == "exclusive":
 		c.Exclusive = true
+	case word == "stays":
+		c.Stays = true
 	case word == "significant":
 		c.Significant = true
 	case word == string(tree.Permanent) || word == string(tree.Transient) || word == string(tree.Temporary):
@@ -164,6 +166,15 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Program.Secrets = map[string]string{"file": value}
 	case "secret_env":
 		c.Program.SecretEnv = map[string]string{"KEY": value}
+	case "port":
+		port := tree.Port{Name: "p" + value}
+		port.At, err = strconv.Atoi(value)
+		c.Program.Ports = append(c.Program.Ports, port)
+	case "memory":
+		c.Program.Resources = &tree.Resources{}
+		c.Program.Resources.Memory, err = strconv.ParseInt(value, 10, 64)
+	case "func":
+		c.Program.Argv, c.Program.Func = nil, value
 	case "grace":
 		c.Program.Grace, err = time.ParseDuration(value)
 	case "stop_signal":

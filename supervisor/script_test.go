@@ -25,11 +25,12 @@ import (
 // What happens:
 //
 //	place PATH NODE [why=()]      up PATH      fenced PATH      stopped PATH [gone]
-//	crash PATH [code= signal= reason= detail=() gone fatal says=VERDICT because=()]
+//	crash PATH [code= signal= reason= detail=() gone fatal says=VERDICT because=() oom=limit|machine]
 //	unfit PATH [gone]             its node lacks what it needs to start
 //	nowhere PATH [others=()]      and so do all other nodes
-//	exit PATH [says= because=()]
+//	exit PATH [says= because=() background]
 //	ask PATH [because=() gone]    the child asks to be moved
+//	silent PATH [gone]            the child has never sent a heartbeat
 //	lose NODE [leased fenced restarted apart keep=(PATH,..)]
 //	back NODE                     it is no longer lost
 //	alone PATH TIMES [ages=(..) late]   its disconnected node restarted it; late: an earlier life
@@ -206,13 +207,15 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return lastWord(a, tree.ChildEvent{
 			Path: path, Epoch: s.epoch(path), Type: tree.EventAsked, Word: tree.Verdict(cmp.Or(a.one("says"), "move")), Because: a.one("because"), Restarts: s.alone(path),
 		})
+	case "silent":
+		return lastWord(a, tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventAsked, Word: tree.VerdictRestart, Silent: true})
 	case "late":
 		lives := s.lives[path]
 		return tree.ChildEvent{Path: path, Epoch: lives[len(lives)-2], Type: tree.EventExited, Reason: tree.ExitError, Code: 1}
 	case "exit", "stopped":
 		return lastWord(a, tree.ChildEvent{
 			Path: path, Epoch: s.epoch(path), Type: tree.EventExited, Reason: tree.ExitNormal, Ordered: cmd == "stopped", Restarts: s.alone(path),
-			Word: tree.Verdict(a.one("says")), Because: a.one("because"),
+			Word: tree.Verdict(a.one("says")), Because: a.one("because"), Background: a.has("background"),
 		})
 	case "fenced":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventFenced}
@@ -319,6 +322,7 @@ func (s *script) crash(path string, a arguments) tree.Input {
 	case a.one("code") != "":
 		ev.Code, _ = strconv.Atoi(a.one("code"))
 	}
+	ev.OOM = tree.OOM(a.one("oom"))
 	ev.Fatal, ev.Word, ev.Because, ev.Wrote = a.has("fatal"), tree.Verdict(a.one("says")), a.one("because"), a.one("wrote")
 	return lastWord(a, ev)
 }
@@ -474,6 +478,9 @@ func (s *script) orders(node string, lent, program bool) string {
 		fmt.Fprintf(&out, "unplaced %s (last on %q, avoid %v, only %q)", req.Path, req.Last, req.Avoid, req.Only)
 		if req.Kin != "" {
 			out.WriteString(", one of " + req.Kin)
+		}
+		if req.OutOfMemory {
+			out.WriteString(", for lack of memory")
 		}
 		if req.Home != "" {
 			out.WriteString(", of node " + req.Home)

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -45,4 +46,46 @@ func TestTroubled(t *testing.T) {
 		did, _ = r.obey([]string{"n1"})
 	}
 	troubled("n1")
+}
+
+// TestDisplaced checks which children would leave a node, and what they would ask for.
+func TestDisplaced(t *testing.T) {
+	p := newPlayer(t, "shop\n  web\n  db stays\n  paused\n  logs each_node needs=on-n1\n  job schedule=manual", "start", "run-job shop/job", "settle",
+		"rest shop/paused", "move shop/web to=n2")
+	var got []string
+	for _, r := range p.tree.Displaced("n1") {
+		got = append(got, fmt.Sprintf("%s last=%s only=%s stays=%v", r.Path, r.Last, r.Only, r.Stays))
+	}
+	p.expect("[shop/web last= only= stays=false shop/db last=n1 only= stays=true]", got)
+}
+
+// TestUnfit checks that a child is unfit if its node is known to lack a label, and it could move.
+func TestUnfit(t *testing.T) {
+	p := newPlayer(t, "shop\n  ssd needs=ssd\n  hdd needs=hdd\n  plain\n  job schedule=manual needs=ssd", "start", "run-job shop/job", "settle")
+	p.expect("[]", p.tree.Unfit(nil))
+	var got []string
+	for _, u := range p.tree.Unfit(map[string]map[string]string{"n1": {"label": "hdd"}}) {
+		got = append(got, fmt.Sprintf("%s node=%s last=%s", u.Path, u.Node, u.Last))
+	}
+	p.expect("[shop/ssd node=n1 last=n1]", got)
+}
+
+// TestEachPlaced checks the visitors that list children and nodes in no particular order.
+func TestEachPlaced(t *testing.T) {
+	p := newPlayer(t, "shop\n  a exclusive\n  b\n  waits", "start", "place shop/a n1", "place shop/b n2")
+	placed := make(map[string]string)
+	p.tree.EachPlaced(func(path, host string) { placed[path] = host })
+	var leased []string
+	p.tree.EachLeased(func(host string) { leased = append(leased, host) })
+	p.expect("map[shop/a:n1 shop/b:n2] [n1]", placed, leased)
+}
+
+// TestRequestHasPorts checks that placement learns which ports a program listens on and uses.
+func TestRequestHasPorts(t *testing.T) {
+	sup, o := placedWorker(t, nil, tree.ChildSpec{Program: &tree.Program{
+		Argv: []string{"x"}, Ports: []tree.Port{{Name: "web", At: 80, Listen: 3000}}, Uses: map[string]string{"DB": "t/db"},
+	}})
+	if r, _ := sup.Asks(o.Path); !slices.Equal(r.Listens, []string{"3000/tcp"}) || !slices.Equal(r.Uses, []string{"t/db"}) {
+		t.Errorf("%+v", r)
+	}
 }

@@ -202,3 +202,15 @@ func TestBackoffGrows(t *testing.T) {
 		}
 	})
 }
+
+// checkWorker validates a good spec whose worker shop/a is changed. The error must contain want. If want
+// is empty, there must be no error.
+func checkWorker(t *testing.T, want string, change func(*ChildSpec)) {
+	t.Helper()
+	s := good()
+	change(&s.Children[0])
+	err := s.Validate()
+	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}

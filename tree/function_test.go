@@ -1,0 +1,37 @@
+package tree
+
+import "testing"
+
+// TestFunctionSettings checks that the error names the setting that a function cannot have. TestValidate
+// has further settings.
+func TestFunctionSettings(t *testing.T) {
+	for key, p := range map[string]Program{
+		"env_file":      {MoreEnvFiles: []string{"env"}},
+		"env_inherit":   {EnvInherit: []string{"TZ"}},
+		"limits":        {Resources: &Resources{}},
+		"pid_file":      {PIDFile: "pid"},
+		"notify_socket": {NotifySocket: "path"},
+		"log":           {Log: &Log{}},
+		"no_new_privs":  {NoNewPrivs: true},
+		"capabilities":  {Capabilities: &Only{}},
+		"writes":        {Writes: &Only{}},
+		"ports":         {Ports: []Port{{Name: "web", At: 80}}},
+		"uses":          {Uses: map[string]string{"DB": "shop/db"}},
+		"secrets":       {Secrets: map[string]string{"key": "shop/key"}},
+	} {
+		p.Func = "f"
+		checkWorker(t, "shop/a: "+key+" is for processes", func(w *ChildSpec) { w.Program = &p })
+	}
+	checkWorker(t, "", func(w *ChildSpec) {
+		w.Program = &Program{Func: "f", Probe: &Probe{Notify: true}, Liveness: &Liveness{Heartbeat: 1}}
+	})
+}
+
+func TestFuncLabel(t *testing.T) {
+	if name, ok := LabelFunc(FuncLabel("mailer")); !ok || name != "mailer" {
+		t.Errorf("got %q, %v", name, ok)
+	}
+	if _, ok := LabelFunc("disk"); ok {
+		t.Error("disk is taken for the label of a function")
+	}
+}
