@@ -42,3 +42,44 @@ func TestScaleTouchesOnlyNewInstances(t *testing.T) {
 		t.Errorf("changed: %q", changed)
 	}
 }
+
+// TestUnblockedInStartOrder checks that children which were blocked change in start order, whichever was
+// blocked first. Replicas must agree on that order, although the blockers are in a map.
+func TestUnblockedInStartOrder(t *testing.T) {
+	p := newPlayer(t, "shop after=base\n  a\n  b", "start", "place shop/b n1", "place shop/a n1")
+	if _, err := p.tree.Step(tree.Depend{On: []tree.Dependency{{Path: "base", Begun: 1, Up: true}}}, tree.Stamp{Index: p.index + 1}); err != nil {
+		t.Fatal(err)
+	}
+	p.expect("[shop shop/a shop/b]", p.tree.Changed())
+}
+
+// TestSecondRestartChecksBlockedJob restarts a supervisor twice while the next attempt of its job is
+// blocked. The second restart leaves that attempt as it is, but changes what blocks it. The rig fails
+// the test unless the tree then agrees with a restored tree, which checks all blocked children.
+func TestSecondRestartChecksBlockedJob(t *testing.T) {
+	newPlayer(t, "shop\n  job transient schedule=manual", "start", "run-job shop/job", "settle",
+		"followed shop clear", "restart shop", "stopped shop/job", "restart shop")
+}
+
+// TestStartWaitsOnlyForOtherSubtrees has an edit add shop/s/new, and restart a worker beside it and a
+// worker after its supervisor. The new worker waits only for the latter to stop.
+func TestStartWaitsOnlyForOtherSubtrees(t *testing.T) {
+	p := newPlayer(t, "shop rest_for_one\n  s supervisor\n    a\n  b", "start", "settle")
+	p.edit("shop rest_for_one\n  s supervisor\n    a run=v2\n    new\n  b run=v2")
+	p.play("place shop/s/new n2")
+	p.expect("0", len(p.tree.Orders("n2")))
+	p.play("stopped shop/b")
+	p.expect("1", len(p.tree.Orders("n2")))
+}
+
+// TestOutdatedEntriesAreDropped restarts a blocked child again and again, which lists it once more each
+// time. The list is rebuilt when it has more than twice as many entries as the tree has nodes.
+func TestOutdatedEntriesAreDropped(t *testing.T) {
+	p := newPlayer(t, "shop after=base\n  a", "start", "place shop/a n1")
+	var entries []int
+	for range 6 {
+		p.play("restart shop/a")
+		entries = append(entries, p.tree.blockedEntries)
+	}
+	p.expect("[2 3 4 5 1 2]", entries)
+}

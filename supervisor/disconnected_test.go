@@ -437,3 +437,11 @@ func TestLocalBudget(t *testing.T) {
 		})
 	}
 }
+
+// TestLocalRestartEndsBackoff checks that a life which began after a back-off is shown as starting when
+// its node has restarted it.
+func TestLocalRestartEndsBackoff(t *testing.T) {
+	p := newPlayer(t, "shop backoff=fixed:1s\n  a", "start", "settle", "crash shop/a", "settle", "alone shop/a 1 ages=(0s)")
+	status, _ := p.tree.Child("shop/a")
+	p.expect("starting", status.Phase)
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode"
 
 	"pgregory.net/rapid"
 
@@ -72,6 +73,68 @@ func TestWhatIsNotFolded(t *testing.T) {
 	for name, ds := range map[string][]tree.Decision{"level 0": crashLoop(t, 0, 0, equal), "rare crashes": crashLoop(t, 1, time.Hour, equal)} {
 		if len(ds) != HistoryLimit || slices.ContainsFunc(ds, func(d tree.Decision) bool { return d.Count > 0 }) {
 			t.Errorf("%s: %+v", name, ds)
+		}
+	}
+}
+
+// decisionsOf returns one decision for each letter, with that letter as its sentence. An upper-case
+// letter is a failure that added a restart to an empty window.
+func decisionsOf(letters string) (ds []tree.Decision) {
+	for _, letter := range letters {
+		d := tree.Decision{Sentence: string(letter)}
+		if unicode.IsUpper(letter) {
+			d.After.Used = 1
+		}
+		ds = append(ds, d)
+	}
+	return ds
+}
+
+// lettersOf is the reverse of decisionsOf. A count follows the letter of a merged decision.
+func lettersOf(ds []tree.Decision) (letters string) {
+	for _, d := range ds {
+		letters += d.Sentence
+		if d.Count > 0 {
+			letters += fmt.Sprint(d.Count)
+		}
+	}
+	return letters
+}
+
+// TestFoldHistory checks that folding begins at 16 decisions, and finds cycles of any length.
+func TestFoldHistory(t *testing.T) {
+	for letters, want := range map[string]string{
+		"abcdefghijklmxx":  "abcdefghijklmxx",
+		"abcdefghijklmnxx": "abcdefghijklmnx2",
+		"abcdefghijklxyxy": "abcdefghijklx2y2",
+		"abcdefghabcdefgh": "a2b2c2d2e2f2g2h2",
+		"abcdefghijklmxyx": "abcdefghijklmxyx",
+	} {
+		if got := lettersOf(foldHistory(decisionsOf(letters))); got != want {
+			t.Errorf("%s: got %s, want %s", letters, got, want)
+		}
+	}
+}
+
+// TestDropOneDecision checks that a merge is preferred, and that the last first failure is kept.
+func TestDropOneDecision(t *testing.T) {
+	for letters, want := range map[string]string{"aabc": "a2bc", "abac": "ba2c", "abcd": "bcd", "Abcd": "Acd", "ABcd": "Bcd", "AbcD": "bcD"} {
+		if got := lettersOf(dropOneDecision(decisionsOf(letters))); got != want {
+			t.Errorf("%s: got %s, want %s", letters, got, want)
+		}
+	}
+}
+
+// TestRepeatComesSoon checks the longest time between two decisions that are merged. For a lack of memory
+// it is the period of the restart limit.
+func TestRepeatComesSoon(t *testing.T) {
+	for kind, longest := range map[tree.CauseKind]time.Duration{tree.CauseCrash: foldWithin, tree.CauseOOM: time.Minute} {
+		earlier := tree.Decision{Cause: tree.Cause{Kind: kind}, Before: tree.Budget{Period: time.Minute}, Delay: time.Second}
+		inTime, tooLate := earlier, earlier
+		inTime.Time = earlier.Delay + longest
+		tooLate.Time = inTime.Time + 1
+		if !isRepeatOf(&inTime, &earlier) || isRepeatOf(&tooLate, &earlier) {
+			t.Errorf("%s: the limit is not %v", kind, longest)
 		}
 	}
 }

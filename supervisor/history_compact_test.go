@@ -24,16 +24,7 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 	step := func(in tree.Input) {
 		t.Helper()
 		index++
-		for _, core := range []*Tree{short, whole} {
-			if _, err := core.Step(in, tree.Stamp{Index: index, Time: time.Duration(index)}); err != nil {
-				t.Fatalf("%+v: %v", in, err)
-			}
-		}
-		for path := range whole.byPath {
-			if got, want := short.History(path), whole.History(path); !slices.Equal(got, want) {
-				t.Fatalf("after %+v, %s:\n%+v, not\n%+v", in, path, got, want)
-			}
-		}
+		stepBoth(t, short, whole, in, index)
 	}
 	up := func(path string) {
 		t.Helper()
@@ -46,12 +37,95 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 	step(tree.ChildEvent{Path: "shop/stopped", Epoch: short.byPath["shop/stopped"].life.Epoch, Type: tree.EventExited})
 	step(tree.Start{Path: "shop/stopped"}) // again without a name
 	up("shop/stopped")
-	for range HistoryLimit { // more than is remembered
+	for range HistoryLimit + 4 { // more than is remembered
 		step(tree.ChildEvent{Path: "shop/fails", Epoch: short.byPath["shop/fails"].life.Epoch, Type: tree.EventCrashed})
 		up("shop/fails")
 	}
 	up("shop/late") // with a budget that others have spent from
 	if o := short.compactHistories[short.byPath["shop/quiet"].ord]; o.later != nil {
 		t.Errorf("a child that only began remembers %d decisions as a whole", len(o.later.kept))
+	}
+}
+
+// stepBoth gives an input to a tree with compact histories and to a tree with full histories. Both must
+// return the same decisions, and have the same history and reason for each child.
+func stepBoth(t *testing.T, short, whole *Tree, in tree.Input, index uint64) {
+	t.Helper()
+	at := tree.Stamp{Index: index, Time: time.Duration(index)}
+	got, shortErr := short.Step(in, at)
+	want, wholeErr := whole.Step(in, at)
+	if shortErr != nil || wholeErr != nil || !slices.Equal(got, want) {
+		t.Fatalf("%+v: got %+v, %v\nwant %+v, %v", in, got, shortErr, want, wholeErr)
+	}
+	for path, n := range short.byPath {
+		if got, want := short.History(path), whole.History(path); !slices.Equal(got, want) {
+			t.Fatalf("after %+v, %s:\n%+v, not\n%+v", in, path, got, want)
+		}
+		if got, want := short.lastReason(n), whole.lastReason(whole.byPath[path]); got != want {
+			t.Fatalf("after %+v, %s has the reason %q, not %q", in, path, got, want)
+		}
+		if n.history != "" {
+			t.Fatalf("after %+v, %s has a full history too", in, path)
+		}
+	}
+	if got, want := short.Children(), whole.Children(); !slices.Equal(got, want) {
+		t.Fatalf("after %+v, the children are\n%+v, not\n%+v", in, got, want)
+	}
+}
+
+// compactAndFullTrees returns two in-process trees with the children a and b. Only the first has compact
+// histories.
+func compactAndFullTrees(t *testing.T, strategy tree.Strategy, maxRestarts int) (short, whole *Tree) {
+	t.Helper()
+	idle := ComponentFunc(func(context.Context) error { return nil })
+	sup, err := New("shop").WithStrategy(strategy).WithRestartPolicy(tree.RestartPolicy{MaxRestarts: maxRestarts, MaxSeconds: time.Hour}).
+		AddChild("a", idle).AddChild("b", idle).Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	short, whole = newLocalTree(sup), newLocalTree(sup)
+	whole.compactHistories = nil
+	return short, whole
+}
+
+// TestSecondStartIsRecorded starts b twice with no other decision in between: the tree fails while b still
+// waits for a.
+func TestSecondStartIsRecorded(t *testing.T) {
+	short, whole := compactAndFullTrees(t, tree.RestForOne, 0)
+	stepBoth(t, short, whole, tree.Start{Path: "shop"}, 1)
+	stepBoth(t, short, whole, tree.ChildEvent{Path: "shop/a", Epoch: short.byPath["shop/a"].life.Epoch, Type: tree.EventCrashed}, 2)
+	stepBoth(t, short, whole, tree.Start{Path: "shop"}, 3)
+	if ds := short.History("shop/b"); len(ds) != 2 {
+		t.Errorf("the history of b is %+v", ds)
+	}
+}
+
+// TestEqualDecisionsShareTemplate checks that equal crashes of different children need one template.
+func TestEqualDecisionsShareTemplate(t *testing.T) {
+	short, whole := compactAndFullTrees(t, tree.OneForOne, 5)
+	stepBoth(t, short, whole, tree.Start{Path: "shop"}, 1)
+	for i, c := range []struct{ path, detail string }{{"shop/a", "disk full"}, {"shop/b", "disk full"}, {"shop/a", "bad file"}, {"shop/a", "disk full"}} {
+		stepBoth(t, short, whole, tree.ChildEvent{Path: c.path, Epoch: short.byPath[c.path].life.Epoch, Type: tree.EventCrashed, Detail: c.detail}, uint64(2+i))
+	}
+	if len(short.templates) != 2 {
+		t.Errorf("%d templates, want one for each of the two causes", len(short.templates))
+	}
+}
+
+// TestInProcessTree checks the rules that only a tree in one process has: its events carry their child,
+// it has no index of nodes, and it can return only the decisions about the root.
+func TestInProcessTree(t *testing.T) {
+	core, _ := compactAndFullTrees(t, tree.OneForOne, 0)
+	core.rootDecisionsOnly = true
+	if ds, err := core.Step(tree.Start{Path: "shop"}, tree.Stamp{Index: 1}); err != nil || len(ds) > 0 {
+		t.Fatalf("the start: %+v, %v", ds, err)
+	}
+	if on := core.On(LocalNode); !slices.Equal(on, []string{"shop/a", "shop/b"}) {
+		t.Errorf("on its node: %q", on)
+	}
+	a := core.byPath["shop/a"]
+	ds, err := core.Step(&resolvedEvent{tree.ChildEvent{Epoch: a.life.Epoch, Type: tree.EventCrashed}, a}, tree.Stamp{Index: 2})
+	if err != nil || len(ds) != 1 || ds[0].Path != "shop" || ds[0].Verdict != tree.VerdictFail {
+		t.Errorf("the crash: %+v, %v", ds, err)
 	}
 }

@@ -190,3 +190,16 @@ func TestScaledHolds(t *testing.T) {
 		}
 	}
 }
+
+// TestInstancesShareOneSpec checks that instances share a spec without an ID, also after a Scale, and that
+// the State has a spec with an ID for each instance that is leaving.
+func TestInstancesShareOneSpec(t *testing.T) {
+	p := newPlayer(t, "shop\n  jobs pool=1:5", "start", "scale shop/jobs 3", "settle")
+	first, third := p.tree.byPath["shop/jobs/1"], p.tree.byPath["shop/jobs/3"]
+	if first.spec != third.spec || first.spec.ID != "" {
+		t.Errorf("the specs are %+v at %[1]p and %+v at %[2]p", first.spec, third.spec)
+	}
+	p.play("scale shop/jobs 1")
+	leaving := p.tree.State().Leaving
+	p.expect("2 3", leaving[0].Spec.ID, leaving[1].Spec.ID)
+}

@@ -230,3 +230,10 @@ func TestArgumentsOfRun(t *testing.T) {
 	p.play("settle")
 	p.expect("1", p.tree.Orders("n1")[0].Program.JobRun)
 }
+
+// TestScheduledJobHasEpoch checks that a job gets the epoch of the input that schedules it, like a worker
+// that starts.
+func TestScheduledJobHasEpoch(t *testing.T) {
+	p := newPlayer(t, "shop\n  job schedule=manual", "start", "stop shop/job", "start shop/job")
+	p.expect("3.0", p.epoch("shop/job"))
+}

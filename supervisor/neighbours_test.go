@@ -239,3 +239,14 @@ func TestEditWithoutMembers(t *testing.T) {
 		t.Errorf("%v, %v", ds, err)
 	}
 }
+
+// TestHeldUpAt checks which paths wait for the trees that come after shop/s.
+func TestHeldUpAt(t *testing.T) {
+	p := newPlayer(t, "shop\n  s supervisor\n    a\n  b", "start", "followed shop/s")
+	p.expect("[shop/s/a shop/s] [shop/s]", p.tree.HeldUpAt("shop/s/a"), p.tree.HeldUpAt("shop/s"))
+	p.expect("[] []", p.tree.HeldUpAt("shop/b"), p.tree.HeldUpAt("shop/x"))
+	p.play("followed shop/s clear", "settle")
+	p.expect("[]", p.tree.HeldUpAt("shop/s/a"))
+	p.play("restart shop/s")
+	p.expect("[shop/s/a shop/s]", p.tree.HeldUpAt("shop/s/a"))
+}

@@ -58,3 +58,13 @@ func TestPIDComesAfterHook(t *testing.T) {
 		}
 	}
 }
+
+// TestSpawnedOnceWithoutHook checks that a second report is stale if the program has no before_start.
+func TestSpawnedOnceWithoutHook(t *testing.T) {
+	sup, o := placedWorker(t, nil, tree.ChildSpec{Program: &tree.Program{Argv: []string{"x"}}})
+	for i, want := range []error{nil, tree.ErrStale} {
+		if _, err := sup.Step(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventSpawned, PID: 7 * i}, tree.Stamp{Index: uint64(3 + i)}); !errors.Is(err, want) {
+			t.Errorf("event %d: got %v, want %v", i, err, want)
+		}
+	}
+}

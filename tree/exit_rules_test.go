@@ -13,6 +13,7 @@ func TestParseExit(t *testing.T) {
 	}
 	for text, want := range map[string]Exit{
 		"0": "0", "255": "255", "007": "7", "+3": "3", "TERM": "SIGTERM", "SIGTERM": "SIGTERM", "SIGSEGV": "SIGSEGV", "ABRT": "SIGABRT",
+		"oom": ExitOOM, "RTMIN+3": "SIGRTMIN+3",
 	} {
 		if got, err := ParseExit(text); err != nil || got != want {
 			t.Errorf("%q: %q, %v", text, got, err)

@@ -15,6 +15,10 @@ func TestPrerequisites(t *testing.T) {
 		"group":        func(p *Program) { p.Group = "redis" },
 		"capabilities": func(p *Program) { p.Capabilities = &Only{} },
 		"writes":       func(p *Program) { p.Writes = &Only{} },
+		"listen":       func(p *Program) { p.Ports = []Port{{Listen: 6379}} },
+		"uses":         func(p *Program) { p.Uses = map[string]string{"DB": "shop/db"} },
+		"before_start": func(p *Program) { p.BeforeStart = []Hook{{Argv: []string{"migrate"}}} },
+		"limits":       func(p *Program) { p.Resources = &Resources{Memory: 1, Required: true} },
 		"one folder":   func(p *Program) { p.Writes = &Only{List: []string{"/srv"}} },
 	} {
 		p := plain
@@ -26,7 +30,8 @@ func TestPrerequisites(t *testing.T) {
 	}
 	other := plain
 	other.Argv = []string{"redis-server", "--port", "6379"}
+	other.Resources = &Resources{Memory: 1}
 	if other.Prerequisites() != plain.Prerequisites() {
-		t.Error("arguments of a program are no prerequisites")
+		t.Error("arguments, and limits that are not required, are no prerequisites")
 	}
 }

@@ -214,3 +214,15 @@ func checkWorker(t *testing.T, want string, change func(*ChildSpec)) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }
+
+func TestValidID(t *testing.T) {
+	checkNames(t, ValidID, []string{"a", "AZaz09-_."}, []string{"", "..", "a/b"})
+}
+
+// TestValidateOtherSettings checks on_exhausted and update.how.
+func TestValidateOtherSettings(t *testing.T) {
+	checkWorker(t, "", func(w *ChildSpec) { w.OnExhausted = &Exhausted{} })
+	checkWorker(t, "shop/a: retry_after must not be negative", func(w *ChildSpec) { w.OnExhausted = &Exhausted{RetryAfter: -1} })
+	checkWorker(t, "shop/a: a temporary child is never restarted", func(w *ChildSpec) { w.OnExhausted, w.RestartType = &Exhausted{}, Temporary })
+	checkWorker(t, `shop/a: update.how is restart or reload, not "kill"`, func(w *ChildSpec) { w.Update = &UpdatePolicy{How: "kill"} })
+}

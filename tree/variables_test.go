@@ -36,3 +36,27 @@ func TestWithLeavesTheProgram(t *testing.T) {
 		t.Errorf("%+v of %+v", got, p)
 	}
 }
+
+// TestFill checks the text around a variable, and the longest name.
+func TestFill(t *testing.T) {
+	longest := strings.Repeat("X", 64)
+	v := Variables{"PORT": "80", "DB": "$(PORT)", longest: "found", longest + "X": "too long"}
+	for text, want := range map[string]string{
+		"host:$(PORT)/path":   "host:80/path",
+		"$(DB)":               "$(PORT)",
+		"$$(PORT) $(date)":    "$(PORT) $(date)",
+		"$(" + longest + ")":  "found",
+		"$(" + longest + "X)": "$(" + longest + "X)",
+	} {
+		if got := v.Fill(text); got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestWithAddsVariables(t *testing.T) {
+	got := Program{Env: map[string]string{"PORT": "1", "A": "a"}}.With(Variables{"PORT": "80", "DB": "db"}).Env
+	if want := map[string]string{"PORT": "80", "DB": "db", "A": "a"}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

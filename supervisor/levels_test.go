@@ -1,0 +1,44 @@
+package supervisor
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// TestNewRulesNeedLevel1 gives the same input to a tree at both levels. At level 0 it must answer as the
+// first release does, whose replicas know nothing of the newer rule.
+func TestNewRulesNeedLevel1(t *testing.T) {
+	event := func(ev tree.ChildEvent) func(player) tree.Input {
+		return func(p player) tree.Input {
+			ev.Path, ev.Epoch = "shop/a", p.epoch("shop/a")
+			return ev
+		}
+	}
+	newGrace := func(p player) tree.Input {
+		spec, _ := parseSpec("shop\n  a transient grace=1m")
+		return tree.Edit{Spec: spec}
+	}
+	for name, c := range map[string]struct {
+		input func(player) tree.Input
+		want  [2]string // by level
+	}{
+		"new grace":    {newGrace, [2]string{"restart: ", "nothing decided"}},
+		"new pid":      {event(tree.ChildEvent{Type: tree.EventStarted, NewPID: true, PID: 8}), [2]string{"stale", "nothing decided"}},
+		"no heartbeat": {event(tree.ChildEvent{Type: tree.EventAsked, Word: tree.VerdictRestart, Silent: true}), [2]string{"refused: ", "restart: "}},
+		"background": {
+			event(tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitNormal, Background: true}),
+			[2]string{"finish: shop/a ended as it should", "finish: shop/a ended before its other processes"},
+		},
+	} {
+		for level, want := range c.want {
+			p := newPlayer(t, "shop\n  a transient")
+			p.rig.level = level
+			p.play("start", "settle")
+			if got := p.input(c.input(p)); !strings.HasPrefix(got, want) {
+				t.Errorf("%s at level %d: got %q, want %q", name, level, got, want)
+			}
+		}
+	}
+}
