@@ -83,3 +83,18 @@ func TestOutdatedEntriesAreDropped(t *testing.T) {
 	}
 	p.expect("[2 3 4 5 1 2]", entries)
 }
+
+// TestScaleUnblocksLaterSibling removes the instance that a later sibling waits for.
+func TestScaleUnblocksLaterSibling(t *testing.T) {
+	p := newPlayer(t, "shop rest_for_one\n  jobs pool=1:5\n  web", "start", "place shop/web n1")
+	p.expect("0", len(p.tree.Orders("n1")))
+	p.play("scale shop/jobs 0")
+	p.expect("1", len(p.tree.Orders("n1")))
+}
+
+// TestSecondStartChecksBlockedChild is like TestSecondRestartChecksBlockedJob, for a tree that gets its
+// initial Start twice.
+func TestSecondStartChecksBlockedChild(t *testing.T) {
+	p := newPlayer(t, "shop\n  a", "start", "followed shop", "place shop/a n1")
+	p.must(tree.Start{Path: "shop"})
+}

@@ -76,3 +76,15 @@ func TestVersionsInBytes(t *testing.T) {
 		t.Errorf("kept are %v, and the present version is %d", got, r.tree.Version())
 	}
 }
+
+// TestRevertIsAVersion checks who is named as having replaced a spec that was reverted.
+func TestRevertIsAVersion(t *testing.T) {
+	for by, directives := range map[string][]string{"ann": {"revert"}, "auto_revert": {"stopped shop/a", "crash shop/a"}} {
+		p := newPlayer(t, "shop update=1:10s:revert\n  a", "start", "settle")
+		p.edit("shop update=1:10s:revert\n  a run=v2")
+		p.play(directives...)
+		versions := p.tree.Versions()
+		last := versions[len(versions)-1]
+		p.expect("2 [v2] "+by, last.Number, last.Spec.Children[0].Program.Argv, last.By)
+	}
+}

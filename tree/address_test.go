@@ -48,13 +48,23 @@ func TestAddresses(t *testing.T) {
 // That is enough for the caller to refuse the tree.
 func TestAddressesStopAfterLimit(t *testing.T) {
 	single := workerWithPorts("single", Port{Name: "web", At: 80})
-	for _, replicas := range []int{MaxAddresses, 2 * MaxAddresses} {
-		instances := workerWithPorts("many", Port{Name: "rpc", At: 1000, Each: true})
-		instances.Replicas = replicas
-		s := Spec{Name: "shop", Children: []ChildSpec{instances, single, single}}
+	instances := workerWithPorts("many", Port{Name: "rpc", At: 1000, Each: true})
+	instances.Replicas = 2 * MaxAddresses
+	for _, children := range [][]ChildSpec{{instances}, slices.Repeat([]ChildSpec{single}, 2*MaxAddresses)} {
+		s := Spec{Name: "shop", Children: children}
 		if got := len(s.Addresses()); got != MaxAddresses+1 {
-			t.Errorf("%d replicas: %d addresses", replicas, got)
+			t.Errorf("%d children: %d addresses", len(children), got)
 		}
+	}
+}
+
+// TestEachNodeHasNoNumberedAddresses checks a combination that Validate refuses. The instances of such a
+// child have the names of nodes, so no address may lead to an instance "1".
+func TestEachNodeHasNoNumberedAddresses(t *testing.T) {
+	c := workerWithPorts("dns", Port{Name: "dns", At: 53, Each: true})
+	c.EachNode = true
+	if got := c.Addresses("shop/dns"); len(got) > 0 {
+		t.Errorf("got %+v", got)
 	}
 }
 

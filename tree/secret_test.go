@@ -63,6 +63,10 @@ func TestExpandSetsSecretVersions(t *testing.T) {
 	if got := versions(s); !slices.Equal(got, []uint64{0, 0, 0, 0}) {
 		t.Errorf("the original has %v", got)
 	}
+	unused := Shape{Secrets: []Secret{{"shop/unused", 9}}}
+	if got := unused.Expand(s); &got.Children[0] != &s.Children[0] {
+		t.Error("the children are copied although no version changes")
+	}
 }
 
 func TestEachProgram(t *testing.T) {
