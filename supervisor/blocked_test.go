@@ -96,5 +96,6 @@ func TestScaleUnblocksLaterSibling(t *testing.T) {
 // initial Start twice.
 func TestSecondStartChecksBlockedChild(t *testing.T) {
 	p := newPlayer(t, "shop\n  a", "start", "followed shop", "place shop/a n1")
+	p.refresh()
 	p.must(tree.Start{Path: "shop"})
 }

@@ -237,3 +237,11 @@ func TestScheduledJobHasEpoch(t *testing.T) {
 	p := newPlayer(t, "shop\n  job schedule=manual", "start", "stop shop/job", "start shop/job")
 	p.expect("3.0", p.epoch("shop/job"))
 }
+
+// TestRestartNumbersAttempts checks that an attempt which is restarted before its node has reported a
+// start keeps its own number.
+func TestRestartNumbersAttempts(t *testing.T) {
+	p := newPlayer(t, "shop\n  job transient schedule=manual", "start", "run-job shop/job", "place shop/job n1", "restart shop/job", "settle")
+	attempts := p.job().Runs(0)[0].Attempts
+	p.expect("2 1 2", len(attempts), attempts[0].Number, attempts[1].Number)
+}

@@ -295,3 +295,13 @@ func editRolling(rt *rapid.T, w *walk) tree.Edit {
 	}
 	return tree.Edit{Spec: spec, By: "ann", Members: cluster(allNodes...)}
 }
+
+// TestEndAfterMinReadyCompletesUpdate has a child finish after min_ready, before the leader has proposed
+// an Advance. The rig also checks that Changed names the tree, whose progress is shown.
+func TestEndAfterMinReadyCompletesUpdate(t *testing.T) {
+	p := newPlayer(t, "shop update=1:10s\n  a transient\n  b", "start", "settle")
+	p.edit("shop update=1:10s\n  a transient run=v2\n  b run=v2")
+	p.play("stopped shop/a", "up shop/a", "at 10s", "exit shop/a")
+	status, _ := p.tree.Rollout()
+	p.expect("1 2", status.Done, status.Total)
+}

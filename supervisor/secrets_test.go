@@ -39,3 +39,12 @@ func TestSignalledWorkerGetsNewOrder(t *testing.T) {
 		t.Errorf("changed: %q, decisions: %v, error: %v", changed, ds, err)
 	}
 }
+
+// TestNewValueReachesWaitingProgram changes a secret that is used only by a program that a worker still
+// waits for. The worker must get that program with the new version.
+func TestNewValueReachesWaitingProgram(t *testing.T) {
+	p := newPlayer(t, "shop update=1:10s\n  a\n  b", "secrets shop/db=1", "start", "settle")
+	p.edit("shop update=1:10s\n  a run=v2\n  b secret=shop/db")
+	p.play("secrets shop/db=2", "settle")
+	p.expect("2", p.tree.Program("shop/b").SecretVersion)
+}
