@@ -25,8 +25,9 @@ func TestCopyHasWholeState(t *testing.T) {
 	}
 }
 
-// TestRestoreSharesStrings checks that a restored tree stores the name of a node once, not for each child.
-func TestRestoreSharesStrings(t *testing.T) {
+// TestRestoreSavesMemory checks that a restored tree stores the name of a node once, not for each child,
+// and allocates no restartState for a child that never restarted.
+func TestRestoreSavesMemory(t *testing.T) {
 	p := newPlayer(t, "shop\n  a\n  b", "start", "settle nodes=(a-node-with-a-long-name)")
 	s := p.tree.State()
 	s.Nodes[1].Life.Node = strings.Clone(s.Nodes[1].Life.Node)
@@ -36,6 +37,9 @@ func TestRestoreSharesStrings(t *testing.T) {
 	}
 	if a, b := restored.byPath["shop/a"].life.Node, restored.byPath["shop/b"].life.Node; unsafe.StringData(a) != unsafe.StringData(b) {
 		t.Errorf("%q is stored twice", a)
+	}
+	if r := restored.byPath["shop/a"].restarts; r != nil {
+		t.Errorf("shop/a has %+v", r)
 	}
 }
 
@@ -47,9 +51,10 @@ func TestUproot(t *testing.T) {
 		"place shop/lost n3", "place shop/paused n2", "place shop/logs/n3 n3", "settle")
 	p.play("exit shop/done", "rest-node n2", "lose n3 apart", "nodes are=(n1,n2,!n3)", "move shop/moves to=n4")
 	p.edit(children + "  updated run=v2")
-	before := encode(t, p.tree)
-	s := p.tree.State().Uproot("old", time.Hour)
-	if encode(t, p.tree) != before {
+	original := p.tree.State()
+	before := marshal(t, original)
+	s := original.Uproot("old", time.Hour)
+	if marshal(t, original) != before {
 		t.Error("the original has changed")
 	}
 	nodes := make(map[string]NodeState)

@@ -89,3 +89,34 @@ func TestRequestHasPorts(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 }
+
+// TestOutOfMemoryOnlyForMoves checks that a child which restarts on its node after a lack of memory does
+// not ask for the node with the most free memory.
+func TestOutOfMemoryOnlyForMoves(t *testing.T) {
+	p := newPlayer(t, "shop\n  a memory=1000", "start", "settle", "crash shop/a oom=limit")
+	r, _ := p.tree.Asks("shop/a")
+	p.expect("false", r.OutOfMemory)
+}
+
+// TestChildrenHaveReasons checks that Children renders the last decision, whichever way it is stored.
+func TestChildrenHaveReasons(t *testing.T) {
+	for level := range 2 {
+		p := newPlayer(t, "shop\n  a")
+		p.rig.level = level
+		p.play("start", "stop shop/a")
+		p.expect("shop/a stops (asked by ann)", p.tree.Children()[0].Reason)
+	}
+}
+
+// TestLevel0ReasonIsInTheLife checks that at level 0 the reason does not depend on the history.
+func TestLevel0ReasonIsInTheLife(t *testing.T) {
+	s := started(t, "shop\n  a").tree.State()
+	s.Nodes[0].History = nil
+	restored, err := FromState(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c, _ := restored.Child("shop/a"); c.Reason == "" || c.Reason != s.Nodes[0].Life.Reason {
+		t.Errorf("got %q, want %q", c.Reason, s.Nodes[0].Life.Reason)
+	}
+}

@@ -68,3 +68,16 @@ func TestSpawnedOnceWithoutHook(t *testing.T) {
 		}
 	}
 }
+
+// TestReloadNeedsFilesAndReload checks that how: reload has no effect on a program that watches no files,
+// or cannot reload.
+func TestReloadNeedsFilesAndReload(t *testing.T) {
+	policy := &tree.UpdatePolicy{Parallel: 1, Deadline: 1, How: tree.UpdateByReload}
+	for _, program := range []*tree.Program{
+		{Argv: []string{"x"}, Reload: &tree.Reload{Signal: "SIGHUP"}}, {Argv: []string{"x"}, WatchFiles: []string{"conf"}},
+	} {
+		if _, o := placedWorker(t, policy, tree.ChildSpec{Program: program}); o.Reloads {
+			t.Errorf("%+v reloads", program)
+		}
+	}
+}
