@@ -11,7 +11,7 @@
 //
 // # The core
 //
-// Package supervisor without its local*.go, which run the core in one process and know
+// Package tree, and package supervisor without its local*.go, which run the core in one process and know
 // goroutines and clocks. Left out besides: functions and statements that only put into words
 // what was decided elsewhere (wording.go), capacities, and what hangs on a seeded bug, which
 // internal/test/bug hunts.
@@ -33,7 +33,7 @@
 // memory and on its processor time: a hang is caught by that, and not by a clock that runs
 // while others use the machine.
 //
-// The tests are those of package supervisor: each script of testdata, the properties, with
+// The tests are those of the two packages: each script of testdata, the properties, with
 // few cases and always the same, and all others but those of the library (local*_test.go).
 //
 // # A survivor
