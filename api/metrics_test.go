@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
@@ -31,6 +32,7 @@ func (m *member) scrape(path string, texts ...string) string {
 }
 
 func TestScrapeOfTenThousandChildren(t *testing.T) {
+	need.NotShort(t)
 	w := newWorld(t, 1)
 	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	var ids []string

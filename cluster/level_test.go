@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
@@ -71,6 +72,7 @@ func TestANewClusterHasTheNewestLevel(t *testing.T) {
 // TestTheLevelRisesOnceAllKnowIt: not before the last node is upgraded, and then only after the
 // time in which somebody may want to go back.
 func TestTheLevelRisesOnceAllKnowIt(t *testing.T) {
+	need.NotShort(t)
 	inLab(t, func(l *lab) {
 		l.build(true, 0)
 		l.whole()
@@ -105,6 +107,7 @@ func TestTheLevelRisesOnceAllKnowIt(t *testing.T) {
 // TestFinishUpgrade: it raises the level at once and overrides --hold, but fails if a node is
 // too old or away.
 func TestFinishUpgrade(t *testing.T) {
+	need.NotShort(t)
 	inLab(t, func(l *lab) {
 		l.build(true, 0)
 		l.whole()

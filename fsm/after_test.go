@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -240,6 +241,7 @@ func TestCycleOfTrees(t *testing.T) {
 // TestNoRoomForPropagation: an entry that is full of inputs leaves it to the next one to
 // tell the trees, on a replica that was restored in between, too.
 func TestNoRoomForPropagation(t *testing.T) {
+	need.NotShort(t)
 	h := chain(t)
 	full := make([]tree.ChildEvent, tree.MaxInputs)
 	ref := h.ref("a/x")

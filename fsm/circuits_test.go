@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/tree"
 )
@@ -234,6 +235,7 @@ func TestCircuitOfANodeThatLeft(t *testing.T) {
 
 // TestLimitOfFaults: the failures of more children than that are held against nobody.
 func TestLimitOfFaults(t *testing.T) {
+	need.NotShort(t)
 	h := onOneNode(t, MaxFaults+5, "n1", "n1")
 	var all []int
 	for i := range MaxFaults {
@@ -310,6 +312,7 @@ type trial struct {
 // exactly when a life on trial fails; a half-open one has three trials at most, a look
 // ahead in time sees what an entry then makes, and restored copies and twins stay equal.
 func TestCircuitsAgainstReference(t *testing.T) {
+	need.NotShort(t)
 	var opened, again, closed int
 	rapid.Check(t, func(rt *rapid.T) {
 		h := onOneNode(rt, 14, "n1", "n1", "n2", "n3", "n4")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -86,6 +87,7 @@ func TestRestoreFromAStream(t *testing.T) {
 
 // TestSilentChangeIsFound, although no entry touches what has changed.
 func TestSilentChangeIsFound(t *testing.T) {
+	need.NotShort(t)
 	h := pools(t, 4000)
 	h.crashAndUp("t9/pool/400")
 	last := func(s *state) supervisor.State { return s.trees["t9"].State() }

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func TestNodesConverge(t *testing.T) {
@@ -30,6 +32,7 @@ func TestNodesConverge(t *testing.T) {
 // TestDeathIsSeenInTime is the detection bound, and the regression test for memberlist skipping
 // probes among three nodes (memberlist#350).
 func TestDeathIsSeenInTime(t *testing.T) {
+	need.NotShort(t)
 	for _, c := range []struct {
 		p     Profile
 		nodes int
@@ -169,6 +172,7 @@ func TestShortPauseKillsNobody(t *testing.T) {
 }
 
 func TestLossKillsNobody(t *testing.T) {
+	need.NotShort(t)
 	for seed := range uint64(2) {
 		bubble(t, seed, LAN, func(t *testing.T, w *world) {
 			w.grow(5)

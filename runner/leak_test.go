@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -38,6 +39,7 @@ func openFiles(pid int) map[string]bool {
 
 // TestStartsLeaveNothingBehind, however they end. SELFWARE_STARTS says how many there are.
 func TestStartsLeaveNothingBehind(t *testing.T) {
+	need.NotShort(t)
 	starts, err := strconv.Atoi(cmp.Or(os.Getenv("SELFWARE_STARTS"), "200"))
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/webtest"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -185,6 +186,7 @@ func TestSizeOfTheFirstScreen(t *testing.T) {
 }
 
 func TestTenThousandChildren(t *testing.T) {
+	need.NotShort(t)
 	c := webtest.New(t, nil, webtest.Crawl(10000))
 	c.Verb("stop", "crawl/eu/12", "")
 	c.Pass(time.Minute)

@@ -119,6 +119,7 @@ func TestCloseEndsConnections(t *testing.T) {
 		if _, err := in.Read(make([]byte, 1)); err != io.EOF {
 			t.Errorf("an incoming connection outlived Close: %v", err)
 		}
+		synctest.Wait()
 		if len(layer.conns) != 0 {
 			t.Errorf("%d connections left", len(layer.conns))
 		}

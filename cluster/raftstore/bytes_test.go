@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // large gives entries of some size; they share their data.
@@ -26,6 +28,7 @@ func large(from, to uint64, size int) []*raft.Log {
 // longer than Deadline on an ordinary disk, and end nothing. One that hangs is found all
 // the same.
 func TestLargeWriteIsNotHung(t *testing.T) {
+	need.NotShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		const mib = 64 * 4
 		m := NewMem()

@@ -9,11 +9,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestRegressions are faults that other systems had, by the names they are known
 // under; each function says what must not happen here.
 func TestRegressions(t *testing.T) {
+	need.NotShort(t)
 	t.Run("raft503-disk-hang", raft503)
 	t.Run("raft614-bad-disk-reelected", raft614)
 	t.Run("raft661-vote-crash", raft661)

@@ -10,11 +10,14 @@ import (
 	"time"
 
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestShrink: a file that large entries have left mostly free is small after the next
 // start, and holds the same. What a crash left of an earlier try does not matter.
 func TestShrink(t *testing.T) {
+	need.NotShort(t)
 	dir := t.TempDir()
 	used(t, dir)
 	file := filepath.Join(dir, fileName)

@@ -16,11 +16,13 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestPagesDemo: the output of "make demo" is the one in the README, if the suggested processes
 // are killed: first a child, then the leader.
 func TestPagesDemo(t *testing.T) {
+	need.NotShort(t)
 	t.Parallel()
 	loopback.ReserveFixed(t, "127.0.0.") // the command dev takes 127.0.0.11 and the following addresses
 	text, err := os.ReadFile(filepath.Join(checkout, "README.md"))

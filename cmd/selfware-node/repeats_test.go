@@ -1,12 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"log/slog"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,7 +18,7 @@ var timeOfLine = regexp.MustCompile(`(?m)^time=\S+ `)
 // rarely. Nothing is lost, lines that differ are all written, and after a while it is new again.
 func TestRepeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var out bytes.Buffer
+		var out lockedBuffer
 		log := slog.New(newDedupHandler(slog.NewTextHandler(&out, nil)))
 		raft := log.With("part", "raft")
 		lines := func(want ...string) {
@@ -60,7 +60,7 @@ func TestRepeats(t *testing.T) {
 
 // TestRepeatsAreBounded: a flood of different lines takes no more memory, and all are written.
 func TestRepeatsAreBounded(t *testing.T) {
-	var out bytes.Buffer
+	var out lockedBuffer
 	synctest.Test(t, func(t *testing.T) {
 		h := newDedupHandler(slog.NewTextHandler(&out, nil)).(*dedupHandler)
 		flood := func(want int) {
@@ -90,7 +90,7 @@ func TestRepeatsAreBounded(t *testing.T) {
 // counted. Nothing is counted twice, and after the pause each has its line again.
 func TestManyChildrenAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var out bytes.Buffer
+		var out lockedBuffer
 		log := slog.New(newDedupHandler(slog.NewTextHandler(&out, nil)))
 		start := func(n int) {
 			for i := range n {
@@ -117,4 +117,28 @@ func TestManyChildrenAtOnce(t *testing.T) {
 		time.Sleep(firstPause)
 		expect(1, `"child started" path=shop/20 pid=20`)
 	})
+}
+
+// lockedBuffer is a buffer that timers may write to while a test reads it.
+type lockedBuffer struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (b *lockedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(p)
+}
+
+func (b *lockedBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.String()
+}
+
+func (b *lockedBuffer) Reset() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.text.Reset()
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -51,8 +52,10 @@ type Cluster struct {
 }
 
 // NewCluster gives the nodes their names, data dirs and addresses, but does not prepare or start them.
+// It skips the test under -short.
 func NewCluster(t *testing.T, cfg Config) *Cluster {
 	t.Helper()
+	need.NotShort(t)
 	if cfg.Bin == "" {
 		cfg.Bin = Binary(t)
 	}

@@ -42,3 +42,11 @@ func TestAll(t testing.TB) {
 		t.Skip("needs make test-all")
 	}
 }
+
+// NoRaceDetector skips the test under the race detector, and says why.
+func NoRaceDetector(t testing.TB, why string) {
+	t.Helper()
+	if hasRaceDetector {
+		t.Skip("needs a run without the race detector: " + why)
+	}
+}
