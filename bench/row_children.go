@@ -28,7 +28,7 @@ func (l *lab) rowChildren(ctx context.Context) error {
 	return l.withFleet(ctx, largeNodes, func(ctx context.Context, f *fleet) error {
 		c := &manyChildrenCluster{fleet: f}
 		var terms []uint64
-		for _, step := range []func(context.Context, []*host) error{c.measureInitialStart, c.measureHousekeeping, c.measureStatusRequest, c.measureRestartRate, c.measureLeaderFailover} {
+		for _, step := range []func(context.Context, []*host) error{c.measureInitialStart, c.measureHousekeeping, c.measureStatusRequest, c.measureRestartRate, c.measureRecoveryFromLeaderKill} {
 			voters, err := f.waitUntilHealthy(ctx)
 			if err != nil {
 				return err
@@ -125,7 +125,7 @@ func (c *manyChildrenCluster) restartDuring(ctx context.Context, leader *host, c
 	return slices.Concat(took...), errors.Join(append(errs, err)...)
 }
 
-func (c *manyChildrenCluster) measureLeaderFailover(ctx context.Context, voters []*host) error {
+func (c *manyChildrenCluster) measureRecoveryFromLeaderKill(ctx context.Context, voters []*host) error {
 	before, err := voters[0].sendCommand(askTerm)
 	if err != nil {
 		return err

@@ -48,7 +48,7 @@ func (n *Node) relayNodeInfo() relay.Node {
 }
 
 // relayGatePort returns the port on which the relay accepts connections from other relays: the port
-// after the node's three. It returns 0 if that number is too high, or if it is the gossip port of
+// that follows the node's gossip, cluster and API ports. It returns 0 if that number is too high, or if it is the gossip port of
 // another node on this machine, which may be down at the moment.
 func (n *Node) relayGatePort(bind netip.Addr) int {
 	port := n.settings.Port + 3

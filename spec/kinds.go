@@ -32,7 +32,7 @@ func capabilitiesKind() kind[*tree.Only] {
 // pathsKind accepts a list of files and folders, which may be empty.
 func pathsKind() kind[*tree.Only] { return allowListKind("a list of files and folders", textKind()) }
 
-// allowListKind accepts a list for which being empty is different from being absent.
+// allowListKind accepts a list of what is allowed. An empty list allows nothing, while a missing key sets no limit.
 func allowListKind(what string, item kind[string]) kind[*tree.Only] {
 	return kind[*tree.Only]{
 		schema: map[string]any{"type": "array", "items": item.schema},

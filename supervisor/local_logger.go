@@ -37,7 +37,7 @@ type asyncLogger struct {
 func newAsyncLogger(l *slog.Logger) *asyncLogger {
 	s := &asyncLogger{configured: l}
 	s.out.deliver = func(r slog.Record) {
-		if err := s.slogLogger().Handler().Handle(context.Background(), r); err != nil {
+		if err := s.configuredOrDefault().Handler().Handle(context.Background(), r); err != nil {
 			s.reportLoggerError(err)
 		}
 	}
@@ -50,7 +50,7 @@ func (s *asyncLogger) reportLoggerError(err error) {
 	fmt.Fprintln(os.Stderr, "supervisor: cannot log:", err)
 }
 
-func (s *asyncLogger) slogLogger() *slog.Logger {
+func (s *asyncLogger) configuredOrDefault() *slog.Logger {
 	if s.configured != nil {
 		return s.configured
 	}
@@ -58,7 +58,7 @@ func (s *asyncLogger) slogLogger() *slog.Logger {
 }
 
 func (s *asyncLogger) isEnabled(level slog.Level) bool {
-	return s.slogLogger().Enabled(context.Background(), level)
+	return s.configuredOrDefault().Enabled(context.Background(), level)
 }
 
 // logLine logs a line, or drops and counts it if the queue is full.

@@ -260,15 +260,15 @@ func (l *eventLoop) mustStep(in tree.Input) {
 	l.logNormalDecisions(ds)
 }
 
-// applyEvent gives the tree an event about a life. err is what the component returned, for the log. An
+// stepTreeWithChildEvent gives the tree an event about a life. err is what the component returned, for the log. An
 // event that comes too late to matter is ignored.
-func (l *eventLoop) applyEvent(c *localChild, e tree.Epoch, ev tree.ChildEvent, err error) {
+func (l *eventLoop) stepTreeWithChildEvent(c *localChild, e tree.Epoch, ev tree.ChildEvent, err error) {
 	ev.Path, ev.Epoch = c.node.path, e
 	l.log.logEvent(ev, err)
 	failure := ev.Type != tree.EventStarted && c.node.life.Phase != tree.PhaseStopping
 	l.setVerbosity(failure)
 	told := ev
-	told.Ordered = true // no node could have restarted it
+	told.Ordered = true // so the tree need not allow for restarts that a node made on its own
 	l.event = resolvedEvent{told, c.node}
 	ds, wrong := l.stepTree(&l.event)
 	if wrong != nil && !errors.Is(wrong, tree.ErrStale) {
@@ -382,7 +382,7 @@ func (f *localLife) isCurrent() bool { return f.child.life == f && !f.endReporte
 // onStarted is called when the component runs, or reports that it is ready.
 func (l *eventLoop) onStarted(f *localLife) {
 	if f.isCurrent() {
-		l.applyEvent(f.child, f.epoch, tree.ChildEvent{Type: tree.EventStarted, PID: l.pid}, nil)
+		l.stepTreeWithChildEvent(f.child, f.epoch, tree.ChildEvent{Type: tree.EventStarted, PID: l.pid}, nil)
 	}
 }
 
@@ -411,7 +411,7 @@ func (l *eventLoop) onReturned(f *localLife) {
 		l.origin.err = errors.Join(f.cause, wrong.err)
 	}
 	ev.Ordered, l.origin.why = f.ordered, ev.Detail
-	l.applyEvent(c, f.epoch, ev, end.Err)
+	l.stepTreeWithChildEvent(c, f.epoch, ev, end.Err)
 }
 
 // handleReportedEvent handles an event from Handle.Send.

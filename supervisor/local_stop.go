@@ -125,7 +125,7 @@ func (l *eventLoop) stopIfOrdered(c *localChild) {
 	case over.Epoch != c.lastStarted:
 		c.stopTimer()
 		c.lastStarted = over.Epoch
-		l.applyEvent(c, over.Epoch, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
+		l.stepTreeWithChildEvent(c, over.Epoch, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
 	case c.life != nil:
 		l.cancelAsOrdered(c.life)
 	}
@@ -197,5 +197,5 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 		end = &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: detail, Ordered: f.ordered}
 	}
 	l.origin = inputOrigin{path: f.child.node.path, why: end.Detail, err: f.cause}
-	l.applyEvent(f.child, f.epoch, *end, nil)
+	l.stepTreeWithChildEvent(f.child, f.epoch, *end, nil)
 }

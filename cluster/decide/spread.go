@@ -14,7 +14,7 @@ func (c Candidate) host() string {
 	return c.Addr[:max(0, strings.LastIndexByte(c.Addr, ':'))]
 }
 
-// otherVotesOnMachine counts the lasting voters, other than c, on the machine of c.
+// otherVotesOnMachine counts the other voters that share a machine with c, are healthy and are not leaving.
 func (e electorate) otherVotesOnMachine(c Candidate) (votes int) {
 	for _, v := range e.cands {
 		votes += boolToInt(v.isLastingVoter() && v.ID != c.ID && v.host() == c.host())

@@ -235,7 +235,7 @@ func (c *conversion) renameAndSync(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return g.write("raft log", g.deadline, func() error { return syncDirs(c.disk.dir) })
+	return g.writeOrFailFatally("raft log", g.deadline, func() error { return syncDirs(c.disk.dir) })
 }
 
 // cleanUp lets raft continue, and removes the files that do not hold the log. If it cannot remove a

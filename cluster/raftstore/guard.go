@@ -36,8 +36,8 @@ type guard struct {
 // disk.
 const checksPerDeadline = 10
 
-// write runs f, which must finish within limit. what names the data that it changes.
-func (g *guard) write(what string, limit time.Duration, f func() error) error {
+// writeOrFailFatally runs f, which must finish within limit. what names the data that it changes.
+func (g *guard) writeOrFailFatally(what string, limit time.Duration, f func() error) error {
 	err := g.tryWrite(what, limit, f)
 	if isDiskFull(err) {
 		return g.fail(err)
@@ -125,12 +125,12 @@ func (g *guard) StoreLogs(logs []*raft.Log) error {
 		bytes += entrySize(l)
 	}
 	limit := g.deadline + time.Duration(bytes>>20)*extraTimePerMiB
-	return g.write("raft log", limit, func() error { return g.backend.StoreLogs(logs) })
+	return g.writeOrFailFatally("raft log", limit, func() error { return g.backend.StoreLogs(logs) })
 }
 
 // DeleteRange implements raft.LogStore.
 func (g *guard) DeleteRange(from, to uint64) error {
-	return g.write("raft log", g.deadline, func() error { return g.backend.DeleteRange(from, to) })
+	return g.writeOrFailFatally("raft log", g.deadline, func() error { return g.backend.DeleteRange(from, to) })
 }
 
 // watchdog limits the time of one write.

@@ -218,7 +218,7 @@ func (s *snapshots) finishInterruptedClose() error {
 
 // recordNewest records the newest finished snapshot.
 func (s *snapshots) recordNewest(m raft.SnapshotMeta) error {
-	return s.guard.write("raft snapshot", s.writeTimeout(), func() error { return s.guard.backend.Set([]byte(keySnapshot), encodeMark(m)) })
+	return s.guard.writeOrFailFatally("raft snapshot", s.writeTimeout(), func() error { return s.guard.backend.Set([]byte(keySnapshot), encodeMark(m)) })
 }
 
 type sink struct {

@@ -18,7 +18,7 @@ func TestRegressionBusyIsNotHung(t *testing.T) {
 	}
 	defer s.Close()
 	const limit = time.Second
-	err = s.guard.write("raft log", limit, func() error {
+	err = s.guard.writeOrFailFatally("raft log", limit, func() error {
 		for began := time.Now(); time.Since(began) < limit*3/2; {
 		}
 		return nil
@@ -42,7 +42,7 @@ func TestHangOfABusyProcess(t *testing.T) {
 			began, fatal := time.Now(), make(chan error, 1)
 			g := &guard{fatal: func(err error) { fatal <- err }}
 			g.threads = func() threadStats { return threadStats{time.Since(began) * tt.percent / 100, tt.blocked} }
-			err := g.write("raft log", time.Second, func() error { <-fatal; return nil })
+			err := g.writeOrFailFatally("raft log", time.Second, func() error { <-fatal; return nil })
 			if took := time.Since(began); err == nil || took != tt.want {
 				t.Errorf("%s: %v after %v, want an end after %v", name, err, took, tt.want)
 			}

@@ -21,7 +21,7 @@ const (
 // that SetUint64 received just before.
 func (g *guard) Set(key, val []byte) error {
 	if string(key) != keyVoteCand {
-		return g.write("raft state", g.deadline, func() error { return g.backend.Set(key, val) })
+		return g.writeOrFailFatally("raft state", g.deadline, func() error { return g.backend.Set(key, val) })
 	}
 	g.mu.Lock()
 	term := g.voteTerm
@@ -31,14 +31,14 @@ func (g *guard) Set(key, val []byte) error {
 		return errors.New("cannot write a vote: its term was not given first")
 	}
 	vote := append(binary.BigEndian.AppendUint64(nil, *term), val...)
-	return g.write("raft vote", g.deadline, func() error { return g.backend.Set([]byte(keyVote), vote) })
+	return g.writeOrFailFatally("raft vote", g.deadline, func() error { return g.backend.Set([]byte(keyVote), vote) })
 }
 
 // SetUint64 implements raft.StableStore. It only remembers the term of a vote until the
 // candidate follows; until then the previous vote is valid.
 func (g *guard) SetUint64(key []byte, val uint64) error {
 	if string(key) != keyVoteTerm {
-		return g.write("raft state", g.deadline, func() error { return g.backend.SetUint64(key, val) })
+		return g.writeOrFailFatally("raft state", g.deadline, func() error { return g.backend.SetUint64(key, val) })
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()

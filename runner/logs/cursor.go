@@ -41,9 +41,9 @@ func (c *cursor) openNewerFiles(numbers []int) error {
 	return nil
 }
 
-// refreshSegments closes the segments that have been read, and extends the newest segment to what has
+// dropReadSegmentsAndExtendLast closes the segments that have been read, and extends the newest segment to what has
 // been written since. It returns false if there may be newer files. Under the lock of the log.
-func (c *cursor) refreshSegments() (current bool) {
+func (c *cursor) dropReadSegmentsAndExtendLast() (current bool) {
 	for _, seg := range c.segments[:c.segmentIndex] {
 		seg.close()
 	}

@@ -53,7 +53,7 @@ func (f *file) write(chunk []byte, of run, stamp int64) {
 			return
 		}
 		chunk = chunk[n:]
-		if f.needsRotation() {
+		if f.reachedSizeLimit() {
 			f.rotate()
 			if err := f.ensureOpen(); err != nil {
 				f.countLostBytes(len(chunk), err)
@@ -63,9 +63,9 @@ func (f *file) write(chunk []byte, of run, stamp int64) {
 	}
 }
 
-// needsRotation reports whether the file has reached its size limit. It is also true if many tiny writes
+// reachedSizeLimit reports whether the file has reached its size limit. It is also true if many tiny writes
 // have made the index twice as large as that limit.
-func (f *file) needsRotation() bool {
+func (f *file) reachedSizeLimit() bool {
 	over := max(f.size, int64(f.records)*recordSize/2) - f.log.maxSize
 	return over >= maxOvershoot || over >= 0 && !f.midLine
 }

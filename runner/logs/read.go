@@ -180,7 +180,7 @@ func (r *reader) cursorForFile(f *file) *cursor {
 
 // openNewFiles opens the files that r has not opened yet, and reports whether the log has any files.
 // Under the lock of the log.
-func (r *reader) openNewFiles() (bool, error) {
+func (r *reader) openNewFiles() (logHasFiles bool, err error) {
 	found, err := r.log.listFileNumbers()
 	for _, source := range slices.Sorted(maps.Keys(found)) {
 		if err == nil && r.wantsSource(source) {
@@ -197,7 +197,7 @@ func (r *reader) refreshCursors() (err error) {
 	r.log.writePendingMarks()
 	current := true
 	for source, f := range r.log.files {
-		if r.wantsSource(source) && !r.cursorForFile(f).refreshSegments() {
+		if r.wantsSource(source) && !r.cursorForFile(f).dropReadSegmentsAndExtendLast() {
 			current = false
 		}
 	}
