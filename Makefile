@@ -122,12 +122,17 @@ test-scale: test-deps build $(JEPSEN)
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/smallwitness ./jepsen-lite/smallwitness
 	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile wan --time 195s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
 
-lint:
+lint: lint-source
+	$(GO) run $(GOVULNCHECK) -db $(VULNDB) ./...
+	$(GO) test -count=1 -run Vulnerabilities ./internal/test/lint
+
+# Lint without govulncheck, which has no cache and finds nothing real without VULNDB.
+.PHONY: lint-source
+lint-source:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
-	$(GO) run $(GOVULNCHECK) -db $(VULNDB) ./...
-	$(GO) test -count=1 ./internal/test/lint
+	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
 
 # The library beside suture, and functions beside processes, each pair in the same run;
 # docs/benchmarks.md reads the figures.

@@ -115,6 +115,7 @@ func TestSilentChangeIsFound(t *testing.T) {
 
 // TestNoBacklogForTheChecksum after a mass start, or a restore.
 func TestNoBacklogForTheChecksum(t *testing.T) {
+	need.NotShort(t)
 	h := pools(t, 10_000)
 	for _, s := range []*state{&h.m.s, &h.restored().m.s} {
 		s.digests.bytesHashed = 0

@@ -155,6 +155,7 @@ func TestAllRestart(t *testing.T) {
 // own RetransmitMult of 4 the news that the node is back misses one of five nodes in a few of 100
 // pauses, which then takes it for dead for seconds.
 func TestShortPauseKillsNobody(t *testing.T) {
+	need.NotShort(t)
 	for _, k := range []int{3, 5} {
 		for seed := range uint64(5) {
 			bubble(t, seed, LAN, func(t *testing.T, w *world) {

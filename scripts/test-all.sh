@@ -40,6 +40,7 @@ make_test() {
 
 all_groups() {
 	group 'make test, with its long tests' make_test
+	group 'lint' run_make lint
 	group 'test tools' test_tools
 	group 'compat' run_make compat
 	group 'race' run_make race

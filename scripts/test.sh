@@ -4,7 +4,7 @@
 #
 #   scripts/test.sh [part of a group's name]
 #
-# Two groups run at a time. One starts real processes and mostly waits. The other only computes, at
+# Three groups run at a time. Two start real processes and mostly wait. The third only computes, at
 # the lowest priority, so that it does not delay a node.
 set -u
 only=${1-}
@@ -48,7 +48,7 @@ build() {
 	$go build -o "$SELFWARE_TEST_BIN" ./cmd/selfware-node && GOBIN=$tools $go install gotest.tools/gotestsum@v1.13.0
 }
 
-real_time_packages() { go_test -p 3 $(product_packages | grep -E "$real_time"); }
+real_time_packages() { go_test -p 3 -parallel 4 $(product_packages | grep -E "$real_time"); }
 other_packages() { go_test $(product_packages | grep -v -E "$real_time") ./internal/test/compat/frozen/... ./internal/test/leasemodel; }
 
 # Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
@@ -65,24 +65,28 @@ has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 # build it again from Docker's cache, and report any error.
 build_image() { timeout 10m scripts/build-base-images.sh && timeout 10m docker build -q .; }
 
-waiting_groups() {
+process_groups() {
 	group 'packages with processes' real_time_packages
 	if has_c_compiler; then group 'race detector, processes' race -p 3 $(packages_with_locks | grep -E "$real_time"); fi
-	group 'three nodes, docker-compose' go_test -parallel 6 ./internal/test/e2e
-	group 'two versions in one cluster' go_test ./internal/test/compat
+}
+
+cluster_groups() {
 	if is_root; then
 		group 'five nodes under faults' go_test ./jepsen-lite
 	else
 		skip_group 'five nodes under faults' 'needs root'
 	fi
+	group 'two versions in one cluster' go_test ./internal/test/compat
+	group 'three nodes, docker-compose' go_test -parallel 6 ./internal/test/e2e
 }
 
 computing_groups() {
 	renice -n 19 "$BASHPID" >/dev/null
-	group 'lint' make --no-print-directory lint
+	group 'lint' make --no-print-directory lint-source
 	group 'other packages' other_packages
 	if has_c_compiler; then
-		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time")
+		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time|^\./supervisor$")
+		group 'race detector, library' race -run 'Local|Component|Example' ./supervisor # the rest has no goroutines
 	else
 		skip_group 'race detector' 'needs a C compiler'
 	fi
@@ -100,7 +104,8 @@ all_groups() {
 	only='' group 'build' build
 	[ ! -e "$logs/failed" ] || return
 	computing_groups &
-	waiting_groups
+	process_groups &
+	cluster_groups
 	wait
 }
 

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 type dial = func(ctx context.Context, addr string) (net.Conn, error)
@@ -61,6 +63,7 @@ func crowd(t testing.TB, m *Mux, nodes, strangers int, tls func(i int) *TLS, fro
 // TestACrowdOfNodes: nodes that all come at once, as after a power cut, do not throw each other out, and
 // neither do strangers who say nothing.
 func TestACrowdOfNodes(t *testing.T) {
+	need.NotShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		pl, crypt := newPipeListener(), new(TLS)
 		m := startMux(t, Config{Listener: pl, Self: ident("server"), TLS: crypt, MaxPending: 20, MaxPerIP: 20})

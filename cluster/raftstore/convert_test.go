@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/test/seed"
 )
@@ -182,6 +183,7 @@ func TestCloseDuringTheConversion(t *testing.T) {
 // TestLargeLogIsConvertedUnderLoad: no write is lost that runs beside the conversion, the store stays
 // locked, and the counters of Written do not go back.
 func TestLargeLogIsConvertedUnderLoad(t *testing.T) {
+	need.NotShort(t)
 	dir := t.TempDir()
 	s := unconverted(t, dir)
 	must(t, s.StoreLogs(large(11, 20, convertInOpen/9)), s.Close())
