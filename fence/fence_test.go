@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -126,12 +127,14 @@ func TestGuardsRace(t *testing.T) {
 // TestDoIsOneStep: acts never overlap, and none of an older run follows one of a newer run.
 func TestDoIsOneStep(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "fence")
-	var acts []uint64 // guarded by nothing but Do
+	steps := make(chan uint64, 2*12) // each act sends when it begins and when it ends
 	var wg sync.WaitGroup
 	for i := range 12 {
 		wg.Go(func() {
 			err := NewFile(path).Do(t.Context(), Token{1, uint64(i)}, func() error {
-				acts = append(acts, uint64(i))
+				steps <- uint64(i)
+				runtime.Gosched()
+				steps <- uint64(i)
 				return nil
 			})
 			if err != nil && !errors.Is(err, ErrStale) {
@@ -140,6 +143,11 @@ func TestDoIsOneStep(t *testing.T) {
 		})
 	}
 	wg.Wait()
+	close(steps)
+	var acts []uint64
+	for epoch := range steps {
+		acts = append(acts, epoch)
+	}
 	if len(acts) == 0 || acts[len(acts)-1] != 11 || !slices.IsSorted(acts) {
 		t.Errorf("acts in the order %v", acts)
 	}

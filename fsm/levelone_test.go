@@ -11,6 +11,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -20,6 +21,7 @@ import (
 // TestLevelOneReplays: each recorded entry is accepted or refused as it was by version 0.2, and
 // leads to the same state.
 func TestLevelOneReplays(t *testing.T) {
+	need.NoRaceDetector(t, "it has one goroutine, and would take a minute or more")
 	for _, log := range levelOneLogs(t) {
 		t.Run(log.Name, func(t *testing.T) {
 			t.Parallel()

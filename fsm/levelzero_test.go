@@ -18,6 +18,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -60,6 +61,7 @@ type parts map[string]cbor.RawMessage
 // TestLevelZeroReplays: whoever applies a recorded log gives the recorded answers and holds
 // the recorded state after every entry.
 func TestLevelZeroReplays(t *testing.T) {
+	need.NoRaceDetector(t, "it has one goroutine, and would take a minute or more")
 	for _, log := range zeroLogs(t) {
 		t.Run(log.Name, func(t *testing.T) {
 			t.Parallel()
@@ -99,6 +101,7 @@ func TestLevelZeroSnapshots(t *testing.T) {
 // TestLevelZeroIsWhole: the logs have every type of command and input, verdict, cause and
 // code of an error, and the parts that were kept with them tell a state as it is.
 func TestLevelZeroIsWhole(t *testing.T) {
+	need.NotShort(t)
 	seen := make(map[string]int)
 	for _, log := range zeroLogs(t) {
 		s := log.begin(t)

@@ -5,12 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
 // TestLimitOfLives: so many children in all trees together, those that left their
 // spec and have yet to end among them.
 func TestLimitOfLives(t *testing.T) {
+	need.NotShort(t)
 	h := newHarness(t, "n1")
 	ids := make([]string, MaxLives/4)
 	for i := range ids {

@@ -184,6 +184,7 @@ func TestLossKillsNobody(t *testing.T) {
 }
 
 func TestSlowLinksKillNobody(t *testing.T) {
+	need.NotShort(t)
 	bubble(t, 1, LAN, func(t *testing.T, w *world) {
 		w.grow(5)
 		w.net.SetLatency(95*time.Millisecond, 10*time.Millisecond) // 200 ms round trips

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -120,6 +121,7 @@ children:
 // TestExplainCut: a schedule that is too long says so, and not that it
 // has no end: after 5,001 more crashes this tree fails.
 func TestExplainCut(t *testing.T) {
+	need.NotShort(t)
 	all, err := Explain(parse(t, "name: shop\nrestart_policy: {max_restarts: 10000, max_seconds: 86400, backoff: {fixed: 1s}}\nchildren: [{id: api, run: api}]"), "")
 	if err != nil || len(all) != 1 {
 		t.Fatalf("%v, %v", all, err)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -199,6 +200,7 @@ func TestRandom(t *testing.T) {
 // TestManyPlans runs long plans with many faults to their end. Nodes return after restarting
 // children without a leader, while others also have much to report.
 func TestManyPlans(t *testing.T) {
+	need.NotShort(t)
 	spec := parse(t, "name: t\nrestart_policy: {max_restarts: 20, max_seconds: 60, backoff: {fixed: 1s}}\nchildren: [{id: a, run: x}, {id: b, run: x}, {id: c, run: x}, {id: d, run: x, exclusive: true}]")
 	for seed := range uint64(100) {
 		cfg := Config{Trees: []tree.Spec{spec}, Nodes: 2 + int(seed%3), For: 10 * time.Minute}
@@ -308,6 +310,7 @@ func TestConfigRefused(t *testing.T) {
 
 // TestEventsAreBounded, even for a tree that fails and starts again all day.
 func TestEventsAreBounded(t *testing.T) {
+	need.NotShort(t)
 	r := run(t, Config{Trees: []tree.Spec{parse(t, `
 name: shop
 restart_policy: {max_restarts: 0}
