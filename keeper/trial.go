@@ -33,7 +33,8 @@ func (s *state) restoreRequest() *upgradeRequest {
 	}
 	viaProc := s.Failed != "" || s.Outcome != "" // the process is then named after a link in /proc
 	if exe, err := os.Executable(); err == nil && viaProc {
-		_ = os.WriteFile("/proc/self/comm", []byte(filepath.Base(exe)), 0)
+		// After HideMemory only root may write /proc/self/comm, but any thread may name the main thread.
+		_ = os.WriteFile(fmt.Sprintf("/proc/self/task/%d/comm", os.Getpid()), []byte(filepath.Base(exe)), 0)
 	}
 	return r
 }
