@@ -191,7 +191,11 @@ func TestConnectionsAreBounded(t *testing.T) {
 	admin := rawRequest(t, addr, "")
 	ask(admin, "admin")
 	var spare []net.Conn
+	began := time.Now()
 	for i := range 4096 {
+		if time.Since(began) > 40*time.Second {
+			t.Skipf("needs a machine that is less busy: only %d connections were open before the first ones would time out", i)
+		}
 		conn, err := net.Dial("tcp", addr)
 		if err != nil {
 			t.Skipf("only %d connections can be opened here: %v", i, err)

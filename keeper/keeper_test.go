@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/keeper/leftover"
 )
@@ -163,6 +164,7 @@ func TestConfigValidate(t *testing.T) {
 
 // TestThousandChildren measures what they cost a keeper.
 func TestThousandChildren(t *testing.T) {
+	need.Root(t) // to read the descriptors of the keeper
 	if testing.Short() {
 		t.Skip("a thousand processes")
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/node"
 )
 
@@ -61,6 +62,7 @@ func TestMissingAddressHasACommand(t *testing.T) {
 // TestFormerProgramComesBack: after a failed upgrade the command says how the file of the former
 // program gets its place back.
 func TestFormerProgramComesBack(t *testing.T) {
+	need.Root(t) // only root may read which file the keeper runs
 	t.Parallel()
 	installed := filepath.Join(t.TempDir(), "selfware-node")
 	install := func(from string) {

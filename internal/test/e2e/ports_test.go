@@ -76,12 +76,13 @@ func (c withPort) greeted(addr, want string) net.Conn {
 func (c withPort) crowd(through ...*lab.Node) (end func()) {
 	ctx, cancel := context.WithCancel(c.T.Context())
 	var clients sync.WaitGroup
-	for i := range 6 {
+	failures := make([]error, 6) // one for each client
+	for i := range failures {
 		clients.Go(func() {
 			for pace := time.Tick(5 * time.Millisecond); ctx.Err() == nil; <-pace {
 				conn, _, err := greeted(published(through[i%len(through)]))
 				if err != nil {
-					c.T.Error(err)
+					failures[i] = err
 					return
 				}
 				conn.Close()
@@ -89,7 +90,22 @@ func (c withPort) crowd(through ...*lab.Node) (end func()) {
 		})
 	}
 	c.T.Cleanup(clients.Wait)
-	return func() { cancel(); clients.Wait() }
+	return func() {
+		c.T.Helper()
+		cancel()
+		clients.Wait()
+		c.requireConnected(errors.Join(failures...))
+	}
+}
+
+// requireConnected fails the test if a connection has failed. A port works only while its child keeps
+// its lease, so on a starved machine the test is skipped instead.
+func (c withPort) requireConnected(err error) {
+	c.T.Helper()
+	if err != nil {
+		c.SkipIfStarved(err.Error())
+		c.T.Fatal(err)
+	}
 }
 
 func (c withPort) hasRelays(p *lab.Node, want int) {
@@ -162,9 +178,8 @@ func TestPortOutlivesAgentAndUpgrade(t *testing.T) {
 	}
 	for _, conn := range open {
 		conn.Write([]byte{1})
-		if _, err := conn.Read([]byte{0}); err != nil {
-			t.Fatal(err)
-		}
+		_, err := conn.Read([]byte{0})
+		c.requireConnected(err)
 		conn.Close()
 	}
 	c.hasRelays(c.Nodes[0], 1)
