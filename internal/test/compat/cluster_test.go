@@ -290,10 +290,12 @@ func (m *mixed) readLog(p *lab.Node) {
 	}
 }
 
-// lead has a node lead.
+// lead makes a node the leader, unless an election has done that already.
 func (m *mixed) lead(p *lab.Node) {
 	m.T.Helper()
-	m.CLI("raft", "transfer", p.Name, "--data", m.Nodes[0].Dir)
+	if m.Settled().Cluster.Leader != p.Name {
+		m.CLI("raft", "transfer", p.Name, "--data", m.Nodes[0].Dir)
+	}
 	m.WaitForLeader(p)
 	m.Settled()
 }
