@@ -32,6 +32,9 @@ var patches = []patch.Patch{
 	patch.In("time.go", "t.rand = cheaprand()", "t.rand = replayRand()"),
 	patch.In("sema.go", "s.ticket = cheaprand() | 1", "s.ticket = replayRand() | 1"),
 
+	// In place of preemption by time, a goroutine yields after many selects without a wait.
+	patch.In("select.go", "\tgp := getg()\n\tif debugSelect {\n\t\tprint(\"select: cas0=", "\treplaySelect()\n\tgp := getg()\n\tif debugSelect {\n\t\tprint(\"select: cas0="),
+
 	// Real time: no mutex becomes impatient; no monitor preempts, nor takes the
 	// processor from who is in a system call; no scavenger wakes up.
 	patch.In("sema.go", "func internal_sync_nanotime() int64 {\n", "func internal_sync_nanotime() int64 {\n\tif replaying() {\n\t\treturn 1\n\t}\n"),

@@ -15,9 +15,9 @@ import (
 	"time"
 )
 
-// testTimeout ends a test that hangs. The exact runtime preempts nothing, so the test binary's own
-// timeout cannot end a goroutine that never waits.
-const testTimeout = 30 * time.Minute
+// testTimeout ends a test that hangs. The exact runtime does not preempt by time, so the test binary's
+// own timeout cannot end a goroutine that only computes.
+const testTimeout = 20 * time.Minute
 
 // longTests start first, so that no processor is idle at the end.
 var longTests = []string{"TestSim", "TestDays", "TestPorts", "TestRegressions"}
