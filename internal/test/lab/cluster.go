@@ -204,8 +204,8 @@ func (c *Cluster) shutDown() {
 		c.waitForStop(n)
 	}
 	c.killOrphans()
-	c.T.Log(c.starvation.describe())
 	if c.T.Failed() {
+		c.T.Log(c.starvation.describe())
 		c.printLogs()
 	}
 }
