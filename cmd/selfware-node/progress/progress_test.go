@@ -4,14 +4,34 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 )
 
-func shown(t *testing.T, terminal bool, long time.Duration) (text string) {
+// screen collects output. Like a real file, it may be written to by two goroutines.
+type screen struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (s *screen) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.Write(p)
+}
+
+func (s *screen) String() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.String()
+}
+
+// outputOfWait returns what a wait of the given length prints, with other output in its middle.
+func outputOfWait(t *testing.T, terminal bool, long time.Duration) (text string) {
 	synctest.Test(t, func(t *testing.T) {
-		var out strings.Builder
+		var out screen
 		d := &Display{W: &out, Terminal: terminal}
 		ctx, cancel := context.WithTimeout(d.In(t.Context()), time.Minute)
 		defer cancel()
@@ -38,7 +58,7 @@ func TestWait(t *testing.T) {
 		{true, 2500 * time.Millisecond, "<" + first + "<other\n<2s" + second + "<"},
 		{false, 7 * time.Second, first + "\nother\n6s" + second + "\n"},
 	} {
-		if got := shown(t, c.terminal, c.long); got != c.want {
+		if got := outputOfWait(t, c.terminal, c.long); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}
