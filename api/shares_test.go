@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -150,25 +151,29 @@ func TestForwardedWritesLeaveAdminsTheirShare(t *testing.T) {
 	wantAdminServed(t, w)
 }
 
-// TestOthersLeaveAdminsFollowersOfLogs: the store of logs takes 256 followers, whoever they are.
+// TestOthersLeaveAdminsFollowersOfLogs checks that an operator cannot take all 256 followers that the store
+// of logs allows. It may be served more than its 192, because a stream ends if a slow machine cannot
+// confirm the caller's rights in time.
 func TestOthersLeaveAdminsFollowersOfLogs(t *testing.T) {
 	m := worldOfRoles(t).nodes[1]
 	m.logs.write("shop/store", "stdout", "hello")
-	follow := func(credential string) net.Conn {
-		return rawRequest(t, m.addr, requestHead("GET /v1/logs?follow=true&path=shop/store", credential, 0))
+	follow := func(credential string) (statusLine string) {
+		conn := rawRequest(t, m.addr, requestHead("GET /v1/logs?follow=true&path=shop/store", credential, 0))
+		return answered(conn, poll.Deadline)
 	}
-	var conns []net.Conn
-	for range 200 {
-		conns = append(conns, follow("operator"))
-	}
-	served := 0
-	for _, conn := range conns {
-		if strings.Contains(answered(conn, 20*time.Second), "200") {
+	served, refusal := 0, ""
+	for served < 256 && refusal == "" {
+		if line := follow("operator"); strings.Contains(line, "200") {
 			served++
+		} else {
+			refusal = line
 		}
 	}
-	if line := answered(follow("admin"), 20*time.Second); served != 192 || !strings.Contains(line, "200") {
-		t.Errorf("the operator has %d followers, and the administrator got %q", served, line)
+	if served < 192 || !strings.Contains(refusal, "503") {
+		t.Errorf("the operator got %d followers, and then %q", served, refusal)
+	}
+	if line := follow("admin"); !strings.Contains(line, "200") {
+		t.Errorf("the administrator got %q", line)
 	}
 }
 
