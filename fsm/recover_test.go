@@ -139,3 +139,54 @@ func TestRecoveryAfterMissedRestores(t *testing.T) {
 		t.Errorf("recovered is generation %d, lost was %d", a, b)
 	}
 }
+
+// TestRestoreMovesChildrenOffNodesThatLeft restores a snapshot in which children run on a node that has
+// left since. Nothing else would ever tell their trees that the node is gone.
+func TestRestoreMovesChildrenOffNodesThatLeft(t *testing.T) {
+	leaves := Command{Type: TypeNodeLeft, Node: &NodeRef{ID: "n1", Reason: "asked"}}
+	cases := map[string]struct{ beforeSnapshot, afterSnapshot []Command }{
+		"left":      {afterSnapshot: []Command{leaves}},
+		"forgotten": {afterSnapshot: []Command{leaves, {Type: TypeForget, Node: &NodeRef{ID: "n1"}}}},
+		"paused in the snapshot": {
+			beforeSnapshot: []Command{{Type: TypePauseNode, Pause: &PauseNode{Node: "n1", For: time.Hour}}},
+			afterSnapshot:  []Command{leaves},
+		},
+		"lost with a lease in the snapshot": {
+			beforeSnapshot: []Command{{Type: TypeNodeLost, Node: &NodeRef{ID: "n1", Boot: boot("n1", 1), Leased: true}}},
+			afterSnapshot:  []Command{leaves},
+		},
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			const now, wait = time.Hour, 3 * time.Second
+			h := exclusive(t)
+			h.must(raiseTo(1))
+			h.must(c.beforeSnapshot...)
+			saved := h.snapshot()
+			h.must(c.afterSnapshot...)
+			image, err := h.m.Successor(saved, now, wait)
+			if err == nil {
+				err = h.m.Restore(image)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			h.index += 3 // raft's own entries
+			if n := h.node("n1"); n.State != NodeGone || n.Paused != nil {
+				t.Errorf("the node that left is %+v", n)
+			}
+			h.must(nodeUp("n2", 1))
+			h.placeAll("n2")
+			for _, path := range []string{"shop/store", "shop/api"} {
+				if s := h.child(path); s.Node != "n2" || s.Budget.Used != 0 {
+					t.Errorf("%s is %s on %q, with %d restarts", path, s.Phase, s.Node, s.Budget.Used)
+				}
+			}
+			for _, o := range h.orders("n2") {
+				if o.Exclusive && o.NotBefore < now+wait {
+					t.Errorf("%s may start at %v, before the old lease has expired", o.Path, o.NotBefore)
+				}
+			}
+		})
+	}
+}

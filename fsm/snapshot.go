@@ -199,6 +199,7 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 		return nil, fmt.Errorf("cannot restore a snapshot of level %d: the cluster is at level %d; finish its upgrade first", s.level, m.s.level)
 	}
 	s.level, s.clock = m.s.level, clock
+	left := s.nodesThatLeftLater(&m.s)
 	s.keepCurrentAccess(&m.s)
 	s.keepHandledJobTimes(&m.s)
 	s.monitoring = m.s.monitoring.filteredTo(s.trees) // keep the counters: a decrease would look like many restarts
@@ -207,6 +208,7 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 	if from != m.s.clusterID {
 		s.adoptForeignTrees(&m.s)
 	} else {
+		s.repeatDepartures(left, &m.s)
 		s.clearNodeBoots()
 	}
 	if by != "" && s.level > 0 {
@@ -243,6 +245,34 @@ func (s *state) keepCurrentAccess(current *state) {
 			s.keepNodeJoinedLater(*n)
 		}
 	}
+}
+
+// nodesThatLeftLater returns the nodes that are members in the snapshot s, and have left in current.
+func (s *state) nodesThatLeftLater(current *state) (left []*Node) {
+	for _, id := range s.nodeIDs() {
+		saved, now := s.nodes[id], current.nodes[id]
+		if now != nil && now.State == NodeGone && (saved.State != NodeGone || saved.Unfenced()) {
+			left = append(left, saved)
+		}
+	}
+	return left
+}
+
+// repeatDepartures tells the restored trees that nodes have left, so that their children run elsewhere.
+// It need not wait for the leases of these nodes, because the quarantine of the restore does.
+func (s *state) repeatDepartures(left []*Node, current *state) {
+	if len(left) == 0 {
+		return
+	}
+	s.index = max(s.index, current.index) + 1 // the new epochs follow those of both states
+	s.pos = 0
+	s.wall = max(s.wall, current.wall)
+	for _, saved := range left {
+		now := *current.nodes[saved.ID]
+		s.markLostOrLeft(saved, NodeGone, &NodeRef{Reason: now.Reason})
+		s.putNode(&now)
+	}
+	s.propagateDependencies(&Entry{})
 }
 
 // keepNodeJoinedLater keeps the record of a node that joined after the snapshot, as a node without
