@@ -4,8 +4,8 @@
 #
 #   scripts/test.sh [part of a group's name]
 #
-# Three groups run at a time. Two start real processes and mostly wait. The third only computes, at
-# the lowest priority, so that it does not delay a node.
+# Four groups run at a time. Two start real processes and mostly wait. The other two only compute, at
+# the lowest priority, so that they do not delay a node.
 set -u
 only=${1-}
 logs=bin/test
@@ -14,6 +14,8 @@ logs=bin/test
 
 tools=$PWD/bin/tools
 export SELFWARE_TEST_BIN=$tools/selfware-node
+# Fewer garbage collections save the compiler and the property tests a third of their time.
+export GOGC=400
 
 # Packages whose tests start processes or depend on real time.
 real_time='^\./(runner|keeper|node|relay|bench|cmd/selfware-node|examples|cluster/raftnet|cluster/raftstore|api)(/|$)'
@@ -39,24 +41,26 @@ go_test() {
 		--jsonfile "${log%.log}.json" -- -vet=off -count=1 -timeout 20m "$@"
 }
 
+# real_test ARGUMENTS... is go_test for tests that start processes. Those must collect garbage as a user's do.
+real_test() { go_test -exec 'env -u GOGC' "$@"; }
+
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
 # groups. docs/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
 # second before it exits.
-race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped go_test -race -short -cpu 1 "$@"; }
+race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 "$@"; }
 
 build() {
 	$go build -o "$SELFWARE_TEST_BIN" ./cmd/selfware-node && GOBIN=$tools $go install gotest.tools/gotestsum@v1.13.0
 }
 
-real_time_packages() { go_test -p 3 -parallel 4 $(product_packages | grep -E "$real_time"); }
+real_time_packages() { real_test -p 3 -parallel 4 $(product_packages | grep -E "$real_time"); }
 other_packages() { go_test $(product_packages | grep -v -E "$real_time") ./internal/test/compat/frozen/... ./internal/test/leasemodel; }
 
 # Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
 # docs/testing.md says why that is enough.
-explore() (
-	$go build -o "$tools/explore" ./internal/test/explore && export GOGC=400 &&
-		"$tools/explore" -quiet alone && "$tools/explore" -quiet -limit 1000
-)
+explore() {
+	$go build -o "$tools/explore" ./internal/test/explore && "$tools/explore" -quiet alone && "$tools/explore" -quiet -limit 1000
+}
 
 has_c_compiler() { has "$($go env CC)"; }
 has_docker() { timeout 10 docker info >/dev/null 2>&1; }
@@ -72,12 +76,12 @@ process_groups() {
 
 cluster_groups() {
 	if is_root; then
-		group 'five nodes under faults' go_test ./jepsen-lite
+		group 'five nodes under faults' real_test ./jepsen-lite
 	else
 		skip_group 'five nodes under faults' 'needs root'
 	fi
-	group 'two versions in one cluster' go_test ./internal/test/compat
-	group 'three nodes, docker-compose' go_test -parallel 6 ./internal/test/e2e
+	group 'two versions in one cluster' real_test ./internal/test/compat
+	group 'three nodes, docker-compose' real_test -parallel 6 ./internal/test/e2e
 }
 
 computing_groups() {
@@ -90,6 +94,10 @@ computing_groups() {
 	else
 		skip_group 'race detector' 'needs a C compiler'
 	fi
+}
+
+searching_groups() {
+	renice -n 19 "$BASHPID" >/dev/null
 	group 'simulation' scripts/test-simulation.sh
 	group 'exploration' explore
 	if has erlc; then
@@ -104,6 +112,7 @@ all_groups() {
 	only='' group 'build' build
 	[ ! -e "$logs/failed" ] || return
 	computing_groups &
+	searching_groups &
 	process_groups &
 	cluster_groups
 	wait
