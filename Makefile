@@ -135,7 +135,7 @@ lint-source:
 	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
 
 # The library beside suture, and functions beside processes, each pair in the same run;
-# docs/benchmarks.md reads the figures.
+# docs/reference/benchmarks.md reads the figures.
 bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench LocalRestart -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench LocalSize -benchtime 1x
@@ -143,10 +143,10 @@ bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
 	$(GO) test ./function/table -run '^$$' -bench Start -benchtime 1000x
 
-# All rows make the table of docs/benchmarks.md; single rows only print.
+# All rows make the table of docs/reference/benchmarks.md; single rows only print.
 bench: build
 	-scripts/test-deps.sh bench
-	$(BIN) bench $(if $(ROW),$(ROW),all --markdown docs/benchmarks.md)
+	$(BIN) bench $(if $(ROW),$(ROW),all --markdown docs/reference/benchmarks.md)
 
 # Everything under the race detector.
 race:

@@ -12,7 +12,7 @@
 # `down -v` is the end of the cluster.
 #
 # Commands run in the containers. On the published ports the host may ask for
-# /v1/health; docs/operate.md says how it gets a credential for the rest.
+# /v1/health; docs/guides/docker-compose.md says how it gets a credential for the rest.
 
 x-node: &node
   image: ${SELFWARE_IMAGE:-selfware-node}

@@ -58,7 +58,7 @@ func TestReference(t *testing.T) {
 	p.Add("Any node answers for the whole cluster. `GET /openapi.json` describes all fields of requests and answers. " +
 		"The header `X-Selfware-Index` of an answer is the log index that it is of.")
 	common := doc.common()
-	p.Add("Each route names the [role](../security.md#who-may-do-what) that its caller must have. `none`: everybody may use it.")
+	p.Add("Each route names the [role](security.md#who-may-do-what) that its caller must have. `none`: everybody may use it.")
 	p.Add("## Common parameters\n\nReads take `stale`, writes take the others.")
 	var rows [][]string
 	for _, name := range slices.Sorted(maps.Keys(common)) {
@@ -84,7 +84,7 @@ func TestReference(t *testing.T) {
 	p.Check(t, "../docs/reference/api.md")
 }
 
-// TestRolesAreListed: docs/security.md says what each role may do.
+// TestRolesAreListed: docs/reference/security.md says what each role may do.
 func TestRolesAreListed(t *testing.T) {
 	var doc served
 	if err := json.Unmarshal([]byte(read(t, get(t, "GET", newWorld(t, 1).nodes[0].web.URL+"/openapi.json", ""))), &doc); err != nil {
@@ -99,7 +99,7 @@ func TestRolesAreListed(t *testing.T) {
 	p := new(reference.Page)
 	p.Add("## Who may do what")
 	p.Add("Each route of the API names the role that its caller must have. Each role may also do what those above it may. " +
-		"The [reference](reference/api.md) says what the operations do.")
+		"The [reference](api.md) says what the operations do.")
 	var rows [][]string
 	for _, role := range []struct {
 		access.Role
@@ -118,7 +118,7 @@ func TestRolesAreListed(t *testing.T) {
 	if len(routes) > 0 {
 		t.Errorf("routes without a role: %v", routes)
 	}
-	p.CheckSection(t, "../docs/security.md")
+	p.CheckSection(t, "../docs/reference/security.md")
 }
 
 // common are the parameters that many routes have.

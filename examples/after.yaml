@@ -1,5 +1,5 @@
 # A tree of its own that builds on another one: it starts when the store of shop.yaml is
-# up, and starts over when that does. See docs/trees.md.
+# up, and starts over when that does. See docs/guides/tree-files.md.
 #
 #   selfware-node apply examples/after.yaml    # waits for shop/store
 #   selfware-node apply examples/shop.yaml     # and both run

@@ -53,7 +53,7 @@ func read(t *testing.T, file string) string {
 }
 
 func TestReference(t *testing.T) {
-	p := reference.New("Metrics", "Every metric, generated from the code. [monitoring.md](../monitoring.md) says how to scrape them.")
+	p := reference.New("Metrics", "Every metric, generated from the code. [monitoring.md](../guides/monitoring.md) says how to scrape them.")
 	rows := make(map[Page][][]string)
 	for _, f := range All() {
 		if strings.ContainsAny(f.Help, "\"\\\n") || strings.HasSuffix(f.Name, "_total") != (f.Type == TypeCounter) {
@@ -67,11 +67,11 @@ func TestReference(t *testing.T) {
 	}
 	var counted [][]string
 	for _, l := range Limits() {
-		if counted = append(counted, []string{"`" + l.Name + "`", l.Row}); !strings.Contains(read(t, "../docs/limits.md"), "\n| "+l.Row) {
-			t.Errorf("docs/limits.md has no row %q", l.Row)
+		if counted = append(counted, []string{"`" + l.Name + "`", l.Row}); !strings.Contains(read(t, "../docs/reference/limits.md"), "\n| "+l.Row) {
+			t.Errorf("docs/reference/limits.md has no row %q", l.Row)
 		}
 	}
 	p.Add("## Limits that are counted")
-	p.Table([]string{"label `limit`", "row of [limits.md](../limits.md)"}, counted)
+	p.Table([]string{"label `limit`", "row of [limits.md](limits.md)"}, counted)
 	p.Check(t, "../docs/reference/metrics.md")
 }

@@ -16,7 +16,7 @@ const maxEnvFileSize = 1 << 20
 
 const byteOrderMark = "\ufeff"
 
-// readEnvFile reads a file in the format that docs/environment.md describes. Its errors give the line
+// readEnvFile reads a file in the format that docs/guides/environment.md describes. Its errors give the line
 // number but never quote the file: everybody may see the errors, and the file may hold secrets or be the
 // wrong file.
 func readEnvFile(cred *syscall.Credential, path string) ([]string, error) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Boots Debian machines with systemd, as containers without --privileged, and makes a cluster of
-# them as docs/operate.md says. Needs docker, root, and what `make build` has built.
+# them as docs/guides/install.md says. Needs docker, root, and what `make build` has built.
 #
 #   scripts/systemd-machine.sh up [COUNT]   boot m1 to mCOUNT (3; 9 at most), with bin/ and deploy/ in /root
 #   scripts/systemd-machine.sh cluster      install, init or join, and enable --now on all of them
@@ -113,7 +113,7 @@ up() {
 	for ((i = 1; i <= count; i++)); do booted "$name$i"; done
 }
 
-# cluster types what docs/operate.md has under "Install and join".
+# cluster types what docs/guides/install.md has under "Install and join".
 cluster() {
 	local first token i joins=()
 	first=$(address "${name}1" 2>/dev/null) || fail "find ${name}1: \"$0 up\" boots machines"

@@ -45,7 +45,7 @@ go_test() {
 real_test() { go_test -exec 'env -u GOGC' "$@"; }
 
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
-# groups. docs/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
+# groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
 # second before it exits.
 race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 "$@"; }
 
@@ -57,7 +57,7 @@ real_time_packages() { real_test -p 3 -parallel 4 $(product_packages | grep -E "
 other_packages() { go_test $(product_packages | grep -v -E "$real_time") ./internal/test/compat/frozen/... ./internal/test/leasemodel; }
 
 # Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
-# docs/testing.md says why that is enough.
+# docs/internals/testing.md says why that is enough.
 explore() {
 	$go build -o "$tools/explore" ./internal/test/explore && "$tools/explore" -quiet alone && "$tools/explore" -quiet -limit 1000
 }

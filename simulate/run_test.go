@@ -106,7 +106,7 @@ func TestGapsAsProved(t *testing.T) {
 }
 
 // TestGapsAsMeasured compares the simulation with what bench measured on real processes (rows c
-// and g of docs/benchmarks.md): the median with typical delays matches within 5 percent, and
+// and g of docs/reference/benchmarks.md): the median with typical delays matches within 5 percent, and
 // the worst measured gap is not longer than with the worst delays.
 func TestGapsAsMeasured(t *testing.T) {
 	for _, tt := range []struct {

@@ -8,7 +8,7 @@ var processKeys = fields.ProcessKeys()
 // funcEntry returns the key func, which names a Go function to run instead of a process.
 func funcEntry() entry[draft] {
 	return bind(entry[draft]{name: "func", workerOnly: true, restarts: true, field: "Program.Func", examples: []any{"mailer"},
-		doc: "Instead of `run`: the name of a function that Go programs with an embedded node have registered (docs/library.md). " +
+		doc: "Instead of `run`: the name of a function that Go programs with an embedded node have registered (docs/guides/go-library.md). " +
 			"It runs only on nodes of such programs. 1 to 64 letters, digits, '-', '_' and '.'."},
 		idKind(), "", func(d *draft) *string { return &d.program.Func })
 }

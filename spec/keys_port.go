@@ -54,7 +54,7 @@ func portEntries() []entry[draft] {
 	return []entry[draft]{
 		bind(entry[draft]{name: "ports", workerOnly: true, restarts: true, field: "Program.Ports",
 			examples: []any{map[string]any{"redis": 6379}, map[string]any{"http": map[string]any{"at": 8080, "publish": 80}}},
-			doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/network.md). The program itself listens on the port " +
+			doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/guides/service-discovery.md). The program itself listens on the port " +
 				"in the variable PORT_NAME; PORT is that of the first. `$(PORT)` stands for it in `run`, `env`, checks and hooks. Without a probe the program has started once it listens."},
 			portsKind(), nil, func(d *draft) *[]tree.Port { return &d.program.Ports }),
 		bind(entry[draft]{name: "uses", workerOnly: true, restarts: true, field: "Program.Uses", examples: []any{map[string]any{"DB": "data/postgres:sql"}},

@@ -41,7 +41,7 @@ func TestReference(t *testing.T) {
 	}{
 		{"Kind", "What the child is.", slices.Concat(childTypeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
 		{"Instances", "How many of one worker run.", instanceEntries()},
-		{"Jobs", "A worker that runs at certain times: see [jobs.md](../jobs.md).", jobEntries()},
+		{"Jobs", "A worker that runs at certain times: see [Cron jobs](../guides/cron-jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
 		{"Exits", "What certain exits of a worker mean." + exitsDoc, exitEntries()},
 		{"Checks", "How to tell how a worker is. It is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", healthCheckEntries()},

@@ -10,7 +10,7 @@
 //	...
 //	err = sup.Run(ctx) // until ctx is done, or a component fails too often
 //
-// The first example is a whole program, and docs/library.md explains more of them.
+// The first example is a whole program, and docs/guides/go-library.md explains more of them.
 //
 //   - Restarts: by default the back-off starts at 1 s and doubles up to 60 s, and a child may restart 5
 //     times in 60 s. After that the supervisor gives up: it stops all children and ends or, if it is the
@@ -145,8 +145,8 @@
 //
 // The scripts in testdata are the specification. Property tests run random trees and inputs against a
 // naive reference implementation, and compare every restored copy with the original. Package
-// internal/test/otp compares the behaviour with OTP's own supervisor.erl; docs/otp.md lists the
+// internal/test/otp compares the behaviour with OTP's own supervisor.erl; docs/internals/otp.md lists the
 // differences. Package internal/test/explore visits every state of small trees and their nodes. Random
 // trees of goroutines run in testing/synctest, and are checked against the orders of a second Tree.
-// docs/library.md has a comparison with suture.
+// docs/guides/go-library.md has a comparison with suture.
 package supervisor

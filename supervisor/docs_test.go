@@ -16,10 +16,10 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// blocks returns the Go code of docs/library.md that is about goroutines.
+// blocks returns the Go code of docs/guides/go-library.md that is about goroutines.
 func blocks(t *testing.T) []string {
 	t.Helper()
-	text, err := os.ReadFile("../docs/library.md")
+	text, err := os.ReadFile("../docs/guides/go-library.md")
 	if err != nil {
 		t.Fatal(err)
 	}

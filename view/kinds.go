@@ -1,6 +1,6 @@
 package view
 
-// The kinds of problems; docs/problems.md says when each is listed.
+// The kinds of problems; docs/reference/problems.md says when each is listed.
 const (
 	NoQuorum       Kind = "no_quorum"
 	NoMargin       Kind = "no_margin"

@@ -122,10 +122,10 @@ func TestEachKindHasAScriptAndIsDocumented(t *testing.T) {
 		}
 		return all
 	}
-	scripts, page := read("testdata/*.txt"), read("../docs/problems.md")
+	scripts, page := read("testdata/*.txt"), read("../docs/reference/problems.md")
 	for _, kind := range regexp.MustCompile(`Kind = "(\w+)"`).FindAllStringSubmatch(read("kinds.go"), -1) {
 		if !strings.Contains(scripts, " "+kind[1]+": ") || !strings.Contains(page, "`"+kind[1]+"`") {
-			t.Errorf("%s is in no script, or not in docs/problems.md", kind[1])
+			t.Errorf("%s is in no script, or not in docs/reference/problems.md", kind[1])
 		}
 	}
 }

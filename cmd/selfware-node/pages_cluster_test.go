@@ -18,7 +18,7 @@ import (
 )
 
 // first is the page that makes the cluster, by its own commands.
-const first = "docs/operate.md"
+const first = "docs/guides/install.md"
 
 // guide is what the pages' machines are here: three nodes on loopback addresses.
 type guide struct {
@@ -39,12 +39,15 @@ func TestPagesOnCluster(t *testing.T) {
 	g := &guide{bin: t.TempDir(), unit: string(unit)}
 	g.Cluster = lab.NewCluster(t, lab.Config{Bin: filepath.Join(g.bin, "selfware-node"), Nodes: 3})
 	texts := pages(t)
-	for _, page := range append([]string{first}, slices.Sorted(maps.Keys(texts))...) {
+	blocks, _ := blocksOf(first, texts[first])
+	g.follow(t, blocks)
+	if t.Failed() {
+		return // there is no cluster for the other pages
+	}
+	delete(texts, first)
+	for _, page := range slices.Sorted(maps.Keys(texts)) {
 		blocks, _ := blocksOf(page, texts[page])
-		delete(texts, page)
-		if g.follow(t, blocks); page == first && t.Failed() {
-			return // nothing of the rest can succeed
-		}
+		t.Run(subtestName(page), func(t *testing.T) { g.follow(t, blocks) })
 	}
 }
 

@@ -38,11 +38,18 @@ type block struct {
 
 func (b block) String() string { return fmt.Sprintf("%s:%d", b.page, b.line) }
 
-// pages are all that people write. Tests make the others (package internal/test/reference).
+// generatedPages are written by tests (package internal/test/reference). Only their links are checked here.
+var generatedPages = []string{"api.md", "cli.md", "metrics.md", "settings.md", "tree-file.md"}
+
+func isGenerated(page string) bool {
+	return filepath.Dir(page) == "docs/reference" && slices.Contains(generatedPages, filepath.Base(page))
+}
+
+// pages returns the text of every page of the manual, by its path.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	texts := make(map[string]string)
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/reference/checks.md", "examples/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "examples/*.md"} {
 		files, err := filepath.Glob(filepath.Join(checkout, pattern))
 		if err != nil {
 			t.Fatal(err)
@@ -81,24 +88,31 @@ func blocksOf(page, text string) (blocks []block, prose string) {
 	return blocks, rest.String()
 }
 
-// TestPages: what the pages show is so. No block escapes: each has a kind that is checked.
+// TestPages checks every block, command and link of the manual. Each page is a subtest.
 func TestPages(t *testing.T) {
-	counts := make(map[string]int)
 	for page, text := range pages(t) {
-		blocks, prose := blocksOf(page, text)
-		for _, b := range blocks {
-			check, known := kinds[b.kind]
-			if !known {
-				t.Errorf("%v: a block of kind %q, which nobody checks; there are %v", b, b.kind, slices.Sorted(maps.Keys(kinds)))
-				continue
+		t.Run(subtestName(page), func(t *testing.T) {
+			blocks, prose := blocksOf(page, text)
+			checkLinks(t, page, prose)
+			if isGenerated(page) {
+				return
 			}
-			counts[b.kind]++
-			check(b, t)
-		}
-		checkMentions(t, page, prose)
-		checkLinks(t, page, prose)
+			checkMentions(t, page, prose)
+			for _, b := range blocks {
+				check, known := kinds[b.kind]
+				if !known {
+					t.Errorf("%v: no test checks blocks of kind %q; use one of %v", b, b.kind, slices.Sorted(maps.Keys(kinds)))
+					continue
+				}
+				check(b, t)
+			}
+		})
 	}
-	t.Logf("blocks: %v", counts)
+}
+
+// subtestName turns docs/guides/logs.md into guides-logs.
+func subtestName(page string) string {
+	return strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(page, "docs/"), ".md"), "/", "-")
 }
 
 // call is a command of a block, with what the page shows of its output.

@@ -15,7 +15,7 @@ import (
 // others are programs that the pages use and that are not ours.
 var others = []string{
 	"cat", "cp", "curl", "docker-compose", "install", "journalctl", "kill", "mv", "reboot", "redis-cli", "sed", "ssh", "systemctl", "systemd-notify",
-	"dpkg", "docker", "rm",
+	"dpkg", "docker", "rm", "apt", "cd", "chmod", "chown", "echo", "export", "git", "grep", "ln", "man", "mkdir", "printf", "rpm", "rsync", "scp", "tar",
 }
 
 var (

@@ -1,4 +1,4 @@
-# Scrapes one selfware cluster. docs/monitoring.md says how to make the token and the CA file.
+# Scrapes one selfware cluster. docs/guides/monitoring.md says how to make the token and the CA file.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestLimitsNameTheirTests: every row of docs/limits.md names a package and tests in
+// TestLimitsNameTheirTests: every row of docs/reference/limits.md names a package and tests in
 // it that exist.
 func TestLimitsNameTheirTests(t *testing.T) {
 	root := moduleRoot(t)
@@ -25,7 +25,7 @@ func TestLimitsNameTheirTests(t *testing.T) {
 			}
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(root, "docs", "limits.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "reference", "limits.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,14 +8,14 @@ import (
 	"testing"
 )
 
-// scenarios is how many lessons of other systems docs/reliability.md tells.
+// scenarios is how many lessons of other systems docs/internals/reliability.md tells.
 const scenarios = 32
 
-// TestRegressionScenarios: docs/reliability.md names a test for each lesson, and a
+// TestRegressionScenarios: docs/internals/reliability.md names a test for each lesson, and a
 // test of that name is where it says.
 func TestRegressionScenarios(t *testing.T) {
 	root := moduleRoot(t)
-	text, err := os.ReadFile(filepath.Join(root, "docs", "reliability.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "internals", "reliability.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +23,7 @@ func TestRegressionScenarios(t *testing.T) {
 	section, _, _ = strings.Cut(section, "\n## ")
 	rows := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|.*\\| `([^`]+)` \\|$").FindAllStringSubmatch(section, -1)
 	if len(rows) != scenarios {
-		t.Errorf("docs/reliability.md names %d regression scenarios, there are %d", len(rows), scenarios)
+		t.Errorf("docs/internals/reliability.md names %d regression scenarios, there are %d", len(rows), scenarios)
 	}
 	src, err := load(root)
 	if err != nil {
@@ -35,7 +35,7 @@ func TestRegressionScenarios(t *testing.T) {
 			found = found || s.folder() == folder && strings.HasSuffix(s.path, "_test.go") && strings.Contains(s.text, `"`+name+`"`)
 		}
 		if !found {
-			t.Errorf("docs/reliability.md: no test in %s is called %q", folder, name)
+			t.Errorf("docs/internals/reliability.md: no test in %s is called %q", folder, name)
 		}
 	}
 }

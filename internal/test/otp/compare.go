@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// masked rewrites OTP's answer where we differ on purpose, and only there (docs/otp.md,
+// masked rewrites OTP's answer where we differ on purpose, and only there (docs/internals/otp.md,
 // "Order of stops when a supervisor gives up"): in the steps named, each run of stops
 // goes from the last child to the first.
 func masked(answer []byte, loose map[int]bool) []byte {

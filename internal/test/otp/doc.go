@@ -9,7 +9,7 @@
 // compiled, from the source that is installed; nothing of OTP is in this repository. The
 // core runs it through Step, with a node that obeys at once. All starts, failed starts and
 // stops of every step must be the same, in the same order. What differs on purpose is
-// listed in docs/otp.md and masked exactly.
+// listed in docs/internals/otp.md and masked exactly.
 //
 // A difference is cut down to a smallest trace and printed with both stories and as a
 // script for supervisor/testdata. The last line is "N traces, D differences"; the exit

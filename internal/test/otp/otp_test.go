@@ -176,8 +176,8 @@ func TestOTP(t *testing.T) {
 
 // TestDocs: what is masked is listed.
 func TestDocs(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/otp.md")
+	text, err := os.ReadFile("../../../docs/internals/otp.md")
 	if err != nil || !strings.Contains(string(text), "Order of stops when a supervisor gives up") {
-		t.Errorf("docs/otp.md: %v", err)
+		t.Errorf("docs/internals/otp.md: %v", err)
 	}
 }

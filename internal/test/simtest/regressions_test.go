@@ -13,7 +13,7 @@ import (
 )
 
 // TestRegressions are lessons of other systems, by the name under which
-// docs/reliability.md lists them.
+// docs/internals/reliability.md lists them.
 func TestRegressions(t *testing.T) {
 	for _, r := range []struct {
 		name string

@@ -19,7 +19,7 @@ type site struct {
 	subnet string // with its last dot
 }
 
-// TestReleaseDeb follows docs/operate.md on three machines, from the installation to the removal.
+// TestReleaseDeb follows docs/guides/install.md on three machines, from the installation to the removal.
 func TestReleaseDeb(t *testing.T) {
 	needRelease(t)
 	s := newSite(t)
@@ -65,7 +65,7 @@ var (
 // follow types the commands of one kind under a heading of the page, and returns their number.
 func (s *site) follow(heading, kind string, replace ...string) (commands int) {
 	s.t.Helper()
-	_, text, _ := strings.Cut(host(s.t, "cat docs/operate.md"), "\n## "+heading+"\n")
+	_, text, _ := strings.Cut(host(s.t, "cat docs/guides/install.md"), "\n## "+heading+"\n")
 	text, _, _ = strings.Cut(text, "\n## ")
 	here := strings.NewReplacer(append(replace, "10.0.0.", s.subnet+"1", "amd64", runtime.GOARCH)...)
 	for _, b := range block.FindAllStringSubmatch(text, -1) {

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
-// The versions that the tests release. The second is that of docs/operate.md.
+// The versions that the tests release. The second is that of docs/guides/install.md.
 const candidate, final = "v1.0.0-rc1", "v1.0.0"
 
 // onHost runs a script in the checkout. $work is a folder for all tests, with $old and $new, the two releases.
@@ -57,7 +57,7 @@ func needRelease(t *testing.T) {
 func complete(prefix string) string {
 	return "cd " + prefix + `/share && ls ../bin/selfware-node man/man1/selfware-node.1.gz man/man5/selfware-tree.5.gz \
 		bash-completion/completions/selfware-node zsh/*/_selfware-node fish/vendor_completions.d/selfware-node.fish \
-		selfware/examples/many.yaml selfware/prometheus/selfware.rules.yaml selfware/grafana/selfware.json doc/selfware/docs/operate.md`
+		selfware/examples/many.yaml selfware/prometheus/selfware.rules.yaml selfware/grafana/selfware.json doc/selfware/docs/guides/install.md`
 }
 
 func contains(t *testing.T, text string, wants ...string) {
