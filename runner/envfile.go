@@ -16,9 +16,9 @@ const maxEnvFileSize = 1 << 20
 
 const byteOrderMark = "\ufeff"
 
-// readEnvFile reads a file in the format that docs/guides/environment.md describes. Its errors give the line
-// number but never quote the file: everybody may see the errors, and the file may hold secrets or be the
-// wrong file.
+// readEnvFile reads a file in the format that docs/reference/programs.md describes. Its errors give the
+// line number but never quote the file: everybody may see the errors, and the file may hold secrets or be
+// the wrong file.
 func readEnvFile(cred *syscall.Credential, path string) ([]string, error) {
 	text, info, err := readFilePrefix(cred, path, maxEnvFileSize+1)
 	switch {
