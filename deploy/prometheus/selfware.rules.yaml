@@ -1,4 +1,6 @@
-# last_over_time bridges the gap while another node takes over the page of the cluster.
+# Alert rules for selfware. docs/guides/monitoring.md describes them.
+# In selfware_problem, severity="act" means critical and severity="watch" means warning.
+# last_over_time keeps an alert firing while another node takes over serving /metrics/cluster.
 groups:
   - name: selfware
     rules:
@@ -11,10 +13,10 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: '{{ or $labels.tree "the cluster" }} has a problem that nothing will mend: {{ $labels.kind }}'
+          summary: '{{ or $labels.tree "the cluster" }} has a critical problem: {{ $labels.kind }}'
           dashboard: &page '{{ $externalLabels.selfware_dashboard }}/ui/{{ with $labels.tree }}t/{{ . }}{{ end }}'
 
-      # These two do not rest on the list of problems.
+      # The next two rules work even when the list of problems cannot be scraped.
       - alert: SelfwareUnwatched
         expr: >-
           absent(selfware_cluster_info)
@@ -22,13 +24,13 @@ groups:
         for: 5m
         labels: {severity: page, reason: no_metrics}
         annotations:
-          summary: the page of the cluster cannot be scraped
+          summary: the cluster metrics cannot be scraped
       - alert: SelfwareUnwatched
         expr: max by (cluster) (selfware_leader_known) == 0
         for: 1m
         labels: {severity: page, reason: no_leader}
         annotations:
-          summary: no node knows a leader
+          summary: the cluster has no leader
           dashboard: *page
 
       - alert: SelfwareWatch
@@ -36,27 +38,27 @@ groups:
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: '{{ or $labels.tree "the cluster" }} has a problem to watch: {{ $labels.kind }}'
+          summary: '{{ or $labels.tree "the cluster" }} has a warning: {{ $labels.kind }}'
           dashboard: *page
 
-  # The list has all of these too. Keep them if you want thresholds of your own.
+  # The list of problems also covers these conditions. Keep the rules if you want to set your own thresholds.
   - name: selfware-thresholds
     rules:
       - alert: SelfwareBudgetBurns
         expr: sum by (cluster, tree) (increase(selfware_escalations_total[30m])) >= 3
         labels: {severity: ticket}
         annotations:
-          summary: 'supervisors of {{ $labels.tree }} give up again and again'
+          summary: 'supervisors of {{ $labels.tree }} keep giving up'
           dashboard: *page
 
-      # The short range ends the alert soon after the last failure.
+      # The 10-minute condition resolves the alert soon after the last failure.
       - alert: SelfwareFlaps
         expr: >-
           sum by (cluster, tree) (increase(selfware_restarts_total{cause=~"crash|oom|probe|liveness"}[1h])) > 12
           and round(sum by (cluster, tree) (increase(selfware_restarts_total{cause=~"crash|oom|probe|liveness"}[10m]))) > 1
         labels: {severity: ticket}
         annotations:
-          summary: 'children of {{ $labels.tree }} fail again and again'
+          summary: 'children of {{ $labels.tree }} keep failing'
           dashboard: *page
 
       - alert: SelfwareNoMargin
@@ -64,7 +66,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: one more lost voter stops all decisions
+          summary: the cluster will lose its quorum if one more voter fails
           dashboard: *page
 
       - alert: SelfwareDiskSlow

@@ -1,7 +1,7 @@
 rule_files: [../../../../deploy/prometheus/selfware.rules.yaml]
 evaluation_interval: 1m
 tests:
-  - name: problems, and a gap in the fourth minute
+  - name: problems, and a missed scrape in the fourth minute
     interval: 1m
     external_labels: {selfware_dashboard: "https://n1"}
     input_series:
@@ -15,7 +15,7 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: page, cluster: c, kind: tree_failed, tree: pay}
-            exp_annotations: {summary: "pay has a problem that nothing will mend: tree_failed", dashboard: "https://n1/ui/t/pay"}
+            exp_annotations: {summary: "pay has a critical problem: tree_failed", dashboard: "https://n1/ui/t/pay"}
       - {alertname: SelfwareActNow, eval_time: 5m}
       - {alertname: SelfwareUnwatched, eval_time: 10m}
       - {alertname: SelfwareWatch, eval_time: 14m}
@@ -23,7 +23,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: ticket, cluster: c, kind: node_lost}
-            exp_annotations: {summary: "the cluster has a problem to watch: node_lost", dashboard: "https://n1/ui/"}
+            exp_annotations: {summary: "the cluster has a warning: node_lost", dashboard: "https://n1/ui/"}
 
   - name: nothing is scraped
     interval: 1m
@@ -32,7 +32,7 @@ tests:
       - alertname: SelfwareUnwatched
         eval_time: 5m
         exp_alerts:
-          - {exp_labels: {severity: page, reason: no_metrics}, exp_annotations: {summary: the page of the cluster cannot be scraped}}
+          - {exp_labels: {severity: page, reason: no_metrics}, exp_annotations: {summary: the cluster metrics cannot be scraped}}
 
   - name: one cluster has no leader, another does not answer
     interval: 1m
@@ -46,8 +46,8 @@ tests:
       - alertname: SelfwareUnwatched
         eval_time: 5m
         exp_alerts:
-          - {exp_labels: {severity: page, reason: no_leader, cluster: c}, exp_annotations: {summary: no node knows a leader, dashboard: /ui/}}
-          - {exp_labels: {severity: page, reason: no_metrics, cluster: d}, exp_annotations: {summary: the page of the cluster cannot be scraped}}
+          - {exp_labels: {severity: page, reason: no_leader, cluster: c}, exp_annotations: {summary: the cluster has no leader, dashboard: /ui/}}
+          - {exp_labels: {severity: page, reason: no_metrics, cluster: d}, exp_annotations: {summary: the cluster metrics cannot be scraped}}
 
   - name: thresholds
     interval: 1m
@@ -67,15 +67,15 @@ tests:
       - alertname: SelfwareBudgetBurns
         eval_time: 20m
         exp_alerts:
-          - {exp_labels: {severity: ticket, tree: pay}, exp_annotations: {summary: supervisors of pay give up again and again, dashboard: /ui/t/pay}}
+          - {exp_labels: {severity: ticket, tree: pay}, exp_annotations: {summary: supervisors of pay keep giving up, dashboard: /ui/t/pay}}
       - alertname: SelfwareFlaps
         eval_time: 20m
         exp_alerts:
-          - {exp_labels: {severity: ticket, tree: pay}, exp_annotations: {summary: children of pay fail again and again, dashboard: /ui/t/pay}}
+          - {exp_labels: {severity: ticket, tree: pay}, exp_annotations: {summary: children of pay keep failing, dashboard: /ui/t/pay}}
       - alertname: SelfwareNoMargin
         eval_time: 20m
         exp_alerts:
-          - {exp_labels: {severity: ticket, cluster: three}, exp_annotations: {summary: one more lost voter stops all decisions, dashboard: /ui/}}
+          - {exp_labels: {severity: ticket, cluster: three}, exp_annotations: {summary: the cluster will lose its quorum if one more voter fails, dashboard: /ui/}}
       - alertname: SelfwareDiskSlow
         eval_time: 20m
         exp_alerts:
