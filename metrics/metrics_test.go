@@ -53,7 +53,8 @@ func read(t *testing.T, file string) string {
 }
 
 func TestReference(t *testing.T) {
-	p := reference.New("Metrics", "Every metric, generated from the code. [monitoring.md](../guides/monitoring.md) says how to scrape them.")
+	p := reference.New("Metrics", "This page lists every metric. It is generated from the code.\n"+
+		"The [monitoring guide](../guides/monitoring.md) explains how to scrape the metrics.")
 	rows := make(map[Page][][]string)
 	for _, f := range All() {
 		if strings.ContainsAny(f.Help, "\"\\\n") || strings.HasSuffix(f.Name, "_total") != (f.Type == TypeCounter) {
@@ -72,6 +73,7 @@ func TestReference(t *testing.T) {
 		}
 	}
 	p.Add("## Limits that are counted")
+	p.Add("`selfware_limit_reached_total` has one series for each of these limits.")
 	p.Table([]string{"label `limit`", "row of [limits.md](limits.md)"}, counted)
 	p.Check(t, "../docs/reference/metrics.md")
 }
