@@ -1,15 +1,15 @@
-# One node. Where no registry can be reached, scripts/build-base-images.sh makes
+# The image of one node. If you cannot reach a registry, scripts/build-base-images.sh builds
 # the two base images from Debian packages.
 ARG GO_IMAGE=golang:1.26-bookworm
 ARG RUN_IMAGE=debian:bookworm-slim
 
 FROM ${GO_IMAGE} AS build
 WORKDIR /src
-# On their own, so that they are fetched again only when they change.
+# Copied first, so that modules are downloaded again only when these files change.
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-# If this is empty, the binary has the version of the source.
+# If this is empty, the binary reports the version that is in the source code.
 ARG VERSION=
 RUN CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags "-s -w -X main.version=${VERSION}" \
     -o /out/usr/local/bin/ ./cmd/selfware-node ./examples/shopd \
@@ -26,11 +26,12 @@ COPY examples/*.yaml /examples/
 ENV SELFWARE_DATA=/var/lib/selfware
 VOLUME /var/lib/selfware
 EXPOSE 7400/tcp 7400/udp 7401/tcp 7402/tcp 7403/tcp
-# Healthy is a node whose cluster has a leader that it can ask.
+# The container is healthy when its node can reach the cluster's leader.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 \
     CMD ["selfware-node", "status", "--json"]
-# The node's keeper may be process 1: it reaps what nobody else does, starts a dead
-# agent again under its children, and SIGTERM ends all of it in good order.
+# No init process is needed. As process 1, the node's keeper reaps orphans, restarts the
+# agent if it dies, and shuts everything down cleanly on SIGTERM.
 ENTRYPOINT ["selfware-node"]
-# With an empty volume it is a cluster of one node; "join ADDR --token TOKEN" makes it part of another.
+# With an empty volume, this creates a cluster of one node. To join an existing cluster instead,
+# use the command "join ADDR --token TOKEN".
 CMD ["run", "--or-init"]

@@ -1,18 +1,18 @@
-# Three nodes on one machine, each in a container of its own:
+# Three nodes on one machine, each in its own container:
 #
-#   scripts/build-base-images.sh        # only where no registry can be reached
+#   scripts/build-base-images.sh        # only if you cannot reach a registry
 #   docker-compose up --build -d
 #   docker-compose exec node1 selfware-node status
 #   docker-compose exec node1 selfware-node apply /examples/shop.yaml --wait
-#   docker-compose port node1 7480      # where the host has the page of the shop
+#   docker-compose port node1 7480      # the address of the shop's web page
 #   scripts/chaos-kill-node.sh
 #
-# Works with docker-compose 1.29 and with docker compose v2. The data of a node
-# is in its volume: `down` and `up` give it another address and nothing else.
-# `down -v` is the end of the cluster.
+# Works with docker-compose 1.29 and with docker compose v2. Each node keeps its
+# state in a volume, so the cluster survives `down` and `up`. `down -v` deletes it.
 #
-# Commands run in the containers. On the published ports the host may ask for
-# /v1/health; docs/guides/docker-compose.md says how it gets a credential for the rest.
+# Run commands inside the containers. From the host, the dashboard and the API
+# (except /v1/health) answer 401 until you log in. docs/guides/docker-compose.md
+# explains how to log in, and how to add a fourth node.
 
 x-node: &node
   image: ${SELFWARE_IMAGE:-selfware-node}
@@ -23,17 +23,18 @@ x-node: &node
   restart: unless-stopped
   # The keeper locks its memory, so that it can kill exclusive children while a disk hangs.
   cap_add: [IPC_LOCK]
-  # Longer than the grace of every child.
+  # Keep this longer than every child's grace period.
   stop_grace_period: 30s
 
 services:
-  # The first node begins the cluster, and hands out the token to join it with.
-  # Started again, it goes on with the cluster that its volume holds.
+  # The first node creates the cluster and writes the join token to a shared volume.
+  # After a restart, it continues with the cluster in its data volume.
   node1:
     <<: *node
     hostname: node1
     command: [init, --name, node1, --bind, 0.0.0.0, --token-file, /run/selfware/token]
     volumes: ["data1:/var/lib/selfware", "token:/run/selfware"]
+    # The API, and the shop's page. Docker picks a new host port for 7480 at each start.
     ports: ["127.0.0.1:${API_PORT1:-7402}:7402", "127.0.0.1::7480"]
 
   node2:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Boots Debian machines with systemd, as containers without --privileged, and makes a cluster of
-# them as docs/guides/install.md says. Needs docker, root, and what `make build` has built.
+# Boots Debian machines with systemd, as containers without --privileged, and joins them into a
+# cluster as in docs/guides/install.md. Needs docker and root. Run `make build` first.
 #
 #   scripts/systemd-machine.sh up [COUNT]   boot m1 to mCOUNT (3; 9 at most), with bin/ and deploy/ in /root
 #   scripts/systemd-machine.sh cluster      install, init or join, and enable --now on all of them
@@ -10,15 +10,15 @@
 #   docker exec m1 selfware-node status     a command on a machine
 #   docker restart m1                       a clean reboot; docker kill and docker start: a power cut
 #
-# SELFWARE_MACHINES   begins the names of the machines, and is that of their network (m)
-# SELFWARE_SUBNET     first three numbers of their addresses, which end in .11, .12, … (the first of
-#                     10.93.0 to 10.93.99 that no network of docker has)
-# SELFWARE_BINARY     the binary they get (bin/selfware-node)
-# SELFWARE_UNIT       the unit they get (deploy/selfware-node.service)
+# SELFWARE_MACHINES   prefix of the machines' names, and the name of their network (m)
+# SELFWARE_SUBNET     first three octets of their addresses, which end in .11, .12, … (the first of
+#                     10.93.0 to 10.93.99 that no docker network uses)
+# SELFWARE_BINARY     the binary to install (bin/selfware-node)
+# SELFWARE_UNIT       the unit to install (deploy/selfware-node.service)
 # SELFWARE_PROFILE    profile of the cluster: fast, lan or wan (lan)
 #
-# Clusters with names of their own run beside each other. Where the host has cgroup v1, the machines
-# have no memory controller: MemoryMax= limits nothing.
+# Clusters with different names can run at the same time. On a host with cgroup v1, the machines
+# have no memory controller, so MemoryMax= has no effect.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 
@@ -113,7 +113,7 @@ up() {
 	for ((i = 1; i <= count; i++)); do booted "$name$i"; done
 }
 
-# cluster types what docs/guides/install.md has under "Install and join".
+# cluster runs the commands of "Install from source" in docs/guides/install.md.
 cluster() {
 	local first token i joins=()
 	first=$(address "${name}1" 2>/dev/null) || fail "find ${name}1: \"$0 up\" boots machines"

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,42 +15,44 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// accident makes what a row of the table "After an accident" is about happen to n1, n2 and n3, on
-// which a tree runs. nodes is how many must run in the end.
+const recoveryPage, backupPage = "docs/guides/disaster-recovery.md", "docs/guides/backup.md"
+
+// accident is something that happens to n1, n2 and n3 while a tree runs on them.
 type accident struct {
 	happens func(t *testing.T, g *guide)
-	nodes   int
+	nodes   int      // how many nodes must run in the end
+	gone    []string // machines that never come back; their commands are skipped
 }
 
-// accidents has each row by the words with which it begins.
+// accidents has each accident by the heading under which recoveryPage or backupPage repairs it.
 var accidents = map[string]accident{
-	"machines are back after a power cut": {func(_ *testing.T, g *guide) { g.cutPower(0, 1, 2) }, 3},
-	"a machine or its disk is lost":       {func(t *testing.T, g *guide) { g.cutPower(2); g.wipe(t, 2) }, 3},
-	"a machine has another address":       {func(_ *testing.T, g *guide) { g.cutPower(2); g.Nodes[2].IP = g.Block.IP(13) }, 3},
-	"all machines have other addresses": {func(_ *testing.T, g *guide) {
+	"Power cut or full disk":          {func(_ *testing.T, g *guide) { g.cutPower(0, 1, 2) }, 3, nil},
+	"One machine or its disk is lost": {func(t *testing.T, g *guide) { g.cutPower(2); g.wipe(t, 2) }, 3, nil},
+	"One machine has a new address":   {func(_ *testing.T, g *guide) { g.cutPower(2); g.Nodes[2].IP = g.Block.IP(13) }, 3, nil},
+	"All machines have new addresses": {func(_ *testing.T, g *guide) {
 		g.cutPower(0, 1, 2)
 		for i, n := range g.Nodes[:3] {
 			n.IP = g.Block.IP(11 + i)
 		}
-	}, 3},
-	"a machine was copied": {func(t *testing.T, g *guide) {
+	}, 3, nil},
+	"A machine was cloned": {func(t *testing.T, g *guide) {
 		g.Stop(g.Nodes[2])
 		if out, err := exec.Command("cp", "-a", g.Nodes[2].Dir, g.Nodes[3].Dir).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 		g.Start(g.Nodes[2])
 		g.Settled()
-	}, 4},
-	"a node was removed by mistake": {func(_ *testing.T, g *guide) {
+	}, 4, nil},
+	"A node was removed by mistake": {func(_ *testing.T, g *guide) {
 		g.CLI("leave", "n3", "--data", g.Nodes[0].Dir)
 		g.WaitForExit(g.Nodes[2])
-	}, 3},
-	"the majority is lost for good": {func(_ *testing.T, g *guide) { g.cutPower(1, 2) }, 1},
-	"all machines are lost": {func(t *testing.T, g *guide) {
-		g.CLI("raft", "snapshot", "save", filepath.Join(g.folder, "state"), "--data", g.Nodes[0].Dir)
+	}, 3, nil},
+	"The majority is lost": {func(_ *testing.T, g *guide) { g.cutPower(1, 2) }, 1, []string{"n2", "n3"}},
+	"Restore after losing all machines": {func(t *testing.T, g *guide) {
+		g.call(t, block{page: backupPage}, call{text: "selfware-node recovery-code > code && selfware-node raft snapshot save backup"})
 		g.cutPower(0, 1, 2)
 		g.wipe(t, 0, 1, 2)
-	}, 1},
+	}, 1, nil},
 }
 
 func (g *guide) cutPower(nodes ...int) {
@@ -69,71 +70,66 @@ func (g *guide) wipe(t *testing.T, nodes ...int) {
 	}
 }
 
-// step is what a row says to type on a node.
-type step struct{ node, line string }
-
-var steps = regexp.MustCompile("(?:\\b(n[1-4](?:, n[1-4])*): )?`([^`]+)`")
-
-// accidentRows reads the table: what to type by what has happened.
-func accidentRows(t *testing.T) map[string][]step {
-	t.Helper()
-	_, table, ok := strings.Cut(pages(t)[first], "\n## After an accident\n")
-	if !ok {
-		t.Fatal("the table is gone")
+// sectionsOf returns the blocks of a page by the heading that they are under.
+func sectionsOf(page, text string) map[string][]block {
+	sections := make(map[string][]block)
+	for _, section := range strings.Split(text, "\n## ")[1:] {
+		title, body, _ := strings.Cut(section, "\n")
+		sections[title], _ = blocksOf(page, body)
 	}
-	table, _, _ = strings.Cut(table, "\n## ")
-	rows := make(map[string][]step)
-	for line := range strings.Lines(table) {
-		cells := strings.Split(line, "|")
-		if len(cells) != 4 || strings.HasPrefix(cells[1], "--") || cells[1] == " accident " {
-			continue
-		}
-		var nodes []string
-		all := []step{}
-		for _, m := range steps.FindAllStringSubmatch(cells[2], -1) {
-			if m[1] != "" {
-				nodes = strings.Split(m[1], ", ")
-			}
-			for _, n := range nodes {
-				all = append(all, step{n, m[2]})
-			}
-		}
-		rows[strings.TrimSpace(cells[1])] = all
-	}
-	return rows
+	return sections
 }
 
-// TestAccidents does what the table says after each accident: then all runs again.
-func TestAccidents(t *testing.T) {
-	t.Parallel()
-	rows := accidentRows(t)
-	for begin, a := range accidents {
-		found := slices.DeleteFunc(slices.Collect(maps.Keys(rows)), func(row string) bool { return !strings.HasPrefix(row, begin) })
-		if len(found) != 1 || len(rows[found[0]]) == 0 {
-			t.Errorf("the table has no commands for this, or twice: %s", begin)
+// steps returns the commands of the blocks that repair the accident, without their output.
+func (a accident) steps(t *testing.T, blocks []block) (steps []call) {
+	t.Helper()
+	for _, b := range blocks {
+		if b.kind == "console parsed" {
 			continue
 		}
-		steps := rows[found[0]]
-		delete(rows, found[0])
-		t.Run(begin, func(t *testing.T) {
+		for _, c := range b.calls(t) {
+			if !slices.Contains(a.gone, c.node) {
+				steps = append(steps, call{node: c.node, text: c.text})
+			}
+		}
+	}
+	return steps
+}
+
+// TestAccidents follows the manual after each accident, and checks that everything runs again.
+func TestAccidents(t *testing.T) {
+	t.Parallel()
+	texts := pages(t)
+	sections := sectionsOf(recoveryPage, texts[recoveryPage])
+	maps.Copy(sections, sectionsOf(backupPage, texts[backupPage]))
+	for title, a := range accidents {
+		steps := a.steps(t, sections[title])
+		if len(steps) == 0 {
+			t.Errorf("the manual has no commands under %q", title)
+			continue
+		}
+		delete(sections, title)
+		t.Run(title, func(t *testing.T) {
 			t.Parallel()
 			after(t, a, steps)
 		})
 	}
-	for row := range rows {
-		t.Errorf("nobody tries this row: %s", row)
+	for title, blocks := range sections {
+		if slices.ContainsFunc(blocks, func(b block) bool { return b.kind == "console repair" }) {
+			t.Errorf("no accident tests the commands under %q", title)
+		}
 	}
 }
 
-func after(t *testing.T, a accident, steps []step) {
+func after(t *testing.T, a accident, steps []call) {
 	g := &guide{bin: filepath.Dir(binary), unit: "\nExecReload=none\n", folder: t.TempDir()}
 	g.Cluster = lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
 	g.Nodes = append(g.Nodes, g.NewNode("n4", 4))
 	g.Submit("name: shop\nchildren:\n  - {id: web, run: sleep 1000, exclusive: true, env: MARK}\n", "--wait")
 	a.happens(t, g)
 	for _, s := range steps {
-		g.call(t, block{page: first}, call{node: s.node, text: s.line})
-		if s.line == "systemctl start selfware-node" {
+		g.call(t, block{page: recoveryPage}, s)
+		if s.text == "systemctl start selfware-node" || s.text == "systemctl enable --now selfware-node" {
 			// systemctl also waits until the node answers.
 			poll.NoError(t, "the API of "+s.node, func() error { return lab.Get(g.Node(s.node).API()+"/v1/version", new(api.Version)) })
 		}

@@ -23,6 +23,7 @@ var kinds = map[string]func(block, *testing.T){
 	"console parsed":  (block).isParsed,  // what no test can do: programs, commands and flags exist
 	"console demo":    (block).isParsed,  // TestPagesDemo runs it
 	"console package": (block).isParsed,  // TestReleaseDeb of internal/test/systemdtest runs them
+	"console repair":  (block).isParsed,  // TestAccidents runs them, after the accident of their section
 	"yaml":            (block).isTree,    // a whole tree file, or a list of children
 	"go":              (block).isExample, // lines of examples that compile
 	"text":            (block).isPicture, // no commands

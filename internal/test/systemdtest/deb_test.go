@@ -19,7 +19,7 @@ type site struct {
 	subnet string // with its last dot
 }
 
-// TestReleaseDeb follows docs/guides/install.md on three machines, from the installation to the removal.
+// TestReleaseDeb follows the pages in docs/guides on three machines, from the installation to the removal.
 func TestReleaseDeb(t *testing.T) {
 	needRelease(t)
 	s := newSite(t)
@@ -62,10 +62,10 @@ var (
 	command = regexp.MustCompile(`(?m)^(?:n(\d))?\$ (.*)$`)
 )
 
-// follow types the commands of one kind under a heading of the page, and returns their number.
-func (s *site) follow(heading, kind string, replace ...string) (commands int) {
+// follow types the commands of one kind under a heading of a page in docs/guides, and returns their number.
+func (s *site) follow(page, heading, kind string, replace ...string) (commands int) {
 	s.t.Helper()
-	_, text, _ := strings.Cut(host(s.t, "cat docs/guides/install.md"), "\n## "+heading+"\n")
+	_, text, _ := strings.Cut(host(s.t, "cat docs/guides/"+page), "\n## "+heading+"\n")
 	text, _, _ = strings.Cut(text, "\n## ")
 	here := strings.NewReplacer(append(replace, "10.0.0.", s.subnet+"1", "amd64", runtime.GOARCH)...)
 	for _, b := range block.FindAllStringSubmatch(text, -1) {
@@ -82,7 +82,7 @@ func (s *site) follow(heading, kind string, replace ...string) (commands int) {
 		}
 	}
 	if commands == 0 {
-		s.t.Fatalf("the page has no commands under %q", heading)
+		s.t.Fatalf("%s has no commands under %q", page, heading)
 	}
 	return commands
 }
@@ -106,7 +106,7 @@ func (s *site) whole(voters int) {
 
 func (s *site) install() {
 	began := time.Now()
-	commands := s.follow("Install from packages", "package", "_1.0.0_", "_1.0.0~rc1_")
+	commands := s.follow("install.md", "Install from packages", "package", "_1.0.0_", "_1.0.0~rc1_")
 	s.whole(3)
 	fmt.Printf("from install to three nodes with a tree: %d commands, %v\n", commands, time.Since(began).Round(time.Second))
 	if commands > 12 {
@@ -142,7 +142,7 @@ func (s *site) upgrade() {
 	n1 := s.machines[0]
 	n1.apply("name: crowd\nchildren:\n  - {id: one, run: sleep 1d, replicas: 200, needs: {disk: ssd}}\n")
 	before := n1.do(pids)
-	s.follow("Upgrade", "package")
+	s.follow("upgrades.md", "Upgrade with packages", "package")
 	n1.until("all have the new version", `selfware-node nodes --json | grep -c '"version": "`+final+`"' | grep -x 3`)
 	if after := n1.do(pids); after != before || len(strings.Fields(after)) != 201 {
 		s.t.Errorf("the pids were %v, and are %v", strings.Fields(before), strings.Fields(after))
@@ -163,14 +163,16 @@ func (s *site) badUpgrade() {
 }
 
 func (s *site) accidents() {
-	for _, heading := range []string{"Replacing a machine", "When a majority is lost for good", "Backups"} {
-		s.follow(heading, "cluster")
+	for _, section := range []struct{ page, heading string }{
+		{"maintenance.md", "Replace a machine"}, {"disaster-recovery.md", "The majority is lost"}, {"backup.md", "Take a backup"},
+	} {
+		s.follow(section.page, section.heading, "cluster")
 		s.whole(3)
 	}
 	for _, m := range s.machines {
 		m.do("systemctl stop selfware-node && rm -r /var/lib/selfware")
 	}
-	s.follow("Backups", "package")
+	s.follow("backup.md", "Restore after losing all machines", "package")
 	s.whole(1)
 }
 
