@@ -17,19 +17,19 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// first is the page that makes the cluster, by its own commands.
+// first is the page whose commands create the cluster. It runs before all other pages.
 const first = "docs/guides/install.md"
 
-// guide is what the pages' machines are here: three nodes on loopback addresses.
+// guide stands for the machines that the pages describe: three nodes on loopback addresses.
 type guide struct {
 	*lab.Cluster
-	bin    string // their /usr/local/bin
-	unit   string // deploy/selfware-node.service
-	folder string // the one that the commands of a page are given in
+	bin    string // used in place of /usr/local/bin
+	unit   string // the text of deploy/selfware-node.service
+	folder string // the working directory for the commands of a page
 }
 
-// TestPagesOnCluster runs all commands with which the pages use a cluster, in their order, and
-// compares the output, except for what differs each time.
+// TestPagesOnCluster runs the "console cluster" blocks of all pages in order. It compares the output with
+// the page, except for the parts that differ from run to run.
 func TestPagesOnCluster(t *testing.T) {
 	t.Parallel()
 	unit, err := os.ReadFile(filepath.Join(checkout, "deploy", "selfware-node.service"))
@@ -51,7 +51,8 @@ func TestPagesOnCluster(t *testing.T) {
 	}
 }
 
-// follow does what a page says. Tree files that begin with their name are there.
+// follow runs the commands of one page, and then deletes all trees. A yaml block whose first line is
+// "# NAME.yaml" is saved under that name.
 func (g *guide) follow(t *testing.T, blocks []block) {
 	g.folder = t.TempDir()
 	top, err := filepath.Abs(checkout)
@@ -82,8 +83,9 @@ func (g *guide) follow(t *testing.T, blocks []block) {
 	}
 }
 
-// looks are commands that change nothing: what they show may take a moment to come true.
-var looks = regexp.MustCompile(`^selfware-node (status|tree|nodes|why|events|logs|plan|explain)\b`)
+// readOnlyCommand matches commands that change nothing. They are repeated until their output matches the
+// page, because the cluster may need a moment to reach that state.
+var readOnlyCommand = regexp.MustCompile(`^selfware-node (status|tree|nodes|why|events|logs|plan|explain)\b`)
 
 func (g *guide) call(t *testing.T, b block, c call) {
 	t.Helper()
@@ -105,13 +107,13 @@ func (g *guide) call(t *testing.T, b block, c call) {
 	wrong := ""
 	poll.Try(func() string {
 		printed, code := g.shell(t, node, c.text)
-		if code != 0 == c.fails() && c.shown().fits(masked(printed)) {
+		if code != 0 == c.showsError() && c.withMaskedOutput().matchesOutput(masked(printed)) {
 			t.Logf("%v: %s (%v)\n%s", b, c.text, time.Since(began).Round(time.Millisecond), printed)
 			wrong = ""
 			return ""
 		}
 		wrong = fmt.Sprintf("%v: %s: exit code %d, and it prints\n%s", b, c.text, code, printed)
-		if !looks.MatchString(c.text) {
+		if !readOnlyCommand.MatchString(c.text) {
 			return "" // a command that changes something runs only once
 		}
 		return wrong
@@ -121,12 +123,13 @@ func (g *guide) call(t *testing.T, b block, c call) {
 	}
 }
 
-var reload = regexp.MustCompile(`(?m)^ExecReload=(.*)$`)
+var execReloadLine = regexp.MustCompile(`(?m)^ExecReload=(.*)$`)
 
-// shell runs a line on a node, whose folders and address are not those of the page.
+// shell runs a command line on a node. It replaces the page's folders and addresses with those of the
+// test, and changes them back in the output.
 func (g *guide) shell(t *testing.T, node *lab.Node, line string) (printed string, code int) {
 	t.Helper()
-	line = strings.ReplaceAll(line, "systemctl reload selfware-node", reload.FindStringSubmatch(g.unit)[1])
+	line = strings.ReplaceAll(line, "systemctl reload selfware-node", execReloadLine.FindStringSubmatch(g.unit)[1])
 	if strings.Contains(line, "sw1-…") {
 		line = strings.ReplaceAll(line, "sw1-…", strings.TrimSpace(g.CLI("token", "--data", g.Nodes[0].Dir)))
 	}
@@ -134,7 +137,7 @@ func (g *guide) shell(t *testing.T, node *lab.Node, line string) (printed string
 	line = strings.NewReplacer("/var/lib/selfware", node.Dir, "/usr/local/bin", g.bin, "/etc/systemd/system", g.bin, "10.0.0.", address).Replace(line)
 	for _, ip := range regexp.MustCompile(`\b\d+\.\d+\.\d+\.\d+\b`).FindAllString(line, -1) {
 		if !strings.HasPrefix(ip, "127.") {
-			t.Fatalf("%s: %s is none of the test's nodes", line, ip)
+			t.Fatalf("%s: %s is not the address of a test node", line, ip)
 		}
 	}
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
@@ -147,13 +150,13 @@ func (g *guide) shell(t *testing.T, node *lab.Node, line string) (printed string
 	return strings.NewReplacer(node.Dir, "/var/lib/selfware", g.bin, "/usr/local/bin", address, "10.0.0.").Replace(string(out)), cmd.ProcessState.ExitCode()
 }
 
-// varies is what differs from run to run, and what stands for it.
-var varies = []struct {
+// outputMasks lists the parts of the output that differ from run to run, each with its placeholder.
+var outputMasks = []struct {
 	what *regexp.Regexp
 	as   string
 }{
 	{regexp.MustCompile(`(?m)^\d\w*( of \w+ at most)?: waiting for .*\n`), ""}, // only on a slow machine
-	// A page shows what a person sees: the date comes first. Here, in a pipe, it comes last.
+	// Pages show the output at a terminal, where the date comes first. In a pipe it comes last.
 	{regexp.MustCompile(`(?m)^( *\d+\. )\d{4}-\d\d-\d\d [\d:.]+ [-+\d:]+  (.*)$`), "$1$2  DATE"},
 	{regexp.MustCompile(`\b\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+][\d:]+)`), "DATE"},
 	{regexp.MustCompile(`\b\d\d:\d\d:\d\d(\.\d+)?\b`), "TIME"},
@@ -167,8 +170,8 @@ var varies = []struct {
 	{regexp.MustCompile(`([^\n ]) +`), "$1 "},
 }
 
-// shown is a call whose output is masked as what it prints is.
-func (c call) shown() call {
+// withMaskedOutput returns the call with outputMasks applied to the output that the page shows.
+func (c call) withMaskedOutput() call {
 	if len(c.shows) > 0 {
 		c.shows = strings.Split(masked(strings.Join(c.shows, "\n")), "\n")
 	}
@@ -176,7 +179,7 @@ func (c call) shown() call {
 }
 
 func masked(text string) string {
-	for _, v := range varies {
+	for _, v := range outputMasks {
 		text = v.what.ReplaceAllString(text, v.as)
 	}
 	return text

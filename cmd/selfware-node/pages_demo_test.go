@@ -19,12 +19,15 @@ import (
 	"github.com/selfware/selfware/internal/test/need"
 )
 
-// TestPagesDemo: the output of "make demo" is the one in the README, if the suggested processes
-// are killed: first a child, then the leader.
+// devAddressPrefix is where the dev command puts its nodes: at 127.0.0.11 and the following addresses.
+const devAddressPrefix = "127.0.0."
+
+// TestPagesDemo checks the output of "make demo" against the README. It kills the processes that the demo
+// suggests: first a child, then the leader.
 func TestPagesDemo(t *testing.T) {
 	need.NotShort(t)
 	t.Parallel()
-	loopback.ReserveFixed(t, "127.0.0.") // the command dev takes 127.0.0.11 and the following addresses
+	loopback.ReserveFixed(t, devAddressPrefix)
 	text, err := os.ReadFile(filepath.Join(checkout, "README.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -35,9 +38,9 @@ func TestPagesDemo(t *testing.T) {
 			continue
 		}
 		for _, c := range b.calls(t) {
-			printed := demo(t)
-			c.shows = strings.Split(anyChild(strings.Join(c.shows, "\n")), "\n")
-			if !c.shown().fits(masked(anyChild(printed))) {
+			printed := runDemo(t)
+			c.shows = strings.Split(maskChildPaths(strings.Join(c.shows, "\n")), "\n")
+			if !c.withMaskedOutput().matchesOutput(masked(maskChildPaths(printed))) {
 				t.Errorf("%v: it prints\n%s", b, printed)
 			}
 			t.Log(printed)
@@ -47,23 +50,23 @@ func TestPagesDemo(t *testing.T) {
 	t.Error("the README does not show the demo")
 }
 
-// anyChild: who runs on the node that is killed differs.
-func anyChild(text string) string {
+// maskChildPaths hides the paths of children, because the killed node runs different ones each time.
+func maskChildPaths(text string) string {
 	return regexp.MustCompile(`\bshop/[a-z0-9/]+`).ReplaceAllString(text, "CHILD")
 }
 
 var (
-	// advice is how the demo says what to kill.
-	advice = regexp.MustCompile(`^ *kill -9 (\d+) *# (child|node) `)
-	// looking is how it says what to look at meanwhile.
-	looking = regexp.MustCompile(`^  (/\S+ --data \S+ (?:status|tree))$`)
+	// suggestedKill matches a line in which the demo suggests what to kill.
+	suggestedKill = regexp.MustCompile(`^ *kill -9 (\d+) *# (child|node) `)
+	// suggestedInspection matches a command that the demo suggests for a second terminal.
+	suggestedInspection = regexp.MustCompile(`^  (/\S+ --data \S+ (?:status|tree))$`)
 )
 
-// demo runs the shop on three nodes until a killed node's children run elsewhere, and gives
-// what was printed.
-func demo(t *testing.T) string {
+// runDemo runs the shop on three nodes until the children of a killed node run elsewhere, and returns
+// the output.
+func runDemo(t *testing.T) string {
 	t.Helper()
-	dir := shop(t)
+	dir := prepareShop(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary, "dev", "shop.yaml")
@@ -78,46 +81,46 @@ func demo(t *testing.T) string {
 		t.Fatal(err)
 	}
 	var printed strings.Builder
-	told := 0 // how often
-	var looks []string
+	suggestions := 0
+	var inspections []string
 	var page string
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		fmt.Fprintln(&printed, lines.Text())
-		if m := looking.FindStringSubmatch(lines.Text()); m != nil {
-			looks = append(looks, m[1])
+		if m := suggestedInspection.FindStringSubmatch(lines.Text()); m != nil {
+			inspections = append(inspections, m[1])
 		}
 		if url, ok := strings.CutPrefix(lines.Text(), "Watch it at "); ok {
 			page = url
 		}
-		m := advice.FindStringSubmatch(lines.Text())
+		m := suggestedKill.FindStringSubmatch(lines.Text())
 		if m == nil {
 			continue
 		}
 		if m[2] == "child" {
-			told++
+			suggestions++
 		}
 		switch {
-		case told == 1 && m[2] == "child", told == 2 && m[2] == "node":
+		case suggestions == 1 && m[2] == "child", suggestions == 2 && m[2] == "node":
 			pid, _ := strconv.Atoi(m[1])
 			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 				t.Error(err)
 			}
-			if m[2] == "child" { // a node takes the connections of its relay with it
+			if m[2] == "child" { // killing a node also resets the connections through its relay
 				loadPage(t, page)
 			}
-			for _, command := range looks {
+			for _, command := range inspections {
 				if out, err := exec.CommandContext(ctx, "sh", "-c", command).CombinedOutput(); err != nil {
 					t.Errorf("after kill -9 of the %s, %s: %v\n%s", m[2], command, err, out)
 				}
 			}
-		case told == 3 && m[2] == "child":
+		case suggestions == 3 && m[2] == "child":
 			loadPage(t, page)
-			cancel() // all has settled once more
+			cancel() // the cluster has settled again
 		}
 	}
 	_ = cmd.Wait() // it was interrupted
-	if len(looks) != 2 {
-		t.Errorf("it says %q, not two commands to look with", looks)
+	if len(inspections) != 2 {
+		t.Errorf("the demo suggests %q, want two commands for a second terminal", inspections)
 	}
 	return printed.String()
 }
@@ -138,8 +141,8 @@ func loadPage(t *testing.T, url string) {
 	}
 }
 
-// shop makes a folder with the demo's programs and tree. The ports are free ones.
-func shop(t *testing.T) string {
+// prepareShop makes a folder with the demo's program and tree file, changed to use free ports.
+func prepareShop(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	build := exec.Command("go", "build", "-o", filepath.Join(dir, "bin", "shopd"), "./examples/shopd")

@@ -16,22 +16,23 @@ import (
 
 var checkout = filepath.Join("..", "..")
 
-// kinds says how a block of a page is checked, by what stands behind its first ```.
-var kinds = map[string]func(block, *testing.T){
-	"console":         (block).runs,      // commands that need no node; their output is exact
-	"console cluster": (block).isParsed,  // TestPagesOnCluster runs them, on three nodes
-	"console parsed":  (block).isParsed,  // what no test can do: programs, commands and flags exist
-	"console demo":    (block).isParsed,  // TestPagesDemo runs it
-	"console package": (block).isParsed,  // TestReleaseDeb of internal/test/systemdtest runs them
-	"console repair":  (block).isParsed,  // TestAccidents runs them, after the accident of their section
-	"yaml":            (block).isTree,    // a whole tree file, or a list of children
-	"go":              (block).isExample, // lines of examples that compile
-	"text":            (block).isPicture, // no commands
+// blockChecks has the check for each kind of fenced block. The kind is the text after the opening ```.
+var blockChecks = map[string]func(block, *testing.T){
+	"console":          (block).runOfflineCommands, // commands that need no node; the output must match
+	"console cluster":  (block).checkCommandsExist, // TestPagesOnCluster runs them, on three nodes
+	"console parsed":   (block).checkCommandsExist, // not run; the programs, commands and flags must exist
+	"console demo":     (block).checkCommandsExist, // TestPagesDemo runs it
+	"console package":  (block).checkCommandsExist, // TestReleaseDeb of internal/test/systemdtest runs them
+	"console repair":   (block).checkCommandsExist, // TestAccidents runs them, after the accident of their section
+	"console tutorial": (block).checkCommandsExist, // TestPagesTutorial runs them
+	"yaml":             (block).checkTreeFile,      // a whole tree file, or a list of children
+	"go":               (block).checkGoCode,        // a whole program, or lines from examples that compile
+	"text":             (block).checkHasNoCommands, // a diagram or other text without commands
 }
 
-// block is what stands between two lines of ``` in a page.
+// block is a fenced code block of a page.
 type block struct {
-	page string // from the module's folder
+	page string // relative to the checkout
 	line int
 	kind string
 	text string
@@ -67,7 +68,7 @@ func pages(t *testing.T) map[string]string {
 	return texts
 }
 
-// blocksOf parts the blocks of a page from the rest of it.
+// blocksOf splits a page into its fenced blocks and the remaining prose.
 func blocksOf(page, text string) (blocks []block, prose string) {
 	var rest strings.Builder
 	open := false
@@ -100,9 +101,9 @@ func TestPages(t *testing.T) {
 			}
 			checkMentions(t, page, prose)
 			for _, b := range blocks {
-				check, known := kinds[b.kind]
+				check, known := blockChecks[b.kind]
 				if !known {
-					t.Errorf("%v: no test checks blocks of kind %q; use one of %v", b, b.kind, slices.Sorted(maps.Keys(kinds)))
+					t.Errorf("%v: no test checks blocks of kind %q; use one of %v", b, b.kind, slices.Sorted(maps.Keys(blockChecks)))
 					continue
 				}
 				check(b, t)
@@ -116,9 +117,9 @@ func subtestName(page string) string {
 	return strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(page, "docs/"), ".md"), "/", "-")
 }
 
-// call is a command of a block, with what the page shows of its output.
+// call is one command of a console block, with the output that the page shows for it.
 type call struct {
-	node  string // whose prompt it is: n1$; empty is any
+	node  string // from the prompt, such as n1 for "n1$"; empty means any node
 	text  string
 	shows []string
 }
@@ -133,7 +134,7 @@ func (b block) calls(t *testing.T) (calls []call) {
 		case m != nil:
 			calls = append(calls, call{node: m[1], text: m[2]})
 		case len(calls) == 0:
-			t.Fatalf("%v: it begins with no command", b)
+			t.Fatalf("%v: the block does not begin with a command", b)
 		default:
 			calls[len(calls)-1].shows = append(calls[len(calls)-1].shows, line)
 		}
@@ -141,8 +142,9 @@ func (b block) calls(t *testing.T) (calls []call) {
 	return calls
 }
 
-// fits: … stands for anything within a line, and alone for any lines.
-func (c call) fits(printed string) bool {
+// matchesOutput reports whether printed is the output that the page shows. Within a line, … matches any
+// text. On a line of its own, it matches any number of lines. If the page shows no output, anything matches.
+func (c call) matchesOutput(printed string) bool {
 	if len(c.shows) == 0 {
 		return true
 	}
@@ -161,38 +163,38 @@ func (c call) fits(printed string) bool {
 	return regexp.MustCompile(re + "$").MatchString(strings.TrimRight(strings.Join(lines, "\n"), "\n") + "\n")
 }
 
-// fails: the page shows an error of the program.
-func (c call) fails() bool {
+// showsError reports whether the page shows an error message, in which case the command must fail.
+func (c call) showsError() bool {
 	return slices.ContainsFunc(c.shows, func(line string) bool { return strings.HasPrefix(line, "selfware-node: ") })
 }
 
-// offline are the commands that ask no node, be there one on this machine or not.
-var offline = regexp.MustCompile(`^selfware-node (validate|import|schema|version|policy explain|simulate|explain --file) ?[^|&;<>]*$`)
+// offlineCommand matches the commands that never contact a node, even if one runs on this machine.
+var offlineCommand = regexp.MustCompile(`^selfware-node (validate|import|schema|version|policy explain|simulate|explain --file) ?[^|&;<>]*$`)
 
-func (b block) runs(t *testing.T) {
+func (b block) runOfflineCommands(t *testing.T) {
 	for _, c := range b.calls(t) {
-		if !offline.MatchString(c.text) {
-			t.Errorf("%v: it may need a node, so it is of another kind: %s", b, c.text)
+		if !offlineCommand.MatchString(c.text) {
+			t.Errorf("%v: this command may need a node; use a block of kind \"console cluster\": %s", b, c.text)
 			continue
 		}
-		if r := runBinary(t, checkout, "", strings.Fields(c.text)[1:]...); r.code != 0 != c.fails() || !c.fits(r.out+r.err) {
+		if r := runBinary(t, checkout, "", strings.Fields(c.text)[1:]...); r.code != 0 != c.showsError() || !c.matchesOutput(r.out+r.err) {
 			t.Errorf("%v: %s: exit code %d, and it prints\n%s%s", b, c.text, r.code, r.out, r.err)
 		}
 	}
 }
 
-func (b block) isParsed(t *testing.T) {
+func (b block) checkCommandsExist(t *testing.T) {
 	for _, c := range b.calls(t) {
-		for _, words := range commandsOf(c.text) {
-			if err := exists(words); err != nil {
+		for _, words := range splitCommands(c.text) {
+			if err := checkCommand(words); err != nil {
 				t.Errorf("%v: %s: %v", b, c.text, err)
 			}
 		}
 	}
 }
 
-// isTree: children alone are children of some tree.
-func (b block) isTree(t *testing.T) {
+// checkTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree.
+func (b block) checkTreeFile(t *testing.T) {
 	text := b.text
 	if strings.HasPrefix(strings.TrimSpace(text), "-") {
 		text = "name: some\nchildren:\n" + text
@@ -202,8 +204,9 @@ func (b block) isTree(t *testing.T) {
 	}
 }
 
-// isExample: a whole program compiles; of parts, each line is in an example.
-func (b block) isExample(t *testing.T) {
+// checkGoCode compiles the block if it is a whole program. Otherwise each of its lines must occur in an
+// example that is compiled.
+func (b block) checkGoCode(t *testing.T) {
 	if strings.HasPrefix(b.text, "package main\n") {
 		file := filepath.Join(t.TempDir(), "main.go")
 		if err := os.WriteFile(file, []byte(b.text), 0o600); err != nil {
@@ -237,8 +240,8 @@ func (b block) isExample(t *testing.T) {
 	}
 }
 
-func (b block) isPicture(t *testing.T) {
+func (b block) checkHasNoCommands(t *testing.T) {
 	if strings.Contains(b.text, "$ ") || strings.Contains(b.text, "selfware-node ") {
-		t.Errorf("%v: it has commands: say that it is a console", b)
+		t.Errorf("%v: a text block must not contain commands; use a console block", b)
 	}
 }

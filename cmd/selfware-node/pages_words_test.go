@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// others are programs that the pages use and that are not ours.
-var others = []string{
+// externalPrograms are the programs from outside this project that the pages may use.
+var externalPrograms = []string{
 	"cat", "cp", "curl", "docker-compose", "install", "journalctl", "kill", "mv", "reboot", "redis-cli", "sed", "ssh", "systemctl", "systemd-notify",
 	"dpkg", "docker", "rm", "apt", "cd", "chmod", "chown", "echo", "export", "git", "grep", "ln", "man", "mkdir", "printf", "rpm", "rsync", "scp", "tar",
 }
@@ -26,8 +26,8 @@ var (
 	assigned  = regexp.MustCompile(`^[A-Z_]+=`)
 )
 
-// commandsOf parts a line as a shell does, near enough for those of the pages.
-func commandsOf(line string) (commands [][]string) {
+// splitCommands splits a line into commands and words. It knows only as much shell syntax as the pages use.
+func splitCommands(line string) (commands [][]string) {
 	var words []string
 	for _, word := range append(shellWord.FindAllString(redirect.ReplaceAllString(line, ""), -1), "#") {
 		comment := strings.HasPrefix(word, "#")
@@ -47,8 +47,8 @@ func commandsOf(line string) (commands [][]string) {
 	return commands
 }
 
-// exists says what is wrong with a command that is not run: its program, or its flags.
-func exists(words []string) error {
+// checkCommand checks the program and the flags of a command without running it.
+func checkCommand(words []string) error {
 	program, args := words[0], words[1:]
 	if at := slices.IndexFunc(words, func(w string) bool { return filepath.Base(w) == "selfware-node" }); at == 0 || at > 0 && (program == "ssh" || program == "docker-compose") {
 		_, err := reorderArgs(newApp(nil), words[at:])
@@ -56,20 +56,20 @@ func exists(words []string) error {
 	}
 	switch {
 	case program == "make":
-		return isTarget(args)
+		return checkMakeArgs(args)
 	case program == "go":
-		return isPackage(args)
+		return checkGoArgs(args)
 	case strings.Contains(program, "/"):
 		_, err := os.Stat(filepath.Join(checkout, program))
 		return err
-	case !slices.Contains(others, program):
-		return fmt.Errorf("%s is unknown here", program)
+	case !slices.Contains(externalPrograms, program):
+		return fmt.Errorf("%s is not listed in externalPrograms", program)
 	}
 	return nil
 }
 
-// isTarget: the Makefile has the target, and reads the variables.
-func isTarget(args []string) error {
+// checkMakeArgs checks that the Makefile has the targets and uses the variables that args name.
+func checkMakeArgs(args []string) error {
 	text, err := os.ReadFile(filepath.Join(checkout, "Makefile"))
 	if err != nil {
 		return err
@@ -86,8 +86,9 @@ func isTarget(args []string) error {
 	return nil
 }
 
-// isPackage: of go run and go test, the packages are there, and a test that -run names.
-func isPackage(args []string) error {
+// checkGoArgs checks the arguments of "go run" or "go test": the packages must exist, and so must the test
+// that -run names.
+func checkGoArgs(args []string) error {
 	run := ""
 	var files []string
 	for i, arg := range args {
@@ -98,7 +99,7 @@ func isPackage(args []string) error {
 			folder, below := strings.CutSuffix(arg, "/...")
 			found, err := filepath.Glob(filepath.Join(checkout, folder, "*.go"))
 			if _, missing := os.Stat(filepath.Join(checkout, folder)); err != nil || missing != nil || len(found) == 0 && !below {
-				return fmt.Errorf("%s is no package", arg)
+				return fmt.Errorf("%s is not a package", arg)
 			}
 			files = append(files, found...)
 		}
@@ -113,24 +114,25 @@ func isPackage(args []string) error {
 	return fmt.Errorf("there is no test %s", run)
 }
 
-// file is a path in the checkout. What docs/architecture.md names in them is for internal/test/lint.
-var file = regexp.MustCompile("`([a-z_-]+(?:/[\\w.-]+)+\\.(?:go|yaml|txt|sh))`")
+// mentionedFile matches a path in the checkout. The functions that docs/architecture.md names in such
+// files are checked by internal/test/lint.
+var mentionedFile = regexp.MustCompile("`([a-z_-]+(?:/[\\w.-]+)+\\.(?:go|yaml|txt|sh))`")
 
-var mention = regexp.MustCompile("`((?:selfware-node |make |go run |go test |scripts/)[^`\n]+)`")
+var mentionedCommand = regexp.MustCompile("`((?:selfware-node |make |go run |go test |scripts/)[^`\n]+)`")
 
-// checkMentions: commands within sentences and tables exist as well. They may leave out
-// arguments.
+// checkMentions checks that the files and commands named in sentences and tables exist. Such commands
+// may leave out arguments.
 func checkMentions(t *testing.T, page, prose string) {
-	for _, m := range file.FindAllStringSubmatch(prose, -1) {
+	for _, m := range mentionedFile.FindAllStringSubmatch(prose, -1) {
 		_, fromTop := os.Stat(filepath.Join(checkout, m[1]))
 		_, fromHere := os.Stat(filepath.Join(checkout, filepath.Dir(page), m[1]))
 		if fromTop != nil && fromHere != nil {
 			t.Errorf("%s: %v", page, fromTop)
 		}
 	}
-	for _, m := range mention.FindAllStringSubmatch(prose, -1) {
-		for _, words := range commandsOf(m[1]) {
-			if err := exists(words); err != nil && !strings.Contains(err.Error(), " is missing: ") && !strings.Contains(err.Error(), "needs a ") {
+	for _, m := range mentionedCommand.FindAllStringSubmatch(prose, -1) {
+		for _, words := range splitCommands(m[1]) {
+			if err := checkCommand(words); err != nil && !strings.Contains(err.Error(), " is missing: ") && !strings.Contains(err.Error(), "needs a ") {
 				t.Errorf("%s: `%s`: %v", page, m[1], err)
 			}
 		}
@@ -143,7 +145,7 @@ var (
 	dropped = regexp.MustCompile(`[^\p{L}\p{N}_ -]`)
 )
 
-// checkLinks: what a page leads to is there, with its heading.
+// checkLinks checks that the target of each relative link exists, including the heading that it names.
 func checkLinks(t *testing.T, page, prose string) {
 	for _, m := range link.FindAllStringSubmatch(prose, -1) {
 		if strings.Contains(m[1], "://") {
@@ -155,7 +157,7 @@ func checkLinks(t *testing.T, page, prose string) {
 			target = filepath.Join(filepath.Dir(target), file)
 		}
 		if _, err := os.Stat(target); errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s leads to %s, which is not there", page, m[1])
+			t.Errorf("%s links to %s, which does not exist", page, m[1])
 			continue
 		}
 		if anchor == "" {
@@ -168,7 +170,7 @@ func checkLinks(t *testing.T, page, prose string) {
 		if !slices.ContainsFunc(heading.FindAllStringSubmatch(string(text), -1), func(h []string) bool {
 			return strings.ReplaceAll(dropped.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-") == anchor
 		}) {
-			t.Errorf("%s leads to %s, and there is no such heading", page, m[1])
+			t.Errorf("%s links to %s, but there is no such heading", page, m[1])
 		}
 	}
 }
