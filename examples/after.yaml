@@ -1,8 +1,8 @@
-# A tree of its own that builds on another one: it starts when the store of shop.yaml is
-# up, and starts over when that does. See docs/guides/tree-files.md.
+# A tree that depends on another tree. It starts when the store of shop.yaml is up,
+# and restarts whenever the store restarts. See docs/guides/tree-files.md.
 #
 #   selfware-node apply examples/after.yaml    # waits for shop/store
-#   selfware-node apply examples/shop.yaml     # and both run
+#   selfware-node apply examples/shop.yaml     # now both trees run
 
 name: reports
 after: shop/store

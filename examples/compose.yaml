@@ -1,7 +1,6 @@
-# A tree for several machines, and for docker-compose: no program here needs an
-# address of another, so each may run on any node. The scripts/chaos-*.sh kill
-# what it runs. Their budget is wide, so that one can kill for as long as one
-# likes: 100 restarts a minute for each child.
+# A tree for the chaos scripts (scripts/chaos-*.sh), on docker-compose or real
+# machines. The programs do not connect to each other, and can run on any node.
+# Each child may restart 100 times a minute, so the scripts can keep killing them.
 #
 #   docker-compose exec node1 selfware-node apply /examples/compose.yaml --wait
 
@@ -9,16 +8,16 @@ name: demo
 strategy: one_for_one
 restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}
 
-# A child that cannot work is tried again each minute, and the others never hear of it.
+# A child that exceeds its restart limit is tried again after a minute. The others keep running.
 children:
-  # A server, with a probe that runs on whichever node it is on.
+  # A server. Its startup check runs on the same node as the server.
   - id: store
     run: [shopd, store, --listen, "127.0.0.1:7491"]
     probe: {tcp: "127.0.0.1:7491", interval: 50ms}
     grace: 2s
     on_exhausted: {retry_after: 1m}
 
-  # A pair that never shares a node.
+  # These two never run on the same node.
   - id: tick1
     run: [shopd, tick, --every, 10s]
     move_after: 3
@@ -29,8 +28,8 @@ children:
     on_exhausted: {retry_after: 1m}
     apart_from: [tick1]
 
-  # A chain, over as many nodes as there are: when `first` dies, `second` and
-  # `third` are stopped, last first, and started again in order.
+  # A chain that can span several nodes. If `first` crashes, `third` and `second`
+  # are stopped, and then all three start again in order.
   - id: chain
     supervisor:
       strategy: rest_for_one

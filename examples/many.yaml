@@ -1,7 +1,10 @@
-# Many of one program: three tickers on three nodes, and a pool of jobs whose number
-# is changed while they run.
+# Three ways to run several instances of a program: replicas, one instance on each
+# node, and a pool that you can scale while it runs.
 #
-#   selfware-node dev examples/many.yaml          # in another terminal, with the --data that it prints:
+#   selfware-node dev examples/many.yaml
+#
+# Then, in another terminal, with the --data flag that dev prints:
+#
 #   selfware-node tree many
 #   selfware-node scale many/jobs 6
 #   selfware-node restart many/tick/2
@@ -11,21 +14,21 @@ strategy: one_for_one
 restart_policy: {max_restarts: 10, max_seconds: 60, backoff: {fixed: 200ms}}
 
 children:
-  # On different nodes while there are enough. SELFWARE_INSTANCE says which it is.
+  # Three replicas, on different nodes if possible. Each finds its number in SELFWARE_INSTANCE.
   - id: tick
     run: [sh, -c, 'echo "ticker $SELFWARE_INSTANCE"; exec sleep 1000']
     replicas: 3
     grace: 1s
-    on_exhausted: {retry_after: 5m}     # one that cannot work waits so long; the others go on
+    on_exhausted: {retry_after: 5m}     # retry a failing instance after 5 minutes; the others keep running
 
-  # One on each node; nodes that join get one.
+  # One instance on each node, including nodes that join later.
   - id: agent
     run: [sh, -c, 'echo "agent of $SELFWARE_INSTANCE"; exec sleep 1000']
     each_node: true
     grace: 1s
     on_exhausted: {retry_after: 5m}
 
-  # Two of it, until somebody scales it, and never more than ten.
+  # A pool of two instances. `scale` can change the number, up to ten.
   - id: jobs
     pool:
       template: {run: [sh, -c, 'sleep 30; exit $((SELFWARE_ATTEMPT % 2))'], grace: 1s, on_exhausted: {retry_after: 5m}}

@@ -1,6 +1,9 @@
-# A new version, one instance after the other; a bad one is taken back.
+# A rolling update, one instance at a time. A version that fails is rolled back.
 #
-#   selfware-node dev examples/rolling.yaml       # in another terminal, with the --data that it prints:
+#   selfware-node dev examples/rolling.yaml
+#
+# Then, in another terminal, with the --data flag that dev prints:
+#
 #   sed 's/version 1/version 2/' examples/rolling.yaml | selfware-node apply - --wait
 #   sed 's/exec sleep 1000/exit 3/' examples/rolling.yaml | selfware-node apply - --wait    # fails
 #   selfware-node why rolling

@@ -1,55 +1,55 @@
-# The shop: what `make demo` runs, and a model of a tree file.
+# The web shop that `make demo` runs.
 #
-#   make demo                                            # builds bin/, then three nodes and this tree
-#   bin/selfware-node validate examples/shop.yaml        # is it right?
-#   bin/selfware-node schema > tree.schema.json          # for editors
+#   make demo                                            # build, and run this tree on three nodes
+#   bin/selfware-node validate examples/shop.yaml        # check this file
+#   bin/selfware-node schema > tree.schema.json          # write a JSON Schema for your editor
 #
-# A page asks an api, which asks a store; workers take jobs from the api. Each
-# port has one address on all nodes, wherever its program runs, so this file is
-# the same for `dev`, docker-compose, `simulate` and machines of your own.
+# The page calls the api, and the api calls the store. Two workers take jobs from
+# the api. Each port has the same address on all nodes, so this file works
+# unchanged with `dev`, docker-compose, `simulate` and real machines.
 #
-# bin/shopd is relative to the working directory of the nodes: the checkout, or
-# / in the container image and under systemd.
+# bin/shopd is relative to the working directory of the node. That is the checkout
+# with `dev`, and / in the container image and under systemd.
 
 name: shop # the first part of every path: shop/web/api
 
-# Later children need earlier ones: when the store dies, web and workers are
-# stopped in reverse order and started again behind it. When a worker dies, the
-# store never hears of it.
+# Each child depends on those listed before it. If the store crashes, workers and
+# web are stopped, and start again once the store is up. If a worker crashes, the
+# store is not affected.
 strategy: rest_for_one
 
-# Each child may be restarted 5 times within 60 seconds, after 200 ms each; the
-# next failure is the supervisor's own. The waits of all restarts must fit in
-# the window (5 x 200 ms do), or it could never be exceeded: that is refused.
+# Each child may be restarted 5 times within 60 seconds, with a wait of 200 ms
+# before each restart. At the next failure, the supervisor gives up. All the waits
+# (5 x 200 ms) must fit into the 60 seconds. Otherwise the limit could never be
+# reached, and the file is refused.
 restart_policy:
   max_restarts: 5
   max_seconds: 60
   backoff: {fixed: 200ms}
 
-# What becomes of the tree once its root is over its budget, too. `stop`, which is
-# the default, leaves it stopped until `selfware-node start shop`; this begins
-# anew after 30 s.
+# If the root supervisor gives up, start the whole tree again after 30 s. With the
+# default, `stop`, the tree stays down until you run `selfware-node start shop`.
 on_exhausted: {retry_after: 30s}
 
 children: # in start order
-  # A worker is a program (run) with rules. The page comes first, so it stays up
-  # while all that is behind it restarts: its connections wait meanwhile.
+  # A child with `run` is a worker. The page is listed first, so it stays up while
+  # the other children restart. Its connections to the api wait in the meantime.
   - id: page
-    run: bin/shopd page --listen 127.0.0.1:$(PORT) --api $(API) # its node chooses PORT
+    run: bin/shopd page --listen 127.0.0.1:$(PORT) --api $(API) # the node chooses a free PORT
     replicas: 2
     ports:
-      http: {at: 7480, publish: 7480} # at 127.0.0.1, and for other machines at the address of any node
-    uses: {API: shop/web/api} # API=127.0.0.1:7482
+      http: {at: 7480, publish: 7480} # reachable at 127.0.0.1, and from outside at the address of any node
+    uses: {API: shop/web/api} # sets API=127.0.0.1:7482
     grace: 2s
 
-  # This one is up, and the next may start, when it listens.
+  # The store is up as soon as it listens on its port. Then the next child starts.
   - id: store
     run: [bin/shopd, store, --listen, "127.0.0.1:$(PORT)"]
     ports: {http: 7481}
-    restart_type: permanent # always restarted; transient: after failures; temporary: never
-    grace: 2s # after stop_signal (SIGTERM), then SIGKILL to its process group
+    restart_type: permanent # always restart; `transient` restarts only after a failure, `temporary` never
+    grace: 2s # the time between the stop signal (SIGTERM) and SIGKILL
 
-  # A supervisor is a child, too. Its children know nothing of its siblings.
+  # A child can be a supervisor, with its own strategy and restart policy.
   - id: web
     supervisor:
       strategy: one_for_one
@@ -59,10 +59,10 @@ children: # in start order
         run: [bin/shopd, api, --listen, "127.0.0.1:$(PORT)", --store, $(STORE)]
         ports: {http: 7482}
         uses: {STORE: shop/store}
-        probe: {http: "http://127.0.0.1:$(PORT)/healthz", interval: 50ms} # up when this succeeds
+        probe: {http: "http://127.0.0.1:$(PORT)/healthz", interval: 50ms} # the api is up once this check passes
 
-  # Workers do not care about each other. Whoever crashes three times in a row
-  # on one node is moved to another; the waits between grow from 200 ms to 5 s.
+  # These two workers are independent of each other. One that crashes three times in
+  # a row on a node moves to another node. The back-off grows from 200 ms to 5 s.
   - id: workers
     supervisor:
       strategy: one_for_one
@@ -71,11 +71,11 @@ children: # in start order
       - id: ann
         run: [bin/shopd, worker, --api, $(API)]
         uses: {API: shop/web/api}
-        min_uptime: 300ms # without a probe: up once it has lived this long
+        min_uptime: 300ms # it has no probe, so it is up once it has run this long
         move_after: 3
       - id: bob
-        run: bin/shopd worker --api $(API) # one text will do
+        run: bin/shopd worker --api $(API) # the command can also be one string
         uses: {API: shop/web/api}
         min_uptime: 300ms
         move_after: 3
-        apart_from: [ann] # on another node than ann
+        apart_from: [ann] # never on the same node as ann

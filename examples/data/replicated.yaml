@@ -1,5 +1,5 @@
-# A database that replicates its data itself: three members of etcd, each with the
-# disk of its own node. While one is away, the other two serve.
+# A database that replicates its own data: three etcd members, each on the disk of
+# its own node. While one member is down, the other two serve requests.
 #
 #   etcdctl --endpoints 127.0.0.1:2379 put colour green    # on any node
 name: replicated
@@ -8,16 +8,17 @@ children:
   - id: etcd
     replicas: 3
     spread: strict
-    move_after: never # a member that came back without its data would be refused
+    move_after: never # etcd would refuse a member that came back without its data
     ports:
-      client: 2379 # leads to any member
-      peer: {at: 2381, each: true} # 2381, 2382 and 2383 lead to one each
+      client: 2379 # connects to any member
+      peer: {at: 2381, each: true} # 2381, 2382 and 2383 each connect to one member
     env:
       ETCD_LISTEN_CLIENT_URLS: http://127.0.0.1:$(PORT_CLIENT)
       ETCD_LISTEN_PEER_URLS: http://127.0.0.1:$(PORT_PEER)
       ETCD_ADVERTISE_CLIENT_URLS: http://127.0.0.1:2379
       ETCD_INITIAL_CLUSTER: m1=http://127.0.0.1:2381,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2383
-    # No probe that needs a quorum: members get connections from each other only once they are up.
+    # Do not add a health check that needs an etcd quorum. The members can connect to each
+    # other only once they are up, so such a check would never pass.
     run:
       - sh
       - -c

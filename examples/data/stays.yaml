@@ -1,7 +1,8 @@
-# Redis on a volume that stays: it waits for the node where it has run, however long
-# that is away, and never starts on an empty disk. All nodes reach it all the same.
+# Redis that stays on the node with its data. If that node is down, Redis waits for
+# it, however long that takes, rather than start on an empty disk. Programs on all
+# nodes can still connect to it.
 #
-# Only `selfware-node move stays/redis --to NODE` moves it: bring its files there first.
+# To move it, copy its files first, then run `selfware-node move stays/redis --to NODE`.
 name: stays
 on_exhausted: {retry_after: 1m}
 children:

@@ -1,5 +1,5 @@
-# Caddy in front of the shop (../shop.yaml), at port 80 of every node. Its file
-# never changes when the page moves.
+# Caddy in front of the shop (../shop.yaml), on port 80 of every node. The Caddyfile
+# does not need to change when the shop's page moves to another node.
 name: caddy
 on_exhausted: {retry_after: 1m}
 children:

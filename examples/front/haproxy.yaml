@@ -1,5 +1,5 @@
-# HAProxy in front of the shop (../shop.yaml), at port 80 of every node. With
-# `proxy` it learns the address of each visitor.
+# HAProxy in front of the shop (../shop.yaml), on port 80 of every node. With
+# `proxy: true`, it receives each client's address through the PROXY protocol.
 name: haproxy
 on_exhausted: {retry_after: 1m}
 children:
@@ -11,4 +11,4 @@ children:
     uses: {PAGE: shop/page}
     probe: {notify: true}
     reload: SIGUSR2
-    stop_signal: USR1 # it finishes what it is answering
+    stop_signal: USR1 # HAProxy finishes the requests in progress

@@ -1,6 +1,6 @@
-# One nginx in front of the shop (../shop.yaml), at port 80 of every node. nginx
-# reads no variables, so it keeps a port of its own: `listen`. With `proxy` it
-# learns the address of each visitor.
+# One nginx in front of the shop (../shop.yaml), reachable on port 80 of every node.
+# nginx cannot read its port from a variable, so `listen` names the fixed port that it
+# uses. With `proxy: true`, it receives each client's address through the PROXY protocol.
 name: nginx
 on_exhausted: {retry_after: 1m}
 children:
@@ -10,4 +10,4 @@ children:
       http: {at: 7470, listen: 7471, publish: 80, proxy: true}
     uses: {PAGE: shop/page}
     reload: SIGHUP
-    stop_signal: QUIT # it finishes what it is answering
+    stop_signal: QUIT # nginx finishes the requests in progress

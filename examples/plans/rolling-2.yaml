@@ -1,4 +1,4 @@
-# The next version of examples/rolling.yaml, for the plan beside this file.
+# Version 2 of examples/rolling.yaml. The fault plan rolling.yaml in this folder applies it.
 name: rolling
 restart_policy: {max_restarts: 10, max_seconds: 60, backoff: {fixed: 200ms}}
 
