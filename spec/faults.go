@@ -88,7 +88,7 @@ var faultTable = table[Fault]{name: "a fault", doc: "What goes wrong, and when."
 			durationKind(0, maxDuration), -1, func(f *Fault) *time.Duration { return &f.At }),
 		bind(entry[Fault]{name: "node", doc: "The node that loses power."},
 			idKind(), "", func(f *Fault) *string { return &f.Node }),
-		bind(entry[Fault]{name: "down", doc: "How long the power is off. Without it, for ever."},
+		bind(entry[Fault]{name: "down", doc: "How long the power is off. By default, it stays off."},
 			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(f *Fault) *time.Duration { return &f.Down }),
 		bind(entry[Fault]{name: "crash", doc: "The children that crash: a path, in which * stands for any part of a name, and /** at the end for everything below."},
 			textKind(), "", func(f *Fault) *string { return &f.Crash }),
@@ -104,7 +104,7 @@ var faultTable = table[Fault]{name: "a fault", doc: "What goes wrong, and when."
 			idKind(), "", func(f *Fault) *string { return &f.Drain }),
 		bind(entry[Fault]{name: "apply", doc: "The tree file that is applied: a new version of a tree, or another tree. A relative path starts at the folder of the plan."},
 			textKind(), "", func(f *Fault) *string { return &f.Apply }),
-		bind(entry[Fault]{name: "for", doc: "How long it lasts. Without it, for ever."},
+		bind(entry[Fault]{name: "for", doc: "How long the fault lasts. By default, it never ends."},
 			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(f *Fault) *time.Duration { return &f.For }),
 	}}
 

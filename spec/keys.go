@@ -37,7 +37,8 @@ var treeTable = table[treeDraft]{name: "the tree", doc: "A supervision tree: the
 const (
 	strategyDoc = "Which children restart when one of them fails: one_for_one only that one, one_for_all all of them, " +
 		"rest_for_one that one and those listed after it. With the last two, a child starts only when the one before it is up."
-	policyDoc = "How many restarts are allowed in a sliding window of time, and how long to wait before each. One failure more, and the supervisor stops its children and " +
+	policyDoc = "How many restarts are allowed in a sliding window of time, and how long to wait before each. " +
+		"If a child fails after this limit is reached, the supervisor stops its children and " +
 		"fails itself, which its own parent treats like any failure of a child."
 )
 
@@ -56,7 +57,7 @@ func policyExamples() []any {
 var policyTable = table[tree.RestartPolicy]{name: "restart_policy", doc: policyDoc,
 	entries: []entry[tree.RestartPolicy]{
 		bind(entry[tree.RestartPolicy]{name: "max_restarts", field: "RestartPolicy.MaxRestarts", examples: []any{3},
-			doc: "Restarts allowed within max_seconds: of each child or, with `scope: supervisor`, of all children together. With 0 the first failure is one too many."},
+			doc: "Restarts allowed within max_seconds: of each child or, with `scope: supervisor`, of all children together. With 0, no restart is allowed."},
 			intKind(0, tree.MaxRestarts), tree.DefaultMaxRestarts, func(p *tree.RestartPolicy) *int { return &p.MaxRestarts }),
 		bind(entry[tree.RestartPolicy]{name: "max_seconds", field: "RestartPolicy.MaxSeconds", examples: []any{60, "5m"},
 			doc: "Length of the sliding window: a number of seconds or a duration. The waits before max_restarts restarts must fit into it."},
@@ -126,7 +127,7 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 			doc: "An updated worker that is not up after this long has failed, whatever the reason, even if no node fits. If its node is lost, the time starts over."},
 			durationKind(time.Millisecond, tree.MaxUpdateWait), tree.DefaultUpdateTime, func(p *tree.UpdatePolicy) *time.Duration { return &p.Deadline }),
 		bind(entry[tree.UpdatePolicy]{name: "auto_revert", field: "UpdatePolicy.AutoRevert", examples: []any{true},
-			doc: "If an updated worker fails, the whole tree goes back to its former file, again a few workers at a time. Otherwise the update halts " +
+			doc: "If an updated worker fails, the whole tree is rolled back to the previous revision, again a few workers at a time. Otherwise the update halts " +
 				"until someone applies a file, or uses `selfware-node rollout resume TREE` or `selfware-node rollout revert TREE`."},
 			boolKind(), false, func(p *tree.UpdatePolicy) *bool { return &p.AutoRevert }),
 		bind(entry[tree.UpdatePolicy]{name: "how", field: "UpdatePolicy.How", examples: []any{"reload"},

@@ -2,7 +2,7 @@ package spec
 
 import "github.com/selfware/selfware/tree"
 
-const autoShutdownDoc = "Whether this supervisor shuts down when its significant children have ended by themselves and are not restarted: `never`, after the first of them (`any`), or " +
+const autoShutdownDoc = "Whether this supervisor shuts down when its significant children have exited by themselves and are not restarted: `never`, after the first of them (`any`), or " +
 	"after the last (`all`). For its own parent that is a normal exit. At the root, the tree has finished."
 
 // autoShutdownKind accepts never, any or all. In a spec, never is stored as an empty string, to match
@@ -33,7 +33,7 @@ func autoShutdownEntry[T any](field string, place func(*T) *tree.AutoShutdown) e
 
 func significantEntry() entry[draft] {
 	return bind(entry[draft]{name: "significant", field: "ChildSpec.Significant", examples: []any{true},
-		doc: "Whether the end of this child counts for the auto_shutdown of its supervisor: the normal exit of a transient child, any exit of a temporary one. " +
+		doc: "Whether the exit of this child counts for the auto_shutdown of its supervisor: the normal exit of a transient child, any exit of a temporary one. " +
 			"A stop by an operator or together with its siblings does not count, nor does the loss of its node."},
 		boolKind(), false, func(d *draft) *bool { return &d.spec.Significant })
 }

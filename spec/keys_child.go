@@ -68,20 +68,20 @@ func restartEntries() []entry[draft] {
 func healthCheckEntries() []entry[draft] {
 	return []entry[draft]{
 		bind(entry[draft]{name: "probe", workerOnly: true, restarts: true, field: "Program.Probe", examples: []any{map[string]any{"tcp": "127.0.0.1:6379"}},
-			doc: "How to tell that the program has started. Without a probe it has started after min_uptime."},
+			doc: "Startup health check: how to tell that the program has started. Without this check, it has started after min_uptime."},
 			probeKind(), nil, func(d *draft) **tree.Probe { return &d.program.Probe }),
 		bind(entry[draft]{name: "readiness", workerOnly: true, restarts: true, field: "Program.Readiness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/ready"}},
-			doc: "How to tell whether the program, once it has started by its probe or min_uptime, can do its work. It is up, and what waits for it goes on, only when this " +
+			doc: "Readiness health check: whether the program can do its work once it has started. The child is up, and children that wait for it can start, only when this " +
 				"passes, however late. It is checked for as long as the program runs; later failures are shown, and restart nothing."},
 			readinessKind(), nil, func(d *draft) **tree.Readiness { return &d.program.Readiness }),
 		bind(entry[draft]{name: "liveness", workerOnly: true, restarts: true, field: "Program.Liveness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/healthz", "interval": "5s", "failure_threshold": 2}},
-			doc:      "How to tell that a program that is up has become unhealthy. That counts as a crash, unless `severity` says otherwise."},
+			doc:      "Liveness health check: how to tell that a program that is up has become unhealthy. That counts as a crash, unless `severity` says otherwise."},
 			livenessKind(), nil, func(d *draft) **tree.Liveness { return &d.program.Liveness }),
 		bind(entry[draft]{name: "notify", workerOnly: true, restarts: true, field: "Program.Notify", examples: []any{true},
 			doc: "Give the program a socket in NOTIFY_SOCKET (sd_notify(3)), to which it may send STATUS=, and what should follow from its exit: " +
-				"`X_SELFWARE=finish`, `fail`, `move` or `escalate`, with a reason after a colon if it likes. A probe with `notify` and a liveness check with `heartbeat` give it one anyway."},
+				"`X_SELFWARE=finish`, `fail`, `move` or `escalate`, optionally with a reason after a colon. A `probe` with `notify` or a liveness check with `heartbeat` also provides the socket."},
 			boolKind(), false, func(d *draft) *bool { return &d.program.Notify }),
 		bind(entry[draft]{name: "notify_socket", workerOnly: true, restarts: true, field: "Program.NotifySocket", examples: []any{"path"},
 			doc: "The kind of socket in NOTIFY_SOCKET; implies `notify`. A `path` can be reached from another network namespace, an `abstract` one from a chroot. " +
@@ -100,12 +100,12 @@ func processEntries() []entry[draft] {
 			doc: "Signal that asks the program to stop, with or without SIG. Real-time signals are named as by `kill -l`: `SIGRTMIN+3`."},
 			signalKind("such as SIGTERM, INT or QUIT"), defaultSignal, func(d *draft) *string { return &d.program.StopSignal }),
 		bind(entry[draft]{name: "grace", workerOnly: true, field: "Program.Grace", examples: []any{"30s"},
-			doc: "How long all processes of the child have to end after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd waits for that; elsewhere " +
+			doc: "How long all processes of the child have to exit after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd waits for that; elsewhere " +
 				"it is 8 s at most, unless the node has `--stop-timeout`."},
 			durationKind(time.Millisecond, maxDuration), tree.DefaultGrace, func(d *draft) *time.Duration { return &d.program.Grace }),
 		bind(entry[draft]{name: "pid_file", workerOnly: true, restarts: true, field: "Program.PIDFile", examples: []any{"/run/nginx.pid"},
 			doc: "For a program that goes into the background: the file to which it writes the pid of its main process; a relative path starts at `dir`. " +
-				"The child has started when the file names one of its processes, and ends with that one."},
+				"The child has started when the file names one of its processes, and exits when that process exits."},
 			textKind(), "", func(d *draft) *string { return &d.program.PIDFile }),
 	}, slices.Concat(portEntries(), environmentEntries(), secretEntries(), sandboxEntries())...)
 }
@@ -118,7 +118,7 @@ func sandboxEntries() []entry[draft] {
 			boolKind(), false, func(d *draft) *bool { return &d.program.NoNewPrivs }),
 		bind(entry[draft]{name: "capabilities", workerOnly: true, restarts: true, field: "Program.Capabilities", examples: []any{[]any{"net_bind_service"}, []any{}},
 			doc: "All capabilities that the program has and can get, also as another user than root (capabilities(7)): with `net_bind_service` any user may listen on port 80. " +
-				"An empty list takes all. Needs a node that runs as root."},
+				"An empty list drops all capabilities. Needs a node that runs as root."},
 			capabilitiesKind(), nil, func(d *draft) **tree.Only { return &d.program.Capabilities }),
 		bind(entry[draft]{name: "writes", workerOnly: true, restarts: true, field: "Program.Writes", examples: []any{[]any{"/var/lib/shop", "cache"}, []any{}},
 			doc: "Files and folders in which the program may change something, of those in which its user may; a relative path starts at `dir`. All of them must exist. " +
@@ -134,7 +134,7 @@ func environmentEntries() []entry[draft] {
 	}
 	return []entry[draft]{
 		bind(entry[draft]{name: "env", workerOnly: true, restarts: true, field: "Program.Env", examples: []any{map[string]any{"PORT": "8080"}},
-			doc: "Environment variables, over those of `env_file` and the five that the node passes on: PATH, HOME, LANG, TZ and USER (more with `env_inherit`). " +
+			doc: "Environment variables. They override those of `env_file` and the five that the node passes on: PATH, HOME, LANG, TZ and USER (more with `env_inherit`). " +
 				"Numbers and booleans are passed as written. " +
 				"`{secret: shop/db}` stands for the value of a secret."},
 			envKind(), nil, func(d *draft) *map[string]envValue { return &d.env }),
@@ -166,10 +166,10 @@ func placementEntries() []entry[draft] {
 			doc: "Labels that a node must have to run the child, with exactly these values. If its node loses one, the child moves as soon as another node fits."},
 			needsKind(), nil, func(d *draft) *map[string]string { return &d.spec.Placement.Needs }),
 		bind(entry[draft]{name: "cpu", workerOnly: true, restarts: true, field: "Placement.CPU", examples: []any{0.5, "500m", 2},
-			doc: "CPU cores to reserve on the node: a number, or thousandths with `m`. Placement counts them; only `limits` holds the program to them."},
+			doc: "CPU cores to reserve on the node: a number, or thousandths with `m`. This only affects placement; use `limits` to enforce a limit."},
 			cpuKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.CPU }),
 		bind(entry[draft]{name: "memory", workerOnly: true, restarts: true, field: "Placement.Memory", examples: []any{"64MiB", "1GiB", "512MB", 1048576},
-			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB (1024) and kB, MB, GB, TB (1000). Placement counts it; only `limits` holds the program to it."},
+			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB (1024) and kB, MB, GB, TB (1000). This only affects placement; use `limits` to enforce a limit."},
 			memoryKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.Memory }),
 		bind(entry[draft]{name: "apart_from", workerOnly: true, restarts: true, field: "Placement.ApartFrom", examples: []any{"store", []any{"shop/web/api", "worker"}},
 			doc: "Children that must run on other nodes, one or a list: the id of a sibling, a path that begins at a sibling or at the root, or a full path " +
@@ -191,7 +191,7 @@ func moveAfterEntry() entry[draft] {
 	number := intKind(0, tree.MaxRestarts)
 	number.schema = map[string]any{"anyOf": []any{number.schema, enumKind(never).schema}}
 	plain := bind(entry[draft]{name: "move_after", workerOnly: true, field: "ChildSpec.MoveAfter", examples: []any{3, never},
-		doc: "Move the child to another node after this many crashes in a row on one node. With 0 crashes never move it, but it moves when its node is lost or drained. " +
+		doc: "Move the child to another node after this many crashes in a row on one node. With 0, crashes never move it, but it moves when its node is lost or drained. " +
 			"Its files do not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another."},
 		number, 0, func(d *draft) *int { return &d.spec.MoveAfter })
 	e := plain

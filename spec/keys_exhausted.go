@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-var retryTable = table[tree.Exhausted]{name: "on_exhausted", doc: "When what could not be kept running starts again.",
+var retryTable = table[tree.Exhausted]{name: "on_exhausted", doc: "When to try again after the restart limit was reached.",
 	entries: []entry[tree.Exhausted]{
 		bind(entry[tree.Exhausted]{name: "retry_after", required: true, field: "Exhausted.RetryAfter", examples: []any{"5m"},
 			doc: "The child starts again this long after its last failure; at the root the whole tree does, with no restarts counted."},
@@ -55,7 +55,7 @@ func exhaustedKind(words ...string) kind[*tree.Exhausted] {
 func treeExhaustedEntry() entry[treeDraft] {
 	k := exhaustedKind("stop")
 	return bind(entry[treeDraft]{name: "on_exhausted", field: "Spec.RetryAfter",
-		doc:      "What happens when the root supervisor has used up its restarts and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after).",
+		doc:      "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after).",
 		examples: []any{"stop", map[string]any{"retry_after": "5m"}}},
 		kind[time.Duration]{
 			schema: k.schema,
@@ -72,9 +72,9 @@ func treeExhaustedEntry() entry[treeDraft] {
 
 func childExhaustedEntry() entry[draft] {
 	return bind(entry[draft]{name: "on_exhausted", field: "ChildSpec.OnExhausted", examples: []any{"give_up", map[string]any{"retry_after": "5m"}},
-		doc: "What happens when this child has used up its restarts or, if it is a supervisor, gives up: its own supervisor gives up too, or restarts it (`escalate`); " +
-			"it stays down, and its siblings keep running (`give_up`); or it restarts after a while, uncounted, with the siblings that the strategy names (retry_after). " +
-			"With replicas it is about each instance."},
+		doc: "What happens when this child has reached its restart limit or, if it is a supervisor, gives up: its own supervisor gives up too, or restarts it (`escalate`); " +
+			"it stays down, and its siblings keep running (`give_up`); or it starts again after a delay, with the siblings that the strategy names (retry_after). " +
+			"Such a retry does not count against the restart limit. With replicas, this applies to each instance separately."},
 		exhaustedKind("escalate", "give_up"), nil, func(d *draft) **tree.Exhausted { return &d.spec.OnExhausted })
 }
 

@@ -19,7 +19,7 @@ func exitEntries() []entry[draft] {
 	return []entry[draft]{
 		list("finish_on", "FinishOn", "Exits that mean success: the child has finished, whatever its restart_type, and no restart is counted.",
 			[]any{0, 3, "SIGTERM"}, func(r *tree.ExitRules) *[]tree.Exit { return &r.FinishOn }),
-		list("never_restart_on", "NeverRestartOn", "Exits after which a restart would not help: the child has failed and stays down, no restart is counted, and its supervisor goes on.",
+		list("never_restart_on", "NeverRestartOn", "Exits after which a restart would not help: the child has failed and stays down, no restart is counted, and its supervisor keeps running.",
 			[]any{2, "SIGABRT"}, func(r *tree.ExitRules) *[]tree.Exit { return &r.NeverRestartOn }),
 		list("move_on", "MoveOn", "Exits that are the fault of the node: counted like any crash, but the child restarts on another node, if one fits.",
 			[]any{75}, func(r *tree.ExitRules) *[]tree.Exit { return &r.MoveOn }),
@@ -31,7 +31,7 @@ func exitEntries() []entry[draft] {
 // exitsDoc is the documentation that the four keys for exit rules share.
 const exitsDoc = " Give one or a list of exit codes (0 to 255) and names of signals, with or without SIG; `oom` is a kill for lack of memory. " +
 	"The rule does not apply to a child that was stopped, " +
-	"or killed because of a probe, a liveness check or a lease. What the child itself asked for (X_SELFWARE=) comes first."
+	"or killed because of a health check or an expired lease. A request from the child itself (X_SELFWARE=) takes priority."
 
 // exitsKind accepts an exit code or signal, or a list of them.
 func exitsKind() kind[[]tree.Exit] {

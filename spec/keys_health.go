@@ -67,7 +67,7 @@ var livenessTable = table[tree.Liveness]{name: "liveness",
 			doc: "Successes in a row after which a program with a warning is healthy again."},
 			intKind(1, maxThreshold), DefaultSuccessThreshold, func(l *tree.Liveness) *int { return &l.SuccessThreshold }),
 		bind(entry[tree.Liveness]{name: "severity", field: "Liveness.Severity", examples: []any{"fatal"},
-			doc: "What happens when the program is unhealthy: `warning` is shown and no more; `critical` is a crash, so it is stopped, and " +
+			doc: "What happens when the program is unhealthy: `warning` is only reported; `critical` is a crash, so it is stopped, and " +
 				"restarted as `restart_type` and the restart policy say; `fatal` makes its supervisor give up at once, without a restart."},
 			enumKind(tree.SeverityWarning, tree.SeverityCritical, tree.SeverityFatal), tree.SeverityCritical,
 			func(l *tree.Liveness) *tree.Severity { return &l.Severity }),

@@ -17,7 +17,7 @@ var hookTable = table[tree.Hook]{name: "hook", doc: "A command of a hook, or of 
 			commandKind(), nil, func(h *tree.Hook) *[]string { return &h.Argv }),
 		bind(entry[tree.Hook]{name: "timeout", field: "Hook.Timeout", examples: []any{"5m"}, doc: "A command that takes longer is killed, and has failed."},
 			durationKind(time.Millisecond, maxDuration), tree.DefaultHookTimeout, func(h *tree.Hook) *time.Duration { return &h.Timeout }),
-		bind(entry[tree.Hook]{name: "ignore_failure", field: "Hook.IgnoreFailure", examples: []any{true}, doc: "If it fails, go on as if it had not."},
+		bind(entry[tree.Hook]{name: "ignore_failure", field: "Hook.IgnoreFailure", examples: []any{true}, doc: "Continue even if the command fails."},
 			boolKind(), false, func(h *tree.Hook) *bool { return &h.IgnoreFailure }),
 		bind(entry[tree.Hook]{name: "privileged", field: "Hook.Privileged", examples: []any{true},
 			doc: "Run it as the user of the node, without the `user`, `group`, `capabilities`, `writes` and `no_new_privs` of the child, as `+` does in a systemd unit. " +
@@ -35,17 +35,18 @@ func hookEntries() []entry[draft] {
 		hook("before_start", "Program.BeforeStart", "./migrate up", "Runs before each start. If it fails, the program does not start, which counts as a crash.",
 			func(d *draft) *[]tree.Hook { return &d.program.BeforeStart }),
 		hook("after_start", "Program.AfterStart", "./register",
-			"Runs when the program has started, by its probe or min_uptime; only then is the child up. If it fails, the program is stopped, which counts as a crash.",
+			"Runs when the program has started, according to `probe` or min_uptime; only then is the child up. If it fails, the program is stopped, which counts as a crash.",
 			func(d *draft) *[]tree.Hook { return &d.program.AfterStart }),
-		hook("before_stop", "Program.BeforeStop", "./drain", "Runs before a program that has started gets its stop signal. If it fails, the stop goes on.",
+		hook("before_stop", "Program.BeforeStop", "./drain", "Runs before a program that has started gets its stop signal. If it fails, the program is still stopped.",
 			func(d *draft) *[]tree.Hook { return &d.program.BeforeStop }),
-		hook("after_stop", "Program.AfterStop", "./clean-up", "Runs after each end, also after a crash or a failed start. If it fails, that is reported and changes nothing.",
+		hook("after_stop", "Program.AfterStop", "./clean-up", "Runs after each exit, also after a crash or a failed start. If it fails, that is reported and changes nothing.",
 			func(d *draft) *[]tree.Hook { return &d.program.AfterStop }),
 		bind(entry[draft]{name: "reload", workerOnly: true, restarts: true, field: "Program.Reload", examples: []any{"SIGHUP", "nginx -s reload"},
 			doc: "How `selfware-node reload PATH` makes the program read its configuration again: a signal to its main process, or a command, written like a hook."},
 			reloadKind(), nil, func(d *draft) **tree.Reload { return &d.program.Reload }),
 		bind(entry[draft]{name: "watch_files", workerOnly: true, restarts: true, field: "Program.WatchFiles", examples: []any{[]any{"app.conf", "conf.d/*.conf"}},
-			doc: "Files, folders or patterns on the node, relative to `dir`. When their content changes, the program restarts, uncharged, or reloads with `update: {how: reload}`."},
+			doc: "Files, folders or patterns on the node, relative to `dir`. When their content changes, the program restarts, or reloads with `update: {how: reload}`. " +
+				"This does not count against the restart limit."},
 			watchFilesKind(), nil, func(d *draft) *[]string { return &d.program.WatchFiles }),
 	}
 }

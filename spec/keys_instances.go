@@ -15,7 +15,7 @@ func instanceEntries() []entry[draft] {
 			spreadKind(), "", func(d *draft) *tree.Apartness { return &d.spec.Placement.Instances }),
 		bind(entry[draft]{name: "each_node", workerOnly: true, field: "ChildSpec.EachNode", examples: []any{true},
 			doc: "Runs one instance of this worker on every node that has the labels of `needs` and, if `nodes` is given, is listed there. The instance has the name of " +
-				"its node and never moves: it waits while the node is lost or drained, and goes when the node leaves the cluster. A node that joins gets one."},
+				"its node and never moves: it waits while the node is lost or drained, and is removed when the node leaves the cluster. A node that joins gets one."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.EachNode }),
 		bind(entry[draft]{name: "update", workerOnly: true, field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
 			updateKind(), nil, func(d *draft) **tree.UpdatePolicy { return &d.spec.Update }),

@@ -41,7 +41,7 @@ func (d *draft) isJob() bool { return d.job.Schedule != "" }
 // job.
 func restartTypeEntry() entry[draft] {
 	e := bind(entry[draft]{name: "restart_type", field: "ChildSpec.RestartType", examples: []any{"transient"},
-		doc: "When a child that has ended is restarted: `permanent` always, `transient` only after a failure, `temporary` never. " +
+		doc: "When a child that has exited is restarted: `permanent` always, `transient` only after a failure, `temporary` never. " +
 			"For a job the default is `temporary`; with the others a failed run is repeated, at most max_restarts times."},
 		enumKind(tree.Permanent, tree.Transient, tree.Temporary), tree.Permanent,
 		func(d *draft) *tree.RestartType { return &d.spec.RestartType })

@@ -42,7 +42,7 @@ var poolTable = sync.OnceValue(func() *table[poolDraft] {
 				doc: "The worker to run, with the keys of a child except `id`, `supervisor`, `children`, `pool`, `replicas`, `each_node` and `update`."},
 				templateKind(), nil, func(p *poolDraft) **draft { return &p.template }),
 			bind(entry[poolDraft]{name: "size", field: "Pool.Size", examples: []any{2},
-				doc: "How many instances run, until `selfware-node scale PATH SIZE` sets another number. That one holds until this one changes in the file."},
+				doc: "How many instances run, until `selfware-node scale PATH SIZE` sets another number. That number stays in effect until `size` changes in the file."},
 				intKind(0, tree.MaxChildren), 1, func(p *poolDraft) *int { return &p.size }),
 			bind(entry[poolDraft]{name: "max", field: "Pool.Max", examples: []any{10}, doc: "The highest number of instances that can be set."},
 				intKind(1, tree.MaxChildren), tree.DefaultPoolMax, func(p *poolDraft) *int { return &p.max }),

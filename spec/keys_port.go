@@ -22,24 +22,24 @@ type portAddress struct {
 	number int
 }
 
-var portTable = table[portDraft]{name: "port", doc: "A place where a program takes connections.", entries: []entry[portDraft]{
+var portTable = table[portDraft]{name: "port", doc: "A port on which a program accepts connections.", entries: []entry[portDraft]{
 	bind(entry[portDraft]{name: "at", required: true, field: "Port.At", examples: []any{6379, "127.0.1.2:5432"},
-		doc: "Where all programs reach it, on every node: a number for 127.0.0.1, or another loopback address with a number."},
+		doc: "The address at which clients connect, on every node: a port on 127.0.0.1, or another loopback address with a port."},
 		portAddressKind(), portAddress{}, func(p *portDraft) *portAddress { return &p.at }),
 	bind(entry[portDraft]{name: "each", field: "Port.Each", examples: []any{true},
-		doc: "Gives each instance an address of its own: the first has the numbers of `at` and `publish`, the second the next ones, and so on."},
+		doc: "Gives each instance an address of its own: the first instance gets the ports in `at` and `publish`, the second gets the next higher ports, and so on."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Each }),
 	bind(entry[portDraft]{name: "listen", field: "Port.Listen", examples: []any{3000},
-		doc: "The port on which the program itself listens, if it cannot be told one. Two programs with the same one never share a machine."},
+		doc: "The port on which the program itself listens, if it cannot use a port that the node chooses. Two programs with the same `listen` port never share a machine."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Listen }),
 	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
-		doc: "Port on which every node takes connections from other machines. The program sees them come from 127.66.0.1."},
+		doc: "Port on which every node accepts connections from other machines. The program sees them come from 127.66.0.1."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
 	bind(entry[portDraft]{name: "proxy", field: "Port.Proxy", examples: []any{true},
 		doc: "Begins every connection with a header of the PROXY protocol, version 2, which has the address of the client."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Proxy }),
 	bind(entry[portDraft]{name: "protocol", field: "Port.Protocol", examples: []any{"udp"},
-		doc: "What the port speaks. `both` is TCP and UDP with the same numbers, as DNS has them."},
+		doc: "The protocol of the port. `both` is TCP and UDP on the same port, as for DNS."},
 		enumKind(protocolTCP, tree.ProtocolUDP, tree.ProtocolBoth), protocolTCP, func(p *portDraft) *tree.Protocol { return &p.Protocol }),
 	bind(entry[portDraft]{name: "hold", field: "Port.Hold", examples: []any{"1m"},
 		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profile `wan` 45s."},
@@ -55,10 +55,10 @@ func portEntries() []entry[draft] {
 		bind(entry[draft]{name: "ports", workerOnly: true, restarts: true, field: "Program.Ports",
 			examples: []any{map[string]any{"redis": 6379}, map[string]any{"http": map[string]any{"at": 8080, "publish": 80}}},
 			doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/guides/service-discovery.md). The program itself listens on the port " +
-				"in the variable PORT_NAME; PORT is that of the first. `$(PORT)` stands for it in `run`, `env`, checks and hooks. Without a probe the program has started once it listens."},
+				"in the variable PORT_NAME; PORT holds the first port. `$(PORT)` is expanded in `run`, `env`, health checks and hooks. Without `probe`, the program has started once it listens."},
 			portsKind(), nil, func(d *draft) *[]tree.Port { return &d.program.Ports }),
 		bind(entry[draft]{name: "uses", workerOnly: true, restarts: true, field: "Program.Uses", examples: []any{map[string]any{"DB": "data/postgres:sql"}},
-			doc: "Variables with the addresses of other children, such as DB=127.0.0.1:5432; `$(DB)` stands for it too. A child is named as in `apart_from`; " +
+			doc: "Variables with the addresses of other children, such as DB=127.0.0.1:5432; `$(DB)` is expanded too. A child is named as in `apart_from`; " +
 				"without `:NAME` its first port is meant. The program waits until there is such a port."},
 			dictKind("a map of variables and children, such as {REDIS: store}", textKind(), func(name string) string {
 				if !tree.ValidVariable(name) {

@@ -26,7 +26,8 @@ children:
 
 // TestReference: docs/reference/tree-file.md lists every key.
 func TestReference(t *testing.T) {
-	p := reference.New("Tree file", "Every key of a tree file, which `selfware-node apply` takes; `selfware-node schema` prints the same for editors.")
+	p := reference.New("Tree file", "This page lists every key of a tree file, the file that you pass to `selfware-node apply`. "+
+		"`selfware-node schema` prints the same information as a JSON Schema for editors.")
 	p.Add("```yaml\n" + exampleFile + "```")
 	if _, err := Parse("example.yaml", []byte(exampleFile)); err != nil {
 		t.Error(err)
@@ -40,11 +41,11 @@ func TestReference(t *testing.T) {
 		entries     []entry[draft]
 	}{
 		{"Kind", "What the child is.", slices.Concat(childTypeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
-		{"Instances", "How many of one worker run.", instanceEntries()},
+		{"Instances", "How many instances of a worker run.", instanceEntries()},
 		{"Jobs", "A worker that runs at certain times: see [Cron jobs](../guides/cron-jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
 		{"Exits", "What certain exits of a worker mean." + exitsDoc, exitEntries()},
-		{"Checks", "How to tell how a worker is. It is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", healthCheckEntries()},
+		{"Health checks", "A worker is up once it has started (`probe` and `min_uptime`) and is ready (`readiness`).", healthCheckEntries()},
 		{"Process", "How the program of a worker runs.", processEntries()},
 		{"Hooks", "Commands that run beside the program, with its user, folder, environment and limits. Each is written like `run`, as a [map](#hook), or as a list of maps.", hookEntries()},
 		{"Placement", "On which node a worker runs.", placementEntries()},
@@ -102,7 +103,7 @@ func section[T any](p *reference.Page, title, text string, entries []entry[T]) {
 		if len(restart) == len(entries) {
 			which = "any of these keys"
 		} else if len(restart) > 2*len(others) {
-			which = "any of these keys but " + strings.Join(others, " and ")
+			which = "any of these keys except " + strings.Join(others, " and ")
 		}
 		p.Add("A change of " + which + " restarts the worker.")
 	}
