@@ -43,7 +43,7 @@ func (c Config) Validate() error {
 		return fmt.Errorf("%w at %d percent of the size: give 1 to 100", ErrRow, c.Percent)
 	}
 	if info, err := os.Stat(c.Logs); c.Logs != "" && (err != nil || !info.IsDir()) {
-		return fmt.Errorf("cannot keep logs in %s: it is no folder; make it first", c.Logs)
+		return fmt.Errorf("cannot keep logs in %s: it is not a folder; create it first", c.Logs)
 	}
 	_, err := selectRows(c.Rows)
 	return err
@@ -95,7 +95,7 @@ func List(w io.Writer) error {
 			return err
 		}
 	}
-	_, err := fmt.Fprintf(w, "%-4s %s\n", allRows, "all of them")
+	_, err := fmt.Fprintf(w, "%-4s %s\n", allRows, "all rows")
 	return err
 }
 
