@@ -14,17 +14,16 @@ import (
 // docs/reference/settings.md has them with these comments.
 const (
 	EnvChild    = "SELFWARE_CHILD"    // path of the child, such as shop/web/api
-	EnvInstance = "SELFWARE_INSTANCE" // number of the instance, or the name of its node with each_node; only if the child has instances
+	EnvInstance = "SELFWARE_INSTANCE" // number of the instance, or the node's name with each_node; set only if the child has instances
 	EnvNode     = "SELFWARE_NODE"     // name of the node that the child runs on
-	EnvAttempt  = "SELFWARE_ATTEMPT"  // how often the child has been restarted before
-	// Why the child was started: `initial`, `crash`, `oom` (out of memory, if it has `limits` or a rule
-	// for `oom`), `group` (with a sibling), `escalation` (with
-	// its supervisor, which had failed), `shutdown` (a significant child had ended), `dependency`
-	// (a tree in `after` had restarted), `move`, `failover:NODE` (that node was lost or stopped),
-	// `drain`, `nodes` (the cluster has other nodes, or its node other labels), `operator`, `update`,
-	// `files` (one of `watch_files` changed),
-	// `revert`, `retry` (the tree had failed), `resume`, `schedule` (a job is due), or `autonomy` (by
-	// its node, without a leader).
+	EnvAttempt  = "SELFWARE_ATTEMPT"  // how many times the child has been restarted
+	// Why the child was started: `initial`, `crash`, `oom` (it ran out of memory, and has `limits` or a
+	// rule for `oom`), `group` (a sibling was restarted), `escalation` (its supervisor failed),
+	// `shutdown` (a significant child exited), `dependency` (a tree in `after` restarted), `move`,
+	// `failover:NODE` (that node was lost or stopped), `drain`, `nodes` (the cluster's nodes or their
+	// labels changed), `operator`, `update`, `files` (a file in `watch_files` changed), `revert` (a
+	// rollback), `retry` (the tree had failed), `resume`, `schedule` (a job is due), or `autonomy` (its
+	// node restarted it while there was no leader).
 	EnvStartReason = "SELFWARE_START_REASON"
 )
 

@@ -16,6 +16,8 @@ import (
 const (
 	answerTimeout = 3500 * time.Millisecond
 	maxSkew       = 500 * time.Millisecond
+	// unknownVersion is what version 0.2 reports if it was built without version information.
+	unknownVersion = "unknown"
 )
 
 // ErrTooOld means that a node runs a version that cannot produce a Report.
@@ -25,7 +27,7 @@ var ErrTooOld = errors.New("its version is too old for this")
 // no report.
 func Collect(ctx context.Context, nodes []string, ask func(ctx context.Context, node string) (Report, error)) (reports []Report, missing []Finding) {
 	if len(nodes) > MaxNodes {
-		missing = append(missing, Found(Note, "node", "only %d nodes were asked, and not %s", MaxNodes, joinFirstNames(nodes[MaxNodes:])).Mend("run this on them too"))
+		missing = append(missing, Found(Note, "node", "only %d nodes were checked, and not %s", MaxNodes, joinFirstNames(nodes[MaxNodes:])).Mend("run doctor on those nodes too"))
 		nodes = nodes[:MaxNodes]
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
@@ -91,8 +93,8 @@ func compareClocks(reports []Report) (all []Finding) {
 			skew, way = low-most, "behind"
 		}
 		if skew > maxSkew {
-			all = append(all, Found(Watch, "clock", "%v %s %s: times in logs mislead, and jobs go by the leader's", skew.Round(10*time.Millisecond), way, middle.Node).
-				Mend("on both: timedatectl set-ntp true").On(r.Node))
+			all = append(all, Found(Watch, "clock", "%v %s %s: timestamps in logs will be misleading, and jobs are scheduled by the leader's clock", skew.Round(10*time.Millisecond), way, middle.Node).
+				Mend("on both machines, run: timedatectl set-ntp true").On(r.Node))
 		}
 	}
 	return findingsOrOK(all, Found(OK, "clock", "all within %v", within.Truncate(time.Millisecond)+time.Millisecond))
@@ -133,10 +135,13 @@ func compareVersions(reports []Report) (all []Finding) {
 		case versionSortKey(r.Version) == "":
 			all = append(all, f.Mend("install one version on all nodes"))
 		default:
-			all = append(all, f.Mend("it is behind: install %s there", newest.Version))
+			all = append(all, f.Mend("upgrade this node to %s", newest.Version))
 		}
 	}
-	return findingsOrOK(all, Found(OK, "version", "%s", newest.Version))
+	if len(all) == 0 && (newest.Version == "" || newest.Version == unknownVersion) {
+		return []Finding{Found(Note, "version", "not compared: the nodes were built without a version number").Mend("install a release on all nodes")}
+	}
+	return findingsOrOK(all, Found(OK, "version", "all nodes run %s", newest.Version))
 }
 
 // findClonedMachines finds nodes that have the same machine id but different boot ids. Nodes on the same
@@ -150,7 +155,7 @@ func findClonedMachines(reports []Report) (all []Finding) {
 	for _, id := range slices.Sorted(maps.Keys(byID)) {
 		for _, r := range byID[id] {
 			if first := byID[id][0]; r.Boot != first.Boot {
-				all = append(all, Found(Watch, "machine-id", "the same as on %s: DHCP and journals take them for one machine", first.Node).
+				all = append(all, Found(Watch, "machine-id", "the same as on %s: DHCP and the journal will treat both as one machine", first.Node).
 					Mend("rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup, then reboot").On(r.Node))
 			}
 		}

@@ -35,7 +35,7 @@ func (m Machine) checkDisk(ctx context.Context) []Finding {
 	case f := <-done:
 		return []Finding{f, checkFreeSpace(dir, fs)}
 	case <-ctx.Done():
-		return []Finding{Found(Act, "fsync", "a write to %s hangs", dir).Mend("look for errors of the disk: dmesg"), checkFreeSpace(dir, fs)}
+		return []Finding{Found(Act, "fsync", "a write to %s hangs", dir).Mend("look for disk errors: dmesg"), checkFreeSpace(dir, fs)}
 	}
 }
 
@@ -54,7 +54,7 @@ func checkFsync(dir string) Finding {
 // the 99th percentile.
 func rateWriteLatency(n int, worst time.Duration) Finding {
 	return Found(levelForValue(worst, slowWrite, tooSlowWrite), "fsync", "p99 %v in %d writes", worst.Round(100*time.Microsecond), n).
-		Mend("each decision waits for such a write: put the data dir on a faster disk, or on one of its own")
+		Mend("every change in the cluster waits for such a write: move the data dir to a faster or dedicated disk")
 }
 
 func timeSyncedWrites(dir string) (n int, worst time.Duration, err error) {
@@ -79,7 +79,7 @@ func checkFreeSpace(dir string, fs syscall.Statfs_t) Finding {
 	percent := func(used, free uint64) float64 { return 100 * float64(used) / float64(max(used+free, 1)) }
 	bytes, inodes := percent(fs.Blocks-fs.Bfree, fs.Bavail), percent(fs.Files-min(fs.Ffree, fs.Files), fs.Ffree)
 	return Found(levelForValue(max(bytes, inodes), watchPercent, actPercent), "space", "%.0f%% of the disk and %.0f%% of its inodes are in use", bytes, inodes).
-		Mend("make room on the file system of %s; its folder logs has the output of children", dir)
+		Mend("free up space on the file system of %s; the output of children is in its folder logs", dir)
 }
 
 // checkSecretFileModes checks that only their owner can read the token and the keys.
@@ -91,7 +91,7 @@ func (m Machine) checkSecretFileModes() (all []Finding) {
 			continue
 		}
 		if path := filepath.Join(m.Dir, e.Name()); st.Mode().Perm()&0o077 != 0 {
-			all = append(all, Found(Act, "token", "%s is a secret, and has the mode %o", path, st.Mode().Perm()).
+			all = append(all, Found(Act, "token", "%s is a secret, but other users have access to it (mode %o)", path, st.Mode().Perm()).
 				Mend("chmod 600 %s; if others may have read it: selfware-node rotate", shellQuotePath(path)))
 		} else if e.Name() == "token" {
 			all = append(all, Found(OK, "token", "only its owner can read it"))

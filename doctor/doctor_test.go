@@ -38,8 +38,8 @@ func TestMachine(t *testing.T) {
 	const enabled, rule = "etc/systemd/system/multi-user.target.wants/selfware-node.service", "etc/needrestart/restart.d/selfware-node.service"
 	for _, test := range []struct{ file, text, want string }{
 		{own + ".d/a.conf", "[Service]\nUser=ann\nEnvironment=A=b\n#Restart=no", ""},
-		{own + ".d/a.conf", "[Service]\nDelegate = no", "watch unit it differs from the shipped one in Delegate (no limits)"},
-		{own, strings.Replace(string(unit), "ExecReload", "#", 1), "watch unit it differs from the shipped one in ExecReload"},
+		{own + ".d/a.conf", "[Service]\nDelegate = no", "watch unit it differs from the shipped unit in Delegate (no limits)"},
+		{own, strings.Replace(string(unit), "ExecReload", "#", 1), "watch unit it differs from the shipped unit in ExecReload"},
 		{packaged, "", "watch unit there is no"},
 		{enabled, "", "watch unit it is not enabled"},
 		{rule, "", "watch needrestart"},
@@ -95,12 +95,13 @@ func TestCompare(t *testing.T) {
 		{func(r []Report) { r[0].Answered = r[0].Answered.Add(3 * time.Second) }, ""},
 		{func(r []Report) { r[1].Version = "v1.9.0" }, "watch version b v1.9.0"},
 		{func(r []Report) { r[0].Version = "v1.10.0-rc1" }, "watch version a"},
+		{func(r []Report) { r[0].Version, r[1].Version, r[2].Version = "unknown", "unknown", "unknown" }, "note version not compared"},
 		{func(r []Report) { r[2].Boot = "other" }, "watch machine-id c"},
 		{func(r []Report) { r[0].Probes[0].Result = resultNoAnswer }, "act ports b 7401/tcp (cluster) from a: no answer; the other direction works"},
 		{func(r []Report) { r[0].Probes[1].Result = resultRefused }, ""},
 		{func(r []Report) { r[0].Probes[1].Result = resultNoAnswer }, "watch ports b 7403/tcp"},
 		{func(r []Report) { r[0].Probes[1].Result, r[1].Relay = resultRefused, true }, "act ports b 7403/tcp"},
-		{func(r []Report) { r[0].Probes[0].Result, r[0].Probes[1].Result = resultNoAnswer, resultNoAnswer }, "act ports b none is open from a"},
+		{func(r []Report) { r[0].Probes[0].Result, r[0].Probes[1].Result = resultNoAnswer, resultNoAnswer }, "act ports b no port is reachable from a"},
 	} {
 		var reports []Report
 		now := time.Unix(1e9, 0)
@@ -125,7 +126,7 @@ func TestCollectIsLimited(t *testing.T) {
 		if len(reports) != MaxNodes-1 || len(missing) != 2 {
 			t.Fatalf("%d reports, and %v", len(reports), missing)
 		}
-		expect(t, "note node only 64 nodes were asked, and not last", missing[0])
+		expect(t, "note node only 64 nodes were checked, and not last", missing[0])
 		expect(t, "act node hangs not examined: no answer within 3.5s", missing[1])
 	})
 }

@@ -84,11 +84,11 @@ func (m Machine) checkKernel() Finding {
 
 func (m Machine) checkCgroup() Finding {
 	const unified = "boot with systemd.unified_cgroup_hierarchy=1"
-	const delegate = "give the unit Delegate=yes, or the container the security option writable-cgroups=true"
+	const delegate = "set Delegate=yes in the systemd unit, or give the container the security option writable-cgroups=true"
 	folder := m.Cgroup
 	switch {
 	case folder == "":
-		return Found(Watch, "cgroup", "no cgroup v2: no limits are enforced, and out of memory looks like any SIGKILL").Mend(unified)
+		return Found(Watch, "cgroup", "no cgroup v2: no limits are enforced, and an out-of-memory kill looks like any other SIGKILL").Mend(unified)
 	case !m.InNode: // the node will run in another cgroup, so check the root
 		for folder != "/" && m.hasFile(filepath.Dir(folder)+"/cgroup.controllers") {
 			folder = filepath.Dir(folder)
@@ -101,7 +101,7 @@ func (m Machine) checkCgroup() Finding {
 	if len(lacks) == 0 {
 		return Found(OK, "cgroup", "v2 with cpu, io, memory and pids")
 	}
-	f := Found(Watch, "cgroup", "v2 without %s: such limits are not enforced", joinFirstNames(lacks))
+	f := Found(Watch, "cgroup", "v2 without %s: limits on these resources are not enforced", joinFirstNames(lacks))
 	if onlyV2 := strings.HasPrefix(m.readFile("/proc/self/cgroup"), "0::"); onlyV2 {
 		return f.Mend(delegate)
 	}
@@ -115,8 +115,8 @@ func (m Machine) checkOpenFileLimit() Finding {
 		return Found(Note, "nofile", "cannot read the limit of open files")
 	}
 	if hard < minOpenFiles {
-		return Found(Watch, "nofile", "%d open files at most: each child and each connection takes several", hard).
-			Mend("give the unit LimitNOFILE=65536:524288, or run ulimit -n 524288 before the node")
+		return Found(Watch, "nofile", "%d open files at most: each child and each connection needs several", hard).
+			Mend("set LimitNOFILE=65536:524288 in the systemd unit, or run ulimit -n 524288 before you start the node")
 	}
 	return Found(OK, "nofile", "%d open files", hard)
 }
@@ -128,8 +128,8 @@ func (m Machine) checkProcessLimit() Finding {
 		most, err := strconv.Atoi(m.readFile(folder + "/pids.max"))
 		used, _ := strconv.Atoi(m.readFile(folder + "/pids.current"))
 		if err == nil && (most < minPIDs || used > most/10*9) {
-			return Found(Watch, "pids.max", "%d of %d processes and threads in %s: beyond that no child starts", used, most, folder).
-				Mend("give that unit or slice TasksMax=infinity, or the container a higher limit")
+			return Found(Watch, "pids.max", "%d of %d processes and threads in %s: no child can start once the limit is reached", used, most, folder).
+				Mend("set TasksMax=infinity in that unit or slice, or raise the container's limit")
 		}
 	}
 	return Found(OK, "pids.max", "no low limit on processes")

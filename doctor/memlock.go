@@ -10,7 +10,7 @@ import (
 // its whole binary or nothing, and then as much of its heap and stacks as its limit allows. There is no
 // finding for a node that has no keeper.
 func (m Machine) checkMemoryLock() []Finding {
-	const remedy = "give the unit AmbientCapabilities=CAP_IPC_LOCK, as the shipped one has, or the container --cap-add IPC_LOCK, " +
+	const remedy = "set AmbientCapabilities=CAP_IPC_LOCK in the systemd unit, or start the container with --cap-add IPC_LOCK, " +
 		"or raise the hard limit with ulimit -H -l unlimited; then restart the node"
 	keeper := parseProcField(m.readFile("/proc/self/status"), "PPid")
 	if m.readFile(filepath.Join(m.Dir, "run", "keeper.pid")) != fmt.Sprint(keeper) {

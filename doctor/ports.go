@@ -55,14 +55,14 @@ func (r Report) hasOpenProbe(node string, match func(PortProbe) bool) bool {
 // probed node, and is empty if that node has not reported.
 func blockedPortFinding(p PortProbe, from []string, target Report) Finding {
 	if p.Service == "" {
-		return Found(Act, "ports", "none is open from %s: %s", joinFirstNames(from), p.Result).
-			Mend("start its node, or open %d to %d/tcp and %[1]d/udp in the firewalls on the way", p.Port-1, p.Port+2)
+		return Found(Act, "ports", "no port is reachable from %s: %s", joinFirstNames(from), p.Result).
+			Mend("start its node, or open %d to %d/tcp and %[1]d/udp in the firewalls between the nodes", p.Port-1, p.Port+2)
 	}
 	f := Found(Act, "ports", "%s (%s) from %s: %s", p.formatPort(), p.Service, joinFirstNames(from), p.Result).
-		Mend("open it in the firewalls on the way, such as with: ufw allow %s", p.formatPort())
+		Mend("open the port in the firewalls between the nodes, for example: ufw allow %s", p.formatPort())
 	switch {
 	case p.Result == resultTooLarge:
-		f.Level, f.Remedy = Watch, "gossip then depends on fragments: give the links between them an MTU of 1450 or more: ip link set DEVICE mtu 1450"
+		f.Level, f.Remedy = Watch, "gossip packets will be fragmented: set an MTU of at least 1450 on the links between the nodes: ip link set DEVICE mtu 1450"
 	case p.Service == serviceAPI, p.Service == serviceRelay && !target.Relay: // the nodes do not need these ports now
 		f.Level = Watch
 	}

@@ -15,12 +15,12 @@ var unitFolders = []string{"/etc/systemd/system", "/run/systemd/system", "/usr/l
 // effectIfChanged says, for the most important settings of the shipped unit, what goes wrong without
 // them.
 var effectIfChanged = map[string]string{
-	"Type":       "start returns before the node answers",
-	"ExecReload": "no upgrade under running children",
+	"Type":       "systemctl start returns before the node is ready",
+	"ExecReload": "a reload does not upgrade the node in place",
 	"Restart":    "the node may stay down",
-	"KillMode":   "children may lose their grace, or outlive the node",
+	"KillMode":   "children may lose their grace period, or outlive the node",
 	"Delegate":   "no limits",
-	"OOMPolicy":  "one child out of memory stops all",
+	"OOMPolicy":  "one child that runs out of memory stops the whole node",
 }
 
 // Unit returns the name of the shipped systemd unit that runs a node in the data dir. It returns "" if
@@ -66,7 +66,7 @@ func (m Machine) checkUnitFile(name, file string) Finding {
 	}
 	switch {
 	case len(differ) > 0:
-		return Found(Watch, "unit", "it differs from the shipped one in %s", strings.Join(differ, ", ")).
+		return Found(Watch, "unit", "it differs from the shipped unit in %s", strings.Join(differ, ", ")).
 			Mend("see systemctl cat %s; with the package installed, systemctl revert %[1]s drops all changes", shellQuotePath(name))
 	case m.InNode && !m.hasFile("/etc/systemd/system/multi-user.target.wants/"+name):
 		return Found(Watch, "unit", "it is not enabled: nothing starts the node at boot").Mend("systemctl enable %s", shellQuotePath(name))

@@ -11,9 +11,9 @@ import (
 // Variables in a child's environment. docs/reference/settings.md is generated from the comments on these
 // lines.
 const (
-	Env           = "SELFWARE_FENCE"      // fencing token of this run: later runs of the child have greater ones, compared as text
-	EnvEpoch      = "SELFWARE_EPOCH"      // second part of the token, as a decimal number
-	EnvGeneration = "SELFWARE_GENERATION" // first part of the token, as a decimal number
+	Env           = "SELFWARE_FENCE"      // fencing token of this run; every later run of the child has a greater token, compared as text
+	EnvEpoch      = "SELFWARE_EPOCH"      // second part of the fencing token, as a decimal number
+	EnvGeneration = "SELFWARE_GENERATION" // first part of the fencing token, as a decimal number
 )
 
 // Width is the length of a token as text.

@@ -31,7 +31,7 @@ func (n *Node) watchAddress(ctx context.Context) error {
 			gone++
 		}
 	}
-	return fmt.Errorf("others do not reach this node at %s any more: it starts again with its new address", host)
+	return fmt.Errorf("other nodes can no longer reach this node at %s: restarting with its new address", host)
 }
 
 // isStillReachableAt reports whether other nodes can still reach this node at host. If that cannot be

@@ -8,17 +8,17 @@
 // # The data dir
 //
 //	node.json   settings of the node
-//	token       token that other nodes need to join, a secret
+//	token       join token; keep it secret
 //	boot        how often the node has started, its last address, and whether it has yet to join
-//	starts      starts of the node, which tell copies of the data dir apart
-//	peers       other nodes, and where they were last
-//	notified    what this node has posted about a lost quorum, until it has posted the end
-//	api-names   more host names of the API, one a line; see `--api-name`
+//	starts      record of the node's starts, used to detect a copied data dir
+//	peers       last known addresses of the other nodes
+//	notified    alert that this node has sent about a lost quorum, kept until it is resolved
+//	api-names   additional host names of the API, one per line; see `--api-name`
 //	hold-level  written by `selfware-node upgrade --hold`
 //	raft/       raft log, vote and snapshots
 //	logs/       output of the children
-//	removed     why the node is not in its cluster any more
-//	run/        lock, record of processes, the pids of keeper, watcher and agent, the count of failed starts, and which agents reported all their restarts
+//	removed     reason why the node was removed from its cluster
+//	run/        runtime files: the lock, the record of processes, pid files, the count of failed starts, and which agents reported all their restarts
 //	keeper.sock socket for `selfware-node upgrade`
 //	api.sock    socket of the API
 //

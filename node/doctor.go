@@ -43,7 +43,7 @@ func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 }
 
 func copiedDataDirFinding(name string) doctor.Finding {
-	return doctor.Found(doctor.Act, "data dir", "that of %s was copied, and is in use elsewhere", name).
+	return doctor.Found(doctor.Act, "data dir", "the data dir of %s was copied, and the copy is in use on another machine", name).
 		Mend("on the copy: stop the node, move the data dir away, and join with another --name")
 }
 
@@ -58,7 +58,7 @@ func (n *Node) addNodeInfo(r *doctor.Report) {
 	r.Relay = gate == usual
 	if !r.Relay && gate != 0 {
 		r.Findings = append(r.Findings, doctor.Found(doctor.Watch, "ports", "%d is taken, so the relay listens on %d, which was not probed", usual, gate).
-			Mend("free it for the next start of the node; ss -ltnp sport = :%d shows who has it", usual))
+			Mend("free the port before the node's next start; ss -ltnp sport = :%d shows which process uses it", usual))
 	}
 }
 
@@ -154,7 +154,7 @@ func (n *Node) bundleDetails(ctx context.Context) doctor.NodeDetails {
 	d := doctor.NodeDetails{Goroutines: doctor.Goroutines(), System: m.System()}
 	var err error
 	if n.host != nil {
-		d.LogError = "it is that of the program in which the node is embedded"
+		d.LogError = "the node is embedded in another program, and writes to that program's log"
 	} else if d.Log, err = journal.Tail(ctx, m.Unit()); err != nil {
 		d.LogError = err.Error()
 	}

@@ -57,7 +57,7 @@ func (e *Embed) Validate() error {
 	case e.Dir == "":
 		return errors.New("cannot start a node: Dir is empty; give it a data dir of its own")
 	case (e.Join == "") != (e.Token == ""):
-		return errors.New("cannot start a node: Join and Token belong together; the token of a cluster is in the data dir of each of its nodes")
+		return errors.New("cannot start a node: Join and Token must be set together; the token is in the data dir of every node of the cluster")
 	}
 	return nil
 }
@@ -303,7 +303,7 @@ func (n *Node) reloadFunc() func(context.Context, string) (string, error) {
 type noLogs struct{}
 
 func (noLogs) Logs(context.Context, string, logs.Options, func(logs.Line) error) error {
-	return fmt.Errorf("%w: it is a function, and logs where its program does", logs.ErrNone)
+	return fmt.Errorf("%w: it is a function, so its output is in the log of the program that runs it", logs.ErrNone)
 }
 
 // Register registers f for children with func: name. They may then run on this node. See

@@ -15,8 +15,8 @@ func TestErrorsNameFields(t *testing.T) {
 	token := mux.Token{ClusterID: "c-1", Key: mux.NewKey()}.Encode()
 	for want, e := range map[string]Embed{
 		"give Options.Bind with an address of this machine": {Dir: t.TempDir(), Options: Options{Bind: "127.0.0.1"}, Join: "10.0.0.1", Token: token},
-		"give Options.Name": {Dir: t.TempDir(), Options: Options{Name: "a b"}},
-		"has no such address; give another Options.Bind": {Dir: t.TempDir(), Options: Options{Bind: "192.0.2.1"}},
+		"choose another with Options.Name":                  {Dir: t.TempDir(), Options: Options{Name: "a b"}},
+		"has no such address; give another Options.Bind":    {Dir: t.TempDir(), Options: Options{Bind: "192.0.2.1"}},
 	} {
 		n, err := Start(t.Context(), e)
 		if err == nil {

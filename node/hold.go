@@ -35,7 +35,7 @@ func readHeldLevel(dir string) (int, error) {
 	default:
 		level, err := strconv.Atoi(text)
 		if err != nil {
-			err = fmt.Errorf("cannot read %s: %q is no level; remove the file, or write %d into it", path, text, fsm.MaxLevel)
+			err = fmt.Errorf("cannot read %s: %q is not a level; remove the file, or write %d into it", path, text, fsm.MaxLevel)
 		}
 		return level, err
 	}

@@ -18,9 +18,9 @@ func TestHalfADataDir(t *testing.T) {
 		want  string
 	}{
 		"never run":            {func(string) error { return nil }, ""},
-		"the log is gone":      {func(dir string) error { return ran(dir, false) }, "a wiped disk is a new node: join again with an empty data dir"},
+		"the log is gone":      {func(dir string) error { return ran(dir, false) }, "a node that has lost its data must join again with an empty data dir"},
 		"it ran, all is there": {func(dir string) error { return ran(dir, true) }, ""},
-		"the raft dir is gone": {func(dir string) error { return os.RemoveAll(filepath.Join(dir, "raft")) }, "a wiped disk is a new node"},
+		"the raft dir is gone": {func(dir string) error { return os.RemoveAll(filepath.Join(dir, "raft")) }, "a node that has lost its data"},
 		"the settings are gone": {func(dir string) error {
 			ran(dir, true)
 			return os.Remove(filepath.Join(dir, "node.json"))
@@ -28,7 +28,7 @@ func TestHalfADataDir(t *testing.T) {
 		"another node's log": {func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "raft", "node-id"), []byte("n9-1\n"), 0o600)
 		}, "its raft log belongs to node n9-1"},
-		"no id at all": {func(dir string) error { return os.Remove(filepath.Join(dir, "raft", "node-id")) }, "a wiped disk is a new node"},
+		"no id at all": {func(dir string) error { return os.Remove(filepath.Join(dir, "raft", "node-id")) }, "a node that has lost its data"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

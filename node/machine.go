@@ -68,7 +68,7 @@ func (s Settings) advertisedIP() (string, error) {
 	case loopback != nil:
 		return loopback.String(), nil
 	}
-	return "", errors.New("cannot find an address to advertise: this machine has none but loopback; give --advertise")
+	return "", errors.New("cannot find an address to advertise: this machine has only loopback addresses; give --advertise")
 }
 
 // sourceIPFor returns the local IP from which this machine would reach addr, or nil if there is no

@@ -208,7 +208,7 @@ func (n *Node) readAndCheckToken(dir string) (mux.Token, error) {
 	case err != nil:
 		return t, fmt.Errorf("%s: %w", filepath.Join(dir, "token"), err)
 	case t.ClusterID != n.settings.ClusterID:
-		return t, fmt.Errorf("cannot use %s: its token is of cluster %s, its settings of %s", dir, t.ClusterID, n.settings.ClusterID)
+		return t, fmt.Errorf("cannot use %s: its token belongs to cluster %s, but its settings belong to %s", dir, t.ClusterID, n.settings.ClusterID)
 	}
 	return t, nil
 }
@@ -227,7 +227,7 @@ func (n *Node) checkNotCopied(last, now bootRecord, t mux.Token) error {
 		return nil // nobody answers, or another node does
 	}
 	conn.Close()
-	return fmt.Errorf("cannot start node %s at %s: it runs at %s; was its data dir copied? Each node needs one of its own, made by join", n.settings.Name, now.addr, last.addr)
+	return fmt.Errorf("cannot start node %s at %s: it is already running at %s; was its data dir copied? Each node needs its own data dir, created by join", n.settings.Name, now.addr, last.addr)
 }
 
 func (n *Node) openGossip(t mux.Token) error {

@@ -281,7 +281,7 @@ func checkDirEmpty(dir string) error {
 		if name == "raft" && isUnusedRaftDir(filepath.Join(dir, name)) || slices.Contains([]string{"lost+found", "token", nodeKeyFile, keysFile, apiNamesFile}, name) || strings.HasSuffix(name, ".new") {
 			continue
 		}
-		return fmt.Errorf("cannot use %s as a data dir: it holds %q but no node.json; give an empty one", dir, name)
+		return fmt.Errorf("cannot use %s as a data dir: it holds %q but no node.json; choose an empty folder", dir, name)
 	}
 	return err
 }
@@ -311,10 +311,10 @@ func writeDataDir(dir string, s Settings, t mux.Token, more ...keyFile) error {
 	err = removeNodeFiles(dir)
 	free()
 	if err != nil {
-		return fmt.Errorf("cannot prepare %s anew: %w", dir, err)
+		return fmt.Errorf("cannot prepare %s again: %w", dir, err)
 	}
 	if err := os.MkdirAll(filepath.Join(dir, "raft"), 0o700); err != nil {
-		return fmt.Errorf("cannot make the data dir: %w", err)
+		return fmt.Errorf("cannot create the data dir: %w", err)
 	}
 	for _, f := range append(more, keyFile{"token", []byte(t.Encode() + "\n")}) {
 		if err := writeFileAtomic(filepath.Join(dir, f.name), f.data, 0o600); err != nil {

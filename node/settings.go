@@ -52,24 +52,24 @@ type Options struct {
 // Settings is the content of node.json. docs/reference/settings.md is generated from the comments on its
 // fields.
 type Settings struct {
-	Format    int    `json:"format"`    // version of the data dir
-	ID        string `json:"id"`        // id of the node, unique for ever
+	Format    int    `json:"format"`    // format version of the data dir
+	ID        string `json:"id"`        // id of the node; an id is never reused
 	Name      string `json:"name"`      // name of the node, unique in the cluster
 	ClusterID string `json:"cluster"`   // id of the cluster
 	Bootstrap bool   `json:"bootstrap"` // whether this is the first node of the cluster
 	Bind      string `json:"bind"`      // IP address to listen on
-	// IP address or DNS name at which other nodes reach this one.
+	// IP address or DNS name at which other nodes reach this node.
 	Advertise string `json:"advertise,omitempty"`
-	// Gossip port (TCP and UDP). The next two are the cluster port and the API port (TCP).
+	// Gossip port (TCP and UDP). The next two ports are the cluster port and the API port (TCP).
 	Port int `json:"port"`
-	// Timeouts, the same on all nodes: `lan`, `fast` (an idle local network) or `wan` (several
+	// Timeout profile, the same on all nodes: `lan`, `fast` (an idle local network) or `wan` (several
 	// sites).
 	Profile gossip.Profile `json:"profile"`
-	// Labels, which children can ask for with `needs`.
+	// Labels of the node, which a tree file can require with `needs`.
 	Labels map[string]string `json:"labels,omitempty"`
-	CPU    int64             `json:"cpu,omitempty"`    // thousandths of a CPU core that children can reserve
-	Memory int64             `json:"memory,omitempty"` // bytes of memory that children can reserve
-	// Gossip addresses (host:port) of other nodes, through which this one finds the cluster.
+	CPU    int64             `json:"cpu,omitempty"`    // CPU that children can reserve, in thousandths of a core
+	Memory int64             `json:"memory,omitempty"` // memory that children can reserve, in bytes
+	// Gossip addresses (host:port) of other nodes, through which this node finds the cluster.
 	Seeds []string `json:"seeds,omitempty"`
 }
 
@@ -107,15 +107,15 @@ func (o Options) newSettings() (Settings, error) {
 func (s Settings) validate() error {
 	switch {
 	case !isValidName(s.Name) || strings.Trim(s.Name, ".") == "" || len(s.Name) > 48:
-		return fmt.Errorf("cannot use the name %q: 1 to 48 letters, digits, '-', '_' and '.', not dots alone; give --name", s.Name)
+		return fmt.Errorf("cannot use the name %q: a name has 1 to 48 letters, digits, '-', '_' and '.', and not only dots; choose another with --name", s.Name)
 	case net.ParseIP(s.Bind) == nil:
 		return fmt.Errorf("cannot bind to %q: give an IP address of this machine%s", s.Bind, exampleAddressHint())
 	case s.Port < 1 || s.Port > 65533:
-		return fmt.Errorf("cannot use port %d: 1 to 65533", s.Port)
+		return fmt.Errorf("cannot use port %d: it must be between 1 and 65533", s.Port)
 	}
 	for k := range s.Labels {
 		if !isValidName(k) {
-			return fmt.Errorf("cannot use the label %q: letters, digits, '-', '_' and '.'", k)
+			return fmt.Errorf("cannot use the label %q: a key may contain only letters, digits, '-', '_' and '.'", k)
 		}
 	}
 	return nil
@@ -140,7 +140,7 @@ func Load(dir string) (Settings, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
 		if _, rerr := os.Stat(filepath.Join(dir, "raft", "raft.db")); rerr == nil {
-			return Settings{}, fmt.Errorf("cannot use %s: its raft log is there and its settings are gone (%w); "+
+			return Settings{}, fmt.Errorf("cannot use %s: it has a raft log, but its settings are gone (%w); "+
 				"put node.json back, or move the dir away and join as a new node", dir, err)
 		}
 		return Settings{}, fmt.Errorf("cannot use %s as a data dir: %w", dir, err)
@@ -168,7 +168,7 @@ func Load(dir string) (Settings, error) {
 func (s Settings) checkRaftLog(dir string) error {
 	id, err := os.ReadFile(filepath.Join(dir, "raft", "node-id"))
 	if err != nil {
-		return fmt.Errorf("cannot use %s: its raft log is gone (%v); a wiped disk is a new node: join again with an empty data dir", dir, err)
+		return fmt.Errorf("cannot use %s: its raft log is gone (%v); a node that has lost its data must join again with an empty data dir", dir, err)
 	}
 	if got := strings.TrimSpace(string(id)); got != s.ID {
 		return fmt.Errorf("cannot use %s: its raft log belongs to node %s, its settings to %s", dir, got, s.ID)
@@ -178,7 +178,7 @@ func (s Settings) checkRaftLog(dir string) error {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(dir, "raft", "raft.db")); err != nil {
-		return fmt.Errorf("cannot use %s: it ran %d times and its raft log is gone (%v); a wiped disk is a new node: join again with an empty data dir", dir, seq, err)
+		return fmt.Errorf("cannot use %s: it ran %d times and its raft log is gone (%v); a node that has lost its data must join again with an empty data dir", dir, seq, err)
 	}
 	return nil
 }

@@ -105,7 +105,7 @@ func (n *Node) summarizeStatus() statusSummary {
 		s.notes = append(s.notes, "this node is "+is.Level.String()+": "+is.Reason)
 	}
 	if err := n.cluster.NoMajority(); err != nil {
-		s.notes = append(s.notes, "nothing is decided: the voters have different states")
+		s.notes = append(s.notes, "no decisions are made, because the voters have different states")
 	}
 	leader, _ := n.cluster.Leader()
 	n.cluster.Machine().View(func(v fsm.View) {
@@ -191,7 +191,7 @@ func (s statusSummary) String() string {
 	}
 	parts := []string{formatCount(s.running, "child runs", "children run")}
 	if len(s.stopping) > 0 {
-		parts[0] += ", " + formatCount(len(s.stopping), "ends", "end")
+		parts[0] += ", " + formatCount(len(s.stopping), "is stopping", "are stopping")
 	}
 	for _, t := range []struct {
 		problemCount
@@ -216,9 +216,9 @@ func (s statusSummary) String() string {
 func (s statusSummary) formatStopping() string {
 	left := len(s.stopping) + s.running
 	if left == 0 {
-		return "stops: no children are left"
+		return "stopping: no children are left"
 	}
-	text := "stops: " + formatCount(left, "child still ends", "children still end")
+	text := "stopping: waiting for " + formatCount(left, "child", "children")
 	slowest := runner.Process{}
 	for _, p := range s.stopping {
 		if p.KillAt.After(slowest.KillAt) {

@@ -19,12 +19,12 @@ func TestStatusLine(t *testing.T) {
 		"12 children run; 1 waits: shop/api failed (exit code 3): restart it after 2s; leader n2": {
 			running: 12, leader: "n2", waiting: problemCount{1, "shop/api failed (exit code 3): restart it after 2s"},
 		},
-		"2 children run, 3 end; 2 failed, such as: a failed; 1 is paused: b is paused; this node is drained; leader n1": {
+		"2 children run, 3 are stopping; 2 failed, such as: a failed; 1 is paused: b is paused; this node is drained; leader n1": {
 			running: 2, stopping: ending, leader: "n1", failed: problemCount{2, "a failed"}, paused: problemCount{1, "b is paused"}, notes: []string{"this node is drained"},
 		},
-		"stops: 3 children still end; shop/db has until 14:03:20": {nodeStopping: true, stopping: ending, leader: "n1"},
-		"stops: 1 child still ends":                               {nodeStopping: true, running: 1},
-		"stops: no children are left":                             {nodeStopping: true},
+		"stopping: waiting for 3 children; shop/db has until 14:03:20": {nodeStopping: true, stopping: ending, leader: "n1"},
+		"stopping: waiting for 1 child":                                {nodeStopping: true, running: 1},
+		"stopping: no children are left":                               {nodeStopping: true},
 	} {
 		if got := s.String(); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)

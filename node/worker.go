@@ -25,7 +25,7 @@ type Enroll func(addr, name string, public []byte) (api.Enrolled, error)
 // JoinAsWorker is like Join, for a worker node. It calls enroll unless the data dir is already prepared.
 func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings, error) {
 	if o.Labels != nil {
-		return Settings{}, errors.New("cannot use --label: the labels of a worker node are those of its token; give them to `selfware-node token --worker`")
+		return Settings{}, errors.New("cannot use --label: a worker node gets its labels from its token; pass them to `selfware-node token --worker`")
 	}
 	// A worker node has no join token. It gets a random placeholder that no node accepts.
 	none := mux.Token{ClusterID: cluster, Key: mux.NewKey()}
@@ -36,10 +36,10 @@ func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings
 	case !fresh && s.Worker():
 		return Join(dir, addr, none.Encode(), o)
 	case !fresh:
-		return s, fmt.Errorf("cannot join as a worker node: %s belongs to node %s, which is none; use another --data", dir, s.Name)
+		return s, fmt.Errorf("cannot join as a worker node: %s belongs to node %s, which is a full node; use another --data", dir, s.Name)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil { // fail before enroll uses up the token
-		return s, fmt.Errorf("cannot make the data dir: %w", err)
+		return s, fmt.Errorf("cannot create the data dir: %w", err)
 	}
 	own, err := keys.NewNodeKey()
 	if err != nil {

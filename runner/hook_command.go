@@ -15,9 +15,9 @@ import (
 
 // Variables in the environment of a hook. docs/reference/settings.md has them with these comments.
 const (
-	envMainPID    = "MAINPID"     // for hooks: pid of the main process of the child, while it runs
-	envExitCode   = "EXIT_CODE"   // for `after_stop`: `exited` or `killed`; not set if the program never ran
-	envExitStatus = "EXIT_STATUS" // for `after_stop`: the exit code, or the signal without SIG
+	envMainPID    = "MAINPID"     // in hooks: pid of the child's main process, while that process is running
+	envExitCode   = "EXIT_CODE"   // in `after_stop`: `exited` or `killed`; not set if the program never ran
+	envExitStatus = "EXIT_STATUS" // in `after_stop`: the exit code, or the name of the signal without SIG
 )
 
 // maxQuotedBytes is how much of a command's name or output a message quotes.

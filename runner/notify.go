@@ -40,13 +40,13 @@ func (s *Spec) needsNotifySocket() bool {
 // Variables in the environment of a child that has a NOTIFY_SOCKET. docs/reference/settings.md has
 // them with these comments.
 const (
-	envNotify      = "NOTIFY_SOCKET"  // socket for sd_notify(3); only with `notify`, or a check that needs it
-	envWatchdog    = "WATCHDOG_USEC"  // microseconds within which the child must send WATCHDOG=1; only with `heartbeat`
-	envWatchdogPID = "WATCHDOG_PID"   // the process that must send it; not behind a wrapper, nor with `pid_file`
-	envStore       = "FDSTORE"        // how many descriptors the child may store with FDSTORE=1; only with a socket
-	envListenFDs   = "LISTEN_FDS"     // how many it has stored before this start, if any; it has them from descriptor 3 on
-	envListenNames = "LISTEN_FDNAMES" // their names, with colons between them
-	envListenPID   = "LISTEN_PID"     // the process that they are for
+	envNotify      = "NOTIFY_SOCKET"  // socket for sd_notify(3); set only with `notify`, or if a health check needs it
+	envWatchdog    = "WATCHDOG_USEC"  // microseconds within which the child must send WATCHDOG=1; set only with `heartbeat`
+	envWatchdogPID = "WATCHDOG_PID"   // pid of the process that must send WATCHDOG=1; not set behind a wrapper or with `pid_file`
+	envStore       = "FDSTORE"        // how many file descriptors the child may store with FDSTORE=1; set only with NOTIFY_SOCKET
+	envListenFDs   = "LISTEN_FDS"     // number of stored file descriptors that the child gets back, starting at descriptor 3; not set if there are none
+	envListenNames = "LISTEN_FDNAMES" // names of the stored file descriptors, separated by colons
+	envListenPID   = "LISTEN_PID"     // pid of the process that receives the stored file descriptors
 )
 
 // notifySocketEnv returns the variables that give a child its NOTIFY_SOCKET and its heartbeat interval.

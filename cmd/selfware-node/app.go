@@ -14,26 +14,13 @@ const (
 	catOther = "Other"
 )
 
-const commandHelpTemplate = `{{.HelpName}} - {{.Usage}}
-
-USAGE:
-   {{.HelpName}}{{if .VisibleFlags}} [flags]{{end}}{{if .ArgsUsage}} {{.ArgsUsage}}{{end}}
-{{if .Description}}
-{{.Description}}
-{{end}}{{if .VisibleFlags}}
-FLAGS:{{range .VisibleFlags}}
-   {{.}}{{end}}
-{{end}}
-Every command takes --data DIR or --api URL to say which node is meant.
-`
-
 // app holds the state that all commands share.
 type app struct {
 	signals *signalHandler
 }
 
-// allCommands lists every command. Help shows the commands of each category in this order. Each command is
-// defined in the file cmd_NAME.go, or in the file of its family.
+// allCommands lists every command. Each command is defined in the file cmd_NAME.go, or in the file of its
+// family. A visible command also needs a place in commandGroups and an entry in commandExamples.
 func allCommands(a *app) []*cli.Command {
 	return []*cli.Command{
 		initCommand(a), joinCommand(a), runNodeCommand(a), agentCommand(a),
@@ -61,16 +48,17 @@ func newApp(sig *signalHandler) *cli.App {
 	cli.VersionFlag = &cli.BoolFlag{Name: "version", Usage: "print the version", DisableDefaultText: true}
 	cli.HelpFlag = &cli.BoolFlag{Name: "help", Aliases: []string{"h"}, Usage: "show help", DisableDefaultText: true}
 	cli.VersionPrinter = func(c *cli.Context) { fmt.Fprintln(c.App.Writer, version) }
+	cli.HelpPrinter = printHelp
 	commands := allCommands(&app{signals: sig})
 	addDryRuns(commands, "")
 	applyCommandDefaults(commands)
 	return &cli.App{
-		Name: "selfware-node", HelpName: "selfware-node",
-		Usage:   "keeps programs running on a cluster, as Erlang's supervisors do with processes",
+		Name: programName, HelpName: programName,
+		Usage:   "keep programs running on a cluster, with Erlang-style supervision",
 		Version: version,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "data", Usage: "data `DIR` of a node on this machine (default: /var/lib/selfware) [$SELFWARE_DATA]"},
-			&cli.StringFlag{Name: "api", Usage: "API of any node, as `URL`, host or host:port [$SELFWARE_API]"},
+			&cli.StringFlag{Name: "data", Usage: "use the node on this machine that has this data `DIR` (default: /var/lib/selfware) [$SELFWARE_DATA]"},
+			&cli.StringFlag{Name: "api", Usage: "use the node whose API is at this `URL`, host or host:port [$SELFWARE_API]"},
 		},
 		Commands:                  commands,
 		HideHelpCommand:           true,
@@ -85,9 +73,6 @@ func applyCommandDefaults(commands []*cli.Command) {
 	for _, c := range commands {
 		c.HideHelpCommand = true
 		c.OnUsageError = wrapUsageError
-		if len(c.Subcommands) == 0 {
-			c.CustomHelpTemplate = commandHelpTemplate
-		}
 		applyCommandDefaults(c.Subcommands)
 	}
 }

@@ -1,13 +1,11 @@
 package main
 
 import (
-	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/urfave/cli/v2"
-
-	"github.com/selfware/selfware/internal/textutil"
 )
 
 // reorderArgs reorders a command line so that the flag package accepts all of it. That package stops at
@@ -98,7 +96,20 @@ func (a *argParser) parseCommandOrArg(word string) error {
 			names = append(names, c.Names()...)
 		}
 	}
-	return usagef("unknown command %q%s; `%s --help` lists all", word, suggestName(word, names), a.fullCommandName())
+	return a.unknownWordError("command", word, names)
+}
+
+// unknownWordError refuses an unknown command or flag. It says what to use instead if the word is known
+// from other tools, or is a misspelling of one of the names.
+func (a *argParser) unknownWordError(kind, word string, names []string) error {
+	shown := word
+	if kind == "command" {
+		shown = strconv.Quote(word)
+	}
+	if advice := findHint(a.path, word, a.rest); advice != "" {
+		return usagef("unknown %s %s\n%s", kind, shown, advice)
+	}
+	return usagef("unknown %s %s%s\nRun `%s --help` to list all %[1]ss.", kind, shown, suggestName(word, names), a.fullCommandName())
 }
 
 func (a *argParser) setHelp() { a.help = true }
@@ -112,7 +123,7 @@ func (a *argParser) parseFlag(word string) error {
 	}
 	f, global := a.findFlag(name)
 	if f == nil {
-		return usagef("unknown flag %s%s; `%s --help` lists all", flagWithDashes(name), suggestName(flagWithDashes(name), a.flagNames()), a.fullCommandName())
+		return a.unknownWordError("flag", flagWithDashes(name), a.visibleFlagNames())
 	}
 	name = f.Names()[0]
 	_, many := f.(*cli.StringSliceFlag)
@@ -126,7 +137,7 @@ func (a *argParser) parseFlag(word string) error {
 		}
 		value, hasValue, a.rest = a.rest[0], true, a.rest[1:]
 		if strings.HasPrefix(value, "-") && value != "-" {
-			return usagef("flag %s needs a value; write %s=%s if that is it", flagWithDashes(name), flagWithDashes(name), value)
+			return usagef("flag %s needs a value; if the value begins with a dash, write %s=%s", flagWithDashes(name), flagWithDashes(name), value)
 		}
 	}
 	text := "--" + name
@@ -155,10 +166,10 @@ func (a *argParser) findFlag(name string) (f cli.Flag, global bool) {
 	return nil, false
 }
 
-func (a *argParser) flagNames() []string {
-	flags := slices.Clone(a.app.Flags)
+func (a *argParser) visibleFlagNames() []string {
+	flags := a.app.VisibleFlags()
 	if c := a.currentCommand(); c != nil {
-		flags = append(flags, c.Flags...)
+		flags = append(flags, c.VisibleFlags()...)
 	}
 	var names []string
 	for _, f := range flags {
@@ -183,7 +194,7 @@ func (a *argParser) checkArgCount() error {
 	case c == nil:
 		return nil
 	case len(c.Subcommands) > 0:
-		return usagef("%s needs a command; `%s --help` lists all", a.fullCommandName(), a.fullCommandName())
+		return usagef("%s needs a command: %s\nRun `%[1]s --help` to see what they do.", a.fullCommandName(), strings.Join(subcommandNames(c), ", "))
 	}
 	least, most := 0, 0
 	var missing string
@@ -203,7 +214,7 @@ func (a *argParser) checkArgCount() error {
 	case n < least && !a.seenFlags["file"] && !a.seenFlags["outdated"]: // these flags take the place of the arguments
 		return usagef("%s is missing: %s", strings.TrimSuffix(missing, "..."), a.usageLine(c))
 	case n > most:
-		return usagef("unexpected argument %q: %s", a.positional[most], a.usageLine(c))
+		return usagef("unexpected argument %q: %s\n%s", a.positional[most], a.usageLine(c), argumentHints[strings.Join(a.path, " ")])
 	}
 	return nil
 }
@@ -212,24 +223,16 @@ func (a *argParser) usageLine(c *cli.Command) string {
 	return strings.TrimSpace(a.fullCommandName() + " " + c.ArgsUsage)
 }
 
+func subcommandNames(c *cli.Command) (names []string) {
+	for _, sub := range c.VisibleCommands() {
+		names = append(names, sub.Name)
+	}
+	return names
+}
+
 func flagWithDashes(name string) string {
 	if len(name) == 1 {
 		return "-" + name
 	}
 	return "--" + name
-}
-
-// suggestName returns "; did you mean NAME?" for the name that is closest to word, or "" if no name is
-// close enough.
-func suggestName(word string, names []string) string {
-	best, least := "", 1+len(strings.TrimLeft(word, "-"))/3
-	for _, n := range names {
-		if d := textutil.EditDistance(word, n); d <= least && (best == "" || d < least) {
-			best, least = n, d
-		}
-	}
-	if best == "" {
-		return ""
-	}
-	return fmt.Sprintf("; did you mean %s?", best)
 }

@@ -47,7 +47,7 @@ func TestArrange(t *testing.T) {
 
 		// Values.
 		{"move shop/a --to", "", "--to needs a value"},
-		{"move --to --json shop/a", "", "write --to=--json if that is it"},
+		{"move --to --json shop/a", "", "if the value begins with a dash, write --to=--json"},
 		{"drain n1 --deadline", "", "--deadline needs a value"},
 		{"drain n1 --deadline 1s --deadline 2s", "", "--deadline is given twice"},
 		{"logs a --follow -f", "", "--follow is given twice"},
@@ -55,14 +55,17 @@ func TestArrange(t *testing.T) {
 
 		// What is not known.
 		{"stauts", "", `unknown command "stauts"; did you mean status?`},
-		{"frobnicate", "", "unknown command \"frobnicate\"; `selfware-node --help` lists all"},
+		{"frobnicate", "", "unknown command \"frobnicate\"\nRun `selfware-node --help` to list all commands."},
+		{"deploy shop.yaml", "", "unknown command \"deploy\"\nTo deploy or update programs"},
+		{"node ls", "", "run `selfware-node nodes`"},
+		{"rollout undo shop", "", "`selfware-node rollout revert TREE --to N`"},
 		{"raft pers", "", `unknown command "pers"; did you mean peers?`},
 		{"raft", "", "selfware-node raft needs a command"},
 		{"raft snapshot", "", "selfware-node raft snapshot needs a command"},
 		{"status --jsno", "", "unknown flag --jsno; did you mean --json?"},
 		{"tree shop --josn", "", "unknown flag --josn; did you mean --json?"},
 		{"apply t.yaml --wiat", "", "unknown flag --wiat; did you mean --wait?"},
-		{"status --qqqqqqqq", "", "unknown flag --qqqqqqqq; `selfware-node status --help` lists all"},
+		{"status --qqqqqqqq", "", "unknown flag --qqqqqqqq\nRun `selfware-node status --help` to list all flags."},
 		{"status -x", "", "unknown flag -x"},
 		{"--json status", "", "unknown flag --json"},
 		{"apply t.yaml --to n1", "", "unknown flag --to"},
@@ -121,9 +124,10 @@ func TestCommandsAreDescribed(t *testing.T) {
 }
 
 func TestMeant(t *testing.T) {
-	names := []string{"status", "start", "stop", "undrain", "drain"}
+	names := []string{"status", "start", "stop", "undrain", "drain", "replay", "dev", "-f"}
 	for word, want := range map[string]string{
 		"statsu": "status", "stat": "start", "sotp": "stop", "undrian": "undrain", "x": "", "configure": "", "strat": "start",
+		"deploy": "", "get": "", "-x": "",
 	} {
 		got := suggestName(word, names)
 		if want == "" && got != "" || want != "" && got != "; did you mean "+want+"?" {

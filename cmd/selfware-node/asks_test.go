@@ -27,7 +27,7 @@ func TestAsks(t *testing.T) {
 		{"delete lab", "\n", 1, []string{question, refused}},
 		{"delete lab", "no\n", 1, []string{question, refused}},
 		{"delete nobody", "", 1, []string{`there is no tree "nobody"`}},
-		{"leave", "n\n", 1, []string{"Node n1 leaves the cluster for good (children that have to leave it: 1).", refused}},
+		{"leave", "n\n", 1, []string{"Node n1 will leave the cluster permanently (children that must move: 1).", refused}},
 		{"leave --yes", "", 1, []string{"it is the only voter"}},
 		{"delete lab --wait", "y\n", 0, []string{question, "tree lab is gone"}},
 	} {

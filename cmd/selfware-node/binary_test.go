@@ -114,7 +114,7 @@ func TestDone(t *testing.T) {
 		{"init --no-run --data fresh --name n7", "fresh holds its first node, n7."},
 		{"init --no-run --data 'alone", "\nOnly this machine can reach it."},
 		{"init --no-run --data fresh --name n8 --bind 127.0.0.9", "selfware-node join 127.0.0.9:7401 --token sw1-"},
-		{"init --no-run --data secret --bind 127.0.0.9 --token-file secret.token", "--token TOKEN --data secret --bind ITS-ADDRESS\n`selfware-node token --data secret` prints TOKEN here."},
+		{"init --no-run --data secret --bind 127.0.0.9 --token-file secret.token", "--token TOKEN --data secret --bind ITS-ADDRESS\nTo get TOKEN, run `selfware-node token --data secret` on this machine."},
 		{"init --no-run --data 'alone --bind 127.0.0.9", `--data ''\''alone' --bind ITS-ADDRESS`},
 		{"policy explain good.yaml", "everything stops"},
 		{"policy explain - shop/store --json", `"verdict": "escalate"`},
@@ -125,7 +125,7 @@ func TestDone(t *testing.T) {
 		{"simulate good.yaml --faults plan.yaml --nodes 2", "gaps because of each fault"},
 		{"simulate good.yaml other.yaml --faults plans/up.yaml", "trees shop, other on 3 nodes for 10m"},
 		{"--help", "apply"},
-		{"", "COMMANDS"},
+		{"", "Everyday commands:"},
 		{"apply --help", "--wait"},
 		{"help join", "--token-file FILE"},
 		{"raft snapshot --help", "restore"},
@@ -186,7 +186,7 @@ func TestRefused(t *testing.T) {
 		{"status --jsonn --data d", 2, "did you mean --json?"},
 		{"status extra --data d", 2, `unexpected argument "extra"`},
 		{"status", 2, "give --data DIR (or SELFWARE_DATA)"},
-		{"status --data d --api x:1", 2, "cannot use --data and --api at once"},
+		{"status --data d --api x:1", 2, "cannot use --data and --api together"},
 		{"status --api http://a/b", 2, "write host:port"},
 		{"run", 2, "no data dir"},
 		{"run --api x:1", 2, "cannot use --api here"},
@@ -194,9 +194,9 @@ func TestRefused(t *testing.T) {
 		{"apply good.yaml --wait --timeout soon --data d", 2, "soon"},
 		{"apply good.yaml --timeout 5s --data d", 2, "--timeout has no effect without --wait"},
 		{"join 127.0.0.1 --data e", 2, "no token"},
-		{"join 127.0.0.1 --data e --token a --token-file b", 2, "at once"},
+		{"join 127.0.0.1 --data e --token a --token-file b", 2, "together"},
 		{"init --data e --label disk", 2, "write KEY=VALUE"},
-		{"init --data e --label a=1 --label a=2", 2, "a has a value already"},
+		{"init --data e --label a=1 --label a=2", 2, "the label a is given twice"},
 		{"init --data e --cpu many", 2, "cannot use --cpu"},
 		{"init --data e --memory much", 2, "cannot use --memory"},
 		{"init --data e --port seven", 2, "seven"},
@@ -299,7 +299,7 @@ func TestTokenFile(t *testing.T) {
 	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
 		t.Errorf("something was left beside the token: %v", entries)
 	}
-	if _, err := waitForTokenFile(t.Context(), filepath.Join(dir, "never"), 0, say); err == nil || !strings.Contains(err.Error(), "did not appear") {
+	if _, err := waitForTokenFile(t.Context(), filepath.Join(dir, "never"), 0, say); err == nil || !strings.Contains(err.Error(), "does not exist") {
 		t.Errorf("got %v for a file that never comes", err)
 	}
 }

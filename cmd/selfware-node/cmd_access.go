@@ -22,33 +22,36 @@ const maxLoginAddresses = 3
 
 func accessCommand() *cli.Command {
 	return &cli.Command{
-		Name: "access", Usage: "say who may use the cluster from other machines", Category: catRaft,
+		Name: "access", Usage: "manage who may use the cluster, and with which role", Category: catRaft,
 		Subcommands: []*cli.Command{
 			{
-				Name: "add", Usage: "let a person or a program use the cluster, or change what it may do", ArgsUsage: "NAME",
-				Description: "   Prints the command with which a person logs in, once. view sees trees, nodes and events;\n" +
-					"   operate also reads logs and tree files, and starts, stops and moves; admin may do everything.",
+				Name: "add", Usage: "give a person or a program access to the cluster, or change their role", ArgsUsage: "NAME",
+				Description: "   Prints a login command that the person can use once. The roles are:\n\n" +
+					"       view     see trees, nodes and events\n" +
+					"       operate  also read logs and tree files, and start, stop and move programs\n" +
+					"       admin    do everything",
 				Flags: []cli.Flag{
-					&cli.StringFlag{Name: "role", Usage: "`ROLE`: view, operate or admin"},
-					&cli.StringFlag{Name: "tree", Usage: "for this `TREE` only"},
-					&cli.StringFlag{Name: "as", Usage: "`USER` that all programs of the tree must have; the admin of a tree needs one"},
-					&cli.StringFlag{Name: "for", Usage: "`TIME` after which it ends, such as 8h or 90d (default: a login ends after 30 days without use)"},
-					&cli.BoolFlag{Name: "print", Usage: "for a program: print a credential, and nothing else, on standard output", DisableDefaultText: true},
-					&cli.BoolFlag{Name: "local", Usage: "for the account NAME on the machines of the nodes, which needs no login there", DisableDefaultText: true},
-					&cli.StringFlag{Name: "from", Usage: "for all requests from this `ADDRESS` or network, without a login; they may view at most"},
+					&cli.StringFlag{Name: "role", Usage: "`ROLE` to give: view, operate or admin (required)"},
+					&cli.StringFlag{Name: "tree", Usage: "limit the access to this `TREE`"},
+					&cli.StringFlag{Name: "as", Usage: "`USER` that the tree's programs must run as; required for the role admin with --tree"},
+					&cli.StringFlag{Name: "for", Usage: "let the access expire after this `DURATION`, such as 8h or 90d (default: a login expires after 30 days without use)"},
+					&cli.BoolFlag{Name: "print", Usage: "print a credential for a script or another program, instead of a login command", DisableDefaultText: true},
+					&cli.BoolFlag{Name: "local", Usage: "give the role to the Unix user NAME on the nodes' machines, who then needs no login there", DisableDefaultText: true},
+					&cli.StringFlag{Name: "from", Usage: "allow requests from this `ADDRESS` or network without a login; only for the role view"},
 				},
 				Action: withClient(grantAccess),
 			},
-			{Name: "list", Usage: "list who may use the cluster, and when they last did", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listAccess)},
+			{Name: "list", Usage: "list who has access, and when they last used it", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listAccess)},
 			{
-				Name: "remove", Usage: "let a person or a program use the cluster no more, from now on", ArgsUsage: "NAME",
+				Name: "remove", Usage: "revoke the access of a person or a program immediately", ArgsUsage: "NAME",
 				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.Ungrant(ctx, c.Args().First())
 				}),
 			},
 			{
-				Name: "ca", Usage: "print the certificate by which other programs, such as curl, know the nodes",
-				Description: "   With it in ca.pem, and what `access add --print` has printed in token:\n\n" +
+				Name: "ca", Usage: "print the cluster's CA certificate, which clients such as curl need to verify the nodes",
+				Description: "   With the certificate in the file ca.pem, and a credential from `access add --print` in the file token,\n" +
+					"   you can call the API like this:\n\n" +
 					"       curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" https://10.0.0.1:7402/v1/status",
 				Action: withClient(printCA),
 			},
@@ -58,20 +61,22 @@ func accessCommand() *cli.Command {
 
 func grantAccess(c *cli.Context, cl *client.Client) error {
 	if c.String("role") == "" {
-		return usagef("say what %s may do: --role view, operate or admin", c.Args().First())
+		return usagef("--role is missing: give %s the role view, operate or admin", c.Args().First())
 	}
 	if _, err := access.ParseRole(c.String("role")); err != nil {
-		return usagef("cannot use --role %q: view, operate or admin", c.String("role"))
+		return usagef("cannot use --role %q: choose view, operate or admin", c.String("role"))
 	}
 	long, err := daysToHours(c.String("for"))
 	if err != nil {
 		return err
 	}
 	name := c.Args().First()
-	got, err := cl.Grant(c.Context, name, api.Grant{
+	grant := api.Grant{
 		Role: c.String("role"), Tree: c.String("tree"), As: c.String("as"), For: long,
 		Local: c.Bool("local"), From: c.String("from"), Print: c.Bool("print"),
-	})
+	}
+	got, err := cl.Grant(c.Context, name, grant)
+	summary := describeGrant(name, grant)
 	switch {
 	case err != nil:
 		return err
@@ -79,23 +84,35 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 		return errNoKeys
 	case got.Credential != "":
 		fmt.Fprintln(c.App.Writer, got.Credential)
-		fmt.Fprintf(c.App.ErrWriter, "%s. The credential is not shown again.\n", show.Clean(got.Message))
+		fmt.Fprintf(c.App.ErrWriter, "%s. Save the credential now: it is not shown again.\n", summary)
 		if len(got.Addresses) > 0 {
-			fmt.Fprintf(c.App.ErrWriter, "With the output of `selfware-node access ca` in ca.pem, and this one in token:\n"+
+			fmt.Fprintf(c.App.ErrWriter, "To use it, save it in the file token, save the output of `selfware-node access ca` in ca.pem, and run:\n"+
 				"  curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" %s\n", shellQuote("https://"+got.Addresses[0]+"/v1/status"))
 		}
 		return nil
 	case got.Invitation == "":
-		fmt.Fprintln(c.App.Writer, show.Clean(got.Message))
+		fmt.Fprintln(c.App.Writer, summary)
 		return nil
 	}
-	return printLoginCommand(c, got)
+	return printLoginCommand(c, summary, got)
 }
 
-var errNoKeys = errors.New("this cluster has no keys yet, so nobody can use it over TLS: `selfware-node secure` makes them")
+// describeGrant says which role a grant gives, and to which tree and user it is limited.
+func describeGrant(name string, g api.Grant) string {
+	text := name + " has the role " + g.Role
+	if g.Tree != "" {
+		text += " for the tree " + g.Tree
+	}
+	if g.As != "" {
+		text += ", whose programs must run as the user " + g.As
+	}
+	return show.Clean(text)
+}
+
+var errNoKeys = errors.New("this cluster has no keys yet, so it does not accept TLS connections; run `selfware-node secure` to create them")
 
 // printLoginCommand prints the command with which the invited person logs in.
-func printLoginCommand(c *cli.Context, granted api.Granted) error {
+func printLoginCommand(c *cli.Context, summary string, granted api.Granted) error {
 	var addresses []string
 	for _, a := range granted.Addresses[:min(len(granted.Addresses), maxLoginAddresses)] {
 		addresses = append(addresses, strings.TrimSuffix(a, ":7402"))
@@ -104,8 +121,8 @@ func printLoginCommand(c *cli.Context, granted api.Granted) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(c.App.Writer, "On the machine of %s, within %s:\n  selfware-node login %s\n",
-		show.Clean(granted.Name), show.Clean(strings.TrimSuffix(granted.Within, "0m0s")), login.Encode())
+	_, err = fmt.Fprintf(c.App.Writer, "%s. To log in, run this on the machine of %s within %s:\n  selfware-node login %s\n",
+		summary, show.Clean(granted.Name), show.Clean(strings.TrimSuffix(granted.Within, "0m0s")), login.Encode())
 	return err
 }
 
@@ -118,7 +135,7 @@ func daysToHours(duration string) (string, error) {
 		}
 	}
 	if d, err := time.ParseDuration(duration); duration != "" && (err != nil || d <= 0) {
-		return "", usagef("cannot use --for %q: write 8h or 90d", duration)
+		return "", usagef("cannot use --for %q: write a duration such as 8h or 90d", duration)
 	}
 	return duration, nil
 }

@@ -12,17 +12,17 @@ import (
 
 func benchCommand() *cli.Command {
 	return &cli.Command{
-		Name: "bench", Usage: "measure three nodes on this machine, each figure beside what the machine itself can do", Category: catOther,
+		Name: "bench", Usage: "run benchmarks with three nodes on this machine", Category: catOther,
 		ArgsUsage: "[ROW...]",
-		Description: "   ROW is one of the letters that `selfware-node bench list` explains, or all, which takes some\n" +
-			"   minutes. It starts processes on loopback addresses (127.0.91.1 and on, ports 7400 to 7416) and\n" +
-			"   ends them all.",
+		Description: "   ROW is the letter of a benchmark, as shown by `selfware-node bench list`, or all, which takes several\n" +
+			"   minutes. Each result is shown next to what the machine can do without selfware. The benchmarks start\n" +
+			"   processes on loopback addresses (from 127.0.91.1, ports 7400 to 7416) and stop them afterwards.",
 		Flags: []cli.Flag{
 			jsonFlag(),
-			&cli.StringFlag{Name: "markdown", Usage: "put the table into `FILE`, between its marks"},
-			&cli.StringFlag{Name: "child", Usage: "supervise `PROGRAM` instead of the built-in child (its protocol: package bench)"},
-			&cli.IntFlag{Name: "percent", Value: 100, Usage: "run the rows q and r at `N` percent of their size"},
-			&cli.StringFlag{Name: "logs", Usage: "keep logs and exit codes of the nodes of q and r below `DIR`"},
+			&cli.StringFlag{Name: "markdown", Usage: "write the results as a table between the markers in this Markdown `FILE`"},
+			&cli.StringFlag{Name: "child", Usage: "supervise `PROGRAM` instead of the built-in child (the Go package bench documents what it must do)"},
+			&cli.IntFlag{Name: "percent", Value: 100, Usage: "run the benchmarks q and r at `N` percent of their size"},
+			&cli.StringFlag{Name: "logs", Usage: "keep the nodes' logs and exit codes from the benchmarks q and r in `DIR`"},
 		},
 		Action: runBench,
 	}

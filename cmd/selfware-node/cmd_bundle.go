@@ -25,11 +25,12 @@ const bundleLogLines = 10_000
 
 func bundleCommand() *cli.Command {
 	return &cli.Command{
-		Name: "bundle", Usage: "write one archive with problems, events, trees and the logs of all nodes, to send to somebody who helps", Category: catLook,
+		Name: "bundle", Usage: "collect problems, events, trees and node logs in an archive for a bug report", Category: catLook,
 		ArgsUsage: "[FILE]",
-		Description: "   It has no keys or tokens, and of variables, arguments and URLs only the lengths. It needs no leader;\n" +
-			"   if the node does not run, its data dir is read. FILE is a new .tar.gz, or - for standard output.",
-		Flags:  []cli.Flag{&cli.StringSliceFlag{Name: "logs", Usage: "also the last output of the worker `PATH`, as it is, with any secrets in it; may be repeated"}},
+		Description: "   The archive contains no keys or tokens. Environment variables, arguments and URLs are replaced by their\n" +
+			"   lengths. The command works without a leader, and reads the data dir if the node is not running. FILE is\n" +
+			"   the name of a new .tar.gz file, or - for standard output.",
+		Flags:  []cli.Flag{&cli.StringSliceFlag{Name: "logs", Usage: "include the recent output of the program at `PATH`, unfiltered, so it may contain secrets; may be repeated"}},
 		Action: writeBundle,
 	}
 }
@@ -55,17 +56,17 @@ func writeBundle(c *cli.Context) error {
 	if file == "-" {
 		_, err = archive.WriteTo(c.App.Writer)
 	} else if err = writeAtomically(file, archive.Bytes()); err == nil {
-		fmt.Fprintf(c.App.Writer, "%s is written (%d KiB); MANIFEST in it says what it has\n", file, archive.Len()>>10+1)
+		fmt.Fprintf(c.App.Writer, "Wrote %s (%d KiB). The file MANIFEST in the archive lists its contents.\n", file, archive.Len()>>10+1)
 	}
 	return err
 }
 
 func checkBundleFile(file string) error {
 	if file == "-" && isTerminal(os.Stdout) {
-		return usagef("cannot write an archive to a terminal: name a file")
+		return usagef("cannot write an archive to a terminal: give a file name, or redirect the output")
 	}
 	if _, err := os.Lstat(file); err == nil && file != "-" {
-		return fmt.Errorf("cannot write %s: it exists; name a new file", file)
+		return fmt.Errorf("cannot write %s: it exists already; choose another file name", file)
 	}
 	if _, err := os.Stat(filepath.Dir(file)); err != nil {
 		return fmt.Errorf("cannot write %s: %w", file, errors.Unwrap(err))
@@ -79,7 +80,7 @@ func bundleConfig(c *cli.Context) (bundle.Config, error) {
 		return bundle.Config{}, err
 	}
 	cfg := bundle.Config{
-		Origin: fmt.Sprintf("By selfware %s, from the copy of the state on a running node.", version),
+		Origin: fmt.Sprintf("Created by selfware %s from a running node's copy of the state.", version),
 		Names:  []string{version, s.dir, s.settings.ID, s.settings.ClusterID}, Nodes: s.nodes, Children: c.StringSlice("logs"), Progress: c.App.ErrWriter,
 		Doctor: func(ctx context.Context) []doctor.Finding { found, _ := s.runChecks(ctx); return found }, // a refusal is among the findings too
 	}
@@ -97,8 +98,8 @@ func (s inspectionTarget) bundleConfigFromDataDir(cfg bundle.Config) (bundle.Con
 	if len(cfg.Children) > 0 {
 		return cfg, fmt.Errorf("cannot use --logs while the node does not answer: the output of its children is in %s", filepath.Join(s.dir, "logs"))
 	}
-	fmt.Fprintf(cfg.Progress, "the node does not tell about the cluster: reading %s\n", s.dir)
-	cfg.Origin = fmt.Sprintf("By selfware %s, from the data dir of %s. The state is that after the last entry of its log, and may be out of date.", version, s.nodes[0])
+	fmt.Fprintf(cfg.Progress, "cannot get the cluster state from the node, so reading it from %s\n", s.dir)
+	cfg.Origin = fmt.Sprintf("Created by selfware %s from the data dir of %s. It shows the last state that this node stored, which may be out of date.", version, s.nodes[0])
 	cfg.State = func() (bundle.State, error) {
 		m, err := replay.LastState(s.dir)
 		return api.Stored{Machine: m}, err
@@ -107,7 +108,7 @@ func (s inspectionTarget) bundleConfigFromDataDir(cfg bundle.Config) (bundle.Con
 		m := node.Machine(s.dir)
 		d.System = m.System()
 		if m.Unit() == "" {
-			d.LogError = "only a running node, or the journal of systemd, has it"
+			d.LogError = "it is available only from a running node or from the systemd journal"
 		} else if d.Log, err = journal.OfUnit(ctx, m.Unit()); err != nil {
 			d.LogError = err.Error()
 		}

@@ -24,7 +24,7 @@ var completionScripts = map[string]string{
 	"bash": `# bash completion: source <(selfware-node completion bash)
 _selfware_node() {
     local line candidates=()
-    # The word under the cursor, as bash parted it (at = and : too).
+    # The word under the cursor, as bash split it (also at = and :).
     local current="${COMP_WORDS[COMP_CWORD]}"
     while IFS= read -r line; do
         if [ "$line" = ":files" ]; then
@@ -77,12 +77,12 @@ complete -c selfware-node -f -a '(__selfware_node)'
 
 func completionCommand() *cli.Command {
 	return &cli.Command{
-		Name: "completion", Usage: "print a script that completes commands, flags, nodes and paths in a shell", Category: catOther,
+		Name: "completion", Usage: "print a tab completion script for bash, zsh or fish", Category: catOther,
 		ArgsUsage: "bash|zsh|fish",
 		Action: func(c *cli.Context) error {
 			script, ok := completionScripts[c.Args().First()]
 			if !ok {
-				return usagef("cannot complete for %q: bash, zsh or fish", c.Args().First())
+				return usagef("cannot complete for %q: choose bash, zsh or fish", c.Args().First())
 			}
 			_, err := fmt.Fprint(c.App.Writer, script)
 			return err
@@ -192,7 +192,7 @@ func (k *completer) longFlagNames() []string {
 	if k.cmd != nil {
 		a.chain = []*cli.Command{k.cmd}
 	}
-	names := slices.DeleteFunc(a.flagNames(), func(n string) bool { return !strings.HasPrefix(n, "--") })
+	names := slices.DeleteFunc(a.visibleFlagNames(), func(n string) bool { return !strings.HasPrefix(n, "--") })
 	slices.Sort(names)
 	return names
 }
@@ -308,11 +308,14 @@ func (k *completer) nodeNames() (names []string) {
 	return names
 }
 
-// addShortNames adds the unambiguous short names that begin with the unfinished word, such as web for
-// shop/web. It does so only if no full path matches and the command accepts short names.
+// commandsWithShortNames lists the commands that accept a short name, such as web for shop/web.
+var commandsWithShortNames = []string{"events", "explain", "logs", "why"}
+
+// addShortNames adds the unambiguous short names that begin with the unfinished word. It returns paths
+// unchanged if a full path begins with the word, or if the command does not accept short names.
 func (k *completer) addShortNames(paths []string) []string {
 	begins := func(p string) bool { return strings.HasPrefix(p, k.word) }
-	if k.cmd.Category != catLook || slices.ContainsFunc(paths, begins) {
+	if !slices.Contains(commandsWithShortNames, k.cmd.Name) || slices.ContainsFunc(paths, begins) {
 		return paths
 	}
 	uses := make(map[string]int)

@@ -16,15 +16,16 @@ import (
 
 func dashboardCommand() *cli.Command {
 	return &cli.Command{
-		Name: "dashboard", Usage: "serve the dashboard of the cluster on this machine, with your login", Category: catLook,
-		Description: "   Only browsers of your own account get the pages. If a node does not answer, the next one of the login is asked.",
-		Flags:       []cli.Flag{dashboardListenFlag()},
-		Action:      withClient(serveDashboard),
+		Name: "dashboard", Usage: "serve the web dashboard on this machine, using your login", Category: catLook,
+		Description: "   Only browsers that run under your own user account can open the dashboard. If a node does not answer,\n" +
+			"   the dashboard switches to another node of the cluster that you are logged in to.",
+		Flags:  []cli.Flag{dashboardListenFlag()},
+		Action: withClient(serveDashboard),
 	}
 }
 
 func dashboardListenFlag() cli.Flag {
-	return &cli.StringFlag{Name: "listen", Value: "127.0.0.1:7409", Usage: "loopback `ADDRESS` of the pages; if the default is taken, a free port"}
+	return &cli.StringFlag{Name: "listen", Value: "127.0.0.1:7409", Usage: "loopback `ADDRESS` to serve the dashboard on; if the default port is in use, a free port is chosen"}
 }
 
 func serveFlag(what string) cli.Flag {
@@ -46,7 +47,7 @@ func checkServeFlags(c *cli.Context, printFlags ...string) error {
 	}
 	for _, flag := range printFlags {
 		if c.Bool("serve") && c.IsSet(flag) {
-			return usagef("cannot use --serve and --%s at once", flag)
+			return usagef("cannot use --serve and --%s together", flag)
 		}
 	}
 	return nil
@@ -55,15 +56,15 @@ func checkServeFlags(c *cli.Context, printFlags ...string) error {
 func servePages(c *cli.Context, title string, pages http.Handler) error {
 	at, err := netip.ParseAddrPort(c.String("listen"))
 	if err != nil || !at.Addr().IsLoopback() {
-		return usagef("cannot use --listen %q: write a loopback address with a port, such as 127.0.0.1:8080; ssh -L brings it to another machine", c.String("listen"))
+		return usagef("cannot use --listen %q: write a loopback address with a port, such as 127.0.0.1:8080; to reach it from another machine, use ssh -L", c.String("listen"))
 	}
 	lis, err := net.Listen("tcp", at.String())
 	if errors.Is(err, syscall.EADDRINUSE) && !c.IsSet("listen") {
 		lis, err = net.Listen("tcp", netip.AddrPortFrom(at.Addr(), 0).String())
 	}
 	if err != nil {
-		return fmt.Errorf("cannot serve the pages: %v; give another --listen", err)
+		return fmt.Errorf("cannot serve the dashboard: %v; choose another address with --listen", err)
 	}
-	fmt.Fprintf(c.App.Writer, "%s is at http://%s%s\nCtrl-C ends it.\n", title, lis.Addr(), web.Root)
+	fmt.Fprintf(c.App.Writer, "%s is at http://%s%s\nPress Ctrl-C to stop.\n", title, lis.Addr(), web.Root)
 	return web.ServeLocal(c.Context, lis, pages)
 }

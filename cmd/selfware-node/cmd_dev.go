@@ -13,13 +13,15 @@ import (
 
 func devCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "dev", Usage: "run several nodes on this machine, to try it out; Ctrl-C leaves nothing behind", Category: catNode,
+		Name: "dev", Usage: "run a temporary cluster on this machine, to try things out", Category: catNode,
 		ArgsUsage: "[TREE.yaml]",
+		Description: "   Starts the nodes on loopback addresses, applies TREE.yaml if it is given, and prints events as they\n" +
+			"   happen. Ctrl-C stops all nodes and their programs.",
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "nodes", Value: 3, Usage: "`NUMBER` of nodes"},
-			&cli.StringFlag{Name: "profile", Value: "fast", Usage: "`PROFILE` of timeouts: lan, fast or wan"},
-			&cli.StringFlag{Name: "data", Usage: "`DIR` to keep the nodes' data in (default: a temporary one)"},
-			&cli.BoolFlag{Name: "no-restart", Usage: "do not restart nodes that end", DisableDefaultText: true},
+			&cli.StringFlag{Name: "profile", Value: "fast", Usage: "timeout `PROFILE`: lan, fast or wan"},
+			&cli.StringFlag{Name: "data", Usage: "keep the nodes' data in this `DIR` (default: a temporary folder that is removed at the end)"},
+			&cli.BoolFlag{Name: "no-restart", Usage: "do not restart nodes that exit", DisableDefaultText: true},
 			logLevelFlag(),
 		},
 		Action: a.runDevCluster,
@@ -31,14 +33,14 @@ func (a *app) runDevCluster(c *cli.Context) error {
 		return err
 	}
 	if p := c.String("profile"); !slices.Contains([]string{"lan", "fast", "wan"}, p) {
-		return usagef("cannot use --profile %q: lan, fast or wan", p)
+		return usagef("cannot use --profile %q: choose lan, fast or wan", p)
 	}
 	if n := c.Int("nodes"); n < 1 {
-		return usagef("cannot use --nodes %d: at least 1", n)
+		return usagef("cannot use --nodes %d: it must be at least 1", n)
 	}
 	binary, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the own binary: %w", err)
+		return fmt.Errorf("cannot find the path of this binary: %w", err)
 	}
 	cfg := dev.Config{
 		Binary: binary, Called: ownCommandName(), Nodes: c.Int("nodes"), Profile: c.String("profile"), Data: c.String("data"),

@@ -21,15 +21,15 @@ import (
 
 func doctorCommand() *cli.Command {
 	return &cli.Command{
-		Name: "doctor", Usage: "check ports, disks, clocks and the setup of all machines, and say how to mend them", Category: catLook,
-		Description: "   It changes nothing and needs no leader. If the node does not run, it checks this machine.\n" +
-			"   The exit code is 1 if something needs a person now (✖).",
+		Name: "doctor", Usage: "check the ports, disks, clocks and setup of all machines, and suggest fixes", Category: catLook,
+		Description: "   The command changes nothing and works without a leader. If the node is not running, it checks only this\n" +
+			"   machine. It exits with code 1 if it finds a critical problem (✖).",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "before-join", Usage: "check a machine that has no node yet, and its way to the cluster with a node at `ADDR`"},
-			&cli.StringFlag{Name: "token", Usage: "for --before-join: join `TOKEN`, with which the nodes also probe this machine [$SELFWARE_TOKEN]"},
-			&cli.StringFlag{Name: "token-file", Usage: "for --before-join: read the token from `FILE`"},
-			&cli.StringFlag{Name: "bind", Usage: "for --before-join: `IP` address that the node will have (default: that from which this machine reaches ADDR)"},
-			&cli.IntFlag{Name: "port", Value: node.GossipPort, Usage: "for --before-join: gossip `PORT` that the node will have"},
+			&cli.StringFlag{Name: "before-join", Usage: "check a machine that has no node yet, and its connection to the node at `ADDR`"},
+			&cli.StringFlag{Name: "token", Usage: "with --before-join: the join `TOKEN`, which lets the nodes test their connections to this machine too [$SELFWARE_TOKEN]"},
+			&cli.StringFlag{Name: "token-file", Usage: "with --before-join: read the token from `FILE`"},
+			&cli.StringFlag{Name: "bind", Usage: "with --before-join: `IP` address that the node will have (default: the address from which this machine reaches ADDR)"},
+			&cli.IntFlag{Name: "port", Value: node.GossipPort, Usage: "with --before-join: gossip `PORT` that the node will have"},
 			jsonFlag(),
 		},
 		Action: runDoctor,
@@ -83,7 +83,7 @@ func examineCluster(c *cli.Context) (d diagnosis, err error) {
 			ctx, cancel := context.WithTimeout(c.Context, nodeListTimeout)
 			defer cancel()
 			if o, err := s.cl.Problems(ctx); err != nil {
-				unlisted = append(unlisted, doctor.Found(doctor.Watch, "problems", "cannot list them: %v", err))
+				unlisted = append(unlisted, doctor.Found(doctor.Watch, "problems", "cannot list the problems: %v", err))
 			} else {
 				d.Overview = &o
 			}
@@ -105,11 +105,11 @@ func examineBeforeJoin(c *cli.Context) (d diagnosis, err error) {
 	case err != nil:
 		return d, usagef("cannot use --bind %q: give an IP address of this machine", c.String("bind"))
 	case c.Int("port") < 1 || c.Int("port") > 65532:
-		return d, usagef("cannot use --port %d: 1 to 65532", c.Int("port"))
+		return d, usagef("cannot use --port %d: it must be between 1 and 65532", c.Int("port"))
 	case c.String("api") != "":
-		return d, usagef("cannot use --api with --before-join, which is about this machine")
+		return d, usagef("cannot use --api with --before-join, which checks only this machine")
 	case c.IsSet("token") && c.IsSet("token-file"):
-		return d, usagef("cannot use --token and --token-file at once")
+		return d, usagef("cannot use --token and --token-file together")
 	case c.IsSet("token-file"):
 		text, err := waitForTokenFile(c.Context, c.String("token-file"), 0, func(string) {})
 		who.Token = stripBOMAndUTF16(text)

@@ -14,9 +14,12 @@ import (
 
 func initCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "init", Usage: "start a new cluster: prepare the data dir of its first node, and run the node", Category: catNode,
-		Description: "   A data dir that is prepared already is used as it is, so the same command starts the node again.\n" +
-			"   With other flags it corrects one whose node has never run; later it changes --bind, --advertise and --port.",
+		Name: "init", Usage: "create a new cluster and run its first node", Category: catNode,
+		Description: "   Prepares the data dir, prints the command with which other machines join, and runs the node in the\n" +
+			"   foreground.\n\n" +
+			"   If the data dir is already prepared, the same command starts the node again. Until the node has run for\n" +
+			"   the first time, you can correct any setting by repeating the command with other flags. After that, only\n" +
+			"   --bind, --advertise and --port can be changed this way.",
 		Flags:  append(settingsFlags(), tokenFileFlag("also write the join token to `FILE` (mode 0600)")),
 		Action: a.initNode,
 	}
@@ -60,7 +63,7 @@ const maxSuggestedAddresses = 3
 func printJoinInstructions(c *cli.Context, dir, token string, s node.Settings) {
 	w, person := c.App.Writer, isTerminal(os.Stdout)
 	if stays := c.String("token-file") != "" || journal.Connected() || os.Getpid() == 1; stays {
-		defer fmt.Fprintf(w, "`selfware-node token --data %s` prints TOKEN here.\n", shellQuote(dir))
+		defer fmt.Fprintf(w, "To get TOKEN, run `selfware-node token --data %s` on this machine.\n", shellQuote(dir))
 		token = "TOKEN"
 	}
 	join := fmt.Sprintf("  selfware-node join %s --token %s --data %s", joinAddress(c.Context, s), token, shellQuote(dir))

@@ -23,29 +23,39 @@ import (
 	"github.com/selfware/selfware/node"
 )
 
-// tokenFileTimeout is how long --token-file waits for the file.
-const tokenFileTimeout = 60 * time.Second
-
 // leaderContactTimeout is how long join keeps trying to reach the leader, which may have just changed.
 const leaderContactTimeout = 5 * time.Second
 
 func joinCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "join", Usage: "join a cluster through any of its nodes: prepare a data dir, and run the node", Category: catNode,
+		Name: "join", Usage: "add this machine to a cluster and run its node", Category: catNode,
 		ArgsUsage: "ADDR",
-		Description: "   ADDR is a host, or host:port with the cluster port (7401) of a node there.\n" +
-			"   A data dir that is prepared already is used as it is, so the same command starts the node again.\n" +
-			"   With other flags it corrects one whose node the cluster has not accepted yet; later it changes\n" +
-			"   --bind, --advertise and --port.",
+		Description: "   ADDR is the host of any node in the cluster, or host:port if its cluster port is not 7401. The command\n" +
+			"   prepares the data dir and runs the node in the foreground.\n\n" +
+			"   If the data dir is already prepared, the same command starts the node again. Until the cluster has\n" +
+			"   accepted the node, you can correct any setting by repeating the command with other flags. After that,\n" +
+			"   only --bind, --advertise and --port can be changed this way.",
 		Flags: append(settingsFlags(),
 			&cli.StringFlag{Name: "token", Usage: "join `TOKEN`, which \"selfware-node token\" prints on a node of the cluster [$SELFWARE_TOKEN]"},
-			tokenFileFlag("read the token from `FILE`, waiting up to a minute for it to appear"),
-			&cli.DurationFlag{Name: "wait", Value: time.Minute, Usage: "give up if nobody answers at ADDR for this `DURATION`"}),
+			tokenFileFlag("read the join token from `FILE`; if the file is missing or empty, wait for it until the timeout"),
+			&cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait up to this `DURATION` for the token file, and as long again for a node at ADDR"},
+			&cli.DurationFlag{Name: "wait", Value: time.Minute, Hidden: true}),
 		Action: a.joinNode,
 	}
 }
 
+// joinTimeout returns the value of --timeout, or of its old name --wait.
+func joinTimeout(c *cli.Context) time.Duration {
+	if c.IsSet("wait") {
+		return c.Duration("wait")
+	}
+	return c.Duration("timeout")
+}
+
 func (a *app) joinNode(c *cli.Context) error {
+	if c.IsSet("timeout") && c.IsSet("wait") {
+		return usagef("cannot use --timeout and --wait together: --wait is the old name of --timeout")
+	}
 	dir, o, err := parseNodeFlags(c)
 	if err != nil {
 		return err
@@ -87,7 +97,7 @@ func joinAsMember(c *cli.Context, dir, token string, o node.Options) (node.Setti
 func checkCanJoin(c *cli.Context, dir, token string, o *node.Options) (string, error) {
 	addr := c.Args().First()
 	say := func(line string) { fmt.Fprintln(c.App.ErrWriter, line) }
-	token, err := knock.Knock(c.Context, addr, token, c.Duration("wait"), say)
+	token, err := knock.Knock(c.Context, addr, token, joinTimeout(c), say)
 	if err != nil {
 		return "", err
 	}
@@ -101,22 +111,22 @@ func checkCanJoin(c *cli.Context, dir, token string, o *node.Options) (string, e
 	}
 	defer progress.Begin(c.Context, "the cluster to connect back to "+own).End()
 	who := knock.Newcomer{Name: s.Name, Bind: s.Bind, Address: own}
-	profile, err := knock.Meet(c.Context, who, addr, token, min(c.Duration("wait"), leaderContactTimeout), say)
+	profile, err := knock.Meet(c.Context, who, addr, token, min(joinTimeout(c), leaderContactTimeout), say)
 	if o.Profile != "" && profile != "" && o.Profile != profile && err == nil {
-		err = fmt.Errorf("cannot join with --profile %s: that of the cluster is %s, and all its nodes need the same", o.Profile, profile)
+		err = fmt.Errorf("cannot join with --profile %s: the cluster uses the profile %s, and all nodes must use the same profile", o.Profile, profile)
 	}
 	o.Profile = cmp.Or(o.Profile, profile)
 	return token, err
 }
 
 // joinAsWorker prepares the data dir of a worker node. If no node answers, it retries for the duration
-// of --wait.
+// of --timeout.
 func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settings, error) {
 	token, err := access.ParseWorkerToken(text)
 	if err != nil {
 		return node.Settings{}, fmt.Errorf("cannot join: %w", err)
 	}
-	patience, cancel := context.WithTimeout(c.Context, c.Duration("wait"))
+	patience, cancel := context.WithTimeout(c.Context, joinTimeout(c))
 	defer cancel()
 	defer progress.Begin(patience, "the API of a node at "+c.Args().First()).End()
 	return node.JoinAsWorker(dir, c.Args().First(), token.Cluster, o, func(addr, name string, public []byte) (got api.Enrolled, err error) {
@@ -130,11 +140,11 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 			case err == nil:
 				return got, nil
 			case errors.Is(err, client.ErrForeign):
-				return got, fmt.Errorf("cannot join through %s: the token is of another cluster, or from before its last rotate or lock; `selfware-node token --worker` makes another", addr)
+				return got, fmt.Errorf("cannot join through %s: the token belongs to another cluster, or was revoked by rotate or lock; create a new token with `selfware-node token --worker`", addr)
 			case errors.As(err, &refused) && refused.Status < http.StatusInternalServerError:
 				return got, fmt.Errorf("cannot join through %s: %s", addr, refused.Detail)
 			case first && patience.Err() == nil:
-				fmt.Fprintf(c.App.ErrWriter, "waiting up to %v for the API of a node at %s\n", c.Duration("wait"), addr)
+				fmt.Fprintf(c.App.ErrWriter, "waiting up to %v for the API of a node at %s\n", joinTimeout(c), addr)
 			}
 			if !wait.Sleep(patience, time.Second/2) {
 				return got, fmt.Errorf("cannot join: %w; a worker node joins through the API port of another node", err)
@@ -152,9 +162,9 @@ func readJoinToken(c *cli.Context, dir string, isNewDir bool) (string, error) {
 	}
 	switch {
 	case token != "" && file != "":
-		return "", usagef("cannot use --token and --token-file at once")
+		return "", usagef("cannot use --token and --token-file together")
 	case file != "":
-		patience := tokenFileTimeout
+		patience := joinTimeout(c)
 		if !isNewDir {
 			patience = 0
 		}
@@ -165,7 +175,7 @@ func readJoinToken(c *cli.Context, dir string, isNewDir bool) (string, error) {
 	case token != "":
 		return token, nil
 	case isNewDir:
-		return "", usagef("no token: give --token TOKEN (or SELFWARE_TOKEN), or --token-file FILE; `selfware-node token` prints it on a node of the cluster")
+		return "", usagef("no token: give --token TOKEN (or SELFWARE_TOKEN), or --token-file FILE; to get the token, run `selfware-node token` on a node of the cluster")
 	}
 	return node.Token(dir)
 }
@@ -189,7 +199,21 @@ func waitForTokenFile(ctx context.Context, path string, timeout time.Duration, p
 			said = true
 		}
 		if !wait.Sleep(ctx, 200*time.Millisecond) {
-			return "", fmt.Errorf("cannot read the token: %s did not appear within %v; `init --token-file %s` on the first node writes it", path, timeout, path)
+			return "", missingTokenError(path, err == nil, timeout)
 		}
 	}
+}
+
+// missingTokenError returns the error for a token file that has no token after the timeout.
+func missingTokenError(path string, fileExists bool, timeout time.Duration) error {
+	problem := "does not exist"
+	switch {
+	case fileExists && timeout > 0:
+		problem = fmt.Sprintf("is still empty after %v", timeout)
+	case fileExists:
+		problem = "is empty"
+	case timeout > 0:
+		problem = fmt.Sprintf("did not appear within %v", timeout)
+	}
+	return fmt.Errorf("cannot read the token: %s %s; run `selfware-node token` on a node of the cluster, and save its output in that file", path, problem)
 }

@@ -12,11 +12,13 @@ import (
 
 func leaveCommand() *cli.Command {
 	return &cli.Command{
-		Name: "leave", Usage: "remove a node from the cluster for good; without NODE, that of --data", Category: catNode,
+		Name: "leave", Usage: "remove a node from the cluster permanently", Category: catNode,
 		ArgsUsage: "[NODE]",
+		Description: "   The node's children move to other nodes. Without NODE, the node on this machine leaves. A node that has\n" +
+			"   left can come back only as a new node, so use drain for temporary maintenance.",
 		Flags: []cli.Flag{
 			yesFlag(),
-			&cli.BoolFlag{Name: "stolen", Usage: "somebody else may have the node's data dir: also make all keys of the cluster new", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "stolen", Usage: "also replace all keys of the cluster; use this if somebody else may have the node's data dir", DisableDefaultText: true},
 		},
 		Action: withClient(removeNode),
 	}
@@ -43,7 +45,7 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	if shouldPrompt(c) && d.node != "" {
-		question := fmt.Sprintf("Node %s leaves the cluster for good (children that have to leave it: %d). It can come back only as a new node. Continue?", d.node, len(d.before))
+		question := fmt.Sprintf("Node %s will leave the cluster permanently (children that must move: %d). It can come back only as a new node. Continue?", d.node, len(d.before))
 		if err := askForConfirmation(c, question); err != nil {
 			return err
 		}
@@ -60,7 +62,7 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		}
 	}
 	if len(d.stranded) > 0 {
-		return fmt.Errorf("node %s has left, but these children run nowhere now: %s", d.node, shortList(d.stranded))
+		return fmt.Errorf("node %s has left, but no other node can run these children: %s", d.node, shortList(d.stranded))
 	}
 	return nil
 }
@@ -70,15 +72,15 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
 	done, err := cl.Rotate(c.Context)
 	if err != nil {
-		return fmt.Errorf("the node has left, but the keys that it had still hold: %w; then: selfware-node rotate", err)
+		return fmt.Errorf("the node has left, but its keys are still valid: %w; fix this, then run `selfware-node rotate`", err)
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	return adviseReplacingSecrets(c, cl, "It may have had these secrets; make them worthless where they are used, and set new ones")
+	return adviseReplacingSecrets(c, cl, "The node may have had these secrets. Revoke them in the systems that accept them, and set new values")
 }
 
 func forgetCommand() *cli.Command {
 	return &cli.Command{
-		Name: "forget", Usage: "take nodes that have left off the lists", Category: catNode, ArgsUsage: "NODE...",
+		Name: "forget", Usage: "remove nodes that have left the cluster from the node list", Category: catNode, ArgsUsage: "NODE...",
 		Action: withClient(func(c *cli.Context, cl *client.Client) error {
 			for _, node := range c.Args().Slice() {
 				done, err := cl.Forget(c.Context, node)

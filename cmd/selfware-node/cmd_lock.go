@@ -13,11 +13,11 @@ import (
 
 func lockCommand() *cli.Command {
 	return &cli.Command{
-		Name: "lock", Usage: "keep the key to the secrets off all disks", Category: catRaft,
-		Description: "   A node that starts gets the key from the others. After all voters were off at once, children that\n" +
-			"   need secrets wait for `unlock`, which takes the code that `recovery-code` has printed.",
+		Name: "lock", Usage: "stop storing the key that decrypts the secrets on disk", Category: catRaft,
+		Description: "   In a locked cluster, a starting node gets the key from the running nodes. If all voters were down at the\n" +
+			"   same time, children that need secrets wait until you run `unlock` with the code from `recovery-code`.",
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "off", Usage: "let each node open the key with its data dir again", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "off", Usage: "turn the lock off, so that nodes can decrypt the secrets with their data dir again", DisableDefaultText: true},
 			yesFlag(),
 		},
 		Action: withClient(setClusterLock),
@@ -26,17 +26,18 @@ func lockCommand() *cli.Command {
 
 func unlockCommand() *cli.Command {
 	return &cli.Command{
-		Name: "unlock", Usage: "open the keys of a locked cluster with the recovery code, from standard input", Category: catRaft,
-		Description: "   At a terminal you are asked for the code. If the keys are open, the code is only checked.",
-		Flags:       []cli.Flag{&cli.StringFlag{Name: "recovery-code-file", Value: "-", Usage: "read the code from `FILE`"}},
-		Action:      withClientPrintingResult(unlockCluster),
+		Name: "unlock", Usage: "unlock the secrets of a locked cluster with the recovery code", Category: catRaft,
+		Description: "   The code is read from standard input, or from a prompt at a terminal. If the cluster is already\n" +
+			"   unlocked, the command only checks the code.",
+		Flags:  []cli.Flag{&cli.StringFlag{Name: "recovery-code-file", Value: "-", Usage: "read the recovery code from `FILE`; - is standard input"}},
+		Action: withClientPrintingResult(unlockCluster),
 	}
 }
 
 func setClusterLock(c *cli.Context, cl *client.Client) error {
 	on := !c.Bool("off")
 	if on && shouldPrompt(c) {
-		if err := askForConfirmation(c, "After all voters were off at once, only the recovery code opens the secrets. Do you have it?"); err != nil {
+		if err := askForConfirmation(c, "If all voters are ever down at the same time, you will need the recovery code to unlock the secrets. Do you have it?"); err != nil {
 			return err
 		}
 	}
@@ -48,7 +49,7 @@ func setClusterLock(c *cli.Context, cl *client.Client) error {
 	if !on {
 		return nil
 	}
-	return adviseReplacingSecrets(c, cl, "Disks and backups may still open values that were set before the lock; set new ones")
+	return adviseReplacingSecrets(c, cl, "Values that were set before the lock may still be readable from disks and backups. Set new values")
 }
 
 func unlockCluster(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {

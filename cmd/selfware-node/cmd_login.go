@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,29 +23,32 @@ import (
 
 func loginCommand() *cli.Command {
 	return &cli.Command{
-		Name: "login", Usage: "use a cluster from this machine, with the word that `access add` has printed", Category: catRaft, ArgsUsage: "[WORD]",
-		Description: "   Without WORD it is read from standard input. From then on commands ask that cluster, unless\n" +
-			"   --data, --api or their variables name a node, or this machine has one in /var/lib/selfware that\n" +
-			"   you may use. With several logins the last one counts; `login CLUSTER`, with the id of a cluster,\n" +
-			"   returns to an earlier one.",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "word-file", Usage: "read the word from `FILE`"}},
+		Name: "login", Usage: "log in to a cluster from this machine with a login token", Category: catRaft, ArgsUsage: "[WORD]",
+		Description: "   WORD is the login token that an admin gets from `access add`. Without WORD, the token is read from\n" +
+			"   standard input.\n\n" +
+			"   After the login, commands use that cluster, unless --data, --api or their environment variables select a\n" +
+			"   node, or you have access to a node in /var/lib/selfware. If you have several logins, commands use the\n" +
+			"   latest. To switch back to an earlier login, run `login CLUSTER` with the id of its cluster.",
+		Flags:  []cli.Flag{tokenFileFlag("read the login token from `FILE`"), &cli.StringFlag{Name: "word-file", Hidden: true}},
 		Action: runLogin,
 	}
 }
 
 func logoutCommand() *cli.Command {
 	return &cli.Command{
-		Name: "logout", Usage: "forget the login that commands use at present", Category: catRaft, Action: runLogout,
+		Name: "logout", Usage: "remove the current login from this machine", Category: catRaft, Action: runLogout,
 	}
 }
 
 func runLogin(c *cli.Context) error {
 	text := c.Args().First()
-	switch file := c.String("word-file"); {
+	switch file := cmp.Or(c.String("token-file"), c.String("word-file")); {
+	case c.IsSet("token-file") && c.IsSet("word-file"):
+		return usagef("cannot use --token-file and --word-file together: --word-file is the old name of --token-file")
 	case text != "" && file != "":
-		return usagef("cannot use a word and --word-file at once")
+		return usagef("cannot use a login token and a token file together")
 	case text != "" && switchToLogin(text):
-		fmt.Fprintf(c.App.Writer, "Commands ask the cluster %s now.\n", text)
+		fmt.Fprintf(c.App.Writer, "Commands now use the cluster %s.\n", text)
 		return nil
 	case file != "":
 		data, err := readFile(c, file, 4<<10)
@@ -54,7 +58,7 @@ func runLogin(c *cli.Context) error {
 		text = stripBOMAndUTF16(string(data))
 	case text == "":
 		if isTerminal(os.Stdin) {
-			fmt.Fprint(c.App.ErrWriter, "Login word: ")
+			fmt.Fprint(c.App.ErrWriter, "Login token: ")
 		}
 		fmt.Fscan(c.App.Reader, &text) // ParseLogin reports a missing token
 	}
@@ -75,7 +79,7 @@ func runLogin(c *cli.Context) error {
 	}
 	fmt.Fprintf(c.App.Writer, "You are %s in the cluster %s, with the role %s.\n", show.Clean(account.Name), show.Clean(account.Cluster), describeRole(account))
 	if t, err := resolveTarget("", ""); err == nil && t.login == nil {
-		fmt.Fprintf(c.App.ErrWriter, "Commands on this machine go on to ask %s: a node that is named, or of this machine, comes first.\n", t.data+t.api)
+		fmt.Fprintf(c.App.ErrWriter, "Commands will still use %s, because a local node, SELFWARE_DATA and SELFWARE_API take precedence over a login.\n", t.data+t.api)
 	}
 	return nil
 }
@@ -93,16 +97,16 @@ func runLogout(c *cli.Context) error {
 	case err != nil && path == "":
 		return err
 	case path == "":
-		return errors.New("there is no login to forget")
+		return errors.New("there is no login on this machine")
 	}
 	if err := os.Remove(path); err != nil {
-		return fmt.Errorf("cannot forget the login: %w", err)
+		return fmt.Errorf("cannot remove the login: %w", err)
 	}
 	if a == nil { // it was damaged
-		fmt.Fprintf(c.App.Writer, "%s is removed.\n", path)
+		fmt.Fprintf(c.App.Writer, "Removed the damaged login %s.\n", path)
 		return nil
 	}
-	_, err = fmt.Fprintf(c.App.Writer, "The login at the cluster %s is forgotten here. If somebody else may have it, an admin ends it: %s\n",
+	_, err = fmt.Fprintf(c.App.Writer, "Logged out of the cluster %s. If somebody may have copied the login, ask an admin to revoke it: %s\n",
 		show.Clean(a.Cluster), cmdline.Format("access remove", a.Name))
 	return err
 }
@@ -124,7 +128,7 @@ func saveLogin(a client.Account) error {
 		err = os.MkdirAll(dir, 0o700)
 	}
 	if err != nil {
-		return fmt.Errorf("cannot keep the login: %w", err)
+		return fmt.Errorf("cannot save the login: %w", err)
 	}
 	data, err := json.MarshalIndent(a, "", "  ")
 	if err != nil {
@@ -184,5 +188,5 @@ func explainExpiredLogin(a *client.Account, err error) error {
 		flags = append(flags, "--tree="+a.Tree)
 	}
 	again := cmdline.FormatWithFlags("access add", []string{a.Name}, flags...)
-	return fmt.Errorf("your login at the cluster %s does not hold any more (%w); ask an admin of it to type\n  %s\nand log in with the word that this prints", show.Clean(a.Cluster), err, again)
+	return fmt.Errorf("your login to the cluster %s is no longer valid (%w); ask an admin to run\n  %s\nand then run the login command that it prints", show.Clean(a.Cluster), err, again)
 }

@@ -16,27 +16,29 @@ import (
 
 func notifyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "notify", Usage: "post a message when a problem to act on begins and ends", Category: catRaft,
+		Name: "notify", Usage: "send alerts about critical problems to Slack, Alertmanager or another webhook", Category: catRaft,
 		Subcommands: []*cli.Command{
 			{
-				Name: "set", Usage: "say where to post; the URL is read from standard input",
-				Description: "   The URL is a secret: it is stored encrypted, and no command shows more than its host. At a terminal\n" +
-					"   you are asked for it. It replaces the receiver before, and gets the problems that there are now.",
+				Name: "set", Usage: "set the webhook that receives alerts; its URL is read from standard input",
+				Description: "   An alert is sent when a critical problem begins, and when it is resolved. The new webhook replaces the\n" +
+					"   previous webhook, and receives the current problems immediately.\n\n" +
+					"   At a terminal, the command prompts for the URL. The URL is stored encrypted, and other commands show\n" +
+					"   only its host.",
 				Flags: []cli.Flag{
-					&cli.StringFlag{Name: "format", Usage: "`FORMAT` that the receiver takes: alertmanager, slack or json"},
-					&cli.StringFlag{Name: "dashboard", Usage: "`URL` at which people open the dashboard, without /ui/; messages link to its pages"},
+					&cli.StringFlag{Name: "format", Usage: "`FORMAT` of the alerts: alertmanager, slack or json (required)"},
+					&cli.StringFlag{Name: "dashboard", Usage: "base `URL` of the dashboard, without /ui/, for the links in alerts"},
 				},
 				Action: withClientPrintingResult(setNotify),
 			},
-			{Name: "show", Usage: "show where problems are posted, and whether that works", Flags: []cli.Flag{jsonFlag()}, Action: withClient(showNotify)},
+			{Name: "show", Usage: "show where alerts are sent, and whether delivery works", Flags: []cli.Flag{jsonFlag()}, Action: withClient(showNotify)},
 			{
-				Name: "test", Usage: "have the leader post a test message",
+				Name: "test", Usage: "send a test alert",
 				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.TestNotify(ctx)
 				}),
 			},
 			{
-				Name: "remove", Usage: "post no more, and forget the URL",
+				Name: "remove", Usage: "stop sending alerts, and delete the webhook URL",
 				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.RemoveNotify(ctx)
 				}),
@@ -47,7 +49,7 @@ func notifyCommand() *cli.Command {
 
 func setNotify(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 	if c.String("format") == "" {
-		return api.Done{}, usagef("say what the receiver takes: --format alertmanager, slack or json")
+		return api.Done{}, usagef("--format is missing: choose alertmanager, slack or json")
 	}
 	if err := notify.CheckFormat(c.String("format")); err != nil {
 		return api.Done{}, usageError{err.Error()}
@@ -65,7 +67,7 @@ func setNotify(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done
 
 func readReceiverURL(c *cli.Context) (string, error) {
 	if isTerminal(os.Stdin) {
-		return promptWithoutEcho(c, "URL of the receiver (not shown): ")
+		return promptWithoutEcho(c, "Webhook URL (not shown): ")
 	}
 	text, err := readFile(c, "-", 64<<10)
 	return stripBOMAndUTF16(string(text)), err
@@ -79,7 +81,7 @@ func showNotify(c *cli.Context, cl *client.Client) error {
 	case c.Bool("json"):
 		return printJSON(c, st)
 	case st.Format == "":
-		_, err = fmt.Fprintln(c.App.Writer, "problems are posted nowhere; set a receiver: selfware-node notify set --help")
+		_, err = fmt.Fprintln(c.App.Writer, "Alerts are off. To set a webhook, see `selfware-node notify set --help`.")
 		return err
 	}
 	_, err = fmt.Fprintf(c.App.Writer, "receiver   %s\nformat     %s\ndashboard  %s\nwaiting    %d\nerror      %s\n",

@@ -17,27 +17,35 @@ import (
 
 func raftCommand() *cli.Command {
 	return &cli.Command{
-		Name: "raft", Usage: "list the voters, transfer leadership, save and restore the state", Category: catRaft,
+		Name: "raft", Usage: "back up and restore the cluster state, list the voters, or change the leader", Category: catRaft,
 		Subcommands: []*cli.Command{
 			{
-				Name: "peers", Usage: "list the nodes that hold the raft log, and which of them vote", Flags: []cli.Flag{jsonFlag(), staleFlag()},
+				Name: "peers", Usage: "list the nodes that store the cluster state, and show which of them vote", Flags: []cli.Flag{jsonFlag(), staleFlag()},
 				Action: withClient(showPeers),
 			},
 			{
-				Name: "transfer", Usage: "transfer leadership to another voter", ArgsUsage: "[NODE]",
+				Name: "transfer", Usage: "make another voter the leader", ArgsUsage: "[NODE]",
 				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.Transfer(ctx, c.Args().First())
 				}),
 			},
 			{
-				Name: "snapshot", Usage: "save and restore the whole state",
+				Name: "snapshot", Usage: "back up and restore the cluster state",
 				Subcommands: []*cli.Command{
-					{Name: "save", Usage: "write the state to a file", ArgsUsage: "FILE", Action: withClient(saveSnapshot)},
 					{
-						Name: "restore", Usage: "restore a saved state, on all nodes", ArgsUsage: "FILE",
-						Description: "   The state may be that of another cluster: this one keeps its id and its nodes, and runs the saved trees.",
+						Name: "save", Usage: "save a backup of the cluster state to a file", ArgsUsage: "FILE",
+						Description: "   The backup contains the trees and the encrypted secrets, but not your programs, their data or their\n" +
+							"   logs. To restore the secrets in a new cluster, you need a code that `recovery-code` created before the\n" +
+							"   backup. FILE may be - for standard output.",
+						Action: withClient(saveSnapshot),
+					},
+					{
+						Name: "restore", Usage: "restore the cluster state from a backup", ArgsUsage: "FILE",
+						Description: "   All nodes return to the saved state, and later changes are lost. The backup may come from another\n" +
+							"   cluster. In that case this cluster keeps its id and its nodes, and runs the saved trees instead of its\n" +
+							"   own.",
 						Flags: []cli.Flag{yesFlag(), recoveryCodeFileFlag(), &cli.BoolFlag{
-							Name: "replace", Usage: "with --yes: let the trees of another cluster replace those of this one", DisableDefaultText: true,
+							Name: "replace", Usage: "with --yes: allow a backup of another cluster to replace this cluster's trees", DisableDefaultText: true,
 						}},
 						Action: withClient(restoreSnapshot),
 					},
@@ -74,7 +82,7 @@ func saveSnapshot(c *cli.Context, cl *client.Client) error {
 	if err := writeAtomically(file, b.Bytes()); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "%s holds the state of the cluster (%d bytes)\n", file, size)
+	fmt.Fprintf(c.App.Writer, "Saved the cluster state to %s (%d bytes).\n", file, size)
 	warnIfSecretsUnrecoverable(c, b.Bytes())
 	return nil
 }
@@ -134,13 +142,13 @@ func formatRestorePrompt(file string, saved api.Saved, now api.Status) string {
 	text := fmt.Sprintf("%s was saved on %s in cluster %s, with %s.\n", file, saved.At.Local().Format("2006-01-02 15:04:05"), saved.ClusterID, describeTrees(saved.Trees))
 	if saved.ClusterID == now.Cluster.ID {
 		if len(gone) > 0 {
-			text += fmt.Sprintf("It does not have %s, which will stop.\n", describeTrees(gone))
+			text += fmt.Sprintf("The backup does not contain %s, which will be stopped.\n", describeTrees(gone))
 		}
-		return text + "All nodes return to the saved state; everything that happened since is lost. Continue?"
+		return text + "All nodes will return to the saved state, and all later changes will be lost. Continue?"
 	}
-	text += fmt.Sprintf("This is cluster %s, with %s. It keeps its id and its nodes. Its trees stop, and the saved ones start on these nodes.\n",
+	text += fmt.Sprintf("This is cluster %s, with %s. It keeps its id and its nodes. Its trees will be stopped, and the saved trees will be started.\n",
 		now.Cluster.ID, describeTrees(present))
-	return text + "If a node of " + saved.ClusterID + " still runs, its children run twice, exclusive ones too. Continue?"
+	return text + "If a node of " + saved.ClusterID + " is still running, its children will run twice, even exclusive children. Continue?"
 }
 
 func describeTrees(names []string) string {
@@ -157,7 +165,7 @@ func describeTrees(names []string) string {
 // decrypted here with the recovery code and then set again, so the code never leaves this process.
 
 func recoveryCodeFileFlag() cli.Flag {
-	return &cli.StringFlag{Name: "recovery-code-file", Usage: "`FILE` with the recovery code of the saved cluster (- is standard input), for its secrets"}
+	return &cli.StringFlag{Name: "recovery-code-file", Usage: "read the recovery code from `FILE` (- is standard input), to restore the secrets of another cluster"}
 }
 
 // warnIfSecretsUnrecoverable warns if the secrets in a saved state could not be decrypted after the loss
@@ -168,7 +176,7 @@ func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
 		return
 	}
 	if saved, err := api.DescribeSnapshot(state); err == nil && len(saved.Secrets) > 0 && !saved.Recoverable {
-		fmt.Fprintln(c.App.ErrWriter, "In another cluster its secrets cannot be restored: take a recovery code with `selfware-node recovery-code`, and save again.")
+		fmt.Fprintln(c.App.ErrWriter, "Warning: the secrets in this backup cannot be restored in a new cluster. Create a recovery code with `selfware-node recovery-code`, then save the backup again.")
 	}
 }
 
@@ -190,7 +198,7 @@ func decryptSavedSecrets(c *cli.Context, state []byte) (map[string][]byte, error
 func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets map[string][]byte) error {
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		if _, err := cl.SetSecret(c.Context, name, secrets[name]); err != nil {
-			return fmt.Errorf("the state is restored, but not the secret %s: %w; restore it again", name, err)
+			return fmt.Errorf("the state is restored, but not the secret %s: %w; run the restore again", name, err)
 		}
 	}
 	if len(secrets) > 0 || len(saved.Secrets) == 0 {
@@ -200,6 +208,6 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets 
 	if err != nil || now.Cluster.ID == saved.ClusterID {
 		return err
 	}
-	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, and what needs them waits: %s. Restore again with --recovery-code-file, or set them with `selfware-node secret set SECRET`.\n", shortList(saved.Secrets))
+	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, so the children that need them cannot start: %s. Restore again with --recovery-code-file, or set them with `selfware-node secret set SECRET`.\n", shortList(saved.Secrets))
 	return nil
 }

@@ -12,14 +12,15 @@ import (
 
 func recoverCommand() *cli.Command {
 	return &cli.Command{
-		Name: "recover", Usage: "recover a cluster that has lost the majority of its voters for good, from the data dir of a stopped node", Category: catRaft,
+		Name: "recover", Usage: "rebuild a cluster that has permanently lost the majority of its voters", Category: catRaft,
 		ArgsUsage: "[OTHER-DIR...]",
-		Description: "   Shows what would be lost, asks, and makes the node of --data the only voter.\n" +
-			"   Further data dirs (OTHER-DIR, or --data again) show which node reaches furthest.",
+		Description: "   Use this only if the lost voters will not come back. The command reads the data dir of a stopped node,\n" +
+			"   shows what would be lost, and asks for confirmation. It then makes that node the only voter. To find the\n" +
+			"   node with the newest data, add the data dirs of other nodes as OTHER-DIR.",
 		Flags: []cli.Flag{
-			&cli.StringSliceFlag{Name: "data", Usage: "data `DIR` of the node to recover; others may follow"},
-			yesFlag(), &cli.BoolFlag{Name: "force", Usage: "go on even if it is not needed, or if another data dir would lose less", DisableDefaultText: true},
-			&cli.BoolFlag{Name: "json", Usage: "print what the dirs hold as JSON, and change nothing", DisableDefaultText: true},
+			&cli.StringSliceFlag{Name: "data", Usage: "data `DIR` of the stopped node to recover from; repeat the flag to compare other data dirs"},
+			yesFlag(), &cli.BoolFlag{Name: "force", Usage: "recover even if the majority is not lost, or if another data dir has newer data", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "json", Usage: "print the report as JSON, and change nothing", DisableDefaultText: true},
 		},
 		Action: recoverCluster,
 	}
@@ -58,7 +59,7 @@ func recoverCluster(c *cli.Context) error {
 		return err
 	}
 	start, _ := nodeStartCommands("/", r.Dirs[0].Path)
-	_, err = io.WriteString(c.App.Writer, "Recovered. Run it:\n  "+start+
-		"\nThen let every other node join again, each with an empty data dir.\n")
+	_, err = io.WriteString(c.App.Writer, "Recovered. Start the node:\n  "+start+
+		"\nThen join every other node again, each with an empty data dir.\n")
 	return err
 }

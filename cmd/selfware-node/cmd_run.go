@@ -29,7 +29,7 @@ const (
 
 func runNodeCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "run", Usage: "run the node of a prepared data dir", Category: catNode,
+		Name: "run", Usage: "run a node that init or join has prepared", Category: catNode,
 		Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag(), orInitFlag()},
 		Before: saveAPINames,
 		Action: a.runNode,
@@ -38,14 +38,14 @@ func runNodeCommand(a *app) *cli.Command {
 
 func agentCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "agent", Usage: "be the agent of a node, whose keeper starts it", Hidden: true,
+		Name: "agent", Usage: "run the agent of a node; only the node's keeper uses this command", Hidden: true,
 		Flags: []cli.Flag{logLevelFlag()}, Action: a.runAgent,
 	}
 }
 
 func orInitFlag() cli.Flag {
 	return &cli.BoolFlag{Name: "or-init", DisableDefaultText: true,
-		Usage: "if the data dir has no node, start a new cluster on all addresses of this machine, as the container image does"}
+		Usage: "if the data dir has no node, create a new cluster that listens on all addresses; the container image uses this"}
 }
 
 // runNode is the action of the run command.
@@ -55,7 +55,7 @@ func (a *app) runNode(c *cli.Context) error {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(c.App.Writer, "%s had no node: %s is the first one of the new cluster %s.\n", dir, s.Name, s.ClusterID)
+		fmt.Fprintf(c.App.Writer, "%s had no node, so the new cluster %s was created. Its first node is %s.\n", dir, s.ClusterID, s.Name)
 	}
 	return a.runInForeground(c)
 }
@@ -155,7 +155,7 @@ func (t startFailures) waitUntilStartable(ctx context.Context) bool {
 			keeper.ShowStatus("")
 			return true
 		}
-		text := fmt.Sprintf("the last start has failed; the next one is due at %s", due.Format(time.TimeOnly))
+		text := fmt.Sprintf("the last start failed; trying again at %s", due.Format(time.TimeOnly))
 		if why != nil {
 			text = fmt.Sprintf("waiting: %v", addRebindAdvice(t.dir, why))
 		}

@@ -16,12 +16,12 @@ import (
 
 func secureCommand() *cli.Command {
 	return &cli.Command{
-		Name: "secure", Usage: "give keys to a cluster of an earlier version, and close its API to other machines", Category: catRaft,
-		Description: "   A cluster that this version forms needs no such command. In an older one, whoever reaches the\n" +
-			"   API may run programs on every node. After this, requests from other machines need a credential,\n" +
-			"   which `selfware-node access add NAME` gives, and each node has a key of its own. No child is touched.",
+		Name: "secure", Usage: "turn on authentication in a cluster that an earlier version created", Category: catRaft,
+		Description: "   Clusters that this version creates are secure from the start. In an older cluster, anyone who can reach\n" +
+			"   the API can run programs on every node. After this command, each node has its own key, and requests from\n" +
+			"   other machines need a credential from `selfware-node access add NAME`. No child is restarted.",
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "keep-api-open", Usage: "give keys to the nodes alone", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "keep-api-open", Usage: "give the nodes their keys, but keep accepting API requests without a credential", DisableDefaultText: true},
 			yesFlag(),
 		},
 		Action: withClientPrintingResult(secureCluster),
@@ -30,11 +30,11 @@ func secureCommand() *cli.Command {
 
 func rotateCommand() *cli.Command {
 	return &cli.Command{
-		Name: "rotate", Usage: "make all keys of the cluster new, the join token among them", Category: catRaft,
-		Description: "   No child is touched, and logins go on. A node that is away gets the new keys when it is back.\n" +
-			"   The old join token lets nobody in any more.",
+		Name: "rotate", Usage: "replace all keys of the cluster, including the join token", Category: catRaft,
+		Description: "   The old join token stops working. No child is restarted, and logins stay valid. A node that is down gets\n" +
+			"   the new keys when it comes back.",
 		Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
-			defer progress.Begin(ctx, "all nodes to take the new keys").End()
+			defer progress.Begin(ctx, "all nodes to receive the new keys").End()
 			return cl.Rotate(ctx)
 		}),
 	}
@@ -42,11 +42,11 @@ func rotateCommand() *cli.Command {
 
 func recoveryCodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "recovery-code", Usage: "print a new code that opens the secrets in saved states", Category: catRaft,
-		Description: "   The cluster keeps the secrets of its programs encrypted, also in what `raft snapshot save` writes.\n" +
-			"   If all its machines are lost, only this code opens them. It is shown once, and no node stores it:\n" +
-			"   keep it on paper, apart from the saved states. States that were saved before need the code of\n" +
-			"   their time.",
+		Name: "recovery-code", Usage: "create the code that you need to restore secrets from a backup", Category: catRaft,
+		Description: "   Secrets are encrypted, also in the backups that `raft snapshot save` writes. If all machines are lost,\n" +
+			"   only the recovery code can decrypt them. The code is shown once and no node stores it, so keep it in a\n" +
+			"   safe place, separate from the backups. Each run creates a new code; older backups still need the older\n" +
+			"   code.",
 		Action: withClient(createRecoveryCode),
 	}
 }
@@ -68,7 +68,7 @@ func secureCluster(ctx context.Context, c *cli.Context, cl *client.Client) (api.
 		if err := showUnauthenticatedClients(ctx, c, cl); err != nil {
 			return api.Done{}, err
 		}
-		if err := askForConfirmation(c, "After this, requests from other machines need a credential. Close the API to all others?"); err != nil {
+		if err := askForConfirmation(c, "After this, the API refuses requests from other machines that have no credential. Continue?"); err != nil {
 			return api.Done{}, err
 		}
 	}

@@ -13,20 +13,21 @@ import (
 func tokenCommand() *cli.Command {
 	return &cli.Command{
 		Name: "token", Usage: "print the token that other nodes need to join", Category: catNode,
-		Description: "   With --worker it is a new token for worker nodes. They run children, and get the secrets of those,\n" +
-			"   but have no vote, no copy of the state, no key of the cluster, and no rights in its API.",
+		Description: "   With --worker, the command creates a new token for worker nodes. A worker node runs children and\n" +
+			"   receives their secrets. It does not vote, and has no copy of the state, no cluster keys and no rights in\n" +
+			"   the API.",
 		Flags: []cli.Flag{
 			jsonFlag(),
-			&cli.BoolFlag{Name: "rotate", Usage: "first make it new, with all other keys", DisableDefaultText: true},
-			&cli.BoolFlag{Name: "worker", Usage: "make a token for worker nodes", DisableDefaultText: true},
-			&cli.StringSliceFlag{Name: "label", Usage: "with --worker: label `KEY=VALUE` of these nodes; may be repeated"},
-			&cli.StringFlag{Name: "for", Usage: "with --worker: the token ends after this `DURATION`, such as 1h (default: with the next rotate or lock)"},
-			&cli.BoolFlag{Name: "once", Usage: "with --worker: only one node can join with it", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "rotate", Usage: "first replace the token and all other keys of the cluster", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "worker", Usage: "create a token for worker nodes", DisableDefaultText: true},
+			&cli.StringSliceFlag{Name: "label", Usage: "with --worker: give the nodes that join the label `KEY=VALUE`; may be repeated"},
+			&cli.StringFlag{Name: "for", Usage: "with --worker: let the token expire after this `DURATION`, such as 1h (default: valid until the next rotate or lock)"},
+			&cli.BoolFlag{Name: "once", Usage: "with --worker: let only one node join with the token", DisableDefaultText: true},
 		},
 		Action: func(c *cli.Context) error {
 			switch worker := c.Bool("worker"); {
 			case worker && c.Bool("rotate"):
-				return usagef("cannot use --worker and --rotate at once; `selfware-node rotate` ends all tokens")
+				return usagef("cannot use --worker and --rotate together; to revoke all tokens, run `selfware-node rotate`")
 			case worker:
 				return withClient(printWorkerToken)(c)
 			case c.IsSet("label") || c.IsSet("for") || c.IsSet("once"):
@@ -47,7 +48,7 @@ func printJoinToken(c *cli.Context) error {
 	case err != nil:
 		return explainDataDirError(dir, err)
 	case s.Worker():
-		return fmt.Errorf("%s is a worker node, and has no token: ask on another node", s.Name)
+		return fmt.Errorf("%s is a worker node, and has no token: run this command on a full node", s.Name)
 	case c.Bool("rotate"):
 		if err := withClient(func(c *cli.Context, cl *client.Client) error { _, err := cl.Rotate(c.Context); return err })(c); err != nil {
 			return err

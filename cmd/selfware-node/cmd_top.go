@@ -11,11 +11,11 @@ import (
 
 func topCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "top", Usage: "watch problems, children and nodes in the terminal", Category: catLook,
-		Description: "   The key ? lists the others, and q quits. No single key changes anything.",
+		Name: "top", Usage: "watch problems, programs and nodes live in the terminal", Category: catLook,
+		Description: "   Press ? to list the keys, and q to quit. A single key press never changes anything in the cluster.",
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "readonly", Usage: "offer no actions", DisableDefaultText: true},
-			&cli.BoolFlag{Name: "once", Usage: "print the first screen and end; needs no terminal", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "readonly", Usage: "disable all actions that change the cluster", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "once", Usage: "print one screen and exit; works without a terminal", DisableDefaultText: true},
 		},
 		Action: withClient(a.runTop),
 	}
@@ -27,7 +27,7 @@ func (a *app) runTop(c *cli.Context, cl *client.Client) error {
 	case c.Bool("once"):
 		return top.Once(c.Context, cfg, c.App.Writer)
 	case !isTerminal(os.Stdin) || !isTerminal(os.Stdout) || os.Getenv("TERM") == "dumb":
-		return usagef("top needs a terminal that can move its cursor, for input and output: use ssh -t, or `selfware-node top --once` for one screen as text")
+		return usagef("top needs a terminal for input and output: connect with ssh -t, or run `selfware-node top --once` to print one screen as text")
 	}
 	a.signals.claimSecondSignal() // or a second signal could exit before the terminal is restored
 	return top.Run(c.Context, cfg)

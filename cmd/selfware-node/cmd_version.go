@@ -7,12 +7,23 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
+// supportedLevel is the highest cluster level that this binary supports. It must equal fsm.MaxLevel,
+// which this package may not import.
+const supportedLevel = 2
+
+// buildInfo is the output of `version --json`.
+type buildInfo struct {
+	Go      string `json:"go"`
+	Level   int    `json:"level"` // the highest cluster level that the binary supports; versions 0.1 and 0.2 omit it
+	Version string `json:"version"`
+}
+
 func versionCommand() *cli.Command {
 	return &cli.Command{
 		Name: "version", Usage: "print the version", Category: catOther, Flags: []cli.Flag{jsonFlag()},
 		Action: func(c *cli.Context) error {
 			if c.Bool("json") {
-				return printJSON(c, map[string]string{"version": version, "go": runtime.Version()})
+				return printJSON(c, buildInfo{Go: runtime.Version(), Level: supportedLevel, Version: version})
 			}
 			_, err := fmt.Fprintln(c.App.Writer, version)
 			return err

@@ -1,7 +1,8 @@
 // Selfware-node is all of selfware in one binary: the node, the commands that inspect and change a
 // cluster, and `dev`, which runs three nodes on one machine. This package has only flags and wiring; the
 // packages node, api and spec do the work. All commands are listed in app.go, and each command or family
-// of commands has a file cmd_NAME.go.
+// of commands has a file cmd_NAME.go. help.go groups the commands, examples.go has their examples, and
+// hints.go has advice for people who type the commands of other tools.
 //
 //   - A command talks to the node given by --data or --api, or else by SELFWARE_DATA or SELFWARE_API.
 //     Without these it uses the node in /var/lib/selfware if the user has access to that data dir, and
@@ -9,7 +10,8 @@
 //   - Exit codes: 0 done; 1 refused, failed or uncertain; 2 wrong command line. Errors go to stderr as
 //     "selfware-node: cannot X: why". If a command may or may not have been carried out, the error says
 //     so.
-//   - Flags work before and after arguments (reorderArgs). No flag is silently ignored.
+//   - Flags work before and after arguments (reorderArgs). No flag is silently ignored. A renamed flag
+//     keeps its old name as a hidden flag.
 //   - On SIGINT or SIGTERM a running node first stops its children and then disconnects from the other
 //     nodes. A second Ctrl-C makes it exit at once, and the kernel kills its children. SIGHUP stops a
 //     node that has a terminal, unless nohup started it; other nodes ignore SIGHUP. See signalHandler.

@@ -72,10 +72,10 @@ func TestDoctor(t *testing.T) {
 	}
 	c.Start(n3)
 	c.Settled()
-	says("--data "+clone, "that of n3 was copied")
+	says("--data "+clone, "the data dir of n3 was copied")
 
 	c.Stop(n3)
 	c.Stop(n2)
-	says("--data "+n1.Dir, "n2, n3: none is open from n1: connection refused", "n3: not examined", "✔ kernel")
+	says("--data "+n1.Dir, "n2, n3: no port is reachable from n1: connection refused", "n3: not examined", "✔ kernel")
 	says("--data "+n2.Dir, "is not running: start it with", "✔ token")
 }

@@ -15,11 +15,11 @@ func jsonFlag() cli.Flag {
 }
 
 func staleFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "stale", Usage: "answer at once from this node's copy of the state, which may be out of date", DisableDefaultText: true}
+	return &cli.BoolFlag{Name: "stale", Usage: "do not ask the leader; use this node's copy of the state, which may be out of date", DisableDefaultText: true}
 }
 
 func yesFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "yes", Aliases: []string{"y"}, Usage: "do not ask", DisableDefaultText: true}
+	return &cli.BoolFlag{Name: "yes", Aliases: []string{"y"}, Usage: "do not ask for confirmation", DisableDefaultText: true}
 }
 
 func waitFlag(usage string) cli.Flag {
@@ -27,7 +27,7 @@ func waitFlag(usage string) cli.Flag {
 }
 
 func timeoutFlag() cli.Flag {
-	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "`DURATION` after which --wait gives up"}
+	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "with --wait, fail after this `DURATION`"}
 }
 
 func deadlineFlag() cli.Flag {
@@ -39,27 +39,27 @@ func followFlag(usage string) cli.Flag {
 }
 
 func groupFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "group", Usage: "also restart the siblings that a crash would restart, by the strategy of the supervisor", DisableDefaultText: true}
+	return &cli.BoolFlag{Name: "group", Usage: "also restart the siblings that the supervisor's strategy would restart after a crash", DisableDefaultText: true}
 }
 
 func ifMatchFlag() cli.Flag {
 	return &cli.StringFlag{
-		Name: "if-match", Usage: "fail and change nothing unless the tree has this `TAG`, which plan prints; none means that there is no such tree",
+		Name: "if-match", Usage: "proceed only if the tree still has this `TAG`, which plan prints; the tag none means that the tree must not exist",
 	}
 }
 
 func tokenFileFlag(usage string) cli.Flag { return &cli.StringFlag{Name: "token-file", Usage: usage} }
 
 func logLevelFlag() cli.Flag {
-	return &cli.StringFlag{Name: "log-level", Value: "info", Usage: "`LEVEL` of the log on stderr: debug, info, warn or error"}
+	return &cli.StringFlag{Name: "log-level", Value: "info", Usage: "log `LEVEL`: debug, info, warn or error"}
 }
 
 func logFormatFlag() cli.Flag {
 	return &cli.StringFlag{
-		Name: "log-format", Value: "text", Usage: "`FORMAT` of the log on stderr: text or json", EnvVars: []string{journal.FormatEnv},
+		Name: "log-format", Value: "text", Usage: "log `FORMAT`: text or json", EnvVars: []string{journal.FormatEnv},
 		Action: func(_ *cli.Context, format string) error {
 			if format != "text" && format != "json" && format != "" {
-				return usagef("cannot use %q as --log-format or %s: text or json", format, journal.FormatEnv)
+				return usagef("cannot use %q as --log-format or %s: choose text or json", format, journal.FormatEnv)
 			}
 			return os.Setenv(journal.FormatEnv, format)
 		},

@@ -56,8 +56,8 @@ func explainGroupSocketDenied(socket string, err error) error {
 		}
 	}
 	if group != node.SharedGroup {
-		return fmt.Errorf("not allowed to use %s: only root is, since there is no group %s; root can add one with `groupadd -r %s`, and then reload the node (%w)",
+		return fmt.Errorf("not allowed to use %s: only root may use it, because there is no group %s; as root, run `groupadd -r %s` and then reload the node (%w)",
 			socket, node.SharedGroup, node.SharedGroup, err)
 	}
-	return fmt.Errorf("not allowed to use %s: you are not in the group %s; after `usermod -aG %s %s` by root, log in again (%w)", socket, group, group, currentUserName(), err)
+	return fmt.Errorf("not allowed to use %s: you are not in the group %s; ask root to run `usermod -aG %s %s`, then log in again (%w)", socket, group, group, currentUserName(), err)
 }

@@ -21,11 +21,11 @@ import (
 // reported, for example by the agent.
 type exitCode int
 
-func (e exitCode) Error() string { return fmt.Sprintf("the node has ended with code %d", int(e)) }
+func (e exitCode) Error() string { return fmt.Sprintf("the node exited with code %d", int(e)) }
 
 func stopTimeoutFlag() cli.Flag {
-	return &cli.DurationFlag{Name: "stop-timeout", DefaultText: "10s; with systemd that of the unit, or as long as children need",
-		Usage: "`DURATION` that the node has to stop before it is killed; its children get their grace, but 2s less than this at most [$SELFWARE_STOP_TIMEOUT]"}
+	return &cli.DurationFlag{Name: "stop-timeout", DefaultText: "10s; under systemd the unit's timeout, or as long as the children need",
+		Usage: "`DURATION` that the node may take to stop before it is killed; children get their grace period, but at most 2s less than this [$SELFWARE_STOP_TIMEOUT]"}
 }
 
 // stopTimeout returns how long the node may take to stop, or 0 for the default.
@@ -41,7 +41,7 @@ func stopTimeout(c *cli.Context) (time.Duration, error) {
 		return 0, nil
 	}
 	if d <= 0 {
-		return 0, usagef("cannot use %s %v: more than 0", from, d)
+		return 0, usagef("cannot use %s %v: it must be more than 0", from, d)
 	}
 	return d, nil
 }
@@ -51,7 +51,7 @@ func stopTimeout(c *cli.Context) (time.Duration, error) {
 // them on to the new binary. A keeper of 042555e passes on only the first two.
 func runKeeper(ctx context.Context, args []string) error {
 	if len(args) < 2 {
-		return errors.New("cannot continue as keeper: the previous binary did not pass on enough")
+		return errors.New("cannot continue as keeper: the previous binary passed too few arguments")
 	}
 	dir, level := args[0], args[1]
 	log, err := newLogger(level)
@@ -120,7 +120,7 @@ func (a *app) runAgent(c *cli.Context) error {
 func newLogger(level string) (*slog.Logger, error) {
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, usagef("cannot use --log-level %s: debug, info, warn or error", level)
+		return nil, usagef("cannot use --log-level %s: choose debug, info, warn or error", level)
 	}
 	h := journal.NewHandler(l)
 	if l > slog.LevelDebug { // at debug level, every line is written when it happens

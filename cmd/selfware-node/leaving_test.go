@@ -51,7 +51,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 		}
 		return ""
 	})
-	has(run(1, "leave n2"), "node n2 has left the cluster", "run nowhere now: lab/triplet/")
+	has(run(1, "leave n2"), "node n2 has left the cluster", "no other node can run these children: lab/triplet/")
 	run(0, "leave n2")
 	run(0, "delete lab --wait")
 }

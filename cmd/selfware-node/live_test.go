@@ -230,7 +230,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--data", l.data); r.code != 1 || !strings.Contains(r.err, "has trees (shop); add --replace") {
 		t.Errorf("without --replace: exit code %d, %s", r.code, r.err)
 	}
-	if r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--replace", "--data", l.data); r.code != 0 || !strings.Contains(r.err, "what needs them waits: mill/key") {
+	if r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--replace", "--data", l.data); r.code != 0 || !strings.Contains(r.err, "that need them cannot start: mill/key") {
 		t.Errorf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
 	l.run(t, "raft snapshot restore --yes --replace --recovery-code-file "+filepath.Join(old.dir, "code")+" "+file)

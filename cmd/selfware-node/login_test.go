@@ -104,9 +104,9 @@ func TestLogin(t *testing.T) {
 	}
 	run(2, "no node given", "", "nodes")
 	run(1, "there is no login", "", "logout")
-	run(2, "say what ann may do: --role view, operate or admin", "", "access add ann --api "+admin)
+	run(2, "--role is missing: give ann the role view, operate or admin", "", "access add ann --api "+admin)
 	run(2, `cannot use --role "boss"`, "", "access add ann --role boss --api "+admin)
-	said := run(0, "On the machine of ann, within 1h:\n  selfware-node login swl1-", "", "access add ann --role operate --tree shop --api "+admin)
+	said := run(0, "ann has the role operate for the tree shop. To log in, run this on the machine of ann within 1h:\n  selfware-node login swl1-", "", "access add ann --role operate --tree shop --api "+admin)
 	login := regexp.MustCompile("swl1-[a-z2-7]+").FindString(said)
 	run(2, "damaged", "", "login "+login[:len(login)-3])
 	run(2, "must begin with swl1-", "\n", "login")
@@ -124,13 +124,13 @@ func TestLogin(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(1, "cannot use the login in", "", "nodes")
-	run(0, "ask the cluster c-1 now", "", "login c-1")
+	run(0, "now use the cluster c-1", "", "login c-1")
 	run(1, "connection refused", "", "nodes --api 127.0.0.1:1") // a flag comes first
 
 	o.hash.Store("")
-	run(1, "ask an admin of it to type\n    selfware-node access add ann --role operate --tree shop\n", "", "nodes")
+	run(1, "ask an admin to run\n    selfware-node access add ann --role operate --tree shop\n", "", "nodes")
 	run(0, "selfware-node access remove ann", "", "logout")
-	run(0, "c-2.json is removed", "", "logout")
+	run(0, "damaged login "+filepath.Join(filepath.Dir(file), "c-2.json"), "", "logout")
 	run(2, "no node given", "", "nodes")
 }
 
@@ -153,6 +153,9 @@ func TestAccessOfRealNodes(t *testing.T) {
 	away(0, "leader", "status")
 	away(1, "has the role view here, and this takes", "stop shop")
 	away(1, "this invitation does not hold", login[1])
+	if out := l.run(t, "access add bob --role admin --tree shop --as www --local"); !strings.Contains(out, "admin for the tree shop, whose programs must run as the user www") {
+		t.Errorf("access add does not name the tree and the user: %s", out)
+	}
 	l.run(t, "rotate")
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM([]byte(l.run(t, "access ca"))) {
@@ -181,7 +184,7 @@ func TestAccessOfRealNodes(t *testing.T) {
 		t.Errorf("the login has the CA\n%s, not\n%s", is, want)
 	}
 	l.run(t, "access remove ann")
-	away(1, "ask an admin of it to type\n    selfware-node access add ann --role view", "status")
+	away(1, "ask an admin to run\n    selfware-node access add ann --role view", "status")
 	if list := l.run(t, "access list"); !strings.Contains(list, "ci") || strings.Contains(list, "ann") || strings.Contains(list, token) {
 		t.Errorf("access list:\n%s", list)
 	}

@@ -28,11 +28,11 @@ func main() {
 
 // Exit codes. docs/reference/cli.md has them with these comments.
 const (
-	exitDone       = 0  // the command has succeeded; a node has stopped as asked
-	exitFailed     = 1  // the command was refused or has failed, or it is uncertain whether it was done; the message on stderr says which
+	exitDone       = 0  // the command succeeded, or a node stopped when it was asked to
+	exitFailed     = 1  // the command was refused or failed, or its outcome is unknown; the message on standard error says which
 	exitUsage      = 2  // the command line is wrong; nothing was done
-	exitRemoved    = 44 // the node is not in its cluster any more, and would end like this at each start
-	exitBadDataDir = 78 // the data dir is not prepared or cannot be used, and the node would end like this at each start; only with SELFWARE_SERVICE, otherwise it is 1
+	exitRemoved    = 44 // the node was removed from its cluster; restarting it will not help
+	exitBadDataDir = 78 // the data dir is missing or unusable, so restarting the node will not help; without SELFWARE_SERVICE the code is 1
 )
 
 func runCommandLine(args []string) int {

@@ -22,14 +22,14 @@ func settingsFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "name", Usage: "`NAME` of the node (default: the host name)"},
 		&cli.StringFlag{Name: "bind", Usage: "`IP` address to listen on (default: 127.0.0.1; for join, the address from which this machine reaches ADDR)"},
-		&cli.StringFlag{Name: "advertise", Usage: "`ADDRESS` at which other nodes reach this one (default: --bind, or the address found at each start if that is 0.0.0.0 or ::)"},
-		&cli.StringFlag{Name: "profile", Usage: "`PROFILE` of timeouts, the same on all nodes: lan, fast (an idle local network) or wan (several sites) (default: lan; for join, that of the cluster)"},
-		&cli.StringSliceFlag{Name: "label", Usage: "label `KEY=VALUE`, which children can ask for with needs; may be repeated"},
+		&cli.StringFlag{Name: "advertise", Usage: "`ADDRESS` at which other nodes reach this node (default: --bind, or the address found at each start if that is 0.0.0.0 or ::)"},
+		&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE`, the same on all nodes: lan, fast (an idle local network) or wan (several sites) (default: lan; for join, the cluster's profile)"},
+		&cli.StringSliceFlag{Name: "label", Usage: "give the node the label `KEY=VALUE`, which a tree file can require with the key needs; may be repeated"},
 		&cli.StringFlag{Name: "cpu", Usage: "CPU `CORES` that children can reserve, such as 4 or 1500m (default: all)"},
 		&cli.StringFlag{Name: "memory", Usage: "memory in `BYTES` that children can reserve, such as 8GiB (default: all)"},
-		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next two are the cluster port and the API port", DefaultText: "7400"},
+		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next two ports are the cluster port and the API port", DefaultText: "7400"},
 		apiNameFlag(),
-		&cli.BoolFlag{Name: "no-run", Usage: "only prepare the data dir", DisableDefaultText: true},
+		&cli.BoolFlag{Name: "no-run", Usage: "prepare the data dir, but do not run the node", DisableDefaultText: true},
 		logLevelFlag(), logFormatFlag(), stopTimeoutFlag(),
 	}
 }
@@ -61,7 +61,7 @@ func labelsFromFlags(c *cli.Context) (labels map[string]string, err error) {
 			labels = make(map[string]string)
 		}
 		if _, twice := labels[key]; twice {
-			return nil, usagef("cannot use --label %q: %s has a value already", l, key)
+			return nil, usagef("cannot use --label %q: the label %s is given twice", l, key)
 		}
 		labels[key] = value
 	}
@@ -89,7 +89,7 @@ func reportAlreadyPrepared(c *cli.Context, dir string, before, after node.Settin
 	fmt.Fprintf(c.App.Writer, "%s is prepared already: node %s of cluster %s.\n", dir, after.Name, after.ClusterID)
 	addressChanged = after.Bind != before.Bind || after.Advertise != before.Advertise || after.Port != before.Port
 	if addressChanged {
-		fmt.Fprintf(c.App.Writer, "It has another address now: %s.\n", joinAddress(c.Context, after))
+		fmt.Fprintf(c.App.Writer, "Its address has changed to %s.\n", joinAddress(c.Context, after))
 	}
 	return addressChanged
 }
@@ -149,7 +149,7 @@ func execRunCommand(c *cli.Context, dir string) {
 }
 
 func apiNameFlag() cli.Flag {
-	return &cli.StringSliceFlag{Name: "api-name", Usage: "one more host `NAME` by which browsers and other clients call this node; it is kept; may be repeated"}
+	return &cli.StringSliceFlag{Name: "api-name", Usage: "additional host `NAME` that browsers and other clients may use for this node; it is saved in the data dir; may be repeated"}
 }
 
 func checkAPINames(c *cli.Context) error {
@@ -184,7 +184,7 @@ func parseCPU(s string) (int64, error) {
 		v *= 1000
 	}
 	if err != nil || !(v >= 1) || v > 1e9 {
-		return 0, usagef("cannot use --cpu %q: write cores, such as 4, 0.5 or 500m", s)
+		return 0, usagef("cannot use --cpu %q: write a number of cores, such as 4, 0.5 or 500m", s)
 	}
 	return int64(math.Round(v)), nil
 }
@@ -214,7 +214,7 @@ func parseMemory(s string) (int64, error) {
 	v, err := strconv.ParseFloat(digits, 64)
 	v *= unit
 	if err != nil || !(v >= 1) || v > 1<<60 {
-		return 0, usagef("cannot use --memory %q: write bytes, such as 8GiB or 512MiB", s)
+		return 0, usagef("cannot use --memory %q: write a size, such as 8GiB or 512MiB", s)
 	}
 	return int64(v), nil
 }

@@ -33,7 +33,7 @@ const restartTimeout = time.Minute
 // at the first child that does not come back up.
 func restartOutdated(c *cli.Context) error {
 	if c.Bool("group") {
-		return usagef("cannot use --group with --outdated: only what runs replaced files is restarted")
+		return usagef("cannot use --group with --outdated: only the children that run replaced files are restarted")
 	}
 	dir, err := dataDir(c)
 	if err != nil {
@@ -105,7 +105,7 @@ func (r *outdatedRestarter) restartAll() error {
 		case err != nil:
 			return err
 		case ch.Path == "" && len(r.done) == 0:
-			fmt.Fprintln(r.c.App.Writer, "No child here runs a file that was replaced.")
+			fmt.Fprintln(r.c.App.Writer, "No child on this node runs a file that was replaced.")
 			return nil
 		case ch.Path == "":
 			return errors.Join(r.errs...)
@@ -114,10 +114,10 @@ func (r *outdatedRestarter) restartAll() error {
 		path := show.Clean(ch.Path)
 		exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", ch.PID))
 		if exe, gone := strings.CutSuffix(exe, deletedSuffix); gone && !fileExistsForProcess(ch.PID, exe) {
-			fmt.Fprintf(r.c.App.ErrWriter, "%s is left alone: its program %s was removed, so it could not start again\n", path, exe)
+			fmt.Fprintf(r.c.App.ErrWriter, "%s is not restarted: its program %s was removed, so it could not start again\n", path, exe)
 			continue
 		}
-		fmt.Fprintf(r.c.App.Writer, "%s runs the former %s\n", path, file)
+		fmt.Fprintf(r.c.App.Writer, "%s still runs the old %s\n", path, file)
 		done, err := r.cl.Verb(r.c.Context, "restart", ch.Path, "")
 		if err != nil { // the child may be paused
 			r.errs = append(r.errs, explainError(r.c, err))
@@ -160,7 +160,7 @@ func (r *outdatedRestarter) waitUntilRestarted(was api.ChildStatus) error {
 		case err == nil && now.Child.Epoch != was.Epoch && (now.Child.Status == "running" || now.Child.Status == "finished"):
 			return nil
 		case err == nil && now.Child.Status == "failed", !wait.Sleep(ctx, pollInterval):
-			return fmt.Errorf("%s does not run again, so no other child is restarted: `%s` says more", was.Path, cmdline.Format("why", was.Path))
+			return fmt.Errorf("%s did not come back up, so no other child is restarted; run `%s` for details", was.Path, cmdline.Format("why", was.Path))
 		}
 	}
 }

@@ -53,7 +53,7 @@ func TestRestartOutdated(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.run(t, "apply lab.yaml --wait")
-	if out := l.run(t, "restart --outdated"); !strings.HasPrefix(out, "No child here") {
+	if out := l.run(t, "restart --outdated"); !strings.HasPrefix(out, "No child on this node") {
 		t.Errorf("nothing was replaced, and it prints\n%s", out)
 	}
 	before := l.pids(t)
@@ -68,7 +68,7 @@ func TestRestartOutdated(t *testing.T) {
 			t.Errorf("%s had pid %d and has %d:\n%s", path, before[path], pid, out)
 		}
 	}
-	if out := l.run(t, "restart lab/same --outdated"); !strings.HasPrefix(out, "No child here") {
+	if out := l.run(t, "restart lab/same --outdated"); !strings.HasPrefix(out, "No child on this node") {
 		t.Errorf("lab/same is up to date, and it prints\n%s", out)
 	}
 }

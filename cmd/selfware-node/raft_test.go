@@ -13,14 +13,14 @@ func TestWhatIsReplaced(t *testing.T) {
 	now := api.Status{Cluster: api.ClusterStatus{ID: "c-new"}, Trees: []api.TreeStatus{{Name: "shop"}, {Name: "late"}}}
 	const first = "FILE was saved on 2026-05-04 03:02:01 in cluster c-old, with the trees mill, shop.\n"
 	if got, want := formatRestorePrompt("FILE", saved, now), first+
-		"This is cluster c-new, with the trees shop, late. It keeps its id and its nodes. Its trees stop, and the saved ones start on these nodes.\n"+
-		"If a node of c-old still runs, its children run twice, exclusive ones too. Continue?"; got != want {
+		"This is cluster c-new, with the trees shop, late. It keeps its id and its nodes. Its trees will be stopped, and the saved trees will be started.\n"+
+		"If a node of c-old is still running, its children will run twice, even exclusive children. Continue?"; got != want {
 		t.Errorf("another cluster:\n%s\nwant\n%s", got, want)
 	}
 	now.Cluster.ID = "c-old"
 	if got, want := formatRestorePrompt("FILE", saved, now), first+
-		"It does not have the tree late, which will stop.\n"+
-		"All nodes return to the saved state; everything that happened since is lost. Continue?"; got != want {
+		"The backup does not contain the tree late, which will be stopped.\n"+
+		"All nodes will return to the saved state, and all later changes will be lost. Continue?"; got != want {
 		t.Errorf("the same cluster:\n%s\nwant\n%s", got, want)
 	}
 }

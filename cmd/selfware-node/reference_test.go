@@ -18,19 +18,17 @@ import (
 // TestCommandReference: docs/reference/cli.md lists every command with its flags.
 func TestCommandReference(t *testing.T) {
 	app := newApp(nil)
-	p := reference.New("Command line", "Every command of `selfware-node`, with its flags; `selfware-node COMMAND --help` prints the same.")
-	p.Add("Flags may stand anywhere after their command, as `--name VALUE` or `--name=VALUE`; `--` ends them. An argument in `[ ]` may be left out.")
-	for _, category := range []string{catNode, catTree, catLook, catRaft, catOther} {
+	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags and examples. `selfware-node COMMAND --help` prints the same text.")
+	p.Add("Flags can come before or after the arguments, as `--name VALUE` or `--name=VALUE`. Everything after `--` is an argument. Arguments in `[ ]` are optional.")
+	for _, group := range commandGroups {
 		var rows [][]string
-		walk("", app.Commands, func(name string, c *cli.Command, top string) {
-			if top == category {
-				rows = append(rows, []string{"[`" + name + "`](#" + strings.ReplaceAll(name, " ", "-") + ")", reference.Prose(reference.Sentence(c.Usage))})
-			}
+		forEachLeafCommand(app, group, func(name string, c *cli.Command) {
+			rows = append(rows, []string{"[`" + name + "`](#" + strings.ReplaceAll(name, " ", "-") + ")", reference.Prose(reference.Sentence(c.Usage))})
 		})
-		p.Table([]string{category, ""}, rows)
+		p.Table([]string{group.title, ""}, rows)
 	}
-	p.Add("## Global flags\n\nThey say which node a command is about. Every command that needs a node takes them.")
-	flagTable(p, app.Flags)
+	p.Add("## Global flags\n\nThese flags select the node that a command talks to. Without them, a command uses the node on this machine, or else your last login.")
+	flagTable(p, app.VisibleFlags())
 	p.Add("## Exit codes")
 	var codes [][]string
 	for _, c := range reference.Items(t, "main.go") {
@@ -39,32 +37,34 @@ func TestCommandReference(t *testing.T) {
 		}
 	}
 	p.Table([]string{"Code", "Meaning"}, codes)
-	walk("", app.Commands, func(name string, c *cli.Command, _ string) {
-		p.Add("## " + name + "\n\n" + reference.Prose(reference.Sentence(c.Usage)))
-		usage := app.Name + " " + name
-		if len(c.VisibleFlags()) > 0 {
-			usage += " [flags]"
-		}
-		p.Add("```\n" + strings.TrimSpace(usage+" "+c.ArgsUsage) + "\n```")
-		if c.Description != "" {
-			p.Add(description(c.Description))
-		}
-		flagTable(p, c.Flags)
-	})
+	for _, group := range commandGroups {
+		forEachLeafCommand(app, group, func(name string, c *cli.Command) { addCommandSection(p, name, c) })
+	}
 	p.Check(t, "../../docs/reference/cli.md")
 }
 
-// walk visits the commands that do something; top is the category that they are listed in.
-func walk(parent string, commands []*cli.Command, visit func(name string, c *cli.Command, top string)) {
-	for _, c := range commands {
-		name := strings.TrimSpace(parent + " " + c.Name)
-		switch {
-		case c.Hidden:
-		case len(c.Subcommands) == 0:
-			visit(name, c, c.Category)
-		default:
-			walk(name, c.Subcommands, func(name string, below *cli.Command, _ string) { visit(name, below, c.Category) })
-		}
+func addCommandSection(p *reference.Page, name string, c *cli.Command) {
+	p.Add("## " + name + "\n\n" + reference.Prose(reference.Sentence(c.Usage)))
+	usage := programName + " " + name
+	if len(c.VisibleFlags()) > 0 {
+		usage += " [flags]"
+	}
+	p.Add("```\n" + strings.TrimSpace(usage+" "+c.ArgsUsage) + "\n```")
+	if c.Description != "" {
+		p.Add(description(c.Description))
+	}
+	flagTable(p, c.VisibleFlags())
+	p.Add("Examples:\n\n```\n" + formatExamples(examplesOf(name, c), "") + "```")
+}
+
+// forEachLeafCommand visits the commands and subcommands of a group that have no further subcommands.
+func forEachLeafCommand(app *cli.App, group commandGroup, visit func(name string, c *cli.Command)) {
+	for _, top := range group.commands {
+		forEachCommand("", []*cli.Command{app.Command(top)}, func(name string, c *cli.Command) {
+			if len(c.Subcommands) == 0 {
+				visit(name, c)
+			}
+		})
 	}
 }
 
@@ -121,9 +121,9 @@ func usualOf(f cli.DocGenerationFlag) string {
 // TestSettingsReference: docs/reference/settings.md lists what node.json holds, and the
 // variables that commands read and children get.
 func TestSettingsReference(t *testing.T) {
-	p := reference.New("Settings", "The settings and files of a node, and the environment variables that commands read and children get.")
-	p.Add("## Settings of a node\n\n[`init`](cli.md#init) and [`join`](cli.md#join) write them to `node.json` in the data dir. " +
-		"To change one later, stop the node, edit the file, and run the node again. Leave `format`, `id`, `cluster` and `bootstrap` as they are.")
+	p := reference.New("Settings", "This page lists the settings and files of a node, the environment variables that commands read, and the variables that children receive.")
+	p.Add("## Settings of a node\n\n[`init`](cli.md#init) and [`join`](cli.md#join) write the settings to `node.json` in the data dir. " +
+		"To change a setting later, stop the node, edit the file, and run the node again. Leave `format`, `id`, `cluster` and `bootstrap` as they are.")
 	var rows [][]string
 	for _, s := range reference.Items(t, "../../node/settings.go") {
 		if !strings.HasPrefix(s.Name, "Settings.") {
@@ -141,7 +141,7 @@ func TestSettingsReference(t *testing.T) {
 	}
 	p.Table([]string{"Key", "Flag", "Default", "Meaning"}, rows)
 	profiles(p)
-	p.Add("## Files\n\nWhat the data dir holds. Each node needs one of its own; a copy of it cannot run as another node.")
+	p.Add("## Files\n\nThe data dir contains these files. Each node needs its own data dir: a copy cannot run as another node.")
 	doc, err := os.ReadFile("../../node/doc.go")
 	if err != nil {
 		t.Fatal(err)
@@ -153,24 +153,24 @@ func TestSettingsReference(t *testing.T) {
 	p.Table([]string{"File", "Content"}, files)
 	p.Add("## Variables of commands\n\n`selfware-node` reads these environment variables.")
 	variables(t, p, "target.go")
-	p.Add("## Variables of children\n\nA child has the environment of its node, with its own `env_file` and `env` ([tree file](tree-file.md#process)), " +
-		"and these variables, which neither can override.")
+	p.Add("## Variables of children\n\nA child inherits the environment of its node, plus its own `env_file` and `env` ([tree file](tree-file.md#process)). " +
+		"It also receives the variables below, which `env_file` and `env` cannot override.")
 	variables(t, p, "../../agent/env.go", "../../fence/token.go", "../../runner/notify.go", "../../runner/hook_command.go")
 	p.Check(t, "../../docs/reference/settings.md")
 }
 
 // profiles lists what follows from the profile of a cluster.
 func profiles(p *reference.Page) {
-	p.Add("## Profiles\n\nHow soon each of these happens at the earliest, by the `profile` of the cluster.")
+	p.Add("## Profiles\n\nThe cluster's `profile` sets its timeouts. The table shows the earliest time at which each reaction happens.")
 	var rows [][]string
 	for _, r := range []struct {
 		what string
 		time func(decide.Times) time.Duration
 	}{
-		{"A node that does not answer is lost, and its children start on others", func(t decide.Times) time.Duration { return t.Silence }},
-		{"A node that finds no leader restarts children that crash by itself", func(t decide.Times) time.Duration { return t.Alone }},
+		{"An unreachable node counts as lost, and its children start on other nodes", func(t decide.Times) time.Duration { return t.Silence }},
+		{"A node without a leader begins to restart crashed children on its own", func(t decide.Times) time.Duration { return t.Alone }},
 		{"A disconnected node stops its exclusive children", func(t decide.Times) time.Duration { return t.Soft }},
-		{"The exclusive children of a disconnected node start on others", decide.Times.W},
+		{"The exclusive children of a disconnected node start on other nodes", decide.Times.W},
 	} {
 		row := []string{r.what}
 		for _, name := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.WAN} {

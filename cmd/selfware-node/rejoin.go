@@ -22,7 +22,7 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 	joinAddr := removed.Member
 	s, err := node.Load(dir)
 	if err != nil || joinAddr == "" || s.Worker() { // a worker node has no token to join with
-		return "\nDelete " + dir + ", and what starts the node."
+		return "\nDelete " + dir + " and disable the service that starts the node."
 	}
 	if removed.Copy {
 		s.Name += "-2" // the original node still uses the name
@@ -32,7 +32,7 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 	if start, _ := nodeStartCommands("/", dir); !strings.HasPrefix(start, "selfware-node ") {
 		again += " --no-run\n  " + start
 	}
-	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nElse delete %s, and disable what starts the node.",
+	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nOtherwise, delete %s and disable the service that starts the node.",
 		shellQuote(dir), shellQuote(old), again, shellQuote(dir))
 }
 
@@ -40,8 +40,8 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 // program of a container.
 func rejoinAdviceForAgent(dir string, removed *node.RemovedError) string {
 	if os.Getppid() == 1 { // the keeper is PID 1
-		return "\nThis container waits, so that it is not started again and again. Remove it together with its volume;\n" +
-			"a new one joins as a new node."
+		return "\nThis container stays idle, so that it is not restarted in a loop. Remove the container and its volume.\n" +
+			"A new container will join as a new node."
 	}
 	return rejoinAdvice(dir, removed)
 }

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -90,13 +92,25 @@ func rebindAdvice(dir string) string {
 	return fmt.Sprintf(":\n  selfware-node %s --data %s --no-run --bind %s\n  %s", again, shellQuote(dir), ip, start)
 }
 
-// restoreBinaryAdvice says how to put the previous binary back after a failed upgrade. It returns ""
-// unless binary has replaced the file that the node is running.
+// restoreBinaryAdvice says how to put the previous binary back after a failed upgrade. It returns "" if
+// binary has not replaced the file that the node is running. Only root can see which file that is, so
+// other users get advice with a condition.
 func restoreBinaryAdvice(dir, binary string) string {
-	path, err := filepath.EvalSymlinks(binary)
-	exe := fmt.Sprintf("/proc/%d/exe", readKeeperPID(dir))
-	if runs, _ := os.Readlink(exe); err != nil || runs != path+deletedSuffix {
+	path, err := filepath.Abs(binary)
+	if err == nil {
+		path, err = filepath.EvalSymlinks(path)
+	}
+	if err != nil {
 		return ""
 	}
-	return fmt.Sprintf("\nThe next start of the node would use %s as it is now. To put the former program back there:\n  install -m 755 %s %s", path, exe, shellQuote(path))
+	exe := fmt.Sprintf("/proc/%d/exe", readKeeperPID(dir))
+	restore := fmt.Sprintf("\n  install -m 755 %s %s", exe, shellQuote(path))
+	switch running, err := os.Readlink(exe); {
+	case errors.Is(err, fs.ErrPermission):
+		return "\nIf " + path + " has replaced the node's binary, the node will use it at its next start.\n" +
+			"To restore the previous binary, install the previous version again, or run this as root:" + restore
+	case running == path+deletedSuffix:
+		return "\n" + path + " has replaced the node's binary, so the node will use it at its next start. To restore the previous binary:" + restore
+	}
+	return ""
 }

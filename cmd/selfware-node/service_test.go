@@ -62,7 +62,6 @@ func TestMissingAddressHasACommand(t *testing.T) {
 // TestFormerProgramComesBack: after a failed upgrade the command says how the file of the former
 // program gets its place back.
 func TestFormerProgramComesBack(t *testing.T) {
-	need.Root(t) // only root may read which file the keeper runs
 	t.Parallel()
 	installed := filepath.Join(t.TempDir(), "selfware-node")
 	install := func(from string) {
@@ -73,11 +72,12 @@ func TestFormerProgramComesBack(t *testing.T) {
 	install(binary)
 	c := lab.StartCluster(t, lab.Config{Bin: installed, Nodes: 1, Profile: "fast"})
 	install("/bin/true")
-	r := runBinary(t, t.TempDir(), "", "upgrade", "--data", c.Nodes[0].Dir, "--binary", installed)
+	r := runBinary(t, filepath.Dir(installed), "", "upgrade", "--data", c.Nodes[0].Dir, "--binary", filepath.Base(installed))
 	_, advice, ok := strings.Cut(r.err, "  install ")
 	if r.code != 1 || !ok {
 		t.Fatalf("exit code %d, and it prints\n%s", r.code, r.err)
 	}
+	need.Root(t) // only root may read the file that the keeper runs
 	if out, err := exec.Command("sh", "-c", "install "+advice).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

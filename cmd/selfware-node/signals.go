@@ -55,7 +55,7 @@ func catchSignals(parent context.Context) (*signalHandler, context.Context) {
 				switch first := ctx.Err() == nil; {
 				case s.shouldIgnore(sig, first):
 				case first:
-					cancel(fmt.Errorf("ended by signal (%v)", sig))
+					cancel(fmt.Errorf("interrupted by a signal (%v)", sig))
 				case !s.secondClaimed.Load():
 					os.Exit(exitFailed)
 				default:

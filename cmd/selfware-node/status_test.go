@@ -66,5 +66,5 @@ func TestStatusForSystemd(t *testing.T) {
 	if err := syscall.Kill(n.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	shows(`stops: 1 child still ends; shop/slow has until \d\d:\d\d:\d\d`)
+	shows(`stopping: waiting for 1 child; shop/slow has until \d\d:\d\d:\d\d`)
 }

@@ -21,22 +21,22 @@ import (
 
 // Variables that the commands read. docs/reference/settings.md has them with these comments.
 const (
-	envData       = "SELFWARE_DATA"         // data dir of the node that a command is about, if neither --data nor --api is given
-	envAPI        = "SELFWARE_API"          // API of the node that a command is about, if neither --data nor --api is given
-	envCredential = "SELFWARE_CREDENTIAL"   // credential of a program, from `access add --print`, for the API that --api or SELFWARE_API names
-	envCA         = "SELFWARE_CA"           // file with the output of `access ca`: with it, that API is asked over TLS
+	envData       = "SELFWARE_DATA"         // data dir of the node to use, if neither --data nor --api is given
+	envAPI        = "SELFWARE_API"          // API address of the node to use, if neither --data nor --api is given
+	envCredential = "SELFWARE_CREDENTIAL"   // credential from `access add --print`, which is sent to the API given by --api or SELFWARE_API
+	envCA         = "SELFWARE_CA"           // file with the CA certificate from `access ca`; if it is set, commands connect to that API over TLS
 	envToken      = "SELFWARE_TOKEN"        // join token, if neither --token nor --token-file is given
-	envStop       = "SELFWARE_STOP_TIMEOUT" // how long a node has to stop, if --stop-timeout is not given
-	envStable     = "SELFWARE_STABLE_FOR"   // how long nothing may crash for `apply --wait`, if --stable-for is not given
+	envStop       = "SELFWARE_STOP_TIMEOUT" // how long a node may take to stop, if --stop-timeout is not given
+	envStable     = "SELFWARE_STABLE_FOR"   // how long all children must stay up before `apply --wait` succeeds, if --stable-for is not given
 	envPlain      = "NO_COLOR"              // if it is set, the output has no colors
-	// Set where a service manager runs the node and starts it again whenever it ends, as with the files in `deploy/`. A node that
-	// can never start ends with 78, and after a failed start the next one waits until the obstacle is gone.
+	// Set this if a service manager restarts the node whenever it exits, as the files in `deploy/` do. A node with an unusable
+	// data dir then exits with code 78. After any other failed start, the next start waits until the cause is gone.
 	envService = "SELFWARE_SERVICE"
 )
 
 const defaultDataDir = "/var/lib/selfware"
 
-const howToChooseNode = "give --data DIR (or SELFWARE_DATA) with the data dir of a node on this machine, or --api URL (or SELFWARE_API) of any node, or log in (selfware-node login --help)"
+const howToChooseNode = "give --data DIR (or SELFWARE_DATA) for a node on this machine, give --api URL (or SELFWARE_API) for any node, or log in (selfware-node login --help)"
 
 // target is the node that a command talks to. Exactly one field is set.
 type target struct {
@@ -54,7 +54,7 @@ func findTarget(c *cli.Context) (target, error) {
 func resolveTarget(dataFlag, apiFlag string) (target, error) {
 	t := target{data: dataFlag, api: apiFlag}
 	if t.data != "" && t.api != "" {
-		return t, usagef("cannot use --data and --api at once: they may name two nodes")
+		return t, usagef("cannot use --data and --api together: they could name different nodes")
 	}
 	if t == (target{}) {
 		t = target{data: os.Getenv(envData), api: os.Getenv(envAPI)}
@@ -76,7 +76,7 @@ func resolveTarget(dataFlag, apiFlag string) (target, error) {
 	case isDeniedButHasGroupSocket(defaultDataDir, err):
 		return target{data: defaultDataDir}, nil
 	case errors.Is(err, fs.ErrPermission):
-		return t, usagef("only root may use %s, and its node has no socket for a group now; become root, or %s", defaultDataDir, howToChooseNode)
+		return t, usagef("only root may use %s, and its node currently has no socket for other users; become root, or %s", defaultDataDir, howToChooseNode)
 	}
 	return t, usagef("no node given: %s", howToChooseNode)
 }
@@ -223,7 +223,7 @@ func explainError(c *cli.Context, err error) error {
 // explainNotRunning returns an error that says how to bring back the node of a data dir.
 func explainNotRunning(dir string, err error) error {
 	if gone := node.Removed(dir); gone != nil {
-		return fmt.Errorf("the node of %s is not running, and would not be let in again: %s%s", dir, gone.Why, rejoinAdvice(dir, gone))
+		return fmt.Errorf("the node of %s is not running, and cannot rejoin its cluster: %s%s", dir, gone.Why, rejoinAdvice(dir, gone))
 	}
 	start, _ := nodeStartCommands("/", dir)
 	return fmt.Errorf("the node of %s is not running: start it with `%s` (%w)", dir, start, err)
@@ -270,7 +270,7 @@ func withClientPrintingResult(run func(ctx context.Context, c *cli.Context, cl *
 		}
 		fmt.Fprintln(c.App.Writer, done.Message)
 		if len(done.Siblings) > 0 {
-			fmt.Fprintf(c.App.ErrWriter, "without its siblings: a crash would also restart %s; --group does\n", shortList(done.Siblings))
+			fmt.Fprintf(c.App.ErrWriter, "Its siblings were not restarted. A crash would also restart %s; add --group to include them.\n", shortList(done.Siblings))
 		}
 		return nil
 	})

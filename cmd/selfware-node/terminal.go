@@ -109,7 +109,7 @@ func askForConfirmation(c *cli.Context, question string) error {
 		return nil
 	}
 	if !isTerminal(os.Stdin) {
-		return errors.New("cannot ask, because standard input is not a terminal: nothing was changed; add --yes to proceed")
+		return errors.New("cannot ask for confirmation, because standard input is not a terminal: nothing was changed; add --yes to proceed")
 	}
 	fmt.Fprintf(c.App.ErrWriter, "%s [y/N] ", question)
 	var answer string
@@ -147,7 +147,7 @@ func readLine(f *os.File) (string, error) {
 	var line strings.Builder
 	for b := make([]byte, 1); ; line.Write(b) {
 		if n, err := f.Read(b); err != nil || n == 0 {
-			return "", errors.New("there is no value: nothing was changed")
+			return "", errors.New("no value was entered: nothing was changed")
 		}
 		if b[0] == '\n' {
 			return line.String(), nil

@@ -14,11 +14,11 @@ import (
 	"time"
 )
 
-const privacyPolicy = `Never in a bundle: keys, tokens, credentials, values of secrets, snapshots, the raft log, the content of env files.
-Only as its length in bytes, such as ‹12›: values of env, arguments, URLs, output of programs, and each word in
-reasons and logs of nodes that is not one of selfware's own, a number, or a name.
-In it: names of nodes, children, programs, files, users, variables and secrets; labels; addresses.
-The folder logs is there only on request, and is NOT filtered.
+const privacyPolicy = `A bundle never contains keys, tokens, credentials, secret values, snapshots, the raft log or the content of env files.
+These are replaced by their length in bytes, such as ‹12›: env values, arguments, URLs, the output of programs, and
+every word in reasons and node logs that is not a number, a name or part of selfware's own messages.
+It does contain labels, addresses, and the names of nodes, children, programs, files, users, variables and secrets.
+The folder logs exists only if --logs was given, and is NOT filtered.
 `
 
 // Bundle holds the files of a support bundle.

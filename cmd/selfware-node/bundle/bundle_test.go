@@ -78,7 +78,7 @@ func TestLimits(t *testing.T) {
 		if took := time.Since(b.made); took != nodeTimeout || !strings.HasPrefix(progress.String(), "1s: waiting for node hangs (1 of 67 left)\n") {
 			t.Errorf("it takes %v, and says %q", took, progress.String())
 		}
-		for _, want := range []string{"node hangs: no answer within 2s", "nodes n64: only 64", "the state: damaged", "cut after 16 MiB", "node-n63/log.txt", "logs/..+loud.txt"} {
+		for _, want := range []string{"node hangs: no answer within 2s", "nodes n64: a bundle has at most 64", "the state: damaged", "truncated after 16 MiB", "node-n63/log.txt", "logs/..+loud.txt"} {
 			if !strings.Contains(string(b.files["MANIFEST"]), want) {
 				t.Errorf("no %q in\n%s", want, b.files["MANIFEST"])
 			}

@@ -69,7 +69,7 @@ func Collect(ctx context.Context, cfg Config) *Bundle {
 	writes := []step{{"filtering the state", c.writeStateFiles}}
 	for i, node := range cfg.Nodes {
 		if i == doctor.MaxNodes {
-			c.noteIfMissing("nodes "+strings.Join(cfg.Nodes[i:], ", "), fmt.Errorf("only %d are asked", i))
+			c.noteIfMissing("nodes "+strings.Join(cfg.Nodes[i:], ", "), fmt.Errorf("a bundle has at most %d nodes", i))
 			break
 		}
 		var log string
@@ -181,7 +181,7 @@ func (c *collector) fetchChildOutput(ctx context.Context, path string) {
 	var text strings.Builder
 	c.noteIfMissing("the output of "+path, c.Logs(ctx, path, func(line api.LogLine) error {
 		if text.Len() > maxLogBytes {
-			return fmt.Errorf("it is cut after %d MiB", maxLogBytes>>20)
+			return fmt.Errorf("it was truncated after %d MiB", maxLogBytes>>20)
 		}
 		fmt.Fprintln(&text, line.Text)
 		return nil
@@ -200,7 +200,7 @@ func (c *collector) writeStateFiles() {
 	}
 	status, overview := redactedCopy(c.filter, c.status), redactedCopy(c.filter, c.overview)
 	file("README.txt", func(w io.Writer) {
-		fmt.Fprintf(w, "%s\nMade at %s. MANIFEST says what is left out.\n\n", c.Origin, c.made.Format(time.RFC3339))
+		fmt.Fprintf(w, "%s\nCollected at %s. MANIFEST lists what was left out.\n\n", c.Origin, c.made.Format(time.RFC3339))
 		if status.Cluster.ID != "" {
 			show.Problems(w, overview, view.MaxProblems, style)
 			fmt.Fprintln(w)

@@ -65,7 +65,7 @@ func (c *Config) Validate() error {
 	}
 	switch {
 	case c.Nodes < 1 || c.Nodes > maxNodes:
-		return fmt.Errorf("cannot run %d nodes: 1 to %d", c.Nodes, maxNodes)
+		return fmt.Errorf("cannot run %d nodes: the number must be between 1 and %d", c.Nodes, maxNodes)
 	case c.Binary == "":
 		return errors.New("cannot run nodes without the path of the binary")
 	}

@@ -107,7 +107,7 @@ func TestSuggestNext(t *testing.T) {
 	running := status(api.ChildStatus{Path: "shop/web", Supervisor: true, Status: "running"},
 		api.ChildStatus{Path: "shop/web/a", Status: "running", PID: 4711, Node: "n1"})
 	got := say(statusResult{status: running})
-	if !strings.Contains(got, "kill -9 4711     # child shop/web/a on n1\n  kill -9 12       # node n2, which leads\n") {
+	if !strings.Contains(got, "kill -9 4711     # child shop/web/a on n1\n  kill -9 12       # node n2, the leader\n") {
 		t.Errorf("said %q", got)
 	}
 	if got := say(statusResult{status: running}); got != "" || !d.changed.IsZero() {

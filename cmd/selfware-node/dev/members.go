@@ -38,7 +38,7 @@ func (d *devCluster) prepareDataDirs() error {
 		names[i] = "n" + strconv.Itoa(i+1)
 	}
 	if extra := "n" + strconv.Itoa(d.cfg.Nodes+1); pathExists(filepath.Join(d.dir, extra)) {
-		return fmt.Errorf("cannot run %d nodes in %s: it has %s too; give --nodes, or another --data", d.cfg.Nodes, d.dir, extra)
+		return fmt.Errorf("cannot run %d nodes in %s: it also contains %s; raise --nodes, or choose another --data", d.cfg.Nodes, d.dir, extra)
 	}
 	first, err := d.chooseFirstAddress(filepath.Join(d.dir, names[0]))
 	if err != nil {

@@ -82,7 +82,7 @@ func (d *devCluster) formatKillSuggestions(st api.Status) string {
 	}
 	for _, m := range d.members {
 		if m.name == st.Cluster.Leader && m.pid != 0 {
-			lines = append(lines, fmt.Sprintf("  kill -9 %-8d # node %s, which leads", m.pid, m.name))
+			lines = append(lines, fmt.Sprintf("  kill -9 %-8d # node %s, the leader", m.pid, m.name))
 		}
 	}
 	if len(lines) == 0 {

@@ -52,7 +52,7 @@ func Examine(ctx context.Context, c Candidate, addr string) (all []doctor.Findin
 	var others []doctor.Report
 	if c.Token == "" {
 		all = append(all, doctor.Found(doctor.Note, "ports", "not checked: the other direction, UDP, other nodes, clocks and versions").
-			Mend("for these give the join token of a full node: --token or --token-file"))
+			Mend("to check these too, give the cluster's join token (not a worker token) with --token or --token-file"))
 	} else if back, err := c.requestProbes(ctx, first); err != nil {
 		all = append(all, doctor.Found(doctor.Act, "join", "%v", err))
 	} else {
@@ -75,7 +75,7 @@ func resolveRoute(ctx context.Context, addr string) (to netip.AddrPort, from net
 	d := net.Dialer{Timeout: attemptTimeout}
 	conn, err := d.DialContext(ctx, "udp", addr)
 	if err != nil {
-		return to, from, fmt.Errorf("cannot find a way to %s: %s", addr, shortReason(err))
+		return to, from, fmt.Errorf("cannot find a route to %s: %s", addr, shortReason(err))
 	}
 	defer conn.Close()
 	return conn.RemoteAddr().(*net.UDPAddr).AddrPort(), conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap(), nil

@@ -99,9 +99,9 @@ func explainIfPermanent(addr string, t mux.Token, err error) error {
 	var other *mux.ClusterError
 	switch {
 	case errors.As(err, &other):
-		return fmt.Errorf("cannot join through %s: wrong cluster: that node is of %s, the token of %s; `selfware-node token` there prints the right one", addr, other.Theirs, t.ClusterID)
+		return fmt.Errorf("cannot join through %s: wrong cluster: that node belongs to %s, but the token belongs to %s; run `selfware-node token` on that node to get the right token", addr, other.Theirs, t.ClusterID)
 	case errors.Is(err, mux.ErrWrongKey):
-		return fmt.Errorf("cannot join through %s: wrong token: its key is not the one of cluster %s; `selfware-node token` there prints the right one", addr, t.ClusterID)
+		return fmt.Errorf("cannot join through %s: wrong token: its key does not match cluster %s; run `selfware-node token` on that node to get the right token", addr, t.ClusterID)
 	case errors.Is(err, mux.ErrVersion):
 		return fmt.Errorf("cannot join through %s: that node uses another version of the protocol; run the same version of selfware-node on all nodes", addr)
 	case errors.Is(err, mux.ErrNotSelfware), errors.Is(err, mux.ErrMalformed):

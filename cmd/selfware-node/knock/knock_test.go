@@ -64,7 +64,7 @@ func TestKnock(t *testing.T) {
 		err        string
 	}{
 		{"all is well", good.Addr().String(), token, ""},
-		{"another cluster", good.Addr().String(), mux.Token{ClusterID: "c-2", Key: token.Key}, "wrong cluster: that node is of c-1, the token of c-2"},
+		{"another cluster", good.Addr().String(), mux.Token{ClusterID: "c-2", Key: token.Key}, "wrong cluster: that node belongs to c-1, but the token belongs to c-2"},
 		{"another key", good.Addr().String(), mux.Token{ClusterID: "c-1", Key: mux.NewKey()}, "wrong token"},
 		{"a web server", web.Listener.Addr().String(), token, "this is not a selfware cluster port"},
 		{"nobody", free.Addr().String(), token, "(connection refused)"},

@@ -82,7 +82,7 @@ func (m *reachCheck) checkWithRetries(ctx context.Context, patience time.Duratio
 		all, _ := m.fetchMembers(ctx)
 		for _, other := range all {
 			if other.Name == m.Name && other.isAlive() && !said {
-				say(fmt.Sprintf("the name %s belongs to a node that is %s: this one is let in when that is gone, or with another --name", m.Name, other.Status))
+				say(fmt.Sprintf("the name %s belongs to a node that is %s: this node can join only after that node is gone, or with another --name", m.Name, other.Status))
 				said = true
 			}
 		}
@@ -258,17 +258,17 @@ func (m *reachCheck) checkBothDirections(ctx context.Context, leader member, all
 		defer conn.Close()
 		switch peer := conn.(*mux.Conn).Peer(); {
 		case peer == m.dialer.Self.NodeID:
-			err = errors.New("this machine has that address, too")
+			err = errors.New("this machine has the same address")
 		case leader.ID != "" && peer != leader.ID:
-			err = fmt.Errorf("node %s is there", peer)
+			err = fmt.Errorf("node %s answers at that address", peer)
 		}
 	}
 	if err != nil {
-		better := "an address at which other machines reach it"
+		better := "and an address that other machines can reach"
 		if leader.Leader && hostOf(m.contactAddr) != hostOf(leader.Address) {
 			better = hostOf(m.contactAddr)
 		}
-		return fmt.Errorf("cannot join through %s: %s tells other nodes to reach it at %s, and from here that fails (%s); start it with --advertise %s",
+		return fmt.Errorf("cannot join through %s: %s tells other nodes to reach it at %s, but this machine cannot (%s); start it with --advertise %s",
 			m.contactAddr, leader.Name, leader.Address, shortReason(err), better)
 	}
 	back := m.Address

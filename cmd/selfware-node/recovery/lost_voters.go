@@ -54,5 +54,5 @@ func (r Report) CheckLost(ctx context.Context) error {
 	if len(alive) <= len(first.Voters)/2 {
 		return nil
 	}
-	return fmt.Errorf("the majority is not lost: %s run and answer; start this node instead, and it is back in its cluster: selfware-node run --data %s", formatVoterIDs(alive), first.Path)
+	return fmt.Errorf("the majority is not lost: %s are still running; start this node instead, and it will rejoin its cluster: selfware-node run --data %s", formatVoterIDs(alive), first.Path)
 }

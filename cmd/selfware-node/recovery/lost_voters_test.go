@@ -50,7 +50,7 @@ func TestTheMajorityIsNotLost(t *testing.T) {
 	for i := range r.Missing {
 		r.Missing[i].Address = "127.0.0.1:1"
 	}
-	for i, want := range []string{"", "", "run and answer"} {
+	for i, want := range []string{"", "", "are still running"} {
 		if i > 0 {
 			answer(t, dirs[0], &r.Missing[i-1], nil)
 		}
@@ -84,7 +84,7 @@ func TestTheMajorityRefusesThisNode(t *testing.T) {
 				port.SetKnown(func(string) ([]byte, bool, bool) { return own.Public(), tt.left, true })
 				answer(t, dirs[0], &r.Missing[i], port)
 			}
-			if err := r.CheckLost(t.Context()); err == nil || !strings.Contains(err.Error(), "run and answer") {
+			if err := r.CheckLost(t.Context()); err == nil || !strings.Contains(err.Error(), "are still running") {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -85,7 +85,7 @@ func Read(dirs []string) (Report, error) {
 	best := first
 	for _, d := range r.Dirs[1:] {
 		if d.Error == "" && d.Cluster != first.Cluster {
-			return r, fmt.Errorf("cannot recover %s of cluster %s: %s is of cluster %s", first.Path, first.Cluster, d.Path, d.Cluster)
+			return r, fmt.Errorf("cannot recover %s of cluster %s: %s belongs to cluster %s", first.Path, first.Cluster, d.Path, d.Cluster)
 		}
 		if d.Error == "" && hasNewerLog(d, best) {
 			best = d
@@ -191,11 +191,11 @@ func (r Report) Check() error {
 	readable := len(first.Voters) - len(r.Missing)
 	switch {
 	case len(first.Voters) == 1 && !first.Copy:
-		return fmt.Errorf("node %s is the only voter already: nothing is lost; run it: selfware-node run --data %s", first.Node, first.Path)
+		return fmt.Errorf("node %s is the only voter already, so there is nothing to recover; start it: selfware-node run --data %s", first.Node, first.Path)
 	case readable > len(first.Voters)/2:
-		return fmt.Errorf("these dirs hold %d of the %d voters, a majority: start those nodes instead, and nothing is lost; --force recovers all the same", readable, len(first.Voters))
+		return fmt.Errorf("these dirs hold %d of the %d voters, a majority: start those nodes instead, and nothing is lost; add --force to recover anyway", readable, len(first.Voters))
 	case r.Furthest != first.Path:
-		return fmt.Errorf("%s reaches further than %s: recover that one, or add --force to lose what only it has", r.Furthest, first.Path)
+		return fmt.Errorf("%s has newer data than %s: recover from the newer data dir, or add --force to lose the newer changes", r.Furthest, first.Path)
 	}
 	return nil
 }
@@ -210,7 +210,7 @@ func (r Report) Print(w io.Writer) {
 		}
 		mark := ""
 		if d.Path == r.Furthest && len(r.Dirs) > 1 {
-			mark = "  <- reaches furthest"
+			mark = "  <- newest data"
 		}
 		fmt.Fprintf(w, "%s: node %s, last index %d of term %d%s\n", d.Path, d.ID, d.Index, d.Term, mark)
 	}
@@ -226,9 +226,9 @@ func (r Report) Print(w io.Writer) {
 		fmt.Fprint(w, " none")
 	}
 	fmt.Fprintf(w, "\nIf node %s is made the only voter:\n", first.Node)
-	fmt.Fprintf(w, "  - what the others acknowledged after index %d is lost; what is in this log becomes final, acknowledged or not\n", first.Index)
+	fmt.Fprintf(w, "  - changes that other nodes accepted after index %d are lost; every entry in this log becomes final, even if it was never confirmed\n", first.Index)
 	if first.Copy {
-		fmt.Fprintf(w, "  - %s had no vote and kept a copy, which may lack the last changes: its last entry is of %s\n", first.Node, r.State.Wall.Format(dateTimeLayout))
+		fmt.Fprintf(w, "  - %s was not a voter, so its copy may lack the latest changes: its last entry is from %s\n", first.Node, r.State.Wall.Format(dateTimeLayout))
 	}
 	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs\n")
 	if others := first.otherVoterIDs(); len(others) > 0 {
@@ -236,10 +236,10 @@ func (r Report) Print(w io.Writer) {
 		if first.Copy && len(others) == 1 {
 			risk = "it must not start again"
 		}
-		fmt.Fprintf(w, "  - if these come back, they find this cluster closed, and stop: %s;\n"+
-			"    where they run an earlier version of selfware-node, %s\n", strings.Join(others, ", "), risk)
+		fmt.Fprintf(w, "  - if these voters come back, the cluster refuses them and they stop: %s;\n"+
+			"    if they run an earlier version of selfware-node, %s\n", strings.Join(others, ", "), risk)
 	}
-	fmt.Fprintf(w, "  - the generation becomes %d, so no epoch is used twice\n", fsm.Recovered(r.State.Generation))
+	fmt.Fprintf(w, "  - the generation becomes %d, so no fencing token is used twice\n", fsm.Recovered(r.State.Generation))
 }
 
 // Write makes the node of the first dir the only voter of its cluster.

@@ -159,7 +159,7 @@ func TestFurther(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.Check(); err == nil || !strings.Contains(err.Error(), dirs[1]+" reaches further than "+dirs[0]) {
+	if err := r.Check(); err == nil || !strings.Contains(err.Error(), dirs[1]+" has newer data than "+dirs[0]) {
 		t.Errorf("got %v, want that the later term reaches further", err)
 	}
 	if r, err = Read([]string{dirs[1], dirs[0]}); err != nil || r.Check() != nil {
@@ -181,7 +181,7 @@ func TestRefused(t *testing.T) {
 	}{
 		{"no data dir", []string{t.TempDir()}, "cannot recover "},
 		{"a dir that never ran", []string{fresh}, "cannot recover "},
-		{"two clusters", []string{dirs[0], other[0]}, "is of cluster"},
+		{"two clusters", []string{dirs[0], other[0]}, "belongs to cluster"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -210,7 +210,7 @@ func TestWrite(t *testing.T) {
 	}
 	var shown bytes.Buffer
 	r.Print(&shown)
-	for _, want := range []string{"last index 9 of term 2", "not here: ", "shop (1 children)", "the generation becomes 1000", "after index 9 is lost"} {
+	for _, want := range []string{"last index 9 of term 2", "not here: ", "shop (1 children)", "the generation becomes 1000", "after index 9 are lost"} {
 		if !strings.Contains(shown.String(), want) {
 			t.Errorf("the report lacks %q:\n%s", want, shown.String())
 		}
@@ -260,7 +260,7 @@ func TestCopy(t *testing.T) {
 		t.Errorf("the copy: %+v, %v", r, r.Check())
 	}
 	var shown bytes.Buffer
-	if r.Print(&shown); !strings.Contains(shown.String(), "n2 had no vote and kept a copy, which may lack the last changes") {
+	if r.Print(&shown); !strings.Contains(shown.String(), "n2 was not a voter, so its copy may lack the latest changes") {
 		t.Errorf("the report says nothing of the copy:\n%s", &shown)
 	}
 	if both, err := Read([]string{dirs[1], dirs[0]}); err != nil || both.Check() == nil {

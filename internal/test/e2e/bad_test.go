@@ -99,7 +99,7 @@ func badInput(block loopback.Block) []bad {
 		{"data dir of another node", otherNode, 1, []string{"belongs to node"}},
 		{"copied data dir", copied, 1, []string{"was its data dir copied", block.IP(2)}},
 		{"copied data dir, same address", copiedWhole, 1, []string{"already in use", block.IP(2)}},
-		{"wiped raft log", wiped, 1, []string{"new node"}},
+		{"wiped raft log", wiped, 1, []string{"must join again with an empty data dir"}},
 	}
 }
 

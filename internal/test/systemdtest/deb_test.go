@@ -128,7 +128,7 @@ func (s *site) doctor() {
 	out := n1.fails("time selfware-node doctor")
 	s.t.Log(out)
 	contains(s.t, out, "n2: 7403/tcp (relay) from n1, n3: no answer", "n1: 7400/udp (gossip) from n2: small datagrams pass",
-		"chmod 600 /var/lib/selfware/token", "n2: it differs from the shipped one in OOMPolicy", "▲ needrestart  n2", "▲ machine-id")
+		"chmod 600 /var/lib/selfware/token", "n2: it differs from the shipped unit in OOMPolicy", "▲ needrestart  n2", "▲ machine-id")
 	host(s.t, fmt.Sprintf(firewall, "-D"))
 	n2.do(`ip link set eth0 mtu 1500 && chmod 600 /var/lib/selfware/token
 		mv /root/selfware-node.service /etc/needrestart/restart.d && systemctl revert selfware-node`)
