@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -21,6 +22,9 @@ const secretsRetry = 2 * time.Second
 func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error) {
 	if !n.Leads() {
 		return fsm.Result{}, n.notLeaderError()
+	}
+	if err := n.awaitFirstKeys(ctx); err != nil {
+		return fsm.Result{}, err
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()
@@ -42,6 +46,29 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 		return fsm.Result{}, err
 	}
 	return n.Submit(ctx, cmd)
+}
+
+// firstKeysTimeout is how long a request waits for the keys of a new cluster.
+const firstKeysTimeout = 5 * time.Second
+
+// awaitFirstKeys waits for the keys that a new cluster creates by itself in its first moments. It returns at
+// once in a cluster with an open API, which has no keys until an operator calls Secure.
+func (n *Node) awaitFirstKeys(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, firstKeysTimeout)
+	defer cancel()
+	for {
+		var pending bool
+		n.rep.m.View(func(v fsm.View) {
+			isEmpty := len(v.Nodes()) == 0 // a new cluster closes its API before it records its first node
+			pending = v.Keys().State == 0 && (v.Access().Closed || isEmpty)
+		})
+		if !pending || n.cfg.Keys == nil {
+			return nil
+		}
+		if !wait.Sleep(ctx, keysPollInterval) {
+			return fmt.Errorf("%w: the cluster is new and is still creating its keys; try again in a moment", tree.ErrRefused)
+		}
+	}
 }
 
 // addSecrets adds to a message the secrets that its orders use. If a secret cannot be sent, the node

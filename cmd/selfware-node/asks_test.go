@@ -16,14 +16,14 @@ import (
 func TestAsks(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, map[string]string{"lab.yaml": "name: lab\nchildren: [{id: cup, run: sleep 99}]\n"})
-	const question, refused = "lab stops (children that run: 1) and is removed. Continue? [y/N]", "not confirmed: nothing was changed"
+	const question, refused = "deletes lab and stops 1 running child. Continue? [y/N]", "not confirmed: nothing was changed"
 	l.run(t, "apply lab.yaml --wait")
 	for _, test := range []struct {
 		line, answer string
 		code         int
 		want         []string
 	}{
-		{"validate lab.yaml", "", 0, []string{"lab.yaml: tree lab is valid", "lab.yaml: no `user` is set for lab/cup, so root runs the program"}},
+		{"validate lab.yaml", "", 0, []string{"lab.yaml: tree lab is valid", "lab.yaml: no `user` is set for lab/cup, so the program runs as root"}},
 		{"delete lab", "\n", 1, []string{question, refused}},
 		{"delete lab", "no\n", 1, []string{question, refused}},
 		{"delete nobody", "", 1, []string{`there is no tree "nobody"`}},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,18 +14,23 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/tree"
 )
 
 const (
-	// The limits for quoting a program's output: lines, characters per line, and the time to fetch them.
-	quotedLines  = 10
+	// The limits for quoting a program's output: lines to choose from, characters per line, and the time
+	// to fetch them.
+	quotedLines  = 200
 	quotedWidth  = 500
 	quoteTimeout = 2 * time.Second
+
+	// previewTimeout limits the reads that only serve to describe the effects of a change.
+	previewTimeout = 2 * time.Second
 )
 
 func planCommand() *cli.Command {
 	return &cli.Command{
-		Name: "plan", Usage: "show what applying a tree file would change", Category: catTree, ArgsUsage: "FILE...",
+		Name: "plan", Usage: "show what apply would change, without changing anything", Category: catTree, ArgsUsage: "FILE...",
 		Description: filesHelp,
 		Flags:       []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
 	}
@@ -35,13 +41,7 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	var plans []api.Plan
-	if len(texts) > 1 {
-		plans, err = cl.PlanAll(c.Context, texts)
-	} else {
-		plans = make([]api.Plan, 1)
-		plans[0], err = cl.Plan(c.Context, texts[0])
-	}
+	plans, err := fetchPlans(c.Context, cl, texts)
 	switch {
 	case err != nil:
 		return err
@@ -51,20 +51,35 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, plans[0])
 	}
 	for _, p := range plans {
-		if len(plans) > 1 {
-			p.Tag = "" // --if-match cannot be used when several trees are applied
+		if len(plans) > 1 || slices.ContainsFunc(p.Notes, isRefusalNote) {
+			p.Tag = "" // --if-match is only for one tree, and is no use for an apply that will be refused
 		}
 		show.Plan(c.App.Writer, p, outputStyle())
 	}
 	return nil
 }
 
+// fetchPlans returns the plan of each tree file, or nil and an error.
+func fetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]api.Plan, error) {
+	if len(texts) > 1 {
+		return cl.PlanAll(ctx, texts)
+	}
+	plan, err := cl.Plan(ctx, texts[0])
+	if err != nil {
+		return nil, err
+	}
+	return []api.Plan{plan}, nil
+}
+
+// isRefusalNote reports whether a note of a plan quotes the error with which apply would be refused.
+func isRefusalNote(note string) bool { return strings.Contains(note, tree.ErrRefused.Error()+": ") }
+
 func applyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "apply", Usage: "create the tree of a file, or change it to what the file says", Category: catTree, ArgsUsage: "FILE...",
-		Description: filesHelp + "\n   Several trees are applied together: all of them, or none if one is refused.",
+		Name: "apply", Usage: "deploy a tree file: create the tree, or update it to match the file", Category: catTree, ArgsUsage: "FILE...",
+		Description: filesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.",
 		Flags: []cli.Flag{
-			fileFlag("apply"), waitFlag("wait until all children are up, an update is complete, and nothing has crashed for 5s; fail as soon as a child gives up"),
+			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			timeoutFlag(), stableForFlag(), ifMatchFlag(),
 		},
 		Action: withClient(applyTrees),
@@ -72,9 +87,6 @@ func applyCommand() *cli.Command {
 }
 
 func applyTrees(c *cli.Context, cl *client.Client) error {
-	if c.IsSet("timeout") && !c.Bool("wait") {
-		return usagef("flag --timeout has no effect without --wait")
-	}
 	stable, err := stableForFromFlags(c)
 	if err != nil {
 		return err
@@ -86,6 +98,7 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
+	plans := previewApply(c.Context, cl, texts)
 	var done api.Done
 	if len(names) > 1 {
 		done, err = noteNoneChanged(cl.ApplyAll(c.Context, texts))
@@ -96,10 +109,29 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
+	printApplyEffects(c.App.Writer, plans)
 	if !c.Bool("wait") {
 		return nil
 	}
-	return waitUntilSettled(c, cl, done.Index, stable, names...)
+	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable}, names...)
+}
+
+// previewApply returns the plans that describe what applying the files will do. A plan assumes that its
+// tree is running, so there are none if a tree is stopped, paused or has failed. The apply reports any error.
+func previewApply(ctx context.Context, cl *client.Client, texts []string) []api.Plan {
+	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
+	defer cancel()
+	plans, _ := fetchPlans(ctx, cl, texts)
+	for _, p := range plans {
+		if p.New || len(p.Changes) == 0 {
+			continue
+		}
+		t, err := cl.Tree(ctx, p.Tree)
+		if err != nil || t.Paused != nil || t.Status != "running" && t.Status != "degraded" {
+			return nil
+		}
+	}
+	return plans
 }
 
 // noteNoneChanged adds to the refusal of one tree that the other trees have not changed either.
@@ -114,17 +146,21 @@ func noteNoneChanged(done api.Done, err error) (api.Done, error) {
 // checkIfMatchHasOneTree refuses --if-match for several trees, because each tree has its own tag.
 func checkIfMatchHasOneTree(c *cli.Context, names []string) error {
 	if c.IsSet("if-match") && len(names) > 1 {
-		return usagef("cannot use --if-match with %d trees: a tag is that of one tree", len(names))
+		return usagef("cannot use --if-match with %d trees: each tree has its own tag", len(names))
 	}
 	return nil
 }
 
 func stableForFlag() cli.Flag {
-	return &cli.DurationFlag{Name: "stable-for", Value: 5 * time.Second, Usage: "`DURATION` for which --wait wants all to be up without a crash"}
+	return &cli.DurationFlag{Name: "stable-for", Value: 5 * time.Second, Usage: "with --wait: all children must stay up for this `DURATION` without a crash"}
 }
 
-// stableForFromFlags returns the value of --stable-for, or of its environment variable.
+// stableForFromFlags returns the value of --stable-for, or of its environment variable. It also checks
+// that the flags which need --wait are not given without it.
 func stableForFromFlags(c *cli.Context) (time.Duration, error) {
+	if c.IsSet("timeout") && !c.Bool("wait") {
+		return 0, usagef("flag --timeout has no effect without --wait")
+	}
 	from, text := "--stable-for", c.Duration("stable-for").String()
 	switch given := c.IsSet("stable-for"); {
 	case given && !c.Bool("wait"):
@@ -139,33 +175,58 @@ func stableForFromFlags(c *cli.Context) (time.Duration, error) {
 	return d, nil
 }
 
+// awaitedChange is a change to trees for which --wait waits.
+type awaitedChange struct {
+	index      uint64 // of its log entry
+	stableFor  time.Duration
+	isRollback bool // the user has asked to roll an update back, so a reverted update is no failure
+}
+
 // waitUntilSettled waits until the trees have settled, for at most --timeout. Unless that flag is given,
 // time spent in a rolling update does not count, since the update's policy already limits the time for
 // each child.
-func waitUntilSettled(c *cli.Context, cl *client.Client, index uint64, stableFor time.Duration, trees ...string) error {
+func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, trees ...string) error {
 	limit := c.Duration("timeout")
 	if !c.IsSet("timeout") {
-		limit = max(limit, 2*stableFor)
+		limit = max(limit, 2*change.stableFor)
 	}
 	ctx, cancel := context.WithCancelCause(c.Context)
 	defer cancel(nil)
 	over := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
 	defer over.Stop()
+	latest := make(map[string]api.TreeStatus)
 	w := show.Wait{
-		W: c.App.Writer, Style: outputStyle(), Index: index, Stable: stableFor, Events: newEventPoller(cl),
+		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl),
 		Tree: func(ctx context.Context, name string) (api.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)
-			if err == nil && t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
+			if err != nil {
+				return t, err
+			}
+			if t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
 				over.Reset(limit)
 			}
-			return t, err
+			if change.isRollback && t.Rollout != nil && t.Rollout.Status == "reverted" {
+				t.Rollout = nil
+			}
+			latest[name] = t
+			return t, nil
 		},
-		LastLines: func(path, node string) []string { return fetchLastLogLines(c.Context, cl, path, node) },
+		LastLines: func(path, node string) []string {
+			return fetchLastLogLines(c.Context, cl, path, node, !isInFirstStart(latest[tree.TreeName(path)], path))
+		},
 	}
 	if err := w.Settle(ctx, trees...); err != nil {
-		return explainInterrupt(c, err, "tree "+strings.Join(trees, ", ")+" goes on changing", "`selfware-node status` shows how far it is")
+		return explainInterrupt(c, err, "the deploy of "+strings.Join(trees, ", ")+" continues", "`selfware-node status` shows its progress")
 	}
 	return nil
+}
+
+// isInFirstStart reports whether a worker is starting and has not crashed recently. Its earlier runs then
+// say nothing about why it is not up.
+func isInFirstStart(t api.TreeStatus, path string) bool {
+	return slices.ContainsFunc(t.Children, func(ch api.ChildStatus) bool {
+		return ch.Path == path && ch.Status == "starting" && ch.Budget.Used == 0
+	})
 }
 
 // newEventPoller returns a function that fetches the events since its last call. On the first call, and
@@ -185,22 +246,26 @@ func newEventPoller(cl *client.Client) func(context.Context) ([]api.Event, error
 	}
 }
 
-// fetchLastLogLines returns the end of a child's log, going back no further than the start of its last
-// finished run. The lines only help to explain a failure, so errors in reading them are ignored.
-func fetchLastLogLines(ctx context.Context, cl *client.Client, path, node string) (lines []string) {
+// fetchLastLogLines returns the end of the output of a child's last run. If exited is true, it prefers the
+// last run that has exited. The lines only help to explain a failure, so errors in reading them are ignored.
+func fetchLastLogLines(ctx context.Context, cl *client.Client, path, node string, exited bool) []string {
 	ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
 	defer cancel()
-	start := 0 // index in lines at which the current run begins
+	var lastRun, lastExitedRun []string
+	sawExit := false
 	_ = cl.Logs(ctx, path, client.LogOptions{Last: quotedLines, Node: node, Details: true}, func(l api.LogLine) error {
 		switch l.Event {
 		case api.LogStart:
-			start = len(lines)
+			lastRun = nil
 		case api.LogEnd:
-			lines, start = lines[start:], 0
+			lastExitedRun, sawExit = lastRun, true
 		default:
-			lines = append(lines, fmt.Sprintf("%.*s", quotedWidth, l.Text))
+			lastRun = append(lastRun, fmt.Sprintf("%.*s", quotedWidth, l.Text))
 		}
 		return nil
 	})
-	return lines
+	if sawExit && (exited || len(lastRun) == 0) {
+		return lastExitedRun
+	}
+	return lastRun
 }

@@ -13,14 +13,15 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
 
 func deleteCommand() *cli.Command {
 	return &cli.Command{
-		Name: "delete", Usage: "stop a tree and remove it", Category: catTree, ArgsUsage: "TREE...",
-		Description: "   Several trees are deleted together: all of them, or none if one is refused.",
-		Flags:       []cli.Flag{fileFlag("delete the tree of"), waitFlag("wait until all of it has stopped"), timeoutFlag(), ifMatchFlag(), yesFlag()},
+		Name: "delete", Usage: "stop all children of a tree and remove the tree", Category: catTree, ArgsUsage: "TREE...",
+		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.",
+		Flags:       []cli.Flag{fileFlag("delete the tree that is defined in"), waitFlag("wait until all children have stopped"), timeoutFlag(), ifMatchFlag(), yesFlag()},
 		Action:      withClient(deleteTrees),
 	}
 }
@@ -61,7 +62,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	defer cancel()
 	for _, name := range names {
 		if err := waitUntilTreeDeleted(ctx, c, cl, name); err != nil {
-			return explainInterrupt(c, err, "tree "+name+" is being deleted all the same", "`selfware-node status` shows what is left")
+			return explainInterrupt(c, err, "tree "+name+" is still being deleted", "`selfware-node status` shows what is left")
 		}
 	}
 	return nil
@@ -80,7 +81,7 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 		}
 		running += len(selectRunningWorkers([]api.TreeStatus{t}, func(api.ChildStatus) bool { return true }).before)
 	}
-	return askForConfirmation(c, fmt.Sprintf("All of %s stops (children that run: %d) and is removed. Continue?", strings.Join(names, ", "), running))
+	return askForConfirmation(c, fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
 }
 
 // waitUntilTreeDeleted waits until a tree that is being deleted is gone.
@@ -103,7 +104,7 @@ func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client
 		}
 		waiting.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
 		if !wait.Sleep(ctx, 200*time.Millisecond) {
-			return fmt.Errorf("tree %s is not gone after %v: %s", name, c.Duration("timeout"), show.Unsettled(t))
+			return fmt.Errorf("timed out after %v waiting for tree %s to stop:%s", c.Duration("timeout"), name, show.Unsettled(t))
 		}
 	}
 }

@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -18,12 +20,13 @@ const eventPageSize = 500
 
 func eventsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "events", Usage: "list the latest events of the cluster, or follow them as they happen", Category: catLook, ArgsUsage: "[PATH]",
-		Description: "   With a PATH only events of that child, supervisor or tree are listed, and of what is below it.\n" +
-			"   With --json each event is one line of JSON.",
+		Name: "events", Usage: "list recent events of the cluster, such as starts, crashes and moves", Category: catLook, ArgsUsage: "[PATH]",
+		Description: "   With a PATH, only the events of that child, supervisor or tree and of its children are listed.\n" +
+			"   With --json, each event is one line of JSON.",
 		Flags: []cli.Flag{
 			followFlag("print new events as they happen"),
-			&cli.StringFlag{Name: "since", Usage: "begin after this log `INDEX` (or INDEX.N); 0 is the beginning (default: the latest 100 events)"},
+			&cli.StringFlag{Name: "since", Usage: "list the events since this `TIME`, such as 10m, 2d, 15:04 or 2026-11-04T03:00:00Z (default: the latest 100 events)"},
+			&cli.StringFlag{Name: "after-index", Usage: "list the events after this raft log `INDEX` (or INDEX.N); 0 lists all that are kept"},
 			jsonFlag(), staleFlag(),
 		},
 		Action: withClientOrLastKnown(showEvents),
@@ -31,9 +34,9 @@ func eventsCommand() *cli.Command {
 }
 
 func showEvents(c *cli.Context, cl *client.Client) error {
-	since := c.String("since")
-	if since != "" && !isLogPosition(since) {
-		return usagef("cannot use --since %q: write a log index, such as 1042, or INDEX.N", since)
+	since, notBefore, err := eventsStartFromFlags(c, cl)
+	if err != nil {
+		return err
 	}
 	path, err := resolveEventsPath(c, cl)
 	if err != nil {
@@ -41,7 +44,7 @@ func showEvents(c *cli.Context, cl *client.Client) error {
 	}
 	s := outputStyle()
 	emit := func(e api.Event) error {
-		if !e.About(path) {
+		if !e.About(path) || e.At.Before(notBefore) {
 			return nil
 		}
 		if c.Bool("json") {
@@ -58,6 +61,52 @@ func showEvents(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	return ignoreIfInterrupted(c, cl.Follow(c.Context, last, emit))
+}
+
+// eventsStartFromFlags returns the log position after which events are read, and the time before which
+// they are skipped. A bare number in --since is a log position, as in versions 0.1 and 0.2.
+func eventsStartFromFlags(c *cli.Context, cl *client.Client) (position string, notBefore time.Time, err error) {
+	since, index := c.String("since"), c.String("after-index")
+	switch {
+	case since != "" && index != "":
+		return "", notBefore, usagef("cannot use both --since and --after-index: each says where to start")
+	case index != "" && !isLogPosition(index):
+		return "", notBefore, usagef("cannot use --after-index %q: write a log index, such as 1042, or INDEX.N", index)
+	case since == "":
+		return index, notBefore, nil
+	case isLogPosition(since):
+		return since, notBefore, nil
+	}
+	if notBefore, err = parseSince(since, time.Now()); err != nil {
+		return "", notBefore, err
+	}
+	first, err := findLogIndexBefore(c.Context, cl, notBefore)
+	return strconv.FormatUint(first, 10), notBefore, err
+}
+
+// findLogIndexBefore returns the log index after which the events since a time begin. If the oldest of
+// them are no longer kept, it returns the index after which the kept events begin. The API selects events
+// only by index, so this is a binary search.
+func findLogIndexBefore(ctx context.Context, cl *client.Client, at time.Time) (uint64, error) {
+	latest, err := cl.Events(ctx, "", 1)
+	if err != nil || len(latest) == 0 {
+		return 0, err
+	}
+	low, high := uint64(0), latest[len(latest)-1].Index
+	for low < high {
+		middle := low + (high-low)/2
+		next, err := cl.Events(ctx, strconv.FormatUint(middle, 10), 1)
+		var p *api.Problem
+		switch {
+		case errors.As(err, &p) && p.Code == api.CodeGone, len(next) > 0 && next[0].At.Before(at):
+			low = middle + 1
+		case err != nil:
+			return 0, err
+		default:
+			high = middle
+		}
+	}
+	return low, nil
 }
 
 // resolveEventsPath returns the path whose events to show, or "" for all events. The path need not exist

@@ -13,12 +13,12 @@ import (
 
 func explainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "explain", Usage: "show how long each kind of fault can keep children from running, and why", Category: catLook, ArgsUsage: "[PATH]",
-		Description: "   PATH is a child, a supervisor or a tree; all trees if it is left out. With --file no\n" +
-			"   node is asked: the tree is read from the file.",
+		Name: "explain", Usage: "show the worst-case downtime of each child for each kind of failure, such as a lost node", Category: catLook, ArgsUsage: "[PATH]",
+		Description: "   PATH is a child, a supervisor or a tree. Without a PATH, all trees are shown.\n" +
+			"   With --file, the tree is read from a file and no cluster is needed.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "file", Usage: "explain the tree in this `FILE`, without a node"},
-			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "`PROFILE` of timeouts, for --file: lan, fast or wan"},
+			&cli.StringFlag{Name: "file", Usage: "read the tree from this `FILE` instead of the cluster"},
+			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "with --file: the timeout `PROFILE` to assume: lan, fast or wan"},
 			jsonFlag(), staleFlag(),
 		},
 		Action: showExplanation,
@@ -34,7 +34,7 @@ func showExplanation(c *cli.Context) error {
 		return printExplanation(c, e)
 	}
 	if c.IsSet("profile") {
-		return usagef("cannot use --profile without --file: the cluster has its own")
+		return usagef("cannot use --profile without --file: a cluster uses its own profile")
 	}
 	return withClient(func(c *cli.Context, cl *client.Client) error {
 		e, err := readByPathOrShortName(c, cl, func(path string) (api.Explanation, error) { return cl.Explain(c.Context, path) })
@@ -56,7 +56,7 @@ func explainTreeFile(c *cli.Context) (e api.Explanation, err error) {
 		return e, err
 	}
 	if e, err = api.Explain(c.String("profile"), tree, under); err == nil && len(e.Children) == 0 {
-		err = fmt.Errorf("cannot explain %s: the tree in %s has no worker there", under, c.String("file"))
+		err = fmt.Errorf("cannot explain %s: the tree in %s has no worker at that path", under, c.String("file"))
 	}
 	return e, err
 }

@@ -9,19 +9,20 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/cmd/selfware-node/importer"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 func importCommand() *cli.Command {
 	return &cli.Command{
-		Name: "import", Usage: "print a tree file for the programs of another process manager", Category: catTree, ArgsUsage: "FILE",
+		Name: "import", Usage: "convert a systemd unit, compose file, Procfile, crontab or similar file to a tree file", Category: catTree, ArgsUsage: "FILE",
 		Description: "   FILE is a systemd service or timer, a supervisord configuration, a Procfile, a compose file,\n" +
-			"   pm2's ecosystem JSON or a crontab; - is standard input. A comment names each thing that is\n" +
-			"   not carried over. No node is needed, and nothing is started.",
+			"   a pm2 ecosystem file in JSON or a crontab. Use - for standard input. The tree file is printed,\n" +
+			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if its name and content do not tell: " + strings.Join(importer.Formats(), ", ")},
-			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: that of the file or its folder)"},
+			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
+			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
 			&cli.StringFlag{Name: "instance", Usage: "`NAME` of the instance, for a systemd template such as postgresql@.service"},
-			&cli.StringFlag{Name: "env", Usage: "`NAME` of the environment, for pm2: production adds env_production"},
+			&cli.StringFlag{Name: "env", Usage: "`NAME` of a pm2 environment; for example, production adds the variables of env_production"},
 		},
 		Action: importFile,
 	}
@@ -45,7 +46,7 @@ func importFile(c *cli.Context) error {
 		return err
 	}
 	if result.Skipped > 0 && isTerminal(os.Stderr) {
-		fmt.Fprintf(c.App.ErrWriter, "%s: not carried over: %d of its settings. Read the comments before you apply the tree\n", file, result.Skipped)
+		fmt.Fprintf(c.App.ErrWriter, "%s: %s not carried over. Read the comments before you apply the tree\n", file, textutil.Count(result.Skipped, "setting was", "settings were"))
 	}
 	return nil
 }

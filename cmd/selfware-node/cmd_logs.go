@@ -40,19 +40,19 @@ const maxLogLines = 100_000
 
 func logsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "logs", Usage: "print the output of children, whichever nodes they run on", Category: catLook, ArgsUsage: "PATH...",
-		Description: "   A path is a child, a supervisor or a tree. The lines of several children are merged by time, each with its path.\n" +
-			"   With --since, --run or --grep it prints all lines that fit, unless -n or --tail is given.",
+		Name: "logs", Usage: "print the output of programs, from any node of the cluster", Category: catLook, ArgsUsage: "PATH...",
+		Description: "   PATH is a child, a supervisor or a tree. The lines of several children are merged by time and\n   labelled with their path.\n" +
+			"   With --since, --run or --grep, all matching lines are printed unless you give -n.",
 		Flags: []cli.Flag{
 			followFlag("print new lines as they are written"),
-			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "begin with the last `N` lines of each child", DefaultText: "as --tail says"},
-			&cli.IntFlag{Name: "tail", Value: 100, Usage: "begin with this many `LINES` of each stream"},
+			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "print the last `N` lines of each child", DefaultText: "100 lines each of stdout and stderr"},
+			&cli.IntFlag{Name: "tail", Value: 100, Usage: "print this many `LINES` each of stdout and stderr", Hidden: true},
 			&cli.StringFlag{Name: "since", Usage: "print only lines since this `TIME`, such as 10m, 2d, 15:04 or 2026-11-04T03:00:00Z"},
-			&cli.IntFlag{Name: "run", Usage: "print only run `N` of a job, or of another child on its node: 1 is the first, --run=-1 the last, --run=-2 the one before", DefaultText: "all"},
+			&cli.IntFlag{Name: "run", Usage: "print only run `N`: 1 is the first, --run=-1 the last, --run=-2 the one before. Runs are counted per node, except for jobs", DefaultText: "all"},
 			&cli.StringFlag{Name: "grep", Usage: "print only lines that match this regular expression (`REGEXP`)"},
-			&cli.BoolFlag{Name: "timestamps", Aliases: []string{"t"}, Usage: "print the time and source of each line, and where runs start and end; at a terminal this is the default"},
+			&cli.BoolFlag{Name: "timestamps", Aliases: []string{"t"}, Usage: "print the time and source of each line, and mark where runs start and exit; on by default at a terminal"},
 			&cli.StringFlag{Name: "stream", Value: "both", Usage: "`STREAM` to print: stdout, stderr or both"},
-			&cli.StringFlag{Name: "node", Usage: "print what earlier runs of the child wrote on this `NODE`"},
+			&cli.StringFlag{Name: "node", Usage: "read the logs on this `NODE`, where the child ran earlier"},
 			jsonFlag(),
 		},
 		Action: withClient(showLogs),
@@ -67,20 +67,20 @@ func logOptionsFromFlags(c *cli.Context) (opt client.LogOptions, err error) {
 	}
 	switch {
 	case opt.Stream != "stdout" && opt.Stream != "stderr" && opt.Stream != "both":
-		return opt, usagef("cannot use --stream %q: stdout, stderr or both", opt.Stream)
+		return opt, usagef("cannot use --stream %q: write stdout, stderr or both", opt.Stream)
 	case opt.Tail < 0:
-		return opt, usagef("cannot use --tail %d: a number of lines, at least 0", opt.Tail)
+		return opt, usagef("cannot use --tail %d: the number of lines must be at least 0", opt.Tail)
 	case opt.Last < 0 || opt.Last > maxLogLines:
-		return opt, usagef("cannot use -n %d: a number of lines, from 0 to %d", opt.Last, maxLogLines)
+		return opt, usagef("cannot use -n %d: the number of lines must be from 0 to %d", opt.Last, maxLogLines)
 	case c.IsSet("lines") && c.IsSet("tail"):
-		return opt, usagef("cannot use both -n and --tail: -n counts the lines of a child, --tail those of each stream")
+		return opt, usagef("cannot use both -n and --tail: -n counts the lines of a child, and --tail counts the lines of each stream")
 	case c.IsSet("run") && opt.Run == 0:
 		return opt, usagef("cannot use --run 0: 1 is the first run, and --run=-1 the last")
 	case opt.Tail == 0 || c.IsSet("lines") && opt.Last == 0:
 		opt.Tail = -1 // no lines; 0 would mean the default
 	}
 	if _, err := regexp.Compile(opt.Grep); err != nil {
-		return opt, usagef("cannot use --grep %q: %v; to find that very text, write '%s'", opt.Grep, err, regexp.QuoteMeta(opt.Grep))
+		return opt, usagef("cannot use --grep %q: %v; to search for this exact text, write '%s'", opt.Grep, err, regexp.QuoteMeta(opt.Grep))
 	}
 	opt.All = !c.IsSet("lines") && !c.IsSet("tail") && (c.IsSet("since") || c.IsSet("run") || c.IsSet("grep"))
 	if c.IsSet("since") {
@@ -161,6 +161,15 @@ func (r logReader) printWorkerLog(path string) error {
 	if err == nil {
 		noteFailedUpdate(r.c, r.cl, path)
 	}
+	return explainUnreachableLogs(err)
+}
+
+// explainUnreachableLogs adds advice if err says that the node with a log cannot be reached.
+func explainUnreachableLogs(err error) error {
+	var p *api.Problem
+	if errors.As(err, &p) && p.Code == api.CodeUnreachable {
+		p.Detail += "\nlogs are stored only on the node where the program ran: try again when that node is back, or read the files in the folder logs of its data dir"
+	}
 	return err
 }
 
@@ -198,7 +207,7 @@ func (r logReader) printWorkerLogs(names []string) error {
 	case !r.opt.Follow:
 		return r.printMerged(workers)
 	case len(workers) > maxFollowedLogs:
-		return fmt.Errorf("cannot follow the logs of %d children at once, but of %d at most: name a part of %s", len(workers), maxFollowedLogs, strings.Join(names, ", "))
+		return fmt.Errorf("cannot follow the logs of %d children at once, the limit is %d: name only a part of %s", len(workers), maxFollowedLogs, strings.Join(names, ", "))
 	}
 	return ignoreIfInterrupted(r.c, r.followLogs(names, workers))
 }
@@ -209,7 +218,7 @@ func (r logReader) resolveWorkers(ctx context.Context, names []string) (workers 
 	for _, name := range names {
 		f, failed := resolveName(ctx, r.cl, name)
 		if failed == nil && len(f.workers) == 0 {
-			failed = fmt.Errorf("cannot read logs of %q: there is no such child; `selfware-node tree` lists all", name)
+			failed = fmt.Errorf("cannot read logs of %q: there is no such child; `selfware-node tree` lists all children", name)
 		}
 		workers, err = append(workers, f.workers...), cmp.Or(err, failed)
 	}
@@ -252,7 +261,7 @@ func (r logReader) printMerged(workers []string) error {
 	if len(errs) == 0 && (r.opt.Run != 0 || r.opt.Node != "") {
 		return first
 	}
-	return errors.Join(r.out.flushMerged(), errors.Join(errs...))
+	return explainUnreachableLogs(errors.Join(r.out.flushMerged(), errors.Join(errs...)))
 }
 
 // followLogs follows the logs of all workers at once, including workers that start later.
@@ -318,6 +327,6 @@ func noteFailedUpdate(c *cli.Context, cl *client.Client, name string) {
 	}
 	if failed != "" && failed != y.Child.Node {
 		logs := cmdline.FormatWithFlags("logs", []string{name}, "--node="+failed)
-		fmt.Fprintf(c.App.ErrWriter, "an update of %s failed on %s: `%s` has its output\n", name, failed, logs)
+		fmt.Fprintf(c.App.ErrWriter, "an update of %s failed on %s: `%s` shows its output\n", name, failed, logs)
 	}
 }

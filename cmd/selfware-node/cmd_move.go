@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -20,15 +21,40 @@ import (
 
 func moveCommand() *cli.Command {
 	return &cli.Command{
-		Name: "move", Usage: "move a child, or all children below a supervisor, to another node, and wait until they run there; files do not move", Category: catTree, ArgsUsage: "PATH",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), deadlineFlag()},
-		Action: withClient(moveChildren),
+		Name: "move", Usage: "move a child, or all children of a supervisor, to another node", Category: catTree, ArgsUsage: "PATH",
+		Description: "   The child is stopped and then started on the other node. The command waits until it runs there.\n   Files that the program has written stay on the old node.",
+		Flags:       []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag(), hiddenDeadlineFlag()},
+		Action:      withClient(moveChildren),
 	}
+}
+
+func moveTimeoutFlag() cli.Flag {
+	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait at most this `DURATION` for the children to move; 0 returns at once"}
+}
+
+// hiddenDeadlineFlag is the name that --timeout has in versions 0.1 and 0.2.
+func hiddenDeadlineFlag() cli.Flag {
+	return &cli.DurationFlag{Name: "deadline", Value: time.Minute, Usage: "another name for --timeout `DURATION`", Hidden: true}
+}
+
+// moveTimeout returns how long move or drain waits.
+func moveTimeout(c *cli.Context) (time.Duration, error) {
+	switch {
+	case c.IsSet("deadline") && c.IsSet("timeout"):
+		return 0, usagef("cannot use both --timeout and --deadline: they mean the same")
+	case c.IsSet("deadline"):
+		return c.Duration("deadline"), nil
+	}
+	return c.Duration("timeout"), nil
 }
 
 // moveChildren moves children and waits until they run where they should.
 func moveChildren(c *cli.Context, cl *client.Client) error {
-	path, deadline := c.Args().First(), c.Duration("deadline")
+	path := c.Args().First()
+	timeout, err := moveTimeout(c)
+	if err != nil {
+		return err
+	}
 	look := func(ctx context.Context) ([]api.TreeStatus, error) {
 		t, err := cl.Tree(ctx, tree.TreeName(path))
 		return []api.TreeStatus{t}, err
@@ -45,18 +71,21 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 		}
 		m.to = resolveNodeName(nodes, c.String("to"))
 	}
-	done, err := sendVerb(c.Context, c, cl, "move")
+	done, err := sendVerb(c.Context, c, cl, "move", path)
+	if isRefused(err) && m.allRunOnDestination() {
+		return fmt.Errorf("%s already runs on %s, so there is nothing to move", path, m.to)
+	}
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	if deadline <= 0 {
+	if timeout <= 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.Context, deadline)
+	ctx, cancel := context.WithTimeout(c.Context, timeout)
 	defer cancel()
 	if err := m.waitUntilMoved(ctx, look); err != nil {
-		return explainInterrupt(c, fmt.Errorf("%s has not moved as asked:\n%w", path, err), "the move goes on", "`selfware-node status` shows how far it is")
+		return explainInterrupt(c, fmt.Errorf("the move of %s did not succeed:\n%w", path, err), "the move continues", "`selfware-node status` shows its progress")
 	}
 	return nil
 }
@@ -74,14 +103,14 @@ func resolveNodeName(nodes []api.NodeStatus, nameOrID string) string {
 
 func drainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "drain", Usage: "move all children off a node, and wait until it is empty and they run elsewhere", Category: catNode, ArgsUsage: "NODE",
-		Flags: []cli.Flag{deadlineFlag()}, Action: withClient(drainNode),
+		Name: "drain", Usage: "move all children off a node for maintenance, and wait until they run elsewhere", Category: catNode, ArgsUsage: "NODE",
+		Flags: []cli.Flag{moveTimeoutFlag(), hiddenDeadlineFlag()}, Action: withClient(drainNode),
 	}
 }
 
 func undrainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "undrain", Usage: "let a drained node take children again", Category: catNode, ArgsUsage: "NODE",
+		Name: "undrain", Usage: "allow children to run on a drained node again", Category: catNode, ArgsUsage: "NODE",
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Undrain(ctx, c.Args().First())
 		}),
@@ -90,7 +119,11 @@ func undrainCommand() *cli.Command {
 
 // drainNode drains a node, and waits until the node is empty and its children run elsewhere.
 func drainNode(c *cli.Context, cl *client.Client) error {
-	name, deadline := c.Args().First(), c.Duration("deadline")
+	name := c.Args().First()
+	timeout, err := moveTimeout(c)
+	if err != nil {
+		return err
+	}
 	m, err := previewEvacuation(c, cl, name)
 	if err != nil {
 		return err
@@ -100,19 +133,19 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	if deadline <= 0 {
+	if timeout <= 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.Context, deadline)
+	ctx, cancel := context.WithTimeout(c.Context, timeout)
 	defer cancel()
-	err = waitUntilNodeEmpty(ctx, c, cl, name, len(m.before))
+	err = waitUntilNodeEmpty(ctx, c, cl, name, len(m.before), timeout)
 	if err == nil {
 		if err = m.waitUntilMoved(ctx, newTreeFetcher(cl)); err == nil {
 			return nil
 		}
 		err = fmt.Errorf("node %s is empty, but not all of its children run elsewhere:\n%w", name, err)
 	}
-	return explainInterrupt(c, err, "node "+name+" goes on draining", "`"+cmdline.Format("undrain", name)+"` ends that")
+	return explainInterrupt(c, err, "node "+name+" is still draining", "`"+cmdline.Format("undrain", name)+"` cancels the drain")
 }
 
 func newTreeFetcher(cl *client.Client) func(context.Context) ([]api.TreeStatus, error) {
@@ -157,7 +190,7 @@ func previewEvacuation(c *cli.Context, cl *client.Client, nameOrID string) (d ev
 }
 
 // waitUntilNodeEmpty waits until a node has no children left. total is how many it had at the start.
-func waitUntilNodeEmpty(ctx context.Context, c *cli.Context, cl *client.Client, name string, total int) error {
+func waitUntilNodeEmpty(ctx context.Context, c *cli.Context, cl *client.Client, name string, total int, timeout time.Duration) error {
 	waiting := progress.Begin(ctx, "node "+name+" to be empty")
 	defer waiting.End()
 	var before []string
@@ -175,7 +208,7 @@ func waitUntilNodeEmpty(ctx context.Context, c *cli.Context, cl *client.Client, 
 			waiting.For(progress.Left(left, total, "children to leave "+name))
 		}
 		if !wait.Sleep(ctx, pollInterval) {
-			return fmt.Errorf("node %s is not empty after %v, and is still draining; left there:\n%s", name, c.Duration("deadline"), strings.Join(before, "\n"))
+			return fmt.Errorf("node %s is not empty after %v, and is still draining. These children are still on it:\n%s", name, timeout, strings.Join(before, "\n"))
 		}
 	}
 }

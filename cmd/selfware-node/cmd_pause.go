@@ -11,15 +11,15 @@ import (
 )
 
 func whyFlag() cli.Flag {
-	return &cli.StringFlag{Name: "why", Usage: "`REASON` to record; why and events show it"}
+	return &cli.StringFlag{Name: "why", Usage: "record this `REASON`; the commands why and events show it"}
 }
 
 func pauseCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pause", Usage: "suspend starts, restarts and moves of a child, a supervisor or a tree until resume; what runs keeps running", Category: catTree, ArgsUsage: "PATH",
-		Description: "   A child that exits meanwhile, or is lost with its node, is neither restarted nor moved. No\n" +
-			"   restart is counted, and no supervisor gives up. stop, delete, apply and reset still work;\n" +
-			"   start, restart and move are refused.",
+		Name: "pause", Usage: "suspend supervision of a child, a supervisor or a tree; running programs keep running", Category: catTree, ArgsUsage: "PATH",
+		Description: "   Until you run resume, a child that exits or loses its node is not restarted or moved. No\n" +
+			"   restart is counted, and no supervisor gives up. The commands stop, delete, apply and reset\n" +
+			"   still work, but start, restart and move are refused.",
 		Flags: []cli.Flag{whyFlag()},
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Pause(ctx, c.Args().First(), c.String("why"))
@@ -29,7 +29,7 @@ func pauseCommand() *cli.Command {
 
 func resumeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "resume", Usage: "end a pause, and start what should be running; no restart is counted", Category: catTree, ArgsUsage: "PATH",
+		Name: "resume", Usage: "resume supervision after a pause, and start the children that should be running", Category: catTree, ArgsUsage: "PATH",
 		Flags: []cli.Flag{whyFlag()},
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Resume(ctx, c.Args().First(), c.String("why"))
@@ -39,11 +39,11 @@ func resumeCommand() *cli.Command {
 
 func pauseNodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pause-node", Usage: "suspend starts, restarts and moves on a node, for maintenance; what runs keeps running", Category: catNode, ArgsUsage: "NODE",
-		Description: "   Its children stay: those that run keep running. Those that exit, or go down with the machine,\n" +
-			"   wait for resume-node, and then start there or elsewhere. No restart is counted. To extend a\n" +
-			"   pause, ask again: --for counts from then on. To run the children elsewhere meanwhile, use\n" +
-			"   drain, or move for a single child.",
+		Name: "pause-node", Usage: "suspend supervision on a node, such as for a reboot; its children are not moved", Category: catNode, ArgsUsage: "NODE",
+		Description: "   Running children keep running. Children that exit, or go down with the machine, wait for\n" +
+			"   resume-node and then start on this node or another. This does not count as a restart.\n" +
+			"   To extend the pause, run the command again; --for counts from that moment. To keep the\n" +
+			"   children running on other nodes instead, use drain.",
 		Flags: []cli.Flag{
 			&cli.DurationFlag{Name: "for", Value: time.Hour, Usage: "`DURATION` after which the pause ends by itself, at most 168h"},
 			whyFlag(),
@@ -59,7 +59,7 @@ func pauseNodeCommand() *cli.Command {
 
 func resumeNodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "resume-node", Usage: "end the pause of a node, and start what should be running, there or elsewhere", Category: catNode, ArgsUsage: "NODE",
+		Name: "resume-node", Usage: "resume supervision on a paused node, and start the children that should be running", Category: catNode, ArgsUsage: "NODE",
 		Flags: []cli.Flag{whyFlag()},
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.ResumeNode(ctx, c.Args().First(), c.String("why"))
@@ -70,8 +70,8 @@ func resumeNodeCommand() *cli.Command {
 func resetCommand() *cli.Command {
 	return &cli.Command{
 		Name: "reset", Usage: "reset the restart count of a child, or of all children of a supervisor or a tree", Category: catTree, ArgsUsage: "PATH",
-		Description: "   Its next crash counts as the first again, for max_restarts, backoff and move_after. Restarts\n" +
-			"   reserved for disconnected nodes stay reserved. Nothing is started; for that use start.",
+		Description: "   The next crash counts as the first for max_restarts, backoff and move_after. Restarts that are\n" +
+			"   reserved for disconnected nodes stay reserved. This starts nothing; use start for that.",
 		Flags: []cli.Flag{whyFlag()},
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Reset(ctx, c.Args().First(), c.String("why"))

@@ -9,11 +9,11 @@ import (
 
 func policyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "policy", Usage: "examine restart policies, without a node", Category: catTree,
+		Name: "policy", Usage: "check the restart policies of a tree file, without a cluster", Category: catTree,
 		Subcommands: []*cli.Command{{
-			Name: "explain", Usage: "show when a child that keeps crashing is restarted and moved, and when its supervisor gives up", ArgsUsage: "FILE [PATH]",
-			Description: "   FILE is a tree file, - for standard input; PATH a child, or a supervisor for all below it.\n" +
-				"   The schedule is what the real supervisor does, run on virtual time.",
+			Name: "explain", Usage: "show the restart schedule of a child in a crash loop, up to when its supervisor gives up", ArgsUsage: "FILE [PATH]",
+			Description: "   FILE is a tree file, or - for standard input. PATH selects a child, or all children of a supervisor.\n" +
+				"   The schedule comes from running the real supervisor code on a simulated clock.",
 			Flags: []cli.Flag{jsonFlag()}, Action: explainPolicy,
 		}},
 	}

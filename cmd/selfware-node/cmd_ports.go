@@ -23,12 +23,12 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-const portPathHelp = "   PATH is that of a child with ports. PATH:NAME names another port than its first. It takes the role operate."
+const portPathHelp = "   PATH is a child that has ports. Its first port is used; write PATH:NAME to choose another.\n   The command needs the role operate."
 
 func portsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "ports", Usage: "list the addresses at which programs reach each other, and what is behind them", Category: catLook, ArgsUsage: "[PATH]",
-		Description: "   OPEN and HELD count the connections of clients on the node that is asked.",
+		Name: "ports", Usage: "list the ports of children, their addresses and the nodes that serve them", Category: catLook, ArgsUsage: "[PATH]",
+		Description: "   OPEN and HELD count client connections on the node that you ask. A held connection is waiting\n   for an instance to become ready.",
 		Flags:       []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showPorts),
 	}
 }
@@ -36,14 +36,14 @@ func portsCommand() *cli.Command {
 func connectCommand() *cli.Command {
 	return &cli.Command{
 		Name: "connect", Usage: "connect standard input and output to a port of a child, wherever it runs", Category: catTree, ArgsUsage: "PATH",
-		Description: portPathHelp + "\n   The command ends when the program closes the connection.", Action: withClient(connectPort),
+		Description: portPathHelp + "\n   The command exits when the program closes the connection.", Action: withClient(connectPort),
 	}
 }
 
 func forwardCommand() *cli.Command {
 	return &cli.Command{
-		Name: "forward", Usage: "make a port of a child a port of this machine, until Ctrl-C", Category: catTree, ArgsUsage: "PATH [LOCAL]",
-		Description: portPathHelp + "\n   LOCAL is a number, or host:number. The default is 127.0.0.1 with the number of the port or, if that is taken, any other.",
+		Name: "forward", Usage: "forward a local port to a port of a child, until you press Ctrl-C", Category: catTree, ArgsUsage: "PATH [LOCAL]",
+		Description: portPathHelp + "\n   LOCAL is a port or host:port. The default is the child's port on 127.0.0.1, or a free port if\n   that port is in use.",
 		Action:      withClient(forwardPort),
 	}
 }
@@ -58,7 +58,7 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 			return !strings.HasPrefix(p.Path+"/", path+"/") && !strings.HasPrefix(path, p.Path+"/") && path != p.Path+":"+p.Name
 		})
 		if len(all) == 0 {
-			return fmt.Errorf("there is no port at or below %q; `selfware-node ports` lists all", path)
+			return fmt.Errorf("there is no port at or below %q; `selfware-node ports` lists all ports", path)
 		}
 	}
 	ctx, cancel := context.WithTimeout(c.Context, childReportTimeout)
@@ -94,7 +94,7 @@ func connectPort(c *cli.Context, cl *client.Client) error {
 	})
 	_, err = io.Copy(c.App.Writer, t)
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
-		err = fmt.Errorf("the connection to %s was reset, or no program took it in time; `selfware-node ports` shows what is behind it", c.Args().First())
+		err = fmt.Errorf("the connection to %s was reset, or no instance accepted it in time; `selfware-node ports` shows the status of the port", c.Args().First())
 	}
 	return ignoreIfInterrupted(c, err)
 }
@@ -127,7 +127,7 @@ func forwardPort(c *cli.Context, cl *client.Client) error {
 		return fmt.Errorf("cannot forward: %w; give another LOCAL", err)
 	}
 	defer context.AfterFunc(c.Context, func() { lis.Close() })()
-	fmt.Fprintf(c.App.Writer, "forwarding %s to %s; Ctrl-C ends it\n", lis.Addr(), c.Args().First())
+	fmt.Fprintf(c.App.Writer, "forwarding %s to %s; press Ctrl-C to stop\n", lis.Addr(), c.Args().First())
 	var clients sync.WaitGroup
 	defer clients.Wait()
 	for c.Context.Err() == nil {

@@ -11,9 +11,9 @@ import (
 
 func reloadCommand() *cli.Command {
 	return &cli.Command{
-		Name: "reload", Usage: "make a child, or all below a supervisor, read their configuration again without a restart", Category: catTree, ArgsUsage: "PATH",
-		Description: "   The key reload of the tree file says how. Children reload one after the other, in start order;\n" +
-			"   the first one that fails ends the command, so that a bad configuration does not reach the rest.",
+		Name: "reload", Usage: "make programs reload their configuration, without a restart", Category: catTree, ArgsUsage: "PATH",
+		Description: "   PATH is a child, a supervisor or a tree. The key reload in the tree file sets how a child reloads.\n" +
+			"   Children reload one at a time, in start order. The command stops at the first failure, so that\n   a bad configuration does not reach the other children.",
 		Action: withClient(reloadChildren),
 	}
 }
@@ -33,10 +33,10 @@ func reloadChildren(c *cli.Context, cl *client.Client) error {
 		}
 	}
 	if len(running) == 0 {
-		return fmt.Errorf("cannot reload %s: it does not run; see: selfware-node why %[1]s", shortList(down[:1]))
+		return fmt.Errorf("cannot reload %s: it is not running; see: selfware-node why %[1]s", shortList(down[:1]))
 	}
 	if len(down) > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "not running, so left out: %s\n", shortList(down))
+		fmt.Fprintf(c.App.ErrWriter, "skipped, because not running: %s\n", shortList(down))
 	}
 	for i, path := range running {
 		done, err := cl.Reload(c.Context, path)

@@ -15,14 +15,14 @@ import (
 
 func replayCommand() *cli.Command {
 	return &cli.Command{
-		Name: "replay", Usage: "show the decisions in the log of a stopped node, or those that other restart policies would have led to", Category: catRaft,
+		Name: "replay", Usage: "review past decisions from the raft log of a stopped node, or compare them with other restart policies", Category: catRaft,
 		ArgsUsage: "[DIR]",
-		Description: "   DIR (or --data) is the data dir of a stopped node; it is not changed. With --policy the same events go through\n" +
-			"   the tree with the policies of another file, and what would have been decided otherwise is marked.",
+		Description: "   DIR (or --data) is the data dir of a stopped node. It is only read. With --policy, the recorded events\n" +
+			"   are replayed with the restart policies of another tree file, and the decisions that differ are marked.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "log", Usage: "read this `FILE` instead: a raft.db with its folders wal and snapshots beside it"},
+			&cli.StringFlag{Name: "log", Usage: "read this raft.db `FILE` instead of a data dir; its folders wal and snapshots must be next to it"},
 			&cli.Uint64Flag{Name: "index", Usage: "show only log entry `N`", DefaultText: "all"},
-			&cli.StringFlag{Name: "path", Usage: "show only the child or supervisor at `PATH`, and what is below it"},
+			&cli.StringFlag{Name: "path", Usage: "show only the child or supervisor at `PATH`, and its children"},
 			&cli.StringFlag{Name: "policy", Usage: "compare with the restart policies of the tree in this `FILE`"},
 			serveFlag("the cluster as it was"),
 			&cli.StringFlag{Name: "at", Usage: "with --serve: the `TIME` to show, such as 03:12 or 2029-03-25T03:12:40Z, or a log index (default: the end of the log)"},
@@ -79,7 +79,7 @@ func replayConfigFromFlags(c *cli.Context) (cfg replay.Config, err error) {
 	cfg = replay.Config{Dir: c.Args().First(), Log: c.String("log")}
 	switch {
 	case given > 1:
-		return cfg, usagef("cannot use DIR, --log and --data at once: one says which log")
+		return cfg, usagef("cannot use DIR, --log and --data at once: give only one of them")
 	case cfg.Dir == "" && cfg.Log == "":
 		cfg.Dir, err = dataDir(c)
 	}
@@ -96,6 +96,6 @@ func serveReplay(c *cli.Context, cfg replay.Config) error {
 		return err
 	}
 	source := web.Offline{State: func() web.Moment { return web.Moment{Machine: m, Now: now, Label: "replayed"} }}
-	who := web.Viewer{Rights: access.Rights{Role: access.Operate}, LooksOnly: "This is the past, so there are no actions."}
+	who := web.Viewer{Rights: access.Rights{Role: access.Operate}, LooksOnly: "This is a replay of the past, so actions are not available."}
 	return servePages(c, "The replayed cluster", web.New(source).For(who))
 }

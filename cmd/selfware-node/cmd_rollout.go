@@ -2,44 +2,97 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"strconv"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
 func rolloutCommand() *cli.Command {
-	subcommand := func(verb tree.RolloutVerb, usage string, flags ...cli.Flag) *cli.Command {
+	subcommand := func(verb tree.RolloutVerb, usage, description string, flags ...cli.Flag) *cli.Command {
 		return &cli.Command{
-			Name: string(verb), Usage: usage, ArgsUsage: "TREE", Flags: flags,
-			Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
-				version, err := revertVersion(c)
-				if err != nil {
-					return api.Done{}, err
-				}
-				if version > 0 {
-					return cl.RevertTo(ctx, c.Args().First(), version)
-				}
-				return cl.Rollout(ctx, verb, c.Args().First())
-			}),
+			Name: string(verb), Usage: usage, ArgsUsage: "TREE", Description: description, Flags: flags,
+			Action: withClient(func(c *cli.Context, cl *client.Client) error { return controlRollout(c, cl, verb) }),
 		}
 	}
 	return &cli.Command{
-		Name: "rollout", Usage: "pause, resume or revert the rolling update of a tree, or go back to an older file", Category: catTree,
+		Name: "rollout", Usage: "pause, resume or roll back the rolling update of a tree, or list its revisions", Category: catTree,
 		Subcommands: []*cli.Command{
-			subcommand(tree.RolloutPause, "update no further child until resume"),
-			subcommand(tree.RolloutResume, "continue an update that was paused or has halted"),
-			subcommand(tree.RolloutRevert, "go back to the former file of the tree",
-				&cli.IntFlag{Name: "to", Usage: "`VERSION` to go back to, of those that history lists, also after an update is done", DefaultText: "the one before the update"}),
+			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
+			subcommand(tree.RolloutResume, "continue a rolling update that was paused, or has halted after a failure", "",
+				waitFlag("wait until the update is complete and all children stay up"), timeoutFlag(), stableForFlag()),
+			subcommand(tree.RolloutRevert, "roll back the update in progress, or go back to an earlier revision with --to",
+				"   Without --to, this rolls back an update that is in progress or has halted. To undo an update\n"+
+					"   that has finished, look up the revision with `rollout history` and give its number to --to.",
+				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `VERSION` number; required once the update has finished", DefaultText: "the revision before the update in progress"},
+				waitFlag("wait until the rollback is complete and all children stay up"), timeoutFlag(), stableForFlag()),
 			{
-				Name: "history", Usage: "list the last files of a tree, who replaced them, and what that changed", ArgsUsage: "TREE",
+				Name: "history", Usage: "list the recent revisions of a tree file, and what changed in each", ArgsUsage: "TREE",
 				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showTreeHistory),
 			},
 		},
 	}
+}
+
+func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) error {
+	name := c.Args().First()
+	version, err := revertVersion(c)
+	if err != nil {
+		return err
+	}
+	var stable time.Duration
+	if c.Bool("wait") || c.IsSet("timeout") || c.IsSet("stable-for") {
+		if stable, err = stableForFromFlags(c); err != nil {
+			return err
+		}
+	}
+	var done api.Done
+	if version > 0 {
+		done, err = cl.RevertTo(c.Context, name, version)
+	} else {
+		done, err = cl.Rollout(c.Context, verb, name)
+	}
+	cancelsUpdate := verb == tree.RolloutRevert && version == 0
+	if cancelsUpdate && isRefused(err) {
+		return explainRefusedRevert(c.Context, cl, name, err)
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	if !c.Bool("wait") {
+		return nil
+	}
+	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable, isRollback: cancelsUpdate}, name)
+}
+
+// explainRefusedRevert says how to go back if the last update of a tree has finished. Otherwise it returns
+// refusal.
+func explainRefusedRevert(ctx context.Context, cl *client.Client, name string, refusal error) error {
+	t, err := cl.Tree(ctx, name)
+	if err != nil || t.Rollout != nil {
+		return refusal
+	}
+	versions, err := cl.Versions(ctx, name)
+	switch {
+	case err != nil:
+		return refusal
+	case len(versions) < 2:
+		return fmt.Errorf("cannot roll back %s: no update is in progress, and the cluster has no earlier revision of the tree", name)
+	}
+	return fmt.Errorf("the last update of %s has finished, so you must name the revision to go back to\n`%s` goes back to the previous revision\n`%s` lists all revisions",
+		name, formatRevertCommand(name, versions[1].Number), cmdline.Format("rollout history", name))
+}
+
+func formatRevertCommand(name string, version int) string {
+	return cmdline.FormatWithFlags("rollout revert", []string{name}, "--to="+strconv.Itoa(version))
 }
 
 func showTreeHistory(c *cli.Context, cl *client.Client) error {
@@ -51,13 +104,16 @@ func showTreeHistory(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, all)
 	}
 	show.Versions(c.App.Writer, all, outputStyle())
+	if len(all) > 1 {
+		fmt.Fprintf(c.App.ErrWriter, "to go back to revision %d: %s\n", all[1].Number, formatRevertCommand(c.Args().First(), all[1].Number))
+	}
 	return nil
 }
 
 // revertVersion returns the value of --to, or 0 if the flag is not given.
 func revertVersion(c *cli.Context) (int, error) {
 	if c.IsSet("to") && c.Int("to") < 1 {
-		return 0, usagef("--to %d is no version: rollout history lists them", c.Int("to"))
+		return 0, usagef("cannot use --to %d: revisions are numbered from 1; `rollout history` lists them", c.Int("to"))
 	}
 	return c.Int("to"), nil
 }

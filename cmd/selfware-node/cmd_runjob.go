@@ -33,10 +33,10 @@ const (
 
 func runJobCommand() *cli.Command {
 	return &cli.Command{
-		Name: "run-job", Usage: "start a run of a job now, print its output, and end with its exit code", Category: catTree, ArgsUsage: "PATH [-- ARGS...]",
-		Description: "   ARGS follow the arguments in the tree file, and take the role admin. The exit code is 128 plus the\n" +
-			"   number of a signal that killed the program, 124 after its timeout, and 1 if the run failed in\n" +
-			"   another way. If this command is interrupted, the run goes on.",
+		Name: "run-job", Usage: "run a job now, print its output, and exit with its exit code", Category: catTree, ArgsUsage: "PATH [-- ARGS...]",
+		Description: "   ARGS are added to the arguments in the tree file; passing them needs the role admin. The exit code\n" +
+			"   is 128 plus the signal number if a signal killed the program, 124 if the run timed out, and 1 if\n" +
+			"   it failed in another way. If you interrupt this command, the job keeps running.",
 		Flags:  []cli.Flag{&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true}},
 		Action: withClient(runJob),
 	}
@@ -55,7 +55,7 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 		return nil
 	}
 	if err := w.followToEnd(); err != nil {
-		return fmt.Errorf("%w\n%s may go on: `%s` shows how it ends", interruptedError{explainError(c, err)}, w.runName(), cmdline.Format("why", w.path))
+		return fmt.Errorf("%w\n%s may still be running: `%s` shows its result", interruptedError{explainError(c, err)}, w.runName(), cmdline.Format("why", w.path))
 	}
 	if code := jobExitCode(w.run); code != exitDone {
 		w.printNotice(show.RunEnd(w.run))
@@ -118,7 +118,7 @@ func (w *jobRunWatcher) followToEnd() error {
 			interval = pollInterval
 			if w.run.Reason != told && w.run.Reason != "" {
 				told = w.run.Reason
-				w.printNotice("waits: " + told)
+				w.printNotice("is waiting: " + told)
 			}
 		}
 		wait.Sleep(w.c.Context, interval)
@@ -154,7 +154,7 @@ const maxIdleOutputSeconds = 5
 // only prints a notice, because the result of the run still counts.
 func (w *jobRunWatcher) printAttempt(a api.JobAttempt) error {
 	if a.Number > 1 {
-		w.printNotice(fmt.Sprintf("is repeated on %s: attempt %d", a.Node, a.Number))
+		w.printNotice(fmt.Sprintf("is retried on %s: attempt %d", a.Node, a.Number))
 	}
 	ctx, cancel := context.WithCancelCause(w.c.Context)
 	var steps atomic.Int64 // odd while a line is being written, which can block for any time on our reader
@@ -192,7 +192,7 @@ func (w *jobRunWatcher) waitUntilOutputIdle(ctx context.Context, a api.JobAttemp
 			silent++
 		}
 	}
-	return fmt.Errorf("node %s has not sent its end", a.Node)
+	return fmt.Errorf("node %s has not sent the end of the log", a.Node)
 }
 
 // printLine writes the program's standard output to our stdout, and all other lines to stderr.

@@ -19,17 +19,18 @@ import (
 
 func secretCommand() *cli.Command {
 	return &cli.Command{
-		Name: "secret", Usage: "give programs passwords and keys that nobody else can read", Category: catTree,
+		Name: "secret", Usage: "manage the encrypted passwords and keys that programs use", Category: catTree,
 		Subcommands: []*cli.Command{
 			{
-				Name: "set", Usage: "give a secret a new value, from standard input; programs that use it restart, or get their signal", ArgsUsage: "SECRET",
-				Description: "   SECRET begins with the name of the tree whose programs may use it, such as shop/db. At a terminal\n" +
-					"   you are asked for the value. The line end of a single line of text is left out; files stay as they are.",
-				Action: withClientPrintingResult(setSecret),
+				Name: "set", Usage: "create or change a secret; the programs that use it are restarted", ArgsUsage: "SECRET",
+				Description: "   SECRET starts with the name of the tree whose programs may use it, such as shop/db. The value is\n   read from standard input, or asked for at a terminal. If it is a single line of text, the final\n" +
+					"   newline is removed. A program with on_secret receives that signal instead of a restart, unless it\n   has the secret in a variable. Use --dry-run to see first what would restart.",
+				Flags:  []cli.Flag{&cli.BoolFlag{Name: "dry-run", Usage: "only show which children would restart; no value is read", DisableDefaultText: true}},
+				Action: withClient(setSecret),
 			},
-			{Name: "list", Usage: "list the names of all secrets, and who uses them; no command shows a value", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listSecrets)},
+			{Name: "list", Usage: "list the secrets and the children that use them; values are never shown", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listSecrets)},
 			{
-				Name: "remove", Usage: "remove a secret that nobody uses", ArgsUsage: "SECRET",
+				Name: "remove", Usage: "remove a secret that is no longer in use", ArgsUsage: "SECRET",
 				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 					return cl.RemoveSecret(ctx, c.Args().First())
 				}),
@@ -38,16 +39,40 @@ func secretCommand() *cli.Command {
 	}
 }
 
-func setSecret(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func setSecret(c *cli.Context, cl *client.Client) error {
 	name := c.Args().First()
 	if err := tree.CheckSecret(name); err != nil {
-		return api.Done{}, usageError{err.Error()}
+		return usageError{err.Error()}
+	}
+	if c.Bool("dry-run") {
+		return previewSecret(c, cl, name)
 	}
 	value, err := readSecret(c, name)
 	if err != nil {
-		return api.Done{}, err
+		return err
 	}
-	return cl.SetSecret(ctx, name, value)
+	ctx, cancel := context.WithTimeout(c.Context, previewTimeout)
+	defer cancel()
+	effects, unknown := fetchSecretEffects(ctx, cl, name) // before the children begin to restart
+	done, err := cl.SetSecret(c.Context, name, value)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	if unknown == nil {
+		effects.print(c.App.Writer, "will")
+	}
+	return nil
+}
+
+func previewSecret(c *cli.Context, cl *client.Client, name string) error {
+	effects, err := fetchSecretEffects(c.Context, cl, name)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(c.App.Writer, "dry run, nothing was changed. With a new value of %s:\n", name)
+	effects.print(c.App.Writer, "would")
+	return nil
 }
 
 // readSecret reads a secret's value from standard input. At a terminal it prompts twice, without echo.
@@ -60,9 +85,9 @@ func readSecret(c *cli.Context, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	again, err := promptWithoutEcho(c, "Once more: ")
+	again, err := promptWithoutEcho(c, "Repeat the value: ")
 	if err == nil && again != first {
-		err = errors.New("these are two different values: nothing was changed")
+		err = errors.New("the two values do not match; nothing was changed")
 	}
 	return []byte(first), err
 }

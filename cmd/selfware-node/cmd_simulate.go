@@ -18,27 +18,27 @@ import (
 
 func simulateCommand() *cli.Command {
 	return &cli.Command{
-		Name: "simulate", Usage: "show how trees would react to faults, without a node", Category: catTree, ArgsUsage: "FILE...",
-		Description: "   Runs the real supervisors and the real placement on virtual time. Each FILE is a tree file;\n   trees that depend on others (after) wait for them, as in a cluster.\n" +
-			"   A plan of faults is a list such as\n\n" +
+		Name: "simulate", Usage: "test tree files against crashes and node failures in a simulated cluster", Category: catTree, ArgsUsage: "FILE...",
+		Description: "   Runs the real supervision and placement code on a simulated clock. No program is started. Each\n   FILE is a tree file. A tree with the key after waits for other trees, as it does in a cluster.\n" +
+			"   The file for --faults lists what goes wrong, and when:\n\n" +
 			"       - {at: 10s, node: n2, down: 30s}\n" +
 			"       - {at: 20s, crash: shop/web/*, times: 3, every: 100ms}\n" +
 			"       - {at: 1m, partition: [n1, n2], for: 20s}\n" +
 			"       - {at: 2m, leader: down, for: 10s}\n" +
 			"       - {at: 3m, drain: n3}\n" +
 			"       - {at: 4m, apply: new.yaml}\n\n" +
-			"   The last one applies a new version of a tree; a relative path starts at the folder of the plan.",
+			"   The last entry applies a new version of a tree. Its path is relative to the folder of the faults file.",
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "nodes", Value: 3, Usage: "`NUMBER` of nodes: n1, n2 and so on"},
-			&cli.StringFlag{Name: "faults", Usage: "`FILE` with the plan of faults"},
-			&cli.IntFlag{Name: "random", Usage: "make up a plan of `N` faults", DefaultText: "none"},
-			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "`NUMBER` that determines the plan of --random"},
-			&cli.BoolFlag{Name: "plan", Usage: "only print the plan of --random, as a file for --faults", DisableDefaultText: true},
-			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "`PROFILE` of timeouts: lan, fast or wan"},
+			&cli.StringFlag{Name: "faults", Usage: "`FILE` that lists the faults to simulate"},
+			&cli.IntFlag{Name: "random", Usage: "simulate `N` random faults", DefaultText: "none"},
+			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "seed for --random; the same `NUMBER` gives the same faults"},
+			&cli.BoolFlag{Name: "plan", Usage: "only print the faults of --random, in the format of --faults", DisableDefaultText: true},
+			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "timeout `PROFILE` to assume: lan, fast or wan"},
 			&cli.StringFlag{Name: "delays", Value: "worst", Usage: "assume the worst or the typical `DELAYS` of the profile"},
 			&cli.DurationFlag{Name: "for", Value: 10 * time.Minute, Usage: "`DURATION` to simulate"},
 			&cli.StringFlag{Name: "start", Value: simulate.DefaultStart, Usage: "date and `TIME` at the start, for the schedules of jobs"},
-			&cli.DurationFlag{Name: "job-time", Value: simulate.DefaultJobTime, Usage: "`DURATION` that the program of a job takes"},
+			&cli.DurationFlag{Name: "job-time", Value: simulate.DefaultJobTime, Usage: "`DURATION` of each run of a job"},
 			&cli.StringSliceFlag{Name: "label", Usage: "label of a node, as `NODE:KEY=VALUE`; may be repeated"},
 			serveFlag("the simulation in real time"),
 			&cli.DurationFlag{Name: "at", Usage: "with --serve: skip this `DURATION` at the start"},
@@ -88,7 +88,7 @@ func simulationConfigFromFlags(c *cli.Context) (simulate.Config, error) {
 	case "typical":
 		cfg.Typical = true
 	default:
-		return cfg, usagef("cannot use --delays %q: worst or typical", c.String("delays"))
+		return cfg, usagef("cannot use --delays %q: write worst or typical", c.String("delays"))
 	}
 	for _, file := range c.Args().Slice() {
 		tree, _, err := readTreeFile(c, file)
@@ -117,7 +117,7 @@ func parseNodeLabels(texts, nodes []string) (map[string]map[string]string, error
 		case !ok || !has || key == "":
 			return nil, usagef("cannot use --label %q: write NODE:KEY=VALUE, such as n1:disk=ssd", text)
 		case !slices.Contains(nodes, node):
-			return nil, usagef("cannot use --label %q: there are the nodes %s", text, strings.Join(nodes, ", "))
+			return nil, usagef("cannot use --label %q: the nodes are %s", text, strings.Join(nodes, ", "))
 		case labels[node] == nil:
 			labels[node] = make(map[string]string)
 		}
@@ -131,17 +131,17 @@ func loadOrGenerateFaults(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, e
 	file, n := c.String("faults"), c.Int("random")
 	switch {
 	case file != "" && c.IsSet("random"):
-		return nil, usagef("cannot use --faults and --random at once: the plan is either read or drawn")
+		return nil, usagef("cannot use --faults and --random at once: give only one of them")
 	case !c.IsSet("random") && (c.IsSet("seed") || c.Bool("plan")):
 		return nil, usagef("flags --seed and --plan have no effect without --random N")
 	case c.IsSet("random") && (n < 1 || n > spec.MaxFaults):
-		return nil, usagef("cannot draw %d faults: 1 to %d", n, spec.MaxFaults)
+		return nil, usagef("cannot use --random %d: the number of faults must be from 1 to %d", n, spec.MaxFaults)
 	case c.IsSet("random"):
 		return simulate.Draw(*cfg, c.Uint64("seed"), n), nil
 	case file == "" && (cfg.HasJobs() || c.Bool("serve")): // there is something to see without faults
 		return nil, nil
 	case file == "":
-		return nil, usagef("no faults: give --faults FILE, or --random N to draw some")
+		return nil, usagef("no faults: give --faults FILE, or --random N to generate some")
 	}
 	data, err := readFile(c, file, spec.MaxFile)
 	if err != nil {
@@ -163,7 +163,7 @@ func loadOrGenerateFaults(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, e
 func serveSimulation(c *cli.Context, cfg simulate.Config) error {
 	from := c.Duration("at")
 	if from < 0 || from > simulate.MaxFor {
-		return usagef("cannot use --at %v: 0 to %v", from, simulate.MaxFor)
+		return usagef("cannot use --at %v: it must be from 0 to %v", from, simulate.MaxFor)
 	}
 	live, err := simulate.Start(cfg)
 	if err != nil {

@@ -2,30 +2,39 @@ package main
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 func startCommand() *cli.Command {
-	return verbCommand("start", "start a child, a supervisor or a tree that was stopped, or has failed or finished")
+	return verbCommand("start", "start children that are stopped, have failed or have finished")
 }
 
 func stopCommand() *cli.Command {
-	return verbCommand("stop", "stop a child, a supervisor or a tree until it is started again")
+	return verbCommand("stop", "stop children until you start them again")
 }
 
 func restartCommand() *cli.Command {
-	restart := verbCommand("restart", "stop a child, a supervisor or a tree and start it again", groupFlag(), &cli.BoolFlag{
+	restart := verbCommand("restart", "stop children and start them again", groupFlag(), &cli.BoolFlag{
 		Name: "outdated", DisableDefaultText: true,
-		Usage: "on this machine's node, restart what still runs a program or library that an update has replaced, one child after the other; PATH may be left out",
+		Usage: "after a package update, restart the children on this machine that still use a replaced program or library, one at a time; PATH is optional",
 	})
 	restartPath := restart.Action
 	restart.Action = func(c *cli.Context) error {
-		if c.Bool("outdated") {
+		switch {
+		case c.Bool("outdated") && c.NArg() > 1:
+			return usagef("cannot use --outdated with more than one path")
+		case c.Bool("outdated"):
 			return restartOutdated(c)
 		}
 		return restartPath(c)
@@ -33,30 +42,80 @@ func restartCommand() *cli.Command {
 	return restart
 }
 
-// verbCommand returns a command that sends the operation with its name for one path.
+// verbCommand returns a command that sends the operation with its name for each path.
 func verbCommand(name, usage string, flags ...cli.Flag) *cli.Command {
 	return &cli.Command{
-		Name: name, Usage: usage, Category: catTree, ArgsUsage: "PATH", Flags: flags,
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
-			return sendVerb(ctx, c, cl, name)
-		}),
+		Name: name, Usage: usage, Category: catTree, ArgsUsage: "PATH...", Flags: flags,
+		Description: "   PATH is a child, a supervisor or a tree. If you give several paths, all of them are checked first.\n" +
+			"   The command does not wait for one path before it goes on to the next.",
+		Action: func(c *cli.Context) error { return sendVerbToAll(c, name) },
 	}
 }
 
-// sendVerb sends an operation such as "restart" for the path on the command line. With --group the
-// operation also covers the path's siblings.
-func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb string) (api.Done, error) {
-	if c.Bool("group") {
-		return cl.VerbGroup(ctx, verb, c.Args().First(), c.String("to"))
+func sendVerbToAll(c *cli.Context, verb string) error {
+	paths := uniqueArgs(c)
+	if len(paths) > 1 {
+		check := withClient(func(c *cli.Context, cl *client.Client) error { return checkPaths(c, cl, verb, paths) })
+		if err := check(c); err != nil {
+			return fmt.Errorf("%w\nnothing was changed", err)
+		}
 	}
-	return cl.Verb(ctx, verb, c.Args().First(), c.String("to"))
+	for i, path := range paths {
+		send := withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+			return sendVerb(ctx, c, cl, verb, path)
+		})
+		if err := send(c); err != nil {
+			if rest := paths[i+1:]; len(rest) > 0 {
+				return fmt.Errorf("%w\nnot tried: %s", err, shortList(rest))
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// uniqueArgs returns the arguments in their order, without repetitions.
+func uniqueArgs(c *cli.Context) (args []string) {
+	for _, arg := range c.Args().Slice() {
+		if !slices.Contains(args, arg) {
+			args = append(args, arg)
+		}
+	}
+	return args
+}
+
+// checkPaths returns an error if a path does not exist, or if a dry run of the operation is refused. A path
+// below an earlier path gets no dry run, because the earlier operation changes what is allowed for it.
+func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) error {
+	for i, path := range paths {
+		if _, err := cl.Why(c.Context, path); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(paths[:i], func(earlier string) bool { return strings.HasPrefix(path, earlier+"/") }) {
+			continue
+		}
+		_, err := cl.DryRun(c.Context, view.Action{Operation: verb, Target: path, Group: c.Bool("group")})
+		if isRefused(err) { // other errors only mean that there is no dry run, as on a node of version 0.1
+			return err
+		}
+	}
+	return nil
+}
+
+// sendVerb sends an operation such as "restart" for a path. With --group the
+// operation also covers the path's siblings.
+func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path string) (api.Done, error) {
+	if c.Bool("group") {
+		return cl.VerbGroup(ctx, verb, path, c.String("to"))
+	}
+	return cl.Verb(ctx, verb, path, c.String("to"))
 }
 
 func scaleCommand() *cli.Command {
 	return &cli.Command{
 		Name: "scale", Usage: "change the number of instances of a pool", Category: catTree, ArgsUsage: "PATH SIZE",
-		Description: "   The last instances stop, or new ones start; the others keep running. The number holds until\n" +
-			"   size changes in the tree file. To apply the file for other reasons does not undo it.",
+		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
+			"   The new size lasts until you change the key size in the tree file; other changes to the file keep it.\n   For a child with replicas, change that key in the tree file and apply the file instead.",
 		Action: withClientPrintingResult(scalePool),
 	}
 }
@@ -66,7 +125,24 @@ func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done
 	if err != nil {
 		return api.Done{}, err
 	}
-	return cl.Scale(ctx, c.Args().First(), size)
+	path := c.Args().First()
+	done, err := cl.Scale(ctx, path, size)
+	if isRefused(err) && hasReplicas(ctx, cl, path) {
+		err = fmt.Errorf("cannot scale %s: it has a fixed number of `replicas`, and scale only changes a `pool`\n"+
+			"change `replicas` in the tree file and apply the file; the instances that remain keep running", path)
+	}
+	return done, err
+}
+
+func hasReplicas(ctx context.Context, cl *client.Client, path string) bool {
+	file, err := fetchTreeSpec(ctx, cl, tree.TreeName(path))
+	child := findChildSpec(file, path)
+	return err == nil && child != nil && child.Replicas > 0
+}
+
+func isRefused(err error) bool {
+	var p *api.Problem
+	return errors.As(err, &p) && p.Code == api.CodeRefused
 }
 
 func poolSize(c *cli.Context) (int, error) {

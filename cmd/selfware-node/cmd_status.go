@@ -14,9 +14,9 @@ import (
 
 func statusCommand() *cli.Command {
 	return &cli.Command{
-		Name: "status", Usage: "show what is wrong, and the cluster with its nodes and trees", Category: catLook,
+		Name: "status", Usage: "show the problems, nodes and trees of the cluster", Category: catLook,
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "check", Usage: "print only the problems, and end with 1 if there is one to act on or to watch", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "check", Usage: "print only the problems, and exit with code 1 if any is critical or a warning", DisableDefaultText: true},
 			jsonFlag(), staleFlag(),
 		},
 		Action: func(c *cli.Context) error {
@@ -41,14 +41,14 @@ func showStatus(c *cli.Context, cl *client.Client) error {
 	}
 	o, err := fetchProblems(c.Context, cl)
 	if err != nil && !errors.Is(err, errNoProblemList) {
-		o.Sentence = "The problems are not known: " + err.Error()
+		o.Sentence = "The list of problems is not available: " + err.Error()
 	}
 	show.Doubt(st.Nodes, st.Trees)
 	show.StatusWith(c.App.Writer, st, o, outputStyle())
 	return nil
 }
 
-var errNoProblemList = errors.New("this node is too old to list problems: upgrade it, or ask another")
+var errNoProblemList = errors.New("this node is too old to list problems: upgrade it, or ask another node")
 
 // fetchProblems asks the leader for the list of problems. If no leader answers soon, or the leader is
 // too old, it asks the node itself.
@@ -83,7 +83,7 @@ func checkStatus(c *cli.Context, cl *client.Client) error {
 
 func nodesCommand() *cli.Command {
 	return &cli.Command{
-		Name: "nodes", Usage: "list the nodes", Category: catLook,
+		Name: "nodes", Usage: "list the nodes with their status and role", Category: catLook,
 		Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showNodes),
 	}
 }

@@ -11,14 +11,13 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/spec"
 )
 
 func treeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "tree", Usage: "show trees with their supervisors and workers", Category: catLook, ArgsUsage: "[TREE]",
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "file", Usage: "print the tree file of TREE as it is in force now; apply accepts it", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "file", Usage: "print the current tree file of TREE, in a form that apply accepts", DisableDefaultText: true},
 			jsonFlag(), staleFlag(),
 		},
 		Action: withClientOrLastKnown(showTree),
@@ -86,10 +85,8 @@ func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
 // the tree file.
 func fetchRootSupervisor(ctx context.Context, cl *client.Client, t api.TreeStatus) api.ChildStatus {
 	r := api.ChildStatus{Path: t.Name, Supervisor: true, Status: t.Status}
-	if text, err := cl.Spec(ctx, t.Name); err == nil {
-		if s, err := spec.Parse(t.Name, []byte(text)); err == nil {
-			r.Strategy = string(s.Strategy)
-		}
+	if s, err := fetchTreeSpec(ctx, cl, t.Name); err == nil {
+		r.Strategy = string(s.Strategy)
 	}
 	return r
 }

@@ -12,7 +12,7 @@ import (
 
 func validateCommand() *cli.Command {
 	return &cli.Command{
-		Name: "validate", Usage: "check tree files, without a node", Category: catTree, ArgsUsage: "FILE...",
+		Name: "validate", Usage: "check tree files for mistakes, without a cluster", Category: catTree, ArgsUsage: "FILE...",
 		Description: filesHelp,
 		Flags:       []cli.Flag{fileFlag("check"), jsonFlag()}, Action: validateTreeFiles,
 	}

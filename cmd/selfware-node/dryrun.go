@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -14,15 +15,15 @@ import (
 // addDryRuns gives --dry-run to the commands that are an operation of view.Action.
 func addDryRuns(commands []*cli.Command, prefix string) {
 	for _, cmd := range commands {
-		operation, inEarnest := prefix+cmd.Name, cmd.Action
+		operation, realAction := prefix+cmd.Name, cmd.Action
 		addDryRuns(cmd.Subcommands, operation+"-")
 		if !slices.Contains(view.Operations, operation) {
 			continue
 		}
-		cmd.Flags = append(cmd.Flags, &cli.BoolFlag{Name: "dry-run", Usage: "only show which children would stop and start, in order", DisableDefaultText: true})
+		cmd.Flags = append(cmd.Flags, &cli.BoolFlag{Name: "dry-run", Usage: "change nothing, and show which children would stop and start", DisableDefaultText: true})
 		cmd.Action = func(c *cli.Context) error {
 			if !c.Bool("dry-run") {
-				return inEarnest(c)
+				return realAction(c)
 			}
 			return withClient(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
 		}
@@ -30,7 +31,7 @@ func addDryRuns(commands []*cli.Command, prefix string) {
 }
 
 func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
-	a := view.Action{Operation: operation, Target: c.Args().First(), Group: c.Bool("group")}
+	a := view.Action{Operation: operation, Group: c.Bool("group")}
 	switch argument := action.Find(operation).Argument; {
 	case c.Bool("outdated"):
 		return usagef("cannot use --dry-run and --outdated at once")
@@ -46,9 +47,17 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 	if err != nil {
 		return err
 	}
-	p, err := cl.DryRun(c.Context, a)
-	if err == nil {
+	targets := []string{c.Args().First()}
+	if strings.HasSuffix(c.Command.ArgsUsage, "...") {
+		targets = uniqueArgs(c)
+	}
+	for _, target := range targets {
+		a.Target = target
+		p, err := cl.DryRun(c.Context, a)
+		if err != nil {
+			return err
+		}
 		show.Preview(c.App.Writer, p, outputStyle())
 	}
-	return err
+	return nil
 }

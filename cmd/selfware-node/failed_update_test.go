@@ -22,7 +22,7 @@ func TestFailedUpdate(t *testing.T) {
 	l.run(t, "apply lab.yaml --wait")
 	const why = `lab/lid failed with its new spec (exit code 3), and wrote "cannot read lid.toml"`
 	for _, test := range []struct{ line, want, end string }{
-		{"apply new.yaml --wait", "the update of tree lab is reverted: " + why, "exit code 1"},
+		{"apply new.yaml --wait", "lab/lid failed on n1\n  cause:  exit code 3\n  last output of lab/lid:\n", "exit code 1"},
 		{"status", why, "exit code 0"},
 		{"why lab", why, "exit code 0"},
 		{"why lab/lid", why, "see what it has: selfware-node tree lab\nexit code 1"},

@@ -30,10 +30,6 @@ func timeoutFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "with --wait, fail after this `DURATION`"}
 }
 
-func deadlineFlag() cli.Flag {
-	return &cli.DurationFlag{Name: "deadline", Value: time.Minute, Usage: "`DURATION` to wait at most; with 0 it does not wait"}
-}
-
 func followFlag(usage string) cli.Flag {
 	return &cli.BoolFlag{Name: "follow", Aliases: []string{"f"}, Usage: usage, DisableDefaultText: true}
 }

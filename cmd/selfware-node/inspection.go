@@ -74,7 +74,7 @@ func (s *inspectionTarget) connectAndListNodes(ctx context.Context, t target) er
 	nodes, err := cl.Stale().Nodes(ctx)
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return fmt.Errorf("the node gives no answer within %v", nodeListTimeout)
+		return fmt.Errorf("the node did not answer within %v", nodeListTimeout)
 	case err != nil:
 		return err
 	case len(nodes) == 0:
@@ -117,7 +117,7 @@ func (s inspectionTarget) runLocalChecks(ctx context.Context) []doctor.Finding {
 		stopped := doctor.Found(doctor.Act, "node", "%v", explainNotRunning(s.dir, errors.New("its socket is closed")))
 		r.Findings = append(r.Findings, cmp.Or(node.WhyStopped(ctx, s.dir, s.settings), stopped))
 	case s.settings.Worker() && errors.As(s.connectErr, &p) && p.Code == api.CodeUnauthorized:
-		r.Findings = append(r.Findings, doctor.Found(doctor.Note, "node", "a worker node tells nothing about the cluster").Mend("run this on a full node too"))
+		r.Findings = append(r.Findings, doctor.Found(doctor.Note, "node", "a worker node has no information about the rest of the cluster").Mend("run this on a full node too"))
 	default:
 		r.Findings = append(r.Findings, doctor.Found(doctor.Act, "node", "%v", s.connectErr))
 	}

@@ -36,9 +36,9 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 	}
 	run(0, "apply - --wait")
 	run(0, "move lab/cup")
-	has(run(1, "move lab/triplet/1"), "lab/triplet/1 runs on ", "`selfware-node why lab/triplet/1` says why")
+	has(run(1, "move lab/triplet/1"), "lab/triplet/1 runs on ", "`selfware-node why lab/triplet/1` shows the reason")
 	out := run(1, "drain n2")
-	has(out, "fits on no other node: ", "node n2 is draining", "n2 has no children left", "node n2 is empty, but not all of its children run elsewhere", "runs nowhere: ")
+	has(out, "fits on no other node: ", "node n2 is draining", "n2 has no children left", "node n2 is empty, but not all of its children run elsewhere", "is not running on any node: ")
 	if strings.Contains(out, "lab/log/n2 runs") || strings.Contains(out, "lab/log/n2 fits") || strings.Contains(out, "lab/cup runs") {
 		t.Errorf("too much is said:\n%s", out)
 	}
@@ -89,10 +89,10 @@ func TestArrive(t *testing.T) {
 		"it is back":              {"", answers{stops, child("running", "n1", 2)}, "a/b runs on n1"},
 		"it is elsewhere":         {"n3", answers{stops, child("running", "n2", 2)}, "a/b runs on n2"},
 		"it was not told to move": {"", answers{child("running", "n1", 1)}, ""},
-		"no node fits":            {"", answers{stops, lost}, "a/b runs nowhere: that is so"},
+		"no node fits":            {"", answers{stops, lost}, "a/b is not running on any node: that is so"},
 		"it fits in the end":      {"", answers{stops, lost, lost, child("running", "n2", 2)}, ""},
-		"it crashes there":        {"", answers{stops, child("running", "n2", 2), child("running", "n2", 2), child("backoff", "n2", 3)}, "a/b is backoff: that is so"},
-		"it takes too long":       {"", answers{stops}, "a/b is stopping"},
+		"it crashes there":        {"", answers{stops, child("running", "n2", 2), child("running", "n2", 2), child("backoff", "n2", 3)}, "a/b (backoff): that is so"},
+		"it takes too long":       {"", answers{stops}, "a/b (stopping)"},
 		"it is finished":          {"", answers{stops, child("finished", "", 1)}, ""},
 		"it is deleted":           {"", answers{stops, nil}, ""},
 	} {

@@ -119,7 +119,7 @@ func TestSeveralFiles(t *testing.T) {
 	}
 	fails("apply shop.json turned.yaml", 1, "mill comes after bake, bake comes after mill; none of the trees was changed")
 	fails("apply turned.yaml set", 1, "cannot use set/mill.yaml: the tree mill is also in turned.yaml")
-	fails("apply set --if-match 0815", 2, "a tag is that of one tree")
+	fails("apply set --if-match 0815", 2, "each tree has its own tag")
 	fails("tree shop", 1, "there is no tree")
 	fails("delete mill shop", 1, "none of the trees was changed")
 	trees("└─ wheel  running")
@@ -168,7 +168,7 @@ children:
 		}
 	}
 	for line, want := range map[string]string{
-		"logs cat": `cannot tell what "cat" means: it may be bake/cat, mill/shed/cat`, "why cat": "bake/cat, mill/shed/cat", "events cat": "bake/cat, mill/shed/cat",
+		"logs cat": `"cat" is ambiguous: write the full path, one of bake/cat, mill/shed/cat`, "why cat": "bake/cat, mill/shed/cat", "events cat": "bake/cat, mill/shed/cat",
 		"logs dog": `there is no tree "dog"`, "why dog": `there is no tree "dog"`, "stop wheel": "unknown tree", "restart shed/bake": "unknown tree",
 	} {
 		if r := runBinary(t, l.dir, "", append(strings.Fields(line), "--data", l.data)...); r.code != 1 || !strings.Contains(r.err, want) {

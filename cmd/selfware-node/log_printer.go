@@ -19,7 +19,7 @@ const (
 	bufferedLineOverhead = 200
 )
 
-var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: ask for less with -n, --since or --grep, or for one child", maxBufferedBytes>>20)
+var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: select fewer lines with -n, --since or --grep, or name a single child", maxBufferedBytes>>20)
 
 // pathLine is a log line with the path of its child. In JSON the path appears only if the command may
 // print several children.
@@ -90,7 +90,7 @@ func (p *logPrinter) printLine(l pathLine) error {
 	}
 	if l.Event == api.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
 		p.notedElsewhere[l.Path] = true
-		fmt.Fprintf(p.c.App.ErrWriter, "%s: %s, as its key `log` says\n", show.Clean(l.Path), show.Clean(l.Text))
+		fmt.Fprintf(p.c.App.ErrWriter, "%s: %s, because of the key `log` in its tree file\n", show.Clean(l.Path), show.Clean(l.Text))
 	}
 	return p.text.Print(l.Path, l.LogLine)
 }

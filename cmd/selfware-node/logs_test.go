@@ -33,7 +33,7 @@ func TestFollowedLogsAreBounded(t *testing.T) {
 	}))
 	defer srv.Close()
 	r := runBinary(t, t.TempDir(), "", "logs", "-f", "mill", "--api", srv.Listener.Addr().String())
-	if want := "cannot follow the logs of 101 children at once, but of 100 at most: name a part of mill"; r.code != 1 || !strings.Contains(r.err, want) {
+	if want := "cannot follow the logs of 101 children at once, the limit is 100: name only a part of mill"; r.code != 1 || !strings.Contains(r.err, want) {
 		t.Errorf("exit code %d, %s; want %q", r.code, r.err, want)
 	}
 }

@@ -40,6 +40,16 @@ func selectRunningWorkers(trees []api.TreeStatus, include func(api.ChildStatus) 
 	return m
 }
 
+// allRunOnDestination reports whether there are running children, and all are on the required node.
+func (m movingChildren) allRunOnDestination() bool {
+	for _, ch := range m.before {
+		if ch.Node != m.to {
+			return false
+		}
+	}
+	return len(m.before) > 0
+}
+
 // waitUntilMoved waits until the children run elsewhere. It stops waiting when their state no longer
 // changes or ctx ends, and then returns an error that names each child that has not arrived.
 func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) error {
@@ -117,11 +127,11 @@ func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
 			runs := ch.PID != 0
 			switch {
 			case ch.Status == "failed", ch.Nowhere:
-				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs nowhere: %s", ch.Path, ch.Reason)))
+				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s is not running on any node: %s", ch.Path, ch.Reason)))
 			case ch.Status == "stopping", !runs && (ch.Status == "pending" || ch.Status == "backoff" || ch.Status == "starting"):
-				f.moving = append(f.moving, show.Clean(fmt.Sprintf("%s is %s: %s", ch.Path, ch.Status, ch.Reason)))
+				f.moving = append(f.moving, show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" "))))
 			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
-				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s: `%s` says why", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))
+				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s, not where it should: `%s` shows the reason", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))
 			}
 		}
 	}

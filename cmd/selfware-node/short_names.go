@@ -61,7 +61,7 @@ func expandShortName(name string, paths []string) (string, error) {
 	case 1:
 		return fit[0], nil
 	}
-	return name, fmt.Errorf("cannot tell what %q means: it may be %s", name, shortList(fit))
+	return name, fmt.Errorf("%q is ambiguous: write the full path, one of %s", name, shortList(fit))
 }
 
 // expandShortNameInTree is expandShortName for a tree that was read from a file.

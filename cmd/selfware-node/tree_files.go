@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-const filesHelp = "   FILE may be - for standard input, or a folder, which stands for all files in it that end in\n" +
+const filesHelp = "   FILE is a tree file, - for standard input, or a folder. In a folder, all files are used that end in\n" +
 	"   .yaml, .yml or .json."
 
 // treeFileExtensions identify the tree files in a folder.
@@ -57,7 +57,7 @@ func listTreeFiles(dir string) (files []string, err error) {
 		}
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("cannot find a tree file in the folder %s: their names end in %s", dir, strings.Join(treeFileExtensions, ", "))
+		return nil, fmt.Errorf("cannot find a tree file in the folder %s: no file name ends in %s", dir, strings.Join(treeFileExtensions, ", "))
 	}
 	return files, nil
 }

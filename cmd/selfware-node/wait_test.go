@@ -22,7 +22,7 @@ func TestWaitFailsOfACrashLoop(t *testing.T) {
 	l := startLive(t, nil)
 	for name, text := range trees {
 		r := runBinary(t, l.dir, "name: "+name+"\n"+text, "apply", "-", "--wait", "--stable-for", "30s", "--data", l.data)
-		if r.code != 1 || !strings.Contains(r.err, "/oven:\n    out of gas\n") || strings.Contains(r.err, "has not settled") {
+		if r.code != 1 || !strings.Contains(r.err, "/oven:\n    out of gas\n") || strings.Contains(r.err, "timed out") {
 			t.Errorf("%s: exit code %d, %s", name, r.code, r.err)
 		}
 		l.run(t, "delete "+name)

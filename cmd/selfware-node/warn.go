@@ -23,7 +23,7 @@ func warnOfRoot(c *cli.Context, file string, t tree.Spec) {
 		}
 	}
 	if len(root) > 0 && isTerminal(os.Stderr) {
-		fmt.Fprintf(c.App.ErrWriter, "%s: no `user` is set for %s, so root runs the program if the node runs as root. Set `user`; `user: root` silences this hint\n", file, shortList(root))
+		fmt.Fprintf(c.App.ErrWriter, "%s: no `user` is set for %s, so the program runs as root if the node does. Set `user` to another account, or to root to silence this hint\n", file, shortList(root))
 	}
 }
 

@@ -14,25 +14,25 @@ import (
 var composeReasons = []skipReason{
 	{"image build platform pull_*", "the command runs on the machine itself, without the files and the ENTRYPOINT of the image"},
 	{"ports expose network* *links dns* extra_hosts hostname domainname mac_address deploy.endpoint_mode",
-		"programs use the network of their machine: no port is mapped, and services are no host names"},
+		"programs use the network of their machine: ports are not mapped, and service names are not host names"},
 	{"volume* tmpfs configs devices gpus shm_size storage_opt", "programs see the files of their machine"},
 	{"secrets credential_spec", useSecrets},
-	{"read_only", "writes lists all that the program may change"},
-	{"cap_add cap_drop privileged", "capabilities lists all that the program has"},
+	{"read_only", "use the key writes to list the paths that the program may change"},
+	{"cap_add cap_drop privileged", "use the key capabilities to list all capabilities of the program"},
 	{"group_add", "the program has the groups of its user"},
 	{"tty stdin_open", noTerminal},
 	{"logging* attach", nodeKeepsLog},
 	{"init", "the node reaps processes, and signals the whole group"},
-	{"cpu* mem* oom_* blkio_config* deploy.resources*", "limits has no such key"},
+	{"cpu* mem* oom_* blkio_config* deploy.resources*", "the key limits has no equivalent"},
 	{"deploy.placement*", "see needs, nodes and spread"},
 	{"deploy.update_config* deploy.rollback_config", "see update"},
 	{"healthcheck* deploy.restart_policy* deploy.mode deploy.replicas scale restart", "it has no effect with the other settings, or no equivalent"},
-	{"depends_on.*", "a child always waits for those before it, and restarts with them"},
+	{"depends_on.*", "a child always waits for the children listed before it, and restarts with them"},
 	{"include", "import each file by itself"},
-	{"jobs", "write a child with a schedule for each"},
+	{"jobs", "write a child with a schedule for each of these jobs"},
 	{"cgroup* container_name device_cgroup_rules ipc isolation pid runtime security_opt sysctls userns_mode uts use_api_socket",
 		"there is no container"},
-	{"version annotations label* deploy.labels develop models provider x-*", "it only concerns compose"},
+	{"version annotations label* deploy.labels develop models provider x-*", "it only affects compose itself"},
 	{"pre_start.* post_start.* pre_stop.*", "a hook runs with the user, folder and environment of its child"},
 }
 
@@ -169,7 +169,7 @@ func (s *composeService) convertAsContainer() {
 	c.appendToList("before_start", remove.String(), nil)
 	c.appendToList("before_stop", stop.String(), s.peekSetting("stop_grace_period"))
 	c.appendToList("after_stop", remove.String(), nil)
-	c.addRemark("Only the image knows the program, so it stays in a container: the node needs Docker and the compose file.")
+	c.addRemark("The service has no command, so it still runs in a container. The node needs Docker and the compose file.")
 	c.addRemark("Programs outside of containers reach it by its published ports only.")
 	c.addRemark("To run it on the machine itself, give the service a command and import it again.")
 }
@@ -200,7 +200,7 @@ func (s *composeService) convertHealthcheck() {
 	c.setKey("readiness.timeout", "30s", nil)
 	c.setFromSetting("readiness.timeout", s.takeSetting("healthcheck.timeout"), asSeconds)
 	c.setFromSetting("readiness.failure_threshold", s.takeSetting("healthcheck.retries"), asCount)
-	c.addRemark("As before, a failing healthcheck restarts nothing; liveness would.")
+	c.addRemark("As before, a failing health check does not restart the program. Use liveness if it should.")
 }
 
 func (s *composeService) convertRestartPolicy() {
@@ -266,7 +266,7 @@ func (s *composeService) convertPlacement() {
 		if m := cachedRegexp(`^node\.labels\.([^\s=!]+)\s*==\s*(.+)$`).FindStringSubmatch(v.Text); m != nil {
 			s.c.setKey("needs."+m[1], yamlQuote(m[2]), from)
 		} else {
-			s.c.noteSkipped(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}}, "needs compares labels of nodes, for equality")
+			s.c.noteSkipped(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}}, "the key needs can only require that a node label has a given value")
 		}
 	}
 }

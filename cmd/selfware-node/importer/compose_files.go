@@ -208,7 +208,7 @@ func findClosingBrace(text string) int {
 func (p *composeProject) evalVariable(expr string, depth int) string {
 	m := cachedRegexp(`^(\w+)(?:(:?)([-+?])|$)`).FindStringSubmatch(expr)
 	if m == nil {
-		p.d.noteSkipped("${"+truncateText(expr)+"}", "compose has no such form of a variable")
+		p.d.noteSkipped("${"+truncateText(expr)+"}", "this is not a variable syntax that compose supports")
 		return "${" + expr + "}"
 	}
 	name, operator, other := m[1], m[3], expr[len(m[0]):]

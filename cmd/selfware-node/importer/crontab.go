@@ -36,10 +36,10 @@ func fromCrontab(src *source, d *draft) error {
 		}
 	}
 	if named {
-		d.addRemark("The word before each command is read as its user. If it is none: --format user-crontab.")
+		d.addRemark("The word before each command is read as a user name. If that is wrong, use --format user-crontab.")
 		return fromSystemCrontab(src, d)
 	}
-	d.addRemark("The lines are read as having no user before the command. If they have: --format system-crontab.")
+	d.addRemark("The lines are read as having no user name. If they have one, use --format system-crontab.")
 	return fromUserCrontab(src, d)
 }
 
@@ -57,7 +57,7 @@ func fromUserCrontab(src *source, d *draft) error {
 	tab := crontab{src: src, owner: src.name}
 	if src.name == "" || !strings.Contains(src.dir, "/spool/cron") {
 		tab.owner = currentUser()
-		d.addRemark("The file does not say whose it is: the jobs run as the user who imported it.")
+		d.addRemark("The file names no user, so the jobs run as the user who imported it.")
 	}
 	return tab.convert(d)
 }
@@ -73,7 +73,7 @@ func (tab *crontab) convert(d *draft) error {
 	if tab.src.name == "" {
 		d.name = "crontab"
 	}
-	d.addRemark("Unlike with cron, a job runs on one node of the cluster, and not while its last run goes on (see overlap).")
+	d.addRemark("Unlike with cron, a job runs on one node of the cluster, and does not start while its previous run is still running (see overlap).")
 	for i, line := range strings.Split(tab.src.text, "\n") {
 		line = strings.TrimSpace(line)
 		variable, job := cachedRegexp(cronVariable).FindStringSubmatch(line), cachedRegexp(cronJob).FindStringSubmatch(line)

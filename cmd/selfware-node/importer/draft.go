@@ -195,7 +195,7 @@ func (c *child) logToFile(file string, from *setting) {
 		c.noteSkipped(from, nodeKeepsLog)
 	default:
 		c.setKey("log.to", "{file: "+yamlQuote(file)+"}", from)
-		c.addRemark("The log file is not rotated. Without log.to the node keeps the output, for selfware-node logs PATH.")
+		c.addRemark("The log file is not rotated. Remove log.to to let the node keep the output, and read it with selfware-node logs PATH.")
 	}
 }
 
@@ -203,7 +203,7 @@ func (c *child) logToFile(file string, from *setting) {
 const (
 	nodeKeepsLog    = "the node keeps the output: see selfware-node logs PATH, and the key log"
 	oneStream       = "standard error goes where standard output goes"
-	stopsWholeGroup = "a stop signals the whole process group, and kills what is left after grace"
+	stopsWholeGroup = "a stop signals the whole process group, and kills the remaining processes after the grace period"
 	noTerminal      = "a program has no terminal and no input"
 	useSecrets      = "use selfware-node secret set NAME, and the key secrets"
 )

@@ -103,9 +103,9 @@ func (o Options) validateForFormat(format string) error {
 	case o.Name != "" && toIdentifier(o.Name) != o.Name:
 		return fmt.Errorf("%q cannot be the name of the tree; try --name %s", o.Name, toIdentifier(o.Name))
 	case o.Instance != "" && format != "systemd":
-		return fmt.Errorf("--instance is for systemd, and its format is %s", format)
+		return fmt.Errorf("--instance is for systemd, but the format of this file is %s", format)
 	case o.Env != "" && format != "pm2":
-		return fmt.Errorf("--env is for pm2, and its format is %s", format)
+		return fmt.Errorf("--env is for pm2, but the format of this file is %s", format)
 	}
 	return nil
 }

@@ -21,21 +21,21 @@ var pm2Reasons = []skipReason{
 	{"instance_var increment_var", "there is one instance, or the variable has no number"},
 	{"watch watch_* ignore_watch", "name the files in watch_files"},
 	{"cron cron_restart", "add a job that runs selfware-node restart PATH"},
-	{"wait_ready listen_timeout shutdown_with_message", "process.send does not exist here; use a probe and stop_signal"},
+	{"wait_ready listen_timeout shutdown_with_message", "process.send does not exist here; use a health check and stop_signal"},
 	{"error error_file err err_*", oneStream},
 	{"log* out* time *_logs", nodeKeepsLog},
 	{"treekill kill_retry_time", stopsWholeGroup},
-	{"filter_env", "a program gets few variables of the node; see env_inherit"},
+	{"filter_env", "a program inherits only a few variables from the node; see env_inherit"},
 	{"*source_map_support", "give node the flag --enable-source-maps"},
 	{"max_restarts *restart_delay", "the program is not restarted, or has another delay"},
 	{"pid pid_file namespace name_prefix append_env_to_name install_url vizion post_update force execute_command *trace v8 event_loop_inspector " +
-		"deep_monitoring pmx automation io username windowsHide write deploy", "it only concerns pm2"},
+		"deep_monitoring pmx automation io username windowsHide write deploy", "it only affects pm2 itself"},
 	{"autorestart autostart", badValue},
 }
 
 func fromPM2(src *source, d *draft) error {
 	if matchesRegexp(`(?m)^\s*(module\.exports|export default)\b`, src.text) || matchesRegexp(`\.[cm]?js$`, src.name) {
-		return fmt.Errorf("it is JavaScript, which import does not run; make JSON of it: node -p %s > ecosystem.json",
+		return fmt.Errorf("it is JavaScript, which import does not run; convert it to JSON: node -p %s > ecosystem.json",
 			shellQuote(fmt.Sprintf("JSON.stringify(require(%q))", src.absPath(cmp.Or(src.name, "ecosystem.config.js")))))
 	}
 	root, err := readYAMLOrJSON(src.name, src.text)
@@ -106,7 +106,7 @@ func (a *pm2App) convert() {
 	c.setFromSetting("grace", a.takeSetting("kill_timeout"), asMillis)
 	if s := a.takeSetting("max_memory_restart"); s != nil {
 		c.setFromSetting("limits.memory", s, asBytes)
-		c.addRemark("max_memory_restart became a limit, beyond which the program is killed without grace.")
+		c.addRemark("max_memory_restart became a memory limit. A program that exceeds it is killed at once.")
 	}
 	a.convertRestartPolicy()
 	a.convertLogging()
@@ -159,7 +159,7 @@ func (a *pm2App) convertEnvironment() {
 	for _, s := range slices.Concat(a.takeSettings("env"), a.takeSettings("env_"+a.src.Env)) {
 		for _, v := range s.listItems() {
 			if !s.IsMap || v.IsMap || v.IsList {
-				a.c.noteSkipped(v.Key+" in "+s.String(), "variables are an object of texts and numbers")
+				a.c.noteSkipped(v.Key+" in "+s.String(), "variables must be an object of strings and numbers")
 				continue
 			}
 			a.env[v.Key] = v.Text
@@ -178,7 +178,7 @@ func (a *pm2App) convertInstances(argv []string) []string {
 	}, 1)
 	if n <= 0 {
 		n = max(1, runtime.NumCPU()+n)
-		a.c.addRemark("%v became %d, by the processors of this machine.", s, n)
+		a.c.addRemark("%v became %d, based on the number of CPUs of this machine.", s, n)
 	}
 	const name = `[A-Z_]\w*`
 	counter := "NODE_APP_INSTANCE"

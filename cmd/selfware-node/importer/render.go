@@ -80,7 +80,7 @@ func (d *draft) render() *treeWriter {
 	p.writeNotes(0, d.notes)
 	p.writeLine(0, "name: "+yamlQuote(d.name), nil)
 	if d.isOrdered() {
-		p.writeLine(0, "strategy: rest_for_one # each child waits for those before it, and restarts when one of them does", nil)
+		p.writeLine(0, "strategy: rest_for_one # each child waits for the children before it, and restarts when one of them restarts", nil)
 	}
 	p.writePolicy(0, policy)
 	p.writeLine(0, "children:", nil)

@@ -47,7 +47,7 @@ func (src *source) decodeText(data []byte) (string, error) {
 	case src.size > MaxFile:
 		return "", src.checkSizeLimits()
 	case bytes.IndexByte(data, 0) >= 0:
-		return "", errors.New("it has zero bytes, so it is UTF-16 or no text; save it as UTF-8")
+		return "", errors.New("it contains NUL bytes, so it is UTF-16 or not a text file; save it as UTF-8")
 	}
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(data), "\uFEFF"))
 	for i, line := range strings.Split(text, "\n") {
@@ -79,7 +79,7 @@ func (src *source) checkSizeLimits() error {
 	case src.size > MaxFile:
 		return fmt.Errorf("with the files that it includes it is larger than %d bytes; import them one by one", MaxFile)
 	case src.expanded > spec.MaxFile:
-		return fmt.Errorf("written out it is larger than a tree file may be (%d bytes); split it", spec.MaxFile)
+		return fmt.Errorf("the result would be larger than a tree file may be (%d bytes); split it", spec.MaxFile)
 	}
 	return nil
 }

@@ -13,10 +13,10 @@ import (
 
 var supervisordReasons = []skipReason{
 	{"process_name numprocs_start", "a child has the name of its section, and instances count from 1"},
-	{"priority", "it gives the order of the children, but none waits for another; see strategy"},
+	{"priority", "it sets the order of the children, but they do not wait for each other; see strategy"},
 	{"stopasgroup killasgroup", stopsWholeGroup},
 	{"redirect_stderr stderr_*", oneStream},
-	{"*_capture_maxbytes *_events_enabled serverurl", "there are no events and no API of supervisord"},
+	{"*_capture_maxbytes *_events_enabled serverurl", "the events and the API of supervisord are not available"},
 	{"stdout_logfile_*", "the node rotates only its own log files"},
 	{"stdout_*", nodeKeepsLog},
 	{"exitcodes", "the program restarts after every exit"},
@@ -45,7 +45,7 @@ func fromSupervisord(src *source, d *draft) error {
 		return cmp.Or(sectionPriority(cmp.Or(groups[a.name], a))-sectionPriority(cmp.Or(groups[b.name], b)), sectionPriority(a)-sectionPriority(b))
 	})
 	for _, sec := range conf.sections {
-		why := "it only concerns supervisord itself"
+		why := "it only affects supervisord itself"
 		switch kind, name, _ := strings.Cut(sec.name, ":"); kind {
 		case "program":
 			conf.convertProgram(sec, name, strings.TrimPrefix(cmp.Or(groups[sec.name], &section{}).name, "group:"))
@@ -279,7 +279,7 @@ func convertSupervisordRestarts(sec *section, c *child) {
 		c.setFromSetting("finish_on", sec.takeSetting("exitcodes"), func(s string) (string, bool) {
 			codes := mapStrings(mapStrings(strings.Split(s, ","), strings.TrimSpace), convertExitStatus)
 			if !slices.Contains(codes, "0") {
-				c.addRemark("Exit code 0 is no failure, though exitcodes does not have it.")
+				c.addRemark("Exit code 0 counts as success, although exitcodes does not list it.")
 			}
 			return "[" + strings.Join(codes, ", ") + "]", true
 		})

@@ -162,7 +162,7 @@ func (v *service) convertSchedule(when *setting) {
 		cal, ok := parseCalendar(when.Text)
 		if !ok {
 			cal.cron = manualSchedule
-			c.noteSkipped(when, "a cron expression cannot say this"+onlyByHand)
+			c.noteSkipped(when, "this cannot be written as a cron expression"+onlyByHand)
 		}
 		if cal.seconds {
 			c.noteSkipped("the seconds of "+when.String(), "a cron expression has whole minutes")

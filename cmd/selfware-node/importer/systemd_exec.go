@@ -26,14 +26,14 @@ func (v *service) convertCommands() {
 		main, after = append(main, after...), nil
 		if len(stop)+len(cleanup) > 0 && v.takeEnabled("RemainAfterExit") {
 			main = append(main, command{hook: hook{argv: []string{"sleep", "infinity"}}})
-			v.c.addRemark("RemainAfterExit: sleep stands for the service between the commands that start and stop it.")
+			v.c.addRemark("RemainAfterExit: a sleep process represents the service between its start and stop commands.")
 		} else {
 			stop, cleanup = nil, append(stop, cleanup...)
 		}
 	}
 	conditions, last := v.takeCommands("ExecCondition"), len(main)-1
 	if len(conditions) > 0 {
-		v.c.addRemark("ExecCondition is in before_start: if it does not hold, the start has failed.")
+		v.c.addRemark("ExecCondition became part of before_start. If the condition is not met, the start counts as failed.")
 	}
 	v.setMainCommand(main[last])
 	v.addHooks("before_start", slices.Concat(conditions, before, main[:last]), v.startTimeout)
@@ -46,7 +46,7 @@ func (v *service) convertCommands() {
 func (v *service) setMainCommand(cmd command) {
 	v.c.setKey("run", yamlList(cmd.argv), cmd.from)
 	if cmd.ignoreFailure {
-		v.c.noteSkipped("the - of "+cmd.from.String(), "name the exit codes that are no failure in finish_on")
+		v.c.noteSkipped("the - of "+cmd.from.String(), "list the exit codes that mean success in finish_on")
 	}
 	if !cmd.privileged {
 		return
@@ -62,7 +62,7 @@ func (v *service) setMainCommand(cmd command) {
 	v.user = ""
 	v.c.setKey("user", "root", cmd.from)
 	v.c.setKey("group", "", nil)
-	v.c.addRemark("By the prefix of its command it starts as root, whatever User= and Group= say. Other restrictions stay.")
+	v.c.addRemark("The prefix of its command makes it start as root, regardless of User= and Group=. Other restrictions still apply.")
 }
 
 func (v *service) addHooks(key string, commands []command, timeout time.Duration) {

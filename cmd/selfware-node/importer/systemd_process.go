@@ -19,7 +19,7 @@ func (v *service) convertUserAndGroup() {
 		if _, err := user.Lookup(v.user); err != nil {
 			v.user, v.group = "nobody", ""
 		}
-		v.c.noteSkipped(v.peekSetting("DynamicUser"), "no account is made for User= and Group=, and no sandbox; it runs as "+v.user)
+		v.c.noteSkipped(v.peekSetting("DynamicUser"), "no account or sandbox is created for User= and Group=; the program runs as "+v.user)
 	}
 	if v.user == "" && v.unit.isUserUnit() {
 		v.user = currentUser()
@@ -191,7 +191,7 @@ func (v *service) convertSandbox() {
 		if name := strings.TrimLeft(word, "-+"); !strings.HasPrefix(word, "-") || pathExists(name) {
 			writes = append(writes, name)
 		} else if !slices.Contains(writes, strings.Replace(name, "/var/run/", "/run/", 1)) {
-			v.c.noteSkipped("ReadWritePaths="+word, "this machine has no such path, and all of writes must exist")
+			v.c.noteSkipped("ReadWritePaths="+word, "this machine has no such path, and every path in writes must exist")
 		}
 	}
 	if s := v.peekSetting("PrivateTmp", "DynamicUser"); s != nil && !matchesRegexp("^("+falsePattern+")$", s.Text) {

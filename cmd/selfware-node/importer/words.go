@@ -78,7 +78,7 @@ func (c *child) commandWords(s *setting) []string {
 	}
 	words, ok := splitShellWords(s.Text)
 	if s.IsMap {
-		c.excludeFromTree(s, "it must be a text or a list")
+		c.excludeFromTree(s, "it must be a string or a list")
 	} else if !ok {
 		c.excludeFromTree(s, openQuote)
 	}

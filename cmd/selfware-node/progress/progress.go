@@ -136,6 +136,9 @@ func replaceUnprintable(r rune) rune {
 
 // Left says how many of all things are left, and names the first few: "2 of 5 children: a, b".
 func Left(left []string, all int, things string) string {
+	if max(all, len(left)) == 1 {
+		things = strings.Replace(things, "children", "child", 1)
+	}
 	text := fmt.Sprintf("%d of %d %s: %s", len(left), max(all, len(left)), things, strings.Join(left[:min(len(left), maxNamed)], ", "))
 	if len(left) > maxNamed {
 		text += fmt.Sprintf(" and %d more", len(left)-maxNamed)

@@ -133,7 +133,7 @@ func raftStoreDir(cfg Config) (string, error) {
 		return filepath.Join(cfg.Dir, "raft"), err
 	}
 	if filepath.Base(cfg.Log) != "raft.db" {
-		return "", fmt.Errorf("cannot replay %s: a log is a file raft.db, beside its folders wal and snapshots if it has them", cfg.Log)
+		return "", fmt.Errorf("cannot replay %s: the file must be named raft.db, with its folders wal and snapshots next to it if it has any", cfg.Log)
 	}
 	return filepath.Dir(cfg.Log), nil
 }
@@ -240,7 +240,7 @@ func (p *player) applyToOtherMachine(index uint64, e fsm.Entry) error {
 			tree, kept := withPolicies(*c.Tree, *p.policy)
 			c.Tree, p.tried, p.Kept = &tree, true, kept
 			if err := tree.Validate(); err != nil {
-				return fmt.Errorf("the tree of log index %d does not go with these policies: %w", index, err)
+				return fmt.Errorf("the tree of log index %d is not valid with these policies: %w", index, err)
 			}
 		}
 		c.If = "" // the tag belongs to the original tree
@@ -257,12 +257,12 @@ func (p *player) applyToOtherMachine(index uint64, e fsm.Entry) error {
 // checkNotEmpty returns an error if nothing was replayed or compared.
 func (p *player) checkNotEmpty() error {
 	if p.Entries == 0 {
-		return fmt.Errorf("cannot replay: the log holds no command after its snapshot")
+		return fmt.Errorf("cannot replay: the log has no entries after its snapshot")
 	}
 	if p.policy != nil && !p.tried {
 		var names []string
 		p.m.View(func(v fsm.View) { names = v.TreeNames() })
-		return fmt.Errorf("cannot compare: the log has no tree %q; at its end there are: %s", p.Tree, strings.Join(names, ", "))
+		return fmt.Errorf("cannot compare: the log has no tree %q; at the end of the log the trees are: %s", p.Tree, strings.Join(names, ", "))
 	}
 	return nil
 }

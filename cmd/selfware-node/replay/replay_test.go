@@ -275,8 +275,8 @@ func TestRefused(t *testing.T) {
 	for want, cfg := range map[string]Config{
 		"as a data dir":              {Dir: t.TempDir()},
 		"no raft log":                {Dir: fresh},
-		"a log is a file raft.db":    {Log: filepath.Join(dir, "node.json")},
-		`no tree "shed"; at its end`: {Dir: dir, Policy: &other},
+		"must be named raft.db":      {Log: filepath.Join(dir, "node.json")},
+		`no tree "shed"; at the end`: {Dir: dir, Policy: &other},
 	} {
 		if _, err := Read(cfg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

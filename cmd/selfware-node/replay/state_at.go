@@ -74,7 +74,7 @@ func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error
 	m.View(func(v fsm.View) { last = Line{Index: v.Index(), Wall: v.Wall(), Time: v.Clock()} })
 	switch {
 	case last.Index == 0 && next.Index == 0:
-		return nil, 0, errors.New("cannot replay: the log is empty; only a node that votes has one")
+		return nil, 0, errors.New("cannot replay: the log is empty; use the data dir of a voter")
 	case last.Index == 0:
 		return nil, 0, outOfRangeError("begins", next)
 	case beyond(last.Index, last.Wall):
@@ -88,7 +88,7 @@ func StateAt(cfg Config, at Point) (m *fsm.Machine, now time.Duration, err error
 }
 
 func outOfRangeError(beginsOrEnds string, at Line) error {
-	return fmt.Errorf("cannot go there: the log %s with index %d, at %s", beginsOrEnds, at.Index, time.UnixMilli(at.Wall).Format("2006-01-02 15:04:05.000 MST"))
+	return fmt.Errorf("cannot show that moment: the log %s with index %d, at %s", beginsOrEnds, at.Index, time.UnixMilli(at.Wall).Format("2006-01-02 15:04:05.000 MST"))
 }
 
 // LastState returns the state after the last entry in the log of a stopped node. It works even if the

@@ -31,9 +31,9 @@ func Access(w io.Writer, all api.Grants, s Style) {
 	if len(t.rows) > 0 {
 		t.print(w, "")
 	} else {
-		io.WriteString(w, "nobody yet: `selfware-node access add NAME` lets a person or a program in\n")
+		io.WriteString(w, "nobody has been given access yet: add a person or a program with `selfware-node access add NAME`\n")
 	}
 	if !all.Closed {
-		io.WriteString(w, "The API is open: whoever reaches it may do everything, without being listed here.\n")
+		io.WriteString(w, "The API is open: anyone who can reach it has full access, even if they are not listed here.\n")
 	}
 }

@@ -29,14 +29,14 @@ func describeOnlyVoter(nodes []api.NodeStatus) string {
 	if copies == "" {
 		copies = "; no other node has a copy of the state yet"
 	}
-	return voter + " must not be lost: only it votes" + copies
+	return voter + " is the only voter, so the cluster depends on it" + copies
 }
 
 func describeCopyLag(c api.Copy) string {
 	text := ", up to date"
 	switch {
 	case c.Lacks == nil:
-		text = ", nobody knows how old"
+		text = " of unknown age"
 	case *c.Lacks > 0:
 		text = ", " + textutil.Count(int(*c.Lacks), "log entry", "log entries") + " behind"
 	}

@@ -19,11 +19,11 @@ func TestStatusOfTwoNodes(t *testing.T) {
 		nodes []api.NodeStatus
 		want  string
 	}{
-		{"in step", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(0)})}, "n1 must not be lost: only it votes; n2 keeps a copy, up to date"},
-		{"behind", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(1)})}, "n1 must not be lost: only it votes; n2 keeps a copy, 1 log entry behind"},
+		{"in step", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(0)})}, "n1 is the only voter, so the cluster depends on it; n2 keeps a copy, up to date"},
+		{"behind", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(1)})}, "n1 is the only voter, so the cluster depends on it; n2 keeps a copy, 1 log entry behind"},
 		{"down", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(7), Silent: 3 * time.Minute})}, "n2 keeps a copy, 7 log entries behind, but has not answered for 3m00s"},
-		{"down since the leader started", []api.NodeStatus{n1, n2(&api.Copy{Silent: time.Hour})}, "n2 keeps a copy, nobody knows how old, but has not answered for 1h00m"},
-		{"no copy yet", []api.NodeStatus{n1, n2(nil)}, "n1 must not be lost: only it votes; no other node has a copy of the state yet"},
+		{"down since the leader started", []api.NodeStatus{n1, n2(&api.Copy{Silent: time.Hour})}, "n2 keeps a copy of unknown age, but has not answered for 1h00m"},
+		{"no copy yet", []api.NodeStatus{n1, n2(nil)}, "n1 is the only voter, so the cluster depends on it; no other node has a copy of the state yet"},
 		{"one node", []api.NodeStatus{n1}, ""},
 		{"one node is left", []api.NodeStatus{n1, {Name: "n2", Status: "left"}}, ""},
 		{"three voters", []api.NodeStatus{n1, {Name: "n2", Voter: true}, {Name: "n3", Voter: true}}, ""},
@@ -34,10 +34,10 @@ func TestStatusOfTwoNodes(t *testing.T) {
 			var person, program bytes.Buffer
 			Status(&person, st, Style{Person: true})
 			Status(&program, st, Style{})
-			if got := person.String(); !strings.Contains(got, tt.want+"\n") || tt.want == "" && strings.Contains(got, "must not be lost") {
+			if got := person.String(); !strings.Contains(got, tt.want+"\n") || tt.want == "" && strings.Contains(got, "is the only voter") {
 				t.Errorf("got %s\nwant %q", got, tt.want)
 			}
-			if strings.Contains(program.String(), "must not be lost") {
+			if strings.Contains(program.String(), "is the only voter") {
 				t.Errorf("in a pipe it has a line more than in 042555e:\n%s", &program)
 			}
 		})
@@ -47,7 +47,7 @@ func TestStatusOfTwoNodes(t *testing.T) {
 // TestLostOnlyVoter: where a copy is left, that is the way to go on.
 func TestLostOnlyVoter(t *testing.T) {
 	got := NoMajority([]api.NodeStatus{{Name: "n1", Status: "suspect", Voter: true}, {Name: "n2", Status: "alive", Copy: &api.Copy{}}})
-	if want := "because n1, the only voter, does not answer: start it again. If it is lost for good, stop n2 and go on with its copy of the state: `selfware-node recover` there"; !strings.Contains(got, want) {
+	if want := "because n1, the only voter, does not answer: start it again. If it is lost for good, stop n2 and run `selfware-node recover` there to continue with its copy of the state"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

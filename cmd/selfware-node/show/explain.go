@@ -16,7 +16,7 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 		fmt.Fprintln(w, "there are no children to explain")
 		return
 	}
-	fmt.Fprintf(w, "profile %s: how long each fault can keep a child from running, while most voters are healthy\n\n", Clean(e.Profile))
+	fmt.Fprintf(w, "profile %s: the worst-case downtime of each child after each kind of failure, as long as a majority of the voters is healthy\n\n", Clean(e.Profile))
 	t := table{style: s, head: []string{"CHILD", "EXCLUSIVE"}}
 	for _, g := range e.Children[0].Gaps {
 		t.head = append(t.head, strings.ToUpper(g.Fault))
@@ -34,7 +34,7 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 	for _, kind := range []struct {
 		exclusive bool
 		head      string
-	}{{true, "an exclusive child: at most one process in the whole cluster"}, {false, "another child: it may run twice for a while"}} {
+	}{{true, "exclusive children (at most one process in the whole cluster)"}, {false, "other children (two processes may run for a short time)"}} {
 		for _, ch := range e.Children {
 			if ch.Exclusive == kind.exclusive {
 				fmt.Fprintf(w, "\n%s\n", s.colorize(bold, kind.head))
@@ -43,7 +43,7 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 			}
 		}
 	}
-	fmt.Fprintln(w, "\nThe time that the program itself takes to start comes on top.")
+	fmt.Fprintln(w, "\nAdd the time that the program itself needs to start.")
 }
 
 func formatExclusive(ch api.Explained) string {

@@ -29,7 +29,7 @@ func Findings(w io.Writer, all []doctor.Finding) {
 				}
 				nodes = append(nodes, f.Node)
 				if f.Text != first.Text {
-					text = "fine; on " + first.Node + " " + first.Text
+					text = "OK; for example on " + first.Node + ": " + first.Text
 				}
 				return true
 			})

@@ -35,7 +35,7 @@ func describeJob(ch api.ChildStatus) string {
 func describeNextRun(j *api.JobStatus) string {
 	switch {
 	case j.Problem != "":
-		return "never due, since the leader cannot use its schedule: " + j.Problem
+		return "will not run, because the leader cannot use its schedule: " + j.Problem
 	case j.NextRun.IsZero():
 		return ""
 	}
@@ -52,7 +52,7 @@ func RunEnd(r api.JobRun) string {
 func printJobRuns(w io.Writer, j *api.JobStatus, s Style) {
 	fmt.Fprintln(w, Clean(textutil.JoinClauses(strings.TrimSpace("schedule: "+j.Schedule+" "+j.TimeZone), describeNextRun(j))))
 	if j.Skipped > 0 {
-		fmt.Fprintf(w, "skipped: %s, because a run had not ended\n", textutil.Count(j.Skipped, "due time", "due times"))
+		fmt.Fprintf(w, "skipped: %s, because the previous run had not finished\n", textutil.Count(j.Skipped, "scheduled run", "scheduled runs"))
 	}
 	if len(j.Runs) == 0 {
 		fmt.Fprintln(w, "no runs yet")

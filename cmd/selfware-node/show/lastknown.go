@@ -17,7 +17,7 @@ func LastKnown(w io.Writer, asOf time.Time, s Style) {
 	if !asOf.IsZero() {
 		text += fmt.Sprintf(", as of %s (%s ago)", asOf.Local().Format(dateTimeLayout), s.formatAge(asOf))
 	}
-	fmt.Fprintln(w, s.colorize(red, text+": there is no leader, so nothing is decided, and later changes are not shown"))
+	fmt.Fprintln(w, s.colorize(red, text+": the cluster has no leader, so it makes no decisions, and later changes are not shown"))
 }
 
 // dateTimeLayout formats a time for people, with its date and zone.
@@ -42,9 +42,9 @@ func Doubt(nodes []api.NodeStatus, trees []api.TreeStatus) {
 			}
 			switch {
 			case silent[ch.Node]:
-				ch.Reason = fmt.Sprintf("it was %s there; %s does not answer", ch.Status, ch.Node)
+				ch.Reason = fmt.Sprintf("it was %s when last seen, but %s is unreachable", ch.Status, ch.Node)
 			case ch.Exclusive:
-				ch.Reason = fmt.Sprintf("it was %s there; without a leader, exclusive children stop", ch.Status)
+				ch.Reason = fmt.Sprintf("it was %s when last seen, but exclusive children stop when there is no leader", ch.Status)
 			default:
 				continue
 			}
@@ -57,10 +57,10 @@ func Doubt(nodes []api.NodeStatus, trees []api.TreeStatus) {
 // "".
 func NoMajority(nodes []api.NodeStatus) string {
 	var silent []string
-	voters, after := 0, "`selfware-node recover --help` says what is left to do"
+	voters, after := 0, "see `selfware-node recover --help`"
 	for _, n := range nodes {
 		if n.Copy != nil {
-			after = fmt.Sprintf("stop %s and go on with its copy of the state: `selfware-node recover` there", Clean(n.Name))
+			after = fmt.Sprintf("stop %s and run `selfware-node recover` there to continue with its copy of the state", Clean(n.Name))
 		}
 		if n.Voter {
 			voters++

@@ -17,7 +17,7 @@ const maxPortNodesNamed = 5
 // Ports prints a table of ports.
 func Ports(w io.Writer, all []api.Port, s Style) {
 	if len(all) == 0 {
-		fmt.Fprintln(w, "no ports yet: `ports: {http: 8080}` in a tree file gives a child one")
+		fmt.Fprintln(w, "no ports yet: to give a child a port, add `ports: {http: 8080}` to it in the tree file")
 		return
 	}
 	t := table{style: s, head: []string{"PORT", "ADDRESS", "PUBLISHED", "STATUS", "NODES", "OPEN", "HELD", "NOTE"}}
@@ -112,7 +112,7 @@ func printClientWaits(w io.Writer, e api.Explanation, s Style) {
 		}
 	}
 	if len(t.rows) > 0 {
-		fmt.Fprint(w, "\nhow long a client may wait for a new connection; after a crash it waits for the back-off, in a planned move for the stop\n\n")
+		fmt.Fprint(w, "\nthe longest time that a client waits for a new connection (after a crash it waits for the backoff delay, and in a planned move for the program to stop)\n\n")
 		t.print(w, "")
 	}
 }

@@ -57,7 +57,7 @@ func printProblemDetails(w io.Writer, p view.Problem, s Style) {
 
 // Preview prints what an action would do.
 func Preview(w io.Writer, p view.Preview, s Style) {
-	fmt.Fprintf(w, "dry run, nothing is done: %s\n", s.colorize(bold, Clean(p.Sentence)))
+	fmt.Fprintf(w, "dry run, nothing was changed: %s\n", s.colorize(bold, Clean(p.Sentence)))
 	if len(p.Steps) == 0 {
 		for _, d := range p.Decisions {
 			fmt.Fprintf(w, "  %s\n", Clean(d))

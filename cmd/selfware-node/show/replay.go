@@ -18,7 +18,7 @@ func Replay(w io.Writer, r replay.Report, s Style) {
 	}
 	fmt.Fprintf(w, "the log %s, up to index %d: %s\n", from, r.Last, textutil.Count(r.Entries, "entry", "entries"))
 	if r.Tree != "" {
-		fmt.Fprintf(w, "%s decided, %s would be decided with the other policies of tree %s, %s not compared any more\n",
+		fmt.Fprintf(w, "%s actual decision, %s decision with the other policies for tree %s, %s can no longer be compared\n",
 			s.colorize(red, "-"), s.colorize(green, "+"), Clean(r.Tree), s.colorize(dim, "?"))
 	}
 	fmt.Fprintln(w)
@@ -34,7 +34,7 @@ func Replay(w io.Writer, r replay.Report, s Style) {
 		t.addRow(row...)
 	}
 	if len(r.Lines) == 0 {
-		fmt.Fprintln(w, "nothing was decided there")
+		fmt.Fprintln(w, "no decisions were found")
 	} else {
 		t.print(w, "")
 	}
@@ -65,8 +65,8 @@ func printDivergences(w io.Writer, r replay.Report) {
 	for _, d := range r.Departures {
 		fmt.Fprintf(w, "%s would have been treated differently from index %d on\n", Clean(d.Path), d.Index)
 	}
-	fmt.Fprintln(w, "Up to there the comparison is exact. What happened to these children later (?) followed from orders that they")
-	fmt.Fprintln(w, "would not have received, or not at that time. To see what would follow instead, use simulate.")
+	fmt.Fprintln(w, "The comparison is exact up to that index. Later events of these children (?) cannot be compared, because the")
+	fmt.Fprintln(w, "children would have been started and stopped at other times. Use simulate to see what would happen instead.")
 }
 
 // printUncomparedSettings prints the differences between the tree files that were not tried.
@@ -74,11 +74,11 @@ func printUncomparedSettings(w io.Writer, r replay.Report) {
 	if len(r.Kept) == 0 {
 		return
 	}
-	fmt.Fprintln(w, "\nOther differences between the files, which are no restart policies and were not compared:")
+	fmt.Fprintln(w, "\nThese differences between the files were ignored, because they are not restart policies:")
 	for _, k := range r.Kept {
 		what := strings.Join(k.What, ", ")
 		if what == "" {
-			what = "only one of the two has it"
+			what = "it is in only one of the two files"
 		}
 		fmt.Fprintf(w, "  %s: %s\n", Clean(k.Path), what)
 	}

@@ -1,9 +1,11 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/api"
 )
@@ -20,7 +22,7 @@ func isHalted(r *api.Rollout) bool { return r != nil && r.Status == "halted" }
 func describeUpdateTurn(ch api.ChildStatus) string {
 	switch ch.Turn {
 	case "waits":
-		return "waits to be updated"
+		return "waiting to be updated"
 	case "tries":
 		return "is being updated"
 	}
@@ -32,27 +34,27 @@ func describeRollout(r *api.Rollout, s Style) string {
 	line := s.colorize(colorOf(r.Status), r.Status)
 	switch {
 	case r.Status == "reverted":
-		line += ", the former file applies again"
+		line += " to the previous revision"
 	case r.Total > 0:
 		line += fmt.Sprintf(" %d of %d", r.Done, r.Total)
 	}
 	if !isRolling(r) {
 		line += ": " + Clean(r.Why)
 		if r.Status == "halted" {
-			line += " (apply a file, or rollout resume or revert)"
+			line += " (apply a fixed file, or run `rollout resume` or `rollout revert`)"
 		}
 		return line
 	}
 	switch n := len(r.Trying); {
 	case n == 0:
-		line += ", waits for a supervisor that does not run, or is paused"
+		line += ", waiting for a supervisor that is paused or not running"
 	case n > 3:
-		line += fmt.Sprintf(", waits for %s and %d more", Clean(strings.Join(r.Trying[:3], ", ")), n-3)
+		line += fmt.Sprintf(", waiting for %s and %d more", Clean(strings.Join(r.Trying[:3], ", ")), n-3)
 	default:
-		line += ", waits for " + Clean(strings.Join(r.Trying, ", "))
+		line += ", waiting for " + Clean(strings.Join(r.Trying, ", "))
 	}
 	if r.Until != nil {
-		line += ", checks again at " + r.Until.Local().Format("15:04:05")
+		line += " (until " + r.Until.Local().Format("15:04:05") + " at the latest)"
 	}
 	if r.Why != "" {
 		line += ": " + Clean(r.Why)
@@ -60,21 +62,52 @@ func describeRollout(r *api.Rollout, s Style) string {
 	return line
 }
 
-// Versions prints the latest revisions of a tree's file.
+// Versions prints the latest revisions of a tree's file, newest first. The API says who replaced each
+// revision and what that changed, which describes the revision in the row above. For scripts the rows
+// start with the time at which the revision was replaced.
 func Versions(w io.Writer, all []api.FileVersion, s Style) {
-	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "WHICH CHANGED"}}
-	for _, v := range all {
-		until, changed := "now", "-"
-		if v.Until != nil {
-			until = v.Until.Local().Format(dateTimeLayout)
+	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "CHANGES IN THIS VERSION"}}
+	if s.Person {
+		t.head[1], t.head[2] = "APPLIED", "APPLIED BY"
+	}
+	for i, v := range all {
+		var previous api.FileVersion
+		if i+1 < len(all) {
+			previous = all[i+1]
 		}
-		if n := len(v.Changed); n > 0 {
-			changed = strings.Join(v.Changed[:min(n, 3)], ", ")
-			if v.Changes > 3 {
-				changed += fmt.Sprintf(" and %d more", v.Changes-3)
-			}
+		changes := describeVersionChanges(v, previous)
+		if i == 0 {
+			changes += " (current)"
 		}
-		t.addRow(numberCell(v.Number), textCell(until), cellOrDash(v.By), textCell(changed))
+		if s.Person {
+			t.addRow(numberCell(v.Number), cellOrDash(formatReplacedAt(previous, time.DateTime)), cellOrDash(previous.By), textCell(changes))
+		} else {
+			t.addRow(numberCell(v.Number), textCell(cmp.Or(formatReplacedAt(v, dateTimeLayout), "now")), cellOrDash(v.By), textCell(changes))
+		}
 	}
 	t.print(w, "")
+}
+
+func formatReplacedAt(v api.FileVersion, layout string) string {
+	if v.Until == nil {
+		return ""
+	}
+	return v.Until.Local().Format(layout)
+}
+
+// describeVersionChanges names the children in which v differs from the previous revision.
+func describeVersionChanges(v, previous api.FileVersion) string {
+	switch {
+	case previous.Until == nil && v.Number <= 1:
+		return "created the tree"
+	case previous.Until == nil:
+		return "unknown: older revisions are not kept"
+	case len(previous.Changed) == 0:
+		return "none"
+	}
+	text := strings.Join(previous.Changed[:min(len(previous.Changed), 3)], ", ")
+	if previous.Changes > 3 {
+		text += fmt.Sprintf(" and %d more", previous.Changes-3)
+	}
+	return text
 }

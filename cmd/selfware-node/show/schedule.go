@@ -18,7 +18,7 @@ func Schedules(w io.Writer, all []simulate.Schedule, s Style) {
 		fmt.Fprintln(w)
 		printRestartSchedule(w, one, s)
 	}
-	fmt.Fprintln(w, "\nIn a cluster each wait is up to a tenth shorter, so that children that crashed together do not come back together.")
+	fmt.Fprintln(w, "\nIn a cluster each wait is randomly up to 10% shorter, so that children that crashed together do not restart together.")
 }
 
 func printRestartSchedule(w io.Writer, one simulate.Schedule, s Style) {
@@ -76,9 +76,9 @@ func formatExitList(list []tree.Exit) string {
 }
 
 func describeRestartPolicy(one simulate.Schedule) string {
-	whose := "of its own"
+	whose := "for this child"
 	if one.Shared {
-		whose = "of all its siblings together"
+		whose = "for this child and its siblings together"
 	}
 	b := one.Backoff
 	wait := "no wait"
@@ -90,13 +90,13 @@ func describeRestartPolicy(one simulate.Schedule) string {
 	}
 	switch {
 	case one.Job && one.RestartType == tree.Temporary:
-		return "a job whose runs are not repeated"
+		return "a job whose failed runs are not retried"
 	case one.Job:
-		return fmt.Sprintf("a job with %d repeats for each run, %s", one.Budget.Max, wait)
+		return fmt.Sprintf("a job with up to %s for each run, %s", textutil.Count(one.Budget.Max, "retry", "retries"), wait)
 	}
-	text := fmt.Sprintf("%d restarts in %s %s, %s", one.Budget.Max, textutil.Duration(one.Budget.Period), whose, wait)
+	text := fmt.Sprintf("at most %s in %s %s, %s", textutil.Count(one.Budget.Max, "restart", "restarts"), textutil.Duration(one.Budget.Period), whose, wait)
 	if one.MoveAfter > 0 {
-		text += fmt.Sprintf(", move after %d crashes in a row", one.MoveAfter)
+		text += fmt.Sprintf(", move after %s", textutil.Count(one.MoveAfter, "crash", "crashes in a row"))
 	}
 	return text
 }

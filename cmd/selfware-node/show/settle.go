@@ -1,22 +1,25 @@
 package show
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/cmdline"
 )
 
 const pollInterval = 150 * time.Millisecond
 
 // Wait waits until trees have settled after a change.
 type Wait struct {
-	W     io.Writer // receives each change of a child's status
+	W     io.Writer // receives the progress, and at the end the status of each worker
 	Style Style
 	Index uint64 // index of the change's log entry
 	// Stable is how long all children must be up without a crash. Without it, a child that crashes soon
@@ -37,7 +40,9 @@ type Wait struct {
 func (w *Wait) Settle(ctx context.Context, names ...string) error {
 	var trees []*settlingTree
 	for _, name := range names {
-		trees = append(trees, &settlingTree{Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, seen: make(map[string]string)})
+		trees = append(trees, &settlingTree{
+			Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, lastNode: make(map[string]string), noticed: make(map[string]bool),
+		})
 	}
 	wait := progress.Begin(ctx, "the cluster")
 	defer wait.End()
@@ -53,7 +58,7 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 		for _, t := range trees {
 			ok, err := t.checkSettled(late)
 			if err != nil {
-				return fmt.Errorf("%w%s", err, t.formatLastLogLines())
+				return err
 			}
 			if done && !ok {
 				done = false
@@ -86,75 +91,87 @@ func (w *Wait) pollTreesAndEvents(ctx context.Context, trees []*settlingTree) er
 	events, err := w.Events(ctx)
 	for _, e := range events {
 		for _, t := range trees {
-			t.recordIfCrash(e)
+			t.recordEvent(e)
 		}
 	}
 	return err
 }
 
-func printStatusChanges(w io.Writer, t api.TreeStatus, seen map[string]string, s Style) {
-	if r := t.Rollout; r != nil {
-		if now := fmt.Sprint(r.Status, r.Done, r.Total); seen[""] != now {
-			seen[""] = now
-			fmt.Fprintln(w, "  "+describeRollout(r, s))
-		}
+// printChildRow prints the path, status and node of a worker, and a note.
+func printChildRow(w io.Writer, ch api.ChildStatus, s Style) {
+	line := fmt.Sprintf("  %-20s  %s", Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
+	if ch.Node != "" {
+		line += "  on " + Clean(ch.Node)
 	}
-	for _, ch := range t.Children {
-		if ch.Supervisor || seen[ch.Path] == ch.Status+ch.Node {
-			continue
-		}
-		seen[ch.Path] = ch.Status + ch.Node
-		line := fmt.Sprintf("  %-20s  %s", Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
-		if ch.Node != "" {
-			line += "  on " + Clean(ch.Node)
-		}
-		if n := describeChildState(ch); n != "" {
-			line += "  (" + Clean(n) + ")"
-		}
-		fmt.Fprintln(w, strings.TrimRight(line, " "))
+	if note := strings.TrimPrefix(describeChildState(ch), ch.Path+" "); note != "" {
+		line += "  (" + Clean(note) + ")"
 	}
+	fmt.Fprintln(w, strings.TrimRight(line, " "))
 }
 
 // describePausedChildren mentions the children that keep their old specification because they are
 // paused.
 func describePausedChildren(t api.TreeStatus) string {
-	former, which := 0, ""
+	paused, which := 0, ""
 	for _, ch := range t.Children {
 		if ch.Paused != nil && ch.Turn == "waits" {
-			former, which = former+1, Clean(ch.Path)
+			paused, which = paused+1, Clean(ch.Path)
 		}
 	}
-	switch former {
+	switch paused {
 	case 0:
 		return ""
 	case 1:
-		return "; " + which + " is paused and keeps its former spec until the resume"
+		return "; " + which + " is paused and will be updated when you resume it"
 	}
-	return fmt.Sprintf("; %d children are paused and keep their former spec until the resume", former)
+	return fmt.Sprintf("; %d children are paused and will be updated when you resume them", paused)
 }
 
-// Unsettled returns the children that are not running as they should, one per line, with the
-// reasons.
+// Unsettled lists the first few children that are not running as they should, and a command that shows
+// more. Each line starts with a newline.
 func Unsettled(t api.TreeStatus) string {
+	text := listUnsettled(t)
+	if text == "" {
+		return "\nthe cluster has not answered"
+	}
+	path := t.Name
+	if workers := unsettledWorkers(t); len(workers) > 0 {
+		path = workers[0].Path
+	}
+	return text + "\n`" + cmdline.Format("why", path) + "` shows the details"
+}
+
+func unsettledWorkers(t api.TreeStatus) []api.ChildStatus {
+	return slices.DeleteFunc(slices.Clone(t.Children), func(ch api.ChildStatus) bool {
+		return ch.Supervisor || slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
+	})
+}
+
+func listUnsettled(t api.TreeStatus) string {
 	var b strings.Builder
-	for _, ch := range t.Children {
-		if ch.Supervisor && ch.Status != "failed" {
-			continue
-		}
-		switch ch.Status {
-		case "running", "finished", "scheduled":
-			continue
-		}
-		fmt.Fprintf(&b, "\n%s is %s", Clean(ch.Path), ch.Status)
-		if ch.Reason != "" {
-			b.WriteString(": " + Clean(ch.Reason))
-		}
+	workers := unsettledWorkers(t)
+	for _, ch := range workers[:min(len(workers), maxListedChildren)] {
+		b.WriteString("\n" + describeStatus(ch))
+	}
+	if more := len(workers) - maxListedChildren; more > 0 {
+		fmt.Fprintf(&b, "\n… and %d more", more)
 	}
 	if t.Rollout != nil {
 		b.WriteString("\n" + describeRollout(t.Rollout, Style{}))
 	}
-	if b.Len() == 0 {
-		return "the cluster has not answered"
+	return b.String()
+}
+
+// statusPhrases has the statuses that cannot follow "is".
+var statusPhrases = map[string]string{"failed": "has failed", "backoff": "is waiting to restart", "away": "is waiting for its node"}
+
+// describeStatus says what state a child is in and why, such as "shop/web has failed: exit code 1".
+func describeStatus(ch api.ChildStatus) string {
+	text := ch.Path + " " + cmp.Or(statusPhrases[ch.Status], "is "+ch.Status)
+	if rest, startsWithPath := strings.CutPrefix(ch.Reason, ch.Path+" "); startsWithPath {
+		text += ": it " + rest
+	} else if ch.Reason != "" {
+		text += ": " + ch.Reason
 	}
-	return b.String() + "\n`selfware-node why PATH` shows more"
+	return Clean(text)
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// maxQuotedChildren is the number of children whose last log lines are shown.
-const maxQuotedChildren = 3
+// maxListedChildren limits the children that are listed as crashed, or as not running.
+const maxListedChildren = 3
 
 // settlingTree is what a Wait knows about one tree. Its times come from the clock of this process.
 type settlingTree struct {
@@ -20,19 +20,23 @@ type settlingTree struct {
 	began     time.Time
 	tree      api.TreeStatus
 	workers   map[string]api.ChildStatus // without scheduled jobs, whose runs come and go
-	seen      map[string]string          // the last printed status, by path; see printStatusChanges
+	lastNode  map[string]string          // where each worker last ran, according to the events
+	noticed   map[string]bool            // workers whose trouble was printed
+	rollout   string                     // the state of the update that was printed last
 	printedUp bool                       // the notice that all children are up was printed
 
-	upSince time.Time   // zero while something is not up
-	waited  bool        // some child was not up at an earlier poll
-	crashed time.Time   // when the last crash became known
-	crashes []api.Event // the last crash of each of up to maxQuotedChildren children, newest first
-	gaveUp  string      // the sentence of the decision to give up, if any
+	upSince time.Time // zero while something is not up
+	waited  bool      // some child was not up at an earlier poll
+	crashed time.Time // when the last crash became known
+
+	lastCrash    childFailure
+	gaveUp       childFailure // the first crash after which a worker or its supervisor gave up
+	failedUpdate childFailure // the failure that halted the update or rolled it back
 }
 
 // updateStatus records the tree's current status, and prints what has changed.
 func (t *settlingTree) updateStatus(now api.TreeStatus) {
-	printStatusChanges(t.W, now, t.seen, t.Style)
+	t.printProgress(now)
 	workers := make(map[string]api.ChildStatus)
 	up, renewed := now.Status != "" && !isRolling(now.Rollout), false
 	for _, ch := range now.Children {
@@ -71,7 +75,43 @@ func (t *settlingTree) describeWhatIsMissing() string {
 		return progress.Left(left, len(t.workers), "children")
 	}
 	rest := t.Stable - min(time.Since(t.upSince), time.Since(t.crashed))
-	return fmt.Sprintf("%s to stay up for %v more", t.tree.Name, max(rest.Round(time.Second), time.Second))
+	return fmt.Sprintf("%s to stay up for another %v", t.tree.Name, max(rest.Round(time.Second), time.Second))
+}
+
+// recordEvent records where workers run, and why they fail.
+func (t *settlingTree) recordEvent(e api.Event) {
+	d := e.Decision
+	if d == nil || tree.TreeName(e.Path) != t.tree.Name {
+		return
+	}
+	if e.Node != "" {
+		t.lastNode[e.Path] = e.Node
+	}
+	blamesWorker := strings.HasPrefix(d.Cause.Path, t.tree.Name+"/")
+	if d.Verdict == tree.VerdictUpdate && e.Index >= t.Index && blamesWorker && t.failedUpdate.path == "" {
+		t.failedUpdate = childFailure{d.Cause.Path, t.lastNode[d.Cause.Path], d.Cause.Detail}
+	}
+	t.recordIfCrash(e)
+}
+
+// printProgress prints each step of an update, and the first few workers that crash or fit on no node.
+// Other changes are left out, so that they do not bury the reason of a failure.
+func (t *settlingTree) printProgress(now api.TreeStatus) {
+	if r := now.Rollout; isRolling(r) {
+		if state := fmt.Sprint(r.Status, r.Done, r.Total); t.rollout != state {
+			t.rollout = state
+			withoutReason := *r
+			withoutReason.Why = ""
+			fmt.Fprintln(t.W, "  "+describeRollout(&withoutReason, t.Style))
+		}
+	}
+	for _, ch := range now.Children {
+		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere
+		if inTrouble && !ch.Supervisor && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
+			t.noticed[ch.Path] = true
+			printChildRow(t.W, ch, t.Style)
+		}
+	}
 }
 
 // recordIfCrash records an event if it is a crash. A crash from just before the change counts too,
@@ -82,12 +122,10 @@ func (t *settlingTree) recordIfCrash(e api.Event) {
 	if !worker || d == nil || !isCrash(d) || before && (t.startedSinceChange(ch) || time.Since(e.At) > t.Stable+d.Delay) {
 		return
 	}
-	t.crashed = time.Now()
-	others := slices.DeleteFunc(t.crashes, func(c api.Event) bool { return c.Path == e.Path })
-	t.crashes = append([]api.Event{e}, others[:min(len(others), maxQuotedChildren-1)]...)
+	t.crashed, t.lastCrash = time.Now(), childFailure{e.Path, t.lastNode[e.Path], d.Cause.Detail}
 	retriesLater := d.Before.Period > 0 && d.Before.Spent() && d.Delay > 0
-	if !before && t.gaveUp == "" && (d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater) {
-		t.gaveUp = e.Sentence
+	if !before && t.gaveUp.path == "" && (d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater) {
+		t.gaveUp = t.lastCrash
 	}
 }
 
@@ -114,7 +152,7 @@ func (t *settlingTree) hasChildWithStatus(status string) bool {
 // isStable reports whether all children have been up for long enough, or no running child is in doubt.
 func (t *settlingTree) isStable() bool {
 	for _, ch := range t.workers {
-		if ch.Status == "running" && (t.startedSinceChange(ch) || t.waited || len(t.crashes) > 0) {
+		if ch.Status == "running" && (t.startedSinceChange(ch) || t.waited || !t.crashed.IsZero()) {
 			return min(time.Since(t.upSince), time.Since(t.crashed)) >= t.Stable
 		}
 	}
@@ -129,18 +167,18 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 	up := !t.upSince.IsZero()
 	switch {
 	case up && t.tree.Status == "degraded" && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
-		return false, fmt.Errorf("tree %s is %s: %s", t.tree.Name, t.tree.Status, Unsettled(t.tree))
+		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s", t.tree.Name, Unsettled(t.tree))
 	case up && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
 		return true, nil
 	case timedOut:
-		why := Unsettled(t.tree)
+		headline := fmt.Sprintf("timed out after %v waiting for tree %s", time.Since(t.began).Round(time.Second), t.tree.Name)
 		if up {
-			why = fmt.Sprintf("something has crashed within the last %v\n%s", t.Stable, Clean(t.crashes[0].Sentence))
+			headline += fmt.Sprintf(" to run for %v without a crash", t.Stable)
 		}
-		return false, fmt.Errorf("tree %s has not settled after %v: %s", t.tree.Name, time.Since(t.began).Round(time.Second), why)
+		return false, t.timeoutError(headline)
 	case up && !t.printedUp && t.Style.Person:
 		t.printedUp = true
-		fmt.Fprintf(t.W, "  %s is up; waiting until nothing has crashed for %v\n", Clean(t.tree.Name), t.Stable)
+		fmt.Fprintf(t.W, "  %s is up; checking that nothing crashes for %v\n", Clean(t.tree.Name), t.Stable)
 	}
 	return false, nil
 }
@@ -148,47 +186,25 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 // permanentFailure returns an error if waiting longer cannot help. An update that is in progress handles
 // failures itself.
 func (t *settlingTree) permanentFailure() error {
-	name, r := t.tree.Name, t.tree.Rollout
+	r := t.tree.Rollout
 	switch {
 	case isHalted(r) || r != nil && r.Status == "reverted" && !t.upSince.IsZero():
-		return fmt.Errorf("the update of tree %s is %s: %s", name, r.Status, Clean(r.Why))
+		return t.updateError()
 	case isRolling(r) && t.tree.Status != "failed":
 		return nil
-	case t.tree.Status == "failed" || t.hasChildWithStatus("failed"):
-		return fmt.Errorf("tree %s is %s: %s", name, t.tree.Status, Unsettled(t.tree))
-	case t.gaveUp != "":
-		return fmt.Errorf("tree %s does not stay up: %s\n`selfware-node why PATH` shows more", name, Clean(t.gaveUp))
+	case t.firstFailedPath() != "" || t.gaveUp.path != "":
+		return t.gaveUpError()
 	}
 	return nil
 }
 
-// formatLastLogLines returns the last log lines of the children that crashed. If none crashed, it uses
-// the children that failed or are still starting. It returns "" for a failed update, whose reason
-// already includes the lines.
-func (t *settlingTree) formatLastLogLines() string {
-	if r := t.tree.Rollout; r != nil && r.Why != "" {
-		return ""
-	}
-	culprits := t.crashes
-	for _, ch := range t.tree.Children {
-		if len(t.crashes) == 0 && !ch.Supervisor && slices.Contains([]string{"failed", "starting", "backoff"}, ch.Status) {
-			culprits = append(culprits, api.Event{Path: ch.Path})
-		}
-	}
-	var b strings.Builder
-	for _, c := range culprits[:min(len(culprits), maxQuotedChildren)] {
-		for i, line := range t.LastLines(c.Path, c.Node) {
-			if i == 0 {
-				fmt.Fprintf(&b, "\nthe last lines of %s:", Clean(c.Path))
-			}
-			b.WriteString("\n  " + Clean(strings.ReplaceAll(line, "\t", "    ")))
-		}
-	}
-	return b.String()
-}
-
 // printSettled prints the state of a tree that has settled.
 func (t *settlingTree) printSettled() {
+	for _, ch := range t.tree.Children {
+		if !ch.Supervisor {
+			printChildRow(t.W, ch, t.Style)
+		}
+	}
 	status := t.Style.colorize(colorOf(t.tree.Status), t.tree.Status)
 	fmt.Fprintf(t.W, "tree %s is %s (after %v)%s\n", Clean(t.tree.Name), status, time.Since(t.began).Round(10*time.Millisecond), describePausedChildren(t.tree))
 }

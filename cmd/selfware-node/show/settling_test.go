@@ -73,16 +73,16 @@ func TestHowLongApplyWaits(t *testing.T) {
 		"unchanged, not yet up": {story: []stage{{-9, 9, "backoff", crash}, {2, 9, "running", nil}}, seconds: 7},
 		"crashed long before":   {story: []stage{{-6, 9, "running", crash}}},
 		"crashed just before":   {story: []stage{{-1, 9, "running", crash}}, seconds: 5},
-		"mended by the change":  {story: []stage{{-1, 9, "failed", escalate}, runs}, timeout: 2, seconds: 2},
+		"fixed by the change":   {story: []stage{{-1, 9, "failed", escalate}, runs}, timeout: 2, seconds: 2},
 		"crashes once":          {story: []stage{runs, {4, 11, "running", crash}}, seconds: 9},
 		"finishes":              {story: []stage{runs, {1, 10, "finished", nil}}, seconds: 1},
 		"has a schedule":        {story: []stage{{0, 11, "starting", crash}}, job: &api.JobStatus{}},
 		"timeout without crash": {story: []stage{runs}, timeout: 2, seconds: 2},
-		"timeout after a crash": {story: []stage{runs, {1, 11, "running", crash}}, timeout: 3, seconds: 3, err: "crashed within the last 5s\nshop/a failed"},
+		"timeout after a crash": {story: []stage{runs, {1, 11, "running", crash}}, timeout: 3, seconds: 3, err: "to run for 5s without a crash\nthe deploy did not succeed: shop/a failed on n2"},
 		"never up":              {story: []stage{{0, 10, "starting", nil}}, timeout: 7, seconds: 7, err: "shop/a is starting"},
 		"its supervisor gives up and restarts": {story: []stage{runs, {2, 11, "running", escalate}}, seconds: 2,
-			err: "the last lines of shop/a:\n  no config\\x1b on n2"},
-		"gives up for an hour": {story: []stage{runs, {2, 11, "backoff", retry}}, seconds: 2, err: "does not stay up: shop/a failed"},
+			err: "last output of shop/a:\n  no config\\x1b on n2"},
+		"gives up for an hour": {story: []stage{runs, {2, 11, "backoff", retry}}, seconds: 2, err: "but it does not stay up"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(cmp.Or(c.timeout, 60))*time.Second)
@@ -93,5 +93,22 @@ func TestHowLongApplyWaits(t *testing.T) {
 				t.Errorf("%s: %v after %v; want %q after %d s", name, err, took, c.err, c.seconds)
 			}
 		})
+	}
+}
+
+func TestUsefulLinesKeepTheException(t *testing.T) {
+	for output, want := range map[string]string{
+		"":                                    "",
+		"1| |2":                               "1|2",
+		"1|2|3|4|5|6":                         "2|3|4|5|6",
+		"KeyError: a|2|3|4|5|OSError: b":      "2|3|4|5|OSError: b",
+		"KeyError: a|OSError: b|1|2|3|4|5|6":  "OSError: b|…|4|5|6",
+		"panic: nil map|1|2|3|4|5":            "panic: nil map|…|3|4|5",
+		"no Error: in this line|1|2|3|4|5":    "1|2|3|4|5",
+		"java.io.IOException: full|1|2|3|4|5": "java.io.IOException: full|…|3|4|5",
+	} {
+		if got := strings.Join(selectUsefulLines(strings.Split(output, "|")), "|"); got != want {
+			t.Errorf("%q: got %q, want %q", output, got, want)
+		}
 	}
 }

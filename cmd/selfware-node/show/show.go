@@ -40,10 +40,10 @@ func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
 		fmt.Fprintf(w, "\n%s", s.colorize(red, Clean(k.Undecided)))
 	}
 	if k.Open && s.Person {
-		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "OPEN: whoever reaches the API may run programs on every node; `selfware-node secure` closes it"))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "OPEN: anyone who can reach the API can run programs on every node; run `selfware-node secure` to require credentials"))
 	}
 	if k.Lock == api.Locked {
-		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "LOCKED: children that need secrets wait; `selfware-node unlock` asks for the recovery code"))
+		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "LOCKED: children that need secrets cannot start; run `selfware-node unlock` and enter the recovery code"))
 	}
 	if alone := describeOnlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
 		fmt.Fprintf(w, "\n%s", s.colorize(yellow, Clean(alone)))
@@ -58,7 +58,7 @@ func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
 	}
 	Nodes(w, st.Nodes, s)
 	if len(st.Trees) == 0 {
-		fmt.Fprint(w, "\nno trees yet: `selfware-node apply TREE.yaml` adds one\n")
+		fmt.Fprint(w, "\nno trees yet: deploy one with `selfware-node apply TREE.yaml`\n")
 	}
 	for _, t := range st.Trees {
 		fmt.Fprintln(w)
@@ -109,10 +109,10 @@ const maxBlockersNamed = 3
 func describeUpgrade(u *api.Upgrade) string {
 	waits, until := u.Blocked, ""
 	if len(waits) == 0 {
-		waits, until = u.Held, "; `selfware-node upgrade --finish` ends the wait"
+		waits, until = u.Held, "; run `selfware-node upgrade --finish` to stop waiting"
 	}
 	if len(waits) == 0 {
-		return fmt.Sprintf("upgrade: the cluster moves to level %d in %s, or now with `selfware-node upgrade --finish`; until then nodes can go back", u.Level, u.In)
+		return fmt.Sprintf("upgrade: the cluster moves to level %d in %s, or now with `selfware-node upgrade --finish`; until then you can downgrade nodes", u.Level, u.In)
 	}
 	var names []string
 	for _, b := range waits[:min(len(waits), maxBlockersNamed)] {
@@ -121,7 +121,7 @@ func describeUpgrade(u *api.Upgrade) string {
 	if more := len(waits) - maxBlockersNamed; more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
-	return fmt.Sprintf("upgrade: level %d waits: %s%s", u.Level, strings.Join(names, "; "), until)
+	return fmt.Sprintf("upgrade: the cluster cannot move to level %d yet: %s%s", u.Level, strings.Join(names, "; "), until)
 }
 
 // maxReplicaDiffLength limits the description of a replica's differences in a table. With --json it is
@@ -155,7 +155,7 @@ func printTreeTable(w io.Writer, tr api.TreeStatus, s Style) {
 	}
 	t := table{style: s, head: []string{"CHILD", "STATUS", "NODE", "PID", "RESTARTS", "MOVES", "SINCE", "WHY"}}
 	if s.Person {
-		t.head[4] = "RESTARTS EVER"
+		t.head[4] = "TOTAL RESTARTS"
 	}
 	for _, ch := range tr.Children {
 		if ch.Supervisor {
@@ -174,7 +174,7 @@ func describeRestartsUsed(ch api.ChildStatus) string {
 	if ch.Budget.Used == 0 || ch.Status != "running" {
 		return ""
 	}
-	return "budget " + formatRestartLimit(ch.Budget) + " used"
+	return "restarts: " + formatRestartLimit(ch.Budget)
 }
 
 // printWaitsFor prints what a tree, or a child in it, waits for in other trees.
@@ -190,7 +190,7 @@ func describeChildState(ch api.ChildStatus) string {
 	case ch.Job != nil:
 		return describeJob(ch)
 	case ch.Paused != nil && ch.Status == "running" && ch.Turn == "waits":
-		return textutil.JoinClauses(describePause(ch.Paused)+"; keeps its former spec until the resume", describeChildReport(ch.Says))
+		return textutil.JoinClauses(describePause(ch.Paused)+"; will be updated when it is resumed", describeChildReport(ch.Says))
 	case ch.Paused != nil && ch.Status == "running":
 		return textutil.JoinClauses(describePause(ch.Paused), describeChildReport(ch.Says))
 	case ch.Status == "running":
@@ -263,7 +263,7 @@ func describeChildInTree(ch api.ChildStatus) string {
 // Trees prints supervision trees, indented, with strategies and statuses.
 func Trees(w io.Writer, trees []api.TreeStatus, s Style) {
 	if len(trees) == 0 {
-		fmt.Fprintln(w, "no trees yet: `selfware-node apply TREE.yaml` adds one")
+		fmt.Fprintln(w, "no trees yet: deploy one with `selfware-node apply TREE.yaml`")
 	}
 	for i, tr := range trees {
 		if i > 0 {
@@ -388,7 +388,7 @@ func Plan(w io.Writer, p api.Plan, s Style) {
 	}
 	printPlanNotes(w, p)
 	if p.Tag != "" {
-		fmt.Fprintf(w, "to apply just this: apply --if-match %s\n", Clean(p.Tag))
+		fmt.Fprintf(w, "to apply only if the tree has not changed since this plan: apply --if-match %s\n", Clean(p.Tag))
 	}
 }
 
@@ -426,7 +426,7 @@ func describeUnenforcedLimits(trees []api.TreeStatus) (lines []string) {
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(count)) {
-		lines = append(lines, "limit of "+textutil.Count(count[node], "child", "children")+" not enforced on "+node)
+		lines = append(lines, "the resource limits of "+textutil.Count(count[node], "child", "children")+" are not enforced on "+node)
 	}
 	return lines
 }

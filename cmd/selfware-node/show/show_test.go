@@ -182,7 +182,7 @@ func (s *steps) look(context.Context) (api.TreeStatus, error) {
 func statusOf(status, child, reason string, epoch uint64) api.TreeStatus {
 	return api.TreeStatus{Name: "shop", Status: status, Children: []api.ChildStatus{
 		{Path: "shop/web", Supervisor: true, Status: "running"},
-		{Path: "shop/a", Status: child, Reason: reason, Epoch: epoch, Node: "n1"},
+		{Path: "shop/a", Status: child, Reason: reason, Nowhere: child == "pending" && reason != "", Epoch: epoch, Node: "n1"},
 	}}
 }
 
@@ -200,12 +200,12 @@ func TestRolloutLine(t *testing.T) {
 		r    *api.Rollout
 		want string
 	}{
-		{timed, "updating 3 of 10, waits for shop/a, checks again at " + until.Local().Format("15:04:05")},
-		{rolls("updating", 0, "", "1", "2", "3", "4", "5").Rollout, "updating 0 of 5, waits for 1, 2, 3 and 2 more"},
-		{rolls("updating", 2, "").Rollout, "updating 2 of 5, waits for a supervisor that does not run, or is paused"},
-		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting 1 of 5, waits for b: a failed"},
-		{rolls("halted", 1, "a\x1b failed").Rollout, `halted 1 of 5: a\x1b failed (apply a file, or rollout resume or revert)`},
-		{rolls("reverted", 5, "a failed").Rollout, "reverted, the former file applies again: a failed"},
+		{timed, "updating 3 of 10, waiting for shop/a (until " + until.Local().Format("15:04:05") + " at the latest)"},
+		{rolls("updating", 0, "", "1", "2", "3", "4", "5").Rollout, "updating 0 of 5, waiting for 1, 2, 3 and 2 more"},
+		{rolls("updating", 2, "").Rollout, "updating 2 of 5, waiting for a supervisor that is paused or not running"},
+		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting 1 of 5, waiting for b: a failed"},
+		{rolls("halted", 1, "a\x1b failed").Rollout, `halted 1 of 5: a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
+		{rolls("reverted", 5, "a failed").Rollout, "reverted to the previous revision: a failed"},
 	} {
 		if got := describeRollout(c.r, Style{}); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
@@ -216,7 +216,7 @@ func TestRolloutLine(t *testing.T) {
 	tr.Children[1].Turn = "tries"
 	Tree(&out, tr, Style{})
 	printTreeTable(&out, tr, Style{})
-	if text := out.String(); strings.Count(text, "updating 1 of 5, waits for shop/a") != 2 || strings.Count(text, "is being updated") != 2 {
+	if text := out.String(); strings.Count(text, "updating 1 of 5, waiting for shop/a") != 2 || strings.Count(text, "is being updated") != 2 {
 		t.Errorf("a tree in a rollout prints\n%s", text)
 	}
 }
@@ -238,18 +238,18 @@ func TestSettle(t *testing.T) {
 	}{
 		{"it starts", steps{pending, running}, "", "shop/a                running   on n1\ntree shop is running"},
 		{"it is done", steps{statusOf("running", "finished", "", 1)}, "", "tree shop is running"},
-		{"it is paused", steps{waits(running)}, "", "; shop/web is paused and keeps its former spec until the resume\n"},
+		{"it is paused", steps{waits(running)}, "", "; shop/web is paused and will be updated when you resume it\n"},
 		{"all of it is stopped", steps{statusOf("stopped", "stopped", "", 1)}, "", "tree shop is stopped"},
-		{"it runs and dies", steps{running, statusOf("degraded", "backoff", "exit code 1", 2)}, "has not settled after 10s: \nshop/a is backoff: exit code 1", "backoff"},
+		{"it runs and dies", steps{running, statusOf("degraded", "backoff", "exit code 1", 2)}, "timed out after 10s waiting for tree shop:\nshop/a is waiting to restart: exit code 1", "backoff"},
 		{"it dies and runs again", steps{running, statusOf("running", "running", "", 2)}, "", "tree shop is running"},
-		{"the tree fails", steps{pending, statusOf("failed", "stopped", "gave up", 1)}, "tree shop is failed: \nshop/a is stopped: gave up", ""},
-		{"a child fails for good", steps{statusOf("running", "failed", "exit code 1", 1)}, "shop/a is failed: exit code 1", ""},
+		{"the tree fails", steps{pending, statusOf("failed", "stopped", "gave up", 1)}, "the deploy of shop failed:\nshop/a is stopped: gave up", ""},
+		{"a child fails for good", steps{statusOf("running", "failed", "exit code 1", 1)}, "shop/a has failed: exit code 1", ""},
 		{"it rolls", steps{rolls("updating", 0, "", "shop/a"), rolls("updating", 1, "", "shop/b"), running}, "",
-			"  updating 0 of 5, waits for shop/a\n  shop/a                running   on n1\n  updating 1 of 5, waits for shop/b\ntree shop is running"},
-		{"it halts", steps{rolls("updating", 0, "", "shop/a"), rolls("halted", 1, "shop/b failed")}, "the update of tree shop is halted: shop/b failed", ""},
+			"  updating 0 of 5, waiting for shop/a\n  updating 1 of 5, waiting for shop/b\n  shop/a                running   on n1\ntree shop is running"},
+		{"it halts", steps{rolls("updating", 0, "", "shop/a"), rolls("halted", 1, "shop/b failed")}, "cause:  shop/b failed\nresult: the update is halted, with 1 of 5 children updated", ""},
 		{"it is taken back", steps{rolls("reverting", 0, "shop/b failed", "shop/a"), rolls("reverted", 1, "shop/b failed")},
-			"the update of tree shop is reverted: shop/b failed", "reverting 0 of 5, waits for shop/a: shop/b failed"},
-		{"it stands still", steps{rolls("updating", 0, "")}, "has not settled after 10s: \nupdating 0 of 5, waits for a supervisor that does not run, or is paused", ""},
+			"cause:  shop/b failed\nresult: the update was rolled back", "reverting 0 of 5, waiting for shop/a\n"},
+		{"it stands still", steps{rolls("updating", 0, "")}, "timed out after 10s waiting for tree shop:\nupdating 0 of 5, waiting for a supervisor that is paused or not running", ""},
 		{"it finds no node", steps{statusOf("degraded", "pending", "no node fits", 1)}, "shop/a is pending: no node fits", "(no node fits)"},
 	}
 	for _, tt := range tests {
@@ -332,7 +332,7 @@ func TestSays(t *testing.T) {
 	}
 	Why(&why, api.Why{Child: tree.Children[0]}, Style{})
 	Why(&why, api.Why{Child: tree.Children[1]}, Style{})
-	for _, want := range []string{"\nit says: 3 waiting", "\nits node finds it Unhealthy (Warning): 503 from /healthz\n", "\nits node finds it Healthy\n"} {
+	for _, want := range []string{"\nit says: 3 waiting", "\nliveness check: Unhealthy (Warning): 503 from /healthz\n", "\nliveness check: Healthy\n"} {
 		if !strings.Contains(why.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, &why)
 		}
@@ -343,7 +343,7 @@ func TestSays(t *testing.T) {
 func TestUpgradeLine(t *testing.T) {
 	n3 := api.Blocker{Node: "n3", Why: "runs an older version (v1)"}
 	for want, up := range map[string]*api.Upgrade{
-		"upgrade: level 1 waits: n3 runs an older version (v1)": {Level: 1, Blocked: []api.Blocker{n3}, Held: []api.Blocker{{Node: "n1"}}},
+		"upgrade: the cluster cannot move to level 1 yet: n3 runs an older version (v1)": {Level: 1, Blocked: []api.Blocker{n3}, Held: []api.Blocker{{Node: "n1"}}},
 		"and 2 more": {Level: 1, Held: []api.Blocker{n3, n3, n3, n3, n3}},
 		"in 42m0s":   {Level: 1, In: "42m0s"},
 	} {

@@ -24,14 +24,14 @@ func Simulation(w io.Writer, r simulate.Report, s Style) {
 	}
 	fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "what happens"))
 	printTimeline(w, r, s)
-	fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "gaps of each child: times in which no process of it ran"))
+	fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "downtime of each child (a gap is a period in which the child was not running)"))
 	printDowntimeByChild(w, r, s)
 	if len(r.Faults) > 0 {
-		fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "gaps because of each fault"))
+		fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "downtime caused by each fault"))
 		printDowntimeByFault(w, r, s)
 	}
 	if len(r.Ports) > 0 {
-		fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "clients of each port: new connections, on the node where they fare worst"))
+		fmt.Fprintf(w, "\n%s\n", s.colorize(bold, "clients of each port (new connections, on the worst affected node)"))
 		printSimulatedClients(w, r.Ports, s)
 	}
 }
@@ -41,10 +41,10 @@ func printAssumptions(w io.Writer, r simulate.Report) {
 	if len(r.Trees) > 1 {
 		what = "trees"
 	}
-	fmt.Fprintf(w, "%s %s on %s for %s, in virtual time\n", what, Clean(strings.Join(r.Trees, ", ")), textutil.Count(r.Nodes, "node", "nodes"), textutil.Duration(r.For))
-	fmt.Fprintf(w, "profile %s, %s delays: a log entry takes %v, an election %v; a silent node is lost after %v, once gossip\n",
+	fmt.Fprintf(w, "%s %s on %s for %s, in simulated time\n", what, Clean(strings.Join(r.Trees, ", ")), textutil.Count(r.Nodes, "node", "nodes"), textutil.Duration(r.For))
+	fmt.Fprintf(w, "profile %s, %s delays: a log entry takes %v, an election %v\nan unreachable node counts as lost after %v, once gossip has confirmed the failure ",
 		a.Profile, a.Delays, a.Entry, a.Election, a.Silence)
-	fmt.Fprintf(w, "is sure of it (%v after its end); exclusive children stop %v after its last renewal and start elsewhere %v after it\n",
+	fmt.Fprintf(w, "(which takes %v)\nexclusive children stop %v after their node last renewed its lease, and start elsewhere %v after that renewal\n",
 		a.Detect, a.Soft, a.Lease)
 }
 
@@ -93,10 +93,10 @@ func formatSummaryNotes(one simulate.Summary) string {
 		notes = append(notes, describeSimulatedRuns(one.Job))
 	}
 	if one.Open > 0 {
-		notes = append(notes, "did not run at the end")
+		notes = append(notes, "not running at the end")
 	}
 	if one.Twice > 0 {
-		notes = append(notes, fmt.Sprintf("two at once for %s", formatElapsed(one.Twice)))
+		notes = append(notes, fmt.Sprintf("two processes ran at once for %s", formatElapsed(one.Twice)))
 	}
 	if one.Why != "" {
 		notes = append(notes, one.Why)

@@ -31,9 +31,9 @@ func Why(w io.Writer, y api.Why, s Style) {
 	if y.Child.Job != nil {
 		printJobRuns(w, y.Child.Job, s)
 	} else if y.Budget.Max > 0 || y.Budget.Period > 0 {
-		fmt.Fprintf(w, "budget: %d of %d restarts used in %s\n", y.Budget.Used, y.Budget.Max, textutil.Duration(y.Budget.Period))
+		fmt.Fprintf(w, "restart limit: %d of %d restarts used in %s\n", y.Budget.Used, y.Budget.Max, textutil.Duration(y.Budget.Period))
 		if y.Budget.Held > 0 {
-			fmt.Fprintf(w, "reserved: %d, for disconnected nodes that may have restarted it\n", y.Budget.Held)
+			fmt.Fprintf(w, "reserved: %d, for unreachable nodes that may have restarted the child\n", y.Budget.Held)
 		}
 	}
 	if s.Person {
@@ -62,15 +62,15 @@ func printDecisions(w io.Writer, y api.Why, inOrder iter.Seq2[int, tree.Decision
 // printObstacles prints what a child waits for.
 func printObstacles(w io.Writer, y api.Why, s Style) {
 	if len(y.WaitsFor) > 0 {
-		fmt.Fprintln(w, "\nits tree waits for others, and nothing in it starts before they are up:")
+		fmt.Fprintln(w, "\nnothing in its tree starts until these dependencies are up:")
 		printWaitsFor(w, "  ", y.WaitsFor)
 	}
 	if len(y.HeldUpBy) > 0 {
-		fmt.Fprintf(w, "\nit restarts when the trees that come after it have stopped, which can take their grace: %s\n", Clean(strings.Join(y.HeldUpBy, ", ")))
+		fmt.Fprintf(w, "\nit restarts once the trees that depend on it have stopped, which can take as long as their grace period: %s\n", Clean(strings.Join(y.HeldUpBy, ", ")))
 	}
 	if y.Waiting != nil {
-		fmt.Fprintf(w, "\nit waits for a node: %s\n", Clean(y.Waiting.Why))
-		t := table{style: s, head: []string{"NODE", "REFUSES IT BECAUSE"}}
+		fmt.Fprintf(w, "\nit cannot start yet: %s\n", Clean(y.Waiting.Why))
+		t := table{style: s, head: []string{"NODE", "WHY NOT ON THIS NODE"}}
 		for _, r := range y.Waiting.Refusals {
 			t.addRow(textCell(r.Node), textCell(r.Reason))
 		}
@@ -110,7 +110,7 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 			fmt.Fprintf(w, "limits not enforced: %s\n", Clean(says.NotEnforced))
 		}
 		if says.Health != "" {
-			fmt.Fprintf(w, "its node finds it %s\n", Clean(describeHealth(says)))
+			fmt.Fprintf(w, "liveness check: %s\n", Clean(describeHealth(says)))
 		}
 	}
 }
@@ -129,9 +129,9 @@ func printDecision(w io.Writer, n int, d tree.Decision, at time.Time, s Style) {
 	}
 	fmt.Fprintln(w, s.dateSuffix(at))
 	if d.Before != d.After {
-		fmt.Fprintf(w, "     budget %s → %s", formatRestartLimit(d.Before), formatRestartLimit(d.After))
+		fmt.Fprintf(w, "     restarts %s → %s", formatRestartLimit(d.Before), formatRestartLimit(d.After))
 		if d.Delay > 0 {
-			fmt.Fprintf(w, ", after a back-off of %s", textutil.Duration(d.Delay))
+			fmt.Fprintf(w, ", after a backoff of %s", textutil.Duration(d.Delay))
 		}
 		fmt.Fprintln(w)
 	}

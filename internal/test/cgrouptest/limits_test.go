@@ -45,7 +45,7 @@ func TestUnitWithoutDelegation(t *testing.T) {
 	n.until("b is refused", func() bool {
 		return strings.Contains(n.await("b", "pending", 0).Reason, "required limits cannot be enforced")
 	})
-	n.contains(n.cli("status"), "limit of 1 child not enforced on n1", "Delegate=yes")
+	n.contains(n.cli("status"), "limits of 1 child are not enforced on n1", "Delegate=yes")
 	n.has(n.home, "cgroup.subtree_control=")
 
 	n.must(syscall.Setxattr(n.home, "trusted.delegate", []byte("1"), 0))

@@ -1,0 +1,141 @@
+package show
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
+)
+
+// maxQuotedLines is how many lines of a program's output the report of a failed deploy has.
+const maxQuotedLines = 5
+
+// exceptionLine matches the line in which Python, Node.js, Java, Go or Rust says why a program has crashed.
+var exceptionLine = regexp.MustCompile(`^([\w.$]*(Error|Exception)(:| \[|$)|Exception in thread |panic: |fatal error: |thread .* panicked at )`)
+
+// childFailure is one failure of a worker.
+type childFailure struct {
+	path  string
+	node  string // empty if it is not known
+	cause string // such as "exit code 1"
+}
+
+// updateError reports an update that has halted or was rolled back.
+func (t *settlingTree) updateError() error {
+	name, r := t.tree.Name, t.tree.Rollout
+	result, next := "the update was rolled back, and the previous revision runs again", "fix the cause and apply the file again"
+	if isHalted(r) {
+		result = fmt.Sprintf("the update is halted, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
+		next = fmt.Sprintf("apply a fixed file, roll back with `%s`, or continue with `%s`", cmdline.Format("rollout revert", name), cmdline.Format("rollout resume", name))
+	}
+	if t.failedUpdate.path == "" {
+		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
+	}
+	return t.failureReport(t.failedUpdate, result, next)
+}
+
+// gaveUpError reports a tree in which a child or a supervisor has given up.
+func (t *settlingTree) gaveUpError() error {
+	name, failure := t.tree.Name, cmp.Or(t.gaveUp, t.lastCrash)
+	result, next := "it will be started again, but it does not stay up", "fix the cause and apply the file again"
+	if failed := t.firstFailedPath(); failed != "" {
+		result = Clean(failed) + " has given up and stays down"
+		if failed == name {
+			result = "the tree has given up, and all its children are stopped"
+		}
+		next = fmt.Sprintf("apply a fixed file, or fix the cause and run `%s`", cmdline.Format("start", failed))
+	}
+	if failure.path == "" {
+		return joinLines("the deploy of "+name+" failed:"+listUnsettled(t.tree), "result: "+result, "next:   "+next)
+	}
+	return t.failureReport(failure, result, next)
+}
+
+// firstFailedPath returns the tree's name if the whole tree has failed, or else the first supervisor or
+// worker that has failed, or "".
+func (t *settlingTree) firstFailedPath() string {
+	if t.tree.Status == "failed" {
+		return t.tree.Name
+	}
+	for _, ch := range t.tree.Children {
+		if ch.Job == nil && ch.Status == "failed" {
+			return ch.Path
+		}
+	}
+	return ""
+}
+
+// timeoutError reports a tree that has not settled when the time is up.
+func (t *settlingTree) timeoutError(headline string) error {
+	const result = "the change stays applied, and the cluster keeps trying"
+	if t.lastCrash.path != "" {
+		report := t.failureReport(t.lastCrash, result, "fix the cause and apply the file again")
+		return fmt.Errorf("%s\n%w", headline, report)
+	}
+	lines := []string{headline + ":" + Unsettled(t.tree)}
+	if i := slices.IndexFunc(t.tree.Children, isStartingWorker); i >= 0 {
+		ch := t.tree.Children[i]
+		lines = append(lines, quoteOutput(ch.Path, t.LastLines(ch.Path, ch.Node))...)
+	}
+	return joinLines(append(lines, "result: "+result)...)
+}
+
+func isStartingWorker(ch api.ChildStatus) bool {
+	return !ch.Supervisor && (ch.Status == "starting" || ch.Status == "backoff")
+}
+
+// failureReport says which worker failed, where and why, what it wrote, what followed, and what to do.
+func (t *settlingTree) failureReport(f childFailure, result, next string) error {
+	headline, logs := "the deploy did not succeed: "+Clean(f.path)+" failed", cmdline.Format("logs", f.path)
+	if f.node != "" {
+		headline += " on " + Clean(f.node)
+		logs = cmdline.FormatWithFlags("logs", []string{f.path}, "--node="+f.node)
+	}
+	lines := []string{headline}
+	if f.cause != "" {
+		lines = append(lines, "cause:  "+Clean(f.cause))
+	}
+	output := quoteOutput(f.path, t.LastLines(f.path, f.node))
+	lines = slices.Concat(lines, output, []string{"result: " + result})
+	if len(output) == 0 {
+		return joinLines(append(lines, "next:   `"+cmdline.Format("why", f.path)+"` shows what happened", "then:   "+next)...)
+	}
+	return joinLines(append(lines, "next:   `"+logs+"` shows the full output", "then:   "+next)...)
+}
+
+// quoteOutput returns a heading and the most useful lines of a program's output, or nothing if there is
+// no output.
+func quoteOutput(path string, output []string) (quoted []string) {
+	for i, line := range selectUsefulLines(output) {
+		if i == 0 {
+			quoted = append(quoted, "last output of "+Clean(path)+":")
+		}
+		quoted = append(quoted, "  "+Clean(strings.ReplaceAll(line, "\t", "    ")))
+	}
+	return quoted
+}
+
+// selectUsefulLines returns the last lines that are not blank. Servers often log their shutdown after an
+// exception, and some languages print a long stack trace. So the last exception is kept even if it is
+// further up.
+func selectUsefulLines(output []string) []string {
+	lines := slices.DeleteFunc(slices.Clone(output), func(line string) bool { return strings.TrimSpace(line) == "" })
+	first := max(0, len(lines)-maxQuotedLines)
+	if slices.ContainsFunc(lines[first:], exceptionLine.MatchString) {
+		return lines[first:]
+	}
+	for _, line := range slices.Backward(lines[:first]) {
+		if exceptionLine.MatchString(line) {
+			return append([]string{line, "…"}, lines[first+2:]...)
+		}
+	}
+	return lines[first:]
+}
+
+func joinLines(lines ...string) error { return errors.New(strings.Join(lines, "\n")) }
