@@ -6,14 +6,6 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-const (
-	catNode  = "Nodes"
-	catTree  = "Trees"
-	catLook  = "Inspect"
-	catRaft  = "Cluster"
-	catOther = "Other"
-)
-
 // app holds the state that all commands share.
 type app struct {
 	signals *signalHandler

@@ -22,7 +22,7 @@ const maxLoginAddresses = 3
 
 func accessCommand() *cli.Command {
 	return &cli.Command{
-		Name: "access", Usage: "manage who may use the cluster, and with which role", Category: catRaft,
+		Name: "access", Usage: "manage who may use the cluster, and with which role",
 		Subcommands: []*cli.Command{
 			{
 				Name: "add", Usage: "give a person or a program access to the cluster, or change their role", ArgsUsage: "NAME",

@@ -30,7 +30,7 @@ const (
 
 func planCommand() *cli.Command {
 	return &cli.Command{
-		Name: "plan", Usage: "show what apply would change, without changing anything", Category: catTree, ArgsUsage: "FILE...",
+		Name: "plan", Usage: "show what apply would change, without changing anything", ArgsUsage: "FILE...",
 		Description: filesHelp,
 		Flags:       []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
 	}
@@ -76,7 +76,7 @@ func isRefusalNote(note string) bool { return strings.Contains(note, tree.ErrRef
 
 func applyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "apply", Usage: "deploy a tree file: create the tree, or update it to match the file", Category: catTree, ArgsUsage: "FILE...",
+		Name: "apply", Usage: "deploy a tree file: create the tree, or update it to match the file", ArgsUsage: "FILE...",
 		Description: filesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.",
 		Flags: []cli.Flag{
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),

@@ -12,7 +12,7 @@ import (
 
 func benchCommand() *cli.Command {
 	return &cli.Command{
-		Name: "bench", Usage: "run benchmarks with three nodes on this machine", Category: catOther,
+		Name: "bench", Usage: "run benchmarks with three nodes on this machine",
 		ArgsUsage: "[ROW...]",
 		Description: "   ROW is the letter of a benchmark, as shown by `selfware-node bench list`, or all, which takes several\n" +
 			"   minutes. Each result is shown next to what the machine can do without selfware. The benchmarks start\n" +

@@ -25,7 +25,7 @@ const bundleLogLines = 10_000
 
 func bundleCommand() *cli.Command {
 	return &cli.Command{
-		Name: "bundle", Usage: "collect problems, events, trees and node logs in an archive for a bug report", Category: catLook,
+		Name: "bundle", Usage: "collect problems, events, trees and node logs in an archive for a bug report",
 		ArgsUsage: "[FILE]",
 		Description: "   The archive contains no keys or tokens. Environment variables, arguments and URLs are replaced by their\n" +
 			"   lengths. The command works without a leader, and reads the data dir if the node is not running. FILE is\n" +

@@ -77,7 +77,7 @@ complete -c selfware-node -f -a '(__selfware_node)'
 
 func completionCommand() *cli.Command {
 	return &cli.Command{
-		Name: "completion", Usage: "print a tab completion script for bash, zsh or fish", Category: catOther,
+		Name: "completion", Usage: "print a tab completion script for bash, zsh or fish",
 		ArgsUsage: "bash|zsh|fish",
 		Action: func(c *cli.Context) error {
 			script, ok := completionScripts[c.Args().First()]

@@ -19,7 +19,7 @@ import (
 
 func deleteCommand() *cli.Command {
 	return &cli.Command{
-		Name: "delete", Usage: "stop all children of a tree and remove the tree", Category: catTree, ArgsUsage: "TREE...",
+		Name: "delete", Usage: "stop all children of a tree and remove the tree", ArgsUsage: "TREE...",
 		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.",
 		Flags:       []cli.Flag{fileFlag("delete the tree that is defined in"), waitFlag("wait until all children have stopped"), timeoutFlag(), ifMatchFlag(), yesFlag()},
 		Action:      withClient(deleteTrees),

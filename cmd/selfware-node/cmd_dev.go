@@ -13,7 +13,7 @@ import (
 
 func devCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "dev", Usage: "run a temporary cluster on this machine, to try things out", Category: catNode,
+		Name: "dev", Usage: "run a temporary cluster on this machine, to try things out",
 		ArgsUsage: "[TREE.yaml]",
 		Description: "   Starts the nodes on loopback addresses, applies TREE.yaml if it is given, and prints events as they\n" +
 			"   happen. Ctrl-C stops all nodes and their programs.",

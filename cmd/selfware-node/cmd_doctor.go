@@ -21,7 +21,7 @@ import (
 
 func doctorCommand() *cli.Command {
 	return &cli.Command{
-		Name: "doctor", Usage: "check the ports, disks, clocks and setup of all machines, and suggest fixes", Category: catLook,
+		Name: "doctor", Usage: "check the ports, disks, clocks and setup of all machines, and suggest fixes",
 		Description: "   The command changes nothing and works without a leader. If the node is not running, it checks only this\n" +
 			"   machine. It exits with code 1 if it finds a critical problem (✖).",
 		Flags: []cli.Flag{

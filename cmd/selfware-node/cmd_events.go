@@ -20,7 +20,7 @@ const eventPageSize = 500
 
 func eventsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "events", Usage: "list recent events of the cluster, such as starts, crashes and moves", Category: catLook, ArgsUsage: "[PATH]",
+		Name: "events", Usage: "list recent events of the cluster, such as starts, crashes and moves", ArgsUsage: "[PATH]",
 		Description: "   With a PATH, only the events of that child, supervisor or tree and of its children are listed.\n" +
 			"   With --json, each event is one line of JSON.",
 		Flags: []cli.Flag{

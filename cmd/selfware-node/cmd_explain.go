@@ -13,7 +13,7 @@ import (
 
 func explainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "explain", Usage: "show the worst-case downtime of each child for each kind of failure, such as a lost node", Category: catLook, ArgsUsage: "[PATH]",
+		Name: "explain", Usage: "show the worst-case downtime of each child for each kind of failure, such as a lost node", ArgsUsage: "[PATH]",
 		Description: "   PATH is a child, a supervisor or a tree. Without a PATH, all trees are shown.\n" +
 			"   With --file, the tree is read from a file and no cluster is needed.",
 		Flags: []cli.Flag{

@@ -14,7 +14,7 @@ import (
 
 func importCommand() *cli.Command {
 	return &cli.Command{
-		Name: "import", Usage: "convert a systemd unit, compose file, Procfile, crontab or similar file to a tree file", Category: catTree, ArgsUsage: "FILE",
+		Name: "import", Usage: "convert a systemd unit, compose file, Procfile, crontab or similar file to a tree file", ArgsUsage: "FILE",
 		Description: "   FILE is a systemd service or timer, a supervisord configuration, a Procfile, a compose file,\n" +
 			"   a pm2 ecosystem file in JSON or a crontab. Use - for standard input. The tree file is printed,\n" +
 			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.",

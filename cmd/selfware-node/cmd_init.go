@@ -14,7 +14,7 @@ import (
 
 func initCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "init", Usage: "create a new cluster and run its first node", Category: catNode,
+		Name: "init", Usage: "create a new cluster and run its first node",
 		Description: "   Prepares the data dir, prints the command with which other machines join, and runs the node in the\n" +
 			"   foreground.\n\n" +
 			"   If the data dir is already prepared, the same command starts the node again. Until the node has run for\n" +

@@ -28,7 +28,7 @@ const leaderContactTimeout = 5 * time.Second
 
 func joinCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "join", Usage: "add this machine to a cluster and run its node", Category: catNode,
+		Name: "join", Usage: "add this machine to a cluster and run its node",
 		ArgsUsage: "ADDR",
 		Description: "   ADDR is the host of any node in the cluster, or host:port if its cluster port is not 7401. The command\n" +
 			"   prepares the data dir and runs the node in the foreground.\n\n" +

@@ -12,7 +12,7 @@ import (
 
 func leaveCommand() *cli.Command {
 	return &cli.Command{
-		Name: "leave", Usage: "remove a node from the cluster permanently", Category: catNode,
+		Name: "leave", Usage: "remove a node from the cluster permanently",
 		ArgsUsage: "[NODE]",
 		Description: "   The node's children move to other nodes. Without NODE, the node on this machine leaves. A node that has\n" +
 			"   left can come back only as a new node, so use drain for temporary maintenance.",
@@ -80,7 +80,7 @@ func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
 
 func forgetCommand() *cli.Command {
 	return &cli.Command{
-		Name: "forget", Usage: "remove nodes that have left the cluster from the node list", Category: catNode, ArgsUsage: "NODE...",
+		Name: "forget", Usage: "remove nodes that have left the cluster from the node list", ArgsUsage: "NODE...",
 		Action: withClient(func(c *cli.Context, cl *client.Client) error {
 			for _, node := range c.Args().Slice() {
 				done, err := cl.Forget(c.Context, node)

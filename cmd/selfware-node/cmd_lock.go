@@ -13,7 +13,7 @@ import (
 
 func lockCommand() *cli.Command {
 	return &cli.Command{
-		Name: "lock", Usage: "stop storing the key that decrypts the secrets on disk", Category: catRaft,
+		Name: "lock", Usage: "stop storing the key that decrypts the secrets on disk",
 		Description: "   In a locked cluster, a starting node gets the key from the running nodes. If all voters were down at the\n" +
 			"   same time, children that need secrets wait until you run `unlock` with the code from `recovery-code`.",
 		Flags: []cli.Flag{
@@ -26,7 +26,7 @@ func lockCommand() *cli.Command {
 
 func unlockCommand() *cli.Command {
 	return &cli.Command{
-		Name: "unlock", Usage: "unlock the secrets of a locked cluster with the recovery code", Category: catRaft,
+		Name: "unlock", Usage: "unlock the secrets of a locked cluster with the recovery code",
 		Description: "   The code is read from standard input, or from a prompt at a terminal. If the cluster is already\n" +
 			"   unlocked, the command only checks the code.",
 		Flags:  []cli.Flag{&cli.StringFlag{Name: "recovery-code-file", Value: "-", Usage: "read the recovery code from `FILE`; - is standard input"}},

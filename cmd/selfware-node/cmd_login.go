@@ -23,7 +23,7 @@ import (
 
 func loginCommand() *cli.Command {
 	return &cli.Command{
-		Name: "login", Usage: "log in to a cluster from this machine with a login token", Category: catRaft, ArgsUsage: "[WORD]",
+		Name: "login", Usage: "log in to a cluster from this machine with a login token", ArgsUsage: "[WORD]",
 		Description: "   WORD is the login token that an admin gets from `access add`. Without WORD, the token is read from\n" +
 			"   standard input.\n\n" +
 			"   After the login, commands use that cluster, unless --data, --api or their environment variables select a\n" +
@@ -36,7 +36,7 @@ func loginCommand() *cli.Command {
 
 func logoutCommand() *cli.Command {
 	return &cli.Command{
-		Name: "logout", Usage: "remove the current login from this machine", Category: catRaft, Action: runLogout,
+		Name: "logout", Usage: "remove the current login from this machine", Action: runLogout,
 	}
 }
 

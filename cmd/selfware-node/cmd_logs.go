@@ -40,7 +40,7 @@ const maxLogLines = 100_000
 
 func logsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "logs", Usage: "print the output of programs, from any node of the cluster", Category: catLook, ArgsUsage: "PATH...",
+		Name: "logs", Usage: "print the output of programs, from any node of the cluster", ArgsUsage: "PATH...",
 		Description: "   PATH is a child, a supervisor or a tree. The lines of several children are merged by time and\n   labelled with their path.\n" +
 			"   With --since, --run or --grep, all matching lines are printed unless you give -n.",
 		Flags: []cli.Flag{

@@ -21,7 +21,7 @@ import (
 
 func moveCommand() *cli.Command {
 	return &cli.Command{
-		Name: "move", Usage: "move a child, or all children of a supervisor, to another node", Category: catTree, ArgsUsage: "PATH",
+		Name: "move", Usage: "move a child, or all children of a supervisor, to another node", ArgsUsage: "PATH",
 		Description: "   The child is stopped and then started on the other node. The command waits until it runs there.\n   Files that the program has written stay on the old node.",
 		Flags:       []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag(), hiddenDeadlineFlag()},
 		Action:      withClient(moveChildren),
@@ -103,14 +103,14 @@ func resolveNodeName(nodes []api.NodeStatus, nameOrID string) string {
 
 func drainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "drain", Usage: "move all children off a node for maintenance, and wait until they run elsewhere", Category: catNode, ArgsUsage: "NODE",
+		Name: "drain", Usage: "move all children off a node for maintenance, and wait until they run elsewhere", ArgsUsage: "NODE",
 		Flags: []cli.Flag{moveTimeoutFlag(), hiddenDeadlineFlag()}, Action: withClient(drainNode),
 	}
 }
 
 func undrainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "undrain", Usage: "allow children to run on a drained node again", Category: catNode, ArgsUsage: "NODE",
+		Name: "undrain", Usage: "allow children to run on a drained node again", ArgsUsage: "NODE",
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Undrain(ctx, c.Args().First())
 		}),

@@ -16,7 +16,7 @@ import (
 
 func notifyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "notify", Usage: "send alerts about critical problems to Slack, Alertmanager or another webhook", Category: catRaft,
+		Name: "notify", Usage: "send alerts about critical problems to Slack, Alertmanager or another webhook",
 		Subcommands: []*cli.Command{
 			{
 				Name: "set", Usage: "set the webhook that receives alerts; its URL is read from standard input",

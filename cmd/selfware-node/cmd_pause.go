@@ -16,7 +16,7 @@ func whyFlag() cli.Flag {
 
 func pauseCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pause", Usage: "suspend supervision of a child, a supervisor or a tree; running programs keep running", Category: catTree, ArgsUsage: "PATH",
+		Name: "pause", Usage: "suspend supervision of a child, a supervisor or a tree; running programs keep running", ArgsUsage: "PATH",
 		Description: "   Until you run resume, a child that exits or loses its node is not restarted or moved. No\n" +
 			"   restart is counted, and no supervisor gives up. The commands stop, delete, apply and reset\n" +
 			"   still work, but start, restart and move are refused.",
@@ -29,7 +29,7 @@ func pauseCommand() *cli.Command {
 
 func resumeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "resume", Usage: "resume supervision after a pause, and start the children that should be running", Category: catTree, ArgsUsage: "PATH",
+		Name: "resume", Usage: "resume supervision after a pause, and start the children that should be running", ArgsUsage: "PATH",
 		Flags: []cli.Flag{whyFlag()},
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.Resume(ctx, c.Args().First(), c.String("why"))
@@ -39,7 +39,7 @@ func resumeCommand() *cli.Command {
 
 func pauseNodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pause-node", Usage: "suspend supervision on a node, such as for a reboot; its children are not moved", Category: catNode, ArgsUsage: "NODE",
+		Name: "pause-node", Usage: "suspend supervision on a node, such as for a reboot; its children are not moved", ArgsUsage: "NODE",
 		Description: "   Running children keep running. Children that exit, or go down with the machine, wait for\n" +
 			"   resume-node and then start on this node or another. This does not count as a restart.\n" +
 			"   To extend the pause, run the command again; --for counts from that moment. To keep the\n" +
@@ -59,7 +59,7 @@ func pauseNodeCommand() *cli.Command {
 
 func resumeNodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "resume-node", Usage: "resume supervision on a paused node, and start the children that should be running", Category: catNode, ArgsUsage: "NODE",
+		Name: "resume-node", Usage: "resume supervision on a paused node, and start the children that should be running", ArgsUsage: "NODE",
 		Flags: []cli.Flag{whyFlag()},
 		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
 			return cl.ResumeNode(ctx, c.Args().First(), c.String("why"))
@@ -69,7 +69,7 @@ func resumeNodeCommand() *cli.Command {
 
 func resetCommand() *cli.Command {
 	return &cli.Command{
-		Name: "reset", Usage: "reset the restart count of a child, or of all children of a supervisor or a tree", Category: catTree, ArgsUsage: "PATH",
+		Name: "reset", Usage: "reset the restart count of a child, or of all children of a supervisor or a tree", ArgsUsage: "PATH",
 		Description: "   The next crash counts as the first for max_restarts, backoff and move_after. Restarts that are\n" +
 			"   reserved for disconnected nodes stay reserved. This starts nothing; use start for that.",
 		Flags: []cli.Flag{whyFlag()},

@@ -9,7 +9,7 @@ import (
 
 func policyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "policy", Usage: "check the restart policies of a tree file, without a cluster", Category: catTree,
+		Name: "policy", Usage: "check the restart policies of a tree file, without a cluster",
 		Subcommands: []*cli.Command{{
 			Name: "explain", Usage: "show the restart schedule of a child in a crash loop, up to when its supervisor gives up", ArgsUsage: "FILE [PATH]",
 			Description: "   FILE is a tree file, or - for standard input. PATH selects a child, or all children of a supervisor.\n" +

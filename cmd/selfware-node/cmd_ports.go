@@ -27,7 +27,7 @@ const portPathHelp = "   PATH is a child that has ports. Its first port is used;
 
 func portsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "ports", Usage: "list the ports of children, their addresses and the nodes that serve them", Category: catLook, ArgsUsage: "[PATH]",
+		Name: "ports", Usage: "list the ports of children, their addresses and the nodes that serve them", ArgsUsage: "[PATH]",
 		Description: "   OPEN and HELD count client connections on the node that you ask. A held connection is waiting\n   for an instance to become ready.",
 		Flags:       []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showPorts),
 	}
@@ -35,14 +35,14 @@ func portsCommand() *cli.Command {
 
 func connectCommand() *cli.Command {
 	return &cli.Command{
-		Name: "connect", Usage: "connect standard input and output to a port of a child, wherever it runs", Category: catTree, ArgsUsage: "PATH",
+		Name: "connect", Usage: "connect standard input and output to a port of a child, wherever it runs", ArgsUsage: "PATH",
 		Description: portPathHelp + "\n   The command exits when the program closes the connection.", Action: withClient(connectPort),
 	}
 }
 
 func forwardCommand() *cli.Command {
 	return &cli.Command{
-		Name: "forward", Usage: "forward a local port to a port of a child, until you press Ctrl-C", Category: catTree, ArgsUsage: "PATH [LOCAL]",
+		Name: "forward", Usage: "forward a local port to a port of a child, until you press Ctrl-C", ArgsUsage: "PATH [LOCAL]",
 		Description: portPathHelp + "\n   LOCAL is a port or host:port. The default is the child's port on 127.0.0.1, or a free port if\n   that port is in use.",
 		Action:      withClient(forwardPort),
 	}

@@ -17,7 +17,7 @@ import (
 
 func raftCommand() *cli.Command {
 	return &cli.Command{
-		Name: "raft", Usage: "back up and restore the cluster state, list the voters, or change the leader", Category: catRaft,
+		Name: "raft", Usage: "back up and restore the cluster state, list the voters, or change the leader",
 		Subcommands: []*cli.Command{
 			{
 				Name: "peers", Usage: "list the nodes that store the cluster state, and show which of them vote", Flags: []cli.Flag{jsonFlag(), staleFlag()},

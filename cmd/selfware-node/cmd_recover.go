@@ -12,7 +12,7 @@ import (
 
 func recoverCommand() *cli.Command {
 	return &cli.Command{
-		Name: "recover", Usage: "rebuild a cluster that has permanently lost the majority of its voters", Category: catRaft,
+		Name: "recover", Usage: "rebuild a cluster that has permanently lost the majority of its voters",
 		ArgsUsage: "[OTHER-DIR...]",
 		Description: "   Use this only if the lost voters will not come back. The command reads the data dir of a stopped node,\n" +
 			"   shows what would be lost, and asks for confirmation. It then makes that node the only voter. To find the\n" +

@@ -11,7 +11,7 @@ import (
 
 func reloadCommand() *cli.Command {
 	return &cli.Command{
-		Name: "reload", Usage: "make programs reload their configuration, without a restart", Category: catTree, ArgsUsage: "PATH",
+		Name: "reload", Usage: "make programs reload their configuration, without a restart", ArgsUsage: "PATH",
 		Description: "   PATH is a child, a supervisor or a tree. The key reload in the tree file sets how a child reloads.\n" +
 			"   Children reload one at a time, in start order. The command stops at the first failure, so that\n   a bad configuration does not reach the other children.",
 		Action: withClient(reloadChildren),

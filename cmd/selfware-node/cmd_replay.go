@@ -15,7 +15,7 @@ import (
 
 func replayCommand() *cli.Command {
 	return &cli.Command{
-		Name: "replay", Usage: "review past decisions from the raft log of a stopped node, or compare them with other restart policies", Category: catRaft,
+		Name: "replay", Usage: "review past decisions from the raft log of a stopped node, or compare them with other restart policies",
 		ArgsUsage: "[DIR]",
 		Description: "   DIR (or --data) is the data dir of a stopped node. It is only read. With --policy, the recorded events\n" +
 			"   are replayed with the restart policies of another tree file, and the decisions that differ are marked.",

@@ -23,7 +23,7 @@ func rolloutCommand() *cli.Command {
 		}
 	}
 	return &cli.Command{
-		Name: "rollout", Usage: "pause, resume or roll back the rolling update of a tree, or list its revisions", Category: catTree,
+		Name: "rollout", Usage: "pause, resume or roll back the rolling update of a tree, or list its revisions",
 		Subcommands: []*cli.Command{
 			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
 			subcommand(tree.RolloutResume, "continue a rolling update that was paused, or has halted after a failure", "",

@@ -29,7 +29,7 @@ const (
 
 func runNodeCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "run", Usage: "run a node that init or join has prepared", Category: catNode,
+		Name: "run", Usage: "run a node that init or join has prepared",
 		Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag(), orInitFlag()},
 		Before: saveAPINames,
 		Action: a.runNode,

@@ -19,7 +19,7 @@ import (
 
 func secretCommand() *cli.Command {
 	return &cli.Command{
-		Name: "secret", Usage: "manage the encrypted passwords and keys that programs use", Category: catTree,
+		Name: "secret", Usage: "manage the encrypted passwords and keys that programs use",
 		Subcommands: []*cli.Command{
 			{
 				Name: "set", Usage: "create or change a secret; the programs that use it are restarted", ArgsUsage: "SECRET",

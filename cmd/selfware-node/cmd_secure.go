@@ -16,7 +16,7 @@ import (
 
 func secureCommand() *cli.Command {
 	return &cli.Command{
-		Name: "secure", Usage: "turn on authentication in a cluster that an earlier version created", Category: catRaft,
+		Name: "secure", Usage: "turn on authentication in a cluster that an earlier version created",
 		Description: "   Clusters that this version creates are secure from the start. In an older cluster, anyone who can reach\n" +
 			"   the API can run programs on every node. After this command, each node has its own key, and requests from\n" +
 			"   other machines need a credential from `selfware-node access add NAME`. No child is restarted.",
@@ -30,7 +30,7 @@ func secureCommand() *cli.Command {
 
 func rotateCommand() *cli.Command {
 	return &cli.Command{
-		Name: "rotate", Usage: "replace all keys of the cluster, including the join token", Category: catRaft,
+		Name: "rotate", Usage: "replace all keys of the cluster, including the join token",
 		Description: "   The old join token stops working. No child is restarted, and logins stay valid. A node that is down gets\n" +
 			"   the new keys when it comes back.",
 		Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
@@ -42,7 +42,7 @@ func rotateCommand() *cli.Command {
 
 func recoveryCodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "recovery-code", Usage: "create the code that you need to restore secrets from a backup", Category: catRaft,
+		Name: "recovery-code", Usage: "create the code that you need to restore secrets from a backup",
 		Description: "   Secrets are encrypted, also in the backups that `raft snapshot save` writes. If all machines are lost,\n" +
 			"   only the recovery code can decrypt them. The code is shown once and no node stores it, so keep it in a\n" +
 			"   safe place, separate from the backups. Each run creates a new code; older backups still need the older\n" +

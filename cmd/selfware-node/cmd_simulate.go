@@ -18,7 +18,7 @@ import (
 
 func simulateCommand() *cli.Command {
 	return &cli.Command{
-		Name: "simulate", Usage: "test tree files against crashes and node failures in a simulated cluster", Category: catTree, ArgsUsage: "FILE...",
+		Name: "simulate", Usage: "test tree files against crashes and node failures in a simulated cluster", ArgsUsage: "FILE...",
 		Description: "   Runs the real supervision and placement code on a simulated clock. No program is started. Each\n   FILE is a tree file. A tree with the key after waits for other trees, as it does in a cluster.\n" +
 			"   The file for --faults lists what goes wrong, and when:\n\n" +
 			"       - {at: 10s, node: n2, down: 30s}\n" +

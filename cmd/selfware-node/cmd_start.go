@@ -45,7 +45,7 @@ func restartCommand() *cli.Command {
 // verbCommand returns a command that sends the operation with its name for each path.
 func verbCommand(name, usage string, flags ...cli.Flag) *cli.Command {
 	return &cli.Command{
-		Name: name, Usage: usage, Category: catTree, ArgsUsage: "PATH...", Flags: flags,
+		Name: name, Usage: usage, ArgsUsage: "PATH...", Flags: flags,
 		Description: "   PATH is a child, a supervisor or a tree. If you give several paths, all of them are checked first.\n" +
 			"   The command does not wait for one path before it goes on to the next.",
 		Action: func(c *cli.Context) error { return sendVerbToAll(c, name) },
@@ -113,7 +113,7 @@ func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path
 
 func scaleCommand() *cli.Command {
 	return &cli.Command{
-		Name: "scale", Usage: "change the number of instances of a pool", Category: catTree, ArgsUsage: "PATH SIZE",
+		Name: "scale", Usage: "change the number of instances of a pool", ArgsUsage: "PATH SIZE",
 		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
 			"   The new size lasts until you change the key size in the tree file; other changes to the file keep it.\n   For a child with replicas, change that key in the tree file and apply the file instead.",
 		Action: withClientPrintingResult(scalePool),

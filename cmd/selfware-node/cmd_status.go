@@ -14,7 +14,7 @@ import (
 
 func statusCommand() *cli.Command {
 	return &cli.Command{
-		Name: "status", Usage: "show the problems, nodes and trees of the cluster", Category: catLook,
+		Name: "status", Usage: "show the problems, nodes and trees of the cluster",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "check", Usage: "print only the problems, and exit with code 1 if any is critical or a warning", DisableDefaultText: true},
 			jsonFlag(), staleFlag(),
@@ -83,7 +83,7 @@ func checkStatus(c *cli.Context, cl *client.Client) error {
 
 func nodesCommand() *cli.Command {
 	return &cli.Command{
-		Name: "nodes", Usage: "list the nodes with their status and role", Category: catLook,
+		Name: "nodes", Usage: "list the nodes with their status and role",
 		Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showNodes),
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 func tokenCommand() *cli.Command {
 	return &cli.Command{
-		Name: "token", Usage: "print the token that other nodes need to join", Category: catNode,
+		Name: "token", Usage: "print the token that other nodes need to join",
 		Description: "   With --worker, the command creates a new token for worker nodes. A worker node runs children and\n" +
 			"   receives their secrets. It does not vote, and has no copy of the state, no cluster keys and no rights in\n" +
 			"   the API.",

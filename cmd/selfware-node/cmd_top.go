@@ -11,7 +11,7 @@ import (
 
 func topCommand(a *app) *cli.Command {
 	return &cli.Command{
-		Name: "top", Usage: "watch problems, programs and nodes live in the terminal", Category: catLook,
+		Name: "top", Usage: "watch problems, programs and nodes live in the terminal",
 		Description: "   Press ? to list the keys, and q to quit. A single key press never changes anything in the cluster.",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "readonly", Usage: "disable all actions that change the cluster", DisableDefaultText: true},

@@ -15,7 +15,7 @@ import (
 
 func treeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "tree", Usage: "show trees with their supervisors and workers", Category: catLook, ArgsUsage: "[TREE]",
+		Name: "tree", Usage: "show trees with their supervisors and workers", ArgsUsage: "[TREE]",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "file", Usage: "print the current tree file of TREE, in a form that apply accepts", DisableDefaultText: true},
 			jsonFlag(), staleFlag(),

@@ -30,7 +30,7 @@ const (
 
 func upgradeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "upgrade", Usage: "switch a running node to a new selfware version without restarting its programs", Category: catNode,
+		Name: "upgrade", Usage: "switch a running node to a new selfware version without restarting its programs",
 		Description: "   The node switches to the new binary in place. Its children are not restarted or signalled, and the node\n" +
 			"   is unavailable for a few hundred milliseconds. If the new binary does not start, or exits soon after,\n" +
 			"   the node goes back to the previous binary.\n\n" +

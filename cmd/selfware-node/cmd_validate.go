@@ -12,7 +12,7 @@ import (
 
 func validateCommand() *cli.Command {
 	return &cli.Command{
-		Name: "validate", Usage: "check tree files for mistakes, without a cluster", Category: catTree, ArgsUsage: "FILE...",
+		Name: "validate", Usage: "check tree files for mistakes, without a cluster", ArgsUsage: "FILE...",
 		Description: filesHelp,
 		Flags:       []cli.Flag{fileFlag("check"), jsonFlag()}, Action: validateTreeFiles,
 	}
@@ -69,7 +69,7 @@ func errorToMistakes(err error) (all []api.Mistake) {
 
 func schemaCommand() *cli.Command {
 	return &cli.Command{
-		Name: "schema", Usage: "print the JSON Schema of tree files, for editors", Category: catTree,
+		Name: "schema", Usage: "print the JSON Schema of tree files, for editors",
 		Action: func(c *cli.Context) error {
 			_, err := fmt.Fprintf(c.App.Writer, "%s\n", spec.Schema())
 			return err

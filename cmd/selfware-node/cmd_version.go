@@ -20,7 +20,7 @@ type buildInfo struct {
 
 func versionCommand() *cli.Command {
 	return &cli.Command{
-		Name: "version", Usage: "print the version", Category: catOther, Flags: []cli.Flag{jsonFlag()},
+		Name: "version", Usage: "print the version", Flags: []cli.Flag{jsonFlag()},
 		Action: func(c *cli.Context) error {
 			if c.Bool("json") {
 				return printJSON(c, buildInfo{Go: runtime.Version(), Level: supportedLevel, Version: version})

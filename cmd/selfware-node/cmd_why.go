@@ -16,7 +16,7 @@ const removedChildDecisions = 32
 
 func whyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "why", Usage: "show why a child is in its current state: its recent starts, crashes and moves", Category: catLook, ArgsUsage: "PATH",
+		Name: "why", Usage: "show why a child is in its current state: its recent starts, crashes and moves", ArgsUsage: "PATH",
 		Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showWhy),
 	}
 }
