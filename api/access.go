@@ -69,8 +69,14 @@ func (p *stateReader) caCertificatesPEM() (text string) {
 func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], error) {
 	return answerRead(ctx, s, *in, func(p *stateReader) (Grants, error) {
 		a := p.v.Access()
-		all := Grants{Closed: a.Closed, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []GrantStatus{}, Strangers: s.auth.unauthenticated.snapshot()}
+		all := Grants{Closed: a.Closed, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []GrantStatus{}}
+		if in.tree == "" {
+			all.Strangers = s.auth.unauthenticated.snapshot()
+		}
 		for _, g := range a.Grants {
+			if !in.mayShow(g.Tree) {
+				continue
+			}
 			st := GrantStatus{
 				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Local: g.Local, From: g.From, By: g.By,
 				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used),

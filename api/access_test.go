@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -201,5 +202,25 @@ func TestTheNodeSaysWhoAsked(t *testing.T) {
 			t.Errorf("%q: %s, %+v", says, body, st.Paused)
 		}
 		ask("POST", "/v1/resume", `{"path":"shop"}`, ci)
+	}
+}
+
+// TestAdminOfOneTreeSeesOnlyItsGrants checks that the list of grants names nobody outside the caller's tree.
+func TestAdminOfOneTreeSeesOnlyItsGrants(t *testing.T) {
+	node := worldOfRoles(t).nodes[0]
+	for credential, want := range map[string][]string{"tenant": {"tenant"}, "admin": {"admin", "operator", "tenant", "viewer"}} {
+		var list api.Grants
+		text := read(t, get(t, "GET", "http://"+node.addr+"/v1/access", "", bearer(credential)))
+		if err := json.Unmarshal([]byte(text), &list); err != nil {
+			t.Fatal(err)
+		}
+		var names []string
+		for _, g := range list.Grants {
+			names = append(names, g.Name)
+		}
+		slices.Sort(names)
+		if !slices.Equal(names, want) {
+			t.Errorf("%s sees %v, want %v", credential, names, want)
+		}
 	}
 }
