@@ -227,7 +227,7 @@ func TestCycleOfTrees(t *testing.T) {
 	h.must(applyTree(after(treeOf("c", "x"), "b")))
 	h.must(applyTree(after(treeOf("b", "x"), "a/x")))
 	err := h.refused(tree.ErrRefused, applyTree(after(treeOf("a", "x"), "d", "c/x")))
-	want := "refused: none of these trees could ever start: a comes after c/x, c comes after b, b comes after a/x"
+	want := "refused: these trees wait for each other, so none of them could start: a comes after c/x, c comes after b, b comes after a/x"
 	if err.Error() != want {
 		t.Errorf("got %q, want %q", err, want)
 	}

@@ -39,7 +39,7 @@ func TestOnlyItsOwnLimitIsCharged(t *testing.T) {
 	for range 3 {
 		h = h.restored()
 		d := h.outOfMemory("shop/a", tree.OOMMachine)
-		if d.Verdict != tree.VerdictRestart || d.After.Used != 1 || d.Delay <= last || blamed() != 1 || !strings.Contains(d.Sentence, "not charged") {
+		if d.Verdict != tree.VerdictRestart || d.After.Used != 1 || d.Delay <= last || blamed() != 1 || !strings.Contains(d.Sentence, "does not count as a restart") {
 			t.Fatalf("%+v; %d faults of nodes", d, blamed())
 		}
 		last = d.Delay

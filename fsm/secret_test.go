@@ -25,7 +25,7 @@ func TestTreeNeedsItsSecrets(t *testing.T) {
 	h := newHarness(t, "n1")
 	h.must(raiseTo(1))
 	err := h.refused(tree.ErrRefused, applyTree(withSecret("shop/db")))
-	if !strings.Contains(err.Error(), "shop/a needs the secret shop/db, and there is none; set it first: selfware-node secret set shop/db") {
+	if !strings.Contains(err.Error(), "shop/a needs the secret shop/db, which does not exist; set it first: selfware-node secret set shop/db") {
 		t.Errorf("%v", err)
 	}
 	h.refused(tree.ErrRefused, Command{Type: TypeBatch, Batch: []Command{applyTree(withSecret("shop/db"))}})

@@ -34,7 +34,7 @@ func TestUpdate(t *testing.T) {
 		Files:  map[string]tree.Spec{"two.yaml": parse(t, strings.ReplaceAll(rolled, "VERSION", "two"))},
 	}
 	r := run(t, cfg)
-	if said := told(r, "update"); len(said) != 2 || said[1] != "t is updated: 2 of 2 children have their new spec" {
+	if said := told(r, "update"); len(said) != 2 || said[1] != "t is updated: 2 of 2 children have the new revision" {
 		t.Errorf("told %q", said)
 	}
 	var began []time.Duration
@@ -50,7 +50,7 @@ func TestUpdate(t *testing.T) {
 		t.Errorf("the gaps are not the update's: %+v", r.ByFault)
 	}
 	cfg.Faults = append(cfg.Faults, spec.Fault{At: 11 * time.Second, Crash: "t/a", Times: 1})
-	if said := told(run(t, cfg), "update"); len(said) != 3 || !strings.HasPrefix(said[2], "t has its former spec again") {
+	if said := told(run(t, cfg), "update"); len(said) != 3 || !strings.HasPrefix(said[2], "t is rolled back to the previous revision") {
 		t.Errorf("told %q", said)
 	}
 	delete(cfg.Files, "two.yaml")

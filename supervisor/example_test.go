@@ -53,10 +53,10 @@ func ExampleBuilder_WithLog() {
 	// Output:
 	// shop/worker started
 	// shop/worker exited error: attempt 1 failed
-	//    shop/worker failed on local (attempt 1 failed): restart it; budget 1 of 5 in 1m0s used
+	//    shop/worker failed on local (attempt 1 failed): restarting it; restarts used: 1 of 5 in 1m0s
 	// shop/worker started
 	// shop/worker exited error: attempt 2 failed
-	//    shop/worker failed on local (attempt 2 failed): restart it; budget 2 of 5 in 1m0s used
+	//    shop/worker failed on local (attempt 2 failed): restarting it; restarts used: 2 of 5 in 1m0s
 	// shop/worker started
 	// <nil>
 }
@@ -77,7 +77,7 @@ func ExampleSupervisor_Run() {
 	fmt.Println(err)
 	// Output:
 	// true
-	// supervisor gave up: shop has failed: shop/web spent its budget: panic: no such host; all its children stop
+	// supervisor gave up: shop has failed: shop/web reached its restart limit: panic: no such host; all its children stop
 }
 
 // Supervisors nest: what "db" cannot repair it hands to "shop". With one_for_all and
@@ -161,7 +161,7 @@ func ExampleHandle_Send() {
 	fmt.Println(h.Wait())
 	// Output:
 	// web was stopped: it answers nobody
-	// supervisor gave up: shop has failed: shop/web spent its budget: it answers nobody; all its children stop
+	// supervisor gave up: shop has failed: shop/web reached its restart limit: it answers nobody; all its children stop
 }
 
 // A child may have to show that it is alive. One that is silent is told to stop, and
@@ -219,8 +219,8 @@ func ExampleDoNotRestart() {
 	}
 	fmt.Println(h.Stop(context.Background()))
 	// Unordered output:
-	// shop/import ended as it should (finish; it says finish): it is finished
-	// shop/mail failed for good (no password; it says fail): it is not restarted
+	// shop/import exited normally (finish; it says finish): it is finished
+	// shop/mail failed permanently (no password; it says fail): it is not restarted
 	// <nil>
 }
 

@@ -193,7 +193,7 @@ func TestJobLimits(t *testing.T) {
 		for range tree.MaxQueued {
 			s.must(ask)
 		}
-		if out := s.input(ask); !strings.Contains(out, "16 runs are in its queue") {
+		if out := s.input(ask); !strings.Contains(out, "its queue is full (16 runs)") {
 			t.Errorf("a full queue: %s", out)
 		}
 		s.must(tree.Stop{Path: "shop", By: "ann"})

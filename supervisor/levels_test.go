@@ -29,7 +29,7 @@ func TestNewRulesNeedLevel1(t *testing.T) {
 		"no heartbeat": {event(tree.ChildEvent{Type: tree.EventAsked, Word: tree.VerdictRestart, Silent: true}), [2]string{"refused: ", "restart: "}},
 		"background": {
 			event(tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitNormal, Background: true}),
-			[2]string{"finish: shop/a ended as it should", "finish: shop/a ended before its other processes"},
+			[2]string{"finish: shop/a ended as it should", "finish: shop/a exited before its other processes"},
 		},
 	} {
 		for level, want := range c.want {

@@ -170,7 +170,7 @@ func TestReadyWaitsForAll(t *testing.T) {
 		}
 		h = start(t, New("t").AddChild("a", newDiary().worker("a")).AddChild("b", newDiary().failing("b", 0, func() error { return DoNotRestart(errBroken) })))
 		synctest.Wait()
-		if err := h.Ready(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "t is not up: t/b is failed (t/b failed for good") {
+		if err := h.Ready(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "t is not up: t/b is failed (t/b failed permanently") {
 			t.Error(err)
 		}
 		stop(t, h)

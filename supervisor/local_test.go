@@ -233,7 +233,7 @@ func TestLocalBackoff(t *testing.T) {
 		h := start(t, New("t").AddChild("a", d.failing("a", 0, broken)))
 		err := h.Wait()
 		expect(t, d.read(), "0s +a, 1s +a, 3s +a, 7s +a, 15s +a, 31s +a")
-		if !errors.Is(err, ErrExhausted) || !strings.Contains(err.Error(), "t/a spent its budget: broken") {
+		if !errors.Is(err, ErrExhausted) || !strings.Contains(err.Error(), "t/a reached its restart limit: broken") {
 			t.Error(err)
 		}
 		if s, _ := h.Child("t/a"); s.Phase != tree.PhaseFailed || s.Restarts != 5 {

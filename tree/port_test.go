@@ -105,7 +105,7 @@ func TestValidatePortsAndUses(t *testing.T) {
 		}
 		return all
 	}
-	const tooMany, badNames = "shop/a: a child has at most 32 ports, and uses at most 64", "shop/a: ports and uses need names"
+	const tooMany, badNames = "shop/a: a child has at most 32 ports, and uses at most 64", "shop/a: each name in ports and uses"
 	for name, c := range map[string]struct {
 		ports []Port
 		uses  map[string]string

@@ -21,8 +21,8 @@ func TestValidateSecrets(t *testing.T) {
 	}{
 		"valid":                {names{"key": "shop/key"}, names{"DB": "shop/db"}, "SIGHUP", ""},
 		"bad file name":        {names{"../key": "shop/key"}, nil, "", `shop/a: "../key" cannot be the name of a file`},
-		"bad secret name":      {names{"key": "shop"}, nil, "", `shop/a: "shop" is no secret of this tree`},
-		"secret of other tree": {nil, names{"DB": "bank/db"}, "", `shop/a: "bank/db" is no secret of this tree: its name must begin with shop/`},
+		"bad secret name":      {names{"key": "shop"}, nil, "", `shop/a: the secret "shop" does not belong to this tree`},
+		"secret of other tree": {nil, names{"DB": "bank/db"}, "", `shop/a: the secret "bank/db" does not belong to this tree: its name must begin with shop/`},
 		"signal without files": {nil, names{"DB": "shop/db"}, "SIGHUP", "shop/a: on_secret has no effect without secrets"},
 	} {
 		t.Run(name, func(t *testing.T) {

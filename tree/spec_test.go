@@ -118,7 +118,7 @@ func TestValidate(t *testing.T) {
 		{"shop/s: max_seconds must", func(s *Spec) { s.Children[1].Supervisor.RestartPolicy.MaxSeconds = -1 }},
 		{"shop/s/b: unknown restart_type", func(s *Spec) { s.Children[1].Children[0].RestartType = "x" }},
 		{`shop: unknown scope "all"`, func(s *Spec) { s.RestartPolicy.Scope = "all" }},
-		{"shop/a: it has max_restarts of its own", func(s *Spec) { s.RestartPolicy.Scope, s.Children[0].MaxRestarts = ScopeSupervisor, number(1) }},
+		{"shop/a: it has its own max_restarts", func(s *Spec) { s.RestartPolicy.Scope, s.Children[0].MaxRestarts = ScopeSupervisor, number(1) }},
 		{`has '@'; use letters`, func(s *Spec) { s.Children[0].ID = "a@" }},
 		{`has '['; use letters`, func(s *Spec) { s.Children[0].ID = "a[" }},
 		{"its instances would be nested deeper than 64", func(s *Spec) { s.Children = spread(nested(64)) }},

@@ -100,3 +100,16 @@ func TestProposedCommandEndsItsFlagsBeforeADash(t *testing.T) {
 		}
 	}
 }
+
+// TestWordingFitsEveryArgument covers messages that every new user sees, or whose numbers may be 1.
+func TestWordingFitsEveryArgument(t *testing.T) {
+	for text, want := range map[Text]string{
+		New("level", "1"):          "the cluster is at feature level 1",
+		New("level", "1", "ann"):   "the cluster is at feature level 1 (set by ann)",
+		New("form.instances", "1"): "a group of instances (1 in all)",
+	} {
+		if got := Today.Words(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

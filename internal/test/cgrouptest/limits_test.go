@@ -70,7 +70,7 @@ func fullMachine(n *node) {
 	defer os.WriteFile(above[0], []byte("max"), 0)
 	n.apply("{id: large, max_restarts: 0, run: " + eatOnce + "}")
 	n.await("large", "running", 1)
-	n.contains(n.cli("why", "t/large"), "cause oom", "out of memory: killed because the machine", "its own peak was", "not charged")
+	n.contains(n.cli("why", "t/large"), "cause oom", "out of memory: killed because the machine", "its own peak was", "does not count as a restart")
 }
 
 func allLimits(n *node) {
@@ -97,7 +97,7 @@ func ownLimit(n *node) {
 	n.apply("{id: once, limits: {memory: 8MiB}, move_on: [oom], run: "+eatOnce+"}",
 		"{id: wrapped, limits: {memory: 8MiB}, never_restart_on: oom, run: [sh, -c, '"+eat+"; sleep 1000']}")
 	n.contains(read(procOf(n.await("once", "running", 1).PID), "environ"), "SELFWARE_START_REASON=oom")
-	n.contains(n.cli("why", "t/once"), "cause oom", "out of memory: killed at its limit of 8MiB", "move it", "budget 1 of")
+	n.contains(n.cli("why", "t/once"), "cause oom", "out of memory: killed at its limit of 8MiB", "moving it", "restarts used: 1 of")
 	n.contains(n.await("wrapped", "failed", 0).Reason, "out of memory")
 }
 

@@ -39,7 +39,7 @@ children:
 	if n := s.Nodes[0]; len(n.Lacks) != 1 || n.Lacks[0].Path != "good/a" || !strings.Contains(n.Reason, `cannot start "only-two": not found in PATH`) {
 		t.Errorf("n1 lacks %+v, %q", n.Lacks, n.Reason)
 	}
-	if why := c.CLI("why", "good/a", "--data", c.Nodes[0].Dir); !strings.Contains(why, "it goes to another node, uncharged") {
+	if why := c.CLI("why", "good/a", "--data", c.Nodes[0].Dir); !strings.Contains(why, "it moves to another node; this does not count as a restart") {
 		t.Error(why)
 	}
 	c.Submit(`name: each

@@ -56,7 +56,7 @@ children:
 	c.CLI("restart", "--group", "t/group/first", "--data", c.Nodes[0].Dir)
 	await("it has that after waiting for its sibling", "stores", "1")
 	s := await("an unknown wrapper is restarted uncharged, and heartbeats come", "wrapped", "1")
-	if once := lab.Workers(s)["t/once"]; once.Status != "finished" || !strings.Contains(once.Reason, "t/once ended before its other processes") {
+	if once := lab.Workers(s)["t/once"]; once.Status != "finished" || !strings.Contains(once.Reason, "t/once exited before its other processes") {
 		t.Errorf("in the background: %+v", once)
 	}
 }

@@ -206,7 +206,8 @@ func (o *oracle) life(d *tree.Decision) {
 // kept: of an end that its keeper kept over the death of an agent, the next agent tells:
 // the leader must not take it for a life that nobody knows of, which is over uncharged.
 func (o *oracle) kept(d *tree.Decision, ref tree.Ref) {
-	if d.Cause.Kind != tree.CauseNodeLost || !strings.Contains(d.Sentence, "loses its place") || !strings.Contains(d.Cause.Detail, "its agent restarted") {
+	displaced := strings.Contains(d.Sentence, "cannot keep running") || strings.Contains(d.Sentence, "loses its place") // at level 0
+	if d.Cause.Kind != tree.CauseNodeLost || !displaced || !strings.Contains(d.Cause.Detail, "its agent restarted") {
 		return
 	}
 	l, begun := o.s.procs.Life(ref)
