@@ -20,7 +20,7 @@ const (
 )
 
 type grantInput struct {
-	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Who asks; it is recorded with the decision"`
+	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded with the decision"`
 	Name string `path:"name" maxLength:"64" doc:"Name of the person or program"`
 	Body Grant
 }
@@ -36,11 +36,11 @@ type loginInput struct {
 }
 
 func (s *Server) addAccessRoutes() {
-	addRoute(s, read, access.Admin, newGetOperation("access", "/v1/access", "access", "Who may use the API"), s.getAccess)
-	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "grant", "/v1/access/{name}", "access", "Let somebody use the API, or change what they may do; the former credential ends"), s.grantAccess)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "ungrant", "/v1/access/{name}", "access", "Let somebody use the API no more"), s.revokeAccess)
-	addRoute(s, write, access.None, newOperation(http.MethodPost, "login", "/v1/login", "access", "Turn an invitation into a credential, over TLS or on the same machine"), s.handleLogin)
-	addRoute(s, read, access.None, newGetOperation("rights", "/v1/login", "access", "What the caller may do"), s.getRights)
+	addRoute(s, read, access.Admin, newGetOperation("access", "/v1/access", "access", "List who may use the API"), s.getAccess)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "grant", "/v1/access/{name}", "access", "Grant or change access to the API; the previous credential is revoked"), s.grantAccess)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "ungrant", "/v1/access/{name}", "access", "Revoke access to the API"), s.revokeAccess)
+	addRoute(s, write, access.None, newOperation(http.MethodPost, "login", "/v1/login", "access", "Exchange a login token (invitation) for a credential, over TLS or on the same machine"), s.handleLogin)
+	addRoute(s, read, access.None, newGetOperation("rights", "/v1/login", "access", "Get the rights of the caller"), s.getRights)
 }
 
 // apiAddresses returns the API address of each node, with the leader's first. It skips worker nodes and
@@ -148,13 +148,13 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Grant
 
 func (s *Server) revokeAccess(ctx context.Context, in *ungrantInput) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Remove: in.Name}}
-	return s.submitCommand(ctx, in.Written, cmd, in.Name+" may use the API no more")
+	return s.submitCommand(ctx, in.Written, cmd, in.Name+" can no longer use the API")
 }
 
 func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[LoggedIn], error) {
 	caller := callerOf(ctx)
 	if caller.Clear {
-		return nil, forbidden("an invitation must not be sent in clear: use https://")
+		return nil, forbidden("a login token must not be sent without encryption: use https://")
 	}
 	hash, err := hex.DecodeString(in.Body.Hash)
 	if err != nil {
@@ -174,7 +174,7 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[Logge
 		if p := s.refuseCredential(caller, access.Rights{}, access.ErrUnknown); p.Status == http.StatusTooManyRequests {
 			return nil, p
 		}
-		return nil, forbidden("this invitation does not hold: it can be used once, within %v; ask for another (selfware-node access add NAME)", invitationLifetime)
+		return nil, forbidden("this login token is not valid: it can be used once, within %v; ask for a new token (selfware-node access add NAME)", invitationLifetime)
 	}
 	g := a.Grants[i]
 	out := LoggedIn{Name: g.Name, Role: g.Role.String(), Tree: g.Tree}
@@ -206,13 +206,13 @@ func (s *Server) getRights(ctx context.Context, _ *struct{}) (*answer[access.Rig
 
 // Grant is a request to give a person or a program access to the API.
 type Grant struct {
-	Role  string `json:"role" enum:"view,operate,admin" doc:"What it may do"`
-	Tree  string `json:"tree,omitempty" maxLength:"64" doc:"The only tree that it is for"`
-	As    string `json:"as,omitempty" maxLength:"64" doc:"With the role admin for one tree: the user that all programs of the tree must have" example:"shop"`
-	Local bool   `json:"local,omitempty" doc:"For the account of this name on the machines of the nodes, which needs no credential there"`
-	From  string `json:"from,omitempty" maxLength:"64" doc:"For all requests from an address or a network, without a credential; view at most" example:"10.0.0.9"`
-	For   string `json:"for,omitempty" maxLength:"32" doc:"When it ends. Without it, a login ends after 30 days without use, and everything else never" example:"2160h"`
-	Print bool   `json:"print,omitempty" doc:"For a program: answer with a credential instead of an invitation"`
+	Role  string `json:"role" enum:"view,operate,admin" doc:"The role to grant"`
+	Tree  string `json:"tree,omitempty" maxLength:"64" doc:"Restrict the access to this tree"`
+	As    string `json:"as,omitempty" maxLength:"64" doc:"With the role admin for one tree: the user that all programs of the tree must run as" example:"shop"`
+	Local bool   `json:"local,omitempty" doc:"Grant the role to the Unix account with this name on the nodes' machines. It needs no credential there"`
+	From  string `json:"from,omitempty" maxLength:"64" doc:"Grant the role to all requests from this address or network, without a credential. The highest role allowed is view" example:"10.0.0.9"`
+	For   string `json:"for,omitempty" maxLength:"32" doc:"When the access expires. By default, a login expires after 30 days without use, and other access never expires" example:"2160h"`
+	Print bool   `json:"print,omitempty" doc:"For a program: answer with a credential instead of a login token"`
 }
 
 // Granted is the answer to a Grant. Its invitation or credential cannot be retrieved again.

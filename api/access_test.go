@@ -27,7 +27,7 @@ func TestAnInvitation(t *testing.T) {
 	login := func(invitation, credential, key string) (int, string) {
 		return ask("POST", "/v1/login", fmt.Sprintf(`{"invitation":%q,"hash":"%x"}`, invitation, access.Hash(credential)), header(api.HeaderKey, key))
 	}
-	if code, body := login("guess", "mine", "k0"); code != 403 || !strings.Contains(body, "does not hold") {
+	if code, body := login("guess", "mine", "k0"); code != 403 || !strings.Contains(body, "is not valid") {
 		t.Errorf("%d %s", code, body)
 	}
 	for range 2 { // as if the first answer had been lost
@@ -60,7 +60,7 @@ func TestAnInvitation(t *testing.T) {
 func TestAnInvitationInClear(t *testing.T) {
 	w := closedWorld(t, 1)
 	body := fmt.Sprintf(`{"invitation":"x","hash":"%x"}`, access.Hash("mine"))
-	if res := get(t, "POST", w.nodes[0].web.URL+"/v1/login", body); !strings.Contains(read(t, res), "in clear") || res.StatusCode != 403 {
+	if res := get(t, "POST", w.nodes[0].web.URL+"/v1/login", body); !strings.Contains(read(t, res), "without encryption") || res.StatusCode != 403 {
 		t.Errorf("%d", res.StatusCode)
 	}
 }

@@ -129,7 +129,7 @@ func (s *Server) waitForRights(ctx context.Context, wait bool) (access.Rights, e
 		}
 	}
 	if s.stopping.Err() != nil {
-		return access.Rights{}, noLeaderProblem("this node is stopping: ask another")
+		return access.Rights{}, noLeaderProblem("this node is stopping: ask another node")
 	}
 	metrics.LimitLeaderWait.Reached()
 	return access.Rights{}, noLeaderProblem(fmt.Sprintf("the cluster has no leader at the moment, or this node cannot reach it (waited %v)", s.cfg.HoldFor))

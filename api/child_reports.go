@@ -27,24 +27,24 @@ type Says struct {
 	NotEnforced string `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
 	// Health is the last result of its liveness check, or Unhealthy for a function that was told to stop
 	// and has not returned. Otherwise it is absent.
-	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was told to end and does not return is Unhealthy too"`
-	Severity string `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Of Unhealthy"`
+	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was asked to stop and does not return is also Unhealthy"`
+	Severity string `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Severity of the failure, if it is Unhealthy"`
 	Reason   string `json:"reason,omitempty" doc:"Why it is not Healthy"`
 	// Hooks says which hook runs, and why the last reload has failed.
 	Hooks string `json:"hooks,omitempty" doc:"Which hook runs, and why the last reload has failed"`
 }
 
 func (s *Server) addChildReportRoutes() {
-	route := newGetOperation("says", "/v1/says", "children", "Status texts and health of workers, from the node where they run")
-	route.Description = "Of one worker, or of all on a node that report a status or have a liveness check. " +
+	route := newGetOperation("says", "/v1/says", "children", "Get the status texts and health of workers from the node where they run")
+	route.Description = "Covers one worker, or all workers on a node that report a status or have a liveness check. " +
 		"Empty if it does not run, or reports nothing. This is not replicated: if the node cannot be reached, the answer is an error."
 	addRoute(s, read, access.View, route, s.getChildReports)
 }
 
 type saysInput struct {
 	Asked
-	Path string `query:"path" maxLength:"8192" doc:"Path of a worker; all of the node if absent" example:"shop/web/api"`
-	Node string `query:"node" maxLength:"256" doc:"Node to ask, by name or id; where the worker runs if absent"`
+	Path string `query:"path" maxLength:"8192" doc:"Path of a worker. The default is all workers on the node" example:"shop/web/api"`
+	Node string `query:"node" maxLength:"256" doc:"Node to ask, by name or id. The default is the node where the worker runs"`
 }
 
 func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]Says], error) {

@@ -49,8 +49,8 @@ type detailsInput struct {
 }
 
 func (s *Server) addDoctorRoutes() {
-	addRoute(s, read, access.Operate, newGetOperation("doctor", "/v1/nodes/{node}/doctor", "nodes", "Have a node check its machine and probe the ports of the others"), s.getDoctorReport)
-	addRoute(s, read, access.Admin, newGetOperation("details", "/v1/nodes/{node}/details", "nodes", "Log, goroutines, limits and metrics of a node"), s.getNodeDetails)
+	addRoute(s, read, access.Operate, newGetOperation("doctor", "/v1/nodes/{node}/doctor", "nodes", "Have a node check its machine and test the ports of the other nodes"), s.getDoctorReport)
+	addRoute(s, read, access.Admin, newGetOperation("details", "/v1/nodes/{node}/details", "nodes", "Get the log, goroutines, limits and metrics of a node"), s.getNodeDetails)
 }
 
 // answerOnNode answers with the result of do if this is the requested node, and otherwise redirects the
@@ -71,11 +71,11 @@ func answerOnNode[T any](ctx context.Context, s *Server, in OfNode, do func() T)
 		}
 	}
 	if s.cfg.Doctor == nil {
-		return nil, notFound("this node cannot look at its machine")
+		return nil, notFound("this node cannot check its machine")
 	}
 	defer s.examinations.running.Add(-1)
 	if s.examinations.running.Add(1) > maxExaminations {
-		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, "too many others examine this node; retry in a moment")
+		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, "too many checks of this node are running; retry in a moment")
 	}
 	return &answer[T]{s.replicaIndex(), do()}, nil
 }

@@ -26,10 +26,10 @@ const (
 )
 
 func (s *Server) addEventRoutes() {
-	addRoute(s, read, access.View, newGetOperation("events", "/v1/events", "events", "Events after a position, or the latest ones"), s.listEvents)
-	stream := newGetOperation("follow-events", "/v1/events/stream", "events", "Events after a position, and those to come, as server-sent events")
+	addRoute(s, read, access.View, newGetOperation("events", "/v1/events", "events", "List the events after a position, or the latest events"), s.listEvents)
+	stream := newGetOperation("follow-events", "/v1/events/stream", "events", "Stream past and new events as server-sent events")
 	stream.Description = "Each event is a message whose id is INDEX.N and whose data is an Event in JSON. " +
-		"A client that connects again with Last-Event-ID misses none and gets none twice. " +
+		"A client that reconnects with Last-Event-ID receives every event exactly once. " +
 		"A message of the type problem, with a Problem as its data, ends the stream."
 	stream.Responses = rawResponse("text/event-stream", "Events, until the client ends it or the leader changes")
 	addRoute(s, follow, access.View, stream, s.streamEvents)
@@ -95,13 +95,13 @@ func eventsGoneProblem(v fsm.View, at eventCursor) *Problem {
 		}
 	}
 	return newProblem(http.StatusGone, CodeGone, fmt.Sprintf(
-		"cannot go back to %s: the history begins at index %d; ask for what is since %d", at, begins, begins-1))
+		"cannot go back to %s: the history begins at index %d; ask for the events since %d", at, begins, begins-1))
 }
 
 type eventsInput struct {
 	Asked
 	Since string `query:"since" maxLength:"40" doc:"Position to begin after: a log index, or an event's id INDEX.N; 0 is the beginning. Without it the latest events are listed."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The highest number of events to list"`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"Maximum number of events to list"`
 	Path  string `query:"path" maxLength:"8192" doc:"List only events of this worker, supervisor or tree, and of what is below it"`
 }
 
@@ -158,7 +158,7 @@ func (e Event) About(path string) bool {
 
 type streamInput struct {
 	Asked
-	Since string `query:"since" maxLength:"40" doc:"Position to begin after: a log index, or an event's id INDEX.N; 0 is the beginning. Without it: from now on."`
+	Since string `query:"since" maxLength:"40" doc:"Position to begin after: a log index, or an event's id INDEX.N; 0 is the beginning. Without it only new events are sent."`
 	Last  string `header:"Last-Event-ID" maxLength:"40" doc:"The id of the last message that was received; it takes precedence over since"`
 }
 

@@ -36,13 +36,13 @@ type Explained struct {
 type Gap struct {
 	Fault   string        `json:"fault"`
 	Longest time.Duration `json:"longest" doc:"In nanoseconds"`
-	Terms   []GapTerm     `json:"terms,omitempty" doc:"What it is the sum of"`
+	Terms   []GapTerm     `json:"terms,omitempty" doc:"The parts that add up to this time"`
 	Note    string        `json:"note,omitempty"`
 }
 
 // GapTerm is one of the durations that add up to a Gap.
 type GapTerm struct {
-	Time time.Duration `json:"time" doc:"In nanoseconds; negative where it is taken off"`
+	Time time.Duration `json:"time" doc:"In nanoseconds; negative if it is subtracted"`
 	What string        `json:"what"`
 }
 
@@ -120,7 +120,7 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 		case c.Stays:
 			x.Note = "move_after: never: it waits for its node, however long that takes"
 		case own == "" && held:
-			x.Note = fmt.Sprintf("%s: where exclusive siblings must end with it, it waits for them", strategy)
+			x.Note = fmt.Sprintf("%s: if exclusive siblings must stop with it, it waits for them", strategy)
 		}
 		x.addHooks(c.Program)
 		x.Clients = e.clientWaits(path, &c, x.Gaps)

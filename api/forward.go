@@ -63,7 +63,7 @@ func (s *Server) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
 			metrics.LimitLeaderWait.Reached()
 			v.problem.Detail = fmt.Sprintf("%s (waited %v)", v.problem.Detail, s.cfg.HoldFor)
 		case <-s.stopping.Done():
-			v.problem.Detail += " (this node is stopping: ask another)"
+			v.problem.Detail += " (this node is stopping: ask another node)"
 		case <-ctx.Done():
 		}
 		pause.Stop()
@@ -108,7 +108,7 @@ func noLeaderProblem(why string) *Problem {
 func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
 	switch code := h.Get(headerCode); {
 	case j.redirect.id != "" && (h.Get(headerRedirectID) != "" || h.Get("Location") != ""):
-		return &attemptResult{problem: s.unreachableProblem(j.redirect.id, errors.New("it refers to another place, which only the leader may do"))}
+		return &attemptResult{problem: s.unreachableProblem(j.redirect.id, errors.New("it answered with a redirect, which only the leader may do"))}
 	case h.Get(headerRedirectID) != "":
 		j.redirect = targetNode{h.Get(headerRedirectID), h.Get(headerRedirectAddr), cmp.Or(h.Get(headerRedirectRights), "true")}
 		return &attemptResult{retry: true, problem: s.unreachableProblem(j.redirect.id, errors.New("there was no time left to ask it"))}

@@ -37,16 +37,16 @@ func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[Do
 
 type secureInput struct {
 	Written
-	KeepOpen bool `query:"keep-api-open" doc:"Do not close the API to requests without a credential from other machines"`
+	KeepOpen bool `query:"keep-api-open" doc:"Keep accepting requests without a credential from other machines"`
 }
 
 func (s *Server) addKeyRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "secure", "/v1/secure", "cluster",
-		"Give keys to a cluster of an earlier version, and close its API to requests without a credential from other machines"), s.secureCluster)
+		"Create keys for a cluster from an earlier version, and require a credential from other machines"), s.secureCluster)
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "rotate", "/v1/rotate", "cluster",
-		"Make all keys of the cluster new, the join token among them"), s.rotateKeys)
+		"Replace all keys of the cluster, including the join token"), s.rotateKeys)
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "set-recovery", "/v1/recovery", "cluster",
-		"Let the holder of a recovery code open the secrets in saved states"), s.setRecovery)
+		"Set the recovery code, which decrypts the secrets in backups"), s.setRecovery)
 }
 
 type recoveryInput struct {
@@ -57,12 +57,12 @@ type recoveryInput struct {
 }
 
 func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[Done], error) {
-	return s.changeKeys("this recovery code opens the secrets in all states that are saved from now on; an earlier one does not",
+	return s.changeKeys("this recovery code decrypts the secrets in all backups made from now on; earlier codes do not",
 		func(k Keys) error { return k.SetRecovery(ctx, in.Body.Public, in.recordedAuthor(ctx)) })
 }
 
 func (s *Server) secureCluster(ctx context.Context, in *secureInput) (*answer[Done], error) {
-	done, err := s.changeKeys("the nodes have keys now; whoever reaches the API may still do everything", func(k Keys) error { return k.Secure(ctx) })
+	done, err := s.changeKeys("the nodes have keys now; anyone who can reach the API may still do everything", func(k Keys) error { return k.Secure(ctx) })
 	if err != nil || in.KeepOpen {
 		return done, err
 	}
@@ -87,18 +87,18 @@ type unlockInput struct {
 }
 
 func (s *Server) addLockRoutes() {
-	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "lock", "/v1/lock", "cluster", "Keep the key to the secrets off all disks"), s.lockSecrets)
-	addRoute(s, once, access.Admin, newOperation(http.MethodDelete, "remove-lock", "/v1/lock", "cluster", "Let each node open the key to the secrets with its data dir"), s.removeLock)
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "unlock", "/v1/unlock", "cluster", "Open the locked keys with the recovery code, after all voters were off"), s.unlockSecrets)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "lock", "/v1/lock", "cluster", "Turn the lock on: no disk holds a key that decrypts the secrets"), s.lockSecrets)
+	addRoute(s, once, access.Admin, newOperation(http.MethodDelete, "remove-lock", "/v1/lock", "cluster", "Turn the lock off: each node can decrypt the secrets from its data dir"), s.removeLock)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "unlock", "/v1/unlock", "cluster", "Unlock the cluster with the recovery code, after all voters were down"), s.unlockSecrets)
 }
 
 func (s *Server) lockSecrets(ctx context.Context, in *Written) (*answer[Done], error) {
-	return s.changeKeys("the lock is on: after all voters were off at once, secrets need `selfware-node unlock` with the recovery code",
+	return s.changeKeys("the lock is on: if all voters are down at the same time, you must run `selfware-node unlock` with the recovery code before secrets can be used",
 		func(k Keys) error { return k.SetLock(ctx, true, in.recordedAuthor(ctx)) })
 }
 
 func (s *Server) removeLock(ctx context.Context, in *Written) (*answer[Done], error) {
-	return s.changeKeys("the lock is off: nodes open the secrets by themselves", func(k Keys) error { return k.SetLock(ctx, false, in.recordedAuthor(ctx)) })
+	return s.changeKeys("the lock is off: nodes decrypt the secrets by themselves", func(k Keys) error { return k.SetLock(ctx, false, in.recordedAuthor(ctx)) })
 }
 
 func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[Done], error) {

@@ -32,9 +32,9 @@ const (
 )
 
 func (s *Server) addLogRoutes() {
-	route := newGetOperation("logs", "/v1/logs", "children", "Output of a worker, from the node where it runs or last ran")
+	route := newGetOperation("logs", "/v1/logs", "children", "Read the output of a worker from the node where it runs or last ran")
 	route.Description = "One LogLine in JSON per line; empty lines keep the connection alive. The last line may be {\"problem\": Problem}. " +
-		"With follow the answer goes on until the child moves to another node; ask again then. " +
+		"With follow, the answer continues until the child moves to another node; then send the request again. " +
 		"A very long line comes in parts, all but the last with `more`. With details, a text that is not UTF-8 is also in `raw`, in base64."
 	route.Responses = rawResponse("application/x-ndjson", "Log lines")
 	addRoute(s, readLogs, access.Operate, route, s.streamLogs)
@@ -44,8 +44,8 @@ type logsInput struct {
 	PathInput
 	Follow bool   `query:"follow" doc:"Also send new lines as they are written"`
 	Tail   int    `query:"tail" default:"100" minimum:"0" maximum:"100000" doc:"How many lines of each stream to begin with"`
-	Stream string `query:"stream" default:"both" enum:"stdout,stderr,both" doc:"Which output"`
-	Node   string `query:"node" maxLength:"256" doc:"Node whose log to read, by name or id; where the child runs or last ran if absent"`
+	Stream string `query:"stream" default:"both" enum:"stdout,stderr,both" doc:"The stream to read"`
+	Node   string `query:"node" maxLength:"256" doc:"Node whose log to read, by name or id. The default is the node where the child runs or last ran"`
 
 	Last    int       `query:"last" minimum:"0" maximum:"100000" doc:"Instead of tail: how many lines of all streams together"`
 	All     bool      `query:"all" doc:"Instead of tail: all lines"`
@@ -53,7 +53,7 @@ type logsInput struct {
 	Run     int       `query:"run" doc:"Only the run with this number on the node; -1 is the last one"`
 	Epoch   uint64    `query:"epoch" doc:"Only the run with this epoch"`
 	Grep    string    `query:"grep" maxLength:"1024" doc:"Only lines that match this regular expression (RE2)"`
-	Details bool      `query:"details" doc:"With time, source and run, with the starts and ends of runs, and with lines that have not ended yet"`
+	Details bool      `query:"details" doc:"Add the time, source and run to each line, and include unfinished lines and the start and end of each run"`
 }
 
 func (in *logsInput) toLogOptions() (opt logs.Options, err error) {

@@ -46,12 +46,12 @@ type ScrapeTarget struct {
 }
 
 func (s *Server) addMetricsRoutes() {
-	node := newGetOperation("metrics", string(metrics.NodePage), "monitoring", "Metrics of this node and its children")
-	whole := newGetOperation("cluster-metrics", string(metrics.ClusterPage), "monitoring", "Metrics of the cluster, from this node's copy of the state, also without a leader")
+	node := newGetOperation("metrics", string(metrics.NodePage), "monitoring", "Get the metrics of this node and its children")
+	whole := newGetOperation("cluster-metrics", string(metrics.ClusterPage), "monitoring", "Get the metrics of the cluster from this node's copy of the state, even without a leader")
 	node.Responses, whole.Responses = rawResponse("text/plain", "The metrics"), rawResponse("text/plain", "The metrics")
 	addRoute(s, local, access.View, node, s.getNodeMetrics)
 	addRoute(s, local, access.View, whole, s.getClusterMetrics)
-	addRoute(s, local, access.View, newGetOperation("scrape", "/v1/scrape", "monitoring", "All pages of metrics, for http_sd_configs of Prometheus"), s.getScrapeTargets)
+	addRoute(s, local, access.View, newGetOperation("scrape", "/v1/scrape", "monitoring", "List all metrics endpoints, for http_sd_configs of Prometheus"), s.getScrapeTargets)
 }
 
 func (in *Scraped) renderPage(fill func(*metrics.Writer)) *metricsPage {

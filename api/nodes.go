@@ -14,7 +14,7 @@ import (
 
 // PauseNode is a request to pause a node.
 type PauseNode struct {
-	For string `json:"for,omitempty" maxLength:"32" doc:"After how long it ends by itself, at most 168h; 1h if empty" example:"30m"`
+	For string `json:"for,omitempty" maxLength:"32" doc:"How long the pause lasts, at most 168h. The default is 1h" example:"30m"`
 	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason; it is recorded with the decision" example:"a new kernel"`
 }
 
@@ -102,8 +102,8 @@ type leavingInput struct {
 }
 
 func (s *Server) addDrainPreviewRoute() {
-	route := newGetOperation("leaving", "/v1/nodes/{node}/drain", "nodes", "The children that a drain would move, and those that fit nowhere else")
-	route.Description = "Instances that belong to the node, and children that are paused, are not among them."
+	route := newGetOperation("leaving", "/v1/nodes/{node}/drain", "nodes", "List the children that a drain would move, and which of them fit on no other node")
+	route.Description = "Instances that belong to the node, and children that are paused, are not listed."
 	addRoute(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]Leaving], error) {
 		return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Leaving, error) { return p.childrenMovedByDrain(in.Node) })
 	})

@@ -18,7 +18,7 @@ const notifyPath = "/v1/notify"
 
 // Notify configures where notifications are posted when a critical problem begins or ends.
 type Notify struct {
-	URL       string `json:"url" doc:"A secret: nothing returns it. For alertmanager its path may be left out"`
+	URL       string `json:"url" doc:"The URL to post to. It is stored as a secret and never returned. For alertmanager its path may be left out"`
 	Format    string `json:"format" enum:"alertmanager,slack,json"`
 	Dashboard string `json:"dashboard,omitempty" doc:"Address at which people open the dashboard, for links" example:"https://n1.example.com:7402"`
 }
@@ -38,9 +38,9 @@ type notifyInput struct {
 }
 
 func (s *Server) addNotifyRoutes() {
-	addRoute(s, read, access.Admin, newGetOperation("notify", notifyPath, "monitoring", "Where problems are posted, and whether that works"), s.getNotify)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a problem to act on begins and ends"), s.setNotify)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Post no more, and forget the URL"), s.removeNotify)
+	addRoute(s, read, access.Admin, newGetOperation("notify", notifyPath, "monitoring", "Get the receiver of notifications, and the state of delivery"), s.getNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a critical problem begins and when it ends"), s.setNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Turn notifications off and delete the URL"), s.removeNotify)
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "test-notify", notifyPath+"/test", "monitoring", "Post a test message from the leader"), s.testNotify)
 }
 
@@ -56,7 +56,7 @@ func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done],
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: "problems to act on are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
+	return &answer[Done]{r.Index, Done{Index: r.Index, Message: "critical problems are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
 }
 
 func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[Done], error) {

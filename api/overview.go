@@ -46,7 +46,7 @@ type overviewCache struct {
 }
 
 type problemsInput struct {
-	Fresh bool `query:"fresh" doc:"Ask the leader, as other reads do by default. Without it the node answers at once from its own copy of the state, also without a quorum."`
+	Fresh bool `query:"fresh" doc:"Ask the leader, as other reads do by default. Without it the node answers at once from its own copy of the state, even without a quorum."`
 }
 
 type dryRunInput struct {
@@ -55,8 +55,8 @@ type dryRunInput struct {
 }
 
 func (s *Server) addOverviewRoutes() {
-	addRoute(s, read, access.View, newGetOperation("problems", problemsPath, "cluster", "What is wrong, why, and what to do about it"), s.getProblems)
-	addRoute(s, read, access.Operate, newOperation(http.MethodPost, "dry-run", "/v1/dry-run", "children", "What an action would stop and start; nothing is done"), s.dryRun)
+	addRoute(s, read, access.View, newGetOperation("problems", problemsPath, "cluster", "List the problems of the cluster, with their causes and remedies"), s.getProblems)
+	addRoute(s, read, access.Operate, newOperation(http.MethodPost, "dry-run", "/v1/dry-run", "children", "Show what an action would stop and start, without doing it"), s.dryRun)
 }
 
 func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[view.Overview], error) {
@@ -185,7 +185,7 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	}
 	done, err := s.capacity.hashing.waitForTurn(ctx)
 	if err != nil {
-		return view.Preview{}, newProblem(http.StatusServiceUnavailable, CodeBusy, "other dry runs take too long; retry in a moment")
+		return view.Preview{}, newProblem(http.StatusServiceUnavailable, CodeBusy, "other dry runs are still running; retry in a moment")
 	}
 	defer done()
 	p, err := view.DryRun(s.machineFor(s.stateWithoutLeader(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
@@ -346,7 +346,7 @@ func lastOutput(log []LogLine) []string {
 			break
 		}
 		ended = ended || l.Event == LogEnd
-		if !ended || l.Event != "" || strings.TrimSpace(l.Text) == "" || len(by[l.Stream]) == outputLines {
+		if !ended || l.Event != "" || strings.TrimSpace(l.Text) == "" {
 			continue
 		}
 		if len(l.Text) > outputWidth {
@@ -355,9 +355,31 @@ func lastOutput(log []LogLine) []string {
 		by[l.Stream] = slices.Insert(by[l.Stream], 0, strings.ToValidUTF8(l.Text, "\uFFFD"))
 	}
 	if by["stderr"] != nil {
-		return by["stderr"]
+		return selectOutputLines(by["stderr"])
 	}
-	return by["stdout"]
+	return selectOutputLines(by["stdout"])
+}
+
+// exceptionLine matches the line in which Python, Node.js, Java or Go names the error that ended a program.
+var exceptionLine = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([\w.]*(Error|Exception)(:|$)|Exception in thread |panic: |fatal error: )`)
+})
+
+// selectOutputLines returns the last outputLines lines. If the last exception is further up, followed by a
+// stack trace or by messages about shutting down, its line comes first.
+func selectOutputLines(lines []string) []string {
+	first := max(0, len(lines)-outputLines)
+	last := slices.Clone(lines[first:])
+	for i, line := range slices.Backward(lines) {
+		if !exceptionLine().MatchString(line) {
+			continue
+		}
+		if i < first {
+			return slices.Insert(last, 0, line)
+		}
+		break
+	}
+	return last
 }
 
 // redactOutput removes quoted program output from one sentence, as outputRedactor does for a whole

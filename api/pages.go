@@ -40,7 +40,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 		web.Refuse(w, r, unknownHostPage(r.Host))
 		return
 	case p != nil || web.CrossSite(r):
-		web.Refuse(w, r, web.Refusal{Status: http.StatusForbidden, Headline: "Only pages of this node may ask it"})
+		web.Refuse(w, r, web.Refusal{Status: http.StatusForbidden, Headline: "Only this node's own pages may send requests to it"})
 		return
 	}
 	dropInternalHeaders(r.Header)
@@ -62,7 +62,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 		defer sh.pageStreams.Add(-1)
 		if open > int64(s.cfg.MaxStreams-s.cfg.MaxStreams/4) {
 			metrics.LimitStreams.Reached()
-			web.Refuse(w, r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: "This node has as many viewers as it takes"})
+			web.Refuse(w, r, web.Refusal{Status: http.StatusServiceUnavailable, Headline: "This node has reached its limit of viewers"})
 			return
 		}
 	}
@@ -92,7 +92,7 @@ func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 		return err == nil && now == rights && s.hasReplica()
 	}}
 	if c := callerOf(r.Context()); rights.Open && (c.Passed || !c.Root && c.Account == "") {
-		who.LooksOnly = "This cluster does not ask who you are, so from another machine you can only look. To change that: selfware-node secure"
+		who.LooksOnly = "This cluster has no logins, so the dashboard is read-only from other machines. To turn logins on: selfware-node secure"
 	}
 	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(HeaderBy))), who)
 }
@@ -134,7 +134,7 @@ func unknownHostPage(hostport string) web.Refusal {
 		Status: http.StatusForbidden, Headline: "This node does not know the name " + name,
 		Text: "It answers to its IP address and to its own names only, so that no other web site can pose as it. Add the name only if it is yours",
 		Steps: []web.Step{
-			{Text: "Add it to this file in the node's data dir; that counts at once.", Command: "echo " + name + " | sudo tee -a /var/lib/selfware/api-names"},
+			{Text: "Add it to this file in the node's data dir; it takes effect at once.", Command: "echo " + name + " | sudo tee -a /var/lib/selfware/api-names"},
 			{Text: "Or give it to init, join or run.", Command: "--api-name " + name},
 		},
 	}
@@ -144,9 +144,9 @@ func loginRequiredPage(r *http.Request, p *Problem) web.Refusal {
 	if p.Code == CodeNoLeader { // logging in again would not help
 		return web.Refusal{Status: p.Status, Headline: "This node cannot check your access now", Text: p.Detail}
 	}
-	why := web.Refusal{Status: p.Status, Headline: "This cluster wants to know who you are", Steps: []web.Step{
+	why := web.Refusal{Status: p.Status, Headline: "This cluster requires a login", Steps: []web.Step{
 		{Text: "On a node, as root:", Command: "selfware-node access add NAME --role operate"},
-		{Text: "On your machine, with the login word that this prints:", Command: "selfware-node login WORD"},
+		{Text: "On your machine, with the login token that this prints:", Command: "selfware-node login TOKEN"},
 		{Text: "Then:", Command: "selfware-node dashboard"},
 	}}
 	if p.Detail != loginRequiredText {

@@ -82,7 +82,7 @@ func TestPagesHaveTheRightsOfTheAPI(t *testing.T) {
 			t.Errorf("look %d, stop %d, output %v; want %d and %d", look, stopped, output, c.look, c.stop)
 		}
 	}
-	wantPage(t, get(t, "GET", m.web.URL+"/ui/", "", bearer("ann")), 401, "in clear")
+	wantPage(t, get(t, "GET", m.web.URL+"/ui/", "", bearer("ann")), 401, "without encryption")
 	wantPage(t, get(t, "GET", m.web.URL+"/ui/live?page=/ui/", ""), 401, "dashboard")
 }
 
@@ -90,8 +90,8 @@ func TestPagesOfAnOpenClusterActOnlyFromItsMachine(t *testing.T) {
 	w := shopWorld(t, 1)
 	m, before := w.nodes[0], w.lastIndex()
 	stop, here := m.confirmed(t, "stop?target=shop"), "http://"+m.addr+"/ui/do/stop"
-	wantPage(t, get(t, "GET", m.web.URL+"/ui/t/shop", ""), 200, "you can only look")
-	wantPage(t, get(t, "POST", m.web.URL+"/ui/do/stop", stop, asForm), 403, "you can only look")
+	wantPage(t, get(t, "GET", m.web.URL+"/ui/t/shop", ""), 200, "read-only from other machines")
+	wantPage(t, get(t, "POST", m.web.URL+"/ui/do/stop", stop, asForm), 403, "read-only from other machines")
 	for _, h := range [][2]string{{"X-Forwarded-For", "10.0.0.9"}, {"Origin", "http://other.example"}, {"Origin", "null"}, {"Sec-Fetch-Site", "same-site"}} {
 		wantPage(t, get(t, "POST", here, stop, asForm, header(h[0], h[1])), 403, "")
 	}
@@ -116,7 +116,7 @@ func TestPagesOfANodeWithoutAReplicaComeFromTheLeader(t *testing.T) {
 		c.Peers = func() []api.RaftServer { return []api.RaftServer{{ID: "NODE1ID", Voter: true}} }
 	})
 	m := w.nodes[1]
-	wantPage(t, get(t, "GET", m.web.URL+"/ui/", ""), 401, "who you are")
+	wantPage(t, get(t, "GET", m.web.URL+"/ui/", ""), 401, "requires a login")
 	wantPage(t, get(t, "POST", "http://"+m.addr+"/ui/do/stop", m.confirmed(t, "stop?target=shop"), asForm), 200, "Accepted")
 	w.lead(nil)
 	wantPage(t, get(t, "GET", "http://"+m.addr+"/ui/", ""), 503, "a node that votes")

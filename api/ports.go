@@ -42,9 +42,9 @@ type PortAddress struct {
 type Port struct {
 	Path string `json:"path"`
 	PortAddress
-	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What becomes of a new connection"`
+	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What happens to a new connection"`
 	Backends []PortBackend `json:"backends"`
-	Faults   []Refusal     `json:"faults,omitempty" doc:"Nodes that cannot listen for it"`
+	Faults   []Refusal     `json:"faults,omitempty" doc:"Nodes that cannot listen on this port"`
 	Age      time.Duration `json:"age" doc:"How old this is, in nanoseconds: 0 unless the node knows no leader"`
 	Clients  *PortClients  `json:"clients,omitempty" doc:"Left out by the API, see /v1/connections; the command line fills it in"`
 }
@@ -74,8 +74,8 @@ type targetsInput struct {
 }
 
 func (s *Server) addPortRoutes() {
-	addRoute(s, read, access.View, newGetOperation("ports", "/v1/ports", "ports", "All ports, with their addresses and what is behind them"), s.getPorts)
-	addRoute(s, read, access.View, newGetOperation("targets", "/v1/targets", "ports", "The ports as targets for Prometheus (http_sd_configs)"), s.getTargets)
+	addRoute(s, read, access.View, newGetOperation("ports", "/v1/ports", "ports", "List all ports, with their addresses and the instances behind them"), s.getPorts)
+	addRoute(s, read, access.View, newGetOperation("targets", "/v1/targets", "ports", "List the ports as targets for Prometheus (http_sd_configs)"), s.getTargets)
 	s.addRelayRoutes()
 }
 
@@ -346,11 +346,11 @@ func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []Gap) (a
 			}
 			w.Waits = append(w.Waits, Gap{Fault: g.Fault, Longest: longest})
 			if longest > w.Hold && w.Warning == "" {
-				w.Warning = fmt.Sprintf("%s may take longer than hold: clients are reset then", g.Fault)
+				w.Warning = fmt.Sprintf("%s may take longer than hold: client connections are then reset", g.Fault)
 			}
 		}
 		if c.Stays {
-			w.Warning = "until its node is back, clients are reset at the end of hold"
+			w.Warning = "until its node is back, client connections are reset when hold has passed"
 		}
 		all = append(all, w)
 	}

@@ -24,15 +24,15 @@ import (
 const (
 	CodeBadRequest   = "bad_request"  // the request or the tree file is malformed; `errors` lists the mistakes
 	CodeNotFound     = "not_found"    // there is no such tree, child, node or route
-	CodeRefused      = "refused"      // the state of the cluster does not allow it
+	CodeRefused      = "refused"      // the current state of the cluster does not allow the request
 	CodeConflict     = "conflict"     // the state has changed in the meantime; read it again before you retry
 	CodeBusy         = "busy"         // there are too many requests; nothing was done, so retry in a moment
 	CodeNoLeader     = "no_leader"    // there is no leader; nothing was done, so it is safe to retry
-	CodeUncertain    = "uncertain"    // it may or may not have been done; with the same `Idempotency-Key` it is safe to retry a write
-	CodeTooLarge     = "too_large"    // it exceeds a limit on size
-	CodeGone         = "gone"         // such old events are no longer kept; `detail` says where the history begins
-	CodeForbidden    = "forbidden"    // the caller may not do it, is a page of another web site, or names a host that is not this node
-	CodeUnauthorized = "unauthorized" // the cluster wants to know who asks, and the request has no credential that counts
+	CodeUncertain    = "uncertain"    // the request may or may not have been carried out; it is safe to retry a write with the same `Idempotency-Key`
+	CodeTooLarge     = "too_large"    // the request exceeds a size limit
+	CodeGone         = "gone"         // the requested events are no longer kept; `detail` says where the history begins
+	CodeForbidden    = "forbidden"    // the caller lacks the rights, is a page of another web site, or names a host that is not this node
+	CodeUnauthorized = "unauthorized" // the cluster requires a login, and the request has no valid credential
 	CodeUnreachable  = "unreachable"  // the node that has to answer cannot be reached
 	CodeInternal     = "internal"     // this is a bug in selfware
 )
@@ -110,7 +110,7 @@ var errorMappings = []struct {
 	{fsm.ErrChanged, http.StatusPreconditionFailed, CodeConflict, "read it again before you retry"},
 	{tree.ErrUnknown, http.StatusNotFound, CodeNotFound, ""},
 	{tree.ErrRefused, http.StatusConflict, CodeRefused, ""},
-	{tree.ErrStale, http.StatusConflict, CodeConflict, "check the present state before you retry"},
+	{tree.ErrStale, http.StatusConflict, CodeConflict, "check the current state before you retry"},
 	{logs.ErrNone, http.StatusNotFound, CodeNotFound, "the child has not run there, or its files are gone"},
 	{logs.ErrTooManyFollowers, http.StatusServiceUnavailable, CodeBusy, "stop other `logs --follow` first"},
 	{context.DeadlineExceeded, http.StatusServiceUnavailable, CodeUncertain, "it took too long; " + checkFirstAdvice},

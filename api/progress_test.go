@@ -25,8 +25,8 @@ func TestVoterThatCatchesUp(t *testing.T) {
 		}
 	})
 	st := must(w.nodes[0].client(t).Status(t.Context()))(t)
-	for i, want := range []string{"", "its log lacks 9000 entries", ""} {
-		if n := st.Nodes[i]; n.Reason != want || strings.Contains(want, "lacks") != (n.Behind > 0) {
+	for i, want := range []string{"", "its log is 9000 entries behind", ""} {
+		if n := st.Nodes[i]; n.Reason != want || strings.Contains(want, "behind") != (n.Behind > 0) {
 			t.Errorf("%s: %q, behind %d", n.Name, n.Reason, n.Behind)
 		}
 	}

@@ -259,10 +259,11 @@ func (s *Server) stateWithoutLeader(in Asked) *leaderlessState {
 	return k
 }
 
-// machineFor returns the state machine to answer from: that of k, or the replica if k is nil.
-func (s *Server) machineFor(k *leaderlessState) *fsm.Machine {
-	if k != nil {
-		return k.Machine
+// machineFor returns the state machine to answer from: the last known state of a node without a leader,
+// or the node's replica if leaderless is nil.
+func (s *Server) machineFor(leaderless *leaderlessState) *fsm.Machine {
+	if leaderless != nil {
+		return leaderless.Machine
 	}
 	return s.cfg.Cluster.Machine()
 }
@@ -276,6 +277,6 @@ func (k *leaderlessState) correctLocalChild(st *ChildStatus, c tree.Status) {
 	}
 	st.PID = k.pids[c.Path]
 	if st.PID == 0 {
-		st.Status, st.Reason = string(tree.PhasePending), "it has ended, and only a leader starts it again"
+		st.Status, st.Reason = string(tree.PhasePending), "it has exited, and only a leader can start it again"
 	}
 }

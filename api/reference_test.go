@@ -53,13 +53,13 @@ func TestReference(t *testing.T) {
 	if err := json.Unmarshal([]byte(read(t, get(t, "GET", newWorld(t, 1).nodes[0].web.URL+"/openapi.json", ""))), &doc); err != nil {
 		t.Fatal(err)
 	}
-	p := reference.New("HTTP API", "Every route of the API, which each node serves on its API port (7402) and on the unix socket `api.sock` in its data dir.")
+	p := reference.New("HTTP API", "This page lists every route of the API. Each node serves the API on its API port (7402) and on the unix socket `api.sock` in its data dir.")
 	p.Add("```console\n$ curl http://127.0.0.1:7402/v1/status\n$ curl --unix-socket /var/lib/selfware/api.sock http://localhost/v1/status\n```")
 	p.Add("Any node answers for the whole cluster. `GET /openapi.json` describes all fields of requests and answers. " +
-		"The header `X-Selfware-Index` of an answer is the log index that it is of.")
+		"The header `X-Selfware-Index` of an answer is the log index of the state that it shows.")
 	common := doc.common()
-	p.Add("Each route names the [role](security.md#who-may-do-what) that its caller must have. `none`: everybody may use it.")
-	p.Add("## Common parameters\n\nReads take `stale`, writes take the others.")
+	p.Add("Each route names the [role](security.md#who-may-do-what) that its caller must have. Anyone may use a route with the role `none`.")
+	p.Add("## Common parameters\n\nRequests that read accept `stale`. Requests that write accept the other parameters.")
 	var rows [][]string
 	for _, name := range slices.Sorted(maps.Keys(common)) {
 		rows = append(rows, []string{"`" + name + "`", common[name].In, describe("", common[name].Description, common[name].Schema)})
@@ -70,7 +70,7 @@ func TestReference(t *testing.T) {
 		p.Add("## " + strings.ToUpper(tag[:1]) + tag[1:])
 		p.Table([]string{"Route", "Role", "What it does", "Parameters"}, routes[tag])
 	}
-	p.Add("## Bodies\n\nThe fields of requests in JSON.")
+	p.Add("## Bodies\n\nThese are the fields of the JSON request bodies.")
 	for _, name := range slices.Sorted(maps.Keys(bodies)) {
 		p.Add("### " + name)
 		var rows [][]string
@@ -98,17 +98,17 @@ func TestRolesAreListed(t *testing.T) {
 	}
 	p := new(reference.Page)
 	p.Add("## Who may do what")
-	p.Add("Each route of the API names the role that its caller must have. Each role may also do what those above it may. " +
-		"The [reference](api.md) says what the operations do.")
+	p.Add("Each route of the API names the role that its caller must have. Each role includes the rights of the roles listed above it. " +
+		"The [API reference](api.md) describes the operations.")
 	var rows [][]string
 	for _, role := range []struct {
 		access.Role
 		may string
 	}{
-		{access.None, "See whether a node and its published ports are healthy, its version, and the epoch of a child."},
-		{access.View, "See nodes, trees, events, and the reason of each decision."},
-		{access.Operate, "Read logs and tree files, which may have passwords in them; start, stop, move, pause and connect to what there is."},
-		{access.Admin, "Decide which programs run, which nodes there are, and who may use the API."},
+		{access.None, "Check the health of a node and its published ports. Read its version, and the epoch of a child."},
+		{access.View, "See nodes, trees, events, and the reason for each decision."},
+		{access.Operate, "Read logs and tree files, which may contain passwords. Start, stop, move, pause and connect to existing children."},
+		{access.Admin, "Apply and delete trees, add and remove nodes, and manage secrets and access."},
 	} {
 		list := slices.Sorted(slices.Values(routes[role.String()]))
 		rows = append(rows, []string{"`" + role.String() + "`", role.may, strings.Join(list, ", ")})
@@ -201,6 +201,6 @@ func problems(t *testing.T, p *reference.Page) {
 			rows = append(rows, []string{"`" + c.Value + "`", strings.Join(slices.Sorted(maps.Keys(statuses[c.Name])), ", "), c.Text})
 		}
 	}
-	p.Add("## Errors\n\nAn error is answered with a `Problem` (RFC 9457): its `code` is for programs, its `detail` says what went wrong and what to do.")
+	p.Add("## Errors\n\nThe body of an error response is a `Problem` (RFC 9457). Its `code` is for programs, and its `detail` says what went wrong and what to do.")
 	p.Table([]string{"Code", "Status", "Meaning"}, rows)
 }

@@ -26,12 +26,12 @@ import (
 // to a port. They need no leader.
 
 type portHealthInput struct {
-	Path string `path:"path" maxLength:"8192" doc:"Path of a child, with :NAME for one of its ports; else its first published one" example:"shop/api:http"`
+	Path string `path:"path" maxLength:"8192" doc:"Path of a child, with :NAME for one of its ports. The default is its first published port" example:"shop/api:http"`
 }
 
 // PortInput is the input of a request about one port.
 type PortInput struct {
-	Path string `query:"path" required:"true" maxLength:"8192" doc:"Path of a child, with :NAME for one of its ports; else its first one" example:"shop/store"`
+	Path string `query:"path" required:"true" maxLength:"8192" doc:"Path of a child, with :NAME for one of its ports. The default is its first port" example:"shop/store"`
 }
 
 func (in *PortInput) portPath() string { return in.Path }
@@ -46,13 +46,13 @@ type bareStatus struct{ Status int }
 
 func (s *Server) addRelayRoutes() {
 	const muxPath, documentedPath = "/v1/ports/{path...}", "/v1/ports/{path}/health"
-	health := newGetOperation("port-health", muxPath, "ports", "Whether a connection to this node would find a program that is ready: 200 or 503, without a body")
-	health.Description, health.DefaultStatus = "For load balancers. A port without `publish` takes the role view.", http.StatusOK
+	health := newGetOperation("port-health", muxPath, "ports", "Check whether a connection to this node would reach a program that is ready: 200 or 503, without a body")
+	health.Description, health.DefaultStatus = "For load balancers. A port without `publish` requires the role view.", http.StatusOK
 	addRoute(s, local, access.None, health, s.getPortHealth)
 	s.renameOpenAPIPath(muxPath, documentedPath)
-	addRoute(s, local, access.View, newGetOperation("connections", "/v1/connections", "ports", "How many clients on this node are connected to each port, and how many wait"), s.getConnections)
-	addRoute(s, local, access.Operate, newGetOperation("check-connect", "/v1/connect", "ports", "The port that a POST would connect to, if the caller may"), s.checkConnect)
-	connect := newOperation(http.MethodPost, "connect", "/v1/connect", "ports", "Turn this connection into one to a port")
+	addRoute(s, local, access.View, newGetOperation("connections", "/v1/connections", "ports", "Count the connected and the waiting clients of each port on this node"), s.getConnections)
+	addRoute(s, local, access.Operate, newGetOperation("check-connect", "/v1/connect", "ports", "Get the port that a POST would connect to, if the caller is allowed to connect"), s.checkConnect)
+	connect := newOperation(http.MethodPost, "connect", "/v1/connect", "ports", "Turn this connection into a tunnel to a port")
 	connect.Description = "After the answer 101 each side sends chunks, as in the chunked coding of HTTP/1.1. A last chunk, without a trailer, ends its direction."
 	connect.DefaultStatus = http.StatusSwitchingProtocols
 	addRoute(s, tunnel, access.Operate, connect, s.openTunnel)
@@ -62,7 +62,7 @@ func (s *Server) addRelayRoutes() {
 // address that matches portName.
 func (s *Server) findAddress(portName string, prefer func(*link.Address) bool) (found *link.Address, err error) {
 	if s.cfg.Relay == nil {
-		return nil, notFound("this node is embedded in a program, and serves no ports: ask another")
+		return nil, notFound("this node is embedded in a program, and serves no ports: ask another node")
 	}
 	all := s.cfg.Relay.Addresses()
 	for i := range all {
@@ -146,7 +146,7 @@ func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, e
 	var conn net.Conn
 	switch usage, failed := s.cfg.Relay.Ask(ctx, relay.Request{Usage: true}); {
 	case !a.Wanted:
-		err = errors.New("it is not to run; see `" + cmdline.Format("why", a.Path) + "`")
+		err = errors.New("it is not supposed to be running; see `" + cmdline.Format("why", a.Path) + "`")
 	case failed != nil:
 		err = failed
 	case usage[a.ID()].Listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node

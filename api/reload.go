@@ -28,7 +28,7 @@ type Reload struct {
 type reloadInput struct{ Body Reload }
 
 func (s *Server) addReloadRoutes() {
-	addRoute(s, read, access.View, newGetOperation("reloadable", "/v1/reload", "children", "The workers at and below a path that have `reload`, in start order"), s.getReloadable)
+	addRoute(s, read, access.View, newGetOperation("reloadable", "/v1/reload", "children", "List the workers at and below a path that have `reload`, in start order"), s.getReloadable)
 	route := newOperation(http.MethodPost, "reload", "/v1/reload", "children", "Make one worker read its configuration again, and wait until it has")
 	route.Description = "A reload that fails is refused, with the reason. The request is never repeated, and lasts as long as the reload."
 	addRoute(s, await, access.Operate, route, s.reloadWorker)

@@ -160,7 +160,7 @@ func bodyTooLarge(limit int64) *Problem {
 	if limit < 1<<20 {
 		size = fmt.Sprintf("%d KiB", limit>>10)
 	}
-	return newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "cannot take a request body of more than "+size)
+	return newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "cannot accept a request body of more than "+size)
 }
 
 // setRequestID sets the request id of a write: the client's key, or a new key, followed by a hash of the
@@ -235,7 +235,7 @@ func (s *Server) setCommonHeaders(h http.Header) {
 }
 
 func noSuchRoute(r *http.Request) *Problem {
-	return notFound("there is no %s %s; /openapi.json lists what there is", r.Method, r.URL.Path)
+	return notFound("there is no %s %s; /openapi.json lists all routes", r.Method, r.URL.Path)
 }
 
 // serveLocally answers a request at this node.

@@ -76,12 +76,12 @@ func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Righ
 	if !rights.Granted { // an account of this machine
 		local = " --local"
 	}
-	return forbidden("%s has the role %s here, and this takes %s: become root on a node, or let somebody with the role admin run `selfware-node access add %[1]s --role %[3]s%s`",
+	return forbidden("%s has the role %s here, but this requires %s: become root on a node, or ask an admin to run `selfware-node access add %[1]s --role %[3]s%s`",
 		rights.Name, rights.Role, need.role, local)
 }
 
-const loginRequiredText = "this cluster wants to know who asks: on a node, as root, run `selfware-node access add NAME`, and here the `selfware-node login` that it prints; " +
-	"a script sends a credential (`access add NAME --print`) in the header Authorization"
+const loginRequiredText = "this cluster requires a login: run `selfware-node access add NAME` as root on a node, then run the `selfware-node login` command that it prints here; " +
+	"a script sends a credential (`access add NAME --print`) in the Authorization header"
 
 // callerRights returns the rights of a request's caller, from the source that suits the kind of request.
 func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rights, err error) {
@@ -178,10 +178,10 @@ func (s *Server) refuseCredential(c access.Caller, rights access.Rights, why err
 	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
 	if errors.Is(why, access.ErrClear) {
 		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
-			"the credential came in clear, so others may have read it: replace it (`selfware-node access add NAME`), and use https://")
+			"the credential was sent without encryption, so others may have read it: replace it (`selfware-node access add NAME`), and use https://")
 	}
 	return newProblem(http.StatusUnauthorized, CodeUnauthorized,
-		"this credential is not known here, or has ended: on a node, as root, run `selfware-node access add NAME` for a new one")
+		"this credential is not known here, or has expired: on a node, as root, run `selfware-node access add NAME` for a new one")
 }
 
 // rightsRecheckInterval is how often the rights of a stream's caller are looked up again.

@@ -229,7 +229,7 @@ func TestACredentialInClear(t *testing.T) {
 	ann := w.grant(access.Grant{Name: "ann", Role: access.Admin})
 	for _, m := range w.nodes {
 		res := get(t, "GET", m.web.URL+"/v1/status", "", ann)
-		if body := read(t, res); res.StatusCode != 401 || !strings.Contains(body, "in clear") || !strings.Contains(body, "https") {
+		if body := read(t, res); res.StatusCode != 401 || !strings.Contains(body, "without encryption") || !strings.Contains(body, "https") {
 			t.Errorf("%d %s", res.StatusCode, body)
 		}
 		if code, body := m.tls(t)("GET", "/v1/status", "", ann); code != 200 {

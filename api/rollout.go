@@ -26,8 +26,8 @@ type Rollout struct {
 	Why   string `json:"why,omitempty"` // the reason why it is halted or being reverted
 	// Trying are the children that are being updated.
 	Trying []string `json:"trying,omitempty"`
-	// Until is about when the update continues or checks again, by the leader's wall clock;
-	// absent if it waits for something else.
+	// Until is the next deadline of the update, on the leader's wall clock: the end of min_ready for a
+	// child that is up, or the time by which a child must be up. It is absent if there is no deadline.
 	Until *time.Time `json:"until,omitempty"`
 }
 
@@ -87,11 +87,11 @@ func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]
 
 // addRolloutRoutes adds the routes that control the update of a tree.
 func (s *Server) addRolloutRoutes() {
-	addRoute(s, read, access.View, newGetOperation("versions", "/v1/trees/{name}/versions", "trees", "The files that a tree had before, as far as they are kept, and what replaced them"), s.getVersions)
+	addRoute(s, read, access.View, newGetOperation("versions", "/v1/trees/{name}/versions", "trees", "List the revisions of a tree file that are kept, and what changed after each"), s.getVersions)
 	for verb, summary := range map[tree.RolloutVerb]string{
-		tree.RolloutPause:  "Pause the update of a tree: update no further child",
+		tree.RolloutPause:  "Pause the update of a tree, so that no more children are updated",
 		tree.RolloutResume: "Continue the update of a tree that was paused or has halted",
-		tree.RolloutRevert: "Revert the update of a tree: go back to its former file",
+		tree.RolloutRevert: "Roll a tree back to its previous revision",
 	} {
 		addRoute(s, write, access.Operate, newOperation(http.MethodPost, "rollout-"+string(verb), "/v1/rollout/"+string(verb), "trees", summary),
 			func(ctx context.Context, in *verbInput) (*answer[Done], error) {

@@ -80,7 +80,7 @@ func TestFileVersions(t *testing.T) {
 		t.Errorf("the versions are %+v", must(c.Versions(t.Context(), "t"))(t))
 	}
 	_, err := c.RevertTo(t.Context(), "t", 9)
-	wantCode(t, err, api.CodeRefused, "it has version 4, and before that 1, 2, 3")
+	wantCode(t, err, api.CodeRefused, "the current revision is 4, and the earlier ones are 1, 2, 3")
 	_, err = c.Versions(t.Context(), "nobody")
 	wantCode(t, err, api.CodeNotFound, "nobody")
 }

@@ -14,7 +14,7 @@ import (
 
 // answer is a JSON answer with the log index that it is from.
 type answer[T any] struct {
-	Index uint64 `header:"X-Selfware-Index" doc:"Log index that the answer is of"`
+	Index uint64 `header:"X-Selfware-Index" doc:"Log index of the state that the answer shows"`
 	Body  T
 }
 
@@ -22,7 +22,7 @@ type answer[T any] struct {
 
 // Asked is the input of a read.
 type Asked struct {
-	Stale bool   `query:"stale" doc:"Answer at once from this node's copy of the state, which may be out of date. Without it the answer has all that was acknowledged before the request."`
+	Stale bool   `query:"stale" doc:"Answer at once from this node's copy of the state, which may be out of date. Without it the answer includes every change that was acknowledged before the request."`
 	tree  string // the only tree that the answer may cover; empty means all trees
 }
 
@@ -39,8 +39,8 @@ type treeNameInput struct {
 
 // Written is the input of a write.
 type Written struct {
-	Key string `header:"Idempotency-Key" doc:"Id of the request, at most 128 characters. What is sent again with the same id is done only once. The node makes one if it is absent."`
-	By  string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Who asks; it is recorded with the decision"`
+	Key string `header:"Idempotency-Key" doc:"Id of the request, at most 128 characters. A request that is repeated with the same id is carried out only once. If it is absent, the node generates an id."`
+	By  string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded with the decision"`
 }
 
 // File is the text of a tree file.
@@ -108,20 +108,20 @@ func (s *Server) addAllRoutes() {
 }
 
 func (s *Server) addTreeRoutes() {
-	addRoute(s, read, access.View, newGetOperation("status", "/v1/status", "cluster", "The cluster with its nodes and trees"), s.getStatus)
-	addRoute(s, read, access.View, newGetOperation("trees", "/v1/trees", "trees", "All trees with their workers"), s.getTrees)
-	addRoute(s, read, access.View, newGetOperation("tree", "/v1/trees/{name}", "trees", "One tree with its supervisors and workers, in start order"), s.getTree)
-	spec := newGetOperation("spec", "/v1/trees/{name}/spec", "trees", "The file of a tree, in canonical YAML")
+	addRoute(s, read, access.View, newGetOperation("status", "/v1/status", "cluster", "Get the status of the cluster, with its nodes and trees"), s.getStatus)
+	addRoute(s, read, access.View, newGetOperation("trees", "/v1/trees", "trees", "List all trees with their workers"), s.getTrees)
+	addRoute(s, read, access.View, newGetOperation("tree", "/v1/trees/{name}", "trees", "Get one tree with its supervisors and workers, in start order"), s.getTree)
+	spec := newGetOperation("spec", "/v1/trees/{name}/spec", "trees", "Get the file of a tree, in canonical YAML")
 	spec.Responses = rawResponse("application/yaml", "The tree file")
 	addRoute(s, read, access.Operate, spec, s.getSpec)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "apply", "/v1/trees/{name}", "trees", "Create or change a tree"), s.applyTree)
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "delete", "/v1/trees/{name}", "trees", "Stop a tree and remove it"), s.deleteTree)
-	addRoute(s, read, access.Operate, newOperation(http.MethodPost, "plan", "/v1/plan", "trees", "What applying a tree file would change"), s.planTree)
+	addRoute(s, read, access.Operate, newOperation(http.MethodPost, "plan", "/v1/plan", "trees", "Show what applying a tree file would change"), s.planTree)
 	s.addMultiTreeRoutes()
 	s.addEpochRoute()
 	s.addChildrenRoute()
-	addRoute(s, read, access.View, newGetOperation("explain", "/v1/explain", "trees", "How long each kind of fault can keep children from running"), s.getExplanation)
-	addRoute(s, read, access.View, newGetOperation("why", "/v1/why", "trees", "The decisions that led to the state of a worker, a supervisor or a tree"), s.getWhy)
+	addRoute(s, read, access.View, newGetOperation("explain", "/v1/explain", "trees", "Show the longest downtime for each kind of fault"), s.getExplanation)
+	addRoute(s, read, access.View, newGetOperation("why", "/v1/why", "trees", "List the decisions that led to the state of a worker, a supervisor or a tree"), s.getWhy)
 }
 
 // addEpochRoute adds a route that takes the rest of the URL as a child's path, including slashes. In the
@@ -129,7 +129,7 @@ func (s *Server) addTreeRoutes() {
 // that as well.
 func (s *Server) addEpochRoute() {
 	const muxPath, documentedPath = "/v1/epoch/{path...}", "/v1/epoch/{path}"
-	addRoute(s, read, access.None, newGetOperation("epoch", muxPath, "trees", "Fencing token of the present run of a worker"), s.getEpoch)
+	addRoute(s, read, access.None, newGetOperation("epoch", muxPath, "trees", "Get the fencing token (epoch) of the current run of a worker"), s.getEpoch)
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
@@ -142,10 +142,10 @@ func (s *Server) renameOpenAPIPath(muxPath, documentedPath string) {
 
 func (s *Server) addChildActionRoutes() {
 	for verb, summary := range map[string]string{
-		"start":   "Start what is not running",
-		"stop":    "Stop, until it is started again",
-		"restart": "Stop and start again",
-		"move":    "Move to another node",
+		"start":   "Start the children at a path that are not running",
+		"stop":    "Stop a child or a tree until it is started again",
+		"restart": "Restart a child or a tree",
+		"move":    "Move a child to another node",
 		"pause":   "Suspend starts, restarts and moves until resume; what runs keeps running",
 		"resume":  "End a pause, and start what should be running",
 		"reset":   "Reset the restart count; nothing is started",
@@ -162,34 +162,34 @@ func (s *Server) addPoolRoutes() {
 }
 
 func (s *Server) addNodeRoutes() {
-	addRoute(s, read, access.View, newGetOperation("nodes", "/v1/nodes", "nodes", "All nodes"), s.getNodes)
+	addRoute(s, read, access.View, newGetOperation("nodes", "/v1/nodes", "nodes", "List all nodes"), s.getNodes)
 	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "drain", "/v1/nodes/{node}/drain", "nodes", "Move all children off a node, and place no more there"),
 		func(ctx context.Context, in *nodeInput) (*answer[Done], error) {
 			return s.setNodeDraining(ctx, in, true)
 		})
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "undrain", "/v1/nodes/{node}/undrain", "nodes", "Let a drained node take children again"),
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "undrain", "/v1/nodes/{node}/undrain", "nodes", "Let a drained node accept children again"),
 		func(ctx context.Context, in *nodeInput) (*answer[Done], error) {
 			return s.setNodeDraining(ctx, in, false)
 		})
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "leave", "/v1/nodes/{node}/leave", "nodes", "Remove a node from the cluster for good"), s.removeNode)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "forget", "/v1/nodes/{node}/forget", "nodes", "Take a node that has left off the lists"), s.forgetNode)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "leave", "/v1/nodes/{node}/leave", "nodes", "Remove a node from the cluster permanently"), s.removeNode)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "forget", "/v1/nodes/{node}/forget", "nodes", "Stop listing a node that has left"), s.forgetNode)
 	s.addDrainPreviewRoute()
 	s.addPauseNodeRoutes()
 }
 
 func (s *Server) addRaftRoutes() {
-	addRoute(s, read, access.View, newGetOperation("peers", "/v1/raft/peers", "raft", "The nodes that hold the raft log, and which of them vote"), s.getPeers)
+	addRoute(s, read, access.View, newGetOperation("peers", "/v1/raft/peers", "raft", "List the nodes that hold the raft log, and which of them vote"), s.getPeers)
 	addRoute(s, once, access.Operate, newOperation(http.MethodPost, "transfer", "/v1/raft/transfer", "raft", "Transfer leadership to another voter"), s.transferLeadership)
-	save := newGetOperation("save-snapshot", "/v1/raft/snapshot", "raft", "Save the whole state of the cluster")
+	save := newGetOperation("save-snapshot", "/v1/raft/snapshot", "raft", "Save a backup (snapshot) of the state of the cluster")
 	save.Responses = rawResponse("application/octet-stream", "The sealed snapshot")
 	addRoute(s, read, access.Admin, save, s.saveSnapshot)
-	addRoute(s, restore, access.Admin, newOperation(http.MethodPut, "restore-snapshot", "/v1/raft/snapshot", "raft", "Restore a saved state, on all nodes"), s.restoreSnapshot)
+	addRoute(s, restore, access.Admin, newOperation(http.MethodPut, "restore-snapshot", "/v1/raft/snapshot", "raft", "Restore a backup on all nodes"), s.restoreSnapshot)
 }
 
 func (s *Server) addLocalNodeRoutes() {
-	addRoute(s, local, access.None, newGetOperation("health", "/v1/health", "node", "Whether this node knows a leader: status 200 if it does, 503 if not"), s.getHealth)
-	addRoute(s, local, access.None, newGetOperation("version", "/v1/version", "node", "The version of this node"), s.getVersion)
-	addRoute(s, local, access.View, newGetOperation("hash", "/v1/hash", "node", "Log index and hash of this node's copy of the state"), s.getHash)
+	addRoute(s, local, access.None, newGetOperation("health", "/v1/health", "node", "Check whether this node knows a leader: status 200 if it does, 503 if not"), s.getHealth)
+	addRoute(s, local, access.None, newGetOperation("version", "/v1/version", "node", "Get the version of this node"), s.getVersion)
+	addRoute(s, local, access.View, newGetOperation("hash", "/v1/hash", "node", "Get the log index and hash of this node's copy of the state"), s.getHash)
 }
 
 // rawResponse describes an answer that is not JSON, for the OpenAPI document.

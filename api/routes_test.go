@@ -299,7 +299,7 @@ func TestPauseNode(t *testing.T) {
 		}
 	}
 	_, err := c.Verb(t.Context(), "restart", "shop/store", "")
-	wantCode(t, err, api.CodeRefused, "node n2 is paused by tester: a new kernel, and nothing starts there; first: selfware-node resume-node n2")
+	wantCode(t, err, api.CodeRefused, "node n2 is paused by tester: a new kernel, and nothing starts there; resume it first: selfware-node resume-node n2")
 	must(c.PauseNode(t.Context(), "NODE2ID", 0, ""))(t)
 	if p := must(c.Nodes(t.Context()))(t)[1].Paused; p.Until.Sub(p.Since) < time.Hour {
 		t.Errorf("prolonged: %+v", p)

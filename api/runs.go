@@ -26,7 +26,7 @@ type JobStatus struct {
 	TimeZone string    `json:"time_zone,omitempty"`
 	NextRun  time.Time `json:"next_run,omitzero" doc:"Absent while the job is stopped or paused, and if it runs only on request"`
 	Problem  string    `json:"problem,omitempty" doc:"Why the leader cannot use the schedule"`
-	Skipped  int       `json:"skipped,omitempty" doc:"Due times that started no run because another one had not ended"`
+	Skipped  int       `json:"skipped,omitempty" doc:"Number of scheduled runs that were skipped because the previous run had not ended"`
 	Runs     []JobRun  `json:"runs" doc:"Newest first. /v1/why has all results that are kept, other answers the last 5"`
 }
 
@@ -34,7 +34,7 @@ type JobStatus struct {
 type JobRun struct {
 	Number   int          `json:"number"`
 	Status   string       `json:"status" enum:"queued,starting,running,succeeded,failed,timed_out,cancelled"`
-	Due      time.Time    `json:"due,omitzero" doc:"Its time by the schedule; absent if somebody asked for it"`
+	Due      time.Time    `json:"due,omitzero" doc:"The time for which it was scheduled; absent if it was started on request"`
 	By       string       `json:"by,omitempty" doc:"Who asked for it"`
 	Args     []string     `json:"args,omitempty" doc:"Only in answers of /v1/runs"`
 	Started  time.Time    `json:"started,omitzero"`
@@ -55,7 +55,7 @@ type JobAttempt struct {
 // RunJob is a request to start a run of a job now.
 type RunJob struct {
 	Path string   `json:"path" minLength:"1" maxLength:"8192" doc:"Path of a job" example:"shop/backup"`
-	Args []string `json:"args,omitempty" maxItems:"4096" doc:"Arguments after those in the tree file, 4 KiB at most. They take the role admin"`
+	Args []string `json:"args,omitempty" maxItems:"4096" doc:"Arguments after those in the tree file, 4 KiB at most. They require the role admin"`
 }
 
 type runJobInput struct {
@@ -70,7 +70,7 @@ type runInput struct {
 
 func (s *Server) addJobRunRoutes() {
 	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job now"), s.runJob)
-	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "One run of a job"), s.getRun)
+	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "Get one run of a job"), s.getRun)
 }
 
 func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun], err error) {
@@ -95,7 +95,7 @@ func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun]
 // of that file.
 func (s *Server) checkJobArgsAllowed(rights access.Rights, path string) (tag string, err error) {
 	if rights.Role < access.Admin {
-		return "", forbidden("%s has the role %s here, and arguments for a job take admin: run it without them", rights.Name, rights.Role)
+		return "", forbidden("%s has the role %s here, but arguments for a job require admin: run it without them", rights.Name, rights.Role)
 	}
 	if rights.Tree == "" {
 		return "", nil

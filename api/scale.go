@@ -21,7 +21,7 @@ type scaleInput struct {
 
 func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
-	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("%s has %d instances from now on", in.Body.Path, in.Body.Size))
+	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size))
 }
 
 func (s *Server) scaleNotes(next *tree.Spec) (notes []string) {
@@ -40,11 +40,11 @@ func scaleNotes(scaled []tree.Scaled, next *tree.Spec) []string {
 	for _, s := range scaled {
 		switch size, holds := s.Holds(next); {
 		case holds && size == s.Size:
-			notes = append(notes, fmt.Sprintf("%s keeps %d instances (scaled by %s); the file's size is still %d", s.Path, size, s.By, s.File))
+			notes = append(notes, fmt.Sprintf("%s keeps size %d (scaled by %s); the file's size is still %d", s.Path, size, s.By, s.File))
 		case holds:
-			notes = append(notes, fmt.Sprintf("%s goes from %d instances (scaled by %s) to %d, its max", s.Path, s.Size, s.By, size))
+			notes = append(notes, fmt.Sprintf("%s goes from size %d (scaled by %s) to %d, its max", s.Path, s.Size, s.By, size))
 		case next.Pool(s.Path) != nil:
-			notes = append(notes, fmt.Sprintf("%s goes from %d instances (scaled by %s) to %d, the file's new size", s.Path, s.Size, s.By, size))
+			notes = append(notes, fmt.Sprintf("%s goes from size %d (scaled by %s) to %d, the file's new size", s.Path, s.Size, s.By, size))
 		}
 	}
 	return notes

@@ -15,7 +15,7 @@ func TestScale(t *testing.T) {
 	c := w.nodes[1].client(t)
 	must(c.Apply(t.Context(), "work", file, "ann"))(t)
 	done := must(c.Scale(t.Context(), "work/jobs", 4))(t)
-	if done.Index != w.index || !strings.Contains(done.Message, "work/jobs has 4 instances from now on") {
+	if done.Index != w.index || !strings.Contains(done.Message, "work/jobs is scaled to 4") {
 		t.Errorf("scale: %+v", done)
 	}
 	tree := must(c.Tree(t.Context(), "work"))(t)
@@ -30,9 +30,9 @@ func TestScale(t *testing.T) {
 		t.Errorf("explained are %+v", e.Children)
 	}
 	for change, want := range map[string]string{
-		"size: 2 -> size: 2":     "work/jobs keeps 4 instances (scaled by tester); the file's size is still 2",
-		"size: 2 -> size: 3":     "work/jobs goes from 4 instances (scaled by tester) to 3, the file's new size",
-		"max: 5 -> max: 3":       "work/jobs goes from 4 instances (scaled by tester) to 3, its max",
+		"size: 2 -> size: 2":     "work/jobs keeps size 4 (scaled by tester); the file's size is still 2",
+		"size: 2 -> size: 3":     "work/jobs goes from size 4 (scaled by tester) to 3, the file's new size",
+		"max: 5 -> max: 3":       "work/jobs goes from size 4 (scaled by tester) to 3, its max",
 		"id: jobs -> id: others": "",
 	} {
 		old, next, _ := strings.Cut(change, " -> ")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -37,7 +38,7 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 	}
 	for _, path := range paths {
 		if tree.TreeName(path) != rights.Tree {
-			return forbidden("%s may use the tree %s alone, and %s is not in it", rights.Name, rights.Tree, path)
+			return forbidden("%s may only use the tree %s, and %s is not in it", rights.Name, rights.Tree, path)
 		}
 	}
 	if list, ok := in.(interface{ restrictToTree(string) }); ok {
@@ -175,11 +176,21 @@ func (s *Server) scopedCaller(user string) fields.ScopedCaller {
 	return fields.ScopedCaller{User: user, APIAddress: s.cfg.Self.API, HighestUlimit: highestUlimit}
 }
 
-func refusalError(r *fields.Refusal) error {
-	if r == nil {
+// maxListedRefusals limits how many forbidden settings of a tree file an error names.
+const maxListedRefusals = 10
+
+func refusalError(refusals []fields.Refusal) error {
+	if len(refusals) == 0 {
 		return nil
 	}
-	return forbidden("%s %s. Your rights are for one tree: change the file, or ask somebody who may apply all trees", r.Path, r.Reason)
+	var reasons []string
+	for _, r := range refusals[:min(len(refusals), maxListedRefusals)] {
+		reasons = append(reasons, r.Path+" "+r.Reason)
+	}
+	if more := len(refusals) - len(reasons); more > 0 {
+		reasons = append(reasons, fmt.Sprintf("and %d more", more))
+	}
+	return forbidden("%s. Your rights are for one tree: change the file, or ask somebody who may apply all trees", strings.Join(reasons, "; "))
 }
 
 // inheritedUlimits are the ulimits that a program may set up to the hard limit that it would inherit from the node.

@@ -63,6 +63,22 @@ func TestKeysOfAWorkerInOneTree(t *testing.T) {
 	}
 }
 
+func TestRefusalNamesEveryForbiddenKey(t *testing.T) {
+	why := checkFile(t, "name: shop\nafter: pay\nchildren: [{id: a, run: a, user: shop, cpu: 1, env_file: e}, {id: b, run: b}]")
+	for _, want := range []string{"shop/a reserves", "env_file", "shop/b", "`after`"} {
+		if !strings.Contains(why, want) {
+			t.Errorf("%q is missing in %q", want, why)
+		}
+	}
+	var workers []string
+	for i := range maxListedRefusals + 2 {
+		workers = append(workers, fmt.Sprintf("{id: w%d, run: a}", i))
+	}
+	if why := checkFile(t, "name: shop\nchildren: ["+strings.Join(workers, ", ")+"]"); !strings.Contains(why, "; and 2 more.") {
+		t.Errorf("a long list is not cut short: %q", why)
+	}
+}
+
 func TestKeysOfOneTree(t *testing.T) {
 	const worker = "run: a, user: shop"
 	for text, want := range map[string]string{

@@ -19,7 +19,7 @@ type Secret struct {
 // SecretNamed is the input of a write to a secret.
 type SecretNamed struct {
 	Written
-	Name string `path:"name" maxLength:"256" doc:"Name of the secret: that of its tree, a slash, and an id"`
+	Name string `path:"name" maxLength:"256" doc:"Name of the secret: the name of its tree, a slash, and an id"`
 }
 
 type secretValue struct {
@@ -28,10 +28,10 @@ type secretValue struct {
 }
 
 func (s *Server) addSecretRoutes() {
-	addRoute(s, read, access.View, newGetOperation("secrets", "/v1/secrets", "secrets", "The names of all secrets, and who uses them"), s.getSecrets)
+	addRoute(s, read, access.View, newGetOperation("secrets", "/v1/secrets", "secrets", "List the names of all secrets, and the workers that use them"), s.getSecrets)
 	const muxPath, documentedPath = secretsPath + "{name...}", secretsPath + "{name}"
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-secret", muxPath, "secrets", "Give a secret a new value; those that use it restart, or get their signal"), s.setSecret)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-secret", muxPath, "secrets", "Remove a secret that nobody uses"), s.removeSecret)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-secret", muxPath, "secrets", "Set the value of a secret; the workers that use it restart, or receive their on_secret signal"), s.setSecret)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-secret", muxPath, "secrets", "Remove a secret that is not in use"), s.removeSecret)
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 

@@ -47,7 +47,7 @@ func OpenSnapshot(sealed []byte) ([]byte, error) {
 			fmt.Sprintf("cannot use the snapshot: it has more than %d MiB", MaxSnapshot>>20))
 	}
 	if !bytes.HasPrefix(sealed, []byte(snapshotMagic)) || len(sealed) < sealSize {
-		return refuse("this is no file that `raft snapshot save` wrote")
+		return refuse("this file was not written by `raft snapshot save`")
 	}
 	rest := sealed[len(snapshotMagic):]
 	if schema := binary.BigEndian.Uint32(rest); schema != fsm.Schema {
@@ -89,7 +89,7 @@ func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answe
 	if here, trees := s.clusterIDAndTrees(); here != saved.ClusterID {
 		if len(trees) > 0 && !in.Replace {
 			return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(
-				"cannot restore a snapshot of cluster %q: this is %q, and has trees (%s); add --replace if they are to stop and be replaced",
+				"cannot restore a snapshot of cluster %q: this is %q, and has trees (%s); add --replace to stop and replace them",
 				saved.ClusterID, here, strings.Join(trees, ", ")))
 		}
 		what += "; this cluster keeps its nodes and has the trees of " + saved.ClusterID

@@ -124,13 +124,13 @@ func (p *stateReader) nodeStatuses() []NodeStatus {
 func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 	st := NodeStatus{
 		ID: n.ID, Name: n.Name, Address: n.Address, Status: string(n.State), Voter: p.peers[n.ID].Voter,
-		Leader: n.ID == p.leader, Children: p.v.Used(n.ID).Children, Labels: n.Labels, Reason: n.Reason,
+		Leader: n.ID == p.leader, Children: p.v.Used(n.ID).Children, Labels: n.Labels, Reason: textutil.PastNodeLoss(n.Reason),
 		Version: n.Version, API: n.API, Paused: p.nodePause(n), Upgrade: p.upgrade.blockReason(n.Name),
 		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copyStatus(), Worker: n.Worker,
 	}
 	p.addListenFailures(&st)
 	if n.Unfenced() {
-		st.Reason += "; exclusive children may run there until its lease has run out"
+		st.Reason += "; exclusive children may run there until its lease has expired"
 	}
 	if n.State != fsm.NodeAlive {
 		return st
@@ -139,7 +139,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 	case n.Draining:
 		st.Status = "draining"
 	case n.Stopping:
-		st.Status, st.Reason = "draining", textutil.JoinClauses(st.Reason, "it stops")
+		st.Status, st.Reason = "draining", textutil.JoinClauses(st.Reason, "it is stopping")
 	case n.Paused != nil:
 		st.Status = "paused"
 	}
@@ -150,7 +150,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 	p.addCircuitState(n, &st)
 	p.addStartFailures(n, &st)
 	if lacks := p.peers[n.ID].entriesBehind(); lacks > maxNormalLag {
-		st.Behind, st.Reason = lacks, textutil.JoinClauses(st.Reason, fmt.Sprintf("its log lacks %d entries", lacks))
+		st.Behind, st.Reason = lacks, textutil.JoinClauses(st.Reason, fmt.Sprintf("its log is %d entries behind", lacks))
 	}
 	word := p.suspects[n.ID]
 	if word == "" && p.leaderless != nil && !p.leaderless.Alive[n.ID] && !n.Worker {

@@ -25,8 +25,8 @@ type changesInput struct {
 }
 
 func (s *Server) addMultiTreeRoutes() {
-	addRoute(s, write, access.Admin, newOperation("POST", "change-trees", "/v1/trees", "trees", "Create, change and delete several trees: all of them, or none"), s.changeTrees)
-	addRoute(s, read, access.Operate, newOperation("POST", "plan-trees", "/v1/plans", "trees", "What applying several tree files at once would change"), s.planTrees)
+	addRoute(s, write, access.Admin, newOperation("POST", "change-trees", "/v1/trees", "trees", "Create, change and delete several trees in one atomic step"), s.changeTrees)
+	addRoute(s, read, access.Operate, newOperation("POST", "plan-trees", "/v1/plans", "trees", "Show what applying several tree files at once would change"), s.planTrees)
 }
 
 func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Done], error) {

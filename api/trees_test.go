@@ -21,11 +21,11 @@ func TestSeveralTrees(t *testing.T) {
 		t.Errorf("the plans are %+v", plans)
 	}
 	done := must(c.ApplyAll(t.Context(), []string{bake, mill}))(t)
-	if want := "trees bake, mill are applied: 2 decisions; it will wait for mill/sieve: tree mill has no mill/sieve"; done.Message != want {
+	if want := "trees bake, mill are applied: 2 children are affected; it will wait for mill/sieve: tree mill has no mill/sieve"; done.Message != want {
 		t.Errorf("apply says %q, want %q", done.Message, want)
 	}
 	_, err := c.ApplyAll(t.Context(), []string{strings.Replace(mill, "wheel", "sail", 1), "name: bake\nchildren: [{id: oven, supervisor: {}, children: [{id: a, run: a}]}]\n"})
-	wantCode(t, err, api.CodeRefused, "bake/oven cannot turn from worker to supervisor")
+	wantCode(t, err, api.CodeRefused, "bake/oven cannot change between a worker and a supervisor")
 	if text := must(c.Spec(t.Context(), "mill"))(t); !strings.Contains(text, "wheel") {
 		t.Errorf("mill has changed: %s", text)
 	}

@@ -276,7 +276,7 @@ type Ask struct {
 	// Why is the recorded reason for a pause, a resume or a reset.
 	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason for a pause, a resume or a reset; it is recorded with the decision" example:"the disk is fixed"`
 	// Version is the revision of the tree file to roll back to. 0 means the revision before the update.
-	Version int `json:"version,omitempty" minimum:"1" doc:"For the revert of a rollout: the version of the tree file to go back to, also if no update is under way"`
+	Version int `json:"version,omitempty" minimum:"1" doc:"For a rollback: the revision of the tree file to go back to. It works even if no update is under way"`
 	// Group, for a restart or a move, also restarts the siblings that a crash would restart.
 	Group bool `json:"group,omitempty" doc:"For a restart or a move: also restart the siblings that a crash of the child would restart, by the strategy of its supervisor"`
 }
@@ -284,7 +284,7 @@ type Ask struct {
 // Transfer is a request to transfer leadership.
 type Transfer struct {
 	// To is a voter by name or id; empty means the most advanced one.
-	To string `json:"to,omitempty" maxLength:"256" doc:"Voter to lead, by name or id; the most advanced one if empty"`
+	To string `json:"to,omitempty" maxLength:"256" doc:"The voter that should lead, by name or id. The default is the voter with the most complete log"`
 }
 
 // Health is what a node reports about itself.

@@ -85,7 +85,7 @@ func (s *Server) pendingUpgrade() *Upgrade {
 
 func (s *Server) addUpgradeRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "finish-upgrade", "/v1/upgrade/finish", "cluster",
-		"Use what the newest version adds, on all nodes; none can go back to an older version after that"), s.finishUpgrade)
+		"Finish an upgrade: turn on the features of the new version. After that, no node can go back to an older version"), s.finishUpgrade)
 }
 
 func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[Done], error) {

@@ -30,11 +30,11 @@ type usageInput struct {
 	Asked
 	Path string `query:"path" maxLength:"8192" doc:"Only the children at or below this path, and their nodes" example:"shop/web"`
 	Node string `query:"node" maxLength:"256" doc:"Only this node, by name or id"`
-	All  bool   `query:"all" doc:"All children. Without all, path and node: those at 80 % of a limit or with one that is not enforced"`
+	All  bool   `query:"all" doc:"List all children. Without all, path or node, only children at 80 % of a limit, or with a limit that is not enforced, are listed"`
 }
 
 func (s *Server) addUsageRoutes() {
-	route := newGetOperation("usage", "/v1/usage", "monitoring", "Processor time and memory that nodes and their children use")
+	route := newGetOperation("usage", "/v1/usage", "monitoring", "Get the CPU and memory use of nodes and their children")
 	route.Description = "The figures are not replicated: each node that is alive is asked, and its answer is reused for some seconds."
 	addRoute(s, read, access.View, route, s.getUsage)
 }

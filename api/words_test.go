@@ -31,7 +31,7 @@ func TestAnswersAreInWords(t *testing.T) {
 		t.Errorf("an answer has a message that is not in words: %s", all)
 	}
 	for _, want := range []string{
-		"roll/a runs on n2 (pid 42)", "roll/a failed on n2 (exit code 3): restart it", "refused: roll/a is paused by tester: a new disk already",
+		"roll/a runs on n2 (pid 42)", "roll/a failed on n2 (exit code 3): restarting it", "refused: roll/a is paused by tester: a new disk already",
 		"roll/a is paused (asked by tester: a new disk): what runs keeps running", "tree roll is new (by ann)", "node n2 joined",
 	} {
 		if !strings.Contains(string(all), want) {

@@ -30,7 +30,7 @@ type Workers interface {
 // WorkerTerms are the options of a token for worker nodes.
 type WorkerTerms struct {
 	Labels map[string]string `json:"labels,omitempty" maxProperties:"32" doc:"Labels of the nodes that join with it"`
-	For    string            `json:"for,omitempty" maxLength:"32" doc:"When it ends; otherwise with the next rotate or lock" example:"1h"`
+	For    string            `json:"for,omitempty" maxLength:"32" doc:"When the token expires. By default it is valid until the next rotate or lock" example:"1h"`
 	Once   bool              `json:"once,omitempty" doc:"Only one node can join with it"`
 }
 
@@ -64,8 +64,8 @@ type enrollInput struct {
 }
 
 func (s *Server) addWorkerNodeRoutes() {
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "worker-token", "/v1/worker-tokens", "nodes", "Make a token with which machines join as worker nodes"), s.createWorkerToken)
-	addRoute(s, write, access.None, newOperation(http.MethodPost, "enroll", "/v1/enroll", "nodes", "Join as a worker node with such a token, over TLS or on the same machine"), s.enrollWorkerNode)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "worker-token", "/v1/worker-tokens", "nodes", "Create a join token for worker nodes"), s.createWorkerToken)
+	addRoute(s, write, access.None, newOperation(http.MethodPost, "enroll", "/v1/enroll", "nodes", "Join as a worker node with a join token, over TLS or on the same machine"), s.enrollWorkerNode)
 }
 
 var labelKey = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
@@ -110,14 +110,14 @@ func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer
 	case s.cfg.Workers == nil:
 		return nil, notFound("this node has no keys")
 	case caller.Clear:
-		return nil, forbidden("a token must not be sent in clear: use https://")
+		return nil, forbidden("a token must not be sent without encryption: use https://")
 	}
 	part, err := s.cfg.Workers.Enroll(ctx, access.Hash(string(in.Body.Secret)), in.Body.Name, in.Body.Public)
 	if errors.Is(err, access.ErrUnknown) {
 		if p := s.refuseCredential(caller, access.Rights{}, err); p.Status == http.StatusTooManyRequests {
 			return nil, p
 		}
-		return nil, forbidden("this token has ended, or was used; `selfware-node token --worker` makes another")
+		return nil, forbidden("this token has expired, or was already used; `selfware-node token --worker` creates a new token")
 	}
 	if err != nil {
 		return nil, err

@@ -54,8 +54,26 @@ func (s *Server) describeResult(r fsm.Result, what string) string {
 	case n == 1, verbTakesReason[string(r.Decisions[0].Verdict)]: // the first decision is the one asked for, the others follow from it
 		return what + ": " + s.currentNodeNames().replaceIDs(r.Decisions[0].Sentence)
 	default:
-		return fmt.Sprintf("%s: %d decisions", what, n)
+		return what + describeChildCount(r.Decisions)
 	}
+}
+
+// describeChildCount returns a clause that counts the children which the decisions are about, or ""
+// if they are about whole trees only.
+func describeChildCount(decisions []tree.Decision) string {
+	affected := make(map[string]bool)
+	for _, d := range decisions {
+		if d.Path != tree.TreeName(d.Path) {
+			affected[d.Path] = true
+		}
+	}
+	switch len(affected) {
+	case 0:
+		return ""
+	case 1:
+		return ": 1 child is affected"
+	}
+	return fmt.Sprintf(": %d children are affected", len(affected))
 }
 
 // Expected is the condition for a write to a tree.
@@ -149,7 +167,7 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 		return nil, badRequest("only %s takes a reason, not %s", strings.Join(sortedKeys(verbTakesReason), ", "), verb)
 	}
 	if in.Body.Group && !operation.TakesGroup {
-		return nil, badRequest("only restart and move take a group along, not %s", verb)
+		return nil, badRequest("only restart and move can include a group, not %s", verb)
 	}
 	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: verb, Path: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group}}
 	what := verb + " of " + in.Body.Path + " is accepted"
@@ -205,7 +223,7 @@ func (s *Server) nodeID(nameOrID string) string {
 func (s *Server) setNodeDraining(ctx context.Context, in *nodeInput, on bool) (*answer[Done], error) {
 	what := "node " + in.Node + " is draining"
 	if !on {
-		what = "node " + in.Node + " takes children again"
+		what = "node " + in.Node + " accepts children again"
 	}
 	cmd := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: s.nodeID(in.Node), On: on}}
 	return s.submitCommand(ctx, in.Written, cmd, what)
@@ -215,12 +233,12 @@ func (s *Server) removeNode(ctx context.Context, in *nodeInput) (*answer[Done], 
 	if err := s.cfg.Cluster.Leave(ctx, in.Node, in.Key); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
-	return s.doneAnswer("node " + in.Node + " has left the cluster; its process ends by itself"), nil
+	return s.doneAnswer("node " + in.Node + " has left the cluster; its process exits by itself"), nil
 }
 
 func (s *Server) forgetNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeForget, Node: &fsm.NodeRef{ID: s.nodeID(in.Node)}}
-	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" is taken off the lists")
+	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" is no longer listed")
 }
 
 func (s *Server) doneAnswer(message string) *answer[Done] {

@@ -82,7 +82,7 @@ func (l *leader) releaseVote(ctx context.Context, node *fsm.Node) error {
 		return l.n.notLeaderError()
 	case self:
 		if err := l.n.transferLeadership(ctx, ""); err != nil {
-			return fmt.Errorf("cannot let %s leave: it leads, and cannot hand that over: %w", node.Name, err)
+			return fmt.Errorf("cannot let %s leave: it is the leader, and cannot hand over the leadership: %w", node.Name, err)
 		}
 		return l.n.notLeaderError()
 	}

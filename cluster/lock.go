@@ -29,7 +29,7 @@ func (n *Node) SetLock(ctx context.Context, on bool, by string) error {
 	case err != nil || old.Locked == on:
 		return err
 	case len(old.Recovery) == 0:
-		return fmt.Errorf("%w: nothing could unlock the cluster; take a code first: selfware-node recovery-code", tree.ErrRefused)
+		return fmt.Errorf("%w: the cluster has no recovery code, so nothing could unlock it; create one first: selfware-node recovery-code", tree.ErrRefused)
 	}
 	next, state, err := n.makeNextKeys(&old)
 	if err != nil {

@@ -115,7 +115,7 @@ func (n *Node) awaitKeys(ctx context.Context, l *leader, version uint64) error {
 		case <-look.C:
 		case <-ctx.Done():
 		case <-l.ctx.Done():
-			return fmt.Errorf("%w: the leader has changed; the next one goes on", ErrUncertain)
+			return fmt.Errorf("%w: the leader has changed; the next leader continues the rotation", ErrUncertain)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 	case len(value) == 0:
 		return fsm.Result{}, fmt.Errorf("%w: the value of %s is empty; to remove it: %s", tree.ErrRefused, name, cmdline.Format("secret remove", name))
 	case len(value) > tree.MaxSecret:
-		return fsm.Result{}, fmt.Errorf("%w: a secret has %d bytes at most, and this one %d", tree.ErrRefused, tree.MaxSecret, len(value))
+		return fsm.Result{}, fmt.Errorf("%w: a secret can have at most %d bytes, and this value has %d", tree.ErrRefused, tree.MaxSecret, len(value))
 	}
 	key, err := n.openStateKey(version)
 	if err != nil {

@@ -25,7 +25,7 @@ func TestSecretValues(t *testing.T) {
 		if err := set("shop/db", tree.MaxSecret); err != nil {
 			t.Error(err)
 		}
-		for size, want := range map[int]string{0: "is empty; to remove it: selfware-node secret remove shop/db", tree.MaxSecret + 1: "has 65536 bytes at most, and this one 65537"} {
+		for size, want := range map[int]string{0: "is empty; to remove it: selfware-node secret remove shop/db", tree.MaxSecret + 1: "can have at most 65536 bytes, and this value has 65537"} {
 			if err := set("shop/db", size); !errors.Is(err, tree.ErrRefused) || !strings.Contains(err.Error(), want) {
 				t.Errorf("%d bytes: %v", size, err)
 			}

@@ -37,14 +37,14 @@ func (n *Node) findOtherVoter(key string) (raft.ServerID, error) {
 		return "", err
 	}
 	if node.ID == n.cfg.Self.ID {
-		return "", errors.New("it leads already")
+		return "", errors.New("it is already the leader")
 	}
 	for _, s := range n.voters() {
 		if string(s.ID) == node.ID {
 			return s.ID, nil
 		}
 	}
-	return "", errors.New("it is no voter")
+	return "", errors.New("it is not a voter")
 }
 
 // transferOnShutdown transfers leadership on shutdown, so that the others need not wait for a timeout.
@@ -77,7 +77,7 @@ func (n *Node) transferLeadership(ctx context.Context, to raft.ServerID) error {
 		return errors.New("an entry is still on its way to a majority; try again")
 	}
 	if !n.pollUntil(ctx, func() bool { return n.transport.Follower(successor.ID).Match >= n.raft.LastIndex() }) {
-		return errors.New("it lacks entries of the log; try again when it has caught up")
+		return errors.New("its log is behind; try again when it has caught up")
 	}
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)
@@ -88,7 +88,7 @@ func (n *Node) transferLeadership(ctx context.Context, to raft.ServerID) error {
 		}
 	})
 	if !n.pollUntil(ctx, func() bool { return n.raft.State() != raft.Leader }) {
-		return fmt.Errorf("%w: it was asked and may still take it (%v); see who leads: selfware-node status", ErrUncertain, context.Cause(ctx))
+		return fmt.Errorf("%w: it was asked and may still take over (%v); see who leads: selfware-node status", ErrUncertain, context.Cause(ctx))
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ type Receiver struct {
 // CheckFormat returns an error unless format is Alertmanager, Slack or JSON.
 func CheckFormat(format string) error {
 	if format != Alertmanager && format != Slack && format != JSON {
-		return fmt.Errorf("cannot use the format %.64q: alertmanager, slack or json", format)
+		return fmt.Errorf("cannot use the format %.64q: choose alertmanager, slack or json", format)
 	}
 	return nil
 }
@@ -57,10 +57,10 @@ func (r Receiver) Validate() error {
 func parseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || len(text) > maxURLLength || strings.Contains(text, " ") {
-		return nil, fmt.Errorf("it must begin with http:// or https:// and a host, and be one word of at most %d bytes", maxURLLength)
+		return nil, fmt.Errorf("it must begin with http:// or https:// and a host, and have no spaces and at most %d bytes", maxURLLength)
 	}
 	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {
-		return nil, errors.New("its port must be within 1 and 65535")
+		return nil, errors.New("its port must be from 1 to 65535")
 	}
 	return u, nil
 }

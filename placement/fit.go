@@ -250,9 +250,12 @@ func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string
 	if req.Home != "" {
 		i := p.findNode(req.Home)
 		if i < 0 {
-			return "its node " + req.Home + " is not there"
+			return "it must run on " + req.Home + ", which is not a node of this cluster"
 		}
-		return "it waits for its node " + p.nodes[i].Name + ": " + refusals[i].Reason
+		if n := &p.nodes[i]; !n.Eligible && strings.HasPrefix(n.Why, "is ") {
+			return "it must run on " + n.Name + ", which " + n.Why
+		}
+		return "it must run on " + p.nodes[i].Name + ", which cannot take it: " + refusals[i].Reason
 	}
 	if req.Only != "" {
 		i := p.findNode(req.Only)

@@ -23,7 +23,7 @@ func TestPortsAndStaying(t *testing.T) {
 		{Stays: true, Last: "d", Only: "c"},
 		{Stays: true, Last: "a", Avoid: []string{"a"}},
 	}, in)
-	for i, want := range []Result{{Node: "c"}, {Why: "b: t/old listens on port 3000/tcp"}, {Node: "b"}, {Why: "waits for its node d"}, {Node: "c"}, {Node: "a"}} {
+	for i, want := range []Result{{Node: "c"}, {Why: "b: t/old listens on port 3000/tcp"}, {Node: "b"}, {Why: "it must run on d"}, {Node: "c"}, {Node: "a"}} {
 		if got[i].Node != want.Node || !strings.Contains(got[i].Why, want.Why) {
 			t.Errorf("request %d: %+v", i, got[i])
 		}

@@ -27,11 +27,11 @@ func (f cascade) String() string {
 	what := "all of " + f.supervisor + " restarts with it, again and again"
 	switch {
 	case !strings.Contains(f.supervisor, "/"):
-		what = "the whole tree " + f.supervisor + " stops for good"
+		what = "the whole tree " + f.supervisor + " stops and stays down"
 	case f.staysDown:
-		what = "all of " + f.supervisor + " stops for good"
+		what = "all of " + f.supervisor + " stops and stays down"
 	}
-	return fmt.Sprintf("if a child such as %s keeps failing, %s; add to each child that the others can do without: on_exhausted: {retry_after: 5m}", f.child, what)
+	return fmt.Sprintf("if a child such as %s keeps failing, %s; to keep the other children running, give each such child on_exhausted: {retry_after: 5m}", f.child, what)
 }
 
 // findWorstCascade returns the cascade that affects the most workers. It ignores a child, supervisor or

@@ -56,7 +56,7 @@ func (c *checker) checkAllExclusive(supervisor, parent string, children []*draft
 	for _, d := range children {
 		c.path = parent + "/" + d.spec.ID
 		if at := d.nodeFor("exclusive"); at != d.node && !d.spec.Exclusive && at.text == "false" {
-			c.addError(at, "write exclusive: true at the children that need it instead",
+			c.addError(at, "set exclusive: true only on the children that need it",
 				"exclusive: false has no effect: everything below %s is exclusive", supervisor)
 		}
 		c.checkAllExclusive(supervisor, parent+"/"+d.spec.ID, d.children)
@@ -94,7 +94,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		case d.spec.MaxRestarts == nil:
 		case budget.Scope == tree.ScopeSupervisor:
 			c.addError(d.nodeFor("max_restarts"), "leave it out, or set scope: child in the restart_policy of "+whose,
-				"max_restarts of a single child has no effect: all children of %s share one budget (scope: supervisor)", whose)
+				"max_restarts of a single child has no effect: all children of %s share one restart limit (scope: supervisor)", whose)
 		case !d.isJob(): // a job counts its retries for each run, not in a window
 			c.checkRestartWindow(d.nodeFor("max_restarts"), budget, *d.spec.MaxRestarts)
 		}
@@ -123,7 +123,7 @@ func (c *checker) resolveApartFrom(parent string, d *draft, siblings []*draft) {
 		case fault != "":
 			c.addError(n, suggestSibling(d, siblings, name), "apart_from: %s", fault)
 		case c.paths[path] == d:
-			hint := "leave it out: there is one of it at a time"
+			hint := "leave it out: only one instance of it runs at a time"
 			if d.hasInstances() {
 				hint = "write spread: strict"
 			}

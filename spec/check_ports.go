@@ -50,7 +50,7 @@ func (c *portChecker) checkDeclaredPorts(_ string, d *draft) {
 		case p.Each && child.EachNode:
 			c.addError(n, "leave it out: the address leads to the instance on the client's own node", "ports.%s: each needs instances with numbers, and those of each_node have none", p.Name)
 		case p.Proxy && p.Protocol != "":
-			c.addError(n, "leave it out", "ports.%s: proxy is for TCP alone", p.Name)
+			c.addError(n, "leave it out", "ports.%s: proxy is for TCP only", p.Name)
 		}
 	}
 	for i := range own {
@@ -65,11 +65,11 @@ func (c *portChecker) checkDeclaredPorts(_ string, d *draft) {
 func (c *portChecker) claimPortNumbers(n *node, a *tree.Address) bool {
 	switch number, owner := c.numbers.Claim(a); {
 	case max(a.At, a.Publish) > tree.MaxPort:
-		c.addError(n, "begin with a lower number", "ports.%s: %s would have a port above %d", a.Name, a.Path, tree.MaxPort)
+		c.addError(n, "begin with a lower port", "ports.%s: %s would have a port above %d", a.Name, a.Path, tree.MaxPort)
 	case owner == a:
-		c.addError(n, "give listen a number of its own, or leave it out and have the program listen on $(PORT)", "ports.%s: the program cannot listen on %d, since the node does", a.Name, number)
+		c.addError(n, "give listen a different port, or leave it out and have the program listen on $(PORT)", "ports.%s: the program cannot listen on %d, since the node listens there", a.Name, number)
 	case owner != nil:
-		c.addError(n, "take another number", "ports.%s: %d belongs to %s", a.Name, number, owner.ID())
+		c.addError(n, "choose another port", "ports.%s: %d belongs to %s", a.Name, number, owner.ID())
 	default:
 		return true
 	}
@@ -86,7 +86,7 @@ func (c *portChecker) checkPortVariables(parent string, d *draft) {
 	}
 	for i, name := range names {
 		if _, set := d.env[name]; set {
-			c.addError(d.nodeFor("env"), "leave it out; a program that must have a certain port says so with listen", "env has %s, which ports or uses set", name)
+			c.addError(d.nodeFor("env"), "leave it out; if the program needs a fixed port, set listen", "env has %s, which ports or uses set", name)
 		} else if slices.Contains(names[:i], name) {
 			c.addError(d.nodeFor("ports"), "rename one of them", "ports and uses set the variable %s twice", name)
 		}

@@ -116,7 +116,7 @@ func readHooks(r *reader, n *node, one kind[tree.Hook]) ([]tree.Hook, bool) {
 		h, ok := one.read(r, n)
 		return []tree.Hook{h}, ok
 	case len(n.items) > tree.MaxHooks:
-		r.addError(n, "put them into a script", "%s has %d commands, and %d are possible", r.key, len(n.items), tree.MaxHooks)
+		r.addError(n, "put them into a script", "%s has %d commands, the limit is %d", r.key, len(n.items), tree.MaxHooks)
 	default:
 		return readList(r, n, "", one.read)
 	}
@@ -157,12 +157,12 @@ func watchFilesKind() kind[[]string] {
 	k.read = func(r *reader, n *node) ([]string, bool) {
 		list, ok := read(r, n)
 		if len(list) > tree.MaxWatchFiles {
-			r.addError(n, "name their folder, or write a pattern", "%s has %d entries, and %d are possible", r.key, len(list), tree.MaxWatchFiles)
+			r.addError(n, "name their folder, or write a pattern", "%s has %d entries, the limit is %d", r.key, len(list), tree.MaxWatchFiles)
 			return nil, false
 		}
 		for _, pattern := range list {
 			if _, err := path.Match(pattern, ""); err != nil || strings.Contains(pattern, "**") {
-				r.addError(n, "use *, ? and [a-z]; a folder stands for all files below it", "%s: %q is no pattern", r.key, truncateText(pattern))
+				r.addError(n, "use *, ? and [a-z]; a folder stands for all files below it", "%s: %q is not a valid pattern", r.key, truncateText(pattern))
 				return nil, false
 			}
 		}
@@ -181,7 +181,7 @@ func (c *checker) checkReloadConfigured(parent string, inheritedHow tree.UpdateH
 			c.checkReloadConfigured(c.path, d.sup.Update.HowOr(inheritedHow), d.children)
 		case d.spec.Update.HowOr(inheritedHow) == tree.UpdateByReload && len(d.program.WatchFiles) > 0 && d.nodeFor("reload") == d.node:
 			c.addError(d.nodeFor("watch_files"), "add reload: SIGHUP or a command, or write update: {how: restart}",
-				"%s is to reload when its files change, and has no reload", c.path)
+				"%s should reload when its files change, but has no reload", c.path)
 		}
 	}
 }

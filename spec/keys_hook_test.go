@@ -20,7 +20,7 @@ func TestHookLimits(t *testing.T) {
 		if err := parse(c.most); err != nil {
 			t.Error(err)
 		}
-		if err := parse(c.most + 1); err == nil || !strings.Contains(err.Error(), fmt.Sprint(c.most, " are possible")) {
+		if err := parse(c.most + 1); err == nil || !strings.Contains(err.Error(), fmt.Sprint("the limit is ", c.most)) {
 			t.Errorf("too many in %s: %v", c.key, err)
 		}
 	}

@@ -67,7 +67,7 @@ var notForJobs = [][2]string{
 	{"on_exhausted", "after a failed run it waits for its next time"},
 	{"escalate_on", "its failure never stops its siblings"},
 	{"move_after", "only move_on repeats a run on another node"},
-	{"watch_files", "each run reads its files anew"},
+	{"watch_files", "each run reads its files again"},
 }
 
 // checkJob checks the job keys of a worker, and sets the default restart_type of a job.

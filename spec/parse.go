@@ -138,13 +138,13 @@ func checkChildType(r *reader, n *node, d *draft) {
 	case isWorker && isSupervisor:
 		r.addError(run.key, "a supervisor runs its children; make the program one of them", "%s has both %s and supervisor", r.owner, run.key.text)
 	case hasChildren && !isSupervisor:
-		r.addError(children.key, "add supervisor: {strategy: one_for_one}", "%s has children but is no supervisor", r.owner)
+		r.addError(children.key, "add supervisor: {strategy: one_for_one}", "%s has children but is not a supervisor", r.owner)
 	case !isWorker && !isSupervisor:
 		r.addError(n, "add run: … for a worker, or supervisor: {} and children", "%s has neither run nor supervisor", r.owner)
 	case isSupervisor:
 		for _, p := range n.pairs {
 			if e, ok := childTable().findEntry(p.key.text); ok && e.workerOnly {
-				r.addError(p.key, "write it at its workers instead", "%q is for workers, and %s is a supervisor", e.name, r.owner)
+				r.addError(p.key, "set it on its workers instead", "%q is for workers, and %s is a supervisor", e.name, r.owner)
 			}
 		}
 	default:

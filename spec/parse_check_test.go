@@ -35,11 +35,11 @@ func TestCheck(t *testing.T) {
 			`cannot use mail/out/smtp: liveness.heartbeat must be at least 1ms, not "9ns"`},
 		{func(s *tree.Spec) { s.Children[1].ID = "queue" }, `cannot use mail/queue: duplicate id "queue" in mail; ids are unique among siblings`},
 		{func(s *tree.Spec) { s.RestartPolicy.Backoff = tree.Backoff{Kind: tree.Fixed, Base: time.Hour} },
-			"the budget can never be spent; lower the back-off or max_restarts, or raise max_seconds to 7200 or more"},
+			"the restart limit can never be reached; lower the back-off or max_restarts, or raise max_seconds to 7200 or more"},
 		{func(s *tree.Spec) { s.Children[0].Program.StopSignal = "SIGTREM" }, `did you mean "SIGTERM"?`},
 		{func(s *tree.Spec) { s.Children = nil }, "cannot use mail: a tree needs at least one child; add {id: api, run: ./api}"},
 		{func(s *tree.Spec) { s.Strategy = "" }, `cannot use mail: unknown strategy ""`},
-		{func(s *tree.Spec) { s.Children[0].Children = made().Children }, "cannot use mail/queue: it has children but is no supervisor"},
+		{func(s *tree.Spec) { s.Children[0].Children = made().Children }, "cannot use mail/queue: it has children but is not a supervisor"},
 	} {
 		s := made()
 		c.spoil(&s)

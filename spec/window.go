@@ -22,7 +22,7 @@ func (r *reader) checkRestartWindow(n *node, p tree.RestartPolicy, restarts int)
 		what = fmt.Sprintf("exponential back-off %s to %s", formatSeconds(p.Backoff.Base), formatSeconds(p.Backoff.Max))
 	}
 	r.addError(n, "lower the back-off or max_restarts, or raise max_seconds to "+formatSecondsNumber(total)+" or more",
-		"max_restarts %d with %s needs %s = %s, longer than max_seconds %s: the budget can never be spent",
+		"max_restarts %d with %s needs %s = %s, longer than max_seconds %s: the restart limit can never be reached",
 		restarts, what, sum, formatSeconds(total), formatSeconds(p.MaxSeconds))
 	return false
 }

@@ -79,7 +79,7 @@ func (a Action) unsupportedField() string {
 // Command returns what the action writes to the log.
 func (a Action) Command(v fsm.View) (fsm.Command, error) {
 	if field := a.unsupportedField(); field != "" {
-		return fsm.Command{}, fmt.Errorf("%w: %s takes no %q", ErrAction, a.Operation, field)
+		return fsm.Command{}, fmt.Errorf("%w: %s does not take %q", ErrAction, a.Operation, field)
 	}
 	if a.OnNode() {
 		n, err := v.Node(a.Target)

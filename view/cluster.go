@@ -31,33 +31,33 @@ func (s *survey) checkQuorum() {
 	}
 	s.Margin = -1
 	s.addFinding(NoQuorum, "", Watch, s.now, func(f *finding) {
-		f.Headline, f.Cause = "there is no leader, so nothing can be decided", "the voters are electing one, or cannot reach each other"
+		f.Headline, f.Cause = "there is no leader, so the cluster cannot make changes", "the voters are electing a leader, or cannot reach each other"
 		if s.r.Age > s.maxExclusiveDowntime() {
 			f.Severity = Act
 		}
 		if missing != nil {
-			f.Cause = "no answer from " + formatNameList(missing) + "; the other voters are electing one, or cannot reach each other"
+			f.Cause = "no answer from " + formatNameList(missing) + "; the other voters are electing a leader, or cannot reach each other"
 			f.addRemedies(startNodeRemedy(formatNameList(missing)))
 		}
 		if 2*s.VotersAlive > s.Voters || missing == nil {
 			f.addRemedies(commandRemedy("Check the network between the voters", "nodes --stale"))
 			return
 		}
-		f.Severity, f.Headline = Act, "there is no quorum, so nothing can be decided"
-		f.Cause = fmt.Sprintf("no answer from %s: that leaves %d of %d voters, and it takes %d; exclusive children stop", formatNameList(missing), s.VotersAlive, s.Voters, s.Voters/2+1)
-		f.addRemedies(commandRemedy("If they are lost for good, recover from this node", "recover --help"))
+		f.Severity, f.Headline = Act, "there is no quorum, so the cluster cannot make changes"
+		f.Cause = fmt.Sprintf("no answer from %s: that leaves %d of %d voters, and a quorum needs %d; exclusive children stop", formatNameList(missing), s.VotersAlive, s.Voters, s.Voters/2+1)
+		f.addRemedies(commandRemedy("If they will never return, recover the cluster from this node", "recover --help"))
 	})
 }
 
 func startNodeRemedy(name string) Remedy {
-	return Remedy{Text: "Start the machine, or on " + name + " the node", Command: "systemctl start selfware-node"}
+	return Remedy{Text: "Start the machine, or run this on " + name, Command: "systemctl start selfware-node"}
 }
 
 // checkCluster finds the problems that do not belong to a single node or tree.
 func (s *survey) checkCluster() {
 	if s.r.Undecided != "" {
 		s.addFinding(ReplicasDiffer, "", Act, 0, func(f *finding) {
-			f.Headline, f.Cause = "the voters have different states, so nothing can be decided", s.r.Undecided
+			f.Headline, f.Cause = "the voters have different states, so the cluster cannot make changes", s.r.Undecided
 			f.addRemedies(commandRemedy("See how they differ", "nodes --stale"))
 		})
 	}
@@ -76,7 +76,7 @@ func (s *survey) checkCluster() {
 
 func (s *survey) reportLocked(severity Severity) *finding {
 	return s.addFinding(Locked, "", severity, 0, func(f *finding) {
-		f.Headline, f.Cause = "the cluster is locked", "all voters were off at once, so no child that needs a secret can start"
+		f.Headline, f.Cause = "the cluster is locked", "all voters were down at the same time; children that need a secret cannot start until you unlock it"
 		f.addRemedies(commandRemedy("Enter the recovery code", "unlock"))
 	})
 }
@@ -93,7 +93,7 @@ func (s *survey) checkVersions() {
 	}
 	since, _ := s.v.LastOfNode("", "") // each start of a node leaves a record
 	s.addFinding(VersionsDiffer, "", s.severityByAge(since, forgottenAfter, Note, Watch), since, func(f *finding) {
-		f.Headline = fmt.Sprintf("the nodes run %d versions", len(by))
+		f.Headline = fmt.Sprintf("the nodes run %d different versions", len(by))
 		for _, version := range slices.Sorted(maps.Keys(by)) {
 			f.Cause = textutil.JoinClauses(f.Cause, version+" on "+formatNameList(by[version]))
 		}

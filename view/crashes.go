@@ -185,7 +185,7 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 		}
 		f.addRemedies(seeLogsRemedy(path))
 		if v.kind == CrashLoop {
-			f.addRemedies(actionRemedy("Stop it until it is mended", "stop", path))
+			f.addRemedies(actionRemedy("Stop it until it is fixed", "stop", path))
 		} else if v.severity != Note {
 			f.addRemedies(resetRemedy(f.Path))
 		}
@@ -211,13 +211,13 @@ func (r *crashRecord) classify(now time.Duration, budget tree.Budget) crashVerdi
 	case loops:
 		return crashVerdict{CrashLoop, severity, r.loop, "crashes soon after each start", "crash soon after each start"}
 	case r.spent.n > 0:
-		return crashVerdict{BudgetSpent, Watch, r.spent, "has spent its restart budget", "have spent their restart budget"}
+		return crashVerdict{BudgetSpent, Watch, r.spent, "has reached its restart limit", "have reached their restart limit"}
 	case r.flap.duration() >= longFlap && quiet <= flapRun:
-		return crashVerdict{Flapping, Watch, r.flap, "keeps crashing, within its budget", "keep crashing, within their budget"}
+		return crashVerdict{Flapping, Watch, r.flap, "keeps crashing, but stays within its restart limit", "keep crashing, but stay within their restart limit"}
 	case isNearRestartLimit(budget):
-		return crashVerdict{BudgetLow, Watch, last, "has used most of its restart budget", "have used most of their restart budget"}
+		return crashVerdict{BudgetLow, Watch, last, "is close to its restart limit", "are close to their restart limit"}
 	case quiet <= shortRun:
-		return crashVerdict{Restarted, Note, last, "has just ended, and is restarted", "have just ended, and are restarted"}
+		return crashVerdict{Restarted, Note, last, "has just exited, and is being restarted", "have just exited, and are being restarted"}
 	}
 	return crashVerdict{}
 }
@@ -233,7 +233,7 @@ func (w *treeWalk) checkSupervisorRestarts(c supervisor.Inspected) {
 		return
 	}
 	w.addFinding(BudgetLow, c.Path(), Watch, d.Time, func(f *finding) {
-		f.Path, f.Headline, f.Cause, f.Budget = c.Path(), c.Path()+" has used most of its restart budget", d.InWords().Sentence, &budget
+		f.Path, f.Headline, f.Cause, f.Budget = c.Path(), c.Path()+" is close to its restart limit", d.InWords().Sentence, &budget
 		f.addRemedies(seeWhyRemedy(f.Path), resetRemedy(f.Path))
 	})
 }

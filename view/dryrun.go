@@ -19,14 +19,14 @@ type Preview struct {
 	Confirm  string `json:"confirm" doc:"Label of the button" example:"Restart 12 children"`
 	Sentence string `json:"sentence" example:"12 children stop, 12 start."`
 	Command  string `json:"command" example:"selfware-node restart shop/store --group"`
-	Stops    int    `json:"stops" doc:"Children whose process ends"`
+	Stops    int    `json:"stops" doc:"Children that would stop"`
 	Starts   int    `json:"starts"`
 	Waits    int    `json:"waits" doc:"Children that should run afterwards, and cannot"`
 	// Steps ends with the children that have to wait. If the list is too long, other steps are left out
 	// first.
-	Steps     []Step   `json:"steps" doc:"In order; not all, if there are many"`
-	Decisions []string `json:"decisions" doc:"What is decided at once; not all, if there are many"`
-	Partial   bool     `json:"partial,omitempty" doc:"It takes too many rounds to be followed to its end, so more may happen"`
+	Steps     []Step   `json:"steps" doc:"In order. A long list is cut short"`
+	Decisions []string `json:"decisions" doc:"The decisions that would be made at once. A long list is cut short"`
+	Partial   bool     `json:"partial,omitempty" doc:"The dry run stopped before the end, so more may happen"`
 }
 
 // Step is one thing that happens to a child.
@@ -48,7 +48,7 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 	m.View(func(v fsm.View) {
 		names = NamesOf(v)
 		if cmd, err = a.Command(v); err == nil && cmd.Needs().Level > v.Level() {
-			err = fmt.Errorf("%w: the cluster can do that after its upgrade; see `selfware-node upgrade`", tree.ErrRefused)
+			err = fmt.Errorf("%w: the upgrade of the cluster must be finished first; see `selfware-node upgrade`", tree.ErrRefused)
 		}
 	})
 	if err != nil {
@@ -109,6 +109,9 @@ func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 	verb, object := strings.TrimSuffix(a.Operation, "-node"), a.Target
 	if of, ok := strings.CutPrefix(verb, fsm.VerbRollout); ok {
 		verb, object = of, "the update of "+object
+	}
+	if verb == "revert" {
+		verb = "roll back"
 	}
 	if verb == "scale" {
 		object += " to " + formatNumber(a.Size)

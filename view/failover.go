@@ -71,10 +71,10 @@ func (s *survey) checkFailoverRoom() {
 		return
 	}
 	s.addFinding(NoFailoverRoom, "", Watch, 0, func(f *finding) {
-		f.Node, f.Headline = worst.ID, fmt.Sprintf("the loss of %s would leave %s without room", worst.Name, formatCount(most, "child", "children"))
-		f.Cause = "the other nodes have too little cpu or memory that is not reserved"
+		f.Node, f.Headline = worst.ID, fmt.Sprintf("if %s were lost, the other nodes would have no room for %s", worst.Name, formatCount(most, "child", "children"))
+		f.Cause = "the other nodes have too little unreserved CPU or memory"
 		dryRun := cmdline.FormatWithFlags("drain", []string{worst.Name}, "--dry-run")
-		f.addRemedies(Remedy{Text: "See which, then add a node or reserve less", Command: dryRun})
+		f.addRemedies(Remedy{Text: "See which children, then add a node or lower their cpu or memory", Command: dryRun})
 	})
 }
 

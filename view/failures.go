@@ -113,7 +113,7 @@ func (w *treeWalk) checkJob(c supervisor.Inspected, in supervisorScope) {
 	}
 	if why := j.Timer().Problem; why != "" {
 		w.addFinding(JobFailed, c.Pool(), Act, 0, func(f *finding) {
-			f.Path, f.Headline, f.Cause = c.Pool(), c.Pool()+" is never due", why
+			f.Path, f.Headline, f.Cause = c.Pool(), c.Pool()+" will never run on its schedule", why
 			f.addRemedies(editTreeRemedy("Correct its schedule", w.name))
 		})
 		return
@@ -151,7 +151,9 @@ func (w *treeWalk) reportFailedJob(c supervisor.Inspected, runs []tree.JobRun) {
 	f.addSubject(path).Affects = append(f.Affects, path)
 }
 
-func resetRemedy(path string) Remedy { return actionRemedy("If it is mended, reset it", "reset", path) }
+func resetRemedy(path string) Remedy {
+	return actionRemedy("Once it is fixed, clear this problem", "reset", path)
+}
 
 // checkRollout reports the state of the tree's rolling update.
 func (w *treeWalk) checkRollout() {
@@ -166,12 +168,12 @@ func (w *treeWalk) checkRollout() {
 		})
 	}
 	at := fmt.Sprintf(" at %s of %s", formatNumber(r.Done), formatCount(r.Total, "child", "children"))
-	revert, resume := actionRemedy("Revert the update", "rollout-revert", w.name), actionRemedy("Resume the update", "rollout-resume", w.name)
+	revert, resume := actionRemedy("Roll back the update", "rollout-revert", w.name), actionRemedy("Resume the update", "rollout-resume", w.name)
 	switch {
 	case r.Phase == tree.RolloutUpdating:
 		list(Updating, Note, "is"+at, actionRemedy("Pause the update", "rollout-pause", w.name))
 	case r.Phase == tree.RolloutReverting:
-		list(Updating, Note, "is being reverted,"+at, seeWhyRemedy(w.name))
+		list(Updating, Note, "is being rolled back,"+at, seeWhyRemedy(w.name))
 	case r.Phase == tree.RolloutHalted && d.Cause.Kind == tree.CauseOperator:
 		list(UpdateHalted, w.severityByAge(d.Time, forgottenAfter, Note, Watch), "is paused"+at, resume, revert)
 	case r.Phase == tree.RolloutHalted:
@@ -180,7 +182,7 @@ func (w *treeWalk) checkRollout() {
 			w.halted.Culprit, w.halted.Node = c.Path(), c.Node()
 		}
 	case w.now-d.Time < recentWindow && w.wasRolledBackAutomatically(d.Time):
-		list(UpdateReverted, Watch, "has failed, and is reverted", seeWhyRemedy(w.name), resetRemedy(w.name))
+		list(UpdateReverted, Watch, "has failed, and was rolled back", seeWhyRemedy(w.name), resetRemedy(w.name))
 	}
 }
 

@@ -40,8 +40,8 @@ func (s *survey) checkNode(n *fsm.Node) {
 	}
 	if how := s.r.Differed[n.ID]; how != "" && s.r.Undecided == "" {
 		s.addFinding(ReplicasDiffer, n.ID, Watch, 0, func(f *finding) {
-			f.Node, f.Headline, f.Cause = n.ID, n.Name+" had another state than the majority", how
-			f.addRemedies(Remedy{Text: "Check memory and disk of " + n.Name + ", then reload it", Command: "systemctl reload selfware-node"})
+			f.Node, f.Headline, f.Cause = n.ID, n.Name+" had a different state from the majority", how
+			f.addRemedies(Remedy{Text: "Check the memory and disk of " + n.Name + ", then reload it", Command: "systemctl reload selfware-node"})
 		})
 	}
 }
@@ -53,20 +53,17 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 		return s.byKey[findingKey{kind: NoQuorum}]
 	}
 	return s.addFinding(NodeLost, n.ID, Watch, n.Since, func(f *finding) {
-		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is lost", n.Reason
-		if strings.HasSuffix(n.Reason, " ago") { // the reason may be days old
-			f.Cause = strings.TrimSuffix(n.Reason, " ago") + " before it was declared lost"
-		}
+		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is lost", textutil.PastNodeLoss(n.Reason)
 		switch {
 		case n.State == fsm.NodeAlive:
-			f.since, f.Headline, f.Cause = 0, n.Name+" does not answer", "its children stay there until the leader declares it lost"
+			f.since, f.Headline, f.Cause = 0, n.Name+" is unreachable", "its children stay there until the leader declares it lost"
 		case n.State == fsm.NodeGone || n.Succeeded:
-			f.Severity, f.Headline = Note, n.Name+" has left, and its lease has yet to run out"
+			f.Severity, f.Headline = Note, n.Name+" has left, but its lease has not expired yet"
 			f.addRemedies(commandRemedy("See how long that takes", "explain"))
 			return
 		}
 		if votes && s.Margin == 0 {
-			f.Kind, f.Headline = NoMargin, f.Headline+", and one more lost voter stops all decisions"
+			f.Kind, f.Headline = NoMargin, f.Headline+", and the cluster cannot survive the loss of another voter"
 		}
 		f.addRemedies(startNodeRemedy(n.Name), commandRemedy("If it is gone for good, remove it", "leave", n.Name))
 	})
@@ -78,19 +75,19 @@ func (s *survey) checkMaintenance(n *fsm.Node) (found *finding) {
 		found = s.addFinding(Drained, n.ID, Note, s.now, func(f *finding) {
 			f.Node = n.ID
 			if !n.Draining {
-				f.since, f.Headline = 0, n.Name+" stops"
+				f.since, f.Headline = 0, n.Name+" is stopping"
 				f.addRemedies(commandRemedy("Follow its children", "events --follow"))
 				return
 			}
 			f.since, _ = s.v.LastOfNode(n.ID, " is draining")
-			f.Severity, f.Headline = s.severityByAge(f.since, forgottenAfter, Note, Watch), n.Name+" is drained, and takes no children"
+			f.Severity, f.Headline = s.severityByAge(f.since, forgottenAfter, Note, Watch), n.Name+" is drained, so no children are placed there"
 			f.addRemedies(actionRemedy("Undrain "+n.Name, "undrain", n.Name))
 		})
 	}
 	if p := n.Paused; p != nil {
 		found = s.addFinding(Paused, n.ID, s.severityByAge(p.Since, forgottenAfter, Note, Watch), p.Since, func(f *finding) {
 			f.ID, f.Node, f.Headline = "paused_node:"+n.Name, n.ID, n.Name+" is paused, so nothing restarts there"
-			f.Cause = textutil.JoinClauses(describePause(p.By, p.Why), "it ends by itself after "+Span(p.Until-p.Since))
+			f.Cause = textutil.JoinClauses(describePause(p.By, p.Why), "the pause expires after "+Span(p.Until-p.Since))
 			f.addRemedies(actionRemedy("Resume "+n.Name, "resume-node", n.Name))
 		})
 	}
@@ -105,7 +102,7 @@ func (s *survey) checkNodeHealth(n *fsm.Node) {
 	list := func(kind Kind, since time.Duration, headline, cause string) {
 		s.addFinding(kind, n.ID, Watch, since, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+headline, cause
-			f.addRemedies(commandRemedy("Check the machine, on "+n.Name, "doctor"))
+			f.addRemedies(commandRemedy("Check the machine: run this on "+n.Name, "doctor"))
 			if kind != DiskSlow && !n.Draining && s.Nodes > 1 {
 				f.addRemedies(actionRemedy("Drain "+n.Name, "drain", n.Name))
 			}
@@ -115,10 +112,10 @@ func (s *survey) checkNodeHealth(n *fsm.Node) {
 	case n.Health.Level == link.HealthUnhealthy:
 		list(NodeDegraded, c.Since, " is degraded, and gets no new children", n.Health.Reason)
 	case c.State == breaker.Open:
-		list(CircuitOpen, c.Since, " gets no new children, since its circuit is open", c.Why)
+		list(CircuitOpen, c.Since, " gets no new children, because its circuit breaker is open", c.Why)
 	case n.Health.Level == link.HealthDegraded:
 		since, _ := s.v.LastOfNode(n.ID, n.Health.Level.String())
-		list(NodeDegraded, since, " is degraded, and gets new children last", n.Health.Reason)
+		list(NodeDegraded, since, " is degraded, so other nodes are preferred for new children", n.Health.Reason)
 	}
 	if p99 := s.r.Nodes[n.ID].DiskP99; p99 > slowDisk {
 		list(DiskSlow, 0, " has a slow disk, which can delay every decision",
@@ -139,7 +136,7 @@ func (s *survey) checkPorts(n *fsm.Node) {
 		}
 		f := s.addFinding(PortTaken, label, Watch, 0, func(f *finding) {
 			f.Path, f.Node, f.Cause = tree.TreeName(id), n.ID, n.Labels[label]
-			f.addRemedies(commandRemedy("End the program that has the port, or choose another", "ports"))
+			f.addRemedies(commandRemedy("Stop the program that uses the port, or choose another port", "ports"))
 		})
 		f.addSubject(n.Name).Headline = id + " cannot be reached through " + f.first
 		if f.subjects > 1 {
@@ -149,5 +146,5 @@ func (s *survey) checkPorts(n *fsm.Node) {
 }
 
 func editTreeRemedy(what, name string) Remedy {
-	return commandRemedy(what+" in the tree file, and apply it", "tree --file", name)
+	return commandRemedy(what+" in the tree file and apply the file", "tree --file", name)
 }

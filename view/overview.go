@@ -19,10 +19,10 @@ const reservedNodeSlots = 10
 
 // Overview summarizes a cluster: one sentence, its counts, and the list of problems.
 type Overview struct {
-	Sentence string `json:"sentence" example:"All right. 469 of 469 children run on 3 nodes, and any one node may be lost."`
-	Act      int    `json:"act" doc:"Number of problems to act on, also those beyond the end of the list"`
-	Watch    int    `json:"watch"`
-	Notes    int    `json:"notes"`
+	Sentence string `json:"sentence" example:"All right. 469 of 469 children run on 3 nodes, and the cluster can lose any one node."`
+	Act      int    `json:"act" doc:"Number of critical problems, including those left out of the list"`
+	Watch    int    `json:"watch" doc:"Number of warnings"`
+	Notes    int    `json:"notes" doc:"Number of problems with the severity info"`
 
 	Children int `json:"children" doc:"Workers that should run"`
 	Running  int `json:"running"`
@@ -31,12 +31,12 @@ type Overview struct {
 	Leader       string `json:"leader,omitempty"`
 	Voters       int    `json:"voters"`
 	VotersAlive  int    `json:"voters_alive"`
-	Margin       int    `json:"margin" doc:"Voters that may yet be lost; -1 without a quorum"`
-	FailoverRoom bool   `json:"failover_room" doc:"The other nodes have the cpu and memory for the children of the fullest one"`
+	Margin       int    `json:"margin" doc:"How many more voters the cluster can lose; -1 without a quorum"`
+	FailoverRoom bool   `json:"failover_room" doc:"Whether the other nodes have enough CPU and memory for the children of the fullest node"`
 
 	Index      uint64        `json:"index"`
-	Now        time.Time     `json:"now" doc:"By the clock of the last leader, as all times here; compute ages from it"`
-	Age        time.Duration `json:"age" doc:"Nanoseconds since the answering node has last heard from a leader"`
+	Now        time.Time     `json:"now" doc:"The current time on the clock of the last leader, which all times here use. Compute ages from it"`
+	Age        time.Duration `json:"age" doc:"Nanoseconds since the answering node last had contact with a leader"`
 	LastChange time.Time     `json:"last_change,omitzero"`
 
 	Problems []Problem `json:"problems" doc:"The worst first"`
@@ -92,10 +92,10 @@ func (s *survey) buildOverview() {
 func (s *survey) summarySentence() string {
 	var todo []string
 	if s.Act > 0 {
-		todo = append(todo, fmt.Sprint(s.Act, " to act on"))
+		todo = append(todo, formatCount(s.Act, "critical problem", "critical problems"))
 	}
 	if s.Watch > 0 {
-		todo = append(todo, fmt.Sprint(s.Watch, " to watch"))
+		todo = append(todo, formatCount(s.Watch, "warning", "warnings"))
 	}
 	verdict := cmp.Or(strings.Join(todo, ", "), "All right")
 	runs := fmt.Sprintf("%s of %s on %s", formatNumber(s.Running), formatCount(s.Children, "child runs", "children run"), formatCount(s.Nodes, "node", "nodes"))
@@ -107,7 +107,7 @@ func (s *survey) summarySentence() string {
 	case s.Children == 0:
 		runs = "Nothing has to run now, on " + formatCount(s.Nodes, "node", "nodes")
 	case todo == nil && s.Margin > 0 && s.FailoverRoom && !s.pinned:
-		runs += ", and any one node may be lost"
+		runs += ", and the cluster can lose any one node"
 	}
 	return verdict + ". " + runs + "."
 }

@@ -65,7 +65,7 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 	if c.NotEnforced != "" {
 		f := s.addFinding(LimitNotEnforced, n.ID, Watch, 0, func(f *finding) {
 			f.Node, f.Cause = n.ID, c.Path+": "+c.NotEnforced
-			f.addRemedies(commandRemedy("See what it lacks, on "+n.Name, "doctor"))
+			f.addRemedies(commandRemedy("See what is missing: run this on "+n.Name, "doctor"))
 		})
 		f.Affects = append(f.Affects, c.Path)
 		f.Headline = n.Name + " does not enforce the limits of " + formatCount(len(f.Affects), "child", "children")
@@ -73,7 +73,7 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 	var of, uses string
 	switch {
 	case c.MemoryLimit > 0 && c.Memory*100/c.MemoryLimit >= nearLimit:
-		of, uses = "memory", fmt.Sprintf("%d of %d MiB, and is killed beyond that", c.Memory>>20, c.MemoryLimit>>20)
+		of, uses = "memory", fmt.Sprintf("%d of %d MiB, and is killed if it uses more", c.Memory>>20, c.MemoryLimit>>20)
 	case c.ProcessLimit > 0 && c.Processes*100/c.ProcessLimit >= nearLimit:
 		of, uses = "processes", fmt.Sprintf("%d of %d processes and threads", c.Processes, c.ProcessLimit)
 	default:

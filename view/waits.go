@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -115,7 +116,7 @@ func (w *treeWalk) checkMissingPort(c supervisor.Inspected) *finding {
 	}
 	return w.addFinding(WaitsForTree, w.name+":"+use, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
 		f.Path, f.singular, f.plural, f.Cause = w.name, "waits for "+use, "wait for "+use, "no tree declares that port"
-		f.addRemedies(editTreeRemedy("Apply the tree "+tree.TreeName(use)+" with it, or take it out of uses", w.name))
+		f.addRemedies(editTreeRemedy("Add the port to the tree "+tree.TreeName(use)+", or remove it from uses", w.name))
 	}).addSubject(c.Path())
 }
 
@@ -126,12 +127,27 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 			f.ID = string(NoNodeFits) + ":" + c.Path()
 		}
 		f.singular, f.plural = "fits on no node", "fit on no node"
-		f.addRemedies(commandRemedy("See why each node refuses it", "why", c.Path()), editTreeRemedy("Add a node, or ask for less", w.name))
+		if w.isBoundToRemovedNode(c) {
+			move := cmdline.FormatWithFlags("move", []string{c.Path()}, "--to=NODE")
+			f.addRemedies(Remedy{Text: "Move it to the node that has its files now", Command: move})
+			return
+		}
+		f.addRemedies(commandRemedy("See why each node refuses it", "why", c.Path()), editTreeRemedy("Add a node, or lower its requirements", w.name))
 	})
 	if f.Path != c.Pool() {
 		f.Path = w.name
 	}
 	return f.addSubject(c.Path())
+}
+
+// isBoundToRemovedNode reports whether a worker with move_after: never waits for a node that cannot
+// return, because the node has left or belongs to the cluster that the state was restored from.
+func (w *treeWalk) isBoundToRemovedNode(c supervisor.Inspected) bool {
+	if !c.Spec().Stays || c.PerNode() || c.Node() == "" {
+		return false
+	}
+	n, err := w.v.Node(c.Node())
+	return err != nil || n.State == fsm.NodeGone
 }
 
 // placementKey is equal for workers that placement treats alike.
@@ -158,7 +174,7 @@ func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
 	case w.explained >= maxExplained && w.now-c.Since() < shortRun:
 		return ""
 	case w.explained >= maxExplained:
-		return "too many wait to give the reason of each here"
+		return "too many children are waiting to explain each of them here"
 	case w.refusals == nil:
 		w.refusals = make(map[placementKey]string)
 	}
@@ -217,7 +233,7 @@ func (w *treeWalk) findAwaitedTreeCause(c supervisor.Inspected) *finding {
 			f = w.addFinding(WaitsForTree, w.name, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
 				f.Path, f.Headline, f.Cause = w.name, w.name+" waits for "+a.Path, a.Why
 				if a.Missing || w.r.Tree != "" {
-					f.addRemedies(editTreeRemedy("Bring up "+a.Path+", or take it out of after", w.name))
+					f.addRemedies(editTreeRemedy("Bring up "+a.Path+", or remove it from after", w.name))
 				} else {
 					f.addRemedies(actionRemedy("Start "+a.Path, "start", a.Path))
 				}
@@ -280,12 +296,12 @@ func (w *treeWalk) checkLateWorker(c groupMember) *finding {
 		return nil
 	}
 	kind, severity, verb := SlowStart, w.severityByAge(w.now-by, longLoop, Watch, Act), "start"
-	cause := "the time that its spec allows for that is over"
+	cause := "it has taken longer than the timeouts in its tree file allow"
 	if c.Phase() == tree.PhaseStopping {
 		kind, verb = SlowStop, "stop"
 	} else if c.Exclusive() && !c.Spawned() {
 		kind, severity = ExclusiveWaits, Act
-		cause = fmt.Sprintf("it is exclusive and needs a lease of its node, which should take %s at most", Span(w.maxExclusiveDowntime()))
+		cause = fmt.Sprintf("it is exclusive and waits for its node to get a lease, which should take at most %s", Span(w.maxExclusiveDowntime()))
 	}
 	return w.addFinding(kind, c.Pool(), severity, c.Since(), func(f *finding) {
 		f.Path, f.Node, f.Cause, f.singular, f.plural = c.Pool(), c.Node(), cause, "takes too long to "+verb, "take too long to "+verb

@@ -68,7 +68,7 @@ func (c Config) Validate() error {
 	case c.HTTP != nil && (c.API == "" || c.HTTP.Timeout != 0):
 		return errors.New("cannot use an HTTP client that has a timeout, or without an address")
 	case c.API == "" && len(c.Addresses) > 0:
-		return errors.New("cannot use more addresses without a first one")
+		return errors.New("cannot use additional addresses without a main address")
 	case c.CA != nil && (c.Socket != "" || c.HTTP != nil):
 		return errors.New("cannot use the certificate of a CA with a socket, or with an HTTP client")
 	case c.Timeout < 0:
@@ -97,7 +97,7 @@ func (c Config) validateAddress(addr string) error {
 	case u.Scheme == "http" && c.CA != nil:
 		return fmt.Errorf("cannot encrypt to %s: write the address without http://", addr)
 	case u.Scheme == "http" && c.Credential != "" && !isLoopbackHost(u.Hostname()):
-		return fmt.Errorf("cannot send a credential to %s in clear: give the certificate of the cluster's CA, too", addr)
+		return fmt.Errorf("cannot send a credential to %s without encryption: give the certificate of the cluster's CA, too", addr)
 	}
 	return nil
 }

@@ -125,7 +125,7 @@ func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Respon
 		return res, r, err
 	case opt.All || !opt.Since.IsZero() || opt.Run != 0 || opt.Epoch != 0 || opt.Grep != "":
 		p.Detail = "cannot select lines of " + l.path + " by time, run or text: its node, the leader or the node that was asked " +
-			"has a version that cannot; upgrade it, or read the log without these"
+			"runs a version that is too old for that; upgrade it, or read the log without these options"
 		return nil, nil, p
 	}
 	return l.openLog(ctx, plain)

@@ -193,14 +193,14 @@ func TestFrozenNode(t *testing.T) {
 func TestNothingInClear(t *testing.T) {
 	_, ca := caOf(t)
 	for want, cfg := range map[string]Config{
-		"in clear": {API: "10.0.0.1", Credential: "x"},
-		"to http://10.0.0.1: write the address without http://": {API: "http://10.0.0.1", CA: ca},
-		"cannot send a credential to 10.0.0.2 in clear":         {API: "127.0.0.1", Addresses: []string{"10.0.0.2"}, Credential: "x"},
-		"without the certificate":                               {API: "https://10.0.0.1"},
-		"not in PEM":                                            {API: "10.0.0.1", CA: []byte("x")},
-		"cannot use the certificate":                            {API: "10.0.0.1", CA: bytes.Replace(ca, []byte("MII"), []byte("AAA"), 1)},
-		"with a socket":                                         {Socket: "x", CA: ca},
-		"without a first one":                                   {Socket: "x", Addresses: []string{"10.0.0.1"}},
+		"without encryption": {API: "10.0.0.1", Credential: "x"},
+		"to http://10.0.0.1: write the address without http://":   {API: "http://10.0.0.1", CA: ca},
+		"cannot send a credential to 10.0.0.2 without encryption": {API: "127.0.0.1", Addresses: []string{"10.0.0.2"}, Credential: "x"},
+		"without the certificate":                                 {API: "https://10.0.0.1"},
+		"not in PEM":                                              {API: "10.0.0.1", CA: []byte("x")},
+		"cannot use the certificate":                              {API: "10.0.0.1", CA: bytes.Replace(ca, []byte("MII"), []byte("AAA"), 1)},
+		"with a socket":                                           {Socket: "x", CA: ca},
+		"without a main address":                                  {Socket: "x", Addresses: []string{"10.0.0.1"}},
 	} {
 		if _, err := New(cfg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", cfg, err, want)

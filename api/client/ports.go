@@ -39,7 +39,7 @@ func (c *Client) Connect(ctx context.Context, port string) (*api.Tunnel, error) 
 	conn, switched := res.Body.(io.ReadWriteCloser)
 	if !switched {
 		res.Body.Close()
-		return nil, errors.New("cannot connect: something between here and the node does not pass on the header Upgrade")
+		return nil, errors.New("cannot connect: a proxy between here and the node does not pass on the Upgrade header")
 	}
 	return api.NewTunnel(conn, conn), nil
 }

@@ -27,7 +27,7 @@ func (c Config) tlsConfig() (*tls.Config, error) {
 		known[string(ca.Raw)] = true
 	}
 	if len(known) == 0 {
-		return nil, errors.New("cannot use the certificate of the cluster's CA: it is not in PEM")
+		return nil, errors.New("cannot use the certificate of the cluster's CA: it is not in PEM format")
 	}
 	// The verification of the standard library would check the name, too.
 	return &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(state tls.ConnectionState) error {
@@ -68,7 +68,7 @@ func verifyAPICertificate(chain []*x509.Certificate, roots *x509.CertPool) error
 }
 
 // ErrForeign is returned if a node's certificate is not from the known CA.
-var ErrForeign = errors.New("it is a node of another cluster, or all keys of the cluster are new: its certificate is not of the CA that is known here")
+var ErrForeign = errors.New("it is a node of another cluster, or the cluster's keys were rotated: its certificate is not signed by the CA that is known here")
 
 // notAPIError is an ErrForeign with a text of its own.
 type notAPIError struct{}

@@ -65,7 +65,7 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	no := Refusal{Status: http.StatusForbidden, Headline: "This cannot be done here", Text: whyNoActions(who, m)}
 	switch only := who.Rights.Tree; {
 	case !slices.Contains(action.Names(), operation) || q.Target == "":
-		no.Status, no.Text = http.StatusNotFound, "An action has a target, and is one of "+strings.Join(action.Names(), ", ")
+		no.Status, no.Text = http.StatusNotFound, "An action needs a target, and must be one of "+strings.Join(action.Names(), ", ")
 	case only != "" && (q.OnNode() || !isAtOrBelow(only, q.Target)):
 		no.Text = "Your rights are for the tree " + only
 	}
@@ -77,7 +77,7 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	var err error
 	if form.Has("size") {
 		if q.Size, err = strconv.Atoi(form.Get("size")); err != nil || q.Size < 0 {
-			err = errors.New("the number of instances is a whole number from 0 on")
+			err = errors.New("the number of instances must be a whole number, 0 or more")
 		}
 	}
 	if err == nil {
@@ -158,7 +158,7 @@ func (d *Dashboard) serveDialog(w http.ResponseWriter, r *http.Request, who View
 func (d *Dashboard) performAction(w http.ResponseWriter, r *http.Request, who Viewer, operation string) {
 	r.Body = http.MaxBytesReader(w, r.Body, MaxForm)
 	if err := r.ParseForm(); err != nil || r.PostForm.Get("key") == "" {
-		Refuse(w, r, Refusal{Status: http.StatusBadRequest, Headline: "This is not the form of a dialog", Text: "Scripts use the API, which /openapi.json describes"})
+		Refuse(w, r, Refusal{Status: http.StatusBadRequest, Headline: "This request did not come from a dialog of the dashboard", Text: "Scripts use the API, which /openapi.json describes"})
 		return
 	}
 	form := r.PostForm
@@ -174,7 +174,7 @@ func (d *Dashboard) performAction(w http.ResponseWriter, r *http.Request, who Vi
 		return
 	case q.Refused != "":
 	case form.Get("command") != q.Preview.Command || q.Preview.Stops > shown+shown/10:
-		q.Notice = "Nothing was done: this is not what was shown before. Read it again."
+		q.Notice = "Nothing was done: the effect has changed since it was shown. Check it again."
 	case q.Typed() && strings.ReplaceAll(strings.TrimSpace(form.Get("typed")), ",", "") != strconv.Itoa(shown):
 		q.Notice = "Nothing was done: type the number of children that stop."
 	default:

@@ -33,7 +33,7 @@ func TestADialogDoesOnlyWhatItHasShown(t *testing.T) {
 	alone := fetch(t, base+"/ui/do/restart?target=shop/store", nil).says(http.StatusOK, "Restart shop/store?", "!Type")
 	alone.confirm("answer", "no").says(http.StatusOK, "shop/store runs")
 	alone.confirm("key", "").says(http.StatusBadRequest)
-	group := alone.confirm("group", "on").says(http.StatusConflict, "not what was shown", "and 11 others", "Type 12")
+	group := alone.confirm("group", "on").says(http.StatusConflict, "has changed since it was shown", "and 11 others", "Type 12")
 	group.confirm("group", "on", "typed", "11").says(http.StatusConflict, "type the number")
 	if c.Pass(time.Minute); c.Status("shop/store") != before {
 		t.Fatalf("it is %+v without a confirmation", c.Status("shop/store"))

@@ -23,8 +23,8 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 		h.Headline += " on " + node
 		h.Links = append(h.Links, link{Text: "Node " + node, URL: nodeURL(node)})
 	}
-	h.Links = append(h.Links, link{Text: "Time line", URL: withQuery(timePath, "path", c.Path)})
-	facts := []string{"For " + p.formatAge(c.Since)}
+	h.Links = append(h.Links, link{Text: "Timeline", URL: withQuery(timePath, "path", c.Path)})
+	facts := []string{"In this state for " + p.formatAge(c.Since)}
 	if c.PID != 0 {
 		facts = append(facts, fmt.Sprint("pid ", c.PID))
 	}
@@ -101,7 +101,7 @@ type restartLimitRow struct {
 
 func (p *page) describeRestartLimits(ladder []supervisor.Rung) (b restartLimits) {
 	if len(ladder) == 0 {
-		return restartLimits{Next: "It has no restart budget: its supervisor does not restart it after a crash."}
+		return restartLimits{Next: "It has no restart limit: its supervisor does not restart it after a crash."}
 	}
 	for i, r := range ladder {
 		row := restartLimitRow{Path: r.Path, Budget: restartMeter(r.Budget), Then: r.Ends + " stops, and stays down"}

@@ -155,7 +155,7 @@ func (p *page) listEvents(f eventFilter, from eventPosition, limit int) (list []
 			e.Subject, e.Text = link{Text: d.Path, URL: pathURL(d.Path)}, e.Text[len(d.Path):]
 		}
 		if more[i] > 0 {
-			e.More = link{Text: formatNumber(more[i]) + " more like it", URL: withQuery(timePath, "at", fmt.Sprint(r.Index), "path", f.path, "node", f.node)}
+			e.More = link{Text: formatNumber(more[i]) + " more like this", URL: withQuery(timePath, "at", fmt.Sprint(r.Index), "path", f.path, "node", f.node)}
 		}
 		list = append(list, e)
 	}
@@ -169,7 +169,7 @@ func (p *page) latestEvents(key, name string) eventList {
 		f = p.newEventFilter("", name)
 	}
 	list, _ := p.listEvents(f, newest, fewEvents)
-	return eventList{Events: list, Links: []link{{Text: "The time line of " + name, URL: withQuery(timePath, key, name)}}}
+	return eventList{Events: list, Links: []link{{Text: "The timeline of " + name, URL: withQuery(timePath, key, name)}}}
 }
 
 // lastHourChart returns the chart at the bottom of the home page.
@@ -215,11 +215,11 @@ func (p *page) buildTimelinePage() {
 			from, total = time.UnixMilli(r.Wall), total+1
 		}
 	}
-	p.Title = "time line"
-	h := head{Shape: shapeNote, Headline: "Time line of " + cmp.Or(f.path, p.names.Of(f.node), p.rights.Tree, "the cluster")}
+	p.Title = "timeline"
+	h := head{Shape: shapeNote, Headline: "Timeline of " + cmp.Or(f.path, p.names.Of(f.node), p.rights.Tree, "the cluster")}
 	h.Lines = []string{fmt.Sprintf("Events in the last %s: %s. The cluster keeps its newest %s.", view.Span(p.list.Now.Sub(from)), formatNumber(total), formatNumber(fsm.MaxRecords))}
 	long := max(time.Minute, p.list.Now.Sub(from))
-	for _, s := range [][2]string{{"10 min", "10m"}, {"1 h", "1h"}, {"24 h", "24h"}, {"all that is kept", ""}} {
+	for _, s := range [][2]string{{"10 min", "10m"}, {"1 h", "1h"}, {"24 h", "24h"}, {"everything", ""}} {
 		current := p.query.Get("last") == s[1]
 		if d, err := time.ParseDuration(s[1]); current && err == nil {
 			long = d
@@ -259,7 +259,7 @@ func (p *page) treeLanesChart(f eventFilter, long time.Duration) chart {
 		c.Lanes = c.Lanes[:min(len(c.Lanes), maxLanes)]
 	}
 	slices.SortFunc(c.Lanes, func(a, b lane) int { return cmp.Compare(a.URL, b.URL) })
-	c.addLegend(mark{Shape: shapeAct, Text: "given up, or lost"}, mark{Shape: shapeWatch, Text: "crash, or degraded"},
+	c.addLegend(mark{Shape: shapeAct, Text: "gave up, or node lost"}, mark{Shape: shapeWatch, Text: "crash, or node degraded"},
 		mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeNote, Text: "other events"})
 	return c
 }

@@ -31,9 +31,11 @@ const (
 func (s shape) Word() string {
 	switch s {
 	case shapeAct:
-		return "to act on"
+		return "critical"
 	case shapeWatch:
-		return "to watch"
+		return "warning"
+	case shapeNote:
+		return "info"
 	case shapeOOM:
 		return "out of memory"
 	case shapeLost:

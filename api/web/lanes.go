@@ -180,7 +180,7 @@ func (p *page) workerRunsChart(st tree.Status, history []tree.Decision) chart {
 	if st.Node != "" {
 		on(st.Node).addSpan(span{x(since), 100, st.Phase == tree.PhaseRunning})
 	}
-	c.addLegend(mark{Shape: shapeWatch, Text: "crash"}, mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeAct, Text: "given up"},
+	c.addLegend(mark{Shape: shapeWatch, Text: "crash"}, mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeAct, Text: "gave up"},
 		mark{Shape: shapeLost, Text: "node lost"}, mark{Shape: shapeStopped, Text: "stopped"})
 	return c
 }

@@ -49,9 +49,9 @@ func localRefusalReason(r *http.Request) (why string) {
 	case host != "localhost" && !net.ParseIP(host).IsLoopback():
 		return "These pages are served as localhost only"
 	case err != nil || uid != os.Getuid() || passed:
-		return "These pages are for the account that serves them"
+		return "These pages are only for the user account that serves them"
 	case CrossSite(r):
-		return "Pages of other sites may not ask here"
+		return "Requests from pages of other sites are not allowed"
 	case !Wants(r):
 		return "Only the dashboard is served here, at /ui/"
 	}

@@ -74,7 +74,7 @@ func (p *page) addLog(ctx context.Context, f *frame) {
 	s, path := last.Data.(workerHistory), p.logOf[0]
 	defer func() { last.Data = s }()
 	if p.rights.Role < access.Operate {
-		s.Note = "The output of programs takes the role operate."
+		s.Note = "You need the role operate to read the output of programs."
 		return
 	}
 	s.Show, s.Search, s.Command = p.query.Get("log"), truncateUTF8(p.query.Get("q"), maxSearch), cmdline.Format("logs -f", path)
@@ -88,11 +88,11 @@ func (p *page) addLog(ctx context.Context, f *frame) {
 	lines, err := f.log.cachedLines(func() ([]LogLine, error) { return readLogs(ctx, f.source, q, paths) })
 	switch {
 	case err != nil:
-		s.Note = withFullStop("Not read: " + err.Error())
+		s.Note = withFullStop("Cannot read: " + err.Error())
 	case len(lines) == 0:
 		s.Note = "There are no lines."
 	case len(paths) < len(p.logOf):
-		s.Note = fmt.Sprintf("These are the lines of %d children; there are more.", maxLogs)
+		s.Note = fmt.Sprintf("Only the lines of %d children are shown.", maxLogs)
 	}
 	if len(lines) == fewLines {
 		s.More = p.urlWithParam("more", "1") + "#log"

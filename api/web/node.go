@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -28,18 +29,18 @@ type nodeRow struct {
 }
 
 func (p *page) nodeRow(n *fsm.Node) nodeRow {
-	asked := p.v.Used(n.ID)
+	reserved := p.v.Used(n.ID)
 	row := nodeRow{
-		Shape: shapeUp, Name: n.Name, Children: asked.Children, Stalled: notMeasured, Disk: notMeasured,
-		CPU: [3]string{notMeasured, formatMeasurement(float64(asked.CPU) / 1000), notMeasured}, Memory: [3]string{notMeasured, formatGiB(asked.Memory), notMeasured},
+		Shape: shapeUp, Name: n.Name, Children: reserved.Children, Stalled: notMeasured, Disk: notMeasured,
+		CPU: [3]string{notMeasured, formatMeasurement(float64(reserved.CPU) / 1000), notMeasured}, Memory: [3]string{notMeasured, formatGiB(reserved.Memory), notMeasured},
 	}
 	switch {
 	case n.State == fsm.NodeGone:
 		row.Shape, row.State, row.Away = shapeStopped, "has left", true
 	case n.State == fsm.NodeDown:
-		row.Shape, row.State, row.Away, row.Since = shapeWatch, "does not answer", true, p.formatTime(p.wallTime(n.Since))
+		row.Shape, row.State, row.Away, row.Since = shapeWatch, "is unreachable", true, p.formatTime(p.wallTime(n.Since))
 	case p.moment.Reports.Silent[n.ID]:
-		row.Shape, row.State, row.Away = shapeWatch, "does not answer", true
+		row.Shape, row.State, row.Away = shapeWatch, "is unreachable", true
 	case n.Draining || n.Stopping:
 		row.Shape, row.State = shapeStopped, "is drained"
 	case n.Paused != nil:
@@ -103,12 +104,12 @@ func (p *page) nodeHead(n *fsm.Node, row nodeRow) head {
 	}
 	switch {
 	case n.State != fsm.NodeAlive:
-		h.Lines = []string{fmt.Sprintf("For %s: %s", p.formatAge(n.Since), withFullStop(p.sentenceForViewer(n.Reason)))}
+		h.Lines = []string{fmt.Sprintf("%s ago: %s", p.formatAge(n.Since), withFullStop(p.sentenceForViewer(textutil.PastNodeLoss(n.Reason))))}
 	case !row.Away:
 		h.Lines = []string{"It has been up for " + p.formatAge(n.Since) + "."}
 	}
 	if n.Paused != nil {
-		h.Lines = append(h.Lines, describePause(n.Paused.By, n.Paused.Why)+" That ends in "+view.Span(n.Paused.Until-p.moment.Now)+".")
+		h.Lines = append(h.Lines, describePause(n.Paused.By, n.Paused.Why)+" The pause expires in "+view.Span(n.Paused.Until-p.moment.Now)+".")
 	}
 	if n.State == fsm.NodeGone || !p.mayOffer("drain") {
 		return h

@@ -89,9 +89,9 @@ func whyNoActions(who Viewer, m Moment) string {
 	case who.LooksOnly != "":
 		return who.LooksOnly
 	case who.Rights.Role < access.Operate:
-		return "Actions take the role operate."
+		return "You need the role operate for actions."
 	case m.isStale():
-		return "Actions are off until this node hears from a leader."
+		return "Actions are off until this node can reach a leader."
 	}
 	return ""
 }

@@ -98,8 +98,9 @@ func crawl(t *testing.T, base string, visit func(answer)) {
 func TestWhatThePagesSay(t *testing.T) {
 	base := webtest.Night(t).Serve(webtest.Operator)
 	for page, texts := range map[string][]string{
-		"/":          {"1 to act on", "pay has stopped", "permission denied", "selfware-node start pay", "n3 lost", "pay 0 3", "shop 12 12"},
+		"/":          {"1 critical", "pay has stopped", "permission denied", "selfware-node start pay", "n3 lost", "pay 0 3", "shop 12 12"},
 		"/ui/t/shop": {"shop runs 12 of 12 children", "204 of 256", "3 of 5 in 1 min", "!pay"},
+		"/ui/t/pay":  {"stopped since pay gave up: pay/worker"},
 		"/ui/c/shop/web/api": {
 			"out of memory", "node lost", "At the next crash, shop/web/api restarts after", "11 children in all",
 			"shop stops, and starts again after 30 s", "limits: {memory: 384MiB}", "listening on :8080",
@@ -107,7 +108,7 @@ func TestWhatThePagesSay(t *testing.T) {
 		"/ui/c/shop/web/mail":                    {"There are no lines", "peaked at 221 MiB", "limits: {memory: 336MiB}"},
 		"/ui/c/shop/web/mail?log=siblings&q=0.4": {"api | cache: 0.4", "!listening"},
 		"/ui/c/pay/worker":                       {"pay/worker has failed", "Start…", "!At the next crash"},
-		"/ui/n/n3":                               {"n3 does not answer", "node n3 is lost"},
+		"/ui/n/n3":                               {"n3 is unreachable", "node n3 is lost", "ago: it was declared lost after"},
 		"/ui/n/n1":                               {"n1 leads, and has", "voter", "Drain…"},
 		"/ui/time?path=pay":                      {"pay gives up", "tree pay is new", "!shop"},
 		"/ui/time?at=1":                          {"node n1 joined", "The newest", "!gives up"},
@@ -215,5 +216,13 @@ func TestLimitsOfTheLog(t *testing.T) {
 func TestNodesWithoutACapacityHaveRoom(t *testing.T) {
 	c := webtest.New(t, []spec.Fault{{At: 2 * time.Minute, Leader: "down", For: time.Minute}}, webtest.Shop)
 	c.Pass(time.Hour) // in their new sessions the nodes are those of any simulation
-	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "any one node may be lost")
+	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "the cluster can lose any one node")
+}
+
+// TestNarrowAxisHasOneLabelForTheWindow: on a phone, "last 10 min" and "now" would overlap.
+func TestNarrowAxisHasOneLabelForTheWindow(t *testing.T) {
+	a := fetch(t, webtest.Night(t).Serve(webtest.Operator)+"/ui/c/shop/web/api", nil).says(http.StatusOK)
+	if !strings.Contains(a.body, `class="wide">now</text>`) {
+		t.Error(`the label "now" is also shown on narrow screens`)
+	}
 }

@@ -85,7 +85,7 @@ func (p *page) addLargeTreeBlocks(t *supervisor.Tree, top supervisor.Outline) {
 	}
 	table, troubled := p.buildStrips(t, top, show == "nodes")
 	p.addBlock("strips", stripSection{Tabs: tabs, stripTable: table})
-	p.addBlock("children", p.listChildren("In trouble, or not up yet", slices.Values(troubled)))
+	p.addBlock("children", p.listChildren("Children with problems, or not up yet", slices.Values(troubled)))
 }
 
 type stripSection struct {

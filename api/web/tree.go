@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"strings"
@@ -18,7 +19,7 @@ const smallTree = 200
 func (p *page) buildPathPage(path string) {
 	t := p.v.Tree(tree.TreeName(path))
 	if t == nil || !p.mayShow(path) {
-		p.showNotFound("There is no tree " + tree.TreeName(path) + " that you may see")
+		p.showNotFound("There is no tree " + tree.TreeName(path) + ", or you may not see it")
 		return
 	}
 	c, ok := t.Outline(path, p.moment.Now)
@@ -77,7 +78,7 @@ func (p *page) describeSupervisor(h *head, t *supervisor.Tree, c supervisor.Outl
 	} else {
 		h.Headline += fmt.Sprintf(" runs %s of %s", formatNumber(n.Up), formatChildCount(n.Wanted))
 	}
-	with := map[tree.Strategy]string{tree.OneForOne: "alone", tree.OneForAll: "with all its siblings", tree.RestForOne: "with those after it"}
+	with := map[tree.Strategy]string{tree.OneForOne: "alone", tree.OneForAll: "with all its siblings", tree.RestForOne: "with the siblings listed after it"}
 	if text, ok := with[c.Strategy]; ok {
 		h.Lines = append(h.Lines, fmt.Sprintf("A child that crashes restarts %s (%s).", text, c.Strategy))
 	}
@@ -88,10 +89,10 @@ func (p *page) describeSupervisor(h *head, t *supervisor.Tree, c supervisor.Outl
 		switch r.Phase {
 		case tree.RolloutHalted:
 			p.offerAction(h, "Resume the update", "rollout-resume", c.Path)
-			p.offerAction(h, "Revert the update", "rollout-revert", c.Path)
+			p.offerAction(h, "Roll back the update", "rollout-revert", c.Path)
 		case tree.RolloutUpdating:
 			p.offerAction(h, "Pause the update", "rollout-pause", c.Path)
-			p.offerAction(h, "Revert the update", "rollout-revert", c.Path)
+			p.offerAction(h, "Roll back the update", "rollout-revert", c.Path)
 		}
 	}
 }
@@ -160,7 +161,8 @@ func (p *page) childRow(path string, explained *int) childRow {
 		row.CPU, row.Memory = fmt.Sprintf("%.2f", u.CPU), formatMemoryUsage(u)
 	}
 	if c.Phase != tree.PhaseRunning {
-		row.Note = strings.TrimPrefix(p.sentenceForViewer(c.Reason), path+" ")
+		reason := cmp.Or(view.StoppedBy(p.v.Tree(tree.TreeName(path)), path), c.Reason)
+		row.Note = strings.TrimPrefix(p.sentenceForViewer(reason), path+" ")
 	}
 	if c.Phase == tree.PhasePending && *explained < maxExplained {
 		*explained++

@@ -155,7 +155,11 @@ func Leavers(v fsm.View, node string) []Leaving {
 	all := make([]Leaving, len(reqs))
 	for i, r := range placement.PlaceAll(reqs, in) {
 		all[i].Path = reqs[i].Path
-		if r.Node == "" {
+		switch {
+		case r.Node != "":
+		case reqs[i].Stays:
+			all[i].Nowhere = "it has move_after: never, so it waits for this node"
+		default:
 			all[i].Nowhere = r.Why
 		}
 	}
@@ -177,7 +181,7 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 		return placement.Result{Why: fmt.Sprintf("there is no secret %s; set it: %s", secret, cmdline.Format("secret set", secret))}, true
 	}
 	if use := v.ResolveUses(&req); use != "" {
-		return placement.Result{Why: fmt.Sprintf("it uses %s, and there is no such port yet; apply the tree %s with it", use, tree.TreeName(use))}, true
+		return placement.Result{Why: fmt.Sprintf("it uses %s, and there is no such port yet; add the port to the tree %s", use, tree.TreeName(use))}, true
 	}
 	in := placementInput(v, v.Clock())
 	denied := dropRequestedNode(&req, in)

@@ -165,7 +165,7 @@ func TestRefused(t *testing.T) {
 		{"join 127.0.0.1 --token-file tok --data e --wait 0s", 1, "cannot join: "},
 		{"join a/b --token-file d/token --data e --wait 0s", 1, `cannot join "a/b"`},
 		{"join 127.0.0.1:9 --token-file d/token --data e --wait 0s", 1, "connection refused"},
-		{"raft snapshot restore shot --data d", 1, "this is no file that `raft snapshot save` wrote"},
+		{"raft snapshot restore shot --data d", 1, "this file was not written by `raft snapshot save`"},
 		{"recover --data d", 1, "cannot recover d"},
 		{"recover --data none", 1, "cannot recover none"},
 		{"dev bad.yaml", 1, "bad.yaml:2:1: "},

@@ -20,7 +20,7 @@ func TestFailedUpdate(t *testing.T) {
 		return fmt.Sprintf("%s%sexit code %d", r.out, r.err, r.code)
 	}
 	l.run(t, "apply lab.yaml --wait")
-	const why = `lab/lid failed with its new spec (exit code 3), and wrote "cannot read lid.toml"`
+	const why = `lab/lid failed with the new revision (exit code 3), and wrote "cannot read lid.toml"`
 	for _, test := range []struct{ line, want, end string }{
 		{"apply new.yaml --wait", "lab/lid failed on n1\n  cause:  exit code 3\n  last output of lab/lid:\n", "exit code 1"},
 		{"status", why, "exit code 0"},

@@ -72,7 +72,7 @@ var (
 	noCheckOfAPI  = &rule{checkWorker: checkHealthURLs, notForProgram: true}
 )
 
-// firstRules decides which refusal a caller gets if a file breaks several rules. A rule of the table that is not
+// firstRules decides the order of the refusals if a file breaks several rules. A rule of the table that is not
 // listed here is checked after these.
 var firstRules = []*rule{
 	noAfter, fewWorkers, fewAddresses,
@@ -91,17 +91,17 @@ func orderedRules() []*rule {
 	return rules
 }
 
-// CheckFile returns why the caller may not apply a tree file, or nil.
-func (c ScopedCaller) CheckFile(file *tree.Spec) *Refusal {
+// CheckFile returns all reasons why the caller may not apply a tree file, or nil.
+func (c ScopedCaller) CheckFile(file *tree.Spec) []Refusal {
 	return c.checkRules(orderedRules(), file)
 }
 
 // CheckProgramRights is like CheckFile, but only refuses a file in which a program gets more than its user has.
-func (c ScopedCaller) CheckProgramRights(file *tree.Spec) *Refusal {
+func (c ScopedCaller) CheckProgramRights(file *tree.Spec) []Refusal {
 	return c.checkRules(slices.DeleteFunc(orderedRules(), func(r *rule) bool { return r.notForProgram }), file)
 }
 
-func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) *Refusal {
+func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) (refusals []Refusal) {
 	for path, child := range workersIn(file.Name, file.Children) {
 		w := scopedWorker{Program: child.Program, placement: child.Placement, tree: file.Name, caller: c}
 		for _, rule := range rules {
@@ -109,7 +109,7 @@ func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) *Refusal {
 				continue
 			}
 			if why := rule.checkWorker(w); why != "" {
-				return &Refusal{path, why}
+				refusals = append(refusals, Refusal{path, why})
 			}
 		}
 	}
@@ -118,8 +118,8 @@ func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) *Refusal {
 			continue
 		}
 		if why := rule.checkTree(file); why != "" {
-			return &Refusal{file.Name, why}
+			refusals = append(refusals, Refusal{file.Name, why})
 		}
 	}
-	return nil
+	return refusals
 }

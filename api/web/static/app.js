@@ -140,9 +140,9 @@ function showMended(row, rows) {
     row.dataset.mended = performance.now();
     row.classList.add('mended');
     $('.shape', row).setAttribute('class', 'shape');
-    $('.shape', row).setAttribute('aria-label', 'mended');
+    $('.shape', row).setAttribute('aria-label', 'resolved');
     $('use', row).setAttribute('href', '#s-up');
-    $('.since', row).textContent = `mended ${clock(serverNow, 'second')}`;
+    $('.since', row).textContent = `resolved ${clock(serverNow, 'second')}`;
     $('.since', row).hidden = false;
   }
   return performance.now() - row.dataset.mended < MENDED_FOR;

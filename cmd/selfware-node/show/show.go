@@ -80,6 +80,8 @@ func Nodes(w io.Writer, nodes []api.NodeStatus, s Style) {
 			role = "worker"
 		case n.Copy != nil:
 			role = "copy"
+		case n.Status != "left":
+			role = "member"
 		}
 		t.addRow(textCell(n.Name), statusCell(n.Status), textCell(role), numberCell(n.Children), cellOrDash(n.Address), cellOrDash(n.API), textCell(formatLabels(n.Labels)), textCell(s.describeNode(n)))
 	}

@@ -47,7 +47,7 @@ func (m *model) whyNoActions() string {
 	case m.connectionError != "":
 		return "Actions are off until the node answers."
 	case m.isLeaderless():
-		return "Actions are off until the node hears from a leader."
+		return "Actions are off until the node can reach a leader."
 	}
 	return ""
 }
@@ -158,7 +158,7 @@ func (d *dialog) setArgument(text string) {
 	case action.Size:
 		var err error
 		if d.action.Size, err = strconv.Atoi(text); err != nil || d.action.Size < 0 {
-			d.notice = "The number of instances is a whole number from 0 on."
+			d.notice = "The number of instances must be a whole number, 0 or more."
 			return
 		}
 	}
@@ -177,7 +177,7 @@ func (m *model) applyActionResult(d *dialog, o actionResult) {
 		d.stage = confirming
 		d.preview = o.preview
 		d.number = ""
-		d.notice = "Nothing was done: this is not what was shown before. Read it again."
+		d.notice = "Nothing was done: the effect has changed since it was shown. Check it again."
 	case o.err == nil:
 		d.stage, d.preview = confirming, o.preview
 	case d.stage == sending:

@@ -14,18 +14,19 @@ import (
 const minWidth, minHeight = 50, 16
 
 const help = `↑ ↓  j k       move; also PgUp, PgDn, Home or g, End or G
-Enter  →       open: why above, and below the log or the children
-Esc  ←         end the filter, or go back
-Tab            problems, trees, nodes, time line; Shift-Tab goes back
-l              the log alone; it stands still while you scroll back
-w              why alone
+Enter  →       open the row: its history above, its log or children below
+Esc  ←         clear the filter, or go back
+Tab            problems, trees, nodes, timeline; Shift-Tab goes back
+l              show only the log; it pauses while you scroll back
+w              show only the history (why)
 /              filter by name, node or state, or a log by text
-s              sort by something else
-.              actions: each shows its dry run, and asks
-q  Ctrl-C      quit; Ctrl-Z suspends, Ctrl-L draws again
+s              change the sort order
+.              actions: each shows a dry run and asks you to confirm
+q  Ctrl-C      quit; Ctrl-Z suspends, Ctrl-L redraws
 
-✖ act: nothing will mend it   ▲ watch   · note
-CPU is in cores. BUDGET is the restart window: ▮ used, ▯ left.`
+✖ critical: it will not fix itself   ▲ warning   · info
+CPU is in cores. RESTARTS shows the restart limit: ▮ used, ▯ left.
+PER-HOUR counts the restarts and moves of the last hour.`
 
 var margin = span{" ", plain}
 
@@ -88,7 +89,7 @@ func (m *model) drawHeader() []line {
 		return append(lines, clampedSlice(m.wrapText(red, "NOT LIVE since "+clock+", trying again: "+strings.ReplaceAll(m.connectionError, "\n", "; ")), 0, 3)...)
 	}
 	if m.isLeaderless() {
-		return append(lines, m.wrapText(red, "NO LEADER: as of "+view.Span(o.Age)+" ago; nothing can be decided")...)
+		return append(lines, m.wrapText(red, "NO LEADER: as of "+view.Span(o.Age)+" ago; the cluster cannot make changes")...)
 	}
 	return lines
 }
@@ -114,14 +115,14 @@ func (m *model) drawFooter() []line {
 	case m.notice != "":
 		return clampedSlice(m.wrapText(bold, m.notice), 0, 3)
 	case m.dialog != nil:
-		return []line{{{" ↑ ↓ choose  Enter go on  Esc close", dim}}}
+		return []line{{{" ↑ ↓ choose  Enter continue  Esc close", dim}}}
 	case m.typing:
 		return []line{{{" /" + truncateLeft(s.filter, m.width-3) + "_", bold}}}
 	case s.kind > timeTab:
 		keys = "Esc back  ↑ ↓ move  w why  l log  / filter"
 	}
 	if !m.readOnly {
-		keys += "  . act"
+		keys += "  . actions"
 	}
 	return []line{{{" ? help  q quit  " + keys, dim}}}
 }
@@ -137,7 +138,7 @@ func (m *model) drawBody() []line {
 	case s.showsLog():
 		title, all, room, back := "log", m.drawLogLines(), m.bodyHeight()-len(lines)-1, 0
 		if s.kind == logScreen && s.cursor > 0 {
-			title, back = "log, held until End", s.cursor
+			title, back = "log, paused; press End to follow", s.cursor
 		}
 		return slices.Concat(lines, []line{m.drawDivider(title)}, clampedSlice(all, len(all)-room-back, room))
 	case s.showsTable() && s.loaded:

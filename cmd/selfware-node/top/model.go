@@ -24,7 +24,7 @@ const (
 	helpScreen
 )
 
-var tabNames = [...]string{"problems", "trees", "nodes", "time line"}
+var tabNames = [...]string{"problems", "trees", "nodes", "timeline"}
 
 // subject is what a row or a screen is about: a path or a node, a problem, or both.
 type subject struct{ path, node, problem string }

@@ -40,7 +40,7 @@ func loadFirstScreen(ctx context.Context, cfg Config, width, height int) (*model
 	m.width, m.height = width, height
 	o, c, err := fetchContent(ctx, cfg.Client, m.currentQuery(), nil)
 	if hasStatus(err, http.StatusNotFound) {
-		return nil, errors.New("cannot get the list of problems: the node is too old for top, or this is no selfware API; try `selfware-node status`")
+		return nil, errors.New("cannot get the list of problems: the node is too old for top, or this is not a selfware API; try `selfware-node status`")
 	}
 	m.applyContent(m.currentScreen(), o, c, err)
 	return m, err
@@ -98,7 +98,7 @@ func Run(ctx context.Context, cfg Config) error {
 	})
 	s.runEventLoop(ctx, signals)
 	if d := m.dialog; d != nil && d.stage == sending {
-		return fmt.Errorf("top has ended before the answer to `%s`: it may have been done or not", escapeInvisible(d.action.CommandLine()))
+		return fmt.Errorf("top exited before the answer to `%s` arrived: it may or may not have been done", escapeInvisible(d.action.CommandLine()))
 	}
 	return s.err
 }

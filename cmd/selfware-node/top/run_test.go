@@ -83,7 +83,7 @@ func TestActionIsAskedAgainIfItHasGrown(t *testing.T) {
 	err := n.atTerminal(t.Context(), t, func(step func(keys, want string)) {
 		step(".\r", "Really?")
 		n.stops.Store(12)
-		step("\tmended\r\r", "not what was shown")
+		step("\tmended\r\r", "has changed since it was shown")
 		step("\t\t12\r\r", "Accepted")
 		step("q", "")
 	})

@@ -18,10 +18,10 @@ func (m *model) drawTable() []line {
 	if m.once {
 		room = onceRows
 	}
-	what, names := "children", "CHILD STATE NODE CPU MEMORY BUDGET RESTARTS/H SINCE WHY"
+	what, names := "children", "CHILD STATE NODE CPU MEMORY RESTARTS PER-HOUR SINCE WHY"
 	switch s.kind {
 	case treesTab:
-		what, names = "trees and supervisors", "SUPERVISOR STATE UP CPU MEMORY BUDGET RESTARTS/H UPDATE"
+		what, names = "trees and supervisors", "SUPERVISOR STATE UP CPU MEMORY RESTARTS PER-HOUR UPDATE"
 	case nodesTab:
 		what, names = "nodes", "NODE STATE ROLE CHILDREN CPU MEMORY STALLED DISK WHY"
 	case timeTab:

@@ -38,12 +38,12 @@ var drills = []struct {
 		mend: func(c *cluster) { c.Apply(strings.Replace(hungry, "40GiB", "4GiB", 1)) },
 	},
 	{name: "quorum lost", cause: "n2 and n3", command: "systemctl start selfware-node", faults: off("n2", "n3")},
-	{name: "voter lost", cause: "one more lost voter", command: "systemctl start selfware-node", faults: off("n3")},
+	{name: "voter lost", cause: "cannot survive the loss of another voter", command: "systemctl start selfware-node", faults: off("n3")},
 	{
 		name: "slow disk", cause: "340", command: "selfware-node doctor",
 		strike: func(c *cluster) { c.SlowDisk("n2") }, mend: func(c *cluster) { c.SlowDisk("") },
 	},
-	{name: "halted update", cause: "code 3", command: "selfware-node rollout revert pay", button: "Revert the update", strike: (*cluster).HaltUpdate},
+	{name: "halted update", cause: "code 3", command: "selfware-node rollout revert pay", button: "Roll back the update", strike: (*cluster).HaltUpdate},
 	{
 		name: "forgotten pause", cause: "a new disk", command: "selfware-node resume shop/web", button: "Resume shop/web",
 		strike: func(c *cluster) { c.Verb("pause", "shop/web", "a new disk"); c.Pass(24 * time.Hour) },
@@ -79,7 +79,7 @@ func TestDrills(t *testing.T) {
 				}
 				c.Pass(61 * time.Minute)
 				b.shows("[role=status]", "all right")
-				b.shows(".mended", "mended 0")
+				b.shows(".mended", "resolved 0")
 			})
 		}
 	}

@@ -57,14 +57,14 @@ func TestFiveTabsShareOneStream(t *testing.T) {
 		tabs[0].until("one stream", func() bool { return s.streams.Load() == 1 })
 	}
 	c.BadConfig()
-	allShow("1 to act on")
+	allShow("1 critical")
 	if got := s.requests.Load(); got != 3+4 {
 		t.Errorf("%d requests; want three for the first screen, and one for each other", got)
 	}
 	tabs[0].close() // it has the stream
 	tabs = tabs[1:]
 	c.Leak()
-	allShow("1 to watch")
+	allShow("1 warning")
 }
 
 func TestNothingMovesUnderFocusOrSelection(t *testing.T) {
@@ -79,7 +79,7 @@ func TestNothingMovesUnderFocusOrSelection(t *testing.T) {
 	if b.shows("#problems li:last-child", "pay has stopped"); b.eval(place) != before || !strings.HasPrefix(before, "shop/web/api") {
 		t.Errorf("the focus was on %s, and is on %s", before, b.eval(place))
 	}
-	b.tabTo("The whole time line")
+	b.tabTo("Full timeline")
 	b.shows("#problems li:first-child", "pay has stopped")
 
 	b.open(s.URL + "/ui/c/shop/web/api").tabTo("Search")
@@ -87,7 +87,7 @@ func TestNothingMovesUnderFocusOrSelection(t *testing.T) {
 	for range 40 {
 		c.Write("shop/web/api", "a newer line")
 	}
-	for _, age := range []string{"For 10 min", "For 20 min", "For 30 min"} {
+	for _, age := range []string{"state for 10 min", "state for 20 min", "state for 30 min"} {
 		c.Pass(10 * time.Minute)
 		b.shows("#head", age)
 	}

@@ -67,10 +67,10 @@ func TestRealNodes(t *testing.T) {
 
 	bob := newTab(t, phone).open(strings.Replace(n2.API(), "http", "https", 1) + "/ui/login")
 	bob.inspect("real-login")
-	bob.tabTo("Or give")
+	bob.tabTo("Or paste")
 	call(bob, input.InsertText, input.InsertTextParams{Text: invite("bob", "view")})
 	bob.press(kb.Enter)
-	bob.shows("main", "Actions take the role operate")
+	bob.shows("main", "You need the role operate for actions")
 	bob.await(`!document.body.textContent.includes('No such file')`)
 
 	write(t, conf, "listening\n")

@@ -26,7 +26,7 @@ func TestLogsBetweenVersions(t *testing.T) {
 		})
 	}
 	prints(now, c.Nodes[0], "hello\n", "-n", "5")
-	prints(now, c.Nodes[0], "has a version that cannot; upgrade it", "--since", "1h")
+	prints(now, c.Nodes[0], "runs a version that is too old for that; upgrade it", "--since", "1h")
 	for i, step := range []struct {
 		node int
 		to   build

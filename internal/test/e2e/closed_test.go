@@ -105,7 +105,7 @@ func TestNothingReadablePasses(t *testing.T) {
 		c.CLI("join", first.IP, "--token", token, "--data", worker.Dir, "--name", worker.Name, "--bind", worker.IP, "--no-run")
 	}
 	c.Start(worker)
-	c.refuses("has ended, or was used", "join", first.IP, "--token", token, "--data", t.TempDir(), "--name", "other", "--no-run")
+	c.refuses("has expired, or was already used", "join", first.IP, "--token", token, "--data", t.TempDir(), "--name", "other", "--no-run")
 	ca := filepath.Join(t.TempDir(), "ca.pem")
 	if err := os.WriteFile(ca, []byte(asRoot("access", "ca")), 0o600); err != nil {
 		t.Fatal(err)

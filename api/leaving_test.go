@@ -1,0 +1,20 @@
+package api_test
+
+import (
+	"testing"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
+)
+
+func TestDrainExplainsAChildThatNeverMoves(t *testing.T) {
+	w := newWorld(t, 2)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	c := w.nodes[0].client(t)
+	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x, move_after: never}]\n", "ann"))(t)
+	w.start("t/db", w.nodes[1], 42)
+	want := api.Leaving{Path: "t/db", Nowhere: "it has move_after: never, so it waits for this node"}
+	if all := must(c.Leaving(t.Context(), "n2"))(t); len(all) != 1 || all[0] != want {
+		t.Errorf("got %+v, want %+v", all, want)
+	}
+}

@@ -1,0 +1,20 @@
+package textutil
+
+import "strings"
+
+// PastNodeLoss rewords the stored reason why a node was declared lost, for a reader who sees it later.
+// The durations in that reason were measured when the leader decided, and would read as if they were
+// current. Other reasons are returned unchanged.
+func PastNodeLoss(reason string) string {
+	if rest, ok := strings.CutPrefix(reason, "silent for "); ok {
+		duration, _, _ := strings.Cut(rest, ",")
+		return "it was declared lost after " + duration + " without an answer"
+	}
+	if duration, ok := strings.CutPrefix(reason, "no session for "); ok {
+		return "it was declared lost after " + duration + " without a connection to the leader"
+	}
+	if event, ok := strings.CutSuffix(reason, " ago"); ok {
+		return event + " before it was declared lost"
+	}
+	return reason
+}
