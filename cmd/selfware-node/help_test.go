@@ -88,7 +88,7 @@ func TestEveryCommandHasAnExample(t *testing.T) {
 
 func TestExamplesParse(t *testing.T) {
 	check := func(path string, e example) {
-		_, ran, err := runWithoutActions(commandsOf(e.commandLine())[0])
+		_, ran, err := runWithoutActions(splitCommands(e.commandLine())[0])
 		if err != nil || ran != path || e.purpose == "" {
 			t.Errorf("%s (%q) runs %q, want %q: %v", e.commandLine(), e.purpose, ran, path, err)
 		}
