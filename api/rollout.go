@@ -2,9 +2,12 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
@@ -61,10 +64,41 @@ type FileVersion struct {
 	// paths, at most 100.
 	Changes int      `json:"changes,omitempty"`
 	Changed []string `json:"changed,omitempty"`
+	// Details describes each entry of Changed for people: "added", "removed", or the keys that changed,
+	// with the new values of run and dir. It is absent for callers who may not read tree files.
+	Details []string `json:"details,omitempty"`
+}
+
+// maxDetailValue limits how many characters of a value are shown in FileVersion.Details.
+const maxDetailValue = 120
+
+// describeFileChange returns the entry of FileVersion.Details for a change.
+func describeFileChange(c spec.Change) string {
+	switch c.Kind {
+	case spec.Add:
+		return "added"
+	case spec.Remove:
+		return "removed"
+	case spec.Reorder:
+		return "children reordered"
+	}
+	var keys []string
+	for _, f := range c.Fields {
+		key := strings.TrimPrefix(f.Name, "pool.template.")
+		if (key == "run" || key == "dir") && f.New != "" {
+			key += fmt.Sprintf(" %.*s", maxDetailValue, f.New)
+			if utf8.RuneCountInString(f.New) > maxDetailValue {
+				key += "…"
+			}
+		}
+		keys = append(keys, key)
+	}
+	return strings.Join(keys, ", ")
 }
 
 // getVersions lists the stored revisions of a tree file, the current revision first.
 func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]FileVersion], error) {
+	mayReadFiles := requestInfoOf(ctx).rights.Role >= access.Operate
 	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]FileVersion, error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
@@ -77,6 +111,9 @@ func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]
 			changes := spec.Diff(&v.Spec, &next)
 			for _, c := range changes[:min(len(changes), maxListedPaths)] {
 				old.Changed = append(old.Changed, c.Path)
+				if mayReadFiles {
+					old.Details = append(old.Details, describeFileChange(c))
+				}
 			}
 			old.Changes, next = len(changes), v.Spec
 			all = append(all, old)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
@@ -83,4 +84,25 @@ func TestFileVersions(t *testing.T) {
 	wantCode(t, err, api.CodeRefused, "the current revision is 4, and the earlier ones are 1, 2, 3")
 	_, err = c.Versions(t.Context(), "nobody")
 	wantCode(t, err, api.CodeNotFound, "nobody")
+}
+
+func TestOnlyReadersOfTreeFilesSeeWhatARevisionChanged(t *testing.T) {
+	w := newWorld(t, 2)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
+	c := w.nodes[0].client(t)
+	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: old, run: x}, {id: web, run: x, dir: /srv/v1}]", "ann"))(t)
+	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: web, run: x, dir: /srv/v2, env: {KEY: hunter2}}, {id: new, run: x}]", "ann"))(t)
+	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
+	operator, viewer := w.grant(access.Grant{Name: "op", Role: access.Operate}), w.grant(access.Grant{Name: "eye", Role: access.View})
+	for _, m := range w.nodes {
+		ask := m.tls(t)
+		_, body := ask("GET", "/v1/trees/t/versions", "", operator)
+		if !strings.Contains(body, `"details":["removed","`) || !strings.Contains(body, "dir /srv/v2") || strings.Contains(body, "hunter2") {
+			t.Errorf("an operator gets %s", body)
+		}
+		_, body = ask("GET", "/v1/trees/t/versions", "", viewer)
+		if !strings.Contains(body, "t/web") || strings.Contains(body, "details") {
+			t.Errorf("a viewer gets %s", body)
+		}
+	}
 }

@@ -95,7 +95,8 @@ func formatReplacedAt(v api.FileVersion, layout string) string {
 	return v.Until.Local().Format(layout)
 }
 
-// describeVersionChanges names the children in which v differs from the previous revision.
+// describeVersionChanges names the children in which v differs from the previous revision, and says what
+// changed in each if the API has sent that.
 func describeVersionChanges(v, previous api.FileVersion) string {
 	switch {
 	case previous.Until == nil && v.Number <= 1:
@@ -105,7 +106,15 @@ func describeVersionChanges(v, previous api.FileVersion) string {
 	case len(previous.Changed) == 0:
 		return "none"
 	}
-	text := strings.Join(previous.Changed[:min(len(previous.Changed), 3)], ", ")
+	var shown []string
+	separator := ", "
+	for i, path := range previous.Changed[:min(len(previous.Changed), 3)] {
+		if i < len(previous.Details) && previous.Details[i] != "" {
+			path, separator = path+": "+previous.Details[i], "; "
+		}
+		shown = append(shown, path)
+	}
+	text := strings.Join(shown, separator)
 	if previous.Changes > 3 {
 		text += fmt.Sprintf(" and %d more", previous.Changes-3)
 	}
