@@ -18,3 +18,14 @@ func TestDrainExplainsAChildThatNeverMoves(t *testing.T) {
 		t.Errorf("got %+v, want %+v", all, want)
 	}
 }
+
+func TestDrainExplainsThatTheNodeIsTheOnlyOne(t *testing.T) {
+	w := newWorld(t, 1)
+	c := w.nodes[0].client(t)
+	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x}]\n", "ann"))(t)
+	w.start("t/db", w.nodes[0], 42)
+	want := api.Leaving{Path: "t/db", Nowhere: "this is the only node in the cluster"}
+	if all := must(c.Leaving(t.Context(), "n1"))(t); len(all) != 1 || all[0] != want {
+		t.Errorf("got %+v, want %+v", all, want)
+	}
+}

@@ -159,6 +159,8 @@ func Leavers(v fsm.View, node string) []Leaving {
 		case r.Node != "":
 		case reqs[i].Stays:
 			all[i].Nowhere = "it has move_after: never, so it waits for this node"
+		case len(in.Nodes) == 0:
+			all[i].Nowhere = "this is the only node in the cluster"
 		default:
 			all[i].Nowhere = r.Why
 		}

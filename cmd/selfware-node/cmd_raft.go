@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 )
 
 func raftCommand() *cli.Command {
@@ -208,6 +209,18 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets 
 	if err != nil || now.Cluster.ID == saved.ClusterID {
 		return err
 	}
-	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, so the children that need them cannot start: %s. Restore again with --recovery-code-file, or set them with `selfware-node secret set SECRET`.\n", shortList(saved.Secrets))
+	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, so the children that need them cannot start: %s.\n"+
+		"Set each of them with `selfware-node secret set SECRET`, or put the old cluster's recovery code in code.txt and restore again:\n  %s\n",
+		shortList(saved.Secrets), formatRestoreWithCodeCommand(c))
 	return nil
+}
+
+// formatRestoreWithCodeCommand returns the command that repeats this restore with a recovery code. It has
+// --replace, because the cluster now has the restored trees.
+func formatRestoreWithCodeCommand(c *cli.Context) string {
+	flags := []string{"--replace", "--recovery-code-file=code.txt"}
+	if c.Bool("yes") {
+		flags = append(flags, "--yes")
+	}
+	return cmdline.FormatWithFlags("raft snapshot restore", []string{c.Args().First()}, flags...)
 }

@@ -230,10 +230,12 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--data", l.data); r.code != 1 || !strings.Contains(r.err, "has trees (shop); add --replace") {
 		t.Errorf("without --replace: exit code %d, %s", r.code, r.err)
 	}
-	if r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--replace", "--data", l.data); r.code != 0 || !strings.Contains(r.err, "that need them cannot start: mill/key") {
-		t.Errorf("without the recovery code: exit code %d, %s", r.code, r.err)
+	r := runBinary(t, l.dir, "", "raft", "snapshot", "restore", file, "--yes", "--replace", "--data", l.data)
+	_, advised, found := strings.Cut(r.err, "restore again:\n  selfware-node ")
+	if r.code != 0 || !found || !strings.Contains(r.err, "that need them cannot start: mill/key") {
+		t.Fatalf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
-	l.run(t, "raft snapshot restore --yes --replace --recovery-code-file "+filepath.Join(old.dir, "code")+" "+file)
+	l.run(t, strings.Replace(strings.TrimSpace(advised), "code.txt", filepath.Join(old.dir, "code"), 1))
 	running := func() {
 		t.Helper()
 		l.Wait("wheel alone runs", func(s api.Status) string {
