@@ -42,8 +42,8 @@ type Rights struct {
 
 // Errors that Of returns for a credential.
 var (
-	ErrUnknown = errors.New("the credential is not known, or has ended")
-	ErrClear   = errors.New("the credential was sent in clear")
+	ErrUnknown = errors.New("the credential is unknown, expired or revoked")
+	ErrClear   = errors.New("the credential was sent without encryption")
 )
 
 // Of returns the rights of a caller at the cluster time now, for an API that is not open. If the caller

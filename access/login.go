@@ -36,7 +36,7 @@ const (
 // tokenEncoding is lower-case base32, which can be read aloud, and which a double click selects in full.
 var tokenEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
-var errLoginDamaged = errors.New("the login word is damaged: copy all of it, from swl1- on")
+var errLoginDamaged = errors.New("the login token is damaged: copy all of it, starting with swl1-")
 
 // Credential encodes 32 random bytes as a credential.
 func Credential(random []byte) string { return credentialPrefix + tokenEncoding.EncodeToString(random) }
@@ -84,11 +84,11 @@ func ParseLogin(text string) (l Login, err error) {
 	word, ok := strings.CutPrefix(text, loginPrefix)
 	switch {
 	case strings.HasPrefix(text, "sw1-"), IsWorkerToken(text):
-		return l, errors.New("this is a join token, for nodes: `selfware-node access add NAME` prints a login word, which begins with swl1-")
+		return l, errors.New("this is a join token, for nodes: `selfware-node access add NAME` prints a login token, which begins with swl1-")
 	case !ok:
-		return l, fmt.Errorf("not a login word: it must begin with %s; `selfware-node access add NAME` prints one", loginPrefix)
+		return l, fmt.Errorf("not a login token: it must begin with %s; `selfware-node access add NAME` prints one", loginPrefix)
 	case len(text) > maxTokenLength:
-		return l, fmt.Errorf("the login word is too long: %d characters", len(text))
+		return l, fmt.Errorf("the login token is too long: %d characters", len(text))
 	}
 	body := decodeToken(word)
 	if len(body) < len(l.CA)+secretSize {

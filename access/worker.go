@@ -32,7 +32,7 @@ func ParseWorkerToken(text string) (t WorkerToken, err error) {
 	word, ok := strings.CutPrefix(strings.TrimSpace(text), workerPrefix)
 	body := decodeToken(word)
 	if !ok || len(word) > maxTokenLength || len(body) <= len(t.CA)+secretSize {
-		return t, errors.New("the token is damaged: copy all of it, from sw2- on")
+		return t, errors.New("the token is damaged: copy all of it, starting with sw2-")
 	}
 	rest := body[copy(t.CA[:], body):]
 	t.Cluster = string(rest[copy(t.Secret[:], rest):])

@@ -215,7 +215,7 @@ func (a *Agent) handleTimeouts(ctx context.Context) {
 // onEvent records an event from the process table, and reports it.
 func (a *Agent) onEvent(e Event) {
 	if e.Kind == runner.Found {
-		a.log.Info("a child that could not be started here could be now", "key", e.Key)
+		a.log.Info("a child that could not start on this node can start now", "key", e.Key)
 		a.restartSession() // in a new session, the leader forgets what this node could not start
 		return
 	}

@@ -135,7 +135,7 @@ func (a *Agent) checkDisconnected(now time.Time) {
 	was := a.disconnected
 	a.disconnected = a.isDisconnected(now)
 	if a.disconnected && !was {
-		a.log.Warn("no leader: restarting children within their local budgets", "for", now.Sub(a.lastSettled))
+		a.log.Warn("no leader: restarting children within their local restart limits", "for", now.Sub(a.lastSettled))
 		a.table.markAllDirty()
 	}
 }

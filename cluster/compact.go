@@ -98,7 +98,7 @@ func (w *compactor) compactIfLarge() {
 	limit := max(maxLogBytes, int(newest.Size))
 	keep := min(w.tail, store.Fit(limit))
 	if err := w.n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.TrailingLogs = keep }); err != nil {
-		w.n.log.Error("cannot keep the log short", "why", err)
+		w.n.log.Error("cannot compact the raft log", "why", err)
 	}
 	applied := log.AppliedIndex()
 	if applied == w.tried || store.Bytes(newest.Index+1, applied) <= limit {

@@ -19,7 +19,7 @@ func (n *Node) adjustElectionTimeout() {
 		want = electionTimeout(n.times, n.transport.VoteTook())
 	}
 	if err := n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.ElectionTimeout = want }); err != nil {
-		n.log.Error("cannot change the time that a candidate has", "why", err)
+		n.log.Error("cannot change the election timeout", "why", err)
 	}
 }
 

@@ -196,7 +196,7 @@ func (l *leader) advanceTokenRotation() {
 			return
 		}
 	}
-	l.logKeyError("cannot go on with the change of the keys", l.n.cfg.Self.Name, err)
+	l.logKeyError("cannot continue the key rotation", l.n.cfg.Self.Name, err)
 	l.keys.rotatingToken = false // the next leader tries again
 }
 

@@ -92,7 +92,7 @@ func (g *Gossip) logJoinResult(f *joinFailure, err error) {
 		return
 	}
 	f.text = err.Error()
-	g.log.Log(context.Background(), level, "gossip: cannot reach some nodes; trying on", "error", collapseWhitespace(f.text))
+	g.log.Log(context.Background(), level, "gossip: cannot reach some nodes; still trying", "error", collapseWhitespace(f.text))
 }
 
 // reportConflicts logs each new conflict, and wakes the reader of Changed.

@@ -66,7 +66,7 @@ func TestEveryPipeOutlivesAgentsAndBinaries(t *testing.T) {
 	k.getsPipes(pids)
 	k.forksCheaply()
 
-	if err := keeper.Upgrade(k.dir, copyAs(t, actsAs+"fails")); err == nil || !strings.Contains(err.Error(), "the former binary again") {
+	if err := keeper.Upgrade(k.dir, copyAs(t, actsAs+"fails")); err == nil || !strings.Contains(err.Error(), "rolled back to the previous binary") {
 		t.Fatalf("no rollback: %v", err)
 	}
 	k.getsPipes(pids)

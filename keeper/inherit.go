@@ -28,19 +28,19 @@ func Inherited() (words []string, ok bool, err error) {
 	os.Unsetenv(watcher.StateKey)
 	fd, err := strconv.Atoi(text)
 	if err != nil {
-		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
+		return nil, true, fmt.Errorf("cannot take over as keeper: %w", err)
 	}
 	in := os.NewFile(uintptr(fd), "state")
 	defer in.Close()
 	if _, err := in.Seek(0, io.SeekStart); err != nil {
-		return nil, true, fmt.Errorf("cannot go on as keeper: %w", err)
+		return nil, true, fmt.Errorf("cannot take over as keeper: %w", err)
 	}
 	s := new(state)
 	if err := json.NewDecoder(in).Decode(s); err != nil {
-		return nil, true, fmt.Errorf("cannot go on as keeper: state of version %d: %w", s.Version, err)
+		return nil, true, fmt.Errorf("cannot take over as keeper: state of version %d: %w", s.Version, err)
 	}
 	if newestCommonVersion(strconv.Itoa(s.Version)) == 0 {
-		return nil, true, fmt.Errorf("cannot go on as keeper: this binary cannot read a state of version %d", s.Version)
+		return nil, true, fmt.Errorf("cannot take over as keeper: this binary cannot read a state of version %d", s.Version)
 	}
 	keepOpenOnExec(s.listDescriptors(fd), false)
 	inherited = s
@@ -85,6 +85,6 @@ func (k *Keeper) inheritRecord(s *state, live map[int]uint64) {
 	k.upgrade = s.restoreRequest()
 	var err error
 	if k.record, err = leftover.Reopen(k.cfg.runPath(""), s.Lock, s.Head, live, k.log); err != nil {
-		k.log.Error("cannot go on with the record of processes", "err", err)
+		k.log.Error("cannot reopen the record of processes", "err", err)
 	}
 }

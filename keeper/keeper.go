@@ -179,7 +179,7 @@ func newKeeper(c Config) (*Keeper, error) {
 		return nil, fmt.Errorf("cannot create the run folder: %v", err)
 	}
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
-		k.log.Warn("cannot adopt orphans: children end with their first process", "err", err)
+		k.log.Warn("cannot adopt orphaned processes: a child counts as exited when its first process exits", "err", err)
 	}
 	k.manager = newServiceManager(k.log)
 	if inherited != nil {
@@ -298,7 +298,7 @@ func (k *Keeper) killLeftovers() {
 	if !k.swept {
 		var err error
 		if killed, err = k.record.Sweep(); err != nil {
-			k.log.Error("cannot begin the record of processes", "err", err)
+			k.log.Error("cannot create the record of processes", "err", err)
 		}
 		k.swept = true
 	}
@@ -376,8 +376,8 @@ func (k *Keeper) scheduleAgentRestart(status unix.WaitStatus) {
 	k.due.Reset(pause)
 	why := "the agent " + k.describeAgentExit(status)
 	k.finishUpgrade(errors.New(why))
-	k.manager.setStatus("the children run, but " + why)
-	k.log.Error("the agent has ended; its children stay", "how", describeWaitStatus(status), "next", pause)
+	k.manager.setStatus("the children keep running, but " + why)
+	k.log.Error("the agent has exited; its children keep running", "how", describeWaitStatus(status), "next", pause)
 }
 
 func describeWaitStatus(s unix.WaitStatus) string {
@@ -403,7 +403,7 @@ func (k *Keeper) onTimer() {
 	case k.ending:
 		k.advanceStop()
 	case alive && k.upgrade != nil && k.upgrade.yielding:
-		k.log.Warn("the agent does not end in time; killing it")
+		k.log.Warn("the agent did not exit in time; killing it")
 		k.procs.signalAgent(unix.SIGKILL)
 	case alive && k.upgrade != nil:
 		k.onTrialTimeout()
@@ -438,7 +438,7 @@ func (k *Keeper) killAllAndClose() {
 	k.doWork()
 	k.killWatcherAndWait()
 	k.record.KillRest()
-	k.finishUpgrade(errors.New("the node has ended"))
+	k.finishUpgrade(errors.New("the node has stopped"))
 	k.groups.close()
 	k.record.Close()
 }

@@ -42,7 +42,7 @@ func TestLastWordOfDeadAgent(t *testing.T) {
 	if _, over := k.checkAgent(); over || l.hasUnhandledAgentExit() || k.agentRestarts != 1 {
 		t.Errorf("over: %v, tries: %d", over, k.agentRestarts)
 	}
-	if got := k.describeAgentExit(status); got != "does not stay: exit code 1: farewell" {
+	if got := k.describeAgentExit(status); got != "exited: exit code 1: farewell" {
 		t.Errorf("got %q", got)
 	}
 }

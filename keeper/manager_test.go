@@ -72,7 +72,7 @@ func TestServiceManager(t *testing.T) {
 		manager.hears("STATUS=" + strings.Repeat("é", 512))
 	}
 	kill(t, agent, unix.SIGKILL)
-	manager.hears("STATUS=the children run, but the agent does not stay: killed by SIGKILL")
+	manager.hears("STATUS=the children keep running, but the agent exited: killed by SIGKILL")
 	manager.hears("STATUS=all READY=1 is well")
 	kill(t, k.cmd.Process.Pid, unix.SIGTERM)
 	manager.hears("STOPPING=1")

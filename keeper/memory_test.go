@@ -184,7 +184,7 @@ func TestFailedExecKeepsFileLimits(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if got := k.answer(k.ask("upgrade 3 " + damaged)); got != "cannot execute "+damaged+": exec format error; the node goes on as it was" {
+		if got := k.answer(k.ask("upgrade 3 " + damaged)); got != "cannot execute "+damaged+": exec format error; the node keeps running the current binary" {
 			t.Errorf("got %q", got)
 		}
 		if got := limitOf(t, pid, "Max open files"); got != limit {

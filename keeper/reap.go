@@ -165,7 +165,7 @@ func (k *Keeper) limitWaitAfterKill(c *proc) {
 		k.procs.mu.Unlock()
 		if stuck {
 			wait.Wake(k.wake)
-			k.log.Warn("processes of a child that has ended are still there after SIGKILL", "key", c.key, "pid", c.pid)
+			k.log.Warn("a child has exited, but some of its processes are still there after SIGKILL", "key", c.key, "pid", c.pid)
 		}
 	})
 }

@@ -30,7 +30,7 @@ const (
 type stopProgress struct {
 	began    time.Duration // a wire.BootTime; 0 = the node is not stopping
 	empty    time.Duration // roughly since when no child is left, or none should be left
-	byKeeper bool          // the keeper stops the children, since the agent does not
+	byKeeper bool          // the agent has not stopped the children, so the keeper stops them
 	over     bool          // the remaining processes do not exit even after SIGKILL
 }
 
@@ -70,7 +70,7 @@ func (k *Keeper) advanceStop() {
 	agent := k.procs.signalAgent(0)
 	if !k.stop.byKeeper && len(children) > 0 && (!agent || now >= k.stop.began+agentReactionTime && k.stop.isIgnoredByAgent(children)) {
 		k.stop.byKeeper = true
-		k.log.Warn("the keeper stops the children, since the agent does not", "children", len(children))
+		k.log.Warn("the agent has not stopped the children, so the keeper stops them", "children", len(children))
 	}
 	last, next := k.stop.empty, stopPollInterval // last: when all children must have ended
 	for c, e := range children {
@@ -96,7 +96,7 @@ func (k *Keeper) advanceStop() {
 	}
 	switch {
 	case agent && now >= last+patience:
-		k.log.Warn("the agent does not end in time; killing it")
+		k.log.Warn("the agent did not exit in time; killing it")
 		k.procs.signalAgent(unix.SIGKILL)
 	case !agent && now >= last+killTimeout:
 		k.stop.over = true
@@ -135,7 +135,7 @@ func (k *Keeper) sendStopSignalOnce(c *proc, e wire.Ending) time.Duration {
 func (k *Keeper) killOverdueChild(c *proc, e wire.Ending) {
 	if !c.killLogged {
 		c.killLogged = true
-		k.warnOfKill("killing a child that has not ended in time", e)
+		k.warnOfKill("killing a child that did not exit in time", e)
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()

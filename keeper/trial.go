@@ -67,7 +67,7 @@ func (k *Keeper) onTrialTimeout() {
 		r.late = true
 		k.procs.signalAgent(unix.SIGKILL)
 	default:
-		k.finishUpgrade(fmt.Errorf("the agent does not run within %v", trialTime))
+		k.finishUpgrade(fmt.Errorf("the agent did not start within %v", trialTime))
 	}
 }
 
@@ -77,22 +77,22 @@ func (k *Keeper) describeAgentExit(s unix.WaitStatus) string {
 	defer k.procs.mu.Unlock()
 	switch r := k.upgrade; {
 	case r != nil && r.late:
-		return fmt.Sprintf("did not run within %v", trialTime)
+		return fmt.Sprintf("did not start within %v", trialTime)
 	case k.procs.lastWord != "":
-		return "does not stay: " + describeWaitStatus(s) + ": " + k.procs.lastWord
+		return "exited: " + describeWaitStatus(s) + ": " + k.procs.lastWord
 	}
-	return "does not stay: " + describeWaitStatus(s)
+	return "exited: " + describeWaitStatus(s)
 }
 
 // rollBack executes the previous binary, which starts its own agent. It returns only if that fails.
 func (k *Keeper) rollBack(why string) {
 	failed := "the new agent " + why
-	k.log.Error("going back to the former binary: " + failed)
+	k.log.Error("rolling back to the previous binary: " + failed)
 	r := k.upgrade
 	files := fileLimit()
 	err := k.execWithState("/proc/self/fd/"+strconv.Itoa(r.former), &state{Version: r.version, Failed: failed})
-	k.log.Error("cannot execute the former binary; going on with this one", "err", err)
-	err = fmt.Errorf("%s; and the former binary cannot be executed: %w", failed, err)
+	k.log.Error("cannot execute the previous binary; continuing with the new binary", "err", err)
+	err = fmt.Errorf("%s; the rollback failed, because the previous binary cannot be executed: %w", failed, err)
 	k.restoreFileLimit(files, err)
 	k.finishUpgrade(err)
 }
@@ -110,12 +110,12 @@ func (k *Keeper) finishUpgrade(err error) {
 		unix.Close(r.former)
 	}
 	if err != nil && r.version == 1 {
-		err = fmt.Errorf("%w; the former binary has left no way back to it, so agents of this one go on being started", err)
+		err = fmt.Errorf("%w; the previous binary does not support a rollback, so the node keeps trying to start the new agent", err)
 	}
 	if r.failed != "" {
-		now := fmt.Sprintf("%s; the node runs the former binary again (%s)", r.failed, k.cfg.Version)
+		now := fmt.Sprintf("%s; the node was rolled back to the previous binary (%s)", r.failed, k.cfg.Version)
 		if err != nil {
-			now += ", and there too " + err.Error()
+			now += ", but after the rollback " + err.Error()
 		}
 		err = errors.New(now)
 		k.log.Warn("the upgrade has failed", "outcome", now)

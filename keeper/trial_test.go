@@ -20,10 +20,10 @@ import (
 // the next upgrade works.
 func TestRollback(t *testing.T) {
 	for what, why := range map[string]string{
-		"fails":   "does not stay: exit code 7: no such format",
-		"quits":   "does not stay: exit code 0",
-		"crashes": "does not stay: exit code 3",
-		"hangs":   "did not run within 1s",
+		"fails":   "exited: exit code 7: no such format",
+		"quits":   "exited: exit code 0",
+		"crashes": "exited: exit code 3",
+		"hangs":   "did not start within 1s",
 	} {
 		t.Run(what, func(t *testing.T) {
 			if what == "hangs" {
@@ -33,7 +33,7 @@ func TestRollback(t *testing.T) {
 			k.word("agent")
 			all := k.children(6)
 			err := keeper.Upgrade(k.dir, copyAs(t, actsAs+what))
-			if want := "cannot upgrade: the new agent " + why + "; the node runs the former binary again (v9)"; err == nil || err.Error() != want {
+			if want := "cannot upgrade: the new agent " + why + "; the node was rolled back to the previous binary (v9)"; err == nil || err.Error() != want {
 				t.Errorf("got %v, want %s", err, want)
 			}
 			k.word("agent")
@@ -108,7 +108,7 @@ func TestRollbackFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := keeper.Upgrade(k.dir, copyAs(t, actsAs+"crashes"))
-	want := "the new agent does not stay: exit code 3; the node runs the former binary again (v9), and there too the agent does not stay: exit code 7: no such format"
+	want := "the new agent exited: exit code 3; the node was rolled back to the previous binary (v9), but after the rollback the agent exited: exit code 7: no such format"
 	if err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v", err)
 	}
@@ -137,7 +137,7 @@ func TestRollbackOfOverwrittenFile(t *testing.T) {
 	if err := os.WriteFile(former, []byte("no program"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	want := "the new agent did not run within 1s; and the former binary cannot be executed: exec format error"
+	want := "the new agent did not start within 1s; the rollback failed, because the previous binary cannot be executed: exec format error"
 	if got := k.answer(conn); got != want {
 		t.Errorf("got %q", got)
 	}
@@ -153,7 +153,7 @@ func TestUpgradeFromVersion1(t *testing.T) {
 	k := keep(t, t.TempDir(), "children:4")
 	all := k.children(4)
 	next := copyAs(t, actsAs+"fails")
-	if got := k.answer(k.ask("upgrade 1 " + next)); !strings.HasPrefix(got, "the agent does not stay: exit code 7: no such format; the former binary has left no way back") {
+	if got := k.answer(k.ask("upgrade 1 " + next)); !strings.HasPrefix(got, "the agent exited: exit code 7: no such format; the previous binary does not support a rollback") {
 		t.Errorf("got %q", got)
 	}
 	k.runsAs(next)
@@ -185,7 +185,7 @@ func TestEndOnTrial(t *testing.T) {
 		if code := k.code(); code != 0 {
 			t.Errorf("%s: exit code %d", what, code)
 		}
-		if got := k.answer(conn); got != "the node has ended" {
+		if got := k.answer(conn); got != "the node has stopped" {
 			t.Errorf("%s: got %q", what, got)
 		}
 	}

@@ -83,12 +83,12 @@ func Upgrade(dir, binary string) error {
 	}
 	versions, err := queryStateVersions(path)
 	if err != nil {
-		return fmt.Errorf("cannot upgrade: %s is no selfware-node that can take over: %w", path, err)
+		return fmt.Errorf("cannot upgrade: %s is not a selfware binary that supports upgrades: %w", path, err)
 	}
 	preloadBinary(path)
 	conn, err := net.Dial("unix", Socket(dir))
 	if err != nil {
-		return fmt.Errorf("cannot upgrade: the node of %s does not run: %w", dir, err)
+		return fmt.Errorf("cannot upgrade: no node is running in %s: %w", dir, err)
 	}
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(upgradeTime + replyTimeout))
@@ -96,7 +96,7 @@ func Upgrade(dir, binary string) error {
 	answer, err := bufio.NewReader(conn).ReadString('\n')
 	switch {
 	case err != nil:
-		return fmt.Errorf("cannot tell whether it is upgraded: the keeper gives no answer: %w", err)
+		return fmt.Errorf("cannot tell whether the upgrade succeeded: the keeper did not answer: %w", err)
 	case answer != "done\n":
 		return errors.New("cannot upgrade: " + strings.TrimSpace(answer))
 	}
@@ -113,7 +113,7 @@ func queryStateVersions(path string) (string, error) {
 	}
 	versions, ok := strings.CutPrefix(strings.TrimSpace(string(out)), "selfware-keeper ")
 	if !ok || strings.ContainsAny(versions, " \n") {
-		return "", errors.New("it does not say which states it reads")
+		return "", errors.New("it does not report which keeper state versions it can read")
 	}
 	return versions, nil
 }
@@ -158,7 +158,7 @@ func (k *Keeper) acceptUpgrades() {
 		err = os.Chmod(path, 0o600)
 	}
 	if err != nil {
-		k.log.Warn("cannot take requests", "err", err)
+		k.log.Warn("cannot accept upgrade requests", "err", err)
 		return
 	}
 	k.threads.Go(func() {
@@ -175,7 +175,7 @@ func (k *Keeper) acceptUpgrades() {
 			select {
 			case k.requests <- r:
 			case <-time.After(replyTimeout):
-				r.sendReply(errors.New("another one is under way"))
+				r.sendReply(errors.New("another upgrade is in progress"))
 			}
 		}
 	})
@@ -212,7 +212,7 @@ func newestCommonVersion(theirs string) (version int) {
 // new binary at once.
 func (k *Keeper) beginUpgrade(r *upgradeRequest) {
 	if k.upgrade != nil || k.ending {
-		r.sendReply(errors.New("another one is under way, or the node ends"))
+		r.sendReply(errors.New("another upgrade is in progress, or the node is stopping"))
 		return
 	}
 	k.upgrade = r
@@ -285,8 +285,8 @@ func (k *Keeper) performUpgrade() {
 	r := k.upgrade
 	files := fileLimit()
 	err := k.execNewBinary(r)
-	k.log.Error("cannot execute the new binary; going on with this one", "binary", r.path, "err", err)
-	err = fmt.Errorf("cannot execute %s: %w; the node goes on as it was", r.path, err)
+	k.log.Error("cannot execute the new binary; continuing with the current binary", "binary", r.path, "err", err)
+	err = fmt.Errorf("cannot execute %s: %w; the node keeps running the current binary", r.path, err)
 	k.restoreFileLimit(files, err)
 	k.upgrade = nil
 	r.sendReply(err)
@@ -368,7 +368,7 @@ func (k *Keeper) execWithState(path string, s *state) error {
 	defer keepOpenOnExec(fds, false)
 	select {
 	case <-k.stopRequested:
-		return errors.New("the node ends")
+		return errors.New("the node is stopping")
 	default:
 	}
 	if k.score.value == nodeOOMScore { // an earlier version would pass it on to children; later versions set it again

@@ -152,7 +152,7 @@ func TestUpgradeRefused(t *testing.T) {
 	for path, want := range map[string]string{
 		filepath.Join(k.dir, "missing"):                                   "no such file",
 		script("plain", "hello", 0o644):                                   "permission denied",
-		script("silent", "#!/bin/sh\n", 0o755):                            "does not say which states it reads",
+		script("silent", "#!/bin/sh\n", 0o755):                            "does not report which keeper state versions it can read",
 		script("fails", "#!/bin/sh\nexit 1\n", 0o755):                     "exit status 1",
 		script("newer", "#!/bin/sh\necho selfware-keeper 98,99\n", 0o755): "reads states of version 98,99, this keeper writes 1,2",
 	} {
@@ -172,7 +172,7 @@ func TestUpgradeRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	var answer bytes.Buffer
-	if _, err := answer.ReadFrom(conn); err != nil || !strings.Contains(answer.String(), "exec format error; the node goes on as it was") {
+	if _, err := answer.ReadFrom(conn); err != nil || !strings.Contains(answer.String(), "exec format error; the node keeps running the current binary") {
 		t.Errorf("got %q, %v", answer.String(), err)
 	}
 	k.word("yields")
@@ -191,7 +191,7 @@ func TestUpgradeRefused(t *testing.T) {
 		conn.Close()
 	}
 	k.undisturbed(all)
-	if err := keeper.Upgrade(t.TempDir(), os.Args[0]); err == nil || !strings.Contains(err.Error(), "does not run") {
+	if err := keeper.Upgrade(t.TempDir(), os.Args[0]); err == nil || !strings.Contains(err.Error(), "no node is running") {
 		t.Errorf("nobody there: %v", err)
 	}
 }

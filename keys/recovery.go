@@ -64,7 +64,7 @@ func OpenRecovery(code string, envelope []byte) (StateKey, error) {
 	}
 	key, err := openEnvelope(private, envelope)
 	if err != nil {
-		return nil, errors.New("this recovery code is for another key: that of another cluster, or of another time")
+		return nil, errors.New("this recovery code is for another key: it belongs to another cluster, or to an older or newer key of this cluster")
 	}
 	return key, nil
 }

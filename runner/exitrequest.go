@@ -63,7 +63,7 @@ func sanitizeText(text string, maxBytes int) string {
 func (r *Runner) handleExitRequest(p *proc, value string) {
 	w, ok := parseExitRequest(value)
 	if !ok {
-		r.log.Warn("child makes an exit request that does not exist", "key", p.key, "request", sanitizeText(value, maxRequestReason), "requests", verdicts)
+		r.log.Warn("child sent an unknown exit request", "key", p.key, "request", sanitizeText(value, maxRequestReason), "requests", verdicts)
 		return
 	}
 	asks := w.Verdict == requestMove && !p.notify.moveReported && !p.notify.leaving && !p.stop.requested && !p.hasEnded()

@@ -80,7 +80,7 @@ func (r *Runner) readNotification(p *proc) bool {
 	case errors.Is(err, unix.EAGAIN):
 		return false
 	case err != nil || !p.isSenderOf(&n):
-		r.log.Debug("message to a child's NOTIFY_SOCKET does not count", "key", p.key, "sender", n.pid, "err", err)
+		r.log.Debug("ignoring a message to a child's NOTIFY_SOCKET", "key", p.key, "sender", n.pid, "err", err)
 	default:
 		lines := strings.Split(n.text, "\n")
 		n.fds = r.handleFDStore(p, lines, n.fds)
@@ -207,7 +207,7 @@ func (r *Runner) handleStopping(p *proc, value string) {
 	if value != "1" || !p.hasReached(phaseStarted) && !p.notify.ready || p.stop.requested || p.notify.leaving || p.hasEnded() {
 		return
 	}
-	r.log.Debug("child is about to end by itself", "key", p.key)
+	r.log.Debug("child reports that it is about to exit", "key", p.key)
 	p.notify.leaving = true
 	p.notify.extendedUntil = BootTime() + p.stop.grace
 	if p.hasReached(phaseStarted) {

@@ -199,7 +199,7 @@ func (r *Runner) replaceSecretsAndSignal(p *proc) error {
 	if err := leftover.Signal(p.pid, p.startTime, p.secrets.renewal.signal); err != nil {
 		return fmt.Errorf("cannot signal it: %w", err)
 	}
-	r.log.Info("told a child that it has new secrets", "key", p.key, "pid", p.pid, "signal", wire.SignalName(p.secrets.renewal.signal))
+	r.log.Info("notified a child of its new secrets", "key", p.key, "pid", p.pid, "signal", wire.SignalName(p.secrets.renewal.signal))
 	return os.Remove(filepath.Join(dir, signalPendingFile))
 }
 

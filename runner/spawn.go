@@ -147,7 +147,7 @@ func (r *Runner) onForkRefused(p *proc, m *wire.Message) {
 func (r *Runner) watchDescriptors(p *proc) {
 	if p.start.helperPipe >= 0 {
 		if err := r.helperPoller.Add(p.start.helperPipe, p.id); err != nil {
-			r.log.Warn("cannot read how the start of a child goes", "key", p.key, "err", err)
+			r.log.Warn("cannot read whether a child has started", "key", p.key, "err", err)
 		}
 	}
 	if p.notify.fd >= 0 {

@@ -168,7 +168,7 @@ func (r *Runner) killNow(p *proc) {
 		p.stop.outOfTime = true
 	case !p.stop.outOfTime:
 		p.stop.outOfTime = true
-		r.log.Warn("killing a child that has not ended in time", "path", p.name, "grace", p.stop.grace, "after", (BootTime() - p.stop.signalledAt).Round(time.Millisecond))
+		r.log.Warn("killing a child that did not exit in time", "path", p.name, "grace", p.stop.grace, "after", (BootTime() - p.stop.signalledAt).Round(time.Millisecond))
 	}
 	r.signalGroup(p, wire.Signal, unix.SIGKILL)
 	killed := time.Now()
@@ -185,7 +185,7 @@ func (r *Runner) warnOfStuckProcess(p *proc, killed time.Time) {
 	if err != nil {
 		stat.State = '?'
 	}
-	r.log.Warn("child does not end after SIGKILL; waiting for it", "key", p.key, "pid", p.pid,
+	r.log.Warn("child has not exited after SIGKILL; waiting for it", "key", p.key, "pid", p.pid,
 		"state", string(stat.State), "for", time.Since(killed).Round(time.Second))
 	p.timer = time.AfterFunc(stuckWarningInterval, func() { r.warnOfStuckProcess(p, killed) })
 }

@@ -12,6 +12,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 setup '' "$@"
 [ "${#args[@]}" = 0 ] || usage ''
 name=$(leader)
-[ -n "${cids[$name]-}" ] || fail "the cluster has no leader, or none of this machine: '$name'"
+[ -n "${cids[$name]-}" ] || fail "the cluster has no leader, or the leader is not on this machine: '$name'"
 lose "$name" leader ".cluster.leader != \"$name\""
 report

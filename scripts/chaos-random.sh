@@ -58,6 +58,6 @@ for ((round = 0; round == 0 || SECONDS < end; round++)); do
 done
 printf '\n%s\n' "$(row ROUND WORKLOAD SEED VERDICT REPORT)"
 printf '%s\n' "${rows[@]}"
-[ -z "$wrong" ] || { printf '\nnot everything is as promised\n'; exit 1; }
+[ -z "$wrong" ] || { printf '\na guarantee was violated: see the reports above\n'; exit 1; }
 [ -z "$untested" ] || { printf '\nnot everything was tested\n'; exit 2; }
 printf '\nnothing was lost\n%s\n' "$listed"

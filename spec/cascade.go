@@ -24,14 +24,15 @@ func (f cascade) String() string {
 	if f.workers < 2 {
 		return ""
 	}
-	what := "all of " + f.supervisor + " restarts with it, again and again"
+	what := "every child of " + f.supervisor + " will be restarted with it, again and again"
 	switch {
 	case !strings.Contains(f.supervisor, "/"):
-		what = "the whole tree " + f.supervisor + " stops and stays down"
+		what = "the whole tree " + f.supervisor + " will stop and stay down"
 	case f.staysDown:
-		what = "all of " + f.supervisor + " stops and stays down"
+		what = "every child of " + f.supervisor + " will stop and stay down"
 	}
-	return fmt.Sprintf("if a child such as %s keeps failing, %s; to keep the other children running, give each such child on_exhausted: {retry_after: 5m}", f.child, what)
+	return fmt.Sprintf("if %s keeps failing and reaches its restart limit, %s; to keep the other children running, "+
+		"add the line `on_exhausted: {retry_after: 5m}` to %[1]s and to every other child whose failure should not affect the rest", f.child, what)
 }
 
 // findWorstCascade returns the cascade that affects the most workers. It ignores a child, supervisor or

@@ -309,7 +309,7 @@ func ExampleBuilder_WithLogger() {
 	_ = sup.Run(context.Background())
 	// Output:
 	// level=WARN msg="shop/mail failed: no such host (1); restart now (1 of 1 in 1m)" child=shop/mail
-	// level=ERROR msg="shop/mail failed: no such host (2); its one restart in 1m is used up, so shop gives up" child=shop/mail
+	// level=ERROR msg="shop/mail failed: no such host (2); its limit of 1 restart in 1m is reached, so shop gives up" child=shop/mail
 	// level=ERROR msg="shop gave up; all its children stop" child=shop
 }
 

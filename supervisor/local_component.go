@@ -111,7 +111,7 @@ type PanicError struct {
 func (e *PanicError) Error() (words string) {
 	defer func() {
 		if recover() != nil { // fmt recovers from one panic in the methods of the value, but not from two
-			words = fmt.Sprintf("panic: a %T, which panics when it is asked for its words", e.Value)
+			words = fmt.Sprintf("panic: a %T, which panics when it is formatted", e.Value)
 		}
 	}()
 	return fmt.Sprintf("panic: %v", e.Value)

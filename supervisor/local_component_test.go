@@ -34,7 +34,7 @@ func TestLocalForeignErrors(t *testing.T) {
 			want string
 		}{
 			"a typed nil":     {(*rotten)(nil), "t/a crashed: panic: runtime error: invalid memory address or nil pointer dereference"},
-			"panics in panic": {worst, "t/a crashed: panic: a supervisor.asking, which panics when it is asked for its words"},
+			"panics in panic": {worst, "t/a crashed: panic: a supervisor.asking, which panics when it is formatted"},
 			"ends all":        {asking(func() string { runtime.Goexit(); return "" }), "t/a crashed: its goroutine ended with runtime.Goexit"},
 			"asks":            {asking(func() string { return strings.Join(h.Alive(), " ") }), "t/a exited error: t/a t/b"},
 		} {

@@ -141,7 +141,7 @@ func (l *eventLoop) finalError() error {
 	if len(l.stopErrors) == 0 {
 		return l.exhaustedErr
 	}
-	c := &chain{text: l.name + " has stopped, but not well: "}
+	c := &chain{text: l.name + " has stopped with errors: "}
 	if l.exhaustedErr != nil {
 		c.text, c.errs = l.exhaustedErr.Error()+"; while they stopped: ", []error{l.exhaustedErr}
 	}

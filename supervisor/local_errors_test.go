@@ -81,7 +81,7 @@ func TestErrorsOfStops(t *testing.T) {
 					}
 					return
 				}
-				if _, ok := errors.AsType[deviceError](err); !ok || errors.Is(err, context.Canceled) || err.Error() != "t has stopped, but not well: "+c.want {
+				if _, ok := errors.AsType[deviceError](err); !ok || errors.Is(err, context.Canceled) || err.Error() != "t has stopped with errors: "+c.want {
 					t.Errorf("%v", err)
 				}
 			})
@@ -121,7 +121,7 @@ func TestErrorsMayPanic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := start(t, New("t").AddChild("a", ComponentFunc(func(ctx context.Context) error { <-ctx.Done(); return rudeError{} })))
 		synctest.Wait()
-		if err := h.Stop(t.Context()); err == nil || err.Error() != "t has stopped, but not well: t/a: rude" {
+		if err := h.Stop(t.Context()); err == nil || err.Error() != "t has stopped with errors: t/a: rude" {
 			t.Error(err)
 		}
 	})

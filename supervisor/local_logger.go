@@ -199,9 +199,9 @@ func describeLimitReached(b tree.Budget) string {
 	case 0:
 		return "it may not restart"
 	case 1:
-		return fmt.Sprintf("its one restart in %s is used up", formatDuration(b.Period))
+		return fmt.Sprintf("its limit of 1 restart in %s is reached", formatDuration(b.Period))
 	}
-	return fmt.Sprintf("its %d restarts in %s are used up", b.Max, formatDuration(b.Period))
+	return fmt.Sprintf("its limit of %d restarts in %s is reached", b.Max, formatDuration(b.Period))
 }
 
 // formatDuration formats d without trailing zero units: 1m instead of 1m0s.

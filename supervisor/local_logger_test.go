@@ -87,7 +87,7 @@ func TestLogWords(t *testing.T) {
 		}, "WARN t/a failed: broken; restart in 1s (1 of 5 in 1m)"},
 		"gives up": {func(d *diary) *Builder {
 			return New("t").WithRestartPolicy(policy(1)).AddChild("a", d.failing("a", time.Second, broken))
-		}, "WARN t/a failed: broken; restart now (1 of 1 in 1m)\nERROR t/a failed: broken; its one restart in 1m is used up, so t gives up\nERROR t gave up; all its children stop"},
+		}, "WARN t/a failed: broken; restart now (1 of 1 in 1m)\nERROR t/a failed: broken; its limit of 1 restart in 1m is reached, so t gives up\nERROR t gave up; all its children stop"},
 		"a group": {func(d *diary) *Builder {
 			return New("t").WithStrategy(RestForOne).AddChild("a", d.failing("a", 50*time.Second, broken)).AddChild("b", d.worker("b"))
 		}, "WARN t/a failed: broken; restart in 1s with the siblings after it (1 of 5 in 1m)"},
@@ -150,7 +150,7 @@ func TestLogNamesWhoHangs(t *testing.T) {
 		if err := h.Wait(); err != nil {
 			t.Error(err)
 		}
-		expect(t, l.read(), "INFO t/a has returned at last")
+		expect(t, l.read(), "INFO t/a has finally returned")
 	})
 }
 
@@ -188,7 +188,7 @@ func TestLogHandlerMayPanic(t *testing.T) {
 		if err := h.Wait(); !errors.Is(err, ErrExhausted) {
 			t.Error(err)
 		}
-		expect(t, l.read(), "ERROR t/a failed: broken; its one restart in 1m is used up, so t gives up\nERROR t gave up; all its children stop")
+		expect(t, l.read(), "ERROR t/a failed: broken; its limit of 1 restart in 1m is reached, so t gives up\nERROR t gave up; all its children stop")
 	})
 }
 
@@ -202,11 +202,11 @@ func TestLogOfOddSettings(t *testing.T) {
 		want string
 	}{
 		"the defaults": {DefaultRestartPolicy(), ""},
-		"a budget that is never spent": {more, "WARN t/a may restart 6 times in 1m and can never use that up, since it waits before each restart: " +
-			"1s + 2s + 4s + 8s + 16s + 32s = 1m3s. If it always fails, it restarts for ever; allow fewer restarts, or a longer MaxSeconds"},
+		"a budget that is never spent": {more, "WARN t/a may restart 6 times in 1m but can never reach that limit, because it waits before each restart: " +
+			"1s + 2s + 4s + 8s + 16s + 32s = 1m3s. If it always fails, it restarts forever; lower MaxRestarts, or raise MaxSeconds"},
 		"the same with a fixed wait": {tree.RestartPolicy{MaxRestarts: 100, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Fixed, Base: 5 * time.Second}},
-			"WARN t/a may restart 100 times in 1m and can never use that up, since it waits before each restart: " +
-				"5s + 5s + 5s + 5s + ... + 5s + 5s = 1m5s. If it always fails, it restarts for ever; allow fewer restarts, or a longer MaxSeconds"},
+			"WARN t/a may restart 100 times in 1m but can never reach that limit, because it waits before each restart: " +
+				"5s + 5s + 5s + 5s + ... + 5s + 5s = 1m5s. If it always fails, it restarts forever; lower MaxRestarts, or raise MaxSeconds"},
 		"no maximum": {tree.RestartPolicy{MaxRestarts: 3, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Exponential, Base: time.Second}},
 			"WARN t: Backoff.Max is 0s, less than the Base of 1s: each restart comes after 0s, without a back-off; set Max to the longest wait, such as time.Minute"},
 		"no unit": {tree.RestartPolicy{MaxRestarts: 3, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Fixed, Base: 5}},

@@ -184,7 +184,7 @@ func (l *eventLoop) serveUntil(wait func()) {
 // function of WithEvents.
 func (l *eventLoop) warnSlowListener() {
 	l.enqueueCall(func() {
-		l.logger.logLine(slog.LevelWarn, l.name+" has stopped, and waits until a function of WithEvents has had all entries")
+		l.logger.logLine(slog.LevelWarn, l.name+" has stopped, and waits until a function of WithEvents has received all entries")
 	})
 }
 
@@ -399,8 +399,8 @@ func (l *eventLoop) onReturned(f *localLife) {
 	l.noteStopError(f, wrong)
 	if f.endReported {
 		l.stuckCount--
-		l.log.logEvent(tree.ChildEvent{Path: c.node.path, Epoch: f.epoch, Type: EventReturned, Detail: "it has returned at last"}, end.Err)
-		l.logger.logLine(slog.LevelInfo, c.node.path+" has returned at last", "child", c.node.path)
+		l.log.logEvent(tree.ChildEvent{Path: c.node.path, Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, end.Err)
+		l.logger.logLine(slog.LevelInfo, c.node.path+" has finally returned", "child", c.node.path)
 		l.startIfOrdered(c)
 		return
 	}

@@ -189,7 +189,7 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 	}
 	detail := fmt.Sprintf("it did not return within its grace of %v", took)
 	l.log.logEvent(tree.ChildEvent{Path: f.child.node.path, Epoch: f.epoch, Type: EventStuck,
-		Detail: detail + "; its next life, and what starts after that, waits until it has"}, nil)
+		Detail: detail + "; its restart, and the children that start after it, wait until it returns"}, nil)
 	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s was told to stop and has not returned after %s: waiting for it",
 		f.child.node.path, formatDuration(took)), "child", f.child.node.path)
 	end := f.forcedEnd

@@ -30,7 +30,7 @@ func (n *node) describeWaitForStuck(stuck []*localChild) string {
 		who := c.node.path
 		switch {
 		case c.node == n:
-			who = "its former life"
+			who = "its previous run"
 		case !n.awaitsOrder() || n.life.Phase != tree.PhaseStarting || !c.node.mustBeUpBefore(n):
 			continue
 		}

@@ -461,7 +461,7 @@ func TestLocalStuck(t *testing.T) {
 		if got := h.Alive(); !slices.Contains(got, "t/b") {
 			t.Error(got)
 		}
-		if got := read(log, false); !strings.Contains(got, "t/b stuck: it did not return within its grace of 2s; its next life, and what starts after that, waits until it has\n"+
+		if got := read(log, false); !strings.Contains(got, "t/b stuck: it did not return within its grace of 2s; its restart, and the children that start after it, wait until it returns\n"+
 			"t/b exited killed: it did not return within its grace of 2s") {
 			t.Error(got)
 		}
@@ -536,9 +536,9 @@ func TestLocalStuckBeginsAgain(t *testing.T) {
 		time.Sleep(11 * time.Second)
 		expect(t, d.read(), "0s +a, 10s -a, 10s +a")
 		expect(t, read(log, false), "t/a started\n"+
-			"t/a stuck: it did not return within its grace of 2s; its next life, and what starts after that, waits until it has\n"+
+			"t/a stuck: it did not return within its grace of 2s; its restart, and the children that start after it, wait until it returns\n"+
 			"t/a exited killed: said to have exited: killed\n"+
-			"t/a returned: it has returned at last\n"+
+			"t/a returned: it has finally returned\n"+
 			"t/a started")
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 		defer cancel()

@@ -57,7 +57,7 @@ func (l *eventLoop) warnAboutPolicy(path string, p tree.RestartPolicy, children 
 		}
 		told = told || c.MaxRestarts == nil
 		if waits, sum := describeBackoffs(p, most); sum > p.MaxSeconds {
-			l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s/%s may restart %d times in %s and can never use that up, since it waits before each restart: %s = %s. If it always fails, it restarts for ever; allow fewer restarts, or a longer MaxSeconds",
+			l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s/%s may restart %d times in %s but can never reach that limit, because it waits before each restart: %s = %s. If it always fails, it restarts forever; lower MaxRestarts, or raise MaxSeconds",
 				path, c.ID, most, formatDuration(p.MaxSeconds), waits, formatDuration(sum)))
 		}
 	}

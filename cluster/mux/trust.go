@@ -30,7 +30,7 @@ type Known func(id string) (public []byte, left, found bool)
 
 var (
 	errLeft      = errors.New("it has left the cluster")
-	errTokenOnly = errors.New("only the cluster's token vouches for it, which is good for joining alone")
+	errTokenOnly = errors.New("it has only the cluster's join token, which allows nothing but joining")
 )
 
 // SetKeys replaces the keys. Open connections stay as they are.

@@ -189,7 +189,7 @@ func describeWriteError(what, dir string, err error) error {
 	for _, full := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT} {
 		// bbolt flattens some errors to text.
 		if errors.Is(err, full) || strings.Contains(err.Error(), full.Error()) {
-			return fmt.Errorf("cannot write %s in %s: %w; free some; started again, the node goes on; nothing acknowledged was lost", what, dir, full)
+			return fmt.Errorf("cannot write %s in %s: %w; free some disk space and start the node again; nothing acknowledged was lost", what, dir, full)
 		}
 	}
 	return fmt.Errorf("cannot write %s in %s: %w", what, dir, err)

@@ -71,7 +71,7 @@ func TestRaft614WriteError(t *testing.T) {
 
 // TestFullDiskMessage: whether bbolt keeps the error or flattens it to text.
 func TestFullDiskMessage(t *testing.T) {
-	want := "cannot write raft log in /data: no space left on device; free some; started again, the node goes on; nothing acknowledged was lost"
+	want := "cannot write raft log in /data: no space left on device; free some disk space and start the node again; nothing acknowledged was lost"
 	for _, cause := range []error{syscall.ENOSPC, fmt.Errorf("file resize error: %s", syscall.ENOSPC)} {
 		m := NewMem()
 		var fatal error
@@ -105,7 +105,7 @@ func fullDisk(t *testing.T, open func(Config) (*Store, error)) {
 			acked++
 		}
 	}
-	if fatal == nil || acked == 0 || !strings.HasSuffix(fatal.Error(), "no space left on device; free some; started again, the node goes on; nothing acknowledged was lost") {
+	if fatal == nil || acked == 0 || !strings.HasSuffix(fatal.Error(), "no space left on device; free some disk space and start the node again; nothing acknowledged was lost") {
 		t.Fatalf("after %d entries: %v", acked, fatal)
 	}
 	s.Close()

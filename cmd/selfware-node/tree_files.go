@@ -93,6 +93,9 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 		return tree, "", err
 	}
 	tree, warning, err := spec.Examine(file, data)
+	if warning != "" {
+		warning = "warning: " + warning
+	}
 	printWarnings(c, file, append(programWarnings(tree), warning))
 	return tree, string(data), err
 }

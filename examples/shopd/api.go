@@ -37,7 +37,7 @@ func newAPIHandler(storeURL string) http.Handler {
 		return func(w http.ResponseWriter, _ *http.Request) {
 			s, err := requestStats(method, storeURL+path)
 			if err != nil {
-				http.Error(w, "the store is away: "+err.Error(), http.StatusBadGateway)
+				http.Error(w, "the store is unreachable: "+err.Error(), http.StatusBadGateway)
 				return
 			}
 			writeJSON(w, s)

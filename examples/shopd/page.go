@@ -30,7 +30,7 @@ func newPageHandler(apiURL string) http.Handler {
 			s, err = requestStats("GET", apiURL)
 		}
 		if err != nil {
-			http.Error(w, "the api is away: "+err.Error(), http.StatusBadGateway)
+			http.Error(w, "the api is unreachable: "+err.Error(), http.StatusBadGateway)
 			return
 		}
 		w.Header().Set("Cache-Control", "no-store")

@@ -72,7 +72,7 @@ func TestUsage(t *testing.T) {
 
 // TestPageAsksAgain: a visitor does not see that the api ended in the middle of a request, unless it always does.
 func TestPageAsksAgain(t *testing.T) {
-	for ends, want := range map[int32]string{maxAttempts - 1: "has done 7 jobs", maxAttempts: "the api is away"} {
+	for ends, want := range map[int32]string{maxAttempts - 1: "has done 7 jobs", maxAttempts: "the api is unreachable"} {
 		var asked atomic.Int32
 		below := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if asked.Add(1) <= ends {

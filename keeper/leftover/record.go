@@ -100,7 +100,7 @@ func (r *Record) Sweep() (killed int, err error) {
 		killed = r.old.killAll(r.log, make(map[int]bool))
 	}
 	if killed > 0 {
-		r.log.Info("killed what an earlier run left behind", "processes", killed)
+		r.log.Info("killed processes left over from an earlier run", "processes", killed)
 	}
 	r.old = nil
 	return killed, r.rewriteFile()
@@ -109,7 +109,7 @@ func (r *Record) Sweep() (killed int, err error) {
 // KillRest kills the remaining processes of this keeper, which is about to exit.
 func (r *Record) KillRest() {
 	if killed := (&previousKeeper{Head: r.head, live: r.live}).killAll(r.log, make(map[int]bool)); killed > 0 {
-		r.log.Info("killed what had left its process group", "processes", killed)
+		r.log.Info("killed processes that had left their process group", "processes", killed)
 	}
 }
 
@@ -122,7 +122,7 @@ func (h Head) KillAll(dir string, log *slog.Logger) {
 	}
 	e.Head = h
 	if killed := e.killAll(log, seen); killed > 0 {
-		log.Warn("the keeper was killed: killed what it left behind", "processes", killed)
+		log.Warn("the keeper was killed, so its remaining processes were killed too", "processes", killed)
 	}
 }
 
@@ -271,7 +271,7 @@ func (e *previousKeeper) killAll(log *slog.Logger, seen map[int]bool) int {
 			break
 		}
 		if time.Now().After(deadline) {
-			log.Warn("processes of an earlier run do not end after SIGKILL", "count", left)
+			log.Warn("processes of an earlier run are still there after SIGKILL", "count", left)
 			break
 		}
 		pause = min(2*pause, 100*time.Millisecond)

@@ -81,7 +81,7 @@ func (c *Controller) killUnresponsiveRelays() {
 		s := c.sessions[number]
 		s.missedChecks++
 		if s.missedChecks%maxMissedChecks == 0 {
-			c.cfg.Logger.Error("the relay does not answer: it is replaced")
+			c.cfg.Logger.Error("the relay does not answer; replacing it")
 			c.cfg.Machine.KillRelay(number)
 		}
 	}

@@ -50,7 +50,7 @@ func runRelay(dir, number, previous string) error {
 	n := newNetwork()
 	if previous != "0" {
 		if err := n.inheritSockets(previous + ".sockets"); err != nil {
-			fmt.Fprintln(os.Stderr, "cannot take over the sockets of the former relay:", err)
+			fmt.Fprintln(os.Stderr, "cannot take over the sockets of the previous relay:", err)
 		}
 	}
 	heirs, err := listenUnix("unixpacket", number+".sockets")

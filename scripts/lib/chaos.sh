@@ -41,8 +41,8 @@ setup() {
 	fi
 	watch_any
 	[ "$(jq "$jq_lib workers | length" <<<"$status")" -gt 0 ] ||
-		fail "nothing runs that could be lost. Apply a tree first, such as examples/compose.yaml"
-	settle || fail "not everything runs as it should before anything is broken: $waiting"
+		fail "no worker is running, so there is nothing to test. Apply a tree first, such as examples/compose.yaml"
+	settle || fail "the cluster is unhealthy before any fault was injected: $waiting"
 	standing=$(list 'map(select(.culprit | not).id)' -c) || fail "the node does not list its problems: is it of an older version?"
 }
 
@@ -164,7 +164,7 @@ recover() {
 	while :; do
 		if look; then
 			now=$(now_ms)
-			waiting=$(query '[unwell($before; $fresh)] + (if '"$more"' then [] else ["the cluster is not whole"] end) | join("; ")' \
+			waiting=$(query '[unwell($before; $fresh)] + (if '"$more"' then [] else ["the cluster has not fully recovered"] end) | join("; ")' \
 				--argjson before "$before" --argjson fresh "$fresh") || waiting='the status cannot be read'
 			if [ -z "$waiting" ]; then
 				took=$((now - began))
@@ -218,7 +218,7 @@ named() {
 		[ "$SECONDS" -lt "$deadline" ] || return 1
 		sleep 0.05
 	done
-	say "  the list has: $headline"
+	say "  reported problem: $headline"
 }
 
 named_node() { named "$1" '.node == $x and (.kind | IN("node_lost", "no_margin", "exclusive_waits"))'; }
@@ -319,9 +319,9 @@ report() {
 	fi
 	printf '\nnothing was lost\n'
 	[ "${#unnamed[@]}" = 0 ] || fail "the list of problems did not name: ${unnamed[*]}"
-	cured || fail "the list of problems is not empty after the cure: $waiting"
+	cured || fail "the list of problems is not empty after the recovery: $waiting"
 	[ "$standing" = '[]' ] || printf 'not counted, since they were listed before: %s\n' "$standing"
-	printf 'the list named the fault, and is empty after the cure\n'
+	printf 'the list of problems showed the fault, and is empty after the recovery\n'
 	exit 0
 }
 
@@ -383,5 +383,5 @@ returned() {
 	local name=$1 before=$2 began=$3 since=$status
 	watch "$name"
 	recover "$before" '[]' "$began" "any(.nodes[]; .name == \"$name\" and .status == \"alive\")" || true
-	row "node $name" 'takes part again' "${since:-$before}"
+	row "node $name" 'rejoins the cluster' "${since:-$before}"
 }

@@ -79,7 +79,7 @@ build_image() {
 each=19
 
 # What the checker "problems" of a valid run has found.
-listed='the list named the fault, and is empty after the cure'
+listed='the list of problems showed the fault, and is empty after the recovery'
 
 # judge does one run and prints its verdicts: $1 the faults, $2 the seed, $3 the
 # folder. The tester is bounded in all that it does; the limit here is for a

@@ -262,7 +262,7 @@ func (d *devCluster) handleNodeExit(x nodeExit) {
 	}
 	next := "it stays down"
 	if !d.cfg.NoRestart {
-		next = fmt.Sprintf("it is started again in %v", restartDelay)
+		next = fmt.Sprintf("restarting it in %v", restartDelay)
 		x.m.restartAt = time.Now().Add(restartDelay)
 	}
 	d.printNotice("node %s (pid %d) is gone: %s; %s", x.m.name, x.m.pid, why, next)

@@ -23,12 +23,12 @@ func (d *devCluster) printBanner() {
 	}
 	at := fmt.Sprintf("%s --data %s", d.cfg.Called, d.dir)
 	d.printf("The dashboard is at http://%s:%d/ui/ and on every other node.\n", d.members[0].bind, d.members[0].port+2)
-	d.printf("Look at them from another terminal:\n")
+	d.printf("Inspect the cluster from another terminal:\n")
 	for _, command := range []string{"status", "tree", "events -f"} {
 		d.printf("  %s %s\n", at, command)
 	}
 	if d.cfg.Tree == "" {
-		d.printf("Give them something to run:\n  %s apply TREE.yaml\n", at)
+		d.printf("Run your programs on it:\n  %s apply TREE.yaml\n", at)
 	}
 	d.printf("Ctrl-C stops everything.\n\n")
 }

@@ -257,7 +257,7 @@ func (m *mixed) hashes() []hash {
 
 // bad is what no log may say. That an agent has begun is counted.
 var (
-	bad   = regexp.MustCompile(`must stop|panic:|its children stay|not equal to the majority|replicas differ|unknown field|unknown type`)
+	bad   = regexp.MustCompile(`must stop|panic:|its children stay|has exited; its children keep running|not equal to the majority|replicas differ|unknown field|unknown type`)
 	begun = regexp.MustCompile(`msg="node runs"`)
 )
 

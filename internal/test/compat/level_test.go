@@ -62,7 +62,9 @@ func (m *mixed) fails(b build, says []string, args ...string) {
 func (m *mixed) staysBeside(p *lab.Node, b build) {
 	m.T.Helper()
 	_, errOut, code := lab.Run(m.T, b.bin, "upgrade", "--data", p.Dir, "--binary", b.bin)
-	if want := "the node runs the former binary again (" + m.runs[p] + ")"; code != 1 || !strings.Contains(errOut, want) {
+	want := "the node was rolled back to the previous binary (" + m.runs[p] + ")"
+	wantOfOldRelease := "the node runs the former binary again (" + m.runs[p] + ")"
+	if code != 1 || !strings.Contains(errOut, want) && !strings.Contains(errOut, wantOfOldRelease) {
 		m.T.Fatalf("%s: upgrade of %s to %s: exit %d, and not %q:\n%s", m.versions(), p.Name, b.version, code, want, errOut)
 	}
 	m.T.Logf("%s cannot run %s: %s", p.Name, b.version, strings.TrimSpace(errOut))

@@ -104,7 +104,7 @@ func checkShop(t *testing.T, d *composed) {
 func checkTable(t *testing.T, script, table string) {
 	t.Helper()
 	rows := strings.Count(table, " ms  ")
-	if rows == 0 || !strings.Contains(table, "nothing was lost") || !strings.Contains(table, "the list named the fault") || strings.Contains(table, "LOST") {
+	if rows == 0 || !strings.Contains(table, "nothing was lost") || !strings.Contains(table, "the list of problems showed the fault") || strings.Contains(table, "LOST") {
 		t.Errorf("chaos-%s.sh has %d rows with a time to recover:\n%s", script, rows, table)
 	}
 }

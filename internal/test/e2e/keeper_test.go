@@ -151,7 +151,7 @@ func TestUpgradeThatFails(t *testing.T) {
 		agent, began := c.AgentPID(p), time.Now()
 		_, errOut, code := lab.Run(t, c.Bin, "upgrade", "--data", p.Dir, "--binary", later)
 		t.Logf("%s went back within %v: %s", p.Name, time.Since(began).Round(time.Millisecond), errOut)
-		for _, want := range []string{"cannot upgrade: the new agent does not stay: exit code 1", "it has format 1, this build knows 2", "the node runs the former binary again"} {
+		for _, want := range []string{"cannot upgrade: the new agent exited: exit code 1", "it has format 1, this build knows 2", "the node was rolled back to the previous binary"} {
 			if code != 1 || !strings.Contains(errOut, want) {
 				t.Errorf("exit %d, and not %q", code, want)
 			}

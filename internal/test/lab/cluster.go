@@ -159,7 +159,7 @@ func (c *Cluster) CLI(args ...string) string {
 
 // missedDeadline matches the errors of commands that a starved machine causes: a leader that was too late
 // with its heartbeats, or a new agent that was too late for an upgrade.
-var missedDeadline = regexp.MustCompile(`no leader|the leader \S+ did not answer|did not run within`)
+var missedDeadline = regexp.MustCompile(`no leader|the leader \S+ did not answer|did not (run|start) within`)
 
 // CLIWithInput is CLI with standard input and additional environment variables.
 func (c *Cluster) CLIWithInput(stdin string, env []string, args ...string) string {

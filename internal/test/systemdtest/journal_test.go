@@ -10,7 +10,7 @@ func TestJournalPriorities(t *testing.T) {
 	underBothUnits(t, func(c *cluster, m *machine) {
 		m.do("kill -9 $(cat /var/lib/selfware/run/agent.pid)")
 		errors := "journalctl --sync; journalctl -q -o cat -p err -u selfware-node --since '5 min ago'"
-		m.until("the end of the agent is an error", errors+" | grep 'the agent has ended'")
+		m.until("the end of the agent is an error", errors+" | grep 'the agent has exited'")
 		if log := m.journal(); strings.Contains(log, "time=") {
 			c.t.Errorf("lines have a time of their own:\n%s", log)
 		}
