@@ -114,7 +114,7 @@ func (r *Runner) triggerReload(p *proc) (did string, err error) {
 		if err != nil {
 			return "", fmt.Errorf("cannot send %s: %w", name, err)
 		}
-		return fmt.Sprintf("pid %d has got %s", p.pid, name), nil
+		return fmt.Sprintf("pid %d received %s", p.pid, name), nil
 	}
 	r.queueHookCommand(p, reloadHook, 0)
 	if err := r.waitWhile(p, func() bool { return h.Name == reloadHook }); err != nil {

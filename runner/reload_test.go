@@ -27,7 +27,7 @@ func TestReloadBySignal(t *testing.T) {
 	g.start(s.child(Hooks{ReloadSignal: "SIGHUP", BeforeStart: shellHooks(gate("wait"))}))
 	g.reloadSays("it is still starting")
 	s.write("wait", "")
-	g.reloadSays(fmt.Sprintf("pid %d has got SIGHUP<nil>", g.wait("c", Up).PID))
+	g.reloadSays(fmt.Sprintf("pid %d received SIGHUP<nil>", g.wait("c", Up).PID))
 	s.reach("run hup")
 }
 

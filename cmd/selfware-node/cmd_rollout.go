@@ -87,12 +87,9 @@ func explainRefusedRevert(ctx context.Context, cl *client.Client, name string, r
 	case len(versions) < 2:
 		return fmt.Errorf("cannot roll back %s: no update is in progress, and the cluster has no earlier revision of the tree", name)
 	}
+	revert := cmdline.FormatWithFlags("rollout revert", []string{name}, "--to="+strconv.Itoa(versions[1].Number))
 	return fmt.Errorf("the last update of %s has finished, so you must name the revision to go back to\n`%s` goes back to the previous revision\n`%s` lists all revisions",
-		name, formatRevertCommand(name, versions[1].Number), cmdline.Format("rollout history", name))
-}
-
-func formatRevertCommand(name string, version int) string {
-	return cmdline.FormatWithFlags("rollout revert", []string{name}, "--to="+strconv.Itoa(version))
+		name, revert, cmdline.Format("rollout history", name))
 }
 
 func showTreeHistory(c *cli.Context, cl *client.Client) error {
@@ -105,7 +102,8 @@ func showTreeHistory(c *cli.Context, cl *client.Client) error {
 	}
 	show.Versions(c.App.Writer, all, outputStyle())
 	if len(all) > 1 {
-		fmt.Fprintf(c.App.ErrWriter, "to go back to revision %d: %s\n", all[1].Number, formatRevertCommand(c.Args().First(), all[1].Number))
+		// This names no revision, because the previous one may be the one that was just rolled back.
+		fmt.Fprintf(c.App.ErrWriter, "to roll back, choose a version above: %s\n", cmdline.FormatWithFlags("rollout revert", []string{c.Args().First()}, "--to=VERSION"))
 	}
 	return nil
 }

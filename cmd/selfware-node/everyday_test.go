@@ -142,7 +142,7 @@ func TestRollingBack(t *testing.T) {
 	l := startLive(t, map[string]string{"1.yaml": fmt.Sprintf(file, "1s", 91), "2.yaml": fmt.Sprintf(file, "1s", 92), "3.yaml": fmt.Sprintf(file, "2s", 93)})
 	l.run(t, "apply 1.yaml --wait --stable-for 0s")
 	l.expect(t, "apply 2.yaml --wait --stable-for 0s", 0, "will get a rolling update: lab/cup")
-	l.expect(t, "rollout history lab", 0, `(?m)^2 +now .* lab/cup: run \[sleep, "92"\] \(current\)\n1 .* created the tree\n.*rollout revert .*--to.1`)
+	l.expect(t, "rollout history lab", 0, `(?m)^2 +now .* lab/cup: run \[sleep, "92"\] \(current\)\n1 .* created the tree\n.*rollout revert .*--to.VERSION`)
 	l.expect(t, "rollout revert lab", 1, `(?s)has finished.*rollout revert [^\n]*--to.1.*rollout history lab`)
 	l.expect(t, "rollout revert lab --to 1 --wait --stable-for 0s", 0, "tree lab is running")
 	l.run(t, "apply 3.yaml")
