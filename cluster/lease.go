@@ -178,17 +178,17 @@ func (l *leader) grantRenewal(v fsm.View, r renewal) {
 
 // observeLeases returns a Seen for each node with two fields set. Leased says that the node may still
 // run exclusive children. Overdue says that a live node has not renewed for so long that it must lose
-// them.
+// them. A quarantine does not count, because no node can renew during it.
 func (l *leader) observeLeases(v fsm.View) map[string]decide.Seen {
 	ls, now, w := &l.leases, l.sinceBoot(), l.n.times.W()
-	seen, leased := l.liveness.seen, v.AllLeased()
+	seen, leased, quarantined := l.liveness.seen, v.AllLeased(), l.inQuarantine(v)
 	clear(seen)
 	if seen == nil {
 		seen = make(map[string]decide.Seen)
 	}
 	for _, n := range v.Roster().All() {
 		s := decide.Seen{Leased: now < ls.expiresAt(n.ID, w)}
-		if n.State != fsm.NodeAlive || !leased[n.ID] {
+		if n.State != fsm.NodeAlive || !leased[n.ID] || quarantined {
 			delete(ls.expectedSince, n.ID)
 			seen[n.ID] = s
 			continue

@@ -195,6 +195,34 @@ func TestOverdue(t *testing.T) {
 	look(false, true)
 }
 
+// TestNotOverdueInQuarantine checks that the time in which the leader refuses all renewals does not count
+// against a node. Otherwise a restore would move exclusive children away from healthy nodes.
+func TestNotOverdueInQuarantine(t *testing.T) {
+	now := time.Hour
+	st := statetest.New(t)
+	st.Node("n1", nil)
+	shop := statetest.Shop("a")
+	shop.Exclusive = true
+	st.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: shop})
+	st.Apply(due(st, map[string]decide.Seen{"n1": {Session: true}})...)
+	l := &leader{
+		n:      &Node{cfg: Config{Clock: func() time.Duration { return now }}, times: decide.TimesOf(gossip.LAN)},
+		leases: leases{expectedSince: map[string]time.Duration{}, lastRenewed: map[string]time.Duration{}},
+	}
+	w := l.n.times.W()
+	var quarantineEnd time.Duration
+	st.M.Raise(time.Hour + w)
+	st.M.View(func(v fsm.View) { quarantineEnd = v.Quarantine() })
+	for ; l.clusterTime() < quarantineEnd+2*w; now += w / 5 {
+		st.M.View(func(v fsm.View) {
+			overdue, sinceEnd := l.observeLeases(v)["n1"].Overdue, l.clusterTime()-quarantineEnd
+			if overdue && sinceEnd < w || !overdue && sinceEnd > w+w/5 {
+				t.Fatalf("%v after the end of the quarantine, overdue is %v", sinceEnd, overdue)
+			}
+		})
+	}
+}
+
 // TestNoGrantInQuarantine: after a restore no lease is renewed until all leases of the
 // discarded time have certainly expired; after that all nodes can renew again.
 func TestNoGrantInQuarantine(t *testing.T) {
