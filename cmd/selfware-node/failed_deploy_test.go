@@ -20,8 +20,8 @@ echo "KeyError: 'DATABASE_URL'"
 for i in 1 2 3 4 5 6; do echo "[INFO] shutting down $i"; done
 exit 3
 `})
-	apply := func(name, policy, run string) result {
-		return runBinary(t, l.dir, fmt.Sprintf(file, name, policy, run), "apply", "-", "--wait", "--stable-for", "2s", "--data", l.data)
+	apply := func(name, policy, run, stableFor string) result {
+		return runBinary(t, l.dir, fmt.Sprintf(file, name, policy, run), "apply", "-", "--wait", "--stable-for", stableFor, "--data", l.data)
 	}
 	for _, test := range []struct {
 		name, policy string
@@ -29,15 +29,15 @@ exit 3
 		result, next string
 	}{
 		{"first", fast, false, "all its children are stopped", "selfware-node start first"},
-		{"undone", "update: {min_ready: 1s, auto_revert: true}", true, "rolled back", "selfware-node logs"},
-		{"halted", "update: {min_ready: 1s}", true, "the update is halted", "selfware-node rollout revert halted"},
+		{"undone", "update: {min_ready: 1m, auto_revert: true}", true, "rolled back", "selfware-node logs"},
+		{"halted", "update: {min_ready: 1m}", true, "the update is halted", "selfware-node rollout revert halted"},
 	} {
 		if test.isUpdate {
-			if r := apply(test.name, test.policy, `[sh, -c, "seq 100 120; exec sleep 99"]`); r.code != 0 {
+			if r := apply(test.name, test.policy, `[sh, -c, "seq 100 120; exec sleep 99"]`, "0s"); r.code != 0 {
 				t.Fatalf("%s: exit code %d, %s%s", test.name, r.code, r.out, r.err)
 			}
 		}
-		r := apply(test.name, test.policy, "sh "+l.dir+"/boot.sh")
+		r := apply(test.name, test.policy, "sh "+l.dir+"/boot.sh", "1m")
 		t.Logf("%s%s", r.out, r.err)
 		path := test.name + "/api"
 		for _, want := range []string{path + " failed on n1", "exit code 3", "KeyError: 'DATABASE_URL'", "shutting down 6", test.result, test.next} {

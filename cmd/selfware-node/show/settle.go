@@ -79,7 +79,8 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 }
 
 // pollTreesAndEvents fetches the trees and then the events. In that order, the events explain every
-// status in the trees.
+// status in the trees. If the events show that a child has given up, its tree is fetched again, because
+// the report needs to know what followed.
 func (w *Wait) pollTreesAndEvents(ctx context.Context, trees []*settlingTree) error {
 	for _, t := range trees {
 		now, err := w.Tree(ctx, t.tree.Name)
@@ -89,9 +90,15 @@ func (w *Wait) pollTreesAndEvents(ctx context.Context, trees []*settlingTree) er
 		t.updateStatus(now)
 	}
 	events, err := w.Events(ctx)
-	for _, e := range events {
-		for _, t := range trees {
+	for _, t := range trees {
+		hadGivenUp := t.gaveUp.path != ""
+		for _, e := range events {
 			t.recordEvent(e)
+		}
+		if !hadGivenUp && t.gaveUp.path != "" {
+			if now, err := w.Tree(ctx, t.tree.Name); err == nil {
+				t.updateStatus(now)
+			}
 		}
 	}
 	return err

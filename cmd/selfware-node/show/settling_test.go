@@ -96,6 +96,19 @@ func TestHowLongApplyWaits(t *testing.T) {
 	}
 }
 
+// TestTreeGivesUpBetweenTwoRequests checks the report when the events are newer than the tree's status.
+func TestTreeGivesUpBetweenTwoRequests(t *testing.T) {
+	status := "running"
+	w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) { return statusOf(status, status, "", 10<<16), nil })
+	w.Events = func(context.Context) ([]api.Event, error) {
+		status = "failed"
+		return []api.Event{{Index: 11, Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictEscalate}}}, nil
+	}
+	if err := w.Settle(t.Context(), "shop"); err == nil || !strings.Contains(err.Error(), "all its children are stopped") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestUsefulLinesKeepTheException(t *testing.T) {
 	for output, want := range map[string]string{
 		"":                                    "",
