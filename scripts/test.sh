@@ -15,7 +15,7 @@ logs=bin/test
 tools=$PWD/bin/tools
 export SELFWARE_TEST_BIN=$tools/selfware-node
 # Fewer garbage collections save the compiler and the property tests a third of their time.
-export GOGC=400
+export GOGC=400 GOMEMLIMIT=1GiB
 
 # Packages whose tests start processes or depend on real time.
 real_time='^\./(runner|keeper|node|relay|bench|cmd/selfware-node|examples|cluster/raftnet|cluster/raftstore|api)(/|$)'
@@ -42,7 +42,7 @@ go_test() {
 }
 
 # real_test ARGUMENTS... is go_test for tests that start processes. Those must collect garbage as a user's do.
-real_test() { go_test -exec 'env -u GOGC' "$@"; }
+real_test() { go_test -exec 'env -u GOGC -u GOMEMLIMIT' "$@"; }
 
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
 # groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
