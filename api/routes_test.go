@@ -451,7 +451,7 @@ func TestSnapshotOfAnotherCluster(t *testing.T) {
 		t.Errorf("the snapshot is %+v, %v", saved, err)
 	}
 	c := newWorld(t, 2).nodes[1].client(t)
-	if done := must(c.RestoreSnapshot(t.Context(), bytes.NewReader(sealed)))(t); done.Message != "the snapshot is restored; this cluster keeps its nodes and has the trees of c" {
+	if done := must(c.RestoreSnapshot(t.Context(), bytes.NewReader(sealed)))(t); done.Message != "the snapshot is restored; this cluster keeps its nodes and now has 1 tree from cluster c" {
 		t.Errorf("restored in an empty cluster: %s", done.Message)
 	}
 	_, err = c.RestoreSnapshot(t.Context(), bytes.NewReader(sealed))

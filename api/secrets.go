@@ -60,7 +60,7 @@ func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done],
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: s.describeResult(r, "secret "+in.Name+" has a new value")}}, nil
+	return &answer[Done]{r.Index, Done{Index: r.Index, Message: s.describeResult(r, "secret "+in.Name+" is set")}}, nil
 }
 
 func (s *Server) removeSecret(ctx context.Context, in *SecretNamed) (*answer[Done], error) {

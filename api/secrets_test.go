@@ -35,7 +35,7 @@ func TestSecretRoutes(t *testing.T) {
 	const file = "name: shop\nchildren: [{id: api, run: ./api, secrets: {db: shop/web/db}}]"
 	_, err := c.Apply(t.Context(), "shop", file, "ann")
 	wantCode(t, err, api.CodeRefused, "selfware-node secret set shop/web/db")
-	if done := must(c.SetSecret(t.Context(), "shop/web/db", []byte("a\x00\n")))(t); !strings.HasPrefix(done.Message, "secret shop/web/db has a new value") {
+	if done := must(c.SetSecret(t.Context(), "shop/web/db", []byte("a\x00\n")))(t); !strings.HasPrefix(done.Message, "secret shop/web/db is set") {
 		t.Errorf("%+v", done)
 	}
 	must(c.SetSecret(t.Context(), "shop/other", []byte("b")))(t)

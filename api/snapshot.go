@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/view"
 )
@@ -92,7 +93,7 @@ func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answe
 				"cannot restore a snapshot of cluster %q: this is %q, and has trees (%s); add --replace to stop and replace them",
 				saved.ClusterID, here, strings.Join(trees, ", ")))
 		}
-		what += "; this cluster keeps its nodes and has the trees of " + saved.ClusterID
+		what += fmt.Sprintf("; this cluster keeps its nodes and now has %s from cluster %s", textutil.Count(len(saved.Trees), "tree", "trees"), saved.ClusterID)
 	}
 	if err := s.cfg.Cluster.RestoreSnapshot(ctx, state); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)

@@ -201,7 +201,7 @@ func (d *differ) diffChild(path string, old, new *draft, by inherited) {
 	case new.isJob() && len(restarts) > 0:
 		d.addChange(path, Changed, NextRun, fields)
 	case old.describeChildType() != new.describeChildType():
-		d.addRestart(path, Restarts, old.describeChildType()+" cannot become "+new.describeChildType()+" while it runs", fields)
+		d.addRestart(path, Restarts, "to change from "+old.describeChildType()+" to "+new.describeChildType(), fields)
 	case len(fields) > 0 && len(restarts) > 0 && by.hasRollingUpdate:
 		d.addRestart(path, InTurn, describeRestartReason(restarts), fields)
 	case len(fields) > 0 && len(restarts) > 0:

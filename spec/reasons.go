@@ -24,7 +24,7 @@ func (d *draft) describeChildType() string {
 
 // describeRestartReason returns the reason for a restart that is caused by a change to keys.
 func describeRestartReason(keys []string) string {
-	return textutil.AndList(keys) + " cannot change while a program runs"
+	return "to apply the change to " + textutil.AndList(keys)
 }
 
 // Reasons returns one sentence for each distinct reason for a restart. The sentence names the children,
@@ -36,9 +36,9 @@ func Reasons(changes []Change) []string {
 		if c.reason == "" {
 			continue
 		}
-		reason := c.reason + ": it stops and starts again"
+		reason := "will restart " + c.reason
 		if c.Effect == InTurn {
-			reason += " in its turn"
+			reason += ", as part of a rolling update"
 		}
 		if !slices.Contains(reasons, reason) {
 			reasons = append(reasons, reason)

@@ -19,7 +19,7 @@ const reservedNodeSlots = 10
 
 // Overview summarizes a cluster: one sentence, its counts, and the list of problems.
 type Overview struct {
-	Sentence string `json:"sentence" example:"All right. 469 of 469 children run on 3 nodes, and the cluster can lose any one node."`
+	Sentence string `json:"sentence" example:"All right. 469 of 469 children run. 3 nodes are up, and the cluster can lose any one node."`
 	Act      int    `json:"act" doc:"Number of critical problems, including those left out of the list"`
 	Watch    int    `json:"watch" doc:"Number of warnings"`
 	Notes    int    `json:"notes" doc:"Number of problems with the severity info"`
@@ -98,14 +98,15 @@ func (s *survey) summarySentence() string {
 		todo = append(todo, formatCount(s.Watch, "warning", "warnings"))
 	}
 	verdict := cmp.Or(strings.Join(todo, ", "), "All right")
-	runs := fmt.Sprintf("%s of %s on %s", formatNumber(s.Running), formatCount(s.Children, "child runs", "children run"), formatCount(s.Nodes, "node", "nodes"))
+	nodesUp := formatCount(s.Nodes, "node is up", "nodes are up")
+	runs := fmt.Sprintf("%s of %s. %s", formatNumber(s.Running), formatCount(s.Children, "child runs", "children run"), nodesUp)
 	switch {
 	case s.r.NoLeader:
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), formatNumber(s.Running), formatCount(s.Children, "child ran", "children ran"))
 	case todo == nil && s.Running < s.Children:
 		verdict = "Nothing to act on"
 	case s.Children == 0:
-		runs = "Nothing has to run now, on " + formatCount(s.Nodes, "node", "nodes")
+		runs = "No programs need to be running. " + nodesUp
 	case todo == nil && s.Margin > 0 && s.FailoverRoom && !s.pinned:
 		runs += ", and the cluster can lose any one node"
 	}

@@ -104,7 +104,10 @@ func (a *argParser) parseCommandOrArg(word string) error {
 func (a *argParser) unknownWordError(kind, word string, names []string) error {
 	shown := word
 	if kind == "command" {
-		shown = strconv.Quote(word)
+		shown = strconv.Quote(strings.Join(append(slices.Clone(a.path), word), " "))
+	}
+	if (word == "-o" || word == "--output") && slices.Contains(names, "--json") {
+		return usagef("unknown flag %s\nFor JSON output, use --json.", word)
 	}
 	if advice := findHint(a.path, word, a.rest); advice != "" {
 		return usagef("unknown %s %s\n%s", kind, shown, advice)

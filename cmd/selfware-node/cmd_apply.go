@@ -31,7 +31,7 @@ const (
 func planCommand() *cli.Command {
 	return &cli.Command{
 		Name: "plan", Usage: "show what apply would change, without changing anything", ArgsUsage: "FILE...",
-		Description: filesHelp,
+		Description: filesHelp + "\n   The exit code is 0 even if the plan says that apply will be refused.",
 		Flags:       []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
 	}
 }

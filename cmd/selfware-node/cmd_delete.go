@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -41,6 +42,9 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
+	if err := checkAreTreeNames(names); err != nil {
+		return err
+	}
 	if err := confirmDelete(c, cl, names); err != nil {
 		return err
 	}
@@ -63,6 +67,18 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	for _, name := range names {
 		if err := waitUntilTreeDeleted(ctx, c, cl, name); err != nil {
 			return explainInterrupt(c, err, "tree "+name+" is still being deleted", "`selfware-node status` shows what is left")
+		}
+	}
+	return nil
+}
+
+// checkAreTreeNames refuses the path of a child, and says what to use instead.
+func checkAreTreeNames(names []string) error {
+	for _, name := range names {
+		treeName, child, _ := strings.Cut(name, "/")
+		if treeName != "" && child != "" {
+			return fmt.Errorf("cannot delete %s: delete takes a whole tree, not a child\n`%s` stops the child, and `%s` restarts it\nto remove the child, take it out of the tree file and apply the file",
+				show.Clean(name), show.Clean(cmdline.Format("stop", name)), show.Clean(cmdline.Format("restart", name)))
 		}
 	}
 	return nil

@@ -84,9 +84,11 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 	}
 	ctx, cancel := context.WithTimeout(c.Context, timeout)
 	defer cancel()
-	if err := m.waitUntilMoved(ctx, look); err != nil {
+	arrived, err := m.waitUntilMoved(ctx, look)
+	if err != nil {
 		return explainInterrupt(c, fmt.Errorf("the move of %s did not succeed:\n%w", path, err), "the move continues", "`selfware-node status` shows its progress")
 	}
+	printArrivals(c.App.Writer, arrived)
 	return nil
 }
 
@@ -140,7 +142,11 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 	defer cancel()
 	err = waitUntilNodeEmpty(ctx, c, cl, name, len(m.before), timeout)
 	if err == nil {
-		if err = m.waitUntilMoved(ctx, newTreeFetcher(cl)); err == nil {
+		var arrived []string
+		arrived, err = m.waitUntilMoved(ctx, newTreeFetcher(cl))
+		if err == nil {
+			printArrivals(c.App.Writer, arrived)
+			fmt.Fprintf(c.App.Writer, "%s is drained and has no children left\n", name)
 			return nil
 		}
 		err = fmt.Errorf("node %s is empty, but not all of its children run elsewhere:\n%w", name, err)
@@ -200,7 +206,6 @@ func waitUntilNodeEmpty(ctx context.Context, c *cli.Context, cl *client.Client, 
 		case err != nil && ctx.Err() == nil:
 			return err
 		case err == nil && gone:
-			fmt.Fprintf(c.App.Writer, "%s has no children left\n", name)
 			return nil
 		case err == nil && len(left) > 0 && !slices.Equal(left, before):
 			fmt.Fprintf(c.App.Writer, "  %d left: %s\n", len(left), shortList(left))

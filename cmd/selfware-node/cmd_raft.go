@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 func raftCommand() *cli.Command {
@@ -102,7 +103,7 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	secrets, err := decryptSavedSecrets(c, state)
+	secrets, err := decryptSavedSecrets(c, state, saved)
 	if err != nil {
 		return err
 	}
@@ -183,7 +184,7 @@ func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
 
 // decryptSavedSecrets decrypts the secrets in a saved state. It is called before anything is restored,
 // and returns nil without --recovery-code-file.
-func decryptSavedSecrets(c *cli.Context, state []byte) (map[string][]byte, error) {
+func decryptSavedSecrets(c *cli.Context, state []byte, saved api.Saved) (map[string][]byte, error) {
 	if c.String("recovery-code-file") == "" {
 		return nil, nil
 	}
@@ -191,7 +192,12 @@ func decryptSavedSecrets(c *cli.Context, state []byte) (map[string][]byte, error
 	if err != nil {
 		return nil, err
 	}
-	return api.SavedSecrets(state, code)
+	secrets, err := api.SavedSecrets(state, code)
+	if err != nil && !saved.Recoverable {
+		return nil, fmt.Errorf("%w, so no code can decrypt its secrets; nothing was restored\n"+
+			"restore without --recovery-code-file, then set each secret again with `selfware-node secret set SECRET`", err)
+	}
+	return secrets, err
 }
 
 // restoreSecrets sets the secrets that were saved in another cluster, or prints which secrets are now
@@ -201,6 +207,9 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets 
 		if _, err := cl.SetSecret(c.Context, name, secrets[name]); err != nil {
 			return fmt.Errorf("the state is restored, but not the secret %s: %w; run the restore again", name, err)
 		}
+	}
+	if secrets != nil {
+		fmt.Fprintf(c.App.Writer, "restored %s\n", textutil.Count(len(secrets), "secret", "secrets"))
 	}
 	if len(secrets) > 0 || len(saved.Secrets) == 0 {
 		return nil

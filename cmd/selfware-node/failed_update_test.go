@@ -23,7 +23,7 @@ func TestFailedUpdate(t *testing.T) {
 	const why = `lab/lid failed with the new revision (exit code 3), and wrote "cannot read lid.toml"`
 	for _, test := range []struct{ line, want, end string }{
 		{"apply new.yaml --wait", "lab/lid failed on n1\n  cause:  exit code 3\n  last output of lab/lid:\n", "exit code 1"},
-		{"status", why, "exit code 0"},
+		{"status", "lab/lid failed with the new revision (exit code 3)\n    output: cannot read lid.toml\n", "exit code 0"},
 		{"why lab", why, "exit code 0"},
 		{"why lab/lid", why, "see what it has: selfware-node tree lab\nexit code 1"},
 		{"logs lab/lid", "at first\ncannot read lid.toml\n", "exit code 0"},

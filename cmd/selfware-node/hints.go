@@ -20,7 +20,7 @@ var hints = []hint{
 		"To deploy or update programs, describe them in a tree file and run `selfware-node apply FILE`."},
 	{"ps, ls, list, get, pods, trees, services, service, jobs, job, list-units",
 		"`selfware-node tree` lists the programs, `selfware-node nodes` lists the nodes, and `selfware-node status` shows an overview."},
-	{"node ls, node list, node status, get nodes, get node, members",
+	{"node ls, node list, node status, get nodes, get node, members, server members",
 		"To list the nodes, run `selfware-node nodes`."},
 	{"node, cluster, swarm",
 		"The commands for nodes have no prefix: nodes, init, join, drain, undrain, pause-node, resume-node, upgrade and leave."},
@@ -39,7 +39,8 @@ var hints = []hint{
 	{"restore, snapshot restore, raft restore",
 		"To restore a backup, run `selfware-node raft snapshot restore FILE`."},
 	{"cordon, taint, node drain, maintenance",
-		"`selfware-node drain NODE` moves all programs off a node. `selfware-node pause-node NODE` leaves them running and starts nothing new there."},
+		"`selfware-node drain NODE` moves all programs off a node. `selfware-node pause-node NODE` leaves them running and starts nothing there:\n" +
+			"a program that crashes on a paused node stays down until `selfware-node resume-node NODE`."},
 	{"uncordon",
 		"Run `selfware-node undrain NODE` after a drain, or `selfware-node resume-node NODE` after a pause."},
 	{"node rm, node remove, node leave",
@@ -76,6 +77,8 @@ var hints = []hint{
 	{"access create, access grant", "To give access, run `selfware-node access add NAME --role ROLE`."},
 	{"access rm, access delete, access revoke", "To revoke access, run `selfware-node access remove NAME`."},
 	{"raft list-peers, raft ls, raft status", "To list the voters and the leader, run `selfware-node raft peers`."},
+	{"logs --previous, logs -p", "To see the output of the run before the latest one, run `selfware-node logs PATH --run=-2`."},
+	{"scale --replicas", "Give the number as an argument: `selfware-node scale PATH SIZE`. This resizes a pool; to change `replicas`, edit the tree file and apply it."},
 	{"get events", "To list recent events, run `selfware-node events`."},
 }
 

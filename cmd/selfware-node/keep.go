@@ -25,7 +25,7 @@ func (e exitCode) Error() string { return fmt.Sprintf("the node exited with code
 
 func stopTimeoutFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "stop-timeout", DefaultText: "10s; under systemd the unit's timeout, or as long as the children need",
-		Usage: "`DURATION` that the node may take to stop before it is killed; children get their grace period, but at most 2s less than this [$SELFWARE_STOP_TIMEOUT]"}
+		Usage: "`DURATION` that the node may take to stop before it is killed; a child whose grace period is too long is killed 2s before this time is up [$SELFWARE_STOP_TIMEOUT]"}
 }
 
 // stopTimeout returns how long the node may take to stop, or 0 for the default.

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -35,10 +36,12 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 		}
 	}
 	run(0, "apply - --wait")
-	run(0, "move lab/cup")
+	if out := runBinary(t, ".", "", "move", "lab/cup", "--data", c.Nodes[0].Dir); out.code != 0 || !regexp.MustCompile(`\nlab/cup runs on n\d\n$`).MatchString(out.out) {
+		t.Errorf("move does not end with the new node: %+v", out)
+	}
 	has(run(1, "move lab/triplet/1"), "lab/triplet/1 runs on ", "`selfware-node why lab/triplet/1` shows the reason")
 	out := run(1, "drain n2")
-	has(out, "fits on no other node: ", "node n2 is draining", "n2 has no children left", "node n2 is empty, but not all of its children run elsewhere", "is not running on any node: ")
+	has(out, "fits on no other node: ", "node n2 is draining", "node n2 is empty, but not all of its children run elsewhere", "is not running on any node: ")
 	if strings.Contains(out, "lab/log/n2 runs") || strings.Contains(out, "lab/log/n2 fits") || strings.Contains(out, "lab/cup runs") {
 		t.Errorf("too much is said:\n%s", out)
 	}
@@ -102,7 +105,7 @@ func TestArrive(t *testing.T) {
 				defer cancel()
 				m := selectRunningWorkers([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
 				m.to = test.to
-				err := m.waitUntilMoved(ctx, test.steps.look)
+				_, err := m.waitUntilMoved(ctx, test.steps.look)
 				if (err == nil) != (test.err == "") || err != nil && !strings.Contains(err.Error(), test.err) {
 					t.Errorf("%v, want %q", err, test.err)
 				}
@@ -113,7 +116,7 @@ func TestArrive(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(ended)
 	m := selectRunningWorkers([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
-	if err := m.waitUntilMoved(ctx, (&answers{stops}).look); !errors.Is(err, ended) {
+	if _, err := m.waitUntilMoved(ctx, (&answers{stops}).look); !errors.Is(err, ended) {
 		t.Errorf("ended by the user: %v", err)
 	}
 }

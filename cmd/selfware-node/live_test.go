@@ -219,9 +219,11 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	}
 	old.run(t, "apply mill.yaml --wait")
 	old.run(t, "stop mill/cat")
+	old.run(t, "raft snapshot save early")
 	if err := os.WriteFile(filepath.Join(old.dir, "code"), []byte(old.run(t, "recovery-code")), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	old.expect(t, "raft snapshot restore early --yes --recovery-code-file code", 1, `(?s)before its cluster had a recovery code.*restore without --recovery-code-file`)
 	old.run(t, "raft snapshot save state")
 	l := startLive(t, map[string]string{"shop.yaml": "name: shop\nchildren: [{id: till, exclusive: true, run: sleep 98}]\n"})
 	l.run(t, "apply shop.yaml --wait")
@@ -235,7 +237,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r.code != 0 || !found || !strings.Contains(r.err, "that need them cannot start: mill/key") {
 		t.Fatalf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
-	l.run(t, strings.Replace(strings.TrimSpace(advised), "code.txt", filepath.Join(old.dir, "code"), 1))
+	l.expect(t, strings.Replace(strings.TrimSpace(advised), "code.txt", filepath.Join(old.dir, "code"), 1), 0, `now has 1 tree from cluster .*\nrestored 1 secret\n`)
 	running := func() {
 		t.Helper()
 		l.Wait("wheel alone runs", func(s api.Status) string {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -19,6 +20,8 @@ const (
 	// stablePolls is how many polls in a row must find the children unchanged, so that a child that
 	// crashes right after its start does not count as running.
 	stablePolls = 5
+	// maxListedArrivals is how many moved children are listed with their new node.
+	maxListedArrivals = 5
 )
 
 // movingChildren are the children that have to leave their node.
@@ -52,7 +55,8 @@ func (m movingChildren) allRunOnDestination() bool {
 
 // waitUntilMoved waits until the children run elsewhere. It stops waiting when their state no longer
 // changes or ctx ends, and then returns an error that names each child that has not arrived.
-func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) error {
+// Otherwise it returns a line for each child that says where the child runs.
+func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) (arrived []string, err error) {
 	waiting := progress.Begin(ctx, "the children to run elsewhere")
 	defer waiting.End()
 	var f moveProgress
@@ -60,7 +64,7 @@ func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(cont
 		trees, err := fetchTrees(ctx)
 		switch {
 		case err != nil && ctx.Err() == nil:
-			return err
+			return nil, err
 		case err == nil:
 			if f.fingerprint == "" {
 				m.dropUnaffected(trees)
@@ -76,17 +80,27 @@ func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(cont
 			}
 		}
 		if calm >= stablePolls {
-			return f.misplacedError()
+			return f.arrived, f.misplacedError()
 		}
 		if !wait.Sleep(ctx, pollInterval) {
 			if cause := context.Cause(ctx); !errors.Is(cause, context.DeadlineExceeded) {
-				return cause
+				return nil, cause
 			}
 			f.misplaced = append(f.misplaced, f.moving...)
-			return f.misplacedError()
+			return f.arrived, f.misplacedError()
 		}
 	}
-	return nil
+	return nil, nil
+}
+
+// printArrivals prints where the first few children run after a move, and counts the others.
+func printArrivals(w io.Writer, arrived []string) {
+	for _, line := range arrived[:min(len(arrived), maxListedArrivals)] {
+		fmt.Fprintln(w, line)
+	}
+	if len(arrived) > maxListedArrivals {
+		fmt.Fprintf(w, "… and %d more moved\n", len(arrived)-maxListedArrivals)
+	}
 }
 
 // dropUnaffected drops the children that were not ordered to move, such as those that are bound to their
@@ -105,6 +119,7 @@ func (m movingChildren) dropUnaffected(trees []api.TreeStatus) {
 type moveProgress struct {
 	fingerprint string   // unchanged as long as nothing happens to the children
 	moving      []string // a line for each child that is still moving
+	arrived     []string // a line for each child that runs where it should
 	misplaced   []string // a line for each child that runs nowhere, or on the wrong node
 }
 
@@ -132,6 +147,8 @@ func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
 				f.moving = append(f.moving, show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" "))))
 			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s, not where it should: `%s` shows the reason", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))
+			case runs:
+				f.arrived = append(f.arrived, show.Clean(ch.Path+" runs on "+ch.Node))
 			}
 		}
 	}

@@ -40,6 +40,13 @@ func printProblemDetails(w io.Writer, p view.Problem, s Style) {
 	line := func(label, text string) {
 		fmt.Fprintf(w, "    %s %s\n", s.colorize(dim, fmt.Sprintf("%-7s", label)), text)
 	}
+	if isFailedUpdate(p) {
+		var quoted []string
+		p.Cause, quoted = splitQuotedOutput(p.Cause)
+		if len(p.Output) == 0 {
+			p.Output = quoted
+		}
+	}
 	if p.Cause != "" {
 		line("cause:", Clean(p.Cause))
 	}

@@ -36,7 +36,7 @@ func describeRollout(r *api.Rollout, s Style) string {
 	case r.Status == "reverted":
 		line += " to the previous revision"
 	case r.Total > 0:
-		line += fmt.Sprintf(" %d of %d", r.Done, r.Total)
+		line += fmt.Sprintf(" (%d of %d done)", r.Done, r.Total)
 	}
 	if !isRolling(r) {
 		line += ": " + Clean(r.Why)
@@ -63,13 +63,10 @@ func describeRollout(r *api.Rollout, s Style) string {
 }
 
 // Versions prints the latest revisions of a tree's file, newest first. The API says who replaced each
-// revision and what that changed, which describes the revision in the row above. For scripts the rows
-// start with the time at which the revision was replaced.
+// revision and what that changed, which describes the revision in the row above. The first three
+// columns are those of version 0.2, which scripts may read.
 func Versions(w io.Writer, all []api.FileVersion, s Style) {
-	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "CHANGES IN THIS VERSION"}}
-	if s.Person {
-		t.head[1], t.head[2] = "APPLIED", "APPLIED BY"
-	}
+	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "APPLIED", "APPLIED BY", "CHANGES IN THIS VERSION"}}
 	for i, v := range all {
 		var previous api.FileVersion
 		if i+1 < len(all) {
@@ -79,11 +76,8 @@ func Versions(w io.Writer, all []api.FileVersion, s Style) {
 		if i == 0 {
 			changes += " (current)"
 		}
-		if s.Person {
-			t.addRow(numberCell(v.Number), cellOrDash(formatReplacedAt(previous, time.DateTime)), cellOrDash(previous.By), textCell(changes))
-		} else {
-			t.addRow(numberCell(v.Number), textCell(cmp.Or(formatReplacedAt(v, dateTimeLayout), "now")), cellOrDash(v.By), textCell(changes))
-		}
+		t.addRow(numberCell(v.Number), textCell(cmp.Or(formatReplacedAt(v, dateTimeLayout), "now")), cellOrDash(v.By),
+			cellOrDash(formatReplacedAt(previous, time.DateTime)), cellOrDash(previous.By), textCell(changes))
 	}
 	t.print(w, "")
 }

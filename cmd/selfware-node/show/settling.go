@@ -69,8 +69,10 @@ func (t *settlingTree) describeWhatIsMissing() string {
 		}
 	}
 	switch r := t.tree.Rollout; {
+	case isRolling(r) && r.Status == "reverting":
+		return fmt.Sprintf("the rollback of %s (%d of %d done)", t.tree.Name, r.Done, r.Total)
 	case isRolling(r):
-		return fmt.Sprintf("the update of %s: %d of %d left", t.tree.Name, r.Total-r.Done, r.Total)
+		return fmt.Sprintf("the update of %s (%d of %d done)", t.tree.Name, r.Done, r.Total)
 	case len(left) > 0:
 		return progress.Left(left, len(t.workers), "children")
 	}

@@ -62,7 +62,7 @@ func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
 	}
 	for _, t := range st.Trees {
 		fmt.Fprintln(w)
-		printTreeTable(w, t, s)
+		printTreeTable(w, t, showsFailedUpdate(o, t.Name), s)
 	}
 }
 
@@ -145,11 +145,21 @@ func formatLabels(m map[string]string) string {
 	return strings.Join(parts, ",")
 }
 
-// printTreeTable prints a tree with its workers, and why they do not run.
-func printTreeTable(w io.Writer, tr api.TreeStatus, s Style) {
+// printTreeTable prints a tree with its workers, and why they do not run. It prints the output of a
+// failed update once, or not at all if outputShown is true.
+func printTreeTable(w io.Writer, tr api.TreeStatus, outputShown bool, s Style) {
 	fmt.Fprintf(w, "%s %s  %s  %s\n", s.colorize(bold, "tree"), Clean(tr.Name), s.colorize(colorOf(tr.Status), tr.Status), describeRunningCount(tr.Children))
+	quote := ""
 	if tr.Rollout != nil {
-		fmt.Fprintln(w, "  "+describeRollout(tr.Rollout, s))
+		r := *tr.Rollout
+		reason, output := splitQuotedOutput(r.Why)
+		r.Why, quote = reason, strings.TrimPrefix(r.Why, reason)
+		fmt.Fprintln(w, "  "+describeRollout(&r, s))
+		if !outputShown {
+			for _, line := range output {
+				fmt.Fprintln(w, "    "+s.colorize(dim, "output:"), Clean(line))
+			}
+		}
 	}
 	printWaitsFor(w, "  ", tr.WaitsFor)
 	if tr.Paused != nil {
@@ -163,6 +173,7 @@ func printTreeTable(w io.Writer, tr api.TreeStatus, s Style) {
 		if ch.Supervisor {
 			continue
 		}
+		ch.Reason = strings.Replace(ch.Reason, quote, "", 1)
 		t.addRow(textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), pidCell(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since)), textCell(textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch))))
 	}
 	if len(t.rows) > 0 {

@@ -200,11 +200,11 @@ func TestRolloutLine(t *testing.T) {
 		r    *api.Rollout
 		want string
 	}{
-		{timed, "updating 3 of 10, waiting for shop/a (until " + until.Local().Format("15:04:05") + " at the latest)"},
-		{rolls("updating", 0, "", "1", "2", "3", "4", "5").Rollout, "updating 0 of 5, waiting for 1, 2, 3 and 2 more"},
-		{rolls("updating", 2, "").Rollout, "updating 2 of 5, waiting for a supervisor that is paused or not running"},
-		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting 1 of 5, waiting for b: a failed"},
-		{rolls("halted", 1, "a\x1b failed").Rollout, `halted 1 of 5: a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
+		{timed, "updating (3 of 10 done), waiting for shop/a (until " + until.Local().Format("15:04:05") + " at the latest)"},
+		{rolls("updating", 0, "", "1", "2", "3", "4", "5").Rollout, "updating (0 of 5 done), waiting for 1, 2, 3 and 2 more"},
+		{rolls("updating", 2, "").Rollout, "updating (2 of 5 done), waiting for a supervisor that is paused or not running"},
+		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting (1 of 5 done), waiting for b: a failed"},
+		{rolls("halted", 1, "a\x1b failed").Rollout, `halted (1 of 5 done): a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
 		{rolls("reverted", 5, "a failed").Rollout, "reverted to the previous revision: a failed"},
 	} {
 		if got := describeRollout(c.r, Style{}); got != c.want {
@@ -215,8 +215,8 @@ func TestRolloutLine(t *testing.T) {
 	tr := rolls("updating", 1, "", "shop/a")
 	tr.Children[1].Turn = "tries"
 	Tree(&out, tr, Style{})
-	printTreeTable(&out, tr, Style{})
-	if text := out.String(); strings.Count(text, "updating 1 of 5, waiting for shop/a") != 2 || strings.Count(text, "is being updated") != 2 {
+	printTreeTable(&out, tr, false, Style{})
+	if text := out.String(); strings.Count(text, "updating (1 of 5 done), waiting for shop/a") != 2 || strings.Count(text, "is being updated") != 2 {
 		t.Errorf("a tree in a rollout prints\n%s", text)
 	}
 }
@@ -245,11 +245,11 @@ func TestSettle(t *testing.T) {
 		{"the tree fails", steps{pending, statusOf("failed", "stopped", "gave up", 1)}, "the deploy of shop failed:\nshop/a is stopped: gave up", ""},
 		{"a child fails for good", steps{statusOf("running", "failed", "exit code 1", 1)}, "shop/a has failed: exit code 1", ""},
 		{"it rolls", steps{rolls("updating", 0, "", "shop/a"), rolls("updating", 1, "", "shop/b"), running}, "",
-			"  updating 0 of 5, waiting for shop/a\n  updating 1 of 5, waiting for shop/b\n  shop/a                running   on n1\ntree shop is running"},
+			"  updating (0 of 5 done), waiting for shop/a\n  updating (1 of 5 done), waiting for shop/b\n  shop/a                running   on n1\ntree shop is running"},
 		{"it halts", steps{rolls("updating", 0, "", "shop/a"), rolls("halted", 1, "shop/b failed")}, "cause:  shop/b failed\nresult: the update is halted, with 1 of 5 children updated", ""},
 		{"it is taken back", steps{rolls("reverting", 0, "shop/b failed", "shop/a"), rolls("reverted", 1, "shop/b failed")},
-			"cause:  shop/b failed\nresult: the update was rolled back", "reverting 0 of 5, waiting for shop/a\n"},
-		{"it stands still", steps{rolls("updating", 0, "")}, "timed out after 10s waiting for tree shop:\nupdating 0 of 5, waiting for a supervisor that is paused or not running", ""},
+			"cause:  shop/b failed\nresult: the update was rolled back", "reverting (0 of 5 done), waiting for shop/a\n"},
+		{"it stands still", steps{rolls("updating", 0, "")}, "timed out after 10s waiting for tree shop:\nupdating (0 of 5 done), waiting for a supervisor that is paused or not running", ""},
 		{"it finds no node", steps{statusOf("degraded", "pending", "no node fits", 1)}, "shop/a is pending: no node fits", "(no node fits)"},
 	}
 	for _, tt := range tests {

@@ -115,19 +115,34 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 	}
 }
 
+// formatCause returns the end of a decision's first line. It is empty if the cause adds nothing to the
+// decision's sentence.
+func formatCause(d tree.Decision) string {
+	c := d.Cause
+	if c.Kind == tree.CauseConfirmed || c.Kind == tree.CausePlacement && strings.Contains(d.Sentence, c.Detail) {
+		return ""
+	}
+	text := "  cause " + string(c.Kind)
+	if c.Path != "" && c.Path != d.Path {
+		text += " of " + c.Path
+	}
+	// An update that names a path has failed there, and an operator's detail may include a reason.
+	detailIsUser := c.Kind == tree.CauseUpdate && c.Path == "" || c.Kind == tree.CauseOperator && !strings.Contains(c.Detail, " ")
+	switch {
+	case c.Detail == "":
+		return text
+	case detailIsUser:
+		return text + " (by " + c.Detail + ")"
+	}
+	return text + " (" + c.Detail + ")"
+}
+
 func printDecision(w io.Writer, n int, d tree.Decision, at time.Time, s Style) {
 	fmt.Fprintf(w, "%3d. %sindex %d  %s", n, s.colorize(dim, s.datePrefix(at, "")), d.Index, s.colorize(colorOf(string(d.Verdict)), string(d.Verdict)))
 	if d.Node != "" {
 		fmt.Fprintf(w, "  on %s", Clean(d.Node))
 	}
-	fmt.Fprintf(w, "  cause %s", d.Cause.Kind)
-	if d.Cause.Path != "" && d.Cause.Path != d.Path {
-		fmt.Fprintf(w, " of %s", Clean(d.Cause.Path))
-	}
-	if d.Cause.Detail != "" {
-		fmt.Fprintf(w, " (%s)", Clean(d.Cause.Detail))
-	}
-	fmt.Fprintln(w, s.dateSuffix(at))
+	fmt.Fprintln(w, Clean(formatCause(d))+s.dateSuffix(at))
 	if d.Before != d.After {
 		fmt.Fprintf(w, "     restarts %s → %s", formatRestartLimit(d.Before), formatRestartLimit(d.After))
 		if d.Delay > 0 {

@@ -21,3 +21,17 @@ func TestWhyIsNewestFirstForAPerson(t *testing.T) {
 		}
 	}
 }
+
+func TestFormatCause(t *testing.T) {
+	for cause, want := range map[tree.Cause]string{
+		{Kind: tree.CauseConfirmed}:                                  "",
+		{Kind: tree.CausePlacement, Detail: "it has room"}:           "",
+		{Kind: tree.CauseUpdate, Detail: "root"}:                     "  cause update (by root)",
+		{Kind: tree.CauseOperator, Detail: "root"}:                   "  cause operator (by root)",
+		{Kind: tree.CauseUpdate, Path: "t/a", Detail: "exit code 1"}: "  cause update (exit code 1)",
+	} {
+		if got := formatCause(tree.Decision{Path: "t/a", Cause: cause, Sentence: "t/a goes to n1: it has room"}); got != want {
+			t.Errorf("%+v: got %q, want %q", cause, got, want)
+		}
+	}
+}
