@@ -20,6 +20,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/childreport"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/view"
 )
@@ -360,18 +361,13 @@ func lastOutput(log []LogLine) []string {
 	return selectOutputLines(by["stdout"])
 }
 
-// exceptionLine matches the line in which Python, Node.js, Java or Go names the error that ended a program.
-var exceptionLine = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^([\w.]*(Error|Exception)(:|$)|Exception in thread |panic: |fatal error: )`)
-})
-
 // selectOutputLines returns the last outputLines lines. If the last exception is further up, followed by a
 // stack trace or by messages about shutting down, its line comes first.
 func selectOutputLines(lines []string) []string {
 	first := max(0, len(lines)-outputLines)
 	last := slices.Clone(lines[first:])
 	for i, line := range slices.Backward(lines) {
-		if !exceptionLine().MatchString(line) {
+		if !textutil.IsExceptionLine(line) {
 			continue
 		}
 		if i < first {

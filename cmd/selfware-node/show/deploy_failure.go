@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,9 +14,6 @@ import (
 
 // maxQuotedLines is how many lines of a program's output the report of a failed deploy has.
 const maxQuotedLines = 5
-
-// exceptionLine matches the line in which Python, Node.js, Java, Go or Rust says why a program has crashed.
-var exceptionLine = regexp.MustCompile(`^([\w.$]*(Error|Exception)(:| \[|$)|Exception in thread |panic: |fatal error: |thread .* panicked at )`)
 
 // childFailure is one failure of a worker.
 type childFailure struct {
@@ -127,11 +123,11 @@ func quoteOutput(path string, output []string) (quoted []string) {
 func selectUsefulLines(output []string) []string {
 	lines := slices.DeleteFunc(slices.Clone(output), func(line string) bool { return strings.TrimSpace(line) == "" })
 	first := max(0, len(lines)-maxQuotedLines)
-	if slices.ContainsFunc(lines[first:], exceptionLine.MatchString) {
+	if slices.ContainsFunc(lines[first:], textutil.IsExceptionLine) {
 		return lines[first:]
 	}
 	for _, line := range slices.Backward(lines[:first]) {
-		if exceptionLine.MatchString(line) {
+		if textutil.IsExceptionLine(line) {
 			return append([]string{line, "…"}, lines[first+2:]...)
 		}
 	}
