@@ -84,8 +84,15 @@ cluster_groups() {
 	group 'three nodes, docker-compose' real_test -parallel 6 ./internal/test/e2e
 }
 
+# lower_priority lets this shell and its children run only when a core is idle. Mere niceness is not enough:
+# the kernel would still take their core for busy, and crowd the nodes onto the other.
+lower_priority() {
+	local shell=$BASHPID
+	chrt --idle --pid 0 "$shell" 2>/dev/null || renice -n 19 "$shell" >/dev/null
+}
+
 computing_groups() {
-	renice -n 19 "$BASHPID" >/dev/null
+	lower_priority
 	group 'lint' make --no-print-directory lint-source
 	group 'other packages' other_packages
 	if has_c_compiler; then
@@ -97,7 +104,7 @@ computing_groups() {
 }
 
 searching_groups() {
-	renice -n 19 "$BASHPID" >/dev/null
+	lower_priority
 	group 'simulation' scripts/test-simulation.sh
 	group 'exploration' explore
 	if has erlc; then

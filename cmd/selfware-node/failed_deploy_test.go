@@ -33,7 +33,7 @@ exit 3
 		{"halted", "update: {min_ready: 1m}", true, "the update is halted", "selfware-node rollout revert halted"},
 	} {
 		if test.isUpdate {
-			if r := apply(test.name, test.policy, `[sh, -c, "seq 100 120; exec sleep 99"]`, "0s"); r.code != 0 {
+			if r := apply(test.name, strings.Replace(test.policy, "1m", "10ms", 1), `[sh, -c, "seq 100 120; exec sleep 99"]`, "0s"); r.code != 0 {
 				t.Fatalf("%s: exit code %d, %s%s", test.name, r.code, r.out, r.err)
 			}
 		}

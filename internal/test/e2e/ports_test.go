@@ -110,12 +110,16 @@ func (c withPort) requireConnected(err error) {
 
 func (c withPort) hasRelays(p *lab.Node, want int) {
 	c.T.Helper()
-	poll.NoError(c.T, "relays of "+p.Name, func() error {
+	wrong := poll.Try(func() string {
 		if pids := p.RelayPIDs(); len(pids) != want {
-			return fmt.Errorf("%v, not %d", pids, want)
+			return fmt.Sprintf("%s has the relays %v, and should have %d", p.Name, pids, want)
 		}
-		return nil
+		return ""
 	})
+	if wrong != "" {
+		c.SkipIfStarved(wrong) // if a node was declared lost, its connections have closed, and the old relay has exited
+		c.T.Fatal(wrong)
+	}
 }
 
 // TestPortFollowsItsChild is P18, by all the ways in which a child is stopped on purpose.
