@@ -168,8 +168,9 @@ func TestLogHandlerMayHang(t *testing.T) {
 			t.Errorf("after %v and %d runs: %v", time.Since(began), runs, err)
 		}
 		close(free)
-		if got := strings.Count(l.read(), "\n"); got != LineLimit {
-			t.Errorf("%d lines", got+1)
+		// The queue holds LineLimit lines. The handler has one more, unless it first ran after the queue was full.
+		if got := strings.Count(l.read(), "\n") + 1; got != LineLimit && got != LineLimit+1 {
+			t.Errorf("%d lines", got)
 		}
 	})
 }
