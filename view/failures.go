@@ -152,7 +152,7 @@ func (w *treeWalk) reportFailedJob(c supervisor.Inspected, runs []tree.JobRun) {
 }
 
 func resetRemedy(path string) Remedy {
-	return actionRemedy("Once it is fixed, dismiss this problem; this only clears the restart count", "reset", path)
+	return actionRemedy("Once it is fixed, dismiss this problem", "reset", path)
 }
 
 // checkRollout reports the state of the tree's rolling update.

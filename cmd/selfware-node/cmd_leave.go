@@ -15,7 +15,8 @@ func leaveCommand() *cli.Command {
 		Name: "leave", Usage: "remove a node from the cluster permanently",
 		ArgsUsage: "[NODE]",
 		Description: "   The node's children move to other nodes. Without NODE, the node on this machine leaves. A node that has\n" +
-			"   left can come back only as a new node, so use drain for temporary maintenance.",
+			"   left can come back only as a new node, so use drain for temporary maintenance. The command asks for\n" +
+			"   confirmation only in a terminal. With fewer than three nodes, the cluster cannot survive the loss of its leader.",
 		Flags: []cli.Flag{
 			yesFlag(),
 			&cli.BoolFlag{Name: "stolen", Usage: "also replace all keys of the cluster; use this if somebody else may have the node's data dir", DisableDefaultText: true},
