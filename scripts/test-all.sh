@@ -44,7 +44,7 @@ all_groups() {
 	group 'test tools' test_tools
 	group 'compat' run_make compat
 	group 'race' run_make race
-	group 'fuzz' run_make fuzz FUZZTIME=10s
+	group 'fuzz' run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 	group 'mutation' run_make mutation
 	group 'bugs' $go run ./internal/test/bug/hunt
 	group 'otp' run_make otp SEED=1

@@ -50,9 +50,13 @@ skipped_tests() {
 # run_and_summarize FUNCTION runs the groups, lists what was skipped, and exits with 1 if a group failed.
 run_and_summarize() {
 	set -m # the groups form one process group, so that an interrupt ends all of them
-	"$1" &
+	{
+		"$1"
+		touch "$logs/finished"
+	} &
 	trap 'kill -- -$!; exit 130' INT TERM
 	wait
+	[ -e "$logs/finished" ] || echo '[the run was cut short]' >>"$logs/failed"
 	if [ -s "$logs/skipped" ]; then
 		printf '\nSkipped:\n'
 		sort -u "$logs/skipped" | awk -F '\t' '$1 != reason { reason = $1; print "  " reason } { print "      " $2 }'
