@@ -29,11 +29,11 @@ exit 3
 		result, next string
 	}{
 		{"first", fast, false, "all its children are stopped", "selfware-node start first"},
-		{"undone", "update: {min_ready: 1m, auto_revert: true}", true, "rolled back", "selfware-node logs"},
-		{"halted", "update: {min_ready: 1m}", true, "the update is halted", "selfware-node rollout revert halted"},
+		{"undone", "update: {min_ready: 15s, auto_revert: true}", true, "rolled back", "selfware-node logs"},
+		{"halted", "update: {min_ready: 15s}", true, "the update is halted", "selfware-node rollout revert halted"},
 	} {
 		if test.isUpdate {
-			if r := apply(test.name, strings.Replace(test.policy, "1m", "10ms", 1), `[sh, -c, "seq 100 120; exec sleep 99"]`, "0s"); r.code != 0 {
+			if r := apply(test.name, strings.Replace(test.policy, "15s", "10ms", 1), `[sh, -c, "seq 100 120; exec sleep 99"]`, "0s"); r.code != 0 {
 				t.Fatalf("%s: exit code %d, %s%s", test.name, r.code, r.out, r.err)
 			}
 		}
