@@ -116,6 +116,9 @@ type ChildEvent struct {
 	OOM OOM `json:"oom,omitempty" level:"1"`
 	// NewPID, for EventStarted: the child is up already, and PID is its main process from now on.
 	NewPID bool `json:"new_pid,omitempty" level:"1"`
+	// NotReady, for EventStarted: the child is up already, but its readiness check fails for this reason.
+	// A later EventStarted without NotReady and NewPID says that the child is ready again.
+	NotReady string `json:"not_ready,omitempty" level:"2"`
 	// Silent, for EventAsked: the child has sent no heartbeat. The node tries to fix that with a
 	// different environment at the next start.
 	Silent bool `json:"silent,omitempty" level:"1"`

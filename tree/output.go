@@ -229,6 +229,13 @@ type Status struct {
 	Generation uint64 `json:"generation,omitempty"`
 	// Turn is the child's part in a rollout; empty if it has none.
 	Turn Turn `json:"turn,omitempty"`
+	// Revision is the revision of the tree's spec that a worker runs, or will start with.
+	Revision int `json:"revision,omitempty"`
+	// NotReady is why a running worker fails its readiness check, and NotReadySince is when that began.
+	NotReady      string        `json:"not_ready,omitempty"`
+	NotReadySince time.Duration `json:"not_ready_since,omitempty"`
+	// Extra is set for an instance that only runs while the others are replaced (StartFirst).
+	Extra bool `json:"extra,omitempty"`
 }
 
 // TreeStatus is the state of a whole tree.

@@ -28,6 +28,47 @@ type UpdatePolicy struct {
 	// policy above applies; if no policy sets it, the worker restarts. In the policy of a single worker,
 	// it is the only field that has an effect.
 	How UpdateHow `json:"how,omitempty" level:"1"`
+	// Order says whether an extra instance starts before an instance is stopped. If it is empty, the
+	// edition decides; see Spec.Edition.
+	Order UpdateOrder `json:"order,omitempty" level:"2"`
+	// Canary, if set, pauses the update of a changed file after this number of workers.
+	Canary int `json:"canary,omitempty" level:"2"`
+}
+
+// UpdateOrder says how the instances of replicas or of a pool are replaced.
+type UpdateOrder string
+
+const (
+	// StopFirst stops an instance and starts it again, so the child has fewer instances meanwhile.
+	StopFirst UpdateOrder = "stop_first"
+	// StartFirst starts an extra instance, which serves while the others are replaced.
+	StartFirst UpdateOrder = "start_first"
+)
+
+// StartFirstConflict returns the key of the tree file that rules out an extra instance of the worker, or ""
+// if there is none. exclusive says whether a supervisor above makes the worker exclusive.
+func (c *ChildSpec) StartFirstConflict(exclusive bool) string {
+	switch {
+	case exclusive || c.Exclusive:
+		return "exclusive"
+	case c.Stays:
+		return "move_after: never"
+	case c.EachNode:
+		return "each_node"
+	case c.Job != nil:
+		return "schedule"
+	case c.Program == nil:
+		return "supervisor"
+	}
+	for _, p := range c.Program.Ports {
+		if p.Listen != 0 {
+			return "listen"
+		}
+		if p.Each {
+			return "each"
+		}
+	}
+	return ""
 }
 
 // validateUpdatePolicy checks the limits of an update policy.
@@ -66,6 +107,11 @@ type RolloutStatus struct {
 	Total  int
 	Trying []string
 	Next   time.Duration
+	// Paused is set if the rollout is halted although nothing has failed: by an operator, or after its
+	// canaries. Canary is set in the second case.
+	Paused, Canary bool
+	// OnlySecrets is set if only secrets have changed. Such a rollout cannot be reverted.
+	OnlySecrets bool
 }
 
 // Turn is the state of a child in a rollout.

@@ -118,14 +118,22 @@ func DefaultRestartPolicy() RestartPolicy {
 	}
 }
 
+// EditionServices is the edition whose defaults suit services that must stay up.
+const EditionServices = 2
+
 // Spec is a whole tree: the root supervisor, its name and its children.
 type Spec struct {
-	Name          string        `json:"name"`
+	Name string `json:"name"`
+	// Edition selects the defaults of the tree: 0 for those of versions 0.1 and 0.2, or EditionServices.
+	// The parser writes most defaults into the other fields.
+	Edition       int           `json:"edition,omitempty" level:"2"`
 	Strategy      Strategy      `json:"strategy"`
 	RestartPolicy RestartPolicy `json:"restart_policy"`
 	// RetryAfter is the setting on_exhausted of the tree. With 0 a failed tree stays stopped. Otherwise
 	// the leader starts it again after this much cluster time.
 	RetryAfter time.Duration `json:"retry_after,omitempty"`
+	// RetryMax is like Exhausted.RetryMax.
+	RetryMax time.Duration `json:"retry_max,omitempty" level:"2" key:"on_exhausted.max"`
 	// AutoShutdown ends the tree together with its significant children; it is finished then.
 	AutoShutdown AutoShutdown `json:"auto_shutdown,omitempty"`
 	// Exclusive makes every child of the tree exclusive.
@@ -181,6 +189,8 @@ type ChildSpec struct {
 	EachNode bool `json:"each_node,omitempty"`
 	// Pool is like Replicas, but the number of instances can be changed while they run.
 	Pool *Pool `json:"pool,omitempty"`
+	// Rebalance lets the leader spread instances that share a node, when another node could take them.
+	Rebalance bool `json:"rebalance,omitempty" level:"2"`
 	// Job makes a worker run by a schedule.
 	Job *Job `json:"schedule,omitempty" level:"1"`
 
@@ -202,6 +212,9 @@ type Exhausted struct {
 	// names. This does not count as a restart. With 0 the child has failed for good, and its siblings
 	// keep running.
 	RetryAfter time.Duration `json:"retry_after,omitempty"`
+	// RetryMax, if set, doubles the delay after each retry that fails, up to this limit. The child is then
+	// also retried as soon as a child that it uses is up again.
+	RetryMax time.Duration `json:"retry_max,omitempty" level:"2" key:"on_exhausted.max"`
 }
 
 // validateOnExhausted checks the setting on_exhausted of a child.
