@@ -33,7 +33,7 @@ func Examine(name string, data []byte) (s tree.Spec, warning string, err error) 
 }
 
 func parseTree(name string, root *node) (s tree.Spec, warning string, err error) {
-	r := &reader{owner: "the tree", readChildren: readChildren, unknownKeyHint: unknownKeyHint}
+	r := &reader{owner: "the tree", edition: editionOf(root), readChildren: readChildren, unknownKeyHint: unknownKeyHint}
 	if id, ok := root.get("name"); ok && id.value.text != "" {
 		r.path = truncateText(id.value.text)
 	}

@@ -18,6 +18,7 @@ type reader struct {
 	childCount int  // number of children read so far
 	depth      int  // depth of the list of children being read; 1 for the children of the root
 	stopped    bool // a limit was reached, so nothing more is read
+	edition    int  // Spec.Edition of the file; it is set before the first key is read
 	// key, owner and path describe the current position, for error messages. Examples are
 	// "probe.interval", `child "api"` and "shop/web/api".
 	key, owner, path string

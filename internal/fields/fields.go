@@ -176,7 +176,7 @@ var All = []Field{
 
 	// Structure, restarts, updates and schedules act only within the tree. Another tree waits for this tree only if
 	// its own file says so. The number of workers bounds the rate of restarts.
-	{"Spec.Edition", "", NotOfProgram, NoText, anyValue},
+	{"Spec.Edition", "tree.edition", NotOfProgram, NoText, anyValue},
 	{"Spec.RetryMax", "", NotOfProgram, NoText, anyValue},
 	{"Exhausted.RetryMax", "", NotOfProgram, NoText, anyValue},
 	{"ChildSpec.Rebalance", "", NotOfProgram, NoText, anyValue},
