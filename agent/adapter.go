@@ -34,7 +34,11 @@ func (a adapter) Live() []link.Life {
 	var lives []link.Life
 	for _, p := range a.r.Live() {
 		if ref, ok := ParseKey(p.Key); ok {
-			lives = append(lives, link.Life{Ref: ref, PID: p.PID, Up: p.Up})
+			life := link.Life{Ref: ref, PID: p.PID, Up: p.Up}
+			if p.Up {
+				life.NotReady = p.Unready
+			}
+			lives = append(lives, life)
 		}
 	}
 	return lives

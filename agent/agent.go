@@ -160,7 +160,8 @@ func (a *Agent) adoptChildren() {
 		own.pid = l.PID
 		ev := tree.ChildEvent{Path: l.Path, Epoch: l.Epoch, Type: tree.EventSpawned, PID: l.PID}
 		if l.Up {
-			own.phase, ev.Type = up, tree.EventStarted
+			own.phase, own.notReady = up, shortenNotReady(l.NotReady)
+			ev.Type, ev.NotReady = tree.EventStarted, own.notReady
 		}
 		a.out.add(ev)
 	}
@@ -244,6 +245,8 @@ func (a *Agent) onEvent(e Event) {
 		a.cfg.Ports.Up(ref)
 		a.burst.trackStart(l, false)
 		a.confirmStart(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
+	case runner.ReadinessChanged:
+		a.onReadinessChanged(entry, l, e.Err)
 	case runner.Changed:
 		a.onFilesChanged(entry, l, e.Because)
 	case runner.Silent:
@@ -268,6 +271,7 @@ func (a *Agent) endLife(e *entry, l *life, exit tree.ChildEvent) {
 	exit.Restarts = l.local.count
 	exit.Ordered = l.stopping || l.unknown || a.stopping
 	l.phase = ended
+	l.notReady, l.readinessUnsent = "", false
 	l.exit = exit
 	l.endedAt = time.Now()
 	a.burst.trackStart(l, false)

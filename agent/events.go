@@ -139,12 +139,15 @@ func unknownLifeExitEvent(ref tree.Ref, why string) tree.ChildEvent {
 
 // sanitizeText makes text safe for a session: valid UTF-8 of limited length. A program's text may
 // contain anything.
-func sanitizeText(s string) string {
+func sanitizeText(s string) string { return truncateText(s, maxDetail) }
+
+// truncateText returns s as valid UTF-8, cut after limit bytes.
+func truncateText(s string, limit int) string {
 	s = strings.ToValidUTF8(s, "?")
-	if len(s) <= maxDetail {
+	if len(s) <= limit {
 		return s
 	}
-	end := maxDetail
+	end := limit
 	for !utf8.RuneStart(s[end]) {
 		end--
 	}

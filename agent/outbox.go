@@ -9,7 +9,7 @@ import (
 )
 
 // With maxUnacked events in the outbox, the agent starts nothing new. Events of running children are
-// still added, at most four for each child.
+// still added: at most four for each child, and changes of readiness while there is a session.
 const maxUnacked = 1 << 16
 
 // outbox holds the events that the leader has not acknowledged, in order. Their sequence numbers

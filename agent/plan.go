@@ -25,6 +25,10 @@ type life struct {
 	epoch tree.Epoch
 	phase phase
 	pid   int
+	// notReady is why a life that is up fails its readiness check. readinessUnsent is true if that has
+	// changed while there was no settled session.
+	notReady        string
+	readinessUnsent bool
 	// stopping is true once Processes.Stop was called.
 	stopping bool
 	// stopRequested is true if the life ended because Stop was called, perhaps by the node while it

@@ -127,6 +127,7 @@ func (a *Agent) applyOrders(d *link.Down, at logPosition) {
 		a.ses.settled, a.tries, a.disconnected = true, 0, false
 		a.table.replaceOrders(d.Orders, now, kept...)
 		a.table.storeSecrets(d)
+		a.reportReadinessAgain()
 		return
 	}
 	for _, ref := range d.Drop {

@@ -38,6 +38,9 @@ type Life struct {
 	tree.Ref
 	PID int  `cbor:"pid"`
 	Up  bool `cbor:"up"`
+	// NotReady is why a life that is up fails its readiness check. The process table sets it for a new
+	// agent. It is not sent, because the leader receives readiness in events.
+	NotReady string `cbor:"-"`
 }
 
 // Hello begins a session.

@@ -30,6 +30,9 @@ type note struct {
 	Every   time.Duration `json:",omitempty"` // WATCHDOG_USEC=
 	Reload  reloadNotice  `json:",omitzero"`  // RELOADING=1
 	Main    mainNote      `json:",omitzero"`
+	// Unready is why a child that is up fails its readiness check. UnreadyAt is when that began.
+	Unready   string        `json:",omitempty"`
+	UnreadyAt time.Duration `json:",omitempty"`
 	// Unenforced says which of its limits are not enforced.
 	Unenforced string        `json:",omitempty"`
 	Errno      syscall.Errno `json:",omitempty"` // ERRNO=
@@ -62,6 +65,9 @@ func (p *proc) encodeNote() []byte {
 		Secret:     p.secrets.hasFolder,
 	}
 	p.notify.addToNote(&n)
+	if p.hasReached(phaseUp) && p.health.unready != "" {
+		n.Unready, n.UnreadyAt = sanitizeText(p.health.unready, maxHealthReason), BootTime()-time.Since(p.health.readyUntil)
+	}
 	if !p.stop.requested {
 		n.Probe = p.health.checks
 	}
@@ -99,6 +105,9 @@ func (p *proc) restoreFromNote(n note) {
 	switch {
 	case n.Up: // runners of earlier versions stored Up without Started
 		p.setPhase(phaseUp)
+		if n.Unready != "" && n.Probe != nil { // without its check, the child could never be ready again
+			p.health.unready, p.health.readyUntil = n.Unready, time.Now().Add(n.UnreadyAt-BootTime())
+		}
 	case n.Started:
 		p.setPhase(phaseStarted)
 		p.health.unready = notCheckedYet

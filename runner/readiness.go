@@ -61,7 +61,8 @@ func (r *Runner) setReadiness(p *proc, unreadyReason string) {
 	if p.hasEnded() || p.stop.requested || p.notify.leaving || p.end.failure != "" || p.hasReached(phaseUp) && unreadyReason == p.health.unready {
 		return
 	}
-	if (unreadyReason == "") != (p.health.unready == "") {
+	changed := (unreadyReason == "") != (p.health.unready == "")
+	if changed {
 		r.log.Info("readiness of a child has changed", "key", p.key, "pid", p.pid, "not_ready", unreadyReason)
 		p.health.readyUntil = time.Time{}
 		if p.hasReached(phaseUp) && unreadyReason != "" {
@@ -69,10 +70,14 @@ func (r *Runner) setReadiness(p *proc, unreadyReason string) {
 		}
 	}
 	p.health.unready = unreadyReason
-	if p.hasReached(phaseUp) || unreadyReason != "" {
-		return
+	switch {
+	case !changed:
+	case p.hasReached(phaseUp):
+		r.saveNote(p)
+		r.emitEvent(p, Event{Kind: ReadinessChanged, Err: sanitizeText(unreadyReason, maxHealthReason)})
+	case unreadyReason == "":
+		p.setPhase(phaseUp)
+		r.saveNote(p)
+		r.emitEvent(p, Event{Kind: Up})
 	}
-	p.setPhase(phaseUp)
-	r.saveNote(p)
-	r.emitEvent(p, Event{Kind: Up})
 }

@@ -84,3 +84,27 @@ func TestReadinessOutlivesTheAgent(t *testing.T) {
 		t.Errorf("got %s", up)
 	}
 }
+
+// TestReadinessChangesAreReported: each change is an event, and the next runner knows the last state
+// before it has checked the child.
+func TestReadinessChangesAreReported(t *testing.T) {
+	h := newHeirs(t, 2)
+	p := newPatient(t)
+	g := h.next()
+	g.start(Spec{Argv: []string{"sleep", "1000"}, Readiness: &Readiness{HTTP: p.URL, Interval: probeOften, FailureThreshold: 20}})
+	g.wait("c", Up)
+	p.ill.Store(true)
+	if e := g.wait("c", ReadinessChanged); !strings.Contains(e.Err, "503") {
+		t.Errorf("got %s", e)
+	}
+	p.askedAgain(t)
+	h.crash(g)
+	g = h.next()
+	if live := g.Live(); len(live) != 1 || !live[0].Up || !strings.Contains(live[0].Unready, "503") || g.Serves("c") {
+		t.Errorf("adopted as %+v", live)
+	}
+	p.ill.Store(false)
+	if e := g.wait("c", ReadinessChanged); e.Err != "" {
+		t.Errorf("got %s", e)
+	}
+}

@@ -129,16 +129,17 @@ type EventKind int
 // process ends earlier. After Exited or Failed its key is free. Asked can come once at any time before
 // that, and again from each runner that takes the process over.
 const (
-	Spawned   EventKind = iota + 1 // exec succeeded
-	Up                             // MinUptime passed, and so did the probe and then Readiness, if there are any
-	Asked                          // the child asks to be moved; Word is "move"
-	Exited                         // the process exited, and the rest of its group has been killed
-	Failed                         // it could not be started, or was killed because it was not ready in time
-	Found                          // the earlier process of Key was Unfit, and what it lacked is there now
-	NewMain                        // the child is up, and PID is its main process from now on
-	Changed                        // some of its WatchFiles changed; Because names them. Repeated until ReloadFiles or Stop is called
-	Preparing                      // its before_start has begun to run
-	Silent                         // it should be restarted, because its WATCHDOG_PID may be why no heartbeat has arrived
+	Spawned          EventKind = iota + 1 // exec succeeded
+	Up                                    // MinUptime passed, and so did the probe and then Readiness, if there are any
+	Asked                                 // the child asks to be moved; Word is "move"
+	Exited                                // the process exited, and the rest of its group has been killed
+	Failed                                // it could not be started, or was killed because it was not ready in time
+	Found                                 // the earlier process of Key was Unfit, and what it lacked is there now
+	NewMain                               // the child is up, and PID is its main process from now on
+	Changed                               // some of its WatchFiles changed; Because names them. Repeated until ReloadFiles or Stop is called
+	Preparing                             // its before_start has begun to run
+	Silent                                // it should be restarted, because its WATCHDOG_PID may be why no heartbeat has arrived
+	ReadinessChanged                      // the child is up, and has stopped being ready because of Err, or is ready again if Err is empty
 )
 
 // String returns the kind in lower case.
@@ -164,6 +165,8 @@ func (k EventKind) String() string {
 		return "preparing"
 	case Silent:
 		return "silent"
+	case ReadinessChanged:
+		return "readiness changed"
 	}
 	return fmt.Sprintf("kind(%d)", int(k))
 }

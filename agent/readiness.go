@@ -1,0 +1,47 @@
+package agent
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// maxNotReady limits the reason why a child is not ready, in bytes. The reason is stored in the
+// replicated state.
+const maxNotReady = 200
+
+func shortenNotReady(reason string) string { return truncateText(reason, maxNotReady) }
+
+// onReadinessChanged records and reports that a life has stopped being ready, or is ready again if reason
+// is empty. Without a session, only the latest state is kept, so a child whose readiness keeps changing
+// cannot fill the outbox.
+func (a *Agent) onReadinessChanged(e *entry, l *life, reason string) {
+	if l.phase != up || (reason == "") == (l.notReady == "") {
+		return
+	}
+	l.notReady, l.readinessUnsent = shortenNotReady(reason), true
+	if a.hasSettledSession() {
+		a.reportReadiness(e, l)
+	}
+}
+
+func (a *Agent) reportReadiness(e *entry, l *life) {
+	l.readinessUnsent = false
+	a.out.add(tree.ChildEvent{
+		Path: e.path, Epoch: l.epoch, Type: tree.EventStarted, PID: l.pid, NotReady: l.notReady, Restarts: l.local.count,
+	})
+}
+
+// reportReadinessAgain reports the lives that are not ready, and those whose readiness has changed while
+// there was no session. A cluster below level 2 has dropped the earlier reports.
+func (a *Agent) reportReadinessAgain() {
+	for _, path := range slices.Sorted(maps.Keys(a.table.children)) {
+		e := a.table.children[path]
+		for i := range e.lives {
+			if l := &e.lives[i]; l.notReady != "" || l.readinessUnsent {
+				a.reportReadiness(e, l)
+			}
+		}
+	}
+}
