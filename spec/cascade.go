@@ -36,9 +36,11 @@ func (f cascade) String() string {
 }
 
 // findWorstCascade returns the cascade that affects the most workers. It ignores a child, supervisor or
-// tree that has on_exhausted, since the author of the file has chosen what happens there.
+// tree that has on_exhausted, since the author of the file has chosen what happens there. In edition 2
+// the tree always has on_exhausted.
 func findWorstCascade(root *node, t *treeDraft) (worst cascade) {
 	_, decided := root.get("on_exhausted")
+	decided = decided || t.spec.Edition == tree.EditionServices
 	worst.examineSupervisor(cascade{supervisor: t.spec.Name, staysDown: true}, t.spec.RestartPolicy, t.children, decided)
 	return worst
 }

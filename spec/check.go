@@ -31,6 +31,8 @@ func checkTree(r *reader, root *node, t *treeDraft) {
 	c.checkChildren(c.tree, t.spec.RestartPolicy, t.children)
 	c.checkReloadConfigured(c.tree, t.spec.Update.HowOr(""), t.children)
 	c.checkPorts(t.children)
+	c.checkStartFirst(c.tree, root.find("update", "order"), t.spec.Exclusive, t.children)
+	c.checkRebalance(c.tree, t.spec.Exclusive, t.children)
 	c.checkSignificant(c.tree, t.spec.AutoShutdown, t.children)
 	if t.spec.Exclusive {
 		c.checkAllExclusive(c.tree, c.tree, t.children)

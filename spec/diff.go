@@ -224,6 +224,9 @@ func (d *draft) hasRollingUpdate() bool {
 // worker.
 func diffFields[T any](entries []entry[T], old, new *T) (fields []FieldChange, restarts []string) {
 	for _, e := range entries {
+		if e.unchanged != nil && e.unchanged(old, new) {
+			continue
+		}
 		if was, is := e.write(old), e.write(new); was != is {
 			fields = append(fields, FieldChange{Name: e.name, Old: was, New: is})
 			if e.restarts {

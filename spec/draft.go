@@ -30,6 +30,7 @@ type draft struct {
 	sup      *tree.SupervisorSpec
 	pool     *poolDraft
 	children []*draft
+	defaults contextDefaults // for a pool, they are in the template
 }
 
 // nodeFor returns the node at which to report an error about a key: the key's value, or d.node if the
@@ -86,6 +87,7 @@ func newTreeDraft(s tree.Spec) *treeDraft {
 	for _, c := range s.Children {
 		t.children = append(t.children, newChildDraft(c))
 	}
+	setContextDefaults(t.rootScope(), t.children)
 	return t
 }
 

@@ -42,10 +42,16 @@ func childTypeEntries() []entry[draft] {
 				"The program is a path, or is looked up in the PATH of the node. A relative path starts at `dir`."},
 			commandKind(), nil, func(d *draft) *[]string { return &d.program.Argv }),
 		funcEntry(),
-		bind(entry[draft]{name: "supervisor", field: "ChildSpec.Supervisor", examples: []any{map[string]any{"strategy": "one_for_one"}, map[string]any{}},
-			doc: "Makes this child a supervisor, with children, a strategy and a restart policy of its own. `{}` takes the defaults."},
-			optionalKind(supervisorTable.asKind()), nil, func(d *draft) **tree.SupervisorSpec { return &d.sup }),
+		supervisorEntry(),
 	}
+}
+
+func supervisorEntry() entry[draft] {
+	e := bind(entry[draft]{name: "supervisor", field: "ChildSpec.Supervisor", examples: []any{map[string]any{"strategy": "one_for_one"}, map[string]any{}},
+		doc: "Makes this child a supervisor, with children, a strategy and a restart policy of its own. `{}` takes the defaults."},
+		optionalKind(supervisorTable.asKind()), nil, func(d *draft) **tree.SupervisorSpec { return &d.sup })
+	e.write = formatSupervisor
+	return e
 }
 
 // restartEntries returns the keys that say when a child is restarted or moved.
@@ -192,7 +198,8 @@ func moveAfterEntry() entry[draft] {
 	number.schema = map[string]any{"anyOf": []any{number.schema, enumKind(never).schema}}
 	plain := bind(entry[draft]{name: "move_after", workerOnly: true, field: "ChildSpec.MoveAfter", examples: []any{3, never},
 		doc: "Move the child to another node after this many crashes in a row on one node. With 0, crashes never move it, but it moves when its node is lost or drained. " +
-			"Its files do not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another."},
+			"Its files do not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another. " +
+			"In edition 2 the default for `replicas` and pools is 3."},
 		number, 0, func(d *draft) *int { return &d.spec.MoveAfter })
 	e := plain
 	e.read = func(r *reader, n *node, d *draft) {
@@ -207,7 +214,6 @@ func moveAfterEntry() entry[draft] {
 		}
 		return plain.write(d)
 	}
-	e.isDefault = func(d *draft) bool { return !d.spec.Stays && plain.isDefault(d) }
 	e.reset = func(d *draft) { d.spec.MoveAfter, d.spec.Stays = 0, false }
-	return e
+	return e.withContextDefault(func(d *draft) bool { return !d.spec.Stays && d.spec.MoveAfter == d.defaults.moveAfter })
 }

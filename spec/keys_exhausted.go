@@ -13,6 +13,10 @@ var retryTable = table[tree.Exhausted]{name: "on_exhausted", doc: "When to try a
 		bind(entry[tree.Exhausted]{name: "retry_after", required: true, field: "Exhausted.RetryAfter", examples: []any{"5m"},
 			doc: "The child starts again this long after its last failure; at the root the whole tree does, with no restarts counted."},
 			durationKind(time.Millisecond, maxDuration), 0, func(x *tree.Exhausted) *time.Duration { return &x.RetryAfter }),
+		bind(entry[tree.Exhausted]{name: "max", field: "Exhausted.RetryMax", examples: []any{"10m"},
+			doc: "The delay doubles after each retry that fails, up to this limit, and a child is retried at once when a child that it `uses` is up again. " +
+				"Without this key the delay stays the same."},
+			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(x *tree.Exhausted) *time.Duration { return &x.RetryMax }),
 	}}
 
 // exhaustedKind accepts {retry_after: d} or one of words. The last word means that the child stays down.
@@ -29,6 +33,10 @@ func exhaustedKind(words ...string) kind[*tree.Exhausted] {
 			switch {
 			case n.typ == mapValue:
 				x, ok := retry.read(r, n)
+				if ok && x.RetryMax != 0 && x.RetryMax < x.RetryAfter {
+					r.addError(n.find("max"), "raise max, or leave it out", "%s: max %s is shorter than retry_after %s", r.key, formatDuration(x.RetryMax), formatDuration(x.RetryAfter))
+					return nil, false
+				}
 				return &x, ok
 			case n.typ == textValue && n.text == down:
 				return &tree.Exhausted{}, true
@@ -54,28 +62,33 @@ func exhaustedKind(words ...string) kind[*tree.Exhausted] {
 // to.
 func treeExhaustedEntry() entry[treeDraft] {
 	k := exhaustedKind("stop")
-	return bind(entry[treeDraft]{name: "on_exhausted", field: "Spec.RetryAfter",
-		doc:      "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after).",
+	retryOf := func(t *treeDraft) *tree.Exhausted {
+		return &tree.Exhausted{RetryAfter: t.spec.RetryAfter, RetryMax: t.spec.RetryMax}
+	}
+	// The key sets two fields of the spec, so read and reset are replaced below.
+	e := bind(entry[treeDraft]{name: "on_exhausted", field: "Spec.RetryAfter",
+		doc: "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after). " +
+			"In edition 2 the default is `{retry_after: 30s, max: 5m}`.",
 		examples: []any{"stop", map[string]any{"retry_after": "5m"}}},
-		kind[time.Duration]{
-			schema: k.schema,
-			read: func(r *reader, n *node) (time.Duration, bool) {
-				x, ok := k.read(r, n)
-				if !ok {
-					return 0, false
-				}
-				return x.RetryAfter, true
-			},
-			write: func(d time.Duration) string { return k.write(&tree.Exhausted{RetryAfter: d}) },
-		}, 0, func(t *treeDraft) *time.Duration { return &t.spec.RetryAfter })
+		k, &tree.Exhausted{}, func(t *treeDraft) **tree.Exhausted { return new(retryOf(t)) })
+	e.read = func(r *reader, n *node, t *treeDraft) {
+		if x, ok := k.read(r, n); ok {
+			t.spec.RetryAfter, t.spec.RetryMax = x.RetryAfter, x.RetryMax
+		}
+	}
+	e.reset = func(t *treeDraft) { t.spec.RetryAfter, t.spec.RetryMax = 0, 0 }
+	return e.withContextDefault(func(t *treeDraft) bool { return *retryOf(t) == defaultRetry(t.spec.Edition) })
 }
 
 func childExhaustedEntry() entry[draft] {
+	k := exhaustedKind("escalate", "give_up")
 	return bind(entry[draft]{name: "on_exhausted", field: "ChildSpec.OnExhausted", examples: []any{"give_up", map[string]any{"retry_after": "5m"}},
 		doc: "What happens when this child has reached its restart limit or, if it is a supervisor, gives up: its own supervisor gives up too, or restarts it (`escalate`); " +
 			"it stays down, and its siblings keep running (`give_up`); or it starts again after a delay, with the siblings that the strategy names (retry_after). " +
-			"Such a retry does not count against the restart limit. With replicas, this applies to each instance separately."},
-		exhaustedKind("escalate", "give_up"), nil, func(d *draft) **tree.Exhausted { return &d.spec.OnExhausted })
+			"Such a retry does not count against the restart limit. With replicas, this applies to each instance separately. " +
+			"In edition 2 the default for instances, and for children under one_for_one, is `{retry_after: 30s, max: 5m}`."},
+		k, nil, func(d *draft) **tree.Exhausted { return &d.spec.OnExhausted }).
+		withContextDefault(func(d *draft) bool { return k.write(d.spec.OnExhausted) == k.write(d.defaults.onExhausted) })
 }
 
 // checkOnExhausted reports on_exhausted on a temporary child, where it has no effect.

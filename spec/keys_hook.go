@@ -185,10 +185,3 @@ func (c *checker) checkReloadConfigured(parent string, inheritedHow tree.UpdateH
 		}
 	}
 }
-
-// hasOnlyHowKey reports whether how is the only key in the value of update. A worker without instances
-// may have only that key.
-func hasOnlyHowKey(update *node) bool {
-	_, has := update.get("how")
-	return has && len(update.pairs) == 1
-}

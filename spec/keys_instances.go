@@ -17,8 +17,12 @@ func instanceEntries() []entry[draft] {
 			doc: "Runs one instance of this worker on every node that has the labels of `needs` and, if `nodes` is given, is listed there. The instance has the name of " +
 				"its node and never moves: it waits while the node is lost or drained, and is removed when the node leaves the cluster. A node that joins gets one."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.EachNode }),
-		bind(entry[draft]{name: "update", workerOnly: true, field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
-			updateKind(), nil, func(d *draft) **tree.UpdatePolicy { return &d.spec.Update }),
+		bind(entry[draft]{name: "rebalance", workerOnly: true, field: "ChildSpec.Rebalance", examples: []any{false},
+			doc: "Spreads instances of `replicas` or a pool that share a node, one at a time, once another node that fits has been healthy for a minute. " +
+				"It is refused with `exclusive` and `move_after: never`. Without those, the default in edition 2 is true."},
+			boolKind(), false, func(d *draft) *bool { return &d.spec.Rebalance }).
+			withContextDefault(func(d *draft) bool { return d.spec.Rebalance == d.defaults.rebalance }),
+		childUpdateEntry(),
 	}
 }
 
@@ -48,7 +52,7 @@ func (c *checker) checkInstanceKeys(d *draft) {
 	if at := d.nodeFor("spread"); at != d.node && !d.hasInstances() && !d.spec.EachNode {
 		c.addError(at, "add replicas, or leave it out", "spread keeps the instances of one child apart, and this one has none")
 	}
-	if at := d.nodeFor("update"); at != d.node && !d.hasInstances() && !hasOnlyHowKey(at) {
+	if at := d.nodeFor("update"); at != d.node && !d.hasInstances() && !hasOnlySingleWorkerKeys(at) {
 		c.addError(at, "add replicas, or give it to the tree or a supervisor above", "update is for the instances of one child, and this one has none")
 	}
 	c.checkEachNodeKeys(d)
@@ -68,9 +72,28 @@ func (c *checker) checkEachNodeKeys(d *draft) {
 	if !d.spec.EachNode {
 		return
 	}
-	for _, key := range []string{"replicas", "spread", "move_after", "move_on", "placement"} {
+	for _, key := range []string{"replicas", "spread", "move_after", "move_on", "placement", "rebalance"} {
 		if at := d.nodeFor(key); at != d.node {
 			c.addError(at, "leave it out", "%s has no effect with each_node: each node that fits has one instance, which never leaves it", key)
+		}
+	}
+}
+
+// checkRebalance reports the key rebalance on workers below parent that never move for balance. exclusive
+// says whether a supervisor above is exclusive.
+func (c *checker) checkRebalance(parent string, exclusive bool, children []*draft) {
+	for _, d := range children {
+		c.path = parent + "/" + d.spec.ID
+		switch at := d.nodeFor("rebalance"); {
+		case d.sup != nil:
+			c.checkRebalance(c.path, exclusive || d.spec.Exclusive, d.children)
+		case at == d.node:
+		case !d.hasInstances():
+			c.addError(at, "add replicas, or leave it out", "rebalance spreads the instances of one child, and this one has none")
+		case d.spec.Rebalance && (exclusive || d.spec.Exclusive):
+			c.addError(at, "leave it out", "rebalance cannot be used with exclusive: an exclusive child never moves for balance")
+		case d.spec.Rebalance && d.spec.Stays:
+			c.addError(at, "leave it out", "rebalance cannot be used with move_after: never, which keeps each instance on its node")
 		}
 	}
 }

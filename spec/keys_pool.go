@@ -13,6 +13,8 @@ type poolDraft struct {
 	size, max int
 	policy    tree.RestartPolicy
 	update    *tree.UpdatePolicy
+	// updateDefaults has the values for the keys that the update map leaves out.
+	updateDefaults tree.UpdatePolicy
 }
 
 var templateTable = sync.OnceValue(func() *table[draft] {
@@ -48,8 +50,7 @@ var poolTable = sync.OnceValue(func() *table[poolDraft] {
 				intKind(1, tree.MaxChildren), tree.DefaultPoolMax, func(p *poolDraft) *int { return &p.max }),
 			bind(entry[poolDraft]{name: "restart_policy", field: "Pool.RestartPolicy", doc: policyDoc, examples: policyExamples()},
 				restartPolicyKind(), tree.DefaultRestartPolicy(), func(p *poolDraft) *tree.RestartPolicy { return &p.policy }),
-			bind(entry[poolDraft]{name: "update", field: "ChildSpec.Update", doc: updateDoc, examples: updateExamples()},
-				updateKind(), nil, func(p *poolDraft) **tree.UpdatePolicy { return &p.update }),
+			poolUpdateEntry(),
 		}}
 })
 

@@ -43,6 +43,18 @@ func (n *node) get(key string) (pair, bool) {
 	return pair{}, false
 }
 
+// find returns the value at a path of keys, or nil if there is none. n may be nil.
+func (n *node) find(keys ...string) *node {
+	for _, key := range keys {
+		if n == nil {
+			return nil
+		}
+		p, _ := n.get(key)
+		n = p.value
+	}
+	return n
+}
+
 // describe returns a short description of the value for an error message.
 func (n *node) describe() string {
 	switch n.typ {

@@ -42,6 +42,7 @@ func parseTree(name string, root *node) (s tree.Spec, warning string, err error)
 		r.addError(root, "", "a tree is a map with name and children, not %s", root.describe())
 	} else {
 		treeTable.read(r, root, &t)
+		t.fillMissingKeys(root)
 		checkTree(r, root, &t)
 	}
 	s = t.spec

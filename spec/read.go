@@ -82,6 +82,16 @@ type entry[T any] struct {
 	write     func(*T) string // also writes the default value
 	isDefault func(*T) bool   // whether it has the default value
 	reset     func(*T)        // sets the default value
+	// unchanged, if set, reports whether Diff should leave the key out even though write differs.
+	unchanged func(old, new *T) bool
+}
+
+// withContextDefault returns e for a key whose default depends on the edition and on other keys. Diff leaves the
+// key out if it has its default on both sides, because it lists the key that changed the default.
+func (e entry[T]) withContextDefault(isDefault func(*T) bool) entry[T] {
+	e.isDefault = isDefault
+	e.unchanged = func(old, new *T) bool { return isDefault(old) && isDefault(new) }
+	return e
 }
 
 // bind completes an entry with its kind and its default value. fieldOf returns the field of T that holds

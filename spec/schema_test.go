@@ -27,6 +27,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, backoffTable)
 	collect(byKeys, exponentialTable)
 	collect(byKeys, retryTable)
+	byKeys["Spec.RetryMax"] = true // on_exhausted sets it too
 	collect(byKeys, supervisorTable)
 	collect(byKeys, logTable)
 	collect(byKeys, portTable)

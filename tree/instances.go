@@ -179,7 +179,7 @@ func validateInstances(path string, c *ChildSpec) error {
 		return specError("spec.spread", text(path), plainText(a))
 	case a == ApartStrictly && !c.Many():
 		return specError("spec.spread.one", text(path))
-	case c.Update != nil && !c.Many() && (c.Update.How == "" || c.Program == nil):
+	case c.Update != nil && !c.Many() && (c.Update.How == "" && c.Update.Order == "" || c.Program == nil):
 		return specError("spec.update.one", text(path))
 	case c.Pool == nil:
 		return validateUpdatePolicy(path, c.Update)

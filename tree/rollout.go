@@ -77,6 +77,10 @@ func validateUpdatePolicy(path string, p *UpdatePolicy) error {
 	case p == nil:
 	case p.How != "" && p.How != UpdateByRestart && p.How != UpdateByReload:
 		return specError("spec.update.how", text(path), plainText(p.How))
+	case p.Order != "" && p.Order != StartFirst && p.Order != StopFirst:
+		return specError("spec.update.order", text(path), plainText(p.Order))
+	case p.Canary < 0 || p.Canary > MaxChildren:
+		return specError("spec.update.canary", text(path), numberText(MaxChildren))
 	case p.Parallel < 1 || p.Parallel > MaxChildren:
 		return specError("spec.update.parallel", text(path), numberText(MaxChildren))
 	case p.MinReady < 0 || p.MinReady > MaxUpdateWait:

@@ -225,6 +225,8 @@ func validateOnExhausted(path string, c *ChildSpec) error {
 		return specError("spec.retry_after", text(path))
 	case c.RestartType == Temporary:
 		return specError("spec.exhausted.temporary", text(path))
+	default:
+		return validateRetryMax(path, x.RetryAfter, x.RetryMax)
 	}
 	return nil
 }
@@ -281,6 +283,9 @@ func (s Spec) Validate() error {
 	}
 	total := 0
 	if err := validateChildren(s.Name, s.RestartPolicy, s.Children, 1, &total); err != nil {
+		return err
+	}
+	if err := validateEdition(&s); err != nil {
 		return err
 	}
 	return validateSignificant(s.Name, s.AutoShutdown, s.Children)

@@ -177,11 +177,11 @@ var All = []Field{
 	// Structure, restarts, updates and schedules act only within the tree. Another tree waits for this tree only if
 	// its own file says so. The number of workers bounds the rate of restarts.
 	{"Spec.Edition", "tree.edition", NotOfProgram, NoText, anyValue},
-	{"Spec.RetryMax", "", NotOfProgram, NoText, anyValue},
-	{"Exhausted.RetryMax", "", NotOfProgram, NoText, anyValue},
-	{"ChildSpec.Rebalance", "", NotOfProgram, NoText, anyValue},
-	{"UpdatePolicy.Order", "", NotOfProgram, NoText, anyValue},
-	{"UpdatePolicy.Canary", "", NotOfProgram, NoText, anyValue},
+	{"Spec.RetryMax", "on_exhausted.max", NotOfProgram, NoText, anyValue},
+	{"Exhausted.RetryMax", "on_exhausted.max", NotOfProgram, NoText, anyValue},
+	{"ChildSpec.Rebalance", "child.rebalance", NotOfProgram, NoText, anyValue},
+	{"UpdatePolicy.Order", "update.order", NotOfProgram, NoText, anyValue},
+	{"UpdatePolicy.Canary", "update.canary", NotOfProgram, NoText, anyValue},
 	{"Spec.Strategy", "tree.strategy", NotOfProgram, NoText, anyValue},
 	{"Spec.RestartPolicy", "tree.restart_policy", NotOfProgram, NoText, anyValue},
 	{"Spec.RetryAfter", "tree.on_exhausted", NotOfProgram, NoText, anyValue},

@@ -58,6 +58,15 @@ var Today = Catalog{
 	"spec.ports.many":   "cannot use {0}: a child has at most {1} ports, and uses at most {2}",
 	"spec.ports.names":  "cannot use {0}: each name in ports and uses must give a different variable, and each value in uses must be the path of a child",
 
+	// Editions, and the settings that came with edition 2.
+	"spec.edition":         "cannot use {0}: the edition in a spec is 0 (for edition 1) or 2, not {1}",
+	"spec.retry_max":       "cannot use {0}: on_exhausted.max needs retry_after, and must not be shorter than it",
+	"spec.update.order":    "cannot use {0}: update.order is start_first or stop_first, not {1q}",
+	"spec.update.canary":   "cannot use {0}: update.canary must be from 1 to {1}",
+	"spec.start_first":     "cannot use {0}: order: start_first cannot be used with {1}; give it update.order stop_first",
+	"spec.start_first.one": "cannot use {0}: order: start_first needs replicas or a pool",
+	"spec.rebalance":       "cannot use {0}: rebalance needs replicas or a pool, and cannot be used with exclusive or move_after: never",
+
 	// Hooks and watched files.
 	"changed.files":    "{path} restarts: {why}; this does not count as a restart",
 	"spec.hook":        "cannot use {0}: a hook has at most {1} commands, none of them empty or with a negative timeout",

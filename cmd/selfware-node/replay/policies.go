@@ -22,6 +22,7 @@ type Kept struct {
 // updated. Those settings are not copied, because the events in the log fit only their old values.
 func withPolicies(tree, other tree.Spec) (tree.Spec, []Kept) {
 	tree.Strategy, tree.RestartPolicy, tree.RetryAfter, tree.AutoShutdown = other.Strategy, other.RestartPolicy, other.RetryAfter, other.AutoShutdown
+	tree.RetryMax = other.RetryMax
 	kept := appendDifferences(nil, tree.Name, tree, other)
 	tree.Children, kept = childrenWithPolicies(kept, tree.Name, tree.Children, other.Children)
 	return tree, kept

@@ -1,0 +1,147 @@
+package spec
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has the defaults that depend on the edition and on the place of a child in the tree. Parse
+// writes them into the spec, Format leaves them out, and Diff does not list them when only the default has
+// changed. All three get them from setContextDefaults.
+
+// Defaults of edition 2.
+const (
+	defaultRetryAfter = 30 * time.Second
+	defaultRetryMax   = 5 * time.Minute
+	defaultMoveAfter  = 3
+)
+
+// contextDefaults holds the defaults of one child.
+type contextDefaults struct {
+	onExhausted *tree.Exhausted
+	moveAfter   int
+	rebalance   bool
+	// update has the values for the keys that the child's update map leaves out.
+	update tree.UpdatePolicy
+}
+
+// scope is what the defaults of a child depend on, apart from its own keys.
+type scope struct {
+	edition   int
+	strategy  tree.Strategy     // of the child's supervisor
+	exclusive bool              // a supervisor above is exclusive
+	update    tree.UpdatePolicy // the values that an update map inherits
+}
+
+// defaultRetry returns the on_exhausted that an edition gives to the root and to independent children.
+func defaultRetry(edition int) tree.Exhausted {
+	if edition != tree.EditionServices {
+		return tree.Exhausted{}
+	}
+	return tree.Exhausted{RetryAfter: defaultRetryAfter, RetryMax: defaultRetryMax}
+}
+
+// defaultUpdate returns the values of an update map that sets nothing and inherits nothing.
+func defaultUpdate(edition int) tree.UpdatePolicy {
+	return tree.UpdatePolicy{
+		Parallel: tree.DefaultParallel, MinReady: tree.DefaultMinReady, Deadline: tree.DefaultUpdateTime,
+		AutoRevert: edition == tree.EditionServices,
+	}
+}
+
+// rootScope returns the scope of the children of the root.
+func (t *treeDraft) rootScope() scope {
+	s := scope{edition: t.spec.Edition, update: defaultUpdate(t.spec.Edition)}
+	return s.below(t.spec.Strategy, t.spec.Exclusive, t.spec.Update)
+}
+
+// below returns the scope of the children of a supervisor with these settings. In edition 1 an update map
+// inherits only the order. How is not inherited here, because the cluster looks for the nearest How itself.
+func (s scope) below(strategy tree.Strategy, exclusive bool, update *tree.UpdatePolicy) scope {
+	s.strategy, s.exclusive = strategy, s.exclusive || exclusive
+	if update == nil {
+		return s
+	}
+	order := cmp.Or(update.Order, s.update.Order)
+	if s.edition == tree.EditionServices {
+		s.update = *update
+	}
+	s.update.Order, s.update.How = order, ""
+	return s
+}
+
+// defaultsOf returns the defaults of a child in this scope.
+func (s scope) defaultsOf(d *draft) contextDefaults {
+	defaults := contextDefaults{update: s.update}
+	switch {
+	case d.sup == nil && !d.hasInstances():
+		defaults.update = defaultUpdate(0) // only how has an effect
+	case d.spec.EachNode:
+		defaults.update.Order = ""
+	}
+	c := &d.templateOrSelf().spec
+	if s.edition != tree.EditionServices || c.RestartType == tree.Temporary || d.isJob() {
+		return defaults
+	}
+	if s.strategy == tree.OneForOne || d.hasInstances() {
+		defaults.onExhausted = new(defaultRetry(s.edition))
+	}
+	if d.hasMovableInstances() && !c.Stays {
+		defaults.moveAfter, defaults.rebalance = defaultMoveAfter, !s.exclusive && !c.Exclusive
+	}
+	return defaults
+}
+
+// hasMovableInstances reports whether d has replicas or is a pool.
+func (d *draft) hasMovableInstances() bool { return d.hasInstances() && !d.spec.EachNode }
+
+// setContextDefaults stores the defaults in each draft at and below children. If a draft was read from a
+// file, it also gives the keys that the file leaves out their default values.
+func setContextDefaults(s scope, children []*draft) {
+	for _, d := range children {
+		if d.node != nil {
+			d.addReplicaForStartFirst()
+		}
+		defaults := s.defaultsOf(d)
+		d.templateOrSelf().defaults = defaults
+		if d.pool != nil {
+			d.pool.updateDefaults = defaults.update
+		}
+		if d.node != nil {
+			d.fillMissingKeys(defaults)
+		}
+		if d.sup != nil {
+			setContextDefaults(s.below(d.sup.Strategy, d.spec.Exclusive, d.sup.Update), d.children)
+		}
+	}
+}
+
+// fillMissingKeys gives the keys that the file leaves out their default values, in the whole tree.
+func (t *treeDraft) fillMissingKeys(root *node) {
+	if _, given := root.get("on_exhausted"); !given {
+		x := defaultRetry(t.spec.Edition)
+		t.spec.RetryAfter, t.spec.RetryMax = x.RetryAfter, x.RetryMax
+	}
+	if p, given := root.get("update"); given {
+		fillMissingUpdateKeys(t.spec.Update, p.value, defaultUpdate(t.spec.Edition))
+	} else if t.spec.Edition == tree.EditionServices {
+		t.spec.Update = new(defaultUpdate(t.spec.Edition))
+	}
+	setContextDefaults(t.rootScope(), t.children)
+}
+
+// fillMissingKeys gives the keys that the file leaves out for this child their default values.
+func (d *draft) fillMissingKeys(defaults contextDefaults) {
+	if d.nodeFor("on_exhausted") == d.node {
+		d.spec.OnExhausted = defaults.onExhausted
+	}
+	if d.nodeFor("move_after") == d.node {
+		d.spec.MoveAfter = defaults.moveAfter
+	}
+	if d.nodeFor("rebalance") == d.node {
+		d.spec.Rebalance = defaults.rebalance
+	}
+	fillMissingUpdateKeys(d.updatePolicy(), d.updateNode(), defaults.update)
+}

@@ -1,0 +1,84 @@
+package spec
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+func parseAndRoundTrip(t *testing.T, file string) tree.Spec {
+	t.Helper()
+	s, err := Parse("shop.yaml", []byte(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, err := Parse("again.yaml", Format(s))
+	if err != nil || !reflect.DeepEqual(s, again) {
+		t.Fatalf("changed by Format (%v):\n%s", err, Format(s))
+	}
+	return s
+}
+
+func TestEdition2DefaultsOfTheRoot(t *testing.T) {
+	s := parseAndRoundTrip(t, "name: shop\nchildren: [{id: a, run: ./a}]\nedition: 2")
+	want := tree.UpdatePolicy{Parallel: 1, MinReady: 10 * time.Second, Deadline: 5 * time.Minute, AutoRevert: true}
+	if s.Edition != 2 || s.RetryAfter != 30*time.Second || s.RetryMax != 5*time.Minute || !reflect.DeepEqual(s.Update, &want) {
+		t.Errorf("got %+v with update %+v", s, s.Update)
+	}
+}
+
+func TestEdition2DefaultsOfAChild(t *testing.T) {
+	type result struct {
+		retried   bool
+		moveAfter int
+		rebalance bool
+	}
+	for _, c := range []struct {
+		top, child string
+		want       result
+	}{
+		{"", "run: ./a", result{retried: true}},
+		{"", "supervisor: {strategy: one_for_all}", result{retried: true}},
+		{"", "run: ./a, restart_type: temporary", result{}},
+		{"", "run: ./a, restart_type: temporary, replicas: 2", result{}},
+		{"", "run: ./a, restart_type: transient, schedule: manual", result{}},
+		{"", "run: ./a, on_exhausted: escalate", result{}},
+		{"strategy: one_for_all", "run: ./a", result{}},
+		{"strategy: rest_for_one", "supervisor: {}", result{}},
+		{"strategy: one_for_all", "run: ./a, replicas: 2", result{true, 3, true}},
+		{"strategy: one_for_all", "pool: {template: {run: ./a}}", result{true, 3, true}},
+		{"strategy: one_for_all", "run: ./a, each_node: true", result{retried: true}},
+		{"", "run: ./a, update: {order: start_first}", result{true, 3, true}},
+		{"", "run: ./a, replicas: 2, move_after: never", result{retried: true}},
+		{"", "run: ./a, replicas: 2, move_after: 0", result{true, 0, true}},
+		{"", "pool: {template: {run: ./a, exclusive: true}}", result{true, 3, false}},
+		{"exclusive: true", "run: ./a, replicas: 2", result{true, 3, false}},
+	} {
+		child := parseAndRoundTrip(t, "edition: 2\nname: shop\n"+c.top+"\nchildren: [{id: a, "+c.child+"}]").Children[0]
+		retried := reflect.DeepEqual(child.OnExhausted, &tree.Exhausted{RetryAfter: 30 * time.Second, RetryMax: 5 * time.Minute})
+		if got := (result{retried, child.MoveAfter, child.Rebalance}); got != c.want {
+			t.Errorf("%s {%s}: got %+v, want %+v", c.top, c.child, got, c.want)
+		}
+	}
+}
+
+func TestUpdateInheritsOnlyTheOrderInEdition1(t *testing.T) {
+	const file = `
+name: shop
+update: {min_ready: 1s, canary: 1, order: stop_first, how: restart}
+children:
+  - id: group
+    supervisor: {update: {deadline: 1m}}
+    children: [{id: web, run: ./web, replicas: 3, update: {parallel: 2}}]
+`
+	for edition, want := range map[string]tree.UpdatePolicy{
+		"1": {Parallel: 2, MinReady: 10 * time.Second, Deadline: 5 * time.Minute, Order: tree.StopFirst},
+		"2": {Parallel: 2, MinReady: time.Second, Deadline: time.Minute, AutoRevert: true, Order: tree.StopFirst, Canary: 1},
+	} {
+		if got := *parseAndRoundTrip(t, "edition: "+edition+file).Children[0].Children[0].Update; got != want {
+			t.Errorf("edition %s: got %+v, want %+v", edition, got, want)
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package tree
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestValidateSettingsOfEdition2(t *testing.T) {
+	policy := func(order UpdateOrder, canary int) *UpdatePolicy {
+		return &UpdatePolicy{Parallel: 1, Deadline: time.Minute, Order: order, Canary: canary}
+	}
+	for i, c := range []struct {
+		change func(s *Spec, web *ChildSpec)
+		want   string // part of the error; empty if the spec is valid
+	}{
+		{func(s *Spec, web *ChildSpec) { web.Update, web.Rebalance = policy(StartFirst, 1), true }, ""},
+		{func(s *Spec, web *ChildSpec) { s.Edition = 1 }, "edition"},
+		{func(s *Spec, web *ChildSpec) { s.RetryMax = time.Minute }, "on_exhausted.max"},
+		{func(s *Spec, web *ChildSpec) {
+			web.OnExhausted = &Exhausted{RetryAfter: time.Hour, RetryMax: time.Minute}
+		}, "on_exhausted.max"},
+		{func(s *Spec, web *ChildSpec) { s.Update = policy("first", 0) }, "update.order"},
+		{func(s *Spec, web *ChildSpec) { web.Update = policy("", -1) }, "update.canary"},
+		{func(s *Spec, web *ChildSpec) { s.Exclusive, web.Update = true, policy(StartFirst, 0) }, "with exclusive"},
+		{func(s *Spec, web *ChildSpec) { s.Update, web.Stays = policy(StartFirst, 0), true }, "with move_after: never"},
+		{func(s *Spec, web *ChildSpec) {
+			s.Update, web.Update, web.Stays = policy(StartFirst, 0), policy(StopFirst, 0), true
+		}, ""},
+		{func(s *Spec, web *ChildSpec) { s.Update, web.Replicas, web.Stays = policy(StartFirst, 0), 0, true }, ""},
+		{func(s *Spec, web *ChildSpec) { web.Replicas, web.Update = 0, policy(StartFirst, 0) }, "needs replicas"},
+		{func(s *Spec, web *ChildSpec) { web.Replicas, web.Update = 0, policy(StopFirst, 0) }, ""},
+		{func(s *Spec, web *ChildSpec) { web.Replicas, web.Rebalance = 0, true }, "rebalance"},
+		{func(s *Spec, web *ChildSpec) { s.Exclusive, web.Rebalance = true, true }, "rebalance"},
+	} {
+		s := Spec{Name: "shop", Edition: EditionServices, Strategy: OneForOne, RestartPolicy: DefaultRestartPolicy(),
+			Children: []ChildSpec{{ID: "web", RestartType: Permanent, Replicas: 2, Program: &Program{Argv: []string{"./web"}}}}}
+		c.change(&s, &s.Children[0])
+		err := s.Validate()
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("case %d: got %v, want %q", i, err, c.want)
+		}
+	}
+}
