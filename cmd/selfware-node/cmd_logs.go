@@ -42,7 +42,8 @@ func logsCommand() *cli.Command {
 	return &cli.Command{
 		Name: "logs", Usage: "print the output of programs, from any node of the cluster", ArgsUsage: "PATH...",
 		Description: "   PATH is a child, a supervisor or a tree. The lines of several children are merged by time and\n   labelled with their path.\n" +
-			"   With --since, --run or --grep, all matching lines are printed unless you give -n.",
+			"   With --since, --run or --grep, all matching lines are printed unless you give -n.\n" +
+			"   Lines from nodes where a child ran earlier are included. With -f, that needs --since or --grep.",
 		Flags: []cli.Flag{
 			followFlag("print new lines as they are written"),
 			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "print the last `N` lines of each child", DefaultText: "100 lines each of stdout and stderr"},
@@ -52,7 +53,7 @@ func logsCommand() *cli.Command {
 			&cli.StringFlag{Name: "grep", Usage: "print only lines that match this regular expression (`REGEXP`)"},
 			&cli.BoolFlag{Name: "timestamps", Aliases: []string{"t"}, Usage: "print the time and source of each line, and mark where runs start and exit; on by default at a terminal"},
 			&cli.StringFlag{Name: "stream", Value: "both", Usage: "`STREAM` to print: stdout, stderr or both"},
-			&cli.StringFlag{Name: "node", Usage: "read the logs on this `NODE`, where the child ran earlier"},
+			&cli.StringFlag{Name: "node", Usage: "read only the logs on this `NODE`"},
 			jsonFlag(),
 		},
 		Action: withClient(showLogs),
@@ -130,7 +131,7 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	r, names := logReader{c, cl, opt, newLogPrinter(c)}, c.Args().Slice()
+	r, names := logReader{c, cl, opt, newLogPrinter(c, opt)}, c.Args().Slice()
 	if len(names) > 1 {
 		return r.printWorkerLogs(names)
 	}
@@ -154,14 +155,45 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 
 // printWorkerLog prints the log of one worker.
 func (r logReader) printWorkerLog(path string) error {
-	err := r.cl.Logs(r.c.Context, path, r.optionsForChild(r.c.Context, path), func(l api.LogLine) error { return r.out.printOrBuffer(pathLine{path, l}) })
+	earlier, err := r.readEarlierLogs([]string{path})
+	switch {
+	case err != nil:
+		return err
+	case earlier.isRemoved:
+		return r.out.flushMerged()
+	}
+	r.out.buffering = earlier.hasLines // a single log is printed as it arrives, whatever its size
+	ctx, cancel := context.WithCancelCause(r.c.Context)
+	defer cancel(nil)
 	if r.opt.Follow {
+		var flush sync.WaitGroup
+		flush.Go(func() { r.flushAfterDelay(ctx, cancel) })
+		err = r.streamLog(ctx, cancel, path)
+		cancel(nil)
+		flush.Wait()
 		return ignoreIfInterrupted(r.c, err)
 	}
+	err = r.streamLog(ctx, cancel, path)
+	switch {
+	case ctx.Err() != nil:
+		return err
+	case earlier.hasLines && isNotFound(err): // it has not started on its new node yet
+		err = nil
+	}
+	err = cmp.Or(r.out.flushMerged(), err)
 	if err == nil {
 		noteFailedUpdate(r.c, r.cl, path)
 	}
 	return explainUnreachableLogs(err)
+}
+
+// flushAfterDelay prints the first lines of followed logs, merged by time. If that fails, it calls
+// cancelAll.
+func (r logReader) flushAfterDelay(ctx context.Context, cancelAll func(error)) {
+	wait.Sleep(ctx, mergeDelay)
+	if err := r.out.flushMerged(); err != nil {
+		cancelAll(err)
+	}
 }
 
 // explainUnreachableLogs adds advice if err says that the node with a log cannot be reached.
@@ -173,20 +205,29 @@ func explainUnreachableLogs(err error) error {
 	return err
 }
 
-// optionsForChild returns the log options for one child. For a job with --run, it looks up the run's
-// number and node: the cluster numbers a job's runs and knows where the latest ones ran.
+// optionsForChild returns the log options for one child.
 func (r logReader) optionsForChild(ctx context.Context, path string) client.LogOptions {
 	opt := r.opt
 	if opt.Run == 0 || opt.Node != "" {
 		return opt
 	}
 	y, err := r.cl.Why(ctx, path)
-	if err != nil || y.Child.Job == nil {
+	if err != nil {
 		return opt
 	}
+	return optionsForRun(opt, y)
+}
+
+// optionsForRun adds the number and the node of the run that --run selects, if the child is a job: the
+// cluster numbers a job's runs and knows where the latest ones ran.
+func optionsForRun(opt client.LogOptions, y api.Why) client.LogOptions {
+	if y.Child.Job == nil || opt.Run == 0 {
+		return opt
+	}
+	asked := opt.Run
 	started := slices.DeleteFunc(y.Child.Job.Runs, func(run api.JobRun) bool { return len(run.Attempts) == 0 })
 	for i, run := range started {
-		if r.opt.Run == run.Number || r.opt.Run == -1-i {
+		if asked == run.Number || asked == -1-i {
 			opt.Run, opt.Node = run.Number, run.Attempts[len(run.Attempts)-1].Node
 		}
 	}
@@ -202,12 +243,16 @@ func (r logReader) printWorkerLogs(names []string) error {
 	for _, path := range workers {
 		r.out.text.PathWidth = max(r.out.text.PathWidth, len(path))
 	}
-	r.out.buffering = true
-	switch {
-	case !r.opt.Follow:
-		return r.printMerged(workers)
-	case len(workers) > maxFollowedLogs:
+	if r.opt.Follow && len(workers) > maxFollowedLogs {
 		return fmt.Errorf("cannot follow the logs of %d children at once, the limit is %d: name only a part of %s", len(workers), maxFollowedLogs, strings.Join(names, ", "))
+	}
+	r.out.buffering = true
+	earlier, err := r.readEarlierLogs(workers)
+	switch {
+	case err != nil:
+		return err
+	case !r.opt.Follow:
+		return r.printMerged(workers, earlier.hasLines)
 	}
 	return ignoreIfInterrupted(r.c, r.followLogs(names, workers))
 }
@@ -226,11 +271,11 @@ func (r logReader) resolveWorkers(ctx context.Context, names []string) (workers 
 	return slices.Compact(workers), err
 }
 
-// streamLog sends the lines of one of several workers to the printer. If printing fails, it calls
+// streamLog sends the lines of a worker on its current node to the printer. If printing fails, it calls
 // cancelAll.
 func (r logReader) streamLog(ctx context.Context, cancelAll func(error), path string) error {
 	return r.cl.Logs(ctx, path, r.optionsForChild(ctx, path), func(l api.LogLine) error {
-		err := r.out.printOrBuffer(pathLine{path, l})
+		err := r.out.printOrBuffer(pathLine{Path: path, LogLine: l})
 		if err != nil {
 			cancelAll(err)
 		}
@@ -240,25 +285,17 @@ func (r logReader) streamLog(ctx context.Context, cancelAll func(error), path st
 
 // printMerged prints the existing lines of all workers, merged by time. A log that cannot be read, such
 // as one on an unreachable node, does not keep the others from being printed.
-func (r logReader) printMerged(workers []string) error {
+func (r logReader) printMerged(workers []string, hasEarlierLines bool) error {
 	ctx, cancel := context.WithCancelCause(r.c.Context)
 	defer cancel(nil)
-	errs, slots := make([]error, len(workers)), make(chan struct{}, maxParallelReads)
-	var all sync.WaitGroup
-	for i, path := range workers {
-		slots <- struct{}{}
-		all.Go(func() {
-			errs[i] = r.streamLog(ctx, cancel, path)
-			<-slots
-		})
-	}
-	all.Wait()
+	errs := make([]error, len(workers))
+	forEachInParallel(len(workers), func(i int) { errs[i] = r.streamLog(ctx, cancel, workers[i]) })
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
 	first := errs[0]
 	errs = slices.DeleteFunc(errs, isNotFound) // those workers may not have run yet
-	if len(errs) == 0 && (r.opt.Run != 0 || r.opt.Node != "") {
+	if len(errs) == 0 && !hasEarlierLines && (r.opt.Run != 0 || r.opt.Node != "") {
 		return first
 	}
 	return explainUnreachableLogs(errors.Join(r.out.flushMerged(), errors.Join(errs...)))
@@ -270,12 +307,7 @@ func (r logReader) followLogs(names, workers []string) error {
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer cancel(nil)
-	all.Go(func() {
-		wait.Sleep(ctx, mergeDelay)
-		if err := r.out.flushMerged(); err != nil {
-			cancel(err)
-		}
-	})
+	all.Go(func() { r.flushAfterDelay(ctx, cancel) })
 	reading, done := make(map[string]bool), make(chan string, maxFollowedLogs)
 	for {
 		for len(done) > 0 {

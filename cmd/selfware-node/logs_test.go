@@ -39,7 +39,7 @@ func TestFollowedLogsAreBounded(t *testing.T) {
 }
 
 func TestMergedLogsAreBounded(t *testing.T) {
-	p, line := logPrinter{buffering: true}, pathLine{"mill/a", api.LogLine{Text: strings.Repeat("x", 1<<20)}}
+	p, line := logPrinter{buffering: true}, pathLine{Path: "mill/a", LogLine: api.LogLine{Text: strings.Repeat("x", 1<<20)}}
 	for mib := 1; mib <= maxBufferedBytes>>20; mib++ {
 		if err := p.printOrBuffer(line); (err != nil) != (mib == maxBufferedBytes>>20) {
 			t.Fatalf("at %d MiB: %v", mib, err)
@@ -112,6 +112,13 @@ func TestLogsOfARunOfAJob(t *testing.T) {
 	for run, want := range map[string]string{"1": "n1\n", "2": "n2\n", "-1": "n2\n", "-2": "n1\n"} {
 		if out := l.run(t, "logs mill/sweep --run="+run); out != want {
 			t.Errorf("run %s: %q, want %q", run, out, want)
+		}
+	}
+	for line, want := range map[string]string{
+		"mill/sweep": "n1\nn2\n", "sweep -n 1": "n2\n", "mill/sweep --since 1h": "n1\nn2\n", "mill --grep 1": "mill/sweep | n1\n", "mill/sweep --node n1": "n1\n",
+	} {
+		if out := l.run(t, "logs "+line); out != want {
+			t.Errorf("logs %s: %q, want %q", line, out, want)
 		}
 	}
 }
