@@ -22,6 +22,8 @@ func (a adapter) Stop(ref tree.Ref, reason string) { a.r.Stop(Key(ref), reason) 
 
 func (a adapter) SetStop(ref tree.Ref, p *tree.Program) { a.r.SetStop(Key(ref), p.StopSignal, p.Grace) }
 
+func (a adapter) setLogAge(ref tree.Ref, age time.Duration) { a.r.SetLogAge(Key(ref), age) }
+
 func (a adapter) Retain(wanted func(path string) bool) { a.r.Retain(wanted) }
 
 func (a adapter) Hold(until time.Duration) { a.r.Hold(until) }
@@ -55,6 +57,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 		Sandbox:    runner.Sandbox{NoNewPrivs: p.NoNewPrivs, Capabilities: (*runner.Only)(p.Capabilities), Writes: (*runner.Only)(p.Writes)},
 		StopSignal: p.StopSignal, Grace: p.Grace, MinUptime: p.MinUptime, Exclusive: l.Exclusive, Notify: p.Notify, Tail: l.Tail,
 	}
+	s.ComposeEnv = p.ComposeEnv
 	s.PIDFile, s.NotifySocket = p.PIDFile, p.NotifySocket
 	if len(p.Limits) > 0 {
 		s.Limits = make(map[string]runner.Limit, len(p.Limits))

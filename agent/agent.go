@@ -398,10 +398,15 @@ func (a *Agent) launchProcess(e *entry, l *life, ref tree.Ref, o *order) {
 	l.exclusive, l.function = o.exclusive, p.Func != ""
 	l.reportSpawned = p.MinUptime > 0 || p.Probe != nil || p.Readiness != nil || len(p.AfterStart) > 0
 	how := Launch{
-		Ref: ref, Program: p, Env: buildEnv(a.cfg.Env, a.cfg.Node.Name, ref, o), Secrets: o.secretsFor(p),
+		Ref: ref, Secrets: o.secretsFor(p),
 		Exclusive: o.exclusive, Tail: o.reason == string(tree.CauseUpdate), Restarts: l.local.count,
 	}
-	if !a.openPorts(e, l, o, &how) {
+	ports, ok := a.openPorts(e, l, o, &how)
+	if !ok {
+		return
+	}
+	if err := a.expandVariables(o, ports, &how); err != nil {
+		a.endLife(e, l, startFailedEvent(ref, "cannot start: "+err.Error()))
 		return
 	}
 	a.burst.trackStart(l, true)

@@ -64,10 +64,11 @@ func (a *Agent) onPortsChanged() {
 	}
 }
 
-// openPorts gives a process its ports, and the addresses that it uses. If it returns false, the life has ended.
-func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) bool {
+// openPorts gives a process its ports, and returns their variables and those of the addresses that it
+// uses. If it returns false, the life has ended.
+func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) (tree.Variables, bool) {
 	if len(o.program.Ports)+len(o.program.Uses) == 0 {
-		return true
+		return nil, true
 	}
 	var token fence.Token
 	if o.exclusive {
@@ -78,15 +79,11 @@ func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) bool {
 		exit := startFailedEvent(how.Ref, "cannot start: "+err.Error())
 		exit.Unfit = true
 		a.endLife(e, l, exit)
-		return false
+		return nil, false
 	}
-	filled := *o
-	filled.program = o.program.With(values)
-	how.Program = filled.program
-	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)
 	how.Listens, how.Memo = listens, memo
 	l.reportSpawned = l.reportSpawned || len(listens) > 0
-	return true
+	return values, true
 }
 
 // drainAndStop stops a life once no connection is on its way to it. A life whose lease runs out has no

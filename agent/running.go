@@ -1,6 +1,9 @@
 package agent
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -23,6 +26,24 @@ func (a *Agent) updateStopSettings(orders []link.Order) {
 		o := &orders[i]
 		if e := a.table.children[o.Path]; e != nil && e.findLife(o.Epoch) != nil && o.Program != nil {
 			table.SetStop(o.Ref, o.Program)
+		}
+	}
+}
+
+// logAgeSetter is a process table in which the maximum age of logs can change while a process runs.
+type logAgeSetter interface {
+	setLogAge(ref tree.Ref, age time.Duration)
+}
+
+// updateLogAges gives running lives the maximum age of logs from their latest orders.
+func (a *Agent) updateLogAges(orders []link.Order) {
+	table, can := a.cfg.Runner.(logAgeSetter)
+	if !can {
+		return
+	}
+	for i := range orders {
+		if o := &orders[i]; o.Program != nil {
+			table.setLogAge(o.Ref, cmp.Or(o.Program.Log, &tree.Log{}).MaxAge)
 		}
 	}
 }

@@ -19,7 +19,7 @@ const byteOrderMark = "\ufeff"
 // readEnvFile reads a file in the format that docs/reference/programs.md describes. Its errors give the
 // line number but never quote the file: everybody may see the errors, and the file may hold secrets or be
 // the wrong file.
-func readEnvFile(cred *syscall.Credential, path string) ([]string, error) {
+func readEnvFile(cred *syscall.Credential, path string, parse func([]byte) ([]string, error)) ([]string, error) {
 	text, info, err := readFilePrefix(cred, path, maxEnvFileSize+1)
 	switch {
 	case err != nil:
@@ -29,7 +29,7 @@ func readEnvFile(cred *syscall.Credential, path string) ([]string, error) {
 	case len(text) > maxEnvFileSize:
 		return nil, fmt.Errorf("cannot read env_file %s: it is larger than %d bytes", path, maxEnvFileSize)
 	}
-	env, err := parseEnv([]byte(text))
+	env, err := parse([]byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("cannot read env_file %s, %v", path, err)
 	}
@@ -47,14 +47,22 @@ func isUTF16(b []byte) bool {
 		len(b) >= 4 && (b[0]|b[2] == 0 && min(b[1], b[3]) > 0 || b[1]|b[3] == 0 && min(b[0], b[2]) > 0)
 }
 
+// decodeEnvFile returns the text of a file without a byte-order mark, and with Unix line endings.
+func decodeEnvFile(data []byte) (string, error) {
+	if isUTF16(data) {
+		return "", errors.New("line 1: the file is in UTF-16; save it as UTF-8")
+	}
+	return strings.ReplaceAll(strings.TrimPrefix(string(data), byteOrderMark), "\r\n", "\n"), nil
+}
+
 // parseEnv returns the KEY=VALUE entries of a file. A line such as DIR="C:\" is ambiguous: it can be a
 // complete value, or the start of a value with several lines. It is taken as complete if the whole file
 // can be parsed line by line.
 func parseEnv(data []byte) ([]string, error) {
-	if isUTF16(data) {
-		return nil, errors.New("line 1: the file is in UTF-16; save it as UTF-8")
+	text, err := decodeEnvFile(data)
+	if err != nil {
+		return nil, err
 	}
-	text := strings.ReplaceAll(strings.TrimPrefix(string(data), byteOrderMark), "\r\n", "\n")
 	if env, err := (&envParser{rest: text}).parseAll(); err == nil {
 		return env, nil
 	}

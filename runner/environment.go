@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -11,13 +12,19 @@ import (
 // buildEnv completes the environment of l, which must hold the base environment already.
 func (l *launch) buildEnv(s *Spec, marker string) error {
 	lists := [][]string{l.env, lookUpNodeEnv(s.EnvInherit...)}
+	parse := parseEnv
+	if s.ComposeEnv {
+		parse = func(data []byte) ([]string, error) {
+			return parseComposeEnv(data, slices.Concat(lists...), slices.Concat(s.Env, s.Secrets.Env))
+		}
+	}
 	for _, name := range append([]string{s.EnvFile}, s.MoreEnvFiles...) {
 		switch path := envFilePath(name, l.dir); {
 		case path == "":
 		case l.childUserCanChange(path):
 			l.skippedEnvFiles = append(l.skippedEnvFiles, path)
 		default:
-			env, err := readEnvFile(l.cred, path)
+			env, err := readEnvFile(l.cred, path, parse)
 			if err != nil {
 				return err
 			}

@@ -61,7 +61,7 @@ func (p *proc) encodeNote() []byte {
 		Failure:    p.end.failure,
 		Main:       p.main.mainNote,
 		Unenforced: p.health.unenforced,
-		Log:        p.output.config,
+		Log:        p.currentLogConfig(),
 		Secret:     p.secrets.hasFolder,
 	}
 	p.notify.addToNote(&n)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -20,6 +21,24 @@ func newLogConfig(s *Spec) *logs.Config {
 	}
 	return &c
 }
+
+// SetLogAge changes Log.MaxAge for the running process of key. Nothing happens if key is unknown.
+func (r *Runner) SetLogAge(key string, age time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.byKey[key]
+	if p == nil || p.hasEnded() || p.currentLogConfig().MaxAge == age || logs.CheckName(p.name) != nil {
+		return
+	}
+	changed := *p.output.config
+	changed.MaxAge = age
+	p.output.changed = &changed
+	r.logs.SetMaxAge(p.name, changed)
+	r.saveNote(p)
+}
+
+// currentLogConfig returns the log configuration of p, including a later change. Under mu.
+func (p *proc) currentLogConfig() *logs.Config { return cmp.Or(p.output.changed, p.output.config) }
 
 // startOutputStream starts to copy a pipe of p into its log. kind is one of logs.Streams.
 func (r *Runner) startOutputStream(p *proc, kind string, fd int, keepTail bool) *logs.Stream {
@@ -52,7 +71,7 @@ func (r *Runner) writeEndToLog(p *proc, end Event) {
 	case end.Requested:
 		how = "stopped (" + how + ")"
 	}
-	r.logs.Ended(p.name, *p.output.config, textutil.JoinClauses(how, end.Hooks))
+	r.logs.Ended(p.name, *p.currentLogConfig(), textutil.JoinClauses(how, end.Hooks))
 }
 
 // Earlier versions handled logs in this package. These aliases keep programs that use the old names

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/selfware/selfware/internal/expand"
 )
 
 // launch is a Spec that is ready for fork and exec. Everything that can be checked has been checked,
@@ -40,10 +42,14 @@ func (r *Runner) prepareLaunch(s *Spec) (*launch, error) {
 	if err == nil {
 		err = checkSecrets(&s.Secrets)
 	}
+	var argv []string
+	if err == nil {
+		argv, err = expand.FillSecrets(argvForSpec(s), s.Secrets.Env)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
 	}
-	l := &launch{argv: argvForSpec(s), childCred: s.privilegedFor.lookUpCredential()}
+	l := &launch{argv: argv, childCred: s.privilegedFor.lookUpCredential()}
 	err = l.setDir(s.Dir)
 	if err == nil {
 		err = l.setUser(s.User, s.Group, r.baseEnv)

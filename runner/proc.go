@@ -119,6 +119,7 @@ func (p *proc) hasEnded() bool { return p.phase == phaseEnded }
 // outputState says where the stdout and stderr of a proc go.
 type outputState struct {
 	config  *logs.Config
+	changed *logs.Config // config after SetLogAge, or nil. config itself is read without the lock
 	streams []*logs.Stream
 }
 

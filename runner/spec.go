@@ -32,6 +32,7 @@ type Spec struct {
 	Dir     string   // working directory; "" = the node's own
 
 	MoreEnvFiles []string   `json:",omitempty"` // read after EnvFile; a "-" before a path makes that file optional
+	ComposeEnv   bool       `json:",omitempty"` // the env files have the syntax of Docker Compose
 	EnvInherit   []string   `json:",omitempty"` // names of further variables to copy from the node's environment
 	Resources    *Resources `json:",omitempty"` // limits for all its processes together; nil = none
 

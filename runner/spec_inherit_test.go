@@ -24,6 +24,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"EnvFile":       {inherited, inherited},
 	"Dir":           {inherited, inherited},
 	"MoreEnvFiles":  {inherited, inherited},
+	"ComposeEnv":    {inherited, inherited},
 	"EnvInherit":    {inherited, inherited},
 	"Resources":     {inherited, cleared},
 	"User":          {inherited, inherited},

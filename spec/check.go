@@ -14,6 +14,8 @@ type checker struct {
 	tree  string
 	paths map[string]*draft // all children, by path
 	total int               // number of children checked so far, including instances
+	// unexpandable has the errors about $(NAME). They are added last, so that they hide no other error.
+	unexpandable []Error
 }
 
 // checkTree runs all checks that involve more than one value. It also makes the paths in apart_from and
@@ -39,6 +41,7 @@ func checkTree(r *reader, root *node, t *treeDraft) {
 	} else {
 		c.checkExclusiveSupervisors(c.tree, t.children)
 	}
+	r.errs = append(r.errs, c.unexpandable...)
 }
 
 // checkExclusiveSupervisors calls checkAllExclusive for each topmost exclusive child below parent.
@@ -104,6 +107,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkInstanceKeys(d)
 		c.checkDuplicateExits(d)
 		c.checkSecrets(d)
+		c.resolveProgramKeys(d)
 		c.resolveApartFrom(parent, d, children)
 		if d.sup != nil {
 			c.checkChildren(parent+"/"+d.spec.ID, d.sup.RestartPolicy, d.children)

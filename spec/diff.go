@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -53,6 +54,8 @@ type Change struct {
 	Fields []FieldChange `json:"fields,omitempty"`
 	// reason says why the process restarts, if it does; see Reasons.
 	reason string
+	// shorterLogAge is the new max_age of the logs, if they will be deleted earlier than before.
+	shorterLogAge time.Duration
 }
 
 // FieldChange is one key with its old and new value as YAML. An empty value means that the key is not
@@ -101,7 +104,7 @@ func Diff(old, new *tree.Spec) []Change { return DiffAt(old, new, math.MaxInt) }
 // DiffAt is like Diff, but reports the effects that the changes have in a cluster at the given
 // compatibility level.
 func DiffAt(old, new *tree.Spec, level int) []Change {
-	d := differ{level: level}
+	d := differ{shorterLogAges: make(map[string]time.Duration), level: level}
 	switch {
 	case old == nil && new == nil:
 	case old == nil:
@@ -118,12 +121,17 @@ func DiffAt(old, new *tree.Spec, level int) []Change {
 		}
 		d.diffChildren(new.Name, a.children, b.children, inherited{a.spec.Exclusive, b.spec.Exclusive, b.spec.Update != nil})
 	}
+	for i, c := range d.changes {
+		d.changes[i].shorterLogAge = d.shorterLogAges[c.Path]
+	}
 	return d.changes
 }
 
 type differ struct {
 	level   int
 	changes []Change
+
+	shorterLogAges map[string]time.Duration // by path; see Change.shorterLogAge
 }
 
 func (d *differ) addChange(path, kind, effect string, fields []FieldChange) {
@@ -183,6 +191,7 @@ func (d *differ) diffChild(path string, old, new *draft, by inherited) {
 	if old.hasInstances() && new.hasInstances() {
 		fields, restarts = diffInstanceFields(old, new)
 	}
+	restarts = d.diffLogAge(path, old, new, restarts)
 	for _, f := range fields {
 		if key := strings.TrimPrefix(f.Name, "pool.template."); d.level == 0 && (key == "stop_signal" || key == "grace") {
 			restarts = append(restarts, key)

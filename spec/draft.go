@@ -31,6 +31,8 @@ type draft struct {
 	pool     *poolDraft
 	children []*draft
 	defaults contextDefaults // for a pool, they are in the template
+
+	expand, envFormat string // the values of these keys; "" if they are not given
 }
 
 // nodeFor returns the node at which to report an error about a key: the key's value, or d.node if the
@@ -114,6 +116,7 @@ func newChildDraft(c tree.ChildSpec) *draft {
 	}
 	if c.Program != nil {
 		d.program, d.env, d.envFiles = *c.Program, envOf(c.Program), c.Program.EnvFiles()
+		d.setProgramKeys()
 		d.program.StopSignal = cmp.Or(d.program.StopSignal, defaultSignal)
 		d.program.Grace = cmp.Or(d.program.Grace, tree.DefaultGrace)
 	}

@@ -13,6 +13,9 @@ import (
 func Format(s tree.Spec) []byte {
 	var b bytes.Buffer
 	t := newTreeDraft(s)
+	if s.Edition >= tree.EditionServices {
+		omitProgramDefaults(t.children)
+	}
 	writeKeys(&b, "", "", treeTable.entries, t)
 	writeChildren(&b, "", t.children)
 	return b.Bytes()

@@ -38,7 +38,7 @@ func childTypeEntries() []entry[draft] {
 			doc: "Name of the child, unique among its siblings. 1 to 64 letters, digits, '-', '_' and '.'."},
 			idKind(), "", func(d *draft) *string { return &d.spec.ID }),
 		bind(entry[draft]{name: "run", workerOnly: true, restarts: true, field: "Program.Argv", examples: []any{[]any{"redis-server", "--port", "6379"}, "./api --port 8080"},
-			doc: "The program and its arguments, as a list or as one text that is split as a shell would (quotes and backslashes; nothing is expanded, no shell runs). " +
+			doc: "The program and its arguments, as a list or as one text that is split as a shell would (quotes and backslashes; only `$(NAME)` is expanded, and no shell runs). " +
 				"The program is a path, or is looked up in the PATH of the node. A relative path starts at `dir`."},
 			commandKind(), nil, func(d *draft) *[]string { return &d.program.Argv }),
 		funcEntry(),
@@ -144,7 +144,9 @@ func environmentEntries() []entry[draft] {
 				"Numbers and booleans are passed as written. " +
 				"`{secret: shop/db}` stands for the value of a secret."},
 			envKind(), nil, func(d *draft) *map[string]envValue { return &d.env }),
+		expandEntry(),
 		envFileEntry(),
+		envFormatEntry(),
 		envInheritEntry(),
 		text("dir", "Program.Dir", "Working directory. A relative path starts at the working directory of the node, "+
 			"which is also the default. Use an absolute path where nodes run from different folders.", "/srv/api",

@@ -28,7 +28,8 @@ func describeRestartReason(keys []string) string {
 }
 
 // Reasons returns one sentence for each distinct reason for a restart. The sentence names the children,
-// the reason and what happens to them.
+// the reason and what happens to them. Further sentences name the children whose logs will expire earlier
+// than before.
 func Reasons(changes []Change) []string {
 	var reasons []string
 	paths := make(map[string][]string)
@@ -52,5 +53,5 @@ func Reasons(changes []Change) []string {
 		}
 		reasons[i] = strings.Join(who, ", ") + ": " + reason
 	}
-	return reasons
+	return append(reasons, describeExpiringLogs(changes)...)
 }

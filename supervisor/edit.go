@@ -261,13 +261,16 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 
 // sameProgram reports whether a process that was started with the program before can keep running under
 // the program after. From level 1 on, the stop signal and the grace period may differ, since the node
-// takes them from the latest order.
+// takes them from the latest order. From level 2 on, so may the maximum age of logs.
 func (t *Tree) sameProgram(before, after *tree.Program) bool {
 	if t.level == 0 {
 		return equalJSON(before, after)
 	}
 	rest := *after
 	rest.StopSignal, rest.Grace = before.StopSignal, before.Grace
+	if t.level >= 2 && equalJSON(before.Log.WithMaxAge(0), after.Log.WithMaxAge(0)) {
+		rest.Log = before.Log
+	}
 	return equalJSON(before, &rest)
 }
 

@@ -59,6 +59,8 @@ func (p *Program) processOnlySetting() string {
 	switch {
 	case len(p.EnvFiles()) > 0:
 		return "env_file"
+	case p.ComposeEnv:
+		return "env_format"
 	case len(p.EnvInherit) > 0:
 		return "env_inherit"
 	case p.Resources != nil:

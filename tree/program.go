@@ -26,6 +26,11 @@ type Program struct {
 	// EnvInherit names variables of the node that the process gets in addition to those that every
 	// process gets.
 	EnvInherit []string `json:"env_inherit,omitempty" level:"1"`
+	// ExpandEnv makes $(NAME) also stand for the variables of Env and SecretEnv. Any other name is then
+	// an error, and $$( stands for $(.
+	ExpandEnv bool `json:"expand_env,omitempty" level:"2" key:"expand: env"`
+	// ComposeEnv says that the env files have the syntax of Docker Compose.
+	ComposeEnv bool `json:"compose_env,omitempty" level:"2" key:"env_format: compose"`
 	// Resources limit all processes of the child together. nil means no limits.
 	Resources *Resources `json:"resources,omitempty" level:"1" key:"limits"`
 	// Umask is the umask of the process. nil keeps the umask of the node.
@@ -109,6 +114,23 @@ type Log struct {
 	MaxSize int64         `json:"max_size,omitempty"`
 	Keep    int           `json:"keep,omitempty"`
 	MaxAge  time.Duration `json:"max_age,omitempty"`
+}
+
+// DefaultLogAge is the MaxAge that a tree file of edition 2 gives to each process.
+const DefaultLogAge = 30 * 24 * time.Hour
+
+// WithMaxAge returns a copy of l with another MaxAge. nil stands for a Log without settings, both in l and
+// in the result.
+func (l *Log) WithMaxAge(age time.Duration) *Log {
+	var changed Log
+	if l != nil {
+		changed = *l
+	}
+	changed.MaxAge = age
+	if changed == (Log{}) {
+		return nil
+	}
+	return &changed
 }
 
 // Limit is one ulimit. -1 means unlimited.

@@ -96,6 +96,6 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 	if warning != "" {
 		warning = "warning: " + warning
 	}
-	printWarnings(c, file, append(programWarnings(tree), warning))
+	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree)), warning))
 	return tree, string(data), err
 }

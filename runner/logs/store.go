@@ -39,6 +39,7 @@ type Store struct {
 	logs       map[string]*childLog // the logs that are acquired, by name
 	ended      []*childLog          // logs with a pending end mark; each entry holds a reference
 	toCompress map[string]bool      // names of logs with files to compress
+	newBounds  map[string]Config    // by the name of the log: the calls of SetMaxAge that are not stored yet
 	openFiles  map[*file]bool       // the files that hold descriptors
 	known      map[string]bool      // names that have had a stream; files are only created at the first byte
 	followers  map[chan struct{}]string
@@ -63,7 +64,7 @@ func Open(dir string, maxSize int64, keep int, log *slog.Logger) (*Store, error)
 		root: root, maxSize: maxSize, keep: keep, log: log, poller: pipe, done: make(chan struct{}),
 		streams: make(map[uint64]*Stream), logs: make(map[string]*childLog), openFiles: make(map[*file]bool),
 		known: make(map[string]bool), followers: make(map[chan struct{}]string),
-		toCompress: make(map[string]bool), wakeTidy: make(chan struct{}, 1),
+		toCompress: make(map[string]bool), newBounds: make(map[string]Config), wakeTidy: make(chan struct{}, 1),
 	}, nil
 }
 
@@ -105,6 +106,7 @@ func (ls *Store) Close() {
 	for _, s := range left {
 		s.flushAndClose()
 	}
+	ls.saveNewBounds()
 	ls.writePendingEnds()
 	ls.senders.Wait()
 	ls.root.Close()

@@ -31,6 +31,7 @@ func (ls *Store) tidyLoop() {
 			ls.expireAllLogs(time.Now())
 			sweep.Reset(sweepInterval)
 		case <-ls.wakeTidy:
+			ls.saveNewBounds()
 			ls.mu.Lock()
 			names := ls.toCompress
 			ls.toCompress = make(map[string]bool)
@@ -39,6 +40,31 @@ func (ls *Store) tidyLoop() {
 				ls.compressRotatedFiles(name)
 			}
 		}
+	}
+}
+
+// SetMaxAge changes the MaxAge of a log while the run that cfg describes continues. It does not wait for
+// the disk. The next sweep uses the new value.
+func (ls *Store) SetMaxAge(name string, cfg Config) {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	ls.newBounds[name] = cfg
+	wait.Wake(ls.wakeTidy)
+}
+
+func (ls *Store) saveNewBounds() {
+	ls.mu.Lock()
+	bounds := ls.newBounds
+	ls.newBounds = make(map[string]Config)
+	ls.mu.Unlock()
+	for name, cfg := range bounds {
+		l := ls.acquireLog(name)
+		l.mu.Lock()
+		l.writePendingEnds()
+		l.findOrStartRun(cfg) // otherwise the first output of the run would store the old bounds again
+		l.saveBounds(cfg.Settings)
+		l.mu.Unlock()
+		l.release()
 	}
 }
 

@@ -27,6 +27,7 @@ var pure = []pureRule{
 	{folder: "tree/message"},
 	{folder: "tree/rtsignal"},
 	{folder: "internal/cronstep"},
+	{folder: "internal/expand"},
 	{folder: "internal/cmdline"},
 	{folder: "internal/textutil"},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},

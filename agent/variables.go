@@ -1,0 +1,39 @@
+package agent
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/expand"
+	"github.com/selfware/selfware/tree"
+)
+
+// expandVariables replaces $(NAME) in the program of a launch, and completes its environment. ports has
+// the values of the variables of its ports and uses.
+func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) error {
+	filled := *o
+	switch {
+	case o.program.ExpandEnv:
+		result := expand.Program(o.program, ports)
+		if len(result.Mistakes) > 0 {
+			return result.Mistakes[0]
+		}
+		var entries []string
+		for _, name := range slices.Sorted(maps.Keys(result.SecretEnv)) {
+			if !strings.HasPrefix(name, reservedEnvPrefix) {
+				entries = append(entries, name+"="+result.SecretEnv[name])
+			}
+		}
+		entries, err := expand.FillSecrets(entries, how.Secrets.Env)
+		if err != nil {
+			return err
+		}
+		filled.program, how.Secrets.Env = result.Program, append(how.Secrets.Env, entries...)
+	case len(o.program.Ports)+len(o.program.Uses) > 0:
+		filled.program = o.program.With(ports)
+	}
+	how.Program = filled.program
+	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)
+	return nil
+}

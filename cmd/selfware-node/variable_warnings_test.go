@@ -1,0 +1,59 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/spec"
+)
+
+func TestVariableWarnings(t *testing.T) {
+	for _, c := range []struct{ edition, argument, want string }{
+		{"1", "$(A)", "the literal text $(A)"}, {"1", "$(KEY)", "the literal text $(KEY)"}, {"1", "$(date)", ""},
+		{"2", "$(A)", ""}, {"2", "$(KEY)", "a secret is passed as an argument in $(KEY)"},
+	} {
+		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, run: 'app "+c.argument+"', env: {A: a, KEY: {secret: t/key}}}]"))
+		got := strings.Join(variableWarnings(s), "\n")
+		if err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
+
+const editionPrograms = `name: mill
+children:
+  - {id: same, run: sleep 1000}
+  - id: show
+    schedule: manual
+    run: [sh, -c, 'echo $0 $URL $FILE', $(KEY)]
+    env: {KEY: {secret: mill/key}, URL: "u:$(KEY)@$(HOST)", HOST: h}
+    env_file: ENVFILE
+`
+
+func TestEditionChangesRealPrograms(t *testing.T) {
+	t.Parallel()
+	l := startLive(t, nil)
+	envFile := filepath.Join(t.TempDir(), "env")
+	if err := os.WriteFile(envFile, []byte("FILE=${HOST} # comment\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if r := runBinary(t, l.dir, "pw", "secret", "set", "mill/key", "--data", l.data); r.code != 0 {
+		t.Fatalf("secret set: %+v", r)
+	}
+	text := strings.ReplaceAll(editionPrograms, "ENVFILE", envFile)
+	l.Submit(text, "--wait")
+	l.Submit("edition: 2\n" + text)
+	if out := l.run(t, "run-job mill/show"); !strings.Contains(out, "pw u:pw@h h\n") {
+		t.Errorf("the job prints %q", out)
+	}
+	poll.Until(t, "the running child has the new max_age", func() bool {
+		bounds, _ := os.ReadFile(filepath.Join(l.data, "logs/mill/same/bounds.json"))
+		return strings.Contains(string(bounds), "2592000000000000")
+	})
+	if out := l.run(t, "logs mill/same --timestamps"); strings.Contains(out, "run 2") || strings.Contains(out, "ended") {
+		t.Errorf("the child has restarted: %s", out)
+	}
+}
