@@ -250,6 +250,7 @@ func (p *stateReader) treeStatuses() []TreeStatus {
 // readStateFor returns.
 func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) TreeStatus {
 	st := TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
+	st.Revision = t.Version()
 	if root, ok := t.Child(t.Name()); ok {
 		st.Paused = p.convertPause(root.Paused)
 	}
@@ -294,6 +295,7 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
+		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra,
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)

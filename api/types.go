@@ -114,6 +114,8 @@ type TreeStatus struct {
 	Name     string        `json:"name"`
 	Status   string        `json:"status" enum:"running,degraded,failed,stopped,finished"`
 	Children []ChildStatus `json:"children"`
+	// Revision is the current revision of the tree file. During an update, some workers run an earlier one.
+	Revision int `json:"revision,omitempty" doc:"The current revision of the tree file"`
 	// Paused is set if the whole tree is paused. A pause of part of the tree is shown in the affected
 	// children.
 	Paused *Paused `json:"paused,omitempty"`
@@ -151,6 +153,12 @@ type ChildStatus struct {
 	// Turn is set during an update: "waits" while the child still has its old program, and "tries" while
 	// it is being updated.
 	Turn string `json:"turn,omitempty" enum:"waits,tries"`
+	// Revision is the revision of the tree file that a worker runs, or will start with.
+	Revision int `json:"revision,omitempty" doc:"The revision of the tree file that a worker runs, or will start with"`
+	// NotReady is why a running worker fails its readiness check. It needs level 2.
+	NotReady string `json:"not_ready,omitempty" doc:"Why a running worker fails its readiness check"`
+	// Extra is true for an instance that only runs while the other instances are replaced.
+	Extra bool `json:"extra,omitempty" doc:"An instance that only runs while the other instances are replaced"`
 	// Says is what the child reports. It is not replicated, and answers of the API leave it
 	// out: clients that want it ask for it separately (GET /v1/says), as the command line does.
 	Says *Says `json:"says,omitempty" doc:"Left out by the API, see /v1/says; the command line fills it in"`
