@@ -30,6 +30,8 @@ type jobState struct {
 	Run     *tree.JobRun  `json:"run,omitempty"`
 	Queue   []tree.JobRun `json:"queue,omitempty"`
 	Attempt attempt       `json:"attempt"`
+	// Totals outlast the runs in Done.
+	Totals JobTotals `json:"totals,omitzero" level:"2"`
 }
 
 // attempt holds details of a job's current life for as long as that life may have a process.
@@ -42,6 +44,10 @@ type attempt struct {
 	// Result and Reason are what the run ends with, once that is decided.
 	Result tree.RunStatus `json:"result,omitempty"`
 	Reason text           `json:"reason,omitempty"`
+	// SkippedDue is the last due time that was skipped because of this attempt, at the cluster time
+	// SkippedAt.
+	SkippedDue tree.WallTime `json:"skipped_due,omitempty" level:"2"`
+	SkippedAt  time.Duration `json:"skipped_at,omitempty" level:"2"`
 }
 
 const (
@@ -114,6 +120,10 @@ func (t *Tree) recordAttempt(n *node) {
 
 func (t *Tree) storeRunResult(n *node, run tree.JobRun, result tree.RunStatus, reason text) {
 	run.Status, run.Reason, run.Ended = result, string(reason), t.wall
+	if t.level >= 2 {
+		n.job.Totals = Job{n}.Totals()
+		n.job.Totals.addRun(run)
+	}
 	n.job.Done = lastN(append(n.job.Done, run), max(n.spec.Job.Keep, minStoredResults))
 }
 

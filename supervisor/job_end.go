@@ -49,7 +49,9 @@ func (t *Tree) onRunEnd(n *node, ev tree.ChildEvent) bool {
 func (t *Tree) onRunLost(n *node, cause tree.Cause) {
 	t.recordAttempt(n)
 	cause.Detail = string(newMessage("job.lost", text(cause.Detail)))
+	lost := n.job.Attempt
 	t.retryOrEndRun(n, tree.RunFailed, cause, nil)
+	t.makeUpSkippedRun(n, lost)
 }
 
 // mayRetryRun reports whether the run may have another attempt. A run that was restored from a snapshot

@@ -104,6 +104,9 @@ func (t *Tree) onJobDue(n *node, in tree.JobTick) {
 		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
 	case full != "":
 		n.job.Skipped++
+		if t.level >= 2 && n.life.mayHaveProcess() {
+			n.job.Attempt.SkippedDue, n.job.Attempt.SkippedAt = in.Due, t.at.Time
+		}
 		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))
 	case in.Late:
 		cause.Detail = string(newMessage("job.late", text(cause.Detail)))
@@ -111,6 +114,26 @@ func (t *Tree) onJobDue(n *node, in tree.JobTick) {
 	default:
 		t.addRun(n, run, cause)
 	}
+}
+
+// makeUpWithin is how long after a skipped due time the cluster may learn that the run which caused the
+// skip was lost. It is longer than declaring a node lost takes in any profile.
+const makeUpWithin = 2 * time.Minute
+
+// makeUpSkippedRun queues a run for a due time that was skipped because of an attempt that has turned out
+// to be lost with its node. That attempt was probably dead already, so the due time counts as missed.
+func (t *Tree) makeUpSkippedRun(n *node, lost attempt) {
+	j := n.job
+	if lost.SkippedDue == 0 || t.at.Time-lost.SkippedAt > makeUpWithin || n.spec.Job.Missed != tree.MissedRunOnce {
+		return
+	}
+	if j.Run != nil || len(j.Queue) > 0 || !n.life.isOnSchedule() { // a retry or a queued run does the work
+		return
+	}
+	j.Runs++
+	run := tree.JobRun{Number: j.Runs, Status: tree.RunQueued, Due: lost.SkippedDue, Generation: t.at.Generation}
+	j.Queue = append(j.Queue, run)
+	t.recordDecision(n, tree.VerdictWait, causeOfRun(run), newMessage("job.makes-up", numberText(run.Number)))
 }
 
 // onRunJob creates a run on request.

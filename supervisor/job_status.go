@@ -43,6 +43,53 @@ func (j Job) Timer() *tree.Timer { return &j.n.job.Timer }
 // Skipped counts the due times that started no run because of another run.
 func (j Job) Skipped() int { return j.n.job.Skipped }
 
+// AttemptSince returns the cluster time at which the job's process started, or 0 if it has none.
+func (j Job) AttemptSince() time.Duration { return j.n.job.Attempt.Since }
+
+// JobTotals summarizes the runs of a job that have ended.
+type JobTotals struct {
+	// These count the runs by result, since the cluster has reached level 2.
+	Succeeded int `json:"succeeded,omitempty"`
+	Failed    int `json:"failed,omitempty"`
+	TimedOut  int `json:"timed_out,omitempty"`
+	Cancelled int `json:"cancelled,omitempty"`
+	// LastSuccess is when the last successful run ended, and LastDuration is how long that run took.
+	LastSuccess  tree.WallTime `json:"last_success,omitempty"`
+	LastDuration time.Duration `json:"last_duration,omitempty"`
+}
+
+// Totals summarizes the ended runs. Below level 2 it only knows the last success among the stored runs.
+func (j Job) Totals() JobTotals {
+	totals := j.n.job.Totals
+	if totals != (JobTotals{}) {
+		return totals
+	}
+	for _, run := range j.n.job.Done {
+		if run.Status == tree.RunSucceeded {
+			totals.setLastSuccess(run)
+		}
+	}
+	return totals
+}
+
+func (t *JobTotals) addRun(run tree.JobRun) {
+	switch run.Status {
+	case tree.RunSucceeded:
+		t.Succeeded++
+		t.setLastSuccess(run)
+	case tree.RunFailed:
+		t.Failed++
+	case tree.RunTimedOut:
+		t.TimedOut++
+	default:
+		t.Cancelled++
+	}
+}
+
+func (t *JobTotals) setLastSuccess(run tree.JobRun) {
+	t.LastSuccess, t.LastDuration = run.Ended, time.Duration(max(0, run.Ended-run.Started))*time.Millisecond
+}
+
 // Active reports whether runs may start: the job is not stopped, paused or down with its supervisor.
 func (j Job) Active() bool { return j.n.life.isOnSchedule() && j.n.nearestPathPause() == nil }
 

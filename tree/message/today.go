@@ -79,6 +79,7 @@ var Today = Catalog{
 	"job.starts":      "run {0} of {path} starts ({because})",
 	"job.queued":      "run {0} of {path} ({because}) starts when the previous run has ended",
 	"job.skips":       "{path} skips the run that was {why}: {0}",
+	"job.makes-up":    "run {0} of {path} makes up for the run that was {why}, and was skipped because of a lost run",
 	"job.succeeded":   "run {0} of {path} succeeded on {node} ({why})",
 	"job.failed":      "run {0} of {path} failed on {node} ({why})",
 	"job.repeats":     "run {0} of {path} failed on {node} ({why}): retry {1} of {2} follows[ in {delay}]",
