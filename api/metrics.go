@@ -135,7 +135,8 @@ func (s *Server) getScrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]S
 	})
 }
 
-// maxPathSeries limits the number of series for restart limits, and the number for pauses.
+// maxPathSeries limits the number of series for restart limits, the number for pauses, and the number of
+// jobs that have series.
 const maxPathSeries = 1000
 
 func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
@@ -146,6 +147,7 @@ func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 		w.Put(metrics.ClusterInfo, 1, p.v.ClusterID(), profileOrDefault(s.cfg.Self.Profile))
 		writeNodeStatusMetrics(w, p)
 		windows = writeTreeMetrics(w, p.v, max(now, p.v.Clock()))
+		writeJobMetrics(w, p.v, max(now, p.v.Clock()))
 		if p.v.Level() > 0 { // level 0 has no counters, and zeros would be wrong
 			writeCounters(w, p.v, metrics.Restarts, tree.VerdictRestart, fsm.RestartCauses)
 			writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)

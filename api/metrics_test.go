@@ -114,3 +114,19 @@ func TestUsageComesFromTheNodeOfAChild(t *testing.T) {
 	}
 	w.nodes[0].scrape("/v1/usage?path=shop/x", api.CodeNotFound)
 }
+
+func TestScrapeOfAJob(t *testing.T) {
+	w := newWorld(t, 1)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
+	s := statetest.Shop("backup")
+	s.Children[0].Job = &tree.Job{Schedule: "manual", Overlap: tree.OverlapSkip, Missed: tree.MissedRunOnce, Keep: 1}
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: s})
+	w.must(fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: "shop/backup"}})
+	w.must(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "stop", Path: "shop/backup"}})
+	const job = `{tree="shop",path="shop/backup"`
+	page := w.nodes[0].scrape("/metrics/cluster", "job_last_success_timestamp_seconds"+job+"} 0\n", "job_running_seconds"+job+"} 0\n",
+		"job_runs_total"+job+`,result="cancelled"} 1`, "job_runs_total"+job+`,result="succeeded"} 0`)
+	if strings.Contains(page, "job_next_due_timestamp_seconds"+job) {
+		t.Error("a stopped job has a due time")
+	}
+}

@@ -62,6 +62,18 @@ var (
 	PauseStart = ClusterPage.register(TypeGauge, "pause_start_timestamp_seconds", "Unix time at which a path was paused, for the 1,000 oldest pauses.", "path")
 )
 
+// The metrics of the first 1,000 jobs of the cluster.
+var (
+	JobRuns = ClusterPage.register(TypeCounter, "job_runs_total",
+		"Ended runs of a job; absent below level 2. Result: succeeded, failed, timed_out, cancelled.", "tree", "path", "result")
+	JobSkipped      = ClusterPage.register(TypeCounter, "job_skipped_total", "Due times of a job that were skipped because the previous run had not ended.", "tree", "path")
+	JobLastSuccess  = ClusterPage.register(TypeGauge, "job_last_success_timestamp_seconds", "Unix time at which a job last succeeded; 0 if it never has.", "tree", "path")
+	JobLastDuration = ClusterPage.register(TypeGauge, "job_last_success_duration_seconds", "Duration of the last successful run of a job, including its retries.", "tree", "path")
+	JobRunning      = ClusterPage.register(TypeGauge, "job_running_seconds", "Time for which the process of a job has been running; 0 between runs.", "tree", "path")
+	JobLastDue      = ClusterPage.register(TypeGauge, "job_last_due_timestamp_seconds", "Unix time at which a job was last due; absent until it is first due, and while it is stopped.", "tree", "path")
+	JobNextDue      = ClusterPage.register(TypeGauge, "job_next_due_timestamp_seconds", "Unix time at which a job is due next; absent if it is stopped or runs only on request.", "tree", "path")
+)
+
 // The metrics of a node.
 var (
 	BuildInfo       = NodePage.register(TypeGauge, "build_info", "Always 1. The label gives the version of the node.", "version")

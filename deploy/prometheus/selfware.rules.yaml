@@ -61,6 +61,19 @@ groups:
           summary: 'children of {{ $labels.tree }} keep failing'
           dashboard: *page
 
+      # Raise the hour for jobs whose runs take longer than that.
+      - alert: SelfwareJobOverdue
+        expr: >-
+          max by (cluster, tree, path) (
+            selfware_job_last_due_timestamp_seconds > selfware_job_last_success_timestamp_seconds
+            and time() - selfware_job_last_success_timestamp_seconds > 3600
+          )
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: '{{ $labels.path }} was due over an hour ago, and has not succeeded since'
+          dashboard: *page
+
       - alert: SelfwareNoMargin
         expr: max by (cluster) (selfware_quorum_margin == 0 and selfware_voters > 1)
         for: 10m

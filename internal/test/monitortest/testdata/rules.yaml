@@ -83,3 +83,18 @@ tests:
       - {alertname: SelfwareBudgetBurns, eval_time: 35m}
       - {alertname: SelfwareFlaps, eval_time: 35m}
       - {alertname: SelfwareDiskSlow, eval_time: 35m}
+
+  - name: one job has not succeeded since it was due, and another has
+    interval: 1m
+    input_series:
+      - {series: 'selfware_job_last_due_timestamp_seconds{tree="ops",path="ops/backup"}', values: 600x200}
+      - {series: 'selfware_job_last_success_timestamp_seconds{tree="ops",path="ops/backup"}', values: 0x200}
+      - {series: 'selfware_job_last_due_timestamp_seconds{tree="ops",path="ops/report"}', values: 600x200}
+      - {series: 'selfware_job_last_success_timestamp_seconds{tree="ops",path="ops/report"}', values: 660x200}
+    alert_rule_test:
+      - {alertname: SelfwareJobOverdue, eval_time: 60m}
+      - alertname: SelfwareJobOverdue
+        eval_time: 150m
+        exp_alerts:
+          - exp_labels: {severity: ticket, tree: ops, path: ops/backup}
+            exp_annotations: {summary: "ops/backup was due over an hour ago, and has not succeeded since", dashboard: /ui/t/ops}
