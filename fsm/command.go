@@ -140,6 +140,8 @@ type NodeRef struct {
 	// Apart, for TypeNodeLost and TypeNodeLeft, is true if the agent may still be running and restarting
 	// children.
 	Apart bool `cbor:"6,keyasint,omitempty"`
+	// Force, for TypeDrain, moves all children at once, even those that fit on no other node.
+	Force bool `cbor:"7,keyasint,omitempty" json:"force" level:"2"`
 }
 
 // Verb is an operator's command: start, stop, restart, move, pause, resume, reset, or a command about a
@@ -154,6 +156,11 @@ type Verb struct {
 	// Version is the version of the spec that a revert rolls back to. It works even if no rollout is
 	// under way.
 	Version int `cbor:"6,keyasint,omitempty" json:"version" level:"1"`
+	// Rolling and AtOnce, for restart, are those of tree.Restart.
+	Rolling bool `cbor:"17,keyasint,omitempty" json:"rolling" level:"2"`
+	AtOnce  bool `cbor:"18,keyasint,omitempty" json:"at_once" level:"2"`
+	// Use, for VerbRetry, is the address that serves again.
+	Use string `cbor:"19,keyasint,omitempty" json:"use" level:"2"`
 }
 
 // PauseNode pauses a node, changes how long its pause lasts, or ends it.
@@ -167,14 +174,16 @@ type PauseNode struct {
 	Due bool `cbor:"4,keyasint,omitempty"`
 }
 
-// Evict moves children off a node that no longer fits them.
+// Evict moves children off a node; see tree.Evict.
 type Evict struct {
-	Node  string     `cbor:"1,keyasint"` // id
-	Why   string     `cbor:"2,keyasint"`
-	Lives []tree.Ref `cbor:"3,keyasint"`
+	Node  string         `cbor:"1,keyasint"` // id
+	Why   string         `cbor:"2,keyasint"`
+	Lives []tree.Ref     `cbor:"3,keyasint"`
+	Cause tree.CauseKind `cbor:"4,keyasint,omitempty" json:"cause" level:"2"`
+	To    string         `cbor:"5,keyasint,omitempty" json:"to" level:"2"`
 }
 
-// Scale sets the size of a pool.
+// Scale sets the number of instances of a pool or of replicas.
 type Scale struct {
 	Path string `cbor:"1,keyasint"`
 	Size int    `cbor:"2,keyasint,omitempty"`

@@ -105,11 +105,11 @@ func causeLabel(kind tree.CauseKind) string {
 		return "group"
 	case tree.CauseEscalation, tree.CauseRetry:
 		return "escalation"
-	case tree.CauseUpdate, tree.CauseRevert, tree.CauseFiles:
+	case tree.CauseUpdate, tree.CauseRevert, tree.CauseFiles, tree.CauseExtra:
 		return "update"
 	case tree.CauseOperator, tree.CauseResume, tree.CauseWord:
 		return "operator"
-	case tree.CauseNodeLost, tree.CauseDrain, tree.CauseNodes, tree.CausePlacement:
+	case tree.CauseNodeLost, tree.CauseDrain, tree.CauseNodes, tree.CausePlacement, tree.CauseRebalance:
 		return "node"
 	}
 	return "crash"

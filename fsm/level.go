@@ -34,6 +34,10 @@ func (s *state) raiseLevel(level int, by string) Result {
 		return Result{Err: tree.ErrStale}
 	}
 	s.level = level
+	for name, t := range s.trees { // order-free: the index sorts the names
+		t.SetLevel(level)
+		s.indexes.markTreeTouched(name)
+	}
 	s.closeAPIOfNewCluster()
 	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("level", numberText(level), plainText(by)))})
 	return Result{}

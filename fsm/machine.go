@@ -266,6 +266,7 @@ func (s *state) stepTreeSamePos(t *supervisor.Tree, in tree.Input) ([]tree.Decis
 	s.copyTreeForImages(t)
 	t.SetPace(s.paceRestart)
 	t.SetLevel(s.level)
+	t.SetLostCheck(s.isDownWithItsNode)
 	t.SetWall(tree.WallTime(s.wall))
 	ds, err := s.stepAndCount(t, in, tree.Stamp{Index: s.index, Pos: s.pos, Time: s.clock, Generation: s.generation})
 	for i := range ds {

@@ -345,6 +345,9 @@ func (s *state) setDraining(in *NodeRef, by string) Result {
 		return Result{Err: err}
 	}
 	if n.Draining == in.On {
+		if in.On && in.Force {
+			return Result{Decisions: s.stepAllTrees(tree.Drain{Node: n.ID, Force: true})}
+		}
 		return Result{}
 	}
 	next := *n
@@ -353,11 +356,15 @@ func (s *state) setDraining(in *NodeRef, by string) Result {
 	s.nodesChanged = true
 	if !in.On {
 		s.appendNodeRecord(&next, "node.undrained", plainText(by))
-		return Result{Decisions: s.sendMembersToTrees()}
+		ds := s.sendMembersToTrees()
+		if s.level >= 2 {
+			ds = append(ds, s.stepAllTrees(tree.Undrain{Node: n.ID})...)
+		}
+		return Result{Decisions: ds}
 	}
 	s.appendNodeRecord(&next, "node.draining", plainText(by))
 	ds := s.sendMembersToTrees()
-	return Result{Decisions: append(ds, s.stepAllTrees(tree.Drain{Node: n.ID})...)}
+	return Result{Decisions: append(ds, s.stepAllTrees(tree.Drain{Node: n.ID, Force: in.Force})...)}
 }
 
 // applyNodeStops lets each child of a stopping node start elsewhere as soon as it has exited. The

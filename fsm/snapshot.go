@@ -148,6 +148,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	}
 	for _, t := range trees {
 		s.trees[t.Name()] = t
+		t.SetLevel(s.level)
 		s.updateDerivedState(t)
 	}
 	s.rebuildGraph() // the trees remember their last inputs, so this sends them nothing new

@@ -165,7 +165,7 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
-	if v.Verb != VerbAdvance {
+	if v.Verb != VerbAdvance && v.Verb != VerbRetry {
 		s.clearStartFailures(t, v.Path)
 	}
 	ds, err := s.stepTree(t, in)
@@ -194,12 +194,20 @@ const (
 	VerbRollout = "rollout-"
 )
 
-// scalePool changes the size of a pool. It need not check MaxLives, because the pool was counted with
-// its Max when the tree was applied.
+// VerbRetry starts a child that waits for a retry at once. The leader proposes it.
+const VerbRetry = "retry"
+
+// scalePool changes the number of instances of a pool or of replicas. Only replicas can take the cluster above
+// MaxLives, because a pool was counted with its Max when the tree was applied.
 func (s *state) scalePool(in *Scale, by string) Result {
 	t := s.trees[tree.TreeName(in.Path)]
 	if t == nil {
 		return Result{Err: unknownTreeError(tree.TreeName(in.Path))}
+	}
+	if c, found := t.Find(in.Path); found && s.level >= 2 && c.Spec() != nil && c.Spec().Replicas > 0 {
+		if total := s.countChildrenExcept(nil) + min(in.Size, tree.MaxChildren) - c.Len(); in.Size > c.Len() && total > MaxLives {
+			return Result{Err: refusalError("cluster.children", numberText(total), numberText(MaxLives))}
+		}
 	}
 	ds, err := s.stepTree(t, tree.Scale{Path: in.Path, Size: in.Size, By: by})
 	return Result{Err: err, Decisions: ds}
@@ -212,7 +220,7 @@ func (s *state) inputForVerb(v *Verb, by string) (tree.Input, error) {
 	case "stop":
 		return tree.Stop{Path: v.Path, By: by}, nil
 	case "restart":
-		return tree.Restart{Path: v.Path, By: by, Group: v.Group}, nil
+		return tree.Restart{Path: v.Path, By: by, Group: v.Group, Rolling: v.Rolling, AtOnce: v.AtOnce}, nil
 	case "move":
 		return s.inputForMove(v, by)
 	case "pause":
@@ -223,6 +231,9 @@ func (s *state) inputForVerb(v *Verb, by string) (tree.Input, error) {
 		return tree.Reset{Path: v.Path, By: by, Why: v.Why}, nil
 	case VerbAdvance:
 		return tree.Advance{}, nil
+	}
+	if v.Verb == VerbRetry && s.level >= 2 {
+		return tree.Retry{Path: v.Path, Use: v.Use}, nil
 	}
 	if word, ok := strings.CutPrefix(v.Verb, VerbRollout); ok {
 		return tree.Rollout{Path: v.Path, Verb: tree.RolloutVerb(word), By: by}, nil

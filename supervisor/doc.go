@@ -84,10 +84,13 @@
 //   - instances.go, nodes.go, scale.go: replicas, each_node and pools
 //   - prerequisites.go: children that a node cannot start
 //   - job*.go: workers that run on a schedule
-//   - exhausted.go: children that cannot be kept running
+//   - exhausted.go, retry.go: children that cannot be kept running
 //   - significant.go: supervisors that end when their work is done
 //   - exit_rules.go: exit requests and exit rules
-//   - rollout.go: rolling updates
+//   - rollout.go, canary.go, revisions.go: rolling updates
+//   - planned.go, drain.go: rolling restarts, and moves off a node that still runs
+//   - admission.go, turns.go, extra.go: when a worker may be taken out of service for one of these
+//   - trial.go: failures that never escalate
 //   - pause.go, pause_node.go: pauses
 //   - history.go, fold.go: the decisions that are stored for a child
 //   - digest.go, copy.go: support for checksums and snapshots
@@ -99,7 +102,8 @@
 //     escalation, may be a separate decision. Epochs only grow (P1).
 //   - No restart limit is exceeded, even with restarts by disconnected nodes: the failure that would
 //     exceed it escalates (P3, P10). The only other failure that escalates is a fatal one, which does
-//     not count as a restart.
+//     not count as a restart. From level 2 on, a lost node or a change that is being rolled out only delays
+//     a restart.
 //   - One event leads to at most one decision (P7): a repeated event gets ErrStale.
 //   - A child that an operator stopped stays stopped (P11), even if its group restarts.
 //   - The next life of an exclusive child starts only when the previous life is known to be over (P13).

@@ -35,7 +35,7 @@ func parseSpec(text string) (tree.Spec, error) {
 	return tree.Spec{
 		Name: root.child.ID, Strategy: root.child.Supervisor.Strategy, RestartPolicy: root.child.Supervisor.RestartPolicy,
 		RetryAfter: root.retryAfter, Exclusive: root.child.Exclusive, Update: root.child.Supervisor.Update,
-		AutoShutdown: root.child.Supervisor.AutoShutdown, After: root.after, Children: children,
+		AutoShutdown: root.child.Supervisor.AutoShutdown, After: root.after, Edition: root.edition, RetryMax: root.retryMax, Children: children,
 	}, err
 }
 
@@ -74,7 +74,9 @@ func indentOf(line string) int { return len(line) - len(strings.TrimLeft(line, "
 type parsed struct {
 	child      tree.ChildSpec
 	retryAfter time.Duration
+	retryMax   time.Duration
 	after      []string
+	edition    int
 }
 
 func parseLine(line string) (parsed, error) {
@@ -137,6 +139,15 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Supervisor.AutoShutdown = tree.AutoShutdown(value)
 	case "retry_after":
 		p.retryAfter, err = time.ParseDuration(value)
+	case "retry_max":
+		p.retryMax, err = time.ParseDuration(value)
+		if c.OnExhausted != nil {
+			c.OnExhausted.RetryMax = p.retryMax
+		}
+	case "edition":
+		p.edition, err = strconv.Atoi(value)
+	case "uses":
+		c.Program.Uses = map[string]string{"OTHER": value}
 	case "after":
 		p.after = strings.Split(value, ",")
 	case "max_restarts":
@@ -191,7 +202,7 @@ func (p *parsed) set(key, value string) (err error) {
 	return err
 }
 
-// parseUpdate reads PARALLEL:MIN_READY, and after it revert, a deadline, or both.
+// parseUpdate reads PARALLEL:MIN_READY, and after it any of revert, start_first, stop_first, canaryN and a deadline.
 func parseUpdate(text string) (*tree.UpdatePolicy, error) {
 	parts := strings.Split(text, ":")
 	p := &tree.UpdatePolicy{Deadline: tree.DefaultUpdateTime}
@@ -200,9 +211,15 @@ func parseUpdate(text string) (*tree.UpdatePolicy, error) {
 		p.MinReady, err = time.ParseDuration(parts[1])
 	}
 	for _, part := range parts[2:] {
-		if part == "revert" {
+		switch canaries, isCanary := strings.CutPrefix(part, "canary"); {
+		case err != nil:
+		case part == "revert":
 			p.AutoRevert = true
-		} else if err == nil {
+		case part == string(tree.StartFirst), part == string(tree.StopFirst):
+			p.Order = tree.UpdateOrder(part)
+		case isCanary:
+			p.Canary, err = strconv.Atoi(canaries)
+		default:
 			p.Deadline, err = time.ParseDuration(part)
 		}
 	}

@@ -22,8 +22,15 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	t.members = sh.Members
 	base := t.spec
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(in.Spec.Expand())}
-	if t.rollout.isActive() && t.rollout.Base != nil {
-		r.Base, r.Stopped = t.rollout.Base, t.rollout.Stopped
+	if t.level >= admissionLevel {
+		r.BaseRevision = t.Version()
+	}
+	if old := t.rollout; old.isActive() && old.Base != nil {
+		r.Base, r.BaseRevision, r.Stopped = old.Base, old.BaseRevision, old.Stopped
+	}
+	if old := t.rollout; old.isActive() && t.level >= admissionLevel && old.Phase != tree.RolloutReverting && t.continuesRollout(in.Spec) {
+		r.Begun, r.Approved = old.Begun, old.Approved
+		r.keepHalted(old, old.Paused != "")
 	}
 	t.saveVersion(&in.Spec, in.By)
 	t.applySpec(in.Spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
@@ -61,7 +68,10 @@ func (t *Tree) applySpec(spec tree.Spec, failed *node, cause tree.Cause, r *roll
 func (t *Tree) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
 	old := t.byPath
 	e := &edit{t: t, old: old, cause: cause, failed: failed}
-	t.spec, t.scaled, t.members = spec, sh.Scaled, sh.Members
+	t.spec, t.scaled, t.members, t.extras = spec, sh.Scaled, sh.Members, nil
+	if len(sh.Extra) > 0 {
+		t.extras = sh.Extra
+	}
 	t.byPath = make(map[string]*node, len(old))
 	t.root.strategy, t.root.exclusive, t.root.autoShutdown = spec.Strategy, spec.Exclusive, spec.AutoShutdown
 	t.root.setRestartPolicy(spec.RestartPolicy)
@@ -70,6 +80,7 @@ func (t *Tree) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, fai
 	t.renumberNodes()
 	e.removeDroppedChildren()
 	e.removeOldForms()
+	t.forgetPlansOfRemoved()
 	t.recomputeCounters()
 	t.markChanged(t.root)
 	for _, n := range e.touched {
@@ -135,6 +146,10 @@ type edit struct {
 	keepStopped      []*node // children with a new form that an operator had stopped
 	jobs             []*node // jobs with a new program or placement
 	instancesToggled []*node // supervisors whose children become instances, or stop being instances
+	// triesUpdate gives added instances the newest spec. Otherwise they get provenSpec, the outline of the spec
+	// before the rollout, which is computed when it is first needed.
+	triesUpdate bool
+	provenSpec  *tree.Spec
 }
 
 // change is a worker that must restart because of an edit.
@@ -143,6 +158,7 @@ type change struct {
 	stay      bool   // it stays on its node
 	immediate bool   // it is updated at once, whatever the update policy says
 	waited    bool   // it was already waiting for an update
+	returns   bool   // it had been removed from the spec, and is still stopping
 	previous  former // what it keeps until its update, unless it is updated at once
 }
 
@@ -162,10 +178,10 @@ func (e *edit) rebuildChildren(s *node, specs []tree.ChildSpec) []*node {
 	return nodes
 }
 
-// onlyInstancesChange reports whether the edit comes from Scale or Nodes, which add and remove instances
-// but leave the spec unchanged.
+// onlyInstancesChange reports whether the edit only adds and removes instances, and leaves the spec
+// unchanged.
 func (e *edit) onlyInstancesChange() bool {
-	return e.cause.Kind == tree.CauseOperator || e.cause.Kind == tree.CauseNodes
+	return e.cause.Kind == tree.CauseOperator || e.cause.Kind == tree.CauseNodes || e.cause.Kind == tree.CauseExtra
 }
 
 // rebuildChild builds or updates one child of the supervisor s.
@@ -242,6 +258,10 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 		return
 	}
 	waited := n.nextSpec != nil
+	previous := former{Program: n.spec.Program, Placement: n.spec.Placement, Exclusive: n.exclusive, Revision: int(n.previousRevision)}
+	if !waited && e.t.level >= admissionLevel {
+		previous.Revision = e.t.revisionBefore
+	}
 	n.nextSpec = nil
 	leaving := n.parent == nil // it had been removed from the spec, and is back
 	moves := n.home != home    // a different node has the instance's name now
@@ -255,7 +275,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 	now := leaving || revive || moves || n == e.failed || slices.Contains(e.instancesToggled, n.parent)
 	n.home = home
 	if now || !fits || n.exclusive != exclusive || !e.t.sameProgram(n.spec.Program, c.Program) {
-		e.changed = append(e.changed, change{n, fits, now, waited, former{n.spec.Program, n.spec.Placement, n.exclusive}})
+		e.changed = append(e.changed, change{n: n, stay: fits, immediate: now, waited: waited, returns: leaving, previous: previous})
 	}
 }
 
@@ -384,6 +404,8 @@ func (e *edit) restartChanged(c change, wasFailed bool) {
 		}
 		t.keepSpecUntilResume(c.n, c.previous, e.cause)
 		return
+	case c.returns && !wasFailed:
+		e.keepProvenRevision(c.n)
 	}
 	t.startNextLife(c.n, startOptions{stay: c.stay, reason: string(e.cause.Kind)})
 	if !wasFailed {
@@ -401,10 +423,13 @@ func (e *edit) startAdded(n *node, wasFailed bool) {
 	case !n.isWorker():
 		e.restartInNewForm(n)
 	default:
+		if !wasFailed {
+			e.keepProvenRevision(n)
+		}
 		if !e.restartInNewForm(n) {
 			t.startWorker(n, e.cause)
 		}
-		if e.cause.Kind == tree.CauseUpdate && !wasFailed && n.job == nil && t.rollout.policyOwner(n) != nil {
+		if e.cause.Kind == tree.CauseUpdate && !wasFailed && n.job == nil && n.nextSpec == nil && t.rollout.policyOwner(n) != nil {
 			n.watch = &watch{Since: t.at.Time, New: true}
 		}
 	}
@@ -424,6 +449,9 @@ func (e *edit) describeRestart(n *node) text {
 	case e.cause.Kind == tree.CauseRevert:
 		return newMessage("back")
 	}
+	if e.cause.Kind == tree.CauseExtra {
+		return newMessage("restarts")
+	}
 	if e.cause.Kind != tree.CauseUpdate {
 		return newMessage("wanted")
 	}
@@ -431,47 +459,4 @@ func (e *edit) describeRestart(n *node) text {
 		return newMessage("changed.secrets")
 	}
 	return newMessage("changed")
-}
-
-// waitsForRollout reports whether a changed child must wait for its turn in the rollout. A child that is
-// already being updated does not wait, so that no other child is down at the same time.
-func (e *edit) waitsForRollout(n *node) bool {
-	return n.watch == nil && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
-}
-
-// startRollout starts the rollout for the children that wait for their update. If there are none, the
-// rollout is done.
-func (e *edit) startRollout(wasFailed bool) {
-	t, r := e.t, e.t.rollout
-	t.root.walk(func(n *node) {
-		if n.watch != nil && (wasFailed || r.policyOwner(n) == nil) {
-			n.watch = nil
-		}
-		if n.watch != nil {
-			n.watch = &watch{Since: t.at.Time, New: n.watch.New}
-			r.Total++
-		}
-	})
-	t.collectRolloutGroups()
-	r.Total += t.queuedUpdates
-	switch {
-	case r.Total > 0:
-		if r.Phase == tree.RolloutUpdating {
-			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total)))
-		}
-		t.advanceRollout()
-	case r.Phase == tree.RolloutReverting:
-		t.completeRollout()
-	default:
-		t.rollout = nil
-	}
-	keeps := r.chooseMessageID("keeps", "keeps.secrets")
-	if r.Phase == tree.RolloutReverting {
-		keeps = "keeps.new"
-	}
-	for _, w := range t.rolloutGroups {
-		for _, n := range w.waiting {
-			t.recordDecision(n, tree.VerdictWait, e.cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
-		}
-	}
 }

@@ -73,11 +73,17 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 		t.setLife(n, l)
 		return nil
 	}
+	if !ev.NewPID && t.level >= admissionLevel && l.Phase == tree.PhaseRunning {
+		return t.onReadiness(n, ev.NotReady)
+	}
 	if l.Phase != tree.PhaseStarting {
 		return tree.ErrStale
 	}
 	l.Phase, l.Spawned, l.PID = tree.PhaseRunning, true, ev.PID
 	t.setLife(n, l)
+	if ev.NotReady != "" && t.level >= admissionLevel {
+		_ = t.onReadiness(n, ev.NotReady) // it has just begun to serve, so this is not stale
+	}
 	if !t.recordFirstStartCompactly(n, tree.VerdictUp) {
 		t.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("runs", numberText(ev.PID)))
 	}
@@ -128,6 +134,8 @@ func (n *node) classifyEnd(ev *tree.ChildEvent) endOutcome {
 //
 //   - The child was ordered to stop: this is not a failure (onStopConfirmed).
 //   - The node cannot start the program: another node may be able to (onNodeCannotStart).
+//   - The child runs a change that is being rolled out: the rollout halts or is reverted, and the child
+//     restarts without its siblings (restartOnTrial).
 //   - The failure is fatal, or the child asked to escalate: the supervisor gives up, even if the restart
 //     limit is not reached.
 //   - The child's exit request, its exit rules or its restart type say that it is not restarted
@@ -156,7 +164,10 @@ func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 		t.onEndWhilePaused(n, ev, e.cause, e.verdict, !e.final)
 		return
 	}
-	trial := t.rolloutGroupIfUpdating(n)
+	trial, unproven := t.rolloutGroupIfUpdating(n), t.runsUnprovenChange(n)
+	if !e.finished {
+		t.failPlannedRestart(n, text(e.cause.Detail))
+	}
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
 	if !nodeUsable {
 		l.Last, l.Node = l.Node, ""
@@ -168,7 +179,10 @@ func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 		}
 	}
 	switch {
-	case unpaused && (ev.Fatal || e.verdict == tree.VerdictEscalate): // regardless of the restart limit
+	case unproven && !e.final:
+		t.setLife(n, l)
+		t.restartOnTrial(n, e.cause)
+	case unpaused && !unproven && (ev.Fatal || e.verdict == tree.VerdictEscalate): // regardless of the restart limit
 		t.setLife(n, l)
 		e.cause.Kind = tree.CauseFatal
 		t.giveUp(n, e.cause, t.pruneWindow(n))

@@ -15,7 +15,7 @@ import "github.com/selfware/selfware/tree"
 //   - With RetryAfter, the child restarts after a longer wait. It stays on the same node, unless it is
 //     due to move. The siblings that the strategy names wait and restart with it. This restart is not
 //     counted, so no limit is exceeded, and older restarts leave the window as usual. If the limit is
-//     still reached at the next failure, the same happens again.
+//     still reached at the next failure, the same happens again. With RetryMax the wait grows (retry.go).
 //
 // A fatal failure still makes the supervisor above give up. Then the on_exhausted of that supervisor
 // applies.
@@ -28,7 +28,7 @@ func (t *Tree) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, e
 		t.giveUp(n, cause, before)
 		return
 	case x.RetryAfter > 0:
-		t.restartAfterDelay(n, cause, before, x.RetryAfter, elsewhere, newMessage("exhausted.retries"))
+		t.restartAfterDelay(n, cause, before, t.nextRetryDelay(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.retries"))
 		return
 	}
 	budget := newMessage("exhausted.budget")

@@ -15,12 +15,15 @@ import (
 // elsewhere says that the next life must start on another node.
 func (t *Tree) handleFailure(n *node, cause tree.Cause, elsewhere bool) {
 	before := t.pruneWindow(n)
-	if before.Spent() {
-		t.applyOnExhausted(n, cause, before, elsewhere)
+	if t.continuesRetries(n, n.longestRetryDelay()) || before.Spent() {
+		if why := t.blameLostNode(n, before); why != "" {
+			t.restartWhenAllowed(n, cause, before, elsewhere, why)
+		} else {
+			t.applyOnExhausted(n, cause, before, elsewhere)
+		}
 		return
 	}
-	charges := n.mutableWindow()
-	*charges = append(*charges, t.at.Time)
+	insertSorted(n.mutableWindow(), t.at.Time)
 	n.countRestartInTally()
 	t.restartAfterDelay(n, cause, before, n.parent.policy.Backoff.Duration(before.Used), elsewhere, "")
 }
@@ -62,7 +65,8 @@ func (t *Tree) SetPace(p tree.Pace) { t.pace = p }
 // SetLevel sets the level whose rules later Steps follow. What a Step leaves in the State is a storage
 // format, and all replicas must write the same bytes. Level 0 has the rules of commit 042555e. From
 // level 1 on, decisions are stored as messages, and Step also returns them as messages: see
-// Decision.InWords.
+// Decision.InWords. Level 2 has the rules of admission.go and trial.go. NextAt depends on the level too, so set
+// it after FromState.
 func (t *Tree) SetLevel(level int) { t.level = level }
 
 func (t *Tree) rateLimitDelay(n *node, delay time.Duration) (time.Duration, text) {
@@ -128,7 +132,7 @@ func (n *node) restartBudget() tree.Budget {
 // countCrashOnNode counts a crash on n's current node, and reports whether n must move. A crash
 // continues a series if the window still has an earlier restart.
 func (t *Tree) countCrashOnNode(n *node, before tree.Budget) (mustMove bool) {
-	if before.Used == 0 {
+	if before.Used == 0 && n.latestRetry() == nil {
 		n.life.Crashes = 0
 	}
 	n.life.Crashes++
@@ -178,6 +182,7 @@ func (t *Tree) restartInGroup(y *node, parentRestarts bool, r startOptions, caus
 	}
 	if parentRestarts {
 		t.setReservedRestarts(y, nil)
+		t.setRetry(y, nil)
 		if r := y.restarts; r != nil {
 			r.window, r.shared, r.tallies = nil, nil, nil
 		}
@@ -293,7 +298,7 @@ func (t *Tree) failTree(cause tree.Cause) {
 	t.endSubtree(t.root, tree.PhaseFailed)
 	again := text("")
 	if t.spec.RetryAfter > 0 {
-		again = durationText(t.spec.RetryAfter)
+		again = durationText(t.nextRetryDelay(t.root, t.spec.RetryAfter, t.spec.RetryMax))
 	}
 	t.recordDecision(t.root, tree.VerdictFail, cause, newMessage("tree-failed", again))
 }

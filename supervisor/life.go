@@ -28,7 +28,7 @@ func (t *Tree) setLife(n *node, l life) {
 	}
 	l.Away = l.Phase == tree.PhasePending && t.isHomeNodeAway(n)
 	if old.Phase != l.Phase {
-		l.Since = t.at.Time
+		l.Since, l.Readiness = t.at.Time, nil
 	}
 	n.life = l
 	if !l.isActive() { // a paused child keeps its previous spec only while its life is active
@@ -173,6 +173,13 @@ func (t *Tree) nextLife(l life, r startOptions) life {
 func (t *Tree) startNextLife(n *node, r startOptions) {
 	if n.watch != nil {
 		n.watch.Since = t.at.Time
+	}
+	if planned := shallowCopy(n.plannedRestart()); planned != nil {
+		planned.Since = t.at.Time
+		t.setPlannedRestart(n, planned)
+	}
+	if endsRetries(r.reason) {
+		t.setRetry(n, nil)
 	}
 	l := n.life
 	leaving := l.Phase == tree.PhaseStopping && !l.Stay

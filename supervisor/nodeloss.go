@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -9,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about nodes that are lost, fenced or drained.
+// This file is about nodes that are lost or fenced.
 //
 // At most one life of an exclusive child may run in the whole cluster. But a lost node may keep running
 // such a life until its lease has run out. So a node with exclusive lives is lost in two steps:
@@ -95,54 +94,6 @@ func (t *Tree) onFenced(n *node, ev tree.ChildEvent) {
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
 	t.setLife(n, l)
 	t.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
-}
-
-// onDrain moves every life off the node: it stops there and starts elsewhere.
-func (t *Tree) onDrain(in tree.Drain) error {
-	cause := tree.Cause{Kind: tree.CauseDrain, Path: in.Node, Detail: cmp.Or(in.Why, string(newMessage("draining")))}
-	var leaving []*node
-	for _, n := range t.workersOnHost(in.Node) {
-		switch p := n.effectivePause(); {
-		case p != nil && n.life.Phase != tree.PhaseStopping:
-			t.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))
-			continue
-		case n.life.Phase != tree.PhaseStopping:
-			leaving = append(leaving, n)
-			continue
-		}
-		l := n.life
-		l.Stay = false
-		t.setLife(n, l)
-	}
-	start := string(tree.CauseDrain)
-	if in.Why != "" { // use the same reason as if the node were lost a moment later
-		start = "failover:" + in.Node
-	}
-	t.restartDisplaced(leaving, startOptions{reason: start}, cause)
-	return nil
-}
-
-// onEvict moves lives off a node that does not fit them any more.
-func (t *Tree) onEvict(in tree.Evict) error {
-	var leaving []*node
-	for _, life := range in.Lives {
-		if n := t.byPath[life.Path]; n != nil && n.life.Epoch == life.Epoch && n.life.Node == in.Node && n.isEvictable() && n.effectivePause() == nil {
-			leaving = append(leaving, n)
-		}
-	}
-	if len(leaving) == 0 {
-		return tree.ErrStale
-	}
-	slices.SortFunc(leaving, compareStartOrder)
-	cause := tree.Cause{Kind: tree.CauseNodes, Path: in.Node, Detail: string(plainText(in.Why))}
-	t.restartDisplaced(leaving, startOptions{reason: string(tree.CauseNodes)}, cause)
-	return nil
-}
-
-// isEvictable reports whether n is a starting or running worker that another node could take over. It
-// does not check for a pause.
-func (n *node) isEvictable() bool {
-	return n.isWorker() && n.home == "" && n.job == nil && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning)
 }
 
 // restartDisplaced restarts children that lost their node or must leave it. Each supervisor applies its

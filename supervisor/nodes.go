@@ -87,7 +87,7 @@ func (t *Tree) onMembersChanged(in tree.Nodes) error {
 	sh := t.shapeForSpec(&t.spec)
 	sh.Members = members
 	t.rebuildNodes(t.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(newMessage("nodes-changed"))}, nil).startAddedAndChanged(false)
-	t.recountRollout()
+	t.continueWithNewInstances()
 	t.updateAwayFlags()
 	return nil
 }

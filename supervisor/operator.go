@@ -76,6 +76,7 @@ func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
 	if n.isWorker() {
 		if asNew {
 			n.clearRestartWindows()
+			t.setRetry(n, nil)
 			t.invalidateDigest(n)
 		}
 		phase := n.life.Phase
@@ -179,6 +180,10 @@ func (t *Tree) onRestart(in tree.Restart) error {
 		return err
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(plainText(in.By))}
+	if workers := t.workersToRestartInTurns(n, in); len(workers) > 0 {
+		t.planRestarts(workers, cause)
+		return nil
+	}
 	switch {
 	case n.life.Phase == tree.PhaseScheduled:
 		return refusalError("job.idle", text(n.path))
@@ -200,6 +205,23 @@ func (t *Tree) onRestart(in tree.Restart) error {
 		t.restartSiblings(n)
 	}
 	return err
+}
+
+// workersToRestartInTurns returns the workers of a rolling restart of n, or nothing if the restart is not a rolling
+// one. A rolling restart leaves out jobs, and workers that are stopped, finished or paused.
+func (t *Tree) workersToRestartInTurns(n *node, in tree.Restart) []*node {
+	if t.level < admissionLevel || in.Group || in.AtOnce || !in.Rolling && !t.takesTurnsByDefault(n) {
+		return nil
+	}
+	return slices.DeleteFunc(n.workersInSubtree(), func(w *node) bool {
+		return w.job != nil || w.isUpdateBlocked() || t.isExtra(w) || !w.shouldServe() && w.life.Phase != tree.PhaseFailed
+	})
+}
+
+// takesTurnsByDefault reports whether an operator's restart or move of n handles its workers in turns.
+func (t *Tree) takesTurnsByDefault(n *node) bool {
+	return t.level >= admissionLevel && t.spec.Edition >= tree.EditionServices && !n.isWorker() &&
+		slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool { return w.instanceParentPath() != "" })
 }
 
 // restartSiblings restarts the siblings that a crash of n would restart.
@@ -250,10 +272,19 @@ func (t *Tree) onMove(in tree.Move) error {
 	if !slices.ContainsFunc(all, func(x *node) bool { return x.canMoveTo(in.To) }) {
 		return refusalError("move.none", text(in.Path))
 	}
+	inTurns := !in.Group && t.takesTurnsByDefault(n)
+	var waiting []*node
 	for _, x := range all {
-		if x.canMoveTo(in.To) {
+		switch {
+		case !x.canMoveTo(in.To):
+		case inTurns && x.life.isServing() && x.effectivePause() == nil:
+			waiting = append(waiting, x)
+		default:
 			t.moveWorker(x, in.To, operatorCause(in.By))
 		}
+	}
+	if len(waiting) > 0 {
+		t.planMoves(waiting, in.To, operatorCause(in.By))
 	}
 	if in.Group {
 		t.restartSiblings(n)

@@ -394,7 +394,7 @@ func (w *resumption) moveOffDrainingNode(host string) {
 	var leaving []*node
 	for _, n := range t.workersOnHost(host) {
 		switch l := n.life; {
-		case !w.resumed[n]:
+		case !w.resumed[n], t.level >= admissionLevel && t.waitsForEvict(n, false):
 		case l.Phase == tree.PhaseStopping:
 			l.Stay = false
 			t.setLife(n, l)
@@ -404,5 +404,10 @@ func (w *resumption) moveOffDrainingNode(host string) {
 			leaving = append(leaving, n)
 		}
 	}
-	t.restartDisplaced(leaving, r, tree.Cause{Kind: tree.CauseDrain, Path: host, Detail: string(newMessage("draining"))})
+	cause := tree.Cause{Kind: tree.CauseDrain, Path: host, Detail: string(newMessage("draining"))}
+	if t.level >= admissionLevel {
+		t.planDrain(leaving, cause)
+		return
+	}
+	t.restartDisplaced(leaving, r, cause)
 }

@@ -67,7 +67,8 @@ func (w *walk) random(rt *rapid.T) {
 		w.now += pauses.Draw(rt, "pause")
 		w.refresh()
 		if rapid.IntRange(0, 3).Draw(rt, "raise") == 0 {
-			w.level = 1
+			w.level = max(w.level, rapid.IntRange(1, admissionLevel).Draw(rt, "level"))
+			w.tree.SetLevel(w.level)
 		}
 	case 10:
 		w.drawReturn(rt)

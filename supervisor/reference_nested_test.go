@@ -87,7 +87,10 @@ func (t *told) below(top string, f func(path string, x *tree.ChildSpec)) {
 	})
 }
 
-func (t *told) child(path string) *tree.ChildSpec { return childAt(t.spec, path) }
+func (t *told) child(path string) *tree.ChildSpec {
+	c, _ := childAt(t.spec, path)
+	return c
+}
 
 func above(path string) string { return path[:strings.LastIndexByte(path, '/')] }
 

@@ -58,6 +58,9 @@ func (t *Tree) budgetNow(x *node) tree.Budget {
 // row.
 func (t *Tree) resetRestartCounts(x *node) {
 	t.markChanged(x)
+	if !t.waitsForRetry(x) {
+		t.setRetry(x, nil)
+	}
 	if x.parent == nil {
 		return
 	}

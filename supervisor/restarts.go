@@ -23,6 +23,10 @@ type restartState struct {
 	askedUntil time.Duration
 	// begun is the batch in which a supervisor was last restarted as a whole.
 	begun tree.Epoch
+	// retry is the latest retry of a series (retry.go). restart and move are planned (planned.go).
+	retry   *retry
+	restart *plannedRestart
+	move    *plannedMove
 }
 
 // readRestartState returns n's restartState without allocating it. Do not change the result.

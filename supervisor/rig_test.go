@@ -154,6 +154,7 @@ func (r *rig) refresh() {
 		r.Fatalf("the restored tree has come to differ (P8):\n%s\n%s", data, encode(r, old))
 	}
 	r.twin = restore(r, data)
+	r.twin.SetLevel(r.level)
 	if again := encode(r, r.twin); again != data {
 		r.Fatalf("a restored tree differs (P8):\n%s\n%s", data, again)
 	}
@@ -413,6 +414,9 @@ func (r *rig) checkCharge(d tree.Decision) {
 		r.checkMerged(d, ev)
 		return
 	}
+	if r.level >= admissionLevel && r.checkUncounted(d) {
+		return
+	}
 	charged := d.After.Used != d.Before.Used
 	over := d.Verdict == tree.VerdictEscalate && d.Cause.Kind != tree.CauseFatal || !charged && r.byItsRule(d)
 	if !charged && !over {
@@ -438,6 +442,31 @@ func (r *rig) checkCharge(d tree.Decision) {
 			r.counts[tree.Ref{Path: ev.Path, Epoch: ev.Epoch}]++
 		}
 	}
+}
+
+// checkUncounted checks the restarts that level 2 makes outside the restart limit, and reports whether d is one. A
+// restart that waits for room in the window is counted at its own time, and must not exceed the limit then (P3).
+func (r *rig) checkUncounted(d tree.Decision) bool {
+	r.Helper()
+	n := r.tree.byPath[d.Path]
+	switch {
+	case d.Verdict == tree.VerdictEscalate && d.Cause.Kind != tree.CauseFatal && d.Before.Used < d.Before.Max:
+		r.Fatalf("%s escalates because of reserved restarts (P10): %+v", d.Path, d)
+	case strings.Contains(d.Sentence, "it waits because"):
+		account, used := r.account(d.Path), 1
+		for _, c := range r.charges[account] {
+			used += boolToInt(c >= d.Time+d.Delay-d.Before.Period)
+		}
+		if used+d.Before.Held > d.Before.Max && d.Before.Held < d.Before.Max {
+			r.Fatalf("%s restarts too early (P3): %+v", d.Path, d)
+		}
+		r.charges[account] = slices.Clone(n.restartWindow())
+		if ev, ok := r.last.(tree.ChildEvent); ok {
+			r.counts[tree.Ref{Path: ev.Path, Epoch: ev.Epoch}]++
+		}
+		return true
+	}
+	return strings.Contains(d.Sentence, "while a change is being rolled out") || n != nil && n.latestRetry() != nil && d.After == d.Before
 }
 
 // byItsRule reports whether a failure was answered by on_exhausted of the child.

@@ -39,6 +39,7 @@ import (
 //     rolled back a few at a time, by the update policies of the new spec. A revert cannot be reverted:
 //     during a revert, failures count as usual, and the update of a worker lasts until the worker runs.
 //   - Without AutoRevert the rollout halts, and the failure is counted and handled like any other.
+//     From level 2 on it is not counted, and never escalates (trial.go).
 //     Workers that are being updated stay in that state. An operator then resumes, reverts, or applies a
 //     file.
 //   - An Edit during a rollout replaces the rollout. A worker that is being updated and changes again
@@ -53,6 +54,9 @@ import (
 // At most Parallel workers under one supervisor are down for a rollout. There is one exception: an Edit
 // lowers Parallel, or moves workers under another policy, while they are being updated. Then no other
 // update starts until these workers are done.
+//
+// From level 2 on, a worker must also be ready during MinReady, and turns.go chooses the next workers: those that
+// do not serve come first, and all need admission. Added instances wait for their update too (revisions.go).
 //
 // In the code, keepPreviousSpec makes a changed child wait, advanceRollout updates the next children,
 // and the input Advance triggers advanceRollout when the time has come.
@@ -75,6 +79,32 @@ type rollout struct {
 	// Done of Total children are updated.
 	Total int `json:"total,omitempty"`
 	Done  int `json:"done,omitempty"`
+
+	// The remaining fields are set from level 2 on.
+
+	// BaseRevision is the number of the revision in Base.
+	BaseRevision int `json:"base_revision,omitempty"`
+	// Paused says who halted the rollout, unless a failure did.
+	Paused rolloutPause `json:"paused,omitempty"`
+	// Begun counts the canaries, by the path of the supervisor with their policy. Approved is set once an
+	// operator has resumed the rollout after them.
+	Begun    map[string]int `json:"begun,omitempty"`
+	Approved bool           `json:"approved,omitempty"`
+}
+
+// rolloutPause is a reason why a rollout is halted although nothing has failed.
+type rolloutPause string
+
+const (
+	pausedByOperator  rolloutPause = "operator"
+	pausedForCanaries rolloutPause = "canaries"
+)
+
+// keepHalted halts r for the same reason as old, the rollout that r replaces, if old is halted and keep is set.
+func (r *rollout) keepHalted(old *rollout, keep bool) {
+	if keep && old.Phase == tree.RolloutHalted {
+		r.Phase, r.Why, r.Paused = old.Phase, old.Why, old.Paused
+	}
 }
 
 // rolloutGroup is the part of a rollout below one supervisor with an update policy. Both lists are in
@@ -91,6 +121,7 @@ type former struct {
 	Program   *tree.Program  `json:"program"`
 	Placement tree.Placement `json:"placement"`
 	Exclusive bool           `json:"exclusive,omitempty"`
+	Revision  int            `json:"revision,omitempty"`
 }
 
 // watch marks a child that is being updated, since the cluster time Since. Failed, if set, says why the
@@ -147,7 +178,7 @@ func (n *node) keepPreviousSpec(previous former) {
 	n.nextSpec = n.spec
 	c := *n.nextSpec
 	c.Program, c.Placement = previous.Program, previous.Placement
-	n.spec, n.exclusive = &c, previous.Exclusive
+	n.spec, n.exclusive, n.previousRevision = &c, previous.Exclusive, int32(previous.Revision)
 }
 
 // previousSpec returns what n keeps of its previous spec, or nil if n waits for no update.
@@ -155,7 +186,7 @@ func (n *node) previousSpec() *former {
 	if n.nextSpec == nil {
 		return nil
 	}
-	return &former{n.spec.Program, n.spec.Placement, n.exclusive}
+	return &former{n.spec.Program, n.spec.Placement, n.exclusive, int(n.previousRevision)}
 }
 
 // collectRolloutGroups recomputes t.rolloutGroups and t.queuedUpdates from the children that wait for an
@@ -179,10 +210,38 @@ func (t *Tree) collectRolloutGroups() {
 			w.updating = append(w.updating, n)
 		} else {
 			w.waiting = append(w.waiting, n)
-			t.queuedUpdates++
+			t.queuedUpdates += boolToInt(!t.isExtra(n))
 		}
 	})
 	slices.SortFunc(t.rolloutGroups, func(a, b *rolloutGroup) int { return compareStartOrder(a.supervisor, b.supervisor) })
+}
+
+// countUpdating returns the number of workers that are being updated, without extra instances.
+func (t *Tree) countUpdating() (count int) {
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.updating {
+			count += boolToInt(!t.isExtra(n))
+		}
+	}
+	return count
+}
+
+// countOnTrial returns the number of workers in the group that count against Parallel.
+func (w *rolloutGroup) countOnTrial() (count int) {
+	for _, n := range w.updating {
+		count += boolToInt(!n.watch.New && !n.hasDownAncestor())
+	}
+	return count
+}
+
+// rolloutGroupOf returns the group of n, which waits for its update or is being updated.
+func (t *Tree) rolloutGroupOf(n *node) *rolloutGroup {
+	owner := t.rollout.policyOwner(n)
+	return t.rolloutGroups[slices.IndexFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return w.supervisor == owner })]
+}
+
+func (t *Tree) dropFinishedGroups() {
+	t.rolloutGroups = slices.DeleteFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return len(w.waiting)+len(w.updating) == 0 })
 }
 
 // isUpdateBlocked reports whether the rollout must leave n alone, because a supervisor above does
@@ -206,173 +265,6 @@ func (n *node) needsNoUpdateCheck() bool {
 	return l.isStoppedByOperator() || l.isSettled() && l.Phase != tree.PhaseRunning
 }
 
-// minReadyAt returns the time at which the running worker n will have run for MinReady.
-func (n *node) minReadyAt(p tree.UpdatePolicy) time.Duration {
-	return n.life.Since + p.MinReady
-}
-
-// hasRunMinReady reports whether n is up and has run for at least MinReady.
-func (t *Tree) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
-	return n.life.Phase == tree.PhaseRunning && t.at.Time >= n.minReadyAt(p)
-}
-
-// nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
-// returns false if the passing of time alone changes nothing.
-func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
-	r := t.rollout
-	switch {
-	case n.isUpdateBlocked():
-		return 0, false
-	case n.needsNoUpdateCheck(), n.watch.Failed != "" && r.Phase == tree.RolloutUpdating:
-		return 0, true
-	case n.life.Phase == tree.PhaseRunning:
-		return n.minReadyAt(p), true
-	}
-	return n.watch.Since + p.Deadline, r.Phase == tree.RolloutUpdating && !t.isBlockedByOtherTrees(n)
-}
-
-// nextToUpdate returns the index in w.waiting of the child to update next. It returns -1 if Parallel
-// children are being updated, or if no child can be updated now. While no child of the tree may start,
-// it chooses no running child.
-func (t *Tree) nextToUpdate(w *rolloutGroup) int {
-	down := 0
-	for _, n := range w.updating {
-		down += boolToInt(!n.watch.New && !n.hasDownAncestor())
-	}
-	if down >= w.policy.Parallel {
-		return -1
-	}
-	return slices.IndexFunc(w.waiting, func(n *node) bool { return !n.isUpdateBlocked() && !(t.startsBlocked && n.life.isActive()) })
-}
-
-// NextAt returns the cluster time at which the leader must propose an Advance. ok is false if no Advance
-// is needed.
-func (t *Tree) NextAt() (at time.Duration, ok bool) {
-	r := t.rollout
-	if !r.isProgressing() || t.deleting {
-		return 0, false
-	}
-	left := 0
-	for _, w := range t.rolloutGroups {
-		left += len(w.waiting) + len(w.updating)
-		if t.nextToUpdate(w) >= 0 {
-			return 0, true
-		}
-		for _, n := range w.updating {
-			if d, due := t.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
-				at, ok = d, true
-			}
-		}
-	}
-	return at, ok || left == 0
-}
-
-// onRolloutAdvance does the steps of the rollout whose time has come. An Advance that comes early or twice is
-// stale.
-func (t *Tree) onRolloutAdvance() error {
-	at, ok := t.NextAt()
-	if !ok || at > t.at.Time {
-		return tree.ErrStale
-	}
-	if n, w, cause := t.findFailedUpdate(); n != nil {
-		t.onUpdateFailed(n, w, cause, "")
-		return nil
-	}
-	t.advanceRollout()
-	return nil
-}
-
-// findFailedUpdate returns the first child that has missed its Deadline, or that its node restarted
-// while disconnected. It returns nil if there is none.
-func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
-	r := t.rollout
-	for _, w := range t.rolloutGroups {
-		for _, n := range w.updating {
-			at, due := t.nextUpdateCheck(n, w.policy)
-			if r.Phase != tree.RolloutUpdating || !due || at > t.at.Time || n.needsNoUpdateCheck() {
-				continue
-			}
-			c := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: n.watch.Failed}
-			if c.Detail == "" && n.life.Phase != tree.PhaseRunning {
-				c.Detail = string(newMessage("not-up", durationText(w.policy.Deadline)))
-			}
-			if c.Detail != "" {
-				return n, w, c
-			}
-		}
-	}
-	return nil, nil, tree.Cause{}
-}
-
-// advanceRollout completes the updates that are done, and starts the next updates. When none is left, it
-// completes the rollout.
-func (t *Tree) advanceRollout() {
-	for _, w := range t.rolloutGroups {
-		w.updating = slices.DeleteFunc(w.updating, func(n *node) bool {
-			done := !n.isUpdateBlocked() && (n.needsNoUpdateCheck() || t.hasRunMinReady(n, w.policy))
-			if done {
-				t.completeChildUpdate(n)
-			}
-			return done
-		})
-		for i := t.nextToUpdate(w); i >= 0; i = t.nextToUpdate(w) {
-			t.updateChild(w, i)
-		}
-	}
-	t.rolloutGroups = slices.DeleteFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return len(w.waiting)+len(w.updating) == 0 })
-	t.markChanged(t.root)
-	if len(t.rolloutGroups) == 0 {
-		t.completeRollout()
-	}
-}
-
-func (t *Tree) completeChildUpdate(n *node) {
-	n.watch = nil
-	t.rollout.Done++
-	t.markChanged(n)
-	t.markChanged(t.root)
-}
-
-// updateChild gives the child w.waiting[index] its new spec and restarts it without its siblings, as an
-// Edit without a rollout does. A child that an operator stopped only gets the spec.
-func (t *Tree) updateChild(w *rolloutGroup, index int) {
-	r, n := t.rollout, w.waiting[index]
-	t.queuedUpdates--
-	if index == 0 {
-		w.waiting = w.waiting[1:]
-	} else {
-		w.waiting = slices.Delete(w.waiting, index, index+1)
-	}
-	stay := samePlacement(n.spec, n.nextSpec)
-	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
-	t.markChanged(n)
-	if n.life.isStoppedByOperator() {
-		r.Done++
-		return
-	}
-	n.watch = &watch{Since: t.at.Time}
-	i, _ := slices.BinarySearchFunc(w.updating, n, compareStartOrder)
-	w.updating = slices.Insert(w.updating, i, n)
-	cause, what := tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(r.By))}, r.chooseMessageID("turn", "turn.secrets")
-	if r.Phase == tree.RolloutReverting {
-		cause, what = tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, "turn.back"
-	}
-	t.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
-	t.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-t.queuedUpdates), numberText(r.Total)))
-}
-
-// completeRollout ends the rollout. The result of a revert is kept until the next Edit.
-func (t *Tree) completeRollout() {
-	r := t.rollout
-	if r.Phase == tree.RolloutReverting {
-		t.rollout = &rollout{Phase: tree.RolloutReverted, By: r.By, Why: r.Why, Total: r.Total, Done: r.Done}
-		t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, newMessage("reverted"))
-		return
-	}
-	t.rollout = nil
-	t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(r.By))}, newMessage(r.chooseMessageID("updated", "updated.secrets"), numberText(r.Done), numberText(r.Total)))
-}
-
 // rolloutGroupIfUpdating returns the rollout group of n if n is being updated, so that an end of n now fails the
 // update. Otherwise it returns nil. If n has already run for MinReady, it completes n's update and
 // returns nil.
@@ -381,9 +273,7 @@ func (t *Tree) rolloutGroupIfUpdating(n *node) *rolloutGroup {
 	if n.watch == nil || !r.isProgressing() {
 		return nil
 	}
-	g := r.policyOwner(n)
-	i := slices.IndexFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return w.supervisor == g })
-	switch w := t.rolloutGroups[i]; {
+	switch w := t.rolloutGroupOf(n); {
 	case t.hasRunMinReady(n, w.policy):
 		w.updating = slices.DeleteFunc(w.updating, func(x *node) bool { return x == n })
 		t.completeChildUpdate(n)
@@ -434,7 +324,7 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 		return false
 	}
 	if n != nil && n.life.Phase == tree.PhasePending && n.life.Node != "" {
-		if c := childAt(sh.Expand(base), n.path); c != nil && !samePlacement(c, n.spec) {
+		if c, _ := childAt(sh.Expand(base), n.path); c != nil && !samePlacement(c, n.spec) {
 			t.reserveRestarts(n, n.life.Node, false) // the node may restart the child itself
 		}
 	}
@@ -450,17 +340,17 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 	return true
 }
 
-// childAt returns the spec of the child at path in an expanded tree, or nil if there is none.
-func childAt(s tree.Spec, path string) *tree.ChildSpec {
-	children := s.Children
-	var found *tree.ChildSpec
+// childAt returns the spec of the child at path in s, or nil if there is none. exclusive says whether the
+// child is exclusive, by its own spec or that of a supervisor above.
+func childAt(s tree.Spec, path string) (found *tree.ChildSpec, exclusive bool) {
+	children, exclusive := s.Children, s.Exclusive
 	for _, id := range strings.Split(path, "/")[1:] {
 		i := slices.IndexFunc(children, func(c tree.ChildSpec) bool { return c.ID == id })
 		if i < 0 {
-			return nil
+			return nil, false
 		}
 		found = &children[i]
-		children = found.Children
+		children, exclusive = found.Children, exclusive || found.Exclusive
 	}
-	return found
+	return found, exclusive
 }

@@ -12,12 +12,13 @@ func (t *Tree) Rollout() (tree.RolloutStatus, bool) {
 		return tree.RolloutStatus{}, false
 	}
 	s := tree.RolloutStatus{Phase: r.Phase, By: r.By, Why: renderText(text(r.Why)), Done: r.Done, Total: r.Total}
+	s.Paused, s.Canary, s.OnlySecrets = r.Paused != "", r.Paused == pausedForCanaries, r.onlySecretsChanged()
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
 			s.Trying = append(s.Trying, n.path)
 		}
 	}
-	s.Next, _ = t.NextAt()
+	s.Next, _ = t.nextRolloutCheck()
 	return s, true
 }
 
@@ -57,6 +58,9 @@ func (t *Tree) onRolloutCommand(in tree.Rollout) error {
 			return refusalError("update.halted", text(t.spec.Name))
 		}
 		t.haltRollout(cause, cause.Because())
+		if t.level >= admissionLevel {
+			r.Paused = pausedByOperator
+		}
 	case tree.RolloutResume:
 		if r.Phase != tree.RolloutHalted {
 			return refusalError("update.runs", text(t.spec.Name))
@@ -74,7 +78,8 @@ func (t *Tree) onRolloutCommand(in tree.Rollout) error {
 // again.
 func (t *Tree) resumeRollout(cause tree.Cause) {
 	r := t.rollout
-	r.Phase, r.Why = tree.RolloutUpdating, ""
+	r.Approved = r.Approved || r.Paused == pausedForCanaries
+	r.Phase, r.Why, r.Paused = tree.RolloutUpdating, "", ""
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
 			n.watch = &watch{Since: t.at.Time, New: n.watch.New}

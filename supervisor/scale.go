@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Scaled lists the pools whose size an operator has set, by path.
+// Scaled lists the pools and replicas whose size an operator has set, by path.
 func (t *Tree) Scaled() []tree.Scaled {
 	var all []tree.Scaled
 	for _, path := range slices.Sorted(maps.Keys(t.scaled)) {
@@ -21,7 +21,7 @@ func (t *Tree) Scaled() []tree.Scaled {
 func (t *Tree) Shape() tree.Spec { return t.currentShape().Expand(t.spec) }
 
 func (t *Tree) currentShape() tree.Shape {
-	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets}
+	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets, Extra: t.extras}
 }
 
 // shapeForSpec returns the shape that the tree would have with spec. It keeps the pool sizes set by
@@ -34,55 +34,94 @@ func (t *Tree) shapeForSpec(spec *tree.Spec) tree.Shape {
 			kept[path] = s
 		}
 	}
-	return tree.Shape{Scaled: kept, Members: t.membersIfNeeded(spec), Secrets: t.secrets}
+	return tree.Shape{Scaled: kept, Members: t.membersIfNeeded(spec), Secrets: t.secrets, Extra: t.extrasForSpec(spec)}
 }
 
-// onScale changes the size of a pool, whether it runs or not.
+// countAddedReplicas returns how many replicas operators have added to those in the spec.
+func (t *Tree) countAddedReplicas() (added int) {
+	for _, s := range t.scaled { // order-free: a sum
+		if s.Replicas {
+			added += max(0, s.Size-s.File)
+		}
+	}
+	return added
+}
+
+// onScale changes the number of instances of a child, whether it runs or not.
 func (t *Tree) onScale(in tree.Scale) error {
 	n, err := t.findInSpec(in.Path)
-	switch {
-	case err != nil:
-		return err
-	case t.deleting:
-		return refusalError("deleting", text(t.spec.Name))
-	case n.spec == nil || n.spec.Pool == nil:
-		return refusalError("scale.no-pool", text(in.Path))
-	case in.Size < 0 || in.Size > n.spec.Pool.Max:
-		return refusalError("scale.size", text(in.Path), numberText(n.spec.Pool.Max), numberText(in.Size))
+	if err == nil {
+		err = t.validateScale(n, in.Size)
 	}
-	was := len(n.children)
+	if err != nil {
+		return err
+	}
+	was := len(n.children) - t.extras[n.path]
 	if was == in.Size {
 		return nil
 	}
 	cause := operatorCause(in.By)
 	sh := t.shapeForSpec(&t.spec)
 	delete(sh.Scaled, in.Path)
-	if file := n.spec.Pool.Size; in.Size != file {
-		sh.Scaled[in.Path] = tree.Scaled{Path: in.Path, Size: in.Size, File: file, By: in.By}
+	scaled := tree.Scaled{Path: in.Path, Size: in.Size, File: n.spec.Replicas, By: in.By, Replicas: n.spec.Pool == nil}
+	if n.spec.Pool != nil {
+		scaled.File = n.spec.Pool.Size
+	}
+	if in.Size != scaled.File {
+		sh.Scaled[in.Path] = scaled
 	}
 	t.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
 	t.rebuildNodes(t.spec, sh, cause, nil).startAddedAndChanged(false)
-	t.recountRollout()
+	if t.extras[n.path] > 0 { // other instances are the extra ones now
+		n.walk(t.markChanged)
+	}
+	t.continueWithNewInstances()
 	return nil
 }
 
-// recountRollout updates the rollout after instances were added or removed. New instances have the new
-// spec, and the rollout does not wait for removed instances.
-func (t *Tree) recountRollout() {
-	r := t.rollout
-	if !r.isActive() {
-		return
-	}
-	t.collectRolloutGroups()
-	r.Total = r.Done + t.queuedUpdates
-	for _, w := range t.rolloutGroups {
-		r.Total += len(w.updating)
-	}
-	t.markChanged(t.root)
+// validateScale returns an error if n cannot have this number of instances.
+func (t *Tree) validateScale(n *node, size int) error {
 	switch {
+	case t.deleting:
+		return refusalError("deleting", text(t.spec.Name))
+	case n.spec != nil && n.spec.Pool != nil:
+		if size < 0 || size > n.spec.Pool.Max {
+			return refusalError("scale.size", text(n.path), numberText(n.spec.Pool.Max), numberText(size))
+		}
+		return nil
+	case t.level < admissionLevel:
+		return refusalError("scale.no-pool", text(n.path))
+	case n.spec == nil || n.spec.Replicas == 0:
+		return refusalError("scale.no-set", text(n.path))
+	}
+	c, _ := childAt(t.spec, n.path)
+	most, why := max(c.Replicas, t.scaled[n.path].Size)+max(0, tree.MaxChildren-t.maxChildren), text("")
+	if c.MaxScale() < most {
+		most, why = c.MaxScale(), newMessage("scale.each")
+	}
+	if size < 0 || size > most {
+		return refusalError("scale.replicas", text(n.path), numberText(most), numberText(size), why)
+	}
+	return nil
+}
+
+// continueWithNewInstances continues the rollout after instances were added or removed. It does not wait for
+// removed instances.
+func (t *Tree) continueWithNewInstances() {
+	t.recountRollout()
+	switch r := t.rollout; {
 	case r.isProgressing():
 		t.advanceRollout()
-	case len(t.rolloutGroups) == 0: // the rollout was halted, and its remaining children were removed
+	case r.isActive() && len(t.rolloutGroups) == 0: // the rollout was halted, and its remaining children were removed
 		t.completeRollout()
+	}
+}
+
+// recountRollout computes the groups and the total of the rollout again, if there is one.
+func (t *Tree) recountRollout() {
+	if r := t.rollout; r.isActive() {
+		t.collectRolloutGroups()
+		r.Total = r.Done + t.queuedUpdates + t.countUpdating()
+		t.markChanged(t.root)
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 // TestScripts runs the specification in testdata at each level of the cluster's rules: people
 // read the same at all levels. What only one level does has level=N behind the first directive of
-// its block, or level1 in the name of its file. A block has one directive or more, and below it what
+// its block. A file with level1 or level2 in its name begins at that level. A block has one directive or more, and below it what
 // the tree decided. -rewrite writes the results again.
 //
 // What happens:
@@ -31,6 +31,9 @@ import (
 //	exit PATH [says= because=() background]
 //	ask PATH [because=() gone]    the child asks to be moved
 //	silent PATH [gone]            the child has never sent a heartbeat
+//	unready PATH   ready PATH     the result of its readiness check changes
+//	files PATH                    a file that it watches has changed
+//	evict NODE lives=(..) [cause= to=]   retry PATH   the leader: they may leave; a child that it uses is up
 //	lose NODE [leased fenced restarted apart keep=(PATH,..)]
 //	back NODE                     it is no longer lost
 //	alone PATH TIMES [ages=(..) late]   its disconnected node restarted it; late: an earlier life
@@ -44,8 +47,8 @@ import (
 //
 // Commands of an operator:
 //
-//	start, stop PATH   restart PATH [group]   move PATH [to=NODE group]   scale PATH N   edit   delete
-//	drain NODE [why=()]           reset PATH [why=()]
+//	start, stop PATH   restart PATH [group rolling at-once]   move PATH [to=NODE group]   scale PATH N   edit   delete
+//	drain NODE [why=() force]   undrain NODE   reset PATH [why=()]
 //	rest PATH [why=()]            pauses the path
 //	wake PATH [why=() draining=(NODE,..)]   resumes it
 //	run-job PATH [args=(..)]
@@ -57,7 +60,7 @@ import (
 //	                              others are as told before
 //	followed PATH.. [clear]       all paths that others come after
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
-//	gone   restore   siblings PATH   runs PATH
+//	gone   restore   siblings PATH   runs PATH   planned   revisions
 //	stale                         the last input again
 //	late PATH                     a crash of the life before
 func TestScripts(t *testing.T) {
@@ -65,9 +68,9 @@ func TestScripts(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
-	for level := range 2 {
+	for level := range 3 {
 		for _, file := range files {
-			if level == 0 && strings.Contains(file, "level1") {
+			if level < 1 && strings.Contains(file, "level1") || level < 2 && strings.Contains(file, "level2") || level == 2 && slices.Contains(changedAtLevel2, filepath.Base(file)) {
 				continue
 			}
 			t.Run(fmt.Sprintf("%s/%d", filepath.Base(file), level), func(t *testing.T) {
@@ -80,6 +83,9 @@ func TestScripts(t *testing.T) {
 		}
 	}
 }
+
+// changedAtLevel2 are the scripts about rules that level 2 has changed. The scripts named level2 have the new rules.
+var changedAtLevel2 = []string{"autonomy.txt", "each_node.txt", "level1_files.txt", "level1_secrets.txt", "pool.txt", "update.txt", "update_under_way.txt"}
 
 // rewordFirst has level 0 keep today's words until the end of the test. Those that it keeps are
 // tested by package fsm, with recorded logs.
@@ -157,6 +163,10 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.orders(a.first(), a.has("lent"), a.has("program"))
 	case "runs":
 		return s.runs(a.first())
+	case "planned":
+		return s.planned()
+	case "revisions":
+		return s.revisions()
 	case "gone":
 		return fmt.Sprintf("%v\n", s.tree.Gone())
 	case "why":
@@ -189,6 +199,14 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return tree.Assign{Path: path, Epoch: s.epoch(path), Node: a[1].Key, Why: a.one("why")}
 	case "up":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 7, Restarts: s.alone(path)}
+	case "unready", "ready":
+		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 7, NotReady: map[string]string{"unready": "status 503"}[cmd]}
+	case "files":
+		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventAsked, Word: tree.VerdictRestart, Because: "app.conf has changed"}
+	case "undrain":
+		return tree.Undrain{Node: path}
+	case "retry":
+		return tree.Retry{Path: path, Use: "shop/db"}
 	case "new-pid":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 8, NewPID: true}
 	case "spawned":
@@ -230,9 +248,9 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 	case "returned":
 		return tree.Returned{Node: path, Unreported: a.has("unreported")}
 	case "drain":
-		return tree.Drain{Node: path, Why: a.one("why")}
+		return tree.Drain{Node: path, Why: a.one("why"), Force: a.has("force")}
 	case "evict":
-		in := tree.Evict{Node: path, Why: "needs disk=ssd"}
+		in := tree.Evict{Node: path, Why: "needs disk=ssd", Cause: tree.CauseKind(a.one("cause")), To: a.one("to")}
 		for _, child := range a.all("lives") {
 			in.Lives = append(in.Lives, tree.Ref{Path: child, Epoch: s.epoch(child)})
 		}
@@ -242,7 +260,7 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 	case "stop":
 		return tree.Stop{Path: path, By: "ann"}
 	case "restart":
-		return tree.Restart{Path: path, By: "ann", Group: a.has("group")}
+		return tree.Restart{Path: path, By: "ann", Group: a.has("group"), Rolling: a.has("rolling"), AtOnce: a.has("at-once")}
 	case "move":
 		return tree.Move{Path: path, To: a.one("to"), By: "ann", Group: a.has("group")}
 	case "nodes":
@@ -436,6 +454,12 @@ func (s *script) status() string {
 		if c.Exclusive {
 			out.WriteString(", exclusive")
 		}
+		if c.Extra {
+			out.WriteString(", extra")
+		}
+		if c.NotReady != "" {
+			out.WriteString(", not ready")
+		}
 		if c.Turn != "" {
 			fmt.Fprintf(&out, ", %s", c.Turn)
 		}
@@ -446,6 +470,25 @@ func (s *script) status() string {
 			fmt.Fprintf(&out, ", budget %v", c.Budget)
 		}
 		out.WriteString("\n")
+	}
+	return out.String()
+}
+
+func (s *script) planned() string {
+	var out strings.Builder
+	for _, p := range s.tree.Planned() {
+		state := map[bool]string{false: "waits", true: "has begun"}[p.Begun]
+		fmt.Fprintln(&out, strings.TrimSuffix(fmt.Sprintf("%s (%s) %s: %s", p.Path, p.Cause, state, p.WaitsFor+p.Failed), ": "))
+	}
+	return cmp.Or(out.String(), "nothing is planned\n")
+}
+
+func (s *script) revisions() string {
+	var out strings.Builder
+	for _, c := range s.tree.Children() {
+		if c.Revision > 0 {
+			fmt.Fprintf(&out, "%s has revision %d (%s)\n", c.Path, c.Revision, s.tree.Program(c.Path).Argv[0])
+		}
 	}
 	return out.String()
 }

@@ -12,7 +12,8 @@ import (
 //
 // Previous values are not kept, so such a rollout cannot be reverted. If the update of a worker fails,
 // the rollout halts, whatever AutoRevert says, and another new value continues it. A worker that
-// restarts for another reason before its turn gets the new value at that start.
+// restarts for another reason before its turn gets the new value at that start. From level 2 on, a new value
+// does not continue a rollout that is paused, or that was halted with a new spec.
 
 // onSecrets stores the current versions of the tree's secrets, and updates the workers that use a
 // changed secret.
@@ -41,6 +42,10 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Policies: updatePolicies(t.spec.Expand())}
 	if t.rollout.isActive() {
 		r.Base, r.Stopped = t.rollout.Base, t.rollout.Stopped
+	}
+	if old := t.rollout; old.isActive() && t.level >= admissionLevel {
+		r.BaseRevision, r.Begun, r.Approved = old.BaseRevision, old.Begun, old.Approved
+		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}
 	t.applySpec(t.spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil

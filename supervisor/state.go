@@ -38,6 +38,9 @@ type State struct {
 	// Members are the nodes of the cluster, by id, if a child uses each_node.
 	Members []tree.Member `json:"members,omitempty"`
 	Secrets []tree.Secret `json:"secrets,omitempty"`
+	// Extra is Shape.Extra. Retry is the latest retry of the whole tree.
+	Extra map[string]int `json:"extra,omitempty"`
+	Retry *retry         `json:"retry,omitempty"`
 	// Nodes are all children in start order. Leaving are the children that were removed from the spec
 	// but are still stopping.
 	Nodes   []NodeState `json:"nodes"`
@@ -62,6 +65,9 @@ type NodeState struct {
 	Held    *former           `json:"held,omitempty"`
 	Watch   *watch            `json:"watch,omitempty"`
 	Job     *jobState         `json:"job,omitempty"`
+	Retry   *retry            `json:"retry,omitempty"`
+	Restart *plannedRestart   `json:"restart,omitempty"`
+	Move    *plannedMove      `json:"move,omitempty"`
 }
 
 // State returns the state of the tree. The result shares memory with the tree: encode it before
@@ -84,7 +90,7 @@ func (t *Tree) stateWithoutNodes() State {
 		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
 		Down: t.root.down, Pause: t.root.pause, Begun: t.root.readRestartState().begun, Shared: t.root.readRestartState().shared, History: t.root.history.toStateFormat(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.startedIn, Deps: t.deps, Follows: t.follows, Unbegun: t.nothingStarted,
-		Versions: t.versions, Edits: t.edits, Secrets: t.secrets,
+		Versions: t.versions, Edits: t.edits, Secrets: t.secrets, Extra: t.extras, Retry: t.root.latestRetry(),
 	}
 	for _, n := range t.leavingNodes() {
 		ns := n.stateWithoutHistory()
@@ -100,6 +106,7 @@ func (n *node) stateWithoutHistory() NodeState {
 	return NodeState{
 		Path: n.path, Down: n.down, Begun: r.begun, Born: n.startedIn, Window: r.window, Shared: r.shared, Loans: r.loans, Tallies: r.tallies,
 		Asked: r.askedUntil, Life: n.life, Held: n.previousSpec(), Watch: n.watch, Pause: n.pause, Job: n.job,
+		Retry: r.retry, Restart: r.restart, Move: r.move,
 	}
 }
 
@@ -122,7 +129,7 @@ func (t *Tree) leavingNodes() []*node {
 // FromState makes the tree that a State describes. It returns an error if the data is not a valid
 // State.
 func FromState(s State) (*Tree, error) {
-	sh := tree.Shape{Scaled: make(map[string]tree.Scaled, len(s.Scaled)), Members: s.Members, Secrets: s.Secrets}
+	sh := tree.Shape{Scaled: make(map[string]tree.Scaled, len(s.Scaled)), Members: s.Members, Secrets: s.Secrets, Extra: s.Extra}
 	for _, p := range s.Scaled {
 		sh.Scaled[p.Path] = p
 	}
@@ -137,6 +144,7 @@ func FromState(s State) (*Tree, error) {
 	t.root.pause = s.Pause
 	t.root.down, t.root.restarts, t.root.history = s.Down, &restartState{begun: s.Begun, shared: s.Shared}, packHistory(s.History)
 	t.root.startedIn, t.deps, t.follows = s.Born, s.Deps, s.Follows
+	t.setRetry(t.root, s.Retry)
 	t.updateStartsBlocked()
 	t.nothingStarted = s.Unbegun
 	t.versions, t.edits = s.Versions, s.Edits
@@ -163,6 +171,10 @@ func FromState(s State) (*Tree, error) {
 		}
 		t.restoreNode(n, ns)
 	}
+	if len(t.extrasForSpec(&t.spec)) != len(t.extras) {
+		return nil, fmt.Errorf("cannot restore tree %s: it has extra instances of a child that cannot have any", s.Spec.Name)
+	}
+	t.forgetPlansOfRemoved()
 	t.recomputeCounters()
 	t.root.walk(t.markChanged)
 	if err := t.restoreRollout(s); err != nil {
@@ -206,7 +218,12 @@ func (t *Tree) restoreRollout(s State) error {
 func (t *Tree) restoreNode(n *node, ns NodeState) {
 	n.down, n.startedIn, n.life, n.history = ns.Down, ns.Born, ns.Life, packHistory(ns.History)
 	if len(ns.Window)+len(ns.Shared)+len(ns.Loans)+len(ns.Tallies) > 0 || ns.Asked != 0 || ns.Begun != 0 {
-		n.restarts = &restartState{ns.Window, ns.Shared, ns.Loans, ns.Tallies, ns.Asked, ns.Begun}
+		n.restarts = &restartState{window: ns.Window, shared: ns.Shared, loans: ns.Loans, tallies: ns.Tallies, askedUntil: ns.Asked, begun: ns.Begun}
+	}
+	t.setRetry(n, ns.Retry)
+	if ns.Restart != nil || ns.Move != nil {
+		t.setPlannedRestart(n, ns.Restart)
+		t.setPlannedMove(n, ns.Move)
 	}
 	n.pause = ns.Pause
 	if n.isWorker() && n.spec.Job != nil {
@@ -247,7 +264,7 @@ func (s State) Uproot(host string, at time.Duration) State {
 }
 
 func (ns *NodeState) moveToHost(host string, at time.Duration) {
-	ns.Loans, ns.Tallies = nil, nil
+	ns.Loans, ns.Tallies, ns.Move, ns.Restart = nil, nil, nil, nil
 	l := &ns.Life
 	l.Last, l.Avoid, l.Only, l.Away = "", nil, "", false
 	if l.Node != "" {

@@ -189,11 +189,14 @@ func (t *Tree) EachLeased(visit func(host string)) {
 	}
 }
 
-// EachPlaced visits the children of a tree in a cluster for which Placed is true, in no particular order.
+// EachPlaced visits the children of a tree in a cluster for which Placed is true, in no particular order. It
+// leaves out extra instances, which will not stay, unless they must not share a node with another instance.
 func (t *Tree) EachPlaced(visit func(path, host string)) {
 	for host, lives := range t.onNode { // order-free: as documented
 		for n := range lives { // order-free: as documented
-			visit(n.path, host)
+			if !t.isExtra(n) || n.spec.Placement.Instances == tree.ApartStrictly {
+				visit(n.path, host)
+			}
 		}
 	}
 }
@@ -346,6 +349,10 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 		}
 		return s
 	}
+	s.Revision, s.Extra, s.Planned = t.revisionOf(n), t.isExtra(n), n.plannedCause()
+	if r := l.Readiness; r != nil && r.NotReady != "" {
+		s.NotReady, s.NotReadySince = r.NotReady, r.Since
+	}
 	if l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting || l.Phase == tree.PhaseStopping {
 		s.PID = l.PID
 	}
@@ -397,7 +404,11 @@ func (t *Tree) Status() tree.TreeStatus {
 // RetryAt returns the cluster time at which a failed tree must start again (on_exhausted: retry_after).
 // It returns false if no such start is planned.
 func (t *Tree) RetryAt() (time.Duration, bool) {
-	return t.failedAt + t.spec.RetryAfter, t.failed && t.spec.RetryAfter > 0 && t.root.pause == nil
+	at := t.failedAt + t.spec.RetryAfter
+	if r := t.root.latestRetry(); r != nil {
+		at = r.At
+	}
+	return at, t.failed && t.spec.RetryAfter > 0 && t.root.pause == nil
 }
 
 // Gone reports whether the tree was deleted and none of its lives is left.

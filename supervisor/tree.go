@@ -86,11 +86,19 @@ type Tree struct {
 	// counts the children that wait for their update. Both are derived.
 	rolloutGroups []*rolloutGroup
 	queuedUpdates int
+	// extras is Shape.Extra; see extra.go. It is replaced, never modified.
+	extras map[string]int
+	// planned is the set of workers with a planned restart or move, and retrying the set of children with a
+	// series of retries. Both are derived.
+	planned, retrying map[*node]bool
+	isLost            func(use string) bool // see SetLostCheck
 
 	// These are valid during one Step.
 	at    tree.Stamp
 	epoch tree.Epoch
 	out   []tree.Decision
+	// revisionBefore is the revision of the spec when the Step began.
+	revisionBefore int
 	// rootDecisionsOnly makes Step return only the decisions about the root.
 	rootDecisionsOnly bool
 	// nowhere is set while Step handles a failed start that would fail on every other node too.
@@ -133,6 +141,8 @@ type node struct {
 	dirty        bool // in Tree.changed
 	inOrderQueue bool // in Tree.orderQueue
 	outdated     bool // in Tree.digests
+	// previousRevision is the revision that the node keeps while nextSpec is set; 0 if it is not known.
+	previousRevision int32
 
 	// nextSpec is the spec that the node gets when it is updated. Until then, spec has the parts of the
 	// previous spec that the node keeps. watch is set while the node is being updated.
@@ -152,107 +162,6 @@ type supervisorRules struct {
 	firstUnready, lastEnding int
 }
 
-// life is one run of a worker, from the decision to start it to its end. A node holds the current life,
-// or the life that is about to start.
-type life struct {
-	Phase tree.Phase `json:"phase"`
-	// Epoch identifies the life.
-	Epoch tree.Epoch `json:"epoch,omitempty"`
-	Node  string     `json:"node,omitempty"`
-	// Last is the node of the previous life. Avoid and Only restrict placement, as in tree.Request.
-	Last  string   `json:"last,omitempty"`
-	Avoid []string `json:"avoid,omitempty"`
-	Only  string   `json:"only,omitempty"`
-
-	PID       int           `json:"pid,omitempty"`
-	NotBefore time.Duration `json:"not_before,omitempty"`
-	Start     string        `json:"start,omitempty"` // SELFWARE_START_REASON
-	Since     time.Duration `json:"since,omitempty"`
-	Reason    string        `json:"reason,omitempty"`
-
-	// These are set while the life is stopping. Then is the phase after the stop. Next is the batch that
-	// ordered the stop, and also the epoch of the next life if Then is pending.
-	Next tree.Epoch `json:"next,omitempty"`
-	Then tree.Phase `json:"then,omitempty"`
-
-	// Generation is the generation of the cluster when the order to start was given, and 0 before that.
-	Generation uint64 `json:"generation,omitempty"`
-
-	Restarts int `json:"restarts,omitempty"`
-	Moves    int `json:"moves,omitempty"`
-	// Crashes counts crashes in a row on one node.
-	Crashes int `json:"crashes,omitempty"`
-	// Alone counts the restarts of this life that its node made while disconnected, as far as it
-	// has reported them.
-	Alone int `json:"alone,omitempty"`
-	// Bound is the pause of the node that the child stays on or waits for.
-	Bound *tree.PauseStatus `json:"bound,omitempty"`
-
-	// The flags are grouped, which saves padding.
-
-	Spawned bool `json:"spawned,omitempty"`
-	Delayed bool `json:"delayed,omitempty"`
-	// Away is set for a pending each_node instance whose node cannot run children now.
-	Away bool `json:"away,omitempty"`
-	// Released is set once the order to start is given, and Halted once the order to stop is given.
-	// Neither order is withdrawn, whatever happens to siblings.
-	Released bool `json:"released,omitempty"`
-	Halted   bool `json:"halted,omitempty"`
-	// Stay, while stopping, keeps the next life on Node.
-	Stay bool `json:"stay,omitempty"`
-	// Exclusive lives start and run under a lease. This belongs to the life and not to the child:
-	// a new spec does not change what already runs.
-	Exclusive bool `json:"exclusive,omitempty"`
-	// Asked is set once the life has asked to be moved.
-	Asked bool `json:"asked,omitempty"`
-	// Owed is set for a child that waits for a resume if its life ended during the pause.
-	Owed bool `json:"owed,omitempty"`
-	// Unheeded is set for a significant child that ended for good during a pause. Its supervisor may end
-	// on resume.
-	Unheeded bool `json:"unheeded,omitempty"`
-}
-
-// phaseRemoved is the phase after the last life of a child that was removed from the spec.
-const phaseRemoved tree.Phase = "removed"
-
-// mayHaveProcess reports whether a process of this life may exist on a node.
-func (l *life) mayHaveProcess() bool {
-	return l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStopping || l.Phase == tree.PhaseStarting && l.Released
-}
-
-// isActive reports whether a process of this life may exist and is not meant to stop.
-func (l *life) isActive() bool { return l.mayHaveProcess() && l.Phase != tree.PhaseStopping }
-
-// isSettled reports whether the life is neither starting nor stopping, so that it stays as it is until
-// the next input. An each_node instance that waits for its node counts as settled.
-func (l *life) isSettled() bool {
-	switch l.Phase {
-	case tree.PhaseRunning, tree.PhaseFinished, tree.PhaseFailed, tree.PhaseStopped, tree.PhasePaused, tree.PhaseScheduled, phaseRemoved:
-		return true
-	case tree.PhasePending:
-		return l.Away
-	}
-	return false
-}
-
-// isAtRest reports whether the child has no life that should keep running, and no new life is planned.
-func (l *life) isAtRest() bool {
-	if l.Phase == tree.PhasePaused || l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused {
-		return false // a life starts on resume
-	}
-	return l.isSettled() && !l.mayHaveProcess() || l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending
-}
-
-// isRestarting reports whether the life is stopping and another life follows.
-func (l *life) isRestarting() bool {
-	return l.Phase == tree.PhaseStopping && l.Then == tree.PhasePending
-}
-
-// isStoppedByOperator reports whether an operator has stopped the life. It may still be stopping.
-func (l *life) isStoppedByOperator() bool {
-	return l.Phase == tree.PhaseStopped || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseStopped
-}
-
 // NewTree checks the spec and returns a tree in which no child has started. The first Step must
 // be a Start of the tree itself. An error names the invalid child.
 func NewTree(spec tree.Spec) (*Tree, error) {
@@ -264,7 +173,7 @@ func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
 		return nil, err
 	}
 	t := newEmptyTree(spec)
-	t.scaled, t.members, t.secrets = sh.Scaled, sh.Members, sh.Secrets
+	t.scaled, t.members, t.secrets, t.extras = sh.Scaled, sh.Members, sh.Secrets, sh.Extra
 	t.setRoot(t.buildSubtree(spec.Name, nil, nil, sh.Outline(spec).Children))
 	return t, nil
 }
@@ -356,7 +265,7 @@ func (t *Tree) renumberNodes() {
 			c.pos = i
 		}
 	})
-	t.size, t.maxChildren, t.eachNodeChildren = ord, t.spec.SizeOn(len(t.members)), countEachNodeChildren(t.spec.Children)
+	t.size, t.maxChildren, t.eachNodeChildren = ord, t.spec.SizeOn(len(t.members))+t.countAddedReplicas(), countEachNodeChildren(t.spec.Children)
 	t.addresses = t.spec.Addresses()
 }
 
@@ -385,7 +294,7 @@ func (n *node) workersInSubtree() []*node {
 // Step applies one input and returns what was decided. If it returns ErrStale, ErrUnknown or
 // ErrRefused, the tree is unchanged.
 func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
-	t.at, t.epoch, t.out = at, at.Epoch(), nil
+	t.at, t.epoch, t.out, t.revisionBefore = at, at.Epoch(), nil, t.Version()
 	t.digests.rest = Digest{}
 	if err := t.dispatchInput(in); err != nil {
 		return nil, err
@@ -412,8 +321,28 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onNodeReturned(in)
 	case tree.Drain:
 		return t.onDrain(in)
+	case tree.Undrain:
+		return t.onUndrain(in)
+	case tree.Retry:
+		return t.onRetry(in)
 	case tree.Evict:
 		return t.onEvict(in)
+	case tree.Nodes:
+		return t.onMembersChanged(in)
+	case tree.JobTick:
+		return t.onJobTick(in)
+	case tree.Advance:
+		return t.onRolloutAdvance()
+	case tree.Depend:
+		return t.onDependencyStates(in)
+	case tree.Follow:
+		return t.onDependentsChanged(in)
+	}
+	return t.dispatchOperatorInput(in)
+}
+
+func (t *Tree) dispatchOperatorInput(in tree.Input) error {
+	switch in := in.(type) {
 	case tree.Start:
 		return t.onStart(in)
 	case tree.Stop:
@@ -426,26 +355,16 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onEdit(in)
 	case tree.Scale:
 		return t.onScale(in)
-	case tree.Nodes:
-		return t.onMembersChanged(in)
 	case tree.Delete:
 		return t.onDelete(in)
 	case tree.Secrets:
 		return t.onSecrets(in)
-	case tree.JobTick:
-		return t.onJobTick(in)
 	case tree.RunJob:
 		return t.onRunJob(in)
-	case tree.Advance:
-		return t.onRolloutAdvance()
 	case tree.Rollout:
 		return t.onRolloutCommand(in)
 	case tree.Reset:
 		return t.onReset(in)
-	case tree.Depend:
-		return t.onDependencyStates(in)
-	case tree.Follow:
-		return t.onDependentsChanged(in)
 	case tree.Pause:
 		return t.onPause(in)
 	case tree.Resume:

@@ -9,7 +9,8 @@ import (
 // This file is about watch_files. The node of a worker notices that a file has changed. If the order has
 // Reloads set, the node reloads the program, and the tree is not involved. Otherwise the node asks for a
 // restart (EventAsked with VerdictRestart), and repeats the request until it is granted. So the tree
-// need not store a request that has to wait for the end of a pause or for other workers.
+// need not store a request that has to wait for the end of a pause. Under an update policy, the request
+// becomes a planned restart (planned.go). Below level 2 it is refused until it is the worker's turn.
 
 // nearestUpdatePolicy returns the nearest supervisor above n that has an update policy, and that policy.
 func (t *Tree) nearestUpdatePolicy(n *node) (*node, *tree.UpdatePolicy) {
@@ -41,11 +42,22 @@ func (t *Tree) reloadsOnFileChange(n *node) bool {
 // onFilesChanged restarts a worker as a change of its program would: no sibling restarts, and the
 // restart does not count.
 func (t *Tree) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) error {
-	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked || t.waitsForOtherFileRestarts(n) {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked {
+		return tree.ErrStale
+	}
+	cause := tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(plainText(ev.Because))}
+	if _, policy := t.nearestUpdatePolicy(n); policy != nil && t.level >= admissionLevel && n.job == nil {
+		if n.plannedRestart() != nil && !n.hasBegunRestart() {
+			return tree.ErrStale
+		}
+		t.planRestarts([]*node{n}, cause)
+		return nil
+	}
+	if t.waitsForOtherFileRestarts(n) {
 		return tree.ErrStale
 	}
 	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
-	t.recordDecision(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(plainText(ev.Because))}, newMessage("changed.files"))
+	t.recordDecision(n, tree.VerdictRestart, cause, newMessage("changed.files"))
 	return nil
 }
 

@@ -55,8 +55,8 @@ func (s Stamp) Epoch() Epoch { return Epoch(s.Index<<epochPosBits | uint64(s.Pos
 
 // Input is what Tree.Step of package supervisor takes. It is one of ChildEvent, LastWord, Nowhere,
 // Assign, NodeLost, Returned, Drain, Evict, Start, Stop, Restart, Move, Edit, Scale, Nodes, Delete,
-// Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode and
-// ResumeNode.
+// Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode,
+// ResumeNode, Retry and Undrain.
 type Input interface{ isInput() }
 
 // EventType says what happened to a life.
@@ -194,14 +194,20 @@ type Ref struct {
 type Drain struct {
 	Node string `json:"node"`
 	Why  string `json:"why,omitempty"`
+	// Force moves the lives at once, even if that takes a child out of service.
+	Force bool `json:"force,omitempty"`
 }
 
-// Evict moves the given lives off their node, which no longer meets their needs. They stop gracefully,
-// and no restart is counted. Lives that are over or paused are ignored. Why may be a message.
+// Evict moves the given lives off their node. They stop gracefully, and no restart is counted. Lives that are
+// over or paused are ignored. From level 2 on, each life waits for its turn.
 type Evict struct {
 	Node  string `json:"node"`
 	Why   string `json:"why"`
 	Lives []Ref  `json:"lives"`
+	// Cause is CauseDrain or CauseRebalance. If it is empty, the node no longer meets the needs of the lives.
+	Cause CauseKind `json:"cause,omitempty"`
+	// To, for CauseRebalance, is the id of the node to move to.
+	To string `json:"to,omitempty"`
 }
 
 // Start, Stop, Restart and Move are commands of an operator. Path is a worker, a supervisor or
@@ -220,6 +226,10 @@ type (
 		By   string `json:"by,omitempty"`
 		// Group also restarts the siblings that a crash would restart.
 		Group bool `json:"group,omitempty"`
+		// Rolling restarts the workers in turns, as an update would. In edition 2 that is the default for a
+		// path with instances below it, and AtOnce switches it off.
+		Rolling bool `json:"rolling,omitempty"`
+		AtOnce  bool `json:"at_once,omitempty"`
 	}
 	Move struct {
 		Path string `json:"path"`

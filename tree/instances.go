@@ -52,6 +52,7 @@ type Shape struct {
 	Scaled  map[string]Scaled // by path
 	Members []Member          // by id
 	Secrets []Secret          // by name
+	Extra   map[string]int    // the number of extra instances (StartFirst), by the path of their child
 }
 
 // instanceNames returns the names of the instances of the child at path: numbers, or names of nodes.
@@ -69,11 +70,11 @@ func (sh Shape) instanceNames(path string, c *ChildSpec) []string {
 	number := c.Replicas
 	if c.Pool != nil {
 		number = c.Pool.Size
-		if s, ok := sh.Scaled[path]; ok {
-			number = s.Size
-		}
 	}
-	for i := range number {
+	if s, ok := sh.Scaled[path]; ok {
+		number = s.Size
+	}
+	for i := range number + sh.Extra[path] {
 		names = append(names, strconv.Itoa(i+1))
 	}
 	return names

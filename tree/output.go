@@ -70,6 +70,10 @@ const (
 	CauseDependency CauseKind = "dependency"
 	// CauseSchedule: a job is due, or one of its own rules ends a run.
 	CauseSchedule CauseKind = "schedule"
+	// CauseRebalance: an instance moves away from other instances of its child.
+	CauseRebalance CauseKind = "rebalance"
+	// CauseExtra: an extra instance is added or removed (StartFirst).
+	CauseExtra CauseKind = "extra"
 )
 
 // Budget is the state of a restart window: Used of the Max restarts allowed in Period have been made.
@@ -236,6 +240,8 @@ type Status struct {
 	NotReadySince time.Duration `json:"not_ready_since,omitempty"`
 	// Extra is set for an instance that only runs while the others are replaced (StartFirst).
 	Extra bool `json:"extra,omitempty"`
+	// Planned is the cause of a restart or a move that waits for its turn or is not finished; see Planned.
+	Planned CauseKind `json:"planned,omitempty"`
 }
 
 // TreeStatus is the state of a whole tree.

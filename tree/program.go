@@ -76,8 +76,8 @@ type Program struct {
 	MinUptime time.Duration `json:"min_uptime,omitempty"`
 	Probe     *Probe        `json:"probe,omitempty"`
 	// Readiness is checked from the confirmed start until the process ends. The child is up when this
-	// check has passed for the first time; there is no time limit for that. Later results are only
-	// shown.
+	// check has passed for the first time; there is no time limit for that. Later results never
+	// restart the child, but decide whether it gets traffic and counts as serving.
 	Readiness *Readiness `json:"readiness,omitempty"`
 	// Liveness checks the process once its start is confirmed, whether it is ready or not.
 	Liveness *Liveness `json:"liveness,omitempty"`

@@ -115,6 +115,7 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	}
 	if in.searchUnfit {
 		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
+		cmds = append(cmds, earlyRetryCommands(v, in.now)...)
 	}
 	if len(cmds) > 0 {
 		return cmds // placement needs the state after these

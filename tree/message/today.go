@@ -33,6 +33,27 @@ var Today = Catalog{
 	"secrets.gone":    "previous values of secrets are not kept; set a new value: selfware-node secret set NAME",
 	"reset":           "the restart count of {path} is reset ({because})[, for its siblings too, since all children of {0} share one restart limit]; it was {before}[; {1}][; {2}]",
 
+	// Planned restarts and moves, and changes that fail.
+	"planned.restart":   "{path} keeps running until it is its turn to restart ({because})",
+	"planned.move":      "{path} keeps running on {node} until it is its turn to move ({because})",
+	"planned.cancelled": "{path} is not restarted: {0} failed after its restart ({1})",
+	"planned.undrained": "{path} stays on {node}, which is no longer being drained",
+	"planned.not-ready": "{0} is not ready",
+	"planned.untried":   "a new process would get a changed secret or file that has not been rolled out",
+	"restart.trial":     "{path} {ended}[ on {node}] ({why}) while a change is being rolled out: restarting it alone[ after {delay}]; this does not count as a restart",
+	"not-ready":         "it did not stay ready for {0} within {1}[: {2}]",
+	"canaries":          "the canaries are ready; resume or revert the update",
+	"update.still":      "the update of {path} stays paused (children to update: {0})",
+	"extra":             "an extra instance serves while the others are replaced",
+	"extra.done":        "the extra instance is no longer needed",
+	"extra.no-room":     "the extra instance cannot run, so the other instances stop first",
+	"delayed.reserved":  "it waits because restarts are reserved for a disconnected node",
+	"delayed.lost":      "it waits because {0}, which it uses, has lost its node",
+	"retry.used":        "{0}, which it uses, is up again",
+	"scale.no-set":      "refused: {0} has no replicas and is not a pool; add replicas to it in the tree file",
+	"scale.replicas":    "refused: {0} can have 0 to {1} instances, not {2}[; {3}]",
+	"scale.each":        "each instance has its own address, so add replicas in the tree file",
+
 	// Children that a node cannot start.
 	"unfit":         "{path} cannot start on {node} ({why}): it moves to another node; this does not count as a restart",
 	"unfit.waits":   "{path} cannot start on {node} ({why}): it waits there; this does not count as a restart",

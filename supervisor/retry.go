@@ -1,0 +1,145 @@
+package supervisor
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file is about retries with a growing delay (RetryMax of a child or of the tree). Once a child has exceeded its
+// restart limit, each further failure doubles the delay, even though its restart window empties meanwhile. The series
+// ends when the child stays up, or when an operator or a change restarts it.
+//
+// The usual reason for such failures is that another child is down. So the leader watches the addresses that the child
+// uses, and proposes a Retry when one of them serves again.
+
+// useSlack is how long before a failure a used child may have come up, and still count as news for the child that
+// failed. That child may have tried to connect a moment too early.
+const useSlack = 10 * time.Second
+
+// retry is the latest retry of a series. It is replaced, never modified.
+type retry struct {
+	// At is when the retry starts, after waiting for Delay.
+	At    time.Duration `json:"at"`
+	Delay time.Duration `json:"delay"`
+	// UpAfter is Retrying.UpAfter.
+	UpAfter time.Duration `json:"up_after,omitempty"`
+}
+
+func (n *node) latestRetry() *retry { return n.readRestartState().retry }
+
+func (t *Tree) setRetry(n *node, r *retry) {
+	if r == n.latestRetry() {
+		return
+	}
+	n.mutableRestartState().retry = r
+	setMember(&t.retrying, n, r != nil)
+	t.markChanged(n)
+}
+
+// continuesRetries reports whether a failure of n belongs to a series of retries, and ends the series otherwise. A
+// worker must stay up for the period of its restart limit. A supervisor needs time to give up again, so it must last
+// for the longest delay.
+func (t *Tree) continuesRetries(n *node, longest time.Duration) bool {
+	r, stable := n.latestRetry(), longest
+	if r == nil {
+		return false
+	}
+	if n.isWorker() {
+		stable = n.parent.policy.MaxSeconds
+	}
+	if longest > 0 && t.at.Time < r.At+stable {
+		return true
+	}
+	t.setRetry(n, nil)
+	return false
+}
+
+// nextRetryDelay returns how long n waits for its next retry, and notes that retry if the delays grow.
+func (t *Tree) nextRetryDelay(n *node, first, longest time.Duration) time.Duration {
+	next := retry{Delay: first, UpAfter: max(0, t.at.Time-useSlack)}
+	if t.continuesRetries(n, longest) {
+		last := n.latestRetry()
+		next.Delay, next.UpAfter = max(first, min(last.Delay, longest/2)*2), max(next.UpAfter, min(last.At, t.at.Time))
+	}
+	if longest > 0 {
+		next.At = t.at.Time + next.Delay
+		t.setRetry(n, &next)
+	}
+	return next.Delay
+}
+
+// longestRetryDelay returns the RetryMax of the child n, or 0 if it has none.
+func (n *node) longestRetryDelay() time.Duration {
+	if x := n.spec.OnExhausted; x != nil {
+		return x.RetryMax
+	}
+	return 0
+}
+
+// waitsForRetry reports whether n has a retry planned, and none of its workers has been started for it yet.
+func (t *Tree) waitsForRetry(n *node) bool {
+	r := n.latestRetry()
+	switch {
+	case r == nil || n.effectivePause() != nil:
+		return false
+	case n == t.root:
+		return t.failed
+	}
+	return slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool {
+		l := &w.life
+		return l.Delayed && !l.Spawned && l.NotBefore >= r.At && (l.Phase == tree.PhaseStarting || l.Phase == tree.PhasePending)
+	})
+}
+
+// Retrying lists the children, and the tree itself, that wait for a retry with a growing delay, in start order.
+func (t *Tree) Retrying() (all []tree.Retrying) {
+	for _, n := range slices.SortedFunc(maps.Keys(t.retrying), compareStartOrder) {
+		if !t.waitsForRetry(n) {
+			continue
+		}
+		r := tree.Retrying{Path: n.path, At: n.latestRetry().At, UpAfter: n.latestRetry().UpAfter}
+		for _, w := range n.workersInSubtree() {
+			r.Uses = append(r.Uses, w.spec.Program.Used()...)
+		}
+		slices.Sort(r.Uses)
+		r.Uses = slices.Compact(r.Uses)
+		all = append(all, r)
+	}
+	return all
+}
+
+// onRetry starts a child that waits for a retry at once.
+func (t *Tree) onRetry(in tree.Retry) error {
+	n := t.byPath[in.Path]
+	if n == nil || !t.waitsForRetry(n) || n.latestRetry().At <= t.at.Time {
+		return tree.ErrStale
+	}
+	t.setRetry(n, &retry{At: t.at.Time, Delay: n.latestRetry().Delay, UpAfter: t.at.Time})
+	cause := tree.Cause{Kind: tree.CauseRetry, Detail: string(newMessage("retry.used", plainText(in.Use)))}
+	if n == t.root {
+		t.failed = false
+		t.startSubtree(n, false, cause)
+		return nil
+	}
+	r := startOptions{stay: true, reason: string(tree.CauseRetry)}
+	if n.isWorker() {
+		t.startNextLife(n, r)
+		t.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
+	} else {
+		t.restartSupervisor(n, r, cause)
+	}
+	t.restartSiblings(n)
+	return nil
+}
+
+// endsRetries reports whether a life that starts for this reason ends a series of retries.
+func endsRetries(reason string) bool {
+	switch tree.CauseKind(reason) {
+	case tree.CauseOperator, tree.CauseUpdate, tree.CauseRevert, tree.CauseFiles:
+		return true
+	}
+	return false
+}

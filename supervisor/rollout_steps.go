@@ -1,0 +1,246 @@
+package supervisor
+
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file starts a rollout, and takes it from one worker to the next. rollout.go has the rules.
+
+// waitsForRollout reports whether a changed child must wait for its turn in the rollout. A child that is
+// already being updated does not wait, so that no other child is down at the same time.
+func (e *edit) waitsForRollout(n *node) bool {
+	return n.watch == nil && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
+}
+
+// startRollout starts the rollout for the children that wait for their update. If there are none, the
+// rollout is done.
+func (e *edit) startRollout(wasFailed bool) {
+	t, r := e.t, e.t.rollout
+	t.root.walk(func(n *node) {
+		if n.watch != nil && (wasFailed || r.policyOwner(n) == nil) {
+			n.watch = nil
+		}
+		if n.watch != nil {
+			n.watch = &watch{Since: t.at.Time, New: n.watch.New}
+		}
+	})
+	t.collectRolloutGroups()
+	r.Total = t.queuedUpdates + t.countUpdating()
+	switch {
+	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:
+		t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage("update.still", numberText(r.Total)))
+	case len(t.rolloutGroups) > 0:
+		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
+			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total)))
+		}
+		t.advanceRollout()
+	case r.Phase == tree.RolloutReverting:
+		t.completeRollout()
+	default:
+		t.rollout = nil
+	}
+	keeps := r.chooseMessageID("keeps", "keeps.secrets")
+	if r.Phase == tree.RolloutReverting {
+		keeps = "keeps.new"
+	}
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.waiting {
+			if !t.isExtra(n) {
+				t.recordDecision(n, tree.VerdictWait, e.cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
+			}
+		}
+	}
+}
+
+// minReadyAt returns the time at which the serving worker n will have served for MinReady.
+func (n *node) minReadyAt(p tree.UpdatePolicy) time.Duration {
+	return n.life.servingSince() + p.MinReady
+}
+
+// hasRunMinReady reports whether n has been up and ready for at least MinReady.
+func (t *Tree) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
+	return n.life.isServing() && t.at.Time >= n.minReadyAt(p)
+}
+
+// nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
+// returns false if the passing of time alone changes nothing.
+func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
+	r := t.rollout
+	switch {
+	case n.isUpdateBlocked():
+		return 0, false
+	case n.needsNoUpdateCheck(), n.watch.Failed != "" && r.Phase == tree.RolloutUpdating:
+		return 0, true
+	case n.life.isServing():
+		return n.minReadyAt(p), true
+	}
+	return n.watch.Since + p.Deadline, r.Phase == tree.RolloutUpdating && !t.isBlockedByOtherTrees(n)
+}
+
+// nextToUpdate returns the index in w.waiting of the child to update next. It returns -1 if Parallel
+// children are being updated, or if no child can be updated now. While no child of the tree may start,
+// it chooses no running child. It is for levels 0 and 1; later levels use turns.go.
+func (t *Tree) nextToUpdate(w *rolloutGroup) int {
+	if t.level >= admissionLevel || w.countOnTrial() >= w.policy.Parallel {
+		return -1
+	}
+	return slices.IndexFunc(w.waiting, func(n *node) bool { return !n.isUpdateBlocked() && !(t.startsBlocked && n.life.isActive()) })
+}
+
+// NextAt returns the cluster time at which the leader must propose an Advance. ok is false if no Advance
+// is needed.
+func (t *Tree) NextAt() (at time.Duration, ok bool) {
+	at, ok = t.nextRolloutCheck()
+	if turn, due := t.nextTurnAt(); due && (!ok || turn < at) {
+		return turn, true
+	}
+	return at, ok
+}
+
+// nextRolloutCheck returns the next time at which the update of a worker is done or has failed. Below level 2 it
+// also covers the updates that can begin.
+func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
+	r := t.rollout
+	if !r.isProgressing() || t.deleting {
+		return 0, false
+	}
+	left := 0
+	for _, w := range t.rolloutGroups {
+		left += len(w.waiting) + len(w.updating)
+		if t.nextToUpdate(w) >= 0 {
+			return 0, true
+		}
+		for _, n := range w.updating {
+			if d, due := t.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
+				at, ok = d, true
+			}
+		}
+	}
+	return at, ok || left == 0
+}
+
+// onRolloutAdvance does the steps of the rollout whose time has come. An Advance that comes early or twice is
+// stale.
+func (t *Tree) onRolloutAdvance() error {
+	at, ok := t.NextAt()
+	if !ok || at > t.at.Time {
+		return tree.ErrStale
+	}
+	if n, w, cause := t.findFailedUpdate(); n != nil {
+		t.onUpdateFailed(n, w, cause, "")
+		return nil
+	}
+	t.advanceRollout()
+	return nil
+}
+
+// findFailedUpdate returns the first child that has missed its Deadline, or that its node restarted
+// while disconnected. It returns nil if there is none.
+func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
+	r := t.rollout
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.updating {
+			at, due := t.nextUpdateCheck(n, w.policy)
+			if r.Phase != tree.RolloutUpdating || !due || at > t.at.Time || n.needsNoUpdateCheck() {
+				continue
+			}
+			c := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: n.watch.Failed}
+			if c.Detail == "" && !n.life.isServing() {
+				c.Detail = string(describeMissedDeadline(n, w.policy))
+			}
+			if c.Detail != "" {
+				return n, w, c
+			}
+		}
+	}
+	return nil, nil, tree.Cause{}
+}
+
+// advanceRollout completes the updates that are done, and starts the next updates. When none is left, it
+// completes the rollout.
+func (t *Tree) advanceRollout() {
+	for _, w := range t.rolloutGroups {
+		w.updating = slices.DeleteFunc(w.updating, func(n *node) bool {
+			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (n.needsNoUpdateCheck() || t.hasRunMinReady(n, w.policy))
+			if done {
+				t.completeChildUpdate(n)
+			}
+			return done
+		})
+		for i := t.nextToUpdate(w); i >= 0; i = t.nextToUpdate(w) {
+			t.updateChild(w, i)
+		}
+	}
+	t.dropFinishedGroups()
+	t.markChanged(t.root)
+	t.takeTurns()
+}
+
+func (t *Tree) completeChildUpdate(n *node) {
+	n.watch = nil
+	t.rollout.Done += boolToInt(!t.isExtra(n))
+	t.markChanged(n)
+	t.markChanged(t.root)
+}
+
+// updateWaitingChild is like updateChild, for any worker that waits for its update.
+func (t *Tree) updateWaitingChild(n *node) {
+	w := t.rolloutGroupOf(n)
+	i, _ := slices.BinarySearchFunc(w.waiting, n, compareStartOrder)
+	t.updateChild(w, i)
+}
+
+// repeatTrial watches n again, although its update was done. It does not count against Parallel.
+func (t *Tree) repeatTrial(n *node) {
+	n.watch = &watch{Since: t.at.Time, New: true}
+	t.markChanged(n)
+	t.rollout.Done = max(0, t.rollout.Done-1)
+	t.recountRollout()
+}
+
+// updateChild gives the child w.waiting[index] its new spec and restarts it without its siblings, as an
+// Edit without a rollout does. A child that an operator stopped only gets the spec.
+func (t *Tree) updateChild(w *rolloutGroup, index int) {
+	r, n := t.rollout, w.waiting[index]
+	counts := boolToInt(!t.isExtra(n))
+	t.queuedUpdates -= counts
+	if index == 0 {
+		w.waiting = w.waiting[1:]
+	} else {
+		w.waiting = slices.Delete(w.waiting, index, index+1)
+	}
+	stay := samePlacement(n.spec, n.nextSpec)
+	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
+	t.markChanged(n)
+	if n.life.isStoppedByOperator() {
+		r.Done += counts
+		return
+	}
+	if counts > 0 {
+		t.countCanary(w)
+	}
+	n.watch = &watch{Since: t.at.Time}
+	i, _ := slices.BinarySearchFunc(w.updating, n, compareStartOrder)
+	w.updating = slices.Insert(w.updating, i, n)
+	cause, what := tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(r.By))}, r.chooseMessageID("turn", "turn.secrets")
+	if r.Phase == tree.RolloutReverting {
+		cause, what = tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, "turn.back"
+	}
+	t.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
+	t.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-t.queuedUpdates), numberText(r.Total)))
+}
+
+// completeRollout ends the rollout. The result of a revert is kept until the next Edit.
+func (t *Tree) completeRollout() {
+	r := t.rollout
+	if r.Phase == tree.RolloutReverting {
+		t.rollout = &rollout{Phase: tree.RolloutReverted, By: r.By, Why: r.Why, Total: r.Total, Done: r.Done}
+		t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, newMessage("reverted"))
+		return
+	}
+	t.rollout = nil
+	t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(r.By))}, newMessage(r.chooseMessageID("updated", "updated.secrets"), numberText(r.Done), numberText(r.Total)))
+}
