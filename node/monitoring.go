@@ -34,7 +34,14 @@ func (n *Node) newMonitoring() api.Monitoring {
 		meter.Writes.Observe(took)
 		n.metrics.diskWrites.Observe(took)
 	})
-	return api.Monitoring{Usage: meter.Read, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
+	read := func() *usage.Sample {
+		sample := *meter.Read()
+		if n.ports != nil {
+			sample.Machine.RelayFault = n.ports.RelayFault()
+		}
+		return &sample
+	}
+	return api.Monitoring{Usage: read, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
 }
 
 // listUsageRuns lists the children that have a process. The functions of an embedded node have none.
@@ -43,9 +50,14 @@ func (n *Node) listUsageRuns() (runs []usage.Run) {
 		return nil
 	}
 	for _, p := range n.runner.Live() {
-		if p.PID != 0 {
-			runs = append(runs, childreport.FromProcess(p).Run)
+		if p.PID == 0 {
+			continue
 		}
+		run := childreport.FromProcess(p).Run
+		if n.ports != nil {
+			run.ClosedPort = n.ports.ClosedPort(run.Path)
+		}
+		runs = append(runs, run)
 	}
 	return runs
 }

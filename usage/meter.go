@@ -23,7 +23,8 @@ type Meter struct {
 	// Writes measures the disk. Call its Observe after each write to the raft log.
 	Writes Writes
 
-	runs func() []Run
+	runs    func() []Run
+	created time.Time
 
 	mu      sync.Mutex
 	files   fileReader
@@ -35,7 +36,7 @@ type Meter struct {
 
 // NewMeter returns a meter for the children that runs lists.
 func NewMeter(runs func() []Run) *Meter {
-	m := &Meter{runs: runs, last: new(Sample)}
+	m := &Meter{runs: runs, created: time.Now(), last: new(Sample)}
 	m.ticks = m.files.readCPUTicks()
 	return m
 }
@@ -78,7 +79,7 @@ func (m *Meter) takeSample(now time.Time) {
 		}
 		// /proc forgets the CPU time of an orphan that exits, but a counter must not decrease.
 		c.CPUSeconds = max(c.CPUSeconds, before)
-		c.copyFacts(r)
+		c.copyFacts(r, now)
 		c.CPU = (c.CPUSeconds - before) / max(now.Sub(since).Seconds(), 0.1)
 		c.MemoryPeak = max(c.MemoryPeak, c.Memory)
 		next.Children, cgroups = append(next.Children, c), append(cgroups, cgroup)

@@ -115,3 +115,40 @@ func TestOneSlowWriteDoesNotCount(t *testing.T) {
 		t.Errorf("%d old writes count", of)
 	}
 }
+
+func TestSustainedPressure(t *testing.T) {
+	const high = "some avg10=99.00 avg60=95.00 avg300=90.00 total=1\n"
+	for name, c := range map[string]struct {
+		age            time.Duration
+		resource, text string
+		stat           string
+		want           float64
+	}{
+		"sustained":      {time.Hour, "cpu", high, "cpu  90 0 0 10 0", 0.9},
+		"a young node":   {time.Minute, "cpu", high, "cpu  90 0 0 10 0", 0},
+		"only throttled": {time.Hour, "cpu", high, "cpu  10 0 0 90 0", 0},
+		"a slow disk":    {time.Hour, "io", high, "cpu  10 0 0 90 0", 0.9},
+		"a peak":         {time.Hour, "io", "some avg10=99.00 avg60=60.00 avg300=20.00\n", "cpu  10 0 0 90 0", 0.2},
+		"over":           {time.Hour, "io", "some avg10=0.00 avg60=30.00 avg300=85.00\n", "cpu  10 0 0 90 0", 0.3},
+	} {
+		m := meterOf(t)
+		m.created = began
+		kernel(t, m, map[string]string{"/proc/stat": c.stat + "\ncpu0\ncpu1\n", "/proc/pressure/" + c.resource: c.text})
+		if got := m.measureMachine(began.Add(c.age)).SustainedPressure; got != c.want {
+			t.Errorf("%s: the sustained pressure is %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestClosedPortKeepsItsFirstTime(t *testing.T) {
+	var c ChildUsage
+	c.copyFacts(Run{ClosedPort: "http"}, began)
+	c.copyFacts(Run{ClosedPort: "http"}, began.Add(time.Minute))
+	if !c.Notable() || !c.ClosedSince.Equal(began) {
+		t.Errorf("after two readings of a closed port: %+v", c)
+	}
+	c.copyFacts(Run{}, began.Add(time.Hour))
+	if c.Notable() || !c.ClosedSince.IsZero() {
+		t.Errorf("after the port has opened: %+v", c)
+	}
+}

@@ -19,6 +19,10 @@ type MachineUsage struct {
 	PressureOn  string  `json:"pressure_on,omitempty" enum:"cpu,memory,io"`
 	DiskP99     float64 `json:"disk_p99" doc:"Seconds: the 99th percentile of the writes to the raft log in the last 5 minutes"`
 	DiskWrites  int     `json:"disk_writes" doc:"How many writes disk_p99 is of"`
+
+	SustainedPressure   float64 `json:"sustained_pressure,omitempty" doc:"Like pressure, but the lower of the averages over 1 and 5 minutes. It is absent in the node's first 10 minutes"`
+	SustainedPressureOn string  `json:"sustained_pressure_on,omitempty" enum:"cpu,memory,io"`
+	RelayFault          string  `json:"relay_fault,omitempty" doc:"Why the node serves no ports"`
 }
 
 // ChildUsage is what all processes of a child use in its present run. Limits are those that the
@@ -39,6 +43,8 @@ type ChildUsage struct {
 	NotEnforced string    `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
 	NotReady    string    `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
 	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
+	ClosedPort  string    `json:"closed_port,omitempty" doc:"A TCP port on which it does not listen, although it is up"`
+	ClosedSince time.Time `json:"closed_since,omitzero" doc:"When the port was first found closed, by the clock of its node"`
 }
 
 // Run is a child that runs.
@@ -49,13 +55,21 @@ type Run struct {
 	NotEnforced string
 	NotReady    string
 	ReadyUntil  time.Time
+	ClosedPort  string
 }
 
 // copyFacts copies what the node knows about the run without measuring it.
-func (c *ChildUsage) copyFacts(r Run) {
+func (c *ChildUsage) copyFacts(r Run, now time.Time) {
 	c.NotEnforced = r.NotEnforced
 	c.NotReady = r.NotReady
 	c.ReadyUntil = r.ReadyUntil
+	switch {
+	case r.ClosedPort == "":
+		c.ClosedSince = time.Time{}
+	case c.ClosedPort == "":
+		c.ClosedSince = now
+	}
+	c.ClosedPort = r.ClosedPort
 }
 
 // Fullness returns the fraction of its memory limit or of its task limit that the child uses, whichever
@@ -73,8 +87,8 @@ func (c *ChildUsage) Fullness() (share float64) {
 // NoLongerReady reports whether the child's readiness check fails after it has passed in this run.
 func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
 
-// Notable reports whether the child is close to a limit, has a limit that is not enforced, or is no
-// longer ready.
+// Notable reports whether the child is close to a limit, has a limit that is not enforced, is no
+// longer ready, or has a closed port.
 func (c *ChildUsage) Notable() bool {
-	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady()
+	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady() || c.ClosedPort != ""
 }

@@ -82,6 +82,7 @@ func (w *treeWalk) summarizeCrashes(c supervisor.Inspected, in supervisorScope) 
 		return r
 	}
 	slices.Reverse(ds)
+	var emptied time.Duration // when the worker last started again after it had reached its restart limit
 	for i := range ds {
 		d := &ds[i]
 		if d.FirstTime() < from { // the decision also stands for crashes before from
@@ -96,10 +97,12 @@ func (w *treeWalk) summarizeCrashes(c supervisor.Inspected, in supervisorScope) 
 		}
 		if recent && (d.Verdict == tree.VerdictEscalate || d.Before.Spent() && d.Delay > 0) {
 			r.spent.addCrash(d)
+			emptied = max(emptied, d.Time+d.Delay)
 		}
 	}
 	r.newest, r.loop, r.flap = ds[0], consecutiveCrashes(ds, shortRun), consecutiveCrashes(ds, flapRun)
-	if exact, whole := crashesInRestartWindow(c, r.newest); exact.n > r.loop.n || whole && r.spent.n+r.oom.n == 0 {
+	exact, whole := crashesInRestartWindow(c, r.newest)
+	if exact.n > r.loop.n || whole && r.oom.n == 0 && (r.spent.n == 0 || exact.first > emptied+waitTolerance) {
 		r.loop = exact
 	}
 	return r
@@ -143,9 +146,14 @@ func (w *treeWalk) mayHaveCrashed(c supervisor.Inspected) bool {
 	if charges := c.Charges(); len(charges) > 0 && (w.now-charges[len(charges)-1] < recentWindow || isNearRestartLimit(c.Budget(w.now))) {
 		return true
 	}
+	return isStartedAfterFailure(c) && (c.Phase() != tree.PhaseRunning || w.now-c.Since() < recentWindow)
+}
+
+// isStartedAfterFailure reports whether a failure may be the reason for a worker's current run.
+func isStartedAfterFailure(c supervisor.Inspected) bool {
 	switch c.StartReason() {
 	case tree.CauseCrash, tree.CauseOOM, tree.CauseEscalation, tree.CauseRetry, "move":
-		return c.Phase() != tree.PhaseRunning || w.now-c.Since() < recentWindow
+		return true
 	}
 	return false
 }
@@ -157,19 +165,32 @@ func isNearRestartLimit(b tree.Budget) bool {
 // checkCrashes adds a worker to the worst finding that describes its crashes. It returns nil if there is
 // nothing to report.
 func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *finding {
-	if !w.mayHaveCrashed(c) || c.Spec().Job != nil {
+	if c.Spec().Job != nil {
 		return nil
+	}
+	if f := w.checkWorkerRetry(c, in); f != nil || !w.mayHaveCrashed(c) {
+		return f
 	}
 	r, path := w.summarizeCrashes(c, in), c.Path()
 	if r.newest.Verdict == "" {
 		return nil
 	}
-	v := r.classify(w.now, c.Budget(w.now))
+	quiet := w.now - r.newest.Time - r.newest.Delay
+	if c.Phase() == tree.PhaseRunning && r.spent.n > 0 { // a retry can come before its delay has passed
+		quiet = max(quiet, w.now-c.Since())
+	}
+	v := r.classify(quiet, c.Budget(w.now))
+	if w.halted != nil && w.halted.Culprit == path && (v.kind != "" || c.Phase() != tree.PhaseRunning) {
+		return w.halted
+	}
+	if v.kind != CrashLoop && v.kind != OutOfMemory {
+		if f := w.checkFailedStarts(c, r.newest); f != nil {
+			return f
+		}
+	}
 	switch {
 	case v.kind == "":
 		return nil
-	case w.halted != nil && w.halted.Culprit == path:
-		return w.halted
 	case c.Phase() == tree.PhaseRunning && c.Pool() == path && w.omitIfListFull(v.severity):
 		return nil
 	}
@@ -199,8 +220,9 @@ type crashVerdict struct {
 	singular, plural string
 }
 
-func (r *crashRecord) classify(now time.Duration, budget tree.Budget) crashVerdict {
-	quiet, last := now-r.newest.Time-r.newest.Delay, crashSeries{1, r.newest.Time, r.newest.Time}
+// classify returns the worst description of the crashes. quiet is the time since the last restart.
+func (r *crashRecord) classify(quiet time.Duration, budget tree.Budget) crashVerdict {
+	last := crashSeries{1, r.newest.Time, r.newest.Time}
 	loops, severity := r.loop.n >= loopCrashes && quiet <= shortRun, Watch
 	if loops && r.loop.duration() >= longLoop {
 		severity = Act

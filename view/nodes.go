@@ -18,6 +18,8 @@ import (
 const (
 	slowDisk  = 50 * time.Millisecond
 	nearLimit = 90 // per cent
+	// saturatedPressure is the share of the time for which tasks must wait on a saturated machine.
+	saturatedPressure = 0.8
 )
 
 // checkNode finds the problems of one node.
@@ -31,6 +33,8 @@ func (s *survey) checkNode(n *fsm.Node) {
 	}
 	s.checkMaintenance(n)
 	s.checkNodeHealth(n)
+	s.checkSaturation(n)
+	s.checkRelay(n)
 	s.checkPorts(n)
 	for _, c := range s.r.Nodes[n.ID].Children {
 		if !isVisible(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
@@ -121,6 +125,32 @@ func (s *survey) checkNodeHealth(n *fsm.Node) {
 		list(DiskSlow, 0, " has a slow disk, which can delay every decision",
 			fmt.Sprintf("1 in 100 writes of the raft log takes %d ms or longer; up to %d ms is fine", p99.Milliseconds(), slowDisk.Milliseconds()))
 	}
+}
+
+// checkSaturation reports a machine whose programs have been waiting for a resource most of the time.
+func (s *survey) checkSaturation(n *fsm.Node) {
+	r := s.r.Nodes[n.ID]
+	if r.Pressure < saturatedPressure {
+		return
+	}
+	resource := map[string]string{"cpu": "a processor", "memory": "memory", "io": "a disk"}[r.PressureOn]
+	s.addFinding(NodeSaturated, n.ID, Watch, 0, func(f *finding) {
+		f.Node, f.Headline = n.ID, n.Name+" is saturated, so its children are slow"
+		f.Cause = fmt.Sprintf("in the last minutes, programs were waiting for %s %.0f %% of the time", cmp.Or(resource, "a resource"), 100*r.Pressure)
+		f.addRemedies(commandRemedy("See which children use the most, then move or limit them, or add a node", "top"))
+	})
+}
+
+// checkRelay reports a node that serves no ports because its relay does not work.
+func (s *survey) checkRelay(n *fsm.Node) {
+	why := s.r.Nodes[n.ID].RelayFault
+	if why == "" {
+		return
+	}
+	s.addFinding(RelayDown, n.ID, Act, 0, func(f *finding) {
+		f.Node, f.Headline, f.Cause = n.ID, "no port can be reached on or through "+n.Name, why
+		f.addRemedies(Remedy{Text: "Read the node's log: run this on " + n.Name, Command: "journalctl -u selfware-node"})
+	})
 }
 
 // checkPorts reports the addresses that a node cannot listen on. All nodes share one finding for each

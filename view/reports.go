@@ -10,6 +10,10 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
+// listenTolerance is how long a worker may be up before it must listen on its ports. Its startup check
+// may pass a moment earlier.
+const listenTolerance = 5 * time.Second
+
 // Reports holds information that is not in the replicated state. Nodes are given by id. The zero value
 // reports no problems, which suits a simulated or a past state.
 type Reports struct {
@@ -36,7 +40,13 @@ type Reports struct {
 type NodeReport struct {
 	// DiskP99 is the 99th percentile of its recent writes to the raft log.
 	DiskP99 time.Duration
-	// Children only needs to include the children with limits, and those that are no longer ready.
+	// Pressure is the share of the time for which tasks have been waiting for the resource PressureOn,
+	// over several minutes.
+	Pressure   float64
+	PressureOn string
+	// RelayFault is why the node serves no ports.
+	RelayFault string
+	// Children only needs to include the children with limits, and those that no longer serve.
 	Children []ChildReport
 }
 
@@ -48,7 +58,10 @@ type ChildReport struct {
 	// NotEnforced says which of its limits the node does not enforce, and why.
 	NotEnforced string
 	// NotReady is why its readiness check fails, after it has passed in this run.
-	NotReady    string
+	NotReady string
+	// ClosedPort is a TCP port on which it does not listen, although it is up.
+	ClosedPort string
+	// NotReadyFor is for how long NotReady or ClosedPort has been set.
 	NotReadyFor time.Duration
 }
 
@@ -56,7 +69,7 @@ type ChildReport struct {
 // not ready is only recorded here; treeWalk.checkReadiness reports it.
 func (s *survey) addChildReport(n *fsm.Node, c ChildReport) {
 	s.checkLimits(n, c)
-	if c.NotReady != "" {
+	if c.NotReady != "" || c.ClosedPort != "" {
 		s.unready[c.Path] = c
 	}
 }
@@ -89,16 +102,24 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 	f.addSubject(c.Path).Affects = append(f.Affects, c.Path)
 }
 
-// checkReadiness reports a worker that is running but no longer ready. Nothing restarts it, and its
-// ports get no connections.
+// checkReadiness reports a worker that is running but is no longer ready, or does not listen on one of
+// its ports. Nothing restarts it, and it gets no connections.
 func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 	r, is := w.unready[c.Path()]
-	if !is {
+	if !is || r.NotReady == "" && w.now-c.Since() < listenTolerance {
 		return
 	}
-	f := w.addFinding(NotReady, c.Pool(), Watch, w.lastReadyTime(c), func(f *finding) {
+	kind := NotReady
+	if r.NotReady == "" {
+		kind = PortClosed
+	}
+	f := w.addFinding(kind, c.Pool(), Watch, w.lastReadyTime(c), func(f *finding) {
 		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), "the readiness check of "+c.Path()+" fails: "+r.NotReady
 		f.singular, f.plural = "runs, but is not ready", "run, but are not ready"
+		if kind == PortClosed {
+			f.Cause = c.Path() + " does not listen on its port " + r.ClosedPort + " of localhost"
+			f.singular, f.plural = "runs, but does not accept connections", "run, but do not accept connections"
+		}
 		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Restart "+c.Path(), "restart", c.Path()))
 		f.raiseSeverity(w.severityByAge(w.lastReadyTimeInPool(c.Pool()), waitTolerance, Watch, Act))
 	})

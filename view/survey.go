@@ -146,6 +146,7 @@ func (s *survey) maxExclusiveDowntime() time.Duration {
 func (s *survey) toProblem(f *finding) Problem {
 	p := f.Problem
 	p.Node, p.Cause = s.names.Of(p.Node), s.names.Text(p.Cause)
+	p.Remedies = s.replaceRefusedRemedies(p.Remedies)
 	if f.since > 0 {
 		p.Since = s.wallTime(f.since)
 	}

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,6 +27,8 @@ type treeWalk struct {
 	// underWay holds the workers that are starting or stopping and have no problem of their own.
 	underWay []groupMember
 	refusals map[placementKey]string
+	// partialOutages are the findings about a child that become critical if none of its instances serves.
+	partialOutages []*finding
 }
 
 // supervisorScope is what the children of a supervisor inherit during a walk.
@@ -37,6 +40,8 @@ type supervisorScope struct {
 	// group stands for the topmost supervisor whose children wait for each other, or are restarting
 	// together now.
 	group *startGroup
+	// retry is the finding for the nearest supervisor that has given up and is retried.
+	retry *finding
 }
 
 // startGroup holds the worst reason why one worker of a group delays the others.
@@ -70,6 +75,7 @@ func (s *survey) checkTree(name string) *treeWalk {
 	w.checkRollout()
 	w.checkSupervisor(t.Root(), supervisorScope{backoff: t.Spec().RetryAfter})
 	w.explainUnderWay()
+	w.escalateFullOutages()
 	return w
 }
 
@@ -97,6 +103,7 @@ func (w *treeWalk) checkSupervisor(c supervisor.Inspected, in supervisorScope) {
 	in.reset = max(in.reset, w.lastDecision(c, tree.VerdictReset).Time)
 	restart := w.lastDecision(c, tree.VerdictRestart)
 	in.backoff = max(in.backoff, restart.Delay)
+	in.retry = cmp.Or(w.checkSupervisorRetry(c, in), in.retry)
 	if c.Phase() == tree.PhaseFailed {
 		w.reportFailedSupervisor(c, in)
 		return
@@ -112,7 +119,7 @@ func (w *treeWalk) checkSupervisor(c supervisor.Inspected, in supervisorScope) {
 			w.checkSupervisor(child, in)
 		}
 	}
-	if len(w.findings) == before && c.Phase() == "" {
+	if len(w.findings) == before && c.Phase() == "" && in.retry == nil {
 		w.checkSupervisorRestarts(c)
 	}
 }

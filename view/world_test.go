@@ -78,6 +78,22 @@ func (w *world) do(lines ...string) (printed []string) {
 			w.must(err)
 			w.Clock += d
 			w.settle()
+		case "schedule": // the leader looks at its clock
+			var cmds []fsm.Command
+			w.M.View(func(v fsm.View) { cmds = new(decide.Scheduler).Due(v, w.Clock, time.UnixMilli(v.WallAt(w.Clock))) })
+			for _, cmd := range cmds {
+				w.apply(cmd)
+			}
+		case "place": // the leader decides once, even if the nodes do not obey
+			s := &simulation{m: w.M, now: w.Clock, decider: decide.NewDecider(decide.TimesOf("lan"))}
+			var cmds []fsm.Command
+			w.M.View(func(v fsm.View) { cmds = s.simulateLeader(v) })
+			_, err := s.applyEntry(cmds)
+			w.must(err)
+		case "ids":
+			for _, p := range w.overview().Problems {
+				printed = append(printed, string(p.Severity)+" "+p.ID)
+			}
 		case "deaf", "obey":
 			w.deaf = verb == "deaf"
 			w.settle()
@@ -130,6 +146,9 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			ev.Reason, ev.Code = tree.ExitNormal, 0
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
+	case "started":
+		_, o, _ := v.Order(name)
+		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}}}
 	case "up":
 		n := link.Node{ID: ref.ID, Name: name, Boot: "b", BootSeq: 1, CPU: 4000, Memory: 8 << 30, Version: "v1"}
 		w.must(json.Unmarshal([]byte(more), &n))

@@ -39,6 +39,9 @@ func ForView(c usage.ChildUsage, measuredAt time.Time) view.ChildReport {
 	if c.NoLongerReady() {
 		r.NotReady = c.NotReady
 		r.NotReadyFor = max(0, measuredAt.Sub(c.ReadyUntil))
+	} else if c.ClosedPort != "" {
+		r.ClosedPort = c.ClosedPort
+		r.NotReadyFor = max(0, measuredAt.Sub(c.ClosedSince))
 	}
 	return r
 }

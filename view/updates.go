@@ -1,0 +1,86 @@
+package view
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds updates that are in progress, wait for an operator, or have failed.
+
+// checkRollout reports the state of the tree's rolling update.
+func (w *treeWalk) checkRollout() {
+	r, ok := w.t.Rollout()
+	if !ok {
+		return
+	}
+	d := w.lastDecision(w.t.Root(), tree.VerdictUpdate)
+	list := func(kind Kind, severity Severity, does string, remedies ...Remedy) *finding {
+		return w.addFinding(kind, w.name, severity, d.Time, func(f *finding) {
+			f.Path, f.Headline, f.Cause, f.Remedies = w.name, "the update of "+w.name+" "+does, r.Why, remedies
+		})
+	}
+	at := fmt.Sprintf(" at %s of %s", formatNumber(r.Done), formatCount(r.Total, "child", "children"))
+	resume, waiting := actionRemedy("Resume the update", "rollout-resume", w.name), w.severityByAge(d.Time, forgottenAfter, Note, Watch)
+	switch {
+	case r.Phase == tree.RolloutUpdating:
+		list(Updating, Note, "is"+at, actionRemedy("Pause the update", "rollout-pause", w.name))
+	case r.Phase == tree.RolloutReverting:
+		list(Updating, Note, "is being rolled back,"+at, seeWhyRemedy(w.name))
+	case r.Phase == tree.RolloutHalted && r.Canary:
+		resume.Text = "If the canaries work, update the other children"
+		list(UpdateHalted, waiting, "waits after its canaries,"+at, resume).addRemedies(w.undoRemedies(r, d)...)
+	case r.Phase == tree.RolloutHalted && (r.Paused || d.Cause.Kind == tree.CauseOperator):
+		list(UpdateHalted, waiting, "is paused"+at, resume).addRemedies(w.undoRemedies(r, d)...)
+	case r.Phase == tree.RolloutHalted:
+		w.halted = list(UpdateHalted, Act, "has halted"+at, append(w.undoRemedies(r, d), resume)...)
+		if c, ok := w.t.Find(d.Cause.Path); ok && c.Worker() {
+			w.halted.Culprit, w.halted.Node = c.Path(), c.Node()
+		}
+	case w.now-d.Time < recentWindow && w.wasRolledBackAutomatically(d.Time):
+		list(UpdateReverted, Watch, "has failed, and was rolled back", seeWhyRemedy(w.name), resetRemedy(w.name))
+	}
+}
+
+// undoRemedies returns the commands that undo a halted update. halt is the decision that halted it. The
+// cluster does not keep the previous value of a secret, so an operator must set the secret again.
+func (w *treeWalk) undoRemedies(r tree.RolloutStatus, halt tree.Decision) (remedies []Remedy) {
+	if !r.OnlySecrets {
+		return []Remedy{actionRemedy("Roll back the update", "rollout-revert", w.name)}
+	}
+	for _, name := range w.changedSecrets(append([]string{halt.Cause.Path}, r.Trying...)) {
+		remedies = append(remedies, commandRemedy("Set the secret to a value that works", "secret set", name))
+	}
+	if remedies == nil {
+		return []Remedy{commandRemedy("Find the changed secret, and set it to a value that works", "secret list")}
+	}
+	return remedies
+}
+
+// changedSecrets returns the secrets for which the first worker among paths was last restarted.
+func (w *treeWalk) changedSecrets(paths []string) []string {
+	for _, path := range paths {
+		c, ok := w.t.Find(path)
+		if !ok || !c.Worker() {
+			continue
+		}
+		p := c.Spec().Program
+		return slices.DeleteFunc(p.UsesSecrets(), func(name string) bool {
+			secret, _ := w.v.Secret(name)
+			return secret.Version != p.SecretVersion
+		})
+	}
+	return nil
+}
+
+// wasRolledBackAutomatically reports whether the rollback that finished at the time done was not
+// requested by an operator, and the tree has not been reset since.
+func (w *treeWalk) wasRolledBackAutomatically(done time.Duration) bool {
+	if w.lastDecision(w.t.Root(), tree.VerdictReset).Time >= done {
+		return false
+	}
+	ds := slices.DeleteFunc(w.decisionHistory(w.t.Root()), func(d tree.Decision) bool { return d.Verdict != tree.VerdictUpdate })
+	return len(ds) >= 2 && ds[len(ds)-2].Cause.Kind != tree.CauseOperator
+}
