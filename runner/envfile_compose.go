@@ -188,7 +188,8 @@ func (p *composeParser) interpolateBraces(text string, depth int) (value, rest s
 }
 
 func (p *composeParser) lookUp(name string) (value string, isSet bool) {
-	if value, isSet = p.overrides[name]; !isSet {
+	value, isSet = p.overrides[name]
+	if !isSet {
 		value, isSet = p.values[name]
 	}
 	return value, isSet
