@@ -85,6 +85,15 @@ func (c Inspected) StartReason() tree.CauseKind { return tree.CauseKind(c.n.life
 // Spawned reports whether the child's node has reported a process for the current life.
 func (c Inspected) Spawned() bool { return c.n.life.Spawned }
 
+// NotReady returns why a running worker fails its readiness check, and since when. The reason is empty if
+// the worker is ready, and always below level 2.
+func (c Inspected) NotReady() (reason string, since time.Duration) {
+	if r := c.n.life.Readiness; r != nil {
+		return r.NotReady, r.Since
+	}
+	return "", 0
+}
+
 // Exclusive reports whether the child's current life needs a lease.
 func (c Inspected) Exclusive() bool { return c.n.life.Exclusive }
 

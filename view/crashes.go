@@ -180,8 +180,8 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 		quiet = max(quiet, w.now-c.Since())
 	}
 	v := r.classify(quiet, c.Budget(w.now))
-	if w.halted != nil && w.halted.Culprit == path && (v.kind != "" || c.Phase() != tree.PhaseRunning) {
-		return w.halted
+	if f := w.failedChanges[path]; f != nil && (v.kind != "" || c.Phase() != tree.PhaseRunning) {
+		return f
 	}
 	if v.kind != CrashLoop && v.kind != OutOfMemory {
 		if f := w.checkFailedStarts(c, r.newest); f != nil {

@@ -84,8 +84,8 @@ func (w *treeWalk) reportFinalFailure(c supervisor.Inspected) *finding {
 
 func (w *treeWalk) reportFailedWorker(c supervisor.Inspected) *finding {
 	path := c.Path()
-	if w.halted != nil && w.halted.Culprit == path {
-		return w.halted
+	if f := w.failedChanges[path]; f != nil {
+		return f
 	}
 	return w.addFinding(ChildFailed, c.Pool(), Act, c.Since(), func(f *finding) {
 		f.Path, f.Culprit, f.Node = c.Pool(), path, c.Node()

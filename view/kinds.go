@@ -49,4 +49,6 @@ const (
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"
 	UpdateReverted Kind = "update_reverted"
+	RestartFailed  Kind = "restart_failed"
+	DrainBlocked   Kind = "drain_blocked"
 )

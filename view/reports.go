@@ -105,7 +105,7 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 // checkReadiness reports a worker that is running but is no longer ready, or does not listen on one of
 // its ports. Nothing restarts it, and it gets no connections.
 func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
-	r, is := w.unready[c.Path()]
+	r, is := w.whyNotServing(c)
 	if !is || r.NotReady == "" && w.now-c.Since() < listenTolerance {
 		return
 	}
@@ -126,10 +126,21 @@ func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 	f.addSubject(c.Path()).Affects = append(f.Affects, c.Path())
 }
 
+// whyNotServing returns the report of a running worker that gets no connections. It returns false if the
+// worker serves. The replicated state is preferred, because it is also known without the node's answer.
+func (w *treeWalk) whyNotServing(c supervisor.Inspected) (ChildReport, bool) {
+	if reason, since := c.NotReady(); reason != "" {
+		return ChildReport{NotReady: reason, NotReadyFor: w.now - since}, true
+	}
+	r, is := w.unready[c.Path()]
+	return r, is
+}
+
 // lastReadyTime returns when a running worker was last ready. The node's report may be about the
 // previous run.
 func (w *treeWalk) lastReadyTime(c supervisor.Inspected) time.Duration {
-	return max(c.Since(), w.now-w.unready[c.Path()].NotReadyFor)
+	r, _ := w.whyNotServing(c)
+	return max(c.Since(), w.now-r.NotReadyFor)
 }
 
 func (w *treeWalk) lastReadyTimeInPool(pool string) (last time.Duration) {

@@ -82,8 +82,8 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 	if d.Verdict == "" || !w.isStillFailing(c, d, in) {
 		return nil
 	}
-	if w.halted != nil && w.halted.Culprit == path {
-		return w.halted
+	if f := w.failedChanges[path]; f != nil {
+		return f
 	}
 	return w.addFinding(Retry, c.Pool(), Watch, d.FirstTime(), func(f *finding) {
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), path, d.Node, d.InWords().Sentence
@@ -162,7 +162,7 @@ func (w *treeWalk) hasServingInstance(path string, except []string) bool {
 	except = slices.Sorted(slices.Values(except))
 	all, _ := w.t.Find(path)
 	for c := range all.All() {
-		_, unready := w.unready[c.Path()]
+		_, unready := w.whyNotServing(c)
 		_, excepted := slices.BinarySearch(except, c.Path())
 		if c.Worker() && c.Phase() == tree.PhaseRunning && !unready && !excepted {
 			return true

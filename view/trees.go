@@ -16,8 +16,9 @@ type treeWalk struct {
 	name string
 	// causes are the findings that keep workers of this tree from running.
 	causes []*finding
-	// halted is the finding for the tree's update, if a failure has halted the update.
-	halted *finding
+	// failedChanges holds, by path, the findings for the workers that have failed after an update or a
+	// planned restart.
+	failedChanges map[string]*finding
 	// waitsForTrees is true if the tree waits for other trees. awaited is the finding that explains why.
 	waitsForTrees bool
 	awaited       *finding
@@ -72,6 +73,7 @@ func (s *survey) checkTree(name string) *treeWalk {
 			w.progress = max(w.progress, before.progress)
 		}
 	}
+	w.checkPlanned()
 	w.checkRollout()
 	w.checkSupervisor(t.Root(), supervisorScope{backoff: t.Spec().RetryAfter})
 	w.explainUnderWay()

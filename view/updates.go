@@ -32,12 +32,13 @@ func (w *treeWalk) checkRollout() {
 	case r.Phase == tree.RolloutHalted && r.Canary:
 		resume.Text = "If the canaries work, update the other children"
 		list(UpdateHalted, waiting, "waits after its canaries,"+at, resume).addRemedies(w.undoRemedies(r, d)...)
-	case r.Phase == tree.RolloutHalted && (r.Paused || d.Cause.Kind == tree.CauseOperator):
+	case r.Phase == tree.RolloutHalted && (r.Paused || d.Cause.Kind == tree.CauseOperator): // Paused needs level 2
 		list(UpdateHalted, waiting, "is paused"+at, resume).addRemedies(w.undoRemedies(r, d)...)
 	case r.Phase == tree.RolloutHalted:
-		w.halted = list(UpdateHalted, Act, "has halted"+at, append(w.undoRemedies(r, d), resume)...)
+		f := list(UpdateHalted, Act, "has halted"+at, append(w.undoRemedies(r, d), resume)...)
 		if c, ok := w.t.Find(d.Cause.Path); ok && c.Worker() {
-			w.halted.Culprit, w.halted.Node = c.Path(), c.Node()
+			f.Culprit, f.Node = c.Path(), c.Node()
+			w.recordFailedChange(c.Path(), f)
 		}
 	case w.now-d.Time < recentWindow && w.wasRolledBackAutomatically(d.Time):
 		list(UpdateReverted, Watch, "has failed, and was rolled back", seeWhyRemedy(w.name), resetRemedy(w.name))

@@ -146,9 +146,17 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			ev.Reason, ev.Code = tree.ExitNormal, 0
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
-	case "started":
+	case "started", "not-ready", "file-changed":
 		_, o, _ := v.Order(name)
-		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}}}
+		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}
+		if verb == "not-ready" {
+			ev.NotReady = "503"
+		} else if verb == "file-changed" {
+			ev.Type, ev.Word, ev.Because = tree.EventAsked, tree.VerdictRestart, "/etc/w.conf"
+		}
+		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
+	case "rolling-restart":
+		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "restart", Path: name, Rolling: true}}
 	case "up":
 		n := link.Node{ID: ref.ID, Name: name, Boot: "b", BootSeq: 1, CPU: 4000, Memory: 8 << 30, Version: "v1"}
 		w.must(json.Unmarshal([]byte(more), &n))

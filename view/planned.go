@@ -1,0 +1,74 @@
+package view
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds planned restarts that have failed, and drains that make no progress.
+
+// drainTolerance is how long a drain may wait for one instance. It is longer than the default timeout of
+// a start.
+const drainTolerance = 2 * time.Minute
+
+// checkPlanned reports the problems of the tree's planned restarts and moves.
+func (w *treeWalk) checkPlanned() {
+	all := w.t.Planned()
+	if len(all) == 0 {
+		return
+	}
+	lastTurn := make(map[string]time.Duration) // by pool
+	for _, p := range all {
+		if c, ok := w.t.Find(p.Path); ok && p.Begun {
+			lastTurn[c.Pool()] = max(lastTurn[c.Pool()], p.Since)
+		}
+	}
+	for _, p := range all {
+		switch c, ok := w.t.Find(p.Path); {
+		case !ok:
+		case p.Failed != "":
+			w.reportFailedRestart(c, p)
+		case p.Cause == tree.CauseDrain && !p.Begun && w.now-max(p.Since, lastTurn[c.Pool()]) >= drainTolerance:
+			w.reportBlockedDrain(c, p)
+		}
+	}
+}
+
+// reportFailedRestart reports a worker that has failed after a rolling restart, or after a restart for a
+// changed watched file. The finding also stands for the worker's crashes.
+func (w *treeWalk) reportFailedRestart(c supervisor.Inspected, p tree.Planned) {
+	f := w.addFinding(RestartFailed, c.Pool(), Watch, p.Since, func(f *finding) {
+		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), p.Path, c.Node(), p.Failed
+		f.singular, f.plural = "has failed after a rolling restart", "have failed after a rolling restart"
+		f.addRemedies(seeLogsRemedy(p.Path))
+		if p.Cause == tree.CauseFiles {
+			f.singular, f.plural = "has failed after a watched file changed", "have failed after a watched file changed"
+			f.Severity, f.Cause = Act, p.Failed+"; the other instances keep running with the previous file"
+			f.addRemedies(actionRemedy("Fix the file, then restart this instance", "restart", p.Path))
+		}
+		w.partialOutages = append(w.partialOutages, f)
+	})
+	w.recordFailedChange(p.Path, f.addSubject(p.Path))
+}
+
+// recordFailedChange notes that the finding about a failed change explains the failures of a worker.
+func (w *treeWalk) recordFailedChange(path string, f *finding) {
+	if w.failedChanges == nil {
+		w.failedChanges = make(map[string]*finding)
+	}
+	w.failedChanges[path] = f
+}
+
+// reportBlockedDrain reports a worker that has been waiting too long for its turn to leave a drained node.
+func (w *treeWalk) reportBlockedDrain(c supervisor.Inspected, p tree.Planned) {
+	node := w.names.Of(p.From)
+	f := w.addFinding(DrainBlocked, c.Pool()+" "+node, Watch, p.Since, func(f *finding) {
+		f.Path, f.Node, f.Cause = c.Pool(), p.From, cmp.Or(p.WaitsFor, "it waits for its turn to move")
+		f.singular, f.plural = "holds up the drain of "+node, "hold up the drain of "+node
+		f.addRemedies(seeWhyRemedy(p.Path), actionRemedy("Cancel the drain", "undrain", node))
+	})
+	f.addSubject(p.Path).Affects = append(f.Affects, p.Path)
+}
