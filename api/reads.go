@@ -140,7 +140,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if changes == nil {
 		changes = []spec.Change{}
 	}
-	notes := slices.Concat(s.refusalNotes(next, others), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
+	notes := slices.Concat(s.refusalNotes(next, others), editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
 	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
 	tag := fsm.TagNone
 	if old != nil {

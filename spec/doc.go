@@ -14,6 +14,8 @@
 // enough for a key to be read, written, compared and documented. A key without an entry is refused.
 // Fault plans have a similar table.
 //
+// Some defaults depend on the edition of the file and on the place of a child in the tree (defaults.go).
+//
 // # The file
 //
 // A file is one YAML document of at most 4 MiB in UTF-8. JSON also works, since it is YAML.

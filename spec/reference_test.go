@@ -32,7 +32,8 @@ func TestReference(t *testing.T) {
 	if _, err := Parse("example.yaml", []byte(exampleFile)); err != nil {
 		t.Error(err)
 	}
-	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`.")
+	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`. " +
+		"[Editions](editions.md) lists the defaults that differ with `edition: 2`.")
 	section(p, "## Tree", "The keys at the top of the file.", treeTable.entries)
 	p.Add("## Child\n\nAn item of `children`: a worker (`run` or `func`), a supervisor (`supervisor` and `children`), or a `pool` of workers.")
 	before := len(childTable().entries)

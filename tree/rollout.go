@@ -30,9 +30,9 @@ type UpdatePolicy struct {
 	How UpdateHow `json:"how,omitempty" level:"1"`
 	// Order says whether an extra instance starts before an instance is stopped. If it is empty, the
 	// edition decides; see Spec.Edition.
-	Order UpdateOrder `json:"order,omitempty" level:"2"`
+	Order UpdateOrder `json:"order,omitempty" level:"2" key:"update.order"`
 	// Canary, if set, pauses the update of a changed file after this number of workers.
-	Canary int `json:"canary,omitempty" level:"2"`
+	Canary int `json:"canary,omitempty" level:"2" key:"update.canary"`
 }
 
 // UpdateOrder says how the instances of replicas or of a pool are replaced.

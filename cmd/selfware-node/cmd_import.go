@@ -21,6 +21,7 @@ func importCommand() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
+			&cli.IntFlag{Name: "edition", Usage: "write a file of this `EDITION`, 1 or 2; edition 2 has the defaults for services", DefaultText: "1"},
 			&cli.StringFlag{Name: "instance", Usage: "`NAME` of the instance, for a systemd template such as postgresql@.service"},
 			&cli.StringFlag{Name: "env", Usage: "`NAME` of a pm2 environment; for example, production adds the variables of env_production"},
 		},
@@ -32,6 +33,10 @@ func importFile(c *cli.Context) error {
 	o := importer.Options{Format: strings.ToLower(c.String("format")), Name: c.String("name"), Instance: c.String("instance"), Env: c.String("env")}
 	if o.Format != "" && !slices.Contains(importer.Formats(), o.Format) {
 		return usageError{fmt.Sprintf("--format takes one of %s, not %q", strings.Join(importer.Formats(), ", "), o.Format)}
+	}
+	o.Edition = c.Int("edition")
+	if c.IsSet("edition") && o.Edition != 1 && o.Edition != 2 {
+		return usageError{fmt.Sprintf("--edition takes 1 or 2, not %d", o.Edition)}
 	}
 	file := c.Args().First()
 	data, err := readFile(c, importer.Locate(file), importer.MaxFile)
@@ -47,6 +52,9 @@ func importFile(c *cli.Context) error {
 	}
 	if result.Skipped > 0 && isTerminal(os.Stderr) {
 		fmt.Fprintf(c.App.ErrWriter, "%s: %s not carried over. Read the comments before you apply the tree\n", file, textutil.Count(result.Skipped, "setting was", "settings were"))
+	}
+	if o.Edition == 0 && isTerminal(os.Stderr) {
+		fmt.Fprintf(c.App.ErrWriter, "%s: import with `--edition 2` to get %s, or with `--edition 1` to silence this hint\n", file, editionBenefits)
 	}
 	return nil
 }

@@ -33,8 +33,9 @@ func validateTreeFiles(c *cli.Context) error {
 	}
 	var all []validationResult
 	var errs []error
+	var withoutEdition []string
 	for _, file := range files {
-		tree, _, err := readTreeFile(c, file)
+		tree, text, err := readTreeFile(c, file)
 		r := validationResult{File: file, Tree: tree.Name}
 		r.Valid = err == nil
 		if !r.Valid {
@@ -43,9 +44,13 @@ func validateTreeFiles(c *cli.Context) error {
 		} else if !c.Bool("json") {
 			fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", file, r.Tree)
 			warnOfRoot(c, file, tree)
+			if lacksEdition(text) {
+				withoutEdition = append(withoutEdition, file)
+			}
 		}
 		all = append(all, r)
 	}
+	adviseEdition(c, withoutEdition)
 	if c.Bool("json") {
 		if err := printJSON(c, all); err != nil {
 			return err

@@ -232,7 +232,7 @@ func (s *composeService) convertRestartPolicy() {
 	c.setKey("on_exhausted", "give_up", nil)
 	if cmp.Or(c.valueOf("max_restarts"), "0") == "0" {
 		c.setKey("max_restarts", "", nil)
-		c.neverGiveUp(time.Minute)
+		c.neverGiveUp()
 	}
 }
 
@@ -249,11 +249,20 @@ func (s *composeService) convertReplicas() {
 	if c.valueOf("replicas") != "" && s.takeIfMatches("deploy.placement.max_replicas_per_node", "1") {
 		c.setKey("spread", "strict", nil)
 	}
-	if c.valueOf("replicas")+c.valueOf("each_node") != "" {
+	isEdition2, hasInstances := s.p.src.usesEdition2(), c.valueOf("replicas")+c.valueOf("each_node") != ""
+	if isEdition2 && s.takeIfMatches(update+"order", "start-first") {
+		c.setKey("update.order", "start_first", s.peekSetting(update+"order"))
+		hasInstances = true // a single worker that starts first has one replica
+	} else if isEdition2 && s.takeIfMatches(update+"order", "stop-first") {
+		c.setKey("update.order", "stop_first", s.peekSetting(update+"order"))
+	}
+	if hasInstances {
 		c.setFromSetting("update.parallel", s.takeSetting(update+"parallelism"), asCount)
 		c.setFromSetting("update.min_ready", s.takeSetting(update+"monitor"), asSeconds)
 		if s.takeIfMatches(update+"failure_action", "rollback") {
 			c.setKey("update.auto_revert", "true", s.peekSetting(update+"failure_action"))
+		} else if isEdition2 && s.takeIfMatches(update+"failure_action", "pause") {
+			c.setKey("update.auto_revert", "false", s.peekSetting(update+"failure_action"))
 		}
 	}
 }

@@ -65,12 +65,14 @@ func (s *composeService) convertEnvironment() {
 		}
 	}
 	from = s.takeSetting("env_file")
+	s.c.composeEnvFiles = true
 	for _, v := range from.listItems() {
 		file := s.p.src.absPath(cmp.Or(v.Text, mapValue(v, "path").Text))
 		if mapValue(v, "required").Text == "false" {
 			file = "-" + file
 		}
 		if !mapValue(v, "format").IsNull {
+			s.c.composeEnvFiles = false
 			s.c.noteSkipped("the format of "+from.String(), "quotes around a value are always removed")
 		}
 		s.c.appendToList("env_file", yamlQuote(file), from)

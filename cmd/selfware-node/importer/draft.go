@@ -31,6 +31,7 @@ func (n *notes) noteSkipped(what any, why string) {
 type draft struct {
 	notes
 	name     string
+	edition  int // as in Options
 	children []*child
 }
 
@@ -74,11 +75,13 @@ func (d *draft) orderChildren() {
 type child struct {
 	notes
 	yamlEntry
-	id             string
-	group          string // the id of its supervisor below the root, if any
-	awaited        bool   // others start only when it is up
-	dormant        bool   // it does not start by itself
-	leftOutBecause string // why the child is left out; empty if it is not
+	id              string
+	group           string // the id of its supervisor below the root, if any
+	awaited         bool   // others start only when it is up
+	dormant         bool   // it does not start by itself
+	leftOutBecause  string // why the child is left out; empty if it is not
+	composeEnvFiles bool   // its env files have the syntax of Compose
+	anyRetryDelay   bool   // it is restarted for ever, and the source does not say after what delay
 	// The restart policy that the child needs from its supervisor; zero for the default.
 	backoff tree.Backoff
 	window  time.Duration
@@ -208,9 +211,18 @@ const (
 	useSecrets      = "use selfware-node secret set NAME, and the key secrets"
 )
 
+// usualRetryDelay is the retry_after of a child whose source has no such setting.
+const usualRetryDelay = time.Minute
+
 // neverGiveUp makes the child start again however often it fails.
-func (c *child) neverGiveUp(after time.Duration) {
-	c.setKey("on_exhausted", "{retry_after: "+formatDuration(max(after, time.Second))+"}", nil)
+func (c *child) neverGiveUp() {
+	c.anyRetryDelay = true
+	c.setKey("on_exhausted", retryAfter(usualRetryDelay), nil)
+}
+
+// retryAfter returns the value of on_exhausted that retries after a delay.
+func retryAfter(delay time.Duration) string {
+	return "{retry_after: " + formatDuration(max(delay, time.Second)) + "}"
 }
 
 // stayDownAfterExit keeps a child from being restarted after it exits by itself. Unlike a temporary

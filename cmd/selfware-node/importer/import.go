@@ -30,6 +30,8 @@ type Options struct {
 	Instance string
 	// Env chooses one of pm2's env_NAME.
 	Env string
+	// Edition is the edition of the tree file, 1 or 2. With 0 the file has no key edition.
+	Edition int
 }
 
 // Result is a valid tree file.
@@ -89,7 +91,7 @@ func convertFile(path string, data []byte, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	d := &draft{name: src.treeName()}
+	d := &draft{name: src.treeName(), edition: o.Edition}
 	d.addRemark("Imported from %s (%s).", cmp.Or(src.name, "standard input"), f.name)
 	if err := cmp.Or(f.convert(src, d), src.checkSizeLimits()); err != nil {
 		return Result{}, err

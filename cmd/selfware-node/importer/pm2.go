@@ -225,7 +225,7 @@ func (a *pm2App) convertRestartPolicy() {
 		c.setFromSetting("max_restarts", s, asCount)
 		c.setKey("on_exhausted", "give_up", nil)
 	} else {
-		c.neverGiveUp(time.Minute)
+		c.neverGiveUp()
 	}
 }
 

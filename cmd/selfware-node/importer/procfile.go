@@ -3,7 +3,6 @@ package importer
 import (
 	"fmt"
 	"strings"
-	"time"
 )
 
 // fromProcfile converts each line so that it runs as with foreman: in a shell, in the folder of the
@@ -30,7 +29,7 @@ func fromProcfile(src *source, d *draft) error {
 			continue
 		}
 		c.setEnv("PORT", fmt.Sprint(port), nil)
-		c.neverGiveUp(time.Minute)
+		c.neverGiveUp()
 		port += 100
 	}
 	return nil

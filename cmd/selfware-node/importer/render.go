@@ -78,6 +78,9 @@ func (p *treeWriter) writeChild(indent int, c *child) {
 func (d *draft) render() *treeWriter {
 	p, policy := new(treeWriter), restartPolicyFor(d.children...)
 	p.writeNotes(0, d.notes)
+	if d.edition != 0 {
+		p.writeLine(0, "edition: "+strconv.Itoa(d.edition), nil)
+	}
 	p.writeLine(0, "name: "+yamlQuote(d.name), nil)
 	if d.isOrdered() {
 		p.writeLine(0, "strategy: rest_for_one # each child waits for the children before it, and restarts when one of them restarts", nil)
@@ -94,6 +97,11 @@ func (d *draft) render() *treeWriter {
 		}
 	}
 	return p
+}
+
+// renderAlone renders a tree of edition 1 that has only c.
+func (c *child) renderAlone() *treeWriter {
+	return (&draft{name: "tree", children: []*child{c}}).render()
 }
 
 func (p *treeWriter) writeGroup(name, policy string, all []*child) {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 var supervisordReasons = []skipReason{
@@ -286,6 +285,6 @@ func convertSupervisordRestarts(sec *section, c *child) {
 	}
 	if restart != "temporary" { // supervisord counts only failed starts, and always restarts after later crashes
 		c.setFromSetting("max_restarts", sec.takeSetting("startretries"), asCount)
-		c.neverGiveUp(time.Minute)
+		c.neverGiveUp()
 	}
 }

@@ -228,14 +228,20 @@ func (v *service) convertStartLimit(job bool) {
 	if most, ok := parseSetting(c, v.takeSetting("RestartMaxDelaySec"), parseSeconds); ok && most > delay && delay >= time.Millisecond {
 		c.backoff = exponentialBackoff(delay, most)
 	}
-	c.window = parseSettingOr(c, v.takeSetting("StartLimitIntervalSec", "StartLimitInterval"), parseSeconds, 10*time.Second)
+	interval := v.takeSetting("StartLimitIntervalSec", "StartLimitInterval")
+	c.window = parseSettingOr(c, interval, parseSeconds, 10*time.Second)
 	s := v.takeSetting("StartLimitBurst")
 	burst := parseSettingOr(c, s, parseCount, defaultRestarts)
 	if s != nil && burst > 0 {
 		c.setKey("max_restarts", fmt.Sprint(burst), s)
 	}
-	if !job && (burst == 0 || delay >= c.window/time.Duration(burst)) { // systemd never reaches such a limit
-		c.neverGiveUp(delay)
+	switch {
+	case job:
+	case burst == 0 || delay >= c.window/time.Duration(burst): // systemd never reaches such a limit
+		c.setKey("on_exhausted", retryAfter(delay), nil)
+	case v.unit.src.usesEdition2() && (s != nil || interval != nil):
+		c.setKey("on_exhausted", "give_up", nil)
+		c.addRemark("As before, it stays down when it reaches its start limit. To have it retried, remove on_exhausted.")
 	}
 }
 

@@ -46,6 +46,11 @@ func (d *draft) validateAndRender() (Result, error) {
 		causes = append([]string{"it has no program that can run here"}, causes[:min(len(causes), spec.MaxErrors)]...)
 		return Result{}, errors.New(strings.Join(mapStrings(causes, blankUnprintable), "\n  "))
 	}
+	if d.edition == tree.EditionServices {
+		for _, c := range fit {
+			d.adjustForEdition2(c)
+		}
+	}
 	p := d.render()
 	if _, err := spec.Parse("the result", []byte(p.String())); err != nil {
 		return Result{}, err
@@ -84,7 +89,7 @@ func isEssentialKey(key string) bool {
 // dropInvalidEntries parses a tree that has only c, and removes the entries that have an error. It
 // reports whether there were any.
 func (c *child) dropInvalidEntries() bool {
-	p := (&draft{name: "tree", children: []*child{c}}).render()
+	p := c.renderAlone()
 	_, err := spec.Parse("", []byte(p.String()))
 	var refused spec.Errors
 	if !errors.As(err, &refused) {

@@ -90,7 +90,7 @@ var layers = map[string][]string{
 	"cmd/selfware-node/dev":         {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
 	"cmd/selfware-node/progress":    {},
 	"cmd/selfware-node/top":         {"internal/action", "api", "api/client", "tree", "view", "cmd/selfware-node/show"},
-	"cmd/selfware-node/importer":    {"spec", "tree"},
+	"cmd/selfware-node/importer":    {"internal/expand", "spec", "tree"},
 	"cmd/selfware-node/knock":       {"cmd/selfware-node/progress", "doctor", "keys", "cluster/mux", "link"},
 	"cmd/selfware-node/recovery":    {"cluster", "cluster/mux", "cluster/raftstore", "fsm", "node"},
 	"cmd/selfware-node/replay":      {"cluster", "cluster/raftstore", "fsm", "node", "tree"},
