@@ -232,6 +232,8 @@ type crashLoop struct {
 	seenAt map[string]time.Duration
 	// beyondLimit is true if on_exhausted has caused a restart beyond the restart limit.
 	beyondLimit bool
+	// retryDelay is the delay before the latest of those restarts.
+	retryDelay time.Duration
 }
 
 func (l *crashLoop) stepTree(in tree.Input) []tree.Decision {
@@ -301,7 +303,7 @@ func (l *crashLoop) advanceToNextStart() {
 	}
 	switch st, _ := l.tree.Child(l.target.path); {
 	case l.tree.Status() == tree.TreeFailed && l.spec.RetryAfter > 0:
-		l.schedule.End = fmt.Sprintf("the tree has failed and is stopped; %v later it starts again with no restarts counted (on_exhausted), and the same follows", l.spec.RetryAfter)
+		l.schedule.End = describeTreeRetry(&l.spec)
 	case l.tree.Status() == tree.TreeFailed:
 		l.schedule.End = "the tree has failed and stays stopped (on_exhausted: stop) until it is started by hand"
 	case l.tree.Status() == tree.TreeFinished:
@@ -357,7 +359,9 @@ func (l *crashLoop) appendStep(d tree.Decision, all []tree.Decision) {
 	}
 	switch d.Verdict {
 	case tree.VerdictRestart, tree.VerdictMove:
-		l.beyondLimit = l.beyondLimit || d.After == d.Before
+		if d.After == d.Before {
+			l.beyondLimit, l.retryDelay = true, d.Delay
+		}
 		step.With = restartedWith(d.Path, l.target.path, all)
 		if d.Path != l.target.path {
 			l.clearRestartsBelow(d.Path)
@@ -414,54 +418,6 @@ func parentPath(path string) string {
 		return path[:i]
 	}
 	return path
-}
-
-// windowStateKey encodes everything that determines the next decisions: the ages of the counted restarts
-// of the target and of the supervisors above it, and the number of crashes on the current node.
-func (l *crashLoop) windowStateKey() string {
-	var b strings.Builder
-	for _, path := range append(slices.Clone(l.target.above), l.target.path) {
-		st, _ := l.tree.Child(path)
-		l.countedRestarts[path] = slices.DeleteFunc(l.countedRestarts[path], func(at time.Duration) bool { return l.now-at > st.Budget.Period })
-		fmt.Fprint(&b, path, " ")
-		for _, at := range l.countedRestarts[path] {
-			fmt.Fprint(&b, l.now-at, " ")
-		}
-	}
-	here := 0
-	for _, s := range slices.Backward(l.schedule.Steps) {
-		if s.Verdict == tree.VerdictMove {
-			break
-		}
-		here++
-	}
-	if l.schedule.MoveAfter > 0 {
-		fmt.Fprint(&b, min(here, l.schedule.MoveAfter))
-	}
-	return b.String()
-}
-
-// markEndless ends a schedule that repeats for ever with the given period. Either on_exhausted keeps
-// restarting, or the topmost path with counted restarts never exceeds its limit because its window is
-// too short.
-func (l *crashLoop) markEndless(period time.Duration) {
-	l.schedule.Endless = true
-	if l.beyondLimit {
-		l.schedule.End = fmt.Sprintf("it never ends: the same repeats every %v (on_exhausted)", period)
-		return
-	}
-	top, most := l.target.path, tree.Budget{}
-	for _, s := range l.schedule.Steps {
-		switch {
-		case s.Verdict != tree.VerdictRestart && s.Verdict != tree.VerdictMove:
-		case len(s.Path) < len(top):
-			top, most = s.Path, s.Window
-		case s.Path == top && s.Window.Used > most.Used:
-			most = s.Window
-		}
-	}
-	l.schedule.End = fmt.Sprintf("it never ends: the same repeats every %v, and %s never has more than %d of %d restarts in %v",
-		period, top, most.Used, most.Max, most.Period)
 }
 
 // describeAutoShutdown says what happens when a significant worker exits by itself and is not restarted.

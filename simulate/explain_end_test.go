@@ -1,0 +1,13 @@
+package simulate
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestExplainSaysThatTheRetriesOfATreeSlowDown(t *testing.T) {
+	all, err := Explain(parse(t, "edition: 2\nname: shop\nstrategy: one_for_all\nchildren: [{id: a, run: a}]"), "")
+	if err != nil || !strings.HasSuffix(all[0].End, "doubles up to 5m0s") {
+		t.Errorf("got %+v, %v", all, err)
+	}
+}
