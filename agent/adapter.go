@@ -81,13 +81,26 @@ func runnerSpecOf(l Launch) runner.Spec {
 			FailureThreshold: q.FailureThreshold, SuccessThreshold: q.SuccessThreshold,
 		}
 	}
-	s.Memo = l.Memo
+	s.Memo, s.ProxyPorts = l.Memo, proxyPortsOf(l)
 	if s.Probe == nil && len(l.Listens) > 0 {
 		s.Probe = &runner.Probe{Listens: l.Listens}
 	}
 	s.Liveness = runnerLivenessOf(p.Liveness)
 	s.Hooks = runnerHooksOf(p)
 	return s
+}
+
+// proxyPortsOf returns the ports on which a process expects a PROXY header. Launch.Listens has one entry
+// for each network of each port, in the order of Program.Ports.
+func proxyPortsOf(l Launch) (ports []int) {
+	next := 0
+	for _, p := range l.Program.Ports {
+		if p.Proxy && next < len(l.Listens) {
+			ports = append(ports, l.Listens[next].Number)
+		}
+		next += len(p.Protocol.Networks())
+	}
+	return ports
 }
 
 func runnerLivenessOf(l *tree.Liveness) *runner.Liveness {

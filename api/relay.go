@@ -98,7 +98,9 @@ func (s *Server) getPortHealth(ctx context.Context, in *portHealthInput) (*bareS
 		return nil, err
 	}
 	usage, err := s.cfg.Relay.Ask(ctx, relay.Request{Check: a.ID()})
-	if err != nil || !usage[a.ID()].Serves || s.cfg.Relay.Labels(nil)[label+a.ID()] != "" {
+	fault := s.cfg.Relay.Labels(nil)[label+a.ID()]
+	cannotListen := fault != "" && !strings.Contains(fault, tree.OnlyIPv6) // in that case, other instances may serve
+	if err != nil || !usage[a.ID()].Serves || cannotListen {
 		return &bareStatus{http.StatusServiceUnavailable}, nil
 	}
 	return &bareStatus{http.StatusOK}, nil

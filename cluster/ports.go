@@ -70,9 +70,10 @@ func (l *leader) sendPorts(v fsm.View, paths []string, nodesChanged bool) {
 func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) bool {
 	var list []link.Address
 	if t := v.Tree(name); t != nil {
-		for _, a := range t.Addresses() {
+		current, unhealthy := t.Addresses(), isUnhealthyWhenDrained(t.Spec())
+		for i, a := range slices.Concat(current, t.LingeringAddresses()) {
 			backends, wanted := t.Backends(a.Path)
-			list = append(list, link.Address{Address: a, Wanted: wanted})
+			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), UnhealthyWhenDrained: unhealthy && a.Publish != 0})
 			if a.EachNode {
 				continue
 			}
@@ -93,6 +94,15 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 	return true
 }
 
+// isUnhealthyWhenDrained reports whether the health route of a tree's published ports fails on a drained
+// node.
+func isUnhealthyWhenDrained(s tree.Spec) bool {
+	if s.UnhealthyWhenDrained != nil {
+		return *s.UnhealthyWhenDrained
+	}
+	return s.Edition >= tree.EditionServices
+}
+
 func (p *portTable) liveBackends(v fsm.View, backends []tree.Backend) (route []link.Backend) {
 	for _, b := range backends {
 		if n, err := v.Node(b.Node); err == nil && n.State == fsm.NodeAlive {
@@ -103,17 +113,23 @@ func (p *portTable) liveBackends(v fsm.View, backends []tree.Backend) (route []l
 }
 
 // rebuildAddresses joins the addresses of all trees into one list, and drops the routes that no address
-// uses any more.
+// uses any more. Lingering addresses come last, so they never take a socket from another address.
 func (p *portTable) rebuildAddresses() {
 	p.addresses = link.Addresses{}
 	sum, ids := sha256.New(), make(map[string]bool)
+	var lingering []link.Address
 	for _, name := range slices.Sorted(maps.Keys(p.byTree)) {
 		for _, a := range p.byTree[name] {
-			p.addresses.List = append(p.addresses.List, a)
+			if a.Lingering {
+				lingering = append(lingering, a)
+			} else {
+				p.addresses.List = append(p.addresses.List, a)
+			}
 			ids[a.ID()] = !a.EachNode
 			fmt.Fprintln(sum, a)
 		}
 	}
+	p.addresses.List = append(p.addresses.List, lingering...)
 	if len(ids) > 0 {
 		p.addresses.Sum = fmt.Sprintf("%x", sum.Sum(nil)[:16])
 	}
@@ -128,8 +144,11 @@ func (p *portTable) refreshAbsent(v fsm.View) bool {
 		if n.State != fsm.NodeAlive && n.State != fsm.NodeGone {
 			p.absent.Lost = append(p.absent.Lost, n.ID)
 		}
+		if n.State != fsm.NodeGone && (n.Draining || n.Stopping) {
+			p.absent.Draining = append(p.absent.Draining, n.ID)
+		}
 	}
-	return !slices.Equal(was.Lost, p.absent.Lost) || !slices.Equal(was.Gone, p.absent.Gone)
+	return !slices.Equal(was.Lost, p.absent.Lost) || !slices.Equal(was.Gone, p.absent.Gone) || !slices.Equal(was.Draining, p.absent.Draining)
 }
 
 // sendPortUpdate sends a node the part of an update that concerns it.

@@ -59,3 +59,28 @@ func TestRepeatedFollowIsIgnored(t *testing.T) {
 		t.Fatalf("it follows %v", c.ports.follow)
 	}
 }
+
+// TestDrainedNodesAreAnnounced: nodes learn which of them are drained, and for which ports that matters.
+func TestDrainedNodesAreAnnounced(t *testing.T) {
+	for _, c := range []struct {
+		edition int
+		key     *bool
+		want    bool
+	}{{0, nil, false}, {0, new(true), true}, {tree.EditionServices, nil, true}, {tree.EditionServices, new(false), false}} {
+		s, l := statetest.New(t), new(leader)
+		spec := tree.Spec{Name: "t", Edition: c.edition, UnhealthyWhenDrained: c.key, Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(), Children: []tree.ChildSpec{
+			{ID: "a", RestartType: tree.Permanent, Program: &tree.Program{Argv: []string{"a"}, Ports: []tree.Port{{Name: "p", At: 80, Publish: 81}, {Name: "q", At: 82}}}},
+		}}
+		s.Apply(
+			fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}},
+			fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: link.Node{ID: "n", Name: "n", Boot: "b", BootSeq: 1}}},
+			fsm.Command{Type: fsm.TypeApplyTree, Tree: &spec},
+			fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n", On: true}},
+		)
+		s.M.View(func(v fsm.View) { l.sendPorts(v, nil, true) })
+		list := l.ports.addresses.List
+		if list[0].UnhealthyWhenDrained != c.want || list[1].UnhealthyWhenDrained || len(l.ports.absent.Draining) != 1 {
+			t.Errorf("%+v: %+v, %+v", c, list, l.ports.absent)
+		}
+	}
+}

@@ -47,10 +47,14 @@ func (s *state) checkPortsFree(spec *tree.Spec, next specsByName) error {
 // Address returns the address that a value of Program.Uses refers to, or nil if there is no such
 // address.
 func (v View) Address(use string) *tree.Address {
-	if t := v.s.trees[tree.TreeName(use)]; t != nil {
-		return tree.FindAddress(t.Addresses(), use)
+	t := v.s.trees[tree.TreeName(use)]
+	if t == nil {
+		return nil
 	}
-	return nil
+	if a := tree.FindAddress(t.Addresses(), use); a != nil {
+		return a
+	}
+	return tree.FindAddress(t.LingeringAddresses(), use) // for a worker that still has its previous program
 }
 
 // ResolveUses replaces each element of r.Uses with the ID of its address. It returns the first element

@@ -39,8 +39,8 @@ type Life struct {
 	PID int  `cbor:"pid"`
 	Up  bool `cbor:"up"`
 	// NotReady is why a life that is up fails its readiness check. The process table sets it for a new
-	// agent. It is not sent, because the leader receives readiness in events.
-	NotReady string `cbor:"-"`
+	// agent. A Hello leaves it empty, because the leader receives readiness in events.
+	NotReady string `cbor:"not_ready,omitempty"`
 }
 
 // Hello begins a session.

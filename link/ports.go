@@ -6,6 +6,10 @@ import "github.com/selfware/selfware/tree"
 type Address struct {
 	tree.Address
 	Wanted bool `cbor:"wanted,omitempty"`
+	// Lingering is true if only a rolling update still needs the address. Its At may be 0.
+	Lingering bool `cbor:"lingering,omitempty"`
+	// UnhealthyWhenDrained is true if the health route must fail on the nodes in Absent.Draining.
+	UnhealthyWhenDrained bool `cbor:"unhealthy_when_drained,omitempty"`
 }
 
 // Addresses lists all addresses of a cluster. Equal lists have the same Sum. The Sum of an empty list is
@@ -26,6 +30,8 @@ type Backend struct {
 type Absent struct {
 	Lost []string `cbor:"lost,omitempty"`
 	Gone []string `cbor:"gone,omitempty"`
+	// Draining has the nodes that are drained or shutting down. They still pass connections on.
+	Draining []string `cbor:"draining,omitempty"`
 }
 
 // PortsDown is what the leader sends a node about ports. Each part that is set replaces its previous

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fence"
@@ -27,6 +28,21 @@ type address struct {
 	changed    signal // fires when the instances behind the address may have changed
 	queue      queue
 	refused    refusal
+}
+
+// newQuestion returns a question for the port behind a. The caller holds relay.mu.
+func (a *address) newQuestion(network string) question {
+	name, _, _ := strings.Cut(a.Name, "@") // see supervisor.Tree.LingeringAddresses
+	return question{Port: name, Network: network, At: a.HostPort(), Publish: a.Publish}
+}
+
+// isServedBy reports whether a run has a port for a. The caller holds relay.mu.
+func (a *address) isServedBy(x *run) bool {
+	return slices.ContainsFunc(a.Protocol.Networks(), func(network string) bool {
+		q := a.newQuestion(network)
+		q.Published = a.Publish != 0
+		return x.findPort(q) >= 0
+	})
 }
 
 // refusal records that the waiting client which retries has found no program. New clients on the same
@@ -69,17 +85,19 @@ func (r *relay) setAddresses(list []link.Address) {
 // updateLocalBackends sets address.local of every address from the runs on this node. The caller holds
 // mu.
 func (r *relay) updateLocalBackends() {
-	found := make(map[string][]link.Backend)
+	found := make(map[string][]*run) // by the path of the worker, and by that of its parent
 	for _, worker := range slices.Sorted(maps.Keys(r.runs)) {
-		for _, p := range r.runs[worker].Ports {
-			for _, child := range []string{worker, path.Dir(worker)} {
-				id := (&tree.Address{Path: child, Port: p}).ID()
-				found[id] = append(found[id], link.Backend{Backend: tree.Backend{Path: worker, Node: r.node.ID}})
-			}
+		for _, child := range []string{worker, path.Dir(worker)} {
+			found[child] = append(found[child], r.runs[worker])
 		}
 	}
-	for id, a := range r.addresses {
-		a.local = found[id]
+	for _, a := range r.addresses {
+		a.local = nil
+		for _, x := range found[a.Path] {
+			if a.isServedBy(x) {
+				a.local = append(a.local, link.Backend{Backend: tree.Backend{Path: x.Path, Node: r.node.ID}})
+			}
+		}
 		if a.local != nil {
 			a.changed.fire()
 		}

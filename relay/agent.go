@@ -120,6 +120,7 @@ func (r *relay) buildReport() Report {
 			out.Drained = append(out.Drained, x.Ref)
 		}
 	}
+	out.Faults = append(out.Faults, r.ipv6Faults()...)
 	slices.Sort(out.Follow)
 	slices.SortFunc(out.Faults, func(a, b Fault) int { return cmp.Compare(a.Why, b.Why) })
 	return out

@@ -41,7 +41,9 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 		return
 	}
 	a := at.address
-	q := question{Port: a.Name, Network: at.network, Published: at.published, From: tcpAddrPortOf(from), To: tcpAddrPortOf(to)}
+	q := a.newQuestion(at.network)
+	q.Published, q.Direct = at.published, a.Each && !at.published
+	q.From, q.To = tcpAddrPortOf(from), tcpAddrPortOf(to)
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
 	attempt := r.tryBackends
 	if a.refused.network == q.Network && time.Now().Before(a.refused.until) {
@@ -224,17 +226,18 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 }
 
 // hasReadyProgram reports whether a client of an address would find a program that is ready. It does not
-// connect to the program.
+// connect to the program. It also returns false if load balancers should stop using this node.
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
 	a := r.addresses[addressID]
-	if a == nil || r.retired {
+	if a == nil || r.retired || r.isDrainedFor(a) {
 		r.mu.Unlock()
 		return false
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, checkTime)
 	defer cancel()
-	q := question{Port: a.Name, Network: a.Protocol.Networks()[0], Check: true}
+	q := a.newQuestion(a.Protocol.Networks()[0])
+	q.Check, q.Published = true, a.Publish != 0
 	changed := a.changed.nextFiring()
 	_, complete := r.backendsOf(a)
 	r.mu.Unlock()
@@ -246,4 +249,10 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 		r.withLock(func() { r.table.Count(f.path, -1) })
 	}
 	return f != nil
+}
+
+// isDrainedFor reports whether this node is drained or shutting down, and the load balancers of a should
+// therefore stop using it. The caller holds mu.
+func (r *relay) isDrainedFor(a *address) bool {
+	return a.UnhealthyWhenDrained && r.known.Absent != nil && slices.Contains(r.known.Absent.Draining, r.node.ID)
 }

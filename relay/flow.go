@@ -32,6 +32,7 @@ type flow struct {
 	path           string
 	fence          fence.Token
 	isUDP          bool
+	isDirect       bool     // see question.Direct
 	address        *address // nil if the client is on another node
 	run            *run     // nil if the program runs on another node
 	node           string   // the id of that other node

@@ -44,8 +44,10 @@ func (r *relay) frontendsOf(a *address) (all []*frontend) {
 		on := func(ip netip.Addr, port int) binding {
 			return binding{network, netip.AddrPortFrom(ip, uint16(port)), group}
 		}
-		all = append(all, &frontend{binding: on(at, a.At), address: a})
-		if a.IP == "" { // some clients resolve localhost to ::1
+		if a.At != 0 {
+			all = append(all, &frontend{binding: on(at, a.At), address: a})
+		}
+		if a.At != 0 && a.IP == "" { // some clients resolve localhost to ::1
 			all = append(all, &frontend{binding: on(netip.IPv6Loopback(), a.At), address: a, optional: true})
 		}
 		if a.Publish != 0 {
@@ -64,11 +66,14 @@ func (r *relay) setFrontends(list []link.Address) {
 	former := r.frontends
 	r.frontends = make(map[binding]*frontend)
 	var all []*frontend
+	taken := make(map[binding]bool) // without groups; if two addresses want a socket, the first gets it
 	for i := range list {
 		for _, f := range r.frontendsOf(r.addresses[list[i].ID()]) {
-			if r.frontends[f.binding] != nil {
+			socket := binding{network: f.network, addr: f.addr}
+			if taken[socket] {
 				continue
 			}
+			taken[socket] = true
 			if old := former[f.binding]; old != nil {
 				old.address, old.published, old.optional = f.address, f.published, f.optional
 				f = old

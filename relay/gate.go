@@ -2,12 +2,14 @@ package relay
 
 import (
 	"context"
-	"encoding/binary"
 	"net/netip"
+	"path"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/proxyproto"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -39,6 +41,14 @@ type question struct {
 	// Wait means that the client has no other instance to try. If this instance is starting, the gate
 	// retries before it says no.
 	Wait bool `json:",omitzero"`
+	// At and Publish are the numbers of the address. During an update, they find the port of a run that
+	// has another name for it.
+	At      string `json:",omitzero"`
+	Publish int    `json:",omitzero"`
+	// Direct means that a client inside the cluster has chosen this instance by its own address. It gets
+	// through even if the health checks of the instance fail, since the instance may need its peers to
+	// pass them.
+	Direct bool `json:",omitzero"`
 }
 
 // answer is a gate's reply to a question.
@@ -53,6 +63,9 @@ type run struct {
 	// entered holds the arrival time of each connection that the program has not closed yet.
 	entered map[*flow]time.Time
 	drained bool
+	// watched is true once watchListeners has been started. onlyIPv6 is its result.
+	watched  bool
+	onlyIPv6 []sockets.Port
 }
 
 // setRuns replaces the runs. The caller holds mu.
@@ -69,20 +82,29 @@ func (r *relay) setRuns(list []Run) {
 		if in.Shut && !x.Shut {
 			r.wg.Go(func() { r.drainRun(x, in.Listens()) })
 		}
+		if x.Up && !in.Up && !in.Shut {
+			x.dropUDPClients(func(f *flow) bool { return !f.isDirect })
+		}
 		x.Run = in
+		r.startWatchingListeners(x)
 		r.runs[in.Path] = x
 	}
 	for _, x := range former {
-		x.dropUDPClients()
+		x.dropUDPClients(anyFlow)
+		if len(x.onlyIPv6) > 0 {
+			r.reportChanged.fire()
+		}
 	}
 	r.updateLocalBackends()
 }
 
-// dropUDPClients makes the run's UDP clients look for another run, since the kernel does not tell them
-// that this run ends. The caller holds relay.mu.
-func (x *run) dropUDPClients() {
+func anyFlow(*flow) bool { return true }
+
+// dropUDPClients makes the matching UDP clients look for another run, since nothing else tells them that
+// this run ends or is not ready. The caller holds relay.mu.
+func (x *run) dropUDPClients(match func(*flow) bool) {
 	for f := range x.entered {
-		if f.isUDP && f.server != nil {
+		if f.isUDP && f.server != nil && match(f) {
 			f.server.abortWrite()
 		}
 	}
@@ -99,7 +121,7 @@ func (r *relay) drainRun(x *run, ports []sockets.Port) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	x.drained = true
-	x.dropUDPClients()
+	x.dropUDPClients(anyFlow)
 	r.reportChanged.fire()
 }
 
@@ -135,18 +157,58 @@ func (r *relay) setLease(until time.Duration) {
 	})
 }
 
+// accepts reports whether the run is in a state in which it gets the connection that q asks for.
+func (x *run) accepts(q question) bool {
+	switch {
+	case x.Shut:
+		return false
+	case x.Up:
+		return true
+	case x.Checked:
+		return q.Direct
+	}
+	return !q.Check && q.Network != "udp" // only a TCP connection shows whether the program listens yet
+}
+
+// findPort returns the index of the port that q asks for, or -1. A run from before or after an update may
+// have another name for the port, so its number is tried too.
+func (x *run) findPort(q question) int {
+	byNumber := -1
+	for i, p := range x.Ports {
+		switch {
+		case !slices.Contains(p.Protocol.Networks(), q.Network):
+		case p.Name == q.Port:
+			return i
+		case x.hasNumberOf(p, q):
+			byNumber = i
+		}
+	}
+	return byNumber
+}
+
+// hasNumberOf reports whether the run's own tree file gives p the number to which the client of q has
+// connected.
+func (x *run) hasNumberOf(p tree.Port, q question) bool {
+	offset := 0
+	if instance, err := strconv.Atoi(path.Base(x.Path)); err == nil && p.Each {
+		offset = instance - 1
+	}
+	p.At += offset
+	return p.HostPort() == q.At || q.Published && p.Publish != 0 && p.Publish+offset == q.Publish
+}
+
 // newFlowIfAllowed returns a flow without endpoints and the port that q asks for. The flow is nil if the
 // gate is closed for q.
 func (r *relay) newFlowIfAllowed(q question) (*flow, tree.Port) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	x := r.runs[q.Path]
-	if x == nil || x.Shut || !x.Up && (x.Checked || q.Check || q.Network == "udp") {
+	if x == nil || !x.accepts(q) {
 		return nil, tree.Port{}
 	}
-	f := &flow{path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp"}
-	i := slices.IndexFunc(x.Ports, func(p tree.Port) bool { return p.Name == q.Port && slices.Contains(p.Protocol.Networks(), q.Network) })
-	if i < 0 || f.needsLease() && (!r.holdsLease() || x.Fence.Compare(q.Floor) < 0) {
+	f := &flow{path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct}
+	i := x.findPort(q)
+	if i < 0 || q.Published && x.listensOnlyOnIPv6(x.Ports[i]) || f.needsLease() && (!r.holdsLease() || x.Fence.Compare(q.Floor) < 0) {
 		return nil, tree.Port{}
 	}
 	if !q.Check {
@@ -184,35 +246,17 @@ func (r *relay) connectLocalOnce(q question) *flow {
 	if err == nil {
 		server = newStream(conn, f.isUDP)
 		if port.Proxy {
-			_, err = conn.Write(proxyHeader(q.From, q.To))
+			_, err = conn.Write(proxyproto.Header(q.From, q.To))
 		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f.server = server
-	if err != nil || f.run.drained || r.runs[q.Path] != f.run {
+	if err != nil || f.run.drained || f.isUDP && !f.run.Shut && !f.run.accepts(q) || r.runs[q.Path] != f.run {
 		f.cut()
 		r.removeFlow(f)
 		return nil
 	}
 	r.flows[f] = true
 	return f
-}
-
-// proxyHeader returns the header that tells a program the addresses of a client's connection, in version
-// 2 of the PROXY protocol.
-func proxyHeader(from, to netip.AddrPort) []byte {
-	const (
-		signature = "\r\n\r\n\x00\r\nQUIT\n"
-		proxied   = 0x21 // version 2, on behalf of a client
-		tcp4      = 0x11
-		tcp6      = 0x21
-	)
-	src, dst, family := from.Addr(), to.Addr(), byte(tcp4)
-	if !src.Is4() || !dst.Is4() {
-		src, dst, family = netip.AddrFrom16(src.As16()), netip.AddrFrom16(dst.As16()), tcp6
-	}
-	ends := append(src.AsSlice(), dst.AsSlice()...)
-	ends = binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(ends, from.Port()), to.Port())
-	return append(append([]byte(signature), proxied, family, 0, byte(len(ends))), ends...)
 }

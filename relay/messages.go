@@ -54,8 +54,8 @@ type Run struct {
 	Fence fence.Token
 	// Ports are the run's ports. Listen is set in each of them.
 	Ports []tree.Port
-	// If Checked is true, the run gets connections only while it is Up. Otherwise it gets them as soon
-	// as it listens.
+	// If Checked is true, the run gets connections only while it is Up, except at an address of its own
+	// (tree.Port.Each). Otherwise it gets them as soon as it listens.
 	Checked, Up bool
 	// Shut is true if the run is about to stop.
 	Shut bool
@@ -109,7 +109,8 @@ type Report struct {
 	Drained []tree.Ref
 }
 
-// Fault is an address on which the relay cannot listen.
+// Fault is an address on which the relay cannot listen, or whose clients cannot reach a program of this
+// node.
 type Fault struct {
 	ID        string
 	Published bool

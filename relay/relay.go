@@ -83,7 +83,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	cfg.Control.Close()
 	r.withLock(func() {
 		r.retire()
-		r.cutMatchingFlows(func(*flow) bool { return true })
+		r.cutMatchingFlows(anyFlow)
 	})
 	r.wg.Wait()
 	if err := context.Cause(r.ctx); ctx.Err() == nil && !errors.Is(err, context.Canceled) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/proxyproto"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -172,14 +173,25 @@ func (t checkTarget) validate(what, notifyKey string, usesNotify bool) error {
 func (r *Runner) newHealthCheck(s *Spec, t checkTarget) health.HealthCheck {
 	switch {
 	case t.tcp != "":
-		return health.TCP{Address: t.tcp}
+		return networkCheck{health.TCP{Address: t.tcp}, s.ProxyPorts}
 	case t.http != "":
-		return health.HTTP{URL: t.http}
+		return networkCheck{health.HTTP{URL: t.http}, s.ProxyPorts}
 	case t.grpc != "":
 		address, service, _ := strings.Cut(t.grpc, "/")
-		return health.GRPC{Address: address, Service: service}
+		return networkCheck{health.GRPC{Address: address, Service: service}, s.ProxyPorts}
 	}
 	return health.Func("exec "+t.exec[0], func(ctx context.Context) error { return r.runExecProbe(ctx, s, t.exec) })
+}
+
+// networkCheck is a check that sends a PROXY header if it connects to one of proxyPorts.
+type networkCheck struct {
+	health.HealthCheck
+	proxyPorts []int
+}
+
+// Check implements health.HealthCheck.
+func (c networkCheck) Check(ctx context.Context) health.HealthStatus {
+	return c.HealthCheck.Check(proxyproto.WithPorts(ctx, c.proxyPorts))
 }
 
 // runExecProbe runs a program that checks a child, and returns when the program has exited. If ctx ends

@@ -64,6 +64,10 @@ type Spec struct {
 	Readiness *Readiness    // if set, it is checked after MinUptime and Probe, and must also pass before the child is up
 	Liveness  *Liveness     // if set, it is checked once the start is complete, and an unhealthy child is stopped
 
+	// ProxyPorts are the ports on which the child expects a header of the PROXY protocol. TCP, HTTP and
+	// gRPC checks send that header when they connect to one of them.
+	ProxyPorts []int `json:",omitempty"`
+
 	Hooks *Hooks `json:",omitempty"` // nil = none
 
 	privilegedFor account // for a privileged hook: the user of its child
@@ -94,8 +98,8 @@ type Probe struct {
 
 // Readiness checks whether a child can do its work, from the end of its start until it exits. Exactly
 // one of the first four fields is set; they mean the same as in a Probe. The child is up when the check
-// passes for the first time, however late that is. Later results appear in Live and in the log, and have
-// no other effect.
+// passes for the first time, however late that is. Later results appear in Live, and each change between
+// ready and not ready is a ReadinessChanged event.
 type Readiness struct {
 	TCP, HTTP, GRPC string
 	Exec            []string

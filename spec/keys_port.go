@@ -69,6 +69,15 @@ func portEntries() []entry[draft] {
 	}
 }
 
+// unhealthyWhenDrainedEntry returns the key unhealthy_when_drained. It belongs to the tree and not to a port,
+// because a change of a port restarts its child.
+func unhealthyWhenDrainedEntry() entry[treeDraft] {
+	return bind(entry[treeDraft]{name: "unhealthy_when_drained", field: "Spec.UnhealthyWhenDrained", examples: []any{true, false},
+		doc: "Makes the health route of each published port answer 503 on a node that is drained or shutting down, so that load balancers stop using the node. " +
+			"Connections through the node are still served. The default is `true` in edition 2, and `false` otherwise."},
+		optionalKind(boolKind()), nil, func(t *treeDraft) **bool { return &t.spec.UnhealthyWhenDrained })
+}
+
 func portAddressKind() kind[portAddress] {
 	return kind[portAddress]{
 		schema: map[string]any{"anyOf": []any{intKind(1, tree.MaxPort).schema, map[string]any{"type": "string", "pattern": `^(127(\.[0-9]+){3}:)?[0-9]+$`}}},

@@ -143,6 +143,10 @@ const (
 	UnpublishedLabel = "unpublished:"
 )
 
+// OnlyIPv6 is part of the value of an UnpublishedLabel if the node itself listens on the published port,
+// but cannot pass its clients on to one of its workers.
+const OnlyIPv6 = "listens only on ::1"
+
 // LabelAddress returns the ID of the address in a TakenLabel or UnpublishedLabel. ok is false for other
 // labels.
 func LabelAddress(label string) (id string, ok bool) {

@@ -140,6 +140,9 @@ type Spec struct {
 	Exclusive bool `json:"exclusive,omitempty"`
 	// Update, if set, makes an Edit update the workers below a few at a time.
 	Update *UpdatePolicy `json:"update,omitempty"`
+	// UnhealthyWhenDrained makes the health route of the published ports fail on a node that is drained or
+	// shutting down. With nil, it does so from EditionServices on.
+	UnhealthyWhenDrained *bool `json:"unhealthy_when_drained,omitempty" level:"2"`
 	// After lists other trees, or paths in them. This tree starts after them and restarts with
 	// them, like the later siblings in rest_for_one.
 	After    []string    `json:"after,omitempty"`

@@ -166,7 +166,11 @@ func (s *survey) checkPorts(n *fsm.Node) {
 		}
 		f := s.addFinding(PortTaken, label, Watch, 0, func(f *finding) {
 			f.Path, f.Node, f.Cause = tree.TreeName(id), n.ID, n.Labels[label]
-			f.addRemedies(commandRemedy("Stop the program that uses the port, or choose another port", "ports"))
+			advice := "Stop the program that uses the port, or choose another port"
+			if strings.Contains(f.Cause, tree.OnlyIPv6) {
+				advice = "Make the program listen on 127.0.0.1 instead of localhost or ::1"
+			}
+			f.addRemedies(commandRemedy(advice, "ports"))
 		})
 		f.addSubject(n.Name).Headline = id + " cannot be reached through " + f.first
 		if f.subjects > 1 {

@@ -218,6 +218,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	if err := w.Settle(ctx, trees...); err != nil {
 		return explainInterrupt(c, err, "the deploy of "+strings.Join(trees, ", ")+" continues", "`selfware-node status` shows its progress")
 	}
+	warnAboutPortFaults(c.Context, c.App.ErrWriter, cl, trees)
 	return nil
 }
 

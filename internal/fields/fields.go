@@ -188,6 +188,7 @@ var All = []Field{
 	{"Spec.RestartPolicy", "tree.restart_policy", NotOfProgram, NoText, anyValue},
 	{"Spec.RetryAfter", "tree.on_exhausted", NotOfProgram, NoText, anyValue},
 	{"Spec.AutoShutdown", "tree.auto_shutdown", NotOfProgram, NoText, anyValue},
+	{"Spec.UnhealthyWhenDrained", "tree.unhealthy_when_drained", NotOfProgram, NoText, anyValue},
 	{"Spec.Exclusive", "tree.exclusive", NotOfProgram, NoText, anyValue},
 	{"Spec.Update", "tree.update", NotOfProgram, NoText, anyValue},
 	{"Spec.Children", "tree.children", NotOfProgram, NoText, anyValue},

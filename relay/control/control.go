@@ -164,7 +164,7 @@ func (c *Controller) followAddress(id string) {
 func (c *Controller) findAddress(use string) *link.Address {
 	list := c.known.Addresses.List
 	for i := range list {
-		if list[i].Is(use) {
+		if list[i].Is(use) && list[i].At != 0 {
 			return &list[i]
 		}
 	}

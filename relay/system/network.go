@@ -183,6 +183,17 @@ func (*network) DialProgram(ctx context.Context, port sockets.Port, published bo
 	return conn, err
 }
 
+// ListensOnlyOnIPv6 reports whether a port has a listener on ::1, and none that 127.0.0.1 reaches.
+func (*network) ListensOnlyOnIPv6(port sockets.Port) (only bool) {
+	for s := range sockets.All(port.Network) {
+		if s.Overlaps(netip.AddrPortFrom(localhost, uint16(port.Number))) {
+			return false
+		}
+		only = only || s.Addr == netip.AddrPortFrom(netip.IPv6Loopback(), uint16(port.Number))
+	}
+	return only
+}
+
 // Queued implements relay.Network.
 func (*network) Queued(port sockets.Port) bool {
 	s, _ := sockets.Local(port)

@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"github.com/selfware/selfware/internal/proxyproto"
 )
 
 // GRPC passes if the server at Address (host:port, without TLS) reports SERVING for Service in
@@ -33,7 +35,7 @@ const maxGRPCResponse = 4 << 10
 var grpcClient = &http.Client{Transport: grpcTransport()}
 
 func grpcTransport() *http.Transport {
-	t := &http.Transport{DisableKeepAlives: true, DisableCompression: true, Protocols: new(http.Protocols)}
+	t := &http.Transport{DialContext: proxyproto.Dial, DisableKeepAlives: true, DisableCompression: true, Protocols: new(http.Protocols)}
 	t.Protocols.SetUnencryptedHTTP2(true)
 	return t
 }

@@ -3,9 +3,10 @@ package health
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
+
+	"github.com/selfware/selfware/internal/proxyproto"
 )
 
 // TCP passes if Address (host:port) accepts a connection.
@@ -16,7 +17,7 @@ func (c TCP) Name() string { return "tcp " + c.Address }
 
 // Check connects, and sends nothing.
 func (c TCP) Check(ctx context.Context) HealthStatus {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", c.Address)
+	conn, err := proxyproto.Dial(ctx, "tcp", c.Address)
 	if err == nil {
 		err = conn.Close()
 	}
@@ -29,7 +30,7 @@ type HTTP struct{ URL string }
 
 // httpClient follows no redirects and keeps no connections.
 var httpClient = &http.Client{
-	Transport:     &http.Transport{DisableKeepAlives: true, MaxResponseHeaderBytes: 64 << 10},
+	Transport:     &http.Transport{DialContext: proxyproto.Dial, ForceAttemptHTTP2: true, DisableKeepAlives: true, MaxResponseHeaderBytes: 64 << 10},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 

@@ -1,0 +1,22 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/api"
+)
+
+func TestPortFaultsOfAppliedTreesAreNamed(t *testing.T) {
+	faults := []api.Refusal{{Node: "n1", Reason: "cannot listen on 0.0.0.0:80/tcp: \x1b"}, {Node: "n2", Reason: "the same"}}
+	http := api.PortAddress{Name: "http"}
+	var out strings.Builder
+	printPortFaults(&out, []api.Port{
+		{Path: "blog/web", PortAddress: http, Faults: faults}, {Path: "shop/api", PortAddress: http}, {Path: "shop/web", PortAddress: http, Faults: faults},
+	}, []string{"shop"})
+	got := out.String()
+	if !strings.HasPrefix(got, "warning: the port shop/web:http does not work on n1") || !strings.Contains(got, "n2: cannot listen on 0.0.0.0:80/tcp") ||
+		strings.Count(got, "\n") != 2 || strings.Contains(got, "\x1b") {
+		t.Errorf("got %q", got)
+	}
+}
