@@ -102,3 +102,42 @@ func (n *node) mayBeEvicted() bool {
 func (n *node) isEvictable() bool {
 	return n.isWorker() && n.home == "" && n.job == nil && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning) && !n.waitsToMove()
 }
+
+// Evictable returns the workers on a node for which an Evict with CauseDrain would have an effect, in start order.
+// The request of an each_node instance has a Home. busy reports whether the node has a worker or a job that is neither
+// paused nor an each_node instance.
+func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
+	for _, n := range t.workersOnHost(host) {
+		busy = busy || n.home == "" && (n.effectivePause() == nil || n.life.Phase == tree.PhaseStopping)
+		if t.byPath[n.path] == n && n.mayBeEvicted() {
+			r := n.placementRequest()
+			r.Only = ""
+			reqs = append(reqs, r)
+		}
+	}
+	return reqs, busy
+}
+
+// Departing returns the requests that workers will make once they have left their node, in start order. It covers all
+// planned moves, and the workers that are stopping on one of the given nodes in order to start elsewhere.
+func (t *Tree) Departing(hosts ...string) (reqs []tree.Request) {
+	for _, n := range t.plannedWorkers() {
+		if n.waitsToMove() {
+			r := n.placementRequest()
+			r.Only, r.Avoid = n.plannedMove().To, []string{n.life.Node}
+			reqs = append(reqs, r)
+		} else if n.plannedMove() != nil && n.isStoppingToMove() {
+			reqs = append(reqs, n.placementRequest())
+		}
+	}
+	for _, host := range hosts {
+		for _, n := range t.workersOnHost(host) {
+			if n.home == "" && n.plannedMove() == nil && n.isStoppingToMove() {
+				reqs = append(reqs, n.placementRequest())
+			}
+		}
+	}
+	return reqs
+}
+
+func (n *node) isStoppingToMove() bool { return n.life.isRestarting() && !n.life.Stay }

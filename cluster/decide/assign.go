@@ -58,7 +58,7 @@ func chooseNodes(v fsm.View, limit moveLimit, now time.Duration, reqs []tree.Req
 		}
 	}
 	var assigns []tree.Assign
-	for i, r := range placement.Choose(reqs, in) {
+	for i, r := range placeInOrderOfNeed(v, reqs, in) {
 		if r.Node != "" {
 			assigns = append(assigns, tree.Assign{
 				Path: reqs[i].Path, Epoch: reqs[i].Epoch, Node: r.Node, Why: denied[reqs[i].Path] + r.Why,
@@ -137,37 +137,6 @@ func placementCircuit(c fsm.Circuit) placement.Circuit {
 	return placement.Circuit{}
 }
 
-// Leaving is a child that has to leave its node.
-type Leaving struct {
-	Path string
-	// Nowhere is the reason why no other node fits. It is empty if another node fits.
-	Nowhere string
-}
-
-// Leavers returns the children that would have to move if the node with the given id were drained.
-func Leavers(v fsm.View, node string) []Leaving {
-	var reqs []tree.Request
-	for _, name := range v.TreeNames() {
-		reqs = append(reqs, v.Tree(name).Displaced(node)...)
-	}
-	in := placementInput(v, v.Clock())
-	in.Nodes = slices.DeleteFunc(in.Nodes, func(n placement.Node) bool { return n.ID == node })
-	all := make([]Leaving, len(reqs))
-	for i, r := range placement.PlaceAll(reqs, in) {
-		all[i].Path = reqs[i].Path
-		switch {
-		case r.Node != "":
-		case reqs[i].Stays:
-			all[i].Nowhere = "it has move_after: never, so it waits for this node"
-		case len(in.Nodes) == 0:
-			all[i].Nowhere = "this is the only node in the cluster"
-		default:
-			all[i].Nowhere = r.Why
-		}
-	}
-	return all
-}
-
 // Explain returns why a child that waits for a node has none: the summary from package placement, and
 // each node's reason to refuse the child. ok is false if the child is not waiting.
 func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
@@ -188,6 +157,13 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	in := placementInput(v, v.Clock())
 	denied := dropRequestedNode(&req, in)
 	r = placement.Place(req, in)
+	if r.Node != "" && req.Home == "" {
+		claims := keepRoomForEachNode(v, &in).claims
+		r = placement.PlaceAll(append(claims, req), in)[len(claims)]
+		if r.Node == "" {
+			r.Why += "; the remaining room is kept for each_node instances that wait"
+		}
+	}
 	if r.Node != "" {
 		r.Why = fmt.Sprintf("will go to %s: %s", r.Node, r.Why)
 	}

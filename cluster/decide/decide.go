@@ -18,6 +18,7 @@ type Decider struct {
 	moveLimiter     moveLimiter
 	backlog         backlog
 	unfit           unfitSearch
+	drains          drainSearch
 	lastUnfitSearch time.Duration // cluster time of the last search for children that do not fit their node
 }
 
@@ -95,7 +96,7 @@ type inputs struct {
 }
 
 // dueCommands computes the commands to propose: nodes that are lost or fenced, pauses that end, failed
-// trees to start again, the next step of rollouts, and a node for each child that waits for
+// trees to start again, the next step of rollouts and drains, and a node for each child that waits for
 // one. It returns the same commands again until they are in the state.
 func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	if !in.treesOnly {
@@ -113,6 +114,7 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 			cmds = append(cmds, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbAdvance, Path: name}})
 		}
 	}
+	cmds = append(cmds, d.drains.commands(v, in.now, in.searchUnfit)...)
 	if in.searchUnfit {
 		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
 		cmds = append(cmds, earlyRetryCommands(v, in.now)...)
