@@ -89,6 +89,9 @@ func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) (tree.Variab
 // drainAndStop stops a life once no connection is on its way to it. A life whose lease runs out has no
 // time for that, and is stopped at once.
 func (a *Agent) drainAndStop(ref tree.Ref, act action) {
+	if act.verb != doFence && a.leavesStopToNode(ref) {
+		return
+	}
 	stop := func() { a.cfg.Runner.Stop(ref, act.why) }
 	if act.verb == doFence {
 		stop()

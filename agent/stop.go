@@ -1,6 +1,11 @@
 package agent
 
-import "context"
+import (
+	"context"
+	"path"
+
+	"github.com/selfware/selfware/tree"
+)
 
 // This file handles the stop of the node, which stops its children. The agent first announces the stop
 // (link.Up.Stops). The leader then orders it to stop all children, and starts each child elsewhere when
@@ -26,6 +31,12 @@ func (a *Agent) stopChildren(ctx context.Context) {
 	if a.runLoop(ending) != nil {
 		<-ending.Done()
 	}
+}
+
+// leavesStopToNode reports whether an order to stop a life can be ignored, because Config.End will stop it at the
+// right time. The node stops each_node instances, which have its name, after the other children.
+func (a *Agent) leavesStopToNode(ref tree.Ref) bool {
+	return a.stopping && path.Base(ref.Path) == a.cfg.Node.Name
 }
 
 // withholdExitReport returns true, and marks the order as answered, if the end of a life must not be

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/api"
@@ -79,8 +80,8 @@ func (n *Node) relayForAPI() api.Relay {
 }
 
 // stopChild stops a child because the node stops. The child is stopped only once no connection is on its
-// way to it.
-func (n *Node) stopChild(ref tree.Ref) {
+// way to it. began is when the node began to stop.
+func (n *Node) stopChild(ref tree.Ref, began time.Time) {
 	stop := func() { n.table.Stop(ref, "the node stops") }
 	if n.ports == nil {
 		stop()
@@ -88,6 +89,6 @@ func (n *Node) stopChild(ref tree.Ref) {
 	}
 	n.ports.Shut(ref, func() {
 		stop()
-		n.runner.Hurry(agent.Key(ref), n.childStopTimeout())
+		n.runner.Hurry(agent.Key(ref), n.childStopTimeout()-time.Since(began).Truncate(time.Second))
 	})
 }

@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/tree"
 )
 
 // part is a component that runs for as long as the node runs.
@@ -99,10 +102,18 @@ func (n *Node) dropStoredClusterPort() {
 
 // stopAllChildren stops all children, each with its grace period. It returns when they have exited or
 // when childStopTimeout has passed. The runner kills the rest.
+//
+// The each_node instances, which have the node's name, stop last, because the other children may use them. They get
+// at least a quarter of the time.
 func (n *Node) stopAllChildren() {
 	began := time.Now()
+	var last []tree.Ref
 	for _, l := range n.table.Live() {
-		n.stopChild(l.Ref)
+		if path.Base(l.Ref.Path) == n.self.Name {
+			last = append(last, l.Ref)
+		} else {
+			n.stopChild(l.Ref, began)
+		}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var asking sync.WaitGroup
@@ -111,6 +122,13 @@ func (n *Node) stopAllChildren() {
 	defer cancel()
 	look := time.NewTicker(10 * time.Millisecond)
 	defer look.Stop()
+	isOther := func(l link.Life) bool { return path.Base(l.Ref.Path) != n.self.Name }
+	for len(last) > 0 && slices.ContainsFunc(n.table.Live(), isOther) && time.Since(began) < n.childStopTimeout()*3/4 {
+		<-look.C
+	}
+	for _, ref := range last {
+		n.stopChild(ref, began)
+	}
 	for len(n.table.Live()) > 0 && time.Since(began) < n.childStopTimeout() {
 		<-look.C
 	}
