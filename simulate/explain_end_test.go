@@ -11,3 +11,10 @@ func TestExplainSaysThatTheRetriesOfATreeSlowDown(t *testing.T) {
 		t.Errorf("got %+v, %v", all, err)
 	}
 }
+
+func TestExplainFollowsRetriesToTheLongestDelay(t *testing.T) {
+	all, err := Explain(parse(t, "edition: 2\nname: shop\nchildren: [{id: a, run: a}]"), "")
+	if err != nil || !strings.Contains(all[0].End, "repeats every 5m0s") {
+		t.Errorf("got %+v, %v", all, err)
+	}
+}
