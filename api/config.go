@@ -91,6 +91,8 @@ type Config struct {
 	// SetSecret encrypts the new value of a secret and submits it with a command; *cluster.Node has such
 	// a method. If it is nil, this node cannot set secrets.
 	SetSecret func(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error)
+	// SetSecrets is like SetSecret, for several secrets in one command.
+	SetSecrets func(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error)
 	// Levels provides information about upgrades of the cluster. It may be nil.
 	Levels Levels
 	// Keys changes the keys of the cluster. Nil means that the cluster has no keys.

@@ -13,7 +13,6 @@ import (
 	"net/http"
 	"runtime"
 	"runtime/debug"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -173,7 +172,7 @@ func (j *bufferedRequest) setRequestID() {
 	}
 	h := sha256.New()
 	fmt.Fprintf(h, "%s %s\n", j.r.Method, j.r.URL.RequestURI())
-	if !strings.HasPrefix(j.r.URL.Path, secretsPath) && j.r.URL.Path != notifyPath {
+	if !bodyHasSecrets(j.r.URL.Path) {
 		h.Write(j.body)
 	}
 	j.r.Header.Set(HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))

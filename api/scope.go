@@ -91,6 +91,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case *secretValue:
 		paths = []string{in.Name}
+	case *secretValuesInput:
+		paths = sortedKeys(in.Body.Values)
 	case *verbInput:
 		paths = []string{in.Body.Path}
 	case *reloadInput:

@@ -2,10 +2,15 @@ package api
 
 import (
 	"context"
+	"crypto/sha256"
+	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -27,16 +32,32 @@ type secretValue struct {
 	RawBody []byte `contentType:"application/octet-stream" required:"true" doc:"The value, at most 64 KiB"`
 }
 
+// SecretValues are the new values of secrets that are set together.
+type SecretValues struct {
+	Values map[string][]byte `json:"values" doc:"The values by the name of the secret, each in base64 and at most 64 KiB"`
+}
+
+type secretValuesInput struct {
+	Written
+	Body SecretValues
+}
+
 func (s *Server) addSecretRoutes() {
 	addRoute(s, read, access.View, newGetOperation("secrets", "/v1/secrets", "secrets", "List the names of all secrets, and the workers that use them"), s.getSecrets)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "set-secrets", "/v1/secrets", "secrets", "Set several secrets, all or none; a worker that uses them restarts once"), s.setSecrets)
 	const muxPath, documentedPath = secretsPath + "{name...}", secretsPath + "{name}"
 	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-secret", muxPath, "secrets", "Set the value of a secret; the workers that use it restart, or receive their on_secret signal"), s.setSecret)
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-secret", muxPath, "secrets", "Remove a secret that is not in use"), s.removeSecret)
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
-// secretsPath is the path prefix of requests whose body is a secret.
+// secretsPath is the path prefix of requests about one secret.
 const secretsPath = "/v1/secrets/"
+
+// bodyHasSecrets reports whether the body of a request for this URL path may contain secrets.
+func bodyHasSecrets(path string) bool {
+	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath
+}
 
 func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], error) {
 	return answerRead(ctx, s, *in, func(p *stateReader) ([]Secret, error) {
@@ -60,7 +81,51 @@ func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done],
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: s.describeResult(r, "secret "+in.Name+" is set")}}, nil
+	return s.answerSecretsSet(r, []string{in.Name}), nil
+}
+
+func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer[Done], error) {
+	if s.cfg.SetSecrets == nil {
+		return nil, badRequest("this node cannot encrypt secrets")
+	}
+	names := sortedKeys(in.Body.Values)
+	for _, name := range names {
+		if err := tree.CheckSecret(name); err != nil {
+			return nil, badRequest("%v", err)
+		}
+	}
+	// The request id does not cover the body, but requests for different secrets must have different ids.
+	sum := sha256.Sum256([]byte(strings.Join(names, " ")))
+	cmd := fsm.Command{Request: fmt.Sprintf("%s.%x", in.Key, sum[:8]), By: in.recordedAuthor(ctx)}
+	r, err := s.cfg.SetSecrets(ctx, cmd, in.Body.Values)
+	if err != nil {
+		return nil, err
+	}
+	return s.answerSecretsSet(r, names), nil
+}
+
+// answerSecretsSet says which of the named secrets have a new value, and which are unchanged.
+func (s *Server) answerSecretsSet(r fsm.Result, names []string) *answer[Done] {
+	changed := slices.DeleteFunc(names, func(name string) bool { return slices.Contains(r.Unchanged, name) })
+	var clauses []string
+	if len(changed) > 0 {
+		clauses = append(clauses, s.describeResult(r, describeSecrets(changed, "set")))
+	}
+	if len(r.Unchanged) > 0 {
+		clauses = append(clauses, describeSecrets(r.Unchanged, "unchanged"))
+	}
+	if len(changed) == 0 {
+		clauses = append(clauses, "nothing restarts")
+	}
+	return &answer[Done]{r.Index, Done{Index: r.Index, Message: strings.Join(clauses, "; "), Unchanged: r.Unchanged}}
+}
+
+// describeSecrets returns a clause such as "secrets shop/a and shop/b are set".
+func describeSecrets(names []string, state string) string {
+	if len(names) == 1 {
+		return "secret " + names[0] + " is " + state
+	}
+	return "secrets " + textutil.AndList(names) + " are " + state
 }
 
 func (s *Server) removeSecret(ctx context.Context, in *SecretNamed) (*answer[Done], error) {

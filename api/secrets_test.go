@@ -77,3 +77,30 @@ func TestIDOfASecretTellsNothing(t *testing.T) {
 		t.Errorf("the ids are %q", v.ids)
 	}
 }
+
+// TestSetSeveralSecrets checks the answer, and that the request id depends on the names but not on the
+// values.
+func TestSetSeveralSecrets(t *testing.T) {
+	var ids []string
+	w := newWorld(t, 1, func(c *api.Config) {
+		c.SetSecrets = func(_ context.Context, cmd fsm.Command, _ map[string][]byte) (fsm.Result, error) {
+			ids = append(ids, cmd.Request)
+			return fsm.Result{Unchanged: []string{"shop/user"}}, nil
+		}
+	})
+	c := w.nodes[0].client(t).Once("mine")
+	done := must(c.SetSecrets(t.Context(), map[string][]byte{"shop/user": {1}, "shop/pin": {2}}))(t)
+	if done.Message != "secret shop/pin is set; secret shop/user is unchanged" || !slices.Equal(done.Unchanged, []string{"shop/user"}) {
+		t.Errorf("%+v", done)
+	}
+	must(c.SetSecrets(t.Context(), map[string][]byte{"shop/user": {1}, "shop/pin": {3}}))(t)
+	done = must(c.SetSecrets(t.Context(), map[string][]byte{"shop/user": {1}}))(t)
+	if done.Message != "secret shop/user is unchanged; nothing restarts" {
+		t.Errorf("%+v", done)
+	}
+	if ids[0] != ids[1] || ids[0] == ids[2] {
+		t.Errorf("the ids are %q", ids)
+	}
+	_, err := c.SetSecrets(t.Context(), map[string][]byte{"shop/user": {1}, "pin": {2}})
+	wantCode(t, err, api.CodeBadRequest, `"pin" is not a valid name`)
+}

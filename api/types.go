@@ -261,6 +261,8 @@ type Done struct {
 	// Siblings lists the children that would also have restarted if the child had crashed. Set Ask.Group
 	// to restart them too.
 	Siblings []string `json:"siblings,omitempty" doc:"After a restart or a move: paths of the siblings that a crash would have restarted too, and that keep running"`
+	// Unchanged lists the secrets that already had the value that the request set.
+	Unchanged []string `json:"unchanged,omitempty" doc:"After setting secrets: names of the secrets that already had this value, for which nothing restarts"`
 }
 
 // Peer is one server of raft's configuration.

@@ -2,8 +2,10 @@ package cluster
 
 import (
 	"context"
+	"crypto/subtle"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -17,35 +19,96 @@ import (
 // secretsRetry is the delay before orders are sent again whose secrets could not be included.
 const secretsRetry = 2 * time.Second
 
+// unchangedSecretsLevel is the level from which a secret keeps its version if its value is unchanged.
+const unchangedSecretsLevel = 2
+
 // SetSecret gives a secret a new value; the leader encrypts it. Like Submit, it fails with ErrNotLeader on any
 // other node.
 func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error) {
+	return n.SetSecrets(ctx, cmd, map[string][]byte{name: value})
+}
+
+// SetSecrets is like SetSecret, but sets all of the given secrets in one log entry, or none of them. More
+// than one secret needs level 2.
+func (n *Node) SetSecrets(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error) {
 	if !n.Leads() {
 		return fsm.Result{}, n.notLeaderError()
+	}
+	if len(values) == 0 || len(values) > fsm.MaxSecrets {
+		return fsm.Result{}, fmt.Errorf("%w: one request can set 1 to %d secrets, not %d", tree.ErrRefused, fsm.MaxSecrets, len(values))
 	}
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return fsm.Result{}, err
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()
-	version := n.currentKeys().State
-	switch {
-	case version == 0:
-		return fsm.Result{}, fmt.Errorf("%w: the cluster has no keys yet to encrypt secrets with; it gets them with: selfware-node secure", tree.ErrRefused)
-	case len(value) == 0:
-		return fsm.Result{}, fmt.Errorf("%w: the value of %s is empty; to remove it: %s", tree.ErrRefused, name, cmdline.Format("secret remove", name))
-	case len(value) > tree.MaxSecret:
-		return fsm.Result{}, fmt.Errorf("%w: a secret can have at most %d bytes, and this value has %d", tree.ErrRefused, tree.MaxSecret, len(value))
-	}
-	key, err := n.openStateKey(version)
+	changes, err := n.sealSecrets(values)
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	cmd.Type, cmd.Secret = fsm.TypeSecret, &fsm.SecretChange{Name: name, Key: version}
-	if cmd.Secret.Data, err = key.Seal(name, value); err != nil {
-		return fsm.Result{}, err
+	if n.level() >= unchangedSecretsLevel {
+		for i, c := range changes {
+			changes[i].SameAs = n.versionWithValue(c.Name, values[c.Name])
+		}
+	}
+	cmd.Type = fsm.TypeSecret
+	if len(changes) == 1 {
+		cmd.Secret = &changes[0]
+	} else {
+		cmd.Secrets = changes
 	}
 	return n.Submit(ctx, cmd)
+}
+
+// sealSecrets encrypts values with the current state key, and returns them sorted by name. The caller
+// must hold sealSlot.
+func (n *Node) sealSecrets(values map[string][]byte) (changes []fsm.SecretChange, err error) {
+	version := n.currentKeys().State
+	if version == 0 {
+		return nil, fmt.Errorf("%w: the cluster has no keys yet to encrypt secrets with; it gets them with: selfware-node secure", tree.ErrRefused)
+	}
+	key, err := n.openStateKey(version)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		value := values[name]
+		switch {
+		case len(value) == 0:
+			return nil, fmt.Errorf("%w: the value of %s is empty; to remove it: %s", tree.ErrRefused, name, cmdline.Format("secret remove", name))
+		case len(value) > tree.MaxSecret:
+			return nil, fmt.Errorf("%w: %s: a secret can have at most %d bytes, and this value has %d", tree.ErrRefused, name, tree.MaxSecret, len(value))
+		}
+		data, err := key.Seal(name, value)
+		if err != nil {
+			return nil, err
+		}
+		changes = append(changes, fsm.SecretChange{Name: name, Key: version, Data: data})
+	}
+	return changes, nil
+}
+
+// versionWithValue returns the current version of a secret if the secret has this value, and 0 otherwise.
+// It decrypts the stored value, so the state needs no hash of it.
+//
+// The result may reach a caller only through a command that stores the value. A wrong guess then
+// overwrites the secret and is recorded. A comparison without a write would let callers try passwords.
+func (n *Node) versionWithValue(name string, value []byte) uint64 {
+	var stored fsm.Sealed
+	var found bool
+	n.rep.m.View(func(v fsm.View) { stored, found = v.Secret(name) })
+	if !found {
+		return 0
+	}
+	key, err := n.openStateKey(stored.Key)
+	if err != nil {
+		return 0 // nobody can read the stored value, so any value is new
+	}
+	current, err := key.Unseal(name, stored.Data)
+	if err != nil || subtle.ConstantTimeCompare(current, value) != 1 {
+		return 0
+	}
+	return stored.Version
 }
 
 // firstKeysTimeout is how long a request waits for the keys of a new cluster.

@@ -54,6 +54,25 @@ func TestSecretValues(t *testing.T) {
 	})
 }
 
+// TestUnchangedValues checks that the leader tells the values that are unchanged from the new values.
+func TestUnchangedValues(t *testing.T) {
+	inLab(t, func(l *lab) {
+		n := l.leaderWithKeys()
+		for _, step := range []struct{ user, password, unchanged string }{
+			{"ann", "one", ""}, {"ann", "two", "shop/user"}, {"ann", "two", "shop/password shop/user"}, {"an", "twofold", ""},
+		} {
+			values := map[string][]byte{"shop/user": []byte(step.user), "shop/password": []byte(step.password)}
+			res, err := n.SetSecrets(l.t.Context(), fsm.Command{}, values)
+			if err != nil || strings.Join(res.Unchanged, " ") != step.unchanged {
+				t.Errorf("%+v: unchanged are %q, %v", step, res.Unchanged, err)
+			}
+		}
+		if _, err := n.SetSecrets(l.t.Context(), fsm.Command{}, nil); !errors.Is(err, tree.ErrRefused) {
+			t.Errorf("no secrets: %v", err)
+		}
+	})
+}
+
 // TestOrderWaitsForItsSecrets: a node gets an order whose secrets it cannot have yet without them, and then
 // again.
 func TestOrderWaitsForItsSecrets(t *testing.T) {

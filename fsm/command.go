@@ -88,6 +88,8 @@ type Command struct {
 	Keys   *KeysChange   `cbor:"30,keyasint,omitempty"`
 	Secret *SecretChange `cbor:"31,keyasint,omitempty"`
 	Notify *NotifyChange `cbor:"35,keyasint,omitempty"`
+	// Secrets takes the place of Secret in a command that sets several secrets. Either all are set, or none.
+	Secrets []SecretChange `cbor:"32,keyasint,omitempty" key:"set several secrets" level:"2"`
 
 	Tick *tree.JobTick `cbor:"42,keyasint,omitempty"`
 	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
@@ -304,7 +306,7 @@ func (c *Command) validate() error {
 	case TypeKeys:
 		ok = c.Keys != nil
 	case TypeSecret:
-		ok = c.Secret != nil && c.Secret.Name != ""
+		ok = c.Secret != nil && c.Secret.Name != "" && len(c.Secrets) == 0 || c.Secret == nil && len(c.Secrets) > 0
 	case TypeNotify:
 		ok = c.Notify != nil
 	case TypeJobTick:

@@ -41,6 +41,8 @@ type Result struct {
 	Index     uint64
 	Err       error
 	Decisions []tree.Decision
+	// Unchanged lists the secrets that the command set to the value that they already had.
+	Unchanged []string
 }
 
 // Machine holds the state. Only one goroutine may call Apply; any number may read.
@@ -231,7 +233,7 @@ func (s *state) dispatchCommand(c *Command) Result {
 	case TypeKeys:
 		return s.changeKeys(c.Keys, c.By)
 	case TypeSecret:
-		return s.changeSecret(c.Secret, c.By)
+		return s.applySecretCommand(c)
 	case TypeNotify:
 		return s.changeNotify(c.Notify, c.By)
 	case TypeJobTick:

@@ -30,6 +30,9 @@ type SecretChange struct {
 	Name string `cbor:"1,keyasint"`
 	Key  uint64 `cbor:"2,keyasint,omitempty"` // the version of the state key
 	Data []byte `cbor:"3,keyasint,omitempty"`
+	// SameAs is the version of the secret that has the same value as Data, or 0. Only the leader can
+	// compare values. If the secret still has this version, it keeps it, so nothing restarts.
+	SameAs uint64 `cbor:"4,keyasint,omitempty" level:"2"`
 }
 
 // Secrets returns the secrets of all programs, sorted by name. The caller must not change them.
@@ -44,8 +47,10 @@ func (v View) Secret(name string) (Sealed, bool) {
 	return v.s.secrets[i], true
 }
 
-func (s *state) findSecret(name string) (int, bool) {
-	return slices.BinarySearchFunc(s.secrets, name, func(x Sealed, name string) int { return cmp.Compare(x.Name, name) })
+func (s *state) findSecret(name string) (int, bool) { return searchSecrets(s.secrets, name) }
+
+func searchSecrets(sorted []Sealed, name string) (int, bool) {
+	return slices.BinarySearchFunc(sorted, name, func(x Sealed, name string) int { return cmp.Compare(x.Name, name) })
 }
 
 func secretsOfTree(all []Sealed, treeName string) (own []tree.Secret) {
@@ -71,21 +76,46 @@ func (s *state) checkSecretsExist(spec *tree.Spec) (err error) {
 	return err
 }
 
-func (s *state) changeSecret(c *SecretChange, by string) Result {
-	t := s.trees[tree.TreeName(c.Name)]
-	err := tree.CheckSecret(c.Name)
-	if err != nil {
-		err = refusalError("spec", message.Of(err))
-	} else if len(c.Data) == 0 {
-		err = s.removeSecret(c.Name, by)
+func (s *state) applySecretCommand(c *Command) (res Result) {
+	changes := c.Secrets
+	if c.Secret != nil {
+		changes = []SecretChange{*c.Secret}
+	}
+	var treeNames []string
+	for _, change := range changes {
+		if err := tree.CheckSecret(change.Name); err != nil {
+			return Result{Err: refusalError("spec", message.Of(err))}
+		}
+		treeNames = append(treeNames, tree.TreeName(change.Name))
+	}
+	if c.Secret != nil && len(c.Secret.Data) == 0 {
+		res.Err = s.removeSecret(c.Secret.Name, c.By)
 	} else {
-		err = s.setSecret(c, by)
+		res.Unchanged, res.Err = s.setSecrets(changes, c.By)
 	}
-	if err != nil || t == nil {
-		return Result{Err: err}
+	if res.Err == nil {
+		slices.Sort(treeNames)
+		res.Decisions = s.sendSecretsToTrees(slices.Compact(treeNames), c.By)
 	}
-	ds, _ := s.stepTree(t, tree.Secrets{List: secretsOfTree(s.secrets, t.Name()), By: by}) // ErrStale if the tree is being deleted
-	return Result{Decisions: ds}
+	return res
+}
+
+// sendSecretsToTrees gives each of the named trees the versions of its secrets, in one input, so that a
+// child restarts once however many of its secrets have changed. If any of the trees exists, it takes one
+// position in the entry.
+func (s *state) sendSecretsToTrees(treeNames []string, by string) (all []tree.Decision) {
+	stepped := false
+	for _, name := range treeNames {
+		if t := s.trees[name]; t != nil {
+			// The error is ErrStale if no version has changed, or the tree is being deleted.
+			ds, _ := s.stepTreeSamePos(t, tree.Secrets{List: secretsOfTree(s.secrets, name), By: by})
+			all, stepped = append(all, ds...), true
+		}
+	}
+	if stepped {
+		s.pos++
+	}
+	return all
 }
 
 func (s *state) removeSecret(name, by string) error {
@@ -107,28 +137,53 @@ func (s *state) removeSecret(name, by string) error {
 	return nil
 }
 
-func (s *state) setSecret(c *SecretChange, by string) error {
-	i, found := s.findSecret(c.Name)
-	size := len(c.Data)
-	for _, x := range s.secrets {
-		if x.Name != c.Name {
-			size += len(x.Data)
+// setSecrets stores all of the new values, or none. It returns the names of the secrets whose value is
+// unchanged.
+func (s *state) setSecrets(changes []SecretChange, by string) (unchanged []string, err error) {
+	secrets := slices.Clone(s.secrets) // readers may still hold the old slice
+	events := make([]text, 0, len(changes))
+	for _, c := range changes {
+		switch {
+		case c.Key != s.keys.State:
+			return nil, tree.ErrStale
+		case len(c.Data) == 0:
+			return nil, refusalError("secret.empty", plainText(c.Name))
 		}
+		next, event := Sealed{Name: c.Name, Version: s.index, Key: c.Key, Data: bytes.Clone(c.Data)}, "secret.set"
+		if i, found := searchSecrets(secrets, c.Name); found && c.SameAs != 0 && secrets[i].Version == c.SameAs {
+			next.Version, event = c.SameAs, "secret.same"
+			unchanged = append(unchanged, c.Name)
+		}
+		secrets = putSecret(secrets, next)
+		events = append(events, newMessage(event, plainText(c.Name), plainText(by)))
 	}
-	switch {
-	case c.Key != s.keys.State:
-		return tree.ErrStale
-	case len(c.Data) > MaxSecret || size > MaxSecretBytes || !found && len(s.secrets) >= MaxSecrets:
-		return refusalError("secret.many", numberText(MaxSecrets), numberText(MaxSecretBytes>>20))
-	}
-	next := Sealed{Name: c.Name, Version: s.index, Key: c.Key, Data: bytes.Clone(c.Data)}
-	secrets := slices.Clone(s.secrets)
-	if found {
-		secrets[i] = next
-	} else {
-		secrets = slices.Insert(secrets, i, next)
+	if err := checkSecretLimits(secrets); err != nil {
+		return nil, err
 	}
 	s.secrets = secrets
-	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("secret.set", plainText(c.Name), plainText(by)))})
+	for _, event := range events {
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(event)})
+	}
+	return unchanged, nil
+}
+
+// putSecret adds a secret to a sorted list, or replaces the secret with the same name, in place.
+func putSecret(sorted []Sealed, secret Sealed) []Sealed {
+	i, found := searchSecrets(sorted, secret.Name)
+	if !found {
+		return slices.Insert(sorted, i, secret)
+	}
+	sorted[i] = secret
+	return sorted
+}
+
+func checkSecretLimits(secrets []Sealed) error {
+	total, largest := 0, 0
+	for _, x := range secrets {
+		total, largest = total+len(x.Data), max(largest, len(x.Data))
+	}
+	if largest > MaxSecret || total > MaxSecretBytes || len(secrets) > MaxSecrets {
+		return refusalError("secret.many", numberText(MaxSecrets), numberText(MaxSecretBytes>>20))
+	}
 	return nil
 }

@@ -103,3 +103,55 @@ func TestSecretNeedsALevel(t *testing.T) {
 		}
 	}
 }
+
+// secretsSet sets several secrets in one command.
+func secretsSet(changes ...SecretChange) Command {
+	return Command{Type: TypeSecret, By: "ann", Secrets: changes}
+}
+
+// TestSeveralSecrets checks that secrets which are set together restart a child once, and that a refused
+// command sets none of them.
+func TestSeveralSecrets(t *testing.T) {
+	h, value := newHarness(t, "n1"), []byte("sealed")
+	shop := withSecret("shop/db")
+	shop.Children[0].Program.Secrets["user"] = "shop/user"
+	both := secretsSet(SecretChange{Name: "shop/db", Data: value}, SecretChange{Name: "shop/user", Data: value})
+	if need := both.Needs(); need.Level != 2 {
+		t.Errorf("the command needs %+v", need)
+	}
+	h.must(raiseTo(2), both, applyTree(shop))
+	h.placeAll("n1")
+	for _, bad := range []SecretChange{{Name: "db", Data: value}, {Name: "shop/empty"}, {Name: "shop/large", Data: make([]byte, MaxSecret+1)}} {
+		h.refused(tree.ErrRefused, secretsSet(both.Secrets[0], bad))
+		h.is("shop", "a running, b running, c running")
+		if version := h.m.s.secrets[0].Version; version == h.index {
+			t.Errorf("shop/db was set together with %s", bad.Name)
+		}
+	}
+	restarts := 0
+	for _, d := range h.must(both)[0].Decisions {
+		if d.Path == "shop/a" && d.Verdict == tree.VerdictRestart {
+			restarts++
+		}
+	}
+	if restarts != 1 {
+		t.Errorf("shop/a restarts %d times", restarts)
+	}
+}
+
+// TestUnchangedSecret checks that an unchanged value restarts nothing, unless another value was committed
+// after the leader compared them.
+func TestUnchangedSecret(t *testing.T) {
+	h := newHarness(t, "n1")
+	h.must(raiseTo(2), secretSet("shop/db", 9), applyTree(withSecret("shop/db")))
+	same := secretSet("shop/db", 9)
+	same.Secret.SameAs = h.index
+	h.placeAll("n1")
+	if res := h.must(same)[0]; len(res.Unchanged) != 1 || len(res.Decisions) > 0 || h.m.s.secrets[0].Version != same.Secret.SameAs {
+		t.Errorf("the same value: %+v", res)
+	}
+	h.must(secretSet("shop/db", 5))
+	if res := h.must(same)[0]; len(res.Unchanged) > 0 || h.m.s.secrets[0].Version != h.index {
+		t.Errorf("after another value: %+v", res)
+	}
+}

@@ -20,6 +20,12 @@ func (c *Client) SetSecret(ctx context.Context, name string, value []byte) (api.
 	})
 }
 
+// SetSecrets sets several secrets in one step: all of them, or none. A child that uses several of them
+// restarts once. The cluster must be at level 2.
+func (c *Client) SetSecrets(ctx context.Context, values map[string][]byte) (api.Done, error) {
+	return postJSON[api.Done](ctx, c, "/v1/secrets", api.SecretValues{Values: values})
+}
+
 // RemoveSecret removes a secret that nobody uses.
 func (c *Client) RemoveSecret(ctx context.Context, name string) (api.Done, error) {
 	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})

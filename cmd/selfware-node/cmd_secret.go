@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"slices"
+	"strings"
 	"text/tabwriter"
 	"unicode"
 	"unicode/utf8"
@@ -14,6 +17,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -22,11 +26,13 @@ func secretCommand() *cli.Command {
 		Name: "secret", Usage: "manage the encrypted passwords and keys that programs use",
 		Subcommands: []*cli.Command{
 			{
-				Name: "set", Usage: "create or change a secret; the programs that use it are restarted", ArgsUsage: "SECRET",
+				Name: "set", Usage: "create or change secrets; the programs that use them are restarted", ArgsUsage: "SECRET...",
 				Description: "   SECRET starts with the name of the tree whose programs may use it, such as shop/db. The value is\n   read from standard input, or asked for at a terminal. If it is a single line of text, the final\n" +
-					"   newline is removed. A program with on_secret receives that signal instead of a restart, unless it\n   has the secret in a variable. Use --dry-run to see first what would restart.",
+					"   newline is removed. A program with on_secret receives that signal instead of a restart, unless it\n   has the secret in a variable. Use --dry-run to see first what would restart.\n\n" +
+					"   To set several secrets in one step, write each as SECRET=FILE, where FILE contains the value. Either\n" +
+					"   all are set or none, and a program that uses several of them restarts once. A value that is\n   unchanged restarts nothing.",
 				Flags:  []cli.Flag{&cli.BoolFlag{Name: "dry-run", Usage: "only show which children would restart; no value is read", DisableDefaultText: true}},
-				Action: withClient(setSecret),
+				Action: withClient(setSecrets),
 			},
 			{Name: "list", Usage: "list the secrets and the children that use them; values are never shown", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listSecrets)},
 			{
@@ -39,46 +45,101 @@ func secretCommand() *cli.Command {
 	}
 }
 
-func setSecret(c *cli.Context, cl *client.Client) error {
-	name := c.Args().First()
-	if err := tree.CheckSecret(name); err != nil {
-		return usageError{err.Error()}
+func setSecrets(c *cli.Context, cl *client.Client) error {
+	names, files, err := parseSecretArgs(c.Args().Slice())
+	if err != nil {
+		return err
 	}
 	if c.Bool("dry-run") {
-		return previewSecret(c, cl, name)
+		return previewSecrets(c, cl, names)
 	}
-	value, err := readSecret(c, name)
+	values, err := readSecrets(c, names, files)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(c.Context, previewTimeout)
 	defer cancel()
-	effects, unknown := fetchSecretEffects(ctx, cl, name) // before the children begin to restart
-	done, err := cl.SetSecret(c.Context, name, value)
+	workers, unknown := fetchWorkersOfSecrets(ctx, cl, names) // before the children begin to restart
+	var done api.Done
+	if len(names) == 1 { // nodes of version 0.2 have only this route
+		done, err = cl.SetSecret(c.Context, names[0], values[names[0]])
+	} else {
+		done, err = cl.SetSecrets(c.Context, values)
+	}
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	if unknown == nil {
-		effects.print(c.App.Writer, "will")
+	changed := slices.DeleteFunc(names, func(name string) bool { return slices.Contains(done.Unchanged, name) })
+	if unknown == nil && len(changed) > 0 {
+		predictSecretEffects(workers, changed).printAffectedWorkers(c.App.Writer, "will")
 	}
 	return nil
 }
 
-func previewSecret(c *cli.Context, cl *client.Client, name string) error {
-	effects, err := fetchSecretEffects(c.Context, cl, name)
+// parseSecretArgs parses arguments of the form SECRET or SECRET=FILE. files has the file of each secret,
+// which is "-" for standard input. The errors do not repeat what may be a value, typed by mistake.
+func parseSecretArgs(args []string) (names []string, files map[string]string, err error) {
+	files = make(map[string]string, len(args))
+	for i, arg := range args {
+		name, file, hasFile := strings.Cut(arg, "=")
+		invalid := tree.CheckSecret(name)
+		switch {
+		case invalid != nil && i > 0:
+			return nil, nil, usagef("argument %d is not the name of a secret, such as shop/db; a value is never an argument, so write SECRET=FILE", i+1)
+		case invalid != nil:
+			return nil, nil, usageError{invalid.Error()}
+		case files[name] != "":
+			return nil, nil, usagef("the secret %s is named twice", name)
+		case !hasFile:
+			file = "-"
+		case file == "":
+			return nil, nil, usagef("the file is missing after %s=; write the name of the file that contains the value", name)
+		}
+		names, files[name] = append(names, name), file
+	}
+	return names, files, nil
+}
+
+// previewSecrets prints what new values would do. It does not compare values: a comparison that changes
+// nothing would let a caller try passwords.
+func previewSecrets(c *cli.Context, cl *client.Client, names []string) error {
+	workers, err := fetchWorkersOfSecrets(c.Context, cl, names)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "dry run, nothing was changed. With a new value of %s:\n", name)
-	effects.print(c.App.Writer, "would")
+	fmt.Fprintf(c.App.Writer, "dry run, nothing was changed. With a new value of %s:\n", textutil.AndList(names))
+	predictSecretEffects(workers, names).printAffectedWorkers(c.App.Writer, "would")
 	return nil
 }
 
-// readSecret reads a secret's value from standard input. At a terminal it prompts twice, without echo.
-func readSecret(c *cli.Context, name string) ([]byte, error) {
-	if !isTerminal(os.Stdin) {
-		value, err := readFile(c, "-", tree.MaxSecret)
+// readSecrets reads the value of each secret from its file, from standard input, or at a prompt.
+func readSecrets(c *cli.Context, names []string, files map[string]string) (map[string][]byte, error) {
+	withoutFile := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return files[name] != "-" })
+	if len(withoutFile) > 1 && !isTerminal(os.Stdin) {
+		return nil, usagef("standard input can hold only one value, but %s have no file; write each as SECRET=FILE", textutil.AndList(withoutFile))
+	}
+	values := make(map[string][]byte, len(names))
+	for _, name := range names {
+		value, err := readSecret(c, name, files[name])
+		if err != nil {
+			return nil, err
+		}
+		values[name] = value
+	}
+	return values, nil
+}
+
+// readSecret reads a secret's value from a file. If the file is "-" and standard input is a terminal, it
+// prompts twice, without echo.
+func readSecret(c *cli.Context, name, file string) ([]byte, error) {
+	if file != "-" || !isTerminal(os.Stdin) {
+		value, err := readFile(c, file, tree.MaxSecret)
+		var cannotRead *fs.PathError
+		if file != "-" && errors.As(err, &cannotRead) { // leave out the file name, which may be the value
+			return nil, fmt.Errorf("cannot read the file for %s: %w; nothing was changed\n"+
+				"after = comes the name of a file that contains the value, never the value itself", name, cannotRead.Err)
+		}
 		return withoutLineEnd(value), err
 	}
 	first, err := promptWithoutEcho(c, "Value of "+name+": ")

@@ -14,49 +14,72 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// secretEffects are the workers that use a secret, by what a new value does to them.
+// secretEffects are the workers that use some secrets, by what new values do to them.
 type secretEffects struct {
 	restarted []string
 	signaled  []string
 	later     []string // jobs, and workers that are paused or not running
 }
 
-// fetchSecretEffects works out from the tree's file and status what a new value of a secret does.
-func fetchSecretEffects(ctx context.Context, cl *client.Client, secret string) (e secretEffects, err error) {
-	status, err := cl.Tree(ctx, tree.TreeName(secret))
-	if isNotFound(err) {
-		return e, nil // a secret can be set before its tree is applied
+// workerProgram is the status of a worker, with its program from the tree file.
+type workerProgram struct {
+	status  api.ChildStatus
+	program *tree.Program
+}
+
+// fetchWorkersOfSecrets returns the workers of the trees to which the secrets belong.
+func fetchWorkersOfSecrets(ctx context.Context, cl *client.Client, secrets []string) (workers []workerProgram, err error) {
+	var treeNames []string
+	for _, secret := range secrets {
+		treeNames = append(treeNames, tree.TreeName(secret))
 	}
-	if err != nil {
-		return e, err
-	}
-	file, err := fetchTreeSpec(ctx, cl, status.Name)
-	if err != nil {
-		return e, err
-	}
-	for _, ch := range status.Children {
-		if child := findChildSpec(file, ch.Path); !ch.Supervisor && child != nil && child.Program != nil {
-			e.add(ch, child.Program, secret)
+	slices.Sort(treeNames)
+	for _, name := range slices.Compact(treeNames) {
+		status, err := cl.Tree(ctx, name)
+		if isNotFound(err) {
+			continue // a secret can be set before its tree is applied
+		}
+		if err != nil {
+			return nil, err
+		}
+		file, err := fetchTreeSpec(ctx, cl, name)
+		if err != nil {
+			return nil, err
+		}
+		for _, ch := range status.Children {
+			if child := findChildSpec(file, ch.Path); !ch.Supervisor && child != nil && child.Program != nil {
+				workers = append(workers, workerProgram{ch, child.Program})
+			}
 		}
 	}
-	return e, nil
+	return workers, nil
 }
 
-func (e *secretEffects) add(ch api.ChildStatus, p *tree.Program, secret string) {
-	path, restarts := show.Clean(ch.Path), p.Restarting([]tree.Secret{{Name: secret, Version: 1}}) > 0
-	switch {
-	case !slices.Contains(p.UsesSecrets(), secret):
-	case ch.PID != 0 && !restarts:
-		e.signaled = append(e.signaled, path)
-	case ch.PID == 0 || ch.Job != nil || ch.Paused != nil:
-		e.later = append(e.later, path)
-	default:
-		e.restarted = append(e.restarted, path)
+// predictSecretEffects works out what new values of the secrets do to the workers.
+func predictSecretEffects(workers []workerProgram, secrets []string) (e secretEffects) {
+	var changed []tree.Secret
+	for _, name := range secrets {
+		changed = append(changed, tree.Secret{Name: name, Version: 1})
 	}
+	for _, w := range workers {
+		ch, path := w.status, show.Clean(w.status.Path)
+		uses := slices.ContainsFunc(w.program.UsesSecrets(), func(name string) bool { return slices.Contains(secrets, name) })
+		switch {
+		case !uses:
+		case ch.PID != 0 && w.program.Restarting(changed) == 0:
+			e.signaled = append(e.signaled, path)
+		case ch.PID == 0 || ch.Job != nil || ch.Paused != nil:
+			e.later = append(e.later, path)
+		default:
+			e.restarted = append(e.restarted, path)
+		}
+	}
+	return e
 }
 
-// print prints a line for each effect. will is "will" or "would".
-func (e secretEffects) print(w io.Writer, will string) {
+// printAffectedWorkers prints a line for each effect, with the workers that it applies to. will is "will"
+// or "would".
+func (e secretEffects) printAffectedWorkers(w io.Writer, will string) {
 	printPaths := func(effect string, paths []string) {
 		if len(paths) > 0 {
 			fmt.Fprintf(w, "  %s %s: %s\n", will, effect, strings.Join(paths, ", "))

@@ -159,6 +159,8 @@ var Today = Catalog{
 	"notify.set":        "problems are posted to a new receiver, in the format {0} (by {1})",
 	"notify.off":        "problems are no longer posted (by {0})",
 	"secret.set":        "secret {0} has a new value (by {1})",
+	"secret.same":       "secret {0} was set to the value that it already had (by {1})",
+	"secret.empty":      "refused: the value of {0} is empty",
 	"secret.removed":    "secret {0} is removed (by {1})",
 	"secret.unknown":    "refused: there is no secret {0q}",
 	"secret.missing":    "refused: {0} needs the secret {1}, which does not exist; set it first: selfware-node secret set {1a}",
