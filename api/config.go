@@ -93,6 +93,9 @@ type Config struct {
 	SetSecret func(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error)
 	// SetSecrets is like SetSecret, for several secrets in one command.
 	SetSecrets func(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error)
+	// RestoreWithSecrets restores the state of another cluster together with its encrypted values;
+	// *cluster.Node has such a method. It may be nil.
+	RestoreWithSecrets func(ctx context.Context, state []byte, secrets map[string][]byte, notifyURL string) error
 	// Levels provides information about upgrades of the cluster. It may be nil.
 	Levels Levels
 	// Keys changes the keys of the cluster. Nil means that the cluster has no keys.

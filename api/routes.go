@@ -184,6 +184,7 @@ func (s *Server) addRaftRoutes() {
 	save.Responses = rawResponse("application/octet-stream", "The sealed snapshot")
 	addRoute(s, read, access.Admin, save, s.saveSnapshot)
 	addRoute(s, restore, access.Admin, newOperation(http.MethodPut, "restore-snapshot", "/v1/raft/snapshot", "raft", "Restore a backup on all nodes"), s.restoreSnapshot)
+	addRoute(s, restore, access.Admin, newOperation(http.MethodPost, "restore-with-secrets", restorePath, "raft", "Restore the backup of another cluster together with its secrets"), s.restoreWithSecrets)
 }
 
 func (s *Server) addLocalNodeRoutes() {

@@ -44,3 +44,13 @@ children:
 		t.Errorf("scale beyond max: %d %s", code, body)
 	}
 }
+
+// TestEverySecretIsInScope checks that a caller with rights for one tree cannot set a secret of another
+// tree together with its own.
+func TestEverySecretIsInScope(t *testing.T) {
+	_, ask := twoTrees(t, access.Grant{Role: access.Admin, As: "shop"})
+	code, body := ask("POST", "/v1/secrets", `{"values":{"shop/a":"YQ==","shopping/b":"Yg=="}}`)
+	if code != 403 || !strings.Contains(body, "shopping/b is not in it") {
+		t.Errorf("%d %s", code, body)
+	}
+}

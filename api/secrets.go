@@ -56,7 +56,7 @@ const secretsPath = "/v1/secrets/"
 
 // bodyHasSecrets reports whether the body of a request for this URL path may contain secrets.
 func bodyHasSecrets(path string) bool {
-	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath
+	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath || path == restorePath
 }
 
 func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], error) {

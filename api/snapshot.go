@@ -72,13 +72,26 @@ func SavedSecrets(state []byte, code string) (map[string][]byte, error) {
 	return cluster.OpenSaved(state, code)
 }
 
+// SavedNotifyURL returns the URL to which the saved cluster posted its problems, decrypted with its
+// recovery code. It returns "" if there was none.
+func SavedNotifyURL(state []byte, code string) (string, error) {
+	return cluster.OpenSavedNotifyURL(state, code)
+}
+
 type snapshotInput struct {
 	Replace bool   `query:"replace" doc:"Allow the state of another cluster to replace the trees of this one"`
 	RawBody []byte `contentType:"application/octet-stream" required:"true" doc:"A sealed snapshot"`
 }
 
 func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answer[Done], error) {
-	state, err := OpenSnapshot(in.RawBody)
+	return s.restoreBackup(Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte, _ Saved) error {
+		return s.cfg.Cluster.RestoreSnapshot(ctx, state)
+	})
+}
+
+// restoreBackup checks a request for a restore, calls install to carry it out, and describes the result.
+func (s *Server) restoreBackup(in Restore, install func(state []byte, saved Saved) error) (*answer[Done], error) {
+	state, err := OpenSnapshot(in.Snapshot)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +100,8 @@ func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answe
 		return nil, badRequest("%v", err)
 	}
 	what := "the snapshot is restored"
-	if here, trees := s.clusterIDAndTrees(); here != saved.ClusterID {
+	here, trees := s.clusterIDAndTrees()
+	if here != saved.ClusterID {
 		if len(trees) > 0 && !in.Replace {
 			return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(
 				"cannot restore a snapshot of cluster %q: this is %q, and has trees (%s); add --replace to stop and replace them",
@@ -95,10 +109,15 @@ func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answe
 		}
 		what += fmt.Sprintf("; this cluster keeps its nodes and now has %s from cluster %s", textutil.Count(len(saved.Trees), "tree", "trees"), saved.ClusterID)
 	}
-	if err := s.cfg.Cluster.RestoreSnapshot(ctx, state); err != nil {
+	before := s.currentSettings()
+	if err := install(state, saved); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
-	return s.doneAnswer(what), nil
+	lines := []string{what}
+	if here != saved.ClusterID {
+		lines = append(lines, s.describeForeignRestore(in, saved, before)...)
+	}
+	return s.doneAnswer(strings.Join(lines, "\n")), nil
 }
 
 func (s *Server) clusterIDAndTrees() (id string, trees []string) {

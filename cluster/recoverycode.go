@@ -42,6 +42,25 @@ func OpenSaved(state []byte, code string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return openWithRecoveryCode(&k, secrets, code)
+}
+
+// OpenSavedNotifyURL is like OpenSaved, but returns the URL to which the saved cluster posted its
+// problems, or "" if it had none.
+func OpenSavedNotifyURL(state []byte, code string) (string, error) {
+	saved, err := fsm.Describe(state)
+	if err != nil || saved.Notify.Format == "" {
+		return "", err
+	}
+	k, _, err := fsm.SavedKeys(state)
+	if err != nil {
+		return "", err
+	}
+	values, err := openWithRecoveryCode(&k, []fsm.Sealed{saved.Notify.URL}, code)
+	return string(values[sealedNotifyURL]), err
+}
+
+func openWithRecoveryCode(k *fsm.Keys, secrets []fsm.Sealed, code string) (map[string][]byte, error) {
 	if len(k.Envelope) == 0 {
 		return nil, errors.New("the state was saved before its cluster had a recovery code")
 	}

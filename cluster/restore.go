@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
 )
 
 // restoreTimeout is how long the followers may take to receive a restored state.
@@ -28,6 +29,43 @@ const restoreTimeout = time.Minute
 // it that another leader is elected meanwhile; then RestoreSnapshot waits for the result. After
 // ErrUncertain the restore may still happen. After any other error nothing was done.
 func (n *Node) RestoreSnapshot(ctx context.Context, data []byte) error {
+	return n.restoreState(ctx, data, fsm.Resealed{})
+}
+
+// restoreWithSecretsLevel is the level from which a restore can include the secrets of another cluster.
+const restoreWithSecretsLevel = 2
+
+// RestoreWithSecrets is like RestoreSnapshot for the state of another cluster, and restores its secrets
+// and the URL for its notifications in the same step. OpenSaved and OpenSavedNotifyURL return these
+// values. notifyURL may be empty. The cluster must be at level 2.
+func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[string][]byte, notifyURL string) error {
+	if !n.Leads() {
+		return n.notLeaderError()
+	}
+	if err := n.awaitFirstKeys(ctx); err != nil {
+		return err
+	}
+	if level := n.level(); level < restoreWithSecretsLevel {
+		return fmt.Errorf("%w: a restore with secrets needs level %d, and the cluster is at level %d; restore the snapshot alone, then set the secrets",
+			tree.ErrRefused, restoreWithSecretsLevel, level)
+	}
+	n.sealSlot <- struct{}{}
+	defer func() { <-n.sealSlot }()
+	var values fsm.Resealed
+	var err error
+	if len(secrets) > 0 {
+		values.Secrets, err = n.sealSecrets(secrets)
+	}
+	if err == nil && notifyURL != "" {
+		values.NotifyURL, err = n.sealNotifyURL(notifyURL)
+	}
+	if err != nil {
+		return err
+	}
+	return n.restoreState(ctx, data, values)
+}
+
+func (n *Node) restoreState(ctx context.Context, data []byte, values fsm.Resealed) error {
 	l := n.leading.Load()
 	if l == nil {
 		return n.notLeaderError()
@@ -45,7 +83,7 @@ func (n *Node) RestoreSnapshot(ctx context.Context, data []byte) error {
 		return fmt.Errorf("cannot restore the snapshot: another restore is under way (%w)", ErrBusy)
 	}
 	before := n.generation()
-	err := n.installRestoredState(l, data, callerOf(ctx))
+	err := n.installRestoredState(l, data, values, callerOf(ctx))
 	after := n.generation()
 	if after != before {
 		l.advanceClusterTime(n.stateClock())
@@ -85,10 +123,10 @@ func (n *Node) awaitClusterID(ctx context.Context, l *leader) error {
 	}
 }
 
-func (n *Node) installRestoredState(l *leader, data []byte, by string) error {
+func (n *Node) installRestoredState(l *leader, data []byte, values fsm.Resealed, by string) error {
 	var wait time.Duration
 	n.rep.m.View(func(v fsm.View) { wait = longestLease(v) })
-	state, err := n.rep.m.SuccessorBy(by, data, l.clusterTime(), wait)
+	state, err := n.rep.m.SuccessorWith(values, by, data, l.clusterTime(), wait)
 	if err != nil {
 		return err
 	}

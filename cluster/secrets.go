@@ -204,19 +204,26 @@ func (n *Node) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notif
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()
-	setting.URL = fsm.Sealed{Name: sealedNotifyURL, Key: n.currentKeys().State}
-	if setting.URL.Key == 0 {
-		return fsm.Result{}, fmt.Errorf("%w: the cluster has no keys yet to encrypt the URL with; it gets them with: selfware-node secure", tree.ErrRefused)
-	}
-	key, err := n.openStateKey(setting.URL.Key)
-	if err == nil {
-		setting.URL.Data, err = key.Seal(sealedNotifyURL, []byte(url))
-	}
+	sealed, err := n.sealNotifyURL(url)
 	if err != nil {
 		return fsm.Result{}, err
 	}
+	setting.URL = sealed
 	cmd.Type, cmd.Notify = fsm.TypeNotify, &fsm.NotifyChange{Set: &setting}
 	return n.Submit(ctx, cmd)
+}
+
+// sealNotifyURL encrypts url with the current state key. The caller must hold sealSlot.
+func (n *Node) sealNotifyURL(url string) (fsm.Sealed, error) {
+	sealed := fsm.Sealed{Name: sealedNotifyURL, Key: n.currentKeys().State}
+	if sealed.Key == 0 {
+		return sealed, fmt.Errorf("%w: the cluster has no keys yet to encrypt the URL with; it gets them with: selfware-node secure", tree.ErrRefused)
+	}
+	key, err := n.openStateKey(sealed.Key)
+	if err == nil {
+		sealed.Data, err = key.Seal(sealedNotifyURL, []byte(url))
+	}
+	return sealed, err
 }
 
 // NotifyURL decrypts the URL of a notification setting with the keys in m, which is the result of

@@ -75,6 +75,7 @@ type state struct {
 	keys       Keys
 	secrets    []Sealed // sorted by name
 	monitoring monitoring
+	origin     origin
 
 	// The following fields are derived from the replicated fields.
 	placed       placedChildren

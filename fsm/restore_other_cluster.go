@@ -8,6 +8,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -18,7 +19,7 @@ import (
 // detachFromCluster removes everything that refers to the nodes of the snapshot's cluster, and puts all
 // lives on a single placeholder node that has the id of that cluster. clock is the cluster time at which
 // the trees continue. This cluster has no key for the other cluster's secrets, so they are replaced with
-// secrets, which are this cluster's own.
+// secrets, which are encrypted with this cluster's keys.
 func (snap *snapshot) detachFromCluster(clock time.Duration, secrets []Sealed) {
 	snap.Nodes = nil
 	snap.Faults = nil
@@ -30,6 +31,22 @@ func (snap *snapshot) detachFromCluster(clock time.Duration, secrets []Sealed) {
 		snap.Trees[i] = snap.Trees[i].Uproot(snap.ClusterID, clock)
 		snap.Trees[i].Secrets = secretsOfTree(secrets, snap.Trees[i].Spec.Name)
 	}
+}
+
+// adoptForeignState turns s, the state that was built from snap, into the next state of this cluster.
+func (s *state) adoptForeignState(snap *snapshot, saved savedNodes, current *state, notifyURL Sealed) error {
+	if s.level < fullRestoreLevel {
+		s.adoptForeignTrees(current)
+		return nil
+	}
+	s.adoptForeignSettings(snap, current, notifyURL)
+	names := slices.AppendSeq(slices.Clone(snap.Origin.NodeNames), maps.Values(saved.nameByID)) // order-free: sorted below
+	slices.Sort(names)
+	s.origin.NodeNames = slices.Compact(names)
+	uncounted := s.monitoring.filteredTo(s.trees)
+	s.adoptForeignTrees(current)
+	s.monitoring = uncounted.filteredTo(s.trees) // the metrics must not show the restore as restarts and moves
+	return s.removePlaceholder(saved)
 }
 
 // adoptForeignTrees turns s, a detached state of another cluster, into the next state of this cluster.
@@ -46,6 +63,11 @@ func (s *state) adoptForeignTrees(current *state) {
 	s.pos = 0
 	s.wall = max(s.wall, current.wall)
 	later := s.clock - current.clock
+	if s.level >= fullRestoreLevel {
+		for i := range s.records {
+			s.records[i].Time += later
+		}
+	}
 	for _, n := range current.nodes { // order-free: each is copied alone
 		next := *n
 		next.Since += later
@@ -81,6 +103,9 @@ type Saved struct {
 	// Secrets lists the names of the secrets. Recoverable is true if a recovery code can decrypt them.
 	Secrets     []string
 	Recoverable bool
+	// Grants says who had access to the API, and Notify where problems were posted.
+	Grants []access.Grant
+	Notify Notify
 }
 
 // lenientDecMode ignores unknown fields, so it can decode a part of a snapshot.
@@ -98,8 +123,10 @@ func Describe(data []byte) (Saved, error) {
 				Name string `json:"name"`
 			} `json:"spec"`
 		} `cbor:"8,keyasint"`
-		Keys    Keys     `cbor:"18,keyasint,omitzero"`
-		Secrets []Sealed `cbor:"19,keyasint,omitempty"`
+		Access     Access     `cbor:"17,keyasint,omitzero"`
+		Monitoring monitoring `cbor:"25,keyasint,omitzero"`
+		Keys       Keys       `cbor:"18,keyasint,omitzero"`
+		Secrets    []Sealed   `cbor:"19,keyasint,omitempty"`
 	}
 	if err := lenientDecMode.Unmarshal(data, &snap); err != nil {
 		return Saved{}, fmt.Errorf("cannot decode a snapshot: %w", err)
@@ -112,6 +139,7 @@ func Describe(data []byte) (Saved, error) {
 		saved.Secrets = append(saved.Secrets, s.Name)
 	}
 	saved.Recoverable = len(snap.Keys.Envelope) > 0
+	saved.Grants, saved.Notify = snap.Access.Grants, snap.Monitoring.Notify
 	return saved, nil
 }
 

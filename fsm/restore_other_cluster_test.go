@@ -53,7 +53,7 @@ func TestStateOfAnotherCluster(t *testing.T) {
 			there.must(pauseNode("n2", time.Hour))
 			next := &harness{failer: t, m: moved(t, h.snapshot(), there.m), index: h.index + 2}
 			next.m.View(func(v View) {
-				if v.ClusterID() != "new" || v.Generation() != 8 || v.Level() != MaxLevel || v.Clock() != time.Duration(h.index)*time.Second {
+				if v.ClusterID() != "new" || v.Generation() != 8 || v.Level() != MaxLevel || v.Clock() != h.clock()+there.clock() {
 					t.Errorf("cluster %s, generation %d, level %d, clock %v", v.ClusterID(), v.Generation(), v.Level(), v.Clock())
 				}
 				if v.Tree("shop") != nil || v.Quarantine() != v.Clock()+time.Minute {

@@ -41,6 +41,9 @@ type snapshot struct {
 	Secrets []Sealed `cbor:"19,keyasint,omitempty"`
 
 	Monitoring monitoring `cbor:"25,keyasint,omitzero"`
+
+	// From level 2 on.
+	Origin origin `cbor:"31,keyasint,omitzero"`
 }
 
 // The CBOR keys of the fields of snapshot that are written or read separately.
@@ -70,7 +73,7 @@ func (s *state) baseSnapshot() *snapshot {
 		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
 		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
-		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring,
+		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin,
 	}
 	for _, id := range s.nodeIDs() {
 		snap.Nodes = append(snap.Nodes, s.nodes[id])
@@ -133,6 +136,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s.access = snap.Access
 	s.keys = snap.Keys
 	s.secrets = snap.Secrets
+	s.origin = snap.Origin
 	for _, n := range snap.Nodes {
 		if n == nil {
 			return s, errors.New("cannot restore a snapshot: it holds an empty node record")
@@ -172,13 +176,19 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 // their lease and ended by the cluster time now + wait. Until then no lease is granted. The caller must
 // grant no lease from now until the restore is done.
 //
-// If the snapshot comes from another cluster, this cluster takes over its trees; see adoptForeignTrees.
+// If the snapshot comes from another cluster, this cluster takes over its trees; see adoptForeignState.
 func (m *Machine) Successor(data []byte, now, wait time.Duration) ([]byte, error) {
 	return m.SuccessorBy("", data, now, wait)
 }
 
 // SuccessorBy is like Successor, and also records who asked for the restore if by is not empty.
 func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) ([]byte, error) {
+	return m.SuccessorWith(Resealed{}, by, data, now, wait)
+}
+
+// SuccessorWith is like SuccessorBy, and also restores the encrypted values of another cluster. It
+// ignores them if the snapshot is of this cluster, which can decrypt its own values.
+func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wait time.Duration) ([]byte, error) {
 	snap, err := decodeSnapshot(data)
 	if err != nil {
 		return nil, err
@@ -189,8 +199,16 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 	if from == "" || m.s.clusterID == "" {
 		return nil, fmt.Errorf("cannot restore a snapshot of cluster %q: this is %q", from, m.s.clusterID)
 	}
+	saved := snap.findSavedNodes()
 	if from != m.s.clusterID {
-		snap.detachFromCluster(clock, m.s.secrets)
+		secrets, err := snap.mergeSecrets(&m.s, values.Secrets)
+		if err != nil {
+			return nil, err
+		}
+		if m.s.level >= fullRestoreLevel { // the past of this cluster follows the saved past, so that no time is in both
+			clock = snap.Clock + max(m.s.clock, now)
+		}
+		snap.detachFromCluster(clock, secrets)
 	}
 	s, err := snap.buildState()
 	if err != nil {
@@ -207,10 +225,14 @@ func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) (
 	s.quarantine = max(s.quarantine, m.s.quarantine)
 	s.beginGeneration(max(s.generation, m.s.generation)+1, wait)
 	if from != m.s.clusterID {
-		s.adoptForeignTrees(&m.s)
+		err = s.adoptForeignState(&snap, saved, &m.s, values.NotifyURL)
 	} else {
+		s.origin.Clusters = mergeClusterIDs(s.origin.Clusters, m.s.origin.Clusters)
 		s.repeatDepartures(left, &m.s)
 		s.clearNodeBoots()
+	}
+	if err != nil {
+		return nil, err
 	}
 	if by != "" && s.level > 0 {
 		s.index = max(s.index, m.s.index) + 1

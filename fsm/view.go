@@ -35,6 +35,9 @@ func (v View) Wall() int64 { return v.s.wall }
 // WallAt estimates what the leader's wall clock showed at a cluster time. Cluster time stands still
 // without a leader, so the estimate starts from the next record rather than from the last entry.
 func (v View) WallAt(at time.Duration) int64 {
+	if wall, restored := v.s.origin.wallAt(at); restored {
+		return wall
+	}
 	all, wall, clock := v.s.retainedRecords(), v.s.wall, v.s.clock
 	if i := sort.Search(len(all), func(i int) bool { return all[i].Time >= at }); i < len(all) {
 		wall, clock = all[i].Wall, all[i].Time

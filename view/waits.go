@@ -128,6 +128,10 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 		}
 		f.singular, f.plural = "fits on no node", "fit on no node"
 		if w.isBoundToRemovedNode(c) {
+			if w.v.AwaitsNodeNamed(c.Node()) {
+				f.singular, f.plural = "waits for the node "+c.Node(), "wait for the node "+c.Node()
+				f.addRemedies(commandRemedy("Put its data on a machine, then join that machine with --name "+c.Node()+" and this token", "token"))
+			}
 			move := cmdline.FormatWithFlags("move", []string{c.Path()}, "--to=NODE")
 			f.addRemedies(Remedy{Text: "Move it to the node that has its files now", Command: move})
 			return

@@ -31,6 +31,14 @@ func (c *Client) RemoveSecret(ctx context.Context, name string) (api.Done, error
 	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})
 }
 
+// RestoreWithSecrets restores the backup of another cluster together with the values that
+// api.SavedSecrets and api.SavedNotifyURL return. The cluster must be at level 2.
+func (c *Client) RestoreWithSecrets(ctx context.Context, restore api.Restore) (api.Done, error) {
+	r := request{method: http.MethodPost, path: "/v1/raft/restore", slow: true, keyless: true}
+	r.setJSONBody(restore)
+	return callJSON[api.Done](ctx, c, r)
+}
+
 // SetLock turns the lock on or off. While it is on, the key to the secrets is kept off all disks.
 func (c *Client) SetLock(ctx context.Context, on bool) (api.Done, error) {
 	r := request{method: http.MethodDelete, path: "/v1/lock", keyless: true}

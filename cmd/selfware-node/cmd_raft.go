@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -45,7 +46,8 @@ func raftCommand() *cli.Command {
 						Name: "restore", Usage: "restore the cluster state from a backup", ArgsUsage: "FILE",
 						Description: "   All nodes return to the saved state, and later changes are lost. The backup may come from another\n" +
 							"   cluster. In that case this cluster keeps its id and its nodes, and runs the saved trees instead of its\n" +
-							"   own.",
+							"   own. A new cluster also gets the saved credentials and, with the recovery code, the secrets and the\n" +
+							"   receiver of notifications. The command lists what it has left out.",
 						Flags: []cli.Flag{yesFlag(), recoveryCodeFileFlag(), &cli.BoolFlag{
 							Name: "replace", Usage: "with --yes: allow a backup of another cluster to replace this cluster's trees", DisableDefaultText: true,
 						}},
@@ -103,11 +105,11 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	secrets, err := decryptSavedSecrets(c, state, saved)
+	request, err := decryptSavedValues(c, state, saved)
 	if err != nil {
 		return err
 	}
-	replace := c.Bool("replace")
+	request.Snapshot, request.Replace = data, c.Bool("replace")
 	if !c.Bool("yes") {
 		now, err := cl.Status(c.Context)
 		if err != nil {
@@ -116,19 +118,43 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 		if err := askForConfirmation(c, formatRestorePrompt(file, saved, now)); err != nil {
 			return err
 		}
-		replace = true
+		request.Replace = true
 	}
 	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", describeTrees(saved.Trees), len(data)>>10+1)).End()
-	restore := cl.RestoreSnapshot
-	if replace {
-		restore = cl.ReplaceSnapshot
-	}
-	done, err := restore(c.Context, bytes.NewReader(data))
+	inOneStep, err := canRestoreInOneStep(c, cl, request, saved)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(c.App.Writer, done.Message)
-	return restoreSecrets(c, cl, saved, secrets)
+	var done api.Done
+	switch {
+	case inOneStep:
+		done, err = cl.RestoreWithSecrets(c.Context, request)
+	case request.Replace:
+		done, err = cl.ReplaceSnapshot(c.Context, bytes.NewReader(data))
+	default:
+		done, err = cl.RestoreSnapshot(c.Context, bytes.NewReader(data))
+	}
+	if err != nil {
+		return err
+	}
+	for line := range strings.SplitSeq(done.Message, "\n") {
+		fmt.Fprintln(c.App.Writer, show.Clean(line))
+	}
+	if inOneStep {
+		return nil
+	}
+	return restoreSecrets(c, cl, saved, request.Secrets)
+}
+
+// canRestoreInOneStep reports whether the decrypted values can be sent together with the snapshot.
+// Otherwise the secrets are set after the restore.
+func canRestoreInOneStep(c *cli.Context, cl *client.Client, request api.Restore, saved api.Saved) (bool, error) {
+	const maxSnapshot = api.MaxSnapshot * 2 / 3 // leaves room for base64 and for the secrets
+	if request.Secrets == nil || len(request.Snapshot) > maxSnapshot {
+		return false, nil
+	}
+	now, err := cl.Status(c.Context)
+	return now.Cluster.ID != saved.ClusterID && now.Cluster.Level >= 2, err
 }
 
 // formatRestorePrompt returns the question that confirms a restore. It says which trees the restore
@@ -164,7 +190,8 @@ func describeTrees(names []string) string {
 }
 
 // The code below restores the secrets of another cluster along with its saved state. The secrets are
-// decrypted here with the recovery code and then set again, so the code never leaves this process.
+// decrypted here with the recovery code and encrypted again by the leader, so the code never leaves this
+// process.
 
 func recoveryCodeFileFlag() cli.Flag {
 	return &cli.StringFlag{Name: "recovery-code-file", Usage: "read the recovery code from `FILE` (- is standard input), to restore the secrets of another cluster"}
@@ -182,22 +209,25 @@ func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
 	}
 }
 
-// decryptSavedSecrets decrypts the secrets in a saved state. It is called before anything is restored,
-// and returns nil without --recovery-code-file.
-func decryptSavedSecrets(c *cli.Context, state []byte, saved api.Saved) (map[string][]byte, error) {
+// decryptSavedValues returns a request with the secrets and the URL for notifications from a saved state.
+// It is called before anything is restored. Without --recovery-code-file the request is empty.
+func decryptSavedValues(c *cli.Context, state []byte, saved api.Saved) (request api.Restore, err error) {
 	if c.String("recovery-code-file") == "" {
-		return nil, nil
+		return request, nil
 	}
 	code, err := readRecoveryCode(c)
 	if err != nil {
-		return nil, err
+		return request, err
 	}
-	secrets, err := api.SavedSecrets(state, code)
+	request.Secrets, err = api.SavedSecrets(state, code)
 	if err != nil && !saved.Recoverable {
-		return nil, fmt.Errorf("%w, so no code can decrypt its secrets; nothing was restored\n"+
+		return request, fmt.Errorf("%w, so no code can decrypt its secrets; nothing was restored\n"+
 			"restore without --recovery-code-file, then set each secret again with `selfware-node secret set SECRET`", err)
 	}
-	return secrets, err
+	if err == nil {
+		request.NotifyURL, err = api.SavedNotifyURL(state, code)
+	}
+	return request, err
 }
 
 // restoreSecrets sets the secrets that were saved in another cluster, or prints which secrets are now
@@ -218,9 +248,16 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets 
 	if err != nil || now.Cluster.ID == saved.ClusterID {
 		return err
 	}
+	present, err := cl.Secrets(c.Context)
+	missing := slices.DeleteFunc(slices.Clone(saved.Secrets), func(name string) bool {
+		return slices.ContainsFunc(present, func(s api.Secret) bool { return s.Name == name })
+	})
+	if err != nil || len(missing) == 0 {
+		return err
+	}
 	fmt.Fprintf(c.App.ErrWriter, "These secrets are not restored, so the children that need them cannot start: %s.\n"+
 		"Set each of them with `selfware-node secret set SECRET`, or put the old cluster's recovery code in code.txt and restore again:\n  %s\n",
-		shortList(saved.Secrets), formatRestoreWithCodeCommand(c))
+		show.Clean(strings.Join(missing, ", ")), formatRestoreWithCodeCommand(c))
 	return nil
 }
 

@@ -9,6 +9,12 @@ var Today = Catalog{
 	"cluster.restored": "the state of cluster {0} was restored here",
 	"state.restored":   "a saved state was restored (by {0})",
 
+	// Decisions about the children in the backup of another cluster.
+	"restored.starts":  "{path} starts because {why}; this does not count as a restart",
+	"restored.waits":   "{path} does not start yet: it was paused or waiting when the backup was saved, and {why}",
+	"restored.resumed": "{path} is no longer paused with its old node, because {why}",
+	"restored.ended":   "{path} does not continue the run that was in the backup, because {why}",
+
 	// Decisions about children.
 	"alone":           "{path} was restarted {0} by {node}, which was disconnected from the leader[ (last because of {why})][; {1}]; restarts used: {after}",
 	"alone.over":      "it no longer runs there",

@@ -1,0 +1,146 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/notify"
+	"github.com/selfware/selfware/tree"
+)
+
+// restorePath is the route for a restore whose request body contains secrets.
+const restorePath = "/v1/raft/restore"
+
+// Restore is the backup of another cluster, together with the values in it that only the recovery code
+// can decrypt. The client decrypts them, so the code is never sent.
+type Restore struct {
+	Snapshot  []byte            `json:"snapshot" doc:"A sealed snapshot, in base64"`
+	Replace   bool              `json:"replace,omitempty" doc:"Allow it to replace the trees of this cluster"`
+	Secrets   map[string][]byte `json:"secrets,omitempty" doc:"The values of its secrets by name, in base64"`
+	NotifyURL string            `json:"notify_url,omitempty" doc:"The URL of its receiver of notifications"`
+}
+
+type restoreInput struct{ Body Restore }
+
+func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*answer[Done], error) {
+	if s.cfg.RestoreWithSecrets == nil {
+		return nil, badRequest("this node cannot encrypt secrets")
+	}
+	r := in.Body
+	return s.restoreBackup(r, func(state []byte, saved Saved) error {
+		if r.NotifyURL != "" {
+			to := notify.Receiver{URL: r.NotifyURL, Format: saved.Notify.Format, Dashboard: saved.Notify.Dashboard}
+			if err := to.Validate(); err != nil {
+				return err
+			}
+		}
+		return s.cfg.RestoreWithSecrets(ctx, state, r.Secrets, r.NotifyURL)
+	})
+}
+
+// ownSettings are the settings that a cluster keeps when it restores the backup of another cluster.
+type ownSettings struct {
+	grants    []access.Grant
+	hasNotify bool
+}
+
+func (s *Server) currentSettings() (own ownSettings) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { own = ownSettings{v.Access().Grants, v.Notify().Format != ""} })
+	return own
+}
+
+// describeForeignRestore returns lines that say what came back from the backup of another cluster, what
+// did not, and what to do about it. before has this cluster's settings before the restore.
+func (s *Server) describeForeignRestore(r Restore, saved Saved, before ownSettings) (lines []string) {
+	if r.Secrets != nil {
+		lines = append(lines, "restored "+textutil.Count(len(r.Secrets), "secret", "secrets"))
+	}
+	after := s.currentSettings()
+	lines = append(lines, describeRestoredGrants(saved.Grants, before.grants, after.grants)...)
+	switch {
+	case saved.Notify.Format == "":
+	case before.hasNotify:
+		lines = append(lines, "This cluster keeps its own receiver of notifications; see `selfware-node notify show`.")
+	case after.hasNotify:
+		lines = append(lines, "Restored the receiver of notifications. Check it with `selfware-node notify test`.")
+	default:
+		flags := []string{"--format=" + saved.Notify.Format}
+		if saved.Notify.Dashboard != "" {
+			flags = append(flags, "--dashboard="+saved.Notify.Dashboard)
+		}
+		lines = append(lines, "The receiver of notifications is not restored, so no problem is posted. Restoring its URL needs the recovery code and level 2. To set it again:",
+			"  "+cmdline.FormatWithFlags("notify set", nil, flags...))
+	}
+	return append(lines, s.describeWaitingPinnedChildren()...)
+}
+
+// maxRestoreNotes limits how many grants and how many pinned children get a line of their own.
+const maxRestoreNotes = 20
+
+func describeRestoredGrants(saved, before, after []access.Grant) (lines []string) {
+	var restored, replaced, commands []string
+	for _, g := range saved {
+		sameName := func(other access.Grant) bool { return other.Name == g.Name }
+		switch own := slices.IndexFunc(before, sameName); {
+		case g.Validate() != nil:
+		case own >= 0 && !slices.Equal(before[own].Hash, g.Hash):
+			replaced = append(replaced, g.Name)
+		case own >= 0:
+		case slices.ContainsFunc(after, sameName):
+			restored = append(restored, g.Name)
+		default:
+			commands = append(commands, "  "+formatGrantCommand(g))
+		}
+	}
+	if len(restored) > 0 {
+		lines = append(lines, "Restored the access of "+textutil.AndList(restored)+". If you revoked any of them after the backup, run `selfware-node access remove NAME` again.",
+			"This cluster has a new CA. Give programs the output of `selfware-node access ca`, and people a new login with `selfware-node access add`.")
+	}
+	if len(replaced) > 0 {
+		lines = append(lines, "This cluster keeps its own credentials for "+textutil.AndList(replaced)+"; the saved credentials do not work.")
+	}
+	if len(commands) > 0 {
+		lines = append(lines, "The following access is not restored. Only the first restore into a cluster at level 2 that has no trees brings access back, "+
+			"and never expired credentials or unused login tokens. To grant it again:")
+	}
+	return append(lines, limitRestoreNotes(commands)...)
+}
+
+// formatGrantCommand returns the command that gives the same rights as g.
+func formatGrantCommand(g access.Grant) string {
+	flags := []string{"--role=" + g.Role.String()}
+	for _, flag := range []string{"--tree=" + g.Tree, "--as=" + g.As, "--from=" + g.From} {
+		if !strings.HasSuffix(flag, "=") {
+			flags = append(flags, flag)
+		}
+	}
+	if g.Local {
+		flags = append(flags, "--local")
+	}
+	return cmdline.FormatWithFlags("access add", []string{g.Name}, flags...)
+}
+
+// describeWaitingPinnedChildren names the children with move_after: never whose node has not joined yet.
+func (s *Server) describeWaitingPinnedChildren() (lines []string) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		for _, r := range v.Pending(tree.MaxChildren) {
+			if r.Stays && v.AwaitsNodeNamed(r.Last) {
+				lines = append(lines, fmt.Sprintf("%s waits for a node named %s, and starts as soon as that node joins. Put its data there first.", r.Path, r.Last))
+			}
+		}
+	})
+	return limitRestoreNotes(lines)
+}
+
+func limitRestoreNotes(lines []string) []string {
+	if more := len(lines) - maxRestoreNotes; more > 0 {
+		return append(lines[:maxRestoreNotes], fmt.Sprintf("  and %d more", more))
+	}
+	return lines
+}

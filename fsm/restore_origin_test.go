@@ -1,0 +1,220 @@
+package fsm
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/tree"
+)
+
+// oldCluster returns the cluster "c" at level 2, with the nodes m1 and m2, whose ids differ from their
+// names.
+func oldCluster(t *testing.T) *harness {
+	h := newHarness(t)
+	h.must(raiseTo(2), nodeAs("old-1", "m1", 1), nodeAs("old-2", "m2", 1))
+	return h
+}
+
+// newCluster returns the cluster "new" at level 2, with only the node m1.
+func newCluster(t *testing.T) *harness {
+	h := &harness{failer: t, m: NewAt(2)}
+	h.must(initial("new", 1), nodeAs("new-1", "m1", 1))
+	return h
+}
+
+// restoreBackup replaces the state of h as a restore does.
+func (h *harness) restoreBackup(backup []byte, values Resealed) {
+	h.Helper()
+	data, err := h.m.SuccessorWith(values, "ann", backup, 0, 0)
+	if err == nil {
+		err = h.m.Restore(data)
+	}
+	if err != nil {
+		h.Fatalf("%v", err)
+	}
+	h.index = max(h.m.s.index, uint64(h.clock()/time.Second))
+}
+
+// placeWhereAllowed starts each waiting child on the node that placement chooses, if there is one.
+func (h *harness) placeWhereAllowed() {
+	h.Helper()
+	var in placement.Input
+	for _, id := range h.m.s.nodeIDs() {
+		in.Nodes = append(in.Nodes, placement.Node{ID: id, Name: h.m.s.nodes[id].Name, Eligible: true})
+	}
+	for _, r := range h.pending() {
+		if node := placement.Place(r, in).Node; node != "" {
+			h.must(assign(r.Ref, node), event(r.Ref, tree.EventStarted))
+		}
+	}
+}
+
+func putGrantCommand(g access.Grant) Command {
+	g.Role = access.Operate
+	return Command{Type: TypeAccess, Access: &AccessChange{Put: &g}}
+}
+
+func (h *harness) acceptsCredential(word string) bool {
+	_, err := access.Of(h.m.s.access.Grants, access.Caller{Credential: access.Hash(word)}, h.clock())
+	return err == nil
+}
+
+func TestRestoreBringsBackAccess(t *testing.T) {
+	const day = 24 * time.Hour
+	old, h := oldCluster(t), newCluster(t)
+	old.index = uint64(100 * day / time.Second)
+	old.must(putGrantCommand(access.Grant{Name: "ci", Hash: access.Hash("ci")}), putGrantCommand(access.Grant{Name: "ann", Hash: access.Hash("old ann")}),
+		putGrantCommand(access.Grant{Name: "guest", Hash: access.Hash("guest"), Until: 101 * day}),
+		putGrantCommand(access.Grant{Name: "long", Hash: access.Hash("long"), Until: 103 * day}),
+		putGrantCommand(access.Grant{Name: "invited", Invitation: access.Hash("invited"), Invited: 200 * day}))
+	h.must(putGrantCommand(access.Grant{Name: "ann", Hash: access.Hash("new ann"), Idle: 30 * day, Until: 50 * day}))
+	h.m.s.wall = old.m.s.wall + (2 * day).Milliseconds() // the age of the backup
+	h.restoreBackup(old.snapshot(), Resealed{})
+	for word, want := range map[string]bool{"ci": true, "new ann": true, "long": true, "old ann": false, "guest": false} {
+		if h.acceptsCredential(word) != want {
+			t.Errorf("the credential %q is accepted: %v", word, !want)
+		}
+	}
+	if grants := h.m.s.access.Grants; len(grants) != 3 || (grants[2].Until-h.clock()).Round(time.Minute) != day {
+		t.Errorf("at %v: %+v", h.clock(), grants)
+	}
+
+	own := h.snapshot()
+	h.must(Command{Type: TypeAccess, Access: &AccessChange{Remove: "ci"}})
+	for _, backup := range [][]byte{own, old.snapshot()} {
+		h.restoreBackup(backup, Resealed{})
+		if h.acceptsCredential("ci") {
+			t.Error("a revoked credential has come back")
+		}
+	}
+
+	inUse := newCluster(t)
+	inUse.must(applyTree(treeOf("mill", "a")))
+	inUse.restoreBackup(old.snapshot(), Resealed{})
+	if inUse.acceptsCredential("ci") {
+		t.Error("a cluster that was in use accepts the credentials of another cluster")
+	}
+}
+
+func TestRestoreFindsPinnedNodesByName(t *testing.T) {
+	old, h := oldCluster(t), newCluster(t)
+	shop := treeOf("shop", "running", "stopped", "drained", "free")
+	for i := range 3 {
+		shop.Children[i].Stays = true
+	}
+	old.must(applyTree(shop))
+	old.placeAll("old-2")
+	old.must(verb("stop", "shop/stopped", ""))
+	old.must(event(old.ref("shop/stopped"), tree.EventExited), drain("m2", true), event(old.ref("shop/drained"), tree.EventExited))
+	h.restoreBackup(old.snapshot(), Resealed{})
+	h.must(verb("start", "shop/stopped", ""), nodeAs("new-3", "m3", 1))
+	h.placeWhereAllowed()
+	h.is("shop", "running pending, stopped pending, drained pending, free running")
+
+	third := newCluster(t) // the names also survive a backup that is saved while the children wait
+	third.m.s.clusterID = "third"
+	third.restoreBackup(h.snapshot(), Resealed{})
+	for _, h := range []*harness{h, third} {
+		if !(View{&h.m.s}).AwaitsNodeNamed("m2") {
+			t.Error("the cluster does not wait for m2")
+		}
+		h.must(nodeAs("new-2", "m2", 1))
+		h.placeWhereAllowed()
+		for _, path := range []string{"shop/running", "shop/stopped", "shop/drained"} {
+			if node := h.m.s.placed.where[path]; node != "new-2" {
+				t.Errorf("%s is on %q", path, node)
+			}
+		}
+	}
+}
+
+func TestRestoreIsNoOutage(t *testing.T) {
+	old, h := oldCluster(t), newCluster(t)
+	old.must(secretSet("shop/db", 9), applyTree(withSecret("shop/db")),
+		Command{Type: TypeNotify, Notify: &NotifyChange{Set: &Notify{Format: "json", URL: Sealed{Data: []byte("old")}}}})
+	old.placeAll("old-2")
+	h.restoreBackup(old.snapshot(), Resealed{Secrets: []SecretChange{{Name: "shop/db", Data: []byte("new")}}, NotifyURL: Sealed{Data: []byte("new")}})
+	shop := h.m.s.trees["shop"]
+	if _, updating := shop.Rollout(); updating || shop.LacksSecret("shop/a") != "" || string(h.m.s.monitoring.Notify.URL.Data) != "new" {
+		t.Errorf("updating: %v, secrets: %+v, monitoring: %+v", updating, h.m.s.secrets, h.m.s.monitoring)
+	}
+	if len(h.m.s.monitoring.Counters) > 0 {
+		t.Errorf("the restore is counted: %+v", h.m.s.monitoring.Counters)
+	}
+	var events []string
+	for _, r := range h.m.s.records {
+		if r.Decision != nil {
+			events = append(events, r.InWords().Sentence)
+		}
+	}
+	if len(events) != 3 || events[0] != "shop/a starts because the state of cluster c was restored here; this does not count as a restart" {
+		t.Errorf("events:\n%s", strings.Join(events, "\n"))
+	}
+	a, _ := shop.Find("shop/a")
+	history := shop.Decisions(a, nil)
+	if a.Node() != "" || !slices.ContainsFunc(history, func(d tree.Decision) bool { return d.Node == "m2" }) ||
+		slices.ContainsFunc(history, func(d tree.Decision) bool { return d.Node == "c" || d.Node == "old-2" }) {
+		t.Errorf("shop/a is on %q, after %+v", a.Node(), history)
+	}
+}
+
+func TestRestoreKeepsWallTimes(t *testing.T) {
+	old, h := oldCluster(t), newCluster(t)
+	applyAt := func(h *harness, wall time.Duration, c Command) time.Duration {
+		h.index++
+		if _, err := h.m.Apply(h.index, encoded(t, Entry{Time: h.clock() + time.Second, Wall: wall.Milliseconds(), Commands: []Command{c}})); err != nil {
+			t.Fatal(err)
+		}
+		return h.clock()
+	}
+	first := applyAt(old, time.Hour, applyTree(treeOf("shop", "a")))
+	second := applyAt(old, 9*time.Hour, applyTree(treeOf("shop", "b"))) // after a night without a leader
+	applyAt(h, 99*time.Hour, nodeAs("new-2", "m2", 1))
+	h.restoreBackup(old.snapshot(), Resealed{})
+	for at, want := range map[time.Duration]time.Duration{first: time.Hour, second: 9 * time.Hour, h.node("m2").Since: 99 * time.Hour} {
+		if got := (View{&h.m.s}).WallAt(at); got != want.Milliseconds() {
+			t.Errorf("cluster time %v is shown as %v, want %v", at, time.Duration(got)*time.Millisecond, want)
+		}
+	}
+}
+
+// TestRestoreDuringUpdate checks that an update which was under way continues in the new cluster, and that
+// restoring the secrets does not replace it.
+func TestRestoreDuringUpdate(t *testing.T) {
+	old, h := oldCluster(t), newCluster(t)
+	revision := func(command string) tree.Spec {
+		shop := withSecret("shop/db")
+		shop.Update = &tree.UpdatePolicy{Parallel: 1, Deadline: time.Hour}
+		for i := range shop.Children {
+			shop.Children[i].Program.Argv = []string{command}
+		}
+		return shop
+	}
+	old.must(secretSet("shop/db", 9), applyTree(revision("v1")))
+	old.placeAll("old-2")
+	old.must(applyTree(revision("v2")))
+	h.restoreBackup(old.snapshot(), Resealed{Secrets: []SecretChange{{Name: "shop/db", Data: []byte("new")}}})
+	if r, updating := h.m.s.trees["shop"].Rollout(); !updating || r.Phase != tree.RolloutUpdating || r.Total != 3 {
+		t.Fatalf("after the restore: %+v", r)
+	}
+	for range 12 { // each round carries out the current orders
+		h.placeWhereAllowed()
+		for _, o := range h.orders("new-1") {
+			if o.Action == tree.Halt {
+				h.must(event(o.Ref, tree.EventExited))
+			} else {
+				h.must(event(o.Ref, tree.EventStarted))
+			}
+		}
+	}
+	h.is("shop", "a running, b running, c running")
+	for _, o := range h.orders("new-1") {
+		if o.Program.Argv[0] != "v2" {
+			t.Errorf("%s runs %s", o.Path, o.Program.Argv)
+		}
+	}
+}
