@@ -147,7 +147,7 @@ func TestAStateIsComparedWithTheLog(t *testing.T) {
 		l.net.Partition([]string{"10.0.0.1"}, []string{"10.0.0.2", "10.0.0.3"})
 		go func() { _, _ = apply(n, statetest.Shop("d"), "") }()
 		synctest.Wait() // it is on its way
-		go func() { _ = n.installRestoredState(n.leading.Load(), data, "") }()
+		go func() { _ = n.installRestoredState(n.leading.Load(), data, fsm.Resealed{}, "") }()
 		l.until("n1 has the restored state", func() bool { return !n.hasChild("shop/b") })
 		if _, err := apply(l.leads(others), statetest.Shop("a", "b", "c"), "r3"); err != nil {
 			t.Fatal(err)

@@ -202,6 +202,7 @@ func TestRestoreDuringUpdate(t *testing.T) {
 		t.Fatalf("after the restore: %+v", r)
 	}
 	for range 12 { // each round carries out the current orders
+		h.apply(advance())
 		h.placeWhereAllowed()
 		for _, o := range h.orders("new-1") {
 			if o.Action == tree.Halt {

@@ -224,6 +224,10 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	old.expect(t, "raft snapshot restore early --yes --recovery-code-file code", 1, `(?s)before its cluster had a recovery code.*restore without --recovery-code-file`)
+	old.run(t, "access add ci --role operate --print")
+	if r := runBinary(t, old.dir, "http://127.0.0.1:9/hook", "notify", "set", "--format", "json", "--data", old.data); r.code != 0 {
+		t.Fatalf("%+v", r)
+	}
 	old.run(t, "raft snapshot save state")
 	l := startLive(t, map[string]string{"shop.yaml": "name: shop\nchildren: [{id: till, exclusive: true, run: sleep 98}]\n"})
 	l.run(t, "apply shop.yaml --wait")
@@ -237,7 +241,13 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r.code != 0 || !found || !strings.Contains(r.err, "that need them cannot start: mill/key") {
 		t.Fatalf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
+	for _, command := range []string{"access add ci --role operate", "notify set --format json"} {
+		if !strings.Contains(r.out, "\n  selfware-node "+command+"\n") {
+			t.Errorf("the restore does not advise %s:\n%s", command, r.out)
+		}
+	}
 	l.expect(t, strings.Replace(strings.TrimSpace(advised), "code.txt", filepath.Join(old.dir, "code"), 1), 0, `now has 1 tree from cluster .*\nrestored 1 secret\n`)
+	l.expect(t, "notify show", 0, `http://127\.0\.0\.1:9\n`)
 	running := func() {
 		t.Helper()
 		l.Wait("wheel alone runs", func(s api.Status) string {
