@@ -172,5 +172,6 @@ children:
 	if after := l.run(t, "secret list"); after != before {
 		t.Errorf("the dry run changed the secret:\n%s", after)
 	}
-	l.expect(t, "secret set lab/db", 0, fmt.Sprintf(effects, "will"))
+	l.expect(t, "secret set lab/db", 0, `^secret lab/db is unchanged; nothing restarts\n$`)
+	l.expect(t, "secret set lab/db=lab.yaml lab/other=lab.yaml", 0, fmt.Sprintf(effects, "will")) // any file will do as a new value
 }
