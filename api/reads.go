@@ -140,23 +140,28 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if changes == nil {
 		changes = []spec.Change{}
 	}
-	notes := slices.Concat(s.refusalNotes(next, others), editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
+	var notes []string
+	refusal := s.predictRefusal(next, others)
+	if refusal != "" {
+		notes = []string{"an apply will be " + refusal}
+	}
+	notes = slices.Concat(notes, editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
 	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
 	tag := fsm.TagNone
 	if old != nil {
 		tag = fsm.Tag(*old)
 	}
-	return Plan{Tree: next.Name, New: old == nil, Tag: tag, Changes: changes, Notes: notes}, index, nil
+	return Plan{Tree: next.Name, New: old == nil, Tag: tag, Changes: changes, Notes: notes, Refusal: refusal}, index, nil
 }
 
-// refusalNotes returns a note with the reason if applying the tree would be refused.
-func (s *Server) refusalNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
+// predictRefusal returns the error that applying the tree would get, or "".
+func (s *Server) predictRefusal(next *tree.Spec, others map[string]*tree.Spec) (refusal string) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if err := v.Refusal(next, others); err != nil {
-			notes = []string{"an apply will be " + err.Error()}
+			refusal = err.Error()
 		}
 	})
-	return notes
+	return refusal
 }
 
 // PathInput is the input of a read about one path.
@@ -166,11 +171,26 @@ type PathInput struct {
 }
 
 func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[Why], error) {
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (Why, error) { return p.explainChildState(in.Path) })
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (Why, error) {
+		w, err := p.explainChildState(in.Path)
+		if err == nil && mayReadTreeFiles(ctx) {
+			w.Command, w.Dir = p.commandOf(in.Path)
+		}
+		return w, err
+	})
 	if err == nil {
 		s.markNotReady(ctx, a.Body.Ports)
 	}
 	return a, err
+}
+
+// commandOf returns the command and the folder that a worker runs with, or nothing for other paths.
+func (p *stateReader) commandOf(path string) (command []string, dir string) {
+	c, ok := p.v.Tree(tree.TreeName(path)).Find(path)
+	if !ok || !c.Worker() {
+		return nil, ""
+	}
+	return c.Spec().Program.Argv, c.Spec().Program.Dir
 }
 
 type epochInput struct {

@@ -2,16 +2,11 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -32,6 +27,10 @@ type Rollout struct {
 	// Until is the next deadline of the update, on the leader's wall clock: the end of min_ready for a
 	// child that is up, or the time by which a child must be up. It is absent if there is no deadline.
 	Until *time.Time `json:"until,omitempty"`
+	// Paused, Canary and OnlySecrets are as in tree.RolloutStatus.
+	Paused      bool `json:"paused,omitempty" doc:"The status is halted although nothing has failed: an operator has paused the update, or it waits after its canary"`
+	Canary      bool `json:"canary,omitempty" doc:"The canary instances are updated, and the update waits to be resumed or rolled back"`
+	OnlySecrets bool `json:"only_secrets,omitempty" doc:"Only secrets have changed, so the update cannot be rolled back"`
 }
 
 // maxListedPaths limits how many children an answer names.
@@ -44,7 +43,7 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
 	}
 	st := &Rollout{
 		Status: string(r.Phase), Done: r.Done, Total: r.Total, By: r.By, Why: p.names.replaceIDs(r.Why),
-		Trying: r.Trying[:min(len(r.Trying), maxListedPaths)],
+		Trying: r.Trying[:min(len(r.Trying), maxListedPaths)], Paused: r.Paused, Canary: r.Canary, OnlySecrets: r.OnlySecrets,
 	}
 	if r.Next > 0 {
 		at := p.wallTime(r.Next)
@@ -53,78 +52,10 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
 	return st
 }
 
-// FileVersion is a current or previous revision of a tree file.
-type FileVersion struct {
-	Number int `json:"version"`
-	// Until is roughly when the revision was replaced, and By is who replaced it. Both are absent for
-	// the current revision.
-	Until *time.Time `json:"until,omitempty"`
-	By    string     `json:"by,omitempty"`
-	// Changes is the number of changes in the revision that replaced this one. Changed lists their
-	// paths, at most 100.
-	Changes int      `json:"changes,omitempty"`
-	Changed []string `json:"changed,omitempty"`
-	// Details describes each entry of Changed for people: "added", "removed", or the keys that changed,
-	// with the new values of run and dir. It is absent for callers who may not read tree files.
-	Details []string `json:"details,omitempty"`
-}
-
-// maxDetailValue limits how many characters of a value are shown in FileVersion.Details.
-const maxDetailValue = 120
-
-// describeFileChange returns the entry of FileVersion.Details for a change.
-func describeFileChange(c spec.Change) string {
-	switch c.Kind {
-	case spec.Add:
-		return "added"
-	case spec.Remove:
-		return "removed"
-	case spec.Reorder:
-		return "children reordered"
-	}
-	var keys []string
-	for _, f := range c.Fields {
-		key := strings.TrimPrefix(f.Name, "pool.template.")
-		if (key == "run" || key == "dir") && f.New != "" {
-			key += fmt.Sprintf(" %.*s", maxDetailValue, f.New)
-			if utf8.RuneCountInString(f.New) > maxDetailValue {
-				key += "…"
-			}
-		}
-		keys = append(keys, key)
-	}
-	return strings.Join(keys, ", ")
-}
-
-// getVersions lists the stored revisions of a tree file, the current revision first.
-func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]FileVersion], error) {
-	mayReadFiles := requestInfoOf(ctx).rights.Role >= access.Operate
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]FileVersion, error) {
-		t := p.v.Tree(in.Name)
-		if t == nil {
-			return nil, notFound("there is no tree %q", in.Name)
-		}
-		all, next := []FileVersion{{Number: t.Version()}}, t.Spec()
-		for _, v := range slices.Backward(t.Versions()) {
-			until := p.wallTime(v.Until)
-			old := FileVersion{Number: v.Number, Until: &until, By: v.By}
-			changes := spec.Diff(&v.Spec, &next)
-			for _, c := range changes[:min(len(changes), maxListedPaths)] {
-				old.Changed = append(old.Changed, c.Path)
-				if mayReadFiles {
-					old.Details = append(old.Details, describeFileChange(c))
-				}
-			}
-			old.Changes, next = len(changes), v.Spec
-			all = append(all, old)
-		}
-		return all, nil
-	})
-}
-
 // addRolloutRoutes adds the routes that control the update of a tree.
 func (s *Server) addRolloutRoutes() {
 	addRoute(s, read, access.View, newGetOperation("versions", "/v1/trees/{name}/versions", "trees", "List the revisions of a tree file that are kept, and what changed after each"), s.getVersions)
+	addRoute(s, read, access.Operate, newGetOperation("diff", "/v1/trees/{name}/diff", "trees", "Compare two revisions of a tree file"), s.getRevisionDiff)
 	for verb, summary := range map[tree.RolloutVerb]string{
 		tree.RolloutPause:  "Pause the update of a tree, so that no more children are updated",
 		tree.RolloutResume: "Continue the update of a tree that was paused or has halted",
@@ -139,7 +70,11 @@ func (s *Server) addRolloutRoutes() {
 					return nil, err
 				}
 				cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbRollout + string(verb), Path: in.Body.Path, Version: in.Body.Version}}
-				return s.submitCommand(ctx, in.Written, cmd, "rollout "+string(verb)+" of "+in.Body.Path+" is accepted")
+				accepted := "rollout " + string(verb) + " of " + in.Body.Path + " is accepted"
+				if verb == tree.RolloutRevert {
+					return s.submitRollback(ctx, in.Written, cmd, accepted)
+				}
+				return s.submitCommand(ctx, in.Written, cmd, accepted)
 			})
 	}
 }

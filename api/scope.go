@@ -77,6 +77,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 	case *usageInput:
 		paths = some(in.Path)
 	case *problemsInput, *dryRunInput: // Overview and DryRun check the rights themselves
+	case *diffInput:
+		paths = []string{in.Name}
 	case *treeNameInput:
 		paths = []string{in.Name}
 	case interface{ portPath() string }:
@@ -151,12 +153,12 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 	return err
 }
 
-// previousRevision returns an earlier file of a tree, or the most recent earlier file if version is 0.
-// It returns an empty Spec if that file is not stored.
+// previousRevision returns an earlier file of a tree. If version is 0, that is the most recent earlier file
+// whose update was complete. It returns an empty Spec if that file is not stored.
 func previousRevision(t *supervisor.Tree, version int) tree.Spec {
 	all := t.Versions()
 	for i := len(all) - 1; i >= 0; i-- {
-		if version == 0 || all[i].Number == version {
+		if version == 0 && !all[i].Unfinished || all[i].Number == version {
 			return all[i].Spec
 		}
 	}

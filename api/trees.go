@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -15,8 +16,9 @@ import (
 
 // Changes is a request to apply and delete several trees at once.
 type Changes struct {
-	Apply  []string `json:"apply,omitempty" doc:"Texts of tree files, in YAML or JSON, one for each tree to create or change"`
-	Delete []string `json:"delete,omitempty" doc:"Names of trees to stop and remove"`
+	Apply   []string `json:"apply,omitempty" doc:"Texts of tree files, in YAML or JSON, one for each tree to create or change"`
+	Delete  []string `json:"delete,omitempty" doc:"Names of trees to stop and remove"`
+	Message string   `json:"message,omitempty" maxLength:"512" doc:"A note that is stored with each new revision, and that every role can read. It needs level 2"`
 }
 
 type changesInput struct {
@@ -33,44 +35,44 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 	if len(in.Body.Apply)+len(in.Body.Delete) == 0 {
 		return nil, badRequest("there is no tree to change: give apply, delete or both")
 	}
+	if len(in.Body.Apply) == 0 && in.Body.Message != "" {
+		return nil, badRequest("a message is stored with a new revision, but there is no file to apply")
+	}
 	trees, err := parseTreeFiles(in.Body.Apply)
 	if err != nil {
 		return nil, err
 	}
-	cmd := fsm.Command{Type: fsm.TypeBatch}
-	var notes []string
+	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message}
+	notes := make([][]string, len(trees))
 	for i := range trees {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})
-		notes = append(notes, s.applyNotes(&trees[i], indexByName(trees))...)
+		notes[i] = s.applyNotes(&trees[i], indexByName(trees))
 	}
 	for _, name := range in.Body.Delete {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})
 	}
-	done, err := s.submitCommand(ctx, in.Written, cmd, describeTreeChanges(trees, in.Body.Delete))
-	if err == nil && len(notes) > 0 {
-		done.Body.Message += "; " + strings.Join(notes, "; ")
+	if len(trees) == 0 {
+		return s.submitCommand(ctx, in.Written, cmd, describeDeleted(in.Body.Delete))
 	}
-	return done, err
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		var sentences []string
+		for i := range trees {
+			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
+			sentences = append(sentences, strings.Join(append([]string{text}, notes[i]...), "; "))
+		}
+		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete))
+	})
 }
 
-func describeTreeChanges(applied []tree.Spec, deleted []string) string {
-	var names, what []string
-	for _, t := range applied {
-		names = append(names, t.Name)
+// describeDeleted says that the trees are being deleted, or returns "" if there are none.
+func describeDeleted(names []string) string {
+	switch len(names) {
+	case 0:
+		return ""
+	case 1:
+		return "tree " + names[0] + " is being deleted"
 	}
-	for _, part := range []struct {
-		names          []string
-		one, many, did string
-	}{{names, "is", "are", "applied"}, {deleted, "is being", "are being", "deleted"}} {
-		switch len(part.names) {
-		case 0:
-		case 1:
-			what = append(what, fmt.Sprintf("tree %s %s %s", part.names[0], part.one, part.did))
-		default:
-			what = append(what, fmt.Sprintf("trees %s %s %s", strings.Join(part.names, ", "), part.many, part.did))
-		}
-	}
-	return strings.Join(what, "; ")
+	return "trees " + strings.Join(names, ", ") + " are being deleted"
 }
 
 // parseTreeFiles parses the files of one request. An error says which file has the mistake.

@@ -21,7 +21,7 @@ func TestSeveralTrees(t *testing.T) {
 		t.Errorf("the plans are %+v", plans)
 	}
 	done := must(c.ApplyAll(t.Context(), []string{bake, mill}))(t)
-	if want := "trees bake, mill are applied: 2 children are affected; it will wait for mill/sieve: tree mill has no mill/sieve"; done.Message != want {
+	if want := "Applied bake: 1 child will start; it will wait for mill/sieve: tree mill has no mill/sieve. Applied mill: 1 child will start"; done.Message != want {
 		t.Errorf("apply says %q, want %q", done.Message, want)
 	}
 	_, err := c.ApplyAll(t.Context(), []string{strings.Replace(mill, "wheel", "sail", 1), "name: bake\nchildren: [{id: oven, supervisor: {}, children: [{id: a, run: a}]}]\n"})

@@ -211,6 +211,10 @@ type Why struct {
 	Child     ChildStatus     `json:"child"`
 	Budget    tree.Budget     `json:"budget"`
 	Decisions []tree.Decision `json:"decisions"`
+	// Command and Dir are those of the revision that a worker runs. They are absent for callers who may
+	// not read tree files.
+	Command []string `json:"command,omitempty" doc:"The command of the revision that a worker runs; absent for the role view"`
+	Dir     string   `json:"dir,omitempty" doc:"The folder of the revision that a worker runs; absent for the role view"`
 	// DecidedAt holds the approximate time of each decision, by the leader's wall clock.
 	DecidedAt []time.Time `json:"decided_at,omitempty"`
 	// FirstAt holds the time at which each decision first occurred. Repeated equal decisions are stored
@@ -251,6 +255,8 @@ type Plan struct {
 	Changes []spec.Change `json:"changes"`
 	// Notes describe further effects of the file, such as on pools that were scaled.
 	Notes []string `json:"notes,omitempty"`
+	// Refusal is the error that applying the file would get. A note also quotes it.
+	Refusal string `json:"refusal,omitempty" doc:"The error that applying the file would get; absent if it would be accepted"`
 }
 
 // Done is the answer to a write.
@@ -258,6 +264,8 @@ type Done struct {
 	// Index is the log index at which the request was carried out.
 	Index   uint64 `json:"index"`
 	Message string `json:"message"`
+	// Revision is the revision of the tree file after an apply of one tree, or after a rollback.
+	Revision int `json:"revision,omitempty" doc:"After an apply of one tree, or a rollback: the revision of the tree file"`
 	// Siblings lists the children that would also have restarted if the child had crashed. Set Ask.Group
 	// to restart them too.
 	Siblings []string `json:"siblings,omitempty" doc:"After a restart or a move: paths of the siblings that a crash would have restarted too, and that keep running"`
@@ -285,7 +293,7 @@ type Ask struct {
 	To string `json:"to,omitempty" maxLength:"256" doc:"Node to move to, by name or id; any other node if empty"`
 	// Why is the recorded reason for a pause, a resume or a reset.
 	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason for a pause, a resume or a reset; it is recorded with the decision" example:"the disk is fixed"`
-	// Version is the revision of the tree file to roll back to. 0 means the revision before the update.
+	// Version is the revision of the tree file to roll back to. 0 means the revision before the last update.
 	Version int `json:"version,omitempty" minimum:"1" doc:"For a rollback: the revision of the tree file to go back to. It works even if no update is under way"`
 	// Group, for a restart or a move, also restarts the siblings that a crash would restart.
 	Group bool `json:"group,omitempty" doc:"For a restart or a move: also restart the siblings that a crash of the child would restart, by the strategy of its supervisor"`

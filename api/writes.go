@@ -103,7 +103,8 @@ type applyInput struct {
 	Written
 	Expected
 	File
-	Name string `path:"name" maxLength:"64" doc:"Name of the tree, the same as in the file"`
+	Name    string `path:"name" maxLength:"64" doc:"Name of the tree, the same as in the file"`
+	Message string `query:"message" maxLength:"512" doc:"A note that is stored with the new revision, and that every role can read. It needs level 2"`
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {
@@ -118,10 +119,17 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], 
 	if err != nil {
 		return nil, err
 	}
-	notes := s.applyNotes(&tree, nil)
-	done, err := s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag}, "tree "+in.Name+" is applied")
-	if err == nil && len(notes) > 0 {
-		done.Body.Message += "; " + strings.Join(notes, "; ")
+	if err := checkRevisionMessage(in.Message); err != nil {
+		return nil, err
+	}
+	notes, revision := s.applyNotes(&tree, nil), 0
+	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Message: in.Message}
+	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
+		text, revision = s.describeApplied(in.Name, in.Message, r)
+		return strings.Join(append([]string{text}, notes...), "; ")
+	})
+	if err == nil {
+		done.Body.Revision = revision
 	}
 	return done, err
 }

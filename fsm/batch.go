@@ -59,7 +59,7 @@ func (s *state) applyBatch(c *Command) Result {
 	}
 	var all Result
 	for i := range c.Batch {
-		res := s.applyBatchPart(&c.Batch[i], c.By)
+		res := s.applyBatchPart(&c.Batch[i], c.By, c.Message)
 		all.Decisions = append(all.Decisions, res.Decisions...)
 		if res.Err != nil && all.Err == nil {
 			all.Err = res.Err
@@ -68,16 +68,12 @@ func (s *state) applyBatch(c *Command) Result {
 	return all
 }
 
-func (s *state) applyBatchPart(c *Command, by string) Result {
+func (s *state) applyBatchPart(c *Command, by, message string) Result {
 	if c.Type == TypeDeleteTree {
 		ds, err := s.stepTree(s.trees[c.Name], tree.Delete{By: by})
 		return Result{Err: err, Decisions: ds}
 	}
-	members := s.membersFor(c.Tree)
-	if t := s.trees[c.Tree.Name]; t != nil {
-		return s.editTree(t, tree.Edit{Spec: *c.Tree, By: by, Members: members})
-	}
-	return s.createTree(c.Tree, by, members)
+	return s.createOrEditTree(tree.Edit{Spec: *c.Tree, By: by, Message: message})
 }
 
 // checkBatchConditions checks that the batch names each tree only once, and that each tree is in the

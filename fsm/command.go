@@ -72,6 +72,9 @@ type Command struct {
 	// tree must have, or TagNone if the tree must not exist. If it is empty, there is no condition.
 	If string `cbor:"20,keyasint,omitempty"`
 
+	// Message is stored with the revisions that an apply or a batch creates.
+	Message string `cbor:"60,keyasint,omitempty" json:"message,omitempty" level:"2"`
+
 	// Worker is the id of the node that reported Events, if that node is a worker node.
 	Worker string `cbor:"22,keyasint,omitempty" level:"1"`
 

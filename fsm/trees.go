@@ -47,11 +47,15 @@ func (s *state) checkTreeTag(name, wantTag string) error {
 
 // applyTree creates a tree, or edits the existing tree with the same name.
 func (s *state) applyTree(c *Command) Result {
-	spec, by := c.Tree, c.By
-	if err := s.checkTreeTag(spec.Name, c.If); err != nil {
+	if err := s.checkTreeTag(c.Tree.Name, c.If); err != nil {
 		return Result{Err: err}
 	}
-	members := s.membersFor(spec)
+	return s.checkAndApplyEdit(tree.Edit{Spec: *c.Tree, By: c.By, Message: c.Message})
+}
+
+// checkAndApplyEdit is like createOrEditTree, but first checks the spec against the rest of the cluster.
+func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
+	spec := &edit.Spec
 	if err := s.checkChildLimit(specsByName{spec.Name: spec}); err != nil {
 		return Result{Err: err}
 	}
@@ -64,10 +68,16 @@ func (s *state) applyTree(c *Command) Result {
 	if err := s.checkSecretsExist(spec); err != nil {
 		return Result{Err: err}
 	}
-	if t := s.trees[spec.Name]; t != nil {
-		return s.editTree(t, tree.Edit{Spec: *spec, By: by, Members: members})
+	return s.createOrEditTree(edit)
+}
+
+// createOrEditTree gives the edit to its tree, or creates the tree if there is none. It sets edit.Members.
+func (s *state) createOrEditTree(edit tree.Edit) Result {
+	edit.Members = s.membersFor(&edit.Spec)
+	if t := s.trees[edit.Spec.Name]; t != nil {
+		return s.editTree(t, edit)
 	}
-	return s.createTree(spec, by, members)
+	return s.createTree(edit)
 }
 
 // specsByName holds the specs that one command applies, by tree name.
@@ -106,7 +116,8 @@ func (s *state) editTree(t *supervisor.Tree, edit tree.Edit) Result {
 	return Result{Err: err, Decisions: ds}
 }
 
-func (s *state) createTree(spec *tree.Spec, by string, members []tree.Member) Result {
+func (s *state) createTree(edit tree.Edit) Result {
+	spec, by, members := &edit.Spec, edit.By, edit.Members
 	if len(s.trees) >= MaxTrees {
 		return Result{Err: refusalError("cluster.trees", numberText(MaxTrees))}
 	}
@@ -121,6 +132,7 @@ func (s *state) createTree(spec *tree.Spec, by string, members []tree.Member) Re
 	s.clearStartFailures(t, spec.Name)
 	s.appendTreeRecord("tree.new", spec.Name, by)
 	ds, err := s.stepTree(t, tree.Start{Path: spec.Name})
+	t.SetCreator(by, edit.Message)
 	return Result{Err: err, Decisions: ds}
 }
 
@@ -161,6 +173,14 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	if v.Version > 0 {
 		return s.revertToVersion(t, v, by)
 	}
+	if s.level >= 2 && v.Verb == VerbRollout+string(tree.RolloutRevert) && v.Path == t.Name() {
+		switch version, err := t.RevertTarget(); {
+		case err != nil:
+			return Result{Err: err}
+		case version > 0:
+			return s.revertToVersion(t, &Verb{Verb: v.Verb, Path: v.Path, Version: version}, by)
+		}
+	}
 	in, err := s.inputForVerb(v, by)
 	if err != nil {
 		return Result{Err: err}
@@ -180,7 +200,7 @@ func (s *state) revertToVersion(t *supervisor.Tree, v *Verb, by string) Result {
 	var kept []string
 	for _, old := range t.Versions() {
 		if old.Number == v.Version {
-			return s.applyTree(&Command{Tree: &old.Spec, By: fmt.Sprintf("%s (version %d again)", by, old.Number)})
+			return s.checkAndApplyEdit(tree.Edit{Spec: old.Spec, By: fmt.Sprintf("%s (version %d again)", by, old.Number), Restores: old.Number})
 		}
 		kept = append(kept, strconv.Itoa(old.Number))
 	}

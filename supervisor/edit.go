@@ -32,7 +32,8 @@ func (t *Tree) onEdit(in tree.Edit) error {
 		r.Begun, r.Approved = old.Begun, old.Approved
 		r.keepHalted(old, old.Paused != "")
 	}
-	t.saveVersion(&in.Spec, in.By)
+	r.Approved = r.Approved || in.Restores > 0 && t.level >= admissionLevel // a rollback has no canaries
+	t.saveVersionForEdit(&in)
 	t.applySpec(in.Spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }

@@ -29,6 +29,7 @@ type State struct {
 	History  []*tree.Decision  `json:"history,omitempty"`
 	Versions []Version         `json:"versions,omitempty"`
 	Edits    int               `json:"edits,omitempty"`
+	Origin   *Origin           `json:"origin,omitempty"`
 	// Scaled are the pools whose size an operator has set, by path.
 	Scaled  []tree.Scaled     `json:"scaled,omitempty"`
 	Born    tree.Epoch        `json:"born,omitempty"`
@@ -90,7 +91,7 @@ func (t *Tree) stateWithoutNodes() State {
 		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
 		Down: t.root.down, Pause: t.root.pause, Begun: t.root.readRestartState().begun, Shared: t.root.readRestartState().shared, History: t.root.history.toStateFormat(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.startedIn, Deps: t.deps, Follows: t.follows, Unbegun: t.nothingStarted,
-		Versions: t.versions, Edits: t.edits, Secrets: t.secrets, Extra: t.extras, Retry: t.root.latestRetry(),
+		Versions: t.versions, Edits: t.edits, Origin: t.origin, Secrets: t.secrets, Extra: t.extras, Retry: t.root.latestRetry(),
 	}
 	for _, n := range t.leavingNodes() {
 		ns := n.stateWithoutHistory()
@@ -147,7 +148,7 @@ func FromState(s State) (*Tree, error) {
 	t.setRetry(t.root, s.Retry)
 	t.updateStartsBlocked()
 	t.nothingStarted = s.Unbegun
-	t.versions, t.edits = s.Versions, s.Edits
+	t.versions, t.edits, t.origin = s.Versions, s.Edits, s.Origin
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life

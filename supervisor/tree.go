@@ -79,6 +79,7 @@ type Tree struct {
 	// versions.go.
 	versions []Version
 	edits    int
+	origin   *Origin // of the current spec
 	// rollout is the Edit that is being carried out child by child, or the last one if it was
 	// reverted.
 	rollout *rollout

@@ -2,14 +2,17 @@ package supervisor
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/tree"
 )
 
 // This file keeps the previous specs of a tree, so that an operator can roll back to them. Nothing is
-// kept at level 0, or for a tree that was never edited.
+// kept at level 0, or for a tree that was never edited. From level 2 on, it also records how each revision
+// came about. The manual calls a version of the spec a revision.
 
 // These limit the previous specs that are kept for one tree. Beyond them, the oldest spec is dropped.
 const (
@@ -25,6 +28,46 @@ type Version struct {
 	Until time.Duration `json:"until"`
 	By    string        `json:"by,omitempty"`
 	Size  int           `json:"size"`
+	// Origin is nil if the spec was applied below level 2.
+	Origin *Origin `json:"origin,omitempty"`
+	// Unfinished is set if the spec was replaced before its rollout was complete. It needs level 2.
+	Unfinished bool `json:"unfinished,omitempty"`
+}
+
+// Origin says how a revision of a spec came about. It never changes.
+type Origin struct {
+	// Index and At are the index and the time of the log entry that created the revision.
+	Index   uint64        `json:"index"`
+	At      tree.WallTime `json:"at"`
+	By      string        `json:"by,omitempty"`
+	Message string        `json:"message,omitempty"`
+	// Rollback is set if the revision restores an earlier one. Restores is the number of that revision,
+	// or 0 if the update that was rolled back began below level 2.
+	Rollback bool `json:"rollback,omitempty"`
+	Restores int  `json:"restores,omitempty"`
+	// Failure is the stored form of Reason.
+	Failure string `json:"failure,omitempty"`
+}
+
+// Reason returns the failure that caused an automatic rollback, or "".
+func (o *Origin) Reason() string { return renderText(text(o.Failure)) }
+
+// Origin returns how the current spec came about, or nil if it was applied below level 2.
+func (t *Tree) Origin() *Origin { return t.origin }
+
+// SetCreator records who created the tree, and with which message. Call it after the tree's first Step.
+func (t *Tree) SetCreator(by, message string) {
+	t.setOrigin(Origin{By: by, Message: message})
+	t.digests.rest = Digest{}
+}
+
+// setOrigin records that the current step has created the current revision.
+func (t *Tree) setOrigin(o Origin) {
+	t.origin = nil
+	if t.level >= admissionLevel {
+		o.Index, o.At = t.at.Index, t.wall
+		t.origin = &o
+	}
 }
 
 // Version returns the number of the current spec.
@@ -33,14 +76,38 @@ func (t *Tree) Version() int { return t.edits + 1 }
 // Versions returns the previous specs that are kept, oldest first. Do not change them.
 func (t *Tree) Versions() []Version { return t.versions }
 
-// saveVersion adds the current spec to t.versions, unless next is equal to it. by names who replaces it.
-func (t *Tree) saveVersion(next *tree.Spec, by string) {
+// saveVersionForEdit starts a new revision for an Edit. Call it before the spec and the rollout change.
+func (t *Tree) saveVersionForEdit(in *tree.Edit) {
+	by := in.By
+	if in.Restores > 0 {
+		by = strings.TrimSuffix(by, fmt.Sprintf(" (version %d again)", in.Restores)) // Version.By keeps this suffix
+	}
+	t.saveVersion(&in.Spec, in.By, Origin{By: by, Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+}
+
+// saveVersionForRevert starts a new revision for the revert of the current rollout to base. cause is the
+// failure of a child, or the command of an operator. Call it before the spec and the rollout change.
+func (t *Tree) saveVersionForRevert(base *tree.Spec, by string, cause tree.Cause) {
+	origin := Origin{By: by, Rollback: true, Restores: t.rollout.BaseRevision}
+	if cause.Path != "" {
+		origin.Failure = t.textToStore(newMessage("revision.failed", text(cause.Path), text(cause.Detail)))
+	}
+	t.saveVersion(base, by, origin)
+}
+
+// saveVersion adds the current spec to t.versions, unless next is equal to it. by names who replaces it,
+// and origin describes the revision that next becomes.
+func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
 	if t.level == 0 || t.host != "" || equalJSON(&t.spec, next) {
 		return
 	}
 	data, _ := json.Marshal(t.spec) // plain data, so there is no error
 	t.edits++
-	t.versions = append(slices.Clip(t.versions), Version{Number: t.edits, Spec: t.spec, Until: t.at.Time, By: by, Size: len(data)})
+	t.versions = append(slices.Clip(t.versions), Version{
+		Number: t.edits, Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
+		Origin: t.origin, Unfinished: t.level >= admissionLevel && t.isRollingOutSpec(),
+	})
+	t.setOrigin(origin)
 	total := 0
 	for i, v := range slices.Backward(t.versions) {
 		total += v.Size
@@ -49,4 +116,35 @@ func (t *Tree) saveVersion(next *tree.Spec, by string) {
 			break
 		}
 	}
+}
+
+// isRollingOutSpec reports whether a rollout from another spec to the current spec is in progress or halted.
+func (t *Tree) isRollingOutSpec() bool {
+	return t.rollout.isActive() && t.rollout.Base != nil && !equalJSON(t.rollout.Base, &t.spec)
+}
+
+// RevertTarget returns the revision that a revert goes back to if the operator names none. It returns 0 if
+// a rollout is active, which a tree.Rollout input reverts instead. It returns an error if the previous
+// revision may be a bad one, or if there is none. These rules apply from level 2 on.
+func (t *Tree) RevertTarget() (int, error) {
+	name, current := text(t.spec.Name), numberText(t.Version())
+	isRollback := t.origin != nil && t.origin.Rollback
+	switch {
+	case isRollback && t.isRollingOutSpec() && t.rollout.Phase == tree.RolloutUpdating:
+		return 0, refusalError("revert.rolling-back", name, numberText(t.origin.Restores))
+	case t.rollout.isActive():
+		return 0, nil
+	case len(t.versions) == 0:
+		return 0, refusalError("revert.first", name)
+	}
+	previous := t.versions[len(t.versions)-1]
+	switch {
+	case t.origin == nil:
+		return 0, refusalError("revert.unknown", name, current)
+	case isRollback:
+		return 0, refusalError("revert.twice", name, current, numberText(previous.Number))
+	case previous.Unfinished:
+		return 0, refusalError("revert.unfinished", name, numberText(previous.Number))
+	}
+	return previous.Number, nil
 }

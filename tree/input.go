@@ -247,6 +247,9 @@ type Edit struct {
 	By   string `json:"by,omitempty"`
 	// Members are the nodes of the cluster, for a spec that uses each_node.
 	Members []Member `json:"members,omitempty"`
+	// Message is stored with the new revision. Restores, for a rollback, is the revision that Spec comes from.
+	Message  string `json:"message,omitempty"`
+	Restores int    `json:"restores,omitempty"`
 }
 
 func (ChildEvent) isInput() {}

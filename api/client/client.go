@@ -19,12 +19,13 @@ import (
 // Client sends requests to one node, which forwards them if necessary. Its methods may be
 // called from any goroutine. If the node answers with an error, that is an *api.Problem.
 type Client struct {
-	cfg   Config
-	nodes *nodeList
-	http  *http.Client
-	stale bool
-	tag   string
-	key   string
+	cfg     Config
+	nodes   *nodeList
+	http    *http.Client
+	stale   bool
+	tag     string
+	key     string
+	message string
 }
 
 // Stale returns a client whose reads are answered at once from the node's own replica, which
@@ -106,8 +107,12 @@ func (c *Client) Spec(ctx context.Context, name string) (string, error) {
 // Apply creates or changes the tree that the text of a tree file describes; name is its name.
 // by says who asks; if it is empty, Config.By counts.
 func (c *Client) Apply(ctx context.Context, name, text, by string) (api.Done, error) {
+	var query url.Values
+	if c.message != "" {
+		query = url.Values{"message": {c.message}}
+	}
 	return callJSON[api.Done](ctx, c, request{
-		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name),
+		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name), query: query,
 		body: []byte(text), contentType: "application/yaml", by: by, conditional: true,
 	})
 }
@@ -122,7 +127,7 @@ func (c *Client) Plan(ctx context.Context, text string) (api.Plan, error) {
 // ApplyAll creates or changes the trees that the texts of tree files describe: all of them, or
 // none.
 func (c *Client) ApplyAll(ctx context.Context, files []string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/trees", api.Changes{Apply: files})
+	return postJSON[api.Done](ctx, c, "/v1/trees", api.Changes{Apply: files, Message: c.message})
 }
 
 // DeleteAll stops and removes trees: all of them, or none.
@@ -154,7 +159,8 @@ func (c *Client) VerbGroup(ctx context.Context, verb, path, to string) (api.Done
 	return postJSON[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to, Group: true})
 }
 
-// Rollout pauses, resumes or reverts the update of a tree.
+// Rollout pauses, resumes or reverts the update of a tree. From level 2 on, it also reverts an update that
+// has finished.
 func (c *Client) Rollout(ctx context.Context, verb tree.RolloutVerb, tree string) (api.Done, error) {
 	return postJSON[api.Done](ctx, c, "/v1/rollout/"+url.PathEscape(string(verb)), api.Ask{Path: tree})
 }

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
@@ -32,6 +34,7 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 		facts = append(facts, fmt.Sprintf("cpu %.2f, memory %s MiB", u.CPU, formatMemoryUsage(u)))
 	}
 	h.Lines = append(h.Lines, fmt.Sprintf("%s. Restarts so far: %s, moves: %s.", strings.Join(facts, ", "), formatNumber(c.Restarts), formatNumber(c.Moves)))
+	h.Lines = append(h.Lines, p.describeRevision(t, c)...)
 	if secret := t.LacksSecret(c.Path); secret != "" {
 		h.Lines = append(h.Lines, "It needs the secret "+secret+".")
 	} else if c.Phase == tree.PhasePending {
@@ -39,6 +42,29 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 			h.Lines = append(h.Lines, withFullStop("It waits for a node: "+p.sentenceForViewer(r.Why)))
 		}
 	}
+}
+
+// describeRevision says which revision a worker runs. Viewers who may read tree files also get its command
+// and its folder.
+func (p *page) describeRevision(t *supervisor.Tree, c supervisor.Outline) (lines []string) {
+	if c.Extra {
+		lines = append(lines, "It is an extra instance, which only runs while the other instances are replaced.")
+	}
+	switch {
+	case c.Revision == t.Version():
+		lines = append(lines, fmt.Sprintf("It has revision %d of the tree file, the current one.", c.Revision))
+	case c.Revision > 0:
+		lines = append(lines, fmt.Sprintf("It has revision %d of the tree file. The current revision is %d.", c.Revision, t.Version()))
+	}
+	program := c.Below.Spec().Program
+	if p.rights.Role < access.Operate || len(program.Argv) == 0 {
+		return lines
+	}
+	lines = append(lines, "Command: "+cmdline.Join(program.Argv))
+	if program.Dir != "" {
+		lines = append(lines, "Folder: "+program.Dir)
+	}
+	return lines
 }
 
 func formatMemoryUsage(u *usage.ChildUsage) string {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/urfave/cli/v2"
 
@@ -26,6 +27,9 @@ const (
 
 	// previewTimeout limits the reads that only serve to describe the effects of a change.
 	previewTimeout = 2 * time.Second
+
+	// maxMessageLength is the API's limit for the message of a revision, in characters.
+	maxMessageLength = 512
 )
 
 func planCommand() *cli.Command {
@@ -51,7 +55,7 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, plans[0])
 	}
 	for _, p := range plans {
-		if len(plans) > 1 || slices.ContainsFunc(p.Notes, isRefusalNote) {
+		if len(plans) > 1 || willBeRefused(p) {
 			p.Tag = "" // --if-match is only for one tree, and is no use for an apply that will be refused
 		}
 		show.Plan(c.App.Writer, p, outputStyle())
@@ -71,8 +75,10 @@ func fetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]api.P
 	return []api.Plan{plan}, nil
 }
 
-// isRefusalNote reports whether a note of a plan quotes the error with which apply would be refused.
-func isRefusalNote(note string) bool { return strings.Contains(note, tree.ErrRefused.Error()+": ") }
+// willBeRefused reports whether a plan says that apply will be refused. Version 0.2 says so only in a note.
+func willBeRefused(p api.Plan) bool {
+	return p.Refusal != "" || len(p.Notes) > 0 && strings.HasPrefix(p.Notes[0], "an apply will be ")
+}
 
 func applyCommand() *cli.Command {
 	return &cli.Command{
@@ -81,6 +87,7 @@ func applyCommand() *cli.Command {
 		Flags: []cli.Flag{
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			timeoutFlag(), stableForFlag(), ifMatchFlag(),
+			&cli.StringFlag{Name: "message", Aliases: []string{"m"}, Usage: "store this `TEXT` with the new revision, for rollout history"},
 		},
 		Action: withClient(applyTrees),
 	}
@@ -88,6 +95,10 @@ func applyCommand() *cli.Command {
 
 func applyTrees(c *cli.Context, cl *client.Client) error {
 	stable, err := stableForFromFlags(c)
+	if err != nil {
+		return err
+	}
+	message, err := revisionMessage(c)
 	if err != nil {
 		return err
 	}
@@ -101,19 +112,34 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	plans := previewApply(c.Context, cl, texts)
 	var done api.Done
 	if len(names) > 1 {
-		done, err = noteNoneChanged(cl.ApplyAll(c.Context, texts))
+		done, err = noteNoneChanged(cl.WithMessage(message).ApplyAll(c.Context, texts))
 	} else {
-		done, err = cl.If(c.String("if-match")).Apply(c.Context, names[0], texts[0], "")
+		done, err = cl.WithMessage(message).If(c.String("if-match")).Apply(c.Context, names[0], texts[0], "")
 	}
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
 	printApplyEffects(c.App.Writer, plans)
+	if message != "" && len(names) == 1 && done.Revision == 0 {
+		fmt.Fprintln(c.App.ErrWriter, "warning: the message was not stored, because the leader runs an older version")
+	}
 	if !c.Bool("wait") {
 		return nil
 	}
 	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable}, names...)
+}
+
+// revisionMessage returns the value of --message.
+func revisionMessage(c *cli.Context) (string, error) {
+	message := strings.TrimSpace(c.String("message"))
+	switch length := utf8.RuneCountInString(message); {
+	case !utf8.ValidString(message):
+		return "", usagef("cannot use --message: the text is not valid UTF-8")
+	case length > maxMessageLength:
+		return "", usagef("cannot use --message: the text has %d characters, and the limit is %d", length, maxMessageLength)
+	}
+	return message, nil
 }
 
 // previewApply returns the plans that describe what applying the files will do. A plan assumes that its
@@ -177,9 +203,12 @@ func stableForFromFlags(c *cli.Context) (time.Duration, error) {
 
 // awaitedChange is a change to trees for which --wait waits.
 type awaitedChange struct {
-	index      uint64 // of its log entry
-	stableFor  time.Duration
-	isRollback bool // the user has asked to roll an update back, so a reverted update is no failure
+	index     uint64 // of its log entry
+	stableFor time.Duration
+	// isRollback is set if the user has asked for a rollback, which created this revision. A reverted update
+	// is then no failure, unless the tree has a later revision: then the rollback itself was rolled back.
+	isRollback bool
+	revision   int
 }
 
 // waitUntilSettled waits until the trees have settled, for at most --timeout. Unless that flag is given,
@@ -205,7 +234,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			if t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
 				over.Reset(limit)
 			}
-			if change.isRollback && t.Rollout != nil && t.Rollout.Status == "reverted" {
+			if change.isRollback && t.Revision == change.revision && t.Rollout != nil && t.Rollout.Status == "reverted" {
 				t.Rollout = nil
 			}
 			latest[name] = t

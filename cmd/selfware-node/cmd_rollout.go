@@ -23,19 +23,26 @@ func rolloutCommand() *cli.Command {
 		}
 	}
 	return &cli.Command{
-		Name: "rollout", Usage: "pause, resume or roll back the rolling update of a tree, or list its revisions",
+		Name: "rollout", Usage: "pause, resume or roll back the rolling update of a tree, or list and compare its revisions",
 		Subcommands: []*cli.Command{
 			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
-			subcommand(tree.RolloutResume, "continue a rolling update that was paused, or has halted after a failure", "",
+			subcommand(tree.RolloutResume, "continue a rolling update that was paused, waits after its canary, or has halted after a failure", "",
 				waitFlag("wait until the update is complete and all children stay up"), timeoutFlag(), stableForFlag()),
-			subcommand(tree.RolloutRevert, "roll back the update in progress, or go back to an earlier revision with --to",
-				"   Without --to, this rolls back an update that is in progress or has halted. To undo an update\n"+
-					"   that has finished, look up the revision with `rollout history` and give its number to --to.",
-				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `VERSION` number; required once the update has finished", DefaultText: "the revision before the update in progress"},
+			subcommand(tree.RolloutRevert, "roll back the last update, or go back to an earlier revision with --to",
+				"   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n"+
+					"   If the current revision is already a rollback, or the update to the previous revision never finished,\n"+
+					"   look up a revision with `rollout history` and give its number to --to.",
+				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `VERSION` number", DefaultText: "the revision before the last update"},
 				waitFlag("wait until the rollback is complete and all children stay up"), timeoutFlag(), stableForFlag()),
 			{
 				Name: "history", Usage: "list the recent revisions of a tree file, and what changed in each", ArgsUsage: "TREE",
 				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showTreeHistory),
+			},
+			{
+				Name: "diff", Usage: "show the differences between two revisions of a tree file", ArgsUsage: "TREE [FROM] [TO]",
+				Description: "   FROM and TO are revision numbers, as in `rollout history`. TO defaults to the current revision,\n" +
+					"   and FROM to the previous revision.",
+				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showRevisionDiff),
 			},
 		},
 	}
@@ -59,8 +66,8 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	} else {
 		done, err = cl.Rollout(c.Context, verb, name)
 	}
-	cancelsUpdate := verb == tree.RolloutRevert && version == 0
-	if cancelsUpdate && isRefused(err) {
+	isRollback := verb == tree.RolloutRevert
+	if isRollback && version == 0 && isRefused(err) {
 		return explainRefusedRevert(c.Context, cl, name, err)
 	}
 	if err != nil {
@@ -70,12 +77,16 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	if !c.Bool("wait") {
 		return nil
 	}
-	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable, isRollback: cancelsUpdate}, name)
+	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable, isRollback: isRollback && version == 0, revision: done.Revision}, name)
 }
 
-// explainRefusedRevert says how to go back if the last update of a tree has finished. Otherwise it returns
-// refusal.
+// explainRefusedRevert says how to go back after a finished update in a cluster below level 2, which needs
+// --to for that. Otherwise it returns refusal.
 func explainRefusedRevert(ctx context.Context, cl *client.Client, name string, refusal error) error {
+	st, err := cl.Status(ctx)
+	if err != nil || st.Cluster.Level >= 2 {
+		return refusal
+	}
 	t, err := cl.Tree(ctx, name)
 	if err != nil || t.Rollout != nil {
 		return refusal
@@ -105,6 +116,26 @@ func showTreeHistory(c *cli.Context, cl *client.Client) error {
 		// This names no revision, because the previous one may be the one that was just rolled back.
 		fmt.Fprintf(c.App.ErrWriter, "to roll back, choose a version above: %s\n", cmdline.FormatWithFlags("rollout revert", []string{c.Args().First()}, "--to=VERSION"))
 	}
+	return nil
+}
+
+func showRevisionDiff(c *cli.Context, cl *client.Client) error {
+	var revisions [2]int
+	for i, arg := range c.Args().Tail() {
+		n, err := strconv.Atoi(arg)
+		if err != nil || n < 1 {
+			return usagef("cannot use %q as a revision: give a number from `%s`", arg, cmdline.Format("rollout history", c.Args().First()))
+		}
+		revisions[i] = n
+	}
+	diff, err := cl.Diff(c.Context, c.Args().First(), revisions[0], revisions[1])
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return printJSON(c, diff)
+	}
+	show.RevisionDiff(c.App.Writer, diff, outputStyle())
 	return nil
 }
 

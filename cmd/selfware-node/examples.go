@@ -45,8 +45,12 @@ var commandExamples = map[string][]example{
 	"rollout pause":  {{"rollout pause shop", "Hold a rolling update while you check the first new instance"}},
 	"rollout resume": {{"rollout resume shop", "Continue a paused update"}},
 	"rollout revert": {
-		{"rollout revert shop", "Roll back an update that is in progress"},
-		{"rollout revert shop --to 3", "Roll back to revision 3, also after the update has finished"},
+		{"rollout revert shop", "Roll back the last update"},
+		{"rollout revert shop --to 3", "Roll back to revision 3"},
+	},
+	"rollout diff": {
+		{"rollout diff shop", "Show what the last update changed"},
+		{"rollout diff shop 2 5", "Compare revision 2 with revision 5"},
 	},
 	"rollout history": {{"rollout history shop", "List the revisions that you can roll back to"}},
 	"top":             {{"top", "Watch the cluster live"}, {"top --once", "Print one screen as text"}},

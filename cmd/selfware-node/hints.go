@@ -29,7 +29,7 @@ var hints = []hint{
 	{"edit, patch, set, cat, config",
 		"Save the tree file with `selfware-node tree TREE --file`, edit it, and run `selfware-node apply FILE`."},
 	{"rollback, undo, revert, history, rollout undo, rollout rollback, rollout list, rollout ls",
-		"To roll back, find the revision with `selfware-node rollout history TREE`, then run `selfware-node rollout revert TREE --to N`."},
+		"`selfware-node rollout revert TREE` rolls back the last update. To go further back, find the revision with `selfware-node rollout history TREE`, then run `selfware-node rollout revert TREE --to N`."},
 	{"rollout status, wait",
 		"`selfware-node tree TREE` shows the progress of an update. `selfware-node apply FILE --wait` waits until it has finished."},
 	{"rollout restart",

@@ -114,7 +114,7 @@ func TestSeveralFiles(t *testing.T) {
 	fails("apply set typo.yaml", 1, "typo.yaml:2:1: ")
 	fails("apply -f none", 1, "cannot find a tree file in the folder none")
 	trees("no trees")
-	if out := l.run(t, "apply -f set --wait"); !strings.Contains(out, "trees bake, mill are applied") || !strings.Contains(out, "tree bake is running") {
+	if out := l.run(t, "apply -f set --wait"); !strings.Contains(out, ". Applied mill (revision 1)") || !strings.Contains(out, "tree bake is running") {
 		t.Errorf("apply prints %s", out)
 	}
 	fails("apply shop.json turned.yaml", 1, "mill comes after bake, bake comes after mill; none of the trees was changed")

@@ -182,6 +182,14 @@ var Today = Catalog{
 	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0a}",
 	"worker.replaced": "another node has taken the place of this worker node",
 
+	// Revisions, and the refusals of a revert that names no revision.
+	"revision.failed":     "{0} failed ({1})",
+	"revert.first":        "refused: no update of {0} is under way, and the cluster has no earlier revision of the tree",
+	"revert.rolling-back": "refused: {0} is already being rolled back to revision {1}; to choose a revision, see `selfware-node rollout history {0a}` and run `selfware-node rollout revert --to VERSION {0a}`",
+	"revert.twice":        "refused: revision {1} of {0} is already a rollback, and going back one revision would deploy revision {2} again; to choose a revision, see `selfware-node rollout history {0a}` and run `selfware-node rollout revert --to VERSION {0a}`",
+	"revert.unfinished":   "refused: the update of {0} to the previous revision, {1}, never finished, so that revision may be broken; to choose a revision, see `selfware-node rollout history {0a}` and run `selfware-node rollout revert --to VERSION {0a}`",
+	"revert.unknown":      "refused: revision {1} of {0} was applied before the cluster was upgraded, and may itself be a rollback; to choose a revision, see `selfware-node rollout history {0a}` and run `selfware-node rollout revert --to VERSION {0a}`",
+
 	// Refusals.
 	"update.none.revert": "refused: no update of {0} is under way; to roll back to an earlier revision: selfware-node rollout revert --to VERSION {0a}",
 	"update.secrets":     "refused: only secrets of {0} have changed, and previous values are not kept; set a new value: selfware-node secret set NAME",

@@ -30,6 +30,13 @@ func (t *settlingTree) updateError() error {
 		result = fmt.Sprintf("the update is halted, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
 		next = fmt.Sprintf("apply a fixed file, roll back with `%s`, or continue with `%s`", cmdline.Format("rollout revert", name), cmdline.Format("rollout resume", name))
 	}
+	if r.Paused {
+		result = fmt.Sprintf("the update is paused, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
+		next = fmt.Sprintf("continue with `%s`, or roll back with `%s`", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
+	}
+	if isHalted(r) && r.OnlySecrets {
+		next = fmt.Sprintf("set a working value with `selfware-node secret set`, or continue with `%s`", cmdline.Format("rollout resume", name))
+	}
 	if t.failedUpdate.path == "" {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
 	}
@@ -60,7 +67,7 @@ func (t *settlingTree) firstFailedPath() string {
 		return t.tree.Name
 	}
 	for _, ch := range t.tree.Children {
-		if ch.Job == nil && ch.Status == "failed" {
+		if ch.Job == nil && ch.Status == "failed" && !waitsBehindCanary(t.tree, ch) {
 			return ch.Path
 		}
 	}
@@ -83,7 +90,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 }
 
 func isStartingWorker(ch api.ChildStatus) bool {
-	return !ch.Supervisor && (ch.Status == "starting" || ch.Status == "backoff")
+	return !ch.Supervisor && (ch.Status == "starting" || ch.Status == "backoff" || isUnready(ch))
 }
 
 // failureReport says which worker failed, where and why, what it wrote, what followed, and what to do.

@@ -83,7 +83,7 @@ func describeRunningCount(children []api.ChildStatus) string {
 		switch {
 		case ch.Job != nil:
 			jobs++
-		case !ch.Supervisor:
+		case !ch.Supervisor && !ch.Extra:
 			workers++
 			if ch.Status == "running" {
 				running++

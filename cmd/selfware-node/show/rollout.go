@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/spec"
 )
 
 // isRolling reports whether an update is in progress and continues by itself.
@@ -17,6 +20,18 @@ func isRolling(r *api.Rollout) bool {
 
 // isHalted reports whether an update waits for an operator.
 func isHalted(r *api.Rollout) bool { return r != nil && r.Status == "halted" }
+
+// isAtCanary reports whether an update has updated its canary instances, and waits for an operator.
+func isAtCanary(r *api.Rollout) bool { return isHalted(r) && r.Canary }
+
+// describeRevision names the revision that a worker runs. It returns "" if the revision is not known, or
+// if the tree has had only one revision.
+func describeRevision(t api.TreeStatus, ch api.ChildStatus) string {
+	if t.Revision <= 1 || ch.Revision == 0 {
+		return ""
+	}
+	return fmt.Sprint("revision ", ch.Revision)
+}
 
 // describeUpdateTurn describes the state of a running child in an update.
 func describeUpdateTurn(ch api.ChildStatus) string {
@@ -31,7 +46,13 @@ func describeUpdateTurn(ch api.ChildStatus) string {
 
 // describeRollout describes an update in one line.
 func describeRollout(r *api.Rollout, s Style) string {
+	if isAtCanary(r) {
+		return fmt.Sprintf("%s (%d of %d done): the canary is updated (continue with `rollout resume`, or roll back with `rollout revert`)", s.colorize(yellow, "waiting"), r.Done, r.Total)
+	}
 	line := s.colorize(colorOf(r.Status), r.Status)
+	if r.Paused {
+		line = s.colorize(yellow, r.Status)
+	}
 	switch {
 	case r.Status == "reverted":
 		line += " to the previous revision"
@@ -40,10 +61,7 @@ func describeRollout(r *api.Rollout, s Style) string {
 	}
 	if !isRolling(r) {
 		line += ": " + Clean(r.Why)
-		if r.Status == "halted" {
-			line += " (apply a fixed file, or run `rollout resume` or `rollout revert`)"
-		}
-		return line
+		return line + adviseOnHaltedUpdate(r)
 	}
 	switch n := len(r.Trying); {
 	case n == 0:
@@ -62,6 +80,43 @@ func describeRollout(r *api.Rollout, s Style) string {
 	return line
 }
 
+// adviseOnHaltedUpdate returns the commands that end the halt of an update, or "" if it is not halted.
+func adviseOnHaltedUpdate(r *api.Rollout) string {
+	switch {
+	case !isHalted(r):
+		return ""
+	case r.OnlySecrets && r.Paused:
+		return " (continue with `rollout resume`)"
+	case r.OnlySecrets:
+		return " (set a working value with `secret set`, or run `rollout resume`)"
+	case r.Paused:
+		return " (continue with `rollout resume`, or roll back with `rollout revert`)"
+	}
+	return " (apply a fixed file, or run `rollout resume` or `rollout revert`)"
+}
+
+// RevisionDiff prints the differences between two revisions of a tree file.
+func RevisionDiff(w io.Writer, d api.RevisionDiff, s Style) {
+	count := "no changes"
+	if len(d.Changes) > 0 {
+		count = textutil.Count(len(d.Changes), "change", "changes")
+	}
+	fmt.Fprintf(w, "tree %s, from revision %d to revision %d: %s\n", Clean(d.Tree), d.From, d.To, count)
+	for _, ch := range d.Changes {
+		line, color := "~ "+ch.Path, yellow
+		switch ch.Kind {
+		case spec.Add:
+			line, color = "+ "+ch.Path+" (added)", green
+		case spec.Remove:
+			line, color = "- "+ch.Path+" (removed)", red
+		}
+		fmt.Fprintf(w, "  %s\n", s.colorize(color, Clean(line)))
+		for _, f := range ch.Fields {
+			fmt.Fprintf(w, "      %s\n", Clean(f.String()))
+		}
+	}
+}
+
 // Versions prints the latest revisions of a tree's file, newest first. The API says who replaced each
 // revision and what that changed, which describes the revision in the row above. The first three
 // columns are those of version 0.2, which scripts may read.
@@ -72,14 +127,40 @@ func Versions(w io.Writer, all []api.FileVersion, s Style) {
 		if i+1 < len(all) {
 			previous = all[i+1]
 		}
-		changes := describeVersionChanges(v, previous)
+		changes := describeOrigin(v) + describeVersionChanges(v, previous)
+		if v.Unfinished {
+			changes += " (update not finished)"
+		}
 		if i == 0 {
 			changes += " (current)"
 		}
+		applied := formatReplacedAt(previous, time.DateTime)
+		if !v.AppliedAt.IsZero() {
+			applied = v.AppliedAt.Local().Format(time.DateTime)
+		}
 		t.addRow(numberCell(v.Number), textCell(cmp.Or(formatReplacedAt(v, dateTimeLayout), "now")), cellOrDash(v.By),
-			cellOrDash(formatReplacedAt(previous, time.DateTime)), cellOrDash(previous.By), textCell(changes))
+			cellOrDash(applied), cellOrDash(cmp.Or(v.AppliedBy, previous.By)), textCell(changes))
 	}
 	t.print(w, "")
+}
+
+// describeOrigin returns the message of a revision or the details of a rollback, followed by a colon. It
+// returns "" for other revisions.
+func describeOrigin(v api.FileVersion) string {
+	switch {
+	case v.Message != "":
+		return strconv.Quote(strings.Join(strings.Fields(v.Message), " ")) + ": "
+	case !v.Rollback:
+		return ""
+	}
+	text := "rollback"
+	if v.Restores > 0 {
+		text += fmt.Sprint(" to revision ", v.Restores)
+	}
+	if v.Reason != "" {
+		text += " because " + v.Reason
+	}
+	return text + ": "
 }
 
 func formatReplacedAt(v api.FileVersion, layout string) string {

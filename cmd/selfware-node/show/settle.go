@@ -150,7 +150,7 @@ func Unsettled(t api.TreeStatus) string {
 
 func unsettledWorkers(t api.TreeStatus) []api.ChildStatus {
 	return slices.DeleteFunc(slices.Clone(t.Children), func(ch api.ChildStatus) bool {
-		return ch.Supervisor || slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
+		return ch.Supervisor || !isUnready(ch) && slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
 	})
 }
 
@@ -174,6 +174,9 @@ var statusPhrases = map[string]string{"failed": "has failed", "backoff": "is wai
 
 // describeStatus says what state a child is in and why, such as "shop/web has failed: exit code 1".
 func describeStatus(ch api.ChildStatus) string {
+	if isUnready(ch) {
+		return Clean(ch.Path + " is not ready: " + ch.NotReady)
+	}
 	text := ch.Path + " " + cmp.Or(statusPhrases[ch.Status], "is "+ch.Status)
 	if rest, startsWithPath := strings.CutPrefix(ch.Reason, ch.Path+" "); startsWithPath {
 		text += ": it " + rest

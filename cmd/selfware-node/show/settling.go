@@ -8,6 +8,8 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -40,7 +42,7 @@ func (t *settlingTree) updateStatus(now api.TreeStatus) {
 	workers := make(map[string]api.ChildStatus)
 	up, renewed := now.Status != "" && !isRolling(now.Rollout), false
 	for _, ch := range now.Children {
-		if ch.Supervisor || ch.Job != nil {
+		if ch.Supervisor || ch.Job != nil || waitsBehindCanary(now, ch) {
 			continue
 		}
 		workers[ch.Path] = ch
@@ -56,8 +58,18 @@ func (t *settlingTree) updateStatus(now api.TreeStatus) {
 	}
 }
 
+// waitsBehindCanary reports whether a child keeps the previous revision until an operator resumes the
+// update. Its state then says nothing about the new revision.
+func waitsBehindCanary(t api.TreeStatus, ch api.ChildStatus) bool {
+	return isAtCanary(t.Rollout) && ch.Turn == "waits"
+}
+
+// isUnready reports whether a child runs but fails its readiness check.
+func isUnready(ch api.ChildStatus) bool { return ch.Status == "running" && ch.NotReady != "" }
+
+// isSteady reports whether a child is ready, or will stay as it is until somebody acts.
 func isSteady(ch api.ChildStatus) bool {
-	return slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
+	return !isUnready(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
 }
 
 // describeWhatIsMissing says what a tree that has not settled is waiting for.
@@ -65,7 +77,7 @@ func (t *settlingTree) describeWhatIsMissing() string {
 	var left []string
 	for _, ch := range t.tree.Children {
 		if _, worker := t.workers[ch.Path]; worker && !isSteady(ch) {
-			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, ch.Status))
+			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, statusOrUnready(ch)))
 		}
 	}
 	switch r := t.tree.Rollout; {
@@ -78,6 +90,13 @@ func (t *settlingTree) describeWhatIsMissing() string {
 	}
 	rest := t.Stable - min(time.Since(t.upSince), time.Since(t.crashed))
 	return fmt.Sprintf("%s to stay up for another %v", t.tree.Name, max(rest.Round(time.Second), time.Second))
+}
+
+func statusOrUnready(ch api.ChildStatus) string {
+	if isUnready(ch) {
+		return "not ready"
+	}
+	return ch.Status
 }
 
 // recordEvent records where workers run, and why they fail.
@@ -126,7 +145,8 @@ func (t *settlingTree) recordIfCrash(e api.Event) {
 	}
 	t.crashed, t.lastCrash = time.Now(), childFailure{e.Path, t.lastNode[e.Path], d.Cause.Detail}
 	retriesLater := d.Before.Period > 0 && d.Before.Spent() && d.Delay > 0
-	if !before && t.gaveUp.path == "" && (d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater) {
+	// An update judges its own children, and one that waits for its turn fails with the previous revision.
+	if !before && ch.Turn == "" && t.gaveUp.path == "" && (d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater) {
 		t.gaveUp = t.lastCrash
 	}
 }
@@ -168,7 +188,7 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 	}
 	up := !t.upSince.IsZero()
 	switch {
-	case up && t.tree.Status == "degraded" && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
+	case up && t.tree.Status == "degraded" && !isAtCanary(t.tree.Rollout) && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
 		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s", t.tree.Name, Unsettled(t.tree))
 	case up && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
 		return true, nil
@@ -190,7 +210,7 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 func (t *settlingTree) permanentFailure() error {
 	r := t.tree.Rollout
 	switch {
-	case isHalted(r) || r != nil && r.Status == "reverted" && !t.upSince.IsZero():
+	case isHalted(r) && !r.Canary || r != nil && r.Status == "reverted" && !t.upSince.IsZero():
 		return t.updateError()
 	case isRolling(r) && t.tree.Status != "failed":
 		return nil
@@ -206,6 +226,13 @@ func (t *settlingTree) printSettled() {
 		if !ch.Supervisor {
 			printChildRow(t.W, ch, t.Style)
 		}
+	}
+	if r := t.tree.Rollout; isAtCanary(r) {
+		name := t.tree.Name
+		fmt.Fprintf(t.W, "the canary of %s is up (after %v): %d of %s updated, and the update is waiting\n",
+			Clean(name), time.Since(t.began).Round(10*time.Millisecond), r.Done, textutil.Count(r.Total, "instance", "instances"))
+		fmt.Fprintf(t.W, "  to continue:  %s\n  to roll back: %s\n", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
+		return
 	}
 	status := t.Style.colorize(colorOf(t.tree.Status), t.tree.Status)
 	fmt.Fprintf(t.W, "tree %s is %s (after %v)%s\n", Clean(t.tree.Name), status, time.Since(t.began).Round(10*time.Millisecond), describePausedChildren(t.tree))

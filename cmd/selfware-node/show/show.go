@@ -1,6 +1,7 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -148,7 +149,11 @@ func formatLabels(m map[string]string) string {
 // printTreeTable prints a tree with its workers, and why they do not run. It prints the output of a
 // failed update once, or not at all if outputShown is true.
 func printTreeTable(w io.Writer, tr api.TreeStatus, outputShown bool, s Style) {
-	fmt.Fprintf(w, "%s %s  %s  %s\n", s.colorize(bold, "tree"), Clean(tr.Name), s.colorize(colorOf(tr.Status), tr.Status), describeRunningCount(tr.Children))
+	summary := describeRunningCount(tr.Children)
+	if tr.Revision > 1 {
+		summary += fmt.Sprint("  revision ", tr.Revision)
+	}
+	fmt.Fprintf(w, "%s %s  %s  %s\n", s.colorize(bold, "tree"), Clean(tr.Name), s.colorize(colorOf(tr.Status), tr.Status), summary)
 	quote := ""
 	if tr.Rollout != nil {
 		r := *tr.Rollout
@@ -169,12 +174,24 @@ func printTreeTable(w io.Writer, tr api.TreeStatus, outputShown bool, s Style) {
 	if s.Person {
 		t.head[4] = "TOTAL RESTARTS"
 	}
+	const revisionColumn = 3
+	hasRevisionColumn := s.Person && tr.Revision > 1 // scripts rely on the positions of the columns
+	if hasRevisionColumn {
+		t.head = slices.Insert(t.head, revisionColumn, "REVISION")
+	}
 	for _, ch := range tr.Children {
 		if ch.Supervisor {
 			continue
 		}
 		ch.Reason = strings.Replace(ch.Reason, quote, "", 1)
-		t.addRow(textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), pidCell(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since)), textCell(textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch))))
+		row := []cell{textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), pidCell(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since))}
+		note := textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch))
+		if hasRevisionColumn {
+			row = slices.Insert(row, revisionColumn, cellOrDash(strings.TrimPrefix(describeRevision(tr, ch), "revision ")))
+		} else {
+			note = textutil.JoinClauses(note, describeRevision(tr, ch))
+		}
+		t.addRow(append(row, textCell(note))...)
 	}
 	if len(t.rows) > 0 {
 		t.print(w, "  ")
@@ -199,7 +216,12 @@ func printWaitsFor(w io.Writer, indent string, all []api.Awaited) {
 
 // describeChildState explains a state that is not simply healthy.
 func describeChildState(ch api.ChildStatus) string {
+	ch.Says = reportWithReadiness(ch)
 	switch {
+	case ch.Extra && ch.Status == "running":
+		return textutil.JoinClauses(extraNote, describeChildReport(ch.Says))
+	case ch.Extra:
+		return textutil.JoinClauses(extraNote, ch.Reason, describeChildReport(ch.Says))
 	case ch.Job != nil:
 		return describeJob(ch)
 	case ch.Paused != nil && ch.Status == "running" && ch.Turn == "waits":
@@ -210,6 +232,20 @@ func describeChildState(ch api.ChildStatus) string {
 		return textutil.JoinClauses(describeUpdateTurn(ch), describeChildReport(ch.Says), describePortAddresses(ch))
 	}
 	return textutil.JoinClauses(ch.Reason, describeChildReport(ch.Says))
+}
+
+// extraNote marks an instance that only runs while the other instances are replaced.
+const extraNote = "extra instance"
+
+// reportWithReadiness returns what a child reports, or nil. If its node has not said that the child is not
+// ready, the result has the readiness from the cluster's state.
+func reportWithReadiness(ch api.ChildStatus) *api.Says {
+	if ch.NotReady == "" {
+		return ch.Says
+	}
+	says := *cmp.Or(ch.Says, &api.Says{})
+	says.NotReady = cmp.Or(says.NotReady, ch.NotReady)
+	return &says
 }
 
 // describeChildReport returns what a child reports about itself, and its health if it is not healthy.
@@ -296,6 +332,9 @@ func Tree(w io.Writer, tr api.TreeStatus, s Style) {
 		root[2] = textCell(children[0].Strategy)
 		children = children[1:]
 	}
+	if tr.Revision > 1 {
+		root[4] = textCell(fmt.Sprint("revision ", tr.Revision))
+	}
 	t.rows = append(t.rows, root)
 	for i, ch := range children {
 		name := ch.Path[strings.LastIndex(ch.Path, "/")+1:]
@@ -303,7 +342,8 @@ func Tree(w io.Writer, tr api.TreeStatus, s Style) {
 		if !ch.Supervisor {
 			what = textCell(strings.TrimSpace(formatNodeAndPID(ch)))
 		}
-		t.rows = append(t.rows, []cell{textCell(drawTreeBranch(children, i) + name), statusCell(ch.Status), what, textCell(formatRestartsAndMoves(ch)), textCell(describeChildInTree(ch))})
+		note := textutil.JoinClauses(describeRevision(tr, ch), describeChildInTree(ch))
+		t.rows = append(t.rows, []cell{textCell(drawTreeBranch(children, i) + name), statusCell(ch.Status), what, textCell(formatRestartsAndMoves(ch)), textCell(note)})
 	}
 	widths := make([]int, 5)
 	for _, row := range t.rows {

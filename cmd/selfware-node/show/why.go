@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -27,6 +28,7 @@ func Event(w io.Writer, e api.Event, s Style) {
 // otherwise.
 func Why(w io.Writer, y api.Why, s Style) {
 	printChildState(w, y.Child, s)
+	printChildRevision(w, y)
 	printChildPorts(w, y)
 	if y.Child.Job != nil {
 		printJobRuns(w, y.Child.Job, s)
@@ -96,7 +98,7 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 	if ch.Status == "unknown" || s.Person && strings.HasPrefix(ch.Reason, view.StoppedSince) {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
-	if says := ch.Says; says != nil {
+	if says := reportWithReadiness(ch); says != nil {
 		if says.Status != "" {
 			fmt.Fprintf(w, "it says: %s\n", Clean(says.Status))
 		}
@@ -112,6 +114,22 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 		if says.Health != "" {
 			fmt.Fprintf(w, "liveness check: %s\n", Clean(describeHealth(says)))
 		}
+	}
+}
+
+// printChildRevision prints the revision that a worker runs, with its command and folder if they are known.
+func printChildRevision(w io.Writer, y api.Why) {
+	if y.Child.Extra {
+		fmt.Fprintln(w, "it is an extra instance, which only runs while the other instances are replaced")
+	}
+	if y.Child.Revision > 0 {
+		fmt.Fprintf(w, "revision: %d\n", y.Child.Revision)
+	}
+	if len(y.Command) > 0 {
+		fmt.Fprintf(w, "command: %s\n", Clean(cmdline.Join(y.Command)))
+	}
+	if y.Dir != "" {
+		fmt.Fprintf(w, "folder: %s\n", Clean(y.Dir))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -108,6 +109,14 @@ func (m *model) childCells(r *api.ChildRow) line {
 		remark = strings.TrimPrefix(c.Reason, c.Path+" ")
 	case c.Paused != nil:
 		remark = "paused by " + c.Paused.By
+	case c.NotReady != "":
+		remark = "not ready: " + c.NotReady
+	}
+	if c.Extra {
+		remark = textutil.JoinClauses("extra instance", remark)
+	}
+	if c.Revision > 1 || c.Revision > 0 && c.Turn != "" { // the first revision is not worth a remark, except during an update
+		remark = textutil.JoinClauses(remark, fmt.Sprint("revision ", c.Revision))
 	}
 	return rowCells(r.Severity, c.Path, c.Status, append(figures, m.formatAge(c.Since)), remark)
 }

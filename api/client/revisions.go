@@ -1,0 +1,30 @@
+package client
+
+import (
+	"context"
+	"net/url"
+	"strconv"
+
+	"github.com/selfware/selfware/api"
+)
+
+// WithMessage returns a client whose Apply and ApplyAll store a message of at most 512 characters with
+// the revisions that they create. The cluster must be at level 2.
+func (c *Client) WithMessage(message string) *Client {
+	copy := *c
+	copy.message = message
+	return &copy
+}
+
+// Diff compares two revisions of a tree file. If to is 0, it is the current revision. If from is 0, it is
+// the revision before to.
+func (c *Client) Diff(ctx context.Context, name string, from, to int) (api.RevisionDiff, error) {
+	q := url.Values{}
+	if from != 0 {
+		q.Set("from", strconv.Itoa(from))
+	}
+	if to != 0 {
+		q.Set("to", strconv.Itoa(to))
+	}
+	return getJSON[api.RevisionDiff](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/diff", q)
+}

@@ -1,0 +1,242 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// FileVersion is a current or previous revision of a tree file.
+type FileVersion struct {
+	Number int `json:"version"`
+	// Until is roughly when the revision was replaced, and By is who replaced it. Both are absent for
+	// the current revision.
+	Until *time.Time `json:"until,omitempty"`
+	By    string     `json:"by,omitempty"`
+	// Changes is the number of changes in the revision that replaced this one. Changed lists their
+	// paths, at most 100.
+	Changes int      `json:"changes,omitempty"`
+	Changed []string `json:"changed,omitempty"`
+	// Details describes each entry of Changed for people: "added", "removed", or the keys that changed,
+	// with the new values of run and dir and the names of the variables in env. It is absent for callers
+	// who may not read tree files.
+	Details []string `json:"details,omitempty"`
+
+	// The remaining fields are about this revision itself. They are absent if it was applied below level 2.
+	AppliedAt  time.Time `json:"applied_at,omitzero" doc:"When this revision was applied, by the leader's wall clock"`
+	AppliedBy  string    `json:"applied_by,omitempty" doc:"Who applied this revision; auto_revert for an automatic rollback"`
+	Message    string    `json:"message,omitempty" doc:"The message that was given when this revision was applied"`
+	Rollback   bool      `json:"rollback,omitempty" doc:"Whether this revision is a rollback"`
+	Restores   int       `json:"restores,omitempty" doc:"For a rollback: the revision that it restores"`
+	Reason     string    `json:"reason,omitempty" doc:"For an automatic rollback: the failure that caused it"`
+	Unfinished bool      `json:"unfinished,omitempty" doc:"Whether this revision was replaced before its rolling update was complete"`
+}
+
+// mayReadTreeFiles reports whether the caller may see the contents of tree files.
+func mayReadTreeFiles(ctx context.Context) bool {
+	return requestInfoOf(ctx).rights.Role >= access.Operate
+}
+
+// getVersions lists the stored revisions of a tree file, the current revision first.
+func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]FileVersion], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]FileVersion, error) {
+		t := p.v.Tree(in.Name)
+		if t == nil {
+			return nil, notFound("there is no tree %q", in.Name)
+		}
+		all, next := []FileVersion{p.newFileVersion(t.Version(), t.Origin())}, t.Spec()
+		for _, v := range slices.Backward(t.Versions()) {
+			old := p.newFileVersion(v.Number, v.Origin)
+			old.Until, old.By, old.Unfinished = new(p.wallTime(v.Until)), v.By, v.Unfinished
+			changes := spec.Diff(&v.Spec, &next)
+			for _, c := range changes[:min(len(changes), maxListedPaths)] {
+				old.Changed = append(old.Changed, c.Path)
+				if mayReadTreeFiles(ctx) {
+					old.Details = append(old.Details, describeFileChange(c, &v.Spec, &next))
+				}
+			}
+			old.Changes, next = len(changes), v.Spec
+			all = append(all, old)
+		}
+		return all, nil
+	})
+}
+
+// newFileVersion describes how a revision was applied. origin may be nil.
+func (p *stateReader) newFileVersion(number int, origin *supervisor.Origin) FileVersion {
+	if origin == nil {
+		return FileVersion{Number: number}
+	}
+	return FileVersion{
+		Number: number, AppliedAt: origin.At.Time(), AppliedBy: origin.By, Message: origin.Message,
+		Rollback: origin.Rollback, Restores: origin.Restores, Reason: p.names.replaceIDs(origin.Reason()),
+	}
+}
+
+// These limit an entry of FileVersion.Details: the characters of a value, and the names of variables.
+const (
+	maxDetailValue     = 120
+	maxDetailVariables = 5
+)
+
+// describeFileChange returns the entry of FileVersion.Details for a change from one spec to another.
+func describeFileChange(c spec.Change, from, to *tree.Spec) string {
+	switch c.Kind {
+	case spec.Add:
+		return "added"
+	case spec.Remove:
+		return "removed"
+	case spec.Reorder:
+		return "children reordered"
+	}
+	var keys []string
+	for _, f := range c.Fields {
+		key := strings.TrimPrefix(f.Name, "pool.template.")
+		switch {
+		case key == "env":
+			key += formatVariableNames(changedVariables(envAt(from, c.Path), envAt(to, c.Path)))
+		case (key == "run" || key == "dir") && f.New != "":
+			key += fmt.Sprintf(" %.*s", maxDetailValue, f.New)
+			if utf8.RuneCountInString(f.New) > maxDetailValue {
+				key += "…"
+			}
+		}
+		keys = append(keys, key)
+	}
+	return strings.Join(keys, ", ")
+}
+
+// formatVariableNames returns the first few names in parentheses after a space, or "" if there are none.
+func formatVariableNames(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	text := strings.Join(names[:min(len(names), maxDetailVariables)], ", ")
+	if more := len(names) - maxDetailVariables; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return " (" + text + ")"
+}
+
+// envAt returns the key env of the child at path in a tree file, or nil if it has none.
+func envAt(s *tree.Spec, path string) map[string]string {
+	child := tree.ChildSpec{Children: s.Children}
+	for _, id := range strings.Split(path, "/")[1:] {
+		i := slices.IndexFunc(child.Children, func(c tree.ChildSpec) bool { return c.ID == id })
+		if i < 0 {
+			return nil
+		}
+		child = child.Children[i]
+	}
+	if child.Program == nil {
+		return nil
+	}
+	return child.Program.Env
+}
+
+// changedVariables returns the sorted names of the variables that were added, removed or changed.
+func changedVariables(before, after map[string]string) []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		return quoteVariable(before, name) == quoteVariable(after, name)
+	})
+}
+
+// quoteVariable returns the quoted value of a variable, or "" if it is not set.
+func quoteVariable(env map[string]string, name string) string {
+	if value, ok := env[name]; ok {
+		return strconv.Quote(value)
+	}
+	return ""
+}
+
+// RevisionDiff lists the differences between two revisions of a tree file.
+type RevisionDiff struct {
+	Tree string `json:"tree"`
+	From int    `json:"from"`
+	To   int    `json:"to"`
+	// Changes are as in a plan for applying To over From, except that each variable in env is a field.
+	Changes []spec.Change `json:"changes" doc:"As in a plan, except that each variable in env is a field of its own, such as env.PORT"`
+}
+
+type diffInput struct {
+	Asked
+	Name string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	From int    `query:"from" minimum:"1" doc:"The revision to compare from. The default is the revision before to"`
+	To   int    `query:"to" minimum:"1" doc:"The revision to compare with. The default is the current revision"`
+}
+
+func (s *Server) getRevisionDiff(ctx context.Context, in *diffInput) (*answer[RevisionDiff], error) {
+	var from, to *tree.Spec
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (d RevisionDiff, err error) {
+		t := p.v.Tree(in.Name)
+		if t == nil {
+			return d, notFound("there is no tree %q", in.Name)
+		}
+		d = RevisionDiff{Tree: in.Name, From: in.From, To: in.To, Changes: []spec.Change{}}
+		if d.To == 0 {
+			d.To = t.Version()
+		}
+		if d.From == 0 {
+			d.From = d.To - 1
+		}
+		if to, err = findRevision(t, d.To); err != nil {
+			return d, err
+		}
+		if d.From == 0 {
+			return d, notFound("revision 1 is the first revision of %s, so there is no earlier revision to compare it with", in.Name)
+		}
+		from, err = findRevision(t, d.From)
+		return d, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range spec.Diff(from, to) { // specs never change, so this needs no lock
+		c.Fields = splitEnvField(c.Fields, envAt(from, c.Path), envAt(to, c.Path))
+		a.Body.Changes = append(a.Body.Changes, c)
+	}
+	return a, nil
+}
+
+// findRevision returns the spec of a current or previous revision.
+func findRevision(t *supervisor.Tree, number int) (*tree.Spec, error) {
+	if number == t.Version() {
+		return new(t.Spec()), nil
+	}
+	for _, v := range t.Versions() {
+		if v.Number == number {
+			return &v.Spec, nil
+		}
+	}
+	return nil, notFound("the cluster has no revision %d of %s; the current revision is %d, and `%s` lists the others",
+		number, t.Name(), t.Version(), cmdline.Format("rollout history", t.Name()))
+}
+
+// splitEnvField replaces a change of the key env with one change for each variable that differs.
+func splitEnvField(fields []spec.FieldChange, before, after map[string]string) []spec.FieldChange {
+	i := slices.IndexFunc(fields, func(f spec.FieldChange) bool { return strings.TrimPrefix(f.Name, "pool.template.") == "env" })
+	if i < 0 {
+		return fields
+	}
+	var variables []spec.FieldChange
+	for _, name := range changedVariables(before, after) {
+		variables = append(variables, spec.FieldChange{Name: fields[i].Name + "." + name, Old: quoteVariable(before, name), New: quoteVariable(after, name)})
+	}
+	if len(variables) == 0 {
+		return fields
+	}
+	return slices.Replace(fields, i, i+1, variables...)
+}

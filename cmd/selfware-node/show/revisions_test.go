@@ -1,0 +1,106 @@
+package show
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/tree"
+)
+
+// atCanary returns a tree whose first instance is updated, and which has an extra instance.
+func atCanary() api.TreeStatus {
+	return api.TreeStatus{
+		Name: "shop", Status: "running", Revision: 4,
+		Rollout: &api.Rollout{Status: "halted", Paused: true, Canary: true, Done: 1, Total: 2},
+		Children: []api.ChildStatus{
+			{Path: "shop/1", Status: "running", Revision: 4},
+			{Path: "shop/2", Status: "running", Revision: 3, Turn: "waits"},
+			{Path: "shop/3", Status: "running", Revision: 4, Extra: true},
+		},
+	}
+}
+
+func wantMatches(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			t.Errorf("nothing matches %q in\n%s", pattern, text)
+		}
+	}
+}
+
+func TestRevisionsAreShown(t *testing.T) {
+	var forPerson, forScript, asTree, why strings.Builder
+	printTreeTable(&forPerson, atCanary(), false, Style{Person: true})
+	wantMatches(t, forPerson.String(), `2 of 2 children running  revision 4\n  waiting \(1 of 2 done\)`, `NODE +REVISION +PID`, `shop/2 +running +- +3 `, `shop/3 .*extra instance`)
+	printTreeTable(&forScript, atCanary(), false, Style{})
+	wantMatches(t, forScript.String(), `NODE +PID`, `shop/2 .*revision 3\n`)
+	Tree(&asTree, atCanary(), Style{})
+	wantMatches(t, asTree.String(), `shop .*revision 4\n`, `2 .*revision 3; waiting to be updated`)
+	Why(&why, api.Why{Child: atCanary().Children[1], Command: []string{"sh", "-c", "a\x1b b"}, Dir: "/srv/v3"}, Style{})
+	wantMatches(t, why.String(), `revision: 3\ncommand: sh -c 'a\\x1b b'\nfolder: /srv/v3\n`)
+}
+
+func TestHistoryShowsMessagesAndRollbacks(t *testing.T) {
+	var out strings.Builder
+	at := time.Now()
+	Versions(&out, []api.FileVersion{
+		{Number: 3, AppliedAt: at, AppliedBy: "auto_revert", Rollback: true, Restores: 1, Reason: "shop/a failed (exit code 3)"},
+		{Number: 2, Until: &at, Unfinished: true, Message: "two\nlines\x1b[2J"},
+		{Number: 1, Until: &at, AppliedAt: at, AppliedBy: "ann"},
+	}, Style{})
+	wantMatches(t, out.String(), `auto_revert +rollback to revision 1 because shop/a failed \(exit code 3\): `,
+		`"two lines\\x1b\[2J": .*\(update not finished\)`, `:\d\d +ann +created the tree`)
+}
+
+// settleOn waits for a tree whose status never changes, and which has these events.
+func settleOn(t *testing.T, status api.TreeStatus, events ...api.Event) (output string, err error) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		var out strings.Builder
+		w := waitFor(&out, func(context.Context) (api.TreeStatus, error) { return status, nil })
+		w.Events = func(context.Context) (news []api.Event, _ error) {
+			news, events = events, nil
+			return news, nil
+		}
+		err = w.Settle(ctx, "shop")
+		output = out.String()
+	})
+	return output, err
+}
+
+func TestWaitSucceedsAtTheCanary(t *testing.T) {
+	for _, oldInstance := range []string{"running", "backoff", "failed"} {
+		status := atCanary()
+		status.Children[1].Status = oldInstance
+		out, err := settleOn(t, status)
+		if err != nil {
+			t.Errorf("with an old instance that is %s: %v", oldInstance, err)
+		}
+		wantMatches(t, out, "1 of 2 instances updated", "rollout resume shop", "rollout revert shop")
+	}
+}
+
+func TestWaitFailsWhileAnInstanceIsNotReady(t *testing.T) {
+	status := statusOf("running", "running", "", 1)
+	status.Children[1].NotReady = "status 503"
+	if _, err := settleOn(t, status); err == nil || !strings.Contains(err.Error(), "shop/a is not ready: status 503") {
+		t.Errorf("got %v", err)
+	}
+}
+
+// TestWaitIgnoresThePreviousRevisionGivingUp deploys a fix for instances that are in a crash loop.
+func TestWaitIgnoresThePreviousRevisionGivingUp(t *testing.T) {
+	s := settlingTree{Wait: &Wait{}, workers: map[string]api.ChildStatus{"shop/a": {Turn: "waits"}}}
+	spent := tree.Budget{Used: 2, Max: 2, Period: time.Minute}
+	s.recordIfCrash(api.Event{Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}, Delay: time.Minute, Before: spent}})
+	if err := s.permanentFailure(); err != nil {
+		t.Error(err)
+	}
+}
