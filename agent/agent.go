@@ -54,6 +54,8 @@ type Agent struct {
 	health              *link.Health // the node's health; nil if unknown
 	// introduce asks for a new session, because the description of the node has changed.
 	introduce chan struct{}
+	// specRequests carries the calls of RunningSpec.
+	specRequests chan specRequest
 	// portsAwaited is true if some order waits for Ports.MayStart.
 	portsAwaited bool
 }
@@ -65,7 +67,7 @@ func New(c Config) (*Agent, error) {
 	}
 	c.applyDefaults()
 	a := &Agent{
-		cfg: c, log: c.Logger, table: newTable(), introduce: make(chan struct{}, 1),
+		cfg: c, log: c.Logger, table: newTable(), introduce: make(chan struct{}, 1), specRequests: make(chan specRequest),
 		rng: rand.New(rand.NewPCG(c.Seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.ID))))), // nodes have equal seeds
 	}
 	a.adoptChildren()
@@ -145,6 +147,9 @@ func (a *Agent) handleNextInput(ctx context.Context) error {
 		a.restartSession()
 	case <-a.cfg.Ports.Changed():
 		a.onPortsChanged()
+	case r := <-a.specRequests:
+		spec, err := a.buildRunningSpec(r.ref)
+		r.answer <- specAnswer{spec, err}
 	case <-a.timer.C:
 	case <-unplanned:
 	}
@@ -399,10 +404,8 @@ func (a *Agent) launchProcess(e *entry, l *life, ref tree.Ref, o *order) {
 	}
 	l.exclusive, l.function = o.exclusive, p.Func != ""
 	l.reportSpawned = p.MinUptime > 0 || p.Probe != nil || p.Readiness != nil || len(p.AfterStart) > 0
-	how := Launch{
-		Ref: ref, Secrets: o.secretsFor(p),
-		Exclusive: o.exclusive, Tail: o.reason == string(tree.CauseUpdate), Restarts: l.local.count,
-	}
+	how := newLaunch(ref, o)
+	how.Restarts = l.local.count
 	ports, ok := a.openPorts(e, l, o, &how)
 	if !ok {
 		return
@@ -415,6 +418,11 @@ func (a *Agent) launchProcess(e *entry, l *life, ref tree.Ref, o *order) {
 	if err := a.cfg.Runner.Start(how); err != nil {
 		a.endLife(e, l, startFailedEvent(ref, err.Error()))
 	}
+}
+
+// newLaunch returns the Launch for an order. expandVariables adds its program and its environment.
+func newLaunch(ref tree.Ref, o *order) Launch {
+	return Launch{Ref: ref, Secrets: o.secretsFor(o.program), Exclusive: o.exclusive, Tail: o.reason == string(tree.CauseUpdate)}
 }
 
 // sendPending passes everything that is due to be sent to the session's writer, if the writer is idle.

@@ -12,10 +12,12 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/execstream"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/runner/logs"
+	"github.com/selfware/selfware/tree"
 )
 
 // Cluster is the part of package cluster that the API uses; *cluster.Node implements it.
@@ -65,6 +67,8 @@ type Config struct {
 	// Reload reloads a worker on this node and describes what was done. Nil means that no worker can be
 	// reloaded.
 	Reload func(ctx context.Context, path string) (string, error)
+	// Exec starts a command in the environment of a worker on this node. Nil means that no command can run.
+	Exec func(ctx context.Context, worker tree.Ref, command execstream.Command) (execstream.Process, error)
 	Monitoring
 	// Relay is nil if this node serves no ports.
 	Relay Relay
@@ -195,6 +199,11 @@ func (c *Config) setDefaults() {
 	}
 	if c.Metrics == nil {
 		c.Metrics = func(*metrics.Writer) {}
+	}
+	if c.Exec == nil {
+		c.Exec = func(context.Context, tree.Ref, execstream.Command) (execstream.Process, error) {
+			return nil, errors.New("its node runs no processes")
+		}
 	}
 	if c.SetSecret == nil {
 		c.SetSecret = func(context.Context, fsm.Command, string, []byte) (fsm.Result, error) {

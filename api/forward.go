@@ -230,7 +230,7 @@ func writeAnswerHeader(w http.ResponseWriter, status int, from http.Header) {
 	h.Set("Content-Security-Policy", "sandbox")
 	if status == http.StatusSwitchingProtocols {
 		h.Set("Connection", "Upgrade")
-		h.Set("Upgrade", TunnelProtocol)
+		h.Set("Upgrade", from.Get("Upgrade"))
 	}
 	w.WriteHeader(status)
 }
@@ -272,6 +272,10 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 		_, _ = io.CopyN(io.Discard, res.Body, maxDiscardedBody) // so that the connection can be reused
 		return *v
 	}
+	if conn, switched := res.Body.(io.ReadWriteCloser); switched && j.kind == execute {
+		passOnExec(ctx, w, conn)
+		return attemptResult{done: true}
+	}
 	writeAnswerHeader(w, res.StatusCode, res.Header)
 	if err := copyBody(w, res.Body, j.kind.isLongLived()); err != nil && j.kind != follow && j.r.Context().Err() == nil {
 		s.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
@@ -288,7 +292,8 @@ func (s *Server) handleForwardError(ctx context.Context, j *bufferedRequest, to 
 	}
 	v := attemptResult{retry: !sent || j.kind.isRetryable(), problem: s.unreachableProblem(to.id, err)}
 	if j.redirect.id != "" {
-		j.redirect = targetNode{} // the child may have moved
+		v.retry = v.retry && j.kind != execute // the leader would record each attempt as an event
+		j.redirect = targetNode{}              // the child may have moved
 	} else if sent {
 		v.problem = uncertainProblem(j, fmt.Sprintf("the leader %s did not answer (%v)", s.currentNodeNames().nameOf(to.id), err))
 	}

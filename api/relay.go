@@ -171,13 +171,9 @@ func (s *Server) openTunnel(ctx context.Context, in *connectInput) (*huma.Stream
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		defer port.Close()
 		_, w := humago.Unwrap(hc)
-		w.WriteHeader(http.StatusSwitchingProtocols)
-		conn, buffered, err := http.NewResponseController(w).Hijack()
-		if err != nil {
-			return
+		if client, err := switchProtocol(w, TunnelProtocol); err == nil {
+			_ = NewTunnel(client, client.conn).Join(ctx, port)
 		}
-		_ = conn.SetDeadline(time.Time{})
-		_ = NewTunnel(io.MultiReader(io.LimitReader(buffered, int64(buffered.Reader.Buffered())), conn), conn).Join(ctx, port)
 	}}, nil
 }
 

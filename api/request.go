@@ -114,7 +114,7 @@ func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k request
 	rc := http.NewResponseController(w)
 	if k.isLongLived() {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout)) // extended with each write
-		if k == await {
+		if k == await || k == execute {
 			_ = rc.SetWriteDeadline(time.Time{}) // the answer is short, and comes at the end
 		}
 		ctx, cancel := context.WithCancel(r.Context())
@@ -199,6 +199,10 @@ func (j *bufferedRequest) copyForNode(ctx context.Context, from, to string) (*ht
 	}
 	if j.kind == write { // net/http itself repeats requests that have a key
 		r.Header.Set(HeaderKey, j.r.Header.Get(HeaderKey))
+	}
+	if protocol := j.r.Header.Get("Upgrade"); j.kind == execute && protocol != "" {
+		r.Header.Set("Connection", "Upgrade")
+		r.Header.Set("Upgrade", protocol)
 	}
 	r.Header.Set(headerForwarded, from)
 	who, err := json.Marshal(callerOf(j.r.Context()))
@@ -304,15 +308,19 @@ const (
 	await
 	// tunnel is like local, and lasts as long as its client wants.
 	tunnel
+	// execute is like await, and then switches protocols for as long as its client wants.
+	execute
 )
 
 // isLongLived reports whether a request of this kind has no overall time limit.
 func (k requestKind) isLongLived() bool {
-	return k == follow || k == readLogs || k == await || k == tunnel
+	return k == follow || k == readLogs || k == await || k == tunnel || k == execute
 }
 
 // isRetryable reports whether a request may be repeated although it may have been carried out.
-func (k requestKind) isRetryable() bool { return k != once && k != restore && k != await }
+func (k requestKind) isRetryable() bool {
+	return k != once && k != restore && k != await && k != execute
+}
 
 func (k requestKind) maxBody() int64 {
 	if k == restore {

@@ -96,6 +96,7 @@ func (s *Server) addAllRoutes() {
 	s.addPortRoutes()
 	s.addMonitoringRoutes()
 	s.addReloadRoutes()
+	s.addExecRoutes()
 	s.addDoctorRoutes()
 	s.addRaftRoutes()
 	s.addUpgradeRoutes()

@@ -99,6 +99,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *reloadInput:
 		paths = []string{in.Body.Path}
+	case *execInput:
+		paths = []string{in.Body.Path}
 	case *scaleInput:
 		paths = []string{in.Body.Path}
 	case *runJobInput:

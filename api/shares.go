@@ -38,6 +38,7 @@ type capacity struct {
 	fromClients, fromNodes shares
 	fromRoot               *share        // root on this machine; other administrators may come from anywhere
 	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
+	execs                  atomic.Int64  // commands of exec that run on this node
 	rightsQueries          chan struct{} // see maxRightsQueries
 	hashing, listing       turnQueue
 }

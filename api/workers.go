@@ -5,11 +5,9 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
-	"io"
 	"net"
 	"net/http"
 	"regexp"
-	"sync"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -134,13 +132,8 @@ func (s *Server) proxyToLeader(client net.Conn) {
 		s.log.Debug("cannot pass a client on to the leader", "why", err)
 		return
 	}
-	end := func() { leader.Close(); client.Close() }
-	defer context.AfterFunc(s.stopping, end)()
 	_ = client.SetDeadline(time.Time{}) // the leader enforces the timeouts
-	var both sync.WaitGroup
-	both.Go(func() { _, _ = io.Copy(leader, client); end() })
-	both.Go(func() { _, _ = io.Copy(client, leader); end() })
-	both.Wait()
+	copyBothWays(s.stopping, leader, client)
 }
 
 // serveProxiedClient serves a client that a worker node has proxied. As behind any proxy, only a

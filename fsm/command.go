@@ -47,6 +47,7 @@ const (
 	TypeJobTick
 	TypeRunJob
 	TypeNotify
+	TypeExec
 	typeEnd
 )
 
@@ -96,6 +97,8 @@ type Command struct {
 
 	Tick *tree.JobTick `cbor:"42,keyasint,omitempty"`
 	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
+
+	Exec *Exec `cbor:"57,keyasint,omitempty"`
 }
 
 // Init is the first command of a cluster.
@@ -312,6 +315,8 @@ func (c *Command) validate() error {
 		ok = c.Secret != nil && c.Secret.Name != "" && len(c.Secrets) == 0 || c.Secret == nil && len(c.Secrets) > 0
 	case TypeNotify:
 		ok = c.Notify != nil
+	case TypeExec:
+		ok = c.Exec != nil
 	case TypeJobTick:
 		ok = c.Tick != nil
 	case TypeRunJob:

@@ -237,6 +237,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.applySecretCommand(c)
 	case TypeNotify:
 		return s.changeNotify(c.Notify, c.By)
+	case TypeExec:
+		return s.recordExec(c.Exec, c.By)
 	case TypeJobTick:
 		return s.applyJobTick(c.Tick)
 	case TypeRunJob:

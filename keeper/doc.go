@@ -10,7 +10,7 @@
 //
 //   - Children survive their agent, however it exits, and an upgrade of the keeper. They lose no output,
 //     since the keeper has a copy of each pipe. The next agent gets these copies, a note about each
-//     child, and each exit until it confirms that exit.
+//     child, and each exit until it confirms that exit. Only the commands of exec are killed with their agent.
 //   - Nothing outlives the keeper. When the keeper is killed, the kernel kills the agent and the
 //     children. The parent-death signal belongs to the thread that forked, so the main thread forks them
 //     all. The watcher (watch.go) kills everything else that they have started, within about 50 ms.

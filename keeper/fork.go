@@ -94,8 +94,10 @@ func (k *Keeper) spawnInCgroup(m *wire.Message, group string, dir int, unenforce
 			files[i] = uintptr(m.FDs[at])
 		}
 	}
+	ownSession := k.terminal || m.Terminal
 	attr := syscall.ProcAttr{Dir: s.Dir, Env: s.Env, Files: files, Sys: &syscall.SysProcAttr{
-		Setsid: k.terminal, Setpgid: !k.terminal, Pdeathsig: syscall.SIGKILL, Credential: s.Cred, UseCgroupFD: dir >= 0, CgroupFD: dir,
+		Setsid: ownSession, Setpgid: !ownSession, Setctty: m.Terminal,
+		Pdeathsig: syscall.SIGKILL, Credential: s.Cred, UseCgroupFD: dir >= 0, CgroupFD: dir,
 	}}
 	k.forking.Lock()
 	defer k.forking.Unlock()
@@ -140,14 +142,14 @@ func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, gr
 	}
 	start := k.clock.startTimeOf(pid, began, now)
 	c := &proc{
-		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive,
+		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive, endsWithAgent: m.EndsWithAgent,
 		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
 	}
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()
 	c.fenced = c.exclusive && (k.procs.inFork.late || !k.procs.mayRunExclusive()) // its deadline came during the fork
 	k.procs.addProcess(c)
-	if c.fenced {
+	if c.fenced || c.endsWithAgent && k.procs.conn == nil {
 		k.procs.killChildren(c)
 	}
 	k.procs.setInFork(false)

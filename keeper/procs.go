@@ -30,6 +30,8 @@ type proc struct {
 	kept      []*storedFile // files that are stored with the process
 	group     string        // its cgroup, "" = none
 	family
+	// endsWithAgent is not part of the state in an upgrade, because the agent exits before that.
+	endsWithAgent bool
 
 	ended  bool
 	fenced bool // it was killed at the deadline
@@ -106,6 +108,15 @@ func (l *processTable) killExclusiveProcesses() {
 	}
 	if l.inFork.expected && !l.killInFork() {
 		l.armTimer(wire.BootTime() + inForkPollInterval)
+	}
+}
+
+// killProcessesOfAgent kills the processes that must not outlive their agent. The caller holds mu.
+func (l *processTable) killProcessesOfAgent() {
+	for _, c := range l.byPID {
+		if c.endsWithAgent {
+			l.killChildren(c)
+		}
 	}
 }
 

@@ -56,6 +56,7 @@ func (k *Keeper) readMessages(conn *wire.Conn) {
 	k.procs.lock()
 	if k.procs.conn == conn {
 		k.procs.conn = nil
+		k.procs.killProcessesOfAgent()
 	}
 	k.procs.mu.Unlock()
 	conn.Close()

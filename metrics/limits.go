@@ -55,6 +55,7 @@ var (
 	LimitOrders      = registerLimit("orders", "orders that an agent holds")
 	LimitUnacked     = registerLimit("unacknowledged_events", "events that the leader has not acknowledged")
 	LimitFollowers   = registerLimit("log_followers", "clients that follow logs")
+	LimitExecs       = registerLimit("exec_commands", "commands that exec runs")
 	LimitLogSystem   = registerLimit("log_system", "output of a child waiting for the journal or syslog")
 	LimitStoredFiles = registerLimit("stored_descriptors", "file descriptors that children store")
 )

@@ -38,6 +38,11 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 			return err
 		}
 	}
+	if p.output.exec != nil {
+		if err := f.addExecStreams(p.output.exec); err != nil {
+			return err
+		}
+	}
 	if p.start.spec.needsNotifySocket() {
 		var name string
 		if f.notifySocket, name, err = f.r.openNotifySocket(f.plan.path); err != nil {

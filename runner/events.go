@@ -124,6 +124,9 @@ func (r *Runner) emitEvent(p *proc, e Event) {
 	case kindService:
 		r.onServiceEvent(e)
 	case kindProbe:
+		if p.output.exec != nil {
+			p.output.exec.recordEnd(e)
+		}
 		if p.end.report != nil {
 			p.end.report <- e
 		}

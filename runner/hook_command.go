@@ -37,14 +37,20 @@ func (r *Runner) queueHookCommand(p *proc, name hookName, index int) {
 	r.startHookTimer(p)
 }
 
-// commandSpec returns the Spec for a hook command of p. It is the child's Spec without the fields that
+// specForCommand returns the Spec that runs argv for a child. It is the child's Spec without the fields that
 // only apply to the program itself. TestHooksAndProbesInheritWhatIsListed checks each field.
-func (p *proc) commandSpec(hook Hook) *Spec {
-	h := p.hooks
-	s := *h.Spec
+func specForCommand(child *Spec, argv []string) *Spec {
+	s := *child
 	s.Hooks, s.Probe, s.Readiness, s.Liveness, s.MinUptime = nil, nil, nil, nil, 0
 	s.Notify, s.NotifySocket, s.PIDFile, s.StopSignal = false, "", "", ""
-	s.Argv = slices.Clone(hook.Argv)
+	s.Argv = slices.Clone(argv)
+	return &s
+}
+
+// commandSpec returns the Spec for a hook command of p.
+func (p *proc) commandSpec(hook Hook) *Spec {
+	h := p.hooks
+	s := *specForCommand(h.Spec, hook.Argv)
 	s.Log.Source = string(h.Name)
 	s.Tail = true
 	s.Env = slices.Concat(s.Env, h.ExitEnv)

@@ -15,7 +15,7 @@ type procKind uint8
 const (
 	kindChild   procKind = iota // the program of a child; only this kind appears in Events and Live
 	kindService                 // see StartService
-	kindProbe                   // one run of an exec health check; also an adopted hook that no child waits for
+	kindProbe                   // one run of an exec health check, or a command of Exec; also an adopted hook that no child waits for
 	kindHook                    // one command of a hook
 )
 
@@ -121,6 +121,7 @@ type outputState struct {
 	config  *logs.Config
 	changed *logs.Config // config after SetLogAge, or nil. config itself is read without the lock
 	streams []*logs.Stream
+	exec    *execSession // set if Exec has started the proc, whose output then goes to a client instead
 }
 
 // secretsState describes the secrets that a proc was given.
@@ -215,6 +216,7 @@ type stopState struct {
 
 // endState collects what the last event of a proc will say.
 type endState struct {
+	execs            []*proc      // for kindChild: the procs that Exec has started for it, which are killed when it exits
 	lastPhase        phase        // the phase in which the proc ended
 	report           chan<- Event // for kindProbe: receives the last event; nil if the probe was adopted
 	failure          string       // if set, the last event is Failed, with this reason

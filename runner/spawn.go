@@ -42,6 +42,7 @@ func (r *Runner) requestFork(p *proc) (err error) {
 		Limits: s.Resources.toWireLimits(helper),
 	}}
 	m.Follows = files.notifySocket >= 0 || s.PIDFile != ""
+	m.EndsWithAgent, m.Terminal = p.output.exec != nil, p.output.exec != nil && p.output.exec.terminal != nil
 	files.forKeeper = nil // Send closes them
 	m.Note = r.beginForking(p, l, &files)
 	if err := r.keeper.conn.Send(m); err != nil {

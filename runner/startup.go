@@ -10,6 +10,9 @@ func (r *Runner) onExecSucceeded(p *proc) {
 	if p.isStandIn() {
 		r.emitEvent(p.owner, Event{Kind: Preparing})
 	}
+	if p.output.exec != nil {
+		close(p.output.exec.started)
+	}
 	if p.isProbeOrHook() {
 		return
 	}

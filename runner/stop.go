@@ -73,6 +73,11 @@ func (r *Runner) Kill(key string) {
 		p.hooks.Killed = true
 		defer r.abortHookForStop(p)
 	}
+	r.killProc(p)
+}
+
+// killProc kills p, or cancels its start. p may be nil. Under mu.
+func (r *Runner) killProc(p *proc) {
 	if p == nil || p.hasEnded() {
 		return
 	}

@@ -31,7 +31,7 @@ func allCommands(a *app) []*cli.Command {
 		completionCommand(), completeCommand(), versionCommand(),
 		benchCommand(), benchPartCommand(),
 		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
-		portsCommand(), connectCommand(), forwardCommand(),
+		portsCommand(), connectCommand(), forwardCommand(), execCommand(a),
 		secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
 	}
 }

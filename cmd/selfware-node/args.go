@@ -80,6 +80,7 @@ func (a *argParser) parseCommandOrArg(word string) error {
 	commands := a.nextCommands()
 	if len(commands) == 0 {
 		a.positional = append(a.positional, word)
+		a.flagsEnded = a.flagsEnded || a.hasReachedProgram()
 		return nil
 	}
 	if word == "help" && len(a.chain) == 0 {
@@ -97,6 +98,13 @@ func (a *argParser) parseCommandOrArg(word string) error {
 		}
 	}
 	return a.unknownWordError("command", word, names)
+}
+
+// hasReachedProgram reports whether the arguments include the first word after "--" in the command's ArgsUsage.
+// That word names another program, and later flags belong to that program even if the user has left "--" out.
+func (a *argParser) hasReachedProgram() bool {
+	before := slices.Index(strings.Fields(a.currentCommand().ArgsUsage), "--")
+	return before >= 0 && len(a.positional) > before
 }
 
 // unknownWordError refuses an unknown command or flag. It says what to use instead if the word is known
@@ -201,7 +209,7 @@ func (a *argParser) checkArgCount() error {
 	}
 	least, most := 0, 0
 	var missing string
-	for _, w := range strings.Fields(c.ArgsUsage) {
+	for _, w := range strings.Fields(strings.Replace(c.ArgsUsage, " -- ", " ", 1)) {
 		if strings.HasSuffix(strings.TrimSuffix(w, "]"), "...") {
 			most = 1 << 20
 		}

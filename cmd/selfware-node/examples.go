@@ -90,6 +90,10 @@ var commandExamples = map[string][]example{
 
 	"ports":   {{"ports shop", "List the ports of the programs in shop"}},
 	"forward": {{"forward shop/db 15432", "Make the database available on this machine at 127.0.0.1:15432"}},
+	"exec": {
+		{"exec shop/web -- sh", "Open a shell with the user, folder and variables of shop/web"},
+		{"exec shop/db -- pg_dump shop > shop.sql", "Run a command on the node of shop/db, and save its output here"},
+	},
 	"connect": {{"connect shop/redis", "Type commands directly into a connection to shop/redis"}},
 
 	"nodes": {{"nodes", "List the nodes and their state"}},

@@ -1,2 +1,2 @@
-// Package pty opens pseudo-terminals, for tests and benchmarks.
+// Package pty opens pseudo-terminals, for the commands of exec, and for tests and benchmarks.
 package pty

@@ -117,6 +117,10 @@ type Message struct {
 	// Follows, in Spawn, keeps the other processes from being killed when the main process exits. The
 	// agent then answers Waits with Follow or with SIGKILL.
 	Follows bool
+	// EndsWithAgent, in Spawn, makes the keeper kill the child when the agent's connection ends. Terminal
+	// makes the child's standard input its controlling terminal. Each is one bit of the flags, which
+	// keepers of earlier versions ignore.
+	EndsWithAgent, Terminal bool
 	// FDs are the descriptors that are sent with the message. The receiver must close its copies. Send
 	// closes the sender's copies, unless Lent is set.
 	FDs  []int
@@ -167,7 +171,7 @@ func (m *Message) encode() ([]byte, error) {
 	}
 	b := make([]byte, headerSize, 256)
 	flags := byte(0)
-	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil, m.Follows} {
+	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil, m.Follows, m.EndsWithAgent, m.Terminal} {
 		if set {
 			flags |= 1 << i
 		}
@@ -284,6 +288,7 @@ func decodeMessage(body []byte) (*Message, error) {
 	m := &Message{Op: Op(r.readByte())}
 	flags := r.readByte()
 	m.Exclusive, m.Fenced = flags&1 != 0, flags&2 != 0
+	m.EndsWithAgent, m.Terminal = flags&16 != 0, flags&32 != 0
 	m.Key, m.Cgroup, m.Follows = r.readString(), r.readString(), flags&8 != 0
 	m.PID = int(r.readVarint())
 	m.Start, m.Number = r.readUvarint(), r.readVarint()

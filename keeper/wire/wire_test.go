@@ -26,7 +26,7 @@ func pair(t *testing.T) (a, b *Conn) {
 func spawn() *Message {
 	return &Message{
 		Op: Spawn, Exclusive: true, Fenced: true, Key: "shop/api@5", PID: -7, Start: 1 << 63, Number: -1 << 62, Note: []byte("\x00\xff{}"),
-		Cgroup: "/sys/fs/cgroup/7", Follows: true,
+		Cgroup: "/sys/fs/cgroup/7", Follows: true, EndsWithAgent: true, Terminal: true,
 		OOM: &OOM{Limit: 1, Peak: 1 << 40},
 		Spec: &Spec{
 			Path: "/bin/\xfe", Dir: "/tmp", Argv: []string{"a", "", "\xff"}, Env: []string{"A=b"}, Umask: -1,

@@ -52,13 +52,33 @@ func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tre
 			return nil, nil, "", err
 		}
 		x.releases = append(x.releases, release)
-		values[port.Variable()] = strconv.Itoa(port.Listen)
 	}
-	values[tree.EnvPort] = values[x.Ports[0].Variable()]
+	x.addPortVariables(values)
 	c.runs[ref.Path] = x
 	c.queueRunsUpdate()
 	memo, err := json.Marshal(x.Run)
 	return values, x.Listens(), string(memo), err
+}
+
+// Variables returns the variables that Open has returned for a process that is still running.
+func (c *Controller) Variables(ref tree.Ref, p *tree.Program) (tree.Variables, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	values, err := c.addressVariables(p)
+	if x := c.runs[ref.Path]; err == nil && x != nil && x.Ref == ref {
+		x.addPortVariables(values)
+	}
+	return values, err
+}
+
+// addPortVariables adds the variables that say where the process must listen.
+func (x *run) addPortVariables(values tree.Variables) {
+	for i, port := range x.Ports {
+		values[port.Variable()] = strconv.Itoa(port.Listen)
+		if i == 0 {
+			values[tree.EnvPort] = values[port.Variable()]
+		}
+	}
 }
 
 // addressVariables returns the environment variables for Program.Uses. The caller holds mu.

@@ -11,7 +11,7 @@ var below = []string{
 	"doctor", "access", "keys", "journal", "tree", "supervisor", "supervisor/health", "supervisor/breaker", "placement", "spec", "link", "link/lineage", "fence",
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
-	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/childreport",
+	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/childreport", "internal/execstream",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
@@ -24,6 +24,7 @@ var layers = map[string][]string{
 	"internal/cronstep":    {},
 	"internal/action":      {"tree"},
 	"internal/childreport": {"runner", "usage", "view"},
+	"internal/execstream":  {},
 	"internal/expand":      {"tree"},
 	"internal/fields":      {"tree"},
 	"internal/proxyproto":  {},
@@ -51,7 +52,7 @@ var layers = map[string][]string{
 	"keeper/leftover":      {},
 	"keeper/watcher":       {"internal/memlock"},
 	"keeper":               {"journal", "keeper/wire", "keeper/leftover", "keeper/watcher", "internal/memlock"},
-	"runner":               {"internal/expand", "metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets", "internal/proxyproto"},
+	"runner":               {"internal/execstream", "internal/expand", "internal/pty", "metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets", "internal/proxyproto"},
 	"runner/logs":          {"metrics"},
 	"gossip":               {"journal", "link/lineage"},
 	"access":               {},
@@ -74,17 +75,17 @@ var layers = map[string][]string{
 	"relay/control":     {"tree", "link", "fence", "relay", "relay/sockets"},
 	"relay/system":      {"tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":       {"metrics", "keys"},
-	"api":               {"internal/action", "internal/childreport", "internal/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api":               {"internal/execstream", "internal/action", "internal/childreport", "internal/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/web":           {"internal/action", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
 	"api/peer":          {},
 	"view":              {"internal/action", "tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},
-	"api/client":        {"internal/certchain", "doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
+	"api/client":        {"internal/execstream", "internal/certchain", "doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide", "view"},
 	"node":              below,
 	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty"}, below...),
 	"cmd/selfware-node": {
 		"notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
-		"doctor", "cmd/selfware-node/bundle", "internal/action", "internal/expand",
+		"doctor", "cmd/selfware-node/bundle", "internal/action", "internal/execstream", "internal/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
@@ -172,7 +173,7 @@ var strangers = map[string][]string{
 	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
 	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
-	"golang.org/x/term":                   {"cmd/selfware-node/top"},
+	"golang.org/x/term":                   {"cmd/selfware-node", "cmd/selfware-node/top"},
 	"golang.org/x/sys":                    {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 

@@ -1,0 +1,36 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/execstream"
+)
+
+// ExecTarget returns the worker at path, or one of its instances, in which Exec can run a command.
+func (c *Client) ExecTarget(ctx context.Context, path string) (api.ExecTarget, error) {
+	return callJSON[api.ExecTarget](ctx, c, request{method: http.MethodGet, path: "/v1/exec", query: url.Values{"path": {path}}})
+}
+
+// Exec starts a command, and returns the connection that carries its input and output in the frames that
+// docs/reference/programs.md describes. Closing the connection kills the command. ctx applies only to the start.
+func (c *Client) Exec(ctx context.Context, command api.Exec) (io.ReadWriteCloser, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
+	defer cancel()
+	r := request{method: http.MethodPost, path: "/v1/exec", upgrade: execstream.Protocol, keyless: true}
+	r.setJSONBody(command)
+	res, err := c.sendWithoutTimeout(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	conn, switched := res.Body.(io.ReadWriteCloser)
+	if !switched {
+		res.Body.Close()
+		return nil, errors.New("cannot run the command: a proxy between here and the node does not pass on the Upgrade header")
+	}
+	return conn, nil
+}

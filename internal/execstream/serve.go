@@ -1,0 +1,117 @@
+package execstream
+
+import (
+	"context"
+	"encoding/binary"
+	"io"
+	"sync"
+	"syscall"
+)
+
+// Command says what to run.
+type Command struct {
+	Argv []string
+	// Terminal is nil if the command gets pipes instead of a terminal.
+	Terminal *Terminal
+}
+
+// Terminal describes the client's terminal.
+type Terminal struct {
+	Type          string // the value of TERM; "" = unknown
+	Columns, Rows uint16
+}
+
+// Exit says how a command has ended.
+type Exit struct {
+	// Code is the exit code, or 128 plus the number of the signal that killed the command.
+	Code int
+	// Reason says why the node has killed the command. It is "" if the node has not.
+	Reason string
+}
+
+// Process is a command that is running.
+type Process interface {
+	// Streams returns the command's standard input, output and error. With a terminal, stderr is empty.
+	Streams() (stdin io.WriteCloser, stdout, stderr io.Reader)
+	// Resize changes the size of the command's terminal, if it has one.
+	Resize(columns, rows uint16)
+	// Signal sends a signal to the command's process group.
+	Signal(syscall.Signal)
+	// Wait returns when all processes of the command have exited, or Close was called.
+	Wait() Exit
+	// Close kills what is left of the command, and ends all reads and writes of its streams.
+	Close()
+}
+
+// Serve connects a process to a client until the client closes the connection or ctx ends. Then it closes both.
+//
+// After the exit code, the client closes first. If the node closed a connection with unread input, the client
+// could get a reset and lose the end of the output.
+func Serve(ctx context.Context, conn io.ReadWriteCloser, p Process) {
+	var senders sync.WaitGroup
+	defer senders.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	c := &frameConn{ReadWriteCloser: conn}
+	senders.Go(func() {
+		<-ctx.Done()
+		conn.Close() // first, so that the client cannot take the cut-off output for complete
+		p.Close()
+	})
+	stdin, stdout, stderr := p.Streams()
+	input := make(chan []byte, inputWindow)
+	defer close(input)
+	senders.Go(func() { c.sendKeepAlives(ctx) })
+	senders.Go(func() { c.feedInput(stdin, input) })
+	senders.Go(func() {
+		var output sync.WaitGroup
+		output.Go(func() { c.sendOutput(frameStdout, stdout) })
+		output.Go(func() { c.sendOutput(frameStderr, stderr) })
+		output.Wait()
+		exit := p.Wait()
+		_ = c.send(frameExit, append([]byte{byte(exit.Code)}, exit.Reason...)) // receive notices a broken connection
+	})
+	c.receiveFromClient(p, input)
+}
+
+// receiveFromClient handles the client's frames until the connection ends or the client breaks the protocol.
+func (c *frameConn) receiveFromClient(p Process, input chan<- []byte) {
+	for {
+		t, data, err := c.receive()
+		switch {
+		case err != nil:
+			return
+		case t == frameInput:
+			select {
+			case input <- data:
+			default:
+				return // the client has exceeded inputWindow
+			}
+		case t == frameResize && len(data) == 4:
+			p.Resize(binary.BigEndian.Uint16(data), binary.BigEndian.Uint16(data[2:]))
+		case t == frameSignal && len(data) == 1:
+			p.Signal(syscall.Signal(data[0]))
+		}
+	}
+}
+
+// feedInput writes the client's input to the command. If the command has closed its input, the client gets no more
+// confirmations, and so stops sending.
+func (c *frameConn) feedInput(stdin io.WriteCloser, input <-chan []byte) {
+	for data := range input {
+		if len(data) == 0 {
+			stdin.Close()
+			return
+		}
+		if _, err := stdin.Write(data); err != nil {
+			return
+		}
+		if err := c.send(frameInputTaken, nil); err != nil {
+			return
+		}
+	}
+}
+
+func (c *frameConn) sendOutput(t frameType, output io.Reader) {
+	_, _ = io.Copy(frameWriter(func(data []byte) error { return c.send(t, data) }), output) // receive notices a broken connection
+}
