@@ -252,7 +252,7 @@ func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string
 		if i < 0 {
 			return "it must run on " + req.Home + ", which is not a node of this cluster"
 		}
-		if n := &p.nodes[i]; !n.Eligible && strings.HasPrefix(n.Why, "is ") {
+		if n := &p.nodes[i]; !n.Eligible && (strings.HasPrefix(n.Why, "is ") || strings.HasPrefix(n.Why, "has ")) {
 			return "it must run on " + n.Name + ", which " + n.Why
 		}
 		return "it must run on " + p.nodes[i].Name + ", which cannot take it: " + refusals[i].Reason

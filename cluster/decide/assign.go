@@ -110,8 +110,10 @@ func placementInput(v fsm.View, now time.Duration) placement.Input {
 			p.Degraded = n.Health.Reason
 		}
 		switch {
+		case n.State == fsm.NodeGone:
+			p.Why = "has left"
 		case n.State != fsm.NodeAlive:
-			p.Why = "is " + string(n.State)
+			p.Why = "is lost"
 		case n.Draining:
 			p.Why = "is draining"
 		case n.Stopping:

@@ -19,6 +19,7 @@ type Decider struct {
 	backlog         backlog
 	unfit           unfitSearch
 	drains          drainSearch
+	rebalances      rebalanceSearch
 	lastUnfitSearch time.Duration // cluster time of the last search for children that do not fit their node
 }
 
@@ -117,6 +118,7 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	cmds = append(cmds, d.drains.commands(v, in.now, in.searchUnfit)...)
 	if in.searchUnfit {
 		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
+		cmds = append(cmds, d.rebalances.commands(v, in.now)...)
 		cmds = append(cmds, earlyRetryCommands(v, in.now)...)
 	}
 	if len(cmds) > 0 {

@@ -1,0 +1,213 @@
+package decide
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/breaker"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds the moves that would spread the instances of a child more evenly. rebalance_auto.go decides which of
+// them the leader makes by itself.
+
+// Rebalance is a move of an instance to a node that has at least two fewer instances of the same child.
+type Rebalance struct {
+	tree.Ref
+	// Child is the path of the child that has the instances.
+	Child string
+	// From and To are node ids. Sharing is the number of the child's instances on From before the move.
+	From, To string
+	Sharing  int
+	// Automatic is true if the child has ChildSpec.Rebalance. The leader then makes the move by itself, but not
+	// before the cluster time HeldUntil, which is set after a crash on To or a move by an operator.
+	Automatic bool
+	HeldUntil time.Duration
+}
+
+// Command returns the command that plans the move. It needs level 2.
+func (r Rebalance) Command() fsm.Command {
+	return fsm.Command{Type: fsm.TypeEvict, Evict: &fsm.Evict{
+		Node: r.From, Lives: []tree.Ref{r.Ref}, Cause: tree.CauseRebalance, To: r.To, Why: "it shares its node with other instances",
+	}}
+}
+
+// ListRebalances returns the moves that would spread the instances at and below a path, or in all trees if the path is
+// empty. Each move takes the earlier moves into account, and goes to a healthy node that has room.
+//
+// Exclusive and pinned children never move for balance. Nor do paused instances, or children with placement: pack or
+// with preferred nodes. A child is also left alone while one of its instances is updated, restarts, moves or does not
+// serve.
+func ListRebalances(v fsm.View, path string) (all []Rebalance) {
+	names := []string{tree.TreeName(path)}
+	if path == "" {
+		names = v.TreeNames()
+	}
+	p := newRebalancer(v, v.Clock())
+	for _, name := range names {
+		for _, set := range p.unevenSets(name) {
+			if path != "" && !strings.HasPrefix(set.path+"/", path+"/") || !set.isCalm() {
+				continue
+			}
+			moves, holds := p.spread(set, p.healthy, len(set.instances)), holdsOf(set)
+			for i := range moves {
+				moves[i].HeldUntil = holds.until(moves[i].To)
+			}
+			all = append(all, moves...)
+		}
+	}
+	return all
+}
+
+// rebalancer plans moves for balance, for one child after another.
+type rebalancer struct {
+	v       fsm.View
+	now     time.Duration
+	healthy map[string]bool // by node id
+	// in is built when the first move is planned. expected has the requests that get their room before any further move.
+	in       *placement.Input
+	expected []tree.Request
+}
+
+func newRebalancer(v fsm.View, now time.Duration) *rebalancer {
+	p := &rebalancer{v: v, now: now, healthy: make(map[string]bool)}
+	for _, n := range v.Roster().All() {
+		if n.Eligible() && n.Health.Level == link.HealthWell && v.Circuit(n.ID, now).State == breaker.Closed {
+			p.healthy[n.ID] = true
+		}
+	}
+	return p
+}
+
+// instanceSet has the instances of one child that run or should run.
+type instanceSet struct {
+	t         *supervisor.Tree
+	path      string
+	instances []supervisor.Inspected
+	onNode    map[string]int // the number of instances, by node id
+}
+
+// unevenSets returns the children of a tree that may move for balance, and of which some node has at least two more
+// instances than a healthy node.
+func (p *rebalancer) unevenSets(name string) (sets []instanceSet) {
+	t := p.v.Tree(name)
+	if t == nil || len(p.healthy) == 0 {
+		return nil
+	}
+	var visit func(c supervisor.Inspected)
+	visit = func(c supervisor.Inspected) {
+		if spec := c.Spec(); spec == nil || spec.Replicas == 0 && spec.Pool == nil {
+			for i := range c.Len() {
+				visit(c.Child(i))
+			}
+			return
+		}
+		set, most := instanceSet{t: t, path: c.Path(), onNode: make(map[string]int)}, 0
+		for i := range c.Len() {
+			instance := c.Child(i)
+			if !instance.Wanted() {
+				continue
+			}
+			if !mayMoveForBalance(instance) {
+				return
+			}
+			set.instances = append(set.instances, instance)
+			set.onNode[instance.Node()]++
+			most = max(most, set.onNode[instance.Node()])
+		}
+		if most >= 2 && most >= set.fewestOn(p.healthy)+2 {
+			sets = append(sets, set)
+		}
+	}
+	visit(t.Root())
+	return sets
+}
+
+func mayMoveForBalance(instance supervisor.Inspected) bool {
+	spec := instance.Spec()
+	return instance.Worker() && !instance.Exclusive() && !spec.Stays && spec.Job == nil &&
+		spec.Placement.Mode != tree.Pack && len(spec.Placement.Nodes) == 0
+}
+
+// fewestOn returns the smallest number of instances that one of the nodes has.
+func (s instanceSet) fewestOn(nodes map[string]bool) int {
+	if len(nodes) > len(s.onNode) {
+		return 0
+	}
+	fewest := len(s.instances)
+	for id := range nodes { // order-free: a minimum
+		fewest = min(fewest, s.onNode[id])
+	}
+	return fewest
+}
+
+// isCalm reports whether all instances serve, and nothing is planned for them.
+func (s instanceSet) isCalm() bool {
+	return !slices.ContainsFunc(s.instances, func(instance supervisor.Inspected) bool {
+		status, _ := s.t.Child(instance.Path())
+		return status.Phase != tree.PhaseRunning || status.NotReady != "" || status.Extra || status.Planned != "" || status.Turn != ""
+	})
+}
+
+// surplus returns the requests of the instances whose node has at least two more instances than one of the targets.
+// Those of the fullest nodes come first, and on each node those with the highest numbers.
+func (p *rebalancer) surplus(set instanceSet, targets map[string]bool) (reqs []tree.Request) {
+	fewest, taken, rank := set.fewestOn(targets), make(map[string]int), make(map[string]int)
+	for _, instance := range slices.Backward(set.instances) {
+		node := instance.Node()
+		if instance.Paused() != nil || set.onNode[node]-taken[node] < fewest+2 {
+			continue
+		}
+		r, _ := set.t.Asks(instance.Path())
+		r.Last, r.Avoid = "", []string{node}
+		if missingRequirement(p.v, &r) == "" {
+			rank[r.Path] = set.onNode[node] - taken[node]
+			taken[node]++
+			reqs = append(reqs, r)
+		}
+	}
+	slices.SortStableFunc(reqs, func(a, b tree.Request) int { return cmp.Compare(rank[b.Path], rank[a.Path]) })
+	return reqs
+}
+
+// spread returns at most limit moves that spread the instances over the target nodes, and keeps their room.
+func (p *rebalancer) spread(set instanceSet, targets map[string]bool, limit int) (moves []Rebalance) {
+	reqs := p.surplus(set, targets)
+	reqs = reqs[:min(len(reqs), limit)]
+	if len(reqs) == 0 {
+		return nil
+	}
+	if p.in == nil {
+		p.in = new(placementInput(p.v, p.now))
+		p.expected = slices.Concat(keepRoomForEachNode(p.v, p.in).claims, expectedRequests(p.v, drainingNodes(p.v)))
+	}
+	var others []string
+	for _, n := range p.in.Nodes {
+		if !targets[n.ID] {
+			others = append(others, n.ID)
+		}
+	}
+	for i := range reqs {
+		reqs[i].Avoid = append(reqs[i].Avoid, others...)
+	}
+	for i, result := range placement.Choose(slices.Concat(p.expected, reqs), *p.in)[len(p.expected):] {
+		r, to := reqs[i], result.Node
+		from := r.Avoid[0]
+		if !targets[to] || set.onNode[from] < set.onNode[to]+2 {
+			continue
+		}
+		automatic := set.instances[0].Spec().Rebalance && p.v.Level() >= plannedMovesLevel
+		moves = append(moves, Rebalance{Ref: r.Ref, Child: set.path, From: from, To: to, Sharing: set.onNode[from], Automatic: automatic})
+		set.onNode[from]--
+		set.onNode[to]++
+		r.Only = to
+		p.expected = append(p.expected, r)
+	}
+	return moves
+}
