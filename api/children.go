@@ -212,21 +212,22 @@ type childTotals struct {
 }
 
 func (l *childList) subtreeTotals(c supervisor.Inspected) (sum childTotals) {
-	l.addToTotals(c, &sum)
+	l.addToTotals(l.v.Tree(tree.TreeName(c.Path())), c, &sum)
 	return sum
 }
 
-func (l *childList) addToTotals(c supervisor.Inspected, sum *childTotals) {
+func (l *childList) addToTotals(t *supervisor.Tree, c supervisor.Inspected, sum *childTotals) {
 	for i := range c.Len() {
-		l.addToTotals(c.Child(i), sum)
+		l.addToTotals(t, c.Child(i), sum)
 	}
 	sum.restarts, sum.changed = sum.restarts+l.restarts[c.Path()], max(sum.changed, c.Since())
-	if c.Wanted() {
+	if c.Wanted() && !t.IsExtra(c) {
 		sum.wanted++
 	}
-	if c.Phase() == tree.PhaseRunning {
+	if c.Phase() == tree.PhaseRunning && !t.IsExtra(c) {
 		sum.running++
-	} else if c.Phase() != tree.PhaseStarting {
+	}
+	if c.Phase() != tree.PhaseRunning && c.Phase() != tree.PhaseStarting {
 		return
 	}
 	all := l.usage[c.Node()].Children

@@ -103,3 +103,21 @@ func TestPlanHasTheRefusal(t *testing.T) {
 		t.Errorf("the plan is %+v", p)
 	}
 }
+
+func TestExtraInstanceIsMarkedAndNotCounted(t *testing.T) {
+	w := newWorldAtLevel2(t)
+	c := w.nodes[0].client(t)
+	const file = "name: t\nupdate: {order: start_first}\nchildren: [{id: web, run: %s, replicas: 1}]"
+	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, "v1"), ""))(t)
+	w.start("t/web/1", w.nodes[0], 42)
+	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, "v2"), ""))(t)
+	old, extra := must(c.Why(t.Context(), "t/web/1"))(t), must(c.Why(t.Context(), "t/web/2"))(t)
+	if old.Child.Extra || old.Child.Revision != 1 || old.Command[0] != "v1" || !extra.Child.Extra || extra.Child.Revision != 2 {
+		t.Errorf("the instances are %+v and %+v", old, extra)
+	}
+	row := must(c.Children(t.Context(), api.ChildQuery{Path: "t", Limit: 1}))(t).Of
+	problems := must(c.Problems(t.Context()))(t)
+	if row.Running != 1 || row.Wanted != 1 || problems.Running != 1 || problems.Children != 1 {
+		t.Errorf("the tree runs %d of %d, and the cluster %d of %d", row.Running, row.Wanted, problems.Running, problems.Children)
+	}
+}

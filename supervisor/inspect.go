@@ -17,6 +17,10 @@ type Inspected struct{ n *node }
 // Inspect lists the root and all children in start order.
 func (t *Tree) Inspect() iter.Seq[Inspected] { return Inspected{t.root}.All() }
 
+// IsExtra reports whether a child of the tree is an extra instance, which only runs while the other
+// instances are replaced.
+func (t *Tree) IsExtra(c Inspected) bool { return t.isExtra(c.n) }
+
 // Root returns the supervisor of the whole tree.
 func (t *Tree) Root() Inspected { return Inspected{t.root} }
 

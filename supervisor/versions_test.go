@@ -88,3 +88,16 @@ func TestRevertIsAVersion(t *testing.T) {
 		p.expect("2 [v2] "+by, last.Number, last.Spec.Children[0].Program.Argv, last.By)
 	}
 }
+
+func TestRollbackHasNoCanaries(t *testing.T) {
+	const file = "shop update=1:10s:canary1\n  a run=%s\n  b run=%[1]s"
+	for restores, wantApproved := range []bool{false, true} {
+		p := newPlayer(t, fmt.Sprintf(file, "v2"), "start", "settle")
+		spec := newPlayer(t, fmt.Sprintf(file, "v1")).tree.Spec()
+		p.rig.level = admissionLevel
+		p.must(tree.Edit{Spec: spec, Restores: restores})
+		if got := !p.tree.hasCanaries(p.tree.rolloutGroups[0]); got != wantApproved {
+			t.Errorf("with Restores %d, the update needs no approval: %v", restores, got)
+		}
+	}
+}

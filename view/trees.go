@@ -133,7 +133,7 @@ func (w *treeWalk) checkWorker(c supervisor.Inspected, in supervisorScope) {
 	if c.Spec().Job != nil {
 		w.checkJob(c, in)
 	}
-	if c.Wanted() {
+	if c.Wanted() && !w.t.IsExtra(c) {
 		w.Children++
 	}
 	switch c.Phase() {
@@ -159,7 +159,9 @@ func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope
 		w.addDownWorker(c, w.escalateLostNode(c, f))
 		return
 	}
-	w.Running++
+	if !w.t.IsExtra(c) {
+		w.Running++
+	}
 	w.checkReadiness(c)
 	if f == nil {
 		f = w.checkCrashes(c, in)

@@ -54,8 +54,8 @@ type treeRow struct {
 // workerCounts counts the workers that are running, that should run, that are down, and all workers.
 type workerCounts struct{ Up, Wanted, Down, All int }
 
-func (n *workerCounts) countWorker(c supervisor.Inspected) {
-	if !c.Worker() {
+func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected) {
+	if !c.Worker() || t.IsExtra(c) {
 		return
 	}
 	n.All++
@@ -69,9 +69,9 @@ func (n *workerCounts) countWorker(c supervisor.Inspected) {
 	}
 }
 
-func countWorkers(top supervisor.Inspected) (n workerCounts) {
+func countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts) {
 	for c := range top.All() {
-		n.countWorker(c)
+		n.countWorker(t, c)
 	}
 	return n
 }
@@ -112,7 +112,7 @@ func (p *page) treeRows() (rows []treeRow, nav pager) {
 	}
 	for _, name := range names[from:to] {
 		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
-		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, workerCounts: countWorkers(root.Below)}
+		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, workerCounts: countWorkers(p.v.Tree(name), root.Below)}
 		row.Bars, row.Restarts = restarts[name].svgPath(most)
 		rows = append(rows, row)
 	}

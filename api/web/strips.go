@@ -114,7 +114,7 @@ func (p *page) buildStrips(t *supervisor.Tree, top supervisor.Outline, byNode bo
 			last = at[name]
 		}
 		s, letter := p.cellOf(c)
-		rows[last].countWorker(c)
+		rows[last].countWorker(t, c)
 		rows[last].addCell(letter)
 		if letter != cellUp && letter != cellStopped {
 			rows[last].Shape = rows[last].Shape.worseOf(s)

@@ -28,7 +28,7 @@ func (p *page) buildPathPage(path string) {
 		return
 	}
 	p.Title = path
-	h, n := p.pathHead(t, c), countWorkers(c.Below)
+	h, n := p.pathHead(t, c), countWorkers(t, c.Below)
 	if c.Supervisor {
 		p.describeSupervisor(&h, t, c, n)
 	} else {

@@ -241,7 +241,10 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			return t, nil
 		},
 		LastLines: func(path, node string) []string {
-			return fetchLastLogLines(c.Context, cl, path, node, !isInFirstStart(latest[tree.TreeName(path)], path))
+			return fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node}, !isInFirstStart(latest[tree.TreeName(path)], path))
+		},
+		LastLinesOfRun: func(path, node string, epoch uint64) []string {
+			return fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node, Epoch: epoch}, true)
 		},
 	}
 	if err := w.Settle(ctx, trees...); err != nil {
@@ -278,12 +281,13 @@ func newEventPoller(cl *client.Client) func(context.Context) ([]api.Event, error
 
 // fetchLastLogLines returns the end of the output of a child's last run. If exited is true, it prefers the
 // last run that has exited. The lines only help to explain a failure, so errors in reading them are ignored.
-func fetchLastLogLines(ctx context.Context, cl *client.Client, path, node string, exited bool) []string {
+func fetchLastLogLines(ctx context.Context, cl *client.Client, path string, where client.LogOptions, exited bool) []string {
 	ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
 	defer cancel()
 	var lastRun, lastExitedRun []string
 	sawExit := false
-	_ = cl.Logs(ctx, path, client.LogOptions{Last: quotedLines, Node: node, Details: true}, func(l api.LogLine) error {
+	where.Last, where.Details = quotedLines, true
+	_ = cl.Logs(ctx, path, where, func(l api.LogLine) error {
 		switch l.Event {
 		case api.LogStart:
 			lastRun = nil

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // maxQuotedLines is how many lines of a program's output the report of a failed deploy has.
@@ -18,8 +19,9 @@ const maxQuotedLines = 5
 // childFailure is one failure of a worker.
 type childFailure struct {
 	path  string
-	node  string // empty if it is not known
-	cause string // such as "exit code 1"
+	node  string     // empty if it is not known
+	cause string     // such as "exit code 1"
+	epoch tree.Epoch // of the run that failed; 0 stands for the last run that has exited
 }
 
 // updateError reports an update that has halted or was rolled back.
@@ -104,12 +106,20 @@ func (t *settlingTree) failureReport(f childFailure, result, next string) error 
 	if f.cause != "" {
 		lines = append(lines, "cause:  "+Clean(f.cause))
 	}
-	output := quoteOutput(f.path, t.LastLines(f.path, f.node))
+	output := quoteOutput(f.path, t.outputOf(f))
 	lines = slices.Concat(lines, output, []string{"result: " + result})
 	if len(output) == 0 {
 		return joinLines(append(lines, "next:   `"+cmdline.Format("why", f.path)+"` shows what happened", "then:   "+next)...)
 	}
 	return joinLines(append(lines, "next:   `"+logs+"` shows the full output", "then:   "+next)...)
+}
+
+// outputOf returns the end of the output of the run that failed.
+func (t *settlingTree) outputOf(f childFailure) []string {
+	if f.epoch != 0 && t.LastLinesOfRun != nil {
+		return t.LastLinesOfRun(f.path, f.node, uint64(f.epoch))
+	}
+	return t.LastLines(f.path, f.node)
 }
 
 // quoteOutput returns a heading and the most useful lines of a program's output, or nothing if there is

@@ -2,6 +2,7 @@ package show
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -83,7 +84,7 @@ func TestWaitSucceedsAtTheCanary(t *testing.T) {
 		if err != nil {
 			t.Errorf("with an old instance that is %s: %v", oldInstance, err)
 		}
-		wantMatches(t, out, "1 of 2 instances updated", "rollout resume shop", "rollout revert shop")
+		wantMatches(t, out, "with 1 instance left", "rollout resume shop", "rollout revert shop")
 	}
 }
 
@@ -103,4 +104,16 @@ func TestWaitIgnoresThePreviousRevisionGivingUp(t *testing.T) {
 	if err := s.permanentFailure(); err != nil {
 		t.Error(err)
 	}
+}
+
+// TestReportQuotesTheRunThatFailed rolls back an extra instance, which runs once more before it is removed.
+func TestReportQuotesTheRunThatFailed(t *testing.T) {
+	s := settlingTree{
+		Wait: &Wait{LastLinesOfRun: func(_, _ string, epoch uint64) []string { return []string{fmt.Sprint("output of run ", epoch)} }},
+		tree: rolls("reverted", 0, ""), lastNode: map[string]string{}, lastEpoch: map[string]tree.Epoch{},
+	}
+	s.recordEvent(api.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictUp, Epoch: 7}})
+	s.recordEvent(api.Event{Path: "shop", Decision: &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Path: "shop/4"}}})
+	s.recordEvent(api.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Epoch: 8}})
+	wantMatches(t, s.updateError().Error(), "output of run 7")
 }

@@ -65,7 +65,7 @@ func describeRollout(r *api.Rollout, s Style) string {
 	}
 	switch n := len(r.Trying); {
 	case n == 0:
-		line += ", waiting for a supervisor that is paused or not running"
+		line += ", waiting until the next child can be updated"
 	case n > 3:
 		line += fmt.Sprintf(", waiting for %s and %d more", Clean(strings.Join(r.Trying[:3], ", ")), n-3)
 	default:

@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/tree"
 )
 
 const pollInterval = 150 * time.Millisecond
@@ -31,6 +32,9 @@ type Wait struct {
 	Events func(context.Context) ([]api.Event, error)
 	// LastLines returns the end of a child's log on a node, or nothing if that cannot be read.
 	LastLines func(path, node string) []string
+	// LastLinesOfRun, if set, is like LastLines for the run with this epoch. After a rollback, the run that
+	// failed is not the child's last run.
+	LastLinesOfRun func(path, node string, epoch uint64) []string
 }
 
 // Settle waits until all children of the trees are up, and those that are new or have crashed have
@@ -41,7 +45,8 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 	var trees []*settlingTree
 	for _, name := range names {
 		trees = append(trees, &settlingTree{
-			Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, lastNode: make(map[string]string), noticed: make(map[string]bool),
+			Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, lastNode: make(map[string]string),
+			lastEpoch: make(map[string]tree.Epoch), noticed: make(map[string]bool),
 		})
 	}
 	wait := progress.Begin(ctx, "the cluster")

@@ -23,6 +23,7 @@ type settlingTree struct {
 	tree      api.TreeStatus
 	workers   map[string]api.ChildStatus // without scheduled jobs, whose runs come and go
 	lastNode  map[string]string          // where each worker last ran, according to the events
+	lastEpoch map[string]tree.Epoch      // the last run of each worker, according to the events
 	noticed   map[string]bool            // workers whose trouble was printed
 	rollout   string                     // the state of the update that was printed last
 	printedUp bool                       // the notice that all children are up was printed
@@ -108,9 +109,12 @@ func (t *settlingTree) recordEvent(e api.Event) {
 	if e.Node != "" {
 		t.lastNode[e.Path] = e.Node
 	}
+	if d.Epoch != 0 {
+		t.lastEpoch[e.Path] = d.Epoch
+	}
 	blamesWorker := strings.HasPrefix(d.Cause.Path, t.tree.Name+"/")
 	if d.Verdict == tree.VerdictUpdate && e.Index >= t.Index && blamesWorker && t.failedUpdate.path == "" {
-		t.failedUpdate = childFailure{d.Cause.Path, t.lastNode[d.Cause.Path], d.Cause.Detail}
+		t.failedUpdate = childFailure{path: d.Cause.Path, node: t.lastNode[d.Cause.Path], cause: d.Cause.Detail, epoch: t.lastEpoch[d.Cause.Path]}
 	}
 	t.recordIfCrash(e)
 }
@@ -143,7 +147,7 @@ func (t *settlingTree) recordIfCrash(e api.Event) {
 	if !worker || d == nil || !isCrash(d) || before && (t.startedSinceChange(ch) || time.Since(e.At) > t.Stable+d.Delay) {
 		return
 	}
-	t.crashed, t.lastCrash = time.Now(), childFailure{e.Path, t.lastNode[e.Path], d.Cause.Detail}
+	t.crashed, t.lastCrash = time.Now(), childFailure{path: e.Path, node: t.lastNode[e.Path], cause: d.Cause.Detail}
 	retriesLater := d.Before.Period > 0 && d.Before.Spent() && d.Delay > 0
 	// An update judges its own children, and one that waits for its turn fails with the previous revision.
 	if !before && ch.Turn == "" && t.gaveUp.path == "" && (d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater) {
@@ -229,8 +233,8 @@ func (t *settlingTree) printSettled() {
 	}
 	if r := t.tree.Rollout; isAtCanary(r) {
 		name := t.tree.Name
-		fmt.Fprintf(t.W, "the canary of %s is up (after %v): %d of %s updated, and the update is waiting\n",
-			Clean(name), time.Since(t.began).Round(10*time.Millisecond), r.Done, textutil.Count(r.Total, "instance", "instances"))
+		fmt.Fprintf(t.W, "the canary of %s is up (after %v); the update is waiting, with %s left\n",
+			Clean(name), time.Since(t.began).Round(10*time.Millisecond), textutil.Count(r.Total-r.Done, "instance", "instances"))
 		fmt.Fprintf(t.W, "  to continue:  %s\n  to roll back: %s\n", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
 		return
 	}

@@ -202,7 +202,7 @@ func TestRolloutLine(t *testing.T) {
 	}{
 		{timed, "updating (3 of 10 done), waiting for shop/a (until " + until.Local().Format("15:04:05") + " at the latest)"},
 		{rolls("updating", 0, "", "1", "2", "3", "4", "5").Rollout, "updating (0 of 5 done), waiting for 1, 2, 3 and 2 more"},
-		{rolls("updating", 2, "").Rollout, "updating (2 of 5 done), waiting for a supervisor that is paused or not running"},
+		{rolls("updating", 2, "").Rollout, "updating (2 of 5 done), waiting until the next child can be updated"},
 		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting (1 of 5 done), waiting for b: a failed"},
 		{rolls("halted", 1, "a\x1b failed").Rollout, `halted (1 of 5 done): a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
 		{rolls("reverted", 5, "a failed").Rollout, "reverted to the previous revision: a failed"},
@@ -249,7 +249,7 @@ func TestSettle(t *testing.T) {
 		{"it halts", steps{rolls("updating", 0, "", "shop/a"), rolls("halted", 1, "shop/b failed")}, "cause:  shop/b failed\nresult: the update is halted, with 1 of 5 children updated", ""},
 		{"it is taken back", steps{rolls("reverting", 0, "shop/b failed", "shop/a"), rolls("reverted", 1, "shop/b failed")},
 			"cause:  shop/b failed\nresult: the update was rolled back", "reverting (0 of 5 done), waiting for shop/a\n"},
-		{"it stands still", steps{rolls("updating", 0, "")}, "timed out after 10s waiting for tree shop:\nupdating (0 of 5 done), waiting for a supervisor that is paused or not running", ""},
+		{"it stands still", steps{rolls("updating", 0, "")}, "timed out after 10s waiting for tree shop:\nupdating (0 of 5 done), waiting until the next child can be updated", ""},
 		{"it finds no node", steps{statusOf("degraded", "pending", "no node fits", 1)}, "shop/a is pending: no node fits", "(no node fits)"},
 	}
 	for _, tt := range tests {
