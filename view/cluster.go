@@ -72,6 +72,7 @@ func (s *survey) checkCluster() {
 	}
 	s.checkVersions()
 	s.checkFailoverRoom()
+	s.checkSpread()
 }
 
 func (s *survey) reportLocked(severity Severity) *finding {

@@ -46,6 +46,8 @@ const (
 	NotReady    Kind = "not_ready"
 	PortClosed  Kind = "port_closed"
 
+	ReplicasShareNode Kind = "replicas_share_node"
+
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"
 	UpdateReverted Kind = "update_reverted"
