@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -14,9 +15,9 @@ func (t *Tree) hasCanaries(w *rolloutGroup) bool {
 	return w.policy.Canary > 0 && t.rollout.Base != nil && !t.rollout.Approved
 }
 
-// hasAllCanaries reports whether the group may update no further worker without an operator.
+// hasAllCanaries reports whether the group has workers that may not be updated without an operator.
 func (t *Tree) hasAllCanaries(w *rolloutGroup) bool {
-	return t.hasCanaries(w) && t.rollout.Begun[w.supervisor.path] >= w.policy.Canary
+	return len(w.waiting) > 0 && t.hasCanaries(w) && t.rollout.Begun[w.supervisor.path] >= w.policy.Canary
 }
 
 // countCanary notes that the update of one more worker of the group has begun.
@@ -30,14 +31,15 @@ func (t *Tree) countCanary(w *rolloutGroup) {
 	t.rollout.Begun = begun
 }
 
-// haltAfterCanaries halts the rollout when all canaries have passed, and nothing else is left to update.
+// haltAfterCanaries halts the rollout when all canaries have passed, and nothing else can be updated.
 func (p *schedule) haltAfterCanaries() {
 	t := p.t
-	if t.rollout == nil || t.rollout.Phase != tree.RolloutUpdating || len(t.rolloutGroups) == 0 {
+	if t.rollout == nil || t.rollout.Phase != tree.RolloutUpdating || !slices.ContainsFunc(t.rolloutGroups, t.hasAllCanaries) {
 		return
 	}
+	canProceed := func(n *node) bool { return !n.isUpdateBlocked() }
 	for _, w := range t.rolloutGroups {
-		if len(w.updating) > 0 || !t.hasAllCanaries(w) {
+		if slices.ContainsFunc(w.updating, canProceed) || !t.hasAllCanaries(w) && slices.ContainsFunc(w.waiting, canProceed) {
 			return
 		}
 	}

@@ -28,7 +28,7 @@ func (t *Tree) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, e
 		t.giveUp(n, cause, before)
 		return
 	case x.RetryAfter > 0:
-		t.restartAfterDelay(n, cause, before, t.nextRetryDelay(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.retries"))
+		t.restartAfterDelay(n, cause, before, t.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.retries"))
 		return
 	}
 	budget := newMessage("exhausted.budget")

@@ -298,7 +298,7 @@ func (t *Tree) failTree(cause tree.Cause) {
 	t.endSubtree(t.root, tree.PhaseFailed)
 	again := text("")
 	if t.spec.RetryAfter > 0 {
-		again = durationText(t.nextRetryDelay(t.root, t.spec.RetryAfter, t.spec.RetryMax))
+		again = durationText(t.planRetry(t.root, t.spec.RetryAfter, t.spec.RetryMax))
 	}
 	t.recordDecision(t.root, tree.VerdictFail, cause, newMessage("tree-failed", again))
 }

@@ -45,11 +45,11 @@ func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
 		}
 		switch s := n.parent; {
 		case n.spec.OnExhausted != nil:
-			r.Ends, r.RetryAfter = n.path, n.spec.OnExhausted.RetryAfter
+			r.Ends, r.RetryAfter = n.path, n.retryDelayAt(now, n.spec.OnExhausted.RetryAfter, n.spec.OnExhausted.RetryMax)
 		case s.parent == nil:
-			r.Ends, r.RetryAfter = s.path, t.spec.RetryAfter
+			r.Ends, r.RetryAfter = s.path, s.retryDelayAt(now, t.spec.RetryAfter, t.spec.RetryMax)
 		case s.spec.OnExhausted != nil:
-			r.Ends, r.RetryAfter = s.path, s.spec.OnExhausted.RetryAfter
+			r.Ends, r.RetryAfter = s.path, s.retryDelayAt(now, s.spec.OnExhausted.RetryAfter, s.spec.OnExhausted.RetryMax)
 		case s.spec.RestartType != tree.Permanent:
 			r.Ends = s.path
 		}

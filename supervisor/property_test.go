@@ -18,6 +18,7 @@ var allNodes = []string{"n1", "n2", "n3", "n4"}
 func TestProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawSpec(rt))
+		w.level = max(w.level, rapid.SampledFrom([]int{0, 0, admissionLevel}).Draw(rt, "first level"))
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			w.random(rt)
 		}
@@ -152,6 +153,9 @@ func (w *walk) checkLeft(before map[tree.Ref]string, in tree.Input, ds []tree.De
 		}
 		if !lost && w.tree.nodeWithLife(path).effectivePause() != nil {
 			continue // a drain moves nothing that is paused
+		}
+		if n := w.tree.nodeWithLife(path); !lost && w.level >= admissionLevel && (n.waitsToMove() || w.tree.waitsForEvict(n, false)) {
+			continue // until its turn
 		}
 		if leaves := l.Phase == tree.PhaseStopping && !(l.Then == tree.PhasePending && l.Stay); lost || !leaves {
 			w.Fatalf("%s is %s there after %+v", path, l.Phase, in)
@@ -293,11 +297,16 @@ func (w *walk) heal() {
 	}
 	w.checkGroups()
 	w.goOn()
+	for _, c := range w.tree.Children() {
+		if c.NotReady != "" {
+			w.mustTry(tree.ChildEvent{Path: c.Path, Epoch: c.Epoch, Type: tree.EventStarted, Restarts: w.alone(c.Path)})
+		}
+	}
 	if w.tree.failed {
 		w.mustTry(tree.Start{Path: w.tree.Name(), By: "ann"})
 	}
 	bound := 10*len(w.tree.byPath) + 20
-	if w.tree.rollout.isProgressing() {
+	if w.tree.rollout.isProgressing() || len(w.tree.planned) > 0 {
 		bound += 20 * len(w.tree.byPath) // there, and back
 	}
 	for did := true; did; bound-- {

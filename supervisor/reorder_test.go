@@ -69,6 +69,7 @@ func (w *walk) permute(rt *rapid.T) {
 		w.Fatalf("a new order of children: %v, decided %+v", err, ds)
 	}
 	for path, v := range views(w.tree) {
+		v.status.Revision = before[path].status.Revision // the new order is a new revision
 		was := before[path]
 		if waited { // it may be allowed to start now
 			v.order, v.ordered, v.host, v.status.Generation = was.order, was.ordered || v.ordered, was.host, was.status.Generation

@@ -39,30 +39,38 @@ func (t *Tree) setRetry(n *node, r *retry) {
 	t.markChanged(n)
 }
 
-// continuesRetries reports whether a failure of n belongs to a series of retries, and ends the series otherwise. A
+// isRetryingAt reports whether a failure of n at the time now belongs to a series of retries. To end the series, a
 // worker must stay up for the period of its restart limit. A supervisor needs time to give up again, so it must last
 // for the longest delay.
-func (t *Tree) continuesRetries(n *node, longest time.Duration) bool {
+func (n *node) isRetryingAt(now, longest time.Duration) bool {
 	r, stable := n.latestRetry(), longest
-	if r == nil {
-		return false
-	}
 	if n.isWorker() {
 		stable = n.parent.policy.MaxSeconds
 	}
-	if longest > 0 && t.at.Time < r.At+stable {
-		return true
-	}
-	t.setRetry(n, nil)
-	return false
+	return r != nil && longest > 0 && now < r.At+stable
 }
 
-// nextRetryDelay returns how long n waits for its next retry, and notes that retry if the delays grow.
-func (t *Tree) nextRetryDelay(n *node, first, longest time.Duration) time.Duration {
-	next := retry{Delay: first, UpAfter: max(0, t.at.Time-useSlack)}
+// retryDelayAt returns how long n would wait for a retry if it failed at the time now.
+func (n *node) retryDelayAt(now, first, longest time.Duration) time.Duration {
+	if !n.isRetryingAt(now, longest) {
+		return first
+	}
+	return max(first, min(n.latestRetry().Delay, longest/2)*2)
+}
+
+// continuesRetries reports whether the failure of n belongs to a series of retries, and ends the series otherwise.
+func (t *Tree) continuesRetries(n *node, longest time.Duration) bool {
+	if !n.isRetryingAt(t.at.Time, longest) {
+		t.setRetry(n, nil)
+	}
+	return n.latestRetry() != nil
+}
+
+// planRetry returns how long n waits for its next retry, and notes that retry if the delays grow.
+func (t *Tree) planRetry(n *node, first, longest time.Duration) time.Duration {
+	next := retry{Delay: n.retryDelayAt(t.at.Time, first, longest), UpAfter: max(0, t.at.Time-useSlack)}
 	if t.continuesRetries(n, longest) {
-		last := n.latestRetry()
-		next.Delay, next.UpAfter = max(first, min(last.Delay, longest/2)*2), max(next.UpAfter, min(last.At, t.at.Time))
+		next.UpAfter = max(next.UpAfter, min(n.latestRetry().At, t.at.Time))
 	}
 	if longest > 0 {
 		next.At = t.at.Time + next.Delay
