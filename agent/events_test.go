@@ -161,6 +161,7 @@ func TestSpecOf(t *testing.T) {
 	want.MoreEnvFiles, want.EnvInherit, want.Resources = p.MoreEnvFiles, p.EnvInherit, &runner.Resources{Memory: 1, Required: true}
 	want.Hooks = giveHooks(p)
 	want.Memo = "m"
+	p.ComposeEnv, want.ComposeEnv = true, true
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}
 	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m"})

@@ -100,7 +100,7 @@ func describeRestoredGrants(saved, before, after []access.Grant) (lines []string
 	}
 	if len(restored) > 0 {
 		lines = append(lines, "Restored the access of "+textutil.AndList(restored)+". If you revoked any of them after the backup, run `selfware-node access remove NAME` again.",
-			"This cluster has a new CA. Give programs the output of `selfware-node access ca`, and people a new login with `selfware-node access add`.")
+			"This cluster has a new CA. Give programs the output of `selfware-node access ca`, and people a new login with `selfware-node access add NAME`.")
 	}
 	if len(replaced) > 0 {
 		lines = append(lines, "This cluster keeps its own credentials for "+textutil.AndList(replaced)+"; the saved credentials do not work.")
