@@ -43,7 +43,8 @@ func (w *treeWalk) checkSupervisorRetry(c supervisor.Inspected, in supervisorSco
 	if !waits && (c.Phase() != "" || !known || !w.isStillFailing(culprit, d, in)) {
 		return nil
 	}
-	return w.addFinding(Retry, path, Act, d.FirstTime(), func(f *finding) {
+	since := w.firstRetryTime(c, func(earlier tree.Decision) bool { return earlier.Verdict == d.Verdict })
+	return w.addFinding(Retry, path, Act, since, func(f *finding) {
 		f.Path, f.Cause = path, d.InWords().Sentence
 		switch {
 		case waits:
@@ -85,7 +86,8 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 	if f := w.failedChanges[path]; f != nil {
 		return f
 	}
-	return w.addFinding(Retry, c.Pool(), Watch, d.FirstTime(), func(f *finding) {
+	since := w.firstRetryTime(c, func(earlier tree.Decision) bool { return isRetry(earlier, delay) })
+	return w.addFinding(Retry, c.Pool(), Watch, since, func(f *finding) {
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), path, d.Node, d.InWords().Sentence
 		f.singular = "has reached its restart limit, and is retried after " + Span(d.Delay)
 		f.plural = "have reached their restart limit, and are retried after " + Span(d.Delay)
@@ -93,6 +95,22 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 		w.addMemoryRemedy(f, d)
 		w.partialOutages = append(w.partialOutages, f)
 	}).addSubject(path)
+}
+
+// firstRetryTime returns when a child's latest series of retries began. gaveUp selects the decisions that
+// lead to a retry.
+func (w *treeWalk) firstRetryTime(c supervisor.Inspected, gaveUp func(tree.Decision) bool) (first time.Duration) {
+	var seriesEnds time.Duration
+	for _, d := range w.decisionHistory(c) {
+		if !gaveUp(d) {
+			continue
+		}
+		if d.FirstTime() > seriesEnds {
+			first = d.FirstTime()
+		}
+		seriesEnds = d.Time + max(d.Delay, w.retryAfter(c)) + maxRetryGap
+	}
+	return first
 }
 
 // isRetry reports whether d restarts a worker that has reached its restart limit. retryAfter is the
