@@ -31,6 +31,9 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	if old := t.rollout; old.isActive() && t.level >= admissionLevel && old.Phase != tree.RolloutReverting && t.continuesRollout(in.Spec) {
 		r.Begun, r.Approved = old.Begun, old.Approved
 		r.keepHalted(old, old.Paused != "")
+		if equalJSON(&t.spec, &in.Spec) {
+			r.Done = old.Done
+		}
 	}
 	r.Approved = r.Approved || in.Restores > 0 && t.level >= admissionLevel // a rollback has no canaries
 	t.saveVersionForEdit(&in)

@@ -110,6 +110,18 @@ func (t *Tree) dropExtras(s *node, noRoom bool) {
 	t.recountRollout()
 }
 
+// forgetExtrasBeforeRevert makes a revert remove the extra instances of a child, instead of restarting them, if no other
+// instance of the child has anything to roll back.
+func (t *Tree) forgetExtrasBeforeRevert() {
+	needsTurn := func(n *node) bool {
+		untouched := n.nextSpec != nil && int(n.previousRevision) == t.rollout.BaseRevision && !n.waitsForSecret()
+		return !t.isExtra(n) && (!untouched || t.planned[n])
+	}
+	kept := maps.Clone(t.extras)
+	maps.DeleteFunc(kept, func(path string, _ int) bool { return !slices.ContainsFunc(t.byPath[path].children, needsTurn) })
+	t.extras = kept
+}
+
 // hasInstanceInRollout reports whether an instance of s, other than an extra instance, waits for its update or is
 // being updated.
 func (t *Tree) hasInstanceInRollout(s *node) bool {

@@ -333,6 +333,7 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 	if n == nil {
 		by = cause.Detail
 	}
+	t.forgetExtrasBeforeRevert()
 	t.saveVersionForRevert(&base, by, cause)
 	t.applySpec(base, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, &rollout{
 		Phase: tree.RolloutReverting, By: r.By, Why: t.textToStore(why), Policies: r.Policies, Stopped: r.Stopped,

@@ -28,13 +28,13 @@ func (e *edit) startRollout(wasFailed bool) {
 		}
 	})
 	t.collectRolloutGroups()
-	r.Total = t.queuedUpdates + t.countUpdating()
+	r.Total = r.Done + t.queuedUpdates + t.countUpdating()
 	switch {
 	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:
-		t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage("update.still", numberText(r.Total)))
+		t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage("update.still", numberText(r.Total-r.Done)))
 	case len(t.rolloutGroups) > 0:
 		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
-			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total)))
+			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
 		}
 		t.advanceRollout()
 	case r.Phase == tree.RolloutReverting:
