@@ -43,6 +43,8 @@ type availability struct {
 	extras, spare int
 	// queued counts the instances that have their turn but wait for an extra instance.
 	queued int
+	// onTrial lists the instances that serve and are on trial.
+	onTrial []*node
 }
 
 // shouldServe reports whether the worker n runs or is on its way to run.
@@ -70,6 +72,9 @@ func (p *schedule) availabilityOf(s *node) *availability {
 			a.spare += boolToInt(n.life.isServing() && !n.isOnTrial())
 		case n.life.isServing():
 			a.serving++
+			if n.isOnTrial() {
+				a.onTrial = append(a.onTrial, n)
+			}
 		case n.shouldServe():
 			disrupted, unplaced := n.isInTurn(), p.findsNoRoom(n)
 			a.down++
@@ -117,11 +122,23 @@ func (p *schedule) admit(n *node, policy tree.UpdatePolicy, evenWithoutRoom bool
 		}
 		down -= a.spare
 	}
+	if n.plannedRestart() != nil {
+		down += p.countUnproven(a, n, policy)
+	}
 	if down >= policy.Parallel {
 		return mustWait
 	}
 	a.serving, a.down, a.disrupted = a.serving-1, a.down+1, a.disrupted+1
 	return admitted
+}
+
+// countUnproven returns how many instances other than n are on trial and have not yet served for MinReady. Any new
+// process reads the current files, so an update and a planned restart must not each try a broken file on their own.
+func (p *schedule) countUnproven(a *availability, n *node, policy tree.UpdatePolicy) (count int) {
+	for _, y := range a.onTrial {
+		count += boolToInt(y != n && !p.hasReached(y.minReadyAt(policy)))
+	}
+	return count
 }
 
 // queueForExtra makes an instance wait for an extra instance, and asks for one more if there are too few.

@@ -31,6 +31,19 @@ func (t *Tree) countCanary(w *rolloutGroup) {
 	t.rollout.Begun = begun
 }
 
+// adoptCanaries makes canaries of the workers that a replaced rollout was updating, since they get the new spec at once.
+func (t *Tree) adoptCanaries() {
+	for _, w := range t.rolloutGroups {
+		count := 0
+		for _, n := range w.updating {
+			count += boolToInt(!n.watch.New && !t.isExtra(n))
+		}
+		for range count - t.rollout.Begun[w.supervisor.path] {
+			t.countCanary(w)
+		}
+	}
+}
+
 // haltAfterCanaries halts the rollout when all canaries have passed, and nothing else can be updated.
 func (p *schedule) haltAfterCanaries() {
 	t := p.t

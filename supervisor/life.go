@@ -27,7 +27,7 @@ func (t *Tree) setLife(n *node, l life) {
 		l.Phase, l.Node = tree.PhaseStarting, t.host
 	}
 	l.Away = l.Phase == tree.PhasePending && t.isHomeNodeAway(n)
-	if old.Phase != l.Phase {
+	if old.Phase != l.Phase || old.Epoch != l.Epoch && t.level >= admissionLevel {
 		l.Since, l.Readiness = t.at.Time, nil
 	}
 	n.life = l

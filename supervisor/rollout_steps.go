@@ -28,6 +28,7 @@ func (e *edit) startRollout(wasFailed bool) {
 		}
 	})
 	t.collectRolloutGroups()
+	t.adoptCanaries()
 	r.Total = r.Done + t.queuedUpdates + t.countUpdating()
 	switch {
 	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:

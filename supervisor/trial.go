@@ -24,7 +24,7 @@ func (t *Tree) runsUnprovenChange(n *node) bool {
 	switch {
 	case t.level < admissionLevel:
 		return false
-	case n.watch != nil, n.plannedRestart() != nil:
+	case n.watch != nil, n.plannedRestart() != nil, t.hasSiblingWithChangedFile(n):
 		return true
 	case !t.isInRollout(n):
 		return false
@@ -32,6 +32,14 @@ func (t *Tree) runsUnprovenChange(n *node) bool {
 		return t.rollout.Phase == tree.RolloutReverting || n.waitsForSecret()
 	}
 	return n.instanceParentPath() != "" && t.hasInstanceInRollout(n.parent)
+}
+
+// hasSiblingWithChangedFile reports whether n is an instance of a child whose restarts for a changed file are not
+// finished. If n has started since the change, it runs with the new file although it has had no turn.
+func (t *Tree) hasSiblingWithChangedFile(n *node) bool {
+	return len(t.planned) > 0 && n.instanceParentPath() != "" && slices.ContainsFunc(n.parent.children, func(y *node) bool {
+		return y.plannedRestart() != nil && y.plannedRestart().Cause.Kind == tree.CauseFiles
+	})
 }
 
 // restartOnTrial restarts the worker n, which has failed with an unproven change. The back-off comes from n's history,
