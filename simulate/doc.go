@@ -38,7 +38,8 @@
 // # Guarantees
 //
 // The same Config gives the same Report, byte for byte. The gaps of a child add up to its downtime: the
-// time after its first start in which none of its processes ran.
+// time after its first start in which none of its processes ran. The extra instance of
+// `order: start_first` has no gaps, because it is meant to go away.
 //
 // Errors say what to do instead. There are errors for a path that does not exist, for too many children
 // to explain at once, and for a plan that continues after the end of the simulation. A child is reported

@@ -38,6 +38,7 @@ type process struct {
 	epoch     tree.Epoch
 	exclusive bool
 	job       bool
+	extra     bool // it was started as the extra instance of `order: start_first`
 }
 
 func newHost(w *world, id string) *host {
@@ -178,7 +179,7 @@ func (h *host) startIfStillOrdered(o tree.Order) {
 }
 
 func (h *host) startProcess(o tree.Order) {
-	p := &process{path: o.Path, epoch: o.Epoch, exclusive: o.Exclusive}
+	p := &process{path: o.Path, epoch: o.Epoch, exclusive: o.Exclusive, extra: h.w.isExtraInstance(o.Path)}
 	h.procs[o.Path] = p
 	h.w.clientsStale = true
 	h.w.ledger.recordStart(h.w.now, h, p)

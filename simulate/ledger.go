@@ -40,7 +40,8 @@ type ledger struct {
 	lifeIndex    map[*process]int // index in lives
 	running      map[string]int
 	gaps         []Gap
-	openGap      map[string]int // path -> index of its current gap
+	openGap      map[string]int  // path -> index of its current gap
+	regular      map[string]bool // paths that have run other than as an extra instance
 	overlapTotal map[string]time.Duration
 	overlapSince map[string]time.Duration // path -> since when more than one process has been running
 }
@@ -49,12 +50,16 @@ func newLedger() *ledger {
 	return &ledger{
 		lifeIndex: make(map[*process]int), running: make(map[string]int), openGap: make(map[string]int),
 		overlapTotal: make(map[string]time.Duration), overlapSince: make(map[string]time.Duration),
+		regular: make(map[string]bool),
 	}
 }
 
 func (b *ledger) recordStart(now time.Duration, h *host, p *process) {
 	b.lifeIndex[p] = len(b.lives)
 	b.lives = append(b.lives, Life{Path: p.path, Node: h.id, Epoch: p.epoch, From: now})
+	if !p.extra {
+		b.regular[p.path] = true
+	}
 	if i, ok := b.openGap[p.path]; ok {
 		b.gaps[i].To = now
 		delete(b.openGap, p.path)
@@ -72,8 +77,8 @@ func (b *ledger) recordExit(now time.Duration, p *process, fault int) {
 	b.running[p.path]--
 	switch b.running[p.path] {
 	case 0:
-		if p.job {
-			return // a job is not meant to run all the time
+		if p.job || p.extra {
+			return // jobs and extra instances are not meant to run all the time
 		}
 		b.openGap[p.path] = len(b.gaps)
 		b.gaps = append(b.gaps, Gap{Path: p.path, Fault: fault + 1, From: now})

@@ -147,7 +147,7 @@ func (w *world) finishReport() Report {
 }
 
 // allWorkerPaths returns the current workers, tree by tree in start order, followed by the workers that
-// an update has removed.
+// an update has removed. Extra instances that are gone are left out.
 func (w *world) allWorkerPaths(v fsm.View) (paths []string) {
 	known := make(map[string]bool)
 	for _, name := range v.TreeNames() {
@@ -159,12 +159,23 @@ func (w *world) allWorkerPaths(v fsm.View) (paths []string) {
 		}
 	}
 	for _, l := range w.ledger.lives {
-		if !known[l.Path] {
+		if !known[l.Path] && w.ledger.regular[l.Path] {
 			paths = append(paths, l.Path)
 			known[l.Path] = true
 		}
 	}
 	return paths
+}
+
+// isExtraInstance reports whether path is the extra instance that serves while other instances are replaced.
+func (w *world) isExtraInstance(path string) (extra bool) {
+	w.machine.View(func(v fsm.View) {
+		if t := v.Tree(tree.TreeName(path)); t != nil {
+			st, _ := t.Child(path)
+			extra = st.Extra
+		}
+	})
+	return extra
 }
 
 func summarizeGaps(gaps []Gap, include func(Gap) bool) (s Summary) {

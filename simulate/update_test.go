@@ -59,6 +59,22 @@ func TestUpdate(t *testing.T) {
 	}
 }
 
+// TestExtraInstanceHasNoDowntime: the extra instance of an update is removed at the end, which is no gap.
+func TestExtraInstanceHasNoDowntime(t *testing.T) {
+	const file = "{edition: 2, name: t, children: [{id: web, run: VERSION, replicas: 2, ports: {http: 8080}}]}"
+	r := run(t, Config{
+		Trees: []tree.Spec{parse(t, strings.ReplaceAll(file, "VERSION", "one"))}, Nodes: 3, For: 2 * time.Minute,
+		Faults: []spec.Fault{{At: 10 * time.Second, Apply: "two.yaml"}},
+		Files:  map[string]tree.Spec{"two.yaml": parse(t, strings.ReplaceAll(file, "VERSION", "two"))},
+	})
+	if !slices.ContainsFunc(r.Lives, func(l Life) bool { return l.Path == "t/web/3" && !l.Open }) {
+		t.Fatalf("no extra instance came and went: %+v", r.Lives)
+	}
+	if slices.ContainsFunc(r.Gaps, func(g Gap) bool { return g.Path == "t/web/3" }) || len(r.Children) != 2 {
+		t.Errorf("the gaps are %+v, and the children %+v", r.Gaps, r.Children)
+	}
+}
+
 // TestTreesAfterTrees: a tree restarts with the one in its after list. A tree that is not part
 // of the simulation counts as up.
 func TestTreesAfterTrees(t *testing.T) {
