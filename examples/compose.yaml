@@ -4,28 +4,26 @@
 #
 #   docker-compose exec node1 selfware-node apply /examples/compose.yaml --wait
 
+edition: 2
 name: demo
 strategy: one_for_one
 restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}
 
-# A child that exceeds its restart limit is tried again after a minute. The others keep running.
+# A child that exceeds its restart limit is tried again later. The others keep running.
 children:
   # A server. Its startup check runs on the same node as the server.
   - id: store
     run: [shopd, store, --listen, "127.0.0.1:7491"]
     probe: {tcp: "127.0.0.1:7491", interval: 50ms}
     grace: 2s
-    on_exhausted: {retry_after: 1m}
 
   # These two never run on the same node.
   - id: tick1
     run: [shopd, tick, --every, 10s]
     move_after: 3
-    on_exhausted: {retry_after: 1m}
   - id: tick2
     run: [shopd, tick, --every, 10s]
     move_after: 3
-    on_exhausted: {retry_after: 1m}
     apart_from: [tick1]
 
   # A chain that can span several nodes. If `first` crashes, `third` and `second`
@@ -34,7 +32,6 @@ children:
     supervisor:
       strategy: rest_for_one
       restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}
-    on_exhausted: {retry_after: 1m}
     children:
       - id: first
         run: [shopd, tick]

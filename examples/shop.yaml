@@ -11,6 +11,7 @@
 # bin/shopd is relative to the working directory of the node. That is the checkout
 # with `dev`, and / in the container image and under systemd.
 
+edition: 2 # the defaults for services: retries, and rolling updates with rollback
 name: shop # the first part of every path: shop/web/api
 
 # Each child depends on those listed before it. If the store crashes, workers and
@@ -19,17 +20,14 @@ name: shop # the first part of every path: shop/web/api
 strategy: rest_for_one
 
 # Each child may be restarted 5 times within 60 seconds, with a wait of 200 ms
-# before each restart. At the next failure, the supervisor gives up. All the waits
-# (5 x 200 ms) must fit into the 60 seconds. Otherwise the limit could never be
-# reached, and the file is refused.
+# before each restart. At the next failure of the store, the root supervisor gives
+# up, and the whole tree starts again after 30 s. All the waits (5 x 200 ms) must
+# fit into the 60 seconds. Otherwise the limit could never be reached, and the file
+# is refused.
 restart_policy:
   max_restarts: 5
   max_seconds: 60
   backoff: {fixed: 200ms}
-
-# If the root supervisor gives up, start the whole tree again after 30 s. With the
-# default, `stop`, the tree stays down until you run `selfware-node start shop`.
-on_exhausted: {retry_after: 30s}
 
 children: # in start order
   # A child with `run` is a worker. The page is listed first, so it stays up while
@@ -62,7 +60,8 @@ children: # in start order
         probe: {http: "http://127.0.0.1:$(PORT)/healthz", interval: 50ms} # the api is up once this check passes
 
   # These two workers are independent of each other. One that crashes three times in
-  # a row on a node moves to another node. The back-off grows from 200 ms to 5 s.
+  # a row on a node moves to another node. The backoff grows from 200 ms to 5 s. A
+  # worker that reaches its restart limit is retried later, and the other keeps running.
   - id: workers
     supervisor:
       strategy: one_for_one

@@ -10,10 +10,10 @@ import (
 	"github.com/selfware/selfware/internal/test/reference"
 )
 
-const exampleFile = `name: shop
+const exampleFile = `edition: 2
+name: shop
 strategy: rest_for_one
 restart_policy: {max_restarts: 5, max_seconds: 60}
-on_exhausted: {retry_after: 5m}
 children:
   - id: store
     run: redis-server --port 6379

@@ -193,11 +193,12 @@ func (b block) checkCommandsExist(t *testing.T) {
 	}
 }
 
-// checkTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree.
+// checkTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree
+// of edition 2.
 func (b block) checkTreeFile(t *testing.T) {
 	text := b.text
 	if strings.HasPrefix(strings.TrimSpace(text), "-") {
-		text = "name: some\nchildren:\n" + text
+		text = "edition: 2\nname: some\nchildren:\n" + text
 	}
 	if _, err := spec.Parse(b.String(), []byte(text)); err != nil {
 		t.Errorf("%v: %v", b, err)

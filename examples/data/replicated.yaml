@@ -1,9 +1,10 @@
 # A database that replicates its own data: three etcd members, each on the disk of
-# its own node. While one member is down, the other two serve requests.
+# its own node. While one member is down, the other two serve requests. An update
+# replaces one member at a time, and stops each member before it starts the new one.
 #
 #   etcdctl --endpoints 127.0.0.1:2379 put colour green    # on any node
+edition: 2
 name: replicated
-on_exhausted: {retry_after: 1m}
 children:
   - id: etcd
     replicas: 3

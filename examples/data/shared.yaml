@@ -9,6 +9,7 @@
 # `exclusive` prevents a second process from using the files, unless a machine is frozen
 # for longer than its lease. To cover that case, the storage must lock out an
 # unreachable machine.
+edition: 2
 name: shared
 exclusive: true
 children:
@@ -21,7 +22,6 @@ children:
     # Both servers listen before they have loaded their data. With this check, clients wait
     # until the server reports that it is ready.
     probe: {notify: true, start_timeout: 5m}
-    on_exhausted: {retry_after: 1m}
 
   - id: postgres
     run: /usr/lib/postgresql/15/bin/postgres -D . -h 127.0.0.1 -p $(PORT) -k ""
@@ -34,4 +34,3 @@ children:
     before_stop: sleep 1
     stop_signal: INT # after SIGTERM, PostgreSQL would wait for all clients to disconnect
     grace: 1m
-    on_exhausted: {retry_after: 1m}

@@ -3,8 +3,8 @@
 # nodes can still connect to it.
 #
 # To move it, copy its files first, then run `selfware-node move stays/redis --to NODE`.
+edition: 2
 name: stays
-on_exhausted: {retry_after: 1m}
 children:
   - id: redis
     run: redis-server --bind 127.0.0.1 --port $(PORT) --appendonly yes --appendfsync always --supervised systemd

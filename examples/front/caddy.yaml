@@ -1,7 +1,7 @@
 # Caddy in front of the shop (../shop.yaml), on port 80 of every node. The Caddyfile
 # does not need to change when the shop's page moves to another node.
+edition: 2
 name: caddy
-on_exhausted: {retry_after: 1m}
 children:
   - id: proxy
     run: caddy run --config examples/front/Caddyfile

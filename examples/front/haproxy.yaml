@@ -1,7 +1,7 @@
 # HAProxy in front of the shop (../shop.yaml), on port 80 of every node. With
 # `proxy: true`, it receives each client's address through the PROXY protocol.
+edition: 2
 name: haproxy
-on_exhausted: {retry_after: 1m}
 children:
   - id: proxy
     run: haproxy -Ws -f examples/front/haproxy.cfg

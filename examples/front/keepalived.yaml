@@ -4,8 +4,8 @@
 #
 # The nodes must be on one network segment. Run them with `--bind 0.0.0.0 --advertise IP`,
 # so that published ports also answer at this address. This example does not work with `dev`.
+edition: 2
 name: keepalived
-on_exhausted: {retry_after: 1m}
 children:
   - id: vrrp
     run: keepalived --dont-fork --log-console --vrrp --use-file examples/front/keepalived.conf

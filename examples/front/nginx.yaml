@@ -1,8 +1,8 @@
 # One nginx in front of the shop (../shop.yaml), reachable on port 80 of every node.
 # nginx cannot read its port from a variable, so `listen` names the fixed port that it
 # uses. With `proxy: true`, it receives each client's address through the PROXY protocol.
+edition: 2
 name: nginx
-on_exhausted: {retry_after: 1m}
 children:
   - id: proxy
     run: nginx -p examples/front -c nginx.conf -e stderr
