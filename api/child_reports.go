@@ -109,7 +109,7 @@ func (s *Server) findReportingNode(path, requestedNode string) (n *fsm.Node, err
 			return
 		}
 		if n.State != fsm.NodeAlive {
-			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it is %s", n.Name, n.State))
+			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
 		}
 	})
 	return n, err

@@ -247,8 +247,7 @@ func (l *childList) buildRow(c supervisor.Inspected) ChildRow {
 		r, _ := t.Rollout()
 		row.Rollout = string(r.Phase)
 	default:
-		spec := t.Spec()
-		row.Pool = spec.Pool(st.Path) != nil
+		row.Pool = isScalable(l.v, t, st.Path)
 	}
 	return row
 }

@@ -164,7 +164,7 @@ func (s *Server) findLogNode(in *logsInput) (n *fsm.Node, err error) {
 		}
 		if n.State != fsm.NodeAlive {
 			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf(
-				"cannot read the logs of %s: node %s, which holds them, is %s", path, n.Name, n.State))
+				"cannot read the logs of %s: node %s, which holds them, %s", path, n.Name, describeNodeState(n.State)))
 		}
 	})
 	return n, err

@@ -96,7 +96,7 @@ func (s *Server) getNodeMetrics(ctx context.Context, in *nodeMetricsInput) (*met
 		case unknown != nil:
 			err = notFound("there is no node %q", in.Node)
 		case n.State != fsm.NodeAlive:
-			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it is %s", n.Name, n.State))
+			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
 		default:
 			err = redirectToNode(ctx, "the page", n)
 		}

@@ -94,6 +94,8 @@ type Leaving struct {
 	// Nowhere is the reason why the child fits on no other node at the moment. It is empty if the child
 	// fits somewhere.
 	Nowhere string `json:"nowhere,omitempty"`
+	// Stays is true if the child keeps running on the node for that reason, unless the drain is forced.
+	Stays bool `json:"stays,omitempty" doc:"It fits on no other node, and keeps running unless the drain is forced"`
 }
 
 type leavingInput struct {
@@ -119,7 +121,15 @@ func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]Leaving, error) {
 		if !p.mayShow(l.Path) {
 			continue
 		}
-		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere)})
+		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays})
 	}
 	return all, nil
+}
+
+// describeNodeState returns the words that follow the name of a node in a sentence, such as "is lost".
+func describeNodeState(state fsm.NodeState) string {
+	if state == fsm.NodeGone {
+		return "has left the cluster"
+	}
+	return "is " + string(state)
 }

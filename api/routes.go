@@ -88,6 +88,7 @@ func (s *Server) addAllRoutes() {
 	s.addChildActionRoutes()
 	s.addRolloutRoutes()
 	s.addPoolRoutes()
+	s.addRebalanceRoute()
 	s.addJobRunRoutes()
 	s.addNodeRoutes()
 	s.addEventRoutes()
@@ -159,19 +160,13 @@ func (s *Server) addChildActionRoutes() {
 }
 
 func (s *Server) addPoolRoutes() {
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "scale", "/v1/scale", "children", "Change the number of instances of a pool"), s.scalePool)
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "scale", "/v1/scale", "children", "Change the number of instances of a pool, or of a child with replicas"), s.scalePool)
 }
 
 func (s *Server) addNodeRoutes() {
 	addRoute(s, read, access.View, newGetOperation("nodes", "/v1/nodes", "nodes", "List all nodes"), s.getNodes)
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "drain", "/v1/nodes/{node}/drain", "nodes", "Move all children off a node, and place no more there"),
-		func(ctx context.Context, in *nodeInput) (*answer[Done], error) {
-			return s.setNodeDraining(ctx, in, true)
-		})
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "undrain", "/v1/nodes/{node}/undrain", "nodes", "Let a drained node accept children again"),
-		func(ctx context.Context, in *nodeInput) (*answer[Done], error) {
-			return s.setNodeDraining(ctx, in, false)
-		})
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "drain", "/v1/nodes/{node}/drain", "nodes", "Move all children off a node, and place no more there"), s.drainNode)
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "undrain", "/v1/nodes/{node}/undrain", "nodes", "Let a drained node accept children again"), s.undrainNode)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "leave", "/v1/nodes/{node}/leave", "nodes", "Remove a node from the cluster permanently"), s.removeNode)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "forget", "/v1/nodes/{node}/forget", "nodes", "Stop listing a node that has left"), s.forgetNode)
 	s.addDrainPreviewRoute()

@@ -1,17 +1,20 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/fields"
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
-// Scale is a request to change the number of instances of a pool.
+// Scale is a request to change the number of instances of a pool, or of a child with replicas.
 type Scale struct {
-	Path string `json:"path" minLength:"1" maxLength:"8192" doc:"Path of a pool" example:"shop/jobs"`
-	Size int    `json:"size" minimum:"0" maximum:"100000" doc:"Number of instances, until size changes in the tree file" example:"5"`
+	Path string `json:"path" minLength:"1" maxLength:"8192" doc:"Path of a pool, or of a child with replicas" example:"shop/jobs"`
+	Size int    `json:"size" minimum:"0" maximum:"100000" doc:"Number of instances, until size or replicas changes in the tree file" example:"5"`
 }
 
 type scaleInput struct {
@@ -20,8 +23,55 @@ type scaleInput struct {
 }
 
 func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], error) {
+	if requestInfoOf(ctx).rights.Tree != "" {
+		s.scopedScales.Lock() // otherwise several requests could each pass the check
+		defer s.scopedScales.Unlock()
+		if err := s.checkScaledWorkers(tree.TreeName(in.Body.Path), nil, &in.Body); err != nil {
+			return nil, err
+		}
+	}
 	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
 	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size))
+}
+
+// checkScaledWorkers is the function of that name, for the current state of a tree.
+func (s *Server) checkScaledWorkers(name string, next *tree.Spec, scale *Scale) (err error) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		if t := v.Tree(name); t != nil {
+			err = checkScaledWorkers(t, next, scale)
+		}
+	})
+	return err
+}
+
+// checkScaledWorkers refuses a new file or a scale by a caller with rights for one tree, if the tree would get too many
+// workers with the replicas that operators have set. One of next and scale is nil.
+func checkScaledWorkers(t *supervisor.Tree, next *tree.Spec, scale *Scale) error {
+	current := t.Spec()
+	next = cmp.Or(next, &current)
+	before, after := make(map[string]int), make(map[string]int)
+	for _, scaled := range t.Scaled() {
+		before[scaled.Path] = scaled.Size
+		if size, holds := scaled.Holds(next); holds {
+			after[scaled.Path] = size
+		}
+	}
+	if scale != nil {
+		after[scale.Path] = scale.Size
+	}
+	if fields.CountWorkers(next, after) <= fields.CountWorkers(&current, before) {
+		return nil
+	}
+	if reason := fields.CheckWorkerCount(next, after); reason != "" {
+		return forbidden("%s %s. Your rights are for one tree: use fewer instances, or ask somebody who may use all trees", next.Name, reason)
+	}
+	return nil
+}
+
+// isScalable reports whether scale accepts a path.
+func isScalable(v fsm.View, t *supervisor.Tree, path string) bool {
+	c, found := t.Find(path)
+	return found && c.Spec() != nil && (c.Spec().Pool != nil || c.Spec().Replicas > 0 && v.Level() >= 2)
 }
 
 func (s *Server) scaleNotes(next *tree.Spec) (notes []string) {
@@ -33,12 +83,15 @@ func (s *Server) scaleNotes(next *tree.Spec) (notes []string) {
 	return notes
 }
 
-// scaleNotes describes what a new file would do to the pools whose size an operator has
-// changed.
+// scaleNotes describes what a new file would do to the pools and replicas whose size an operator has changed.
 func scaleNotes(scaled []tree.Scaled, next *tree.Spec) []string {
 	var notes []string
 	for _, s := range scaled {
 		switch size, holds := s.Holds(next); {
+		case s.Replicas && holds:
+			notes = append(notes, fmt.Sprintf("%s keeps %d replicas (scaled by %s); the file still says %d", s.Path, size, s.By, s.File))
+		case s.Replicas && size > 0 && size != s.Size:
+			notes = append(notes, fmt.Sprintf("%s goes from %d replicas (scaled by %s) to %d, as the file says", s.Path, s.Size, s.By, size))
 		case holds && size == s.Size:
 			notes = append(notes, fmt.Sprintf("%s keeps size %d (scaled by %s); the file's size is still %d", s.Path, size, s.By, s.File))
 		case holds:

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,6 +50,9 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 	}
 	for i := range files {
 		if err := s.checkFileRights(rights.As, &files[i]); err != nil {
+			return err
+		}
+		if err := s.checkScaledWorkers(files[i].Name, &files[i], nil); err != nil {
 			return err
 		}
 	}
@@ -103,6 +107,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *scaleInput:
 		paths = []string{in.Body.Path}
+	case *rebalanceInput: // without a path, it covers the caller's tree
+		paths = some(in.Body.Path)
 	case *runJobInput:
 		paths = []string{in.Body.Path}
 	case *runInput:
@@ -150,7 +156,7 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 		if verb == tree.RolloutRevert {
 			next = previousRevision(t, ask.Version)
 		}
-		err = s.checkFileRights(user, &next)
+		err = cmp.Or(s.checkFileRights(user, &next), checkScaledWorkers(t, &next, nil))
 	})
 	return err
 }

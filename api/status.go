@@ -65,6 +65,7 @@ type stateReader struct {
 	v         fsm.View
 	names     nodeNames
 	explained int
+	planned   map[string][]tree.Planned // by path, for the trees that addPlanned has seen
 	// afterUnlock holds functions that complete the answer once the state is no longer locked.
 	afterUnlock []func()
 }
@@ -310,6 +311,7 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 		st.Reason = textutil.JoinClauses(st.Reason, wait)
 	}
 	st.Reason = textutil.JoinClauses(st.Reason, p.describeUnlockWait(c))
+	p.addPlanned(&st, c)
 	p.leaderless.correctLocalChild(&st, c)
 	if c.Phase != tree.PhasePending || p.explained >= maxExplained {
 		return st

@@ -159,6 +159,11 @@ type ChildStatus struct {
 	NotReady string `json:"not_ready,omitempty" doc:"Why a running worker fails its readiness check"`
 	// Extra is true for an instance that only runs while the other instances are replaced.
 	Extra bool `json:"extra,omitempty" doc:"An instance that only runs while the other instances are replaced"`
+	// Planned is the cause of a restart or a move that waits for its turn or is not finished. WaitsFor is set until the
+	// turn has come. RestartFailed says how the worker failed after a planned restart.
+	Planned       string `json:"planned,omitempty" doc:"The cause of a restart or a move that waits for its turn or is not finished: operator, drain, rebalance, or a change of files or nodes"`
+	WaitsFor      string `json:"waits_for,omitempty" doc:"Why the planned restart or move has not begun"`
+	RestartFailed string `json:"restart_failed,omitempty" doc:"How the worker failed after its planned restart"`
 	// Says is what the child reports. It is not replicated, and answers of the API leave it
 	// out: clients that want it ask for it separately (GET /v1/says), as the command line does.
 	Says *Says `json:"says,omitempty" doc:"Left out by the API, see /v1/says; the command line fills it in"`
@@ -297,6 +302,9 @@ type Ask struct {
 	Version int `json:"version,omitempty" minimum:"1" doc:"For a rollback: the revision of the tree file to go back to. It works even if no update is under way"`
 	// Group, for a restart or a move, also restarts the siblings that a crash would restart.
 	Group bool `json:"group,omitempty" doc:"For a restart or a move: also restart the siblings that a crash of the child would restart, by the strategy of its supervisor"`
+	// Rolling and AtOnce choose how a restart treats several workers. With neither, the edition of the tree decides.
+	Rolling bool `json:"rolling,omitempty" doc:"For a restart: the workers take turns, by their update policy. In edition 2 this is the default for instances"`
+	AtOnce  bool `json:"at_once,omitempty" doc:"For a restart: all workers stop together, even in edition 2"`
 }
 
 // Transfer is a request to transfer leadership.

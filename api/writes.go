@@ -177,12 +177,19 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if in.Body.Group && !operation.TakesGroup {
 		return nil, badRequest("only restart and move can include a group, not %s", verb)
 	}
-	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: verb, Path: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group}}
+	if err := s.checkRestartMode(verb, &in.Body); err != nil {
+		return nil, err
+	}
+	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{
+		Verb: verb, Path: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group, Rolling: in.Body.Rolling, AtOnce: in.Body.AtOnce,
+	}}
 	what := verb + " of " + in.Body.Path + " is accepted"
 	if in.Body.Group {
 		return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string { return s.describeGroupResult(r, what) })
 	}
-	done, err := s.submitCommand(ctx, in.Written, cmd, what)
+	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		return cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what))
+	})
 	if err == nil && operation.TakesGroup {
 		done.Body.Siblings = s.siblingsRestartedWith(in.Body.Path)
 	}
@@ -228,13 +235,28 @@ func (s *Server) nodeID(nameOrID string) string {
 	return nameOrID
 }
 
-func (s *Server) setNodeDraining(ctx context.Context, in *nodeInput, on bool) (*answer[Done], error) {
-	what := "node " + in.Node + " is draining"
-	if !on {
-		what = "node " + in.Node + " accepts children again"
+// Drain has the options of a drain.
+type Drain struct {
+	Force bool `json:"force,omitempty" doc:"Move all children at once, and stop those that fit on no other node. The node may be draining already"`
+}
+
+type drainInput struct {
+	Written
+	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
+	Body *Drain
+}
+
+func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[Done], error) {
+	ref := fsm.NodeRef{ID: s.nodeID(in.Node), On: true, Force: in.Body != nil && in.Body.Force}
+	if err := s.checkLevel2("a forced drain"); err != nil && ref.Force {
+		return nil, err
 	}
-	cmd := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: s.nodeID(in.Node), On: on}}
-	return s.submitCommand(ctx, in.Written, cmd, what)
+	return s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeDrain, Node: &ref}, "node "+in.Node+" is draining")
+}
+
+func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {
+	cmd := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: s.nodeID(in.Node)}}
+	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" accepts children again")
 }
 
 func (s *Server) removeNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {

@@ -25,6 +25,9 @@ type Action struct {
 	Target    string `json:"target" minLength:"1" maxLength:"8192" doc:"A path, or a node by name or id" example:"shop/web/api"`
 	To        string `json:"to,omitempty" maxLength:"256" doc:"For move: the node"`
 	Group     bool   `json:"group,omitempty" doc:"For restart and move: with the siblings that a crash would restart"`
+	Rolling   bool   `json:"rolling,omitempty" doc:"For restart: the workers take turns"`
+	AtOnce    bool   `json:"at_once,omitempty" doc:"For restart: all workers stop together, even in edition 2"`
+	Force     bool   `json:"force,omitempty" doc:"For drain: also stop the children that fit on no other node"`
 	Size      int    `json:"size,omitempty" minimum:"0" maximum:"100000" doc:"For scale"`
 	Version   int    `json:"version,omitempty" minimum:"1" doc:"For rollout-revert"`
 	For       string `json:"for,omitempty" maxLength:"32" doc:"For pause-node; 1h if empty"`
@@ -55,6 +58,14 @@ func (a Action) CommandLine() string {
 	if a.Group {
 		flags = append(flags, "--group")
 	}
+	switch {
+	case a.Rolling:
+		flags = append(flags, "--rolling")
+	case a.AtOnce:
+		flags = append(flags, "--all-at-once")
+	case a.Force:
+		flags = append(flags, "--force")
+	}
 	return cmdline.FormatWithFlags(command, args, flags...)
 }
 
@@ -66,6 +77,12 @@ func (a Action) unsupportedField() string {
 		return "to"
 	case a.Group && !op.TakesGroup:
 		return "group"
+	case a.Rolling && (a.Operation != "restart" || a.Group || a.AtOnce):
+		return "rolling"
+	case a.AtOnce && a.Operation != "restart":
+		return "at_once"
+	case a.Force && a.Operation != "drain":
+		return "force"
 	case a.Size != 0 && op.Argument != action.Size:
 		return "size"
 	case a.Version != 0 && op.Argument != action.Version:
@@ -90,11 +107,14 @@ func (a Action) Command(v fsm.View) (fsm.Command, error) {
 	}
 	switch a.Operation {
 	case "start", "stop", "restart", "move", "pause", "resume", "reset", "rollout-pause", "rollout-resume", "rollout-revert":
-		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: a.Operation, Path: a.Target, To: a.To, Group: a.Group, Version: a.Version}}, nil
+		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{
+			Verb: a.Operation, Path: a.Target, To: a.To, Group: a.Group, Version: a.Version,
+			Rolling: a.Rolling, AtOnce: a.AtOnce && v.Level() >= 2, // below level 2, every restart is all at once
+		}}, nil
 	case "scale":
 		return fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: a.Target, Size: a.Size}}, nil
 	case "drain", "undrain":
-		return fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: a.Target, On: a.Operation == "drain"}}, nil
+		return fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: a.Target, On: a.Operation == "drain", Force: a.Force}}, nil
 	case "resume-node":
 		return fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: a.Target}}, nil
 	case "pause-node":

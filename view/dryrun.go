@@ -22,6 +22,7 @@ type Preview struct {
 	Stops    int    `json:"stops" doc:"Children that would stop"`
 	Starts   int    `json:"starts"`
 	Waits    int    `json:"waits" doc:"Children that should run afterwards, and cannot"`
+	Stays    int    `json:"stays,omitempty" doc:"Children that cannot move, and would keep running on a drained node"`
 	// Steps ends with the children that have to wait. If the list is too long, other steps are left out
 	// first.
 	Steps     []Step   `json:"steps" doc:"In order. A long list is cut short"`
@@ -32,10 +33,10 @@ type Preview struct {
 // Step is one thing that happens to a child.
 type Step struct {
 	Round int    `json:"round" doc:"From 1; steps of the same round do not wait for each other"`
-	Does  string `json:"does" enum:"stop,start,wait"`
+	Does  string `json:"does" enum:"stop,start,wait,stay"`
 	Path  string `json:"path"`
 	Node  string `json:"node,omitempty"`
-	Why   string `json:"why,omitempty" doc:"What it waits for"`
+	Why   string `json:"why,omitempty" doc:"What it waits for, why it stays, or that it is an extra instance"`
 }
 
 // DryRun carries out an action on a copy of the state, at the cluster time now. It returns the same
@@ -66,6 +67,12 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 		}
 	}
 	p.setCountsAndTexts(a, r.steps)
+	if r.takesTurns && p.Stops > 1 {
+		p.Sentence += " Instances take turns."
+	}
+	if p.Stays > 0 {
+		p.Sentence += " " + formatCount(p.Stays, "child cannot move and keeps", "children cannot move and keep") + " running, unless you force the drain."
+	}
 	p.setSteps(slices.DeleteFunc(r.steps, func(s step) bool { return !isVisible(only, s.Path) }), names)
 	return p, nil
 }
@@ -82,9 +89,9 @@ func isAtOrBelow(top, path string) bool {
 // setSteps fills p.Steps with the first steps, and numbers their rounds consecutively.
 func (p *Preview) setSteps(steps []step, names Names) {
 	p.Steps = []Step{}
-	room, round, last := MaxSteps-min(p.Waits, maxExplained), 0, -1
+	room, round, last := MaxSteps-min(p.Waits+p.Stays, maxExplained), 0, -1
 	for _, s := range steps {
-		if len(p.Steps) == MaxSteps || len(p.Steps) >= room && s.Does != waits {
+		if len(p.Steps) == MaxSteps || len(p.Steps) >= room && s.Does != waits && s.Does != stays {
 			continue
 		}
 		if s.Round != last {
@@ -98,13 +105,16 @@ func (p *Preview) setSteps(steps []step, names Names) {
 func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 	counts, touched, others := map[string]int{}, map[string]bool{}, 0
 	for _, s := range steps {
+		if s.Why == extraInstance {
+			continue
+		}
 		counts[s.Does]++
 		if !touched[s.Path] && !isAtOrBelow(a.Target, s.Path) {
 			others++
 		}
 		touched[s.Path] = true
 	}
-	p.Stops, p.Starts, p.Waits = counts[stops], counts[starts], counts[waits]
+	p.Stops, p.Starts, p.Waits, p.Stays = counts[stops], counts[starts], counts[waits], counts[stays]
 	p.Sentence = p.describeEffect()
 	verb, object := strings.TrimSuffix(a.Operation, "-node"), a.Target
 	if of, ok := strings.CutPrefix(verb, fsm.VerbRollout); ok {

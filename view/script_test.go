@@ -104,7 +104,7 @@ func (w *world) preview(a Action) []string {
 	}
 	lines := []string{fmt.Sprintf("%s [%s] %s (%s)", p.Question, p.Confirm, p.Sentence, p.Command)}
 	for _, s := range p.Steps {
-		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%d %s %s %s", s.Round, s.Does, s.Path, s.Node+s.Why)))
+		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%d %s %s %s", s.Round, s.Does, s.Path, strings.TrimSpace(s.Node+" "+s.Why))))
 	}
 	return lines
 }

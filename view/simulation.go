@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +20,10 @@ const (
 )
 
 // The values of Step.Does.
-const stops, starts, waits = "stop", "start", "wait"
+const stops, starts, waits, stays = "stop", "start", "wait", "stay"
+
+// extraInstance is the Step.Why of an instance that only runs while the others take turns.
+const extraInstance = "an extra instance, which serves meanwhile"
 
 // step is a Step of one run of a child, with the id of its node.
 type step struct {
@@ -37,6 +41,10 @@ type simulation struct {
 	now     time.Duration
 	updates string // the tree whose update timers are fast-forwarded
 	round   int
+	// plans is true if the command can plan restarts or moves, so their timers are fast-forwarded too. takesTurns is
+	// true if a worker has had to wait for its turn.
+	plans, takesTurns bool
+	extras            map[string]bool // paths of the extra instances that have started
 
 	decisions []tree.Decision // of the command
 	steps     []step
@@ -71,11 +79,14 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 		return nil, err
 	}
 	r.steps = slices.DeleteFunc(r.steps, func(s step) bool { return anyway[s.comparisonKey()] })
+	if cmd.Type == fsm.TypeDrain && cmd.Node.On {
+		r.m.View(func(v fsm.View) { r.addStayingSteps(v, cmd.Node.ID) })
+	}
 	return r, nil
 }
 
 func newSimulation(state []byte, now time.Duration) (*simulation, error) {
-	r := &simulation{m: fsm.New(), decider: decide.NewDecider(decide.TimesOf(gossip.LAN))}
+	r := &simulation{m: fsm.New(), extras: make(map[string]bool), decider: decide.NewDecider(decide.TimesOf(gossip.LAN))}
 	err := r.m.Restore(state)
 	r.m.View(func(v fsm.View) { r.now = max(now, v.Clock()) })
 	return r, err
@@ -85,6 +96,7 @@ func (r *simulation) runCommand(cmd fsm.Command) error {
 	if cmd.Verb != nil && strings.HasPrefix(cmd.Verb.Verb, fsm.VerbRollout) {
 		r.updates = tree.TreeName(cmd.Verb.Path)
 	}
+	r.plans = cmd.Type == fsm.TypeDrain || cmd.Verb != nil && (cmd.Verb.Verb == "restart" || cmd.Verb.Verb == "move")
 	results, err := r.applyEntry([]fsm.Command{cmd})
 	if err != nil {
 		return err
@@ -103,7 +115,23 @@ func (r *simulation) applyEntry(cmds []fsm.Command) ([]fsm.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.m.Apply(index, data)
+	results, err := r.m.Apply(index, data)
+	r.m.View(func(v fsm.View) {
+		for _, result := range results {
+			r.takesTurns = r.takesTurns || r.plans && slices.ContainsFunc(result.Decisions, func(d tree.Decision) bool { return waitsForTurn(v, d) })
+		}
+	})
+	return results, err
+}
+
+// waitsForTurn reports whether a decision makes a worker wait for its planned restart or move.
+func waitsForTurn(v fsm.View, d tree.Decision) bool {
+	t := v.Tree(tree.TreeName(d.Path))
+	if d.Verdict != tree.VerdictWait || t == nil {
+		return false
+	}
+	c, _ := t.Child(d.Path)
+	return c.Planned == d.Cause.Kind
 }
 
 // runUntilSettled simulates rounds until nothing more happens, or until maxRounds.
@@ -143,14 +171,19 @@ func (r *simulation) simulateNodes(v fsm.View, paths []string) []fsm.Command {
 			continue
 		}
 		ev, does := tree.ChildEvent{Path: path, Epoch: o.Epoch, Type: tree.EventStarted}, starts
+		c, _ := v.Tree(tree.TreeName(path)).Child(path)
 		if o.Action == tree.Halt {
 			ev.Type, ev.Reason, ev.Ordered, does = tree.EventExited, tree.ExitNormal, true, stops
-		} else if c, _ := v.Tree(tree.TreeName(path)).Child(path); c.Phase != tree.PhaseStarting && c.Phase != tree.PhaseBackoff {
+		} else if c.Phase != tree.PhaseStarting && c.Phase != tree.PhaseBackoff {
 			continue
 		}
 		events = append(events, ev)
+		s := step{Step{Round: r.round, Does: does, Path: path, Node: node}, o.Epoch}
+		if c.Extra || r.extras[path] {
+			s.Why, r.extras[path] = extraInstance, true
+		}
 		if does == stops || o.StartReason != string(tree.CauseRetry) {
-			r.steps = append(r.steps, step{Step{Round: r.round, Does: does, Path: path, Node: node}, o.Epoch})
+			r.steps = append(r.steps, s)
 		}
 	}
 	if events == nil {
@@ -165,14 +198,38 @@ func (r *simulation) simulateLeader(v fsm.View) []fsm.Command {
 	for _, n := range v.Nodes() {
 		seen[n.ID] = decide.Seen{Session: n.State == fsm.NodeAlive}
 	}
-	cmds := r.decider.Next(v, r.now, seen)
-	if t := v.Tree(r.updates); t != nil && len(cmds) == 0 {
-		if at, ok := t.NextAt(); ok && at > r.now {
-			r.now = at
-			return r.decider.Next(v, r.now, seen)
-		}
+	next := func() []fsm.Command { // moves for balance only depend on the time that the dry run skips
+		return slices.DeleteFunc(r.decider.Next(v, r.now, seen), func(c fsm.Command) bool { return c.Evict != nil && c.Evict.Cause == tree.CauseRebalance })
+	}
+	cmds := next()
+	if at, ok := r.nextTimer(v); ok && len(cmds) == 0 {
+		r.now = at
+		return next()
 	}
 	return cmds
+}
+
+// nextTimer returns the next time at which the update, the restarts or the moves of the command can go on.
+func (r *simulation) nextTimer(v fsm.View) (next time.Duration, found bool) {
+	for _, name := range v.Timed() {
+		t := v.Tree(name)
+		if name != r.updates && !(r.plans && len(t.Planned()) > 0) {
+			continue
+		}
+		if at, ok := t.NextAt(); ok && at > r.now && (!found || at < next) {
+			next, found = at, true
+		}
+	}
+	return next, found
+}
+
+// addStayingSteps adds a step for each child that keeps running on a drained node.
+func (r *simulation) addStayingSteps(v fsm.View, node string) {
+	for _, l := range decide.Leavers(v, node) {
+		if l.Stays {
+			r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: stays, Path: l.Path, Node: node, Why: l.Nowhere}})
+		}
+	}
 }
 
 // addUnsettledSteps adds a step for each child that is still waiting, starting or stopping.
@@ -180,6 +237,12 @@ func (r *simulation) addUnsettledSteps(v fsm.View) {
 	explained := 0
 	for _, name := range v.TreeNames() {
 		t := v.Tree(name)
+		for _, p := range t.Planned() {
+			if c, _ := t.Find(p.Path); !p.Begun && !r.partial && c.Phase() == tree.PhaseRunning {
+				why := "it keeps running until its turn: " + cmp.Or(p.WaitsFor, "another instance comes first")
+				r.steps = append(r.steps, step{Step{Round: r.round, Does: waits, Path: p.Path, Node: c.Node(), Why: why}, c.Epoch()})
+			}
+		}
 		for c := range t.Inspect() {
 			s := step{Step{Round: r.round, Does: waits, Path: c.Path()}, c.Epoch()}
 			switch phase := c.Phase(); {

@@ -100,7 +100,11 @@ func (q *dialog) addChoices(v fsm.View) {
 	case t == nil:
 	case op.Argument == action.Size:
 		if pool, ok := t.Find(q.Target); ok {
-			q.Size = pool.Len()
+			for i := range pool.Len() {
+				if instance, _ := t.Child(pool.Child(i).Path()); !instance.Extra {
+					q.Size++
+				}
+			}
 		}
 	case op.Argument == action.To:
 		for _, n := range v.Nodes() {
@@ -118,7 +122,9 @@ func (q *dialog) addChoices(v fsm.View) {
 func summarizeRounds(p view.Preview) (lines [][2]string) {
 	for steps := p.Steps; len(steps) > 0; {
 		first := steps[0]
-		n := slices.IndexFunc(steps, func(s view.Step) bool { return s.Round != first.Round || s.Does != first.Does })
+		n := slices.IndexFunc(steps, func(s view.Step) bool {
+			return s.Round != first.Round || s.Does != first.Does || s.Does == "stay" && s.Why != first.Why
+		})
 		if n < 0 {
 			n = len(steps)
 		}

@@ -106,7 +106,8 @@ func isDown(p tree.Phase) bool {
 func (p *page) offerChildActions(h *head, t *supervisor.Tree, c supervisor.Outline, n workerCounts) {
 	down := isDown(c.Phase)
 	_, job := t.Job(c.Path)
-	spec := t.Spec()
+	found, exists := t.Find(c.Path)
+	scalable := exists && c.Supervisor && c.Path != t.Name() && (found.Spec().Pool != nil || found.Spec().Replicas > 0 && p.v.Level() >= 2)
 	for _, verb := range []struct {
 		label string
 		makes bool
@@ -114,7 +115,7 @@ func (p *page) offerChildActions(h *head, t *supervisor.Tree, c supervisor.Outli
 		{"Start", down || c.Supervisor && n.Down > 0},
 		{"Restart", !down && c.Phase != tree.PhaseScheduled},
 		{"Move", !down && !job},
-		{"Scale", c.Supervisor && c.Path != t.Name() && spec.Pool(c.Path) != nil},
+		{"Scale", scalable},
 		{"Pause", !down && c.Paused == nil},
 		{"Reset", c.Supervisor || c.Budget.Used > 0},
 		{"Stop", c.Phase != tree.PhaseStopped && c.Phase != tree.PhaseFinished},

@@ -53,16 +53,27 @@ func checkAfter(file *tree.Spec) string {
 	return fmt.Sprintf("has `after`, so a restart of %s would have to wait until this tree has stopped", file.After[0])
 }
 
-// checkWorkerCount counts a pool at its max, and a worker with each_node once.
-func checkWorkerCount(file *tree.Spec) string {
-	count := 0
-	for _, worker := range workersIn(file.Name, file.Children) {
-		if worker.Pool != nil {
+// CountWorkers counts a pool at its max, and a worker with each_node once. scaled has the numbers of replicas that
+// operators have set, by path.
+func CountWorkers(file *tree.Spec, scaled map[string]int) (count int) {
+	for path, worker := range workersIn(file.Name, file.Children) {
+		switch {
+		case worker.Pool != nil:
 			count += worker.Pool.Max
-		} else {
-			count += max(worker.Replicas, 1)
+		case worker.Replicas > 0:
+			count += max(worker.Replicas, scaled[path])
+		default:
+			count++
 		}
 	}
+	return count
+}
+
+func checkWorkerCount(file *tree.Spec) string { return CheckWorkerCount(file, nil) }
+
+// CheckWorkerCount returns a Refusal.Reason if CountWorkers is more than a scoped caller may have, and otherwise "".
+func CheckWorkerCount(file *tree.Spec, scaled map[string]int) string {
+	count := CountWorkers(file, scaled)
 	if count <= maxScopedWorkers {
 		return ""
 	}

@@ -170,7 +170,8 @@ var All = []Field{
 	{"Spec.Name", "tree.name", NotOfProgram, Shown, anyValue},
 	{"Spec.After", "tree.after", NotOfProgram, Shown, noAfter},
 
-	// The scale command cannot go beyond pool.max, and pool.size is at most pool.max.
+	// The scale command cannot go beyond pool.max, and pool.size is at most pool.max. For replicas, the API
+	// checks each scale with CheckWorkerCount.
 	{"ChildSpec.Replicas", "child.replicas", NotOfProgram, NoText, fewWorkers},
 	{"ChildSpec.EachNode", "child.each_node", NotOfProgram, NoText, fewWorkers},
 	{"Pool.Size", "pool.size", NotOfProgram, NoText, fewWorkers},

@@ -1,0 +1,62 @@
+package api_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
+)
+
+// newCrowdedWorld returns a cluster of two nodes at level 2, in which both instances of t/w run on n1.
+func newCrowdedWorld(t *testing.T) *world {
+	w := newWorld(t, 2)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
+	must(w.nodes[0].client(t).Apply(t.Context(), "t", "name: t\nchildren: [{id: w, run: x, replicas: 2}]\n", "ann"))(t)
+	w.start("t/w/1", w.nodes[0], 41)
+	w.start("t/w/2", w.nodes[0], 42)
+	return w
+}
+
+func TestRollingRestartShowsWhoWaits(t *testing.T) {
+	c := newCrowdedWorld(t).nodes[0].client(t)
+	if _, err := c.Restart(t.Context(), api.Ask{Path: "t/w", Rolling: true, AtOnce: true}); err == nil {
+		t.Error("a restart can be both rolling and all at once")
+	}
+	if done := must(c.Restart(t.Context(), api.Ask{Path: "t/w", Rolling: true}))(t); !strings.HasPrefix(done.Message, "rolling restart of t/w") {
+		t.Errorf("the answer is %q", done.Message)
+	}
+	children := must(c.Tree(t.Context(), "t"))(t).Children
+	if last := children[len(children)-1]; last.Status != "running" || last.Planned != "operator" || last.WaitsFor != "t/w/1 is not ready" {
+		t.Errorf("got %+v", last)
+	}
+}
+
+func TestRebalanceOnRequest(t *testing.T) {
+	c := newCrowdedWorld(t).nodes[0].client(t)
+	want := []api.Move{{Path: "t/w/2", From: "n1", To: "n2"}}
+	for _, ask := range []api.Rebalance{{DryRun: true}, {Path: "t/w/1"}} {
+		if got := must(c.Rebalance(t.Context(), ask))(t); !slices.Equal(got.Moves, want) {
+			t.Errorf("%+v: got %+v", ask, got)
+		}
+	}
+	if again := must(c.Rebalance(t.Context(), api.Rebalance{}))(t); len(again.Moves) > 0 {
+		t.Errorf("while the move is under way: %+v", again)
+	}
+	if _, err := c.Rebalance(t.Context(), api.Rebalance{Path: "t/x"}); err == nil || !strings.Contains(err.Error(), `no child "t/x"`) {
+		t.Errorf("for an unknown path: %v", err)
+	}
+}
+
+func TestPlannedOperationsNeedLevel2(t *testing.T) {
+	c := newWorld(t, 1).nodes[0].client(t)
+	_, drain := c.ForceDrain(t.Context(), "n1")
+	_, restart := c.Restart(t.Context(), api.Ask{Path: "t", Rolling: true})
+	_, rebalance := c.Rebalance(t.Context(), api.Rebalance{})
+	for _, err := range []error{drain, restart, rebalance} {
+		if err == nil || !strings.Contains(err.Error(), "needs level 2") {
+			t.Errorf("got %v", err)
+		}
+	}
+}
