@@ -21,7 +21,7 @@ func allCommands(a *app) []*cli.Command {
 		rolloutCommand(), importCommand(), schemaCommand(), policyCommand(), simulateCommand(),
 		statusCommand(), treeCommand(), nodesCommand(),
 		eventsCommand(), whyCommand(), explainCommand(), logsCommand(), topCommand(a),
-		startCommand(), stopCommand(), restartCommand(), reloadCommand(), moveCommand(),
+		startCommand(), stopCommand(), restartCommand(), reloadCommand(), moveCommand(), rebalanceCommand(),
 		pauseCommand(), resumeCommand(), resetCommand(),
 		runJobCommand(), scaleCommand(),
 		drainCommand(), undrainCommand(), forgetCommand(), pauseNodeCommand(), resumeNodeCommand(),

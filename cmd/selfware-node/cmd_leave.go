@@ -14,7 +14,8 @@ func leaveCommand() *cli.Command {
 	return &cli.Command{
 		Name: "leave", Usage: "remove a node from the cluster permanently",
 		ArgsUsage: "[NODE]",
-		Description: "   The node's children move to other nodes. Without NODE, the node on this machine leaves. A node that has\n" +
+		Description: "   All children of the node stop at once and move to other nodes, so drain it first. Children that fit on no\n" +
+			"   other node are named and stay down. Without NODE, the node on this machine leaves. A node that has\n" +
 			"   left can come back only as a new node, so use drain for temporary maintenance. The command asks for\n" +
 			"   confirmation only in a terminal. With fewer than three nodes, the cluster cannot survive the loss of its leader.",
 		Flags: []cli.Flag{
@@ -41,7 +42,11 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		}
 		name = s.ID
 	}
-	d, err := previewEvacuation(c, cl, name)
+	st, err := cl.Status(c.Context)
+	if err != nil {
+		return err
+	}
+	d, err := previewEvacuation(c, cl, st, name, false)
 	if err != nil {
 		return err
 	}

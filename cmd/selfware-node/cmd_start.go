@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -22,24 +21,6 @@ func startCommand() *cli.Command {
 
 func stopCommand() *cli.Command {
 	return verbCommand("stop", "stop children until you start them again")
-}
-
-func restartCommand() *cli.Command {
-	restart := verbCommand("restart", "stop children and start them again", groupFlag(), &cli.BoolFlag{
-		Name: "outdated", DisableDefaultText: true,
-		Usage: "after a package update, restart the children on this machine that still use a replaced program or library, one at a time; PATH is optional",
-	})
-	restartPath := restart.Action
-	restart.Action = func(c *cli.Context) error {
-		switch {
-		case c.Bool("outdated") && c.NArg() > 1:
-			return usagef("cannot use --outdated with more than one path")
-		case c.Bool("outdated"):
-			return restartOutdated(c)
-		}
-		return restartPath(c)
-	}
-	return restart
 }
 
 // verbCommand returns a command that sends the operation with its name for each path.
@@ -105,6 +86,9 @@ func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) 
 // sendVerb sends an operation such as "restart" for a path. With --group the
 // operation also covers the path's siblings.
 func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path string) (api.Done, error) {
+	if c.Bool("rolling") || c.Bool("all-at-once") {
+		return sendRestart(ctx, c, cl, path)
+	}
 	if c.Bool("group") {
 		return cl.VerbGroup(ctx, verb, path, c.String("to"))
 	}
@@ -113,9 +97,9 @@ func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path
 
 func scaleCommand() *cli.Command {
 	return &cli.Command{
-		Name: "scale", Usage: "change the number of instances of a pool", ArgsUsage: "PATH SIZE",
+		Name: "scale", Usage: "change the number of instances of a child with replicas, or of a pool", ArgsUsage: "PATH SIZE",
 		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
-			"   The new size lasts until you change the key size in the tree file; other changes to the file keep it.\n   For a child with replicas, change that key in the tree file and apply the file instead.",
+			"   The new size lasts until you change the key replicas or size in the tree file. Other changes to the file keep it.",
 		Action: withClientPrintingResult(scalePool),
 	}
 }
@@ -125,19 +109,7 @@ func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done
 	if err != nil {
 		return api.Done{}, err
 	}
-	path := c.Args().First()
-	done, err := cl.Scale(ctx, path, size)
-	if isRefused(err) && hasReplicas(ctx, cl, path) {
-		err = fmt.Errorf("cannot scale %s: it has a fixed number of `replicas`, and scale only changes a `pool`\n"+
-			"change `replicas` in the tree file and apply the file; the instances that remain keep running", path)
-	}
-	return done, err
-}
-
-func hasReplicas(ctx context.Context, cl *client.Client, path string) bool {
-	file, err := fetchTreeSpec(ctx, cl, tree.TreeName(path))
-	child := findChildSpec(file, path)
-	return err == nil && child != nil && child.Replicas > 0
+	return cl.Scale(ctx, c.Args().First(), size)
 }
 
 func isRefused(err error) bool {

@@ -31,7 +31,7 @@ func addDryRuns(commands []*cli.Command, prefix string) {
 }
 
 func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
-	a := view.Action{Operation: operation, Group: c.Bool("group")}
+	a := view.Action{Operation: operation, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once"), Force: c.Bool("force")}
 	switch argument := action.Find(operation).Argument; {
 	case c.Bool("outdated"):
 		return usagef("cannot use --dry-run and --outdated at once")

@@ -41,7 +41,7 @@ var commandExamples = map[string][]example{
 		{"logs shop --since 1h --grep error", "Search the last hour of output of a whole tree"},
 	},
 	"why":            {{"why shop/worker", "Find out why shop/worker was restarted, or is not running"}},
-	"restart":        {{"restart shop/web/2", "Restart one instance"}, {"restart shop --dry-run", "Preview a restart of the whole tree"}},
+	"restart":        {{"restart shop/web/2", "Restart one instance"}, {"restart shop/web --rolling --wait", "Restart all instances without downtime"}, {"restart shop --dry-run", "Preview a restart of the whole tree"}},
 	"rollout pause":  {{"rollout pause shop", "Hold a rolling update while you check the first new instance"}},
 	"rollout resume": {{"rollout resume shop", "Continue a paused update"}},
 	"rollout revert": {
@@ -70,8 +70,12 @@ var commandExamples = map[string][]example{
 	"start":  {{"start shop/worker", "Start a program that was stopped or has failed"}},
 	"stop":   {{"stop shop/worker", "Stop one program"}, {"stop shop", "Stop all programs of a tree, but keep the tree"}},
 	"reload": {{"reload shop/nginx", "Make nginx read its configuration again"}},
-	"scale":  {{"scale shop/workers 5", "Run five instances in the pool shop/workers"}},
+	"scale":  {{"scale shop/workers 5", "Run five instances of shop/workers"}},
 	"move":   {{"move shop/worker --to n3", "Move a program to the node n3"}},
+	"rebalance": {
+		{"rebalance", "Spread instances again after a node has returned"},
+		{"rebalance shop/web --dry-run", "Preview which instances of shop/web would move"},
+	},
 	"run-job": {
 		{"run-job shop/backup", "Run a scheduled job now, and watch its output"},
 		{"run-job shop/report -- 2029-03", "Run a job with an additional argument"},
@@ -133,7 +137,7 @@ var commandExamples = map[string][]example{
 	},
 	"run": {{"run --data /var/lib/selfware", "Run a node that init or join has prepared"}},
 
-	"drain":       {{"drain n2", "Move all programs off n2 before maintenance"}, {"drain n2 --dry-run", "Preview which programs would move"}},
+	"drain":       {{"drain n2", "Move all programs off n2 before maintenance"}, {"drain n2 --dry-run", "Preview which programs would move"}, {"drain n2 --force", "Also stop the programs that cannot move"}},
 	"undrain":     {{"undrain n2", "Let n2 run programs again after maintenance"}},
 	"pause-node":  {{"pause-node n2 --for 15m --why reboot", "Reboot n2 without its programs moving to other nodes"}},
 	"resume-node": {{"resume-node n2", "End the pause when n2 is back"}},

@@ -27,7 +27,7 @@ type commandGroup struct {
 var commandGroups = []commandGroup{
 	{"Everyday commands", []string{"apply", "status", "tree", "logs", "why", "restart", "rollout", "top"}},
 	{"Write and check tree files", []string{"dev", "validate", "plan", "import", "schema"}},
-	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "run-job", "pause", "resume", "reset", "secret", "delete"}},
+	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "rebalance", "run-job", "pause", "resume", "reset", "secret", "delete"}},
 	{"Connect to programs", []string{"exec", "ports", "forward", "connect"}},
 	{"Monitor and troubleshoot", []string{"nodes", "events", "dashboard", "notify", "doctor", "bundle", "replay"}},
 	{"Set up a cluster", []string{"init", "token", "join", "run"}},

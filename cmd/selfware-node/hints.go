@@ -33,7 +33,7 @@ var hints = []hint{
 	{"rollout status, wait",
 		"`selfware-node tree TREE` shows the progress of an update. `selfware-node apply FILE --wait` waits until it has finished."},
 	{"rollout restart",
-		"There is no rolling restart command. `selfware-node restart PATH` restarts everything under PATH at once, so run it for one instance at a time."},
+		"`selfware-node restart PATH --rolling` restarts the instances under PATH one at a time."},
 	{"backup, snapshot, save, dump, raft backup, raft save, raft snapshot create",
 		"To back up the cluster state, run `selfware-node raft snapshot save FILE`."},
 	{"restore, snapshot restore, raft restore",
@@ -69,7 +69,6 @@ var hints = []hint{
 	{"port-forward, proxy, tunnel", "To reach a program's port from this machine, run `selfware-node forward PATH`."},
 	{"stats, monit, watch", "To watch the cluster live, run `selfware-node top`."},
 	{"ui, web", "To open the web interface, run `selfware-node dashboard`."},
-	{"rebalance", "No command rebalances a cluster. Move single instances with `selfware-node move PATH --to NODE`."},
 	{"secrets, get secrets, secret ls", "To list the secrets, run `selfware-node secret list`."},
 	{"secret create, secret add, secret put, secret update", "To create or change a secret, run `selfware-node secret set SECRET`."},
 	{"secret rm, secret delete", "To remove a secret, run `selfware-node secret remove SECRET`."},
@@ -79,7 +78,7 @@ var hints = []hint{
 	{"access rm, access delete, access revoke", "To revoke access, run `selfware-node access remove NAME`."},
 	{"raft list-peers, raft ls, raft status", "To list the voters and the leader, run `selfware-node raft peers`."},
 	{"logs --previous, logs -p", "To see the output of the run before the latest one, run `selfware-node logs PATH --run=-2`."},
-	{"scale --replicas", "Give the number as an argument: `selfware-node scale PATH SIZE`. This resizes a pool; to change `replicas`, edit the tree file and apply it."},
+	{"scale --replicas", "Give the number as an argument: `selfware-node scale PATH SIZE`."},
 	{"get events", "To list recent events, run `selfware-node events`."},
 }
 

@@ -41,7 +41,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 	}
 	has(run(1, "move lab/triplet/1"), "lab/triplet/1 runs on ", "`selfware-node why lab/triplet/1` shows the reason")
 	out := run(1, "drain n2")
-	has(out, "fits on no other node: ", "node n2 is draining", "node n2 is empty, but not all of its children run elsewhere", "is not running on any node: ")
+	has(out, "fits on no other node: ", "node n2 is draining", "node n2 is empty, but not all of its children are ready elsewhere", "is not running on any node: ")
 	if strings.Contains(out, "lab/log/n2 runs") || strings.Contains(out, "lab/log/n2 fits") || strings.Contains(out, "lab/cup runs") {
 		t.Errorf("too much is said:\n%s", out)
 	}
@@ -83,6 +83,10 @@ func TestArrive(t *testing.T) {
 	lost := child("pending", "", 2)
 	lost[0].Nowhere = true
 	stops := child("stopping", "n1", 1)
+	unready, waits := child("running", "n2", 2), child("running", "n1", 1)
+	unready[0].NotReady, waits[0].WaitsFor = "status 503", "a/c is not ready"
+	starting := child("starting", "n2", 2)
+	starting[0].PID = 2
 	for name, test := range map[string]struct {
 		to    string
 		steps answers
@@ -96,6 +100,10 @@ func TestArrive(t *testing.T) {
 		"it fits in the end":      {"", answers{stops, lost, lost, child("running", "n2", 2)}, ""},
 		"it crashes there":        {"", answers{stops, child("running", "n2", 2), child("running", "n2", 2), child("backoff", "n2", 3)}, "a/b (backoff): that is so"},
 		"it takes too long":       {"", answers{stops}, "a/b (stopping)"},
+		"it does not come up":     {"", answers{stops, starting}, "a/b (starting)"},
+		"it is not ready":         {"", answers{stops, unready}, "a/b (not ready): status 503"},
+		"its turn does not come":  {"", answers{waits}, "a/b (waits): a/c is not ready"},
+		"its turn comes":          {"", answers{waits, waits, stops, starting, child("running", "n2", 2)}, ""},
 		"it is finished":          {"", answers{stops, child("finished", "", 1)}, ""},
 		"it is deleted":           {"", answers{stops, nil}, ""},
 	} {

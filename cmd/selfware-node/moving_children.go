@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,12 +31,12 @@ type movingChildren struct {
 	to     string                     // name of the required destination node; empty means any other node
 }
 
-// selectRunningWorkers returns the running workers for which include returns true. Jobs are left out.
+// selectRunningWorkers returns the running workers for which include returns true. Jobs and extra instances are left out.
 func selectRunningWorkers(trees []api.TreeStatus, include func(api.ChildStatus) bool) movingChildren {
 	m := movingChildren{before: make(map[string]api.ChildStatus)}
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if !ch.Supervisor && ch.Job == nil && ch.PID != 0 && include(ch) {
+			if !ch.Supervisor && ch.Job == nil && !ch.Extra && ch.PID != 0 && include(ch) {
 				m.before[ch.Path] = ch
 			}
 		}
@@ -53,7 +54,7 @@ func (m movingChildren) allRunOnDestination() bool {
 	return len(m.before) > 0
 }
 
-// waitUntilMoved waits until the children run elsewhere. It stops waiting when their state no longer
+// waitUntilMoved waits until the children are ready elsewhere. It stops waiting when their state no longer
 // changes or ctx ends, and then returns an error that names each child that has not arrived.
 // Otherwise it returns a line for each child that says where the child runs.
 func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) (arrived []string, err error) {
@@ -108,7 +109,7 @@ func printArrivals(w io.Writer, arrived []string) {
 func (m movingChildren) dropUnaffected(trees []api.TreeStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && ch.PID == was.PID && ch.Status != "stopping" {
+			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && ch.PID == was.PID && ch.Status != "stopping" && ch.WaitsFor == "" {
 				delete(m.before, ch.Path)
 			}
 		}
@@ -143,8 +144,8 @@ func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
 			switch {
 			case ch.Status == "failed", ch.Nowhere:
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s is not running on any node: %s", ch.Path, ch.Reason)))
-			case ch.Status == "stopping", !runs && (ch.Status == "pending" || ch.Status == "backoff" || ch.Status == "starting"):
-				f.moving = append(f.moving, show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" "))))
+			case ch.WaitsFor != "" && ch.Node == was.Node, !isReady(ch) && slices.Contains([]string{"stopping", "pending", "backoff", "starting", "running"}, ch.Status):
+				f.moving = append(f.moving, describeUnready(ch))
 			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s, not where it should: `%s` shows the reason", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))
 			case runs:
@@ -153,4 +154,21 @@ func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
 		}
 	}
 	return f
+}
+
+// isReady reports whether a worker has started and passes its readiness check.
+func isReady(ch api.ChildStatus) bool { return ch.Status == "running" && ch.NotReady == "" }
+
+// describeUnready says what a worker that moves or restarts is waiting for.
+func describeUnready(ch api.ChildStatus) string {
+	state, why := ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" ")
+	switch {
+	case ch.WaitsFor != "":
+		state, why = "waits", ch.WaitsFor
+	case ch.NotReady != "":
+		state, why = "not ready", ch.NotReady
+	case ch.Status == "running":
+		why = "it must stay ready for min_ready"
+	}
+	return show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, state, why))
 }

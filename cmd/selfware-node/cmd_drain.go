@@ -1,0 +1,247 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+func drainCommand() *cli.Command {
+	return &cli.Command{
+		Name: "drain", Usage: "move all children off a node for maintenance, and wait until they are ready elsewhere", ArgsUsage: "NODE",
+		Description: "   The instances of a child take turns, and each_node instances stop last. In edition 2, a child that fits on no\n" +
+			"   other node keeps running. The command then names it and exits with code 1.",
+		Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "force", Usage: "move all children at once, and stop those that fit on no other node", DisableDefaultText: true},
+			moveTimeoutFlag(), hiddenDeadlineFlag(),
+		},
+		Action: withClient(drainNode),
+	}
+}
+
+func undrainCommand() *cli.Command {
+	return &cli.Command{
+		Name: "undrain", Usage: "allow children to run on a drained node again", ArgsUsage: "NODE",
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+			return cl.Undrain(ctx, c.Args().First())
+		}),
+	}
+}
+
+// drainNode drains a node, and waits until the node is empty and its children are ready elsewhere.
+func drainNode(c *cli.Context, cl *client.Client) error {
+	name := c.Args().First()
+	timeout, err := moveTimeout(c)
+	if err != nil {
+		return err
+	}
+	st, err := cl.Status(c.Context)
+	send := cl.Drain
+	if err == nil && c.Bool("force") {
+		send, err = cl.ForceDrain, requireLevel2(st, "drain --force")
+	}
+	if err != nil {
+		return err
+	}
+	e, err := previewEvacuation(c, cl, st, name, !c.Bool("force"))
+	if err != nil {
+		return err
+	}
+	done, err := send(c.Context, name)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	if timeout <= 0 {
+		return stayingError(name, e.staying)
+	}
+	ctx, cancel := context.WithTimeout(c.Context, timeout)
+	defer cancel()
+	d := drainFollower{cl: cl, out: c.App.Writer, node: name, timeout: timeout, children: e.movingChildren}
+	return explainInterrupt(c, d.follow(ctx), "node "+name+" is still draining", "`"+cmdline.Format("undrain", name)+"` cancels the drain")
+}
+
+// stayingError names the children that keep running on a drained node. It returns nil if there are none.
+func stayingError(node string, staying []api.Leaving) error {
+	if len(staying) == 0 {
+		return nil
+	}
+	lines := []string{"node " + node + " is draining, but these children cannot move and keep running there:"}
+	for _, ch := range staying {
+		lines = append(lines, show.Clean(ch.Path+": "+ch.Nowhere))
+	}
+	lines = append(lines, fmt.Sprintf("Make room on another node, or run `%s` to stop them. `%s` cancels the drain.",
+		cmdline.FormatWithFlags("drain", []string{node}, "--force"), cmdline.Format("undrain", node)))
+	return errors.New(strings.Join(lines, "\n"))
+}
+
+// evacuation describes what happens to the children of a node that is drained or leaves.
+type evacuation struct {
+	movingChildren
+	node     string        // the node's name; empty if there is no such node
+	stranded []string      // paths that stop, and fit on no other node
+	staying  []api.Leaving // children that keep running, because they fit on no other node
+}
+
+// previewEvacuation finds the children that must leave a node, and prints those that fit on no other node. mayStay is
+// true for a drain that is not forced.
+func previewEvacuation(c *cli.Context, cl *client.Client, st api.Status, nameOrID string, mayStay bool) (e evacuation, err error) {
+	for _, n := range st.Nodes {
+		if n.Name == nameOrID || n.ID == nameOrID {
+			e.node = n.Name
+		}
+	}
+	e.movingChildren = selectRunningWorkers(st.Trees, func(ch api.ChildStatus) bool { return ch.Node == e.node })
+	all, err := fetchLeaving(c.Context, cl, nameOrID)
+	for _, ch := range all {
+		switch {
+		case ch.Stays && mayStay:
+			e.staying = append(e.staying, ch)
+		case ch.Nowhere != "":
+			e.stranded = append(e.stranded, show.Clean(ch.Path))
+			fmt.Fprintf(c.App.Writer, "%s fits on no other node: %s\n", show.Clean(ch.Path), show.Clean(ch.Nowhere))
+		}
+	}
+	return e, err
+}
+
+func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]api.Leaving, error) {
+	all, err := cl.Leaving(ctx, nameOrID)
+	var p *api.Problem
+	if errors.As(err, &p) && p.Code == api.CodeNotFound {
+		return nil, nil // either the leader is too old for this request, or the node does not exist and the change will be refused
+	}
+	return all, err
+}
+
+// drainClient is the part of *client.Client that following a drain needs.
+type drainClient interface {
+	Status(context.Context) (api.Status, error)
+	Leaving(ctx context.Context, node string) ([]api.Leaving, error)
+}
+
+// drainFollower follows a drain until it is finished or cannot go on.
+type drainFollower struct {
+	cl       drainClient
+	out      io.Writer
+	node     string // name or id
+	timeout  time.Duration
+	children movingChildren
+	printed  []string // the last list of remaining children that was printed
+}
+
+func (d *drainFollower) follow(ctx context.Context) error {
+	for {
+		staying, err := d.waitUntilNoneLeaves(ctx)
+		if err != nil {
+			return err
+		}
+		m := movingChildren{before: maps.Clone(d.children.before)}
+		for _, ch := range staying {
+			delete(m.before, ch.Path)
+		}
+		arrived, err := m.waitUntilMoved(ctx, newTreeFetcher(d.cl))
+		switch {
+		case err != nil && len(staying) > 0:
+			return errors.Join(err, stayingError(d.node, staying))
+		case err != nil:
+			return fmt.Errorf("node %s is empty, but not all of its children are ready elsewhere:\n%w", d.node, err)
+		case len(staying) == 0:
+			printArrivals(d.out, arrived)
+			fmt.Fprintf(d.out, "%s is drained and has no children left\n", d.node)
+			return nil
+		}
+		// An extra instance may have taken room during the moves, and is gone now.
+		if s, err := d.fetchState(ctx); err != nil || s.isStuck {
+			printArrivals(d.out, arrived)
+			return stayingError(d.node, staying)
+		}
+	}
+}
+
+// waitUntilNoneLeaves waits until the node is empty, or until it has only children that cannot move, which it returns.
+func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]api.Leaving, error) {
+	waiting := progress.Begin(ctx, "node "+d.node+" to be empty")
+	defer waiting.End()
+	var staying []api.Leaving
+	for {
+		s, err := d.fetchState(ctx)
+		switch {
+		case err != nil && ctx.Err() == nil:
+			return nil, err
+		case err != nil:
+		case s.isEmpty, s.isStuck:
+			return s.staying, nil
+		case len(s.remaining) > 0 && !slices.Equal(s.remaining, d.printed):
+			d.printed, staying = s.remaining, s.staying
+			fmt.Fprintf(d.out, "  %d left: %s\n", len(s.remaining), shortList(s.remaining))
+			waiting.For(progress.Left(s.remaining, len(d.children.before), "children to leave "+d.node))
+		}
+		if !wait.Sleep(ctx, pollInterval) {
+			const format = "node %s is not empty after %v, and is still draining. These children are still on it:\n%s"
+			return nil, errors.Join(fmt.Errorf(format, d.node, d.timeout, strings.Join(d.printed, "\n")), stayingError(d.node, staying))
+		}
+	}
+}
+
+// drainState is the state of a drain at one poll.
+type drainState struct {
+	remaining []string // a line for each child that still runs on the node
+	staying   []api.Leaving
+	// isStuck is true if all children that should move must stay, and no stopping child is about to free room.
+	isEmpty, isStuck bool
+}
+
+func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error) {
+	st, err := d.cl.Status(ctx)
+	if err != nil {
+		return s, err
+	}
+	name, children, stopping := d.node, 0, false
+	for _, n := range st.Nodes {
+		if n.Name == d.node || n.ID == d.node {
+			name, children = n.Name, n.Children
+			break
+		}
+	}
+	for _, t := range st.Trees {
+		for _, ch := range t.Children {
+			stopping = stopping || ch.Status == "stopping"
+			if !ch.Supervisor && ch.Node == name && ch.PID != 0 {
+				s.remaining = append(s.remaining, describeRemaining(ch))
+			}
+		}
+	}
+	s.isEmpty = children == 0 && len(s.remaining) == 0
+	if s.isEmpty || st.Cluster.Level < 2 {
+		return s, nil
+	}
+	leaving, err := fetchLeaving(ctx, d.cl, d.node)
+	s.staying = slices.DeleteFunc(slices.Clone(leaving), func(ch api.Leaving) bool { return !ch.Stays })
+	s.isStuck = len(s.staying) > 0 && len(s.staying) == len(leaving) && !stopping
+	return s, err
+}
+
+func describeRemaining(ch api.ChildStatus) string {
+	switch {
+	case ch.Paused != nil:
+		return show.Clean(fmt.Sprintf("%s (%s, paused)", ch.Path, ch.Status))
+	case ch.WaitsFor != "":
+		return show.Clean(fmt.Sprintf("%s (waits: %s)", ch.Path, ch.WaitsFor))
+	}
+	return show.Clean(fmt.Sprintf("%s (%s)", ch.Path, ch.Status))
+}

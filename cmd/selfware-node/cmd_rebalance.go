@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+// turnsTimeout is how long a command waits by default for workers that take turns.
+const turnsTimeout = 10 * time.Minute
+
+func rebalanceCommand() *cli.Command {
+	return &cli.Command{
+		Name: "rebalance", Usage: "spread instances that share a node over other nodes", ArgsUsage: "[PATH]",
+		Description: "   An instance moves if a healthy node with room has at least two fewer instances of the same child. The\n" +
+			"   instances of each child take turns, and the command waits until all are ready on their new nodes. Exclusive\n" +
+			"   and pinned children never move, and a child is left alone while it is being updated or an instance is not\n" +
+			"   ready. Without PATH, all trees are rebalanced.",
+		Flags: []cli.Flag{
+			&cli.DurationFlag{Name: "timeout", Value: turnsTimeout, Usage: "wait at most this `DURATION` for the instances to move; 0 returns at once"},
+			&cli.BoolFlag{Name: "dry-run", Usage: "change nothing, and show which instances would move", DisableDefaultText: true},
+		},
+		Action: withClient(rebalance),
+	}
+}
+
+func rebalance(c *cli.Context, cl *client.Client) error {
+	st, err := cl.Status(c.Context)
+	if err == nil {
+		err = requireLevel2(st, "rebalance")
+	}
+	if err != nil {
+		return err
+	}
+	result, err := cl.Rebalance(c.Context, api.Rebalance{Path: c.Args().First(), DryRun: c.Bool("dry-run")})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, show.Clean(result.Message))
+	moving := make(map[string]bool)
+	for _, m := range result.Moves {
+		moving[m.Path] = true
+		fmt.Fprintln(c.App.Writer, "  "+show.Clean(fmt.Sprintf("%s from %s to %s", m.Path, m.From, m.To)))
+	}
+	if c.Bool("dry-run") || c.Duration("timeout") <= 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
+	defer cancel()
+	m := selectRunningWorkers(st.Trees, func(ch api.ChildStatus) bool { return moving[ch.Path] })
+	arrived, err := m.waitUntilMoved(ctx, newTreeFetcher(cl))
+	if err != nil {
+		return explainInterrupt(c, fmt.Errorf("the rebalance did not succeed:\n%w", err), "the moves continue", "`selfware-node status` shows their progress")
+	}
+	printArrivals(c.App.Writer, arrived)
+	return nil
+}
+
+// requireLevel2 refuses a feature in a cluster whose upgrade is not finished. The command checks that by itself, because
+// a leader of an earlier version would ignore the feature, or answer that the route is unknown.
+func requireLevel2(st api.Status, feature string) error {
+	if st.Cluster.Level >= 2 {
+		return nil
+	}
+	return fmt.Errorf("%s needs level 2, and the cluster is at level %d; finish the upgrade of all nodes first, see `selfware-node upgrade --help`", feature, st.Cluster.Level)
+}
