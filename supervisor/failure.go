@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,18 +30,19 @@ func (t *Tree) handleFailure(n *node, cause tree.Cause, elsewhere bool) {
 }
 
 // restartAfterDelay restarts n and its group after a delay, or moves n. before is n's restart window
-// before the failure. If the restart is not counted, uncountedReason says why.
+// before the failure. If the restart is not counted, uncountedReason says why. The pace may shorten the delay.
 func (t *Tree) restartAfterDelay(n *node, cause tree.Cause, before tree.Budget, delay time.Duration, elsewhere bool, uncountedReason text) {
+	delay, why := t.rateLimitDelay(n, delay)
+	t.restartAfterExactDelay(n, cause, before, delay, elsewhere, cmp.Or(uncountedReason, why))
+}
+
+// restartAfterExactDelay is like restartAfterDelay, but leaves the delay as it is. why explains it, and may be empty.
+func (t *Tree) restartAfterExactDelay(n *node, cause tree.Cause, before tree.Budget, delay time.Duration, elsewhere bool, why text) {
 	d := tree.Decision{
 		Stamp: t.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: t.epoch, Node: n.life.Node,
-		Cause: cause, Before: before, After: n.restartBudget(),
+		Cause: cause, Before: before, After: n.restartBudget(), Delay: delay,
 	}
-	why := text("")
 	elsewhere = elsewhere && n.home == "" // an each_node instance cannot move
-	d.Delay, why = t.rateLimitDelay(n, delay)
-	if uncountedReason != "" {
-		why = uncountedReason
-	}
 	r := startOptions{stay: true, reason: string(tree.CauseCrash)}
 	if cause.Kind == tree.CauseShutdown {
 		r.reason = string(tree.CauseShutdown)

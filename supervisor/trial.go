@@ -111,7 +111,7 @@ func (t *Tree) restartWhenAllowed(n *node, cause tree.Cause, before tree.Budget,
 		insertSorted(window, at)
 	}
 	n.countRestartInTally()
-	t.restartAfterDelay(n, cause, before, at-t.at.Time, elsewhere, why)
+	t.restartAfterExactDelay(n, cause, before, at-t.at.Time, elsewhere, why)
 }
 
 // insertSorted adds a time to a restart window.

@@ -10,7 +10,8 @@
 // children, faults, requests of a user) and runs it in two phases: safety, while the
 // faults last, and liveness, after all is healed. TestDays does so with quiet hours
 // between the faults. TestPorts adds real relays, two children with ports and clients on
-// every machine, and ends with planned changes.
+// every machine, and ends with planned changes. P24 and P25 need far more runs than whole
+// clusters allow, so TestPairs in package simulate checks them.
 //
 // # Faults
 //
@@ -40,7 +41,8 @@
 //   - One node at most leads in a term. Epochs only grow, and none is begun twice (P1).
 //     An acknowledged command is on the disks of a majority at that moment (P2, P12),
 //     and in the state at the end.
-//   - No window is exceeded or forgotten; an escalation only over budget (P3, P10).
+//   - No window is exceeded or forgotten; an escalation only over budget, and never because
+//     of reserved restarts (P3, P10).
 //   - No child of a group begins before its elder sibling is up, nor before all that
 //     were ended with it have ended; none is asked to stop before its younger siblings
 //     have ended (P4).

@@ -170,6 +170,9 @@ func (o *oracle) decision(d *tree.Decision) {
 	if err := w.take(d); err != nil {
 		o.s.failf("P3: %s at %d: %v (%s)", d.Path, d.Index, err, d.Sentence)
 	}
+	if d.Verdict == tree.VerdictEscalate && d.Cause.Kind == tree.CauseCrash && d.Before.Used < d.Before.Max && !o.s.opt.upgrade {
+		o.s.failf("P10: %s escalates at %d because of reserved restarts: %v (%s)", d.Path, d.Index, d.Before, d.Sentence)
+	}
 	if renews(d) {
 		o.renewed(d)
 	}

@@ -3,6 +3,7 @@ package simtest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -22,7 +23,7 @@ func (w *window) take(d *tree.Decision) error {
 		return w.reset(d)
 	}
 	charged := d.After.Used > d.Before.Used
-	if !charged && d.Verdict != tree.VerdictEscalate && !byRule(d) {
+	if !charged && d.Verdict != tree.VerdictEscalate && !byRule(d) && !isDelayed(d) {
 		return nil
 	}
 	w.charges = slices.DeleteFunc(w.charges, func(at time.Duration) bool { return at < d.Time-d.Before.Period })
@@ -39,12 +40,37 @@ func (w *window) take(d *tree.Decision) error {
 		return nil
 	}
 	switch {
+	case isDelayed(d):
+		return w.takeDelayed(d)
 	case charged && (d.After.Used != d.Before.Used+1 || d.After.Used > d.After.Max):
 		return fmt.Errorf("charged from %v to %v", d.Before, d.After)
 	case !charged && d.Cause.Kind != tree.CauseFatal && d.Before.Used+d.Before.Held < d.Before.Max:
 		return fmt.Errorf("escalated at %v", d.Before)
 	case charged:
 		w.charges = append(w.charges, d.Time)
+		slices.Sort(w.charges)
+	}
+	return nil
+}
+
+// isDelayed reports whether a restart waits for its restart limit, because a lost node is to blame that the limit is
+// reached.
+func isDelayed(d *tree.Decision) bool {
+	return d.Cause.Kind != tree.CauseGroup && d.Delay > 0 && strings.Contains(d.Sentence, "it waits because")
+}
+
+// takeDelayed counts a delayed restart at the time when it happens. The restarts that it replaces must have left the
+// window by then.
+func (w *window) takeDelayed(d *tree.Decision) error {
+	at := d.Time + d.Delay
+	for ; len(w.charges) > 0 && len(w.charges)+d.Before.Held >= d.Before.Max; w.charges = w.charges[1:] {
+		if w.charges[0] >= at-d.Before.Period && !w.merged {
+			return fmt.Errorf("it restarts at %v, when the restart at %v still counts: %v", at, w.charges[0], d.Before)
+		}
+	}
+	if d.Before.Max > 0 {
+		w.charges = append(w.charges, at)
+		slices.Sort(w.charges)
 	}
 	return nil
 }
