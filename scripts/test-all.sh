@@ -49,6 +49,7 @@ all_groups() {
 	group 'bugs' $go run ./internal/test/bug/hunt
 	group 'otp' run_make otp SEED=1
 	group 'explore' run_make explore
+	group 'explore, level 1' $go run ./internal/test/explore -quiet -level 1
 	group 'chaos scripts' chaos_scripts
 	group 'test-cgroup' run_make test-cgroup
 	group 'test-systemd' run_make test-systemd

@@ -133,14 +133,16 @@ func (w *world) answered(k int, a answer) {
 		return
 	}
 	w.answers[k] = append(all, a)
-	used := 0
-	for _, b := range w.answers[k] {
-		if !b.past && b.at >= w.now-period {
-			used++
+	for _, last := range w.answers[k] { // a delayed restart lies in the future
+		used := 0
+		for _, b := range w.answers[k] {
+			if !b.past && b.at >= last.at-period && b.at <= last.at {
+				used++
+			}
 		}
-	}
-	if budget := w.family()[k].max; used > budget {
-		w.violate("P3", "%s was restarted %d times within a period, by the log and by nodes, of %d", w.family()[k].path, used, budget)
+		if budget := w.family()[k].max; used > budget && last.at >= w.now {
+			w.violate("P3", "%s was restarted %d times within a period, by the log and by nodes, of %d", w.family()[k].path, used, budget)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@
 //	go run ./internal/test/explore            all scopes but the largest, a minute or two
 //	go run ./internal/test/explore -deep      larger ones: more of everything that may happen
 //	go run ./internal/test/explore -walks N   N random ways through each scope, which get deeper
+//	go run ./internal/test/explore -level N   with the rules of an older level of the cluster
 //	go run ./internal/test/explore -list      the scopes
 //	go run ./internal/test/explore NAME       those whose name contains NAME
 //

@@ -16,6 +16,8 @@ type due struct {
 	restarts, downs int
 	// account is whose window is charged.
 	charged int
+	// reserved, if not 0, is the number of reserved restarts for which this restart must wait.
+	reserved int
 }
 
 // expect says what the report of an end must lead to; nil if it is not that of a failure.
@@ -37,9 +39,12 @@ func (w *world) expect(in tree.Input) *due {
 		w.family()[k].restart == tree.Permanent) {
 		return nil // the former spec is the answer
 	}
+	unproven := w.runsUnprovenChange(k, n)
 	switch x := &w.family()[k]; {
-	case ev.Word == tree.VerdictFinish, ev.Word == tree.VerdictFail:
+	case ev.Word == tree.VerdictFinish, ev.Word == tree.VerdictFail, unproven && x.restart == tree.Temporary:
 		w.over(d, k)
+	case unproven && (x.restart == tree.Permanent || ev.Reason != tree.ExitNormal || ev.Word != "" || ev.Fatal):
+		return nil // it restarts alone, and the restart does not count
 	case ev.Fatal, ev.Word == tree.VerdictEscalate:
 		d.escalates = append(d.escalates, x.path)
 		w.above(d, k)
@@ -62,6 +67,29 @@ func (w *world) tries(k int, n *supervisor.NodeState) bool {
 	return p.AutoRevert && !(n.Life.Phase == tree.PhaseRunning && w.now >= n.Life.Since+p.MinReady)
 }
 
+// runsUnprovenChange reports whether the worker k runs a change that is being rolled out or rolled back. An instance
+// does so until all instances of its child have the change. Below level 2 that makes no difference.
+func (w *world) runsUnprovenChange(k int, n *supervisor.NodeState) bool {
+	r := w.st.Rollout
+	if rulesLevel < 2 || r == nil || r.Phase == tree.RolloutReverted {
+		return false
+	}
+	p, owner := w.governor(k)
+	hasPassed := r.Phase != tree.RolloutHalted && n.Life.Phase == tree.PhaseRunning && w.now >= n.Life.Since+p.MinReady
+	switch {
+	case owner < 0:
+		return false
+	case n.Watch != nil && !hasPassed:
+		return true
+	case n.Held != nil:
+		return r.Phase == tree.RolloutReverting
+	}
+	parent := &w.family()[w.family()[k].parent]
+	return (parent.path == w.pool || w.family()[k].home != "") && slices.ContainsFunc(parent.children, func(y int) bool {
+		return y != k && (w.node(y).Held != nil || w.node(y).Watch != nil)
+	})
+}
+
 // governor gives the policy by which a child is updated, that of the nearest supervisor
 // with one, and which that is.
 func (w *world) governor(k int) (p tree.UpdatePolicy, s int) {
@@ -80,17 +108,19 @@ func (w *world) fails(d *due, k int) {
 	if w.family()[x.parent].shares() {
 		charges = w.shared[x.parent]
 	}
-	used := len(w.recent(charges))
+	used, reserved := len(w.recent(charges)), 0
 	if n := w.node(k); n != nil {
 		for _, l := range n.Loans {
 			if l.Until == 0 || l.Until >= w.now {
-				used += l.Share
+				reserved += l.Share
 			}
 		}
 	}
 	switch {
-	case used+1 <= x.max:
+	case used+reserved+1 <= x.max:
 		d.restarts, d.charged = k, k
+	case rulesLevel >= 2 && used+1 <= x.max && (x.exhausted == nil || x.givesUp()):
+		d.restarts, d.charged, d.reserved = k, k, reserved
 	case x.exhausted != nil:
 		w.ruled(d, k)
 	default:
@@ -164,15 +194,7 @@ func (w *world) goesOn(k int) bool {
 // follow keeps what an operator stopped, and the naive list of charges.
 func (w *world) follow(e *event) {
 	if e.due != nil && e.due.charged >= 0 {
-		k := e.due.charged
-		if p := w.family()[k].parent; w.family()[p].shares() {
-			w.shared[p] = append(slices.Clip(w.recent(w.shared[p])), w.now)
-		} else {
-			w.own[k] = append(slices.Clip(w.recent(w.own[k])), w.now)
-		}
-		if ev, ok := end(e.in); ok && w.alone && w.by[ev.Path] == k {
-			w.answered(k, answer{epoch: ev.Epoch, nth: ev.Restarts, at: w.now, known: true})
-		}
+		w.countRestart(e, e.due.charged)
 	}
 	if ev, ok := e.in.(tree.ChildEvent); ok && ev.Type == tree.EventRestarted {
 		w.merge(ev)
@@ -197,6 +219,29 @@ func (w *world) follow(e *event) {
 	}
 	for k := range w.family() {
 		w.stopped[k] = w.stopped[k] && w.family()[k].in // else it leaves
+	}
+}
+
+// countRestart adds the restart of k to its window. A restart that waits for reserved restarts counts at the time when
+// it happens. It takes the place of older restarts, which must have left the window by then (P3).
+func (w *world) countRestart(e *event, k int) {
+	x, window, at := &w.family()[k], &w.own[k], w.now
+	if w.family()[x.parent].shares() {
+		window = &w.shared[x.parent]
+	}
+	times := slices.Clone(w.recent(*window))
+	if i := slices.IndexFunc(e.decisions, func(d tree.Decision) bool { return d.Path == x.path }); i >= 0 && e.due.reserved > 0 {
+		at += e.decisions[i].Delay
+	}
+	for ; len(times) > 0 && len(times)+e.due.reserved+1 > x.max; times = times[1:] {
+		if times[0] >= at-period {
+			w.violate("P3", "%s restarts at %v, when its restart at %v still counts and %d are reserved", x.path, at, times[0], e.due.reserved)
+		}
+	}
+	*window = slices.Clip(append(times, at))
+	slices.Sort(*window)
+	if ev, ok := end(e.in); ok && w.alone && w.by[ev.Path] == k {
+		w.answered(k, answer{epoch: ev.Epoch, nth: ev.Restarts, at: at, known: true})
 	}
 }
 

@@ -7,9 +7,15 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+
+	"github.com/selfware/selfware/fsm"
 )
 
+// rulesLevel is the level of the cluster's rules that the trees follow.
+var rulesLevel = fsm.MaxLevel
+
 func main() {
+	flag.IntVar(&rulesLevel, "level", rulesLevel, "the level of the cluster's rules")
 	deep := flag.Bool("deep", false, "the larger scopes, too")
 	list := flag.Bool("list", false, "list the scopes and explore none")
 	limit := flag.Int("limit", 0, "states to visit in each scope at most; 0: as the scope says")
@@ -17,7 +23,7 @@ func main() {
 	seed := flag.Uint64("seed", 1, "of the random ways")
 	quiet := flag.Bool("quiet", false, "tell of violations and the sum only")
 	flag.Usage = func() {
-		fmt.Fprintln(os.Stderr, "usage: explore [-deep] [-list] [-quiet] [-limit N] [-walks N [-seed N]] [part of a scope's name]...")
+		fmt.Fprintln(os.Stderr, "usage: explore [-deep] [-level N] [-list] [-quiet] [-limit N] [-walks N [-seed N]] [part of a scope's name]...")
 	}
 	flag.Parse()
 	chosen := scopes(*deep, flag.Args())

@@ -126,6 +126,7 @@ func (sc *scope) begin() *world {
 	if err != nil {
 		panic(err)
 	}
+	t.SetLevel(rulesLevel)
 	w.tree, w.st = t, lean(t.State())
 	w.variant = w.present()
 	if len(sc.specs[0].After) > 0 {
@@ -218,6 +219,7 @@ func (w *world) wake() {
 		w.violate("P8", "%v", err)
 		return
 	}
+	tree.SetLevel(rulesLevel)
 	w.tree, w.lent = tree, false
 }
 
