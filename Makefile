@@ -188,7 +188,7 @@ explore:
 # Everything that uses fresh seeds, and the searches that take hours: property tests, OTP, the
 # simulation, the large scopes of the lease's model and of the exploration, and every fault on real nodes.
 soak: build $(JEPSEN)
-	SELFWARE_SEED=fresh $(GO) test -count=1 -timeout 0 $$(grep -rl --include='*_test.go' internal/test/seed . | xargs dirname | sort -u | grep -v /lint)
+	SELFWARE_SEED=fresh SELFWARE_PAIRS=100000 $(GO) test -count=1 -timeout 0 $$(grep -rl --include='*_test.go' internal/test/seed . | xargs dirname | sort -u | grep -v /lint)
 	$(OTP) -traces $(TRACES) -seed 0
 	$(if $(SEEDS),SELFWARE_SEEDS=$(SEEDS),SELFWARE_HOURS=$(HOURS)) $(GO) test -count=1 -timeout 0 -v -run '^Test$(if $(SEEDS),Sim,Soak)$$' ./internal/test/simtest
 	SELFWARE_MODEL=1 SELFWARE_FLIPS=1 $(GO) test -count=1 -timeout 0 -v ./internal/test/leasemodel ./cluster/raftstore

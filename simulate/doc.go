@@ -50,5 +50,6 @@
 // random trees and plans. Every schedule ends, and uses exactly the restart limits in the file. The gaps
 // and runs of a child cover its whole time. No exclusive child runs twice at the same time. A plan that
 // was written and read again gives the same report. With the worst delays, no gap is longer than
-// decide.GapsOf allows.
+// decide.GapsOf allows. TestPairs uses the simulation to check that planned operations cause no outage
+// (P24), and that the list of problems is true (P25).
 package simulate

@@ -185,6 +185,11 @@ func (h *host) startProcess(o tree.Order) {
 	h.w.ledger.recordStart(h.w.now, h, p)
 	h.scheduleJobExit(p)
 	h.reportEvent(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventSpawned})
+	h.w.runProgram(h, p, o)
+}
+
+// runHealthyProgram simulates a program that is up after its min_uptime, and runs until a fault ends it.
+func runHealthyProgram(h *host, p *process, o tree.Order) {
 	h.w.scheduleAfter(o.Program.MinUptime, func() {
 		if h.procs[p.path] == p {
 			h.reportEvent(tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventStarted})

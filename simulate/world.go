@@ -49,6 +49,8 @@ type world struct {
 	ports   map[string]*port      // by PATH:NAME
 	// clientsStale is true if something has happened that clients may notice.
 	clientsStale bool
+	// runProgram simulates what a new process does. Tests replace it with programs that misbehave.
+	runProgram func(*host, *process, tree.Order)
 }
 
 // recordPos is a position in the stream of records.
@@ -104,6 +106,7 @@ func newWorld(cfg Config) *world {
 		ports:  make(map[string]*port),
 		report: &Report{Nodes: cfg.Nodes, For: cfg.For, Assumed: cfg.assumedTimes(), Faults: cfg.Faults},
 	}
+	w.runProgram = runHealthyProgram
 	for _, name := range NodeNames(cfg.Nodes) {
 		w.hosts = append(w.hosts, newHost(w, name))
 	}
