@@ -214,7 +214,7 @@ func TestLimitsOfTheLog(t *testing.T) {
 }
 
 func TestNodesWithoutACapacityHaveRoom(t *testing.T) {
-	c := webtest.New(t, []spec.Fault{{At: 2 * time.Minute, Leader: "down", For: time.Minute}}, webtest.Shop)
+	c := webtest.New(t, []spec.Fault{{At: 2 * time.Minute, Leader: "down", For: time.Minute}}, "name: shop\nchildren:\n  - {id: web, run: ./web, memory: 1GiB}\n")
 	c.Pass(time.Hour) // in their new sessions the nodes are those of any simulation
 	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "the cluster can lose any one node")
 }
