@@ -43,11 +43,15 @@ func (t *Tree) hasSiblingWithChangedFile(n *node) bool {
 }
 
 // restartOnTrial restarts the worker n, which has failed with an unproven change. The back-off comes from n's history,
-// since its restart window does not have these restarts.
+// since its restart window does not have these restarts. Failures from before the change do not lengthen it.
 func (t *Tree) restartOnTrial(n *node, cause tree.Cause) {
 	before, earlier := t.pruneWindow(n), 0
 	for _, d := range t.appendHistory(n, nil) {
-		if d.Verdict == tree.VerdictRestart && d.Cause.Kind == cause.Kind && d.Time+d.Delay >= t.at.Time-before.Period {
+		switch {
+		case d.Verdict != tree.VerdictRestart:
+		case endsRetries(string(d.Cause.Kind)):
+			earlier = 0
+		case d.Cause.Kind == cause.Kind && d.Time+d.Delay >= t.at.Time-before.Period:
 			earlier += d.Times()
 		}
 	}
