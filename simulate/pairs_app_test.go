@@ -133,8 +133,8 @@ type program struct {
 	unwell   bool
 	notReady string
 	// served is whether the program served at the last step. cutOffAt is when its node was last seen without a session.
-	served   bool
-	cutOffAt time.Duration
+	served                 bool
+	servingSince, cutOffAt time.Duration
 }
 
 func (p *program) isRunning() bool { return p.host.procs[p.path] == p.process }

@@ -60,6 +60,9 @@ func (s *scene) collectStopped() (stopped []*program) {
 		if p.child == dbPath && serves != p.served {
 			s.dbLostWithNode = !serves && !s.reachesMajority(p.host)
 		}
+		if serves && !p.served {
+			p.servingSince = s.now
+		}
 		p.served = serves
 	}
 	s.programs = slices.DeleteFunc(s.programs, func(p *program) bool { return !p.isRunning() })
@@ -115,7 +118,8 @@ func (s *scene) countAvailable(child string) int {
 // instances are out of service, and with start_first the clients still find one.
 func (s *scene) checkPlannedStop(p *program) {
 	isSurplus, wasReplaced := p.number > s.wanted(p.child), p.cutOffAt > 0 && s.now-p.cutOffAt < reportTime
-	if p.number == 0 || isSurplus || wasReplaced || p.flawOf() != "" || s.mayGiveUp {
+	isNew := s.now-p.servingSince < reportTime // the leader may not know yet that it serves
+	if p.number == 0 || isSurplus || wasReplaced || isNew || p.flawOf() != "" || s.mayGiveUp {
 		return
 	}
 	s.plannedStops++

@@ -43,7 +43,8 @@ type keyer struct {
 // is part of the key.
 var (
 	stateRest = rest(reflect.TypeFor[supervisor.State](),
-		"Spec", "Failed", "FailedAt", "Deleting", "Down", "Begun", "Shared", "History", "Nodes", "Leaving", "Rollout", "Born", "Pause", "Scaled", "Deps", "Follows", "Unbegun", "Members")
+		"Spec", "Failed", "FailedAt", "Deleting", "Down", "Begun", "Shared", "History", "Nodes", "Leaving", "Rollout", "Born", "Pause", "Scaled", "Deps", "Follows", "Unbegun", "Members",
+		"Versions", "Edits", "Origin")
 	nodeRest = rest(reflect.TypeFor[supervisor.NodeState](),
 		"Path", "Down", "Begun", "Window", "Shared", "Loans", "Tallies", "Life", "History", "Spec", "Asked", "Held", "Watch", "Born", "Pause")
 	lifeRest = rest(reflect.TypeOf(supervisor.NodeState{}.Life), "Away", "Asked", "Owed", "Bound",
@@ -352,6 +353,7 @@ func (k *keyer) rollout() {
 		return
 	}
 	k.text(string(r.Phase))
+	k.text(string(r.Paused))
 	if r.Base != nil {
 		k.add(uint64(k.w.specOf(*r.Base)))
 	}
@@ -366,7 +368,7 @@ func (k *keyer) turn(n *supervisor.NodeState) {
 		k.flags(h.Exclusive)
 	}
 	if t := n.Watch; t != nil {
-		k.flags(t.Failed != "")
+		k.flags(t.Failed != "", t.New)
 		k.add(uint64(min(longest, k.w.now-t.Since)))
 		if n.Life.Phase == tree.PhaseRunning {
 			k.add(uint64(min(longest, k.w.now-n.Life.Since)))
@@ -396,6 +398,9 @@ func (k *keyer) life(n *supervisor.NodeState, i int) {
 		k.host(l.Last)
 	}
 	k.ahead(l.NotBefore)
+	if l.Phase == tree.PhasePending && k.w.takesTurns() { // after a moment, it no longer holds up other instances
+		k.flags(l.Since == k.w.now)
+	}
 	k.due(l.Only, l.Avoid, l.Crashes, i)
 	if l.Phase == tree.PhaseStopping {
 		k.batch(l.Next)
@@ -403,6 +408,12 @@ func (k *keyer) life(n *supervisor.NodeState, i int) {
 		k.flags(k.w.haltedFor[i] == l.Next)
 	}
 	k.add(uint64(l.Alone))
+}
+
+// takesTurns reports whether instances may be waiting for each other.
+func (w *world) takesTurns() bool {
+	moves := func(n supervisor.NodeState) bool { return n.Move != nil }
+	return rulesLevel >= 2 && (w.pool != "" || w.each) && (w.st.Rollout != nil || slices.ContainsFunc(w.st.Nodes, moves))
 }
 
 // due writes where the next life of child i may go.

@@ -142,7 +142,7 @@ func (sc *scope) begin() *world {
 
 // lean drops what only explains: it does not follow a tree's way to a state.
 func lean(s supervisor.State) supervisor.State {
-	s.History = nil
+	s.History, s.Versions = nil, nil
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		if n.History, n.Life.Reason = nil, ""; n.Pause != nil {

@@ -3,6 +3,7 @@ package simtest
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,6 +62,21 @@ func (s *sim) spend(path string) (restarts int) {
 		}
 		restarts++
 	}
+}
+
+// spendUntilDelayed crashes a child as often as its restart limit allows, and once more. The rest of the limit is
+// reserved for a node, so the last restart must wait, and the tree must not give up (P10).
+func (s *sim) spendUntilDelayed(path string, allowed int) {
+	s.t.Helper()
+	for range allowed {
+		s.crashOnce(path)
+	}
+	was, _ := s.status(path)
+	s.named(was.Node).procs.Kill(path, "SIGKILL")
+	s.within(10*time.Second, "the restart of "+path+" waits for the reserved restarts", func() bool {
+		now, _ := s.status(path)
+		return now.Phase == tree.PhaseBackoff && now.Budget.Used == allowed && strings.Contains(now.Reason, "it waits because restarts are reserved")
+	})
 }
 
 // told: a decision about a path says that a node acted alone.

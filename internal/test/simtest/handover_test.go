@@ -94,9 +94,8 @@ func TestUpgradeWithUnreportedRestarts(t *testing.T) {
 		m.handOver()
 		undo()
 		s.bootAndRest(m)
-		if n := s.spend(path); n != 3 {
-			s.failf("%d restarts after 2 unreported ones, want 3", n)
-		}
+		s.spendUntilDelayed(path, 3)
+		time.Sleep(10 * time.Minute) // the period of the restart limit
 		s.rests(30 * time.Second)
 	})
 }

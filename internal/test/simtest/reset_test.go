@@ -20,9 +20,9 @@ func (s *sim) loseLeader() (old *machine) {
 	return old
 }
 
-// TestResetOverLeaders: a child has spent its budget and its tree has failed, while a node
+// TestResetOverLeaders: a child has spent its budget and waits for its next restart, while a node
 // that is cut off still has what it was lent. An operator resets the tree, the leader dies,
-// and the tree starts under the next one, which knows who reset it and why. The restarts
+// and the child restarts under the next one, which knows who reset it and why. The restarts
 // since then, the node's own among them, are no more than the budget. After another reset
 // the child has all of it again.
 func TestResetOverLeaders(t *testing.T) {
@@ -35,15 +35,13 @@ func TestResetOverLeaders(t *testing.T) {
 				st, _ := s.status(path)
 				return st.Node != m.id && st.Phase == tree.PhaseRunning
 			})
-			if n := s.spend(path); n != 3 {
-				s.failf("%d restarts of 5, while a node has 2", n)
-			}
+			s.spendUntilDelayed(path, 3)
 			old := s.reset(path, "the disk was full")
-			if st := s.treeStatus("t"); st != tree.TreeFailed {
-				s.failf("a reset starts nothing, and the tree is %s", st)
+			if st, _ := s.status(path); st.Phase != tree.PhaseBackoff {
+				s.failf("a reset starts nothing, and %s is %s", path, st.Phase)
 			}
-			if err := s.verb("start", "t", ""); err != nil {
-				s.failf("cannot start: %v", err)
+			if err := s.verb("restart", path, ""); err != nil {
+				s.failf("cannot restart: %v", err)
 			}
 			s.within(10*time.Second, "the tree runs again", func() bool { return s.treeStatus("t") == tree.TreeRunning })
 			for range 5 {
