@@ -28,7 +28,11 @@ func (t *Tree) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, e
 		t.giveUp(n, cause, before)
 		return
 	case x.RetryAfter > 0:
-		t.restartAfterDelay(n, cause, before, t.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.retries"))
+		why := newMessage("exhausted.retries")
+		if n.isRetryingAt(t.at.Time, x.RetryMax) {
+			why = newMessage("exhausted.again")
+		}
+		t.restartAfterDelay(n, cause, before, t.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, why)
 		return
 	}
 	budget := newMessage("exhausted.budget")

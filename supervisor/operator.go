@@ -83,7 +83,7 @@ func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
 		if phase == tree.PhaseStopping { // use the phase after the stop: a child that will be finished does not start
 			phase = n.life.Then
 		}
-		if asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed {
+		if asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || t.waitsForRetry(n) {
 			t.startWorker(n, cause)
 		}
 		return
@@ -117,6 +117,7 @@ func (t *Tree) startWorker(n *node, cause tree.Cause) {
 	case n.job != nil:
 		t.startJob(n, cause)
 		return
+	case cause.Kind == tree.CauseOperator && t.waitsForRetry(n): // the operator does not want to wait
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting, l.Phase == tree.PhaseRunning, l.isRestarting():
 		return // it runs, or is about to
 	}

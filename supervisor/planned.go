@@ -233,14 +233,14 @@ func (t *Tree) Planned() (all []tree.Planned) {
 		if r := n.plannedRestart(); r != nil {
 			p := tree.Planned{Path: n.path, Cause: r.Cause.Kind, Begun: n.hasBegunRestart(), Since: r.Since, Failed: renderText(text(r.Failed))}
 			if !p.Begun {
-				p.WaitsFor = renderText(describeWait(n, n.waitsForSecret(), missing))
+				p.WaitsFor = renderText(t.describeWait(n, n.waitsForSecret(), missing))
 			}
 			all = append(all, p)
 		}
 		if m := n.plannedMove(); m != nil {
 			p := tree.Planned{Path: n.path, Cause: m.Cause.Kind, From: m.From, Begun: n.hasBegunMove(), Since: m.Since}
 			if !p.Begun {
-				p.WaitsFor = renderText(describeWait(n, n.waitsForUntriedChange(), missing))
+				p.WaitsFor = renderText(t.describeWait(n, n.waitsForUntriedChange(), missing))
 			}
 			all = append(all, p)
 		}
@@ -249,7 +249,7 @@ func (t *Tree) Planned() (all []tree.Planned) {
 }
 
 // describeWait says what keeps n from its turn. missing caches the answer for the instances of a child.
-func describeWait(n *node, untriedChange bool, missing map[*node]text) text {
+func (t *Tree) describeWait(n *node, untriedChange bool, missing map[*node]text) text {
 	s := n.parent
 	switch {
 	case n.effectivePause() != nil:
@@ -262,7 +262,11 @@ func describeWait(n *node, untriedChange bool, missing map[*node]text) text {
 	if _, known := missing[s]; !known {
 		missing[s] = ""
 		if i := slices.IndexFunc(s.children, func(y *node) bool { return y.shouldServe() && !y.life.isServing() }); i >= 0 {
-			missing[s] = newMessage("planned.not-ready", text(s.children[i].path))
+			id := "planned.not-ready"
+			if t.isExtra(s.children[i]) {
+				id = "planned.extra"
+			}
+			missing[s] = newMessage(id, text(s.children[i].path))
 		}
 	}
 	return missing[s]

@@ -96,9 +96,10 @@ func (t *Tree) waitsForRetry(n *node) bool {
 	case n == t.root:
 		return t.failed
 	}
+	earliest := r.At - r.Delay/2 // the Pace shortens a delay a little
 	return slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool {
 		l := &w.life
-		return l.Delayed && !l.Spawned && l.NotBefore >= r.At && (l.Phase == tree.PhaseStarting || l.Phase == tree.PhasePending)
+		return l.Delayed && !l.Spawned && l.NotBefore >= earliest && (l.Phase == tree.PhaseStarting || l.Phase == tree.PhasePending)
 	})
 }
 

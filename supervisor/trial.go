@@ -109,7 +109,7 @@ func (t *Tree) restartWhenAllowed(n *node, cause tree.Cause, before tree.Budget,
 	if expiring <= before.Used {
 		at = (*window)[expiring-1] + before.Period
 	}
-	at = max(at+time.Millisecond, t.at.Time+n.parent.policy.Backoff.Duration(before.Used))
+	at = t.at.Time + max((at-t.at.Time).Truncate(time.Second)+time.Second, n.parent.policy.Backoff.Duration(before.Used))
 	*window = slices.Delete(*window, 0, min(expiring, before.Used))
 	if before.Max > 0 {
 		insertSorted(window, at)

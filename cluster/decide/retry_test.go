@@ -65,7 +65,11 @@ func TestRetryIsDueWhenAUsedChildIsUpAgain(t *testing.T) {
 	c.Apply(c.next(inputs{now: c.Clock})...)
 	c.M.View(func(v fsm.View) { waiting, _ = v.Tree("store").Child("store/db") })
 	c.Apply(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: "store/db", Epoch: waiting.Epoch, Type: tree.EventStarted, PID: 1}}})
-	c.Apply(c.next(inputs{now: c.Clock, searchUnfit: true})...)
+	cmds := earlyRetries()
+	if len(cmds) != 1 {
+		t.Fatalf("with the store up again, the leader proposes %+v", cmds)
+	}
+	c.Apply(cmds...)
 	c.settle()
 	if got := c.workerStatus(); got.Phase != tree.PhaseRunning {
 		t.Fatalf("with the store up again, the worker is %s: %s", got.Phase, got.Reason)

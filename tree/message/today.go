@@ -45,6 +45,7 @@ var Today = Catalog{
 	"planned.cancelled": "{path} is not restarted: {0} failed after its restart ({1})",
 	"planned.undrained": "{path} stays on {node}, which is no longer being drained",
 	"planned.not-ready": "{0} is not ready",
+	"planned.extra":     "the extra instance {0} is not ready yet",
 	"planned.untried":   "a new process would get a changed secret or file that has not been rolled out",
 	"restart.trial":     "{path} {ended}[ on {node}] ({why}) while a change is being rolled out: restarting it alone[ after {delay}]; this does not count as a restart",
 	"not-ready":         "it did not stay ready for {0} within {1}[: {2}]",
@@ -77,6 +78,7 @@ var Today = Catalog{
 	"exhausted":         "{path} {ended}[ on {node}] ({why})[ and {0}]: it stays down (on_exhausted: give_up)",
 	"exhausted.budget":  "has reached its restart limit ({before})",
 	"exhausted.retries": "on_exhausted: retry_after",
+	"exhausted.again":   "its last retry failed too (on_exhausted: retry_after)",
 
 	// Ports.
 	"cluster.addresses": "the cluster would have more than {0} ports",
