@@ -104,12 +104,19 @@ test-monitoring:
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh daemons
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^TestPorts' $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App)' $(if $(ONLY),-v -run '$(ONLY)')
 
 # The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
 test-ports:
 	@scripts/test-deps.sh ports
 	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
+
+# examples/orders on three nodes under client load, from its deployment to a restore; as root. ONLY is a
+# pattern for names of steps. The logs stay in bin/test-app.
+.PHONY: test-app
+test-app:
+	@scripts/test-deps.sh app
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestApp$$/($(value ONLY))'
 
 # The dashboard in Chromium. ONLY as above; UPDATE=1 takes the pictures of docs/images anew.
 test-browser:

@@ -56,6 +56,7 @@ all_groups() {
 	group 'bugs-systemd' run_make bugs-systemd
 	group 'test-daemons' run_make test-daemons
 	group 'test-ports' run_make test-ports
+	group 'test-app' run_make test-app
 	group 'test-monitoring' run_make test-monitoring
 	group 'test-browser' run_make test-browser
 	group 'test-packages' run_make test-packages

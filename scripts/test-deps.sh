@@ -4,7 +4,7 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, packages, bench, browser or monitoring. Without it, the script installs
+# SUITE is test, daemons, ports, app, packages, bench, browser or monitoring. Without it, the script installs
 # what the long tests of "make test-all" need. For the suite "test" it does nothing unless it runs as
 # root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
@@ -31,6 +31,10 @@ ports) needed=("${for_all[@]}" pg_ctlcluster:postgresql haproxy:haproxy caddy:ca
 daemons)
 	needed=("${for_all[@]}" pg_ctlcluster:postgresql haproxy:haproxy prometheus:prometheus gunicorn:gunicorn
 		/usr/libexec/tomcat10/tomcat-start.sh:tomcat10 node:nodejs npm:npm)
+	;;
+app)
+	needed=(ip:iproute2 ps:procps curl:curl systemd-tmpfiles:systemd nginx:nginx-light redis-server:redis-server
+		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis)
 	;;
 bench) needed=(haproxy:haproxy systemd-socket-activate:systemd) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;

@@ -12,7 +12,7 @@ func TestExamples(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no examples", err)
 	}
-	more, _ := filepath.Glob("../examples/[df]*/*.yaml") // data and front
+	more, _ := filepath.Glob("../examples/[dfo]*/*.yaml") // data, front and orders
 	for _, name := range append(files, more...) {
 		data, err := os.ReadFile(name)
 		if err != nil {

@@ -17,7 +17,8 @@ import (
 // visitor is the address of the test on the network of a site.
 const visitor = "192.0.2.254"
 
-// site is three nodes on a bridge. Each has a loopback, a /run and data folders of its own; they share /srv.
+// site is three nodes on a bridge. Each has its own loopback, /run, data folders and /srv/orders. They share
+// the rest of /srv.
 type site struct{ *lab.Cluster }
 
 // nodeScript is the script that runs a node on its machine. Its arguments: name, folder, binary.
@@ -25,23 +26,45 @@ const nodeScript = `#!/bin/sh
 cd %[2]s
 exec nsenter --net=/run/netns/%[1]s unshare --mount --ipc sh -ec '
 	mount -t tmpfs -o mode=755 tmpfs /run; mount -t tmpfs tmpfs /dev/shm
-	for d in redis etcd nginx; do mkdir -p $d; chown --reference /var/lib/$d $d; mount --bind $d /var/lib/$d; done
+	for d in redis etcd nginx; do
+		[ -d /var/lib/$d ] || continue
+		mkdir -p $d; chown --reference /var/lib/$d $d; mount --bind $d /var/lib/$d
+	done
+	mount --bind orders /srv/orders
 	HOME=$PWD exec "$@"' sh %[3]q "$@"
 `
 
-func newSite(t *testing.T) *site {
-	s := &site{lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3})}
-	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
+func newSite(t *testing.T) *site { return newSiteWithLogs(t, "") }
+
+// newSiteWithLogs is newSite with a folder in which the nodes' logs are kept.
+func newSiteWithLogs(t *testing.T, logs string) *site {
+	s := &site{lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs})}
+	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; mkdir /srv/orders; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
 	t.Cleanup(s.end)
 	for i, n := range s.Nodes {
 		home := "/srv/" + n.Name
-		n.IP, n.Bin = fmt.Sprint("192.0.2.", i+1), home+"/boot"
-		s.sh(fmt.Sprintf(`n=%s; ip netns add $n; ip link add $n up master lan type veth peer name eth0 netns $n
-			ip -n $n address add %s/24 dev eth0; ip -n $n link set eth0 up; ip -n $n link set lo up
-			mkdir /srv/$n; cp -r examples /srv/$n; ln -s %q /srv/$n/bin`, n.Name, n.IP, filepath.Dir(s.Bin)))
+		n.IP, n.Bin, n.Dir = fmt.Sprint("192.0.2.", i+1), home+"/boot", home+"/data"
+		s.sh(fmt.Sprintf("mkdir %s %[1]s/orders; cp -r examples %[1]s; ln -s %q %[1]s/bin", home, filepath.Dir(s.Bin)))
 		if err := os.WriteFile(n.Bin, fmt.Appendf(nil, nodeScript, n.Name, home, s.Bin), 0o755); err != nil {
 			t.Fatal(err)
 		}
+		s.connect(n)
+	}
+	s.formCluster()
+	return s
+}
+
+// connect gives a machine a new network namespace, with a link to the bridge.
+func (s *site) connect(n *lab.Node) {
+	s.T.Helper()
+	s.sh(fmt.Sprintf(`n=%s; ip netns add $n; ip link add $n up master lan type veth peer name eth0 netns $n
+		ip -n $n address add %s/24 dev eth0; ip -n $n link set eth0 up; ip -n $n link set lo up`, n.Name, n.IP))
+}
+
+// formCluster starts all nodes, which have no data dirs yet, as a new cluster.
+func (s *site) formCluster() {
+	s.T.Helper()
+	for i, n := range s.Nodes {
 		how := "init"
 		if i > 0 {
 			how = "join " + s.Nodes[0].IP + " --token " + s.sh("sw token")
@@ -51,7 +74,16 @@ func newSite(t *testing.T) *site {
 		s.expect("sw nodes | grep -c alive", fmt.Sprint(i+1))
 	}
 	s.until(func() string { return lab.MissingVoters(s.status(), len(s.Nodes)) })
-	return s
+}
+
+// cutPower takes a machine's link down, kills all its processes, and removes its network with all sockets.
+func (s *site) cutPower(n *lab.Node) {
+	s.T.Helper()
+	// All processes stop before any dies, so that none can react to the death of another.
+	s.sh(fmt.Sprintf("ip link set %s down; kill -STOP $(ip netns pids %[1]s) || true", n.Name))
+	s.expect(fmt.Sprintf(`pids=$(ip netns pids %s); [ -z "$pids" ] && echo none || kill -KILL $pids`, n.Name), "none")
+	s.WaitForExit(n)
+	s.sh(fmt.Sprintf("ip link del %s; ip netns del %[1]s", n.Name))
 }
 
 func (s *site) end() {

@@ -1,0 +1,290 @@
+package daemontest
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
+)
+
+const (
+	// wrongSecretTime is long enough for an instance to reach its restart limit.
+	wrongSecretTime = 40 * time.Second
+	powerCutTime    = 2 * time.Minute
+	drainTimeout    = time.Minute // the default
+	// recoveryLimit is how long requests may still fail after the machines are back.
+	recoveryLimit = 30 * time.Second
+
+	nextVersion = "99.0.0"
+)
+
+// TestApp takes examples/orders through the life of an application, under constant client load. Each step
+// starts and ends with a healthy application, so any selection of steps can run.
+func TestApp(t *testing.T) {
+	nextBinary := filepath.Join(t.TempDir(), "selfware-node")
+	if err := lab.Build(lab.Root(), nextBinary, "-trimpath", "-ldflags", "-X main.version="+nextVersion); err != nil {
+		t.Fatal(err)
+	}
+	o := newOrders(t)
+	o.deploy()
+	steps := []struct {
+		name string
+		run  func()
+	}{
+		{"update", o.update},
+		{"broken-update", o.applyBrokenUpdate},
+		{"wrong-secret", o.setWrongSecret},
+		{"rollback", o.rollBack},
+		{"scale", o.scale},
+		{"drain", o.drainNodeWithoutRedis},
+		{"drain-redis", o.drainNodeOfRedis},
+		{"power-cut", o.cutPowerOfRedis},
+		{"upgrade", func() { o.upgradeNodes(nextBinary) }},
+		{"restore", o.restoreIntoNewCluster},
+	}
+	started, completed := 0, 0
+	for _, step := range steps {
+		t.Run(step.name, func(stepT *testing.T) {
+			o.T = stepT
+			defer func() { o.T = t }()
+			started++
+			step.run()
+			completed++
+		})
+		if completed < started {
+			return // the next step would not start with a healthy application
+		}
+	}
+	if started == 0 {
+		t.Error("ONLY matches no step; docs/internals/testing.md lists the steps")
+	}
+}
+
+func (o *orders) deploy() {
+	o.planned("deploy", func() {
+		for _, n := range o.Nodes {
+			o.sh(fmt.Sprintf("to=/srv/%s/orders/etc; mkdir $to; cp examples/orders/*.conf $to", n.Name))
+		}
+		o.release = "v1"
+		o.copyRelease(o.release, "")
+		o.sh("echo orders >> /srv/trees") // a failed test prints the logs of these trees
+		o.expect("sw access ca", "CERTIFICATE") // a new cluster refuses secrets until it has made its keys
+		o.operate("printf "+redisPassword+" | sw secret set orders/redis", 0)
+		o.applyRelease(o.release, 0)
+		o.waitForBalancer()
+		o.balancer.startRequests(o.T)
+		o.waitUntilAllRight()
+	})
+}
+
+func (o *orders) update() {
+	o.planned("update", func() {
+		requireSame := o.watchProcesses("orders/redis", "orders/nginx")
+		o.release = "v2"
+		o.copyRelease(o.release, "")
+		o.applyRelease(o.release, 0)
+		o.waitUntilAllRight()
+		requireSame()
+	})
+}
+
+func (o *orders) applyBrokenUpdate() {
+	o.planned("broken update", func() {
+		requireSame := o.watchProcesses("orders/redis", "orders/web", "orders/worker", "orders/nginx")
+		o.copyRelease("v3", "import a_module_that_is_not_installed")
+		if out := o.applyRelease("v3", 1); !strings.Contains(out, "rolled back") {
+			o.T.Fatalf("apply does not say that the update was rolled back:\n%s", out)
+		}
+		o.waitUntilWorking()
+		// The warning about the rollback stays for an hour, unless an operator clears it.
+		poll.Wait(o.T, "the rollback to be the only problem", func() string {
+			if kinds, out := o.problems(); !slices.Equal(kinds, []string{"update_reverted"}) {
+				return out
+			}
+			return ""
+		})
+		o.operate("sw reset orders", 0)
+		o.expect("sw status", "All right")
+		requireSame()
+	})
+}
+
+func (o *orders) setWrongSecret() {
+	o.planned("wrong secret", func() {
+		requireSame := o.watchProcesses("orders/redis", "orders/web", "orders/worker", "orders/nginx")
+		o.operate("printf wrong | sw secret set orders/redis", 0)
+		keepChecking(wrongSecretTime, requireSame)
+		if kinds, out := o.problems(); !slices.Contains(kinds, "update_halted") || !strings.Contains(out, "secret set orders/redis") {
+			o.T.Fatalf("status does not say that the update has halted, and which secret to set:\n%s", out)
+		}
+	})
+	o.planned("right secret", func() {
+		o.operate("printf "+redisPassword+" | sw secret set orders/redis", 0)
+		o.waitUntilAllRight()
+	})
+}
+
+func (o *orders) rollBack() {
+	if o.release == "v1" { // ONLY has left out the update
+		o.update()
+	}
+	o.planned("rollback", func() {
+		requireSame := o.watchProcesses("orders/redis", "orders/nginx")
+		o.release = "v1"
+		o.operate("sw rollout history orders; sw rollout revert orders --to 1 --wait --timeout 3m", 0)
+		o.waitUntilAllRight()
+		requireSame()
+	})
+}
+
+func (o *orders) scale() {
+	requireSame := o.watchProcesses("orders/redis", "orders/web", "orders/worker", "orders/nginx")
+	for _, replicas := range []int{5, 3} {
+		o.planned(fmt.Sprint("scale to ", replicas), func() {
+			o.replicas = replicas
+			o.operate(fmt.Sprint("sw scale orders/web ", replicas), 0)
+			o.waitUntilAllRight()
+			requireSame()
+		})
+	}
+}
+
+func (o *orders) drainNodeWithoutRedis() {
+	redisNode, _ := o.find("orders/redis")
+	n, _ := o.find("orders/worker") // the node with the most to move
+	if n == redisNode {
+		n = o.Node(o.other(redisNode))
+	}
+	o.planned("drain", func() { o.drain(n, 0, nil) })
+	o.planned("undrain", o.undrain)
+}
+
+func (o *orders) drainNodeOfRedis() {
+	n, _ := o.find("orders/redis")
+	requireSame := o.watchProcesses("orders/redis")
+	o.planned("drain Redis's node", func() {
+		if out := o.drain(n, 1, []string{"orders/redis"}); !strings.Contains(out, "orders/redis") {
+			o.T.Fatalf("drain does not name the child that cannot move:\n%s", out)
+		}
+		requireSame()
+	})
+	o.planned("undrain Redis's node", func() {
+		o.undrain()
+		requireSame()
+	})
+}
+
+// drain drains a node, checks which children still run there when the command has exited, and returns
+// its output. nginx may stay for as long as any other child does.
+func (o *orders) drain(n *lab.Node, wantCode int, wantLeft []string) string {
+	o.drained = n
+	began := time.Now()
+	out := o.operate(fmt.Sprintf("sw drain %s --timeout %v", n.Name, drainTimeout), wantCode)
+	if time.Since(began) >= drainTimeout {
+		o.T.Fatalf("drain has waited until its timeout:\n%s", out)
+	}
+	var left []string
+	for path, child := range lab.Workers(o.status()) {
+		mayStay := len(wantLeft) > 0 && path == "orders/nginx/"+n.Name
+		if child.Node == n.Name && child.Status == "running" && !mayStay {
+			left = append(left, path)
+		}
+	}
+	if !slices.Equal(left, wantLeft) {
+		o.T.Fatalf("after the drain, %s runs %q, want %q", n.Name, left, wantLeft)
+	}
+	o.waitUntilWorking()
+	return out
+}
+
+func (o *orders) undrain() {
+	o.operate("sw undrain "+o.drained.Name, 0)
+	o.drained = nil
+	o.waitUntilAllRight()
+}
+
+func (o *orders) cutPowerOfRedis() {
+	n, _ := o.find("orders/redis")
+	var survivors []string
+	for path, child := range lab.Workers(o.status()) {
+		if child.Node != n.Name && slices.Contains([]string{"orders/web", "orders/nginx"}, filepath.Dir(path)) {
+			survivors = append(survivors, path)
+		}
+	}
+	requireSame := o.watchProcesses(survivors...)
+	o.outage("Redis's machine is off", func() {
+		o.cutPower(n)
+		keepChecking(powerCutTime, requireSame)
+		if out := o.operate("sw status", 0); !strings.Contains(out, n.Name+" is lost") {
+			o.T.Fatalf("status does not list the lost node:\n%s", out)
+		}
+	})
+	o.outage("the machine boots", func() {
+		o.connect(n)
+		o.Start(n)
+		o.waitForRecovery()
+		requireSame()
+	})
+	o.planned("replicas spread out", func() {
+		o.waitUntilAllRight()
+		o.requireRedisOn(n)
+	})
+}
+
+// waitForRecovery waits until requests succeed again after an outage.
+func (o *orders) waitForRecovery() {
+	began := time.Now()
+	o.waitUntilServing()
+	if took := time.Since(began); took > recoveryLimit {
+		o.T.Fatalf("the application served again after %v, want at most %v", took, recoveryLimit)
+	}
+}
+
+func (o *orders) requireRedisOn(want *lab.Node) {
+	if n, _ := o.find("orders/redis"); n != want {
+		o.T.Fatalf("Redis runs on %s, but its data is on %s", n.Name, want.Name)
+	}
+}
+
+func (o *orders) upgradeNodes(binary string) {
+	o.planned("upgrade all nodes", func() {
+		requireSame := o.watchProcesses("orders/redis", "orders/web", "orders/worker", "orders/nginx")
+		for _, n := range o.Nodes {
+			o.operate(fmt.Sprintf("on %s %q upgrade --data %q", n.Name, binary, n.Dir), 0)
+			o.waitUntilServing()
+		}
+		o.expect("sw nodes --json | grep -o '\"version\": *\""+nextVersion+"' | wc -l", "3")
+		o.waitUntilAllRight()
+		requireSame()
+	})
+}
+
+// restoreIntoNewCluster follows docs/guides/backup.md. The machines keep their code and the files of Redis.
+func (o *orders) restoreIntoNewCluster() {
+	redisNode, _ := o.find("orders/redis")
+	o.planned("backup", func() {
+		o.operate("umask 077; sw recovery-code > /srv/code; sw raft snapshot save /srv/backup", 0)
+		o.waitUntilServing()
+	})
+	o.outage("restore into a new cluster", func() {
+		for _, n := range o.Nodes {
+			o.cutPower(n)
+		}
+		for _, n := range o.Nodes {
+			o.sh("rm -r " + n.Dir)
+			o.connect(n)
+		}
+		o.formCluster()
+		o.operate("sw raft snapshot restore /srv/backup --yes --recovery-code-file /srv/code", 0)
+		o.waitForRecovery()
+	})
+	o.planned("after the restore", func() {
+		o.waitUntilAllRight()
+		o.requireRedisOn(redisNode)
+	})
+}
