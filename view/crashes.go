@@ -51,6 +51,9 @@ type crashRecord struct {
 	newest     tree.Decision
 	loop, flap crashSeries
 	oom, spent crashSeries // recent crashes: out of memory, and with the restart limit reached
+	// spentInOutage is true if a lost node of a child that the worker uses explains the crashes in spent,
+	// and all crashes after them.
+	spentInOutage bool
 }
 
 func isCrash(d tree.Decision) bool {
@@ -178,6 +181,7 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 	quiet := w.now - r.newest.Time - r.newest.Delay
 	if c.Phase() == tree.PhaseRunning && r.spent.n > 0 { // a retry can come before its delay has passed
 		quiet = max(quiet, w.now-c.Since())
+		r.spentInOutage = w.crashedDuringOutage(c, r.spent.first, r.newest.Time)
 	}
 	v := r.classify(quiet, c.Budget(w.now))
 	if f := w.failedChanges[path]; f != nil && (v.kind != "" || c.Phase() != tree.PhaseRunning) {
@@ -232,7 +236,7 @@ func (r *crashRecord) classify(quiet time.Duration, budget tree.Budget) crashVer
 		return crashVerdict{OutOfMemory, severity, r.oom, "runs out of memory", "run out of memory"}
 	case loops:
 		return crashVerdict{CrashLoop, severity, r.loop, "crashes soon after each start", "crash soon after each start"}
-	case r.spent.n > 0:
+	case r.spent.n > 0 && !r.spentInOutage:
 		return crashVerdict{BudgetSpent, Watch, r.spent, "has reached its restart limit", "have reached their restart limit"}
 	case r.flap.duration() >= longFlap && quiet <= flapRun:
 		return crashVerdict{Flapping, Watch, r.flap, "keeps crashing, but stays within its restart limit", "keep crashing, but stay within their restart limit"}
