@@ -38,6 +38,11 @@ func (w *world) judgeRollout(e *event) {
 			w.violate("P5", "%s gets its turn, and a supervisor above does not run", n.Path)
 		}
 	})
+	_, byOperator := e.in.(tree.Rollout)
+	halts := was != nil && was.Phase == tree.RolloutUpdating && r.Phase == tree.RolloutHalted
+	if p := w.spec().Update; halts && !byOperator && p != nil && p.AutoRevert {
+		w.violate("P5", "the rollout halts after a failure, although it has auto_revert")
+	}
 	if now := w.specOf(w.st.Spec); r.Phase == tree.RolloutReverting && now != w.base {
 		w.violate("P5", "the way back is to spec %d, should be to %d", now, w.base)
 	}
