@@ -37,9 +37,11 @@ func Try(check func() (missing string)) string {
 }
 
 // pause returns the time between two checks. It grows with the time waited so far, and with the
-// duration of a check, so that polling leaves the processor to the code under test.
+// duration of a check, so that polling leaves the processor to the code under test. It stops growing
+// at 100 ms, or at up to 500 ms if the check is expensive, for example because it starts a command.
 func pause(waited, checkTook time.Duration) time.Duration {
-	return min(max(time.Millisecond, waited/10, checkTook), 100*time.Millisecond)
+	longest := min(max(100*time.Millisecond, 10*checkTook), 500*time.Millisecond)
+	return min(max(time.Millisecond, waited/10, checkTook), longest)
 }
 
 // Wait calls check until it returns "". After Deadline it fails the test with what, and with the
