@@ -4,6 +4,9 @@
 #
 # The cluster is that of docker-compose.yml (COMPOSE_PROJECT_NAME says which), or
 # with --dev DIR one of `selfware-node dev --data DIR`.
+#
+# To measure a recovery precisely, the scripts ask for the status almost without a
+# pause, which keeps a core busy. SELFWARE_POLL sets the pause in seconds.
 
 export LC_ALL=C # EPOCHREALTIME with a point
 
@@ -175,7 +178,7 @@ recover() {
 			took=
 			return 1
 		fi
-		sleep 0.02
+		sleep "${SELFWARE_POLL:-0.02}"
 	done
 }
 
@@ -190,7 +193,7 @@ settle() {
 			[ -n "$waiting" ] || return 0
 		fi
 		[ $(($(now_ms) - began)) -le $((bound * 1000)) ] || return 1
-		sleep 0.05
+		sleep "${SELFWARE_POLL:-0.05}"
 	done
 }
 
@@ -216,7 +219,7 @@ named() {
 	local headline deadline=$((SECONDS + 10))
 	until headline=$(list "map(select($2))[0].headline" --arg x "$1"); do
 		[ "$SECONDS" -lt "$deadline" ] || return 1
-		sleep 0.05
+		sleep "${SELFWARE_POLL:-0.05}"
 	done
 	say "  reported problem: $headline"
 }
@@ -231,7 +234,7 @@ cured() {
 		waiting=$(list 'map(select(.kind != "disk_slow" and (.id | IN($old[]) | not)).headline) | join("; ")' --argjson old "$standing") || waiting='nothing answered'
 		[ -n "$waiting" ] || return 0
 		[ "$SECONDS" -lt "$deadline" ] || return 1
-		sleep 0.5
+		sleep 2
 	done
 }
 

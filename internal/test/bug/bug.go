@@ -46,8 +46,8 @@ func Seeded() (names []string, err error) {
 }
 
 // Overlay writes the module's files with the bugs in them into dir, and gives the file for go
-// build -overlay.
-func Overlay(module, dir string) (string, error) {
+// build -overlay. It also applies the further patches.
+func Overlay(module, dir string, further ...patch.Patch) (string, error) {
 	var patches []patch.Patch
 	err := read(func(diff string) error {
 		some, err := patch.Parse(diff)
@@ -66,7 +66,7 @@ func Overlay(module, dir string) (string, error) {
 		}
 		switches[path.Join(folder, "seeded.go")] = fmt.Sprintf(switchSource, name)
 	}
-	return patch.Write(module, dir, patches, switches)
+	return patch.Write(module, dir, append(patches, further...), switches)
 }
 
 // read gives each diff to use.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -151,6 +152,15 @@ func fromEachRelease(t *testing.T, test func(t *testing.T, old, now build)) {
 
 // whole tells whether everything is to be tested, or the short form of it.
 func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" || need.IsTestAll() }
+
+// slowInShortForm returns the interval between a client's requests. It is four times as long in the short
+// form, because serving the clients takes most of the processor time of these tests.
+func slowInShortForm(interval time.Duration) time.Duration {
+	if whole() {
+		return interval
+	}
+	return 4 * interval
+}
 
 // needWhole skips the test unless make compat or make test-all runs it.
 func needWhole(t *testing.T) {

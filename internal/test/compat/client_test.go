@@ -79,7 +79,7 @@ func (c *client) start(t *testing.T) {
 func (c *client) play(round int) bool {
 	c.turn.Lock()
 	defer c.turn.Unlock()
-	pause := time.NewTicker(50 * time.Millisecond)
+	pause := time.NewTicker(slowInShortForm(50 * time.Millisecond))
 	defer pause.Stop()
 	for i, a := range c.asks(round) {
 		c.do(a, 100*round+i)

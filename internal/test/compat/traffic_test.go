@@ -85,7 +85,7 @@ func startTraffic(t *testing.T, addresses []string) *traffic {
 	t.Cleanup(clients.Wait)
 	for i, address := range addresses {
 		clients.Go(func() {
-			pace := time.NewTicker(20 * time.Millisecond)
+			pace := time.NewTicker(slowInShortForm(20 * time.Millisecond))
 			defer pace.Stop()
 			for ; t.Context().Err() == nil; <-pace.C {
 				tr.request(i, address)

@@ -23,13 +23,12 @@ import (
 	"github.com/selfware/selfware/internal/test/seed"
 )
 
-// TestCompose runs what the README says about docker-compose: three nodes from the Dockerfile, a tree,
-// and the chaos script that kills the leader. Under make test-all it goes on with the other chaos
-// scripts, a restart of all nodes, and new addresses.
+// TestCompose runs what the README says about docker-compose: three nodes, a tree, and the chaos script
+// that kills the leader. Under make test-all it builds the whole Dockerfile, and goes on with the other
+// chaos scripts, a restart of all nodes, and new addresses.
 func TestCompose(t *testing.T) {
 	d := newCompose(t)
-	d.must(5*time.Minute, "scripts/build-base-images.sh")
-	d.must(15*time.Minute, d.compose("build", "node1")...) // the others have the same image
+	d.buildImage()
 
 	began := time.Now()
 	d.must(poll.Deadline, d.compose("up", "-d")...)
@@ -42,14 +41,14 @@ func TestCompose(t *testing.T) {
 	checkHistory(t, first, d.settled())
 	t.Run("other faults", func(t *testing.T) {
 		need.TestAll(t)
-		checkOtherFaults(t, &composed{t, d.tool, d.env, d.ports})
+		checkOtherFaults(t, &composed{t, d.tool, d.env, d.ports, d.image})
 	})
 	checkPublished(t, d)
 	checkShop(t, d)
 	t.Run("full disks", func(t *testing.T) {
 		need.TestAll(t)
 		need.Root(t) // the script enters the networks of its containers
-		own := &composed{t, d.tool, d.env, d.ports}
+		own := &composed{t, d.tool, d.env, d.ports, d.image}
 		own.must(poll.Deadline, d.compose("down", "-v")...) // the script makes a cluster of its own
 		t.Logf("chaos-disk-full:\n%s", own.must(5*time.Minute, "scripts/chaos-disk-full.sh", "--no-build", "--seed", fmt.Sprint(seed.For(t))))
 	})
@@ -151,6 +150,7 @@ type composed struct {
 	tool  []string // docker-compose, or docker compose
 	env   []string
 	ports []int
+	image string
 }
 
 var composeNodes = []string{"node1", "node2", "node3"}
@@ -172,8 +172,11 @@ func newCompose(t *testing.T) *composed {
 	need.Program(t, "curl")
 	block := loopback.Reserve(t)
 	// Each checkout has its own image, or two that are tested at the same time would overwrite each other's.
-	image := fmt.Sprintf("selfware-e2e:%08x", crc32.ChecksumIEEE([]byte(lab.Root())))
-	d.env = append(d.env, fmt.Sprintf("COMPOSE_PROJECT_NAME=selfware-e2e-%d", os.Getpid()), "SELFWARE_IMAGE="+image)
+	d.image = fmt.Sprintf("selfware-e2e:%08x", crc32.ChecksumIEEE([]byte(lab.Root())))
+	d.env = append(d.env, fmt.Sprintf("COMPOSE_PROJECT_NAME=selfware-e2e-%d", os.Getpid()), "SELFWARE_IMAGE="+d.image)
+	if !need.IsTestAll() {
+		d.env = append(d.env, "SELFWARE_POLL=1") // the test does not judge how long a recovery took
+	}
 	for i := range composeNodes {
 		port := block.Port(i)
 		d.ports = append(d.ports, port)

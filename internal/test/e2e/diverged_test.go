@@ -8,17 +8,26 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/patch"
 )
 
 // crashingTree crashes at once, and is restarted each time: the log grows by the two
 // thousand entries after which replicas compare themselves.
-const crashingTree = `name: crashing
-restart_policy: {max_restarts: 10000, max_seconds: 600, backoff: {fixed: 0s}}
+// crashingTree returns a tree whose children crash all the time. Replicas are compared after 2,048 log
+// entries, and so many crashes keep a core busy for seconds. So outside make test-all the crashes are
+// slower, and the nodes compare their replicas after fewer entries: see buildWithBugs.
+func crashingTree() string {
+	return fmt.Sprintf(crashingTreeFormat, need.Size(100*time.Millisecond, 0))
+}
+
+const crashingTreeFormat = `name: crashing
+restart_policy: {max_restarts: 10000, max_seconds: 1200, backoff: {fixed: %v}}
 children:
   - {id: x, run: [sh, -c, "exit 7"], env: MARK}
   - {id: y, run: [sh, -c, "exit 7"], env: MARK}
@@ -32,26 +41,25 @@ children:
 `
 
 // TestDivergedReplicaIsCopied (P9): one node of three applies crashes otherwise than the
-// others do, by a bug that its binary alone has. It finds out by itself, says what differed
+// others do, by a bug that is active only there. It finds out by itself, says what differed
 // and has the others' state, again and again while there are crashes: as a follower, after
 // its agent was killed, and as the leader, which it is not for long then. Its children
 // notice nothing.
 func TestDivergedReplicaIsCopied(t *testing.T) {
 	t.Parallel()
-	buggy := withBugs(t)
-	c := &cluster{lab.StartCluster(t, lab.Config{Nodes: 3})}
+	c := &cluster{lab.StartCluster(t, lab.Config{Bin: withBugs(t), Nodes: 3})}
 	odd := c.Follower()
 	c.Kill(odd)
 	// Version 042555e marked such a data dir, and refused it for good.
 	if err := os.WriteFile(filepath.Join(odd.Dir, "poison"), []byte("this replica is not equal to the majority's\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	odd.Bin, odd.Env = buggy, []string{bug.Variable + "=charge-twice"}
+	odd.Env = []string{bug.Variable + "=charge-twice"}
 	c.Start(odd)
 	c.settledWithAllVoters()
 	c.Apply(steadyTree)
 	before := c.steady()
-	c.Submit(crashingTree) // it never settles
+	c.Submit(crashingTree()) // it never settles
 
 	said := c.differs(odd, "")
 	if !strings.Contains(said, "trees[crashing].nodes[crashing/") || !strings.Contains(said, ".window: ") {
@@ -81,11 +89,10 @@ func TestDivergedReplicaIsCopied(t *testing.T) {
 // differ. Whoever asks for something is told what to do, and it works.
 func TestNoMajorityIsEndedByHand(t *testing.T) {
 	t.Parallel()
-	buggy := withBugs(t)
-	c := &cluster{lab.StartCluster(t, lab.Config{Nodes: 3})}
+	c := &cluster{lab.StartCluster(t, lab.Config{Bin: withBugs(t), Nodes: 3})}
 	odd := c.Follower()
 	c.Kill(odd)
-	odd.Bin, odd.Env = buggy, []string{bug.Variable + "=charge-twice"}
+	odd.Env = []string{bug.Variable + "=charge-twice"}
 	c.Start(odd)
 	c.settledWithAllVoters()
 	c.Apply(steadyTree)
@@ -100,7 +107,7 @@ func TestNoMajorityIsEndedByHand(t *testing.T) {
 			c.Kill(p)
 		}
 	}
-	c.Submit(crashingTree)
+	c.Submit(crashingTree())
 	c.Wait("nothing to be decided", func(s api.Status) string {
 		if s.Cluster.Undecided == "" {
 			return "it is"
@@ -179,7 +186,11 @@ var buildWithBugs = sync.OnceValues(func() (string, error) {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return "", err
 	}
-	overlay, err := bug.Overlay(lab.Root(), dir)
+	var sooner []patch.Patch
+	if !need.IsTestAll() {
+		sooner = append(sooner, patch.In("cluster/checksum.go", "checksumEvery = 2048\n", "checksumEvery = 256\n"))
+	}
+	overlay, err := bug.Overlay(lab.Root(), dir, sooner...)
 	if err != nil {
 		return "", err
 	}

@@ -77,9 +77,10 @@ func (c withPort) crowd(through ...*lab.Node) (end func()) {
 	ctx, cancel := context.WithCancel(c.T.Context())
 	var clients sync.WaitGroup
 	failures := make([]error, 6) // one for each client
+	interval := need.Size(25*time.Millisecond, 5*time.Millisecond)
 	for i := range failures {
 		clients.Go(func() {
-			for pace := time.Tick(5 * time.Millisecond); ctx.Err() == nil; <-pace {
+			for pace := time.Tick(interval); ctx.Err() == nil; <-pace {
 				conn, _, err := greeted(published(through[i%len(through)]))
 				if err != nil {
 					failures[i] = err

@@ -35,6 +35,15 @@ func NotShort(t testing.TB) {
 // IsTestAll reports whether "make test-all" runs the test. That target sets SELFWARE_TEST_ALL.
 func IsTestAll() bool { return os.Getenv("SELFWARE_TEST_ALL") != "" }
 
+// Size returns full under "make test-all", and otherwise small. Use it for a count or a rate whose full
+// size costs much processor time.
+func Size[T any](small, full T) T {
+	if IsTestAll() {
+		return full
+	}
+	return small
+}
+
 // TestAll skips the test unless "make test-all" runs it.
 func TestAll(t testing.TB) {
 	t.Helper()
