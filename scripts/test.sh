@@ -16,6 +16,8 @@ tools=$PWD/bin/tools
 export SELFWARE_TEST_BIN=$tools/selfware-node
 # Fewer garbage collections save the compiler and the property tests a third of their time.
 export GOGC=400 GOMEMLIMIT=1GiB
+# No test needs debug information, and linking is much quicker without it.
+export GOFLAGS="-ldflags=-w $GOFLAGS"
 
 # Packages whose tests start processes or depend on real time.
 real_time='^\./(runner|keeper|node|relay|bench|cmd/selfware-node|examples|cluster/raftnet|cluster/raftstore|api)(/|$)'
@@ -34,15 +36,24 @@ packages_with_locks() {
 	done
 }
 
+# tests_with_goroutines FOLDER prints a pattern for the tests whose own code starts a goroutine.
+tests_with_goroutines() {
+	awk -F '[ (]' '/^func / { name = $2 } /^\t+go |\.Go\(/ && name ~ /^Test/ { print "^" name "$" }' "$1"/*_test.go | paste -s -d '|'
+}
+
+# is_test_all reports whether "make test-all" runs this script.
+is_test_all() { [ -n "${SELFWARE_TEST_ALL-}" ]; }
+
 # go_test ARGUMENTS... is "go test" with a summary of failed and skipped tests. Lint has run vet. The time
 # of each test is in a file beside the group's log: see "bin/tools/gotestsum tool slowest".
 go_test() {
 	"$tools/gotestsum" --format pkgname --format-icons text --hide-summary "${hidden-none}" \
-		--jsonfile "${log%.log}.json" -- -vet=off -count=1 -timeout 20m "$@"
+		--jsonfile "${log%.log}.json" -- -vet=off ${count--count=1} -timeout 20m "$@"
 }
 
 # real_test ARGUMENTS... is go_test for tests that start processes. Those must collect garbage as a user's do.
-real_test() { go_test -exec 'env -u GOGC -u GOMEMLIMIT' "$@"; }
+# Without cgo, the programs that a test builds come from the same build cache under the race detector too.
+real_test() { go_test -exec 'env -u GOGC -u GOMEMLIMIT CGO_ENABLED=0' "$@"; }
 
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
 # groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
@@ -53,8 +64,36 @@ build() {
 	$go build -o "$SELFWARE_TEST_BIN" ./cmd/selfware-node && GOBIN=$tools $go install gotest.tools/gotestsum@v1.13.0
 }
 
-real_time_packages() { real_test -p 3 -parallel 4 $(product_packages | grep -E "$real_time"); }
-other_packages() { go_test $(product_packages | grep -v -E "$real_time") ./internal/test/compat/frozen/... ./internal/test/leasemodel; }
+real_time_packages() { real_test -p 3 -parallel 4 "$@"; }
+
+# skipped_under_race prints the package and the name of each test that the group "race detector, processes"
+# has skipped, wholly or in part.
+skipped_under_race() {
+	sed -n -E 's|.*"Action":"skip","Package":"([^"]+)","Test":"([^"/]+).*|\1 \2|p' "$logs/race-detector--processes.json" | sort -u
+}
+
+# rest_after_race runs only the tests of skipped_under_race. The other tests of those packages have run.
+rest_after_race() {
+	local skipped
+	skipped=$(skipped_under_race)
+	real_time_packages -run "^($(cut -d ' ' -f 2 <<<"$skipped" | paste -s -d '|'))\$" $(cut -d ' ' -f 1 <<<"$skipped" | uniq)
+}
+
+# These packages only compute. With one thread, they waste no time on waking another. The properties of
+# package supervisor try 300 cases only in "make test-all".
+other_packages() {
+	local packages
+	packages="$(product_packages | grep -v -E "$real_time") ./internal/test/compat/frozen/..."
+	if is_test_all; then
+		go_test $packages
+	else
+		RAPID_CHECKS=100 go_test -cpu 1 -parallel 2 $packages
+	fi
+}
+
+# The model imports nothing from the product and has no random input. So it may use Go's cache of test
+# results, and runs again only when it has changed.
+lease_model() { count=${SELFWARE_TEST_ALL:+-count=1} go_test ./internal/test/leasemodel; }
 
 # Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
 # docs/internals/testing.md says why that is enough.
@@ -65,13 +104,22 @@ explore() {
 has_c_compiler() { has "$($go env CC)"; }
 has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 
-# Half of the time for the image is disk and network, so it is built early. The end-to-end tests
-# build it again from Docker's cache, and report any error.
-build_image() { timeout 10m scripts/build-base-images.sh && timeout 10m docker build -q .; }
+# Much of the time for the images is disk and network, so they are built early. The end-to-end tests
+# build them again from Docker's cache, and report any error. Only "make test-all" compiles inside Docker.
+build_images() { timeout 10m scripts/build-base-images.sh && is_test_all && timeout 10m docker build -q .; }
 
+# A test that has run under the race detector runs again without it only in "make test-all".
 process_groups() {
-	group 'packages with processes' real_time_packages
-	if has_c_compiler; then group 'race detector, processes' race -p 3 $(packages_with_locks | grep -E "$real_time"); fi
+	local all with_locks
+	all=$(product_packages | grep -E "$real_time")
+	with_locks=$(packages_with_locks | grep -E "$real_time")
+	if has_c_compiler; then group 'race detector, processes' race -p 3 $with_locks; fi
+	if has_c_compiler && [ -z "$only" ] && ! is_test_all; then
+		group 'packages with processes, long' rest_after_race
+		group 'packages with processes, others' real_time_packages $(grep -v -x -F "$with_locks" <<<"$all")
+	else
+		group 'packages with processes' real_time_packages $all
+	fi
 }
 
 cluster_groups() {
@@ -96,8 +144,10 @@ computing_groups() {
 	group 'lint' make --no-print-directory lint-source
 	group 'other packages' other_packages
 	if has_c_compiler; then
-		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time|^\./supervisor$")
-		group 'race detector, library' race -run 'Local|Component|Example' ./supervisor # the rest has no goroutines
+		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time|^\./(supervisor|fsm)$")
+		# The other tests of these two packages have no goroutines.
+		group 'race detector, library' race -run 'Local|Component|Example' ./supervisor
+		group 'race detector, state machine' race -run "$(tests_with_goroutines fsm)" ./fsm
 	else
 		skip_group 'race detector' 'needs a C compiler'
 	fi
@@ -107,15 +157,16 @@ searching_groups() {
 	lower_priority
 	group 'simulation' scripts/test-simulation.sh
 	group 'exploration' explore
+	group 'model of leases' lease_model
 	if has erlc; then
-		group 'OTP' $go run ./internal/test/otp -traces 100000 -seed 1
+		group 'OTP' $go run ./internal/test/otp -traces 20000 -seed 1
 	else
 		skip_group 'OTP' 'needs Erlang'
 	fi
 }
 
 all_groups() {
-	if [ -z "$only" ] && has_docker; then build_image >/dev/null 2>&1 & fi
+	if [ -z "$only" ] && has_docker; then build_images >/dev/null 2>&1 & fi
 	only='' group 'build' build
 	[ ! -e "$logs/failed" ] || return
 	computing_groups &

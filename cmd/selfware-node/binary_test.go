@@ -36,7 +36,7 @@ func buildAndRun(m *testing.M) int {
 	defer os.RemoveAll(dir)
 	os.Setenv("XDG_CONFIG_HOME", dir) // nobody is logged in
 	binary = filepath.Join(dir, "selfware-node")
-	build := exec.Command("go", "build", "-ldflags", "-X main.version=v1.2.3-test", "-o", binary, ".")
+	build := exec.Command("go", "build", "-ldflags", "-w -X main.version=v1.2.3-test", "-o", binary, ".")
 	if out, err := build.CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "cannot build: %v\n%s", err, out)
 		return 1
