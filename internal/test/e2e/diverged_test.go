@@ -17,8 +17,6 @@ import (
 	"github.com/selfware/selfware/internal/test/patch"
 )
 
-// crashingTree crashes at once, and is restarted each time: the log grows by the two
-// thousand entries after which replicas compare themselves.
 // crashingTree returns a tree whose children crash all the time. Replicas are compared after 2,048 log
 // entries, and so many crashes keep a core busy for seconds. So outside make test-all the crashes are
 // slower, and the nodes compare their replicas after fewer entries: see buildWithBugs.
