@@ -182,11 +182,11 @@ func (s *scene) whileRunning(p *program, delay time.Duration, do func()) {
 // finishStart ends the startup of a program, which is when most flaws show.
 func (s *scene) finishStart(p *program) {
 	switch flaw := p.flawOf(); {
-	case flaw == exitsAtOnce:
-		s.exit(p)
-		return
 	case p.path == s.crashLooping:
 		s.crash(p, false)
+		return
+	case flaw == exitsAtOnce:
+		s.exit(p)
 		return
 	case flaw == neverReady:
 		return
