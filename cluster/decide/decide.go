@@ -18,9 +18,14 @@ type Decider struct {
 	moveLimiter     moveLimiter
 	backlog         backlog
 	unfit           unfitSearch
-	drains          drainSearch
-	rebalances      rebalanceSearch
+	moves           *moveSearches // a pointer, so that a Decider stays comparable; nil until it is first needed
 	lastUnfitSearch time.Duration // cluster time of the last search for children that do not fit their node
+}
+
+// moveSearches holds the searches for planned moves.
+type moveSearches struct {
+	drains     drainSearch
+	rebalances rebalanceSearch
 }
 
 // unfitSearchInterval is the time between two searches for children that do not fit their node. Waiting
@@ -115,10 +120,13 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 			cmds = append(cmds, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbAdvance, Path: name}})
 		}
 	}
-	cmds = append(cmds, d.drains.commands(v, in.now, in.searchUnfit)...)
+	if d.moves == nil {
+		d.moves = new(moveSearches)
+	}
+	cmds = append(cmds, d.moves.drains.commands(v, in.now, in.searchUnfit)...)
 	if in.searchUnfit {
 		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
-		cmds = append(cmds, d.rebalances.commands(v, in.now)...)
+		cmds = append(cmds, d.moves.rebalances.commands(v, in.now)...)
 		cmds = append(cmds, earlyRetryCommands(v, in.now)...)
 	}
 	if len(cmds) > 0 {
