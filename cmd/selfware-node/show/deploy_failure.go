@@ -37,7 +37,7 @@ func (t *settlingTree) updateError() error {
 		next = fmt.Sprintf("continue with `%s`, or roll back with `%s`", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
 	}
 	if isHalted(r) && r.OnlySecrets {
-		next = fmt.Sprintf("set a working value with `selfware-node secret set`, or continue with `%s`", cmdline.Format("rollout resume", name))
+		next = fmt.Sprintf("set a working value with `selfware-node secret set NAME`, or continue with `%s`", cmdline.Format("rollout resume", name))
 	}
 	if t.failedUpdate.path == "" {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)

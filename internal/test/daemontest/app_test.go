@@ -72,7 +72,7 @@ func (o *orders) deploy() {
 		}
 		o.release = "v1"
 		o.copyRelease(o.release, "")
-		o.sh("echo orders >> /srv/trees") // a failed test prints the logs of these trees
+		o.sh("echo orders >> /srv/trees")       // a failed test prints the logs of these trees
 		o.expect("sw access ca", "CERTIFICATE") // a new cluster refuses secrets until it has made its keys
 		o.operate("printf "+redisPassword+" | sw secret set orders/redis", 0)
 		o.applyRelease(o.release, 0)
