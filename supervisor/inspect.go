@@ -21,6 +21,26 @@ func (t *Tree) Inspect() iter.Seq[Inspected] { return Inspected{t.root}.All() }
 // instances are replaced.
 func (t *Tree) IsExtra(c Inspected) bool { return t.isExtra(c.n) }
 
+// ReadyDeadline returns the cluster time at which the update or the planned restart of a worker fails, unless the
+// worker becomes ready. It returns false if the worker is ready, or if there is no such deadline.
+func (t *Tree) ReadyDeadline(c Inspected) (time.Duration, bool) {
+	n := c.n
+	if n.life.isServing() {
+		return 0, false
+	}
+	for _, group := range t.rolloutGroups {
+		if slices.Contains(group.updating, n) {
+			at, due := t.nextUpdateCheck(n, group.policy)
+			return at, due && at > 0
+		}
+	}
+	if r := n.plannedRestart(); r != nil && r.Failed == "" && n.hasBegunRestart() {
+		_, policy := t.plannedPolicy(n, r.Cause.Kind)
+		return r.Since + policy.Deadline, true
+	}
+	return 0, false
+}
+
 // Root returns the supervisor of the whole tree.
 func (t *Tree) Root() Inspected { return Inspected{t.root} }
 

@@ -87,8 +87,8 @@ func (c *ChildUsage) Fullness() (share float64) {
 // NoLongerReady reports whether the child's readiness check fails after it has passed in this run.
 func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
 
-// Notable reports whether the child is close to a limit, has a limit that is not enforced, is no
-// longer ready, or has a closed port.
+// Notable reports whether the child is close to a limit, has a limit that is not enforced, fails its
+// readiness check, or has a closed port.
 func (c *ChildUsage) Notable() bool {
-	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady() || c.ClosedPort != ""
+	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady() || c.NotReady != "" || c.ClosedPort != ""
 }

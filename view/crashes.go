@@ -211,6 +211,7 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 		f.addRemedies(seeLogsRemedy(path))
 		if v.kind == CrashLoop {
 			f.addRemedies(actionRemedy("Stop it until it is fixed", "stop", path))
+			w.blameUsedChild(c, f)
 		} else if v.severity != Note {
 			f.addRemedies(resetRemedy(f.Path))
 		}

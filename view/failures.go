@@ -58,7 +58,7 @@ func (w *treeWalk) reportFailedSupervisor(c supervisor.Inspected, in supervisorS
 		f = w.reportFinalFailure(c)
 	}
 	for below := range c.All() {
-		if below.Wanted() {
+		if below.Wanted() && !w.t.IsExtra(below) {
 			w.Children++
 			w.addDownWorker(below, f)
 		}

@@ -85,6 +85,7 @@ func (s *survey) checkMaintenance(n *fsm.Node) (found *finding) {
 			}
 			f.since, _ = s.v.LastOfNode(n.ID, " is draining")
 			f.Severity, f.Headline = s.severityByAge(f.since, forgottenAfter, Note, Watch), n.Name+" is drained, so no children are placed there"
+			s.addStayingChildren(n, f)
 			f.addRemedies(actionRemedy("Undrain "+n.Name, "undrain", n.Name))
 		})
 	}

@@ -2,8 +2,12 @@ package view
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -47,7 +51,7 @@ func (w *treeWalk) reportFailedRestart(c supervisor.Inspected, p tree.Planned) {
 		if p.Cause == tree.CauseFiles {
 			f.singular, f.plural = "has failed after a watched file changed", "have failed after a watched file changed"
 			f.Severity, f.Cause = Act, p.Failed+"; the other instances keep running with the previous file"
-			f.addRemedies(actionRemedy("Fix the file, then restart this instance", "restart", p.Path))
+			f.Remedies[0].Text = "Read its output and fix the file; the instance then recovers by itself"
 		}
 		w.partialOutages = append(w.partialOutages, f)
 	})
@@ -60,6 +64,28 @@ func (w *treeWalk) recordFailedChange(path string, f *finding) {
 		w.failedChanges = make(map[string]*finding)
 	}
 	w.failedChanges[path] = f
+}
+
+// addStayingChildren makes the finding about a drained node a warning if children that cannot move still run there.
+// Somebody may be about to switch the machine off.
+func (s *survey) addStayingChildren(n *fsm.Node, f *finding) {
+	staying := slices.DeleteFunc(decide.Leavers(s.v, n.ID), func(l decide.Leaving) bool { return !l.Stays || !isVisible(s.r.Tree, l.Path) })
+	if len(staying) == 0 {
+		return
+	}
+	paths := make([]string, len(staying))
+	for i, l := range staying {
+		paths[i] = l.Path
+	}
+	first := staying[0]
+	f.Severity, f.Headline = Watch, n.Name+" is drained, but still runs "+formatNameList(paths)
+	f.Cause = first.Path + " cannot move: " + first.Nowhere
+	if c, _ := s.v.Tree(tree.TreeName(first.Path)).Find(first.Path); c.Spec().Stays {
+		move := cmdline.FormatWithFlags("move", []string{first.Path}, "--to=NODE")
+		f.addRemedies(Remedy{Text: "Copy its data to another node, then move it there", Command: move})
+	}
+	force := Action{Operation: "drain", Target: n.Name, Force: true}
+	f.addRemedies(Remedy{Text: "Stop the children that cannot move", Command: force.CommandLine()})
 }
 
 // reportBlockedDrain reports a worker that has been waiting too long for its turn to leave a drained node.

@@ -59,6 +59,8 @@ type ChildReport struct {
 	NotEnforced string
 	// NotReady is why its readiness check fails, after it has passed in this run.
 	NotReady string
+	// NotReadyYet is why its readiness check fails, if it has not passed in this run.
+	NotReadyYet string
 	// ClosedPort is a TCP port on which it does not listen, although it is up.
 	ClosedPort string
 	// NotReadyFor is for how long NotReady or ClosedPort has been set.
@@ -71,6 +73,9 @@ func (s *survey) addChildReport(n *fsm.Node, c ChildReport) {
 	s.checkLimits(n, c)
 	if c.NotReady != "" || c.ClosedPort != "" {
 		s.unready[c.Path] = c
+	}
+	if c.NotReadyYet != "" {
+		s.notReadyYet[c.Path] = c.NotReadyYet
 	}
 }
 
@@ -121,7 +126,12 @@ func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 			f.singular, f.plural = "runs, but does not accept connections", "run, but do not accept connections"
 		}
 		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Restart "+c.Path(), "restart", c.Path()))
-		f.raiseSeverity(w.severityByAge(w.lastReadyTimeInPool(c.Pool()), waitTolerance, Watch, Act))
+		tolerance := waitTolerance
+		if kind == NotReady && w.isOutOfService(c) {
+			tolerance, f.singular, f.Headline = outageTolerance, "", describeOutage(c)
+		}
+		f.raiseSeverity(w.severityByAge(w.lastReadyTimeInPool(c.Pool()), tolerance, Watch, Act))
+		w.blameUsedChild(c, f)
 	})
 	f.addSubject(c.Path()).Affects = append(f.Affects, c.Path())
 }
@@ -146,7 +156,7 @@ func (w *treeWalk) lastReadyTime(c supervisor.Inspected) time.Duration {
 func (w *treeWalk) lastReadyTimeInPool(pool string) (last time.Duration) {
 	all, _ := w.t.Find(pool)
 	for c := range all.All() {
-		if c.Worker() && c.Phase() == tree.PhaseRunning {
+		if c.Worker() && c.Phase() == tree.PhaseRunning && w.absent[c.Node()] == nil {
 			last = max(last, w.lastReadyTime(c))
 		}
 	}

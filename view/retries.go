@@ -93,6 +93,7 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 		f.plural = "have reached their restart limit, and are retried after " + Span(d.Delay)
 		f.addRemedies(seeLogsRemedy(path), actionRemedy("Try again now", "restart", path))
 		w.addMemoryRemedy(f, d)
+		w.blameUsedChild(c, f)
 		w.partialOutages = append(w.partialOutages, f)
 	}).addSubject(path)
 }
@@ -217,6 +218,7 @@ func (w *treeWalk) checkFailedStarts(c supervisor.Inspected, crash tree.Decision
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), c.Path(), crash.Node, crash.InWords().Sentence
 		f.singular, f.plural = "fails to start", "fail to start"
 		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Stop it until it is fixed", "stop", c.Path()))
+		w.blameUsedChild(c, f)
 		w.partialOutages = append(w.partialOutages, f)
 	}).addSubject(c.Path())
 }

@@ -35,6 +35,8 @@ type survey struct {
 	absent         map[string]*finding    // nodes that are lost or unreachable, by id
 	walks          map[string]*treeWalk   // by tree
 	unready        map[string]ChildReport // by path
+	notReadyYet    map[string]string      // ChildReport.NotReadyYet, by path
+	serving        map[string]bool        // the results of treeWalk.serves
 
 	reserved    map[string]reservationCounts // by node id
 	pinned      bool                         // a child cannot run on just any node with room
@@ -63,7 +65,7 @@ func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 	s := &survey{
 		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*treeWalk{}, reserved: map[string]reservationCounts{},
-		unready: map[string]ChildReport{},
+		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, serving: map[string]bool{},
 	}
 	s.Overview = Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wallTime(s.now), Age: r.Age, Problems: []Problem{}}
 	if at := v.LastRecord(); at > 0 {

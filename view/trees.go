@@ -172,10 +172,10 @@ func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope
 }
 
 // addDownWorker adds a worker that is not running to a finding. It counts as down only if it should be
-// running.
+// running, and is not an extra instance.
 func (w *treeWalk) addDownWorker(c supervisor.Inspected, f *finding) {
 	f.Affects = append(f.Affects, c.Path())
-	if c.Wanted() {
+	if c.Wanted() && !w.t.IsExtra(c) {
 		f.Down++
 	}
 	if n := len(w.causes); n == 0 || w.causes[n-1] != f {

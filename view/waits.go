@@ -194,7 +194,10 @@ func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
 // delays it.
 func (w *treeWalk) explainUnderWay() {
 	inTime := slices.DeleteFunc(w.underWay, func(c groupMember) bool {
-		f := w.checkLateWorker(c)
+		f := w.checkNotReadyYet(c)
+		if f == nil {
+			f = w.checkLateWorker(c)
+		}
 		if f != nil {
 			w.addDownWorker(c.Inspected, f)
 			c.group.recordObstacle(f)
@@ -262,27 +265,38 @@ func (w *treeWalk) causeBelow(path string) *finding {
 
 // lateBy returns by how much a worker has exceeded the time that its start or stop may take.
 func (w *treeWalk) lateBy(c groupMember) time.Duration {
-	from := c.Since()
-	if c.Queued() || w.now-from <= w.maxExclusiveDowntime() {
+	if c.Queued() || w.now-c.Since() <= w.maxExclusiveDowntime() {
 		return 0
 	}
-	if c.group != nil || len(w.t.Dependencies()) > 0 { // it may have received its order only after the others
-		from = max(from, w.progress)
-	}
-	_, o, _ := w.v.Order(c.Path())
 	p, allowed := c.Spec().Program, waitTolerance
 	switch {
 	case c.Phase() == tree.PhaseStopping:
 		allowed += p.Grace + hookTime(p.BeforeStop, p.AfterStop)
 	case c.Spawned():
-		allowed += p.MinUptime + hookTime(p.BeforeStart, p.AfterStart)
-		if p.Probe != nil {
-			allowed += p.Probe.StartTimeout
-		}
+		allowed += startTime(p)
 	case c.Exclusive():
 		allowed = w.maxExclusiveDowntime()
 	}
-	return w.now - max(from, o.NotBefore) - allowed
+	return w.timeSinceOrder(c) - allowed
+}
+
+// timeSinceOrder returns for how long a worker's node has been allowed to start or stop it.
+func (w *treeWalk) timeSinceOrder(c groupMember) time.Duration {
+	from := c.Since()
+	if c.group != nil || len(w.t.Dependencies()) > 0 { // it may have received its order only after the others
+		from = max(from, w.progress)
+	}
+	_, o, _ := w.v.Order(c.Path())
+	return w.now - max(from, o.NotBefore)
+}
+
+// startTime returns how long the hooks, min_uptime and the startup check of a program may take.
+func startTime(p *tree.Program) time.Duration {
+	sum := p.MinUptime + hookTime(p.BeforeStart, p.AfterStart)
+	if p.Probe != nil {
+		sum += p.Probe.StartTimeout
+	}
+	return sum
 }
 
 func hookTime(before, after []tree.Hook) (sum time.Duration) {

@@ -146,10 +146,12 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			ev.Reason, ev.Code = tree.ExitNormal, 0
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
-	case "started", "not-ready", "file-changed":
+	case "spawned", "started", "not-ready", "file-changed":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}
-		if verb == "not-ready" {
+		if verb == "spawned" {
+			ev.Type, ev.PID = tree.EventSpawned, 7
+		} else if verb == "not-ready" {
 			ev.NotReady = "503"
 		} else if verb == "file-changed" {
 			ev.Type, ev.Word, ev.Because = tree.EventAsked, tree.VerdictRestart, "/etc/w.conf"

@@ -36,6 +36,9 @@ func ForView(c usage.ChildUsage, measuredAt time.Time) view.ChildReport {
 	r := view.ChildReport{
 		Path: c.Path, Memory: c.Memory, MemoryLimit: c.MemoryLimit, Processes: int64(c.Tasks), ProcessLimit: int64(c.TaskLimit), NotEnforced: c.NotEnforced,
 	}
+	if !c.NoLongerReady() {
+		r.NotReadyYet = c.NotReady
+	}
 	if c.NoLongerReady() {
 		r.NotReady = c.NotReady
 		r.NotReadyFor = max(0, measuredAt.Sub(c.ReadyUntil))
