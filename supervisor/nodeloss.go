@@ -155,5 +155,8 @@ func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	case r.anywhere:
 		verdict, what = tree.VerdictRestart, "uprooted"
 	}
+	if n.spec.Stays && !r.stay && t.level >= admissionLevel {
+		what = "uprooted.waits"
+	}
 	t.recordDecisionOn(n, host, verdict, cause, newMessage(what))
 }
