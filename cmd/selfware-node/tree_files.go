@@ -96,6 +96,7 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 	if warning != "" {
 		warning = "warning: " + warning
 	}
-	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree)), warning))
+	startFirst := startFirstWarnings(tree, data, c.Command.Name == "plan")
+	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree), shellVariableWarnings(tree), startFirst), warning))
 	return tree, string(data), err
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -45,3 +46,41 @@ func unexpandedEnvNames(p *tree.Program) (names []string) {
 }
 
 func formatReferences(names []string) string { return "$(" + strings.Join(names, "), $(") + ")" }
+
+// expandingPrograms are shells, and other programs that give $NAME in an argument a meaning of their own.
+var expandingPrograms = strings.Fields("sh bash dash ash zsh ksh mksh fish csh tcsh su runuser flock ssh watch envsubst make perl php awk pwsh")
+
+// shellVariableWarnings returns a warning for each child with a command that has $NAME or ${NAME} where
+// only $(NAME) is expanded.
+func shellVariableWarnings(t tree.Spec) (warnings []string) {
+	for child, p := range programsOf(t) {
+		names := shellVariablesWithoutShell(p, p.ExpandEnv || t.Edition >= tree.EditionServices)
+		if len(names) > 0 {
+			warnings = append(warnings, fmt.Sprintf("warning: %s: no shell runs the command, so $%s and ${%[2]s} are not expanded. Write %s instead.",
+				child, names[0], formatReferences(names)))
+		}
+	}
+	return warnings
+}
+
+// shellVariablesWithoutShell returns the variables that $(NAME) would expand, and that a command of p
+// writes as $NAME or ${NAME} although it starts no shell.
+func shellVariablesWithoutShell(p *tree.Program, expandsEnv bool) (names []string) {
+	ports, inShell := p.Variables(), false
+	expand.Rewrite(*p, func(_ string, at expand.Place, text string) string {
+		inShell = inShell && at == expand.Argument || slices.Contains(expandingPrograms, path.Base(text))
+		if inShell || at == expand.EnvValue {
+			return text
+		}
+		for _, after := range strings.Split(text, "$")[1:] {
+			name := expand.LeadingName(strings.TrimPrefix(after, "{"))
+			_, isInEnv := p.Env[name]
+			if slices.Contains(ports, name) || expandsEnv && (isInEnv || p.SecretEnv[name] != "") {
+				names = append(names, name)
+			}
+		}
+		return text
+	})
+	slices.Sort(names)
+	return slices.Compact(names)
+}

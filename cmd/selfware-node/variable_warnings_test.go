@@ -57,3 +57,37 @@ func TestEditionChangesRealPrograms(t *testing.T) {
 		t.Errorf("the child has restarted: %s", out)
 	}
 }
+
+func TestShellVariableWarnings(t *testing.T) {
+	for _, c := range []struct{ edition, keys, want string }{
+		{"2", "run: 'app --bind :$PORT'", "Write $(PORT) instead"},
+		{"1", "run: 'app --bind :${PORT} $A'", "Write $(PORT) instead"},
+		{"2", "run: 'app $A'", "Write $(A) instead"},
+		{"2", "run: [sh, -c, app], readiness: {exec: [curl, 'localhost:$PORT']}", "Write $(PORT) instead"},
+		{"2", "run: 'app $(PORT) $PORTAL $HOME $'", ""},
+		{"2", "run: [env, /bin/bash, -c, 'app $PORT']", ""},
+	} {
+		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, ports: {http: 80}, env: {A: a}, "+c.keys+"}]"))
+		got := strings.Join(shellVariableWarnings(s), "\n")
+		if err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
+
+func TestStartFirstWarnings(t *testing.T) {
+	for _, c := range []struct {
+		keys      string
+		withNotes bool
+		want      string
+	}{
+		{"dir: /data", false, "warning: t/s/a"}, {"user: u", true, "note: t/s/a"}, {"user: u", false, ""}, {"dir: /data, replicas: 1", true, ""},
+	} {
+		text := []byte("name: t\nchildren: [{id: s, supervisor: {}, children: [{id: a, run: x, update: {order: start_first}, " + c.keys + "}]}]")
+		s, err := spec.Parse("", text)
+		got, _, _ := strings.Cut(strings.Join(startFirstWarnings(s, text, c.withNotes), "\n"), ": with")
+		if err != nil || got != c.want {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
