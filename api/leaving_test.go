@@ -13,7 +13,7 @@ func TestDrainExplainsAChildThatNeverMoves(t *testing.T) {
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x, move_after: never}]\n", "ann"))(t)
 	w.start("t/db", w.nodes[1], 42)
-	want := api.Leaving{Path: "t/db", Nowhere: "it has move_after: never, so it waits for this node"}
+	want := api.Leaving{Path: "t/db", Nowhere: "it has move_after: never, so it waits for this node", Pinned: true}
 	if all := must(c.Leaving(t.Context(), "n2"))(t); len(all) != 1 || all[0] != want {
 		t.Errorf("got %+v, want %+v", all, want)
 	}

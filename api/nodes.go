@@ -96,6 +96,8 @@ type Leaving struct {
 	Nowhere string `json:"nowhere,omitempty"`
 	// Stays is true if the child keeps running on the node for that reason, unless the drain is forced.
 	Stays bool `json:"stays,omitempty" doc:"It fits on no other node, and keeps running unless the drain is forced"`
+	// Pinned is true if the child has move_after: never, so that room on another node does not help.
+	Pinned bool `json:"pinned,omitempty" doc:"It has move_after: never, so it moves only to a node that an operator names"`
 }
 
 type leavingInput struct {
@@ -121,7 +123,8 @@ func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]Leaving, error) {
 		if !p.mayShow(l.Path) {
 			continue
 		}
-		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays})
+		c, found := p.v.Tree(tree.TreeName(l.Path)).Find(l.Path)
+		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays, Pinned: found && c.Spec().Stays})
 	}
 	return all, nil
 }

@@ -31,6 +31,8 @@ type Rollout struct {
 	Paused      bool `json:"paused,omitempty" doc:"The status is halted although nothing has failed: an operator has paused the update, or it waits after its canary"`
 	Canary      bool `json:"canary,omitempty" doc:"The canary instances are updated, and the update waits to be resumed or rolled back"`
 	OnlySecrets bool `json:"only_secrets,omitempty" doc:"Only secrets have changed, so the update cannot be rolled back"`
+	// RevertedAt is when the rollback finished, if the status is "reverted".
+	RevertedAt time.Time `json:"reverted_at,omitzero" doc:"When the rollback finished, if the status is reverted"`
 }
 
 // maxListedPaths limits how many children an answer names.
@@ -48,6 +50,13 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
 	if r.Next > 0 {
 		at := p.wallTime(r.Next)
 		st.Until = &at
+	}
+	if r.Phase == tree.RolloutReverted {
+		for _, d := range t.Decisions(t.Root(), nil) {
+			if d.Verdict == tree.VerdictUpdate {
+				st.RevertedAt = p.wallTime(d.Time)
+			}
+		}
 	}
 	return st
 }

@@ -41,3 +41,15 @@ func TestAnswerCountsChildrenAndNotDecisions(t *testing.T) {
 		}
 	}
 }
+
+func TestAnswerDoesNotCountAScaledParentOrAnExtraInstance(t *testing.T) {
+	for _, uncounted := range []tree.Decision{
+		{Path: "shop/web", Verdict: tree.VerdictScale},
+		{Path: "shop/web/6", Verdict: tree.VerdictStart, Cause: tree.Cause{Kind: tree.CauseExtra}},
+	} {
+		got := describeChildCount([]tree.Decision{uncounted, {Path: "shop/web/4"}, {Path: "shop/web/5"}})
+		if got != ": 2 children are affected" {
+			t.Errorf("with %s: %q", uncounted.Path, got)
+		}
+	}
+}

@@ -59,12 +59,17 @@ func (s *Server) describeResult(r fsm.Result, what string) string {
 }
 
 // describeChildCount returns a clause that counts the children which the decisions are about, or ""
-// if they are about whole trees only.
+// if they are about whole trees only. It leaves out extra instances, and the parent of the instances in a scale.
 func describeChildCount(decisions []tree.Decision) string {
 	affected := make(map[string]bool)
 	for _, d := range decisions {
-		if d.Path != tree.TreeName(d.Path) {
+		if d.Path != tree.TreeName(d.Path) && d.Verdict != tree.VerdictScale {
 			affected[d.Path] = true
+		}
+	}
+	for _, d := range decisions {
+		if d.Cause.Kind == tree.CauseExtra {
+			delete(affected, d.Path)
 		}
 	}
 	switch len(affected) {

@@ -201,6 +201,14 @@ func stableForFromFlags(c *cli.Context) (time.Duration, error) {
 	return d, nil
 }
 
+// stableForIfWaiting is like stableForFromFlags, but ignores the environment variable if no flag for waiting is given.
+func stableForIfWaiting(c *cli.Context) (time.Duration, error) {
+	if !c.Bool("wait") && !c.IsSet("timeout") && !c.IsSet("stable-for") {
+		return 0, nil
+	}
+	return stableForFromFlags(c)
+}
+
 // awaitedChange is a change to trees for which --wait waits.
 type awaitedChange struct {
 	index     uint64 // of its log entry
@@ -209,6 +217,8 @@ type awaitedChange struct {
 	// is then no failure, unless the tree has a later revision: then the rollback itself was rolled back.
 	isRollback bool
 	revision   int
+	// revertedEarlier are the trees whose last update was rolled back before this change, which is no failure either.
+	revertedEarlier []string
 }
 
 // waitUntilSettled waits until the trees have settled, for at most --timeout. Unless that flag is given,
@@ -234,7 +244,8 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			if t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
 				over.Reset(limit)
 			}
-			if change.isRollback && t.Revision == change.revision && t.Rollout != nil && t.Rollout.Status == "reverted" {
+			expectsRevert := change.isRollback && t.Revision == change.revision || slices.Contains(change.revertedEarlier, name)
+			if expectsRevert && t.Rollout != nil && t.Rollout.Status == "reverted" {
 				t.Rollout = nil
 			}
 			latest[name] = t

@@ -84,7 +84,14 @@ func stayingError(node string, staying []api.Leaving) error {
 	for _, ch := range staying {
 		lines = append(lines, show.Clean(ch.Path+": "+ch.Nowhere))
 	}
-	lines = append(lines, fmt.Sprintf("Make room on another node, or run `%s` to stop them. `%s` cancels the drain.",
+	if i := slices.IndexFunc(staying, func(ch api.Leaving) bool { return ch.Pinned }); i >= 0 {
+		move := cmdline.FormatWithFlags("move", []string{staying[i].Path}, "--to=NODE")
+		lines = append(lines, show.Clean("To move a child with move_after: never, copy its data to another node, then run `"+move+"`."))
+	}
+	if slices.ContainsFunc(staying, func(ch api.Leaving) bool { return !ch.Pinned }) {
+		lines = append(lines, "A child that lacks room moves as soon as you make room on another node.")
+	}
+	lines = append(lines, fmt.Sprintf("`%s` stops these children instead. `%s` cancels the drain.",
 		cmdline.FormatWithFlags("drain", []string{node}, "--force"), cmdline.Format("undrain", node)))
 	return errors.New(strings.Join(lines, "\n"))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strconv"
-	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -54,11 +53,9 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	if err != nil {
 		return err
 	}
-	var stable time.Duration
-	if c.Bool("wait") || c.IsSet("timeout") || c.IsSet("stable-for") {
-		if stable, err = stableForFromFlags(c); err != nil {
-			return err
-		}
+	stable, err := stableForIfWaiting(c)
+	if err != nil {
+		return err
 	}
 	var done api.Done
 	if version > 0 {

@@ -31,7 +31,10 @@ func secretCommand() *cli.Command {
 					"   newline is removed. A program with on_secret receives that signal instead of a restart, unless it\n   has the secret in a variable. Use --dry-run to see first what would restart.\n\n" +
 					"   To set several secrets in one step, write each as SECRET=FILE, where FILE contains the value. Either\n" +
 					"   all are set or none, and a program that uses several of them restarts once. A value that is\n   unchanged restarts nothing.",
-				Flags:  []cli.Flag{&cli.BoolFlag{Name: "dry-run", Usage: "only show which children would restart; no value is read", DisableDefaultText: true}},
+				Flags: []cli.Flag{
+					&cli.BoolFlag{Name: "dry-run", Usage: "only show which children would restart; no value is read", DisableDefaultText: true},
+					waitFlag("wait until the programs have restarted and stay up; exit with code 1 if one fails"), timeoutFlag(), stableForFlag(),
+				},
 				Action: withClient(setSecrets),
 			},
 			{Name: "list", Usage: "list the secrets and the children that use them; values are never shown", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listSecrets)},
@@ -47,6 +50,10 @@ func secretCommand() *cli.Command {
 
 func setSecrets(c *cli.Context, cl *client.Client) error {
 	names, files, err := parseSecretArgs(c.Args().Slice())
+	if err != nil {
+		return err
+	}
+	stable, err := stableForIfWaiting(c)
 	if err != nil {
 		return err
 	}
@@ -74,7 +81,32 @@ func setSecrets(c *cli.Context, cl *client.Client) error {
 	if unknown == nil && len(changed) > 0 {
 		predictSecretEffects(workers, changed).printAffectedWorkers(c.App.Writer, "will")
 	}
-	return nil
+	if !c.Bool("wait") {
+		return nil
+	}
+	return waitForSecrets(c, cl, awaitedChange{index: done.Index, stableFor: stable}, names)
+}
+
+// waitForSecrets waits until the trees of the secrets have settled. It skips trees that do not exist yet.
+func waitForSecrets(c *cli.Context, cl *client.Client, change awaitedChange, secrets []string) error {
+	var trees []string
+	for _, name := range treesOfSecrets(secrets) {
+		t, err := cl.Tree(c.Context, name)
+		if isNotFound(err) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		trees = append(trees, name)
+		if t.Rollout != nil && t.Rollout.Status == "reverted" {
+			change.revertedEarlier = append(change.revertedEarlier, name)
+		}
+	}
+	if len(trees) == 0 {
+		return nil
+	}
+	return waitUntilSettled(c, cl, change, trees...)
 }
 
 // parseSecretArgs parses arguments of the form SECRET or SECRET=FILE. files has the file of each secret,

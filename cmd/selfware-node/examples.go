@@ -86,6 +86,7 @@ var commandExamples = map[string][]example{
 	"secret set": {
 		{"secret set shop/db", "Type the value at a prompt"},
 		{"secret set shop/tls-key < key.pem", "Store a file as a secret"},
+		{"secret set shop/db --wait < password", "Wait until the programs run with the new value"},
 		{"secret set shop/tls-key=key.pem shop/tls-cert=cert.pem", "Change two secrets together, with one restart"},
 	},
 	"secret list":   {{"secret list", "See which secrets exist, and which programs use them"}},

@@ -32,6 +32,8 @@ var hints = []hint{
 		"`selfware-node rollout revert TREE` rolls back the last update. To go further back, find the revision with `selfware-node rollout history TREE`, then run `selfware-node rollout revert TREE --to N`."},
 	{"rollout status, wait",
 		"`selfware-node tree TREE` shows the progress of an update. `selfware-node apply FILE --wait` waits until it has finished."},
+	{"promote, rollout promote, rollout continue",
+		"`selfware-node rollout resume TREE` continues an update that waits after its canary, is paused or has halted."},
 	{"rollout restart",
 		"`selfware-node restart PATH --rolling` restarts the instances under PATH one at a time."},
 	{"backup, snapshot, save, dump, raft backup, raft save, raft snapshot create",

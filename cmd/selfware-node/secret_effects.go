@@ -27,14 +27,18 @@ type workerProgram struct {
 	program *tree.Program
 }
 
+// treesOfSecrets returns the names of the trees to which the secrets belong, sorted.
+func treesOfSecrets(secrets []string) (names []string) {
+	for _, secret := range secrets {
+		names = append(names, tree.TreeName(secret))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // fetchWorkersOfSecrets returns the workers of the trees to which the secrets belong.
 func fetchWorkersOfSecrets(ctx context.Context, cl *client.Client, secrets []string) (workers []workerProgram, err error) {
-	var treeNames []string
-	for _, secret := range secrets {
-		treeNames = append(treeNames, tree.TreeName(secret))
-	}
-	slices.Sort(treeNames)
-	for _, name := range slices.Compact(treeNames) {
+	for _, name := range treesOfSecrets(secrets) {
 		status, err := cl.Tree(ctx, name)
 		if isNotFound(err) {
 			continue // a secret can be set before its tree is applied
@@ -47,7 +51,7 @@ func fetchWorkersOfSecrets(ctx context.Context, cl *client.Client, secrets []str
 			return nil, err
 		}
 		for _, ch := range status.Children {
-			if child := findChildSpec(file, ch.Path); !ch.Supervisor && child != nil && child.Program != nil {
+			if child := findChildSpec(file, ch.Path); !ch.Supervisor && !ch.Extra && child != nil && child.Program != nil {
 				workers = append(workers, workerProgram{ch, child.Program})
 			}
 		}

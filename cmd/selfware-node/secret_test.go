@@ -34,3 +34,18 @@ func TestSecretArgs(t *testing.T) {
 		}
 	}
 }
+
+// TestSecretSetWaits: the exit code says whether the programs run with the new value.
+func TestSecretSetWaits(t *testing.T) {
+	t.Parallel()
+	l := startLive(t, map[string]string{"old": "good1", "new": "good2", "wrong": "bad", "lab.yaml": `edition: 2
+name: lab
+children:
+  - {id: cup, run: sleep 99, replicas: 1, update: {min_ready: 10ms, deadline: 1m}, env: {DB: {secret: lab/db}}, before_start: {run: "test $(DB) != bad"}}
+`})
+	l.run(t, "secret set lab/db=old --wait") // the tree does not exist yet
+	l.run(t, "apply lab.yaml --wait --stable-for 0s")
+	l.expect(t, "secret set lab/db=wrong --timeout 1s", 2, "no effect without --wait")
+	l.expect(t, "secret set lab/db=wrong --wait", 1, "the update is halted")
+	l.expect(t, "secret set lab/db=new --wait --stable-for 0s", 0, "tree lab is running")
+}

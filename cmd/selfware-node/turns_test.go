@@ -72,3 +72,12 @@ func TestDrainNamesTheChildrenThatStay(t *testing.T) {
 		}
 	})
 }
+
+func TestDrainAdvisesByTheReasonWhyAChildStays(t *testing.T) {
+	for _, pinned := range []bool{true, false} {
+		text := stayingError("n1", []api.Leaving{{Path: "a/db", Stays: true, Pinned: pinned}}).Error()
+		if strings.Contains(text, "move a/db --to") != pinned || strings.Contains(text, "make room") == pinned {
+			t.Errorf("pinned is %v: %s", pinned, text)
+		}
+	}
+}

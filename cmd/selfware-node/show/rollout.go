@@ -54,6 +54,8 @@ func describeRollout(r *api.Rollout, s Style) string {
 		line = s.colorize(yellow, r.Status)
 	}
 	switch {
+	case r.Status == "reverted" && !r.RevertedAt.IsZero():
+		line += " to the previous revision at " + r.RevertedAt.Local().Format(time.DateTime)
 	case r.Status == "reverted":
 		line += " to the previous revision"
 	case r.Total > 0:

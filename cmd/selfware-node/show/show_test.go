@@ -206,6 +206,7 @@ func TestRolloutLine(t *testing.T) {
 		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting (1 of 5 done), waiting for b: a failed"},
 		{rolls("halted", 1, "a\x1b failed").Rollout, `halted (1 of 5 done): a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
 		{rolls("reverted", 5, "a failed").Rollout, "reverted to the previous revision: a failed"},
+		{&api.Rollout{Status: "reverted", Why: "asked by ann", RevertedAt: now}, "reverted to the previous revision at " + now.Local().Format(time.DateTime) + ": asked by ann"},
 	} {
 		if got := describeRollout(c.r, Style{}); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
