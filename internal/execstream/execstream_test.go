@@ -86,6 +86,7 @@ func TestUnreadInputDelaysNeitherSignalsNorTheEnd(t *testing.T) {
 			t.Fatalf("an idle session has ended: %v", err)
 		case <-time.After(10 * maxSilence):
 		}
+		synctest.Wait() // orders the reads of the input before the next line
 		if input.Len() == 0 {
 			t.Error("the client has read all input, although the command reads none")
 		}
