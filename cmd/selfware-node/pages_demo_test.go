@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -17,6 +18,8 @@ import (
 
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/node"
 )
 
 // devAddressPrefix is where the dev command puts its nodes: at 127.0.0.11 and the following addresses.
@@ -107,6 +110,8 @@ func runDemo(t *testing.T) string {
 			}
 			if m[2] == "child" { // killing a node also resets the connections through its relay
 				loadPage(t, page)
+			} else if len(inspections) > 0 {
+				waitUntilANodeIsDown(t, strings.Fields(inspections[0])[2])
 			}
 			for _, command := range inspections {
 				if out, err := exec.CommandContext(ctx, "sh", "-c", command).CombinedOutput(); err != nil {
@@ -123,6 +128,22 @@ func runDemo(t *testing.T) string {
 		t.Errorf("the demo suggests %q, want two commands for a second terminal", inspections)
 	}
 	return printed.String()
+}
+
+// waitUntilANodeIsDown waits until a node of the demo in dir refuses connections. The agent of a killed node lives a
+// moment longer, and a command that chose it in that moment would fail.
+func waitUntilANodeIsDown(t *testing.T, dir string) {
+	t.Helper()
+	poll.Until(t, "the killed node to close its socket", func() bool {
+		for _, name := range []string{"n1", "n2", "n3"} {
+			conn, err := net.Dial("unix", node.Socket(filepath.Join(dir, name)))
+			if err != nil {
+				return true
+			}
+			conn.Close()
+		}
+		return false
+	})
 }
 
 // loadPage loads the shop's page many times, each over a new connection. None may fail.
