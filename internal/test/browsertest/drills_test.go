@@ -54,10 +54,11 @@ var drills = []struct {
 // is two presses of Enter away.
 func TestDrills(t *testing.T) {
 	const onScreen = `[...document.querySelectorAll(%q)].some(el => el.innerText.includes(%q) && el.getBoundingClientRect().bottom <= innerHeight)`
+	shop := strings.Replace(webtest.Shop, "run: job,", "run: job, rebalance: true,", 1) // so that it spreads out after a node returns
 	for _, d := range drills {
 		for _, width := range []int64{laptop, phone} {
 			t.Run(fmt.Sprint(d.name, " at ", width), func(t *testing.T) {
-				c := webtest.New(t, d.faults, webtest.Shop, webtest.Pay)
+				c := webtest.New(t, d.faults, shop, webtest.Pay)
 				base := c.Serve(webtest.Operator)
 				b := newTab(t, width).open(base + "/ui/")
 				if b.shows(".calm", "All right"); d.strike != nil {

@@ -62,6 +62,7 @@ func TestPrometheus(t *testing.T) {
 	l.has(`sum(up) == 5`)
 	l.do("{name: shop, children: [{id: api, run: [sleep, '600'], each_node: true}]}", "apply", "-")
 	l.do(pay, "apply", "-")
+	l.do("{name: chores, children: [{id: backup, run: 'true', schedule: every 5s}]}", "apply", "-")
 	l.has(`count(count by (instance) (selfware_child_memory_bytes{tree="shop"} > 0)) == 4 and sum(selfware_leads) == 1`)
 	l.do("", "pause", "shop")
 
