@@ -123,10 +123,10 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	if d.moves == nil {
 		d.moves = new(moveSearches)
 	}
-	cmds = append(cmds, d.moves.drains.commands(v, in.now, in.searchUnfit)...)
+	cmds = append(cmds, d.moves.drains.dueEvictions(v, in.now, in.searchUnfit)...)
 	if in.searchUnfit {
 		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
-		cmds = append(cmds, d.moves.rebalances.commands(v, in.now)...)
+		cmds = append(cmds, d.moves.rebalances.dueEvictions(v, in.now)...)
 		cmds = append(cmds, earlyRetryCommands(v, in.now)...)
 	}
 	if len(cmds) > 0 {

@@ -24,9 +24,9 @@ type drainSearch struct {
 	found  bool     // the last search found something, which may not be in the state yet
 }
 
-// commands returns the evictions that are due. Unless periodic is set, it searches only after a change that can let a
+// dueEvictions returns the evictions that are due. Unless periodic is set, it searches only after a change that can let a
 // worker leave, such as a new drain, free room, or the exit of another worker.
-func (s *drainSearch) commands(v fsm.View, now time.Duration, periodic bool) []fsm.Command {
+func (s *drainSearch) dueEvictions(v fsm.View, now time.Duration, periodic bool) []fsm.Command {
 	if s.roster != v.Roster() {
 		s.roster, s.nodes = v.Roster(), drainingNodes(v)
 	}

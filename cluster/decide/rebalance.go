@@ -55,7 +55,7 @@ func ListRebalances(v fsm.View, path string) (all []Rebalance) {
 			if path != "" && !strings.HasPrefix(set.path+"/", path+"/") || !set.isCalm() {
 				continue
 			}
-			moves, holds := p.spread(set, p.healthy, len(set.instances)), holdsOf(set)
+			moves, holds := p.planSpreadingMoves(set, p.healthy, len(set.instances)), holdsOf(set)
 			for i := range moves {
 				moves[i].HeldUntil = holds.until(moves[i].To)
 			}
@@ -155,9 +155,9 @@ func (s instanceSet) isCalm() bool {
 	})
 }
 
-// surplus returns the requests of the instances whose node has at least two more instances than one of the targets.
+// surplusRequests returns the requests of the instances whose node has at least two more instances than one of the targets.
 // Those of the fullest nodes come first, and on each node those with the highest numbers.
-func (p *rebalancer) surplus(set instanceSet, targets map[string]bool) (reqs []tree.Request) {
+func (p *rebalancer) surplusRequests(set instanceSet, targets map[string]bool) (reqs []tree.Request) {
 	fewest, taken, rank := set.fewestOn(targets), make(map[string]int), make(map[string]int)
 	for _, instance := range slices.Backward(set.instances) {
 		node := instance.Node()
@@ -176,9 +176,9 @@ func (p *rebalancer) surplus(set instanceSet, targets map[string]bool) (reqs []t
 	return reqs
 }
 
-// spread returns at most limit moves that spread the instances over the target nodes, and keeps their room.
-func (p *rebalancer) spread(set instanceSet, targets map[string]bool, limit int) (moves []Rebalance) {
-	reqs := p.surplus(set, targets)
+// planSpreadingMoves returns at most limit moves that spread the instances over the target nodes, and keeps their room.
+func (p *rebalancer) planSpreadingMoves(set instanceSet, targets map[string]bool, limit int) (moves []Rebalance) {
+	reqs := p.surplusRequests(set, targets)
 	reqs = reqs[:min(len(reqs), limit)]
 	if len(reqs) == 0 {
 		return nil

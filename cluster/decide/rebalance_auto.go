@@ -74,7 +74,7 @@ type rebalanceSearch struct {
 	wakeAt        time.Duration            // when to search the uneven trees again, even if nothing has changed
 }
 
-func (s *rebalanceSearch) commands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
+func (s *rebalanceSearch) dueEvictions(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 	timeIsUp := len(s.uneven) > 0 && now >= s.wakeAt
 	if v.Level() < plannedMovesLevel || s.index == v.Index() && !timeIsUp {
 		return nil
@@ -102,7 +102,7 @@ func (s *rebalanceSearch) commands(v fsm.View, now time.Duration) (cmds []fsm.Co
 			if len(cmds) == maxRebalances || !set.isCalm() {
 				continue
 			}
-			for _, move := range p.spread(set, s.targetsFor(set, p), 1) {
+			for _, move := range p.planSpreadingMoves(set, s.targetsFor(set, p), 1) {
 				cmds, s.wakeAt = append(cmds, move.Command()), now
 			}
 		}

@@ -111,7 +111,7 @@ func TestRebalanceSearchIsFreeWhileNothingChanges(t *testing.T) {
 	c := newCrowdedCluster(t, "edition: 2\n", "replicas: 2")
 	c.wait(70 * time.Second)
 	c.M.View(func(v fsm.View) {
-		if allocs := testing.AllocsPerRun(5, func() { c.decider.moves.rebalances.commands(v, c.Clock+time.Hour) }); allocs > 0 {
+		if allocs := testing.AllocsPerRun(5, func() { c.decider.moves.rebalances.dueEvictions(v, c.Clock+time.Hour) }); allocs > 0 {
 			t.Errorf("a search makes %v allocations", allocs)
 		}
 	})
