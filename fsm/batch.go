@@ -119,6 +119,9 @@ func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
 	if err := s.checkChildLimit(next); err != nil {
 		return err
 	}
+	if err := s.checkVolumeLimit(next); err != nil {
+		return err
+	}
 	trees := len(s.trees)
 	for i := range batch {
 		spec := batch[i].Tree

@@ -48,6 +48,7 @@ const (
 	TypeRunJob
 	TypeNotify
 	TypeExec
+	TypeVolume
 	typeEnd
 )
 
@@ -99,6 +100,10 @@ type Command struct {
 	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
 
 	Exec *Exec `cbor:"57,keyasint,omitempty"`
+
+	Volume *VolumeChange `cbor:"61,keyasint,omitempty" json:"volumes" level:"2"`
+	// Lose, for TypeNodeLeft, names the volumes of the node, which are removed.
+	Lose []string `cbor:"62,keyasint,omitempty" json:"lose" level:"2"`
 }
 
 // Init is the first command of a cluster.
@@ -317,6 +322,8 @@ func (c *Command) validate() error {
 		ok = c.Notify != nil
 	case TypeExec:
 		ok = c.Exec != nil
+	case TypeVolume:
+		ok = c.Volume != nil
 	case TypeJobTick:
 		ok = c.Tick != nil
 	case TypeRunJob:

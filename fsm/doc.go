@@ -22,6 +22,7 @@
 //   - restore_other_cluster.go: restoring the state of another cluster
 //   - storm.go: the rate limit for restarts
 //   - text.go: how texts are stored in the state
+//   - volumes.go, transfers.go: where volumes are, and how they move
 //
 // # Nodes and their leases
 //

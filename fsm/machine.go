@@ -76,13 +76,15 @@ type state struct {
 	secrets    []Sealed // sorted by name
 	monitoring monitoring
 	origin     origin
+	volumes    volumeTable
 
 	// The following fields are derived from the replicated fields.
-	placed       placedChildren
-	faultsByNode map[string]map[string]bool // node id -> paths whose failures count against the node
-	pending      map[string]tree.Epoch
-	indexes      indexes
-	changed      map[string]bool // paths that changed since TakeChanged
+	placed        placedChildren
+	faultsByNode  map[string]map[string]bool // node id -> paths whose failures count against the node
+	pending       map[string]tree.Epoch
+	indexes       indexes
+	volumesByPath map[string][]string // full names, for each worker with volumes
+	changed       map[string]bool     // paths that changed since TakeChanged
 	// graph says which trees come after which. affected holds the trees whose neighbours may need an
 	// update at the end of the entry (after.go).
 	graph    dependencyGraph
@@ -126,7 +128,7 @@ func newState() state {
 		},
 		pending: make(map[string]tree.Epoch), changed: make(map[string]bool),
 		faults: make(map[string]fault), circuits: make(map[string]circuit), faultsByNode: make(map[string]map[string]bool),
-		graph: newDependencyGraph(nil), affected: make(map[string]bool),
+		graph: newDependencyGraph(nil), affected: make(map[string]bool), volumesByPath: make(map[string][]string),
 	}
 }
 
@@ -200,7 +202,7 @@ func (s *state) dispatchCommand(c *Command) Result {
 	case TypeNodeLost:
 		return s.applyNodeLost(c.Node)
 	case TypeNodeLeft:
-		return s.applyNodeLeft(c.Node)
+		return s.applyNodeLeft(c.Node, c.Lose, c.By)
 	case TypeNodeFenced:
 		return s.applyNodeFenced(c.Node)
 	case TypeDrain:
@@ -239,6 +241,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.changeNotify(c.Notify, c.By)
 	case TypeExec:
 		return s.recordExec(c.Exec, c.By)
+	case TypeVolume:
+		return s.changeVolumes(c.Volume, c.By)
 	case TypeJobTick:
 		return s.applyJobTick(c.Tick)
 	case TypeRunJob:
@@ -302,11 +306,13 @@ func (s *state) updateDerivedState(t *supervisor.Tree) {
 		s.digests.unhashed++
 		was := s.placed.where[path]
 		s.updatePlacement(t, path)
+		s.updateVolumeUser(t, path)
 		s.updatePending(t, path, was != "" && was != s.placed.where[path])
 		s.changed[path] = true
 	}
 	if t.Gone() {
 		delete(s.trees, t.Name())
+		maps.DeleteFunc(s.volumesByPath, func(path string, _ []string) bool { return tree.TreeName(path) == t.Name() })
 		s.monitoring = s.monitoring.filteredTo(s.trees)
 		if s.graph.hasTree(t.Name()) {
 			s.rebuildGraph()
@@ -382,7 +388,7 @@ func (s *state) applyAssignments(assigns []tree.Assign) Result {
 	var res Result
 	for _, a := range assigns {
 		t, n := s.trees[tree.TreeName(a.Path)], s.nodes[a.Node]
-		if t == nil || n == nil || !n.Eligible() {
+		if t == nil || n == nil || !s.mayAssign(a.Path, n) {
 			continue // the leader will choose again, from the newer state
 		}
 		a.Node = n.ID // all children on the node share one string

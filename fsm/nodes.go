@@ -239,7 +239,7 @@ func (s *state) applyNodeLost(in *NodeRef) Result {
 	return s.markLostOrLeft(n, NodeDown, in)
 }
 
-func (s *state) applyNodeLeft(in *NodeRef) Result {
+func (s *state) applyNodeLeft(in *NodeRef, lose []string, by string) Result {
 	n := s.nodes[in.ID]
 	if n == nil {
 		return Result{Err: message.Refuse(ErrUnknownNode, "node.unknown", plainText(in.ID))}
@@ -247,6 +247,10 @@ func (s *state) applyNodeLeft(in *NodeRef) Result {
 	if n.State == NodeGone {
 		return Result{Err: tree.ErrStale}
 	}
+	if err := (View{s}).CheckLeave(n, lose); err != nil {
+		return Result{Err: err}
+	}
+	s.forgetVolumes(s.volumesOn(n.ID), by)
 	return s.markLostOrLeft(n, NodeGone, in)
 }
 

@@ -78,6 +78,9 @@ func (s *state) handleMissingPrerequisite(t *supervisor.Tree, ev tree.ChildEvent
 	if ev.Unenforced {
 		return ev // not a wrong name: the child waits for a node that enforces its limits
 	}
+	if s.hasVolumeOn(ev.Path, n.ID) {
+		return tree.Nowhere{ChildEvent: ev} // no other node can be tried
+	}
 	var others []string // other nodes that give a different reason
 	alone := true
 	for _, id := range s.nodeIDs() {

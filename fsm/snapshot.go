@@ -43,7 +43,8 @@ type snapshot struct {
 	Monitoring monitoring `cbor:"25,keyasint,omitzero"`
 
 	// From level 2 on.
-	Origin origin `cbor:"31,keyasint,omitzero"`
+	Origin  origin      `cbor:"31,keyasint,omitzero"`
+	Volumes volumeTable `cbor:"32,keyasint,omitzero"`
 }
 
 // The CBOR keys of the fields of snapshot that are written or read separately.
@@ -73,7 +74,7 @@ func (s *state) baseSnapshot() *snapshot {
 		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
 		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
-		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin,
+		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin, Volumes: s.volumes,
 	}
 	for _, id := range s.nodeIDs() {
 		snap.Nodes = append(snap.Nodes, s.nodes[id])
@@ -137,6 +138,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s.keys = snap.Keys
 	s.secrets = snap.Secrets
 	s.origin = snap.Origin
+	s.volumes = snap.Volumes
 	for _, n := range snap.Nodes {
 		if n == nil {
 			return s, errors.New("cannot restore a snapshot: it holds an empty node record")
@@ -221,6 +223,7 @@ func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wa
 	left := s.nodesThatLeftLater(&m.s)
 	s.keepCurrentAccess(&m.s)
 	s.keepHandledJobTimes(&m.s)
+	s.keepCurrentVolumes(&m.s)
 	s.monitoring = m.s.monitoring.filteredTo(s.trees) // keep the counters: a decrease would look like many restarts
 	s.quarantine = max(s.quarantine, m.s.quarantine)
 	s.beginGeneration(max(s.generation, m.s.generation)+1, wait)

@@ -59,6 +59,9 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 	if err := s.checkChildLimit(specsByName{spec.Name: spec}); err != nil {
 		return Result{Err: err}
 	}
+	if err := s.checkVolumeLimit(specsByName{spec.Name: spec}); err != nil {
+		return Result{Err: err}
+	}
 	if err := s.checkNoCycle(spec, nil); err != nil {
 		return Result{Err: err}
 	}
@@ -187,6 +190,9 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	}
 	if v.Verb != VerbAdvance && v.Verb != VerbRetry {
 		s.clearStartFailures(t, v.Path)
+	}
+	if move, isMove := in.(tree.Move); isMove && len(s.volumesByPath) > 0 {
+		return s.moveWithVolumes(t, move)
 	}
 	ds, err := s.stepTree(t, in)
 	return Result{Err: err, Decisions: ds}

@@ -132,7 +132,7 @@ func (v View) TreeNames() []string { return slices.Clone(v.s.indexes.names) }
 func (v View) Tree(name string) *supervisor.Tree { return v.s.trees[name] }
 
 // Pending returns at most limit lives that need a node, the oldest decision first. It leaves out lives
-// that wait for a secret or for a port that they use.
+// that wait for a secret, for a port that they use, or for their volumes.
 func (v View) Pending(limit int) (reqs []tree.Request) {
 	for _, ref := range v.Queue() {
 		if len(reqs) >= limit {
@@ -149,7 +149,7 @@ func (v View) Pending(limit int) (reqs []tree.Request) {
 func (v View) Request(path string) (r tree.Request, ok bool) {
 	if t := v.s.trees[tree.TreeName(path)]; t != nil {
 		r, ok = t.Request(path)
-		ok = ok && t.LacksSecret(path) == "" && v.ResolveUses(&r) == ""
+		ok = ok && t.LacksSecret(path) == "" && v.ResolveUses(&r) == "" && v.TieToVolumes(&r) == ""
 	}
 	return r, ok
 }
@@ -160,11 +160,13 @@ func (v View) Orders(node string) []tree.Order {
 	for _, name := range v.s.indexes.names {
 		orders = append(orders, v.s.trees[name].Orders(node)...)
 	}
+	given := orders[:0]
 	for i := range orders {
-		v.s.delayForQuarantine(&orders[i])
-		orders[i].Awaited = v.s.isAwaited(orders[i].Path)
+		if v.s.completeOrder(node, &orders[i]) {
+			given = append(given, orders[i])
+		}
 	}
-	return orders
+	return given
 }
 
 // Order returns the order for one path, and its node.
@@ -174,9 +176,18 @@ func (v View) Order(path string) (string, tree.Order, bool) {
 		return "", tree.Order{}, false
 	}
 	node, o, ok := t.Order(path)
-	v.s.delayForQuarantine(&o)
-	o.Awaited = v.s.isAwaited(o.Path)
+	if !v.s.completeOrder(node, &o) {
+		return "", tree.Order{}, false
+	}
 	return node, o, ok
+}
+
+// completeOrder adds to an order what its tree does not know. It returns false if the node must not get the order
+// yet.
+func (s *state) completeOrder(nodeID string, o *tree.Order) bool {
+	s.delayForQuarantine(o)
+	o.Awaited = s.isAwaited(o.Path)
+	return s.addVolumesToOrder(nodeID, o)
 }
 
 // delayForQuarantine delays the start of an exclusive life until the quarantine has ended. Its node may

@@ -31,7 +31,25 @@ func (p *planner) chooseNode(req tree.Request, fit []int) (best int, why string)
 	if req.OutOfMemory && len(fit) > 1 {
 		return p.chooseByMemory(req, fit), fmt.Sprintf("most free memory of %d nodes that fit", len(fit))
 	}
+	if ready := p.nodesWithFiles(req, fit); len(ready) > 0 && len(ready) < len(fit) {
+		best, why = p.chooseByLoad(req, ready)
+		return best, "it has the child's files: " + why
+	}
 	return p.chooseByLoad(req, fit)
+}
+
+// nodesWithFiles returns the nodes in fit that need not fetch the files of a child that has run before. The first
+// placement of a child ignores files, or the few nodes that have them first would get all children.
+func (p *planner) nodesWithFiles(req tree.Request, fit []int) (ready []int) {
+	if p.hasFiles == nil || len(req.Files) == 0 || req.Last == "" {
+		return nil
+	}
+	for _, i := range fit {
+		if p.hasFiles(p.nodes[i].ID, tree.TreeName(req.Path), req.Files) {
+			ready = append(ready, i)
+		}
+	}
+	return ready
 }
 
 // chooseByMemory chooses the node with the most unreserved memory, and then with the fewest children.

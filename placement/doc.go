@@ -14,7 +14,7 @@
 // that fit, these rules apply in order until one node is left:
 //
 //  1. If the request has a Home (each_node), only that node is considered. The same applies to Only,
-//     the node that an operator named.
+//     the node that an operator named, and to the node that has the child's volumes, even if it is being drained.
 //  2. Nodes with an open circuit are left out, and so are half-open nodes that have no room for another
 //     trial, unless no other node fits. Then the least bad node is used: a half-open node, or else the
 //     node whose circuit opened first. Only takes priority over circuits.
@@ -27,7 +27,8 @@
 //     that the next two rules name, nor to Only.
 //  6. The preferred nodes (Placement.Nodes, by id or name) are tried in their order. Names that no node
 //     has are ignored.
-//  7. The node where the child ran last is preferred.
+//  7. The node where the child ran last is preferred. If that node does not fit, the nodes that already have
+//     the child's files are.
 //  8. spread prefers the fewest children, then the most free room. pack prefers the most children, then
 //     the least free room. Room is the share of CPU or memory that would stay free, whichever is
 //     smaller, in thousandths. A child that moves because it ran out of memory gets the node with the

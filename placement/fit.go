@@ -150,12 +150,15 @@ const terseReason = "does not fit"
 // refusalReason returns why node i does not fit, or "" if it fits.
 func (q *query) refusalReason(i int, n *Node) string {
 	switch {
+	case q.Home != "" && i != q.only && q.Volume != "":
+		return "its volume " + q.Volume + " is on another node"
 	case q.Home != "" && i != q.only && q.Stays:
 		return "it has run on another node, and has move_after: never"
 	case q.Home != "" && i != q.only:
 		return "this instance belongs to another node"
 	case q.Only != "" && i != q.only:
 		return "not the node that was asked for (" + q.Only + ")"
+	case q.Home != "" && q.Volume != "" && n.OnlyDraining:
 	case !n.Eligible && n.Why == "":
 		return "not eligible"
 	case !n.Eligible:
@@ -252,10 +255,14 @@ func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string
 		if i < 0 {
 			return "it must run on " + req.Home + ", which is not a node of this cluster"
 		}
-		if n := &p.nodes[i]; !n.Eligible && (strings.HasPrefix(n.Why, "is ") || strings.HasPrefix(n.Why, "has ")) {
-			return "it must run on " + n.Name + ", which " + n.Why
+		n, tie := &p.nodes[i], "it must run on "
+		if req.Volume != "" {
+			tie = "its volume " + req.Volume + " is on "
 		}
-		return "it must run on " + p.nodes[i].Name + ", which cannot take it: " + refusals[i].Reason
+		if refusals[i].Reason == n.Why && (strings.HasPrefix(n.Why, "is ") || strings.HasPrefix(n.Why, "has ")) {
+			return tie + n.Name + ", which " + n.Why
+		}
+		return tie + n.Name + ", which cannot take it: " + refusals[i].Reason
 	}
 	if req.Only != "" {
 		i := p.findNode(req.Only)

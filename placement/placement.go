@@ -28,7 +28,10 @@ type Node struct {
 	// words, such as "draining" or "lost".
 	Eligible bool
 	Why      string
-	Circuit  Circuit
+	// OnlyDraining is true if the node is not eligible only because it is being drained. It still takes the children
+	// whose volumes it has.
+	OnlyDraining bool
+	Circuit      Circuit
 	// Lacks maps the prerequisites that the node is known to lack to a reason. No child that has these
 	// prerequisites is placed on the node.
 	Lacks map[tree.Prerequisites]string
@@ -74,6 +77,8 @@ type Input struct {
 	ApartFrom map[string][]string
 	// Listens is Request.Listens of placed children, by path.
 	Listens map[string][]string
+	// HasFiles, if set, reports whether a node already has the shipped files of a child of a tree.
+	HasFiles func(node, treeName string, files []tree.Files) bool
 }
 
 // visitPlacedInTreesOf visits each placed child in the trees that contain paths, once. It may visit
@@ -141,15 +146,16 @@ type planner struct {
 	apart    apartIndex
 	replicas replicaCount
 	ports    listeners
-	where    map[string]string // Input.Where
-	fit      []int             // reused: indexes of the nodes that fit a request
+	where    map[string]string                                    // Input.Where
+	hasFiles func(node, treeName string, files []tree.Files) bool // Input.HasFiles
+	fit      []int                                                // reused: indexes of the nodes that fit a request
 	groups   []*group
 	single   group
 	terse    bool // see Choose
 }
 
 func newPlanner(reqs []tree.Request, in Input) *planner {
-	p := &planner{nodes: slices.Clone(in.Nodes), index: make(map[string]int, len(in.Nodes)), where: in.Where}
+	p := &planner{nodes: slices.Clone(in.Nodes), index: make(map[string]int, len(in.Nodes)), where: in.Where, hasFiles: in.HasFiles}
 	for i := range p.nodes {
 		p.nodes[i].Name = cmp.Or(p.nodes[i].Name, p.nodes[i].ID)
 	}

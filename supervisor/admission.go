@@ -90,9 +90,10 @@ func (p *schedule) availabilityOf(s *node) *availability {
 	return a
 }
 
-// findsNoRoom reports whether n has waited for a node for so long that none seems to fit.
+// findsNoRoom reports whether n has waited for a node for so long that none seems to fit. A worker with volumes
+// may wait that long for their last pass.
 func (p *schedule) findsNoRoom(n *node) bool {
-	return n.life.Phase == tree.PhasePending && p.hasReached(n.life.Since+placementWait)
+	return n.life.Phase == tree.PhasePending && !(n.hasVolumes() && n.hasBegunMove()) && p.hasReached(n.life.Since+placementWait)
 }
 
 // admit applies the rule to the worker n under a policy, and counts n as out of service if it is admitted. With

@@ -89,6 +89,7 @@
 //   - exit_rules.go: exit requests and exit rules
 //   - rollout.go, canary.go, revisions.go: rolling updates
 //   - planned.go, drain.go: rolling restarts, and moves off a node that still runs
+//   - volumes.go: workers that move only with their data
 //   - admission.go, turns.go, extra.go: when a worker may be taken out of service for one of these
 //   - trial.go: failures that never escalate
 //   - pause.go, pause_node.go: pauses

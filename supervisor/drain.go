@@ -10,13 +10,14 @@ import (
 // This file is about workers that must leave a node which still runs.
 //
 // If the node is shutting down, they all leave at once. So they did for any drain below level 2. From level 2 on, the
-// drain of an operator plans the moves (planned.go), except for two kinds of workers. Only the leader knows when these
+// drain of an operator plans the moves (planned.go), except for three kinds of workers. Only the leader knows when these
 // may leave, and it then proposes an Evict:
 //
 //   - In edition 2, a worker leaves only if another node has room for it.
+//   - A worker with volumes leaves when they have been copied (volumes.go).
 //   - An each_node instance stops after all other workers have left the node, since they may use it.
 //
-// A forced drain moves all workers at once, except for the each_node instances.
+// A forced drain moves all workers at once, except for the last two kinds.
 
 // onDrain makes the lives on a node stop there and start elsewhere.
 func (t *Tree) onDrain(in tree.Drain) error {
@@ -52,7 +53,7 @@ func (t *Tree) waitsForEvict(n *node, force bool) bool {
 	if n.job != nil || n.parent == nil || n.life.isAtRest() {
 		return false
 	}
-	return n.home != "" || t.spec.Edition >= tree.EditionServices && !force
+	return n.home != "" || n.hasVolumes() || t.spec.Edition >= tree.EditionServices && !force
 }
 
 // planDrain plans the moves of workers that leave a drained node. Jobs have their own rules.
@@ -104,8 +105,8 @@ func (n *node) isEvictable() bool {
 }
 
 // Evictable returns the workers on a node for which an Evict with CauseDrain would have an effect, in start order.
-// The request of an each_node instance has a Home. busy reports whether the node has a worker or a job that is neither
-// paused nor an each_node instance.
+// The request of an each_node instance has a Home, and that of another worker with volumes has a Volume. busy
+// reports whether the node has a worker or a job that is neither paused nor an each_node instance.
 func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
 	for _, n := range t.workersOnHost(host) {
 		busy = busy || n.home == "" && (n.effectivePause() == nil || n.life.Phase == tree.PhaseStopping)

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -155,7 +156,8 @@ func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	case r.anywhere:
 		verdict, what = tree.VerdictRestart, "uprooted"
 	}
-	if n.spec.Stays && !r.stay && t.level >= admissionLevel {
+	waitsForVolumes := n.hasVolumes() && strings.HasPrefix(r.reason, string(tree.CauseNodeLost))
+	if (n.spec.Stays || waitsForVolumes) && !r.stay && t.level >= admissionLevel {
 		what = "uprooted.waits"
 	}
 	t.recordDecisionOn(n, host, verdict, cause, newMessage(what))

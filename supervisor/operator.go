@@ -293,9 +293,10 @@ func (t *Tree) onMove(in tree.Move) error {
 	return nil
 }
 
-// canMoveTo reports whether the worker n can move to a node. "" means any node but its current one.
+// canMoveTo reports whether the worker n can move to a node. "" means any node but its current one. A worker
+// with volumes moves only with an Evict.
 func (n *node) canMoveTo(to string) bool {
-	return n.home == "" && n.job == nil && !n.life.isAtRest() && n.nearestPathPause() == nil && !(to != "" && n.life.Node == to)
+	return n.home == "" && n.job == nil && !n.hasVolumes() && !n.life.isAtRest() && n.nearestPathPause() == nil && !(to != "" && n.life.Node == to)
 }
 
 // moveWorker moves a worker to a node. "" means any node but its current one.

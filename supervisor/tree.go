@@ -324,6 +324,8 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onDrain(in)
 	case tree.Undrain:
 		return t.onUndrain(in)
+	case tree.CancelMove:
+		return t.onCancelMove(in)
 	case tree.Retry:
 		return t.onRetry(in)
 	case tree.Evict:

@@ -76,6 +76,14 @@ func (t *Tree) Version() int { return t.edits + 1 }
 // Versions returns the previous specs that are kept, oldest first. Do not change them.
 func (t *Tree) Versions() []Version { return t.versions }
 
+// RollbackSpec returns the spec that a revert of the current rollout would restore, or nil. Do not change it.
+func (t *Tree) RollbackSpec() *tree.Spec {
+	if !t.rollout.isActive() {
+		return nil
+	}
+	return t.rollout.Base
+}
+
 // saveVersionForEdit starts a new revision for an Edit. Call it before the spec and the rollout change.
 func (t *Tree) saveVersionForEdit(in *tree.Edit) {
 	by := in.By

@@ -35,6 +35,9 @@ func validateProgram(path string, p *Program) error {
 	if err := validateSecrets(path, p); err != nil {
 		return err
 	}
+	if err := validateFiles(path, p.Files); err != nil {
+		return err
+	}
 	switch {
 	case p.Func == "" && len(p.Argv) == 0:
 		return specError("spec.run.empty", text(path))
@@ -93,6 +96,10 @@ func (p *Program) processOnlySetting() string {
 		return "uses"
 	case len(p.Secrets) > 0:
 		return "secrets"
+	case len(p.Files) > 0:
+		return "files"
+	case len(p.Volumes) > 0:
+		return "volumes"
 	case p.Readiness != nil:
 		return "readiness"
 	case probe != nil && !probe.Notify:

@@ -56,7 +56,7 @@ func (s Stamp) Epoch() Epoch { return Epoch(s.Index<<epochPosBits | uint64(s.Pos
 // Input is what Tree.Step of package supervisor takes. It is one of ChildEvent, LastWord, Nowhere,
 // Assign, NodeLost, Returned, Drain, Evict, Start, Stop, Restart, Move, Edit, Scale, Nodes, Delete,
 // Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode,
-// ResumeNode, Retry and Undrain.
+// ResumeNode, Retry, Undrain and CancelMove.
 type Input interface{ isInput() }
 
 // EventType says what happened to a life.
@@ -204,9 +204,10 @@ type Evict struct {
 	Node  string `json:"node"`
 	Why   string `json:"why"`
 	Lives []Ref  `json:"lives"`
-	// Cause is CauseDrain or CauseRebalance. If it is empty, the node no longer meets the needs of the lives.
+	// Cause is CauseDrain, CauseRebalance or CauseOperator. If it is empty, the node no longer meets the needs of
+	// the lives.
 	Cause CauseKind `json:"cause,omitempty"`
-	// To, for CauseRebalance, is the id of the node to move to.
+	// To, for CauseRebalance and CauseOperator, is the id of the node to move to.
 	To string `json:"to,omitempty"`
 }
 

@@ -190,6 +190,10 @@ type Request struct {
 	Uses    []string `json:"uses,omitempty"`
 	// Stays says that the child waits for the node Last, unless Only is set.
 	Stays bool `json:"stays,omitempty"`
+	// Volume, with Stays, is the full name of a volume that keeps the child on that node.
+	Volume string `json:"volume,omitempty"`
+	// Files are Program.Files.
+	Files []Files `json:"files,omitempty"`
 	// Home, if set, is the id of the one node that this instance belongs to.
 	Home string `json:"home,omitempty"`
 }

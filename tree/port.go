@@ -101,13 +101,19 @@ func (p *Program) Used() []string {
 	return slices.Compact(slices.Sorted(maps.Values(p.Uses)))
 }
 
-// Variables returns the names of the variables that Ports and Uses give to the program.
+// Variables returns the names of the variables that Ports, Files, Volumes and Uses give to the program.
 func (p *Program) Variables() (names []string) {
 	if len(p.Ports) > 0 {
 		names = append(names, EnvPort)
 	}
 	for i := range p.Ports {
 		names = append(names, p.Ports[i].Variable())
+	}
+	if len(p.Files) > 0 {
+		names = append(names, EnvFiles)
+	}
+	for _, v := range p.Volumes {
+		names = append(names, v.Variable())
 	}
 	return append(names, slices.Sorted(maps.Keys(p.Uses))...)
 }

@@ -24,6 +24,9 @@ type Prerequisites struct {
 	Ports string `json:"ports,omitempty"`
 	// Hook is the first program of before_start.
 	Hook string `json:"hook,omitempty"`
+	// Files lists the architecture and the digest of each shipped folder, one per line. The node must have a folder
+	// for its architecture, or room for it.
+	Files string `json:"files,omitempty"`
 	// Limits are the resource limits that the node must be able to enforce.
 	Limits Resources `json:"limits,omitzero"`
 }
@@ -35,7 +38,7 @@ func (p *Program) Prerequisites() Prerequisites {
 	}
 	of := Prerequisites{
 		Program: p.Argv[0], Path: p.Env["PATH"], Dir: p.Dir, EnvFile: strings.Join(p.EnvFiles(), "\n"),
-		User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil,
+		User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil, Files: p.filesPrerequisite(),
 	}
 	of.Ports = strings.Join(append(p.Listens(), p.Used()...), "\n")
 	if len(p.BeforeStart) > 0 {

@@ -90,6 +90,11 @@ type Program struct {
 	Reload *Reload `json:"reload,omitempty" level:"1"`
 	// WatchFiles are files, folders and patterns. UpdatePolicy.How says what follows when they change.
 	WatchFiles []string `json:"watch_files,omitempty" level:"1"`
+	// Files is one folder for all architectures, or one folder for each. It is the working directory of the
+	// process, and a relative Dir is inside it.
+	Files []Files `json:"files,omitempty" level:"2"`
+	// Volumes keep the data of the worker.
+	Volumes []Volume `json:"volumes,omitempty" level:"2"`
 }
 
 // EnvFiles returns all environment files of the program, in the order in which they are read.

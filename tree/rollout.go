@@ -59,6 +59,8 @@ func (c *ChildSpec) StartFirstConflict(exclusive bool) string {
 		return "schedule"
 	case c.Program == nil:
 		return "supervisor"
+	case c.hasVolumes():
+		return "volumes"
 	}
 	for _, p := range c.Program.Ports {
 		if p.Listen != 0 {

@@ -291,6 +291,9 @@ func (s Spec) Validate() error {
 	if err := validateEdition(&s); err != nil {
 		return err
 	}
+	if err := validateVolumes(s.Name, s.Children, make(map[string]string)); err != nil {
+		return err
+	}
 	return validateSignificant(s.Name, s.AutoShutdown, s.Children)
 }
 

@@ -19,7 +19,7 @@ const maxAssigns = 512
 
 // assignWaitingRuns chooses a node for each run of a child that waits for one, if a node has room and
 // the rate limit allows it. now is cluster time.
-func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlog) []tree.Assign {
+func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlog, files FileIndex) []tree.Assign {
 	refs := slices.Concat(b.nextBatch(v.Queue(), v.RoomAt()))
 	if len(refs) == 0 {
 		return nil
@@ -30,7 +30,7 @@ func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlo
 			reqs = append(reqs, r)
 		}
 	}
-	last, assigns := refs[len(refs)-1], chooseNodes(v, limit, now, limit.dropExcessMoves(reqs))
+	last, assigns := refs[len(refs)-1], chooseNodes(v, limit, now, limit.dropExcessMoves(reqs), files)
 	if len(assigns) > maxAssigns {
 		assigns = assigns[:maxAssigns]
 		last = tree.Ref{Path: assigns[maxAssigns-1].Path, Epoch: assigns[maxAssigns-1].Epoch}
@@ -43,11 +43,14 @@ func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlo
 }
 
 // chooseNodes returns an assignment for each request that fits on some node.
-func chooseNodes(v fsm.View, limit moveLimit, now time.Duration, reqs []tree.Request) []tree.Assign {
+func chooseNodes(v fsm.View, limit moveLimit, now time.Duration, reqs []tree.Request, files FileIndex) []tree.Assign {
 	if len(reqs) == 0 {
 		return nil
 	}
 	in := placementInput(v, now)
+	if files != nil {
+		in.HasFiles = files.HasFiles
+	}
 	denied := make(map[string]string) // by path: why the child does not go to the requested node
 	for i := range reqs {
 		if why := dropRequestedNode(&reqs[i], in); why != "" {
@@ -115,7 +118,7 @@ func placementInput(v fsm.View, now time.Duration) placement.Input {
 		case n.State != fsm.NodeAlive:
 			p.Why = "is lost"
 		case n.Draining:
-			p.Why = "is draining"
+			p.Why, p.OnlyDraining = "is draining", n.IsOnlyDraining()
 		case n.Stopping:
 			p.Why = "stops"
 		case n.Paused != nil:
@@ -155,6 +158,9 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	}
 	if use := v.ResolveUses(&req); use != "" {
 		return placement.Result{Why: fmt.Sprintf("it uses %s, and there is no such port yet; add the port to the tree %s", use, tree.TreeName(use))}, true
+	}
+	if waitsFor := v.TieToVolumes(&req); waitsFor != "" {
+		return placement.Result{Why: waitsFor}, true
 	}
 	in := placementInput(v, v.Clock())
 	denied := dropRequestedNode(&req, in)

@@ -19,6 +19,7 @@ type Decider struct {
 	backlog         backlog
 	unfit           unfitSearch
 	moves           *moveSearches // a pointer, so that a Decider stays comparable; nil until it is first needed
+	files           FileIndex     // may be nil
 	lastUnfitSearch time.Duration // cluster time of the last search for children that do not fit their node
 }
 
@@ -26,7 +27,17 @@ type Decider struct {
 type moveSearches struct {
 	drains     drainSearch
 	rebalances rebalanceSearch
+	volumes    volumeSearch
 }
+
+// FileIndex knows which nodes have which shipped files. That is not in the replicated state.
+type FileIndex interface {
+	// HasFiles reports whether a node has the folder for its architecture, among the files of a child of a tree.
+	HasFiles(node, treeName string, files []tree.Files) bool
+}
+
+// SetFileIndex makes d prefer nodes that need not fetch the files of a child.
+func (d *Decider) SetFileIndex(files FileIndex) { d.files = files }
 
 // unfitSearchInterval is the time between two searches for children that do not fit their node. Waiting
 // children are tried again at the same interval, because the record of what a node lacks expires with
@@ -124,6 +135,7 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 		d.moves = new(moveSearches)
 	}
 	cmds = append(cmds, d.moves.drains.dueEvictions(v, in.now, in.searchUnfit)...)
+	cmds = append(cmds, d.moves.volumes.dueCommands(v, in.now, in.searchUnfit)...)
 	if in.searchUnfit {
 		cmds = append(cmds, evictCommands(d.unfit.findUnfit(v))...)
 		cmds = append(cmds, d.moves.rebalances.dueEvictions(v, in.now)...)
@@ -132,7 +144,7 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	if len(cmds) > 0 {
 		return cmds // placement needs the state after these
 	}
-	if assigns := dropRiskyJobPlacements(assignWaitingRuns(v, in.moveLimit, in.now, &d.backlog), d.times, v, in.seen); len(assigns) > 0 {
+	if assigns := dropRiskyJobPlacements(assignWaitingRuns(v, in.moveLimit, in.now, &d.backlog, d.files), d.times, v, in.seen); len(assigns) > 0 {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeAssign, Assign: assigns})
 	}
 	return cmds

@@ -56,7 +56,7 @@ func drainCommands(v fsm.View, now time.Duration, nodes []string) (cmds []fsm.Co
 			continue
 		}
 		others, eachNode, busy := evictableOn(v, id)
-		workers = append(workers, others...)
+		workers = append(workers, slices.DeleteFunc(others, hasVolume)...) // volumes.go evicts these
 		if !busy {
 			leaving[id] = eachNode
 		}
@@ -110,12 +110,12 @@ func expectedRequests(v fsm.View, draining []string) (reqs []tree.Request) {
 	}
 	for _, name := range v.TreeNames() {
 		for _, r := range v.Tree(name).Departing(draining...) {
-			if missingRequirement(v, &r) == "" {
+			if !hasVolume(r) && missingRequirement(v, &r) == "" {
 				reqs = append(reqs, r)
 			}
 		}
 	}
-	return reqs
+	return append(volumeMoveClaims(v), reqs...)
 }
 
 // whyNowhere says for each of the workers why no node can take it after the expected requests have been placed. The
@@ -161,7 +161,8 @@ type Leaving struct {
 	Path string
 	// Nowhere is the reason why no other node fits. It is empty if another node fits.
 	Nowhere string
-	// Stays is true if the child keeps running on the node for that reason, unless the drain is forced.
+	// Stays is true if the child keeps running on the node for that reason. If the drain is forced, only a
+	// child with volumes does.
 	Stays bool
 }
 
@@ -181,13 +182,17 @@ func Leavers(v fsm.View, node string) []Leaving {
 		}
 	}
 	workers = append(workers, evictable...)
+	for i, r := range workers {
+		workers[i].Stays = r.Stays && !hasVolume(r) // its volumes move with it
+	}
 	in := placementInput(v, v.Clock())
 	in.Nodes = slices.DeleteFunc(in.Nodes, func(n placement.Node) bool { return n.ID == node })
 	expected := slices.DeleteFunc(expectedRequests(v, drainingNodes(v)), func(r tree.Request) bool { return v.Where()[r.Path] == node })
 	all := make([]Leaving, len(workers))
 	for i, nowhere := range whyNowhere(v, in, expected, workers) {
 		path := workers[i].Path
-		all[i] = Leaving{Path: path, Nowhere: nowhere, Stays: nowhere != "" && undecided[path] && staysWithoutRoom(v, path)}
+		stays := hasVolume(workers[i]) || undecided[path] && staysWithoutRoom(v, path)
+		all[i] = Leaving{Path: path, Nowhere: nowhere, Stays: nowhere != "" && stays}
 	}
 	return all
 }

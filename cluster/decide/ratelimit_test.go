@@ -120,7 +120,7 @@ func TestRateLimitedMoves(t *testing.T) {
 			other.Name = "other"
 			s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: other})
 			s.M.View(func(v fsm.View) {
-				if got := assignWaitingRuns(v, moveLimit{massLoss: recentLosses(v, s.Clock), on: true}, s.Clock, new(backlog)); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
+				if got := assignWaitingRuns(v, moveLimit{massLoss: recentLosses(v, s.Clock), on: true}, s.Clock, new(backlog), nil); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
 					t.Errorf("a new tree waits behind the rate-limited moves: %d placed", len(got))
 				}
 			})

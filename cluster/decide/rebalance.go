@@ -131,7 +131,7 @@ func (p *rebalancer) unevenSets(name string) (sets []instanceSet) {
 
 func mayMoveForBalance(instance supervisor.Inspected) bool {
 	spec := instance.Spec()
-	return instance.Worker() && !instance.Exclusive() && !spec.Stays && spec.Job == nil &&
+	return instance.Worker() && !instance.Exclusive() && !spec.Stays && spec.Job == nil && len(spec.Program.Volumes) == 0 &&
 		spec.Placement.Mode != tree.Pack && len(spec.Placement.Nodes) == 0
 }
 

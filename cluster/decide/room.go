@@ -116,7 +116,7 @@ func movesServedByExtras(v fsm.View, reqs []tree.Request) (moves []tree.Request)
 func placeInOrderOfNeed(v fsm.View, reqs []tree.Request, in placement.Input) []placement.Result {
 	kept := keepRoomForEachNode(v, &in)
 	others := slices.DeleteFunc(slices.Clone(reqs), func(r tree.Request) bool { return r.Home != "" })
-	first := slices.Concat(kept.claims, movesServedByExtras(v, others))
+	first := slices.Concat(kept.claims, volumeMoveClaims(v), movesServedByExtras(v, others))
 	placed := placement.Choose(slices.Concat(first, others), in)[len(first):]
 	results := make([]placement.Result, len(reqs))
 	for i, r := range reqs {

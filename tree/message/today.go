@@ -302,7 +302,32 @@ var Today = Catalog{
 	// Circuit breakers of nodes.
 	"circuit.half-open": "node {0}: circuit half-open: at most {1} children at once are placed there as a trial",
 
+	// Volumes.
+	"volume.created":       "tree {0} has a new, empty volume on {2}: {1}",
+	"volume.imported":      "tree {0} has an imported volume on {2}: {1} (by {3})",
+	"volume.removed":       "tree {0} no longer has the volume {1}, whose data is deleted (by {2})",
+	"volume.copying":       "tree {0} begins to copy {1} from {2} to {3}[ (by {4})]",
+	"volume.moved":         "tree {0} has moved {1} from {2} to {3}; the last pass took {4}",
+	"volume.stays":         "tree {0} keeps {1} on {2}: the move has ended[ because {3}]",
+	"planned.volume-stays": "{path} stays on {node}, because its volumes do",
+	"volume.unknown":       "there is no volume {0q}; selfware-node volumes lists them",
+	"volume.name":          "refused: {0q} is not the name of a volume, such as shop/pgdata",
+	"volume.in-use":        "refused: {1} is using the volume {0}; stop it first: selfware-node stop {1}",
+	"volume.busy":          "refused: another {1} of the volume {0} is under way; see selfware-node volumes",
+	"volume.exists":        "refused: the volume {0} exists on {1}; add --replace to replace its data",
+	"move.volume.paused":   "refused: {0} or its node is paused, so it cannot be stopped to move its volumes; resume it first",
+	"move.volume.group":    "refused: {0} has volumes, so it cannot move together with a restart of its group; leave out --group",
+	"move.volume.down":     "refused: the volume {0} cannot be copied, because its node {1} is not running; see selfware-node status",
+	"leave.volumes":        "refused: {0} has the only copy of {1}; drain the node first, or give up the data with --lose {2}",
+	"leave.not-home":       "refused: {0} does not have a volume {1q}",
+	"cluster.volumes":      "refused: the cluster would exceed its limit of {0} volumes; remove the unused volumes that selfware-node volumes lists",
+
 	// More reasons why a spec is invalid.
+	"spec.files.arch":          "cannot use {0}: files must be one folder for all architectures, or one folder for each",
+	"spec.files.source":        "cannot use {0}: files must have a path, a URL or a valid digest",
+	"spec.volume.moves":        "cannot use {0}: it has volumes, so only move and drain move it; remove move_after, move_on and rebalance",
+	"spec.volume.name":         "cannot use {0}: {1q} is not a valid name for a volume; use 1 to 32 letters, digits, - and _",
+	"spec.volume.twice":        "cannot use {0}: {2} also has the volume {1}, and a volume can have only one user",
 	"spec.after.path":          "cannot use tree {0}: after: {1q} is not a valid path: {2}",
 	"spec.each_node":           "cannot use {0}: move_after, move_on and spread have no effect with each_node, whose instances never move or share a node",
 	"spec.exits.exit":          "{0} has {1q}, which is neither an exit code from 0 to 255 nor the full name of a signal that terminates a process",

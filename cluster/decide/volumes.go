@@ -1,0 +1,326 @@
+package decide
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file takes the steps of a transfer of volumes that follow from the replicated state alone: it begins creations
+// and the moves of a drain, chooses targets, stops workers, and ends transfers that cannot succeed. The steps that
+// depend on a node's disk, VolumeCopied and VolumeCommit, are proposed by package internal/ship.
+
+// After a failed move, a drain waits before it tries again, because each attempt may stop the worker. The delay doubles.
+const (
+	firstMoveRetry = 5 * time.Second
+	maxMoveRetry   = 10 * time.Minute
+)
+
+// maxVolumeCommands limits the commands about volumes in one log entry.
+const maxVolumeCommands = 256
+
+// volumeSearch finds the commands about volumes that are due.
+type volumeSearch struct {
+	roster *fsm.Roster // at the last search for volumes on drained nodes
+}
+
+// dueCommands returns the commands that are due. Unless periodic is set, it looks for volumes on drained nodes only
+// after the nodes have changed.
+func (s *volumeSearch) dueCommands(v fsm.View, now time.Duration, periodic bool) (cmds []fsm.Command) {
+	for _, t := range v.Transfers() {
+		cmds = append(cmds, nextTransferCommands(v, now, t)...)
+	}
+	if len(cmds) == 0 { // the other searches need the state after these
+		cmds = placedWorkerCommands(v)
+	}
+	if len(cmds) == 0 && len(v.Volumes()) > 0 && (periodic || s.roster != v.Roster()) {
+		s.roster, cmds = v.Roster(), drainVolumeCommands(v, now)
+	}
+	return cmds[:min(len(cmds), maxVolumeCommands)]
+}
+
+func volumeCommand(c fsm.VolumeChange) fsm.Command {
+	return fsm.Command{Type: fsm.TypeVolume, Volume: &c}
+}
+
+func hasVolume(r tree.Request) bool { return r.Volume != "" }
+
+// nextTransferCommands returns the next step of a transfer, if the leader can take it now.
+func nextTransferCommands(v fsm.View, now time.Duration, t fsm.Transfer) []fsm.Command {
+	step := fsm.VolumeChange{Op: fsm.VolumeAbort, Transfer: t.Generation}
+	why, ends := whyTransferEnds(v, t)
+	switch {
+	case ends:
+		step.Why = why
+	case t.Phase == fsm.TransferChoosing:
+		result := chooseTargets(v, now, []fsm.Transfer{t})[0]
+		if result.Node == "" {
+			step.Why = result.Why
+		} else {
+			step.Op, step.Node = fsm.VolumeTarget, result.Node
+		}
+	case t.Phase != fsm.TransferStopping:
+		return nil
+	case slices.ContainsFunc(v.VolumeUsers(t.Volumes...), func(path string) bool { return v.Where()[path] != "" }):
+		return stopCommands(v, t)
+	default:
+		step.Op = fsm.VolumeFreeze
+	}
+	return []fsm.Command{volumeCommand(step)}
+}
+
+// whyTransferEnds reports whether a transfer must end without a commit. The reason is empty if the transfer has not
+// failed, but is no longer needed.
+func whyTransferEnds(v fsm.View, t fsm.Transfer) (why string, ends bool) {
+	for _, id := range []string{t.From, t.To} {
+		switch n := v.Roster().Node(id); {
+		case id == "":
+		case n == nil:
+			return "its node is no longer in the cluster", true
+		case n.State != fsm.NodeAlive:
+			return n.Name + " is not running", true
+		}
+	}
+	users := v.VolumeUsers(t.Volumes...)
+	if t.Kind == fsm.TransferCreate {
+		return "", !slices.ContainsFunc(users, func(path string) bool { return v.Where()[path] == t.To })
+	}
+	if t.Kind != fsm.TransferMove || t.Phase == fsm.TransferChoosing {
+		return "", false
+	}
+	if target := v.Roster().Node(t.To); !target.Eligible() {
+		return target.Name + " no longer takes children", true
+	}
+	if t.Phase == fsm.TransferFinal {
+		return "", false
+	}
+	for _, path := range users {
+		if name := volumeLeftBehind(v, t, path); name != "" {
+			return fmt.Sprintf("%s has got another volume, %s", path, name), true
+		}
+	}
+	return "", t.Drain && !v.Roster().Node(t.From).Draining
+}
+
+// volumeLeftBehind returns a volume of the worker at path that is on the source of a move but is not part of it, or "".
+func volumeLeftBehind(v fsm.View, t fsm.Transfer, path string) string {
+	for _, name := range v.VolumesByPath()[path] {
+		if volume, exists := v.Volume(name); exists && volume.Home == t.From && !slices.Contains(t.Volumes, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// stopCommands returns the commands that make the users of a move's volumes stop when their turn comes.
+func stopCommands(v fsm.View, t fsm.Transfer) (cmds []fsm.Command) {
+	how := fsm.Evict{Cause: tree.CauseOperator, Why: t.By, To: t.To}
+	if t.Drain {
+		how = fsm.Evict{Cause: tree.CauseDrain}
+	}
+	for _, path := range v.VolumeUsers(t.Volumes...) {
+		cmds = append(cmds, evictIfPossible(v, path, how)...)
+	}
+	return cmds
+}
+
+// evictIfPossible returns the command that evicts the worker at path from its node, unless that would have no effect.
+func evictIfPossible(v fsm.View, path string, how fsm.Evict) []fsm.Command {
+	t := v.Tree(tree.TreeName(path))
+	if !t.MayEvict(path) {
+		return nil
+	}
+	worker, _ := t.Find(path)
+	how.Node, how.Lives = v.Where()[path], []tree.Ref{{Path: path, Epoch: worker.Epoch()}}
+	return []fsm.Command{{Type: fsm.TypeEvict, Evict: &how}}
+}
+
+// placedWorkerCommands creates the volumes that a worker lacks on its node. A worker whose volumes are on another node is
+// evicted, so that it is placed there. That happens when a new revision gives a running worker an existing volume.
+func placedWorkerCommands(v fsm.View) (cmds []fsm.Command) {
+	var paths []string
+	for path, names := range v.VolumesByPath() { // order-free: sorted below
+		if node := v.Where()[path]; node != "" && slices.ContainsFunc(names, func(name string) bool { return !isVolumeOn(v, name, node) }) {
+			paths = append(paths, path)
+		}
+	}
+	slices.Sort(paths)
+	for _, path := range paths {
+		node := v.Roster().Node(v.Where()[path])
+		if node == nil || node.State != fsm.NodeAlive {
+			continue
+		}
+		switch missing, elsewhere := missingVolumes(v, path, node.ID); {
+		case elsewhere != "":
+			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + elsewhere + " is on another node"})...)
+		case len(missing) > 0 && v.HasRoomForVolumes(len(missing)):
+			cmds = append(cmds, volumeCommand(fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: missing, Node: node.ID}))
+		}
+	}
+	return cmds
+}
+
+func isVolumeOn(v fsm.View, name, node string) bool {
+	volume, exists := v.Volume(name)
+	return exists && volume.Home == node
+}
+
+// missingVolumes returns the volumes of a worker that neither exist nor are on their way, and one volume that is on a
+// node other than the given one.
+func missingVolumes(v fsm.View, path, node string) (missing []string, elsewhere string) {
+	for _, name := range v.VolumesByPath()[path] {
+		volume, exists := v.Volume(name)
+		switch _, coming := v.TransferOf(name); {
+		case exists && volume.Home != node:
+			elsewhere = name
+		case !exists && !coming:
+			missing = append(missing, name)
+		}
+	}
+	return missing, elsewhere
+}
+
+// drainVolumeCommands begins to move the volumes off the drained nodes, if another node fits their workers.
+func drainVolumeCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
+	moves := slices.DeleteFunc(movesOffDrainedNodes(v), func(t fsm.Transfer) bool {
+		volume, _ := v.Volume(t.Volumes[0])
+		return now < nextMoveAttempt(volume.Failure)
+	})
+	if len(moves) == 0 {
+		return nil
+	}
+	for i, result := range chooseTargets(v, now, moves) {
+		if result.Node != "" {
+			cmds = append(cmds, volumeCommand(fsm.VolumeChange{Op: fsm.VolumeDrain, Volumes: moves[i].Volumes, Node: result.Node}))
+		}
+	}
+	return cmds
+}
+
+// nextMoveAttempt returns the cluster time from which a drain may try again after a failure, which may be nil.
+func nextMoveAttempt(f *fsm.MoveFailure) time.Duration {
+	if f == nil {
+		return 0
+	}
+	return f.At + tree.Backoff{Kind: tree.Exponential, Base: firstMoveRetry, Max: maxMoveRetry}.Duration(f.Count-1)
+}
+
+// movesOffDrainedNodes returns the moves that would empty the drained nodes, without their targets. The volumes of one
+// worker move together. Those of each_node instances and of paused workers stay.
+func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
+	together := make(map[string]*fsm.Transfer) // by node, and worker or unused volume
+	for _, volume := range v.Volumes() {
+		home := v.Roster().Node(volume.Home)
+		if home == nil || !home.IsOnlyDraining() {
+			continue
+		}
+		users := v.VolumeUsers(volume.Name)
+		if slices.ContainsFunc(users, func(path string) bool { return !mayLeaveWithVolumes(v, path) }) {
+			continue
+		}
+		key := fmt.Sprint(volume.Home, users)
+		if len(users) == 0 {
+			key += volume.Name
+		}
+		if _, busy := v.TransferOf(volume.Name); busy {
+			continue
+		}
+		if together[key] == nil {
+			together[key] = &fsm.Transfer{From: volume.Home}
+		}
+		together[key].Volumes = append(together[key].Volumes, volume.Name)
+	}
+	for _, key := range slices.Sorted(maps.Keys(together)) {
+		moves = append(moves, *together[key])
+	}
+	return moves
+}
+
+// mayLeaveWithVolumes reports whether a drain may begin to move the volumes of a worker.
+func mayLeaveWithVolumes(v fsm.View, path string) bool {
+	worker, found := v.Tree(tree.TreeName(path)).Find(path)
+	return found && !worker.PerNode() && worker.Paused() == nil && !slices.ContainsFunc(v.VolumesByPath()[path], func(name string) bool {
+		_, busy := v.TransferOf(name)
+		return busy
+	})
+}
+
+// chooseTargets chooses a target for each move, or checks the target that it has. It avoids the target of a move that
+// has just failed.
+func chooseTargets(v fsm.View, now time.Duration, moves []fsm.Transfer) []placement.Result {
+	in := placementInput(v, now)
+	for i := range in.Nodes {
+		if n := &in.Nodes[i]; n.Eligible && slices.ContainsFunc(moves, func(t fsm.Transfer) bool { return t.From == n.ID }) {
+			n.Eligible, n.Why = false, "has the volume now"
+		}
+	}
+	reqs := slices.Concat(keepRoomForEachNode(v, &in).claims, expectedRequests(v, drainingNodes(v)))
+	first := len(reqs)
+	for _, t := range moves {
+		r := requestOnTarget(v, t)
+		if volume, _ := v.Volume(t.Volumes[0]); volume.Failure != nil {
+			r.Avoid = []string{volume.Failure.To}
+		}
+		reqs = append(reqs, r)
+	}
+	return placement.PlaceAll(reqs, in)[first:]
+}
+
+// requestOnTarget returns what the user of a move's volumes needs of the target. Unused volumes fit on any node that
+// runs processes.
+func requestOnTarget(v fsm.View, t fsm.Transfer) tree.Request {
+	r := tree.Request{Ref: tree.Ref{Path: t.Volumes[0]}}
+	for _, path := range v.VolumeUsers(t.Volumes...) {
+		if asked, found := v.Tree(tree.TreeName(path)).Asks(path); found {
+			r = asked
+			missingRequirement(v, &r) // for its uses; if something is missing, it is missing on every node
+		}
+	}
+	r.Stays, r.Volume, r.Last, r.Avoid, r.Only = false, "", "", nil, t.To
+	return r
+}
+
+// volumeMoveClaims returns requests that keep room for the workers whose volumes are being moved: on the target, and on
+// the source once they have stopped there, since the move may still fail.
+func volumeMoveClaims(v fsm.View) (claims []tree.Request) {
+	for _, t := range v.Transfers() {
+		if t.Kind != fsm.TransferMove || t.Phase == fsm.TransferChoosing {
+			continue
+		}
+		r := requestOnTarget(v, t)
+		claims = append(claims, r)
+		if t.Phase != fsm.TransferCopying && v.Where()[r.Path] == "" {
+			r.Only = t.From
+			claims = append(claims, r)
+		}
+	}
+	return claims
+}
+
+// WhyVolumeStays returns why a volume on a drained node is not being moved, or "" if nothing keeps it there.
+func WhyVolumeStays(v fsm.View, name string) string {
+	volume, exists := v.Volume(name)
+	if _, busy := v.TransferOf(name); busy || !exists {
+		return ""
+	}
+	for _, path := range v.VolumeUsers(name) {
+		switch worker, found := v.Tree(tree.TreeName(path)).Find(path); {
+		case found && worker.PerNode():
+			return "it belongs to the each_node instance " + path
+		case found && worker.Paused() != nil:
+			return worker.Paused().String()
+		}
+	}
+	if result := chooseTargets(v, v.Clock(), []fsm.Transfer{{From: volume.Home, Volumes: []string{name}}})[0]; result.Node == "" {
+		return result.Why
+	}
+	if volume.Failure != nil {
+		return "its last move failed: " + volume.Failure.Why
+	}
+	return ""
+}

@@ -1,0 +1,110 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file applies the rules of volumes.go to the requests and the orders of workers.
+
+// TieToVolumes restricts a request to the home of the worker's volumes. If the worker cannot be placed now, it returns
+// the reason. A worker whose volumes do not exist yet may go to any node.
+func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
+	names := v.s.volumesByPath[r.Path]
+	if len(names) == 0 {
+		return ""
+	}
+	var first Volume
+	for _, name := range names {
+		if t, found := v.s.volumes.transferOf(name); found && t.keepsUsersStopped() {
+			return v.s.describeTransfer(t, name)
+		}
+		switch volume, exists := v.s.volumes.find(name); {
+		case !exists:
+		case first.Name == "":
+			first = volume
+		case volume.Home != first.Home:
+			return fmt.Sprintf("its volume %s is on %s, but %s is on %s; move it to one of these nodes", first.Name, first.HomeName, name, volume.HomeName)
+		}
+	}
+	switch {
+	case first.Name == "":
+		r.Stays, r.Volume = false, ""
+	case v.s.nodes[first.Home] == nil || r.Home != "" && r.Home != first.Home:
+		return fmt.Sprintf("its volume %s is on a node %s that is no longer in this cluster", first.Name, first.HomeName)
+	case r.Home == "":
+		r.Stays, r.Volume, r.Last, r.Only = true, first.Name, first.Home, ""
+	}
+	return ""
+}
+
+func (s *state) describeTransfer(t Transfer, name string) string {
+	if t.Kind == TransferImport {
+		return "its volume " + name + " is being imported"
+	}
+	return "its volume " + name + " is being moved to " + s.nodeName(t.To)
+}
+
+// nodeName returns the name of a node, or its id if the state has no such node.
+func (s *state) nodeName(id string) string {
+	if n := s.nodes[id]; n != nil {
+		return n.Name
+	}
+	return id
+}
+
+// IsOnlyDraining reports whether the node would be Eligible if it were not being drained. Such a node still starts the
+// workers whose volumes it has, since they can run nowhere else.
+func (n *Node) IsOnlyDraining() bool {
+	undrained := *n
+	undrained.Draining = false
+	return n.Draining && undrained.Eligible()
+}
+
+// mayAssign reports whether the worker at path may be placed on a node.
+func (s *state) mayAssign(path string, n *Node) bool {
+	if len(s.volumesByPath[path]) == 0 {
+		return n.Eligible()
+	}
+	r := tree.Request{Ref: tree.Ref{Path: path}}
+	switch waitsFor := (View{s}).TieToVolumes(&r); {
+	case waitsFor != "":
+		return false
+	case r.Volume != "":
+		return r.Last == n.ID && (n.Eligible() || n.IsOnlyDraining())
+	}
+	return n.Eligible()
+}
+
+// hasVolumeOn reports whether a volume of the worker at path has its home on a node.
+func (s *state) hasVolumeOn(path, nodeID string) bool {
+	return slices.ContainsFunc(s.volumesByPath[path], func(name string) bool {
+		volume, exists := s.volumes.find(name)
+		return exists && volume.Home == nodeID
+	})
+}
+
+// addVolumesToOrder fills in the generations of the order's volumes. It returns false if the node must not get the
+// order yet. A life that is about to stop keeps its order, because the node would otherwise stop it out of turn.
+func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
+	if o.Program == nil || len(o.Program.Volumes) == 0 {
+		return true
+	}
+	treeName, program, usable := tree.TreeName(o.Path), *o.Program, true
+	program.Volumes = slices.Clone(program.Volumes)
+	for i, wanted := range program.Volumes {
+		name := wanted.FullName(treeName, o.Instance)
+		volume, exists := s.volumes.find(name)
+		transfer, _ := s.volumes.transferOf(name)
+		if !exists || volume.Home != nodeID || transfer.Phase == TransferFinal {
+			usable = false
+			continue
+		}
+		program.Volumes[i].Generation, program.Volumes[i].Opened = volume.Generation, volume.Opened
+	}
+	o.Program = &program
+	c, found := s.trees[treeName].Find(o.Path)
+	return usable || !found || c.Epoch() != o.Epoch || c.Phase() == tree.PhaseStopping
+}

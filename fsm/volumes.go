@@ -1,0 +1,268 @@
+package fsm
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file records where the volumes are, and keeps workers from starting anywhere else (P23).
+//
+// A volume has one home node and one current generation. Its folder on that node records the generation too, and the
+// node starts a worker only if both agree. Only the commit of a transfer changes them (transfers.go). A worker is
+// placed only on the home of its volumes, and gets no order to start while a volume is missing, is elsewhere, or is in
+// the final phase of a transfer.
+
+// MaxVolumes is the maximum number of volumes in a cluster.
+const MaxVolumes = 1000
+
+// volumeLevel is the first level that has volumes.
+const volumeLevel = 2
+
+// Volume is the replicated record of a volume.
+type Volume struct {
+	// Name is the full name, such as shop/pgdata.
+	Name string `cbor:"1,keyasint"`
+	// ID is the first generation. It distinguishes the volume from earlier volumes of the same name.
+	ID uint64 `cbor:"2,keyasint"`
+	// Home is the id of the node that has the volume. HomeName is its name, which outlasts the node's record.
+	Home     string `cbor:"3,keyasint"`
+	HomeName string `cbor:"4,keyasint"`
+	// Generation and Opened are those of tree.Volume.
+	Generation uint64 `cbor:"5,keyasint"`
+	Opened     uint64 `cbor:"6,keyasint"`
+	// Since is the leader's wall clock when the volume came to its home, in Unix milliseconds.
+	Since int64 `cbor:"7,keyasint"`
+	// Failure is set if the last move of the volume failed.
+	Failure *MoveFailure `cbor:"8,keyasint,omitempty"`
+}
+
+// MoveFailure says why a volume could not be moved.
+type MoveFailure struct {
+	Why string `cbor:"1,keyasint"`
+	// To is the id of the target, if one was chosen.
+	To string        `cbor:"2,keyasint,omitempty"`
+	At time.Duration `cbor:"3,keyasint"` // cluster time
+	// Count is how many moves in a row have failed.
+	Count int `cbor:"4,keyasint"`
+}
+
+// RemovedVolume identifies a volume that an operator has removed, so that nodes may delete their copies of it.
+type RemovedVolume struct {
+	Name string `cbor:"1,keyasint"`
+	ID   uint64 `cbor:"2,keyasint"`
+}
+
+// volumeTable is the replicated state of volumes. Its slices are replaced, never modified, because an Image may
+// share them.
+type volumeTable struct {
+	Volumes   []Volume   `cbor:"1,keyasint,omitempty"` // sorted by name
+	Transfers []Transfer `cbor:"2,keyasint,omitempty"` // oldest first
+	// Removed has the last MaxVolumes removals, oldest first.
+	Removed []RemovedVolume `cbor:"3,keyasint,omitempty"`
+	// Counter is the last number that nextVolumeNumber returned.
+	Counter uint64 `cbor:"4,keyasint,omitempty"`
+}
+
+// numbersPerGeneration is the range of volume numbers that one generation of the cluster may use.
+const numbersPerGeneration = 1_000_000_000
+
+// nextVolumeNumber returns a number that is greater than all earlier ones, even those that a forced recovery has lost.
+func (s *state) nextVolumeNumber() uint64 {
+	s.volumes.Counter = max(s.volumes.Counter, (max(s.generation, 1)-1)*numbersPerGeneration) + 1
+	return s.volumes.Counter
+}
+
+func (t *volumeTable) search(name string) (int, bool) {
+	return slices.BinarySearchFunc(t.Volumes, name, func(v Volume, name string) int { return cmp.Compare(v.Name, name) })
+}
+
+func (t *volumeTable) find(name string) (Volume, bool) {
+	if i, found := t.search(name); found {
+		return t.Volumes[i], true
+	}
+	return Volume{}, false
+}
+
+func (t *volumeTable) put(v Volume) {
+	i, found := t.search(v.Name)
+	t.Volumes = slices.Clone(t.Volumes)
+	if found {
+		t.Volumes[i] = v
+	} else {
+		t.Volumes = slices.Insert(t.Volumes, i, v)
+	}
+}
+
+// keepCurrentVolumes replaces the volumes of a restored state with the current ones, because a restore does not change
+// what is on the disks. A snapshot of another cluster adds its volumes, whose homes are not nodes of this cluster. So
+// their workers wait until an operator imports or removes them.
+func (s *state) keepCurrentVolumes(current *state) {
+	saved := s.volumes
+	s.volumes = current.volumes
+	if s.clusterID == current.clusterID {
+		return
+	}
+	for _, v := range saved.Volumes {
+		if _, exists := s.volumes.find(v.Name); !exists {
+			v.Failure = nil
+			s.volumes.put(v)
+		}
+	}
+	s.volumes.Counter = max(s.volumes.Counter, saved.Counter)
+}
+
+// updateVolumeUser updates the volumes of one path in s.volumesByPath.
+func (s *state) updateVolumeUser(t *supervisor.Tree, path string) {
+	if names := t.Volumes(path); names != nil {
+		s.volumesByPath[path] = names
+	} else {
+		delete(s.volumesByPath, path)
+	}
+}
+
+// usersOfVolumes returns the paths of the workers that use one of the volumes, sorted.
+func (s *state) usersOfVolumes(names []string) (paths []string) {
+	for path, used := range s.volumesByPath { // order-free: sorted below
+		if slices.ContainsFunc(used, func(name string) bool { return slices.Contains(names, name) }) {
+			paths = append(paths, path)
+		}
+	}
+	slices.Sort(paths)
+	return paths
+}
+
+// placedUserOf returns a worker that uses one of the volumes and has a node, or "" if there is none.
+func (s *state) placedUserOf(names []string) string {
+	for _, path := range s.usersOfVolumes(names) {
+		if s.placed.where[path] != "" {
+			return path
+		}
+	}
+	return ""
+}
+
+// markVolumesChanged makes the leader send the orders of the volumes' users again, and try to place those that wait.
+func (s *state) markVolumesChanged(names []string) {
+	for _, path := range s.usersOfVolumes(names) {
+		s.changed[path] = true
+	}
+}
+
+// checkVolumeLimit refuses specs that would take the cluster above MaxVolumes.
+func (s *state) checkVolumeLimit(next specsByName) error {
+	added := 0
+	for _, name := range slices.Sorted(maps.Keys(next)) {
+		added += s.countNewVolumes(name, next[name].Children)
+	}
+	if added > 0 && len(s.volumes.Volumes)+added > MaxVolumes {
+		return refusalError("cluster.volumes", numberText(MaxVolumes))
+	}
+	return nil
+}
+
+// countNewVolumes counts the volumes that the workers need at the least, for names that the tree has not used before.
+func (s *state) countNewVolumes(treeName string, children []tree.ChildSpec) (count int) {
+	for i := range children {
+		c := &children[i]
+		count += s.countNewVolumes(treeName, c.Children)
+		if c.Program == nil {
+			continue
+		}
+		instances := max(1, c.Replicas)
+		if c.Pool != nil {
+			instances = c.Pool.Size
+		}
+		for _, v := range c.Program.Volumes {
+			if _, exists := s.volumes.find(v.FullName(treeName, "")); !exists {
+				count += instances
+			}
+		}
+	}
+	return count
+}
+
+// removeVolume forgets a volume that no worker uses at the moment, and lets the nodes delete it.
+func (s *state) removeVolume(name, by string) Result {
+	names := []string{name}
+	if _, exists := s.volumes.find(name); !exists {
+		return Result{Err: unknownVolumeError(name)}
+	}
+	if path := s.placedUserOf(names); path != "" {
+		return Result{Err: refusalError("volume.in-use", text(name), text(path))}
+	}
+	s.forgetVolumes(names, by)
+	return Result{}
+}
+
+// forgetVolumes removes volumes, which must exist, and ends their transfers.
+func (s *state) forgetVolumes(names []string, by string) {
+	for _, name := range names {
+		if t, found := s.volumes.transferOf(name); found {
+			s.endTransfer(t, "")
+		}
+		i, _ := s.volumes.search(name)
+		removed := append(slices.Clip(s.volumes.Removed), RemovedVolume{Name: name, ID: s.volumes.Volumes[i].ID})
+		s.volumes.Removed = removed[max(0, len(removed)-MaxVolumes):]
+		s.volumes.Volumes = slices.Delete(slices.Clone(s.volumes.Volumes), i, i+1)
+		s.appendVolumeRecord("volume.removed", []string{name}, plainText(by))
+	}
+	s.markVolumesChanged(names)
+}
+
+// volumesOn returns the names of the volumes whose home is a node, sorted.
+func (s *state) volumesOn(nodeID string) (names []string) {
+	for _, v := range s.volumes.Volumes {
+		if v.Home == nodeID {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
+// CheckLeave returns an error unless lose names exactly the volumes whose home is the node.
+func (v View) CheckLeave(n *Node, lose []string) error {
+	at := v.s.volumesOn(n.ID)
+	for _, name := range lose {
+		if !slices.Contains(at, name) {
+			return refusalError("leave.not-home", plainText(n.Name), plainText(name))
+		}
+	}
+	kept := slices.DeleteFunc(at, func(name string) bool { return slices.Contains(lose, name) })
+	if len(kept) > 0 {
+		return refusalError("leave.volumes", plainText(n.Name), text(strings.Join(kept, ", ")), text(strings.Join(kept, " --lose ")))
+	}
+	return nil
+}
+
+// appendVolumeRecord adds a record about volumes of one tree. The tree's name and the volumes are the first arguments
+// of the message.
+func (s *state) appendVolumeRecord(messageID string, names []string, args ...text) {
+	args = append([]text{text(tree.TreeName(names[0])), text(strings.Join(names, ", "))}, args...)
+	s.appendRecord(Record{Kind: KindTree, Sentence: s.storedText(newMessage(messageID, args...))})
+}
+
+// Volumes returns all volumes, sorted by name. The result stays valid after the View, and must not be changed.
+func (v View) Volumes() []Volume { return v.s.volumes.Volumes }
+
+// Volume returns the volume with a full name.
+func (v View) Volume(name string) (Volume, bool) { return v.s.volumes.find(name) }
+
+// RemovedVolumes returns the most recent removals. The result stays valid after the View, and must not be changed.
+func (v View) RemovedVolumes() []RemovedVolume { return v.s.volumes.Removed }
+
+// LastGeneration returns a number that no generation of a volume or of a transfer has exceeded so far.
+func (v View) LastGeneration() uint64 { return v.s.volumes.Counter }
+
+// VolumesByPath returns the full names of the volumes of each worker that has any, including volumes that do not exist
+// yet. The caller must not change the result.
+func (v View) VolumesByPath() map[string][]string { return v.s.volumesByPath }
+
+// VolumeUsers returns the paths of the workers that use one of the volumes, sorted. A volume has one user at most,
+// except while its previous user stops.
+func (v View) VolumeUsers(names ...string) []string { return v.s.usersOfVolumes(names) }

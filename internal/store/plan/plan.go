@@ -1,0 +1,155 @@
+package plan
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// Plan says what the store of one node must keep, fetch and copy.
+type Plan struct {
+	Version Version  `cbor:"version"`
+	Folders []Wanted `cbor:"folders,omitempty"`
+	Volumes Volumes  `cbor:"volumes,omitzero"`
+}
+
+// Version orders plans. A store ignores a plan that is older than the plan that it has.
+type Version struct {
+	Generation uint64 `cbor:"generation"` // of the cluster
+	Term       uint64 `cbor:"term"`       // of the leader
+	Seq        uint64 `cbor:"seq"`        // within the term
+}
+
+// Compare returns -1, 0 or +1 if v is older than, equal to or newer than other.
+func (v Version) Compare(other Version) int {
+	return cmp.Or(cmp.Compare(v.Generation, other.Generation), cmp.Compare(v.Term, other.Term), cmp.Compare(v.Seq, other.Seq))
+}
+
+// Folder identifies shipped files. Trees never share a folder or a block.
+type Folder struct {
+	Tree   string `cbor:"tree" json:"tree"`
+	Digest string `cbor:"digest" json:"digest"`
+}
+
+// Peer is another node.
+type Peer struct {
+	ID      string `cbor:"id"`
+	Name    string `cbor:"name"`
+	Address string `cbor:"address"` // of its cluster port
+}
+
+// Wanted is a folder that a node must keep. The node fetches missing folders in the order of Plan.Folders.
+type Wanted struct {
+	Folder `cbor:"folder"`
+	// Prefetch is set if the node has the folder only in case a child fails over to it. The node may drop such a folder
+	// to make room for one that it needs.
+	Prefetch bool `cbor:"prefetch,omitempty"`
+	// Sources are nodes that have the folder, the best first.
+	Sources []Peer `cbor:"sources,omitempty"`
+	// Workers are the ids of the worker nodes that may fetch the folder from this node.
+	Workers []string `cbor:"workers,omitempty"`
+}
+
+// Volumes is the part of a Plan that is about volumes.
+type Volumes struct {
+	// All lists every volume of the cluster, so that the node can tell which of its copies are outdated.
+	All     []Volume `cbor:"all,omitempty"`
+	Removed []Volume `cbor:"removed,omitempty"` // only Name and ID are set
+	// LastGeneration is fsm.View.LastGeneration. The plan says nothing about copies with a higher generation.
+	LastGeneration uint64     `cbor:"last_generation,omitempty"`
+	Incoming       []Transfer `cbor:"incoming,omitempty"`
+	Outgoing       []Transfer `cbor:"outgoing,omitempty"`
+}
+
+// Volume is the current generation of a volume; see fsm.Volume.
+type Volume struct {
+	Name       string `cbor:"name"`
+	ID         uint64 `cbor:"id"`
+	Generation uint64 `cbor:"generation,omitempty"`
+	// Here is set if the node that receives the plan is the volume's home.
+	Here bool `cbor:"here,omitempty"`
+}
+
+// TransferKind is fsm.TransferKind.
+type TransferKind string
+
+// The kinds of transfers.
+const (
+	Create TransferKind = "create"
+	Import TransferKind = "import"
+	Move   TransferKind = "move"
+)
+
+// Transfer builds the next generation of volumes on a node; see fsm.Transfer.
+type Transfer struct {
+	Generation uint64       `cbor:"generation"`
+	Kind       TransferKind `cbor:"kind"`
+	// Volumes has the current generation of each volume. A volume that does not exist yet has Generation 0, and the
+	// generation of the transfer as its ID.
+	Volumes []Volume `cbor:"volumes"`
+	// Peer, for a move, is the source in Incoming and the target in Outgoing.
+	Peer Peer `cbor:"peer,omitzero"`
+	// Final is set once the volumes' worker has stopped for the last pass.
+	Final bool `cbor:"final,omitempty"`
+	// Program, for an incoming move, is what the target must be able to start, if the volumes have a worker.
+	Program *tree.Program `cbor:"program,omitempty"`
+}
+
+// Report says what a store has.
+type Report struct {
+	// Seq grows whenever the report changes, for as long as the store's process runs. Plan is the version of the plan that
+	// the store follows.
+	Seq  uint64  `cbor:"seq"`
+	Plan Version `cbor:"plan"`
+	// Arch is the node's architecture, as GOARCH names it.
+	Arch string `cbor:"arch"`
+	// Empty is set if the store has nothing at all, so that an empty plan need not be sent again.
+	Empty bool `cbor:"empty,omitempty"`
+	// Free is how many bytes the store may still use.
+	Free int64 `cbor:"free,omitempty"`
+	// Have lists the folders that are complete, verified and synced.
+	Have      []Folder         `cbor:"have,omitempty"`
+	Fetches   []Fetch          `cbor:"fetches,omitempty"`
+	Copies    []Copy           `cbor:"copies,omitempty"`
+	Transfers []TransferReport `cbor:"transfers,omitempty"`
+}
+
+// Fetch is a wanted folder that the node does not have yet.
+type Fetch struct {
+	Folder `cbor:"folder"`
+	// Done and Total are bytes. Total is 0 until the node has the manifest.
+	Done  int64 `cbor:"done,omitempty"`
+	Total int64 `cbor:"total,omitempty"`
+	// Failed says why the last attempt failed. The node keeps trying. NoSpace is set if the reason is a lack of space.
+	Failed  string `cbor:"failed,omitempty"`
+	NoSpace bool   `cbor:"no_space,omitempty"`
+}
+
+// Copy is a volume whose home is the node, according to the plan.
+type Copy struct {
+	Name string `cbor:"name"`
+	// Path is the folder that the worker gets.
+	Path string `cbor:"path"`
+	// Bytes is the disk space that the volume used when it was last measured.
+	Bytes int64 `cbor:"bytes,omitempty"`
+	// Fault says what the node found instead of the current generation. It is empty if all is well.
+	Fault string `cbor:"fault,omitempty"`
+}
+
+// TransferReport is the progress of an incoming transfer.
+type TransferReport struct {
+	Generation uint64 `cbor:"generation"`
+	// Pass counts from 1. It is 0 while the transfer waits for another transfer. Done and Total are bytes of this pass.
+	Pass  int   `cbor:"pass,omitempty"`
+	Done  int64 `cbor:"done,omitempty"`
+	Total int64 `cbor:"total,omitempty"`
+	// Estimate is how long the last pass is expected to take; 0 if that is not known yet.
+	Estimate time.Duration `cbor:"estimate,omitempty"`
+	// Copied is set when further passes would gain nothing, so the worker should stop.
+	Copied bool `cbor:"copied,omitempty"`
+	// Ready is set when the new generation is complete, verified and synced, so the transfer may be committed.
+	Ready bool `cbor:"ready,omitempty"`
+	// Failed says why the transfer cannot succeed. A creation keeps trying; the other kinds must be aborted.
+	Failed string `cbor:"failed,omitempty"`
+}
