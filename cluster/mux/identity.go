@@ -18,13 +18,17 @@ const (
 	Join                       // a new node that wants to join, or a probe of the port
 	API                        // an API client that a worker node forwards without authenticating it
 	Relay                      // between relays, on a port of their own
+	Store                      // HTTP to the store that has a node's shipped files and volumes
 )
 
-var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api", Relay: "relay"}
+var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api", Relay: "relay", Store: "store"}
 
 // workerMayDial and workerMayServe report whether a worker node may open, or accept, a connection for p.
-func (p Purpose) workerMayDial() bool  { return p == Session || p == Join || p == API || p == Relay }
-func (p Purpose) workerMayServe() bool { return p == HTTP || p == Join || p == Relay }
+func (p Purpose) workerMayDial() bool {
+	return p == Session || p == Join || p == API || p == Relay || p == Store
+}
+
+func (p Purpose) workerMayServe() bool { return p == HTTP || p == Join || p == Relay || p == Store }
 
 func (p Purpose) String() string {
 	if p.validate() != nil {
@@ -34,7 +38,7 @@ func (p Purpose) String() string {
 }
 
 func (p Purpose) validate() error {
-	if p < Raft || p > Relay {
+	if p < Raft || p > Store {
 		return fmt.Errorf("unknown purpose %d", byte(p))
 	}
 	return nil
