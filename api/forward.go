@@ -48,6 +48,9 @@ func (s *Server) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
 			return
 		}
 		v.problem = j.rememberUncertain(v.problem)
+		if j.bulk != nil {
+			v.retry = j.bulk.endAttempt() && v.retry
+		}
 		if !v.retry {
 			writeProblem(w, v.problem)
 			return
@@ -256,8 +259,8 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 		return attemptResult{problem: s.toProblem(err)}
 	}
 	head := make(chan struct{})
-	if j.redirect.id == "" && j.kind.isRetryable() {
-		watch.Go(func() { s.watchLeader(ctx, cancel, to.id, head, j.kind == follow) })
+	if j.redirect.id == "" && (j.kind.isRetryable() || j.kind == bulk) {
+		watch.Go(func() { s.watchLeader(ctx, cancel, to.id, head, j.kind == follow || j.kind == bulk) })
 	}
 	res, err := s.otherNodes.transport.RoundTrip(r)
 	close(head)
@@ -408,7 +411,7 @@ func newNodeTransport(dial func(ctx context.Context, network, addr string) (net.
 	}
 	return nodeTransport{&http.Transport{
 		DialContext: dialForRequest, MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
-		MaxResponseHeaderBytes: maxHeader,
+		MaxResponseHeaderBytes: maxHeader, ExpectContinueTimeout: stallTimeout,
 	}}
 }
 

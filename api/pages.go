@@ -66,7 +66,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 			return
 		}
 	}
-	s.serveWithinLimits(w, r, k, sh, func(j *bufferedRequest) {
+	s.serveWithinLimits(w, r, k, sh, func(w http.ResponseWriter, j *bufferedRequest) {
 		switch r := j.copyForLocal(j.r.Context()); {
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)

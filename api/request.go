@@ -21,11 +21,12 @@ import (
 )
 
 // bufferedRequest is a request with its body in memory, so that it can be tried here and on other nodes
-// as often as necessary.
+// as often as necessary. The body of a bulk request is the exception: it can be read only once.
 type bufferedRequest struct {
 	kind     requestKind
 	r        *http.Request // without its body
 	body     []byte
+	bulk     *bulkExchange // nil unless the kind is bulk
 	stale    bool
 	redirect targetNode // the node that must answer, once a redirect has named it
 	// maybeDone is the error to report once an attempt may have carried out a write. It is nil until
@@ -55,7 +56,7 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 	if sh == nil {
 		return
 	}
-	s.serveWithinLimits(w, r, k, sh, func(j *bufferedRequest) {
+	s.serveWithinLimits(w, r, k, sh, func(w http.ResponseWriter, j *bufferedRequest) {
 		if j.kind == write {
 			j.setRequestID()
 		}
@@ -73,13 +74,15 @@ func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if sh := s.admitRequest(w, r, s.capacity.fromNodes); sh != nil {
-		s.serveWithinLimits(w, r, s.kindOf(r), sh, func(j *bufferedRequest) { s.inner.ServeHTTP(w, j.copyForLocal(j.r.Context())) })
+		s.serveWithinLimits(w, r, s.kindOf(r), sh, func(w http.ResponseWriter, j *bufferedRequest) {
+			s.inner.ServeHTTP(w, j.copyForLocal(j.r.Context()))
+		})
 	}
 }
 
 // serveWithinLimits runs a request within the time limits, and within its share's limits on number and
 // size.
-func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k requestKind, sh *share, do func(*bufferedRequest)) {
+func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k requestKind, sh *share, do func(http.ResponseWriter, *bufferedRequest)) {
 	release, p := sh.reserveRequest(r, k)
 	if p != nil {
 		s.refuseUnadmitted(w, r, p)
@@ -90,11 +93,17 @@ func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k req
 	ctx, cancel := s.setTimeLimits(w, r, k)
 	defer cancel()
 	j := &bufferedRequest{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || acceptsStale(r, k)}
+	if k == bulk {
+		j.bulk = newBulkExchange(w, r)
+		defer j.bulk.finish()
+		do(j.bulk, j)
+		return
+	}
 	if p := j.readBody(w, sh.bodyLimit(k)); p != nil {
 		writeProblem(w, p)
 		return
 	}
-	do(j)
+	do(w, j)
 }
 
 // acceptsStale reports whether the client accepts an answer from any replica.
@@ -114,8 +123,8 @@ func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k request
 	rc := http.NewResponseController(w)
 	if k.isLongLived() {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout)) // extended with each write
-		if k == await || k == execute {
-			_ = rc.SetWriteDeadline(time.Time{}) // the answer is short, and comes at the end
+		if k == await || k == execute || k == bulk {
+			_ = rc.SetWriteDeadline(time.Time{}) // the answer may come late
 		}
 		ctx, cancel := context.WithCancel(r.Context())
 		stop := context.AfterFunc(s.stopping, cancel)
@@ -181,6 +190,10 @@ func (j *bufferedRequest) setRequestID() {
 // copyForLocal returns a new copy of the request to serve on this node.
 func (j *bufferedRequest) copyForLocal(ctx context.Context) *http.Request {
 	r := j.r.Clone(ctx)
+	if j.bulk != nil {
+		r.Body = j.bulk.openBody()
+		return r
+	}
 	r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(j.body)), int64(len(j.body))
 	return r
 }
@@ -196,6 +209,10 @@ func (j *bufferedRequest) copyForNode(ctx context.Context, from, to string) (*ht
 		if v := j.r.Header.Values(name); len(v) > 0 {
 			r.Header[name] = v
 		}
+	}
+	if j.bulk != nil && j.r.ContentLength != 0 {
+		r.Body, r.GetBody, r.ContentLength = j.bulk.openBody(), nil, j.r.ContentLength
+		r.Header.Set("Expect", "100-continue")
 	}
 	if j.kind == write { // net/http itself repeats requests that have a key
 		r.Header.Set(HeaderKey, j.r.Header.Get(HeaderKey))
@@ -255,7 +272,7 @@ func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, p)
 		return
 	}
-	ctx := context.WithValue(r.Context(), requestInfoKey{}, requestInfo{here: r.Header.Get(headerHere) != "", rights: rights})
+	ctx := context.WithValue(r.Context(), requestInfoKey{}, requestInfo{here: r.Header.Get(headerHere) != "", rights: rights, body: r.Body})
 	watched := requestInfoOf(ctx).here && r.Header.Get(headerForwarded) != "" // by the node that forwards it
 	if need.kind.isLongLived() && rights.Granted && !watched {
 		var end context.CancelFunc
@@ -310,16 +327,18 @@ const (
 	tunnel
 	// execute is like await, and then switches protocols for as long as its client wants.
 	execute
+	// bulk is like once, with a body and an answer that are streamed. It may take any time; see bulk.go.
+	bulk
 )
 
 // isLongLived reports whether a request of this kind has no overall time limit.
 func (k requestKind) isLongLived() bool {
-	return k == follow || k == readLogs || k == await || k == tunnel || k == execute
+	return k == follow || k == readLogs || k == await || k == tunnel || k == execute || k == bulk
 }
 
 // isRetryable reports whether a request may be repeated although it may have been carried out.
 func (k requestKind) isRetryable() bool {
-	return k != once && k != restore && k != await && k != execute
+	return k != once && k != restore && k != await && k != execute && k != bulk
 }
 
 func (k requestKind) maxBody() int64 {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -33,6 +34,7 @@ type requestInfo struct {
 	// here is true if this node must answer from its own data (headerHere).
 	here   bool
 	rights access.Rights
+	body   io.Reader // see bulkBodyOf
 }
 
 type requestInfoKey struct{}

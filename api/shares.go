@@ -107,6 +107,8 @@ func (s *share) bodyLimit(k requestKind) int64 { return min(k.maxBody(), s.maxBo
 func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), p *Problem) {
 	size := r.ContentLength
 	switch most := s.bodyLimit(k); {
+	case k == bulk: // its body is not held in memory
+		size = 0
 	case size > most:
 		return nil, bodyTooLarge(most)
 	case size < 0: // not known in advance

@@ -20,6 +20,8 @@ const (
 	// dialTimeout limits connecting, and separately the TLS handshake, when there are several nodes to
 	// try.
 	dialTimeout = 5 * time.Second
+	// continueTimeout is how long a streamed body waits for the node to ask for it. A proxy may never ask.
+	continueTimeout = 2 * time.Second
 )
 
 // Config selects the node to use. Set either API or Socket.
@@ -119,7 +121,7 @@ func New(cfg Config) (*Client, error) {
 	}
 	transport := &http.Transport{
 		MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
-		Proxy: http.ProxyFromEnvironment,
+		Proxy: http.ProxyFromEnvironment, ExpectContinueTimeout: continueTimeout,
 	}
 	transport.TLSClientConfig, _ = cfg.tlsConfig() // Validate has checked it
 	c.http = &http.Client{Transport: transport}

@@ -32,6 +32,7 @@ type request struct {
 	method, path string
 	query        url.Values
 	body         []byte
+	stream       io.Reader // a body of any size, instead of body
 	contentType  string
 	by           string
 	upgrade      string // the protocol to switch to
@@ -132,10 +133,25 @@ func (c *Client) newHTTPRequest(ctx context.Context, base string, r request) (*h
 		body = bytes.NewReader(r.body)
 	}
 	req, err := http.NewRequestWithContext(ctx, r.method, target, body)
-	if err == nil {
-		c.setHeader(req.Header, r)
+	if err != nil {
+		return nil, err
 	}
-	return req, err
+	c.setHeader(req.Header, r)
+	if r.stream != nil { // it stays unread if the request is refused, or the node cannot be reached
+		req.Body, req.ContentLength = io.NopCloser(r.stream), -1
+		req.Header.Set("Expect", "100-continue")
+	}
+	return req, nil
+}
+
+// bulkRequest returns a request whose body and answer may have any size, and take any time. body may be nil. Send it with
+// callJSON, or with sendRequest to read the answer as a stream.
+func bulkRequest(method, path string, query url.Values, body io.Reader) request {
+	r := request{method: method, path: path, query: query, stream: body, noTimeout: true, keyless: true}
+	if body != nil {
+		r.contentType = "application/octet-stream"
+	}
+	return r
 }
 
 // setHeader sets the headers of the API: the condition, who asks, and the key by which a change

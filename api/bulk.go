@@ -1,0 +1,181 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+)
+
+// This file serves requests of the kind bulk, whose bodies and answers may have any size and are never held in memory.
+//
+// A node that forwards such a request sends "Expect: 100-continue". So it reads nothing from its client until the
+// leader's handler reads, and until then it can still try another leader.
+
+const (
+	// stallTimeout is how long the client of a bulk request may send nothing, or read nothing.
+	stallTimeout = 2 * time.Minute
+	// lingerTimeout is how long the rest of a body is discarded after an early answer. A client that is still sending
+	// would otherwise get a broken connection instead of the answer.
+	lingerTimeout = time.Second
+)
+
+// bulkBodyOf returns the body of a bulk request whose input has no Body or RawBody. The handler must limit how much of
+// it is kept in memory, and must not read it after it has returned.
+func bulkBodyOf(ctx context.Context) io.Reader { return requestInfoOf(ctx).body }
+
+// rawRequest describes a request body that is not JSON, for the OpenAPI document.
+func rawRequest(contentType, what string) *huma.RequestBody {
+	return &huma.RequestBody{Description: what, Content: map[string]*huma.MediaType{contentType: {}}}
+}
+
+// bulkAnswer returns an answer whose body is written by write. If write fails before it has written anything, the
+// client gets the error. If it fails later, the connection is broken, so that the client notices.
+func (s *Server) bulkAnswer(contentType string, write func(io.Writer) error) *huma.StreamResponse {
+	return &huma.StreamResponse{Body: func(hc huma.Context) {
+		r, w := humago.Unwrap(hc)
+		w.Header().Set("Content-Type", contentType)
+		out := &watchedWriter{Writer: w}
+		err := write(out)
+		switch {
+		case err == nil:
+		case !out.used:
+			writeProblem(w, s.toProblem(err))
+		default:
+			s.log.Warn("an answer broke off", "path", r.URL.Path, "why", err)
+			panic(http.ErrAbortHandler)
+		}
+	}}
+}
+
+// watchedWriter records whether anything was written.
+type watchedWriter struct {
+	io.Writer
+	used bool
+}
+
+// Write implements io.Writer.
+func (w *watchedWriter) Write(p []byte) (int, error) {
+	w.used = true
+	return w.Writer.Write(p)
+}
+
+// bulkExchange is the connection of a bulk request. It is the ResponseWriter, and it hands out the request's body.
+type bulkExchange struct {
+	http.ResponseWriter
+	body     io.Reader
+	answered bool
+	reads    sync.WaitGroup // an http.Transport may still be reading after its RoundTrip has returned
+
+	mu       sync.Mutex
+	attempt  int  // only the reader of this attempt may read
+	started  bool // something has been read
+	complete bool // everything has been read
+}
+
+func newBulkExchange(w http.ResponseWriter, r *http.Request) *bulkExchange {
+	return &bulkExchange{ResponseWriter: w, body: r.Body, complete: r.ContentLength == 0}
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (e *bulkExchange) WriteHeader(status int) {
+	if e.answered {
+		return
+	}
+	e.answered = true
+	e.mu.Lock()
+	if !e.complete {
+		e.Header().Set("Connection", "close") // or else net/http would wait for the body
+	}
+	e.mu.Unlock()
+	e.ResponseWriter.WriteHeader(status)
+}
+
+// Write implements http.ResponseWriter.
+func (e *bulkExchange) Write(p []byte) (int, error) {
+	e.WriteHeader(http.StatusOK)
+	_ = http.NewResponseController(e.ResponseWriter).SetWriteDeadline(time.Now().Add(stallTimeout))
+	return e.ResponseWriter.Write(p)
+}
+
+// Unwrap is for http.ResponseController.
+func (e *bulkExchange) Unwrap() http.ResponseWriter { return e.ResponseWriter }
+
+// openBody returns the request's body for the current attempt.
+func (e *bulkExchange) openBody() io.ReadCloser {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.complete {
+		return http.NoBody
+	}
+	return io.NopCloser(bulkReader{e, e.attempt})
+}
+
+// endAttempt keeps the current attempt from reading more. It reports whether the body is still untouched.
+func (e *bulkExchange) endAttempt() (untouched bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.attempt++
+	return !e.started
+}
+
+// finish must be called before the handler returns, because nothing may read the body afterwards.
+func (e *bulkExchange) finish() {
+	untouched := e.endAttempt()
+	rc := http.NewResponseController(e.ResponseWriter)
+	_ = rc.SetWriteDeadline(time.Now().Add(stallTimeout))
+	e.mu.Lock()
+	complete := e.complete
+	e.mu.Unlock()
+	if complete {
+		return
+	}
+	_ = rc.SetReadDeadline(time.Now().Add(lingerTimeout))
+	e.reads.Wait()
+	if e.answered && !untouched && rc.Flush() == nil {
+		_, _ = io.Copy(io.Discard, e.body)
+	}
+}
+
+// bulkReader reads the body of a bulk request for one attempt.
+type bulkReader struct {
+	e       *bulkExchange
+	attempt int
+}
+
+var errAttemptEnded = errors.New("the request has already been answered")
+
+// Read implements io.Reader.
+func (r bulkReader) Read(p []byte) (int, error) {
+	if err := r.beginRead(); err != nil {
+		return 0, err
+	}
+	defer r.e.reads.Done()
+	n, err := r.e.body.Read(p)
+	if errors.Is(err, io.EOF) {
+		r.e.mu.Lock()
+		defer r.e.mu.Unlock()
+		r.e.complete = true
+	}
+	return n, err
+}
+
+func (r bulkReader) beginRead() error {
+	r.e.mu.Lock()
+	defer r.e.mu.Unlock()
+	switch {
+	case r.e.complete: // a deadline would now end the request while the handler works
+		return io.EOF
+	case r.attempt != r.e.attempt:
+		return errAttemptEnded
+	}
+	r.e.started = true
+	r.e.reads.Add(1)
+	_ = http.NewResponseController(r.e.ResponseWriter).SetReadDeadline(time.Now().Add(stallTimeout))
+	return nil
+}
