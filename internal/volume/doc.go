@@ -1,0 +1,33 @@
+// Package volume keeps the volumes on a node's disk, and copies them between nodes.
+//
+// The agent calls Place.Check and ChangeOwner before it starts a worker; they need no other process. Everything else is
+// the Manager, which is part of the node's store and follows the leader's plan.
+//
+// # Layout
+//
+//	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
+//	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation and seal
+//	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
+//	STORE/retired/TIME@VOLUME@RANDOM/          a copy that is outdated, or that had to make way
+//	STORE/discarded/                           copies that are being deleted
+//
+// # Guarantees
+//
+//   - A copy gets its stamp only after its data is synced, and a transfer is Ready only when the stamps are synced.
+//     A copy with a stamp is never written by a transfer again.
+//   - A copy is renamed into place only when a plan says that its generation is current on this node.
+//   - The last pass of a move reads a volume only after it is sealed on disk and no process uses it. A start is listed
+//     as a user before it reads the seal, so either the start sees the seal or the pass sees the start.
+//   - A copy with a stamp is deleted only if it belongs to this cluster and node, and a plan says that it was removed,
+//     that its transfer was aborted, or (after a day) that it is outdated.
+//
+// # Faults
+//
+//   - The store or the machine stops during a copy: the copy resumes, and first hashes what it has.
+//   - It stops after Ready: Ready is reported again, and the copy is installed after the commit.
+//   - It stops during an installation: the next plan completes the installation. The worker waits until then.
+//   - It stops during an import: the sender gets an error and must begin again. The volume is unchanged.
+//   - The peer is unreachable or stalls: the last pass fails after 10 seconds, an earlier pass after 30.
+//   - A file cannot be read, or the disk lacks space: the transfer fails, and says so.
+//   - An outdated plan arrives after a restart: it deletes and replaces nothing that a later plan has made.
+package volume

@@ -1,0 +1,113 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+)
+
+// ChangeOwner gives the volume at path, which Path returned, to a user. It does nothing if the folder belongs to that
+// user already. Otherwise everything with the uid or the gid of the folder gets the new uid or gid. Links are never
+// followed. The kernel clears the setuid bits and the capabilities of the files that change.
+//
+// The folder itself changes last, so a call that was interrupted is completed by the next call.
+func ChangeOwner(path string, uid, gid int) error {
+	if err := changeOwner(path, uid, gid); err != nil {
+		return fmt.Errorf("cannot give the volume to user %d: %w", uid, err)
+	}
+	return nil
+}
+
+func changeOwner(path string, uid, gid int) error {
+	var st unix.Stat_t
+	if err := unix.Lstat(path, &st); err != nil {
+		return &fs.PathError{Op: "stat", Path: path, Err: err}
+	}
+	if int(st.Uid) == uid {
+		return nil
+	}
+	dir, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	c := ownerChange{oldUID: st.Uid, oldGID: st.Gid, uid: uid, gid: gid}
+	if err := c.changeEntries(dir); err != nil {
+		return err
+	}
+	if c.sawEntries {
+		if err := syncFileSystem(path); err != nil {
+			return err
+		}
+	}
+	return dir.Chown(uid, gid)
+}
+
+type ownerChange struct {
+	oldUID, oldGID uint32
+	uid, gid       int
+	sawEntries     bool
+}
+
+func (c *ownerChange) changeEntries(dir *os.File) error {
+	for {
+		names, err := dir.Readdirnames(1024)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		c.sawEntries = true
+		for _, name := range names {
+			if err := c.changeEntry(dir, name); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func (c *ownerChange) changeEntry(dir *os.File, name string) error {
+	at, path := int(dir.Fd()), filepath.Join(dir.Name(), name)
+	var st unix.Stat_t
+	if err := unix.Fstatat(at, name, &st, unix.AT_SYMLINK_NOFOLLOW); err != nil {
+		return fmt.Errorf("%q: %w", path, err)
+	}
+	uid, gid := -1, -1
+	if st.Uid == c.oldUID {
+		uid = c.uid
+	}
+	if st.Gid == c.oldGID && int(st.Gid) != c.gid {
+		gid = c.gid
+	}
+	if uid >= 0 || gid >= 0 {
+		if err := unix.Fchownat(at, name, uid, gid, unix.AT_SYMLINK_NOFOLLOW); err != nil {
+			return fmt.Errorf("%q: %w", path, err)
+		}
+	}
+	if st.Mode&unix.S_IFMT != unix.S_IFDIR {
+		return nil
+	}
+	fd, err := unix.Openat(at, name, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return fmt.Errorf("%q: %w", path, err)
+	}
+	sub := os.NewFile(uintptr(fd), path)
+	defer sub.Close()
+	return c.changeEntries(sub)
+}
+
+// syncFileSystem writes all changes on the file system of a folder to disk.
+func syncFileSystem(dir string) error {
+	f, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return os.NewSyscallError("syncfs", unix.Syncfs(int(f.Fd())))
+}

@@ -1,0 +1,76 @@
+package volume
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/store/plan"
+)
+
+// stampFormat is the version of the stamp file, and of the layout around it.
+const stampFormat = 1
+
+// stamp says which copy of which volume a folder holds. It is stored as JSON.
+type stamp struct {
+	Format     int    `json:"format"`
+	Cluster    string `json:"cluster"`
+	Node       string `json:"node"`
+	ID         uint64 `json:"id"`
+	Generation uint64 `json:"generation"`
+	// Sealed is the generation of the last move that began its last pass on this copy.
+	Sealed uint64 `json:"sealed"`
+	// Plan is the version of the plan under which the copy was completed: generation, term and sequence number.
+	Plan [3]uint64 `json:"plan"`
+}
+
+// isAfter reports whether the copy was completed under a later plan. Such a plan cannot judge the copy.
+func (s stamp) isAfter(v plan.Version) bool {
+	return plan.Version{Generation: s.Plan[0], Term: s.Plan[1], Seq: s.Plan[2]}.Compare(v) > 0
+}
+
+// owns reports whether a copy belongs to this cluster and node.
+func (p Place) owns(s stamp) bool { return s.Cluster == p.Cluster && s.Node == p.Node }
+
+// readStamp reads the stamp of the copy in dir.
+func readStamp(dir string) (stamp, error) {
+	path := filepath.Join(dir, stampFile)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return stamp{}, err
+	}
+	var s stamp
+	err = json.Unmarshal(text, &s)
+	switch {
+	case s.Format > stampFormat:
+		return stamp{}, fmt.Errorf("%s has format %d, which needs a newer version of selfware", path, s.Format)
+	case err != nil || s.Format < 1 || s.Generation == 0:
+		return stamp{}, fmt.Errorf("%s is damaged", path)
+	}
+	return s, nil
+}
+
+// writeStamp replaces the stamp of the copy in dir, atomically and durably.
+func writeStamp(dir string, s stamp) error {
+	s.Format = stampFormat
+	text, err := json.Marshal(s)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(dir, stampFile)
+	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(append(text, '\n'))
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(f.Name(), path); err != nil {
+		return err
+	}
+	return linux.SyncDir(dir)
+}
