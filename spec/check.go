@@ -14,6 +14,8 @@ type checker struct {
 	tree  string
 	paths map[string]*draft // all children, by path
 	total int               // number of children checked so far, including instances
+	// volumeUsers has the volumes of the children checked so far, by their variable.
+	volumeUsers map[string]volumeUser
 	// unexpandable has the errors about $(NAME). They are added last, so that they hide no other error.
 	unexpandable []Error
 }
@@ -24,7 +26,7 @@ func checkTree(r *reader, root *node, t *treeDraft) {
 	if p, given := root.get("children"); given && p.value.typ == listValue && len(p.value.items) == 0 {
 		r.addError(p.value, "add {id: api, run: ./api}", "a tree needs at least one child")
 	}
-	c := checker{reader: r, tree: t.spec.Name, paths: make(map[string]*draft)}
+	c := checker{reader: r, tree: t.spec.Name, paths: make(map[string]*draft), volumeUsers: make(map[string]volumeUser)}
 	if c.tree == "" {
 		return
 	}
@@ -107,6 +109,9 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkInstanceKeys(d)
 		c.checkDuplicateExits(d)
 		c.checkSecrets(d)
+		c.checkPathsInFiles(d)
+		c.checkFolderVariables(d)
+		c.checkVolumes(d)
 		c.resolveProgramKeys(d)
 		c.resolveApartFrom(parent, d, children)
 		if d.sup != nil {

@@ -88,9 +88,14 @@ func (s scope) defaultsOf(d *draft) contextDefaults {
 	if s.strategy == tree.OneForOne || d.hasInstances() {
 		defaults.onExhausted = new(defaultRetry(s.edition))
 	}
-	if d.hasMovableInstances() && !c.Stays {
-		defaults.moveAfter, defaults.rebalance = defaultMoveAfter, !s.exclusive && !c.Exclusive
+	program := &d.templateOrSelf().program
+	if c.Stays || c.EachNode || len(program.Volumes) > 0 {
+		return defaults
 	}
+	if d.hasInstances() || len(program.Files) > 0 {
+		defaults.moveAfter = defaultMoveAfter
+	}
+	defaults.rebalance = d.hasInstances() && !s.exclusive && !c.Exclusive
 	return defaults
 }
 

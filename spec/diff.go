@@ -59,7 +59,7 @@ type Change struct {
 }
 
 // FieldChange is one key with its old and new value as YAML. An empty value means that the key is not
-// set.
+// set. The value of files is shortened, and has no password or query of a URL.
 type FieldChange struct {
 	Name string `json:"name"`
 	Old  string `json:"old"`
@@ -237,6 +237,9 @@ func diffFields[T any](entries []entry[T], old, new *T) (fields []FieldChange, r
 			continue
 		}
 		if was, is := e.write(old), e.write(new); was != is {
+			if e.summarize != nil {
+				was, is = e.summarize(old), e.summarize(new)
+			}
 			fields = append(fields, FieldChange{Name: e.name, Old: was, New: is})
 			if e.restarts {
 				restarts = append(restarts, e.name)

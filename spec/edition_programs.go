@@ -29,7 +29,7 @@ const logAgeNever time.Duration = -1
 
 func expandEntry() entry[draft] {
 	return bind(entry[draft]{name: "expand", workerOnly: true, restarts: true, field: "Program.ExpandEnv", examples: []any{expandEnv},
-		doc: "Which names `$(NAME)` expands. With `ports`, those of `ports` and `uses`; other names stay as they are. With `env`, also those of `env`; " +
+		doc: "Which names `$(NAME)` expands. With `ports`, those of `ports`, `uses`, `files` and `volumes`; other names stay as they are. With `env`, also those of `env`; " +
 			"any other name is an error, and `$$(` stands for `$(`. The default is `ports` in edition 1 and `env` in edition 2."},
 		enumKind(expandPorts, expandEnv), "", func(d *draft) *string { return &d.expand })
 }
@@ -141,6 +141,12 @@ func expansionHint(m expand.Mistake, p *tree.Program) string {
 	}
 	if similar := didYouMean(m.Name, known); similar != "" {
 		return escape + "; " + similar
+	}
+	if name == tree.EnvFiles {
+		return "add files: ./build to the child, or " + escape
+	}
+	if volume, isVolume := strings.CutPrefix(name, "VOLUME_"); isVolume && tree.ValidPortName(volume) {
+		return "add " + strings.ToLower(volume) + " to the volumes of the child, or " + escape
 	}
 	if name == strings.ToUpper(name) {
 		return fmt.Sprintf(`add it to env, or %s; only a shell can read a variable of env_file, env_inherit or the node: [sh, -c, 'exec ./app "$%s"']`, escape, name)

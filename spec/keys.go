@@ -45,7 +45,7 @@ const (
 
 // exclusiveDoc explains exclusive, for the tree and for a child.
 const exclusiveDoc = "An exclusive child runs at most once at any time in the whole cluster. On a node that is disconnected it is stopped when the " +
-	"node's lease expires, and only then is it started on another. Without a leader it runs nowhere. Children that may overlap for a moment recover faster without it. Its files do not follow it to another node."
+	"node's lease expires, and only then is it started on another. Without a leader it runs nowhere. Children that may overlap for a moment recover faster without it. What it writes outside of `volumes` does not follow it to another node."
 
 func strategyKind() kind[tree.Strategy] {
 	return enumKind(tree.OneForOne, tree.OneForAll, tree.RestForOne)

@@ -21,7 +21,7 @@ var childTable = sync.OnceValue(func() *table[draft] {
 
 func childEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{childTypeEntries(), {poolEntry()}, instanceEntries(), jobEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{childTypeEntries(), {poolEntry()}, shippingEntries(), instanceEntries(), jobEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
 		all = append(all, group...)
 	}
 	return append(all, bind(entry[draft]{name: "children", field: "ChildSpec.Children",
@@ -149,7 +149,7 @@ func environmentEntries() []entry[draft] {
 		envFormatEntry(),
 		envInheritEntry(),
 		text("dir", "Program.Dir", "Working directory. A relative path starts at the working directory of the node, "+
-			"which is also the default. Use an absolute path where nodes run from different folders.", "/srv/api",
+			"which is also the default. Use an absolute path where nodes run from different folders. With `files`, it is a relative path inside them.", "/srv/api",
 			func(d *draft) *string { return &d.program.Dir }),
 		text("user", "Program.User", "User to run as, by name or number, with its HOME and USER. Needs a node that runs as root.", "www-data",
 			func(d *draft) *string { return &d.program.User }),
@@ -200,8 +200,8 @@ func moveAfterEntry() entry[draft] {
 	number.schema = map[string]any{"anyOf": []any{number.schema, enumKind(never).schema}}
 	plain := bind(entry[draft]{name: "move_after", workerOnly: true, field: "ChildSpec.MoveAfter", examples: []any{3, never},
 		doc: "Move the child to another node after this many crashes in a row on one node. With 0, crashes never move it, but it moves when its node is lost or drained. " +
-			"Its files do not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another. " +
-			"In edition 2 the default for `replicas` and pools is 3."},
+			"What it has written to disk does not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another. " +
+			"In edition 2 the default is 3 for `replicas`, pools and workers with `files`, unless they have `volumes`. With `volumes`, only `never` is allowed."},
 		number, 0, func(d *draft) *int { return &d.spec.MoveAfter })
 	e := plain
 	e.read = func(r *reader, n *node, d *draft) {

@@ -25,7 +25,7 @@ var templateTable = sync.OnceValue(func() *table[draft] {
 // for jobs, and for the number and update of instances.
 func templateEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{childTypeEntries(), instanceEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{childTypeEntries(), shippingEntries(), instanceEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
 		for _, e := range group {
 			switch e.name {
 			case "id", "supervisor", "replicas", "each_node", "update":
@@ -55,11 +55,13 @@ var poolTable = sync.OnceValue(func() *table[poolDraft] {
 })
 
 func poolEntry() entry[draft] {
-	return bind(entry[draft]{name: "pool", field: "ChildSpec.Pool",
+	e := bind(entry[draft]{name: "pool", field: "ChildSpec.Pool",
 		examples: []any{map[string]any{"template": map[string]any{"run": "./job"}, "size": 2, "max": 10}},
 		doc: "Makes this child a supervisor (one_for_one) of instances of one worker: children 1, 2 and so on below it. " +
 			"`selfware-node scale PATH SIZE` changes their number while they run."},
 		poolKind(), nil, func(d *draft) **poolDraft { return &d.pool })
+	e.summarize = summarizePool
+	return e
 }
 
 func poolKind() kind[*poolDraft] {

@@ -84,6 +84,8 @@ type entry[T any] struct {
 	reset     func(*T)        // sets the default value
 	// unchanged, if set, reports whether Diff should leave the key out even though write differs.
 	unchanged func(old, new *T) bool
+	// summarize, if set, returns the value as Diff shows it.
+	summarize func(*T) string
 }
 
 // withContextDefault returns e for a key whose default depends on the edition and on other keys. Diff leaves the

@@ -42,6 +42,7 @@ func TestReference(t *testing.T) {
 		entries     []entry[draft]
 	}{
 		{"Kind", "What the child is.", slices.Concat(childTypeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
+		{"Files and volumes", "The program of a worker, and its data: see [Files and volumes](files.md).", shippingEntries()},
 		{"Instances", "How many instances of a worker run.", instanceEntries()},
 		{"Jobs", "A worker that runs at certain times: see [Cron jobs](../guides/cron-jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
@@ -65,6 +66,7 @@ func TestReference(t *testing.T) {
 	inner(p, supervisorTable)
 	inner(p, *poolTable())
 	inner(p, updateTable)
+	inner(p, filesTable)
 	inner(p, portTable)
 	inner(p, logTable)
 	inner(p, logFileTable)

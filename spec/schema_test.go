@@ -32,6 +32,9 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, logTable)
 	collect(byKeys, portTable)
 	byKeys["Port.Name"], byKeys["Port.IP"], byKeys["ChildSpec.Stays"] = true, true, true // in ports, at and move_after
+	collect(byKeys, filesTable)
+	byKeys["Files.Arch"], byKeys["Files.Path"], byKeys["Volume.Name"] = true, true, true // in files and volumes
+	byKeys["Volume.Generation"], byKeys["Volume.Opened"] = true, true                    // only in orders
 	collect(byKeys, probeTable)
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)

@@ -19,7 +19,7 @@ func startFirstWarnings(t tree.Spec, text []byte, withNotes bool) (lines []strin
 	singles := findSinglesThatStartFirst(t.Name, root)
 	for child, p := range programsOf(t) {
 		kind := "note"
-		if p.Dir != "" || p.Writes != nil {
+		if p.Dir != "" && len(p.Files) == 0 || p.Writes != nil { // a dir inside files is read-only
 			kind = "warning"
 		}
 		if slices.Contains(singles, child) && (kind == "warning" || withNotes) {

@@ -75,6 +75,8 @@ var All = []Field{
 	{"Program.WatchFiles", "child.watch_files", ProcessOnly, Shown, noWatchFiles},
 	{"Program.Ports", "child.ports", ProcessOnly, NoText, fewAddresses},
 	{"Program.Uses", "child.uses", ProcessOnly, Shown, anyValue},
+	{"Program.Files", "child.files", ProcessOnly, NoText, anyValue},
+	{"Program.Volumes", "child.volumes", ProcessOnly, NoText, anyValue},
 
 	{"Program.Argv", "child.run", CheckedSeparately, CommandLine, anyValue},
 	{"Program.Func", "child.func", AnyWorker, Shown, ownUser},
@@ -92,6 +94,16 @@ var All = []Field{
 	{"Only.List", "", NotOfProgram, Shown, anyValue},
 	{"Limit.Soft", "ulimits.soft", NotOfProgram, NoText, inheritedUlimits},
 	{"Limit.Hard", "ulimits.hard", NotOfProgram, NoText, inheritedUlimits},
+
+	// Digests and the names of volumes are looked up only within the tree. No node reads a path or a URL.
+	{"Files.Arch", "", NotOfProgram, Shown, anyValue},
+	{"Files.Path", "", NotOfProgram, Shown, anyValue},
+	{"Files.URL", "files.url", NotOfProgram, Hidden, anyValue},
+	{"Files.SHA256", "files.sha256", NotOfProgram, Shown, anyValue},
+	{"Files.Digest", "files.digest", NotOfProgram, Shown, anyValue},
+	{"Volume.Name", "", NotOfProgram, Shown, anyValue},
+	{"Volume.Generation", "", NotOfProgram, NoText, anyValue},
+	{"Volume.Opened", "", NotOfProgram, NoText, anyValue},
 
 	// Limits only take away, but weights take from the children of other trees.
 	{"Resources.Memory", "limits.memory", NotOfProgram, NoText, anyValue},

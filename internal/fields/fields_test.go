@@ -141,8 +141,11 @@ func validateWithField(t *testing.T, worker, field string) error {
 	}
 	program := file.Children[0].Program
 	fill(reflect.ValueOf(program).Elem().FieldByName(field))
-	if field == "Ports" {
+	switch field {
+	case "Ports":
 		program.Ports[0].At = 8000
+	case "Files":
+		program.Files[0].Path = "build"
 	}
 	return file.Validate()
 }

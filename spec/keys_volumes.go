@@ -1,0 +1,101 @@
+package spec
+
+import (
+	"github.com/selfware/selfware/tree"
+)
+
+// maxVolumes is the number of volumes that one child may have.
+const maxVolumes = 32
+
+func volumesEntry() entry[draft] {
+	return bind(entry[draft]{name: "volumes", workerOnly: true, restarts: true, field: "Program.Volumes", examples: []any{[]any{"pgdata", "cache"}, "data"},
+		doc: "Names of folders that keep the data of the worker, one or a list. The path of `pgdata` is in `$(VOLUME_PGDATA)`. Each instance has its own. " +
+			"The worker runs only on the node that has its volumes; `selfware-node move` and `selfware-node drain` take them along."},
+		volumesKind(), nil, func(d *draft) *[]tree.Volume { return &d.program.Volumes })
+}
+
+// volumesKind accepts the name of a volume, or a list of names.
+func volumesKind() kind[[]tree.Volume] {
+	name := map[string]any{"type": []any{"string", "number", "boolean"}, "pattern": "^[A-Za-z0-9_-]{1,32}$"}
+	return kind[[]tree.Volume]{
+		schema: map[string]any{"anyOf": []any{name, map[string]any{"type": "array", "items": name, "maxItems": maxVolumes}}},
+		read: func(r *reader, n *node) ([]tree.Volume, bool) {
+			switch {
+			case n.typ == mapValue || n.text != "":
+				v, ok := readVolume(r, n)
+				return []tree.Volume{v}, ok
+			case len(n.items) > maxVolumes:
+				r.addError(n, "keep several folders in one volume", "%s has %d entries, and may have %d", r.key, len(n.items), maxVolumes)
+				return nil, false
+			}
+			return readList(r, n, "a name or a list of names", readVolume)
+		},
+		write: func(volumes []tree.Volume) string {
+			var names []string
+			for _, v := range volumes {
+				names = append(names, v.Name)
+			}
+			return formatList(names)
+		},
+	}
+}
+
+func readVolume(r *reader, n *node) (tree.Volume, bool) {
+	const hint = "write volumes: [data], and give the program the path $(VOLUME_DATA)"
+	switch {
+	case n.typ == mapValue:
+		r.addError(n, hint, "%s cannot give a volume a path: that needs a container image, and this version runs none", r.key)
+	case !tree.ValidPortName(n.text):
+		r.addError(n, hint, "%s: %s cannot be the name of a volume, which has 1 to 32 letters, digits, '-' and '_'", r.key, n.describe())
+	default:
+		return tree.Volume{Name: n.text}, true
+	}
+	return tree.Volume{}, false
+}
+
+// volumeUser is the first child in a file that lists a volume.
+type volumeUser struct {
+	path, volume string
+	line         int
+}
+
+// checkVolumes reports volumes that are listed twice in the tree, and the keys that would move a child away from
+// its volumes.
+func (c *checker) checkVolumes(d *draft) {
+	if len(d.program.Volumes) == 0 {
+		return
+	}
+	for i, v := range d.program.Volumes {
+		at := d.nodeFor("volumes")
+		if at.typ == listValue {
+			at = at.items[i]
+		}
+		switch first, used := c.volumeUsers[v.Variable()]; {
+		case !used:
+			c.volumeUsers[v.Variable()] = volumeUser{c.path, v.Name, at.line}
+		case first.volume != v.Name:
+			c.addError(at, "rename one of them", "volumes: %s and %s on line %d would both be $(%s)", v.Name, first.volume, first.line, v.Variable())
+		case first.path == c.path:
+			c.addError(at, "", "volumes: %s is listed twice", v.Name)
+		default:
+			c.addError(at, "give each child its own volume, and let them share data through a port",
+				"%s cannot have the volume %s, because %s has it on line %d", c.path, v.Name, first.path, first.line)
+		}
+	}
+	c.checkStaysWithVolumes(d)
+}
+
+func (c *checker) checkStaysWithVolumes(d *draft) {
+	if d.spec.EachNode {
+		return // checkEachNodeKeys reports the same keys
+	}
+	refuse := func(key string, moves bool) {
+		if at := d.nodeFor(key); moves && at != d.node {
+			c.addError(at, "leave it out; selfware-node move and drain move a child together with its data",
+				"%s cannot be used with volumes, which keep the child on the node that has its data", key)
+		}
+	}
+	refuse("move_after", !d.spec.Stays && !d.isJob())
+	refuse("move_on", len(d.exits.MoveOn) > 0)
+	refuse("rebalance", d.spec.Rebalance && d.hasInstances())
+}
