@@ -54,6 +54,16 @@ func TestEdition2DefaultsOfAChild(t *testing.T) {
 		{"", "run: ./a, replicas: 2, move_after: never", result{retried: true}},
 		{"", "run: ./a, replicas: 2, move_after: 0", result{true, 0, true}},
 		{"", "pool: {template: {run: ./a, exclusive: true}}", result{true, 3, false}},
+		{"", "run: ./a, files: b", result{true, 3, false}},
+		{"", "run: ./a, files: b, move_after: 0", result{retried: true}},
+		{"", "run: ./a, files: b, move_after: never", result{retried: true}},
+		{"", "run: ./a, files: b, each_node: true", result{retried: true}},
+		{"", "run: ./a, files: b, restart_type: temporary", result{}},
+		{"", "run: ./a, files: b, restart_type: transient, schedule: manual", result{}},
+		{"", "run: ./a, files: b, replicas: 2", result{true, 3, true}},
+		{"", "run: ./a, files: b, volumes: v", result{retried: true}},
+		{"", "run: ./a, volumes: v, replicas: 2", result{retried: true}},
+		{"", "pool: {template: {run: ./a, files: b, volumes: v}}", result{retried: true}},
 		{"exclusive: true", "run: ./a, replicas: 2", result{true, 3, false}},
 	} {
 		child := parseAndRoundTrip(t, "edition: 2\nname: shop\n"+c.top+"\nchildren: [{id: a, "+c.child+"}]").Children[0]
