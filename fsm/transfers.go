@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -228,6 +229,7 @@ func (s *state) commitTransfer(t Transfer) {
 		if old, exists := s.volumes.find(name); exists {
 			next.ID = old.ID
 		}
+		next.PerNode = strings.Count(name, "/") == 2 && strings.HasSuffix(name, "/"+home.Name) && !isNumber(home.Name)
 		s.volumes.put(next)
 	}
 	switch t.Kind {
@@ -239,6 +241,8 @@ func (s *state) commitTransfer(t Transfer) {
 		s.appendMoveRecord("volume.moved", t, durationText((s.clock - t.Since).Round(time.Millisecond)))
 	}
 }
+
+func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 
 // abortTransfer ends a transfer without a commit, and lets the workers that wait for their turn to move stay.
 func (s *state) abortTransfer(t Transfer, why string) []tree.Decision {

@@ -32,8 +32,10 @@ func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
 	switch {
 	case first.Name == "":
 		r.Stays, r.Volume = false, ""
-	case v.s.nodes[first.Home] == nil || r.Home != "" && r.Home != first.Home:
+	case v.s.nodes[first.Home] == nil:
 		return fmt.Sprintf("its volume %s is on a node %s that is no longer in this cluster", first.Name, first.HomeName)
+	case r.Home != "" && r.Home != first.Home:
+		return fmt.Sprintf("it must run on %s, but its volume %s is on another node, %s", v.s.nodeName(r.Home), first.Name, first.HomeName)
 	case r.Home == "":
 		r.Stays, r.Volume, r.Last, r.Only = true, first.Name, first.Home, ""
 	}
@@ -98,7 +100,8 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 		name := wanted.FullName(treeName, o.Instance)
 		volume, exists := s.volumes.find(name)
 		transfer, _ := s.volumes.transferOf(name)
-		if !exists || volume.Home != nodeID || transfer.Phase == TransferFinal {
+		isOwn := slices.Contains(s.volumesByPath[o.Path], name) // false for a worker that is leaving its tree
+		if !exists || !isOwn || volume.Home != nodeID || transfer.Phase == TransferFinal {
 			usable = false
 			continue
 		}

@@ -40,6 +40,9 @@ type Volume struct {
 	Since int64 `cbor:"7,keyasint"`
 	// Failure is set if the last move of the volume failed.
 	Failure *MoveFailure `cbor:"8,keyasint,omitempty"`
+	// PerNode is set for the volume of an each_node instance, which has the name of its node. It never moves, even
+	// while it is unused.
+	PerNode bool `cbor:"9,keyasint,omitempty"`
 }
 
 // MoveFailure says why a volume could not be moved.

@@ -102,6 +102,8 @@ func (p *parsed) word(word string) error {
 		c.EachNode = true
 	case word == "exclusive":
 		c.Exclusive = true
+	case word == "volume":
+		c.Program.Volumes = []tree.Volume{{Name: c.ID + "-data"}}
 	case word == "stays":
 		c.Stays = true
 	case word == "significant":

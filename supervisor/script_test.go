@@ -163,6 +163,8 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.orders(a.first(), a.has("lent"), a.has("program"))
 	case "runs":
 		return s.runs(a.first())
+	case "volumes":
+		return s.describeVolumes(a[0].Key)
 	case "planned":
 		return s.planned()
 	case "revisions":
@@ -203,6 +205,8 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 7, NotReady: map[string]string{"unready": "status 503"}[cmd]}
 	case "files":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventAsked, Word: tree.VerdictRestart, Because: "app.conf has changed"}
+	case "cancel-move":
+		return tree.CancelMove{Paths: []string{path}}
 	case "undrain":
 		return tree.Undrain{Node: path}
 	case "retry":

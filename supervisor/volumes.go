@@ -16,9 +16,10 @@ func (n *node) volumeNames() (names []string) {
 	return names
 }
 
-// Volumes returns the full names of the volumes of the worker at path.
+// Volumes returns the full names of the volumes of the worker at path. A worker that is leaving the tree has none.
+// While its process stops, its node keeps other processes and the last pass of a move away from its folders.
 func (t *Tree) Volumes(path string) []string {
-	if n := t.nodeWithLife(path); n != nil && n.hasVolumes() {
+	if n := t.byPath[path]; n != nil && n.parent != nil && n.hasVolumes() {
 		return n.volumeNames()
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -21,7 +22,11 @@ type testCluster struct {
 }
 
 func newTestCluster(t *testing.T, nodes ...string) *testCluster {
-	c := &testCluster{state: newState(t), decider: NewDecider(TimesOf(gossip.LAN)), slow: make(map[string]bool)}
+	return newTestClusterWithID(t, "c", nodes...)
+}
+
+func newTestClusterWithID(t *testing.T, id string, nodes ...string) *testCluster {
+	c := &testCluster{state: &state{statetest.NewCluster(t, id)}, decider: NewDecider(TimesOf(gossip.LAN)), slow: make(map[string]bool)}
 	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	for _, name := range nodes {
 		c.Node(name, nil)

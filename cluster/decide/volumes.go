@@ -143,7 +143,7 @@ func evictIfPossible(v fsm.View, path string, how fsm.Evict) []fsm.Command {
 // placedWorkerCommands creates the volumes that a worker lacks on its node. A worker whose volumes are on another node is
 // evicted, so that it is placed there. That happens when a new revision gives a running worker an existing volume.
 func placedWorkerCommands(v fsm.View) (cmds []fsm.Command) {
-	var paths []string
+	var paths, created []string
 	for path, names := range v.VolumesByPath() { // order-free: sorted below
 		if node := v.Where()[path]; node != "" && slices.ContainsFunc(names, func(name string) bool { return !isVolumeOn(v, name, node) }) {
 			paths = append(paths, path)
@@ -152,13 +152,15 @@ func placedWorkerCommands(v fsm.View) (cmds []fsm.Command) {
 	slices.Sort(paths)
 	for _, path := range paths {
 		node := v.Roster().Node(v.Where()[path])
-		if node == nil || node.State != fsm.NodeAlive {
+		worker, found := v.Tree(tree.TreeName(path)).Find(path)
+		if node == nil || node.State != fsm.NodeAlive || !found || !worker.Worker() || worker.Phase() == tree.PhaseStopping {
 			continue
 		}
-		switch missing, elsewhere := missingVolumes(v, path, node.ID); {
+		switch missing, elsewhere := missingVolumes(v, path, node.ID, created); {
 		case elsewhere != "":
 			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + elsewhere + " is on another node"})...)
-		case len(missing) > 0 && v.HasRoomForVolumes(len(missing)):
+		case len(missing) > 0 && v.HasRoomForVolumes(len(created)+len(missing)):
+			created = append(created, missing...)
 			cmds = append(cmds, volumeCommand(fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: missing, Node: node.ID}))
 		}
 	}
@@ -171,14 +173,15 @@ func isVolumeOn(v fsm.View, name, node string) bool {
 }
 
 // missingVolumes returns the volumes of a worker that neither exist nor are on their way, and one volume that is on a
-// node other than the given one.
-func missingVolumes(v fsm.View, path, node string) (missing []string, elsewhere string) {
+// node other than the given one. The volumes in created are on their way: two workers can have the same volume while
+// one of them waits for its update.
+func missingVolumes(v fsm.View, path, node string, created []string) (missing []string, elsewhere string) {
 	for _, name := range v.VolumesByPath()[path] {
 		volume, exists := v.Volume(name)
 		switch _, coming := v.TransferOf(name); {
 		case exists && volume.Home != node:
 			elsewhere = name
-		case !exists && !coming:
+		case !exists && !coming && !slices.Contains(created, name):
 			missing = append(missing, name)
 		}
 	}
@@ -216,7 +219,7 @@ func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
 	together := make(map[string]*fsm.Transfer) // by node, and worker or unused volume
 	for _, volume := range v.Volumes() {
 		home := v.Roster().Node(volume.Home)
-		if home == nil || !home.IsOnlyDraining() {
+		if home == nil || !home.IsOnlyDraining() || volume.PerNode {
 			continue
 		}
 		users := v.VolumeUsers(volume.Name)
@@ -308,11 +311,11 @@ func WhyVolumeStays(v fsm.View, name string) string {
 	if _, busy := v.TransferOf(name); busy || !exists {
 		return ""
 	}
+	if volume.PerNode {
+		return "it belongs to an each_node instance"
+	}
 	for _, path := range v.VolumeUsers(name) {
-		switch worker, found := v.Tree(tree.TreeName(path)).Find(path); {
-		case found && worker.PerNode():
-			return "it belongs to the each_node instance " + path
-		case found && worker.Paused() != nil:
+		if worker, found := v.Tree(tree.TreeName(path)).Find(path); found && worker.Paused() != nil {
 			return worker.Paused().String()
 		}
 	}

@@ -18,14 +18,39 @@ type State struct {
 }
 
 // New gives the state of a new cluster.
-func New(t testing.TB) *State {
+func New(t testing.TB) *State { return NewCluster(t, "c") }
+
+// NewCluster is like New, for a cluster with the given id.
+func NewCluster(t testing.TB, id string) *State {
 	s := &State{T: t, M: fsm.New()}
-	s.Apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "c"}})
+	s.Apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: id}})
 	return s
 }
 
 // Apply has the machine apply an entry, none of whose commands may be refused.
 func (s *State) Apply(cmds ...fsm.Command) {
+	s.T.Helper()
+	for i, r := range s.applyEntry(cmds) {
+		if r.Err != nil {
+			s.T.Fatalf("command %d: %v", i, r.Err)
+		}
+	}
+}
+
+// Try applies one command, and returns the error with which it was refused.
+func (s *State) Try(cmd fsm.Command) error {
+	s.T.Helper()
+	return s.applyEntry([]fsm.Command{cmd})[0].Err
+}
+
+// Restore replaces the state by a snapshot. Later entries follow the snapshot's.
+func (s *State) Restore(snapshot []byte) error {
+	err := s.M.Restore(snapshot)
+	s.M.View(func(v fsm.View) { s.index, s.Clock = max(s.index, v.Index()), max(s.Clock, v.Clock()) })
+	return err
+}
+
+func (s *State) applyEntry(cmds []fsm.Command) []fsm.Result {
 	s.T.Helper()
 	s.index++
 	data, err := fsm.Entry{Time: s.Clock, Commands: cmds}.Encode()
@@ -36,11 +61,7 @@ func (s *State) Apply(cmds ...fsm.Command) {
 	if err != nil {
 		s.T.Fatal(err)
 	}
-	for i, r := range results {
-		if r.Err != nil {
-			s.T.Fatalf("command %d: %v", i, r.Err)
-		}
-	}
+	return results
 }
 
 // Node enters a node; its id is its name.
