@@ -1,0 +1,44 @@
+package folder
+
+import (
+	"bytes"
+	"slices"
+)
+
+// Changes is the difference between two manifests. The paths are in the order of the manifests.
+type Changes struct {
+	Added, Changed, Removed []string
+	// NewBytes is the size of the blocks that must be sent to a node that has the old folder, before compression.
+	NewBytes int64
+}
+
+// Diff compares two valid manifests, ignoring times. If before is nil, everything in after is added. Folders are
+// listed like other entries, but "." is never added or removed.
+func Diff(before, after *Manifest) Changes {
+	if before == nil {
+		before = &Manifest{Entries: after.Entries[:1]}
+	}
+	index := NewIndex(after)
+	changes := Changes{NewBytes: index.Bytes(index.Needed(NewIndex(before)))}
+	for i := range after.Entries {
+		e := &after.Entries[i]
+		old, found := before.Find(e.Path)
+		if !found {
+			changes.Added = append(changes.Added, e.Path)
+		} else if !equalExceptTime(&before.Entries[old], e) {
+			changes.Changed = append(changes.Changed, e.Path)
+		}
+	}
+	for i := range before.Entries {
+		if _, found := after.Find(before.Entries[i].Path); !found {
+			changes.Removed = append(changes.Removed, before.Entries[i].Path)
+		}
+	}
+	return changes
+}
+
+func equalExceptTime(a, b *Entry) bool {
+	return a.Kind == b.Kind && a.Mode == b.Mode && a.UID == b.UID && a.GID == b.GID && a.Size == b.Size &&
+		a.Target == b.Target && slices.Equal(a.Blocks, b.Blocks) &&
+		slices.EqualFunc(a.Xattrs, b.Xattrs, func(x, y Xattr) bool { return x.Name == y.Name && bytes.Equal(x.Value, y.Value) })
+}

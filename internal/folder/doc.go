@@ -1,0 +1,26 @@
+// Package folder describes folders by manifests, and copies them block by block.
+//
+// A [Manifest] lists the entries of a folder and the SHA-256 of each 64 KiB block of its files. An [Index] numbers
+// those blocks, and a [BlockSet] is a set of such numbers. A folder is shipped like this:
+//
+//  1. The sender calls [Scan] and sends [Manifest.Encode].
+//  2. The receiver calls [Decode] and [NewWriter], takes what it can from older folders with [Writer.CopyFrom], and
+//     answers with [Writer.Missing].
+//  3. The sender calls [Reader.Send], and the receiver calls [Writer.Receive]. This may be repeated in batches.
+//  4. The receiver calls [Writer.Finish].
+//
+// # Guarantees
+//
+// A folder that a Writer has put at its final name is complete, verified, read-only and on disk (P22). A manifest
+// or a stream from the network cannot cause a write outside the folder or an unbounded allocation. File contents
+// are never held in memory: a block costs about 50 bytes. File names in errors are quoted.
+//
+// # Faults
+//
+//   - A file changes while it is scanned or sent, or a stored file is damaged: a [ChangedError] names the file.
+//   - A block arrives damaged: [ErrBadStream]. The block is not written, and the blocks before it are kept.
+//   - A stream ends early: [io.ErrUnexpectedEOF]. The blocks that arrived are kept.
+//   - The process is killed or the power fails: the next Writer hashes the partial folder and keeps what is right.
+//   - The disk is full: [IsNoSpace] is true of the error. The partial folder stays, so the copy can be resumed.
+//   - A sync fails: the partial folder is deleted, because reading it no longer shows what is on the disk.
+package folder

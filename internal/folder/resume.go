@@ -1,0 +1,156 @@
+package folder
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+)
+
+// openPartial opens the partial folder. It creates the folder, or takes it back from an interrupted Finish.
+func (w *Writer) openPartial() error {
+	if detour := w.final + DetourSuffix; detour != w.partial {
+		if err := Rename(detour, w.partial); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := RemoveAll(detour); err != nil {
+				return err
+			}
+		}
+	}
+	if err := os.Mkdir(w.partial, workDirMode); err != nil && !errors.Is(err, fs.ErrExist) {
+		return fileError("create", w.partial, err)
+	}
+	root, err := openFolder(w.partial)
+	w.root = root
+	return fileError("open", w.partial, err)
+}
+
+// resumePartial finds out which blocks the partial folder has, and creates the folders that it lacks.
+func (w *Writer) resumePartial(ctx context.Context) error {
+	buf := make([]byte, BlockSize)
+	if err := w.resumeFolder(ctx, ".", buf); err != nil {
+		return err
+	}
+	for i := range w.manifest.Entries[1:] {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		e := &w.manifest.Entries[i+1]
+		if e.Kind != Dir {
+			continue
+		}
+		if err := w.root.Mkdir(e.Path, workDirMode); err != nil && !errors.Is(err, fs.ErrExist) {
+			return fileError("create", e.Path, err)
+		}
+	}
+	for number := range w.written {
+		b := w.index.Block(number)
+		if b.Hash.IsHole() {
+			w.written[number] = true
+		} else if err := w.completeCopies(number, buf); err != nil {
+			return err
+		}
+		if w.isFirstMissing(number) {
+			w.missingBytes += int64(b.Len)
+		}
+	}
+	return nil
+}
+
+// resumeFolder keeps the folders and files below dir that the manifest has, and removes all else. Links are removed
+// too: Finish creates them last, so that no write can pass through one.
+func (w *Writer) resumeFolder(ctx context.Context, dir string, buf []byte) error {
+	if err := w.root.Chmod(dir, workDirMode); err != nil {
+		return fileError("write", dir, err)
+	}
+	names, err := readNames(w.root, dir)
+	if err != nil {
+		return fileError("read", dir, err)
+	}
+	for _, name := range names {
+		child := path.Join(dir, name)
+		info, err := w.root.Lstat(child)
+		if err != nil {
+			return fileError("read", child, err)
+		}
+		entry, found := w.manifest.Find(child)
+		switch {
+		case found && w.manifest.Entries[entry].Kind == Dir && info.IsDir():
+			err = w.resumeFolder(ctx, child, buf)
+		case found && w.manifest.Entries[entry].Kind == File && info.Mode().IsRegular():
+			err = w.resumeFile(ctx, entry, buf)
+		default:
+			err = fileError("remove", child, removeTree(w.root, child))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resumeFile marks the blocks of a file that are right, and clears data that is where a hole should be.
+func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
+	e := &w.manifest.Entries[entry]
+	if err := w.root.Chmod(e.Path, workFileMode); err != nil {
+		return fileError("write", e.Path, err)
+	}
+	if err := w.openFile(entry); err != nil {
+		return err
+	}
+	first := w.index.Number(entry, 0)
+	for block, hash := range e.Blocks {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		length := e.BlockLen(block)
+		n, err := w.file.ReadAt(buf[:length], int64(block)*BlockSize)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return fileError("read", e.Path, err)
+		}
+		if n == 0 {
+			break
+		}
+		if HashBlock(buf[:n]) == hash && (n == length || hash.IsHole()) {
+			w.written[first+block] = true
+		} else if hash.IsHole() {
+			if err := w.writeBlock(first+block, zeroBlock[:length]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// completeCopies handles a block that occurs several times, when it is called for the first place. If some places
+// have the block and others lack it, it copies the block to them.
+func (w *Writer) completeCopies(number int, buf []byte) error {
+	numbers := w.index.numbersOf(w.index.Block(number).Hash)
+	if len(numbers) == 1 || int(numbers[0]) != number {
+		return nil
+	}
+	for _, source := range numbers {
+		if w.written[source] {
+			return w.copyBlock(int(source), numbers, buf)
+		}
+	}
+	return nil
+}
+
+func (w *Writer) copyBlock(source int, targets []int32, buf []byte) error {
+	b := w.index.Block(source)
+	if err := w.openFile(b.Entry); err != nil {
+		return err
+	}
+	data := buf[:b.Len]
+	if _, err := w.file.ReadAt(data, b.Offset); err != nil {
+		return fileError("read", w.manifest.Entries[b.Entry].Path, err)
+	}
+	for _, target := range targets {
+		if err := w.writeBlock(int(target), data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
