@@ -162,6 +162,8 @@ var bugs = []bug{
 	{name: "gate-without-clock", promise: "P19", what: "a machine that thaws passes bytes on until its timer fires", pkg: "relay", test: "TestNoByteAfterTheLease", scene: "TestPortsUnderOneFault/freeze"},
 	{name: "foreign-host-served", promise: "P17", what: "a page of another site may use the API", pkg: "api", test: "TestHostsAndOrigins"},
 
+	{name: "rename-before-sync", promise: "P22", what: "a shipped folder gets its final name before its files are on disk", pkg: "internal/folder", test: "TestPowerCutNeverLeavesAWrongFolder", says: "P22: "},
+
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "added-instance-gets-change", promise: "P24", what: "an instance that is added during an update gets the untried revision", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "failed-change-escalates", promise: "P24", what: "crashes with a broken change count, and stop the other instances", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
