@@ -8,7 +8,7 @@
 //	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
 //	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation and seal
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
-//	STORE/retired/TIME@VOLUME@RANDOM/          a copy that is outdated, or that had to make way
+//	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or that had to make way
 //	STORE/discarded/                           copies that are being deleted
 //
 // # Guarantees

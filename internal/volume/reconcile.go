@@ -1,0 +1,281 @@
+package volume
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
+)
+
+const (
+	// keepRetired is how long an outdated copy stays on the disk.
+	keepRetired = 24 * time.Hour
+	// reviewEvery is how often a node with volumes looks at them without a new plan.
+	reviewEvery = time.Minute
+	retryEvery  = 2 * time.Second
+)
+
+// reconcile compares the disk with the plan, and acts on the difference. It returns when to do so again, or 0.
+func (m *Manager) reconcile(ctx context.Context) time.Duration {
+	o := m.currentPlan()
+	var err error
+	if o != nil {
+		// Installing comes first, because a worker waits for it, and because a job holds the lock on the old copy.
+		err = m.installCommitted(o)
+		m.updateJobs(ctx, o)
+		err = errors.Join(err, m.discardAborted(o), m.retireOutdated(ctx, o), m.discardRetired(o))
+	}
+	empty := m.updateCopies(o)
+	switch {
+	case err != nil && ctx.Err() == nil:
+		if !errors.Is(err, errLocked) && !errors.Is(err, errInUse) {
+			m.cfg.Log.Warn("cannot update the volumes; trying again", "err", err)
+		}
+		return retryEvery
+	case empty || o == nil:
+		return 0
+	}
+	return reviewEvery
+}
+
+// diskCopy is a folder that holds a copy of a volume.
+type diskCopy struct {
+	name, dir string
+	// number is the generation of an incoming copy, or the Unix time at which a copy was retired.
+	number uint64
+}
+
+// listNames returns the names in a folder. A folder that cannot be read has none, so nothing in it is deleted.
+func listNames(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		names = append(names, e.Name())
+	}
+	return names
+}
+
+func (p Place) listInstalled() (copies []diskCopy) {
+	root := filepath.Join(p.Store, volumesFolder)
+	for _, treeName := range listNames(root) {
+		for _, rest := range listNames(filepath.Join(root, treeName)) {
+			if name := treeName + "/" + unflatten(rest); tree.ValidVolumeName(name) {
+				copies = append(copies, diskCopy{name: name, dir: homeDir(p.Store, name)})
+			}
+		}
+	}
+	return copies
+}
+
+// listNumbered lists the copies in root whose folders are called NUMBER@VOLUME, with an optional ending after a "+".
+func listNumbered(root string) (copies []diskCopy) {
+	for _, entry := range listNames(root) {
+		front, _, _ := strings.Cut(entry, "+")
+		digits, name, _ := strings.Cut(unflatten(front), "/")
+		number, err := strconv.ParseUint(digits, 10, 64)
+		if err == nil && tree.ValidVolumeName(name) {
+			copies = append(copies, diskCopy{name: name, dir: filepath.Join(root, entry), number: number})
+		}
+	}
+	return copies
+}
+
+// isCurrentHere reports whether the plan says that this generation of a volume is current, and belongs on this node.
+func (o *orders) isCurrentHere(name string, generation uint64) bool {
+	return o.current[name].Here && o.current[name].Generation == generation
+}
+
+func (o *orders) isOutdated(name string, s stamp) bool {
+	return o.current[name].ID == s.ID && o.current[name].Generation > s.Generation
+}
+
+func (o *orders) isRemoved(name string, s stamp) bool {
+	return slices.ContainsFunc(o.Removed, func(v plan.Volume) bool { return v.Name == name && v.ID == s.ID })
+}
+
+func (m *Manager) installCommitted(o *orders) (err error) {
+	for _, c := range listNumbered(m.cfg.Place.incomingRoot()) {
+		if !o.isCurrentHere(c.name, c.number) {
+			continue
+		}
+		if failed := m.install(o, c); failed != nil {
+			err = errors.Join(err, fmt.Errorf("cannot install %s: %w", c.name, failed))
+		}
+	}
+	return err
+}
+
+// install renames a committed copy into place. If it is interrupted, the volume has its old copy or none, and the new
+// copy is still incoming.
+func (m *Manager) install(o *orders, c diskCopy) error {
+	m.disk.Lock()
+	defer m.disk.Unlock()
+	next, err := readStamp(c.dir)
+	if err != nil {
+		return err
+	}
+	home := homeDir(m.cfg.Place.Store, c.name)
+	if err := m.checkReplaceable(c.name, next, o.version); err != nil {
+		return err
+	}
+	if err := makeDirs(filepath.Dir(home), passMode); err != nil {
+		return err
+	}
+	if _, err := os.Lstat(home); err == nil {
+		if err := m.retire(c.name); err != nil {
+			return err
+		}
+	}
+	if err := renameDurably(c.dir, home); err != nil {
+		return err
+	}
+	m.cfg.Log.Info("installed a volume", "volume", c.name, "generation", c.number)
+	return nil
+}
+
+// checkReplaceable returns an error if the installed copy of a volume must not make way for the copy with this stamp.
+func (m *Manager) checkReplaceable(name string, next stamp, version plan.Version) error {
+	old, err := readStamp(homeDir(m.cfg.Place.Store, name))
+	if _, failed := errors.AsType[*fs.PathError](err); failed && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err == nil && m.cfg.Place.owns(old) && old.Generation >= next.Generation && (old.ID == next.ID || old.isAfter(version)) {
+		return fmt.Errorf("the node already has generation %d of %s, which generation %d must not replace", old.Generation, name, next.Generation)
+	}
+	return nil
+}
+
+// retire moves the installed copy of a volume aside.
+func (m *Manager) retire(name string) error {
+	root := filepath.Join(m.cfg.Place.Store, retiredFolder)
+	if err := makeDirs(root, privateMode); err != nil {
+		return err
+	}
+	to := filepath.Join(root, fmt.Sprintf("%d@%s+%s", time.Now().Unix(), flatten(name), rand.Text()[:8]))
+	if err := renameDurably(homeDir(m.cfg.Place.Store, name), to); err != nil {
+		return err
+	}
+	m.cfg.Log.Info("retired a copy of a volume", "volume", name, "folder", to)
+	return nil
+}
+
+// discard deletes a copy. The copy is first renamed, so that no half-deleted copy has a name that means something.
+func (m *Manager) discard(dir string) error {
+	root := filepath.Join(m.cfg.Place.Store, discardedFolder)
+	if err := makeDirs(root, privateMode); err != nil {
+		return err
+	}
+	defer wait.Wake(m.wakeCleaner)
+	return renameDurably(dir, filepath.Join(root, rand.Text()))
+}
+
+// discardAborted deletes the incoming copies whose transfers have ended without making them current.
+func (m *Manager) discardAborted(o *orders) (err error) {
+	for _, c := range listNumbered(m.cfg.Place.incomingRoot()) {
+		_, incoming := findTransfer(o.Incoming, c.number)
+		if incoming || c.number > o.LastGeneration || o.isCurrentHere(c.name, c.number) || m.hasJob(c.number) {
+			continue
+		}
+		// A plan from the time when the move had no target yet looks like a plan after its abort.
+		s, unread := readStamp(c.dir)
+		if errors.Is(unread, fs.ErrNotExist) || unread == nil && !s.isAfter(o.version) {
+			err = errors.Join(err, m.discard(c.dir))
+		}
+	}
+	return err
+}
+
+// retireOutdated retires the installed copies that are outdated or removed. An outdated copy stays if the volume's home
+// is this node: the current generation is then missing, and this copy is the best that is left.
+func (m *Manager) retireOutdated(ctx context.Context, o *orders) (err error) {
+	for _, c := range m.cfg.Place.listInstalled() {
+		s, unread := readStamp(c.dir)
+		if unread != nil || !m.cfg.Place.owns(s) {
+			continue
+		}
+		if o.isRemoved(c.name, s) || o.isOutdated(c.name, s) && !o.current[c.name].Here {
+			err = errors.Join(err, m.retireUnused(ctx, c))
+		}
+	}
+	return err
+}
+
+func (m *Manager) retireUnused(ctx context.Context, c diskCopy) error {
+	unlock, err := lockCopy(c.dir, unix.LOCK_EX)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // an installation may be waiting
+	defer cancel()
+	if err := m.checkUnused(ctx, c.name); err != nil {
+		return err
+	}
+	m.disk.Lock()
+	defer m.disk.Unlock()
+	return m.retire(c.name)
+}
+
+// discardRetired deletes the retired copies of removed volumes, and those that are outdated and old enough.
+func (m *Manager) discardRetired(o *orders) (err error) {
+	for _, c := range listNumbered(filepath.Join(m.cfg.Place.Store, retiredFolder)) {
+		s, unread := readStamp(c.dir)
+		if unread != nil || !m.cfg.Place.owns(s) {
+			continue
+		}
+		expired := time.Since(time.Unix(int64(c.number), 0)) >= keepRetired
+		if o.isRemoved(c.name, s) || o.isOutdated(c.name, s) && expired {
+			m.cfg.Log.Info("deleting a copy of a volume", "volume", c.name, "generation", s.Generation)
+			err = errors.Join(err, m.discard(c.dir))
+		}
+	}
+	return err
+}
+
+// updateCopies updates the report from the disk, and returns whether the node has nothing. o may be nil.
+func (m *Manager) updateCopies(o *orders) (empty bool) {
+	place := m.cfg.Place
+	var copies []plan.Copy
+	if o != nil {
+		copies = place.describeCopies(o.All)
+	}
+	empty = len(copies)+len(place.listInstalled())+len(listNames(place.incomingRoot()))+
+		len(listNames(filepath.Join(place.Store, retiredFolder)))+len(listNames(filepath.Join(place.Store, discardedFolder))) == 0
+	m.mu.Lock()
+	empty = empty && len(m.jobs) == 0 && (m.plan == nil || len(m.plan.Incoming) == 0)
+	changed := empty != m.empty || !slices.Equal(copies, m.copies)
+	m.copies, m.empty = copies, empty
+	m.broadcastLocked()
+	m.mu.Unlock()
+	wait.Wake(m.wakeMeasurer)
+	if changed {
+		m.cfg.Changed()
+	}
+	return empty
+}
+
+func (p Place) describeCopies(volumes []plan.Volume) (copies []plan.Copy) {
+	for _, v := range volumes {
+		if !v.Here || !tree.ValidVolumeName(v.Name) {
+			continue
+		}
+		c := plan.Copy{Name: v.Name, Path: Path(p.Store, v.Name)}
+		if _, err := p.installedStamp(v.Name, v.Generation); err != nil {
+			c.Fault = err.Error()
+		}
+		copies = append(copies, c)
+	}
+	return copies
+}

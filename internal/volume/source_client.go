@@ -1,0 +1,146 @@
+package volume
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/store/plan"
+)
+
+// stallTimeout is how long the source may send nothing, not even a keep-alive.
+const stallTimeout = 5 * time.Second
+
+var errStalled = errors.New("it does not answer")
+
+// linkError is a failure to reach the source of a move. Another attempt may succeed. It does not wrap its cause, so
+// that no reader takes it for the end of its input.
+type linkError string
+
+func (e linkError) Error() string { return string(e) }
+
+// sourceClient calls the source of a move.
+type sourceClient struct {
+	job *job
+	// heard is when the source last sent something.
+	heard time.Time
+}
+
+// remoteScan is a manifest that the source has made.
+type remoteScan struct {
+	volume, id string
+	final      bool
+	manifest   *folder.Manifest
+	index      *folder.Index
+}
+
+func (s *sourceClient) fetchManifest(ctx context.Context, name string, final bool) (remoteScan, error) {
+	scan := remoteScan{volume: name, id: rand.Text(), final: final}
+	stream, err := s.open(ctx, "manifest", scan, nil)
+	if err != nil {
+		return scan, err
+	}
+	defer stream.Close()
+	encoded, err := io.ReadAll(io.LimitReader(stream, folder.MaxManifestBytes+1))
+	if err != nil {
+		return scan, err
+	}
+	scan.manifest, err = folder.Decode(encoded)
+	if err == nil {
+		scan.index = folder.NewIndex(scan.manifest)
+	}
+	return scan, err
+}
+
+func (s *sourceClient) fetchBlocks(ctx context.Context, scan remoteScan, blocks folder.BlockSet) (io.ReadCloser, error) {
+	body, err := blocks.MarshalBinary()
+	if err != nil {
+		return nil, err
+	}
+	return s.open(ctx, "blocks", scan, body)
+}
+
+// peer returns the source with its latest address.
+func (s *sourceClient) peer() plan.Peer {
+	if t, exists := findTransfer(s.job.m.currentPlan().Incoming, s.job.transfer.Generation); exists {
+		return t.Peer
+	}
+	return s.job.transfer.Peer
+}
+
+// open sends a request on a new connection, and returns the data of the response's frames.
+func (s *sourceClient) open(ctx context.Context, operation string, scan remoteScan, body []byte) (io.ReadCloser, error) {
+	r := &response{source: s, peer: s.peer()}
+	r.ctx, r.cancel = context.WithCancelCause(ctx)
+	r.watchdog = time.AfterFunc(stallTimeout, func() { r.cancel(errStalled) })
+	defer r.watchdog.Stop()
+	client := &http.Client{Transport: &http.Transport{
+		DisableKeepAlives: true, DisableCompression: true,
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return s.job.m.cfg.Dial(r.ctx, r.peer) },
+	}}
+	address := fmt.Sprintf("%s&scan=%s&final=%t", addressOf("http://store", operation, scan.volume, s.job.transfer.Generation), scan.id, scan.final)
+	var err error
+	r.body, err = call(r.ctx, client, http.MethodPost, address, bytes.NewReader(body))
+	if err != nil {
+		defer r.cancel(nil)
+		return nil, r.describe(err)
+	}
+	return &describedReader{ReadCloser: &frameReader{ReadCloser: r}, describe: r.describe}, nil
+}
+
+// response is the body of a response. A read fails if the source stalls; time between reads does not count.
+type response struct {
+	source   *sourceClient
+	peer     plan.Peer
+	ctx      context.Context
+	cancel   context.CancelCauseFunc
+	watchdog *time.Timer
+	body     io.ReadCloser
+}
+
+func (r *response) Read(p []byte) (int, error) {
+	r.watchdog.Reset(stallTimeout)
+	defer r.watchdog.Stop()
+	n, err := r.body.Read(p)
+	if n > 0 {
+		r.source.heard = time.Now()
+	}
+	return n, err
+}
+
+func (r *response) Close() error {
+	r.cancel(nil)
+	return r.body.Close()
+}
+
+// describe names the source in an error. The result is a linkError unless the source has refused.
+func (r *response) describe(err error) error {
+	if IsRefusal(err) {
+		return fmt.Errorf("on %s: %w", r.peer.Name, err)
+	}
+	if r.ctx.Err() != nil {
+		err = context.Cause(r.ctx)
+	}
+	return linkError(fmt.Sprintf("cannot copy from %s: %v", r.peer.Name, err))
+}
+
+// describedReader passes its errors, other than the end of its input, through describe.
+type describedReader struct {
+	io.ReadCloser
+	describe func(error) error
+}
+
+func (d *describedReader) Read(p []byte) (int, error) {
+	n, err := d.ReadCloser.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = d.describe(err)
+	}
+	return n, err
+}
