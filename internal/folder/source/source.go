@@ -1,0 +1,204 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+
+	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+// Options says where a tree file is, and who watches a download.
+type Options struct {
+	// Dir is the folder of the tree file, at which a relative path starts. If it is empty, the working directory is used.
+	Dir string
+	// TreeFiles are paths of tree files, as they would be opened. They are left out of a folder that contains them,
+	// so that editing them does not change its digest.
+	TreeFiles []string
+	// Progress, if set, is called during a download, by the goroutine that called Open. The total is -1 if the
+	// server does not state it.
+	Progress func(done, total int64)
+}
+
+// Source is a folder that is ready to be uploaded.
+type Source struct {
+	Manifest *folder.Manifest
+	// Dir is where the folder is on this machine, and Blocks reads from it.
+	Dir    string
+	Blocks *folder.Reader
+	// Warnings are sentences for the user. Each begins with the Name of the source.
+	Warnings []string
+
+	tempDir string // "" if there is none
+}
+
+// Name returns the path of f, or its URL without the parts that may be secret.
+func Name(f tree.Files) string {
+	if f.URL != "" {
+		return textutil.PublicURL(f.URL)
+	}
+	if quoted := strconv.Quote(f.Path); quoted != `"`+f.Path+`"` {
+		return quoted
+	}
+	return f.Path
+}
+
+// Open reads or downloads the Path or the URL of f. Its errors begin with the Name of f. The caller must call Close.
+func Open(ctx context.Context, f tree.Files, opts Options) (*Source, error) {
+	return openWithLimits(ctx, f, opts, defaultLimits())
+}
+
+func openWithLimits(ctx context.Context, f tree.Files, opts Options, lim limits) (*Source, error) {
+	s := new(Source)
+	var err error
+	switch {
+	case f.URL != "":
+		err = s.openURL(ctx, f, opts, lim)
+	case f.Path != "":
+		err = s.openPath(ctx, f.Path, opts, lim)
+	default:
+		return nil, errors.New("files has neither a path nor a URL")
+	}
+	if folder.IsNoSpace(err) {
+		err = noRoomError()
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("%s: %w", Name(f), err), s.Close())
+	}
+	for i, warning := range s.Warnings {
+		s.Warnings[i] = Name(f) + ": " + warning
+	}
+	return s, nil
+}
+
+// Close releases the folder and removes all temporary files.
+func (s *Source) Close() error {
+	var err error
+	if s.Blocks != nil {
+		err = s.Blocks.Close()
+	}
+	return errors.Join(err, os.RemoveAll(s.tempDir))
+}
+
+func (s *Source) openPath(ctx context.Context, path string, opts Options, lim limits) error {
+	if !filepath.IsAbs(path) && opts.Dir != "" {
+		path = opts.Dir + "/" + path // Join would resolve ".." wrongly if Dir is a link
+	}
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("there is no folder or file %q; build it first, or correct the path, which is relative to the tree file", filepath.Clean(path))
+	case err != nil:
+		return withoutPath(err)
+	case info.Mode().IsRegular():
+		return s.openSingleFile(ctx, path, info, lim)
+	case !info.IsDir():
+		return errors.New("it is neither a folder nor a regular file")
+	}
+	s.Dir, err = realPath(path)
+	if err != nil {
+		return withoutPath(err)
+	}
+	rules := newIgnoreRules(s.Dir, opts.TreeFiles)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	err = s.scan(ctx, rules.skipFunc(cancel), "list it in "+ignoreFile)
+	if cause := context.Cause(ctx); cause != nil {
+		return cause
+	}
+	return err
+}
+
+// openSingleFile makes a folder with a copy of one file. The file may be a link, or lie in a folder that cannot be
+// listed.
+func (s *Source) openSingleFile(ctx context.Context, path string, info fs.FileInfo, lim limits) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return withoutPath(err)
+	}
+	defer file.Close()
+	u, err := s.newUnpacker(lim, info.Size())
+	if err != nil {
+		return err
+	}
+	defer u.root.Close()
+	name := filepath.Base(path)
+	err = u.add(ctx, member{name: name, kind: folder.File, executable: info.Mode()&0o111 != 0, modTime: info.ModTime(), size: info.Size(), content: file})
+	if err != nil {
+		return err
+	}
+	after, err := file.Stat()
+	if err != nil || after.Size() != info.Size() || !after.ModTime().Equal(info.ModTime()) {
+		return &folder.ChangedError{Path: name}
+	}
+	return s.scan(ctx, nil, "remove it from files")
+}
+
+func (s *Source) openURL(ctx context.Context, f tree.Files, opts Options, lim limits) error {
+	file, size, err := download(ctx, f, opts.Progress, lim)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	u, err := s.newUnpacker(lim, size)
+	if err != nil {
+		return err
+	}
+	defer u.root.Close()
+	if err := u.unpack(ctx, file, size, lastElement(f.URL)); err != nil {
+		return err
+	}
+	s.Warnings = specialFileWarnings(u.special)
+	return s.scan(ctx, func(path string, _ bool) bool { return isAlwaysLeftOut(path) }, "remove it from the archive")
+}
+
+// scan sets the manifest and the blocks of s.Dir, and adds warnings. howToOmit tells the user how to keep a file
+// from being shipped.
+func (s *Source) scan(ctx context.Context, skip folder.SkipFunc, howToOmit string) error {
+	manifest, special, err := folder.Scan(ctx, s.Dir, skip)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(manifest.Entries, func(e folder.Entry) bool { return e.Kind == folder.File }) {
+		return errors.New("there are no files to ship: the folder is empty, or everything in it is ignored")
+	}
+	s.Manifest = manifest
+	s.Blocks, err = folder.NewReader(s.Dir, manifest)
+	if err != nil {
+		return err
+	}
+	secrets, err := secretWarnings(ctx, manifest, s.Blocks, howToOmit)
+	s.Warnings = slices.Concat(s.Warnings, specialFileWarnings(special), secrets)
+	return err
+}
+
+// realPath returns an absolute path without links.
+func realPath(path string) (string, error) {
+	if !filepath.IsAbs(path) {
+		dir, err := os.Getwd()
+		if err != nil {
+			return "", err
+		}
+		path = dir + "/" + path
+	}
+	return filepath.EvalSymlinks(path)
+}
+
+// withoutPath removes the file names that package os puts in its errors. They are not quoted, and may contain control
+// characters.
+func withoutPath(err error) error {
+	if inner, ok := errors.AsType[*fs.PathError](err); ok {
+		return withoutPath(inner.Err)
+	}
+	if inner, ok := errors.AsType[*os.LinkError](err); ok {
+		return withoutPath(inner.Err)
+	}
+	return err
+}
