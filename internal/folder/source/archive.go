@@ -85,7 +85,7 @@ func (u *unpacker) unpackStream(ctx context.Context, stream io.Reader, name stri
 	switch {
 	case isTarHeader(head):
 		return u.unpackTar(ctx, tar.NewReader(stream))
-	case slices.Contains(archiveExtensions, path.Ext(name)):
+	case slices.Contains(archiveExtensions, path.Ext(name)) || strings.Contains(name, ".tar."):
 		return errors.New("it is named like an archive, but is empty or is not one; check that the URL leads to the file itself and not to a web page")
 	case name == "" || name == "." || name == "..":
 		return errors.New("it is not an archive, and the URL does not end in a name for the file")

@@ -113,7 +113,7 @@ func downloadError(ctx context.Context, err error) error {
 		err = errors.New("the connection was closed before the end of the file; try again")
 	case strings.Contains(err.Error(), "Location header"):
 		err = errors.New("the server redirects to an invalid URL")
-	case strings.Contains(err.Error(), "malformed"):
+	case strings.Contains(err.Error(), "malformed HTTP") || strings.Contains(err.Error(), "malformed MIME"):
 		err = errors.New("the server's answer is not valid HTTP") // the error quotes the answer, which may repeat the request
 	}
 	return fmt.Errorf("cannot download it: %w", withoutPath(err))

@@ -130,9 +130,9 @@ func (s *Source) openSingleFile(ctx context.Context, path string, info fs.FileIn
 	}
 	defer u.root.Close()
 	name := filepath.Base(path)
-	err = u.add(ctx, member{name: name, kind: folder.File, executable: info.Mode()&0o111 != 0, modTime: info.ModTime(), size: info.Size(), content: file})
+	err = u.addMember(ctx, member{name: name, kind: folder.File, executable: info.Mode()&0o111 != 0, modTime: info.ModTime(), size: info.Size(), content: file})
 	if err != nil {
-		return err
+		return withoutPath(err)
 	}
 	after, err := file.Stat()
 	if err != nil || after.Size() != info.Size() || !after.ModTime().Equal(info.ModTime()) {

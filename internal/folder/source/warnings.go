@@ -56,7 +56,7 @@ func secretWarnings(ctx context.Context, m *folder.Manifest, blocks *folder.Read
 			}
 		}
 	}
-	advice := "Shipped files are not encrypted on the nodes, and other users there can read them. " +
+	advice := "Shipped files are not encrypted on the nodes, and are not private to the child. " +
 		"Store each secret with `selfware-node secret set`, pass it with `secrets` or `env`, and " + howToOmit + "."
 	if len(envFiles) > 0 {
 		warnings = append(warnings, fmt.Sprintf("%s may contain secrets. %s", quoteSome(envFiles), advice))
