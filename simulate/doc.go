@@ -29,7 +29,8 @@
 //   - The program of every job takes the same time, and succeeds unless a fault hits it.
 //   - Clients only connect: open connections and the limits of a relay are not simulated. A program
 //     listens as soon as it runs, and every node follows the routes of all ports.
-//   - Every node has enough CPU and memory.
+//   - Every node has enough CPU, memory and disk space, and has all shipped files.
+//   - Every move of volumes copies for 3 s while the worker runs, and for 0.5 s after it has stopped.
 //   - [Explain] uses the exact back-offs of the policy. Run shortens each by up to a tenth, as
 //     a cluster does.
 //   - If a leader ends while an entry is being committed, the entry is lost. In a cluster it

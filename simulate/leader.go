@@ -109,6 +109,7 @@ func (l *leadership) proposeNext() {
 		var due []fsm.Command
 		l.w.machine.View(func(v fsm.View) {
 			due = append(l.jobs.Due(v, l.clusterTime(), l.w.wallClock()), l.decider.Next(v, l.clusterTime(), l.observeNodes(v))...)
+			due = append(due, l.dueTransferCommands(v)...)
 		})
 		for _, cmd := range due {
 			l.waiting = append(l.waiting, l.proposalFor(cmd))

@@ -20,6 +20,7 @@ const (
 	mailerPath = "shop/mailer"
 	frontPath  = "shop/front"
 	reportPath = "shop/report"
+	queuePath  = "shop/queue"
 )
 
 const (
@@ -40,12 +41,15 @@ type application struct {
 	autoRevert bool
 	// webNeedsDB makes the readiness check of web fail while the database is down. The mailers always exit then.
 	webNeedsDB bool
+	// queues is the number of replicas of queue, each with a volume. If there are any, db has a volume too.
+	queues int
 }
 
 func drawApplication(r *rand.Rand, edition int) application {
 	a := application{
 		edition: edition, replicas: oneOf(r, 1, 2, 3, 3, 4, 5), parallel: oneOf(r, 1, 1, 2),
 		order: oneOf(r, tree.StopFirst, tree.StopFirst, tree.StartFirst), autoRevert: oneOf(r, false, true), webNeedsDB: oneOf(r, false, true),
+		queues: oneOf(r, 0, 0, 0, 2, 3),
 	}
 	if edition == tree.EditionServices && oneOf(r, false, true) {
 		a.parallel, a.order, a.autoRevert = 1, "", true
@@ -86,15 +90,20 @@ func (a application) file(r release) string {
 	if a.edition != tree.EditionServices {
 		head += fmt.Sprintf("restart_policy: {max_restarts: %d, max_seconds: %v}\n", restartLimit, restartPeriod.Seconds())
 	}
+	dbVolume, queue := "", ""
+	if a.queues > 0 {
+		dbVolume = ", volumes: [data]"
+		queue = fmt.Sprintf("  - {id: queue, run: [queue, %s], replicas: %d, volumes: [spool]}\n", r.db, a.queues)
+	}
 	return head + fmt.Sprintf(`children:
   - {id: cache, run: [cache, v0], each_node: true, ports: {memcache: 11211}}
-  - {id: db, run: [db, %s], exclusive: true, ports: {sql: 5432}}
+  - {id: db, run: [db, %s], exclusive: true, ports: {sql: 5432}%s}
   - {id: web, run: [web, %s], replicas: %d, ports: {http: 8000}, uses: {DB: shop/db, CACHE: shop/cache},
      env: {KEY: {secret: shop/key}}, watch_files: [/etc/web.conf], readiness: {exec: [ready]}%s}
   - {id: mailer, run: [mailer, %s], replicas: %d, uses: {DB: shop/db}, env: {KEY: {secret: shop/key}}, readiness: {exec: [ready]}}
   - {id: front, run: [front, v0], ports: {http: 8080}, uses: {WEB: shop/web}}
   - {id: report, run: [report, v0], schedule: every 20s}
-`, r.db, r.web, a.replicas, webPolicy, r.mailer, mailers)
+`, r.db, dbVolume, r.web, a.replicas, webPolicy, r.mailer, mailers) + queue
 }
 
 // flaw is what is wrong with a change. The empty flaw means that the change works.
@@ -164,6 +173,7 @@ func (s *scene) runProgram(h *host, proc *process, o tree.Order) {
 	if len(o.Program.WatchFiles) > 0 {
 		p.file = s.file
 	}
+	s.checkVolumes(p, o)
 	s.programs = append(s.programs, p)
 	s.checkSpread(p)
 	s.whileRunning(p, s.between(300*time.Millisecond, 2*time.Second), func() { s.finishStart(p) })

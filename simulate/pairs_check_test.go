@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -76,6 +77,8 @@ func (s *scene) wanted(child string) int {
 		return s.size
 	case mailerPath:
 		return mailers
+	case queuePath:
+		return s.app.queues
 	}
 	return 1
 }
@@ -157,6 +160,26 @@ func (s *scene) checkSpread(p *program) {
 		reached := slices.DeleteFunc(slices.Sorted(maps.Keys(c.reached)), func(path string) bool { return !strings.HasPrefix(path, p.child) })
 		if len(reached) > c.limit {
 			s.failf("P24: %s has reached %v, but may reach only %d instances", c.name, reached, c.limit)
+		}
+	}
+}
+
+// checkVolumes checks P23 when a process starts: its node has the current generation of its volumes, and no other
+// process uses them.
+func (s *scene) checkVolumes(p *program, o tree.Order) {
+	for _, wanted := range o.Program.Volumes {
+		var current fsm.Volume
+		s.machine.View(func(v fsm.View) { current, _ = v.Volume(wanted.FullName("shop", o.Instance)) })
+		if current.Home != p.host.id || current.Generation != wanted.Generation {
+			s.failf("P23: %s starts on %s with generation %d, but its volume is %+v", p.path, p.host.id, wanted.Generation, current)
+		}
+		if slices.ContainsFunc(s.programs, func(other *program) bool {
+			return other.path == p.path && other.process != p.process && other.isRunning()
+		}) {
+			s.failf("P23: %s starts on %s while it still runs", p.path, p.host.id)
+		}
+		if current.Generation != current.ID {
+			s.startsAfterMove++
 		}
 	}
 }
@@ -284,6 +307,9 @@ func (s *scene) findUnfinished() string {
 		counts[p.child]++
 	}
 	want := map[string]int{cachePath: len(s.hosts), dbPath: 1, webPath: s.size, mailerPath: mailers, frontPath: 1}
+	if s.app.queues > 0 {
+		want[queuePath] = s.app.queues
+	}
 	if !maps.Equal(counts, want) {
 		return fmt.Sprintf("the processes are %v instead of %v", counts, want)
 	}

@@ -35,6 +35,7 @@ var disturbances = []disturbance{
 	{name: "scale", begin: (*scene).scale},
 	{name: "drain", begin: func(s *scene) { s.setDrained(s.drawHost(), true) }},
 	{name: "undrain", begin: (*scene).drainAndUndrain},
+	{name: "move", begin: (*scene).move},
 	{name: "rebalance", begin: (*scene).rebalance, prepare: (*scene).crowdReplicas},
 	{name: "crash", begin: func(s *scene) { s.hitProgram(func(p *program) { s.crash(p, false) }, webPath, webPath, dbPath) }},
 	{name: "crash-loop", begin: (*scene).beginCrashLoop},
@@ -156,6 +157,15 @@ func (s *scene) drainAndUndrain() {
 	h := s.drawHost()
 	s.setDrained(h, true)
 	s.scheduleAfter(s.between(0, 10*time.Second), func() { s.setDrained(h, false) })
+}
+
+// move moves the children that may have volumes. A named node may be where they are, which cancels an earlier move.
+func (s *scene) move() {
+	path, to := dbPath, oneOf(s.rand, "", s.drawHost().id)
+	if s.app.queues > 0 {
+		path = oneOf(s.rand, dbPath, queuePath)
+	}
+	s.submit("move "+path+" to "+to, verbCommand(fsm.Verb{Verb: "move", Path: path, To: to}), nil)
 }
 
 // crowdReplicas moves everything off one node, so that there is something to rebalance.

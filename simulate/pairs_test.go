@@ -44,7 +44,7 @@ func TestPairs(t *testing.T) {
 		})
 	}
 	t.Logf("%+v", total)
-	if total.scenes >= round && (total.plannedStops == 0 || total.limitedStarts == 0 || len(total.listed) < 3) {
+	if total.scenes >= round && (total.plannedStops == 0 || total.limitedStarts == 0 || total.startsAfterMove == 0 || len(total.listed) < 3) {
 		t.Errorf("a checker had nothing to check: %+v", total)
 	}
 }
@@ -70,8 +70,8 @@ func countScenes(t *testing.T, round int) int {
 
 // coverage counts what the checkers have seen.
 type coverage struct {
-	scenes, plannedStops, limitedStarts int
-	listed                              map[string]int // how often each kind of defect was found in the list
+	scenes, plannedStops, limitedStarts, startsAfterMove int
+	listed                                               map[string]int // how often each kind of defect was found in the list
 }
 
 // scene is a simulated cluster with the application, its operator and the checkers.

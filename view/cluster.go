@@ -71,6 +71,8 @@ func (s *survey) checkCluster() {
 		})
 	}
 	s.checkVersions()
+	s.checkVolumes()
+	s.checkFiles()
 	s.checkFailoverRoom()
 	s.checkSpread()
 }

@@ -23,6 +23,8 @@ type Preview struct {
 	Starts   int    `json:"starts"`
 	Waits    int    `json:"waits" doc:"Children that should run afterwards, and cannot"`
 	Stays    int    `json:"stays,omitempty" doc:"Children that cannot move, and would keep running on a drained node"`
+	Copies   int    `json:"copies,omitempty" doc:"Volumes that would be copied to another node"`
+	Keeps    int    `json:"keeps,omitempty" doc:"Volumes that cannot move"`
 	// Steps ends with the children that have to wait. If the list is too long, other steps are left out
 	// first.
 	Steps     []Step   `json:"steps" doc:"In order. A long list is cut short"`
@@ -30,11 +32,11 @@ type Preview struct {
 	Partial   bool     `json:"partial,omitempty" doc:"The dry run stopped before the end, so more may happen"`
 }
 
-// Step is one thing that happens to a child.
+// Step is one thing that happens to a child or a volume.
 type Step struct {
 	Round int    `json:"round" doc:"From 1; steps of the same round do not wait for each other"`
-	Does  string `json:"does" enum:"stop,start,wait,stay"`
-	Path  string `json:"path"`
+	Does  string `json:"does" enum:"stop,start,wait,stay,copy,keep"`
+	Path  string `json:"path" doc:"The child; for copy and keep, the volume"`
 	Node  string `json:"node,omitempty"`
 	Why   string `json:"why,omitempty" doc:"What it waits for, why it stays, or that it is an extra instance"`
 }
@@ -71,8 +73,13 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 		p.Sentence += " Instances take turns."
 	}
 	if p.Stays > 0 {
-		p.Sentence += " " + formatCount(p.Stays, "child cannot move and keeps", "children cannot move and keep") + " running, unless you force the drain."
+		ending := " running, unless you force the drain."
+		if r.staysWithVolumes {
+			ending = " running. Even a forced drain does not stop a child with volumes."
+		}
+		p.Sentence += " " + formatCount(p.Stays, "child cannot move and keeps", "children cannot move and keep") + ending
 	}
+	p.Sentence += p.describeVolumes()
 	p.setSteps(slices.DeleteFunc(r.steps, func(s step) bool { return !isVisible(only, s.Path) }), names)
 	return p, nil
 }
@@ -89,9 +96,9 @@ func isAtOrBelow(top, path string) bool {
 // setSteps fills p.Steps with the first steps, and numbers their rounds consecutively.
 func (p *Preview) setSteps(steps []step, names Names) {
 	p.Steps = []Step{}
-	room, round, last := MaxSteps-min(p.Waits+p.Stays, maxExplained), 0, -1
+	room, round, last := MaxSteps-min(p.Waits+p.Stays+p.Keeps, maxExplained), 0, -1
 	for _, s := range steps {
-		if len(p.Steps) == MaxSteps || len(p.Steps) >= room && s.Does != waits && s.Does != stays {
+		if len(p.Steps) == MaxSteps || len(p.Steps) >= room && s.Does != waits && s.Does != stays && s.Does != keeps {
 			continue
 		}
 		if s.Round != last {
@@ -109,12 +116,16 @@ func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 			continue
 		}
 		counts[s.Does]++
+		if s.Does == copies || s.Does == keeps {
+			continue
+		}
 		if !touched[s.Path] && !isAtOrBelow(a.Target, s.Path) {
 			others++
 		}
 		touched[s.Path] = true
 	}
 	p.Stops, p.Starts, p.Waits, p.Stays = counts[stops], counts[starts], counts[waits], counts[stays]
+	p.Copies, p.Keeps = counts[copies], counts[keeps]
 	p.Sentence = p.describeEffect()
 	verb, object := strings.TrimSuffix(a.Operation, "-node"), a.Target
 	if of, ok := strings.CutPrefix(verb, fsm.VerbRollout); ok {

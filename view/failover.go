@@ -33,7 +33,7 @@ func (s *survey) recordReservation(c supervisor.Inspected) {
 	}
 	p := &spec.Placement
 	s.pinned = s.pinned || hasPlacementRules(spec)
-	if p.CPU|p.Memory == 0 || spec.Stays {
+	if p.CPU|p.Memory == 0 || staysOnNode(spec) {
 		return
 	}
 	d := s.reserved[c.Node()]
@@ -44,10 +44,13 @@ func (s *survey) recordReservation(c supervisor.Inspected) {
 	d[size{p.CPU, p.Memory}]++
 }
 
+// staysOnNode reports whether a child waits for its node when the node is lost.
+func staysOnNode(spec *tree.ChildSpec) bool { return spec.Stays || hasVolumes(spec) }
+
 // hasPlacementRules reports whether a child has rules that may exclude a node with enough room.
 func hasPlacementRules(spec *tree.ChildSpec) bool {
 	p := &spec.Placement
-	return spec.Stays || len(p.Needs)+len(p.ApartFrom) > 0 || p.Instances == tree.ApartStrictly
+	return staysOnNode(spec) || len(p.Needs)+len(p.ApartFrom) > 0 || p.Instances == tree.ApartStrictly
 }
 
 func (s *survey) checkFailoverRoom() {

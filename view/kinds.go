@@ -48,6 +48,14 @@ const (
 
 	ReplicasShareNode Kind = "replicas_share_node"
 
+	VolumeUnavailable Kind = "volume_unavailable"
+	VolumeFaulty      Kind = "volume_faulty"
+	VolumeNotCreated  Kind = "volume_not_created"
+	VolumeTransfer    Kind = "volume_transfer"
+	VolumeMoveFailed  Kind = "volume_move_failed"
+	VolumesApart      Kind = "volumes_apart"
+	FilesMissing      Kind = "files_missing"
+
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"
 	UpdateReverted Kind = "update_reverted"

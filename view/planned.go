@@ -67,9 +67,11 @@ func (w *treeWalk) recordFailedChange(path string, f *finding) {
 }
 
 // addStayingChildren makes the finding about a drained node a warning if children that cannot move still run there.
-// Somebody may be about to switch the machine off.
+// Somebody may be about to switch the machine off. checkDrainedVolume reports the children with volumes.
 func (s *survey) addStayingChildren(n *fsm.Node, f *finding) {
-	staying := slices.DeleteFunc(decide.Leavers(s.v, n.ID), func(l decide.Leaving) bool { return !l.Stays || !isVisible(s.r.Tree, l.Path) })
+	staying := slices.DeleteFunc(decide.Leavers(s.v, n.ID), func(l decide.Leaving) bool {
+		return !l.Stays || !isVisible(s.r.Tree, l.Path) || usesVolumes(s.v, l.Path)
+	})
 	if len(staying) == 0 {
 		return
 	}

@@ -34,6 +34,7 @@ type Reports struct {
 	// Differed describes the last difference of a node's replica from the majority's.
 	Differed map[string]string
 	Nodes    map[string]NodeReport
+	Stores   StoreReport
 }
 
 // NodeReport is what only a node itself measures.

@@ -20,7 +20,7 @@ const (
 )
 
 // The values of Step.Does.
-const stops, starts, waits, stays = "stop", "start", "wait", "stay"
+const stops, starts, waits, stays, copies, keeps = "stop", "start", "wait", "stay", "copy", "keep"
 
 // extraInstance is the Step.Why of an instance that only runs while the others take turns.
 const extraInstance = "an extra instance, which serves meanwhile"
@@ -45,6 +45,9 @@ type simulation struct {
 	// true if a worker has had to wait for its turn.
 	plans, takesTurns bool
 	extras            map[string]bool // paths of the extra instances that have started
+
+	moves            []fsm.Transfer // of volumes, begun by the command
+	staysWithVolumes bool           // a child with volumes keeps running on the drained node
 
 	decisions []tree.Decision // of the command
 	steps     []step
@@ -80,8 +83,12 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 	}
 	r.steps = slices.DeleteFunc(r.steps, func(s step) bool { return anyway[s.comparisonKey()] })
 	if cmd.Type == fsm.TypeDrain && cmd.Node.On {
-		r.m.View(func(v fsm.View) { r.addStayingSteps(v, cmd.Node.ID) })
+		r.m.View(func(v fsm.View) {
+			r.addStayingSteps(v, cmd.Node.ID)
+			r.addKeptVolumeSteps(v, cmd.Node.ID)
+		})
 	}
+	r.m.View(r.addFailedMoveSteps)
 	return r, nil
 }
 
@@ -105,6 +112,7 @@ func (r *simulation) runCommand(cmd fsm.Command) error {
 	if results[0].Err != nil {
 		return results[0].Err
 	}
+	r.m.View(r.recordBegunMoves)
 	return r.runUntilSettled()
 }
 
@@ -147,6 +155,9 @@ func (r *simulation) runUntilSettled() error {
 			cmds = r.simulateNodes(v, changed[:n])
 			if cmds == nil {
 				cmds = r.simulateLeader(v)
+			}
+			if len(cmds) == 0 {
+				cmds = r.simulateStores(v)
 			}
 		})
 		changed = changed[n:]
@@ -227,6 +238,7 @@ func (r *simulation) nextTimer(v fsm.View) (next time.Duration, found bool) {
 func (r *simulation) addStayingSteps(v fsm.View, node string) {
 	for _, l := range decide.Leavers(v, node) {
 		if l.Stays {
+			r.staysWithVolumes = r.staysWithVolumes || usesVolumes(v, l.Path)
 			r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: stays, Path: l.Path, Node: node, Why: l.Nowhere}})
 		}
 	}
@@ -257,7 +269,7 @@ func (r *simulation) addUnsettledSteps(v fsm.View) {
 			case len(t.WaitsFor()) > 0:
 				s.Why = "it comes after " + formatNameList(t.WaitsFor())
 			case phase == tree.PhaseStarting:
-				s.Why = "a child before it is not up"
+				s.Why = whyStartWaits(v, s.Path)
 			case explained < maxExplained:
 				explained++
 				result, _ := decide.Explain(v, s.Path)

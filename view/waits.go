@@ -45,10 +45,12 @@ func (w *treeWalk) findObstacle(c supervisor.Inspected) *finding {
 		return w.escalateLostNode(c, absent)
 	case absent != nil:
 		return absent
-	case c.Phase() == tree.PhaseStarting && !c.Spawned() && w.v.LockedOut(w.r.Leader) && len(c.Spec().Program.UsesSecrets()) > 0:
+	case c.Phase() != tree.PhaseStarting || c.Spawned():
+		return nil
+	case w.v.LockedOut(w.r.Leader) && len(c.Spec().Program.UsesSecrets()) > 0:
 		return w.reportLocked(Act)
 	}
-	return nil
+	return w.checkVolumesOfWorker(c)
 }
 
 func (s *survey) isLost(id string) bool {
@@ -80,6 +82,9 @@ func (w *treeWalk) checkUnplacedWorker(c supervisor.Inspected) *finding {
 		}).addSubject(path)
 	}
 	if f := w.checkMissingPort(c); f != nil {
+		return f
+	}
+	if f := w.checkVolumesOfWorker(c); f != nil {
 		return f
 	}
 	var drained *finding
@@ -123,7 +128,7 @@ func (w *treeWalk) checkMissingPort(c supervisor.Inspected) *finding {
 func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding {
 	f := w.addFinding(NoNodeFits, w.name+" "+why, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
 		f.ID, f.Path, f.Cause = string(NoNodeFits)+":"+c.Pool(), c.Pool(), why
-		if c.PerNode() || c.Spec().Stays { // its siblings have reasons of their own
+		if c.PerNode() || staysOnNode(c.Spec()) { // its siblings have reasons of their own
 			f.ID = string(NoNodeFits) + ":" + c.Path()
 		}
 		f.singular, f.plural = "fits on no node", "fit on no node"
@@ -134,6 +139,10 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 			}
 			move := cmdline.FormatWithFlags("move", []string{c.Path()}, "--to=NODE")
 			f.addRemedies(Remedy{Text: "Move it to the node that has its files now", Command: move})
+			return
+		}
+		if hasVolumes(c.Spec()) && !c.PerNode() && w.countMissingVolumes(c.Path()) == 0 {
+			f.addRemedies(seeWhyRemedy(c.Path()), actionRemedy("Move it to another node, with its data", "move", c.Path()))
 			return
 		}
 		f.addRemedies(commandRemedy("See why each node refuses it", "why", c.Path()), editTreeRemedy("Add a node, or lower its requirements", w.name))
@@ -147,7 +156,7 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 // isBoundToRemovedNode reports whether a worker with move_after: never waits for a node that cannot
 // return, because the node has left or belongs to the cluster that the state was restored from.
 func (w *treeWalk) isBoundToRemovedNode(c supervisor.Inspected) bool {
-	if !c.Spec().Stays || c.PerNode() || c.Node() == "" {
+	if !c.Spec().Stays || hasVolumes(c.Spec()) || c.PerNode() || c.Node() == "" {
 		return false
 	}
 	n, err := w.v.Node(c.Node())
@@ -170,6 +179,9 @@ func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
 	}
 	if c.PerNode() || spec.Stays {
 		key.node = c.Node()
+	}
+	if hasVolumes(spec) { // the reason names its volume
+		key.pool = c.Path()
 	}
 	why, known := w.refusals[key]
 	switch {

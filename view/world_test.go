@@ -137,13 +137,13 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		s, err := spec.Parse("tree.yaml", []byte(rest))
 		w.must(err)
 		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &s}
-	case "crash", "oom", "exit":
+	case "crash", "oom", "exit", "stopped":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 3}
 		if verb == "oom" {
 			ev.OOM, ev.Detail = tree.OOM(more), "out of memory"
-		} else if verb == "exit" {
-			ev.Reason, ev.Code = tree.ExitNormal, 0
+		} else if verb != "crash" {
+			ev.Reason, ev.Code, ev.Ordered = tree.ExitNormal, 0, verb == "stopped"
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
 	case "spawned", "started", "not-ready", "file-changed":
@@ -169,6 +169,13 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	case "health":
 		cmd := fsm.Command{Type: fsm.TypeNodeHealth, Node: ref}
 		w.must(json.Unmarshal([]byte(more), &cmd.Health))
+		return cmd
+	case "volume":
+		cmd := fsm.Command{Type: fsm.TypeVolume}
+		w.must(json.Unmarshal([]byte(rest), &cmd.Volume))
+		if len(cmd.Volume.Volumes) == 0 {
+			cmd.Volume.Transfer = v.Transfers()[0].Generation
+		}
 		return cmd
 	case "run-job":
 		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}

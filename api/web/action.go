@@ -123,7 +123,7 @@ func summarizeRounds(p view.Preview) (lines [][2]string) {
 	for steps := p.Steps; len(steps) > 0; {
 		first := steps[0]
 		n := slices.IndexFunc(steps, func(s view.Step) bool {
-			return s.Round != first.Round || s.Does != first.Does || s.Does == "stay" && s.Why != first.Why
+			return s.Round != first.Round || s.Does != first.Does || slices.Contains([]string{"stay", "copy", "keep"}, s.Does) && s.Why != first.Why
 		})
 		if n < 0 {
 			n = len(steps)

@@ -319,6 +319,9 @@ func WhyVolumeStays(v fsm.View, name string) string {
 			return worker.Paused().String()
 		}
 	}
+	if home := v.Roster().Node(volume.Home); home != nil && !home.Eligible() && !home.IsOnlyDraining() {
+		return "it cannot be copied while " + home.Name + " is paused, stopping or unreachable"
+	}
 	if result := chooseTargets(v, v.Clock(), []fsm.Transfer{{From: volume.Home, Volumes: []string{name}}})[0]; result.Node == "" {
 		return result.Why
 	}

@@ -76,7 +76,7 @@ func Preview(w io.Writer, p view.Preview, s Style) {
 		t.addRow(numberCell(step.Round), statusCell(step.Does), textCell(step.Path), cellOrDash(step.Node), textCell(step.Why))
 	}
 	t.print(w, "  ")
-	if more := p.Stops + p.Starts + p.Waits + p.Stays - len(p.Steps); more > 0 {
+	if more := p.Stops + p.Starts + p.Waits + p.Stays + p.Copies + p.Keeps - len(p.Steps); more > 0 {
 		fmt.Fprintf(w, "  … and %s\n", textutil.Count(more, "more step", "more steps"))
 	}
 }

@@ -230,7 +230,7 @@ func (m *model) drawPreview(p view.Preview, room int) []line {
 	for i := 0; len(p.Steps) == 0 && i < len(p.Decisions); i++ {
 		steps = append(steps, line{{"   " + p.Decisions[i], plain}})
 	}
-	if all, left := max(len(steps), p.Stops+p.Starts+p.Waits+p.Stays), room-len(lines); all > min(left, len(steps)) {
+	if all, left := max(len(steps), p.Stops+p.Starts+p.Waits+p.Stays+p.Copies+p.Keeps), room-len(lines); all > min(left, len(steps)) {
 		n := max(0, min(left-1, len(steps)))
 		steps = slices.Replace(steps, n-n/2, len(steps)-n/2, line{{fmt.Sprintf("      … %d more", all-n), dim}})
 	}

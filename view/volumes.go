@@ -1,0 +1,262 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds the problems of volumes and of shipped files.
+
+// StoreReport is what the stores of the nodes have reported to the leader, as far as it is a problem.
+type StoreReport struct {
+	// Faults says, by the name of a volume, what its node has found instead of the current copy.
+	Faults map[string]string `json:"faults,omitempty"`
+	// NotCreated says, by the name of a volume, why its node has failed to create it.
+	NotCreated map[string]string `json:"not_created,omitempty"`
+	Files      []ScarceFiles     `json:"files,omitempty"`
+}
+
+// ScarceFiles are shipped files of a current revision that less than a majority of the voters has.
+type ScarceFiles struct {
+	Path   string `json:"path" doc:"A child that uses the files"`
+	Nodes  int    `json:"nodes" doc:"Reachable nodes that have the files"`
+	Voters int    `json:"voters" doc:"Voters that have the files"`
+}
+
+func hasVolumes(spec *tree.ChildSpec) bool {
+	return spec != nil && spec.Program != nil && len(spec.Program.Volumes) > 0
+}
+
+// checkVolumes finds the problems of volumes that do not depend on the state of a worker.
+func (s *survey) checkVolumes() {
+	for _, volume := range s.v.Volumes() {
+		s.pinned = true
+		if _, busy := s.v.TransferOf(volume.Name); busy || !isVisible(s.r.Tree, volume.Name) {
+			continue
+		}
+		home := s.v.Roster().Node(volume.Home)
+		if home == nil || s.absent[home.ID] != nil || home.State != fsm.NodeAlive {
+			continue
+		}
+		s.checkFaultyVolume(volume)
+		if home.Draining {
+			s.checkDrainedVolume(volume)
+		} else {
+			s.checkFailedMove(volume)
+		}
+	}
+}
+
+// checkFaultyVolume reports a volume whose node does not find its current copy. It returns nil for other volumes.
+func (s *survey) checkFaultyVolume(volume fsm.Volume) *finding {
+	fault := s.r.Stores.Faults[volume.Name]
+	if fault == "" {
+		return nil
+	}
+	return s.addFinding(VolumeFaulty, volume.Name, Watch, 0, func(f *finding) {
+		f.Path, f.Node, f.Cause = s.ownerOf(volume.Name), volume.Home, fault
+		f.Headline = "the volume " + volume.Name + " cannot be used on " + volume.HomeName
+		f.addRemedies(commandRemedy("See where its folder belongs, and put the folder back if you have it", "volumes"))
+		if users := s.v.VolumeUsers(volume.Name); len(users) > 0 {
+			f.Severity = Act
+			f.addRemedies(actionRemedy("Or stop "+users[0]+", to use one of the next commands", "stop", users[0]))
+		}
+		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
+	})
+}
+
+// replaceVolumeRemedies returns the two ways to go on without the data of a volume.
+func replaceVolumeRemedies(name string) []Remedy {
+	return []Remedy{
+		{Text: "Replace the volume with a backup", Command: cmdline.FormatWithFlags("volumes import", []string{name, "FILE"}, "--replace")},
+		commandRemedy("Give up the data, and start with an empty volume", "volumes remove", name),
+	}
+}
+
+// ownerOf returns the path of the worker that uses a volume, or else the name of the volume's tree.
+func (s *survey) ownerOf(volume string) string {
+	if users := s.v.VolumeUsers(volume); len(users) > 0 {
+		return users[0]
+	}
+	return tree.TreeName(volume)
+}
+
+// checkDrainedVolume reports a volume that cannot leave its drained node. The volume of an each_node instance is not
+// meant to leave.
+func (s *survey) checkDrainedVolume(volume fsm.Volume) {
+	if s.explained >= maxExplained || volume.PerNode {
+		return
+	}
+	s.explained++
+	why := decide.WhyVolumeStays(s.v, volume.Name)
+	if why == "" {
+		return
+	}
+	s.addFinding(DrainBlocked, volume.Name+" volume", Watch, 0, func(f *finding) {
+		f.Path, f.Node, f.Cause = s.ownerOf(volume.Name), volume.Home, why
+		f.Headline = volume.HomeName + " is drained, but still has the volume " + volume.Name
+		f.addRemedies(commandRemedy("See the volumes that are left; each moves as soon as it can", "volumes"))
+		if len(s.v.VolumeUsers(volume.Name)) == 0 {
+			f.addRemedies(commandRemedy("No child uses it: delete its data", "volumes remove", volume.Name))
+		}
+		f.addRemedies(actionRemedy("Cancel the drain", "undrain", volume.HomeName))
+	})
+}
+
+// checkFailedMove reports a recent move that has failed. The volumes of one worker share a finding.
+func (s *survey) checkFailedMove(volume fsm.Volume) {
+	failure := volume.Failure
+	if failure == nil || s.now-failure.At >= recentWindow {
+		return
+	}
+	users := s.v.VolumeUsers(volume.Name)
+	if len(users) == 0 {
+		return // only a drain moves an unused volume, and that drain has been cancelled
+	}
+	s.addFinding(VolumeMoveFailed, users[0], Watch, failure.At, func(f *finding) {
+		f.Path, f.Node, f.Cause = users[0], volume.Home, failure.Why
+		f.Headline = "the volume " + volume.Name + " could not be moved, and stays on " + volume.HomeName
+		f.addRemedies(actionRemedy("Try again", "move", users[0]))
+	})
+}
+
+// checkVolumesOfWorker returns the finding that explains why a pending or starting worker waits for its volumes. It
+// returns nil if it does not wait for them.
+func (w *treeWalk) checkVolumesOfWorker(c supervisor.Inspected) *finding {
+	var first fsm.Volume
+	for _, name := range w.v.VolumesByPath()[c.Path()] {
+		volume, exists := w.v.Volume(name)
+		var f *finding
+		switch t, busy := w.v.TransferOf(name); {
+		case !exists && c.Phase() == tree.PhaseStarting:
+			f = w.checkCreation(c, name, busy)
+		case busy && t.Kind != fsm.TransferCreate && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal):
+			f = w.checkTransferWait(c, t)
+		case !exists:
+		case c.Phase() == tree.PhaseStarting:
+			f = w.checkFaultyVolume(volume)
+		case first.Name != "" && first.Home != volume.Home && w.isInCluster(volume.Home) && !w.isLost(volume.Home):
+			f = w.reportSplitVolumes(c, first, volume)
+		default:
+			first, f = volume, w.checkVolumeHome(c, volume)
+		}
+		if f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// isInCluster reports whether the node with this id runs or can return.
+func (s *survey) isInCluster(id string) bool {
+	n := s.v.Roster().Node(id)
+	return n != nil && n.State != fsm.NodeGone && !n.Succeeded
+}
+
+// checkCreation reports a volume that a starting worker needs, and that its node does not create in time.
+func (w *treeWalk) checkCreation(c supervisor.Inspected, name string, begun bool) *finding {
+	severity, cause := Act, w.r.Stores.NotCreated[name]
+	fix := commandRemedy("Check the disk: run this on "+w.names.Of(c.Node()), "doctor")
+	switch missing := w.countMissingVolumes(c.Path()); {
+	case cause != "":
+	case !begun && !w.v.HasRoomForVolumes(missing):
+		cause = fmt.Sprintf("the cluster has reached its limit of %s volumes", formatNumber(fsm.MaxVolumes))
+		fix = commandRemedy("Find the unused volumes, and remove some", "volumes")
+	case w.now-c.Since() >= waitTolerance:
+		severity, cause = Watch, w.names.Of(c.Node())+" has not reported that the volume is ready"
+	default:
+		return nil
+	}
+	return w.addFinding(VolumeNotCreated, c.Pool(), severity, c.Since(), func(f *finding) {
+		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), name+": "+cause
+		f.singular, f.plural = "cannot start, because its volume is not created", "cannot start, because their volumes are not created"
+		f.addRemedies(fix)
+	}).addSubject(c.Path())
+}
+
+func (s *survey) countMissingVolumes(path string) (count int) {
+	for _, name := range s.v.VolumesByPath()[path] {
+		if _, exists := s.v.Volume(name); !exists {
+			count++
+		}
+	}
+	return count
+}
+
+// checkTransferWait reports a worker that stays down until an import or the last pass of a move has ended.
+func (w *treeWalk) checkTransferWait(c supervisor.Inspected, t fsm.Transfer) *finding {
+	if c.Phase() != tree.PhasePending {
+		return nil
+	}
+	since := max(c.Since(), t.Since)
+	return w.addFinding(VolumeTransfer, c.Path(), w.severityByAge(since, waitTolerance, Note, Watch), since, func(f *finding) {
+		f.Path, f.Node, f.singular = c.Path(), t.To, "waits while its data is imported"
+		f.Cause = strings.Join(t.Volumes, ", ") + " will be on " + w.names.Of(t.To)
+		f.addRemedies(commandRemedy("See the progress", "volumes"))
+		if t.Kind == fsm.TransferMove {
+			cancel := Action{Operation: "move", Target: c.Path(), To: w.names.Of(t.From)}
+			f.singular = "waits while the last of its data is copied"
+			f.addRemedies(Remedy{Text: "Cancel the move, and start it on " + cancel.To, Command: cancel.CommandLine()})
+		}
+	}).addSubject(c.Path())
+}
+
+func (w *treeWalk) reportSplitVolumes(c supervisor.Inspected, a, b fsm.Volume) *finding {
+	return w.addFinding(VolumesApart, c.Path(), Act, c.Since(), func(f *finding) {
+		f.Path, f.singular = c.Path(), "cannot start, because its volumes are on different nodes"
+		f.Cause = a.Name + " is on " + a.HomeName + ", and " + b.Name + " is on " + b.HomeName
+		for _, node := range []string{a.HomeName, b.HomeName} {
+			move := Action{Operation: "move", Target: c.Path(), To: node}
+			f.addRemedies(Remedy{Text: "Bring them together on " + node, Command: move.CommandLine()})
+		}
+	}).addSubject(c.Path())
+}
+
+// checkVolumeHome reports a volume that a pending worker needs, and whose node is lost or not in the cluster.
+func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume fsm.Volume) *finding {
+	mayReturn, severity := w.isInCluster(volume.Home), Act
+	switch {
+	case mayReturn && (!w.isLost(volume.Home) || c.PerNode() || w.r.NoLeader):
+		return nil
+	case mayReturn:
+		severity = w.severityByAge(c.Since(), waitTolerance, Watch, Act)
+	}
+	return w.addFinding(VolumeUnavailable, volume.Name, severity, c.Since(), func(f *finding) {
+		f.Path, f.singular = c.Path(), "waits for its volume "+volume.Name
+		f.Cause = "the only copy is on a node " + volume.HomeName + " that is not in this cluster"
+		if mayReturn {
+			f.Node, f.Cause = volume.Home, "the only copy is on "+volume.HomeName+", which is lost"
+			f.addRemedies(startNodeRemedy(volume.HomeName))
+		}
+		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
+	}).addSubject(c.Path())
+}
+
+// checkFiles reports shipped files that too few nodes have. The children of one tree share a finding.
+func (s *survey) checkFiles() {
+	scarce := slices.Clone(s.r.Stores.Files)
+	slices.SortFunc(scarce, func(a, b ScarceFiles) int { return cmp.Or(cmp.Compare(a.Nodes, b.Nodes), cmp.Compare(a.Path, b.Path)) })
+	for _, files := range scarce {
+		name := tree.TreeName(files.Path)
+		if s.v.Tree(name) == nil || !isVisible(s.r.Tree, name) {
+			continue
+		}
+		s.addFinding(FilesMissing, name, Watch, 0, func(f *finding) {
+			f.Path, f.Headline = name, "too few voters have the files of "+files.Path
+			f.Cause = fmt.Sprintf("%d of %d voters have them, so they may be lost with a node", files.Voters, s.Voters)
+			if files.Nodes == 0 {
+				f.Severity, f.Headline = Act, "no reachable node has the files of "+files.Path
+				f.Cause = "it cannot start until they are uploaded again"
+			}
+			f.addRemedies(commandRemedy("Apply the tree file again, from a machine that has the files", "apply", "FILE"))
+		})
+	}
+}
