@@ -29,7 +29,7 @@ var pure = []pureRule{
 	{folder: "internal/cronstep"},
 	{folder: "internal/expand"},
 	{folder: "internal/cmdline"},
-	{folder: "internal/textutil"},
+	{folder: "internal/textutil", allow: []string{"net/url"}},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
 
