@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -12,6 +13,12 @@ type Plan struct {
 	Version Version  `cbor:"version"`
 	Folders []Wanted `cbor:"folders,omitempty"`
 	Volumes Volumes  `cbor:"volumes,omitzero"`
+}
+
+// IsEmpty reports whether the plan asks nothing of a node that has no store.
+func (p *Plan) IsEmpty() bool {
+	isHome := slices.ContainsFunc(p.Volumes.All, func(v Volume) bool { return v.Here })
+	return !isHome && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing) == 0
 }
 
 // Version orders plans. A store ignores a plan that is older than the plan that it has.
@@ -98,8 +105,9 @@ type Transfer struct {
 
 // Report says what a store has.
 type Report struct {
-	// Seq grows whenever the report changes, for as long as the store's process runs. Plan is the version of the plan that
-	// the store follows.
+	// Run is a random number that the store chooses when it starts. Seq grows whenever the report changes within a run.
+	// Plan is the version of the plan that the store follows; it is zero after a restart, until a plan arrives.
+	Run  uint64  `cbor:"run,omitempty"`
 	Seq  uint64  `cbor:"seq"`
 	Plan Version `cbor:"plan"`
 	// Arch is the node's architecture, as GOARCH names it.
@@ -124,6 +132,9 @@ type Fetch struct {
 	// Failed says why the last attempt failed. The node keeps trying. NoSpace is set if the reason is a lack of space.
 	Failed  string `cbor:"failed,omitempty"`
 	NoSpace bool   `cbor:"no_space,omitempty"`
+	// Needed and Free are set with NoSpace: the bytes that the folder needs, and the bytes that the store may still use.
+	Needed int64 `cbor:"needed,omitempty"`
+	Free   int64 `cbor:"free,omitempty"`
 }
 
 // Copy is a volume whose home is the node, according to the plan.

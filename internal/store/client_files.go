@@ -1,0 +1,66 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"io"
+
+	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/store/plan"
+)
+
+// Upload says what a store still needs of a folder.
+type Upload struct {
+	// Complete is set if the store has the folder. Then there is nothing to send or to finish.
+	Complete bool `cbor:"complete,omitempty"`
+	// Missing has the blocks to send, and MissingBytes is their size before compression.
+	Missing      folder.BlockSet `cbor:"missing"`
+	MissingBytes int64           `cbor:"missing_bytes,omitempty"`
+}
+
+// BeginUpload begins or resumes the upload of a folder. The manifest is the result of folder.Manifest.Encode.
+func (c *Client) BeginUpload(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
+	return postForAnswer[Upload](ctx, c, folderPath(pathUploadBegin, f), manifest)
+}
+
+// PreviewUpload is like BeginUpload, but the store changes nothing.
+func (c *Client) PreviewUpload(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
+	return postForAnswer[Upload](ctx, c, folderPath(pathUploadPreview, f), manifest)
+}
+
+// UploadBlocks sends a stream of blocks, as folder.Reader.Send writes it. The store keeps the valid blocks even if the
+// call fails. The error is ErrNotFound if the upload has not begun on this store, or has expired.
+func (c *Client) UploadBlocks(ctx context.Context, f plan.Folder, stream io.Reader) error {
+	return c.postOnly(ctx, folderPath(pathUploadBlocks, f), stream)
+}
+
+// FinishUpload returns when the folder is complete and synced. The error is ErrConflict if blocks are missing.
+func (c *Client) FinishUpload(ctx context.Context, f plan.Folder) error {
+	return c.postOnly(ctx, folderPath(pathUploadFinish, f), nil)
+}
+
+// Manifest returns the manifest of a folder that the store has, after checking it against the digest.
+func (c *Client) Manifest(ctx context.Context, f plan.Folder) (*folder.Manifest, error) {
+	body, err := c.EncodedManifest(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	m, err := readManifest(body, f)
+	return m.Manifest, err
+}
+
+// EncodedManifest is like Manifest, but returns the input for folder.Decode, and does not check it.
+func (c *Client) EncodedManifest(ctx context.Context, f plan.Folder) (io.ReadCloser, error) {
+	return c.post(ctx, folderPath(pathManifest, f), nil)
+}
+
+// Blocks returns a stream with blocks of a folder, for folder.NewDecoder or folder.Writer.Receive. If the store finds
+// that a block is damaged, the stream is cut off there.
+func (c *Client) Blocks(ctx context.Context, f plan.Folder, set folder.BlockSet) (io.ReadCloser, error) {
+	data, err := encodeMessage(set)
+	if err != nil {
+		return nil, err
+	}
+	return c.post(ctx, folderPath(pathBlocks, f), bytes.NewReader(data))
+}

@@ -1,0 +1,103 @@
+package store
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// isDamage reports whether an error from reading a complete folder means that it has to be rebuilt.
+func isDamage(err error) bool {
+	_, changed := errors.AsType[*folder.ChangedError](err)
+	return changed || errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.EIO) || errors.Is(err, unix.EACCES)
+}
+
+// markDamaged stops reporting a folder that the caller holds, which makes the store rebuild it. The folder stays where
+// it is: children may run from it, and it may be the only copy of its other blocks. Nothing happens if the copy with
+// this number has already been replaced.
+func (s *Store) markDamaged(f *folderState, copyNumber int, cause error) {
+	s.mu.Lock()
+	isNew := f.complete && !f.damaged && f.copyNumber == copyNumber
+	s.mu.Unlock()
+	if !isNew {
+		return
+	}
+	s.log.Warn("shipped files are damaged and will be rebuilt", "tree", f.id.Tree, "digest", f.id.Digest, "error", cause)
+	// A mark that is written too late only causes a needless rebuild after a restart.
+	path, err := s.dir.prepare(damagedDir, f.id)
+	if err == nil {
+		err = errors.Join(os.WriteFile(path, nil, 0o600), linux.SyncDir(filepath.Dir(path)))
+	}
+	if err != nil {
+		s.log.Warn("cannot record that shipped files are damaged", "tree", f.id.Tree, "digest", f.id.Digest, "error", err)
+	}
+	s.changeState(func() { f.damaged = f.damaged || f.complete && f.copyNumber == copyNumber })
+}
+
+// noticeVanished finds out whether somebody has deleted a complete folder. The caller is in the folder's gate.
+func (s *Store) noticeVanished(f *folderState) {
+	s.mu.Lock()
+	complete := f.complete
+	s.mu.Unlock()
+	if complete && s.hasVanished(f) {
+		s.log.Warn("shipped files have disappeared", "path", s.dir.path(filesDir, f.id))
+		s.changeState(func() { f.complete, f.damaged, f.partial = false, false, true })
+	}
+}
+
+func (s *Store) hasVanished(f *folderState) bool {
+	_, err := os.Lstat(s.dir.path(filesDir, f.id))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// putInPlace follows Writer.Finish, whose error is finishErr. If the build replaces a damaged folder, the two are
+// exchanged. Processes that have the old copy open keep it until the folder has no users, and new ones get the new copy.
+func (s *Store) putInPlace(f *folderState, b *build, finishErr error) error {
+	final := s.dir.path(filesDir, f.id)
+	if finishErr != nil || b.final != final {
+		s.mu.Lock()
+		f.leftovers = true
+		s.mu.Unlock()
+		wait.Wake(s.wakeCollector)
+	}
+	if finishErr != nil {
+		s.distrustFinal(f, finishErr)
+		return finishErr
+	}
+	if b.final != final {
+		if err := exchangeFolders(b.final, final, s.dir.leftoverPath(f.id)); err != nil {
+			return err
+		}
+	}
+	return ignoreMissing(os.Remove(s.dir.path(damagedDir, f.id)))
+}
+
+// distrustFinal handles a Finish that failed although the folder has its final name, for example because that name
+// could not be synced. The folder counts as damaged, so that the next attempt replaces it.
+func (s *Store) distrustFinal(f *folderState, cause error) {
+	if _, err := os.Lstat(s.dir.path(filesDir, f.id)); err == nil {
+		s.log.Warn("cannot finish shipped files", "tree", f.id.Tree, "digest", f.id.Digest, "error", cause)
+		s.changeState(func() { f.complete, f.damaged = true, true })
+	}
+}
+
+// exchangeFolders gives fresh the name final. The folder that had this name gets the name of fresh, or spare if the file
+// system cannot exchange names in one step.
+func exchangeFolders(fresh, final, spare string) error {
+	if unix.Renameat2(unix.AT_FDCWD, fresh, unix.AT_FDCWD, final, unix.RENAME_EXCHANGE) != nil {
+		if err := ignoreMissing(os.Rename(final, spare)); err != nil {
+			return err
+		}
+		if err := os.Rename(fresh, final); err != nil {
+			return errors.Join(err, ignoreMissing(os.Rename(spare, final)))
+		}
+	}
+	return linux.SyncDir(filepath.Dir(final))
+}

@@ -1,0 +1,57 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"net/http"
+	"runtime"
+
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// AnswerWithoutStore answers for a node whose store does not exist (see Exists), and touches no disk. It returns false if
+// the request needs a store: a plan that is not empty, or the beginning of an upload. Then it has written
+// nothing, and r can be passed on. SetCaller must have been called. An empty arch stands for runtime.GOARCH.
+func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, arch string) (answered bool) {
+	answered, err := answerWithoutStore(w, r, cmp.Or(arch, runtime.GOARCH))
+	if err != nil {
+		WriteError(w, err)
+		return true
+	}
+	return answered
+}
+
+func answerWithoutStore(w http.ResponseWriter, r *http.Request, arch string) (bool, error) {
+	if _, err := authorizeRoute(r); err != nil {
+		return false, err
+	}
+	report := plan.Report{Seq: 1, Arch: arch, Empty: true}
+	switch r.URL.Path {
+	case pathPlan:
+		var body bytes.Buffer
+		p, err := readMessage[plan.Plan](io.TeeReader(r.Body, &body))
+		if err != nil || !p.IsEmpty() {
+			r.Body = io.NopCloser(&body)
+			return false, err
+		}
+		report.Plan = p.Version
+		return true, writeMessage(w, report)
+	case pathReport:
+		known, err := readMessage[knownReport](r.Body)
+		if err != nil {
+			return false, err
+		}
+		if known.Run == report.Run && known.Seq == report.Seq {
+			report.Plan = known.Plan
+			wait.Sleep(r.Context(), PollTime)
+		}
+		return true, writeMessage(w, report)
+	case pathUploadPreview:
+		return true, previewWithoutStore(w, r)
+	case pathUploadBegin:
+		return false, nil
+	}
+	return false, errorf(ErrNotFound, "this node has no files and no volumes")
+}
