@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/ship"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/runner"
@@ -70,6 +71,8 @@ type Config struct {
 	// Exec starts a command in the environment of a worker on this node. Nil means that no command can run.
 	Exec func(ctx context.Context, worker tree.Ref, command execstream.Command) (execstream.Process, error)
 	Monitoring
+	// Shipping distributes files and moves volumes. If it is nil, this node can do neither.
+	Shipping *ship.Coordinator
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Doctor is nil if this node cannot check its machine.

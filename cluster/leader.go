@@ -135,10 +135,11 @@ func (n *Node) runLeaderTerm(ctx context.Context) {
 		return
 	}
 	l.refreshGoneNodes()
-	done := make(chan struct{}, 2)
+	done, runShipping, shipped := make(chan struct{}, 2), l.beginShipping(), make(chan struct{})
 	n.wg.Go(func() { l.runCommitter(); done <- struct{}{} })
 	n.wg.Go(func() { l.maintainVoters(); done <- struct{}{} })
 	n.leading.Store(l)
+	n.wg.Go(func() { runShipping(); close(shipped) })
 	l.run()
 	n.leading.Store(nil)
 	cancel()
@@ -146,6 +147,7 @@ func (n *Node) runLeaderTerm(ctx context.Context) {
 	<-done
 	l.answerRemaining()
 	close(l.queue.closed)
+	<-shipped
 }
 
 // catchUp waits until all entries of earlier terms are applied here, and returns false if the leadership

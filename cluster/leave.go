@@ -14,7 +14,11 @@ import (
 )
 
 // voteHandoverTimeout is how long a node that leaves waits for another one to take over its vote.
-const voteHandoverTimeout = 8 * time.Second
+// While that waits for shipped files, the limit is fileHandoverTimeout.
+const (
+	voteHandoverTimeout = 8 * time.Second
+	fileHandoverTimeout = 20 * time.Second
+)
 
 // Leave removes a node from the cluster permanently: another node takes over its vote, then its children
 // move. key is the node's name or id. Leader only. The removed node must stop afterwards.
@@ -22,7 +26,15 @@ const voteHandoverTimeout = 8 * time.Second
 // If the node that leaves is the leader, it first transfers its leadership and returns ErrNotLeader:
 // send the request to the next leader. If any node crashes meanwhile, either the old or the new voter
 // has the vote, and the request can be repeated.
+//
+// A node that is the home of volumes is refused; see LeaveAndLose.
 func (n *Node) Leave(ctx context.Context, key, request string) error {
+	return n.LeaveAndLose(ctx, key, request, nil)
+}
+
+// LeaveAndLose is like Leave, and also removes the volumes of the node. lose must have the full names of exactly
+// these volumes.
+func (n *Node) LeaveAndLose(ctx context.Context, key, request string, lose []string) error {
 	l := n.leading.Load()
 	if l == nil {
 		return n.notLeaderError()
@@ -32,25 +44,38 @@ func (n *Node) Leave(ctx context.Context, key, request string) error {
 		return err
 	}
 	if node.State != fsm.NodeGone {
-		if err := l.releaseVote(ctx, node); err != nil {
-			return err
-		}
-		reason := "asked to leave"
-		if by := callerOf(ctx); by != "" {
-			reason += " by " + by
-		}
-		if _, err := n.Submit(ctx, fsm.Command{
-			Type: fsm.TypeNodeLeft, Request: request, Node: &fsm.NodeRef{ID: node.ID, Reason: reason, Leased: true, Apart: true},
-		}); err != nil {
+		if err := l.submitLeave(ctx, node, request, lose); err != nil {
 			return err
 		}
 	}
 	if slices.ContainsFunc(n.Servers(), func(s raft.Server) bool { return string(s.ID) == node.ID }) {
-		if err := n.raft.RemoveServer(raft.ServerID(node.ID), 0, 10*time.Second).Error(); err != nil {
+		remove := func() error { return n.raft.RemoveServer(raft.ServerID(node.ID), 0, 10*time.Second).Error() }
+		if err := l.changeServer(node.ID, false, remove); err != nil {
 			return fmt.Errorf("%w: %s has left, but is still copying the log (%v)", ErrUncertain, node.Name, err)
 		}
 	}
 	return nil
+}
+
+// submitLeave takes the vote from a node, and records that the node has left. It checks the node's volumes first, so
+// that a request that is refused changes nothing.
+func (l *leader) submitLeave(ctx context.Context, node *fsm.Node, request string, lose []string) (err error) {
+	l.n.rep.m.View(func(v fsm.View) { err = v.CheckLeave(node, lose) })
+	if err != nil {
+		return err
+	}
+	if err := l.releaseVote(ctx, node); err != nil {
+		return err
+	}
+	reason, by := "asked to leave", callerOf(ctx)
+	if by != "" {
+		reason += " by " + by
+	}
+	_, err = l.n.Submit(ctx, fsm.Command{
+		Type: fsm.TypeNodeLeft, Request: request, By: by, Lose: lose,
+		Node: &fsm.NodeRef{ID: node.ID, Reason: reason, Leased: true, Apart: true},
+	})
+	return err
 }
 
 // releaseVote waits until other nodes have taken over the vote of a node that is to leave, and the
@@ -64,18 +89,23 @@ func (l *leader) releaseVote(ctx context.Context, node *fsm.Node) error {
 	}
 	l.voters.leaving.Store(node.ID, nil)
 	defer l.voters.leaving.Delete(node.ID)
-	ctx, cancel := context.WithTimeout(ctx, voteHandoverTimeout)
-	defer cancel()
 	self := node.ID == l.n.cfg.Self.ID
-	released := l.n.pollUntil(ctx, func() bool {
-		wait.Wake(l.voters.wake)
-		if l.ctx.Err() != nil || !l.n.isVoter(node.ID) {
-			return true
-		}
-		_, ok := l.n.chooseSuccessor("")
-		return self && ok
-	})
-	switch {
+	awaitRelease := func(limit time.Duration) bool {
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		return l.n.pollUntil(ctx, func() bool {
+			wait.Wake(l.voters.wake)
+			if l.ctx.Err() != nil || !l.n.isVoter(node.ID) {
+				return true
+			}
+			_, ok := l.n.chooseSuccessor("")
+			return self && ok
+		})
+	}
+	released := awaitRelease(voteHandoverTimeout) || l.whyVotersWait() != "" && awaitRelease(fileHandoverTimeout-voteHandoverTimeout)
+	switch why := l.whyVotersWait(); {
+	case !released && why != "":
+		return fmt.Errorf("cannot let %s leave yet: %s; try again when they have been fetched", node.Name, why)
 	case !released:
 		return fmt.Errorf("cannot let %s leave: its vote is needed until another node has taken it over; see which nodes are down: selfware-node nodes", node.Name)
 	case l.ctx.Err() != nil:

@@ -39,6 +39,7 @@ type Node struct {
 	dialer            *mux.Dialer
 	starts            *startTracker
 	leadershipChanges chan bool
+	shipping          shipping // may be nil
 
 	// leading is set while this node leads and has caught up with its log.
 	leading atomic.Pointer[leader]

@@ -20,6 +20,9 @@ func (l *leader) sendChangedOrders() {
 			l.sendOrder(v, path)
 		}
 	})
+	if l.n.shipping != nil {
+		l.n.shipping.NoteChangedPaths(paths)
+	}
 }
 
 // sendOrder sends the current order for a path to its node. It withdraws the previous order if that was

@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -19,6 +20,8 @@ import (
 type voterChanges struct {
 	leaving sync.Map      // the keys are the ids of nodes that leave once they have no vote
 	wake    chan struct{} // capacity 1: check the voters now
+	// waitsForFiles is the last reason why a change had to wait for shipped files, or nil.
+	waitsForFiles atomic.Pointer[fileWait]
 }
 
 // maintainVoters regularly checks whether the right nodes vote, and changes one at a time. It
@@ -53,13 +56,21 @@ func (l *leader) maintainVoters() {
 // first. After a node has lost its vote, its last report may still be from before the change.
 func (l *leader) changeVoters(tried map[string]time.Time) bool {
 	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return time.Since(at) > 2*max(l.n.times.Steward, l.n.times.Ping) })
-	c, ok := decide.Voters(l.voterCandidates(tried))
+	c, ok := l.nextVoterChange(l.voterCandidates(tried))
 	if !ok {
 		return false
 	}
-	l.n.log.Info("voters", "change", c)
+	waited := l.whyVotersWait() != ""
+	if !waited {
+		l.n.log.Info("voters", "change", c)
+	}
 	err := l.applyVoterChange(c)
-	if err != nil && l.ctx.Err() == nil {
+	switch waits := errors.Is(err, errWaitsForFiles); {
+	case waits && !waited:
+		l.n.log.Info("the change of the voters waits", "change", c, "why", l.whyVotersWait())
+	case err == nil && waited:
+		l.n.log.Info("voters", "change", c)
+	case err != nil && !waits && l.ctx.Err() == nil:
 		l.n.log.Warn("cannot change the voters", "change", c, "why", err)
 	}
 	if err != nil || c.Verb == "remove" || c.Verb == "demote" {
@@ -73,20 +84,20 @@ func (l *leader) applyVoterChange(c decide.Change) error {
 	switch c.Verb {
 	case "add", "address":
 		// For a known server this changes only the address; it keeps its vote.
-		return l.raft.AddNonvoter(id, addr, 0, 5*time.Second).Error()
+		return l.changeServer(c.ID, l.n.isVoter(c.ID), func() error { return l.raft.AddNonvoter(id, addr, 0, 5*time.Second).Error() })
 	case "promote":
 		if !l.waitForFreshAcks(func(since time.Time) bool { return l.n.transport.FollowedSince(id, l.term, since) }) {
 			return errors.New("it does not answer")
 		}
-		return l.raft.AddVoter(id, addr, 0, 5*time.Second).Error()
+		return l.changeServer(c.ID, true, func() error { return l.raft.AddVoter(id, addr, 0, 5*time.Second).Error() })
 	}
 	if l.n.isVoter(c.ID) && !l.waitForFreshAcks(func(since time.Time) bool { return l.n.majorityFollowedWithout(id, l.term, since) }) {
 		return errors.New("the other voters do not answer")
 	}
 	if c.Verb == "demote" {
-		return l.raft.DemoteVoter(id, 0, 5*time.Second).Error()
+		return l.changeServer(c.ID, false, func() error { return l.raft.DemoteVoter(id, 0, 5*time.Second).Error() })
 	}
-	return l.raft.RemoveServer(id, 0, 5*time.Second).Error()
+	return l.changeServer(c.ID, false, func() error { return l.raft.RemoveServer(id, 0, 5*time.Second).Error() })
 }
 
 // waitForFreshAcks waits up to one heartbeat timeout until answered is true for the time of the call. A

@@ -34,7 +34,7 @@ var layers = map[string][]string{
 	"internal/store/plan":    {"tree"},
 	"internal/volume":        {"tree", "internal/folder", "internal/store/plan"},
 	"internal/store":         {"tree", "internal/folder", "internal/store/plan", "internal/volume"},
-	"internal/ship":          {"tree", "supervisor", "placement", "fsm", "cluster/decide", "keys", "internal/store", "internal/store/plan"},
+	"internal/ship":          {"tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/store", "internal/store/plan"},
 
 	"internal/linux":     {},
 	"internal/textutil":  {},
@@ -83,7 +83,7 @@ var layers = map[string][]string{
 	"relay/control":     {"tree", "link", "fence", "relay", "relay/sockets"},
 	"relay/system":      {"tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":       {"metrics", "keys"},
-	"api":               {"internal/execstream", "internal/action", "internal/childreport", "internal/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api":               {"internal/ship", "internal/execstream", "internal/action", "internal/childreport", "internal/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/web":           {"internal/action", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
 	"api/peer":          {},
 	"view":              {"internal/action", "tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},

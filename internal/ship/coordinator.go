@@ -1,0 +1,143 @@
+package ship
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/store"
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
+)
+
+// shippingLevel is the first level that has files and volumes.
+const shippingLevel = 2
+
+// Cluster is the part of package cluster that a Coordinator uses; *cluster.Node implements it.
+type Cluster interface {
+	Machine() *fsm.Machine
+	Watch() <-chan struct{}
+	Servers() []raft.Server
+	Verify(ctx context.Context) error
+	Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error)
+}
+
+// Config is the configuration of a Coordinator.
+type Config struct {
+	// NodeID is the id of this node.
+	NodeID  string
+	Cluster Cluster
+	// Local reaches this node's store. The Coordinator does not close it.
+	Local *store.Client
+	// Dial connects to the store of another node.
+	Dial func(ctx context.Context, peer plan.Peer) (net.Conn, error)
+	// Log may be nil.
+	Log *slog.Logger
+}
+
+// Coordinator directs the stores of all nodes while this node leads. Pass it to cluster.Node.SetShipping, which runs it
+// in each term. Methods that need the leader fail with cluster.ErrNotLeader on other nodes.
+type Coordinator struct {
+	cfg     Config
+	current atomic.Pointer[term] // nil while this node does not lead
+}
+
+// New returns a Coordinator. It starts nothing.
+func New(cfg Config) *Coordinator {
+	if cfg.Log == nil {
+		cfg.Log = slog.New(slog.DiscardHandler)
+	}
+	return &Coordinator{cfg: cfg}
+}
+
+// BeginTerm is called when this node has become the leader. The function that it returns does the work of the term, and
+// returns after ctx has ended.
+func (c *Coordinator) BeginTerm(ctx context.Context, number uint64) (run func()) {
+	t := newTerm(ctx, c, number)
+	c.current.Store(t)
+	return func() {
+		t.run()
+		c.current.CompareAndSwap(t, nil)
+	}
+}
+
+// NoteChangedPaths is called with the paths that each log entry of this leader has changed. It does not block.
+func (c *Coordinator) NoteChangedPaths(paths []string) {
+	if t := c.current.Load(); t != nil && t.scanner.changed.add(paths) {
+		wait.Wake(t.wake)
+	}
+}
+
+// HasFiles implements decide.FileIndex. It does not block, and returns false for a node that has not reported yet.
+func (c *Coordinator) HasFiles(node, treeName string, files []tree.Files) bool {
+	t := c.current.Load()
+	return t != nil && t.statusOf(node).hasFiles(treeName, files)
+}
+
+// Local returns the client of this node's store, which receives the uploads while this node leads.
+func (c *Coordinator) Local() *store.Client {
+	if t := c.current.Load(); t != nil {
+		t.noteLocalUse()
+	}
+	return c.cfg.Local
+}
+
+// Client returns a client for the store of a node, given its id or name. The caller should close it.
+func (c *Coordinator) Client(node string) (*store.Client, error) {
+	var found *fsm.Node
+	var err error
+	c.cfg.Cluster.Machine().View(func(v fsm.View) { found, err = v.Node(node) })
+	if err != nil {
+		return nil, err
+	}
+	return c.clientFor(found.ID), nil
+}
+
+// clientFor returns a client that dials the current address of a node.
+func (c *Coordinator) clientFor(id string) *store.Client {
+	if id == c.cfg.NodeID {
+		return c.cfg.Local
+	}
+	return store.NewClient(func(ctx context.Context) (net.Conn, error) {
+		n := c.cfg.Cluster.Machine().Roster().Node(id)
+		if n == nil {
+			return nil, fmt.Errorf("the node %s is no longer in the cluster", id)
+		}
+		return c.cfg.Dial(ctx, peerOf(n))
+	})
+}
+
+// release closes a result of clientFor.
+func (c *Coordinator) release(client *store.Client) {
+	if client != c.cfg.Local {
+		client.Close()
+	}
+}
+
+// leadingTerm returns the current term, or the reason why this node cannot coordinate now.
+func (c *Coordinator) leadingTerm() (*term, error) {
+	t := c.current.Load()
+	if t == nil || t.ctx.Err() != nil {
+		return nil, cluster.ErrNotLeader
+	}
+	var level int
+	c.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
+	if level < shippingLevel {
+		return nil, refusalf("files and volumes need level %d, and the cluster is at level %d; upgrade all nodes first", shippingLevel, level)
+	}
+	return t, nil
+}
+
+func peerOf(n *fsm.Node) plan.Peer { return plan.Peer{ID: n.ID, Name: n.Name, Address: n.Address} }
+
+// refusalf returns an error of the kind tree.ErrRefused.
+func refusalf(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", tree.ErrRefused, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,129 @@
+package ship
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// maxPrefetchers is the largest number of eligible nodes that all prefetch a child's folder. If there are more, only
+// standbyCount nodes do.
+const (
+	maxPrefetchers = 8
+	standbyCount   = 2
+)
+
+// program is a worker of a spec that has files. It stands for all instances of the worker.
+type program struct {
+	path string
+	spec *tree.ChildSpec
+}
+
+// programsOf returns the workers of a spec that have files. spec may be nil.
+func programsOf(spec *tree.Spec) []program {
+	if spec == nil {
+		return nil
+	}
+	return appendPrograms(nil, spec.Name, spec.Children)
+}
+
+func appendPrograms(all []program, parent string, children []tree.ChildSpec) []program {
+	for i := range children {
+		c := &children[i]
+		if c.Program != nil && len(c.Program.Files) > 0 {
+			all = append(all, program{path: parent + "/" + c.ID, spec: c})
+		}
+		if len(c.Children) > 0 {
+			all = appendPrograms(all, parent+"/"+c.ID, c.Children)
+		}
+	}
+	return all
+}
+
+func (p program) files() []tree.Files { return p.spec.Program.Files }
+
+// failsOver reports whether the cluster may start the worker on another node without notice.
+func (p program) failsOver() bool {
+	return !p.spec.EachNode && !p.spec.Stays && len(p.spec.Program.Volumes) == 0
+}
+
+// isEligible reports whether a node may get the worker, if it has room.
+func (p program) isEligible(n *fsm.Node) bool {
+	if !n.Eligible() || n.Labels[tree.EmbeddedLabel] != "" {
+		return false
+	}
+	for key, want := range p.spec.Placement.Needs {
+		if have, found := n.Labels[key]; !found || have != want {
+			return false
+		}
+	}
+	return true
+}
+
+// eligibleNodes returns the ids of the first limit nodes that are eligible for the worker.
+func (p program) eligibleNodes(roster *fsm.Roster, limit int) (ids []string) {
+	for _, n := range roster.All() {
+		if len(ids) < limit && p.isEligible(n) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// folderSet is a set of folders.
+type folderSet map[plan.Folder]bool
+
+// foldersOf returns the folders of the programs, for all architectures.
+func foldersOf(programs []program) folderSet {
+	set := make(folderSet)
+	for _, p := range programs {
+		set.addFiles(tree.TreeName(p.path), p.files())
+	}
+	return set
+}
+
+func (s folderSet) addFiles(treeName string, files []tree.Files) {
+	for _, f := range files {
+		s[plan.Folder{Tree: treeName, Digest: f.Digest}] = true
+	}
+}
+
+func (s folderSet) sorted() []plan.Folder { return slices.SortedFunc(maps.Keys(s), compareFolders) }
+
+func compareFolders(a, b plan.Folder) int {
+	return cmp.Or(cmp.Compare(a.Tree, b.Tree), cmp.Compare(a.Digest, b.Digest))
+}
+
+// urgency says why a node keeps a folder. A node fetches the folders with the lowest urgency value first.
+type urgency int
+
+const (
+	forChild    urgency = iota // a child on the node runs it, or will after an update
+	forMajority                // the node is a raft server, and the folder is current or staged
+	forHistory                 // the node is a raft server, and the folder is for a rollback
+	forFailover                // a child may fail over to the node
+)
+
+// demand asks a node to keep a folder, if the folder is for the node's architecture.
+type demand struct {
+	node    string
+	arch    string // empty for all architectures
+	folder  plan.Folder
+	urgency urgency
+}
+
+// demandSet is a set of demands.
+type demandSet map[demand]bool
+
+func (s demandSet) add(node, treeName string, files []tree.Files, u urgency) {
+	for _, f := range files {
+		s[demand{node: node, arch: f.Arch, folder: plan.Folder{Tree: treeName, Digest: f.Digest}, urgency: u}] = true
+	}
+}
+
+// appliesTo reports whether the demand's folder is for an architecture, which is "" if it is not known.
+func (d demand) appliesTo(arch string) bool { return d.arch == "" || d.arch == arch }

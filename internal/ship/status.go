@@ -1,0 +1,76 @@
+package ship
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// status is what the leader knows about one store. It is immutable. The zero value stands for a store that has not
+// answered in this term.
+type status struct {
+	// report is the last report, or nil.
+	report *plan.Report
+	have   map[plan.Folder]bool
+	// kept are the folders that the store has, and that it may not delete under its plan or under any later plan that was
+	// sent to it. Only they count towards a majority.
+	kept map[plan.Folder]bool
+	// accepted is the last plan that the store has accepted, and readers is its Wanted.Workers.
+	accepted plan.Plan
+	readers  map[plan.Folder][]string
+	// failure is the error of the last call, if that failed. failingFor is how long calls had been failing by then.
+	failure    string
+	failingFor time.Duration
+}
+
+// isUnreachable reports whether the store has failed for so long that nothing should wait for it.
+func (s *status) isUnreachable() bool { return s.failingFor >= unreachableAfter }
+
+// arch returns the node's architecture, or "" if it is not known yet.
+func (s *status) arch() string {
+	if s.report == nil {
+		return ""
+	}
+	return s.report.Arch
+}
+
+// hasFiles reports whether the store has the folder for its architecture.
+func (s *status) hasFiles(treeName string, files []tree.Files) bool {
+	f, found := tree.FilesFor(files, s.arch())
+	return found && s.have[plan.Folder{Tree: treeName, Digest: f.Digest}]
+}
+
+// fetchOf returns the progress of a folder that the store lacks.
+func (s *status) fetchOf(f plan.Folder) plan.Fetch {
+	if s.report != nil {
+		if i := slices.IndexFunc(s.report.Fetches, func(fetch plan.Fetch) bool { return fetch.Folder == f }); i >= 0 {
+			return s.report.Fetches[i]
+		}
+	}
+	return plan.Fetch{Folder: f}
+}
+
+// transferOf returns the progress of an incoming transfer.
+func (s *status) transferOf(generation uint64) plan.TransferReport {
+	if s.report != nil {
+		if i := slices.IndexFunc(s.report.Transfers, func(r plan.TransferReport) bool { return r.Generation == generation }); i >= 0 {
+			return s.report.Transfers[i]
+		}
+	}
+	return plan.TransferReport{}
+}
+
+// givesSamePlans reports whether two statuses agree in all that plans depend on. Reports of progress do.
+func (s *status) givesSamePlans(other *status) bool {
+	if s == other {
+		return true
+	}
+	if s.report == nil || other.report == nil {
+		return s.report == other.report && s.isUnreachable() == other.isUnreachable()
+	}
+	return s.arch() == other.arch() && s.report.Empty == other.report.Empty && s.isUnreachable() == other.isUnreachable() &&
+		maps.Equal(s.have, other.have) && maps.Equal(s.kept, other.kept) && maps.EqualFunc(s.readers, other.readers, slices.Equal)
+}
