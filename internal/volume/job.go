@@ -179,7 +179,7 @@ func (j *job) survey() (pending, unfinished []plan.Volume, err error) {
 		if _, err := j.m.cfg.Place.installedStamp(v.Name, j.transfer.Generation); err == nil {
 			continue // the plan is from before the commit
 		}
-		if err := j.m.checkReplaceable(v.Name, j.stampFor(v), j.m.currentPlan().version); err != nil {
+		if err := j.m.checkNotSuperseded(v.Name, j.stampFor(v), j.m.currentPlan().version); err != nil {
 			return nil, nil, err
 		}
 		pending = append(pending, v)

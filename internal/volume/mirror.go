@@ -172,7 +172,10 @@ func (c *mirror) create(e *folder.Entry) error {
 	full := c.pathOf(e.Path)
 	switch e.Kind {
 	case folder.Dir:
-		return cmp.Or(os.Mkdir(full, privateMode), os.Chmod(full, privateMode)) // a default ACL may have taken bits away
+		if err := os.Mkdir(full, privateMode); err != nil {
+			return err
+		}
+		return os.Chmod(full, privateMode) // a default ACL may have taken bits away
 	case folder.Symlink:
 		return os.Symlink(e.Target, full)
 	case folder.HardLink:

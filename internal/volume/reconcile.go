@@ -79,6 +79,8 @@ func (p Place) listInstalled() (copies []diskCopy) {
 	return copies
 }
 
+func (p Place) listRetired() []diskCopy { return listNumbered(filepath.Join(p.Store, retiredFolder)) }
+
 // listNumbered lists the copies in root whose folders are called NUMBER@VOLUME, with an optional ending after a "+".
 func listNumbered(root string) (copies []diskCopy) {
 	for _, entry := range listNames(root) {
@@ -127,7 +129,7 @@ func (m *Manager) install(o *orders, c diskCopy) error {
 		return err
 	}
 	home := homeDir(m.cfg.Place.Store, c.name)
-	if err := m.checkReplaceable(c.name, next, o.version); err != nil {
+	if err := m.checkNotSuperseded(c.name, next, o.version); err != nil {
 		return err
 	}
 	if err := makeDirs(filepath.Dir(home), passMode); err != nil {
@@ -145,14 +147,21 @@ func (m *Manager) install(o *orders, c diskCopy) error {
 	return nil
 }
 
-// checkReplaceable returns an error if the installed copy of a volume must not make way for the copy with this stamp.
-func (m *Manager) checkReplaceable(name string, next stamp, version plan.Version) error {
-	old, err := readStamp(homeDir(m.cfg.Place.Store, name))
-	if _, failed := errors.AsType[*fs.PathError](err); failed && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if err == nil && m.cfg.Place.owns(old) && old.Generation >= next.Generation && (old.ID == next.ID || old.isAfter(version)) {
-		return fmt.Errorf("the node already has generation %d of %s, which generation %d must not replace", old.Generation, name, next.Generation)
+// checkNotSuperseded returns an error if the node has had this generation of a volume already, or a later one. A plan
+// that asks for it again is outdated: it could replace the data by older data, or by an empty folder.
+func (m *Manager) checkNotSuperseded(name string, next stamp, version plan.Version) error {
+	place := m.cfg.Place
+	for _, c := range append(place.listRetired(), diskCopy{name: name, dir: homeDir(place.Store, name)}) {
+		if c.name != name {
+			continue
+		}
+		old, err := readStamp(c.dir)
+		if _, failed := errors.AsType[*fs.PathError](err); failed && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if err == nil && place.owns(old) && old.Generation >= next.Generation && (old.ID == next.ID || old.isAfter(version)) {
+			return fmt.Errorf("%s has generation %d of %s, which generation %d must not replace", c.dir, old.Generation, name, next.Generation)
+		}
 	}
 	return nil
 }
@@ -230,7 +239,7 @@ func (m *Manager) retireUnused(ctx context.Context, c diskCopy) error {
 
 // discardRetired deletes the retired copies of removed volumes, and those that are outdated and old enough.
 func (m *Manager) discardRetired(o *orders) (err error) {
-	for _, c := range listNumbered(filepath.Join(m.cfg.Place.Store, retiredFolder)) {
+	for _, c := range m.cfg.Place.listRetired() {
 		s, unread := readStamp(c.dir)
 		if unread != nil || !m.cfg.Place.owns(s) {
 			continue
