@@ -15,8 +15,14 @@ import (
 // user already. Otherwise everything with the uid or the gid of the folder gets the new uid or gid. Links are never
 // followed. The kernel clears the setuid bits and the capabilities of the files that change.
 //
+// It also does nothing for root. A program that starts as root often gives its data to another user before it drops its
+// rights, and every start would take that away again.
+//
 // The folder itself changes last, so a call that was interrupted is completed by the next call.
 func ChangeOwner(path string, uid, gid int) error {
+	if uid == 0 {
+		return nil
+	}
 	if err := changeOwner(path, uid, gid); err != nil {
 		return fmt.Errorf("cannot give the volume to user %d: %w", uid, err)
 	}

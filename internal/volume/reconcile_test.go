@@ -191,6 +191,7 @@ func TestChangeOwner(t *testing.T) {
 		c.write("other", nil)
 		c.must(errors.Join(os.Symlink(outside, c.path("link")), os.Chown(c.path("other"), 7, 0), os.WriteFile(outside+"/file", nil, 0o600)))
 		c.must(ChangeOwner(c.a.data(), 1000, 1001))
+		c.must(ChangeOwner(c.a.data(), 0, 0)) // root takes nothing back
 		for path, want := range map[string][2]uint32{
 			c.path("."): {1000, 1001}, c.path("folder/file"): {1000, 1001}, c.path("link"): {1000, 1001},
 			c.path("other"): {7, 1001}, outside: {0, 0}, outside + "/file": {0, 0},
@@ -200,6 +201,28 @@ func TestChangeOwner(t *testing.T) {
 			if got := [2]uint32{statOf(info).Uid, statOf(info).Gid}; got != want {
 				c.Errorf("%s belongs to %v, want %v", path, got, want)
 			}
+		}
+	})
+}
+
+func TestInterruptedInstallOfSeveralVolumes(t *testing.T) {
+	runCluster(t, func(c *testCluster) {
+		volumes := []plan.Volume{{Name: pgdata, ID: 7}, {Name: "shop/wal/2", ID: 7}}
+		creating := plan.Volumes{LastGeneration: 7, Incoming: []plan.Transfer{{Generation: 7, Kind: plan.Create, Volumes: volumes}}}
+		c.a.follow(sentPlan{volumes: creating})
+		c.a.stop()
+		home := homeDir(c.a.place.Store, pgdata)
+		c.must(errors.Join(os.MkdirAll(filepath.Dir(home), passMode), os.Rename(c.a.place.incomingDir(pgdata, 7), home)))
+		c.a.start()
+		c.a.follow(sentPlan{volumes: creating})
+		c.must(c.a.place.Check(pgdata, 7, 7))
+		c.expectFinding(c.a.place.Check("shop/wal/2", 7, 7), Installing)
+		committed := planWith(7, 7, true)
+		committed.All = append(committed.All, plan.Volume{Name: "shop/wal/2", ID: 7, Generation: 7, Here: true})
+		c.a.follow(sentPlan{volumes: committed})
+		c.must(c.a.place.Check("shop/wal/2", 7, 7))
+		if got := c.a.whereabouts(); got != "installed installed " {
+			c.Errorf("the copies are %q", got)
 		}
 	})
 }

@@ -163,6 +163,8 @@ var bugs = []bug{
 	{name: "foreign-host-served", promise: "P17", what: "a page of another site may use the API", pkg: "api", test: "TestHostsAndOrigins"},
 
 	{name: "rename-before-sync", promise: "P22", what: "a shipped folder gets its final name before its files are on disk", pkg: "internal/folder", test: "TestPowerCutNeverLeavesAWrongFolder", says: "P22: "},
+	{name: "files-skipped-by-time", promise: "P23", what: "the last pass of a move skips a file whose times are unchanged, although it was open for writing", pkg: "internal/volume", test: "TestMoveCopiesWritesThroughMmap", says: "P23: "},
+	{name: "ready-before-sync", promise: "P23", what: "the target of a move reports that it is ready before its copy is on disk", pkg: "internal/volume", test: "TestReadySurvivesAPowerCut", says: "P23: "},
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "added-instance-gets-change", promise: "P24", what: "an instance that is added during an update gets the untried revision", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
