@@ -87,6 +87,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 	}
 	s.Liveness = runnerLivenessOf(p.Liveness)
 	s.Hooks = runnerHooksOf(p)
+	addFoldersToSpec(&s, l.Folders)
 	return s
 }
 

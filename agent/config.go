@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
@@ -49,6 +50,8 @@ type Launch struct {
 	// listens on them. Memo is stored with the process, for the Ports of the next agent.
 	Listens []sockets.Port
 	Memo    string
+	// Folders are the shipped files and the volumes of the process; nil if it has none.
+	Folders *claim.Folders
 }
 
 // Processes is the process table of this node. Its methods do not block. The results arrive as events,
@@ -83,6 +86,9 @@ type Config struct {
 	Runner Processes
 	// Ports may be nil if no child has or uses ports.
 	Ports Ports
+	// Folders returns where the shipped files and the volumes of a program are on this node, with the volumes
+	// in the order of the program. It must not block. It may be nil if no child has files or volumes.
+	Folders func(treeName, instance string, p *tree.Program) *claim.Folders
 	// Placed, if set, reports whether a child is assigned to this node. Orders do not show that, because
 	// a child that waits for its siblings has no order.
 	Placed func(path string) bool

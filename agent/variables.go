@@ -9,13 +9,15 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// expandVariables replaces $(NAME) in the program of a launch, and completes its environment. ports has
-// the values of the variables of its ports and uses.
+// expandVariables replaces $(NAME) in the program of a launch, and completes its environment and its
+// folders. ports has the values of the variables of its ports and uses.
 func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) error {
 	filled := *o
+	how.Folders = a.foldersOf(how.Path, o.instance, o.program)
+	values := withFolderVariables(ports, o.program, how.Folders)
 	switch {
 	case o.program.ExpandEnv:
-		result := expand.Program(o.program, ports)
+		result := expand.Program(o.program, values)
 		if len(result.Mistakes) > 0 {
 			return result.Mistakes[0]
 		}
@@ -30,8 +32,8 @@ func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) err
 			return err
 		}
 		filled.program, how.Secrets.Env = result.Program, append(how.Secrets.Env, entries...)
-	case len(o.program.Ports)+len(o.program.Uses) > 0:
-		filled.program = o.program.With(ports)
+	case len(o.program.Ports)+len(o.program.Uses) > 0 || how.Folders != nil:
+		filled.program = o.program.With(values)
 	}
 	how.Program = filled.program
 	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)

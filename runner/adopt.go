@@ -43,6 +43,7 @@ func (r *Runner) adoptProcs() {
 		r.byKey[p.key], r.byID[p.id] = p, p
 	}
 	r.adoptHooks(unforked)
+	r.listFoldersOfAdoptedProbes()
 	r.keeper.procs = nil
 }
 

@@ -26,6 +26,8 @@
 //   - The program, its folder, user, env_file or interpreter is missing, or pids, descriptors or
 //     memory have run out: the event is Failed, and Err says what is wrong. If another node may have what
 //     is missing, Unfit is set, and Found follows when it appears on this node (recheck.go).
+//   - The shipped files or a volume of a child are not there yet: its start waits, Live says what for, and
+//     the others go on. Two children never have the same volume at a time (folders.go).
 //   - The program goes into the background: it is killed, since it would be in the way of the next
 //     start. The last event says how to keep it in the foreground (background.go).
 //   - The startup check (Probe) does not pass within its StartTimeout: the child is killed, and Failed

@@ -60,7 +60,7 @@ func specForChecks(s *Spec) *Spec {
 	if s.Probe != nil && len(s.Probe.Exec) > 0 || s.Readiness != nil && len(s.Readiness.Exec) > 0 || s.Liveness != nil && len(s.Liveness.Exec) > 0 {
 		p.Env, p.EnvFile, p.Dir, p.User, p.Group, p.Sandbox = s.Env, s.EnvFile, s.Dir, s.User, s.Group, s.Sandbox
 		p.MoreEnvFiles, p.ComposeEnv, p.EnvInherit = s.MoreEnvFiles, s.ComposeEnv, s.EnvInherit
-		p.Secrets.Env = s.Secrets.Env
+		p.Secrets.Env, p.Folders = s.Secrets.Env, s.Folders
 	}
 	return p
 }

@@ -46,6 +46,8 @@ type note struct {
 	Secret bool                 `json:",omitempty"` // it has a folder with secrets
 	Blind  bool                 `json:",omitempty"` // Probe is left out, because the environment in it is too large
 
+	Folders folderNote `json:",omitzero"` // the shipped files and the volumes that it uses
+
 	Hooks *hookState      `json:",omitempty"`
 	Child json.RawMessage `json:",omitempty"` // for a stand-in (see hook_adopt.go): the note of its child
 }
@@ -63,6 +65,7 @@ func (p *proc) encodeNote() []byte {
 		Unenforced: p.health.unenforced,
 		Log:        p.currentLogConfig(),
 		Secret:     p.secrets.hasFolder,
+		Folders:    folderNote{p.folders.files, p.folders.volumes},
 	}
 	p.notify.addToNote(&n)
 	if p.hasReached(phaseUp) && p.health.unready != "" {
@@ -99,6 +102,7 @@ func (p *proc) restoreFromNote(n note) {
 	}
 	p.output.config = cmp.Or(n.Log, &logs.Config{Since: p.start.forkedAt})
 	p.secrets.hasFolder = n.Secret
+	p.folders = folderState{files: n.Folders.Files, volumes: n.Folders.Volumes, checked: true}
 	p.start.minUptime = n.MinUp
 	p.health.checks = n.Probe
 	p.health.unenforced = n.Unenforced

@@ -55,6 +55,9 @@ func (r *Runner) prepareLaunch(s *Spec) (*launch, error) {
 		err = l.setUser(s.User, s.Group, r.baseEnv)
 	}
 	if err == nil {
+		err = l.checkFolders(s)
+	}
+	if err == nil {
 		err = l.buildEnv(s, r.keeper.marker)
 	}
 	if err == nil && !s.Secrets.isZero() {

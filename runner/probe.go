@@ -230,7 +230,7 @@ func (r *Runner) runExecProbe(ctx context.Context, s *Spec, argv []string) error
 // execProbeSpec returns the Spec that runs argv as a check of the child with the Spec s.
 func execProbeSpec(s *Spec, argv []string) *Spec {
 	return &Spec{
-		Name: s.Name, Argv: argv, Dir: s.Dir, User: s.User, Group: s.Group, Sandbox: s.Sandbox, Secrets: s.Secrets,
+		Name: s.Name, Argv: argv, Dir: s.Dir, User: s.User, Group: s.Group, Sandbox: s.Sandbox, Secrets: s.Secrets, Folders: s.Folders,
 		Env: s.Env, EnvFile: s.EnvFile, MoreEnvFiles: s.MoreEnvFiles, ComposeEnv: s.ComposeEnv, EnvInherit: s.EnvInherit,
 		Exclusive: s.Exclusive, // the check may act for the child, so it must not outlive the lease either
 	}

@@ -70,6 +70,7 @@ type proc struct {
 
 	output  outputState
 	secrets secretsState
+	folders folderState
 	start   startState
 	health  healthState
 	notify  notifyState

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/runner/logs"
 )
@@ -32,6 +33,7 @@ type Config struct {
 	Logger      *slog.Logger // nil = discard
 	LogMaxBytes int64        // a log file is rotated at the first line end beyond this; 0 = 8 MiB
 	LogKeep     int          // rotated files to keep for each stream, besides the current file; 0 = 3
+	Store       claim.Store  // checks the Folders of a Spec; nil = a Spec with Folders cannot start
 }
 
 // Validate returns the first problem in c.
@@ -89,6 +91,7 @@ type Runner struct {
 	byKey             map[string]*proc        // all procs whose last event has not been sent, of every kind
 	byID              map[uint64]*proc        // the procs that were forked, by their id in the pollers
 	unsettled         map[string]bool         // keys of procs that have ended, and that the keeper has not been told to forget
+	changingOwners    map[*proc]bool          // the procs whose volumes are being given to their user; see folders.go
 	unfitSpecs        []unfitSpec             // oldest first; see recheck.go
 	storedFiles       map[string][]storedFile // by the name of the child
 	wrappers          map[string]watchdogPID  // see rememberWatchdogChoice
@@ -117,7 +120,7 @@ func New(c Config) (*Runner, error) {
 		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
-		slowInspections: make(map[string][]*proc), steps: startSteps,
+		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps,
 	}
 	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
 	if err := r.open(); err != nil {
@@ -288,6 +291,7 @@ func (r *Runner) registerAndQueue(p *proc) {
 	r.nextID++
 	p.id = r.nextID
 	p.output.config = newLogConfig(p.start.spec)
+	p.listFolders(p.start.spec.Folders)
 	r.byKey[p.key] = p
 	r.pushToQueue(p)
 }
@@ -312,6 +316,7 @@ func (r *Runner) Live() []Process {
 		one := Process{
 			Key: p.key, Name: p.name, Memo: p.memo, PID: p.pid, StartTime: p.startTime, Since: p.start.forkedAt,
 			Up: p.hasReached(phaseUp), Stopping: p.stop.requested, Status: p.notify.describeStatus(),
+			Waiting: p.folders.waitsFor, WaitingSince: p.folders.waitingSince,
 		}
 		if p.stop.signalledAt != 0 {
 			one.KillAt = time.Now().Add(p.stop.graceDeadline() - BootTime())

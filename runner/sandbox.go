@@ -136,6 +136,31 @@ func landlockWriteRights(version int) (file, folder landlock.AccessFSSet) {
 // writableDevices can be written in every sandbox.
 var writableDevices = []string{"/dev/null", "/dev/zero", "/dev/full", "/dev/tty"}
 
+// checkSupported returns an error if this node could not set up the sandbox for a child whose working directory is dir.
+func (s Sandbox) checkSupported(dir string) error {
+	if s.Capabilities != nil && os.Getuid() != 0 {
+		return errors.New("only a node that runs as root can restrict capabilities")
+	}
+	if s.Writes == nil {
+		return nil
+	}
+	for _, path := range s.Writes.List {
+		if isMissing(resolveInDir(dir, path)) {
+			return fmt.Errorf("writes: %w", missingFileError(path))
+		}
+	}
+	_, err := landlockVersion()
+	return err
+}
+
+func landlockVersion() (int, error) {
+	version, _, no := syscall.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, 0, 0, unix.LANDLOCK_CREATE_RULESET_VERSION)
+	if no != 0 {
+		return 0, fmt.Errorf("the kernel has no landlock: %w", no)
+	}
+	return int(version), nil
+}
+
 // restrictThread applies NoNewPrivs and Writes. It is called last, in the working directory of the
 // child. Like the exec that follows, it acts on the calling thread.
 func (s Sandbox) restrictThread() error {
@@ -147,11 +172,11 @@ func (s Sandbox) restrictThread() error {
 	if s.Writes == nil {
 		return nil
 	}
-	version, _, no := syscall.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, 0, 0, unix.LANDLOCK_CREATE_RULESET_VERSION)
-	if no != 0 {
-		return fmt.Errorf("the kernel has no landlock: %w", no)
+	version, err := landlockVersion()
+	if err != nil {
+		return err
 	}
-	file, folder := landlockWriteRights(int(version))
+	file, folder := landlockWriteRights(version)
 	allowed := []landlock.Rule{landlock.PathAccess(file, writableDevices...).IgnoreIfMissing()}
 	for _, path := range s.Writes.List {
 		rights := file

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner/logs"
@@ -42,6 +43,9 @@ type Spec struct {
 	Limits map[string]Limit // by name as in ulimit(1): nofile, core, nproc, as, ...
 	Sandbox
 	Secrets Secrets `json:"-"`
+
+	// Folders are the shipped files and the volumes of the child; nil = none. The start waits for them.
+	Folders *claim.Folders `json:",omitempty"`
 
 	// Log says where the output goes. A hook has the Name and the Log of its child, with Log.Source set.
 	Log logs.Config `json:",omitzero"`
@@ -251,6 +255,9 @@ type Process struct {
 	Health, Severity, Reason string
 	// Hooks says which hook is running, and why the last reload failed.
 	Hooks string
+	// Waiting says what the start waits for, if that is its Folders. WaitingSince is when the wait began.
+	Waiting      string
+	WaitingSince time.Time
 }
 
 // validate returns the first problem in s that can be found without looking at the system.

@@ -33,6 +33,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"Limits":        {inherited, cleared},
 	"Sandbox":       {inherited, inherited},
 	"Secrets":       {inherited, replaced},
+	"Folders":       {inherited, inherited},
 	"Log":           {replaced, cleared},
 	"StopSignal":    {cleared, cleared},
 	"Grace":         {inherited, cleared},

@@ -30,10 +30,12 @@ type startStep func(r *Runner, p *proc) error
 
 // startSteps are run in order for every kind of proc. requestFork follows them.
 var startSteps = []startStep{
+	(*Runner).waitForFolders,
 	(*Runner).initHookState,
 	(*Runner).inspectFiles,
 	(*Runner).runBeforeStart,
-	(*Runner).inspectFiles, // again if before_start has run, since it may have changed the files
+	(*Runner).waitForFolders, // again if before_start has created the user who must own the volumes
+	(*Runner).inspectFiles,   // again if before_start has run, since it may have changed the files
 	(*Runner).chooseCommand,
 	(*Runner).giveSecrets,
 }

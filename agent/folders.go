@@ -1,0 +1,112 @@
+package agent
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file gives a process its shipped files and its volumes. The runner waits for them.
+
+// foldersOf returns the folders of a child, or nil if it has none.
+func (a *Agent) foldersOf(path, instance string, p *tree.Program) *claim.Folders {
+	if a.cfg.Folders == nil || len(p.Files)+len(p.Volumes) == 0 {
+		return nil
+	}
+	return a.cfg.Folders(tree.TreeName(path), instance, p)
+}
+
+// withFolderVariables returns values together with the variables that hold the paths of the folders of p.
+func withFolderVariables(values tree.Variables, p *tree.Program, f *claim.Folders) tree.Variables {
+	if f == nil {
+		return values
+	}
+	all := make(tree.Variables)
+	maps.Copy(all, values)
+	if len(p.Files) > 0 {
+		all[tree.EnvFiles] = f.Files
+	}
+	for i, v := range p.Volumes {
+		all[v.Variable()] = f.Volumes[i].Path
+	}
+	return all
+}
+
+// addFoldersToSpec makes the shipped files the working directory, and lets a sandbox write to the volumes.
+func addFoldersToSpec(s *runner.Spec, f *claim.Folders) {
+	if f == nil {
+		return
+	}
+	s.Folders = f
+	if f.Files != "" && !filepath.IsAbs(s.Dir) {
+		s.Dir = filepath.Join(f.Files, s.Dir)
+	}
+	if s.Writes != nil {
+		s.Writes = &runner.Only{List: slices.Concat(s.Writes.List, f.VolumePaths())}
+	}
+}
+
+// folderUpdater is a process table in which a start may wait for its volumes.
+type folderUpdater interface {
+	updateFolders(ref tree.Ref, f *claim.Folders)
+}
+
+func (a adapter) updateFolders(ref tree.Ref, f *claim.Folders) { a.r.UpdateFolders(Key(ref), f) }
+
+// updateWaitingStarts gives lives that are starting the volumes of their latest orders. After a move was aborted, only
+// the new order may open the volume that the move has sealed.
+func (a *Agent) updateWaitingStarts(orders []link.Order) {
+	table, can := a.cfg.Runner.(folderUpdater)
+	if !can {
+		return
+	}
+	for i := range orders {
+		o := &orders[i]
+		if o.Action != tree.Halt && o.Program != nil && len(o.Program.Volumes) > 0 {
+			table.updateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program))
+		}
+	}
+}
+
+// CheckProgram returns what the node of r lacks to start p, such as its program or its user, or nil. It runs nothing.
+// The files and the volumes f need not exist yet, so paths inside them, and paths with variables, are not checked.
+func CheckProgram(r *runner.Runner, p *tree.Program, f *claim.Folders) error {
+	isUnknown := func(path string) bool {
+		return strings.Contains(path, "$(") || len(p.Files) > 0 && !filepath.IsAbs(p.Dir) && !filepath.IsAbs(strings.TrimPrefix(path, "-"))
+	}
+	s := runnerSpecOf(Launch{Program: p})
+	s.Folders = f
+	s.EnvFile, s.MoreEnvFiles = "", slices.DeleteFunc(slices.Clone(p.EnvFiles()), isUnknown)
+	if isUnknown(s.Dir) {
+		s.Dir = ""
+	}
+	// A program without a slash is looked up in PATH, which an env file that cannot be read yet may set.
+	searchPath, hasOwnPath := p.Env["PATH"]
+	searchPathIsKnown := len(s.MoreEnvFiles) == len(p.EnvFiles())
+	if hasOwnPath {
+		s.Env = []string{"PATH=" + searchPath}
+		searchPathIsKnown = !slices.ContainsFunc(filepath.SplitList(searchPath), isUnknown)
+	}
+	commands := [][]string{p.Argv}
+	if len(p.BeforeStart) > 0 {
+		commands = append(commands, p.BeforeStart[0].Argv)
+	}
+	for _, argv := range commands {
+		s.Argv = nil
+		switch {
+		case len(argv) == 0 || strings.Contains(argv[0], "$("):
+		case strings.Contains(argv[0], "/") && !isUnknown(argv[0]), !strings.Contains(argv[0], "/") && searchPathIsKnown:
+			s.Argv = argv
+		}
+		if err := r.Check(s); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,70 @@
+package claim
+
+import (
+	"slices"
+	"time"
+)
+
+// Folders are the shipped files and the volumes of a process. A value is never modified once it is shared. The keeper
+// stores it for the next agent, so the field names must not change.
+type Folders struct {
+	// Files is the path of the shipped files, and Tree and Digest identify them. It is "" if there are none.
+	Files  string `json:",omitempty"`
+	Tree   string `json:",omitempty"`
+	Digest string `json:",omitempty"`
+	// Unfit is set instead of Files if the program has no folder for this node. It says why.
+	Unfit   string   `json:",omitempty"`
+	Volumes []Volume `json:",omitempty"`
+}
+
+// Volume is a tree.Volume of an order, with its place on this node.
+type Volume struct {
+	Name               string // the full name, such as shop/cache/2
+	Path               string
+	Generation, Opened uint64
+}
+
+// VolumePaths returns the paths of the volumes. f may be nil.
+func (f *Folders) VolumePaths() (paths []string) {
+	if f == nil {
+		return nil
+	}
+	for _, v := range f.Volumes {
+		paths = append(paths, v.Path)
+	}
+	return paths
+}
+
+// Paths returns the paths of the volumes and of the files. f may be nil.
+func (f *Folders) Paths() []string {
+	if f == nil || f.Files == "" {
+		return f.VolumePaths()
+	}
+	return slices.Insert(f.VolumePaths(), 0, f.Files)
+}
+
+// Outcome is what an Obstacle means for a start.
+type Outcome int
+
+// The outcomes.
+const (
+	Wait  Outcome = iota // the start waits, and checks again
+	Unfit                // the start fails, and another node may try
+	Fail                 // the start fails
+)
+
+// Obstacle is why a process cannot start on its folders now.
+type Obstacle struct {
+	Outcome Outcome
+	// Reason is for people, such as "fetching its files: 40 of 100 MB".
+	Reason string
+}
+
+// Store is what the runner needs of the node's store. Its methods may block on the disk, and are called concurrently.
+type Store interface {
+	// CheckFolders returns nil if the files are complete and each volume is the ordered copy. waited is how long the
+	// start has waited so far.
+	CheckFolders(f *Folders, waited time.Duration) *Obstacle
+	// ChangeOwner gives a volume to a user, unless it belongs to that user already.
+	ChangeOwner(v Volume, uid, gid int) error
+}
