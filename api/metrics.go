@@ -249,7 +249,7 @@ func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 	w.Limits()
 	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
 	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
-	writeChildMetrics(w, s.ownUsage(true).Children)
+	writeChildMetrics(w, filterChildren(s.ownUsage(true).Children, func(c *usage.ChildUsage) bool { return c.Waiting == "" }))
 }
 
 // childSeries lists the metrics of a child. value returns false if the child has no such value.

@@ -44,13 +44,14 @@ func (n *Node) newMonitoring() api.Monitoring {
 	return api.Monitoring{Usage: read, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
 }
 
-// listUsageRuns lists the children that have a process. The functions of an embedded node have none.
+// listUsageRuns lists the children that have a process, or wait for their files or volumes. The functions
+// of an embedded node do neither.
 func (n *Node) listUsageRuns() (runs []usage.Run) {
 	if n.runner == nil {
 		return nil
 	}
 	for _, p := range n.runner.Live() {
-		if p.PID == 0 {
+		if p.PID == 0 && p.Waiting == "" {
 			continue
 		}
 		run := childreport.FromProcess(p).Run

@@ -67,6 +67,10 @@ func (m *Meter) takeSample(now time.Time) {
 	next := &Sample{At: now, Machine: m.measureMachine(now), Children: make([]ChildUsage, 0, len(runs))}
 	cgroups := make([]string, 0, len(runs))
 	for _, r := range runs {
+		if r.Waiting != "" {
+			next.Children, cgroups = append(next.Children, ChildUsage{Path: r.Path, Started: r.Started, Waiting: r.Waiting}), append(cgroups, "")
+			continue
+		}
 		c, cgroup, since := m.previousUsage(r)
 		if since.Sub(r.Started) < settleTime {
 			cgroup = pass.cgroupOf(r.PID)

@@ -45,9 +45,10 @@ type ChildUsage struct {
 	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
 	ClosedPort  string    `json:"closed_port,omitempty" doc:"A TCP port on which it does not listen, although it is up"`
 	ClosedSince time.Time `json:"closed_since,omitzero" doc:"When the port was first found closed, by the clock of its node"`
+	Waiting     string    `json:"waiting,omitempty" doc:"Why its start waits for its files or volumes. Then it has no process, and started is when the wait began"`
 }
 
-// Run is a child that runs.
+// Run is a child that runs, or that waits for its files or volumes.
 type Run struct {
 	Path        string
 	PID         int
@@ -56,6 +57,7 @@ type Run struct {
 	NotReady    string
 	ReadyUntil  time.Time
 	ClosedPort  string
+	Waiting     string
 }
 
 // copyFacts copies what the node knows about the run without measuring it.
@@ -88,7 +90,7 @@ func (c *ChildUsage) Fullness() (share float64) {
 func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
 
 // Notable reports whether the child is close to a limit, has a limit that is not enforced, fails its
-// readiness check, or has a closed port.
+// readiness check, has a closed port, or waits for its files or volumes.
 func (c *ChildUsage) Notable() bool {
-	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady() || c.NotReady != "" || c.ClosedPort != ""
+	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady() || c.NotReady != "" || c.ClosedPort != "" || c.Waiting != ""
 }

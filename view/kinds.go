@@ -29,6 +29,7 @@ const (
 	NoNodeFits     Kind = "no_node_fits"
 	SecretMissing  Kind = "secret_missing"
 	WaitsForTree   Kind = "waits_for_tree"
+	WaitsForStore  Kind = "waits_for_store"
 	ExclusiveWaits Kind = "exclusive_waits"
 	Starting       Kind = "starting"
 	SlowStart      Kind = "slow_start"

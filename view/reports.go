@@ -14,6 +14,9 @@ import (
 // may pass a moment earlier.
 const listenTolerance = 5 * time.Second
 
+// storeTolerance is how long a start may wait for its files or volumes before that is a problem.
+const storeTolerance = 10 * time.Second
+
 // Reports holds information that is not in the replicated state. Nodes are given by id. The zero value
 // reports no problems, which suits a simulated or a past state.
 type Reports struct {
@@ -66,6 +69,9 @@ type ChildReport struct {
 	ClosedPort string
 	// NotReadyFor is for how long NotReady or ClosedPort has been set.
 	NotReadyFor time.Duration
+	// Waiting is why its start waits for its files or volumes, and WaitingFor is for how long it has waited.
+	Waiting    string
+	WaitingFor time.Duration
 }
 
 // addChildReport finds the problems in what a node reports about one of its children. A child that is
@@ -78,6 +84,27 @@ func (s *survey) addChildReport(n *fsm.Node, c ChildReport) {
 	if c.NotReadyYet != "" {
 		s.notReadyYet[c.Path] = c.NotReadyYet
 	}
+	if c.Waiting != "" {
+		s.waiting[c.Path] = c
+	}
+}
+
+// checkWaitForStore reports a worker whose start has waited for its files or volumes for some time. It returns nil for
+// other workers. The node's report may be about the previous run.
+func (w *treeWalk) checkWaitForStore(c supervisor.Inspected) *finding {
+	r, waits := w.waiting[c.Path()]
+	since := max(c.Since(), w.now-r.WaitingFor)
+	if !waits || c.Phase() != tree.PhaseStarting || c.Spawned() || w.now-since < storeTolerance {
+		return nil
+	}
+	severity := w.severityByAge(since, waitTolerance, Watch, Act)
+	f := w.addFinding(WaitsForStore, c.Pool(), severity, since, func(f *finding) {
+		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), r.Waiting
+		f.singular, f.plural = "waits for its files or volumes", "wait for their files or volumes"
+		f.addRemedies(seeWhyRemedy(c.Path()), commandRemedy("Check the stores of the nodes", "doctor"))
+	})
+	f.raiseSeverity(severity)
+	return f.addSubject(c.Path())
 }
 
 func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {

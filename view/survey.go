@@ -36,6 +36,7 @@ type survey struct {
 	walks          map[string]*treeWalk   // by tree
 	unready        map[string]ChildReport // by path
 	notReadyYet    map[string]string      // ChildReport.NotReadyYet, by path
+	waiting        map[string]ChildReport // the children that wait for their files or volumes, by path
 	serving        map[string]bool        // the results of treeWalk.serves
 
 	reserved    map[string]reservationCounts // by node id
@@ -65,7 +66,7 @@ func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 	s := &survey{
 		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*treeWalk{}, reserved: map[string]reservationCounts{},
-		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, serving: map[string]bool{},
+		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, waiting: map[string]ChildReport{}, serving: map[string]bool{},
 	}
 	s.Overview = Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wallTime(s.now), Age: r.Age, Problems: []Problem{}}
 	if at := v.LastRecord(); at > 0 {

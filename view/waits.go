@@ -206,7 +206,10 @@ func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
 // delays it.
 func (w *treeWalk) explainUnderWay() {
 	inTime := slices.DeleteFunc(w.underWay, func(c groupMember) bool {
-		f := w.checkNotReadyYet(c)
+		f := w.checkWaitForStore(c.Inspected)
+		if f == nil {
+			f = w.checkNotReadyYet(c)
+		}
 		if f == nil {
 			f = w.checkLateWorker(c)
 		}

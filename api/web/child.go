@@ -30,10 +30,14 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 	if c.PID != 0 {
 		facts = append(facts, fmt.Sprint("pid ", c.PID))
 	}
-	if u := p.usageOf(c.Status); u != nil {
+	u := p.usageOf(c.Status)
+	if u != nil && u.Waiting == "" {
 		facts = append(facts, fmt.Sprintf("cpu %.2f, memory %s MiB", u.CPU, formatMemoryUsage(u)))
 	}
 	h.Lines = append(h.Lines, fmt.Sprintf("%s. Restarts so far: %s, moves: %s.", strings.Join(facts, ", "), formatNumber(c.Restarts), formatNumber(c.Moves)))
+	if u != nil && u.Waiting != "" {
+		h.Lines = append(h.Lines, withFullStop("Its start waits: "+u.Waiting))
+	}
 	h.Lines = append(h.Lines, p.describeRevision(t, c)...)
 	if secret := t.LacksSecret(c.Path); secret != "" {
 		h.Lines = append(h.Lines, "It needs the secret "+secret+".")

@@ -158,12 +158,16 @@ func (p *page) childRow(path string, explained *int) childRow {
 		return row
 	}
 	row.Node, row.Age = p.names.Of(c.Node), p.formatAge(c.Since)
-	if u := p.usageOf(c.Status); u != nil {
+	u := p.usageOf(c.Status)
+	if u != nil && u.Waiting == "" {
 		row.CPU, row.Memory = fmt.Sprintf("%.2f", u.CPU), formatMemoryUsage(u)
 	}
 	if c.Phase != tree.PhaseRunning {
 		reason := cmp.Or(view.StoppedBy(p.v.Tree(tree.TreeName(path)), path), c.Reason)
 		row.Note = strings.TrimPrefix(p.sentenceForViewer(reason), path+" ")
+	}
+	if u != nil && u.Waiting != "" {
+		row.Note = u.Waiting
 	}
 	if c.Phase == tree.PhasePending && *explained < maxExplained {
 		*explained++

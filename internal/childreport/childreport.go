@@ -19,15 +19,19 @@ type Report struct {
 
 // FromProcess returns the report for a process or a function of this node.
 func FromProcess(p runner.Process) Report {
-	return Report{
+	r := Report{
 		Run:    usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced, NotReady: p.Unready, ReadyUntil: p.ReadyUntil},
 		Status: p.Status, Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks,
 	}
+	if p.Waiting != "" {
+		r.Waiting, r.Started = p.Waiting, p.WaitingSince
+	}
+	return r
 }
 
 // HasText reports whether the child has a status, a result of a health check, or anything else to show.
 func (r Report) HasText() bool {
-	return r.Status+r.Health+r.NotReady+r.NotEnforced+r.Hooks != ""
+	return r.Status+r.Health+r.NotReady+r.NotEnforced+r.Hooks+r.Waiting != ""
 }
 
 // ForView returns what the list of problems needs from the figures of a child. measuredAt is the time of the
@@ -35,6 +39,9 @@ func (r Report) HasText() bool {
 func ForView(c usage.ChildUsage, measuredAt time.Time) view.ChildReport {
 	r := view.ChildReport{
 		Path: c.Path, Memory: c.Memory, MemoryLimit: c.MemoryLimit, Processes: int64(c.Tasks), ProcessLimit: int64(c.TaskLimit), NotEnforced: c.NotEnforced,
+	}
+	if c.Waiting != "" {
+		r.Waiting, r.WaitingFor = c.Waiting, max(0, measuredAt.Sub(c.Started))
 	}
 	if !c.NoLongerReady() {
 		r.NotReadyYet = c.NotReady

@@ -257,7 +257,7 @@ func describeChildReport(s *api.Says) string {
 	if s.Health != "" && s.Health != "Healthy" {
 		text = describeHealth(s)
 	}
-	text = textutil.JoinClauses(text, s.Hooks)
+	text = textutil.JoinClauses(text, s.Waiting, s.Hooks)
 	if s.NotReady != "" {
 		text = textutil.JoinClauses(text, "not ready: "+s.NotReady)
 	}

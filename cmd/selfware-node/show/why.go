@@ -102,6 +102,9 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 		if says.Status != "" {
 			fmt.Fprintf(w, "it says: %s\n", Clean(says.Status))
 		}
+		if says.Waiting != "" {
+			fmt.Fprintf(w, "its start waits: %s\n", Clean(says.Waiting))
+		}
 		if says.Hooks != "" {
 			fmt.Fprintln(w, Clean(says.Hooks))
 		}
