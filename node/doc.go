@@ -18,9 +18,11 @@
 //	raft/       raft log, vote and snapshots
 //	logs/       output of the children
 //	removed     reason why the node was removed from its cluster
-//	run/        runtime files: the lock, the record of processes, pid files, the count of failed starts, and which agents reported all their restarts
+//	run/        runtime files: the lock, the record of processes, pid files, the sockets of the relay and the store, the count of failed starts, and which agents reported all their restarts
 //	keeper.sock socket for `selfware-node upgrade`
 //	api.sock    socket of the API
+//
+// Shipped files and volumes are not in the data dir, but in the store (store.go). Nothing in this package deletes them.
 //
 // Init and Join prepare a data dir. They use an already prepared data dir as it is. If the options
 // differ from its settings, they rewrite it, unless the node has been in a cluster before. A data dir is

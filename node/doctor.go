@@ -33,6 +33,7 @@ func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 	m := Machine(n.dir)
 	m.InNode = true
 	r := m.Examine(ctx, n.newProber(), n.peersToProbe())
+	r.Findings = append(r.Findings, examineStore(n.dir, n.settings, n.storeHost.Fault())...)
 	n.addNodeInfo(&r)
 	for _, other := range n.gossip.Members() {
 		if other.Conflict {
@@ -174,5 +175,7 @@ func ExamineDir(ctx context.Context, dir string, s Settings) doctor.Report {
 			others = append(others, doctor.Peer{Name: addr, Cluster: at, NoGossip: s.Worker()})
 		}
 	}
-	return Machine(dir).Examine(ctx, doctor.Prober{Greeting: gossip.Greeting(s.ClusterID)}, others)
+	r := Machine(dir).Examine(ctx, doctor.Prober{Greeting: gossip.Greeting(s.ClusterID)}, others)
+	r.Findings = append(r.Findings, examineStore(dir, s, "")...)
+	return r
 }

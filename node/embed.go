@@ -123,7 +123,7 @@ func startEmbedded(ctx context.Context, e Embed) (*Node, error) {
 // instead.
 var flagsToFields = strings.NewReplacer(
 	"--advertise", "Options.Advertise", "--bind", "Options.Bind", "--data", "Dir", "--label", "Options.Labels",
-	"--name", "Options.Name", "--port", "Options.Port", "--profile", "Options.Profile",
+	"--name", "Options.Name", "--port", "Options.Port", "--profile", "Options.Profile", "--store", "Options.Store",
 )
 
 // fieldError is an error that names fields instead of flags.

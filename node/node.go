@@ -22,6 +22,8 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/ship"
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/link/lineage"
 	"github.com/selfware/selfware/relay/control"
@@ -73,6 +75,9 @@ type Node struct {
 	stopping atomic.Bool // the node is stopping together with its children
 	api      *api.Server
 
+	storeHost *host.Host // of the shipped files and volumes
+	shipping  *ship.Coordinator
+
 	peers *peerList
 
 	clusterPort  net.Listener
@@ -118,6 +123,7 @@ func (n *Node) openParts(dir string, c Config) error {
 	if err := n.openListeners(); err != nil {
 		return err
 	}
+	n.storeHost = n.newStoreHost()
 	if err := n.openChildTable(dir, c); err != nil {
 		return err
 	}
@@ -156,7 +162,7 @@ func (n *Node) openChildTable(dir string, c Config) (err error) {
 		n.table, err = n.host.openFunctionTable(n, c.Fatal)
 		return err
 	}
-	n.runner, err = runner.New(runner.Config{Dir: dir, Keeper: n.keeper, Logger: n.log.With("part", "runner")})
+	n.runner, err = runner.New(runner.Config{Dir: dir, Keeper: n.keeper, Store: n.storeHost, Logger: n.log.With("part", "runner")})
 	if err != nil {
 		return err
 	}
@@ -289,8 +295,11 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 	if err := n.configureTLS(&cfg); err != nil {
 		return err
 	}
-	n.cluster, err = cluster.New(cfg)
-	return err
+	if n.cluster, err = cluster.New(cfg); err != nil {
+		return err
+	}
+	n.openShipping()
+	return nil
 }
 
 // dialFromBindAddress opens a connection whose source is the node's bind address. On a machine with
@@ -306,7 +315,7 @@ func (n *Node) dialFromBindAddress(ctx context.Context, addr string) (net.Conn, 
 func (n *Node) openAgent() (err error) {
 	times := decide.TimesOf(n.settings.Profile)
 	n.agent, err = agent.New(agent.Config{
-		Node: n.self, Labels: n.labelsFunc(), Runner: n.table, Ports: n.openRelayController(), Placed: n.isPlacedHere, Dial: n.connectToLeader,
+		Node: n.self, Labels: n.labelsFunc(), Runner: n.table, Ports: n.openRelayController(), Folders: n.storeHost.FoldersOf, Placed: n.isPlacedHere, Dial: n.connectToLeader,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
 		Reported: readReportedStarts(n.dir), Seed: n.self.BootSeq, End: n.stopAllChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})
@@ -329,7 +338,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logReader(), Live: n.listProcessesFunc(), Self: n.self, Peers: n.raftServers, Suspects: n.suspectNodes,
 		LastKnown: n.lastKnownState, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reloadFunc(), Exec: n.execInChild, Relay: n.relayForAPI(),
 		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
-		SetSecrets: n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets,
+		SetSecrets: n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping,
 		MoreHosts: func() []string { return readAPINames(dir) },
 		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})

@@ -21,9 +21,12 @@ import (
 
 // Init prepares a data dir for the first node of a new cluster. An already prepared data dir is used as
 // it is, unless o differs from its settings. In that case it is rewritten if the node has not run yet.
-// After the node has run, only Bind, Advertise and Port can change.
+// After the node has run, only Bind, Advertise, Port and Store can change.
 func Init(dir string, o Options) (Settings, error) {
-	o = o.withoutIPv6Brackets()
+	o, err := o.withoutIPv6Brackets().withCheckedStore(dir)
+	if err != nil {
+		return Settings{}, err
+	}
 	old, found, err := loadIfPrepared(dir)
 	if err != nil {
 		return old, err
@@ -63,9 +66,12 @@ func Init(dir string, o Options) (Settings, error) {
 //
 // An already prepared data dir is used as it is. It is rewritten only if the arguments differ from its
 // settings and the cluster has never accepted the node. After the node has been accepted, only Bind,
-// Advertise and Port can change.
+// Advertise, Port and Store can change.
 func Join(dir, addr, token string, o Options) (Settings, error) {
-	o = o.withoutIPv6Brackets()
+	o, err := o.withoutIPv6Brackets().withCheckedStore(dir)
+	if err != nil {
+		return Settings{}, err
+	}
 	s, fresh, err := Plan(dir, addr, token, o)
 	if err != nil {
 		return s, err
@@ -101,7 +107,10 @@ func (s Settings) saveSeed(dir, addr string) (Settings, error) {
 // would write these settings rather than use the data dir as it is. While the name in addr cannot be
 // resolved, the address to listen on may be missing.
 func Plan(dir, addr, token string, o Options) (s Settings, fresh bool, err error) {
-	o = o.withoutIPv6Brackets()
+	o, err = o.withoutIPv6Brackets().withCheckedStore(dir)
+	if err != nil {
+		return s, false, err
+	}
 	t, err := mux.ParseToken(token)
 	if err != nil {
 		return s, false, fmt.Errorf("cannot join: %w", err)
@@ -211,6 +220,7 @@ func (o Options) withDefaultsFrom(old Settings) Options {
 	o.Name, o.Bind = cmp.Or(o.Name, old.Name), cmp.Or(o.Bind, old.Bind)
 	o.Advertise, o.Profile = cmp.Or(o.Advertise, old.Advertise), cmp.Or(o.Profile, string(old.Profile))
 	o.CPU, o.Memory, o.Port = cmp.Or(o.CPU, old.CPU), cmp.Or(o.Memory, old.Memory), cmp.Or(o.Port, old.Port)
+	o.Store = cmp.Or(o.Store, old.Store)
 	if o.Labels == nil {
 		o.Labels = old.Labels
 	}
@@ -229,6 +239,7 @@ func (s Settings) checkOptionsMatch(o Options) error {
 	errs := []error{
 		differ("--name", o.Name, s.Name), differ("--bind", o.Bind, s.Bind),
 		differ("--advertise", o.Advertise, s.Advertise), differ("--profile", o.Profile, string(s.Profile)),
+		differ("--store", o.Store, s.Store),
 	}
 	if o.Port != 0 && o.Port != s.Port {
 		errs = append(errs, differ("--port", strconv.Itoa(o.Port), strconv.Itoa(s.Port)))
@@ -239,16 +250,17 @@ func (s Settings) checkOptionsMatch(o Options) error {
 	return errors.Join(errs...)
 }
 
-// withAddressesFrom returns s with the Bind, Advertise and Port of o, where those are set.
+// withAddressesFrom returns s with the Bind, Advertise, Port and Store of o, where those are set.
 func (s Settings) withAddressesFrom(o Options) Settings {
 	s.Bind, s.Advertise, s.Port = cmp.Or(o.Bind, s.Bind), cmp.Or(o.Advertise, s.Advertise), cmp.Or(o.Port, s.Port)
+	s.Store = cmp.Or(o.Store, s.Store)
 	return s
 }
 
-// changeAddresses saves new addresses for a node that has already run.
+// changeAddresses saves new addresses, or a new store, for a node that has already run.
 func (s Settings) changeAddresses(dir string, o Options) (Settings, error) {
 	next := s.withAddressesFrom(o)
-	if err := errors.Join(next.checkOptionsMatch(o), next.validate()); err != nil {
+	if err := errors.Join(next.checkOptionsMatch(o), next.validate(), checkStoreChange(s.storeDir(dir), next.storeDir(dir))); err != nil {
 		return s, err
 	}
 	free, err := lockDataDir(dir)

@@ -41,6 +41,7 @@ func (n *Node) partsInStartOrder() []part {
 		// left.
 		{name: "runner", run: n.runChildTable, leave: n.dropStoredClusterPort},
 		n.relayPart(),
+		n.storePart(),
 		{name: agentPart, run: n.runAgent},
 		// The agent passes the results of the health checks on to the leader.
 		{name: "health", early: true, run: n.health.Run},

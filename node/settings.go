@@ -47,6 +47,8 @@ type Options struct {
 	// Port is the gossip port. The default is 7400. The next two ports are the cluster port and the API
 	// port.
 	Port int
+	// Store is the folder for shipped files and volumes. The default is the data dir's path with ".store" added.
+	Store string
 }
 
 // Settings is the content of node.json. docs/reference/settings.md is generated from the comments on its
@@ -71,6 +73,9 @@ type Settings struct {
 	Memory int64             `json:"memory,omitempty"` // memory that children can reserve, in bytes
 	// Gossip addresses (host:port) of other nodes, through which this node finds the cluster.
 	Seeds []string `json:"seeds,omitempty"`
+	// Folder for shipped files and volumes, as an absolute path. The default is the data dir's path with `.store`
+	// added.
+	Store string `json:"store,omitempty"`
 }
 
 // Socket returns the path of the API's unix socket in a data dir.
@@ -85,7 +90,7 @@ func (s Settings) addrAtPortOffset(host string, offset int) string {
 func (o Options) newSettings() (Settings, error) {
 	s := Settings{
 		Format: Format, Name: o.Name, Bind: o.Bind, Advertise: o.Advertise, Port: o.Port,
-		Labels: o.Labels, CPU: o.CPU, Memory: o.Memory,
+		Labels: o.Labels, CPU: o.CPU, Memory: o.Memory, Store: o.Store,
 	}
 	if s.Name == "" {
 		s.Name, _ = os.Hostname()
@@ -112,6 +117,8 @@ func (s Settings) validate() error {
 		return fmt.Errorf("cannot bind to %q: give an IP address of this machine%s", s.Bind, exampleAddressHint())
 	case s.Port < 1 || s.Port > 65533:
 		return fmt.Errorf("cannot use port %d: it must be between 1 and 65533", s.Port)
+	case s.Store != "" && !filepath.IsAbs(s.Store):
+		return fmt.Errorf("cannot use the store %q: it must be an absolute path", s.Store)
 	}
 	for k := range s.Labels {
 		if !isValidName(k) {

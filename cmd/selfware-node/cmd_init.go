@@ -19,7 +19,7 @@ func initCommand(a *app) *cli.Command {
 			"   foreground.\n\n" +
 			"   If the data dir is already prepared, the same command starts the node again. Until the node has run for\n" +
 			"   the first time, you can correct any setting by repeating the command with other flags. After that, only\n" +
-			"   --bind, --advertise and --port can be changed this way.",
+			"   --bind, --advertise, --port and --store can be changed this way.",
 		Flags:  append(settingsFlags(), tokenFileFlag("also write the join token to `FILE` (mode 0600)")),
 		Action: a.initNode,
 	}

@@ -34,7 +34,7 @@ func joinCommand(a *app) *cli.Command {
 			"   prepares the data dir and runs the node in the foreground.\n\n" +
 			"   If the data dir is already prepared, the same command starts the node again. Until the cluster has\n" +
 			"   accepted the node, you can correct any setting by repeating the command with other flags. After that,\n" +
-			"   only --bind, --advertise and --port can be changed this way.",
+			"   only --bind, --advertise, --port and --store can be changed this way.",
 		Flags: append(settingsFlags(),
 			&cli.StringFlag{Name: "token", Usage: "join `TOKEN`, which \"selfware-node token\" prints on a node of the cluster [$SELFWARE_TOKEN]"},
 			tokenFileFlag("read the join token from `FILE`; if the file is missing or empty, wait for it until the timeout"),

@@ -10,6 +10,7 @@ import (
 	"runtime"
 
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/relay/system"
@@ -23,6 +24,7 @@ func main() {
 	runner.MaybeExec()
 	keeper.MaybeAnswer()
 	system.MaybeRelay()
+	host.MaybeRunStore()
 	os.Exit(runCommandLine(os.Args))
 }
 

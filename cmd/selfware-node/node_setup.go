@@ -28,6 +28,7 @@ func settingsFlags() []cli.Flag {
 		&cli.StringFlag{Name: "cpu", Usage: "CPU `CORES` that children can reserve, such as 4 or 1500m (default: all)"},
 		&cli.StringFlag{Name: "memory", Usage: "memory in `BYTES` that children can reserve, such as 8GiB (default: all)"},
 		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next two ports are the cluster port and the API port", DefaultText: "7400"},
+		&cli.StringFlag{Name: "store", Usage: "`DIR` for shipped files and volumes; children must be able to reach it (default: the data dir's path with .store added)"},
 		apiNameFlag(),
 		&cli.BoolFlag{Name: "no-run", Usage: "prepare the data dir, but do not run the node", DisableDefaultText: true},
 		logLevelFlag(), logFormatFlag(), stopTimeoutFlag(),
@@ -37,7 +38,7 @@ func settingsFlags() []cli.Flag {
 func nodeOptionsFromFlags(c *cli.Context) (node.Options, error) {
 	o := node.Options{
 		Name: c.String("name"), Bind: c.String("bind"), Advertise: c.String("advertise"),
-		Profile: c.String("profile"), Port: c.Int("port"),
+		Profile: c.String("profile"), Port: c.Int("port"), Store: c.String("store"),
 	}
 	var err error
 	if o.Labels, err = labelsFromFlags(c); err != nil {
@@ -87,6 +88,9 @@ func parseNodeFlags(c *cli.Context) (dir string, o node.Options, err error) {
 // address has changed.
 func reportAlreadyPrepared(c *cli.Context, dir string, before, after node.Settings) (addressChanged bool) {
 	fmt.Fprintf(c.App.Writer, "%s is prepared already: node %s of cluster %s.\n", dir, after.Name, after.ClusterID)
+	if after.Store != before.Store {
+		fmt.Fprintf(c.App.Writer, "Its store is now %s.\n", after.Store)
+	}
 	addressChanged = after.Bind != before.Bind || after.Advertise != before.Advertise || after.Port != before.Port
 	if addressChanged {
 		fmt.Fprintf(c.App.Writer, "Its address has changed to %s.\n", joinAddress(c.Context, after))

@@ -151,11 +151,14 @@ func TestSettingsReference(t *testing.T) {
 		files = append(files, []string{"`" + m[1] + "`", reference.Prose(reference.Sentence(m[2]))})
 	}
 	p.Table([]string{"File", "Content"}, files)
+	p.Add("Shipped files and volumes are not in the data dir, but in [the store](nodes.md#the-store).")
 	p.Add("## Variables of commands\n\n`selfware-node` reads these environment variables.")
 	variables(t, p, "target.go")
 	p.Add("## Variables of children\n\nA child inherits the environment of its node, plus its own `env_file` and `env` ([tree file](tree-file.md#process)). " +
 		"It also receives the variables below, which `env_file` and `env` cannot override.")
 	variables(t, p, "../../agent/env.go", "../../fence/token.go", "../../runner/notify.go", "../../runner/hook_command.go")
+	p.Add("A child with `files` also receives `FILES`, the path of its shipped files. For each of its `volumes` it receives " +
+		"`VOLUME_NAME`, the path of that volume. See [the store](nodes.md#the-store).")
 	p.Check(t, "../../docs/reference/settings.md")
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/node"
 )
 
@@ -22,7 +23,7 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 	joinAddr := removed.Member
 	s, err := node.Load(dir)
 	if err != nil || joinAddr == "" || s.Worker() { // a worker node has no token to join with
-		return "\nDelete " + dir + " and disable the service that starts the node."
+		return "\nDelete " + dir + " and disable the service that starts the node." + storeAdvice(dir)
 	}
 	if removed.Copy {
 		s.Name += "-2" // the original node still uses the name
@@ -33,7 +34,17 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 		again += " --no-run\n  " + start
 	}
 	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nOtherwise, delete %s and disable the service that starts the node.",
-		shellQuote(dir), shellQuote(old), again, shellQuote(dir))
+		shellQuote(dir), shellQuote(old), again, shellQuote(dir)) + storeAdvice(dir)
+}
+
+// storeAdvice says where the volumes of the node in dir are. It returns "" if the node has none.
+func storeAdvice(dir string) string {
+	s, err := node.Load(dir)
+	store := host.Dir(dir, s.Store)
+	if err != nil || !host.HasVolumes(store) {
+		return ""
+	}
+	return "\nIts volumes are in " + store + ". Keep that folder until you are sure that their data is not needed."
 }
 
 // rejoinAdviceForAgent is rejoinAdvice for the agent, which can tell whether its node is the main
@@ -41,7 +52,7 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 func rejoinAdviceForAgent(dir string, removed *node.RemovedError) string {
 	if os.Getppid() == 1 { // the keeper is PID 1
 		return "\nThis container stays idle, so that it is not restarted in a loop. Remove the container and its volume.\n" +
-			"A new container will join as a new node."
+			"A new container will join as a new node." + storeAdvice(dir)
 	}
 	return rejoinAdvice(dir, removed)
 }
@@ -58,6 +69,7 @@ func formatJoinCommand(s node.Settings, joinAddr, dir, oldDir string) string {
 	add("--advertise", s.Advertise, s.Advertise != "")
 	add("--profile", string(s.Profile), s.Profile != "lan")
 	add("--port", strconv.Itoa(s.Port), s.Port != node.GossipPort)
+	add("--store", s.Store, s.Store != "")
 	add("--cpu", fmt.Sprint(s.CPU, "m"), s.CPU > 0)
 	add("--memory", strconv.FormatInt(s.Memory, 10), s.Memory > 0)
 	for _, key := range slices.Sorted(maps.Keys(s.Labels)) {

@@ -23,6 +23,9 @@ const (
 	reserveBytes   = 1 << 30
 )
 
+// Usable returns how many of the free bytes a store may use. It is negative if the reserve is not free.
+func (d Disk) Usable() int64 { return d.Free - max(d.Size/100*reservePercent, reserveBytes) }
+
 // spaceError says that a folder does not fit.
 type spaceError struct {
 	id           plan.Folder
@@ -82,7 +85,7 @@ func (s *Store) spaceBalance(ignore func(*folderState) bool) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return disk.Free - max(disk.Size/100*reservePercent, reserveBytes) - claimed, nil
+	return disk.Usable() - claimed, nil
 }
 
 // availableSpace returns the bytes that the store may still use.

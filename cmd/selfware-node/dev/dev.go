@@ -123,16 +123,22 @@ func Run(ctx context.Context, cfg Config) error {
 	return errors.Join(err, d.stopAndCleanUp())
 }
 
+// passableMode lets children of other users reach the stores, which are beside the nodes' private data dirs.
+const passableMode = 0o711
+
 func (d *devCluster) makeDataDir() (err error) {
 	if d.cfg.Data == "" {
 		d.temp = true
 		if d.dir, err = os.MkdirTemp("", "selfware-dev-"); err != nil {
 			return fmt.Errorf("cannot make a data dir: %w", err)
 		}
-		return nil
+		return os.Chmod(d.dir, passableMode)
 	}
 	d.dir, err = filepath.Abs(d.cfg.Data)
-	return err
+	if err != nil {
+		return err
+	}
+	return os.MkdirAll(d.dir, passableMode)
 }
 
 func (d *devCluster) startAndSupervise(ctx context.Context) error {

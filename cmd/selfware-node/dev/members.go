@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/node"
 )
 
@@ -198,6 +199,7 @@ func (d *devCluster) startNode(m *member) error {
 	defer out.Close()
 	cmd := exec.Command(d.cfg.Binary, "run", "--data", m.dir, "--log-level", d.cfg.LogLevel)
 	cmd.Stdout, cmd.Stderr = out, out
+	cmd.Env = append(os.Environ(), host.EnvTemporary+"=1")
 	// In its own process group, the node gets no signal when the user presses Ctrl-C.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
 	if err := cmd.Start(); err != nil {

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -40,7 +40,7 @@ func (d *devCluster) stopAndCleanUp() error {
 		m.client.Close()
 	}
 	if d.temp {
-		return errors.Join(err, os.RemoveAll(d.dir))
+		return errors.Join(err, folder.RemoveAll(d.dir)) // shipped files are read-only
 	}
 	return err
 }

@@ -55,8 +55,13 @@ func (c *Cluster) Processes() []Process {
 }
 
 // RelayPIDs returns the pids of a node's relays, in ascending order.
-func (n *Node) RelayPIDs() (pids []int) {
-	for pid := range findProcesses("cmdline", "\x00relay\x00"+n.Dir+"/") {
+func (n *Node) RelayPIDs() []int { return n.servicePIDs("relay") }
+
+// StorePIDs returns the pids of a node's store processes, in ascending order.
+func (n *Node) StorePIDs() []int { return n.servicePIDs("store-process") }
+
+func (n *Node) servicePIDs(firstArgument string) (pids []int) {
+	for pid := range findProcesses("cmdline", "\x00"+firstArgument+"\x00"+n.Dir+"/") {
 		pids = append(pids, pid)
 	}
 	slices.Sort(pids)

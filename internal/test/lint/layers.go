@@ -12,6 +12,7 @@ var below = []string{
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/childreport", "internal/execstream",
+	"internal/ship", "internal/store", "internal/store/host", "internal/store/plan",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
@@ -32,6 +33,8 @@ var layers = map[string][]string{
 	"internal/folder":        {},
 	"internal/folder/source": {"internal/folder", "tree"},
 	"internal/store/plan":    {"tree"},
+	"internal/store/claim":   {},
+	"internal/store/host":    {"tree", "keys", "runner", "keeper/watcher", "internal/store", "internal/store/claim", "internal/store/plan", "internal/volume"},
 	"internal/volume":        {"tree", "internal/folder", "internal/store/plan"},
 	"internal/store":         {"tree", "internal/folder", "internal/store/plan", "internal/volume"},
 	"internal/ship":          {"tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/store", "internal/store/plan"},
@@ -60,14 +63,14 @@ var layers = map[string][]string{
 	"keeper/leftover":    {},
 	"keeper/watcher":     {"internal/memlock"},
 	"keeper":             {"journal", "keeper/wire", "keeper/leftover", "keeper/watcher", "internal/memlock"},
-	"runner":             {"internal/execstream", "internal/expand", "internal/pty", "metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets", "internal/proxyproto"},
+	"runner":             {"internal/store/claim", "internal/execstream", "internal/expand", "internal/pty", "metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets", "internal/proxyproto"},
 	"runner/logs":        {"metrics"},
 	"gossip":             {"journal", "link/lineage"},
 	"access":             {},
 	"keys":               {"internal/certchain"},
 	"internal/certchain": {},
 	"fsm":                {"access", "tree", "supervisor", "supervisor/breaker", "link", "tree/message"},
-	"agent":              {"internal/expand", "metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
+	"agent":              {"internal/store/claim", "internal/expand", "metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
 	"function":           {"tree", "supervisor", "fence"},
 	"function/table":     {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
 	"cluster": {
@@ -93,11 +96,11 @@ var layers = map[string][]string{
 	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty"}, below...),
 	"cmd/selfware-node": {
 		"notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
-		"doctor", "cmd/selfware-node/bundle", "internal/action", "internal/execstream", "internal/expand",
+		"internal/store/host", "doctor", "cmd/selfware-node/bundle", "internal/action", "internal/execstream", "internal/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
-	"cmd/selfware-node/dev":         {"api", "api/client", "node", "keeper/leftover", "cmd/selfware-node/show"},
+	"cmd/selfware-node/dev":         {"api", "api/client", "node", "internal/folder", "internal/store/host", "keeper/leftover", "cmd/selfware-node/show"},
 	"cmd/selfware-node/progress":    {},
 	"cmd/selfware-node/top":         {"internal/action", "api", "api/client", "tree", "view", "cmd/selfware-node/show"},
 	"cmd/selfware-node/importer":    {"internal/expand", "spec", "tree"},

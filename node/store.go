@@ -1,0 +1,101 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+
+	"github.com/selfware/selfware/agent"
+	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/internal/ship"
+	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file connects the node to its store, which has its shipped files and volumes.
+
+// storeDir returns the absolute path of the store of the node in dataDir.
+func (s Settings) storeDir(dataDir string) string { return host.Dir(dataDir, s.Store) }
+
+// withCheckedStore returns o with an absolute Store. It fails if Store cannot be used with the data dir.
+func (o Options) withCheckedStore(dataDir string) (Options, error) {
+	if o.Store == "" {
+		return o, nil
+	}
+	o.Store = host.Absolute(o.Store)
+	return o, cmp.Or(host.CheckApart(o.Store, host.Absolute(dataDir)), host.CheckNewDir(o.Store))
+}
+
+// checkStoreChange refuses another store while the present one has volumes, because their children could not start.
+func checkStoreChange(from, to string) error {
+	if from != to && host.HasVolumes(from) {
+		return fmt.Errorf("cannot change the store to %s: %s has volumes; stop the node, move that folder to the new place, and repeat this command", to, from)
+	}
+	return nil
+}
+
+// newStoreHost returns the host of the node's store. The host calls the node's other parts only once the node runs.
+func (n *Node) newStoreHost() *host.Host {
+	return host.New(host.Config{
+		Settings: host.Settings{
+			// A forced recovery changes the cluster's id, but not its volumes.
+			Dir: n.settings.storeDir(n.dir), ClusterID: mux.FirstID(n.settings.ClusterID), NodeID: n.settings.ID,
+			AllowTmpfs: os.Getenv(host.EnvTemporary) != "",
+		},
+		SocketDir: filepath.Join(host.Absolute(n.dir), "run", "store"), Node: storeNode{n}, HasKeys: n.keys.hasClusterKeys, Log: n.log.With("part", "store"),
+	})
+}
+
+// openShipping creates the coordinator, which directs the stores of all nodes while this node leads.
+func (n *Node) openShipping() {
+	n.shipping = ship.New(ship.Config{
+		NodeID: n.self.ID, Cluster: n.cluster, Local: n.storeHost.Client(), Dial: storeNode{n}.DialStore, Log: n.log.With("part", "ship"),
+	})
+	n.cluster.SetShipping(n.shipping)
+}
+
+// storePart returns the part that serves the node's store. From this call on, the cluster port accepts connections to it.
+func (n *Node) storePart() part {
+	peers := n.cluster.StoreListener()
+	var services host.Services
+	if n.runner != nil {
+		services = n.runner
+	}
+	return part{name: "store", early: true, run: func(ctx context.Context) error {
+		n.storeHost.Run(ctx, peers, services)
+		return nil
+	}}
+}
+
+// storeNode implements store.Node.
+type storeNode struct{ n *Node }
+
+// DialStore implements store.Node.
+func (s storeNode) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, error) {
+	if peer.ID == s.n.self.ID {
+		return s.n.storeHost.DialLocal(ctx)
+	}
+	return s.n.cluster.DialStore(ctx, peer.ID, peer.Address)
+}
+
+// FoldersInUse implements store.Node.
+func (s storeNode) FoldersInUse(context.Context) ([]string, error) {
+	if s.n.runner == nil {
+		return nil, nil
+	}
+	return s.n.runner.FoldersInUse()
+}
+
+// CanStart implements store.Node.
+func (s storeNode) CanStart(_ context.Context, p *tree.Program) error {
+	if s.n.runner == nil {
+		return errors.New("the node is embedded in a program, and runs no processes")
+	}
+	// The tree makes no difference to whether the program's user can reach the store.
+	return agent.CheckProgram(s.n.runner, p, s.n.storeHost.FoldersOf("tree", "", p))
+}
