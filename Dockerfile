@@ -25,6 +25,8 @@ COPY examples/*.yaml /examples/
 # Commands find the node here: docker exec CONTAINER selfware-node status
 ENV SELFWARE_DATA=/var/lib/selfware
 VOLUME /var/lib/selfware
+# Shipped files and the volumes of children.
+VOLUME /var/lib/selfware.store
 EXPOSE 7400/tcp 7400/udp 7401/tcp 7402/tcp 7403/tcp
 # The container is healthy when its node can reach the cluster's leader.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 \

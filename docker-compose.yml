@@ -8,7 +8,8 @@
 #   scripts/chaos-kill-node.sh
 #
 # Works with docker-compose 1.29 and with docker compose v2. Each node keeps its
-# state in a volume, so the cluster survives `down` and `up`. `down -v` deletes it.
+# state in one volume, and its children's files and volumes in another. So the
+# cluster survives `down` and `up`. `down -v` deletes all of it.
 #
 # Run commands inside the containers. From the host, the dashboard and the API
 # (except /v1/health) answer 401 until you log in. docs/guides/docker-compose.md
@@ -33,7 +34,7 @@ services:
     <<: *node
     hostname: node1
     command: [init, --name, node1, --bind, 0.0.0.0, --token-file, /run/selfware/token]
-    volumes: ["data1:/var/lib/selfware", "token:/run/selfware"]
+    volumes: ["data1:/var/lib/selfware", "store1:/var/lib/selfware.store", "token:/run/selfware"]
     # The API, and the shop's page. Docker picks a new host port for 7480 at each start.
     ports: ["127.0.0.1:${API_PORT1:-7402}:7402", "127.0.0.1::7480"]
 
@@ -41,7 +42,7 @@ services:
     <<: *node
     hostname: node2
     command: [join, node1, --name, node2, --bind, 0.0.0.0, --token-file, /run/selfware/token]
-    volumes: ["data2:/var/lib/selfware", "token:/run/selfware:ro"]
+    volumes: ["data2:/var/lib/selfware", "store2:/var/lib/selfware.store", "token:/run/selfware:ro"]
     ports: ["127.0.0.1:${API_PORT2:-7412}:7402", "127.0.0.1::7480"]
     depends_on: [node1]
 
@@ -49,7 +50,7 @@ services:
     <<: *node
     hostname: node3
     command: [join, node1, --name, node3, --bind, 0.0.0.0, --token-file, /run/selfware/token]
-    volumes: ["data3:/var/lib/selfware", "token:/run/selfware:ro"]
+    volumes: ["data3:/var/lib/selfware", "store3:/var/lib/selfware.store", "token:/run/selfware:ro"]
     ports: ["127.0.0.1:${API_PORT3:-7422}:7402", "127.0.0.1::7480"]
     depends_on: [node1]
 
@@ -57,4 +58,7 @@ volumes:
   data1:
   data2:
   data3:
+  store1:
+  store2:
+  store3:
   token:
